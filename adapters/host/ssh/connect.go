@@ -16,7 +16,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"nines/adapters/host/ssh/internal/agent"
+	"nines/adapters/host/internal/agent"
+	"nines/adapters/host/internal/fleet"
 )
 
 // options are those of the user's ssh. It may ask nothing, since nobody is there to answer, and has
@@ -44,20 +45,14 @@ const (
 // patience is how long a machine may take for each step until its agent is ready.
 const patience = 30 * time.Second
 
-// silence is how long a machine may not be heard before it counts as gone, and it us. TCP repeats what
-// was lost after 0.2, 0.6, 1.4, 3, 6 and 13 s: so a network may be gone for over ten seconds.
-const silence = 20 * time.Second
-
 // A client is the process of ssh that has the connection to a machine.
 type client struct {
-	to   string // the machine, as ssh knows it
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	out  *bufio.Reader
-	says words
-	// leave ends the connection, and returns when the machine has tidied up. The error says that
-	// it did not, or that the connection had ended before.
-	leave func() error
+	to    string // the machine, as ssh knows it
+	cmd   *exec.Cmd
+	in    io.WriteCloser
+	out   *bufio.Reader
+	says  words
+	leave func() error // end, once
 }
 
 // dial has ssh run a script on a machine. It ends after so long a silence, in whole seconds of which it
@@ -108,31 +103,43 @@ func (c *client) expect(begins string) (string, error) {
 	}
 }
 
-// A place is what a machine says of itself.
-type place struct {
-	kind     string     // system and processor
-	at, from netip.Addr // where it was reached, and from where
-}
-
 // meet waits for the machine, which must be like this one: it is to run the same program.
-func (c *client) meet() (p place, err error) {
+func (c *client) meet() (fleet.Line, error) {
+	l := fleet.Line{ReadWriteCloser: c, To: c.to}
 	text, err := c.expect(greeting)
 	if err != nil {
-		return p, err
+		return l, err
 	}
 	f := strings.Fields(text) // system, processor, and SSH_CONNECTION: from, its port, to, its port
 	if len(f) != 6 {
-		return p, fmt.Errorf("it says %q of itself: want its system and SSH_CONNECTION, which sshd sets", text)
+		return l, fmt.Errorf("it says %q of itself: want its system and SSH_CONNECTION, which sshd sets", text)
 	}
-	p.kind = f[0] + " " + f[1]
-	if own := kind(); p.kind != own {
-		return p, fmt.Errorf("it is a machine of %s, and this one of %s: they must be alike, as the same program runs on both", p.kind, own)
+	if its, own := f[0]+" "+f[1], kind(); its != own {
+		return l, fmt.Errorf("it is a machine of %s, and this one of %s: they must be alike, as the same program runs on both", its, own)
 	}
 	var wrong [2]error
-	p.from, wrong[0] = netip.ParseAddr(f[2])
-	p.at, wrong[1] = netip.ParseAddr(f[4])
-	return p, errors.Join(wrong[:]...)
+	l.From, wrong[0] = netip.ParseAddr(f[2])
+	l.At, wrong[1] = netip.ParseAddr(f[4])
+	return l, errors.Join(wrong[:]...)
 }
+
+// bring sends the program of the agent, and waits until that is ready.
+func (c *client) bring(packed []byte) error {
+	if _, err := c.Write(packed); err != nil {
+		return c.why()
+	}
+	_, err := c.expect(agent.Ready)
+	return err
+}
+
+// Read implements [io.Reader].
+func (c *client) Read(b []byte) (int, error) { return c.out.Read(b) }
+
+// Write implements [io.Writer].
+func (c *client) Write(b []byte) (int, error) { return c.in.Write(b) }
+
+// Close is that of a [fleet.Line]. It returns when the machine has tidied up.
+func (c *client) Close() error { return c.leave() }
 
 // kind is the system and processor of this machine, as uname -sm has it.
 func kind() string {

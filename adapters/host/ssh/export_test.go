@@ -2,8 +2,10 @@
 
 package ssh
 
+import "nines/adapters/host/internal/fleet"
+
 // For tests that cannot wait until a machine counts as gone.
 var (
 	OpenFor = open
-	Silence = silence
+	Silence = fleet.Silence
 )

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 	"sync"
-)
 
-var errLost = errors.New("the connection was lost")
+	"nines/adapters/host/internal/fleet"
+)
 
 // remedies are what to do when ssh, or the shell there, says this. %s is the machine.
 var remedies = []struct{ says, do string }{
@@ -53,7 +53,7 @@ func (w *words) reason(machine string) error {
 	lines := strings.Split(strings.TrimSpace(w.text), "\n")
 	last := strings.TrimPrefix(strings.TrimSpace(lines[len(lines)-1]), machine+": ") // whoever asks names it
 	if last == "" {
-		return errLost
+		return fleet.ErrLost
 	}
 	for _, r := range remedies {
 		if strings.Contains(w.text, r.says) {

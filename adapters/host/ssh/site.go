@@ -3,17 +3,13 @@
 package ssh
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"net/netip"
-	"slices"
-	"sync"
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/host/internal/parcel"
-	"nines/adapters/host/ssh/internal/agent"
+	"nines/adapters/host/internal/agent"
+	"nines/adapters/host/internal/fleet"
 )
 
 // Main does what a process was started for, with these arguments, if it is to be an agent on a
@@ -22,147 +18,48 @@ import (
 func Main(args []string, stderr io.Writer) (code int, mine bool) { return agent.Main(args, stderr) }
 
 // Site is nodes on machines of their own. It is a [host.Shell].
-type Site struct {
-	machines []*machine // in the order of the nodes
-	places   []host.Place
-
-	mu       sync.Mutex
-	programs map[string]bool // that the machines were given, by their paths here
-
-	done  chan struct{} // closed when the site is
-	beats sync.WaitGroup
-	heard sync.WaitGroup // what processes print
-}
+type Site = fleet.Site
 
 // Open reaches the machines of a world, all at the same time, and has each make its node ready.
-func Open(w host.World) (*Site, error) { return open(w, silence) }
+func Open(w host.World) (*Site, error) { return open(w, fleet.Silence) }
 
 // open has machines that end after such a silence.
 func open(w host.World, silence time.Duration) (*Site, error) {
 	if len(w.Machines) < len(w.Nodes) {
 		return nil, fmt.Errorf("%d machines for %d nodes: want one for each", len(w.Machines), len(w.Nodes))
 	}
-	s := &Site{machines: make([]*machine, len(w.Nodes)), programs: make(map[string]bool), done: make(chan struct{})}
-	own, err := parcel.Pack(self)
-	if err != nil {
-		return nil, err
-	}
-	err = each(w.Nodes, func(i int) error {
-		m, err := reach(w.Nodes[i], w.Machines[i], own, silence)
-		if err != nil {
-			return fmt.Errorf("reach %s: %w", w.Machines[i], err)
-		}
-		s.machines[i] = m
-		s.beats.Go(func() { m.beat(silence, s.done) }) // others may take longer to reach
-		return nil
+	return fleet.Open(w, func(node int, packed []byte) (fleet.Line, error) {
+		return reach(w.Machines[node], fmt.Sprintf(hosts, len(packed), silence), silence, func(c *client) error { return c.bring(packed) })
+	}, silence)
+}
+
+// Find looks whether all these machines are there, let the user in, and can run nodes. It leaves nothing
+// on them. The error says which cannot, and what to do about it.
+func Find(machines []string) error {
+	found := make([]fleet.Line, len(machines))
+	err := fleet.Each(machines, func(i int) (err error) {
+		found[i], err = reach(machines[i], greets, fleet.Silence, (*client).Close)
+		return err
 	})
-	s.machines = slices.DeleteFunc(s.machines, func(m *machine) bool { return m == nil })
+	if err != nil {
+		return err
+	}
+	return fleet.Distinct(found)
+}
+
+// reach runs a script on a machine, and does something when that has greeted.
+func reach(to, script string, silence time.Duration, then func(*client) error) (fleet.Line, error) {
+	c, err := dial(to, script, silence)
+	if err != nil {
+		return fleet.Line{}, fmt.Errorf("reach %s: %w", to, err)
+	}
+	line, err := c.meet()
 	if err == nil {
-		err = s.settle(w)
+		err = then(c)
 	}
 	if err != nil {
-		return nil, errors.Join(err, s.Close())
+		_ = c.Close()
+		return fleet.Line{}, fmt.Errorf("reach %s: %w", to, err)
 	}
-	return s, nil
-}
-
-// each does something for all items at once.
-func each[T any](items []T, do func(i int) error) error {
-	errs := make([]error, len(items))
-	var all sync.WaitGroup
-	for i := range items {
-		all.Go(func() { errs[i] = do(i) })
-	}
-	all.Wait()
-	return errors.Join(errs...)
-}
-
-// settle has each machine make its node.
-func (s *Site) settle(w host.World) error {
-	if err := distinct(s.machines); err != nil {
-		return err
-	}
-	at := make(map[string]netip.Addr)
-	for _, m := range s.machines {
-		at[m.node] = m.at
-	}
-	far, err := added(w)
-	if err != nil {
-		return err
-	}
-	err = each(s.machines, func(i int) error {
-		m := s.machines[i]
-		orders := agent.Orders{Node: m.node, Nodes: w.Nodes, At: at, From: m.from, Wear: w.Wear, Cuts: w.Cuts, Seed: w.Seed, Far: far}
-		if err := m.call("Open", orders, &m.ground); err != nil {
-			return fmt.Errorf("make node %s: %w", m.node, err)
-		}
-		away, err := m.away()
-		if err == nil && w.Log != nil {
-			w.Log(m.node).Info("this node is on a machine of its own", "machine", m.to, "address", m.at, "kind", m.kind, "away", away)
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if far != nil {
-		if why := s.excuse(func(g agent.Ground) string { return g.Links }); why != nil {
-			return fmt.Errorf("links that are longer than they are: %w", why)
-		}
-	}
-	for _, m := range s.machines {
-		s.places = append(s.places, host.Place{Name: m.node, Client: m.at.String(), Peer: m.at.String(), Dir: m.ground.Dir})
-	}
-	return nil
-}
-
-// added are the round trips that are to come to those between the machines; nil: none.
-func added(w host.World) (rtt [][]time.Duration, err error) {
-	delays, err := w.Links.Profile.Delays(len(w.Nodes))
-	if err != nil || w.Links.Profile.RoundTrip(len(w.Nodes)) == 0 {
-		return nil, err
-	}
-	for _, row := range delays {
-		for i := range row {
-			row[i] *= 2
-		}
-	}
-	return delays, nil
-}
-
-// Places implements [host.Site].
-func (s *Site) Places() []host.Place { return s.places }
-
-// Close implements [host.Site]. It returns when the machines have tidied up.
-func (s *Site) Close() error {
-	close(s.done)
-	s.beats.Wait()
-	err := each(s.machines, func(i int) error {
-		m := s.machines[i]
-		if err := m.leave(); err != nil {
-			return fmt.Errorf("machine %s of node %s: %w", m.to, m.node, err)
-		}
-		return nil
-	})
-	s.heard.Wait()
-	return err
-}
-
-func (s *Site) machine(node string) (*machine, error) {
-	for _, m := range s.machines {
-		if m.node == node {
-			return m, nil
-		}
-	}
-	return nil, fmt.Errorf("no machine has a node %q", node)
-}
-
-// excuse is the first reason of a machine for something; nil: none has any.
-func (s *Site) excuse(why func(agent.Ground) string) error {
-	for _, m := range s.machines {
-		if text := why(m.ground); text != "" {
-			return fmt.Errorf("%s: %s", m.to, text)
-		}
-	}
-	return nil
+	return line, nil
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package ssh
+package fleet
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/host/ssh/internal/agent"
+	"nines/adapters/host/internal/agent"
 )
 
 // running is a process on a machine.

@@ -1,6 +1,6 @@
 //go:build linux
 
-package ssh
+package fleet
 
 import (
 	"cmp"
@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"nines/adapters/host"
+	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/parcel"
-	"nines/adapters/host/ssh/internal/agent"
 )
 
 // self is this program, also when its file has been replaced.
@@ -79,7 +79,7 @@ func (s *Site) bring(path string) error {
 
 // give has every machine know where a program is.
 func (s *Site) give(path string, how func(*machine) (there string, err error)) error {
-	return each(s.machines, func(i int) (err error) {
+	return Each(s.machines, func(i int) (err error) {
 		m := s.machines[i]
 		m.programs[path], err = how(m)
 		return err

@@ -1,13 +1,13 @@
 //go:build linux
 
-package ssh
+package fleet
 
 import (
 	"errors"
 	"fmt"
 	"sync"
 
-	"nines/adapters/host/ssh/internal/agent"
+	"nines/adapters/host/internal/agent"
 	"nines/chaos"
 )
 
@@ -64,7 +64,7 @@ func (s *Site) HurtLink(from, to string, f chaos.LinkFault) (heal func() chaos.L
 		jobs = append(jobs, job{b, "Cut"})
 	}
 	ends := make([]func() chaos.LinkHarm, len(jobs))
-	err = each(jobs, func(i int) (err error) {
+	err = Each(jobs, func(i int) (err error) {
 		ends[i], err = jobs[i].hurt(jobs[i].how, agent.Link{From: from, To: to, LinkFault: f})
 		return err
 	})

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/host/internal/detour"
 	"nines/adapters/host/internal/local"
-	"nines/adapters/host/ssh/internal/detour"
 	"nines/adapters/link"
 	"nines/chaos"
 )

@@ -1,0 +1,159 @@
+//go:build linux
+
+package fleet
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/rpc"
+	"slices"
+	"sync"
+	"time"
+
+	"nines/adapters/host"
+	"nines/adapters/host/internal/agent"
+	"nines/adapters/host/internal/parcel"
+)
+
+// Site is nodes on machines of their own. It is a [host.Shell].
+type Site struct {
+	machines []*machine // in the order of the nodes
+	places   []host.Place
+
+	mu       sync.Mutex
+	programs map[string]bool // that the machines were given, by their paths here
+
+	done  chan struct{} // closed when the site is
+	beats sync.WaitGroup
+	heard sync.WaitGroup // what processes print
+}
+
+// Open reaches the machines of a world, all at the same time, and has each make its node ready.
+// Their agents end after such a silence.
+func Open(w host.World, reach Reach, silence time.Duration) (*Site, error) {
+	s := &Site{machines: make([]*machine, len(w.Nodes)), programs: make(map[string]bool), done: make(chan struct{})}
+	own, err := parcel.Pack(self)
+	if err != nil {
+		return nil, err
+	}
+	lines := make([]Line, len(w.Nodes))
+	err = Each(lines, func(i int) (err error) {
+		if lines[i], err = reach(i, own); err != nil {
+			return err
+		}
+		m := &machine{Line: lines[i], node: w.Nodes[i], ask: rpc.NewClient(lines[i]), programs: make(map[string]string)}
+		s.machines[i] = m
+		s.beats.Go(func() { m.beat(silence, s.done) }) // others may take longer to reach
+		return nil
+	})
+	s.machines = slices.DeleteFunc(s.machines, func(m *machine) bool { return m == nil })
+	if err == nil {
+		err = Distinct(lines)
+	}
+	if err == nil {
+		err = s.settle(w)
+	}
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Each does something for all items at once.
+func Each[T any](items []T, do func(i int) error) error {
+	errs := make([]error, len(items))
+	var all sync.WaitGroup
+	for i := range items {
+		all.Go(func() { errs[i] = do(i) })
+	}
+	all.Wait()
+	return errors.Join(errs...)
+}
+
+// settle has each machine make its node.
+func (s *Site) settle(w host.World) error {
+	at := make(map[string]netip.Addr)
+	for _, m := range s.machines {
+		at[m.node] = m.At
+	}
+	far, err := added(w)
+	if err != nil {
+		return err
+	}
+	err = Each(s.machines, func(i int) error {
+		m := s.machines[i]
+		orders := agent.Orders{Node: m.node, Nodes: w.Nodes, At: at, From: m.From, Wear: w.Wear, Cuts: w.Cuts, Seed: w.Seed, Far: far}
+		if err := m.call("Open", orders, &m.ground); err != nil {
+			return fmt.Errorf("make node %s: %w", m.node, err)
+		}
+		away, err := m.away()
+		if err == nil && w.Log != nil {
+			w.Log(m.node).Info("this node is on a machine of its own", "machine", m.To, "address", m.At, "away", away)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if far != nil {
+		if why := s.excuse(func(g agent.Ground) string { return g.Links }); why != nil {
+			return fmt.Errorf("links that are longer than they are: %w", why)
+		}
+	}
+	for _, m := range s.machines {
+		s.places = append(s.places, host.Place{Name: m.node, Client: m.At.String(), Peer: m.At.String(), Dir: m.ground.Dir})
+	}
+	return nil
+}
+
+// added are the round trips that are to come to those between the machines; nil: none.
+func added(w host.World) (rtt [][]time.Duration, err error) {
+	delays, err := w.Links.Profile.Delays(len(w.Nodes))
+	if err != nil || w.Links.Profile.RoundTrip(len(w.Nodes)) == 0 {
+		return nil, err
+	}
+	for _, row := range delays {
+		for i := range row {
+			row[i] *= 2
+		}
+	}
+	return delays, nil
+}
+
+// Places implements [host.Site].
+func (s *Site) Places() []host.Place { return s.places }
+
+// Close implements [host.Site]. It returns when the machines have tidied up.
+func (s *Site) Close() error {
+	close(s.done)
+	s.beats.Wait()
+	err := Each(s.machines, func(i int) error {
+		m := s.machines[i]
+		if err := m.Close(); err != nil {
+			return fmt.Errorf("machine %s of node %s: %w", m.To, m.node, err)
+		}
+		return nil
+	})
+	s.heard.Wait()
+	return err
+}
+
+func (s *Site) machine(node string) (*machine, error) {
+	for _, m := range s.machines {
+		if m.node == node {
+			return m, nil
+		}
+	}
+	return nil, fmt.Errorf("no machine has a node %q", node)
+}
+
+// excuse is the first reason of a machine for something; nil: none has any.
+func (s *Site) excuse(why func(agent.Ground) string) error {
+	for _, m := range s.machines {
+		if text := why(m.ground); text != "" {
+			return fmt.Errorf("%s: %s", m.To, text)
+		}
+	}
+	return nil
+}
