@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"nines/adapters/host"
@@ -13,6 +14,9 @@ import (
 
 // selector is the setting of a cluster that runs in pods already.
 const selector = "selector"
+
+// privileged is the setting that lets pods have an agent.
+const privileged = "privileged"
 
 // Lodged reports whether settings say that the system runs already in somebody's pods.
 func Lodged(settings map[string]string) bool { return settings[selector] != "" }
@@ -32,6 +36,7 @@ func ofPods() []Setting {
 		{"image", "", "on kubernetes: the image of its container; without it the official one of the version"},
 		{"tools", "", "on kubernetes: an image that has a static busybox in /bin; without it busybox:1.37-musl"},
 		{selector, "", "on kubernetes: a label of pods that run it already, such as app=etcd: see --selector"},
+		{privileged, "", "on kubernetes: true lets an agent of nines hurt links and disks, in privileged pods; without it that takes Chaos Mesh"},
 		{"volume", "", "on kubernetes: the size of a disk that outlives a pod, such as 1Gi; without it faults that replace pods are n/a"},
 	}
 }
@@ -52,6 +57,9 @@ func (s *System) Pods(set map[string]string, w *host.World) (what kubernetes.Wor
 	}
 	what = c.Pods(w)
 	what.Tools = cmp.Or(set["tools"], "busybox:1.37-musl")
+	if what.Privileged, err = strconv.ParseBool(cmp.Or(set[privileged], "false")); err != nil {
+		return what, fmt.Errorf("%s: %q: want true or false", privileged, set[privileged])
+	}
 	if Lodged(set) {
 		what.Theirs, err = theirs(set)
 		return what, err

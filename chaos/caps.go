@@ -84,6 +84,12 @@ type Excuser interface {
 	Excuse(lacks Caps) error
 }
 
+// A Refuser is a cluster that cannot suffer every kind of fault that its [Caps] stand for. It says
+// why of a kind, such as "swizzle"; nil: it can.
+type Refuser interface {
+	Refuses(kind string) error
+}
+
 // offers says why the cluster can never suffer what takes these caps.
 func offers(c bench.Cluster, need Caps) error {
 	lacks := CapsOf(c).Lacks(need)
@@ -189,6 +195,8 @@ type LinkHarm struct {
 	Reordered  uint64 // messages that it held back until a later one had arrived
 	Broken     uint64 // connections that it broke, where there are such
 	Appends    uint64 // messages with log entries that it made vanish, beside those of Dropped
+
+	Uncounted bool // whoever hurt the link does not tell what that did
 }
 
 // A Linker hurts the link from one node to another, in that direction. Faults
@@ -219,6 +227,8 @@ type DiskHarm struct {
 	Failed uint64        // operations that it made fail: the node that met them has stopped
 	Torn   uint64        // bytes that a power cut left in doubt
 	Kept   uint64        // and those that are in their place, right or wrong
+
+	Uncounted bool // whoever hurt the disk does not tell what that did
 }
 
 // A Disker hurts a node's stable storage. Faults add up, as with [Linker]. A node

@@ -68,6 +68,13 @@ func unable(c bench.Cluster, f Fault) error {
 	if err := offers(c, f.Needs()); err != nil {
 		return err
 	}
+	if r, ok := c.(Refuser); ok {
+		for _, part := range partsOf(f) {
+			if err := r.Refuses(part.kind.Name); err != nil {
+				return err
+			}
+		}
+	}
 	if p := PointOf(f); p != "" && !slices.Contains(c.(Pointer).Points(), p) {
 		return errors.New("the system has no protocol point " + p)
 	}

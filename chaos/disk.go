@@ -54,6 +54,7 @@ func (s *slowed) Heal(context.Context) error {
 		harm := heal()
 		s.total.Syncs += harm.Syncs
 		s.total.Added += harm.Added
+		s.total.Uncounted = s.total.Uncounted || harm.Uncounted
 		if harm.Syncs > 0 {
 			s.bitten++
 		}
@@ -70,6 +71,8 @@ func (s *slowed) Evidence() string {
 	nodes := say.Count(len(s.nodes), "node")
 	switch {
 	case s.total.Syncs > 0:
+	case s.sure && s.total.Uncounted:
+		return fmt.Sprintf("the disk of %s was %s; forced writes were not counted", nodes, was)
 	case s.sure:
 		return fmt.Sprintf("the disk of %s was %s, and nothing was forced to it", nodes, was)
 	default:

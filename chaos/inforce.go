@@ -6,7 +6,8 @@ import "slices"
 // force, also where nothing met it: that a link was not used is the system's doing, and
 // what its clients saw is what such a cut costs it. Whether it was in force the cluster
 // itself must say. Without that, and for what strikes by chance, there is evidence only
-// in what a fault did.
+// in what a fault did. Where nobody counts that, the cluster's word is all there is, and
+// the evidence says so.
 
 // inForce reports whether the cluster says that it suffers all of these, each as
 // [Sufferer] has it.

@@ -11,12 +11,13 @@ import (
 
 // wounds are the links that one fault hurts, and what that did to each.
 type wounds struct {
-	linker Linker
-	names  []string
-	open   []wound           // hurt now, the oldest first
-	harm   map[wire]LinkHarm // done by those that are healed
-	cuts   []cutLink         // those that are healed
-	sure   LinkFault         // such a one was in force, as the cluster said, and nothing gets by it; zero: none
+	linker    Linker
+	names     []string
+	open      []wound           // hurt now, the oldest first
+	harm      map[wire]LinkHarm // done by those that are healed
+	cuts      []cutLink         // those that are healed
+	sure      LinkFault         // such a one was in force, as the cluster said; zero: none
+	uncounted bool              // the cluster does not tell what they did
 }
 
 type wound struct {
@@ -79,6 +80,7 @@ func (w *wounds) close(o wound, began time.Time) {
 		w.cuts = append(w.cuts, cutLink{o.wire, o.since, began})
 	}
 	done, now := w.harm[o.wire], o.heal()
+	w.uncounted = w.uncounted || now.Uncounted
 	w.harm[o.wire] = LinkHarm{
 		Dropped:    done.Dropped + now.Dropped,
 		Delayed:    done.Delayed + now.Delayed,
@@ -91,7 +93,7 @@ func (w *wounds) close(o wound, began time.Time) {
 
 // confirm asks whether what is hurt now is in force, until it was once.
 func (w *wounds) confirm() {
-	if w.sure != (LinkFault{}) || len(w.open) == 0 || !w.open[0].certain() {
+	if w.sure != (LinkFault{}) || len(w.open) == 0 {
 		return
 	}
 	var hurts []string
@@ -135,7 +137,9 @@ func (w *wounds) did() string {
 	links := say.Count(len(w.harm), "link")
 	switch {
 	case len(did) > 0:
-	case w.sure != (LinkFault{}):
+	case w.sure != (LinkFault{}) && w.uncounted:
+		return fmt.Sprintf("%v: %s; messages were not counted", w.sure, links)
+	case w.sure.certain():
 		return fmt.Sprintf("%v: %s, which no message tried", w.sure, links)
 	default:
 		return ""

@@ -62,7 +62,7 @@ var layers = []layer{
 	{dir: "adapters/replica/sim", ours: "bench adapters/disk adapters/machine adapters/replica adapters/replica/step", tests: "analysis/linear analysis/txn"},
 	{dir: "adapters/host", ours: "bench chaos adapters/disk adapters/link adapters/replica"},
 	{dir: "adapters/host/endpoints", ours: "adapters/host"},
-	{dir: "adapters/host/kubernetes", ours: "chaos adapters/host adapters/host/internal/parcel adapters/host/kubernetes/internal/api", libs: "go.yaml.in/yaml/v4", tests: "adapters/host/kubernetes/internal/api/apitest"},
+	{dir: "adapters/host/kubernetes", ours: "chaos adapters/host adapters/host/internal/agent adapters/host/internal/fleet adapters/host/internal/parcel adapters/host/kubernetes/internal/api", libs: "go.yaml.in/yaml/v4", tests: "adapters/host/ssh adapters/host/kubernetes/internal/api/apitest"},
 	{dir: "adapters/host/kubernetes/internal/api", libs: "go.yaml.in/yaml/v4", tests: "adapters/host/kubernetes/internal/api/apitest"},
 	{dir: "adapters/host/kubernetes/internal/api/apitest"},
 	{dir: "adapters/host/inproc", ours: "bench chaos adapters/host adapters/clock adapters/disk adapters/link adapters/replica internal/agenda", tests: "adapters/single adapters/machine"},

@@ -119,7 +119,9 @@ const Endpoints = "endpoints"
 const Kubernetes = "kubernetes"
 
 // Unmetered reports whether nodes run where nobody tells what they use of a processor.
-func (f *Facts) Unmetered() bool { return f.Host == Endpoints || f.Host == Kubernetes }
+func (f *Facts) Unmetered() bool {
+	return f.Host == Endpoints || f.Host == Kubernetes && (f.Usage == nil || f.Usage.Servers == nil)
+}
 
 // An Interrupted is what a trial would have been beyond its Duration.
 type Interrupted struct {

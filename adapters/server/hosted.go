@@ -42,7 +42,7 @@ type guest struct {
 }
 
 // OfHosted is what a cluster can suffer wherever a site keeps its nodes running. Such a site may be
-// a [chaos.Replacer] and a [chaos.Linker], too.
+// a [chaos.Replacer], a [chaos.Linker] and a [chaos.Disker], too.
 const OfHosted = chaos.CanCrash | chaos.CanStop | chaos.CanPause | chaos.CanRun
 
 // Host returns a function that waits until all nodes answer at the places of the world's site.

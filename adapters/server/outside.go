@@ -20,6 +20,9 @@ func (o outside) offers(nodes int) (caps chaos.Caps) {
 	if _, ok := o.by.(chaos.Linker); ok && o.Excuse(chaos.CanLink) == nil && nodes > 1 {
 		caps |= chaos.CanLink | chaos.CanLead
 	}
+	if _, ok := o.by.(chaos.Disker); ok && o.Excuse(chaos.CanDisk) == nil {
+		caps |= chaos.CanDisk
+	}
 	if _, ok := o.is.(Transferrer); ok {
 		caps |= chaos.CanTransfer
 	}
@@ -32,6 +35,19 @@ func (o outside) Excuse(lacks chaos.Caps) error {
 		return e.Excuse(lacks)
 	}
 	return nil
+}
+
+// Refuses implements [chaos.Refuser].
+func (o outside) Refuses(kind string) error {
+	if r, ok := o.by.(chaos.Refuser); ok {
+		return r.Refuses(kind)
+	}
+	return nil
+}
+
+// HurtDisk implements [chaos.Disker].
+func (o outside) HurtDisk(node string, f chaos.DiskFault) (func() chaos.DiskHarm, error) {
+	return o.by.(chaos.Disker).HurtDisk(node, f)
 }
 
 // HurtLink implements [chaos.Linker].

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"nines/adapters/host/kubernetes"
@@ -72,10 +74,18 @@ func thatKubernetes() (*kubernetes.Cluster, error) {
 
 // toPods makes ready what a trial in pods needs.
 func (c *child) toPods(ctx context.Context, p assembly.Trial, say func(format string, args ...any)) error {
-	if err := accepted(ctx, p); err != nil {
+	x, err := assembly.Specify(p)
+	if err != nil {
 		return badInput{err}
 	}
-	if err := c.clients(ctx, say); err != nil || p.Scenario.Load.Agents == 0 {
+	what, err := x.Pods()
+	if err != nil {
+		return badInput{err}
+	}
+	if err := accepted(ctx, len(x.Nodes), what); err != nil {
+		return badInput{err}
+	}
+	if err := c.clients(ctx, say); err != nil || what.Load == 0 && !what.Privileged {
 		return err
 	}
 	if ok, err := kubernetes.Portable(c.program); ok || err != nil {
@@ -85,22 +95,14 @@ func (c *child) toPods(ctx context.Context, p assembly.Trial, say func(format st
 }
 
 // accepted asks Kubernetes whether it would run the nodes of a trial.
-func accepted(ctx context.Context, p assembly.Trial) error {
-	x, err := assembly.Specify(p)
-	if err != nil {
-		return err
-	}
-	what, err := x.Pods()
-	if err != nil {
-		return err
-	}
+func accepted(ctx context.Context, nodes int, what kubernetes.Workload) error {
 	on, err := thatKubernetes()
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, 20*time.Second, errors.New("it does not answer"))
 	defer cancel()
-	return on.Check(ctx, len(x.Nodes), what)
+	return on.Check(ctx, nodes, what)
 }
 
 type k8sCmd struct {
@@ -120,7 +122,7 @@ func (c *manifestsCmd) Run(t terminal) error {
 	if err != nil {
 		return err
 	}
-	printed := make(map[string]bool)
+	var all []string
 	for _, p := range assembly.List(s) {
 		x, err := assembly.Specify(p)
 		if err != nil {
@@ -134,16 +136,10 @@ func (c *manifestsCmd) Run(t terminal) error {
 		if err != nil {
 			return err
 		}
-		if printed[text] {
-			continue
-		}
-		if len(printed) > 0 {
-			text = "---\n" + text
-		}
-		printed[text] = true
-		if _, err := fmt.Fprint(t.out, text); err != nil {
-			return err
+		if !slices.Contains(all, text) {
+			all = append(all, text)
 		}
 	}
-	return nil
+	_, err = fmt.Fprint(t.out, strings.Join(all, "---\n"))
+	return err
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // linkedPods makes what starts the server of a trial in pods, and its load agents.
-func linkedPods(x *assembly.Spec) (func(host.World) (bench.Cluster, error), error) {
+func linkedPods(x *assembly.Spec, p *server.Program) (func(host.World) (bench.Cluster, error), error) {
 	what, err := x.Pods()
 	if err != nil {
 		return nil, badInput{err}
@@ -34,10 +34,15 @@ func linkedPods(x *assembly.Spec) (func(host.World) (bench.Cluster, error), erro
 	var site *kubernetes.Site
 	x.Open = func(w host.World) (host.Site, error) {
 		s, err := on.Open(w, what)
-		site = s
+		if site = s; err == nil && what.Privileged {
+			return s.Machines(w)
+		}
 		return s, err
 	}
 	x.Hire = func(ctx context.Context) (io.ReadWriteCloser, error) { return site.Hire(ctx, self(), "agent") }
+	if what.Privileged {
+		return linkedAs(x, p)
+	}
 	return func(w host.World) (bench.Cluster, error) {
 		s, err := clients.InPods(x.System.Name, x.Settings, site.Dial, false, nobody)
 		if err != nil {

@@ -84,3 +84,14 @@ func TestManifests(t *testing.T) {
 		}
 	}
 }
+
+// TestPrivileged: only those pods have privileges for which they were asked.
+func TestPrivileged(t *testing.T) {
+	out, errs, code := nines(t, "k8s", "manifests", "servers", "--set", "systems=[etcd, {system: etcd, label: hurt, privileged: true}]")
+	if code != exitFine || strings.Count(out, "kind: StatefulSet") != 2 || strings.Count(out, "privileged: true") != 1 {
+		t.Errorf("exit code %d: %s%s", code, out, errs)
+	}
+	if _, errs, code := nines(t, "k8s", "manifests", "--set", "systems[0].privileged=please"); code != exitBadInput || !strings.Contains(errs, "want true or false") {
+		t.Errorf("exit code %d: %s", code, errs)
+	}
+}

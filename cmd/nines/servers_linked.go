@@ -28,12 +28,12 @@ func linked(x *assembly.Spec) (func(host.World) (bench.Cluster, error), error) {
 	if x.Host().Shared {
 		return linkedThere(x)
 	}
-	if x.Host().Name == assembly.Kubernetes {
-		return linkedPods(x)
-	}
 	sys, err := adapters.Lookup(x.System.Name)
 	if err != nil {
 		return nil, err
+	}
+	if x.Host().Name == assembly.Kubernetes {
+		return linkedPods(x, sys.Program)
 	}
 	if isThere(x.Trial, &sys, x.Settings) {
 		return linkedAs(x, sys.Program)

@@ -15,7 +15,7 @@ import (
 const Kubernetes = results.Kubernetes
 
 func onKubernetes() Host {
-	return Host{Name: Kubernetes, Caps: server.OfHosted | chaos.CanTransfer | chaos.CanReplace | chaos.CanLink | chaos.CanLead, Systems: []string{"etcd"}}
+	return Host{Name: Kubernetes, Caps: server.Caps | server.OfHosted | chaos.CanTransfer | chaos.CanReplace, Systems: []string{"etcd"}}
 }
 
 // Pods is what they run.

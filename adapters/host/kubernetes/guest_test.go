@@ -126,6 +126,11 @@ func (f *fake) exec(t *testing.T, w http.ResponseWriter, r *http.Request) {
 	conn := apitest.Upgrade(t, w, r)
 	defer conn.Close()
 	argv := r.URL.Query()["command"]
+	for i, word := range argv {
+		if strings.HasPrefix(word, "/nines/") || strings.HasPrefix(word, "/data/") {
+			argv[i] = f.root + word
+		}
+	}
 	cmd := exec.Command(argv[0], argv[1:]...)
 	in, err := cmd.StdinPipe()
 	if err != nil {
@@ -142,7 +147,7 @@ func (f *fake) exec(t *testing.T, w http.ResponseWriter, r *http.Request) {
 			_, _ = in.Write(text[1:])
 		}
 	}()
-	cmd.Stdout = says{conn}
+	cmd.Stdout, cmd.Stderr = says{conn, "\x01"}, says{conn, "\x02"}
 	status := `{"status": "Success"}`
 	if err := cmd.Run(); err != nil {
 		status = `{"status": "Failure", "message": "it failed"}`
@@ -150,10 +155,13 @@ func (f *fake) exec(t *testing.T, w http.ResponseWriter, r *http.Request) {
 	_, _ = conn.Write(apitest.Frame(2, "\x03"+status))
 }
 
-// says is what a command prints.
-type says struct{ io.Writer }
+// says is what a command prints on a channel.
+type says struct {
+	io.Writer
+	channel string
+}
 
 func (s says) Write(text []byte) (int, error) {
-	_, err := s.Writer.Write(apitest.Frame(2, "\x01"+string(text)))
+	_, err := s.Writer.Write(apitest.Frame(2, s.channel+string(text)))
 	return len(text), err
 }

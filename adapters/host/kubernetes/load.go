@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"nines/adapters/host/internal/parcel"
+	"nines/adapters/host/kubernetes/internal/api"
 )
 
 // Hire runs a program of this machine in the next of the pods for load agents, and returns its standard
@@ -37,16 +38,25 @@ func (s *Site) Hire(ctx context.Context, program string, args ...string) (io.Rea
 		s.packed[program] = packed
 	}
 	const there = "/nines/nines"
-	unpack := fmt.Sprintf("head -c %d | gunzip -c >%s && chmod 755 %s", len(packed), there, there)
-	if _, err := s.api.Exec(ctx, pod, "load", packed, "/bin/busybox", "sh", "-c", unpack); err != nil {
-		return nil, fmt.Errorf("copy %s to pod %s: %w", program, pod, err)
-	}
-	p, err := s.api.Start(ctx, pod, "load", append([]string{there}, args...)...)
+	p, err := s.bring(ctx, container{pod, "load", "/bin/busybox"}, packed, append([]string{there}, args...))
 	if err != nil {
 		return nil, fmt.Errorf("run a load agent in pod %s: %w", pod, err)
 	}
 	s.hired++
 	return p, nil
+}
+
+// A container is one of a pod, with the path of its busybox.
+type container struct{ pod, name, busybox string }
+
+// bring unpacks a program at the path that argv begins with, and starts it. It is forced to the disk
+// first, which else the kernel would do in the midst of the trial.
+func (s *Site) bring(ctx context.Context, c container, packed []byte, argv []string) (*api.Process, error) {
+	const unpack = `$0 mkdir -p "${1%/*}" && $0 head -c $2 | $0 gunzip -c >"$1" && $0 chmod 755 "$1" && $0 sync "$1"`
+	if _, err := s.api.Exec(ctx, c.pod, c.name, packed, c.busybox, "sh", "-c", unpack, c.busybox, argv[0], fmt.Sprint(len(packed))); err != nil {
+		return nil, fmt.Errorf("copy the program: %w", err)
+	}
+	return s.api.Start(ctx, c.pod, c.name, argv...)
 }
 
 // Portable reports whether a program runs wherever there is a kernel like this one, as it does in

@@ -22,6 +22,9 @@ type Workload struct {
 	Port   int    // where clients are served
 	Load   int    // pods for load agents
 	Ready  string // the path at which a node says over HTTP that it serves; "": it has none
+	// Privileged has the pods wait for an agent, which may do anything to their machines: see [Site.Machines].
+	// Ready and Args mean nothing then.
+	Privileged bool
 	// Args are the program and its arguments, of nodes that find each other by these names.
 	// In them $(HOST) is that of the node itself.
 	Args func(hosts []string) []string
@@ -35,6 +38,12 @@ var (
 	manifests string
 	//go:embed server.sh
 	script string
+)
+
+// Paths in the pod of a server.
+const (
+	dataDir = "/data"
+	busybox = "/nines/busybox"
 )
 
 // Labels.

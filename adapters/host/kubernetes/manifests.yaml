@@ -70,6 +70,12 @@ spec:
       - name: server
         image: {{json .Image}}
         workingDir: /data
+{{- if .Privileged}}
+        # nines brings an agent, which runs the server. It needs the privileges for namespaces of processes, routes
+        # in the pod's own network, and a file system on /dev/fuse.
+        command: [/nines/busybox, sh, -c, "trap exit TERM; /nines/busybox sleep 2147483647 & wait"]
+        securityContext: {privileged: true, runAsNonRoot: false, runAsUser: 0, runAsGroup: 0}
+{{- else}}
         command:
         - /nines/busybox
         - sh
@@ -87,6 +93,7 @@ spec:
         readinessProbe: {periodSeconds: 1, timeoutSeconds: 1, httpGet: {path: {{json .Ready}}, port: client}}
 {{- end}}
         securityContext: *least
+{{- end}}
         terminationMessagePolicy: FallbackToLogsOnError
         volumeMounts:
         - {name: data, mountPath: /data}

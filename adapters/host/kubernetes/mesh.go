@@ -2,21 +2,37 @@ package kubernetes
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"nines/adapters/host/kubernetes/internal/api"
 	"nines/chaos"
 )
 
-// Links are hurt by Chaos Mesh, where it is installed: by an object for each fault of a link. It
-// belongs to the job as all others do, so Chaos Mesh heals the link when nines is gone.
+// Links and disks are hurt by Chaos Mesh, where it is installed: by an object for each fault of one.
+// It belongs to the job as all others do, so Chaos Mesh heals the fault when nines is gone.
 
-// meshed is where its faults of links are.
-var meshed = api.Kind{Group: "chaos-mesh.org/v1alpha1", Plural: "networkchaos"}
+const meshGroup = "chaos-mesh.org/v1alpha1"
+
+// Its kinds of objects.
+const (
+	networkChaos = "NetworkChaos"
+	ioChaos      = "IOChaos"
+)
+
+// meshed is where those of a kind are.
+func meshed(kind string) api.Kind { return api.Kind{Group: meshGroup, Plural: strings.ToLower(kind)} }
+
+// findMesh returns the kinds that are there for us.
+func (s *Site) findMesh(ctx context.Context) []string {
+	return slices.DeleteFunc([]string{networkChaos, ioChaos}, func(kind string) bool {
+		return s.api.Get(ctx, meshed(kind), "", url.Values{"limit": {"1"}}, nil) != nil
+	})
+}
 
 // hurtIs names the annotation that says what such an object does, as [chaos.Sufferer] has it.
 const hurtIs = "nines/hurts"
@@ -32,11 +48,13 @@ func harm(f chaos.LinkFault) (api.Object, error) {
 		return api.Object{"action": "partition"}, nil
 	case chaos.LinkFault{Delay: f.Delay, Jitter: f.Jitter}:
 		return api.Object{"action": "delay", "delay": api.Object{"latency": f.Delay.String(), "jitter": f.Jitter.String(), "correlation": independent}}, nil
+	case chaos.LinkFault{Loss: f.Loss}:
+		return api.Object{"action": "loss", "loss": api.Object{"loss": strconv.FormatFloat(100*f.Loss, 'f', -1, 32), "correlation": independent}}, nil
 	case chaos.LinkFault{Rate: f.Rate}:
 		backlog := int64(chaos.Backlog.Seconds() * float64(f.Rate))
 		return api.Object{"action": "bandwidth", "bandwidth": api.Object{"rate": fmt.Sprint(f.Rate, "bps"), "limit": max(1, backlog), "buffer": 10000}}, nil
 	}
-	return nil, fmt.Errorf("%v: Chaos Mesh has no such fault, or does not say what it did", f)
+	return nil, fmt.Errorf("%v: Chaos Mesh has no such fault", f)
 }
 
 // HurtLink implements [chaos.Linker].
@@ -45,61 +63,78 @@ func (s *Site) HurtLink(from, to string, f chaos.LinkFault) (func() chaos.LinkHa
 	if err != nil {
 		return nil, err
 	}
-	at := func(node string) api.Object {
-		return api.Object{"pods": api.Object{s.api.Namespace: []string{s.pods[node]}}}
+	spec["direction"], spec["target"] = "to", api.Object{"mode": "all", "selector": s.selector(to)}
+	heal, err := s.order(networkChaos, from, spec, fmt.Sprintf("link %s -> %s (%v)", from, to, f))
+	if err != nil {
+		return nil, err
 	}
-	spec["mode"], spec["selector"] = "all", at(from)
-	spec["direction"], spec["target"] = "to", api.Object{"mode": "all", "selector": at(to)}
+	return func() chaos.LinkHarm { heal(); return chaos.LinkHarm{Uncounted: true} }, nil
+}
+
+// HurtDisk implements [chaos.Disker].
+func (s *Site) HurtDisk(node string, f chaos.DiskFault) (func() chaos.DiskHarm, error) {
+	if f != (chaos.DiskFault{SyncDelay: f.SyncDelay}) {
+		return nil, fmt.Errorf("%v: Chaos Mesh has no such fault", f)
+	}
+	heal, err := s.order(ioChaos, node, api.Object{
+		"action": "latency", "delay": f.SyncDelay.String(), "methods": []string{"fsync", "fsyncdir"}, "percent": 100,
+		"containerNames": []string{"server"}, "volumePath": dataDir,
+	}, fmt.Sprintf("disk of %s (%v)", node, f))
+	if err != nil {
+		return nil, err
+	}
+	return func() chaos.DiskHarm { heal(); return chaos.DiskHarm{Uncounted: true} }, nil
+}
+
+func (s *Site) selector(node string) api.Object {
+	return api.Object{"pods": api.Object{s.api.Namespace: []string{s.pods[node]}}}
+}
+
+// order has Chaos Mesh do something to the pod of a node, which [Site.Hurts] says in these words.
+func (s *Site) order(kind, node string, spec api.Object, words string) (heal func(), err error) {
+	spec["mode"], spec["selector"] = "all", s.selector(node)
 	s.mu.Lock()
 	s.faults++
 	name := fmt.Sprintf("%s-%d", s.name, s.faults)
 	s.mu.Unlock()
 	o := api.Object{
-		"apiVersion": meshed.Group, "kind": "NetworkChaos", "spec": spec,
-		"metadata": api.Object{
-			"name": name, "labels": labels(s.name), "ownerReferences": s.owner,
-			"annotations": api.Object{hurtIs: fmt.Sprintf("link %s -> %s (%v)", from, to, f)},
-		},
+		"apiVersion": meshGroup, "kind": kind, "spec": spec,
+		"metadata": api.Object{"name": name, "labels": labels(s.name), "ownerReferences": s.owner, "annotations": api.Object{hurtIs: words}},
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), promptly)
 	defer cancel()
-	if err := s.api.Create(ctx, meshed, o, nil); err != nil {
+	if err := s.api.Create(ctx, meshed(kind), o, nil); err != nil {
 		return nil, err
 	}
-	return func() chaos.LinkHarm {
+	return func() {
 		ctx, cancel := context.WithTimeout(context.Background(), promptly)
 		defer cancel()
-		if err := s.api.Delete(ctx, meshed, name); err != nil { // then it goes on, as Hurts will say
-			s.told(from, fmt.Sprintf("%s could not be removed: %v", name, err))
+		if err := s.api.Delete(ctx, meshed(kind), name); err != nil { // then it goes on, as Hurts will say
+			s.told(node, fmt.Sprintf("%s could not be removed: %v", name, err))
 		}
-		return chaos.LinkHarm{} // it does not count
 	}, nil
 }
 
 // Hurts implements [chaos.Sufferer]: it lists what Chaos Mesh says is in force.
 func (s *Site) Hurts() (all []string) {
-	if s.Excuse(chaos.CanLink) != nil {
-		return nil
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), promptly)
 	defer cancel()
-	var list struct {
-		Items []struct {
-			Metadata struct{ Annotations map[string]string }
-			Status   struct {
-				Conditions []struct{ Type, Status string }
+	type condition struct{ Type, Status string }
+	for _, kind := range s.mesh {
+		var list struct {
+			Items []struct {
+				Metadata struct{ Annotations map[string]string }
+				Status   struct{ Conditions []condition }
 			}
 		}
-	}
-	if err := s.api.Get(ctx, meshed, "", url.Values{"labelSelector": {instance + "=" + s.name}}, &list); err != nil {
-		return []string{"links, of which Chaos Mesh tells nothing: " + err.Error()}
-	}
-	for _, o := range list.Items {
-		if slices.ContainsFunc(o.Status.Conditions, func(c struct{ Type, Status string }) bool { return c.Type == "AllInjected" && c.Status == "True" }) {
-			all = append(all, o.Metadata.Annotations[hurtIs])
+		if err := s.api.Get(ctx, meshed(kind), "", url.Values{"labelSelector": {instance + "=" + s.name}}, &list); err != nil {
+			all = append(all, fmt.Sprintf("%s, of which Chaos Mesh tells nothing: %v", kind, err))
+		}
+		for _, o := range list.Items {
+			if slices.Contains(o.Status.Conditions, condition{"AllInjected", "True"}) {
+				all = append(all, o.Metadata.Annotations[hurtIs])
+			}
 		}
 	}
 	return all
 }
-
-var errNoMesh = errors.New("links between pods are hurt by Chaos Mesh, which is not there, or not for you to use")

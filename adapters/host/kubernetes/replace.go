@@ -11,20 +11,6 @@ import (
 	"nines/chaos"
 )
 
-// Excuse implements [chaos.Excuser].
-func (s *Site) Excuse(lacks chaos.Caps) error {
-	if lacks&(chaos.CanLink|chaos.CanLead) != 0 && !s.mesh {
-		return errNoMesh
-	}
-	if lacks&(chaos.CanDisk|chaos.CanKill) != 0 {
-		return errors.New("nobody can hurt the disk of a pod: want the host sandbox or ssh")
-	}
-	if lacks&chaos.CanReplace != 0 && !s.lasts {
-		return errors.New("a pod that is replaced would have lost its data: want a disk that stays, such as volume: 1Gi")
-	}
-	return nil
-}
-
 // Replace implements [chaos.Replacer].
 func (s *Site) Replace(ctx context.Context, how chaos.Replacement, nodes []string) (func(context.Context) (string, error), error) {
 	before := make(map[string]string) // the ids of the pods that go

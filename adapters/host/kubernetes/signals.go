@@ -28,7 +28,7 @@ func (s *Site) do(ctx context.Context, node, script string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
-	_, err := s.api.Exec(ctx, pod, "server", nil, "/nines/busybox", "sh", "-c", script)
+	_, err := s.api.Exec(ctx, pod, "server", nil, busybox, "sh", "-c", script)
 	if err != nil {
 		return fmt.Errorf("run a command in pod %s: %w", pod, err)
 	}

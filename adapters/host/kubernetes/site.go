@@ -1,5 +1,6 @@
 // Package kubernetes is the host of clusters whose nodes are the pods of a StatefulSet. Kubernetes
-// keeps them running; nines asks it to end, freeze and replace them.
+// keeps them running; nines asks it to end, freeze and replace them. Pods that may be privileged are
+// machines instead, on which an agent of ours runs the servers: see [Site.Machines].
 //
 // All objects belong to a job that runs nothing and has a deadline, which nines moves on while it
 // lives. So they are gone soon after it, however it ends.
@@ -57,6 +58,21 @@ func (c *Cluster) Check(ctx context.Context, nodes int, what Workload) error {
 			return fmt.Errorf("kubernetes, namespace %s: %w", c.api.Namespace, err)
 		}
 	}
+	if what.Privileged {
+		return c.allowsPrivileges(ctx, what.Image)
+	}
+	return nil
+}
+
+// allowsPrivileges asks for a privileged pod. A StatefulSet of such pods is accepted where they are not.
+func (c *Cluster) allowsPrivileges(ctx context.Context, image string) error {
+	err := c.api.Try(ctx, api.Pods, api.Object{
+		"apiVersion": "v1", "kind": "Pod", "metadata": api.Object{"name": "nines-check"},
+		"spec": api.Object{"containers": []api.Object{{"name": "server", "image": image, "securityContext": api.Object{"privileged": true}}}},
+	})
+	if err != nil {
+		return fmt.Errorf("kubernetes, namespace %s: %w: want one that allows privileged pods, or remove the setting privileged", c.api.Namespace, err)
+	}
 	return nil
 }
 
@@ -70,7 +86,7 @@ type Site struct {
 	hired  int               // of them; who hires does it one by one
 	packed map[string][]byte // programs that were brought there, by path
 	lasts  bool              // what a pod has written is there for its successor
-	mesh   bool              // Chaos Mesh is there
+	mesh   []string          // the kinds of Chaos Mesh that are there
 	owner  []api.Object      // of all but itself
 	places []host.Place
 	pods   map[string]string // by the node's name
@@ -86,7 +102,7 @@ type Site struct {
 	mu     sync.Mutex
 	seen   map[string]*api.Pod  // by name
 	ran    map[string]time.Time // likewise: since when it has
-	faults int                  // of links, so far
+	faults int                  // ordered of Chaos Mesh, so far
 	news   chan struct{}        // closed when there are some
 }
 
@@ -135,7 +151,7 @@ func (s *Site) open(what Workload, labels ...string) error {
 	s.rest = rest
 	within, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("not within %v", patience))
 	defer cancel()
-	s.mesh = s.api.Get(within, meshed, "", url.Values{"limit": {"1"}}, nil) == nil
+	s.mesh = s.findMesh(within)
 	err := s.create(within, what)
 	if err == nil {
 		for _, l := range labels {
@@ -277,13 +293,21 @@ func (s *Site) Dial(ctx context.Context, address string) (net.Conn, error) {
 		return nil, err
 	}
 	pod, _, _ := strings.Cut(at, ".")
-	s.mu.Lock()
-	p := s.seen[pod]
-	s.mu.Unlock()
-	if p == nil || p.Status.PodIP == "" {
-		return nil, fmt.Errorf("pod %s has no address at the moment", pod)
+	ip, err := s.address(pod)
+	if err != nil {
+		return nil, err
 	}
-	return new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(p.Status.PodIP, port))
+	return new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(ip, port))
+}
+
+// address is that which a pod has now.
+func (s *Site) address(pod string) (string, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if p := s.seen[pod]; p != nil && p.Status.PodIP != "" {
+		return p.Status.PodIP, nil
+	}
+	return "", fmt.Errorf("pod %s has no address at the moment", pod)
 }
 
 // Places implements [host.Site]. Clients reach a node through [Site.Dial].

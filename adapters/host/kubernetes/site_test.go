@@ -2,6 +2,7 @@ package kubernetes_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -19,10 +20,17 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
+	"nines/adapters/host/ssh"
 	"nines/chaos"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+// The program is also the agent in privileged pods.
+func TestMain(m *testing.M) {
+	if code, mine := ssh.Main(os.Args, os.Stderr); mine {
+		os.Exit(code)
+	}
+	goleak.VerifyTestMain(m)
+}
 
 // A fake is a cluster that keeps what it is given, and makes a pod for each replica.
 type fake struct {
@@ -31,6 +39,7 @@ type fake struct {
 	mesh   bool       // Chaos Mesh is there, and does what it is asked to
 	theirs []object   // pods that are there already
 	runs   *testing.T // the test that runs commands of pods; nil: they have no shell
+	root   string     // the folder in which these have /nines and /data
 
 	running sync.WaitGroup // commands
 
@@ -53,8 +62,8 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.exec(f.runs, w, r)
 	case strings.Contains(r.URL.Path, "chaos-mesh.org") && !f.mesh:
 		w.WriteHeader(http.StatusNotFound)
-	case strings.HasSuffix(r.URL.Path, "networkchaos") && r.Method == http.MethodGet:
-		f.hurts(w)
+	case strings.HasSuffix(name, "chaos") && r.Method == http.MethodGet:
+		f.hurts(w, name)
 	case name == "pods" && r.Method == http.MethodGet && f.theirs != nil:
 		f.lists(w, r)
 	case r.URL.Query().Has("watch"):
@@ -113,13 +122,13 @@ func (f *fake) make(w http.ResponseWriter, r *http.Request) {
 }
 
 // hurts tells what Chaos Mesh does.
-func (f *fake) hurts(w http.ResponseWriter) {
+func (f *fake) hurts(w http.ResponseWriter, plural string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	items := []object{}
 	for _, o := range f.made {
 		name := o["metadata"].(object)["name"].(string)
-		if o["kind"] == "NetworkChaos" && !slices.ContainsFunc(f.gone, func(path string) bool { return strings.Contains(path, "/"+name+"?") }) {
+		if strings.EqualFold(o["kind"].(string), plural) && !slices.ContainsFunc(f.gone, func(path string) bool { return strings.Contains(path, "/"+name+"?") }) {
 			o["status"] = object{"conditions": []object{{"type": "AllInjected", "status": "True"}}}
 			items = append(items, o)
 		}
@@ -264,7 +273,8 @@ func TestLinks(t *testing.T) {
 	for want, fault := range map[string]chaos.LinkFault{
 		`"action":"partition"`: {Cut: true},
 		`"delay":{"correlation":"0","jitter":"1ms","latency":"20ms"}`: {Delay: 20 * time.Millisecond, Jitter: time.Millisecond},
-		`"rate":"1000000bps"`: {Rate: 1e6},
+		`"loss":{"correlation":"0","loss":"7"}`:                       {Loss: 0.07},
+		`"rate":"1000000bps"`:                                         {Rate: 1e6},
 	} {
 		f := &fake{status: running, mesh: true}
 		s, err := open(t, f, 1)
@@ -278,20 +288,56 @@ func TestLinks(t *testing.T) {
 		made := f.made[len(f.made)-1]
 		name := f.made[0]["metadata"].(object)["name"]
 		spec, _ := json.Marshal(made["spec"])
-		ways := fmt.Sprintf(`"direction":"to","mode":"all","selector":{"pods":{"lab":["%[1]s-0"]}},"target":{"mode":"all","selector":{"pods":{"lab":["%[1]s-1"]}}}`, name)
-		if !strings.Contains(string(spec), want) || !strings.Contains(string(spec), ways) || made["metadata"].(object)["ownerReferences"] == nil {
+		ways := fmt.Sprintf(`"selector":{"pods":{"lab":["%[1]s-0"]}},"target":{"mode":"all","selector":{"pods":{"lab":["%[1]s-1"]}}}`, name)
+		if !strings.Contains(string(spec), want) || !strings.Contains(string(spec), ways) || made["spec"].(object)["direction"] != "to" || made["spec"].(object)["mode"] != "all" || made["metadata"].(object)["ownerReferences"] == nil {
 			t.Errorf("%v: asked for %v, want %s and %s", fault, made, want, ways)
 		}
 		if got := s.Hurts(); len(got) != 1 || got[0] != fmt.Sprintf("link n1 -> n2 (%v)", fault) {
 			t.Errorf("%v: it hurts %q", fault, got)
 		}
-		heal()
+		if harm := heal(); !harm.Uncounted {
+			t.Errorf("%v: it claims to have counted %+v", fault, harm)
+		}
 		if got := s.Hurts(); len(got) > 0 {
 			t.Errorf("%v: healed, it hurts %q", fault, got)
 		}
 		if err := s.Close(); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+// TestDisks: Chaos Mesh slows forced writes and no others. What it cannot do is refused, with the way around.
+func TestDisks(t *testing.T) {
+	f := &fake{status: running, mesh: true}
+	s, err := open(t, f, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	heal, err := s.HurtDisk("n2", chaos.DiskFault{SyncDelay: 20 * time.Millisecond})
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec, _ := json.Marshal(f.made[len(f.made)-1]["spec"])
+	for _, want := range []string{`"delay":"20ms","methods":["fsync","fsyncdir"]`, `-1"]}},"volumePath":"/data"`} {
+		if !strings.Contains(string(spec), want) {
+			t.Errorf("asked for %s, want %s", spec, want)
+		}
+	}
+	if got := s.Hurts(); !slices.Equal(got, []string{"disk of n2 (slow-sync 20ms)"}) {
+		t.Errorf("it hurts %q", got)
+	}
+	if harm := heal(); !harm.Uncounted || len(s.Hurts()) > 0 {
+		t.Errorf("healed, it did %+v and hurts %q", harm, s.Hurts())
+	}
+	for _, err := range []error{s.Refuses("stall"), s.Excuse(chaos.CanKill)} {
+		if err == nil || !strings.Contains(err.Error(), "privileged: true") {
+			t.Errorf("of what it cannot do it says %v", err)
+		}
+	}
+	if err := errors.Join(s.Refuses("slow-sync"), s.Excuse(chaos.CanDisk)); err != nil {
+		t.Error(err)
 	}
 }
 

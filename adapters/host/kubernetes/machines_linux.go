@@ -1,0 +1,73 @@
+package kubernetes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+
+	"nines/adapters/host"
+	"nines/adapters/host/internal/agent"
+	"nines/adapters/host/internal/fleet"
+	"nines/chaos"
+)
+
+// Machines makes a machine of each pod of a privileged workload, as those are that SSH reaches: the
+// same agent runs the server there, and hurts its processes, links and disk. It ends with its
+// connection, and all faults with it. The result is a [host.Shell] that closes s, as a failure does.
+func (s *Site) Machines(w host.World) (host.Site, error) {
+	f, err := fleet.Open(w, func(node int, packed []byte) (fleet.Line, error) {
+		pod := s.pods[w.Nodes[node]]
+		line, err := s.agent(pod, packed)
+		if err != nil {
+			return line, fmt.Errorf("run an agent in pod %s: %w", pod, err)
+		}
+		return line, nil
+	}, fleet.Silence)
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return machines{f, s}, nil
+}
+
+// agent starts one in a pod, and waits until it is ready.
+func (s *Site) agent(pod string, packed []byte) (fleet.Line, error) {
+	ip, err := s.address(pod)
+	if err != nil {
+		return fleet.Line{}, err
+	}
+	at, err := netip.ParseAddr(ip)
+	if err != nil {
+		return fleet.Line{}, err
+	}
+	ctx, cancel := context.WithTimeoutCause(context.Background(), patience, fmt.Errorf("not within %v", patience))
+	defer cancel()
+	const dir = dataDir + "/agent"
+	p, err := s.bring(ctx, container{pod, "server", busybox}, packed, []string{dir + "/" + agent.Name, dir, fleet.Silence.String()})
+	if err != nil {
+		return fleet.Line{}, err
+	}
+	defer context.AfterFunc(ctx, func() { p.Close() })()
+	if _, err := io.ReadFull(p, make([]byte, len(agent.Ready+"\n"))); err != nil { // nobody else prints there
+		return fleet.Line{}, errors.Join(context.Cause(ctx), err, p.Close())
+	}
+	return fleet.Line{ReadWriteCloser: p, To: "pod " + pod, At: at}, nil
+}
+
+// machines are pods with agents.
+type machines struct {
+	*fleet.Site
+	pods *Site
+}
+
+// Excuse implements [chaos.Excuser].
+func (m machines) Excuse(lacks chaos.Caps) error {
+	if lacks&chaos.CanReplace != 0 {
+		return errors.New("a pod that is replaced would have no agent: remove the setting privileged")
+	}
+	return m.Site.Excuse(lacks)
+}
+
+// Close implements [host.Site].
+func (m machines) Close() error { return errors.Join(m.Site.Close(), m.pods.Close()) }
