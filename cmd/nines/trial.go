@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -99,8 +100,12 @@ func perform(ctx context.Context, in *results.Run, x *assembly.Spec, tell *telle
 	if x.Host().Simulated {
 		run = simulate
 	}
+	profiled, err := profile(files.Dir())
+	if err != nil {
+		return errors.Join(err, files.Discard(err.Error()))
+	}
 	result, err := run(ctx, x, files, tell, by)
-	if err == nil {
+	if err = cmp.Or(err, profiled()); err == nil {
 		err = putStacksAside(&result.Facts, files.Dir())
 	}
 	if err != nil {
