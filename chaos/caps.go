@@ -206,6 +206,13 @@ type Linker interface {
 	HurtLink(from, to string, f LinkFault) (heal func() LinkHarm, err error)
 }
 
+// A Distant [Linker] may take a round trip to hurt or heal a link. If it does, the links of a fault are
+// asked for side by side. One after the other, a leader would still reach one follower when it has lost
+// the other, whose shorter log can cost a second election.
+type Distant interface {
+	Distant() bool
+}
+
 // DiskFault is what is done to a node's stable storage.
 type DiskFault struct {
 	SyncDelay time.Duration // added to every forced write

@@ -1,9 +1,11 @@
 package chaos
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"nines/internal/say"
@@ -36,52 +38,76 @@ type turn struct {
 
 // take takes a turn.
 func (w *wounds) take(t turn) error {
-	began := time.Now()
 	w.confirm()
+	var over []wound
 	for _, x := range t.heal {
-		w.healOne(x, began)
-	}
-	old := len(w.open)
-	defer func() { // one instant for all: they count as cut when they all are
-		for i, now := old, time.Now(); i < len(w.open); i++ {
-			w.open[i].since = now
+		if i := slices.IndexFunc(w.open, func(o wound) bool { return o.wire == x }); i >= 0 {
+			over = append(over, w.open[i])
+			w.open = slices.Delete(w.open, i, i+1)
 		}
-	}()
-	for _, x := range t.hurt {
-		from, to := w.names[x.from], w.names[x.to]
+	}
+	w.close(over)
+	heals := make([]func() LinkHarm, len(t.hurt))
+	err := w.each(len(t.hurt), func(i int) error {
+		from, to := w.names[t.hurt[i].from], w.names[t.hurt[i].to]
 		heal, err := w.linker.HurtLink(from, to, t.with)
 		if err != nil {
 			return fmt.Errorf("link %s -> %s: %w", from, to, err)
 		}
-		w.open = append(w.open, wound{wire: x, LinkFault: t.with, heal: heal})
+		heals[i] = heal
+		return nil
+	})
+	now := time.Now() // one instant for all: they count as cut when they all are
+	for i, heal := range heals {
+		if heal != nil {
+			w.open = append(w.open, wound{t.hurt[i], t.with, now, heal})
+		}
 	}
-	return nil
+	return err
 }
 
-func (w *wounds) healOne(x wire, began time.Time) {
-	if i := slices.IndexFunc(w.open, func(o wound) bool { return o.wire == x }); i >= 0 {
-		w.close(w.open[i], began)
-		w.open = slices.Delete(w.open, i, i+1)
+// each does something to n links, and returns the first error: at once if they are [Distant], else in
+// their order, so that a seed repeats, and no further than that error.
+func (w *wounds) each(n int, do func(i int) error) error {
+	d, ok := w.linker.(Distant)
+	errs := make([]error, n)
+	var all sync.WaitGroup
+	for i := range n {
+		if ok && d.Distant() {
+			all.Go(func() { errs[i] = do(i) })
+		} else if errs[i] = do(i); errs[i] != nil {
+			break
+		}
 	}
+	all.Wait()
+	return cmp.Or(errs...)
 }
 
 func (w *wounds) healAll() {
-	began := time.Now()
 	w.confirm()
-	for _, o := range slices.Backward(w.open) {
-		w.close(o, began)
-	}
+	slices.Reverse(w.open)
+	w.close(w.open)
 	w.open = nil
 }
 
-// close heals a wound, in a turn that began at that instant.
-func (w *wounds) close(o wound, began time.Time) {
-	if o.severs() && began.After(o.since) {
-		w.cuts = append(w.cuts, cutLink{o.wire, o.since, began})
+// close heals wounds.
+func (w *wounds) close(over []wound) {
+	began := time.Now()
+	did := make([]LinkHarm, len(over))
+	_ = w.each(len(over), func(i int) error { did[i] = over[i].heal(); return nil })
+	for i, o := range over {
+		if o.severs() && began.After(o.since) {
+			w.cuts = append(w.cuts, cutLink{o.wire, o.since, began})
+		}
+		w.count(o.wire, did[i])
 	}
-	done, now := w.harm[o.wire], o.heal()
+}
+
+// count adds to what was done to a link.
+func (w *wounds) count(x wire, now LinkHarm) {
+	done := w.harm[x]
 	w.uncounted = w.uncounted || now.Uncounted
-	w.harm[o.wire] = LinkHarm{
+	w.harm[x] = LinkHarm{
 		Dropped:    done.Dropped + now.Dropped,
 		Delayed:    done.Delayed + now.Delayed,
 		Duplicated: done.Duplicated + now.Duplicated,

@@ -45,6 +45,9 @@ func (o outside) Refuses(kind string) error {
 	return nil
 }
 
+// Distant implements [chaos.Distant].
+func (outside) Distant() bool { return true }
+
 // HurtDisk implements [chaos.Disker].
 func (o outside) HurtDisk(node string, f chaos.DiskFault) (func() chaos.DiskHarm, error) {
 	return o.by.(chaos.Disker).HurtDisk(node, f)

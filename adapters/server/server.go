@@ -193,6 +193,12 @@ func (c *Cluster) Caps() chaos.Caps {
 	return caps
 }
 
+// Distant implements [chaos.Distant].
+func (c *Cluster) Distant() bool {
+	d, ok := c.site.(chaos.Distant)
+	return ok && d.Distant()
+}
+
 // Nodes implements [bench.Cluster].
 func (c *Cluster) Nodes() []string { return c.world.Nodes }
 

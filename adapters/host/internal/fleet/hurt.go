@@ -43,6 +43,9 @@ func (s *Site) Excuse(lacks chaos.Caps) error {
 func (s *Site) noLinks() error { return s.excuse(func(g agent.Ground) string { return g.Links }) }
 func (s *Site) noDisks() error { return s.excuse(func(g agent.Ground) string { return g.Disk }) }
 
+// Distant implements [chaos.Distant].
+func (*Site) Distant() bool { return true }
+
 // HurtLink implements [chaos.Linker]. It is the machine from which packets are sent that hurts them,
 // as a node in a sandbox does it; the other has to know of a cut, and to break its ends of
 // connections.
