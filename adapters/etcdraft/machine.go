@@ -276,7 +276,7 @@ func (m *raftMachine) wrap(msg *pb.Message) step.Message {
 
 // persist has entries and the hard state written, and the answers wait for that.
 func (m *raftMachine) persist(msg *pb.Message, out *step.Output) error {
-	m.enc = encoder{} // what it encodes is kept
+	m.enc.renew()
 	for _, e := range msg.Entries {
 		m.enc.entry(e)
 	}

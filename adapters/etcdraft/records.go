@@ -30,6 +30,14 @@ type encoder struct {
 
 func (c *encoder) reset() { c.recs, c.buf = c.recs[:0], c.buf[:0] }
 
+// renew is reset where the data of earlier records is still in use.
+func (c *encoder) renew() {
+	const chunk = 16 << 10
+	if c.recs, c.buf = c.recs[:0], c.buf[len(c.buf):]; cap(c.buf) < chunk/16 {
+		c.buf = make([]byte, 0, chunk)
+	}
+}
+
 func (c *encoder) entry(e *pb.Entry) {
 	from := len(c.buf)
 	c.buf = append(c.buf, byte(e.GetType()))
@@ -56,7 +64,7 @@ func decodeEntry(r disk.Record) (*pb.Entry, error) {
 }
 
 func numbersRecord(kind byte, ns ...uint64) disk.Record {
-	var b []byte
+	b := make([]byte, 0, 8*len(ns))
 	for _, n := range ns {
 		b = order.AppendUint64(b, n)
 	}

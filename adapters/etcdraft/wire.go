@@ -12,11 +12,10 @@ type letter struct{ *pb.Message }
 // Appends tells what brings log entries, see package link.
 func (l letter) Appends() bool { return len(l.Entries) > 0 || l.Snapshot != nil }
 
-// wireSize is proto.Size of a message, in bytes. Messages with entries, which
-// are most of what a busy cluster sends, are added up by hand: reflection over
-// every entry for every follower took a tenth of the processor.
+// wireSize is proto.Size of a message, in bytes. All but snapshots are added up by hand:
+// reflection over every entry for every follower takes a tenth of the processor.
 func wireSize(m *pb.Message) int {
-	if len(m.Entries) == 0 || m.Snapshot != nil || len(m.Responses) > 0 {
+	if m.Snapshot != nil || len(m.Responses) > 0 {
 		return proto.Size(m)
 	}
 	size := numberSize(m.To) + numberSize(m.From) + numberSize(m.Term) + numberSize(m.LogTerm) +
