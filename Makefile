@@ -31,6 +31,11 @@ help: ## list the targets
 test: format vet staticcheck tidy unit race real skipped ## all checks and tests, as the CI runs them
 	@printf '\nall passed\n'
 
+# Compiler, checkers and tests are many short processes with small heaps, which else spend much of
+# their time collecting; and one with the race detector would wait for a second at its end.
+vet staticcheck unit race real skipped: export GOGC = 600
+race: export GORACE = atexit_sleep_ms=0
+
 .PHONY: format
 format: ## is everything as gofmt writes it?
 	$(call step,format: gofmt -l)
@@ -77,13 +82,14 @@ unit: ## all tests but the real run, and those that only the race detector's ste
 # same ones, so paxos and twopc stand for all. Of the analysis, only long trials
 # are for several.
 ONE_GOROUTINE := adapters/(raft|omnipaxos|threepc|paxoscommit)|analysis|conventions
+RACE          := -race -gcflags=all=-dwarf=false
 .PHONY: race
 race: ## tests of real servers and hosts, and of all that starts goroutines but the slowest, with the race detector
 	$(call step,tests with the race detector: go test -race -short)
 	@if command -v "$$($(GO) env CC)" >/dev/null; then \
-	  CGO_ENABLED=1 $(GO) test -vet=off -race -short $(AT_ONCE) -timeout 20m -skip '^Test(Servers|Machines)Here$$|$(TIMED)' \
+	  CGO_ENABLED=1 $(GO) test -vet=off $(RACE) -short $(AT_ONCE) -timeout 20m -skip '^Test(Servers|Machines)Here$$|$(TIMED)' \
 	    $$(printf './%s\n' $(SERVERS) $(call leaks,*/) | awk '!seen[$$0]++' | grep -vxE './($(ONE_GOROUTINE))'); \
-	  CGO_ENABLED=1 $(GO) test -vet=off -race -run '^TestParts' ./analysis; \
+	  CGO_ENABLED=1 $(GO) test -vet=off $(RACE) -run '^TestParts' ./analysis; \
 	else \
 	  echo "SKIPPED: the race detector needs a C compiler, and there is no $$($(GO) env CC)"; \
 	  $(GO) test -vet=off $(AT_ONCE) -timeout 20m -skip '$(TIMED)' $$(printf './%s\n' $(SERVERS)); \
@@ -101,7 +107,7 @@ real: ## a short run of the program, whose results are checked, and outages of r
 # Since go test is silent about what it skips.
 .PHONY: skipped
 skipped: ## what was not tested, since this machine lacks it: real servers, machines by SSH, the page in a browser
-	@$(GO) test -v -run '^Test(Servers|Machines)Here$$' ./cmd/nines | grep -o 'SKIPPED: .*' || true
+	@$(GO) test -vet=off -v -run '^Test(Servers|Machines)Here$$' ./cmd/nines | grep -o 'SKIPPED: .*' || true
 	@command -v chromium >/dev/null || echo 'SKIPPED: the page in a browser, as there is no chromium'
 
 .PHONY: fuzz
@@ -171,5 +177,5 @@ module: ## give a fork its address: make module PATH=example.org/you/nines
 	  -require '$(MODULE)@v0.0.0' -replace '$(MODULE)=../..'
 
 .PHONY: quickstart
-quickstart: ## the built-in scenario quickstart: about 100 s
+quickstart: ## the built-in scenario quickstart: a minute
 	@$(GO) run ./cmd/nines run

@@ -59,7 +59,7 @@ type program string
 func build(t *testing.T) program {
 	t.Helper()
 	bin := filepath.Join(t.TempDir(), "nines")
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-o", bin, "./cmd/nines")
+	cmd := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", bin, "./cmd/nines")
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)

@@ -17,27 +17,24 @@ import (
 // nodeFaults are those of processes, disks and clocks that stop nodes or change
 // what they believe. Those of links are in [LinkFaults] and, as far as they are not
 // patterns, in the storms.
-var nodeFaults = []string{
-	"restart(all, 200ms)",
-	"restart(rolling, 300ms)",
-	"crash-loop(leader, 700ms)",
-	"crash-loop(all, 900ms) + slow-sync(any, 30ms)",
-	"stall(leader)",
-	"io-error(leader)",
-	"disk-full(leader, 500B)",
-	"torn-write(leader)",
-	"torn-write(all)",
-	"skew(leader, 3s)",
-	"skew(any, -2s)",
-	"strobe(leader, 400ms, 100ms)",
-	"drift(leader, -75%)",
-	"drift(any, +300%)",
+var nodeFaults = [][]string{
+	{"crash-loop(all, 900ms) + slow-sync(any, 30ms)", "crash-loop(leader, 700ms)", "restart(all, 200ms)", "restart(rolling, 300ms)"},
+	{"stall(leader)"},
+	{"io-error(leader)", "disk-full(leader, 500B)"},
+	{"torn-write(leader)", "torn-write(all)"},
+	{"strobe(leader, 400ms, 100ms)", "skew(leader, 3s)", "skew(any, -2s)"},
+	{"drift(leader, -75%)", "drift(any, +300%)"},
 }
 
 // suffer injects each fault while clients are at work.
 func suffer(t *testing.T, s System) {
-	for _, text := range nodeFaults {
-		s.suffer(t, text, ".")
+	for _, ways := range nodeFaults {
+		if testing.Short() { // the others meet the same goroutines
+			ways = ways[:1]
+		}
+		for _, text := range ways {
+			s.suffer(t, text, ".")
+		}
 	}
 }
 

@@ -127,6 +127,9 @@ func plain(c *etcdraft.Config) { c.PreVote, c.CheckQuorum = false, false }
 
 // A vote that is not synced is found out, and only that.
 func TestUnsyncedVote(t *testing.T) {
+	if testing.Short() {
+		t.Skip("one goroutine: the race detector has nothing to find")
+	}
 	right := newMachine(t, plain)
 	o := simulate(t, twoVotes(205, etcdraft.NewUnsyncedVote(right)))
 	if o.twoLeads != "n1 and n3 lead in term 2" {
