@@ -48,6 +48,29 @@ func TestLostWritesInThePicture(t *testing.T) {
 	}
 }
 
+// Who is surely behind is not said to be close.
+func TestTie(t *testing.T) {
+	c := contest{systems: []contestant{{name: "a"}, {name: "b"}, {name: "c"}}, rivals: []bool{true, true, true}}
+	about := func(values ...float64) (all []measure) {
+		for _, v := range values {
+			all = append(all, measure{value: v, lo: v - 10, hi: v + 10})
+		}
+		return all
+	}
+	for _, x := range []struct {
+		figures [][]measure
+		want    string
+	}{
+		{[][]measure{about(100, 200, 105), about(105, 200, 100)}, "a and c, too close"},
+		{[][]measure{about(100, 200, 105), about(100, 105, 200)}, "no clear winner"},
+		{[][]measure{about(100, 110, 105)}, "no clear winner"},
+	} {
+		if got := c.tie(x.figures); !strings.HasPrefix(got, x.want) {
+			t.Errorf("%v: %q, want %q", x.figures, got, x.want)
+		}
+	}
+}
+
 // The first words say who was out for the shortest time, and who was the fastest, as far as that is certain.
 func TestGist(t *testing.T) {
 	for run, want := range map[string]string{

@@ -47,12 +47,36 @@ func (c *contest) fastest() string {
 		if !c.judgeable(c.calm[0].of) {
 			return ""
 		}
-		return "Fastest" + c.among() + ": no clear winner, the figures lie too close together."
+		var all [][]measure
+		for _, f := range c.calm {
+			all = append(all, f.of)
+		}
+		return "Fastest" + c.among() + ": " + c.tie(all)
 	}
 	for i, name := range winners {
 		winners[i] = name + " (" + strings.Join(figures[name], ", ") + ")"
 	}
 	return "Fastest" + c.among() + ": " + strings.Join(winners, ", ") + "."
+}
+
+// tie is said where none of some figures has a winner. It names the few who are ahead of the others
+// together, if they are in each.
+func (c *contest) tie(figures [][]measure) string {
+	const few = 3
+	var ahead [][]int
+	for _, of := range figures {
+		if c.judgeable(of) {
+			ahead = append(ahead, foremost(of, c.rivals))
+		}
+	}
+	if ahead = slices.CompactFunc(ahead, slices.Equal); len(ahead) != 1 || len(ahead[0]) == 0 || len(ahead[0]) > few {
+		return "no clear winner, the best figures lie too close together."
+	}
+	var names []string
+	for _, i := range ahead[0] {
+		names = append(names, c.systems[i].name)
+	}
+	return strings.Join(names, " and ") + ", too close to tell apart."
 }
 
 // judgeable reports whether two rivals have a figure that stands.
@@ -101,7 +125,7 @@ func (c *contest) soonest() string {
 		among += ", of those that lost no acknowledged write"
 	}
 	if len(parts) == 0 {
-		return "Shortest outage" + among + ": no clear winner, the figures lie too close together."
+		return "Shortest outage" + among + ": " + c.tie(c.out)
 	}
 	return "Shortest outage" + among + ": " + strings.Join(parts, "; ") + "."
 }

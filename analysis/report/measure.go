@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -71,26 +72,32 @@ func span(all []measure, of []int) measure {
 }
 
 // best is the measure that is better than those of all rivals, by more than is uncertain and by a
-// lead; -1 if there is none, or no rival. What is not to be believed does not compete, nor who lost writes.
+// lead; -1 if there is none, or no rival.
 func best(all []measure, rivals []bool) int {
-	at, n := -1, 0
-	competes := func(i int) bool {
-		return rivals[i] && !math.IsNaN(all[i].value) && all[i].mark.Trusted() && !all[i].lossy
+	if ahead := foremost(all, rivals); len(ahead) == 1 {
+		return ahead[0]
 	}
-	for i := range all {
-		if competes(i) {
-			n++
-			if at < 0 || all[i].costs().value < all[at].costs().value {
-				at = i
-			}
+	return -1
+}
+
+// foremost are the best figure and those that it does not lead; none if it leads nobody. What is not
+// to be believed does not compete, nor who lost writes.
+func foremost(all []measure, rivals []bool) []int {
+	var field []int
+	for i, m := range all {
+		if rivals[i] && !math.IsNaN(m.value) && m.mark.Trusted() && !m.lossy {
+			field = append(field, i)
 		}
 	}
-	for i := range all {
-		if n < 2 || i != at && competes(i) && !all[at].costs().leads(all[i].costs()) {
-			return -1
-		}
+	if len(field) < 2 {
+		return nil
 	}
-	return at
+	first := slices.MinFunc(field, func(i, j int) int { return cmp.Compare(all[i].costs().value, all[j].costs().value) })
+	ahead := slices.DeleteFunc(slices.Clone(field), func(i int) bool { return i != first && all[first].costs().leads(all[i].costs()) })
+	if len(ahead) == len(field) {
+		return nil
+	}
+	return ahead
 }
 
 func (m measure) leads(o measure) bool { return m.hi < o.lo && aLead*m.value <= o.value }
