@@ -39,6 +39,11 @@ func Usual() Chosen {
 	return out
 }
 
+// Usual reports whether nobody has asked for metrics other than those of [Usual].
+func (c *Comparison) Usual() bool {
+	return slices.EqualFunc(c.chosen, Usual(), func(a, b Metric) bool { return a.Name == b.Name })
+}
+
 // With adds a metric, if it is not there.
 func (m Chosen) With(more Metric) Chosen {
 	if m.has(more.Name) {
@@ -75,6 +80,7 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 	if len(c.Pairs) == 0 {
 		return c, errors.New("no system is in both runs: " + strings.Join(c.Unmatched, "; "))
 	}
+	c.sayOnce()
 	c.Notes = append(machines(&a.Manifest, &b.Manifest), c.Notes...)
 	c.finish()
 	return c, nil
@@ -124,7 +130,7 @@ func (m Chosen) BySystem(r Run, against string) (Comparison, error) {
 // none.
 func mostSuffered(sides []Side) int {
 	at := slices.IndexFunc(sides, func(s Side) bool {
-		return s.Trials > 0 && !slices.ContainsFunc(sides, func(o Side) bool { return len(analysis.Spared(s.summaries(), o.summaries())) > 0 })
+		return s.Trials > 0 && !slices.ContainsFunc(sides, func(o Side) bool { return len(analysis.Spared(s.Summaries(), o.Summaries())) > 0 })
 	})
 	return max(at, 0)
 }
@@ -150,12 +156,6 @@ func (c *Comparison) side(of string, g group) Side {
 	}
 	s.Trials = len(s.trials)
 	return s
-}
-
-func (c *Comparison) note(format string, args ...any) {
-	if n := fmt.Sprintf(format, args...); !slices.Contains(c.Notes, n) {
-		c.Notes = append(c.Notes, n)
-	}
 }
 
 // pair adds the rows of two sides.
@@ -212,7 +212,7 @@ func (r *Row) apart() {
 
 // spared says which side was spared a fault of the other, "" if none was.
 func spared(a, b *Side) string {
-	x, y := a.summaries(), b.summaries()
+	x, y := a.Summaries(), b.Summaries()
 	for _, s := range []struct {
 		name   string
 		faults []string
@@ -224,7 +224,8 @@ func spared(a, b *Side) string {
 	return ""
 }
 
-func (s *Side) summaries() (out []*analysis.Summary) {
+// Summaries are those of the trials that stand.
+func (s *Side) Summaries() (out []*analysis.Summary) {
 	for _, t := range s.trials {
 		out = append(out, &t.Summary)
 	}

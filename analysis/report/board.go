@@ -50,6 +50,9 @@ type bar struct {
 	low, value, from, until float64 // as measured
 }
 
+// noOutage begins what is said of faults that get no panel.
+const noOutage = "No outage was seen under "
+
 // openPanels is how many are not folded.
 const openPanels = 24
 
@@ -80,7 +83,7 @@ func boardOf(summaries []analysis.Summary) board {
 		out = slices.DeleteFunc(out, panel.harmless)
 	}
 	if len(harmless) > 0 {
-		b.Gist = append(b.Gist, "No outage was seen under "+strings.Join(harmless, ", ")+".")
+		b.Gist = append(b.Gist, noOutage+strings.Join(harmless, ", ")+".")
 	}
 	scaleLinear(out)
 	scaleLog(calm)

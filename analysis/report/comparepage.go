@@ -21,7 +21,7 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 		return nil, err
 	}
 	says := endingComparison(c, judged)
-	p := &page{Title: title(a.Manifest) + ", its systems", Style: css, Script: script(), Differs: differing(a, b), Terms: terms(summariesOf(a))}
+	p := &page{Title: title(a.Manifest) + ", its systems", Style: css, Script: script(), Differs: differing(a, b), Terms: terms(a.Summaries())}
 	for _, d := range says.Doubts {
 		if !strings.Contains(d, " differs: ") && !strings.Contains(d, " differ: ") { // it has a line in the table
 			p.Doubts = append(p.Doubts, d)
@@ -30,10 +30,10 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 	for _, line := range says.Says {
 		p.Lead = append(p.Lead, badge{Text: line, Class: toneOf(line)})
 	}
-	all := summariesOf(a)
+	all := a.Summaries()
 	if b.Dir != "" {
 		p.Title = fmt.Sprintf("%s (B) against %s (A)", oneLine(b.Dir), oneLine(a.Dir))
-		all = besideOne(all, summariesOf(b))
+		all = besideOne(all, b.Summaries())
 	}
 	p.Setting = fmt.Sprintf("A: %s. B: %s.", oneLine(c.A), oneLine(c.B))
 	p.Changes = changesOf(c)
@@ -47,8 +47,9 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 		p.Board = boardOf(all)
 		p.Trials, p.Groups = overTime(all, totals(all), plot.Steps(all))
 		if b.Dir != "" {
-			p.Board.Gist = nil // who is best is no question here
-			p.pale(summariesOf(a))
+			p.Board.Gist = slices.DeleteFunc(p.Board.Gist, func(s string) bool { return !strings.HasPrefix(s, noOutage) }) // who is best is no question here
+			p.pale(a.Summaries())
+			p.Tables = append([]table{failovers(totalsOf(plot.WholeSystems(all)), all)}, p.Tables...)
 		}
 	}
 	return p.html()
@@ -59,13 +60,6 @@ func toneOf(line string) string {
 		return "bad"
 	}
 	return "doubt"
-}
-
-func summariesOf(r compare.Run) (out []analysis.Summary) {
-	for i := range r.Trials {
-		out = append(out, r.Trials[i].Summary)
-	}
-	return out
 }
 
 // besideOne puts the trials of two runs into one, each system of A before the same of B.
@@ -137,6 +131,8 @@ func differing(a, b compare.Run) table {
 		for _, v := range union(x.Settings, y.Settings) {
 			add(oneLine(v), oneLine(valueOf(x.Settings, v)), oneLine(valueOf(y.Settings, v)))
 		}
+		f, g := &x.Summary.Facts, &y.Summary.Facts // what was found there, which no scenario says
+		add("version of "+oneLine(f.Adapter), oneLine(f.Settings["version"]), oneLine(g.Settings["version"]))
 	}
 	ours, theirs := machinePairs(a.Manifest.Machine), machinePairs(b.Manifest.Machine)
 	for i, p := range ours {

@@ -122,6 +122,17 @@ func EndingComparison(w io.Writer, c *compare.Comparison, judged []compare.Judge
 }
 
 func endingComparison(c *compare.Comparison, judged []compare.Judgement) screen {
+	t, says := changedMetrics(c)
+	if met := meetings(c); c.Tests == 0 && c.Usual() && len(met) > 0 { // episodes tell more than so few trials
+		t, says = outagesBeside(met), outagesDiffer(met)
+	}
+	t.first(mostRows)
+	t.Title = sidesText(c)
+	return screen{Says: slices.Concat(conditionTexts(judged), says, hostsDiffer(c)), Tables: []table{t}, Doubts: comparisonDoubts(c)}
+}
+
+// changedMetrics are those that were chosen, and what became of them in words.
+func changedMetrics(c *compare.Comparison) (table, []string) {
 	t := table{Keys: 1, Columns: []column{{"metric", word}, {"A", figure}, {"B", figure}, {"change", figure}, {"B is", word}}}
 	n, all := map[compare.Says]int{}, 0
 	for i := range c.Pairs {
@@ -138,37 +149,41 @@ func endingComparison(c *compare.Comparison, judged []compare.Judgement) screen 
 			t.pair(p, len(c.Pairs) > 1, differ && all > mostRows)
 		}
 	}
-	t.first(mostRows)
-	t.Title = sidesText(c)
-	s := screen{Tables: []table{t}}
+	switch {
+	case all == 0:
+		return t, []string{"There is nothing that could be compared."}
+	case differ:
+		return t, []string{fmt.Sprintf("B is worse in %s, better in %d; no clear change in %d.", say.Count(n[compare.Worse], "figure"), n[compare.Better], n[compare.Nothing])}
+	}
+	return t, []string{fmt.Sprintf("None of %s tells A and B apart.", say.Count(all, "figure"))}
+}
+
+// conditionTexts are the first of them, those that were broken before all.
+func conditionTexts(judged []compare.Judgement) (says []string) {
 	for _, outcome := range []compare.Outcome{compare.Broken, compare.Unjudged, compare.Kept} {
 		for _, j := range judged {
 			if j.Outcome == outcome {
-				s.Says = append(s.Says, conditionText(&j))
+				says = append(says, conditionText(&j))
 			}
 		}
 	}
-	if left := len(s.Says) - mostDoubts; left > 0 {
-		s.Says = append(s.Says[:mostDoubts], fmt.Sprintf("%s more: --tables.", say.Count(left, "condition")))
+	if left := len(says) - mostDoubts; left > 0 {
+		says = append(says[:mostDoubts], fmt.Sprintf("%s more: --tables.", say.Count(left, "condition")))
 	}
-	switch {
-	case all == 0:
-		s.Says = append(s.Says, "There is nothing that could be compared.")
-	case differ:
-		s.Says = append(s.Says, fmt.Sprintf("B is worse in %s, better in %d; no clear change in %d.", say.Count(n[compare.Worse], "figure"), n[compare.Better], n[compare.Nothing]))
-	default:
-		s.Says = append(s.Says, fmt.Sprintf("None of %s tells A and B apart.", say.Count(all, "figure")))
-	}
+	return says
+}
+
+func comparisonDoubts(c *compare.Comparison) (doubts []string) {
 	if len(c.LeftOut) > 0 {
-		s.Doubts = append(s.Doubts, leftOutText(c.LeftOut))
+		doubts = append(doubts, leftOutText(c.LeftOut))
 	}
 	if _, most := compare.TrialsFor(c.Varying); slices.ContainsFunc(c.Pairs, func(p compare.Pair) bool { return min(p.A.Trials, p.B.Trials) < most }) {
-		s.Doubts = append(s.Doubts, fmt.Sprintf("Better or worse takes %d trials on each side (--repeat).", most))
+		doubts = append(doubts, fmt.Sprintf("Better or worse takes %d trials on each side (--repeat).", most))
 	}
 	for _, line := range append(slices.Clone(c.Unmatched), c.Notes...) {
-		s.Doubts = append(s.Doubts, strings.TrimSuffix(oneLine(line), ".")+".")
+		doubts = append(doubts, strings.TrimSuffix(oneLine(line), ".")+".")
 	}
-	return s
+	return doubts
 }
 
 // sidesText says what A and B are.

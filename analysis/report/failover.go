@@ -47,9 +47,11 @@ type phase struct {
 
 type seen = episodes.Figures[episodes.Bound]
 
+var newLeader = phase{"new leader ms", "new\nleader", func(f *seen) episodes.Bound { return f.Detect }, 0, "0"}
+
 var phases = []phase{
 	{"leader missed ms", "leader\nmissed", func(f *seen) episodes.Bound { return f.Noticed }, 0, "0"},
-	{"new leader ms", "new\nleader", func(f *seen) episodes.Bound { return f.Detect }, 0, "0"},
+	newLeader,
 	{"first write ms", "", func(f *seen) episodes.Bound { return f.FirstWrite }, 2, "never out"},
 	{"no writes for ms", "no\nwrites", func(f *seen) episodes.Bound { return f.OutWrites }, 2, "none"},
 	{"no reads for ms", "no\nreads", func(f *seen) episodes.Bound { return f.OutReads }, 2, "none"},

@@ -32,7 +32,7 @@ func effectiveOf(m *results.Manifest) map[string][]results.Variable {
 	out := map[string][]results.Variable{}
 	for _, p := range assembly.List(s) {
 		if out[p.Label] == nil {
-			out[p.Label] = fieldsOf(p.Scenario)
+			out[p.Label] = fieldsOf(p)
 		}
 	}
 	for _, e := range m.Trials {
@@ -40,13 +40,15 @@ func effectiveOf(m *results.Manifest) map[string][]results.Variable {
 			continue
 		}
 		if p, err := added(m.Scenario, e); err == nil {
-			out[e.System] = fieldsOf(p.Scenario)
+			out[e.System] = fieldsOf(p)
 		}
 	}
 	return out
 }
 
-func fieldsOf(s *scenario.Scenario) (out []results.Variable) {
+func fieldsOf(p assembly.Trial) (out []results.Variable) {
+	s := *p.Scenario
+	s.Host = p.Host().Name // a real server has a sandbox without asking for one
 	sets, err := s.Sets()
 	if err != nil {
 		return nil
