@@ -26,7 +26,7 @@ func arrivals() contest {
 			{what: "10,000 op/s: share of a processor, %", less: true},
 		},
 		ours:   []entrant{{"nines", onTime(openLoop)}},
-		theirs: []entrant{{"vegeta", onTime(vegetaOpenLoop)}},
+		theirs: []entrant{{"vegeta", onTime(vegetaOpenLoop)}, {"timer alone", onTime(wakeUps)}},
 	}
 }
 
@@ -61,6 +61,20 @@ func openLoop(d time.Duration, late *hdrhistogram.Histogram) error {
 		}},
 	})
 	return err
+}
+
+// wakeUps does nothing but wake up when operations are due: what that takes is the machine's part.
+func wakeUps(d time.Duration, late *hdrhistogram.Histogram) error {
+	pacer := bench.Precise(time.Now())
+	for due, now := time.Duration(0), time.Duration(0); due < d; due += time.Second / perSecond {
+		if due > now {
+			now = pacer.Wait(due)
+		}
+		if err := late.RecordValue(int64(now - due)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 type lateness struct{ *hdrhistogram.Histogram }
