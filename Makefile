@@ -133,7 +133,7 @@ peers: ## nines beside go-ycsb, vegeta, porcupine, etcd's raft library and drago
 
 # Likewise. What it makes is in namespaces of its own, and gone at the end.
 .PHONY: kubernetes
-kubernetes: ## etcd in the pods of a real Kubernetes on this machine, its report in OUT: as root, 5 minutes
+kubernetes: ## etcd in the pods of a real Kubernetes on this machine, its reports in OUT: as root, 7 minutes
 	@bin=$$(mktemp -d); trap 'rm -rf "$$bin"' EXIT; \
 	$(GO) build -o "$$bin/nines" ./cmd/nines; CGO_ENABLED=0 $(GO) build -tags servers -o "$$bin/nines-servers" ./cmd/nines; \
 	(cd testbed/kubernetes; $(GO) build -o "$$bin/testbed" .); \
