@@ -1,0 +1,47 @@
+//go:build linux
+
+package fleet
+
+import (
+	"errors"
+	"io"
+	"net"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"nines/adapters/host"
+)
+
+// What agents do is tested by the hosts that bring them.
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// If one machine cannot be reached the others are left, so that their agents end.
+func TestOneIsMissing(t *testing.T) {
+	here, there := net.Pipe()
+	missing := errors.New("no such machine")
+	_, err := Open(host.World{Nodes: []string{"n1", "n2"}}, func(node int, _ []byte) (Line, error) {
+		if node == 1 {
+			return Line{}, missing
+		}
+		return Line{ReadWriteCloser: here}, nil
+	}, Silence)
+	if !errors.Is(err, missing) {
+		t.Errorf("%v, want %v", err, missing)
+	}
+	if _, err := there.Write([]byte("x")); !errors.Is(err, io.ErrClosedPipe) {
+		t.Errorf("the line to the other: %v, want it closed", err)
+	}
+}
+
+// A line that ends without a reason is said to be lost, with its machine.
+func TestLost(t *testing.T) {
+	here, there := net.Pipe()
+	there.Close()
+	_, err := Open(host.World{Nodes: []string{"n1"}}, func(int, []byte) (Line, error) {
+		return Line{ReadWriteCloser: here, To: "pod a"}, nil
+	}, Silence)
+	if want := "make node n1: on pod a: the connection was lost"; err == nil || err.Error() != want {
+		t.Errorf("%v, want %s", err, want)
+	}
+}
