@@ -74,6 +74,7 @@ func TestCredentialsOfWindows(t *testing.T) {
 
 // TestWatchNothing: who watches a command that fails is told how it does, and no more.
 func TestWatchNothing(t *testing.T) {
+	t.Parallel()
 	const want = "nines: nothing answers within 5s, so there is nothing to watch: false: exit code 1\n"
 	if _, errs, code := nines(t, "watch", "--exec", "false"); code != exitBadInput || errs != want {
 		t.Errorf("exit code %d: %s", code, errs)

@@ -79,7 +79,8 @@ func (v *watching) answers(ctx context.Context) error {
 			within, cancel := context.WithTimeout(ctx, patient/4)
 			err := ask(within, v.cluster, n, v.on.asked(i))
 			cancel()
-			if err != nil { // that a question had no effect nobody wonders
+			cutShort := last != nil && ctx.Err() != nil // by us, which says nothing of the node
+			if err != nil && !cutShort {                // that a question had no effect nobody wonders
 				last = errors.New(n + ": " + strings.TrimSuffix(err.Error(), ": "+bench.ErrRejected.Error()))
 			}
 			answered = answered || err == nil
