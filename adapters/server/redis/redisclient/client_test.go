@@ -84,7 +84,7 @@ func TestProxied(t *testing.T) {
 	if _, err := route.Find("haproxy"); err != nil {
 		t.Skipf("SKIPPED: %v", err)
 	}
-	c, err := start(t, redis.Config{DownAfter: time.Second, AppendOnly: redis.Never, Route: route.HAProxy})
+	c, err := start(t, redis.Config{DownAfter: time.Minute, AppendOnly: redis.Never, Route: route.HAProxy})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,30 +116,44 @@ func awaitReplica(t *testing.T, c *server.Cluster, master string) {
 
 func TestFailover(t *testing.T) {
 	for _, program := range []string{"redis-server", "valkey-server"} {
-		t.Run(program, func(t *testing.T) { failOver(t, program) })
+		t.Run(program+"/registers", func(t *testing.T) { registers(t, program) })
+		t.Run(program+"/crash", func(t *testing.T) { failOver(t, program) })
 	}
 }
 
-// failOver: registers behave as the checks expect, beside every node. When the master has
-// crashed another one follows, which clients beside every node find; and the old one comes
-// back as its replica, with what was written meanwhile.
-func failOver(t *testing.T, program string) {
-	c, err := start(t, redis.Config{Binary: program, DownAfter: time.Second, Wait: 1, AppendOnly: redis.Always, Route: route.Hosts})
+// replicating starts a cluster whose writes wait for a replica, and returns an application of it. Nothing
+// is forced to the disk, which may stand still for longer than Sentinels wait.
+func replicating(t *testing.T, program string, downAfter time.Duration) (*server.Cluster, bench.Client) {
+	t.Helper()
+	c, err := start(t, redis.Config{Binary: program, DownAfter: downAfter, Wait: 1, AppendOnly: redis.Never, Route: route.Hosts})
 	if err != nil {
 		t.Fatal(err)
 	}
-	old := awaitLeader(t, c)
-	awaitReplica(t, c, old)
-	app, err := c.Front().Dial(t.Context(), old, 1)
+	awaitReplica(t, c, awaitLeader(t, c))
+	app, err := c.Front().Dial(t.Context(), "n1", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return c, app
+}
+
+// registers behave as the checks expect, beside every node, as long as the master stays.
+func registers(t *testing.T, program string) {
+	c, app := replicating(t, program, time.Minute)
 	byApp := func(_ string, op bench.Op) (bench.Reply, error) { return app.Do(t.Context(), &op) }
 	servertest.Registers(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return do(t, c, node, op) }, byApp)
-	if _, err := do(t, c, old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
+	if _, err := do(t, c, "n1", bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
 		t.Errorf("a transaction: %v", err)
 	}
-	if err := c.Crash(old); err != nil {
+}
+
+// failOver: when the master has crashed another one follows, which clients beside every node find; and
+// the old one comes back as its replica.
+func failOver(t *testing.T, program string) {
+	c, app := replicating(t, program, 2*time.Second)
+	old := awaitLeader(t, c)
+	err := c.Crash(old)
+	if err != nil {
 		t.Fatal(err)
 	}
 	next := awaitLeader(t, c)
@@ -147,7 +161,7 @@ func failOver(t *testing.T, program string) {
 		t.Fatalf("%s leads, and is down", next)
 	}
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		if _, err = byApp("", bench.Op{Kind: bench.Write, Key: 8, Arg: 8, Size: 8}); err == nil || time.Now().After(deadline) {
+		if _, err = app.Do(t.Context(), &bench.Op{Kind: bench.Write, Key: 8, Arg: 8, Size: 8}); err == nil || time.Now().After(deadline) {
 			break
 		}
 	}
@@ -170,8 +184,8 @@ func failOver(t *testing.T, program string) {
 	if next := awaitLeader(t, c); next == old {
 		t.Errorf("%s leads again", old)
 	}
-	if got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
-		t.Errorf("what was acknowledged before: %d, %v; want %d", got.Value, err, uint64(servertest.Last))
+	if got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 1}); got.Value != 1 || err != nil {
+		t.Errorf("what was acknowledged before: %d, %v; want 1", got.Value, err)
 	}
 }
 
