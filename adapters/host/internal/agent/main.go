@@ -67,6 +67,9 @@ func keep(args []string, stderr io.Writer) error {
 		return errArguments
 	}
 	defer os.RemoveAll(args[0])
+	if err := force("/proc/self/exe"); err != nil {
+		return fmt.Errorf("force this program to the disk: %w", err)
+	}
 	door, err := cell.Find(context.Background(), false, tryName)
 	if err != nil {
 		return fmt.Errorf("this machine lets you have no namespaces for processes: %w", err)

@@ -64,5 +64,15 @@ func unpack(packed io.Reader, path string) error {
 		return err
 	}
 	_, err = io.Copy(f, text)
-	return errors.Join(err, f.Close())
+	return errors.Join(err, f.Close(), force(path))
+}
+
+// force has a program that was brought written to the disk now. Else the kernel does it in the midst
+// of the trial, and the server's forced writes wait for it.
+func force(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
 }
