@@ -88,7 +88,7 @@ race: ## tests of real servers and hosts, and of all that starts goroutines but 
 	$(call step,tests with the race detector: go test -race -short)
 	@if command -v "$$($(GO) env CC)" >/dev/null; then \
 	  CGO_ENABLED=1 $(GO) test -vet=off $(RACE) -short $(AT_ONCE) -timeout 20m -skip '^Test(Servers|Machines)Here$$|$(TIMED)' \
-	    $$(printf './%s\n' $(SERVERS) $(call leaks,*/) | awk '!seen[$$0]++' | grep -vxE './($(ONE_GOROUTINE))'); \
+	    $$(printf './%s\n' $(SERVERS) cmd/nines $(call leaks,*/) | awk '!seen[$$0]++' | grep -vxE './($(ONE_GOROUTINE))'); \
 	  CGO_ENABLED=1 $(GO) test -vet=off $(RACE) -run '^TestParts' ./analysis; \
 	else \
 	  echo "SKIPPED: the race detector needs a C compiler, and there is no $$($(GO) env CC)"; \
