@@ -85,6 +85,9 @@ func boardOf(summaries []analysis.Summary) board {
 	if len(harmless) > 0 {
 		b.Gist = append(b.Gist, noOutage+strings.Join(harmless, ", ")+".")
 	}
+	if c.owned && len(out) > 0 {
+		b.Gist = append(b.Gist, ofOwners)
+	}
 	scaleLinear(out)
 	scaleLog(calm)
 	b.Panels = append(out, calm...)

@@ -102,3 +102,12 @@ func TestHarmlessFaults(t *testing.T) {
 		t.Errorf("%s has a panel", fault)
 	}
 }
+
+// The outage of one node's keys is not left to be read as that of all.
+func TestOwners(t *testing.T) {
+	for run, want := range map[string]bool{"commit": true, "quickstart": false} {
+		if gist := boardOf(runs[run]()).Gist; strings.Contains(strings.Join(gist, " "), ofOwners) != want {
+			t.Errorf("%s: %q", run, gist)
+		}
+	}
+}

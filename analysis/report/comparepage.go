@@ -47,7 +47,7 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 		p.Board = boardOf(all)
 		p.Trials, p.Groups = overTime(all, totals(all), plot.Steps(all))
 		if b.Dir != "" {
-			p.Board.Gist = slices.DeleteFunc(p.Board.Gist, func(s string) bool { return !strings.HasPrefix(s, noOutage) }) // who is best is no question here
+			p.Board.Gist = slices.DeleteFunc(p.Board.Gist, func(s string) bool { return s != ofOwners && !strings.HasPrefix(s, noOutage) }) // who is best is no question here
 			p.pale(a.Summaries())
 			p.Tables = append([]table{failovers(totalsOf(plot.WholeSystems(all)), all)}, p.Tables...)
 		}

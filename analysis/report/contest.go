@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/plot"
 )
 
 // A contest is what systems are compared by on the last screen of a run: of each figure one
@@ -18,6 +19,7 @@ type contest struct {
 	calm    []calmFigure
 	faults  []ordeal
 	out     [][]measure // by fault
+	owned   bool        // in some system nodes own keys, and an outage is that of the worst owner
 }
 
 // A calmFigure is one of before the faults.
@@ -41,6 +43,7 @@ func contestOf(rows []total, faults []ordeal) *contest {
 		p50.of = append(p50.of, r.response(func(s *analysis.Steady) analysis.Range { return s.P50 }))
 		p99.of = append(p99.of, r.response(func(s *analysis.Steady) analysis.Range { return s.P99 }))
 		rate.of = append(rate.of, r.rate())
+		c.owned = c.owned || partitioned([]plot.System{r.System})
 		closed = closed || r.trials[0].Facts.Arrivals == "closed"
 		for f, m := range r.outages(faults) {
 			l := r.losses(faults[f])
@@ -91,6 +94,9 @@ const (
 	mostSystems = 12 // are shown
 )
 
+// ofOwners keeps the outage of a part of the keys from being read as that of all.
+const ofOwners = "Where nodes own keys, it counts if those of one were out."
+
 // table has a row for each system, or, of many faults, one for each of these. Of many of
 // both it has the longest outage.
 func (c *contest) table() table {
@@ -105,6 +111,9 @@ func (c *contest) table() table {
 	t.first(mostSystems)
 	if len(c.faults) > 0 {
 		t.note("p50, p99: before the faults. Out: nobody was served.")
+		if whole.owned {
+			t.note(ofOwners)
+		}
 		t.noteAlone(c.out)
 	}
 	if t.hasBest() {

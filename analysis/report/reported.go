@@ -49,6 +49,10 @@ func (t *table) addReported(s plot.System, r *bench.Reported) {
 	one := total{System: s, mark: s.Mark()}
 	if r.Outcome != "" {
 		t.add(oneLine(s.Name), "outcome", oneLine(r.Outcome), one.marked(orDash(episodes.SumUp(outcomes).String())), "", oneLine(r.Source))
+		// The keys of a dead node are out whatever the protocol does: whether that blocks is told by this.
+		if doubts := valuesOf(all, func(e *analysis.Episode) float64 { return float64(e.InDoubt.Max) }); len(doubts) > 0 && partitioned([]plot.System{s}) {
+			t.add(oneLine(s.Name), "others in doubt, median", dash, one.marked(plot.Time(analysis.MS(stats.Median(doubts)))), "", "")
+		}
 	}
 	for _, f := range reportedFigures {
 		for _, sum := range summed(f.of(r), valuesOf(all, f.here)) {
