@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	goredis "github.com/redis/go-redis/v9"
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
@@ -125,9 +126,16 @@ func TestFailover(t *testing.T) {
 // is forced to the disk, which may stand still for longer than Sentinels wait.
 func replicating(t *testing.T, program string, downAfter time.Duration) (*server.Cluster, bench.Client) {
 	t.Helper()
-	c, err := start(t, redis.Config{Binary: program, DownAfter: downAfter, Wait: 1, AppendOnly: redis.Never, Route: route.Hosts})
+	site := servertest.New(t, "n1", "n2", "n3")
+	c, err := startAt(t, site, redis.Config{Binary: program, DownAfter: downAfter, Wait: 1, AppendOnly: redis.Never, Route: route.Hosts})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, p := range site.Places() { // Sentinels whose votes are split would try again after six minutes
+		s := goredis.NewSentinelClient(&goredis.Options{Addr: p.ClientAt(redis.SentinelPort), ReadTimeout: time.Minute})
+		if err := errors.Join(s.Set(t.Context(), redis.Master, "failover-timeout", "5000").Err(), s.Close()); err != nil {
+			t.Fatal(err)
+		}
 	}
 	awaitReplica(t, c, awaitLeader(t, c))
 	app, err := c.Front().Dial(t.Context(), "n1", 1)
@@ -184,8 +192,15 @@ func failOver(t *testing.T, program string) {
 	if next := awaitLeader(t, c); next == old {
 		t.Errorf("%s leads again", old)
 	}
-	if got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 1}); got.Value != 1 || err != nil {
-		t.Errorf("what was acknowledged before: %d, %v; want 1", got.Value, err)
+	// It has nothing at first, and answers so until its Sentinel has heard of the others.
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 1})
+		if got.Value == 1 && err == nil {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("what was acknowledged before: %d, %v; want 1", got.Value, err)
+		}
 	}
 }
 
