@@ -294,6 +294,8 @@ func (m *measure) lasted(cut, longest float64) string {
 		return "none"
 	case m.value == 0:
 		return "0–" + number(longest)
+	case m.few == 0 && math.IsInf(m.hi, 1): // the longest episodes had not ended
+		return number(m.value) + "±∞"
 	case m.few == 0:
 		return number(m.value) + "±" + whole(math.Ceil(max(m.value-m.lo, m.hi-m.value)))
 	}
