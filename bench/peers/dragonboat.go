@@ -32,7 +32,7 @@ type boat struct{ hosts []*dragonboat.NodeHost }
 const shard = 1
 
 func startDragonboat(dir string) (*cluster, error) {
-	for _, part := range []string{"dragonboat", "config", "raft", "rsm", "tan", "transport"} {
+	for _, part := range []string{"dragonboat", "config", "raft", "raftpb", "rsm", "tan", "transport"} {
 		logger.GetLogger(part).SetLevel(logger.CRITICAL) // it would log to the table
 	}
 	members := map[uint64]dragonboat.Target{}
