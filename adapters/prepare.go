@@ -26,7 +26,7 @@ func onHost(open replica.Open, points []string, g results.Guarantees) Prepared {
 // onHostWithout is one that cannot suffer all that nodes there could. What is done around a
 // leader means nothing where every node leads for itself.
 func onHostWithout(lacks chaos.Caps, open replica.Open, points []string, g results.Guarantees) Prepared {
-	if g.Partitioned || g.Leaderless {
+	if !g.Led() {
 		lacks |= chaos.CanLead
 	}
 	if g.Partitioned { // and there is no log that all have

@@ -7,6 +7,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/chaos"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -77,7 +78,7 @@ func fitEndpoints(text string, nodes int) error {
 		return err
 	}
 	if n := len(site.Places()); n != nodes {
-		return fmt.Errorf("endpoints: %d addresses for %d nodes: want nodes: %d", n, nodes, n)
+		return fmt.Errorf("endpoints: %s for %s: want nodes: %d", say.Count(n, "address"), say.Count(nodes, "node"), n)
 	}
 	return nil
 }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/bench"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -65,40 +65,34 @@ func (t *trial) agents() (g Gate, ok bool) {
 	var wrong []string
 	var lag, late, off MS // the worst
 	for i, a := range all {
-		say := func(what string, args ...any) {
+		complain := func(what string, args ...any) {
 			wrong = append(wrong, fmt.Sprintf("agent %d %s", i+1, fmt.Sprintf(what, args...)))
 		}
 		if t.Facts.Arrivals != closedLoop && float64(a.Offered)+2 < (1-agentsShare)*float64(most) {
-			say("had %d operations, and another %d", a.Offered, most)
+			complain("had %d operations, and another %d", a.Offered, most)
 		}
 		if ms(a.Late) > bound {
-			say("began %s late", show(ms(a.Late)))
+			complain("began %s late", say.Millis(ms(a.Late)))
 		}
 		if lags[i] > bound {
-			say("sent %s late (p99)", show(lags[i]))
+			complain("sent %s late (p99)", say.Millis(lags[i]))
 		}
 		if ms(a.Error) > bound {
-			say("has a clock that is known to ±%s", show(ms(a.Error)))
+			complain("has a clock that is known to ±%s", say.Millis(ms(a.Error)))
 		}
 		lag, late, off = max(lag, lags[i]), max(late, ms(a.Late)), max(off, ms(a.Error))
 	}
 	saw := fmt.Sprintf("%d agents had %d to %d operations each, began up to %s late and sent up to %s late (p99); their clocks are known to ±%s; bound %s",
-		len(all), least, most, show(late), show(lag), show(off), show(bound))
+		len(all), least, most, say.Millis(late), say.Millis(lag), say.Millis(off), say.Millis(bound))
 	if len(wrong) > 0 {
-		saw = fmt.Sprintf("of %d agents, %s; bound %s", len(all), some(wrong), show(bound))
+		saw = fmt.Sprintf("of %d agents, %s; bound %s", len(all), some(wrong), say.Millis(bound))
 	}
 	return gate(GateAgents, len(wrong) == 0, saw,
 		"the load was not the one that the scenario says, or its instants are not known: use fewer agents, free the machine, or lower the rate"), true
 }
 
 // some of what is wrong says enough.
-func some(wrong []string) string {
-	const enough = 4
-	if n := len(wrong) - enough; n > 0 {
-		wrong = append(wrong[:enough:enough], fmt.Sprintf("and %d more like that", n))
-	}
-	return strings.Join(wrong, ", ")
-}
+func some(wrong []string) string { return say.Some(wrong, 4) }
 
 // lagsOfAgents is how late each agent sent: the p99, or the worst where there are too few for one.
 func (t *trial) lagsOfAgents() []MS {

@@ -62,10 +62,10 @@ func (t *trial) first(f span, is func(bench.Event) bool) (first bench.Event, aft
 	return first, ms(first.At - f.Start)
 }
 
-// leads is who led before an instant, and in which term.
+// leads is who led before an instant: who became leader last in the highest term.
 func (t *trial) leads(before time.Duration) (last bench.Event) {
 	for _, e := range t.Events {
-		if e.Kind == bench.EventLeader && e.At < before && e.Term >= last.Term {
+		if e.Kind == bench.EventLeader && e.At < before && (last.Kind == "" || e.Term > last.Term || e.Term == last.Term && e.At >= last.At) {
 			last = e
 		}
 	}
@@ -133,7 +133,7 @@ func (p probeFigures) allServed(f span) Phase {
 // term than any before; nil where nothing is told of leaders. A term in which somebody was
 // followed had one, though that may not have been asked while it led.
 func (t *trial) reigns() (out []time.Duration) {
-	if g := &t.Facts.Guarantees; g.Partitioned || g.Leaderless {
+	if !t.Facts.Guarantees.Led() {
 		return nil
 	}
 	events := slices.Clone(t.Events)

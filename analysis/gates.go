@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/say"
 )
 
 // The bounds of the gates.
@@ -137,10 +138,10 @@ func (t *trial) generator(s *Summary) Gate {
 	}
 	do := "the load generator did not keep its schedule: lower the rate, free the machine, or give it more cores"
 	if warming := t.warming(); warming > bound {
-		return gate(GateLag, false, fmt.Sprintf("half of the warm-up was sent %s late or more, bound %s: what was held back came in the measured period", show(warming), show(bound)), do)
+		return gate(GateLag, false, fmt.Sprintf("half of the warm-up was sent %s late or more, bound %s: what was held back came in the measured period", say.Millis(warming), say.Millis(bound)), do)
 	}
 	return gate(GateLag, p99 <= bound,
-		fmt.Sprintf("p99 of the lag %s, bound %s (%.0f %% of the deadline)", show(p99), show(bound), 100*lagShare), do)
+		fmt.Sprintf("p99 of the lag %s, bound %s (%.0f %% of the deadline)", say.Millis(p99), say.Millis(bound), 100*lagShare), do)
 }
 
 // warming is the median lag of the warm-up's operations, NaN if there are none. A
@@ -175,7 +176,7 @@ func (t *trial) prober(s *Summary) Gate {
 	worst := s.Gaps.longest(0, ms(t.end), 0)
 	own := worst.Length > 0 && worst.Lag > worst.Length/2
 	saw := fmt.Sprintf("p99 of the probes' lag %s, bound %s (one period); largest within the longest gap %s of %s",
-		show(p99), show(s.Gaps.Resolution), show(worst.Lag), show(worst.Length))
+		say.Millis(p99), say.Millis(s.Gaps.Resolution), say.Millis(worst.Lag), say.Millis(worst.Length))
 	return gate(GateProbes, p99 <= s.Gaps.Resolution && !own, saw,
 		"the probes were late, so gaps may be the load generator's: free the machine, lower the rate, or probe less often")
 }
@@ -214,7 +215,7 @@ func (t *trial) baselineHealth() Gate {
 func (t *trial) sensitivity(s *Summary) Gate {
 	bound := max(ms(t.Facts.Deadline), 3*s.Gaps.Resolution)
 	return gate("gap threshold", s.Gaps.Threshold <= bound,
-		fmt.Sprintf("gaps of the cluster under %s do not stand out from the baseline; bound %s", show(s.Gaps.Threshold), show(bound)),
+		fmt.Sprintf("gaps of the cluster under %s do not stand out from the baseline; bound %s", say.Millis(s.Gaps.Threshold), say.Millis(bound)),
 		"service stalled before the first fault already: free the machine, lower the rate, or lengthen the warm-up")
 }
 
@@ -297,15 +298,4 @@ func correct(s *Summary) Gate {
 	}
 	return gate(GateCorrect, s.Verdict != VerdictIllegal, saw,
 		"the system broke its promise, so how fast it did so does not matter: look into the history (samples.parquet) at the operations named")
-}
-
-// show prints a time as a person would.
-func show(m MS) string {
-	if math.IsNaN(float64(m)) || math.IsInf(float64(m), 0) {
-		return "—"
-	}
-	if m >= 100 {
-		return fmt.Sprintf("%.0f ms", float64(m))
-	}
-	return fmt.Sprintf("%.3g ms", float64(m))
 }

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis/stats"
 	"nines/bench"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -88,7 +89,7 @@ func (t *trial) sent(s *Summary) Gate {
 // lagging compares the generator's p99 with the whole response's, which has it in it.
 func lagging(s *Summary) Gate {
 	lag, response := float64(s.Lag.P99), float64(s.Response.P99)
-	saw := fmt.Sprintf("p99 of the lag %s, of the response %s", show(s.Lag.P99), show(s.Response.P99))
+	saw := fmt.Sprintf("p99 of the lag %s, of the response %s", say.Millis(s.Lag.P99), say.Millis(s.Response.P99))
 	ok := math.IsNaN(lag) || math.IsNaN(response) || lag <= lagOfResponse*response
 	return warning("lag against response", ok, saw,
 		"half of the slow responses' time or more is the generator's: compare service times, lower the rate, or free the machine")

@@ -3,7 +3,6 @@ package analysis
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"nines/internal/say"
@@ -29,11 +28,7 @@ func Interrupted(f *results.Facts, most int) string {
 	if kinds == nil {
 		return text
 	}
-	text += fmt.Sprintf("; %s did not take place: ", say.Count(len(f.Interrupted.Missed), "fault"))
-	if more := len(kinds) - most; more > 0 {
-		return text + fmt.Sprintf("%s and %d more", strings.Join(kinds[:most], ", "), more)
-	}
-	return text + strings.Join(kinds, ", ")
+	return fmt.Sprintf("%s; %s did not take place: %s", text, say.Count(len(f.Interrupted.Missed), "fault"), say.Some(kinds, most))
 }
 
 // interrupted warns that the figures are of less than was asked for. A fault that was in force then

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis/stats"
 	"nines/bench"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -184,16 +185,16 @@ func (s *Steady) settled(f *results.Facts) Gate {
 	case f.Profile != nil:
 		return gate(name, true, "not asked: the load is meant to change, and throughput with it", "")
 	case s.Refused:
-		return gate(name, false, fmt.Sprintf("MSER-5 finds no end of the warm-up in the %s before %s: its cut is at the limit, half of that", show(s.To+ms(warmup)), show(s.To)),
+		return gate(name, false, fmt.Sprintf("MSER-5 finds no end of the warm-up in the %s before %s: its cut is at the limit, half of that", say.Millis(s.To+ms(warmup)), say.Millis(s.To)),
 			"throughput or latency still changed: lengthen the warm-up, or let the first fault come later")
 	case math.IsNaN(float64(s.Cut)):
 		// No finding, and so no reason to warn of every short trial: health before the
 		// first fault has a gate of its own.
-		return gate(name, true, fmt.Sprintf("not asked: %d bins of %s before the first fault are too few to tell, MSER-5 takes %d", s.Bins, show(s.BinMS), steadyBins), "")
+		return gate(name, true, fmt.Sprintf("not asked: %d bins of %s before the first fault are too few to tell, MSER-5 takes %d", s.Bins, say.Millis(s.BinMS), steadyBins), "")
 	}
-	saw := fmt.Sprintf("MSER-5 cuts %s of the warm-up of %v", show(s.Cut+ms(warmup)), warmup)
+	saw := fmt.Sprintf("MSER-5 cuts %s of the warm-up of %v", say.Millis(s.Cut+ms(warmup)), warmup)
 	if s.Cut > 0 {
-		saw = fmt.Sprintf("MSER-5 cuts the whole warm-up of %v and %s of the measured period: episodes are compared with what follows", warmup, show(s.Cut))
+		saw = fmt.Sprintf("MSER-5 cuts the whole warm-up of %v and %s of the measured period: episodes are compared with what follows", warmup, say.Millis(s.Cut))
 	}
 	return warning(name, s.Cut <= 0, saw, "lengthen the warm-up: figures of the whole period have some of it in them")
 }

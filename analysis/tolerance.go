@@ -123,19 +123,12 @@ func (t *trial) sides(f span) (sides []Side, why string) {
 	return sides, why
 }
 
-// leaderAt is who became leader last in the highest term before an instant; "" where
-// each node leads, or nobody.
+// leaderAt is who led at an instant; "" where each node leads, or nobody.
 func (t *trial) leaderAt(at time.Duration) string {
-	if g := &t.Facts.Guarantees; g.Partitioned || g.Leaderless {
+	if !t.Facts.Guarantees.Led() {
 		return ""
 	}
-	var last bench.Event
-	for _, e := range t.Events {
-		if e.Kind == bench.EventLeader && e.At <= at && (e.Term > last.Term || e.Term == last.Term && e.At >= last.At || last.Node == "") {
-			last = e
-		}
-	}
-	return last.Node
+	return t.leads(at + 1).Node
 }
 
 // judge fills in what the clients of each side got of the probes that were due in

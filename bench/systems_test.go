@@ -114,11 +114,9 @@ func (l *led) findLeader(b *testing.B) {
 	l.leader = l.Nodes()[0]
 	in, ok := l.Cluster.(bench.Inspector)
 	for deadline := time.Now().Add(20 * time.Second); ok; time.Sleep(time.Millisecond) {
-		for i, n := range l.Nodes() {
-			if in.Status(n).Leader == n {
-				l.leader, l.index = n, i
-				return
-			}
+		if i := bench.Leads(in, l.Nodes()); i >= 0 {
+			l.leader, l.index = l.Nodes()[i], i
+			return
 		}
 		if time.Now().After(deadline) {
 			b.Fatal("no leader after 20 s")

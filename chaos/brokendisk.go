@@ -101,7 +101,7 @@ func (b *broken) Evidence() string {
 		if !d.restarted {
 			end = "stays down for another fault after"
 		}
-		all = append(all, fmt.Sprintf("%s %s, and %s %s", d.node, did, end, seconds(d.lasted)))
+		all = append(all, fmt.Sprintf("%s %s, and %s %s", d.node, did, end, say.Took(d.lasted)))
 	}
 	if !bitten {
 		return ""

@@ -52,7 +52,7 @@ func (l *looping) Evidence() string {
 		if c.crashes == 0 || !c.healed {
 			return ""
 		}
-		text := fmt.Sprintf("%s crashed %s in %s", c.node, say.Count(c.crashes, "time"), seconds(c.lasted))
+		text := fmt.Sprintf("%s crashed %s in %s", c.node, say.Count(c.crashes, "time"), say.Took(c.lasted))
 		if c.failed > 0 {
 			text += fmt.Sprintf("; %d of its restarts or kills failed, the last one: %v", c.failed, c.why)
 		}

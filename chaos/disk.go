@@ -85,5 +85,5 @@ func (s *slowed) Evidence() string {
 	if s.total.Syncs > 1 {
 		syncs = thousands(s.total.Syncs) + " syncs"
 	}
-	return fmt.Sprintf("%s of %s %s, %s in total", syncs, nodes, did, seconds(s.total.Added))
+	return fmt.Sprintf("%s of %s %s, %s in total", syncs, nodes, did, say.Took(s.total.Added))
 }

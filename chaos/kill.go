@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/say"
 )
 
 func killNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {
@@ -83,7 +84,7 @@ func (k *killed) Heal(ctx context.Context) error {
 		if itself, revived := k.revived(c); revived {
 			down, end.text = itself, "then restarted by who keeps it running"
 		}
-		c.end = fmt.Sprintf("%s was down %s, %s", c.node, seconds(down), end.text)
+		c.end = fmt.Sprintf("%s was down %s, %s", c.node, say.Took(down), end.text)
 	}
 	return errors.Join(errs...)
 }

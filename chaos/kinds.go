@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 )
@@ -98,11 +97,3 @@ func Names() []string {
 }
 
 func anywhere(*fault, [][]int, int) error { return nil }
-
-// seconds prints a duration with a precision that a reader can use.
-func seconds(d time.Duration) string {
-	if d < time.Second {
-		return fmt.Sprintf("%d ms", d.Milliseconds())
-	}
-	return fmt.Sprintf("%.2f s", d.Seconds())
-}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/say"
 )
 
 // A Memberer changes who belongs to its cluster, while that runs. What they return
@@ -112,7 +113,7 @@ func (r *replaced) Heal(ctx context.Context) error {
 		}
 	}
 	r.evidence = fmt.Sprintf("empty nodes took the places of %s (members: %s), and had caught up %s later",
-		strings.Join(r.nodes, " "), strings.Join(r.members, " "), seconds(time.Since(r.since)))
+		strings.Join(r.nodes, " "), strings.Join(r.members, " "), say.Took(time.Since(r.since)))
 	return nil
 }
 
@@ -208,7 +209,7 @@ func (a *added) Heal(ctx context.Context) error {
 			return fmt.Errorf("remove %s, which was added: %w", n.node, err)
 		}
 		if n.caughtUp && applied > 0 {
-			a.ends = append(a.ends, fmt.Sprintf("%s caught up within %s, and had applied %s entries when it left", n.node, seconds(n.took), thousands(applied)))
+			a.ends = append(a.ends, fmt.Sprintf("%s caught up within %s, and had applied %s entries when it left", n.node, say.Took(n.took), thousands(applied)))
 		}
 		a.downs.returnSpare(n.node)
 		a.in = a.in[1:]

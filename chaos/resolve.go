@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,13 +90,10 @@ func names(parts []*fault, so func(selector) bool) bool {
 	return slices.ContainsFunc(parts, func(p *fault) bool { return slices.ContainsFunc(p.on, so) })
 }
 
-// awaitLeader polls until some node leads, since a fault that comes during an
+// awaitLeader polls until one of the nodes leads, since a fault that comes during an
 // election must not be lost.
 func (t Target) awaitLeader(ctx context.Context, c bench.Inspector, nodes []string) (int, error) {
-	wait := t.LeaderWait
-	if wait <= 0 {
-		wait = defaultLeaderWait
-	}
+	wait := cmp.Or(max(0, t.LeaderWait), defaultLeaderWait)
 	deadline := time.NewTimer(wait)
 	defer deadline.Stop()
 	poll := time.NewTicker(leaderPoll)

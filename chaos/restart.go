@@ -172,7 +172,7 @@ func (r *roll) Evidence() string {
 	}
 	text := fmt.Sprintf("%d of %s restarted%s (%s)", len(r.back), say.Count(len(r.nodes), "node"), turn, strings.Join(r.back, " "))
 	if r.longest > 0 {
-		text += fmt.Sprintf(", ready within %s of being stopped", seconds(r.longest))
+		text += fmt.Sprintf(", ready within %s of being stopped", say.Took(r.longest))
 	}
 	return text
 }

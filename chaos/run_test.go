@@ -66,7 +66,7 @@ func TestEveryFaultBites(t *testing.T) {
 		{"rate(n1 -> n2, 1500kB/s)", []string{"n1>n2 rate 1500kB/s"}, "[n1 n2]", "4,000 messages delayed on 1 link (n1 -> n2)"},
 		{"chained(n3)", []string{"n1>n3" + cut, "n3>n1" + cut}, "[n3 n1]", "8,000 messages dropped on 2 links (n3 | n1)"},
 		{"reset(n1 -> n2)", []string{"n1>n2 reset"}, "[n1 n2]", "4,000 messages dropped on 1 link (n1 -> n2)"},
-		{"slow-sync(leader, 20ms)", []string{"n1 sync 20ms"}, "[n1]", "4,000 syncs of 1 node slowed by 20ms, 80.00 s in total"},
+		{"slow-sync(leader, 20ms)", []string{"n1 sync 20ms"}, "[n1]", "4,000 syncs of 1 node slowed by 20ms, 1m20s in total"},
 		{"stall(leader)", []string{"n1 stalls"}, "[n1]", "4,000 syncs of 1 node held up, 4.00 s in total"},
 		{"restart({n1, n3}, 3s)", []string{"n1 down", "n3 down"}, "[n1 n3]", "2 of 2 nodes restarted (n1 n3), ready within 3.00 s of being stopped"},
 		{"restart(rolling, 1900ms)", []string{"n2 down"}, "[n1 n2 n3]", "3 of 3 nodes restarted in turn (n1 n2 n3), ready within 1.90 s of being stopped"},

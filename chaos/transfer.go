@@ -1,12 +1,12 @@
 package chaos
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	"nines/bench"
+	"nines/internal/say"
 )
 
 // A Leaderer is a cluster whose leader can be asked to hand over.
@@ -35,33 +35,12 @@ func transferLeader(ctx context.Context, t Target, _ *fault, on [][]int) (Inject
 	if err := t.Cluster.(Leaderer).TransferLeader(ctx, x.to); err != nil {
 		return nil, fmt.Errorf("transfer leadership from %s to %s: %w", x.from, x.to, err)
 	}
-	if !t.awaitLeads(ctx, in, x.to) {
+	if _, err := t.awaitLeader(ctx, in, []string{x.to}); err != nil {
 		return x, nil // it did not bite, and there is no evidence
 	}
 	x.evidence = fmt.Sprintf("%s handed over to %s within %s (term %d to %d)",
-		x.from, x.to, seconds(time.Since(began)), before, in.Status(x.to).Term)
+		x.from, x.to, say.Took(time.Since(began)), before, in.Status(x.to).Term)
 	return x, nil
-}
-
-// awaitLeads reports whether the node leads within the time that is given to an
-// election.
-func (t Target) awaitLeads(ctx context.Context, in bench.Inspector, node string) bool {
-	deadline := time.NewTimer(cmp.Or(max(0, t.LeaderWait), defaultLeaderWait))
-	defer deadline.Stop()
-	poll := time.NewTicker(leaderPoll)
-	defer poll.Stop()
-	for {
-		if s := in.Status(node); s.Up && s.Leader == node {
-			return true
-		}
-		select {
-		case <-poll.C:
-		case <-deadline.C:
-			return false
-		case <-ctx.Done():
-			return false
-		}
-	}
 }
 
 // transferred is a leadership that was handed over, or not.

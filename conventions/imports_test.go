@@ -28,7 +28,7 @@ var layers = []layer{
 		"github.com/HdrHistogram/hdrhistogram-go"},
 	{dir: "bench/balance", ours: "bench"},
 	{dir: "workloads", ours: "bench"},
-	{dir: "chaos", ours: "bench internal/command internal/say"},
+	{dir: "chaos", ours: "bench internal/command"},
 	{dir: "bench/watch", ours: "bench"},
 	{dir: "results", ours: "bench internal/rising", libs: "github.com/HdrHistogram/hdrhistogram-go github.com/parquet-go/parquet-go github.com/klauspost/compress",
 		tests: "golang.org/x/perf"},
@@ -47,7 +47,7 @@ var layers = []layer{
 
 	// A scenario is checked against a catalog that it is given: it knows no
 	// system, host or workload.
-	{dir: "bench/scenario", ours: "bench chaos internal/say internal/table internal/text internal/tree", libs: "go.yaml.in/yaml/v4"},
+	{dir: "bench/scenario", ours: "bench chaos internal/table internal/text internal/tree", libs: "go.yaml.in/yaml/v4"},
 	// A trial knows no system or workload either; its test runs real ones.
 	{dir: "bench/trial", ours: "bench chaos results", tests: "adapters/... analysis analysis/linear analysis/stats bench/balance workloads"},
 
@@ -125,7 +125,7 @@ var layers = []layer{
 	{dir: "adapters/commit/committest", ours: machines + " adapters/commit adapters/replica/sim analysis/txn"},
 	{dir: "adapters/twopc", ours: machines + " adapters/commit", tests: machineTests + " adapters/commit/committest"},
 	{dir: "adapters/threepc", ours: machines + " adapters/commit", tests: machineTests + " adapters/commit/committest"},
-	{dir: "adapters/paxoscommit", ours: machines + " adapters/commit internal/say", tests: machineTests},
+	{dir: "adapters/paxoscommit", ours: machines + " adapters/commit", tests: machineTests},
 	// The broken ones, and what exposes them: between systems, whose wrappers they
 	// use, and the workloads that show it.
 	{dir: "adapters/controls", ours: "bench results workloads adapters/replica adapters/replica/step adapters/replica/sim " +
@@ -145,17 +145,17 @@ var layers = []layer{
 	{dir: "analysis/txn", ours: "bench"},
 	{dir: "analysis/objects", ours: "bench analysis/linear analysis/txn", tests: "github.com/anishathalye/porcupine"},
 	{dir: "analysis/stats", libs: "gonum.org/v1/gonum"},
-	{dir: "analysis", ours: "bench internal/rising internal/spill results analysis/linear analysis/objects analysis/stats analysis/txn internal/say", tests: "golang.org/x/perf"},
-	{dir: "analysis/calibration", ours: "bench results analysis analysis/stats internal/say"},
+	{dir: "analysis", ours: "bench internal/rising internal/spill results analysis/linear analysis/objects analysis/stats analysis/txn", tests: "golang.org/x/perf"},
+	{dir: "analysis/calibration", ours: "bench results analysis analysis/stats"},
 	{dir: "analysis/episodes", ours: "results analysis analysis/stats"},
-	{dir: "analysis/project", ours: "bench internal/say internal/table analysis analysis/episodes analysis/stats", libs: "gonum.org/v1/gonum", tests: "results"},
+	{dir: "analysis/project", ours: "bench internal/table analysis analysis/episodes analysis/stats", libs: "gonum.org/v1/gonum", tests: "results"},
 	{dir: "analysis/project/rates", ours: "bench analysis/project internal/tree", libs: "go.yaml.in/yaml/v4", tests: "chaos"},
 	{dir: "analysis/saturation", ours: "results analysis analysis/stats", libs: "gonum.org/v1/gonum/optimize", tests: "bench"},
 	{dir: "analysis/plot", ours: "bench analysis analysis/episodes analysis/project analysis/saturation analysis/stats", libs: "gonum.org/v1/plot golang.org/x/image", tests: "results analysis/plot/plottest"},
 	{dir: "analysis/plot/plottest", ours: "bench results analysis"},
-	{dir: "analysis/compare", ours: "bench results analysis analysis/episodes analysis/stats internal/say", tests: "analysis/plot/plottest"},
+	{dir: "analysis/compare", ours: "bench results analysis analysis/episodes analysis/stats", tests: "analysis/plot/plottest"},
 	{dir: "analysis/claims", ours: "bench bench/scenario chaos analysis analysis/compare internal/tree", libs: "go.yaml.in/yaml/v4", tests: "results internal/assembly"},
-	{dir: "analysis/report", ours: "bench results analysis analysis/calibration analysis/claims analysis/compare analysis/episodes analysis/plot analysis/project analysis/saturation analysis/stats internal/say",
+	{dir: "analysis/report", ours: "bench results analysis analysis/calibration analysis/claims analysis/compare analysis/episodes analysis/plot analysis/project analysis/saturation analysis/stats",
 		libs: "github.com/olekukonko/tablewriter", tests: "analysis/plot/plottest"},
 
 	// A service that runs already, of which nothing is known but how to ask it; and who watches
@@ -170,7 +170,7 @@ var layers = []layer{
 	// does the rest.
 	{dir: "internal/assembly", ours: "bench bench/balance bench/scenario bench/trial workloads chaos results adapters " +
 		"adapters/disk adapters/host adapters/host/endpoints adapters/host/inproc adapters/host/kubernetes adapters/host/sandbox adapters/host/ssh adapters/server adapters/server/route adapters/link adapters/replica adapters/controls internal/agent"},
-	{dir: "cmd/nines", ours: "internal/agent internal/assembly internal/command internal/say internal/knownyear internal/service internal/stopwatch adapters/host adapters/host/endpoints adapters/host/kubernetes adapters/host/sandbox adapters/host/ssh adapters/server/... bench bench/balance bench/scenario bench/trial bench/watch workloads chaos results results/history adapters " +
+	{dir: "cmd/nines", ours: "internal/agent internal/assembly internal/command internal/knownyear internal/service internal/stopwatch adapters/host adapters/host/endpoints adapters/host/kubernetes adapters/host/sandbox adapters/host/ssh adapters/server/... bench bench/balance bench/scenario bench/trial bench/watch workloads chaos results results/history adapters " +
 		"adapters/controls analysis analysis/calibration analysis/claims analysis/compare analysis/episodes analysis/project analysis/project/rates analysis/report analysis/saturation internal/text",
 		libs:  "github.com/alecthomas/kong github.com/jotaen/kong-completion github.com/posener/complete github.com/vbauerster/mpb/v8 golang.org/x/term golang.org/x/sys",
 		tests: "analysis/plot/plottest adapters/replica adapters/host/ssh/sshtest"},
@@ -186,6 +186,9 @@ const (
 	machines     = "bench adapters/disk adapters/machine adapters/replica adapters/replica/step"
 	machineTests = conformance + " adapters/replica/sim analysis/txn github.com/cockroachdb/datadriven"
 )
+
+// everyone may import how things are put into words.
+const everyone = "internal/say"
 
 // everyTest may import these.
 const everyTest = "go.uber.org/goleak pgregory.net/rapid"
@@ -255,7 +258,7 @@ func (l *layer) allows(path string, test bool) bool {
 	switch {
 	case !ours && !strings.Contains(strings.Split(path, "/")[0], "."): // the standard library
 		return true
-	case ours && covers(l.ours, own), !ours && below(l.libs, path):
+	case ours && covers(l.ours+" "+everyone, own), !ours && below(l.libs, path):
 		return true
 	case !test:
 		return false

@@ -192,6 +192,9 @@ func (f *Facts) ShareOfKnee() float64 {
 // Linearizable reports whether the history must be linearizable.
 func (g Guarantees) Linearizable() bool { return g.Reads == "linearizable" || g.Reads == "lease" }
 
+// Led reports whether there is one node that all can take for the leader.
+func (g Guarantees) Led() bool { return !g.Partitioned && !g.Leaderless }
+
 // Final is a node's status after the last heal, when the cluster had converged
 // or the time for it was over.
 type Final struct {

@@ -116,15 +116,6 @@ func (f *figure) text(x float64) string {
 	return strings.TrimPrefix(signed(x, unit), "+")
 }
 
-// listed puts words into a sentence: a, b or c.
-func listed(words []string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " or " + words[last]
-}
-
 // parseWords reads words that the figure can be, with or between them.
 func (f *figure) parseWords(text string) (words []string, err error) {
 	for part := range strings.SplitSeq(strings.ReplaceAll(text, " or ", ","), ",") {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -68,8 +69,10 @@ func parseLimit(text string) (l Limit, err error) {
 	}
 	right := strings.TrimSpace(text[at+1:])
 	switch {
-	case (l.left.words != nil) != (l.relation == '='):
-		return l, fmt.Errorf("%s is %s", l.left.name, map[bool]string{true: "a word: want =", false: "a number: want < or >"}[l.left.words != nil])
+	case l.left.words != nil && l.relation != '=':
+		return l, fmt.Errorf("%s is a word: want =", l.left.name)
+	case l.left.words == nil && l.relation == '=':
+		return l, fmt.Errorf("%s is a number: want < or >", l.left.name)
 	case l.relation == '=':
 		l.words, err = l.left.parseWords(right)
 		return l, err
@@ -171,7 +174,7 @@ func (l Limit) String() string {
 	text := l.left.String() + " " + string(l.relation) + " "
 	switch {
 	case l.relation == '=':
-		return text + listed(l.words)
+		return text + say.Either(l.words)
 	case l.right == nil:
 		return text + digits(l.than) + l.left.unit
 	case l.than != 1:

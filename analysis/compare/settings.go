@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -47,15 +48,13 @@ func without(values, others []string) string {
 			out = append(out, v)
 		}
 	}
-	switch more := len(out) - most; {
+	switch {
 	case len(out) == 0 && len(values) > 0:
 		return fmt.Sprintf("%d of them, in their order", len(values))
 	case len(out) == 0:
 		return "none"
-	case more > 0:
-		out = append(out[:most], fmt.Sprintf("and %d more", more))
 	}
-	return strings.Join(out, ", ")
+	return say.Some(out, most)
 }
 
 // A setting has a value, or one for each item of a list.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/say"
 )
 
 // tell puts an operation into words, with who performed it and when.
@@ -47,7 +48,7 @@ func (h *history) what(o *op) string {
 	switch {
 	case !o.told() || o.kind == bench.Append:
 	case o.kind == bench.List:
-		fmt.Fprintf(&b, " that found %d element%s", len(o.found.List), map[bool]string{false: "s"}[len(o.found.List) == 1])
+		fmt.Fprintf(&b, " that found %s", say.Count(len(o.found.List), "element"))
 	case o.kind == bench.Pop && o.found.Value == bench.IdleValue:
 		b.WriteString(" that found nothing")
 	case o.kind == bench.Pop:

@@ -6,6 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/internal/say"
 )
 
 // A FaultClass is a class of faults with its name.
@@ -63,7 +64,7 @@ func GroupSystem(all []analysis.Summary, set episodes.Set, g *episodes.Group) Sy
 func groupName(set episodes.Set, g *episodes.Group) string {
 	for _, o := range set.Groups {
 		if o.System == g.System && o.Nodes != g.Nodes {
-			return fmt.Sprintf("%s, %d nodes", plain(g.System), g.Nodes)
+			return fmt.Sprintf("%s, %s", plain(g.System), say.Count(g.Nodes, "node"))
 		}
 	}
 	return plain(g.System)

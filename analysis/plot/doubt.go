@@ -11,6 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stats"
+	"nines/internal/say"
 )
 
 // downAxis is how a matrix over the length of a fault calls it.
@@ -110,10 +111,7 @@ func doubtEpisodes(curves []DoubtCurve) string {
 			least, most = min(least, len(p.Longest)), max(most, len(p.Longest))
 		}
 	}
-	if least >= most {
-		return fmt.Sprintf("%d episodes", most)
-	}
-	return fmt.Sprintf("%d to %d episodes", least, most)
+	return say.Counts(least, most, "episode")
 }
 
 var asLong = stroke(muted, 1, 1.1, 4, 2.5)

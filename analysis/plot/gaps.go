@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/internal/say"
 )
 
 // Gaps compares the service gaps that each fault caused in each system: the
@@ -71,13 +72,7 @@ func gapEpisodes(rows []gapRow) string {
 			least, most = min(least, n), max(most, n)
 		}
 	}
-	switch {
-	case most == 1:
-		return "1 episode"
-	case least >= most:
-		return fmt.Sprintf("%d episodes", most)
-	}
-	return fmt.Sprintf("%d to %d episodes", least, most)
+	return say.Counts(least, most, "episode")
 }
 
 func (r gapRow) height(f Format) vg.Length {

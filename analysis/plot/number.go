@@ -4,25 +4,14 @@ import (
 	"fmt"
 	"math"
 	"strconv"
-	"strings"
 
 	"nines/analysis"
+	"nines/internal/say"
 )
 
 // Three writes x with three significant digits and no exponent: 0.0123, 1.30,
 // 98.7, 1234567.
-func Three(x float64) string {
-	if x == 0 || math.IsNaN(x) || math.IsInf(x, 0) {
-		return strconv.FormatFloat(x, 'f', 0, 64)
-	}
-	// Rounding first: 9.996 has three digits as 10.0, not as 10.00.
-	r, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'e', 2, 64), 64)
-	digits := 2 - int(math.Floor(math.Log10(math.Abs(r))))
-	if digits < 0 {
-		return strconv.FormatFloat(x, 'f', 0, 64)
-	}
-	return strconv.FormatFloat(r, 'f', digits, 64)
-}
+func Three(x float64) string { return say.Three(x) }
 
 // Time writes a time in the unit that suits it: 412 µs, 1.30 ms, 4.12 s. NaN is
 // a dash; +Inf is an infinity sign, for callers that know no better bound.
@@ -45,14 +34,7 @@ func Time(ms analysis.MS) string {
 }
 
 // short is for ticks: as few digits as tell the value. 0.1 ms, 10 ms, 1 s.
-func short(ms float64) string {
-	s := Time(analysis.MS(ms))
-	number, unit, _ := strings.Cut(s, " ")
-	if strings.Contains(number, ".") {
-		number = strings.TrimRight(strings.TrimRight(number, "0"), ".")
-	}
-	return strings.TrimSpace(number + " " + unit)
-}
+func short(ms float64) string { return say.Trim(Time(analysis.MS(ms))) }
 
 // count is for rates on an axis: 0, 500, 2k, 2.5k, 1M.
 func count(x float64) string {

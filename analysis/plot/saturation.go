@@ -13,6 +13,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/saturation"
+	"nines/internal/say"
 )
 
 // Saturation shows the response time over the throughput that was achieved, of
@@ -24,7 +25,7 @@ func Saturation(r saturation.Report) Chart {
 		Name: "saturation", Title: "Throughput against latency",
 		Caption: "Response time over the throughput that was achieved; p99 above, the median below. Filled, solid: open loop; hollow, dashed: " +
 			"closed loop. A ring is the knee. Crosses: the trials were unfit, mostly since the load generator was late, so nothing is known of the system." + kneeMarks(r),
-		Basis: basis(fmt.Sprintf("%d trials", len(kneeTrials(r))), noInterval+": a point is the median of the trials of its load", "exact"),
+		Basis: basis(say.Count(len(kneeTrials(r)), "trial"), noInterval+": a point is the median of the trials of its load", "exact"),
 		Alt:   kneeAlt(curves),
 		keys: func(Format) []key {
 			var keys []key

@@ -22,7 +22,7 @@ func advice(p *Projection, terms []term) []Advice {
 	}
 	for _, u := range p.Unmeasured {
 		if u.Rate.Mid > 0 {
-			add(u.Class, Hidden, orInf(u.AtWorst), "was not measured: inject %s. At worst it costs %s", either(u.Faults), atWorst(u.AtWorst))
+			add(u.Class, Hidden, orInf(u.AtWorst), "was not measured: inject %s. At worst it costs %s", say.Either(u.Faults), atWorst(u.AtWorst))
 		}
 	}
 	for i := range terms {
@@ -37,7 +37,7 @@ func advice(p *Projection, terms []term) []Advice {
 			names = append(names, t.class.Name)
 			expected, least, most, then = expected+t.in[Mid].rate*t.in[Mid].mean, least+from, most+to, then+t.then(to)
 		}
-		t, class, faults := same[0], strings.Join(names, ", "), either(same[0].names)
+		t, class, faults := same[0], strings.Join(names, ", "), say.Either(same[0].names)
 		switch {
 		case t.fit.Presumed && t.fit.Some > 0 && t.class.Repair != nil:
 			add(class, Hidden, most-expected, "has outages of which nobody knows whether they ended before the fault did: say how long %s lasted. At worst it costs %s",
@@ -87,8 +87,6 @@ func atWorst(f Figure) string {
 	}
 	return Duration(float64(f)) + " a year"
 }
-
-func either(names []string) string { return strings.Join(names, " or ") }
 
 func listed(names []string) string {
 	if len(names) == 0 {

@@ -6,8 +6,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"strconv"
-	"strings"
+
+	"nines/internal/say"
 
 	"gonum.org/v1/gonum/stat/distuv"
 )
@@ -170,17 +170,7 @@ func Duration(s float64) string {
 }
 
 // Digits writes x with three significant digits at most: 0.0123, 4.2, 1230.
-func Digits(x float64) string {
-	if x == 0 || math.IsNaN(x) || math.IsInf(x, 0) {
-		return strconv.FormatFloat(x, 'f', 0, 64)
-	}
-	decimals := max(0, 2-int(math.Floor(math.Log10(math.Abs(x)))))
-	s := strconv.FormatFloat(x, 'f', decimals, 64)
-	if strings.Contains(s, ".") {
-		s = strings.TrimRight(strings.TrimRight(s, "0"), ".")
-	}
-	return s
-}
+func Digits(x float64) string { return say.Digits(x) }
 
 func positive(v float64) float64 {
 	if v > 0 {

@@ -65,7 +65,7 @@ func headline(summaries []analysis.Summary) []string {
 		}
 	}
 	if len(invalid) == 1 { // of several the table has them
-		invalid[0] += " (" + some(gates, 3) + ")"
+		invalid[0] += " (" + say.Some(gates, 3) + ")"
 	}
 	n := len(summaries)
 	var out []string
@@ -81,7 +81,7 @@ func headline(summaries []analysis.Summary) []string {
 		{invalidates, invalid},
 	} {
 		if len(g.trials) > 0 {
-			out = append(out, g.says+some(g.trials, 5)+".")
+			out = append(out, g.says+say.Some(g.trials, 5)+".")
 		}
 	}
 	if explores(summaries) {
@@ -100,14 +100,6 @@ func modelled(summaries []analysis.Summary) bool {
 
 const modelledNote = "MODELLED: in virtual time links, forced writes and timeouts take what the scenario says, and no processor is charged for. " +
 	"Times, messages and forced writes are the protocol's; throughput is the load that was offered, and no measure of what a system can do."
-
-// some lists the first ones.
-func some(names []string, most int) string {
-	if n := len(names); n > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), n-most)
-	}
-	return strings.Join(names, ", ")
-}
 
 func checksOf(s *analysis.Summary, v analysis.Verdict) []string {
 	var names []string

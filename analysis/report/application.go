@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"nines/analysis/episodes"
+	"nines/internal/say"
 )
 
 // applications answers when the service was back, and when an application was that reaches it
@@ -31,7 +32,7 @@ func applications(rows []total, faults []ordeal) table {
 			}
 		}
 	}
-	t.note("The service: no node served. The application: its load was not served, through its route and its connections; ±" + trimmed(math.Ceil(fine)) + ".")
+	t.note("The service: no node served. The application: its load was not served, through its route and its connections; ±" + say.Digits(math.Ceil(fine)) + ".")
 	return t
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/analysis/calibration"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -131,5 +132,5 @@ func calibrated(r *calibration.Report) string {
 		which = append(which, oneLine(c.Case+": "+c.Figure))
 	}
 	return fmt.Sprintf("NOT CALIBRATED: %d of %d figures are not within their bounds: %s. In virtual time that is an error of the harness; "+
-		"in real time the machine may have been too busy.", len(failed), all, some(which, 5))
+		"in real time the machine may have been too busy.", len(failed), all, say.Some(which, 5))
 }

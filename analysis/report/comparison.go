@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis/compare"
 	"nines/analysis/plot"
+	"nines/internal/say"
 )
 
 // Comparison writes the tables of a comparison for a terminal of the given width
@@ -34,7 +35,7 @@ func Comparison(w io.Writer, c *compare.Comparison, judged []compare.Judgement, 
 }
 
 func pairTable(p *compare.Pair) table {
-	t := table{Title: fmt.Sprintf("%s: %s, and %s", oneLine(p.Name), sideTrials("A", p.A.Trials), sideTrials("B", p.B.Trials)), Keys: 1, Columns: []column{
+	t := table{Title: fmt.Sprintf("%s: %s of A, and %s of B", oneLine(p.Name), say.Count(p.A.Trials, "trial"), say.Count(p.B.Trials, "trial")), Keys: 1, Columns: []column{
 		{"metric", word}, {"A", figure}, {"B", figure}, {"change", figure}, {"%", figure}, {"95 % interval", figure}, {"p", figure}, {"B is", word},
 	}}
 	for _, r := range p.Rows {
@@ -45,13 +46,6 @@ func pairTable(p *compare.Pair) table {
 		t.add(r.Metric, side(&m, r.A), side(&m, r.B), change(&m, r.Change.Value), factor(r.Percent.Value), changeInterval(&m, &r), pValue(r.Adjusted), says(r.Says))
 	}
 	return t
-}
-
-func sideTrials(side string, n int) string {
-	if n == 1 {
-		return "1 trial of " + side
-	}
-	return fmt.Sprintf("%d trials of %s", n, side)
 }
 
 func side(m *compare.Metric, n compare.Number) string {

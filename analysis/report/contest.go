@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot"
+	"nines/internal/say"
 )
 
 // A contest is what systems are compared by on the last screen of a run: of each figure one
@@ -204,7 +205,7 @@ func resolution(all []measure) string {
 	if r == 0 {
 		return "ms"
 	}
-	return "±" + trimmed(r) + " ms"
+	return "±" + say.Digits(r) + " ms"
 }
 
 // before is the table of what was before the faults.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/internal/say"
 )
 
 // calibrates reports whether trials are there to calibrate the checkers.
@@ -95,7 +96,7 @@ func believed(summaries []analysis.Summary) []string {
 		{"INVALID: these ended early: ", ended},
 	} {
 		if len(g.trials) > 0 {
-			out = append(out, g.says+some(g.trials, 5)+".")
+			out = append(out, g.says+say.Some(g.trials, 5)+".")
 		}
 	}
 	if out == nil {

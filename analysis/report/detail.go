@@ -126,10 +126,7 @@ func sizes(summaries []analysis.Summary) string {
 		n := len(summaries[i].Facts.Nodes)
 		least, most = min(least, n), max(most, n)
 	}
-	if least < most {
-		return fmt.Sprintf("%d to %d nodes", least, most)
-	}
-	return say.Count(most, "node")
+	return say.Counts(least, most, "node")
 }
 
 // offered is the rate of an open loop: if it is meant to change, its mean and its

@@ -225,12 +225,7 @@ func (c *cast) add(s *analysis.Summary, what ...string) {
 func (c *cast) String() string { return few(c.systems) + ": " + few(c.what) + "." }
 
 // few lists the first two.
-func few(names []string) string {
-	if n := len(names); n > 2 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:2], ", "), n-2)
-	}
-	return strings.Join(names, ", ")
-}
+func few(names []string) string { return say.Some(names, 2) }
 
 // sentence makes one of advice.
 func sentence(s string) string {

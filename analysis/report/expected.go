@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/internal/say"
 )
 
 // formulas puts what a transaction cost beside what it should cost. It is there only
@@ -50,7 +51,7 @@ func (t *table) addFormula(r *total) {
 		{func(s *analysis.Summary) float64 { return s.PerOp.Syncs }, e.Formula.Forced, e.Paper.Forced},
 		{delays, e.Formula.Delays, e.Paper.Delays},
 	} {
-		cells = append(cells, r.marked(beside(r.of(c.measured), c.formula)), trimmed(c.formula), orDash(paper(c.paper)))
+		cells = append(cells, r.marked(beside(r.of(c.measured), c.formula)), say.Digits(c.formula), orDash(paper(c.paper)))
 	}
 	t.add(cells...)
 }
@@ -70,7 +71,7 @@ func beside(measured, formula float64) string {
 	case math.IsNaN(diff):
 		return dash
 	case math.Abs(diff) < 0.005:
-		return trimmed(formula)
+		return say.Digits(formula)
 	}
 	return strconv.FormatFloat(measured, 'f', 2, 64)
 }
@@ -79,7 +80,7 @@ func paper(x float64) string {
 	if x == 0 {
 		return ""
 	}
-	return trimmed(x)
+	return say.Digits(x)
 }
 
 // baseName is the system's label without what the matrix added to it.

@@ -9,6 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/stats"
+	"nines/internal/say"
 )
 
 // A replacement is what a fault of a system did to who leads: the episodes of a group.
@@ -165,9 +166,9 @@ func (t *total) failover(faults []ordeal) table {
 		}
 		out.add(cells...)
 	}
-	within := fmt.Sprintf("±%s; writes, reads ±%s", trimmed(probed), trimmed(2*probed))
+	within := fmt.Sprintf("±%s; writes, reads ±%s", say.Digits(probed), say.Digits(2*probed))
 	if asked > 0 {
-		within += "; leaders ±" + trimmed(math.Ceil(asked))
+		within += "; leaders ±" + say.Digits(math.Ceil(asked))
 	}
 	out.note("p50, p99: before the faults. " + within + ".")
 	return out

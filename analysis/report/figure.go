@@ -3,11 +3,11 @@ package report
 import (
 	"math"
 	"strconv"
-	"strings"
 	"time"
 
 	"nines/analysis"
 	"nines/analysis/plot"
+	"nines/internal/say"
 )
 
 const dash = "—"
@@ -41,18 +41,9 @@ func gapText(length, resolution float64, censored bool) string {
 	case censored:
 		return "≥ " + number(length)
 	case resolution > 0:
-		return number(length) + " ± " + trimmed(resolution)
+		return number(length) + " ± " + say.Digits(resolution)
 	}
 	return number(length)
-}
-
-// trimmed writes a setting: no zeros at the end.
-func trimmed(x float64) string {
-	s := plot.Three(x)
-	if strings.Contains(s, ".") {
-		s = strings.TrimRight(strings.TrimRight(s, "0"), ".")
-	}
-	return s
 }
 
 // millis writes a time in a column of milliseconds; patience is what an
@@ -81,15 +72,7 @@ func beyond(patience time.Duration) string {
 
 // duration writes a setting: 100 ms, 10 s, 1.5 s.
 func duration(d time.Duration) string {
-	s := plot.Time(analysis.MS(float64(d) / float64(time.Millisecond)))
-	digits, unit, ok := strings.Cut(s, " ")
-	if !ok {
-		return s
-	}
-	if strings.Contains(digits, ".") {
-		digits = strings.TrimRight(strings.TrimRight(digits, "0"), ".")
-	}
-	return digits + " " + unit
+	return say.Trim(plot.Time(analysis.MS(float64(d) / float64(time.Millisecond))))
 }
 
 // share writes a ratio as a percentage with two significant digits of what it

@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -61,7 +62,7 @@ func knees(r saturation.Report, patience time.Duration) table {
 		}
 		peak := dash
 		if y.Peak > 0 {
-			peak = fmt.Sprintf("%.0f%s (%d sessions)", y.Peak, m.peak, y.PeakAt)
+			peak = fmt.Sprintf("%.0f%s (%s)", y.Peak, m.peak, say.Count(y.PeakAt, "session"))
 		}
 		t.add(oneLine(y.Name), marked(m.knee, rate), fmt.Sprintf("[%s, %s]", orNo(k.Rate, "0"), orNo(k.Above, dash)), fmt.Sprintf("%d of %d", k.Held, k.Tried),
 			marked(m.latency, millis(y.P50, patience)), marked(m.latency, millis(y.P99, patience)), peak,

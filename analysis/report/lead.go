@@ -10,6 +10,7 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/plot"
 	"nines/analysis/stats"
+	"nines/internal/say"
 )
 
 // mostClasses is how many classes of faults the first table has room for.
@@ -86,7 +87,7 @@ func (t *table) modelled(rows []total) {
 	case len(names) == len(rows):
 		t.Title += ", as modelled"
 	case len(names) > 0:
-		t.note("Modelled: " + some(names, 5) + ".")
+		t.note("Modelled: " + say.Some(names, 5) + ".")
 	}
 }
 

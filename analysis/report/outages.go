@@ -209,7 +209,7 @@ func (t *table) outageNotes(rows []outageRow) {
 		}
 	}
 	if resolution > 0 {
-		note += fmt.Sprintf(" Resolution: one probe period, %s ms, a gap.", trimmed(resolution))
+		note += fmt.Sprintf(" Resolution: one probe period, %s ms, a gap.", say.Digits(resolution))
 	}
 	t.note(note)
 	t.note(fmt.Sprintf("[lo, hi]: %g %% interval of order statistics, over episodes; it takes %d for the median, %d for p90, %d for p95, %d for p99. "+

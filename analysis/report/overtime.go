@@ -141,7 +141,7 @@ func worstOf(t *analysis.Summary, steps []plot.Step) string {
 		says = append(says, "Its history is "+string(t.Verdict)+": "+strings.Join(checksOf(t, t.Verdict), ", ")+".")
 	}
 	if failed := besides(t); !t.Valid && len(failed) > 0 {
-		says = append(says, "Not valid: "+some(failed, 3)+".")
+		says = append(says, "Not valid: "+say.Some(failed, 3)+".")
 	}
 	if !t.Gaps.Measured {
 		return strings.Join(append(says, "No probes asked whether anybody was served."), " ")

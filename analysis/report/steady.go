@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/stats"
+	"nines/internal/say"
 )
 
 // steadyState answers: what were the faults held against, and had the system settled.
@@ -41,7 +42,7 @@ func steadyState(rows []total) table {
 // band is where the no-fault band begins and ends, in seconds.
 func (t *total) band() string {
 	at := func(f func(*analysis.Steady) analysis.MS) string {
-		return trimmed(t.of(func(s *analysis.Summary) float64 { return float64(f(&s.Steady)) / 1000 }))
+		return say.Digits(t.of(func(s *analysis.Summary) float64 { return float64(f(&s.Steady)) / 1000 }))
 	}
 	return at(func(s *analysis.Steady) analysis.MS { return s.From }) + " – " + at(func(s *analysis.Steady) analysis.MS { return s.To })
 }

@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/plot"
 	"nines/analysis/stats"
+	"nines/internal/say"
 )
 
 // windowLengths are those that tables show, beside the whole period.
@@ -190,7 +191,7 @@ func burnAlerts(rows []total) table {
 			if a.Never {
 				fired = dash
 			}
-			t.add(oneLine(r.Name), trimmed(100*a.Target)+" %", fmt.Sprintf("%s, burn rate %s", a.Severity, trimmed(a.Rate)),
+			t.add(oneLine(r.Name), say.Digits(100*a.Target)+" %", fmt.Sprintf("%s, burn rate %s", a.Severity, say.Digits(a.Rate)),
 				spoken(a.Long, 0)+" / "+spoken(a.Short, 0), fired, put(number(lasted)), soonest(s, a, put))
 		}
 	}
@@ -219,10 +220,7 @@ func soonest(s *analysis.Summary, a analysis.Alert, put func(string) string) str
 	if len(out) == 0 {
 		return dash
 	}
-	if n := len(out); n > 8 {
-		out = append(out[:8], fmt.Sprintf("and %d more", n-8))
-	}
-	return strings.Join(out, ", ")
+	return say.Some(out, 8)
 }
 
 // weakMark precedes a percentile that rests on too few independent operations.

@@ -1,5 +1,7 @@
 package scenario
 
+import "nines/internal/say"
+
 // checkAgents refuses load agents where there can be none.
 func (d *decoder) checkAgents(s *Scenario) {
 	l := &s.Load
@@ -10,7 +12,7 @@ func (d *decoder) checkAgents(s *Scenario) {
 		d.failf("load.agents", "virtual time passes in one process only: remove it, or want time: real")
 	}
 	if n := max(l.Sessions, l.MaxInFlight); n > 0 && n < l.Agents && d.ok("load.sessions", "load.max_in_flight") {
-		d.failf("load.agents", "%d for %d sessions: want at most one for each", l.Agents, n)
+		d.failf("load.agents", "%d for %s: want at most one for each", l.Agents, say.Count(n, "session"))
 	}
 	for _, y := range s.Systems {
 		if e := d.cat.system(y.Name); e != nil && e.Apart != nil && !d.anyBad("systems") {

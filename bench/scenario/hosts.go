@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/internal/say"
+
 	yaml "go.yaml.in/yaml/v4"
 )
 
@@ -42,6 +44,6 @@ func (d *decoder) checkHosts(s *Scenario) {
 	case h.Listed && n == 0:
 		d.failf("hosts", "which machines are the nodes on? Want one for each, such as [ubuntu@10.0.0.1, ubuntu@10.0.0.2, ubuntu@10.0.0.3]")
 	case h.Listed && n < s.Nodes && d.ok("nodes"):
-		d.failf("hosts", "%d for %d nodes: want one for each", n, s.Nodes)
+		d.failf("hosts", "%d for %s: want one for each", n, say.Count(s.Nodes, "node"))
 	}
 }

@@ -39,7 +39,7 @@ func TestStillHurt(t *testing.T) {
 		"delay(n2 -> n3, 2ms ± 1ms)":              "link n2 -> n3 (delay 2ms ± 1ms)",
 		"slow-sync(n2, 1ms)":                      "disk of n2 (slow-sync 1ms)",
 		"drift(n3, +1%)":                          "clock of n3 (drift +1%)",
-		"duplicate(all, 1%)":                      "link n1 -> n2 (duplicate 1%), link n1 -> n3 (duplicate 1%), link n2 -> n1 (duplicate 1%), link n2 -> n3 (duplicate 1%), and 2 more",
+		"duplicate(all, 1%)":                      "link n1 -> n2 (duplicate 1%), link n1 -> n3 (duplicate 1%), link n2 -> n1 (duplicate 1%), link n2 -> n3 (duplicate 1%) and 2 more",
 		"slow-sync(n1, 1ms) + loss(n1 -> n3, 1%)": "link n1 -> n3 (loss 1%), disk of n1 (slow-sync 1ms)",
 	} {
 		t.Run(fault, func(t *testing.T) {

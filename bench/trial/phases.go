@@ -9,6 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/say"
 	"nines/results"
 )
 
@@ -89,14 +90,10 @@ func (t *trial) stillHurt() error {
 		return nil
 	}
 	const some = 4 // a fault of all links is in force upon many
-	hurts := s.Hurts()
-	switch more := len(hurts) - some; {
-	case len(hurts) == 0:
-		return nil
-	case more > 0:
-		hurts = append(hurts[:some], fmt.Sprintf("and %d more", more))
+	if hurts := s.Hurts(); len(hurts) > 0 {
+		return fmt.Errorf("still hurt after healing: %s", say.Some(hurts, some))
 	}
-	return fmt.Errorf("still hurt after healing: %s", strings.Join(hurts, ", "))
+	return nil
 }
 
 // readEveryKey is bounded in time: a cluster that is not well answers no read
@@ -135,7 +132,7 @@ func (t *trial) everyNode(i int) bench.Picker { return bench.Pinned(i % len(t.cl
 func (t *trial) whoKnows() func(i int) bench.Picker {
 	nodes := t.cluster.Nodes()
 	in, tells := t.cluster.(bench.Inspector)
-	if t.hasNoLeader() || len(nodes) == 1 || tells && !t.all(in, func(s bench.Status) bool { return s.Applied == 0 }) {
+	if !t.result.Facts.Guarantees.Led() || len(nodes) == 1 || tells && !t.all(in, func(s bench.Status) bool { return s.Applied == 0 }) {
 		return t.everyNode
 	}
 	if tells {
@@ -178,15 +175,9 @@ func (t *trial) await(ctx context.Context, is func(bench.Inspector) bool) (took 
 	}
 }
 
-// hasNoLeader reports whether there is no node that all could take for the leader.
-func (t *trial) hasNoLeader() bool {
-	g := &t.result.Facts.Guarantees
-	return g.Partitioned || g.Leaderless
-}
-
 // ready reports whether the cluster can begin.
 func (t *trial) ready(in bench.Inspector) bool {
-	if t.hasNoLeader() {
+	if !t.result.Facts.Guarantees.Led() {
 		return t.all(in, func(s bench.Status) bool { return s.Up })
 	}
 	return t.hasLeader(in)
@@ -194,7 +185,7 @@ func (t *trial) ready(in bench.Inspector) bool {
 
 // unready says what is missing if the cluster is not ready.
 func (t *trial) unready() string {
-	if t.hasNoLeader() {
+	if !t.result.Facts.Guarantees.Led() {
 		return "not all nodes are up"
 	}
 	return "no leader that all nodes know"

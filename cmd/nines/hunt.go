@@ -127,7 +127,7 @@ func (h *hunt) entry(label string, point results.Variable) results.Entry {
 func (h *hunt) tell(head, label string, s *analysis.Summary) {
 	text := fmt.Sprintf("%.0f op/s", s.Throughput)
 	if p99 := float64(s.Response.P99); !math.IsNaN(p99) && !math.IsInf(p99, 1) {
-		text += ", p99 " + millis(p99)
+		text += ", p99 " + say.Millis(p99)
 	}
 	if s.Facts.Rate > 0 {
 		j := saturation.Judge(s, h.p.SLO)

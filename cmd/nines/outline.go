@@ -117,10 +117,9 @@ func sizeOf(s *scenario.Scenario, y scenario.System) string {
 	case last == 0:
 		return say.Count(sizes[0], "node")
 	case last > 2 && sizes[last]-sizes[0] == last:
-		return fmt.Sprintf("%d to %d nodes", sizes[0], sizes[last])
+		return say.Counts(sizes[0], sizes[last], "node")
 	default:
-		words := strings.Trim(strings.Join(strings.Fields(fmt.Sprint(sizes[:last])), ", "), "[]")
-		return fmt.Sprintf("%s or %d nodes", words, sizes[last])
+		return say.Either(strings.Fields(strings.Trim(fmt.Sprint(sizes), "[]"))) + " nodes"
 	}
 }
 

@@ -167,7 +167,7 @@ func goes(m message, duration time.Duration, episodes int) string {
 		text += fmt.Sprintf(", %d failed", bad)
 	}
 	if p := m.Counts.P99; p > 0 {
-		text += ", p99 " + millis(float64(p)/float64(time.Millisecond))
+		text += ", p99 " + say.Millis(float64(p)/float64(time.Millisecond))
 	}
 	return text
 }
@@ -186,12 +186,12 @@ func outcome(s *analysis.Summary) string {
 	}
 	text := fmt.Sprintf("verdict %s, %.0f op/s", s.Verdict, s.Throughput)
 	if p50 := float64(s.Response.P50); p50 < float64(s.Facts.Abandon)/float64(time.Millisecond) { // nor NaN
-		text += ", p50 " + millis(p50)
+		text += ", p50 " + say.Millis(p50)
 	}
 	if s.Gaps.Measured {
 		text += ", " + say.Count(s.Gaps.Count, "service gap")
 		if s.Gaps.Count > 0 {
-			text += " (longest " + millis(float64(s.Gaps.Max)) + ")"
+			text += " (longest " + say.Millis(float64(s.Gaps.Max)) + ")"
 		}
 	}
 	return text + notValid(s)
@@ -209,12 +209,4 @@ func notValid(s *analysis.Summary) string {
 		return ""
 	}
 	return "; NOT VALID: " + strings.Join(failed, ", ")
-}
-
-// millis writes a time in milliseconds with three digits, or all before the point.
-func millis(ms float64) string {
-	if ms >= 100 {
-		return fmt.Sprintf("%.0f ms", ms)
-	}
-	return fmt.Sprintf("%.3g ms", ms)
 }

@@ -1,10 +1,9 @@
-// Package say puts numbers and times into sentences.
+// Package say puts counts, lists, numbers and times into sentences.
 package say
 
 import (
-	"strconv"
+	"fmt"
 	"strings"
-	"time"
 )
 
 // Count is a number of things: 1 node, 2 nodes, 3 classes.
@@ -15,25 +14,30 @@ func Count(n int, what string) string {
 		}
 		what += "s"
 	}
-	return strconv.Itoa(n) + " " + what
+	return fmt.Sprintf("%d %s", n, what)
 }
 
-// Range is such as 150ms..300ms, or 150ms if there is no most.
-func Range(least, most time.Duration) string {
-	if most == 0 {
-		return Span(least)
+// Counts is a number of things that varies: 3 to 5 nodes, or 5 nodes if least is not less.
+func Counts(least, most int, what string) string {
+	if least >= most {
+		return Count(most, what)
 	}
-	return Span(least) + ".." + Span(most)
+	return fmt.Sprintf("%d to %s", least, Count(most, what))
 }
 
-// Span is a time without the zeros that package time adds at its end: 2m, not 2m0s.
-func Span(d time.Duration) string {
-	s := d.String()
-	if strings.HasSuffix(s, "m0s") {
-		s = strings.TrimSuffix(s, "0s")
+// Some lists the first ones, and counts the rest: a, b and 3 more.
+func Some(names []string, most int) string {
+	if more := len(names) - most; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), more)
 	}
-	if strings.HasSuffix(s, "h0m") {
-		s = strings.TrimSuffix(s, "0m")
+	return strings.Join(names, ", ")
+}
+
+// Either lists alternatives: a, b or c.
+func Either(names []string) string {
+	last := len(names) - 1
+	if last < 1 {
+		return strings.Join(names, "")
 	}
-	return s
+	return strings.Join(names[:last], ", ") + " or " + names[last]
 }

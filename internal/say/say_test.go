@@ -1,6 +1,7 @@
 package say
 
 import (
+	"math"
 	"testing"
 	"time"
 )
@@ -29,6 +30,34 @@ func TestSpan(t *testing.T) {
 	} {
 		if got := Span(d); got != want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestPhrases(t *testing.T) {
+	abc := []string{"a", "b", "c"}
+	for _, c := range []struct{ got, want string }{
+		{Counts(1, 1, "episode"), "1 episode"},
+		{Counts(1, 3, "node"), "1 to 3 nodes"},
+		{Some(abc, 3), "a, b, c"},
+		{Some(abc, 2), "a, b and 1 more"},
+		{Either(nil), ""},
+		{Either(abc[:1]), "a"},
+		{Either(abc), "a, b or c"},
+		{Three(9.996), "10.0"},
+		{Digits(9.996), "10"},
+		{Digits(1200), "1200"},
+		{Trim("1.50 s"), "1.5 s"},
+		{Trim("100 ms"), "100 ms"},
+		{Took(999400 * time.Microsecond), "999 ms"},
+		{Took(999600 * time.Microsecond), "1.00 s"},
+		{Took(125400 * time.Millisecond), "2m5s"},
+		{Millis(0.0000123), "0.0000123 ms"},
+		{Millis(1240.4), "1240 ms"},
+		{Millis(math.Inf(1)), "—"},
+	} {
+		if c.got != c.want {
+			t.Errorf("%q, want %q", c.got, c.want)
 		}
 	}
 }

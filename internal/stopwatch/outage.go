@@ -5,6 +5,8 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"nines/internal/say"
 )
 
 // An Outage is a time in which nobody was answered, or no client of one node.
@@ -38,17 +40,17 @@ func (o *Outage) String() string {
 	if o.Going {
 		verb = map[string]string{"was": "is", "were": "are"}[verb]
 	}
-	fmt.Fprintf(&b, "%s %s down for %s", o.What, verb, span(o.Length))
+	fmt.Fprintf(&b, "%s %s down for %s", o.What, verb, say.Took(o.Length))
 	if o.Going {
 		b.WriteString(" by now")
 	} else {
-		fmt.Fprintf(&b, " ± %s", span(rounded(o.Within)))
+		fmt.Fprintf(&b, " ± %s", say.Took(rounded(o.Within)))
 	}
 	switch {
 	case len(o.First) > 0:
 		fmt.Fprintf(&b, " (%s, then all)", strings.Join(o.First, ", "))
 	case o.Node != "" && o.Others > 0:
-		fmt.Fprintf(&b, " (%s of it with all others)", span(o.Others))
+		fmt.Fprintf(&b, " (%s of it with all others)", say.Took(o.Others))
 	case o.Node != "":
 		b.WriteString(" (the others were not)")
 	}
@@ -56,7 +58,7 @@ func (o *Outage) String() string {
 		b.WriteString(": " + o.Why)
 	}
 	if o.Leader != "" {
-		fmt.Fprintf(&b, "; new leader %s after %s", o.Leader, span(o.LeaderAfter))
+		fmt.Fprintf(&b, "; new leader %s after %s", o.Leader, say.Took(o.LeaderAfter))
 	}
 	if o.Ours != "" {
 		b.WriteString("; not counted: " + o.Ours)
@@ -71,15 +73,4 @@ func rounded(d time.Duration) time.Duration {
 	}
 	digit := time.Duration(math.Pow10(int(math.Log10(float64(d)))))
 	return (d + digit - 1) / digit * digit
-}
-
-// span is a time with as many digits as a reader can use.
-func span(d time.Duration) string {
-	switch {
-	case d < time.Second:
-		return fmt.Sprintf("%d ms", d.Round(time.Millisecond).Milliseconds())
-	case d < time.Minute:
-		return fmt.Sprintf("%.2f s", d.Seconds())
-	}
-	return d.Round(time.Second).String()
 }

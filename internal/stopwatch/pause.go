@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"nines/internal/say"
 )
 
 // A Pause is a time of which nothing is known, because of who asked.
@@ -46,9 +48,9 @@ func (w *Watch) beat(ctx context.Context) {
 func stoodStill(last, now, slept time.Duration) (Pause, bool) {
 	switch {
 	case slept > lost:
-		return Pause{From: last, To: now, Slept: slept, Why: fmt.Sprintf("this machine slept for %s", span(slept))}, true
+		return Pause{From: last, To: now, Slept: slept, Why: fmt.Sprintf("this machine slept for %s", say.Took(slept))}, true
 	case now-last > lost:
-		return Pause{From: last, To: now, Why: fmt.Sprintf("this program stood still for %s", span(now-last))}, true
+		return Pause{From: last, To: now, Why: fmt.Sprintf("this program stood still for %s", say.Took(now-last))}, true
 	}
 	return Pause{}, false
 }

@@ -7,9 +7,11 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"nines/bench"
+	"nines/internal/say"
 )
 
 // Elle reads transactions only, so a history of such as it takes is written without
@@ -48,13 +50,14 @@ func WriteEDN(w io.Writer, h *History) (left string, err error) {
 	if err := e.out.Flush(); err != nil {
 		return "", fmt.Errorf("write history: %w", err)
 	}
+	var parts []string
 	if dropped > 0 {
-		left = fmt.Sprintf("%d operations that were dropped", dropped)
+		parts = append(parts, say.Count(dropped, "dropped operation"))
 	}
 	if others > 0 {
-		left += fmt.Sprintf("%s%d plain operations beside the transactions", map[bool]string{true: " and "}[left != ""], others)
+		parts = append(parts, say.Count(others, "plain operation")+" beside the transactions")
 	}
-	return left, nil
+	return strings.Join(parts, " and "), nil
 }
 
 // ToTuples is what makes of an export what jepsen.independent takes: there a key and its value are

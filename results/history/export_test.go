@@ -248,7 +248,7 @@ func TestLeftOut(t *testing.T) {
 	}}
 	h.Txns = []bench.TxnRecord{{ID: 1, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: bench.List}}}}}
 	var text bytes.Buffer
-	if left, err := WriteEDN(&text, h); err != nil || left != "1 operations that were dropped and 1 plain operations beside the transactions" || text.Len() > 0 {
+	if left, err := WriteEDN(&text, h); err != nil || left != "1 dropped operation and 1 plain operation beside the transactions" || text.Len() > 0 {
 		t.Error(left, err, &text)
 	}
 }

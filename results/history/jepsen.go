@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/say"
 	"nines/results/history/edn"
 )
 
@@ -76,7 +77,7 @@ func (b *builder) readEDN(in *bufio.Reader, size int64) error {
 		b.note("operations have no :process: they are taken to come one after the other")
 	}
 	if len(j.open) > 0 {
-		b.note("%d operations were never completed: their outcome is unknown", len(j.open))
+		b.note("%s never completed: the outcome is unknown", say.Count(len(j.open), "operation"))
 	}
 	if b.untimed {
 		b.note("operations have no :time, so positions stand for it: the verdict counts, and no figure does")

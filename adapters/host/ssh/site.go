@@ -10,6 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/fleet"
+	"nines/internal/say"
 )
 
 // Main does what a process was started for, with these arguments, if it is to be an agent on a
@@ -26,7 +27,7 @@ func Open(w host.World) (*Site, error) { return open(w, fleet.Silence) }
 // open has machines that end after such a silence.
 func open(w host.World, silence time.Duration) (*Site, error) {
 	if len(w.Machines) < len(w.Nodes) {
-		return nil, fmt.Errorf("%d machines for %d nodes: want one for each", len(w.Machines), len(w.Nodes))
+		return nil, fmt.Errorf("%s for %s: want one for each", say.Count(len(w.Machines), "machine"), say.Count(len(w.Nodes), "node"))
 	}
 	return fleet.Open(w, func(node int, packed []byte) (fleet.Line, error) {
 		return reach(w.Machines[node], fmt.Sprintf(hosts, len(packed), silence), silence, func(c *client) error { return c.bring(packed) })

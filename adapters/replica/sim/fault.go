@@ -81,7 +81,8 @@ func (r *run) resolve(t Target, here *node, p *replica.Point) (int, bool) {
 	return i, i >= 0
 }
 
-// leader is whom most nodes take for the leader, of the highest term.
+// leader is whom most nodes take for the leader. Unlike [bench.Leads] it always names a node,
+// as a fault in the event queue cannot wait for an election.
 func (r *run) leader() string {
 	votes := make(map[string]int)
 	for i := range r.c.nodes {
