@@ -15,7 +15,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 
@@ -72,7 +72,7 @@ func (c *bareCluster) do(session uint64) {
 	binary.LittleEndian.PutUint64(data, session)
 	if c.with.machine {
 		c.seq[session]++
-		cmd := machine.Command{Session: session, Seq: c.seq[session], Kind: bench.Write, Key: c.seq[session] * 7919 % 1000, Arg: 1, Size: 16}
+		cmd := kv.Command{Session: session, Seq: c.seq[session], Kind: bench.Write, Key: c.seq[session] * 7919 % 1000, Arg: 1, Size: 16}
 		data = cmd.AppendTo(data[:0])
 	}
 	c.leader.put(func(n *bareRaft) { n.proposals = append(n.proposals, &pb.Entry{Data: data}) })
@@ -86,7 +86,7 @@ type bareRaft struct {
 	node    *raft.RawNode
 	storage *raft.MemoryStorage
 	disk    *disk.Store // or nil
-	kv      *machine.KV // or nil
+	kv      *kv.State   // or nil
 	recs    []disk.Record
 	wake    chan struct{}
 	leads   atomic.Bool
@@ -129,7 +129,7 @@ func newBareRaft(b *testing.B, c *bareCluster, id uint64) *bareRaft {
 	}
 	var err error
 	if c.with.machine {
-		n.kv = machine.New()
+		n.kv = kv.New()
 	}
 	if c.with.disk {
 		d, err := disk.New(disk.Config{})

@@ -56,16 +56,17 @@ var layers = []layer{
 	{dir: "adapters/disk", ours: "chaos internal/agenda internal/wear", libs: "golang.org/x/sys"},
 	{dir: "adapters/clock", ours: "chaos"},
 	{dir: "adapters/link", ours: "chaos internal/agenda internal/alarm"},
-	{dir: "adapters/machine", ours: "bench", libs: "github.com/cespare/xxhash/v2"},
-	{dir: "adapters/replica", ours: "bench adapters/disk adapters/machine internal/agenda", tests: "adapters/link adapters/host/inproc"},
-	{dir: "adapters/replica/step", ours: "bench adapters/disk adapters/machine adapters/replica internal/agenda", tests: conformance},
-	{dir: "adapters/replica/sim", ours: "bench adapters/disk adapters/machine adapters/replica adapters/replica/step", tests: "analysis/linear analysis/txn"},
+	{dir: "adapters/kv", ours: "bench", libs: "github.com/cespare/xxhash/v2"},
+	{dir: "adapters/machine", ours: "bench adapters/kv"},
+	{dir: "adapters/replica", ours: "bench adapters/disk adapters/kv internal/agenda", tests: "adapters/link adapters/host/inproc"},
+	{dir: "adapters/replica/step", ours: "bench adapters/disk adapters/kv adapters/replica internal/agenda", tests: conformance},
+	{dir: "adapters/replica/sim", ours: "bench adapters/disk adapters/kv adapters/replica adapters/replica/step", tests: "analysis/linear analysis/txn"},
 	{dir: "adapters/host", ours: "bench chaos adapters/disk adapters/link adapters/replica"},
 	{dir: "adapters/host/endpoints", ours: "adapters/host"},
 	{dir: "adapters/host/kubernetes", ours: "chaos adapters/host adapters/host/internal/agent adapters/host/internal/fleet adapters/host/internal/parcel adapters/host/kubernetes/internal/api", libs: "go.yaml.in/yaml/v4", tests: "adapters/host/ssh adapters/host/kubernetes/internal/api/apitest"},
 	{dir: "adapters/host/kubernetes/internal/api", libs: "go.yaml.in/yaml/v4", tests: "adapters/host/kubernetes/internal/api/apitest"},
 	{dir: "adapters/host/kubernetes/internal/api/apitest"},
-	{dir: "adapters/host/inproc", ours: "bench chaos adapters/host adapters/clock adapters/disk adapters/link adapters/replica internal/agenda", tests: "adapters/single adapters/machine"},
+	{dir: "adapters/host/inproc", ours: "bench chaos adapters/host adapters/clock adapters/disk adapters/link adapters/replica internal/agenda", tests: "adapters/single adapters/kv"},
 	{dir: "adapters/host/hosttest", ours: "bench chaos adapters/host adapters/host/inproc adapters/replica", libs: "golang.org/x/sys"},
 	{dir: "adapters/host/internal/cell", libs: "golang.org/x/sys"},
 	{dir: "adapters/host/internal/volume", ours: "chaos internal/wear", libs: "golang.org/x/sys github.com/hanwen/go-fuse/v2"},
@@ -99,7 +100,7 @@ var layers = []layer{
 	{dir: "adapters/server/nats/natsclient", ours: "bench adapters/host adapters/server/nats adapters/server/route", libs: "github.com/nats-io/nats.go",
 		tests: "adapters/server adapters/server/servertest"},
 	{dir: "adapters/server/pg2pc", ours: "adapters/host"},
-	{dir: "adapters/server/pg2pc/pg2pcclient", ours: "bench adapters/commit adapters/host adapters/machine adapters/server/pg2pc", libs: "github.com/jackc/pgx",
+	{dir: "adapters/server/pg2pc/pg2pcclient", ours: "bench adapters/commit adapters/host adapters/kv adapters/server/pg2pc", libs: "github.com/jackc/pgx",
 		tests: "adapters/replica adapters/server adapters/server/servertest"},
 	{dir: "adapters/server/redis", ours: "adapters/host adapters/host/endpoints adapters/server/route"},
 	{dir: "adapters/server/redis/redisclient", ours: "bench adapters/host adapters/server/redis adapters/server/route", libs: "github.com/redis/go-redis/v9",
@@ -112,10 +113,10 @@ var layers = []layer{
 	// The systems. None knows another, faults, or the host it runs on; a
 	// protocol's library is its adapter's alone.
 	{dir: "adapters/null", ours: "bench"},
-	{dir: "adapters/single", ours: "bench adapters/disk adapters/machine adapters/replica", tests: conformance},
+	{dir: "adapters/single", ours: "bench adapters/disk adapters/kv adapters/replica", tests: conformance},
 	{dir: "adapters/etcdraft", ours: machines,
 		libs: "go.etcd.io/raft/v3 google.golang.org/protobuf", tests: conformance + " adapters/replica/sim"},
-	{dir: "adapters/hashiraft", ours: "bench adapters/disk adapters/machine adapters/replica",
+	{dir: "adapters/hashiraft", ours: "bench adapters/disk adapters/kv adapters/replica",
 		libs:  "github.com/hashicorp/raft github.com/hashicorp/go-hclog",
 		tests: conformance + " github.com/hashicorp/go-msgpack/v2"},
 	{dir: "adapters/omnipaxos", ours: machines, tests: machineTests},
@@ -131,7 +132,7 @@ var layers = []layer{
 	{dir: "adapters/controls", ours: "bench results workloads adapters/replica adapters/replica/step adapters/replica/sim " +
 		"adapters/paxos adapters/raft adapters/etcdraft adapters/commit adapters/twopc adapters/threepc", tests: "analysis"},
 	{dir: "docs/example/measure", ours: "analysis analysis/linear bench results workloads"},
-	{dir: "docs/example/mirror", ours: "bench adapters/disk adapters/machine adapters/replica", tests: conformance},
+	{dir: "docs/example/mirror", ours: "bench adapters/disk adapters/kv adapters/replica", tests: conformance},
 
 	// The suite that all systems pass, and the table of systems.
 	{dir: "adapters/adaptertest", ours: "bench chaos analysis/linear analysis/txn adapters/disk adapters/host/inproc adapters/link adapters/replica"},
@@ -183,7 +184,7 @@ const conformance = "chaos adapters/adaptertest adapters/host/inproc adapters/li
 // machines is what a protocol of ours is made of, machineTests what its tests
 // need beside: its golden scripts, and whole clusters in the event queue.
 const (
-	machines     = "bench adapters/disk adapters/machine adapters/replica adapters/replica/step"
+	machines     = "bench adapters/disk adapters/kv adapters/replica adapters/replica/step"
 	machineTests = conformance + " adapters/replica/sim analysis/txn github.com/cockroachdb/datadriven"
 )
 

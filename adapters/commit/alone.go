@@ -3,7 +3,7 @@ package commit
 import (
 	"slices"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 
@@ -28,15 +28,15 @@ func (n *Node) once(l *Local) {
 // onceDurable tells the node that what l wrote is safe.
 type onceDurable struct{ l *Local }
 
-// execute is [machine.Execute], except that a CAS by itself answers what it met.
-func (n *Node) execute(l *Local) ([]bench.Found, []machine.Write, error) {
+// execute is [kv.Execute], except that a CAS by itself answers what it met.
+func (n *Node) execute(l *Local) ([]bench.Found, []kv.Write, error) {
 	if m := &l.part.Micros[0]; l.part.plain && m.Kind == bench.CAS {
-		found, err := machine.Execute(n.read, []bench.Micro{{Kind: bench.Read, Key: m.Key}}, 0)
+		found, err := kv.Execute(n.read, []bench.Micro{{Kind: bench.Read, Key: m.Key}}, 0)
 		if err != nil || found.Found[0].Value != m.Expect {
 			return found.Found, nil, err
 		}
 	}
-	e, err := machine.Execute(n.read, l.part.Micros, l.part.Size)
+	e, err := kv.Execute(n.read, l.part.Micros, l.part.Size)
 	return e.Found, e.Writes, err
 }
 

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
@@ -35,7 +35,7 @@ func newNode(self, nodes int) (*Node, *idle) {
 	for i := range nodes {
 		cfg.Members = append(cfg.Members, fmt.Sprintf("n%d", i+1))
 	}
-	return New(cfg, func(*Node) Machine { return p }), p
+	return New(cfg, func(*Node) Rules { return p }), p
 }
 
 // started is a node that may name transactions.
@@ -295,7 +295,7 @@ func TestCallsThatAreRefused(t *testing.T) {
 // FuzzRecover gives a node what no node has written.
 func FuzzRecover(f *testing.F) {
 	n, _ := newNode(0, 2)
-	l := &Local{Txn: &Txn{ID: ID{1, 5}, Participants: []int{0, 1}}, keys: []lockKey{{1, true}}, Writes: []machine.Write{{Key: 1, Value: make([]byte, 9)}}}
+	l := &Local{Txn: &Txn{ID: ID{1, 5}, Participants: []int{0, 1}}, keys: []lockKey{{1, true}}, Writes: []kv.Write{{Key: 1, Value: make([]byte, 9)}}}
 	f.Add(recordPrepared, appendLocal(nil, l), []byte(nil))
 	f.Add(recordOnce, appendOnce(nil, l), n.state())
 	f.Add(recordCommitted, append(AppendID(nil, ID{1, 5}), 0), []byte("ninesac1"))

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
@@ -92,9 +92,9 @@ func (n *Node) refusal(op *bench.Op) error {
 	case bench.Read:
 	case bench.Write, bench.CAS:
 		micro := bench.Micro{Kind: op.Kind, Key: op.Key, Arg: op.Arg}
-		err = machine.ValidateTxn(&bench.Txn{Micros: []bench.Micro{micro}}, op.Size)
+		err = kv.ValidateTxn(&bench.Txn{Micros: []bench.Micro{micro}}, op.Size)
 	case bench.Transact:
-		err = machine.ValidateTxn(op.Txn, op.Size)
+		err = kv.ValidateTxn(op.Txn, op.Size)
 		if err == nil && op.Txn.Micros[0].Kind == bench.Scan {
 			err = errors.New("a scan needs a node with all keys")
 		}

@@ -6,7 +6,7 @@
 //
 // A [Node] is a [step.Machine]: it takes the calls, splits them into parts,
 // executes and locks, writes the log and recovers from it, and takes snapshots. A
-// protocol implements [Machine]: it is told of the transactions that it is to
+// protocol implements [Rules]: it is told of the transactions that it is to
 // coordinate and of parts that are prepared at its node, and commits or aborts
 // them.
 //

@@ -4,15 +4,15 @@ import (
 	"fmt"
 	"time"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 
 // A Local is a transaction at one of its participants.
 type Local struct {
 	Txn    *Txn
-	Found  []bench.Found   // what its micro-operations found; nil after a restart
-	Writes []machine.Write // what it will leave behind if it commits
+	Found  []bench.Found // what its micro-operations found; nil after a restart
+	Writes []kv.Write    // what it will leave behind if it commits
 	// Protocol is for the protocol's own, 0 at first. It is kept in snapshots, but
 	// what changes it between them is for the protocol to log.
 	Protocol byte
@@ -97,7 +97,7 @@ func (n *Node) admit(l *Local) {
 		n.once(l)
 		return
 	}
-	e, err := machine.Execute(n.read, l.part.Micros, l.part.Size)
+	e, err := kv.Execute(n.read, l.part.Micros, l.part.Size)
 	if err != nil {
 		n.refuse(l, err)
 		return

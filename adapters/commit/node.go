@@ -14,7 +14,7 @@ import (
 // [step.Machine].
 type Node struct {
 	cfg      step.Config
-	protocol Machine
+	protocol Rules
 	out      *step.Output // of the Step in progress
 	now      int          // ticks since the start
 	durable  []any        // what to tell the machine when the log has been forced
@@ -49,7 +49,7 @@ type Node struct {
 }
 
 // New makes the machine of a node; protocol makes the part of it that is special.
-func New(cfg step.Config, protocol func(*Node) Machine) *Node {
+func New(cfg step.Config, protocol func(*Node) Rules) *Node {
 	n := &Node{
 		cfg: cfg, fresh: true,
 		open:   make(map[uint64]*Open),

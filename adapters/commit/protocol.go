@@ -31,8 +31,13 @@ type Keeper interface {
 	Recovered()
 }
 
-// Machine is what a protocol implements.
-type Machine interface {
+// Rules are what a protocol implements.
+type Rules interface {
 	Protocol
 	Keeper
 }
+
+// Machine is another name of [Rules].
+//
+// Deprecated: use [Rules]; the step machine is the [Node].
+type Machine = Rules

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -78,7 +78,7 @@ const (
 
 // WireSize is what it would take on a wire, in bytes.
 func (p *Prepare) WireSize() int {
-	return 1 + txnSize + len(p.Txn.Participants) + 8 + 4 + machine.MicrosSize(p.Micros, p.Size)
+	return 1 + txnSize + len(p.Txn.Participants) + 8 + 4 + kv.MicrosSize(p.Micros, p.Size)
 }
 
 // A Vote is a participant's answer to a [Prepare].
@@ -94,7 +94,7 @@ type Vote struct {
 
 // WireSize is what it would take on a wire, in bytes.
 func (v *Vote) WireSize() int {
-	return AboutSize + 2 + machine.FoundSize(v.Found) + len(v.Refused)
+	return AboutSize + 2 + kv.FoundSize(v.Found) + len(v.Refused)
 }
 
 // Refusal is a participant's no.

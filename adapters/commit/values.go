@@ -1,11 +1,11 @@
 package commit
 
-import "nines/adapters/machine"
+import "nines/adapters/kv"
 
 func (n *Node) read(key uint64) []byte { return n.values[key] }
 
 // apply makes writes stand.
-func (n *Node) apply(t *Txn, writes []machine.Write) {
+func (n *Node) apply(t *Txn, writes []kv.Write) {
 	n.applied++
 	n.fold(uint64(t.ID.Node), t.ID.Seq, uint64(len(writes)))
 	for i := range writes {

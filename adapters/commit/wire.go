@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 )
 
 // Kinds of the node's own records.
@@ -55,11 +55,11 @@ func appendLocal(b []byte, l *Local) []byte {
 	for _, k := range l.keys {
 		b = append(appendUint64(b, k.key), truth(k.exclusive))
 	}
-	return machine.AppendWrites(b, l.Writes)
+	return kv.AppendWrites(b, l.Writes)
 }
 
 func appendOnce(b []byte, l *Local) []byte {
-	return machine.AppendWrites(AppendTxn(b, l.Txn), l.Writes)
+	return kv.AppendWrites(AppendTxn(b, l.Txn), l.Writes)
 }
 
 // A Reader takes encodings apart. After an error it yields zeros.
@@ -156,11 +156,11 @@ func (r *Reader) Err() error {
 	return r.err
 }
 
-func (r *Reader) writes() []machine.Write {
+func (r *Reader) writes() []kv.Write {
 	if r.err != nil {
 		return nil
 	}
-	writes, rest, err := machine.DecodeWrites(r.b)
+	writes, rest, err := kv.DecodeWrites(r.b)
 	if err != nil {
 		r.err = fmt.Errorf("%w: %w", ErrDamaged, err)
 		return nil

@@ -9,7 +9,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -223,7 +223,7 @@ func (n *node) apply(m *pb.Message) error {
 			continue
 		}
 		cmd, reply, err := n.kv.Apply(e.GetIndex(), e.Data)
-		if errors.Is(err, machine.ErrCommand) {
+		if errors.Is(err, kv.ErrCommand) {
 			return fmt.Errorf("apply entry %d: %w", e.GetIndex(), err)
 		}
 		n.waiters.Answer(cmd.Session, cmd.Seq, reply, err)

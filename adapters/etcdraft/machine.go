@@ -10,7 +10,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
@@ -27,7 +27,7 @@ type raftMachine struct {
 
 	rn    *raft.RawNode
 	log   *memoryLog
-	kv    *machine.KV
+	kv    *kv.State
 	conf  *pb.ConfState
 	state *pb.HardState
 	lead  uint64
@@ -306,7 +306,7 @@ func (m *raftMachine) apply(msg *pb.Message, out *step.Output) error {
 			continue
 		}
 		cmd, reply, err := m.kv.Apply(e.GetIndex(), e.Data)
-		if errors.Is(err, machine.ErrCommand) {
+		if errors.Is(err, kv.ErrCommand) {
 			return fmt.Errorf("apply entry %d: %w", e.GetIndex(), err)
 		}
 		if c, ok := m.calls[cmd.Session]; ok && c.Seq == cmd.Seq {

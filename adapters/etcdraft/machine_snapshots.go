@@ -8,7 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
 )
@@ -28,7 +28,7 @@ type machineSnapshots struct {
 // restore returns the snapshot that a node starts from, and sets the state
 // machine to it.
 func (m *raftMachine) restore(s step.Stable) (*pb.Snapshot, error) {
-	m.kv = machine.New()
+	m.kv = kv.New()
 	m.kv.Advance(bootIndex)
 	snap := &snapshot{index: bootIndex, term: bootTerm, conf: m.conf, data: m.kv.Snapshot()}
 	if s.Index > 0 {

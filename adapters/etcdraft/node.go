@@ -12,7 +12,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -51,7 +51,7 @@ type node struct {
 
 	// ---
 	rn        *raft.RawNode
-	kv        *machine.KV
+	kv        *kv.State
 	conf      *pb.ConfState // as of the last applied entry; never changed
 	changes   []*change     // that are wanted of it, the oldest first
 	ticks     int           // of the clock

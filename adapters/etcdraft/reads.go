@@ -3,7 +3,7 @@ package etcdraft
 import (
 	"go.etcd.io/raft/v3"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 )
 
@@ -58,11 +58,11 @@ func (r *reads) confirm(s raft.ReadState) {
 }
 
 // answer serves the batches whose index has been applied.
-func (r *reads) answer(kv *machine.KV) {
-	for len(r.ready) > 0 && r.ready[0].index <= kv.Applied() {
+func (r *reads) answer(values *kv.State) {
+	for len(r.ready) > 0 && r.ready[0].index <= values.Applied() {
 		for i := range r.ready[0].calls {
 			c := &r.ready[0].calls[i]
-			c.Complete(kv.Read(c.Op.Key), nil)
+			c.Complete(values.Read(c.Op.Key), nil)
 		}
 		r.ready = r.ready[1:]
 	}

@@ -6,7 +6,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 )
 
 // bootIndex and bootTerm are those of the snapshot that every node of a new
@@ -17,7 +17,7 @@ const bootIndex, bootTerm = 1, 1
 // recovered is a node's state as its disk has it.
 type recovered struct {
 	log   *memoryLog
-	kv    *machine.KV
+	kv    *kv.State
 	conf  *pb.ConfState // as of the snapshot
 	state *pb.HardState
 }
@@ -25,7 +25,7 @@ type recovered struct {
 // recoverNode reads the newest snapshot and the log behind it. Without a snapshot
 // the members are conf.
 func recoverNode(store *disk.Store, conf *pb.ConfState) (*recovered, error) {
-	snap, kv, err := loadSnapshot(store, conf)
+	snap, values, err := loadSnapshot(store, conf)
 	if err != nil {
 		return nil, err
 	}
@@ -55,29 +55,29 @@ func recoverNode(store *disk.Store, conf *pb.ConfState) (*recovered, error) {
 	if err := log.SetHardState(w.state); err != nil {
 		return nil, fmt.Errorf("restore the hard state: %w", err)
 	}
-	return &recovered{log, kv, snap.GetMetadata().GetConfState(), w.state}, nil
+	return &recovered{log, values, snap.GetMetadata().GetConfState(), w.state}, nil
 }
 
-func loadSnapshot(store *disk.Store, conf *pb.ConfState) (*pb.Snapshot, *machine.KV, error) {
-	kv := machine.New()
+func loadSnapshot(store *disk.Store, conf *pb.ConfState) (*pb.Snapshot, *kv.State, error) {
+	values := kv.New()
 	index, data, err := store.Snapshot()
 	if err != nil {
 		return nil, nil, fmt.Errorf("load the snapshot: %w", err)
 	}
 	first := &snapshot{index: bootIndex, term: bootTerm, conf: conf}
 	if index == 0 {
-		kv.Advance(bootIndex)
-		first.data = kv.Snapshot()
-		return first.message(), kv, nil
+		values.Advance(bootIndex)
+		first.data = values.Snapshot()
+		return first.message(), values, nil
 	}
 	s, err := decodeSnapshot(index, data)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := kv.Restore(s.data); err != nil {
+	if err := values.Restore(s.data); err != nil {
 		return nil, nil, fmt.Errorf("restore snapshot %d: %w", index, err)
 	}
-	return s.message(), kv, nil
+	return s.message(), values, nil
 }
 
 // walReader rebuilds the log from its records.

@@ -10,7 +10,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 
@@ -43,7 +43,7 @@ func entryRecord(e *pb.Entry) disk.Record {
 
 // entry has a command in it that is good for its index alone.
 func entry(index, term uint64) disk.Record {
-	c := machine.Command{Session: 1, Seq: index, Kind: bench.Write, Key: 1, Arg: index, Size: 8}
+	c := kv.Command{Session: 1, Seq: index, Kind: bench.Write, Key: 1, Arg: index, Size: 8}
 	return entryRecord(&pb.Entry{Type: pb.EntryNormal.Enum(), Index: &index, Term: &term, Data: c.AppendTo(nil)})
 }
 
@@ -85,9 +85,9 @@ func snapshotAt(index, term uint64) []byte {
 }
 
 func snapshotOf(index, term uint64) *snapshot {
-	kv := machine.New()
-	kv.Advance(index)
-	return &snapshot{index: index, term: term, conf: members, data: kv.Snapshot()}
+	values := kv.New()
+	values.Advance(index)
+	return &snapshot{index: index, term: term, conf: members, data: values.Snapshot()}
 }
 
 // terms prints a recovered log, such as "(1:1) 2:1 3:2": index and term of what

@@ -11,7 +11,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -168,20 +168,20 @@ func TestReadRounds(t *testing.T) {
 	round := func(id, index uint64) raft.ReadState {
 		return raft.ReadState{Index: index, RequestCtx: order.AppendUint64(nil, id)}
 	}
-	kv := machine.New()
-	kv.Advance(10)
+	values := kv.New()
+	values.Advance(10)
 	r := reads{batch: []replica.Call{call(1)}, id: 3}
 	r.confirm(round(2, 10))
-	if r.answer(kv); len(answered) > 0 {
+	if r.answer(values); len(answered) > 0 {
 		t.Error("a round of an older batch confirms this one")
 	}
 	r.confirm(round(3, 11))
-	if r.answer(kv); len(answered) > 0 {
+	if r.answer(values); len(answered) > 0 {
 		t.Error("a read is answered before its index is applied")
 	}
 	r.confirm(round(3, 10)) // again: there is nothing to confirm
-	kv.Advance(11)
-	r.answer(kv)
+	values.Advance(11)
+	r.answer(values)
 	if err, ok := answered[1]; !ok || err != nil {
 		t.Errorf("answered: %v", answered)
 	}

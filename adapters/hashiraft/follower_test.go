@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -98,9 +98,9 @@ func (f *follower) append(term, prevTerm, first, last uint64) bool {
 // install sends a snapshot.
 func (f *follower) install(term, index uint64) {
 	f.t.Helper()
-	kv := machine.New()
-	kv.Advance(index)
-	state := kv.Snapshot()
+	values := kv.New()
+	values.Advance(index)
+	state := values.Snapshot()
 	r := &raft.InstallSnapshotRequest{
 		RPCHeader: headOfN2, SnapshotVersion: 1, Term: term, LastLogIndex: index, LastLogTerm: term,
 		Configuration: raft.EncodeConfiguration(f.node.founders()), ConfigurationIndex: 1, Size: int64(len(state)),

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -20,7 +20,7 @@ type fsm struct {
 	events func(bench.Event)
 
 	mu sync.RWMutex // held for a batch
-	kv *machine.KV
+	kv *kv.State
 	// The configuration as of the last applied entry, and the index of its own.
 	conf      raft.Configuration
 	confIndex uint64
@@ -34,7 +34,7 @@ type fsm struct {
 }
 
 func newFSM(answer func([]applied), events func(bench.Event)) *fsm {
-	return &fsm{answer: answer, events: events, kv: machine.New(), risen: make(chan struct{}, 1)}
+	return &fsm{answer: answer, events: events, kv: kv.New(), risen: make(chan struct{}, 1)}
 }
 
 // ApplyBatch implements [raft.BatchingFSM].

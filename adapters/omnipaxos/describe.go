@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 )
 
 // What messages are in words, for scripts.
@@ -72,7 +72,7 @@ func valuesText(first uint64, values [][]byte) string {
 	var b strings.Builder
 	for i, v := range values {
 		fmt.Fprintf(&b, ", %d=", first+uint64(i))
-		if c, err := machine.Decode(v); err != nil {
+		if c, err := kv.Decode(v); err != nil {
 			b.WriteString(err.Error())
 		} else {
 			fmt.Fprintf(&b, "%v %d", c.Kind, c.Arg)

@@ -1,7 +1,7 @@
 package omnipaxos
 
 import (
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
 )
@@ -47,7 +47,7 @@ type node struct {
 
 	lead  leadership
 	reads reads
-	kv    *machine.KV
+	kv    *kv.State
 	snaps snapshots
 }
 
@@ -56,7 +56,7 @@ func newNode(cfg Config, env step.Config) *node {
 	n := &node{
 		cfg: cfg, env: env, n: members, self: env.Self, majority: members/2 + 1,
 		elect: election{heard: make([]bool, members)},
-		kv:    machine.New(), leader: nobody, likely: nobody, ackTo: nobody,
+		kv:    kv.New(), leader: nobody, likely: nobody, ackTo: nobody,
 	}
 	n.elect.endAt = n.period() + env.Rand.Uint64N(n.period()) // rounds do not begin together
 	return n

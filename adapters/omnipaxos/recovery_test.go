@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
 )
 
 func command(id uint64) []byte {
-	c := machine.Command{Session: id, Seq: 1, Kind: bench.Write, Key: 1, Arg: id, Size: 8}
+	c := kv.Command{Session: id, Seq: 1, Kind: bench.Write, Key: 1, Arg: id, Size: 8}
 	return c.AppendTo(nil)
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
@@ -203,7 +203,7 @@ func (w *world) compare(i int) error {
 			if command == "" {
 				continue
 			}
-			c, err := machine.Decode([]byte(command))
+			c, err := kv.Decode([]byte(command))
 			if err != nil || c.Arg > w.calls || c.Arg != c.Session {
 				return fmt.Errorf("node %d has chosen what nobody asked for in slot %d: %+v, %v", i+1, slot, c, err)
 			}

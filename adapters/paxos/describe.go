@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 )
 
 // What messages are in words, for scripts.
@@ -76,7 +76,7 @@ func valuesText(first uint64, values [][]byte) string {
 func valueText(v []byte) string {
 	what := "no-op"
 	if !isNoop(v) {
-		c, err := machine.Decode(commandOf(v))
+		c, err := kv.Decode(commandOf(v))
 		if err != nil {
 			what = err.Error()
 		} else {

@@ -3,7 +3,7 @@ package paxos
 import (
 	"math"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
 )
@@ -44,7 +44,7 @@ type node struct {
 	ackTo       int // whom to tell of upto at the end of this Step; nobody: nobody
 
 	// The learner.
-	kv        *machine.KV
+	kv        *kv.State
 	committed uint64 // every slot up to it is chosen, and its value is in log or compacted
 	recorded  uint64 // the last commit index that was put on disk
 	leader    int    // whom the node follows, or nobody
@@ -65,7 +65,7 @@ func newNode(cfg Config, env step.Config) *node {
 	n := &node{
 		cfg: cfg, env: env, n: len(env.Members), self: env.Self,
 		q:  cfg.Quorums.on(len(env.Members)),
-		kv: machine.New(), leader: nobody, ackTo: nobody,
+		kv: kv.New(), leader: nobody, ackTo: nobody,
 	}
 	n.postpone()
 	if n.n == 1 {

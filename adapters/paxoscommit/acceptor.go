@@ -55,7 +55,7 @@ func (e *entry) missing() int {
 
 // entry returns what is remembered of a transaction; it begins if there is
 // nothing.
-func (m *machine) entry(t *commit.Txn) *entry {
+func (m *rules) entry(t *commit.Txn) *entry {
 	e := m.acceptor.entries[t.ID]
 	if e == nil {
 		e = &entry{txn: t, votes: make([]vote, len(t.Participants)), asked: m.Now()}
@@ -76,7 +76,7 @@ func (a *acceptor) drop(e *entry) {
 
 // onBallot0 takes the vote of a participant. Votes are bundled: there is one record
 // and one phase 2b for all of them.
-func (m *machine) onBallot0(b *ballot0) {
+func (m *rules) onBallot0(b *ballot0) {
 	id := b.txn.ID
 	m.learnLow(id.Node, b.low, b.floor)
 	if id.Node == m.self && b.found != nil {
@@ -111,7 +111,7 @@ type accepted struct {
 	ballot ballot
 }
 
-func (m *machine) onAcceptedHere(b accepted) {
+func (m *rules) onAcceptedHere(b accepted) {
 	if e := m.acceptor.entries[b.txn.ID]; e != nil && b.ballot == 0 {
 		e.durable = true
 	}
@@ -119,13 +119,13 @@ func (m *machine) onAcceptedHere(b accepted) {
 }
 
 // accept sends phase 2b to the leader of the ballot.
-func (m *machine) accept(t *commit.Txn, b ballot) {
+func (m *rules) accept(t *commit.Txn, b ballot) {
 	m.send(b.leader(t.ID), &phase2b{t.ID, b})
 }
 
 // onPhase1a promises, and tells what was accepted. Votes of ballot 0 whose bundle
 // is not complete become accepted by the record of the promise.
-func (m *machine) onPhase1a(from int, b *phase1a) {
+func (m *rules) onPhase1a(from int, b *phase1a) {
 	// Who has committed it, and remembers, spares a node that comes back its ballot.
 	// That it is over and was not committed says nothing: it may have been forgotten.
 	if over, committed := m.Over(b.txn.ID); over && committed {
@@ -145,7 +145,7 @@ func (m *machine) onPhase1a(from int, b *phase1a) {
 }
 
 // onPhase2a accepts the values that a leader proposes.
-func (m *machine) onPhase2a(from int, b *phase2a) {
+func (m *rules) onPhase2a(from int, b *phase2a) {
 	e := m.entry(b.txn)
 	if b.ballot < e.promised {
 		m.send(from, &outpaced{b.txn.ID, e.promised})
@@ -160,7 +160,7 @@ func (m *machine) onPhase2a(from int, b *phase2a) {
 }
 
 // afterwards sends when all that was logged is durable.
-func (m *machine) afterwards(to int, body message) {
+func (m *rules) afterwards(to int, body message) {
 	if to == m.self {
 		m.WhenDurable(body)
 		return

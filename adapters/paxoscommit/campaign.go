@@ -37,7 +37,7 @@ func (cs *campaigns) drop(id commit.ID) {
 
 // campaign begins one for a transaction, unless there is one, or the number of this
 // start, which ballots carry, is not durable yet.
-func (m *machine) campaign(t *commit.Txn) {
+func (m *rules) campaign(t *commit.Txn) {
 	if m.campaigns.of[t.ID] != nil || m.Epoch() == 0 {
 		return
 	}
@@ -48,7 +48,7 @@ func (m *machine) campaign(t *commit.Txn) {
 }
 
 // run begins the next ballot of a campaign: phase 1 of all instances.
-func (m *machine) run(c *campaign) {
+func (m *rules) run(c *campaign) {
 	*c = campaign{
 		txn: c.txn, high: c.high, ballot: newBallot(max(c.high, c.ballot).round()+1, m.self, m.Epoch()),
 		best:  make([]vote, len(c.txn.Participants)),
@@ -62,7 +62,7 @@ func (m *machine) run(c *campaign) {
 }
 
 // current is the campaign for a transaction if it is at that ballot, else nil.
-func (m *machine) current(id commit.ID, b ballot) *campaign {
+func (m *rules) current(id commit.ID, b ballot) *campaign {
 	if c := m.campaigns.of[id]; c != nil && c.ballot == b {
 		return c
 	}
@@ -71,7 +71,7 @@ func (m *machine) current(id commit.ID, b ballot) *campaign {
 
 // onPhase1b collects promises. When there are F+1 the values are known that may
 // have been chosen; where none may, the leader is free, and aborts.
-func (m *machine) onPhase1b(from int, b *phase1b) {
+func (m *rules) onPhase1b(from int, b *phase1b) {
 	c := m.current(b.id, b.ballot)
 	if c == nil || c.proposed || c.promises.has(from) {
 		return
@@ -96,7 +96,7 @@ func (m *machine) onPhase1b(from int, b *phase1b) {
 }
 
 // propose begins phase 2.
-func (m *machine) propose(c *campaign) {
+func (m *rules) propose(c *campaign) {
 	c.proposed = true
 	for i, v := range c.best {
 		if v.prepared {
@@ -110,7 +110,7 @@ func (m *machine) propose(c *campaign) {
 	}
 }
 
-func (m *machine) onPhase2b(from int, b *phase2b) {
+func (m *rules) onPhase2b(from int, b *phase2b) {
 	if b.ballot == 0 {
 		m.onAllAccepted(from, b.id)
 		return
@@ -126,7 +126,7 @@ func (m *machine) onPhase2b(from int, b *phase2b) {
 }
 
 // onOutpaced leaves the field to another leader for a while.
-func (m *machine) onOutpaced(b *outpaced) {
+func (m *rules) onOutpaced(b *outpaced) {
 	c := m.campaigns.of[b.id]
 	if c == nil || b.ballot <= c.high {
 		return
@@ -136,7 +136,7 @@ func (m *machine) onOutpaced(b *outpaced) {
 }
 
 // finish is called when the fate is chosen, and tells everybody.
-func (m *machine) finish(c *campaign, committed bool) {
+func (m *rules) finish(c *campaign, committed bool) {
 	m.campaigns.drop(c.txn.ID)
 	if c.txn.ID.Node == m.self {
 		if o := m.Opened(c.txn.ID.Seq); o != nil {
@@ -151,7 +151,7 @@ func (m *machine) finish(c *campaign, committed bool) {
 
 // watchCampaigns begins again what has not come to an end, and gives up what is
 // over.
-func (m *machine) watchCampaigns() {
+func (m *rules) watchCampaigns() {
 	order := m.campaigns.order[:0]
 	for _, c := range m.campaigns.order {
 		l := m.Local(c.txn.ID)

@@ -53,7 +53,7 @@ func New(cfg Config) step.New {
 		if err := cfg.Validate(len(sc.Members)); err != nil {
 			return nil, err
 		}
-		return commit.New(sc, func(n *commit.Node) commit.Machine { return newMachine(cfg.F, n, &sc) }), nil
+		return commit.New(sc, func(n *commit.Node) commit.Rules { return newRules(cfg.F, n, &sc) }), nil
 	}
 }
 

@@ -28,7 +28,7 @@ var (
 )
 
 // Begin implements [commit.Protocol].
-func (m *machine) Begin(o *commit.Open) {
+func (m *rules) Begin(o *commit.Open) {
 	o.Protocol = &coordination{sent: m.Now()}
 	if m.floor == 0 {
 		m.floor = m.Low()
@@ -47,7 +47,7 @@ func (m *machine) Begin(o *commit.Open) {
 }
 
 // ask asks the participant in place i to prepare.
-func (m *machine) ask(o *commit.Open, i int, wide bool) {
+func (m *rules) ask(o *commit.Open, i int, wide bool) {
 	of(o).asked.add(o.Txn.Participants[i])
 	m.send(o.Txn.Participants[i], &request{
 		Prepare: commit.Prepare{Part: o.Parts[i], Low: m.lows[m.self]}, floor: m.floors[m.self], wide: wide,
@@ -55,7 +55,7 @@ func (m *machine) ask(o *commit.Open, i int, wide bool) {
 }
 
 // suspicious reports whether one of the first F+1 acceptors is taken for dead.
-func (m *machine) suspicious(t *commit.Txn) bool {
+func (m *rules) suspicious(t *commit.Txn) bool {
 	for _, a := range m.acceptors(t)[:m.f+1] {
 		if m.suspects[a] > m.Now() {
 			return true
@@ -67,7 +67,7 @@ func (m *machine) suspicious(t *commit.Txn) bool {
 // onRefusal aborts: the participant will never have voted otherwise, in any
 // ballot, since it proposes nothing in ballot 0 and only that could make its
 // instance Prepared.
-func (m *machine) onRefusal(r *refusal) {
+func (m *rules) onRefusal(r *refusal) {
 	o := m.Opened(r.vote.ID.Seq)
 	if o == nil || r.vote.ID.Node != m.self || of(o).decided {
 		return
@@ -78,7 +78,7 @@ func (m *machine) onRefusal(r *refusal) {
 }
 
 // onAllAccepted counts the acceptors that have all votes of ballot 0.
-func (m *machine) onAllAccepted(from int, id commit.ID) {
+func (m *rules) onAllAccepted(from int, id commit.ID) {
 	o := m.Opened(id.Seq)
 	if o == nil || id.Node != m.self || of(o).decided {
 		return
@@ -93,7 +93,7 @@ func (m *machine) onAllAccepted(from int, id commit.ID) {
 }
 
 // decide is called when the fate stands, and tells everybody.
-func (m *machine) decide(o *commit.Open, committed bool, err error) {
+func (m *rules) decide(o *commit.Open, committed bool, err error) {
 	c := of(o)
 	if c.decided {
 		return
@@ -117,7 +117,7 @@ func (m *machine) decide(o *commit.Open, committed bool, err error) {
 }
 
 // decided is called when the fate was chosen in a higher ballot.
-func (m *machine) decided(o *commit.Open, committed bool) {
+func (m *rules) decided(o *commit.Open, committed bool) {
 	var err error
 	if !committed {
 		err = errUndecided
@@ -127,7 +127,7 @@ func (m *machine) decided(o *commit.Open, committed bool) {
 
 // answerFound answers a transaction that was committed, if all is there that it
 // found. Other acceptors may have all votes before this one.
-func (m *machine) answerFound(o *commit.Open) {
+func (m *rules) answerFound(o *commit.Open) {
 	c := of(o)
 	if !c.decided || !c.commit {
 		return
@@ -142,7 +142,7 @@ func (m *machine) answerFound(o *commit.Open) {
 }
 
 // tell sends the fate to the participants at which the transaction is not over.
-func (m *machine) tell(o *commit.Open) {
+func (m *rules) tell(o *commit.Open) {
 	c := of(o)
 	for _, p := range o.Txn.Participants {
 		if !c.over.has(p) {
@@ -152,7 +152,7 @@ func (m *machine) tell(o *commit.Open) {
 }
 
 // overAt learns that a transaction of this coordinator is over at a node.
-func (m *machine) overAt(node int, id commit.ID, told bool) {
+func (m *rules) overAt(node int, id commit.ID, told bool) {
 	o := m.Opened(id.Seq)
 	if o == nil || id.Node != m.self || len(o.Parts) < 2 {
 		return
@@ -167,7 +167,7 @@ func (m *machine) overAt(node int, id commit.ID, told bool) {
 }
 
 // conclude closes what is over at all participants.
-func (m *machine) conclude(o *commit.Open) {
+func (m *rules) conclude(o *commit.Open) {
 	c := of(o)
 	switch {
 	case c.over.len() < len(o.Parts) || m.Opened(o.Txn.ID.Seq) != o:
@@ -180,7 +180,7 @@ func (m *machine) conclude(o *commit.Open) {
 
 // watchOpen sends again what may have been lost, and starts a ballot of its own
 // for what takes too long.
-func (m *machine) watchOpen() {
+func (m *rules) watchOpen() {
 	for o := range m.AllOpen {
 		c := of(o)
 		switch waited := m.Now() - c.sent; {
@@ -204,7 +204,7 @@ func (m *machine) watchOpen() {
 
 // askAgain asks the participants whose votes this node has not seen, or all, if it
 // is other acceptors that are silent.
-func (m *machine) askAgain(o *commit.Open) {
+func (m *rules) askAgain(o *commit.Open) {
 	e := m.acceptor.entries[o.Txn.ID]
 	all := e != nil && e.missing() == 0
 	if all {

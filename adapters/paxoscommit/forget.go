@@ -8,7 +8,7 @@ import (
 
 // learnLow takes a coordinator's word that all its transactions from floor to low
 // are over everywhere, and forgets them.
-func (m *machine) learnLow(node int, low, floor uint64) {
+func (m *rules) learnLow(node int, low, floor uint64) {
 	if low <= m.lows[node] {
 		return
 	}
@@ -31,7 +31,7 @@ func (m *machine) learnLow(node int, low, floor uint64) {
 
 // watchEntries asks whether what has been remembered for long is over: its
 // coordinator may have been restarted, or be idle.
-func (m *machine) watchEntries() {
+func (m *rules) watchEntries() {
 	a := &m.acceptor
 	if m.Now()-a.looked < m.heartbeat {
 		return
@@ -62,7 +62,7 @@ func witnesses(t *commit.Txn) []int {
 
 // onInquiry answers when the transaction is over here. If it has never been here,
 // it will never be.
-func (m *machine) onInquiry(from int, q *inquiry) {
+func (m *rules) onInquiry(from int, q *inquiry) {
 	if m.Local(q.id) != nil || q.id.Node == m.self && m.Opened(q.id.Seq) != nil {
 		return
 	}
@@ -93,14 +93,14 @@ type ends struct {
 	flushed int           // tick
 }
 
-func (m *machine) owe(node int, id commit.ID) { m.ends.owed[node] = append(m.ends.owed[node], id) }
+func (m *rules) owe(node int, id commit.ID) { m.ends.owed[node] = append(m.ends.owed[node], id) }
 
 // durableEnds says that these ends are durable.
 type durableEnds struct{ owed [][]commit.ID }
 
 // flushEnds has the ends of a heartbeat made durable by one forced write, and told
 // in one message to each node.
-func (m *machine) flushEnds() {
+func (m *rules) flushEnds() {
 	if m.Now()-m.ends.flushed < m.heartbeat {
 		return
 	}
@@ -114,7 +114,7 @@ func (m *machine) flushEnds() {
 	}
 }
 
-func (m *machine) tellEnds(b durableEnds) {
+func (m *rules) tellEnds(b durableEnds) {
 	for node, ids := range b.owed {
 		if len(ids) > 0 {
 			m.send(node, &ended{ids: ids})
@@ -122,7 +122,7 @@ func (m *machine) tellEnds(b durableEnds) {
 	}
 }
 
-func (m *machine) onEnded(from int, b *ended) {
+func (m *rules) onEnded(from int, b *ended) {
 	for _, id := range b.ids {
 		m.overAt(from, id, b.told)
 		m.acceptor.overAt(from, id)

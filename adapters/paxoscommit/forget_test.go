@@ -20,10 +20,10 @@ func TestForgotten(t *testing.T) {
 		"call n1 1 txn 7 write(0,70) write(1,71) write(3,73)\nsettle\ncrash n1\ncrash n2\ncrash n3\nrestart n1\nrestart n2\nrestart n3\nsettle",
 		"call n2 1 txn 7 write(0,70) write(3,71)\nsettle\ncrash n2\ntick n1 20\nsettle\nrestart n2\nsettle",
 	} {
-		machines := make([]*machine, 3)
+		machines := make([]*rules, 3)
 		c, err := sim.New(sim.ClusterConfig{Nodes: 3, HeartbeatTicks: 2, ElectionTicks: 10, New: func(sc step.Config) (step.Machine, error) {
-			return commit.New(sc, func(n *commit.Node) commit.Machine {
-				machines[sc.Self] = newMachine(1, n, &sc)
+			return commit.New(sc, func(n *commit.Node) commit.Rules {
+				machines[sc.Self] = newRules(1, n, &sc)
 				return machines[sc.Self]
 			}), nil
 		}})
@@ -48,8 +48,8 @@ func TestForgotten(t *testing.T) {
 // TestAcceptors: the coordinator first, then participants, then others.
 func TestAcceptors(t *testing.T) {
 	sc := step.Config{Members: make([]string, 7), Rand: rand.New(rand.NewPCG(1, 1)), HeartbeatTicks: 2, ElectionTicks: 10}
-	var m *machine
-	commit.New(sc, func(n *commit.Node) commit.Machine { m = newMachine(2, n, &sc); return m })
+	var m *rules
+	commit.New(sc, func(n *commit.Node) commit.Rules { m = newRules(2, n, &sc); return m })
 	for _, c := range []struct {
 		coordinator        int
 		participants, want []int

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/adapters/commit"
-	kv "nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 

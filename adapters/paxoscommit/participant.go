@@ -14,7 +14,7 @@ const (
 )
 
 // onRequest prepares a part, or votes again.
-func (m *machine) onRequest(r *request) {
+func (m *rules) onRequest(r *request) {
 	id := r.Txn.ID
 	m.learnLow(id.Node, r.Low, r.floor)
 	l := m.Local(id)
@@ -40,19 +40,19 @@ var errBefore = fmt.Errorf("it was over before it was prepared: %w", bench.ErrAb
 // refuseAgain answers a request for what is over here. If it is not so that it was
 // committed, then it was refused or aborted, or is closed, which its coordinator
 // knows.
-func (m *machine) refuseAgain(r *request, committed bool) {
+func (m *rules) refuseAgain(r *request, committed bool) {
 	if !committed && r.Txn.ID.Seq >= m.lows[r.Txn.ID.Node] {
 		m.refuse(r.Txn, errBefore)
 	}
 }
 
 // Granted implements [commit.Protocol].
-func (m *machine) Granted(l *commit.Local) { m.WhenDurable(granted{l}) }
+func (m *rules) Granted(l *commit.Local) { m.WhenDurable(granted{l}) }
 
 // granted says that l's record is durable.
 type granted struct{ l *commit.Local }
 
-func (m *machine) onGranted(l *commit.Local) {
+func (m *rules) onGranted(l *commit.Local) {
 	if !l.Prepared() {
 		return // it was over before it could vote
 	}
@@ -61,7 +61,7 @@ func (m *machine) onGranted(l *commit.Local) {
 }
 
 // vote sends phase 2a of ballot 0.
-func (m *machine) vote(l *commit.Local) {
+func (m *rules) vote(l *commit.Local) {
 	l.Protocol |= localVoted
 	to := m.acceptors(l.Txn)
 	if l.Protocol&localWide == 0 {
@@ -89,13 +89,13 @@ func place(t *commit.Txn, node int) int {
 }
 
 // Refused implements [commit.Protocol].
-func (m *machine) Refused(t *commit.Txn, err error) {
+func (m *rules) Refused(t *commit.Txn, err error) {
 	m.Renounce(t.ID)
 	m.refuse(t, err)
 }
 
 // refuse tells the coordinator when it is certain that this node will not prepare.
-func (m *machine) refuse(t *commit.Txn, err error) {
+func (m *rules) refuse(t *commit.Txn, err error) {
 	r := &refusal{m.self, commit.Refusal(t.ID, err)}
 	if t.ID.Node == m.self {
 		m.onRefusal(r) // whose word is as good as the record: see doc.go
@@ -105,7 +105,7 @@ func (m *machine) refuse(t *commit.Txn, err error) {
 }
 
 // onOutcome ends a transaction here.
-func (m *machine) onOutcome(b *outcome) {
+func (m *rules) onOutcome(b *outcome) {
 	if b.id.Node == m.self {
 		if o := m.Opened(b.id.Seq); o != nil && !of(o).decided {
 			m.decided(o, b.commit)
@@ -123,7 +123,7 @@ func (m *machine) onOutcome(b *outcome) {
 }
 
 // end makes the fate stand here.
-func (m *machine) end(id commit.ID, committed bool) {
+func (m *rules) end(id commit.ID, committed bool) {
 	l := m.Local(id)
 	over, _ := m.Over(id)
 	switch {
@@ -139,7 +139,7 @@ func (m *machine) end(id commit.ID, committed bool) {
 // watchDoubts asks for the fate of what has been in doubt for too long, as a
 // leader. The participants are not equally patient, so that one of them is the
 // first.
-func (m *machine) watchDoubts() {
+func (m *rules) watchDoubts() {
 	for l := range m.InDoubt {
 		patience := m.election + place(l.Txn, m.self)*m.heartbeat
 		if l.Recovered {
@@ -152,7 +152,7 @@ func (m *machine) watchDoubts() {
 }
 
 // Recovered implements [commit.Keeper].
-func (m *machine) Recovered() {
+func (m *rules) Recovered() {
 	for l := range m.InDoubt {
 		l.Protocol |= localVoted // its record is durable
 	}

@@ -19,7 +19,7 @@ const (
 	preparedVote
 )
 
-func (m *machine) log(e *entry) { m.Append(recordEntry, appendEntry(nil, e)) }
+func (m *rules) log(e *entry) { m.Append(recordEntry, appendEntry(nil, e)) }
 
 func appendEntry(b []byte, e *entry) []byte {
 	b = commit.AppendTxn(b, e.txn)
@@ -37,7 +37,7 @@ func appendEntry(b []byte, e *entry) []byte {
 	return b
 }
 
-func (m *machine) readEntry(r *commit.Reader) (*entry, error) {
+func (m *rules) readEntry(r *commit.Reader) (*entry, error) {
 	e := &entry{txn: r.Txn(), promised: ballot(r.Uint64())}
 	for range e.txn.Participants {
 		kind := r.Byte()
@@ -55,7 +55,7 @@ func (m *machine) readEntry(r *commit.Reader) (*entry, error) {
 }
 
 // Replay implements [commit.Keeper].
-func (m *machine) Replay(kind byte, data []byte) error {
+func (m *rules) Replay(kind byte, data []byte) error {
 	if kind != recordEntry {
 		return fmt.Errorf("%w: of no known kind", commit.ErrDamaged)
 	}
@@ -71,7 +71,7 @@ func (m *machine) Replay(kind byte, data []byte) error {
 	return nil
 }
 
-func (m *machine) replace(e *entry) {
+func (m *rules) replace(e *entry) {
 	if old := m.acceptor.entries[e.txn.ID]; old != nil {
 		*old = *e
 		return
@@ -81,7 +81,7 @@ func (m *machine) replace(e *entry) {
 
 // AppendState implements [commit.Keeper]: low and floor of each coordinator (8
 // each), number of entries (4), these as in their records.
-func (m *machine) AppendState(b []byte) []byte {
+func (m *rules) AppendState(b []byte) []byte {
 	for i := range m.lows {
 		b = binary.LittleEndian.AppendUint64(b, m.lows[i])
 		b = binary.LittleEndian.AppendUint64(b, m.floors[i])
@@ -96,7 +96,7 @@ func (m *machine) AppendState(b []byte) []byte {
 }
 
 // Restore implements [commit.Keeper].
-func (m *machine) Restore(b []byte) error {
+func (m *rules) Restore(b []byte) error {
 	r := commit.NewReader(b, m.members)
 	for i := range m.lows {
 		m.lows[i], m.floors[i] = r.Uint64(), r.Uint64()

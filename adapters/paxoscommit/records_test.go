@@ -11,10 +11,10 @@ import (
 	"nines/adapters/replica/step"
 )
 
-func recovering(nodes int) *machine {
+func recovering(nodes int) *rules {
 	sc := step.Config{Members: make([]string, nodes), Rand: rand.New(rand.NewPCG(1, 1)), HeartbeatTicks: 2, ElectionTicks: 10}
-	var m *machine
-	commit.New(sc, func(n *commit.Node) commit.Machine { m = newMachine(1, n, &sc); return m })
+	var m *rules
+	commit.New(sc, func(n *commit.Node) commit.Rules { m = newRules(1, n, &sc); return m })
 	return m
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 )
 
 // What messages are in words, for scripts.
@@ -66,7 +66,7 @@ func (m *timeoutNow) String() string { return fmt.Sprintf("term %d, stand for el
 func entryText(e []byte) string {
 	what := "nothing"
 	if len(commandOf(e)) > 0 {
-		c, err := machine.Decode(commandOf(e))
+		c, err := kv.Decode(commandOf(e))
 		if err != nil {
 			what = err.Error()
 		} else {

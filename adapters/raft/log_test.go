@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 )
 
@@ -18,9 +18,9 @@ func stands(index, before, term uint64) disk.Record {
 
 // snapshotOf is the state at an index of an empty machine.
 func snapshotOf(index, term uint64) step.Stable {
-	kv := machine.New()
-	kv.Advance(index)
-	return step.Stable{Index: index, Snapshot: slices.Concat(order.AppendUint64(nil, term), kv.Snapshot())}
+	values := kv.New()
+	values.Advance(index)
+	return step.Stable{Index: index, Snapshot: slices.Concat(order.AppendUint64(nil, term), values.Snapshot())}
 }
 
 func recovered(t *testing.T, s step.Stable) (*node, error) {

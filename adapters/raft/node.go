@@ -3,7 +3,7 @@ package raft
 import (
 	"fmt"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
 )
@@ -26,7 +26,7 @@ type node struct {
 	vote int // who has it in this term, or nobody
 	log  entries
 
-	kv        *machine.KV
+	kv        *kv.State
 	committed uint64
 
 	// The follower.
@@ -44,7 +44,7 @@ type node struct {
 func newNode(cfg Config, env step.Config) (*node, error) {
 	n := &node{
 		cfg: cfg, env: env, n: len(env.Members), self: env.Self,
-		kv: machine.New(), vote: nobody, leader: nobody, ackTo: nobody,
+		kv: kv.New(), vote: nobody, leader: nobody, ackTo: nobody,
 	}
 	var err error
 	if n.least, n.most, err = cfg.timeouts(env); err != nil {

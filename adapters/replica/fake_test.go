@@ -11,7 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 
@@ -40,7 +40,7 @@ type asked struct {
 func newWorld(t *testing.T, cfg ServerConfig, names ...string) *world {
 	w := &world{t: t, nodes: make(map[string]*fake)}
 	for _, name := range names {
-		w.nodes[name] = &fake{w: w, id: name, kv: machine.New()}
+		w.nodes[name] = &fake{w: w, id: name, kv: kv.New()}
 	}
 	for _, name := range names {
 		w.start(name, cfg)
@@ -124,7 +124,7 @@ type fake struct {
 	instead func(Call) // of performing it, before Submit returns
 	before  func()     // every Submit
 	calls   []Call     // all that were accepted
-	kv      *machine.KV
+	kv      *kv.State
 }
 
 func (f *fake) open(env Env) (Replica, error) {

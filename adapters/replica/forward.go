@@ -3,7 +3,7 @@ package replica
 import (
 	"errors"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 )
 
@@ -54,7 +54,7 @@ func requestSize(op *bench.Op) int {
 	case bench.Read:
 		return requestFixed
 	case bench.Transact:
-		return requestFixed + machine.MicrosSize(op.Txn.Micros, op.Size)
+		return requestFixed + kv.MicrosSize(op.Txn.Micros, op.Size)
 	default:
 		return requestFixed + int(op.Size)
 	}
@@ -63,7 +63,7 @@ func requestSize(op *bench.Op) int {
 func (m *response) size() int {
 	n := responseSize + len(m.leader) + len(m.text)
 	if m.reply.Txn != nil {
-		n += machine.FoundSize(m.reply.Txn.Found)
+		n += kv.FoundSize(m.reply.Txn.Found)
 	}
 	return n
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 	"nines/internal/agenda"
 )
@@ -153,8 +153,8 @@ type Call struct {
 }
 
 // Command is the call as the state machine takes it; not for a Read.
-func (c *Call) Command() *machine.Command {
-	return &machine.Command{
+func (c *Call) Command() *kv.Command {
+	return &kv.Command{
 		Session: c.Session, Seq: c.Seq,
 		Kind: c.Op.Kind, Key: c.Op.Key, Arg: c.Op.Arg, Expect: c.Op.Expect, Size: c.Op.Size, Txn: c.Op.Txn,
 	}
@@ -172,7 +172,7 @@ type Completer interface {
 // A Replica is one running node of a protocol.
 type Replica interface {
 	// Submit starts the call, whose transaction, if it is one, is valid (see
-	// [machine.ValidateTxn]). If it returns an error the call had no effect and
+	// [kv.ValidateTxn]). If it returns an error the call had no effect and
 	// is not completed; a node that does not lead returns a
 	// *bench.NotLeaderError. Otherwise the call is completed exactly once
 	// unless its proposal vanishes in the protocol: completed with an error

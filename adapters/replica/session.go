@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/bench"
 	"nines/internal/agenda"
 )
@@ -102,7 +102,7 @@ type effort struct {
 // begin makes e that of another operation.
 func (s *Session) begin(e *effort, op *bench.Op) error {
 	if op.Kind == bench.Transact { // one that is wrong must not reach a log
-		if err := machine.ValidateTxn(op.Txn, op.Size); err != nil {
+		if err := kv.ValidateTxn(op.Txn, op.Size); err != nil {
 			return fmt.Errorf("%w: %w", bench.ErrRejected, err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
@@ -101,7 +101,7 @@ func (h *harness) write(from, to uint64) {
 
 // record is a command as it stands in the log.
 func record(index uint64) disk.Record {
-	c := machine.Command{Session: 1, Seq: index, Kind: bench.Write, Key: index % 7, Arg: index, Size: 16}
+	c := kv.Command{Session: 1, Seq: index, Kind: bench.Write, Key: index % 7, Arg: index, Size: 16}
 	return disk.Record{Kind: recordCommand, Index: index, Data: c.AppendTo(nil)}
 }
 
@@ -116,7 +116,7 @@ func TestRecover(t *testing.T) {
 				if err := h.open(); err != nil {
 					t.Fatal(err)
 				}
-				twin := machine.New()
+				twin := kv.New()
 				for at := uint64(1); at <= 200; at += 20 {
 					h.write(at, at+19)
 					for i := at; i < at+20; i++ {
@@ -205,7 +205,7 @@ func TestRecoverRefuses(t *testing.T) {
 
 // two is the snapshot of a machine that has applied two commands.
 func two() []byte {
-	m := machine.New()
+	m := kv.New()
 	m.Advance(2)
 	return m.Snapshot()
 }

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -34,7 +34,7 @@ type node struct {
 	status  atomic.Pointer[bench.Status]
 
 	// The loop's own.
-	kv      *machine.KV
+	kv      *kv.State
 	index   uint64  // of the last command appended
 	waiting []write // appended, and not yet being forced
 	forcing []write // none: the disk is idle
@@ -54,7 +54,7 @@ func Open(env replica.Env) (replica.Replica, error) {
 	if len(env.Members) != 1 {
 		return nil, fmt.Errorf("single: it has one node, not %d: %v", len(env.Members), env.Members)
 	}
-	n := &node{env: env, wake: make(chan struct{}, 1), forced: make(chan error, 1), saved: make(chan uint64, 1), kv: machine.New()}
+	n := &node{env: env, wake: make(chan struct{}, 1), forced: make(chan error, 1), saved: make(chan uint64, 1), kv: kv.New()}
 	n.calls = replica.NewInbox[replica.Call](n.wake)
 	if err := n.recover(); err != nil {
 		return nil, fmt.Errorf("single: %w", err)
@@ -88,7 +88,7 @@ func (n *node) recover() error {
 			return fmt.Errorf("command %d follows command %d: commands are missing", r.Index, n.kv.Applied())
 		}
 		_, _, err := n.kv.Apply(r.Index, r.Data)
-		if errors.Is(err, machine.ErrCommand) {
+		if errors.Is(err, kv.ErrCommand) {
 			return fmt.Errorf("apply command %d: %w", r.Index, err)
 		}
 		return nil

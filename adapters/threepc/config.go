@@ -40,8 +40,8 @@ func New(cfg Config) step.New {
 		if err := cfg.Validate(len(sc.Members)); err != nil {
 			return nil, err
 		}
-		return commit.New(sc, func(n *commit.Node) commit.Machine {
-			return &machine{Node: n, self: sc.Self, members: sc.Members, ending: make(map[commit.ID]*termination)}
+		return commit.New(sc, func(n *commit.Node) commit.Rules {
+			return &rules{Node: n, self: sc.Self, members: sc.Members, ending: make(map[commit.ID]*termination)}
 		}), nil
 	}
 }

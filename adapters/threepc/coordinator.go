@@ -14,8 +14,8 @@ var (
 	errEnded  = fmt.Errorf("the participants have agreed to abort it: %w", bench.ErrAborted)
 )
 
-// machine is three-phase commit at one node.
-type machine struct {
+// rules are those of three-phase commit at one node.
+type rules struct {
 	*commit.Node
 	self    int
 	members []string
@@ -48,7 +48,7 @@ const (
 func of(o *commit.Open) *coordination { return o.Protocol.(*coordination) }
 
 // Begin implements [commit.Protocol].
-func (m *machine) Begin(o *commit.Open) {
+func (m *rules) Begin(o *commit.Open) {
 	n := len(o.Parts)
 	marks := make([]bool, 2*n)
 	c := &coordination{readOnly: true, asked: marks[:n:n], done: marks[n:], began: m.Now()}
@@ -64,7 +64,7 @@ func (m *machine) Begin(o *commit.Open) {
 }
 
 // push sends what belongs to the phase to those who have not answered it.
-func (m *machine) push(o *commit.Open) {
+func (m *rules) push(o *commit.Open) {
 	c := of(o)
 	c.sent = m.Now()
 	for i, node := range o.Txn.Participants {
@@ -86,7 +86,7 @@ func (m *machine) push(o *commit.Open) {
 }
 
 // enter begins the next phase.
-func (m *machine) enter(o *commit.Open, p phase) {
+func (m *rules) enter(o *commit.Open, p phase) {
 	c := of(o)
 	c.phase, c.began = p, m.Now()
 	clear(c.done)
@@ -103,7 +103,7 @@ func (c *coordination) complete() bool {
 }
 
 // vote takes a participant's answer to the first phase.
-func (m *machine) vote(from int, v *commit.Vote) {
+func (m *rules) vote(from int, v *commit.Vote) {
 	o := m.Opened(v.ID.Seq)
 	if o == nil || of(o).phase != voting {
 		return
@@ -137,7 +137,7 @@ func (m *machine) vote(from int, v *commit.Vote) {
 }
 
 // acked takes a participant's answer to the second phase.
-func (m *machine) acked(from int, o *commit.Open) {
+func (m *rules) acked(from int, o *commit.Open) {
 	c, i := of(o), o.Index(from)
 	if c.phase != precommitting || i < 0 || c.done[i] {
 		return
@@ -149,7 +149,7 @@ func (m *machine) acked(from int, o *commit.Open) {
 }
 
 // Tick implements [commit.Protocol].
-func (m *machine) Tick() {
+func (m *rules) Tick() {
 	heartbeat, election := m.Config().HeartbeatTicks, m.Config().ElectionTicks
 	for o := range m.AllOpen {
 		c := of(o)
@@ -170,7 +170,7 @@ func (m *machine) Tick() {
 }
 
 // Message implements [commit.Protocol].
-func (m *machine) Message(from int, body any) {
+func (m *rules) Message(from int, body any) {
 	switch b := body.(type) {
 	case *commit.Prepare:
 		m.prepare(b)

@@ -5,7 +5,7 @@ import (
 )
 
 // commit decides to commit: all participants that are up have precommitted.
-func (m *machine) commit(o *commit.Open) {
+func (m *rules) commit(o *commit.Open) {
 	c := of(o)
 	if !c.readOnly {
 		m.Reached(Decided, o.Txn)
@@ -18,7 +18,7 @@ func (m *machine) commit(o *commit.Open) {
 }
 
 // abort decides to abort. Those who were not asked need not hear of it.
-func (m *machine) abort(o *commit.Open, err error) {
+func (m *rules) abort(o *commit.Open, err error) {
 	c := of(o)
 	c.err, c.readOnly = err, false
 	m.enter(o, aborting)
@@ -34,7 +34,7 @@ func (m *machine) abort(o *commit.Open, err error) {
 }
 
 // own ends the coordinator's own part.
-func (m *machine) own(o *commit.Open, commits bool) {
+func (m *rules) own(o *commit.Open, commits bool) {
 	i := o.Index(m.self)
 	if i < 0 {
 		return
@@ -59,7 +59,7 @@ func (m *machine) own(o *commit.Open, commits bool) {
 }
 
 // ended takes a participant's word that it will not ask any more.
-func (m *machine) ended(from int, id commit.ID) {
+func (m *rules) ended(from int, id commit.ID) {
 	o := m.Opened(id.Seq)
 	if o == nil || id.Node != m.self {
 		return
@@ -71,7 +71,7 @@ func (m *machine) ended(from int, id commit.ID) {
 }
 
 // finish forgets a transaction when everybody knows its fate.
-func (m *machine) finish(o *commit.Open) {
+func (m *rules) finish(o *commit.Open) {
 	c := of(o)
 	switch {
 	case c.phase == committing && c.readOnly:
@@ -86,7 +86,7 @@ func (m *machine) finish(o *commit.Open) {
 
 // heard takes the state of a participant: its answer to the second phase, or the
 // news that others have ended the transaction.
-func (m *machine) heard(from int, o *commit.Open, s state) {
+func (m *rules) heard(from int, o *commit.Open, s state) {
 	c := of(o)
 	switch {
 	case s == statePrecommit:

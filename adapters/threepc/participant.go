@@ -3,12 +3,12 @@ package threepc
 import "nines/adapters/commit"
 
 // Granted implements [commit.Protocol].
-func (m *machine) Granted(l *commit.Local) { m.WhenDurable(preparedDurable{l}) }
+func (m *rules) Granted(l *commit.Local) { m.WhenDurable(preparedDurable{l}) }
 
 // Refused implements [commit.Protocol].
-func (m *machine) Refused(t *commit.Txn, err error) { m.sendVote(commit.Refusal(t.ID, err)) }
+func (m *rules) Refused(t *commit.Txn, err error) { m.sendVote(commit.Refusal(t.ID, err)) }
 
-func (m *machine) sendVote(v *commit.Vote) {
+func (m *rules) sendVote(v *commit.Vote) {
 	if v.ID.Node == m.self {
 		m.vote(m.self, v)
 		return
@@ -17,7 +17,7 @@ func (m *machine) sendVote(v *commit.Vote) {
 }
 
 // prepared goes on when the prepare record of l is durable.
-func (m *machine) prepared(l *commit.Local) {
+func (m *rules) prepared(l *commit.Local) {
 	if !l.Prepared() {
 		return // it has been aborted meanwhile
 	}
@@ -27,7 +27,7 @@ func (m *machine) prepared(l *commit.Local) {
 }
 
 // prepare takes a request to prepare, perhaps not for the first time.
-func (m *machine) prepare(p *commit.Prepare) {
+func (m *rules) prepare(p *commit.Prepare) {
 	id := p.Txn.ID
 	if l := m.Local(id); l != nil {
 		if l.Protocol >= votes && !l.Recovered { // else what it found is lost
@@ -46,7 +46,7 @@ func (m *machine) prepare(p *commit.Prepare) {
 
 // precommit takes l into the second phase, for its coordinator or for whoever has
 // taken over, and tells it so when that is durable.
-func (m *machine) precommit(l *commit.Local, from int) {
+func (m *rules) precommit(l *commit.Local, from int) {
 	l.Asked = m.Now()
 	if l.Protocol < precommits {
 		l.Protocol = precommits
@@ -56,7 +56,7 @@ func (m *machine) precommit(l *commit.Local, from int) {
 }
 
 // precommitted goes on when the precommit record of l is durable.
-func (m *machine) precommitted(l *commit.Local, from int) {
+func (m *rules) precommitted(l *commit.Local, from int) {
 	if !l.Prepared() {
 		return
 	}
@@ -73,7 +73,7 @@ func (m *machine) precommitted(l *commit.Local, from int) {
 }
 
 // learn takes a transaction's fate, from whoever has decided it.
-func (m *machine) learn(d decision) {
+func (m *rules) learn(d decision) {
 	delete(m.ending, d.ID)
 	if o := m.Opened(d.ID.Seq); o != nil && d.ID.Node == m.self {
 		m.heard(m.self, o, fateState(d.Commit))
@@ -107,7 +107,7 @@ func fateState(commits bool) state {
 }
 
 // answer tells another node how far this one is.
-func (m *machine) answer(to int, q query) {
+func (m *rules) answer(to int, q query) {
 	r := report{ID: q.ID}
 	if o := m.Opened(q.ID.Seq); o != nil && q.ID.Node == m.self {
 		r.State = of(o).state()

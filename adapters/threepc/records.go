@@ -12,7 +12,7 @@ const (
 )
 
 // Replay implements [commit.Keeper].
-func (m *machine) Replay(kind byte, data []byte) error {
+func (m *rules) Replay(kind byte, data []byte) error {
 	if kind != recordPrecommit {
 		return fmt.Errorf("%w: of no known kind", commit.ErrDamaged)
 	}
@@ -28,16 +28,16 @@ func (m *machine) Replay(kind byte, data []byte) error {
 }
 
 // AppendState implements [commit.Keeper]: the state of each part is with it.
-func (m *machine) AppendState(b []byte) []byte { return b }
+func (m *rules) AppendState(b []byte) []byte { return b }
 
 // Restore implements [commit.Keeper].
-func (m *machine) Restore(b []byte) error {
+func (m *rules) Restore(b []byte) error {
 	return commit.NewReader(b, len(m.members)).Err()
 }
 
 // Recovered implements [commit.Keeper]. A precommit record that a snapshot took in
 // before it was durable is durable with the snapshot.
-func (m *machine) Recovered() {
+func (m *rules) Recovered() {
 	for l := range m.InDoubt {
 		if l.Protocol == precommits {
 			l.Protocol = precommitted

@@ -22,12 +22,12 @@ type lastReport struct {
 
 // window is how long a participant collects states, in ticks: who has not answered
 // by then is taken for dead.
-func (m *machine) window() int { return max(2, m.Config().ElectionTicks/2) }
+func (m *rules) window() int { return max(2, m.Config().ElectionTicks/2) }
 
 // terminate has parts in doubt ask their coordinator, every heartbeat, whether it is
 // still at work, and goes on without it when it has been silent for an election
 // timeout.
-func (m *machine) terminate() {
+func (m *rules) terminate() {
 	heartbeat, last := m.Config().HeartbeatTicks, m.ticked
 	m.ticked = m.Now()
 	for l := range m.InDoubt {
@@ -50,7 +50,7 @@ func (m *machine) terminate() {
 
 // patience is how long a participant waits for its coordinator, in ticks. After a
 // restart it asks soon: others have probably ended what it is in doubt about.
-func (m *machine) patience(l *commit.Local) int {
+func (m *rules) patience(l *commit.Local) int {
 	if l.Recovered {
 		return m.Config().HeartbeatTicks
 	}
@@ -58,13 +58,13 @@ func (m *machine) patience(l *commit.Local) int {
 }
 
 // startOver collects everybody's state anew.
-func (m *machine) startOver(l *commit.Local) {
+func (m *rules) startOver(l *commit.Local) {
 	t := &termination{began: m.Now(), states: make([]lastReport, len(l.Txn.Participants))}
 	m.ending[l.Txn.ID] = t
 	m.ask(l, t)
 }
 
-func (m *machine) ask(l *commit.Local, t *termination) {
+func (m *rules) ask(l *commit.Local, t *termination) {
 	t.asked = m.Now()
 	for _, p := range l.Txn.Participants {
 		if p != m.self {
@@ -78,7 +78,7 @@ func (m *machine) ask(l *commit.Local, t *termination) {
 
 // collect takes a state: the coordinator's for its second phase, and a participant's
 // that tries to end the transaction.
-func (m *machine) collect(from int, r report) {
+func (m *rules) collect(from int, r report) {
 	if o := m.Opened(r.ID.Seq); o != nil && r.ID.Node == m.self {
 		m.heard(from, o, r.State)
 		return
@@ -116,7 +116,7 @@ func (m *machine) collect(from int, r report) {
 // is to: the first of those that have not been down since they prepared. If all have
 // been, nobody knows what the last one to fail has done, unless all of them are
 // there.
-func (m *machine) conclude(l *commit.Local, t *termination) {
+func (m *rules) conclude(l *commit.Local, t *termination) {
 	leader, operational, there := -1, false, 0
 	for i, p := range l.Txn.Participants {
 		s := &t.states[i]
@@ -166,7 +166,7 @@ func (m *machine) conclude(l *commit.Local, t *termination) {
 }
 
 // allPrecommitted reports whether all who count have come to the second phase.
-func (m *machine) allPrecommitted(t *termination) bool {
+func (m *rules) allPrecommitted(t *termination) bool {
 	for i := range t.states {
 		if s := &t.states[i]; s.counts && s.State != statePrecommit {
 			return false
@@ -176,7 +176,7 @@ func (m *machine) allPrecommitted(t *termination) bool {
 }
 
 // end decides a transaction in its coordinator's stead.
-func (m *machine) end(l *commit.Local, commits bool) {
+func (m *rules) end(l *commit.Local, commits bool) {
 	delete(m.ending, l.Txn.ID)
 	if commits {
 		m.Commit(l)
@@ -189,7 +189,7 @@ func (m *machine) end(l *commit.Local, commits bool) {
 func takesPart(t *commit.Txn, node int) bool { return slices.Contains(t.Participants, node) }
 
 // tellAll tells the other participants, and the coordinator.
-func (m *machine) tellAll(t *commit.Txn, d decision) {
+func (m *rules) tellAll(t *commit.Txn, d decision) {
 	for _, p := range t.Participants {
 		if p != m.self {
 			m.Send(p, d, commit.AboutSize)

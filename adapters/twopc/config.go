@@ -54,8 +54,8 @@ func New(cfg Config) step.New {
 		if err := cfg.Validate(len(sc.Members)); err != nil {
 			return nil, err
 		}
-		return commit.New(sc, func(n *commit.Node) commit.Machine {
-			return &machine{Node: n, presume: cfg.Presume, self: sc.Self, members: sc.Members}
+		return commit.New(sc, func(n *commit.Node) commit.Rules {
+			return &rules{Node: n, presume: cfg.Presume, self: sc.Self, members: sc.Members}
 		}), nil
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 var errOver = fmt.Errorf("it was over before it was prepared: %w", bench.ErrAborted)
 
-// machine is two-phase commit at one node.
-type machine struct {
+// rules are those of two-phase commit at one node.
+type rules struct {
 	*commit.Node
 	presume Presume
 	self    int
@@ -42,7 +42,7 @@ const (
 func of(o *commit.Open) *coordination { return o.Protocol.(*coordination) }
 
 // Begin implements [commit.Protocol].
-func (m *machine) Begin(o *commit.Open) {
+func (m *rules) Begin(o *commit.Open) {
 	n := len(o.Parts)
 	marks := make([]bool, 3*n)
 	c := &coordination{asked: marks[:n:n], voted: marks[n : 2*n : 2*n], awaited: marks[2*n:], sent: m.Now()}
@@ -57,7 +57,7 @@ func (m *machine) Begin(o *commit.Open) {
 }
 
 // ask sends the parts of those who have not voted.
-func (m *machine) ask(o *commit.Open) {
+func (m *rules) ask(o *commit.Open) {
 	c := of(o)
 	c.sent = m.Now()
 	low := m.Low()
@@ -72,7 +72,7 @@ func (m *machine) ask(o *commit.Open) {
 }
 
 // vote takes a participant's answer.
-func (m *machine) vote(from int, v *commit.Vote) {
+func (m *rules) vote(from int, v *commit.Vote) {
 	o := m.Opened(v.ID.Seq)
 	if o == nil || of(o).fate != undecided {
 		return
@@ -101,7 +101,7 @@ func (m *machine) vote(from int, v *commit.Vote) {
 }
 
 // abort decides that o has no effect.
-func (m *machine) abort(o *commit.Open, err error) {
+func (m *rules) abort(o *commit.Open, err error) {
 	c := of(o)
 	c.fate, c.err = aborted, err
 	for i := range c.awaited {
@@ -114,7 +114,7 @@ func (m *machine) abort(o *commit.Open, err error) {
 var errSilent = errors.New("not all participants have voted in time")
 
 // Tick implements [commit.Protocol].
-func (m *machine) Tick() {
+func (m *rules) Tick() {
 	heartbeat, election := m.Config().HeartbeatTicks, m.Config().ElectionTicks
 	for o := range m.AllOpen {
 		c := of(o)
@@ -136,7 +136,7 @@ func (m *machine) Tick() {
 }
 
 // Message implements [commit.Protocol].
-func (m *machine) Message(from int, body any) {
+func (m *rules) Message(from int, body any) {
 	switch b := body.(type) {
 	case *commit.Prepare:
 		m.prepare(b)

@@ -5,7 +5,7 @@ import "nines/adapters/commit"
 // decide makes the decision durable, if anybody must be able to learn it later.
 // One to abort is not logged if that is presumed, nor if nobody was asked or it is
 // to begin again; one to commit is not if nobody writes.
-func (m *machine) decide(o *commit.Open) {
+func (m *rules) decide(o *commit.Open) {
 	c := of(o)
 	needed := false
 	for i, node := range o.Txn.Participants {
@@ -26,7 +26,7 @@ func (m *machine) decide(o *commit.Open) {
 }
 
 // tell lets everybody know of a decision that is durable, or need not be.
-func (m *machine) tell(o *commit.Open) {
+func (m *rules) tell(o *commit.Open) {
 	c := of(o)
 	c.durable = true
 	if c.logged {
@@ -46,7 +46,7 @@ func (m *machine) tell(o *commit.Open) {
 }
 
 // settle ends the coordinator's own part.
-func (m *machine) settle(id commit.ID, commits bool) {
+func (m *rules) settle(id commit.ID, commits bool) {
 	l := m.Local(id)
 	switch {
 	case l == nil:
@@ -60,7 +60,7 @@ func (m *machine) settle(id commit.ID, commits bool) {
 }
 
 // acked takes an acknowledgement.
-func (m *machine) acked(from int, id commit.ID) {
+func (m *rules) acked(from int, id commit.ID) {
 	o := m.Opened(id.Seq)
 	if o == nil || id.Node != m.self {
 		return
@@ -72,7 +72,7 @@ func (m *machine) acked(from int, id commit.ID) {
 }
 
 // finish forgets a transaction when no acknowledgement is missing.
-func (m *machine) finish(o *commit.Open) {
+func (m *rules) finish(o *commit.Open) {
 	c := of(o)
 	if c.fate == undecided || !c.durable {
 		return
@@ -95,7 +95,7 @@ func (m *machine) finish(o *commit.Open) {
 // inquireCoordinator answers a participant in doubt. What this node knows nothing
 // of was never decided, or everybody who wrote has acknowledged it: "aborted" is
 // right in any case.
-func (m *machine) inquireCoordinator(from int, id commit.ID) {
+func (m *rules) inquireCoordinator(from int, id commit.ID) {
 	o := m.Opened(id.Seq)
 	if o == nil {
 		m.Send(from, decision{ID: id}, commit.AboutSize)
@@ -107,7 +107,7 @@ func (m *machine) inquireCoordinator(from int, id commit.ID) {
 }
 
 // remind sends the decision again to those who have not acknowledged it.
-func (m *machine) remind(o *commit.Open) {
+func (m *rules) remind(o *commit.Open) {
 	c := of(o)
 	c.sent = m.Now()
 	for i, node := range o.Txn.Participants {

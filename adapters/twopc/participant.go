@@ -4,7 +4,7 @@ import "nines/adapters/commit"
 
 // Granted implements [commit.Protocol]. The coordinator's own part is made
 // durable by the record of its decision, which comes behind it in the same log.
-func (m *machine) Granted(l *commit.Local) {
+func (m *rules) Granted(l *commit.Local) {
 	if l.Txn.ID.Node != m.self {
 		m.WhenDurable(preparedDurable{l})
 		return
@@ -14,11 +14,11 @@ func (m *machine) Granted(l *commit.Local) {
 }
 
 // Refused implements [commit.Protocol].
-func (m *machine) Refused(t *commit.Txn, err error) {
+func (m *rules) Refused(t *commit.Txn, err error) {
 	m.sendVote(t.ID, commit.Refusal(t.ID, err))
 }
 
-func (m *machine) sendVote(id commit.ID, v *commit.Vote) {
+func (m *rules) sendVote(id commit.ID, v *commit.Vote) {
 	if id.Node == m.self {
 		m.vote(m.self, v)
 		return
@@ -27,7 +27,7 @@ func (m *machine) sendVote(id commit.ID, v *commit.Vote) {
 }
 
 // prepared goes on when the prepare record of l is durable.
-func (m *machine) prepared(l *commit.Local) {
+func (m *rules) prepared(l *commit.Local) {
 	if !l.Prepared() {
 		return // it has been aborted meanwhile
 	}
@@ -37,7 +37,7 @@ func (m *machine) prepared(l *commit.Local) {
 }
 
 // prepare takes a request to prepare, perhaps not for the first time.
-func (m *machine) prepare(p *commit.Prepare) {
+func (m *rules) prepare(p *commit.Prepare) {
 	id := p.Txn.ID
 	if l := m.Local(id); l != nil {
 		if l.Protocol == voted && !l.Recovered { // else what it found is lost
@@ -55,7 +55,7 @@ func (m *machine) prepare(p *commit.Prepare) {
 }
 
 // learn takes a transaction's fate, from whoever knows it.
-func (m *machine) learn(d decision) {
+func (m *rules) learn(d decision) {
 	l := m.Local(d.ID)
 	switch {
 	case l == nil || !l.Prepared():
@@ -76,7 +76,7 @@ func (m *machine) learn(d decision) {
 // A part that only reads does not matter, and neither does an abort that is
 // presumed. A coordinator that wants to try again knows nothing after a crash in
 // either case: all that it waits for is that the locks are free.
-func (m *machine) acknowledge(d decision, readOnly bool) {
+func (m *rules) acknowledge(d decision, readOnly bool) {
 	switch {
 	case d.ID.Node == m.self:
 	case d.Again:
@@ -89,7 +89,7 @@ func (m *machine) acknowledge(d decision, readOnly bool) {
 // askAround has the parts that are in doubt ask for their fate: the coordinator
 // every heartbeat, and when it has been silent for an election timeout also the
 // other participants, one of whom may know: cooperative termination.
-func (m *machine) askAround() {
+func (m *rules) askAround() {
 	heartbeat, election := m.Config().HeartbeatTicks, m.Config().ElectionTicks
 	for l := range m.InDoubt {
 		if m.Now()-l.Asked < heartbeat || l.Txn.ID.Node == m.self {
@@ -110,7 +110,7 @@ func (m *machine) askAround() {
 }
 
 // inquire answers one who is in doubt, if it can.
-func (m *machine) inquire(from int, id commit.ID) {
+func (m *rules) inquire(from int, id commit.ID) {
 	if id.Node == m.self {
 		m.inquireCoordinator(from, id)
 		return

@@ -38,7 +38,7 @@ func readDecided(r *commit.Reader) *commit.Open {
 }
 
 // Replay implements [commit.Keeper].
-func (m *machine) Replay(kind byte, data []byte) error {
+func (m *rules) Replay(kind byte, data []byte) error {
 	r := commit.NewReader(data, len(m.members))
 	switch kind {
 	case recordDecided:
@@ -63,7 +63,7 @@ func (m *machine) Replay(kind byte, data []byte) error {
 
 // AppendState implements [commit.Keeper]: the number (4) of decisions that are not
 // acknowledged, and their records.
-func (m *machine) AppendState(b []byte) []byte {
+func (m *rules) AppendState(b []byte) []byte {
 	at, n := len(b), 0
 	b = append(b, 0, 0, 0, 0)
 	for o := range m.AllOpen {
@@ -77,7 +77,7 @@ func (m *machine) AppendState(b []byte) []byte {
 }
 
 // Restore implements [commit.Keeper].
-func (m *machine) Restore(b []byte) error {
+func (m *rules) Restore(b []byte) error {
 	r := commit.NewReader(b, len(m.members))
 	for range r.Count(1) {
 		m.Reopen(readDecided(r))
@@ -87,7 +87,7 @@ func (m *machine) Restore(b []byte) error {
 
 // Recovered implements [commit.Keeper]: what was decided is told again, what was
 // not is aborted.
-func (m *machine) Recovered() {
+func (m *rules) Recovered() {
 	for o := range m.AllOpen {
 		m.settle(o.Txn.ID, of(o).fate == committed)
 		m.remind(o)

@@ -19,7 +19,7 @@ import (
 	pb "github.com/lni/dragonboat/v4/raftpb"
 	"github.com/lni/dragonboat/v4/statemachine"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -49,7 +49,7 @@ func startDragonboat(dir string) (*cluster, error) {
 			return nil, errors.Join(err, b.Close())
 		}
 		b.hosts = append(b.hosts, host)
-		err = host.StartReplica(members, false, func(uint64, uint64) statemachine.IStateMachine { return &store{machine.New()} }, config.Config{
+		err = host.StartReplica(members, false, func(uint64, uint64) statemachine.IStateMachine { return &store{kv.New()} }, config.Config{
 			ShardID: shard, ReplicaID: uint64(i) + 1, CheckQuorum: true, PreVote: true,
 			HeartbeatRTT: uint64(heartbeat.Milliseconds()), ElectionRTT: uint64(election.Milliseconds()),
 			SnapshotEntries: snapshotEvery, CompactionOverhead: trailing,
@@ -114,7 +114,7 @@ func (s *boatSession) Do(_ context.Context, op *bench.Op) (bench.Reply, error) {
 func (*boatSession) Close() error { return nil }
 
 // A store is the state machine of nines as dragonboat takes it.
-type store struct{ kv *machine.KV }
+type store struct{ kv *kv.State }
 
 func (s *store) Update(e statemachine.Entry) (statemachine.Result, error) {
 	_, reply, err := s.kv.Apply(e.Index, e.Cmd)

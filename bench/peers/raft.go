@@ -18,7 +18,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -92,7 +92,7 @@ type raftNode struct {
 
 	// Of the loop:
 	raft    *raft.RawNode
-	kv      *machine.KV
+	kv      *kv.State
 	waiters replica.Waiters
 	snapped uint64
 
@@ -111,7 +111,7 @@ var members = &pb.ConfState{Voters: []uint64{1, 2, 3}}
 
 func newRaftNode(c *raftCluster, id uint64, dir string) (*raftNode, error) {
 	n := &raftNode{
-		cluster: c, id: id, log: raft.NewMemoryStorage(), kv: machine.New(), state: &pb.HardState{},
+		cluster: c, id: id, log: raft.NewMemoryStorage(), kv: kv.New(), state: &pb.HardState{},
 		wake: make(chan struct{}, 1), wakeWriter: make(chan struct{}, 1),
 	}
 	n.msgs, n.calls = replica.NewInbox[*pb.Message](n.wake), replica.NewInbox[replica.Call](n.wake)
@@ -308,7 +308,7 @@ func (n *raftNode) apply(m *pb.Message) error {
 			continue
 		}
 		cmd, reply, err := n.kv.Apply(e.GetIndex(), e.Data)
-		if errors.Is(err, machine.ErrCommand) {
+		if errors.Is(err, kv.ErrCommand) {
 			return err
 		}
 		n.waiters.Answer(cmd.Session, cmd.Seq, reply, err)

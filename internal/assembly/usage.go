@@ -81,7 +81,7 @@ func (p *pace) servers() (end func() *results.Servers) {
 // usage takes stock of the process and the machine, now and when end is called.
 func (p *pace) usage() (end func() *results.Usage) {
 	began, waited, waits := time.Now(), p.waited.Load(), p.waits.Load()
-	collected, machine, own, servers := collections(), readMachine("/proc"), p.here(), p.servers()
+	collected, cores, own, servers := collections(), readCores("/proc"), p.here(), p.servers()
 	return func() *results.Usage {
 		u := &results.Usage{Cores: runtime.GOMAXPROCS(0), Servers: servers()}
 		length := time.Since(began)
@@ -90,7 +90,7 @@ func (p *pace) usage() (end func() *results.Usage) {
 			u.Generator = min(max(0, length-time.Duration(p.waited.Load()-waited)), length)
 		}
 		u.Pauses, u.PauseTotal, u.PauseMax = collections().since(collected)
-		u.Machine = readMachine("/proc").since(machine, p.here()-own)
+		u.Machine = readCores("/proc").since(cores, p.here()-own)
 		return u
 	}
 }
@@ -134,8 +134,8 @@ func (c collected) since(before collected) (n uint64, total, longest time.Durati
 	return n, total, longest
 }
 
-// machine is what the kernel has counted since it started, over all cores.
-type machine struct {
+// coreTimes is what the kernel has counted since it started, over all cores.
+type coreTimes struct {
 	ok          bool
 	cores       int
 	stalled     time.Duration
@@ -145,14 +145,14 @@ type machine struct {
 // tick is the unit of /proc/stat, USER_HZ, which is 100 on all that Go runs on.
 const tick = 10 * time.Millisecond
 
-// readMachine reads stat and pressure/cpu below proc; what is not there counts
+// readCores reads stat and pressure/cpu below proc; what is not there counts
 // as 0, and without stat nothing is known.
-func readMachine(proc string) machine {
+func readCores(proc string) coreTimes {
 	b, err := os.ReadFile(proc + "/stat")
 	if err != nil {
-		return machine{}
+		return coreTimes{}
 	}
-	var m machine
+	var m coreTimes
 	for line := range strings.Lines(string(b)) {
 		f := strings.Fields(line)
 		switch {
@@ -193,7 +193,7 @@ func pressure(path string) time.Duration {
 }
 
 // since is what happened after before, in which this process took own.
-func (m machine) since(before machine, own time.Duration) *results.Noise {
+func (m coreTimes) since(before coreTimes, own time.Duration) *results.Noise {
 	if !m.ok || !before.ok {
 		return nil
 	}

@@ -33,9 +33,9 @@ func procOf(t *testing.T, stat, psi string) string {
 // rise by 100+1+30+2+7 = 140, which is 1.4 s, of which 0.9 s are our own; idle and
 // iowait do not count, and steal, 5 ticks, is apart. Guest time is in user already.
 func TestMachine(t *testing.T) {
-	before := readMachine(procOf(t, "cpu  1000 10 200 9000 50 3 4 20 70 0\ncpu0 1 1 1 1 1 1 1 1 0 0\ncpu1 1 1 1 1 1 1 1 1 0 0\nintr 5\n",
+	before := readCores(procOf(t, "cpu  1000 10 200 9000 50 3 4 20 70 0\ncpu0 1 1 1 1 1 1 1 1 0 0\ncpu1 1 1 1 1 1 1 1 1 0 0\nintr 5\n",
 		"some avg10=1.00 avg60=2.00 avg300=3.00 total=5000000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=99\n"))
-	after := readMachine(procOf(t, "cpu  1100 11 230 9900 90 5 11 25 99 0\ncpu0 1 1 1 1 1 1 1 1 0 0\ncpu1 1 1 1 1 1 1 1 1 0 0\nintr 6\n",
+	after := readCores(procOf(t, "cpu  1100 11 230 9900 90 5 11 25 99 0\ncpu0 1 1 1 1 1 1 1 1 0 0\ncpu1 1 1 1 1 1 1 1 1 0 0\nintr 6\n",
 		"some avg10=1.00 avg60=2.00 avg300=3.00 total=5250000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=99\n"))
 	got := after.since(before, 900*time.Millisecond)
 	want := results.Noise{Cores: 2, Stalled: 250 * time.Millisecond, Steal: 50 * time.Millisecond, Others: 500 * time.Millisecond}
@@ -45,19 +45,19 @@ func TestMachine(t *testing.T) {
 }
 
 func TestMachineThatTellsLittle(t *testing.T) {
-	if got := readMachine(t.TempDir()).since(readMachine(t.TempDir()), 0); got != nil {
+	if got := readCores(t.TempDir()).since(readCores(t.TempDir()), 0); got != nil {
 		t.Errorf("a machine without /proc: %+v, want nothing", got)
 	}
 	old := procOf(t, "cpu  1 1 1 1 1 1 1 1\ncpu0 1 1 1 1 1 1 1 1\n", "")
-	if got := readMachine(old).since(readMachine(old), 0); got == nil || *got != (results.Noise{Cores: 1}) {
+	if got := readCores(old).since(readCores(old), 0); got == nil || *got != (results.Noise{Cores: 1}) {
 		t.Errorf("a kernel without PSI: %+v, want one core and zeros", got)
 	}
 	odd := procOf(t, "cpu  x\ncpu0\n", "some\nsome total=x\n")
-	if got := readMachine(odd).since(readMachine(odd), 0); got != nil {
+	if got := readCores(odd).since(readCores(odd), 0); got != nil {
 		t.Errorf("a table that cannot be read: %+v, want nothing", got)
 	}
 	// Ours is taken off, but others never have less than nothing.
-	if got := readMachine(old).since(readMachine(old), time.Second); got.Others != 0 {
+	if got := readCores(old).since(readCores(old), time.Second); got.Others != 0 {
 		t.Errorf("others took %v", got.Others)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
@@ -17,7 +17,7 @@ import (
 type toy struct {
 	cfg   step.Config
 	hasty bool
-	kv    *machine.KV
+	kv    *kv.State
 	log   [][]byte // from index 1; nil where a snapshot stands for it
 	snap  uint64   // index of the last snapshot
 	save  bool     // it is being saved
@@ -37,7 +37,7 @@ type (
 func (e *entry) String() string { return fmt.Sprintf("entry(%d)", e.index) }
 
 func newToy(cfg step.Config) (step.Machine, error) {
-	return &toy{cfg: cfg, kv: machine.New(), acked: make([]uint64, len(cfg.Members)), calls: make(map[uint64]replica.Call)}, nil
+	return &toy{cfg: cfg, kv: kv.New(), acked: make([]uint64, len(cfg.Members)), calls: make(map[uint64]replica.Call)}, nil
 }
 
 func newHasty(cfg step.Config) (step.Machine, error) {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
@@ -14,7 +14,7 @@ import (
 // for ever, and a command is done when all members have it on disk.
 type toy struct {
 	cfg     step.Config
-	kv      *machine.KV
+	kv      *kv.State
 	log     []*entry // from index 1
 	durable uint64   // here
 	acked   []uint64 // by member
@@ -39,7 +39,7 @@ type (
 func newToy(cfg step.Config) (step.Machine, error) { return toyWith(cfg, ""), nil }
 
 func toyWith(cfg step.Config, point string) *toy {
-	return &toy{cfg: cfg, kv: machine.New(), acked: make([]uint64, len(cfg.Members)), calls: make(map[uint64]replica.Call), point: point}
+	return &toy{cfg: cfg, kv: kv.New(), acked: make([]uint64, len(cfg.Members)), calls: make(map[uint64]replica.Call), point: point}
 }
 
 func (t *toy) leads() bool { return t.cfg.Self == 0 }

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"nines/adapters/disk"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -59,7 +59,7 @@ type node struct {
 	status   atomic.Pointer[bench.Status]
 
 	log      [][]byte // all commands on this disk; index 1 comes first
-	kv       *machine.KV
+	kv       *kv.State
 	commands replica.Waiters
 	reads    []read // by index, rising
 	mirrored uint64 // the mirror has told that it has the log up to here
@@ -71,7 +71,7 @@ func Open(env replica.Env) (replica.Replica, error) {
 	if len(env.Members) != 2 {
 		return nil, fmt.Errorf("mirror: it has two nodes, not %d: %v", len(env.Members), env.Members)
 	}
-	n := &node{env: env, kv: machine.New(), wake: make(chan struct{}, 1)}
+	n := &node{env: env, kv: kv.New(), wake: make(chan struct{}, 1)}
 	n.calls = replica.NewInbox[replica.Call](n.wake)
 	n.messages = replica.NewInbox[any](n.wake)
 	if err := n.recover(); err != nil {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/server/pg2pc"
 	"nines/bench"
 )
@@ -128,7 +128,7 @@ func (*session) Close() error { return nil }
 func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	r := &Request{ID: op.Arg, Size: op.Size, Swap: op.Kind == bench.CAS}
 	if op.Kind == bench.Transact {
-		err := machine.ValidateTxn(op.Txn, op.Size)
+		err := kv.ValidateTxn(op.Txn, op.Size)
 		if err == nil && op.Txn.Micros[0].Kind == bench.Scan {
 			err = errors.New("a scan needs all keys in order, and each node has its own")
 		}

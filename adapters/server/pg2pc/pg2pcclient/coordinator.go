@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"nines/adapters/commit"
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/server/pg2pc"
 	"nines/bench"
 )
@@ -108,7 +108,7 @@ func (c *Coordinator) Do(r *Request, a *Answer) error {
 		*a = Answer{Rejected: err.Error()}
 		return nil
 	}
-	does, err := machine.Execute(func(key uint64) []byte { return parts[commit.Owner(key, len(c.all))].found[key] }, r.Micros, r.Size)
+	does, err := kv.Execute(func(key uint64) []byte { return parts[commit.Owner(key, len(c.all))].found[key] }, r.Micros, r.Size)
 	if err != nil {
 		undo(parts)
 		if *a = (Answer{Found: does.Found}); !r.Swap {
@@ -169,7 +169,7 @@ func undo(parts map[int]*part) {
 }
 
 // agree commits a transaction of several servers. After an error it is aborted.
-func (c *Coordinator) agree(ctx context.Context, txn uint64, parts map[int]*part, writes []machine.Write) error {
+func (c *Coordinator) agree(ctx context.Context, txn uint64, parts map[int]*part, writes []kv.Write) error {
 	id := c.begin(txn)
 	errs := make([]error, len(c.all))
 	var votes sync.WaitGroup

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"nines/adapters/machine"
+	"nines/adapters/kv"
 	"nines/adapters/server/pg2pc"
 )
 
@@ -86,7 +86,7 @@ func (p *participant) lock(ctx context.Context, keys []uint64) (*part, error) {
 }
 
 // write writes what belongs here, and then ends the part: by a commit, or as prepared under a name.
-func (x *part) write(ctx context.Context, all []machine.Write, last string) error {
+func (x *part) write(ctx context.Context, all []kv.Write, last string) error {
 	defer x.free()
 	var b pgx.Batch
 	for _, w := range all {

@@ -1,4 +1,4 @@
-package machine
+package kv
 
 import (
 	"encoding/binary"

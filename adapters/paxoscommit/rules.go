@@ -9,9 +9,9 @@ import (
 	"nines/adapters/replica/step"
 )
 
-// machine is Paxos Commit at one node: coordinator (the leader of ballot 0),
+// rules are those of Paxos Commit at one node: coordinator (the leader of ballot 0),
 // participant, acceptor, and leader of higher ballots where it is needed.
-type machine struct {
+type rules struct {
 	*commit.Node
 	f       int
 	self    int
@@ -31,9 +31,9 @@ type machine struct {
 	suspects  []int // by node, as coordinator: the tick until which it is taken for dead
 }
 
-func newMachine(f int, n *commit.Node, sc *step.Config) *machine {
+func newRules(f int, n *commit.Node, sc *step.Config) *rules {
 	nodes := len(sc.Members)
-	return &machine{
+	return &rules{
 		Node: n, f: f, self: sc.Self, members: nodes, rand: sc.Rand,
 		heartbeat: sc.HeartbeatTicks, election: sc.ElectionTicks,
 		lows: make([]uint64, nodes), floors: make([]uint64, nodes),
@@ -48,7 +48,7 @@ func newMachine(f int, n *commit.Node, sc *step.Config) *machine {
 // which are enough as long as they live: its coordinator, then its other
 // participants, then other nodes, each in the order of the ring from the
 // coordinator on.
-func (m *machine) acceptors(t *commit.Txn) []int {
+func (m *rules) acceptors(t *commit.Txn) []int {
 	list := make([]int, 0, 2*m.f+1)
 	for _, partakes := range []bool{true, false} {
 		for d := range m.members {
@@ -69,7 +69,7 @@ func (s nodeSet) has(i int) bool { return s&(1<<i) != 0 }
 func (s nodeSet) len() int       { return bits.OnesCount64(uint64(s)) }
 
 // send sends to another node, or takes the message at once if it is for this one.
-func (m *machine) send(to int, body message) {
+func (m *rules) send(to int, body message) {
 	if to == m.self {
 		m.Message(to, body)
 		return
@@ -78,7 +78,7 @@ func (m *machine) send(to int, body message) {
 }
 
 // Message implements [commit.Protocol].
-func (m *machine) Message(from int, body any) {
+func (m *rules) Message(from int, body any) {
 	m.suspects[from] = 0
 	switch b := body.(type) {
 	case *request:
@@ -113,7 +113,7 @@ func (m *machine) Message(from int, body any) {
 }
 
 // Tick implements [commit.Protocol].
-func (m *machine) Tick() {
+func (m *rules) Tick() {
 	m.watchOpen()
 	m.watchDoubts()
 	m.watchCampaigns()

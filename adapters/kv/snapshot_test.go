@@ -1,4 +1,4 @@
-package machine
+package kv
 
 import (
 	"encoding/binary"
@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 )
 
-func sample() *KV {
+func sample() *State {
 	m := New()
 	apply(m, write(1, 1, 5, 100))
 	apply(m, write(2, 1, 3, 200))
@@ -48,7 +48,7 @@ func TestSnapshotIsTheWholeState(t *testing.T) {
 }
 
 // A snapshot with one bit changed, or one byte more or less, is refused, and
-// the machine stays as it was.
+// the state stays as it was.
 func TestDamagedSnapshotIsRefused(t *testing.T) {
 	b, m := sample().Snapshot(), New()
 	apply(m, write(7, 1, 7, 7))
@@ -59,7 +59,7 @@ func TestDamagedSnapshotIsRefused(t *testing.T) {
 			t.Errorf("%s %d: %v", what, at, err)
 		}
 		if !slices.Equal(m.Snapshot(), before) {
-			t.Fatalf("%s %d: the machine has changed", what, at)
+			t.Fatalf("%s %d: the state has changed", what, at)
 		}
 	}
 	for i := range b {
@@ -122,7 +122,7 @@ func TestNonsenseWithAChecksumIsRefused(t *testing.T) {
 // What is accepted is exactly what Snapshot writes. The fuzzer gives the body;
 // the checksum is put right for it.
 func FuzzRestore(f *testing.F) {
-	for _, m := range []*KV{New(), sample()} {
+	for _, m := range []*State{New(), sample()} {
 		b := m.Snapshot()
 		f.Add(b[:len(b)-8])
 	}
@@ -135,7 +135,7 @@ func FuzzRestore(f *testing.F) {
 			return
 		}
 		if !slices.Equal(m.Snapshot(), sealed(body)) {
-			t.Errorf("%x was accepted and is not what the machine writes", body)
+			t.Errorf("%x was accepted and is not what the state writes", body)
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package machine
+package kv
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 )
 
 // order is the keys in rising order. It is made by the first scan, and kept from
-// then on: machines that are never asked for one pay nothing. Keys are never
+// then on: states that are never asked for one pay nothing. Keys are never
 // taken away, and mostly added near the end, which is cheap.
 type order struct {
 	keys []uint64
@@ -24,7 +24,7 @@ func (o *order) add(key uint64) {
 
 // scan returns the ids of the values of the first n keys from a key on that are
 // there, in the order of the keys.
-func (m *KV) scan(from uint64, n int) []uint64 {
+func (m *State) scan(from uint64, n int) []uint64 {
 	if !m.order.kept {
 		m.order = order{slices.Sorted(maps.Keys(m.values)), true}
 	}

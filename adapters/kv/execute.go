@@ -1,4 +1,4 @@
-package machine
+package kv
 
 import (
 	"encoding/binary"
@@ -34,7 +34,7 @@ type Write struct {
 // that met another value, an Add that would lead below zero, or an Append for which
 // the list has no room left. It wraps [bench.ErrAborted]. The micro-operations are
 // valid (see [ValidateTxn]), and none of them is a Scan, which needs all keys in
-// order: [KV] has them.
+// order: [State] has them.
 func Execute(read func(key uint64) []byte, micros []bench.Micro, size uint32) (Effect, error) {
 	e := Effect{Found: make([]bench.Found, 0, len(micros))}
 	for i := range micros {

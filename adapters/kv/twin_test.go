@@ -1,4 +1,4 @@
-package machine
+package kv
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 )
 
-// twin is the machine as one would write it down.
+// twin is the state as one would write it down.
 type twin struct {
 	capacity int
 	keys     map[uint64]twinKey
@@ -152,14 +152,14 @@ var twinCommand = rapid.Custom(func(t *rapid.T) Command {
 	return c
 })
 
-// The machine does what its twin does; two that apply the same are the same,
+// The state does what its twin does; two that apply the same are the same,
 // also when one of them goes through a snapshot now and then.
 func TestAgainstTwin(t *testing.T) {
 	var aborted int
 	rapid.Check(t, func(t *rapid.T) {
 		const capacity = 3
 		w := &twin{capacity: capacity, keys: make(map[uint64]twinKey)}
-		m, moved := newKV(capacity), newKV(capacity)
+		m, moved := newState(capacity), newState(capacity)
 		var c Command
 		for range rapid.IntRange(1, 80).Draw(t, "commands") {
 			if c.Seq == 0 || rapid.IntRange(0, 3).Draw(t, "retry") > 0 {
@@ -170,7 +170,7 @@ func TestAgainstTwin(t *testing.T) {
 			if abort {
 				aborted++
 			}
-			for _, m := range []*KV{m, moved} {
+			for _, m := range []*State{m, moved} {
 				_, r, err := m.Apply(index, c.AppendTo(nil))
 				if errors.Is(err, bench.ErrAborted) != (abort && !stale) || errors.Is(err, ErrStale) != stale {
 					t.Fatalf("%+v ends with %v; want it aborted %v, stale %v", c, err, abort, stale)
@@ -180,7 +180,7 @@ func TestAgainstTwin(t *testing.T) {
 				}
 			}
 			if rapid.IntRange(0, 9).Draw(t, "move") == 0 {
-				next := newKV(capacity)
+				next := newState(capacity)
 				apply(next, write(9, 9, 9, 9)) // goes with the rest
 				if err := next.Restore(moved.Snapshot()); err != nil {
 					t.Fatal(err)
@@ -198,7 +198,7 @@ func TestAgainstTwin(t *testing.T) {
 			}
 		}
 		if m.Digest() != moved.Digest() || !slices.Equal(m.Snapshot(), moved.Snapshot()) {
-			t.Fatal("a machine that went through snapshots is another")
+			t.Fatal("a state that went through snapshots is another")
 		}
 	})
 	if aborted == 0 {

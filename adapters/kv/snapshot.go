@@ -1,4 +1,4 @@
-package machine
+package kv
 
 import (
 	"encoding/binary"
@@ -18,7 +18,7 @@ const magic = "nineskv2"
 // ErrSnapshot is wrapped by every error about bytes that are not a snapshot.
 var ErrSnapshot = errors.New("not a snapshot of the state machine")
 
-// Snapshot encodes the whole state. Machines that applied the same entries
+// Snapshot encodes the whole state. States that applied the same entries
 // have the same snapshot, byte for byte.
 //
 // The format, little endian, 8 bytes each unless said otherwise: magic; applied;
@@ -28,7 +28,7 @@ var ErrSnapshot = errors.New("not a snapshot of the state machine")
 // it ended (1) and the reply's value, what the transaction found as [AppendFound]
 // writes it, or the number (4) of the micro-operation that failed, from 1, and what
 // that found; xxhash of all before.
-func (m *KV) Snapshot() []byte {
+func (m *State) Snapshot() []byte {
 	b := make([]byte, 0, m.snapshotSize())
 	b = append(b, magic...)
 	b = binary.LittleEndian.AppendUint64(b, m.applied)
@@ -51,7 +51,7 @@ func (m *KV) Snapshot() []byte {
 	return binary.LittleEndian.AppendUint64(b, xxhash.Sum64(b))
 }
 
-func (m *KV) snapshotSize() int {
+func (m *State) snapshotSize() int {
 	n := len(magic) + 5*8
 	for _, v := range m.values {
 		n += 12 + len(v)
@@ -112,7 +112,7 @@ func (r *reader) outcome() (reply bench.Reply, a abort) {
 
 // Restore replaces the whole state by a snapshot. After an error nothing has
 // changed. It keeps no reference to b.
-func (m *KV) Restore(b []byte) error {
+func (m *State) Restore(b []byte) error {
 	if len(b) < len(magic)+8 || string(b[:len(magic)]) != magic {
 		return fmt.Errorf("%w: it does not begin with %q", ErrSnapshot, magic)
 	}
@@ -121,7 +121,7 @@ func (m *KV) Restore(b []byte) error {
 		return fmt.Errorf("%w: checksum %016x, want %016x", ErrSnapshot, got, want)
 	}
 	r := reader{b: body, off: len(magic)}
-	n := newKV(m.sessions.capacity)
+	n := newState(m.sessions.capacity)
 	n.applied, n.digest = r.uint64(), r.uint64()
 	r.values(n)
 	r.sessions(n)
@@ -135,7 +135,7 @@ func (m *KV) Restore(b []byte) error {
 	return nil
 }
 
-func (r *reader) values(m *KV) {
+func (r *reader) values(m *State) {
 	count, last := r.uint64(), uint64(0)
 	for i := uint64(0); i < count && r.err == nil; i++ {
 		key, size := r.uint64(), r.uint32()
@@ -152,7 +152,7 @@ func (r *reader) values(m *KV) {
 	}
 }
 
-func (r *reader) sessions(m *KV) {
+func (r *reader) sessions(m *State) {
 	count := r.uint64()
 	if r.err == nil && count > uint64(m.sessions.capacity) {
 		r.err = fmt.Errorf("%d sessions, the most is %d", count, m.sessions.capacity)

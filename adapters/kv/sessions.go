@@ -1,8 +1,8 @@
-package machine
+package kv
 
 import "nines/bench"
 
-// SessionCapacity is how many sessions a machine remembers. When one more
+// SessionCapacity is how many sessions a state remembers. When one more
 // applies its first command, the session whose last command lies furthest back
 // in the log is forgotten: the same one on every node, since only the log
 // decides.
