@@ -14,3 +14,12 @@ func (t tee) Record(batch []Sample) error {
 	}
 	return nil
 }
+
+// A History is a [Recorder] that keeps all samples in memory.
+type History []Sample
+
+// Record appends the batch.
+func (h *History) Record(batch []Sample) error {
+	*h = append(*h, batch...)
+	return nil
+}

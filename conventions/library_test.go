@@ -84,4 +84,10 @@ func TestModule(t *testing.T) {
 	local[4] = strings.TrimSpace(local[4])
 	do(t, dir, local, "go", "get", address+"@main")
 	do(t, dir, local, "go", "run", ".")
+	// With -n Go gets the module and finds all packages, but saves a minute of compiling them again.
+	bin := t.TempDir()
+	plan := do(t, dir, append(local, "GOBIN="+bin), "go", "install", "-n", address+"/cmd/nines@main")
+	if !strings.Contains(plan, filepath.Join(bin, "nines")) {
+		t.Errorf("go install would put no program into %s", bin)
+	}
 }

@@ -29,7 +29,7 @@ func TestClustersAreLinearizable(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var h history
+			var h bench.History
 			_, err = bench.Run(t.Context(), bench.Config{
 				Cluster: c, Base: time.Now(), Recorder: &h,
 				Closed: []bench.Closed{{
@@ -50,13 +50,6 @@ func TestClustersAreLinearizable(t *testing.T) {
 			}
 		})
 	}
-}
-
-type history []bench.Sample
-
-func (h *history) Record(batch []bench.Sample) error {
-	*h = append(*h, batch...)
-	return nil
 }
 
 // Both checkers must see what is wrong with the histories that they are timed on.
