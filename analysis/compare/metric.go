@@ -32,15 +32,12 @@ const (
 	More    = results.More
 )
 
-// quantiles are those of the columns that have percentiles of the response time.
-var quantiles = map[string]float64{"response_p50_ms": 0.5, "response_p99_ms": 0.99, "response_p999_ms": 0.999, "response_max_ms": 1}
-
 // Metrics are all that can be compared, in the order of summary.csv. Each further one takes
 // certainty from the others.
 func Metrics() []Metric {
 	var out []Metric
 	for _, f := range results.Figures() {
-		m := Metric{Name: f.Name, Unit: f.Unit, Wish: f.Wish, Quantile: quantiles[f.Name], short: unitless.Replace(f.Name + " ")}
+		m := Metric{Name: f.Name, Unit: f.Unit, Wish: f.Wish, Quantile: f.Quantile, short: unitless.Replace(f.Name + " ")}
 		switch f.Unit {
 		case results.Share:
 			m.Unit, m.Ratio = "", true

@@ -192,7 +192,7 @@ const cutOff = `(() => {
   }
   for (const e of document.querySelectorAll('.panel tbody th')) {
     const text = document.createRange();
-    text.selectNodeContents(e);
+    text.selectNodeContents(e.querySelector('a') || e);
     const names = text.getClientRects();
     if (names.length && names[0].left < e.getBoundingClientRect().left + 9 && !e.closest('.changes')) out.push('its colour is on another line: ' + name(e));
     if (names.length > 1 && !/[^a-z]/.test(e.textContent)) out.push('broken: ' + name(e));

@@ -37,6 +37,7 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 	}
 	p.Setting = fmt.Sprintf("A: %s. B: %s.", oneLine(c.A), oneLine(c.B))
 	p.Changes = changesOf(c)
+	p.Terms = append(comparedTerms(p.Changes), p.Terms...)
 	for i := range c.Pairs {
 		p.Tables = append(p.Tables, pairTable(&c.Pairs[i]))
 	}

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"nines/results"
 )
 
 // A term is a figure that the page defines, and where: the heads of tables and the
@@ -163,6 +165,22 @@ func (t table) Heads() []head {
 		out[i] = head{Name: c.Name, Class: c.Kind.Class()}
 		if !t.NoTerms {
 			out[i].Term = t.termOf(c)
+		}
+	}
+	return out
+}
+
+// comparedTerms defines the figures that a comparison shows, under the names of their columns.
+func comparedTerms(all []changes) (out []term) {
+	shown := map[string]bool{}
+	for _, pair := range all {
+		for _, r := range pair.Rows {
+			shown[r.Metric] = true
+		}
+	}
+	for _, f := range results.Figures() {
+		if shown[f.Name] {
+			out = append(out, term{"figure-" + f.Name, f.Name, f.Meaning() + "."})
 		}
 	}
 	return out

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/analysis/compare"
 	"nines/analysis/plot"
 )
 
@@ -94,6 +95,24 @@ func TestTermsAreOnce(t *testing.T) {
 	for _, id := range []string{"service-gap", "slo-outage", "user-uptime", "interval-availability", "mcr", "censored", "detection", "lost-ops"} {
 		if !seen[id] {
 			t.Errorf("nothing defines %s", id)
+		}
+	}
+}
+
+// A figure that is compared links to its definition, which says which way is better.
+func TestComparedAreDefined(t *testing.T) {
+	a, b := toys("old", 8, 1), toys("new", 8, 2)
+	c, err := compare.Runs(a, b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	html, err := ComparisonPage(&c, nil, a, b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`href="#term-figure-response_p99_ms"`, `id="term-figure-response_p99_ms">[^\n]*99th percentile[^\n]*less is better`} {
+		if !regexp.MustCompile(want).Match(html) {
+			t.Errorf("the page lacks %s", want)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+
 	"nines/analysis/episodes"
 	"nines/results"
 )
@@ -9,13 +11,12 @@ import (
 func listFigures(l *listing) {
 	l.paragraph("The columns of summary.csv, which nines analyze prints too. Where less or more is better, runs can be compared by it, " +
 		"and a limit can be set: nines compare A B --fail-on 'gap_max +20%'.")
-	wishes := map[string]results.Wish{}
+	meanings := map[string]string{}
 	for _, f := range results.Figures() {
-		wishes[f.Name] = f.Wish
+		meanings[f.Name] = f.Meaning()
 	}
-	better := map[results.Wish]string{results.Less: "; less is better", results.More: "; more is better"}
 	for _, c := range results.Columns() {
-		l.row(4, 27, c.Name, c.Doc+better[wishes[c.Name]])
+		l.row(4, 27, c.Name, cmp.Or(meanings[c.Name], c.Doc))
 	}
 	l.blank()
 	l.paragraph("Limits and claims can also be about the figures of an episode, which episodes.json has: nines run perseus-2018 --fail-on 'out(paxos) < 2s'. " +
