@@ -109,7 +109,7 @@ func Systems() []System {
 	return []System{
 		{
 			Name:     "null",
-			About:    "answers at once, or as late as it is told: to calibrate the measurement",
+			About:    "answers at once, or after a delay that you set: to calibrate the measurement",
 			Settings: nullSettings(),
 			Prepare:  prepareNull,
 		},

@@ -201,13 +201,13 @@ func agreement(facts results.Facts) Check {
 	c.Verdict = VerdictUnknown
 	switch {
 	case len(facts.Statuses) < len(facts.Nodes) || len(facts.Nodes) == 0:
-		c.Why = fmt.Sprintf("only %d of %d nodes told their final state", len(facts.Statuses), len(facts.Nodes))
+		c.Why = fmt.Sprintf("only %d of %d nodes reported their final state", len(facts.Statuses), len(facts.Nodes))
 	case len(down) > 0:
 		c.Why = "not up after the last heal: " + strings.Join(down, ", ")
 	case len(first) > 1:
 		c.Why = "the nodes had not applied the same commands when the time to converge was over: " + applied(facts.Statuses)
 	case !slices.ContainsFunc(facts.Statuses, func(s results.Final) bool { return s.Digest != 0 }):
-		c.Verdict, c.Why = VerdictNA, "the nodes do not tell a digest of what they hold"
+		c.Verdict, c.Why = VerdictNA, "the nodes do not report a digest of what they hold"
 	default:
 		c.Verdict = VerdictOK
 		c.Why = fmt.Sprintf("%d nodes agree at index %d", len(facts.Statuses), facts.Statuses[0].Applied)

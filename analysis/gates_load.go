@@ -236,7 +236,7 @@ func independents(s *Summary) Gate {
 		saw = "independent operations, of those that a 95 % interval needs: " + strings.Join(weak, ", ")
 	}
 	return warning(GateIndependent, len(weak) == 0, saw,
-		"slow operations came in clusters, as in an outage, so these percentiles tell of few events: repeat the trial, and compare between trials")
+		"slow operations came in clusters, as in an outage, so these percentiles rest on few events: repeat the trial, and compare between trials")
 }
 
 // healthBefore has a gate for each fault after the first: what began unhealthy tells

@@ -162,7 +162,7 @@ func (t *trial) settled() Check {
 		by[f.Node] = f.Status
 	}
 	if missing := len(t.Facts.Nodes) - len(by); missing > 0 {
-		return Check{Name: "settled", Verdict: VerdictUnknown, Why: fmt.Sprintf("only %d of %d nodes told their final state", len(by), len(t.Facts.Nodes))}
+		return Check{Name: "settled", Verdict: VerdictUnknown, Why: fmt.Sprintf("only %d of %d nodes reported their final state", len(by), len(t.Facts.Nodes))}
 	}
 	return t.judged("settled", txn.Settled(t.Facts.Nodes, func(node string) bench.Status { return by[node] }))
 }

@@ -17,8 +17,8 @@ const (
 )
 
 var (
-	errNoInspector = errors.New("the cluster does not tell who leads")
-	errNoStatus    = errors.New("the cluster does not tell what its nodes have applied")
+	errNoInspector = errors.New("the cluster does not report who leads")
+	errNoStatus    = errors.New("the cluster does not report what its nodes have applied")
 )
 
 // resolve returns the nodes that each part hits, as indices into the cluster's

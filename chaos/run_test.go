@@ -167,7 +167,7 @@ func TestNobodyTellsWhoLeads(t *testing.T) {
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		c := Config{Cluster: deaf{f, f}, Base: f.base, Duration: 9 * s, Steps: []Step{{For: s, Fault: must(t, "kill(follower)")}}}
 		list, err := Run(t.Context(), c)
-		if err != nil || len(list) != 1 || list[0].NA != "the cluster does not tell who leads" {
+		if err != nil || len(list) != 1 || list[0].NA != "the cluster does not report who leads" {
 			t.Errorf("%+v, %v", list, err)
 		}
 	})

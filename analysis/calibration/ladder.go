@@ -32,7 +32,7 @@ func (l Ladder) Title() string { return "Lag of the load generator by rate, in r
 // Bound is where the bounds come from.
 func (l Ladder) Bound() string {
 	return fmt.Sprintf("Bound: that of the gate of a trial, a tenth of the deadline, up to the rate that scenarios have if they say none, %g op/s; "+
-		"above it the lag is told, not judged. Arrivals that are sent late by independent amounts are still Poisson, with dispersion 1 in bins of %v; "+
+		"above it the lag is reported, not judged. Arrivals that are sent late by independent amounts are still Poisson, with dispersion 1 in bins of %v; "+
 		"those that are sent in bursts are not.", l.Must, arrivalBin)
 }
 

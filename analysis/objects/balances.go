@@ -74,7 +74,7 @@ func (h *history) sameSum(r linear.Result, partial string) linear.Result {
 	case partial != "":
 		r.Verdict, r.Why = linear.Unknown, partial
 	case r.Ops == 0:
-		r.Verdict, r.Why = linear.Unknown, "no read tells what the accounts held"
+		r.Verdict, r.Why = linear.Unknown, "no read shows what the accounts held"
 	default:
 		r.Why = fmt.Sprintf("%d reads of all %d accounts found the same total, %d", r.Ops, r.Keys, int64(h.ops[0].found.Value))
 	}

@@ -22,7 +22,7 @@ func TestBalances(t *testing.T) {
 		{"lost twice", [][]int64{{9, 1}, {8, 1}, {7, 1}}, linear.Illegal, "2 reads differ from the first in all", 2},
 		{"below zero", [][]int64{{-5, 15}, {5, 5}}, linear.Illegal, "account 0 was at -5", 1},
 		{"an account is missing", [][]int64{{4, 6}, {4}}, linear.Unknown, "found 1 of 2 accounts", 0},
-		{"nobody looked", nil, linear.Unknown, "no read tells", 0},
+		{"nobody looked", nil, linear.Unknown, "no read shows", 0},
 	} {
 		var samples []bench.Sample
 		var records []bench.TxnRecord

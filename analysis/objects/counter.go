@@ -158,7 +158,7 @@ func DurableCounters(samples []bench.Sample, records []bench.TxnRecord, opts lin
 			}
 		}
 		if !read && ends > 0 {
-			return nil, fmt.Sprintf("none of the final reads tells of its %d acknowledged adds", ends)
+			return nil, fmt.Sprintf("none of the final reads accounts for its %d acknowledged adds", ends)
 		}
 		return nil, ""
 	})

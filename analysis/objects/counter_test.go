@@ -126,7 +126,7 @@ func TestDurableCounters(t *testing.T) {
 		{"all are there", []event{counted(1, 2, add, 0), lost(counted(1, 2, add, 0)), asFinal(counted(5, 6, read, 1))}, linear.OK, "account for 1 acknowledged adds to 1 counters"},
 		{"one is lost", []event{counted(1, 2, add, 0), counted(3, 4, add, 1), asFinal(counted(5, 6, read, 1))}, linear.Illegal, "acknowledged adds are lost: final read that found 1"},
 		{"not one before", []event{counted(1, 5, add, 0), asFinal(counted(5, 6, read, 0))}, linear.OK, ""},
-		{"nobody looked", []event{counted(1, 2, add, 0), counted(3, 4, read, 1)}, linear.Unknown, "none of the final reads tells of its 1 acknowledged adds"},
+		{"nobody looked", []event{counted(1, 2, add, 0), counted(3, 4, read, 1)}, linear.Unknown, "none of the final reads accounts for its 1 acknowledged adds"},
 		{"nothing to lose", []event{lost(counted(1, 2, add, 0))}, linear.OK, ""},
 	} {
 		s, r := records(c.events)

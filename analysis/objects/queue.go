@@ -222,7 +222,7 @@ func (h *history) lostElements(ops []op) (acknowledged int, f *flaw, unknown str
 	}
 	switch {
 	case list == nil && len(lost) > 0:
-		unknown = fmt.Sprintf("none of the final reads tells of %d acknowledged elements that nobody took", len(lost))
+		unknown = fmt.Sprintf("none of the final reads accounts for %d acknowledged elements that nobody took", len(lost))
 	case len(lost) > loose:
 		first := lost[0]
 		f = &flaw{[]*op{first, list}, "acknowledged elements are lost: nobody took or found that of " + h.tell(first)}

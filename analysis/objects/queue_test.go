@@ -103,7 +103,7 @@ func TestDurableQueues(t *testing.T) {
 		{"one is lost", []event{queued(1, 2, in, 7), queued(3, 4, in, 8), leftOver(10, 11, 8)}, linear.Illegal, "acknowledged elements are lost: nobody took or found that of append of 7"},
 		{"one may have been taken", []event{queued(1, 2, in, 7), lost(queued(3, 4, out, 0)), leftOver(10, 11)}, linear.OK, ""},
 		{"one was not acknowledged", []event{lost(queued(1, 2, in, 7)), leftOver(10, 11)}, linear.OK, ""},
-		{"nobody looked", []event{queued(1, 2, in, 7)}, linear.Unknown, "none of the final reads tells of 1"},
+		{"nobody looked", []event{queued(1, 2, in, 7)}, linear.Unknown, "none of the final reads accounts for 1"},
 		{"nobody had to look", []event{queued(1, 2, in, 7), queued(3, 4, out, 7)}, linear.OK, ""},
 	} {
 		s, r := records(c.events)

@@ -100,7 +100,7 @@ func (s *scans) addInserts() (why string) {
 			return fmt.Sprintf("key %d is written more than once, so that it is no insert", in.key)
 		}
 		if _, twice := s.at[in.id]; twice {
-			return fmt.Sprintf("%d is written more than once, so that scans tell nothing", in.id)
+			return fmt.Sprintf("%d is written more than once, so that scans prove nothing", in.id)
 		}
 		s.at[in.id], s.keys[in.key] = int32(i), int32(i)
 	}

@@ -41,7 +41,7 @@ func (h *history) set(ops []op) (f *flaw, unknown string) {
 		}
 	}
 	if len(reads) == 0 {
-		return nil, "no read tells what is in it"
+		return nil, "no read shows what is in it"
 	}
 	byDone := slices.Clone(adds)
 	slices.SortFunc(byDone, func(a, b *op) int { return cmp.Compare(a.done, b.done) })

@@ -31,7 +31,7 @@ var aSet = object{
 	unordered: true,
 	check: func(s []bench.Sample, r []bench.TxnRecord) (linear.Verdict, string, []int) {
 		got := Sets(s, r, linear.Options{})
-		if got.Why == "key 1: no read tells what is in it" { // an order there is
+		if got.Why == "key 1: no read shows what is in it" { // an order there is
 			got.Verdict = linear.OK
 		}
 		return got.Verdict, got.Why, got.Bad
@@ -65,7 +65,7 @@ func TestSetFlaws(t *testing.T) {
 		"from the future":  {[]event{found(1, 2, 7), added(5, 6, 7)}, linear.Illegal, "was found before it was there"},
 		"two orders":       {[]event{added(1, 9, 7), added(1, 9, 8), found(3, 4, 7), found(3, 4, 8)}, linear.Illegal, "neither of two reads has all that the other has"},
 		"gone again":       {[]event{added(1, 9, 7), found(3, 4, 7), found(5, 6)}, linear.Illegal, "comes after"},
-		"nobody looked":    {[]event{added(1, 2, 7)}, linear.Unknown, "no read tells"},
+		"nobody looked":    {[]event{added(1, 2, 7)}, linear.Unknown, "no read shows"},
 		"no set":           {[]event{added(1, 2, 7), queued(3, 4, bench.Pop, 7), found(5, 6)}, linear.Unknown, "it is no set"},
 	} {
 		s, r := records(c.events)

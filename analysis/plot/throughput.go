@@ -37,7 +37,7 @@ func Throughput(s System, steps []Step) Chart {
 		Title: s.label() + ": throughput over time",
 		Caption: fmt.Sprintf("Good: done within %s of when it was due, by due time. Done: by when it completed; "+
 			"what waited through an outage completes in a burst at its end.%s%s", short(t.Facts.Deadline.Seconds()*1000), note, coarse(t, per, "mean", "the pale band is the range of")+trialNote(s, t)),
-		Basis: oneTrial(s, t, "bins of "+short(float64(t.BinMS))+"; roles as the nodes tell"),
+		Basis: oneTrial(s, t, "bins of "+short(float64(t.BinMS))+"; roles as the nodes report them"),
 		Alt:   throughputAlt(s, t),
 		unit:  "ops/s",
 		keys: func(f Format) []key {

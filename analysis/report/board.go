@@ -107,6 +107,11 @@ func boardOf(summaries []analysis.Summary) board {
 		b.Notes = append(b.Notes, "Writes lost: acknowledged, and gone when all was healed, of those that probes made, over all episodes.")
 		b.Notes = append(b.Notes, forgetful(rows)...)
 	}
+	for i := range rows {
+		if m := rows[i].mark; m != plot.MarkNone && !slices.Contains(b.Notes, markNote(m)) {
+			b.Notes = append(b.Notes, markNote(m))
+		}
+	}
 	return b
 }
 

@@ -117,7 +117,7 @@ func failovers(rows []total, summaries []analysis.Summary) table {
 	}
 	t.note("Medians over episodes, from the start of the injection. Leader missed: a node that the fault had not hit no longer followed it. First write: served again. " +
 		"Out again: the longest outage that began on healing or later. All nodes serve: the clients of each, and for half a second on.")
-	t.note("±: probe periods or, of leaders, how often nodes that do not tell by themselves were asked.")
+	t.note("±: probe periods or, of leaders, how often nodes that do not announce them were asked.")
 	return t
 }
 

@@ -35,7 +35,7 @@ func byKind(rows []total) table {
 		}
 	}
 	t.note("By the operations of each kind and, of gaps and SLO outages, by the probes of each kind alone: a kind is probed in turn with the other, so that its resolution (±) is two probe periods, " +
-		"and a gap of it takes three times that to be told. Success ratios: see Availability by kind and node.")
+		"and a gap of it must be three times as long to be seen. Success ratios: see Availability by kind and node.")
 	explainTotals(&t, rows)
 	return t
 }

@@ -146,9 +146,11 @@ func tally(trials []*analysis.Summary, word func(*analysis.Summary) string) stri
 // explain adds the note on a mark.
 func (t *table) explain(m plot.Mark) {
 	if m != plot.MarkNone {
-		t.note(string(m) + " " + m.Note() + ".")
+		t.note(markNote(m))
 	}
 }
+
+func markNote(m plot.Mark) string { return string(m) + " " + m.Note() + "." }
 
 // explain adds the notes that the rows' marks need, and what a row stands for.
 func explain(t *table, rows []total) {

@@ -50,7 +50,7 @@ func (h *history) explain() {
 			break
 		}
 	}
-	h.undecided = fmt.Sprintf("reads do not tell in which order registers were written, and no order that was tried explains all %d transactions", s.happened())
+	h.undecided = fmt.Sprintf("reads do not show in which order registers were written, and no order that was tried explains all %d transactions", s.happened())
 }
 
 // give has transactions take their turns in this order.

@@ -216,7 +216,7 @@ func (h *history) addWritten(n int32) (why string) {
 		at, fresh := h.writtenC.add(uint64(k), m.Arg)
 		switch {
 		case !fresh:
-			return fmt.Sprintf("%s is written to %s more than once, so that its reads tell nothing", h.Names.Value(m.Arg), h.Names.Place(m.Key))
+			return fmt.Sprintf("%s is written to %s more than once, so that its reads prove nothing", h.Names.Value(m.Arg), h.Names.Place(m.Key))
 		case h.keys[k].use == asRegister && m.Arg == bench.IdleValue:
 			return fmt.Sprintf("%s, which stands for no value, is written to %s", h.Names.Value(m.Arg), h.Names.Place(m.Key))
 		}

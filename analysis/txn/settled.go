@@ -31,7 +31,7 @@ func Settled(nodes []string, status func(node string) bench.Status) Result {
 	case len(down) > 0:
 		return Result{Verdict: Unknown, Why: "not up after the last heal: " + strings.Join(down, ", ")}
 	case len(nodes) == 0:
-		return Result{Verdict: Unknown, Why: "no node told its final state"}
+		return Result{Verdict: Unknown, Why: "no node reported its final state"}
 	}
 	return Result{Verdict: OK, Why: "no transaction in doubt and no key locked on " + say.Count(len(nodes), "node")}
 }

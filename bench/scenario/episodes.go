@@ -59,7 +59,7 @@ func (d *decoder) checkEpisodes(s *Scenario) {
 		d.failf("load.arrivals", "a closed loop asks for nothing while the system stalls, so nobody could tell when it has recovered: with episodes want probes too, or constant or poisson")
 	}
 	for _, name := range d.shapesGiven() {
-		d.failf("load."+name, "episodes tell of the same fault under the same load, and each would meet another rate: remove it, or episodes")
+		d.failf("load."+name, "episodes measure the same fault under the same load, and each would meet another rate: remove it, or episodes")
 	}
 }
 

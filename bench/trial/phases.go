@@ -236,7 +236,7 @@ func (t *trial) all(in bench.Inspector, is func(bench.Status) bool) bool {
 func (t *trial) describe() string {
 	in, ok := t.cluster.(bench.Inspector)
 	if !ok {
-		return "the nodes tell nothing of their status"
+		return "the nodes report no status"
 	}
 	var parts []string
 	for _, n := range t.cluster.Nodes() {

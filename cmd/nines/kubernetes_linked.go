@@ -88,7 +88,7 @@ func guestOf(x *assembly.Spec, site *kubernetes.Guest, get func(string) string) 
 		return nil, err
 	}
 	if x.Scenario.Load.Agents > 0 && (secure || get("ETCDCTL_USER") != "") {
-		return nil, errors.New("load.agents: they run in pods, which are told no secrets, and it has TLS or a password: remove it")
+		return nil, errors.New("load.agents: they run in pods, which are given no secrets, and it has TLS or a password: remove it")
 	}
 	return clients.InPods(x.System.Name, x.Settings, site.Dial, secure, get)
 }

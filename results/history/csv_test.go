@@ -150,7 +150,7 @@ h:1: column node: it is missing: the first row has session,key,kind,key,arg,resu
 		"object," + head + "queues,1,n1,read,1,,,ok,0,1,2\nlocks,1,n1,read,1,,,ok,0,1,2": "h:3: column object: it is of locks, and what comes before is of queues: want a history of one of them",
 		"object," + head + "counters,1,n1,read,1,,many,ok,0,1,2":                         "h: counters hold whole numbers, and \"many\" is none",
 		"object," + head + "accounts,1,n1,txn,1,[[:add 1 1]],[[:add 1 1]],ok,0,1,2":      "h: an add to accounts does not say what it found: want [:add key number found]",
-		head + "1,n1,txn,1,[[:r 1 nil]],,ok,0,1,2":                                       "h:2: column result: what the transaction found is not told for each of its 1 micro-operations",
+		head + "1,n1,txn,1,[[:r 1 nil]],,ok,0,1,2":                                       "h:2: column result: what the transaction found is not given for each of its 1 micro-operations",
 		head + "1,n1,txn,1,[[:r 1 nil]],[[:r 2 1]],ok,0,1,":                              "h:2: column done_ms: it is empty: want when the operation was answered, or the outcome unknown",
 		head + "1,n1,txn,1,[[:r 1 nil]],[[:r 2 1]],ok,0,1,2":                             "h:2: column result: [:r …] with 3 items is not micro-operation 1 of what was asked",
 		head + "1,n1,read,\"1,,,ok,0,1,2\n":                                              "h:2:11: a quote that is never closed\nh:2: 4 cells, and the row with the names of the columns has 10",

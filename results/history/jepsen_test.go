@@ -142,7 +142,7 @@ func TestJepsenErrors(t *testing.T) {
 		"{:process 0, :type :invoke, :f :read, :time 1, :class :x}":                   `h:1:55: unknown class "x": there are main, probe, preload, final`,
 		"{:process 0, :type :invoke, :f :read, :time 1, :due 2}":                      `h:1:53: "2" is no :due: want whole nanoseconds, and not after :time`,
 		op("invoke", 0, "read", "[1 2 3]", 1) + op("invoke", 1, "r", "(1)", 1):        "h:1:46: a vector of 3 items is no value of a :read: want a value or [key value]\nh:2:43: a list of 1 items is no value of a :r: want a value or [key value]",
-		op("invoke", 0, "txn", "[[:r 1 nil]]", 1) + op("ok", 0, "txn", "nil", 2):      "h:2:41: what the transaction found is not told for each of its 1 micro-operations",
+		op("invoke", 0, "txn", "[[:r 1 nil]]", 1) + op("ok", 0, "txn", "nil", 2):      "h:2:41: what the transaction found is not given for each of its 1 micro-operations",
 	} {
 		_, err := of(text, Options{})
 		if err == nil || err.Error() != want {

@@ -120,7 +120,7 @@ func (b *builder) ask(v *edn.Value) (*bench.Txn, error) {
 // what their reads read.
 func (b *builder) found(t *bench.Txn, v *edn.Value) (*bench.TxnReply, error) {
 	if !v.Sequence() || len(v.Items) != len(t.Micros) {
-		return nil, wrongf(v, "what the transaction found is not told for each of its %d micro-operations", len(t.Micros))
+		return nil, wrongf(v, "what the transaction found is not given for each of its %d micro-operations", len(t.Micros))
 	}
 	r := &bench.TxnReply{Found: make([]bench.Found, len(v.Items))}
 	for i := range v.Items {
