@@ -10,6 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"nines/bench/scenario"
+	"nines/chaos"
+	"nines/internal/assembly"
+
 	"github.com/alecthomas/kong"
 )
 
@@ -24,9 +28,9 @@ var (
 )
 
 // TestExamples: every command line of the README, the docs and the help texts can be run. What
-// takes seconds is run, on the files that the docs show and on short runs in virtual time; of
-// what takes longer the flags and the scenario are read. Whatever a command may find, it must
-// not refuse its input.
+// takes seconds is run, on the files that the docs show and on short runs in virtual time, and
+// so is the first trial of a scenario; of the rest the flags and the scenario are read. Whatever
+// a command may find, it must not refuse its input.
 func TestExamples(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds and runs programs")
@@ -73,6 +77,9 @@ func try(t *testing.T, args []string) {
 		if err == nil {
 			_, err = c.Run.plans(names)
 		}
+		if err == nil && len(names) == 1 {
+			tryTrial(t, c.Run)
+		}
 	case "claims":
 		_, err = c.Claims.read()
 	case "saturate":
@@ -90,6 +97,48 @@ func try(t *testing.T, args []string) {
 	}
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+// tryTrial runs the first trial of a scenario, unless it needs real servers: in virtual time,
+// with little load, and with less of what only repeats itself.
+func tryTrial(t *testing.T, c runCmd) {
+	s, err := c.effective()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if slices.ContainsFunc(assembly.Plan(s), func(p assembly.Trial) bool { return !p.Host().Virtual }) {
+		return
+	}
+	c.Time, c.Out = new("virtual"), t.TempDir()
+	varies := func(field string) bool {
+		return slices.ContainsFunc(s.Matrix, func(a scenario.Axis) bool { return strings.HasPrefix(a.Path, field) })
+	}
+	switch first := assembly.Plan(s)[0].Scenario; {
+	case chaos.EpisodesOf(s.Faults) != nil:
+		c.Set = append(c.Set, "faults[0].episodes=1")
+	case len(first.Faults) == 0 && len(s.Matrix) == 0:
+		c.Duration = new("2s")
+	}
+	if s.Load.Rate > 50 && !varies("load") {
+		c.Rate = new("50")
+	}
+	if s.Probes.Rate > 10 && !varies("probes") {
+		c.Set = append(c.Set, "probes.rate=10")
+	}
+	show := newDisplay(io.Discard, true)
+	defer show.close()
+	held, s, err := c.begin(t.Context(), show)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer held.release()
+	one := &campaign{held: held, show: show, jobs: 1, todo: assembly.Plan(s)[:1], total: 1}
+	if err := one.rest(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := &one.all[0]; got.Facts.Failure != "" || got.Counts.OK == 0 {
+		t.Errorf("%s: %d operations succeeded; %s", got.Facts.Trial, got.Counts.OK, got.Facts.Failure)
 	}
 }
 
