@@ -28,7 +28,7 @@ help: ## list the targets
 	@grep -E '^[a-z]+:.*## ' Makefile | while IFS= read -r line; do printf 'make %-12s %s\n' "$${line%%:*}" "$${line#*## }"; done
 
 .PHONY: test
-test: format vet staticcheck tidy unit race real skipped ## all checks and tests, as the CI runs them
+test: format modules vet staticcheck tidy unit race real skipped ## all checks and tests, as the CI runs them
 	@printf '\nall passed\n'
 
 # Compiler, checkers and tests are many short processes with small heaps, which else spend much of
@@ -41,6 +41,11 @@ format: ## is everything as gofmt writes it?
 	$(call step,format: gofmt -l)
 	@files=$$("$$($(GO) env GOROOT)/bin/gofmt" -l .); \
 	if [ -n "$$files" ]; then echo "not formatted (run gofmt -w on them):"; echo "$$files"; exit 1; fi
+
+# Go gets only as many modules at once as there are processors.
+.PHONY: modules
+modules:
+	@GOMAXPROCS=16 $(LIMIT) $(GO) list -deps -test ./... >/dev/null
 
 .PHONY: vet
 vet: ## go vet

@@ -10,6 +10,9 @@ import (
 
 // Our intervals are those of the library, byte by byte.
 func TestHdrLogIsTheLibrarys(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as the round trips")
+	}
 	random := rand.New(rand.NewPCG(1, 2))
 	sets := [][]int64{{}, {1}, {2, 2, 2}, {1, 3}, {2047, 2048, 2049, 4095, 4096}, {int64(hdrMax), hdrHighest}, {0, 1}}
 	for range 50 {

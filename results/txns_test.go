@@ -102,6 +102,9 @@ func TestTxnsRoundTrip(t *testing.T) {
 
 // TestLongLists: lists end a row group too, so that memory is bounded.
 func TestLongLists(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as the round trips")
+	}
 	path := filepath.Join(t.TempDir(), TxnsFile)
 	list := make([]uint64, 1000)
 	for i := range list {

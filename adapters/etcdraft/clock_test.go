@@ -14,6 +14,9 @@ import (
 // A lease is as long as the leader's clock makes it: at a quarter of the speed,
 // reads are stale for far longer than with clocks that are right (TestLeaseIsTooLong).
 func TestSlowClockLengthensTheLease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestConformance")
+	}
 	var longest time.Duration // after the cut that a read was stale
 	for range 20 {
 		synctest.Test(t, func(t *testing.T) {

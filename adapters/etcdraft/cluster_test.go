@@ -280,6 +280,9 @@ func TestNoBounds(t *testing.T) {
 // elected: see ReadLease. Should this fail because no read is stale, then the
 // library has changed, and leases may be declared linearizable.
 func TestLeaseIsTooLong(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestConformance")
+	}
 	var stale int
 	var last time.Duration // after the cut that a read was stale
 	for range 50 {

@@ -105,6 +105,9 @@ func do(t *testing.T, c *inproc.Cluster, node string, op bench.Op) error {
 // not beyond: neither if the leader's clock is far slower than the others', nor if
 // theirs jump.
 func TestLeaseAndClocks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestConformance")
+	}
 	for _, tc := range []struct {
 		name            string
 		leaders, others chaos.ClockFault

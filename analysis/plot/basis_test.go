@@ -27,7 +27,7 @@ func TestEveryChartSaysWhatItRestsOn(t *testing.T) {
 		beside = append(beside, plot.Downtime([]*project.Projection{{System: "etcdraft", Episodes: 12, Resolution: resolution}}))
 	}
 	for name, run := range map[string]func() []analysis.Summary{
-		"repeats": func() []analysis.Summary { return plottest.Repeats(3) }, "campaign": plottest.Campaign,
+		"repeats": func() []analysis.Summary { return plottest.Repeats(3) }, "campaign": manyEpisodes,
 		"blocking": plottest.Blocking, "tolerance": plottest.Tolerance, "empty": plottest.Empty, "censored": plottest.Censored,
 	} {
 		for _, c := range append(plot.All(run()), beside...) {
@@ -67,7 +67,7 @@ func TestBasisCounts(t *testing.T) {
 // Of many episodes those that have a panel are spread over all gaps, from the
 // shortest to the longest.
 func TestPanelsOfManyEpisodes(t *testing.T) {
-	run := plottest.Campaign()
+	run := manyEpisodes()
 	step := plot.Steps(run)[0]
 	c, ok := plot.EpisodePanels(run, step)
 	if !ok || !strings.Contains(c.Caption, "8 are shown, evenly from the shortest gap to the longest") {

@@ -15,7 +15,7 @@ import (
 // TestOutages: in the campaign nobody misses a follower, so that only a killed
 // leader has curves: measured, and apart from that as modelled.
 func TestOutages(t *testing.T) {
-	all := plottest.Campaign()
+	all := manyEpisodes()
 	charts := plot.Outages(all)
 	var names []string
 	for _, c := range charts {
@@ -50,7 +50,7 @@ func TestOutages(t *testing.T) {
 // last chart says how many are not.
 func TestOutagesOfManyClasses(t *testing.T) {
 	var all []analysis.Summary
-	one := plottest.Campaign()[0]
+	one := manyEpisodes()[0]
 	for i := range 14 {
 		s := one
 		s.Episodes = slices.Clone(s.Episodes[:12])
@@ -77,7 +77,7 @@ func TestOutagesOfManyClasses(t *testing.T) {
 // More systems than a chart has room for go on in a further one.
 func TestOutagesOfManySystems(t *testing.T) {
 	var all []analysis.Summary
-	one := plottest.Campaign()[0]
+	one := manyEpisodes()[0]
 	for i := range plot.ManySystems + 2 {
 		s := one
 		s.Facts.System = fmt.Sprintf("s%02d", i)
@@ -95,7 +95,7 @@ func TestEveryEpisode(t *testing.T) {
 		name string
 		all  []analysis.Summary
 		want int
-	}{{"campaign", plottest.Campaign(), 2}, {"repeats", plottest.Repeats(3), 2}, {"one of each", plottest.Quickstart(), 0}} {
+	}{{"campaign", manyEpisodes(), 2}, {"repeats", plottest.Repeats(3), 2}, {"one of each", plottest.Quickstart(), 0}} {
 		n := 0
 		for _, step := range plot.Steps(c.all) {
 			if chart, ok := plot.EveryEpisode(c.all, step); ok {
@@ -112,7 +112,7 @@ func TestEveryEpisode(t *testing.T) {
 }
 
 func TestClasses(t *testing.T) {
-	all := plottest.Campaign()
+	all := manyEpisodes()
 	all[0].Episodes[2].For = 1000
 	var got []string
 	for _, c := range plot.Classes(episodes.Of(all)) {
@@ -123,3 +123,5 @@ func TestClasses(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+var manyEpisodes = plottest.Once(plottest.Campaign)

@@ -5,13 +5,12 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/analysis/plot/plottest"
 )
 
 // TestOutageWithoutProbes: where no probe asked, nobody knows whether there was an
 // outage, and that must not read as if there was none.
 func TestOutageWithoutProbes(t *testing.T) {
-	all := plottest.Campaign()
+	all := manyEpisodes()
 	unknown := analysis.Stretches{Total: analysis.MS(math.NaN()), Longest: analysis.MS(math.NaN())}
 	for i := range all {
 		all[i].Gaps.Measured = false

@@ -14,7 +14,7 @@ import (
 
 // Episodes of a trial that is not to be believed are marked wherever they stand.
 func TestMarksOfEpisodes(t *testing.T) {
-	all := plottest.Campaign()
+	all := manyEpisodes()
 	all[0].Valid = false
 	c := newCampaign(all)
 	for _, compact := range []bool{false, true} {
@@ -83,7 +83,7 @@ func TestEstimates(t *testing.T) {
 func TestShortHasIntervals(t *testing.T) {
 	var all []analysis.Summary
 	for i := range 6 {
-		s := plottest.Campaign()[3]
+		s := manyEpisodes()[3]
 		s.Facts.Trial, s.Facts.Repeat = fmt.Sprintf("single-%d", i+1), i+1
 		s.Latency = []analysis.Latency{{Phase: "before", Response: analysis.Quantiles{P99: analysis.MS(10 * (i + 1))}}}
 		all = append(all, s)
@@ -97,7 +97,7 @@ func TestShortHasIntervals(t *testing.T) {
 // What one run measured and another modelled is in the files of the first, until a report
 // is made of it alone.
 func TestAgainst(t *testing.T) {
-	all := plottest.Campaign()
+	all := manyEpisodes()
 	measured, modelled := []analysis.Summary{all[0]}, []analysis.Summary{all[1]}
 	files := func(b Beside) (md, html string) {
 		x, err := markdownReport(manifest(), measured, b)
@@ -142,7 +142,9 @@ func TestAgreementOfNothing(t *testing.T) {
 		t.Errorf("%q, %v", b.String(), err)
 	}
 	b.Reset()
-	if err := Agreement(&b, episodes.Of(plottest.Campaign()), 80); err != nil || !strings.Contains(b.String(), "kill(leader)") {
+	if err := Agreement(&b, episodes.Of(manyEpisodes()), 80); err != nil || !strings.Contains(b.String(), "kill(leader)") {
 		t.Errorf("%q, %v", b.String(), err)
 	}
 }
+
+var manyEpisodes = plottest.Once(plottest.Campaign)

@@ -8,7 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot"
-	"nines/analysis/plot/plottest"
 	"nines/results"
 )
 
@@ -36,7 +35,7 @@ func TestWithoutFault(t *testing.T) {
 func TestOverview(t *testing.T) {
 	var all []analysis.Summary
 	for i := range plot.ManySystems + 1 {
-		for _, s := range plottest.Campaign()[:1] {
+		for _, s := range manyEpisodes()[:1] {
 			label := fmt.Sprintf("%s,fault=x%d", s.Facts.System, i)
 			s.Facts.System, s.Facts.Trial = label, label+"-1"
 			s.Facts.Variant = []results.Variable{{Name: "fault", Value: fmt.Sprintf("x%d", i)}}

@@ -41,7 +41,7 @@ var runs = map[string]func() []analysis.Summary{
 	"checkpoint": sync.OnceValue(checkpointed),
 	"redundancy": sync.OnceValue(replicas),
 	"hostile":    sync.OnceValue(plottest.Hostile),
-	"campaign":   sync.OnceValue(plottest.Campaign),
+	"campaign":   manyEpisodes,
 	"cells":      sync.OnceValue(func() []analysis.Summary { return plottest.Cells([]string{"etcdraft", "hashiraft", "paxos"}, 1, 6) }),
 	"losing":     sync.OnceValue(losing),
 	"crowd":      sync.OnceValue(func() []analysis.Summary { return crowd(16, 2, 1, 1, "sys%d") }),

@@ -5,13 +5,12 @@ import (
 	"testing"
 
 	"nines/analysis/plot"
-	"nines/analysis/plot/plottest"
 )
 
 // TestSides: the follower that is killed is out for its clients until it is healed, and nobody
 // else is.
 func TestSides(t *testing.T) {
-	c := newCampaign(plottest.Campaign())
+	c := newCampaign(manyEpisodes())
 	i := slices.IndexFunc(c.classes, func(x plot.FaultClass) bool { return x.Fault == "kill(follower)" && !x.Virtual })
 	tab := c.sides(c.classes[i])
 	for name, want := range map[string]string{

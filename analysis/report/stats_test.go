@@ -30,7 +30,7 @@ func TestStatsHaveIntervals(t *testing.T) {
 
 // Where the scenario says what a system's knee is, the load is held against it.
 func TestShareOfKnee(t *testing.T) {
-	all := plottest.Campaign()[:3]
+	all := manyEpisodes()[:3]
 	all[0].Facts.Knee = 125 // of which the 50 op/s that are offered are 40 %
 	tab := newCampaign(all).short()
 	if tab.Columns[5].Name != "of knee" || tab.Rows[0][5] != "40 %" || tab.Rows[1][5] != dash {

@@ -21,6 +21,9 @@ import (
 // within an election timeout. That must not make the others work on copies of them: else
 // what is sent, and kept to be sent again, grows for as long as the load lasts.
 func TestBacklogOnSlowDisks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestWholeTrial")
+	}
 	const rate, size, seed = 960, 1024, 7
 	f := run(t, func(t *testing.T) trial.Config {
 		cfg := ready(t, "paxos", three, nil, step(t, "isolate(leader)", time.Second, 11*time.Second))

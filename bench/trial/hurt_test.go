@@ -34,6 +34,9 @@ func (c unhealing) HurtClock(node string, f chaos.ClockFault) (func() chaos.Cloc
 // A fault whose healing does nothing is found out, also where nobody would see it in
 // the figures; the history is checked all the same.
 func TestStillHurt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestWholeTrial")
+	}
 	for fault, want := range map[string]string{
 		"loss(n1 -> n2, 1%)":                      "link n1 -> n2 (loss 1%)",
 		"delay(n2 -> n3, 2ms ± 1ms)":              "link n2 -> n3 (delay 2ms ± 1ms)",

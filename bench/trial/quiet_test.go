@@ -11,6 +11,9 @@ import (
 // Faults that have nothing to do are none the worse: a cut between followers, who say
 // nothing to each other, was in force, and who leads already has nothing to take over.
 func TestFaultsThatNothingMeets(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestWholeTrial")
+	}
 	f := run(t, func(t *testing.T) trial.Config {
 		return ready(t, "etcdraft", []string{"n1", "n2", "n3", "n4", "n5"}, nil,
 			step(t, "partition(follower | without-leader(3))", 1500*time.Millisecond, time.Second),

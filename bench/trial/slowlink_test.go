@@ -12,6 +12,9 @@ import (
 // The links of one node take so long that no answer over them comes within an election
 // timeout. That makes clients wait; it leaves none of them without an answer.
 func TestAnswersSlowerThanElections(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as TestWholeTrial")
+	}
 	const (
 		oneWay = 300 * time.Millisecond
 		at     = time.Second

@@ -18,6 +18,9 @@ import (
 // and in the end nothing is hurt, which the trial itself sees to, and nothing runs,
 // which the bubble does.
 func TestStorm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("for the race detector it is as the storms of each system's own tests")
+	}
 	file, data, err := scenario.Open("storm")
 	if err != nil {
 		t.Fatal(err)
