@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/analysis/compare"
 	"nines/analysis/plot"
 )
 
@@ -101,17 +100,9 @@ func TestTermsAreOnce(t *testing.T) {
 
 // A figure that is compared links to its definition, which says which way is better.
 func TestComparedAreDefined(t *testing.T) {
-	a, b := toys("old", 8, 1), toys("new", 8, 2)
-	c, err := compare.Runs(a, b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	html, err := ComparisonPage(&c, nil, a, b)
-	if err != nil {
-		t.Fatal(err)
-	}
+	html := twoRuns(t)
 	for _, want := range []string{`href="#term-figure-response_p99_ms"`, `id="term-figure-response_p99_ms">[^\n]*99th percentile[^\n]*less is better`} {
-		if !regexp.MustCompile(want).Match(html) {
+		if !regexp.MustCompile(want).MatchString(html) {
 			t.Errorf("the page lacks %s", want)
 		}
 	}
