@@ -40,6 +40,7 @@ var layers = []layer{
 	{dir: "internal/rbac"},
 	{dir: "internal/humanize"},
 	{dir: "internal/testenv"},
+	{dir: "internal/testenv/noise", ours: "analysis"},
 	{dir: "internal/testenv/report", ours: "internal/testenv"},
 	{dir: "internal/redact", libs: "go.yaml.in/yaml/v4"},
 	{dir: "internal/hrtimer"},
@@ -241,7 +242,7 @@ const databaseClientDeps = "bench adapters/host adapters/host/endpoints adapters
 const allowedEverywhere = "internal/humanize internal/redact"
 
 // allowedInTests lists what any test may import.
-const allowedInTests = "go.uber.org/goleak pgregory.net/rapid nines/internal/testenv"
+const allowedInTests = "go.uber.org/goleak pgregory.net/rapid nines/internal/testenv nines/internal/testenv/noise"
 
 // confined maps libraries to the only packages that may import them, regardless of layers. The
 // benchmarks also run the protocol libraries directly.

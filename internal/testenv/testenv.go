@@ -7,11 +7,14 @@
 //	unset     the test runs if the machine has what it needs, and is skipped if not
 //	off       the test is skipped, whatever is installed (make test)
 //	required  the test fails if the machine lacks what it needs (.ci/run)
+//
+// No test may depend on an idle machine, except those that call [Accuracy].
 package testenv
 
 import (
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 )
 
@@ -20,8 +23,9 @@ const Variable = "NINES_INTEGRATION"
 
 // Prefixes of the skip messages, which the test report matches.
 const (
-	Deferred    = "integration test, left to make test-all"
-	Unavailable = "not available on this machine: "
+	Deferred         = "integration test, left to make test-all"
+	Unavailable      = "not available on this machine: "
+	NeedsIdleMachine = "needs an idle machine, left to make accuracy"
 )
 
 // GoOnly reports whether integration tests are off. It is for a TestMain that would enter a namespace.
@@ -55,6 +59,18 @@ func Program(t testing.TB, name string) string {
 	path, err := exec.LookPath(name)
 	Require(t, err)
 	return path
+}
+
+// Accuracy marks a test that compares measured times with tight bounds, and so needs an idle machine. It
+// runs only if NINES_ACCURACY is set. Its name must begin with TestAccuracy, by which make accuracy finds it.
+func Accuracy(t testing.TB) {
+	t.Helper()
+	switch {
+	case !strings.HasPrefix(t.Name(), "TestAccuracy"):
+		t.Fatalf("make accuracy would not find %s: begin its name with TestAccuracy", t.Name())
+	case os.Getenv("NINES_ACCURACY") == "":
+		t.Skip(NeedsIdleMachine)
+	}
 }
 
 // Size returns the size of a benchmark's input: full, or a fiftieth of that with -short, which CI uses to
