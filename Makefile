@@ -21,126 +21,105 @@ BENCH    ?= .   # regular expression that selects benchmarks
 PKG      ?= ./...
 FUZZTIME ?= 10s # for each fuzz target
 
-step = @printf '\n== %s (at %s)\n' '$(1)' "$$(date +%T)"
-
 .PHONY: help
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' Makefile | while IFS= read -r line; do printf 'make %-12s %s\n' "$${line%%:*}" "$${line#*## }"; done
 
-.PHONY: test
-test: lint unit ## run the linters and every test that needs only Go
-	@printf '\nmake test passed. It leaves %d integration tests to make test-all.\n' $$(wc -l <$(DEFERRED))
+# Each of these targets is a list of steps. All its steps run even if one fails, and a summary follows.
+LINT := format vet staticcheck tidy
+test:        STEPS = $(LINT) unit
+test-all:    STEPS = $(LINT) unit race integration bench-once submodules
+lint:        STEPS = $(LINT)
+integration: STEPS = unit integration
 
-.PHONY: test-all
-test-all: test race integration bench-once submodules ## make test, then the race detector, the integration tests, the benchmarks and the other modules
-	@printf '\nmake test-all passed.\n'
-	@if [ -s $(SKIPPED) ]; then echo 'These tests did not run on this machine:'; cat $(SKIPPED); fi
+SUMMARIZED := test test-all accuracy lint $(LINT) unit race integration bench-once submodules
+.PHONY: $(SUMMARIZED)
+test: ## run the linters and every test that needs only Go
+test-all: ## make test, then the race detector, the integration tests, the benchmarks and the other modules
+accuracy: ## run the checks of timing accuracy, before results are published (needs an idle machine)
+lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
+unit: ## run every test that needs only Go
+race: ## run the concurrent packages' tests with the race detector
+integration: ## run the tests that need real servers, namespaces, SSH, a browser or the git history
+bench-once: ## run every benchmark once at a small size, to check that it works
+submodules: ## lint and test bench/peers and testbed/kubernetes
+
+RECORDS := $(CURDIR)/.test/steps
+REPORT  := $(CURDIR)/.test/report
+STEP    := $(REPORT) run $(RECORDS)
 
 # The compiler, the linters and the tests are short processes with small heaps, which would spend
 # much of their time collecting garbage. The race detector would sleep for a second at each exit.
-vet staticcheck unit race integration bench-once submodules: export GOGC = 600
-race integration: export GORACE = atexit_sleep_ms=0
-
-.PHONY: lint
-lint: format download vet staticcheck tidy ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
+# Go downloads only GOMAXPROCS modules at a time.
+$(filter-out accuracy,$(SUMMARIZED)): export GOGC = 600
+$(SUMMARIZED): export GORACE = atexit_sleep_ms=0
+$(SUMMARIZED):
+	@rm -rf $(RECORDS); $(GO) build -o $(REPORT) ./internal/testenv/report
+	@GOMAXPROCS=16 $(LIMIT) $(GO) list -e -deps -test ./... >/dev/null
+	@failed=0; $(MAKE) --no-print-directory -k $(addprefix step-,$(or $(STEPS),$@)) || failed=1; \
+	$(REPORT) summary $(RECORDS); exit $$failed
 
 # This covers the other modules too.
-.PHONY: format
-format:
-	$(call step,gofmt -l)
-	@files=$$("$$($(GO) env GOROOT)/bin/gofmt" -l .); \
-	if [ -n "$$files" ]; then echo "not formatted (run gofmt -w on them):"; echo "$$files"; exit 1; fi
+step-format:
+	@$(STEP) gofmt bash -c '! "$$0" -l . 2>&1 | sed "s/$$/: run gofmt -w on it/" | grep .' "$$($(GO) env GOROOT)/bin/gofmt"
 
-# Go downloads only GOMAXPROCS modules at a time.
-.PHONY: download
-download:
-	@GOMAXPROCS=16 $(LIMIT) $(GO) list -deps -test ./... >/dev/null
+step-vet:
+	@$(STEP) 'go vet' $(LIMIT) $(GO) vet ./...
 
-.PHONY: vet
-vet:
-	$(call step,go vet)
-	@$(LIMIT) $(GO) vet ./...
+step-staticcheck:
+	@$(STEP) staticcheck $(LIMIT) $(GO) tool staticcheck ./...
 
-.PHONY: staticcheck
-staticcheck:
-	$(call step,staticcheck)
-	@$(LIMIT) $(GO) tool staticcheck ./...
+step-tidy:
+	@$(STEP) 'go mod tidy' $(LIMIT) $(GO) mod tidy -diff
 
-.PHONY: tidy
-tidy:
-	$(call step,go mod tidy -diff)
-	@$(LIMIT) $(GO) mod tidy -diff
+GOTEST := $(GO) test -json -fullpath -vet=off -timeout 30m
+RACE   := -race -gcflags=all=-dwarf=false
+# Many tests wait in real time, so more packages and tests than CPUs run at once.
+AT_ONCE := -p 4 -parallel 8
+# The packages whose tests contain a regular expression.
+packages-with = $$(grep -rl --include='*_test.go' --exclude-dir=testdata '$(1)' */ | xargs -n1 dirname | sort -u | sed 's|^|./|')
 
-# Integration tests identify themselves by calling internal/testenv. The unit step turns them off
-# and lists them in DEFERRED, and the integration step runs that list.
-DEFERRED := .test/deferred
-SKIPPED  := .test/skipped
-GOTEST   := $(GO) test -json -vet=off -timeout 30m
-REPORT   := $(GO) run ./internal/testenv/report
-RACE     := -race -gcflags=all=-dwarf=false
-# Many tests wait in real time, so more packages than CPUs run at once.
-AT_ONCE  := -p 4
-
-# The slowest package starts first. TestRealRun measures in real time, so it runs alone.
-.PHONY: unit
-unit: export NINES_INTEGRATION = off
-unit: ## run every test that needs only Go
-	$(call step,tests that need only Go)
-	@mkdir -p .test
-	@$(GOTEST) $(AT_ONCE) -skip '^TestRealRun$$' ./cmd/nines ./... | $(REPORT) -deferred $(DEFERRED)
-	@$(GOTEST) -run '^TestRealRun$$' ./conventions | $(REPORT)
+# The slowest packages start first.
+step-unit:
+	@NINES_INTEGRATION=off $(STEP) 'unit tests' $(GOTEST) $(AT_ONCE) ./cmd/nines ./conventions ./...
 
 # The race detector runs on the packages that start goroutines, which are those that check for
 # goroutine leaks. -short omits what would be too slow. All protocols run on the same goroutines,
 # so paxos and twopc stand for the others. Package analysis is concurrent only in TestParts.
-CONCURRENT  = $$(grep -rl --include='*_test.go' 'goleak\.' */ | xargs -n1 dirname | sort -u)
-NOT_RACED  := adapters/(raft|omnipaxos|threepc|paxoscommit)|analysis|conventions|bench/peers|testbed/.*
-.PHONY: race
-race: export NINES_INTEGRATION = off
-race: export CGO_ENABLED = 1
-race: ## run the concurrent packages' tests with the race detector
-	$(call step,race detector)
-	@$(GOTEST) $(RACE) -short $(AT_ONCE) ./cmd/nines $$(printf './%s\n' $(CONCURRENT) | grep -vxE './($(NOT_RACED))') | $(REPORT)
-	@$(GOTEST) $(RACE) -run '^TestParts' ./analysis | $(REPORT)
+NOT_RACED := adapters/(raft|omnipaxos|threepc|paxoscommit)|analysis|conventions|bench/peers|testbed/.*
+step-race:
+	@export NINES_INTEGRATION=off CGO_ENABLED=1; failed=0; \
+	$(STEP) 'race detector' $(GOTEST) $(RACE) -short $(AT_ONCE) ./cmd/nines $$(grep -vxE './($(NOT_RACED))' <<<"$(call packages-with,goleak\.)") || failed=1; \
+	$(STEP) 'race detector on the analysis' $(GOTEST) $(RACE) -run '^TestParts' ./analysis && exit $$failed
 
-# These tests compare measured times with another clock, or need the whole machine. They run one at a time.
-ALONE := Test(Watch(Cut|Lost|Etcd)|OutageAs[A-Z].*|PausedTogether|ServersScenario|WaitPrecision|WaitWhileBusy|WaitersHoldNoThreads)
-
-# The tests of servers and hosts below adapters mostly wait, so they run with the race detector
-# at no cost. The others render reports, which it would slow down too much.
-.PHONY: integration
-integration: unit ## run the tests that need real servers, namespaces, SSH, a browser or the git history
-	$(call step,integration tests)
-	@: >$(SKIPPED); failed=0; \
+# Integration tests identify themselves by calling internal/testenv. The unit step turns them off and
+# lists them, and this step runs that list. The tests of servers and hosts below adapters mostly wait,
+# so they run with the race detector. The others render reports, which it would slow down too much.
+step-integration:
+	@failed=0; \
 	run() { \
-	  tests=$$(cat); [ -n "$$tests" ] || return 0; \
-	  $(GOTEST) "$$@" -run "^($$(cut -d' ' -f2 <<<"$$tests" | sort -u | paste -sd'|' -))\$$" $$(cut -d' ' -f1 <<<"$$tests" | sort -u) | \
-	    $(REPORT) | awk '{ print; fflush() } /^SKIPPED/ { print >>"$(SKIPPED)" }' || failed=1; \
+	  tests=$$(sort -u); \
+	  $(STEP) "$$1" $(GOTEST) $(AT_ONCE) "$${@:2}" -run "^($$(cut -d' ' -f2 <<<"$$tests" | sort -u | paste -sd'|' -))\$$" \
+	    $$(cut -d' ' -f1 <<<"$$tests" | uniq) || failed=1; \
 	}; \
-	CGO_ENABLED=1 run $(RACE) -short $(AT_ONCE) < <(grep -vE ' $(ALONE)$$' $(DEFERRED) | grep /adapters/); \
-	run -p 1 < <(grep -vE ' $(ALONE)$$' $(DEFERRED) | grep -v /adapters/); \
-	run -p 1 -parallel 1 < <(grep -E ' $(ALONE)$$' $(DEFERRED)); \
+	CGO_ENABLED=1 run 'integration tests of adapters' $(RACE) -short < <(grep /adapters/ $(RECORDS)/deferred); \
+	run 'other integration tests' < <(grep -v /adapters/ $(RECORDS)/deferred); \
 	exit $$failed
 
-# With -short, the large benchmarks shrink their input. Only failures are printed.
-BENCHMARKED = $$(grep -rl --include='*_test.go' '^func Benchmark' */ | xargs -n1 dirname | sort -u | sed 's|^|./|')
-.PHONY: bench-once
-bench-once: ## run every benchmark once at a small size, to check that it works
-	$(call step,every benchmark once)
-	@$(LIMIT) $(GO) test -vet=off -ldflags=-w -short -run '^$$' -bench . -benchtime 1x $(BENCHMARKED) | \
-	  grep -vE '^(Benchmark\S+\s+1\s|goos:|goarch:|pkg:|cpu:|Unit |PASS)'
+# Nothing runs beside a measurement, not even the compiler.
+step-accuracy:
+	@NINES_ACCURACY=1 $(STEP) accuracy $(GOTEST) -count 1 -p 1 -parallel 1 -run '^TestAccuracy' $(call packages-with,^func TestAccuracy)
+
+# With -short, the large benchmarks shrink their input.
+step-bench-once:
+	@$(STEP) 'every benchmark once' $(GOTEST) -ldflags=-w -short -run '^$$' -bench . -benchtime 1x $(call packages-with,^func Benchmark)
 
 # These are separate modules, so that users of nines need not download their dependencies.
-.PHONY: submodules
-submodules: ## lint and test bench/peers and testbed/kubernetes
-	$(call step,bench/peers and testbed/kubernetes)
-	@staticcheck=$$($(GO) tool -n staticcheck); \
-	for module in bench/peers testbed/kubernetes; do ( \
-	  cd $$module; \
-	  $(LIMIT) $(GO) vet ./...; \
-	  $(LIMIT) "$$staticcheck" ./...; \
-	  $(GO) test -vet=off ./...; \
-	); done
+step-submodules:
+	@staticcheck=$$($(GO) tool -n staticcheck); failed=0; \
+	for module in bench/peers testbed/kubernetes; do \
+	  $(STEP) $$module bash -ec 'cd "$$1"; $(LIMIT) $(GO) vet ./...; $(LIMIT) "$$0" ./...; $(GOTEST) ./...' "$$staticcheck" $$module || failed=1; \
+	done; exit $$failed
 
 .PHONY: docs
 docs: ## regenerate docs/reference, the deterministic samples in the docs, and the expected help texts
@@ -164,7 +143,7 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 
 .PHONY: bench
 bench: ## run the benchmarks COUNT times (default 6); select with BENCH=regexp and PKG=./bench
-	$(call step,benchmarks. To compare: make bench > old.txt; change; make bench > new.txt; go tool benchstat old.txt new.txt)
+	@echo 'To compare: make bench > old.txt; change; make bench > new.txt; go tool benchstat old.txt new.txt' >&2
 	@$(GO) test -run '^$$' -bench '$(strip $(BENCH))' -count $(strip $(COUNT)) -timeout 60m $(strip $(PKG))
 
 .PHONY: bench-jobs

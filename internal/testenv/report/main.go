@@ -1,85 +1,40 @@
-// Report reads the output of go test -json and prints it as go test would without -v. It adds what
-// go test is silent about: the tests that were skipped because the machine lacks something.
+// Report runs the steps of the Makefile, and summarizes them on one screen.
 //
-//	go test -json ./... | go run ./internal/testenv/report [-deferred FILE]
+//	report run DIR NAME COMMAND...
+//	report summary DIR
 //
-// With -deferred it writes the integration tests that were turned off to FILE, one line each with
-// the package and the name, so that make test-all can run exactly those.
+// The first form runs a command and records its duration and its failures in DIR. If the command is
+// go test -json, it prints the results as go test would without -v. It also appends the integration
+// tests that were turned off to DIR/deferred, one line each with the package and the name, so that a
+// later step can run exactly those.
+//
+// The second form prints the slowest tests, the time of each step, the tests that did not run, and each
+// failed test with its assertion. Both forms exit with 1 if a step failed.
 package main
 
 import (
-	"bufio"
-	"encoding/json"
-	"flag"
 	"fmt"
-	"io"
 	"os"
-	"slices"
-	"strings"
-
-	"nines/internal/testenv"
 )
 
 func main() {
-	file := flag.String("deferred", "", "file for the list of integration tests that were turned off")
-	flag.Parse()
-	deferred, err := report(os.Stdin, os.Stdout)
-	if err == nil && *file != "" {
-		err = os.WriteFile(*file, []byte(strings.Join(deferred, "")), 0o644)
+	var (
+		passed bool
+		err    error
+	)
+	switch args := os.Args[1:]; {
+	case len(args) >= 4 && args[0] == "run":
+		passed, err = run(args[1], args[2], args[3:], os.Stdout)
+	case len(args) == 2 && args[0] == "summary":
+		passed, err = summarize(args[1], os.Stdout)
+	default:
+		fmt.Fprintln(os.Stderr, "usage: report run DIR NAME COMMAND..., or report summary DIR")
+		os.Exit(2)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "report:", err)
+	}
+	if err != nil || !passed {
 		os.Exit(1)
 	}
-}
-
-// An event is a line of go test -json.
-type event struct{ Action, Package, Test, Output string }
-
-// report prints the results, and returns the lines of the list of deferred tests.
-func report(in io.Reader, out io.Writer) (deferred []string, err error) {
-	output := map[string]map[string]string{} // output of the running tests, by package and test
-	lines := bufio.NewScanner(in)
-	lines.Buffer(nil, 1<<24)
-	for lines.Scan() {
-		var e event
-		if json.Unmarshal(lines.Bytes(), &e) != nil {
-			fmt.Fprintln(out, lines.Text())
-			continue
-		}
-		if output[e.Package] == nil {
-			output[e.Package] = map[string]string{}
-		}
-		tests := output[e.Package]
-		text := tests[e.Test]
-		switch {
-		case e.Action == "build-output":
-			fmt.Fprint(out, e.Output)
-		case e.Action == "output" && !strings.HasPrefix(e.Output, "=== "):
-			tests[e.Test] += e.Output
-		case e.Action == "fail":
-			if e.Test == "" { // a panic or a timeout leaves its output with a test that never ends
-				delete(tests, "")
-				for _, unfinished := range tests {
-					fmt.Fprint(out, unfinished)
-				}
-			}
-			fmt.Fprint(out, text)
-		case e.Action == "pass" && e.Test == "":
-			fmt.Fprint(out, text[strings.LastIndex(strings.TrimSuffix(text, "\n"), "\n")+1:])
-		case e.Action == "skip" && strings.Contains(text, testenv.Deferred):
-			name, _, _ := strings.Cut(e.Test, "/")
-			if line := e.Package + " " + name + "\n"; !slices.Contains(deferred, line) {
-				deferred = append(deferred, line)
-			}
-		case e.Action == "skip" && strings.Contains(text, testenv.Unavailable):
-			_, why, _ := strings.Cut(text, testenv.Unavailable)
-			why, _, _ = strings.Cut(why, "\n")
-			fmt.Fprintf(out, "SKIPPED\t%s %s: %s\n", e.Package, e.Test, why)
-		}
-		if e.Action == "pass" || e.Action == "fail" || e.Action == "skip" {
-			delete(tests, e.Test)
-		}
-	}
-	return deferred, lines.Err()
 }
