@@ -2,10 +2,13 @@ package hashiraft
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 // logger forwards the library's log to slog. Failed RPCs are expected under injected faults, so it
@@ -21,14 +24,21 @@ func (l logger) Trace(msg string, args ...any) { l.write(slog.LevelDebug, msg, a
 func (l logger) Debug(msg string, args ...any) { l.write(slog.LevelDebug, msg, args) }
 func (l logger) Info(msg string, args ...any)  { l.write(slog.LevelDebug, msg, args) }
 func (l logger) Warn(msg string, args ...any)  { l.write(slog.LevelDebug, msg, args) }
-func (l logger) Error(msg string, args ...any) { l.write(slog.LevelWarn, msg, args) }
+func (l logger) Error(msg string, args ...any) { l.Log(hclog.Error, msg, args...) }
 
 func (l logger) Log(level hclog.Level, msg string, args ...any) {
-	if level >= hclog.Error {
+	if level >= hclog.Error && !slices.ContainsFunc(args, nothingToSnapshot) {
 		l.write(slog.LevelWarn, msg, args)
 	} else {
 		l.write(slog.LevelDebug, msg, args)
 	}
+}
+
+// nothingToSnapshot recognizes an error that is no failure. A restarted node with a long log reports it
+// at every snapshot check, until a leader tells it what is committed.
+func nothingToSnapshot(arg any) bool {
+	err, ok := arg.(error)
+	return ok && errors.Is(err, raft.ErrNothingNewToSnapshot)
 }
 
 // With preserves the attributes that the library adds to its snapshot messages.
