@@ -23,8 +23,9 @@ import (
 // that names its archive, and holds the records and the summaries that the release computed. Never
 // regenerate them: they stand for the directories that users have.
 var releasedRuns = map[string][]string{
-	"81cd49f": {"protocols", "realtime", "transactions"},
-	"f96929b": {"protocols", "realtime", "transactions", "watch", "servers", "servers-data-loss", "servers-paused-leader"},
+	"81cd49f":  {"protocols", "realtime", "transactions"},
+	"f96929b":  {"protocols", "realtime", "transactions", "watch", "servers", "servers-data-loss", "servers-paused-leader"},
+	"ccfdddda": {"system-file", "watch", "request-log"},
 }
 
 // unpack extracts one results directory of a release.
