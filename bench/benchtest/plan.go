@@ -12,6 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/assembly"
+	"nines/internal/preflight"
 	"nines/results"
 )
 
@@ -33,7 +34,7 @@ func plan(text, overrideList string, own []System) ([]*benchCase, error) {
 	if err != nil {
 		return nil, err
 	}
-	catalog := assembly.Catalog(extra...)
+	catalog := preflight.Catalog(extra...)
 	sets, err := parseOverrides(overrideList)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/assembly"
+	"nines/internal/preflight"
 	"nines/internal/redact"
 )
 
@@ -124,7 +125,7 @@ func readScenario(secrets *redact.Secrets, name string, sets []scenario.Set, nam
 		return nil, append(problems, "nines: "+err.Error())
 	}
 	secrets.Learn(string(data)) // parse errors may quote the file
-	s, err := scenario.Parse(file, data, assembly.Catalog(), sets...)
+	s, err := scenario.Parse(file, data, preflight.Catalog(), sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):

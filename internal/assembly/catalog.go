@@ -13,12 +13,12 @@ import (
 )
 
 // Catalog returns the systems, hosts, workloads and other names that a scenario can use, with their
-// validation functions. The extra systems are added to the built-in ones; see [SpecifyWith].
+// validation functions. The extra systems are added to the built-in ones; see [SpecifyWith]. It does
+// not check thresholds; the catalog of package preflight does.
 func Catalog(extra ...adapters.System) scenario.Catalog {
 	cat := scenario.Catalog{
 		Distributions: workloads.Distributions(),
 		Links:         link.ProfileNames(),
-		Threshold:     checkThreshold,
 		File:          fileEntry,
 		Policy: func(policy string, nodes int) error {
 			p, err := balance.Parse(policy)

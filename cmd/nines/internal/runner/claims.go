@@ -13,9 +13,9 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
 	"nines/internal/humanize"
 	"nines/internal/kubetarget"
+	"nines/internal/preflight"
 	"nines/internal/redact"
 	"nines/internal/text"
 	"nines/results"
@@ -66,7 +66,7 @@ func ReadClaims(secrets *redact.Secrets, file string) (*claims.File, error) {
 		name = file
 		secrets.Learn(string(data)) // parse errors may quote the file
 	}
-	all, err := claims.Parse(name, data, assembly.Catalog())
+	all, err := claims.Parse(name, data, preflight.Catalog())
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func claimsExit(r *claims.Report) error {
 // checkLimits rejects thresholds whose selectors match no trial of the scenario.
 func checkLimits(limits []compare.Limit, s *scenario.Scenario) error {
 	var planned []results.Facts
-	for _, p := range assembly.Planned(s) {
+	for _, p := range preflight.Planned(s) {
 		planned = append(planned, p.Facts)
 	}
 	var errs []error

@@ -16,6 +16,7 @@ import (
 	"nines/internal/assembly"
 	"nines/internal/humanize"
 	"nines/internal/kubetarget"
+	"nines/internal/preflight"
 	"nines/results"
 )
 
@@ -91,7 +92,7 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 // thresholdPlans describes the runs for their thresholds, with all trials, finished or not.
 func (c *Request) thresholdPlans(runs []pending) (all []ci.Plan) {
 	for i, r := range runs {
-		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: assembly.Planned(r.scenario)}
+		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: preflight.Planned(r.scenario)}
 		for k, t := range assembly.List(r.scenario) {
 			if len(r.trials) > 1 && !c.Live && c.Metrics == "" && c.Jobs.orAsStarted(r.resumed).shares(t) {
 				p.Trials[k].Facts.Shared = new(results.Sharing)

@@ -1,16 +1,28 @@
-package assembly
+// Package preflight checks the thresholds of a scenario before it runs. That takes both the trials that
+// package assembly plans and the metrics of the analysis, which must not import each other.
+package preflight
 
 import (
 	"math"
 
+	"nines/adapters"
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
+	"nines/internal/assembly"
 	"nines/results"
 )
 
+// Catalog returns [assembly.Catalog] with a check of the thresholds. Use it to parse the scenarios that
+// users write.
+func Catalog(extra ...adapters.System) scenario.Catalog {
+	cat := assembly.Catalog(extra...)
+	cat.Threshold = checkThreshold
+	return cat
+}
+
 // Planned describes the trials of a scenario, so that thresholds can be checked before they run.
 func Planned(s *scenario.Scenario) (all []threshold.PlannedTrial) {
-	for _, t := range List(s) {
+	for _, t := range assembly.List(s) {
 		cell, load := t.Scenario, &t.Scenario.Load
 		p := threshold.PlannedTrial{Facts: results.Facts{
 			System: t.Label, Variant: t.Variant, Duration: cell.Duration, Probe: cell.Probes.Period(), Once: cell.Probes.Once,

@@ -1,0 +1,25 @@
+package preflight
+
+import (
+	"strings"
+	"testing"
+
+	"nines/bench/scenario"
+)
+
+func TestCatalogChecksThresholds(t *testing.T) {
+	for threshold, want := range map[string]string{
+		"write_downtime < 5s":       "",
+		"write_downtim < 5s":        "write_downtim",
+		"write_downtime(raft) < 5s": "raft", // the scenario has no such system
+	} {
+		text := "systems: [paxos]\nfaults: [{at: 2s, for: 3s, fault: kill(leader)}]\nthresholds: ['" + threshold + "']\n"
+		_, err := scenario.Parse("my.yaml", []byte(text), Catalog())
+		switch {
+		case want == "" && err != nil:
+			t.Errorf("%s: %v", threshold, err)
+		case want != "" && (err == nil || !strings.Contains(err.Error(), "my.yaml:3") || !strings.Contains(err.Error(), want)):
+			t.Errorf("%s: got %v, want an error in line 3 that names %s", threshold, err, want)
+		}
+	}
+}
