@@ -16,6 +16,14 @@ type Outage struct {
 // Length is the duration of the outage.
 func (o Outage) Length() time.Duration { return o.To - o.From }
 
+// A Series holds the outages that were found in one stream of probes.
+type Series struct {
+	Kind       string        // the kind of operation, such as read or write; empty for all probes together
+	Measured   bool          // the stream had probes
+	Resolution time.Duration // the error bound of each outage's length
+	Outages    []Outage
+}
+
 // A Detector finds the outages of one probe stream in constant memory.
 //
 // It works in two stages. [Detector.Success] and [Detector.End] return a gap whenever two

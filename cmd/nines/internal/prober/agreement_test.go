@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
 )
 
@@ -89,7 +90,7 @@ func TestLiveAgreesWithAnalysis(t *testing.T) {
 				seen[fmt.Sprint("ongoing ", o.Ongoing)]++
 			}
 		}
-		want := measured(Outages(&sum))
+		want := measured(Outages(&sum.Facts, analyzed.Outages(&sum)))
 		if !slices.Equal(measured(service), want) || !slices.Equal(measured(r.Outages), want) {
 			t.Errorf("seed %d:\nlines    %q\nresult   %q\nanalysis %q", seed, measured(service), measured(r.Outages), want)
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
 	"nines/internal/reconnect"
 )
@@ -103,8 +104,8 @@ func (g *gateway) run(t *testing.T) *recording {
 	g.nodes, g.length, g.current = 1, 30*time.Second, &connection{gateway: g}
 	g.adjust = func(c *Config) { c.Cluster = g }
 	r := g.scenario.run(t)
-	if sum := r.analyze(g.scenario); !slices.Equal(measured(Outages(&sum)), measured(r.Outages)) {
-		t.Errorf("live %q, analysis %q", measured(r.Outages), measured(Outages(&sum)))
+	if sum := r.analyze(g.scenario); !slices.Equal(measured(Outages(&sum.Facts, analyzed.Outages(&sum))), measured(r.Outages)) {
+		t.Errorf("live %q, analysis %q", measured(r.Outages), measured(Outages(&sum.Facts, analyzed.Outages(&sum))))
 	}
 	if g.open != 0 || g.mostOpen > 8 {
 		t.Errorf("%d new connections were open at once, and %d at the end", g.mostOpen, g.open)

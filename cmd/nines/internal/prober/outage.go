@@ -3,15 +3,14 @@ package prober
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"nines/analysis"
 	"nines/bench"
 	"nines/internal/humanize"
 	"nines/internal/outage"
+	"nines/results"
 )
 
 // The values of [Outage].What for a service that is probed with reads and writes.
@@ -117,37 +116,33 @@ func (o *Outage) describeParts() string {
 // Outages returns the outages of an analysed watch, sorted by time: the periods in which reads, writes
 // or new connections were down. They match Result.Outages, but have no causes or leaders. They differ
 // if acknowledged writes were lost, which the analysis counts as downtime.
-func Outages(s *analysis.Summary) []Outage {
-	parts := probeOutages(s)
-	for _, i := range s.Facts.Incidents {
+//
+// The first series holds the outages of all probes together, and each other series those of one kind.
+func Outages(facts *results.Facts, found []outage.Series) []Outage {
+	parts := probeOutages(facts, found[0], found[1:])
+	for _, i := range facts.Incidents {
 		if o, ok := connectionOutage(i); ok {
 			parts = append(parts, o)
 		}
 	}
-	return merge(parts, s.Facts.Incidents)
+	return merge(parts, facts.Incidents)
 }
 
 // probeOutages returns the full outages, and the read or write outages that outlast them.
-func probeOutages(s *analysis.Summary) []Outage {
-	duration := func(ms analysis.MS) time.Duration { return time.Duration(math.Round(float64(ms) * 1e6)) }
-	convert := func(what string, gaps *analysis.Outages) (list []Outage) {
-		for _, g := range gaps.List {
-			o := outage.Outage{From: duration(g.Start), To: duration(g.Start) + duration(g.Length), Censored: g.Censored}
-			list = append(list, Outage{Outage: o, Resolution: duration(gaps.Resolution), What: what, Ongoing: o.Censored && o.To == s.Facts.Duration})
+func probeOutages(facts *results.Facts, full outage.Series, byKind []outage.Series) []Outage {
+	convert := func(what string, s outage.Series) (list []Outage) {
+		for _, o := range s.Outages {
+			list = append(list, Outage{Outage: o, Resolution: s.Resolution, What: what, Ongoing: o.Censored && o.To == facts.Duration})
 		}
 		return list
 	}
-	if !slices.ContainsFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() && k.Gaps.Measured }) {
-		return convert(strings.Join(s.Facts.Nodes, " and "), &s.Gaps)
+	if !slices.ContainsFunc(byKind, func(s outage.Series) bool { return s.Kind == bench.Write.String() && s.Measured }) {
+		return convert(strings.Join(facts.Nodes, " and "), full)
 	}
-	all := convert(ReadsAndWrites, &s.Gaps)
-	var full []outage.Outage
-	for _, o := range all {
-		full = append(full, o.Outage)
-	}
-	for i := range s.ByKind {
-		for _, o := range convert(s.ByKind[i].Kind+"s", &s.ByKind[i].Gaps) {
-			if o.Exceeds(full, o.Resolution) {
+	all := convert(ReadsAndWrites, full)
+	for _, s := range byKind {
+		for _, o := range convert(s.Kind+"s", s) {
+			if o.Exceeds(full.Outages, o.Resolution) {
 				all = append(all, o)
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"nines/analysis/report"
 	"nines/analysis/threshold"
 	"nines/bench"
+	"nines/cmd/nines/internal/analyzed"
 	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/console"
@@ -69,7 +70,7 @@ type Request struct {
 
 // Outages summarises the outages that a watch reports, for --fail-on.
 func Outages(s *analysis.Summary) (count int, longest, total time.Duration) {
-	all := prober.Outages(s)
+	all := prober.Outages(&s.Facts, analyzed.Outages(s))
 	return len(all), prober.Longest(all), prober.Total(all)
 }
 

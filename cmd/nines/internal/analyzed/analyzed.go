@@ -1,0 +1,31 @@
+// Package analyzed converts the outages of an analysed trial to the types of package outage, so that the
+// prober can describe them without importing the analysis.
+package analyzed
+
+import (
+	"math"
+	"time"
+
+	"nines/analysis"
+	"nines/internal/outage"
+)
+
+// Outages returns the outages of all probes together, followed by those of each kind of operation.
+func Outages(s *analysis.Summary) []outage.Series {
+	all := []outage.Series{series("", &s.Gaps)}
+	for i := range s.ByKind {
+		all = append(all, series(s.ByKind[i].Kind, &s.ByKind[i].Gaps))
+	}
+	return all
+}
+
+func series(kind string, gaps *analysis.Outages) outage.Series {
+	s := outage.Series{Kind: kind, Measured: gaps.Measured, Resolution: duration(gaps.Resolution)}
+	for _, g := range gaps.List {
+		from := duration(g.Start)
+		s.Outages = append(s.Outages, outage.Outage{From: from, To: from + duration(g.Length), Censored: g.Censored})
+	}
+	return s
+}
+
+func duration(ms analysis.MS) time.Duration { return time.Duration(math.Round(float64(ms) * 1e6)) }
