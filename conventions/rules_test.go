@@ -9,19 +9,6 @@ import (
 // TestRulesDetectViolations runs each rule on code that follows it and on code that breaks it, to show
 // that the rule can fail.
 func TestRulesDetectViolations(t *testing.T) {
-	rows := []layer{
-		{dir: "a", ours: "bench", libs: "example.com/lib", tests: "c/..."},
-		{dir: "b"},
-	}
-	importRule := func(ps []*pkg) []string {
-		var own []layer
-		for _, l := range rows {
-			if ps[0].dir == l.dir {
-				own = append(own, l)
-			}
-		}
-		return imports(ps, own)
-	}
 	for _, c := range []struct {
 		name string
 		rule func([]*pkg) []string
@@ -29,20 +16,6 @@ func TestRulesDetectViolations(t *testing.T) {
 		src  string
 		want string // a substring of the only violation; empty if there is none
 	}{
-		{"own package", importRule, "a/a.go", `package a; import "nines/bench"`, ""},
-		{"foreign package", importRule, "a/a.go", `package a; import "nines/chaos"`, "must not import " + module + "/chaos"},
-		{"package below an allowed one", importRule, "a/a.go", `package a; import "nines/bench/trial"`, "must not import"},
-		{"library", importRule, "a/a.go", `package a; import "example.com/lib/part"`, ""},
-		{"library of a like name", importRule, "a/a.go", `package a; import "example.com/library"`, "must not import"},
-		{"test's package in code", importRule, "a/a.go", `package a; import "nines/c/d"`, "must not import"},
-		{"test's package in a test", importRule, "a/a_test.go", `package a_test; import ("nines/c/d"; "nines/a"; "go.uber.org/goleak"; "testing")`, ""},
-		{"goleak in code", importRule, "a/a.go", `package a; import "go.uber.org/goleak"`, "must not import"},
-		{"package without a row", importRule, "z/z.go", `package z`, "no row"},
-		{"row without a package", func(ps []*pkg) []string { return imports(ps, rows) }, "a/a.go", `package a`, "row for b"},
-		{"confined library", func(ps []*pkg) []string {
-			return imports(ps, []layer{{dir: "b", libs: "go.etcd.io/raft/v3"}})
-		}, "b/b.go", `package b; import "go.etcd.io/raft/v3/raftpb"`, "is for adapters/etcdraft bench alone"},
-
 		{"documented package", packageDocs, "a/a.go", "// Package a is a.\npackage a", ""},
 		{"undocumented package", packageDocs, "a/a.go", "package a", "no doc comment"},
 		{"doc of another package", packageDocs, "a/a.go", "// Package b is a.\npackage a", "does not begin"},

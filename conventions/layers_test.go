@@ -1,0 +1,136 @@
+package conventions
+
+// A side is a part of the architecture. The recording side and the analysis side do not import each
+// other. Both import the shared side, and the commands import all three.
+type side string
+
+const (
+	shared    side = "shared"
+	recording side = "recording"
+	analyzing side = "analysis"
+	commands  side = "command"
+)
+
+// A layer is a set of packages, named by directory. x/... stands for x and everything below it. The
+// longest entry that matches a package decides its layer.
+type layer struct {
+	name string
+	side side
+	dirs string
+}
+
+// The layers that further rules refer to.
+const (
+	typesLayer   = "types"
+	nodesLayer   = "node parts"
+	hostsLayer   = "hosts"
+	systemsLayer = "systems"
+	trialsLayer  = "trials"
+)
+
+// rules are the import rules of this module. docs/architecture.md describes them.
+var rules = importRules{layers: layers, exceptions: exceptions, libraries: libraries}
+
+// layers are ordered from the lowest up. A package may import its own layer and the layers below it,
+// except those of the opposite side. If an import fails, move the code that needs it to a higher layer.
+var layers = []layer{
+	{typesLayer, shared, "bench internal/environ internal/eventloop internal/hrtimer internal/humanize internal/outage " +
+		"internal/radixsort internal/redact internal/spill internal/table internal/text internal/tree"},
+	{"results", shared, "results/..."},
+
+	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/agent internal/command internal/diskfault " +
+		"internal/footprint internal/kubeconfig internal/kubetarget internal/podtemplate internal/rbac internal/reconnect internal/service"},
+	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
+	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring"},
+	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror"},
+	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
+	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/assembly internal/virtualtime"},
+
+	{"analysis", analyzing, "analysis/... internal/knownyear"},
+	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
+
+	{"commands", commands, "cmd/... internal/preflight docs/example/measure"},
+}
+
+// sharedPackages are the only exported packages that the recording side and the analysis side share.
+const sharedPackages = "bench results/..."
+
+// An exception allows one import that breaks a rule. Only released packages can have one, because the
+// code of an internal package can always move.
+type exception struct{ from, to, why string }
+
+var exceptions = []exception{
+	{"analysis/claims", "bench/scenario", "claims.Parse takes a scenario.Catalog, and returns the scenarios of a claims file"},
+	{"analysis/claims", "chaos", "claims.Parse counts the fault injections of those scenarios to choose the number of repeats"},
+	{"adapters/server/etcd", "adapters/host/kubernetes", "etcd.Theirs and etcd.Config.Pods return types of that host"},
+	{"adapters/server/patroni", "adapters/server/etcd", "the processes of a patroni.Config include etcd, in which Patroni keeps its leader lock"},
+	{"adapters/server/patroni/patroniclient", "adapters/server/etcd", "the client reads that lock from the port of that etcd"},
+}
+
+// A library is confined to the packages in code, and to the tests and test-support packages in tests.
+type library struct{ code, tests string }
+
+// everywhere matches every package.
+const everywhere = "..."
+
+// libraries lists every library that this module may import, by import path prefix.
+var libraries = map[string]library{
+	// Protocol libraries. The benchmarks also run them without their adapters.
+	"go.etcd.io/raft/v3":                 {"adapters/etcdraft", "bench"},
+	"google.golang.org/protobuf":         {"adapters/etcdraft", "bench"},
+	"github.com/hashicorp/raft":          {"adapters/hashiraft", "bench"},
+	"github.com/hashicorp/go-hclog":      {"adapters/hashiraft", "bench"},
+	"github.com/hashicorp/go-msgpack/v2": {tests: "adapters/hashiraft"},
+
+	// Clients of real servers.
+	"go.etcd.io/etcd":        {code: "adapters/server/etcd/etcdclient"},
+	"google.golang.org/grpc": {code: "adapters/server/etcd/etcdclient"},
+	"go.uber.org/zap":        {code: "adapters/server/etcd/etcdclient"},
+	"github.com/jackc/pgx": {code: "adapters/server/patroni/patroniclient adapters/server/pg2pc/pg2pcclient " +
+		"adapters/internal/connstring adapters/internal/pgpool adapters/internal/wire/postgres"},
+	"github.com/redis/go-redis/v9":           {code: "adapters/server/redis/redisclient adapters/internal/connstring adapters/internal/wire/redis"},
+	"github.com/go-sql-driver/mysql":         {code: "adapters/internal/wire/mysqlclient adapters/internal/connstring"},
+	"go.mongodb.org/mongo-driver/v2":         {"adapters/internal/wire/mongoclient adapters/internal/connstring", "internal/dbtest"},
+	"github.com/nats-io/nats.go":             {code: "adapters/server/nats/natsclient"},
+	"github.com/nats-io/nats-server/v2/conf": {code: "adapters/internal/native"},
+	"github.com/go-zookeeper/zk":             {code: "adapters/server/zookeeper/zookeeperclient"},
+
+	// Nodes and hosts.
+	"github.com/cespare/xxhash/v2": {code: "adapters/kv"},
+	"github.com/hanwen/go-fuse/v2": {code: "adapters/host/internal/volume"},
+	"github.com/vishvananda":       {code: "adapters/host/..."},
+	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kubeconfig internal/kubetarget internal/podtemplate cmd/nines/internal/k8sjob"},
+	"sigs.k8s.io":                  {code: "internal/podtemplate cmd/nines/internal/k8sjob"},
+
+	// Files. The packages that import YAML parse the files that users write.
+	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench"},
+	"github.com/parquet-go/parquet-go":        {code: "results"},
+	"github.com/klauspost/compress":           {code: "results"},
+	"go.yaml.in/yaml/v4": {"internal/redact internal/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +
+		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd/nines"},
+
+	// Analysis and output.
+	"gonum.org/v1":                      {code: "analysis/..."},
+	"golang.org/x/image":                {code: "analysis/plot"},
+	"github.com/anishathalye/porcupine": {"analysis/linear", "analysis/objects"},
+	"github.com/olekukonko/tablewriter": {code: "analysis/internal/render"},
+	"github.com/prometheus":             {code: "bench/watch"},
+	"github.com/alecthomas/kong":        {code: "cmd/nines"},
+	"github.com/jotaen/kong-completion": {code: "cmd/nines"},
+	"github.com/posener/complete":       {code: "cmd/nines"},
+	"github.com/vbauerster/mpb/v8":      {code: "cmd/nines/internal/console"},
+	"golang.org/x/term":                 {code: "cmd/nines/..."},
+	"golang.org/x/text":                 {code: "internal/text"},
+
+	// Extensions of the standard library.
+	"golang.org/x/sync": {code: everywhere},
+	"golang.org/x/sys":  {code: everywhere},
+
+	// Tests.
+	"github.com/cockroachdb/datadriven":        {tests: everywhere},
+	"github.com/santhosh-tekuri/jsonschema/v6": {tests: everywhere},
+	"go.uber.org/goleak":                       {tests: everywhere},
+	"golang.org/x/perf":                        {tests: everywhere},
+	"golang.org/x/tools":                       {tests: everywhere},
+	"pgregory.net/rapid":                       {tests: everywhere},
+}
