@@ -1,19 +1,24 @@
 package conventions
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"golang.org/x/sync/errgroup"
+
 	"nines/internal/testenv"
 )
 
+// apiReleases are the commits whose exported Go API must keep working.
+var apiReleases = []string{"f96929b", "ccfdddda"}
+
 const (
-	// apiRelease is the commit whose exported Go API must keep working.
-	apiRelease = "f96929b"
 	// apidiff is not a tool in go.mod, because that would raise the version of golang.org/x/exp
 	// for every module that imports nines.
 	apidiff = "golang.org/x/exp/cmd/apidiff@v0.0.0-20260824195058-e88cd73687aa"
@@ -21,30 +26,79 @@ const (
 	acceptedChanges = "conventions/testdata/accepted-api-changes.txt"
 )
 
-// TestAPICompatibility compares the exported Go API with the release. apidiff exits with 0 whatever
+// TestAPICompatibility compares the exported Go API with each release. apidiff exits with 0 whatever
 // it finds, so the test reads its output.
 func TestAPICompatibility(t *testing.T) {
-	old, archive := t.TempDir(), filepath.Join(t.TempDir(), "release.tar")
 	testenv.Integration(t)
-	if out, err := exec.Command("git", "-C", root, "archive", "-o", archive, apiRelease).CombinedOutput(); err != nil {
-		testenv.Require(t, fmt.Errorf("the Go API was NOT checked: that needs a git clone with commit %s (%w: %s)", apiRelease, err, strings.TrimSpace(string(out))))
+	t.Parallel()
+	const current = "current"
+	trees := map[string]string{current: root}
+	for _, release := range apiReleases {
+		trees[release] = extractRelease(t, release)
 	}
 	ourPackages(t) // a change of the sources invalidates the cached result
 	bin := t.TempDir()
 	runCommand(t, bin, []string{"GOBIN=" + bin}, "go", "install", apidiff)
-	tool, released := filepath.Join(bin, "apidiff"), filepath.Join(bin, "released.api")
-	runCommand(t, old, nil, "tar", "-xf", archive)
-	runCommand(t, old, nil, tool, "-m", "-w", released, strings.TrimSpace(runCommand(t, old, nil, "go", "list", "-m")))
-	found := runCommand(t, root, nil, tool, "-m", "-incompatible", released, module)
+	tool := filepath.Join(bin, "apidiff")
+
+	// Loading an API type-checks all of its dependencies, which takes nearly all the time.
+	loads, ctx := errgroup.WithContext(t.Context())
+	for name, dir := range trees {
+		loads.Go(func() error { return writeAPI(ctx, tool, dir, filepath.Join(bin, name+".api")) })
+	}
+	if err := loads.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	found := map[string]string{}
+	for _, release := range apiReleases {
+		found[release] = runCommand(t, bin, nil, tool, "-m", "-incompatible", release+".api", current+".api")
+	}
 	reportViolations(t, apiBreaks(found, read(t, acceptedChanges)))
 }
 
-// apiBreaks compares the output of apidiff with the accepted findings, in both directions.
-func apiBreaks(output, accepted string) (complaints []string) {
-	found, known := findings(output), findings(accepted)
-	for _, f := range found {
-		if !slices.Contains(known, f) {
-			complaints = append(complaints, fmt.Sprintf("incompatible with %s: %s\n\tRestore it. If a type only moved behind an alias, add the line to %s.", apiRelease, f, acceptedChanges))
+// extractRelease returns a directory with the sources of a release and the requirements of the current
+// go.mod, so that the check downloads no version of a library that the project no longer uses.
+func extractRelease(t *testing.T, release string) string {
+	t.Helper()
+	dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "release.tar")
+	if out, err := exec.Command("git", "-C", root, "archive", "-o", archive, release).CombinedOutput(); err != nil {
+		testenv.Require(t, fmt.Errorf("the Go API was NOT checked: that needs a git clone with commit %s (%w: %s)", release, err, strings.TrimSpace(string(out))))
+	}
+	runCommand(t, dir, nil, "tar", "-xf", archive)
+	path := strings.TrimSpace(runCommand(t, dir, nil, "go", "list", "-m")) // a fork may have renamed the module since
+	for _, name := range []string{"go.mod", "go.sum"} {
+		write(t, filepath.Join(dir, name), read(t, name))
+	}
+	runCommand(t, dir, nil, "go", "mod", "edit", "-module", path)
+	return dir
+}
+
+// writeAPI saves the API of the module in dir to a file that apidiff can compare.
+func writeAPI(ctx context.Context, tool, dir, file string) error {
+	list := exec.CommandContext(ctx, "go", "list", "-m")
+	list.Dir = dir
+	path, err := list.Output()
+	if err != nil {
+		return fmt.Errorf("go list -m for %s: %w", filepath.Base(file), err)
+	}
+	load := exec.CommandContext(ctx, tool, "-m", "-w", file, strings.TrimSpace(string(path)))
+	load.Dir = dir
+	if out, err := load.CombinedOutput(); err != nil {
+		return fmt.Errorf("loading %s with the requirements of the current go.mod: %w\n%s", filepath.Base(file), err, out)
+	}
+	return nil
+}
+
+// apiBreaks compares the output of apidiff for each release with the accepted findings, in both directions.
+func apiBreaks(outputs map[string]string, accepted string) (complaints []string) {
+	var found []string
+	known := findings(accepted)
+	for _, release := range slices.Sorted(maps.Keys(outputs)) {
+		for _, f := range findings(outputs[release]) {
+			found = append(found, f)
+			if !slices.Contains(known, f) {
+				complaints = append(complaints, fmt.Sprintf("incompatible with %s: %s\n\tRestore it. If a type only moved behind an alias, add the line to %s.", release, f, acceptedChanges))
+			}
 		}
 	}
 	for _, f := range known {
@@ -66,8 +120,11 @@ func findings(text string) (all []string) {
 }
 
 func TestAPIBreaks(t *testing.T) {
-	got := apiBreaks("Ignoring internal package x\n- ./a.Moved: changed\n- ./a.Gone: removed\n", "# why\n- ./a.Moved: changed\n- ./a.Stale: changed\n")
-	if len(got) != 2 || !strings.Contains(got[0], "a.Gone") || !strings.Contains(got[1], "a.Stale") {
+	got := apiBreaks(map[string]string{
+		"first":  "Ignoring internal package x\n- ./a.Moved: changed\n",
+		"second": "- ./a.Gone: removed\n",
+	}, "# why\n- ./a.Moved: changed\n- ./a.Stale: changed\n")
+	if len(got) != 2 || !strings.Contains(got[0], "second: - ./a.Gone") || !strings.Contains(got[1], "a.Stale") {
 		t.Errorf("got %q", got)
 	}
 }
