@@ -2,7 +2,6 @@ package servertest
 
 import (
 	"log/slog"
-	"net"
 	"strings"
 	"testing"
 
@@ -25,15 +24,15 @@ func There(t testing.TB, site host.Site, port string) *endpoints.Site {
 	return s
 }
 
-// Free returns an unused loopback address.
+// Free returns an unused loopback address. On Linux it stays reserved until the test ends, so that
+// concurrent tests cannot take it before a server listens on it, or while that server is down.
 func Free(t testing.TB) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := reservePort(t)
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("reserve a port: %v", err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return address
 }
 
 // Serve starts a server, waits until it accepts connections at an address, and kills it when the test

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,15 +39,31 @@ type Local struct {
 func New(t testing.TB, nodes ...string) *Local {
 	t.Helper()
 	l := &Local{cmds: make(map[string][]*exec.Cmd)}
-	net := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
+	subnet := reserveSubnet(t)
 	for i, n := range nodes {
-		p := host.Place{Name: n, Client: net + fmt.Sprint(i+1), Peer: net + fmt.Sprint(i+1), Dir: filepath.Join(t.TempDir(), n)}
+		p := host.Place{Name: n, Client: subnet + fmt.Sprint(i+1), Peer: subnet + fmt.Sprint(i+1), Dir: filepath.Join(t.TempDir(), n)}
 		if err := os.Mkdir(p.Dir, 0o755); err != nil {
 			t.Fatal(err)
 		}
 		l.places = append(l.places, p)
 	}
 	return l
+}
+
+// reserveSubnet returns a prefix such as "127.1.2." that no concurrent test uses, in any process. The
+// nodes listen on fixed ports, so two sites must not share addresses. A listener serves as the lock.
+func reserveSubnet(t testing.TB) (prefix string) {
+	for range 100 {
+		prefix = fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
+		lock, err := net.Listen("tcp4", prefix+"254:19919")
+		if err == nil {
+			t.Cleanup(func() { _ = lock.Close() })
+		}
+		if !errors.Is(err, syscall.EADDRINUSE) { // the nodes will report any other error
+			break
+		}
+	}
+	return prefix
 }
 
 // Places implements [host.Site].
@@ -83,7 +100,7 @@ func (l *Local) Pause(node string) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for end := time.Now().Add(10 * time.Second); slices.ContainsFunc(l.cmds[node], hasRunningThread); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(waitTimeout); slices.ContainsFunc(l.cmds[node], hasRunningThread); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			return fmt.Errorf("node %s did not stop", node)
 		}

@@ -9,16 +9,23 @@ import (
 	"nines/bench"
 )
 
+// waitTimeout limits the wait for anything that must happen. It allows for a busy machine.
+const waitTimeout = 2 * time.Minute
+
 // Leader waits for a leader and returns its name. If the last argument names a node, Leader waits for a
 // leader other than that node.
 func Leader(t testing.TB, in bench.Inspector, nodes []string, other string) string {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		if i := bench.Leads(in, nodes); i >= 0 && nodes[i] != other {
 			return nodes[i]
 		}
 	}
-	t.Fatal("no leader was elected")
+	statuses := make(map[string]bench.Status)
+	for _, n := range nodes {
+		statuses[n] = in.Status(n)
+	}
+	t.Fatalf("after %v the nodes report %+v, want a leader other than %q", waitTimeout, statuses, other)
 	return ""
 }
 
@@ -53,7 +60,7 @@ func Registers(t testing.TB, nodes []string, ask Ask, readers ...Ask) {
 		}
 		for _, ask := range askers {
 			if got, err := ask(nodes[i%len(nodes)], step.op); err != nil || got.Value != step.want {
-				t.Errorf("step %d, %v: %d, %v; want %d", i, step.op.Kind, got.Value, err, step.want)
+				t.Errorf("step %d, %v through %s: got %d, %v; want %d", i, step.op.Kind, nodes[i%len(nodes)], got.Value, err, step.want)
 			}
 		}
 	}

@@ -35,7 +35,7 @@ func Time(t testing.TB, script string, args ...string) *Outsider {
 func (o *Outsider) Agrees(t testing.TB, s analysis.Summary, least float64) {
 	t.Helper()
 	if s.Facts.Failure != "" || len(s.Episodes) != 1 {
-		t.Fatalf("the trial ended early: %s", s.Facts.Failure)
+		t.Fatalf("the trial has %d episodes and the failure %q, want 1 episode and no failure", len(s.Episodes), s.Facts.Failure)
 	}
 	if err := o.script.Wait(); err != nil {
 		t.Fatal(err)
@@ -47,6 +47,6 @@ func (o *Outsider) Agrees(t testing.TB, s analysis.Summary, least float64) {
 	ours, within := float64(s.Episodes[0].OutWrites.Longest), 2*float64(s.Gaps.Resolution)
 	t.Logf("write downtime: %.0f ± %.0f ms; according to the script: %.0f to %.0f ms", ours, within, longest-less, longest)
 	if ours == 0 || ours < least || ours+within < longest-less || ours-within > longest {
-		t.Error("the measurements disagree")
+		t.Errorf("write downtime is %.0f ± %.0f ms, want %.0f to %.0f ms as the script measured, and at least %.0f ms", ours, within, longest-less, longest, least)
 	}
 }

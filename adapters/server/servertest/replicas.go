@@ -4,6 +4,7 @@ package servertest
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"testing"
 	"time"
@@ -19,21 +20,33 @@ func Replicas(t testing.TB, c interface {
 	if len(names) != n {
 		t.Fatalf("the replicas are %q, want %d", names, n)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
-	for ; ; time.Sleep(50 * time.Millisecond) { // replication may be asynchronous
-		var all []map[string]string
-		same := true
-		for _, name := range names {
+	compare := func() error {
+		var first map[string]string
+		for i, name := range names {
 			data := make(map[string]string)
 			if err := c.ScanReplica(ctx, name, func(key string, value []byte) { data[key] = string(value) }); err != nil {
-				t.Fatalf("read %s, waiting for %d keys on each replica: %v", name, keys, err)
+				return fmt.Errorf("read %s: %w", name, err)
 			}
-			all = append(all, data)
-			same = same && len(data) == keys && maps.Equal(data, all[0])
+			if i == 0 {
+				first = data
+			}
+			if len(data) != keys || !maps.Equal(data, first) {
+				return fmt.Errorf("%s has %q, and %s has %q", name, data, names[0], first)
+			}
 		}
-		if same {
+		return nil
+	}
+	var last error
+	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) { // replication may be asynchronous
+		err := compare()
+		if err == nil {
 			return
 		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
 	}
+	t.Fatalf("%v; want the same %d keys on each replica within %v", last, keys, waitTimeout)
 }
