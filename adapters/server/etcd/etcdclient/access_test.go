@@ -20,6 +20,7 @@ import (
 
 // An etcd that requires client certificates accepts a client with one and rejects a client without.
 func TestCertificates(t *testing.T) {
+	t.Parallel()
 	path := testenv.Program(t, "etcd")
 	at, peer := servertest.Free(t), servertest.Free(t)
 	c := servertest.NewCertificates(t, "127.0.0.1", "nines")
@@ -51,29 +52,31 @@ func TestCertificates(t *testing.T) {
 // A client with a password is served before and after authentication is enabled, and after a restart has
 // invalidated its token. A missing or wrong password is reported.
 func TestPassword(t *testing.T) {
+	t.Parallel()
 	site := servertest.New(t, "n1")
 	at := site.Places()[0].ClientAt(etcd.ClientPort)
 	root := etcd.Access{User: "root", Password: "secret"}
-	c := startFor(t, site, root)
+	c := startFor(t, site, root, time.Second)
 	session, err := c.Dial(t.Context(), "n1", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	write := func(when string) {
 		t.Helper()
+		servertest.Leader(t, c, c.Nodes(), "")
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if _, err := session.Do(ctx, &bench.Op{Kind: bench.Write, Key: 1, Arg: 1, Size: 8}); err != nil {
 			t.Errorf("%s: %v", when, err)
 		}
 	}
-	write("nobody wants a password")
+	write("a write without authentication")
 	enableAuth(t, at, root)
-	write("a password is wanted")
+	write("a write after authentication was enabled")
 	if err := errors.Join(c.Stop(t.Context(), "n1"), c.Restart(t.Context(), "n1")); err != nil {
 		t.Fatal(err)
 	}
-	write("the node is back")
+	write("a write after a restart")
 	for want, a := range map[string]etcd.Access{"user name is empty": {}, "authentication failed": {User: "root", Password: "wrong"}} {
 		if err := tryWrite(t, a, at); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", a, err, want)

@@ -1,8 +1,6 @@
 package etcdclient_test
 
 import (
-	"context"
-	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +8,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
@@ -22,17 +21,15 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// start starts a real etcd of three nodes.
-func start(t testing.TB) *server.Cluster { return startAt(t, places(t)) }
-
+// places returns a site for an etcd of three nodes.
 func places(t testing.TB) *servertest.Local { return servertest.New(t, "n1", "n2", "n3") }
 
 func startAt(t testing.TB, site *servertest.Local) *server.Cluster {
 	t.Helper()
-	return startFor(t, site, etcd.Access{})
+	return startFor(t, site, etcd.Access{}, time.Second)
 }
 
-func startFor(t testing.TB, site *servertest.Local, a etcd.Access) *server.Cluster {
+func startFor(t testing.TB, site *servertest.Local, a etcd.Access, election time.Duration) *server.Cluster {
 	t.Helper()
 	path := testenv.Program(t, "etcd")
 	s := etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable, Route: route.Hosts})
@@ -43,7 +40,7 @@ func startFor(t testing.TB, site *servertest.Local, a etcd.Access) *server.Clust
 	}
 	c, err := server.Start(s)(host.World{
 		Nodes: nodes, Site: site, Keys: "test/",
-		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: time.Second},
+		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: election},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -59,52 +56,41 @@ func startFor(t testing.TB, site *servertest.Local, a etcd.Access) *server.Clust
 // Registers behave as the checkers expect on every node, and requests to a node that is down are
 // rejected.
 func TestOperations(t *testing.T) {
-	c := start(t)
-	leader := servertest.Leader(t, c, c.Nodes(), "")
-	dial := func(node string) bench.Client {
-		cl, err := c.Dial(t.Context(), node, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return cl
-	}
-	app, err := c.Front().Dial(t.Context(), leader, 1)
+	t.Parallel()
+	// An election would leave the outcome of a transaction unknown, so the timeout exceeds any likely stall.
+	c := startFor(t, places(t), etcd.Access{}, 5*time.Second)
+	app, err := c.Front().Dial(t.Context(), servertest.Leader(t, c, c.Nodes(), ""), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	servertest.Transactions(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return dial(node).Do(t.Context(), &op) })
-	servertest.Registers(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return dial(node).Do(t.Context(), &op) },
-		func(_ string, op bench.Op) (bench.Reply, error) { return app.Do(t.Context(), &op) })
-	if err := c.Crash(leader); err != nil {
+	byNode, byApp := livetest.Definite(t, livetest.Once(t, c)), livetest.Definite(t, livetest.Through(t, app))
+	for _, n := range c.Nodes() { // a read returns once the node knows the leader
+		if _, err := byNode(n, bench.Op{Kind: bench.Read, Key: 7}); err != nil {
+			t.Fatalf("a read through %s: %v", n, err)
+		}
+	}
+	servertest.Transactions(t, c.Nodes(), byNode)
+	servertest.Registers(t, c.Nodes(), byNode, byApp)
+	old, term := livetest.Leader(t, c, c.Nodes())
+	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
-	for range 100 { // the first requests may be sent before the connection breaks
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-		defer cancel()
-		if _, err = dial(leader).Do(ctx, &bench.Op{Kind: bench.Write, Key: 7, Arg: 8, Size: 8}); errors.Is(err, bench.ErrRejected) {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
+	livetest.AwaitRejection(t, livetest.Once(t, c), old)
+	livetest.AwaitLaterTerm(t, c, servertest.Leader(t, c, c.Nodes(), old), term)
+	if _, err := byApp("", bench.Op{Kind: bench.Write, Key: 7, Arg: 9}); err != nil {
+		t.Errorf("a write of an application that knows all nodes: %v", err)
 	}
-	if !errors.Is(err, bench.ErrRejected) {
-		t.Errorf("a node that is down: %v", err)
+	if n := app.(bench.Router).Route().Node; c.Nodes()[n] == old {
+		t.Errorf("the application reports that %s served it, want a node that is up", old)
 	}
-	if next := servertest.Leader(t, c, c.Nodes(), ""); next == leader {
-		t.Errorf("%s leads, and is down", next)
-	}
-	if _, err := app.Do(t.Context(), &bench.Op{Kind: bench.Write, Key: 7, Arg: 9, Size: 8}); err != nil {
-		t.Errorf("an application that knows the others: %v", err)
-	}
-	if n := app.(bench.Router).Route().Node; c.Nodes()[n] == leader {
-		t.Errorf("%s has served it, and is down", leader)
-	}
-	if err := c.Restart(t.Context(), leader); err != nil {
+	if err := c.Restart(t.Context(), old); err != nil {
 		t.Error(err)
 	}
 }
 
 // The error for an unknown flag has etcd's own message.
 func TestWrongFlag(t *testing.T) {
+	t.Parallel()
 	path := testenv.Program(t, "etcd")
 	s := etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable})
 	_, err := server.Start(s)(host.World{
@@ -112,6 +98,6 @@ func TestWrongFlag(t *testing.T) {
 		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: 200 * time.Millisecond},
 	})
 	if err == nil || !strings.Contains(err.Error(), "node n1 did not start") || !strings.Contains(err.Error(), "election-timeout") {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want an error that names n1 and election-timeout", err)
 	}
 }

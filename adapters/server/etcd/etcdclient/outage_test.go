@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/server"
@@ -14,6 +15,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 )
 
 // runWithFault runs a trial of a real etcd with one fault. It calls beside with the nodes' places once
@@ -22,17 +24,23 @@ func runWithFault(t *testing.T, duration, fault string, beside func([]host.Place
 	t.Helper()
 	path := testenv.Program(t, "etcd")
 	text := fmt.Sprintf("{systems: [etcd], duration: %s, load: {rate: 50}, workload: {name: ycsb-a, keys: 20}, faults: [%s]}", duration, fault)
-	return servertest.Trial(t, text, func(w host.World) (bench.Cluster, error) {
+	s := servertest.Trial(t, text, func(w host.World) (bench.Cluster, error) {
 		c, err := server.Start(etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable}))(w)
 		if err == nil {
 			beside(w.Site.Places())
 		}
 		return c, err
 	})
+	noise.Only(t, &s)
+	if s.Verdict != analysis.VerdictOK {
+		t.Errorf("the verdict is %s, want %s: %+v", s.Verdict, analysis.VerdictOK, s.Checks)
+	}
+	return s
 }
 
 // An independent measurement with curl agrees with the trial's, within the resolution of both.
-func TestOutageAsCurlSeesIt(t *testing.T) {
+func TestAccuracyOutageAsCurlSeesIt(t *testing.T) {
+	testenv.Accuracy(t)
 	testenv.Program(t, "curl")
 	var script *servertest.Outsider
 	s := runWithFault(t, "10s", "{at: 3s, for: 5s, fault: crash(leader)}", func(all []host.Place) {
@@ -45,25 +53,48 @@ func TestOutageAsCurlSeesIt(t *testing.T) {
 	script.Agrees(t, s, 0)
 }
 
-// TestPausedTogether pauses all nodes nine times, each time for less than half of the election
-// timeout, so that no election starts. The median outage may be shorter than its pause by one probe
-// period, and longer by the usual latency and one probe period at each end. A busy machine may
-// stretch single outages.
-func TestPausedTogether(t *testing.T) {
-	const pauses = 9
+// runWithPauses runs a trial that pauses all nodes together, n times at the given interval.
+func runWithPauses(t *testing.T, n int, every, length time.Duration) analysis.Summary {
+	t.Helper()
 	var faults []string
-	for i := range pauses {
-		faults = append(faults, fmt.Sprintf("{at: %dms, for: 400ms, fault: pause(all)}", 1500*(i+1)))
+	for i := range n {
+		faults = append(faults, fmt.Sprintf("{at: %v, for: %v, fault: pause(all)}", every*time.Duration(i+1), length))
 	}
-	s := runWithFault(t, "15s", strings.Join(faults, ", "), func([]host.Place) {})
-	if s.Facts.Failure != "" || len(s.Episodes) != pauses {
-		t.Fatalf("%s; %+v", s.Facts.Failure, s.Episodes)
+	duration := every*time.Duration(n+1) + length
+	s := runWithFault(t, duration.String(), strings.Join(faults, ", "), func([]host.Place) {})
+	if s.Facts.Failure != "" || len(s.Episodes) != n {
+		t.Fatalf("the trial has %d episodes and the failure %q, want %d episodes and no failure", len(s.Episodes), s.Facts.Failure, n)
 	}
-	var shorter, longer []analysis.MS
 	for _, e := range s.Episodes {
 		if e.Error != "" {
-			t.Fatal(e.Error)
+			t.Fatalf("the pause at %.0f ms failed: %s", e.Start, e.Error)
 		}
+	}
+	return s
+}
+
+// A trial reports an outage while all nodes are paused. The pause is longer than the baseline, so no
+// stall in the baseline can raise the gap threshold above it. A busy machine may delay the signals and
+// the last responses, so only the middle of the pause is certain to be part of the outage.
+func TestPausedTogether(t *testing.T) {
+	t.Parallel()
+	s := runWithPauses(t, 1, 2*time.Second, 4*time.Second)
+	e := s.Episodes[0]
+	middle := (e.Start + e.HealFrom) / 2
+	if !slices.ContainsFunc(s.Gaps.List, func(o analysis.Outage) bool { return o.Start <= middle && o.Start+o.Length >= e.HealFrom }) {
+		t.Errorf("the outages are %+v, want one from %.0f ms or earlier until the pause ended at %.0f ms or later", s.Gaps.List, middle, e.HealFrom)
+	}
+}
+
+// TestAccuracyPausedTogether pauses all nodes nine times, each time for less than half of the election
+// timeout, so that no election starts. The median outage may be shorter than its pause by one probe
+// period, and longer by the usual latency and one probe period at each end.
+func TestAccuracyPausedTogether(t *testing.T) {
+	testenv.Accuracy(t)
+	const pauses = 9
+	s := runWithPauses(t, pauses, 1500*time.Millisecond, 400*time.Millisecond)
+	var shorter, longer []analysis.MS
+	for _, e := range s.Episodes {
 		shorter = append(shorter, e.For-e.Out.Total)
 		longer = append(longer, e.Out.Total-(e.End-e.Start)-baselineLatency(&s))
 	}
@@ -71,7 +102,8 @@ func TestPausedTogether(t *testing.T) {
 	slices.Sort(longer)
 	t.Logf("outages were shorter than their pauses by %.1f ms, and longer by %.1f ms", shorter, longer)
 	if probe := s.Gaps.Resolution; shorter[pauses/2] > probe || longer[pauses/2] > 2*probe {
-		t.Errorf("the median error is too large for a probe period of %.0f ms", probe)
+		t.Errorf("the median outage is %.1f ms shorter and %.1f ms longer than its pause, want at most %.0f ms and %.0f ms",
+			shorter[pauses/2], longer[pauses/2], probe, 2*probe)
 	}
 }
 

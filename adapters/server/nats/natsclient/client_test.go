@@ -9,6 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
@@ -45,48 +46,45 @@ func startAt(t *testing.T, c nats.Config) (host.Site, *server.Cluster) {
 	return site, got.(*server.Cluster)
 }
 
-func do(t *testing.T, c bench.Cluster, node string, op bench.Op) (bench.Reply, error) {
-	t.Helper()
-	cl, err := c.Dial(t.Context(), node, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	op.Size = 100
-	return cl.Do(ctx, &op)
-}
-
 // Registers behave as the checkers expect through every node. After a crash of the leader another is
 // elected, and the old one returns with all writes.
 func TestFailover(t *testing.T) {
+	t.Parallel()
 	c := start(t, nats.Config{Sync: nats.Default, Reads: nats.OfLeader})
-	old := servertest.Leader(t, c, c.Nodes(), "")
-	servertest.Registers(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return do(t, c, node, op) })
-	if _, err := do(t, c, old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
-		t.Errorf("a transaction: %v", err)
+	ask := livetest.Definite(t, bounded(t, c))
+	servertest.Leader(t, c, c.Nodes(), "")
+	servertest.Registers(t, c.Nodes(), ask)
+	old, term := livetest.Leader(t, c, c.Nodes())
+	if _, err := livetest.Once(t, c)(old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
+		t.Errorf("a transaction: got %v, want a rejection", err)
 	}
-	term := c.Status(old).Term
 	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
 	next := servertest.Leader(t, c, c.Nodes(), old)
-	if got := c.Status(next).Term; got <= term {
-		t.Errorf("%s leads in term %d, after %d", next, got, term)
-	}
-	if _, err := do(t, c, next, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
-		t.Errorf("a write with %s: %v", next, err)
+	livetest.AwaitLaterTerm(t, c, next, term)
+	if _, err := ask(next, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
+		t.Errorf("a write through the new leader %s: %v", next, err)
 	}
 	if err := c.Restart(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) { // wait for its client to reconnect
-		got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 7})
-		if err == nil && got.Value == servertest.Last {
-			return
+	if got, err := ask(old, bench.Op{Kind: bench.Read, Key: 7}); err != nil || got.Value != servertest.Last {
+		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
+	}
+}
+
+// bounded sends each operation once, and abandons it after a few seconds. NATS never responds to a request
+// that it drops during an election.
+func bounded(t *testing.T, d bench.Dialer) livetest.Ask {
+	return func(node string, op bench.Op) (bench.Reply, error) {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		session, err := d.Dial(ctx, node, 1)
+		if err != nil {
+			return bench.Reply{}, err
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("what was acknowledged before: %d, %v; want %d", got.Value, err, uint64(servertest.Last))
-		}
+		op.Size = 100
+		return session.Do(ctx, &op)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
@@ -19,18 +20,27 @@ import (
 	"nines/bench"
 )
 
-// dump returns the contents of every bucket. It retries during a failover.
-func dump(t *testing.T, js jetstream.JetStream) string {
+// dump returns the contents of every bucket. It waits for the end of a failover.
+func dump(t *testing.T, js jetstream.JetStream) (all string) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		all, err := buckets(t.Context(), js)
-		if err == nil {
-			return all
+	livetest.Await(t, "the list of buckets", func() (err error) {
+		all, err = buckets(t.Context(), js)
+		return err
+	})
+	return all
+}
+
+// awaitReplicas waits until three replicas are listed, and all store the only key.
+func awaitReplicas(t *testing.T, running *server.Running) {
+	t.Helper()
+	var names []string
+	livetest.Await(t, "the list of replicas", func() error {
+		if names = running.ListReplicas(t.Context()); len(names) != 3 {
+			return fmt.Errorf("got %q, want 3 replicas", names)
 		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
+		return nil
+	})
+	servertest.Replicas(t, running, names, 3, 1)
 }
 
 func buckets(ctx context.Context, js jetstream.JetStream) (string, error) {
@@ -53,9 +63,10 @@ func buckets(ctx context.Context, js jetstream.JetStream) (string, error) {
 // An existing NATS cluster serves the clients of every node and reports the bucket's leader, also after
 // a failover. Its data is unchanged afterwards.
 func TestExistingCluster(t *testing.T) {
+	t.Parallel()
 	places, theirs := startAt(t, nats.Config{Sync: nats.Default, Reads: nats.OfLeader})
 	site := servertest.There(t, places, nats.Port)
-	conn, err := natsgo.Connect("nats://"+site.Places()[0].Client, natsgo.MaxReconnects(-1))
+	conn, err := natsgo.Connect("nats://"+site.Places()[0].Client, natsgo.MaxReconnects(-1), natsgo.Timeout(livetest.Timeout), natsgo.ReconnectWait(100*time.Millisecond))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,14 +81,14 @@ func TestExistingCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ask := func(node string, op bench.Op) (bench.Reply, error) { return do(t, joined, node, op) }
+	ask := livetest.Definite(t, bounded(t, joined))
 	running := joined.(*server.Running)
 	if err := running.Prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	servertest.Leader(t, running, site.Names(), "") // a trial waits for a leader before its first operation
 	servertest.Registers(t, site.Names(), ask)
-	servertest.Replicas(t, running, running.ListReplicas(t.Context()), 3, 1)
+	awaitReplicas(t, running)
 	if !strings.Contains(dump(t, js), "nines_test") {
 		t.Error("no bucket was created, so the cleanup check would prove nothing")
 	}
@@ -88,18 +99,13 @@ func TestExistingCluster(t *testing.T) {
 	}
 	next := servertest.Leader(t, tells, site.Names(), old)
 	if _, err := ask(next, bench.Op{Kind: bench.Write, Key: 9, Arg: 9}); err != nil {
-		t.Errorf("a write with %s, after it has followed %s: %v", next, old, err)
+		t.Errorf("a write through %s, which replaced %s as the leader: %v", next, old, err)
 	}
 	if err := theirs.Restart(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
 	if err := joined.Close(); err != nil {
 		t.Error(err)
-	}
-	for deadline := time.Now().Add(time.Minute); !conn.IsConnected(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("no connection")
-		}
 	}
 	if after := dump(t, js); after != before {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
@@ -108,6 +114,7 @@ func TestExistingCluster(t *testing.T) {
 
 // One endpoint is enough to find the leader and the replicas, wherever NATS has placed them.
 func TestExistingClusterThroughOneEndpoint(t *testing.T) {
+	t.Parallel()
 	places, _ := startAt(t, nats.Config{Sync: nats.Default, Reads: nats.OfLeader})
 	site, err := endpoints.Parse("entry=" + places.Places()[0].ClientAt(nats.Port))
 	if err != nil {
@@ -122,13 +129,14 @@ func TestExistingClusterThroughOneEndpoint(t *testing.T) {
 	if err := running.Prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := do(t, running, "entry", bench.Op{Kind: bench.Write, Key: 1, Arg: 1}); err != nil {
+	if _, err := livetest.Definite(t, bounded(t, running))("entry", bench.Op{Kind: bench.Write, Key: 1, Arg: 1}); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(time.Minute); running.Status("entry").Leader == ""; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the endpoint reports no leader")
+	livetest.Await(t, "a leader", func() error {
+		if got := running.Status("entry"); got.Leader == "" {
+			return fmt.Errorf("the endpoint reports %+v", got)
 		}
-	}
-	servertest.Replicas(t, running, running.ListReplicas(t.Context()), 3, 1)
+		return nil
+	})
+	awaitReplicas(t, running)
 }

@@ -56,25 +56,22 @@ func startSingle(t *testing.T) *server.Cluster {
 	return c.(*server.Cluster)
 }
 
-// A single node is its own leader.
-func TestSingleNodeIsLeader(t *testing.T) {
+// A single node is its own leader. A request to it waits until its context is done, beyond
+// the library's default of five seconds.
+func TestNoLibraryTimeout(t *testing.T) {
+	t.Parallel()
 	c := startSingle(t)
 	servertest.Leader(t, c, c.Nodes(), "")
-}
-
-// A request waits until its context is done, beyond the library's default of five seconds.
-func TestNoLibraryTimeout(t *testing.T) {
-	c := startSingle(t)
 	if err := c.Pause("n1"); err != nil {
 		t.Fatal(err)
 	}
-	thaw := time.AfterFunc(5500*time.Millisecond, func() { _ = c.Resume("n1") })
-	defer thaw.Stop()
+	resume := time.AfterFunc(5500*time.Millisecond, func() { _ = c.Resume("n1") })
+	defer resume.Stop()
 	s, err := c.Dial(t.Context(), "n1", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.Write, Key: 1, Arg: 1, Size: 8}); err != nil {
-		t.Errorf("a write while the server was frozen: %v", err)
+		t.Errorf("a write while the server was paused: %v", err)
 	}
 }

@@ -1,15 +1,17 @@
 package zookeeperclient_test
 
 import (
-	"context"
 	"errors"
+	"log/slog"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
@@ -23,81 +25,73 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // program finds Debian's server, which is not on the PATH.
 var program = server.Program{Name: "zkServer.sh", Off: zookeeper.Debian, Debian: "zookeeper"}
 
-// start starts a real ZooKeeper on three nodes.
-func start(t *testing.T, c zookeeper.Config) *server.Cluster {
-	t.Helper()
-	_, all := startAt(t, c)
-	return all
+// config has long timeouts, so that a busy machine causes no elections. They do not delay a failover after a
+// crash, which closes the leader's connections.
+var config = zookeeper.Config{Tick: 2 * time.Second, SyncLimit: 10, Session: 30 * time.Second, Reads: zookeeper.Synced}
+
+// A logBuffer collects the logs of all nodes.
+type logBuffer struct {
+	mu   sync.Mutex
+	text strings.Builder
 }
 
-// startAt is like start but also returns the site.
-func startAt(t *testing.T, c zookeeper.Config) (host.Site, *server.Cluster) {
-	t.Helper()
+func (l *logBuffer) Write(b []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(b)
+}
+
+// The subtests share a real ZooKeeper of three nodes, because each JVM takes seconds of CPU time to start.
+func TestCluster(t *testing.T) {
+	t.Parallel()
+	cfg := config
 	var err error
-	c.Binary, err = program.Find("", "")
+	cfg.Binary, err = program.Find("", "")
 	testenv.Require(t, err)
 	nodes := []string{"n1", "n2", "n3"}
 	site := servertest.New(t, nodes...)
-	got, err := server.Start(zookeeperclient.New(c))(host.World{Nodes: nodes, Site: site, Keys: "test/"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := got.Close(); err != nil {
-			t.Error(err)
-		}
+	var log logBuffer
+	started, err := server.Start(zookeeperclient.New(cfg))(host.World{
+		Nodes: nodes, Site: site, Keys: "test/", Log: func(string) *slog.Logger { return slog.New(slog.NewTextHandler(&log, nil)) },
 	})
-	return site, got.(*server.Cluster)
-}
-
-// do retries rejected operations, because connections are still being established while the cluster
-// starts.
-func do(t *testing.T, c bench.Cluster, node string, op bench.Op) (bench.Reply, error) {
-	t.Helper()
-	cl, err := c.Dial(t.Context(), node, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	op.Size = 100
-	for {
-		r, err := cl.Do(ctx, &op)
-		if !errors.Is(err, bench.ErrRejected) || ctx.Err() != nil || op.Kind == bench.Transact {
-			return r, err
-		}
-		time.Sleep(10 * time.Millisecond)
+	c := started.(*server.Cluster)
+	t.Run("existing", func(t *testing.T) { testExistingCluster(t, site, c) })
+	t.Run("failover", func(t *testing.T) { testFailover(t, c) })
+	if err := c.Close(); err != nil {
+		t.Error(err)
+	}
+	// The log is captured even with Debian's package, which has no logging backend.
+	if got := log.text.String(); !strings.Contains(got, "binding to port") {
+		t.Errorf("the log begins with %.2000q, want a line with \"binding to port\"", got)
 	}
 }
 
-// Registers behave as the checkers expect through every node. After a crash of the leader another is
-// elected, and the old one returns with all writes.
-func TestFailover(t *testing.T) {
-	c := start(t, zookeeper.Config{Tick: 200 * time.Millisecond, SyncLimit: 5, Session: 4 * time.Second, Reads: zookeeper.Synced})
-	old := servertest.Leader(t, c, c.Nodes(), "")
-	servertest.Registers(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return do(t, c, node, op) })
-	if _, err := do(t, c, old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
-		t.Errorf("a transaction: %v", err)
+// testFailover checks that registers behave as the checkers expect through every node. After a crash of the
+// leader another is elected, and the old one returns with all writes.
+func testFailover(t *testing.T, c *server.Cluster) {
+	ask := livetest.Definite(t, livetest.Once(t, c))
+	servertest.Registers(t, c.Nodes(), ask)
+	old, term := livetest.Leader(t, c, c.Nodes())
+	if _, err := livetest.Once(t, c)(old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
+		t.Errorf("a transaction: got %v, want a rejection", err)
 	}
-	term := c.Status(old).Term
 	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
 	next := servertest.Leader(t, c, c.Nodes(), old)
-	if _, err := do(t, c, next, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
-		t.Errorf("a write with %s: %v", next, err)
+	if _, err := ask(next, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
+		t.Errorf("a write through the new leader %s: %v", next, err)
 	}
 	if err := c.Restart(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
-		t.Errorf("what was acknowledged before: %d, %v; want %d", got.Value, err, uint64(servertest.Last))
+	if got, err := ask(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
+		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
 	}
-	for deadline := time.Now().Add(time.Minute); c.Status(next).Term <= term; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s leads in epoch %d, after %d", next, c.Status(next).Term, term)
-		}
-	}
+	livetest.AwaitLaterTerm(t, c, next, term)
 }
 
 // A status request after Close does not reconnect.
@@ -107,6 +101,6 @@ func TestClosed(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := s.Status(t.Context(), host.Place{Name: "n1", Client: servertest.Free(t)}); err == nil || !strings.Contains(err.Error(), "closed") {
-		t.Errorf("after the end: %v", err)
+		t.Errorf("Status after Close: got %v, want an error with \"closed\"", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
@@ -36,33 +37,32 @@ func dump(t *testing.T, c *zk.Conn, path string) string {
 	return out
 }
 
-// An existing ZooKeeper serves the clients of every node, accepts a password, and its data is unchanged
-// afterwards.
-func TestExistingCluster(t *testing.T) {
-	cfg := zookeeper.Config{Tick: 200 * time.Millisecond, SyncLimit: 5, Session: 4 * time.Second, Reads: zookeeper.Synced}
-	places, theirs := startAt(t, cfg)
+// testExistingCluster checks that an existing ZooKeeper serves the clients of every node and accepts a
+// password, and that its data is unchanged afterwards.
+func testExistingCluster(t *testing.T, places host.Site, theirs *server.Cluster) {
 	site := servertest.There(t, places, zookeeper.Port)
-	c, _, err := zk.Connect([]string{site.Places()[0].Client}, 4*time.Second, zk.WithLogInfo(false))
+	c, _, err := zk.Connect([]string{site.Places()[0].Client}, config.Session, zk.WithLogInfo(false))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
+	livetest.Await(t, "a session", func() error {
+		_, _, err := c.Exists("/")
+		return err
+	})
 	if _, err := c.Create("/nines", []byte("theirs"), 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
 	before := dump(t, c, "/")
 
-	s := zookeeperclient.New(cfg)
+	s := zookeeperclient.New(config)
 	s.Access.Auth = "somebody:secret"
 	joined, err := server.Join(s, 50*time.Millisecond)(host.World{Nodes: site.Names(), Site: site, Keys: "nines/test/"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	old := servertest.Leader(t, theirs, theirs.Nodes(), "")
-	if got := servertest.Leader(t, joined.(bench.Inspector), site.Names(), ""); got != old {
-		t.Errorf("%s leads, and the nodes say %s", old, got)
-	}
-	servertest.Registers(t, site.Names(), func(node string, op bench.Op) (bench.Reply, error) { return do(t, joined, node, op) })
+	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
+	servertest.Registers(t, site.Names(), livetest.Definite(t, livetest.Once(t, joined)))
 	if !strings.Contains(dump(t, c, "/"), "/nines-test/") {
 		t.Error("no key was written, so the cleanup check would prove nothing")
 	}
