@@ -3,11 +3,11 @@
 package main
 
 import (
-	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
@@ -45,32 +45,44 @@ func TestCleanup(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := c.start(t)
+			clitest.Await(t, "the server serves requests", func() bool { // ZooKeeper accepts connections long before
+				_, _, code := nines(t, "cleanup", s.system, "--endpoints", s.endpoints, "--force", "--dry-run")
+				return code == exit.OK
+			})
 			theirs := func() string { return "" }
 			if c.plant != nil {
 				s.do(t, c.plant...)
 				theirs = func() string { return s.do(t, c.list...) }
 			}
 			before := theirs()
-			watch := func(more ...string) (p *process, id string) {
-				dir := filepath.Join(t.TempDir(), "run")
-				p = startProcess(t, s.watch(dir, append(more, "--rate", "20")...)...)
-				t.Cleanup(func() { _ = p.Wait() }) // the test's context has already killed the process
-				awaitCheckpoint(t, dir)
-				if m := regexp.MustCompile(`nines/(\w+)/`).FindStringSubmatch(p.err.String()); m != nil {
-					id = m[1]
+			watch := func(more ...string) *watchProcess {
+				return startWatch(t, append([]string{s.system, "--endpoints", s.endpoints, "--rate", "20"}, more...)...)
+			}
+			writer := func() (p *watchProcess, id string) {
+				p = watch()
+				m := regexp.MustCompile(`nines/(\w+)/`).FindStringSubmatch(p.err.String())
+				if m == nil {
+					t.Fatal("the watch does not print the prefix of its keys")
 				}
-				return p, id
+				written := regexp.MustCompile(`(?i)` + m[1] + `.* \(1 key\)`)
+				p.await(t, "the watch has written its key", func() bool {
+					time.Sleep(100 * time.Millisecond) // each listing logs in
+					return written.MatchString(s.stored(t))
+				})
+				return p, m[1]
 			}
-			reader, _ := watch("--read-only")
+			reader := watch("--read-only")
+			awaitCheckpoint(t, reader.dir)
 			if stored := s.stored(t); stored != "" || theirs() != before {
-				t.Errorf("a read-only watch has written: %s%s", stored, theirs())
+				t.Errorf("a read-only watch has stored %q, want nothing; the user's data is %q, want %q", stored, theirs(), before)
 			}
-			reader.signal(t, syscall.SIGKILL)
+			reader.kill()
 
-			killed, killedID := watch()
-			killed.signal(t, syscall.SIGKILL)
-			running, runningID := watch()
-			out, errs, code := nines(t, "cleanup", s.system, "--endpoints", s.endpoints, "--idle", "1s")
+			killed, killedID := writer()
+			killed.kill()
+			running, runningID := writer()
+			// The running watch writes ten times per second, but a busy machine can delay a server for a second or two.
+			out, errs, code := nines(t, "cleanup", s.system, "--endpoints", s.endpoints, "--idle", "5s")
 			want := regexp.MustCompile(`(?i)^kept .*` + runningID + `.*\nremoved .*` + killedID + `.* \(1 key\)\n$`)
 			if code != exit.OK || !want.MatchString(out) {
 				t.Errorf("exit code %d, want output like %s:\n%s%s", code, want, out, errs)
@@ -78,10 +90,10 @@ func TestCleanup(t *testing.T) {
 			if stored := strings.ToUpper(s.stored(t)); strings.Contains(stored, killedID) || !strings.Contains(stored, runningID) {
 				t.Errorf("want only %s to remain: %s", runningID, stored)
 			}
-			code, _ = running.signal(t, syscall.SIGHUP)
-			wantCompleted(t, code, running.err.String())
+			running.signal(t, syscall.SIGHUP)
+			clitest.WantCompleted(t, running.dir, running.wait(t), running.output())
 			if stored := s.stored(t); stored != "" || theirs() != before {
-				t.Errorf("left after SIGHUP: %s\nthe user's data before:\n%s\nafter:\n%s", stored, before, theirs())
+				t.Errorf("%q is left after SIGHUP, want nothing; the user's data is %q, want %q", stored, theirs(), before)
 			}
 		})
 	}

@@ -1,79 +1,75 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/cmd/nines/internal/clitest"
+	"nines/cmd/nines/internal/exit"
 )
 
-// The live page shows the current trial on loopback, and is no longer served after the run.
-func TestLive(t *testing.T) {
-	clitest.Slow(t)
-	p := startProcess(t, shortRunArgs(filepath.Join(t.TempDir(), "run"), "--systems", "single", "--live",
-		"--set", "duration=3s", "--set", "faults=[{at: 500ms, for: 1s, fault: kill(leader)}]")...)
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	url := ""
-	clitest.Await(t, "it says where its page is", func() bool {
-		url = regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(p.err.String())
-		return url != ""
-	})
-	clitest.Await(t, "the fault is on the page, and the chart grows", func() bool {
-		r, err := client.Get(url)
+// liveClient keeps no connections, so that a request fails once the page is no longer served.
+var liveClient = http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
+// awaitLivePage waits until the live page contains all of want, and returns its URL.
+func awaitLivePage(t *testing.T, p *watchProcess, want ...string) (url string) {
+	t.Helper()
+	printed := regexp.MustCompile(`live: (http://127\.0\.0\.1:\d+/)`)
+	p.await(t, "nines prints the URL of the live page", func() bool { return printed.MatchString(p.err.String()) })
+	url = printed.FindStringSubmatch(p.err.String())[1]
+	p.await(t, fmt.Sprintf("the live page contains %q", want), func() bool {
+		time.Sleep(100 * time.Millisecond) // each request renders the page
+		r, err := liveClient.Get(url)
 		if err != nil {
 			return false
 		}
 		defer r.Body.Close()
-		text, _ := io.ReadAll(r.Body)
-		return strings.Contains(string(text), `title="kill(leader), at `) && strings.Contains(string(text), `data-of="succeeded" d="M`)
+		page, _ := io.ReadAll(r.Body)
+		return !slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(string(page), text) })
 	})
+	return url
+}
+
+// The live page shows the current trial on loopback, and is no longer served after the run.
+func TestLive(t *testing.T) {
+	clitest.Slow(t)
+	p := startNines(t, "run", "steady", "--systems", "single", "--live", "--duration", "2m", "--rate", "100", "--set", "warmup=0s",
+		"--set", "disk.kind=memory", "--set", "workload.keys=50", "--set", "faults=[{at: 500ms, for: 1s, fault: kill(leader)}]")
+	url := awaitLivePage(t, p, `title="kill(leader), at `, `data-of="succeeded" d="M`)
 	other, err := http.NewRequest(http.MethodGet, url, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	other.Host = "elsewhere.example"
-	if r, err := client.Do(other); err == nil {
-		_ = r.Body.Close()
-		if r.StatusCode == http.StatusOK {
-			t.Error("it answers who asked for another host")
-		}
+	r, err := liveClient.Do(other)
+	if err != nil {
+		t.Fatal(err)
 	}
-	_ = p.Wait() // a busy machine makes the trial invalid
-	if r, err := client.Get(url); err == nil {
+	if _ = r.Body.Close(); r.StatusCode == http.StatusOK {
+		t.Errorf("a request with another Host header got %s, want a refusal", r.Status)
+	}
+	if code := p.interrupt(t); code != exit.Interrupted {
+		t.Errorf("exit code %d, want %d", code, exit.Interrupted)
+	}
+	if r, err := liveClient.Get(url); err == nil {
 		_ = r.Body.Close()
-		t.Error("it is served after the run")
+		t.Errorf("the live page responds with %s after the run, want no server", r.Status)
 	}
 }
 
-// The live page of a watch shows an ongoing outage and the user's marks.
+// The live page of a watch shows an ongoing outage.
 func TestLiveWatch(t *testing.T) {
-	s := httptest.NewServer(&flakyServer{after: time.Second, lasts: time.Minute})
-	defer s.Close()
-	p := startProcess(t, "watch", "--http", s.URL, "--live", "--out", filepath.Join(t.TempDir(), "run"))
-	url := ""
-	clitest.Await(t, "it says where its page is", func() bool {
-		url = regexp.MustCompile(`live: (http://127\.0\.0\.1:\d+/)`).FindString(p.err.String())
-		return url != ""
-	})
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	clitest.Await(t, "the outage is on the page", func() bool {
-		r, err := client.Get(strings.TrimPrefix(url, "live: "))
-		if err != nil {
-			return false
-		}
-		defer r.Body.Close()
-		text, _ := io.ReadAll(r.Body)
-		return strings.Contains(string(text), "DOWN for ") && strings.Contains(string(text), `data-of="unavailable"`)
-	})
-	if err := p.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	_ = p.Wait() // the history has no verdict
+	t.Parallel()
+	s := newFlakyServer(t, nil)
+	p := startWatch(t, "--http", s.URL, "--live")
+	s.awaitRequests(t, 100)
+	s.down.Store(true)
+	awaitLivePage(t, p, "DOWN for ", `data-of="unavailable"`)
+	p.end(t)
 }

@@ -7,6 +7,9 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"nines/adapters/server/servertest"
+	"nines/cmd/nines/internal/clitest"
 )
 
 // A faultyProxy is one TCP address in front of a server, such as a load balancer or a virtual IP.
@@ -34,7 +37,7 @@ type proxyLink struct {
 }
 
 func newFaultyProxy(t *testing.T, target string) *faultyProxy {
-	p := &faultyProxy{t: t, address: "127.0.0.1:0", target: target, links: make(map[*proxyLink]bool)}
+	p := &faultyProxy{t: t, address: servertest.Free(t), target: target, links: make(map[*proxyLink]bool)}
 	p.listen()
 	t.Cleanup(func() {
 		p.refuse()
@@ -56,7 +59,7 @@ func (p *faultyProxy) listen() {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	p.listener, p.address = l, l.Addr().String()
+	p.listener = l
 	p.relays.Go(func() {
 		for {
 			client, err := l.Accept()
@@ -72,6 +75,24 @@ func (p *faultyProxy) listen() {
 			})
 		}
 	})
+}
+
+// connections returns the number of connections that were accepted so far.
+func (p *faultyProxy) connections() (n int) {
+	p.with(func() { n = p.accepted })
+	return n
+}
+
+// awaitConnections waits for n more connections. A watch opens five per second while it probes.
+func (p *faultyProxy) awaitConnections(t *testing.T, n int) {
+	t.Helper()
+	want := p.connections() + n
+	clitest.Await(t, "nines opens new connections", func() bool { return p.connections() >= want })
+}
+
+// silence returns a fault in which the connections stop relaying data, for good.
+func (p *faultyProxy) silence() knownFault {
+	return knownFault{name: "silence", hold: 2 * time.Second, silent: true, begin: func() { p.setSilent(true) }, end: func() { p.setSilent(false) }}
 }
 
 // refuse closes the listener. Established connections continue.

@@ -1,97 +1,90 @@
 package main
 
 import (
-	"encoding/csv"
-	"fmt"
 	"math"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
+	"time"
 
+	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/watcher"
+	"nines/internal/testenv"
+	"nines/results"
 )
 
-// readColumn returns the numbers in a column of a CSV file.
-func readColumn(t *testing.T, path, name string) (values []float64) {
-	t.Helper()
-	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, heading := range rows[0] {
-		if heading != name {
-			continue
-		}
-		for _, row := range rows[1:] {
-			v, err := strconv.ParseFloat(row[i], 64)
-			if err != nil {
-				t.Fatal(err)
-			}
-			values = append(values, v)
-		}
-	}
-	return values
-}
-
-// fullOutages returns the gaps column of a watch's summary.csv.
-func fullOutages(t *testing.T, dir string) float64 {
-	t.Helper()
-	return readColumn(t, filepath.Join(dir, "summary.csv"), "gaps")[0]
-}
-
-// TestWatchGivesOneAnswer checks that the live lines, the threshold, outages.csv and summary.csv count
-// the same outages, also after nines report. The output must say that shorter gaps were left out.
 func TestWatchGivesOneAnswer(t *testing.T) {
-	var requests atomic.Int64
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		// At 100 probes per second, these failures cause outages of 150 ms, 150 ms and 700 ms.
-		if n := requests.Add(1); n > 30 && n <= 45 || n > 70 && n <= 85 || n > 110 && n <= 180 {
-			w.WriteHeader(http.StatusServiceUnavailable)
+	t.Parallel()
+	watchGivesOneAnswer(t)
+}
+
+func TestAccuracyWatchGivesOneAnswer(t *testing.T) {
+	testenv.Accuracy(t)
+	if r := watchGivesOneAnswer(t); r.Gaps.Count != 1 || r.Gaps.Shorter < 2 {
+		t.Errorf("%d outages and %d shorter gaps, want 1 and at least 2", r.Gaps.Count, r.Gaps.Shorter)
+	}
+}
+
+// watchGivesOneAnswer checks that the live lines, the threshold, outages.csv and summary.csv count the
+// same outages, also after nines report. The output must say how many shorter gaps were left out.
+func watchGivesOneAnswer(t *testing.T) *watchRecord {
+	s := newFlakyServer(t, func(n int64) int {
+		if n > 30 && n <= 45 || n > 70 && n <= 85 { // two gaps of 150 ms, at 100 probes per second
+			return http.StatusServiceUnavailable
 		}
-	}))
-	defer s.Close()
-	dir := filepath.Join(t.TempDir(), "run")
-	out, errs, code := nines(t, "watch", "--http", s.URL, "--for", "3s", "--least", "300ms", "--fail-on", "gaps 0", "--out", dir)
-	lines := regexp.MustCompile(`(?m)^\S+  \S+ was down for (\d+) ms`).FindAllStringSubmatch(out, -1)
-	if len(lines) != 1 || code != exit.Breached {
-		t.Fatalf("want one outage and a breached threshold; exit code %d:\n%s%s", code, out, errs)
+		return http.StatusOK
+	})
+	p := startWatch(t, "--http", s.URL, "--least", "300ms", "--fail-on", "gaps 0")
+	s.awaitRequests(t, 110)
+	f := p.inject(t, s.outage(700*time.Millisecond))
+	if code := p.interrupt(t); code != exit.Breached {
+		t.Fatalf("exit code %d, want %d for the breached threshold", code, exit.Breached)
 	}
-	if !regexp.MustCompile(`\d+ gaps shorter than 300 ?ms`).MatchString(out) {
-		t.Errorf("the shorter gaps are not mentioned:\n%s", out)
+	r, out := readWatch(t, p.dir), p.out.String()
+	rows := r.outages(t)
+	r.wantCovered(t, rows, f)
+	r.wantOnlyRealOutages(t, rows)
+
+	shorter := 0
+	if m := regexp.MustCompile(`(\d+) gaps? shorter than 300 ?ms`).FindStringSubmatch(out); m != nil {
+		shorter, _ = strconv.Atoi(m[1])
 	}
-	if got := readColumn(t, filepath.Join(dir, watcher.OutagesFile), "outage_s"); len(got) != 1 || fmt.Sprint(math.Round(got[0]*1000)) != lines[0][1] {
-		t.Errorf("outages.csv has %v s, the line %s ms", got, lines[0][1])
+	if shorter != r.Gaps.Shorter {
+		t.Errorf("the output mentions %d shorter gaps, want %d", shorter, r.Gaps.Shorter)
+	}
+	lines := slices.DeleteFunc(p.lines(), func(l outageLine) bool { return !l.counted })
+	if !slices.EqualFunc(lines, rows, func(l outageLine, o reportedOutage) bool { return (l.length() - o.length()).Abs() <= l.rounding }) {
+		t.Fatalf("outages.csv has %v, want the outages of the live lines: %v", rows, lines)
+	}
+	var total, longest float64
+	for _, o := range rows {
+		ms := float64(o.length().Milliseconds())
+		total, longest = total+ms, max(longest, ms)
 	}
 	check := func(when string) {
-		for column, want := range map[string]string{"gaps": "1", "gap_total_ms": lines[0][1], "gap_max_ms": lines[0][1], "read_gap_total_ms": lines[0][1]} {
-			wanted, _ := strconv.ParseFloat(want, 64)
-			if got := readColumn(t, filepath.Join(dir, "summary.csv"), column); len(got) != 1 || math.Abs(got[0]-wanted) > 0.51 {
-				t.Errorf("%s, summary.csv has %s = %v, want %s", when, column, got, want)
+		count := float64(len(rows))
+		for column, want := range map[string]struct{ value, rounding float64 }{
+			"gaps": {count, 0}, "gap_max_ms": {longest, 0.51}, "gap_total_ms": {total, 0.51 * count}, "read_gap_total_ms": {total, 0.51 * count},
+		} {
+			if got := readColumn(t, filepath.Join(p.dir, results.SummaryFile), column); len(got) != 1 || math.Abs(got[0]-want.value) > want.rounding {
+				t.Errorf("%s, summary.csv has %s = %v, want %v", when, column, got, want.value)
 			}
 		}
 	}
 	check("after the watch")
-	if err := os.Remove(filepath.Join(onlyTrialDir(t, dir), "summary.json")); err != nil {
+	if err := os.Remove(filepath.Join(onlyTrialDir(t, p.dir), results.TrialSummaryFile)); err != nil {
 		t.Fatal(err)
 	}
-	again, errs, code := nines(t, "report", dir)
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes the trial invalid
-		t.Fatalf("nines report: exit code %d: %s", code, errs)
-	}
+	again, errs, code := nines(t, "report", p.dir)
+	clitest.WantCompleted(t, p.dir, code, errs)
 	check("after nines report")
 	if !strings.Contains(out, again) {
-		t.Errorf("the watch printed\n%s\nand nines report\n%s", out, again)
+		t.Errorf("nines report printed\n%s\nwant the summary of the watch", again)
 	}
+	return r
 }

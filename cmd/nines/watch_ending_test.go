@@ -3,10 +3,10 @@
 package main
 
 import (
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,6 +16,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 	"nines/results"
 )
 
@@ -26,10 +28,17 @@ func awaitCheckpoint(t *testing.T, dir string) {
 }
 
 // wantRecovered runs nines report, and checks that the results say that the watch stopped early.
-func wantRecovered(t *testing.T, dir string) {
+// If the watch wrote, its history is incomplete, so the consistency check must have no verdict.
+func wantRecovered(t *testing.T, dir string, wrote bool) {
 	t.Helper()
 	out, errs, code := nines(t, "report", dir)
-	wantCompleted(t, code, errs)
+	if !wrote {
+		clitest.WantCompleted(t, dir, code, errs)
+	} else if code != exit.Invalid {
+		t.Fatalf("exit code %d, want %d for an incomplete history: %s", code, exit.Invalid, errs)
+	} else if got := noise.Unexplained(&readWatch(t, dir).Summary); len(got) == 0 || slices.ContainsFunc(got, func(why string) bool { return !strings.Contains(why, "ended abruptly") }) {
+		t.Errorf("the trial is invalid or has no verdict because of %q, want only that it ended abruptly", got)
+	}
 	if !strings.Contains(out, "The run was stopped after") {
 		t.Errorf("the summary does not say that the watch stopped early:\n%s", out)
 	}
@@ -39,28 +48,38 @@ func wantRecovered(t *testing.T, dir string) {
 	clitest.WantNoLeftovers(t, dir)
 }
 
-// TestWatchKilled checks that an outage and its annotation survive SIGKILL, even if the sample log ends
-// in the middle of a record, and that nines report leaves a running watch alone.
 func TestWatchKilled(t *testing.T) {
 	clitest.Slow(t)
-	s := httptest.NewServer(&flakyServer{after: time.Second, lasts: time.Second})
-	defer s.Close()
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startWatch(t, "--http", s.URL, "--out", dir, "--least", "500ms")
-	if _, err := p.in.Write([]byte("upgrade\n")); err != nil {
-		t.Fatal(err)
+	watchKilled(t)
+}
+
+func TestAccuracyWatchKilled(t *testing.T) {
+	testenv.Accuracy(t)
+	if got := watchKilled(t); len(got) != 1 || got[0].length() > 1500*time.Millisecond {
+		t.Errorf("outages %v, want one of at most 1.5 s for a fault of 1 s", got)
 	}
-	outages := filepath.Join(dir, watcher.OutagesFile)
+}
+
+// watchKilled checks that an outage and its annotation survive SIGKILL, even if the sample log ends in the
+// middle of a record, and that nines report leaves a running watch alone.
+func watchKilled(t *testing.T) []reportedOutage {
+	s := newFlakyServer(t, nil)
+	p := startWatch(t, "--http", s.URL, "--least", "500ms")
+	dir, outages := p.dir, filepath.Join(p.dir, watcher.OutagesFile)
+	s.awaitRequests(t, 120)
+	p.mark(t, "upgrade")
+	f := p.inject(t, s.outage(time.Second))
 	awaitCheckpoint(t, dir)
-	clitest.Await(t, "the outage is on disk", func() bool { all := readColumn(t, outages, "outage_s"); return len(all) > 0 && all[0] > 0 })
+	p.await(t, "the outage is in outages.csv", func() bool { return slices.Max(append(readColumn(t, outages, "outage_s"), 0)) > 0.9 })
 	if _, errs, code := nines(t, "report", dir); code != exit.Usage || !strings.Contains(errs, "another nines process is running") {
-		t.Errorf("report of a running watch: exit code %d: %s", code, errs)
+		t.Errorf("report of a running watch: exit code %d, want %d because it is running: %s", code, exit.Usage, errs)
 	}
-	time.Sleep(2500 * time.Millisecond)
-	if err := p.cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
-	_ = p.cmd.Wait()
+	since := time.Now()
+	p.await(t, "the watch saves another checkpoint", func() bool {
+		saved, err := os.Stat(filepath.Join(dir, "watch-checkpoint.json"))
+		return err == nil && saved.ModTime().After(since)
+	})
+	p.kill()
 	logs, _ := filepath.Glob(filepath.Join(dir, "watch-*.gz"))
 	log, err := os.OpenFile(logs[0], os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
@@ -70,14 +89,18 @@ func TestWatchKilled(t *testing.T) {
 	if _, err := log.WriteString("\x02torn"); err != nil {
 		t.Fatal(err)
 	}
-	wantRecovered(t, dir)
-	rows, _ := os.ReadFile(outages)
-	if got := readColumn(t, outages, "outage_s"); len(got) != 1 || got[0] < 0.7 || got[0] > 1.5 || !strings.Contains(string(rows), "\nupgrade,") {
-		t.Errorf("want one annotated outage of 1 s:\n%s", rows)
+	wantRecovered(t, dir, false)
+	r := readWatch(t, dir)
+	r.wantCovered(t, r.fullOutages(), f)
+	r.wantOnlyRealOutages(t, r.fullOutages())
+	got, classes := r.outages(t), readCells(t, outages, "class")
+	if row := slices.Index(classes, "upgrade"); row < 0 || got[row].length() < 900*time.Millisecond {
+		t.Errorf("outages %v with the annotations %q, want at least 0.9 s for upgrade", got, classes)
 	}
 	if name := filepath.Base(onlyTrialDir(t, dir)); strings.Contains(name, ":") {
 		t.Errorf("%s is not a valid directory name on Windows", name)
 	}
+	return got
 }
 
 // TestWatchClosedPipe checks that a watch whose reader has exited ends as it does with Ctrl-C.
@@ -98,9 +121,9 @@ func TestWatchClosedPipe(t *testing.T) {
 	s.do(t, "client", "pause", "1000") // an outage, which the watch tries to print
 	clitest.Await(t, "the report is written", func() bool { return clitest.Exists(filepath.Join(dir, results.ReportFile)) })
 	_ = cmd.Wait()
-	wantCompleted(t, cmd.ProcessState.ExitCode(), cmd.ProcessState.String())
+	clitest.WantCompleted(t, dir, cmd.ProcessState.ExitCode(), cmd.ProcessState.String())
 	if keys := s.do(t, "keys", "*"); keys != "" {
-		t.Errorf("keys are left: %s", keys)
+		t.Errorf("keys are left, want none: %s", keys)
 	}
 }
 
@@ -109,15 +132,15 @@ func TestWatchCannotWrite(t *testing.T) {
 	clitest.Slow(t)
 	s, dir := standaloneRedis(t), filepath.Join(t.TempDir(), "run")
 	limited := []string{"-c", `ulimit -f 64; exec "$0" "$@"`, os.Args[0]}
-	cmd := exec.CommandContext(t.Context(), "sh", append(limited, s.watch(dir, "--rate", "300", "--for", "2m")...)...)
+	cmd := exec.CommandContext(t.Context(), "sh", append(limited, s.watch(dir, "--rate", "300", "--for", "10m")...)...)
 	out, _ := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != exit.Usage || !strings.Contains(string(out), syscall.EFBIG.Error()) || !strings.Contains(string(out), "then run: nines report") {
-		t.Fatalf("%v: %s", cmd.ProcessState, out)
+		t.Fatalf("%v, want exit code %d, the write error and the advice to run nines report: %s", cmd.ProcessState, exit.Usage, out)
 	}
 	if keys := s.do(t, "keys", "*"); keys != "" {
-		t.Errorf("keys are left: %s", keys)
+		t.Errorf("keys are left, want none: %s", keys)
 	}
-	wantRecovered(t, dir)
+	wantRecovered(t, dir, true)
 }
 
 // TestQuota checks that watches and runs stop while the application can still write and has lost nothing.
@@ -128,30 +151,30 @@ func TestQuota(t *testing.T) {
 		_, errs, code := nines(t, append(args, "--out", filepath.Join(t.TempDir(), "run"))...)
 		text := strings.ToLower(strings.Join(strings.Fields(errs), " "))
 		if code != want || !strings.Contains(text, "write volume: ") || !strings.Contains(text, "leaves the rest to its other clients") {
-			t.Errorf("%s: exit code %d, want %d: %s", args[0], code, want, errs)
+			t.Errorf("%s: exit code %d, want %d and a stop before the quota: %s", args[0], code, want, errs)
 		}
 	}
 	t.Run("etcd", func(t *testing.T) {
 		t.Parallel()
 		s := standaloneEtcd(t, "--quota-backend-bytes", "1000000")
-		stops(t, exit.Invalid, "watch", "etcd", "--endpoints", s.endpoints, "--rate", "600", "--load", "10", "--for", "2m")
+		stops(t, exit.Invalid, "watch", "etcd", "--endpoints", s.endpoints, "--rate", "600", "--load", "10", "--for", "10m")
 		stops(t, exit.Usage, "run", "steady", "--systems", "etcd", "--endpoints", s.endpoints, "--rate", "100", "--duration", "2m", "--set", "workload.keys=10", "--set", "workload.value_size=500")
 		s.do(t, "put", "app", "2")
 		if alarms, stored := s.do(t, "alarm", "list"), s.stored(t); alarms != "" || stored != "" {
-			t.Errorf("alarms: %s; left: %s", alarms, stored)
+			t.Errorf("alarms %q and leftovers %q, want neither", alarms, stored)
 		}
 	})
 	t.Run("redis", func(t *testing.T) {
 		t.Parallel()
 		s := standaloneRedis(t, "--maxmemory", "20mb", "--maxmemory-policy", "allkeys-lru")
 		s.do(t, "setrange", "app", "8000000", "x")
-		stops(t, exit.Invalid, "watch", "redis", "--endpoints", s.endpoints, "--lost", "--load", "10", "--rate", "2000", "--for", "2m")
+		stops(t, exit.Invalid, "watch", "redis", "--endpoints", s.endpoints, "--lost", "--load", "10", "--rate", "2000", "--for", "10m")
 		if keys, stats := s.do(t, "keys", "*"), s.do(t, "info", "stats"); keys != "app" || !strings.Contains(stats, "evicted_keys:0") {
-			t.Errorf("keys: %.200s\n%s", keys, stats)
+			t.Errorf("keys %.200q, want only app and no evictions:\n%s", keys, stats)
 		}
 		s.do(t, "config", "set", "maxmemory-policy", "noeviction", "maxmemory", "11mb")
 		if _, errs, code := nines(t, s.watch(t.TempDir(), "--lost")...); code != exit.Usage || !strings.Contains(errs, "--read-only") {
-			t.Errorf("a full Redis: exit code %d: %s", code, errs)
+			t.Errorf("a full Redis: exit code %d, want %d and the advice to use --read-only: %s", code, exit.Usage, errs)
 		}
 	})
 }

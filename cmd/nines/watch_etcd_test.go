@@ -9,15 +9,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -27,15 +20,16 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/servertest"
+	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/exit"
 	"nines/internal/testenv"
 )
 
 // An etcdCluster is a real etcd cluster with existing keys. It stands in for a user's cluster.
 type etcdCluster struct {
 	*server.Cluster
-	urls []string
+	urls     []string
+	existing string // its keys at the start
 }
 
 func newEtcdCluster(t *testing.T, place func(t *testing.T, nodes ...string) host.Site) *etcdCluster {
@@ -59,10 +53,9 @@ func newEtcdCluster(t *testing.T, place func(t *testing.T, nodes ...string) host
 	}
 	out.leader(t)
 	for i := range 20 {
-		if err := put(out.urls[i%3], fmt.Sprintf("theirs/%d", i), "value"); err != nil {
-			t.Fatal(err)
-		}
+		clitest.Await(t, "etcd accepts a write", func() bool { return put(out.urls[i%3], fmt.Sprintf("theirs/%d", i), "value") == nil })
 	}
+	out.existing = out.all(t)
 	return out
 }
 
@@ -76,7 +69,7 @@ func (c *etcdCluster) leader(t *testing.T) string {
 			return first.Leader
 		}
 	}
-	t.Fatal("nobody leads")
+	t.Fatal("the nodes did not agree on a leader within a minute")
 	return ""
 }
 
@@ -104,220 +97,164 @@ func put(url, key, value string) error {
 	return err
 }
 
+type etcdKey struct {
+	Key, Value []byte
+	Version    int    `json:",string"`
+	Create     string `json:"create_revision"`
+	Mod        string `json:"mod_revision"`
+}
+
+// rangeOf reads the keys from one key up to, and excluding, another.
+func rangeOf(url, from, to string) ([]etcdKey, error) {
+	got, err := gateway(url, "/v3/kv/range", map[string][]byte{"key": []byte(from), "range_end": []byte(to)})
+	if err != nil {
+		return nil, err
+	}
+	var response struct{ KVs []etcdKey }
+	err = json.Unmarshal(got, &response)
+	return response.KVs, err
+}
+
 // all returns every key with its value and revisions, except the key of the writeLoop.
-func (c *etcdCluster) all(t *testing.T) string {
+func (c *etcdCluster) all(t *testing.T) (text string) {
 	t.Helper()
-	zero := base64.StdEncoding.EncodeToString([]byte{0})
-	got, err := gateway(c.urls[0], "/v3/kv/range", map[string]string{"key": zero, "range_end": zero})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var kvs struct {
-		KVs []struct {
-			Key, Value, Version string
-			Create              string `json:"create_revision"`
-			Mod                 string `json:"mod_revision"`
+	var kvs []etcdKey
+	clitest.Await(t, "etcd lists its keys", func() bool {
+		var err error
+		kvs, err = rangeOf(c.urls[0], "\x00", "\x00")
+		return err == nil
+	})
+	for _, kv := range kvs {
+		if string(kv.Key) != "loop" {
+			text += fmt.Sprintf("%s = %q, version %d, revisions %s and %s\n", kv.Key, kv.Value, kv.Version, kv.Create, kv.Mod)
 		}
 	}
-	if err := json.Unmarshal(got, &kvs); err != nil {
-		t.Fatal(err)
-	}
-	out := ""
-	for _, kv := range kvs.KVs {
-		if key, _ := base64.StdEncoding.DecodeString(kv.Key); string(key) != "loop" {
-			out += fmt.Sprintf("%s %+v\n", key, kv)
-		}
-	}
-	return out
-}
-
-// A writeLoop measures outages independently of nines. It writes to each node every 20 ms without
-// waiting for earlier writes, because etcd may never respond to a request that it received without a
-// leader.
-type writeLoop struct {
-	mu       sync.Mutex
-	answered []ack
-	took     []time.Duration // response times, sorted once the loop has ended
-	late     time.Duration   // the largest send delay; end adds a typical response time
-	quit     chan struct{}
-	ended    sync.WaitGroup
-}
-
-// An ack is the time at which a node, numbered from 0, acknowledged a write.
-type ack struct {
-	at   time.Time
-	node int
-}
-
-func (c *etcdCluster) ask() *writeLoop {
-	l := &writeLoop{quit: make(chan struct{})}
-	for i, url := range c.urls {
-		l.ended.Go(func() {
-			for last := time.Now(); ; {
-				l.asks(time.Since(last))
-				last = time.Now()
-				l.ended.Go(func() {
-					sent := time.Now()
-					if put(url, "loop", "x") == nil {
-						l.mu.Lock()
-						defer l.mu.Unlock()
-						l.answered = append(l.answered, ack{time.Now(), i})
-						l.took = append(l.took, time.Since(sent))
-					}
-				})
-				select {
-				case <-l.quit:
-					return
-				case <-time.After(writeInterval):
-				}
-			}
-		})
-	}
-	return l
-}
-
-const writeInterval = 20 * time.Millisecond
-
-// asks records how late a write was sent, given the time since the previous one.
-func (l *writeLoop) asks(after time.Duration) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.late = max(l.late, after-writeInterval)
-}
-
-// end stops the loop and sorts its measurements.
-func (l *writeLoop) end() {
-	close(l.quit)
-	l.ended.Wait()
-	slices.SortFunc(l.answered, func(a, b ack) int { return a.at.Compare(b.at) })
-	if n := len(l.took); n > 0 { // use the 75th percentile, because slower writes may have waited for a leader
-		slices.Sort(l.took)
-		l.late += l.took[n*3/4]
-	}
-}
-
-// gaps returns the periods without an acknowledgment from the given nodes (by default, from any node),
-// omitting those below the minimum length.
-func (l *writeLoop) gaps(least time.Duration, of ...int) (all []time.Duration) {
-	var last time.Time
-	for _, a := range l.answered {
-		if len(of) > 0 && !slices.Contains(of, a.node) {
-			continue
-		}
-		if d := a.at.Sub(last); d >= least && !last.IsZero() {
-			all = append(all, d)
-		}
-		last = a.at
-	}
-	return all
-}
-
-// A watchProcess is nines watch running as a child process.
-type watchProcess struct {
-	cmd *exec.Cmd
-	in  io.Writer // its standard input
-	out bytes.Buffer
-	err syncBuffer
-}
-
-type syncBuffer struct {
-	mu   sync.Mutex
-	text bytes.Buffer // not embedded, because its ReadFrom would bypass the lock
-}
-
-func (b *syncBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
-}
-
-func (b *syncBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.String()
-}
-
-func startWatch(t *testing.T, args ...string) *watchProcess {
-	t.Helper()
-	p := &watchProcess{cmd: exec.Command(os.Args[0], append([]string{"watch"}, args...)...)}
-	p.cmd.Stdout, p.cmd.Stderr = &p.out, &p.err
-	in, err := p.cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p.in = in
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = p.cmd.Process.Kill() })
-	for deadline := time.Now().Add(8 * time.Minute); !strings.Contains(p.err.String(), "watching"); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("it does not watch: %s", p.err.String())
-		}
-	}
-	return p
-}
-
-// end stops the watch as Ctrl-C does.
-func (p *watchProcess) end(t *testing.T) {
-	t.Helper()
-	if err := p.cmd.Process.Signal(syscall.SIGINT); err != nil {
-		t.Fatal(err)
-	}
-	if err := p.cmd.Wait(); err != nil && p.cmd.ProcessState.ExitCode() != exit.Invalid { // a busy machine makes the trial invalid
-		t.Errorf("%v: %s", err, p.err.String())
-	}
-}
-
-var writeOutageLine = regexp.MustCompile(`(?m)^\S+  (?:reads and )?writes were down for ([\d.]+) (m?s) ± (\d+) ms`)
-
-// lengths returns the reported length and error bound of each write outage.
-func (p *watchProcess) lengths(t *testing.T) (all, within []time.Duration) {
-	t.Helper()
-	for _, m := range writeOutageLine.FindAllStringSubmatch(p.out.String(), -1) {
-		d, err := time.ParseDuration(m[1] + m[2])
-		ms, _ := strconv.Atoi(m[3])
-		if err != nil {
-			t.Fatal(err)
-		}
-		all, within = append(all, d), append(within, time.Duration(ms)*time.Millisecond)
-	}
-	return all, within
-}
-
-// disagrees describes the gaps that the writeLoop saw and the watch did not report. It returns "" if
-// there are none.
-func (p *watchProcess) disagrees(t *testing.T, saw []time.Duration, late time.Duration) string {
-	t.Helper()
-	lengths, within := p.lengths(t)
-	for _, gap := range saw {
-		slack := 50*time.Millisecond + late // the loop's own resolution
-		if !slices.ContainsFunc(lengths, func(d time.Duration) bool { return (d - gap).Abs() <= slices.Max(within)+slack }) {
-			return fmt.Sprintf("the loop saw %v without an answer, and the lines say:\n%s", gap, p.out.String())
-		}
-	}
-	return ""
+	return text
 }
 
 // loopbackSite places the nodes on the loopback interface.
 func loopbackSite(t *testing.T, nodes ...string) host.Site { return servertest.New(t, nodes...) }
 
-// TestWatchEtcd watches a real cluster through a crash and a rolling upgrade. The reported outages must
-// match an independent writeLoop, and the existing keys must be unchanged.
+// watch starts a watch of the cluster, and waits until it has written enough for a baseline.
+func (c *etcdCluster) watch(t *testing.T) *watchProcess {
+	t.Helper()
+	p := startWatch(t, "etcd", "--endpoints", strings.Join(c.urls, ","))
+	for range 3 {
+		c.awaitProbes(t, c.urls...)
+	}
+	return p
+}
+
+// awaitProbes waits until a read through each of the nodes shows 20 more writes of the watch.
+func (c *etcdCluster) awaitProbes(t *testing.T, urls ...string) {
+	t.Helper()
+	first := -1
+	for _, url := range urls {
+		clitest.Await(t, "the writes of the watch are visible at "+url, func() bool {
+			time.Sleep(writeInterval)
+			kvs, err := rangeOf(url, "nines/", "nines0")
+			writes := 0
+			for _, kv := range kvs {
+				writes += kv.Version
+			}
+			if err == nil && first < 0 {
+				first = writes
+			}
+			return err == nil && writes >= first+20
+		})
+	}
+}
+
+// awaitElection is called right after a fault of the leader. It polls the other nodes until one of them
+// follows a new leader, and returns the period in which the cluster certainly had none.
+func (c *etcdCluster) awaitElection(t *testing.T, old string) knownFault {
+	t.Helper()
+	f := knownFault{name: "the election after the fault of " + old, period: period{time.Now(), time.Now()}}
+	clitest.Await(t, "another node replaces the leader "+old, func() bool {
+		polled, complete := time.Now(), true
+		for i, url := range c.urls {
+			if c.Nodes()[i] == old {
+				continue
+			}
+			var status struct {
+				Header struct {
+					Member string `json:"member_id"`
+				}
+				Leader string
+			}
+			text, err := gateway(url, "/v3/maintenance/status", struct{}{})
+			if err != nil || json.Unmarshal(text, &status) != nil {
+				complete = false
+			} else if status.Leader == status.Header.Member {
+				return true
+			}
+		}
+		if complete {
+			f.to = polled
+		}
+		return false
+	})
+	return f
+}
+
+// wantElection checks that a full outage covers an election, and names the new leader if nines learned of
+// it in time. It returns that outage. The test cannot prolong an election, so this allows for one that was
+// over before nines could observe it.
+func (r *watchRecord) wantElection(t *testing.T, p *watchProcess, f knownFault) []reportedOutage {
+	t.Helper()
+	if r.Changes == nil || *r.Changes == 0 {
+		t.Errorf("no change of leader is recorded in the events %+v, want one after %v", r.events, f.period)
+	}
+	var stalls []period
+	for _, s := range r.Facts.Stalls {
+		stalls = append(stalls, r.between(s.From, s.To))
+	}
+	if observed := r.certainlyDown(t, f).outside(stalls); observed < r.Facts.MinOutage+r.Facts.Probe {
+		t.Logf("%s: nines could observe only %v of it", f.name, observed)
+		return nil
+	}
+	covering := r.wantCovered(t, r.fullOutages(), f)
+	for _, o := range covering {
+		elected := slices.ContainsFunc(r.events, func(e bench.Event) bool {
+			return e.Kind == bench.EventLeader && period{f.to, o.to.Add(100 * time.Millisecond)}.contains(r.at(e.At))
+		})
+		if elected && !strings.Contains(p.out.String(), "; new leader n") {
+			t.Errorf("no live line names a new leader, want one for the outage %v", o)
+		}
+	}
+	return covering
+}
+
+// TestWatchEtcd watches a real cluster through a crash and a rolling upgrade. An outage must cover the
+// election after the crash, and the existing keys must be unchanged.
 func TestWatchEtcd(t *testing.T) {
 	clitest.Slow(t)
 	c := newEtcdCluster(t, loopbackSite)
-	before := c.all(t)
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startWatch(t, "etcd", "--endpoints", strings.Join(c.urls, ","), "--out", dir)
-	l := c.ask()
-	time.Sleep(time.Second)
+	c.crashAndUpgrade(t, c.watch(t), func() {})
+}
 
+// TestAccuracyWatchEtcd checks that the lengths of the outages match an independent writeLoop.
+func TestAccuracyWatchEtcd(t *testing.T) {
+	testenv.Accuracy(t)
+	c := newEtcdCluster(t, loopbackSite)
+	p, loop := c.watch(t), c.startWriteLoop(t)
+	time.Sleep(time.Second)
+	c.crashAndUpgrade(t, p, func() { time.Sleep(time.Second); loop.end() })
+	loop.wantAgreement(t, p)
+	if want := "; new leader n"; !strings.Contains(p.out.String(), want) {
+		t.Errorf("the live lines lack %q", want)
+	}
+}
+
+// crashAndUpgrade crashes the leader, and restarts every node. It then calls recovered, ends the watch, and
+// checks the results.
+func (c *etcdCluster) crashAndUpgrade(t *testing.T, p *watchProcess, recovered func()) {
 	leader := c.leader(t)
 	if err := c.Crash(leader); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(3 * time.Second)
+	election := c.awaitElection(t, leader)
+	c.awaitProbes(t, c.urls[(slices.Index(c.Nodes(), leader)+1)%len(c.urls)])
 	if err := c.Restart(t.Context(), leader); err != nil {
 		t.Fatal(err)
 	}
@@ -331,17 +268,13 @@ func TestWatchEtcd(t *testing.T) {
 		}
 	}
 	c.leader(t)
-	time.Sleep(time.Second)
-	l.end()
-	saw := l.gaps(400 * time.Millisecond)
-	p.end(t)
-	if wrong := p.disagrees(t, saw, l.late); wrong != "" {
-		t.Error(wrong)
-	}
-	if len(saw) == 0 || !strings.Contains(p.out.String(), "; new leader n") {
-		t.Errorf("the loop saw %v, the lines say:\n%s", saw, p.out.String())
-	}
-	if after := c.all(t); after != before {
-		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+	c.awaitProbes(t, c.urls...)
+	recovered()
+	r := p.end(t)
+
+	r.wantElection(t, p, election)
+	r.wantOnlyRealOutages(t, r.outages(t))
+	if after := c.all(t); after != c.existing {
+		t.Errorf("the keys after the watch:\n%s\nwant those before it:\n%s", after, c.existing)
 	}
 }

@@ -1,103 +1,151 @@
 package main
 
 import (
-	"encoding/csv"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 )
 
-// A flakyServer is an HTTP server that fails for a period, timed from its first request.
+// A flakyServer is an HTTP server that responds with status 503 while the test says so.
 type flakyServer struct {
-	after, lasts time.Duration
-	first        atomic.Int64
+	*httptest.Server
+	down     atomic.Bool
+	requests atomic.Int64
 }
 
-func (s *flakyServer) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
-	now := time.Now().UnixNano()
-	s.first.CompareAndSwap(0, now)
-	if since := time.Duration(now - s.first.Load()); since > s.after && since < s.after+s.lasts {
-		w.WriteHeader(http.StatusServiceUnavailable)
-	}
+// newFlakyServer starts a server. While it is up, respond returns the status of the nth request. If respond
+// is nil, the status is 200.
+func newFlakyServer(t *testing.T, respond func(n int64) (status int)) *flakyServer {
+	s := new(flakyServer)
+	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if n := s.requests.Add(1); s.down.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		} else if respond != nil {
+			w.WriteHeader(respond(n))
+		}
+	}))
+	t.Cleanup(s.Close)
+	return s
 }
 
-// TestWatchHTTP checks that an outage appears in the output, the CSV file and the report, and breaches
-// the thresholds.
-func TestWatchHTTP(t *testing.T) {
-	s := httptest.NewServer(&flakyServer{after: time.Second, lasts: 700 * time.Millisecond})
-	defer s.Close()
-	dir := filepath.Join(t.TempDir(), "run")
-	out, errs, code := nines(t, "watch", "--http", s.URL, "--for", "3s", "--out", dir, "--fail-on", "longest gap 500ms", "--fail-on", "gaps 5",
-		"--fail-on", "gap_max < 5s", "--threshold", "gap_max < 500ms")
-	listed := strings.Join(strings.Fields(errs), " ") // the gap_max thresholds may be inconclusive on a busy machine
-	if code != exit.Breached || !strings.Contains(listed, "FAIL --fail-on 'longest gap 500ms'") || !strings.Contains(listed, "PASS --fail-on 'gaps 5'") ||
-		!regexp.MustCompile(`(PASS|INCONCLUSIVE) --fail-on 'gap_max < 5s'`).MatchString(listed) || !regexp.MustCompile(`(FAIL|INCONCLUSIVE) gap_max < 500ms`).MatchString(listed) {
-		t.Errorf("exit code %d: %s", code, errs)
-	}
-	line := regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d{3}  ` + s.URL + ` was down for (\d+) ms ± \d+ ms: status 503$`)
-	if !line.MatchString(out) {
-		t.Errorf("no line of the outage in:\n%s", out)
-	}
-	sum, err := analysis.Trial(onlyTrialDir(t, dir), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if sum.Verdict != analysis.VerdictNA || sum.Gaps.Max < 600 || sum.Gaps.Max > 1000 || sum.Counts.Due < 200 {
-		t.Errorf("verdict %s, longest gap %v ms, %d questions", sum.Verdict, sum.Gaps.Max, sum.Counts.Due)
-	}
-	f, err := os.Open(filepath.Join(dir, watcher.OutagesFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	if rows, err := project.ReadCSV(watcher.OutagesFile, f); err != nil || rows[0].Fault != watcher.Unmarked || rows[0].Outage < 0.6 {
-		t.Errorf("%+v, %v", rows, err)
-	}
-}
-
-// onlyTrialDir returns the directory of a run's only trial.
-func onlyTrialDir(t *testing.T, dir string) string {
+// awaitRequests waits for n more requests.
+func (s *flakyServer) awaitRequests(t *testing.T, n int64) {
 	t.Helper()
-	found, err := resultdir.LocateTrial(dir, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return found
+	want := s.requests.Load() + n
+	clitest.Await(t, fmt.Sprintf("the server has got %d requests", want), func() bool { return s.requests.Load() >= want })
 }
 
-// TestWatchUntilOutage checks that --until-outage stops after the first outage.
-func TestWatchUntilOutage(t *testing.T) {
-	s := httptest.NewServer(&flakyServer{after: 300 * time.Millisecond, lasts: 400 * time.Millisecond})
-	defer s.Close()
-	dir := filepath.Join(t.TempDir(), "run")
-	began := time.Now()
-	if _, errs, code := nines(t, "watch", "--http", s.URL, "--for", "1m", "--until-outage", "--out", dir); code != exit.OK && code != exit.Invalid {
-		t.Errorf("exit code %d: %s", code, errs)
+func (s *flakyServer) outage(hold time.Duration) knownFault {
+	return knownFault{name: "status 503", hold: hold, begin: func() { s.down.Store(true) }, end: func() { s.down.Store(false) }}
+}
+
+func TestWatchHTTP(t *testing.T) {
+	t.Parallel()
+	watchHTTP(t, "gaps 1000", "gap_max < 10m")
+}
+
+func TestAccuracyWatchHTTP(t *testing.T) {
+	testenv.Accuracy(t)
+	r := watchHTTP(t, "gaps 5", "gap_max < 5s")
+	if got := r.outages(t); r.Gaps.Max > 1000 || got[0].length() < 600*time.Millisecond {
+		t.Errorf("outages %v, want the first and the longest to last 600 to 1000 ms for a fault of 700 ms", got)
 	}
-	if took := time.Since(began); took > 30*time.Second {
-		t.Errorf("it took %v", took)
+}
+
+// watchHTTP checks that an outage appears in the output, the CSV file and the report, and breaches the
+// thresholds below its length. The two given thresholds must hold.
+func watchHTTP(t *testing.T, maxGaps, maxLength string) *watchRecord {
+	s := newFlakyServer(t, nil)
+	p := startWatch(t, "--http", s.URL, "--fail-on", "longest gap 500ms", "--fail-on", maxGaps, "--fail-on", maxLength, "--threshold", "gap_max < 500ms")
+	s.awaitRequests(t, 100)
+	f := p.inject(t, s.outage(700*time.Millisecond))
+	s.awaitRequests(t, 100)
+	if code := p.interrupt(t); code != exit.Breached {
+		t.Errorf("exit code %d, want %d", code, exit.Breached)
 	}
-	f, err := os.Open(filepath.Join(dir, watcher.OutagesFile))
+	listed := strings.Join(strings.Fields(p.err.String()), " ")
+	for _, want := range []string{ // the gap_max thresholds are inconclusive if a busy machine affects that metric
+		`FAIL --fail-on 'longest gap 500ms'`, `PASS --fail-on '` + maxGaps + `'`, `(PASS|INCONCLUSIVE) --fail-on '` + maxLength + `'`, `(FAIL|INCONCLUSIVE) gap_max < 500ms`,
+	} {
+		if !regexp.MustCompile(want).MatchString(listed) {
+			t.Errorf("the verdicts of the thresholds lack %s", want)
+		}
+	}
+	if want := regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d{3}  ` + s.URL + ` was down for [\d.]+ m?s ± \d+ ms: status 503$`); !want.MatchString(p.out.String()) {
+		t.Errorf("no live line matches %s", want)
+	}
+	r := readWatch(t, p.dir)
+	noise.Only(t, &r.Summary)
+	if r.Verdict != analysis.VerdictNA || r.Gaps.Max < 600 || r.Counts.Due < 200 {
+		t.Errorf("verdict %s, longest gap %v ms, %d probes; want %s, at least 600 ms and at least 200", r.Verdict, r.Gaps.Max, r.Counts.Due, analysis.VerdictNA)
+	}
+	for _, got := range [][]reportedOutage{r.outages(t), r.fullOutages()} {
+		r.wantCovered(t, got, f)
+		r.wantOnlyRealOutages(t, got)
+	}
+	file, err := os.Open(filepath.Join(p.dir, watcher.OutagesFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
-	if rows, err := csv.NewReader(f).ReadAll(); err != nil || len(rows) != 2 {
-		t.Errorf("%v, %v", rows, err)
+	defer file.Close()
+	rows, err := project.ReadCSV(watcher.OutagesFile, file)
+	found := false
+	for _, row := range rows {
+		found = found || row.Fault == watcher.Unmarked && row.Outage >= 0.6
 	}
+	if err != nil || !found {
+		t.Fatalf("nines project reads %+v, %v; want an episode %q of at least 0.6 s", rows, err, watcher.Unmarked)
+	}
+	return r
+}
+
+func TestWatchUntilOutage(t *testing.T) {
+	t.Parallel()
+	watchUntilOutage(t)
+}
+
+func TestAccuracyWatchUntilOutage(t *testing.T) {
+	testenv.Accuracy(t)
+	if got := watchUntilOutage(t); len(got) != 1 {
+		t.Errorf("outages %v, want one", got)
+	}
+}
+
+// watchUntilOutage checks that --until-outage stops when the first outage has ended, long before --for.
+func watchUntilOutage(t *testing.T) []reportedOutage {
+	s := newFlakyServer(t, nil)
+	p := startWatch(t, "--http", s.URL, "--for", "1h", "--until-outage")
+	// A busy machine can cause an outage first, which ends the watch just as well.
+	p.await(t, "the server has got 30 requests", func() bool { return s.requests.Load() >= 30 || p.hasExited() })
+	s.down.Store(true)
+	p.await(t, "nines announces an outage", func() bool { return len(p.lines()) > 0 })
+	time.Sleep(300 * time.Millisecond)
+	s.down.Store(false)
+	clitest.WantCompleted(t, p.dir, p.wait(t), p.output())
+	r := readWatch(t, p.dir)
+	got := r.outages(t)
+	if censored := readCells(t, filepath.Join(p.dir, watcher.OutagesFile), "censored"); !slices.Contains(censored, "false") {
+		t.Errorf("outages %v, censored: %v; want one that ended before the watch did", got, censored)
+	}
+	r.wantOnlyRealOutages(t, got)
+	return got
 }
 
 // TestWatchRefuses checks that invalid flags and secrets on the command line are rejected, without
@@ -108,9 +156,7 @@ func TestWatchRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := filepath.Join(t.TempDir(), "run")
-	gone := httptest.NewServer(nil)
-	closed := gone.Listener.Addr().String()
-	gone.Close()
+	closed := servertest.Free(t)
 	for _, c := range []struct {
 		args []string
 		want string
@@ -141,7 +187,7 @@ func TestWatchRefuses(t *testing.T) {
 	} {
 		out, errs, code := nines(t, append([]string{"watch", "--out", dir}, c.args...)...)
 		if code != exit.Usage || !strings.Contains(errs, c.want) || strings.Contains(out+errs, "secret") {
-			t.Errorf("%v: exit code %d: %s%s; want %q", c.args, code, out, errs, c.want)
+			t.Errorf("%v: exit code %d: %s%s; want %d, %q and no secret", c.args, code, out, errs, exit.Usage, c.want)
 		}
 		if clitest.Exists(dir) {
 			t.Fatalf("%v left a directory", c.args)
@@ -149,55 +195,110 @@ func TestWatchRefuses(t *testing.T) {
 	}
 }
 
-// TestWatchUpDegradedOrDown checks how a watch classifies HTTP services that are not simply up or down.
 func TestWatchUpDegradedOrDown(t *testing.T) {
 	clitest.Slow(t)
-	slow := func(latency time.Duration) func(int64) int {
-		return func(int64) int { time.Sleep(latency); return http.StatusOK }
-	}
-	after := func(n int64, status int) func(int64) int {
-		return func(request int64) int {
-			if request > n {
-				return status
-			}
-			return http.StatusOK
-		}
-	}
-	for _, c := range []struct {
-		name    string
-		respond func(request int64) (status int)
-		args    []string
-		want    string // expected in the output, after collapsing whitespace
-		check   func(*analysis.Summary) bool
-	}{
-		{"slow is up", slow(700 * time.Millisecond), nil, "", func(s *analysis.Summary) bool { return s.SuccessRatio == 1 && s.Gaps.Count == 0 }},
-		{"slower than the deadline", slow(150 * time.Millisecond), []string{"--deadline", "100ms"}, "100% missed the deadline",
-			func(s *analysis.Summary) bool { return s.SuccessRatio == 0 && s.Gaps.Count == 0 }},
-		{"a third fails", func(n int64) int { return []int{200, 200, 502}[max(0, n-10)%3] }, nil, "% failed: status 502", nil},
-		{"a new redirect", after(50, http.StatusFound), nil, "went down: status 302", nil},
-		{"rate limit", after(50, http.StatusTooManyRequests), nil, "lower --rate", nil},
-		{"errors are not latency", after(50, http.StatusServiceUnavailable), nil, "× status 503",
-			func(s *analysis.Summary) bool { return s.Response.Successful.Max < 1000 }},
-	} {
+	for _, c := range imperfectServices {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			var requests atomic.Int64
-			s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(c.respond(requests.Add(1))) }))
-			defer s.Close()
-			dir := filepath.Join(t.TempDir(), "run")
-			out, errs, code := nines(t, append([]string{"watch", "--http", s.URL, "--for", "2s", "--least", "400ms", "--out", dir}, c.args...)...)
-			sum, err := analysis.Trial(onlyTrialDir(t, dir), analysis.Options{})
-			if err != nil || code != exit.OK && code != exit.Invalid || !strings.Contains(strings.Join(strings.Fields(out), " "), c.want) || c.check != nil && !c.check(&sum) {
-				t.Errorf("exit code %d, %v, success ratio %v, want %q:\n%s%s", code, err, sum.SuccessRatio, c.want, out, errs)
+			c.watch(t)
+		})
+	}
+}
+
+func TestAccuracyWatchUpDegradedOrDown(t *testing.T) {
+	testenv.Accuracy(t)
+	for _, c := range imperfectServices {
+		t.Run(c.name, func(t *testing.T) {
+			r, want := c.watch(t), 1.0
+			if c.deadline != "" {
+				want = 0
+			}
+			if c.latency > 0 && (r.Gaps.Count != 0 || float64(r.SuccessRatio) != want) {
+				t.Errorf("outages %v and success ratio %v, want none and %v", r.fullOutages(), r.SuccessRatio, want)
+			}
+			if got := r.Response.Successful; c.latency == 0 && got.Max >= 1000 {
+				t.Errorf("the slowest success took %v ms, want less than 1000", got.Max)
 			}
 		})
 	}
 }
 
-// TestShortWatchIsValid checks that a watch with too few probes for a p99 exits with 0.
+// An imperfectService is an HTTP service that is not simply up or down.
+type imperfectService struct {
+	name     string
+	latency  time.Duration
+	statuses []int  // repeated from the 50th request on; 200 before that
+	deadline string // the value of --deadline
+	live     string // a regular expression that a live line must match
+	summary  string // expected in the final output, after collapsing whitespace
+}
+
+var imperfectServices = []imperfectService{
+	{name: "slow is up", latency: 700 * time.Millisecond},
+	{name: "slower than the deadline", latency: 150 * time.Millisecond, deadline: "100ms", live: "100% missed the deadline"},
+	{name: "a third fails", statuses: []int{200, 200, 502}, live: "% failed: status 502"},
+	{name: "a new redirect", statuses: []int{302}, live: "went down: status 302|stopped responding", summary: ": status 302"},
+	{name: "rate limit", statuses: []int{429}, live: "went down|stopped responding", summary: "lower --rate"},
+	{name: "errors are not latency", statuses: []int{503}, live: "went down|stopped responding", summary: "× status 503"},
+}
+
+// watch checks how a watch classifies the service.
+func (c imperfectService) watch(t *testing.T) *watchRecord {
+	s := newFlakyServer(t, func(n int64) int {
+		if time.Sleep(c.latency); n < 50 || c.statuses == nil {
+			return http.StatusOK
+		}
+		return c.statuses[int(n)%len(c.statuses)]
+	})
+	args := []string{"--http", s.URL, "--least", "400ms"}
+	if c.deadline != "" {
+		args = append(args, "--deadline", c.deadline)
+	}
+	p := startWatch(t, args...)
+	s.awaitRequests(t, 200)
+	live := regexp.MustCompile(c.live)
+	p.await(t, "a live line matches "+c.live, func() bool { return live.MatchString(p.out.String()) })
+	r := p.end(t)
+	if !strings.Contains(strings.Join(strings.Fields(p.out.String()), " "), c.summary) {
+		t.Errorf("the output lacks %q", c.summary)
+	}
+	var slowest time.Duration
+	for _, probe := range r.samples {
+		if succeeded(probe) {
+			slowest = max(slowest, probe.Response())
+		} else if c.latency > 0 && probe.Done <= r.Facts.Duration {
+			t.Fatalf("a probe has the outcome %v after %v, want slow responses to succeed", probe.Outcome, probe.Done-probe.Sent)
+		}
+	}
+	if c.latency == 0 {
+		if got, want := r.Response.Successful, 1000*slowest.Seconds(); got == nil || float64(got.Max) > 1.01*want {
+			t.Fatalf("the latency of successes is %+v, want a maximum of %v ms, which the slowest one took", got, want)
+		}
+		return r
+	}
+	for _, gap := range r.Gaps.List { // a longer gap needs a pause of the whole machine
+		if !gap.Censored && float64(gap.Length) < 2000*c.latency.Seconds() {
+			t.Errorf("an outage of %v ms is reported, want none that the latency of %v explains", gap.Length, c.latency)
+		}
+	}
+	want := r.Counts.OK
+	if c.deadline != "" {
+		want = 0
+	}
+	if r.Counts.OK == 0 || r.Counts.Good != want {
+		t.Errorf("%d of %d successful probes met the deadline, want %d", r.Counts.Good, r.Counts.OK, want)
+	}
+	return r
+}
+
+// TestShortWatchIsValid checks that --for ends a watch, and that too few probes for a p99 do not make it
+// invalid.
 func TestShortWatchIsValid(t *testing.T) {
 	t.Parallel()
-	if out, errs, code := nines(t, "watch", "--exec", "true", "--rate", "2", "--for", "1s", "--fail-on", "longest gap 5s", "--out", filepath.Join(t.TempDir(), "run")); code != exit.OK {
-		t.Errorf("exit code %d:\n%s%s", code, out, errs)
+	dir := filepath.Join(t.TempDir(), "run")
+	out, errs, code := nines(t, "watch", "--exec", "true", "--rate", "2", "--for", "1s", "--fail-on", "longest gap 5s", "--out", dir)
+	clitest.WantCompleted(t, dir, code, out+errs)
+	if r := readWatch(t, dir); r.Facts.Duration < 900*time.Millisecond || r.Counts.Due == 0 {
+		t.Errorf("%d probes in %v, want at least one in about a second or more", r.Counts.Due, r.Facts.Duration)
 	}
 }

@@ -4,51 +4,56 @@ package main
 
 import (
 	"fmt"
-	"net"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"nines/adapters/server/servertest"
+	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/testenv"
+	"nines/results"
 )
 
 // TestWatchLost promotes a replica while clients keep writing to the old master, which then becomes a
-// replica. Those writes must be counted as lost.
+// replica. Each write has its own key, so the lost writes are the keys that only the old master had.
 func TestWatchLost(t *testing.T) {
 	clitest.Slow(t)
-	path := testenv.Program(t, "redis-server")
-	var ports [2]string
-	for i := range ports {
-		at := servertest.Free(t)
-		_, ports[i], _ = net.SplitHostPort(at)
-		servertest.Serve(t, at, path, "--bind", "127.0.0.1", "--port", ports[i], "--save", "", "--repl-diskless-sync-delay", "0")
+	old := standaloneRedis(t, "--save", "", "--repl-diskless-sync-delay", "0")
+	promoted := standaloneRedis(t, "--save", "", "--repl-diskless-sync-delay", "0", "--replicaof", "127.0.0.1", old.port)
+	promoted.await(t, "master_link_status:up", "info", "replication")
+	p := startWatch(t, "redis", "--lost", "--endpoints", old.address+","+promoted.address)
+	keys := func(s *standalone) []string { return strings.Fields(s.do(t, "keys", "*")) }
+	notPromoted := func(all []string) int {
+		kept := keys(promoted)
+		return len(slices.DeleteFunc(all, func(key string) bool { return !strings.HasPrefix(key, "nines/") || slices.Contains(kept, key) }))
 	}
-	follow := func(port string, whom ...string) {
-		if out, err := exec.CommandContext(t.Context(), "redis-cli", append([]string{"-p", port, "replicaof"}, whom...)...).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		time.Sleep(2 * time.Second)
+	p.await(t, "30 writes are replicated", func() bool { return len(keys(promoted)) >= 30 })
+	promoted.do(t, "replicaof", "no", "one")
+	p.await(t, "30 writes are only on the old master", func() bool { return notPromoted(keys(old)) >= 30 })
+
+	// The transaction lists the old master's keys at the instant at which it stops accepting writes.
+	demote := exec.CommandContext(t.Context(), old.cli[0], old.cli[1:]...)
+	demote.Stdin = strings.NewReader("multi\nkeys *\nreplicaof 127.0.0.1 " + promoted.port + "\nexec\n")
+	last, err := demote.CombinedOutput()
+	if err != nil {
+		t.Fatalf("demote the old master: %v: %s", err, last)
 	}
-	follow(ports[1], "127.0.0.1", ports[0])
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startWatch(t, "redis", "--lost", "--endpoints", "127.0.0.1:"+ports[0]+",127.0.0.1:"+ports[1], "--out", dir)
-	time.Sleep(time.Second)
-	follow(ports[1], "no", "one")
-	follow(ports[0], "127.0.0.1", ports[1])
-	p.end(t)
-	// The old master receives 25 writes per second.
-	lost := readColumn(t, filepath.Join(dir, "summary.csv"), "writes_lost")[0]
-	if lost < 30 || lost > 80 {
-		t.Errorf("%v writes were lost, want about 50", lost)
+	old.await(t, "master_link_status:up", "info", "replication")
+	want, before := notPromoted(strings.Fields(string(last))), len(keys(promoted))
+	p.await(t, "the new master gets 30 more writes", func() bool { return len(keys(promoted)) >= before+30 })
+	r := p.end(t)
+
+	// A write that was applied without an acknowledgment is not lost. Normally there is none.
+	unknown := len(slices.DeleteFunc(r.probes(bench.Write, r.whole()), func(s bench.Sample) bool { return s.Outcome != bench.Unknown }))
+	lost := int(readColumn(t, filepath.Join(p.dir, results.SummaryFile), "writes_lost")[0])
+	if lost > want || lost < want-unknown {
+		t.Errorf("%d lost writes are reported, want the %d keys that only the old master had (%d writes have an unknown outcome)", lost, want, unknown)
 	}
-	if out := p.out.String(); !strings.Contains(out, fmt.Sprintf("redis lost %v of ", lost)) {
-		t.Errorf("the summary does not show %v lost writes:\n%s", lost, out)
+	if text := fmt.Sprintf("redis lost %d of ", lost); !strings.Contains(p.out.String(), text) {
+		t.Errorf("the summary lacks %q", text)
 	}
-	if out, err := exec.CommandContext(t.Context(), "redis-cli", "-p", ports[1], "dbsize").Output(); err != nil || string(out) != "0\n" {
-		t.Errorf("keys are left: %s%v", out, err)
+	if left := keys(promoted); len(left) > 0 {
+		t.Errorf("keys %v are left, want none", left)
 	}
 }

@@ -5,16 +5,15 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/adapters/server/servertest"
+	"nines/bench"
 	"nines/chaos"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/watcher"
@@ -22,78 +21,104 @@ import (
 )
 
 // TestWatchCut isolates the leader of a real cluster from its peers, while clients can reach all nodes.
-// The reported outages of the cluster and of that node must match an independent writeLoop.
+// The outage of the cluster must cover the election, and the outage of that node the whole partition.
 func TestWatchCut(t *testing.T) {
 	clitest.Slow(t)
+	inSandbox(t, func() {
+		c := newEtcdCluster(t, servertest.Sandbox)
+		c.partitionLeader(t, c.watch(t), 0, func() {})
+	})
+}
+
+// TestAccuracyWatchCut checks that the lengths of both outages match an independent writeLoop, in each of
+// five partitions.
+func TestAccuracyWatchCut(t *testing.T) {
+	testenv.Accuracy(t)
+	inSandbox(t, func() {
+		c := newEtcdCluster(t, servertest.Sandbox)
+		for i := range 5 {
+			t.Run(fmt.Sprint("partition ", i+1), func(t *testing.T) {
+				p, loop := c.watch(t), c.startWriteLoop(t)
+				time.Sleep(time.Second)
+				leader := c.partitionLeader(t, p, 6*time.Second, func() { time.Sleep(2 * time.Second); loop.end() })
+				loop.wantAgreement(t, p)
+
+				own := loop.gaps(slices.Index(c.Nodes(), leader))
+				if len(own) == 0 || slices.Max(own) < 5*time.Second {
+					t.Fatalf("the independent client saw the gaps %v on the isolated %s, want one of at least 5 s", own, leader)
+				}
+				var longest time.Duration
+				for _, l := range p.allLines() {
+					if l.what == leader {
+						longest = max(longest, l.length())
+					}
+				}
+				const reads = 300 * time.Millisecond // the loop only writes, and reads are served again a little earlier
+				if (longest - slices.Max(own)).Abs() > reads+loop.late {
+					t.Errorf("%s is reported as down for %v, want the independent client's %v ± %v", leader, longest, slices.Max(own), reads+loop.late)
+				}
+			})
+		}
+	})
+}
+
+// inSandbox runs the current test again in namespaces of its own, and calls body there.
+func inSandbox(t *testing.T, body func()) {
+	t.Helper()
 	testenv.Program(t, "etcd")
-	var says bytes.Buffer
-	code, inside, err := servertest.Enter([]string{os.Args[0], "-test.run=^TestWatchCut$", "-test.v"}, &says, &says)
+	var out bytes.Buffer
+	code, inside, err := servertest.Enter([]string{os.Args[0], "-test.run=^" + t.Name() + "$"}, &out, &out)
 	switch {
 	case err != nil:
 		testenv.Require(t, err)
 	case inside:
-		watchCut(t)
+		body()
 	case code != 0:
-		t.Errorf("in the sandbox: %s", says.String())
+		t.Errorf("the test failed in the sandbox:\n%s", out.String())
 	}
 }
 
-func watchCut(t *testing.T) {
-	c := newEtcdCluster(t, servertest.Sandbox)
-	// On a busy machine a spurious election can spoil one measurement, so fail only if most of them
-	// disagree.
-	const cuts = 5
-	var wrong []string
-	for range cuts {
-		if w := cutOnce(t, c); w != "" {
-			wrong = append(wrong, w)
-		}
-	}
-	if len(wrong) > cuts/2 {
-		t.Errorf("the watch disagreed with the independent loop in %d of %d partitions:\n%s", len(wrong), cuts, strings.Join(wrong, "\n"))
-	}
-}
-
-// cutOnce injects one partition and describes any mismatch in the reported outages. It returns "" if
-// there is none.
-func cutOnce(t *testing.T, c *etcdCluster) string {
-	t.Helper()
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startWatch(t, "etcd", "--endpoints", strings.Join(c.urls, ","), "--out", dir)
-	l := c.ask()
-	time.Sleep(time.Second)
+// partitionLeader isolates the leader until the other nodes serve again, and for at least hold. After the
+// recovery it calls recovered, ends the watch, and checks the results. It returns the isolated node.
+func (c *etcdCluster) partitionLeader(t *testing.T, p *watchProcess, hold time.Duration, recovered func()) string {
+	const mark = "isolate(leader)"
+	p.mark(t, mark)
 	leader := c.leader(t)
-	if _, err := io.WriteString(p.in, "isolate(leader)\n"); err != nil {
-		t.Fatal(err)
-	}
+	node := slices.Index(c.Nodes(), leader)
 	heal := c.cut(t, leader)
-	time.Sleep(6 * time.Second)
+	isolated := knownFault{name: "the isolation of " + leader, silent: true, period: period{from: time.Now()}}
+	election := c.awaitElection(t, leader)
+	others := slices.Delete(slices.Clone(c.urls), node, node+1)
+	c.awaitProbes(t, others...)
+	time.Sleep(max(time.Second, time.Until(isolated.from.Add(hold)))) // so that the node's outage outlasts the cluster's
+	isolated.to = time.Now()
 	heal()
-	// The loop sees an outage only when it has ended, and TCP may take seconds to reconnect.
-	clitest.Await(t, "every node accepts writes again", func() bool {
-		return !slices.ContainsFunc(c.urls, func(url string) bool { return put(url, "loop", "x") != nil })
+	p.await(t, "nines reports the end of the outage of "+leader, func() bool {
+		return slices.ContainsFunc(p.allLines(), func(l outageLine) bool { return !l.began && l.to.Add(l.rounding+clockError).After(isolated.to) })
 	})
-	time.Sleep(2 * time.Second)
-	l.end()
-	p.end(t)
-	if csv, err := os.ReadFile(filepath.Join(dir, watcher.OutagesFile)); err != nil || !regexp.MustCompile(`\nisolate\(leader\),[\d.]*[1-9]`).Match(csv) {
-		t.Errorf("no outage after the mark in:\n%s%v", csv, err)
+	c.awaitProbes(t, c.urls...)
+	recovered()
+	r := p.end(t)
+
+	election.silent = true
+	covering := r.wantElection(t, p, election)
+	r.wantOnlyRealOutages(t, r.fullOutages())
+	var marked time.Duration
+	csv := filepath.Join(p.dir, watcher.OutagesFile)
+	if row := slices.Index(readCells(t, csv, "class"), mark); row < 0 {
+		t.Errorf("outages.csv has the classes %q, want %q", readCells(t, csv, "class"), mark)
+	} else if marked = r.outages(t)[row].length(); len(covering) > 0 && marked < covering[0].length()-clockError {
+		t.Errorf("outages.csv has %v of downtime after the annotation, want at least the outage %v", marked, covering[0])
 	}
-	all, own := l.gaps(400*time.Millisecond), l.gaps(400*time.Millisecond, slices.Index(c.Nodes(), leader))
-	if len(all) == 0 || len(own) == 0 || slices.Max(own) < 5*time.Second { // the leader had changed before the partition
-		return fmt.Sprintf("the loop saw %v without an answer, and %s for %v", all, leader, own)
+
+	own := *r
+	own.samples = slices.DeleteFunc(slices.Clone(r.samples), func(s bench.Sample) bool { return int(s.Node) != node })
+	got := r.gaps(leader, &r.ByNode[node].Gaps)
+	own.wantOnlyRealOutages(t, got)
+	if len(own.wantCovered(t, got, isolated)) > 0 && !strings.Contains(p.out.String(), "  "+leader+" was down for ") {
+		t.Errorf("the live lines lack the outage of %s: %v", leader, got)
 	}
-	var longest time.Duration
-	for _, m := range regexp.MustCompile(`(?m)^\S+  `+leader+` was down for ([\d.]+ m?s)`).FindAllStringSubmatch(p.out.String(), -1) {
-		if d, err := time.ParseDuration(strings.ReplaceAll(m[1], " ", "")); err == nil {
-			longest = max(longest, d)
-		}
-	}
-	const reads = 300 * time.Millisecond // the loop only writes, and reads are served again a little earlier
-	if off := (longest - slices.Max(own)).Abs(); off > reads+l.late {
-		return fmt.Sprintf("the loop saw %s for %v without an answer, and was late by up to %v; the lines say:\n%s", leader, slices.Max(own), l.late, p.out.String())
-	}
-	return p.disagrees(t, all, l.late)
+	return leader
 }
 
 // cut isolates a node from its peers until heal is called. Clients can still reach all nodes.

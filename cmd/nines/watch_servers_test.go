@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -56,14 +54,8 @@ func findServer(t *testing.T, name string) string {
 }
 
 func startHTTP(t *testing.T) backend {
-	var demoted atomic.Bool
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if demoted.Load() {
-			w.WriteHeader(http.StatusServiceUnavailable)
-		}
-	}))
-	t.Cleanup(s.Close)
-	return backend{address: s.Listener.Addr().String(), demote: func() { demoted.Store(true) }}
+	s := newFlakyServer(t, nil)
+	return backend{address: s.Listener.Addr().String(), demote: func() { s.down.Store(true) }}
 }
 
 func startEtcd(t *testing.T) backend {
@@ -72,6 +64,7 @@ func startEtcd(t *testing.T) backend {
 		testenv.Program(t, "etcd"), "--name", "n1", "--data-dir", "data", "--unsafe-no-fsync", "--listen-client-urls", "http://"+at, "--advertise-client-urls", "http://"+at,
 		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", "n1="+peer,
 	)
+	clitest.Await(t, "etcd accepts a write", func() bool { return put("http://"+at, "app", "1") == nil })
 	return backend{address: at}
 }
 
@@ -112,7 +105,7 @@ func startZooKeeper(t *testing.T) backend {
 		})
 	}
 	at := site.Places()[0].ClientAt(zookeeper.Port)
-	clitest.Await(t, "ZooKeeper to serve", func() bool {
+	clitest.Await(t, "ZooKeeper serves requests", func() bool {
 		c, err := net.Dial("tcp", at)
 		if err != nil {
 			return false
@@ -155,19 +148,34 @@ func startPostgres(t *testing.T) *postgres {
 	p := &postgres{t, servertest.Free(t), programs.Postgres, filepath.Join(t.TempDir(), "data")}
 	const script = `"$0"/initdb -N -A trust -U postgres -D "$1" && exec "$0"/postgres -F -D "$1" -h 127.0.0.1 -p "$2" -k ''`
 	servertest.Serve(t, p.address, host.AsUser("sh", "-c", script, p.bin, p.data, portOf(p.address))...)
+	p.await("select 1", "1")
 	return p
+}
+
+// await waits until a query in a new session returns want.
+func (p *postgres) await(query, want string) {
+	p.t.Helper()
+	clitest.Await(p.t, fmt.Sprintf("%q returns %q", query, want), func() bool {
+		out, err := exec.Command(filepath.Join(p.bin, "psql"), "-XAt", postgresURL(p.address), "-c", query).Output()
+		if err == nil && strings.TrimSpace(string(out)) == want {
+			return true
+		}
+		time.Sleep(100 * time.Millisecond) // each query starts two processes
+		return false
+	})
 }
 
 func postgresURL(address string) string {
 	return "postgresql://postgres@" + address + "/postgres?sslmode=disable"
 }
 
-// set changes a setting for all sessions.
+// set changes a setting for all sessions, and waits until the server has reloaded it.
 func (p *postgres) set(name, value string) {
 	if err := os.WriteFile(filepath.Join(p.data, "postgresql.auto.conf"), fmt.Appendf(nil, "%s = '%s'\n", name, value), 0o600); err != nil {
 		p.t.Error(err)
 	}
 	p.signal(syscall.SIGHUP)
+	p.await("show "+name, value)
 }
 
 // signal sends a signal to the postmaster.

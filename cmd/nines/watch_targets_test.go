@@ -10,12 +10,12 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
@@ -29,12 +29,12 @@ import (
 func TestWatchHTTPRequests(t *testing.T) {
 	clitest.Slow(t)
 	const want = `PUT shop.example application/json Bearer madeup1 madeup2 madeup3 {"password":"madeup4"}`
-	dir, headers := filepath.Join(t.TempDir(), "run"), filepath.Join(t.TempDir(), "headers")
+	headers := filepath.Join(t.TempDir(), "headers")
 	if err := os.WriteFile(headers, []byte("Host: shop.example\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	args := []string{
-		"watch", "--for", "1s", "--out", dir, "--method", "put", "--header", "Authorization: Bearer madeup1", "--header", "@" + headers,
+		"--method", "put", "--header", "Authorization: Bearer madeup1", "--header", "@" + headers,
 		"--header", "X-Custom: madeup2", "--data", `{"password":"madeup4"}`,
 	}
 	var requests [2]atomic.Int64
@@ -46,15 +46,15 @@ func TestWatchHTTPRequests(t *testing.T) {
 				t.Errorf("got the request %s, want %s", got, want)
 			}
 		}))
-		defer s.Close()
+		t.Cleanup(s.Close)
 		args = append(args, "--http", s.URL+"/?api_key=madeup3")
 	}
-	out, errs, code := nines(t, args...)
-	wantCompleted(t, code, errs)
-	if requests[0].Load() < 10 || requests[1].Load() < 10 || strings.Contains(out+errs, "madeup") {
-		t.Errorf("%d and %d requests:\n%s%s", requests[0].Load(), requests[1].Load(), errs, out)
+	p := startWatch(t, args...)
+	p.await(t, "both targets have got 10 requests", func() bool { return requests[0].Load() >= 10 && requests[1].Load() >= 10 })
+	if p.end(t); strings.Contains(p.output(), "madeup") {
+		t.Error("the output contains a secret")
 	}
-	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+	err := filepath.WalkDir(p.dir, func(path string, _ fs.DirEntry, err error) error {
 		if content, _ := os.ReadFile(path); strings.Contains(string(content), "madeup") {
 			t.Errorf("%s contains a secret", path)
 		}
@@ -79,7 +79,7 @@ func TestPostgreSQLConnectionStrings(t *testing.T) {
 		"host=127.0.0.1 port=" + s.port + " user=app dbname='shop'",
 	} {
 		if _, errs, code := nines(t, "cleanup", "postgres", "--endpoints", endpoints, "--credentials", file); code != exit.OK {
-			t.Errorf("%s: exit code %d: %s", endpoints, code, errs)
+			t.Errorf("%s: exit code %d, want 0: %s", endpoints, code, errs)
 		}
 	}
 	s.do(t, "create publication everything for all tables")
@@ -89,7 +89,7 @@ func TestPostgreSQLConnectionStrings(t *testing.T) {
 	s.do(t, "alter database shop set default_transaction_read_only = on")
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, "run", "steady", "--systems", "postgresql", "--endpoints", s.endpoints, "--read-only", "--duration", "2s", "--repeat", "1", "--out", dir)
-	wantCompleted(t, code, errs)
+	clitest.WantCompleted(t, dir, code, errs, "enough operations")
 	samples, err := results.ReadSamples(filepath.Join(resultdir.TrialPath(dir, "postgresql-1"), results.SamplesFile))
 	if err != nil {
 		t.Fatal(err)
@@ -115,9 +115,9 @@ func TestWatchRedisURL(t *testing.T) {
 	s.await(t, "user=app", "client", "list")
 	awaitCheckpoint(t, dir)
 	code, _ := p.signal(t, syscall.SIGINT)
-	wantCompleted(t, code, p.err.String())
+	clitest.WantCompleted(t, dir, code, p.err.String())
 	if keys, denied := s.do(t, "-n", "3", "keys", "*"), s.do(t, "acl", "log"); keys != "" || denied != "" {
-		t.Errorf("keys left: %s\ndenied commands: %s", keys, denied)
+		t.Errorf("keys %q are left and commands %q were denied, want neither", keys, denied)
 	}
 }
 
@@ -127,8 +127,14 @@ func TestWatchSentinel(t *testing.T) {
 	master := standaloneRedis(t, "--repl-diskless-sync-delay", "0")
 	replica, other := standaloneRedis(t, "--replicaof", "127.0.0.1", master.port), standaloneRedis(t)
 	replica.await(t, "master_link_status:up", "info")
-	_, errs, code := nines(t, replica.watch(t.TempDir(), "--read-only", "--for", "1s")...) // a read-only watch of a replica, as through a reader endpoint
-	wantCompleted(t, code, errs)
+	reader := startWatch(t, "redis", "--endpoints", replica.address, "--read-only") // as through a reader endpoint
+	gets := regexp.MustCompile(`cmdstat_get:calls=\d\d`)
+	reader.await(t, "the replica has served 10 reads", func() bool { return gets.MatchString(replica.do(t, "info", "commandstats")) })
+	if r := reader.end(t); r.Counts.OK == 0 || r.Counts.Rejected > 0 {
+		t.Errorf("a read-only watch of a replica has the outcomes %+v, want successes and no rejections", r.Counts)
+	}
+	// The Sentinel cannot demote the old master, which keeps accepting writes. So only the Sentinel can tell the watch to move.
+	master.do(t, "acl", "setuser", "default", "-replicaof", "-slaveof")
 	config := filepath.Join(t.TempDir(), "sentinel.conf")
 	if err := os.WriteFile(config, fmt.Appendf(nil, "sentinel monitor main 127.0.0.1 %s 1\nsentinel monitor other 127.0.0.1 %s 1\n", master.port, other.port), 0o600); err != nil {
 		t.Fatal(err)
@@ -143,19 +149,17 @@ func TestWatchSentinel(t *testing.T) {
 			t.Errorf("%s: exit code %d: %s; want %q", endpoints, code, errs, want)
 		}
 	}
-	p := startWatch(t, "redis", "--endpoints", "redis://"+s.address+"/0?master_name=main", "--out", dir)
+	p := startWatch(t, "redis", "--endpoints", "redis://"+s.address+"/0?master_name=main")
 	replica.await(t, "nines/", "keys", "*")
 	s.await(t, "OK", "sentinel", "failover", "main")
 	s.await(t, replica.port, "sentinel", "get-master-addr-by-name", "main")
-	// The old master still accepts writes for some seconds, so only the Sentinel can tell the watch to move.
-	time.Sleep(time.Second)
 	replica.do(t, "flushall")
-	time.Sleep(time.Second)
-	if keys := replica.do(t, "keys", "*"); keys == "" {
-		t.Error("the watch does not write to the new master")
+	p.await(t, "the watch writes to the new master", func() bool { return replica.do(t, "keys", "*") != "" })
+	if role := master.do(t, "role"); !strings.HasPrefix(role, "master") {
+		t.Errorf("the old master has the role %q, want it to remain a master in this test", role)
 	}
 	p.end(t)
 	if keys := replica.do(t, "keys", "*") + other.do(t, "keys", "*"); keys != "" {
-		t.Errorf("keys are left: %s", keys)
+		t.Errorf("keys are left, want none: %s", keys)
 	}
 }
