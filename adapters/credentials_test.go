@@ -3,7 +3,6 @@
 package adapters_test
 
 import (
-	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 
 	"nines/adapters"
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/bench"
@@ -55,13 +55,7 @@ func TestSecretProtectsPorts(t *testing.T) {
 				}
 			}()
 			leader := servertest.Leader(t, c.(bench.Inspector), nodes, "") // electing a leader shows that the nodes accept each other's credentials
-			client, err := c.Dial(t.Context(), leader, 1)
-			if err != nil {
-				t.Fatal(err)
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-			defer cancel()
-			if _, err := client.Do(ctx, &bench.Op{Kind: bench.Write, Key: 1, Arg: 7, Size: 100}); err != nil {
+			if _, err := livetest.Definite(t, livetest.Once(t, c))(leader, bench.Op{Kind: bench.Write, Key: 1, Arg: 7}); err != nil {
 				t.Errorf("write with the secret: %v", err)
 			}
 			for _, p := range s.Processes(0, site.Places(), &w) {
@@ -83,7 +77,7 @@ func wantRefusal(t *testing.T, system, address string) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = conn.SetDeadline(time.Now().Add(livetest.Timeout))
 	request, want := "PING\r\nQUIT\r\n", "NOAUTH"
 	switch system {
 	case "nats":
@@ -95,6 +89,6 @@ func wantRefusal(t *testing.T, system, address string) {
 	_, _ = io.WriteString(conn, request) // only the response matters
 	response, err := io.ReadAll(conn)
 	if got := fmt.Sprint(string(response), err); !strings.Contains(got, want) {
-		t.Errorf("%s answers a client without credentials with %q, want %q", address, got, want)
+		t.Errorf("%s responds to a client without credentials with %q, want %q", address, got, want)
 	}
 }

@@ -31,7 +31,7 @@ func runWithFault(t *testing.T, duration, fault string, beside func([]host.Place
 		}
 		return c, err
 	})
-	noise.Only(t, &s)
+	noise.Only(t, &s, analysis.GateEnough) // the load is too light for a p99
 	if s.Verdict != analysis.VerdictOK {
 		t.Errorf("the verdict is %s, want %s: %+v", s.Verdict, analysis.VerdictOK, s.Checks)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/patroni/patroniclient"
@@ -33,14 +34,20 @@ func dump(t *testing.T, programs, address string) string {
 }
 
 // An existing PostgreSQL cluster serves the clients of every node, also after a switchover, and its data
-// is unchanged afterwards.
+// is unchanged afterwards. Patroni is slow to start, so the test also covers asynchronous replication and
+// the route hosts. It cannot be parallel, because a process has one sandbox network.
 func TestExistingCluster(t *testing.T) {
-	cfg := config(t, route.Nodes)
+	cfg := config(t, route.Hosts)
+	cfg.Replication = patroni.Asynchronous
 	places := servertest.Sandbox(t, "n1", "n2", "n3")
 	theirs := startAt(t, places, cfg)
+	wantStandbysStreaming(t, places) // otherwise an early crash would lose all writes
 	old := servertest.Leader(t, theirs, theirs.Nodes(), "")
 	site := servertest.There(t, places, patroni.Port)
 	at := func(node string) string { return places.Places()[slices.Index(theirs.Nodes(), node)].Client }
+	if _, err := livetest.Definite(t, livetest.Once(t, theirs.Front()))(old, bench.Op{Kind: bench.Write, Key: 7, Arg: 70}); err != nil {
+		t.Fatalf("a write of the application: %v", err)
+	}
 	before := dump(t, cfg.Postgres, at(old))
 
 	get := func(name string) string {
@@ -51,18 +58,9 @@ func TestExistingCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ask := func(node string, op bench.Op) (bench.Reply, error) {
-		c, err := joined.Dial(t.Context(), node, 1)
-		if err != nil {
-			return bench.Reply{}, err
-		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		return c.Do(ctx, &op)
-	}
-	if got := servertest.Leader(t, joined.(bench.Inspector), site.Names(), ""); got != old {
-		t.Errorf("%s leads, and the nodes say %s", old, got)
-	}
+	once := livetest.Once(t, joined)
+	ask := livetest.Definite(t, once)
+	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
 	servertest.Transactions(t, site.Names(), ask) // creates the table
 	servertest.Registers(t, site.Names(), ask)
 	servertest.Replicas(t, joined.(*server.Running), site.Names(), 3, 5)
@@ -70,11 +68,16 @@ func TestExistingCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	next := servertest.Leader(t, joined.(bench.Inspector), site.Names(), old)
+	livetest.AwaitRejection(t, once, old)
 	for _, n := range site.Names() {
-		if _, err := ask(n, bench.Op{Kind: bench.Write, Key: 9, Arg: 9, Size: 8}); (err == nil) != (n != old) {
-			t.Errorf("%s, after %s has followed %s: %v", n, next, old, err)
+		if n == old {
+			continue
+		}
+		if _, err := ask(n, bench.Op{Kind: bench.Write, Key: 9, Arg: 9}); err != nil {
+			t.Errorf("a write through %s, after %s replaced %s as the primary: %v", n, next, old, err)
 		}
 	}
+	wantApplicationServed(t, theirs, next, 70)
 	if !strings.Contains(dump(t, cfg.Postgres, at(next)), "nines_test") {
 		t.Error("no table was created, so the cleanup check would prove nothing")
 	}

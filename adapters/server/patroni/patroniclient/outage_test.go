@@ -8,12 +8,16 @@ import (
 	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/adapters/server/servertest"
+	"nines/analysis"
 	"nines/bench"
+	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 )
 
 // An independent measurement with psql agrees with the trial's, within the resolution of both. The
 // primary is stopped gracefully.
-func TestOutageAsPsqlSeesIt(t *testing.T) {
+func TestAccuracyOutageAsPsqlSeesIt(t *testing.T) {
+	testenv.Accuracy(t)
 	cfg := config(t, route.Hosts)
 	var script *servertest.Outsider
 	text := "{systems: [patroni], duration: 20s, load: {rate: 20}, probes: {rate: 20}, workload: {name: ycsb-a, keys: 20}, faults: [{at: 4s, for: 10s, fault: stop(leader)}]}"
@@ -30,5 +34,6 @@ func TestOutageAsPsqlSeesIt(t *testing.T) {
 		script = servertest.Time(t, "../outage.sh", args...)
 		return c, nil
 	})
+	noise.Only(t, &s, analysis.GateEnough) // the load is too light for a p99
 	script.Agrees(t, s, 0)
 }

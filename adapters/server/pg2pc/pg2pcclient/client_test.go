@@ -3,9 +3,12 @@ package pg2pcclient_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,6 +16,7 @@ import (
 
 	"nines/adapters/commit"
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/pg2pc"
@@ -91,31 +95,26 @@ func keysOf(nodes int) []uint64 {
 	return keys
 }
 
-func do(t *testing.T, c *server.Cluster, node string, op bench.Op) (bench.Reply, error) {
-	t.Helper()
-	s, err := c.Dial(t.Context(), node, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	op.Size = 8
-	return s.Do(ctx, &op)
+// The subtests share one cluster.
+func TestCluster(t *testing.T) {
+	c, doubts := start(t)
+	t.Run("transactions", func(t *testing.T) { testTransactions(t, c) })
+	t.Run("in doubt", func(t *testing.T) { testInDoubt(t, c, doubts) })
 }
 
-// Cross-shard transactions are atomic, and a single register behaves as the checkers expect through
-// every node.
-func TestTransactions(t *testing.T) {
-	c, _ := start(t)
-	servertest.Registers(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return do(t, c, node, op) })
+// testTransactions checks that cross-shard transactions are atomic, and that a single register behaves as
+// the checkers expect through every node.
+func testTransactions(t *testing.T, c *server.Cluster) {
+	ask := livetest.Definite(t, livetest.Once(t, c))
+	servertest.Registers(t, c.Nodes(), ask)
 	keys := keysOf(3)
 	move := func(from, to int, sum int64) error {
 		txn := &bench.Txn{Micros: []bench.Micro{{Kind: bench.Add, Key: keys[from], Arg: uint64(-sum)}, {Kind: bench.Add, Key: keys[to], Arg: uint64(sum)}}}
-		_, err := do(t, c, "n1", bench.Op{Kind: bench.Transact, Arg: 99, Txn: txn})
+		_, err := ask("n1", bench.Op{Kind: bench.Transact, Arg: 99, Txn: txn})
 		return err
 	}
 	for _, k := range keys {
-		if _, err := do(t, c, "n2", bench.Op{Kind: bench.Write, Key: k, Arg: 100}); err != nil {
+		if _, err := ask("n2", bench.Op{Kind: bench.Write, Key: k, Arg: 100}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -123,59 +122,96 @@ func TestTransactions(t *testing.T) {
 		t.Error(err)
 	}
 	if err := move(0, 1, 71); !errors.Is(err, bench.ErrAborted) {
-		t.Errorf("an overdraft: %v", err)
+		t.Errorf("an overdraft: got %v, want an abort", err)
 	}
 	for i, want := range []uint64{70, 0, 230} {
-		if got, err := do(t, c, "n3", bench.Op{Kind: bench.Read, Key: keys[i]}); err != nil || got.Value != want {
+		if got, err := ask("n3", bench.Op{Kind: bench.Read, Key: keys[i]}); err != nil || got.Value != want {
 			t.Errorf("account %d has %d, %v; want %d", i, got.Value, err, want)
 		}
 	}
 }
 
-// A coordinator crash leaves transactions in doubt until it restarts. Then all are resolved, and the
-// total balance is unchanged.
-func TestInDoubt(t *testing.T) {
-	c, doubts := start(t)
+// inDoubt returns the number of prepared transactions on n2 and n3, according to status requests that
+// were sent after the call.
+func inDoubt(t *testing.T, c *server.Cluster) (n int) {
+	t.Helper()
+	time.Sleep(server.Age) // earlier statuses expire
+	livetest.Await(t, "the participants' status", func() error {
+		a, b := c.Status("n2"), c.Status("n3")
+		if n = a.InDoubt + b.InDoubt; !a.Up || !b.Up {
+			return fmt.Errorf("got %+v and %+v, want both up", a, b)
+		}
+		return nil
+	})
+	return n
+}
+
+// crashUnderLoad crashes n1 while it coordinates transfers between two keys on other nodes.
+func crashUnderLoad(t *testing.T, c *server.Cluster, from, to uint64) {
+	t.Helper()
+	ctx, stop := context.WithCancel(t.Context())
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	defer stop()
+	var committed atomic.Int64
+	for i := range uint64(8) {
+		clients.Go(func() {
+			s, err := c.Dial(ctx, "n1", i)
+			for n := uint64(1); err == nil && ctx.Err() == nil; n++ {
+				txn := &bench.Txn{Micros: []bench.Micro{{Kind: bench.Add, Key: from, Arg: ^uint64(0)}, {Kind: bench.Add, Key: to, Arg: 1}}}
+				if _, err := s.Do(ctx, &bench.Op{Kind: bench.Transact, Arg: n<<8 | i, Txn: txn, Size: 8}); err == nil {
+					committed.Add(1)
+				} else {
+					time.Sleep(10 * time.Millisecond)
+				}
+			}
+		})
+	}
+	livetest.Await(t, "transactions to commit", func() error {
+		if n := committed.Load(); n < 5 {
+			return fmt.Errorf("%d have committed, want 5", n)
+		}
+		return nil
+	})
+	if err := c.Crash("n1"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// testInDoubt checks that a coordinator crash leaves transactions in doubt until it restarts. Then all are
+// resolved, and the total balance is unchanged.
+func testInDoubt(t *testing.T, c *server.Cluster, doubts func() []bench.Event) {
+	ask := livetest.Definite(t, livetest.Once(t, c))
 	keys := keysOf(3)
 	for _, k := range keys {
-		if _, err := do(t, c, "n2", bench.Op{Kind: bench.Write, Key: k, Arg: 1_000_000}); err != nil {
+		if _, err := ask("n2", bench.Op{Kind: bench.Write, Key: k, Arg: 1_000_000}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for round := 0; len(doubts()) == 0; round++ { // a crash may fall between two transactions
-		if round == 20 {
-			t.Fatal("no participant was ever in doubt")
+	// A crash may fall between two transactions. The checks after the loop cover all crashes.
+	const maxCrashes = 40
+	var earlier int // the number of events before the last restart
+	for crashes, blocked := 0, false; !blocked; crashes++ {
+		if crashes == maxCrashes {
+			t.Fatalf("none of %d crashes left a transaction in doubt, want at least one", crashes)
 		}
-		ctx, stop := context.WithCancel(t.Context())
-		var clients sync.WaitGroup
-		for i := range 8 {
-			clients.Go(func() {
-				s, err := c.Dial(ctx, "n1", uint64(i))
-				for n := uint64(1); err == nil && ctx.Err() == nil; n++ {
-					txn := &bench.Txn{Micros: []bench.Micro{{Kind: bench.Add, Key: keys[1], Arg: ^uint64(0)}, {Kind: bench.Add, Key: keys[2], Arg: 1}}}
-					_, err = s.Do(ctx, &bench.Op{Kind: bench.Transact, Arg: n<<8 | uint64(i), Txn: txn, Size: 8})
-				}
-			})
-		}
-		time.Sleep(200 * time.Millisecond) // let transactions run
-		if err := c.Crash("n1"); err != nil {
-			t.Fatal(err)
-		}
-		stop()
-		clients.Wait()
-		time.Sleep(300 * time.Millisecond) // keep the prepared transactions in doubt for a while
+		crashUnderLoad(t, c, keys[1], keys[2])
+		first := inDoubt(t, c) // a participant may still be executing the coordinator's last statement
+		blocked = first > 0 && inDoubt(t, c) == first
+		earlier = len(doubts())
 		if err := c.Restart(t.Context(), "n1"); err != nil {
 			t.Fatal(err)
 		}
-		for deadline := time.Now().Add(30 * time.Second); c.Status("n2").InDoubt+c.Status("n3").InDoubt > 0 || !c.Status("n1").Up; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("still in doubt: %+v, %+v", c.Status("n2"), c.Status("n3"))
-			}
-		}
 	}
+	livetest.Await(t, "the coordinator to resolve its transactions", func() error {
+		if n := inDoubt(t, c); n > 0 {
+			return fmt.Errorf("%d are in doubt, want 0", n)
+		}
+		return nil
+	})
 	sum := uint64(0)
 	for _, k := range keys {
-		got, err := do(t, c, "n2", bench.Op{Kind: bench.Read, Key: k})
+		got, err := ask("n2", bench.Op{Kind: bench.Read, Key: k})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -184,7 +220,8 @@ func TestInDoubt(t *testing.T) {
 	if sum != 3_000_000 {
 		t.Errorf("the accounts have %d together, want 3000000", sum)
 	}
-	if e := doubts()[0]; e.Took < 100*time.Millisecond || e.Locks != 1 || e.Txn == 0 {
-		t.Errorf("%+v", e)
+	events := doubts()[earlier:]
+	if !slices.ContainsFunc(events, func(e bench.Event) bool { return e.Took >= 100*time.Millisecond && e.Locks == 1 && e.Txn != 0 }) {
+		t.Errorf("the in-doubt events are %+v, want one of at least 100 ms with 1 lock and a transaction number", events)
 	}
 }

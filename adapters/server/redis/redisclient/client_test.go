@@ -2,8 +2,8 @@ package redisclient_test
 
 import (
 	"cmp"
-	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
@@ -47,165 +48,131 @@ func startAt(t *testing.T, site host.Site, c redis.Config) (*server.Cluster, err
 	return got.(*server.Cluster), nil
 }
 
-// awaitLeader returns the leader once all running nodes agree on it.
-func awaitLeader(t *testing.T, c *server.Cluster) string {
+// awaitLeader returns the master once every node reports it, except for the node that is down.
+func awaitLeader(t *testing.T, c *server.Cluster, down string) (leader string) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		leads, all := "", true
+	livetest.Await(t, "the Sentinels to agree", func() error {
+		leader = ""
 		for _, n := range c.Nodes() {
-			if s := c.Status(n); s.Up {
-				all = all && s.Leader != "" && (leads == "" || s.Leader == leads)
-				leads = s.Leader
+			if n == down {
+				continue
+			}
+			s := c.Status(n)
+			if leader = cmp.Or(leader, s.Leader); s.Leader != leader || leader == "" || leader == down {
+				return fmt.Errorf("%s reports %+v, want the same master as the others (%q), and not %q", n, s, leader, down)
 			}
 		}
-		if all && leads != "" && c.Status(leads).Up {
-			return leads
-		}
-	}
-	t.Fatal("no leader was elected")
-	return ""
+		return nil
+	})
+	return leader
 }
 
-func do(t *testing.T, c *server.Cluster, node string, op bench.Op) (bench.Reply, error) {
+// never is a value of down-after with which a busy machine causes no failover.
+const never = 10 * time.Minute
+
+// failOver crashes the master of a cluster that was started with [never], and returns the new master. The
+// Sentinels have a short timeout only in between.
+func failOver(t *testing.T, site host.Site, c *server.Cluster, old string) (next string) {
 	t.Helper()
-	cl, err := c.Dial(t.Context(), node, 1)
-	if err != nil {
+	set := func(option string, d time.Duration) {
+		t.Helper()
+		for _, p := range site.Places() {
+			if p.Name == old {
+				continue
+			}
+			s := goredis.NewSentinelClient(&goredis.Options{Addr: p.ClientAt(redis.SentinelPort), ReadTimeout: livetest.Timeout})
+			if err := errors.Join(s.Set(t.Context(), redis.Master, option, fmt.Sprint(d.Milliseconds())).Err(), s.Close()); err != nil {
+				t.Fatalf("set %s on %s: %v", option, p.Name, err)
+			}
+		}
+	}
+	set("failover-timeout", 5*time.Second) // after a split vote, Sentinels would retry only after six minutes
+	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	op.Size = 100
-	return cl.Do(ctx, &op)
+	set("down-after-milliseconds", 2*time.Second)
+	awaitLeader(t, c, old)
+	set("down-after-milliseconds", never)
+	return awaitLeader(t, c, old)
 }
 
 // An application behind HAProxy is served by the master.
 func TestProxied(t *testing.T) {
+	t.Parallel()
 	_, err := route.Find("haproxy")
 	testenv.Require(t, err)
-	c, err := start(t, redis.Config{DownAfter: time.Minute, AppendOnly: redis.Never, Route: route.HAProxy})
+	c, err := start(t, redis.Config{DownAfter: never, AppendOnly: redis.Never, Route: route.HAProxy})
 	if err != nil {
 		t.Fatal(err)
 	}
-	leader := awaitLeader(t, c)
+	leader := awaitLeader(t, c, "")
 	app, err := c.Front().Dial(t.Context(), "n2", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	servertest.Registers(t, c.Nodes(), func(_ string, op bench.Op) (bench.Reply, error) { return app.Do(t.Context(), &op) })
+	servertest.Registers(t, c.Nodes(), livetest.Definite(t, livetest.Through(t, app)))
 	if n := app.(bench.Router).Route().Node; c.Nodes()[n] != leader {
-		t.Errorf("%s has served it, and %s leads", c.Nodes()[n], leader)
-	}
-}
-
-// awaitReplica waits until a write that needs a replica is acknowledged. Replicas must finish a full
-// sync first.
-func awaitReplica(t *testing.T, c *server.Cluster, master string) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		_, err := do(t, c, master, bench.Op{Kind: bench.Write, Key: 1, Arg: 1})
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
+		t.Errorf("the application was served by %s, want the master %s", c.Nodes()[n], leader)
 	}
 }
 
 func TestFailover(t *testing.T) {
+	t.Parallel()
 	for _, program := range []string{"redis-server", "valkey-server"} {
-		t.Run(program+"/registers", func(t *testing.T) { testRegisters(t, program) })
-		t.Run(program+"/crash", func(t *testing.T) { testFailover(t, program) })
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			testFailover(t, program)
+		})
 	}
 }
 
-// startReplicated starts a cluster whose writes wait for a replica, and returns an application's
-// session. It does not fsync, because the disk may stall for longer than the Sentinels wait.
-func startReplicated(t *testing.T, program string, downAfter time.Duration) (*server.Cluster, bench.Client) {
-	t.Helper()
+// testFailover checks that registers behave as the checkers expect on every node. After a crash of the
+// master the clients of every node find the new master, and the old one returns as a replica.
+func testFailover(t *testing.T, program string) {
 	site := servertest.New(t, "n1", "n2", "n3")
-	c, err := startAt(t, site, redis.Config{Binary: program, DownAfter: downAfter, Wait: 1, AppendOnly: redis.Never, Route: route.Hosts})
+	c, err := startAt(t, site, redis.Config{Binary: program, DownAfter: never, Wait: 1, AppendOnly: redis.Never, Route: route.Hosts})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range site.Places() { // after a split vote, Sentinels would retry only after six minutes
-		s := goredis.NewSentinelClient(&goredis.Options{Addr: p.ClientAt(redis.SentinelPort), ReadTimeout: time.Minute})
-		if err := errors.Join(s.Set(t.Context(), redis.Master, "failover-timeout", "5000").Err(), s.Close()); err != nil {
-			t.Fatal(err)
-		}
-	}
-	awaitReplica(t, c, awaitLeader(t, c))
+	old := awaitLeader(t, c, "")
 	app, err := c.Front().Dial(t.Context(), "n1", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c, app
-}
+	byNode, byApp := livetest.Definite(t, livetest.Once(t, c)), livetest.Definite(t, livetest.Through(t, app))
+	servertest.Registers(t, c.Nodes(), byNode, byApp)
+	if _, err := livetest.Once(t, c)("n1", bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
+		t.Errorf("a transaction: got %v, want a rejection", err)
+	}
 
-// testRegisters checks that registers behave as the checkers expect on every node while the master does
-// not change.
-func testRegisters(t *testing.T, program string) {
-	c, app := startReplicated(t, program, time.Minute)
-	byApp := func(_ string, op bench.Op) (bench.Reply, error) { return app.Do(t.Context(), &op) }
-	servertest.Registers(t, c.Nodes(), func(node string, op bench.Op) (bench.Reply, error) { return do(t, c, node, op) }, byApp)
-	if _, err := do(t, c, "n1", bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
-		t.Errorf("a transaction: %v", err)
+	next := failOver(t, site, c, old)
+	if _, err := byApp("", bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
+		t.Errorf("a write of an application that knows all Sentinels: %v", err)
 	}
-}
-
-// testFailover checks that after a crash of the master the clients of every node find the new master,
-// and that the old one returns as a replica.
-func testFailover(t *testing.T, program string) {
-	c, app := startReplicated(t, program, 2*time.Second)
-	old := awaitLeader(t, c)
-	err := c.Crash(old)
-	if err != nil {
-		t.Fatal(err)
-	}
-	next := awaitLeader(t, c)
-	if next == old {
-		t.Fatalf("%s leads, and is down", next)
-	}
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		if _, err = app.Do(t.Context(), &bench.Op{Kind: bench.Write, Key: 8, Arg: 8, Size: 8}); err == nil || time.Now().After(deadline) {
-			break
-		}
-	}
-	if n := app.(bench.Router).Route().Node; err != nil || c.Nodes()[n] != next {
-		t.Errorf("an application that knows all Sentinels: %v, from %s", err, c.Nodes()[n])
+	if n := app.(bench.Router).Route().Node; c.Nodes()[n] != next {
+		t.Errorf("the application was served by %s, want the new master %s", c.Nodes()[n], next)
 	}
 	for _, n := range c.Nodes() {
-		for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-			if _, err = do(t, c, n, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err == nil || time.Now().After(deadline) {
-				break
-			}
-		}
-		if err != nil {
-			t.Errorf("beside %s: %v", n, err)
+		if _, err := byNode(n, bench.Op{Kind: bench.Write, Key: 9, Arg: 9}); err != nil {
+			t.Errorf("a write of a client on %s: %v", n, err)
 		}
 	}
 	if err := c.Restart(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	if next := awaitLeader(t, c); next == old {
-		t.Errorf("%s leads again", old)
+	if got := awaitLeader(t, c, ""); got != next {
+		t.Errorf("after the restart of %s the master is %s, want %s", old, got, next)
 	}
-	// The old master starts empty, and serves that state until its Sentinel has heard from the others.
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		got, err := do(t, c, old, bench.Op{Kind: bench.Read, Key: 1})
-		if got.Value == 1 && err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("what was acknowledged before: %d, %v; want 1", got.Value, err)
-		}
+	if got, err := byNode(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
+		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
 	}
 }
 
 // A server that exits immediately fails the start, although its Sentinel is running.
 func TestWrongSetting(t *testing.T) {
+	t.Parallel()
 	_, err := start(t, redis.Config{DownAfter: time.Second, AppendOnly: "sometimes"})
 	if err == nil || !strings.Contains(err.Error(), "node n1 did not start") {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want an error that says that node n1 did not start", err)
 	}
 }

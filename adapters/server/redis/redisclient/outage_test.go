@@ -10,11 +10,13 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 )
 
 // An independent measurement with redis-cli agrees with the trial's, within the resolution of both. The
 // master crashes and stays down.
-func TestOutageAsRedisCLISeesIt(t *testing.T) {
+func TestAccuracyOutageAsRedisCLISeesIt(t *testing.T) {
+	testenv.Accuracy(t)
 	path := testenv.Program(t, "redis-server")
 	const text = `{systems: [{system: redis, down-after: 2s}], duration: 13s, load: {rate: 50}, probes: {rate: 50, once: on},
 		workload: {name: ycsb-a, keys: 20}, faults: [{at: 3s, for: 9s, fault: crash(leader)}]}`
@@ -37,5 +39,6 @@ func TestOutageAsRedisCLISeesIt(t *testing.T) {
 		script = servertest.Time(t, "../outage.sh", args...)
 		return c, nil
 	})
+	noise.Only(t, &s)
 	script.Agrees(t, s, 2000)
 }
