@@ -4,6 +4,7 @@ package hrtimer_test
 
 import (
 	"runtime"
+	"runtime/pprof"
 	"slices"
 	"sync"
 	"testing"
@@ -26,23 +27,29 @@ func open(t testing.TB) *hrtimer.Timer {
 	return a
 }
 
-// TestWaitPrecision checks that Wait does not return early, and usually returns soon after its time.
-// It needs a free CPU, so it runs with the integration tests that run one at a time.
-func TestWaitPrecision(t *testing.T) {
-	testenv.Integration(t)
+// lateness returns how late each of n waits ended, in ascending order. No wait may end early.
+func lateness(t *testing.T, n int, d time.Duration) (late []time.Duration) {
+	t.Helper()
 	a := open(t)
-	var late []time.Duration
-	for range 200 {
+	for range n {
 		began := time.Now()
-		a.Wait(250 * time.Microsecond)
-		late = append(late, time.Since(began)-250*time.Microsecond)
+		a.Wait(d)
+		late = append(late, time.Since(began)-d)
 	}
-	slices.Sort(late)
-	if late[0] < 0 {
-		t.Errorf("%v early", -late[0])
+	if slices.Sort(late); late[0] < 0 {
+		t.Errorf("a wait took %v, want at least %v", d+late[0], d)
 	}
-	if median := late[100]; median > 700*time.Microsecond { // time.Sleep would be 0.75 ms late
-		t.Errorf("%v late, the median", median)
+	return late
+}
+
+func TestWaitIsNeverEarly(t *testing.T) { lateness(t, 200, 250*time.Microsecond) }
+
+// TestAccuracyWait checks that Wait usually returns soon after its time.
+func TestAccuracyWait(t *testing.T) {
+	testenv.Accuracy(t)
+	const limit = 700 * time.Microsecond // time.Sleep would be 0.75 ms late
+	if median := lateness(t, 200, 250*time.Microsecond)[100]; median > limit {
+		t.Errorf("the median wait ended %v late, want at most %v", median, limit)
 	}
 }
 
@@ -60,14 +67,13 @@ func TestWake(t *testing.T) {
 	began := time.Now()
 	a.Wait(time.Millisecond) // waits in full, because the previous Wait consumed the wake-up
 	if took := time.Since(began); took < time.Millisecond {
-		t.Errorf("it waited for %v", took)
+		t.Errorf("the wait took %v, want at least 1ms", took)
 	}
 }
 
-// TestWaitWhileBusy checks that with all CPUs busy, a wait ends when a goroutine yields, and not only when the
-// runtime next polls the network. Like TestWaitPrecision, it runs alone.
-func TestWaitWhileBusy(t *testing.T) {
-	testenv.Integration(t)
+// whileBusy waits and wakes while goroutines occupy all CPUs. It returns the median lateness of the waits,
+// and the mean time that Wake takes to end a wait.
+func whileBusy(t *testing.T, n int) (medianLate, wakeLatency time.Duration) {
 	stop := make(chan struct{})
 	var busy sync.WaitGroup
 	for range 2 * runtime.GOMAXPROCS(0) {
@@ -82,34 +88,56 @@ func TestWaitWhileBusy(t *testing.T) {
 			}
 		})
 	}
+	defer busy.Wait()
+	defer close(stop)
+	late := lateness(t, n, time.Millisecond)
 	a := open(t)
-	var late []time.Duration
-	for range 100 {
-		began := time.Now()
-		a.Wait(time.Millisecond)
-		late = append(late, time.Since(began)-time.Millisecond)
-	}
-	wakesBegan := time.Now()
-	for range 100 {
-		go a.Wake()
+	var wakers sync.WaitGroup
+	defer wakers.Wait()
+	began := time.Now()
+	for range n {
+		wakers.Go(a.Wake)
 		a.Wait(hrtimer.Forever)
 	}
-	wakeLatency := time.Since(wakesBegan) / 100
-	close(stop)
-	busy.Wait()
-	slices.Sort(late)
-	if median := late[50]; median > 3*time.Millisecond { // with only the timerfd, the median is 9 ms
-		t.Errorf("%v late, the median", median)
+	return late[n/2], time.Since(began) / time.Duration(n)
+}
+
+// With all CPUs busy, no wait ends early and no wake-up is lost.
+func TestWaitWhileBusy(t *testing.T) { whileBusy(t, 20) }
+
+// With all CPUs busy, a wait ends when a goroutine yields, and not only when the runtime next polls the
+// network.
+func TestAccuracyWaitWhileBusy(t *testing.T) {
+	testenv.Accuracy(t)
+	const limit = 3 * time.Millisecond // with only the timerfd, both take 9 to 10 ms
+	late, wake := whileBusy(t, 100)
+	if late > limit {
+		t.Errorf("the median wait ended %v late, want at most %v", late, limit)
 	}
-	if wakeLatency > 3*time.Millisecond { // with only the timerfd, the latency is 10 ms
-		t.Errorf("Wake ends a wait after %v", wakeLatency)
+	if wake > limit {
+		t.Errorf("Wake ends a wait after %v, want at most %v", wake, limit)
 	}
 }
 
-// TestWaitersHoldNoThreads checks that many waiting goroutines do not keep others from running. Like
-// TestWaitPrecision, it runs alone.
+// A waiter that blocked in a system call would need a thread of its own.
 func TestWaitersHoldNoThreads(t *testing.T) {
-	testenv.Integration(t)
+	const waiters = 200
+	threads := pprof.Lookup("threadcreate")
+	before := threads.Count()
+	var all sync.WaitGroup
+	for range waiters {
+		a := open(t)
+		all.Go(func() { a.Wait(300 * time.Millisecond) })
+	}
+	all.Wait()
+	if got, limit := threads.Count()-before, runtime.GOMAXPROCS(0)+waiters/4; got > limit {
+		t.Errorf("%d waiters created %d threads, want at most %d", waiters, got, limit)
+	}
+}
+
+// Many waiting goroutines do not delay others.
+func TestAccuracyWaitersDelayNobody(t *testing.T) {
+	testenv.Accuracy(t)
 	stop := make(chan struct{})
 	done := make(chan struct{})
 	for range 8 {
@@ -148,6 +176,6 @@ func TestWaitersHoldNoThreads(t *testing.T) {
 	}
 	slices.Sort(took)
 	if p99 := took[len(took)*99/100]; p99 > 2*time.Millisecond {
-		t.Errorf("a goroutine was woken %v late, the 99th percentile", p99)
+		t.Errorf("the p99 of a round trip between goroutines is %v, want at most 2ms", p99)
 	}
 }
