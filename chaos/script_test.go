@@ -61,23 +61,30 @@ func TestParseScript(t *testing.T) {
 	}
 }
 
-// intervalOf runs a fault briefly and returns its interval.
-func intervalOf(ctx context.Context, t *testing.T, text string) bench.Interval {
+// intervalOf runs a fault and returns its interval. It heals the fault after a moment or, with interrupt,
+// cancels the run once the fault is active.
+func intervalOf(t *testing.T, text string, interrupt bool) bench.Interval {
 	t.Helper()
 	f, err := Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	list, err := Run(ctx, Config{Cluster: newReachable(), Base: time.Now(), Steps: []Step{{For: 50 * time.Millisecond, Fault: f}}, Duration: time.Second})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	cfg := Config{Cluster: newReachable(), Base: time.Now(), Steps: []Step{{For: 50 * time.Millisecond, Fault: f}}, Duration: time.Hour}
+	if interrupt {
+		cfg.Steps[0].For, cfg.Changed = time.Minute, func(bench.Interval, bool) { cancel() }
+	}
+	list, err := Run(ctx, cfg)
 	if err != nil || len(list) != 1 {
-		t.Fatalf("%+v, %v", list, err)
+		t.Fatalf("got %+v, %v; want one interval", list, err)
 	}
 	return list[0]
 }
 
 // Placeholders expand to arguments, and the output and exit code become the evidence.
 func TestRunScript(t *testing.T) {
-	v := intervalOf(t.Context(), t, `run("echo delete {leader} {all.address}", heal="echo back {leader}") + mark("now")`)
+	v := intervalOf(t, `run("echo delete {leader} {all.address}", heal="echo back {leader}") + mark("now")`, false)
 	const want = "echo delete n1 n1.example:1 n2.example:1 n3.example:1: exit code 0: delete n1 n1.example:1 n2.example:1 n3.example:1; " +
 		"echo back n1: exit code 0: back n1; marked: now"
 	if v.Evidence != want || v.Error != "" || len(v.Nodes) != 3 {
@@ -87,24 +94,20 @@ func TestRunScript(t *testing.T) {
 
 // The heal command also runs after a failure, a timeout or cancellation.
 func TestScriptIsHealed(t *testing.T) {
-	for name, c := range map[string]struct{ command, err string }{
-		"it fails":          {"sh -c 'echo no; exit 3'", "exit code 3: no"},
-		"it takes too long": {"sleep 9", "it was killed after 200ms"},
-		"the run ends":      {"true", ""},
+	t.Parallel()
+	for name, c := range map[string]struct{ command, timeout, err string }{
+		"it fails":          {"sh -c 'echo no; exit 3'", "1m", "exit code 3: no"},
+		"it takes too long": {"sleep 600", "3s", "it was killed after 3s"}, // the heal command has the same timeout
+		"the run ends":      {"true", "1m", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			healed := filepath.Join(t.TempDir(), "healed")
-			ctx, cancel := context.WithCancel(t.Context())
-			defer cancel()
-			if c.err == "" {
-				time.AfterFunc(20*time.Millisecond, cancel)
-			}
-			v := intervalOf(ctx, t, `run("`+c.command+`", heal="touch `+healed+`", timeout=200ms)`)
+			v := intervalOf(t, `run("`+c.command+`", heal="touch `+healed+`", timeout=`+c.timeout+`)`, c.err == "")
 			if (c.err == "") != (v.Error == "") || !strings.Contains(v.Error, c.err) {
 				t.Errorf("error %q, want %q", v.Error, c.err)
 			}
 			if _, err := os.Stat(healed); err != nil {
-				t.Error("it was not healed")
+				t.Errorf("got %v, want the file that the heal command creates", err)
 			}
 		})
 	}

@@ -50,7 +50,9 @@ func (reader) Close() error                                         { return nil
 
 // A terminated node comes back by itself, and the events have the right times. Close deletes only the
 // trial's keys.
-func TestVisited(t *testing.T) {
+func TestVisited(t *testing.T) { synctest.Test(t, testVisited) }
+
+func testVisited(t *testing.T) {
 	l, events := &fakeExisting{fakeHosted: newFakeHosted()}, new(eventLog)
 	w := host.World{Nodes: []string{"n1", "n2"}, Site: l, Keys: "nines/x/", Events: events.add}
 	b, err := server.Visit(l, 20*time.Millisecond)(w)

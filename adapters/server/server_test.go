@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/bench"
@@ -91,9 +93,9 @@ func begin(t *testing.T, script string) (bench.Cluster, *eventLog, error) {
 // eventually waits until the condition is true.
 func eventually(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); !is(); time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(livetest.Timeout); !is(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain: %s", what)
+			t.Fatalf("waited %v for this condition: %s", livetest.Timeout, what)
 		}
 	}
 }
@@ -137,11 +139,14 @@ func TestSignals(t *testing.T) {
 		}
 		eventually(t, "up after a "+how, up)
 	}
-	if !events.has("n1", bench.EventLeader, "") || !events.has("n2", bench.EventFollows, "n1") || !events.has("n1", bench.EventKilled, "crashed") {
-		t.Errorf("events: %+v", events.list)
+	eventually(t, "the events say that n1 leads and n2 follows it", func() bool {
+		return events.has("n1", bench.EventLeader, "") && events.has("n2", bench.EventFollows, "n1")
+	})
+	if !events.has("n1", bench.EventKilled, "crashed") {
+		t.Error("got no event for the crash of n1, want one")
 	}
 	if events.has("n1", bench.EventFailed, "") {
-		t.Error("what was ended counts as having ended by itself")
+		t.Error("got an event for an unexpected exit of n1, want none for injected faults")
 	}
 }
 
@@ -168,7 +173,7 @@ func TestSlowStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := n.Restart(t.Context(), "n1"); err != nil || !n.Status("n1").Up {
-		t.Errorf("it answers: %v", err)
+		t.Errorf("Restart once the node responds: got %v and %+v, want no error and a node that is up", err, n.Status("n1"))
 	}
 	if err := n.Restart(t.Context(), "n1"); err == nil {
 		t.Error("a node that runs was started")
@@ -188,42 +193,50 @@ func TestDoesNotStart(t *testing.T) {
 
 // An unexpected exit is reported as an event with the node's last output.
 func TestDiesByItself(t *testing.T) {
-	c, events, err := begin(t, "for i in 1 2 3 4 5 6 7 8 9; do : > beat; sleep 0.02; done; echo out of luck; exit 1")
+	c, events, err := begin(t, "until [ -e quit ]; do : > beat; sleep 0.01; done; echo out of luck; exit 1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the end of n2 is eventLog", func() bool { return events.has("n2", bench.EventFailed, "out of luck") })
+	if err := os.WriteFile(filepath.Join(events.dir("n2"), "quit"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "an event reports the exit of n2", func() bool { return events.has("n2", bench.EventFailed, "out of luck") })
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
 }
 
-// stuck is a server whose client hangs once frozen is closed.
+// stuck is a server whose client ignores its context once hang is set, until release is closed.
 type stuck struct {
-	shell
-	frozen chan struct{}
+	*fakeHosted
+	hang    *atomic.Bool
+	release chan struct{}
+}
+
+func (stuck) Processes(int, []host.Place, *host.World) []host.Process {
+	return []host.Process{{Argv: []string{"sleep", "600"}}}
 }
 
 func (s stuck) Status(ctx context.Context, at host.Place) (bench.Status, error) {
-	<-s.frozen
-	return s.shell.Status(ctx, at)
+	if s.hang.CompareAndSwap(true, false) {
+		<-s.release
+	}
+	return s.fakeHosted.Status(ctx, at)
 }
 
 // Close returns even if a client hangs, and the error names the node.
 func TestHangingClient(t *testing.T) {
-	s := stuck{shell{beating}, make(chan struct{})}
-	go func() { // let the client respond 200 times before it hangs
-		for range 200 {
-			s.frozen <- struct{}{}
-		}
-	}()
+	t.Parallel()
+	s := stuck{newFakeHosted(), new(atomic.Bool), make(chan struct{})}
+	defer close(s.release)
 	c, err := server.Start(s)(host.World{Nodes: []string{"n1"}, Site: servertest.New(t, "n1")})
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it hangs", func() bool { return !c.(*server.Cluster).Status("n1").Up })
-	if err := c.Close(); err == nil || !strings.Contains(err.Error(), "node n1: the client library still hangs") {
-		t.Errorf("%v", err)
+	s.hang.Store(true)
+	eventually(t, "the client hangs and the node counts as down", func() bool { return !s.hang.Load() && !c.(*server.Cluster).Status("n1").Up })
+	const want = "node n1: the client library still hangs"
+	if err := c.Close(); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("Close: got %v, want %q", err, want)
 	}
-	close(s.frozen)
 }

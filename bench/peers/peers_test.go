@@ -32,8 +32,8 @@ func TestClustersAreLinearizable(t *testing.T) {
 			_, err = bench.Run(t.Context(), bench.Config{
 				Cluster: c, Base: time.Now(), Recorder: &h,
 				Closed: []bench.Closed{{
-					Class: bench.Main, Sessions: 8, Until: 300 * time.Millisecond,
-					Source: func(int) bench.Source { return w.Source() },
+					Class: bench.Main, Sessions: 8, Until: bench.Never,
+					Source: func(int) bench.Source { return &limited{w.Source(), 50} },
 					Picker: func(int) bench.Picker { return bench.Pinned(c.leader) },
 				}},
 			})
@@ -51,9 +51,20 @@ func TestClustersAreLinearizable(t *testing.T) {
 	}
 }
 
+// limited is a source that ends after a number of operations, however long they take.
+type limited struct {
+	bench.Source
+	left int
+}
+
+func (l *limited) Next(op *bench.Op) bool {
+	l.left--
+	return l.left >= 0 && l.Source.Next(op)
+}
+
 // Both load generators must do the same work: each operation that they count reaches the server.
 func TestHTTPRequestsReachTheServer(t *testing.T) {
-	const d = 300 * time.Millisecond
+	const d = time.Second // a busy machine still completes a request in this time
 	for name, loop := range map[string]func(*httpTarget, int, time.Duration) (float64, error){
 		"nines": (*httpTarget).ninesClosedLoop, "vegeta": (*httpTarget).vegetaClosedLoop,
 	} {

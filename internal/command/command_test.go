@@ -2,12 +2,12 @@ package command_test
 
 import (
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 
@@ -49,18 +49,32 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestTimeout checks that a command's children are killed with it.
+// TestTimeout checks that a command's children are killed with it. The child holds a FIFO open, which
+// reaches its end when the child has exited.
 func TestTimeout(t *testing.T) {
-	late := filepath.Join(t.TempDir(), "late")
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	_, err := command.Run(ctx, []string{"sh", "-c", `echo working; (sleep 1; : > "$0") & wait`, late})
-	if err == nil || !strings.Contains(err.Error(), "deadline exceeded: working") {
-		t.Errorf("%v", err)
+	path := filepath.Join(t.TempDir(), "fifo")
+	if _, err := command.Run(t.Context(), []string{"mkfifo", path}); err != nil {
+		t.Fatal(err)
 	}
-	time.Sleep(1200 * time.Millisecond)
-	if _, err := os.Stat(late); err == nil {
-		t.Error("what it had started went on")
+	ctx, cancel := context.WithCancelCause(t.Context())
+	defer cancel(nil)
+	ended := make(chan error, 1)
+	go func() {
+		_, err := command.Run(ctx, []string{"sh", "-c", `echo working; (sleep 60; echo survived) > "$0" & wait`, path})
+		ended <- err
+	}()
+	fifo, err := os.Open(path) // blocks until the child has started
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer fifo.Close()
+	cancel(context.DeadlineExceeded)
+	const want = "deadline exceeded: working"
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+	if got, err := io.ReadAll(fifo); err != nil || len(got) > 0 {
+		t.Errorf("the child printed %q (%v), want it killed before that", got, err)
 	}
 }
 

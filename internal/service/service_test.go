@@ -19,10 +19,18 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// probe sends one probe through the load engine's client interface.
+// probe sends one probe through the load engine's client interface. Its timeout allows for a busy machine.
 func probe(t *testing.T, a service.Prober) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	return probeWithin(t, a, time.Minute)
+}
+
+// short is the timeout of a probe that gets no response.
+const short = 300 * time.Millisecond
+
+func probeWithin(t *testing.T, a service.Prober, timeout time.Duration) error {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	c, err := service.New("it", a).Dial(ctx, "it", 1)
 	if err != nil {
@@ -69,7 +77,11 @@ func TestHTTP(t *testing.T) {
 		if err := c.h.Open(); err != nil {
 			t.Fatal(err)
 		}
-		expect(t, c.h.URL, probe(t, &c.h), c.want, c.outcome)
+		timeout := time.Minute
+		if c.outcome == bench.Unknown {
+			timeout = short
+		}
+		expect(t, c.h.URL, probeWithin(t, &c.h, timeout), c.want, c.outcome)
 		if err := c.h.Close(); err != nil {
 			t.Error(err)
 		}
@@ -112,5 +124,5 @@ func TestTCP(t *testing.T) {
 func TestExec(t *testing.T) {
 	expect(t, "true", probe(t, service.Exec{Argv: []string{"true"}}), "", bench.OK)
 	expect(t, "a command that fails", probe(t, service.Exec{Argv: []string{"sh", "-c", "echo trying; echo no >&2; exit 2"}}), "exit code 2: no", bench.Rejected)
-	expect(t, "one that hangs", probe(t, service.Exec{Argv: []string{"sleep", "9"}}), "deadline", bench.Unknown)
+	expect(t, "one that hangs", probeWithin(t, service.Exec{Argv: []string{"sleep", "600"}}, short), "deadline", bench.Unknown)
 }

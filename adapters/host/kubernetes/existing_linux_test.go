@@ -23,7 +23,7 @@ type serverProcess struct {
 
 func run(t *testing.T, path string) *serverProcess {
 	t.Helper()
-	v := &serverProcess{exec.Command(path, "60"), make(chan struct{})}
+	v := &serverProcess{exec.Command(path, "600"), make(chan struct{})}
 	if err := v.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func (v *serverProcess) waitForState(t *testing.T, frozen bool) {
 		if strings.Contains(string(stat), ") T ") == frozen {
 			return
 		}
-		if time.Since(began) > 10*time.Second {
+		if time.Since(began) > time.Minute {
 			t.Fatalf("process state %s, want stopped: %t", stat, frozen)
 		}
 	}

@@ -15,7 +15,8 @@ import (
 	"nines/adapters/host/kubernetes"
 )
 
-const testLease = 2 * time.Second
+// testLease exceeds the time by which a busy machine may delay a renewal.
+const testLease = 3 * time.Second
 
 // pausable returns an existing pod whose server is a local process with a unique name, and a
 // function that reports whether that process is stopped.
@@ -53,7 +54,7 @@ func pausable(t *testing.T) (f *fake, g *kubernetes.Guest, stopped func() bool) 
 func TestPauseLastsUntilResume(t *testing.T) {
 	t.Parallel()
 	_, g, stopped := pausable(t)
-	for _, hold := range []time.Duration{0, 2 * testLease} {
+	for _, hold := range []time.Duration{0, testLease * 3 / 2} {
 		if err := g.Pause("n1"); err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +75,7 @@ func TestPauseEndsWithoutNetwork(t *testing.T) {
 	}
 	f.offline.Store(true)
 	time.Sleep(testLease)
-	for deadline := time.Now().Add(5 * testLease); stopped(); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); stopped(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the server is still paused long after the network was lost")
 		}
@@ -99,7 +100,7 @@ func TestResumeWhileTimerStarts(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = server.Process.Kill(); _ = server.Wait() })
-	const lease = 20 * time.Second
+	const lease = time.Minute
 	for range 100 {
 		shell := exec.Command("sh", "-c", fmt.Sprintf("s=%d lease=%.0f\n%s", server.Process.Pid, lease.Seconds(), script))
 		in, inErr := shell.StdinPipe()

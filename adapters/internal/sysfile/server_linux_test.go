@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -153,16 +154,18 @@ switchover: {post: "/leader?{{.Target.Name}}"}
 
 func TestStartErrors(t *testing.T) {
 	t.Parallel()
-	const short = "start_timeout: 5s\n"
+	const short = "start_timeout: 10s\n" // the nodes must start within it, also on a busy machine
 	process := func(command string) string {
 		return sysfile.Minimal + "install: get db\nprocesses: [" + command + "]\n"
 	}
+	var all sync.WaitGroup // the cases only wait, so they run at once whatever -parallel says
+	defer all.Wait()
 	for name, c := range map[string]struct {
 		text string
 		want []string
 	}{
 		"health": {fake(short + "health: {get: /conf/sub/id, match: ^up}\n"), []string{
-			"node n1 is not healthy: health (", "db.yaml:18): GET /conf/sub/id: the output does not match ^up; output: n1", "timed out after 5s",
+			"node n1 is not healthy: health (", "db.yaml:18): GET /conf/sub/id: the output does not match ^up; output: n1", "timed out after 10s",
 			"\n  command: ", ":18080 ", " --new\n", "\n    listening on 127.",
 		}},
 		"ready":      {fake(short + "ready: {get: /none}\n"), []string{"node n1 is not ready: ready (", "GET /none: status 404", "command: ", "listening on"}},
@@ -173,14 +176,15 @@ func TestStartErrors(t *testing.T) {
 		"init":       {process("sleep 60") + "start_timeout: 1s\ninit: [sleep 61]\n", []string{"start node n1: ", "timed out after 1s", "sleep 61"}},
 		"missing":    {process("no-such-database"), []string{"no-such-database is not on the PATH: install it (get db)"}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			_, err := tryStart(t, c.text)
-			for _, want := range c.want {
-				if err == nil || !strings.Contains(err.Error(), want) {
-					t.Errorf("error %v\nwant %q", err, want)
+		all.Go(func() {
+			t.Run(name, func(t *testing.T) {
+				_, err := tryStart(t, c.text)
+				for _, want := range c.want {
+					if err == nil || !strings.Contains(err.Error(), want) {
+						t.Errorf("error %v\nwant %q", err, want)
+					}
 				}
-			}
+			})
 		})
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
+	"nines/adapters/internal/livetest"
 	"nines/chaos"
 	"nines/internal/testenv"
 )
@@ -132,6 +133,26 @@ func TestPowerLoss(t *testing.T) {
 	}
 }
 
+// awaitStalledSync stalls disk a, calls sync in the background, and returns once its fsync is blocked. Only
+// healing reveals how many fsyncs a stall holds, so each poll replaces the stall with an overlapping one.
+func awaitStalledSync(t *testing.T, d *Disks, sync func() error) (result <-chan error, heal func() chaos.DiskHarm) {
+	t.Helper()
+	heal, err := d.Hurt("a", chaos.DiskFault{Stall: true})
+	must(t, err)
+	synced := make(chan error, 1)
+	go func() { synced <- sync() }()
+	livetest.Await(t, "an fsync to stall", func() error {
+		previous := heal
+		heal, err = d.Hurt("a", chaos.DiskFault{Stall: true})
+		must(t, err)
+		if harm := previous(); harm.Syncs != 1 {
+			return fmt.Errorf("the stall held %d fsyncs, want 1", harm.Syncs)
+		}
+		return nil
+	})
+	return synced, heal
+}
+
 // Each disk fault applies until it is healed, and reports its effect.
 func TestFaults(t *testing.T) {
 	d, a, _ := mountTwo(t)
@@ -149,20 +170,17 @@ func TestFaults(t *testing.T) {
 	began := time.Now()
 	must(t, put(a+"/x", "x", true))
 	if took, harm := time.Since(began), heal(); took < slow || harm.Syncs != 1 || harm.Added != slow {
-		t.Errorf("slow: it took %v, %+v", took, harm)
+		t.Errorf("a slow fsync took %v with the effect %+v, want one fsync that is delayed by %v", took, harm, slow)
 	}
-	heal = inject(chaos.DiskFault{Stall: true})
-	synced := make(chan error, 1)
-	go func() { synced <- put(a+"/x", "y", true) }()
+	inject(chaos.DiskFault{Stall: true})() // checks that a stall is listed as active
+	synced, heal := awaitStalledSync(t, d, func() error { return put(a+"/x", "y", true) })
 	time.Sleep(slow)
 	select {
 	case err := <-synced:
-		t.Errorf("fsync returned on a stalled disk: %v", err)
+		t.Fatalf("fsync returned %v on a stalled disk, want it to block", err)
 	default:
 	}
-	if harm := heal(); harm.Syncs != 1 {
-		t.Errorf("stalled: %+v", harm)
-	}
+	heal()
 	must(t, <-synced)
 	heal = inject(chaos.DiskFault{Fail: true})
 	if err := put(a+"/z", "z", true); err == nil {
@@ -244,11 +262,7 @@ func TestFullDisk(t *testing.T) {
 // A stalled fsync fails when its node is killed.
 func TestStalledNodeCanEnd(t *testing.T) {
 	d, a, _ := mountTwo(t)
-	heal, err := d.Hurt("a", chaos.DiskFault{Stall: true})
-	must(t, err)
-	synced := make(chan error, 1)
-	go func() { synced <- put(a+"/x", "x", true) }()
-	time.Sleep(50 * time.Millisecond)
+	synced, heal := awaitStalledSync(t, d, func() error { return put(a+"/x", "x", true) })
 	must(t, d.End("a"))
 	if err := <-synced; err == nil {
 		t.Error("the stalled fsync succeeded")

@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
@@ -52,7 +53,7 @@ type dialer interface {
 
 // do performs an operation in a new session.
 func do(ctx context.Context, d dialer, at host.Place, op bench.Op) (bench.Reply, error) {
-	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, livetest.Timeout)
 	defer cancel()
 	s, err := d.Dial(ctx, at, prefix, 0)
 	if err != nil {

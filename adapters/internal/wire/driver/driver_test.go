@@ -15,9 +15,12 @@ import (
 	"nines/bench"
 )
 
+// shortLimits starts a control early. The limits at which a driver fails exceed the stalls of a busy machine.
 func shortLimits() limits {
-	const ms = time.Millisecond
-	return limits{init: time.Minute, suspect: 300 * ms, healthy: 500 * ms, afterOutage: 5000 * ms, always: 6000 * ms, atEnd: 5000 * ms}
+	return limits{
+		init: time.Minute, suspect: 300 * time.Millisecond, healthy: 2 * time.Second, afterOutage: 5 * time.Second,
+		always: 2 * time.Minute, atEnd: 10 * time.Second,
+	}
 }
 
 // load sends a read and a write every 20 ms, through the load engine.
@@ -66,12 +69,13 @@ func TestABrokenDriverStopsTheLoad(t *testing.T) {
 			t.Parallel()
 			c := newFake(t, mode)
 			c.limits = shortLimits()
-			if strings.HasPrefix(want, "hangs") {
-				c.limits.always = time.Minute
-			} else {
-				c.limits.healthy, c.limits.always = time.Minute, 3*time.Second
+			if strings.HasPrefix(want, "either") {
+				c.limits.always = 3 * time.Second
 			}
-			for _, err := range []error{load(t.Context(), c, 30*time.Second), c.Close()} {
+			if !strings.HasPrefix(want, "hangs") {
+				c.limits.healthy, c.limits.afterOutage = time.Minute, time.Minute
+			}
+			for _, err := range []error{load(t.Context(), c, 2*time.Minute), c.Close()} {
 				if !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), want) || !strings.HasSuffix(err.Error(), "last words") || len(err.Error()) > 1000 {
 					t.Errorf("got %v, want a short fatal error with %q and the last output", err, want)
 				} else if !strings.Contains(err.Error(), bench.ErrFatal.Error()) {
@@ -90,8 +94,8 @@ func TestADriverThatWaitsForTheSystemDoesNotHang(t *testing.T) {
 	if err := os.WriteFile(outage, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	defer time.AfterFunc(2*time.Second, func() { os.Remove(outage) }).Stop()
-	if err := errors.Join(load(t.Context(), c, 3*time.Second), c.Close()); err != nil {
+	defer time.AfterFunc(3*time.Second, func() { os.Remove(outage) }).Stop()
+	if err := errors.Join(load(t.Context(), c, 4*time.Second), c.Close()); err != nil {
 		t.Error(err)
 	}
 }
@@ -105,11 +109,15 @@ func TestADriverThatLosesOneRequestDoesNotHang(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 3 {
-		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		lost, timeout := i == 2, time.Minute
+		if lost {
+			timeout = 2 * c.limits.healthy // long enough to be taken for a hang
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		_, err := s.Do(ctx, &bench.Op{Kind: bench.Write, Arg: 1})
 		cancel()
-		if lost := i == 2; lost != errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("write %d: %v", i, err)
+		if lost != errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("write %d: got %v, want a timeout only for write 2", i, err)
 		}
 	}
 	if err := c.Close(); err != nil {

@@ -89,12 +89,11 @@ func misbehave(mode, kind string, writes int) bool {
 		child.ExtraFiles = []*os.File{openFIFO()}
 		_ = child.Start()
 	}
+	if kind == "init" { // standard error is a separate pipe, so it is written several round trips before the bug
+		fmt.Fprintln(os.Stderr, strings.Repeat("noise\n", 100_000)+"last words")
+	}
 	if kind != "write" || writes < 3 {
 		return true
-	}
-	if writes == 3 && !isControl() {
-		fmt.Fprintln(os.Stderr, strings.Repeat("noise\n", 100_000)+"last words")
-		time.Sleep(50 * time.Millisecond) // standard error and output are separate pipes
 	}
 	switch mode {
 	case "exits":

@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/postgres"
 	"nines/adapters/server/patroni"
@@ -44,19 +44,6 @@ func serve(t *testing.T, name, create string) host.Place {
 
 func port(at host.Place) string { return at.Client[strings.LastIndex(at.Client, ":")+1:] }
 
-func eventually(t *testing.T, try func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		err := try()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
-}
-
 // With plain streaming replication, the sessions of both nodes follow the primary, also after a promotion
 // that nothing tells the client about.
 func TestStreamingReplication(t *testing.T) {
@@ -68,22 +55,22 @@ func TestStreamingReplication(t *testing.T) {
 	}
 	nodes := map[string]host.Place{"n1": serve(t, "n1", "echo secret > pw; initdb -D data -U app -A password --pwfile=pw -E UTF8 --locale=C -N")}
 	defer c.Close()
-	eventually(t, func() error { return c.Ping(t.Context(), nodes["n1"]) })
+	livetest.Await(t, "the primary", func() error { return c.Ping(t.Context(), nodes["n1"]) })
 	nodes["n2"] = serve(t, "n2", "PGPASSWORD=secret pg_basebackup -D data -R -N -c fast -h 127.0.0.1 -U app -p "+port(nodes["n1"]))
-	eventually(t, func() error { return c.Ping(t.Context(), nodes["n2"]) })
+	livetest.Await(t, "the standby", func() error { return c.Ping(t.Context(), nodes["n2"]) })
 	if err := c.Setup(t.Context(), []host.Place{nodes["n2"], nodes["n1"]}); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(node string, op bench.Op) (bench.Reply, error) {
+	ask := livetest.Definite(t, func(node string, op bench.Op) (bench.Reply, error) {
 		s, err := c.Dial(t.Context(), nodes[node], "nines/db,fault=crash(leader)-1/", 1)
 		if err != nil {
 			return bench.Reply{}, err
 		}
 		return s.Do(t.Context(), &op)
-	}
+	})
 	servertest.Registers(t, []string{"n2", "n1"}, ask)
 	servertest.Transactions(t, []string{"n2", "n1"}, ask)
-	eventually(t, func() error {
+	livetest.Await(t, "replication", func() error {
 		keys := 0
 		if err := c.ScanReplica(t.Context(), nodes["n2"], "nines/db,fault=crash(leader)-1/", func(string, []byte) { keys++ }); err != nil || keys != 5 {
 			return fmt.Errorf("the standby has %d keys, want 5: %w", keys, err)

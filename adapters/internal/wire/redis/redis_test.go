@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/redis"
 	"nines/adapters/server/servertest"
@@ -65,7 +66,7 @@ func port(address string) string { return address[strings.LastIndex(address, ":"
 // await sends a query until its result contains want.
 func (c *cluster) await(node, query, want string) {
 	c.t.Helper()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(livetest.Timeout); ; time.Sleep(20 * time.Millisecond) {
 		got, err := c.Query(c.t.Context(), c.nodes[node], query)
 		if err == nil && strings.Contains(got, want) {
 			return
@@ -86,6 +87,7 @@ func (c *cluster) ask(node string, op bench.Op) (bench.Reply, error) {
 
 // The sessions of a replica follow the master, also after a switchover that nothing tells the client about.
 func TestReplication(t *testing.T) {
+	t.Parallel()
 	c := start(t, wire.Config{Password: "secret", Database: "3", Options: map[string]string{"wait": "1"}}, func() []string {
 		return []string{"--requirepass", "secret", "--masterauth", "secret", "--repl-diskless-sync", "no"}
 	})
@@ -94,7 +96,7 @@ func TestReplication(t *testing.T) {
 	if err := c.Setup(t.Context(), []host.Place{c.nodes["n1"], c.nodes["n2"]}); err != nil {
 		t.Fatal(err)
 	}
-	servertest.Registers(t, []string{"n1", "n2"}, c.ask)
+	servertest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
 	c.await("n2", "info keyspace", "\ndb3:keys=1,")
 	c.await("n2", "role", "slave\n127.0.0.1\n")
 	c.await("n2", "config get 'appendonl*'", "appendonly no")
@@ -105,19 +107,14 @@ func TestReplication(t *testing.T) {
 
 	c.await("n1", "failover", "OK")
 	c.await("n2", "info replication", "state=online")
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		_, err := c.ask("n1", bench.Op{Kind: bench.Write, Key: 1, Arg: 1})
-		if err == nil {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("a write through the former master: %v", err)
-		}
+	if _, err := livetest.Definite(t, c.ask)("n1", bench.Op{Kind: bench.Write, Key: 1, Arg: 1}); err != nil {
+		t.Errorf("a write through the former master: %v", err)
 	}
 }
 
 // Every node of a Redis Cluster serves every key, by redirection.
 func TestRedisCluster(t *testing.T) {
+	t.Parallel()
 	var bus string // the cluster bus port of the last node
 	c := start(t, wire.Config{}, func() []string {
 		bus = port(servertest.Free(t))
@@ -129,9 +126,9 @@ func TestRedisCluster(t *testing.T) {
 	for node := range c.nodes {
 		c.await(node, "cluster info", "cluster_state:ok")
 	}
-	servertest.Registers(t, []string{"n1", "n2"}, c.ask)
+	servertest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
 	for key := range uint64(10) {
-		if _, err := c.ask("n1", bench.Op{Kind: bench.Write, Key: key, Arg: 1}); err != nil {
+		if _, err := livetest.Definite(t, c.ask)("n1", bench.Op{Kind: bench.Write, Key: key, Arg: 1}); err != nil {
 			t.Fatal(err)
 		}
 	}
