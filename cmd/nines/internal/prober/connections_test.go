@@ -102,13 +102,18 @@ func (g *gateway) run(t *testing.T) *recording {
 		g.scenario = new(scenario)
 	}
 	g.nodes, g.length, g.current = 1, 30*time.Second, &connection{gateway: g}
-	g.adjust = func(c *Config) { c.Cluster = g }
+	adjust := g.adjust
+	g.adjust = func(c *Config) {
+		if c.Cluster = g; adjust != nil {
+			adjust(c)
+		}
+	}
 	r := g.scenario.run(t)
 	if sum := r.analyze(g.scenario); !slices.Equal(measured(Outages(&sum.Facts, analyzed.Outages(&sum))), measured(r.Outages)) {
 		t.Errorf("live %q, analysis %q", measured(r.Outages), measured(Outages(&sum.Facts, analyzed.Outages(&sum))))
 	}
 	if g.open != 0 || g.mostOpen > 8 {
-		t.Errorf("%d new connections were open at once, and %d at the end", g.mostOpen, g.open)
+		t.Errorf("%d new connections were open at once, and %d at the end; want at most 8 and 0", g.mostOpen, g.open)
 	}
 	return r
 }

@@ -84,7 +84,9 @@ func (s *probeSource) advance() (time.Duration, bool) {
 	s.stride = min(s.stride+1, s.wantedStride()) // raise the stride gradually, because the responses that end a stall are slow too
 	s.due += s.stride * s.period
 	if lag := s.tracker.now() - s.due; lag > maxLag {
-		s.due += lag / s.period * s.period
+		skipped := outage.Outage{From: s.due, To: s.due + lag/s.period*s.period}
+		s.tracker.noteStall(skipped) // no later probe is late, and the rest of the process may not have been suspended
+		s.due = skipped.To
 	}
 	return s.due, true
 }
