@@ -47,6 +47,7 @@ func parseBenchmarks(t *testing.T, text string) benchOutput {
 
 // TestBenchmarks runs BenchmarkFailover and BenchmarkWorkload of package bench as a user would.
 func TestBenchmarks(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds two binaries")
 	}
@@ -135,6 +136,7 @@ func wantValues(t *testing.T, got benchOutput, want map[string][]float64) {
 // TestBenchmarkExample runs the benchmark from the guide in its own module, with its own copy of the
 // system.
 func TestBenchmarkExample(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds another module")
 	}

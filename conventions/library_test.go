@@ -57,6 +57,7 @@ func requireThisClone(t *testing.T) string {
 
 // TestLibrary runs the program from docs/library.md in its own module, with the go.mod shown there.
 func TestLibrary(t *testing.T) {
+	t.Parallel()
 	found, err := quotes(read(t, "docs/library.md"))
 	if err != nil || len(found) != 1 {
 		t.Fatalf("%d blocks of Go, %v", len(found), err)
@@ -69,6 +70,7 @@ func TestLibrary(t *testing.T) {
 
 // TestModule checks that a fork renamed with make module can be fetched under its new module path.
 func TestModule(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds a clone")
 	}

@@ -14,6 +14,7 @@ import (
 
 // TestOtherPlatformsTypeCheck type-checks nines for macOS and Windows, where this test cannot run it.
 func TestOtherPlatformsTypeCheck(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("it reads all that the program is made of")
 	}

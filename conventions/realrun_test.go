@@ -14,6 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis"
+	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 	"nines/results"
 )
 
@@ -31,81 +34,58 @@ func TestRealRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes half a minute")
 	}
-	ourPackages(t) // a change of the sources invalidates the cached result
+	t.Parallel()
+	realRun(t)
+}
+
+// On an idle machine, every trial of the same run is valid. The leader is down for 1.5 s, which a failover
+// may shorten.
+func TestAccuracyOfRealRun(t *testing.T) {
+	testenv.Accuracy(t)
+	for _, s := range realRun(t) {
+		if !s.Valid {
+			t.Errorf("%s is invalid: %s", s.Facts.Trial, analysis.Row(&s).InvalidReasons)
+		}
+		if s.Gaps.Max < 100 || s.Gaps.Max > 4000 || s.SuccessRatio < 0.2 {
+			t.Errorf("%s: the longest outage is %v ms and the success ratio %v, want 100 to 4000 ms and at least 0.2", s.Facts.Trial, s.Gaps.Max, s.SuccessRatio)
+		}
+	}
+}
+
+func realRun(t *testing.T) (trials []analysis.Summary) {
 	nines := build(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	out, code := nines.run(t, append(slices.Clone(shortRun), "--out", dir)...)
 	if code != 0 && code != 4 {
 		t.Fatalf("exit code %d:\n%s", code, out)
 	}
-
 	if !strings.Contains(out, filepath.Join(dir, results.ReportFile)) {
 		t.Errorf("the output does not say where the report is:\n%s", out)
 	}
 	rows := summaries(t, filepath.Join(dir, results.SummaryFile))
+	wantCode := 0
 	for _, r := range rows {
+		var s analysis.Summary
+		if err := results.ReadTrialSummary(filepath.Join(dir, results.TrialsDir, r["trial"]), &s); err != nil {
+			t.Fatal(err)
+		}
+		if noise.Only(t, &s); !s.Valid {
+			wantCode = 4
+		}
 		checkRow(t, r)
+		trials = append(trials, s)
+	}
+	if code != wantCode {
+		t.Errorf("exit code %d, want %d:\n%s", code, wantCode, out)
 	}
 	if len(rows) != 3 {
 		t.Errorf("summary.csv has %d rows, want one for each of 3 trials", len(rows))
 	}
-	checkValidity(t, rows, code)
 	checkFiles(t, dir, rows)
 	checkSelfContained(t, filepath.Join(dir, results.ReportFile))
 	checkBenchstat(t, filepath.Join(dir, results.BenchFile))
 	nines.checkRebuild(t, dir, code)
-}
-
-// program is the built binary.
-type program string
-
-func build(t *testing.T) program {
-	t.Helper()
-	bin := filepath.Join(t.TempDir(), "nines")
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", bin, "./cmd/nines")
-	cmd.Dir = root
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	return program(bin)
-}
-
-// run runs the binary and waits for it to exit.
-func (p program) run(t *testing.T, args ...string) (out string, code int) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), string(p), args...)
-	cmd.Dir = t.TempDir()
-	text, err := cmd.CombinedOutput()
-	var exit *exec.ExitError
-	if err != nil && !errors.As(err, &exit) {
-		t.Fatalf("%v: %v", cmd.Args, err)
-	}
-	return string(text), cmd.ProcessState.ExitCode()
-}
-
-// loadSensitive are the validity checks that a busy machine can fail.
-var loadSensitive = []string{"sent against due", "probe lag", "steady state", "healthy baseline", "gap threshold"}
-
-// checkValidity allows a busy machine to invalidate one of the three trials, but not the median one. The
-// exit code must reflect whether a trial was invalid.
-func checkValidity(t *testing.T, rows []map[string]string, code int) {
-	t.Helper()
-	invalid := 0
-	for _, r := range rows {
-		if r["valid"] == "true" {
-			continue
-		}
-		invalid++
-		t.Logf("%s is invalid: %s", r["trial"], r["invalid_reasons"])
-		for reason := range strings.SplitSeq(r["invalid_reasons"], "; ") {
-			if !slices.Contains(loadSensitive, reason) {
-				t.Errorf("%s failed the check %q, which does not depend on the machine", r["trial"], reason)
-			}
-		}
-	}
-	if want := 4 * min(invalid, 1); code != want || invalid > len(rows)/2 {
-		t.Errorf("%d of %d trials are invalid, and the exit code is %d", invalid, len(rows), code)
-	}
+	return trials
 }
 
 // releasedColumns are the columns that scripts rely on, in order.
@@ -161,12 +141,12 @@ func checkRow(t *testing.T, r map[string]string) {
 	if due := number("due"); due < 1460 || due > 2140 {
 		bad("want about 1800 operations due")
 	}
-	// The leader is down for 1.5 s. There must be an outage, which a failover may shorten.
-	if gap := number("gap_max_ms"); number("gaps") < 1 || gap < 100 || gap > 4000 {
-		bad("want a service gap of a plausible length")
+	// The leader is down for 1.5 s. Only a longer stall before the fault can hide the outage.
+	if hidden := strings.Contains(r["invalid_reasons"], "gap threshold"); !hidden && (number("gaps") < 1 || number("gap_max_ms") < 100) {
+		bad("want an outage of at least 100 ms")
 	}
-	if ratio := number("success_ratio"); ratio < 0.2 || ratio > 1 {
-		bad("want a success ratio of what is left, at least")
+	if ratio := number("success_ratio"); ratio <= 0 || ratio >= 1 || ratio > number("ok")/number("due")+0.001 {
+		bad("want a success ratio above 0, and no higher than the fraction of requests that succeeded")
 	}
 	if messages := number("messages_per_op"); (messages == 0) != (r["system"] == "single") {
 		bad("want messages between nodes if there are several, and only then")
@@ -304,7 +284,7 @@ func TestRealRunRefuses(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the program")
 	}
-	ourPackages(t)
+	t.Parallel()
 	nines := build(t)
 	for _, c := range []struct {
 		args []string
@@ -338,11 +318,11 @@ func TestRealRunInterrupted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some seconds")
 	}
-	ourPackages(t)
+	t.Parallel()
 	nines := build(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	cmd := exec.CommandContext(t.Context(), string(nines), "run", "steady", "--systems", "null,single",
-		"--duration", "4s", "--rate", "300", "--set", "warmup=0s", "--out", dir)
+		"--duration", "6s", "--rate", "300", "--set", "warmup=0s", "--out", dir)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Start(); err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/results"
 )
@@ -98,6 +99,7 @@ func TestLogReport(t *testing.T) {
 
 // TestCommandsReadEachOther passes what each command writes to every command that takes it.
 func TestCommandsReadEachOther(t *testing.T) {
+	clitest.Slow(t)
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
 	csv := historyFile(t, everyTenth(historyHeader, "1,n1,read,k,,,ok,%d,%d", "1,n1,read,k,,,fail,%d,%d"))
@@ -107,13 +109,14 @@ func TestCommandsReadEachOther(t *testing.T) {
 		return func(dir string) []string { return append(args, "--out", dir) }
 	}
 	for name, writer := range map[string]func(dir string) []string{
-		"run":         func(dir string) []string { return shortRunArgs(dir, "--systems", "null", "--duration", "500ms") },
+		"run":         func(dir string) []string { return shortRunArgs(dir, "--systems", "null") },
 		"watch":       out("watch", "--http", server.URL, "--for", "500ms"),
 		"analyze CSV": out("analyze", csv, "--faults", faults),
 		"analyze EDN": out("analyze", edn),
 		"analyze log": out("analyze", recording("k6-open-stall.csv.gz")),
 	} {
-		// A measurement this short can be invalid, which is a result and not a failure to read.
+		// An imported history this short is invalid, and one trial is too few to compare. Both are results,
+		// and not failures to read.
 		reads := func(args ...string) {
 			t.Helper()
 			if _, errs, code := nines(t, args...); code != exit.OK && code != exit.Invalid {
@@ -122,7 +125,12 @@ func TestCommandsReadEachOther(t *testing.T) {
 		}
 		path := func(name string) string { return filepath.Join(t.TempDir(), name) }
 		a, copied := path("a"), path("copy")
-		reads(writer(a)...)
+		if strings.HasPrefix(name, "analyze") {
+			reads(writer(a)...)
+		} else {
+			_, errs, code := nines(t, writer(a)...)
+			clitest.WantCompleted(t, a, code, errs)
+		}
 		reads("report", a, "-q")
 		reads("analyze", a, "--out", copied)
 		reads("report", copied, "-q")

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"nines/adapters"
 	"nines/analysis"
@@ -33,6 +34,7 @@ func starterFile(t *testing.T, from string, replacements ...string) string {
 }
 
 func TestInitSystem(t *testing.T) {
+	t.Parallel()
 	for _, name := range append(starter.Names(), "") {
 		if _, errs, code := nines(t, "run", "servers", "--systems", starterFile(t, name), "--dry-run"); code != exit.OK {
 			t.Errorf("--from %q: exit code %d: %s", name, code, errs)
@@ -109,9 +111,8 @@ func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
 	needsEtcdSandbox(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--systems", "etcd,"+starterFile(t, "etcd"), "--set", "matrix=",
-		"--set", "warmup=1s", "--set", "workload.keys=20", "--duration", "9s", "--set", "faults=[{at: 1s, for: 5s, fault: crash(leader)}]")
-	wantCompleted(t, code, errs)
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "200", "--systems", "etcd,"+starterFile(t, "etcd"), "--set", "matrix=",
+		"--set", "warmup=1s", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
 	type result struct {
 		options map[string]string
 		checks  map[string]analysis.Verdict
@@ -119,16 +120,13 @@ func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
 	}
 	var all []result
 	for _, name := range []string{"etcd-1", "etcd-file-1"} {
-		trial := resultdir.TrialPath(dir, name)
-		s, err := analysis.Trial(trial, analysis.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		s, trial := completedTrial(t, dir, name, code, errs), resultdir.TrialPath(dir, name)
 		if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || len(s.Episodes) != 1 {
 			t.Fatalf("%s: verdict %s, %d episodes: %s", name, s.Verdict, len(s.Episodes), s.Facts.Failure)
 		}
-		if e := s.Episodes[0]; e.OutWrites.Total < 700 || e.Writes == nil || e.Writes.Lost != 0 {
-			t.Errorf("%s: write downtime %v ms, writes %+v", name, e.OutWrites.Total, e.Writes)
+		wantFailover(t, dir, &s, 700*time.Millisecond)
+		if w := s.Episodes[0].Writes; w == nil || w.Lost != 0 {
+			t.Errorf("%s: want no lost write, got %+v", name, w)
 		}
 		r := result{make(map[string]string), make(map[string]analysis.Verdict), s.Facts.Settings["version"]}
 		for _, m := range regexp.MustCompile(`(--[a-z-]+) (\S+)`).FindAllStringSubmatch(recordedConfig(t, trial), -1) {
@@ -169,11 +167,12 @@ func (s *keyServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // A system file's client serves an existing cluster. None of the file's commands runs, and the keys are
 // deleted or reported.
 func TestSystemFileOnExistingCluster(t *testing.T) {
+	clitest.Slow(t)
 	const client = "client:\n  protocol: http\n  read: {get: '/kv/{{.Key}}', absent: 404}\n  write: {put: '/kv/{{.Key}}', body: '{{.Value}}'}\n"
 	const deletes = "  delete: {delete: '/kv/{{.Key}}'}\n"
 	const commands = "version: touch RAN\ninit: [touch RAN]\nprocesses: [touch RAN]\nsetup: [{put: /kv/theirs}]\nhealth: {command: touch RAN}\nleader: {command: touch RAN}\n"
 	watch := []string{"watch", "FILE", "--for", "1s"}
-	run := []string{"run", "steady", "--systems", "FILE", "--duration", "1s", "--set", "warmup=0s"}
+	run := []string{"run", "steady", "--systems", "FILE", "--duration", "1s", "--rate", "500", "--set", "warmup=0s"}
 	for name, c := range map[string]struct {
 		file   string
 		args   []string
@@ -186,6 +185,7 @@ func TestSystemFileOnExistingCluster(t *testing.T) {
 		"read-only":            {client, append(watch, "--read-only"), false},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			store, dir := &keyServer{data: map[string][]byte{"/kv/theirs": []byte("1")}}, t.TempDir()
 			s := httptest.NewServer(store)
 			file, ran, results := filepath.Join(dir, "kv.yaml"), filepath.Join(dir, "ran"), filepath.Join(dir, "run")
@@ -196,7 +196,7 @@ func TestSystemFileOnExistingCluster(t *testing.T) {
 			}
 			out, errs, code := nines(t, append(args, "--endpoints", s.URL, "--out", results)...)
 			s.Close()
-			wantCompleted(t, code, out+errs)
+			clitest.WantCompleted(t, results, code, out+errs)
 			if sum, err := analysis.Trial(onlyTrialDir(t, results), analysis.Options{}); err != nil || sum.Facts.Failure != "" || sum.Counts.OK == 0 {
 				t.Errorf("%d successful operations, failure %q: %v", sum.Counts.OK, sum.Facts.Failure, err)
 			}

@@ -77,7 +77,9 @@ func TestSeries(t *testing.T) {
 	one, out := filepath.Join(dir, "one.yaml"), filepath.Join(dir, "out")
 	write(t, one, strings.Replace(tinyScenario, "{", "{reported: [{source: a paper, system: paxos, outcome: a quick recovery}], ", 1))
 	text, errs, code := nines(t, "run", one, one, "--out", out, "--fail-on", "outcome(paxos) = recovered")
-	wantCompleted(t, code, errs)
+	if code != exit.OK {
+		t.Fatalf("exit code %d:\n%s", code, errs)
+	}
 	for _, want := range []string{"quick: kill(leader), T = 200ms\n", "quick-2: kill(leader), T = 200ms\n", "(published: a quick", "out until healed"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)

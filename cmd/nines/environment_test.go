@@ -8,10 +8,7 @@ import (
 	"testing"
 
 	"nines/adapters"
-	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
 )
 
@@ -25,17 +22,11 @@ func TestServersIgnoreTheEnvironment(t *testing.T) {
 	}
 	needsServer(t, sys)
 	database, dir := t.TempDir(), filepath.Join(t.TempDir(), "run")
-	cmd := exec.CommandContext(t.Context(), trialproc.Executable(), "run", "steady", "--systems", "patroni", "--out", dir, "--duration", "2s", "--rate", "20", "--nodes", "1",
+	cmd := exec.CommandContext(t.Context(), trialproc.Executable(), "run", "steady", "--systems", "patroni", "--out", dir, "--duration", "2s", "--rate", "300", "--nodes", "1",
 		"--set", "workload.keys=5", "--set", "warmup=500ms")
 	cmd.Env = append(os.Environ(), "PATRONI_POSTGRESQL_DATA_DIR="+database, "PGOPTIONS=-c default_transaction_read_only=on", "PGSERVICE=production")
-	out, err := cmd.CombinedOutput()
-	if err != nil && cmd.ProcessState.ExitCode() != exit.Invalid { // a short trial may be invalid
-		t.Fatalf("%v: %s", err, out)
-	}
-	s, err := analysis.Trial(resultdir.TrialPath(dir, "patroni-1"), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	out, _ := cmd.CombinedOutput()
+	s := completedTrial(t, dir, "patroni-1", cmd.ProcessState.ExitCode(), string(out))
 	if s.Facts.Failure != "" || s.Counts.OK == 0 {
 		t.Errorf("%d requests succeeded: %s", s.Counts.OK, s.Facts.Failure)
 	}

@@ -63,8 +63,8 @@ func TestSystemPanics(t *testing.T) {
 func TestNodeDoesNotComeBack(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
-	c := flags(t, shortRunArgs(dir, "--systems", "single", "--set", "disk.kind=files", "--duration", "1s",
-		"--set", "faults=[{at: 100ms, for: 700ms, fault: kill(leader)}]")[1:]...)
+	c := flags(t, shortRunArgs(dir, "--systems", "single", "--set", "disk.kind=files", "--duration", "5s",
+		"--set", "faults=[{at: 100ms, for: 4s, fault: kill(leader)}]")[1:]...)
 	s := effective(t, c)
 	run, _, err := c.create(s)
 	if err != nil {
@@ -104,12 +104,9 @@ func TestNodeDoesNotComeBack(t *testing.T) {
 // leaves no files.
 func TestInterrupted(t *testing.T) {
 	clitest.Slow(t)
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--set", "duration=1s")...)
-	clitest.Await(t, "the second trial runs", func() bool { return clitest.Exists(resultdir.TrialPath(dir, "single-1.partial")) })
-	code, took := p.signal(t, syscall.SIGINT)
-	if code != exit.Interrupted || took > 10*time.Second {
-		t.Errorf("exit code %d after %v", code, took)
+	dir, p := startSecondTrial(t)
+	if code, _ := p.signal(t, syscall.SIGINT); code != exit.Interrupted {
+		t.Errorf("exit code %d, want %d", code, exit.Interrupted)
 	}
 	if !strings.Contains(p.err.String(), "nines: interrupted during trial 2 of 2, single-1 (kept and reported: 1 trial; to resume: nines run --resume "+dir+")\n") {
 		t.Errorf("says %s", &p.err)
@@ -128,11 +125,30 @@ func TestInterrupted(t *testing.T) {
 	checkResumes(t, dir, "null-1 done, single-1 done", "null-1")
 }
 
+// startSecondTrial starts a run of two trials, and returns when the second has begun.
+func startSecondTrial(t *testing.T) (dir string, p *process) {
+	t.Helper()
+	dir = filepath.Join(t.TempDir(), "run")
+	p = startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--duration", "4s", "--rate", "150")...)
+	clitest.Await(t, "the second trial runs", func() bool { return clitest.Exists(resultdir.TrialPath(dir, "single-1.partial")) })
+	return dir, p
+}
+
+func TestAccuracyOfInterrupt(t *testing.T) {
+	testenv.Accuracy(t)
+	for clock, start := range map[string]func(*testing.T) (string, *process){"real": startSecondTrial, "virtual": startVirtualTrial} {
+		_, p := start(t)
+		if _, took := p.signal(t, syscall.SIGINT); took > 10*time.Second {
+			t.Errorf("a run in %s time took %v to exit after SIGINT, want at most 10s", clock, took)
+		}
+	}
+}
+
 // TestInterruptedAtOnce checks that nothing is kept if no trial has finished.
 func TestInterruptedAtOnce(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "null")...)
+	p := startProcess(t, shortRunArgs(dir, "--systems", "null", "--duration", "2m")...)
 	clitest.Await(t, "the trial runs", func() bool { return clitest.Exists(resultdir.TrialPath(dir, "null-1.partial")) })
 	code, _ := p.signal(t, syscall.SIGTERM)
 	if code != exit.Interrupted || !strings.Contains(p.err.String(), "(nothing was kept)") {
@@ -179,16 +195,15 @@ func TestInterruptedWhileHung(t *testing.T) {
 // TestKilled checks that the child process exits and removes its trial when the parent is killed.
 func TestKilled(t *testing.T) {
 	clitest.Slow(t)
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--set", "duration=1s")...)
-	clitest.Await(t, "the second trial runs", func() bool { return clitest.Exists(resultdir.TrialPath(dir, "single-1.partial")) })
+	dir, p := startSecondTrial(t)
 	p.signal(t, syscall.SIGKILL)
 	clitest.WantNoLeftovers(t, dir)
 	if got := clitest.TrialStates(t, dir); got != "null-1 done, single-1 planned" {
 		t.Errorf("trials: %s", got)
 	}
-	if _, errs, code := nines(t, "report", dir, "-q"); code != exit.OK && code != exit.Invalid {
-		t.Errorf("exit code %d: %s", code, errs)
+	_, errs, code := nines(t, "report", dir, "-q")
+	if clitest.WantCompleted(t, dir, code, errs); reported(t, dir) != "null-1" {
+		t.Errorf("reported %s, want null-1", reported(t, dir))
 	}
 }
 
@@ -252,8 +267,8 @@ func TestFileSizeLimit(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "run")
 	var args []string
 	var all []assembly.Trial
-	for seed := 1; len(all) == 0 || all[0].Scenario.Load.Rate != 300; seed++ { // find a seed that runs the small trial first
-		args = shortRunArgs(dir, "--systems", "null", "--set", "matrix={load.rate: [300, 20000]}", "--seed", strconv.Itoa(seed))
+	for seed := 1; len(all) == 0 || all[0].Scenario.Load.Rate != 900; seed++ { // find a seed that runs the small trial first
+		args = shortRunArgs(dir, "--systems", "null", "--set", "matrix={load.rate: [900, 20000]}", "--seed", strconv.Itoa(seed))
 		all = assembly.Plan(effective(t, flags(t, args[1:]...)))
 	}
 	program, err := os.Executable()
@@ -283,7 +298,7 @@ func checkResumes(t *testing.T, dir, want, finished string) {
 	t.Helper()
 	was := contents(t, resultdir.TrialPath(dir, finished))
 	_, errs, code := nines(t, "run", "--resume", dir)
-	wantCompleted(t, code, errs)
+	clitest.WantCompleted(t, dir, code, errs)
 	if got := clitest.TrialStates(t, dir); got != want {
 		t.Errorf("after going on: %s, want %s", got, want)
 	}

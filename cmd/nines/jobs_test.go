@@ -50,7 +50,7 @@ func TestJobsResume(t *testing.T) {
 	})
 	p.signal(t, syscall.SIGKILL)
 	_, errs, code := nines(t, "run", "--resume", dir)
-	wantCompleted(t, code, errs)
+	clitest.WantCompleted(t, dir, code, errs)
 	if states := clitest.TrialStates(t, dir); states != "redis-1 done, redis-2 done" || !strings.Contains(errs, "Up to 2 trials run at once") {
 		t.Errorf("%s:\n%s", states, errs)
 	}

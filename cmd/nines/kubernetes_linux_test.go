@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/kubeconfig"
@@ -101,8 +102,9 @@ func TestCommandFollowsTarget(t *testing.T) {
 	c := newTwoClusters(t, "prod")
 	c.lab.change(func() { c.lab.podIP = ip })
 	fault := fmt.Sprintf(`run("sh -c 'cp ${KUBECONFIG%%%%:*} $0/$1' %s {leader}")`, dir)
-	_, errs, code := nines(t, c.run(filepath.Join(dir, "run"), fault, "--context", "lab", "--namespace", "lab")...)
-	wantCompleted(t, code, errs)
+	out := filepath.Join(dir, "run")
+	_, errs, code := nines(t, c.run(out, fault, "--context", "lab", "--namespace", "lab", "--set", "faults[0].at=1100ms", "--rate", "300")...)
+	clitest.WantCompleted(t, out, code, errs)
 	got, err := kubeconfig.Load(kubeconfig.Selection{File: filepath.Join(dir, "etcd-0")}, os.Getenv)
 	if err != nil || got.Cluster.Server != c.lab.URL || got.Namespace != "lab" {
 		t.Errorf("the command's kubeconfig: %+v, %v\n%s", got, err, errs)

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 
 	"nines/analysis"
@@ -21,38 +22,44 @@ import (
 	"nines/results"
 )
 
-// TestMetrics scrapes a run of two trials. Once the second trial has started, the counts of the first
-// must equal its summary.
+// TestMetrics scrapes a run of many trials. Once a trial has started, the counts of the previous one must
+// equal its summary.
 func TestMetrics(t *testing.T) {
 	for _, kind := range []string{"real", "virtual"} {
 		t.Run(kind, func(t *testing.T) {
 			clitest.Slow(t)
 			dir := filepath.Join(t.TempDir(), "run")
-			p := startProcess(t, shortRunArgs(dir, "--systems", "single", "--repeat", "2", "--time", kind, "--metrics", "127.0.0.1:0",
+			p := startProcess(t, shortRunArgs(dir, "--systems", "single", "--repeat", "1000", "--time", kind, "--metrics", "127.0.0.1:0",
 				"--set", "warmup=200ms", "--set", "faults=[{at: 200ms, for: 100ms, fault: kill(leader)}]")...)
 			url := ""
 			clitest.Await(t, "it says where its metrics are", func() bool {
 				url = regexp.MustCompile(`http://127\.0\.0\.1:\d+/metrics`).FindString(p.err.String())
 				return url != ""
 			})
-			var first map[string]float64 // from the latest scrape
-			clitest.Await(t, "the second trial runs", func() bool {
+			var scraped map[string]float64
+			clitest.Await(t, "a trial is complete", func() bool {
 				got := scrape(t, url)
-				if got != nil && got[`nines_run_trial`] == 2 {
-					first = got
+				if got != nil && got[`nines_run_trial`] >= 2 {
+					scraped = got
 				}
-				return first != nil
+				return scraped != nil
 			})
-			_ = p.Wait() // a busy machine makes the trials invalid
+			previous := fmt.Sprintf("single-%.0f", scraped[`nines_run_trial`]-1)
+			clitest.Await(t, previous+" is analyzed", func() bool {
+				return clitest.Exists(filepath.Join(resultdir.TrialPath(dir, previous), results.TrialSummaryFile))
+			})
+			if code, _ := p.signal(t, syscall.SIGINT); code != exit.Interrupted {
+				t.Errorf("exit code %d, want %d:\n%s", code, exit.Interrupted, &p.err)
+			}
 			last := func(name, labels string) float64 {
-				v, ok := first[series(name+`{trial="single-1",system="single"`+labels+"}")]
+				v, ok := scraped[series(name+`{trial="`+previous+`",system="single"`+labels+"}")]
 				if !ok {
-					t.Errorf("no %s{%s} in %v", name, labels, first)
+					t.Errorf("no %s{%s} in %v", name, labels, scraped)
 				}
 				return v
 			}
 			var s analysis.Summary
-			if err := results.ReadTrialSummary(resultdir.TrialPath(dir, "single-1"), &s); err != nil {
+			if err := results.ReadTrialSummary(resultdir.TrialPath(dir, previous), &s); err != nil {
 				t.Fatal(err)
 			}
 			for _, c := range []struct {
@@ -73,7 +80,7 @@ func TestMetrics(t *testing.T) {
 				}
 			}
 			if last("nines_operations_due_total", `,period="warmup"`) == 0 || last("nines_fault_in_force", `,fault="kill(leader)"`) != 0 {
-				t.Errorf("no warm-up, or a fault that is in force for ever: %v", first)
+				t.Errorf("no warm-up, or a fault that is in force for ever: %v", scraped)
 			}
 			clitest.WantNoLeftovers(t, dir)
 		})

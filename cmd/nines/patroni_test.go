@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/adapters"
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 )
 
@@ -23,16 +23,10 @@ func TestRealPatroni(t *testing.T) {
 	}
 	needsServer(t, sys)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "steady", "--systems", "patroni", "--out", dir, "--duration", "24s", "--rate", "50", "--nodes", "3",
+	_, errs, code := nines(t, "run", "steady", "--systems", "patroni", "--out", dir, "--set", "duration=", "--set", "warmup=1s", "--rate", "100", "--nodes", "3",
 		"--set", "workload.keys=20", "--set", "systems[0].replication=synchronous", "--set", "systems[0].route=haproxy", "--set", "systems[0].loop_wait=2s", "--set", "systems[0].connect_timeout=2s",
-		"--set", "faults=[{at: 3s, for: 12s, fault: stop(leader)}]")
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes a trial invalid
-		t.Fatalf("exit code %d: %s", code, errs)
-	}
-	s, err := analysis.Trial(resultdir.TrialPath(dir, "patroni-1"), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+		"--set", "faults=[{at: 3s, "+untilServed+", fault: stop(leader)}]")
+	s := completedTrial(t, dir, "patroni-1", code, errs)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Route != "haproxy" {
 		t.Errorf("verdict %s by %q: %s", s.Verdict, s.Facts.Route, s.Facts.Failure)
 	}
@@ -43,8 +37,8 @@ func TestRealPatroni(t *testing.T) {
 		t.Fatalf("episodes %+v", s.Episodes)
 	}
 	// The failover must complete during the fault, without waiting for the old primary.
-	e := s.Episodes[0]
-	if !(e.Detect < 12000) || e.Out.Total <= 0 || e.OutApplication.Total < e.Out.Total-100 {
+	wantFailover(t, dir, &s, 100*time.Millisecond)
+	if e := s.Episodes[0]; !(e.Detect < e.HealFrom-e.Start) || e.OutApplication.Total < e.Out.Total-100 {
 		t.Errorf("a new leader after %v ms; the service was out for %+v, the application for %+v", e.Detect, e.Out, *e.OutApplication)
 	}
 }
@@ -60,9 +54,7 @@ func TestPostgresWriteSkew(t *testing.T) {
 	needsServer(t, sys)
 	dir := filepath.Join(t.TempDir(), "run")
 	out, errs, code := nines(t, "run", "../../docs/known-defects/postgresql-write-skew.yaml", "--out", dir, "--duration", "4s")
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes a trial invalid
-		t.Fatalf("exit code %d: %s", code, errs)
-	}
+	clitest.WantCompleted(t, dir, code, errs)
 	for trial, wantSkew := range map[string]bool{"repeatable-read-1": true, "serializable-1": false} {
 		s, err := analysis.Trial(resultdir.TrialPath(dir, trial), analysis.Options{})
 		if err != nil {

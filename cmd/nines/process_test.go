@@ -19,20 +19,12 @@ import (
 	"nines/results"
 )
 
-// shortRunArgs returns the arguments for trials of about a second, which a busy machine can make
-// invalid.
+// shortRunArgs returns the arguments for trials of about a second, with just enough requests for a p99. A
+// busy machine can make them invalid.
 func shortRunArgs(dir string, args ...string) []string {
-	return append([]string{"run", "steady", "--duration", "600ms", "--rate", "300", "--set", "warmup=0s",
+	return append([]string{"run", "steady", "--duration", "600ms", "--rate", "900", "--set", "warmup=0s",
 		"--set", "load.abandon=1s", "--set", "settle=5s", "--set", "disk.kind=memory", "--set", "workload.keys=50",
 		"--out", dir}, args...)
-}
-
-// wantCompleted accepts success, and the exit code for trials that a busy machine made invalid.
-func wantCompleted(t *testing.T, code int, errs string) {
-	t.Helper()
-	if code != exit.OK && code != exit.Invalid {
-		t.Fatalf("exit code %d:\n%s", code, errs)
-	}
 }
 
 // A process is nines running as a child process.
@@ -88,14 +80,14 @@ func TestRun(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	out, errs, code := nines(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2",
-		"--set", "disk.kind=files", "--set", "faults=[{at: 200ms, for: 100ms, fault: kill(leader)}]")...)
-	wantCompleted(t, code, errs)
+		"--set", "disk.kind=files", "--duration", "1500ms", "--set", "faults=[{at: 1100ms, for: 100ms, fault: kill(leader)}]")...)
+	clitest.WantCompleted(t, dir, code, errs)
 	for _, want := range []string{"Report: " + filepath.Join(dir, results.ReportFile), "single", "kill(leader)"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("nothing of %q in:\n%s", want, out)
 		}
 	}
-	for _, want := range []string{"steady: null (3 nodes), single (1 node)", "faults: kill(leader) at 200ms for 100ms", "results: " + dir, "[4/4]"} {
+	for _, want := range []string{"steady: null (3 nodes), single (1 node)", "faults: kill(leader) at 1.1s for 100ms", "results: " + dir, "[4/4]"} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("nothing of %q in:\n%s", want, errs)
 		}
@@ -162,7 +154,7 @@ func TestOutputs(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	out, errs, code := nines(t, shortRunArgs(dir, "--systems", "null", "--json")...)
-	wantCompleted(t, code, errs)
+	clitest.WantCompleted(t, dir, code, errs)
 	var got struct {
 		Dir    string
 		Trials []struct{ Verdict string }
@@ -200,7 +192,7 @@ func TestReportRefuses(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, shortRunArgs(dir, "--systems", "null", "-q")...)
-	wantCompleted(t, code, errs)
+	clitest.WantCompleted(t, dir, code, errs)
 	trial := results.TrialsDir + "/null-1/"
 	for _, c := range []struct {
 		file   string

@@ -8,11 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/assembly"
+	"nines/internal/testenv/noise"
 	"nines/results"
 )
 
@@ -80,7 +82,14 @@ func TestResumeAfterReboot(t *testing.T) {
 	write(t, run.Path(results.ManifestFile), before)
 
 	_, errs, code := nines(t, "run", "--resume", dir)
-	wantCompleted(t, code, errs)
+	if code != exit.Invalid { // the trial that FinishAll recorded has one request
+		t.Fatalf("exit code %d, want %d:\n%s", code, exit.Invalid, errs)
+	}
+	var resumed analysis.Summary
+	if err := results.ReadTrialSummary(resultdir.TrialPath(dir, "single-1"), &resumed); err != nil {
+		t.Fatal(err)
+	}
+	noise.Only(t, &resumed)
 	if got := clitest.TrialStates(t, dir); got != "null-1 done, single-1 done" {
 		t.Errorf("trials: %s", got)
 	}
@@ -92,7 +101,7 @@ func TestResumeAfterReboot(t *testing.T) {
 	}
 	clitest.WantNoLeftovers(t, dir)
 	if before == string(text) {
-		t.Skip("nobody tells the kernel")
+		t.Skip("this platform does not report its kernel version")
 	}
 	const says = "trials before "
 	for what, text := range map[string]string{"it": errs, results.TablesFile: "", results.ReportFile: ""} {

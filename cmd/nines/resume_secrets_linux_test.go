@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 )
 
@@ -15,7 +16,7 @@ func TestResumeAsksForSecrets(t *testing.T) {
 		t.Errorf("after Ctrl-C: exit code %d:\n%s", code, screen)
 	}
 	screen, code := answerPrompt(t, "(not shown): ", canary+"\r", "run", "--resume", dir)
-	wantCompleted(t, code, screen)
+	clitest.WantCompleted(t, dir, code, screen)
 	if !strings.Contains(screen, "-a REDACTED_1") || l.calls() != "-a "+canary+"\n" {
 		t.Errorf("the prompt lacks the command, or the command did not get the secret:\n%s", screen)
 	}

@@ -21,9 +21,9 @@ import (
 func TestResume(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3")...)
+	p := startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3", "--duration", "3s", "--rate", "200")...)
 	var first, second string // the seed determines the order
-	for i, q := range assembly.Plan(effective(t, flags(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3")[1:]...))) {
+	for i, q := range assembly.Plan(effective(t, flags(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3", "--duration", "3s", "--rate", "200")[1:]...))) {
 		if i == 0 {
 			first = q.Name
 		} else if i == 1 {
@@ -43,7 +43,7 @@ func TestResume(t *testing.T) {
 	began := clitest.TrialFacts(t, dir, first).Started
 
 	out, errs, code := nines(t, "run", "--resume", dir)
-	wantCompleted(t, code, errs)
+	clitest.WantCompleted(t, dir, code, errs)
 	if !strings.Contains(errs, "[2/4]") || strings.Contains(errs, "[1/4]") || !strings.Contains(out, "Report: ") {
 		t.Errorf("says\n%s\n%s", errs, out)
 	}

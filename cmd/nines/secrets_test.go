@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"nines/adapters/server/servertest"
@@ -114,17 +115,17 @@ func (l *secretsLab) scenario() string {
 	return l.write("lab.yaml", strings.NewReplacer("TOOL", l.tool, "SECRET", canary).Replace(`
 description: needs postgresql://app:url-SECRET@db/shop
 systems: [single]
-duration: 1s
+duration: 2s
 warmup: 0s
-load: {rate: 50, abandon: 1s}
+load: {rate: 250, abandon: 1s}
 workload: {keys: 10}
 faults:
-  - {at: 100ms, for: 100ms, fault: 'run("TOOL -a one-SECRET")'}
-  - {at: 300ms, for: 100ms, fault: 'run("TOOL -a two-SECRET")'}
-  - at: 500ms
+  - {at: 1100ms, for: 100ms, fault: 'run("TOOL -a one-SECRET")'}
+  - {at: 1300ms, for: 100ms, fault: 'run("TOOL -a two-SECRET")'}
+  - at: 1500ms
     for: 100ms
     fault: run("TOOL --password \"a b-SECRET\" TOKEN=var-SECRET", heal="TOOL url-SECRET -H 'Authorization:hdr-SECRET'")
-  - {at: 700ms, for: 100ms, fault: 'mark("rotate token=mark-SECRET")'}
+  - {at: 1700ms, for: 100ms, fault: 'mark("rotate token=mark-SECRET")'}
 `))
 }
 
@@ -144,7 +145,7 @@ func TestSecretsOfARun(t *testing.T) {
 	run := l.existingRedis()
 	printed, code := l.nines(append(run, "--out", "results/run", "--tables",
 		"--set", fmt.Sprintf(`faults[1].fault=run("%s -a flag-%s")`, l.tool, canary))...)
-	wantCompleted(t, code, printed)
+	clitest.WantCompleted(t, l.path("results/run"), code, printed)
 	want := strings.ReplaceAll("-a one-S\n-a flag-S\n--password a b-S TOKEN=var-S\nurl-S -H Authorization:hdr-S\n", "S", canary)
 	if got := l.calls(); got != want {
 		t.Errorf("the commands received:\n%swant:\n%s", got, want)
@@ -183,9 +184,11 @@ func manifestOf(t *testing.T, dir string) results.Manifest {
 func TestSecretsInAMatrix(t *testing.T) {
 	clitest.Slow(t)
 	l := newSecretsLab(t)
-	printed, code := l.nines("run", l.scenario(), "--time", "virtual", "--json", "--set", "faults=[{at: 100ms, for: 100ms, fault: kill(leader)}]",
+	printed, code := l.nines("run", l.scenario(), "--time", "virtual", "--json", "--set", "faults=[{at: 1100ms, for: 100ms, fault: kill(leader)}]",
 		"--set", fmt.Sprintf(`matrix={"faults[0].fault": [mark("pw=a-%[1]s"), mark("pw=b-%[1]s")]}`, canary))
-	wantCompleted(t, code, printed)
+	if code != exit.OK {
+		t.Fatalf("exit code %d: %s", code, printed)
+	}
 	if trials, _ := filepath.Glob(l.path("results/*/trials/*")); len(trials) != 2 {
 		t.Errorf("trials: %q", trials)
 	}
@@ -195,17 +198,30 @@ func TestSecretsInAMatrix(t *testing.T) {
 func TestSecretsOfSeveralRuns(t *testing.T) {
 	clitest.Slow(t)
 	l := newSecretsLab(t)
-	text := `{description: "token=` + canary + `", systems: [single], time: virtual, duration: 2s, load: {rate: 50},
-  faults: [{at: 1s, for: 100ms, fault: mark("redis-cli -a mark-` + canary + `")}]}`
+	text := `{description: "token=` + canary + `", systems: [single], time: virtual, duration: 2s, load: {rate: 250},
+  faults: [{at: 1100ms, for: 100ms, fault: mark("redis-cli -a mark-` + canary + `")}]}`
 	file := l.write("short.yaml", text)
 	for _, args := range [][]string{
 		{"run", file, file, "--set", "description=psql password=set-" + canary},
 		{"claims", l.write("claims.yaml", "claims: [{claim: no outage, holds: gap_max < 5s, scenario: "+text+"}]")},
-		{"saturate", file, "--duration", "1s", "--max-rate", "1000", "--set", "time=real", "--set", "warmup=0s", "--set", "description=pw=set-" + canary},
 	} {
-		printed, code := l.nines(args...)
-		wantCompleted(t, code, printed)
+		if printed, code := l.nines(args...); code != exit.OK {
+			t.Errorf("nines %s: exit code %d: %s", args[0], code, printed)
+		}
 	}
+	// A search takes long, and writes its manifest first. An interrupt makes it report the trials so far.
+	dir := l.path("results/search")
+	p := startProcess(t, "saturate", file, "--duration", "1s", "--max-rate", "1000", "--set", "time=real", "--set", "warmup=0s",
+		"--set", "description=pw=set-"+canary, "--out", dir)
+	clitest.Await(t, "a trial of the search is complete", func() bool {
+		run, err := results.Open(dir)
+		return err == nil && len(run.TrialDirs()) > 0
+	})
+	if code, _ := p.signal(t, syscall.SIGINT); code != exit.Interrupted || !strings.Contains(manifestOf(t, dir).Scenario, "pw=REDACTED") {
+		t.Errorf("nines saturate: exit code %d: %s\n%s", code, &p.err, manifestOf(t, dir).Scenario)
+	}
+	l.search("the output of nines saturate", p.err.String())
+	l.searchResults()
 }
 
 // TestSecretsWhileServing checks that the live page and the metrics show no secret while a fault is
@@ -214,8 +230,8 @@ func TestSecretsWhileServing(t *testing.T) {
 	clitest.Slow(t)
 	l := newSecretsLab(t)
 	var printed clitest.SyncBuffer
-	cmd := l.command("run", l.scenario(), "--live", "--metrics", "127.0.0.1:0", "--duration", "3s",
-		"--set", `faults=[{at: 100ms, for: 2500ms, fault: mark("redis-cli -a `+canary+`")}]`)
+	cmd := l.command("run", l.scenario(), "--live", "--metrics", "127.0.0.1:0", "--duration", "3m",
+		"--set", `faults=[{at: 100ms, for: 2m, fault: mark("redis-cli -a `+canary+`")}]`)
 	cmd.Stderr = &printed
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -233,7 +249,13 @@ func TestSecretsWhileServing(t *testing.T) {
 			return strings.Contains(string(page), "-a REDACTED_") || t.Failed()
 		})
 	}
-	_ = cmd.Wait() // a busy machine makes the trial invalid
+	if err := cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != exit.Interrupted {
+		t.Errorf("after SIGINT: %v\n%s", err, printed.String())
+	}
+	l.searchResults()
 	l.search("the progress lines", printed.String())
 }
 
@@ -290,26 +312,40 @@ func TestSecretsOfAWatch(t *testing.T) {
 		}
 	}))
 	defer service.Close()
-	printed, code := l.nines("watch", "--http", service.URL+"?api_key="+canary, "--for", "1s")
-	wantCompleted(t, code, printed)
+	printed, code := l.nines("watch", "--http", service.URL+"?api_key="+canary, "--for", "1s", "--out", "results/http")
+	clitest.WantCompleted(t, l.path("results/http"), code, printed)
 
 	var out clitest.SyncBuffer
-	cmd := l.command("watch", "--exec", l.tool+" redis://app:"+canary+"@h", "--rate", "20", "--until-outage")
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader("rotate password=mark-"+canary+"\n"), &out, &out
+	cmd := l.command("watch", "--exec", l.tool+" redis://app:"+canary+"@h", "--rate", "20", "--out", "results/exec")
+	cmd.Stdout, cmd.Stderr = &out, &out
+	keyboard, err := cmd.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+	awaitProbes := func() {
+		l.calls()
+		var calls string
+		clitest.Await(t, "the command has run 30 times", func() bool { calls += l.calls(); return strings.Count(calls, canary) > 30 })
+	}
 	clitest.Await(t, "it watches", func() bool { return strings.Contains(out.String(), "watching") })
+	awaitProbes()
+	fmt.Fprintln(keyboard, "rotate password=mark-"+canary)
+	clitest.Await(t, "the mark is shown", func() bool { return strings.Contains(out.String(), "marked: ") })
 	l.write("broken", "")
-	var calls string
-	clitest.Await(t, "the command has failed for a while", func() bool { calls += l.calls(); return strings.Count(calls, canary) > 20 })
+	awaitProbes()
 	if err := os.Remove(l.path("broken")); err != nil {
 		t.Fatal(err)
 	}
-	_ = cmd.Wait() // a busy machine makes the trial invalid
-	if l.search("the output of the watch", out.String()); !strings.Contains(out.String(), "exit code 1: REDACTED") {
-		t.Errorf("the outage does not have the command's output:\n%s", out.String())
+	clitest.Await(t, "an outage has the command's output", func() bool { return strings.Contains(out.String(), "exit code 1: REDACTED") })
+	if err := cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Fatal(err)
 	}
+	_ = cmd.Wait()
+	clitest.WantCompleted(t, l.path("results/exec"), cmd.ProcessState.ExitCode(), out.String())
+	l.search("the output of the watch", out.String())
 	l.searchResults()
 }
 
@@ -317,8 +353,8 @@ func TestSecretsOfAWatch(t *testing.T) {
 func (l *secretsLab) cutOffRun() string {
 	l.t.Helper()
 	printed, code := l.nines(append(l.existingRedis(), "--out", "results/run", "--set", "description=",
-		"--set", fmt.Sprintf(`faults=[{at: 100ms, for: 100ms, fault: 'run("%s -a %s")'}]`, l.tool, canary))...)
-	wantCompleted(l.t, code, printed)
+		"--set", fmt.Sprintf(`faults=[{at: 1100ms, for: 100ms, fault: 'run("%s -a %s")'}]`, l.tool, canary))...)
+	clitest.WantCompleted(l.t, l.path("results/run"), code, printed)
 	if err := os.RemoveAll(resultdir.TrialPath(l.path("results/run"), "redis-1")); err != nil {
 		l.t.Fatal(err)
 	}
@@ -343,7 +379,7 @@ func TestResumeNeedsTheSecrets(t *testing.T) {
 		t.Errorf("with a value that breaks the command: exit code %d: %s", code, printed)
 	}
 	printed, code := l.nines(given(canary)...)
-	if wantCompleted(t, code, printed); l.calls() != "-a "+canary+"\n" {
+	if clitest.WantCompleted(t, l.path("results/run"), code, printed); l.calls() != "-a "+canary+"\n" {
 		t.Errorf("the command did not get the secret: %s", printed)
 	}
 }

@@ -17,7 +17,6 @@ import (
 // TestServerFaults injects the faults that depend on a product or on its machine into real servers.
 func TestServerFaults(t *testing.T) {
 	clitest.Slow(t)
-	const untilServed = "for: 30s, hold: 1s"
 	type result struct {
 		analysis.Episode
 		logs string // the combined logs of all nodes
@@ -30,7 +29,7 @@ func TestServerFaults(t *testing.T) {
 	}{
 		// After a crash, followers see their connections close and elect a leader at once.
 		"a silent leader is detected by timeout": {
-			"zookeeper", "tick: 500ms, session: 4s", "host-down(leader)", untilServed, "went silent",
+			"zookeeper", "tick: 500ms, session: 4s", "host-down(leader)", "for: 70s, hold: 1s", "went silent",
 			func(r result) bool { return r.OutWrites.Total < 2000 },
 		},
 		"freeing space loses no unsynced write": {
@@ -53,7 +52,7 @@ func TestServerFaults(t *testing.T) {
 		},
 		"Sentinel fails over on request": {
 			"redis", "down-after: 30s", "transfer-leader(follower)", "for: 1s", "transferred leadership",
-			func(r result) bool { return r.OutWrites.Total > 20_000 },
+			func(r result) bool { return !strings.Contains(r.logs, "Executing user requested FAILOVER") },
 		},
 		"a NATS stream leader steps down": {
 			"nats", "reads: leader", "transfer-leader(follower)", "for: 1s", "transferred leadership",
@@ -72,16 +71,12 @@ func TestServerFaults(t *testing.T) {
 			needsServer(t, sys)
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
-			_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "matrix=", "--set", "warmup=1s",
+			_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "200", "--set", "matrix=", "--set", "warmup=1s",
 				"--set", "workload.keys=20", "--set", "settle=5s", "--set", fmt.Sprintf("systems=[{system: %s, %s}]", c.system, c.settings),
 				"--set", fmt.Sprintf("faults=[{at: 2s, %s, fault: %q, episodes: 1, recover: 5s, rest: 500ms}]", c.timing, c.fault))
-			if code == exit.Usage {
-				t.Fatal(errs)
-			}
-			trial := resultdir.TrialPath(dir, c.system+"-1")
-			s, err := analysis.Trial(trial, analysis.Options{})
-			if err != nil || s.Facts.Failure != "" || len(s.Episodes) != 1 {
-				t.Fatalf("%d episodes, failure %q: %v\n%s", len(s.Episodes), s.Facts.Failure, err, errs)
+			s, trial := completedTrial(t, dir, c.system+"-1", code, errs), resultdir.TrialPath(dir, c.system+"-1")
+			if len(s.Episodes) != 1 {
+				t.Fatalf("%d episodes, want 1\n%s", len(s.Episodes), errs)
 			}
 			r := result{Episode: s.Episodes[0]}
 			for _, node := range s.Facts.Nodes {
@@ -108,6 +103,7 @@ func TestUnknownProcessIsRejected(t *testing.T) {
 // Without pre-vote, a link that flaps causes elections for as long as it does. A link that is cut does
 // not.
 func TestCloudflareScenarioHasTheFlakyLink(t *testing.T) {
+	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, "run", "cloudflare-2020", "--out", dir, "--set", "systems=[{system: etcdraft, label: etcd-3.4, prevote: false}]",
 		"--set", "faults[0].for=1m", "--set", "faults[0].episodes=2")

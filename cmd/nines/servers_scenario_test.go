@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/adapters"
-	"nines/analysis"
 	"nines/chaos"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
@@ -18,25 +18,39 @@ import (
 
 // shortTimeouts has an entry for each server. fields customizes the server through args, env or config,
 // in most cases to shorten its failover. recorded must then appear in the recorded configuration.
-// maxDowntime bounds the write downtime, which proves the effect where the default failover is far
-// slower.
+// maxDowntime bounds the write downtime on an idle machine, which proves the effect where the default
+// failover is far slower.
 var shortTimeouts = map[string]struct {
 	fields, recorded string
-	maxDowntime      float64 // ms
+	maxDowntime      time.Duration
 }{
-	"etcd":      {"args: --pre-vote --data-dir /var/lib/etcd, env: {ETCD_ELECTION_TIMEOUT: 700}", "--election-timeout 700", 20_000},
-	"redis":     {"config: {sentinel: {down-after-milliseconds: 2000, failover-timeout: 3000}}", "failover-timeout mymaster 3000", 25_000},
-	"valkey":    {"config: {sentinel: {down-after-milliseconds: 2000, failover-timeout: 3000}}", "failover-timeout mymaster 3000", 25_000},
-	"mongodb":   {"election_timeout_ms: 2000, args: --oplogSize 50", "--oplogSize 50", 9_000},
-	"galera":    {"config: max_connections=120", "max_connections=120", 20_000},
-	"nats":      {"config: {max_payload: 2MB}", `"max_payload": 2097152`, 40_000},
-	"patroni":   {"config: {ttl: 20, loop_wait: 1, retry_timeout: 3, failsafe_mode: true}", `"failsafe_mode": true`, 40_000},
-	"zookeeper": {"config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20_000},
+	"etcd":      {"args: --pre-vote --data-dir /var/lib/etcd, env: {ETCD_ELECTION_TIMEOUT: 700}", "--election-timeout 700", 5 * time.Second},
+	"redis":     {"config: {sentinel: {down-after-milliseconds: 2000, failover-timeout: 3000}}", "failover-timeout mymaster 3000", 25 * time.Second},
+	"valkey":    {"config: {sentinel: {down-after-milliseconds: 2000, failover-timeout: 3000}}", "failover-timeout mymaster 3000", 25 * time.Second},
+	"mongodb":   {"election_timeout_ms: 2000, args: --oplogSize 50", "--oplogSize 50", 9 * time.Second},
+	"galera":    {"config: max_connections=120", "max_connections=120", 20 * time.Second},
+	"nats":      {"config: {max_payload: 2MB}", `"max_payload": 2097152`, 40 * time.Second},
+	"patroni":   {"config: {ttl: 20, loop_wait: 1, retry_timeout: 3, failsafe_mode: true}", `"failsafe_mode": true`, 40 * time.Second},
+	"zookeeper": {"config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20 * time.Second},
 }
 
 // TestServersScenario runs the built binary on the built-in scenario servers, with one fault, for
 // every server that has a failover. The binary stands alone in a directory, and cannot run Go.
 func TestServersScenario(t *testing.T) {
+	t.Parallel()
+	failOverEachServer(t, func(*testing.T, string, time.Duration) {})
+}
+
+func TestAccuracyOfServersScenario(t *testing.T) {
+	testenv.Accuracy(t)
+	failOverEachServer(t, func(t *testing.T, server string, downtime time.Duration) {
+		if most := shortTimeouts[server].maxDowntime; downtime <= 0 || downtime > most {
+			t.Errorf("write downtime %v, want more than 0 and at most %v", downtime, most)
+		}
+	})
+}
+
+func failOverEachServer(t *testing.T, check func(t *testing.T, server string, downtime time.Duration)) {
 	testenv.Integration(t)
 	if testing.Short() {
 		t.Skip("builds nines")
@@ -65,24 +79,15 @@ func TestServersScenario(t *testing.T) {
 				fault = "crash(n1)"
 			}
 			// Set the fault through a matrix, to test trial names that contain commas and parentheses.
-			cmd := exec.CommandContext(t.Context(), filepath.Join(bin, "nines"), "run", "servers", "--out", dir, "--rate", "50",
+			cmd := exec.CommandContext(t.Context(), filepath.Join(bin, "nines"), "run", "servers", "--out", dir, "--rate", "150",
 				"--set", "systems=[{system: "+sys.Name+", "+short.fields+"}]", "--set", "matrix={'faults[0].fault': ['"+fault+"']}",
-				"--set", "warmup=1s", "--set", "workload.keys=50", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s")
+				"--set", "warmup=1s", "--set", "workload.keys=50", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m")
 			cmd.Env = append(os.Environ(), "PATH="+noGo+string(os.PathListSeparator)+os.Getenv("PATH"))
 			out, _ := cmd.CombinedOutput()
-			wantCompleted(t, cmd.ProcessState.ExitCode(), string(out))
-			trial := resultdir.TrialPath(dir, sys.Name+",fault="+fault+"-1")
-			s, err := analysis.Trial(trial, analysis.Options{})
-			if err != nil {
-				t.Fatalf("%v\n%s", err, out)
-			}
-			if s.Facts.Failure != "" || len(s.Episodes) != 1 || s.Counts.OK == 0 {
-				t.Fatalf("%d episodes, %d successful operations, failure %q\n%s", len(s.Episodes), s.Counts.OK, s.Facts.Failure, out)
-			}
-			if down := float64(s.Episodes[0].OutWrites.Total); down <= 0 || down > short.maxDowntime {
-				t.Errorf("write downtime %v ms, want more than 0 and at most %v", down, short.maxDowntime)
-			}
-			if config := recordedConfig(t, trial); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {
+			name := sys.Name + ",fault=" + fault + "-1"
+			s := completedTrial(t, dir, name, cmd.ProcessState.ExitCode(), string(out))
+			check(t, sys.Name, wantFailover(t, dir, &s, 100*time.Millisecond))
+			if config := recordedConfig(t, resultdir.TrialPath(dir, name)); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {
 				t.Errorf("want %s and no directory of the machine in the recorded configuration:\n%s", short.recorded, config)
 			}
 		})
@@ -110,6 +115,7 @@ func recordedConfig(t *testing.T, trial string) string {
 // TestRejectedOption checks that a trial whose server refuses an option fails with the server's
 // own complaint, and not with its usage text or the log of another process.
 func TestRejectedOption(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ fields, want string }{
 		"etcd":  {"args: --no-such-flag", "flag provided but not defined: -no-such-flag"},
 		"redis": {"config: maxmemry 5", "maxmemry"},
@@ -121,6 +127,7 @@ func TestRejectedOption(t *testing.T) {
 				t.Fatal(err)
 			}
 			needsServer(t, sys)
+			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
 			_, errs, code := nines(t, "run", "servers", "--out", dir, "--set", "matrix=", "--set", "systems=[{system: "+name+", "+c.fields+"}]")
 			if got := clitest.TrialFacts(t, dir, name+"-1").Failure; code != exit.Invalid || !strings.Contains(got, c.want) {

@@ -3,21 +3,24 @@ package main
 import (
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/adapters"
 	"nines/adapters/host/sandbox"
 	"nines/analysis"
+	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/testenv"
 )
 
 // TestServerThatIsMissing checks a server that is not installed. As the only system, it is an error that
 // names the system and the problem, and leaves no files. Among other systems, only its own trial fails.
 func TestServerThatIsMissing(t *testing.T) {
+	clitest.Slow(t)
 	const missing = "{system: etcd, binary: /no/such/etcd}"
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, shortRunArgs(dir, "--set", "systems=["+missing+"]")...)
@@ -55,23 +58,18 @@ func TestRealServer(t *testing.T) {
 	}
 	needsServer(t, etcd)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--duration", "8s", "--rate", "50", "--set", "load.agents=2",
-		"--systems", "etcd", "--set", "matrix=", "--set", "workload.keys=20", "--set", "faults=[{at: 1s, for: 3s, fault: crash(leader)}]")
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes a trial invalid
-		t.Fatalf("exit code %d: %s", code, errs)
-	}
-	s, err := analysis.Trial(resultdir.TrialPath(dir, "etcd-1"), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "200", "--set", "load.agents=2", "--set", "warmup=1s",
+		"--systems", "etcd", "--set", "matrix=", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
+	s := completedTrial(t, dir, "etcd-1", code, errs)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Host != "sandbox" || len(s.Facts.Agents) != 2 || s.Counts.OK == 0 {
 		t.Errorf("verdict %s on %s, %d load agents, %d operations ok: %s", s.Verdict, s.Facts.Host, len(s.Facts.Agents), s.Counts.OK, s.Facts.Failure)
 	}
 	if v := s.Facts.Settings["version"]; !strings.HasPrefix(v, "v3.") {
 		t.Errorf("it was version %q", v)
 	}
-	if len(s.Episodes) != 1 || !strings.Contains(s.Episodes[0].Evidence, "was down 3.") || s.Episodes[0].Inject.Gap.Length < 100 {
-		t.Errorf("episodes %+v", s.Episodes)
+	wantFailover(t, dir, &s, 100*time.Millisecond)
+	if evidence := s.Episodes[0].Evidence; !strings.Contains(evidence, "was down") {
+		t.Errorf("the evidence of the crash is %q", evidence)
 	}
 	if !math.IsNaN(float64(s.PerOp.Messages)) || !(s.PerOp.CPU > 0) {
 		t.Errorf("an operation costs %+v: messages were not counted", s.PerOp)
@@ -89,25 +87,22 @@ func TestRedisLosesWrites(t *testing.T) {
 	}
 	needsServer(t, redis)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "systems=[{system: redis, down-after: 2s}]",
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "100", "--set", "warmup=1s", "--set", "faults[0].at=2s", "--set", "systems=[{system: redis, down-after: 2s}]",
 		"--set", "matrix=", "--set", "workload.keys=20", "--set", "faults[0].fault=isolate(leader)", "--set", "faults[0].hold=2s")
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes a trial invalid
-		t.Fatalf("exit code %d: %s", code, errs)
-	}
-	s, err := analysis.Trial(resultdir.TrialPath(dir, "redis-1"), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := completedTrial(t, dir, "redis-1", code, errs)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || len(s.Episodes) != 1 { // the verdict is OK because the replicas converge
 		t.Fatalf("verdict %s, %d episodes: %s", s.Verdict, len(s.Episodes), s.Facts.Failure)
 	}
-	// The old master gets 25 writes per second for the whole partition, which heals 2 s after the others
-	// can write again.
+	// Every write that the old master acknowledged during the partition is lost.
+	fault, writes := writeProbes(t, dir, &s)
+	doomed := len(slices.DeleteFunc(writes, func(w bench.Sample) bool {
+		return s.Facts.Nodes[w.Node] != fault.Nodes[0] || w.Sent < fault.Injected || w.Done > fault.HealFrom
+	}))
 	e := s.Episodes[0]
-	if w := e.Writes; w == nil || w.Deposed < 40 || w.Lost >= w.Acknowledged || w.Unread > 0 {
-		t.Errorf("of its writes: %+v", w)
+	if w := e.Writes; w == nil || doomed == 0 || int(w.Deposed) < doomed || w.Lost >= w.Acknowledged || w.Unread > 0 {
+		t.Errorf("the isolated master acknowledged %d write probes, but the episode has %+v", doomed, w)
 	}
 	if e.OutWrites.Total < 2000 {
-		t.Errorf("nobody could write for %v ms, and a Sentinel waits for 2 s", e.OutWrites.Total)
+		t.Errorf("the write downtime is %v ms, but a Sentinel waits for 2 s", e.OutWrites.Total)
 	}
 }

@@ -10,14 +10,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"nines/adapters"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/testenv"
 )
@@ -53,22 +52,17 @@ func TestSSH(t *testing.T) {
 func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 	dir := filepath.Join(t.TempDir(), "run")
 	run := func(fault string, more ...string) []string {
-		return append([]string{"run", "failover", "--systems", "etcd", "--host", "ssh", "--hosts", strings.Join(m.Names, ","), "--rate", "50",
-			"--set", "matrix=", "--set", "warmup=500ms", "--set", "workload.keys=20", "--set", "faults=[{at: 500ms, " + fault + "}]"}, more...)
+		return append([]string{"run", "failover", "--systems", "etcd", "--host", "ssh", "--hosts", strings.Join(m.Names, ","), "--rate", "150",
+			"--set", "matrix=", "--set", "warmup=500ms", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, " + fault + "}]"}, more...)
 	}
-	_, errs, code := nines(t, run("for: 2s, fault: crash(leader)", "--duration", "3s", "--set", "load.agents=2", "--out", dir)...)
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes a trial invalid
-		t.Fatalf("exit code %d: %s", code, errs)
-	}
-	s, err := analysis.Trial(resultdir.TrialPath(dir, "etcd-1"), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, errs, code := nines(t, run(untilServed+", fault: crash(leader)", "--set", "duration=", "--set", "load.agents=2", "--out", dir)...)
+	s := completedTrial(t, dir, "etcd-1", code, errs)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Host != "ssh" || len(s.Facts.Agents) != 2 {
 		t.Errorf("verdict %s on %s, with %d load agents: %s", s.Verdict, s.Facts.Host, len(s.Facts.Agents), s.Facts.Failure)
 	}
-	if len(s.Episodes) != 1 || !strings.Contains(s.Episodes[0].Evidence, "was down 2.") || s.Episodes[0].Inject.Gap.Length < 100 {
-		t.Errorf("episodes %+v", s.Episodes)
+	wantFailover(t, dir, &s, 100*time.Millisecond)
+	if evidence := s.Episodes[0].Evidence; !strings.Contains(evidence, "was down") {
+		t.Errorf("the evidence of the crash is %q", evidence)
 	}
 	if left := m.Left(); left != "" {
 		t.Errorf("after the run %s", left)
@@ -81,7 +75,7 @@ func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 		t.Fatal(err)
 	}
 	clitest.Await(t, "a trial has begun", func() bool { return m.Left() != "" })
-	clitest.Await(t, "a link is led elsewhere", func() bool { return strings.Contains(m.Left(), "/32") })
+	clitest.Await(t, "a link is rerouted", func() bool { return strings.Contains(m.Left(), "/32") })
 	for _, pid := range append([]int{p.Process.Pid}, clitest.ChildProcesses(dir)...) {
 		_ = syscall.Kill(pid, syscall.SIGKILL) // it may have exited already
 	}

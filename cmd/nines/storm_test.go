@@ -18,6 +18,7 @@ import (
 // tenth. Every supported fault must take effect, and the histories must be correct. The trial itself
 // checks that all faults were healed, and the synctest bubble that no goroutine remains.
 func TestStorm(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("for the race detector it is as the storms of each system's own tests")
 	}

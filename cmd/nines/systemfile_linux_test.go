@@ -11,9 +11,7 @@ import (
 	"nines/adapters"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/server/servertest"
-	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/assembly"
 	"nines/internal/testenv"
@@ -21,6 +19,7 @@ import (
 
 // The commands that read results run nothing that a system file names, and do not need the file.
 func TestResultsOfSystemFileAreNotExecuted(t *testing.T) {
+	clitest.Slow(t)
 	tmp := t.TempDir()
 	marker, file, dir := filepath.Join(tmp, "executed"), filepath.Join(tmp, "db.yaml"), filepath.Join(tmp, "run")
 	text := strings.ReplaceAll("format: 1\nname: db\nversion: TOUCH\ninit: [TOUCH]\nprocesses: [TOUCH]\nhealth: {command: TOUCH}\nsetup: [TOUCH]\n"+
@@ -86,22 +85,14 @@ func runReplicatedRedis(t *testing.T, flags ...string) {
 			t.Fatal(err)
 		}
 	}
-	_, errs, code := nines(t, append([]string{"run", "servers", "--systems", file, "--rate", "20", "--out", dir, "--set", "matrix=", "--set", "warmup=200ms",
-		"--set", "workload.keys=10", "--set", "load.agents=1", "--duration", "3s", "--set", "faults=[{at: 500ms, for: 1s, fault: 'crash(leader, redis)'}]"}, flags...)...)
-	if code != exit.OK && code != exit.Invalid { // a busy machine makes a trial invalid
-		t.Fatalf("exit code %d: %s", code, errs)
-	}
-	trial := resultdir.TrialPath(dir, "replicas-1")
-	s, err := analysis.Trial(trial, analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, errs, code := nines(t, append([]string{"run", "servers", "--systems", file, "--rate", "200", "--out", dir, "--set", "matrix=", "--set", "warmup=200ms",
+		"--set", "workload.keys=10", "--set", "load.agents=1", "--duration", "3s", "--set", "faults=[{at: 1100ms, for: 1s, fault: 'crash(leader, redis)'}]"}, flags...)...)
+	s, trial := completedTrial(t, dir, "replicas-1", code, errs), resultdir.TrialPath(dir, "replicas-1")
 	if f := s.Facts; f.Failure != "" || !strings.HasPrefix(f.Settings["version"], "v") || len(f.Statuses) != 3 || !f.Statuses[0].Up {
 		t.Errorf("failure %q, settings %v, final statuses %+v", f.Failure, f.Settings, f.Statuses)
 	}
-	if len(s.Episodes) != 1 || s.Episodes[0].Inject.Gap.Length < 900 {
-		t.Errorf("want one outage of at least the fault's second: %+v", s.Episodes)
-	}
+	fault, _ := writeProbes(t, dir, &s)
+	wantWritePause(t, dir, &s, fault.HealFrom-fault.Injected-s.Facts.Probe) // there is no failover
 	for _, name := range []string{filepath.Join(dir, "manifest.json"), trial + "/config/system.yaml", trial + "/config/n2/conf/redis.conf"} {
 		if text, err := os.ReadFile(name); err != nil || bytes.Contains(text, []byte("sesame")) || !bytes.Contains(text, []byte("requirepass REDACTED")) {
 			t.Errorf("%s (%v):\n%s", name, err, text)

@@ -30,6 +30,7 @@ func runScenario(t *testing.T, text, trial string) (s analysis.Summary, dir, out
 
 // A fault after 200 ms leaves too short a baseline, so both attempts are invalid on any machine.
 func TestRestartsAnInvalidTrialOnce(t *testing.T) {
+	clitest.Slow(t)
 	const scenario = `{systems: [single], disk: {kind: memory}, warmup: 100ms, duration: 500ms, load: {rate: 1000},
   faults: [{at: 200ms, for: 50ms, fault: kill(n1)}], restart_invalid: `
 	for setting, restarts := range map[string]int{"on": 1, "off": 0} {
@@ -51,6 +52,7 @@ func TestRestartsAnInvalidTrialOnce(t *testing.T) {
 // failed, with write downtime, in a valid trial. The faults target roles because etcdraft elects its
 // first leader at random.
 func TestTimedOutTransferIsAResult(t *testing.T) {
+	clitest.Slow(t)
 	s, _, output, code := runScenario(t, `{systems: [etcdraft], time: virtual, duration: 13s, load: {rate: 50}, faults: [
   {at: 3s, for: 9s, fault: append-loss(follower)}, {at: 5s, for: 1s, fault: transfer-leader(lagging)}]}`, "etcdraft-1")
 	if e := &s.Episodes[1]; code != exit.OK || !s.Valid || !e.Failed || e.OutWrites.Total < 900 || e.OutWrites.Total > 1200 {

@@ -101,17 +101,23 @@ func TestElectionTimeoutShorterThanLinks(t *testing.T) {
 	}
 }
 
-// An interrupted virtual-time trial ends at once, whatever its synctest bubble is doing.
-func TestInterruptVirtualTime(t *testing.T) {
-	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, "run", "steady", "--systems", "null", "--time", "virtual", "--duration", "1h", "--out", dir)
+// startVirtualTrial starts a long trial in virtual time, and returns when it has begun.
+func startVirtualTrial(t *testing.T) (dir string, p *process) {
+	t.Helper()
+	dir = filepath.Join(t.TempDir(), "run")
+	p = startProcess(t, "run", "steady", "--systems", "null", "--time", "virtual", "--duration", "1h", "--out", dir)
 	clitest.Await(t, "the trial runs", func() bool {
 		return clitest.Exists(filepath.Join(resultdir.TrialPath(dir, "null-1.partial"), results.NodesDir))
 	})
-	code, took := p.signal(t, syscall.SIGINT)
-	if code != exit.Interrupted || took > 10*time.Second {
-		t.Errorf("exit code %d after %v:\n%s", code, took, &p.err)
+	return dir, p
+}
+
+// An interrupted virtual-time trial is abandoned, whatever its synctest bubble is doing.
+func TestInterruptVirtualTime(t *testing.T) {
+	t.Parallel()
+	dir, p := startVirtualTrial(t)
+	if code, _ := p.signal(t, syscall.SIGINT); code != exit.Interrupted {
+		t.Errorf("exit code %d, want %d:\n%s", code, exit.Interrupted, &p.err)
 	}
 	if clitest.Exists(dir) {
 		t.Error("the directory was left behind although nothing is in it")

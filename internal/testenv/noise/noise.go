@@ -39,6 +39,9 @@ func Unexplained(s *analysis.Summary, allowed ...string) (reasons []string) {
 	return reasons
 }
 
+// shortestBaseline is the time before the first fault that the check "healthy baseline" requires.
+const shortestBaseline analysis.MS = 1000
+
 func explained(s *analysis.Summary, check string) bool {
 	switch check {
 	case analysis.GateSteady, "gap threshold": // these depend on latency alone
@@ -46,6 +49,9 @@ func explained(s *analysis.Summary, check string) bool {
 	case analysis.GateArrivals: // it fails without send lag only if the schedule is wrong
 		return slices.ContainsFunc(s.Gates, func(g analysis.Gate) bool { return g.Name == analysis.GateLag && !g.Pass })
 	case analysis.GateSent, "healthy baseline": // a broken client fails these too
+		if check != analysis.GateSent && s.Steady.To < shortestBaseline {
+			return false
+		}
 		onlySlow := s.Steady.Response.N > 0 && !math.IsInf(float64(s.Steady.Response.Max), 1)
 		return onlySlow || slices.ContainsFunc(s.Gates, func(g analysis.Gate) bool { return measuresMachine(g.Name) && (!g.Pass || g.Warn) })
 	}

@@ -116,7 +116,8 @@ func TestCalibrate(t *testing.T) {
 	var out, errs bytes.Buffer
 	c := Request{Seed: 3, Out: dir}
 	err := c.calibrate(t.Context(), console.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs}, littlePlan())
-	if code := exit.Report(err, &errs); code != exit.OK && code != exit.Invalid { // a busy machine can exceed the tolerances
+	code := exit.Report(err, &errs)
+	if code != exit.OK && code != exit.Invalid { // a busy machine can exceed the tolerances of the parts in real time
 		t.Fatalf("exit code %d:\n%s", code, &errs)
 	}
 	in := filepath.Join(dir, results.CalibrationDir)
@@ -147,8 +148,8 @@ func TestCalibrate(t *testing.T) {
 			}
 		}
 	}
-	if want := append(virtual, "omission", "generator", "recording", "year"); !slices.Equal(names, want) || report.Seed != 3 || report.Pass != passes {
-		t.Errorf("seed %d, pass %v, parts %q, want %q", report.Seed, report.Pass, names, want)
+	if want := append(virtual, "omission", "generator", "recording", "year"); !slices.Equal(names, want) || report.Seed != 3 || report.Pass != passes || passes != (code == exit.OK) {
+		t.Errorf("exit code %d, seed %d, pass %v, parts %q, want %q", code, report.Seed, report.Pass, names, want)
 	}
 	for _, name := range []string{results.CalibrationTables, "recording.json", "queues/manifest.json", "closed-loop/manifest.json"} {
 		if !clitest.Exists(filepath.Join(in, name)) {

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/cmd/nines/internal/clitest"
+	"nines/cmd/nines/internal/resultdir"
+)
+
+// untilServed is the timing of a fault that is healed a second after the other nodes serve requests,
+// however long a busy machine delays the failover.
+const untilServed = "for: 70s, hold: 1s, episodes: 1, recover: 60s, rest: 500ms"
+
+// completedTrial checks that a run completed, apart from machine noise, and analyzes one of its trials.
+func completedTrial(t *testing.T, dir, name string, code int, output string) analysis.Summary {
+	t.Helper()
+	clitest.WantCompleted(t, dir, code, output)
+	s, err := analysis.Trial(resultdir.TrialPath(dir, name), analysis.Options{})
+	if err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+	return s
+}
+
+// wantWritePause checks the only fault of a trial against the timestamps of its write probes. Writes must
+// have paused for at least the given time, and the reported write downtime must agree with the pauses.
+// It returns the reported downtime.
+func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Duration) time.Duration {
+	t.Helper()
+	fault, writes := writeProbes(t, dir, s)
+	done := []time.Duration{0, s.Facts.Duration}
+	for _, w := range writes {
+		done = append(done, w.Done)
+	}
+	slices.Sort(done)
+	var longest, total time.Duration
+	for i := 1; i < len(done); i++ {
+		pause := min(done[i], s.Facts.Duration) - max(done[i-1], fault.Start)
+		if done[i-1] < fault.HealFrom {
+			longest = max(longest, pause)
+		}
+		if pause > 0 && done[i]-done[i-1] > s.Facts.Probe {
+			total += pause
+		}
+	}
+	if longest < least {
+		t.Errorf("%s: writes paused for %v, want at least %v", fault.Fault, longest, least)
+	}
+	gaps := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
+	duration := func(ms analysis.MS) time.Duration { return time.Duration(float64(ms) * float64(time.Millisecond)) }
+	reported, slack := duration(s.Episodes[0].OutWrites.Total), 2*duration(gaps.Resolution)
+	detectable := longest > duration(gaps.Threshold)+slack // a stall before the fault raises the threshold
+	if detectable && reported < longest-slack || reported > total+slack {
+		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all pauses add up to %v", fault.Fault, reported, longest, total)
+	}
+	return reported
+}
+
+// wantFailover is [wantWritePause] for a fault that the remaining nodes must get over before it is healed.
+func wantFailover(t *testing.T, dir string, s *analysis.Summary, least time.Duration) time.Duration {
+	t.Helper()
+	fault, writes := writeProbes(t, dir, s)
+	if !slices.ContainsFunc(writes, func(w bench.Sample) bool { return w.Sent > fault.Injected && w.Done < fault.HealFrom }) {
+		t.Errorf("%s: no failover: no write succeeded from %v until the fault was healed at %v", fault.Fault, fault.Injected, fault.HealFrom)
+	}
+	return wantWritePause(t, dir, s, least)
+}
+
+// writeProbes returns the only fault of a trial, and the write probes that succeeded.
+func writeProbes(t *testing.T, dir string, s *analysis.Summary) (bench.Interval, []bench.Sample) {
+	t.Helper()
+	in, err := analysis.Load(resultdir.TrialPath(dir, s.Facts.Trial))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(in.Faults) != 1 || in.Faults[0].Evidence == "" {
+		t.Fatalf("want one fault that took effect, got %+v", in.Faults)
+	}
+	return in.Faults[0], slices.DeleteFunc(in.Samples, func(x bench.Sample) bool {
+		return x.Class != bench.Probe || x.Kind != bench.Write || x.Outcome != bench.OK
+	})
+}
