@@ -21,6 +21,8 @@ import (
 	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/testenv"
+	"nines/internal/testenv/noise"
 	"nines/results"
 	"nines/workloads"
 )
@@ -112,7 +114,8 @@ func (c *storeClient) Do(ctx context.Context, op *bench.Op) (reply bench.Reply, 
 type pauseAll struct {
 	*Site
 	least, most time.Duration // bounds on the length of the pause
-	began, all  time.Time
+	began, all  time.Time     // when the first node was signaled, and when all had stopped
+	resumed     time.Time     // when the first node was about to resume
 }
 
 func (f *pauseAll) String() string    { return "pause(all)" }
@@ -128,7 +131,8 @@ func (f *pauseAll) Inject(context.Context, chaos.Target) (chaos.Injected, error)
 }
 
 func (f *pauseAll) Heal(context.Context) error {
-	f.least = time.Since(f.all)
+	f.resumed = time.Now()
+	f.least = f.resumed.Sub(f.all)
 	err := f.each(f.Resume)
 	f.most = time.Since(f.began)
 	return err
@@ -158,31 +162,54 @@ func (r *recorder) Record(batch []bench.Sample) error {
 	return nil
 }
 
-// The harness adds less than one probe interval to an outage: when all nodes are paused together, the
-// measured outage matches the pause.
-func TestMeasuredOutageMatchesPause(t *testing.T) {
-	const probe = 10 * time.Millisecond
-	s := open(t, 3)
-	for deadline := time.Now().Add(waitTimeout); ; {
-		f := &pauseAll{Site: s}
-		sum := pausedTrial(t, s, f, probe)
-		if len(sum.Gaps.List) == 1 {
-			out := time.Duration(float64(sum.Gaps.List[0].Length) * float64(time.Millisecond))
-			if out >= f.least-probe && out <= f.most+probe {
-				return
-			}
+const probePeriod = 10 * time.Millisecond
+
+// When all nodes are paused together, the trial reports the outage that the timestamps of its probes show.
+// A busy machine can move those timestamps, but cannot make a paused node respond.
+func TestOutageMatchesProbes(t *testing.T) {
+	f := &pauseAll{Site: open(t, 3)}
+	sum, samples := pausedTrial(t, f, 2*time.Second, 5*time.Second)
+	paused, resumed := f.all.Sub(sum.Facts.Started), f.resumed.Sub(sum.Facts.Started)
+	step := probePeriod / 3
+	last, next := -step, sum.Facts.Duration // the successes around the moment of resumption
+	for _, s := range samples {
+		switch {
+		case s.Class != bench.Probe || s.Outcome != bench.OK:
+		case s.Done >= resumed:
+			next = min(next, s.Done)
+		case s.Sent > paused:
+			t.Errorf("a probe succeeded from %v to %v, want none during the pause from %v to %v", s.Sent, s.Done, paused, resumed)
+		default:
+			last = max(last, s.Done)
 		}
-		// A busy machine adds delays of its own, so the trial is repeated until the deadline.
-		if time.Now().After(deadline) {
-			t.Fatalf("all nodes were paused for %v to %v; outages: %+v", f.least, f.most, sum.Gaps)
-		}
+	}
+	near := func(got analysis.MS, want time.Duration) bool { return (duration(got) - want).Abs() < time.Millisecond }
+	if !slices.ContainsFunc(sum.Gaps.List, func(o analysis.Outage) bool { return near(o.Start, last+step) && near(o.Start+o.Length, next) }) {
+		t.Errorf("the outages are %+v, want one from %v to %v for the pause from %v to %v", sum.Gaps, last+step, next, paused, resumed)
 	}
 }
 
-// pausedTrial runs a short trial that injects the fault once.
-func pausedTrial(t *testing.T, s *Site, f *pauseAll, probe time.Duration) analysis.Summary {
+// The harness adds less than one probe period to an outage: when all nodes are paused together, the
+// measured outage matches the pause.
+func TestAccuracyOutageMatchesPause(t *testing.T) {
+	testenv.Accuracy(t)
+	f := &pauseAll{Site: open(t, 3)}
+	sum, _ := pausedTrial(t, f, 200*time.Millisecond, 1800*time.Millisecond)
+	least, most := f.least-probePeriod, f.most+probePeriod
+	if list := sum.Gaps.List; len(list) != 1 || duration(list[0].Length) < least || duration(list[0].Length) > most {
+		t.Errorf("the outages are %+v, want one of %v to %v", sum.Gaps, least, most)
+	}
+}
+
+func duration(ms analysis.MS) time.Duration {
+	return time.Duration(float64(ms) * float64(time.Millisecond))
+}
+
+// pausedTrial runs a short trial that injects the fault once, after a baseline of 1.2 s.
+func pausedTrial(t *testing.T, f *pauseAll, pause, lasts time.Duration) (analysis.Summary, []bench.Sample) {
 	t.Helper()
-	const seed, lasts = 1, 900 * time.Millisecond
+	const seed = 1
+	s := f.Site
 	w, err := workloads.New("ycsb-a", workloads.Config{Keys: 20, Seed: seed})
 	if err != nil {
 		t.Fatal(err)
@@ -190,8 +217,9 @@ func pausedTrial(t *testing.T, s *Site, f *pauseAll, probe time.Duration) analys
 	var rec recorder
 	result, err := trial.Run(t.Context(), trial.Config{
 		Facts: results.Facts{
-			Trial: "paused", System: "store", Seed: seed, Duration: lasts, Deadline: 100 * time.Millisecond, Abandon: 2 * time.Second,
-			Probe: probe, Arrivals: "poisson", Rate: 100, Workload: w.Name(), SLOTarget: 0.99, SLOBin: 100 * time.Millisecond,
+			Trial: "paused", System: "store", Seed: seed, Duration: lasts, Deadline: 100 * time.Millisecond, Abandon: 10 * time.Second,
+			Probe: probePeriod, Arrivals: "poisson", Rate: 100, Workload: w.Name(), SLOTarget: 0.99, SLOBin: 100 * time.Millisecond,
+			Guarantees: results.Guarantees{Reads: "linearizable"},
 		},
 		Start: func(context.Context, func(time.Time, bench.Event)) (bench.Cluster, error) {
 			c := &stores{Site: s}
@@ -208,7 +236,7 @@ func pausedTrial(t *testing.T, s *Site, f *pauseAll, probe time.Duration) analys
 			Arrivals: func(from, until time.Duration) bench.Arrivals {
 				return bench.Poisson(100, from, until, rand.New(rand.NewPCG(seed, 1)))
 			},
-			MaxInFlight: 100,
+			MaxInFlight: 1000,
 			Balance: func(bench.Cluster, func() uint64) (trial.Balancer, error) {
 				return balance.Policy{}.Balance(balance.Config{Nodes: world(len(s.Places())).Nodes, Seed: seed})
 			},
@@ -217,11 +245,13 @@ func pausedTrial(t *testing.T, s *Site, f *pauseAll, probe time.Duration) analys
 			Main: func(int) bench.Source { return w.Source() }, Probe: w.Probe, Preload: w.Preload,
 			Final: func(n int) func(int) bench.Source { return w.Final(n, len(s.Places())) },
 		},
-		Faults: []chaos.Step{{At: 300 * time.Millisecond, For: 200 * time.Millisecond, Fault: f}},
-		Settle: 5 * time.Second, Recorder: &rec,
+		Faults: []chaos.Step{{At: 1200 * time.Millisecond, For: pause, Fault: f}},
+		Settle: waitTimeout, Recorder: &rec,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return analysis.Analyze(analysis.Input{Facts: result.Facts, Samples: rec.samples, Faults: result.Faults, Events: result.Events}, analysis.Options{})
+	sum := analysis.Analyze(analysis.Input{Facts: result.Facts, Samples: rec.samples, Faults: result.Faults, Events: result.Events}, analysis.Options{})
+	noise.Only(t, &sum, analysis.GateEnough) // too short for a p99
+	return sum, rec.samples
 }

@@ -114,7 +114,7 @@ func world(nodes int) (w host.World) {
 }
 
 // waitTimeout limits waits for conditions that normally hold soon. It allows for a busy machine.
-const waitTimeout = 30 * time.Second
+const waitTimeout = 2 * time.Minute
 
 // eventually polls ok until it returns "", or fails the test with the last problem.
 func eventually(t testing.TB, ok func() (problem string)) {

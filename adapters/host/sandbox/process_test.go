@@ -15,11 +15,12 @@ import (
 	"nines/adapters/host"
 )
 
-// counterScript starts a detached child and writes increasing numbers to a file. It takes 0.1 s to shut
-// down on SIGTERM.
-const counterScript = `trap 'sleep 0.1; echo bye >bye; exit 0' TERM
+// counterScript starts a detached child and appends increasing numbers to a file. It survives the first
+// SIGTERM, and takes 0.1 s to shut down after the second.
+const counterScript = `finish() { sleep 0.1; echo bye >bye; exit 0; }
+trap 'trap finish TERM; echo once >signaled' TERM
 (setsid sleep 777.7 &)
-i=0; while :; do i=$((i+1)); echo $i >count; sleep 0.01; done`
+i=0; while :; do i=$((i+1)); echo $i >>count; sleep 0.01; done`
 
 // startCounter starts counterScript on n1. The returned function waits until the count differs from its
 // argument, and returns the new count.
@@ -83,12 +84,12 @@ func TestCrash(t *testing.T) {
 		t.Errorf("processes %v outlived a crash", pids)
 	}
 	if err := cmd.Wait(); err == nil {
-		t.Error("the command ended well")
+		t.Error("the command exited successfully after a crash, want an error")
 	}
 	again := s.Command(t.Context(), "n1", "cat", "count")
 	again.Dir = s.Places()[0].Dir
 	if out, err := again.Output(); err != nil || len(out) == 0 {
-		t.Errorf("after the crash: %q, %v", out, err)
+		t.Errorf("the file after the crash: got %q, %v; want what was written before", out, err)
 	}
 	for what, do := range map[string]func(string) error{"crash": s.Crash, "pause": s.Pause} {
 		for _, node := range []string{"n1", "n2", "n3"} {
@@ -105,8 +106,14 @@ func TestStop(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if err := s.Stop(ctx, "n1"); err == nil || !strings.Contains(err.Error(), "still run") {
-		t.Errorf("stopped within a millisecond: %v", err)
+		t.Errorf("Stop of a process that survives SIGTERM: got %v, want an error that says that it still runs", err)
 	}
+	eventually(t, func() string {
+		if read(filepath.Join(cmd.Dir, "signaled")) == "" {
+			return "the process has not received the first SIGTERM"
+		}
+		return ""
+	})
 	if err := s.Stop(t.Context(), "n1"); err != nil {
 		t.Error(err)
 	}

@@ -283,7 +283,7 @@ func TestOrdinaryUser(t *testing.T) {
 	needsSandbox(t)
 	const nobody = 65534
 	if os.Geteuid() != 0 || !mapped(nobody) {
-		t.Skip("these tests are run by one already")
+		t.Skip("an ordinary user runs these tests already")
 	}
 	dir := t.TempDir()
 	for _, d := range []string{dir, filepath.Dir(dir)} {
@@ -341,8 +341,8 @@ func TestDialFromNode(t *testing.T) {
 		startOn(t, s, p.Name, self, "answer", p.Name)
 		waitForListener(t, p.ClientAt("7000"))
 	}
-	reaches := func(from, to host.Place) bool {
-		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	reaches := func(from, to host.Place, timeout time.Duration) bool {
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
 		c, err := from.Dial(ctx, "tcp", to.ClientAt("7000"))
 		if err != nil {
@@ -352,12 +352,16 @@ func TestDialFromNode(t *testing.T) {
 		b, _ := io.ReadAll(c)
 		return string(b) == to.Name
 	}
-	all := func(want bool) {
+	all := func(connected bool) {
 		t.Helper()
 		for _, from := range places {
 			for _, to := range places {
-				if got := reaches(from, to); got != (want || from.Name == to.Name) {
-					t.Errorf("a client at %s reaches %s: %t", from.Name, to.Name, got)
+				want, timeout := connected || from.Name == to.Name, noResponse
+				if want {
+					timeout = waitTimeout
+				}
+				if got := reaches(from, to, timeout); got != want {
+					t.Errorf("a client at %s reaches %s: got %t, want %t", from.Name, to.Name, got, want)
 				}
 			}
 		}

@@ -5,6 +5,7 @@ package maelstrom_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -12,12 +13,14 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/maelstrom"
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/noise"
 )
 
 // testServer runs a testNode on each node.
@@ -76,7 +79,8 @@ func do(t *testing.T, c cluster, node string, timeout time.Duration, op bench.Op
 	return s.Do(ctx, &op)
 }
 
-const long, short = 20 * time.Second, 200 * time.Millisecond
+// long is the timeout of a request that must get a response, and short of one that must not.
+const long, short = livetest.Timeout, 500 * time.Millisecond
 
 func TestTheCheckerFindsStaleReads(t *testing.T) {
 	t.Parallel()
@@ -93,6 +97,7 @@ faults: [{at: 1s, for: 700ms, fault: isolate(leader)}]
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
 			s := servertest.Trial(t, scenario, start(mode))
+			noise.Only(t, &s, analysis.GateEnough, analysis.GateCorrect) // too short for a p99; the verdict is checked below
 			if s.Verdict != want || s.Facts.Failure != "" || s.Facts.Cost.Messages == 0 {
 				t.Errorf("verdict %s, failure %q, %d messages; want %s", s.Verdict, s.Facts.Failure, s.Facts.Cost.Messages, want)
 			}
@@ -102,7 +107,7 @@ faults: [{at: 1s, for: 700ms, fault: isolate(leader)}]
 
 func TestFaults(t *testing.T) {
 	t.Parallel()
-	c, err := startCluster(t, "correct", host.World{CASKeys: 2})
+	c, err := startCluster(t, "stale reads", host.World{CASKeys: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,14 +128,20 @@ func TestFaults(t *testing.T) {
 			t.Errorf("a cas found %d (%v), want %d", r.Value, err, want)
 		}
 	}
-	if leader := bench.Leads(c, c.Nodes()); leader != 1 {
-		t.Errorf("the leader is node %d, want the primary", leader)
-	}
+	livetest.Await(t, "the primary to count as the leader", func() error {
+		if leader := bench.Leads(c, c.Nodes()); leader != 1 {
+			return fmt.Errorf("the leader has index %d, want 1", leader)
+		}
+		return nil
+	})
 
 	heal, err := c.HurtLink("n1", "n2", chaos.LinkFault{Cut: true})
 	must(err)
 	expect("that cannot forward", "n1", short, bench.Unknown)
 	expect("that can forward", "n3", long, bench.OK)
+	// In this mode n1 serves reads itself, so a response proves that it has forwarded the write.
+	_, err = do(t, c, "n1", long, bench.Op{Kind: bench.Read})
+	must(err)
 	if harm := heal(); harm.Dropped != 1 {
 		t.Errorf("%d messages were dropped, want the forwarded one", harm.Dropped)
 	}
