@@ -9,6 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
+	"nines/adapters/host/internal/gzipfile"
 	"nines/adapters/host/internal/remote"
 	"nines/chaos"
 )
@@ -17,7 +18,9 @@ import (
 // The agent runs the server and injects process, network and disk faults. It exits when its connection
 // ends, which also ends all faults. The result implements [host.Shell], and closing it closes s. If
 // Machines fails, it closes s itself.
-func (s *Site) Machines(w host.World) (host.Site, error) {
+func (s *Site) Machines(w host.World) (host.Site, error) { return s.machines(w, gzipfile.Compress) }
+
+func (s *Site) machines(w host.World, compress func(path string) ([]byte, error)) (host.Site, error) {
 	f, err := remote.Open(w, func(node int, packed []byte) (remote.Conn, error) {
 		pod := s.pods[w.Nodes[node]]
 		line, err := s.startAgent(pod, packed)
@@ -25,7 +28,7 @@ func (s *Site) Machines(w host.World) (host.Site, error) {
 			return line, fmt.Errorf("run an agent in pod %s: %w", pod, err)
 		}
 		return line, nil
-	}, remote.IdleTimeout)
+	}, remote.IdleTimeout, compress)
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

@@ -10,6 +10,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
+	"nines/adapters/internal/livetest"
 	"nines/chaos"
 	"nines/internal/testenv"
 )
@@ -27,7 +28,7 @@ func TestMachines(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := pods.Machines(w)
+	s, err := kubernetes.MachinesWith(pods, w, livetest.Uncompressed)
 	if err != nil && strings.Contains(err.Error(), "cannot create PID namespaces") {
 		testenv.Require(t, err)
 	}

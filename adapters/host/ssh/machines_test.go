@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"nines/adapters/host/hosttest"
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/server/servertest"
 	"nines/chaos"
 	"nines/internal/testenv"
@@ -57,7 +59,7 @@ func world(on ...string) host.World {
 // openSite opens a site that is closed when the test ends.
 func openSite(t *testing.T, w host.World, idleTimeout time.Duration) *ssh.Site {
 	t.Helper()
-	s, err := ssh.OpenFor(w, idleTimeout)
+	s, err := ssh.OpenFor(w, idleTimeout, livetest.Uncompressed)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,13 +69,9 @@ func openSite(t *testing.T, w host.World, idleTimeout time.Duration) *ssh.Site {
 // eventually polls ok until it returns "", or fails the test with the last problem.
 func eventually(t *testing.T, ok func() (problem string)) {
 	t.Helper()
-	problem := ""
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		if problem = ok(); problem == "" {
-			return
-		}
+	if problem := hosttest.Await(ok); problem != "" {
+		t.Fatal(problem)
 	}
-	t.Fatal(problem)
 }
 
 // The subtests share one set of machines. Nothing may be left on them at the end, not even on a machine
@@ -81,13 +79,8 @@ func eventually(t *testing.T, ok func() (problem string)) {
 func TestMachines(t *testing.T) {
 	testenv.Require(t, lacks)
 	m := sshtest.New(t, 4)
-	if testing.Short() { // with the race detector the binary is large and slow to compress
-		testFaults(t, m.Names[:3], 1)
-		eventually(t, m.Left)
-		return
-	}
-	lost := openSite(t, world(m.Names[3]), 4*time.Second)
-	startCounter(t, lost)
+	lost := openSite(t, world(m.Names[3]), 8*time.Second)
+	startClock(t, lost)
 	plug := m.Unplug(3)
 
 	t.Run("faults", func(t *testing.T) { testFaults(t, m.Names[:3], 4) })
@@ -95,7 +88,7 @@ func TestMachines(t *testing.T) {
 	t.Run("refused", func(t *testing.T) { testUnusableMachines(t, m.Names[0]) })
 
 	if err := lost.Close(); err == nil || !strings.Contains(err.Error(), "connection was lost") {
-		t.Errorf("the end of the one that was unplugged: %v", err)
+		t.Errorf("Close of the unplugged machine: got %v, want a lost connection", err)
 	}
 	plug()
 	eventually(t, m.Left)
@@ -153,52 +146,52 @@ func (s *output) lines() []string {
 	return strings.Fields(s.text.String())
 }
 
-// startCounter starts a process on n1 that prints increasing numbers, and a last line on SIGTERM.
-func startCounter(t *testing.T, s *ssh.Site) (host.Running, *output) {
+// startClock starts a process on n1 that keeps printing the time, and a last line on SIGTERM.
+func startClock(t *testing.T, s *ssh.Site) (host.Running, *output) {
 	t.Helper()
 	out := new(output)
 	p := host.Process{
-		Argv:  []string{"sh", "-c", `trap 'echo bye; exit 0' TERM; cat greeting; i=0; while :; do i=$((i+1)); echo $i; sleep 0.01; done`},
+		Argv:  []string{"sh", "-c", `trap 'echo bye; exit 0' TERM; cat greeting; while :; do date +%s%N; sleep 0.01; done`},
 		Files: map[string]string{"greeting": "hello\n"},
 	}
 	r, err := s.Start("n1", p, out)
 	if err != nil {
 		t.Fatal(err)
 	}
-	waitForProgress(t, out)
+	eventually(t, func() string {
+		if got := out.lines(); len(got) < 2 {
+			return fmt.Sprintf("the process printed %q, want a greeting and the time", got)
+		}
+		return ""
+	})
 	if first := out.lines()[0]; first != "hello" {
 		t.Errorf("first line: %q", first)
 	}
 	return r, out
 }
 
-// waitForProgress waits until the counter has advanced.
-func waitForProgress(t *testing.T, out *output) {
-	t.Helper()
-	n := len(out.lines())
-	eventually(t, func() string {
-		if len(out.lines()) <= n+1 {
-			return "the counter does not advance"
-		}
-		return ""
-	})
-}
-
 func testSignals(t *testing.T, s *ssh.Site) {
-	r, out := startCounter(t, s)
+	r, out := startClock(t, s)
 	if err := s.Pause("n1"); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(50 * time.Millisecond) // let output in flight arrive
-	n := len(out.lines())
-	time.Sleep(100 * time.Millisecond)
-	if now := len(out.lines()); now != n {
-		t.Errorf("it printed %d lines while it was paused", now-n)
-	}
+	paused := time.Now().UnixNano()
+	time.Sleep(200 * time.Millisecond)
+	resumed := time.Now().UnixNano()
 	if err := s.Resume("n1"); err != nil {
 		t.Fatal(err)
 	}
-	waitForProgress(t, out)
+	eventually(t, func() string { // the machines share this machine's clock
+		for _, line := range out.lines() {
+			switch at, _ := strconv.ParseInt(line, 10, 64); {
+			case at >= resumed:
+				return ""
+			case at > paused:
+				t.Fatalf("the process ran %v into its pause, want no output", time.Duration(at-paused))
+			}
+		}
+		return "the process has printed nothing since it was resumed"
+	})
 	if u, err := s.Usage("n1"); err != nil || u.Memory == 0 {
 		t.Errorf("usage: %+v, %v", u, err)
 	}
@@ -208,7 +201,7 @@ func testSignals(t *testing.T, s *ssh.Site) {
 	if err := r.Wait(); err != nil || !slices.Contains(out.lines(), "bye") {
 		t.Errorf("no graceful shutdown: %v", err)
 	}
-	r, _ = startCounter(t, s)
+	r, _ = startClock(t, s)
 	if err := s.Crash("n1"); err != nil {
 		t.Error(err)
 	}
@@ -227,7 +220,7 @@ func testSignals(t *testing.T, s *ssh.Site) {
 
 // testUnusableMachines checks that the error names each unusable machine and a remedy.
 func testUnusableMachines(t *testing.T, first string) {
-	if _, err := ssh.Open(world(first, "again")); err == nil || !strings.Contains(err.Error(), "are the same machine") {
+	if _, err := ssh.OpenFor(world(first, "again"), ssh.Silence, livetest.Uncompressed); err == nil || !strings.Contains(err.Error(), "are the same machine") {
 		t.Errorf("two nodes on one machine: %v", err)
 	}
 	for _, c := range []struct{ on, says []string }{

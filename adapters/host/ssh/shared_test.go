@@ -16,6 +16,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
+	"nines/adapters/internal/livetest"
 	"nines/chaos"
 	"nines/internal/testenv"
 )
@@ -139,10 +140,14 @@ func otherConnections(t *testing.T, m *sshtest.Machines, s *ssh.Site) {
 	for _, f := range []chaos.LinkFault{{Reset: true}, {Cut: true}, {Loss: 1}, {Rate: 1000}, {Delay: time.Minute}} {
 		servers := connect(t, m, s.Places()[1].PeerAt("7000"))
 		heal := inject(t, s, f)
-		if err := other.exchange(20 * time.Second); err != nil {
+		if err := other.exchange(livetest.Timeout); err != nil {
 			t.Errorf("%+v affects another connection: %v", f, err)
 		}
-		if servers.exchange(200*time.Millisecond) == nil {
+		timeout := 200 * time.Millisecond
+		if f.Reset { // the exchange ends when the reset arrives
+			timeout = livetest.Timeout
+		}
+		if servers.exchange(timeout) == nil {
 			t.Errorf("%+v does not affect the servers' connection", f)
 		}
 		if harm := heal(); f.Reset && harm.Broken != 1 {
@@ -187,7 +192,7 @@ func silence(t *testing.T, m *sshtest.Machines, s *ssh.Site) {
 	}
 	exchangeOthers := func(when string) {
 		for name, c := range others {
-			if err := c.exchange(20 * time.Second); err != nil {
+			if err := c.exchange(livetest.Timeout); err != nil {
 				t.Errorf("%s, another connection from the %s: %v", when, name, err)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
+	"nines/adapters/host/internal/gzipfile"
 	"nines/adapters/host/internal/remote"
 	"nines/internal/humanize"
 )
@@ -21,16 +22,16 @@ func Main(args []string, stderr io.Writer) (code int, mine bool) { return agent.
 type Site = remote.Site
 
 // Open connects to the machines of w concurrently and prepares a node on each.
-func Open(w host.World) (*Site, error) { return open(w, remote.IdleTimeout) }
+func Open(w host.World) (*Site, error) { return open(w, remote.IdleTimeout, gzipfile.Compress) }
 
-// open is Open with a given idle timeout for the agents.
-func open(w host.World, idleTimeout time.Duration) (*Site, error) {
+// open is Open with a given idle timeout for the agents, and a given way to compress their binary.
+func open(w host.World, idleTimeout time.Duration, compress func(path string) ([]byte, error)) (*Site, error) {
 	if len(w.Machines) < len(w.Nodes) {
 		return nil, fmt.Errorf("%s for %s: each node needs its own machine", humanize.Count(len(w.Machines), "machine"), humanize.Count(len(w.Nodes), "node"))
 	}
 	return remote.Open(w, func(node int, packed []byte) (remote.Conn, error) {
 		return connect(w.Machines[node], command(fmt.Sprintf(agentScript, len(packed), idleTimeout), w.Sudo), idleTimeout, func(c *client) error { return c.sendAgent(packed) })
-	}, idleTimeout)
+	}, idleTimeout, compress)
 }
 
 // Find is [Check] without sudo.

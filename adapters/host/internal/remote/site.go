@@ -13,7 +13,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
-	"nines/adapters/host/internal/gzipfile"
 )
 
 // A Site runs each node on its own machine. It implements [host.Shell].
@@ -31,10 +30,10 @@ type Site struct {
 }
 
 // Open connects to the machines of all nodes concurrently and prepares a node on each. idleTimeout must
-// be the idle timeout of the agents that dial starts.
-func Open(w host.World, dial Dialer, idleTimeout time.Duration) (*Site, error) {
+// be the idle timeout of the agents that dial starts. compress returns a binary in gzip format.
+func Open(w host.World, dial Dialer, idleTimeout time.Duration, compress func(path string) ([]byte, error)) (*Site, error) {
 	s := &Site{machines: make([]*machine, len(w.Nodes)), provided: make(map[string]bool), done: make(chan struct{})}
-	own, err := gzipfile.Compress(self)
+	own, err := compress(self)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,9 @@ import (
 // The agents are tested through the hosts that start them.
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
+// noAgent replaces the compressed binary, which these tests never send.
+func noAgent(string) ([]byte, error) { return nil, nil }
+
 // If one machine is unreachable, the other connections are closed so that their agents exit.
 func TestUnreachableMachineClosesOthers(t *testing.T) {
 	here, there := net.Pipe()
@@ -25,7 +28,7 @@ func TestUnreachableMachineClosesOthers(t *testing.T) {
 			return Conn{}, missing
 		}
 		return Conn{ReadWriteCloser: here}, nil
-	}, IdleTimeout)
+	}, IdleTimeout, noAgent)
 	if !errors.Is(err, missing) {
 		t.Errorf("%v, want %v", err, missing)
 	}
@@ -40,7 +43,7 @@ func TestLostConnection(t *testing.T) {
 	there.Close()
 	_, err := Open(host.World{Nodes: []string{"n1"}}, func(int, []byte) (Conn, error) {
 		return Conn{ReadWriteCloser: here, To: "pod a"}, nil
-	}, IdleTimeout)
+	}, IdleTimeout, noAgent)
 	if want := "set up node n1: on pod a: the connection was lost"; err == nil || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
 	}
