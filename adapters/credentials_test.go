@@ -78,7 +78,7 @@ func wantRefusal(t *testing.T, system, address string) {
 	}
 	defer conn.Close()
 	_ = conn.SetDeadline(time.Now().Add(livetest.Timeout))
-	request, want := "PING\r\nQUIT\r\n", "NOAUTH"
+	request, want := "PING\r\n", "NOAUTH"
 	switch system {
 	case "nats":
 		request, want = "CONNECT {}\r\nPING\r\n", "Authorization Violation"
@@ -87,8 +87,13 @@ func wantRefusal(t *testing.T, system, address string) {
 		request, want = "GET /version HTTP/1.0\r\n\r\n", "certificate"
 	}
 	_, _ = io.WriteString(conn, request) // only the response matters
-	response, err := io.ReadAll(conn)
-	if got := fmt.Sprint(string(response), err); !strings.Contains(got, want) {
+	var got string
+	for buf := make([]byte, 4096); err == nil && !strings.Contains(got, want); { // a Sentinel keeps the connection open
+		var n int
+		n, err = conn.Read(buf)
+		got += string(buf[:n])
+	}
+	if got = fmt.Sprint(got, err); !strings.Contains(got, want) {
 		t.Errorf("%s responds to a client without credentials with %q, want %q", address, got, want)
 	}
 }
