@@ -36,7 +36,7 @@ func TestAccuracyWatchCut(t *testing.T) {
 	testenv.Accuracy(t)
 	inSandbox(t, func() {
 		c := newEtcdCluster(t, servertest.Sandbox)
-		for i := range 5 {
+		for i := 0; i < 5 && !t.Failed(); i++ {
 			t.Run(fmt.Sprint("partition ", i+1), func(t *testing.T) {
 				p, loop := c.watch(t), c.startWriteLoop(t)
 				time.Sleep(time.Second)
@@ -90,11 +90,15 @@ func (c *etcdCluster) partitionLeader(t *testing.T, p *watchProcess, hold time.D
 	election := c.awaitElection(t, leader)
 	others := slices.Delete(slices.Clone(c.urls), node, node+1)
 	c.awaitProbes(t, others...)
+	linesOfLeader := func() []outageLine {
+		return slices.DeleteFunc(p.allLines(), func(l outageLine) bool { return l.what != leader })
+	}
+	p.await(t, "nines announces the outage of "+leader, func() bool { return len(linesOfLeader()) > 0 })
 	time.Sleep(max(time.Second, time.Until(isolated.from.Add(hold)))) // so that the node's outage outlasts the cluster's
 	isolated.to = time.Now()
 	heal()
 	p.await(t, "nines reports the end of the outage of "+leader, func() bool {
-		return slices.ContainsFunc(p.allLines(), func(l outageLine) bool { return !l.began && l.to.Add(l.rounding+clockError).After(isolated.to) })
+		return slices.ContainsFunc(linesOfLeader(), func(l outageLine) bool { return !l.began && l.to.Add(l.rounding+clockError).After(isolated.to) })
 	})
 	c.awaitProbes(t, c.urls...)
 	recovered()

@@ -218,7 +218,12 @@ func (r *watchRecord) wantCovered(t *testing.T, got []reportedOutage, f knownFau
 			known, covering = append(known, o.period), append(covering, o)
 		}
 	}
-	spacing := 2*r.Facts.Probe + 2*clockError // between two probes of one kind to one node
+	// Two probes of one kind to one node are two periods apart. An outage of one kind that exceeds a full
+	// outage by no more than that is reported as the full outage.
+	spacing := 2*r.Facts.Probe + 2*clockError
+	if f.kind != 0 {
+		spacing *= 2
+	}
 	switch missed := down.outside(known); {
 	case missed <= spacing:
 	case len(covering) == 0 && f.silent && r.stayedSlow(f):
