@@ -188,12 +188,23 @@ func (w *proxiedWatch) wantRejected(t *testing.T, r *watchRecord, want string) {
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(r.Facts.Errors)), regexp.MustCompile(want).MatchString) {
 		t.Errorf("recorded errors %v, want the demoted server's %q", r.Facts.Errors, want)
 	}
-	f, outcomes := w.faults[0], map[bench.Outcome]int{}
-	for _, s := range r.probes(f.kind, f.period) {
-		outcomes[s.Outcome]++
+	f := w.faults[0]
+	if f.kind != bench.Write {
+		return
 	}
-	if f.kind == bench.Write && outcomes[bench.Rejected] == 0 {
-		t.Errorf("outcomes of the writes to the demoted server: %v, want them classified as %v", outcomes, bench.Rejected)
+	writes, outcomes := r.probes(f.kind, f.period), map[bench.Outcome]int{}
+	first := slices.IndexFunc(writes, func(s bench.Sample) bool { return s.Outcome == bench.Rejected })
+	if first < 0 {
+		t.Errorf("none of %d writes to the demoted server has the outcome %v, want all", len(writes), bench.Rejected)
+		return
+	}
+	for _, s := range writes { // the demotion itself may have interrupted the earlier ones, and slow ones may have timed out
+		if s.Sent > writes[first].Done && s.Done-s.Sent < time.Second {
+			outcomes[s.Outcome]++
+		}
+	}
+	if outcomes[bench.Unknown] > 0 {
+		t.Errorf("outcomes of the writes to the demoted server: %v, want only %v, because they had no effect", outcomes, bench.Rejected)
 	}
 }
 
