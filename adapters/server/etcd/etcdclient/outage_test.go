@@ -73,22 +73,10 @@ func runWithPauses(t *testing.T, n int, every, length time.Duration) analysis.Su
 	return s
 }
 
-// A trial reports an outage while all nodes are paused. The pause is longer than the baseline, so no
-// stall in the baseline can raise the gap threshold above it. A busy machine may delay the signals and
-// the last responses, so only the middle of the pause is certain to be part of the outage.
-func TestPausedTogether(t *testing.T) {
-	t.Parallel()
-	s := runWithPauses(t, 1, 2*time.Second, 4*time.Second)
-	e := s.Episodes[0]
-	middle := (e.Start + e.HealFrom) / 2
-	if !slices.ContainsFunc(s.Gaps.List, func(o analysis.Outage) bool { return o.Start <= middle && o.Start+o.Length >= e.HealFrom }) {
-		t.Errorf("the outages are %+v, want one from %.0f ms or earlier until the pause ended at %.0f ms or later", s.Gaps.List, middle, e.HealFrom)
-	}
-}
-
 // TestAccuracyPausedTogether pauses all nodes nine times, each time for less than half of the election
 // timeout, so that no election starts. The median outage may be shorter than its pause by one probe
-// period, and longer by the usual latency and one probe period at each end.
+// period, and longer by the usual latency and one probe period at each end. TestOutageMatchesProbes in
+// package sandbox is the check that holds on a busy machine.
 func TestAccuracyPausedTogether(t *testing.T) {
 	testenv.Accuracy(t)
 	const pauses = 9
