@@ -111,7 +111,7 @@ func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
 	needsEtcdSandbox(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "200", "--systems", "etcd,"+starterFile(t, "etcd"), "--set", "matrix=",
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--systems", "etcd,"+starterFile(t, "etcd"), "--set", "matrix=",
 		"--set", "warmup=1s", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
 	type result struct {
 		options map[string]string

@@ -13,7 +13,12 @@ import (
 
 // untilServed is the timing of a fault that is healed a second after the other nodes serve requests,
 // however long a busy machine delays the failover.
-const untilServed = "for: 70s, hold: 1s, episodes: 1, recover: 60s, rest: 500ms"
+const untilServed = "for: 70s, hold: 1s, " + oneEpisode
+
+// oneEpisode ends a trial when the cluster has recovered from its fault. The rest makes the trial long
+// enough for a p99 at 50 requests per second. At a higher rate, a server that is short of CPU time falls
+// ever further behind.
+const oneEpisode = "episodes: 1, recover: 2m, rest: 7s"
 
 // completedTrial checks that a run completed, apart from machine noise, and analyzes one of its trials.
 func completedTrial(t *testing.T, dir, name string, code int, output string) analysis.Summary {

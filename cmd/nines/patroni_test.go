@@ -23,7 +23,7 @@ func TestRealPatroni(t *testing.T) {
 	}
 	needsServer(t, sys)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "steady", "--systems", "patroni", "--out", dir, "--set", "duration=", "--set", "warmup=1s", "--rate", "100", "--nodes", "3",
+	_, errs, code := nines(t, "run", "steady", "--systems", "patroni", "--out", dir, "--set", "duration=", "--set", "warmup=1s", "--rate", "50", "--nodes", "3",
 		"--set", "workload.keys=20", "--set", "systems[0].replication=synchronous", "--set", "systems[0].route=haproxy", "--set", "systems[0].loop_wait=2s", "--set", "systems[0].connect_timeout=2s",
 		"--set", "faults=[{at: 3s, "+untilServed+", fault: stop(leader)}]")
 	s := completedTrial(t, dir, "patroni-1", code, errs)

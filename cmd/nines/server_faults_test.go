@@ -71,9 +71,9 @@ func TestServerFaults(t *testing.T) {
 			needsServer(t, sys)
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
-			_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "200", "--set", "matrix=", "--set", "warmup=1s",
-				"--set", "workload.keys=20", "--set", "settle=5s", "--set", fmt.Sprintf("systems=[{system: %s, %s}]", c.system, c.settings),
-				"--set", fmt.Sprintf("faults=[{at: 2s, %s, fault: %q, episodes: 1, recover: 5s, rest: 500ms}]", c.timing, c.fault))
+			_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "matrix=", "--set", "warmup=1s",
+				"--set", "workload.keys=20", "--set", "settle=2m", "--set", fmt.Sprintf("systems=[{system: %s, %s}]", c.system, c.settings),
+				"--set", fmt.Sprintf("faults=[{at: 2s, %s, fault: %q, %s}]", c.timing, c.fault, oneEpisode))
 			s, trial := completedTrial(t, dir, c.system+"-1", code, errs), resultdir.TrialPath(dir, c.system+"-1")
 			if len(s.Episodes) != 1 {
 				t.Fatalf("%d episodes, want 1\n%s", len(s.Episodes), errs)

@@ -79,9 +79,10 @@ func failOverEachServer(t *testing.T, check func(t *testing.T, server string, do
 				fault = "crash(n1)"
 			}
 			// Set the fault through a matrix, to test trial names that contain commas and parentheses.
-			cmd := exec.CommandContext(t.Context(), filepath.Join(bin, "nines"), "run", "servers", "--out", dir, "--rate", "150",
+			cmd := exec.CommandContext(t.Context(), filepath.Join(bin, "nines"), "run", "servers", "--out", dir, "--rate", "50",
 				"--set", "systems=[{system: "+sys.Name+", "+short.fields+"}]", "--set", "matrix={'faults[0].fault': ['"+fault+"']}",
-				"--set", "warmup=1s", "--set", "workload.keys=50", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m")
+				"--set", "warmup=1s", "--set", "workload.keys=50", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m",
+				"--set", "faults[0].rest=7s", "--set", "settle=2m")
 			cmd.Env = append(os.Environ(), "PATH="+noGo+string(os.PathListSeparator)+os.Getenv("PATH"))
 			out, _ := cmd.CombinedOutput()
 			name := sys.Name + ",fault=" + fault + "-1"

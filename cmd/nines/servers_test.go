@@ -58,7 +58,7 @@ func TestRealServer(t *testing.T) {
 	}
 	needsServer(t, etcd)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "200", "--set", "load.agents=2", "--set", "warmup=1s",
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "load.agents=2", "--set", "warmup=1s",
 		"--systems", "etcd", "--set", "matrix=", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
 	s := completedTrial(t, dir, "etcd-1", code, errs)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Host != "sandbox" || len(s.Facts.Agents) != 2 || s.Counts.OK == 0 {
@@ -87,7 +87,7 @@ func TestRedisLosesWrites(t *testing.T) {
 	}
 	needsServer(t, redis)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "100", "--set", "warmup=1s", "--set", "faults[0].at=2s", "--set", "systems=[{system: redis, down-after: 2s}]",
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "warmup=1s", "--set", "faults[0].at=2s", "--set", "faults[0].rest=4s", "--set", "systems=[{system: redis, down-after: 2s}]",
 		"--set", "matrix=", "--set", "workload.keys=20", "--set", "faults[0].fault=isolate(leader)", "--set", "faults[0].hold=2s")
 	s := completedTrial(t, dir, "redis-1", code, errs)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || len(s.Episodes) != 1 { // the verdict is OK because the replicas converge

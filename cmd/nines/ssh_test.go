@@ -52,7 +52,7 @@ func TestSSH(t *testing.T) {
 func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 	dir := filepath.Join(t.TempDir(), "run")
 	run := func(fault string, more ...string) []string {
-		return append([]string{"run", "failover", "--systems", "etcd", "--host", "ssh", "--hosts", strings.Join(m.Names, ","), "--rate", "150",
+		return append([]string{"run", "failover", "--systems", "etcd", "--host", "ssh", "--hosts", strings.Join(m.Names, ","), "--rate", "50",
 			"--set", "matrix=", "--set", "warmup=500ms", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, " + fault + "}]"}, more...)
 	}
 	_, errs, code := nines(t, run(untilServed+", fault: crash(leader)", "--set", "duration=", "--set", "load.agents=2", "--out", dir)...)
