@@ -33,7 +33,7 @@ func TestServerFaults(t *testing.T) {
 			func(r result) bool { return r.OutWrites.Total < 2000 },
 		},
 		"freeing space loses no unsynced write": {
-			"redis", "append-only: everysec", "disk-full(all)", "for: 3s", "was still running",
+			"redis", "append-only: everysec", "disk-full(leader)", "for: 3s", "was still running",
 			func(r result) bool { return r.Writes == nil || r.Writes.Lost > 0 },
 		},
 		"freeing space restarts a server that exited": {
