@@ -16,7 +16,7 @@ import (
 func TestOtherPlatformsTypeCheck(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("it reads all that the program is made of")
+		t.Skip("type-checks all dependencies")
 	}
 	ours, err := filepath.Abs(root)
 	if err != nil {

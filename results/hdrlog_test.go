@@ -12,7 +12,7 @@ import (
 // hdrLog writes the same bytes as the library.
 func TestHdrLogMatchesLibrary(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as the round trips")
+		t.Skip("adds no coverage for the race detector")
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	sets := [][]int64{{}, {1}, {2, 2, 2}, {1, 3}, {2047, 2048, 2049, 4095, 4096}, {int64(hdrMax), hdrHighest}, {0, 1}}

@@ -103,7 +103,7 @@ func TestTxnsRoundTrip(t *testing.T) {
 // Long lists also end a row group, so that memory use is bounded.
 func TestLongLists(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as the round trips")
+		t.Skip("adds no coverage for the race detector")
 	}
 	path := filepath.Join(t.TempDir(), TxnsFile)
 	list := make([]uint64, 1000)

@@ -15,7 +15,7 @@ import (
 // longer than with correct clocks (TestLeaseIsTooLong).
 func TestSlowClockLengthensTheLease(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestConformance")
+		t.Skip("adds no coverage for the race detector")
 	}
 	var longest time.Duration // latest stale read, measured from the partition
 	for range 20 {

@@ -280,7 +280,7 @@ func TestNoBounds(t *testing.T) {
 // because no read is stale, the library has changed, and lease reads may be declared linearizable.
 func TestLeaseIsTooLong(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestConformance")
+		t.Skip("adds no coverage for the race detector")
 	}
 	var stale int
 	var last time.Duration // latest stale read, measured from the partition

@@ -10,7 +10,7 @@ import (
 // Running the conformance suite on the step machine tests both the machine and its driver.
 func TestDriven(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestConformance")
+		t.Skip("adds no coverage for the race detector")
 	}
 	adaptertest.Run(t, adaptertest.System{Open: step.Open(newMachine(t, nil)), Nodes: 3, Txns: true})
 }

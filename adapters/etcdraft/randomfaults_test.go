@@ -39,7 +39,7 @@ func TestRandomFaults(t *testing.T) {
 // The conformance suite passes with every configuration.
 func TestConformanceOfVariants(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector they are all as the default is")
+		t.Skip("adds no coverage for the race detector")
 	}
 	for _, tc := range []struct {
 		name   string

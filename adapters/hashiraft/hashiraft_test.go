@@ -31,7 +31,7 @@ func TestConformance(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if testing.Short() && test.name != "default" {
-				t.Skip("for the race detector they are all as the default is")
+				t.Skip("adds no coverage for the race detector")
 			}
 			o, err := hashiraft.Open(test.cfg)
 			if err != nil {

@@ -22,7 +22,7 @@ import (
 // retransmission buffers grow for as long as the load lasts.
 func TestBacklogOnSlowDisks(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestWholeTrial")
+		t.Skip("adds no coverage for the race detector")
 	}
 	const rate, size, seed = 960, 1024, 7
 	f := run(t, func(t *testing.T) trial.Config {

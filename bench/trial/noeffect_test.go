@@ -12,7 +12,7 @@ import (
 // a leadership transfer to the current leader.
 func TestFaultsWithNothingToAffect(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestWholeTrial")
+		t.Skip("adds no coverage for the race detector")
 	}
 	f := run(t, func(t *testing.T) trial.Config {
 		return ready(t, "etcdraft", []string{"n1", "n2", "n3", "n4", "n5"}, nil,

@@ -13,7 +13,7 @@ import (
 // longer, but all get a response.
 func TestResponsesSlowerThanElections(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestWholeTrial")
+		t.Skip("adds no coverage for the race detector")
 	}
 	const (
 		oneWay = 300 * time.Millisecond

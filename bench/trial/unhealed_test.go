@@ -34,7 +34,7 @@ func (c unhealing) HurtClock(node string, f chaos.ClockFault) (func() chaos.Cloc
 // Healing that has no effect is detected, even if no metric would show it. The history is still checked.
 func TestIneffectiveHealing(t *testing.T) {
 	if testing.Short() {
-		t.Skip("for the race detector it is as TestWholeTrial")
+		t.Skip("adds no coverage for the race detector")
 	}
 	for fault, want := range map[string]string{
 		"loss(n1 -> n2, 1%)":                      "link n1 -> n2 (loss 1%)",

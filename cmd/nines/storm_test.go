@@ -20,7 +20,7 @@ import (
 func TestStorm(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("for the race detector it is as the storms of each system's own tests")
+		t.Skip("adds no coverage for the race detector")
 	}
 	file, data, err := scenario.Open("storm")
 	if err != nil {

@@ -56,7 +56,7 @@ func (v *serverProcess) waitForState(t *testing.T, frozen bool) {
 func TestSignalExistingServer(t *testing.T) {
 	sleep, err := exec.LookPath("sleep")
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	program, err := os.ReadFile(sleep)
 	if err != nil {

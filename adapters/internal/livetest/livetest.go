@@ -31,11 +31,11 @@ func Await(t testing.TB, what string, condition func() error) {
 	}
 }
 
-// An Ask performs an operation through a node.
-type Ask = func(node string, op bench.Op) (bench.Reply, error)
+// A Sender performs an operation through a node.
+type Sender = func(node string, op bench.Op) (bench.Reply, error)
 
-// Once returns an Ask that sends each operation once, in a new session.
-func Once(t testing.TB, d bench.Dialer) Ask {
+// Once returns a Sender that sends each operation once, in a new session.
+func Once(t testing.TB, d bench.Dialer) Sender {
 	return func(node string, op bench.Op) (bench.Reply, error) {
 		session, err := d.Dial(t.Context(), node, 1)
 		if err != nil {
@@ -46,8 +46,8 @@ func Once(t testing.TB, d bench.Dialer) Ask {
 	}
 }
 
-// Through returns an Ask that sends each operation once in the given session, whatever the node.
-func Through(t testing.TB, session bench.Client) Ask {
+// Through returns a Sender that sends each operation once in the given session, whatever the node.
+func Through(t testing.TB, session bench.Client) Sender {
 	return func(_ string, op bench.Op) (bench.Reply, error) {
 		ctx, cancel := context.WithTimeout(t.Context(), Timeout)
 		defer cancel()
@@ -56,18 +56,18 @@ func Through(t testing.TB, session bench.Client) Ask {
 	}
 }
 
-// Definite returns an Ask that resends an operation until its outcome is known, as a correct application
+// Definite returns a Sender that resends an operation until its outcome is known, as a correct application
 // would. It never resends after a response, so it cannot hide a wrong one. It also relies on the client's
 // error classification: if a rejected operation took effect, the caller sees a wrong response.
 //
 // The caller must be the only writer of its keys, and never write a value twice. A transaction with an
 // unknown outcome cannot be resent, so its error is returned.
-func Definite(t testing.TB, ask Ask) Ask {
+func Definite(t testing.TB, send Sender) Sender {
 	return func(node string, op bench.Op) (bench.Reply, error) {
 		t.Helper()
 		mayHaveApplied := false
 		for sent, deadline := 1, time.Now().Add(Timeout); ; sent++ {
-			reply, err := ask(node, op)
+			reply, err := send(node, op)
 			unknown := !errors.Is(err, bench.ErrRejected)
 			switch {
 			case err == nil && mayHaveApplied && op.Kind == bench.CAS && reply.Value == op.Arg:
@@ -87,10 +87,10 @@ func Definite(t testing.TB, ask Ask) Ask {
 
 // AwaitRejection waits until writes through a node that is down are rejected. The first ones may be sent
 // before the connection breaks, so their outcome may be unknown, but none may succeed.
-func AwaitRejection(t testing.TB, ask Ask, node string) {
+func AwaitRejection(t testing.TB, send Sender, node string) {
 	t.Helper()
 	Await(t, "a rejection from "+node+", which is down", func() error {
-		_, err := ask(node, bench.Op{Kind: bench.Write, Key: 99, Arg: 99})
+		_, err := send(node, bench.Op{Kind: bench.Write, Key: 99, Arg: 99})
 		switch {
 		case err == nil:
 			t.Fatalf("a write through %s succeeded, want an error because the node is down", node)

@@ -98,6 +98,9 @@ func (r *eventReader) endTest(e event, output string) {
 			r.failures = append(r.failures, failure{e.Package, e.Test, messages})
 		}
 	case "skip":
+		if messages := explain(output); !isSubtest && len(messages) > 0 {
+			t.Skip = messages[len(messages)-1][0]
+		}
 		for _, reason := range []string{testenv.Deferred, testenv.NeedsIdleMachine, testenv.Unavailable} {
 			if _, detail, found := strings.Cut(output, reason); found {
 				detail, _, _ = strings.Cut(detail, "\n")

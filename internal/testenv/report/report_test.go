@@ -84,7 +84,7 @@ func TestSummaryOfTestsThatPass(t *testing.T) {
 	wantSummary(t, dir, true, `Slowest tests\n +[1-9]\d* s  \S+ TestSlow \(unit\)`, `make test-all runs: 2\n`, `make accuracy runs: 1\n`)
 
 	mustRun(t, dir, "integration", true, goTest("", "-run=TestS(erver|SH)", "passes")...)
-	summary := wantSummary(t, dir, true, `s  unit\n.*s  integration\n.*s  total\n`, `Not run\n  \S+ TestSSH: no sshd\n`, `\n3 passed, 0 failed, 2 skipped\n$`)
+	summary := wantSummary(t, dir, true, `s  unit\n.*s  integration\n.*s  total\n`, `Not run\n  \S+ TestSSH: no sshd\n.* TestSkips: .*no terminal\n`, `\n3 passed, 0 failed, 3 skipped\n$`)
 	if strings.Contains(summary, "make test-all") {
 		t.Errorf("the integration tests have run, but the summary still lists them:\n%s", summary)
 	}

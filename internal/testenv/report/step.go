@@ -33,6 +33,7 @@ type test struct {
 	Package, Name string
 	Action        string        // pass, fail or skip
 	Took          time.Duration // the longest of the test and its subtests, because go test does not add parallel subtests to their parent
+	Skip          string        // the message of a test that was skipped as a whole
 	NotRun        []string      // why the test or its subtests were left to another target, or what the machine lacks for them
 }
 

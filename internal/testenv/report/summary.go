@@ -106,6 +106,9 @@ func printNotRun(out io.Writer, results []test) {
 	count := map[string]int{}
 	var notes []string
 	for _, t := range results {
+		if t.Action == "skip" && len(t.NotRun) == 0 {
+			notes = append(notes, fmt.Sprintf("%s %s: %s", t.Package, t.Name, t.Skip))
+		}
 		for _, reason := range t.NotRun {
 			count[reason]++
 			if missing, ok := strings.CutPrefix(reason, testenv.Unavailable); ok {

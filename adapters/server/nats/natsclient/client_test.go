@@ -76,7 +76,7 @@ func TestFailover(t *testing.T) {
 
 // bounded sends each operation once, and abandons it after a few seconds. NATS never responds to a request
 // that it drops during an election.
-func bounded(t *testing.T, d bench.Dialer) livetest.Ask {
+func bounded(t *testing.T, d bench.Dialer) livetest.Sender {
 	return func(node string, op bench.Op) (bench.Reply, error) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 		defer cancel()

@@ -151,7 +151,7 @@ func TestParts(t *testing.T) {
 func TestProcessIsKilled(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS != "linux" {
-		t.Skip("nobody tells which processes there are")
+		t.Skip("finding processes needs /proc")
 	}
 	run, s, _ := resultdirtest.NewRun(t, "{systems: [null], warmup: 0s, duration: 1m, load: {rate: 100}, workload: {keys: 10}}")
 	dir := run.Dir()

@@ -45,7 +45,7 @@ func TestDiscard(t *testing.T) {
 // TestDiskErrors checks that ENOSPC from an injected fault does not stop the run as a full disk would.
 func TestDiskErrors(t *testing.T) {
 	if diskFull(t.TempDir()) {
-		t.Skip("there is little room indeed")
+		t.Skip("the temporary directory's disk is really full")
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)

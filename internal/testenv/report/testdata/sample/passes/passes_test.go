@@ -25,3 +25,5 @@ func TestServer(t *testing.T) {
 func TestSSH(t *testing.T) { testenv.Require(t, errors.New("no sshd")) }
 
 func TestAccuracyOfTimer(t *testing.T) { testenv.Accuracy(t) }
+
+func TestSkips(t *testing.T) { t.Skip("no terminal") }
