@@ -58,15 +58,16 @@ func (b *SyncBuffer) String() string {
 	return string(b.text)
 }
 
-// Await polls until is returns true, and fails the test after a minute.
+// Await polls until is returns true, and fails the test after a timeout that only a bug should reach.
 func Await(t *testing.T, what string, is func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	const timeout = 3 * time.Minute
+	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		if is() {
 			return
 		}
 	}
-	t.Fatalf("waited in vain until %s", what)
+	t.Fatalf("timed out after %v, waiting until %s", timeout, what)
 }
 
 // Exists reports whether a file exists.
