@@ -5,16 +5,12 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
-	"nines/bench"
+	"nines/adapters/internal/livetest"
 )
 
 // etcd checks its quota again after it has applied a write, so "no space" does not rule out an effect.
 func TestClassify(t *testing.T) {
-	for err, want := range map[error]bench.Outcome{
-		rpctypes.ErrNoSpace: bench.Unknown, rpctypes.ErrTimeout: bench.Unknown, rpctypes.ErrTooManyRequests: bench.Rejected,
-	} {
-		if got := bench.OutcomeOf(classify(err)); got != want {
-			t.Errorf("%v: %v, want %v", err, got, want)
-		}
-	}
+	livetest.WantClassified(t, classify,
+		[]error{rpctypes.ErrTooManyRequests, rpctypes.ErrRequestTooLarge},
+		[]error{rpctypes.ErrNoSpace, rpctypes.ErrTimeout, rpctypes.ErrTimeoutDueToLeaderFail, rpctypes.ErrTimeoutDueToConnectionLost, rpctypes.ErrStopped})
 }

@@ -1,0 +1,18 @@
+package mysqlclient
+
+import (
+	"database/sql/driver"
+	"testing"
+
+	"github.com/go-sql-driver/mysql"
+
+	"nines/adapters/internal/livetest"
+)
+
+func TestClassify(t *testing.T) {
+	number := func(n uint16) error { return &mysql.MySQLError{Number: n} }
+	const duringCommit, shutdown, interrupted = 1180, 1053, 1317
+	livetest.WantClassified(t, classify,
+		[]error{driver.ErrBadConn, number(errReadOnlyOption), number(errNotReady), number(errDeadlock)},
+		[]error{mysql.ErrInvalidConn, number(duringCommit), number(shutdown), number(interrupted)})
+}
