@@ -72,8 +72,19 @@ func TestSamplesRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%d samples came back as %d others", n, len(got))
+		wantSamples(t, got, want)
+	}
+}
+
+// wantSamples reports the first sample that was not read as it was written.
+func wantSamples(t *testing.T, got, want []bench.Sample) {
+	t.Helper()
+	if len(got) != len(want) {
+		t.Fatalf("read %d samples, want %d", len(got), len(want))
+	}
+	for i := range got {
+		if got[i] != want[i] {
+			t.Fatalf("sample %d of %d:\nread    %+v\nwritten %+v", i, len(got), got[i], want[i])
 		}
 	}
 }
@@ -172,9 +183,11 @@ func TestSamplesInVirtualTime(t *testing.T) {
 			}
 			real = !real
 		}
-		if got, err := ReadSamples(path); err != nil || !slices.Equal(got, want) {
-			t.Errorf("%d samples: %v", len(got), err)
+		got, err := ReadSamples(path)
+		if err != nil {
+			t.Fatal(err)
 		}
+		wantSamples(t, got, want)
 	}
 }
 

@@ -34,7 +34,7 @@ func starterFile(t *testing.T, from string, replacements ...string) string {
 }
 
 func TestInitSystem(t *testing.T) {
-	t.Parallel()
+	clitest.Slow(t)
 	for _, name := range append(starter.Names(), "") {
 		if _, errs, code := nines(t, "run", "servers", "--systems", starterFile(t, name), "--dry-run"); code != exit.OK {
 			t.Errorf("--from %q: exit code %d: %s", name, code, errs)

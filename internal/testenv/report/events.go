@@ -93,9 +93,10 @@ func (r *eventReader) endTest(e event, output string) {
 	switch e.Action {
 	case "fail":
 		fmt.Fprint(r.out, output)
-		messages := explain(output)
-		if len(messages) > 0 || !r.hasFailure(e.Package, e.Test+"/") { // a parent fails with its subtests
+		if messages := explain(output); len(messages) > 0 {
 			r.failures = append(r.failures, failure{e.Package, e.Test, messages})
+		} else if !r.hasFailure(e.Package, e.Test+"/") { // an example, or a test that only logged its reason
+			r.failures = append(r.failures, failure{e.Package, e.Test, [][]string{lines(output)}})
 		}
 	case "skip":
 		if messages := explain(output); !isSubtest && len(messages) > 0 {

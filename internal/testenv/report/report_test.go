@@ -59,13 +59,14 @@ func TestFailuresFitOnOneScreen(t *testing.T) {
 		`FAIL \S+/asserts TestNoisy \(unit\)\n    testdata/sample/asserts/asserts_test.go:12: got 3 outages, want 2\nFAIL`,
 		`FAIL \S+/asserts TestSubtests/case0 \(unit, and 99 more .*\n.*: case 0 is wrong\n`,
 		`TestQuotesOutput.*\n.*: exit code 3:\n(.*\n)*    nines: no space left on device\n`,
+		`Example \(unit\)\n(.*\n)+    ok\n`,
 		`FAIL \S+/broken \(unit\)\n(.*\n)?.*undefined: notDeclared`,
 		`FAIL \S+/leaks \(unit\)\n    goleak: .*\n    at testdata/sample/leaks/leaks_test.go:12`,
 		`TestPanics \(unit\)\n    panic: assignment to entry in nil map.*\n    at testdata/sample/panics/panics_test.go:7`,
 		`TestHangs \(integration\)\n    panic: test timed out after 1s\n`,
 		`FAIL vet\n    a.go:1: unreachable code\n`,
 		`\d s  unit: FAILED\n`,
-		`\n1 passed, 8 failed, 0 skipped\n$`)
+		`\n1 passed, 9 failed, 0 skipped\n$`)
 	if n := strings.Count(summary[strings.Index(summary, "\nFAIL "):], "\n"); n > screenLines+3 {
 		t.Errorf("the failures take %d lines:\n%s", n, summary)
 	}

@@ -1,0 +1,8 @@
+package asserts
+
+import "fmt"
+
+func Example() {
+	fmt.Println("illegal")
+	// Output: ok
+}
