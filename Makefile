@@ -36,7 +36,7 @@ SUMMARIZED := test test-all accuracy lint $(LINT) unit race integration bench-on
 .PHONY: $(SUMMARIZED)
 test: ## run the linters and every test that needs only Go
 test-all: ## make test, then the race detector, the integration tests, the benchmarks and the other modules
-accuracy: ## run the checks of timing accuracy, before results are published (needs an idle machine)
+accuracy: ## run the checks of timing accuracy, before results are published (15 minutes on an idle machine)
 lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
 unit: ## run every test that needs only Go
 race: ## run the concurrent packages' tests with the race detector

@@ -1,4 +1,4 @@
-// Package analyzed converts the outages of an analysed trial to the types of package outage, so that the
+// Package analyzed converts the outages of an analyzed trial to the types of package outage, so that the
 // prober can describe them without importing the analysis.
 package analyzed
 
