@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/humanize"
+	"nines/results"
 )
 
 // Thresholds of the validity checks.
@@ -72,7 +73,7 @@ func (t *trial) checkValidity(s *Summary) {
 	t.checkLoad(c, late)
 	t.checkShared(c)
 	if s.Gaps.Measured {
-		c.add(t.prober(s), late.outages)
+		c.add(t.prober(s), late.probeLag)
 	}
 	if g, ok := t.interrupted(s); ok {
 		c.add(g, nil)
@@ -104,6 +105,7 @@ func (t *trial) checkValidity(s *Summary) {
 	}
 	t.checkInjections(c)
 	c.add(correct(s), nil)
+	t.adaptRemedies(s.Gates)
 }
 
 // fullStop ends recorded text as a sentence.
@@ -210,12 +212,22 @@ func (t *trial) baselineHealth() (Gate, scope) {
 	c := countsOf(before, t.Facts.Deadline)
 	healthy, long := ratio(float64(c.Good), float64(c.Due)) >= healthyRatio, until >= healthyTime
 	do := "The system was already slow or failing. Stop other work on the machine, lower the rate, lengthen the warm-up, or raise the deadline."
-	if !long {
+	switch {
+	case !long:
 		do = "Schedule the first fault later."
+	case t.Facts.Host == results.Endpoints:
+		do = "The cluster was already slow or failing. Check its health and the network to it, lower the rate, or raise --deadline."
+	}
+	first := "fault"
+	if isWatch(&t.Facts) {
+		first = "annotation"
 	}
 	g := gate(gateBaseline, long && healthy,
-		fmt.Sprintf("In the %v before the first fault, %d of %d requests succeeded within the deadline. At least %.0f%% must, over at least %v.",
-			until.Round(time.Millisecond), c.Good, c.Due, 100*healthyRatio, healthyTime), do)
+		fmt.Sprintf("In the %v before the first %s, %d of %d requests succeeded within the deadline. At least %.0f%% must, over at least %v.",
+			until.Round(time.Millisecond), first, c.Good, c.Due, 100*healthyRatio, healthyTime), do)
+	if isWatch(&t.Facts) {
+		return watchBaseline(g)
+	}
 	return g, func(p *metricPeriod) []Impact {
 		switch {
 		case p.kind == beforeFaults:

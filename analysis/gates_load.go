@@ -50,7 +50,7 @@ func (t *trial) checkLoad(c *checklist, late *lateness) {
 	c.add(t.sent(s))
 	c.add(lag, late.all)
 	if !t.Facts.Virtual {
-		c.add(lagging(s, late))
+		t.checkLagInLatency(c, lag.Pass, late)
 	}
 	if g, affects, ok := t.arrivals(lag.Pass, late); ok {
 		c.add(g, affects)
@@ -277,6 +277,10 @@ func independents(s *Summary) (Gate, scope) {
 // The workload's requests show the health. If none was due, as in a closed loop whose sessions all
 // wait, the probes do. If there are no probes either, the health is unknown.
 func (t *trial) checkHealthBefore(c *checklist) {
+	noun, do := "injection", "The episode also includes the effects of the previous fault. Leave more time between faults."
+	if isWatch(&t.Facts) {
+		noun, do = "annotation", "The results for this annotation include trouble that began before it. To separate them, annotate while the service is healthy."
+	}
 	for k := 1; k < len(t.faults); k++ {
 		f := t.faults[k]
 		from, to := max(0, f.Start-healthyTime), min(f.Start, t.end)
@@ -289,13 +293,12 @@ func (t *trial) checkHealthBefore(c *checklist) {
 		})
 		n := countsOf(ops, t.Facts.Deadline)
 		unmeasured := from >= to // the window lies after the measured period
-		saw := fmt.Sprintf("In the %v before injection %d, %d of %d %s succeeded within the deadline. At least %.0f%% should.", healthyTime, f.index+1, n.Good, n.Due, what, 100*healthyRatio)
+		saw := fmt.Sprintf("In the %v before %s %d, %d of %d %s succeeded within the deadline. At least %.0f%% should.", healthyTime, noun, f.index+1, n.Good, n.Due, what, 100*healthyRatio)
 		behind := len(f.Behind) > 0 && !t.overlapped(f)
 		if behind {
 			saw += " Replication to " + strings.Join(f.Behind, ", ") + " had not caught up."
 		}
-		g := warning(HealthGate(f.index), !behind && (unmeasured || n.Due > 0 && float64(n.Good) >= healthyRatio*float64(n.Due)), saw,
-			"The episode also includes the effects of the previous fault. Leave more time between faults.")
+		g := warning(HealthGate(f.index), !behind && (unmeasured || n.Due > 0 && float64(n.Good) >= healthyRatio*float64(n.Due)), saw, do)
 		c.add(g, func(p *metricPeriod) []Impact {
 			switch {
 			case p.kind != duringEpisode || p.episode != f.index:

@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/analysis/internal/gatename"
 	"nines/internal/humanize"
 	"nines/results"
 )
 
 // Names of the validity checks of the time before the first fault, and of concurrent trials.
 const (
-	gateBaseline  = "healthy baseline"
+	gateBaseline  = gatename.Baseline
 	gateThreshold = "gap threshold"
 	gateShared    = "shared machine"
 )

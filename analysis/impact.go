@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/analysis/internal/gatename"
 	"nines/results"
 )
 
@@ -52,8 +53,10 @@ func (s *Summary) ChecksAffecting(metric string, value float64, episode *Episode
 	}
 	for i := range s.Gates {
 		g := &s.Gates[i]
+		// A metric without a group errs on the side of a warning, unless that warning would invalidate it.
+		ungrouped := group == groupAll && !(g.Warn && gatename.WarningInvalidates(g.Name, &s.Facts))
 		affects := func(x Impact) bool {
-			applies := x.Metrics == groupAll || group == groupAll || x.Metrics == group && x.changes(value)
+			applies := x.Metrics == groupAll || ungrouped || x.Metrics == group && x.changes(value)
 			return applies && slices.Contains(x.Checks, g.Name)
 		}
 		if g.objects() && (!g.Scoped || slices.ContainsFunc(impacts, affects)) {

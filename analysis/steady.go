@@ -82,7 +82,7 @@ func (t *trial) steady() Steady {
 	until, from := t.healthyUntil(), -t.Facts.Warmup
 	b := t.settling(from, until)
 	out := Steady{From: 0, To: ms(until), Cut: MS(nan), Bins: len(b.throughput), BinMS: ms(b.width)}
-	if len(b.throughput) >= steadyBins && t.Facts.Profile == nil {
+	if len(b.throughput) >= steadyBins && t.Facts.Profile == nil && !onlyObserves(&t.Facts) {
 		rate, settled := stats.MSER5(b.throughput)
 		response, also := stats.MSER5(b.logResponse)
 		out.Refused = !settled || !also
@@ -182,11 +182,13 @@ func (s *Steady) settled(f *results.Facts) Gate {
 	const name = GateSteady
 	warmup := f.Warmup
 	switch {
+	case onlyObserves(f):
+		return gate(name, true, "This was not checked, because a change in the latency of an observed service is a result.", "")
 	case f.Profile != nil:
 		return gate(name, true, "This was not checked, because the load is meant to change.", "")
 	case s.Refused:
 		return gate(name, false, fmt.Sprintf("Throughput or latency did not settle (MSER-5) in the %s of load without faults, including the warm-up.", humanize.Millis(s.To+ms(warmup))),
-			"Lengthen the warm-up, schedule the first fault later, or stop other work on the machine.")
+			s.remedy(f))
 	case math.IsNaN(float64(s.Cut)):
 		// Too little data is no reason to warn about every short trial. A separate check covers the
 		// health before the first fault.

@@ -48,7 +48,7 @@ func TestSaturation(t *testing.T) {
 		t.Errorf("it says\n%s\nwant\n%s", c.Alt, want)
 	}
 	const marks = " § (1 of 8 trials): The trial's consistency checks were inconclusive. " +
-		"† (1 of 8 trials): Unreliable: a failed validity check could have changed this value."
+		"† (1 of 8 trials): Unreliable: a flaw in the measurement could have changed this value."
 	if !strings.HasSuffix(c.Caption, "they say nothing about the system."+marks) || !strings.HasPrefix(c.Basis, "n = 8 trials.") {
 		t.Errorf("the caption says\n%s\n%s", c.Caption, c.Basis)
 	}

@@ -176,7 +176,7 @@ func (m Mark) Word() string {
 func (m Mark) Note() string {
 	switch m {
 	case MarkInvalid:
-		return "Unreliable: a failed validity check could have changed this value"
+		return "Unreliable: a flaw in the measurement could have changed this value"
 	case MarkIllegal:
 		return "The trial had a consistency violation, so do not compare its performance"
 	case MarkUnverified:

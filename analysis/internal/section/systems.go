@@ -89,7 +89,7 @@ func cost(r *Report) Table {
 }
 
 func steadyState(r *Report) Table {
-	if len(r.Run.Faults) == 0 || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
+	if len(r.Run.Faults) == 0 || isWatch(r.Run) || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
 		return Table{}
 	}
 	instant := func(label string, of func(*analysis.Steady) analysis.MS) metric.Metric {

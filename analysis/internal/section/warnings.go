@@ -15,8 +15,13 @@ import (
 // warnings formats the findings that concern the values in the tables.
 func warnings(run *view.Run, tables []Table) (all []Message) {
 	shown := values(tables)
+	unaffected := !slices.ContainsFunc(shown, func(v view.Value) bool { return len(v.Validity.Reasons) > 0 })
 	for _, f := range run.Findings(shown) {
-		all = append(all, finding(f))
+		m := finding(f)
+		if f.Kind == view.CheckFailed && !f.Affects && unaffected {
+			m.Text += " The values above are not affected."
+		}
+		all = append(all, m)
 	}
 	excluded := slices.ContainsFunc(shown, func(v view.Value) bool { return v.Excluded > 0 })
 	if excluded {
@@ -33,9 +38,6 @@ func finding(f view.Finding) Message {
 		m.Text = fmt.Sprintf("%s did not finish: %s See stacks.txt and nodes/ in the trial's directory.", trialsOf(f.Trials), withFullStop(f.Cause))
 	case view.CheckFailed:
 		m.Label, m.Text = "Invalid", checkFinding(f, "failed")
-		if !f.Affects {
-			m.Text += " The values above are not affected."
-		}
 	case view.OperationFailed:
 		if strings.Contains(f.Example.Fault, "corrupt(") {
 			m.Label = "Corrupt file"

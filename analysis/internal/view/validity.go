@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/gatename"
 	"nines/analysis/internal/metric"
 )
 
@@ -22,7 +23,7 @@ type Status int
 const (
 	Valid      Status = iota
 	Unverified        // the consistency checks were inconclusive
-	Invalid           // a validity check failed
+	Invalid           // a validity check failed, or gave a warning that invalidates the value
 	Violated          // the history has a consistency violation
 )
 
@@ -36,15 +37,15 @@ type Reason struct {
 // sample of the whole trial. Every value's validity, and therefore every mark in a table and every
 // validity warning in the summary, comes from this function.
 //
-// A sample is invalid only if a failed check could have changed it, so a trial that is not valid as
-// a whole may still have valid samples.
+// A sample is invalid only if a check could have changed it, so a trial that is not valid as a whole may
+// still have valid samples. A few warnings invalidate single samples of a valid trial.
 func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, episode *analysis.Episode) Validity {
 	v := Validity{Status: StatusOf(trial)}
 	if v.Status == Invalid && slices.ContainsFunc(trial.Gates, func(g analysis.Gate) bool { return !g.Pass }) {
 		v.Status = statusOfVerdict(trial.Verdict)
 	}
 	for _, g := range trial.ChecksAffecting(string(m.ID), sample.Value, episode) {
-		if !g.Pass {
+		if !g.Pass || gatename.WarningInvalidates(g.Name, &trial.Facts) {
 			v.Status = max(v.Status, Invalid)
 		}
 		switch g.Name {
