@@ -4,7 +4,7 @@
 #   claims:
 #     - claim: our failover takes under 5 s
 #       scenario: my.yaml
-#       holds: gap_max < 5s
+#       holds: write_downtime < 5s
 claims:
   - claim: the fault tolerance of Paxos and of Raft is f = n/(2n−1)
     source: articles on high availability

@@ -45,7 +45,7 @@ type Experiment struct {
 //	  - claim: our failover takes under 5 s
 //	    source: our runbook
 //	    scenario: my.yaml          # or a built-in name, or an inline scenario
-//	    holds: gap_max < 5s        # or a list of thresholds
+//	    holds: write_downtime < 5s # or a list of thresholds
 //	  - claim: choose X for speed, Y for availability
 //	    scenario: my.yaml          # the default for all parts
 //	    parts:
@@ -189,7 +189,7 @@ func (d *decoder) check(p *partNode, at partIndex) {
 	case p.scenario == nil:
 		d.Failf(p.at, "scenario is missing: want a built-in scenario's name, a file, or an inline scenario")
 	case p.Holds == nil:
-		d.Failf(p.at, "holds is missing: want a threshold, such as gap_max < 5s")
+		d.Failf(p.at, "holds is missing: want a threshold, such as write_downtime < 5s")
 	default:
 		same := func(t *scenarioUse) bool {
 			return t.at == p.scenario || p.scenario.Kind == yaml.ScalarNode && t.at.Kind == yaml.ScalarNode && t.at.Value == p.scenario.Value

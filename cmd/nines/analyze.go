@@ -31,8 +31,8 @@ func (*analyzeCmd) Help() string {
 	return "Prints the metrics and the consistency verdict as one JSON object on standard output, with the columns of summary.csv as " +
 		"keys. A summary goes to standard error. See docs/request-logs.md and docs/histories.md for the formats." +
 		examples(
-			"nines analyze k6.json.gz --threshold 'gap_max < 5s' --out report",
-			"nines analyze requests.csv --columns start=time,latency=took:ms,status=code",
+			"nines analyze k6.json.gz --threshold 'write_downtime < 5s' --out report",
+			"nines analyze requests.csv --columns start=time,latency=took:ms,status=code --threshold 'gap_max < 5s'",
 			"nines analyze history.csv --deadline 50ms --faults faults.csv",
 			"nines analyze history.csv --threshold 'error_rate < 1%' --junit junit.xml",
 			"nines analyze store/latest/history.edn --check serializable",

@@ -19,7 +19,7 @@ type claimsCmd struct {
 
 // Help returns the details for nines claims --help.
 func (*claimsCmd) Help() string {
-	return "A claim is a statement with a scenario and a condition, such as 'gap_max < 5s'. It is supported if the whole 95% confidence " +
+	return "A claim is a statement with a scenario and a condition, such as 'write_downtime < 5s'. It is supported if the whole 95% confidence " +
 		"interval meets the condition, refuted if none of it does, and inconclusive otherwise. Scenarios are repeated as often as an " +
 		"interval requires. The built-in claims run in virtual time and take about a minute." +
 		examples(

@@ -36,7 +36,7 @@ type watchCmd struct {
 	For         duration `placeholder:"TIME" group:"When to stop:" help:"Stop after this time. Default: run until Ctrl-C."`
 	UntilOutage bool     `group:"When to stop:" help:"Stop when the first outage has ended."`
 	ciFlags
-	FailOn []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older form of --threshold. Exit with code 1 if there was more than 'longest gap 5s', 'total gap 1m' or 'gaps 3', or unless a limit such as 'gap_max < 5s' holds. May be repeated."`
+	FailOn []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older alternative to --threshold. Exit with code 1 if there was more than 'longest gap 5s', 'total gap 1m' or 'gaps 3', or unless a limit such as 'success_ratio > 0.999' holds. These gaps include outages of only writes, reads or new connections, which the metric gap_max leaves out. May be repeated."`
 	Out    string   `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/watch-TARGET-TIME."`
 	Live   bool     `group:"Output:" help:"Serve a live report on loopback while watching. The URL is printed at the start."`
 	metricsFlags
@@ -50,10 +50,11 @@ func (*watchCmd) Help() string {
 	return "Probes the target while you fail it over, upgrade it or just wait, and prints each outage when it begins and ends. A line on standard " +
 		"input becomes an annotation in the report. Ctrl-C stops the watch and writes the report.\n\n" +
 		"Watch injects no faults. It writes only its own keys, stops well before the cluster's quota, and deletes the keys at the end. " +
-		"If it is killed, nines report recovers its results and nines cleanup removes its keys." +
+		"If it is killed, nines report recovers its results and nines cleanup removes its keys.\n\n" +
+		"For a threshold on downtime, use write_downtime. If the watch sends no writes, use gap_max, which counts only full outages." +
 		examples(
 			"nines watch etcd --endpoints http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379",
-			"nines watch redis --endpoints 127.0.0.1:6379,127.0.0.2:6379,127.0.0.3:6379",
+			"nines watch redis --endpoints 127.0.0.1:6379,127.0.0.2:6379,127.0.0.3:6379 --threshold 'write_downtime < 5s'",
 			"nines watch postgresql --endpoints postgresql://app@127.0.0.1,127.0.0.2/shop --read-only",
 			"nines watch --http http://127.0.0.1:8080/health --for 2h --threshold 'gap_max < 5s'",
 			`nines watch --exec 'psql -c "select 1"'`,

@@ -26,7 +26,7 @@ func Planned(s *scenario.Scenario) (all []threshold.PlannedTrial) {
 		cell, load := t.Scenario, &t.Scenario.Load
 		p := threshold.PlannedTrial{Facts: results.Facts{
 			System: t.Label, Variant: t.Variant, Duration: cell.Duration, Probe: cell.Probes.Period(), Once: cell.Probes.Once,
-		}}
+		}, ReadOnly: t.System.Settings[adapters.ReadOnly] == "true"}
 		if load.Ramp == nil && load.Burst == nil && load.Diurnal == nil && load.Schedule == nil {
 			p.Facts.Rate = load.Rate
 		}

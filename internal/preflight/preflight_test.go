@@ -23,3 +23,10 @@ func TestCatalogChecksThresholds(t *testing.T) {
 		}
 	}
 }
+
+func TestReadOnlyRunRefusesWriteDowntime(t *testing.T) {
+	const text = "host: endpoints\nnodes: 1\nload: {rate: 0}\nsystems: [{system: etcd, endpoints: 'http://127.0.0.1:2379', read-only: true}]\nthresholds: ['write_downtime < 5s']\n"
+	if _, err := scenario.Parse("my.yaml", []byte(text), Catalog()); err == nil || !strings.Contains(err.Error(), "this run sends no writes: use gap_max") {
+		t.Errorf("got %v", err)
+	}
+}

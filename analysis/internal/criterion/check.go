@@ -187,7 +187,11 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 	case (&analysis.Summary{Facts: *f}).Withholds(string(id)):
 		return fmt.Errorf("%s is not reported for trials that share the machine: use --jobs 1", name)
 	case writes && p.ReadOnly:
-		return fmt.Errorf("%s is not measured, because this watch sends no writes: use gap_max for the longest outage, or gap_total for all outages", name)
+		command := "run"
+		if p.Marks {
+			command = "watch"
+		}
+		return fmt.Errorf("%s is not measured, because this %s sends no writes: use gap_max for the longest outage, or gap_total for all outages", name, command)
 	case probed && f.Probe == 0 && f.Elsewhere == nil:
 		return fmt.Errorf("%s is measured by probes, which are off: set probes.rate above 0", name)
 	case readBack && !f.Once && p.Marks:

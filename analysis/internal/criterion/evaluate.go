@@ -100,6 +100,7 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 			}
 		}
 	}
+	r.Detail += c.remark(r.Status, from[0])
 	return r
 }
 

@@ -65,7 +65,9 @@ func (c *Criterion) Compare(trials, baseline []*analysis.Summary) Result {
 	if len(trials) == 0 || len(baseline) == 0 {
 		return inconclusive("one side has no valid trial")
 	}
-	return c.compare(&sides[0], &sides[1], "the baseline")
+	r := c.compare(&sides[0], &sides[1], "the baseline")
+	r.Detail += c.remark(r.Status, &sides[0])
+	return r
 }
 
 // compare computes the Hodges-Lehmann estimate of the difference between two groups, and applies the

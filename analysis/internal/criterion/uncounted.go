@@ -1,0 +1,150 @@
+package criterion
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/gatename"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/bench"
+	"nines/results"
+)
+
+// remark returns text for the end of a result: what a pass leaves out, or why the metric cannot decide.
+// It does not change the result's status.
+func (c *Criterion) remark(status Status, g *group) string {
+	switch {
+	case status == Pass && c.Dialect != Watch && (c.Op.upper() || c.Op == Equal): // the Watch dialect counts every outage
+		return c.uncounted(g)
+	case status == Inconclusive && c.Left.Metric.ID == metric.WriteDowntime && len(g.trials) > 0 && !slices.ContainsFunc(g.trials, mayHaveWritten):
+		return "; there were no writes, so use gap_max or gap_total"
+	case status == Inconclusive && slices.ContainsFunc(g.trials, c.includesLag):
+		return "; the value includes the send lag of nines itself"
+	}
+	return ""
+}
+
+func (c *Criterion) includesLag(t *analysis.Summary) bool {
+	reasons := view.NewSystem("", []*analysis.Summary{t}).Value(c.Left.Metric).Validity.Reasons
+	return slices.ContainsFunc(reasons, func(r view.Reason) bool { return r.Check.Name == gatename.LagInLatency })
+}
+
+func mayHaveWritten(t *analysis.Summary) bool {
+	return !t.Gaps.Measured || slices.ContainsFunc(t.ByKind, func(k analysis.KindOut) bool { return k.Kind != bench.Read.String() })
+}
+
+// uncounted describes the outages of only writes, only reads or only new connections, which a metric of
+// full outages leaves out.
+func (c *Criterion) uncounted(g *group) string {
+	var parts []string
+	for _, part := range []struct {
+		what    string
+		metric  metric.ID
+		outages func(*analysis.Summary) analysis.Outages
+	}{
+		{"writes", metric.WriteDowntime, outagesOfKind(bench.Write)},
+		{"reads", metric.ReadDowntime, outagesOfKind(bench.Read)},
+		{"new connections", metric.ConnectDowntime, outagesOfConnections},
+	} {
+		var worst metric.Sample
+		var where string
+		for _, t := range g.trials {
+			if counted := countedBy(c.Left.Metric.ID, t); counted != nil {
+				if x := timeOutside(c.underFault(g, t, part.outages(t)), counted.List); x.Value > worst.Value {
+					worst, where = x, t.Facts.Trial
+				}
+			}
+		}
+		if worst.Value == 0 {
+			continue
+		}
+		text := show(worst.Value, metric.Milliseconds, math.NaN())
+		if worst.Censored {
+			text = "at least " + text
+		}
+		if len(g.trials) > 1 {
+			text += " in trial " + where
+		}
+		parts = append(parts, fmt.Sprintf("only %s were down for %s (use %s)", part.what, text, part.metric.Short()))
+	}
+	if parts == nil {
+		return ""
+	}
+	return fmt.Sprintf("; %s does not count that %s", c.Left.Metric.ID.Short(), strings.Join(parts, ", or that "))
+}
+
+// countedBy returns the outages behind a metric that any successful request ends, whether it is a read or
+// a write. It returns nil for other metrics.
+func countedBy(id metric.ID, t *analysis.Summary) *analysis.Outages {
+	switch id {
+	case metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.Downtime, metric.OutageBeforeHealing, metric.OutageAfterHealing,
+		metric.FaultyNodeDowntime, metric.OtherNodesDowntime:
+		return &t.Gaps
+	case metric.TotalSLOOutage, "slo_outage_max_ms", metric.SLOOutage:
+		return &t.SLO
+	case metric.TotalAppDowntime, "app_gap_max_ms", metric.ApplicationDowntime:
+		return t.Application
+	}
+	return nil
+}
+
+func outagesOfKind(kind bench.Kind) func(*analysis.Summary) analysis.Outages {
+	return func(t *analysis.Summary) analysis.Outages {
+		if at := slices.IndexFunc(t.ByKind, func(k analysis.KindOut) bool { return k.Kind == kind.String() }); at >= 0 {
+			return t.ByKind[at].Gaps
+		}
+		return analysis.Outages{}
+	}
+}
+
+func outagesOfConnections(t *analysis.Summary) (all analysis.Outages) {
+	for _, i := range t.Facts.Incidents {
+		if i.Kind == results.NewConnectionsDown && i.Node == "" {
+			all.List = append(all.List, analysis.Outage{Start: analysis.MS(milliseconds(i.From)), Length: analysis.MS(milliseconds(i.Length())), Censored: i.Ongoing})
+			all.Resolution = max(all.Resolution, analysis.MS(milliseconds(i.Within)))
+		}
+	}
+	return all
+}
+
+// underFault keeps the outages that overlap an injection of the fault that the result is about. It keeps
+// all of them if the result is about no particular fault.
+func (c *Criterion) underFault(g *group, t *analysis.Summary, all analysis.Outages) analysis.Outages {
+	selectors := slices.Clone(c.Left.Selectors)
+	for _, l := range g.labels {
+		selectors = append(selectors, Selector{l.Name, l.Value})
+	}
+	if !c.Left.PerInjection || !slices.ContainsFunc(selectors, func(s Selector) bool { return s.Name == faultName }) {
+		return all
+	}
+	own := labelsOf(&t.Facts)
+	all.List = slices.DeleteFunc(slices.Clone(all.List), func(o analysis.Outage) bool {
+		return !slices.ContainsFunc(t.Episodes, func(e analysis.Episode) bool {
+			return overlap(o, analysis.Outage{Start: e.Start, Length: e.Until - e.Start}) > all.Resolution && own.withFault(e.Fault).match(selectors)
+		})
+	})
+	return all
+}
+
+// timeOutside returns how long some outages lasted outside the counted ones. The probes of one kind see a
+// full outage too, and their ends differ from its ends by up to their resolution, which is ignored.
+func timeOutside(some analysis.Outages, counted []analysis.Outage) (x metric.Sample) {
+	for _, o := range some.List {
+		rest := o.Length
+		for _, full := range counted {
+			rest -= overlap(o, full)
+		}
+		if rest == o.Length || rest > max(some.Threshold, 2*some.Resolution) {
+			x.Value, x.Censored = x.Value+float64(rest), x.Censored || o.Censored
+		}
+	}
+	return x
+}
+
+func overlap(a, b analysis.Outage) analysis.MS {
+	return max(0, min(a.Start+a.Length, b.Start+b.Length)-max(a.Start, b.Start))
+}
