@@ -81,7 +81,7 @@ func boardOf(run *view.Run, summaries []analysis.Summary) board {
 	p50, p99 := ids[len(ids)-2].Metric(), ids[len(ids)-1].Metric()
 	for _, systems := range run.Comparable() {
 		p := panel{Title: "Latency, p50 to p99" + settings(systems[0]), Metric: "p50 to p99"}
-		if len(run.Faults) > 0 {
+		if run.HasBaseline() {
 			p.Title = "Latency before the first fault, p50 to p99" + settings(systems[0])
 		}
 		for _, s := range systems {

@@ -105,7 +105,7 @@ func latencyOverview(run *view.Run, systems []*view.System) Table {
 		return Table{}
 	}
 	title, ids, highest := "Before the first fault", []metric.ID{metric.BaselineRequests, metric.BaselineErrorRate}, metric.BaselineMax
-	if len(run.Faults) == 0 {
+	if !run.HasBaseline() {
 		title, ids, highest = "Requests", []metric.ID{metric.Requests, metric.ErrorRate}, metric.LatencyMax
 	}
 	ids = append(ids, run.SpeedMetrics()...)
@@ -146,9 +146,11 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 			}
 		}
 	}, downtime, metric.ApplicationDowntime, metric.ErrorRate)...)
+	var firstWrites []Cell
 	t := byFault("Faults", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)
 		addAffected(in, shown, cells)
+		firstWrites = append(firstWrites, firstWriteCell(in))
 		return true
 	})
 	t.Inline, t.Columns[t.Keys+1].Spread = true, IntervalOrRange
@@ -162,6 +164,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 	}
 	t.Notes = slices.Insert(t.Notes, 0, n+".")
 	t.explain(run, shown, " while the fault was active")
+	t.addFirstWrites(firstWrites)
 	t.noteBest(run)
 	return t
 }

@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 
+	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
@@ -27,12 +28,19 @@ func (r *Run) Wins(s *System, id metric.ID, f Fault) bool {
 	return slices.ContainsFunc(r.Winners(), func(w Winner) bool { return w.System == s && w.Metric == id && w.Fault == f })
 }
 
+// HasBaseline reports whether the summary shows speed before the first fault. It does not for a run without
+// faults, or for a watch that was annotated in its first second.
+func (r *Run) HasBaseline() bool {
+	const shortest = 1000 // ms
+	return len(r.Faults) > 0 && !slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return t.Facts.MinOutage > 0 && t.Steady.To < shortest })
+}
+
 // SpeedMetrics are the metrics by which the summary compares speed: before the first fault, or
-// over the whole trial if there is none. Throughput counts only in a closed loop, because an open
+// over the whole trial if there is no baseline. Throughput counts only in a closed loop, because an open
 // loop fixes it.
 func (r *Run) SpeedMetrics() []metric.ID {
 	ids := []metric.ID{metric.BaselineThroughput, metric.BaselineP50, metric.BaselineP99}
-	if len(r.Faults) == 0 {
+	if !r.HasBaseline() {
 		ids = []metric.ID{metric.Throughput, metric.LatencyP50, metric.LatencyP99}
 	}
 	if !r.Any(func(f *results.Facts) bool { return f.Arrivals == "closed" }) {
