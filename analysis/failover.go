@@ -29,20 +29,13 @@ type Phase struct {
 }
 
 // failover returns the phases of an episode.
-func (t *trial) failover(f span, p probeOutages) *Failover {
-	out := &Failover{Noticed: MS(nan), Write: Phase{After: MS(nan)}, All: p.allServed(f)}
+func (t *trial) failover(f span, p probeOutages, writes writeLog) *Failover {
+	out := &Failover{Noticed: MS(nan), Write: t.firstWrite(f, p.writes, writes), All: p.allServed(f)}
 	if !t.Facts.Guarantees.Partitioned { // a sharded system has no single leader
 		missed, at := t.first(f, t.isLeaderLoss(f))
 		out.Noticed = at
 		led, _ := t.first(f, t.isNewLeader(f))
 		out.Asked = ms(max(missed.Within, led.Within))
-	}
-	if w := window(p.writes, f.Start, f.HealFrom).Gap; w.Length == 0 {
-		out.Write.After = 0
-	} else if end := w.Start + w.Length; end > ms(f.limit) {
-		out.Write = Phase{ms(f.limit - f.Start), true}
-	} else {
-		out.Write = Phase{end - ms(f.Start), w.Censored}
 	}
 	return out
 }

@@ -30,11 +30,15 @@ func FailoverTable(all []analysis.Summary) (c Chart, ok bool) {
 		Basis:   basis(humanize.Counts(g.fewest, g.most, "injection")+" per cell", "95% confidence intervals of the median", formatMS(g.resolution)),
 		Alt:     g.alt(),
 		keys: func(Format) []legendEntry {
-			return []legendEntry{
+			keys := []legendEntry{
 				{"median", func(c draw.Canvas) { medianDot(c, c.Center()) }},
 				areaKey("95% confidence interval", palette[0], 0.3),
 				{"one injection", func(c draw.Canvas) { injectionTick(c, c.Center()) }},
 			}
+			if g.firstWrites {
+				keys = append(keys, legendEntry{"first write after the fault, if it differs", func(c draw.Canvas) { firstWriteRing(c, c.Center()) }})
+			}
+			return keys
 		},
 		height: func(f Format) vg.Length {
 			return g.panelHeight(f) * vg.Length((len(g.faults)+g.across(f)-1)/g.across(f))
@@ -50,9 +54,13 @@ type failoverGrid struct {
 	lo, hi          float64          // range of the downtime axis, in ms
 	fewest, most    int              // lowest and highest number of fault injections in a cell
 	resolution      float64
+	firstWrites     bool // some cell shows the time to the first write
 }
 
-type failoverCell struct{ downtime, lost view.Value }
+type failoverCell struct {
+	downtime, lost view.Value
+	firstWrite     float64 // median time to the first successful write, in ms; 0 if the downtime tells it
+}
 
 func newFailoverGrid(run *view.Run) *failoverGrid {
 	g := &failoverGrid{fewest: math.MaxInt, lo: 1000, hi: 2000}
@@ -64,7 +72,12 @@ func newFailoverGrid(run *view.Run) *failoverGrid {
 		for _, s := range run.Systems {
 			in := s.Under(f)
 			v := in.Value(run.DowntimeMetric().Metric())
-			if column = append(column, failoverCell{v, in.Value(metric.LostWrites.Metric())}); !v.Present() {
+			cell := failoverCell{downtime: v, lost: in.Value(metric.LostWrites.Metric())}
+			if first, ok := in.FirstWrite(); ok {
+				cell.firstWrite, g.firstWrites = first.Estimate, true
+				g.lo, g.hi = min(g.lo, first.Estimate), max(g.hi, first.Estimate)
+			}
+			if column = append(column, cell); !v.Present() {
 				continue
 			}
 			g.fewest, g.most, g.resolution = min(g.fewest, v.N), max(g.most, v.N), max(g.resolution, v.Resolution)
@@ -121,7 +134,7 @@ func (g *failoverGrid) draw(dc draw.Canvas, f Format) {
 				drawText(dc, names, vg.Point{X: dc.Min.X, Y: bottom + f.length(1)}, truncate(g.systems[k], names, left-f.length(0.6)))
 			}
 			dc.StrokeLine2(stroke(grid, 1, 0.7), x(g.lo), bottom, x(g.hi), bottom)
-			cell.draw(dc, f, bottom, x)
+			cell.draw(dc, f, bottom, start+width, x)
 		}
 	}
 }
@@ -135,12 +148,16 @@ func (g *failoverGrid) drawAxis(dc draw.Canvas, f Format, top vg.Length, x func(
 	}
 }
 
-func (c failoverCell) draw(dc draw.Canvas, f Format, bottom vg.Length, x func(float64) vg.Length) {
+func (c failoverCell) draw(dc draw.Canvas, f Format, bottom, right vg.Length, x func(float64) vg.Length) {
 	v, at := c.downtime, vg.Point{X: x(0) + f.length(0.3), Y: bottom + f.length(1.5)}
 	words := textStyle(ink, f.Text*0.9, font.WeightNormal)
-	drawText(dc, words, at, c.text())
-	if lost := c.loss(); lost != "" {
-		at.X += words.Width(c.text()) + f.length(0.6)
+	label, lost := c.text(), c.loss()
+	if long := label + c.first(); at.X+words.Width(long+"  "+lost) <= right {
+		label = long
+	}
+	drawText(dc, words, at, label)
+	if lost != "" {
+		at.X += words.Width(label) + f.length(0.6)
 		drawText(dc, textStyle(alarm, f.Text*0.9, font.WeightBold), at, lost)
 	}
 	if !v.Present() {
@@ -155,6 +172,13 @@ func (c failoverCell) draw(dc draw.Canvas, f Format, bottom vg.Length, x func(fl
 		injectionTick(dc, vg.Point{X: x(s.Value), Y: y})
 	}
 	medianDot(dc, vg.Point{X: x(v.Estimate), Y: y})
+	if c.firstWrite > 0 {
+		firstWriteRing(dc, vg.Point{X: x(c.firstWrite), Y: y})
+	}
+}
+
+func firstWriteRing(c draw.Canvas, at vg.Point) {
+	c.DrawGlyphNoClip(draw.GlyphStyle{Color: palette[1].solid(), Radius: 3, Shape: draw.RingGlyph{}}, at)
 }
 
 func medianDot(c draw.Canvas, at vg.Point) {
@@ -182,6 +206,14 @@ func (c failoverCell) text() string {
 	return Time(analysis.MS(v.Estimate)) + mark
 }
 
+// first formats the time to the first write as a suffix of the downtime, or returns "" if it is not shown.
+func (c failoverCell) first() string {
+	if c.firstWrite > 0 {
+		return ", first write " + Time(analysis.MS(c.firstWrite))
+	}
+	return ""
+}
+
 // loss formats the lost writes, or returns "" if there were none.
 func (c failoverCell) loss() string {
 	if c.lost.Estimate > 0 {
@@ -195,7 +227,7 @@ func (g *failoverGrid) alt() string {
 	for i, fault := range g.faults {
 		var cells []string
 		for k, c := range g.cells[i] {
-			cells = append(cells, strings.TrimSuffix(g.systems[k]+" "+c.text()+", "+c.loss(), ", "))
+			cells = append(cells, strings.TrimSuffix(g.systems[k]+" "+c.text()+c.first()+", "+c.loss(), ", "))
 		}
 		alt += " " + fault + ": " + strings.Join(cells, "; ") + "."
 	}

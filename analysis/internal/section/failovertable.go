@@ -25,6 +25,7 @@ func failoverTable(r *Report) Table {
 	}
 	t.Columns = append(t.Columns, proseColumn(lost.Label).defined(MetricTerm(lost)))
 	var sizes []int
+	firstWrites := false
 	for _, s := range r.Run.Systems {
 		row := []Cell{systemCell(s)}
 		row[0].Text = strings.TrimSpace(s.Name + " " + humanize.All(s.Versions()))
@@ -35,9 +36,13 @@ func failoverTable(r *Report) Table {
 			}
 		}
 		t.add(append(row, lossesByFault(r.Run, s))...)
+		firstWrites = t.addFirstWriteRow(s, r.Run.Faults) || firstWrites
 	}
 	t.note(fmt.Sprintf("Each value is the median of %s. Lost writes are totals over all injections, valid or not.", humanize.Counts(slices.Min(sizes), slices.Max(sizes), "injection")))
 	t.explain(r.Run, []metric.Metric{downtime, lost}, "")
+	if firstWrites {
+		t.note(firstWriteNote)
+	}
 	return t
 }
 
