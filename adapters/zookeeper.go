@@ -53,7 +53,7 @@ func launchZooKeeper(l Launch) (server.Server, error) {
 }
 
 func joinZooKeeper(e Existing) (server.Server, error) {
-	c, err := zookeeper.Parse(e.Settings)
+	c, err := zookeeper.Parse(zookeeperServer().Effective(e.Settings)) // a trial passes only the client's settings
 	if err != nil {
 		return nil, err
 	}
