@@ -6,13 +6,13 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
 	"sync/atomic"
 
 	"nines/bench"
+	"nines/internal/httppool"
 	"nines/internal/reconnect"
 )
 
@@ -31,9 +31,10 @@ type HTTP struct {
 }
 
 type httpState struct {
-	client  atomic.Pointer[http.Client]
-	limiter reconnect.Limiter
-	direct  atomic.Bool // the service has responded with success instead of a redirect
+	client   atomic.Pointer[httppool.Pool]
+	limiter  reconnect.Limiter
+	direct   atomic.Bool              // the service has responded with success instead of a redirect
+	redirect atomic.Pointer[redirect] // the first redirect that counted as a success
 }
 
 // Open validates the URL and creates the client. It sends no request.
@@ -63,23 +64,21 @@ func (h *HTTP) Probe(ctx context.Context) error {
 	return h.probe(ctx, client)
 }
 
-func (h *HTTP) probe(ctx context.Context, client *http.Client) error {
+func (h *HTTP) probe(ctx context.Context, client *httppool.Pool) error {
 	q, err := h.request(ctx)
 	if err != nil {
 		return err
 	}
-	r, err := client.Do(q)
-	if err != nil {
-		return cause(err)
-	}
-	defer r.Body.Close()
 	const most = 1 << 20
-	body, err := io.ReadAll(io.LimitReader(r.Body, most))
+	r, body, err := client.Do(q, most)
 	if err != nil {
 		return cause(err)
 	}
 	if err := h.checkStatus(r.StatusCode); err != nil {
 		return err
+	}
+	if r.StatusCode/100 == 3 && h.state.redirect.Load() == nil {
+		h.noteRedirect(r)
 	}
 	if h.Body != "" && !bytes.Contains(body, []byte(h.Body)) {
 		return errors.New("unexpected body")
@@ -103,18 +102,36 @@ func (h *HTTP) checkStatus(code int) error {
 	return nil
 }
 
+// A redirect is the status and the target of a response.
+type redirect struct {
+	status int
+	to     string
+}
+
+func (h *HTTP) noteRedirect(r *http.Response) {
+	if to, err := r.Location(); err == nil { // 304 has no target, and is no redirect
+		to.User, to.RawQuery, to.Fragment = nil, "", "" // these may hold secrets
+		h.state.redirect.Store(&redirect{r.StatusCode, to.String()})
+	}
+}
+
+// Redirect returns the status and the target of the redirect that is all that the probes check. The status
+// is 0 if the URL has responded without a redirect, or not at all.
+func (h *HTTP) Redirect() (status int, to string) {
+	if r := h.state.redirect.Load(); r != nil && !h.state.direct.Load() {
+		return r.status, r.to
+	}
+	return 0, ""
+}
+
 // Close implements [Prober].
 func (h *HTTP) Close() error {
-	h.state.client.Load().CloseIdleConnections()
+	h.state.client.Load().Close()
 	return nil
 }
 
-// cause strips the URL and address, which the caller already knows, from err.
+// cause strips the address, which the caller already knows, from err.
 func cause(err error) error {
-	var in *url.Error
-	if errors.As(err, &in) {
-		err = in.Err
-	}
 	var op *net.OpError
 	if errors.As(err, &op) {
 		err = op.Err

@@ -3,28 +3,18 @@ package service
 import (
 	"context"
 	"errors"
-	"net"
-	"net/http"
 	"slices"
-	"time"
 
+	"nines/internal/httppool"
 	"nines/internal/reconnect"
 )
 
 // maxConnections limits the connections to one URL.
 const maxConnections = 64
 
-// newClient returns a client with a connection pool of its own.
-func (h *HTTP) newClient() *http.Client {
-	return &http.Client{
-		Transport: &http.Transport{
-			// Use no proxy and follow no redirect, so that only the named address is contacted.
-			DialContext:     (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext,
-			TLSClientConfig: h.TLS, TLSHandshakeTimeout: 2 * reconnect.HandshakeTimeout,
-			MaxConnsPerHost: maxConnections, MaxIdleConnsPerHost: maxConnections, IdleConnTimeout: 30 * time.Second,
-		},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
+// newClient returns a connection pool of its own.
+func (h *HTTP) newClient() *httppool.Pool {
+	return httppool.New(httppool.Config{TLS: h.TLS, MaxConns: maxConnections, MaxIdle: maxConnections})
 }
 
 // NewConn implements [reconnect.Target]. Only HTTP probes keep their connections.
@@ -50,9 +40,9 @@ func (c *Cluster) MaxInFlight() (n int) {
 // A spareConn implements [reconnect.Conn].
 type spareConn struct {
 	http   *HTTP
-	client *http.Client
+	client *httppool.Pool
 }
 
 func (c *spareConn) Probe(ctx context.Context) error { return c.http.probe(ctx, c.client) }
 func (c *spareConn) Swap()                           { c.client = c.http.state.client.Swap(c.client) }
-func (c *spareConn) Close()                          { c.client.CloseIdleConnections() }
+func (c *spareConn) Close()                          { c.client.Close() }

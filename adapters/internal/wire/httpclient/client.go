@@ -17,6 +17,7 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/httppool"
 	"nines/internal/reconnect"
 )
 
@@ -30,13 +31,13 @@ type Client struct {
 	limiter                  reconnect.Limiter
 
 	mu      sync.Mutex
-	pools   map[string]*http.Transport // by node address; redirects may lead only to these addresses
+	pools   map[string]*httppool.Pool  // by node address; redirects may lead only to these addresses
 	written map[string]map[uint64]bool // the keys to delete from an existing cluster, by prefix
 }
 
 // New validates the configuration and returns its client.
 func New(c wire.Config) (_ *Client, err error) {
-	h := &Client{config: c, pools: make(map[string]*http.Transport), written: make(map[string]map[uint64]bool)}
+	h := &Client{config: c, pools: make(map[string]*httppool.Pool), written: make(map[string]map[uint64]bool)}
 	if c.Database != "" {
 		return nil, errors.New("database: the http protocol has none: put the name in the requests")
 	}
@@ -144,7 +145,7 @@ func (c *Client) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, pool := range c.pools {
-		pool.CloseIdleConnections()
+		pool.Close()
 	}
 	return nil
 }

@@ -117,4 +117,4 @@ func (c *spareConn) Swap() {
 	client.pools[to.address], to.pool = to.pool, client.pools[to.address]
 }
 
-func (c *spareConn) Close() { c.session.route.pool.CloseIdleConnections() }
+func (c *spareConn) Close() { c.session.route.pool.Close() }

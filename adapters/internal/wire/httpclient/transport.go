@@ -9,12 +9,13 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"nines/bench"
+	"nines/internal/httppool"
 	"nines/internal/reconnect"
 )
 
@@ -28,16 +29,11 @@ const (
 // A route is the address of a node and a pool of connections to it.
 type route struct {
 	address string
-	pool    *http.Transport
+	pool    *httppool.Pool
 }
 
-// newPool returns a pool of HTTP/1.1 connections that uses no proxy.
-func (c *Client) newPool() *http.Transport {
-	return &http.Transport{
-		DialContext:     (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext,
-		TLSClientConfig: c.tls, TLSHandshakeTimeout: 2 * reconnect.HandshakeTimeout,
-		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
-	}
+func (c *Client) newPool() *httppool.Pool {
+	return httppool.New(httppool.Config{TLS: c.tls, MaxIdle: maxIdle, NoCompression: true})
 }
 
 func (c *Client) url(address, path string) string {
@@ -89,8 +85,25 @@ func (c *Client) redirect(from, location string) (string, error) {
 	return u.String(), nil
 }
 
-// roundTrip sends a message exactly once. The error wraps [bench.ErrRejected] if it was never sent.
-func (c *Client) roundTrip(ctx context.Context, pool *http.Transport, target string, m *message) (*response, error) {
+// unprocessed matches the errors with which HTTP/2 guarantees that the server has ignored a request (RFC
+// 9113, section 8.7). net/http exports no values for them.
+var unprocessed = regexp.MustCompile(`graceful shutdown GOAWAY|REFUSED_STREAM|client conn not usable`)
+
+// roundTrip has the server process a message at most once. The error wraps [bench.ErrRejected] if it
+// certainly did not. A server that limits the requests per HTTP/2 connection ignores those in flight at the
+// limit, so they are sent again.
+func (c *Client) roundTrip(ctx context.Context, pool *httppool.Pool, target string, m *message) (r *response, err error) {
+	const maxAttempts = 3
+	for range maxAttempts {
+		if r, err = c.attempt(ctx, pool, target, m); err == nil || !unprocessed.MatchString(err.Error()) {
+			return r, err
+		}
+	}
+	return nil, reconnect.Mark(err, bench.ErrRejected)
+}
+
+// attempt sends a message exactly once.
+func (c *Client) attempt(ctx context.Context, pool *httppool.Pool, target string, m *message) (*response, error) {
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	q, err := http.NewRequestWithContext(ctx, m.method, target, nil)
@@ -112,16 +125,13 @@ func (c *Client) roundTrip(ctx context.Context, pool *http.Transport, target str
 	if m.body != "" || m.method == http.MethodGet || m.header["Idempotency-Key"] != nil || m.header["X-Idempotency-Key"] != nil {
 		q.Body, q.ContentLength = io.NopCloser(strings.NewReader(m.body)), int64(len(m.body))
 	}
-	r, err := pool.RoundTrip(q)
+	r, body, err := pool.Do(q, maxBody+1)
 	switch {
 	case err != nil && !connected.Load():
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
-	case err != nil:
+	case r == nil:
 		return nil, err
-	}
-	defer r.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(r.Body, maxBody+1))
-	if len(body) > maxBody {
+	case len(body) > maxBody:
 		err = fmt.Errorf("the response is larger than %d MiB", maxBody>>20)
 	}
 	return &response{status: r.StatusCode, body: body, location: r.Header.Get("Location")}, err
