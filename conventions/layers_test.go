@@ -39,7 +39,8 @@ var layers = []layer{
 	{"results", shared, "results/..."},
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/agent internal/command internal/diskfault " +
-		"internal/footprint internal/kubeconfig internal/kubetarget internal/podtemplate internal/rbac internal/reconnect internal/service"},
+		"internal/footprint internal/httppool internal/kubeconfig internal/kubetarget internal/podtemplate internal/rbac " +
+		"internal/reconnect internal/refusal internal/service"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring"},
 	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror"},

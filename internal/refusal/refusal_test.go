@@ -1,0 +1,154 @@
+package refusal
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// TestMatch classifies the errors of the client libraries. An empty want means that the error is transient.
+func TestMatch(t *testing.T) {
+	const pg, at = "failed to connect to `user=app database=shop`:", "\n\t127.0.0.1:5432 (db): "
+	for _, c := range []struct{ protocol, err, want string }{
+		{"redis", "remote error: tls: certificate required", "certificate required; set NINES_REDIS_CERT and NINES_REDIS_KEY"},
+		{"redis", "remote error: tls: unknown certificate authority", "set NINES_REDIS_CERT and"},
+		{"redis", "tls: failed to verify certificate: x509: certificate signed by unknown authority", "set NINES_REDIS_CACERT"},
+		{"redis", "x509: certificate is valid for a.example, not b.example", "use a host name"},
+		{"redis", "x509: certificate has expired or is not yet valid", "clock"},
+		{"redis", "NOAUTH Authentication required.", "required; set REDISCLI_AUTH"},
+		{"valkey", "WRONGPASS invalid username-password pair or user is disabled.", "VALKEYCLI_AUTH"},
+		{"redis", "NOPERM this user has no permissions to run the 'set' command", "--read-only"},
+		{"redis", "LOADING Redis is loading the dataset in memory", ""},
+		{"redis", "READONLY You can't write against a read only replica.", ""},
+		{"redis", "remote error: tls: internal error", ""},
+		{"redis", "dial tcp 127.0.0.1:6379: connect: connection refused", ""},
+		{"etcd", `rpc error: code = Unavailable desc = connection error: desc = "error reading server preface: remote error: tls: bad certificate"`, "bad certificate; set ETCDCTL_CERT"},
+		{"etcd", "etcdserver: user name is empty", "ETCDCTL_USER"},
+		{"etcd", "etcdserver: no leader", ""},
+		{"patroni", pg + at + "tls error: server refused TLS connection", "PGSSLMODE"},
+		{"patroni", pg + at + "tls error: server refused TLS connection" + at + "failed SASL auth: FATAL: password authentication failed (SQLSTATE 28P01)", "PGPASSWORD"},
+		{"patroni", pg + at + "tls error: server refused TLS connection" + at + "failed to receive message: unexpected EOF", ""},
+		{"patroni", pg + at + "server error: FATAL: the database system is starting up (SQLSTATE 57P03)", ""},
+		{"patroni", pg + at + "server error: FATAL: connection requires a valid client certificate (SQLSTATE 28000)" + at + "FATAL: no pg_hba.conf entry, no encryption (SQLSTATE 28000)", "PGSSLCERT"},
+		{"patroni", pg + at + "server error: FATAL: remaining connection slots are reserved (SQLSTATE 53300)" + at + "FATAL: no pg_hba.conf entry, no encryption (SQLSTATE 28000)", ""},
+		{"mysql", "Error 1045 (28000): Access denied for user 'app'@'127.0.0.1' (using password: NO)", "MYSQL_PWD"},
+		{"mysql", "TLS requested but server does not support TLS", "unset NINES_MYSQL_CACERT"},
+		{"galera", "Error 1047 (08S01): WSREP has not yet prepared node for application use", ""},
+		{"mysql", "Error 1040: Too many connections", ""},
+		{"mongodb", "(Unauthorized) Command create requires authentication", "NINES_MONGODB_PASSWORD"},
+		{"mongodb", "(Unauthorized) not authorized on nines to execute command", "readWrite"},
+		{"mongodb", "(NotWritablePrimary) not primary", ""},
+		{"nats", "there is no connection\nnats: Authorization Violation", "NATS_PASSWORD"},
+		{"nats", "there is no connection\nnats: tls error: x509: certificate signed by unknown authority", "start the address with tls://, and set NATS_CA "},
+		{"nats", "nats: API error: code=503 err_code=10008 description=JetStream system temporarily unavailable", ""},
+		{"zookeeper", "create the parent znode /nines-X: zk: not authenticated", "NINES_ZOOKEEPER_AUTH"},
+		{"http", "status 401", "NINES_HTTP_AUTHORIZATION"},
+		{"http", "status 503: the upstream sent status 401", ""},
+		{"exec", "remote error: tls: certificate required", ""},
+	} {
+		e := Endpoint{Node: "n1", Protocol: Lookup(c.protocol), TLS: new(tls.Config)}
+		if c.protocol == "nats" { // its library turns TLS on by itself
+			e.TLS = nil
+		}
+		got := e.Match(t.Context(), errors.New(c.err))
+		if (got == nil) != (c.want == "") || got != nil && (!strings.Contains(got.Error(), c.want) || strings.Contains(got.Error(), "\n")) {
+			t.Errorf("%s: %q: got %v, want one line with %q", c.protocol, c.err, got, c.want)
+		}
+	}
+}
+
+func TestUnsuitableKeepsItsText(t *testing.T) {
+	text := strings.Repeat("host,", 100) + ": list them all"
+	got := Endpoint{Protocol: mongodb}.Match(t.Context(), fmt.Errorf("start: %w", Unsuitable(errors.New(text))))
+	if got == nil || !strings.HasSuffix(got.Error(), text) {
+		t.Errorf("got %v, want the whole text", got)
+	}
+}
+
+// listen calls serve for each connection to the address that it returns.
+func listen(t *testing.T, serve func(net.Conn)) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all sync.WaitGroup
+	all.Go(func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			all.Go(func() { serve(c); _ = c.Close() })
+		}
+	})
+	t.Cleanup(func() { _ = l.Close(); all.Wait() })
+	return l.Addr().String()
+}
+
+// TestDiagnose checks that a lost connection is a refusal only if the port shows why.
+func TestDiagnose(t *testing.T) {
+	s := httptest.NewTLSServer(nil)
+	s.Close()
+	certs := s.TLS.Certificates
+	shakeAndClose := func(auth tls.ClientAuthType) func(net.Conn) {
+		return func(c net.Conn) { _ = tls.Server(c, &tls.Config{Certificates: certs, ClientAuth: auth}).Handshake() }
+	}
+	plain := func(c net.Conn) {
+		if request := make([]byte, 4096); length(c.Read(request)) > 0 && request[0] == 'P' {
+			_, _ = io.WriteString(c, "+PONG\r\n")
+		}
+	}
+	both := func(c net.Conn) {
+		if first := make([]byte, 1); length(c.Read(first)) > 0 && first[0] == 'P' {
+			_, _ = c.Read(make([]byte, 64))
+			_, _ = io.WriteString(c, "+PONG\r\n")
+		} else {
+			shakeAndClose(tls.NoClientCert)(prefixed{c, io.MultiReader(strings.NewReader(string(first)), c)})
+		}
+	}
+	for name, c := range map[string]struct {
+		serve func(net.Conn)
+		tls   *tls.Config
+		want  string
+	}{
+		"plain text to a TLS port":           {shakeAndClose(tls.NoClientCert), nil, "the port requires TLS (EOF); start the address with rediss://"},
+		"TLS to a plain port":                {plain, new(tls.Config), "the port does not use TLS"},
+		"no certificate, and an alert":       {shakeAndClose(tls.RequireAnyClientCert), new(tls.Config), "certificate required; set NINES_REDIS_CERT"},
+		"no certificate, and no alert":       {shakeAndClose(tls.RequestClientCert), new(tls.Config), "requires a valid client certificate"},
+		"a TLS proxy without backend":        {shakeAndClose(tls.NoClientCert), new(tls.Config), ""},
+		"a mutual TLS proxy without backend": {shakeAndClose(tls.RequireAnyClientCert), &tls.Config{Certificates: certs}, ""},
+		"a TCP proxy without backend":        {func(net.Conn) {}, nil, ""},
+		"TLS to a TCP proxy without backend": {func(net.Conn) {}, new(tls.Config), ""},
+		"a port for both":                    {both, nil, ""},
+	} {
+		e := Endpoint{Protocol: Lookup("redis"), Address: listen(t, c.serve), TLS: c.tls}
+		got := e.diagnose(t.Context(), io.EOF, time.Minute) // each of these servers closes the connection, so nothing waits
+		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", name, got, c.want)
+		}
+	}
+	paused := listen(t, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
+	for _, cfg := range []*tls.Config{nil, {}} {
+		if got := (Endpoint{Protocol: Lookup("redis"), Address: paused, TLS: cfg}).diagnose(t.Context(), io.EOF, 10*time.Millisecond); got != nil {
+			t.Errorf("a paused server: got %v, want no refusal", got)
+		}
+	}
+}
+
+// length drops the error of a read, which then returns 0 bytes.
+func length(n int, _ error) int { return n }
+
+// prefixed is a connection whose first bytes were read already.
+type prefixed struct {
+	net.Conn
+	from io.Reader
+}
+
+func (p prefixed) Read(b []byte) (int, error) { return p.from.Read(b) }
