@@ -13,6 +13,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/footprint"
+	"nines/internal/refusal"
 )
 
 // A Cleaner is a [Server] that can delete all keys with a given prefix, and no others.
@@ -211,11 +212,12 @@ func (c *Running) Prepare(ctx context.Context) error {
 }
 
 // throughAnyNode calls try for each node in turn, until it succeeds or [cleanupTimeout] has passed. It
-// returns the last error.
+// returns the last error. It gives up after one round if the user lacks a privilege.
 func (c *Running) throughAnyNode(ctx context.Context, try func(context.Context, host.Place) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
 	for {
+		var denied error
 		for _, at := range c.world.Site.Places() {
 			requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 			err = try(requestCtx, at)
@@ -223,6 +225,12 @@ func (c *Running) throughAnyNode(ctx context.Context, try func(context.Context, 
 			if err == nil || errors.Is(err, errors.ErrUnsupported) {
 				return err
 			}
+			if refusal.LacksPrivilege(err) {
+				denied = err
+			}
+		}
+		if denied != nil {
+			return denied
 		}
 		select {
 		case <-ctx.Done():

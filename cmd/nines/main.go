@@ -8,6 +8,7 @@ package main
 import (
 	"context"
 	"io"
+	"log"
 	"os"
 	"os/signal"
 	"syscall"
@@ -22,6 +23,7 @@ import (
 )
 
 func main() {
+	log.SetOutput(io.Discard) // only libraries use this logger, such as net/http when a server violates the protocol
 	if code, mine := kubetarget.Main(os.Args, os.Stdout, os.Stderr); mine {
 		os.Exit(code)
 	}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"nines/adapters/host"
@@ -17,6 +18,7 @@ import (
 	"nines/bench"
 	"nines/internal/footprint"
 	"nines/internal/reconnect"
+	"nines/internal/refusal"
 )
 
 // Join returns the client of an existing cluster. It uses only the client section and the leader check,
@@ -130,6 +132,27 @@ func (e existing) NewConn(ctx context.Context, at host.Place, keys string) (reco
 		return c.NewConn(ctx, at, keys)
 	}
 	return nil, errors.ErrUnsupported
+}
+
+// Describe says how the client reaches a node, so that a refusal can be explained.
+func (e existing) Describe(at host.Place, to *refusal.Endpoint) {
+	c := &e.server.config
+	if to.Protocol, to.TLS = refusal.Lookup(c.Protocol), nil; to.Protocol == nil {
+		return
+	}
+	port, _ := strconv.Atoi(to.Protocol.Port) // always a number
+	if e.server.usesTLS() {
+		to.TLS, _ = endpoints.TLS(to.Protocol.Prefix, c.Existing.Getenv) // the client has validated the variables
+		if to.Protocol == refusal.HTTP {
+			port = 443
+		}
+	}
+	to.Address = c.Address(at, port)
+	if d, ok := e.server.client.(interface {
+		Describe(host.Place, *refusal.Endpoint)
+	}); ok {
+		d.Describe(at, to)
+	}
 }
 
 // MaxInFlight returns how many requests the sessions can have in flight together, or 0 for no limit.

@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/internal/reconnect"
+	"nines/internal/refusal"
 )
 
 // Existing is the client of an existing cluster. It implements wire.Client, server.Server and server.Cleaner.
@@ -33,6 +35,8 @@ type Access struct {
 	ReadOnly     bool   // create nothing, and probe with role requests
 	ReplicaReads bool   // every node serves its own sessions' reads
 	Noun         string // the product's word for a table
+	// TLS, if not nil, returns the TLS configuration for a node, which is nil for plain text.
+	TLS func(host.Place) *tls.Config
 }
 
 type tableState int
@@ -56,6 +60,13 @@ func (*Existing) Processes(int, []host.Place, *host.World) []host.Process { retu
 
 // Setup implements wire.Client. The first operation creates the table.
 func (*Existing) Setup(context.Context, []host.Place) error { return nil }
+
+// Describe adds a node's TLS configuration to e, because a connection string may define it.
+func (s *Existing) Describe(at host.Place, e *refusal.Endpoint) {
+	if s.TLS != nil {
+		e.TLS = s.TLS(at)
+	}
+}
 
 // MaxInFlight returns how many requests the primary's pool can have in flight.
 func (*Existing) MaxInFlight() int { return Connections }

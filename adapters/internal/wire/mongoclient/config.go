@@ -23,6 +23,7 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
+	"nines/internal/refusal"
 )
 
 // defaultDatabase holds the collection if the user names no database.
@@ -74,7 +75,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 		mu      sync.Mutex
 		configs = make(map[string]*config) // by connection string, whose parser may read files and query DNS
 	)
-	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
+	configOf := func(at host.Place) (*config, error) {
 		mu.Lock()
 		defer mu.Unlock()
 		if configs[at.ConnString] == nil {
@@ -91,12 +92,25 @@ func Join(c wire.Config) (*database.Existing, error) {
 			cfg.maxIdle = database.MaxIdle
 			configs[at.ConnString] = cfg
 		}
+		return configs[at.ConnString], nil
+	}
+	tlsOf := func(at host.Place) *tls.Config {
+		if cfg, err := configOf(at); err == nil {
+			return cfg.tls
+		}
+		return nil
+	}
+	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
+		cfg, err := configOf(at)
+		if err != nil {
+			return nil, err
+		}
 		address := at.Client
 		if !strings.HasSuffix(address, ".sock") {
 			address = c.Address(at, connstring.MongoDBPort)
 		}
-		return newPool(configs[at.ConnString], address, dial, size), nil
-	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "collection"}), nil
+		return newPool(cfg, address, dial, size), nil
+	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "collection", TLS: tlsOf}), nil
 }
 
 // A config is what the pools of a cluster share.
@@ -175,8 +189,8 @@ func (c *config) check(node event.ServerDescription) error {
 		return fmt.Errorf("the node's replica set is %q, not %q", node.SetName, *want)
 	}
 	if c.seeds > 0 && !c.checked.Load() && len(node.Hosts) > c.seeds {
-		return fmt.Errorf("any of %s can become the primary, and nines connects only to the hosts that you name: "+
-			"list them all, or add directConnection=true to watch only this address", strings.Join(node.Hosts, ","))
+		return refusal.Unsuitable(fmt.Errorf("any of %s can become the primary, and nines connects only to the hosts that you name: "+
+			"list them all, or add directConnection=true to watch only this address", strings.Join(node.Hosts, ",")))
 	}
 	c.checked.Store(true)
 	return nil

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net"
 	"strings"
+	"sync/atomic"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -55,7 +56,8 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
 	defer cancel()
 	var socket *net.TCPConn
-	cfg := c.cfg.Clone()
+	cfg, logged := c.cfg.Clone(), new(lastError)
+	cfg.Logger = logged
 	cfg.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := c.dial(ctx, network, address)
 		if socket, _ = conn.(*net.TCPConn); socket != nil {
@@ -71,7 +73,22 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 	if err == nil && socket != nil {
 		_ = socket.SetLinger(-1)
 	}
+	if cause := logged.Load(); cause != nil && errors.Is(err, mysql.ErrInvalidConn) && strings.Contains((*cause).Error(), "tls: ") {
+		err = *cause
+	}
 	return conn, err
+}
+
+// lastError is a [mysql.Logger] that prints nothing. It keeps the latest error, because the library logs
+// a TLS alert and then returns only [mysql.ErrInvalidConn].
+type lastError struct{ atomic.Pointer[error] }
+
+func (l *lastError) Print(values ...any) {
+	for _, v := range values {
+		if err, ok := v.(error); ok {
+			l.Store(&err)
+		}
+	}
 }
 
 // with invokes the callback with one connection, because [sql.DB] may retry a statement and [sql.Conn]

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	goredis "github.com/redis/go-redis/v9"
-	"github.com/redis/go-redis/v9/logging"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
@@ -55,7 +54,6 @@ func New(c wire.Config) (*Client, error) {
 		}
 	}
 	access.User, access.Password = cmp.Or(access.User, c.User), cmp.Or(access.Password, c.Password)
-	logging.Disable() // go-redis would write to the trial's standard error
 	cluster := redisclient.NewThere(redis.Config{Wait: int(wait)}, access)
 	cluster.Sharded = true
 	if c.Existing != nil {

@@ -8,7 +8,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"net"
+	"os"
 	"strings"
 	"sync"
 	"time"
@@ -19,6 +21,7 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/grpclog"
 
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
@@ -42,8 +45,17 @@ type Server struct {
 	leaderByTerm map[uint64]uint64 // by term, the first member that claimed to lead in it
 }
 
+// silenceLibrary keeps gRPC from logging errors to standard error, unless the user has asked for its log.
+// Its logger is a global variable.
+var silenceLibrary = sync.OnceFunc(func() {
+	if os.Getenv("GRPC_GO_LOG_SEVERITY_LEVEL") == "" && os.Getenv("ETCD_CLIENT_DEBUG") == "" {
+		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
+	}
+})
+
 // New returns an adapter with the given settings.
 func New(c etcd.Config) *Server {
+	silenceLibrary()
 	return &Server{Config: c, Access: etcd.Access{TLS: c.ClientTLS()}, clients: make(map[string]*clientv3.Client), names: make(map[uint64]string), leaderByTerm: make(map[uint64]uint64)}
 }
 

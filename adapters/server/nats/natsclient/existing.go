@@ -39,9 +39,10 @@ type There struct {
 
 // nodeConn is the connection that all sessions with a node share.
 type nodeConn struct {
-	conn   *natsgo.Conn
-	js     jetstream.JetStream
-	bucket jetstream.KeyValue // nil until the bucket has been looked up
+	conn    *natsgo.Conn
+	js      jetstream.JetStream
+	bucket  jetstream.KeyValue // nil until the bucket has been looked up
+	denials denials
 }
 
 // NewThere returns an adapter for an existing NATS cluster. It uses only the client settings of c. The
@@ -99,7 +100,7 @@ func (s *There) newConn(at host.Place, more ...natsgo.Option) (*nodeConn, error)
 		return nil, err
 	}
 	p := new(nodeConn)
-	if p.conn, err = connect(at, append(o, more...)...); err == nil {
+	if p.conn, err = connect(at, append(append(o, natsgo.ErrorHandler(p.denials.report)), more...)...); err == nil {
 		p.js, err = newJetStream(p.conn)
 	}
 	if err != nil {
@@ -118,7 +119,7 @@ func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (b
 		return accountSession{p}, nil
 	}
 	name := bucketFor(keys)
-	return &session{bucket: func(ctx context.Context) (jetstream.KeyValue, error) { return s.find(ctx, p, name) }}, nil
+	return deniableSession{&session{bucket: func(ctx context.Context) (jetstream.KeyValue, error) { return s.find(ctx, p, name) }}, &p.denials}, nil
 }
 
 // Prepare creates the bucket, without which no node reports a leader.
@@ -162,7 +163,10 @@ func (s *There) find(ctx context.Context, p *nodeConn, name string) (jetstream.K
 	case b != nil: // another session has looked up the bucket meanwhile
 		return b, nil
 	}
-	b, err := create(ctx, p.js, name, s.replicas, s.Reads)
+	err := p.denials.during(ctx, "", func(ctx context.Context) (err error) {
+		b, err = create(ctx, p.js, name, s.replicas, s.Reads)
+		return err
+	})
 	if err != nil {
 		return nil, fmt.Errorf("create a bucket for the keys of this run, with %d replicas: %w", s.replicas, err)
 	}
@@ -256,7 +260,7 @@ func (s *There) Clean(ctx context.Context, at host.Place, _ string) (left []stri
 	}
 	p, err := s.conn(at)
 	if err == nil {
-		err = p.js.DeleteKeyValue(ctx, name)
+		err = p.denials.during(ctx, ".DELETE.", func(ctx context.Context) error { return p.js.DeleteKeyValue(ctx, name) })
 	}
 	if err != nil && !errors.Is(err, jetstream.ErrBucketNotFound) {
 		return []string{"the bucket " + name}, fmt.Errorf("remove it through node %s: %w", at.Name, err)

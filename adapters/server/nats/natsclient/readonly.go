@@ -19,7 +19,11 @@ func (s accountSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, erro
 	if op.Kind != bench.Read {
 		return bench.Reply{}, fmt.Errorf("a read-only client does not support %v: %w", op.Kind, bench.ErrRejected)
 	}
-	if _, err := s.node.js.AccountInfo(ctx); err != nil {
+	err := s.node.denials.during(ctx, "API.INFO", func(ctx context.Context) error {
+		_, err := s.node.js.AccountInfo(ctx)
+		return err
+	})
+	if err != nil {
 		return bench.Reply{}, classify(err)
 	}
 	return bench.Reply{Value: bench.IdleValue}, nil

@@ -16,6 +16,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/internal/reconnect"
+	"nines/internal/refusal"
 )
 
 // There is the adapter for an existing PostgreSQL primary and its standbys, with any failover mechanism.
@@ -140,7 +141,7 @@ func (s *There) create(ctx context.Context, on querier, name string) error {
 	}
 	_, err := on.Exec(ctx, "create table if not exists "+name+" "+patroni.Columns)
 	if hasCode(err, "42501", "3F000") { // insufficient_privilege, invalid_schema_name
-		err = fmt.Errorf("%w: use a user with the CREATE privilege, or select a schema in which this user has it with PGOPTIONS='-c search_path=SCHEMA'", err)
+		err = refusal.Unsuitable(fmt.Errorf("%w: use a user with the CREATE privilege, select a schema in which this user has it with PGOPTIONS='-c search_path=SCHEMA', or use --read-only", err))
 	}
 	if err != nil {
 		return fmt.Errorf("create a table for the keys of this run: %w", err)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+
+	"nines/internal/refusal"
 )
 
 // checkUnpublished returns an error if a publication would include a new table. A logical replication
@@ -19,8 +21,8 @@ func checkUnpublished(ctx context.Context, on querier) error {
 		var name string
 		switch err := on.QueryRow(ctx, query).Scan(&name); {
 		case err == nil:
-			return fmt.Errorf("the publication %s would include the table of nines, which can stop its subscribers: "+
-				"connect to another database of this cluster, or use --read-only", name)
+			return refusal.Unsuitable(fmt.Errorf("the publication %s would include the table of nines, which can stop its subscribers: "+
+				"connect to another database of this cluster, or use --read-only", name))
 		case errors.Is(err, pgx.ErrNoRows), hasCode(err, "42P01", "0A000"): // undefined_table, feature_not_supported: the server lacks the feature
 		default:
 			return fmt.Errorf("list the publications: %w", err)

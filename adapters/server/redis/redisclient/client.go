@@ -36,9 +36,12 @@ type Server struct {
 	nodes        map[string]*node
 }
 
+// silenceLibrary keeps go-redis from logging to standard error. Its logger is a global variable.
+var silenceLibrary = sync.OnceFunc(logging.Disable)
+
 // New returns an adapter with the given settings.
 func New(c redis.Config) *Server {
-	logging.Disable() // go-redis would write to the trial's standard error
+	silenceLibrary()
 	return &Server{Config: c, nodes: make(map[string]*node)}
 }
 

@@ -16,6 +16,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/internal/reconnect"
+	"nines/internal/refusal"
 )
 
 // There is the adapter for an existing Redis master and its replicas, with any failover mechanism. It
@@ -46,6 +47,7 @@ type There struct {
 
 // NewThere returns an adapter for an existing Redis. It uses only the client settings of c.
 func NewThere(c redis.Config, a redis.Access) *There {
+	silenceLibrary()
 	return &There{Config: c, access: a, clients: make(map[string]*goredis.Client), modes: make(map[string]string), wrote: make(map[string]bool)}
 }
 
@@ -102,7 +104,8 @@ func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, 
 	return nil, fmt.Errorf("%s is a replica, and no other endpoint claims to be the master: %w", at.Name, bench.ErrRejected)
 }
 
-var errSlots = errors.New("this is a Redis Cluster, which shards the keys over its nodes: want a master and its replicas")
+var errSlots = refusal.Unsuitable(errors.New("this is a Redis Cluster, which shards the keys over its nodes: " +
+	"want a master and its replicas, or a system file with protocol: redis, whose client follows the redirections"))
 
 // checkMode returns an error if the node is a Sentinel, or part of a Redis Cluster that s does not accept.
 func (s *There) checkMode(ctx context.Context, at host.Place, c *goredis.Client) error {

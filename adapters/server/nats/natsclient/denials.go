@@ -1,0 +1,81 @@
+package natsclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	natsgo "github.com/nats-io/nats.go"
+
+	"nines/bench"
+)
+
+// denials ends the requests that the server denies. NATS reports a missing permission to the connection
+// instead of the request, which would wait for its timeout.
+type denials struct {
+	mu      sync.Mutex
+	waiting map[*waiter]bool
+}
+
+// A waiter is a request in flight.
+type waiter struct {
+	subject string // a part of the request's subject; "" for any
+	cancel  context.CancelCauseFunc
+}
+
+// report is a [natsgo.ErrHandler].
+func (d *denials) report(_ *natsgo.Conn, _ *natsgo.Subscription, err error) {
+	if !errors.Is(err, natsgo.ErrPermissionViolation) {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for w := range d.waiting {
+		if strings.Contains(err.Error(), w.subject) || strings.Contains(err.Error(), "Subscription") { // all responses share one subscription
+			w.cancel(err)
+		}
+	}
+}
+
+// during calls do, and returns the server's error instead if it denies a subject that contains the given
+// text.
+func (d *denials) during(ctx context.Context, subject string, do func(context.Context) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	w := &waiter{subject, cancel}
+	d.mu.Lock()
+	if d.waiting == nil {
+		d.waiting = make(map[*waiter]bool)
+	}
+	d.waiting[w] = true
+	d.mu.Unlock()
+	err := do(ctx)
+	d.mu.Lock()
+	delete(d.waiting, w)
+	d.mu.Unlock()
+	if cause := context.Cause(ctx); err != nil && errors.Is(cause, natsgo.ErrPermissionViolation) && !errors.Is(err, cause) {
+		return cause
+	}
+	return err
+}
+
+// A deniableSession is a session whose operations end as soon as the server denies them.
+type deniableSession struct {
+	bench.Client
+	denials *denials
+}
+
+// Do implements [bench.Client].
+func (s deniableSession) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
+	subject := fmt.Sprintf("%016x", op.Key)
+	if op.Kind == bench.Read {
+		subject = ".GET."
+	}
+	err = s.denials.during(ctx, subject, func(ctx context.Context) error {
+		r, err = s.Client.Do(ctx, op)
+		return err
+	})
+	return r, err
+}
