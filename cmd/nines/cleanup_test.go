@@ -64,8 +64,8 @@ func TestCleanup(t *testing.T) {
 				if m == nil {
 					t.Fatal("the watch does not print the prefix of its keys")
 				}
-				written := regexp.MustCompile(`(?i)` + m[1] + `.* \(1 key\)`)
-				p.await(t, "the watch has written its key", func() bool {
+				written := regexp.MustCompile(`(?i)` + m[1] + `.* \(2 keys\)`)
+				p.await(t, "the watch has written its keys", func() bool {
 					time.Sleep(100 * time.Millisecond) // each listing logs in
 					return written.MatchString(s.stored(t))
 				})
@@ -83,7 +83,7 @@ func TestCleanup(t *testing.T) {
 			running, runningID := writer()
 			// The running watch writes ten times per second, but a busy machine can delay a server for a second or two.
 			out, errs, code := nines(t, "cleanup", s.system, "--endpoints", s.endpoints, "--idle", "5s")
-			want := regexp.MustCompile(`(?i)^kept .*` + runningID + `.*\nremoved .*` + killedID + `.* \(1 key\)\n$`)
+			want := regexp.MustCompile(`(?i)^kept .*` + runningID + `.*\nremoved .*` + killedID + `.* \(2 keys\)\n$`)
 			if code != exit.OK || !want.MatchString(out) {
 				t.Errorf("exit code %d, want output like %s:\n%s%s", code, want, out, errs)
 			}

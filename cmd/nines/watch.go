@@ -62,7 +62,7 @@ func (*watchCmd) Help() string {
 		exitCodes(codes{
 			exit.OK:          "Success, including a watch that was stopped with Ctrl-C.",
 			exit.Violation:   "A breached threshold or a consistency violation.",
-			exit.Usage:       "Invalid input, or the target did not respond at the start.",
+			exit.Usage:       "Invalid input, or the target refused nines or did not respond at the start.",
 			exit.Invalid:     "An invalid measurement, an inconclusive verdict or threshold, or a stop before a quota.",
 			exit.Interrupted: "Interrupted before the measurement began, or by a second Ctrl-C.",
 		})

@@ -11,6 +11,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/assembly"
@@ -95,5 +96,11 @@ func joinExisting(x *assembly.Spec) (func(host.World) (bench.Cluster, error), er
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}
-	return server.Join(s, StatusInterval), nil
+	return func(w host.World) (bench.Cluster, error) {
+		c, err := server.Join(s, StatusInterval)(w)
+		if err != nil {
+			return nil, err
+		}
+		return &atEndpoints{c.(*server.Running), contact.Endpoints(x.Adapter.Name, s, site, get)}, nil
+	}, nil
 }

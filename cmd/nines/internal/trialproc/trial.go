@@ -27,6 +27,7 @@ import (
 	"nines/internal/footprint"
 	"nines/internal/kubetarget"
 	"nines/internal/redact"
+	"nines/internal/refusal"
 	"nines/internal/virtualtime"
 	"nines/results"
 )
@@ -99,7 +100,9 @@ func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 
 // stopIfUnwritable tells the parent to stop the run after an error that every trial would meet.
 func stopIfUnwritable(tell *progressReporter, err error) error {
-	if quota := new(footprint.QuotaError); exit.IsUnwritable(err) || errors.As(err, &quota) {
+	if refused := new(refusal.Error); errors.As(err, &refused) {
+		tell.stopRun(refused)
+	} else if quota := new(footprint.QuotaError); exit.IsUnwritable(err) || errors.As(err, &quota) {
 		tell.stopRun(err)
 	}
 	return err
@@ -160,6 +163,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tel
 		volume, _ := x.WriteVolume()
 		cfg.Start = stopAtQuota(ctx, cfg.Start, volume, cancel)
 	}
+	cfg.Start = stopIfRefused(x, cfg.Start, cancel)
 	cfg.Recorder = bench.Tee(files.Samples, &tell.live)
 	cfg.Progress, cfg.Episode = tell.phase, tell.episode
 	cfg.ObserveProbes = reportOutages(ctx, &cfg.Facts, x.Settings[adapters.ReadOnly] == "true", func(line string) { tell.print(x.Secrets.Text(line)) })

@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"nines/adapters/host/endpoints"
+	"nines/cmd/nines/internal/contact"
 	"nines/internal/redact"
 	"nines/internal/service"
 )
@@ -105,7 +106,7 @@ func (c *Request) header() (http.Header, error) {
 }
 
 // addURLs adds a node for each --http target.
-func (c *Request) addURLs(nodes *service.Cluster, get func(string) string) error {
+func (c *Request) addURLs(on *target, nodes *service.Cluster, get func(string) string) error {
 	switch method := c.method(); {
 	case !httpToken.MatchString(method):
 		return fmt.Errorf("--method: %q: want an HTTP method such as GET or POST", c.Method)
@@ -131,7 +132,20 @@ func (c *Request) addURLs(nodes *service.Cluster, get func(string) string) error
 			return err
 		}
 		address, _, _ := strings.Cut(url, "?")
-		nodes.Add(uniqueName(redact.Text(address), nodes.Nodes()), h)
+		name := uniqueName(redact.Text(address), nodes.Nodes())
+		nodes.Add(name, h)
+		on.urls, on.endpoints = append(on.urls, h), append(on.endpoints, contact.URL(name, url, tls))
 	}
 	return nil
+}
+
+// redirects returns a warning for each URL that has only ever responded with a redirect.
+func (v *session) redirects() (all []string) {
+	for i, h := range v.on.urls {
+		if status, to := h.Redirect(); status != 0 {
+			all = append(all, fmt.Sprintf("%s redirects to %s (status %d): only the redirect is watched, so an outage behind it is not detected; pass that URL to --http to watch it",
+				v.on.facts.Nodes[i], v.secrets.Text(to), status))
+		}
+	}
+	return all
 }

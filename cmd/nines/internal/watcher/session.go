@@ -15,6 +15,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/cmd/nines/internal/console"
+	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
@@ -57,11 +58,15 @@ func (c *Request) begin(ctx context.Context, t console.Terminal, on *target, sho
 	if v.cluster, err = on.start(v.keys, v.journal.add); err != nil {
 		return nil, exit.BadInput(err)
 	}
-	if err := v.awaitResponse(ctx); err != nil {
-		return nil, errors.Join(err, v.leave())
+	first := &contact.Target{Cluster: v.cluster, Endpoints: on.endpoints, Timeout: on.timeout, Writes: on.load != nil}
+	if err := v.awaitResponse(ctx, first); err != nil {
+		return nil, errors.Join(err, first.Leave(err))
 	}
 	if err := errors.Join(v.checkQuota(ctx), ctx.Err()); err != nil { // the first read may have created a table or a bucket
 		return nil, errors.Join(err, v.cluster.Close())
+	}
+	if err := first.CheckWrites(ctx); err != nil {
+		return nil, errors.Join(exit.BadInput(err), first.Leave(err))
 	}
 	if err := v.create(); err != nil {
 		return nil, errors.Join(err, v.cluster.Close()) // Close drops any table that nines created
@@ -140,6 +145,9 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 	v.base = w.Base
 	v.journal.subscribe(w.Event)
 	v.display.Line("%s", v.describe(w))
+	for _, text := range v.redirects() {
+		v.display.Line("%s", text)
+	}
 	shown.follow(w)
 	endSupervision := v.supervise(w, saver, cancel)
 	got, err := w.Run(ctx)

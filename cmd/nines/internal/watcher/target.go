@@ -14,11 +14,13 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/command"
 	"nines/internal/footprint"
 	"nines/internal/redact"
+	"nines/internal/refusal"
 	"nines/internal/service"
 	"nines/internal/text"
 	"nines/results"
@@ -53,11 +55,13 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 		on.name = sys.Name
 	}
 	on.prefix, _ = s.(keyNamer)
+	on.endpoints = contact.Endpoints(sys.Name, s, site, get)
 	if !c.ReadOnly {
 		if on.load, err = workloads.New("ycsb-a", cfg); err != nil {
 			return nil, err
 		}
 		on.stored = footprint.Volume{Cost: sys.Footprint, Rate: c.Load / 2, Keys: uint64(len(site.Places())), ValueSize: int(cfg.ValueSize)}
+		on.stored.Keys++ // the key that checks the permission to write
 		if c.Load > 0 {
 			on.stored.Keys += cfg.Keys
 		}
@@ -85,7 +89,9 @@ type target struct {
 	latency time.Duration // latency of a read at first contact
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool
-	prefix     keyNamer // nil if the keys have their usual prefix
+	prefix     keyNamer           // nil if the keys have their usual prefix
+	endpoints  []refusal.Endpoint // nil for --tcp and --exec
+	urls       []*service.HTTP    // the probers of --http, in the order of the nodes
 	// start connects to the target. Node events are passed to onEvent.
 	start func(keys string, told func(time.Time, bench.Event)) (bench.Cluster, error)
 }
@@ -206,7 +212,7 @@ func (c *Request) service(get func(string) string) (*target, error) {
 	nodes := new(service.Cluster)
 	switch {
 	case len(c.HTTP) > 0:
-		if err := c.addURLs(nodes, get); err != nil {
+		if err := c.addURLs(on, nodes, get); err != nil {
 			return nil, err
 		}
 		on.facts.Adapter, on.timeout = "http", defaultTimeout

@@ -1,0 +1,46 @@
+package trialproc
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"nines/adapters"
+	"nines/adapters/server"
+	"nines/bench"
+	"nines/cmd/nines/internal/contact"
+	"nines/internal/assembly"
+	"nines/internal/refusal"
+)
+
+// atEndpoints is an existing cluster, and how its nodes are reached.
+type atEndpoints struct {
+	*server.Running
+	endpoints []refusal.Endpoint
+}
+
+// stopIfRefused cancels the trial if a node of an existing cluster refuses nines. A trial needs all nodes,
+// and would otherwise wait for that one until it fails.
+func stopIfRefused(x *assembly.Spec, begin startFunc, cancel context.CancelCauseFunc) startFunc {
+	return func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
+		c, err := begin(ctx, report)
+		existing, ok := c.(*atEndpoints)
+		if err != nil || !ok || existing.endpoints[0].Protocol == nil {
+			return c, err
+		}
+		t := contact.Target{
+			Cluster: c, Endpoints: existing.endpoints, Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon),
+			Writes: x.Settings[adapters.ReadOnly] != "true",
+		}
+		if err = t.CheckAll(ctx); err == nil {
+			err = t.CheckWrites(ctx)
+		}
+		if err != nil {
+			err = errors.Join(err, t.Leave(err))
+			cancel(err)
+			return nil, err
+		}
+		return c, nil
+	}
+}

@@ -1,0 +1,143 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"nines/adapters/server/servertest"
+	"nines/cmd/nines/internal/clitest"
+	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv"
+)
+
+// credentialsFile writes a file for --credentials.
+func credentialsFile(t *testing.T, variables ...string) string {
+	path := filepath.Join(t.TempDir(), "credentials")
+	if err := os.WriteFile(path, []byte(strings.Join(variables, "\n")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// wantRefusal checks that nines watch and nines run each end with one message that contains all of want.
+// They run as processes, because libraries log to the real standard error.
+func wantRefusal(t *testing.T, system, endpoints string, variables []string, want ...string) {
+	t.Helper()
+	for _, command := range [][]string{{"watch", system, "--for", "1s"}, {"run", "steady", "--systems", system, "--duration", "1s", "--repeat", "1"}} {
+		p := startNines(t, append(command, "-q", "--endpoints", endpoints, "--credentials", credentialsFile(t, variables...))...)
+		code, out := p.wait(t), p.output()
+		ok := code == exit.Usage && strings.HasPrefix(out, "nines: the target refused nines: n1: ") && strings.Count(out, "\n") == 1 && !clitest.Exists(p.dir)
+		for _, text := range want {
+			ok = ok && strings.Contains(out, text)
+		}
+		if !ok {
+			t.Errorf("%s with %v: exit code %d and %q, want %d, no results and one line with %q", command[0], variables, code, out, exit.Usage, want)
+		}
+	}
+}
+
+func TestRefusedByRedis(t *testing.T) {
+	clitest.Slow(t)
+	c, secure := servertest.NewCertificates(t, "127.0.0.1", "app"), servertest.Free(t)
+	s := standaloneRedis(t, "--tls-port", portOf(secure), "--tls-cert-file", c.Cert, "--tls-key-file", c.Key, "--tls-ca-cert-file", c.CA)
+	s.do(t, "acl", "setuser", "reader", "on", ">madeup", "~*", "+@read")
+	wantRefusal(t, "redis", "rediss://"+secure, []string{"NINES_REDIS_CACERT=" + c.CA}, "certificate required", "NINES_REDIS_CERT")
+	wantRefusal(t, "redis", "rediss://"+secure, nil, "x509", "NINES_REDIS_CACERT")
+	wantRefusal(t, "redis", secure, nil, "requires TLS", "rediss://")
+	wantRefusal(t, "redis", s.address, []string{"NINES_REDIS_USER=reader", "REDISCLI_AUTH=madeup"}, "NOPERM", "--read-only")
+	cluster := standaloneRedis(t, "--cluster-enabled", "yes", "--cluster-port", portOf(servertest.Free(t)))
+	wantRefusal(t, "redis", cluster.address, nil, "Redis Cluster", "system file")
+}
+
+// TestRefusedByOneNode checks that a watch goes on while another node works, and that go-redis logs none
+// of the refusals.
+func TestRefusedByOneNode(t *testing.T) {
+	clitest.Slow(t)
+	c := servertest.NewCertificates(t, "127.0.0.1", "app")
+	var endpoints []string
+	for _, requireCertificate := range []string{"yes", "no"} {
+		address := servertest.Free(t)
+		standaloneRedis(t, "--tls-port", portOf(address), "--tls-cert-file", c.Cert, "--tls-key-file", c.Key, "--tls-ca-cert-file", c.CA, "--tls-auth-clients", requireCertificate)
+		endpoints = append(endpoints, "rediss://"+address)
+	}
+	p := startWatch(t, "redis", "--endpoints", strings.Join(endpoints, ","), "--for", "2s", "--credentials", credentialsFile(t, "NINES_REDIS_CACERT="+c.CA))
+	if code := p.wait(t); code == exit.Usage || strings.Contains(p.output(), ".go:") {
+		t.Errorf("exit code %d, want a complete watch without log lines", code)
+	}
+}
+
+func TestRefusedByPostgreSQL(t *testing.T) {
+	clitest.Slow(t)
+	s := standalonePostgreSQL(t)
+	s.do(t, "create user reader; revoke create on schema public from public")
+	wantRefusal(t, "postgresql", s.address, []string{"PGUSER=reader", "PGDATABASE=shop"}, "permission denied", "CREATE privilege")
+	wantRefusal(t, "postgresql", s.endpoints, []string{"PGSSLMODE=require"}, "refused TLS", "PGSSLMODE")
+}
+
+func TestRefusedByMySQL(t *testing.T) {
+	clitest.Slow(t)
+	s := standaloneMySQL(t)
+	s.do(t, "create user reader; grant create, drop, select on shop.* to reader")
+	wantRefusal(t, "mysql", s.endpoints, []string{"MYSQL_PWD=madeup"}, "Access denied", "MYSQL_PWD")
+	wantRefusal(t, "mysql", "mysql://reader@"+s.address+"/shop", nil, "command denied", "--read-only")
+	if left := s.stored(t); left != "" {
+		t.Errorf("the refused commands left %s", left)
+	}
+}
+
+// NATS reports a missing permission to the connection, and never responds to the request.
+func TestRefusedByNATS(t *testing.T) {
+	clitest.Slow(t)
+	address, config := servertest.Free(t), filepath.Join(t.TempDir(), "nats.conf")
+	write(t, config, `authorization {users = [{user: none, password: madeup, permissions: {publish: {deny: ">"}}}]}`)
+	servertest.Serve(t, address, testenv.Program(t, "nats-server"), "-c", config, "-a", "127.0.0.1", "-p", portOf(address), "-js", "-sd", ".")
+	wantRefusal(t, "nats", address, nil, "iolation", "NATS_PASSWORD")
+	wantRefusal(t, "nats", address, []string{"NATS_USER=none", "NATS_PASSWORD=madeup"}, `Publish to "$JS.API.`)
+}
+
+// The ZooKeeper client connects in the background, and reports no error of its own.
+func TestRefusedByZooKeeper(t *testing.T) {
+	clitest.Slow(t)
+	s := httptest.NewTLSServer(nil) // the handshake fails before the protocol matters
+	defer s.Close()
+	wantRefusal(t, "zookeeper", "tls://"+s.Listener.Addr().String(), nil, "x509", "NINES_ZOOKEEPER_CACERT")
+}
+
+func TestRefusedByHTTP(t *testing.T) {
+	clitest.Slow(t)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	defer s.Close()
+	wantRefusal(t, httpSystemFile(t), s.URL, nil, "status 401", "NINES_HTTP_AUTHORIZATION")
+	secure := httptest.NewTLSServer(nil)
+	defer secure.Close()
+	for url, want := range map[string]string{
+		s.URL:      "status 401; set NINES_HTTP_AUTHORIZATION",
+		secure.URL: "set NINES_HTTP_CACERT",
+		fmt.Sprint("http://", secure.Listener.Addr()): "the port requires TLS (status 400); start the address with https://",
+		fmt.Sprint("https://", s.Listener.Addr()):     "replace https:// by http://",
+	} {
+		if _, errs, code := nines(t, "watch", "--http", url, "--for", "1s", "--out", t.TempDir()); code != exit.Usage || !strings.Contains(errs, want) {
+			t.Errorf("%s: exit code %d and %q, want %d and %q", url, code, errs, exit.Usage, want)
+		}
+	}
+}
+
+// httpSystemFile writes a system file whose reads take status 404 for an absent key.
+func httpSystemFile(t *testing.T) string {
+	path := filepath.Join(t.TempDir(), "store.yaml")
+	write(t, path, `format: 1
+name: store
+client:
+  protocol: http
+  read: {get: '/{{.Key}}', absent: {status: 404}}
+  write: {put: '/{{.Key}}', body: '{{.Value}}'}
+`)
+	return path
+}
