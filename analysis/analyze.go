@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/outage"
 	"nines/internal/radixsort"
 	"nines/results"
 )
@@ -49,6 +50,8 @@ func Analyze(in Input, opts Options) Summary {
 	}
 	s := Summary{Schema: results.Schema, Facts: withoutNames(in.Facts), BinMS: ms(t.timelineBin)}
 
+	probes := t.probes()
+	t.forgetUnsent(probes)
 	s.Counts = t.counts()
 	s.Throughput, s.Goodput = t.rates()
 	s.Response, s.Service, s.Lag, s.Independent = t.overall()
@@ -68,7 +71,6 @@ func Analyze(in Input, opts Options) Summary {
 	s.Steady = t.steady()
 	t.settledAt = s.Steady.From.duration()
 
-	probes := t.probes()
 	cluster := worstOf(probes.cluster)
 	s.Gaps, s.SLO = cluster.gaps, cluster.slo
 	s.ByNode = probes.byNode(in.Facts.Nodes)
@@ -127,8 +129,10 @@ type trial struct {
 	leaders      leadership
 	fates        map[uint64]fate // the outcome of the write, for each key that was written only once
 	settledAt    time.Duration   // start of the baseline, which lasts until the first fault
-	unobserved   uint64          // Main operations that were due while the prober was suspended or offline
-	parts        *parts          // if Samples is only a sample of a long trial, all of its operations; otherwise nil
+	unobserved   uint64          // Main operations that were due while the prober was suspended, offline or out of connections
+	unsent       int             // those of them that the prober had no connection for
+	blind        *outage.BlindSpots
+	parts        *parts // if Samples is only a sample of a long trial, all of its operations; otherwise nil
 }
 
 // A span is one injected fault, with missing times filled in.
@@ -188,7 +192,7 @@ func newTrial(in Input) *trial {
 		}
 	}
 	t.faults = spans(in.Faults, t.end)
-	t.fates = t.writtenOnce()
+	t.fates, t.blind = t.writtenOnce(), t.blindSpots()
 	return t
 }
 

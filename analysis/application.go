@@ -31,9 +31,12 @@ func (t *trial) application() outages {
 		return out
 	}
 	mean := healthy / time.Duration(n)
-	st := probeStream{Cadence: outage.Cadence{Period: mean, Step: mean}, successes: t.done, probes: []probeResult{{due: t.done[0]}}}
+	st := probeStream{Cadence: outage.Cadence{Period: mean, Step: mean, Probes: 1}}
+	for _, s := range t.load {
+		st.add(s, t.Facts.Deadline, false)
+	}
 	threshold := time.Duration(float64(mean) * math.Log(100*float64(len(t.done))))
-	threshold = max(threshold, min(st.usual(healthy), t.Facts.Deadline))
-	out.gaps, out.gapSlack = st.gaps(&outage.Detector{Cadence: st.Cadence, Threshold: threshold}, new(outage.BlindSpots), t.end), threshold
+	threshold = max(threshold, min(usualPause(t.done, healthy), t.Facts.Deadline))
+	out.gaps, out.gapSlack = t.gaps(&st, outage.Rule{Cadence: st.Cadence, Threshold: threshold}), threshold
 	return out
 }

@@ -96,7 +96,7 @@ func plannedDuration(f bench.Interval) MS {
 }
 
 // noWindow is the [Window] of a trial without probes, in which nothing is measured.
-var noWindow = Window{Gap: Outage{MS(nan), MS(nan), false, MS(nan)}, SLO: Outage{MS(nan), MS(nan), false, MS(nan)}}
+var noWindow = Window{Gap: Outage{Start: MS(nan), Length: MS(nan), Lag: MS(nan)}, SLO: Outage{Start: MS(nan), Length: MS(nan), Lag: MS(nan)}}
 
 // window returns the longest outages that started in [from, to).
 func (o outages) window(from, to time.Duration) Window {

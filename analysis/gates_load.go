@@ -47,7 +47,13 @@ func warning(name string, ok bool, saw, do string) Gate {
 func (t *trial) checkLoad(c *checklist, late *lateness) {
 	s := c.summary
 	lag := t.generator(s)
-	c.add(t.sent(s))
+	if t.probesExistingCluster() { // probes that were not sent widen the bounds of the outages instead
+		c.add(warning(GateSent, t.unsent == 0,
+			fmt.Sprintf("Outside the outages, nines skipped %s because all its connections were waiting for responses. That does not count as an error.", humanize.Count(t.unsent, "probe")),
+			"If the service is slow, probe it less often. If some requests hang, lower --timeout."), nil)
+	} else {
+		c.add(t.sent(s))
+	}
 	c.add(lag, late.all)
 	if !t.Facts.Virtual {
 		t.checkLagInLatency(c, lag.Pass, late)

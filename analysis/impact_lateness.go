@@ -141,13 +141,20 @@ func (l *lateness) outages(p *metricPeriod) []Impact {
 		}
 		total = max(total, sum)
 	}
+	var hidden, longestHidden MS // the gaps that lag left uncounted. A watch has them in the bounds of its outages.
+	for _, o := range s.Gaps.Uncounted {
+		if l.Facts.MinOutage == 0 && o.Start < ms(p.to) && o.Start+o.Length > ms(p.from) {
+			length := min(o.Length, shift(o.Lag))
+			hidden, longestHidden = hidden+length, max(longestHidden, length)
+		}
+	}
 	stalled := l.probesDue(p)
 	if len(stalled) == 0 {
 		stalled = p.load
 	}
 	return slices.Concat(
-		byTime(total, groupDowntime),
-		byTime(shift(worstLag(stalled)), groupDuration),
+		byTime(total, groupDowntime), hiding(byTime(hidden, groupDowntime)),
+		byTime(shift(worstLag(stalled)), groupDuration), hiding(byTime(longestHidden, groupDuration)),
 		byFraction(ratio(spurious, float64(s.Gaps.Count)), groupOutageCount))
 }
 

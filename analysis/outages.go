@@ -18,74 +18,60 @@ func (t *trial) outages(st *probeStream, checked bool) outages {
 	if st.Period <= 0 || len(st.probes) == 0 || t.clientFailed() {
 		return outages{gaps: notMeasured, slo: notMeasured}
 	}
-	d, blind := t.detector(st, checked), blindSpots(&t.Facts)
-	var slo []outage.Outage
+	rule := t.rule(st, checked)
+	gaps := t.gaps(st, rule)
+	var slo []outage.Gap
 	for _, o := range st.sloOutages(t.end) {
-		slo = append(slo, blind.Remove(o, st.Period)...)
+		for _, part := range t.blind.Remove(o, st.Period) {
+			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
+		}
 	}
-	return outages{
-		gaps: st.gaps(d, blind, t.end), gapSlack: d.Shortest() + d.Step,
-		slo: st.summarize(slo, st.Period), sloSlack: t.Facts.Deadline,
-	}
+	out := outages{gaps: gaps, gapSlack: rule.Shortest() + rule.Step, slo: st.summarize(slo, st.Period), sloSlack: t.Facts.Deadline}
+	out.slo.Uncounted = slices.DeleteFunc(slices.Clone(gaps.Uncounted), func(o Outage) bool { return o.Reason != reason(outage.Unobserved) })
+	return out
 }
 
-// detector returns the detector for a stream. A watch has a fixed minimum length, which its live
-// output used too. Any other trial takes the threshold from the time before its first fault.
-func (t *trial) detector(st *probeStream, checked bool) *outage.Detector {
+// rule returns the rule for a stream. A watch has a fixed minimum length, which its live output used too.
+// Any other trial takes the threshold from the time before its first fault.
+func (t *trial) rule(st *probeStream, checked bool) outage.Rule {
 	if t.Facts.MinOutage > 0 {
-		return outage.NewFixed(st.Cadence, t.Facts.MinOutage)
+		return outage.FixedRule(st.Cadence, t.Facts.MinOutage)
 	}
 	var usual time.Duration
 	if len(t.faults) > 0 { // without faults, no part of the trial is known to be healthy
-		usual = st.usual(t.healthyUntil())
+		usual = usualPause(st.successes(), t.healthyUntil())
 	}
 	if !checked {
 		usual = min(usual, t.Facts.Deadline)
 	}
-	return outage.New(st.Cadence, usual)
+	return outage.NewRule(st.Cadence, usual)
 }
 
-// usual is the 99.9th percentile (nearest rank) of the times between consecutive successes in
+// usualPause is the 99.9th percentile (nearest rank) of the times between consecutive successes in
 // [0, until).
-func (st *probeStream) usual(until time.Duration) time.Duration {
-	lo, _ := slices.BinarySearch(st.successes, 0)
-	hi, _ := slices.BinarySearch(st.successes, until)
+func usualPause(successes []time.Duration, until time.Duration) time.Duration {
+	lo, _ := slices.BinarySearch(successes, 0)
+	hi, _ := slices.BinarySearch(successes, until)
 	if hi-lo < 2 {
 		return 0
 	}
 	between := make([]time.Duration, 0, hi-lo-1)
 	for i := lo + 1; i < hi; i++ {
-		between = append(between, st.successes[i]-st.successes[i-1])
+		between = append(between, successes[i]-successes[i-1])
 	}
 	radixsort.Times(between)
 	return between[rank(0.999, len(between))-1]
 }
 
-// gaps replays the stream through a detector, up to the end of the measured period.
-func (st *probeStream) gaps(d *outage.Detector, blind *outage.BlindSpots, end time.Duration) Outages {
-	var counted, shorter []outage.Outage
-	classify := func(gap outage.Outage) {
-		if st.responses.explains(gap, end) {
-			return
-		}
-		long, short := d.Classify(gap, blind)
-		counted, shorter = append(counted, long...), append(shorter, short...)
-	}
-	d.Start(st.probes[0].due)
-	for _, at := range st.successes {
-		if at > end {
-			break
-		}
-		if gap, ok := d.Success(at); ok {
-			classify(gap)
+// gaps replays a stream through a meter, up to the end of the measured period.
+func (t *trial) gaps(st *probeStream, rule outage.Rule) Outages {
+	gaps := outage.NewMeter(rule, t.blind).Replay(st.inSendOrder(), t.end)
+	for _, a := range t.Facts.Away {
+		if a.Slept > 0 { // the trial's clock stopped, so there is no gap
+			gaps = append(gaps, outage.Gap{Outage: outage.Outage{From: a.From, To: a.To}, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
 		}
 	}
-	if gap, ok := d.End(end); ok {
-		classify(gap)
-	}
-	out := st.summarize(counted, d.Shortest())
-	out.Shorter, out.ShorterTotal = len(shorter), ms(outage.Overlap(shorter, outage.Outage{To: end}))
-	return out
+	return st.summarize(gaps, rule.Shortest())
 }
 
 // sloOutages are the maximal periods, by due time, in which no probe was good: from the first
@@ -120,17 +106,35 @@ func (st *probeStream) sloOutages(end time.Duration) []outage.Outage {
 	return out
 }
 
-// summarize sums up a list of outages. shortest is the shortest that could have been reported.
-func (st *probeStream) summarize(list []outage.Outage, shortest time.Duration) Outages {
-	out := Outages{Measured: true, Count: len(list), Resolution: ms(st.Period), Threshold: ms(shortest)}
-	var total, longest time.Duration
-	for _, o := range list {
-		total += o.Length()
-		longest = max(longest, o.Length())
-		out.List = append(out.List, Outage{Start: ms(o.From), Length: ms(o.Length()), Censored: o.Censored, Lag: ms(st.maxLag(o))})
+// summarize sums up a list of gaps. shortest is the shortest outage that could have been reported.
+func (st *probeStream) summarize(list []outage.Gap, shortest time.Duration) Outages {
+	out := Outages{Measured: true, Resolution: ms(st.Period), Threshold: ms(shortest)}
+	var total, longest, shorter time.Duration
+	for _, g := range list {
+		o := Outage{Start: ms(g.From), Length: ms(g.Length()), Lower: ms(g.Lower), Upper: ms(g.Upper), Censored: g.Censored, Reason: reason(g.Verdict)}
+		o.Lag = ms(st.maxLag(g.Outage))
+		switch g.Verdict {
+		case outage.Down:
+			total, longest = total+g.Length(), max(longest, g.Length())
+			out.List = append(out.List, o)
+		case outage.Short:
+			out.Shorter, shorter = out.Shorter+1, shorter+g.Length()
+		case outage.Noise:
+			out.NoiseFloor = max(out.NoiseFloor, o.Upper)
+		default:
+			out.Uncounted = append(out.Uncounted, o)
+		}
 	}
-	out.Total, out.Max = ms(total), ms(longest)
+	out.Count, out.Total, out.Max, out.ShorterTotal = len(out.List), ms(total), ms(longest), ms(shorter)
 	return out
+}
+
+// reason returns the value of [Outage].Reason.
+func reason(v outage.Verdict) string {
+	if v == outage.Down {
+		return ""
+	}
+	return v.String()
 }
 
 // maxLag is the largest send lag of the probes that were due during an outage.

@@ -1,6 +1,8 @@
 package analysis
 
 import (
+	"iter"
+	"slices"
 	"time"
 
 	"nines/bench"
@@ -12,15 +14,14 @@ import (
 // operation. In a sharded system each shard has its own streams.
 type probeStream struct {
 	outage.Cadence
-	probes    []probeResult   // sorted by due time
-	successes []time.Duration // completion times of the successful probes, sorted
-	responses *responseLog
+	probes []probeResult // sorted by due time
 }
 
 // A probeResult is the result of one probe.
 type probeResult struct {
-	due, lag time.Duration // lag is how late it was sent
-	good     bool
+	due, lag, done time.Duration // lag is how late it was sent
+	outcome        outage.Outcome
+	good           bool
 }
 
 // outages are the outages of one stream.
@@ -91,9 +92,6 @@ type streamSet struct {
 // an outage may have started before the measured period.
 func (t *trial) measure(set streamSet) [][]outages {
 	streams := make([]probeStream, set.groups*set.shards)
-	for i := range streams {
-		streams[i].responses = newResponseLog(&t.Facts)
-	}
 	for i := range t.Samples {
 		s := &t.Samples[i]
 		if !t.isProbe(s) {
@@ -112,8 +110,6 @@ func (t *trial) measure(set streamSet) [][]outages {
 		st := &streams[i]
 		st.Cadence = set.cadence
 		radixsort.By(st.probes, func(p probeResult) time.Duration { return p.due })
-		radixsort.Times(st.successes)
-		st.responses.sort()
 		out[i/set.shards] = append(out[i/set.shards], t.outages(st, set.checked))
 	}
 	return out
@@ -121,15 +117,34 @@ func (t *trial) measure(set streamSet) [][]outages {
 
 // add records a probe. An acknowledged write that was later lost does not count as a success.
 func (st *probeStream) add(s *bench.Sample, deadline time.Duration, lost bool) {
-	p := probeResult{due: s.Due, good: s.Good(deadline) && !lost}
-	if s.Sent != bench.Never {
-		p.lag = s.Sent - s.Due
+	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: outage.Failed, good: s.Good(deadline) && !lost}
+	switch {
+	case s.Sent == bench.Never:
+		p.lag, p.done, p.outcome = 0, s.Due, outage.Unsent
+	case s.Outcome == bench.OK && !lost:
+		p.outcome = outage.Succeeded
 	}
 	st.probes = append(st.probes, p)
-	st.responses.add(s, lost)
-	if s.Outcome == bench.OK && !lost {
-		st.successes = append(st.successes, s.Done)
+}
+
+// successes returns the completion times of the successful probes, sorted.
+func (st *probeStream) successes() (times []time.Duration) {
+	for _, p := range st.probes {
+		if p.outcome == outage.Succeeded {
+			times = append(times, p.done)
+		}
 	}
+	radixsort.Times(times)
+	return times
+}
+
+func (st *probeStream) inSendOrder() iter.Seq[outage.Probe] {
+	all := make([]outage.Probe, len(st.probes))
+	for i, p := range st.probes {
+		all[i] = outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome}
+	}
+	radixsort.By(all, func(p outage.Probe) time.Duration { return p.Sent })
+	return slices.Values(all)
 }
 
 func (p probeOutages) byNode(names []string) []NodeOut {

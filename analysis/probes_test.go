@@ -66,8 +66,8 @@ func sameOutages(t *testing.T, what string, got Outages, want []Outage) {
 		total += want[i].Length
 		longest = max(longest, want[i].Length)
 		if !bad {
-			got.List[i].Lag = 0
-			bad = got.List[i] != want[i]
+			o := got.List[i]
+			bad = Outage{Start: o.Start, Length: o.Length, Censored: o.Censored} != want[i] || o.Lower != o.Length-got.Resolution || o.Upper != o.Length+got.Resolution
 		}
 	}
 	if bad || got.Total != total || got.Max != longest || !got.Measured {
@@ -210,7 +210,7 @@ func TestNoProbes(t *testing.T) {
 	}
 }
 
-// An outage records whether its probes were sent late.
+// Probes that were sent late make no outage, but may hide one.
 func TestGeneratorStall(t *testing.T) {
 	in := probed(1, time.Second, msec)
 	for i := range in.Samples {
@@ -219,8 +219,8 @@ func TestGeneratorStall(t *testing.T) {
 		}
 	}
 	g := newTrial(in).probes().cluster[0].gaps
-	if g.Count != 1 || g.List[0].Lag != 90 {
-		t.Errorf("%+v, want one gap with a lag of 90 ms", g)
+	if g.Count != 0 || len(g.Uncounted) != 1 || g.Uncounted[0].Reason != "unobserved" || g.Uncounted[0].Upper < 100 {
+		t.Errorf("%+v, want no outage, and 100 ms that were not observed", g)
 	}
 	s := Summary{Gaps: g}
 	if got := newTrial(in).prober(&s); got.Pass {

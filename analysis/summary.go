@@ -254,6 +254,11 @@ type Outages struct {
 
 	// Unobserved are the periods in which a history without probes had no request in flight.
 	Unobserved []Outage `json:"unobserved,omitempty"`
+
+	// Uncounted are the gaps that are not outages, but may hide one. NoiseFloor is the longest outage that
+	// the usual jitter and errors, or the spacing of the requests, may have hidden.
+	Uncounted  []Outage `json:"uncounted,omitempty"`
+	NoiseFloor MS       `json:"noise_floor_ms,omitempty"`
 }
 
 // An Outage is one period without service. A censored outage lasted until the end of the measured
@@ -263,6 +268,11 @@ type Outage struct {
 	Length   MS   `json:"length_ms"`
 	Censored bool `json:"censored,omitempty"`
 	Lag      MS   `json:"lag_ms"` // maximum send lag of its probes; if close to Length, the load generator stalled too
+
+	// The true length is between Lower and Upper, unless the outage is censored. Both are 0 if unknown.
+	Lower  MS     `json:"lower_ms,omitempty"`
+	Upper  MS     `json:"upper_ms,omitempty"`
+	Reason string `json:"reason,omitempty"` // why a gap is uncounted: slowdown, chance or unobserved
 }
 
 // NodeOut holds the outages that the clients of one node saw.

@@ -84,11 +84,15 @@ func (t *trial) trafficOutages() probeOutages {
 // observe measures one stream of requests. For its SLO outages, late requests count as failed.
 func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool) outages {
 	measure := func(deadline time.Duration) Outages {
-		traffic := outage.Traffic{Deadline: t.Facts.Deadline, Requests: func(yield func(outage.Request) bool) {
+		traffic := outage.Traffic{Deadline: t.Facts.Deadline, Requests: func(yield func(outage.Probe) bool) {
 			for i := range all {
 				r := &all[i]
 				latency := time.Duration(r.micros) * time.Microsecond
-				if member(r) && !yield(outage.Request{Sent: r.sent, Done: r.sent + latency, Failed: r.failed || latency > deadline}) {
+				p := outage.Probe{Sent: r.sent, Done: r.sent + latency, Outcome: outage.Succeeded}
+				if r.failed || latency > deadline {
+					p.Outcome = outage.Failed
+				}
+				if member(r) && !yield(p) {
 					return
 				}
 			}
@@ -105,8 +109,10 @@ func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool)
 			end = t.end
 		}
 		st := probeStream{Cadence: outage.Cadence{Period: o.Resolution}}
-		out := st.summarize(clip(o.Outages, end), o.Shortest)
-		out.Unobserved = st.summarize(clip(o.Unobserved, end), 0).List
+		out := st.summarize(clip(o.Gaps, end), o.Shortest)
+		for _, pause := range o.Unobserved {
+			out.Unobserved = append(out.Unobserved, st.summarize(clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
+		}
 		return out
 	}
 	o := outages{gaps: measure(bench.Never), slo: measure(t.Facts.Deadline), sloSlack: t.Facts.Deadline}
@@ -116,11 +122,11 @@ func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool)
 	return o
 }
 
-// clip returns the parts of the periods that lie in [0, end).
-func clip(periods []outage.Outage, end time.Duration) (out []outage.Outage) {
-	for _, o := range periods {
-		if o.To > 0 && o.From < end {
-			out = append(out, outage.Outage{From: max(0, o.From), To: min(o.To, end), Censored: o.Censored || o.To > end})
+// clip returns the parts of the gaps that lie in [0, end).
+func clip(gaps []outage.Gap, end time.Duration) (out []outage.Gap) {
+	for _, g := range gaps {
+		if g.To > 0 && g.From < end {
+			out = append(out, g.Within(0, end))
 		}
 	}
 	return out

@@ -15,17 +15,19 @@ type session struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	client Client
-	router Router          // the client, if it implements Router
-	timer  completionTimer // the client, if it implements completionTimer
+	router Router       // the client, if it implements Router
+	timer  requestTimer // the client, if it implements requestTimer
 	// deadline is when the operation in flight times out, in nanoseconds since the base time, or one of
 	// the marks below. The sweeper sets markAbandoned with a compare-and-swap before it cancels, so it
 	// never cancels the wrong operation.
 	deadline atomic.Int64
 }
 
-// A completionTimer is a client that timestamps its own responses, on the clock of the run. The samples then
-// have exactly the completion times that the client acted on.
-type completionTimer interface{ LastCompletionTime() time.Duration }
+// A requestTimer is a client that timestamps its own requests, on the clock of the run. The samples then
+// have exactly the times that the client acted on. Both are [Never] if it could not send the request.
+type requestTimer interface {
+	LastRequestTimes() (sent, done time.Duration)
+}
 
 const (
 	markIdle      = math.MaxInt64     // no operation in flight
@@ -85,9 +87,12 @@ func (p *slot) ensureSession(op *Op, due, sent time.Duration, s *Sample) bool {
 func (p *slot) complete(op *Op, due, sent time.Duration, s *Sample, reply Reply, err error) {
 	c, done := p.session, p.run.now()
 	if c.timer != nil {
-		done = c.timer.LastCompletionTime()
+		sent, done = c.timer.LastRequestTimes()
 	}
 	outcome := OutcomeOf(err)
+	if sent == Never {
+		outcome = Dropped
+	}
 	gaveUp := c.deadline.Swap(markIdle) == markAbandoned
 	if op.Txn != nil {
 		p.recordTxn(op, reply, err)
@@ -166,7 +171,7 @@ func (p *slot) dial(deadline int64) (id uint64, ok bool) {
 	if err == nil {
 		c.client = client
 		c.router, _ = client.(Router)
-		c.timer, _ = client.(completionTimer)
+		c.timer, _ = client.(requestTimer)
 		if c.deadline.Load() != markAbandoned {
 			return c.id, true
 		}

@@ -103,9 +103,8 @@ type Facts struct {
 	Probing bool `json:"probing,omitempty"`
 	// Away lists the periods in which the prober could not observe the system, sorted by From.
 	Away []Away `json:"away,omitempty"`
-	// Stalls are the periods in which a watch was late with its probes, was reconnecting, or saw a
-	// chance run of failures in a degraded period. They are sorted and disjoint. A gap
-	// that they explain is not an outage.
+	// Stalls are the periods in which a watch was late with its probes or was reconnecting. Earlier releases
+	// also listed chance runs of failures. They are sorted and disjoint. A gap that they explain is not an outage.
 	Stalls []Away `json:"stalls,omitempty"`
 	// MinOutage is the length of the shortest outage that a watch counts (--least). If it is 0,
 	// the threshold is derived from the time before the first fault.

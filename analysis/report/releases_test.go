@@ -10,8 +10,10 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"nines/analysis"
@@ -26,6 +28,36 @@ var releasedRuns = map[string][]string{
 	"81cd49f":  {"protocols", "realtime", "transactions"},
 	"f96929b":  {"protocols", "realtime", "transactions", "watch", "servers", "servers-data-loss", "servers-paused-leader"},
 	"ccfdddda": {"system-file", "watch", "request-log"},
+}
+
+// corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
+var corrected = map[string]string{
+	// Late responses to earlier probes split two outages.
+	"81cd49f/realtime": `gap|\.out(_reads)?\.|_reach\.`,
+	// The outages of an application had no lag.
+	"f96929b/servers-paused-leader": `application.*lag_ms`,
+	// An outage ends one latency before a response, and that latency is now taken from the requests around it.
+	"ccfdddda/request-log": `gap|slo|resolution`,
+}
+
+// wantSameDowntime checks that the downtime in each row of summary.csv is within its resolution of what it was.
+func wantSameDowntime(t *testing.T, released, today []any) {
+	t.Helper()
+	cell := func(row any, column string) float64 {
+		for key, value := range row.(map[string]any) {
+			if strings.HasSuffix(key, " "+column) {
+				return value.(float64)
+			}
+		}
+		return math.NaN()
+	}
+	for i := range released {
+		for column, periods := range map[string]float64{"gap_total_ms": 1, "gap_max_ms": 1, "write_gap_total_ms": 2, "read_gap_total_ms": 2} {
+			if was, now := cell(released[i], column), cell(today[i], column); !(math.Abs(now-was) <= periods*cell(released[i], "resolution_ms")) {
+				t.Errorf("row %d: %s is %v, was %v", i, column, now, was)
+			}
+		}
+	}
 }
 
 // unpack extracts one results directory of a release.
@@ -82,6 +114,10 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 				for _, s := range all {
 					file := filepath.Join(results.TrialsDir, s.Facts.Trial, results.TrialSummaryFile)
 					differences = append(differences, diff(file, readJSON(t, released, file), readJSON(t, today, file))...)
+				}
+				if fields := corrected[release+"/"+name]; fields != "" {
+					differences = slices.DeleteFunc(differences, regexp.MustCompile(fields).MatchString)
+					wantSameDowntime(t, readCSV(t, released), readCSV(t, today))
 				}
 				for _, d := range differences[:min(20, len(differences))] {
 					t.Error(d)

@@ -22,10 +22,10 @@ func recording(name string) string { return filepath.Join("testdata", "requestlo
 func TestRecordedOutages(t *testing.T) {
 	for name, resolution := range map[string]float64{
 		"k6-open-refuse.csv.gz": 1100, "k6-open-stall.csv.gz": 1100, "k6-closed-stall.csv.gz": 1100,
-		"k6-open-503.json.gz": 60, "k6-closed-refuse.json.gz": 110, "k6-closed-stall.json.gz": 110,
+		"k6-open-503.json.gz": 60, "k6-closed-refuse.json.gz": 110, "k6-closed-stall.json.gz": 190,
 		"vegeta-refuse.csv.gz": 60, "vegeta-stall.csv.gz": 60, "vegeta-503.json.gz": 60,
 	} {
-		got := analyzed(t, exit.OK, recording(name), "--threshold", "gap_max < 4s")
+		got := analyzed(t, exit.OK, recording(name), "--threshold", "gap_max < 4.1s")
 		length, stated := got["gap_max_ms"].(float64), got["resolution_ms"].(float64)
 		if got["gaps"] != 1.0 || math.Abs(length-3000) > stated || stated > resolution || len(got["unobserved"].([]any)) > 0 || got["verdict"] != "n/a" {
 			t.Errorf("%s: %v outages, %v ± %v ms, verdict %v", name, got["gaps"], length, stated, got["verdict"])
@@ -64,12 +64,13 @@ const historyHeader = "session,node,kind,key,arg,result,outcome,sent_ms,done_ms"
 func TestOutageWithoutProbes(t *testing.T) {
 	const ok = "1,n1,read,k,,,ok,%d,%d"
 	failing := historyFile(t, everyTenth(historyHeader, ok, "1,n1,read,k,,,fail,%d,%d"))
-	if got := analyzed(t, exit.OK, failing); got["gap_max_ms"] != 3000.0 || got["resolution_ms"] != 100.0 {
+	if got := analyzed(t, exit.OK, failing); got["gap_max_ms"] != 3000.0 || got["resolution_ms"] != 102.0 {
 		t.Errorf("failures: %v ± %v", got["gap_max_ms"], got["resolution_ms"])
 	}
 	faults := historyFile(t, "fault,start_ms,end_ms\nkill(n1),1950,5500\n")
-	analyzed(t, exit.OK, failing, "--faults", faults, "--threshold", "out < 3.1s")
-	analyzed(t, exit.Breached, failing, "--faults", faults, "--threshold", "out < 2.9s")
+	analyzed(t, exit.OK, failing, "--faults", faults, "--threshold", "out < 3.2s")
+	analyzed(t, exit.Invalid, failing, "--faults", faults, "--threshold", "out < 3.05s") // within the resolution
+	analyzed(t, exit.Breached, failing, "--faults", faults, "--threshold", "out < 2.8s")
 
 	got := analyzed(t, exit.OK, historyFile(t, everyTenth(historyHeader, ok, "")))
 	if got["gaps"] != 0.0 || len(got["unobserved"].([]any)) != 1 || !strings.Contains(fmt.Sprint(got["warnings"]), "unobserved") {

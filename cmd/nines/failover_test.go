@@ -48,19 +48,21 @@ func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Du
 		if done[i-1] < fault.HealFrom {
 			longest = max(longest, pause)
 		}
-		if pause > 0 && done[i]-done[i-1] > s.Facts.Probe {
-			total += pause
+	}
+	until := s.Facts.Duration
+	for _, w := range waits(writes, until) { // the latest first
+		if from := max(w[0], fault.Start); w[1]-w[0] > s.Facts.Probe && from < until {
+			total, until = total+max(0, min(w[1], until)-from), from
 		}
 	}
 	if longest < least {
 		t.Errorf("%s: writes paused for %v, want at least %v", fault.Fault, longest, least)
 	}
 	gaps := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
-	duration := func(ms analysis.MS) time.Duration { return time.Duration(float64(ms) * float64(time.Millisecond)) }
-	reported, slack := duration(s.Episodes[0].OutWrites.Total), 2*duration(gaps.Resolution)
-	detectable := longest > duration(gaps.Threshold)+slack // a stall before the fault raises the threshold
+	reported, slack := toDuration(s.Episodes[0].OutWrites.Total), 2*toDuration(gaps.Resolution)
+	detectable := longest > toDuration(gaps.Threshold)+slack // a stall before the fault raises the threshold
 	if detectable && reported < longest-slack || reported > total+slack {
-		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all pauses add up to %v", fault.Fault, reported, longest, total)
+		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all waits add up to %v", fault.Fault, reported, longest, total)
 	}
 	return reported
 }

@@ -144,7 +144,7 @@ type outageLine struct {
 
 var (
 	outageLinePattern = regexp.MustCompile(`(?m)(\d\d:\d\d:\d\d\.\d{3}) +(.+?) (?:went down|stopped responding|` +
-		`(?:(?:was|were) down for(?: at least)?|still down after|responded after) ([\d.]+ m?s)(?: ± ([\d.]+ m?s))?).*\n`)
+		`(?:(?:was|were) down for(?: at least)?|still down after|responded after) ([\d.]+ m?s)(?: ± ([\d.]+ m?s)| \(between ([\d.]+ m?s) and ([\d.]+ m?s)\))?).*\n`)
 	oneNode = regexp.MustCompile(`\bn\d\b`)
 )
 
@@ -158,7 +158,10 @@ func (p *watchProcess) allLines() (all []outageLine) {
 		l := outageLine{began: m[3] == "", text: strings.TrimSpace(m[0]), rounding: time.Millisecond / 2}
 		l.from = timeOfDay(m[1])
 		l.to, l.within, l.what = l.from.Add(printedDuration(m[3])), printedDuration(m[4]), m[2]
-		l.counted = !l.began && !strings.Contains(l.text, "; not counted") && !strings.Contains(l.text, "not an outage")
+		if m[5] != "" {
+			l.within = max(l.length()-printedDuration(m[5]), printedDuration(m[6])-l.length())
+		}
+		l.counted = !l.began && !strings.Contains(l.text, "not counted")
 		if strings.HasSuffix(m[3], " s") {
 			l.rounding *= 10
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"os"
@@ -45,7 +46,7 @@ func (p period) outside(others []period) (total time.Duration) {
 	for _, o := range slices.SortedFunc(slices.Values(others), func(a, b period) int { return a.from.Compare(b.from) }) {
 		if p.overlaps(o) {
 			total += max(0, o.from.Sub(p.from))
-			p.from = o.to
+			p.from = latest(p.from, o.to)
 		}
 	}
 	return total + max(0, p.length())
@@ -224,29 +225,43 @@ func (r *watchRecord) wantCovered(t *testing.T, got []reportedOutage, f knownFau
 	if f.kind != 0 {
 		spacing *= 2
 	}
-	switch missed := down.outside(known); {
-	case missed <= spacing:
-	case len(covering) == 0 && f.silent && r.stayedSlow(f):
-		t.Logf("%s: the responses after it were slow, so by definition it was not an outage", f.name)
-	default:
+	// A busy machine can delay the probes, or the responses after a silence. The fault must then be within the bounds.
+	for _, gaps := range []*analysis.Outages{&r.Gaps, r.gapsOfKind(f.kind)} {
+		for _, o := range gaps.Uncounted {
+			doubt := r.between(toDuration(o.Start+o.Length-o.Upper), toDuration(o.Start+o.Upper))
+			if doubt.overlaps(down) && (f.silent || o.Reason == "unobserved") {
+				t.Logf("%s: a gap of up to %v ms is not counted (%s)", f.name, o.Upper, o.Reason)
+				known = append(known, doubt)
+			}
+		}
+	}
+	if missed := down.outside(known); missed > spacing {
 		t.Errorf("%s: the service was certainly down from %v, but the reported outages leave out %v of that, want at most %v: %v",
 			f.name, down, missed.Round(time.Millisecond), spacing, got)
 	}
 	return covering
 }
 
-// stayedSlow reports whether no quick response followed a fault: see "Slow is not down" in docs/watching.md.
-func (r *watchRecord) stayedSlow(f knownFault) bool {
-	after := slices.DeleteFunc(r.probes(f.kind, period{r.Facts.Started, r.whole().to}), func(s bench.Sample) bool {
-		return !succeeded(s) || r.at(s.Done).Before(f.to)
-	})
-	first := bench.Never
-	for _, s := range after {
-		first = min(first, s.Done)
+// gapsOfKind returns the gaps of one kind of probe, or of all probes if kind is 0.
+func (r *watchRecord) gapsOfKind(kind bench.Kind) *analysis.Outages {
+	for i := range r.ByKind {
+		if r.ByKind[i].Kind == kind.String() {
+			return &r.ByKind[i].Gaps
+		}
 	}
-	return len(after) > 0 && !slices.ContainsFunc(after, func(s bench.Sample) bool {
-		return s.Done <= first+f.length()/2 && s.Done-s.Sent < f.length()/8
-	})
+	return &r.Gaps
+}
+
+func toDuration(ms analysis.MS) time.Duration { return time.Duration(ms * 1e6) }
+
+// waits returns, for each of some successful probes, the period from its sending until the first success
+// among the later ones, or until end. The first period starts at 0.
+func waits(successes []bench.Sample, end time.Duration) (all [][2]time.Duration) {
+	slices.SortFunc(successes, func(a, b bench.Sample) int { return cmp.Compare(a.Sent, b.Sent) })
+	for _, s := range slices.Backward(successes) {
+		all, end = append(all, [2]time.Duration{s.Sent, end}), min(end, s.Done)
+	}
+	return append(all, [2]time.Duration{0, end})
 }
 
 // wantOnlyRealOutages checks that no reported outage includes an instant at which the service worked: every
@@ -254,19 +269,17 @@ func (r *watchRecord) stayedSlow(f knownFault) bool {
 // the outages, and allows those that a busy machine really causes.
 func (r *watchRecord) wantOnlyRealOutages(t *testing.T, got []reportedOutage) {
 	t.Helper()
-	successes := map[bench.Kind][]time.Duration{}
+	successes := map[bench.Kind][]bench.Sample{}
 	for _, s := range r.probes(0, r.whole()) {
 		if succeeded(s) {
-			successes[s.Kind] = append(successes[s.Kind], s.Done)
+			successes[s.Kind] = append(successes[s.Kind], s)
 		}
 	}
 	var down []period
-	for _, times := range successes {
-		times = append(times, 0, r.Facts.Duration)
-		slices.Sort(times)
-		for i, at := range times[1:] {
-			if at-times[i] >= r.Facts.MinOutage && at-times[i] > 3*r.Facts.Probe {
-				down = append(down, r.between(times[i], at).widen(clockError))
+	for _, ofKind := range successes {
+		for _, w := range waits(ofKind, r.Facts.Duration) {
+			if w[1]-w[0] >= r.Facts.MinOutage && w[1]-w[0] > 3*r.Facts.Probe {
+				down = append(down, r.between(w[0], w[1]).widen(clockError))
 			}
 		}
 	}

@@ -13,7 +13,7 @@ type BlindSpots struct {
 	// order. They are cut out of outages, because the service may have recovered in between.
 	Unobserved []Outage
 	// Stalls are the periods in which the prober was late with a probe, sorted and disjoint. A gap
-	// must be long enough without them to count, but they neither split nor shorten an outage.
+	// must be long enough without them to count. They do not split an outage, but reduce its lower bound.
 	Stalls []Outage
 }
 
@@ -25,6 +25,11 @@ func (b *BlindSpots) AddStall(o Outage) {
 		o.From, o.To = min(o.From, b.Stalls[end].From), max(o.To, b.Stalls[end].To)
 	}
 	b.Stalls = slices.Replace(b.Stalls, first, end, o)
+}
+
+// Hides reports whether an unobserved period overlaps o.
+func (b *BlindSpots) Hides(o Outage) bool {
+	return slices.ContainsFunc(b.Unobserved, func(cut Outage) bool { return o.From < cut.To && cut.From < o.To })
 }
 
 // Remove returns the parts of o that were observed. If an unobserved period overlaps o, only the parts

@@ -29,7 +29,7 @@ func (t Traffic) profile() (p profile, ok bool) {
 			intervals.add(r.Sent - previous)
 		}
 		previous, p.last = r.Sent, max(p.last, r.Done)
-		if !r.Failed {
+		if r.Outcome == Succeeded {
 			latencies.add(r.Done - r.Sent)
 		}
 	}

@@ -9,20 +9,39 @@ import (
 	"pgregory.net/rapid"
 )
 
-func observe(t rapid.TB, requests []Request) Observations {
+// observations adds the periods of the outages.
+type observations struct {
+	Observations
+	Outages []Outage
+}
+
+func request(sent, done time.Duration, failed bool) Probe {
+	if failed {
+		return Probe{sent, done, Failed}
+	}
+	return Probe{sent, done, Succeeded}
+}
+
+func observe(t rapid.TB, requests []Probe) observations {
 	t.Helper()
-	slices.SortFunc(requests, func(a, b Request) int { return int(a.Sent - b.Sent) })
+	slices.SortFunc(requests, func(a, b Probe) int { return int(a.Sent - b.Sent) })
 	o, ok := Traffic{Requests: slices.Values(requests), Deadline: 100 * time.Millisecond}.Observe()
 	if !ok {
 		t.Fatal("too few requests")
 	}
-	return o
+	all := observations{Observations: o}
+	for _, g := range o.Gaps {
+		if g.Verdict == Down {
+			all.Outages = append(all.Outages, g.Outage)
+		}
+	}
+	return all
 }
 
 // steady returns a request every 100 ms in [from, to), in seconds.
-func steady(from, to float64, failed bool) (all []Request) {
+func steady(from, to float64, failed bool) (all []Probe) {
 	for at := time.Duration(from*1000) * time.Millisecond; at.Seconds() < to; at += 100 * time.Millisecond {
-		all = append(all, Request{at, at + 2*time.Millisecond, failed})
+		all = append(all, request(at, at+2*time.Millisecond, failed))
 	}
 	return all
 }
@@ -31,9 +50,12 @@ func TestTraffic(t *testing.T) {
 	span := func(from, to float64, censored bool) Outage {
 		return Outage{time.Duration(from*1000) * time.Millisecond, time.Duration(to*1000) * time.Millisecond, censored}
 	}
-	hung := []Request{{time.Second, time.Minute, true}}
+	same := func(a, b Outage) bool { // to within the latency
+		return (a.From-b.From).Abs() <= 2*ms && (a.To-b.To).Abs() <= 2*ms && a.Censored == b.Censored
+	}
+	hung := []Probe{{time.Second, time.Minute, Failed}}
 	for name, c := range map[string]struct {
-		requests   []Request
+		requests   []Probe
 		outages    []Outage
 		unobserved int
 	}{
@@ -41,14 +63,14 @@ func TestTraffic(t *testing.T) {
 		"one failure":             {slices.Concat(steady(0, 2, false), steady(2, 2.05, true), steady(2.1, 7, false)), nil, 0},
 		"a pause":                 {slices.Concat(steady(0, 2, false), steady(3600, 3602, false)), nil, 1},
 		"a pause and a straggler": {slices.Concat(steady(0, 2, false), hung, steady(5, 7, false)), nil, 0},
-		"failures, then a pause":  {slices.Concat(steady(0, 2, false), steady(2, 3, true), steady(60, 62, false)), []Outage{span(2, 3, true)}, 1},
+		"failures, then a pause":  {slices.Concat(steady(0, 2, false), steady(2, 3, true), steady(60, 62, false)), []Outage{span(2, 2.9, true)}, 1},
 		"a pause, then failures":  {slices.Concat(steady(0, 2, false), steady(60, 61, true), steady(61, 63, false)), []Outage{span(60, 61, true)}, 1},
-		"a pause within failures": {slices.Concat(steady(0, 2, false), steady(2, 3, true), steady(60, 61, true), steady(61, 63, false)), []Outage{span(2, 3, true), span(60, 61, true)}, 1},
-		"no recovery":             {slices.Concat(steady(0, 2, false), steady(2, 5, true)), []Outage{span(2, 5, true)}, 0},
-		"no success":              {steady(0, 5, true), []Outage{span(0, 5, true)}, 0},
+		"a pause within failures": {slices.Concat(steady(0, 2, false), steady(2, 3, true), steady(60, 61, true), steady(61, 63, false)), []Outage{span(2, 2.9, true), span(60, 61, true)}, 1},
+		"no recovery":             {slices.Concat(steady(0, 2, false), steady(2, 5, true)), []Outage{span(2, 4.9, true)}, 0},
+		"no success":              {steady(0, 5, true), []Outage{span(0, 4.901, true)}, 0},
 	} {
 		o := observe(t, c.requests)
-		if !slices.Equal(o.Outages, c.outages) || len(o.Unobserved) != c.unobserved || o.Resolution != 100*time.Millisecond {
+		if !slices.EqualFunc(o.Outages, c.outages, same) || len(o.Unobserved) != c.unobserved || o.Resolution > 102*ms {
 			t.Errorf("%s: %+v; want %v and %d unobserved", name, o, c.outages, c.unobserved)
 		}
 	}
@@ -63,18 +85,18 @@ func TestTrafficResolution(t *testing.T) {
 		}
 		from, length, latency, spacing, timeout := draw("from", 20_000, 21_000), draw("length", 3000, 9000), draw("latency", 1, 200), draw("spacing", 5, 500), draw("timeout", 1000, 5000)
 		mode, clients := rapid.SampledFrom([]string{"refuse", "delay", "drop"}).Draw(t, "mode"), rapid.IntRange(0, 4).Draw(t, "closed-loop clients")
-		var all []Request
+		var all []Probe
 		for range max(1, clients) {
 			for at := time.Duration(0); at < 50*time.Second; at += spacing {
-				r := Request{Sent: at, Done: at + latency}
+				r := request(at, at+latency, false)
 				switch {
 				case at < from || at >= from+length:
 				case mode == "delay":
 					r.Done = from + length + latency
 				case mode == "drop":
-					r.Done, r.Failed = at+timeout, true
+					r = request(at, at+timeout, true)
 				default:
-					r.Done, r.Failed = at+time.Millisecond, true
+					r = request(at, at+time.Millisecond, true)
 				}
 				if all = append(all, r); clients > 0 {
 					at = r.Done
@@ -85,7 +107,7 @@ func TestTrafficResolution(t *testing.T) {
 		if len(o.Outages) != 1 || len(o.Unobserved) != 0 || o.Outages[0].Censored || (o.Outages[0].Length()-length).Abs() > o.Resolution {
 			t.Fatalf("%+v; want %v", o, length)
 		}
-		if bound := (spacing + latency) * 11 / 10; mode != "drop" && o.Resolution > bound {
+		if bound := (spacing + latency + ms) * 11 / 10; mode != "drop" && o.Resolution > bound {
 			t.Fatalf("the resolution is %v, want at most %v", o.Resolution, bound)
 		}
 	})
@@ -98,11 +120,11 @@ func TestScatteredFailures(t *testing.T) {
 	falseOutages := 0
 	for seed := range uint64(logs) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		var healthy, down []Request
+		var healthy, down []Probe
 		for at := time.Duration(0); at < 2*time.Minute; at += time.Duration(random.ExpFloat64() * float64(50*time.Millisecond)) {
-			r := Request{at, at + time.Millisecond, random.Float64() < 0.3}
+			r := request(at, at+time.Millisecond, random.Float64() < 0.3)
 			healthy = append(healthy, r)
-			r.Failed = r.Failed || at/(3*time.Second) == 10
+			r = request(r.Sent, r.Done, r.Outcome == Failed || at/(3*time.Second) == 10)
 			down = append(down, r)
 		}
 		falseOutages += len(observe(t, healthy).Outages)

@@ -14,10 +14,9 @@ import (
 const (
 	// tick is how often the monitor checks whether a new connection is due.
 	tick = 25 * time.Millisecond
-	// At most maxAttempts connection attempts to a node are in flight. Starting another cancels the
-	// oldest, so that a recovery is noticed at once. The oldest keptAttempts attempts are never
-	// canceled in this way, so that a slow login can finish.
-	maxAttempts, keptAttempts = 6, 2
+	// At most maxAttempts connection attempts to a node are in flight. Starting another cancels one, so
+	// that a recovery is noticed at once.
+	maxAttempts = 6
 	// grace is how long established connections may take to recover after a new connection succeeded.
 	grace = 30 * time.Millisecond
 	// drainAfter is how long a node must refuse connections to count as shutting down. Proxies and
@@ -28,7 +27,7 @@ const (
 // An attempt is one probe over a new connection.
 type attempt struct {
 	start, end time.Duration
-	previous   time.Duration // when the attempt before it began
+	canceled   bool
 	usual      time.Duration // the usual duration of a login when the attempt began
 	cancel     context.CancelFunc
 }
@@ -95,20 +94,46 @@ func (m *Monitor) nextAttempt(ctx context.Context, n *node) (*attempt, context.C
 	}
 	usual := min(n.logins[0], n.logins[1])
 	if len(n.attempts) == maxAttempts {
-		if now-n.attempts[keptAttempts].start < 2*usual {
+		i := leastUseful(n.attempts, now)
+		if now-n.attempts[i].start < 2*usual {
 			return nil, nil
 		}
-		n.attempts[keptAttempts].cancel()
-		n.attempts = slices.Delete(n.attempts, keptAttempts, keptAttempts+1)
+		n.attempts[i].cancel()
+		n.attempts = slices.Delete(n.attempts, i, i+1)
 	}
-	a := &attempt{start: now, previous: n.lastAttempt, usual: usual}
+	a := &attempt{start: now, usual: usual}
 	ctx, a.cancel = context.WithTimeout(ctx, m.cfg.Timeout)
 	n.attempts, n.lastAttempt = append(n.attempts, a), now
+	n.recent = append(slices.DeleteFunc(n.recent, func(old *attempt) bool { return now-old.start > 2*m.cfg.Timeout }), a)
 	if len(m.nodes) > 1 {
 		n.refusals.attempting(a)
 	}
 	m.service.attempting(a)
 	return a, ctx
+}
+
+// leastUseful returns the index of the attempt whose neighbours are closest in age, relative to that age.
+// Canceling it leaves attempts of all ages, so that a login can finish however slow it has become.
+func leastUseful(attempts []*attempt, now time.Duration) (least int) {
+	spread := func(i int) float64 { return float64(now-attempts[i-1].start) / float64(now-attempts[i+1].start) }
+	least = 1
+	for i := 2; i < len(attempts)-1; i++ {
+		if spread(i) < spread(least) {
+			least = i
+		}
+	}
+	return least
+}
+
+// lastDown returns when the node was last known to be down before an attempt succeeded: the start of the
+// previous attempt that ran to its end, or that waited longer without a response than the successful one took.
+func (n *node) lastDown(success *attempt) time.Duration {
+	for _, a := range slices.Backward(n.recent) {
+		if a.start < success.start && (a.end != 0 && !a.canceled || cmp.Or(a.end, success.end)-a.start > success.took()) {
+			return a.start
+		}
+	}
+	return 0
 }
 
 // attempted records the result of an attempt. An attempt that was canceled has none.
@@ -119,7 +144,7 @@ func (m *Monitor) attempted(n *node, a *attempt, err error, canceled bool) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	a.end = m.now()
+	a.end, a.canceled = m.now(), canceled
 	readOnly := errors.Is(err, ErrReadOnly)
 	n.attempts = slices.DeleteFunc(n.attempts, func(other *attempt) bool {
 		overtaken := other.start < a.start && (err == nil || readOnly) // the other attempt's result would be out of date

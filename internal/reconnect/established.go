@@ -19,6 +19,7 @@ type node struct {
 	current      *generation
 	retired      *generation   // the previous generation, which may still be open
 	unanswered   int           // requests that were sent since the last success
+	unsent       int           // those of them for which no connection was free
 	failingSince time.Duration // when the first unanswered request was sent
 	readOnly     bool          // writes were refused as read-only, so successful reads do not count
 	backingOff   bool          // the latest failure was [ErrBackingOff]
@@ -30,6 +31,7 @@ type node struct {
 
 	// State of the probes over new connections.
 	attempts    []*attempt // in flight, oldest first
+	recent      []*attempt // in flight or not, oldest first
 	lastAttempt time.Duration
 	lastRefused time.Duration    // when the latest attempt that failed began
 	logins      [2]time.Duration // how long the last two successful attempts took
@@ -42,10 +44,10 @@ type generation struct {
 	cancel   context.CancelFunc
 	inFlight atomic.Int64
 
-	// reconnect is the incident in which this generation replaced a failing one. The replacement helped
-	// if the generation's first result is a success that arrives by reconnect.To.
-	reconnect *results.Incident
-	helped    bool
+	// reconnect is the incident in which this generation replaced a failing one. It is recorded if a
+	// success arrives by reconnect.To. The replacement helped if that is the generation's first result.
+	reconnect      *results.Incident
+	helped, failed bool
 }
 
 func newGeneration() *generation {
@@ -139,7 +141,7 @@ func (m *Monitor) sending(n *node) *generation {
 // completed records the result of a request.
 func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency time.Duration, err error) {
 	var reason string
-	if err != nil && !errors.Is(err, ErrBusy) {
+	if err != nil {
 		reason = Reason(m.ctx, err)
 	}
 	m.mu.Lock()
@@ -147,12 +149,16 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 	if g != n.current || m.ctx.Err() != nil {
 		return
 	}
-	now, reconnect := m.now(), g.reconnect
-	g.reconnect = nil
-	if reconnect != nil && err == nil && now <= reconnect.To {
-		reconnect.To, g.helped = now, true
+	if errors.Is(err, ErrBusy) {
+		n.unsent++
+		return
+	}
+	now := m.now()
+	if reconnect := g.reconnect; reconnect != nil && err == nil && now <= reconnect.To {
+		reconnect.To, g.helped, g.reconnect = now, !g.failed, nil
 		m.incidents = append(m.incidents, *reconnect)
 	}
+	g.failed = g.failed || err != nil
 	if n.backingOff && err == nil {
 		from := max(n.failingSince, n.lastRefused, now-maxBackoff-n.logins[0])
 		m.incidents = append(m.incidents, results.Incident{Kind: results.Reconnecting, Node: n.name, From: from, To: now})
@@ -163,12 +169,9 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 	m.service.established(m, now, served)
 	switch {
 	case err != nil:
-		n.readOnly = n.readOnly || errors.Is(err, ErrReadOnly)
-		if reason != "" {
-			n.lastError = reason
-		}
+		n.readOnly, n.lastError = n.readOnly || errors.Is(err, ErrReadOnly), reason
 	case served:
-		n.unanswered, n.readOnly, n.lastError, n.backoff = 0, false, "", 0
+		n.unanswered, n.unsent, n.readOnly, n.lastError, n.backoff = 0, 0, false, "", 0
 		n.lastServed, m.latency = now, latency
 	}
 }
@@ -181,7 +184,7 @@ func (m *Monitor) swap(n *node, conn Conn) (old *generation) {
 	}
 	conn.Swap()
 	n.retired, n.current = n.current, newGeneration()
-	n.unanswered, n.readOnly, n.backingOff, n.lastError = 0, false, false, ""
+	n.unanswered, n.unsent, n.readOnly, n.backingOff, n.lastError = 0, 0, false, false, ""
 	return n.retired
 }
 
@@ -198,11 +201,12 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 		return
 	}
 	stale := results.Incident{Kind: results.EstablishedDown, Node: n.name, From: n.failingSince, Within: m.hurried() + m.cfg.Period, Error: n.lastError}
-	// The incident starts no earlier than the previous attempt, when the service was still down.
 	reconnect := &results.Incident{
 		Kind: results.Reconnecting, Node: n.name,
-		From: max(n.failingSince, a.previous, a.end-m.hurried()-tick-2*a.usual), To: now + 3*m.cfg.Period + 2*a.usual + minDifference/2,
+		From: max(n.failingSince, n.lastDown(a)), To: now + 3*m.cfg.Period + 2*max(a.usual, a.took()) + minDifference/2,
 	}
+	// If most connections are held by requests from before the last success, they did not fail: we ran out.
+	exhausted := n.unsent > 0 && 2*int64(n.unanswered-n.unsent) < n.current.inFlight.Load()
 	old := m.swap(n, conn)
 	next := n.current
 	next.reconnect = reconnect
@@ -214,9 +218,9 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 	defer cancel()
 	defer old.cancel()
 	defer context.AfterFunc(old.ctx, cancel)()
-	stale.Ongoing = !m.awaitRecovery(ctx, conn, readOnly)
+	stale.Ongoing = !exhausted && !m.awaitRecovery(ctx, conn, readOnly)
 	m.mu.Lock()
-	if stale.To = m.now(); next.helped && stale.To-reconnect.To >= minDifference {
+	if stale.To = m.now(); next.helped && !exhausted && stale.To-reconnect.To >= minDifference {
 		m.incidents = append(m.incidents, stale)
 	}
 	m.mu.Unlock()

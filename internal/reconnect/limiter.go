@@ -7,15 +7,22 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/outage"
 )
 
 // maxWait is how long a request waits for a free connection. With an unbounded queue, every request to
 // a slow service would time out while it waits.
-const maxWait = outage.QuickFailure
+const maxWait = time.Second
+
+type noWaitKey struct{}
+
+// WithoutWaiting returns a context whose requests get [ErrBusy] at once if no connection is free. A probe
+// that waited would measure our queue and not the service.
+func WithoutWaiting(ctx context.Context) context.Context {
+	return context.WithValue(ctx, noWaitKey{}, true)
+}
 
 // ErrBusy rejects a request because all connections that it may use are waiting for responses.
-var ErrBusy = fmt.Errorf("no response on any connection: %w", bench.ErrRejected)
+var ErrBusy = fmt.Errorf("all connections of nines are in use: %w", bench.ErrRejected)
 
 // A Limiter bounds the requests in flight on each connection pool, and so the open connections. The zero
 // value is ready for use.
@@ -39,18 +46,30 @@ type slots struct {
 func (l *Limiter) Acquire(ctx context.Context, pool any, kind bench.Kind, limit int) (release func(), err error) {
 	key := lane{pool, kind != bench.Read}
 	s := l.enter(key, limit)
-	wait := time.NewTimer(maxWait)
-	defer wait.Stop()
+	if err := s.take(ctx); err != nil {
+		l.leave(key)
+		return nil, err
+	}
+	return func() { <-s.taken; l.leave(key) }, nil
+}
+
+func (s *slots) take(ctx context.Context) error {
 	select {
 	case s.taken <- struct{}{}:
-		return func() { <-s.taken; l.leave(key) }, nil
-	case <-wait.C:
-		err = ErrBusy
-	case <-ctx.Done():
-		err = fmt.Errorf("%w: %w", context.Cause(ctx), bench.ErrRejected)
+		return nil
+	default:
 	}
-	l.leave(key)
-	return nil, err
+	if ctx.Value(noWaitKey{}) != nil {
+		return ErrBusy
+	}
+	select {
+	case s.taken <- struct{}{}:
+		return nil
+	case <-time.After(maxWait):
+		return ErrBusy
+	case <-ctx.Done():
+		return fmt.Errorf("%w: %w", context.Cause(ctx), bench.ErrRejected)
+	}
 }
 
 func (l *Limiter) enter(key lane, limit int) *slots {

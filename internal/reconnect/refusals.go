@@ -2,6 +2,7 @@ package reconnect
 
 import (
 	"cmp"
+	"math/bits"
 	"time"
 
 	"nines/internal/outage"
@@ -13,6 +14,8 @@ import (
 type refusals struct {
 	node string // empty for the whole service
 	streak
+	requests int    // on established connections
+	errors   uint64 // which of the last 64 of them failed
 	// slow is a candidate incident: a period without errors, ended by an attempt that itself took nearly
 	// the whole period. It counts only if a quick attempt shows that logins have not simply become slow.
 	slow            *results.Incident
@@ -28,34 +31,41 @@ type streak struct {
 	reason   string        // the first error
 	released bool          // the established connections were closed
 
-	served, servedCleanly time.Duration // how long established connections worked: in all, and with few errors
+	served, servedCleanly time.Duration // how long established connections worked: in all, and with too few errors to explain the streak
 	lastServed            time.Duration
-	requests, errors      int // on established connections
+	attempts, failures    int
+	refused               bool // more attempts failed than background errors explain
 }
 
 func (r *refusals) attempting(a *attempt) {
 	if !r.pending {
 		r.streak = streak{pending: true, from: a.start, usual: a.usual, lastServed: a.start}
 	}
+	r.attempts++
 }
 
 func (r *refusals) failed(a *attempt, reason string) {
 	if a.start >= r.from {
-		r.reason = cmp.Or(r.reason, reason)
+		r.reason, r.failures = cmp.Or(r.reason, reason), r.failures+1
+		r.refused = r.refused || float64(r.failures) > max(1, r.byChance())
 	}
+}
+
+// byChance returns how many attempts in a row may fail at the error rate of the established connections.
+func (r *refusals) byChance() float64 {
+	return outage.NoiseFloor(bits.OnesCount64(r.errors), min(r.requests, 64))
 }
 
 func (r *refusals) end() { r.streak = streak{} }
 
 // established records the result of a request on an established connection.
 func (r *refusals) established(m *Monitor, now time.Duration, ok bool) {
-	if r.requests++; !ok {
-		r.errors++
+	if r.requests, r.errors = r.requests+1, r.errors<<1; !ok {
+		r.errors |= 1
 		return
 	}
 	r.served += min(now-r.lastServed, 2*m.cfg.Period)
-	// A few errors are to be expected, because a request fails when its pool needs another connection.
-	if r.lastServed = now; r.errors <= r.requests/10 {
+	if r.lastServed = now; float64(r.attempts) > r.byChance() {
 		r.servedCleanly = r.served
 	}
 }
@@ -64,7 +74,7 @@ func (r *refusals) established(m *Monitor, now time.Duration, ok bool) {
 // fail too, several attempts in a row may fail by chance, so a longer streak is required.
 func (r *refusals) open(m *Monitor, now time.Duration) (results.Incident, bool) {
 	least := max(minDifference, 3*m.hurried())
-	if r.reason == "" { // the login may only be slow
+	if !r.refused { // the login may only be slow
 		const roundTrips = 10 // for TLS, authentication and a request
 		least = max(2*least, 3*r.usual, roundTrips*m.latency)
 	}
@@ -82,7 +92,7 @@ func (r *refusals) open(m *Monitor, now time.Duration) (results.Incident, bool) 
 func (r *refusals) succeeded(m *Monitor, a *attempt) (results.Incident, bool) {
 	incident, ok := r.open(m, a.end)
 	incident.Ongoing = false
-	certain, usual := r.reason != "", r.usual
+	certain, usual := r.refused || r.released, r.usual
 	r.end()
 	if ok && certain {
 		return incident, true
@@ -90,9 +100,16 @@ func (r *refusals) succeeded(m *Monitor, a *attempt) (results.Incident, bool) {
 	if ok {
 		r.slow, r.loginBeforeSlow = &incident, usual
 	}
-	if r.slow == nil || !(outage.Outage{From: r.slow.From, To: r.slow.To}).Confirmed(a.end, a.took(), r.loginBeforeSlow) {
+	if r.slow == nil || !r.quickAgain(a) {
 		return results.Incident{}, false
 	}
 	incident, r.slow = *r.slow, nil
 	return incident, true
+}
+
+// quickAgain reports whether a login soon after the candidate incident shows that logins have not simply
+// become slow. Logins vary, so one that takes over twice as long as before must be far shorter than the incident.
+func (r *refusals) quickAgain(a *attempt) bool {
+	length := r.slow.Length()
+	return a.end <= r.slow.To+length/2 && a.took() < length/2 && (a.took() <= 2*r.loginBeforeSlow || a.took() < length/8)
 }

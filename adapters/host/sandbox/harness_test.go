@@ -171,7 +171,7 @@ func TestOutageMatchesProbes(t *testing.T) {
 	sum, samples := pausedTrial(t, f, 3*time.Second, 6*time.Second)
 	paused, resumed := f.all.Sub(sum.Facts.Started), f.resumed.Sub(sum.Facts.Started)
 	step := probePeriod / 3
-	last, next := -step, sum.Facts.Duration // the successes around the moment of resumption
+	last, lastSent, next := -step, -step, sum.Facts.Duration // the successes around the moment of resumption
 	for _, s := range samples {
 		switch {
 		case s.Class != bench.Probe || s.Outcome != bench.OK:
@@ -180,7 +180,7 @@ func TestOutageMatchesProbes(t *testing.T) {
 		case s.Sent > paused:
 			t.Errorf("a probe succeeded from %v to %v, want none during the pause from %v to %v", s.Sent, s.Done, paused, resumed)
 		default:
-			last = max(last, s.Done)
+			last, lastSent = max(last, s.Done), max(lastSent, s.Sent)
 		}
 	}
 	// The gap threshold comes from the baseline, so only a gap that is longer than the baseline must count.
@@ -188,8 +188,10 @@ func TestOutageMatchesProbes(t *testing.T) {
 		t.Logf("the machine stalled for so long that the gap from %v to %v need not count after a baseline of %v", last, next, baseline)
 		return
 	}
-	near := func(got analysis.MS, want time.Duration) bool { return (duration(got) - want).Abs() < time.Millisecond }
-	if !slices.ContainsFunc(sum.Gaps.List, func(o analysis.Outage) bool { return near(o.Start, last+step) && near(o.Start+o.Length, next) }) {
+	if !slices.ContainsFunc(sum.Gaps.List, func(o analysis.Outage) bool {
+		return duration(o.Start) <= last+step+probePeriod && duration(o.Start+o.Length) >= next-time.Millisecond &&
+			duration(o.Lower) <= next-lastSent && duration(o.Upper) >= resumed-paused
+	}) {
 		t.Errorf("the outages are %+v, want one from %v to %v for the pause from %v to %v", sum.Gaps, last+step, next, paused, resumed)
 	}
 }

@@ -138,6 +138,8 @@ func (c *Criterion) evaluateEvery(g *group) Result {
 			return inconclusive("%s in %s, which is not valid", c.showSample(&s), s.origin)
 		case c.undecided(&s) && s.Censored:
 			return inconclusive("%s in %s: %s", c.showSample(&s), s.origin, whyCensored(&c.Left))
+		case c.straddles(&s):
+			return inconclusive("%s%s", c.describe(&s, 1), c.showBounds(&s))
 		case c.undecided(&s):
 			return c.belowFloor(&s)
 		}
@@ -165,19 +167,6 @@ func (c *Criterion) sortWorstFirst(samples []sample) {
 		return -s.Value
 	}
 	slices.SortStableFunc(samples, func(a, b sample) int { return cmp.Compare(badness(b), badness(a)) })
-}
-
-// undecided reports whether the true value could be on either side of the bound: the sample is only
-// a lower bound, or it is 0 because an outage as short as the bound would not have been detected.
-func (c *Criterion) undecided(s *sample) bool {
-	if s.Censored {
-		return c.holds(s.Value) != c.holds(math.Inf(1)) || c.Op == Equal && s.Value < c.Amount
-	}
-	return c.Dialect != Limit && s.Value == 0 && c.Amount > 0 && c.Amount < s.Floor
-}
-
-func (c *Criterion) belowFloor(s *sample) Result {
-	return inconclusive("outages shorter than %s are not detected: raise the bound or the probe rate, or lower a watch's --least", c.show(s.Floor))
 }
 
 func (c *Criterion) show(x float64) string {
@@ -223,6 +212,9 @@ func (c *Criterion) evaluateMedian(g *group) Result {
 	middle.Censored = stats.Median(high) > median
 	if c.holds(median) != c.holds(stats.Median(high)) {
 		return inconclusive("%s (median of %s): %s", c.showSample(&middle), of, whyCensored(&c.Left))
+	}
+	if c.widenMedian(&middle, usable); !middle.Censored && c.straddles(&middle) {
+		return inconclusive("%s (median of %s)%s", c.showSample(&middle), of, c.showBounds(&middle))
 	}
 	if len(usable) == 1 && c.Dialect == Threshold {
 		return Result{Status: statusOf(c.holds(median)), Detail: fmt.Sprintf("%s (%s)", c.showSample(&middle), of)}

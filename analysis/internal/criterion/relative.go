@@ -85,6 +85,9 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	}
 	xLow, xHigh := bounds(x)
 	yLow, yHigh := bounds(y)
+	if c.Dialect == Threshold {
+		xHigh, yHigh = withUncounted(x), withUncounted(y)
+	}
 	estimate, interval := c.difference(xLow, yLow)
 	text := fmt.Sprintf("%s against %s: %s", c.show(stats.Median(xLow)), c.show(stats.Median(yLow)), c.showDifference(estimate))
 	of := fmt.Sprintf("%d and %d %ss", len(x), len(y), y[0].noun())

@@ -1,7 +1,6 @@
 package criterion
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -142,7 +141,8 @@ func (c *Criterion) endsWithinBound(m *metric.Metric, trial *analysis.Summary, s
 		return false
 	}
 	whole := m.Trial(trial)
-	return !whole.Censored && c.holds(min(whole.Value, seen+unattributed(m, trial).Value))
+	longest := unattributed(m, trial)
+	return !whole.Censored && c.holds(min(whole.Value+whole.Above, seen+longest.Value+longest.Above))
 }
 
 // trustOf judges a sample by the validity of its metric. The older dialects judge the whole trial.
@@ -199,28 +199,22 @@ func unattributed(m *metric.Metric, trial *analysis.Summary) metric.Sample {
 	if !ok { // the metric has no list of outages, so use the remainder of the trial's total
 		for i := range trial.Episodes {
 			if e := &trial.Episodes[i]; e.NA == "" && e.Error == "" && e.Evidence != "" {
-				whole.Value -= m.Episode(&metric.Episode{Episode: e, Trial: trial}).Value
+				x := m.Episode(&metric.Episode{Episode: e, Trial: trial})
+				whole.Value, whole.Below, whole.Above = whole.Value-x.Value, max(0, whole.Below-x.Below), max(0, whole.Above-x.Above)
 			}
 		}
 		whole.Value = max(0, whole.Value)
 		return whole
 	}
-	list := slices.Concat(trial.Gaps.List, outagesOf(trial, kind))
-	if len(list) == 0 || math.IsNaN(whole.Value) {
+	ofKind := metric.OutagesOfKind(trial, kind)
+	if len(trial.Gaps.List)+len(trial.Gaps.Uncounted)+len(ofKind.List)+len(ofKind.Uncounted) == 0 || math.IsNaN(whole.Value) {
 		return metric.None()
 	}
-	longest := slices.MaxFunc(list, func(a, b analysis.Outage) int { return cmp.Compare(a.Length, b.Length) })
-	whole.Value = float64(longest.Length)
-	return whole
-}
-
-func outagesOf(trial *analysis.Summary, kind bench.Kind) []analysis.Outage {
-	for i := range trial.ByKind {
-		if k := &trial.ByKind[i]; k.Kind == kind.String() {
-			return k.Gaps.List
-		}
+	whole.Value = 0
+	for _, o := range slices.Concat(trial.Gaps.List, ofKind.List) {
+		whole.Value = max(whole.Value, float64(o.Length))
 	}
-	return nil
+	return whole.AsLongestOf(&trial.Gaps, ofKind)
 }
 
 // usable returns the samples that have a value and can be relied on.

@@ -3,12 +3,14 @@ package criterion
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/bench"
 	"nines/internal/outage"
 )
 
@@ -47,12 +49,17 @@ func ParseWatch(text string, outages Outages) (Criterion, error) {
 		x := metric.Of(map[metric.ID]float64{
 			metric.Outages: float64(count), metric.LongestOutage: milliseconds(longest), metric.TotalDowntime: milliseconds(total),
 		}[id])
-		if id != metric.Outages {
-			x.Floor = float64(s.Gaps.Threshold)
-			for i := range s.ByKind {
-				if g := &s.ByKind[i].Gaps; g.Measured {
-					x.Floor = max(x.Floor, float64(g.Threshold))
-				}
+		for _, o := range []*analysis.Outages{&s.Gaps, metric.OutagesOfKind(s, bench.Read), metric.OutagesOfKind(s, bench.Write)} {
+			switch {
+			case !o.Measured:
+			case id == metric.Outages: // it counts the reported outages, and a slowdown is none
+				x = x.AtLeast(metric.Of(count).AsCountOf(&analysis.Outages{Uncounted: metric.Unobserved(o)}))
+			case id == metric.LongestOutage:
+				x.Floor = max(x.Floor, float64(o.Threshold), float64(o.NoiseFloor))
+				x = x.AtLeast(metric.Of(o.Max).AsLongestOf(o))
+			default:
+				x.Floor = max(x.Floor, float64(o.Threshold), float64(o.NoiseFloor))
+				x = x.AtLeast(metric.Of(x.Value).AsTotalOf(o, 0, math.Inf(1)))
 			}
 		}
 		return x
@@ -78,7 +85,7 @@ func (c *Criterion) checkResolution(trials []PlannedTrial) error {
 		if oneKind && !trials[i].ReadOnly {
 			cadence = schedule.Kind()
 		}
-		if shortest := milliseconds(outage.NewFixed(cadence, f.MinOutage).Shortest()); c.Amount < shortest {
+		if shortest := milliseconds(outage.FixedRule(cadence, f.MinOutage).Shortest()); c.Amount < shortest {
 			return fmt.Errorf("this watch does not detect outages shorter than %s: raise the bound or --rate, or lower --least", c.show(shortest))
 		}
 	}

@@ -90,8 +90,13 @@ func derived() []Metric {
 			Trial:      connectDowntime},
 		{ID: PartialOutage, Unit: Milliseconds, Better: results.Less, Label: "partial outage",
 			Definition: "time outside full, write and read outages in which at least 10% of the requests failed or missed the deadline; 0 if it totals less than 0.5 s" + untilNext,
-			Trial:      func(s *summary) Sample { return partialOutage(s, 0, math.Inf(1)).length() },
-			Episode:    func(e *Episode) Sample { return partialOutage(e.Trial, float64(e.Start), float64(e.Until)).length() }},
+			Trial: func(s *summary) Sample {
+				return partialOutage(s, 0, math.Inf(1)).length().WithUnobserved(s, 0, math.Inf(1))
+			},
+			Episode: func(e *Episode) Sample {
+				from, to := float64(e.Start), float64(e.Until)
+				return partialOutage(e.Trial, from, to).length().WithUnobserved(e.Trial, from, to)
+			}},
 		{ID: PartialOutageShare, Unit: Ratio, Better: results.Less, Label: "requests affected", Aggregate: Pooled, Missing: NotApplicable,
 			Definition: "fraction of the requests that failed or missed the deadline during a partial outage",
 			Trial:      func(s *summary) Sample { return partialOutage(s, 0, math.Inf(1)).share() },
@@ -181,39 +186,33 @@ func connectDowntime(s *analysis.Summary) Sample {
 		if i.Kind == results.NewConnectionsDown && i.Node == "" {
 			x.Value, x.Censored = x.Value+1000*i.Length().Seconds(), x.Censored || i.Ongoing
 			x.Resolution = max(x.Resolution, 1000*i.Within.Seconds())
+			x.Below, x.Above = x.Below+1000*i.Within.Seconds(), x.Above+1000*i.Within.Seconds()
 		}
 	}
-	return x
+	return x.WithUnobserved(s, 0, math.Inf(1))
 }
 
 // kindDowntime declares the downtime of reads or of writes. Probes alternate between the two, so
 // all probes together detect shorter outages than one kind does. A full outage stops both kinds,
 // and is therefore a lower bound.
 func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stretches) Metric {
-	ofTrial := func(s *analysis.Summary) Sample {
-		for i := range s.ByKind {
-			if k := &s.ByKind[i]; k.Kind == kind.String() {
-				return OutageTime(&k.Gaps)
-			}
-		}
-		return None()
-	}
 	atLeast := func(x Sample, full Sample) Sample {
-		if full.Value > x.Value {
-			x.Value = full.Value
-		}
+		x = x.AtLeast(full)
 		x.Censored = x.Censored || full.Censored
 		return x
 	}
 	return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: kind.String() + " downtime",
 		Definition: "total time in which no " + kind.String() + " succeeded on any node" + untilNext,
-		Trial:      func(s *analysis.Summary) Sample { return atLeast(ofTrial(s), OutageTime(&s.Gaps)) },
+		Trial: func(s *analysis.Summary) Sample {
+			return atLeast(OutageTime(OutagesOfKind(s, kind)), OutageTime(&s.Gaps))
+		},
 		Episode: func(e *Episode) Sample {
-			x, out := ofTrial(e.Trial), ofEpisode(e)
+			gaps, from, to := OutagesOfKind(e.Trial, kind), float64(e.Start), float64(e.Until)
+			x, out := OutageTime(gaps), ofEpisode(e)
 			if math.IsNaN(x.Value) {
 				return x
 			}
 			x.Value, x.Censored = float64(out.Total), out.Censored
-			return atLeast(x, Sample{Value: float64(e.Out.Total), Censored: e.Out.Censored})
+			return atLeast(x.AsTotalOf(gaps, from, to), Sample{Value: float64(e.Out.Total), Censored: e.Out.Censored}.AsTotalOf(&e.Trial.Gaps, from, to))
 		}}
 }

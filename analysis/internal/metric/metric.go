@@ -50,6 +50,9 @@ type Sample struct {
 	Resolution float64 // the largest measurement error, in the metric's unit; 0 if negligible
 	Floor      float64 // smaller values are measured as 0
 	Weak       bool    // a percentile that rests on few independent operations
+
+	Below, Above float64 // how far the true value may be below and above Value
+	Doubt        string  // the [analysis.Outage].Reason of the longest uncounted gap in Above, if there is one
 }
 
 // Of is a sample that has only a value.

@@ -3,9 +3,11 @@ package metric
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/bench"
 	"nines/results"
 )
 
@@ -74,7 +76,14 @@ func columns() (all []Metric) {
 			row := analysis.Row(s)
 			x := Sample{Value: row.Value(f.Name), Weak: slices.Contains(row.Weak, f.Name)}
 			if o := outagesBehind(m.ID, s); o != nil && o.Measured {
-				x.Censored, x.Resolution, x.Floor = unfinished(o), float64(o.Resolution), float64(o.Threshold)
+				x.Censored, x.Resolution, x.Floor = unfinished(o), float64(o.Resolution), floorOf(o)
+				if strings.HasSuffix(f.Name, "_max_ms") {
+					return x.AsLongestOf(o)
+				}
+				return x.AsTotalOf(o, 0, math.Inf(1))
+			}
+			if m.ID == Outages {
+				return x.AsCountOf(&s.Gaps)
 			}
 			return x
 		}
@@ -106,11 +115,11 @@ func OutageTime(o *analysis.Outages) Sample {
 	if !o.Measured {
 		return None()
 	}
-	x := Sample{Value: float64(o.Total), Censored: unfinished(o), Resolution: float64(o.Resolution), Floor: float64(o.Threshold)}
+	x := Sample{Value: float64(o.Total), Censored: unfinished(o), Resolution: float64(o.Resolution), Floor: floorOf(o)}
 	if o.Shorter > 0 {
 		x.Floor = 0 // outages below the detection threshold may add up to more than that threshold
 	}
-	return x
+	return x.AsTotalOf(o, 0, math.Inf(1))
 }
 
 // measures are the metrics of episodes.json.
@@ -129,11 +138,29 @@ func measures() (all []Metric) {
 			b := e.Of(x.Observed)
 			s := Sample{Value: b.Value, Censored: b.Censored}
 			s.Resolution, s.Floor = precision(m.ID, x)
+			if o := outagesOfEpisode(m.ID, x.Trial); o != nil {
+				return s.AsTotalOf(o, float64(x.Start), float64(x.Until))
+			}
 			return s
 		}
 		all = append(all, m)
 	}
 	return all
+}
+
+// outagesOfEpisode returns the outages from which an episode metric is derived, or nil.
+func outagesOfEpisode(id ID, s *analysis.Summary) *analysis.Outages {
+	switch id {
+	case Downtime, OutageBeforeHealing, OutageAfterHealing, FaultyNodeDowntime, OtherNodesDowntime, AllNodesAvailable:
+		return &s.Gaps
+	case SLOOutage:
+		return &s.SLO
+	case ApplicationDowntime:
+		return s.Application
+	case FirstWrite:
+		return OutagesOfKind(s, bench.Write)
+	}
+	return nil
 }
 
 // precision returns the resolution and the floor of an episode metric.
@@ -143,13 +170,13 @@ func precision(id ID, e *Episode) (resolution, floor float64) {
 	case id == NewLeader || id == LeaderLossDetected:
 		return float64(e.Observed.Asked), 0
 	case id == ApplicationDowntime && e.Trial.Application != nil:
-		return float64(e.Trial.Application.Resolution), float64(e.Trial.Application.Threshold)
+		return float64(e.Trial.Application.Resolution), floorOf(e.Trial.Application)
 	case math.IsNaN(period):
 		return 0, 0
 	}
 	switch id {
 	case Downtime:
-		return period, float64(e.Trial.Gaps.Threshold)
+		return period, floorOf(&e.Trial.Gaps)
 	case FirstWrite:
 		return 2 * period, 0 // every second probe is a write
 	case SLOOutage, FaultyNodeDowntime, OtherNodesDowntime, OutageBeforeHealing, OutageAfterHealing, NodesDownBefore, NodesDownAfter, AllNodesAvailable:

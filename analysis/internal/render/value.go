@@ -245,14 +245,8 @@ func legend(cells []section.Cell) (notes []string) {
 	has := func(is func(section.Cell, view.Value) bool) bool {
 		return slices.ContainsFunc(cells, func(c section.Cell) bool { return c.Value != nil && c.Value.Present() && is(c, *c.Value) })
 	}
-	resolution := 0.0
-	for _, c := range cells {
-		if c.Value != nil && c.Value.Present() {
-			resolution = max(resolution, c.Value.Resolution)
-		}
-	}
-	if resolution > 0 {
-		notes = append(notes, fmt.Sprintf("Outage times are accurate to within %s.", humanize.Trim(Value(view.Exact(metric.Milliseconds, math.Ceil(resolution))))))
+	if note := accuracy(cells); note != "" {
+		notes = append(notes, note)
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Censored }) {
 		notes = append(notes, "≥ A lower bound: the measurement ended before the true value was reached.")
@@ -287,4 +281,28 @@ func message(m section.Message) string {
 		return oneLine(m.Text)
 	}
 	return oneLine(m.Label + ": " + m.Text)
+}
+
+// accuracy says how exact the outage times in the cells are, or returns "" if there are none.
+func accuracy(cells []section.Cell) string {
+	var resolution, excess float64
+	for _, c := range cells {
+		if c.Value == nil || !c.Value.Present() {
+			continue
+		}
+		resolution = max(resolution, c.Value.Resolution)
+		for _, s := range c.Value.Samples {
+			if s.Resolution > 0 && s.Below > max(4*s.Resolution, s.Value/10) {
+				excess = max(excess, s.Below)
+			}
+		}
+	}
+	show := func(ms float64) string { return humanize.Trim(Value(view.Exact(metric.Milliseconds, math.Ceil(ms)))) }
+	switch {
+	case excess > 0:
+		return fmt.Sprintf("Outage times have a resolution of %s, but some may be up to %s too long.", show(resolution), show(excess))
+	case resolution > 0:
+		return fmt.Sprintf("Outage times are accurate to within %s.", show(resolution))
+	}
+	return ""
 }

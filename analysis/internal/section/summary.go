@@ -48,7 +48,7 @@ func (r *Report) Summary() Summary {
 		s.Tables = append(s.Tables, t)
 	}
 	s.Tables = append(r.firstViolations(), s.Tables...)
-	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), existingService(r.Run), uncounted(r.Run), notes)
+	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
 	for _, w := range r.Manifest.Warnings() {
 		s.Warnings = append(s.Warnings, Message{view.Warning, "Warning", sentence(w)})
 	}

@@ -23,7 +23,9 @@ func series(kind string, gaps *analysis.Outages) outage.Series {
 	s := outage.Series{Kind: kind, Measured: gaps.Measured, Resolution: duration(gaps.Resolution)}
 	for _, g := range gaps.List {
 		from := duration(g.Start)
-		s.Outages = append(s.Outages, outage.Outage{From: from, To: from + duration(g.Length), Censored: g.Censored})
+		s.Outages = append(s.Outages, outage.Gap{
+			Outage: outage.Outage{From: from, To: from + duration(g.Length), Censored: g.Censored}, Lower: duration(g.Lower), Upper: duration(g.Upper),
+		})
 	}
 	return s
 }

@@ -1,6 +1,7 @@
 package prober
 
 import (
+	"slices"
 	"time"
 
 	"nines/internal/outage"
@@ -16,30 +17,32 @@ func (t *tracker) announce() (begun []Outage) {
 	// a stall or a suspension of the prober.
 	now := min(t.now(), t.lastDue+t.cluster.Step, t.lastHeartbeat+heartbeatInterval)
 	_, allDown := t.cluster.Open(now)
+	allDown = allDown || t.cluster.awaitsReport() || len(t.full) > 0 && now < t.full[len(t.full)-1].To+t.delay
 	for _, s := range t.streams() {
+		if s.awaitsReport() {
+			continue
+		}
 		gap, ok := t.openOutage(s, now)
-		if !ok || s.announced || !s.refused() && gap.Length() < minSilence || t.byChance(s, gap) {
+		if !ok || s.sinceLast.cause == "" && gap.Length() < minSilence {
 			continue
 		}
-		if s != t.cluster && (allDown || t.cluster.lastSuccess < gap.From+s.Period || now < t.cluster.lastGapEnd+t.delay) {
+		if s != t.cluster && (allDown || t.cluster.last.Done < gap.From+s.Period) {
 			continue
 		}
-		s.announced = true
-		p := t.describe(s, gap)
-		begun = append(begun, p.report(gap))
+		s.sinceLast.announced = true
+		begun = append(begun, s.report(gap, t.describe(s, now)))
 	}
 	return begun
 }
 
-// openOutage returns the observed part of a stream's open gap, unless slow responses explain it.
-func (t *tracker) openOutage(s *stream, now time.Duration) (outage.Outage, bool) {
-	open, ok := s.Open(now)
-	if !ok || !s.refused() && open.Length() < 2*s.latency {
-		return outage.Outage{}, false
-	}
-	parts, _ := s.Classify(open, &t.blind)
-	if n := len(parts); n > 0 && parts[n-1].To == now {
-		return parts[n-1], true
-	}
-	return outage.Outage{}, false
+// awaitsReport reports whether an outage of the stream was announced, and its end was not.
+func (s *stream) awaitsReport() bool {
+	return s.sinceLast.announced || slices.ContainsFunc(s.described, func(d description) bool { return d.announced })
+}
+
+// openOutage returns the outage that a stream is in, unless no probe has failed in it and the responses
+// were slow before.
+func (t *tracker) openOutage(s *stream, now time.Duration) (outage.Gap, bool) {
+	gap, ok := s.Open(now)
+	return gap, ok && (s.sinceLast.cause != "" || gap.Length() >= 2*(s.last.Done-s.last.Sent))
 }

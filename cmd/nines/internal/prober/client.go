@@ -2,18 +2,22 @@ package prober
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"nines/bench"
+	"nines/internal/outage"
 	"nines/internal/reconnect"
 )
 
 // A dialer opens sessions that pass each result to the tracker at once. The engine delivers
 // samples too late for that, and in no particular order.
 type dialer struct {
-	prober *Prober
-	node   int
+	prober  *Prober
+	cluster bench.Dialer
+	node    int
+	sending func() // if not nil, it is called before each probe
 }
 
 // Dial implements [bench.Dialer]. The connection is opened with the first probe, so that the
@@ -24,31 +28,41 @@ func (d *dialer) Dial(_ context.Context, node string, id uint64) (bench.Client, 
 
 type client struct {
 	*dialer
-	name      string
-	id        uint64
-	conn      bench.Client // nil until the first probe
-	completed time.Duration
+	name       string
+	id         uint64
+	conn       bench.Client // nil until the first probe
+	sent, done time.Duration
 }
 
 // Do implements [bench.Client].
 func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+	if c.sending != nil {
+		c.sending()
+	}
+	if !c.prober.SharesConnections {
+		ctx = reconnect.WithoutWaiting(ctx)
+	}
 	t := c.prober.tracker
 	p := t.sent(c.node, op.Kind)
 	r, err := c.do(ctx, op)
-	if err != nil {
-		c.completed = t.failed(p, reconnect.Reason(ctx, err))
-	} else {
-		c.completed = t.succeeded(p)
+	switch c.sent = p.Sent; {
+	case err == nil:
+		c.done = t.done(p, outage.Succeeded, "")
+	case errors.Is(err, reconnect.ErrBusy):
+		t.done(p, outage.Unsent, "")
+		c.sent, c.done = bench.Never, bench.Never
+	default:
+		c.done = t.done(p, outage.Failed, reconnect.Reason(ctx, err))
 	}
 	return r, err
 }
 
-// LastCompletionTime makes the engine record the timestamp that the tracker used.
-func (c *client) LastCompletionTime() time.Duration { return c.completed }
+// LastRequestTimes makes the engine record the timestamps that the tracker used.
+func (c *client) LastRequestTimes() (sent, done time.Duration) { return c.sent, c.done }
 
 func (c *client) do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	if c.conn == nil {
-		conn, err := c.prober.monitor.Dial(ctx, c.name, c.id)
+		conn, err := c.cluster.Dial(ctx, c.name, c.id)
 		if err != nil {
 			return bench.Reply{}, fmt.Errorf("%w: %w", err, bench.ErrRejected) // the request was never sent, so it definitely had no effect
 		}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
 	"nines/internal/reconnect"
 )
@@ -109,8 +108,8 @@ func (g *gateway) run(t *testing.T) *recording {
 		}
 	}
 	r := g.scenario.run(t)
-	if sum := r.analyze(g.scenario); !slices.Equal(measured(Outages(&sum.Facts, analyzed.Outages(&sum))), measured(r.Outages)) {
-		t.Errorf("live %q, analysis %q", measured(r.Outages), measured(Outages(&sum.Facts, analyzed.Outages(&sum))))
+	if sum := r.analyze(g.scenario); !slices.Equal(measured(r.analyzed(&sum)), measured(r.Outages)) {
+		t.Errorf("live %q, analysis %q", measured(r.Outages), measured(r.analyzed(&sum)))
 	}
 	if g.open != 0 || g.mostOpen > 8 {
 		t.Errorf("%d new connections were open at once, and %d at the end; want at most 8 and 0", g.mostOpen, g.open)
@@ -151,7 +150,7 @@ func TestConnections(t *testing.T) {
 			"reads and writes stopped responding", "reads and writes were down for 5.00 s ± 10 ms",
 		}},
 		"slow": {&gateway{scenario: &scenario{slow: between(10000, 20000), latency: 1500 * ms}}, []string{
-			"reads and writes stopped responding", "reads and writes responded after 1.50 s, and stayed slow",
+			"reads and writes stopped responding", "reads and writes responded after 1.50 s and stayed slow",
 		}},
 		"a third fails": {&gateway{scenario: &scenario{flaky: between(10000, 20000)}}, []string{"the service became degraded", "the service was degraded for "}},
 	} {
@@ -172,7 +171,7 @@ func TestConnectionErrorBound(t *testing.T) {
 		fault := outage.Outage{From: from, To: from + time.Second + time.Duration(random.Int64N(int64(3*time.Second)))}
 		g := &gateway{refusal: fmt.Errorf("too many clients: %w", bench.ErrRejected)}
 		*[]*outage.Outage{&g.silent, &g.demoted, &g.refusing}[i%3] = fault
-		if r := g.run(t); len(r.Outages) != 1 || (r.Outages[0].Length()-fault.Length()).Abs() > r.Outages[0].Resolution {
+		if r := g.run(t); len(r.Outages) != 1 || (r.Outages[0].Length()-fault.Length()).Abs() > r.Outages[0].ErrorBound() {
 			t.Errorf("fault %d of %v: reported as\n%s", i%3, fault.Length(), r.text())
 		}
 	}

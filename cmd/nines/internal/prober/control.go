@@ -69,19 +69,14 @@ func (c *controlState) during(o outage.Outage) (outage.Outage, bool) {
 	return outage.Outage{}, false
 }
 
-// excludeByControl marks the outages in a gap of the cluster as unobserved if the control was
-// down too, and returns them. Only the cluster's gaps qualify: while any probe succeeds, this
-// machine has a network. The unobserved period starts at the last success, so it overlaps no
-// outage that was already reported.
-func (t *tracker) excludeByControl(gap pendingGap) (excluded []Outage) {
-	parts, _ := t.cluster.Classify(gap.Outage, &t.blind)
-	for _, part := range parts {
-		if down, ok := t.control.during(part); ok {
-			o := gap.report(part)
-			o.Excluded = "the control was unreachable too"
-			t.unobserved(results.Away{From: max(0, part.From-t.cluster.Step), To: max(part.To, down.To), Why: o.Excluded})
-			excluded = append(excluded, o)
-		}
+// excludeByControl marks an outage of the cluster as unobserved if the control was down too, and reports
+// whether it did. Only the cluster's outages qualify: while any probe succeeds, this machine has a network.
+// The unobserved period starts at the last success, so it overlaps no outage that was already reported.
+func (t *tracker) excludeByControl(o *Outage) bool {
+	down, ok := t.control.during(o.Outage)
+	if ok {
+		o.Excluded = "the control was unreachable too"
+		t.unobserved(results.Away{From: max(0, o.From-t.cluster.Step), To: max(o.To, down.To), Why: o.Excluded})
 	}
-	return excluded
+	return ok
 }

@@ -2,10 +2,10 @@ package prober
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
+	"nines/bench"
 	"nines/internal/outage"
 	"nines/results"
 )
@@ -16,7 +16,6 @@ const (
 	minDegradedProbes = 3
 	minDegradedLength = time.Second
 	degradedPause     = 3 * time.Second // a degraded period ends after this time, or ten probe periods, without a bad probe
-	maxChanceRate     = 0.75            // above this error rate, every gap is an outage
 )
 
 // A degradation finds the degraded periods in the probes, which it processes in the order they were
@@ -34,14 +33,15 @@ func (t *tracker) takeDegraded(final bool) (changed []Notice) {
 	d, now := &t.degradation, t.now()
 	for ; len(d.queue) > 0; d.queue = d.queue[1:] {
 		p := d.queue[0]
-		if !final && (p.done == 0 || now < p.done+t.longestUndetected()+t.delay) {
+		down, known := t.inOutage(p, now)
+		if !final && !known {
 			break
 		}
-		if d.period != nil && p.sent-d.period.To > max(degradedPause, 10*t.cluster.Period) {
+		if d.period != nil && p.Sent-d.period.To > max(degradedPause, 10*t.cluster.Period) {
 			changed = append(changed, d.end(false)...)
 		}
-		if p.done != 0 && !t.inGap(p, now) {
-			changed = append(changed, d.add(p, p.done-p.sent > t.deadline, t.cluster.Period)...)
+		if p.Done != bench.Never && p.Outcome != outage.Unsent && !down {
+			changed = append(changed, d.add(p, p.Done-p.Sent > t.deadline, t.cluster.Period)...)
 		}
 	}
 	if final && d.period != nil {
@@ -50,39 +50,27 @@ func (t *tracker) takeDegraded(final bool) (changed []Notice) {
 	return changed
 }
 
-// longestUndetected is how long a gap may last before it is known to be an outage.
-func (t *tracker) longestUndetected() (longest time.Duration) {
-	for _, s := range t.streams() {
-		longest = max(longest, s.Shortest()+2*s.Step)
+// inOutage reports whether a probe was in flight during an outage of the service or its node, if that is
+// known yet. It forgets the outages that ended before the probe was sent.
+func (t *tracker) inOutage(p *probe, now time.Duration) (down, known bool) {
+	if p.Done == bench.Never {
+		return false, false
 	}
-	return longest
-}
-
-// inGap reports whether a probe was in flight during a gap of the service or its node. It forgets the gaps that
-// ended before the probe was sent.
-func (t *tracker) inGap(p *probe, now time.Duration) (found bool) {
-	streams := t.serviceStreams()
-	if p.node < len(t.nodes) {
-		streams = append(streams, t.nodes[p.node])
+	known = now >= p.Done+t.delay
+	for _, s := range t.streamsOf(p) {
+		s.outages = slices.DeleteFunc(s.outages, func(o outage.Outage) bool { return o.To < p.Sent })
+		if len(s.outages) > 0 && s.outages[0].From-s.Step <= p.Done {
+			return true, true
+		}
+		if gap, ok := s.Unjudged(); ok && gap.From <= p.Done {
+			known = false
+		} else if s.last.Sent < p.Sent { // nothing has succeeded since, which is an outage if it lasts
+			if known = false; s.sinceLast.announced && s.sinceLast.cause != "" || t.ended.Load() {
+				return true, true
+			}
+		}
 	}
-	for _, s := range streams {
-		s.gaps = slices.DeleteFunc(s.gaps, func(gap outage.Outage) bool { return gap.To < p.sent })
-		open, isOpen := s.Open(now)
-		found = found || isOpen && open.From-s.Step <= p.done || len(s.gaps) > 0 && s.gaps[0].From-s.Step <= p.done
-	}
-	return found
-}
-
-// byChance reports whether a gap is plausibly a random run of failures, given the error rate of the
-// current degraded period. The caller holds the lock.
-func (t *tracker) byChance(s *stream, gap outage.Outage) bool {
-	const minProbes, unlikely = 10, 1e-6
-	period := t.degradation.period
-	if period == nil || period.Probes < minProbes || gap.From-period.To > minDegradedLength || outage.Overlap(t.full, gap) > 0 {
-		return false
-	}
-	errorRate := float64(period.Failed) / float64(period.Probes+t.degradation.good)
-	return errorRate <= maxChanceRate && math.Pow(errorRate, float64(gap.Length()/s.Step)) > unlikely
+	return false, known
 }
 
 // add counts a probe toward the degraded period. It returns a notice when the period becomes long enough
@@ -93,10 +81,10 @@ func (d *degradation) add(p *probe, late bool, resolution time.Duration) []Notic
 		return nil
 	}
 	if d.period == nil {
-		d.period, d.good = &results.Incident{Kind: results.Degraded, From: p.sent, Within: resolution, Ongoing: true}, 0
+		d.period, d.good = &results.Incident{Kind: results.Degraded, From: p.Sent, Within: resolution, Ongoing: true}, 0
 	}
 	i := d.period
-	i.To, i.Probes, i.Error, d.good = p.sent, i.Probes+d.good+1, cmp.Or(i.Error, p.reason), 0
+	i.To, i.Probes, i.Error, d.good = p.Sent, i.Probes+d.good+1, cmp.Or(i.Error, p.reason), 0
 	if p.reason != "" {
 		i.Failed++
 	} else {

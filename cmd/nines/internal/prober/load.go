@@ -23,7 +23,7 @@ func (p *Prober) load() bench.Config {
 		probes := &probeSource{source: source{p.tracker, p.Source(i)}, node: i, period: period, due: offset - period, stride: 1}
 		probes.maxLatency = maxLatency(p.Cluster, p.Rate)
 		cfg.Open = append(cfg.Open, bench.Open{
-			Class: class, Arrivals: probes.advance, Source: probes, Picker: bench.Pinned(i), Dialer: &dialer{p, i},
+			Class: class, Arrivals: probes.advance, Source: probes, Picker: bench.Pinned(i), Dialer: &dialer{prober: p, cluster: p.monitor, node: i},
 			MaxInFlight: bench.MaxInFlight(1/period.Seconds(), p.Timeout),
 		})
 	}
@@ -69,8 +69,8 @@ type probeSource struct {
 	period time.Duration
 	due    time.Duration // due time of the next probe
 
-	// While responses take longer than maxLatency, only every stride-th probe is sent. The others would
-	// wait for a connection, and fail because of that.
+	// While responses take longer than maxLatency, only every stride-th probe is sent. Otherwise the
+	// connections would run out, and the probes would go in bursts.
 	maxLatency time.Duration
 	stride     time.Duration
 }
@@ -95,9 +95,6 @@ func (s *probeSource) wantedStride() time.Duration { return 1 + s.tracker.latenc
 
 // Next implements [bench.Source]. The engine calls it when the probe is due.
 func (s *probeSource) Next(op *bench.Op) bool {
-	s.tracker.noteLag(s.due)
-	if s.stride > 2 && s.wantedStride() == 1 {
-		s.tracker.noteStall(outage.Outage{From: s.due - s.stride*s.period, To: s.due}) // the service is fast again, so the skipped probes are a stall of the prober
-	}
-	return s.source.Next(op) && s.tracker.sending(s.node, op.Kind, s.due)
+	defer s.tracker.noteLag(s.due)
+	return s.source.Next(op)
 }

@@ -3,16 +3,14 @@ package prober
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"nines/internal/outage"
 	"nines/results"
 )
 
 // merge combines outages that overlap, so that one failover is one outage even if reads, writes and new
-// connections fail at different times. It widens the error bound of an outage that ended because one of
-// the incidents was a reconnect. The result is sorted.
-func merge(parts []Outage, incidents []results.Incident) (merged []Outage) {
+// connections fail at different times. The result is sorted.
+func merge(parts []Outage) (merged []Outage) {
 	parts = slices.SortedFunc(slices.Values(parts), func(a, b Outage) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.What, b.What))
 	})
@@ -23,9 +21,7 @@ func merge(parts []Outage, incidents []results.Incident) (merged []Outage) {
 				last = parts[n]
 			}
 		}
-		o := combine(parts[:n], last)
-		o.Resolution += reconnectTime(o, incidents)
-		merged, parts = append(merged, o), parts[n:]
+		merged, parts = append(merged, combine(parts[:n], last)), parts[n:]
 	}
 	return merged
 }
@@ -39,13 +35,14 @@ func combine(parts []Outage, last Outage) Outage {
 	o := slices.MaxFunc(parts, func(a, b Outage) int { return cmp.Compare(a.Length(), b.Length()) })
 	longest := o.Length()
 	o.From, o.To, o.Censored, o.Ongoing = parts[0].From, last.To, last.Censored, last.Ongoing
+	o.Lower, o.Upper = o.Length()-max(parts[0].Length()-parts[0].Lower, last.Length()-last.Lower), o.Length()+max(parts[0].Upper-parts[0].Length(), last.Upper-last.Length())
 	o.Resolution, o.Parts, o.Leader = max(parts[0].Resolution, last.Resolution), slices.Clone(parts), ""
 	mostlyBoth := slices.ContainsFunc(parts, func(p Outage) bool { return p.What == ReadsAndWrites && p.Length() > o.Length()*3/4 })
 	if (mostlyBoth || o.Length()-longest > o.Resolution) && (o.What == reads || o.What == writes) {
 		o.What = ReadsAndWrites
 	}
 	for _, p := range parts {
-		o.Cause = cmp.Or(o.Cause, p.Cause)
+		o.Cause, o.Lower = cmp.Or(o.Cause, p.Cause), max(o.Lower, p.Lower)
 		if p.Leader != "" {
 			o.Leader, o.LeaderAfter = p.Leader, p.From+p.LeaderAfter-o.From
 		}
@@ -53,20 +50,10 @@ func combine(parts []Outage, last Outage) Outage {
 	return o
 }
 
-// reconnectTime returns how much of the end of an outage nines may have spent reconnecting.
-func reconnectTime(o Outage, incidents []results.Incident) (longest time.Duration) {
-	const firstRequests = time.Second // how long after a first success the new connection may still be warming up
-	for _, i := range incidents {
-		if i.Kind == results.Reconnecting && max(o.From, o.To-firstRequests) < i.To && i.To <= o.To+o.Resolution {
-			longest = max(longest, o.To-max(i.From, o.From))
-		}
-	}
-	return longest
-}
-
 // connectionOutage converts an incident to an outage, if new connections to every node failed.
 func connectionOutage(i results.Incident) (Outage, bool) {
+	gap := outage.Gap{Outage: outage.Outage{From: i.From, To: i.To, Censored: i.Ongoing}, Lower: max(0, i.Length()-i.Within), Upper: i.Length() + i.Within}
 	return Outage{
-		Outage: outage.Outage{From: i.From, To: i.To, Censored: i.Ongoing}, Resolution: i.Within, What: newConnections, Ongoing: i.Ongoing, Cause: i.Error,
+		Gap: gap, Resolution: i.Within, What: newConnections, Ongoing: i.Ongoing, Cause: i.Error,
 	}, i.Kind == results.NewConnectionsDown && i.Node == ""
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/outage"
 	"nines/results"
 )
 
@@ -16,7 +17,7 @@ func TestObserver(t *testing.T) {
 		const period, warmup, length = 20 * ms, 2 * time.Second, 20 * time.Second
 		s := &scenario{
 			nodes: 1, base: time.Now().Add(warmup), flaky: between(10000, 15000),
-			failures: []failure{{Outage: between(-1500, -500)}, {Outage: between(3000, 5000)}},
+			failures: []failure{{Outage: between(-1500, -500)}, {Outage: between(3000, 5000)}}, stalls: []outage.Outage{between(7000, 7600)},
 		}
 		var lines []string
 		o := Observe(t.Context(), Config{
@@ -47,6 +48,9 @@ func TestObserver(t *testing.T) {
 			if !strings.HasPrefix(lines[i], want[i]) {
 				t.Errorf("line %d is %q, want %q", i, lines[i], want[i])
 			}
+		}
+		if len(facts.Stalls) != 1 || facts.Stalls[0].From != 7000*ms || facts.Stalls[0].To != 7600*ms {
+			t.Errorf("stalls %+v, want one from 7 s to 7.6 s", facts.Stalls)
 		}
 		if len(facts.Incidents) != 1 || facts.Incidents[0].Kind != results.Degraded || facts.Errors["status 502"] != facts.Incidents[0].Failed {
 			t.Errorf("incidents %+v, errors %v", facts.Incidents, facts.Errors)

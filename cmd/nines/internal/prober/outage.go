@@ -24,12 +24,11 @@ const (
 // An Outage is an outage as a watch reports it: of the whole service, of reads or writes alone,
 // or of one node.
 type Outage struct {
-	outage.Outage
-	Resolution time.Duration // the error bound of its length
+	outage.Gap
+	Resolution time.Duration // of its probes
 	What       string        // reads, writes, reads and writes, new connections, or the name of the service or node
 	Ongoing    bool          // it had not ended when it was reported
 	Excluded   string        // why it does not count; empty if it counts
-	Slow       bool          // excluded because responses were slow but did not fail
 	Parts      []Outage      // the overlapping outages that it consists of, if there are several
 
 	Node   string        // set if it is the outage of one node
@@ -44,8 +43,13 @@ type Outage struct {
 // String describes the outage, such as "writes were down for 1.29 s ± 60 ms (n2, then all); new
 // leader n3 after 1.21 s".
 func (o *Outage) String() string {
-	if o.Slow {
-		return fmt.Sprintf("%s responded after %s, and stayed slow; that is not an outage", o.What, humanize.Took(o.Length()))
+	switch length := humanize.Took(o.Length()); o.Verdict {
+	case outage.Slowdown:
+		return fmt.Sprintf("%s responded after %s and stayed slow; that is not counted as an outage, but may have been one of up to %s", o.What, length, humanize.Took(o.Upper))
+	case outage.Unobserved:
+		return fmt.Sprintf("%s could not be observed for %s, because nines was late, offline, reconnecting or out of connections", o.What, length)
+	case outage.Chance, outage.Noise, outage.Short:
+		return fmt.Sprintf("%s responded after %s, which the errors or jitter around that time can explain; that is not counted as an outage", o.What, length)
 	}
 	var b strings.Builder
 	was, is := "was", "is"
@@ -57,8 +61,10 @@ func (o *Outage) String() string {
 		fmt.Fprintf(&b, "%s %s still down after %s", o.What, is, length)
 	case o.Censored:
 		fmt.Fprintf(&b, "%s %s down for at least %s", o.What, was, length)
+	case o.ErrorBound() > max(2*o.Resolution, o.Length()/10):
+		fmt.Fprintf(&b, "%s %s down for %s (between %s and %s)", o.What, was, length, humanize.Took(o.Lower), humanize.Took(o.Upper))
 	default:
-		fmt.Fprintf(&b, "%s %s down for %s ± %s", o.What, was, length, humanize.Took(max(o.Resolution, time.Millisecond)))
+		fmt.Fprintf(&b, "%s %s down for %s ± %s", o.What, was, length, humanize.Took(max(o.ErrorBound(), time.Millisecond)))
 	}
 	switch {
 	case len(o.Parts) > 0 && !o.uniform():
@@ -125,14 +131,14 @@ func Outages(facts *results.Facts, found []outage.Series) []Outage {
 			parts = append(parts, o)
 		}
 	}
-	return merge(parts, facts.Incidents)
+	return merge(parts)
 }
 
 // probeOutages returns the full outages, and the read or write outages that outlast them.
 func probeOutages(facts *results.Facts, full outage.Series, byKind []outage.Series) []Outage {
 	convert := func(what string, s outage.Series) (list []Outage) {
 		for _, o := range s.Outages {
-			list = append(list, Outage{Outage: o, Resolution: s.Resolution, What: what, Ongoing: o.Censored && o.To == facts.Duration})
+			list = append(list, Outage{Gap: o, Resolution: s.Resolution, What: what, Ongoing: o.Censored && o.To == facts.Duration})
 		}
 		return list
 	}
@@ -140,9 +146,13 @@ func probeOutages(facts *results.Facts, full outage.Series, byKind []outage.Seri
 		return convert(strings.Join(facts.Nodes, " and "), full)
 	}
 	all := convert(ReadsAndWrites, full)
+	var periods []outage.Outage
+	for _, o := range full.Outages {
+		periods = append(periods, o.Outage)
+	}
 	for _, s := range byKind {
 		for _, o := range convert(s.Kind+"s", s) {
-			if o.Exceeds(full.Outages, o.Resolution) {
+			if o.Exceeds(periods, o.Resolution) {
 				all = append(all, o)
 			}
 		}

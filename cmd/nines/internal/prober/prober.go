@@ -1,7 +1,7 @@
 // Package prober probes an existing service at a constant rate, records every probe as a sample,
 // and reports each outage when it begins and when it ends.
 //
-// The live reports come from the same detectors and timestamps as the later analysis of the
+// The live reports come from the same meters and timestamps as the later analysis of the
 // samples, so both give the same outages. [Result.Record] stores what the analysis needs for that.
 package prober
 
@@ -36,6 +36,8 @@ type Config struct {
 	Latency   time.Duration               // how long a probe took before the run, if known
 	MinOutage time.Duration               // shorter gaps are not outages; must be positive
 	Load      []bench.Open                // optional load in addition to the probes
+	// SharesConnections means that other load uses the cluster's connections, so probes wait for one.
+	SharesConnections bool
 
 	Recorder bench.Recorder
 	Sessions *atomic.Uint64 // as in [bench.Config]
@@ -91,6 +93,7 @@ type incidentSource interface {
 
 // New returns a prober that is ready to run.
 func New(c Config) *Prober {
+	c.SharesConnections = c.SharesConnections || len(c.Load) > 0
 	return &Prober{Config: c, tracker: newTracker(&c)}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
 	"nines/results"
 )
@@ -138,25 +139,29 @@ func (r *recording) text() string {
 	return strings.Join(all, "\n")
 }
 
+// config returns the defaults of a watch that is recorded in r.
+func (r *recording) config(c bench.Cluster, base time.Time, source func(int) bench.Source) Config {
+	return Config{
+		Cluster: c, Base: base, Rate: 100, Source: source, Timeout: 10 * time.Second, MinOutage: 100 * ms, Recorder: r,
+		OnOutage:     func(o Outage) { r.lines, r.all = append(r.lines, o), append(r.all, o.String()) },
+		OnBegin:      func(o Outage) { r.all = append(r.all, o.Beginning()) },
+		OnNotice:     func(n Notice) { r.all = append(r.all, n.String()) },
+		OnSuspension: func(results.Away) { r.suspensions++ },
+	}
+}
+
 // run probes the scenario in virtual time. The leader changes from n2 to n3 at 6.21 s.
 func (s *scenario) run(t *testing.T) *recording {
 	t.Helper()
 	r := new(recording)
 	synctest.Test(t, func(t *testing.T) {
 		s.base = time.Now()
-		c := Config{
-			Cluster: s, Base: s.base, Rate: 100, Writes: !s.readOnly, Source: func(i int) bench.Source { return &probes{s, i} },
-			Timeout: 10 * time.Second, MinOutage: 100 * ms, Recorder: r,
-			OnOutage:     func(o Outage) { r.lines, r.all = append(r.lines, o), append(r.all, o.String()) },
-			OnBegin:      func(o Outage) { r.all = append(r.all, o.Beginning()) },
-			OnNotice:     func(n Notice) { r.all = append(r.all, n.String()) },
-			OnSuspension: func(results.Away) { r.suspensions++ },
-			Control: func(context.Context) error {
-				if slices.ContainsFunc(s.controlDown, func(o outage.Outage) bool { return contains(o, time.Since(s.base)) }) {
-					return errors.New("no network")
-				}
-				return nil
-			},
+		c := r.config(s, s.base, func(i int) bench.Source { return &probes{s, i} })
+		c.Writes, c.Control = !s.readOnly, func(context.Context) error {
+			if slices.ContainsFunc(s.controlDown, func(o outage.Outage) bool { return contains(o, time.Since(s.base)) }) {
+				return errors.New("no network")
+			}
+			return nil
 		}
 		if s.adjust != nil {
 			s.adjust(&c)
@@ -190,19 +195,19 @@ func TestLines(t *testing.T) {
 		{"the leader crashes and returns later", scenario{nodes: 3, failures: []failure{
 			{Outage: between(5000, 12000), nodes: "n2"}, {Outage: between(5000, 6290), nodes: "n1 n3", hangs: true},
 		}}, "reads and writes were down for 1.29 s ± 30 ms: refused; new leader n3 after 1.21 s\n" +
-			"n2 was down for 6.99 s ± 30 ms (all nodes for 1.27 s of that): refused"},
+			"n2 was down for 6.99 s ± 31 ms (all nodes for 1.27 s of that): refused"},
 		{"one node, then all", scenario{nodes: 3, failures: []failure{
 			{Outage: between(4000, 8000), nodes: "n2"}, {Outage: between(5000, 6290), nodes: "n1 n3", hangs: true},
 		}}, "reads and writes were down for 1.30 s ± 30 ms (n2, then all): refused; new leader n3 after 1.22 s\n" +
-			"n2 was down for 4.02 s ± 30 ms (all nodes for 1.30 s of that): refused"},
+			"n2 was down for 4.02 s ± 31 ms (all nodes for 1.30 s of that): refused"},
 		{"a follower", scenario{nodes: 3, failures: []failure{{Outage: between(5000, 7000), nodes: "n1"}}},
-			"n1 was down for 2.01 s ± 30 ms (other nodes were up): refused"},
+			"n1 was down for 2.01 s ± 31 ms (other nodes were up): refused"},
 		{"writes alone", scenario{nodes: 3, failures: []failure{{Outage: between(2000, 4000), kind: bench.Write, hangs: true}}},
 			"writes were down for 1.97 s ± 60 ms"},
 		{"reads recover first", scenario{nodes: 3, failures: []failure{{Outage: between(1000, 2000)}, {Outage: between(1000, 4000), kind: bench.Write}}},
 			"writes were down for 3.01 s ± 60 ms (reads for 1.00 s): refused"},
 		{"a read-only service", scenario{nodes: 1, readOnly: true, failures: []failure{{Outage: between(2000, 4000)}, {Outage: between(5000, 5070)}}},
-			"n1 was down for 2.00 s ± 10 ms: refused"},
+			"n1 was down for 2.00 s ± 11 ms: refused"},
 		{"ongoing at the end", scenario{nodes: 3, failures: []failure{{Outage: between(15000, 99000), hangs: true}}},
 			"reads and writes are still down after 5.00 s"},
 		{"a node is down at the end", scenario{nodes: 3, failures: []failure{{Outage: between(15000, 99000), nodes: "n1"}}},
@@ -215,9 +220,10 @@ func TestLines(t *testing.T) {
 			"reads and writes were down for 2.00 s ± 30 ms: refused"},
 		{"the machine sleeps during an outage", scenario{nodes: 1, readOnly: true, sleeps: []time.Duration{3050 * ms}, failures: []failure{{Outage: between(2000, 4000)}}},
 			"n1 was down for at least 999 ms: refused\nn1 was down for 951 ms ± 10 ms: refused"},
-		{"the prober stalls", scenario{nodes: 3, stalls: []outage.Outage{between(1000, 1600), between(3000, 5000)}}, ""},
+		{"the prober stalls", scenario{nodes: 3, stalls: []outage.Outage{between(1000, 1600), between(3000, 5000)}},
+			"reads and writes could not be observed for 2.00 s, because nines was late, offline, reconnecting or out of connections"},
 		{"the prober stalls during an outage", scenario{nodes: 1, readOnly: true, stalls: []outage.Outage{between(2500, 3000)}, failures: []failure{{Outage: between(2000, 4000)}}},
-			"n1 was down for 2.00 s ± 10 ms: refused"},
+			"n1 was down for 2.00 s (between 1.49 s and 2.01 s): refused"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.length = 20 * time.Second
@@ -263,7 +269,10 @@ func TestLowRate(t *testing.T) {
 }
 
 func TestTotalCountsOverlapsOnce(t *testing.T) {
-	all := []Outage{{Outage: between(2000, 3000)}, {Outage: between(5000, 6000)}, {Outage: between(1000, 10000)}, {Outage: between(12000, 13000)}}
+	var all []Outage
+	for _, o := range []outage.Outage{between(2000, 3000), between(5000, 6000), between(1000, 10000), between(12000, 13000)} {
+		all = append(all, Outage{Gap: outage.Gap{Outage: o}})
+	}
 	if total, longest := Total(all), Longest(all); total != 10*time.Second || longest != 9*time.Second {
 		t.Errorf("total %v and longest %v, want 10 s and 9 s", total, longest)
 	}
@@ -289,4 +298,17 @@ func (r *recording) analyze(s *scenario, marks ...bench.Interval) analysis.Summa
 	facts := results.Facts{Nodes: s.Nodes(), Deadline: 100 * ms, Guarantees: results.Guarantees{Reads: "none", Durability: "none"}}
 	r.Result.Record(&facts)
 	return analysis.Analyze(analysis.Input{Facts: facts, Samples: r.samples, Faults: marks}, analysis.Options{})
+}
+
+// analyzed returns the outages that the report of a watch has.
+func (*recording) analyzed(sum *analysis.Summary) []Outage {
+	return Outages(&sum.Facts, analyzed.Outages(sum))
+}
+
+// measured returns what both the live output and the analysis know about each outage.
+func measured(all []Outage) (list []string) {
+	for _, o := range all {
+		list = append(list, fmt.Sprintf("%s %v ± %v ongoing=%v", o.What, o.Outage, o.ErrorBound(), o.Ongoing))
+	}
+	return list
 }

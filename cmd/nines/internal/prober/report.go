@@ -22,18 +22,23 @@ type report struct {
 func (t *tracker) take(final bool) (r report) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	now := t.now()
-	settled := min(now-t.delay, t.lastDue, t.lastHeartbeat)
-	for len(t.pending) > 0 {
-		gap := t.pending[0]
-		if !final && (gap.To > settled || gap.undecided && now <= gap.Decided()) {
-			break
+	settled := min(t.now()-t.delay, t.lastDue, t.lastHeartbeat)
+	for _, s := range t.streams() {
+		for _, gap := range s.Take(settled) {
+			if o, ok := t.classify(s, gap); ok && o.Node == "" && o.Excluded == "" {
+				t.held = append(t.held, o)
+			} else if ok {
+				r.ended = append(r.ended, o)
+			}
 		}
-		t.pending = t.pending[1:]
-		r.ended = append(r.ended, t.classify(gap)...)
+		unjudged, ok := s.Unjudged()
+		s.described = slices.DeleteFunc(s.described, func(d description) bool { return !ok || d.end <= unjudged.From })
+		if ok && s == t.cluster { // the other streams' outages are compared with the cluster's
+			settled = min(settled, unjudged.To-1)
+		}
 	}
 	if final || t.heldAreComplete() {
-		merged := merge(t.held, t.incidents)
+		merged := merge(t.held)
 		t.held, t.reported, r.ended = nil, append(t.reported, merged...), append(merged, r.ended...)
 	}
 	for _, n := range t.takeDegraded(final) {
@@ -46,36 +51,39 @@ func (t *tracker) take(final bool) (r report) {
 	return r
 }
 
-// classify splits a gap into outages. It holds back those of the service, so that overlapping ones can
-// be merged, and returns the rest for immediate reporting.
-func (t *tracker) classify(gap pendingGap) (others []Outage) {
-	var counted []outage.Outage
-	if !gap.slow && !gap.announced && gap.Length() >= gap.stream.Shortest() && t.byChance(gap.stream, gap.Outage) {
-		t.blind.AddStall(gap.Outage) // recorded as a stall, so that the analysis does not count the gap either
-	}
-	if !gap.slow {
-		if gap.stream == t.cluster {
-			others = t.excludeByControl(gap)
-		}
-		counted, _ = gap.stream.Classify(gap.Outage, &t.blind)
-	}
-	for _, part := range counted {
-		switch o, ok := t.count(gap, part); {
-		case ok && o.Node == "":
-			t.held = append(t.held, o)
-		case ok:
-			others = append(others, o)
+// classify returns the report of a gap. It returns false if the gap adds nothing to the cluster's, or is
+// no outage and of no interest.
+func (t *tracker) classify(s *stream, gap outage.Gap) (Outage, bool) {
+	var d description
+	for _, step := range s.described {
+		if step.end > gap.From {
+			d.cause, d.announced = cmp.Or(d.cause, step.cause), d.announced || step.announced
+			if d.end == 0 {
+				d.first = step.first
+			}
+			if d.end = step.end; d.end >= gap.To {
+				break
+			}
 		}
 	}
-	if !gap.slow && len(counted)+len(others) == 0 { // not an outage, so its failed probes may count toward a degraded period
-		gap.stream.gaps = slices.DeleteFunc(gap.stream.gaps, func(o outage.Outage) bool { return o == gap.Outage })
+	o := s.report(gap, d)
+	o.Ongoing = gap.Censored && gap.To == t.length
+	switch {
+	case gap.Verdict == outage.Down && s == t.cluster && t.excludeByControl(&o):
+		return o, true
+	case gap.Verdict == outage.Down:
+		s.outages = append(s.outages, gap.Outage)
+		return o, t.count(s, &o)
+	case gap.Verdict == outage.Unobserved && len(s.outages) > 0 && s.outages[len(s.outages)-1].To > gap.From:
+		return o, false // its observed parts were reported
+	case gap.Verdict == outage.Unobserved && s == t.cluster && gap.Length() > minSuspension:
+		return o, d.announced || !t.blind.Hides(gap.Outage) // a suspension has its own line
+	case gap.Verdict == outage.Slowdown && s.node == "": // a slow service has many, so report only the first
+		first := t.lastPause == 0 || gap.From > t.lastPause+degradedPause
+		t.lastPause = max(t.lastPause, gap.To)
+		return o, first || d.announced
 	}
-	if gap.announced && len(counted)+len(others) == 0 { // the gap's start was announced, so report its end too
-		o := gap.report(gap.Outage)
-		o.Slow, o.Excluded = gap.slow, "nines was reconnecting, late or offline"
-		others = append(others, o)
-	}
-	return others
+	return o, d.announced
 }
 
 // heldAreComplete reports whether the outages held back for merging are final: no pending or ongoing
@@ -85,8 +93,11 @@ func (t *tracker) heldAreComplete() bool {
 	for i := range t.held {
 		end = max(end, t.held[i].To)
 	}
-	return !slices.ContainsFunc(t.serviceStreams(), func(s *stream) bool { return s.lastSuccess < end }) &&
-		!slices.ContainsFunc(t.pending, func(gap pendingGap) bool { return gap.stream.node == "" && gap.From < end }) &&
+	incomplete := func(s *stream) bool {
+		gap, ok := s.Unjudged()
+		return s.last.Done < end || ok && gap.From < end
+	}
+	return !slices.ContainsFunc(t.serviceStreams(), incomplete) &&
 		!slices.ContainsFunc(t.refusing, func(i results.Incident) bool { return i.Node == "" && i.From < end })
 }
 
@@ -113,32 +124,33 @@ func (t *tracker) connections(ended, ongoing []results.Incident) {
 	t.refusing = ongoing
 }
 
-// count records an outage. It returns false if the outage adds nothing to the cluster's outages.
-func (t *tracker) count(gap pendingGap, part outage.Outage) (Outage, bool) {
-	s, o := gap.stream, gap.report(part)
+// count records an outage, and adds what other streams know about it. It returns false if the outage adds
+// nothing to the cluster's outages.
+func (t *tracker) count(s *stream, o *Outage) bool {
 	if s.node != "" { // after a failover, clients reconnect to the nodes at slightly different times
-		o.Shared = outage.Overlap(t.full, part)
-		return o, part.Exceeds(t.full, t.delay)
+		o.Shared = outage.Overlap(t.full, o.Outage)
+		return o.Exceeds(t.full, t.delay)
 	}
 	if s == t.cluster {
-		t.full = append(t.full, part)
-	} else if !part.Exceeds(t.full, s.Period) {
-		return o, false
+		t.full, t.lastPause = append(t.full, o.Outage), max(t.lastPause, o.To)
+	} else if !o.Exceeds(t.full, s.Period) {
+		return false
 	}
 	for _, c := range t.leaders {
 		if c.at > o.From && c.at < o.To+t.delay {
 			o.Leader, o.LeaderAfter = c.leader, c.at-o.From
 		}
 	}
-	return o, true
+	return true
 }
 
-// report returns the Outage for one part of the gap.
-func (gap *pendingGap) report(part outage.Outage) Outage {
-	return Outage{
-		Outage: part, Resolution: gap.stream.Period, What: gap.stream.what, Node: gap.stream.node,
-		Ongoing: gap.Censored && part.To == gap.To, First: gap.first, Cause: gap.cause,
+// report returns the Outage for a gap of the stream.
+func (s *stream) report(gap outage.Gap, d description) Outage {
+	o := Outage{Gap: gap, Resolution: s.Period, What: s.what, Node: s.node, Ongoing: gap.Censored, First: d.first, Cause: d.cause}
+	if gap.Verdict != outage.Down {
+		o.Excluded = gap.Verdict.String()
 	}
+	return o
 }
 
 // ongoing returns the outages that are in progress, except those of single nodes.
@@ -146,19 +158,16 @@ func (t *tracker) ongoing() (outages []Outage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now, full := t.now(), slices.Clip(t.full)
-	for _, gap := range t.pending {
-		if gap.stream == t.cluster && !gap.slow {
-			full = append(full, gap.Outage)
-		}
+	if gap, ok := t.cluster.Unjudged(); ok {
+		full = append(full, gap)
 	}
 	for _, s := range t.serviceStreams() {
 		open, ok := t.openOutage(s, now)
 		if ok && (s == t.cluster || open.Exceeds(full, s.Period)) {
-			gap := t.describe(s, open)
-			outages = append(outages, gap.report(open))
+			outages = append(outages, s.report(open, t.describe(s, now)))
 		}
 		if ok && s == t.cluster {
-			full = append(full, open)
+			full = append(full, open.Outage)
 		}
 	}
 	for _, i := range t.refusing {
@@ -180,7 +189,7 @@ func (t *tracker) result() Result {
 	}
 	slices.SortStableFunc(r.away, func(a, b results.Away) int { return cmp.Compare(a.From, b.From) })
 	for _, s := range t.blind.Stalls {
-		r.stalls = append(r.stalls, results.Away{From: s.From, To: s.To, Why: "probes were late, nines was reconnecting, or probes failed by chance in a degraded period"})
+		r.stalls = append(r.stalls, results.Away{From: s.From, To: s.To, Why: "probes were late, or nines was reconnecting"})
 	}
 	return r
 }

@@ -72,6 +72,18 @@ func (t *tracker) noteLag(due time.Duration) {
 	}
 }
 
+// noteUnscheduledLag is like noteLag for a probe whose due time is not known. It was due at most one step
+// after the previous one.
+func (t *tracker) noteUnscheduledLag() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := t.now()
+	if due := t.lastDue + t.cluster.Step; now-due > t.cluster.Threshold/3 {
+		t.blind.AddStall(outage.Outage{From: due, To: now})
+	}
+	t.lastDue = max(0, now)
+}
+
 // noteStall records a period in which the prober could have sent more probes.
 func (t *tracker) noteStall(period outage.Outage) {
 	t.mu.Lock()

@@ -13,8 +13,8 @@ import (
 	"nines/results"
 )
 
-// A tracker feeds the probes to one detector for the cluster, one per kind of operation and one
-// per node. It reads the clock while it holds its lock, so the detectors get successes in order.
+// A tracker feeds the probes to one meter for the cluster, one per kind of operation and one
+// per node. It reads the clock while it holds its lock, so the meters get the probes in order.
 type tracker struct {
 	base     time.Time
 	delay    time.Duration // from the end of a gap to its report, so that a new leader can be known
@@ -29,10 +29,10 @@ type tracker struct {
 	latest  []probe                // by node, the successful probe that was sent last
 	errors  map[string]int         // number of failed probes by error, as in [results.Facts]
 
-	pending  []pendingGap    // gaps that have ended and were not reported yet, by end time
-	full     []outage.Outage // the reported outages of the cluster
-	held     []Outage        // outages that may still turn out to be parts of a longer one
-	reported []Outage        // the reported outages that count, for [Result]
+	full      []outage.Outage // the reported outages of the cluster
+	lastPause time.Duration   // the end of the latest slowdown or outage of the cluster
+	held      []Outage        // outages that may still turn out to be parts of a longer one
+	reported  []Outage        // the reported outages that count, for [Result]
 
 	incidents   []results.Incident // the incidents to record in [results.Facts]
 	refusing    []results.Incident // the periods in progress in which only new connections fail
@@ -53,41 +53,29 @@ type tracker struct {
 
 // A stream is the probes of the cluster, of one kind of operation, or of one node.
 type stream struct {
-	*outage.Detector
-	what, node  string // the values of What and Node in this stream's [Outage]
-	lastSuccess time.Duration
-	latency     time.Duration   // latency of the last successful probe
-	gaps        []outage.Outage // recent gaps that were long enough to be outages
-	lastGapEnd  time.Duration
-
-	// These fields are reset by each successful probe.
-	cause        string        // the first error
-	firstRefusal time.Duration // when a probe first failed without a long wait, or 0
-	announced    bool
+	*outage.Meter
+	what, node string // the values of What and Node in this stream's [Outage]
+	last       probe  // the latest success that counts
+	sinceLast  description
+	described  []description   // of the gaps that the meter has not returned yet
+	outages    []outage.Outage // the recent outages
 }
 
-// refused reports whether a probe has failed quickly since the last success, as opposed to timing out.
-func (s *stream) refused() bool { return s.firstRefusal != 0 }
+// A description is what the tracker knows about the time between two successes, beyond its length.
+type description struct {
+	end       time.Duration
+	cause     string   // the first error
+	first     []string // the nodes that were already down when it started
+	announced bool
+}
 
 // A probe is one request.
 type probe struct {
-	node       int
-	kind       bench.Kind
-	sent, done time.Duration // done is 0 while it is in flight
-	reason     string        // why it failed
-}
-
-// A pendingGap is a gap together with what was known when it ended.
-type pendingGap struct {
-	outage.Outage
-	stream    *stream
-	first     []string
-	cause     string
-	announced bool
-	// slow means that the gap was caused by slow responses, not by an outage. undecided means that a
-	// quick success could still disprove that: see [outage.Outage.Confirmed].
-	slow, undecided bool
-	latencyBefore   time.Duration // of the last success before the gap, or 0
+	outage.Probe
+	node   int
+	kind   bench.Kind
+	ids    [3]int // in the meters of [tracker.streamsOf]
+	reason string // why it failed
 }
 
 type leaderChange struct {
@@ -98,12 +86,14 @@ type leaderChange struct {
 func newTracker(c *Config) *tracker {
 	names := c.Cluster.Nodes()
 	schedule := outage.Schedule{Period: c.period(), Nodes: len(names)}
-	newStream := func(cadence outage.Cadence, what, node string) *stream {
-		return &stream{Detector: outage.NewFixed(cadence, c.MinOutage), what: what, node: node, latency: c.Latency}
-	}
 	t := &tracker{
 		base: c.Base, delay: max(6*schedule.Period, 250*time.Millisecond), deadline: cmp.Or(c.Deadline, c.Timeout),
 		latest: make([]probe, len(names)), errors: make(map[string]int),
+	}
+	newStream := func(cadence outage.Cadence, what, node string) *stream {
+		s := &stream{Meter: outage.NewMeter(outage.FixedRule(cadence, c.MinOutage), &t.blind), what: what, node: node}
+		s.last.Sent = -c.Latency
+		return s
 	}
 	t.cluster = newStream(schedule.Cluster(), strings.Join(names, " and "), "")
 	if c.Writes {
@@ -144,101 +134,77 @@ func (t *tracker) serviceStreams() []*stream {
 	return []*stream{t.cluster, t.kinds[bench.Read], t.kinds[bench.Write]}
 }
 
-// sending records that a probe is about to be sent. It returns false if the run has ended.
-func (t *tracker) sending(node int, kind bench.Kind, due time.Duration) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, s := range t.streamsOf(&probe{node: node, kind: kind}) {
-		s.Start(due)
-	}
-	return !t.ended.Load()
-}
-
 // sent records that a session has taken a probe.
 func (t *tracker) sent(node int, kind bench.Kind) *probe {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	p := &probe{node: node, kind: kind, sent: t.now()}
-	t.degradation.queue = append(t.degradation.queue, p)
+	p := &probe{Probe: outage.Probe{Sent: t.now(), Done: bench.Never}, node: node, kind: kind}
+	for i, s := range t.streamsOf(p) {
+		p.ids[i] = s.Sent(p.Sent)
+	}
+	if p.Sent >= 0 {
+		t.degradation.queue = append(t.degradation.queue, p)
+	}
 	return p
 }
 
 // maxErrors is how many different errors are counted separately.
 const maxErrors = 20
 
-// failed records that a probe has just failed, and returns the time.
-func (t *tracker) failed(p *probe, reason string) time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now := t.now()
-	if t.ended.Load() {
-		return max(now, t.length+1)
-	}
-	p.done, p.reason = now, reason
-	quick := now-p.sent < outage.QuickFailure
-	for _, s := range t.streamsOf(p) {
-		if s.cause == "" && (quick || p.sent >= s.lastSuccess) { // ignore a late timeout that belongs to an earlier outage
-			s.cause = reason
-		}
-		if quick && !s.refused() && now > s.lastSuccess {
-			s.firstRefusal = now
-		}
-	}
-	if t.errors[reason] == 0 && len(t.errors) >= maxErrors {
-		reason = "other errors"
-	}
-	t.errors[reason]++
-	return now
-}
-
-// succeeded records that a probe has just succeeded, and returns the time.
-func (t *tracker) succeeded(p *probe) time.Duration {
+// done records the outcome of a probe that has just completed, and returns the time.
+func (t *tracker) done(p *probe, outcome outage.Outcome, reason string) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
 	if t.ended.Load() {
 		return max(now, t.length+1) // the timestamp must be after the end of the run, even on a coarse clock
 	}
-	if p.done = now; p.sent >= t.latest[p.node].sent {
+	p.Done, p.Outcome, p.reason = now, outcome, reason
+	for i, s := range t.streamsOf(p) {
+		if s.Done(p.ids[i], p.Probe) {
+			t.endStep(s, now)
+			s.last = *p
+		} else if p.Sent >= s.last.Sent { // a late timeout belongs to an earlier outage
+			s.sinceLast.cause = cmp.Or(s.sinceLast.cause, reason)
+		}
+	}
+	if outcome == outage.Succeeded && p.Sent >= t.latest[p.node].Sent {
 		t.latest[p.node] = *p
 	}
-	latency := now - p.sent
-	for _, s := range t.streamsOf(p) {
-		if gap, ok := s.Success(now); ok {
-			t.addGap(s, gap)
+	if outcome == outage.Failed && p.Sent >= 0 {
+		if t.errors[reason] == 0 && len(t.errors) >= maxErrors {
+			reason = "other errors"
 		}
-		for i := range t.pending {
-			if gap := &t.pending[i]; gap.stream == s && gap.undecided && gap.Confirmed(now, latency, gap.latencyBefore) {
-				gap.slow, gap.undecided = false, false
-			}
-		}
-		if now > s.lastSuccess || latency < s.latency {
-			s.latency = latency
-		}
-		s.lastSuccess, s.cause, s.firstRefusal, s.announced = now, "", 0, false
+		t.errors[reason]++
 	}
 	return now
 }
 
-// addGap records a gap that has just ended.
-func (t *tracker) addGap(s *stream, gap outage.Outage) {
-	p := t.describe(s, gap)
-	p.slow = !gap.Censored && (!s.refused() || s.firstRefusal == gap.To)
-	if s.lastSuccess > 0 {
-		p.latencyBefore = s.latency
+// endStep keeps the description of the time since a stream's last success, if that may be a gap.
+func (t *tracker) endStep(s *stream, now time.Duration) {
+	if now-s.last.Sent > s.Threshold {
+		s.described = append(s.described, t.describe(s, now))
 	}
-	p.undecided = p.slow && !gap.Within(p.latencyBefore)
-	t.pending = append(t.pending, p)
-	if gap.Length() >= s.Shortest() {
-		s.gaps, s.lastGapEnd = append(s.gaps, gap), gap.To
+	s.sinceLast = description{}
+}
+
+// describe returns the description of the time from a stream's last success until now.
+func (t *tracker) describe(s *stream, now time.Duration) description {
+	d := s.sinceLast
+	d.end = now
+	for _, n := range t.nodes {
+		if s.node == "" && s.last.Done-n.last.Done > n.Shortest()+n.Step {
+			d.first = append(d.first, n.node)
+		}
 	}
+	return d
 }
 
 // latency returns how long a node's latest successful probe took.
 func (t *tracker) latency(node int) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.latest[node].done - t.latest[node].sent
+	return t.latest[node].Done - t.latest[node].Sent
 }
 
 // end ends the measured period. Later calls have no effect.
@@ -262,24 +228,9 @@ func (t *tracker) endAt(length time.Duration) {
 	}
 	t.length = length
 	for _, s := range t.streams() {
-		if gap, ok := s.End(t.length); ok {
-			t.addGap(s, gap)
-		}
+		s.End(length)
+		t.endStep(s, length)
 	}
-}
-
-// describe adds to a gap its first error, and the nodes that were already down when it started.
-func (t *tracker) describe(s *stream, gap outage.Outage) pendingGap {
-	p := pendingGap{Outage: gap, stream: s, cause: s.cause, announced: s.announced}
-	if s.node != "" {
-		return p
-	}
-	for _, n := range t.nodes {
-		if s.lastSuccess-n.lastSuccess > n.Shortest()+n.Step {
-			p.first = append(p.first, n.node)
-		}
-	}
-	return p
 }
 
 // event records a change of leader.
@@ -301,5 +252,5 @@ func (t *tracker) suspicious() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
-	return slices.ContainsFunc(t.serviceStreams(), func(s *stream) bool { return now-s.lastSuccess > s.Step+s.Threshold/3 })
+	return slices.ContainsFunc(t.serviceStreams(), func(s *stream) bool { return now-s.last.Done > s.Step+s.Threshold/3 })
 }

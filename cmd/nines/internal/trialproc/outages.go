@@ -17,7 +17,7 @@ func reportOutages(ctx context.Context, f *results.Facts, readOnly bool, print f
 	return func(c bench.Cluster, base time.Time) trial.ProbeObserver {
 		printAt := func(at time.Duration, text string) { print(prober.Line(base.Add(at), text)) }
 		return prober.Observe(ctx, prober.Config{
-			Cluster: c, Base: base, Rate: float64(len(c.Nodes())) / f.Probe.Seconds(), Writes: !readOnly,
+			Cluster: c, Base: base, Rate: float64(len(c.Nodes())) / f.Probe.Seconds(), Writes: !readOnly, SharesConnections: !f.Probing,
 			Timeout: cmp.Or(f.Abandon, bench.DefaultAbandon), Deadline: f.Deadline, MinOutage: prober.DefaultMinOutage,
 			OnBegin:      func(o prober.Outage) { printAt(o.From, o.Beginning()) },
 			OnOutage:     func(o prober.Outage) { printAt(o.From, o.String()) },

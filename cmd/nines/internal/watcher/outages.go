@@ -88,7 +88,7 @@ func (v *session) outageRow(class string, at time.Time, outages ...prober.Outage
 		} else if o.What != what {
 			what = prober.ReadsAndWrites
 		}
-		within, censored, leader = within+o.Resolution, censored || o.Censored, cmp.Or(o.Leader, leader)
+		within, censored, leader = within+o.ErrorBound(), censored || o.Censored, cmp.Or(o.Leader, leader)
 	}
 	return []string{class, seconds(prober.Total(outages)), strconv.FormatBool(censored), seconds(within), at.Format(time.RFC3339Nano), what, leader}
 }

@@ -17,7 +17,7 @@ import (
 
 func down(from, to float64, what string) prober.Outage {
 	seconds := func(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
-	return prober.Outage{Outage: outage.Outage{From: seconds(from), To: seconds(to)}, What: what}
+	return prober.Outage{Gap: outage.Gap{Outage: outage.Outage{From: seconds(from), To: seconds(to)}}, What: what}
 }
 
 // TestFinalOutages checks that an outage is printed again only if lost writes made it longer.
@@ -30,7 +30,7 @@ func TestFinalOutages(t *testing.T) {
 	s := analysis.Summary{
 		Writes: &analysis.Writes{Lost: 100},
 		Gaps:   gaps(analysis.Outage{Start: 1000, Length: 1000}),
-		ByKind: []analysis.KindOut{{Kind: "write", Gaps: gaps(analysis.Outage{Start: 1020, Length: 1000}, analysis.Outage{Start: 4000, Length: 3000})}},
+		ByKind: []analysis.KindOut{{Kind: "write", Gaps: gaps(analysis.Outage{Start: 1020, Length: 1000}, analysis.Outage{Start: 4000, Length: 3000, Lower: 2940, Upper: 3060})}},
 	}
 	live := []prober.Outage{down(1, 2, prober.ReadsAndWrites), down(6, 7, "writes")}
 	live[1].Leader, live[1].LeaderAfter = "n2", 500*time.Millisecond

@@ -1,0 +1,121 @@
+package metric
+
+import (
+	"math"
+	"slices"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/internal/outage"
+)
+
+// OutagesOfKind returns the outages of one kind of operation. They are not Measured if no probe had that kind.
+func OutagesOfKind(s *analysis.Summary, kind bench.Kind) *analysis.Outages {
+	for i := range s.ByKind {
+		if k := &s.ByKind[i]; k.Kind == kind.String() {
+			return &k.Gaps
+		}
+	}
+	return new(analysis.Outages)
+}
+
+// floorOf is the length below which an outage may not have been seen.
+func floorOf(o *analysis.Outages) float64 { return float64(max(o.Threshold, o.NoiseFloor)) }
+
+// boundsOf returns the bounds of an outage. A summary from an earlier release has none.
+func boundsOf(o analysis.Outage) (lower, upper float64) {
+	if o.Upper == 0 {
+		return float64(o.Length), float64(o.Length)
+	}
+	return float64(o.Lower), float64(o.Upper)
+}
+
+// outside returns how much of an outage is outside a period, in ms, and whether the rest is inside.
+func outside(o analysis.Outage, from, to float64) (length float64, overlaps bool) {
+	start, end := float64(o.Start), float64(o.Start+o.Length)
+	return max(0, from-start) + max(0, end-to), start < to && end > from
+}
+
+// AsTotalOf returns the sample with the bounds of the total length of the outages in a period, in ms.
+func (x Sample) AsTotalOf(all *analysis.Outages, from, to float64) Sample {
+	x.Below, x.Above, x.Doubt = 0, 0, ""
+	for _, o := range all.List {
+		if _, ok := outside(o, from, to); ok {
+			lower, upper := boundsOf(o)
+			x.Below, x.Above = x.Below+float64(o.Length)-lower, x.Above+upper-float64(o.Length)
+		}
+	}
+	return x.withUncounted(all.Uncounted, from, to).withFloor()
+}
+
+// WithUnobserved returns the sample of a total time, with its upper bound raised by the time in a period
+// that was not observed.
+func (x Sample) WithUnobserved(s *analysis.Summary, from, to float64) Sample {
+	return x.withUncounted(Unobserved(&s.Gaps), from, to)
+}
+
+// Unobserved returns the uncounted gaps in which the service was not observed.
+func Unobserved(all *analysis.Outages) []analysis.Outage {
+	return slices.DeleteFunc(slices.Clone(all.Uncounted), func(o analysis.Outage) bool { return o.Reason != outage.Unobserved.String() })
+}
+
+// withFloor raises the floor of a length of 0 to its upper bound, so that it is shown as under that.
+func (x Sample) withFloor() Sample {
+	if x.Value == 0 && x.Doubt != "" {
+		x.Floor = max(x.Floor, x.Above)
+	}
+	return x
+}
+
+func (x Sample) withUncounted(gaps []analysis.Outage, from, to float64) Sample {
+	var longest float64
+	for _, o := range gaps {
+		if cut, ok := outside(o, from, to); ok {
+			upper := float64(o.Upper) - cut
+			if x.Above += upper; upper > longest {
+				longest, x.Doubt = upper, o.Reason
+			}
+		}
+	}
+	return x
+}
+
+// AsLongestOf returns the sample with the bounds of the longest of the outages.
+func (x Sample) AsLongestOf(streams ...*analysis.Outages) Sample {
+	lowest, highest := 0.0, x.Value
+	x.Doubt = ""
+	for _, all := range streams {
+		if x.Value > 0 && float64(all.NoiseFloor) > highest { // otherwise Floor says it
+			highest, x.Doubt = float64(all.NoiseFloor), outage.Chance.String()
+		}
+		for _, o := range slices.Concat(all.List, all.Uncounted) {
+			lower, upper := boundsOf(o)
+			if lowest = max(lowest, lower); upper > highest {
+				highest, x.Doubt = upper, o.Reason
+			}
+		}
+	}
+	x.Below, x.Above = max(0, x.Value-lowest), highest-x.Value
+	return x.withFloor()
+}
+
+// AsCountOf returns the sample with the bounds of the number of outages.
+func (x Sample) AsCountOf(all *analysis.Outages) Sample {
+	x = x.withUncounted(all.Uncounted, 0, math.Inf(1))
+	x.Above = float64(len(all.Uncounted))
+	return x
+}
+
+// AtLeast returns the sample, given that its true value is at least that of another.
+func (x Sample) AtLeast(other Sample) Sample {
+	if math.IsNaN(x.Value) || math.IsNaN(other.Value) {
+		return x
+	}
+	lower, upper := max(x.Value-x.Below, other.Value-other.Below), max(x.Value+x.Above, other.Value+other.Above)
+	if upper > x.Value+x.Above {
+		x.Doubt = other.Doubt
+	}
+	x.Value = max(x.Value, other.Value)
+	x.Below, x.Above = x.Value-lower, upper-x.Value
+	return x
+}

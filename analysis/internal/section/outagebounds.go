@@ -1,0 +1,60 @@
+package section
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/bench"
+	"nines/internal/outage"
+	"nines/results"
+)
+
+// outageBounds returns notes on the outage whose length is least certain, and on the longest gap that may
+// hide an outage. Doubts that are shorter than the deadline, or than a watch's --least, get no note.
+func outageBounds(run *view.Run) (notes []Message) {
+	counted := func(t *analysis.Summary, all *analysis.Outages) []analysis.Outage {
+		return slices.DeleteFunc(slices.Clone(all.List), func(o analysis.Outage) bool {
+			return o.Censored || o.Upper-o.Lower <= max(4*all.Resolution, o.Length/10)
+		})
+	}
+	if o, where := widest(run, counted); where != "" {
+		notes = append(notes, Message{view.Info, "Note", fmt.Sprintf("The outage of %s %s is less exact than the resolution: it lasted between %s and %s.",
+			millis(o.Length), where, millis(o.Lower), millis(o.Upper))})
+	}
+	uncounted := func(t *analysis.Summary, all *analysis.Outages) []analysis.Outage {
+		return slices.DeleteFunc(slices.Clone(all.Uncounted), func(o analysis.Outage) bool { // suspensions have their own note
+			middle := time.Duration((o.Start + o.Length/2) * analysis.MS(time.Millisecond))
+			return slices.ContainsFunc(t.Facts.Away, func(a results.Away) bool { return a.From <= middle && middle <= a.To })
+		})
+	}
+	if o, where := widest(run, uncounted); where != "" {
+		what := map[string]string{
+			outage.Slowdown.String():   "Responses paused %s, and then stayed slow.",
+			outage.Chance.String():     "Responses paused %s, which the errors or the jitter at that time can explain.",
+			outage.Unobserved.String(): "The service was not observed %s, because nines was late, reconnecting or out of connections.",
+		}[o.Reason]
+		notes = append(notes, Message{view.Info, "Note", fmt.Sprintf(what+" That is not counted as downtime, but may hide an outage of up to %s.", where, millis(o.Upper))})
+	}
+	return notes
+}
+
+// widest returns the gap with the widest bounds among the selected gaps of all probes and of the writes, and
+// says where it is. An imported history lists its outages and pauses elsewhere.
+func widest(run *view.Run, selected func(*analysis.Summary, *analysis.Outages) []analysis.Outage) (gap analysis.Outage, where string) {
+	for _, t := range run.Trials {
+		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
+		for _, o := range slices.Concat(selected(t, &t.Gaps), selected(t, metric.OutagesOfKind(t, bench.Write))) {
+			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && t.Facts.Elsewhere == nil {
+				if gap, where = o, "at "+millis(o.Start); len(run.Trials) > 1 {
+					where += " in trial " + t.Facts.Trial
+				}
+			}
+		}
+	}
+	return gap, where
+}

@@ -1,0 +1,96 @@
+package prober
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"nines/analysis/threshold"
+	"nines/internal/outage"
+	"nines/results"
+)
+
+func url(s *service) *service {
+	s.nodes, s.readOnly, s.connections, s.rate, s.length = 1, true, 64, 100, 25*time.Second
+	return s
+}
+
+func TestThresholdsOnShapesOfOutages(t *testing.T) {
+	const pass, fail, inconclusive = threshold.Pass, threshold.Fail, threshold.Inconclusive
+	for name, c := range map[string]struct {
+		*service
+		line       string // the start of the only line
+		thresholds map[string]threshold.Status
+	}{
+		"a freeze, and then a cold cache": {
+			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 11000), shape: hang, extra: time.Second, slowFor: 5 * time.Second}}}),
+			"n1 was down for 6.00 s (between 4.99 s and 6.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": inconclusive, "gap_max < 6.5s": pass},
+		},
+		"a drain with late responses": {
+			url(&service{latency: 10 * ms, stragglers: 1. / 70, incidents: []incident{{Outage: between(6000, 9000), shape: refuse}}}),
+			"n1 was down for 3.0", map[string]threshold.Status{"gap_max < 2s": fail, "gaps = 1": pass, "gap_max < 3.2s": pass},
+		},
+		"refusals amid jitter": {
+			url(&service{latency: 5 * ms, jitter: 300 * ms, incidents: []incident{{Outage: between(6000, 8000), shape: refuse}}}),
+			"n1 was down for 2.", map[string]threshold.Status{"gap_max < 1.9s": fail, "gap_total < 3s": pass},
+		},
+		"a pause whose backlog drains slowly": {
+			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(3000, 6000), shape: hang, backlog: true, extra: 2700 * ms, slowFor: 27 * time.Second}}}),
+			"n1 was down for 3.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "gap_total < 2.9s": inconclusive},
+		},
+		"a slowdown": {
+			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 6001), shape: slowdown, extra: 400 * ms, slowFor: time.Hour}}}),
+			"n1 responded after 400 ms and stayed slow", map[string]threshold.Status{"gap_max < 300ms": inconclusive, "gaps = 0": inconclusive, "gap_max < 1s": pass},
+		},
+		"a steadily slow service": {url(&service{latency: 450 * ms}), "", map[string]threshold.Status{"gaps = 0": pass, "gap_total = 0": pass, "gap_max < 200ms": pass}},
+		"steady jitter":           {url(&service{latency: 5 * ms, jitter: 300 * ms}), "", map[string]threshold.Status{"gap_total < 1s": pass, "gap_max < 1s": pass}},
+		"an outage while the prober is paused": {
+			url(&service{latency: ms, pauses: []outage.Outage{between(4000, 17000)}, incidents: []incident{{Outage: between(6000, 12000), shape: refuse}}}),
+			"n1 could not be observed for 13.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "median(gap_max) < 1s": inconclusive, "gap_max < 14s": pass},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, sum := c.watch(t, 1)
+			if got := r.text(); !strings.HasPrefix(got, c.line) || len(r.lines) != min(1, len(c.line)) {
+				t.Errorf("got\n%s\nwant only %q", got, c.line)
+			}
+			for text, want := range c.thresholds {
+				if got := evaluate(t, text, &sum); got.Status != want {
+					t.Errorf("%s: status %d (%s), want %d", text, got.Status, got.Detail, want)
+				}
+			}
+		})
+	}
+}
+
+// TestHangingBackend: probes that hang use up our connections. That is neither an outage, nor an error, nor
+// a fault of anybody's connection pool.
+func TestHangingBackend(t *testing.T) {
+	for _, share := range []float64{0.1, 0.5} {
+		s := url(&service{latency: ms, errors: share, errorsHang: true, errorsIn: between(4000, 14000)})
+		s.length = 30 * time.Second
+		r, sum := s.watch(t, 1)
+		incidents := slices.DeleteFunc(sum.Facts.Incidents, func(i results.Incident) bool { return i.Kind == results.Reconnecting })
+		if len(r.Outages) > 0 || len(incidents) != 1 || incidents[0].Kind != results.Degraded {
+			t.Fatalf("%v hang: want one degraded period and nothing else, got\n%s", share, strings.Join(r.all, "\n"))
+		}
+		if got := float64(incidents[0].Failed) / float64(incidents[0].Probes); got < share*0.8 || got > share*1.2 {
+			t.Errorf("%v hang: %v of the probes failed", share, got)
+		}
+		if c := sum.Counts; len(r.samples) == int(c.Due) || c.Due-c.OK != uint64(incidents[0].Failed) {
+			t.Errorf("%v hang: %d probes give the counts %+v, want some left out and %d errors", share, len(r.samples), c, incidents[0].Failed)
+		}
+	}
+}
+
+// TestSleepIsUnobserved: the clock of a sleeping machine stops, so its probes show no gap.
+func TestSleepIsUnobserved(t *testing.T) {
+	s := &scenario{nodes: 1, length: 8 * time.Second, sleeps: []time.Duration{3050 * ms}}
+	sum := s.run(t).analyze(s)
+	for _, text := range []string{"gap_max < 30m", "write_downtime < 30m", "gaps = 0"} {
+		if got := evaluate(t, text, &sum); got.Status != threshold.Inconclusive || !strings.Contains(got.Detail, "not observed") {
+			t.Errorf("%s after an hour of sleep: status %d (%s)", text, got.Status, got.Detail)
+		}
+	}
+}

@@ -1,0 +1,288 @@
+package prober
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/internal/outage"
+	"nines/internal/reconnect"
+	"nines/results"
+)
+
+// A shape is what a simulated service does with the requests that arrive during an incident.
+type shape string
+
+const (
+	refuse   shape = "refuse"   // they fail at once
+	hang     shape = "hang"     // they are served when it ends
+	freeze   shape = "freeze"   // as hang, and the requests in flight stop too
+	silence  shape = "silence"  // they are lost, and so is every later request on the same connections
+	slowdown shape = "slowdown" // no outage: they only take longer
+)
+
+// An incident is a period in which a simulated service misbehaves. It is the truth that the tests know.
+type incident struct {
+	outage.Outage
+	shape shape
+	node  string     // empty for all nodes
+	kind  bench.Kind // 0 for reads and writes
+
+	// From the end of an outage, or from the start of a slowdown, requests take extra longer for a while.
+	// With a backlog, that falls to 0 over the time.
+	extra, slowFor time.Duration
+	backlog        bool
+}
+
+func (i *incident) affects(node string, kind bench.Kind) bool {
+	return (i.node == "" || i.node == node) && (i.kind == 0 || i.kind == kind)
+}
+
+// delay returns the extra latency of a request that is served at a time, and that arrived at another.
+func (i *incident) delay(arrived, served time.Duration) time.Duration {
+	from := i.To
+	if i.shape == slowdown {
+		from = i.From
+	}
+	switch {
+	case served < from || served >= from+i.slowFor:
+		return 0
+	case !i.backlog:
+		return i.extra
+	case arrived < from: // the queue is served in order
+		return time.Duration(float64(i.extra) * float64(arrived-i.From) / float64(i.Length()))
+	}
+	return time.Duration(float64(i.extra) * (1 - float64(served-from)/float64(i.slowFor)))
+}
+
+// A service is a simulated cluster behind connection pools of limited size, and the prober's own pauses.
+type service struct {
+	nodes, connections int
+	readOnly           bool
+	rate               float64
+	length             time.Duration
+
+	latency, jitter time.Duration // a request takes latency, and a uniformly distributed part of jitter
+	stragglers      float64       // the fraction of the requests that take 2.5 s
+	errors          float64       // the fraction of the requests that fail
+	errorsHang      bool          // they never get a response
+	errorsIn        outage.Outage
+	incidents       []incident
+	pauses          []outage.Outage // in which the prober neither sends requests nor reads responses
+
+	base    time.Time
+	seed    uint64
+	mu      sync.Mutex
+	pools   map[string]*pool
+	limiter reconnect.Limiter
+}
+
+func (s *service) Nodes() []string { return []string{"n1", "n2", "n3"}[:s.nodes] }
+func (s *service) Close() error    { return nil }
+func (s *service) MaxInFlight() int {
+	return s.connections
+}
+
+func (s *service) Dial(_ context.Context, node string, _ uint64) (bench.Client, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.pools[node], nil
+}
+
+func (s *service) NewConn(_ context.Context, node string) (reconnect.Conn, error) {
+	return &sparePool{&pool{s, node, time.Since(s.base)}}, nil
+}
+
+// A pool is the connections to one node.
+type pool struct {
+	*service
+	node   string
+	opened time.Duration
+}
+
+func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+	limit := p.connections
+	if !p.readOnly {
+		limit /= 2
+	}
+	release, err := p.limiter.Acquire(ctx, p, op.Kind, limit)
+	if err != nil {
+		return bench.Reply{}, err
+	}
+	defer release()
+	return bench.Reply{}, p.request(ctx, op.Kind)
+}
+
+func (p *pool) request(ctx context.Context, kind bench.Kind) error {
+	now := time.Since(p.base)
+	done, err := p.respond(now, kind)
+	for _, pause := range p.pauses {
+		if contains(pause, done) {
+			done = pause.To + (done-pause.From)/1e4
+		}
+	}
+	select {
+	case <-time.After(done - now):
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// respond returns when and how a request is answered.
+func (p *pool) respond(arrived time.Duration, kind bench.Kind) (done time.Duration, err error) {
+	random := rand.New(rand.NewPCG(p.seed, uint64(arrived+p.opened)*uint64(p.node[1]))) // independent of the order of goroutines
+	latency := p.latency + time.Duration(random.Float64()*float64(p.jitter+p.latency/20))
+	if random.Float64() < p.stragglers {
+		latency = 2500 * ms
+	}
+	fails := contains(p.errorsIn, arrived) && random.Float64() < p.errors
+
+	const never = time.Hour
+	switch {
+	case fails && p.errorsHang:
+		return never, nil
+	case fails:
+		return arrived + latency, errors.New("status 502")
+	}
+	served := arrived
+	for _, i := range p.incidents {
+		switch during := contains(i.Outage, served); {
+		case !i.affects(p.node, kind):
+			continue
+		case i.shape == silence && p.opened < i.To && arrived >= i.From:
+			return never, nil
+		case i.shape == refuse && during:
+			return served + latency/100, errors.New("status 503")
+		case i.shape == freeze && served < i.From && served+latency > i.From:
+			latency += i.Length()
+		case during && i.shape != slowdown:
+			served = i.To
+		}
+		latency += i.delay(arrived, served)
+	}
+	return served + latency, nil
+}
+
+type sparePool struct{ *pool }
+
+func (s *sparePool) Probe(ctx context.Context) error { return s.request(ctx, bench.Read) }
+func (s *sparePool) Close()                          {}
+func (s *sparePool) Swap() {
+	all := s.service
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.pools[s.node], s.pool = s.pool, all.pools[s.node]
+}
+
+// watch probes the service in virtual time, and analyzes the recording.
+func (s *service) watch(t *testing.T, seed uint64) (*recording, analysis.Summary) {
+	t.Helper()
+	r := new(recording)
+	s.seed, s.pools = seed, make(map[string]*pool)
+	for _, node := range s.Nodes() {
+		s.pools[node] = &pool{service: s, node: node}
+	}
+	synctest.Test(t, func(t *testing.T) {
+		s.base = time.Now()
+		dispatcher := &scenario{base: s.base, readOnly: s.readOnly, stalls: s.pauses}
+		c := r.config(s, s.base, func(int) bench.Source { return &probes{scenario: dispatcher} })
+		c.Rate, c.Writes, c.Latency, c.Sessions = s.rate, !s.readOnly, s.latency, new(atomic.Uint64)
+		ctx, cancel := context.WithTimeout(t.Context(), s.length)
+		defer cancel()
+		var err error
+		if r.Result, err = New(c).Run(ctx); err != nil {
+			t.Error(err)
+		}
+	})
+	facts := results.Facts{
+		Trial: "watch", System: "service", Host: results.Endpoints, Nodes: s.Nodes(), Deadline: 10 * time.Second, Abandon: 10 * time.Second,
+		Guarantees: results.Guarantees{Reads: "none", Durability: "none"},
+	}
+	r.Result.Record(&facts)
+	return r, analysis.Analyze(analysis.Input{Facts: facts, Samples: r.samples}, analysis.Options{})
+}
+
+func (s *service) String() string {
+	return fmt.Sprintf("%d nodes, read-only %t, %g probes per second, %d connections, latency %v + %v, stragglers %.3f, errors %.2f (hang %t) in %v, pauses %v, incidents %v",
+		s.nodes, s.readOnly, s.rate, s.connections, s.latency, s.jitter, s.stragglers, s.errors, s.errorsHang, s.errorsIn, s.pauses, s.incidents)
+}
+
+func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
+
+// randomService returns a service with the given number of outages, or more if it flaps. A clean service has
+// a constant latency, no errors, and recovers at once.
+func randomService(random *rand.Rand, outages int, clean bool) *service {
+	span := func(from, to time.Duration) time.Duration { return from + time.Duration(random.Int64N(int64(to-from))) }
+	sometimes := func(oneIn int) bool { return !clean && random.IntN(oneIn) == 0 }
+	s := &service{
+		nodes: pick(random, 1, 1, 2, 3), connections: pick(random, 20, 64), rate: pick(random, 10., 25, 50, 100, 100, 200),
+		latency: pick(random, ms, 5*ms, 20*ms, 60*ms),
+	}
+	s.readOnly = s.nodes == 1 && random.IntN(2) == 0
+	if sometimes(8) {
+		s.latency = span(200*ms, 1500*ms)
+	}
+	if sometimes(3) {
+		s.jitter = pick(random, 20*ms, 100*ms, 300*ms)
+	}
+	if sometimes(5) {
+		s.stragglers = 1. / 70
+	}
+	s.rate = SustainableRate(s, s.rate, s.latency+s.jitter/2) // as a watch does
+
+	// No outage is so short that the probes of one kind could miss it.
+	shortest := max(300*ms, time.Duration(10*float64(s.nodes)/s.rate*float64(time.Second)))
+	now := span(2*time.Second, 3*time.Second) + 2*s.latency + shortest
+	add := func(i incident, length, rest time.Duration) {
+		i.Outage = outage.Outage{From: now, To: now + length}
+		s.incidents, now = append(s.incidents, i), now+length+rest
+	}
+	if sometimes(3) {
+		length := span(5*time.Second, 7*time.Second)
+		add(incident{shape: slowdown, extra: span(150*ms, 1500*ms), slowFor: length}, length, 2*time.Second)
+	}
+	for range outages {
+		i, length := incident{shape: pick(random, refuse, refuse, hang, freeze)}, shortest+span(0, 3*time.Second)
+		switch scope := random.IntN(5); {
+		case scope == 0 && !s.readOnly:
+			i.kind = bench.Write
+		case scope == 1 && s.nodes > 1:
+			i.node = "n2"
+		case sometimes(5):
+			i.shape = silence
+		}
+		switch {
+		case sometimes(12):
+			length = 12 * time.Second // probes time out
+		case sometimes(5): // a cold cache
+			i.extra, i.slowFor = span(200*ms, 1500*ms), span(3*time.Second, 5*time.Second)
+		case i.shape == hang && sometimes(2):
+			load := pick(random, 0.3, 0.5, 0.7)
+			i.backlog, i.extra, i.slowFor = true, time.Duration(load*float64(length)), time.Duration(load/(1-load)*float64(length))
+		case i.shape != silence && sometimes(5): // flapping
+			length = shortest + span(0, 500*ms)
+			for range 3 {
+				add(i, length, shortest+2*(s.latency+s.jitter))
+			}
+		}
+		add(i, length, i.slowFor+i.extra+2*(s.latency+shortest)+time.Second)
+	}
+	s.length = max(now, 12*time.Second)
+	if sometimes(3) {
+		s.errors, s.errorsHang = pick(random, 0.02, 0.1, 0.3, 0.5), random.IntN(3) == 0
+		s.errorsIn = outage.Outage{From: pick(random, 0, span(0, s.length/2)), To: s.length}
+	}
+	for at := span(0, s.length); at < s.length-3*time.Second && sometimes(4); at += span(3*time.Second, s.length) {
+		s.pauses = append(s.pauses, outage.Outage{From: at, To: at + span(100*ms, 2500*ms)})
+	}
+	return s
+}

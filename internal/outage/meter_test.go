@@ -1,0 +1,191 @@
+package outage
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+var every10ms = FixedRule(Cadence{Period: 10 * ms, Step: 10 * ms, Probes: 1}, 100*ms)
+
+const (
+	second = time.Second
+	length = 30 * second
+)
+
+// A service returns the latency and the outcome of a probe. Its trouble begins at time 0.
+type service func(sent time.Duration) (time.Duration, Outcome)
+
+// probe sends probes every 10 ms, from 5 s before the trouble.
+func (s service) probe() (all []Probe) {
+	for at := time.Duration(0); at < length; at += 10 * ms {
+		latency, outcome := s(at - 5*second)
+		all = append(all, Probe{at, at + latency, outcome})
+	}
+	return all
+}
+
+func describe(gaps []Gap) string {
+	var all []string
+	for _, g := range gaps {
+		if g.Verdict < Noise {
+			all = append(all, fmt.Sprintf("%v %.1f in [%.1f, %.1f]", g.Verdict, g.Length().Seconds(), g.Lower.Seconds(), g.Upper.Seconds()))
+			if g.Censored {
+				all[len(all)-1] += " censored"
+			}
+		}
+	}
+	return strings.Join(all, "; ")
+}
+
+func during(at, length time.Duration) bool { return 0 <= at && at < length }
+
+func refuses(length time.Duration) service {
+	return func(at time.Duration) (time.Duration, Outcome) {
+		if during(at, length) {
+			return ms, Failed
+		}
+		return 5 * ms, Succeeded
+	}
+}
+
+// hangs returns a service that holds its requests, and then takes slow for 5 s. Probes time out after 10 s.
+func hangs(length, slow time.Duration) service {
+	return func(at time.Duration) (time.Duration, Outcome) {
+		latency := 5 * ms
+		if during(at, length+5*second) {
+			latency = max(0, length-at) + slow
+		}
+		if latency > 10*second {
+			return 10 * second, Failed
+		}
+		return latency, Succeeded
+	}
+}
+
+func TestShapesOfOutages(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		service service
+		blind   BlindSpots
+		want    string
+	}{
+		{name: "refuses", service: refuses(3 * second), want: "down 3.0 in [3.0, 3.0]"},
+		{name: "refuses briefly", service: refuses(90 * ms)},
+		{name: "never recovers", service: refuses(time.Hour), want: "down 25.0 in [25.0, 25.0] censored"},
+		{name: "hangs", service: hangs(3*second, 5*ms), want: "down 3.0 in [3.0, 3.0]"},
+		{name: "hangs until probes time out", service: hangs(12*second, 5*ms), want: "down 12.0 in [12.0, 12.0]"},
+		{name: "hangs, and then has a cold cache", service: hangs(5*second, second), want: "down 6.0 in [5.0, 6.0]"},
+		{name: "slows down", service: hangs(0, 1500*ms), want: "slowdown 1.5 in [0.0, 1.5]"},
+		{name: "is always slow", service: func(time.Duration) (time.Duration, Outcome) { return 1500 * ms, Succeeded }},
+		{name: "pauses, and drains its backlog at 70% load", want: "down 3.0 in [0.9, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, 10*second) {
+				return 3*second - at*3/10 + 5*ms, Succeeded
+			}
+			return 5 * ms, Succeeded
+		}},
+		{name: "refuses while earlier requests finish", want: "down 3.0 in [3.0, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if at == -700*ms || at == -1400*ms {
+				return 2500 * ms, Succeeded
+			}
+			return refuses(3 * second)(at)
+		}},
+		{name: "refuses while the last accepted requests finish", want: "down 3.0 in [3.0, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if at == -20*ms || at == -10*ms {
+				return 4*second + at*150, Succeeded
+			}
+			return refuses(3 * second)(at)
+		}},
+		{name: "flaps", want: strings.Repeat("down 0.5 in [0.5, 0.5]; ", 3) + "down 0.5 in [0.5, 0.5]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, 2400*ms) {
+				at %= 600 * ms
+			}
+			return refuses(500 * ms)(at)
+		}},
+		{name: "is not probed for lack of connections", want: "unobserved 2.0 in [0.0, 2.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, 2*second) {
+				return 0, Unsent
+			}
+			return 5 * ms, Succeeded
+		}},
+		{name: "seems to hang while the prober is stalled", service: hangs(2*second, 5*ms), blind: BlindSpots{Stalls: []Outage{period(5000, 7000)}},
+			want: "unobserved 2.0 in [0.0, 2.0]"},
+		{name: "refuses, and the prober stalls", service: refuses(3 * second), blind: BlindSpots{Stalls: []Outage{period(6000, 6500)}},
+			want: "down 3.0 in [2.5, 3.0]"},
+		{name: "refuses, and the prober is suspended", service: refuses(6 * second), blind: BlindSpots{Unobserved: []Outage{period(6000, 9000)}},
+			want: "down 1.0 in [1.0, 1.0] censored; down 2.0 in [2.0, 2.0]; unobserved 6.0 in [0.0, 6.0]"},
+	} {
+		if got := describe(NewMeter(every10ms, &c.blind).Replay(slices.Values(c.service.probe()), length)); got != c.want {
+			t.Errorf("a service that %s:\n got %s\nwant %s", c.name, got, c.want)
+		}
+	}
+}
+
+// noisy returns a service with jitter and errors, which also refuses for 1.5 s.
+func noisy(seed uint64, jitter time.Duration, errors float64) service {
+	random := rand.New(rand.NewPCG(seed, 0))
+	return func(at time.Duration) (time.Duration, Outcome) {
+		if random.Float64() < errors || during(at, 1500*ms) {
+			return ms, Failed
+		}
+		return 5*ms + time.Duration(random.Int64N(int64(jitter))), Succeeded
+	}
+}
+
+func TestNoiseNeitherMakesNorHidesAnOutage(t *testing.T) {
+	for seed := range uint64(60) {
+		s := noisy(seed, []time.Duration{1, 300 * ms}[seed%2], []float64{0, 0.1, 0.3}[seed%3])
+		gaps := NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(s.probe()), length)
+		gaps = slices.DeleteFunc(gaps, func(g Gap) bool { return g.Verdict != Down })
+		if len(gaps) != 1 || gaps[0].Lower > 1500*ms || gaps[0].Upper < 1500*ms || gaps[0].ErrorBound() > 600*ms {
+			t.Errorf("seed %d: %s", seed, describe(gaps))
+		}
+	}
+}
+
+// TestTakeAtAnyTime: a live caller gets the same gaps as a replay, whenever it asks for them.
+func TestTakeAtAnyTime(t *testing.T) {
+	type event struct {
+		at   time.Duration
+		id   int
+		done bool
+	}
+	for seed := range uint64(20) {
+		probes := noisy(seed, 600*ms, 0.4).probe()
+		var events []event
+		for id, p := range probes {
+			events = append(events, event{p.Sent, id, false}, event{p.Done, id, true})
+		}
+		slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
+		var live []Gap
+		m, random := NewMeter(every10ms, new(BlindSpots)), rand.New(rand.NewPCG(seed, 1))
+		for _, e := range events {
+			switch {
+			case e.at > length:
+			case !e.done:
+				m.Sent(e.at)
+			case m.Done(e.id, probes[e.id]) && random.IntN(int(1+seed*seed)) == 0:
+				live = append(live, m.Take(e.at-250*ms)...)
+			}
+		}
+		m.End(length)
+		live = append(live, m.Take(length)...)
+		if replayed := NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(probes), length); len(live) == 0 || !slices.Equal(live, replayed) {
+			t.Errorf("seed %d:\n    live %s\nreplayed %s", seed, describe(live), describe(replayed))
+		}
+	}
+}
+
+func TestLongOutageTakesNoMemory(t *testing.T) {
+	m := NewMeter(every10ms, new(BlindSpots))
+	for at := time.Duration(0); at < time.Hour; at += 10 * ms {
+		m.Done(m.Sent(at), Probe{at, at + ms, Failed})
+	}
+	if gap, ok := m.Open(time.Hour); !ok || gap.Length() != time.Hour || cap(m.probes) > 8 {
+		t.Errorf("after an hour, the outage is %+v, and the meter has room for %d probes", gap, cap(m.probes))
+	}
+}
