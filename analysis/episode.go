@@ -22,7 +22,7 @@ func (t *trial) episodes(p probeOutages) []Episode {
 		}
 	}
 	base, application := t.baseline(), []outages{t.application()}
-	doubts, writes := t.byFault(t.doubts()), t.writeLog()
+	doubts := t.byFault(t.doubts())
 	for k, f := range t.faults {
 		e := &out[f.index]
 		if f.Start >= t.end { // the fault started after the load had ended
@@ -63,7 +63,7 @@ func (t *trial) episodes(p probeOutages) []Episode {
 		if !t.clientFailed() {
 			e.Lasting = t.lasting(f, base, e)
 		}
-		e.Failover = t.failover(f, p, writes)
+		e.Failover = t.failover(f, p)
 		e.Outcome = t.outcome(f, p)
 	}
 	return out

@@ -29,8 +29,8 @@ type Phase struct {
 }
 
 // failover returns the phases of an episode.
-func (t *trial) failover(f span, p probeOutages, writes writeLog) *Failover {
-	out := &Failover{Noticed: MS(nan), Write: t.firstWrite(f, p.writes, writes), All: p.allServed(f)}
+func (t *trial) failover(f span, p probeOutages) *Failover {
+	out := &Failover{Noticed: MS(nan), Write: t.firstWrite(f, p.writes), All: p.allServed(f)}
 	if !t.Facts.Guarantees.Partitioned { // a sharded system has no single leader
 		missed, at := t.first(f, t.isLeaderLoss(f))
 		out.Noticed = at

@@ -93,12 +93,7 @@ func countedBy(id metric.ID, t *analysis.Summary) *analysis.Outages {
 }
 
 func outagesOfKind(kind bench.Kind) func(*analysis.Summary) analysis.Outages {
-	return func(t *analysis.Summary) analysis.Outages {
-		if at := slices.IndexFunc(t.ByKind, func(k analysis.KindOut) bool { return k.Kind == kind.String() }); at >= 0 {
-			return t.ByKind[at].Gaps
-		}
-		return analysis.Outages{}
-	}
+	return func(t *analysis.Summary) analysis.Outages { return *metric.OutagesOfKind(t, kind) }
 }
 
 func outagesOfConnections(t *analysis.Summary) (all analysis.Outages) {
