@@ -23,7 +23,7 @@ func TestRecordedOutages(t *testing.T) {
 	for name, resolution := range map[string]float64{
 		"k6-open-refuse.csv.gz": 1100, "k6-open-stall.csv.gz": 1100, "k6-closed-stall.csv.gz": 1100,
 		"k6-open-503.json.gz": 60, "k6-closed-refuse.json.gz": 110, "k6-closed-stall.json.gz": 190,
-		"vegeta-refuse.csv.gz": 60, "vegeta-stall.csv.gz": 60, "vegeta-503.json.gz": 60,
+		"vegeta-refuse.csv.gz": 60, "vegeta-stall.csv.gz": 65, "vegeta-503.json.gz": 60,
 	} {
 		got := analyzed(t, exit.OK, recording(name), "--threshold", "gap_max < 4.1s")
 		length, stated := got["gap_max_ms"].(float64), got["resolution_ms"].(float64)

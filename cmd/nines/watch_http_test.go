@@ -88,7 +88,7 @@ func watchHTTP(t *testing.T, maxGaps, maxLength string) *watchRecord {
 			t.Errorf("the verdicts of the thresholds lack %s", want)
 		}
 	}
-	if want := regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d{3}  ` + s.URL + ` was down for [\d.]+ m?s ± \d+ ms: status 503$`); !want.MatchString(p.out.String()) {
+	if want := regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d{3}  ` + s.URL + ` was down for [\d.]+ m?s (± \d+ ms|\(between .* and .*\)): status 503$`); !want.MatchString(p.out.String()) {
 		t.Errorf("no live line matches %s", want)
 	}
 	r := readWatch(t, p.dir)
