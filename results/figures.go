@@ -90,7 +90,7 @@ var columns = []csvColumn{
 	numberColumn("ok", "scheduled operations that succeeded", func(r *Row) float64 { return float64(r.OK) }).metric(More, Whole, "succeeded"),
 	numberColumn("rejected", "scheduled operations that failed and certainly had no effect", func(r *Row) float64 { return float64(r.Rejected) }).metric(Less, Whole, "rejected"),
 	numberColumn("unknown", "scheduled operations that failed or timed out and may have had an effect", func(r *Row) float64 { return float64(r.Unknown) }).metric(Less, Whole, "outcome unknown"),
-	numberColumn("dropped", "scheduled operations that were never sent, because no client session was free", func(r *Row) float64 { return float64(r.Dropped) }).metric(Less, Whole, "dropped"),
+	numberColumn("dropped", "scheduled operations that were never sent, because no client session or connection was free", func(r *Row) float64 { return float64(r.Dropped) }).metric(Less, Whole, "dropped"),
 	numberColumn("throughput_ops_s", "successful operations per second in the measured period", func(r *Row) float64 { return r.Throughput }).metric(More, "op/s", "throughput"),
 	numberColumn("goodput_ops_s", "operations per second that succeeded within the deadline (the latency SLO)", func(r *Row) float64 { return r.Goodput }).metric(More, "op/s", "goodput"),
 	numberColumn("response_p50_ms", "median time "+responseTime, func(r *Row) float64 { return r.ResponseP50 }).responseTime(0.5, "p50 response time"),
