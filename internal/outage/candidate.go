@@ -50,12 +50,46 @@ type candidate struct {
 	overtaken  int   // the probes before last that were still in flight when next completed
 
 	held          time.Duration // the highest latency of the probes of the gap that have succeeded
+	plateau       plateau
 	before, after noise
 	slowest       time.Duration // the highest recent latency before the gap
 	latencyAfter  time.Duration // the lowest latency from next until the first probe that was sent after the gap
 	resumed       bool          // that probe has succeeded
 	highestAfter  time.Duration // the highest latency since then
 	complete      bool          // enough steps have followed
+}
+
+// answered records the success of a probe, which may have been sent during the gap.
+func (c *candidate) answered(p Probe, r Rule) {
+	if p.Sent < c.first || p.Sent >= c.next.Done || !c.listening(p.Done, r) {
+		return
+	}
+	if c.plateau.add(p); p.Sent < c.next.Sent {
+		c.held = max(c.held, p.latency())
+	}
+}
+
+// A plateau tells whether the probes of a gap took equally long, as when each of them opens a connection over
+// a slow network. Probes that wait for the end of an outage take less time the later they were sent.
+type plateau struct {
+	earliest     Probe
+	later, equal int
+}
+
+func (l *plateau) add(p Probe) {
+	if l.earliest.Outcome != Succeeded || p.Sent < l.earliest.Sent {
+		*l = plateau{earliest: p}
+	} else if l.later++; (p.latency() - l.earliest.latency()).Abs() < (p.Sent-l.earliest.Sent)/10 {
+		l.equal++
+	}
+}
+
+// latency returns the latency that over a third of the probes had, or 0.
+func (l *plateau) latency() time.Duration {
+	if l.equal < 2 || 3*l.equal <= l.later {
+		return 0
+	}
+	return l.earliest.latency()
 }
 
 // deadline is when the candidate is judged even if too few successes have followed it.

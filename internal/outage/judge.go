@@ -2,6 +2,9 @@ package outage
 
 import "time"
 
+// roundTrips is how many times the usual latency a request may take if it must connect and log in first.
+const roundTrips = 10
+
 // evidence is what a candidate shows about the service.
 type evidence struct {
 	*candidate
@@ -23,6 +26,9 @@ func newEvidence(c *candidate, r Rule, blind *BlindSpots) evidence {
 		e.latencyBefore = c.latencyAfter
 	}
 	e.low, e.high = min(e.latencyBefore, c.latencyAfter), max(e.latencyBefore, c.latencyAfter, c.highestAfter)
+	if login := c.plateau.latency(); login < roundTrips*c.latencyAfter {
+		e.high = max(e.high, login)
+	}
 	e.waitFloor, e.failureFloor = c.before.floors(c.after)
 
 	end := c.next.Done
@@ -105,8 +111,8 @@ const variation = 1.25
 func exceeds(d, latency time.Duration) bool { return float64(d) > variation*float64(latency) }
 
 func (e *evidence) verdict() Verdict {
-	// A pool that opens connections to a slow service leaves gaps of one latency.
-	slow := !e.isLong(e.wait()) || !exceeds(e.wait(), e.latencyBefore)
+	// A pool that opens connections to a slow service leaves gaps of a round trip or two.
+	slow := !e.isLong(e.wait()) || !exceeds(e.wait(), e.latencyBefore) || e.wait() <= 2*e.low
 	failed := e.longestRun.n > 1 && e.isLong(min(e.reported.Length()-e.stalled, e.failing()+e.Period))
 	usual := e.widest.Length() <= e.margin()
 	switch {
@@ -140,6 +146,6 @@ func (e *evidence) waitIsSignificant() bool {
 	if e.nextWaited() {
 		unanswered += e.later
 	}
-	longWait := max(e.held, e.longestWait)-e.high-e.stalled > max(e.wait()/2, 9*e.low)
+	longWait := max(e.held, e.longestWait)-e.high-e.stalled > max(e.wait()/2, (roundTrips-1)*e.low)
 	return e.wait() > e.rounds(floor) && (longWait || unanswered > 1 && float64(unanswered) > byChance)
 }

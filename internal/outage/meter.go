@@ -71,16 +71,16 @@ func (m *Meter) Done(id int, p Probe) (counts bool) {
 	}
 	if id < m.base {
 		m.overtaken--
-		for _, c := range m.pending {
-			if p.Outcome == Succeeded && c.first <= p.Sent && p.Sent < c.next.Sent && c.listening(p.Done, m.Rule) {
-				c.held = max(c.held, p.latency())
-			}
-		}
 	} else if m.probes[id-m.base], counts = p, p.Outcome == Succeeded; counts {
 		m.step(id - m.base)
 	}
-	if p.Outcome == Succeeded && p.Sent >= m.delayedUntil {
-		m.slowest.add(p.latency())
+	if p.Outcome == Succeeded {
+		for _, c := range m.pending {
+			c.answered(p, m.Rule)
+		}
+		if p.Sent >= m.delayedUntil {
+			m.slowest.add(p.latency())
+		}
 	}
 	for len(m.probes) > 0 && m.probes[0].Outcome != inFlight {
 		m.missed.add(m.probes[0])

@@ -81,6 +81,12 @@ func TestShapesOfOutages(t *testing.T) {
 		{name: "hangs until probes time out", service: hangs(12*second, 5*ms), want: "down 12.0 in [12.0, 12.0]"},
 		{name: "hangs, and then has a cold cache", service: hangs(5*second, second), want: "down 6.0 in [5.0, 6.0]"},
 		{name: "slows down", service: hangs(0, 1500*ms), want: "slowdown 1.5 in [0.0, 1.5]"},
+		{name: "slows down, and the first requests must log in", want: "slowdown 1.8 in [0.0, 2.4]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, 1800*ms) {
+				return 1800 * ms, Succeeded
+			}
+			return hangs(0, 600*ms)(at)
+		}},
 		{name: "is always slow", service: func(time.Duration) (time.Duration, Outcome) { return 1500 * ms, Succeeded }},
 		{name: "pauses, and drains its backlog at 70% load", want: "down 3.0 in [0.9, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
 			if during(at, 10*second) {

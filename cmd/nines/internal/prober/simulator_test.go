@@ -40,6 +40,7 @@ type incident struct {
 	// With a backlog, that falls to 0 over the time.
 	extra, slowFor time.Duration
 	backlog        bool
+	logins         time.Duration // in a slowdown, the further round trips of a request that must open a connection
 }
 
 func (i *incident) affects(node string, kind bench.Kind) bool {
@@ -98,7 +99,7 @@ func (s *service) Dial(_ context.Context, node string, _ uint64) (bench.Client, 
 }
 
 func (s *service) NewConn(_ context.Context, node string) (reconnect.Conn, error) {
-	return &sparePool{&pool{s, node, time.Since(s.base)}}, nil
+	return &sparePool{&pool{service: s, node: node, opened: time.Since(s.base)}}, nil
 }
 
 // A pool is the connections to one node.
@@ -106,6 +107,7 @@ type pool struct {
 	*service
 	node   string
 	opened time.Duration
+	idle   atomic.Int64 // open connections that are not in use
 }
 
 func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
@@ -118,7 +120,23 @@ func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		return bench.Reply{}, err
 	}
 	defer release()
+	defer p.idle.Add(1)
+	if p.idle.Add(-1) < 0 {
+		p.idle.Add(1)
+		p.logIn(ctx)
+	}
 	return bench.Reply{}, p.request(ctx, op.Kind)
+}
+
+func (p *pool) logIn(ctx context.Context) {
+	for _, i := range p.incidents {
+		if i.logins > 0 && contains(i.Outage, time.Since(p.base)) {
+			select {
+			case <-time.After(i.logins * i.extra):
+			case <-ctx.Done():
+			}
+		}
+	}
 }
 
 func (p *pool) request(ctx context.Context, kind bench.Kind) error {
@@ -249,6 +267,9 @@ func randomService(random *rand.Rand, outages int, clean bool) *service {
 	if sometimes(3) {
 		length := span(5*time.Second, 7*time.Second)
 		add(incident{shape: slowdown, extra: span(150*ms, 1500*ms), slowFor: length}, length, 2*time.Second)
+		if i := &s.incidents[0]; i.extra < 700*ms {
+			i.logins = length % 4
+		}
 	}
 	for range outages {
 		i, length := incident{shape: pick(random, refuse, refuse, hang, freeze)}, shortest+span(0, 3*time.Second)
