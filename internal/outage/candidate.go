@@ -49,14 +49,14 @@ type candidate struct {
 	later      int   // the probes that were sent after next, and before it completed
 	overtaken  int   // the probes before last that were still in flight when next completed
 
-	held          time.Duration // the highest latency of the probes of the gap that have succeeded
-	plateau       plateau
-	before, after noise
-	slowest       time.Duration // the highest recent latency before the gap
-	latencyAfter  time.Duration // the lowest latency from next until the first probe that was sent after the gap
-	resumed       bool          // that probe has succeeded
-	highestAfter  time.Duration // the highest latency since then
-	complete      bool          // enough steps have followed
+	held             time.Duration // the highest latency of the probes of the gap that have succeeded
+	plateau          plateau
+	before, after    noise
+	fastest, slowest time.Duration // the extremes of the recent latencies before the gap
+	latencyAfter     time.Duration // the lowest latency from next until the first probe that was sent after the gap
+	resumed          bool          // that probe has succeeded
+	highestAfter     time.Duration // the highest latency since then
+	complete         bool          // enough steps have followed
 }
 
 // answered records the success of a probe, which may have been sent during the gap.
@@ -79,7 +79,7 @@ type plateau struct {
 func (l *plateau) add(p Probe) {
 	if l.earliest.Outcome != Succeeded || p.Sent < l.earliest.Sent {
 		*l = plateau{earliest: p}
-	} else if l.later++; (p.latency() - l.earliest.latency()).Abs() < (p.Sent-l.earliest.Sent)/10 {
+	} else if l.later++; (p.latency() - l.earliest.latency()).Abs() < (p.Sent-l.earliest.Sent)/20 {
 		l.equal++
 	}
 }

@@ -89,7 +89,7 @@ func (e *evidence) failing() time.Duration { return e.longestRun.to - e.longestR
 func (e *evidence) upper() time.Duration {
 	upper := e.widest.Length() + e.Step + e.margin()
 	if e.nextWaited() { // its latency after the wait is not known
-		upper += max(0, e.slowest-e.low)
+		upper += max(0, e.slowest-e.low, e.low-e.fastest)
 	}
 	return max(e.reported.Length(), min(upper, e.next.Done-e.last.Sent))
 }
@@ -147,5 +147,5 @@ func (e *evidence) waitIsSignificant() bool {
 		unanswered += e.later
 	}
 	longWait := max(e.held, e.longestWait)-e.high-e.stalled > max(e.wait()/2, (roundTrips-1)*e.low)
-	return e.wait() > e.rounds(floor) && (longWait || unanswered > 1 && float64(unanswered) > byChance)
+	return e.wait() > e.rounds(floor) && (longWait || unanswered > 1 && float64(unanswered) > byChance && e.lower() > 0)
 }

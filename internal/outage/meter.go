@@ -41,8 +41,8 @@ type Meter struct {
 	base      int     // the ID of probes[0]
 	overtaken int     // the probes in flight that were sent before last
 	usual     noise
-	// slowest leaves out the probes that were sent before delayedUntil, the end of an unusual gap.
-	slowest      recentMax
+	// latencies leaves out the probes that were sent before delayedUntil, the end of an unusual gap.
+	latencies    recentRange
 	delayedUntil time.Duration
 
 	pending []*candidate // the gaps that have ended and were not judged yet, oldest first
@@ -79,7 +79,7 @@ func (m *Meter) Done(id int, p Probe) (counts bool) {
 			c.answered(p, m.Rule)
 		}
 		if p.Sent >= m.delayedUntil {
-			m.slowest.add(p.latency())
+			m.latencies.add(p.latency())
 		}
 	}
 	for len(m.probes) > 0 && m.probes[0].Outcome != inFlight {
@@ -125,7 +125,8 @@ func (m *Meter) forget(n int) {
 
 // candidate returns the step from the last success to next, which follows the first n of m.probes.
 func (m *Meter) candidate(n int, next Probe) candidate {
-	c := candidate{last: m.last, next: next, missed: m.missed, overtaken: m.overtaken, before: m.usual, slowest: m.slowest.value(), held: next.latency(), latencyAfter: next.latency()}
+	c := candidate{last: m.last, next: next, missed: m.missed, overtaken: m.overtaken, before: m.usual, held: next.latency(), latencyAfter: next.latency()}
+	c.fastest, c.slowest = m.latencies.extremes()
 	for _, p := range m.probes[:n] {
 		c.add(p)
 	}

@@ -55,17 +55,21 @@ func NoiseFloor(failed, attempts int) float64 {
 	return math.Log(unlikely) / math.Log(min(p, mostLikely))
 }
 
-// recentMax is the highest of the last one to two windows of values.
-type recentMax struct {
-	n                 int
-	previous, current time.Duration
+// recentRange is the lowest and the highest of the last one to two windows of latencies.
+type recentRange struct {
+	n               int
+	lowest, highest [2]time.Duration // of the previous window and the current one
 }
 
-func (r *recentMax) add(d time.Duration) {
-	if r.n++; r.n%window == 0 {
-		r.previous, r.current = r.current, 0
+func (r *recentRange) add(d time.Duration) {
+	if r.n == 0 {
+		r.lowest = [2]time.Duration{d, d}
+	} else if r.n%window == 0 {
+		r.lowest, r.highest = [2]time.Duration{r.lowest[1], d}, [2]time.Duration{r.highest[1], d}
 	}
-	r.current = max(r.current, d)
+	r.n, r.lowest[1], r.highest[1] = r.n+1, min(r.lowest[1], d), max(r.highest[1], d)
 }
 
-func (r *recentMax) value() time.Duration { return max(r.previous, r.current) }
+func (r *recentRange) extremes() (lowest, highest time.Duration) {
+	return min(r.lowest[0], r.lowest[1]), max(r.highest[0], r.highest[1])
+}
