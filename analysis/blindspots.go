@@ -46,7 +46,7 @@ func (t *trial) probesExistingCluster() bool {
 }
 
 // forgetUnsent removes from the load of a watch the probes for which it had no connection, because they
-// are not errors of the service. Those that were due during an outage stay, and count as failed.
+// are not errors of the service. Those that were due during an outage stay, so that they lower the availability.
 func (t *trial) forgetUnsent(p probeOutages) {
 	unsent := func(s *bench.Sample) bool {
 		if s.Outcome != bench.Dropped || int(s.Node) >= len(p.nodes) {

@@ -62,8 +62,8 @@ func derived() []Metric {
 			Trial:      func(s *summary) Sample { return Of(s.Counts.Due) }},
 		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled,
 			Definition: "fraction of the scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
-			Trial:      func(s *summary) Sample { return ifLogged(s, Errors(&s.Counts)) },
-			Episode:    func(e *Episode) Sample { return ifLogged(e.Trial, Errors(e.Requests)) }},
+			Trial:      func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
+			Episode:    func(e *Episode) Sample { return ifLogged(e.Trial, errorsOfService(e.Trial, e.Requests)) }},
 		latency(LatencyP50, "p50 latency", 0.5, whole, "median latency"+ofSuccessful),
 		latency(LatencyP90, "p90 latency", 0.9, whole, "90th percentile latency"+ofSuccessful),
 		latency(LatencyP99, "p99 latency", 0.99, whole, "99th percentile latency"+ofSuccessful),
@@ -159,6 +159,15 @@ func Errors(c *analysis.Counts) Sample {
 		return None()
 	}
 	return Sample{Value: float64(c.Due-c.OK) / float64(c.Due), Base: float64(c.Due)}
+}
+
+// errorsOfService is like [Errors], but leaves out the probes of an existing service for which nines had no
+// connection.
+func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
+	if c != nil && s.Facts.Probing && s.Facts.Host == results.Endpoints {
+		c = &analysis.Counts{Due: c.Due - c.Dropped, OK: c.OK}
+	}
+	return Errors(c)
 }
 
 // ifLogged returns an error rate, unless the failed requests are missing from the history.

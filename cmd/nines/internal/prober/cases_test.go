@@ -25,7 +25,8 @@ func TestThresholdsOnShapesOfOutages(t *testing.T) {
 	}{
 		"a freeze, and then a cold cache": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 11000), shape: hang, extra: time.Second, slowFor: 5 * time.Second}}}),
-			"n1 was down for 6.00 s (between 4.99 s and 6.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": inconclusive, "gap_max < 6.5s": pass},
+			"n1 was down for 6.00 s (between 4.99 s and 6.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": inconclusive, "gap_max < 6.5s": pass,
+				"error_rate = 0": pass, "success_ratio > 90%": fail},
 		},
 		"a drain with late responses": {
 			url(&service{latency: 10 * ms, stragglers: 1. / 70, incidents: []incident{{Outage: between(6000, 9000), shape: refuse}}}),
