@@ -191,10 +191,14 @@ func (m *Meter) Take(now time.Duration) (gaps []Gap) {
 		c := m.pending[0]
 		judged := c.judge(m.Rule, m.blind)
 		for _, g := range judged {
-			if (len(judged) == 1 || g.Verdict == Down) && m.held != nil && m.held.absorb(&g) || g.Verdict != Down && !c.paused(m.Rule) {
+			split := len(judged) > 1
+			if m.held != nil && (!split || g.Verdict == Down) && m.held.absorb(&g) {
 				continue
 			}
-			if release(); len(judged) == 1 && g.Verdict < Noise {
+			if g.Verdict != Down && !c.paused(m.Rule) { // it mattered only as a continuation
+				continue
+			}
+			if release(); !split && g.Verdict != Noise && g.Verdict != Short {
 				m.held = &g
 			} else {
 				gaps = append(gaps, g)
@@ -218,8 +222,9 @@ func (g *Gap) absorb(next *Gap) bool {
 	if overlap <= 0 {
 		return false
 	}
-	separate := next.Verdict == Down && overlap <= min(g.Length(), next.Length())/2 // the service was briefly back
-	if g.Verdict == Down && next.Verdict == Unobserved {                            // the probes that waited for g's end held all connections
+	// Two outages that overlap only a little are separate: the service was briefly back.
+	separate := next.Verdict == Down && overlap <= min(g.Length(), next.Length())/2
+	if g.Verdict == Down && next.Verdict == Unobserved { // the probes that waited for g's end held all connections
 		g.Upper = max(g.Upper, g.Length()+next.Upper-overlap)
 	} else if !separate || g.Verdict != Down {
 		g.Upper = max(g.Upper, next.To-g.From+g.margin)
