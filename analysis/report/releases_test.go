@@ -32,7 +32,7 @@ var releasedRuns = map[string][]string{
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
 var corrected = map[string]string{
-	// Late responses to earlier probes split two outages.
+	// Late responses to earlier probes split an outage, and two slowdowns counted as outages.
 	"81cd49f/realtime": `gap|\.out(_reads)?\.|_reach\.`,
 	// The outages of an application had no lag.
 	"f96929b/servers-paused-leader": `application.*lag_ms`,
@@ -41,7 +41,8 @@ var corrected = map[string]string{
 }
 
 // wantSameDowntime checks that the downtime in each row of summary.csv is within its resolution of what it was.
-func wantSameDowntime(t *testing.T, released, today []any) {
+// The total may also have lost the gaps that are now listed as slowdowns.
+func wantSameDowntime(t *testing.T, released, today []any, summaries []analysis.Summary) {
 	t.Helper()
 	cell := func(row any, column string) float64 {
 		for key, value := range row.(map[string]any) {
@@ -52,8 +53,12 @@ func wantSameDowntime(t *testing.T, released, today []any) {
 		return math.NaN()
 	}
 	for i := range released {
+		slowdowns := map[string]float64{}
+		for _, o := range summaries[i].Gaps.Uncounted {
+			slowdowns["gap_total_ms"] += float64(o.Upper)
+		}
 		for column, periods := range map[string]float64{"gap_total_ms": 1, "gap_max_ms": 1, "write_gap_total_ms": 2, "read_gap_total_ms": 2} {
-			if was, now := cell(released[i], column), cell(today[i], column); !(math.Abs(now-was) <= periods*cell(released[i], "resolution_ms")) {
+			if was, now := cell(released[i], column), cell(today[i], column); !(math.Abs(now-was) <= periods*cell(released[i], "resolution_ms")+slowdowns[column]) {
 				t.Errorf("row %d: %s is %v, was %v", i, column, now, was)
 			}
 		}
@@ -117,7 +122,7 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 				}
 				if fields := corrected[release+"/"+name]; fields != "" {
 					differences = slices.DeleteFunc(differences, regexp.MustCompile(fields).MatchString)
-					wantSameDowntime(t, readCSV(t, released), readCSV(t, today))
+					wantSameDowntime(t, readCSV(t, released), readCSV(t, today), all)
 				}
 				for _, d := range differences[:min(20, len(differences))] {
 					t.Error(d)
