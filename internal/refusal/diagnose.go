@@ -21,24 +21,24 @@ import (
 var inconclusive = regexp.MustCompile(`EOF|connection reset|broken pipe|forcibly closed|connection was aborted|closed idle connection|deadline exceeded|` +
 	`timeout|timed out|granted no session|malformed HTTP|server preface|can't parse|invalid reply|could not be established|^status 400\b`)
 
-const defaultPatience = 250 * time.Millisecond
+const defaultReplyTimeout = 250 * time.Millisecond
 
-// diagnose returns the mismatch in the use of TLS that explains err, or nil if it finds none. A
-// server that has responded in some way gets patience for a further reaction, and the whole diagnosis takes
-// at most four times as long.
-func (e Endpoint) diagnose(ctx context.Context, err error, patience time.Duration) *Error {
+// diagnose returns the mismatch in the use of TLS that explains err, or nil if it finds none. Once the
+// server has responded, it waits up to replyTimeout for the next response. The whole diagnosis takes at most
+// four times as long.
+func (e Endpoint) diagnose(ctx context.Context, err error, replyTimeout time.Duration) *Error {
 	if e.Protocol.greeting == "" || !inconclusive.MatchString(err.Error()) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, 4*patience)
+	ctx, cancel := context.WithTimeout(ctx, 4*replyTimeout)
 	defer cancel()
 	began, shaking := time.Now(), make(chan handshake)
 	within, stop := context.WithCancel(ctx)
 	defer stop()
-	go func() { shaking <- e.handshake(within, patience) }()
+	go func() { shaking <- e.handshake(within, replyTimeout) }()
 	plain := e.answersPlainText(ctx)
 	if plain { // a server without TLS may wait forever for the rest of what it takes for a request
-		giveUp := time.AfterFunc(patience+4*time.Since(began), stop)
+		giveUp := time.AfterFunc(replyTimeout+4*time.Since(began), stop)
 		defer giveUp.Stop()
 	}
 	h := <-shaking
@@ -94,7 +94,7 @@ type handshake struct {
 	err       error // how the server ended the connection; nil if it kept it open
 }
 
-func (e Endpoint) handshake(ctx context.Context, patience time.Duration) (h handshake) {
+func (e Endpoint) handshake(ctx context.Context, replyTimeout time.Duration) (h handshake) {
 	conn, hangUp, err := e.dial(ctx)
 	if err != nil {
 		return h
@@ -118,7 +118,7 @@ func (e Endpoint) handshake(ctx context.Context, patience time.Duration) (h hand
 	}
 	began, secure := time.Now(), tls.Client(conn, cfg)
 	if err = secure.Handshake(); err == nil && e.TLS != nil { // in TLS 1.3 the verdict on the client comes after the handshake
-		_ = conn.SetReadDeadline(time.Now().Add(patience + time.Since(began))) // it fails only on a closed connection
+		_ = conn.SetReadDeadline(time.Now().Add(replyTimeout + time.Since(began))) // it fails only on a closed connection
 		_, err = secure.Read(make([]byte, 1))
 	}
 	var op *net.OpError

@@ -93,7 +93,7 @@ func (e Endpoint) Explain(ctx context.Context, err error) *Error {
 	if r := e.Match(ctx, err); r != nil || err == nil || e.Protocol == nil {
 		return r
 	}
-	return e.diagnose(ctx, err, defaultPatience)
+	return e.diagnose(ctx, err, defaultReplyTimeout)
 }
 
 // Match is like [Endpoint.Explain], but opens no connection.

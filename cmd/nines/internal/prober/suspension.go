@@ -67,9 +67,7 @@ func (t *tracker) noteLag(due time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lastDue = due
-	if now := t.now(); now-due > t.cluster.Threshold/3 {
-		t.blind.AddStall(outage.Outage{From: due, To: now})
-	}
+	t.stallIfLate(due, t.now())
 }
 
 // noteUnscheduledLag is like noteLag for a probe whose due time is not known. It was due at most one step
@@ -78,10 +76,15 @@ func (t *tracker) noteUnscheduledLag() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
-	if due := t.lastDue + t.cluster.Step; now-due > t.cluster.Threshold/3 {
-		t.blind.AddStall(outage.Outage{From: due, To: now})
-	}
+	t.stallIfLate(t.lastDue+t.cluster.Step, now)
 	t.lastDue = max(0, now)
+}
+
+// stallIfLate records a stall if a probe is sent too long after it was due. The caller holds the lock.
+func (t *tracker) stallIfLate(due, sent time.Duration) {
+	if sent-due > t.cluster.Threshold/3 {
+		t.blind.AddStall(outage.Outage{From: due, To: sent})
+	}
 }
 
 // noteStall records a period in which the prober could have sent more probes.
