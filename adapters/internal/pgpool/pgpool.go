@@ -1,5 +1,5 @@
-// Package pgpool closes PostgreSQL connection pools, and configures those for a server whose credentials
-// and settings are the user's.
+// Package pgpool classifies the errors of PostgreSQL, closes its connection pools, and configures those for
+// a server whose credentials and settings are the user's.
 package pgpool
 
 import (

@@ -28,7 +28,6 @@ const (
 	errReadOnlyOption  = 1290 // ER_OPTION_PREVENTS_STATEMENT
 	errReadOnlyTxn     = 1792 // ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION
 	errReadOnlyMode    = 1836 // ER_READ_ONLY_MODE
-	errGroupRollback   = 3101 // ER_TRANSACTION_ROLLBACK_DURING_COMMIT: a failed certification in Group Replication
 )
 
 // hasNumber reports whether err is a server error with one of the numbers.
@@ -39,14 +38,22 @@ func hasNumber(err error, numbers ...uint16) bool {
 
 // classify marks the errors which guarantee that a statement had no effect. After any other error the
 // outcome is unknown. That includes 1180 (an error during the commit), 1053 (a shutdown) and 1317 (an
-// interruption), which may arrive after the transaction was replicated.
+// interruption), which may arrive after the transaction was replicated. It also includes 3101: Group
+// Replication returns it for a failed certification, but also for every transaction that is waiting for its
+// certification when the member leaves the group, and the majority may commit those.
+//
+// 1213 is definite even in reply to a commit. It is how Galera reports every conflict, and it tells the
+// application to retry. Galera also returns it if the node loses the group while a replicated transaction is
+// aborting ours. That transaction is ordered first and writes a row that ours has locked in order to write
+// it, so ours fails certification on the other nodes too. If it commits nevertheless, Galera has misreported
+// the outcome to any application.
 func classify(err error) error {
 	switch {
 	case hasNumber(err, errReadOnlyOption, errReadOnlyTxn, errReadOnlyMode):
 		return database.Rejected(reconnect.Mark(err, reconnect.ErrReadOnly))
 	case hasNumber(err, errNoTable):
 		return database.Rejected(reconnect.Mark(err, database.ErrNoTable))
-	case hasNumber(err, errNotReady, errTableFull, errTableDenied, errLockWaitTimeout, errDeadlock, errGroupRollback),
+	case hasNumber(err, errNotReady, errTableFull, errTableDenied, errLockWaitTimeout, errDeadlock),
 		errors.Is(err, driver.ErrBadConn): // the library returns this only if it sent nothing
 		return database.Rejected(err)
 	}

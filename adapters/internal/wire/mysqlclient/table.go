@@ -202,7 +202,7 @@ func (s statements) transact(ctx context.Context, op *bench.Op) (r bench.Reply, 
 	if _, failed := s.conn.ExecContext(ctx, "rollback"); failed != nil {
 		_ = s.conn.Raw(func(any) error { return driver.ErrBadConn }) // closes the connection, so that no other request joins the transaction
 	}
-	if hasNumber(err, errDeadlock, errLockWaitTimeout, errGroupRollback, errRecordChanged) {
+	if hasNumber(err, errDeadlock, errLockWaitTimeout, errRecordChanged) {
 		err = fmt.Errorf("%w: %w", err, bench.ErrAborted)
 	}
 	return bench.Reply{}, err

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/route"
 	"nines/bench"
@@ -140,7 +141,7 @@ func (s *There) create(ctx context.Context, on querier, name string) error {
 		return errClosed
 	}
 	_, err := on.Exec(ctx, "create table if not exists "+name+" "+patroni.Columns)
-	if hasCode(err, "42501", "3F000") { // insufficient_privilege, invalid_schema_name
+	if pgpool.HasCode(err, "42501", "3F000") { // insufficient_privilege, invalid_schema_name
 		err = refusal.Unsuitable(fmt.Errorf("%w: use a user with the CREATE privilege, select a schema in which this user has it with PGOPTIONS='-c search_path=SCHEMA', or use --read-only", err))
 	}
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"nines/adapters/internal/pgpool"
 	"nines/internal/refusal"
 )
 
@@ -23,7 +24,7 @@ func checkUnpublished(ctx context.Context, on querier) error {
 		case err == nil:
 			return refusal.Unsuitable(fmt.Errorf("the publication %s would include the table of nines, which can stop its subscribers: "+
 				"connect to another database of this cluster, or use --read-only", name))
-		case errors.Is(err, pgx.ErrNoRows), hasCode(err, "42P01", "0A000"): // undefined_table, feature_not_supported: the server lacks the feature
+		case errors.Is(err, pgx.ErrNoRows), pgpool.HasCode(err, "42P01", "0A000"): // undefined_table, feature_not_supported: the server lacks the feature
 		default:
 			return fmt.Errorf("list the publications: %w", err)
 		}

@@ -85,7 +85,7 @@ func (c *spareConn) Probe(ctx context.Context) error {
 	var readOnly bool
 	err := c.pools.all.QueryRow(ctx, query).Scan(&readOnly)
 	switch {
-	case hasCode(err, "57P03"): // cannot_connect_now; a smart shutdown waits for our sessions to end
+	case pgpool.HasCode(err, "57P03"): // cannot_connect_now; a smart shutdown waits for our sessions to end
 		return reconnect.Mark(err, reconnect.ErrShuttingDown)
 	case err == nil && readOnly:
 		return reconnect.Mark(errors.New("it is a standby, or read-only"), reconnect.ErrReadOnly)

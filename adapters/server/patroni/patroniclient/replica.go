@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/patroni"
 )
 
@@ -33,7 +34,7 @@ func (s *There) ScanReplica(ctx context.Context, at host.Place, keys string, vis
 	if err != nil {
 		return err
 	}
-	if err := scanTable(ctx, n.all, tableOf(keys), keys, visit); !hasCode(err, "42P01") { // undefined_table: a node without the table stores no keys
+	if err := scanTable(ctx, n.all, tableOf(keys), keys, visit); !pgpool.HasCode(err, "42P01") { // undefined_table: a node without the table stores no keys
 		return err
 	}
 	return nil

@@ -65,11 +65,7 @@ func (v *nodeSession) doLimited(ctx context.Context, p *pgxpool.Pool, op *bench.
 		return bench.Reply{}, fmt.Errorf("%w: %w", err, bench.ErrRejected) // without a connection, the request was never sent
 	}
 	defer c.Release()
-	r, err := v.do(ctx, c, op)
-	if hasCode(err, "25006") { // read_only_sql_transaction
-		err = reconnect.Mark(err, reconnect.ErrReadOnly)
-	}
-	return r, err
+	return v.do(ctx, c, op)
 }
 
 // doPooled waits for a connection from the pool and performs an operation on it.

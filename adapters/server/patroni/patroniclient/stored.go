@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/pgpool"
 	"nines/internal/footprint"
 )
 
@@ -46,7 +47,7 @@ func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data
 		var foreign bool
 		summary := `select count(*), coalesce(sum(xmin::text::bigint), 0)::text, coalesce(bool_or(key !~ $1), false) from ` + tableOf(prefix)
 		switch err := n.all.QueryRow(ctx, summary, "^"+prefix+"[0-9a-f]{16}$").Scan(&d.Keys, &d.Version, &foreign); {
-		case hasCode(err, "42P01"): // undefined_table: the table's owner has just dropped it
+		case pgpool.HasCode(err, "42P01"): // undefined_table: the table's owner has just dropped it
 		case err != nil:
 			return nil, fmt.Errorf("read table %s: %w", name, err)
 		case !foreign:

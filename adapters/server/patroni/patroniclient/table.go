@@ -2,13 +2,12 @@ package patroniclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/patroni"
 	"nines/bench"
 )
@@ -52,14 +51,14 @@ func statementsFor(name string) statements {
 // do performs an operation on a connection.
 func (t *table) do(ctx context.Context, on querier, op *bench.Op) (bench.Reply, error) {
 	r, err := t.try(ctx, on, op)
-	if t.create != nil && hasCode(err, "42P01") { // undefined_table: nothing was executed
+	if t.create != nil && pgpool.HasCode(err, "42P01") { // undefined_table: nothing was executed
 		if err := t.create(ctx, on); err != nil {
 			return r, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 		}
 		r, err = t.try(ctx, on, op)
 	}
 	if err != nil {
-		return bench.Reply{}, classify(err)
+		return bench.Reply{}, pgpool.Classify(err)
 	}
 	return r, nil
 }
@@ -118,40 +117,7 @@ func (t *table) compareAndSwap(ctx context.Context, on querier, key string, op *
 			return bench.Reply{Value: op.Expect}, err
 		}
 		if found, err := t.get(ctx, on, key); err != nil || found.Value != op.Expect {
-			return found, err
+			return found, pgpool.Uncommitted(err)
 		}
 	}
-}
-
-// noEffectCodes are the error codes that can occur during a failover and guarantee that the statement
-// had no effect. See https://www.postgresql.org/docs/current/errcodes-appendix.html
-var noEffectCodes = []string{
-	"25006", // read_only_sql_transaction: it is a standby
-	"57P03", // cannot_connect_now
-	"53300", // too_many_connections
-	"40001", // serialization_failure
-	"40P01", // deadlock_detected
-	"53100", // disk_full
-}
-
-// classify wraps [bench.ErrRejected] around errors that guarantee that the operation had no effect.
-// After any other error the outcome is unknown: if a connection is terminated while its commit waits for
-// a standby, the transaction has committed.
-func classify(err error) error {
-	if errors.Is(err, bench.ErrRejected) {
-		return err
-	}
-	if pgErr := (*pgconn.PgError)(nil); errors.As(err, &pgErr) && pgErr.SeverityUnlocalized == "PANIC" {
-		return err // the server failed while it wrote the WAL, which may hold the commit record
-	}
-	if pgconn.SafeToRetry(err) || hasCode(err, noEffectCodes...) {
-		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
-	}
-	return err
-}
-
-// hasCode reports whether err is a PostgreSQL error with one of the codes.
-func hasCode(err error, codes ...string) bool {
-	var pgErr *pgconn.PgError
-	return errors.As(err, &pgErr) && slices.Contains(codes, pgErr.Code)
 }

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/kv"
 	"nines/bench"
 )
@@ -62,27 +62,10 @@ func (t *table) transact(ctx context.Context, on querier, op *bench.Op) (bench.R
 	}
 	if err := on.SendBatch(ctx, &b).Close(); err != nil {
 		_, _ = on.Exec(ctx, "rollback") // if this fails, the pool closes the connection
-		return bench.Reply{}, uncommitted(err)
+		return bench.Reply{}, pgpool.Uncommitted(pgpool.ClassifyTxn(err))
 	}
 	_, err := on.Exec(ctx, "commit")
-	if hasCode(err, conflictCodes...) {
-		err = uncommitted(err)
-	}
-	return bench.Reply{Txn: &bench.TxnReply{Found: found}}, err
-}
-
-// conflictCodes are serialization_failure and deadlock_detected.
-var conflictCodes = []string{"40001", "40P01"}
-
-// uncommitted marks the error of a transaction that certainly did not commit.
-func uncommitted(err error) error {
-	switch {
-	case errors.Is(err, bench.ErrRejected):
-		return err
-	case hasCode(err, conflictCodes...):
-		return fmt.Errorf("%w: %w", err, bench.ErrAborted)
-	}
-	return fmt.Errorf("%w: %w", err, bench.ErrRejected)
+	return bench.Reply{Txn: &bench.TxnReply{Found: found}}, pgpool.ClassifyTxn(err)
 }
 
 // queue adds the statements for m to the batch. Their results are stored in found.

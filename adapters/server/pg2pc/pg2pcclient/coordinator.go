@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"nines/adapters/commit"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/kv"
 	"nines/adapters/server/pg2pc"
 	"nines/bench"
@@ -130,11 +131,15 @@ func (c *Coordinator) Do(r *Request, a *Answer) error {
 	}
 	if len(writes) <= 1 {
 		for _, p := range writes {
-			return p.write(ctx, does.Writes, "commit")
+			err = p.write(ctx, does.Writes, "commit")
 		}
-		return nil
+		if !errors.Is(pgpool.Classify(err), bench.ErrRejected) {
+			return err
+		}
+	} else {
+		err = c.twoPhaseCommit(ctx, r.ID, writes, does.Writes)
 	}
-	if err := c.twoPhaseCommit(ctx, r.ID, writes, does.Writes); err != nil {
+	if err != nil {
 		*a = Answer{Rejected: err.Error()}
 	}
 	return nil

@@ -2,16 +2,15 @@ package pg2pcclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/kv"
 	"nines/adapters/server/pg2pc"
 )
@@ -123,7 +122,7 @@ func (p *participant) end(ctx context.Context, id string, commit bool) error {
 		how = "commit prepared"
 	}
 	_, err := p.pool.Exec(ctx, how+" '"+id+"'")
-	if e := new(pgconn.PgError); errors.As(err, &e) && e.Code == "42704" { // undefined_object: already finished
+	if pgpool.HasCode(err, pgpool.UndefinedObject) { // already finished
 		return nil
 	}
 	return err
