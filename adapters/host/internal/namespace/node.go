@@ -112,12 +112,10 @@ func (n *Node) containers() (list []container, err error) {
 
 // specOf reads the spec of an init from its command line.
 func specOf(pid int) (j spec, ok bool) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
-	args := strings.Split(string(text), "\x00")
-	if err != nil || len(args) < 2 || args[0] != initName {
-		return j, false
+	if args := commandLine(pid); len(args) >= 2 && args[0] == initName {
+		return j, json.Unmarshal([]byte(args[1]), &j) == nil
 	}
-	return j, json.Unmarshal([]byte(args[1]), &j) == nil
+	return j, false
 }
 
 // signalTimeout limits the wait for SIGKILL or SIGSTOP to take effect, which uninterruptible sleep can

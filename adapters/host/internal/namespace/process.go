@@ -21,6 +21,7 @@ type process struct {
 	command     string // the name of its executable, cut to 15 bytes
 	threads     int
 	state       byte          // state of the main thread, such as T (stopped) or Z (zombie)
+	exiting     bool          // the main thread has begun to exit
 	cpu         time.Duration // its own CPU time plus childCPU
 	childCPU    time.Duration // CPU time of the children that it has waited for
 }
@@ -67,9 +68,27 @@ func parseStat(text []byte) (p process, err error) {
 	if open, end := bytes.IndexByte(text, '('), bytes.LastIndexByte(text, ')'); 0 <= open && open < end {
 		p.command = string(text[open+1 : end])
 	}
+	const flagExiting = 0x4 // PF_EXITING
+	p.exiting = number(rest[6])&flagExiting != 0
 	p.childCPU = ticks(13) + ticks(14)
 	p.cpu = ticks(11) + ticks(12) + p.childCPU
 	return p, err
+}
+
+// commandLine returns the arguments of a process, or nil if it is exiting. A process that has just been
+// started has none until its execve has finished, which commandLine waits for.
+func commandLine(pid int) []string {
+	dir := fmt.Sprintf("/proc/%d/", pid)
+	for end := time.Now().Add(signalTimeout); time.Now().Before(end); time.Sleep(time.Millisecond) {
+		if text, _ := os.ReadFile(dir + "cmdline"); len(text) > 0 {
+			return strings.Split(string(text), "\x00")
+		}
+		stat, _ := os.ReadFile(dir + "stat") // empty if the process is gone
+		if p, err := parseStat(stat); err != nil || p.exiting {
+			break
+		}
+	}
+	return nil
 }
 
 // ended reports whether the process is a zombie with no other threads. The main thread may exit before
