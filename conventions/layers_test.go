@@ -88,7 +88,7 @@ var libraries = map[string]library{
 	"google.golang.org/grpc": {code: "adapters/server/etcd/etcdclient"},
 	"go.uber.org/zap":        {code: "adapters/server/etcd/etcdclient"},
 	"github.com/jackc/pgx": {code: "adapters/server/patroni/patroniclient adapters/server/pg2pc/pg2pcclient " +
-		"adapters/internal/connstring adapters/internal/pgpool adapters/internal/wire/postgres"},
+		"adapters/internal/connstring adapters/internal/pgpool"},
 	"github.com/redis/go-redis/v9":           {code: "adapters/server/redis/redisclient adapters/internal/connstring adapters/internal/wire/redis"},
 	"github.com/go-sql-driver/mysql":         {code: "adapters/internal/wire/mysqlclient adapters/internal/connstring"},
 	"go.mongodb.org/mongo-driver/v2":         {"adapters/internal/wire/mongoclient adapters/internal/connstring", "internal/dbtest"},

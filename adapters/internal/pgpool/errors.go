@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"nines/adapters/internal/wire/database"
 	"nines/bench"
 	"nines/internal/reconnect"
 )
@@ -54,19 +55,11 @@ func Classify(err error) error {
 	case errors.Is(err, bench.ErrRejected):
 		return err
 	case rolledBack(err, ReadOnlyTransaction):
-		return Uncommitted(reconnect.Mark(err, reconnect.ErrReadOnly))
+		return database.Rejected(reconnect.Mark(err, reconnect.ErrReadOnly))
 	case rolledBack(err, SerializationFailure, DeadlockDetected, DiskFull, UndefinedTable):
-		return Uncommitted(err)
+		return database.Rejected(err)
 	}
 	return err
-}
-
-// Uncommitted marks the error of an operation that has sent no statement that may commit.
-func Uncommitted(err error) error {
-	if err == nil || errors.Is(err, bench.ErrRejected) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 }
 
 // ClassifyTxn is like [Classify] for the error of a transaction, in which a conflict is an abort.

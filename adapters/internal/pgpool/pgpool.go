@@ -1,5 +1,5 @@
-// Package pgpool classifies the errors of PostgreSQL, closes its connection pools, and configures those for
-// a server whose credentials and settings are the user's.
+// Package pgpool accesses PostgreSQL through pgx. It has the statements, the classification of errors, and
+// the [nines/adapters/internal/wire/database.Pool] for a server whose credentials and settings are the user's.
 package pgpool
 
 import (
@@ -25,7 +25,7 @@ var envKeywords = map[string]string{
 
 const (
 	loginTimeout = 10 * time.Second // limits the whole login
-	dialTimeout  = time.Second      // detects an unreachable server sooner
+	closeTimeout = time.Second
 )
 
 // ignoredKeywords are client options of libpq that pgx lacks, and would send to the server as settings.
@@ -53,7 +53,6 @@ func Config(at host.Place, get func(name string) string) (*pgxpool.Config, error
 		return nil, err
 	}
 	c := cfg.ConnConfig
-	c.DialFunc = (&net.Dialer{Timeout: dialTimeout}).DialContext
 	if v := get("PGPASSWORD"); v != os.Getenv("PGPASSWORD") {
 		c.Password = v
 	}
@@ -84,6 +83,6 @@ func Close(pools ...*pgxpool.Pool) {
 	}()
 	select {
 	case <-closed:
-	case <-time.After(dialTimeout):
+	case <-time.After(closeTimeout):
 	}
 }

@@ -54,7 +54,7 @@ func (c *Client) Setup(ctx context.Context, all []host.Place) error {
 
 // ScanReplica visits a digest of each row that one node stores.
 func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	return c.scan(ctx, at, Table{clientTable, keys}, visit)
+	return c.scan(ctx, at, Table{Name: clientTable, Prefix: keys}, visit)
 }
 
 // Dial implements wire.Client.
@@ -75,7 +75,7 @@ func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 			}
 			defer release()
 		}
-		r, err := to.Do(ctx, Table{clientTable, keys}, op)
+		r, err := to.Do(ctx, Table{clientTable, keys, c.replicaReads}, op)
 		if errors.Is(err, reconnect.ErrReadOnly) {
 			c.distrust(n)
 		}

@@ -31,7 +31,7 @@ type Pool interface {
 	// Tables lists the tables that nines may have created, as far as their definitions show.
 	Tables(ctx context.Context) ([]string, error)
 	// Rows visits the node's own copy of each row, until visit returns false. A table that does not exist
-	// has no rows.
+	// has no rows. A row's Data may be a digest.
 	Rows(ctx context.Context, table string, visit func(key string, r Row) bool) error
 	// Close closes the connections without waiting for an unresponsive node.
 	Close()
@@ -40,12 +40,15 @@ type Pool interface {
 // A Role is what a node reports about its part in replication.
 type Role struct {
 	Writable bool
+	// ReadOnlySession is true if a setting of the user or the database refuses writes, even on the primary.
+	ReadOnlySession bool
 	// ServerID distinguishes two writable servers from two addresses of one server. It is set if a
 	// writable server may be a misconfigured replica, whose replication a write could break.
 	ServerID string
-	// NamesPrimary is true if the protocol reports Primary, the primary's host:port according to this node.
+	// Primary is the primary's host:port according to this node, or "".
+	Primary string
+	// NamesPrimary is true if a replica reports Primary whenever it knows one.
 	NamesPrimary bool
-	Primary      string
 }
 
 // isOneOfMany reports whether the node accepts writes without being the only primary, as Galera nodes and
@@ -86,6 +89,8 @@ func dialer(dial DialFunc) DialFunc {
 type Table struct {
 	Name   string
 	Prefix string // the prefix of every key
+	// ReplicaReads lets any node serve a [bench.Read]. Transactions always need the primary.
+	ReplicaReads bool
 }
 
 // Key returns the primary key of a key's row.

@@ -1,6 +1,7 @@
 package database
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -35,6 +36,7 @@ type Access struct {
 	ReadOnly     bool   // create nothing, and probe with role requests
 	ReplicaReads bool   // every node serves its own sessions' reads
 	Noun         string // the product's word for a table
+	Replica      string // the product's word for a replica, if it has another
 	// TLS, if not nil, returns the TLS configuration for a node, which is nil for plain text.
 	TLS func(host.Place) *tls.Config
 }
@@ -52,6 +54,7 @@ const Connections = 20
 
 // NewExisting returns the client of an existing cluster.
 func NewExisting(open Opener, a Access) *Existing {
+	a.Replica = cmp.Or(a.Replica, "replica")
 	return &Existing{nodes: nodes{open: open, poolSize: Connections, byName: make(map[string]*node)}, Access: a, creating: make(chan struct{}, 1)}
 }
 
@@ -118,7 +121,7 @@ func (s *Existing) Dial(_ context.Context, at host.Place, keys string, _ uint64)
 	if err != nil {
 		return nil, err
 	}
-	t := Table{tableOf(keys), keys}
+	t := Table{tableOf(keys), keys, s.ReplicaReads}
 	return session(func(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		r, err := s.do(ctx, n, p.requests, t, op)
 		if errors.Is(err, reconnect.ErrReadOnly) {
@@ -128,7 +131,9 @@ func (s *Existing) Dial(_ context.Context, at host.Place, keys string, _ uint64)
 	}), nil
 }
 
-var errReplica = reconnect.Mark(errors.New("it is a replica or read-only, and no other endpoint is the primary"), reconnect.ErrReadOnly)
+func (s *Existing) errReplica() error {
+	return reconnect.Mark(fmt.Errorf("it is a %s or read-only, and no other endpoint is the primary", s.Replica), reconnect.ErrReadOnly)
+}
 
 // do performs an operation of a session at node n, whose pool is home.
 func (s *Existing) do(ctx context.Context, n *node, home Pool, t Table, op *bench.Op) (r bench.Reply, err error) {
@@ -146,10 +151,12 @@ func (s *Existing) do(ctx context.Context, n *node, home Pool, t Table, op *benc
 	}
 	defer release()
 	switch {
+	case s.ReadOnly && op.Kind != bench.Read:
+		return r, Rejected(errors.New("the client is read-only"))
 	case s.ReadOnly:
 		role, err := to.Role(ctx)
 		if err == nil && !role.Writable && !anyNode {
-			err = errReplica
+			err = s.errReplica()
 		}
 		return r, Rejected(err)
 	case anyNode:
@@ -183,7 +190,7 @@ func (s *Existing) route(ctx context.Context, n *node, home Pool) (Pool, error) 
 	case found: // use the newest primary, so that a former one that restarts as writable diverges no further
 		return primary.requests, nil
 	}
-	return nil, errReplica
+	return nil, s.errReplica()
 }
 
 // Prepare creates the table through a node, so that a trial that cannot create it fails at the start.
@@ -220,8 +227,12 @@ func (s *Existing) create(ctx context.Context, on Pool, table string, again bool
 		}
 	}
 	s.mu.Lock()
-	s.touched = true
+	removed := s.table == tableRemoved
+	s.touched = s.touched || !removed
 	s.mu.Unlock()
+	if removed {
+		return errClosed
+	}
 	if err := on.Create(ctx, table); err != nil {
 		return fmt.Errorf("create a %s for the keys of this run: %w", s.Noun, err)
 	}
@@ -275,5 +286,5 @@ func (s *Existing) ScanReplica(ctx context.Context, at host.Place, keys string, 
 	if s.ReadOnly {
 		return errors.ErrUnsupported
 	}
-	return s.scan(ctx, at, Table{tableOf(keys), keys}, visit)
+	return s.scan(ctx, at, Table{Name: tableOf(keys), Prefix: keys}, visit)
 }

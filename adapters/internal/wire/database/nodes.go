@@ -161,12 +161,17 @@ func (s *nodes) scan(ctx context.Context, at host.Place, t Table, visit func(key
 	if err != nil {
 		return err
 	}
-	return p.requests.Rows(ctx, t.Name, func(key string, r Row) bool {
-		if strings.HasPrefix(key, t.Prefix) {
+	return p.requests.Rows(ctx, t.Name, Digests(t.Prefix, visit))
+}
+
+// Digests returns a visitor of rows that passes on a digest of each row whose key has the prefix.
+func Digests(prefix string, visit func(key string, value []byte)) func(string, Row) bool {
+	return func(key string, r Row) bool {
+		if strings.HasPrefix(key, prefix) {
 			visit(key, fmt.Appendf(r.Data, " %d", r.ID))
 		}
 		return true
-	})
+	}
 }
 
 // Supports implements wire.Client.

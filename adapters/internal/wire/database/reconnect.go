@@ -2,7 +2,7 @@ package database
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"time"
 
 	"nines/adapters/host"
@@ -27,8 +27,8 @@ type spareConn struct {
 
 func (c *spareConn) Probe(ctx context.Context) error {
 	role, err := c.pools.requests.Role(ctx)
-	if err == nil && !role.Writable {
-		return reconnect.Mark(errors.New("it is a replica, or read-only"), reconnect.ErrReadOnly)
+	if err == nil && (!role.Writable || role.ReadOnlySession && !c.server.ReadOnly) {
+		return reconnect.Mark(fmt.Errorf("it is a %s, or read-only", c.server.Replica), reconnect.ErrReadOnly)
 	}
 	return err
 }

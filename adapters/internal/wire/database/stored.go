@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"strings"
 
 	"nines/adapters/host"
@@ -62,20 +63,36 @@ func (s *Existing) Stored(ctx context.Context, at host.Place) (all []footprint.D
 			continue
 		}
 		d := footprint.Data{Prefix: prefix, Name: s.Noun + " " + name, Remove: func(ctx context.Context) error { return p.Drop(ctx, name) }}
-		var sum int64 // changes with every write, because each has a new ID
-		err := p.Rows(ctx, name, func(key string, r Row) bool {
-			rest, ours := strings.CutPrefix(key, prefix)
-			ok = ours && footprint.AreKeys([]string{rest})
-			d.Keys++
-			sum += r.ID + int64(len(r.Data))
-			return ok
-		})
+		ours, err := summarize(ctx, p, Table{Name: name, Prefix: prefix}, &d)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", d.Name, err)
 		}
-		if d.Version = fmt.Sprint(sum); ok {
+		if ours {
 			all = append(all, d)
 		}
 	}
 	return all, nil
+}
+
+// A Summarizer is a [Pool] that can describe a table without transferring its rows.
+type Summarizer interface {
+	// Summarize sets the Keys and the Version of d, and reports whether nines can have written all keys.
+	Summarize(ctx context.Context, t Table, d *footprint.Data) (ours bool, err error)
+}
+
+func summarize(ctx context.Context, p Pool, t Table, d *footprint.Data) (ours bool, err error) {
+	if s, ok := p.(Summarizer); ok {
+		return s.Summarize(ctx, t, d)
+	}
+	var sum uint64 // of checksums, because a transfer between two rows keeps the sum of their numbers
+	ours = true
+	err = p.Rows(ctx, t.Name, func(key string, r Row) bool {
+		rest, found := strings.CutPrefix(key, t.Prefix)
+		ours = found && footprint.AreKeys([]string{rest})
+		d.Keys++
+		sum += uint64(crc32.ChecksumIEEE(fmt.Append(nil, key, r.ID, len(r.Data))))
+		return ours
+	})
+	d.Version = fmt.Sprint(sum)
+	return ours, err
 }

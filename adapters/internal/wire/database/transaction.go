@@ -31,21 +31,26 @@ func Transact(ctx context.Context, tx Tx, op *bench.Op) (bench.Reply, error) {
 	if err := kv.ValidateTxn(op.Txn, op.Size); err != nil {
 		return bench.Reply{}, err
 	}
-	// Micro-operations on different keys commute, so they run in key order, which prevents deadlocks.
 	micros := op.Txn.Micros
-	order := make([]int, len(micros))
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(micros[i].Key, micros[j].Key) })
 	found := make([]bench.Found, len(micros))
-	for _, i := range order {
+	for _, i := range KeyOrder(micros) {
 		var err error
 		if found[i], err = apply(ctx, tx, micros[i], op.Size); err != nil {
 			return bench.Reply{}, err
 		}
 	}
 	return bench.Reply{Txn: &bench.TxnReply{Found: found}}, nil
+}
+
+// KeyOrder returns the indexes of the micro-operations in the order of their keys. Those on different keys
+// commute, and in this order they cannot deadlock.
+func KeyOrder(micros []bench.Micro) []int {
+	order := make([]int, len(micros))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(micros[i].Key, micros[j].Key) })
+	return order
 }
 
 // elementSize is the size of a list element in [Row.Data].

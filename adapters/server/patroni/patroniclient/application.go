@@ -15,6 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/pgpool"
+	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/route"
 	"nines/bench"
@@ -33,7 +35,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	if err != nil {
 		return nil, err
 	}
-	a := &application{table: table{statements: statementsFor(patroni.Table), keys: w.Keys, isolation: s.Isolation}, nodes: w.Nodes, wait: s.Wait}
+	a := &application{table: database.Table{Name: patroni.Table, Prefix: w.Keys}, isolation: s.Isolation, nodes: w.Nodes, wait: s.Wait}
 	a.pool, err = pool(to, s.Pool, nil, func(ctx context.Context, c *pgx.Conn) error { return recordNode(ctx, c, all) })
 	if err != nil {
 		return nil, fmt.Errorf("client on the route %s: %w", s.Route, err)
@@ -161,10 +163,11 @@ func (s *Server) checkFormed(ctx context.Context, all []host.Place) error {
 // application is a client for all nodes. Its sessions share a connection pool and wait for a free
 // connection, as in a real application.
 type application struct {
-	table
-	pool  *pgxpool.Pool
-	wait  time.Duration // the timeout for acquiring a connection; 0 for the operation's own
-	nodes []string
+	table     database.Table
+	isolation patroni.Isolation
+	pool      *pgxpool.Pool
+	wait      time.Duration // the timeout for acquiring a connection; 0 for the operation's own
+	nodes     []string
 }
 
 // Dial implements [bench.Dialer]. The node name comes from the load's balancing policy, but the route
@@ -189,13 +192,13 @@ func (r *appSession) Route() bench.Route { return bench.Route{Node: r.node, Trie
 func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	c, err := r.acquire(ctx)
 	if err != nil {
-		return bench.Reply{}, fmt.Errorf("%w: %w", err, bench.ErrRejected) // without a connection, the request was never sent
+		return bench.Reply{}, database.Rejected(err) // without a connection, the request was never sent
 	}
 	defer c.Release()
 	if node, ok := c.Conn().PgConn().CustomData()[nodeKey].(int); ok && node >= 0 {
 		r.node = node
 	}
-	return r.do(ctx, c, op)
+	return pgpool.Do(ctx, c, r.table, r.isolation, op)
 }
 
 func (a *application) acquire(ctx context.Context) (*pgxpool.Conn, error) {

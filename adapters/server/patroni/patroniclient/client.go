@@ -20,7 +20,6 @@ import (
 	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/route"
-	"nines/bench"
 )
 
 // Server is the adapter for PostgreSQL with Patroni. It implements [server.Server] and [server.Opener].
@@ -135,26 +134,6 @@ func pool(at *url.URL, most int, dial pgconn.DialFunc, connected func(context.Co
 		cfg.ConnConfig.DialFunc = dial
 	}
 	return pgxpool.NewWithConfig(context.Background(), cfg)
-}
-
-// Dial implements [server.Server].
-func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
-	n, err := s.node(at)
-	if err != nil {
-		return nil, err
-	}
-	return &nodeSession{
-		table:   table{statements: statementsFor(patroni.Table), keys: keys, stale: s.Reads == patroni.OfAny, isolation: s.Isolation},
-		home:    func() (*pgxpool.Pool, error) { return s.poolBetween(n, n) },
-		primary: func() bool { _, primary := n.lastStatus(); return primary },
-		leader: func() (*pgxpool.Pool, error) {
-			name, _ := n.lastStatus()
-			if to := s.named(name); to != nil {
-				return s.poolBetween(n, to)
-			}
-			return nil, errStandby
-		},
-	}, nil
 }
 
 // Close implements [server.Server].

@@ -1,0 +1,82 @@
+package pgpool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"nines/adapters/internal/wire/database"
+	"nines/adapters/server/patroni"
+	"nines/internal/footprint"
+	"nines/internal/refusal"
+)
+
+// Create implements [database.Pool].
+func (p *pool) Create(ctx context.Context, table string) error {
+	return p.with(ctx, func(c *pgxpool.Conn) error { return create(ctx, c, table) })
+}
+
+func create(ctx context.Context, c *pgxpool.Conn, table string) error {
+	if err := checkUnpublished(ctx, c); err != nil {
+		return err
+	}
+	_, err := c.Exec(ctx, "create table if not exists "+quote(table)+" "+patroni.Columns)
+	if HasCode(err, InsufficientPrivilege, InvalidSchemaName) {
+		return refusal.Unsuitable(fmt.Errorf("%w: use a user with the CREATE privilege, select a schema in which this user has it with PGOPTIONS='-c search_path=SCHEMA', or use --read-only", err))
+	}
+	return Classify(err)
+}
+
+// checkUnpublished returns an error if a publication would include a new table. A logical replication
+// subscriber stops at the first change to a table that it does not have.
+func checkUnpublished(ctx context.Context, c *pgxpool.Conn) error {
+	for _, query := range []string{
+		`select pubname::text from pg_publication where puballtables`,
+		`select pubname::text from pg_publication p, pg_publication_namespace s, pg_namespace n
+			where pnpubid = p.oid and pnnspid = n.oid and nspname = current_schema()`,
+	} {
+		var name string
+		switch err := c.QueryRow(ctx, query).Scan(&name); {
+		case err == nil:
+			return refusal.Unsuitable(fmt.Errorf("the publication %s would include the table of nines, which can stop its subscribers: "+
+				"connect to another database of this cluster, or use --read-only", name))
+		case errors.Is(err, pgx.ErrNoRows), HasCode(err, UndefinedTable, FeatureNotSupported): // the server lacks the feature
+		default:
+			return fmt.Errorf("list the publications: %w", err)
+		}
+	}
+	return nil
+}
+
+// Drop implements [database.Pool].
+func (p *pool) Drop(ctx context.Context, table string) error {
+	_, err := p.conns.Exec(ctx, "drop table if exists "+quote(table))
+	return err
+}
+
+// ownTables selects the tables in the search path that the user may drop, and that have the name and the
+// columns of those that nines creates.
+const ownTables = `select relname::text from pg_class c
+	where relkind = 'r' and relname ~ '^nines_[a-z2-7]{12}$' and pg_table_is_visible(oid) and pg_has_role(relowner, 'usage')
+	and (select string_agg(attname || ' ' || format_type(atttypid, null), ', ' order by attnum) from pg_attribute
+		where attrelid = c.oid and attnum > 0) = 'key text, id bigint, padding bytea'`
+
+// Tables implements [database.Pool].
+func (p *pool) Tables(ctx context.Context) ([]string, error) {
+	rows, _ := p.conns.Query(ctx, ownTables) // CollectRows returns the error
+	return pgx.CollectRows(rows, pgx.RowTo[string])
+}
+
+var _ database.Summarizer = (*pool)(nil)
+
+// Summarize implements [database.Summarizer].
+func (p *pool) Summarize(ctx context.Context, t database.Table, d *footprint.Data) (ours bool, err error) {
+	query := `select count(*), coalesce(sum(xmin::text::bigint), 0)::text, coalesce(bool_and(key ~ $1), true) from ` + quote(t.Name)
+	if err = p.conns.QueryRow(ctx, query, "^"+t.Prefix+"[0-9a-f]{16}$").Scan(&d.Keys, &d.Version, &ours); HasCode(err, UndefinedTable) {
+		return false, nil // the table's owner has just dropped it
+	}
+	return ours, err
+}

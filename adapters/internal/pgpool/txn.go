@@ -1,0 +1,111 @@
+package pgpool
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"nines/adapters/internal/wire/database"
+	"nines/adapters/kv"
+	"nines/adapters/server/patroni"
+	"nines/bench"
+)
+
+// Each micro-operation of a transaction is a statement on one row, as in an application, so the database
+// alone decides how transactions are isolated. A number is stored in the column id, and a list in the
+// column padding.
+
+// transact runs a transaction in two round trips: one for its statements, and one to commit.
+func (s statements) transact(ctx context.Context, isolation patroni.Isolation, op *bench.Op) (bench.Reply, error) {
+	if err := kv.ValidateTxn(op.Txn, op.Size); err != nil {
+		return bench.Reply{}, database.Rejected(err)
+	}
+	micros := op.Txn.Micros
+	var b pgx.Batch
+	b.Queue("begin isolation level " + isolation.SQL())
+	b.Queue("select pg_is_in_recovery()").QueryRow(func(row pgx.Row) error {
+		var standby bool
+		if err := row.Scan(&standby); err != nil || !standby {
+			return err
+		}
+		return errStandby
+	})
+	found := make([]bench.Found, len(micros))
+	for _, i := range database.KeyOrder(micros) {
+		s.queue(&b, op, &micros[i], &found[i])
+	}
+	if err := s.conn.SendBatch(ctx, &b).Close(); err != nil {
+		_, _ = s.conn.Exec(ctx, "rollback") // if this fails, the pool closes the connection
+		return bench.Reply{}, database.Rejected(ClassifyTxn(err))
+	}
+	_, err := s.conn.Exec(ctx, "commit")
+	return bench.Reply{Txn: &bench.TxnReply{Found: found}}, ClassifyTxn(err)
+}
+
+// queue adds the statements for m to the batch. Their results are stored in found.
+func (s statements) queue(b *pgx.Batch, op *bench.Op, m *bench.Micro, found *bench.Found) {
+	key := s.Key(m.Key)
+	switch m.Kind {
+	case bench.Read:
+		then(b.Queue(`select coalesce((select id from `+s.name+` where key = $1), 0)`, key), func(id int64) error { found.Value = uint64(id); return nil })
+	case bench.CAS:
+		then(b.Queue(`select coalesce((select id from `+s.name+` where key = $1 for update), 0)`, key), func(id int64) error {
+			if found.Value = uint64(id); found.Value != m.Expect {
+				return fmt.Errorf("key %d holds %d, not %d: %w", m.Key, found.Value, m.Expect, bench.ErrAborted)
+			}
+			return nil
+		})
+		fallthrough
+	case bench.Write:
+		b.Queue(s.put(), key, int64(m.Arg), padding(op))
+	case bench.Add:
+		query := `insert into ` + s.name + ` as t values ($1, $2, '') on conflict (key) do update set id = t.id + excluded.id returning id`
+		then(b.Queue(query, key, int64(m.Arg)), func(sum int64) error {
+			if found.Value = uint64(sum) - m.Arg; sum < 0 {
+				return fmt.Errorf("key %d would go below zero: %w", m.Key, bench.ErrAborted)
+			}
+			return nil
+		})
+	case bench.Append:
+		query := `insert into ` + s.name + ` as t values ($1, 0, $2) on conflict (key) do update set padding = t.padding || excluded.padding`
+		b.Queue(query, key, binary.BigEndian.AppendUint64(nil, m.Arg))
+	case bench.List:
+		then(b.Queue(`select (select padding from `+s.name+` where key = $1)`, key), func(list []byte) error {
+			for ; len(list) >= 8; list = list[8:] {
+				found.List = append(found.List, binary.BigEndian.Uint64(list))
+			}
+			return nil
+		})
+	case bench.Pop:
+		query := `with found as (select padding from ` + s.name + ` where key = $1 for update),
+			popped as (update ` + s.name + ` set padding = substring(found.padding from 9) from found where key = $1 returning found.padding)
+			select (select substring(padding for 8) from popped)`
+		then(b.Queue(query, key), func(first []byte) error {
+			if len(first) == 8 {
+				found.Value = binary.BigEndian.Uint64(first)
+			}
+			return nil
+		})
+	case bench.Scan:
+		query := `select array(select id from ` + s.name + ` where key >= $1 and left(key, length($2::text)) = $2::text order by key limit $3)`
+		then(b.Queue(query, key, s.Prefix, int64(m.Arg)), func(ids []int64) error {
+			for _, id := range ids {
+				found.List = append(found.List, uint64(id))
+			}
+			return nil
+		})
+	}
+}
+
+// then registers a callback that receives the single value returned by a queued statement.
+func then[T any](q *pgx.QueuedQuery, use func(T) error) {
+	q.QueryRow(func(row pgx.Row) error {
+		var v T
+		if err := row.Scan(&v); err != nil {
+			return err
+		}
+		return use(v)
+	})
+}
