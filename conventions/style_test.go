@@ -135,6 +135,7 @@ func todoComments(ps []*pkg) []string {
 // noLeakTest lists the packages that start goroutines but need no leak check, each with a reason.
 var noLeakTest = map[string]string{
 	"adapters/adaptertest":             "it runs in the tests of the systems, which look",
+	"adapters/internal/sentineltest":   "it runs in the tests of the Redis clients, which check",
 	"analysis/plot":                    "WriteAll alone does, and returns when they have ended; charts take minutes with the race detector",
 	"analysis/report":                  "Write alone does, and returns when the page is made; its tests draw charts, which take minutes with the race detector",
 	"adapters/internal/jsonlines":      "Serve alone does, and runs in the tests of drivers and Maelstrom nodes, which check",

@@ -91,30 +91,7 @@ func (c *Client) Setup(ctx context.Context, nodes []host.Place) error {
 // Dial implements [wire.Client].
 func (c *Client) Dial(ctx context.Context, at host.Place, keys string, id uint64) (bench.Client, error) {
 	c.roles.Add(at)
-	s, err := c.cluster.Dial(ctx, c.place(at), keys, id)
-	return session{s}, err
-}
-
-// A session does not assume that every error reply means that a request had no effect. That holds for Redis,
-// but a proxy or a consensus module also sends one when it has timed out.
-type session struct{ bench.Client }
-
-// Do implements [bench.Client].
-func (s session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-	r, err := s.Client.Do(ctx, op)
-	var reply goredis.Error
-	if op.Kind != bench.Read && errors.As(err, &reply) && !hadNoEffect(reply) {
-		return r, reply
-	}
-	return r, err
-}
-
-// hadNoEffect reports whether Redis sends an error reply before it executes a command.
-func hadNoEffect(reply error) bool {
-	code, _, _ := strings.Cut(reply.Error(), " ")
-	return slices.Contains([]string{
-		"ASK", "BUSY", "CLUSTERDOWN", "LOADING", "MASTERDOWN", "MISCONF", "MOVED", "NOAUTH", "NOPERM", "NOREPLICAS", "OOM", "READONLY", "TRYAGAIN", "WRONGPASS",
-	}, code) || strings.HasPrefix(reply.Error(), "ERR unknown command")
+	return c.cluster.Dial(ctx, c.place(at), keys, id)
 }
 
 // Ping implements [wire.Client]. It fails while the server loads its data.

@@ -21,7 +21,7 @@ import (
 
 // Open implements [nines/adapters/server.Opener]. With the routes Hosts and HAProxy, the application has
 // one client, which knows all Sentinels or the proxy and uses the library's default timeouts and
-// retries.
+// retries, except that it never resends a write whose outcome is unknown.
 func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (bench.Dialer, error) {
 	a := &application{server: s, world: w}
 	for _, p := range all {
@@ -132,14 +132,21 @@ type appSession struct {
 	app *application
 }
 
-// Do implements [bench.Client]. The library retries failed requests, so a rejected last attempt does not
-// prove that the earlier ones had no effect.
+// Do implements [bench.Client]. The library never resends a [write], so Do retries one that Redis has
+// refused, as often as the library would.
 func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-	reply, err := r.session.Do(ctx, op)
-	if errors.Is(err, bench.ErrRejected) {
-		err = errors.New(err.Error())
+	o := r.app.client.Options()
+	for retries := 0; ; retries++ {
+		reply, err := r.session.Do(ctx, op)
+		if op.Kind == bench.Read || !isRefusal(err) || retries == o.MaxRetries {
+			return reply, err
+		}
+		select {
+		case <-ctx.Done():
+			return reply, err
+		case <-time.After(o.MinRetryBackoff << retries):
+		}
 	}
-	return reply, err
 }
 
 // Route implements [bench.Router].

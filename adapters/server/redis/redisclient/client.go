@@ -27,7 +27,8 @@ import (
 // Server is the adapter for Redis with Sentinel. It implements [nines/adapters/server.Server].
 type Server struct {
 	redis.Config
-	calls sync.WaitGroup // calls in flight, including abandoned ones
+	calls   sync.WaitGroup // calls in flight, including abandoned ones
+	masters directory
 
 	mu           sync.Mutex
 	all          []host.Place
@@ -51,15 +52,7 @@ type node struct {
 	server   *goredis.Client // for status requests
 	sentinel *goredis.SentinelClient
 
-	view view                       // this field and the next are guarded by Server.mu
-	to   map[string]*goredis.Client // connections from this node, by destination
-}
-
-// A view is the latest response of a Sentinel.
-type view struct {
-	at     time.Time
-	master string // the master's node name
-	epoch  uint64 // the master's config-epoch
+	to map[string]*goredis.Client // connections from this node, by address; guarded by Server.mu
 }
 
 // nodeTimeout is the timeout of co-located sessions. It is shorter than an application's would be, so
@@ -112,24 +105,7 @@ func newClient(o *goredis.Options) *goredis.Client {
 	return c
 }
 
-// master returns the master according to a node's Sentinel. If that Sentinel has not responded recently,
-// it uses the responsive Sentinel with the highest epoch.
-func (s *Server) master(n *node) string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	best := n.view
-	if time.Since(best.at) < nodeTimeout {
-		return best.master
-	}
-	for _, o := range s.nodes {
-		if time.Since(o.view.at) < nodeTimeout && o.view.epoch >= best.epoch {
-			best = o.view
-		}
-	}
-	return best.master
-}
-
-// connections returns the client that connects from one node to another, or to itself.
+// connections returns the client that connects from a node to the node at an address.
 func (s *Server) connections(from *node, to string) (*goredis.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -137,9 +113,9 @@ func (s *Server) connections(from *node, to string) (*goredis.Client, error) {
 		return c, nil
 	}
 	for _, p := range s.all {
-		if p.Name == to {
+		if p.ClientAt(redis.Port) == to {
 			const many = 10_000 // so that no session waits for a connection
-			o := s.options(p.ClientAt(redis.Port), many)
+			o := s.options(to, many)
 			o.Dialer = from.Dial
 			c := newClient(o)
 			from.to[to] = c
@@ -154,7 +130,7 @@ func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 	n := s.node(at)
 	return &session{
 		calls: &s.calls, wait: s.Wait, keys: keys,
-		client: func(context.Context) (*goredis.Client, error) { return s.connections(n, s.master(n)) },
+		client: func(context.Context) (*goredis.Client, error) { return s.connections(n, s.masters.master(n.Name)) },
 	}, nil
 }
 

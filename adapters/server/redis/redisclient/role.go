@@ -2,7 +2,6 @@ package redisclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -25,7 +24,7 @@ func identify(ctx context.Context, c *goredis.Client) (identity, error) {
 	if fields, ok := reply.(map[any]any); ok && fields["mode"] != nil {
 		return identity{fmt.Sprint(fields["mode"]), fmt.Sprint(fields["role"])}, nil
 	}
-	if err != nil && !isRefusal(err) {
+	if err != nil && !isErrorReply(err) {
 		return identity{}, err
 	}
 	text, err := c.Info(ctx).Result()
@@ -41,13 +40,7 @@ func role(ctx context.Context, c *goredis.Client) (string, error) {
 	return id.role, err
 }
 
-// isRefusal reports whether err is an error reply of the server.
-func isRefusal(err error) bool {
-	var reply goredis.Error
-	return errors.As(err, &reply)
-}
-
 // isUnavailable reports whether the server lacks a command or denies it to the user.
 func isUnavailable(err error) bool {
-	return isRefusal(err) && (goredis.HasErrorPrefix(err, "NOPERM") || strings.Contains(err.Error(), "unknown command") || strings.Contains(err.Error(), "unsupported command"))
+	return isErrorReply(err) && (goredis.HasErrorPrefix(err, "NOPERM") || strings.Contains(err.Error(), "unknown command") || strings.Contains(err.Error(), "unsupported command"))
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -19,15 +18,16 @@ import (
 )
 
 // sentinels directs the connections of an existing cluster to the master that its Sentinels name. As in
-// an application, the connections to a master are closed as soon as a Sentinel names another one.
+// an application, the connections to a master are closed as soon as a Sentinel names its successor.
 type sentinels struct {
 	name    string                             // the name under which the Sentinels monitor the master
 	clients map[string]*goredis.SentinelClient // by node name
 	first   host.Place                         // the endpoint whose connection string gives the user and the database
 
+	masters directory
+
 	mu     sync.Mutex
-	master string          // the current master's address
-	views  map[string]view // each Sentinel's latest response, by node name; view.master holds an address here
+	master string // the address to which conns lead
 	conns  map[*masterConn]bool
 }
 
@@ -63,7 +63,7 @@ func (s *There) DetectSentinels(places []host.Place) error {
 	if err != nil {
 		return fmt.Errorf("endpoints: Sentinel %s: %w", places[first].Name, err)
 	}
-	s.sentinels = &sentinels{name: name, first: places[first], clients: make(map[string]*goredis.SentinelClient), views: make(map[string]view), conns: make(map[*masterConn]bool)}
+	s.sentinels = &sentinels{name: name, first: places[first], clients: make(map[string]*goredis.SentinelClient), conns: make(map[*masterConn]bool)}
 	for i, at := range places {
 		o := found[i].options
 		o.Username, o.Password = found[first].options.Username, found[first].options.Password // this endpoint may be down now, so use the credentials of a Sentinel that responded
@@ -92,7 +92,7 @@ func (s *There) inspect(ctx context.Context, at host.Place) (e endpoint) {
 		c := newClient(&o)
 		id, err := identify(ctx, c)
 		_ = c.Close()
-		if e.mode = id.mode; !isRefusal(err) {
+		if e.mode = id.mode; !isErrorReply(err) {
 			break
 		}
 	}
@@ -128,40 +128,24 @@ func masterName(ctx context.Context, o goredis.Options, given string) (string, e
 // status queries one Sentinel. It reports the leader by address, because the master is not one of the
 // endpoints and so has no node name.
 func (t *sentinels) status(ctx context.Context, node string) (bench.Status, error) {
-	c := t.clients[node]
-	state, err := c.Master(ctx, t.name).Result()
+	v, _, err := querySentinel(ctx, t.clients[node], t.name)
 	if err != nil {
 		return bench.Status{}, err
 	}
-	// GET-MASTER-ADDR-BY-NAME changes together with the epoch, when a replica is promoted. The address
-	// in the reply to SENTINEL MASTER changes later.
-	address, err := c.GetMasterAddrByName(ctx, t.name).Result()
-	if err != nil || len(address) != 2 {
-		return bench.Status{}, errors.Join(errors.New("the Sentinel names no master"), err)
-	}
-	st := bench.Status{Up: true, Leader: net.JoinHostPort(address[0], address[1])}
-	if st.Term, err = strconv.ParseUint(state["config-epoch"], 10, 64); err != nil {
-		return bench.Status{}, fmt.Errorf("epoch of the Sentinel: %w", err)
-	}
-	t.follow(node, view{time.Now(), st.Leader, st.Term})
-	return st, nil
+	t.masters.record(node, v)
+	t.follow()
+	return bench.Status{Up: true, Leader: v.master, Term: v.epoch}, nil
 }
 
-// follow records the response of a Sentinel, and selects the master with the highest epoch among the
-// recent responses. Older ones do not count, because an operator may have reset the epoch.
-func (t *sentinels) follow(node string, latest view) {
+// follow closes the connections to the master if another one has been chosen.
+func (t *sentinels) follow() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.views[node] = latest
-	for _, v := range t.views {
-		if time.Since(v.at) < nodeTimeout && (v.epoch > latest.epoch || v.epoch == latest.epoch && v.master == t.master) {
-			latest = v
-		}
-	}
-	if latest.master == t.master {
+	chosen := t.masters.master(anySentinel)
+	if chosen == t.master {
 		return
 	}
-	t.master = latest.master
+	t.master = chosen
 	for c := range t.conns {
 		_ = c.Conn.Close()
 	}

@@ -83,30 +83,26 @@ func (s *session) performOn(ctx context.Context, c *goredis.Client, op *bench.Op
 	case bench.Read:
 		r, err = decodeValue(c.Get(ctx, key).Bytes())
 	case bench.Write:
-		err = s.replicated(ctx, c, func(p goredis.Cmdable) goredis.Cmder { return p.Set(ctx, key, value(op.Arg, op.Size), 0) })
+		err = s.replicated(ctx, c, newWrite(ctx, op, "set", key))
 	case bench.CAS:
 		r, err = s.swap(ctx, c, key, op)
 	default:
 		return r, fmt.Errorf("the redis adapter does not support %v: %w", op.Kind, bench.ErrRejected)
 	}
 	if err != nil {
-		return bench.Reply{}, classify(err)
+		return bench.Reply{}, classify(op.Kind, err)
 	}
 	return r, nil
 }
 
 // replicated performs a write and, if so configured, waits for replicas to acknowledge it. Both go in
 // one pipeline, because WAIT covers only the writes of its own connection.
-func (s *session) replicated(ctx context.Context, c *goredis.Client, write func(goredis.Cmdable) goredis.Cmder) error {
+func (s *session) replicated(ctx context.Context, c *goredis.Client, wrote *write) error {
 	if s.wait == 0 {
-		return write(c).Err()
+		return c.Process(ctx, wrote)
 	}
-	var wrote goredis.Cmder
-	var have *goredis.Cmd
-	_, err := c.Pipelined(ctx, func(p goredis.Pipeliner) error {
-		wrote, have = write(p), p.Do(ctx, "wait", s.wait, waitTimeout.Milliseconds())
-		return nil
-	})
+	have := goredis.NewCmd(ctx, "wait", s.wait, waitTimeout.Milliseconds())
+	_, err := c.Pipelined(ctx, func(p goredis.Pipeliner) error { return p.BatchProcess(ctx, wrote, have) })
 	switch {
 	case wrote.Err() != nil:
 		return wrote.Err()
@@ -131,40 +127,43 @@ func (s *session) swap(ctx context.Context, c *goredis.Client, key string, op *b
 	if op.Expect != bench.IdleValue {
 		expect = value(op.Expect, op.Size)
 	}
-	next := &counted{text: value(op.Arg, op.Size)}
-	var got *goredis.Cmd
-	err := s.replicated(ctx, c, func(p goredis.Cmdable) goredis.Cmder {
-		got = p.Eval(ctx, casScript, []string{key}, expect, next)
-		return got
-	})
-	if err != nil {
+	got := newWrite(ctx, op, "eval", casScript, 1, key, expect)
+	if err := s.replicated(ctx, c, got); err != nil {
 		return bench.Reply{}, err
 	}
 	text, err := got.Text()
-	r := bench.Reply{Value: bench.IdleValue}
-	if text != "" {
-		r, err = decodeValue([]byte(text), err)
+	if text == "" {
+		return bench.Reply{Value: bench.IdleValue}, err
 	}
-	switch {
-	case err != nil || r.Value == op.Expect || next.sent.Load() <= 1:
-		return r, err
-	case r.Value == op.Arg: // only this operation writes that value
-		return bench.Reply{Value: op.Expect}, nil
-	}
-	return bench.Reply{}, errors.New("the request was retried after getting no response, and the first attempt may have taken effect")
+	return decodeValue([]byte(text), err)
 }
 
-// counted is a command argument that counts how often it is sent, because the application's client
-// retries requests that get no response.
-type counted struct {
+// A write is a command that go-redis retries only until it has been sent. By default the application's
+// client would resend it after a lost response, and so could overwrite a later write.
+type write struct {
+	*goredis.Cmd
+	value *trackedValue
+}
+
+// newWrite returns a command whose last argument is the value of op.
+func newWrite(ctx context.Context, op *bench.Op, args ...any) *write {
+	v := &trackedValue{text: value(op.Arg, op.Size)}
+	return &write{goredis.NewCmd(ctx, append(args, v)...), v}
+}
+
+// NoRetry implements [goredis.Cmder].
+func (w *write) NoRetry() bool { return w.value.sent.Load() }
+
+// A trackedValue is a command argument that records whether it has been sent.
+type trackedValue struct {
 	text string
-	sent atomic.Int32
+	sent atomic.Bool
 }
 
 // MarshalBinary implements [encoding.BinaryMarshaler].
-func (c *counted) MarshalBinary() ([]byte, error) {
-	c.sent.Add(1)
-	return []byte(c.text), nil
+func (v *trackedValue) MarshalBinary() ([]byte, error) {
+	v.sent.Store(true)
+	return []byte(v.text), nil
 }
 
 // value encodes a value ID, padded to size.
@@ -184,14 +183,4 @@ func decodeValue(v []byte, err error) (bench.Reply, error) {
 		return bench.Reply{}, fmt.Errorf("found a value of %d bytes that nines did not write", len(v))
 	}
 	return bench.Reply{Value: binary.BigEndian.Uint64(v)}, nil
-}
-
-// classify wraps [bench.ErrRejected] around errors that guarantee that the operation had no effect: no
-// connection was available, or Redis refused the command. After any other error the outcome is unknown.
-func classify(err error) error {
-	var refused goredis.Error
-	if !errors.Is(err, bench.ErrRejected) && (errors.Is(err, goredis.ErrPoolTimeout) || errors.As(err, &refused)) {
-		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
-	}
-	return err
 }

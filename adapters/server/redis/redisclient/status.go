@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
@@ -22,43 +22,30 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	if err != nil {
 		return bench.Status{}, err
 	}
-	asked := time.Now()
-	master, err := n.sentinel.Master(ctx, redis.Master).Result()
+	v, master, err := querySentinel(ctx, n.sentinel, redis.Master)
 	if err != nil {
 		return bench.Status{}, err
 	}
-	// During a failover GET-MASTER-ADDR-BY-NAME names the new master as soon as it is promoted, whereas
-	// SENTINEL MASTER does so only once all replicas follow it.
-	address, err := n.sentinel.GetMasterAddrByName(ctx, redis.Master).Result()
-	if err != nil || len(address) != 2 {
-		return bench.Status{}, fmt.Errorf("the Sentinel of %s names no master: %w", at.Name, err)
-	}
+	s.masters.record(at.Name, v)
 	r := parseInfo(text)
 	offset, leads := "slave_repl_offset", r["role"] == "master"
 	if leads {
 		offset = "master_repl_offset"
 	}
-	out := bench.Status{Up: true}
+	out := bench.Status{Up: true, Term: v.epoch}
 	if out.Applied, err = strconv.ParseUint(r[offset], 10, 64); err != nil {
 		return bench.Status{}, fmt.Errorf("%s of %s: %w", offset, at.Name, err)
 	}
 	out.Committed = out.Applied
-	if out.Term, err = strconv.ParseUint(master["config-epoch"], 10, 64); err != nil {
-		return bench.Status{}, fmt.Errorf("epoch of the Sentinel of %s: %w", at.Name, err)
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, p := range s.all {
-		if p.ClientAt(redis.Port) == net.JoinHostPort(address[0], address[1]) {
-			n.view = view{asked, p.Name, out.Term}
-		}
-	}
+	named := slices.IndexFunc(s.all, func(p host.Place) bool { return p.ClientAt(redis.Port) == v.master })
 	others := strconv.Itoa(len(s.all) - 1)
 	known := master["num-slaves"] == others && master["num-other-sentinels"] == others
-	down := strings.Contains(master["flags"], "_down") && master["ip"] == address[0] && master["port"] == address[1]
+	down := strings.Contains(master["flags"], "_down") && net.JoinHostPort(master["ip"], master["port"]) == v.master
 	// A promoted node reports its new role slightly later than its Sentinel does.
-	if known && !down && (n.view.master != at.Name || leads) {
-		out.Leader = n.view.master
+	if known && !down && named >= 0 && (s.all[named].Name != at.Name || leads) {
+		out.Leader = s.all[named].Name
 	}
 	return out, nil
 }

@@ -1,0 +1,76 @@
+package redisclient_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	goredis "github.com/redis/go-redis/v9"
+
+	"nines/adapters/host"
+	"nines/adapters/internal/livetest"
+	"nines/adapters/internal/sentineltest"
+	"nines/adapters/server"
+	"nines/adapters/server/redis"
+	"nines/adapters/server/redis/redisclient"
+	"nines/adapters/server/servertest"
+	"nines/bench"
+	"nines/internal/testenv"
+)
+
+// After a failover, the old master and its Sentinel restart, and for a moment both still take that node for
+// the master. It would lose the writes that it accepts then.
+func TestRestartedSentinel(t *testing.T) {
+	t.Parallel()
+	for name, newServer := range map[string]func(*testing.T, host.Site) (server.Server, []host.Place){
+		"started": func(_ *testing.T, site host.Site) (server.Server, []host.Place) {
+			s := redisclient.New(redis.Config{})
+			s.Processes(0, site.Places(), new(host.World))
+			return s, site.Places()
+		},
+		"existing": func(t *testing.T, site host.Site) (server.Server, []host.Place) {
+			s, all := redisclient.NewThere(redis.Config{}, redis.Access{}), servertest.There(t, site, redis.SentinelPort).Places()
+			if err := s.DetectSentinels(all); err != nil {
+				t.Fatal(err)
+			}
+			return s, all
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			site := servertest.New(t, "n1", "n2")
+			old, next := site.Places()[0].ClientAt(redis.Port), site.Places()[1].ClientAt(redis.Port)
+			var sentinels []*sentineltest.Sentinel
+			for _, at := range site.Places() {
+				servertest.Serve(t, at.ClientAt(redis.Port), testenv.Program(t, "redis-server"), "--bind", at.Client, "--save", "")
+				sentinels = append(sentinels, sentineltest.Start(t, at.ClientAt(redis.SentinelPort), old))
+			}
+			s, all := newServer(t, site)
+			defer s.Close()
+			poll := func(node int) error { _, err := s.Status(t.Context(), all[node]); return err }
+			session, err := s.Dial(t.Context(), all[0], "", 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var key uint64
+			writeReaches := func(address string) error {
+				key++
+				_, err := livetest.Definite(t, livetest.Through(t, session))("n1", bench.Op{Kind: bench.Write, Key: key, Arg: key})
+				c := goredis.NewClient(&goredis.Options{Addr: address, ReadTimeout: livetest.Timeout})
+				defer c.Close()
+				return errors.Join(err, c.Get(t.Context(), fmt.Sprintf("%016x", key)).Err())
+			}
+			livetest.Await(t, "the first master", func() error { return errors.Join(poll(0), poll(1), writeReaches(old)) })
+
+			sentinels[0].Crash()
+			sentinels[1].Name(next, 1)
+			livetest.Await(t, "the new master", func() error { return errors.Join(poll(1), writeReaches(next)) })
+
+			sentinels[0].Name(old, 0)
+			livetest.Await(t, "the restarted Sentinel", func() error { return poll(0) })
+			if err := writeReaches(next); err != nil {
+				t.Errorf("a write after the restart did not reach the new master: %v", err)
+			}
+		})
+	}
+}
