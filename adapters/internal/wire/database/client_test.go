@@ -119,7 +119,7 @@ func TestMySQL(t *testing.T) {
 	if got, err := c.Query(t.Context(), at, "select @@tx_isolation, 1 union select null, 2"); got != "READ-COMMITTED\t1\n\t2" {
 		t.Errorf("query: %q, %v", got, err)
 	}
-	admin.Must(t, "set global read_only = 1")
+	checkDemotion(t, at, mysqlclient.New, wire.Config{User: "plain", Password: "pw", Database: "nines"}, func() { admin.Must(t, "set global read_only = 1") })
 	if _, err := do(t.Context(), c, at, write(1)); !errors.Is(err, bench.ErrRejected) {
 		t.Errorf("a write to a read-only server: %v, want a rejection", err)
 	}
@@ -155,5 +155,25 @@ func TestMongoDB(t *testing.T) {
 				t.Errorf("%v after %s: %v", op.Kind, f.failure, err)
 			}
 		}
+	}
+
+	for i, f := range []struct {
+		code, text string
+		aborted    bool
+	}{{"112", "WriteConflict", true}, {"10107", "NotWritablePrimary", false}} {
+		admin.Must(t, `{"configureFailPoint": "failCommand", "mode": {"times": 1}, "data": {"failCommands": ["commitTransaction"], "errorCode": `+f.code+`}}`)
+		_, err := do(t.Context(), c, at, bench.Op{Kind: bench.Transact, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: bench.Add, Key: 60 + uint64(i), Arg: 1}}}})
+		if err == nil || errors.Is(err, bench.ErrRejected) != f.aborted || !strings.Contains(err.Error(), f.text) {
+			t.Errorf("a commit that fails with %s: %v; want aborted: %t", f.text, err, f.aborted)
+		}
+	}
+
+	checkDemotion(t, at, mongoclient.New, wire.Config{}, func() { admin.Must(t, `{"replSetStepDown": 3600, "force": true}`) })
+	rows := 0
+	if err := c.(*database.Client).ScanReplica(t.Context(), at, prefix, func(string, []byte) { rows++ }); err != nil || rows == 0 {
+		t.Errorf("the secondary has %d rows: %v", rows, err)
+	}
+	if got, err := c.Query(t.Context(), at, `{"count": "kv", "$db": "nines"}`); err != nil {
+		t.Errorf("a query to the secondary: %q, %v", got, err)
 	}
 }

@@ -20,7 +20,9 @@ import (
 type Pool interface {
 	// Role asks the node for its role.
 	Role(ctx context.Context) (Role, error)
-	// Do performs an operation. Its error may wrap [ErrNoTable] or reconnect.ErrReadOnly.
+	// Do performs an operation. Its error may wrap [ErrNoTable] or reconnect.ErrReadOnly. Unless the
+	// table allows replica reads, the request itself must fail on a replica, because the role that the
+	// caller knows may be out of date.
 	Do(ctx context.Context, t Table, op *bench.Op) (bench.Reply, error)
 	// Query runs a statement or command, and returns its result as text.
 	Query(ctx context.Context, query string) (string, error)

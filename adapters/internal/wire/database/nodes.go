@@ -111,7 +111,7 @@ func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
 	return role, err
 }
 
-// roleAge is how long a primary's report of its role is trusted, unless it refuses a write.
+// roleAge is how long a primary's report of its role is trusted, unless it refuses a request.
 const roleAge = time.Second
 
 // role returns a node's role. It asks every time unless the node is a primary, because a replica may just

@@ -10,6 +10,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
 	"nines/adapters/internal/wire/database"
 )
@@ -40,7 +41,7 @@ func (p *pool) Query(ctx context.Context, query string) (string, error) {
 	}
 	var text []byte
 	err := p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
-		result, err := c.Database(db).RunCommand(ctx, command).Raw()
+		result, err := c.Database(db).RunCommand(ctx, command, options.RunCmd().SetReadPreference(readpref.PrimaryPreferred())).Raw()
 		if err == nil {
 			text, err = bson.MarshalExtJSON(result, false, false)
 		}

@@ -1,6 +1,7 @@
 package mongoclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
 	"nines/adapters/internal/wire/database"
@@ -26,7 +28,11 @@ type document struct {
 // Do implements [database.Pool].
 func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.Reply, err error) {
 	err = p.with(ctx, func(ctx context.Context, client *mongo.Client) error {
-		c := collection{client.Database(p.database).Collection(t.Name), t}
+		o := options.Collection()
+		if !t.ReplicaReads {
+			o.SetReadPreference(readpref.Primary())
+		}
+		c := collection{client.Database(p.database).Collection(t.Name, o), t}
 		var row database.Row
 		switch op.Kind {
 		case bench.Read:
@@ -108,16 +114,16 @@ func (c collection) transact(ctx context.Context, op *bench.Op, concern *writeco
 		return r, database.Rejected(err)
 	}
 	defer session.EndSession(ctx) // aborts the transaction if it is still open
-	err = session.StartTransaction(options.Transaction().SetReadConcern(readconcern.Snapshot()).SetWriteConcern(concern))
+	err = session.StartTransaction(options.Transaction().SetReadConcern(readconcern.Snapshot()).SetWriteConcern(concern).SetReadPreference(readpref.Primary()))
 	if err == nil {
 		r, err = database.Transact(mongo.NewSessionContext(ctx, session), c, op)
 	}
 	if err != nil {
 		err = database.Rejected(err)
 	} else if err = session.CommitTransaction(ctx); err != nil && !hasCode(err, codeWriteConflict) {
-		// The driver retries a failed commit. A refused retry says nothing about the first attempt, so
-		// the outcome is unknown.
-		return bench.Reply{}, errors.New(err.Error())
+		// The driver retries a commit after a write concern error. A refused retry says nothing about the
+		// first attempt, so the outcome is unknown.
+		return bench.Reply{}, errors.New(cmp.Or(context.Cause(ctx), err).Error())
 	}
 	if hasCode(err, codeWriteConflict, codeNoSuchTransaction) {
 		err = fmt.Errorf("%w: %w", err, bench.ErrAborted)

@@ -10,6 +10,11 @@ import (
 	"go.mongodb.org/mongo-driver/v2/event"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
+	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/description"
+	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/session"
+	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/topology"
+	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/xoptions"
 
 	"nines/adapters/internal/wire/database"
 )
@@ -70,13 +75,31 @@ func (p *pool) start() (*client, error) {
 		SetRetryReads(false).SetRetryWrites(false).SetMaxAdaptiveRetries(0).
 		SetMaxPoolSize(uint64(p.size)).SetMaxConnecting(uint64(p.size)).SetMaxConnIdleTime(p.maxIdle).
 		SetConnectTimeout(p.loginTimeout).SetServerMonitoringMode(options.ServerMonitoringModePoll).SetHeartbeatInterval(time.Hour).
-		SetServerMonitor(monitor).SetMonitor(&event.CommandMonitor{Started: markSent})
+		SetServerMonitor(monitor).SetMonitor(&event.CommandMonitor{Started: markSent, Failed: stopRetries})
 	o.Auth, o.TLSConfig, o.WriteConcern, o.ReadConcern = p.auth, p.tls, p.given.WriteConcern, p.given.ReadConcern
 	o.Compressors, o.DisableOCSPEndpointCheck = p.given.Compressors, p.given.DisableOCSPEndpointCheck
-	var err error
+	o.ReadPreference = readpref.PrimaryPreferred() // any member serves the reads that do not ask for the primary
+	cfg, err := topology.NewConfig(o, new(session.ClusterClock))
+	if err != nil {
+		return nil, err
+	}
+	node, err := topology.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if err := xoptions.SetInternalClientOptions(o, "deployment", member{node}); err != nil {
+		return nil, err
+	}
 	c.Client, err = mongo.Connect(o)
 	return c, err
 }
+
+// A member is a direct connection that keeps the read preference primary, so that the server itself refuses
+// such a read once it has stepped down. On an ordinary direct connection, the driver replaces primary with
+// primaryPreferred, and its stable API has no option to prevent that.
+type member struct{ *topology.Topology }
+
+func (member) Kind() description.TopologyKind { return description.TopologyKindReplicaSet }
 
 // unknownKind is the kind of a server that the driver does not send requests to.
 const unknownKind = "Unknown"
@@ -135,9 +158,9 @@ func (p *pool) with(ctx context.Context, use func(context.Context, *mongo.Client
 		return database.Rejected(err)
 	}
 	defer c.users.Done()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(p.stopped, cancel)()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(p.stopped, func() { cancel(nil) })()
 	select {
 	case <-c.settled:
 	case <-ctx.Done():
@@ -146,19 +169,32 @@ func (p *pool) with(ctx context.Context, use func(context.Context, *mongo.Client
 	if failure := c.failure.Load(); failure != nil {
 		return database.Rejected(shorten(*failure))
 	}
-	sent := new(atomic.Bool)
-	if err = shorten(use(context.WithValue(ctx, sentKey{}, sent), c.Client)); !sent.Load() {
+	r := &request{cancel: cancel}
+	if err = shorten(use(context.WithValue(ctx, requestKey{}, r), c.Client)); !r.sent.Load() {
 		return database.Rejected(err)
 	}
 	return err
 }
 
-// sentKey is the context key of the flag that markSent sets.
-type sentKey struct{}
+// A request is what the command monitor finds in a context, under requestKey.
+type request struct {
+	sent   atomic.Bool
+	cancel context.CancelCauseFunc
+}
+
+type requestKey struct{}
 
 func markSent(ctx context.Context, _ *event.CommandStartedEvent) {
-	if sent, ok := ctx.Value(sentKey{}).(*atomic.Bool); ok {
-		sent.Store(true)
+	if r, ok := ctx.Value(requestKey{}).(*request); ok {
+		r.sent.Store(true)
+	}
+}
+
+// stopRetries ends a request whose commit or abort has failed. Even with retries off, the driver would send
+// those again without a pause until the deadline, although a demoted node refuses them all.
+func stopRetries(ctx context.Context, e *event.CommandFailedEvent) {
+	if r, ok := ctx.Value(requestKey{}).(*request); ok && (e.CommandName == "commitTransaction" || e.CommandName == "abortTransaction") {
+		r.cancel(e.Failure)
 	}
 }
 

@@ -71,7 +71,7 @@ func (g *guard) checkWritable(ctx context.Context, c *sql.Conn) error {
 	}
 	role, err := queryRole(ctx, c)
 	if err == nil && !role.Writable {
-		err = reconnect.Mark(errors.New("the server is read-only"), reconnect.ErrReadOnly)
+		err = reconnect.ErrReadOnly
 	}
 	return err
 }

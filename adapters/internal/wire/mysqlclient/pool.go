@@ -117,13 +117,20 @@ func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 	return role, err
 }
 
-// queryRole asks whether a server is writable. Aurora's readers set only innodb_read_only.
+// queryRole asks whether a server is writable.
 func queryRole(ctx context.Context, c *sql.Conn) (role database.Role, err error) {
-	var readOnly, engineReadOnly string
-	err = c.QueryRowContext(ctx, `select @@read_only, @@innodb_read_only, concat(@@server_id, ' ', @@hostname, ':', @@port)`).Scan(&readOnly, &engineReadOnly, &role.ServerID)
-	role.Writable = isOff(readOnly) && isOff(engineReadOnly)
+	var flags readOnlyFlags
+	err = c.QueryRowContext(ctx, "select "+readOnlyColumns+", concat(@@server_id, ' ', @@hostname, ':', @@port)").Scan(&flags.server, &flags.engine, &role.ServerID)
+	role.Writable = flags.writable()
 	return role, err
 }
+
+// readOnlyColumns selects the [readOnlyFlags]. Aurora's readers set only innodb_read_only.
+const readOnlyColumns = "@@read_only, @@innodb_read_only"
+
+type readOnlyFlags struct{ server, engine string }
+
+func (f readOnlyFlags) writable() bool { return isOff(f.server) && isOff(f.engine) }
 
 func isOff(value string) bool { return value == "0" || value == "OFF" }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
-	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
+	"nines/internal/reconnect"
 )
 
 // tableComment identifies the tables that nines has created.
@@ -84,7 +84,7 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.
 	err = p.with(ctx, func(c *sql.Conn) error {
 		s := statements{c, t, p.nameOf(t.Name)}
 		if op.Kind == bench.Read {
-			row, err := s.Get(ctx, op.Key)
+			row, err := s.get(ctx, op.Key, t.ReplicaReads)
 			r.Value = uint64(row.ID)
 			return classify(err)
 		}
@@ -116,24 +116,28 @@ func (s statements) change(ctx context.Context, op *bench.Op) (bench.Reply, erro
 	return s.transact(ctx, op)
 }
 
-func (s statements) get(ctx context.Context, key uint64, lock string) (r database.Row, err error) {
-	err = s.conn.QueryRowContext(ctx, "select id, data from "+s.name+" where k = ?"+lock, s.Key(key)).Scan(&r.ID, &r.Data)
-	if errors.Is(err, sql.ErrNoRows) {
-		return r, nil
+// get reads a row, and the server's role in the same statement, because a demoted server still serves reads.
+// The outer join returns the role even if the row does not exist.
+func (s statements) get(ctx context.Context, key uint64, fromReplica bool) (r database.Row, err error) {
+	var flags readOnlyFlags
+	query := "select " + readOnlyColumns + ", coalesce(id, 0), data from (select 1) one left join " + s.name + " on k = ?"
+	err = s.conn.QueryRowContext(ctx, query, s.Key(key)).Scan(&flags.server, &flags.engine, &r.ID, &r.Data)
+	if err == nil && !fromReplica && !flags.writable() {
+		return database.Row{}, database.Rejected(reconnect.ErrReadOnly)
 	}
 	return r, err
 }
 
 func (s statements) Get(ctx context.Context, key uint64) (database.Row, error) {
-	return s.get(ctx, key, "")
+	return s.get(ctx, key, false)
 }
 
 // GetForUpdate first creates the row, because not every isolation level can lock an absent one.
-func (s statements) GetForUpdate(ctx context.Context, key uint64) (database.Row, error) {
-	if _, err := s.conn.ExecContext(ctx, "insert into "+s.name+" values (?, 0, '') on duplicate key update id = id", s.Key(key)); err != nil {
-		return database.Row{}, err
+func (s statements) GetForUpdate(ctx context.Context, key uint64) (r database.Row, err error) {
+	if _, err = s.conn.ExecContext(ctx, "insert into "+s.name+" values (?, 0, '') on duplicate key update id = id", s.Key(key)); err == nil {
+		err = s.conn.QueryRowContext(ctx, "select id, data from "+s.name+" where k = ? for update", s.Key(key)).Scan(&r.ID, &r.Data)
 	}
-	return s.get(ctx, key, " for update")
+	return r, err
 }
 
 func (s statements) Put(ctx context.Context, key uint64, r database.Row) error {
@@ -143,17 +147,27 @@ func (s statements) Put(ctx context.Context, key uint64, r database.Row) error {
 }
 
 func (s statements) Scan(ctx context.Context, from, limit uint64) (ids []uint64, err error) {
-	rows, err := s.conn.QueryContext(ctx, "select id from "+s.name+" where k between ? and ? and id != 0 order by k limit ?", s.Key(from), s.Key(math.MaxUint64), limit)
+	query := "select " + readOnlyColumns + ", id from (select 1) one left join " + // as in get
+		"(select k, id from " + s.name + " where k between ? and ? and id != 0 order by k limit ?) found on true order by k"
+	rows, err := s.conn.QueryContext(ctx, query, s.Key(from), s.Key(math.MaxUint64), limit)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
 	for rows.Next() {
-		var id int64
-		if err := rows.Scan(&id); err != nil {
+		var (
+			flags readOnlyFlags
+			id    sql.NullInt64
+		)
+		if err := rows.Scan(&flags.server, &flags.engine, &id); err != nil {
 			return nil, err
 		}
-		ids = append(ids, uint64(id))
+		if !flags.writable() {
+			return nil, reconnect.ErrReadOnly
+		}
+		if id.Valid {
+			ids = append(ids, uint64(id.Int64))
+		}
 	}
 	return ids, rows.Err()
 }
