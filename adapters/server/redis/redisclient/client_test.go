@@ -166,6 +166,7 @@ func testFailover(t *testing.T, program string) {
 	if got, err := byNode(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
 		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
 	}
+	servertest.Replicas(t, c, c.Nodes(), 3, 3)
 }
 
 // A server that exits immediately fails the start, although its Sentinel is running.

@@ -11,6 +11,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"nines/adapters/host"
+	"nines/adapters/server/redis"
 )
 
 // scanPageSize is the number of keys per request when a replica is read.
@@ -18,8 +19,7 @@ const scanPageSize = 500
 
 // ScanReplica reads the keys that one server stores, whether it is the master or a replica.
 func (s *Server) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	n := s.node(at)
-	c, err := s.connections(n, n.Name)
+	c, err := s.connections(s.node(at), at.ClientAt(redis.Port))
 	if err != nil {
 		return err
 	}
