@@ -161,7 +161,7 @@ func compareDigests(nodes []string, statuses []results.Final) (v Verdict, anomal
 
 // compareData compares replicas by the keys that were read from each. Different data at the same log
 // position under the same leader is a violation. A replica that is behind or down proves nothing, because
-// it might still catch up.
+// it might still catch up. One that is up and could not be read was not compared, which is no anomaly.
 func compareData(r *results.Replicas, statuses []results.Final) (v Verdict, anomaly, why string) {
 	status := map[string]bench.Status{}
 	for _, s := range statuses {
@@ -171,12 +171,12 @@ func compareData(r *results.Replicas, statuses []results.Final) (v Verdict, anom
 	if reference.Leader == r.Reference {
 		referenceName = "the leader " + r.Reference
 	}
-	v, anomaly = VerdictUnknown, AnomalyNotConverged
+	v = VerdictUnknown
 	var problems []string
 	for _, n := range r.Nodes {
 		switch s, polled := status[n.Node]; {
 		case n.Error != "" && polled && !s.Up:
-			problems = append(problems, n.Node+" is down")
+			anomaly, problems = cmp.Or(anomaly, AnomalyNotConverged), append(problems, n.Node+" is down")
 		case n.Error != "":
 			problems = append(problems, fmt.Sprintf("%s could not be read (%s)", n.Node, n.Error))
 		case n.Differs():
@@ -187,11 +187,14 @@ func compareData(r *results.Replicas, statuses []results.Final) (v Verdict, anom
 			} else if s.Applied != reference.Applied && s.Up && reference.Applied != 0 {
 				text += fmt.Sprintf(", and is at log position %d of %d", s.Applied, reference.Applied)
 			}
-			problems = append(problems, text)
+			anomaly, problems = cmp.Or(anomaly, AnomalyNotConverged), append(problems, text)
 		}
 	}
 	if len(problems) == 0 {
 		return VerdictOK, "", fmt.Sprintf("%d replicas hold the same %s", len(r.Nodes), humanize.Count(r.Nodes[0].Keys, "key"))
+	}
+	if anomaly == "" {
+		return v, "", "not all replicas were compared: " + strings.Join(problems, "; ")
 	}
 	return v, anomaly, fmt.Sprintf("%.0f s after the load and the faults had ended, %s", r.Waited.Seconds(), strings.Join(problems, "; "))
 }

@@ -25,6 +25,7 @@ func TestReplicasAreCompared(t *testing.T) {
 		{"stuck, although writes may be lost", "kill(n2)", behind, VerdictUnknown, AnomalyNotConverged,
 			"n3 differs from the leader n1: it lacks 40 of its 100 keys and has another value for 2 keys (such as key 5), and is at log position 750 of 1424"},
 		{"down", "crash(n2)", down, VerdictUnknown, AnomalyNotConverged, "n2 is down"},
+		{"up, but not read", "crash(n2)", func(f *results.Facts) { f.Replicas.Nodes[1].Error = "timeout" }, VerdictUnknown, "", "not all replicas were compared: n2 could not be read (timeout)"},
 		{"refuses a corrupt file", "corrupt(n2)", down, VerdictOK, "", "2 replicas hold the same 100 keys; n2 refused to run with a file that nines had corrupted"},
 		{"another is stuck", "corrupt(n2)", func(f *results.Facts) { down(f); behind(f) }, VerdictUnknown, AnomalyNotConverged, "n3 differs"},
 		{"another is down", "corrupt(n2)", func(f *results.Facts) { f.Replicas.Nodes[2].Error, f.Statuses[2].Up = "refused", false }, VerdictUnknown, AnomalyNotConverged, "n3 is down"},

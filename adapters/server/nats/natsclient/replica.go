@@ -88,22 +88,26 @@ func scanBucket(ctx context.Context, js jetstream.JetStream, bucket string, isWa
 	if err != nil {
 		return err
 	}
-	for pending := c.CachedInfo().NumPending; pending > 0; {
-		const pageSize = 500
-		page, err := c.Fetch(int(min(pending, pageSize)), jetstream.FetchMaxWait(time.Second))
+	// The count of pending messages only sizes the pages. NATS 2.9 reports too many if large values have
+	// been overwritten, so the scan ends when the consumer has nothing more to deliver.
+	for info, received := c.CachedInfo(), uint64(0); info.NumPending > 0; {
+		const pageSize = 50 // the server disconnects a client that has 64 MB outstanding, and a value can have 1 MB
+		page, err := c.Fetch(int(min(info.NumPending, pageSize)), jetstream.FetchMaxWait(time.Second))
 		if err != nil {
 			return err
 		}
 		for m := range page.Messages() {
+			received++
 			visit(m.Subject(), m.Data())
-			meta, err := m.Metadata()
-			if err != nil {
-				return err
-			}
-			pending = meta.NumPending
 		}
-		if err := errors.Join(page.Error(), context.Cause(ctx)); err != nil {
+		if err := page.Error(); err != nil {
 			return err
+		}
+		if info, err = c.Info(ctx); err != nil {
+			return err
+		}
+		if info.Delivered.Consumer != received {
+			return fmt.Errorf("the server sent %d messages, but %d arrived", info.Delivered.Consumer, received)
 		}
 	}
 	return nil
