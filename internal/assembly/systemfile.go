@@ -81,10 +81,12 @@ func CheckOperations(s *adapters.System, settings map[string]string, w *workload
 }
 
 // withEpisodePerNode adjusts the scenario for a leaderless system defined by a system file. There, a
-// fault that targets the leader hits each node in turn, so its step gets at least one episode per node.
+// fault that targets the leader hits each node in turn, and each repeat begins at the next node. The step
+// gets more episodes only if the repeats cannot reach every node, because injections into one cluster are
+// not independent samples.
 func withEpisodePerNode(s *scenario.Scenario, y scenario.System) *scenario.Scenario {
 	step := chaos.EpisodesOf(s.Faults)
-	if step == nil || step.Episodes >= s.Nodes || !chaos.TargetsLeader(step.Fault) {
+	if step == nil || step.Episodes+s.Repeat-1 >= s.Nodes || !chaos.TargetsLeader(step.Fault) {
 		return s
 	}
 	sys, err := SystemOf(y)

@@ -38,6 +38,23 @@ func parseBeside(t *testing.T, system, text string) (s *scenario.Scenario, file 
 	return s, file, err
 }
 
+// Repeats that reach every node of a leaderless system keep one injection per cluster, so they are independent.
+func TestRepeatsOfLeaderlessSystem(t *testing.T) {
+	for repeat, want := range map[string]int{"1": 3, "2": 3, "3": 1, "6": 1} {
+		s, _, err := parseBeside(t, registerStore, "systems: [sub/db.yaml]\nrepeat: "+repeat+"\nfaults: [{at: 1s, for: 1s, fault: crash(leader), episodes: 1}]")
+		if err != nil {
+			t.Fatal(err)
+		}
+		x, err := Specify(List(s)[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := x.Facts().Episodes.Planned; got != want {
+			t.Errorf("with %s repeats, a trial has %d episodes, want %d", repeat, got, want)
+		}
+	}
+}
+
 // A recorded scenario describes its trials without the system file.
 func TestSystemFileIsRecorded(t *testing.T) {
 	s, file, err := parseBeside(t, registerStore, "systems: [sub/db.yaml, {system: ./sub/db.yaml, label: b, sync: 'off', args: [-v]}, {system: etcd, label: c}]\n"+
