@@ -62,7 +62,7 @@ func preparePatroni(s map[string]string) (Prepared, error) {
 	}
 	// Reads of the primary are not linearizable: a replaced primary serves them until it notices, and a
 	// commit whose wait for the standby was canceled is visible although a failover can undo it.
-	g := results.Guarantees{Reads: "primary", LeaderReads: true, Txns: postgresIsolation(c.Isolation), Replicated: true, Source: patroniDataLossURL}
+	g := results.Guarantees{Reads: "primary", LeaderReads: true, UnacknowledgedReads: true, Txns: postgresIsolation(c.Isolation), Replicated: true, Source: patroniDataLossURL}
 	if c.Reads == patroni.OfAny {
 		g.Reads, g.LeaderReads = "local", false
 	}

@@ -137,7 +137,7 @@ func prepareFile(f *sysfile.File, settings map[string]string) (Prepared, error) 
 	if err != nil {
 		return Prepared{}, err
 	}
-	g := results.Guarantees{Reads: results.NotGuaranteed, Replicated: true, Leaderless: f.Leader == nil}
+	g := results.Guarantees{Reads: results.NotGuaranteed, Replicated: true, Leaderless: f.Leader == nil, LeaderReads: f.ReadsFromLeader(settings)}
 	if slices.Contains(kinds, bench.Transact) {
 		g.Txns = results.NotGuaranteed
 	}

@@ -52,6 +52,13 @@ func Analyze(in Input, opts Options) Summary {
 
 	probes := t.probes()
 	t.forgetUnsent(probes)
+	widened := t.withClockErrors()
+	if in.Thinned != nil {
+		s.Checks = in.Thinned.checks(widened)
+	} else {
+		s.Checks = widened.checks()
+	}
+	t.workloadLost = t.workloadFates(widened.losses(s.Checks))
 	s.Counts = t.counts()
 	s.Throughput, s.Goodput = t.rates()
 	s.Response, s.Service, s.Lag, s.Independent = t.overall()
@@ -81,7 +88,6 @@ func Analyze(in Input, opts Options) Summary {
 	s.Episodes, s.Failovers = t.episodes(probes), t.failoverLosses(probes)
 	s.InDoubt = t.inDoubt(t.doubts())
 	s.Changes, s.Writes = t.leaderChanges(0, t.end), t.writesIn(-bench.Never, bench.Never)
-	widened := t.withClockErrors()
 	s.Stale = widened.stale()
 	s.PerOp, s.Servers = t.perOp(), t.servers()
 	s.Tolerance = t.survivals()
@@ -89,9 +95,6 @@ func Analyze(in Input, opts Options) Summary {
 
 	if in.Thinned != nil {
 		in.Thinned.correct(&s, t)
-		s.Checks = in.Thinned.checks(widened)
-	} else {
-		s.Checks = widened.checks()
 	}
 	if in.Facts.OmitsFailures() || t.clientFailed() {
 		s.forgetSuccessRatios()
@@ -127,10 +130,12 @@ type trial struct {
 	faults       []span          // injected faults, sorted by start; excludes n/a
 	leaderStarts []time.Duration // when each leader took over; nil without leader events
 	leaders      leadership
-	fates        map[uint64]fate // the outcome of the write, for each key that was written only once
-	settledAt    time.Duration   // start of the baseline, which lasts until the first fault
-	unobserved   uint64          // Main operations that were due while the prober was suspended, offline or out of connections
-	unsent       int             // those of them that the prober had no connection for
+	firstWrites  map[leaderTerm]time.Duration // see [trial.firstWritesOfLeaders]
+	workloadLost []fate                       // the lost writes that are not in fates
+	fates        map[uint64]fate              // the outcome of the write, for each key that was written only once
+	settledAt    time.Duration                // start of the baseline, which lasts until the first fault
+	unobserved   uint64                       // Main operations that were due while the prober was suspended, offline or out of connections
+	unsent       int                          // those of them that the prober had no connection for
 	blind        *outage.BlindSpots
 	parts        *parts // if Samples is only a sample of a long trial, all of its operations; otherwise nil
 }
@@ -192,6 +197,7 @@ func newTrial(in Input) *trial {
 		}
 	}
 	t.faults = spans(in.Faults, t.end)
+	t.firstWrites = t.firstWritesOfLeaders()
 	t.fates, t.blind = t.writtenOnce(), t.blindSpots()
 	return t
 }

@@ -15,6 +15,8 @@ func TestReadAnomalies(t *testing.T) {
 		s.write(4, 1, 7, 71).Outcome = bench.Unknown
 		s.read(5, 1, 7, 71)
 		s.read(6, 1, 7, 71)
+		s.write(20.5, 2, 6, 60)
+		s.final(6, 60)
 		s.read(21, 2, 7, 70)
 	}
 	for _, c := range []struct {
@@ -39,7 +41,7 @@ func TestReadAnomalies(t *testing.T) {
 		{"a rejected write is read", false, func(s *script) {
 			s.write(4, 1, 7, 71).Outcome = bench.Rejected
 			s.read(5, 1, 7, 71)
-		}, ReadAnomalies{Unwritten: 1}},
+		}, ReadAnomalies{Unwritten: 1, Rejected: 1}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScript(results.Guarantees{Reads: "primary", LeaderReads: c.leaderReads, Survives: results.DurableOnPowerLoss})

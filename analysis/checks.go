@@ -31,6 +31,9 @@ func (t *trial) checks() []Check {
 	for _, q := range t.checkers() {
 		out = append(out, waive(q.run(r), q.waiver))
 	}
+	if invented, ok := t.integrity(out); ok {
+		out = append(out, invented)
+	}
 	if failed {
 		out = append(out, gone)
 	}
@@ -67,7 +70,7 @@ func (t *trial) checkers() []checker {
 		all = append(all, checker{own.name, of(func() Check { return txns.checkObjects(own) }), waiver})
 	}
 	if t.Facts.Txns && own == nil {
-		all = append(all, checker{"isolated", of(txns.isolated), isolation})
+		all = append(all, checker{"isolated", of(func() Check { return txns.withoutUnacknowledgedReads((*trial).isolated) }), isolation})
 	}
 	if t.Facts.Bank != nil {
 		all = append(all, checker{"bank", of(txns.bank), isolation})

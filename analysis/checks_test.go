@@ -46,8 +46,8 @@ func TestAgreement(t *testing.T) {
 
 // A system is checked only against the guarantees that it claims.
 func TestVerdict(t *testing.T) {
-	stale := func(in *Input) { // a final read returns a value that was never written
-		in.Samples[len(in.Samples)-1].Result = 1 << 50
+	stale := func(in *Input) { // a final read finds nothing
+		in.Samples[len(in.Samples)-1].Result = bench.IdleValue
 	}
 	for _, c := range []struct {
 		name          string

@@ -29,7 +29,7 @@ func (t *trial) failoverLosses(p probeOutages) (all []FailoverLoss) {
 	for _, f := range failovers {
 		all = append(all, FailoverLoss{Start: ms(f.From), Downtime: ms(f.Length())})
 	}
-	for _, f := range t.fates {
+	for f := range t.allFates {
 		if len(all) == 0 || f.acknowledged == bench.Never || f.end == present {
 			continue
 		}

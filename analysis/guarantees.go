@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -22,6 +23,9 @@ func waive(c Check, reason string) Check {
 	c.Why = waiverPrefix(reason) + c.Why
 	return c
 }
+
+// result returns what the check found, whether or not it is waived.
+func (c *Check) result() Verdict { return cmp.Or(c.Observed, c.Verdict) }
 
 func waiverPrefix(reason string) string { return "not claimed: " + reason + "; observed: " }
 

@@ -9,10 +9,11 @@ import (
 )
 
 // Writes counts lost writes. It applies when probes write each key once, so that the final read of a key
-// shows whether its write survived.
+// shows whether its write survived. Other writes are counted only if they are shown to be lost, because
+// most are overwritten before anything shows whether they survived.
 type Writes struct {
 	Acknowledged int `json:"acknowledged"`
-	Lost         int `json:"lost"`             // acknowledged, but missing in the final read
+	Lost         int `json:"lost"`             // acknowledged, but missing afterwards
 	Unread       int `json:"unread,omitempty"` // acknowledged, but the final read failed
 	// Reads counts the successful reads that were sent after their key's write was acknowledged. Missed
 	// counts those that did not find the write.
@@ -24,6 +25,8 @@ type Writes struct {
 	Before  int `json:"lost_before,omitempty"`
 	Deposed int `json:"lost_deposed,omitempty"`
 	Queued  int `json:"lost_queued,omitempty"`
+	// Workload is the part of Lost, and of Acknowledged, that are not probes.
+	Workload int `json:"lost_workload,omitempty"`
 }
 
 // Add adds the counts of o to w.
@@ -31,14 +34,26 @@ func (w *Writes) Add(o *Writes) {
 	w.Acknowledged, w.Lost, w.Unread = w.Acknowledged+o.Acknowledged, w.Lost+o.Lost, w.Unread+o.Unread
 	w.Reads, w.Missed = w.Reads+o.Reads, w.Missed+o.Missed
 	w.Before, w.Deposed, w.Queued = w.Before+o.Before, w.Deposed+o.Deposed, w.Queued+o.Queued
+	w.Workload += o.Workload
 }
 
-// A fate is what happened to the single write of a key.
+// A fate is what happened to a write.
 type fate struct {
 	acknowledged time.Duration // [bench.Never] if it was not acknowledged
 	end          finalState
 	write        *bench.Sample
 	lostTo       *span // the fault that lost the write; nil if it survived or no fault is to blame
+	ofWorkload   bool
+}
+
+// allFates yields the fates of the probe writes and of the workload's lost writes.
+func (t *trial) allFates(yield func(fate) bool) {
+	for _, f := range t.fates {
+		if !yield(f) {
+			return
+		}
+	}
+	slices.Values(t.workloadLost)(yield)
 }
 
 type finalState uint8
@@ -116,7 +131,7 @@ func (t *trial) writesIn(from, until time.Duration) *Writes {
 		return nil
 	}
 	w := new(Writes)
-	for _, f := range t.fates {
+	for f := range t.allFates {
 		at := f.acknowledged
 		if f.lostTo != nil {
 			at = f.lostTo.Start - beforeFault // where that fault's period begins, however soon the next one follows
@@ -127,7 +142,9 @@ func (t *trial) writesIn(from, until time.Duration) *Writes {
 		w.Acknowledged++
 		switch f.end {
 		case missing:
-			w.Lost++
+			if w.Lost++; f.ofWorkload {
+				w.Workload++
+			}
 			if t.deposingFault(f.write) != nil {
 				w.Deposed++
 				if f.write.Service() > t.Facts.Deadline {

@@ -17,15 +17,15 @@ type objectCheck struct {
 	// check verifies the history. durable verifies that acknowledged updates survived, and is nil if the
 	// check of registers covers that.
 	check   func(*trial) Check
-	durable func(*trial) Check
+	durable stepChecker
 	reads   bool // the check includes plain reads
 	untimed bool // serializability is enough; real-time order is not required
 }
 
 // objectChecks has the objects that have their own check.
 var objectChecks = map[bench.Object]objectCheck{
-	bench.Counters: {name: "counters", check: steps(objects.Counters), durable: steps(objects.DurableCounters), reads: true},
-	bench.Queues:   {name: "queues", check: steps(objects.Queues), durable: steps(objects.DurableQueues)},
+	bench.Counters: {name: "counters", check: steps(objects.Counters), durable: objects.DurableCounters, reads: true},
+	bench.Queues:   {name: "queues", check: steps(objects.Queues), durable: objects.DurableQueues},
 	bench.Sets:     {name: "sets", check: steps(objects.Sets)},
 	bench.Locks: {name: "exclusive", check: func(t *trial) Check {
 		got, _ := t.checkPerKey(registers{ops: t.Samples}, func(ops []bench.Sample) linear.Result {
@@ -47,8 +47,11 @@ var objectChecks = map[bench.Object]objectCheck{
 // balances is the check for bank accounts whose initial balances are unknown.
 var balances = objectCheck{name: "bank", untimed: true, check: steps(objects.Balances)}
 
-// steps wraps a checker of objects whose transactions have a single micro-operation, such as counters.
-func steps(check func([]bench.Sample, []bench.TxnRecord, linear.Options) linear.Result) func(*trial) Check {
+// A stepChecker checks objects whose transactions have a single micro-operation, such as counters.
+type stepChecker func([]bench.Sample, []bench.TxnRecord, linear.Options) linear.Result
+
+// steps returns the check that runs a stepChecker.
+func steps(check stepChecker) func(*trial) Check {
 	return func(t *trial) Check {
 		return t.checkFromResult(t.earliest(t.Samples, func(samples, whole []bench.Sample) linear.Result {
 			return check(samples, t.Txns, t.registerOptions(whole))
@@ -92,7 +95,7 @@ func (t *trial) durableObjects(own *objectCheck, c Check) Check {
 	if own.durable == nil {
 		return c
 	}
-	d := own.durable(t)
+	d := steps(own.durable)(t)
 	d.Name = c.Name
 	if d.Verdict == VerdictOK && c.Verdict == VerdictOK {
 		c.Why += "; " + d.Why
@@ -110,10 +113,7 @@ func (t *trial) checkFromResult(r linear.Result) Check {
 	if len(r.Bad) == 0 {
 		return c
 	}
-	ids := map[uint64]*bench.TxnRecord{}
-	for i := range t.Txns {
-		ids[t.Txns[i].ID] = &t.Txns[i]
-	}
+	ids := t.txnsByID()
 	for _, i := range r.Bad {
 		w := t.witness(i)
 		if s := &t.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] != nil {

@@ -104,11 +104,11 @@ func TestParts(t *testing.T) {
 			ops[len(ops)-1].Result, ops[len(ops)-2].Result = bench.IdleValue, bench.IdleValue
 			return ops
 		}},
-		{name: "value of another key", want: "illegal ok", why: "wrote it to key 4", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "value of another key", want: "illegal ok illegal", why: "wrote it to key 4", spoil: func(ops []bench.Sample) []bench.Sample {
 			ops[ofKey(ops, 3, bench.Read)[20]].Result = ops[ofKey(ops, 4, bench.Write)[5]].Arg
 			return ops
 		}},
-		{name: "value of nobody", want: "illegal ok", why: "found a value that was never written", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "value of nobody", want: "illegal ok illegal", why: "found a value that was never written", spoil: func(ops []bench.Sample) []bench.Sample {
 			ops[ofKey(ops, 3, bench.Read)[20]].Result = 7
 			return ops
 		}},

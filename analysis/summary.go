@@ -159,6 +159,7 @@ type Check struct {
 
 	// Details of a violation or an observed anomaly, where known:
 	Keys    int            `json:"keys,omitempty"`    // number of keys with lost writes, or of locks with two holders
+	Lost    int            `json:"lost,omitempty"`    // number of acknowledged writes that are shown to be lost
 	Reads   *ReadAnomalies `json:"reads,omitempty"`   // set if the history is not linearizable
 	Fault   string         `json:"fault,omitempty"`   // the fault that most likely caused it, judging by time
 	Leaders string         `json:"leaders,omitempty"` // the leaders while the witness's operations ran

@@ -43,6 +43,40 @@ func (t *trial) registers() (registers, error) {
 	return registers{ops, from}.without(t.usedKeys()), nil
 }
 
+// txnRecords holds the transactions by their IDs.
+type txnRecords map[uint64]*bench.TxnRecord
+
+func (t *trial) txnsByID() txnRecords {
+	records := make(txnRecords, len(t.Txns))
+	for i := range t.Txns {
+		records[t.Txns[i].ID] = &t.Txns[i]
+	}
+	return records
+}
+
+// microsOf returns the micro-operations of a transaction, or a plain operation as a single one.
+func microsOf(s *bench.Sample, records txnRecords) []bench.Micro {
+	if s.Kind != bench.Transact {
+		return []bench.Micro{{Kind: s.Kind, Key: s.Key, Arg: s.Arg, Expect: s.Expect}}
+	}
+	if r := records[s.Arg]; r != nil && r.Txn != nil {
+		return r.Txn.Micros
+	}
+	return nil
+}
+
+// foundBy returns the results of the micro-operations from [microsOf], or nil unless the operation succeeded.
+func foundBy(s *bench.Sample, records txnRecords) []bench.Found {
+	switch r := records[s.Arg]; {
+	case s.Outcome != bench.OK:
+	case s.Kind != bench.Transact:
+		return []bench.Found{{Value: s.Result}}
+	case r != nil && r.Txn != nil && r.Reply != nil && len(r.Reply.Found) == len(r.Txn.Micros):
+		return r.Reply.Found
+	}
+	return nil
+}
+
 // usedKeys returns the keys that transactions use other than in scans.
 func (t *trial) usedKeys() map[uint64]bool {
 	used := map[uint64]bool{}

@@ -24,13 +24,10 @@ func (t *trial) contextDiagram(bad []int) (lines []string) {
 	if t.names() == nil || len(bad) == 0 {
 		return nil
 	}
-	records := make(map[uint64]*bench.TxnRecord, len(t.Txns))
-	for i := range t.Txns {
-		records[t.Txns[i].ID] = &t.Txns[i]
-	}
+	records := t.txnsByID()
 	keys := map[uint64]bool{}
 	for _, i := range bad {
-		for _, m := range microsOf(&t.Samples[i], records).Micros {
+		for _, m := range microsOf(&t.Samples[i], records) {
 			keys[m.Key] = true
 		}
 	}
@@ -48,27 +45,16 @@ func (t *trial) contextDiagram(bad []int) (lines []string) {
 	return lines
 }
 
-// microsOf returns an operation in the form of a transaction.
-func microsOf(s *bench.Sample, records map[uint64]*bench.TxnRecord) *bench.Txn {
-	if s.Kind != bench.Transact {
-		return &bench.Txn{Micros: []bench.Micro{{Kind: s.Kind, Key: s.Key, Arg: s.Arg, Expect: s.Expect}}}
-	}
-	if r := records[s.Arg]; r != nil {
-		return r.Txn
-	}
-	return &bench.Txn{}
-}
-
 // uses reports whether s used one of the keys.
-func uses(s *bench.Sample, keys map[uint64]bool, records map[uint64]*bench.TxnRecord) bool {
+func uses(s *bench.Sample, keys map[uint64]bool, records txnRecords) bool {
 	if s.Kind != bench.Transact {
 		return keys[s.Key]
 	}
-	return slices.ContainsFunc(microsOf(s, records).Micros, func(m bench.Micro) bool { return keys[m.Key] })
+	return slices.ContainsFunc(microsOf(s, records), func(m bench.Micro) bool { return keys[m.Key] })
 }
 
 // contextOps returns the operations of a witness, and those on its keys that are closest to it in time.
-func (t *trial) contextOps(bad []int, keys map[uint64]bool, records map[uint64]*bench.TxnRecord) []int {
+func (t *trial) contextOps(bad []int, keys map[uint64]bool, records txnRecords) []int {
 	from, to := bench.Never, -bench.Never
 	for _, i := range bad {
 		from, to = min(from, t.Samples[i].Sent), max(to, t.Samples[i].Sent, answeredAt(&t.Samples[i], 0))
@@ -126,7 +112,7 @@ func bar(s *bench.Sample, instants []time.Duration) string {
 }
 
 // describeOnKeys describes what s did to the given keys, and what it read there.
-func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records map[uint64]*bench.TxnRecord) string {
+func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records txnRecords) string {
 	var found []bench.Found
 	if s.Outcome == bench.OK {
 		found = []bench.Found{{Value: s.Result}}
@@ -138,7 +124,7 @@ func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records ma
 		}
 	}
 	var parts []string
-	for i, m := range microsOf(s, records).Micros {
+	for i, m := range microsOf(s, records) {
 		if !keys[m.Key] {
 			continue
 		}

@@ -28,6 +28,9 @@ type Guarantees struct {
 	AsyncReplication bool `json:"async_replication,omitempty"`
 	// LeaderReads means that reads are served by a node that considers itself the leader.
 	LeaderReads bool `json:"leader_reads,omitempty"`
+	// UnacknowledgedReads means that a commit which was not acknowledged may be read, and then be undone by
+	// a failover.
+	UnacknowledgedReads bool `json:"unacknowledged_reads,omitempty"`
 	// Source is the page of the product's documentation that states the guarantees.
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.

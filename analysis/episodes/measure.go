@@ -51,7 +51,7 @@ func Measures() []Measure {
 		{Name: "noticed", Label: "leader loss detected after", Doc: "time from injection until a node that the fault did not hit stopped following the leader"},
 		{Name: "first_write", Label: "first write after", Doc: "time from injection until a write succeeded again; 0 if writes never stopped"},
 		{Name: "all_serve", Label: "all nodes available after healing", Doc: "time from healing until probes succeeded on every node again"},
-		{Name: "lost_writes", Unit: results.Whole, Label: "lost writes", Doc: "acknowledged probe writes that were missing when all keys were read back at the end"},
+		{Name: "lost_writes", Unit: results.Whole, Label: "lost writes", Doc: "acknowledged writes that were missing at the end or on a new leader"},
 		{Name: "missed_reads", Unit: results.Whole, Label: "reads that missed a write", Doc: "probe reads that did not find a write that had already been acknowledged"},
 	}
 	for i := range list {

@@ -29,6 +29,8 @@ type Observation struct {
 	// Asked is the polling interval by which Noticed and Detect may be late: see [analysis.Failover].
 	Asked   analysis.MS      `json:"asked_ms"`
 	Outcome analysis.Outcome `json:"outcome"` // empty in older files
+	// LostWorkloadWrites is the part of LostWrites that are not probes.
+	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
 	Figures[Bound]
 }
 
@@ -104,6 +106,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 	o.LostWrites, o.MissedReads = Bound{Value: math.NaN()}, Bound{Value: math.NaN()}
 	if w := e.Writes; w != nil {
 		o.LostWrites, o.MissedReads = Bound{float64(w.Lost), w.Unread > 0}, Bound{Value: float64(w.Missed)}
+		o.LostWorkloadWrites = w.Workload
 	}
 	return o
 }

@@ -50,6 +50,8 @@ type Result struct {
 
 	IllegalKeys int    // number of keys with a violation
 	Anomaly     string // the name of the witness's violation, if the check gives one
+	// Lost has the sample indices of the acknowledged updates of counters and queues that are missing.
+	Lost []int
 
 	tally Tally // kept for [Join]
 }

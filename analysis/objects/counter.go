@@ -136,7 +136,7 @@ func DurableCounters(samples []bench.Sample, records []bench.TxnRecord, opts lin
 	if why != "" {
 		return linear.Result{Verdict: linear.Unknown, Why: why}
 	}
-	acknowledged := 0
+	acknowledged, lost := 0, []int(nil)
 	t := h.checkKeys("counters", func(ops []op) (*violation, string) {
 		t := newTally(ops)
 		ends := len(t.added.acknowledged) + len(t.taken.acknowledged)
@@ -149,6 +149,7 @@ func DurableCounters(samples []bench.Sample, records []bench.TxnRecord, opts lin
 			}
 			read = true
 			if n, _ := t.within(o); int64(o.found.Value) < n {
+				lost = append(lost, lostIncrements(ops, o, n-int64(o.found.Value))...)
 				return &violation{[]*op{o}, fmt.Sprintf("acknowledged adds are lost: %s, although %d had been acknowledged before", h.describe(o), n)}, ""
 			}
 		}
@@ -158,5 +159,28 @@ func DurableCounters(samples []bench.Sample, records []bench.TxnRecord, opts lin
 		return nil, ""
 	})
 	t.Ops, t.Says.Legal = acknowledged, "the final reads account for %d acknowledged adds to %d counters"
-	return t.Result()
+	r := t.Result()
+	r.Lost = lost
+	return r
+}
+
+// lostIncrements returns the samples of as many acknowledged increments as a final read lacks. It takes those
+// that were followed by an operation which found no more than they did. It returns nil unless every add is by one.
+func lostIncrements(ops []op, final *op, missing int64) (lost []int) {
+	if slices.ContainsFunc(ops, func(o op) bool { return o.kind == bench.Add && o.arg != 1 }) {
+		return nil
+	}
+	var others []int
+	lowest := int64(final.found.Value) // among the later increments
+	for i := range slices.Backward(ops) {
+		switch o := &ops[i]; {
+		case o.kind != bench.Add || !o.before(final):
+		case o.hasResult() && int64(o.found.Value) < lowest:
+			others, lowest = append(others, int(o.sample)), int64(o.found.Value)
+		default:
+			lost = append(lost, int(o.sample))
+		}
+	}
+	lost = append(lost, others...)
+	return lost[:min(missing, int64(len(lost)))]
 }

@@ -178,17 +178,24 @@ func DurableQueues(samples []bench.Sample, records []bench.TxnRecord, opts linea
 	if why != "" {
 		return linear.Result{Verdict: linear.Unknown, Why: why}
 	}
-	acknowledged := 0
+	acknowledged, lost := 0, []int(nil)
 	t := h.checkKeys("queues", func(ops []op) (*violation, string) {
-		n, f, unknown := h.lostElements(ops)
+		n, missing, f, unknown := h.lostElements(ops)
 		acknowledged += n
+		for _, o := range missing {
+			lost = append(lost, int(o.sample))
+		}
 		return f, unknown
 	})
 	t.Ops, t.Says.Legal = acknowledged, "%d acknowledged elements of %d queues were dequeued or are present at the end"
-	return t.Result()
+	r := t.Result()
+	r.Lost = lost
+	return r
 }
 
-func (h *history) lostElements(ops []op) (acknowledged int, f *violation, unknown string) {
+// lostElements checks one queue. missing has the appends of the lost elements, without as many of the oldest
+// as unanswered pops may have removed.
+func (h *history) lostElements(ops []op) (acknowledged int, missing []*op, f *violation, unknown string) {
 	seen := map[uint64]bool{} // the elements that were dequeued, or found by the final read
 	var list *op
 	loose := 0
@@ -221,6 +228,7 @@ func (h *history) lostElements(ops []op) (acknowledged int, f *violation, unknow
 		unknown = fmt.Sprintf("no final read accounts for %d acknowledged elements that were never dequeued", len(lost))
 	case len(lost) > loose:
 		first := lost[0]
+		missing = lost[loose:]
 		f = &violation{[]*op{first, list}, "acknowledged elements are lost: no pop or final read returned the element from " + h.describe(first)}
 		if len(lost) > 1 {
 			f.why += fmt.Sprintf("; %d are missing in total", len(lost))
@@ -229,5 +237,5 @@ func (h *history) lostElements(ops []op) (acknowledged int, f *violation, unknow
 			f.why += fmt.Sprintf(", and unanswered pops can have removed at most %d of them", loose)
 		}
 	}
-	return acknowledged, f, unknown
+	return acknowledged, missing, f, unknown
 }

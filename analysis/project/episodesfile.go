@@ -63,7 +63,7 @@ func published(g *episodes.Group, o *episodes.Observation, which Outage) (e Epis
 	e = Episode{
 		Fault: g.Fault, Duration: float64(g.For) / 1000, Outage: inSeconds(analysis.MS(all.Value)), Censored: all.Censored,
 		Later: inSeconds(analysis.MS(all.Value - first)), Again: inSeconds(analysis.MS(max(0, all.Value-first-again))),
-		Gone: goneOf(o.LostWrites.Value, o.LostWrites.Censored, o.Resolution, g.Nodes),
+		Gone: goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), o.LostWrites.Censored, o.Resolution, g.Nodes),
 	}
 	if !(e.Duration > 0) {
 		e.Duration = math.NaN()

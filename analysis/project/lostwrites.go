@@ -27,7 +27,7 @@ func goneIn(t *analysis.Summary, e *analysis.Episode) *Gone {
 	if e.Writes == nil {
 		return nil
 	}
-	return goneOf(float64(e.Writes.Lost), e.Writes.Unread > 0, t.Gaps.Resolution, len(t.Facts.Nodes))
+	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), e.Writes.Unread > 0, t.Gaps.Resolution, len(t.Facts.Nodes))
 }
 
 // Loss is the acknowledged writes lost per year, in seconds' worth of writes, assuming that faults last

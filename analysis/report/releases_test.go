@@ -36,6 +36,8 @@ var corrected = map[string]string{
 	"81cd49f/realtime": `gap|\.out(_reads)?\.|_reach\.`,
 	// The outages of an application had no lag.
 	"f96929b/servers-paused-leader": `application.*lag_ms`,
+	// Only the lost writes of the probes were counted.
+	"f96929b/servers-data-loss": `writes_lost: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)`,
 	// An outage ends one latency before a response, and that latency is now taken from the requests around it.
 	"ccfdddda/request-log": `gap|slo|resolution`,
 }

@@ -117,7 +117,7 @@ func recordedSummary(t *testing.T, name string) string {
 func TestHeadlineClaimsOnlyWhatWasChecked(t *testing.T) {
 	got := recordedSummary(t, "servers-data-loss")
 	mustSay(t, got, "etcd 3.4.23, redis 7.0.15 (3 nodes)", "Consistency of etcd: passed the linearizability and durability checks in 1 of 1 trial.",
-		"Consistency of redis: linearizability and durability did not hold", "20 stale reads", "Data loss: redis lost 177 of")
+		"Consistency of redis: linearizability and durability did not hold", "20 stale reads", "Data loss: redis lost 247 acknowledged writes: 177 of 238 probe writes")
 	mustNotSay(t, got, "*")
 }
 

@@ -43,6 +43,7 @@ func Durable(samples []bench.Sample, records []bench.TxnRecord, opts Options) Re
 		}
 		if x.at == none && k.by != none && o.done < h.ops[k.by].sent {
 			h.lostAppend(int32(w))
+			r.Lost = append(r.Lost, int(o.sample))
 		}
 	}
 	switch {

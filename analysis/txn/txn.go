@@ -36,6 +36,7 @@ type Result struct {
 	Anomalies []Anomaly // one per name, the simplest first
 	Txns      int       // number of transactions checked
 	Keys      int       // number of distinct keys in them
+	Lost      []int     // set by [Durable]: for each acknowledged append that is missing, its sample's index
 }
 
 // An Anomaly is a violation of the isolation level, with the smallest witness found.

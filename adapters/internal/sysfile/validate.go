@@ -161,6 +161,13 @@ func (f *File) Supports(settings map[string]string) (kinds []bench.Kind, err err
 	return kinds, client.Close()
 }
 
+// ReadsFromLeader reports whether the file's client sends its reads to the node that the file's leader check
+// names. Only the clients of databases with a primary choose the node themselves.
+func (f *File) ReadsFromLeader(settings map[string]string) bool {
+	config, err := f.ClientConfig(settings, "")
+	return err == nil && f.Leader != nil && config.Options["reads"] != "any" && slices.Contains([]string{"mongodb", "mysql", "postgres"}, config.Protocol)
+}
+
 // ProcessNames returns the names of the processes, each once.
 func (f *File) ProcessNames() (names []string) {
 	for _, p := range f.Processes {

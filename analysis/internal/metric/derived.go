@@ -102,7 +102,7 @@ func derived() []Metric {
 			Trial:      func(s *summary) Sample { return partialOutage(s, 0, math.Inf(1)).share() },
 			Episode:    func(e *Episode) Sample { return partialOutage(e.Trial, float64(e.Start), float64(e.Until)).share() }},
 		{ID: LostWrites, Unit: Count, Better: results.Less, Label: "lost writes", Aggregate: Sum,
-			Definition: "acknowledged probe writes that were missing when all keys were read back at the end (data loss); counted only if probes write each key once",
+			Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once",
 			Trial:      func(s *summary) Sample { return lost(s.Writes) },
 			Episode:    func(e *Episode) Sample { return lost(e.Writes) }},
 

@@ -54,10 +54,10 @@ func withAnomaly(t *analysis.Summary, anomaly string) *analysis.Check {
 // dataLoss reports lost writes whether or not the system guarantees to keep them.
 func dataLoss(s *view.System) []Message {
 	var (
-		keys     int
-		writes   analysis.Writes
-		violated bool
-		waiver   string
+		keys, shown int
+		writes      analysis.Writes
+		violated    bool
+		waiver      string
 	)
 	for _, t := range s.Trials {
 		if t.Writes != nil {
@@ -65,7 +65,7 @@ func dataLoss(s *view.System) []Message {
 		}
 		for _, c := range t.Checks {
 			if c.Name == "durable" && c.Observed != analysis.VerdictOK {
-				keys, violated = keys+c.Keys, violated || c.Verdict == analysis.VerdictIllegal
+				keys, shown, violated = keys+c.Keys, shown+c.Lost, violated || c.Verdict == analysis.VerdictIllegal
 				waiver = cmp.Or(waiver, c.Waiver)
 			}
 		}
@@ -74,12 +74,18 @@ func dataLoss(s *view.System) []Message {
 	switch lost := s.Value(metric.LostWrites.Metric()); {
 	case lost.Estimate > 0:
 		m.Text = fmt.Sprintf("%s lost %.0f of %.0f acknowledged writes.", s.Name, lost.Estimate, lost.Base)
+		if n := writes.Workload; n > 0 && float64(writes.Lost) == lost.Estimate {
+			m.Text = fmt.Sprintf("%s lost %s: %d of %d probe writes, and at least %d of the workload.",
+				s.Name, humanize.Count(writes.Lost, "acknowledged write"), writes.Lost-n, writes.Acknowledged-n, n)
+		}
 		if lost.Censored {
 			m.Text += " Some others could not be read back."
 		}
 		if float64(writes.Lost) == lost.Estimate { // the value covers all trials
 			m.Text += lossTiming(writes, s.Facts().Abandon)
 		}
+	case shown > 0 && shown >= keys:
+		m.Text = fmt.Sprintf("%s lost at least %s.", s.Name, humanize.Count(shown, "acknowledged write"))
 	case keys > 0:
 		m.Text = fmt.Sprintf("%s lost the last acknowledged write of %s.", s.Name, humanize.Count(keys, "key"))
 	default:
@@ -133,13 +139,15 @@ func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated b
 		others []string
 	)
 	for _, t := range trials {
+		unwritten := 0 // two checks count these reads
 		for _, c := range t.Checks {
 			if c.Verdict != analysis.VerdictIllegal && c.Observed != analysis.VerdictIllegal || c.Name == "durable" || c.Name == "agreement" || t.Facts.Elsewhere != nil {
 				continue
 			}
 			switch r := c.Reads; {
 			case r != nil && *r != analysis.ReadAnomalies{}:
-				reads = analysis.ReadAnomalies{Stale: reads.Stale + r.Stale, RolledBack: reads.RolledBack + r.RolledBack, Unwritten: reads.Unwritten + r.Unwritten}
+				reads.Stale, reads.RolledBack, reads.Rejected = reads.Stale+r.Stale, reads.RolledBack+r.RolledBack, reads.Rejected+r.Rejected
+				unwritten = max(unwritten, r.Unwritten-r.Rejected)
 			case c.Anomaly == analysis.AnomalyLostWrite, c.Anomaly == "" && c.Waiver == "": // these checks are reported elsewhere in the summary
 				continue
 			default:
@@ -149,11 +157,15 @@ func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated b
 				waivers = appendNew(waivers, c.Waiver)
 			}
 		}
+		reads.Unwritten += unwritten
 	}
 	for _, kind := range []struct {
 		n          int
 		noun, rest string
-	}{{reads.Stale, "stale read", ""}, {reads.RolledBack, "read", " of values that were later rolled back"}, {reads.Unwritten, "read", " of values that were never written"}} {
+	}{
+		{reads.Stale, "stale read", ""}, {reads.RolledBack, "read", " of values that were later rolled back"},
+		{reads.Unwritten, "read", " of values that were never written"}, {reads.Rejected, "read", " of values whose writes were rejected"},
+	} {
 		if kind.n > 0 {
 			seen = append(seen, humanize.Count(kind.n, kind.noun)+kind.rest)
 		}

@@ -103,7 +103,7 @@ func propertyName(check string, g results.Guarantees) string {
 		"linearizable": "linearizability", "durable": "durability", "agreement": "replica agreement",
 		"atomic": "atomicity", "settled": "transaction termination", "bank": "bank balance", "isolated": "isolation",
 		"counters": "counter", "queues": "queue", "sets": "set", "exclusive": "mutual exclusion", "scans": "range scan",
-		"recovered": "recovery",
+		"recovered": "recovery", "integrity": "data integrity",
 	}[check]
 	switch {
 	case check == "isolated" && slices.Contains(txn.Levels(), txn.Level(g.Txns)):

@@ -1,0 +1,100 @@
+package analysis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sync"
+
+	"nines/analysis/txn"
+	"nines/bench"
+	"nines/internal/humanize"
+)
+
+// A loss is an acknowledged write that the history shows to be lost.
+type loss struct {
+	write bench.Sample
+	read  *bench.Sample // for a register, the read that found an older value
+}
+
+// losses returns the lost writes in the order in which they were sent, and records their number in the
+// durability check. A lost write fails some check, so a history that passes all is not searched.
+func (t *trial) losses(checks []Check) []loss {
+	at := slices.IndexFunc(checks, func(c Check) bool { return c.Name == "durable" })
+	if at < 0 || checks[at].result() == VerdictNA || !slices.ContainsFunc(checks, func(c Check) bool { return c.result() == VerdictIllegal }) {
+		return nil
+	}
+	all := append(t.lostValues(), t.lostUpdates()...)
+	slices.SortFunc(all, func(a, b loss) int {
+		return cmp.Or(cmp.Compare(a.write.Sent, b.write.Sent), cmp.Compare(a.write.Arg, b.write.Arg))
+	})
+	if c := &checks[at]; len(all) > 0 && c.result() == VerdictOK {
+		*c = waive(t.overwrittenLoss(all), c.Waiver)
+	}
+	checks[at].Lost = len(all)
+	return all
+}
+
+// lostValues returns the lost writes of registers.
+func (t *trial) lostValues() (all []loss) {
+	r, err := t.registers()
+	if err != nil { // the checks report the error
+		return nil
+	}
+	var mu sync.Mutex
+	_ = t.eachPart(r.ops, func(ops []bench.Sample) { // the count is a lower bound, and the checks report the error
+		keys := t.valuesOf(ops)
+		mu.Lock()
+		defer mu.Unlock()
+		for _, values := range keys {
+			for _, v := range values {
+				if v.lostIn != nil {
+					all = append(all, loss{*v.write, new(*v.lostIn)})
+				}
+			}
+		}
+	})
+	return all
+}
+
+// lostUpdates returns the lost appends to lists and queues, and the lost adds to counters.
+func (t *trial) lostUpdates() (all []loss) {
+	var lost []int
+	switch own := t.objectCheck(); {
+	case !t.Facts.Txns:
+	case own == nil:
+		lost = txn.Durable(t.Samples, t.Txns, t.txnOptions()).Lost
+	case own.durable != nil:
+		lost = own.durable(t.Samples, t.Txns, t.registerOptions(nil)).Lost
+	}
+	for _, i := range lost {
+		all = append(all, loss{write: t.Samples[i]})
+	}
+	return all
+}
+
+// overwrittenLoss is the durability check of a history whose lost writes were all overwritten before the
+// final reads. It cannot pass. Nor is it a violation, because a leader that applied the writes very late
+// would have left the same history.
+func (t *trial) overwrittenLoss(all []loss) Check {
+	first, shown := all[0], *t
+	c := Check{Name: "durable", Verdict: VerdictUnknown, Anomaly: AnomalyLostWrite}
+	c.Why = fmt.Sprintf("a new leader did not have %s; the final reads cannot confirm that, because the keys were written again",
+		humanize.Count(len(all), "acknowledged write"))
+	if first.read != nil {
+		shown.Samples = []bench.Sample{first.write, *first.read}
+		shown.addWitnesses(&c, registers{ops: shown.Samples}, []int{0, 1})
+	}
+	return c
+}
+
+// workloadFates returns the fates of the lost writes other than the probes that write each key once.
+func (t *trial) workloadFates(losses []loss) (all []fate) {
+	for i := range losses {
+		w := &losses[i].write
+		if _, once := t.fates[w.Key]; !once || w.Kind == bench.Transact {
+			all = append(all, fate{acknowledged: w.Done, end: missing, write: w, lostTo: t.faultThatLost(w), ofWorkload: true})
+		}
+	}
+	return all
+}
