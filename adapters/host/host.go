@@ -153,6 +153,9 @@ type Process struct {
 	Init bool
 	// Bootstrap holds further arguments, for the first start only.
 	Bootstrap []string
+	// Wrapper is a command that is started instead, with Argv and Bootstrap as its further arguments. It
+	// must be installed on the node's machine, and should end by replacing itself with those arguments.
+	Wrapper []string
 	// RestartOnFailure restarts the process if it fails by itself, as a service manager would.
 	RestartOnFailure bool
 	// NonRoot runs the process under another user ID if it would run as root; see [AsUser].

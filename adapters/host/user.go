@@ -16,7 +16,7 @@ func AsUser(argv ...string) []string {
 
 // CommandLine returns the arguments with which p starts on this machine.
 func (p Process) CommandLine() []string {
-	argv := slices.Concat(p.Argv, p.Bootstrap)
+	argv := slices.Concat(p.Wrapper, p.Argv, p.Bootstrap)
 	if p.NonRoot {
 		return AsUser(argv...)
 	}

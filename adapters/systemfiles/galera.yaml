@@ -14,6 +14,17 @@ start: sequential # one node at a time copies the data from the cluster
 start_timeout: 4m
 
 files:
+  # As galera_recovery does in mariadb.service. Without its position, a crashed node needs a full state transfer.
+  recover.sh: |
+    if [ -e data/grastate.dat ]; then
+      log=$("$@" --wsrep-recover --disable-log-error 2>&1)
+      status=$?
+      printf '%s\n' "$log"
+      [ $status = 0 ] || exit $status
+      position=$(printf '%s\n' "$log" | sed -n 's/.*WSREP: Recovered position: *//p')
+      [ -z "$position" ] || set -- "$@" --wsrep-start-position="$position"
+    fi
+    exec "$@"
   init.sql: |
     create user nines;
     grant all on nines.* to nines;
@@ -43,9 +54,10 @@ init:
 processes:
   # The paths are relative, because Galera passes these arguments to a shell without quotes.
   - command: mariadbd --defaults-file=my.cnf
+    wrapper: sh recover.sh
     bootstrap: --wsrep-new-cluster --init-file=../init.sql
     ports: [3306, 4444, 4567, 4568]
-    restart: on-failure # as the systemd unit does; a node exits if it cannot join the cluster
+    restart: on-failure # a node exits if it cannot join the cluster
     data: [data/nines/*.ibd, data/ib_logfile0]
 
 health: {query: do 1, interval: 100ms}

@@ -91,7 +91,21 @@ func failOverEachServer(t *testing.T, check func(t *testing.T, server string, do
 			if config := recordedConfig(t, resultdir.TrialPath(dir, name)); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {
 				t.Errorf("want %s and no directory of the machine in the recorded configuration:\n%s", short.recorded, config)
 			}
+			if sys.Name == "galera" {
+				wantIncrementalRejoin(t, resultdir.TrialPath(dir, name))
+			}
 		})
+	}
+}
+
+// wantIncrementalRejoin checks that Galera's n1, which founded the cluster and then crashed, needed no full
+// state transfer. "Receiving IST" would not show that, because a full transfer is followed by an IST too.
+func wantIncrementalRejoin(t *testing.T, trial string) {
+	t.Helper()
+	log, err := os.ReadFile(filepath.Join(trial, "nodes", "n1.log"))
+	incremental, full := strings.Contains(string(log), "IST completed on joiner"), strings.Contains(string(log), "SST completed on joiner")
+	if err != nil || !incremental || full {
+		t.Errorf("n1 rejoined by IST: %t, by SST: %t, want only IST: %v", incremental, full, err)
 	}
 }
 

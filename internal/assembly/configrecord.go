@@ -45,5 +45,5 @@ func (x *Spec) recorder(trialDir string) func(node string, processes []host.Proc
 
 // commandLine formats the environment variables and arguments of a process on one line.
 func commandLine(p host.Process, secrets *redact.Secrets) string {
-	return host.QuoteArgs(slices.Concat(secrets.Args(p.Env), secrets.Args(slices.Concat(p.Argv, p.Bootstrap))))
+	return host.QuoteArgs(slices.Concat(secrets.Args(p.Env), secrets.Args(slices.Concat(p.Wrapper, p.Argv, p.Bootstrap))))
 }

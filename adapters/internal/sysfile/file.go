@@ -84,6 +84,7 @@ type Process struct {
 	Name      string
 	Command   Command
 	Bootstrap Command // additional arguments for the first start of the first node
+	Wrapper   Command // started instead, with the command as its further arguments
 	Env       map[string]Template
 	Nodes     Nodes
 	Ports     []int

@@ -236,6 +236,7 @@ func (r *reader) process(f *File, n *yaml.Node) (p Process) {
 	r.commandFields(&p, n, "process",
 		field{"name", r.name(&p.Name)},
 		field{"bootstrap", r.command(&p.Bootstrap, nodeFields())},
+		field{"wrapper", r.command(&p.Wrapper, nodeFields())},
 		field{"ports", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) { p.Ports = append(p.Ports, r.number(n, "port", 1, 65535)) })
 		}},

@@ -108,6 +108,17 @@ func TestFirstStart(t *testing.T) {
 	}
 }
 
+// A wrapper gets the command as its arguments at every start.
+func TestWrapper(t *testing.T) {
+	t.Parallel()
+	c := start(t, strings.Replace(fake(""), "    bootstrap:", `    wrapper: [sh, -c, 'exec "$@" "$0"', "{{.Name}}"]`+"\n    bootstrap:", 1))
+	c.must(c.Crash("n1"))
+	c.must(c.Restart(t.Context(), "n1"))
+	if got := c.read(0, "starts"); got != "[--new n1][n1]" {
+		t.Errorf("the server was started with %s", got)
+	}
+}
+
 func TestRestartOnFailure(t *testing.T) {
 	t.Parallel()
 	c := start(t, strings.Replace(fake(""), "    bootstrap:", "    restart: on-failure\n    bootstrap:", 1))
