@@ -41,6 +41,10 @@ const (
 // killed server, whose PID may have been reused.
 const initialize = `rm -f ` + data + `/postmaster.pid; test -e ` + data + `/PG_VERSION || exec "$0" --pgdata ` + data + ` --encoding UTF8 --locale C --auth trust --username ` + User + ` --data-checksums`
 
+// fastShutdown turns SIGTERM into SIGINT, the fast shutdown with which the packaged services stop
+// PostgreSQL. After SIGTERM it would wait for the coordinators of the other nodes to disconnect.
+const fastShutdown = `trap 'kill -INT $!; wait $!; exit' TERM; "$@" & wait $!`
+
 // Processes returns the processes of the node at all[self].
 func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Process {
 	me := all[self]
@@ -58,7 +62,8 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 			"-c", "hba_file="+accounts, "-c", "listen_addresses=*", "-c", "port="+port,
 			"-c", "unix_socket_directories=", // no Unix socket: the directory's path may exceed the limit for socket paths
 			"-c", "max_connections=300", "-c", "max_prepared_transactions=300"),
-			Name: "postgresql", Data: []string{data + "/pg_wal/0???????????????????????", data + "/base/*/1[6-9][0-9][0-9][0-9]"},
+			Wrapper: []string{"sh", "-c", fastShutdown, "sh"},
+			Name:    "postgresql", Data: []string{data + "/pg_wal/0???????????????????????", data + "/base/*/1[6-9][0-9][0-9][0-9]"},
 			Ports: host.PortsOf(me.PeerAt(serverPort))}.With(w.Override("postgresql")),
 		{Argv: []string{c.Self, Command, strconv.Itoa(self), me.ClientAt(Port), strings.Join(servers, ",")}, Ports: host.PortsOf(me.ClientAt(Port))},
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"go.uber.org/goleak"
 
 	"nines/adapters/commit"
@@ -43,7 +44,7 @@ func TestMain(m *testing.M) {
 var program = server.Program{Name: "postgres", Off: "/usr/lib/postgresql/*/bin/postgres", Debian: "postgresql"}
 
 // start starts three nodes and records their in-doubt events.
-func start(t *testing.T) (c *server.Cluster, doubts func() []bench.Event) {
+func start(t *testing.T) (c *server.Cluster, places []host.Place, doubts func() []bench.Event) {
 	t.Helper()
 	path, err := program.Find("", "")
 	if err == nil {
@@ -57,8 +58,9 @@ func start(t *testing.T) (c *server.Cluster, doubts func() []bench.Event) {
 	var mu sync.Mutex
 	var events []bench.Event
 	nodes := []string{"n1", "n2", "n3"}
+	site := servertest.Sandbox(t, nodes...)
 	got, err := server.Start(pg2pcclient.New(pg2pc.Config{Postgres: filepath.Dir(path), Self: self}))(host.World{
-		Nodes: nodes, Site: servertest.Sandbox(t, nodes...), Keys: "test/",
+		Nodes: nodes, Site: site, Keys: "test/",
 		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: time.Second},
 		Events: func(_ time.Time, e bench.Event) {
 			mu.Lock()
@@ -76,7 +78,7 @@ func start(t *testing.T) (c *server.Cluster, doubts func() []bench.Event) {
 			t.Error(err)
 		}
 	})
-	return got.(*server.Cluster), func() []bench.Event {
+	return got.(*server.Cluster), site.Places(), func() []bench.Event {
 		mu.Lock()
 		defer mu.Unlock()
 		return events
@@ -97,9 +99,52 @@ func keysOf(nodes int) []uint64 {
 
 // The subtests share one cluster.
 func TestCluster(t *testing.T) {
-	c, doubts := start(t)
+	c, places, doubts := start(t)
 	t.Run("transactions", func(t *testing.T) { testTransactions(t, c) })
+	t.Run("lost read lock", func(t *testing.T) { testLostReadLock(t, c, places) })
 	t.Run("in doubt", func(t *testing.T) { testInDoubt(t, c, doubts) })
+	t.Run("graceful stop", func(t *testing.T) { // the other coordinators keep their connections to n2 open
+		ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
+		defer cancel()
+		if err := c.Stop(ctx, "n2"); err != nil || ctx.Err() != nil {
+			t.Errorf("the server did not shut down: %v", errors.Join(err, ctx.Err()))
+		}
+	})
+}
+
+// testLostReadLock ends a transaction's session on n2 while the transaction waits for a lock on n3. Another
+// transaction could then change both keys between its two reads, so it must not succeed.
+func testLostReadLock(t *testing.T, c *server.Cluster, places []host.Place) {
+	exec := func(node int) func(sql string, args ...any) int64 {
+		conn, err := pgx.Connect(t.Context(), "postgres://"+pg2pc.User+"@"+places[node].ClientAt("5432")+"/postgres?sslmode=disable")
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = conn.Close(context.Background()) })
+		return func(sql string, args ...any) int64 {
+			tag, err := conn.Exec(t.Context(), sql, args...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return tag.RowsAffected()
+		}
+	}
+	n2, n3, keys := exec(1), exec(2), keysOf(3)
+	n3("begin; lock table kv")
+	result := make(chan error, 1)
+	go func() {
+		txn := &bench.Txn{Micros: []bench.Micro{{Kind: bench.Read, Key: keys[1]}, {Kind: bench.Read, Key: keys[2]}}}
+		_, err := livetest.Once(t, c)("n1", bench.Op{Kind: bench.Transact, Txn: txn})
+		result <- err
+	}()
+	const terminate = "select pg_terminate_backend(pid) from pg_stat_activity where state = 'idle in transaction'"
+	for len(result) == 0 && n2(terminate) == 0 {
+		time.Sleep(5 * time.Millisecond)
+	}
+	n3("rollback")
+	if err := <-result; !errors.Is(err, bench.ErrRejected) {
+		t.Errorf("got %v, want a rejection", err)
+	}
 }
 
 // testTransactions checks that cross-shard transactions are atomic, and that a single register behaves as

@@ -124,12 +124,22 @@ func (c *Coordinator) Do(r *Request, a *Answer) error {
 		i := commit.Owner(w.Key, len(c.all))
 		writes[i] = branches[i]
 	}
+	// Read-only branches can finish now, because all locks have been acquired. Their replies are their
+	// votes: a server that has restarted released its locks too early.
 	for i, p := range branches {
-		if writes[i] == nil { // read-only branches can finish now, because all locks have been acquired
-			p.rollback()
+		if writes[i] == nil {
+			err = errors.Join(err, p.rollback())
 		}
 	}
-	if len(writes) <= 1 {
+	if err != nil && len(branches) > 1 {
+		rollbackAll(writes)
+		*a = Answer{Rejected: err.Error()}
+		return nil
+	}
+	if len(writes) == 0 {
+		return nil
+	}
+	if len(writes) == 1 {
 		for _, p := range writes {
 			err = p.write(ctx, does.Writes, "commit")
 		}
@@ -170,7 +180,7 @@ func (c *Coordinator) lock(ctx context.Context, r *Request) (map[int]*branch, er
 
 func rollbackAll(branches map[int]*branch) {
 	for _, p := range branches {
-		p.rollback()
+		_ = p.rollback() // the branch is aborted in any case
 	}
 }
 

@@ -78,7 +78,7 @@ func (p *participant) lock(ctx context.Context, keys []uint64) (*branch, error) 
 		return rows.Err()
 	})
 	if err := conn.SendBatch(ctx, &b).Close(); err != nil {
-		x.rollback()
+		_ = x.rollback()
 		return nil, err
 	}
 	return x, nil
@@ -98,14 +98,17 @@ func (x *branch) write(ctx context.Context, all []kv.Write, last string) error {
 	return x.conn.SendBatch(ctx, &b).Close()
 }
 
-// rollback releases the locks. If that fails, it closes the connection, which also aborts the branch.
-func (x *branch) rollback() {
+// rollback releases the locks. If that fails, it closes the connection, which also aborts the branch. An
+// error means that the locks may have been lost earlier.
+func (x *branch) rollback() error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if _, err := x.conn.Exec(ctx, "rollback"); err != nil {
+	defer x.free()
+	_, err := x.conn.Exec(ctx, "rollback")
+	if err != nil {
 		_ = x.conn.Conn().Close(ctx)
 	}
-	x.free()
+	return err
 }
 
 func (x *branch) free() {
