@@ -12,7 +12,6 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/description"
-	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/session"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/topology"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver/xoptions"
 
@@ -79,7 +78,7 @@ func (p *pool) start() (*client, error) {
 	o.Auth, o.TLSConfig, o.WriteConcern, o.ReadConcern = p.auth, p.tls, p.given.WriteConcern, p.given.ReadConcern
 	o.Compressors, o.DisableOCSPEndpointCheck = p.given.Compressors, p.given.DisableOCSPEndpointCheck
 	o.ReadPreference = readpref.PrimaryPreferred() // any member serves the reads that do not ask for the primary
-	cfg, err := topology.NewConfig(o, new(session.ClusterClock))
+	cfg, err := topology.NewConfig(o, nil) // the client keeps the cluster time itself
 	if err != nil {
 		return nil, err
 	}
