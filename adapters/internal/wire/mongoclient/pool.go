@@ -78,7 +78,7 @@ func (p *pool) start() (*client, error) {
 	o.Auth, o.TLSConfig, o.WriteConcern, o.ReadConcern = p.auth, p.tls, p.given.WriteConcern, p.given.ReadConcern
 	o.Compressors, o.DisableOCSPEndpointCheck = p.given.Compressors, p.given.DisableOCSPEndpointCheck
 	o.ReadPreference = readpref.PrimaryPreferred() // any member serves the reads that do not ask for the primary
-	cfg, err := topology.NewConfig(o, nil) // the client keeps the cluster time itself
+	cfg, err := topology.NewConfig(o, nil)         // the client keeps the cluster time itself
 	if err != nil {
 		return nil, err
 	}
