@@ -14,8 +14,8 @@ import (
 	"nines/adapters/internal/wire/redis"
 )
 
-// protocols returns the values of client.protocol.
-func protocols() []string {
+// Protocols returns the values of client.protocol.
+func Protocols() []string {
 	return []string{"http", "postgres", "mysql", "mongodb", "redis", "etcd", maelstromProtocol}
 }
 
@@ -39,5 +39,5 @@ func NewClient(c wire.Config) (wire.Client, error) {
 	case "mysql":
 		return mysqlclient.New(c)
 	}
-	return nil, fmt.Errorf("protocol %q: want one of %v", c.Protocol, protocols())
+	return nil, fmt.Errorf("protocol %q: want one of %v", c.Protocol, Protocols())
 }

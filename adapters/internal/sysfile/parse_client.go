@@ -14,7 +14,7 @@ func (r *reader) client(c *Client, n *yaml.Node) {
 	c.At = r.at(n)
 	before := r.Wrong()
 	given := r.fields(n, "client",
-		field{"protocol", func(n *yaml.Node) { c.Protocol = r.oneOf(n, "protocol", protocols()...) }},
+		field{"protocol", func(n *yaml.Node) { c.Protocol = r.oneOf(n, "protocol", Protocols()...) }},
 		field{"driver", r.command(&c.Driver, clusterFields())},
 		field{"port", r.template(&c.Port, clusterFields())},
 		field{"user", r.template(&c.User, clusterFields())},
@@ -33,7 +33,7 @@ func (r *reader) client(c *Client, n *yaml.Node) {
 		return
 	}
 	if (c.Protocol == "") == !c.Driver.IsSet() {
-		r.Failf(n, "client: want either protocol (%s) or driver", strings.Join(protocols(), ", "))
+		r.Failf(n, "client: want either protocol (%s) or driver", strings.Join(Protocols(), ", "))
 	}
 	for _, name := range []string{"read", "write", "cas", "delete", "rejected"} {
 		if c.Protocol != "http" && slices.Contains(given, name) {
