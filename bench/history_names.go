@@ -97,6 +97,9 @@ func (n *Names) Value(v uint64) string {
 			return "0"
 		}
 	}
+	if n == nil && v == CorruptValue {
+		return "corrupt data"
+	}
 	return strconv.FormatInt(int64(v), 10)
 }
 

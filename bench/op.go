@@ -36,6 +36,10 @@ func (k Kind) String() string {
 // IdleValue is the value ID of a key that was never written.
 const IdleValue uint64 = 0
 
+// CorruptValue is the value ID that a client reports for data that no client could have written, such as a
+// value with damaged padding.
+const CorruptValue uint64 = 1<<64 - 1
+
 // MinValueSize is the minimum size of a value in bytes, which is the size of its ID.
 const MinValueSize = 8
 

@@ -42,7 +42,7 @@ var layers = []layer{
 		"internal/footprint internal/httppool internal/kubeconfig internal/kubetarget internal/podtemplate internal/rbac " +
 		"internal/reconnect internal/refusal internal/service"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
-	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring"},
+	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored"},
 	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror"},
 	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/assembly internal/virtualtime"},

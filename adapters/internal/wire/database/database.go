@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/stored"
 	"nines/bench"
 )
 
@@ -113,6 +114,9 @@ type Row struct {
 func Value(id uint64, size uint32) Row {
 	return Row{int64(id), make([]byte, max(size, bench.MinValueSize)-bench.MinValueSize)}
 }
+
+// ValueID returns the ID of the value or the number in a row, or [bench.CorruptValue].
+func (r Row) ValueID() uint64 { return stored.PaddedID(uint64(r.ID), r.Data) }
 
 // ErrNoTable marks the rejection of an operation whose table does not exist.
 var ErrNoTable = errors.New("the table does not exist")

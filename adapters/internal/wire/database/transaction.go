@@ -66,7 +66,7 @@ func apply(ctx context.Context, tx Tx, m bench.Micro, size uint32) (found bench.
 		return found, tx.Put(ctx, m.Key, Value(m.Arg, size))
 	case bench.Read:
 		r, err = tx.Get(ctx, m.Key)
-		return bench.Found{Value: uint64(r.ID)}, err
+		return bench.Found{Value: r.ValueID()}, err
 	case bench.List:
 		r, err = tx.Get(ctx, m.Key)
 		for ; len(r.Data) >= elementSize; r.Data = r.Data[elementSize:] {

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
@@ -52,6 +53,9 @@ func (codec) AppendValue(b []byte, id uint64, size uint32) []byte {
 func (codec) ParseValue(value json.RawMessage) (uint64, error) {
 	if len(value) >= digits+2 && value[0] == '"' {
 		if id, err := strconv.ParseUint(string(value[1:1+digits]), 16, 64); err == nil {
+			if string(bytes.TrimLeft(value[1+digits:], "x")) != `"` {
+				return bench.CorruptValue, nil
+			}
 			return id, nil
 		}
 	}

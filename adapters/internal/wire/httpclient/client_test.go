@@ -251,6 +251,15 @@ func TestInvalidConfigurations(t *testing.T) {
 	}
 }
 
+// A damaged value is a result that the checks must see. Other text may be a proxy's, so it is an error.
+func TestDamagedValue(t *testing.T) {
+	for text, want := range map[string]uint64{"v17xxx": 17, "v17xxAx": bench.CorruptValue, "<html>": 0, "v1 is deprecated": 0} {
+		if id, ok := decodeValue(text); id != want || ok != (want != 0) {
+			t.Errorf("%q reads as %d, %v, want %d", text, id, ok, want)
+		}
+	}
+}
+
 func FuzzValue(f *testing.F) {
 	f.Add([]byte(`{"kvs":[{"value":"djE3eA=="}]}`), "kvs.0.value")
 	f.Add([]byte("v17xx\n"), "")

@@ -3,6 +3,7 @@ package httpclient
 import (
 	"encoding/base64"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -34,6 +35,10 @@ func encodeValue(id uint64, size uint32) string {
 	return text + strings.Repeat("x", max(0, int(size)-len(text)))
 }
 
+// damagedValue matches text that begins like a padded value. Other text, such as an error page with status
+// 200, may not come from the store at all.
+var damagedValue = regexp.MustCompile(`^v[0-9]+xx`)
+
 // decodeValue returns the ID of a value, which may be in quotes and in base64. The base64 form of a value
 // begins with d, so the two forms cannot be confused.
 func decodeValue(text string) (id uint64, ok bool) {
@@ -47,5 +52,8 @@ func decodeValue(text string) (id uint64, ok bool) {
 	}
 	digits, ok := strings.CutPrefix(strings.TrimRight(text, "x"), "v")
 	id, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil && damagedValue.MatchString(text) {
+		return bench.CorruptValue, true
+	}
 	return id, ok && err == nil && id != bench.IdleValue
 }

@@ -44,7 +44,7 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.
 		default:
 			r, err = c.transact(ctx, op, p.given.WriteConcern)
 		}
-		r.Value = uint64(row.ID)
+		r.Value = row.ValueID()
 		return classify(err)
 	})
 	return r, err

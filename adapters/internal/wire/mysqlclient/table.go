@@ -85,7 +85,7 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.
 		s := statements{c, t, p.nameOf(t.Name)}
 		if op.Kind == bench.Read {
 			row, err := s.get(ctx, op.Key, t.ReplicaReads)
-			r.Value = uint64(row.ID)
+			r.Value = row.ValueID()
 			return classify(err)
 		}
 		if err := p.guard.admit(ctx, c, t.Name); err != nil {

@@ -5,7 +5,6 @@ package etcdclient
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -24,6 +23,7 @@ import (
 	"google.golang.org/grpc/grpclog"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/stored"
 	"nines/adapters/server/etcd"
 	"nines/bench"
 	"nines/internal/reconnect"
@@ -200,7 +200,7 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err erro
 }
 
 func (s *session) write(ctx context.Context, key string, op *bench.Op) error {
-	done, err := s.client.Put(ctx, key, value(op.Arg, op.Size))
+	done, err := s.client.Put(ctx, key, string(stored.Value(op.Arg, op.Size)))
 	if err == nil {
 		s.member = done.Header.MemberId
 	}
@@ -226,17 +226,17 @@ func (s *session) read(ctx context.Context, key string) (bench.Reply, error) {
 	if len(got.Kvs) == 0 {
 		return bench.Reply{Value: bench.IdleValue}, nil
 	}
-	return decodeValue(got.Kvs[0].Value)
+	return bench.Reply{Value: stored.ID(got.Kvs[0].Value)}, nil
 }
 
 // swap performs a compare-and-swap as an etcd transaction. All values of a key have the same size, so
 // the expected value is fully known.
 func (s *session) swap(ctx context.Context, key string, op *bench.Op) (bench.Reply, error) {
-	as := clientv3.Compare(clientv3.Value(key), "=", value(op.Expect, op.Size))
+	as := clientv3.Compare(clientv3.Value(key), "=", string(stored.Value(op.Expect, op.Size)))
 	if op.Expect == bench.IdleValue {
 		as = clientv3.Compare(clientv3.CreateRevision(key), "=", 0)
 	}
-	done, err := s.client.Txn(ctx).If(as).Then(clientv3.OpPut(key, value(op.Arg, op.Size))).Else(clientv3.OpGet(key)).Commit()
+	done, err := s.client.Txn(ctx).If(as).Then(clientv3.OpPut(key, string(stored.Value(op.Arg, op.Size)))).Else(clientv3.OpGet(key)).Commit()
 	if err != nil {
 		return bench.Reply{}, err
 	}
@@ -248,21 +248,7 @@ func (s *session) swap(ctx context.Context, key string, op *bench.Op) (bench.Rep
 	if len(kvs) == 0 {
 		return bench.Reply{Value: bench.IdleValue}, nil
 	}
-	return decodeValue(kvs[0].Value)
-}
-
-// value encodes a value ID, padded to size.
-func value(id uint64, size uint32) string {
-	b := make([]byte, max(size, bench.MinValueSize))
-	binary.BigEndian.PutUint64(b, id)
-	return string(b)
-}
-
-func decodeValue(v []byte) (bench.Reply, error) {
-	if len(v) < bench.MinValueSize {
-		return bench.Reply{}, fmt.Errorf("found a value of %d bytes that nines did not write", len(v))
-	}
-	return bench.Reply{Value: binary.BigEndian.Uint64(v)}, nil
+	return bench.Reply{Value: stored.ID(kvs[0].Value)}, nil
 }
 
 // classify wraps [bench.ErrRejected] around errors that guarantee that the operation had no effect.

@@ -8,6 +8,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"nines/adapters/internal/stored"
 	"nines/adapters/kv"
 	"nines/bench"
 )
@@ -88,11 +89,7 @@ func (s *session) scan(ctx context.Context, m *bench.Micro) (bench.Reply, error)
 	s.member = got.Header.MemberId
 	var found bench.Found
 	for _, pair := range got.Kvs {
-		r, err := decodeValue(pair.Value)
-		if err != nil {
-			return bench.Reply{}, err
-		}
-		found.List = append(found.List, r.Value)
+		found.List = append(found.List, stored.ID(pair.Value))
 	}
 	return bench.Reply{Txn: &bench.TxnReply{Found: []bench.Found{found}}}, nil
 }

@@ -2,7 +2,6 @@ package natsclient
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/stored"
 	"nines/bench"
 )
 
@@ -181,8 +181,6 @@ func (s leaderSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error
 		return bench.Reply{Value: bench.IdleValue}, nil
 	case err != nil:
 		return bench.Reply{}, classify(err)
-	case len(m.Data) < bench.MinValueSize:
-		return bench.Reply{}, fmt.Errorf("found a value of %d bytes that nines did not write", len(m.Data))
 	}
-	return bench.Reply{Value: binary.BigEndian.Uint64(m.Data)}, nil
+	return bench.Reply{Value: stored.ID(m.Data)}, nil
 }

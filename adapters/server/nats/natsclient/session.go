@@ -2,13 +2,13 @@ package natsclient
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/internal/stored"
 	"nines/bench"
 	"nines/internal/reconnect"
 )
@@ -32,7 +32,7 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err erro
 	case bench.Read:
 		r, _, err = read(ctx, b, key)
 	case bench.Write:
-		_, err = b.Put(ctx, key, value(op.Arg, op.Size))
+		_, err = b.Put(ctx, key, stored.Value(op.Arg, op.Size))
 	case bench.CAS:
 		r, err = swap(ctx, b, key, op)
 	default:
@@ -52,10 +52,8 @@ func read(ctx context.Context, b jetstream.KeyValue, key string) (bench.Reply, u
 		return bench.Reply{Value: bench.IdleValue}, 0, nil
 	case err != nil:
 		return bench.Reply{}, 0, err
-	case len(e.Value()) < bench.MinValueSize:
-		return bench.Reply{}, 0, fmt.Errorf("found a value of %d bytes that nines did not write", len(e.Value()))
 	}
-	return bench.Reply{Value: binary.BigEndian.Uint64(e.Value())}, e.Revision(), nil
+	return bench.Reply{Value: stored.ID(e.Value())}, e.Revision(), nil
 }
 
 // swap writes only if the key still has the revision that was read. After a stale read or a conflict it
@@ -66,18 +64,11 @@ func swap(ctx context.Context, b jetstream.KeyValue, key string, op *bench.Op) (
 		if err != nil || found.Value != op.Expect {
 			return found, err
 		}
-		_, err = b.Update(ctx, key, value(op.Arg, op.Size), revision)
+		_, err = b.Update(ctx, key, stored.Value(op.Arg, op.Size), revision)
 		if !errors.Is(err, jetstream.ErrKeyRevisionMismatch) { // a lost race has no effect
 			return found, err
 		}
 	}
-}
-
-// value encodes a value ID, padded to size.
-func value(id uint64, size uint32) []byte {
-	b := make([]byte, max(size, bench.MinValueSize))
-	binary.BigEndian.PutUint64(b, id)
-	return b
 }
 
 // classify wraps [bench.ErrRejected] around errors that guarantee that the operation had no effect: it

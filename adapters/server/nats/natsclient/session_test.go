@@ -6,6 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/internal/stored"
 	"nines/bench"
 )
 
@@ -20,7 +21,7 @@ type entry struct {
 	id uint64
 }
 
-func (e entry) Value() []byte    { return value(e.id, 0) }
+func (e entry) Value() []byte    { return stored.Value(e.id, 0) }
 func (e entry) Revision() uint64 { return e.id }
 
 func (b *racedBucket) Get(context.Context, string) (jetstream.KeyValueEntry, error) {

@@ -2,7 +2,6 @@ package redisclient
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
@@ -11,6 +10,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/internal/stored"
 	"nines/bench"
 	"nines/internal/reconnect"
 )
@@ -125,7 +125,7 @@ return found`
 func (s *session) swap(ctx context.Context, c *goredis.Client, key string, op *bench.Op) (bench.Reply, error) {
 	expect := ""
 	if op.Expect != bench.IdleValue {
-		expect = value(op.Expect, op.Size)
+		expect = string(stored.Value(op.Expect, op.Size))
 	}
 	got := newWrite(ctx, op, "eval", casScript, 1, key, expect)
 	if err := s.replicated(ctx, c, got); err != nil {
@@ -147,7 +147,7 @@ type write struct {
 
 // newWrite returns a command whose last argument is the value of op.
 func newWrite(ctx context.Context, op *bench.Op, args ...any) *write {
-	v := &trackedValue{text: value(op.Arg, op.Size)}
+	v := &trackedValue{text: string(stored.Value(op.Arg, op.Size))}
 	return &write{goredis.NewCmd(ctx, append(args, v)...), v}
 }
 
@@ -166,21 +166,12 @@ func (v *trackedValue) MarshalBinary() ([]byte, error) {
 	return []byte(v.text), nil
 }
 
-// value encodes a value ID, padded to size.
-func value(id uint64, size uint32) string {
-	b := make([]byte, max(size, bench.MinValueSize))
-	binary.BigEndian.PutUint64(b, id)
-	return string(b)
-}
-
 func decodeValue(v []byte, err error) (bench.Reply, error) {
 	switch {
 	case errors.Is(err, goredis.Nil):
 		return bench.Reply{Value: bench.IdleValue}, nil
 	case err != nil:
 		return bench.Reply{}, err
-	case len(v) < bench.MinValueSize:
-		return bench.Reply{}, fmt.Errorf("found a value of %d bytes that nines did not write", len(v))
 	}
-	return bench.Reply{Value: binary.BigEndian.Uint64(v)}, nil
+	return bench.Reply{Value: stored.ID(v)}, nil
 }

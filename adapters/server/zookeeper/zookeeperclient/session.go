@@ -2,7 +2,6 @@ package zookeeperclient
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"nines/adapters/internal/stored"
 	"nines/adapters/server/zookeeper"
 	"nines/bench"
 	"nines/internal/reconnect"
@@ -67,7 +67,7 @@ func (s *session) perform(op *bench.Op) (r bench.Reply, err error) {
 	case bench.Read:
 		r, _, err = s.read(path, s.server.Reads == zookeeper.Synced)
 	case bench.Write:
-		err = s.write(path, value(op.Arg, op.Size))
+		err = s.write(path, stored.Value(op.Arg, op.Size))
 	case bench.CAS:
 		r, err = s.swap(path, op)
 	default:
@@ -91,10 +91,8 @@ func (s *session) read(path string, synced bool) (bench.Reply, int32, error) {
 		return bench.Reply{Value: bench.IdleValue}, absent, nil
 	case err != nil:
 		return bench.Reply{}, 0, err
-	case len(v) < bench.MinValueSize:
-		return bench.Reply{}, 0, fmt.Errorf("found a value of %d bytes that nines did not write", len(v))
 	}
-	return bench.Reply{Value: binary.BigEndian.Uint64(v)}, stat.Version, nil
+	return bench.Reply{Value: stored.ID(v)}, stat.Version, nil
 }
 
 // create creates a znode, and its parent if necessary.
@@ -133,19 +131,12 @@ func (s *session) swap(path string, op *bench.Op) (bench.Reply, error) {
 			return found, err
 		}
 		if version == absent {
-			err = s.create(path, value(op.Arg, op.Size))
+			err = s.create(path, stored.Value(op.Arg, op.Size))
 		} else {
-			_, err = s.conn.Set(path, value(op.Arg, op.Size), version)
+			_, err = s.conn.Set(path, stored.Value(op.Arg, op.Size), version)
 		}
 		if !errors.Is(err, zk.ErrBadVersion) && !errors.Is(err, zk.ErrNodeExists) {
 			return found, err
 		}
 	}
-}
-
-// value encodes a value ID, padded to size.
-func value(id uint64, size uint32) []byte {
-	b := make([]byte, max(size, bench.MinValueSize))
-	binary.BigEndian.PutUint64(b, id)
-	return b
 }

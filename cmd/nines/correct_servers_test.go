@@ -1,0 +1,63 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"nines/adapters"
+	"nines/analysis"
+	"nines/cmd/nines/internal/clitest"
+)
+
+// TestCorrectServersAreNotAccused runs servers in situations that are easily mistaken for their failure.
+func TestCorrectServersAreNotAccused(t *testing.T) {
+	clitest.Slow(t)
+	for name, c := range map[string]struct {
+		system, scenario string
+		check            string // must have examined the history
+	}{
+		"crash during commits": {"patroni", `
+systems: [{system: patroni, loop_wait: 1s}]
+nodes: 1
+load: {arrivals: closed, sessions: 8}
+workload: {name: append, keys: 50, micros: 2, distribution: uniform}
+faults: [{at: 1s, for: 1s, fault: crash(n1), episodes: 2, recover: 2m, rest: 1s}]`, "isolated"},
+
+		"canceled synchronous commits": {"patroni", `
+systems: [{system: patroni, replication: synchronous, route: nodes, ttl: 20s, loop_wait: 2s, retry_timeout: 8s}]
+load: {arrivals: constant, rate: 20, abandon: 1s}
+workload: {name: append, keys: 10, micros: 1, distribution: uniform}
+probes: {rate: 2}
+faults: [{at: 3s, for: 2m, fault: isolate(leader), episodes: 1, hold: 3s, recover: 2m, rest: 2s}]`, "isolated"},
+
+		"large values": {"nats", `
+systems: [nats]
+duration: 4s
+load: {arrivals: constant, rate: 50}
+workload: {name: ycsb-f, keys: 30, distribution: uniform, value_size: 64KiB}
+probes: {rate: 10, once: on}`, "agreement"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sys, err := adapters.Lookup(c.system)
+			if err != nil {
+				t.Fatal(err)
+			}
+			needsServer(t, sys)
+			t.Parallel()
+			file, dir := filepath.Join(t.TempDir(), "s.yaml"), filepath.Join(t.TempDir(), "run")
+			if err := os.WriteFile(file, []byte("links: none\nwarmup: 1s"+c.scenario), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			_, errs, code := nines(t, "run", file, "--out", dir)
+			s := completedTrial(t, dir, c.system+"-1", code, errs)
+			examined := func(got analysis.Check) bool {
+				return got.Name == c.check && (got.Verdict == analysis.VerdictOK || got.Waiver != "")
+			}
+			if s.Verdict != analysis.VerdictOK || !slices.ContainsFunc(s.Checks, examined) {
+				t.Errorf("verdict %s: %+v", s.Verdict, s.Checks)
+			}
+		})
+	}
+}
