@@ -86,7 +86,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	}
 	add("System", f.Adapter+", "+strings.Join(append([]string{humanize.Count(len(f.Nodes), "node")}, settings(f)...), ", "))
 	switch g := f.Guarantees; {
-	case c.Waiver != "":
+	case c.Waiver != "", c.Name == "integrity": // no guarantee is involved
 	case g.Declared != results.Declared{}:
 		add("Guarantees", "as declared in the scenario")
 	default:
