@@ -15,8 +15,6 @@ func TestReadAnomalies(t *testing.T) {
 		s.write(4, 1, 7, 71).Outcome = bench.Unknown
 		s.read(5, 1, 7, 71)
 		s.read(6, 1, 7, 71)
-		s.write(20.5, 2, 6, 60)
-		s.final(6, 60)
 		s.read(21, 2, 7, 70)
 	}
 	for _, c := range []struct {
@@ -26,6 +24,13 @@ func TestReadAnomalies(t *testing.T) {
 		want        ReadAnomalies
 	}{
 		{"undone by the failover", true, cancelled, ReadAnomalies{RolledBack: 2}},
+		{"shown by a swap of an unacknowledged value", true, func(s *script) {
+			s.write(2, 1, 7, 71).Outcome = bench.Unknown
+			s.read(2.5, 1, 7, 71)
+			s.write(4, 1, 7, 72).Outcome = bench.Unknown
+			s.read(5, 1, 7, 72)
+			s.op(21, 2, bench.Sample{Kind: bench.CAS, Class: bench.Main, Key: 7, Expect: 71, Result: 71, Arg: 73})
+		}, ReadAnomalies{RolledBack: 1}},
 		{"a lagging replica would explain it", false, cancelled, ReadAnomalies{}},
 		{"the value came back", true, func(s *script) { cancelled(s); s.read(22, 2, 7, 71) }, ReadAnomalies{}},
 		{"the deposed leader is behind", true, func(s *script) {

@@ -22,9 +22,10 @@ type valueHistory struct {
 	write        *bench.Sample // the value's last acknowledged write, or nil
 	sent         time.Duration // when the value's first write was sent
 	acknowledged time.Duration // when the value's last write was acknowledged; Never if a write got no response
+	writes       int
 	reads        int
 	firstRead    time.Duration // when the first read of the value finished
-	// authoritative is the last read of the value from the authoritative copy, or nil. leader is who had
+	// authoritative is the last read or swap that found the value in the authoritative copy, or nil. leader is who had
 	// that copy, and since when.
 	authoritative *bench.Sample
 	leader        leaderTerm
@@ -54,20 +55,23 @@ func (all valueHistories) of(key, value uint64) *valueHistory {
 func (t *trial) valuesOf(ops []bench.Sample) valueHistories {
 	all := valueHistories{}
 	for i := range ops {
-		switch s := &ops[i]; {
-		case s.Kind == bench.Read && s.Outcome == bench.OK:
+		s := &ops[i]
+		if s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) {
 			v := all.of(s.Key, s.Result)
-			if s.Class != bench.Final {
+			if s.Kind == bench.Read && s.Class != bench.Final {
 				v.reads, v.firstRead = v.reads+1, min(v.firstRead, s.Done)
 			}
 			if leader, ok := t.authorityOf(s); ok && !v.authoritativeAfter(s) {
 				v.authoritative, v.leader = s, leader
 			}
+		}
+		switch {
 		case mayHaveWritten(s):
 			v, done := all.of(s.Key, s.Arg), bench.Never
 			if s.Outcome == bench.OK {
 				v.write, done = s, s.Done
 			}
+			v.writes++
 			v.written, v.sent, v.acknowledged = true, min(v.sent, s.Sent), max(v.acknowledged, done)
 		case s.Kind != bench.Read && s.Outcome == bench.Rejected:
 			all.of(s.Key, s.Arg).rejected = true
@@ -89,6 +93,15 @@ func mayHaveWritten(s *bench.Sample) bool {
 	return false
 }
 
+// appliedBy returns a time by which every write of the value had taken effect. A read shows that too, unless
+// the value was written repeatedly.
+func (v *valueHistory) appliedBy() time.Duration {
+	if v.writes == 1 && v.sent > -bench.Never {
+		return min(v.acknowledged, v.firstRead)
+	}
+	return v.acknowledged
+}
+
 // authoritativeAfter reports whether the authoritative copy held the value in a read that was not sent
 // before the given one.
 func (v *valueHistory) authoritativeAfter(read *bench.Sample) bool {
@@ -103,8 +116,14 @@ func (t *trial) authorityOf(read *bench.Sample) (leader leaderTerm, ok bool) {
 		return leaderTerm{from: read.Sent}, !t.Facts.MayLag
 	}
 	leader, ok = t.leaderOf(read)
-	first, writes := t.firstWrites[leader] // until it accepts writes, a new leader may still be applying its log
-	return leader, ok && writes && first < read.Sent
+	return leader, ok && t.Facts.Guarantees.LeaderReads
+}
+
+// hadCaughtUp reports whether the authoritative copy was complete when a read was sent. Until it acknowledges
+// writes, a new leader may still be applying those that its predecessor acknowledged.
+func (t *trial) hadCaughtUp(leader leaderTerm, read *bench.Sample) bool {
+	first, ok := t.firstWrites[leader]
+	return read.Class == bench.Final || ok && first < read.Sent
 }
 
 // leaderOf returns the newest leader when an operation was sent, and whether the operation went to it.
@@ -162,7 +181,7 @@ func (t *trial) markDiscarded(values map[uint64]*valueHistory) {
 		if read == nil {
 			continue
 		}
-		for _, v := range written[sort.Search(len(written), func(i int) bool { return written[i].sent > older.acknowledged }):] {
+		for _, v := range written[sort.Search(len(written), func(i int) bool { return written[i].sent > older.appliedBy() }):] {
 			if v.sent >= read.Sent {
 				break
 			}
@@ -170,7 +189,7 @@ func (t *trial) markDiscarded(values map[uint64]*valueHistory) {
 				continue
 			}
 			v.rolledBack = v.rolledBack || v.firstRead < read.Sent
-			if v.write != nil && v.acknowledged < read.Sent && (v.lostIn == nil || v.lostIn.Sent < read.Sent) {
+			if v.write != nil && v.acknowledged < read.Sent && t.hadCaughtUp(older.leader, read) && (v.lostIn == nil || v.lostIn.Sent < read.Sent) {
 				v.lostIn = read
 			}
 		}
