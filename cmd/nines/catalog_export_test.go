@@ -112,11 +112,12 @@ func checkCatalogClaims(t *testing.T, w workloads.Entry, sum *analysis.Summary) 
 	}
 }
 
-// historyChecks lists the verdicts of the checks that need only the history, not the nodes' state.
+// historyChecks lists the verdicts of the checks that need only the history, not the nodes' state. An
+// imported history gets no separate check of integrity, because each level of --check includes it.
 func historyChecks(checks []analysis.Check) string {
 	var all []string
 	for _, c := range checks {
-		if c.Name != "agreement" {
+		if c.Name != "agreement" && c.Name != "integrity" {
 			all = append(all, c.Name+" "+string(c.Verdict))
 		}
 	}
