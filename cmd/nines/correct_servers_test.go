@@ -12,6 +12,8 @@ import (
 )
 
 // TestCorrectServersAreNotAccused runs servers in situations that are easily mistaken for their failure.
+// It has no partition of synchronous Patroni, because Debian's 3.0.2 can really lose writes in one: see
+// docs/known-defects.md. TestUnacknowledgedReads in package analysis has that history.
 func TestCorrectServersAreNotAccused(t *testing.T) {
 	clitest.Slow(t)
 	for name, c := range map[string]struct {
@@ -25,16 +27,9 @@ load: {arrivals: closed, sessions: 8}
 workload: {name: append, keys: 50, micros: 2, distribution: uniform}
 faults: [{at: 1s, for: 1s, fault: crash(n1), episodes: 2, recover: 2m, rest: 1s}]`, "isolated"},
 
-		"canceled synchronous commits": {"patroni", `
-systems: [{system: patroni, replication: synchronous, route: nodes, ttl: 20s, loop_wait: 2s, retry_timeout: 8s}]
-load: {arrivals: constant, rate: 20, abandon: 1s}
-workload: {name: append, keys: 10, micros: 1, distribution: uniform}
-probes: {rate: 2}
-faults: [{at: 3s, for: 2m, fault: isolate(leader), episodes: 1, hold: 3s, recover: 2m, rest: 2s}]`, "isolated"},
-
 		"large values": {"nats", `
 systems: [nats]
-duration: 4s
+duration: 8s
 load: {arrivals: constant, rate: 50}
 workload: {name: ycsb-f, keys: 30, distribution: uniform, value_size: 64KiB}
 probes: {rate: 10, once: on}`, "agreement"},
@@ -52,9 +47,7 @@ probes: {rate: 10, once: on}`, "agreement"},
 			}
 			_, errs, code := nines(t, "run", file, "--out", dir)
 			s := completedTrial(t, dir, c.system+"-1", code, errs)
-			examined := func(got analysis.Check) bool {
-				return got.Name == c.check && (got.Verdict == analysis.VerdictOK || got.Waiver != "")
-			}
+			examined := func(got analysis.Check) bool { return got.Name == c.check && got.Verdict == analysis.VerdictOK }
 			if s.Verdict != analysis.VerdictOK || !slices.ContainsFunc(s.Checks, examined) {
 				t.Errorf("verdict %s: %+v", s.Verdict, s.Checks)
 			}
