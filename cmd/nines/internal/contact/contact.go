@@ -63,9 +63,10 @@ func (t *Target) AwaitAny(ctx context.Context) (time.Duration, error) {
 func (t *Target) CheckAll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, RetryTime)
 	defer cancel()
-	for ; ; time.Sleep(retryInterval) {
+	for began := time.Now(); ; time.Sleep(retryInterval) {
 		_, errs := t.readAll(ctx, true)
-		if refused, others := split(errs); refused != nil || others == nil || ctx.Err() != nil {
+		expired := ctx.Err() != nil || time.Since(began) >= RetryTime // the context may report its deadline late
+		if refused, others := split(errs); refused != nil || others == nil || expired {
 			return refused
 		}
 	}
