@@ -119,10 +119,11 @@ func existing(system, before, after string) opener {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := sys.Join(adapters.Existing{Settings: sys.Effective(map[string]string{"endpoints": endpoint}), Getenv: noEnvironment})
-		if err != nil {
-			t.Fatal(err)
-		}
+		var s server.Server
+		livetest.Await(t, "the endpoint", func() (err error) {
+			s, err = sys.Join(adapters.Existing{Settings: sys.Effective(map[string]string{"endpoints": endpoint}), Getenv: noEnvironment})
+			return err
+		})
 		return open(t, s, site.Places()[0], false)
 	}
 }
