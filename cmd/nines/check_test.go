@@ -19,6 +19,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/starter"
+	"nines/internal/testenv"
 )
 
 // starterFile saves the output of nines init system, after the replacements, and returns its path.
@@ -106,10 +107,22 @@ func TestCheck(t *testing.T) {
 }
 
 // The example file starts etcd with the same options as the built-in system, and a crash of the leader
-// gives the same result. Downtime is random, so both need only last about an election timeout or more.
+// gives the same result.
 func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
 	needsEtcdSandbox(t)
 	t.Parallel()
+	compareEtcdFileWithBuiltIn(t, 100*time.Millisecond)
+}
+
+// Downtime is random, so both need only last about an election timeout or more. On a busy machine it can be
+// shorter, because the followers' timers run while the leader is stalled before its crash.
+func TestAccuracyOfEtcdFile(t *testing.T) {
+	testenv.Accuracy(t)
+	needsEtcdSandbox(t)
+	compareEtcdFileWithBuiltIn(t, 700*time.Millisecond)
+}
+
+func compareEtcdFileWithBuiltIn(t *testing.T, leastPause time.Duration) {
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--systems", "etcd,"+starterFile(t, "etcd"), "--set", "matrix=",
 		"--set", "warmup=1s", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
@@ -124,7 +137,7 @@ func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
 		if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || len(s.Episodes) != 1 {
 			t.Fatalf("%s: verdict %s, %d episodes: %s", name, s.Verdict, len(s.Episodes), s.Facts.Failure)
 		}
-		wantFailover(t, dir, &s, 700*time.Millisecond)
+		wantFailover(t, dir, &s, leastPause)
 		if w := s.Episodes[0].Writes; w == nil || w.Lost != 0 {
 			t.Errorf("%s: want no lost write, got %+v", name, w)
 		}

@@ -34,6 +34,9 @@ func completedTrial(t *testing.T, dir, name string, code int, output string) ana
 // wantWritePause checks the only fault of a trial against the timestamps of its write probes. Writes must
 // have paused for at least the given time, and the reported write downtime must agree with the pauses.
 // It returns the reported downtime.
+//
+// On a busy machine, the servers can be so slow that their latency or jitter accounts for a short pause.
+// The pause is then not counted as downtime, but it must still be within the upper bounds.
 func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Duration) time.Duration {
 	t.Helper()
 	fault, writes := writeProbes(t, dir, s)
@@ -42,27 +45,39 @@ func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Du
 		done = append(done, w.Done)
 	}
 	slices.Sort(done)
-	var longest, total time.Duration
+	var longest, resumed, total time.Duration
 	for i := 1; i < len(done); i++ {
-		pause := min(done[i], s.Facts.Duration) - max(done[i-1], fault.Start)
-		if done[i-1] < fault.HealFrom {
-			longest = max(longest, pause)
+		if pause := min(done[i], s.Facts.Duration) - max(done[i-1], fault.Start); done[i-1] < fault.HealFrom && pause > longest {
+			longest, resumed = pause, done[i]
 		}
 	}
-	until := s.Facts.Duration
+	gaps := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
+	until, steady := s.Facts.Duration, true
 	for _, w := range waits(writes, until) { // the latest first
 		if from := max(w[0], fault.Start); w[1]-w[0] > s.Facts.Probe && from < until {
 			total, until = total+max(0, min(w[1], until)-from), from
+		}
+		if elsewhere := w[1] <= resumed-longest || w[0] >= resumed; elsewhere && w[1]-w[0] > toDuration(gaps.Threshold) {
+			steady = false
 		}
 	}
 	if longest < least {
 		t.Errorf("%s: writes paused for %v, want at least %v", fault.Fault, longest, least)
 	}
-	gaps := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
 	reported, slack := toDuration(s.Episodes[0].OutWrites.Total), 2*toDuration(gaps.Resolution)
+	bound := reported
+	if !steady {
+		bound = toDuration(gaps.NoiseFloor)
+		for _, o := range slices.Concat(gaps.List, gaps.Uncounted) {
+			if start := toDuration(o.Start); start < resumed && start+toDuration(o.Length) > resumed-longest {
+				bound += toDuration(o.Upper)
+			}
+		}
+	}
 	detectable := longest > toDuration(gaps.Threshold)+slack // a stall before the fault raises the threshold
-	if detectable && reported < longest-slack || reported > total+slack {
-		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all waits add up to %v", fault.Fault, reported, longest, total)
+	if detectable && bound < longest-slack || reported > total+slack {
+		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all waits add up to %v. The gaps are %+v",
+			fault.Fault, reported, longest, total, gaps)
 	}
 	return reported
 }
