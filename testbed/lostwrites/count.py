@@ -1,0 +1,239 @@
+#!/usr/bin/python3
+"""Counts the acknowledged writes that a failover loses, with the product's usual client and without nines.
+
+It starts three nodes with default timeouts, writes 20 new keys per second, and fails the primary. The fault is
+healed 2 s after another node is promoted. In a partition, the clients still reach every node.
+
+It needs root, iproute2, redis-py, psycopg2, a user named postgres, and the servers on PATH. It runs in its own
+network, mount and PID namespaces, so its servers and their files end with it.
+"""
+
+import argparse
+import json
+import os
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+
+import psycopg2
+import redis
+from redis.sentinel import Sentinel
+
+NODES = range(3)
+CLIENTS = 3  # the index of the clients' address
+IPS = [f"10.77.0.{i + 1}" for i in range(4)]
+MACS = [f"02:00:00:00:00:0{i + 1}" for i in range(4)]
+UNUSED_MAC = "02:00:00:00:00:ff"
+ROOT = "/run/nodes"
+ERRORS = (redis.RedisError, psycopg2.Error)
+
+
+def shell(command):
+    return subprocess.run(command, shell=True, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def wait_for(what, condition):
+    deadline = time.time() + 120
+    while time.time() < deadline:
+        try:
+            if condition():
+                return
+        except ERRORS:
+            pass
+        time.sleep(0.3)
+    sys.exit(f"timed out waiting for {what}")
+
+
+def set_neighbor(node, peer, mac):
+    shell(f"ip -n n{node} neigh replace {IPS[peer]} lladdr {mac} dev eth0 nud permanent")
+
+
+def build_network():
+    shell(f"""set -e; ip link set lo up; ip link add br0 address {MACS[CLIENTS]} type bridge
+        ip addr add {IPS[CLIENTS]}/24 dev br0; ip link set br0 up""")
+    for i in NODES:
+        os.makedirs(f"{ROOT}/{i}")
+        shell(f"""set -e; ip netns add n{i}; ip link add v{i} type veth peer name eth0 address {MACS[i]} netns n{i}
+            ip link set v{i} master br0 up; ip neigh replace {IPS[i]} lladdr {MACS[i]} dev br0 nud permanent
+            ip -n n{i} addr add {IPS[i]}/24 dev eth0; ip -n n{i} link set eth0 up; ip -n n{i} link set lo up""")
+        for peer in {*NODES, CLIENTS} - {i}:
+            set_neighbor(i, peer, MACS[peer])
+
+
+def start(node, command):
+    subprocess.Popen(["ip", "netns", "exec", f"n{node}", *command.split()], cwd=f"{ROOT}/{node}",
+                     stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def write_file(node, name, text):
+    with open(f"{ROOT}/{node}/{name}", "w") as f:
+        f.write(text)
+
+
+def crash(node):
+    while pids := shell(f"ip netns pids n{node}").split():
+        for pid in pids:
+            try:
+                os.kill(int(pid), signal.SIGKILL)
+            except ProcessLookupError:
+                pass
+
+
+class Valkey:
+    def create(self):
+        for i in NODES:
+            common = f"bind {IPS[i]}\nprotected-mode no\n"
+            write_file(i, "valkey.conf", common + (f"replicaof {IPS[0]} 6379\n" if i else ""))
+            write_file(i, "sentinel.conf", common + f"port 26379\nsentinel monitor m {IPS[0]} 6379 2\n")
+            self.start(i)
+        wait_for("the cluster", lambda: all(map(self.knows_all, NODES)) and self.healthy())
+
+    def start(self, node):
+        start(node, "valkey-server valkey.conf")
+        start(node, "valkey-server sentinel.conf --sentinel")
+
+    def knows_all(self, node):
+        master = redis.Redis(IPS[node], 26379, socket_timeout=5).sentinel_master("m")
+        return master["num-slaves"] == 2 and master["num-other-sentinels"] == 2
+
+    def replication(self, node):
+        return redis.Redis(IPS[node], socket_timeout=5).info("replication")
+
+    def is_primary(self, node):
+        return self.replication(node)["role"] == "master"
+
+    def healthy(self):
+        return sorted(self.replication(i).get("master_link_status", "master") for i in NODES) == ["master", "up", "up"]
+
+    def connect(self):
+        master = Sentinel([(IPS[i], 26379) for i in NODES], socket_timeout=1).master_for("m", socket_timeout=1)
+        return lambda key: master.set(key, 1)
+
+    def keys(self, node):
+        return {key.decode() for key in redis.Redis(IPS[node], socket_timeout=5).scan_iter(count=10000)}
+
+
+class Patroni:
+    def create(self):
+        for i in NODES:
+            shutil.chown(f"{ROOT}/{i}", "postgres")
+            write_file(i, "patroni.yml", json.dumps({
+                "scope": "c", "name": f"n{i}", "watchdog": {"mode": "off"},
+                "restapi": {"listen": f"{IPS[i]}:8008", "connect_address": f"{IPS[i]}:8008"},
+                "etcd3": {"hosts": [f"{IPS[j]}:2379" for j in NODES]},
+                "bootstrap": {"dcs": {"postgresql": {"use_pg_rewind": True}},
+                              "initdb": [{"encoding": "UTF8"}, {"locale": "C"}, "data-checksums"]},
+                "postgresql": {
+                    "listen": f"{IPS[i]}:5432", "connect_address": f"{IPS[i]}:5432",
+                    "data_dir": f"{ROOT}/{i}/data", "pgpass": f"{ROOT}/{i}/pgpass",
+                    "authentication": {"superuser": {"username": "postgres"}, "replication": {"username": "replicator"}},
+                    "pg_hba": ["host all all all trust", "host replication all all trust"],
+                    "parameters": {"unix_socket_directories": ""}}}))
+            self.start(i)
+        wait_for("the cluster", self.healthy)
+        self.query(next(filter(self.is_primary, NODES)), "create table kv (k text primary key); select 1")
+
+    def start(self, node):
+        peer, client = f"http://{IPS[node]}:2380", f"http://{IPS[node]}:2379"
+        members = ",".join(f"n{i}=http://{IPS[i]}:2380" for i in NODES)
+        start(node, f"""etcd --name n{node} --listen-peer-urls {peer} --initial-advertise-peer-urls {peer}
+            --listen-client-urls {client} --advertise-client-urls {client} --initial-cluster {members}""")
+        start(node, f"setpriv --reuid=postgres --regid=postgres --clear-groups env HOME={ROOT}/{node} patroni patroni.yml")
+
+    def query(self, node, sql):
+        connection = psycopg2.connect(host=IPS[node], user="postgres", connect_timeout=3)
+        try:
+            connection.autocommit = True
+            cursor = connection.cursor()
+            cursor.execute(sql)
+            return [row[0] for row in cursor]
+        finally:
+            connection.close()
+
+    def is_primary(self, node):
+        return self.query(node, "select pg_is_in_recovery()") == [False]
+
+    def healthy(self):
+        streaming = "select count(*) from pg_stat_replication where state = 'streaming' and application_name like 'n_'"
+        return [self.query(i, streaming) for i in NODES if self.is_primary(i)] == [[2]]
+
+    def connect(self):
+        connection = psycopg2.connect(host=",".join(IPS[:CLIENTS]), user="postgres", target_session_attrs="read-write",
+                                      connect_timeout=2, tcp_user_timeout=5000)
+        connection.autocommit = True
+        return lambda key: connection.cursor().execute("insert into kv values (%s)", (key,))
+
+    def keys(self, node):
+        return set(self.query(node, "select k from kv"))
+
+
+def write_until(stop, cluster, writer, acknowledged):
+    write, count = None, 0
+    while not stop.wait(0.1):
+        count += 1
+        try:
+            write = write or cluster.connect()
+            write(f"{writer}-{count}")
+            acknowledged.add(f"{writer}-{count}")
+        except ERRORS:
+            write = None
+
+
+def partition(node, active):
+    """Frames to an unused MAC address are lost silently."""
+    for peer in set(NODES) - {node}:
+        set_neighbor(node, peer, UNUSED_MAC if active else MACS[peer])
+        set_neighbor(peer, node, UNUSED_MAC if active else MACS[node])
+
+
+def fail_over(cluster, fault):
+    old = next(filter(cluster.is_primary, NODES))
+    if fault == "partition":
+        partition(old, True)
+    else:
+        if fault == "host-down":
+            shell(f"ip link set v{old} nomaster")
+        crash(old)
+    wait_for("a promotion", lambda: any(cluster.is_primary(i) for i in NODES if i != old))
+    time.sleep(2)
+    if fault == "partition":
+        partition(old, False)
+    else:
+        shell(f"ip link set v{old} master br0")
+        cluster.start(old)
+    wait_for("the old primary to rejoin", cluster.healthy)
+
+
+def main():
+    products = {"valkey": Valkey, "patroni": Patroni}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("product", choices=products)
+    parser.add_argument("fault", choices=["crash", "host-down", "partition"])
+    args = parser.parse_args()
+    if os.environ.get("LOSTWRITES_ISOLATED") is None:
+        os.environ["LOSTWRITES_ISOLATED"] = "1"
+        os.execvp("unshare", ["unshare", "--net", "--mount", "--ipc", "--pid", "--kill-child", "--mount-proc",
+                              "sh", "-c", '"$@"; exit', "sh", sys.executable, *sys.argv])
+    shell("mount -t tmpfs none /run && mount -t tmpfs none /dev/shm")
+    build_network()
+    cluster, acknowledged, stop = products[args.product](), set(), threading.Event()
+    cluster.create()
+    writers = [threading.Thread(target=write_until, args=(stop, cluster, i, acknowledged), daemon=True) for i in range(2)]
+    for writer in writers:
+        writer.start()
+    time.sleep(random.uniform(3, 13))  # any phase of Patroni's loop
+    fail_over(cluster, args.fault)
+    time.sleep(3)
+    stop.set()
+    for writer in writers:
+        writer.join()
+    wait_for("all nodes to have the same keys", lambda: cluster.keys(0) == cluster.keys(1) == cluster.keys(2))
+    print(f"{args.product}, {args.fault}: lost {len(acknowledged - cluster.keys(0))} of {len(acknowledged)} acknowledged writes")
+
+
+if __name__ == "__main__":
+    main()
