@@ -69,7 +69,7 @@ func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Du
 	if !steady {
 		bound = toDuration(gaps.NoiseFloor)
 		for _, o := range slices.Concat(gaps.List, gaps.Uncounted) {
-			if start := toDuration(o.Start); start < resumed && start+toDuration(o.Length) > resumed-longest {
+			if start := toDuration(o.Start); start <= resumed && start+toDuration(o.Upper) > resumed-longest {
 				bound += toDuration(o.Upper)
 			}
 		}
