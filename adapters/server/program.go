@@ -165,7 +165,7 @@ func (p *Program) Version(ctx context.Context, path string) (string, error) {
 	cmd.Env = environ.Probe()
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		return "", fmt.Errorf("query the version of %s: %w", path, withOutput(err, out))
+		return "", fmt.Errorf("query the version of %s: %w", path, cmp.Or(ctx.Err(), withOutput(err, out)))
 	}
 	version, err := p.parseVersion(string(out))
 	if err != nil {

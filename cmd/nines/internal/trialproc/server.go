@@ -73,7 +73,7 @@ func binariesOf(x *assembly.Spec, p *server.Program) (path, next string, err err
 			return "", "", err
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) // an interpreter starts slowly on a busy machine
 	defer cancel()
 	x.Settings["version"], err = p.Version(ctx, path)
 	return path, next, err
