@@ -37,6 +37,6 @@ func (t *trial) application() outages {
 	}
 	threshold := time.Duration(float64(mean) * math.Log(100*float64(len(t.done))))
 	threshold = max(threshold, min(usualPause(t.done, healthy), t.Facts.Deadline))
-	out.gaps, out.gapSlack = t.gaps(&st, outage.Rule{Cadence: st.Cadence, Threshold: threshold}), threshold
+	out.gaps, out.gapSlack = t.gaps(&st, outage.Rule{Cadence: st.Cadence, Threshold: threshold}, t.blind), threshold
 	return out
 }

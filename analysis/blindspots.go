@@ -7,6 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/outage"
+	"nines/internal/radixsort"
 	"nines/results"
 )
 
@@ -38,6 +39,44 @@ func (t *trial) blindSpots() *outage.BlindSpots {
 		}
 	}
 	return blind
+}
+
+// probePauses returns the unusually long periods in which an imported history has no probe of a stream in
+// flight. A trial of nines records when it did not probe.
+func (t *trial) probePauses(st *probeStream) (pauses []outage.Outage) {
+	if t.Facts.Elsewhere == nil || t.Facts.Elsewhere.Untimed {
+		return nil
+	}
+	probes := slices.DeleteFunc(slices.Collect(st.inSendOrder()), func(p outage.Probe) bool { return p.Outcome == outage.Unsent })
+	between := []time.Duration{0}
+	for i := 1; i < len(probes); i++ {
+		between = append(between, probes[i].Sent-probes[i-1].Sent)
+	}
+	radixsort.Times(between)
+	maxIdle := outage.MaxIdle(max(st.Period, between[(len(between)-1)/2]))
+	busyUntil, waitingUntil := time.Duration(0), -bench.Never
+	for _, p := range append(probes, outage.Probe{Sent: t.end, Done: t.end}) {
+		if sent := min(p.Sent, t.end); sent-busyUntil > maxIdle && sent > waitingUntil {
+			pauses = append(pauses, outage.Outage{From: busyUntil, To: sent})
+		}
+		if p.Done == bench.Never { // the next probe may have waited for this one's timeout
+			p.Done, waitingUntil = p.Sent, p.Sent+t.Facts.Abandon+maxIdle
+		}
+		busyUntil = max(busyUntil, p.Done)
+	}
+	return pauses
+}
+
+// addPauses lists the pauses of a stream as unobserved. The meter does not see a pause before the first
+// probe, so that one is added to the uncounted gaps too.
+func (st *probeStream) addPauses(to *Outages, pauses []outage.Outage, end time.Duration) {
+	for _, pause := range pauses {
+		gap := outage.Gap{Outage: pause, Upper: pause.Length()}
+		to.Unobserved = append(to.Unobserved, st.summarize(clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
+		if gap.Verdict = outage.Unobserved; pause.From == 0 && pause.To <= st.probes[0].due {
+			to.Uncounted = append(st.summarize([]outage.Gap{gap}, 0).Uncounted, to.Uncounted...)
+		}
+	}
 }
 
 // probesExistingCluster reports whether the load is the probes, sent over a limited number of connections.

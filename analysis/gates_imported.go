@@ -29,6 +29,9 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 		c.add(observation(s), always(outageGroups()...))
 	case s.Gaps.Measured:
 		c.add(warned(t.prober(s)), late.outages)
+		if len(s.Gaps.Unobserved) > 0 {
+			c.add(observation(s), always(outageGroups()...))
+		}
 	}
 	if t.Thinned != nil {
 		c.add(t.Thinned.samplingGate(), always(append(latencyGroups(), groupRecovery)...))

@@ -19,10 +19,15 @@ func (t *trial) outages(st *probeStream, checked bool) outages {
 		return outages{gaps: notMeasured, slo: notMeasured}
 	}
 	rule := t.rule(st, checked)
-	gaps := t.gaps(st, rule)
+	blind, pauses := t.blind, t.probePauses(st)
+	if len(pauses) > 0 {
+		blind = &outage.BlindSpots{Unobserved: slices.Concat(blind.Unobserved, pauses), Stalls: blind.Stalls}
+	}
+	gaps := t.gaps(st, rule, blind)
+	st.addPauses(&gaps, pauses, t.end)
 	var slo []outage.Gap
 	for _, o := range st.sloOutages(t.end) {
-		for _, part := range t.blind.Remove(o, st.Period) {
+		for _, part := range blind.Remove(o, st.Period) {
 			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
 		}
 	}
@@ -64,8 +69,8 @@ func usualPause(successes []time.Duration, until time.Duration) time.Duration {
 }
 
 // gaps replays a stream through a meter, up to the end of the measured period.
-func (t *trial) gaps(st *probeStream, rule outage.Rule) Outages {
-	gaps := outage.NewMeter(rule, t.blind).Replay(st.inSendOrder(), t.end)
+func (t *trial) gaps(st *probeStream, rule outage.Rule, blind *outage.BlindSpots) Outages {
+	gaps := outage.NewMeter(rule, blind).Replay(st.inSendOrder(), t.end)
 	for _, a := range t.Facts.Away {
 		if a.Slept > 0 { // the trial's clock stopped, so there is no gap
 			gaps = append(gaps, outage.Gap{Outage: outage.Outage{From: a.From, To: a.To}, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})

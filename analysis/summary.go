@@ -253,7 +253,7 @@ type Outages struct {
 	Shorter      int `json:"shorter,omitempty"`
 	ShorterTotal MS  `json:"shorter_total_ms,omitempty"`
 
-	// Unobserved are the periods in which a history without probes had no request in flight.
+	// Unobserved are the periods in which an imported history had no probe in flight or, without probes, no request.
 	Unobserved []Outage `json:"unobserved,omitempty"`
 
 	// Uncounted are the gaps that are not outages, but may hide one. NoiseFloor is the longest outage that

@@ -136,8 +136,12 @@ func clip(gaps []outage.Gap, end time.Duration) (out []outage.Gap) {
 func observation(s *Summary) Gate {
 	saw := "The requests never paused."
 	if pauses := s.Gaps.Unobserved; len(pauses) > 0 {
-		saw = fmt.Sprintf("No request was in flight for %s (%s, the first at %s). That time is unobserved, and does not count as an outage.",
-			humanize.Millis(sum(pauses).Total), humanize.Count(len(pauses), "pause"), humanize.Millis(pauses[0].Start))
+		what := "probe"
+		if usesTraffic(&s.Facts) {
+			what = "request"
+		}
+		saw = fmt.Sprintf("No %s was in flight for %s (%s, the first at %s). That time is unobserved, and does not count as an outage.",
+			what, humanize.Millis(sum(pauses).Total), humanize.Count(len(pauses), "pause"), humanize.Millis(pauses[0].Start))
 	}
 	return warning("continuous requests", len(s.Gaps.Unobserved) == 0, saw, "Send requests at a constant rate, and log those that fail.")
 }

@@ -33,6 +33,10 @@ const (
 	retryPause = time.Second
 )
 
+// MaxIdle is how long a stream with the given spacing may have no request in flight and still be observing
+// the service.
+func MaxIdle(spacing time.Duration) time.Duration { return max(5*spacing, spacing+retryPause) }
+
 // Observe finds the gaps. ok is false if there are too few requests.
 func (t Traffic) Observe() (o Observations, ok bool) {
 	p, ok := t.profile()
@@ -40,7 +44,7 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 		return o, false
 	}
 	o.Resolution, o.Shortest = max(p.spacing, t.Precision+p.mean), max(t.Deadline, 3*max(p.spacing, t.Precision)/2)
-	maxIdle := max(5*o.Resolution, o.Resolution+retryPause)
+	maxIdle := MaxIdle(o.Resolution)
 	if t.OmitsFailures {
 		o.Shortest *= 2
 		maxIdle = o.Shortest + p.mean

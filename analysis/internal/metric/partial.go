@@ -92,7 +92,8 @@ func (d *degradation) add(bins []analysis.Bin, width float64) {
 }
 
 // downBins marks the bins in [first, end) that another downtime metric already accounts for. An
-// outage also delays the requests that were scheduled up to one deadline before it.
+// outage also delays the requests that were scheduled up to one deadline before it. It also marks the pauses
+// in which nothing was sent.
 func downBins(s *analysis.Summary, first, end int) []bool {
 	down := make([]bool, max(0, end-first))
 	outages := []*analysis.Outages{&s.Gaps}
@@ -119,6 +120,11 @@ func downBins(s *analysis.Summary, first, end int) []bool {
 			for i := max(first, int(from/width)); i < end && float64(i)*width < to; i++ {
 				down[i-first] = true
 			}
+		}
+	}
+	for _, o := range s.Gaps.Unobserved {
+		for i := max(first, int(float64(o.Start)/width)); i < end && float64(i)*width < float64(o.Start+o.Length); i++ {
+			down[i-first] = down[i-first] || s.Timeline[i].Due == 0
 		}
 	}
 	return down
