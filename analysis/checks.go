@@ -14,9 +14,9 @@ import (
 
 // checks runs the consistency checks on the history and on the nodes' final states. A truncated history
 // is inconclusive: a read of a value whose write is missing proves nothing, and neither does the absence
-// of violations.
+// of violations. An imported history with skipped lines is checked, but cannot prove a violation.
 func (t *trial) checks() []Check {
-	if t.Facts.Cut {
+	if t.Facts.Cut && t.Facts.Elsewhere == nil {
 		return t.inconclusive("the trial ended abruptly, and operations are missing from its history")
 	}
 	if t.Facts.Failure != "" && len(t.Samples) == 0 {
@@ -36,6 +36,11 @@ func (t *trial) checks() []Check {
 	}
 	if failed {
 		out = append(out, gone)
+	}
+	for i, c := range out {
+		if t.Facts.Cut && c.Verdict == VerdictIllegal {
+			out[i] = Check{Name: c.Name, Verdict: VerdictUnknown, Why: "the file has an incomplete or damaged line, and the missing operation may explain this: " + c.Why}
+		}
 	}
 	return t.withoutEmptyPasses(out)
 }
@@ -116,7 +121,7 @@ func (t *trial) linearizable(r registers) Check {
 	}
 	var found atomic.Bool // a read succeeded; atomic because parts are checked concurrently
 	got, shown := t.checkPerKey(r, func(ops []bench.Sample) linear.Result {
-		if slices.ContainsFunc(ops, func(s bench.Sample) bool { return s.Outcome == bench.OK && s.Kind != bench.Write }) {
+		if slices.ContainsFunc(ops, func(s bench.Sample) bool { return foundValue(&s) }) {
 			found.Store(true)
 		}
 		return t.earliest(ops, func(ops, whole []bench.Sample) linear.Result {

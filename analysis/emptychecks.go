@@ -56,6 +56,6 @@ func (t *trial) returnedData() bool {
 	reads := func(m bench.Micro) bool { return m.Kind != bench.Write && m.Kind != bench.Append }
 	return slices.ContainsFunc(t.Txns, func(r bench.TxnRecord) bool { return r.Reply != nil && slices.ContainsFunc(r.Txn.Micros, reads) }) ||
 		slices.ContainsFunc(t.Samples, func(s bench.Sample) bool {
-			return s.Outcome == bench.OK && s.Class != bench.Probe && (s.Kind == bench.Read || s.Kind == bench.CAS)
+			return s.Class != bench.Probe && foundValue(&s)
 		})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // A value was discarded if the authoritative copy of its key later held an older value, and never held it
@@ -56,7 +57,7 @@ func (t *trial) valuesOf(ops []bench.Sample) valueHistories {
 	all := valueHistories{}
 	for i := range ops {
 		s := &ops[i]
-		if s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) {
+		if foundValue(s) {
 			v := all.of(s.Key, s.Result)
 			if s.Kind == bench.Read && s.Class != bench.Final {
 				v.reads, v.firstRead = v.reads+1, min(v.firstRead, s.Done)
@@ -73,7 +74,7 @@ func (t *trial) valuesOf(ops []bench.Sample) valueHistories {
 			}
 			v.writes++
 			v.written, v.sent, v.acknowledged = true, min(v.sent, s.Sent), max(v.acknowledged, done)
-		case s.Kind != bench.Read && s.Outcome == bench.Rejected:
+		case s.Kind != bench.Read && s.Outcome == bench.Rejected, mismatch.Is(s):
 			all.of(s.Key, s.Arg).rejected = true
 		}
 	}
@@ -81,6 +82,11 @@ func (t *trial) valuesOf(ops []bench.Sample) valueHistories {
 		t.markDiscarded(values)
 	}
 	return all
+}
+
+// foundValue reports whether s is a read or a compare-and-swap that returned the value of its key.
+func foundValue(s *bench.Sample) bool {
+	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !mismatch.Is(s)
 }
 
 func mayHaveWritten(s *bench.Sample) bool {

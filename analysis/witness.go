@@ -11,6 +11,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // addWitnesses adds the register operations that prove a violation.
@@ -99,6 +100,8 @@ func (t *trial) describeOp(s *bench.Sample) string {
 		return "read " + key
 	case s.Kind == bench.Write:
 		return fmt.Sprintf("write %s to %s", arg, key)
+	case mismatch.Is(s):
+		return fmt.Sprintf("swap %s for %s in %s, which had another value", names.Value(s.Expect), arg, key)
 	case s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect:
 		return fmt.Sprintf("swap %s for %s in %s, which was %s", names.Value(s.Expect), arg, key, names.Value(s.Result))
 	case s.Kind == bench.CAS:

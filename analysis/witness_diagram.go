@@ -10,6 +10,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 const (
@@ -113,6 +114,9 @@ func bar(s *bench.Sample, instants []time.Duration) string {
 
 // describeOnKeys describes what s did to the given keys, and what it read there.
 func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records txnRecords) string {
+	if mismatch.Is(s) {
+		return t.describeOp(s)
+	}
 	var found []bench.Found
 	if s.Outcome == bench.OK {
 		found = []bench.Found{{Value: s.Result}}

@@ -81,7 +81,7 @@ type Facts struct {
 	// The nodes had not converged or do not report their progress, and had no leader to read from.
 	MayLag  bool              `json:"may_lag,omitempty"`
 	Failure string            `json:"failure,omitempty"` // why the trial ended early; goroutine stacks are in stacks.txt
-	Cut     bool              `json:"cut,omitempty"`     // with Failure: operations are missing from the record, so the history cannot be checked
+	Cut     bool              `json:"cut,omitempty"`     // with Failure: operations are missing, so the history cannot be checked; with Elsewhere: they may explain a violation
 	Notes   map[string]string `json:"notes,omitempty"`   // such as how long convergence took
 
 	Interrupted *Interrupted `json:"interrupted,omitempty"` // set if the user interrupted the measured period

@@ -123,7 +123,7 @@ func (h *history) addWrites() {
 func (h *history) addReads() {
 	for i := range h.samples {
 		s := &h.samples[i]
-		if s.Outcome != bench.OK || s.Kind == bench.Write || writesValue(s) {
+		if s.Outcome != bench.OK || s.Kind == bench.Write || writesValue(s) || !isRelevant(s) {
 			continue
 		}
 		id := h.ids.find(pair{s.Key, s.Result})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // Verdict says whether a history passed a check.
@@ -114,7 +115,7 @@ func validate(samples []bench.Sample) (writes int, why string, bad []int) {
 func isRelevant(s *bench.Sample) bool {
 	switch s.Outcome {
 	case bench.OK:
-		return true
+		return !mismatch.Is(s)
 	case bench.Unknown:
 		return s.Kind != bench.Read && !isNoopCAS(s)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // A history holds the transactions of a trial. They are numbered in send order, so that smaller numbers
@@ -181,7 +182,7 @@ func (h *history) useKeys(o *op) (why string) {
 func (h *history) addPlain() {
 	for i := range h.samples {
 		s := &h.samples[i]
-		if s.Kind < bench.Read || s.Kind > bench.CAS || s.Outcome == bench.Dropped {
+		if s.Kind < bench.Read || s.Kind > bench.CAS || s.Outcome == bench.Dropped || mismatch.Is(s) {
 			continue
 		}
 		k := h.keyOf.find(s.Key, 0)

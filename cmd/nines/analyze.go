@@ -18,6 +18,7 @@ type analyzeCmd struct {
 	Period   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Length of the measured period. Default: until the last operation of the load, rounded up to 100ms."`
 	Columns  string        `placeholder:"MAPPING" group:"History:" help:"Read a CSV file with one row per request, given ROLE=COLUMN pairs: two of start, end and latency (with :s, :ms, :us or :ns), and status, ok or error. Optional: method, user."`
 	Faults   string        `placeholder:"FILE" group:"History:" help:"When faults were active: a CSV file (fault,start_ms,end_ms), JSON lines, or a faults.jsonl."`
+	Nemesis  string        `placeholder:"PAIRS" group:"History:" help:"For a Jepsen history: the nemesis operations that start and end a fault, as START=END pairs such as stop-db=start-db, or none. Default: inferred from their names."`
 	Initial  string        `placeholder:"VALUE" group:"History:" help:"The value of a key that was never written, in addition to nil and an empty cell."`
 	Check    string        `default:"" enum:",strict,serializable,snapshot-isolation,read-committed,none" placeholder:"KIND" group:"History:" help:"Consistency model: strict (linearizable, or strict serializable for transactions), serializable, snapshot-isolation, read-committed or none. Default: strict, or for a trial the system's own guarantee."`
 	Lease    time.Duration `placeholder:"TIME" group:"History:" help:"For a history of locks: the lease, counted from the acquire request."`
@@ -51,6 +52,7 @@ func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
 		r := histories.AnalyzeRequest{
 			History: c.History, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
 			Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Name: c.Name, Out: c.Out, Checks: checks,
+			Nemesis: c.Nemesis,
 		}
 		return r.Run(ctx, t)
 	})

@@ -91,3 +91,6 @@ func Quote(cell []byte) string {
 	}
 	return fmt.Sprintf("%q", cell)
 }
+
+// Empty reports whether no problem has been recorded.
+func (b *Book) Empty() bool { return len(b.list) == 0 }

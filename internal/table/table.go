@@ -53,6 +53,9 @@ type Reader struct {
 	// AllowTruncated makes the reader ignore a last row that has no line terminator and too few cells,
 	// as in a log whose writer was killed. Truncated reports that it did.
 	AllowTruncated, Truncated bool
+	// SkipRagged, if set, is offered each line with the wrong number of cells. If it returns true, the line
+	// is skipped without recording the problem.
+	SkipRagged func(line int, problem string) bool
 
 	in           *bufio.Reader
 	book         *Book
@@ -93,6 +96,10 @@ func (t *Reader) Next() (cells [][]byte, err error) {
 		t.split(row)
 		for len(t.cells) > t.width && len(t.cells[len(t.cells)-1]) == 0 {
 			t.cells = t.cells[:len(t.cells)-1]
+		}
+		if t.SkipRagged != nil && len(t.cells) != t.width && t.lines == t.Line && !blank(t.cells) &&
+			t.SkipRagged(t.Line, fmt.Sprintf("%s cells, but the header row has %d", t.cellCount(), t.width)) {
+			continue
 		}
 		switch {
 		case blank(t.cells):
@@ -190,6 +197,9 @@ func (t *Reader) cell(row []byte, at int) (cell, rest []byte) {
 	t.book.Add(t.Line, at+1, "", "a quote that is never closed")
 	return t.unquoted[from:], nil
 }
+
+// Unterminated reports whether the most recent row is the last one and has no line terminator.
+func (t *Reader) Unterminated() bool { return t.unterminated }
 
 // Width estimates the length of a row in bytes from the buffered input. It is 0 if no row follows.
 func (t *Reader) Width() int {

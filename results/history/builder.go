@@ -33,6 +33,10 @@ type builder struct {
 	faults  []bench.Interval
 	notes   []string
 
+	negatives       []negative
+	skipped         []Problems // those of each damaged line
+	lacksOperations bool       // operations are missing that may be earlier than some that the file has
+
 	object           bench.Object // the data type of the keys, if known; empty for registers
 	numeric          bool         // values are integers rather than identifiers
 	addWithoutResult bool         // some add has no result
@@ -86,6 +90,7 @@ func (b *builder) build() (*History, error) {
 	b.resolveNullWords()
 	b.compactIDs()
 	b.inferInitialZero()
+	b.serveNegatives()
 	b.numberNodes()
 	first := bench.Never
 	for i := range b.samples {

@@ -105,6 +105,8 @@ type row struct {
 	cells  [allColumns][]byte
 	places []table.Place
 	comma  bool // numbers have a decimal comma
+
+	headers, zeroTimes []rowMark // the repeated headers, and the first operations at time 0
 }
 
 // readCSV reads a CSV history.
@@ -130,7 +132,9 @@ func (b *builder) readCSV(in *bufio.Reader, size int64) error {
 	}
 	b.clock.Unit = strings.TrimPrefix(places[colSent].Name, "sent_")
 	r := row{builder: b, places: places, comma: t.Comma}
+	t.SkipRagged = func(line int, problem string) bool { return b.skip(&Problem{Line: line, Text: problem}) }
 	for !b.book.Enough(t.Line) {
+		t.AllowTruncated = len(b.samples) > 0
 		cells, err := t.Next()
 		if errors.Is(err, io.EOF) {
 			break
@@ -143,14 +147,21 @@ func (b *builder) readCSV(in *bufio.Reader, size int64) error {
 				r.cells[i] = cells[place.At]
 			}
 		}
-		if s, ok := r.parseSample(); ok {
-			b.samples = append(b.samples, s)
+		cut := -1
+		if t.AllowTruncated && t.Unterminated() {
+			cut = len(cells) - 1
 		}
+		r.add(cut)
 		if len(b.samples) > maxOperations {
 			return b.tooMany("")
 		}
 	}
-	return b.book.Err()
+	if t.Truncated {
+		b.skipCutLine(t.Line, false)
+	}
+	r.joinParts()
+	r.skipZeroTimes()
+	return b.finishReading()
 }
 
 const (

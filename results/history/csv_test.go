@@ -75,7 +75,7 @@ func TestCSV(t *testing.T) {
 		{"nodes by their names", head + "1,n10,read,5,,,ok,0,1,2\n1,n2,read,5,,,ok,0,1,2", Options{}, "main read ok s1 u1 n0 k5 a0 e0 r0 0/1/2"},
 		{"a swap", head + "1,n1,cas,5,[1 2],,ok,0,1,2", Options{}, "main cas ok s1 u1 n0 k5 a2 e1 r1 0/1/2"},
 		{"a swap, told true", head + "1,n1,cas,5,1->2,true,ok,0,1,2", Options{}, "main cas ok s1 u1 n0 k5 a2 e1 r1 0/1/2"},
-		{"a swap, told false", head + "1,n1,cas,5,1:2,false,ok,0,1,2", Options{}, "main cas rejected s1 u1 n0 k5 a2 e1 r0 0/1/2"},
+		{"a swap, told false", head + "1,n1,cas,5,1:2,false,ok,0,1,2", Options{}, "main cas ok s1 u1 n0 k5 a2 e1 r9223372036854775806 0/1/2"},
 		{"a swap that found something else", head + "1,n1,cas,5,1 2,3,ok,0,1,2", Options{}, "main cas ok s1 u1 n0 k5 a2 e1 r3 0/1/2"},
 		{"a swap that found nothing", head + "1,n1,cas,5,\"1,2\",nil,ok,0,1,2", Options{}, "main cas ok s1 u1 n0 k5 a2 e1 r0 0/1/2"},
 		{"an acquisition", head + "1,n1,acquire,5,[2 7],2,ok,0,1,2", Options{Lease: 1}, "main cas ok s1 u1 n0 k5 a7 e2 r2 0/1/2"},
@@ -181,7 +181,7 @@ func TestManyErrors(t *testing.T) {
 	if want := "h: 979 more problems in the first 1000 lines"; list[table.MostProblems].Error() != want {
 		t.Errorf("%s; want %s", list[table.MostProblems], want)
 	}
-	late := head + strings.Repeat("1,n1,read,1,,,ok,0,2,3\n", 3000) + "1,n1,read,1,,,ok,0,2,1\n"
+	late := head + strings.Repeat("1,n1,read,1,,,ok,0,2,3\n", 3000) + "1,n1,raed,1,,,ok,0,2,3\n"
 	if _, err := parseString(late, Options{}); err == nil || !strings.HasPrefix(err.Error(), "h:3002: ") {
 		t.Error(err)
 	}

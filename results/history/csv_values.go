@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 	"nines/internal/table"
 )
 
@@ -58,8 +59,7 @@ func (r *row) fixDecimalCommas(kind bench.Kind) {
 }
 
 // parseCAS parses a compare-and-swap. If its outcome is ok and its result is empty or "true", it
-// swapped. If the result is "false", it had no effect and the value that it found is unknown, so it
-// counts as rejected.
+// swapped. If the result is "false", it found another value, which is unknown.
 func (r *row) parseCAS(s *bench.Sample, arg, result []byte) (ok bool) {
 	from, to := r.cells[colExpect], arg
 	if len(from) == 0 {
@@ -78,7 +78,7 @@ func (r *row) parseCAS(s *bench.Sample, arg, result []byte) (ok bool) {
 	case len(result) == 0 || bytes.EqualFold(result, []byte("true")):
 		s.Result = s.Expect
 	case bytes.EqualFold(result, []byte("false")):
-		s.Outcome = bench.Rejected
+		s.Result = mismatch.Result
 	default:
 		s.Result = r.value(result)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 	"nines/internal/table"
 )
 
@@ -142,6 +143,9 @@ func (h *History) object(s *bench.Sample) bench.Object {
 
 // appendResult writes the result of a read or a swap. An untouched counter is 0, not nil.
 func (h *History) appendResult(b []byte, s *bench.Sample) []byte {
+	if mismatch.Is(s) {
+		return append(b, "false"...)
+	}
 	if h.object(s) == bench.Counters {
 		return strconv.AppendInt(b, int64(s.Result), 10)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/humanize"
+	"nines/internal/mismatch"
 )
 
 // Elle reads only transactions, so a history that Elle can check is written without its other
@@ -165,6 +166,8 @@ func (e *ednWriter) complete(op int32, at time.Duration) {
 	e.begin(kind, s, at)
 	if len(found) > 0 {
 		e.line = append(append(e.line, ", :found "...), found...)
+	} else if mismatch.Is(s) {
+		e.line = append(e.line, ", :error :precondition-failed"...)
 	}
 	e.line = append(e.line, "}\n"...)
 	e.write()

@@ -345,6 +345,11 @@ func FuzzRead(f *testing.F) {
 		op("invoke", 0, "add", "1", 1) + op("ok", 0, "add", "1", 2), op("invoke", 0, "enqueue", "[1 2]", 1) + op("info", 0, "enqueue", "[1 2]", 2) + op("invoke", 1, "dequeue", "nil", 1) + op("ok", 1, "dequeue", "2", 2),
 		"object," + head + "accounts,1,n1,txn,1,[[:add 1 -2] [:r 1 nil]],[[:add 1 -2 5] [:r 1 3]],ok,0,1,2\n", head + "1,n1,txn,1,[[:scan 1 2]],[[:scan 1 2 [3]]],ok,0,1,2\n1,n1,write,1,3,,ok,0,1,2\n",
 		head + "1,n1,txn,1,[[:pop 1 nil]],[[:pop 1 2]],ok,0,1,2\n1,n1,txn,1,,,dropped,0,,\n",
+		op("invoke", 0, "cas", "[7 [nil [1 2]]]", 1) + op("fail", 0, "cas", `nil, :error [20 "not found"]`, 2) + "{:type :inv",
+		op("invoke", 0, "cas", "[0 2]", 1) + op("fail", 0, "cas", `nil, :error {:name :cas-failed}`, 2), head + "1,n1,cas,7,[5 6],false,ok,0,1,2\n" + head + "1,n1,read,7,,,ok,3,3,",
+		sequential("write 1", "write 2") + "{:type \"x\n" + sequential("read nil", "txn [[:w 1 2]]", "cas [1 2]", "add 1"),
+		head + "1,n1,txn,1,[[:w 1 2]],[[:w 1 2]],ok,0,0,1\n1,n1\n" + strings.Repeat("1,n1,read,7,,,ok,1e12,1e12,1e12\n", 10),
+		"{:type :info, :process :nemesis, :f :stop-db, :time 1}{:type :info, :process :nemesis, :f :start, :time 2}" + op("invoke", 0, "read", "nil", 1),
 		"{:type :info, :process :nemesis, :f :start, :time 1}" + op("invoke", 0, "read", "nil", 1),
 	} {
 		f.Add(s)

@@ -24,6 +24,7 @@ func (b *builder) baseFacts() results.Facts {
 // facts returns the Facts that a nines trial with these operations would have recorded.
 func (b *builder) facts() (results.Facts, error) {
 	f := b.baseFacts()
+	f.Cut = b.lacksOperations
 	last, first, probed := time.Duration(-1), time.Duration(0), time.Duration(0)
 	for i := range b.samples {
 		s := &b.samples[i]

@@ -57,6 +57,7 @@ type Options struct {
 	Lease    time.Duration    // lock lease: a holder considers its lock expired after this time
 	Faults   []bench.Interval // on the same clock as the file
 	Columns  string           // for a CSV request log: the role of each column, as in "start=time,latency=took:ms,status=code"
+	Nemesis  string           // for a Jepsen history: the operations that start and end faults, as in "stop-db=start-db", or "none"; default: inferred from their names
 	Notes    []string         // added to the notes about the file
 }
 
@@ -103,6 +104,9 @@ func Open(path string, opts Options) (*Stream, error) {
 	}
 	b := newBuilder(path, opts)
 	if isParquet(path) {
+		if opts.Nemesis != "" {
+			return nil, errNoNemesis
+		}
 		b.format = Parquet
 		if err := b.readParquet(); err != nil {
 			return nil, err
@@ -163,6 +167,8 @@ func (b *builder) read(f io.Reader, size int64) (*Stream, error) {
 	switch log, err := b.logFormat(head); {
 	case err != nil:
 		return nil, err
+	case b.opts.Nemesis != "" && (log != nil || formatOf(head) != EDN):
+		return nil, errNoNemesis
 	case log != nil:
 		return b.readLog(in, log)
 	}

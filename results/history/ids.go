@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 	"nines/internal/table"
 	source "nines/internal/text"
 )
@@ -48,7 +49,7 @@ func (n *idTable) countTrailingZeros(text []byte) {
 
 func (n *idTable) id(text []byte) uint64 {
 	text = normalizeNumber(text)
-	if v, ok := parseUint(text); ok && v < zero {
+	if v, ok := parseUint(text); ok && v < mismatch.Result {
 		if n.hasNumbers = true; len(text) > 15 {
 			n.countTrailingZeros(text)
 		}

@@ -4,17 +4,22 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // inferInitialZero treats 0 as the value of an absent key, as many systems do. It does so if the keys
 // hold integers, or if no initial value was given and the registers appear to start at 0 (see
-// [builder.beganWithZero]).
+// [builder.initialZeroEvidence]).
 func (b *builder) inferInitialZero() {
-	if !b.sawZero || !b.numeric && (b.opts.Initial != "" || !b.beganWithZero()) {
+	if !b.sawZero || !b.numeric && b.opts.Initial != "" {
 		return
 	}
 	if !b.numeric {
-		b.note("reads found 0, which was never written: it counts as the initial value")
+		evidence := b.initialZeroEvidence()
+		if evidence == "" {
+			return
+		}
+		b.note("%s: it counts as the initial value", evidence)
 	}
 	b.addAbsentText([]byte("0"))
 	absent := func(v *uint64) {
@@ -29,14 +34,87 @@ func (b *builder) inferInitialZero() {
 	b.eachMicro(func(m *bench.Micro, _ *bench.Found) { absent(&m.Arg) })
 }
 
-// beganWithZero reports whether some register was read as 0 before 0 was written to it, and no register
-// was read as absent.
-func (b *builder) beganWithZero() bool {
-	z := zeroTimes{written: map[uint64]time.Duration{}, found: map[uint64]time.Duration{}}
+// initialZeroEvidence says what shows that some register held 0 before 0 was written to it. It returns ""
+// if nothing does, or if some register was read as absent.
+func (b *builder) initialZeroEvidence() string {
+	written, found := map[uint64]time.Duration{}, map[uint64]time.Duration{} // 0, by key
+	sawAbsent, unansweredSwaps := b.readAbsentKey(), false
+	b.eachAccess(func(s *bench.Sample, m *bench.Micro, f *bench.Found) {
+		if m.Kind != bench.Read && m.Arg == zero {
+			keepEarliest(written, m.Key, s.Sent)
+		}
+		value, ok := valueBefore(s, m, f)
+		switch {
+		case ok && value == bench.IdleValue:
+			sawAbsent = true
+		case ok && value == zero && s.Outcome == bench.OK:
+			keepEarliest(found, m.Key, s.Done)
+		case ok && value == zero:
+			unansweredSwaps = true
+		}
+	})
+	unwritten := func(key uint64, at time.Duration) bool {
+		since, ok := written[key]
+		return !ok || at < since
+	}
+	if sawAbsent {
+		return ""
+	}
+	for key, at := range found {
+		if unwritten(key, at) {
+			return "reads found 0, which was never written"
+		}
+	}
+	if unansweredSwaps && b.maySwapInitialZero(unwritten) {
+		return "a compare-and-swap of unknown outcome expected 0 before it was written, and may have taken effect"
+	}
+	return ""
+}
+
+// maySwapInitialZero reports whether a compare-and-swap of unknown outcome may have replaced an initial 0
+// that was still unwritten. It must have been sent before its key was known to have another value, and it
+// matters only if its new value turned up.
+func (b *builder) maySwapInitialZero(unwritten func(key uint64, at time.Duration) bool) (may bool) {
+	type keyValue struct{ key, value uint64 }
+	seen, changed := map[keyValue]bool{}, map[uint64]time.Duration{}
+	b.eachAccess(func(s *bench.Sample, m *bench.Micro, f *bench.Found) {
+		value, ok := valueBefore(s, m, f)
+		if ok {
+			seen[keyValue{m.Key, value}] = true
+		}
+		if s.Outcome == bench.OK && s.Kind != bench.Transact && !mismatch.Is(s) && (m.Kind == bench.Write || value != zero) {
+			keepEarliest(changed, m.Key, s.Done)
+		}
+	})
+	b.eachAccess(func(s *bench.Sample, m *bench.Micro, _ *bench.Found) {
+		if m.Kind == bench.CAS && s.Outcome == bench.Unknown && m.Expect == zero && seen[keyValue{m.Key, m.Arg}] && unwritten(m.Key, s.Done) {
+			since, ok := changed[m.Key]
+			may = may || !ok || s.Sent <= since
+		}
+	})
+	return may
+}
+
+// valueBefore returns the value that a read or a compare-and-swap found. For a compare-and-swap of unknown
+// outcome, that is the value that it must have found if it took effect.
+func valueBefore(s *bench.Sample, m *bench.Micro, f *bench.Found) (value uint64, ok bool) {
+	if s.Outcome == bench.OK && f != nil {
+		return f.Value, m.Kind == bench.Read || m.Kind == bench.CAS
+	}
+	return m.Expect, m.Kind == bench.CAS && s.Outcome == bench.Unknown
+}
+
+// eachAccess calls do with every plain operation and every micro-operation, and its result, which may be nil.
+func (b *builder) eachAccess(do func(*bench.Sample, *bench.Micro, *bench.Found)) {
+	var (
+		plain  bench.Micro
+		result bench.Found
+	)
 	for i := range b.samples {
 		s := &b.samples[i]
 		if s.Kind != bench.Transact {
-			z.observe(s, &bench.Micro{Kind: s.Kind, Key: s.Key, Arg: s.Arg, Expect: s.Expect}, &bench.Found{Value: s.Result})
+			plain, result.Value = bench.Micro{Kind: s.Kind, Key: s.Key, Arg: s.Arg, Expect: s.Expect}, s.Result
+			do(s, &plain, &result)
 			continue
 		}
 		if s.Arg == 0 { // a dropped transaction has no record
@@ -48,45 +126,7 @@ func (b *builder) beganWithZero() bool {
 			if r.Reply != nil {
 				f = &r.Reply.Found[i]
 			}
-			z.observe(s, &r.Txn.Micros[i], f)
+			do(s, &r.Txn.Micros[i], f)
 		}
-	}
-	if z.sawAbsent {
-		return false
-	}
-	for key, found := range z.found {
-		if written, ok := z.written[key]; !ok || found < written {
-			return true
-		}
-	}
-	return false
-}
-
-// zeroTimes records, per key, when 0 was first found and when it may first have been written.
-type zeroTimes struct {
-	found, written map[uint64]time.Duration
-	sawAbsent      bool // some key was read as absent
-}
-
-func (z *zeroTimes) observe(s *bench.Sample, m *bench.Micro, f *bench.Found) {
-	if m.Kind != bench.Read && m.Arg == zero {
-		if at, ok := z.written[m.Key]; !ok || s.Sent < at {
-			z.written[m.Key] = s.Sent
-		}
-	}
-	value, done := m.Expect, s.Done
-	switch {
-	case m.Kind != bench.Read && m.Kind != bench.CAS, s.Outcome == bench.Rejected, s.Outcome == bench.Dropped:
-		return
-	case s.Outcome == bench.OK && f != nil:
-		value = f.Value
-	case m.Kind == bench.Read:
-		return
-	}
-	if z.sawAbsent = z.sawAbsent || value == bench.IdleValue; value != zero {
-		return
-	}
-	if at, ok := z.found[m.Key]; !ok || done < at {
-		z.found[m.Key] = done
 	}
 }

@@ -2,16 +2,14 @@ package history
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
-	"maps"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
 	"nines/results/history/edn"
 )
 
@@ -22,66 +20,71 @@ import (
 // jepsen parses the maps of a Jepsen history.
 type jepsen struct {
 	*builder
-	open      map[string]invoked // by process
-	count     int
-	nemesis   nemesis
-	sets      bool // the history is of sets
-	drains    []drained
-	noProcess bool            // no operation has a :process, so they are sequential
-	others    map[string]bool // unknown fields
+	open        map[string]invoked // by process
+	count       int
+	nemesis     nemesis
+	sets        bool // the history is of sets
+	drains      []drained
+	noProcess   bool            // no operation has a :process, so they are sequential
+	others      map[string]bool // unknown fields
+	unexplained unexplained
+	versions    bool                     // some values have versions
+	lastLine    int                      // where the previous operation ended
+	latest      time.Duration            // the highest :time so far
+	unordered   bool                     // the lines are not in the order of their times
+	lastInvoked map[string]time.Duration // by process: the time of its latest invocation
+	wentBack    bool                     // the times of some process have started over
 }
 
 // invoked is an operation that has not completed yet.
 type invoked struct {
-	sample int
-	called string // its :f as written
-	f      string // its normalized :f
-	line   int
-	keyed  bool // the invocation names a key
+	sample    int
+	called    string // its :f as written
+	f         string // its normalized :f
+	line      int
+	keyed     bool // the invocation names a key
+	versioned bool // its value has a version
 }
 
 func (b *builder) readEDN(in *bufio.Reader, size int64) error {
 	if err := b.checkSize(size, "invoke"); err != nil {
 		return err
 	}
-	j := &jepsen{builder: b, open: map[string]invoked{}, others: map[string]bool{}}
-	err := edn.NewReader(in).Each(func(v *edn.Value) error {
+	j := &jepsen{builder: b, open: map[string]invoked{}, others: map[string]bool{}, latest: math.MinInt64 / 2, lastInvoked: map[string]time.Duration{}}
+	lines := &intactLines{in: in, skip: func(line int) bool { return b.skip(&Problem{Line: line, Text: "the line is not a whole operation"}) }}
+	err := edn.NewReader(lines).Each(func(v *edn.Value) error {
 		if err := j.op(v); err != nil {
 			j.addProblem(v, err)
 		}
-		j.count++
+		j.count, j.lastLine = j.count+1, lastLineOf(v)
 		if len(j.samples) > maxOperations {
 			return b.tooMany("")
 		}
 		if b.book.Enough(j.count) {
-			return b.book.Err()
+			return b.finishReading()
 		}
 		return nil
 	})
 	var syntax *edn.SyntaxError
 	if errors.As(err, &syntax) {
-		b.book.Add(syntax.Line, syntax.Col, "", "%s", syntax.Text)
+		if line, ok := j.cutOff(syntax); ok {
+			b.skipCutLine(line, !j.unordered)
+		} else {
+			b.book.Add(syntax.Line, syntax.Col, "", "%s", syntax.Text)
+		}
 	} else if err != nil {
 		return err
 	}
-	b.faults = append(b.faults, j.nemesis.intervals(b)...)
+	if b.faults, err = j.nemesis.intervals(b); err != nil {
+		return cmp.Or(b.finishReading(), err)
+	}
+	j.settleUnexplained()
 	j.assignDefaultNode()
 	j.splitDrains()
 	j.convertToSets()
-	if len(j.others) > 0 {
-		b.note("ignored unknown fields: %s", strings.Join(slices.Sorted(maps.Keys(j.others)), ", "))
-	}
-	if j.noProcess {
-		b.note("operations have no :process: they are assumed to be sequential")
-	}
-	if len(j.open) > 0 {
-		b.note("%s never completed: the outcome is unknown", humanize.Count(len(j.open), "operation"))
-	}
-	if b.untimed {
-		b.note("operations have no :time, so their positions are used instead: the verdict is valid, but the metrics are not")
-	}
+	j.noteAssumptions()
 	b.hasDue = b.hasDue && len(b.samples) > 0
-	return b.book.Err()
+	return b.finishReading()
 }
 
 func (j *jepsen) addProblem(v *edn.Value, err error) {
@@ -130,6 +133,10 @@ func (j *jepsen) op(v *edn.Value) error {
 	}
 	j.noteUnknownFields(v)
 	who := string(normalizeNumber([]byte(process.Text)))
+	if j.skipZeroTime(v, who, at) {
+		return nil
+	}
+	j.unordered, j.latest = j.unordered || at < j.latest, max(j.latest, at)
 	if strings.EqualFold(kind.Text, "invoke") {
 		return j.invoke(v, who, f, at)
 	}
@@ -165,6 +172,9 @@ func (j *jepsen) time(v *edn.Value) (time.Duration, error) {
 var txnAliases = map[string]bool{"": true, "read": true, "write": true}
 
 func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error {
+	if len(j.skipped) > 0 { // a skipped line may have completed the previous operation
+		delete(j.open, process)
+	}
 	if before, ok := j.open[process]; ok && j.noProcess {
 		return valueErrorf(v, "no operation has a :process, and the operation in line %d has not completed yet: want a :process in every operation", before.line)
 	} else if ok {
@@ -198,48 +208,25 @@ func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error
 	if err != nil {
 		return err
 	}
+	versioned := hasVersion(f, value)
+	if versioned {
+		value, j.versions = withoutVersion(value), true
+	}
 	if err := j.parseRequest(&s, f, value); err != nil {
 		return err
 	}
-	j.open[process] = invoked{len(j.samples), called, f, v.Line, value.Sequence() && (f != "cas" || value.Items[1].Sequence())}
+	err = j.checkOneRun(v, process, &s)
+	j.lastInvoked[process] = at
+	j.open[process] = invoked{len(j.samples), called, f, v.Line, value.Sequence() && (f != "cas" || value.Items[1].Sequence()), versioned}
 	j.samples = append(j.samples, s)
-	return nil
-}
-
-// exportFields parses the extra fields that nines writes in its exports.
-func (j *jepsen) exportFields(v *edn.Value, s *bench.Sample) error {
-	if class, ok := v.Get("class"); ok {
-		c, why := classWords.find([]byte(class.Text))
-		if why != "" {
-			return valueErrorf(class, "%s", why)
-		}
-		s.Class = c
-	}
-	if user, ok := v.Get("user"); ok {
-		s.User, j.hasUser = j.users.id(scalar(user)), true
-	}
-	if object, ok := v.Get("object"); ok {
-		o, why := objectWords.find([]byte(object.Text))
-		if why != "" {
-			return valueErrorf(object, "%s", why)
-		}
-		if err := j.setObject(o); err != nil {
-			return valueErrorf(object, "%v", err)
-		}
-	}
-	if due, ok := v.Get("due"); ok {
-		ns, err := strconv.ParseInt(due.Text, 10, 64)
-		if err != nil || time.Duration(ns) > s.Sent {
-			return valueErrorf(due, "%s is not a valid :due: want an integer number of nanoseconds, no later than :time", describeValue(due))
-		}
-		s.Due, j.hasDue = time.Duration(ns), true
-	}
-	return nil
+	return err
 }
 
 func (j *jepsen) complete(v *edn.Value, process, f string, outcome bench.Outcome, at time.Duration) error {
 	was, ok := j.open[process]
-	if !ok {
+	if !ok && len(j.skipped) > 0 { // a skipped line may have invoked it
+		return nil
+	} else if !ok {
 		return valueErrorf(v, "process %s completes an operation that it did not invoke: want its :invoke first", process)
 	}
 	delete(j.open, process)
@@ -265,8 +252,15 @@ func (j *jepsen) complete(v *edn.Value, process, f string, outcome bench.Outcome
 		outcome = bench.OK // a :fail of a cas or dequeue that has a result is a normal response
 	}
 	s.Outcome, s.Done = outcome, at
+	if outcome == bench.Rejected {
+		j.failed(v, was.sample)
+	}
 	if outcome != bench.OK {
 		return nil
+	}
+	j.settleUnexplained()
+	if was.versioned {
+		value = withoutVersion(value)
 	}
 	if was.f != "txn" && s.Kind != bench.CAS {
 		if value, err = j.unkeyed(s, was, value); err != nil {

@@ -1,7 +1,14 @@
 package history
 
 import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
 	"nines/bench"
+	"nines/internal/humanize"
 	"nines/results/history/edn"
 )
 
@@ -18,6 +25,59 @@ func (j *jepsen) noteUnknownFields(v *edn.Value) {
 			j.others[describeValue(&v.Items[i])] = true
 		}
 	}
+}
+
+// noteAssumptions adds the notes on how the whole history was interpreted.
+func (j *jepsen) noteAssumptions() {
+	if len(j.others) > 0 {
+		j.note("ignored unknown fields: %s", strings.Join(slices.Sorted(maps.Keys(j.others)), ", "))
+	}
+	if j.noProcess {
+		j.note("operations have no :process: they are assumed to be sequential")
+	}
+	if len(j.open) > 0 {
+		j.note("%s never completed: the outcome is unknown", humanize.Count(len(j.open), "operation"))
+	}
+	if j.untimed {
+		j.note("operations have no :time, so their positions are used instead: the verdict is valid, but the metrics are not")
+	}
+	if j.versions {
+		j.note("values are taken as [version value], and the versions are not checked")
+	}
+	if n := j.unexplained.errors; n > 0 {
+		j.note("counted as errors: %s with :fail and no :error, because reads or writes failed likewise at the same time", humanize.Count(n, "compare-and-swap"))
+	}
+}
+
+// exportFields parses the extra fields that nines writes in its exports.
+func (j *jepsen) exportFields(v *edn.Value, s *bench.Sample) error {
+	if class, ok := v.Get("class"); ok {
+		c, why := classWords.find([]byte(class.Text))
+		if why != "" {
+			return valueErrorf(class, "%s", why)
+		}
+		s.Class = c
+	}
+	if user, ok := v.Get("user"); ok {
+		s.User, j.hasUser = j.users.id(scalar(user)), true
+	}
+	if object, ok := v.Get("object"); ok {
+		o, why := objectWords.find([]byte(object.Text))
+		if why != "" {
+			return valueErrorf(object, "%s", why)
+		}
+		if err := j.setObject(o); err != nil {
+			return valueErrorf(object, "%v", err)
+		}
+	}
+	if due, ok := v.Get("due"); ok {
+		ns, err := strconv.ParseInt(due.Text, 10, 64)
+		if err != nil || time.Duration(ns) > s.Sent {
+			return valueErrorf(due, "%s is not a valid :due: want an integer number of nanoseconds, no later than :time", describeValue(due))
+		}
+		s.Due, j.hasDue = time.Duration(ns), true
+	}
+	return nil
 }
 
 // setNode sets the sample's node if v, an invocation or a completion, names one.

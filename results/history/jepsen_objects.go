@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 	"nines/results/history/edn"
 )
 
@@ -110,6 +111,9 @@ func (j *jepsen) parseStepResult(m *bench.Micro, v, found *edn.Value) (r *bench.
 // extraResult returns the :found field: a result that does not fit in the operation's :value. failed
 // means that the operation had no effect, or cannot have had one.
 func (e *ednWriter) extraResult(s *bench.Sample) (found []byte, failed bool) {
+	if mismatch.Is(s) {
+		return nil, true
+	}
 	if s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect {
 		return e.formatter().value(nil, s.Result), true
 	}

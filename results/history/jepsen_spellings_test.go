@@ -93,14 +93,14 @@ func TestNodeFromCompletion(t *testing.T) {
 // Ambiguous input is rejected.
 func TestAmbiguousOperations(t *testing.T) {
 	for text, says := range map[string]string{
-		`{:process 1, :type :invoke, :f :write, :key 7, :value [7 3], :time 1}`:                      "h:1:55: the key appears to be in both :key and :value",
-		`{:process 1, :type :invoke, :key 7, :value [[:w 7 3]], :time 1}`:                            "h:1:1: a transaction cannot have a :key",
-		`{"session":1,"kind":"write","key":3,"arg":5,"outcome":"ok"}`:                                "h:1:1: these fields are the columns of a CSV history: save it as CSV",
-		`{:process 1, :type :invoke, :value 7, :time 1}`:                                             "h:1:1: the operation has no :f",
-		`{:process nil, :type :invoke, :f :read, :time 1}`:                                           "h:1:11: nil is not a valid :process",
-		op("invoke", 1, "read", "nil", 1) + op("ok", 1, "read", "[7 3]", 2):                          "h:2:42: the :read in line 1 has no key, but completes with a vector of 2 items",
-		op("invoke", 1, "read", "[8 nil]", 1) + op("ok", 1, "read", "[7 3]", 2):                      `h:2:42: the operation completes on key "7", but line 1 invoked it on another key`,
-		`{"process":1,"type":"invoke","f":"read","time":1}` + "\n" + `{"process":1,"type":"ok","f":`: "h:2:30: unexpected end of input",
+		`{:process 1, :type :invoke, :f :write, :key 7, :value [7 3], :time 1}`:           "h:1:55: the key appears to be in both :key and :value",
+		`{:process 1, :type :invoke, :key 7, :value [[:w 7 3]], :time 1}`:                 "h:1:1: a transaction cannot have a :key",
+		`{"session":1,"kind":"write","key":3,"arg":5,"outcome":"ok"}`:                     "h:1:1: these fields are the columns of a CSV history: save it as CSV",
+		`{:process 1, :type :invoke, :value 7, :time 1}`:                                  "h:1:1: the operation has no :f",
+		`{:process nil, :type :invoke, :f :read, :time 1}`:                                "h:1:11: nil is not a valid :process",
+		op("invoke", 1, "read", "nil", 1) + op("ok", 1, "read", "[7 3]", 2):               "h:2:42: the :read in line 1 has no key, but completes with a vector of 2 items",
+		op("invoke", 1, "read", "[8 nil]", 1) + op("ok", 1, "read", "[7 3]", 2):           `h:2:42: the operation completes on key "7", but line 1 invoked it on another key`,
+		`{"process":1,"type":"invoke","f":"read","time":1} {"process":1,"type":"ok","f":`: "h:1:80: unexpected end of input",
 	} {
 		if _, err := parseString(text, Options{}); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s\n%v\nwant %s", text, err, says)

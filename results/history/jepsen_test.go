@@ -21,7 +21,7 @@ func TestJepsenRegisters(t *testing.T) {
 		{"of nil", op("invoke", 0, "read", "nil", 1000000) + op("ok", 0, "read", "nil", 2000000), "main read ok s0 u0 n0 k0 a0 e0 r0 1/1/2"},
 		{"independent", "[" + op("invoke", 5, "read", "[7 nil]", 1000000) + op("ok", 5, "read", "[7 3]", 2000000) + "]", "main read ok s5 u5 n0 k7 a0 e0 r3 1/1/2"},
 		{"a swap", op("invoke", 0, "cas", "[1 2]", 1000000) + op("ok", 0, "cas", "[1 2]", 2000000), "main cas ok s0 u0 n0 k0 a2 e1 r1 1/1/2"},
-		{"an independent swap", op("invoke", 0, "cas", "[7 [1 2]]", 1000000) + op("fail", 0, "cas", "[7 [1 2]]", 2000000), "main cas rejected s0 u0 n0 k7 a2 e1 r0 1/1/2"},
+		{"an independent swap", op("invoke", 0, "cas", "[7 [1 2]]", 1000000) + op("fail", 0, "cas", "[7 [1 2]]", 2000000), "main cas ok s0 u0 n0 k7 a2 e1 r9223372036854775806 1/1/2"},
 		{"a write of nobody knows", op("invoke", 0, "write", "3", 1000000) + op("info", 0, "write", "3", 2000000), "main write unknown s0 u0 n0 k0 a3 e0 r0 1/1/2"},
 		{"never completed", op("invoke", 0, "write", "3", 1000000), "main write unknown s0 u0 n0 k0 a3 e0 r0 1/1/-"},
 		{"records, strings, a nemesis", `#jepsen.history.Op{:index 0, :time 0, :type :info, :process :nemesis, :f :start, :value nil}
@@ -64,7 +64,7 @@ func TestJepsenSteps(t *testing.T) {
 		{did("drain", "nil", "ok", "[5 6]"), "final txn ok [[:r 0 [5 6]]]", bench.Queues},
 		{did("drain", "[3 nil]", "ok", "[3 [5 6]]"), "final txn ok [[:r 3 [5 6]]]", bench.Queues},
 		{found(did("cas", "[3 [1 2]]", "fail", "[3 [1 2]]"), "9"), "main cas ok e1 r9", ""},
-		{did("cas", "[3 [1 2]]", "fail", "[3 [1 2]]"), "main cas rejected e1 r0", ""},
+		{did("cas", "[3 [1 2]]", "fail", "[3 [1 2]]"), "main cas ok e1 r9223372036854775806", ""},
 		{found(did("write", "[3 1]", "fail", "[3 1]"), "9"), "main write rejected e0 r0", ""}, // :found is ignored
 	} {
 		h := mustParse(t, op("invoke", 9, "read", "nil", 0)+c.text, Options{Period: time.Second})
@@ -121,10 +121,10 @@ func TestJepsenErrors(t *testing.T) {
 		"{:process 0, :type :okay}":        "h:1:20: unknown :type :okay: want :invoke, :ok, :fail or :info",
 		invoke + "{:process 0, :type :ok}": "h:2:1: only some operations have a :time: want it in all of them or in none",
 		invoke + "{:process 0, :type :ok, :time 1.5}": `h:2:31: "1.5" is not a valid :time: want an integer number of nanoseconds`,
-		invoke + invoke:                                                               "h:2:1: process 0 invokes an operation before its operation in line 1 has completed: want its :ok, :fail or :info first, or another process",
-		op("ok", 3, "read", "1", 1):                                                   "h:1:1: process 3 completes an operation that it did not invoke: want its :invoke first",
-		invoke + op("ok", 0, "write", "1", 1):                                         "h:2:1: process 0 completes :write, but invoked :read in line 1",
-		invoke + op("ok", 0, "read", "1", 0):                                          "h:2:1: the operation completes at 0 ns, before it was invoked at 1 ns",
+		invoke + invoke:                       "h:2:1: process 0 invokes an operation before its operation in line 1 has completed: want its :ok, :fail or :info first, or another process",
+		op("ok", 3, "read", "1", 1):           "h:1:1: process 3 completes an operation that it did not invoke: want its :invoke first",
+		invoke + op("ok", 0, "write", "1", 1): "h:2:1: process 0 completes :write, but invoked :read in line 1",
+		op("invoke", 0, "read", "nil", 2) + op("ok", 0, "read", "1", 1):               "h:2:1: the operation completes at 1 ns, before it was invoked at 2 ns",
 		op("invoke", 0, "push", "1", 1):                                               "h:1:46: unsupported operation :f :push: want :read, :write, :cas, :txn, :add, :enqueue, :dequeue, :drain, :transfer, :acquire or :release",
 		op("invoke", 0, "add", "1.5", 1):                                              "h:1:45: \"1.5\" is not an integer",
 		op("invoke", 0, "enqueue", "[1 2 3]", 1):                                      "h:1:49: a vector of 3 items is not a valid :enqueue value: want a value or [key value]",
@@ -138,7 +138,7 @@ func TestJepsenErrors(t *testing.T) {
 		op("invoke", 0, "txn", "7", 1):                                                `h:1:45: "7" is not a transaction: want micro-operations such as [[:append 1 2] [:r 1 nil]]`,
 		op("invoke", 0, "txn", "[[:append 1]]", 1):                                    "h:1:46: [:append …] with 2 items is not a micro-operation: want [:append key value]",
 		op("invoke", 0, "txn", "[[:add 1 x]]", 1):                                     `h:1:46: "x" is not an integer`,
-		invoke + "{:type :ok":                                                         "h:2:11: unexpected end of input: want the '}' that closes the collection at line 2, column 1",
+		invoke + "{:type :ok\n " + invoke:                                             "h:4:1: unexpected end of input: want the '}' that closes the collection at line 2, column 1",
 		"{:process 0, :type :invoke, :f :read, :time 1, :class :x}":                   `h:1:55: unknown class "x": there are main, probe, preload, final`,
 		"{:process 0, :type :invoke, :f :read, :time 1, :due 2}":                      `h:1:53: "2" is not a valid :due: want an integer number of nanoseconds, no later than :time`,
 		op("invoke", 0, "read", "[1 2 3]", 1) + op("invoke", 1, "r", "(1)", 1):        "h:1:46: a vector of 3 items is not a valid :read value: want a value or [key value]\nh:2:43: a list of 1 items is not a valid :r value: want a value or [key value]",

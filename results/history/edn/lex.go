@@ -99,6 +99,9 @@ func (r *Reader) token() (string, error) {
 			return "", err
 		}
 		if err == io.EOF || c <= ' ' || strings.IndexByte(`,;"[](){}\^`, c) >= 0 {
+			if len(r.text) == 0 && err != nil {
+				return "", r.unexpectedEOF(err, "a name")
+			}
 			if len(r.text) == 0 {
 				return "", r.fail("a name is missing")
 			}

@@ -26,6 +26,7 @@ type AnalyzeRequest struct {
 	History                         string
 	Deadline, Bin, Cutoff, Period   time.Duration
 	Faults, Initial, Check, Columns string
+	Nemesis                         string
 	Lease                           time.Duration
 	Name, Out                       string
 	Checks                          *ci.Checks

@@ -56,7 +56,7 @@ func (s *source) close() {
 func (c *AnalyzeRequest) open() (in source, err error) {
 	opts := history.Options{
 		Name: c.Name, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Initial: c.Initial, Check: history.Check(c.Check), Lease: c.Lease,
-		Columns: c.Columns,
+		Columns: c.Columns, Nemesis: c.Nemesis,
 	}
 	if c.Faults == text.Stdin && c.History == text.Stdin {
 		return in, exit.BadInput(errors.New("--faults: the history is read from standard input: name a file of faults"))
@@ -106,6 +106,7 @@ func (c *AnalyzeRequest) refuseFileFlags() error {
 		{"initial", "its keys have no initial value", c.Initial != ""},
 		{"lease", "its scenario sets the lease of its locks", c.Lease != 0},
 		{"name", "its system already has a name", c.Name != ""},
+		{"nemesis", "it records its own faults", c.Nemesis != ""},
 	} {
 		if x.given {
 			lines = append(lines, fmt.Sprintf("nines: --%s: %s is a trial of nines: %s. To override that, export it and analyze the file", x.flag, c.History, x.knows))
