@@ -14,6 +14,8 @@ type Traffic struct {
 	Precision time.Duration
 	// OmitsFailures means that failed requests are missing, so that every long gap is an outage.
 	OmitsFailures bool
+	// Tail is the time from the last response until the end of the measured period.
+	Tail Outage
 }
 
 // Observations are the gaps of a [Traffic].
@@ -45,11 +47,16 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 	}
 	o.Resolution, o.Shortest = max(p.spacing, t.Precision+p.mean), max(t.Deadline, 3*max(p.spacing, t.Precision)/2)
 	maxIdle := MaxIdle(o.Resolution)
+	// The rounding of timestamps widens the spacing, but cannot lengthen the tail by more than its unit.
+	silentTail := t.Tail.Length() > min(maxIdle, 5*max(p.spacing-t.Precision, p.mean)+t.Precision+max(retryPause, p.spacing))
 	if t.OmitsFailures {
 		o.Shortest *= 2
 		maxIdle = o.Shortest + p.mean
 	}
-	var blind BlindSpots
+	var (
+		blind      BlindSpots
+		unanswered [2]time.Duration // until when the last two of the requests since the last success waited
+	)
 	requests := func(yield func(Probe) bool) {
 		busyUntil := p.first
 		for r := range t.Requests {
@@ -61,6 +68,11 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 					return
 				}
 			}
+			if r.Outcome == Succeeded {
+				clear(unanswered[:])
+			} else {
+				unanswered = [2]time.Duration{max(unanswered[0], min(unanswered[1], r.Done)), max(unanswered[1], r.Done)}
+			}
 			if busyUntil = max(busyUntil, r.Done); !yield(r) {
 				return
 			}
@@ -70,11 +82,18 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 	o.Gaps, o.Unobserved = NewMeter(rule, &blind).Replay(requests, p.last+1), blind.Unobserved
 	for i := range o.Gaps {
 		g := &o.Gaps[i]
+		if g.Verdict == Down && g.Censored && g.To >= p.last { // the service never responded again, and one lost request does not explain it
+			g.Lower = max(g.Lower, min(g.To, unanswered[0])-g.From-o.Resolution)
+		}
 		g.Censored = g.Censored || g.Verdict == Down && blind.Hides(Outage{From: g.From - g.latency - 1, To: g.From})
 		g.From, g.To, g.Upper = g.From-g.latency, g.To-g.latency, max(g.Upper, g.Length()+t.Precision)
 		if g.Verdict == Down && !g.Censored {
 			o.Resolution = max(o.Resolution, g.ErrorBound())
 		}
+	}
+	if silentTail {
+		o.Gaps = append(o.Gaps, Gap{Outage: t.Tail, Upper: t.Tail.Length() + o.Resolution, Verdict: Unobserved})
+		o.Unobserved = append(o.Unobserved, t.Tail)
 	}
 	return o, true
 }

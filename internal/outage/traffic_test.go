@@ -76,6 +76,17 @@ func TestTraffic(t *testing.T) {
 	}
 }
 
+// TestTrafficHangsUntilTheEnd checks that a minute without a response is certain if several requests waited.
+func TestTrafficHangsUntilTheEnd(t *testing.T) {
+	first, second := request(2*time.Second, time.Minute, true), request(2100*ms, time.Minute, true)
+	for certain, hung := range map[bool][]Probe{false: {first}, true: {first, second}} {
+		o := observe(t, append(steady(0, 2, false), hung...))
+		if len(o.Gaps) != 1 || len(o.Outages) != 1 || (o.Gaps[0].Lower > 57*time.Second) != certain || o.Gaps[0].Lower > o.Gaps[0].Length() {
+			t.Errorf("%d requests: %+v", len(hung), o.Gaps)
+		}
+	}
+}
+
 // TestTrafficResolution checks that the true length of an outage is within the stated resolution, for open
 // and closed loops, and for a service that refuses, delays or drops requests.
 func TestTrafficResolution(t *testing.T) {

@@ -136,6 +136,8 @@ func (c *Criterion) evaluateEvery(g *group) Result {
 		switch {
 		case breaches(s):
 			return inconclusive("%s in %s, which is not valid", c.showSample(&s), s.origin)
+		case s.Censored && s.Below > 0 && !c.holds(s.Value) && c.straddles(&s):
+			return inconclusive("%s in %s, but the true value may be as low as %s", c.show(s.Value), s.origin, c.show(c.lowest(&s)))
 		case c.undecided(&s) && s.Censored:
 			return inconclusive("%s in %s: %s", c.showSample(&s), s.origin, whyCensored(&c.Left))
 		case c.straddles(&s):
