@@ -80,7 +80,7 @@ func Analyze(in Input, opts Options) Summary {
 
 	cluster := worstOf(probes.cluster)
 	s.Gaps, s.SLO = cluster.gaps, cluster.slo
-	s.ByNode = probes.byNode(in.Facts.Nodes)
+	s.ByNode, s.ByLabel = probes.byNode(in.Facts.Nodes), probes.labels
 	if a := t.application(); a.gaps.Measured {
 		s.Application = &a.gaps
 	}

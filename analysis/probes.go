@@ -39,6 +39,15 @@ type probeOutages struct {
 	nodes   [][]outages // by node, in the order of Facts.Nodes
 
 	reads, writes []outages // the cluster's outages as seen by read probes and by write probes
+
+	labels []LabelOut // of a request log
+}
+
+// NodeOut holds the outages that the clients of one node saw.
+type NodeOut struct {
+	Node string  `json:"node"`
+	Gaps Outages `json:"gaps"`
+	SLO  Outages `json:"slo"`
 }
 
 // isProbe reports whether the operation measures outages.

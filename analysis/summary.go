@@ -122,6 +122,8 @@ type Summary struct {
 	// Failovers has the lost writes of each failover of an existing cluster, if probes wrote each key once.
 	Failovers []FailoverLoss `json:"failovers,omitempty"`
 
+	ByLabel []LabelOut `json:"by_label,omitempty"` // set for a request log that has labels; the worst label is first
+
 	// Application is the periods in which no workload operation succeeded. It is set if clients reach
 	// the service through a route, such as a proxy.
 	Application *Outages `json:"application,omitempty"`
@@ -274,13 +276,6 @@ type Outage struct {
 	Lower  MS     `json:"lower_ms,omitempty"`
 	Upper  MS     `json:"upper_ms,omitempty"`
 	Reason string `json:"reason,omitempty"` // why a gap is uncounted: slowdown, chance or unobserved
-}
-
-// NodeOut holds the outages that the clients of one node saw.
-type NodeOut struct {
-	Node string  `json:"node"`
-	Gaps Outages `json:"gaps"`
-	SLO  Outages `json:"slo"`
 }
 
 // An Episode describes one fault from injection to recovery. Times are measured from the start of the

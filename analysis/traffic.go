@@ -21,9 +21,11 @@ import (
 type compactRequest struct {
 	sent          time.Duration
 	micros        uint32 // its latency, capped at 71 minutes
-	node          uint16
+	group         uint16 // its node or, in a request log, its label
 	write, failed bool
 }
+
+func (r *compactRequest) latency() time.Duration { return time.Duration(r.micros) * time.Microsecond }
 
 // usesTraffic reports whether a trial's outages are derived from its workload.
 func usesTraffic(f *results.Facts) bool {
@@ -35,12 +37,12 @@ func appendRequest(all []compactRequest, s *bench.Sample, e *results.Elsewhere) 
 	if s.Class != bench.Main || s.Outcome == bench.Dropped {
 		return all
 	}
-	sent, done := s.Sent, s.Done
+	sent, done, group := s.Sent, s.Done, s.Node
 	if done == bench.Never { // the time at which the client gave up is unknown
 		done = sent
 	}
 	if log := e.Log; log != nil {
-		sent = s.Due // the client was already connecting
+		sent, group = s.Due, uint16(s.Key) // the client was already connecting
 		// Undo the spreading of rounded timestamps, which can move both ends of an outage.
 		if stamp := sent; log.Precision > 0 && e.Names != nil {
 			if log.StampsEnd {
@@ -52,10 +54,10 @@ func appendRequest(all []compactRequest, s *bench.Sample, e *results.Elsewhere) 
 	}
 	micros := min((done - sent).Microseconds(), math.MaxUint32)
 	sent = done - time.Duration(micros)*time.Microsecond
-	return append(all, compactRequest{sent: sent, micros: uint32(micros), node: s.Node, write: s.Kind != bench.Read, failed: s.Outcome != bench.OK})
+	return append(all, compactRequest{sent: sent, micros: uint32(micros), group: group, write: s.Kind != bench.Read, failed: s.Outcome != bench.OK})
 }
 
-// trafficOutages measures the outages of the cluster, of each node, and of reads and writes.
+// trafficOutages measures the outages of the cluster, of each node or label, and of reads and writes.
 func (t *trial) trafficOutages() probeOutages {
 	var all []compactRequest
 	if t.Thinned != nil {
@@ -66,60 +68,69 @@ func (t *trial) trafficOutages() probeOutages {
 		}
 	}
 	slices.SortFunc(all, func(a, b compactRequest) int { return cmp.Compare(a.sent, b.sent) })
-	cluster := t.observe(all, func(*compactRequest) bool { return true })
+	tail := outage.Outage{To: t.end}
+	for i := range all {
+		tail.From = max(tail.From, all[i].sent+all[i].latency())
+	}
+	observe := func(member func(*compactRequest) bool) outages {
+		// For SLO outages, late requests count as failed.
+		o := outages{gaps: t.observe(all, member, bench.Never, tail), slo: t.observe(all, member, t.Facts.Deadline, tail), sloSlack: t.Facts.Deadline}
+		if o.gaps.Measured {
+			o.gapSlack = o.gaps.Resolution.duration()
+		}
+		return o
+	}
+	cluster := observe(anyRequest)
 	part := func(member func(*compactRequest) bool) []outages {
 		if !slices.ContainsFunc(all, func(r compactRequest) bool { return !member(&r) }) {
 			return []outages{cluster}
 		}
-		return []outages{t.observe(all, member)}
+		return []outages{observe(member)}
 	}
-	p := probeOutages{cluster: []outages{cluster}}
+	p, log := probeOutages{cluster: []outages{cluster}}, t.Facts.Elsewhere.Log
 	p.reads, p.writes = part(func(r *compactRequest) bool { return !r.write }), part(func(r *compactRequest) bool { return r.write })
 	for node := range t.Facts.Nodes {
-		p.nodes = append(p.nodes, part(func(r *compactRequest) bool { return int(r.node) == node }))
+		p.nodes = append(p.nodes, part(func(r *compactRequest) bool { return log != nil || int(r.group) == node }))
+	}
+	if names := t.Facts.Elsewhere.Labels; log != nil && names != nil {
+		p.labels = t.byLabel(all, names, cluster.gaps)
 	}
 	return p
 }
 
-// observe measures one stream of requests. For its SLO outages, late requests count as failed.
-func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool) outages {
-	measure := func(deadline time.Duration) Outages {
-		traffic := outage.Traffic{Deadline: t.Facts.Deadline, Requests: func(yield func(outage.Probe) bool) {
-			for i := range all {
-				r := &all[i]
-				latency := time.Duration(r.micros) * time.Microsecond
-				p := outage.Probe{Sent: r.sent, Done: r.sent + latency, Outcome: outage.Succeeded}
-				if r.failed || latency > deadline {
-					p.Outcome = outage.Failed
-				}
-				if member(r) && !yield(p) {
-					return
-				}
+func anyRequest(*compactRequest) bool { return true }
+
+// observe measures one stream of requests, of which those that took longer than the deadline count as failed.
+func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool, deadline time.Duration, tail outage.Outage) Outages {
+	traffic := outage.Traffic{Deadline: t.Facts.Deadline, Tail: tail, Requests: func(yield func(outage.Probe) bool) {
+		for i := range all {
+			r := &all[i]
+			p := outage.Probe{Sent: r.sent, Done: r.sent + r.latency(), Outcome: outage.Succeeded}
+			if r.failed || r.latency() > deadline {
+				p.Outcome = outage.Failed
 			}
-		}}
-		if log := t.Facts.Elsewhere.Log; log != nil {
-			traffic.Precision, traffic.OmitsFailures = log.Precision, log.OmitsFailures
+			if member(r) && !yield(p) {
+				return
+			}
 		}
-		o, ok := traffic.Observe()
-		if !ok {
-			return notMeasured
-		}
-		end := bench.Never // the last requests may end an outage after the measured period
-		if all[len(all)-1].sent >= t.end+traffic.Precision {
-			end = t.end
-		}
-		st := probeStream{Cadence: outage.Cadence{Period: o.Resolution}}
-		out := st.summarize(clip(o.Gaps, end), o.Shortest)
-		for _, pause := range o.Unobserved {
-			out.Unobserved = append(out.Unobserved, st.summarize(clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
-		}
-		return out
+	}}
+	if log := t.Facts.Elsewhere.Log; log != nil {
+		traffic.Precision, traffic.OmitsFailures = log.Precision, log.OmitsFailures
 	}
-	o := outages{gaps: measure(bench.Never), slo: measure(t.Facts.Deadline), sloSlack: t.Facts.Deadline}
-	if o.gaps.Measured {
-		o.gapSlack = o.gaps.Resolution.duration()
+	o, ok := traffic.Observe()
+	if !ok {
+		return notMeasured
 	}
-	return o
+	end := bench.Never // the last requests may end an outage after the measured period
+	if all[len(all)-1].sent >= t.end+traffic.Precision {
+		end = t.end
+	}
+	st := probeStream{Cadence: outage.Cadence{Period: o.Resolution}}
+	out := st.summarize(clip(o.Gaps, end), o.Shortest)
+	for _, pause := range o.Unobserved {
+		out.Unobserved = append(out.Unobserved, st.summarize(clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
+	}
+	return out
 }
 
 // clip returns the parts of the gaps that lie in [0, end).

@@ -19,6 +19,10 @@ type Elsewhere struct {
 	Log        *RequestLog   `json:"log,omitempty"`         // set if the file is a request log
 	Notes      []string      `json:"notes,omitempty"`       // what had to be inferred
 	Names      *bench.Names  `json:"names,omitempty"`       // the file's names for keys, values and sessions; a summary keeps only the clock
+
+	// Labels are the names under which a request log groups its requests, such as URLs. The Key of a sample is
+	// the position of its label, from 1. A request without a label has the name "".
+	Labels []string `json:"labels,omitempty"`
 }
 
 // RequestLog describes the log of a load testing tool, which has no keys or values.
@@ -28,6 +32,9 @@ type RequestLog struct {
 	Precision     time.Duration `json:"precision_ns,omitempty"`
 	StampsEnd     bool          `json:"stamps_end,omitempty"`     // a timestamp is the end of its request, not the start
 	OmitsFailures bool          `json:"omits_failures,omitempty"` // requests without a response are missing
+	// Missing is the number of requests that may have failed, and have no sample: invalid lines, and
+	// requests that may have been waiting when the log ended.
+	Missing int `json:"missing,omitempty"`
 }
 
 // OmitsFailures reports whether the history is a request log from which failed requests are missing.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/analysis/threshold"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/results"
@@ -81,6 +82,136 @@ func TestOutageWithoutProbes(t *testing.T) {
 	got = analyzed(t, exit.Invalid, append(omitting, "--threshold", "error_rate < 1%", "--out", filepath.Join(t.TempDir(), "out"))...)
 	if math.Abs(got["gap_max_ms"].(float64)-3000) > 100 || got["success_ratio"] != nil {
 		t.Errorf("omitted failures: an outage of %v ms, success ratio %v", got["gap_max_ms"], got["success_ratio"])
+	}
+}
+
+// TestRecordedK6Plans reads logs that k6 1.2.3 recorded for 11 s at about 10 visits per second. From 3 s after the
+// first request, the server closed its listener, had a full listen backlog or responded with 503 for 5 s, or it
+// hung until k6 interrupted the test. In the logs named redirect, each visit begins with a 302.
+func TestRecordedK6Plans(t *testing.T) {
+	const pause = 200 // ms between the visits of a user
+	for name, want := range map[string]float64{
+		"k6-refuse.json.gz": 5000, "k6-redirect.json.gz": 5000, "k6-connect-timeout.json.gz": 5000,
+		"k6-hang.json.gz": 8000, "k6-hang-redirect.csv.gz": 8000, "k6-hang-open.json.gz": 8000,
+	} {
+		got := analyzed(t, exit.Breached, recording(name), "--threshold", "gap_max < 3s")
+		length, stated := got["gap_max_ms"].(float64), got["resolution_ms"].(float64)
+		censored := got["outages"].([]any)[0].(map[string]any)["censored"] == true
+		if censored { // the length is a lower bound
+			stated += pause
+		}
+		if got["gaps"] != 1.0 || math.Abs(length-want) > stated || censored != (want == 8000) {
+			t.Errorf("%s: %v ± %v ms in %v", name, length, got["resolution_ms"], got["outages"])
+		}
+	}
+
+	// The server was healthy, but never responded to one request, for which k6 waited 6 s after its load had ended.
+	if got := analyzed(t, exit.Invalid, recording("k6-one-lost.csv.gz"), "--threshold", "gap_max < 3s"); got["gaps"] != 0.0 || len(got["unobserved"].([]any)) != 1 {
+		t.Errorf("one lost request: outages %v, unobserved %v", got["outages"], got["unobserved"])
+	}
+
+	log := recording("k6-one-of-three.json.gz")
+	got := analyzed(t, exit.OK, log, "--threshold", "gap_max < 3s")
+	worst := got["labels"].([]any)[0].(map[string]any)
+	if !strings.HasSuffix(worst["label"].(string), "/orders/{id}") || math.Abs(worst["gap_max_ms"].(float64)-5000) > worst["resolution_ms"].(float64) {
+		t.Errorf("the worst label is %v", worst)
+	}
+	if errs := got["stderr"].(string); !strings.Contains(errs, "not met by 1 label") || !strings.Contains(errs, "/orders/{id}") {
+		t.Errorf("the threshold does not mention the label: %s", errs)
+	}
+	analyzed(t, exit.Breached, log, "--label", "*/orders/*", "--threshold", "gap_max < 3s")
+	analyzed(t, exit.OK, log, "--exclude-label", "*/orders/*", "--threshold", "error_rate = 0%")
+}
+
+// TestMisleadingRows reads synthetic logs in which the visits from 4 s to 9 s fail, at four visits per second.
+// Each has rows that could hide that outage, or keep the file from being read.
+func TestMisleadingRows(t *testing.T) {
+	synthetic := func(name string) string { return recording(filepath.Join("synthetic", name+".gz")) }
+	for name, c := range map[string]struct {
+		requests, p50 float64
+		note          string
+	}{
+		"gatling.log":                     {48, 12, "Gatling"},
+		"jmeter-plain.jtl":                {48, 12, "closed loop"},
+		"jmeter-debug-sampler.jtl":        {48, 12, "left out 48 rows of samplers"},
+		"jmeter-headerless-pipe.jtl":      {48, 12, "closed loop"},
+		"jmeter-negative-transaction.jtl": {48, 12, "left out 1 row of transaction controllers"},
+		"jmeter-parent-samples.jtl":       {48, 30, "closed loop"},
+		"jmeter-redirect.jtl":             {48, 12, "left out 96 rows of sub-results"},
+		"jmeter-zero-timestamp.jtl":       {48, 12, "line 11"},
+		"k6-dial-timeout.json":            {64, 5, "20 requests that got no connection"},
+		"k6-redirect.json":                {48, 9, "left out 48 rows of redirects"},
+	} {
+		got := analyzed(t, exit.Breached, synthetic(name), "--threshold", "gap_max < 3s")
+		outage := got["outages"].([]any)[0].(map[string]any)
+		if got["gaps"] != 1.0 || math.Abs(outage["start_ms"].(float64)-4000) > 10 || math.Abs(outage["length_ms"].(float64)-5000) > 10 {
+			t.Errorf("%s: outages %v", name, got["outages"])
+		}
+		if got["operations"] != c.requests || math.Abs(got["error_rate"].(float64)-20/c.requests) > 1e-9 || got["latency_p50_ms"] != c.p50 {
+			t.Errorf("%s: %v requests, error rate %v, p50 %v ms", name, got["operations"], got["error_rate"], got["latency_p50_ms"])
+		}
+		if !strings.Contains(got["stderr"].(string), c.note) {
+			t.Errorf("%s: want a note with %q: %s", name, c.note, got["stderr"])
+		}
+	}
+
+	appended := synthetic("jmeter-appended-runs.jtl")
+	if errs := analyzed(t, exit.Usage, appended)["stderr"].(string); !strings.Contains(errs, "2 (from line 14") {
+		t.Errorf("appended runs: %s", errs)
+	}
+	if got := analyzed(t, exit.OK, appended, "--run", "2"); got["gap_max_ms"] != 5000.0 {
+		t.Errorf("the second run: outages %v", got["outages"])
+	}
+
+	// This server hangs from 4 s until the end at 14 s.
+	hang := synthetic("k6-hang-to-end.json")
+	for _, args := range [][]string{{"--threshold", "gap_max < 10s"}, {"--threshold", "gap_max < 3s", "--period", "14s"}, {"--threshold", "error_rate < 1%"}} {
+		analyzed(t, exit.Invalid, append(args, hang)...)
+	}
+}
+
+// TestLabelsStayText gives the labels of a log characters that mean something in HTML, Markdown or a spreadsheet.
+func TestLabelsStayText(t *testing.T) {
+	const hostile = `=1+1,<img src=x> [a](b) ""q"" |` + "\x1b[2J"
+	log := historyFile(t, everyTenth("from_ms,to_ms,ok,name", "%d,%d,true,\""+hostile+"\"\n%[1]d,%d,true,home", "%d,%d,false,\""+hostile+"\"\n%[1]d,%d,true,home"))
+	dir := filepath.Join(t.TempDir(), "out")
+	got := analyzed(t, exit.OK, log, "--columns", "start=from_ms,end=to_ms,ok=ok,label=name", "--threshold", "gap_max < 1s", "--out", dir)
+	if errs := got["stderr"].(string); !strings.Contains(errs, "not met by 1 label") || strings.Contains(errs, "\x1b") {
+		t.Errorf("the terminal shows %q", errs)
+	}
+	for name, escaped := range map[string]string{results.ReportFile: ",&lt;img", "tables.md": `\|`} {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(string(text), escaped) || strings.Contains(string(text), ",<img") {
+			t.Errorf("%s does not escape the label", name)
+		}
+	}
+}
+
+// TestUnknownPartsOfALog checks that a threshold is inconclusive if it depends on what a log does not show.
+func TestUnknownPartsOfALog(t *testing.T) {
+	log := []string{historyFile(t, everyTenth("from_ms,to_ms,ok", "%d,%d,true", "%d,%d,true")+"7000,?,false\n"), "--columns", "start=from_ms,end=to_ms,ok=ok"}
+	analyzed(t, exit.OK, append(log, "--threshold", "gap_max < 3s", "--threshold", "error_rate < 2%")...)
+	analyzed(t, exit.Invalid, append(log, "--threshold", "error_rate < 1%")...)
+	analyzed(t, exit.Invalid, append(log, "--period", "14s", "--threshold", "gap_max < 3s")...)
+}
+
+func TestJSONHasEveryMetric(t *testing.T) {
+	history := historyFile(t, everyTenth(historyHeader, "1,n1,read,k,,,ok,%d,%d", "1,n1,read,k,,,fail,%d,%d"))
+	args := []string{history, "--faults", historyFile(t, "fault,start_ms,end_ms\nkill(n1),2000,5000\n")}
+	got := analyzed(t, exit.OK, args...)
+	fault := got["fault_metrics"].([]any)[0].(map[string]any)
+	out, _, _ := nines(t, append([]string{"analyze"}, args...)...)
+	for _, m := range threshold.Metrics() {
+		_, ofFault := fault[m.ID]
+		if n := strings.Count(out, "\n  \""+m.ID+"\":"); m.PerTrial && n != 1 || m.PerInjection != ofFault {
+			t.Errorf("%s occurs %d times; for the fault: %v", m.ID, n, ofFault)
+		}
+	}
+	if math.Abs(got["error_rate"].(float64)-3.0/7) > 1e-9 || got["latency_p50_ms"] != 2.0 || fault["error_rate"] != 1.0 || fault["out_ms"] != 3000.0 {
+		t.Errorf("error rate %v, p50 %v; the fault has %v", got["error_rate"], got["latency_p50_ms"], fault)
 	}
 }
 

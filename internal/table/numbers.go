@@ -63,6 +63,7 @@ func (t *Reader) checkThousands() {
 			mixed := decimal[1-i] || c.marks[1-i].ambiguous != ""
 			if use.ambiguous != "" && (mixed || decimalMarks[i] == '.' && c.integer && !decimal[i]) {
 				t.book.Add(use.line, 0, c.name, "%q may have a thousands separator, judging by the other numbers: write all numbers without one, and with the same decimal separator", use.ambiguous)
+				t.book.fatal = true
 			}
 		}
 	}

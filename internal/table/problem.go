@@ -3,6 +3,8 @@ package table
 import (
 	"fmt"
 	"strings"
+
+	"nines/internal/humanize"
 )
 
 // A Problem is one error in an input file, with its position.
@@ -55,13 +57,22 @@ const (
 // A Book collects the problems of one file.
 type Book struct {
 	File string
+	// SkipsRows means that the rows of the file are independent, so that a few invalid ones can be left out:
+	// see [Book.Tolerate].
+	SkipsRows bool
 
-	list Problems
-	more int
+	list    Problems
+	more    int
+	line    int  // the line of the latest problem
+	skipped int  // the lines that had problems
+	fatal   bool // a problem concerns more than its row
 }
 
 // Add records a problem. line, col and column may be zero if they are unknown.
 func (b *Book) Add(line, col int, column, format string, args ...any) {
+	if line != b.line {
+		b.line, b.skipped = line, b.skipped+1
+	}
 	if len(b.list) == MostProblems {
 		b.more++
 		return
@@ -69,16 +80,48 @@ func (b *Book) Add(line, col int, column, format string, args ...any) {
 	b.list = append(b.list, &Problem{b.File, line, col, column, fmt.Sprintf(format, args...)})
 }
 
+// Skip records that the latest problem concerns more lines than its own.
+func (b *Book) Skip(lines int) { b.skipped += lines }
+
+// Skipped returns the number of lines that had problems.
+func (b *Book) Skipped() int { return b.skipped }
+
 // Enough reports whether reading should stop at this line because of earlier problems.
-func (b *Book) Enough(line int) bool { return len(b.list) > 0 && line >= lastLineChecked }
+func (b *Book) Enough(line int) bool {
+	enough := len(b.list) > 0 && line >= lastLineChecked && (!b.SkipsRows || 2*b.skipped > line)
+	b.fatal = b.fatal || enough
+	return enough
+}
+
+// Tolerate returns a note on the skipped lines, which is empty if there are none. It returns the problems
+// instead if they concern more than a tenth of the rows, because the file was then probably misread.
+func (b *Book) Tolerate(validRows int) (note string, err error) {
+	switch {
+	case len(b.list) == 0:
+		return "", nil
+	case b.fatal || 10*b.skipped > b.skipped+validRows:
+		return "", b.Err()
+	}
+	const listed = 3
+	var each []string
+	for _, p := range b.list[:min(len(b.list), listed)] {
+		each = append(each, fmt.Sprintf("line %d: %s", p.Line, p.Text))
+	}
+	if len(b.list) > listed {
+		each = append(each, "and others")
+	}
+	return fmt.Sprintf("skipped %s (%s)", humanize.Count(b.skipped, "invalid line"), strings.Join(each, "; ")), nil
+}
 
 // Err returns the collected problems, or nil.
 func (b *Book) Err() error {
-	if len(b.list) == 0 {
+	switch {
+	case len(b.list) == 0:
 		return nil
-	}
-	if b.more > 0 {
-		b.list = append(b.list, &Problem{File: b.File, Text: fmt.Sprintf("%d more problems in the first %d lines", b.more, lastLineChecked)})
+	case b.more > 0 && b.SkipsRows:
+		return append(b.list, &Problem{File: b.File, Text: fmt.Sprintf("%d more problems", b.more)})
+	case b.more > 0:
+		return append(b.list, &Problem{File: b.File, Text: fmt.Sprintf("%d more problems in the first %d lines", b.more, lastLineChecked)})
 	}
 	return b.list
 }

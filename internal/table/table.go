@@ -93,6 +93,7 @@ func (t *Reader) Next() (cells [][]byte, err error) {
 				continue
 			}
 		}
+		skipped := t.book.skipped
 		t.split(row)
 		for len(t.cells) > t.width && len(t.cells[len(t.cells)-1]) == 0 {
 			t.cells = t.cells[:len(t.cells)-1]
@@ -104,9 +105,11 @@ func (t *Reader) Next() (cells [][]byte, err error) {
 		switch {
 		case blank(t.cells):
 			t.blank++
-		case len(t.cells) != t.width:
-			t.book.Add(t.Line, 0, "", "%s cells, but the header row has %d", t.cellCount(), t.width)
-			if t.book.Enough(t.Line) {
+		case len(t.cells) != t.width || t.book.SkipsRows && t.book.skipped > skipped:
+			if len(t.cells) != t.width {
+				t.book.Add(t.Line, 0, "", "%s cells, but the header row has %d", t.cellCount(), t.width)
+			}
+			if t.book.Skip(t.lines - t.Line); t.book.Enough(t.Line) {
 				return nil, t.book.Err()
 			}
 		default:

@@ -134,6 +134,8 @@ func decode(r io.Reader, unpacked int) (io.Reader, error) {
 		return decode(text, unpacked+1)
 	case bytes.Contains(head[:min(len(head), 16)], []byte("\x01\x06Result\x01")): // the type's name in Go's gob encoding
 		return nil, errors.New("the file is vegeta's binary output: convert it with vegeta encode --to csv")
+	case bytes.HasPrefix(head, []byte{0, 0, 0, 0}) && len(head) > 7 && head[4] < 16 && head[5] == '3' && head[6] == '.': // a run record, and its version
+		return nil, errors.New("the file looks like Gatling's binary simulation.log, and only its text form is read: convert it to CSV, and name the columns with --columns")
 	case len(head) > tarMagicOffset && bytes.HasPrefix(head[tarMagicOffset:], []byte("ustar")):
 		return nil, errors.New("the file is a tar archive: extract it, and pass the file inside")
 	case bytes.HasPrefix(head, []byte{0xff, 0xfe}), bytes.HasPrefix(head, []byte{0xfe, 0xff}):
@@ -171,6 +173,11 @@ func (r crReader) Read(b []byte) (int, error) {
 	}
 	return n, err
 }
+
+// A cutOffError says that the input ends within a character. It matches [io.ErrUnexpectedEOF].
+type cutOffError struct{ error }
+
+func (cutOffError) Unwrap() error { return io.ErrUnexpectedEOF }
 
 // utf8Checker is a reader that fails, with the line number, on input that is not UTF-8.
 type utf8Checker struct {
@@ -211,6 +218,10 @@ func (v *utf8Checker) Read(b []byte) (int, error) {
 		if c == utf8.RuneError && size == 1 {
 			v.err = fmt.Errorf("line %d: the byte %#02x is not valid UTF-8: the file has another encoding, such as Windows-1252; save it as UTF-8",
 				v.line+bytes.Count(text[:at], []byte("\n")), text[at])
+			if !utf8.FullRune(text[at:]) {
+				v.err = cutOffError{v.err}
+				return at, v.err
+			}
 			return 0, v.err
 		}
 		at += size

@@ -11,6 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/table"
+	"nines/results/history/internal/requestlog"
 )
 
 // The columns of a CSV history. Those not marked optional must be present, but cells that do not apply
@@ -111,12 +112,13 @@ type row struct {
 
 // readCSV reads a CSV history.
 func (b *builder) readCSV(in *bufio.Reader, size int64) error {
+	head, _ := in.Peek(requestlog.HeadSize) // a shorter file is not an error
+	head = bytes.Clone(head)
 	t := table.NewReader(in, &b.book)
 	places, others := t.Header(historyColumns[:])
 	if err := b.book.Err(); err != nil {
-		if len(others) > 1 && places[colKind].At < 0 && places[colKey].At < 0 && places[colOutcome].At < 0 {
-			return &Problem{File: b.path, Text: fmt.Sprintf("the columns %s are not those of a history (session,node,kind,key,arg,result,outcome,sent_ms,done_ms) or of a known request log: "+
-				"if each row is a request, name the columns, as in --columns start=time,latency=took:ms,status=code", table.Quote([]byte(strings.Join(others, ","))))}
+		if len(others) > 0 && places[colKind].At < 0 && (places[colKey].At < 0 || places[colOutcome].At < 0) {
+			return b.readError(requestlog.Unrecognized(head))
 		}
 		return err
 	}

@@ -59,6 +59,11 @@ type Options struct {
 	Columns  string           // for a CSV request log: the role of each column, as in "start=time,latency=took:ms,status=code"
 	Nemesis  string           // for a Jepsen history: the operations that start and end faults, as in "stop-db=start-db", or "none"; default: inferred from their names
 	Notes    []string         // added to the notes about the file
+
+	// For a request log: the labels to analyze and to leave out, in which * stands for any text, and one of
+	// the runs that were appended to the file, from 1. The default is all requests.
+	Labels, ExcludeLabels []string
+	Run                   int
 }
 
 // A Problem is one error in a file, with its position.
@@ -171,6 +176,8 @@ func (b *builder) read(f io.Reader, size int64) (*Stream, error) {
 		return nil, errNoNemesis
 	case log != nil:
 		return b.readLog(in, log)
+	case b.opts.Labels != nil || b.opts.ExcludeLabels != nil || b.opts.Run != 0:
+		return nil, &Problem{File: b.path, Text: "this is not a known request log: remove --label, --exclude-label and --run, or name its columns with --columns"}
 	}
 	if b.format = formatOf(head); b.format == EDN {
 		err = b.readEDN(in, size)

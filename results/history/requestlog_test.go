@@ -30,9 +30,13 @@ http_req_blo`, "ignored the last line"},
 1800000000000,20,home,200,OK,Group 1-1,text,true,3
 1800000000000,20,visit,200,"Number of samples in transaction : 1, number of failing samples : 0",Group 1-1,,true,3
 1800000000250,5,home,200,OK,Group 1-2,text,false,3
-`, "ignored 1 row of transaction controllers"},
+`, "left out 1 row of transaction controllers"},
 	{"jmeter-csv", "", "1800000000000,20,home,200,OK,T 1-1,text,true,,10\n1800000000250,5,home,Non HTTP response code,x,T 1-1,text,false,,10\n", "closed loop"},
 	{"jmeter-csv", "", "timeStamp;elapsed;label;success\n2027/01/15 08:00:00.000;20;a;TRUE\n2027/01/15 08:00:00.250;5;a;FALSE\n", "assumed to be in UTC"},
+	{"jmeter-xml", "", `<testResults><httpSample t="20" ts="1800000000000" s="true"><httpSample t="9" ts="1800000000000" s="true"/></httpSample>
+<httpSample t="5" ts="1800000000250" s="false"/></testResults>`, "left out 1 row of sub-results"},
+	{"gatling-log", "", "RUN\ta\tb\t1800000000000\t \t3.9.5\nUSER\ts\tSTART\t1800000000000\nREQUEST\t\tr\t1800000000000\t1800000000009\tOK\t \n" +
+		"REQUEST\t\tr Redirect 1\t1800000000010\t1800000000020\tOK\t \nREQUEST\t\tr\t1800000000250\t1800000000255\tKO\tx\nREQUEST\t\tr\t18", "(line 6)"},
 	{"hey-csv", "", "response-time,DNS+dialup,DNS,Request-write,Response-delay,Response-read,status-code,offset\n0.0200,0,0,0,0,0,200,0.0000\n0.0050,0,0,0,0,0,503,0.2500\n", "error rate is unknown"},
 	{"oha-csv", "", "request-start,DNS,DNS+dialup,Response-delay,request-duration,bytes,status\n0,0,0,0,0.02,2,200\n0.25,0,0,0,0.005,2,500\n", "error rate is unknown"},
 	{"csv", "start=Time,latency=Took (ms),status=code", "My test\nTime;Took (ms);code\n1800000000,0;20,0;200 OK\n1800000000,25;5;timeout\n", "a row for every request"},
@@ -81,7 +85,8 @@ func TestLogErrors(t *testing.T) {
 		{"metric_name,timestamp,metric_value\nvus,1800000000,1\n", "", "has no requests"},
 		{logSamples[3].text + "\n{\n\n", "", "h:3: unexpected end of JSON input"},
 		{`{"code":200,"timestamp":"0001-01-01T00:00:00Z","latency":1}`, "", "h:1: the timestamp is out of range"},
-		{`<?xml version="1.0"?>` + "\n<testResults>", "", "output_format=csv"},
+		{`<?xml version="1.0"?>` + "\n<testResults>", "", "has no requests"},
+		{"<testResults>\n<sample t=\"1\"/>", "", "h:2: the sample lacks"},
 		{`{"latencies":{},"status_codes":{}}`, "", "vegeta encode"},
 		{"{\n\"metrics\": {\"http_req_duration\": {}}}", "", "k6's summary"},
 	} {
@@ -100,6 +105,16 @@ func FuzzRequestLog(f *testing.F) {
 		f.Add(c.text, c.columns)
 		f.Add(c.text+"\n"+c.text[strings.IndexByte(c.text, '\n')+1:], c.columns)
 	}
+	f.Add(`metric_name,timestamp,metric_value,name,status
+http_req_duration,1800000000003,3,/,302
+http_req_duration,1800000000009,6,/app,200
+iteration_duration,1800000000009,9,,
+http_req_duration,1800000000900,0,/,0
+iteration_duration,1800000000900,600,,
+vus,1800000009000,1,,
+data_sent,1800000009000,71,,
+data_received,1800000009000,0,,
+`, "")
 	f.Fuzz(func(t *testing.T, text, columns string) {
 		h, err := parseString(text, Options{Columns: columns, Period: time.Second})
 		if err != nil {

@@ -60,7 +60,7 @@ func (b *builder) logFormat(head []byte) (*requestlog.Format, error) {
 		}
 		return format, nil
 	}
-	format, err := requestlog.Mapped(b.opts.Columns)
+	format, err := requestlog.Mapped(b.opts.Columns, head)
 	if err != nil {
 		return nil, fmt.Errorf("--columns: %w", err)
 	}
@@ -72,7 +72,11 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 	if o := &b.opts; o.Check != "" && o.Check != Nothing || o.Initial != "" || o.Lease != 0 {
 		return nil, &Problem{File: b.path, Text: "this is a request log, which has no keys or values, so its consistency cannot be checked: remove --check, --initial and --lease"}
 	}
-	log, err := format.Read(in, &b.book)
+	selection := requestlog.Selection{Labels: b.opts.Labels, ExcludeLabels: b.opts.ExcludeLabels, Run: b.opts.Run}
+	if b.opts.Period == 0 {
+		selection.MaxPeriod = maxPeriod
+	}
+	log, err := format.Read(in, b.path, selection)
 	if err != nil {
 		return nil, b.readError(err)
 	}
@@ -83,9 +87,6 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 	}
 	return s, nil
 }
-
-// firstUnixTime is in 2001. Earlier times in a request log count from the start of the test.
-const firstUnixTime = 1_000_000_000 * time.Second
 
 func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	s := &Stream{log: log}
@@ -100,17 +101,24 @@ func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	if err != nil {
 		return nil, err
 	}
-	if first >= firstUnixTime {
+	if s.requests == 0 {
+		return nil, &Problem{File: b.path, Text: "the log has no requests with the selected labels, other than rows that are part of another request or that send nothing"}
+	}
+	if first >= requestlog.FirstUnixTime {
 		b.clock.Unit = bench.Dates
 	}
 	b.faults, b.nodes.list, b.noNodes = slices.Clone(b.opts.Faults), []string{"all"}, true
 	b.shiftTo(first)
 	s.base, s.Faults, s.Facts = b.clock.Base, b.faults, b.baseFacts()
 	f := &s.Facts
-	if f.Elsewhere.Log = &log.RequestLog; b.clock.Unit == bench.Dates {
+	if f.Elsewhere.Log, f.Elsewhere.Labels = &log.RequestLog, log.Labels; b.clock.Unit == bench.Dates {
 		f.Started = time.Unix(0, int64(s.base)).UTC()
 	}
-	if err := b.setPeriod(f, last-s.base, "request"); err != nil {
+	ending := "request"
+	if log.Until > last {
+		last, ending = log.Until, "activity of the load testing tool"
+	}
+	if err := b.setPeriod(f, last-s.base, ending); err != nil {
 		return nil, err
 	}
 	err = s.Each(func(batch []bench.Sample) error {

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -19,13 +20,36 @@ import (
 func (c *Criterion) remark(status Status, g *group) string {
 	switch {
 	case status == Pass && c.Dialect != Watch && (c.Op.upper() || c.Op == Equal): // the Watch dialect counts every outage
-		return c.uncounted(g)
+		return c.uncounted(g) + c.labelsBeyondBound(g)
 	case status == Inconclusive && c.Left.Metric.ID == metric.WriteDowntime && len(g.trials) > 0 && !slices.ContainsFunc(g.trials, mayHaveWritten):
 		return "; there were no writes, so use gap_max or gap_total"
 	case status == Inconclusive && slices.ContainsFunc(g.trials, c.includesLag):
 		return "; the value includes the send lag of nines itself"
+	case status == Inconclusive:
+		return c.labelsBeyondBound(g)
 	}
 	return ""
+}
+
+// labelsBeyondBound names the labels of a request log that breach a bound which the whole log does not.
+func (c *Criterion) labelsBeyondBound(g *group) string {
+	const listed = 3
+	if !c.constant() || c.Left.Metric.Better != results.Less || !c.Op.upper() && c.Op != Equal {
+		return ""
+	}
+	var parts []string
+	for _, t := range g.trials {
+		for i := range t.ByLabel {
+			s := sample{Sample: metric.OfLabel(c.Left.Metric.ID, t, &t.ByLabel[i])}
+			if len(t.ByLabel) > 1 && s.present() && s.Value >= c.Amount && !c.holds(s.Value) {
+				parts = append(parts, fmt.Sprintf("%q with %s", t.ByLabel[i].Label, c.showSample(&s)))
+			}
+		}
+	}
+	if parts == nil {
+		return ""
+	}
+	return fmt.Sprintf("; not met by %s: %s (to test a label, pass --label)", humanize.Count(len(parts), "label"), humanize.Some(parts, listed))
 }
 
 func (c *Criterion) includesLag(t *analysis.Summary) bool {

@@ -170,12 +170,17 @@ func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
 	return Errors(c)
 }
 
-// ifLogged returns an error rate, unless the failed requests are missing from the history.
-func ifLogged(s *analysis.Summary, errorRate Sample) Sample {
+// ifLogged returns an error rate, unless the failed requests are missing from the history. Its upper bound
+// takes the missing requests of a request log for failures.
+func ifLogged(s *analysis.Summary, x Sample) Sample {
 	if s.Facts.OmitsFailures() {
 		return None()
 	}
-	return errorRate
+	if e := s.Facts.Elsewhere; e != nil && e.Log != nil && e.Log.Missing > 0 && x.Base > 0 {
+		missing := float64(e.Log.Missing)
+		x.Above = (1 - x.Value) * missing / (x.Base + missing)
+	}
+	return x
 }
 
 // lost returns the number of lost writes, which is a lower bound if some keys could not be read back.

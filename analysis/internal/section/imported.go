@@ -13,7 +13,7 @@ import (
 	"nines/results"
 )
 
-// The summary and the report list at most this many outages of an imported history.
+// The summary and the report list at most this many outages of an imported history, and as many labels.
 const (
 	summaryOutages = 5
 	reportOutages  = 50
@@ -61,6 +61,31 @@ func derivedOutages(run *view.Run, most int) Table {
 	}
 	t.note(fmt.Sprintf("The spacing of the requests sets the resolution. Outages shorter than %s may be missed.", millis(s.Gaps.Threshold)))
 	return t
+}
+
+// byLabel lists the worst labels of a request log.
+func byLabel(run *view.Run, most int) Table {
+	if len(run.Trials) != 1 || len(run.Trials[0].ByLabel) < 2 {
+		return Table{}
+	}
+	s, shown := run.Trials[0], metrics(metric.Requests, metric.ErrorRate, metric.LongestOutage, metric.TotalDowntime)
+	t := newTable("Each label", 1, proseColumn("label"))
+	t.Inline = true
+	t.addColumns(EstimateOnly, shown)
+	for i := range s.ByLabel[:min(len(s.ByLabel), most)] {
+		cells := []Cell{text(s.ByLabel[i].Label)}
+		for _, m := range shown {
+			x := metric.OfLabel(m.ID, s, &s.ByLabel[i])
+			v := view.Exact(m.Unit, x.Value)
+			v.Censored, v.Resolution, v.Floor = x.Censored, x.Resolution, x.Floor
+			cells = append(cells, value(v))
+		}
+		t.add(cells...)
+	}
+	if len(s.ByLabel) > most {
+		t.note(fmt.Sprintf("These are the %d worst of %d labels; the JSON output and summary.json have all of them.", most, len(s.ByLabel)))
+	}
+	return t.pruned()
 }
 
 // exceeds reports whether a read or write outage is worth listing separately: it overlaps no full

@@ -38,7 +38,9 @@ var sections = []struct {
 	{"failover-table", Lead, files, measurement, tables(failoverTable, failoverCells, productVersions)},
 	{"overview", Lead, files | Live, measurement, several(func(r *Report) []Table { return r.overview(false) })},
 
-	{"imported", Lead, files, measurement, tables(func(r *Report) Table { return derivedOutages(r.Run, reportOutages) }, importNotes)},
+	{"imported", Lead, files, measurement, several(func(r *Report) []Table {
+		return []Table{derivedOutages(r.Run, reportOutages), byLabel(r.Run, reportOutages), importNotes(r)}
+	})},
 	{"failed-checks", Problems, everywhere | Live, nil, tables(failedConsistency, failedValidity)},
 	{"violations", Problems, Markdown, nil, several(violationTables)}, // the HTML page draws violations as diagrams instead
 

@@ -42,7 +42,7 @@ func (r *Report) Summary() Summary {
 		}
 		notes = append(timeoutNote(r.Run), samplingNote(r.Run)...)
 	}
-	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages))...)
+	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	if t := published(r); len(t.Rows) > 0 {
 		t.drop(publishedSource)
 		s.Tables = append(s.Tables, t)

@@ -2,9 +2,7 @@
 package histories
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -29,6 +27,8 @@ type AnalyzeRequest struct {
 	Nemesis                         string
 	Lease                           time.Duration
 	Name, Out                       string
+	Labels, ExcludeLabels           []string
+	LogRun                          int
 	Checks                          *ci.Checks
 }
 
@@ -38,6 +38,9 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 		if d < 0 {
 			return exit.BadInput(fmt.Errorf("--%s: %v is negative: want a time such as 100ms", flag, d))
 		}
+	}
+	if c.LogRun < 0 {
+		return exit.BadInput(fmt.Errorf("--run: %d is negative: want the number of a run, from 1", c.LogRun))
 	}
 	if err := c.Checks.RefuseBaseline(); err != nil {
 		return err
@@ -123,53 +126,4 @@ func asInputError(err error) error {
 		lines = append(lines, p.Error())
 	}
 	return lines
-}
-
-// extraFields are printed in addition to the columns of summary.csv.
-type extraFields struct {
-	File       string             `json:"file"`
-	Operations int64              `json:"operations"` // operations of all classes, including probes
-	Good       uint64             `json:"good"`
-	PeriodMS   analysis.MS        `json:"period_ms"`
-	DeadlineMS analysis.MS        `json:"deadline_ms"`
-	BinMS      analysis.MS        `json:"bin_ms"`
-	Due        string             `json:"due_from"`         // "recorded", or "sent" if the file has no scheduled send times
-	Format     string             `json:"format,omitempty"` // the format of an imported file
-	Outages    []analysis.Outage  `json:"outages"`
-	Unobserved []analysis.Outage  `json:"unobserved"`
-	Checks     []analysis.Check   `json:"checks"`
-	Episodes   []analysis.Episode `json:"episodes"`
-	Notes      []string           `json:"notes"`
-}
-
-// printJSON prints the columns of summary.csv and the extra fields as one JSON object.
-func printJSON(w io.Writer, file string, operations int64, s *analysis.Summary) error {
-	ms := func(d time.Duration) analysis.MS { return analysis.MS(float64(d) / float64(time.Millisecond)) }
-	f := extraFields{
-		File: file, Operations: operations, Good: s.Counts.Good,
-		PeriodMS: ms(s.Facts.Duration), DeadlineMS: ms(s.Facts.Deadline), BinMS: ms(s.Facts.SLOBin),
-		Due: "recorded", Checks: s.Checks, Episodes: s.Episodes, Notes: notesOf(s.Facts.Elsewhere),
-		Outages: append([]analysis.Outage{}, s.Gaps.List...), Unobserved: append([]analysis.Outage{}, s.Gaps.Unobserved...),
-	}
-	if e := s.Facts.Elsewhere; e != nil {
-		if f.Format = e.Format; !e.Due {
-			f.Due = "sent"
-		}
-	}
-	row, err := json.Marshal(analysis.Row(s))
-	if err != nil {
-		return fmt.Errorf("print the metrics: %w", err)
-	}
-	rest, err := json.Marshal(f)
-	if err != nil {
-		return fmt.Errorf("print the metrics: %w", err)
-	}
-	var out bytes.Buffer
-	object := append(append(row[:len(row)-1], ','), rest[1:]...)
-	if err := json.Indent(&out, object, "", "  "); err != nil {
-		return fmt.Errorf("print the metrics: %w", err)
-	}
-	out.WriteByte('\n')
-	_, err = out.WriteTo(w)
-	return err
 }

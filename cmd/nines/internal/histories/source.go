@@ -56,7 +56,7 @@ func (s *source) close() {
 func (c *AnalyzeRequest) open() (in source, err error) {
 	opts := history.Options{
 		Name: c.Name, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Initial: c.Initial, Check: history.Check(c.Check), Lease: c.Lease,
-		Columns: c.Columns, Nemesis: c.Nemesis,
+		Columns: c.Columns, Nemesis: c.Nemesis, Labels: c.Labels, ExcludeLabels: c.ExcludeLabels, Run: c.LogRun,
 	}
 	if c.Faults == text.Stdin && c.History == text.Stdin {
 		return in, exit.BadInput(errors.New("--faults: the history is read from standard input: name a file of faults"))
@@ -103,6 +103,9 @@ func (c *AnalyzeRequest) refuseFileFlags() error {
 	}{
 		{"check", "it is checked against the guarantees of its system", c.Check != ""},
 		{"columns", "its samples have fixed columns", c.Columns != ""},
+		{"exclude-label", "it is not a request log", c.ExcludeLabels != nil},
+		{"label", "it is not a request log", c.Labels != nil},
+		{"run", "it is not a request log", c.LogRun != 0},
 		{"initial", "its keys have no initial value", c.Initial != ""},
 		{"lease", "its scenario sets the lease of its locks", c.Lease != 0},
 		{"name", "its system already has a name", c.Name != ""},

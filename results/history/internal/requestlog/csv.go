@@ -37,7 +37,7 @@ func (r *csvReader) each(do func() error) (err error) {
 		}
 	}
 	if r.table.Truncated {
-		r.note(truncatedNote)
+		r.noteTruncated(r.table.Line)
 	}
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -45,7 +45,15 @@ func (r *csvReader) each(do func() error) (err error) {
 	return err
 }
 
-const truncatedNote = "ignored the last line, which is incomplete"
+// isHeader reports whether a cell is the name of its column, and then records that the header is repeated.
+func (r *csvReader) isHeader(cell []byte, name string) bool {
+	cell = bytes.TrimPrefix(cell, []byte("\ufeff"))
+	is := len(cell) >= len(name) && name != "" && !table.Digits(cell[:1]) && table.NormalizeName(string(cell)) == name
+	if is {
+		r.timeline.headers = append(r.timeline.headers, r.table.Line)
+	}
+	return is
+}
 
 // cell returns the cell at an index, or nothing if the file has no such column.
 func (r *csvReader) cell(at int) []byte {
@@ -66,8 +74,13 @@ var zonelessLayouts = []string{time.DateTime, "2006-01-02T15:04:05", "2006/01/02
 // timestamp parses a time. If the column has no unit, the unit is inferred from the magnitude of its
 // first Unix time.
 func (r *csvReader) timestamp(c *column, cell []byte) time.Duration {
-	if c.unit == 0 {
-		c.unit = table.Unit(table.UnixUnit(bytes.Replace(cell, []byte(","), []byte("."), 1)))
+	if c.unit == 0 || c.unitDoubtful {
+		switch unit := table.Unit(table.UnixUnit(bytes.Replace(cell, []byte(","), []byte("."), 1))); {
+		case unit != 0:
+			c.unit, c.unitDoubtful = unit, false
+		case !bytes.HasPrefix(cell, []byte("0")):
+			c.unitDoubtful = false
+		}
 	}
 	if at, ok := table.ParseTime(cell, c.unit, r.table.Comma); ok && at != bench.Never {
 		return at
@@ -105,26 +118,50 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 	if err := l.book.Err(); err != nil {
 		return err
 	}
-	first := true
+	first, stampRole, jmeter := true, roleStart, l.newJMeterSamples()
+	if !m.has(roleStart) {
+		stampRole = roleEnd
+	}
+	header := m[stampRole].name
 	err := r.each(func() error {
+		stamp := r.get(stampRole)
 		if first {
-			first = false
-			if numbered && !r.isData() {
+			if first = false; numbered && !r.isData() {
+				header = table.NormalizeName(string(stamp))
 				return l.book.Err()
 			}
+			r.checkUnit(&r.mapping[stampRole], stamp)
 		}
-		if request := r.request(); r.valid {
-			return l.add(r.table.Line, request)
+		if r.isHeader(stamp, header) {
+			return nil
 		}
-		return nil
+		switch request := r.request(); {
+		case !r.valid:
+			return nil
+		case m.has(roleMessage):
+			return jmeter.addSample(r.table.Line, r.sample(request))
+		default:
+			_, err := l.add(r.table.Line, request)
+			return err
+		}
 	})
+	if m.has(roleMessage) {
+		jmeter.finish()
+	}
 	if !m.has(roleMethod) {
-		l.note("the log has no request methods: all requests are listed as reads")
+		l.note(noMethods)
 	}
 	if m.has(roleStatus) && l.successes == 0 {
 		l.note("no request has an HTTP status from 200 to 399: if another value means success, pass --columns with ok=%s:VALUE", m[roleStatus].name)
 	}
 	return err
+}
+
+// checkUnit notes if a timestamp that the user declared as milliseconds looks like a Unix time in seconds.
+func (r *csvReader) checkUnit(c *column, cell []byte) {
+	if c.unit == time.Millisecond && !c.unitDoubtful && table.UnixUnit(cell) == "s" {
+		r.note("the timestamp %s is read as milliseconds, but looks like a Unix time in seconds: if it is, pass --columns with %s:s", table.Quote(cell), c.name)
+	}
 }
 
 // A mappedReader reads the cells of each row by their roles.
@@ -189,18 +226,9 @@ func (r *mappedReader) request() request {
 	default:
 		q.latency = r.duration(&r.mapping[other], cell)
 	}
-	if name := r.get(roleUser); len(name) > 0 {
-		if q.user = r.users[string(name)]; q.user == 0 && len(r.users) < maxUsers {
-			q.user = uint32(len(r.users) + 1)
-			r.users[string(name)] = q.user
-		}
-	}
-	q.group = bytes.HasPrefix(r.get(roleMessage), []byte("Number of samples in transaction"))
+	q.user, q.label = r.user(r.get(roleUser)), r.labels.of(r.get(roleMethod), r.get(roleLabel))
 	return q
 }
-
-// maxUsers limits the names that are held in memory. Further users count as one.
-const maxUsers = 1_000_000
 
 // succeeded reports whether all columns that give a result say that the request succeeded.
 func (r *mappedReader) succeeded() bool {

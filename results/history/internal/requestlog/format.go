@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"regexp"
+	"time"
 
 	"nines/results"
 )
@@ -59,29 +60,40 @@ func Detect(head []byte) (*Format, error) {
 	case starts(`\{`) && has(head, `"metrics"`, `"http_req_duration"`):
 		return nil, errors.New("this is k6's summary, which has no individual requests: run k6 with --out json=FILE")
 	case starts(`<`) && has(head, "<testResults"):
-		return nil, errors.New("this is JMeter's XML format: run JMeter with -Jjmeter.save.saveservice.output_format=csv")
+		return jmeter("jmeter-xml", (*Log).readJMeterXML), nil
+	case starts(`([^\t]*\t[^\t]*\t)?(RUN|USER|REQUEST|ASSERTION)\t`):
+		return &Format{Name: "gatling-log", read: (*Log).readGatling, notes: []string{
+			"Gatling does not log its injection profile, and each of its users is a closed loop: " + closedLoopEffect,
+		}}, nil
 	case starts(`"?\d{19}("?[,;\t]"?\d+){4}"?[,;\t]`):
-		return vegeta("vegeta-csv", mustMap("start=1:ns,latency=3:ns,error=6,method=10").optional(roleMethod).read), nil
-	case starts(`\d{13},\d+,.*,(true|false),`):
-		return jmeter("start=1:ms,latency=2:ms,ok=8,user=6,message=5"), nil
+		return vegeta("vegeta-csv", mustMap("start=1:ns,latency=3:ns,error=6,method=10,label=11").optional(roleMethod, roleLabel).read), nil
 	case header("metric_name", "timestamp", "metric_value"):
 		return k6("k6-csv", (*Log).readK6CSV), nil
 	case header("timestamp", "elapsed", "label", "success"):
-		return jmeter("start=timeStamp:ms,latency=elapsed:ms,ok=success,user=threadName,message=responseMessage"), nil
+		return jmeter(jmeterCSV, jmeterMapping().withDefaultUnit(time.Millisecond).read), nil
 	case header("response-time", "status-code", "offset"):
 		return withoutFailures("hey-csv", "start=offset:s,latency=response-time:s,status=status-code"), nil
 	case header("request-start", "request-duration", "status"):
 		return withoutFailures("oha-csv", "start=request-start:s,latency=request-duration:s,status=status"), nil
+	case regexp.MustCompile(`^\s*(\[\s*)?\{\s*"`).Match(head) && !has(head, `"f"`) && !has(head, `"process"`) && !has(head, `"kind"`, `"outcome"`), starts(`<`): // not a history in JSON
+		return nil, Unrecognized(head)
+	}
+	if m, ok := headerlessJMeter(head); ok {
+		return jmeter(jmeterCSV, m.withDefaultUnit(time.Millisecond).read), nil
 	}
 	return nil, nil
 }
 
 // Mapped returns the format of a CSV file whose columns the user describes, as in
-// "start=time,latency=took:ms,status=code".
-func Mapped(columns string) (*Format, error) {
+// "start=time,latency=took:ms,status=code". If head is the start of a JMeter log, the columns that tell its
+// requests from its other rows are added.
+func Mapped(columns string, head []byte) (*Format, error) {
 	m, err := parseMapping(columns)
 	if err != nil {
 		return nil, err
+	}
+	if known, _ := Detect(head); known != nil && known.Name == jmeterCSV { // the user's columns replace any advice
+		m.addJMeterColumns(head)
 	}
 	f := &Format{Name: "csv", read: m.read, notes: []string{"the log does not say whether the load was an open loop: " + closedLoopEffect}}
 	f.facts.StampsEnd = !m.has(roleStart)
@@ -106,12 +118,14 @@ func vegeta(name string, read func(*Log, *bufio.Reader) error) *Format {
 	}}
 }
 
-func jmeter(columns string) *Format {
-	return &Format{Name: "jmeter-csv", read: mustMap(columns).optional(roleUser, roleMessage).read, notes: []string{
-		closedLoop,
-		"timeStamp is assumed to be the start of a request, as in JMeter's default settings: otherwise pass --columns end=timeStamp,latency=elapsed:ms,ok=success",
-		"sub-results, such as redirects and embedded resources, count as requests",
-	}}
+const jmeterCSV = "jmeter-csv"
+
+func jmeter(name string, read func(*Log, *bufio.Reader) error) *Format {
+	assumed := "the timestamp is assumed to be the start of a request, as in JMeter's default settings"
+	if name == jmeterCSV {
+		assumed += ": otherwise pass --columns end=timeStamp,latency=elapsed:ms,ok=success"
+	}
+	return &Format{Name: name, read: read, notes: []string{closedLoop, assumed}}
 }
 
 func withoutFailures(name, columns string) *Format {

@@ -1,20 +1,20 @@
 // Package requestlog reads the logs of load testing tools, which have the time, the latency and the
 // result of each request, but no keys or values.
 //
-// It knows the formats of k6, vegeta, JMeter, hey and oha, and reads any other CSV file through a column
-// mapping. The requests are kept in a temporary file, so that reading needs little memory.
+// It knows the formats of k6, vegeta, JMeter, Gatling, hey and oha, and reads any other CSV file through a
+// column mapping. The requests are kept in a temporary file, so that reading needs little memory.
 package requestlog
 
 import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
 	"nines/internal/spill"
 	"nines/internal/table"
 	"nines/results"
@@ -24,47 +24,66 @@ const (
 	batchSize = 100_000
 	// maxRequests limits a log, because finding its outages takes 16 bytes of memory per request.
 	maxRequests = 50_000_000
-	// maxTime limits timestamps and latencies, so that their sums do not overflow. As a Unix time it is
-	// in the year 2116.
-	maxTime = 1 << 62
+	// maxTime and maxLatency limit timestamps and latencies, so that their sums do not overflow. As a Unix
+	// time, maxTime is in the year 2116.
+	maxTime    = 1 << 62
+	maxLatency = maxTime / 8
+	// maxUsers limits the names that are held in memory. Further users count as one.
+	maxUsers = 1_000_000
 )
+
+// A Selection chooses the requests of a log. The zero value selects all.
+type Selection struct {
+	Labels, ExcludeLabels []string      // names, in which * stands for any text
+	Run                   int           // one of the runs that were appended to the file, from 1
+	MaxPeriod             time.Duration // if not 0, runs that span more time cannot be analyzed together
+}
 
 // A Log is a request log that has been read. The caller must close it.
 type Log struct {
 	results.RequestLog
-	Notes []string // what the format does not record, and what was assumed
+	Labels []string      // the names of the labels by key, from 1, or nil if the log has none
+	Notes  []string      // what the format does not record, and what was assumed
+	Until  time.Duration // if not 0, requests without a row may have been waiting until then
 
 	book      *table.Book
 	file      *spill.File
-	rows      int
-	groups    int // rows that sum up other rows
+	rows      int // rows that were stored, including those that were removed
+	valid     int // rows that had no problem, including those that were not stored
 	successes int
 	fractions bool // some timestamp has a fraction of a second
 	users     map[string]uint32
+	labels    labels
+	timeline  timeline
+	selected  period
+	ends      []time.Duration // the candidates for Until, from all runs
+
+	omitted            [numReasons]int
+	removed, redirects bitset
 }
 
 // A request is one row of a log.
 type request struct {
 	stamp      time.Duration // the request's start or, with [results.RequestLog].StampsEnd, its end
-	connecting time.Duration // the wait for a connection, if the format separates it from the latency
+	connecting time.Duration // the wait for a connection and for earlier hops, if the format separates it from the latency
 	latency    time.Duration
 	outcome    bench.Outcome
 	kind       bench.Kind
 	user       uint32
-	group      bool // it sums up other rows, as a JMeter transaction does
+	label      *label
 }
 
-// Read reads a log, and records the problems of its rows in book.
-func (f *Format) Read(in *bufio.Reader, book *table.Book) (l *Log, err error) {
-	l = &Log{book: book, Notes: slices.Clone(f.notes), RequestLog: f.facts, users: map[string]uint32{}}
+// Read reads the log in a file. It skips invalid rows with a note, unless they are many.
+func (f *Format) Read(in *bufio.Reader, file string, s Selection) (l *Log, err error) {
+	l = &Log{
+		book: &table.Book{File: file, SkipsRows: true}, Notes: slices.Clone(f.notes), RequestLog: f.facts,
+		users: map[string]uint32{}, labels: newLabels(s), timeline: timeline{periods: map[periodKey]*period{}, omitsFailures: f.facts.OmitsFailures},
+	}
 	if l.file, err = spill.Create("", maxRequests/batchSize); err != nil {
 		return nil, err
 	}
-	if err = f.read(l, in); err == nil {
-		err = book.Err()
-	}
-	if err == nil && l.rows == 0 {
-		err = errors.New("the log has no requests")
+	if err = f.read(l, bufio.NewReaderSize(cutOffReader{l, in}, in.Size())); err == nil {
+		err = l.finish(s)
 	}
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
@@ -73,10 +92,48 @@ func (f *Format) Read(in *bufio.Reader, book *table.Book) (l *Log, err error) {
 		l.Precision = time.Second
 		l.note("the timestamps are whole seconds, so outages are known only to a second, and the charts spread the requests evenly over each second%s", f.finerTimes)
 	}
-	if l.groups > 0 && l.groups < l.rows {
-		l.note("ignored %s of transaction controllers, which repeat the requests in them", humanize.Count(l.groups, "row"))
-	}
 	return l, nil
+}
+
+// A cutOffReader reads as much as there is of a file whose writer was killed within a compressed block or a character.
+type cutOffReader struct {
+	log *Log
+	in  io.Reader
+}
+
+func (r cutOffReader) Read(b []byte) (int, error) {
+	n, err := r.in.Read(b)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		r.log.note("the file is cut off, so the end of the test is missing")
+		err = io.EOF
+	}
+	return n, err
+}
+
+// finish decides what depends on all rows.
+func (l *Log) finish(s Selection) error {
+	runs := l.withoutStrays(l.timeline.runs())
+	skipped, err := l.book.Tolerate(l.valid)
+	if err != nil {
+		return err
+	}
+	if l.Missing += l.book.Skipped(); skipped != "" {
+		l.note("%s", skipped)
+	}
+	if lines := l.timeline.headers; len(lines) == 1 {
+		l.note("skipped a repeated header on line %d", lines[0])
+	} else if lines != nil {
+		l.note("skipped %d repeated headers, the first on line %d", len(lines), lines[0])
+	}
+	if len(runs) == 0 {
+		return errors.New("the log has no requests")
+	}
+	if err := l.labels.check(); err != nil {
+		return err
+	}
+	l.Labels = l.labels.names()
+	l.noteOmitted()
+	return l.selectRun(runs, s)
 }
 
 // Close removes the temporary file.
@@ -88,54 +145,95 @@ func (l *Log) note(format string, args ...any) {
 	}
 }
 
-// add stores a request that was parsed from the given line of the log.
-func (l *Log) add(line int, r request) error {
+func (l *Log) noteTruncated(line int) {
+	l.note("ignored the last line (line %d), which is incomplete", line)
+}
+
+// user returns the ID of a user, or 0 if it has no name.
+func (l *Log) user(name []byte) uint32 {
+	id := l.users[string(name)]
+	if id == 0 && len(name) > 0 && len(l.users) < maxUsers {
+		id = uint32(len(l.users) + 1)
+		l.users[string(name)] = id
+	}
+	return id
+}
+
+// start returns when a request began.
+func (l *Log) start(r request) time.Duration {
+	if l.StampsEnd {
+		return r.stamp - r.connecting - r.latency
+	}
+	return r.stamp
+}
+
+// inRange reports whether the times of a request are possible, and records a problem if they are not.
+func (l *Log) inRange(line int, r request) bool {
 	switch {
-	case l.rows == maxRequests:
-		return fmt.Errorf("the log has more than %d million requests: split it by time", maxRequests/1_000_000)
-	case r.latency < 0 || r.connecting < 0 || max(r.latency, r.connecting) > maxTime/8:
+	case r.latency < 0 || r.connecting < 0 || max(r.latency, r.connecting) > maxLatency:
 		l.book.Add(line, 0, "", "the latency %v is out of range: a request cannot end before it starts", r.latency)
-		return nil
 	case r.stamp < 0 || r.stamp > maxTime:
 		l.book.Add(line, 0, "", "the timestamp is out of range: want a Unix time, or the time since the start of the test")
-		return nil
+	default:
+		return true
 	}
-	s := bench.Sample{Due: r.stamp, Sent: bench.Never, Done: bench.Never, Kind: r.kind, Outcome: r.outcome, Class: bench.Main, User: r.user}
-	if r.outcome != bench.Dropped {
-		if l.StampsEnd {
-			s.Due -= r.connecting + r.latency
-		}
-		s.Sent = s.Due + r.connecting
-		s.Done, s.Session, s.Tries = s.Sent+r.latency, uint64(l.rows+1), 1
+	return false
+}
+
+// add stores a request that was parsed from the given line of the log, unless it is invalid or not selected.
+func (l *Log) add(line int, r request) (row, error) {
+	added := row{label: r.label, index: l.rows}
+	if l.rows == maxRequests {
+		return added, fmt.Errorf("the log has more than %d million requests: split it by time", maxRequests/1_000_000)
 	}
-	if r.group {
-		s.Class = bench.Preload // marks the row as a group, for Each to recognize
-		l.groups++
+	if !l.inRange(line, r) {
+		return added, nil
+	}
+	start := l.start(r)
+	end := start + r.connecting + r.latency
+	l.fractions = l.fractions || r.stamp%time.Second != 0
+	p := period{first: start, last: end, from: l.rows, to: l.rows, line: line, rows: 1}
+	if r.label.selected {
+		p.to++
+	}
+	if err := l.timeline.add(p); err != nil {
+		return added, err
 	}
 	if r.outcome == bench.OK {
 		l.successes++
 	}
-	l.fractions = l.fractions || r.stamp%time.Second != 0
-	l.rows++
-	return l.file.Add((l.rows-1)/batchSize, &s)
+	if !r.label.selected {
+		l.omit(unselected)
+		return added, nil
+	}
+	s := bench.Sample{Due: start, Sent: bench.Never, Done: bench.Never, Key: r.label.key, Kind: r.kind, Outcome: r.outcome, Class: bench.Main, User: r.user}
+	if r.outcome != bench.Dropped {
+		s.Sent, s.Done, s.Session, s.Tries = start+r.connecting, end, uint64(l.rows+1), 1
+	}
+	l.rows, l.valid, r.label.rows, added.stored = l.rows+1, l.valid+1, r.label.rows+1, true
+	return added, l.file.Add(added.index/batchSize, &s)
 }
 
 // Each calls do with the requests in batches, in the order of the file. Their times are relative to base.
 func (l *Log) Each(base time.Duration, do func([]bench.Sample) error) error {
 	for part := 0; part*batchSize < l.rows; part++ {
-		batch, err := l.file.Read(part)
+		rows, err := l.file.Read(part)
 		if err != nil {
 			return err
 		}
-		if l.groups < l.rows {
-			batch = slices.DeleteFunc(batch, func(s bench.Sample) bool { return s.Class != bench.Main })
+		batch := rows[:0]
+		for i := range rows {
+			if l.isRequest(part*batchSize+i, &rows[i]) {
+				batch = append(batch, rows[i])
+			}
 		}
 		if l.Precision > 0 {
 			l.spread(batch)
 		}
 		for i := range batch {
-			batch[i].Class = bench.Main
-			shift(&batch[i], -base)
+			if shift(&batch[i], -base); l.Labels == nil {
+				batch[i].Key = 0
+			}
 		}
 		if err := do(batch); err != nil {
 			return err
@@ -170,6 +268,8 @@ func shift(s *bench.Sample, by time.Duration) {
 		s.Sent, s.Done = s.Sent+by, s.Done+by
 	}
 }
+
+const noMethods = "the log has no request methods: all requests are listed as reads"
 
 // kindOf treats the safe HTTP methods, and a missing one, as reads.
 func kindOf(method string) bench.Kind {

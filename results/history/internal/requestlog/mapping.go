@@ -22,11 +22,17 @@ const (
 	roleError
 	roleMethod
 	roleUser
-	roleMessage // JMeter's responseMessage, which marks the rows of transaction controllers
+	roleLabel
+	// The remaining roles are those of a JMeter log, which is any log with a roleMessage.
+	roleMessage // responseMessage, which marks the rows of transaction controllers
+	roleURL
+	roleFirstByte
+	roleConnect
+	roleIdle
 	numRoles
 )
 
-var roleNames = [numRoles]string{"start", "end", "latency", "ok", "status", "error", "method", "user", "message"}
+var roleNames = [numRoles]string{"start", "end", "latency", "ok", "status", "error", "method", "user", "label", "message", "url", "first_byte", "connect", "idle"}
 
 // A mapping gives the column of each role.
 type mapping [numRoles]column
@@ -36,6 +42,8 @@ type column struct {
 	unit     time.Duration // 0 if it must be inferred from the cells
 	success  string        // for roleOK, the value that means success; empty for true or the like
 	optional bool
+	// unitDoubtful means that unit is only a format's default, which the magnitude of a Unix time overrides.
+	unitDoubtful bool
 }
 
 const mappingExample = "start=time,latency=took:ms,status=code"
@@ -107,6 +115,13 @@ func (m mapping) optional(roles ...int) mapping {
 	for _, role := range roles {
 		m[role].optional = true
 	}
+	return m
+}
+
+// withDefaultUnit returns a copy of the mapping in which the start is in the given unit, unless it is a Unix
+// time in another one.
+func (m mapping) withDefaultUnit(unit time.Duration) mapping {
+	m[roleStart].unit, m[roleStart].unitDoubtful = unit, true
 	return m
 }
 
