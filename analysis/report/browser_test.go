@@ -344,6 +344,8 @@ func checkInteraction(t *testing.T, b *browser) {
 			t.Errorf("%s hands out %.300q, want %q", button, file, begins)
 		}
 	}
+	b.eval(`document.querySelector('#summary .scroll tbody th').textContent = '=1+1'; document.querySelector('#summary h3 button').click()`)
+	want(`window.file.includes("\n'=1+1,")`, "a name is not saved as a formula")
 
 	click("th button")
 	want(`document.querySelector('th[aria-sort]').getAttribute('aria-sort') === 'ascending'`, "a table can be sorted")

@@ -117,10 +117,11 @@ function ticks(from, to) {
   return out;
 }
 
-// download saves a table as a CSV file.
+// download saves a table as a CSV file. An apostrophe keeps a spreadsheet from evaluating a name as a formula.
 function download(name, rows) {
+  const inert = c => /^[' ]*[=+\-@\t\r]/.test(c) && isNaN(c) ? "'" + c : c;
   const cell = c => /[",\n]/.test(c) ? '"' + String(c).replace(/"/g, '""') + '"' : c;
-  const text = rows.map(r => r.map(cell).join(',')).join('\n') + '\n';
+  const text = rows.map(r => r.map(inert).map(cell).join(',')).join('\n') + '\n';
   const run = document.querySelector('h1').lastChild.textContent, mark = /[^\x00-\x7f]/.test(text) ? '\ufeff' : ''; // the byte order mark makes spreadsheets read UTF-8
   make('a', '', { href: 'data:text/csv;charset=utf-8,' + encodeURIComponent(mark + text), download: (run + ' ' + name).toLowerCase().replace(/[^a-z0-9]+/g, '-').replace(/^-|-$/g, '') + '.csv' }).click();
 }
