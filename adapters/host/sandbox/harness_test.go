@@ -189,7 +189,8 @@ func TestOutageMatchesProbes(t *testing.T) {
 		return
 	}
 	if !slices.ContainsFunc(sum.Gaps.List, func(o analysis.Outage) bool {
-		return duration(o.Start) <= last+step+probePeriod && duration(o.Start+o.Length) >= next-time.Millisecond &&
+		latestStart := last + step + probePeriod + duration(o.Lag) // an outage starts with a probe, which may be sent late
+		return duration(o.Start) <= latestStart && duration(o.Start+o.Length) >= next-time.Millisecond &&
 			duration(o.Lower) <= next-lastSent && duration(o.Upper) >= resumed-paused
 	}) {
 		t.Errorf("the outages are %+v, want one from %v to %v for the pause from %v to %v", sum.Gaps, last+step, next, paused, resumed)
