@@ -308,7 +308,12 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 			}
 		}
 	}
-	for name, target := range map[string]string{"docs": "docs", "k6.json.gz": "cmd/nines/testdata/requestlogs/k6-open-503.json.gz"} {
+	for name, target := range map[string]string{
+		"docs":        "docs",
+		"k6.json.gz":  "cmd/nines/testdata/requestlogs/k6-one-of-three.json.gz",
+		"results.jtl": "cmd/nines/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
+		"jepsen.edn":  "cmd/nines/testdata/histories/nemesis-stop-then-start.edn",
+	} {
 		if err := os.Symlink(filepath.Join(repository, target), name); err != nil {
 			t.Fatal(err)
 		}
