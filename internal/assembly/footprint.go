@@ -7,6 +7,7 @@ import (
 	"nines/adapters"
 	"nines/bench"
 	"nines/internal/footprint"
+	"nines/internal/messaging"
 )
 
 // ReadOnly reports whether the trial must not write to its cluster.
@@ -45,6 +46,9 @@ func (p readProbes) Next(op *bench.Op) bool {
 func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
 	s := x.Scenario
 	probes := s.Probes.Rate * float64(len(x.Nodes)) / 2
+	if HasMessages(s) { // every probe publishes
+		return footprint.Volume{Rate: 2*probes + x.Facts().Rate, Queue: messaging.MaxBacklogBytes}, x.shared()
+	}
 	v = footprint.Volume{
 		Cost: x.Adapter.Footprint, Rate: probes + x.Facts().Rate*(1-s.Workload.Reads), Keys: uint64(len(x.Nodes)), ValueSize: int(s.Workload.ValueSize),
 	}

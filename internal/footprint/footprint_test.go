@@ -102,11 +102,12 @@ func TestGuardWithoutReadings(t *testing.T) {
 
 func TestVolume(t *testing.T) {
 	for want, v := range map[string]Volume{
-		"50 writes per second, to 3 keys (about 300 B in total)":                                         {Cost{92, false}, 50, 0, 3, 8},
-		"50 writes per second, which create 180000 keys per hour (about 18 MB)":                          {Cost{92, false}, 50, 50, 3, 8},
-		"50 writes per second, whose revisions take about 18 MB per hour until the cluster is compacted": {Cost{92, true}, 50, 0, 3, 8},
+		"50 writes per second, to 3 keys (about 300 B in total)":                                         {Cost{92, false}, 50, 0, 3, 8, 0},
+		"50 writes per second, which create 180000 keys per hour (about 18 MB)":                          {Cost{92, false}, 50, 50, 3, 8, 0},
+		"50 writes per second, whose revisions take about 18 MB per hour until the cluster is compacted": {Cost{92, true}, 50, 0, 3, 8, 0},
+		"50 writes per second, to a queue of at most 2 MB":                                               {Rate: 50, Queue: 2e6},
 	} {
-		if v.String() != want || v.Negligible() != (v.NewKeys == 0 && !v.Revisions) {
+		if v.String() != want || v.Negligible() != (v.NewKeys == 0 && !v.Revisions && v.Queue == 0) {
 			t.Errorf("%q, negligible: %t; want %q", v, v.Negligible(), want)
 		}
 	}

@@ -20,6 +20,7 @@ type Volume struct {
 	NewKeys   float64 // writes per second that create a new key
 	Keys      uint64  // number of keys that the remaining writes overwrite
 	ValueSize int
+	Queue     int64 // if the writes are messages: the most bytes that their queue holds
 }
 
 // Growth returns the bytes per second by which the cluster's data grows.
@@ -36,13 +37,17 @@ func (v Volume) Negligible() bool {
 	return v.Growth() == 0 && v.bounded() < small
 }
 
-func (v Volume) bounded() float64 { return float64(v.Keys) * float64(v.Record+v.ValueSize) }
+func (v Volume) bounded() float64 {
+	return float64(v.Keys)*float64(v.Record+v.ValueSize) + float64(v.Queue)
+}
 
 // String describes the volume, such as "50 writes per second, to 3 keys (about 400 B in total)".
 func (v Volume) String() string {
 	text := fmt.Sprintf("%.4g writes per second", v.Rate)
 	hourly := Bytes(v.Growth() * time.Hour.Seconds())
 	switch {
+	case v.Queue > 0:
+		return fmt.Sprintf("%s, to a queue of at most %s", text, Bytes(v.Queue))
 	case v.Revisions:
 		return fmt.Sprintf("%s, whose revisions take about %s per hour until the cluster is compacted", text, hourly)
 	case v.NewKeys > 0:

@@ -80,11 +80,19 @@ func (c *spareConn) Probe(ctx context.Context) error {
 	c.server.mu.Lock()
 	name := c.server.bucket
 	c.server.mu.Unlock()
-	if name == "" || c.server.messages {
+	if name == "" {
 		_, err := c.conn.js.AccountInfo(ctx)
 		return err
 	}
-	b, err := c.conn.js.KeyValue(ctx, name) // only the bucket's leader responds to this lookup
+	// A lookup needs only the leader of the stream or bucket, as the sessions do. The account's
+	// information needs the metadata leader, which is elected separately.
+	if c.server.messages {
+		if _, err := c.conn.js.Stream(ctx, name); !errors.Is(err, jetstream.ErrStreamNotFound) {
+			return err
+		}
+		return nil
+	}
+	b, err := c.conn.js.KeyValue(ctx, name)
 	if errors.Is(err, jetstream.ErrBucketNotFound) {
 		return nil // a missing bucket is no failure: the next session creates it
 	}

@@ -128,6 +128,9 @@ func describeWrites(x *assembly.Spec) string {
 	if x.Adapter.LeavesKeys() {
 		keys += " They will remain, because the client of this system file cannot delete."
 	}
+	if volume.Queue > 0 {
+		keys = "Publishes to a queue of its own there, and consumes from it."
+	}
 	switch {
 	case !writes:
 		return "Writes nothing there."

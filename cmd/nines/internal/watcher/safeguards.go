@@ -52,9 +52,6 @@ func (v *session) describeWrites() string {
 		return ""
 	}
 	text := "write volume: " + v.on.volume().String()
-	if v.on.consumers != nil {
-		text = "write volume: one message per request, in a queue of bounded size"
-	}
 	if v.on.leavesKeys {
 		text += "; the keys will remain, because the client of this system file cannot delete"
 	}

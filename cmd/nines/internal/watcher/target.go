@@ -73,6 +73,7 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 		}
 		on.consumers, on.once, on.facts.Object = messaging.New(true), true, bench.Messages
 		world.Track = on.consumers.Track
+		on.stored = footprint.Volume{Rate: c.Load, Queue: messaging.MaxBacklogBytes}
 	default:
 		if on.load, err = workloads.New("ycsb-a", cfg); err != nil {
 			return nil, err
@@ -123,13 +124,13 @@ type keyNamer interface {
 // volume returns what the watch writes at its current rate.
 func (on *target) volume() footprint.Volume {
 	v := on.stored
-	if on.consumers != nil { // the queue is bounded
-		return v
-	}
 	if on.load != nil {
 		v.Rate += on.rate / 2
 	}
-	if on.once {
+	switch {
+	case v.Queue > 0:
+		v.Rate += on.rate / 2 // a probe of delivery publishes too
+	case on.once:
 		v.NewKeys = on.rate / 2
 	}
 	return v
