@@ -139,7 +139,7 @@ func (t *trial) accounted(s *Summary) Gate {
 }
 
 // relieveMachine is the remedy for every symptom of too little CPU time, so that a summary can merge them.
-const relieveMachine = "Stop other work on the machine, lower the rate, or use more CPU cores."
+const relieveMachine = "Stop other work on the machine, or lower the rate."
 
 // notLate is the text of the send lag checks in virtual time, where no request is ever late.
 const notLate = "Nothing is sent late in virtual time."
@@ -212,12 +212,12 @@ func (t *trial) baselineHealth() (Gate, scope) {
 	before := withoutAborts(t.dueIn(0, t.unaffectedUntil(until)))
 	c := countsOf(before, t.Facts.Deadline)
 	healthy, long := mostlyGood(c), until >= healthyTime
-	do := "The system was already slow or failing. Stop other work on the machine, lower the rate, lengthen the warm-up, or raise the deadline."
+	do := "Stop other work on the machine, lower the rate, lengthen the warm-up, or raise the deadline."
 	switch {
 	case !long:
 		do = "Schedule the first fault later."
 	case t.Facts.Host == results.Endpoints:
-		do = "The cluster was already slow or failing. Check its health and the network to it, lower the rate, or raise --deadline."
+		do = "Check the cluster's health and the network to it, lower the rate, or raise --deadline."
 	}
 	first := "fault"
 	if isWatch(&t.Facts) {
@@ -251,7 +251,7 @@ func (t *trial) sensitivity(s *Summary) (Gate, scope) {
 	bound := max(ms(t.Facts.Deadline), 3*s.Gaps.Resolution)
 	g := gate(gateThreshold, s.Gaps.Threshold <= bound,
 		fmt.Sprintf("Outages shorter than %s cannot be told from the pauses before the first fault. The threshold is %s.", humanize.Millis(s.Gaps.Threshold), humanize.Millis(bound)),
-		"The service stalled before the first fault. Stop other work on the machine, lower the rate, or lengthen the warm-up.")
+		"Stop other work on the machine, lower the rate, or lengthen the warm-up.")
 	return g, func(p *metricPeriod) []Impact {
 		if p.kind == beforeFaults {
 			return unbounded(groupP99, groupTail)

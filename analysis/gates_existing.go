@@ -28,7 +28,7 @@ var (
 	}
 	existingRemedies = map[string]string{
 		GateFinished:  "Look for the cause in the trial's directory, and repeat the trial.",
-		gateThreshold: "The cluster stalled before the first fault. Check its health and the network to it, or raise --deadline.",
+		gateThreshold: "Check the cluster's health and the network to it, or raise --deadline.",
 	}
 )
 

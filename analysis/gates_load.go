@@ -131,7 +131,7 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 	}
 	off := func(index float64) bool { return math.Abs(index-want) > slack }
 	const name = GateArrivals
-	saw := fmt.Sprintf("The burstiness of the load (index of dispersion in buckets of %s) was %.2f as scheduled and %.2f as sent. For %s arrivals it should be %.0f ± %.2f.",
+	saw := fmt.Sprintf("The burstiness of the load (variance over mean, in buckets of %s) was %.2f as scheduled and %.2f as sent. For %s arrivals it should be %.0f ± %.2f.",
 		b.width, due, sent, t.Facts.Arrivals, want, slack)
 	miscounted := false
 	if b.expected > 0 {
@@ -226,12 +226,12 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 	do := relieveMachine
 	switch {
 	case t.Facts.Shared != nil && steal <= stealShare:
-		do = "The other trials of this run count as other processes. Lower --jobs."
+		saw, do = saw+" The other trials of this run count as other processes.", "Lower --jobs."
 	case others > othersShare:
 	case steal > stealShare:
-		do = "The host of this virtual machine is busy. Repeat the trial, or use dedicated CPU cores."
-	default:
-		do = "The trial's own threads competed for the CPU. Lower the rate, or use more CPU cores."
+		saw, do = saw+" The host of this virtual machine is busy.", "Repeat the trial, or use dedicated CPU cores."
+	case stalled > stalledShare:
+		saw, do = saw+" The trial's own threads competed for the CPU.", "Lower the rate, or use more CPU cores."
 	}
 	g := gate(GateNoise, others <= othersShare && steal <= stealShare && stalled <= stalledShare, saw, do)
 	if punctual {
@@ -283,9 +283,9 @@ func independents(s *Summary) (Gate, scope) {
 // The workload's requests show the health. If none was due, as in a closed loop whose sessions all
 // wait, the probes do. If there are no probes either, the health is unknown.
 func (t *trial) checkHealthBefore(c *checklist) {
-	noun, do := "injection", "The episode also includes the effects of the previous fault. Leave more time between faults."
+	noun, do := "injection", "Leave more time between faults."
 	if isWatch(&t.Facts) {
-		noun, do = "annotation", "The results for this annotation include trouble that began before it. To separate them, annotate while the service is healthy."
+		noun, do = "annotation", "Annotate while the service is healthy."
 	}
 	for k := 1; k < len(t.faults); k++ {
 		f := t.faults[k]

@@ -45,10 +45,10 @@ var metricGroups = []struct {
 	metrics  []string
 	baseline []string // measured before the first fault
 }{
-	{groupP50, []string{"latency_p50_ms", "response_p50_ms", "service_p50_ms"}, []string{"baseline_latency_p50_ms"}},
+	{groupP50, []string{"latency_p50_ms", "response_p50_ms", "service_p50_ms", "end_to_end_p50_ms"}, []string{"baseline_latency_p50_ms"}},
 	{groupP90, []string{"latency_p90_ms"}, nil},
-	{groupP99, []string{"latency_p99_ms", "response_p99_ms", "service_p99_ms"}, []string{"baseline_latency_p99_ms"}},
-	{groupTail, []string{"latency_p999_ms", "latency_max_ms", "response_p999_ms", "response_max_ms"}, []string{"baseline_latency_max_ms"}},
+	{groupP99, []string{"latency_p99_ms", "response_p99_ms", "service_p99_ms", "end_to_end_p99_ms"}, []string{"baseline_latency_p99_ms"}},
+	{groupTail, []string{"latency_p999_ms", "latency_max_ms", "response_p999_ms", "response_max_ms", "end_to_end_max_ms"}, []string{"baseline_latency_max_ms"}},
 	{groupThroughput, []string{"ok", "throughput_ops_s", "goodput_ops_s"}, []string{"baseline_ops_s", "baseline_throughput_ops_s"}},
 	{groupErrors, []string{"error_rate", "rejected", "unknown", "dropped"}, []string{"baseline_error_rate"}},
 	{groupSLO, []string{
@@ -63,14 +63,17 @@ var metricGroups = []struct {
 		"read_gap_total_ms", "read_slo_outage_total_ms", "write_gap_total_ms", "write_slo_outage_total_ms",
 		"out_ms", "out_slo_ms", "out_reads_ms", "out_writes_ms", "out_application_ms", "out_hit_ms", "out_others_ms",
 		"partial_ms", "partial_inject_ms", "partial_heal_ms",
+		"connect_downtime_ms", "publish_downtime_ms", "delivery_downtime_ms",
 	}, nil},
 	{groupDuration, []string{
 		"gap_max_ms", "slo_outage_max_ms", "app_gap_max_ms", "on_inject_ms", "on_heal_ms",
 		"detect_ms", "noticed_ms", "first_write_ms", "all_serve_ms", "in_doubt_ms", "in_doubt_max_ms", "stale_p50_ms", "stale_max_ms",
+		"backlog_time_ms",
 	}, nil},
 	{groupOutageCount, []string{"gaps"}, nil},
 	{groupRecord, []string{
 		"requests", "lag_p50_ms", "lag_p99_ms", "lost_writes", "writes_lost", "writes_kept", "reads_missed", "missed_reads", "stale_reads",
+		"lost_messages", "duplicated_messages", "reordered_messages", "unexpected_messages",
 	}, []string{"baseline_requests"}},
 }
 

@@ -187,16 +187,16 @@ func (s *Steady) settled(f *results.Facts) Gate {
 	case f.Profile != nil:
 		return gate(name, true, "This was not checked, because the load is meant to change.", "")
 	case s.Refused:
-		return gate(name, false, fmt.Sprintf("Throughput or latency did not settle (MSER-5) in the %s of load without faults, including the warm-up.", humanize.Millis(s.To+ms(warmup))),
+		return gate(name, false, fmt.Sprintf("Throughput or latency did not settle in the %s of load without faults, including the warm-up.", humanize.Millis(s.To+ms(warmup))),
 			s.remedy(f))
 	case math.IsNaN(float64(s.Cut)):
 		// Too little data is no reason to warn about every short trial. A separate check covers the
 		// health before the first fault.
-		return gate(name, true, fmt.Sprintf("This was not checked: there are %d time buckets of %s before the first fault, and MSER-5 needs %d.", s.Bins, humanize.Millis(s.BinMS), steadyBins), "")
+		return gate(name, true, fmt.Sprintf("This was not checked: there are %d time buckets of %s before the first fault, and the check needs %d.", s.Bins, humanize.Millis(s.BinMS), steadyBins), "")
 	}
-	saw := fmt.Sprintf("Throughput and latency settled (MSER-5) %s into the warm-up of %v.", humanize.Millis(s.Cut+ms(warmup)), warmup)
+	saw := fmt.Sprintf("Throughput and latency settled %s into the warm-up of %v.", humanize.Millis(s.Cut+ms(warmup)), warmup)
 	if s.Cut > 0 {
-		saw = fmt.Sprintf("Throughput and latency settled (MSER-5) only %s after the warm-up of %v. The baseline begins there, but metrics of the whole trial include that time.", humanize.Millis(s.Cut), warmup)
+		saw = fmt.Sprintf("Throughput and latency settled only %s after the warm-up of %v. The baseline begins there, but metrics of the whole trial include that time.", humanize.Millis(s.Cut), warmup)
 	}
 	return warning(name, s.Cut <= 0, saw, "Lengthen the warm-up.")
 }

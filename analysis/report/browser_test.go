@@ -195,6 +195,11 @@ const findClippedJS = `(() => {
     if (names.length && names[0].left < e.getBoundingClientRect().left + 9 && !e.closest('.changes')) out.push('its colour is on another line: ' + name(e));
     if (names.length > 1 && !/[^a-z]/.test(e.textContent)) out.push('broken: ' + name(e));
   }
+  for (const e of document.querySelectorAll('.calm td.figure')) {
+    const text = document.createRange();
+    text.selectNodeContents(e);
+    if (text.getClientRects().length > 1) out.push('wrapped: ' + name(e));
+  }
   for (const axis of document.querySelectorAll('.ys')) {
     let end = 1e9;
     for (const e of axis.querySelectorAll('span')) {
@@ -244,7 +249,7 @@ func checkResponsiveLayout(t *testing.T, b *browser) {
 		} else {
 			keep(t, path, pageOf(t, name))
 		}
-		for i, width := range []int{390, 820, 1440} { // load at phone width, then widen the window
+		for i, width := range []int{390, 820, 1280} { // load at phone width, then widen the window
 			b.call("Emulation.setDeviceMetricsOverride", map[string]any{"width": width, "height": 900, "deviceScaleFactor": 1, "mobile": false}, nil)
 			if i == 0 {
 				b.open("file://" + path)

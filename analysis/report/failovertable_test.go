@@ -51,7 +51,7 @@ func TestSharedLatencyIsNotShown(t *testing.T) {
 		a.Trials, b.Trials = append(a.Trials, compare.NewTrial(alone[i], nil)), append(b.Trials, compare.NewTrial(shared[i], nil))
 	}
 	mustSay(t, summaryOf(t, alone, View{Width: 120}), "p50 latency")
-	got := summaryOf(t, shared, View{Width: 120})
+	got := summaryOf(t, shared, View{Width: 120, Verbose: true})
 	mustSay(t, got, "9 trials shared the machine, up to 2 at once", "kill(leader)")
 	mustNotSay(t, got, "p50", "p99")
 	mustNotSay(t, text(slices.Concat(tablesIn(shared, "speed"), tablesIn(shared, "trials"), tablesIn(shared, "systems"))...), "p50 latency", "p50 service")
@@ -84,7 +84,7 @@ func TestManyVerdictsFollowTheChart(t *testing.T) {
 		t.Fatal(err)
 	}
 	above, below, _ := strings.Cut(string(page), `<figure class="board`)
-	mustSay(t, above, "Systems:", "Consistency of sys3:", "VIOLATION")
+	mustSay(t, above, "Consistency of sys3:", "VIOLATION")
 	mustNotSay(t, above, "Consistency of sys2:")
-	mustSay(t, below, "Consistency of sys2:")
+	mustSay(t, below, "Systems:", "Consistency of sys2:")
 }

@@ -75,7 +75,7 @@ func TestFirstWriteAfterAFault(t *testing.T) {
 				mustNotSay(t, strings.ToLower(summary), "first write")
 				return
 			}
-			mustSay(t, summary, "First write after: time from the fault")
+			mustSay(t, summaryOf(t, all, View{Verbose: true}), "First write after: time from the fault")
 			mustSay(t, text(tablesIn(all, "overview")...), "write downtime | first write after")
 			mustSay(t, summary, " s "+c.shown)
 		})

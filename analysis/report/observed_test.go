@@ -104,7 +104,7 @@ func TestRecoveryNeedsABaselineInAWatch(t *testing.T) {
 	healthy := func(*bench.Sample) {}
 	early := analyzed(watched(10*time.Second, healthy, 500*msec))
 	wantStatus(t, early, "back95 < 5s", threshold.Inconclusive)
-	mustSay(t, summaryOf(t, early, View{}), "db 1000 0% 20.0 ms") // the latency of the whole watch
+	mustSay(t, summaryOf(t, early, View{}), "1000 0% 20.0 ms") // the latency of the whole watch
 	wantStatus(t, analyzed(watched(10*time.Second, healthy, 3*time.Second)), "back95 < 5s", threshold.Pass)
 }
 
@@ -114,9 +114,9 @@ func TestRemediesSuitAnExistingCluster(t *testing.T) {
 		t.Errorf("a run with only probes is invalid:\n%s", summaryOf(t, all, View{}))
 	}
 	got := summaryOf(t, analyzed(withLoad(in)), View{})
-	mustSay(t, got, `"steady state" failed`, "Lengthen the warm-up or measure when the cluster's other traffic is steady.")
+	mustSay(t, got, "Invalid: The p50 latency and p99 latency may be inaccurate (steady state)", "Lengthen the warm-up or measure when the cluster's other traffic is steady.")
 	got = summaryOf(t, analyzed(asRun(watched(22*time.Second, slowRecovery, 15*time.Second))), View{})
-	mustSay(t, got, `"healthy baseline" failed`, "Check its health and the network to it")
+	mustSay(t, got, "(healthy baseline)", "Check the cluster's health and the network to it")
 	mustNotSay(t, got, "warm-up", "Stop other work")
 }
 

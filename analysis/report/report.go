@@ -39,6 +39,8 @@ type View struct {
 	Rest   []Place
 	// Command repeats the run. The summary shows it beside a consistency violation.
 	Command []string
+	// Verbose adds the evidence for each warning, and the definitions of the columns.
+	Verbose bool
 }
 
 // A Place names a file or a command that provides more detail.
@@ -49,7 +51,7 @@ func (v View) print(w io.Writer, s section.Summary) error {
 	for _, p := range v.Rest {
 		links = append(links, render.Link(p))
 	}
-	return render.Terminal{Width: v.Width, Colour: v.Colour}.Summary(w, s, links)
+	return render.Terminal{Width: v.Width, Colour: v.Colour, Verbose: v.Verbose}.Summary(w, s, links)
 }
 
 // Beside holds the optional inputs of a report: yearly projections, and another run to compare with.
@@ -70,8 +72,8 @@ func (b Beside) report(m results.Manifest, summaries []analysis.Summary) *sectio
 	return r
 }
 
-// Ending prints the summary of a run: what was measured, which consistency checks each system
-// passed, its latency and error rate, its downtime under each fault, and any warnings.
+// Ending prints the summary of a run: any violation, each system's downtime under each fault, its
+// latency and error rate, the consistency checks that it passed, what was measured, and any warnings.
 func Ending(w io.Writer, summaries []analysis.Summary, v View) error {
 	return v.print(w, section.NewReport(results.Manifest{Command: v.Command}, summaries).Summary())
 }

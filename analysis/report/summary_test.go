@@ -71,8 +71,9 @@ func checkLayout(t *testing.T, name, got string, width int) {
 
 func TestSummaryLayout(t *testing.T) {
 	for name, run := range runs {
-		for terminal, width := range map[int]int{0: 80, 60: 60, 200: 80} {
+		for terminal, width := range map[int]int{0: 80, 60: 60, 200: 200} {
 			checkLayout(t, name, summaryOf(t, run(), View{Width: terminal}), width)
+			checkLayout(t, name, summaryOf(t, run(), View{Width: terminal, Verbose: true}), width)
 		}
 	}
 }
@@ -81,6 +82,17 @@ func TestSummaryGolden(t *testing.T) {
 	for _, name := range []string{"quickstart", "repeats", "illegal", "gatefailed", "censored", "campaign", "cells", "blocking", "costs", "checkpoint", "redundancy", "policies", "tolerance", "timeouts", "never"} {
 		golden(t, name+".end.txt", summaryOf(t, runs[name](), View{}))
 	}
+}
+
+// The summary of one system starts with its downtime, fits on a screen of 24 lines, and leaves the definitions to --verbose.
+func TestAnswerComesFirst(t *testing.T) {
+	all := plottest.Quickstart()[1:2]
+	got := summaryOf(t, all, View{})
+	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(first, "downtime") || strings.Count(got, "\n") > 24 {
+		t.Errorf("the summary does not start with the downtime, or is too long:\n%s", got)
+	}
+	mustNotSay(t, got, "time in which", "1 trial")
+	mustSay(t, summaryOf(t, all, View{Verbose: true}), "Write downtime: time in which")
 }
 
 func TestColourAddsNothing(t *testing.T) {
@@ -116,7 +128,7 @@ func recordedSummary(t *testing.T, name string) string {
 // In this recording, all nodes of etcd and of Redis crashed at once.
 func TestHeadlineClaimsOnlyWhatWasChecked(t *testing.T) {
 	got := recordedSummary(t, "servers-data-loss")
-	mustSay(t, got, "etcd 3.4.23, redis 7.0.15 (3 nodes)", "Consistency of etcd: passed the linearizability and durability checks in 1 of 1 trial.",
+	mustSay(t, got, "etcd 3.4.23, redis 7.0.15 (3 nodes)", "Consistency of etcd: passed the linearizability and durability checks.",
 		"Consistency of redis: linearizability and durability did not hold", "20 stale reads", "Data loss: redis lost 247 acknowledged writes: 177 of 238 probe writes")
 	mustNotSay(t, got, "*")
 }
@@ -126,7 +138,8 @@ func TestDifferentTimeoutsAreNoted(t *testing.T) {
 	_, all := reanalyze(t, unpack(t, "f96929b", "servers"))
 	mustNotSay(t, summaryOf(t, all, View{}), "timeout for detecting")
 	all[1].Facts.Election = 30 * time.Second
-	mustSay(t, summaryOf(t, all, View{}), "failed leader, which differs: 1 s for etcd and 30 s for redis.")
+	mustSay(t, summaryOf(t, all, View{}), "timeout for detecting a failure, which differs.")
+	mustSay(t, summaryOf(t, all, View{Verbose: true}), "It is 1 s for etcd and 30 s for redis.")
 }
 
 // In this recording, the leader was paused for 17 s, and clients kept sending it a third of their requests.
@@ -139,7 +152,7 @@ func TestPartialOutageIsVisible(t *testing.T) {
 // In this recording, a server answered 503 at once for 1.5 s of 7 s.
 func TestFailuresAreNotLatency(t *testing.T) {
 	got := recordedSummary(t, "watch")
-	if !regexp.MustCompile(`18431/ 350†? 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`18431/ 1†? 1\.[45]\d s`).MatchString(flat(got)) {
+	if !regexp.MustCompile(`latency 350†? 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`downtime 1†? 1\.[45]\d s`).MatchString(flat(got)) {
 		t.Errorf("want an error rate of 21%%, latencies in milliseconds and one outage of 1.5 s:\n%s", got)
 	}
 	mustNotSay(t, got, "> 2 s", "--repeat")
@@ -147,7 +160,7 @@ func TestFailuresAreNotLatency(t *testing.T) {
 
 func TestNoWinnerByChance(t *testing.T) {
 	got := summaryOf(t, runs["quickstart"](), View{})
-	mustSay(t, got, "With only 1 injection per fault, differences between systems may be chance.")
+	mustSay(t, got, "Differences may be chance. Use --repeat 10")
 	mustNotSay(t, got, "*")
 	mustSay(t, pageOf(t, "quickstart"), "No system is significantly better")
 	mustNotSay(t, pageOf(t, "quickstart"), `figure best`)
@@ -155,8 +168,8 @@ func TestNoWinnerByChance(t *testing.T) {
 }
 
 func TestDifferentFaultsAreNotRepeats(t *testing.T) {
-	got := summaryOf(t, plottest.Cells([]string{"a", "b"}, 1, 1), View{})
-	mustSay(t, got, "With only 1 injection per fault")
+	got := summaryOf(t, plottest.Cells([]string{"a", "b"}, 1, 1), View{Verbose: true})
+	mustSay(t, got, "only 1 injection per fault")
 }
 
 // A system counts as down if only its writes fail, or only its reads.
@@ -180,7 +193,7 @@ func TestWarningsAreWholeSentences(t *testing.T) {
 	}
 	got := summaryOf(t, all, View{})
 	for _, name := range []string{"first", "fourth"} {
-		mustSay(t, got, `Warning: The validity check "`+name+`" warned in 3 trials of single, etcdraft and hashiraft. Example: The `+name+` observation. Apply the `+name+` remedy.`)
+		mustSay(t, got, `Warning: A validity check warned in 3 trials of single, etcdraft and hashiraft (`+name+`). The `+name+` observation. Apply the `+name+` remedy.`)
 	}
 }
 
@@ -276,5 +289,5 @@ func TestWatchSaysWhatIsNotCounted(t *testing.T) {
 	s := &all[0]
 	s.Facts.MinOutage, s.Gaps.Shorter, s.Gaps.ShorterTotal = 100*time.Millisecond, 7, 489
 	s.Facts.Away = []results.Away{{From: time.Second, To: 3 * time.Second}, {From: 2 * time.Second, To: 4500 * time.Millisecond}}
-	mustSay(t, summaryOf(t, all, View{}), "total downtime", "leave out 7 gaps shorter than 100 ms (489 ms in total)", "leave out 3.5 s in which nines was suspended")
+	mustSay(t, summaryOf(t, all, View{}), "total downtime", "leaves out 7 pauses shorter than 100 ms (489 ms in total)", "leave out 3.5 s in which nines was suspended")
 }

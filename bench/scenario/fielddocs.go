@@ -54,7 +54,7 @@ var fieldDocs = map[string]fieldDoc{
 
 	"duration":        {text: "Length of the measured period. With `episodes` it is an upper limit.", fallback: "`20s`, or long enough for all episodes"},
 	"warmup":          {text: "Time under load before the measured period."},
-	"repeat":          {text: "Number of trials per system. Use 10 or more to compare systems."},
+	"repeat":          {text: "Number of trials per system. A confidence interval needs 6. Use 10 or more to compare systems."},
 	"restart_invalid": {text: "Rerun a trial once if it is invalid before its first fault.", fallback: "`off`"},
 	"seed":            {text: "Seed for arrivals, operations and faults. All systems get the same sequence. Repeat k uses seed + k - 1."},
 

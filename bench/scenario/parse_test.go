@@ -72,17 +72,16 @@ func TestQuickstart(t *testing.T) {
 	want := defaults()
 	want.Name, want.Description = "quickstart", s.Description
 	want.Systems = []System{
-		{Name: "single", Label: "single"}, {Name: "etcdraft", Label: "etcdraft"}, {Name: "hashiraft", Label: "hashiraft"},
-		{Name: "paxos", Label: "paxos"},
+		{Name: "etcdraft", Label: "etcdraft"}, {Name: "hashiraft", Label: "hashiraft"}, {Name: "paxos", Label: "paxos"},
 	}
-	want.Duration, want.RestartInvalid = 11*time.Second, true
+	want.Duration, want.RestartInvalid = 15*time.Second, true
 	want.Load.MaxInFlight, want.Load.Policy = 20_000, "round-robin + avoid + retry"
 	want.Workload.Reads = 0.5
 	kill, _ := chaos.Parse("kill(leader)")
 	split, _ := chaos.Parse("partition(leader | rest)")
 	want.Faults = []chaos.Step{
 		{At: 4 * time.Second, For: 3 * time.Second, Fault: kill},
-		{At: 7500 * time.Millisecond, For: 3 * time.Second, Fault: split},
+		{At: 10 * time.Second, For: 3 * time.Second, Fault: split},
 	}
 	if !reflect.DeepEqual(s, want) {
 		t.Errorf("got  %+v\nwant %+v", s, want)

@@ -27,13 +27,15 @@ type analyzeCmd struct {
 	Lease    time.Duration `placeholder:"TIME" group:"History:" help:"For a history of locks: the lease, counted from the acquire request."`
 	Name     string        `placeholder:"NAME" group:"Output:" help:"Name of the system in the output. Default: the file name."`
 	Out      string        `placeholder:"DIR" group:"Output:" help:"Also write the full report to this directory, which must be new or empty."`
+	JSON     bool          `group:"Output:" help:"Print the JSON object on a terminal too."`
+	Verbose  bool          `group:"Output:" help:"Add the evidence for each warning and the definitions of the columns to the summary."`
 	ciFlags
 }
 
 // Help returns the details for nines analyze --help.
 func (*analyzeCmd) Help() string {
-	return "Prints the metrics and the consistency verdict as one JSON object on standard output, with the columns of summary.csv and " +
-		"the other metrics as keys. A summary goes to standard error. See docs/histories.md for the formats." +
+	return "On a terminal, prints a summary. Otherwise, or with --json, prints the metrics and the consistency verdict as one JSON object, " +
+		"with the columns of summary.csv and the other metrics as keys. See docs/histories.md for the formats." +
 		examples(
 			"nines analyze k6.json.gz --threshold 'write_downtime < 5s' --out report",
 			"nines analyze results.jtl --label 'Order*' --threshold 'gap_max < 3s'",
@@ -56,7 +58,7 @@ func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
 		r := histories.AnalyzeRequest{
 			History: c.History, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
 			Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Name: c.Name, Out: c.Out, Checks: checks,
-			Nemesis: c.Nemesis, Labels: c.Label, ExcludeLabels: c.Exclude, LogRun: c.LogRun,
+			Nemesis: c.Nemesis, Labels: c.Label, ExcludeLabels: c.Exclude, LogRun: c.LogRun, JSON: c.JSON, Verbose: c.Verbose,
 		}
 		return r.Run(ctx, t)
 	})

@@ -12,10 +12,10 @@ func TestFaultsFitTheDuration(t *testing.T) {
 		args   []string
 		at, to time.Duration // the expected start and end of the last fault
 	}{
-		{[]string{"--duration", "5500ms"}, 3750 * time.Millisecond, 5250 * time.Millisecond},
-		{[]string{"--duration", "10500ms"}, 7500 * time.Millisecond, 10500 * time.Millisecond},
-		{[]string{"--duration", "60s"}, 7500 * time.Millisecond, 10500 * time.Millisecond},
-		{[]string{"--duration", "5500ms", "--set", "faults[1].at=4s"}, 4 * time.Second, 5500 * time.Millisecond},
+		{[]string{"--duration", "7500ms"}, 5 * time.Second, 6500 * time.Millisecond},
+		{[]string{"--duration", "13s"}, 10 * time.Second, 13 * time.Second},
+		{[]string{"--duration", "60s"}, 10 * time.Second, 13 * time.Second},
+		{[]string{"--duration", "7500ms", "--set", "faults[1].at=4s"}, 4 * time.Second, 5500 * time.Millisecond},
 	} {
 		faults := effective(t, flags(t, c.args...)).Faults
 		if last := faults[len(faults)-1]; last.At != c.at || last.At+last.For != c.to {

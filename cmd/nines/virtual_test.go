@@ -55,7 +55,7 @@ func TestSameSeedSameFiles(t *testing.T) {
 		if code != exit.OK {
 			t.Fatalf("exit code %d:\n%s", code, errs)
 		}
-		noted := strings.Contains(strings.Join(strings.Fields(out), " "), "The same seed may give different results for hashiraft,")
+		noted := strings.Contains(strings.Join(strings.Fields(out), " "), "The same seed may give different results for hashiraft.")
 		if noted != strings.Contains(systems, "hashiraft") {
 			t.Errorf("output for %s:\n%s", systems, out)
 		}

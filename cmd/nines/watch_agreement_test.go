@@ -51,7 +51,7 @@ func watchGivesOneAnswer(t *testing.T) *watchRecord {
 	r.wantOnlyRealOutages(t, rows)
 
 	shorter := 0
-	if m := regexp.MustCompile(`(\d+) gaps? shorter than 300 ?ms`).FindStringSubmatch(out); m != nil {
+	if m := regexp.MustCompile(`(\d+) pauses? shorter than 300 ?ms`).FindStringSubmatch(out); m != nil {
 		shorter, _ = strconv.Atoi(m[1])
 	}
 	if shorter != r.Gaps.Shorter {

@@ -81,8 +81,12 @@ func (s *Space) Covered(state *State) (paragraphs []string) {
 				counts = append(counts, humanize.Count(n, e.noun))
 			}
 		}
-		paragraphs = append(paragraphs, fmt.Sprintf("Covered: %s, on clusters of %s nodes with %s. Progress was checked in %s.",
-			humanize.All(counts), humanize.All(slices.Sorted(maps.Keys(c.Nodes))), humanize.Count(len(c.Workloads), "workload"), humanize.Count(c.Liveness, "trial")))
+		sizes := humanize.All(slices.Sorted(maps.Keys(c.Nodes))) + " nodes"
+		if sizes == "1 nodes" {
+			sizes = "1 node"
+		}
+		paragraphs = append(paragraphs, fmt.Sprintf("Covered: %s, on clusters of %s with %s. Progress was checked in %s.",
+			humanize.All(counts), sizes, humanize.Count(len(c.Workloads), "workload"), humanize.Count(c.Liveness, "trial")))
 	}
 	if missed := slices.DeleteFunc(slices.Clone(s.Kinds), func(k string) bool { return c.Faults[k] > 0 }); len(missed) > 0 && c.Trials > 0 {
 		paragraphs = append(paragraphs, "Not reached: "+humanize.All(missed)+".")

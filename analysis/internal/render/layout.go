@@ -21,16 +21,45 @@ type layoutColumn struct {
 	width      int
 }
 
-// minimum is the width below which the column cannot shrink: numbers are never wrapped.
+// minimum is the width below which the column shrinks only as a last resort. Numbers are never wrapped.
 func (c *layoutColumn) minimum() int {
-	n := c.main + c.tail
-	if c.kind != section.Number {
-		n = min(n, minTextWidth)
+	if c.kind == section.Number {
+		return c.unbreakable()
 	}
-	for _, word := range words(c.heading) {
-		n = max(n, min(length(word), minTextWidth))
+	return max(c.unbreakable(), min(c.main+c.tail, minTextWidth))
+}
+
+// unbreakable is the width of the column's longest word or number.
+func (c *layoutColumn) unbreakable() (n int) {
+	all := words(c.heading)
+	if c.kind == section.Number {
+		n = c.main + c.tail
+	} else {
+		for _, cell := range c.cells {
+			all = append(all, words(cell.String())...)
+		}
+	}
+	for _, word := range all {
+		for part := range strings.SplitAfterSeq(word, ",") {
+			n = max(n, length(part))
+		}
 	}
 	return n
+}
+
+// wrapCell wraps between words. A name that is too long, such as raft,nodes=3,load#1, also wraps after its commas.
+func wrapCell(s string, width int) (lines []string) {
+	for _, line := range wrap(s, width, "") {
+		lines = append(lines, "")
+		for part := range strings.SplitAfterSeq(line, ",") {
+			if last := &lines[len(lines)-1]; *last == "" || length(*last+part) <= width {
+				*last += part
+			} else if part != "" {
+				lines = append(lines, part)
+			}
+		}
+	}
+	return lines
 }
 
 // table lays out a table without border lines. If it is too wide, headings wrap first, and then text.
@@ -100,12 +129,7 @@ func shrink(block []layoutColumn, room int) {
 	for _, floor := range []func(*layoutColumn) int{
 		func(c *layoutColumn) int { return max(c.minimum(), c.main+c.tail) },
 		(*layoutColumn).minimum,
-		func(c *layoutColumn) int { // last resort, for a very narrow terminal
-			if c.kind == section.Number {
-				return c.main + c.tail
-			}
-			return 4
-		},
+		(*layoutColumn).unbreakable, // for a very narrow terminal
 	} {
 		for ; excess > 0; excess-- {
 			widest := &block[0]
@@ -123,7 +147,7 @@ func shrink(block []layoutColumn, room int) {
 	for i := range block { // a column with a wrapped heading may need less width than it was given
 		c := &block[i]
 		needed := min(c.width, c.main+c.tail)
-		for _, line := range wrap(c.heading, c.width, "") {
+		for _, line := range wrapCell(c.heading, c.width) {
 			needed = max(needed, length(line))
 		}
 		c.width = needed
@@ -143,7 +167,7 @@ func (c *layoutColumn) padded(s string, visible int) string {
 func headings(block []layoutColumn, indent string) []string {
 	parts, height := make([][]string, len(block)), 0
 	for i := range block {
-		parts[i] = wrap(block[i].heading, block[i].width, "")
+		parts[i] = wrapCell(block[i].heading, block[i].width)
 		height = max(height, len(parts[i]))
 	}
 	for i := range block {
@@ -164,7 +188,7 @@ func (t Terminal) row(block []layoutColumn, r int, indent string) []string {
 			parts[i] = []string{c.padded(t.paint(cell.Severity, cell.String())+space, length(cell.Main)+c.tail)}
 			continue
 		}
-		for _, s := range wrap(cell.String(), c.width, "") {
+		for _, s := range wrapCell(cell.String(), c.width) {
 			parts[i] = append(parts[i], c.padded(t.paint(cell.Severity, s), length(s)))
 		}
 	}

@@ -41,11 +41,11 @@ func (m *Markdown) Messages(all ...section.Message) {
 	for _, x := range all {
 		switch {
 		case x.Label != "":
-			fmt.Fprintf(&m.out, "**%s:** %s\n\n", escape(x.Label), escape(x.Text))
+			fmt.Fprintf(&m.out, "**%s:** %s\n\n", escape(x.Label), escape(x.Full()))
 		case x.Severity != view.Info:
-			fmt.Fprintf(&m.out, "**%s**\n\n", escape(x.Text))
+			fmt.Fprintf(&m.out, "**%s**\n\n", escape(x.Full()))
 		default:
-			fmt.Fprintf(&m.out, "%s\n\n", escape(x.Text))
+			fmt.Fprintf(&m.out, "%s\n\n", escape(x.Full()))
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (m *Markdown) table(level int, t *section.Table) {
 // RunMarkdown renders tables.md.
 func RunMarkdown(r *section.Report) ([]byte, error) {
 	m, s := NewMarkdown(r.Title()), r.Summary()
-	m.Messages(slices.Concat(s.Headline, s.Warnings, r.YearMessages())...)
+	m.Messages(slices.Concat(s.Headline, s.Context, s.Warnings, r.YearMessages())...)
 	m.Parts(r.Parts(section.Markdown)...)
 	if len(r.Manifest.Command) > 0 {
 		m.heading(2, "To repeat this run")

@@ -21,14 +21,13 @@ type page struct {
 	Title, Subtitle string
 	Live            bool
 
-	Headline, Warnings, Years []section.Message
-	Differences               []htmlTable // differences between two compared runs
-	Board                     board
-	BelowBoard                []section.Message
-	Changes                   []changePanel
-	Method                    []string // explains how a comparison was computed
-	Lead                      []htmlTable
-	LeadFigures               []figure
+	Headline, Context, Warnings, Years []section.Message
+	Differences                        []htmlTable // differences between two compared runs
+	Board                              board
+	Changes                            []changePanel
+	Method                             []string // explains how a comparison was computed
+	Lead                               []htmlTable
+	LeadFigures                        []figure
 
 	Controls       bool // the run is a negative control, so its violations come from planted bugs
 	Violations     []violation
@@ -68,6 +67,7 @@ func newPage(title string, summaries []analysis.Summary) *page {
 func leadPage(r *section.Report, parts []section.Part) *page {
 	p, s := newPage(r.Title(), r.Summaries), r.Summary()
 	p.Subtitle, p.Headline, p.Warnings, p.Controls = subtitle(r), s.Headline, s.Warnings, r.Run.Purpose == view.NegativeControl
+	p.Context = s.Context
 	for _, part := range parts {
 		switch part.Place {
 		case section.Lead:
@@ -87,28 +87,35 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	if r.Run.Purpose == view.Measurement && r.Search == nil && len(plot.TimeoutCurves(r.Summaries)) == 0 {
 		p.Board = boardOf(r.Run, r.Summaries)
 	}
-	const mostAboveBoard = 10
-	if len(p.Board.Panels) > 0 && len(p.Headline)+len(p.Warnings) > mostAboveBoard {
-		p.Headline = p.moveBelowBoard(p.Headline, view.Good, view.Warning) // each system's verdict, unless it is a failure
-		p.Warnings = p.moveBelowBoard(p.Warnings, view.Info)
-	}
 	return p
 }
 
-// moveBelowBoard moves the messages with the given severities below the bar chart, and returns the others.
-func (p *page) moveBelowBoard(all []section.Message, severities ...view.Severity) (kept []section.Message) {
-	for _, m := range all {
-		if slices.Contains(severities, m.Severity) {
-			p.BelowBoard = append(p.BelowBoard, m)
-		} else {
-			kept = append(kept, m)
+// Caveats is the one line into which the warnings are folded.
+func (p *page) Caveats() section.Message {
+	var line section.Message
+	count := map[view.Severity]int{}
+	for _, m := range p.Warnings {
+		line.Severity = max(line.Severity, m.Severity)
+		count[m.Severity]++
+	}
+	var parts []string
+	for _, kind := range []struct {
+		severity view.Severity
+		noun     string
+	}{{view.Failure, "failure"}, {view.Warning, "warning"}, {view.Info, "note"}} {
+		if n := count[kind.severity]; n > 0 {
+			parts = append(parts, humanize.Count(n, kind.noun))
 		}
 	}
-	return kept
+	line.Text = humanize.All(parts) + " about these results"
+	return line
 }
 
 func subtitle(r *section.Report) string {
-	parts := []string{humanize.Count(len(r.All.Trials), "trial")}
+	var parts []string
+	if n := len(r.All.Trials); n != 1 {
+		parts = append(parts, humanize.Count(n, "trial"))
+	}
 	m := &r.Manifest
 	if !m.Started.IsZero() {
 		parts = append(parts, m.Started.UTC().Format("2 January 2006 15:04 UTC"))

@@ -356,6 +356,20 @@ function ready(table) {
   } else box.after(save);
 }
 
+// thinLabels hides the labels of a bar chart's axis that would touch the previous one.
+const thinLabels = new ResizeObserver(entries => {
+  for (const { target } of entries) {
+    let end = -Infinity;
+    for (const label of target.children) {
+      label.hidden = false;
+      const { left, right } = label.getBoundingClientRect();
+      label.hidden = left < end + 4;
+      if (!label.hidden) end = right;
+    }
+  }
+});
+all('.axis').forEach(axis => thinLabels.observe(axis));
+
 document.addEventListener('toggle', ({ target: d }) => {
   if (d.open) wake();
   if (d.open && d.matches('.outage')) showOutage(d);

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// SummaryWidth is the maximum width of a summary. It is fixed so that a summary looks the same on a
-	// terminal and in a CI log.
+	// SummaryWidth is the maximum width of a summary, apart from its warnings. It is fixed so that a
+	// summary looks the same on a terminal and in a CI log.
 	SummaryWidth = 80
 	minWidth     = 40
 )
@@ -22,32 +22,37 @@ const (
 type Terminal struct {
 	Width  int  // in characters; 0 if it is not known
 	Colour bool // colour only reinforces the text, and never carries information of its own
+	// Verbose adds evidence and definitions to a summary.
+	Verbose bool
 }
 
 // A Link names a file or a command that provides more detail.
 type Link struct{ Name, Path string }
 
-// Summary writes a summary, at most [SummaryWidth] wide. Links are not wrapped, so that they can
-// be copied.
+// Summary writes a summary, at most [SummaryWidth] wide. Warnings use the whole terminal, so that each
+// can fit on one line. Links are not wrapped, so that they can be copied.
 func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
-	if t.Width <= 0 || t.Width > SummaryWidth {
+	if !t.Verbose {
+		s = s.Brief()
+	}
+	if t.Width <= 0 {
 		t.Width = SummaryWidth
 	}
+	warnings := t.messages(s.Warnings)
+	t.Width = min(t.Width, SummaryWidth)
 	blocks := [][]string{t.messages(s.Headline)}
-	var cells []section.Cell
+	var explained []string
 	for i := range s.Tables {
-		table := &s.Tables[i]
-		notes := table.Notes
-		if cells = append(cells, slices.Concat(table.Rows...)...); i == len(s.Tables)-1 {
-			notes = slices.Concat(notes, legend(cells))
-		}
-		blocks = append(blocks, t.table(table, Format(table), notes))
+		table, grid := &s.Tables[i], Format(&s.Tables[i])
+		notes := slices.DeleteFunc(slices.Clone(grid.Legend), func(n string) bool { return slices.Contains(explained, n) })
+		explained = append(explained, notes...)
+		blocks = append(blocks, t.table(table, grid, slices.Concat(table.Notes, notes)))
 	}
 	var last []string
 	for _, l := range links {
 		last = append(last, l.Name+": "+l.Path)
 	}
-	return writeBlocks(w, append(blocks, t.messages(s.Warnings), last), "")
+	return writeBlocks(w, append(blocks, t.messages(s.Context), warnings, last), "")
 }
 
 // Tables writes full tables and then paragraphs, at the terminal's width.
@@ -117,20 +122,16 @@ func words(s string) (all []string) {
 	return all
 }
 
-// wrap breaks text into lines of at most width characters. It breaks a longer word, and drops nothing.
+// wrap breaks text between words into lines of at most width characters. A longer word, such as a URL,
+// gets a line of its own.
 func wrap(s string, width int, indent string) (lines []string) {
 	line, empty := "", true
-	flush := func() { lines, line, empty = append(lines, line), indent, true }
 	for _, word := range words(s) {
-		if !empty && length(line)+1+length(word) > width {
-			flush()
-		}
-		for room := max(1, width-length(line)); empty && length(word) > room; room = max(1, width-length(line)) {
-			runes := []rune(word)
-			line, word = line+string(runes[:room]), string(runes[room:])
-			flush()
-		}
-		if !empty {
+		switch {
+		case empty:
+		case length(line)+1+length(word) > width:
+			lines, line = append(lines, line), indent
+		default:
 			line += " "
 		}
 		line, empty = line+word, false

@@ -116,7 +116,7 @@ func (f *formatter) cell(c section.Cell) Text {
 	if t.Main = f.estimate(v, c.Signed); !v.Present() {
 		return t
 	}
-	if c.OfBase {
+	if c.OfBase && v.Base > 0 {
 		t.Main += " of " + number(metric.Count, v.Base, 1)
 	}
 	if c.Detail != nil && c.Detail.Present() {
@@ -278,9 +278,9 @@ func oneLine(s string) string {
 // message formats a message and its label as one line of plain text.
 func message(m section.Message) string {
 	if m.Label == "" {
-		return oneLine(m.Text)
+		return oneLine(m.Full())
 	}
-	return oneLine(m.Label + ": " + m.Text)
+	return oneLine(m.Label + ": " + m.Full())
 }
 
 // accuracy says how exact the outage times in the cells are, or returns "" if there are none.

@@ -2,6 +2,8 @@ package render
 
 import (
 	"math"
+	"slices"
+	"strings"
 	"testing"
 
 	"nines/analysis/internal/metric"
@@ -48,9 +50,12 @@ func FuzzWrap(f *testing.F) {
 			return
 		}
 		for _, line := range wrap(oneLine(text), width, "  ") {
-			if length(line) > width {
+			if length(line) > width && len(words(line)) > 1 {
 				t.Errorf("%q is wider than %d", line, width)
 			}
+		}
+		if got := strings.Fields(strings.Join(wrap(oneLine(text), width, "  "), " ")); !slices.Equal(got, strings.Fields(oneLine(text))) {
+			t.Errorf("wrapping changed the words of %q to %q", text, got)
 		}
 	})
 }

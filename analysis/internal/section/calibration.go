@@ -91,10 +91,10 @@ func CalibrationSummary(r *calibration.Report) Summary {
 	}
 	outside.keepFirst(summarySystems)
 	failed, all := r.Failed()
-	s := Summary{Headline: []Message{{view.Good, "Calibrated", fmt.Sprintf("all %d values are within their bounds.", all)}}, Tables: nonEmpty(parts, outside)}
+	s := Summary{Headline: []Message{{Severity: view.Good, Label: "Calibrated", Text: fmt.Sprintf("all %d values are within their bounds.", all)}}, Tables: nonEmpty(parts, outside)}
 	if len(failed) > 0 {
-		s.Headline = []Message{{view.Failure, "Not calibrated", fmt.Sprintf("%d of %d values are outside their bounds.", len(failed), all)}}
-		s.Warnings = []Message{{view.Warning, "Warning", "In virtual time this is a bug in nines. In real time the machine may have been too busy; try again when it is idle."}}
+		s.Headline = []Message{{Severity: view.Failure, Label: "Not calibrated", Text: fmt.Sprintf("%d of %d values are outside their bounds.", len(failed), all)}}
+		s.Warnings = []Message{{Severity: view.Warning, Label: "Warning", Text: "In virtual time this is a bug in nines. In real time the machine may have been too busy; try again when it is idle."}}
 	}
 	return s
 }

@@ -183,14 +183,14 @@ func controlsSummary(r *Report) (s Summary) {
 	}
 	fail := func(label, format string, trials []string) {
 		if len(trials) > 0 {
-			s.Headline = append(s.Headline, Message{view.Failure, label, fmt.Sprintf(format, humanize.All(trials))})
+			s.Headline = append(s.Headline, Message{Severity: view.Failure, Label: label, Text: fmt.Sprintf(format, humanize.All(trials))})
 		}
 	}
 	fail("Missed", "the checkers did not find the planted bug in %s.", missed)
 	fail("False alarm", "the checkers did not pass %s, which had no planted bug.", accused)
 	fail("Ended early", "%s did not finish.", ended)
 	if s.Tables = nonEmpty(t); len(s.Headline) == 0 {
-		s.Headline = []Message{{view.Good, "The checkers are calibrated", fmt.Sprintf("they found a violation in all %d systems with a planted bug, and passed all %d correct systems under the same schedule.", planted, len(r.Run.Trials)-planted)}}
+		s.Headline = []Message{{Severity: view.Good, Label: "The checkers are calibrated", Text: fmt.Sprintf("they found a violation in all %d systems with a planted bug, and passed all %d correct systems under the same schedule.", planted, len(r.Run.Trials)-planted)}}
 	}
 	return s
 }

@@ -138,7 +138,7 @@ func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summar
 	t.note(unclearNote)
 	s.Headline, s.Tables = append(s.Headline, result), nonEmpty(t)
 	warn := func(format string, args ...any) {
-		s.Warnings = append(s.Warnings, Message{view.Warning, "Warning", fmt.Sprintf(format, args...)})
+		s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(format, args...)})
 	}
 	if len(c.LeftOut) > 0 {
 		first := c.LeftOut[0]
@@ -152,7 +152,7 @@ func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summar
 		warn("%s", m)
 	}
 	for _, line := range slices.Concat(c.Unmatched, c.Notes) {
-		s.Warnings = append(s.Warnings, Message{view.Info, "Note", withFullStop(line)})
+		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: withFullStop(line)})
 	}
 	return s
 }
@@ -171,7 +171,7 @@ func thresholdMessages(judged []compare.Judgement) (all []Message) {
 	for _, outcome := range []compare.Outcome{compare.Broken, compare.Unjudged, compare.Kept} {
 		for _, j := range judged {
 			result := thresholdResult(j.Outcome)
-			switch m := (Message{result.Severity, "Threshold " + result.Text, j.Condition + " for " + j.Pair}); {
+			switch m := (Message{Severity: result.Severity, Label: "Threshold " + result.Text, Text: j.Condition + " for " + j.Pair}); {
 			case j.Outcome != outcome:
 			case outcome == compare.Kept:
 				m.Text += "."
@@ -183,7 +183,7 @@ func thresholdMessages(judged []compare.Judgement) (all []Message) {
 		}
 	}
 	if len(passed) > mostPassed {
-		passed = []Message{{view.Good, "Thresholds met", fmt.Sprintf("%d of %d. Use --tables to list them.", len(passed), len(judged))}}
+		passed = []Message{{Severity: view.Good, Label: "Thresholds met", Text: fmt.Sprintf("%d of %d. Use --tables to list them.", len(passed), len(judged))}}
 	}
 	return append(all, passed...)
 }

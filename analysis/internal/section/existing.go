@@ -50,7 +50,7 @@ func nodesDown(t *analysis.Summary) (all []Message) {
 		case last.Censored:
 			text += " It was still down at the end."
 		}
-		all = append(all, Message{view.Warning, "Node down", text})
+		all = append(all, Message{Severity: view.Warning, Label: "Node down", Text: text})
 	}
 	return all
 }
@@ -90,20 +90,23 @@ func incidentMessage(list []results.Incident, watch bool) Message {
 	}
 	switch longest.Kind {
 	case results.NewConnectionsDown:
-		return Message{view.Warning, "New connections", withFullStop(fmt.Sprintf("Starting while established connections still worked, new ones%s failed for %s%s", to, length, why))}
+		return Message{Severity: view.Warning, Label: "New connections", Text: withFullStop(fmt.Sprintf("Attempts to connect%s failed for %s%s", to, length, why)),
+			Detail: "Established connections still worked when that began."}
 	case results.EstablishedDown:
-		return Message{view.Warning, "Established connections", withFullStop(fmt.Sprintf("Old connections%s failed for %s%s", to, length, why)) +
-			" New connections worked sooner, and the downtime above ends there. An application is down for the longer time unless its connection pool replaces such connections."}
+		return Message{Severity: view.Warning, Label: "Established connections", Text: withFullStop(fmt.Sprintf("Old connections%s failed for %s%s", to, length, why)) +
+			" That is longer than the downtime.",
+			Detail: "New connections worked sooner, and the downtime ends there. An application is down for the longer time unless its connection pool replaces such connections."}
 	case results.Disconnected:
-		return Message{view.Info, "Note", fmt.Sprintf("nines closed its connections%s while new ones were refused, so as not to delay a shutdown. Its requests failed from then on.", to)}
+		return Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("The downtime begins when new connections%s were refused.", to),
+			Detail: "nines closed its connections then, so as not to delay a shutdown."}
 	case results.Degraded:
-		return Message{view.Warning, "Degraded", withFullStop(fmt.Sprintf("%s%% of the probes failed or missed the deadline for %s%s",
+		return Message{Severity: view.Warning, Label: "Degraded", Text: withFullStop(fmt.Sprintf("%s%% of the probes failed or missed the deadline for %s%s",
 			humanize.Digits(100*float64(longest.Failed+longest.Late)/float64(longest.Probes)), length, why))}
 	}
 	if watch { // a watch includes the reconnection time in each outage's error bound
 		return Message{}
 	}
-	return Message{view.Info, "Note", fmt.Sprintf("nines had to reconnect%s, or to log in again. An outage that ended then may be up to %s shorter than shown.", to, duration(longest.Length()))}
+	return Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("nines had to reconnect%s, or to log in again. An outage that ended then may be up to %s shorter than shown.", to, duration(longest.Length()))}
 }
 
 func incidentLength(i results.Incident) string {
@@ -124,13 +127,17 @@ func commonErrors(t *analysis.Summary) []Message {
 	for _, text := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
 		parts = append(parts, fmt.Sprintf("%d × %s", counts[text], text))
 	}
-	if len(parts) > listed {
-		parts = append(parts[:listed], "the others are in trial.json")
-	}
 	if parts == nil {
 		return nil
 	}
-	return []Message{{view.Info, "Errors", withFullStop(strings.Join(parts, "; "))}}
+	m := Message{Label: "Errors", Text: withFullStop(parts[0])}
+	if others := parts[1:]; len(others) > 0 {
+		if len(others) >= listed {
+			others = append(others[:listed-1], "the others are in trial.json")
+		}
+		m.Label, m.Detail = "Most frequent error", withFullStop("Further errors: "+strings.Join(others, "; "))
+	}
+	return []Message{m}
 }
 
 // lossNotCounted returns a note that lost writes were not counted. The note applies if the probes wrote,
@@ -141,7 +148,7 @@ func lossNotCounted(t *analysis.Summary) (Message, bool) {
 		how = "add --lost"
 	}
 	wrote := slices.ContainsFunc(t.ByKind, func(k analysis.KindOut) bool { return k.Kind == "write" && k.Gaps.Measured })
-	return Message{view.Info, "Note", "Lost writes were not counted. To count them for each failover, " + how + "."}, wrote && !t.Facts.Once
+	return Message{Severity: view.Info, Label: "Note", Text: "Lost writes were not counted. To count them, " + how + "."}, wrote && !t.Facts.Once
 }
 
 // lossesByFailover lists the failovers of an existing cluster with their lost writes. If short, it keeps
@@ -164,7 +171,8 @@ func lossesByFailover(run *view.Run, short bool) Table {
 		}
 	}
 	t.Rows = append(t.Rows, harmless...)
-	t.note("A failover is an outage of writes or a change of leader. A lost write belongs to the one nearest to its acknowledgment.")
+	t.detail = len(t.Rows) < 2 || !slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[3].Value.Estimate > 0 })
+	t.define("A failover is an outage of writes or a change of leader. A lost write belongs to the one nearest to its acknowledgment.")
 	if short {
 		t.keepFirst(summarySystems)
 	}

@@ -41,7 +41,7 @@ func failoverTable(r *Report) Table {
 	t.note(fmt.Sprintf("Each value is the median of %s. Lost writes are totals over all injections, valid or not.", humanize.Counts(slices.Min(sizes), slices.Max(sizes), "injection")))
 	t.explain(r.Run, []metric.Metric{downtime, lost}, "")
 	if firstWrites {
-		t.note(firstWriteNote)
+		t.define(firstWriteNote)
 	}
 	return t
 }

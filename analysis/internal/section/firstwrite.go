@@ -31,7 +31,7 @@ func (t *Table) addFirstWrites(cells []Cell) {
 	for i := range t.Rows {
 		t.Rows[i] = slices.Insert(t.Rows[i], at, cells[i])
 	}
-	t.note(firstWriteNote)
+	t.define(firstWriteNote)
 }
 
 // addFirstWriteRow adds a row below a system's row of the failover table, unless all its cells are blank.

@@ -155,7 +155,11 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 			if len(names[k]) > 1 {
 				checks += "s"
 			}
-			clauses = append(clauses, fmt.Sprintf(format, checks)+fmt.Sprintf(" in %d of %s", k, humanize.Count(len(trials), "trial")))
+			clause := fmt.Sprintf(format, checks)
+			if len(trials) > len(view.Group(trials, view.BaseName)) {
+				clause += fmt.Sprintf(" in %d of %d trials", k, len(trials))
+			}
+			clauses = append(clauses, strings.TrimSuffix(clause, ","))
 			m.Severity = max(m.Severity, severity)
 		}
 	}
@@ -195,6 +199,9 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 		if e := trials[0].Facts.Elsewhere; e != nil && e.Log != nil {
 			why = "a request log has no keys or values"
 		}
+		if isWatchTrial(trials[0]) && !g.Linearizable() {
+			return Message{Detail: "not checked, because these probes test only whether the service responds."}
+		}
 		return Message{Text: "not checked, because " + why + "."}
 	}
 	if len(unchecked) > 0 {
@@ -215,7 +222,7 @@ func isOrAre(subjects []string) string {
 func findings(run *view.Run) (all []Message) {
 	for _, t := range run.Trials {
 		if text := t.Facts.Notes[results.NoteFinding]; text != "" {
-			all = append(all, Message{view.Warning, "Finding", sentence(text)})
+			all = append(all, Message{Severity: view.Warning, Label: "Finding", Text: sentence(text)})
 		}
 	}
 	return all

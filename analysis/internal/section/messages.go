@@ -41,9 +41,9 @@ func messageOverview(run *view.Run, systems []*view.System) Table {
 		t.addValues(s, shown, systemCell(s))
 	}
 	if run.Any(func(f *results.Facts) bool { return f.Messages != nil && f.Messages.Consumed }) {
-		t.note("End to end: from the scheduled publish to the first delivery, faults included.")
+		t.define("End to end: from the scheduled publish to the first delivery, faults included.")
 	}
-	t.note("Duplicated and reordered messages are not violations.")
+	t.define("Duplicated and reordered messages are not violations.")
 	return t.pruned()
 }
 
@@ -68,8 +68,8 @@ func exposureNote(run *view.Run) []Message {
 	if !slices.ContainsFunc(run.Trials, exposed) {
 		return nil
 	}
-	return []Message{{view.Info, "Note", "A message that has been delivered cannot be lost, and the consumers kept up. " +
-		"To see what the broker loses of a backlog, add --set workload.consume=off."}}
+	return []Message{{Label: "Note", Text: "Lost messages cover no backlog. To test one, add --set workload.consume=off.",
+		Detail: "A message that has been delivered cannot be lost, and the consumers kept up."}}
 }
 
 // messageLoss is [dataLoss] for a broker.

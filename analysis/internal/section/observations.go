@@ -30,7 +30,7 @@ func unrecovered(run *view.Run) (all []Message) {
 			if len(s.Trials) > 1 {
 				where = fmt.Sprintf("in %d of %d trials of %s. In %s", len(trials), len(s.Trials), s.Name, TrialName(trials[0]))
 			}
-			m := Message{view.Failure, capitalized(anomaly), where + ", " + withFullStop(c.Finding())}
+			m := Message{Severity: view.Failure, Label: capitalized(anomaly), Text: where + ", " + withFullStop(c.Finding())}
 			switch {
 			case c.Waiver != "":
 				m.Severity = view.Warning
@@ -127,7 +127,7 @@ func observations(s *view.System) []Message {
 	if len(seen) == 0 {
 		return nil
 	}
-	m := Message{view.Failure, "Anomalies in " + s.Name, strings.Join(seen, "; ") + "."}
+	m := Message{Severity: view.Failure, Label: "Anomalies in " + s.Name, Text: strings.Join(seen, "; ") + "."}
 	if !violated {
 		m.Severity = view.Warning
 		m.Text += " This is not a violation: " + strings.Join(waivers, "; ") + "."

@@ -23,7 +23,7 @@ func outageBounds(run *view.Run) (notes []Message) {
 		})
 	}
 	if o, where := widest(run, counted); where != "" {
-		notes = append(notes, Message{view.Info, "Note", fmt.Sprintf("The outage of %s %s is less exact than the resolution: it lasted between %s and %s.",
+		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("The outage of %s %s is less exact than the resolution: it lasted between %s and %s.",
 			millis(o.Length), where, millis(o.Lower), millis(o.Upper))})
 	}
 	uncounted := func(t *analysis.Summary, all *analysis.Outages) []analysis.Outage {
@@ -38,7 +38,7 @@ func outageBounds(run *view.Run) (notes []Message) {
 			outage.Chance.String():     "Responses paused %s, which the errors or the jitter at that time can explain.",
 			outage.Unobserved.String(): "The service was not observed %s, because nines was late, reconnecting or out of connections.",
 		}[o.Reason]
-		notes = append(notes, Message{view.Info, "Note", fmt.Sprintf(what+" That is not counted as downtime, but may hide an outage of up to %s.", where, millis(o.Upper))})
+		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf(what+" That is not counted as downtime, but may hide an outage of up to %s.", where, millis(o.Upper))})
 	}
 	return notes
 }

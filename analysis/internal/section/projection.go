@@ -91,7 +91,7 @@ func unmeasured(p *project.Projection) (n int) {
 // most uncertain.
 func ProjectionHeadlines(ps []*project.Projection) (all []Message) {
 	for _, p := range ps {
-		m := Message{view.Good, p.System, fmt.Sprintf("%s nines, or %s of downtime per year", ninesRange(p.LeastNines, p.MostNines), yearlyRange(p.From, p.To))}
+		m := Message{Severity: view.Good, Label: p.System, Text: fmt.Sprintf("%s nines, or %s of downtime per year", ninesRange(p.LeastNines, p.MostNines), yearlyRange(p.From, p.To))}
 		if kindsDiffer(p) {
 			m.Text += " for " + p.Of
 		}
@@ -139,7 +139,9 @@ func ProjectionSummary(ps []*project.Projection) Summary {
 	largest := newTable("", 1, nameColumn("largest uncertainty"), numberColumn("width of its range"))
 	var classes []string
 	by, mostUnmeasured := map[string]project.Figure{}, 0
-	note := func(text string) { s.Warnings = appendNew(s.Warnings, Message{view.Info, "Note", text}) }
+	note := func(text string) {
+		s.Warnings = appendNew(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: text})
+	}
 	for _, p := range ps {
 		t.add(text(p.System), text(ninesRange(p.LeastNines, p.MostNines)), text(yearlyRange(p.From, p.To)), estimate(p.Estimate, !(p.Estimate > 0)), text(yearlyLoss(p.Lost)))
 		if p.Decides != "" {
@@ -168,10 +170,10 @@ func ProjectionSummary(ps []*project.Projection) Summary {
 		largest.add(text(class), text(yearly(by[class])))
 	}
 	if mostUnmeasured > 0 {
-		s.Warnings = slices.Insert(s.Warnings, 0, Message{view.Warning, "Warning", fmt.Sprintf("The range assumes the worst for up to %s of fault that no run measured. Inject those faults to narrow it.", humanize.Count(mostUnmeasured, "class"))})
+		s.Warnings = slices.Insert(s.Warnings, 0, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf("The range assumes the worst for up to %s of fault that no run measured. Inject those faults to narrow it.", humanize.Count(mostUnmeasured, "class"))})
 	}
 	if len(ps) > 0 && len(ps[0].Next) > 0 {
-		s.Warnings = append(s.Warnings, Message{view.Info, "Measure next", ps[0].Next[0].Class + ": " + withFullStop(ps[0].Next[0].What)})
+		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Measure next", Text: ps[0].Next[0].Class + ": " + withFullStop(ps[0].Next[0].What)})
 	}
 	s.Tables = nonEmpty(t, largest)
 	return s
@@ -232,7 +234,7 @@ const maxActive = 0.5
 // downtime, and of those with implausible rates.
 func projectionWarnings(ps []*project.Projection) (out []Message) {
 	warn := func(format string, args ...any) {
-		out = appendNew(out, Message{view.Warning, "Warning", fmt.Sprintf(format, args...)})
+		out = appendNew(out, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(format, args...)})
 	}
 	for _, p := range ps {
 		var short []string

@@ -40,9 +40,9 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 		}
 		switch {
 		case k.State == saturation.Void:
-			s.Warnings = append(s.Warnings, Message{view.Failure, "No knee", y.Name + " had a consistency violation."})
+			s.Warnings = append(s.Warnings, Message{Severity: view.Failure, Label: "No knee", Text: y.Name + " had a consistency violation."})
 		case k.State != saturation.Confirmed || k.Limit != saturation.BySystem || k.Unverified:
-			s.Warnings = append(s.Warnings, Message{view.Warning, "Knee of " + y.Name, withFullStop(k.String())})
+			s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Knee of " + y.Name, Text: withFullStop(k.String())})
 		}
 	}
 	s.Headline = append([]Message{{Label: "Maximum sustainable throughput (knee)", Text: fmt.Sprintf("confirmed for %d of %s.", confirmed, humanize.Count(len(r.Systems), "system"))}}, consistency(run)...)

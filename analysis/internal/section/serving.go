@@ -30,7 +30,7 @@ func servingNodes(run *view.Run) (all []Message) {
 				" at the start; the others refused or ignored requests, so the workload went to whichever node served"})
 		}
 		if malformed != nil {
-			all = append(all, Message{view.Warning, "Malformed responses" + of, sentence(malformed[0])})
+			all = append(all, Message{Severity: view.Warning, Label: "Malformed responses" + of, Text: sentence(malformed[0])})
 		}
 	}
 	return all

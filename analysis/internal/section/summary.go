@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
@@ -30,16 +31,22 @@ func (r *Report) Summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(findings(r.Run), unrecovered(r.All), setup(r.Run), servingNodes(r.Run), consistency(r.Run)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(findings(r.Run), unrecovered(r.All)), Tables: r.answers()}
+	for _, m := range consistency(r.Run) {
+		if m.Severity == view.Failure {
+			s.Headline = append(s.Headline, m)
+		} else {
+			s.Context = append(s.Context, m)
+		}
+	}
+	s.Context = slices.Concat(s.Context, setup(r.Run), servingNodes(r.Run))
 	if r.Run.Purpose == view.ToleranceMap {
 		s.Headline = append(s.Headline, toleranceResult(r.Run))
 	}
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
 	if len(s.Tables) == 0 {
-		if s.Tables = r.overview(true); len(r.Run.Systems)*len(r.Run.Faults) > summaryFaultRows && r.Run.Tabulated() {
-			s.Tables[len(s.Tables)-1] = failoverTable(r) // the failover table is compact enough to show every fault
-		}
+		s.Tables = r.overview(true)
 		notes = slices.Concat(overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
@@ -50,7 +57,7 @@ func (r *Report) Summary() Summary {
 	s.Tables = append(r.firstViolations(), s.Tables...)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
 	for _, w := range r.Manifest.Warnings() {
-		s.Warnings = append(s.Warnings, Message{view.Warning, "Warning", sentence(w)})
+		s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Warning", Text: sentence(w)})
 	}
 	return s
 }
@@ -73,31 +80,42 @@ func (t *Table) keepFirst(rows int) {
 	}
 }
 
-// overview returns the general tables of the summary. If short is set, it truncates them and notes the
-// omission.
+// overview returns the general tables of the summary, with downtime first. If short is set, it truncates
+// them and notes the omission.
 func (r *Report) overview(short bool) []Table {
-	systems := r.Run.Systems
-	latency := latencyOverview(r.Run, systems)
+	run, systems := r.Run, r.Run.Systems
+	latency := latencyOverview(run, systems)
 	if short {
 		latency.keepFirst(summarySystems)
 		systems = systems[:min(len(systems), summarySystems)]
 	}
-	messages := messageOverview(r.Run, systems)
-	if len(r.Run.Faults) == 0 {
-		return nonEmpty(latency, messages, outageOverview(r.Run, systems), lossesByFailover(r.Run, short))
+	var outages, faults, failovers Table
+	if len(run.Faults) == 0 || isWatch(run) { // a watch can have outages without a marked fault
+		outages, failovers = outageOverview(run, systems), lossesByFailover(run, short)
 	}
-	faults := r.Run.Faults
-	if most := max(1, summaryFaultRows/len(systems)); short && len(faults) > most {
-		faults = longestFaults(r.Run, most)
+	switch most := max(1, summaryFaultRows/max(1, len(systems))); {
+	case len(run.Faults) == 0:
+	case short && len(run.Systems)*len(run.Faults) > summaryFaultRows && run.Tabulated():
+		faults = failoverTable(r) // it is compact enough to show every fault
+	case short && len(run.Faults) > most:
+		faults = faultOverview(run, systems, longestFaults(run, most))
+		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(run.Faults), most))
+	default:
+		faults = faultOverview(run, systems, run.Faults)
 	}
-	t := faultOverview(r.Run, systems, faults)
-	if len(faults) < len(r.Run.Faults) {
-		t.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(r.Run.Faults), len(faults)))
+	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
+	all := nonEmpty(outages, faults, failovers, messageOverview(run, systems), latency)
+	for i := range all {
+		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
+			t.drop(0)
+		}
 	}
-	if isWatch(r.Run) { // a watch can have outages without a marked fault
-		return nonEmpty(latency, messages, outageOverview(r.Run, systems), t, lossesByFailover(r.Run, short))
-	}
-	return nonEmpty(latency, messages, t)
+	return all
+}
+
+// breaksDown reports whether the results per fault say more than the trial's totals.
+func breaksDown(t *analysis.Summary) bool {
+	return len(t.Episodes) != 1 || t.Gaps.Count > 1 || t.Gaps.Total-t.Episodes[0].Out.Total > t.Gaps.Resolution
 }
 
 // latencyOverview shows the error rate beside the latency of the successful requests.
@@ -132,7 +150,7 @@ func latencyOverview(run *view.Run, systems []*view.System) Table {
 	if sparse {
 		note += fmt.Sprintf(" A p99 needs %d per trial.", stats.SampleSizeFor(0.99, view.Level))
 	}
-	t.note(note)
+	t.define(note)
 	t.noteBest(run)
 	return t.pruned()
 }
@@ -169,7 +187,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 	if slices.ContainsFunc(values([]Table{t}), func(v view.Value) bool { return v.N > 1 }) {
 		n += "; times are medians over them"
 	}
-	t.Notes = slices.Insert(t.Notes, 0, n+".")
+	t.define(n + ".")
 	t.explain(run, shown, " while the fault was active")
 	t.addFirstWrites(firstWrites)
 	t.noteBest(run)
@@ -238,7 +256,7 @@ func addAffected(from source, shown []metric.Metric, cells []Cell) {
 	}
 }
 
-// explain adds a one-sentence note on what each column means, so that the summary is self-contained.
+// explain adds a one-sentence definition of each column.
 func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string) {
 	deadline := "missed the deadline"
 	if d := run.Trials[0].Facts.Deadline; !run.Any(func(f *results.Facts) bool { return f.Deadline != d }) {
@@ -247,29 +265,29 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 	for _, m := range shown {
 		switch m.ID {
 		case metric.WriteDowntime:
-			t.note("Write downtime: time in which no write succeeded on any node.")
+			t.define("Write downtime: time in which no write succeeded on any node.")
 		case metric.PublishDowntime:
-			t.note("Publish downtime: time in which no node confirmed a message.")
+			t.define("Publish downtime: time in which no node confirmed a message.")
 		case metric.DeliveryDowntime:
-			t.note("Delivery downtime: time in which no new message reached a consumer.")
+			t.define("Delivery downtime: time in which no new message reached a consumer.")
 		case metric.BacklogTime:
-			t.note("Backlog time: further time until all earlier messages had been delivered.")
+			t.define("Backlog time: further time until all earlier messages had been delivered.")
 		case metric.ReadDowntime:
-			t.note("Read downtime: time in which no read succeeded on any node.")
+			t.define("Read downtime: time in which no read succeeded on any node.")
 		case metric.Downtime, metric.TotalDowntime:
 			if run.Any(withoutProbes) {
-				t.note("Downtime: time in which requests failed or stalled, and none succeeded (a full outage).")
+				t.define("Downtime: time in which requests failed or stalled, and none succeeded (a full outage).")
 			} else {
-				t.note("Downtime: time in which no probe request succeeded on any node (a full outage).")
+				t.define("Downtime: time in which no probe request succeeded on any node (a full outage).")
 			}
 		case metric.ApplicationDowntime, metric.TotalAppDowntime:
-			t.note("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")
+			t.define("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")
 		case metric.ErrorRate:
-			t.note("Error rate: requests that failed or timed out" + errorPeriod + ".")
+			t.define("Error rate: requests that failed or timed out" + errorPeriod + ".")
 		case metric.PartialOutage:
-			t.note("Partial outage: further time in which at least 10% of requests failed or " + deadline + "; their percentage is in parentheses.")
+			t.define("Partial outage: further time in which at least 10% of requests failed or " + deadline + "; their percentage is in parentheses.")
 		case metric.LostWrites:
-			t.note("Lost writes: acknowledged writes that were missing at the end.")
+			t.define("Lost writes: acknowledged writes that were missing at the end.")
 		}
 	}
 	if run.Any(func(f *results.Facts) bool { return f.Guarantees.Partitioned }) {

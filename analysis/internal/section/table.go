@@ -2,6 +2,7 @@ package section
 
 import (
 	"slices"
+	"strings"
 
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
@@ -17,6 +18,9 @@ type Table struct {
 	Keys    int  // leading columns that identify a row
 	Grouped bool // the first column may be shown as a heading above the rows that share it
 	Inline  bool // each value carries its unit; otherwise the column heading does
+
+	definitions []string // the notes that a brief summary omits
+	detail      bool     // a brief summary omits the table
 }
 
 // A Column describes one column of a table.
@@ -25,6 +29,8 @@ type Column struct {
 	Kind    Kind
 	Spread  Spread
 	Term    Term // the definition that the heading links to; the zero value if there is none
+
+	metric string // the label of the column's metric, which its heading may not be
 }
 
 // Kind is what a column holds.
@@ -65,14 +71,40 @@ type Cell struct {
 type Message struct {
 	Severity view.Severity
 	Label    string // leads the text, and takes the severity's colour
-	Text     string
+	Text     string // may be empty if there is a detail
+	Detail   string // evidence or background, which a brief summary omits
 }
 
-// A Summary is what a command prints last: the result in words, then in numbers, then its caveats.
+// Full returns the text with its detail.
+func (m Message) Full() string { return strings.TrimSpace(m.Text + " " + m.Detail) }
+
+// A Summary is what a command prints last: the answer in words and numbers, then what was measured, and
+// then the caveats.
 type Summary struct {
 	Headline []Message
 	Tables   []Table
+	Context  []Message
 	Warnings []Message
+}
+
+// Brief returns the summary without evidence, definitions and tables that only break down other tables.
+func (s Summary) Brief() Summary {
+	brief := func(all []Message) (kept []Message) {
+		for _, m := range all {
+			if m.Detail = ""; m.Text != "" {
+				kept = append(kept, m)
+			}
+		}
+		return kept
+	}
+	out := Summary{Headline: brief(s.Headline), Context: brief(s.Context), Warnings: brief(s.Warnings)}
+	for _, t := range s.Tables {
+		if !t.detail {
+			t.Notes = slices.DeleteFunc(slices.Clone(t.Notes), func(n string) bool { return slices.Contains(t.definitions, n) })
+			out.Tables = append(out.Tables, t)
+		}
+	}
+	return out
 }
 
 func text(s string) Cell { return Cell{Text: s} }
@@ -113,7 +145,7 @@ func proseColumn(heading string) Column { return Column{Heading: heading, Kind: 
 func numberColumn(heading string) Column { return Column{Heading: heading, Kind: Number} }
 
 func metricColumn(m metric.Metric) Column {
-	return Column{Heading: m.Label, Kind: Number, Term: MetricTerm(m)}
+	return Column{Heading: m.Label, Kind: Number, Term: MetricTerm(m), metric: m.Label}
 }
 
 func (c Column) headed(heading string) Column { c.Heading = heading; return c }
@@ -161,6 +193,12 @@ func (t *Table) note(n string) {
 	if !slices.Contains(t.Notes, n) {
 		t.Notes = append(t.Notes, n)
 	}
+}
+
+// define adds a note that explains a column.
+func (t *Table) define(n string) {
+	t.note(n)
+	t.definitions = append(t.definitions, n)
 }
 
 // drop removes a column.

@@ -95,7 +95,7 @@ func toleranceResult(run *view.Run) Message {
 			}
 		}
 	}
-	m := Message{view.Good, "Fault tolerance", fmt.Sprintf("under %s, every side had exactly the reads and writes that its protocol guarantees.", humanize.Count(evaluated, "fault"))}
+	m := Message{Severity: view.Good, Label: "Fault tolerance", Text: fmt.Sprintf("under %s, every side had exactly the reads and writes that its protocol guarantees.", humanize.Count(evaluated, "fault"))}
 	switch {
 	case different+fromTheStart > 0:
 		m.Severity, m.Text = view.Warning, fmt.Sprintf("under %d of %s, availability differed from what the protocol guarantees.", different, humanize.Count(evaluated, "fault"))

@@ -50,7 +50,7 @@ func timeoutAdvice(r *Report) (all []Message) {
 		if !c.Mark().Trusted() || len(c.Points) == 0 {
 			continue
 		}
-		m := Message{view.Warning, c.Name, "on this network, even the longest election timeout tested caused unnecessary elections."}
+		m := Message{Severity: view.Warning, Label: c.Name, Text: "on this network, even the longest election timeout tested caused unnecessary elections."}
 		if at := c.Edge(); at >= 0 {
 			timeout := humanize.Range(c.Points[at].Election, c.Points[at].ElectionMax)
 			m.Severity, m.Text = view.Info, "on this network, "+timeout+" is the shortest election timeout tested that caused no unnecessary election."

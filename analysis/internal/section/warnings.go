@@ -1,6 +1,7 @@
 package section
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,64 +17,66 @@ import (
 // warnings formats the findings that concern the values in the tables.
 func warnings(run *view.Run, tables []Table) (all []Message) {
 	shown := values(tables)
-	unaffected := !slices.ContainsFunc(shown, func(v view.Value) bool { return len(v.Validity.Reasons) > 0 })
 	for _, f := range run.Findings(shown) {
-		m := finding(f)
-		if f.Kind == view.CheckFailed && !f.Affects && unaffected {
-			m.Text += " The values above are not affected."
-		}
-		all = append(all, m)
+		all = append(all, finding(run, f, tables))
 	}
 	excluded := slices.ContainsFunc(shown, func(v view.Value) bool { return v.Excluded > 0 })
 	if excluded {
-		all = append(all, Message{view.Info, "Note", "Where a system also has valid trials, its values leave out trials that were invalid, inconclusive or had a violation."})
+		all = append(all, Message{Severity: view.Info, Label: "Note", Text: "Values leave out trials that were invalid, inconclusive or incorrect.",
+			Detail: "That applies only where the system also has valid trials."})
 	}
 	return all
 }
 
-func finding(f view.Finding) Message {
+func finding(run *view.Run, f view.Finding, tables []Table) Message {
 	m := Message{Severity: f.Severity, Label: "Note"}
 	switch f.Kind {
 	case view.EndedEarly:
 		m.Label = "Ended early"
 		m.Text = fmt.Sprintf("%s did not finish: %s See stacks.txt and nodes/ in the trial's directory.", trialsOf(f.Trials), withFullStop(f.Cause))
 	case view.CheckFailed:
-		m.Label, m.Text = "Invalid", checkFinding(f, "failed")
+		m.Label = "Invalid"
+		m.Text, m.Detail = checkFinding(run, f, tables)
 	case view.OperationFailed:
 		if strings.Contains(f.Example.Fault, "corrupt(") {
 			m.Label = "Corrupt file"
-			m.Text = fmt.Sprintf("A node stayed down after %s in %s. %s Refusing to run with a corrupt file is not a violation, and any downtime is counted.",
-				f.Example.Fault, trialsOf(f.Trials), sentence(f.Example.Evidence))
+			m.Text = fmt.Sprintf("A node stayed down after %s in %s. That is not a violation, and any downtime is counted.", f.Example.Fault, trialsOf(f.Trials))
+			m.Detail = sentence(f.Example.Evidence)
 			break
 		}
 		m.Label = "Failed"
-		m.Text = fmt.Sprintf("%s did not complete in %s (%s). %s This is a result, and its downtime is counted.",
+		m.Text = fmt.Sprintf("%s did not complete in %s (%s). %s",
 			f.Example.Fault, trialsOf(f.Trials), humanize.Count(len(f.Faults), "injection"), sentence(f.Example.Evidence))
+		m.Detail = "This is a result, and its downtime is counted."
 	case view.Restarted:
 		var checks []string
 		for _, t := range f.Trials {
 			checks = append(checks, t.Facts.Restarted...)
 		}
 		slices.Sort(checks)
-		m.Text = fmt.Sprintf("nines restarted %s, because an earlier attempt was invalid (%s). The values are from the last attempt.",
-			trialsOf(f.Trials), humanize.All(slices.Compact(checks)))
+		m.Text = fmt.Sprintf("nines restarted %s, and shows the last attempt.", trialsOf(f.Trials))
+		m.Detail = fmt.Sprintf("An earlier attempt was invalid (%s).", humanize.All(slices.Compact(checks)))
 	case view.SharedMachine:
 		peak := 0
 		for _, t := range f.Trials {
 			peak = max(peak, t.Facts.Shared.Peak)
 		}
-		m.Text = fmt.Sprintf("%s shared the machine, up to %d at once, so their latency is not reported. Run without --jobs to measure it.", humanize.Count(len(f.Trials), "trial"), peak+1)
+		m.Text = "Latency is not reported for parallel trials. Omit --jobs to measure it."
+		m.Detail = fmt.Sprintf("%s shared the machine, up to %d at once.", humanize.Count(len(f.Trials), "trial"), peak+1)
 	case view.CheckWarned:
-		m.Label, m.Text = "Warning", checkFinding(f, "warned")
+		m.Label = "Warning"
+		m.Text, m.Detail = checkFinding(run, f, tables)
 	case view.Interrupted:
 		m.Label = "Warning"
 		m.Text = "The run was " + withFullStop(analysis.Interrupted(&f.Trials[0].Facts, 100)) + " The results cover only that time; run it again for the rest."
 	case view.FaultUnsupported:
 		m.Text = fmt.Sprintf("nines did not inject %s into %s (n/a): %s", humanize.Either(f.Faults), systemsOf(f.Trials), withFullStop(f.Cause))
 	case view.VirtualTime:
-		m.Text = fmt.Sprintf("%s ran in virtual time, a simulation in which CPU time is free. Use --time real to measure speed.", trialsOf(f.Trials))
+		m.Text = "Latency is simulated, in virtual time. Use --time real to measure it."
+		m.Detail = fmt.Sprintf("%s ran in virtual time, in which CPU time is free.", trialsOf(f.Trials))
 	case view.Unrepeatable:
-		m.Text = fmt.Sprintf("The same seed may give different results for %s, whose goroutines run in an order that no seed controls.", systemsOf(f.Trials))
+		m.Text = fmt.Sprintf("The same seed may give different results for %s.", systemsOf(f.Trials))
+		m.Detail = "No seed controls the order in which its goroutines run."
 	case view.SeveralClocks:
 		agents, skew := 0, 0.0
 		for _, t := range f.Trials {
@@ -81,36 +84,61 @@ func finding(f view.Finding) Message {
 				agents, skew = max(agents, len(t.Facts.Agents)), max(skew, a.Error.Seconds()*1000)
 			}
 		}
-		m.Text = fmt.Sprintf("The clocks of the %d load agents agree to within %.2g ms. Outages are timed on one clock.", agents, skew)
+		m.Detail = fmt.Sprintf("The clocks of the %d load agents agree to within %.2g ms. Outages are timed on one clock.", agents, skew)
 	}
 	return m
 }
 
-// checkFinding names the validity checks that failed or warned, with the first one's observation and the
-// remedy.
-func checkFinding(f view.Finding, verb string) string {
+// checkFinding says which values validity checks affect, and what to do. The evidence is what the first
+// check observed. It is part of the text if the flaw is in the trial or an injection as a whole.
+func checkFinding(run *view.Run, f view.Finding, tables []Table) (text, evidence string) {
 	const most = 3
 	var names []string
-	for _, g := range f.Checks {
-		names = append(names, `"`+g.Name+`"`)
+	for _, g := range f.Checks[:min(len(f.Checks), most)] {
+		names = append(names, g.Name)
 	}
-	checks := "the validity check " + names[0]
-	switch {
-	case len(names) > most:
-		checks = fmt.Sprintf("%d validity checks, such as %s,", len(names), names[0])
-	case len(names) > 1:
-		checks = "the validity checks " + humanize.All(names)
+	if len(f.Checks) > most {
+		names = append(names, "others")
 	}
-	s := capitalized(checks) + " " + verb + " in " + trialsOf(f.Trials) + "."
-	if len(f.Trials) > 1 && f.Checks[0].Saw != "" {
-		s += " Example:"
+	first, of, in := f.Checks[0], "", ""
+	if len(byBase(run)) > 1 {
+		of = " of " + systemsOf(f.Trials)
 	}
-	for _, text := range []string{f.Checks[0].Saw, f.Checks[0].Do} {
-		if text != "" {
-			s += " " + sentence(text)
+	if len(run.Trials) > 1 {
+		in = " in " + trialsOf(f.Trials)
+	}
+	if evidence = sentence(first.Saw); len(f.Trials) > 1 && evidence != "" {
+		evidence = fmt.Sprintf("This concerns %d trials. Example: %s", len(f.Trials), evidence)
+	}
+	checks, verb := strings.Join(names, ", "), "failed"
+	if f.Kind == view.CheckWarned {
+		verb = "warned"
+	}
+	switch affected := affectedColumns(f, tables); {
+	case !first.Scoped || f.Trials[0].Voids(first):
+		text, evidence = fmt.Sprintf("A validity check %s%s (%s). %s", verb, in, checks, sentence(first.Saw)), ""
+	case len(affected) == 0:
+		text = fmt.Sprintf("A validity check %s%s (%s), but it affects none of these values.", verb, in, checks)
+	case len(affected) > most:
+		text = fmt.Sprintf("The %s and %d other values%s may be inaccurate (%s).", affected[0], len(affected)-1, of, checks)
+	default:
+		text = fmt.Sprintf("The %s%s may be inaccurate (%s).", humanize.All(affected), of, checks)
+	}
+	return strings.TrimSpace(text + " " + sentence(first.Do)), evidence
+}
+
+// affectedColumns names the metrics in the tables that the checks of a finding could have changed.
+func affectedColumns(f view.Finding, tables []Table) (names []string) {
+	for _, t := range tables {
+		for _, row := range t.Rows {
+			for i, c := range row {
+				if c.Value != nil && slices.ContainsFunc(c.Value.Validity.Reasons, f.Covers) {
+					names = appendNew(names, cmp.Or(t.Columns[i].metric, t.Columns[i].Heading))
+				}
+			}
 		}
 	}
-	return s
+	return names
 }
 
 // timeoutNote warns that downtime is not comparable if the systems wait for different times before
@@ -132,7 +160,8 @@ func timeoutNote(run *view.Run) []Message {
 	for i, timeout := range timeouts {
 		timeouts[i] += " for " + humanize.All(systems[timeout])
 	}
-	return []Message{{view.Info, "Note", "Downtime depends on the timeout for detecting a failed leader, which differs: " + humanize.All(timeouts) + "."}}
+	return []Message{{Severity: view.Info, Label: "Note", Text: "Downtime depends on the timeout for detecting a failure, which differs.",
+		Detail: "It is " + humanize.All(timeouts) + "."}}
 }
 
 // overloadNote points to the probes if they may have overloaded a system in trials without faults. In a
@@ -144,7 +173,7 @@ func overloadNote(run *view.Run) []Message {
 	if len(slow) == 0 {
 		return nil
 	}
-	return []Message{{view.Info, "Note", fmt.Sprintf("In %s without faults, over 10%% of the requests failed or missed the deadline. If that is an overload, lower %s.", trialsOf(slow), probeload.Field)}}
+	return []Message{{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("In %s without faults, over 10%% of the requests failed or missed the deadline. If that is an overload, lower %s.", trialsOf(slow), probeload.Field)}}
 }
 
 // samplingNote says that there are too few samples, or else that no system is the best. Different
@@ -161,13 +190,16 @@ func samplingNote(run *view.Run) []Message {
 	}
 	switch enough := most >= stats.SampleSizeFor(0.5, view.Level); {
 	case enough && len(run.Winners()) == 0 && len(Ranking(run)) > 0:
-		return []Message{{view.Info, "Note", Ranking(run)[0]}}
+		return []Message{{Severity: view.Info, Label: "Note", Text: Ranking(run)[0]}}
 	case enough || most == 0 || run.External():
 		return nil
 	}
-	consequence := "the values may vary from run to run"
-	if len(run.Systems) > 1 && len(run.Winners()) == 0 {
-		consequence = "differences between systems may be chance"
+	text := "Downtime varies by chance."
+	if len(run.Faults) == 0 {
+		text = "Latency varies by chance."
 	}
-	return []Message{{view.Info, "Note", fmt.Sprintf("With only %s %s, %s. Use --repeat 10 to get confidence intervals.", humanize.Count(most, noun), per, consequence)}}
+	if len(run.Systems) > 1 && len(run.Winners()) == 0 {
+		text = "Differences may be chance."
+	}
+	return []Message{{Label: "Note", Text: text + " Use --repeat 10 for confidence intervals.", Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}
 }

@@ -21,8 +21,8 @@ func isWatchTrial(t *analysis.Summary) bool { return t.Facts.MinOutage > 0 }
 func uncounted(run *view.Run) (notes []Message) {
 	for _, t := range run.Trials {
 		if g := &t.Gaps; g.Shorter > 0 {
-			notes = append(notes, Message{view.Info, "Note", fmt.Sprintf("The outages leave out %s shorter than %s (%s in total). Lower --least to count such gaps.",
-				humanize.Count(g.Shorter, "gap"), duration(t.Facts.MinOutage), millis(g.ShorterTotal))})
+			notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("The downtime leaves out %s shorter than %s (%s in total). Lower --least to count them.",
+				humanize.Count(g.Shorter, "pause"), duration(t.Facts.MinOutage), millis(g.ShorterTotal))})
 		}
 		var unobserved, until time.Duration
 		for _, a := range t.Facts.Away { // sorted by start, and may overlap
@@ -30,7 +30,7 @@ func uncounted(run *view.Run) (notes []Message) {
 			until = max(until, a.To)
 		}
 		if unobserved > 0 {
-			notes = append(notes, Message{view.Info, "Note", fmt.Sprintf("The results leave out %s in which nines was suspended or the --control address was unreachable.", duration(unobserved))})
+			notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("The results leave out %s in which nines was suspended or the --control address was unreachable.", duration(unobserved))})
 		}
 	}
 	return notes

@@ -29,7 +29,13 @@ type Finding struct {
 	Faults   []string            // for FaultUnsupported; for OperationFailed, once per injection
 	Cause    string              // for EndedEarly and FaultUnsupported, as it was recorded
 	Example  *analysis.Episode   // for OperationFailed: the first injection
-	Affects  bool                // for CheckFailed: a check could have changed one of the given values
+}
+
+// Covers reports whether a reason is one of the finding's validity checks.
+func (f Finding) Covers(r Reason) bool {
+	return slices.Contains(f.Trials, r.Trial) && slices.ContainsFunc(f.Checks, func(g *analysis.Gate) bool {
+		return g.Name == r.Check.Name && g.Pass == r.Check.Pass && g.Do == r.Check.Do
+	})
 }
 
 // Kind is the kind of a finding.
@@ -69,8 +75,7 @@ func (r *Run) Findings(shown []Value) []Finding {
 		for i := range t.Gates {
 			switch g := &t.Gates[i]; {
 			case !g.Pass && g.Name != analysis.GateCorrect:
-				x := all.add(Finding{Kind: CheckFailed, Severity: Failure}, t, g)
-				x.Affects = x.Affects || !g.Scoped || slices.Contains(reasons.Reasons, Reason{t, g})
+				all.add(Finding{Kind: CheckFailed, Severity: Failure}, t, g)
 			case g.Warn && (slices.Contains(reasons.Reasons, Reason{t, g}) || t.Voids(g)):
 				all.add(Finding{Kind: CheckWarned, Severity: Warning}, t, g)
 			}

@@ -27,14 +27,14 @@ func TestValidityIsPerValue(t *testing.T) {
 		{"failed, long outage", 30_000, false, Valid, []Kind{CheckFailed}, false},
 		{"failed, short outage", 40, false, Invalid, []Kind{CheckFailed}, true},
 		{"warned, long outage", 30_000, true, Valid, nil, false},
-		{"warned, short outage", 40, true, Valid, []Kind{CheckWarned}, false},
+		{"warned, short outage", 40, true, Valid, []Kind{CheckWarned}, true},
 	} {
 		all := late(trials("a", c.downtime), c.pass)
 		v := downtime(all)
 		var kinds []Kind
 		affects := false
 		for _, f := range Of(all).Findings([]Value{v}) {
-			kinds, affects = append(kinds, f.Kind), affects || f.Affects
+			kinds, affects = append(kinds, f.Kind), affects || slices.ContainsFunc(v.Validity.Reasons, f.Covers)
 		}
 		if v.Validity.Status != c.status || !slices.Equal(kinds, c.kinds) || affects != c.affects {
 			t.Errorf("%s: status %v, findings %v, affects the value: %v", c.name, v.Validity.Status, kinds, affects)

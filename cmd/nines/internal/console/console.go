@@ -37,14 +37,19 @@ func IsTerminal(w io.Writer) bool {
 // output.
 func ReportView(w io.Writer, rest ...report.Place) report.View {
 	colour := IsTerminal(w) && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
-	return report.View{Width: Width(w), Colour: colour, Rest: rest}
+	v := report.View{Colour: colour, Rest: rest}
+	if IsTerminal(w) {
+		v.Width = Width(w)
+	}
+	return v
 }
 
 // A Mode says how a command prints its results.
 type Mode struct {
-	Quiet  bool // only errors, and the JSON if it was requested
-	JSON   bool // JSON instead of the summary
-	Tables bool // all tables before the summary
+	Quiet   bool // only errors, and the JSON if it was requested
+	JSON    bool // JSON instead of the summary
+	Tables  bool // all tables before the summary
+	Verbose bool // evidence and definitions in the summary
 }
 
 // Wrap breaks text at spaces into lines of at most width characters, and returns at least one line. A

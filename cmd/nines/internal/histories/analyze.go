@@ -29,10 +29,11 @@ type AnalyzeRequest struct {
 	Name, Out                       string
 	Labels, ExcludeLabels           []string
 	LogRun                          int
+	JSON, Verbose                   bool
 	Checks                          *ci.Checks
 }
 
-// Run analyses the history and prints the result as JSON.
+// Run analyses the history and prints the result: as a summary on a terminal, and otherwise as JSON.
 func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 	for flag, d := range map[string]time.Duration{"deadline": c.Deadline, "bin": c.Bin, "cutoff": c.Cutoff, "period": c.Period, "lease": c.Lease} {
 		if d < 0 {
@@ -74,23 +75,31 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 		notes = append(notes, "Report: "+run.Path(results.ReportFile))
 	}
 	c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil, "")
-	if err := printJSON(t.Out, c.History, src.operations(), &sum); err != nil {
-		return err
+	screen := t.Out
+	if c.JSON || !console.IsTerminal(t.Out) {
+		screen = t.Err
+		if err := printJSON(t.Out, c.History, src.operations(), &sum); err != nil {
+			return err
+		}
 	}
 	for _, check := range sum.Checks {
 		if i := check.Isolation; i != nil && i.Strongest != "" && i.Violated != "" {
 			notes = append(notes, fmt.Sprintf("the strongest isolation level that the history satisfies is %s: %s violates %s", i.Strongest, i.Anomaly, i.Violated))
 		}
 	}
-	for _, note := range notes {
-		fmt.Fprintln(t.Err, note)
-	}
-	if console.IsTerminal(t.Err) { // on a terminal, add a human-readable summary
-		fmt.Fprintln(t.Err)
-		explain(t.Err, &sum)
-		if err := report.Ending(t.Err, []analysis.Summary{sum}, console.ReportView(t.Err)); err != nil {
+	if console.IsTerminal(screen) {
+		v := console.ReportView(screen)
+		v.Verbose = c.Verbose
+		explain(screen, &sum)
+		if err := report.Ending(screen, []analysis.Summary{sum}, v); err != nil {
 			return err
 		}
+		if len(notes) > 0 {
+			fmt.Fprintln(screen)
+		}
+	}
+	for _, note := range notes {
+		fmt.Fprintln(t.Err, note)
 	}
 	return exit.OfTrials([]analysis.Summary{sum})
 }

@@ -88,6 +88,7 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 		}
 	}
 	v := console.ReportView(w, report.Place{Name: "Report", Path: run.Path(results.ReportFile)}, report.Place{Name: "Tables", Path: run.Path(results.TablesFile)})
+	v.Verbose = o.Verbose
 	if search != nil {
 		return report.EndingKnees(w, saturation.Of(all, *search), all, v)
 	}
