@@ -75,7 +75,7 @@ func TestQuickstart(t *testing.T) {
 		{Name: "etcdraft", Label: "etcdraft"}, {Name: "hashiraft", Label: "hashiraft"}, {Name: "paxos", Label: "paxos"},
 	}
 	want.Duration, want.RestartInvalid = 15*time.Second, true
-	want.Load.MaxInFlight, want.Load.Policy = 20_000, "round-robin + avoid + retry"
+	want.Load.Rate, want.Load.MaxInFlight, want.Load.Policy = 500, 5000, "round-robin + avoid + retry"
 	want.Workload.Reads = 0.5
 	kill, _ := chaos.Parse("kill(leader)")
 	split, _ := chaos.Parse("partition(leader | rest)")
