@@ -87,7 +87,7 @@ func (s session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 			return bench.Reply{}, fmt.Errorf("refused: %w", bench.ErrRejected)
 		}
 		select {
-		case <-time.After(f.To - now):
+		case <-time.After(f.To - now + now/time.Millisecond): // a nanosecond for each millisecond orders the responses
 		case <-ctx.Done():
 			return bench.Reply{}, ctx.Err()
 		}
