@@ -26,6 +26,7 @@ type Timer struct {
 	timer  *os.File // a timerfd, registered with the runtime's network poller
 	polled syscall.RawConn
 	next   time.Duration // the value to arm the timerfd with, or unset
+	due    time.Time     // zero if the wait has no end
 	woken  atomic.Bool
 }
 
@@ -52,14 +53,15 @@ func New() (*Timer, error) {
 const Forever time.Duration = -1
 
 // Wait returns after d or when Wake is called, and at once if Wake was called since the previous Wait.
-// In rare cases it returns early.
+// A Wake that is concurrent with the end of one wait may also end the next.
 func (t *Timer) Wait(d time.Duration) {
 	if d == Forever {
-		t.next = 0                               // disarms the timerfd
+		t.next, t.due = 0, time.Time{}           // disarms the timerfd
 		_ = t.timer.SetReadDeadline(time.Time{}) // fails only if the timer is closed, and then so does the read
 	} else {
 		t.next = max(d, 1)
-		_ = t.timer.SetReadDeadline(time.Now().Add(t.next))
+		t.due = time.Now().Add(t.next)
+		_ = t.timer.SetReadDeadline(t.due)
 	}
 	if t.woken.Swap(false) {
 		return
@@ -70,11 +72,11 @@ func (t *Timer) Wait(d time.Duration) {
 
 const unset time.Duration = -1
 
-// poll is the callback of the raw read. The first call arms the timerfd, and the second, after it has
-// fired, ends the read. The expiration count is never read, because arming resets it.
+// poll is the callback of the raw read. The first call arms the timerfd, and a later one ends the read,
+// unless the expiration belongs to an earlier wait. The expiration count is never read, because arming resets it.
 func (t *Timer) poll(fd uintptr) bool {
 	if t.next == unset {
-		return true
+		return !t.due.IsZero() && time.Until(t.due) <= 0
 	}
 	setTimerfd(fd, t.next)
 	t.next = unset
