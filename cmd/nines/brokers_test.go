@@ -38,7 +38,7 @@ func TestBrokersScenario(t *testing.T) {
 			}
 			needsServer(t, sys)
 			dir := filepath.Join(t.TempDir(), "run")
-			out, errs, code := nines(t, lightBrokerRun(dir, "--systems", name, "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m")...)
+			out, errs, code := nines(t, lightBrokerRun(dir, "--systems", name, "--verbose", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m")...)
 			s := completedTrial(t, dir, name+"-1", code, out+errs)
 			wantFailover(t, dir, &s, 0)
 			if s.Verdict != analysis.VerdictOK || !s.Facts.Messages.Drained || s.Writes.Acknowledged < int(s.Counts.OK) || s.Messages.EndToEnd.N == 0 {
