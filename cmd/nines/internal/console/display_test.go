@@ -39,7 +39,7 @@ func TestOutcome(t *testing.T) {
 	facts := results.Facts{Abandon: time.Second}
 	for want, s := range map[string]analysis.Summary{
 		"FAILED: it fell over": {Facts: results.Facts{Failure: "it fell over"}, Verdict: analysis.VerdictOK},
-		"verdict ok, 12 op/s, p50 1.5 ms, 1 service gap (longest 1235 ms)": {Facts: facts, Verdict: analysis.VerdictOK, Throughput: 12.3,
+		"verdict ok, 12 op/s, p50 1.5 ms, 1 full outage (longest 1235 ms)": {Facts: facts, Verdict: analysis.VerdictOK, Throughput: 12.3,
 			Response: analysis.Quantiles{P50: 1.5}, Gaps: analysis.Outages{Measured: true, Count: 1, Max: 1234.6}, Valid: true},
 		"verdict illegal, 0 op/s; NOT VALID: lag, load": {Facts: facts, Verdict: analysis.VerdictIllegal, Response: analysis.Quantiles{P50: nan},
 			Gates: []analysis.Gate{{Name: "lag"}, {Name: "bite", Pass: true}, {Name: "load"}}},

@@ -207,7 +207,7 @@ func describeOutcome(s *analysis.Summary) string {
 		text += ", p50 " + humanize.Millis(p50)
 	}
 	if s.Gaps.Measured {
-		text += ", " + humanize.Count(s.Gaps.Count, "service gap")
+		text += ", " + humanize.Count(s.Gaps.Count, "full outage")
 		if s.Gaps.Count > 0 {
 			text += " (longest " + humanize.Millis(float64(s.Gaps.Max)) + ")"
 		}
