@@ -88,6 +88,39 @@ func TestReachByHand(t *testing.T) {
 	}
 }
 
+// Over a wide-area network, a fault also stops probes that were sent well before it. The outage still
+// belongs to that fault, unless it began earlier than the latency can explain.
+func TestOutageBelongsToItsFaultAtHighLatency(t *testing.T) {
+	const fault, healed = 4 * time.Second, 6 * time.Second
+	for _, c := range []struct {
+		latency []time.Duration // by node
+		down    time.Duration
+		unready bool
+	}{
+		{[]time.Duration{80 * msec, 260 * msec}, fault, false},
+		{[]time.Duration{20 * msec, 90 * msec}, fault, false},
+		{[]time.Duration{300 * msec, 300 * msec}, fault, false},
+		{[]time.Duration{80 * msec, 260 * msec}, fault - 500*msec, true},
+		{[]time.Duration{300 * msec, 300 * msec}, fault - 100*msec, true},
+	} {
+		in := probed(2, 10*time.Second, msec)
+		in.Facts.Deadline = time.Second
+		for i := range in.Samples {
+			s := &in.Samples[i]
+			s.Done = s.Due + c.latency[s.Node]
+			// The near node's requests need the far node, so they are lost for as long as its own.
+			if s.Due+c.latency[1] > c.down && s.Due < healed {
+				s.Outcome = bench.Unknown
+			}
+		}
+		in.Faults = []bench.Interval{{Fault: "f", Start: fault, HealFrom: healed, End: healed, For: healed - fault}}
+		tr := newTrial(in)
+		if e := tr.episodes(tr.probes())[0]; e.Unready != c.unready || e.Out.Count != 1 {
+			t.Errorf("latency %v, down from %v: unready is %v, with %d outages", c.latency, c.down, e.Unready, e.Out.Count)
+		}
+	}
+}
+
 // Node 1 responds 10 ms after the full outage ends. That is not a partial outage of node 1, although
 // node 2 stays down.
 func TestStaggeredRecoveryIsNotPartialOutage(t *testing.T) {

@@ -31,7 +31,11 @@ func (t *trial) outages(st *probeStream, checked bool) outages {
 			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
 		}
 	}
-	out := outages{gaps: gaps, gapSlack: rule.Shortest() + rule.Step, slo: st.summarize(slo, st.Period), sloSlack: t.Facts.Deadline}
+	slack := rule.Shortest() + rule.Step
+	if len(t.faults) > 0 {
+		slack += st.latencySpread(t.healthyUntil())
+	}
+	out := outages{gaps: gaps, gapSlack: slack, slo: st.summarize(slo, st.Period), sloSlack: t.Facts.Deadline}
 	out.slo.Uncounted = slices.DeleteFunc(slices.Clone(gaps.Uncounted), func(o Outage) bool { return o.Reason != reason(outage.Unobserved) })
 	return out
 }

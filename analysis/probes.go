@@ -28,7 +28,8 @@ type probeResult struct {
 type outages struct {
 	gaps, slo Outages
 	// How long before its cause an outage may appear to start. A gap starts near the last
-	// success. A probe that missed the deadline may have been due a whole deadline earlier.
+	// success, or earlier if a fault stops probes that are in flight. A probe that missed the
+	// deadline may have been due a whole deadline earlier.
 	gapSlack, sloSlack time.Duration
 }
 
@@ -145,6 +146,23 @@ func (st *probeStream) successes() (times []time.Duration) {
 	}
 	radixsort.Times(times)
 	return times
+}
+
+// latencySpread is how much the latency of the good probes varied in [0, until), from the lowest to the p99.
+// An outage is dated from its first unanswered probe and the lowest latency, so it appears to start up to
+// this much earlier than its cause.
+func (st *probeStream) latencySpread(until time.Duration) time.Duration {
+	var latencies []time.Duration
+	for _, p := range st.probes {
+		if p.good && p.due >= 0 && p.done < until {
+			latencies = append(latencies, p.done-p.due-p.lag)
+		}
+	}
+	if len(latencies) == 0 {
+		return 0
+	}
+	radixsort.Times(latencies)
+	return latencies[rank(0.99, len(latencies))-1] - latencies[0]
 }
 
 func (st *probeStream) inSendOrder() iter.Seq[outage.Probe] {
