@@ -87,7 +87,7 @@ type NamedRun struct {
 // SeriesSummary has one table for several runs: the outcome of each fault for each system, with
 // the published results, or else the most informative metric that was measured.
 func SeriesSummary(runs []NamedRun) Summary {
-	t := newTable("Outcomes", 2, proseColumn("run and fault"), nameColumn("system"), proseColumn("result"), numberColumn("measured").spread(Interval), numberColumn("published"))
+	t := newTable("Outcomes", 2, proseColumn("run and fault"), nameColumn("system"), proseColumn("result"), numberColumn("value").spread(Interval))
 	t.Inline, t.Grouped = true, true
 	var all []analysis.Summary
 	for _, run := range runs {
@@ -129,24 +129,30 @@ func (t *Table) addSeriesRows(group Cell, s *view.System, fault string) {
 		}
 	}
 	var rows [][]Cell
+	var citedOutcomes string
 	for _, cited := range s.Facts().Reported {
 		if cited.Fault != "" && cited.Fault != fault {
 			continue
 		}
 		if cited.Outcome != "" {
-			outcome.Text += " (published: " + cited.Outcome + ")"
+			citedOutcomes += " (published: " + cited.Outcome + ")"
 		}
 		for _, x := range reproductions(in, &cited) {
-			rows = append(rows, []Cell{group, system, text(x.name), value(x.measured), exact(metric.Milliseconds, x.published.Seconds()*1000)})
+			rows = append(rows, []Cell{group, system, text(x.name), value(x.measured)},
+				[]Cell{group, system, text("the same, as published"), exact(metric.Milliseconds, x.published.Seconds()*1000)})
 		}
 	}
 	for _, m := range metrics(metric.InDoubt, metric.WriteDowntime, metric.Downtime, metric.NewLeader) {
 		if v := in.Value(m); v.Present() && len(rows) == 0 {
-			rows = append(rows, []Cell{group, system, text(m.Label), value(v), text("")})
+			label := m.Label
+			if m.ID == metric.InDoubt && s.Facts().Guarantees.Partitioned { // this, not the outcome, shows whether it blocks
+				label, citedOutcomes = label+citedOutcomes, ""
+			}
+			rows = append(rows, []Cell{group, system, text(label), value(v)})
 		}
 	}
-	if outcome.Text != "" {
-		t.add(group, system, outcome, text(""), text(""))
+	if outcome.Text += citedOutcomes; outcome.Text != "" {
+		t.add(group, system, outcome, text(""))
 	}
 	t.Rows = append(t.Rows, rows...)
 }
