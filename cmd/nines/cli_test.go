@@ -235,6 +235,27 @@ func TestBuiltins(t *testing.T) {
 	}
 }
 
+// The built-in scenarios that take seconds in virtual time start with their answer, and their own load and
+// schedule cause no warning.
+func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: renders HTML reports")
+	}
+	for name, answer := range map[string]string{
+		"quickstart": "Faults", "quickstart-txn": "Faults", "3-region": "Faults", "replication-cost": "Cost per successful request",
+	} {
+		out, log, code := nines(t, "run", name, "--time", "virtual", "--out", filepath.Join(t.TempDir(), name))
+		if code != exit.OK || !strings.HasPrefix(out, answer+"\n") {
+			t.Errorf("%s: exit code %d:\n%s%s", name, code, log, out)
+		}
+		for _, warning := range []string{"Warning:", "Invalid:", "began before"} {
+			if strings.Contains(out, warning) {
+				t.Errorf("%s has %q:\n%s", name, warning, out)
+			}
+		}
+	}
+}
+
 func TestVersion(t *testing.T) {
 	for _, args := range [][]string{{"version"}, {"--version"}} {
 		out, _, code := nines(t, args...)

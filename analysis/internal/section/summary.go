@@ -104,7 +104,7 @@ func (r *Report) overview(short bool) []Table {
 		faults = faultOverview(run, systems, run.Faults)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
-	all := nonEmpty(outages, faults, failovers, messageOverview(run, systems), latency)
+	all := nonEmpty(outages, faults, failovers, messageOverview(run, systems), costOverview(run, systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)
@@ -152,6 +152,21 @@ func latencyOverview(run *view.Run, systems []*view.System) Table {
 	}
 	t.define(note)
 	t.noteBest(run)
+	return t.pruned()
+}
+
+// costOverview shows what a request costs, for a run in virtual time without faults or probes. Such a run
+// measures neither downtime nor real latency.
+func costOverview(run *view.Run, systems []*view.System) Table {
+	if len(run.Faults) > 0 || run.Any(func(f *results.Facts) bool { return !f.Virtual || f.Probe > 0 }) {
+		return Table{}
+	}
+	shown := metrics(metric.MessagesPerOp, metric.BytesPerOp, metric.SyncsPerOp)
+	t := newTable("Cost per successful request", 1, nameColumn("system"))
+	t.addColumns(EstimateOnly, shown)
+	for _, s := range systems {
+		t.addValues(s, shown, systemCell(s))
+	}
 	return t.pruned()
 }
 

@@ -7,7 +7,7 @@ matrix:
   load.rate: [20, 5000]
 # Requests go to the leader, so nothing is forwarded. Heartbeats and snapshots are so rare that their cost is
 # negligible.
-duration: 10s
+duration: 20s
 warmup: 1s
 load: {arrivals: constant, policy: leader}
 workload: {name: ycsb-a, keys: 100}
