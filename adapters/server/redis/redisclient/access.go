@@ -26,7 +26,7 @@ func (s *There) configure(o *goredis.Options, at host.Place) {
 		o.TLSConfig = o.TLSConfig.Clone()
 		o.TLSConfig.InsecureSkipVerify = true
 	}
-	if s.sentinels != nil {
-		o.Dialer = s.sentinels.dialer(at.Name, goredis.NewDialer(o))
+	if t := s.sentinels.Load(); t != nil {
+		o.Dialer = t.dialer(at.Name, goredis.NewDialer(o))
 	}
 }

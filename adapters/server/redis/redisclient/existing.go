@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	goredis "github.com/redis/go-redis/v9"
@@ -35,9 +36,12 @@ type There struct {
 
 	access    redis.Access
 	reigns    route.Reigns
-	sentinels *sentinels // nil unless the nodes are Sentinels
+	sentinels atomic.Pointer[sentinels] // nil unless the nodes are Sentinels
 	calls     sync.WaitGroup
 	limiter   reconnect.Limiter
+
+	detecting    sync.Mutex
+	unidentified []host.Place // the endpoints, until one has said whether it is a Sentinel
 
 	mu      sync.Mutex
 	clients map[string]*goredis.Client // by node name
@@ -82,10 +86,10 @@ func (s *There) recordWrite(key string) {
 
 // clientFor returns the client that serves the sessions of a node.
 func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, error) {
-	home := s.client(at)
-	if err := s.checkMode(ctx, at, home); err != nil {
+	if err := s.checkMode(ctx, at); err != nil {
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
+	home := s.client(at)
 	if s.reigns.Leads(at.Name) || s.isSharded() {
 		return home, nil
 	}
@@ -107,22 +111,22 @@ func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, 
 var errSlots = refusal.Unsuitable(errors.New("this is a Redis Cluster, which shards the keys over its nodes: " +
 	"want a master and its replicas, or a system file with protocol: redis, whose client follows the redirections"))
 
-// checkMode returns an error if the node is a Sentinel, or part of a Redis Cluster that s does not accept.
-func (s *There) checkMode(ctx context.Context, at host.Place, c *goredis.Client) error {
+// checkMode returns an error if the node is an unexpected Sentinel, or part of a Redis Cluster that s does not accept.
+func (s *There) checkMode(ctx context.Context, at host.Place) error {
 	s.mu.Lock()
 	_, known := s.modes[at.Name]
 	s.mu.Unlock()
 	if known {
 		return nil
 	}
-	id, err := identify(ctx, c)
+	id, err := identify(ctx, s.client(at))
 	switch {
 	case err != nil:
 		return err
 	case id.mode == clusterMode && !s.Sharded:
 		return errSlots
-	case id.mode == "sentinel":
-		return errors.New("this is a Sentinel, and it did not respond at the start: try again")
+	case id.mode == sentinelMode:
+		return s.detectAgain(ctx)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -132,15 +136,20 @@ func (s *There) checkMode(ctx context.Context, at host.Place, c *goredis.Client)
 
 // Status implements [nines/adapters/server.Server].
 func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error) {
-	if s.sentinels != nil {
+	if t := s.sentinels.Load(); t != nil {
 		s.reigns.Says(at.Name, true) // the node's connections lead to the master
-		return s.sentinels.status(ctx, at.Name)
+		return t.status(ctx, at.Name)
 	}
-	r, err := role(ctx, s.client(at))
+	id, err := identify(ctx, s.client(at))
+	if err == nil && id.mode == sentinelMode {
+		if err = s.detectAgain(ctx); err == nil {
+			return s.Status(ctx, at)
+		}
+	}
 	if err != nil {
 		return bench.Status{}, err
 	}
-	leader, term := s.reigns.Says(at.Name, r == master)
+	leader, term := s.reigns.Says(at.Name, id.role == master)
 	return bench.Status{Up: true, Leader: leader, Term: term}, nil
 }
 
@@ -217,8 +226,8 @@ func (s *There) Close() error {
 		errs = append(errs, c.Close())
 	}
 	s.mu.Unlock()
-	if s.sentinels != nil {
-		errs = append(errs, s.sentinels.close())
+	if t := s.sentinels.Load(); t != nil {
+		errs = append(errs, t.close())
 	}
 	s.calls.Wait()
 	return errors.Join(errs...)

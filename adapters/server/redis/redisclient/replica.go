@@ -43,14 +43,15 @@ func (s *There) ScanReplica(ctx context.Context, at host.Place, _ string, visit 
 	s.mu.Lock()
 	names := slices.Collect(maps.Keys(s.wrote))
 	s.mu.Unlock()
+	sentinels := s.sentinels.Load()
 	switch {
-	case len(names) == 0, s.isSharded(), s.sentinels != nil && at.Client != "": // a Sentinel itself stores no keys
+	case len(names) == 0, s.isSharded(), sentinels != nil && at.Client != "": // a Sentinel itself stores no keys
 		return errors.ErrUnsupported
-	case s.sentinels == nil:
+	case sentinels == nil:
 		return readKeys(ctx, s.client(at), names, visit)
 	}
 	o := options(at.Name, 1)
-	s.configure(o, s.sentinels.first)
+	s.configure(o, sentinels.first)
 	o.Dialer = nil // the configured dialer would connect to the master, not to this replica
 	c := newClient(o)
 	defer c.Close()
@@ -61,14 +62,15 @@ func (s *There) ScanReplica(ctx context.Context, at host.Place, _ string, visit 
 // nodes are not Sentinels. It leaves out the replicas that are down, because a Sentinel also remembers
 // those that were removed long ago.
 func (s *There) ListReplicas(ctx context.Context, at host.Place, _ string) ([]string, error) {
-	if s.sentinels == nil {
+	sentinels := s.sentinels.Load()
+	if sentinels == nil {
 		return nil, nil
 	}
-	status, err := s.sentinels.status(ctx, at.Name)
+	status, err := sentinels.status(ctx, at.Name)
 	if err != nil {
 		return nil, err
 	}
-	replicas, err := s.sentinels.clients[at.Name].Replicas(ctx, s.sentinels.name).Result()
+	replicas, err := sentinels.clients[at.Name].Replicas(ctx, sentinels.name).Result()
 	if err != nil {
 		return nil, err
 	}

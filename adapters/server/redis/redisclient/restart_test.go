@@ -3,6 +3,7 @@ package redisclient_test
 import (
 	"errors"
 	"fmt"
+	"net"
 	"testing"
 
 	goredis "github.com/redis/go-redis/v9"
@@ -71,6 +72,49 @@ func TestRestartedSentinel(t *testing.T) {
 			if err := writeReaches(next); err != nil {
 				t.Errorf("a write after the restart did not reach the new master: %v", err)
 			}
+		})
+	}
+}
+
+// Sentinels that do not respond at the start must not keep the clients from the master.
+func TestUnresponsiveSentinels(t *testing.T) {
+	t.Parallel()
+	for _, first := range []string{"status", "write"} {
+		t.Run(first, func(t *testing.T) {
+			t.Parallel()
+			site := servertest.New(t, "n1", "n2")
+			late, hung := site.Places()[0], site.Places()[1]
+			master := late.ClientAt(redis.Port)
+			servertest.Serve(t, master, testenv.Program(t, "redis-server"), "--bind", late.Client, "--save", "")
+			s, all := redisclient.NewThere(redis.Config{}, redis.Access{}), servertest.There(t, site, redis.SentinelPort).Places()
+			defer s.Close()
+			if err := s.DetectSentinels(all); err != nil {
+				t.Fatal(err)
+			}
+
+			sentineltest.Start(t, late.ClientAt(redis.SentinelPort), master)
+			l, err := net.Listen("tcp", hung.ClientAt(redis.SentinelPort))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer l.Close()
+			if first == "status" {
+				livetest.Await(t, "the master's address", func() error {
+					status, err := s.Status(t.Context(), all[0])
+					if err == nil && status.Leader != master {
+						t.Fatalf("the leader is %q, want %s", status.Leader, master)
+					}
+					return err
+				})
+			}
+			session, err := s.Dial(t.Context(), all[0], "", 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			livetest.Await(t, "a write", func() error {
+				_, err := livetest.Through(t, session)("n1", bench.Op{Kind: bench.Write, Key: 1, Arg: 1})
+				return err
+			})
 		})
 	}
 }

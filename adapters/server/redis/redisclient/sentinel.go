@@ -31,22 +31,47 @@ type sentinels struct {
 	conns  map[*masterConn]bool
 }
 
-// discoveryTimeout is how long the endpoints may take to say whether they are Sentinels.
+// sentinelMode is the mode that a Sentinel reports.
+const sentinelMode = "sentinel"
+
+// discoveryTimeout is how long detection waits for endpoints that do not respond.
 const discoveryTimeout = 2 * time.Second
 
 // DetectSentinels finds out whether the endpoints are Sentinels. If so, all sessions will use the master
-// that they name. It must be called before the first session.
+// that they name. It must be called before the first session. If no endpoint responds, detection is
+// repeated when a Sentinel does.
 func (s *There) DetectSentinels(places []host.Place) error {
-	ctx, cancel := context.WithTimeout(context.Background(), discoveryTimeout)
-	defer cancel()
+	s.detecting.Lock()
+	defer s.detecting.Unlock()
+	s.unidentified = places
+	return s.detect(context.Background())
+}
+
+// detectAgain handles a response from a Sentinel that was not detected at the start. It returns nil if
+// new clients connect to the master.
+func (s *There) detectAgain(ctx context.Context) error {
+	s.detecting.Lock()
+	defer s.detecting.Unlock()
+	if err := s.detect(ctx); err != nil || s.sentinels.Load() != nil {
+		return err
+	}
+	if s.unidentified != nil {
+		return fmt.Errorf("no Sentinel responded within %v", discoveryTimeout)
+	}
+	return errors.New("this is a Sentinel: list only Sentinels, or only the master and its replicas")
+}
+
+// detect identifies the unidentified endpoints. The caller holds s.detecting.
+func (s *There) detect(ctx context.Context) error {
+	places := s.unidentified
 	found := make([]endpoint, len(places))
 	var all sync.WaitGroup
 	for i, at := range places {
 		all.Go(func() { found[i] = s.inspect(ctx, at) })
 	}
 	all.Wait()
-	first := slices.IndexFunc(found, func(e endpoint) bool { return e.mode == "sentinel" })
-	other := slices.IndexFunc(found, func(e endpoint) bool { return e.mode != "sentinel" && e.mode != "" })
+	first := slices.IndexFunc(found, func(e endpoint) bool { return e.mode == sentinelMode })
+	other := slices.IndexFunc(found, func(e endpoint) bool { return e.mode != sentinelMode && e.mode != "" })
 	name := ""
 	for _, at := range places {
 		name = max(name, urlOf(at).Master)
@@ -56,6 +81,9 @@ func (s *There) DetectSentinels(places []host.Place) error {
 		return fmt.Errorf("endpoints: %s is a Sentinel and %s is not: list only Sentinels, or only the master and its replicas", places[first].Name, places[other].Name)
 	case other >= 0 && name != "":
 		return fmt.Errorf("endpoints: %s is not a Sentinel: remove master_name", places[other].Name)
+	case other >= 0:
+		s.unidentified = nil
+		return nil
 	case first < 0:
 		return nil
 	}
@@ -63,14 +91,22 @@ func (s *There) DetectSentinels(places []host.Place) error {
 	if err != nil {
 		return fmt.Errorf("endpoints: Sentinel %s: %w", places[first].Name, err)
 	}
-	s.sentinels = &sentinels{name: name, first: places[first], clients: make(map[string]*goredis.SentinelClient), conns: make(map[*masterConn]bool)}
+	t := &sentinels{name: name, first: places[first], clients: make(map[string]*goredis.SentinelClient), conns: make(map[*masterConn]bool)}
 	for i, at := range places {
 		o := found[i].options
 		o.Username, o.Password = found[first].options.Username, found[first].options.Password // this endpoint may be down now, so use the credentials of a Sentinel that responded
 		c := goredis.NewSentinelClient(&o)
 		c.AddHook(dialErrorHook{})
-		s.sentinels.clients[at.Name] = c
+		t.clients[at.Name] = c
 	}
+	s.unidentified = nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.sentinels.Store(t)
+	for _, c := range s.clients { // these connect to the Sentinels themselves
+		_ = c.Close()
+	}
+	clear(s.clients)
 	return nil
 }
 
@@ -83,6 +119,8 @@ type endpoint struct {
 // inspect identifies an endpoint. A Sentinel may have the credentials of its master, its own, or none.
 func (s *There) inspect(ctx context.Context, at host.Place) (e endpoint) {
 	const sentinelConnections = 4
+	ctx, cancel := context.WithTimeout(ctx, discoveryTimeout)
+	defer cancel()
 	e.options = *options(at.ClientAt(redis.Port), sentinelConnections)
 	s.configure(&e.options, at)
 	e.options.DB = 0

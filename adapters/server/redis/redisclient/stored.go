@@ -11,10 +11,10 @@ import (
 
 // Stored lists the data that any nines watch or trial has stored in the selected database.
 func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data, err error) {
-	c := s.client(at)
-	if err := s.checkMode(ctx, at, c); err != nil {
+	if err := s.checkMode(ctx, at); err != nil {
 		return nil, err
 	}
+	c := s.client(at)
 	switch r, err := role(ctx, c); {
 	case err != nil:
 		return nil, err
