@@ -91,7 +91,7 @@ func (t *trial) checkValidity(s *Summary) {
 		c.add(enough(s), always(groupP99, groupTail))
 	}
 	c.add(independents(s))
-	c.add(s.Steady.settled(&t.Facts), s.Steady.unsettled)
+	c.add(s.Steady.settled(&t.Facts), func(p *metricPeriod) []Impact { return t.unsettled(&s.Steady, p) })
 	t.checkAborts(c)
 	if len(t.faults) > 0 {
 		c.add(t.baselineHealth())

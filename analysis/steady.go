@@ -85,10 +85,14 @@ func (t *trial) steady() Steady {
 	if len(b.throughput) >= steadyBins && t.Facts.Profile == nil && !onlyObserves(&t.Facts) {
 		rate, settled := stats.MSER5(b.throughput)
 		response, also := stats.MSER5(b.logResponse)
-		out.Refused = !settled || !also
-		if !out.Refused {
+		switch {
+		case settled && also:
 			cut := from + time.Duration(max(rate, response))*b.width
 			out.Cut, out.From = ms(cut), ms(max(0, cut))
+		case slices.ContainsFunc(t.differences(stretch{0, until / 2}, stretch{until / 2, until}), func(g MetricGroup) bool { return g != groupTail }):
+			out.Refused = true
+		default: // MSER-5 has no scale, so it also reacts to a negligible change
+			out.Cut = 0
 		}
 	}
 	out.Rate = t.meanRate(out.From.duration(), until)
@@ -100,6 +104,33 @@ func (t *trial) steady() Steady {
 	rangeOf := func(q float64) Range { return t.quantileRange(ops, took, sorted, q, out.From.duration(), until) }
 	out.P50, out.P99 = rangeOf(0.5), rangeOf(0.99)
 	return out
+}
+
+// differences returns the groups of throughput and latency metrics whose values in one period differ from
+// those in a reference period by more than impactTolerance.
+func (t *trial) differences(period, reference stretch) (groups []MetricGroup) {
+	measure := func(s stretch) (Quantiles, float64) {
+		ops := phase{ranges: []stretch{{s.from, t.unaffectedUntil(s.to)}}}.of(t)
+		return quantiles(responses(ops)), ratio(float64(countBetween(t.done, s.from, s.to)), (s.to - s.from).Seconds())
+	}
+	compare := func(g MetricGroup, got, want float64) {
+		if (got > want*(1+impactTolerance) || got < want*(1-impactTolerance)) && !slices.Contains(groups, g) {
+			groups = append(groups, g)
+		}
+	}
+	compareLatency := func(got, want *Quantiles) {
+		compare(groupP50, float64(got.P50), float64(want.P50))
+		compare(groupP90, float64(got.P90), float64(want.P90))
+		compare(groupP99, float64(got.P99), float64(want.P99))
+		compare(groupTail, float64(got.P999), float64(want.P999))
+		compare(groupTail, float64(got.Max), float64(want.Max))
+	}
+	got, gotRate := measure(period)
+	want, wantRate := measure(reference)
+	compare(groupThroughput, gotRate, wantRate)
+	compareLatency(&got, &want)
+	compareLatency(got.ofSuccessful(), want.ofSuccessful())
+	return groups
 }
 
 // quantileRange returns a latency quantile of the operations due in [from, until). Its confidence
@@ -202,15 +233,20 @@ func (s *Steady) settled(f *results.Facts) Gate {
 }
 
 // unsettled is the scope of [Steady.settled]. If the system settled late, the baseline and the episodes
-// already exclude the time before it settled.
-func (s *Steady) unsettled(p *metricPeriod) []Impact {
+// already exclude the time before it settled, and that time affects only the metrics that it changes.
+func (t *trial) unsettled(s *Steady, p *metricPeriod) []Impact {
 	switch {
 	case s.Refused && p.kind == duringEpisode:
 		return unbounded(append(latencyGroups(), groupRecovery)...)
 	case s.Refused:
 		return unbounded(append(speedGroups(), groupSLO)...)
 	case p.kind == wholeTrial:
-		return append(unbounded(groupP90, groupP99, groupTail), byFraction(float64(s.Cut/p.length()), groupP50, groupThroughput, groupCost)...)
+		groups := t.differences(stretch{0, s.To.duration()}, stretch{s.From.duration(), s.To.duration()})
+		if !slices.ContainsFunc(groups, func(g MetricGroup) bool { return g != groupP99 && g != groupTail }) {
+			return unbounded(groups...)
+		}
+		// Cost is not recorded over time. It is an average, so a few slow requests do not change it.
+		return append(unbounded(groups...), byFraction(float64(s.Cut/p.length()), groupCost)...)
 	}
 	return nil
 }

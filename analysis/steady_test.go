@@ -69,6 +69,27 @@ func TestSteady(t *testing.T) {
 	}
 }
 
+// A slow start affects the metrics that it changes, however clearly MSER-5 detects it.
+func TestSizeOfSlowStart(t *testing.T) {
+	for _, until := range []time.Duration{1200 * msec, 1400 * msec, 1600 * msec} { // MSER-5 truncates up to 1.5 s
+		for factor, material := range map[float64]bool{1.03: false, 1.06: false, 1.3: true, 10: true} {
+			s := Analyze(settlingTrial(func(due time.Duration) time.Duration {
+				if due < until {
+					return time.Duration(factor * float64(2*msec))
+				}
+				return 2 * msec
+			}), Options{})
+			for metric, want := range map[string]bool{
+				"latency_p99_ms": material, "messages_per_op": material, "throughput_ops_s": material && until > 1500*msec,
+			} {
+				if got := slices.ContainsFunc(s.ChecksAffecting(metric, 2, nil), func(g *Gate) bool { return g.Name == GateSteady }); got != want {
+					t.Errorf("%v times as slow until %v: %s is affected: %v, want %v", factor, until, metric, got, want)
+				}
+			}
+		}
+	}
+}
+
 // Until -1 s there are half as many arrivals, while latency is constant.
 func TestTheLaterCutCounts(t *testing.T) {
 	in := settlingTrial(func(time.Duration) time.Duration { return 2 * msec })
