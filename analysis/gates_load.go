@@ -289,13 +289,14 @@ func (t *trial) checkHealthBefore(c *checklist) {
 	}
 	for k := 1; k < len(t.faults); k++ {
 		f := t.faults[k]
-		from, to := max(0, f.Start-healthyTime), min(f.Start, t.end)
+		start := f.begins() // stage faults are meant to degrade the cluster
+		from, to := max(0, start-healthyTime), min(start, t.end)
 		what, ops := "requests", withoutAborts(t.dueIn(from, to))
 		if len(ops) == 0 {
 			what, ops = "probes", t.probesIn(from, to)
 		}
 		ops = slices.DeleteFunc(slices.Clone(ops), func(s *bench.Sample) bool { // ignore requests that the fault may have hit in flight
-			return !s.Good(t.Facts.Deadline) && s.Done >= f.Start && s.Due+t.Facts.Deadline >= f.Start
+			return !s.Good(t.Facts.Deadline) && s.Done >= start && s.Due+t.Facts.Deadline >= start
 		})
 		n := countsOf(ops, t.Facts.Deadline)
 		unmeasured := from >= to // the window lies after the measured period

@@ -275,6 +275,10 @@ func TestHealthBefore(t *testing.T) {
 	wants(t, "second", gateOf(t, gates, "health before fault 2"), warns)
 	wants(t, "third", gateOf(t, gates, "health before fault 3"), passes)
 	wants(t, "beyond the end", gateOf(t, gates, "health before fault 4"), passes)
+	for staged, want := range map[time.Duration]string{4900 * msec: passes, 5100 * msec: warns} {
+		in.Faults[1].Staged = staged
+		wants(t, fmt.Sprintf("stage faults from %v", staged), gateOf(t, Analyze(in, Options{}).Gates, "health before fault 2"), want)
+	}
 	// The 20 of 1000 operations in flight at the third fault belong to that fault. Those that ended
 	// before it do not.
 	for done, want := range map[time.Duration]string{6300 * msec: passes, 6199 * msec: warns} {

@@ -29,7 +29,7 @@ type Interval struct {
 	// recover or was not checked.
 	Recovered time.Duration `json:"recovered_ns,omitempty"`
 	// Behind lists the nodes that, at injection, had not applied what was committed half a second
-	// earlier, usually because of an earlier fault.
+	// earlier, usually because of an earlier fault. With stage faults, it describes the time before those.
 	Behind []string `json:"behind,omitempty"`
 
 	Cuts []Cut `json:"cuts,omitempty"` // the links that the fault blocked and when, sorted by From

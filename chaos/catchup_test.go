@@ -43,3 +43,22 @@ func TestLaggingNodesAreRecorded(t *testing.T) {
 		}
 	})
 }
+
+// The node that a stage fault kills is not lagging from an earlier fault, but a node that lagged before is.
+func TestLaggingNodesBeforeStage(t *testing.T) {
+	bubble(t, 3, func(t *testing.T, f *fake) {
+		step := staged(t)
+		list, err := Run(t.Context(), Config{
+			Cluster: catchingUp{f, step.At + step.Rest}, Base: f.base, Steps: []Step{step}, Duration: step.Longest(),
+			Health: healthy(func() bool { return true }), Serves: func(time.Duration, []string) bool { return true },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, want := range [][]string{{"n2"}, nil, nil} {
+			if got := list[i].Behind; !slices.Equal(got, want) {
+				t.Errorf("episode %d: %v were behind, want %v", i+1, got, want)
+			}
+		}
+	})
+}

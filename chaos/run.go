@@ -138,7 +138,7 @@ func (r *runner) play(ctx context.Context, i int) {
 	defer inject()
 
 	s := r.Steps[e.Step]
-	e.interval = bench.Interval{Step: e.Step, Fault: e.Fault.String(), For: e.For, Held: s.Hold, Staged: e.interval.Staged}
+	e.interval = bench.Interval{Step: e.Step, Fault: e.Fault.String(), For: e.For, Held: s.Hold, Staged: e.interval.Staged, Behind: e.interval.Behind}
 	if na := r.unsupported(s.requiredFaults(e.Fault)...); na != "" {
 		e.interval.NA, e.begun = na, true
 		e.interval.Start, e.interval.Injected, e.interval.HealFrom, e.interval.End = e.At, e.At, e.At, e.At
@@ -151,7 +151,9 @@ func (r *runner) play(ctx context.Context, i int) {
 	if !sleep(ctx, e.At-r.now()) || !r.awaitEarlier(ctx, i) {
 		return
 	}
-	e.interval.Behind = r.laggingNodes(before)
+	if len(e.stage) == 0 { // stage faults may make nodes lag on purpose, so injectStage has checked before them
+		e.interval.Behind = r.laggingNodes(before)
+	}
 	r.inject(ctx, e, inject)
 	inject()
 	if e.in == nil {

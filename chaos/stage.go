@@ -18,10 +18,14 @@ func (r *runner) injectStage(ctx context.Context, e *episode) error {
 	if len(s.Stage) == 0 || r.unsupported(s.requiredFaults(e.Fault)...) != "" {
 		return nil
 	}
+	if !sleep(ctx, e.At-lookBack-r.now()) {
+		return context.Cause(ctx)
+	}
+	before := r.commitIndex()
 	if !sleep(ctx, e.At-r.now()) {
 		return context.Cause(ctx)
 	}
-	e.begun, e.interval.Staged = true, r.now()
+	e.begun, e.interval.Staged, e.interval.Behind = true, r.now(), r.laggingNodes(before)
 	var hit []string
 	for i, f := range s.Stage {
 		in, err := f.Inject(ctx, Target{Cluster: r.Cluster, Rand: stream(mix(r.Seed+2), uint64(i), uint64(e.N)), LeaderWait: r.LeaderWait, holds: r.holds, load: r.Load, turn: r.turn(e), periodEnd: r.Base.Add(r.Duration)})
