@@ -243,6 +243,7 @@ func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
 	}
 	for name, answer := range map[string]string{
 		"quickstart": "Faults", "quickstart-txn": "Faults", "3-region": "Faults", "replication-cost": "Cost per successful request",
+		"raft-liveness": "Published and measured outcomes",
 	} {
 		out, log, code := nines(t, "run", name, "--time", "virtual", "--out", filepath.Join(t.TempDir(), name))
 		if code != exit.OK || !strings.HasPrefix(out, answer+"\n") {

@@ -48,8 +48,13 @@ func injectionsOf(s *view.System, fault string) view.Injections {
 	return s.Select(func(e *analysis.Episode) bool { return fault == "" || e.Fault == fault })
 }
 
-// publishedSource is the column of the published table that cites the source.
-const publishedSource = 5
+// The columns of the published table that follow its keys.
+const (
+	publishedValue = 2 + iota
+	publishedMeasured
+	publishedDifference
+	publishedSource
+)
 
 // published compares the run with results that others have published, if its scenario cites any.
 func published(r *Report) Table {
@@ -76,6 +81,30 @@ func published(r *Report) Table {
 		}
 	}
 	return t
+}
+
+// publishedAnswer is the published table without its sources. Outcomes are too long to stand side by side
+// on a terminal, so they form a table of their own, with one above the other.
+func publishedAnswer(r *Report) []Table {
+	numbers := published(r)
+	outcomes := newTable("Published and measured outcomes", 2, nameColumn("system"), nameColumn("result"), proseColumn("outcome"))
+	outcomes.Inline, outcomes.Grouped = true, true
+	outcomes.Notes, numbers.Notes = numbers.Notes, nil
+	rows := numbers.Rows
+	numbers.Rows = nil
+	for _, row := range rows {
+		switch system, name := row[0], row[1]; {
+		case row[publishedDifference].Value != nil:
+			numbers.add(row...)
+		case row[publishedValue].Text == "":
+			outcomes.add(system, name, row[publishedMeasured])
+		default:
+			outcomes.add(system, text("published"), row[publishedValue])
+			outcomes.add(system, text("measured"), row[publishedMeasured])
+		}
+	}
+	numbers.drop(publishedSource)
+	return nonEmpty(numbers, outcomes)
 }
 
 // A NamedRun is one of several runs that were made together.

@@ -50,11 +50,7 @@ func (r *Report) Summary() Summary {
 		notes = slices.Concat(overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
-	if t := published(r); len(t.Rows) > 0 {
-		t.drop(publishedSource)
-		s.Tables = append(s.Tables, t)
-	}
-	s.Tables = append(r.firstViolations(), s.Tables...)
+	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
 	for _, w := range r.Manifest.Warnings() {
 		s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Warning", Text: sentence(w)})
@@ -180,6 +176,12 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 			}
 		}
 	}, downtime, metric.ApplicationDowntime, metric.ErrorRate)...)
+	measured := func(m metric.Metric) bool {
+		return slices.ContainsFunc(systems, func(s *view.System) bool { return injectionsOf(s, "").Value(m).Present() })
+	}
+	if election := metric.NewLeader.Metric(); !measured(downtime) && measured(election) { // the run has no probes
+		shown = slices.Insert(shown, 1, election)
+	}
 	if hasMessages(run) {
 		shown = metrics(metric.PublishDowntime, metric.DeliveryDowntime, metric.BacklogTime, metric.LostMessages)
 		if run.Any(func(f *results.Facts) bool { return f.Messages != nil && !f.Messages.Consumed }) {
