@@ -1,6 +1,11 @@
+//go:build unix
+
 package main
 
 import (
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -28,6 +33,27 @@ func TestPodFailoverDryRun(t *testing.T) {
 		t.Errorf("sent %q", changes)
 	}
 	c.wantProdUntouched()
+}
+
+// A run connects to the endpoints and then asks for the deletion of the leader's pod, unless the endpoints
+// refuse it.
+func TestPodFailoverRun(t *testing.T) {
+	for status, deletes := range map[int]bool{http.StatusOK: true, http.StatusUnauthorized: false} {
+		c := newTwoClusters(t, "lab")
+		service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if status == http.StatusOK && r.Method == http.MethodGet {
+				http.NotFound(w, r)
+				return
+			}
+			w.WriteHeader(status)
+		}))
+		defer service.Close()
+		out, errs, code := nines(t, c.run(filepath.Join(t.TempDir(), "run"), "delete-pod(leader)",
+			"--systems", httpSystemFile(t), "--endpoints", service.URL, "--leader-label", "role=master", "--read-only", "--yes")...)
+		if got := c.lab.seen(http.MethodDelete); (len(got) > 0) != deletes || (code == exit.Usage) == deletes {
+			t.Errorf("status %d: exit code %d after the deletions %q: %s%s", status, code, got, out, errs)
+		}
+	}
 }
 
 func TestPodFailoverRefusals(t *testing.T) {

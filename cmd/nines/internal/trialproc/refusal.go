@@ -20,17 +20,19 @@ type atEndpoints struct {
 	endpoints []refusal.Endpoint
 }
 
+func (c *atEndpoints) reachedAt() []refusal.Endpoint { return c.endpoints }
+
 // stopIfRefused cancels the trial if a node of an existing cluster refuses nines. A trial needs all nodes,
 // and would otherwise wait for that one until it fails.
 func stopIfRefused(x *assembly.Spec, begin startFunc, cancel context.CancelCauseFunc) startFunc {
 	return func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
 		c, err := begin(ctx, report)
-		existing, ok := c.(*atEndpoints)
-		if err != nil || !ok || existing.endpoints[0].Protocol == nil {
+		existing, ok := c.(interface{ reachedAt() []refusal.Endpoint })
+		if err != nil || !ok || existing.reachedAt()[0].Protocol == nil {
 			return c, err
 		}
 		t := contact.Target{
-			Cluster: c, Endpoints: existing.endpoints, Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon),
+			Cluster: c, Endpoints: existing.reachedAt(), Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon),
 			Writes: x.Settings[adapters.ReadOnly] != "true",
 		}
 		if err = t.CheckAll(ctx); err == nil {

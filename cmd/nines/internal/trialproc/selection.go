@@ -9,7 +9,6 @@ import (
 	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/assembly"
@@ -63,7 +62,7 @@ func joinSelected(x *assembly.Spec) (func(host.World) (bench.Cluster, error), er
 			return nil, err
 		}
 		ctx, stop := context.WithCancel(context.Background())
-		c := &behindEndpoints{Running: joined.(*server.Running), Selection: pods, stop: stop}
+		c := &behindEndpoints{atEndpoints: joined.(*atEndpoints), Selection: pods, stop: stop}
 		if labels != nil {
 			c.watching.Go(func() { pods.WatchLeader(ctx, labels.elected) })
 		}
@@ -73,7 +72,7 @@ func joinSelected(x *assembly.Spec) (func(host.World) (bench.Cluster, error), er
 
 // behindEndpoints is an existing cluster with the pods behind its endpoints.
 type behindEndpoints struct {
-	*server.Running
+	*atEndpoints
 	*kubernetes.Selection
 	stop     context.CancelFunc
 	watching sync.WaitGroup
