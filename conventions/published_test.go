@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"nines/results"
 )
@@ -67,41 +66,37 @@ func TestPublishedResults(t *testing.T) {
 	}
 }
 
-// checkRevision returns an error unless a run came from a build with a clean revision, or was published
-// before that was required.
+// checkRevision returns an error unless a run came from a build with a clean revision. A series has one
+// manifest for each of its runs, and a calibration records the build in its own file.
 func checkRevision(dir string) error {
-	requiredSince := time.Date(2026, 12, 25, 3, 0, 0, 0, time.UTC)
-	data, err := os.ReadFile(filepath.Join(dir, results.ManifestFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		switch filepath.Base(dir) {
-		case "calibrate": // the calibration's own file has the same two fields as a manifest
-			data, err = os.ReadFile(filepath.Join(dir, "calibration.json"))
-		case "claims", "literature": // published without a manifest before the requirement
-			return nil
-		}
-	}
+	files, err := fs.Glob(os.DirFS(dir), "*"+results.ManifestFile)
 	if err != nil {
 		return err
 	}
-	var m struct {
-		Started  time.Time
-		Versions results.Versions
+	if len(files) == 0 {
+		files = []string{"calibration.json"}
 	}
-	if err := json.Unmarshal(data, &m); err != nil {
-		return err
-	}
-	if old := !m.Started.IsZero() && m.Started.Before(requiredSince); !old && (m.Versions.Revision == "" || m.Versions.Modified) {
-		return errors.New("the build has no revision, or had uncommitted changes: run make install in a clean checkout, and repeat the run")
+	for _, name := range files {
+		data, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return err
+		}
+		var m struct{ Versions results.Versions }
+		if err := json.Unmarshal(data, &m); err != nil {
+			return err
+		}
+		if m.Versions.Revision == "" || m.Versions.Modified {
+			return errors.New("the build has no revision, or had uncommitted changes: run make install in a clean checkout, and repeat the run")
+		}
 	}
 	return nil
 }
 
 func TestCheckRevision(t *testing.T) {
 	for manifest, ok := range map[string]bool{
-		`{"started": "2026-11-01T00:00:00Z", "versions": {}}`:                                    true,
-		`{"started": "2027-01-01T00:00:00Z", "versions": {"revision": "abc"}}`:                   true,
-		`{"started": "2027-01-01T00:00:00Z", "versions": {}}`:                                    false,
-		`{"started": "2027-01-01T00:00:00Z", "versions": {"revision": "abc", "modified": true}}`: false,
+		`{"versions": {"revision": "abc"}}`:                   true,
+		`{"versions": {}}`:                                    false,
+		`{"versions": {"revision": "abc", "modified": true}}`: false,
 		`{}`: false,
 	} {
 		dir := t.TempDir()
