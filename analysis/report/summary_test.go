@@ -213,7 +213,7 @@ func TestDowntimeWithoutProbesIsNotZero(t *testing.T) {
 	all := plottest.Quickstart()[1:2]
 	all[0].Gaps.Measured, all[0].ByKind = false, nil
 	got := summaryOf(t, all, View{})
-	mustSay(t, got, "new leader", "not measured      1.12 s")
+	mustSay(t, got, "new leader", "not measured 1.12 s")
 	mustNotSay(t, got, "under ")
 }
 
