@@ -157,6 +157,7 @@ func (c *Request) systems(ctx context.Context, notes io.Writer) ([]project.Syste
 			if err != nil {
 				return nil, exit.BadInput(err)
 			}
+			fmt.Fprintf(notes, "%s has no trial directories, so outages of only reads or only writes are not counted\n", name)
 			others = append(others, published...)
 			continue
 		}
