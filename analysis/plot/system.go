@@ -16,7 +16,8 @@ type System struct {
 	Index  int // position among the run's systems, which determines the glyph
 	Trials []*analysis.Summary
 
-	hue int // palette index, shared by all matrix cells of the same system
+	hue    int  // palette index, shared by all matrix cells of the same system
+	merged Mark // the most severe mark of the matrix cells that were merged into the system
 }
 
 // mergeCell adds the trials of a matrix cell to the list element with the given name, creating the
@@ -31,6 +32,7 @@ func mergeCell[T any](list *[]T, cell System, name string, of func(*T) *System) 
 	}
 	t := &(*list)[at]
 	of(t).Trials = append(of(t).Trials, cell.Trials...)
+	of(t).merged = Worse(of(t).merged, cell.Mark())
 	return t
 }
 
@@ -185,9 +187,10 @@ func (m Mark) Note() string {
 	return ""
 }
 
-// Mark returns the most severe mark among the trials that [System.Trusted] returns.
+// Mark returns the most severe mark among the trials that [System.Trusted] returns. A curve over
+// matrix cells has the most severe mark of its points.
 func (s System) Mark() Mark {
-	worst := MarkNone
+	worst := s.merged
 	for _, t := range s.Trusted() {
 		worst = Worse(worst, MarkOf(t))
 	}

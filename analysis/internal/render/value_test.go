@@ -36,7 +36,7 @@ func TestDowntimeCell(t *testing.T) {
 		"under 40 ms (max 2.50 s)":   sample(false, 0, 0, 2500),
 		"not observed":               sample(false, math.NaN()),
 	} {
-		v := view.MedianOfSamples(metric.Milliseconds, samples, view.Valid)
+		v := view.MedianOfSamples(metric.Milliseconds, samples, view.Validity{})
 		if got := (&formatter{inline: true, spread: section.IntervalOrRange}).cell(section.Cell{Value: &v}).String(); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}

@@ -185,7 +185,7 @@ func burnRateAlerts(r *Report) Table {
 				fired = absent(metric.NotApplicable)
 			}
 			t.add(systemCell(s), text(humanize.Digits(100*a.Target)+"%"), text(fmt.Sprintf("%s, burn rate %s", a.Severity, humanize.Digits(a.Rate))), text(millis(a.Long)+" / "+millis(a.Short)),
-				fired.with(status), exact(metric.Milliseconds, firing).with(status), faults.with(status), value(view.MedianOf(metric.Milliseconds, delays, status)))
+				fired.with(status), exact(metric.Milliseconds, firing).with(status), faults.with(status), value(view.MedianOf(metric.Milliseconds, delays, view.Validity{Status: status})))
 		}
 	}
 	t.note("The rules are those of the Site Reliability Workbook, chapter 5, with windows scaled to the length of the trial. An alert is n/a if its burn rate cannot be reached at that SLO.")

@@ -5,11 +5,13 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"time"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
+	"nines/results"
 )
 
 // commitCost compares the measured cost of a transaction with the protocol's formula and with its
@@ -59,19 +61,22 @@ func blocking(r *Report) Table {
 	term := InDoubt.Term()
 	t := newTable("Time in doubt while the coordinator is down", 2, nameColumn("system"), nameColumn("coordinator down for"), numberColumn("n").defined(Episode.Term()))
 	for _, heading := range []string{"median", "max", "locks held", "other transactions waiting", "their locks held"} {
-		t.Columns = append(t.Columns, numberColumn(heading).defined(term))
+		t.Columns = append(t.Columns, numberColumn("time in doubt").headed(heading).defined(term))
 	}
 	for _, c := range plot.DoubtCurves(r.Summaries) {
-		status := statusOf(c.Mark())
-		keySeconds := func(keyMS []float64) Cell {
-			v := view.MedianOf(metric.KeySeconds, keyMS, status)
-			v.Estimate /= 1000
-			return value(v)
-		}
 		for _, p := range c.Points {
-			longest := view.MedianOf(metric.Milliseconds, p.Longest, status)
+			validity := pointValidity(c.System, metric.InDoubt, func(f *results.Facts) bool {
+				down, _ := time.ParseDuration(setting(f, "for")) // a curve has only trials for which this succeeds
+				return float64(down)/float64(time.Millisecond) == p.Down
+			})
+			keySeconds := func(keyMS []float64) Cell {
+				v := view.MedianOf(metric.KeySeconds, keyMS, validity)
+				v.Estimate /= 1000
+				return value(v)
+			}
+			longest := view.MedianOf(metric.Milliseconds, p.Longest, validity)
 			t.add(text(c.Name), text(millis(p.Down)), count(len(p.Longest)), value(longest), value(longest.Max()),
-				keySeconds(p.Locks), value(view.MedianOf(metric.Count, p.Txns, status)), keySeconds(p.Waited))
+				keySeconds(p.Locks), value(view.MedianOf(metric.Count, p.Txns, validity)), keySeconds(p.Waited))
 		}
 	}
 	t.note("Each episode contributes the longest time for which a participant was in doubt about a transaction whose coordinator was down. Locks held are keys multiplied by time, in the median episode.")

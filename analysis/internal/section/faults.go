@@ -148,7 +148,7 @@ func RealAgainstVirtual(set episodes.Set) Table {
 		for _, o := range g.Used() {
 			all = append(all, metric.Sample{Value: o.Out.Value, Censored: o.Out.Censored})
 		}
-		return value(view.MedianOfSamples(metric.Milliseconds, all, view.StatusOf(&analysis.Summary{Verdict: g.Verdict, Valid: g.Valid})))
+		return value(view.MedianOfSamples(metric.Milliseconds, all, view.Validity{Status: view.StatusOf(&analysis.Summary{Verdict: g.Verdict, Valid: g.Valid})}))
 	}
 	for _, p := range set.Pairs() {
 		shift := view.Value{Unit: metric.Milliseconds, Estimate: p.Shift.Value, Lo: p.Shift.Lo, Hi: p.Shift.Hi, Missing: metric.TooFewSamples}

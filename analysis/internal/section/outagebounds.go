@@ -49,7 +49,7 @@ func widest(run *view.Run, selected func(*analysis.Summary, *analysis.Outages) [
 	for _, t := range run.Trials {
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
 		for _, o := range slices.Concat(selected(t, &t.Gaps), selected(t, metric.OutagesOfKind(t, bench.Write))) {
-			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && t.Facts.Elsewhere == nil {
+			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && t.Facts.Elsewhere == nil && changesDowntime(run, t, o) {
 				if gap, where = o, "at "+millis(o.Start); len(run.Trials) > 1 {
 					where += " in trial " + t.Facts.Trial
 				}
@@ -57,4 +57,26 @@ func widest(run *view.Run, selected func(*analysis.Summary, *analysis.Outages) [
 		}
 	}
 	return gap, where
+}
+
+// changesDowntime reports whether the bounds of a gap could change a downtime in the summary by over 10%.
+// A run with faults shows the downtime of each fault, which includes nothing before the first one.
+func changesDowntime(run *view.Run, t *analysis.Summary, gap analysis.Outage) bool {
+	if len(run.Faults) == 0 || isWatch(run) {
+		return true
+	}
+	system := run.Systems[slices.IndexFunc(run.Systems, func(s *view.System) bool { return slices.Contains(s.Trials, t) })]
+	for _, e := range slices.Backward(t.Episodes) {
+		if e.NA != "" || e.Start > gap.Start+gap.Length {
+			continue
+		}
+		shown := system.Under(view.Fault{Spec: e.Fault, For: e.For}).Value(run.DowntimeMetric().Metric())
+		if float64(gap.Upper-gap.Lower) > shown.Estimate/10 {
+			return true
+		}
+		if e.Start <= gap.Start {
+			break
+		}
+	}
+	return false
 }

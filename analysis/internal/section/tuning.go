@@ -19,11 +19,14 @@ func timeouts(r *Report) Table {
 	t := newTable("Election timeouts", 2, nameColumn("system"), nameColumn("election timeout"), nameColumn("heartbeat"), numberColumn("leader crashes"),
 		downtime.headed("median downtime"), downtime.headed("max downtime"), numberColumn("unnecessary elections per hour"))
 	for _, c := range plot.TimeoutCurves(r.Summaries) {
-		status := statusOf(c.Mark())
 		for _, p := range c.Points {
-			out, hourly := view.MedianOf(metric.Milliseconds, p.Out, status), view.Exact(metric.Plain, p.Hourly())
+			validity := pointValidity(c.System, metric.Downtime, func(f *results.Facts) bool {
+				return f.Election == p.Election && f.ElectionMax == p.ElectionMax && f.Heartbeat == p.Heartbeat
+			})
+			out, hourly := view.MedianOf(metric.Milliseconds, p.Out, validity), view.Exact(metric.Plain, p.Hourly())
+			hourly.Validity = validity
 			hourly.Floor = 3 / p.Hours // the rule of three
-			t.add(text(c.Name), text(humanize.Range(p.Election, p.ElectionMax)), text(humanize.Span(p.Heartbeat)), count(len(p.Out)), value(out), value(out.Max()), value(hourly).with(status))
+			t.add(text(c.Name), text(humanize.Range(p.Election, p.ElectionMax)), text(humanize.Span(p.Heartbeat)), count(len(p.Out)), value(out), value(out.Max()), value(hourly))
 		}
 	}
 	t.note(unnecessaryElections)
@@ -96,7 +99,7 @@ func restartTime(s *view.System) view.Value {
 			}
 		}
 	}
-	return view.MedianOf(metric.Milliseconds, times, status)
+	return view.MedianOf(metric.Milliseconds, times, view.Validity{Status: status, Reasons: s.ReasonsLike(metric.FaultyNodeDowntime)})
 }
 
 func snapshotAnswer(r *Report) []Table {

@@ -115,7 +115,7 @@ func checkFinding(run *view.Run, f view.Finding, tables []Table) (text, evidence
 		verb = "warned"
 	}
 	switch affected := affectedColumns(f, tables); {
-	case !first.Scoped || f.Trials[0].Voids(first):
+	case !first.Scoped || f.Trials[0].Voids(first) || run.Purpose == view.ToleranceMap: // its answer is not a value
 		text, evidence = fmt.Sprintf("A validity check %s%s (%s). %s", verb, in, checks, sentence(first.Saw)), ""
 	case len(affected) == 0:
 		text = fmt.Sprintf("A validity check %s%s (%s), but it affects none of these values.", verb, in, checks)

@@ -59,6 +59,21 @@ func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, 
 	return v
 }
 
+// ReasonsLike returns the checks that could have changed a value which no metric declares. Such a value
+// uses or leaves out whole trials, so every failed check counts. A warning counts if it affects a similar
+// metric of the injections.
+func (s *System) ReasonsLike(similar metric.ID) []Reason {
+	v := s.Select(func(*analysis.Episode) bool { return true }).Value(similar.Metric()).Validity
+	for _, t := range s.Trials {
+		for i := range t.Gates {
+			if g := &t.Gates[i]; !g.Pass && g.Name != analysis.GateCorrect {
+				v.addReasons([]Reason{{t, g}})
+			}
+		}
+	}
+	return v.Reasons
+}
+
 // StatusOf is the status of a trial as a whole, as the valid and verdict columns have it.
 func StatusOf(trial *analysis.Summary) Status {
 	if !trial.Valid {

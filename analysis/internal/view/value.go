@@ -46,19 +46,19 @@ func Absent(why metric.Absence) Value {
 }
 
 // MedianOf is the median of numbers that no metric declares, with its confidence interval.
-func MedianOf(unit metric.Unit, numbers []float64, status Status) Value {
+func MedianOf(unit metric.Unit, numbers []float64, validity Validity) Value {
 	var all []metric.Sample
 	for _, x := range numbers {
 		all = append(all, metric.Of(x))
 	}
-	return MedianOfSamples(unit, all, status)
+	return MedianOfSamples(unit, all, validity)
 }
 
 // MedianOfSamples is [MedianOf] for samples that may be censored.
-func MedianOfSamples(unit metric.Unit, samples []metric.Sample, status Status) Value {
+func MedianOfSamples(unit metric.Unit, samples []metric.Sample, validity Validity) Value {
 	var all []observation
 	for _, s := range samples {
-		all = append(all, observation{Sample: s, validity: Validity{Status: status}})
+		all = append(all, observation{Sample: s, validity: validity})
 	}
 	return aggregate(metric.Metric{Unit: unit, Missing: metric.NotObserved}, all)
 }

@@ -1,0 +1,50 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/analysis"
+	"nines/analysis/plot/plottest"
+)
+
+// A valid trial at one setting must not hide that the only trial at another setting is invalid.
+func TestInvalidPointOfASweep(t *testing.T) {
+	for name, affected := range map[string]string{"timeouts": "unnecessary elections per hour", "blocking": "time in doubt", "checkpoint": "median restart time"} {
+		t.Run(name, func(t *testing.T) {
+			all := slices.Clone(runs[name]())
+			all[0].Valid, all[0].Gates = false, []analysis.Gate{{Name: analysis.GateLag, Scoped: true}}
+			got := summaryOf(t, all, View{})
+			tables, caveat, _ := strings.Cut(got, "Invalid:")
+			mustSay(t, caveat, affected, "may be inaccurate")
+			mustNotSay(t, got, "affects none", "on this network")
+			if n := strings.Count(tables, "s†"); n != 1 {
+				t.Errorf("%d times are marked, want only that of the invalid trial:\n%s", n, got)
+			}
+		})
+	}
+}
+
+func TestUncertainGapIsNotedOnlyIfItMatters(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		start, length analysis.MS
+		noted         bool
+	}{
+		{"before the first fault", 1000, 300, false},
+		{"small beside an outage of 8 s", 16_000, 300, false},
+		{"large beside an outage of 8 s", 16_000, 2000, true},
+		{"beside an outage of 1 s", 24_000, 300, true},
+		{"at the start of the second fault", 19_900, 300, true},
+	} {
+		s := plottest.Trial(plottest.Service{Name: "a", Median: 1, Spread: 0.1, Stalls: []plottest.Stall{
+			{Fault: "kill(leader)", Nodes: []string{"n1"}, From: 5, To: 15, Gap: 8},
+			{Fault: "isolate(leader)", Nodes: []string{"n1"}, From: 20, To: 23, Gap: 1},
+		}}, plottest.Config{Seconds: 30, Rate: 100, Seed: 1})
+		s.Gaps.Uncounted = []analysis.Outage{{Start: c.start, Length: c.length, Upper: c.length, Reason: "slowdown"}}
+		if got := summaryOf(t, []analysis.Summary{s}, View{}); strings.Contains(flat(got), "may hide an outage") != c.noted {
+			t.Errorf("%s: want a note: %v, got:\n%s", c.name, c.noted, got)
+		}
+	}
+}
