@@ -128,20 +128,22 @@ func TestFullDiskKeepsUnsyncedWrites(t *testing.T) {
 	})
 }
 
-// Like TestNodeFaults, but with real files and in real time.
+// Like TestNodeFaults, but with real files. Time is virtual, because a real fsync can outlast a fault.
 func TestNodeFaultsOnFiles(t *testing.T) {
-	c := startWith(t, primary, func(cfg *inproc.Config) { cfg.Disk.Dir, cfg.Disk.SyncLatency = t.TempDir(), 0 }, "n1", "n2")
-	list, acked, tried, err := runFaults(t, c, 100*time.Millisecond,
-		"io-error(n1)", "disk-full(n1)", "torn-write(n1)", "torn-write(n1)", "crash-loop(n1, 20ms)")
-	if err != nil {
-		t.Error(err)
-	}
-	for _, v := range list {
-		if v.Error != "" || v.Evidence == "" {
-			t.Errorf("%+v", v)
+	synctest.Test(t, func(t *testing.T) {
+		c := startWith(t, primary, func(cfg *inproc.Config) { cfg.Disk.Dir, cfg.Disk.SyncLatency = t.TempDir(), 0 }, "n1", "n2")
+		list, acked, tried, err := runFaults(t, c, 100*time.Millisecond,
+			"io-error(n1)", "disk-full(n1)", "torn-write(n1)", "torn-write(n1)", "crash-loop(n1, 20ms)")
+		if err != nil {
+			t.Error(err)
 		}
-	}
-	checkSurvived(t, c, acked, tried)
+		for _, v := range list {
+			if v.Error != "" || v.Evidence == "" {
+				t.Errorf("%+v", v)
+			}
+		}
+		checkSurvived(t, c, acked, tried)
+	})
 }
 
 // If a node cannot be restarted after its disk is healed, the run fails with the reason.
