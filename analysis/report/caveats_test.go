@@ -48,3 +48,22 @@ func TestUncertainGapIsNotedOnlyIfItMatters(t *testing.T) {
 		}
 	}
 }
+
+func TestUncertainGapIsComparedWithTheReadDowntimeShown(t *testing.T) {
+	for _, readsShown := range []bool{false, true} {
+		s := plottest.Trial(plottest.Service{Name: "a", Median: 1, Spread: 0.1, Stalls: []plottest.Stall{
+			{Fault: "kill(leader)", Nodes: []string{"n1"}, From: 5, To: 15, Gap: 8},
+			{Fault: "isolate(leader)", Nodes: []string{"n1"}, From: 20, To: 23, Gap: 1},
+		}}, plottest.Config{Seconds: 30, Rate: 100, Seed: 1})
+		long, short := s.Episodes[0].Out, s.Episodes[1].Out
+		s.Episodes[0].Out, s.Episodes[0].OutWrites, s.Episodes[0].OutReads = short, long, short
+		s.Episodes[1].OutWrites, s.Episodes[1].OutReads = short, short
+		if readsShown { // the column appears if reads were down for longer than writes under any fault
+			s.Episodes[1].OutReads = long
+		}
+		s.Gaps.Uncounted = []analysis.Outage{{Start: 16_000, Length: 300, Upper: 300, Reason: "slowdown"}}
+		if got := summaryOf(t, []analysis.Summary{s}, View{}); strings.Contains(flat(got), "may hide an outage") != readsShown {
+			t.Errorf("want a note: %v, got:\n%s", readsShown, got)
+		}
+	}
+}

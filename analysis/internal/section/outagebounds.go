@@ -46,10 +46,13 @@ func outageBounds(run *view.Run) (notes []Message) {
 // widest returns the gap with the widest bounds among the selected gaps of all probes and of the writes, and
 // says where it is. An imported history lists its outages and pauses elsewhere.
 func widest(run *view.Run, selected func(*analysis.Summary, *analysis.Outages) []analysis.Outage) (gap analysis.Outage, where string) {
+	shown := slices.DeleteFunc(faultMetrics(run, run.Systems, run.Faults), func(m metric.Metric) bool {
+		return !slices.Contains([]metric.ID{metric.Downtime, metric.WriteDowntime, metric.ReadDowntime}, m.ID.ForKeys())
+	})
 	for _, t := range run.Trials {
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
 		for _, o := range slices.Concat(selected(t, &t.Gaps), selected(t, metric.OutagesOfKind(t, bench.Write))) {
-			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && t.Facts.Elsewhere == nil && changesDowntime(run, t, o) {
+			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && t.Facts.Elsewhere == nil && changesDowntime(run, shown, t, o) {
 				if gap, where = o, "at "+millis(o.Start); len(run.Trials) > 1 {
 					where += " in trial " + t.Facts.Trial
 				}
@@ -59,9 +62,9 @@ func widest(run *view.Run, selected func(*analysis.Summary, *analysis.Outages) [
 	return gap, where
 }
 
-// changesDowntime reports whether the bounds of a gap could change a downtime in the summary by over 10%.
+// changesDowntime reports whether the bounds of a gap could change one of the downtimes shown by over 10%.
 // A run with faults shows the downtime of each fault, which includes nothing before the first one.
-func changesDowntime(run *view.Run, t *analysis.Summary, gap analysis.Outage) bool {
+func changesDowntime(run *view.Run, shown []metric.Metric, t *analysis.Summary, gap analysis.Outage) bool {
 	if len(run.Faults) == 0 || isWatch(run) {
 		return true
 	}
@@ -70,8 +73,8 @@ func changesDowntime(run *view.Run, t *analysis.Summary, gap analysis.Outage) bo
 		if e.NA != "" || e.Start > gap.Start+gap.Length {
 			continue
 		}
-		shown := system.Under(view.Fault{Spec: e.Fault, For: e.For}).Value(run.DowntimeMetric().Metric())
-		if float64(gap.Upper-gap.Lower) > shown.Estimate/10 {
+		in := system.Under(view.Fault{Spec: e.Fault, For: e.For})
+		if slices.ContainsFunc(shown, func(m metric.Metric) bool { return float64(gap.Upper-gap.Lower) > in.Value(m).Estimate/10 }) {
 			return true
 		}
 		if e.Start <= gap.Start {

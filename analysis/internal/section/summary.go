@@ -166,8 +166,8 @@ func costOverview(run *view.Run, systems []*view.System) Table {
 	return t.pruned()
 }
 
-// faultOverview has a row for each system under each fault.
-func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) Table {
+// faultMetrics chooses the columns of [faultOverview].
+func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []metric.Metric {
 	downtime := run.DowntimeMetric().Metric()
 	shown := append([]metric.Metric{downtime}, extraColumns(func(visit func(source)) {
 		for _, f := range faults {
@@ -188,6 +188,12 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 			shown = slices.Delete(shown, 1, 3)
 		}
 	}
+	return shown
+}
+
+// faultOverview has a row for each system under each fault.
+func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) Table {
+	downtime, shown := run.DowntimeMetric().Metric(), faultMetrics(run, systems, faults)
 	var firstWrites []Cell
 	t := byFault("Faults", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)

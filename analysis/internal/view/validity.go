@@ -34,8 +34,8 @@ type Reason struct {
 }
 
 // validityOf decides how far one sample of a metric can be relied on. The episode is nil for a
-// sample of the whole trial. Every value's validity, and therefore every mark in a table and every
-// validity warning in the summary, comes from this function.
+// sample of the whole trial. The marks in tables and the validity warnings in the summary come from this
+// function, or from [System.ReasonsLike] for a value that no metric declares.
 //
 // A sample is invalid only if a check could have changed it, so a trial that is not valid as a whole may
 // still have valid samples. A few warnings invalidate single samples of a valid trial.
