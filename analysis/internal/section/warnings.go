@@ -61,7 +61,7 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 		for _, t := range f.Trials {
 			peak = max(peak, t.Facts.Shared.Peak)
 		}
-		m.Text = "Latency is not reported for parallel trials. Omit --jobs to measure it."
+		m.Text = "Only trials that ran alone report latency. Omit --jobs to run each alone."
 		m.Detail = fmt.Sprintf("%s shared the machine, up to %d at once.", humanize.Count(len(f.Trials), "trial"), peak+1)
 	case view.CheckWarned:
 		m.Label = "Warning"
