@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot/plottest"
+	"nines/analysis/saturation"
 )
 
 // A valid trial at one setting must not hide that the only trial at another setting is invalid.
@@ -65,5 +66,29 @@ func TestUncertainGapIsComparedWithTheReadDowntimeShown(t *testing.T) {
 		if got := summaryOf(t, []analysis.Summary{s}, View{}); strings.Contains(flat(got), "may hide an outage") != readsShown {
 			t.Errorf("want a note: %v, got:\n%s", readsShown, got)
 		}
+	}
+}
+
+// Invalid trials say nothing about the system, so it must not appear to have failed at their rate.
+func TestKneeLimitedByInvalidTrials(t *testing.T) {
+	for _, c := range []struct {
+		state                 saturation.State
+		check, result, remedy string
+	}{
+		{saturation.Confirmed, analysis.GateLag, "may be much higher", "Stop other work"},
+		{saturation.Confirmed, analysis.GateSteady, "may be much higher", "Raise --duration"},
+		{saturation.Unconfirmed, analysis.GateNoise, "unknown", "Stop other work"},
+		{saturation.None, analysis.GateEnough, "unknown", "Raise --duration"},
+	} {
+		search := singleSystemSearch()
+		a := &search.Systems[0]
+		a.Knee.State, a.Knee.Limit, a.Open[0].Gates = c.state, saturation.ByGenerator, []string{c.check}
+		var out strings.Builder
+		if err := EndingKnees(&out, search, nil, View{}); err != nil {
+			t.Fatal(err)
+		}
+		table, caveats, _ := strings.Cut(out.String(), "Knee of a:")
+		mustNotSay(t, table, "1050")
+		mustSay(t, caveats, c.result+", as trials at 1050 ops/s were invalid", c.remedy)
 	}
 }

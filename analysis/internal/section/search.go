@@ -12,6 +12,7 @@ import (
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
 	"nines/internal/humanize"
+	"nines/results"
 )
 
 // atKnees selects the trials of a search that ran at their system's knee.
@@ -33,6 +34,7 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 	}
 	t.Title, t.Inline, t.Notes = "", true, t.Notes[:1]
 	s, confirmed := Summary{Tables: nonEmpty(t)}, 0
+	var remedies []string
 	for _, y := range r.Systems {
 		k := y.Knee
 		if k.State == saturation.Confirmed {
@@ -41,12 +43,41 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 		switch {
 		case k.State == saturation.Void:
 			s.Warnings = append(s.Warnings, Message{Severity: view.Failure, Label: "No knee", Text: y.Name + " had a consistency violation."})
+		case k.Limit == saturation.ByGenerator && k.State != saturation.Unfinished:
+			warning, remedy := unmeasuredKnee(y, run)
+			s.Warnings, remedies = append(s.Warnings, warning), appendNew(remedies, remedy)
 		case k.State != saturation.Confirmed || k.Limit != saturation.BySystem || k.Unverified:
 			s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Knee of " + y.Name, Text: withFullStop(k.String())})
 		}
 	}
+	for _, remedy := range remedies {
+		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: remedy})
+	}
 	s.Headline = append([]Message{{Label: "Maximum sustainable throughput (knee)", Text: fmt.Sprintf("confirmed for %d of %s.", confirmed, humanize.Count(len(r.Systems), "system"))}}, consistency(run)...)
 	return s
+}
+
+// unmeasuredKnee describes a search that invalid trials ended before the system reached its limit.
+func unmeasuredKnee(y saturation.System, run *view.Run) (warning Message, remedy string) {
+	var last saturation.Open
+	for _, o := range y.Open {
+		if o.Outcome == saturation.Unfit && o.Rate == y.Knee.Above {
+			last = o
+		}
+	}
+	result := "unknown"
+	if y.Knee.State == saturation.Confirmed {
+		result = "may be much higher"
+	}
+	warning = Message{Severity: view.Warning, Label: "Knee of " + y.Name, Detail: sentence(last.Why),
+		Text: fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", result, y.Knee.Above)}
+	switch {
+	case !slices.ContainsFunc(last.Gates, func(g string) bool { return g != analysis.GateSteady && g != analysis.GateEnough }):
+		return warning, "The trials were too short. Raise --duration."
+	case run.Any(func(f *results.Facts) bool { return f.Host == "inproc" }):
+		return warning, "This machine was the limit. Stop other work, or use disks in memory (--set disk.kind=memory)."
+	}
+	return warning, "This machine was the limit. Stop other work, or use a larger machine."
 }
 
 func knees(r *Report) Table {
@@ -91,7 +122,7 @@ func kneeTable(r saturation.Report) Table {
 		rate.Value.Censored = k.Limit != saturation.BySystem
 		confirming.Value.Base, confirming.OfBase = float64(k.Tried), true
 		peaks := u.PeakN > 0 && !math.IsInf(u.PeakN, 0)
-		t.add(text(y.Name), rate, found(metric.PerSecond, k.Above, k.Above > 0, ""),
+		t.add(text(y.Name), rate, found(metric.PerSecond, k.Above, k.Above > 0 && k.Limit != saturation.ByGenerator, ""),
 			found(metric.Milliseconds, float64(y.P50), k.Rate > 0, latency), found(metric.Milliseconds, float64(y.P99), k.Rate > 0, latency), confirming,
 			found(metric.PerSecond, y.Peak, y.Peak > 0, peak), found(metric.Count, float64(y.PeakAt), y.Peak > 0, ""),
 			found(metric.Plain, u.Sigma, u.Lambda != 0, fit), found(metric.Plain, u.Kappa, u.Lambda != 0, fit),
