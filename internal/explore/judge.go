@@ -73,11 +73,13 @@ func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcom
 	if f.Failure != "" {
 		o.Symptoms = append(o.Symptoms, failure(f.Failure))
 	} else if s, tested := stall(&in, timeout); tested {
-		if o.Coverage.Liveness = 1; s != nil && f.SaturatedCPUs() {
-			o.Coverage.Inconclusive, o.Inconclusive = 1, "the CPUs were saturated, which may be why "+s.Why
-		} else if s != nil {
+		if o.Coverage.Liveness = 1; s != nil {
 			o.Symptoms = append(o.Symptoms, *s)
 		}
+	}
+	if i := slices.IndexFunc(o.Symptoms, mayBeSlowness); i >= 0 && f.SaturatedCPUs() {
+		o.Coverage.Inconclusive, o.Inconclusive = 1, "the CPUs were saturated, which may be why "+o.Symptoms[i].Why
+		o.Symptoms = slices.DeleteFunc(o.Symptoms, mayBeSlowness)
 	}
 	if i := slices.IndexFunc(in.Faults, func(f bench.Interval) bool { return rolesOf(&f)&membership != 0 && f.Error != "" }); i >= 0 {
 		o.Symptoms = slices.DeleteFunc(o.Symptoms, func(s Symptom) bool { return s.Class == Liveness && s.Kind != crashKind })
@@ -101,7 +103,7 @@ func symptomOf(c *analysis.Check) (Symptom, bool) {
 	case c.Verdict == analysis.VerdictUnknown && c.Anomaly == analysis.AnomalyNeverCameBack:
 		s.Class, s.Kind = Liveness, noRecovery
 	case c.Verdict == analysis.VerdictUnknown && c.Anomaly == analysis.AnomalyNotConverged:
-		s.Class, s.Kind = Liveness, "no-convergence"
+		s.Class, s.Kind = Liveness, noConvergence
 	default:
 		return Symptom{}, false
 	}
@@ -113,7 +115,16 @@ func Crashed(cause string) Outcome {
 	return Outcome{Symptoms: []Symptom{crashed(cause)}, Coverage: Coverage{Trials: 1}}
 }
 
-const crashKind = "crash"
+const (
+	crashKind     = "crash"
+	noConvergence = "no-convergence"
+	noHealing     = "no-healing"
+)
+
+// mayBeSlowness reports whether a correct system can show the symptom if it only runs too slowly.
+func mayBeSlowness(s Symptom) bool {
+	return slices.Contains([]string{noProgress, noRecovery, noConvergence, noHealing}, strings.TrimPrefix(s.Kind, "allowed-"))
+}
 
 func crashed(cause string) Symptom {
 	return Symptom{Class: Liveness, Kind: crashKind, Title: "the trial crashed or hung", Why: cause}
@@ -123,7 +134,7 @@ func failure(text string) Symptom {
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
 	switch {
 	case strings.Contains(text, "could not be healed"):
-		return Symptom{Class: Liveness, Kind: "no-healing", Title: "a node cannot restart or rejoin", Why: text}
+		return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: text}
 	case strings.HasPrefix(text, "load: ") || strings.HasPrefix(text, "read back: ") || strings.HasPrefix(text, "stop the cluster: "):
 		return Symptom{Class: Liveness, Kind: "protocol", Title: "a node or its client broke the protocol", Why: text}
 	}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -78,6 +79,39 @@ func TestNoProgressOnSaturatedMachine(t *testing.T) {
 		in.Facts.Usage.Machine.Stalled = stalled
 		if o := Judge(in, 30*time.Second, nil); len(o.Symptoms) != want {
 			t.Errorf("threads waited for %v: got %+v, want %d symptoms", stalled, o.Symptoms, want)
+		}
+	}
+}
+
+// Saturated CPUs can explain a timeout, but not a crash or a wrong response.
+func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
+	for kind, c := range map[string]struct {
+		excused bool
+		change  func(*analysis.Input)
+	}{
+		"no-recovery": {true, func(in *analysis.Input) {
+			in.Facts.Notes = map[string]string{results.NoteConverged: "not within 10s"}
+			in.Samples[1].Class, in.Samples[1].Outcome = bench.Final, bench.Rejected
+		}},
+		"no-healing":   {true, func(in *analysis.Input) { in.Facts.Failure = "kill(n1) could not be healed: not ready within 30s" }},
+		"exit":         {false, func(in *analysis.Input) { in.Events = []bench.Event{{Node: "n1", Kind: bench.EventFailed}} }},
+		"linearizable": {false, func(in *analysis.Input) { in.Samples[1].Result = 8 }},
+	} {
+		for _, stalled := range []time.Duration{0, time.Second} {
+			in := analysis.Input{
+				Facts: results.Facts{Nodes: []string{"n1"}, Duration: time.Second, Usage: &results.Usage{Machine: &results.Noise{Stalled: stalled}}},
+				Samples: []bench.Sample{
+					{Due: 1, Sent: 1, Done: 2, Kind: bench.Write, Arg: 7, Outcome: bench.OK},
+					{Due: 3, Sent: 3, Done: 4, Kind: bench.Read, Result: 7, Outcome: bench.OK},
+				},
+			}
+			in.Facts.Guarantees.Reads = "linearizable"
+			c.change(&in)
+			o, excused := Judge(in, 30*time.Second, nil), c.excused && stalled > 0
+			found := slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Kind == kind })
+			if found == excused || strings.Contains(o.Inconclusive, "CPUs were saturated") != excused {
+				t.Errorf("%s, threads waited for %v: got %+v and %q", kind, stalled, o.Symptoms, o.Inconclusive)
+			}
 		}
 	}
 }
