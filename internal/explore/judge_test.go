@@ -93,6 +93,10 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 			in.Facts.Notes = map[string]string{results.NoteConverged: "not within 10s"}
 			in.Samples[1].Class, in.Samples[1].Outcome = bench.Final, bench.Rejected
 		}},
+		"no-convergence": {true, func(in *analysis.Input) {
+			in.Facts.Nodes, in.Facts.Guarantees.Replicated = []string{"n1", "n2"}, true
+			in.Facts.Statuses = []results.Final{{Node: "n1", Status: bench.Status{Up: true, Applied: 2}}, {Node: "n2", Status: bench.Status{Up: true, Applied: 1}}}
+		}},
 		"no-healing":   {true, func(in *analysis.Input) { in.Facts.Failure = "kill(n1) could not be healed: not ready within 30s" }},
 		"exit":         {false, func(in *analysis.Input) { in.Events = []bench.Event{{Node: "n1", Kind: bench.EventFailed}} }},
 		"linearizable": {false, func(in *analysis.Input) { in.Samples[1].Result = 8 }},
