@@ -17,12 +17,15 @@ import (
 // outageBounds returns notes on the outage whose length is least certain, and on the longest gap that may
 // hide an outage. Doubts that are shorter than the deadline, or than a watch's --least, get no note.
 func outageBounds(run *view.Run) (notes []Message) {
+	shown := slices.DeleteFunc(faultMetrics(run, run.Systems, run.Faults), func(m metric.Metric) bool {
+		return !slices.Contains([]metric.ID{metric.Downtime, metric.WriteDowntime, metric.ReadDowntime}, m.ID.ForKeys())
+	})
 	counted := func(t *analysis.Summary, all *analysis.Outages) []analysis.Outage {
 		return slices.DeleteFunc(slices.Clone(all.List), func(o analysis.Outage) bool {
 			return o.Censored || o.Upper-o.Lower <= max(4*all.Resolution, o.Length/10)
 		})
 	}
-	if o, where := widest(run, counted); where != "" {
+	if o, where := widest(run, shown, counted); where != "" {
 		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("The outage of %s %s is less exact than the resolution: it lasted between %s and %s.",
 			millis(o.Length), where, millis(o.Lower), millis(o.Upper))})
 	}
@@ -32,7 +35,7 @@ func outageBounds(run *view.Run) (notes []Message) {
 			return slices.ContainsFunc(t.Facts.Away, func(a results.Away) bool { return a.From <= middle && middle <= a.To })
 		})
 	}
-	if o, where := widest(run, uncounted); where != "" {
+	if o, where := widest(run, shown, uncounted); where != "" {
 		what := map[string]string{
 			outage.Slowdown.String():   "Responses paused %s, and then stayed slow.",
 			outage.Chance.String():     "Responses paused %s, which the errors or the jitter at that time can explain.",
@@ -45,10 +48,7 @@ func outageBounds(run *view.Run) (notes []Message) {
 
 // widest returns the gap with the widest bounds among the selected gaps of all probes and of the writes, and
 // says where it is. An imported history lists its outages and pauses elsewhere.
-func widest(run *view.Run, selected func(*analysis.Summary, *analysis.Outages) []analysis.Outage) (gap analysis.Outage, where string) {
-	shown := slices.DeleteFunc(faultMetrics(run, run.Systems, run.Faults), func(m metric.Metric) bool {
-		return !slices.Contains([]metric.ID{metric.Downtime, metric.WriteDowntime, metric.ReadDowntime}, m.ID.ForKeys())
-	})
+func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summary, *analysis.Outages) []analysis.Outage) (gap analysis.Outage, where string) {
 	for _, t := range run.Trials {
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
 		for _, o := range slices.Concat(selected(t, &t.Gaps), selected(t, metric.OutagesOfKind(t, bench.Write))) {
