@@ -79,6 +79,7 @@ func TestKneeLimitedByInvalidTrials(t *testing.T) {
 		{saturation.Confirmed, analysis.GateSteady, "may be much higher", "Raise --duration"},
 		{saturation.Unconfirmed, analysis.GateNoise, "unknown", "Stop other work"},
 		{saturation.None, analysis.GateEnough, "unknown", "Raise --duration"},
+		{saturation.None, analysis.GateAccounting, "unknown", "A record is incomplete"},
 	} {
 		search := singleSystemSearch()
 		a := &search.Systems[0]

@@ -69,13 +69,18 @@ func unmeasuredKnee(y saturation.System, run *view.Run) (warning Message, remedy
 	if y.Knee.State == saturation.Confirmed {
 		result = "may be much higher"
 	}
+	if y.Knee.Unverified {
+		result = "unverified, and " + result
+	}
 	warning = Message{Severity: view.Warning, Label: "Knee of " + y.Name, Detail: sentence(last.Why),
 		Text: fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", result, y.Knee.Above)}
 	switch {
+	case slices.Contains(last.Gates, analysis.GateAccounting):
+		return warning, "A record is incomplete. Repeat the search, and report a bug if that recurs."
 	case !slices.ContainsFunc(last.Gates, func(g string) bool { return g != analysis.GateSteady && g != analysis.GateEnough }):
 		return warning, "The trials were too short. Raise --duration."
 	case run.Any(func(f *results.Facts) bool { return f.Host == "inproc" }):
-		return warning, "This machine was the limit. Stop other work, or use disks in memory (--set disk.kind=memory)."
+		return warning, "This machine was the limit. Stop other work. If the disks are files, try --set disk.kind=memory."
 	}
 	return warning, "This machine was the limit. Stop other work, or use a larger machine."
 }
