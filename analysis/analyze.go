@@ -144,7 +144,7 @@ type trial struct {
 	messages     *messageHistory              // nil unless the workload is messages
 	settledAt    time.Duration                // start of the baseline, which lasts until the first fault
 	unobserved   uint64                       // Main operations that were due while the prober was suspended, offline or out of connections
-	unsent       int                          // those of them that the prober had no connection for
+	unsent       []time.Duration              // when those of them were due that the prober had no connection for
 	blind        *outage.BlindSpots
 	parts        *parts // if Samples is only a sample of a long trial, all of its operations; otherwise nil
 }

@@ -97,14 +97,19 @@ func (t *trial) forgetUnsent(p probeOutages) {
 		}
 		return !p.cluster[0].gaps.covers(s.Due) && !kind[0].gaps.covers(s.Due) && !p.nodes[s.Node][0].gaps.covers(s.Due)
 	}
-	all := len(t.load)
-	if t.probesExistingCluster() {
-		t.load = slices.DeleteFunc(t.load, unsent)
-	}
-	if t.unsent = all - len(t.load); t.unsent == 0 {
+	if !t.probesExistingCluster() {
 		return
 	}
-	t.unobserved, t.due = t.unobserved+uint64(t.unsent), t.due[:len(t.load)]
+	for _, s := range t.load {
+		if unsent(s) {
+			t.unsent = append(t.unsent, s.Due)
+		}
+	}
+	if len(t.unsent) == 0 {
+		return
+	}
+	t.load = slices.DeleteFunc(t.load, unsent)
+	t.unobserved, t.due = t.unobserved+uint64(len(t.unsent)), t.due[:len(t.load)]
 	for i, s := range t.load {
 		t.due[i] = s.Due
 	}

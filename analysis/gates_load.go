@@ -47,10 +47,8 @@ func warning(name string, ok bool, saw, do string) Gate {
 func (t *trial) checkLoad(c *checklist, late *lateness) {
 	s := c.summary
 	lag := t.generator(s)
-	if t.probesExistingCluster() { // probes that were not sent widen the bounds of the outages instead
-		c.add(warning(GateSent, t.unsent == 0,
-			fmt.Sprintf("Outside the outages, nines skipped %s because all its connections were waiting for responses. That does not count as an error.", humanize.Count(t.unsent, "probe")),
-			"If the service is slow, probe it less often. If some requests hang, lower --timeout."), nil)
+	if t.probesExistingCluster() {
+		c.add(t.skippedProbes())
 	} else {
 		c.add(t.sent(s))
 	}
@@ -97,6 +95,24 @@ func (t *trial) sent(s *Summary) (Gate, scope) {
 			byFraction(ratio(dropped, failed), groupErrors),
 			byFraction(ratio(dropped, notGood), groupSLO, groupRecovery),
 			byFraction(ratio(dropped, float64(c.Due)), speedGroups()...))
+	}
+}
+
+// skippedProbes warns of probes that had no free connection outside an outage. They were due while the
+// service was slow, so they count against the slowest requests. A single gap that they leave is covered by
+// the bounds of the outages.
+func (t *trial) skippedProbes() (Gate, scope) {
+	saw := fmt.Sprintf("Outside the outages, nines skipped %s because all its connections were waiting for responses. That does not count as an error.", humanize.Count(len(t.unsent), "probe"))
+	return warning(GateSent, len(t.unsent) == 0, saw, "Probe less often, or lower --timeout if requests hang."), func(p *metricPeriod) []Impact {
+		c, failed, notGood := t.outcomes(p.load)
+		skipped := float64(countBetween(t.unsent, p.from, p.to))
+		share := ratio(skipped, skipped+float64(c.Due))
+		return slices.Concat(
+			byFraction(ratio(skipped, skipped+failed), groupErrors),
+			byFraction(ratio(skipped, skipped+notGood), groupSLO, groupRecovery),
+			byFraction(share/(1-0.5), groupP50), byFraction(share/(1-0.9), groupP90),
+			byFraction(share/(1-0.99), groupP99), byFraction(share/(1-0.999), groupTail),
+			hiding(byFraction(share, append(outageGroups(), groupThroughput, groupCost)...)))
 	}
 }
 

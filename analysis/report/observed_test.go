@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -181,4 +182,31 @@ func fastProbes(length time.Duration) analysis.Input {
 	in := asRun(watched(length, func(s *bench.Sample) { s.Sent, s.Done = s.Due+8*msec, s.Done+8*msec }))
 	in.Facts.Probe = 5 * msec
 	return in
+}
+
+func TestSkippedProbesWarnOnlyIfTheyMatter(t *testing.T) {
+	for skipped, warns := range map[uint64]bool{1: false, 100: true, 1000: true} {
+		for _, outage := range []time.Duration{0, 2 * time.Second} {
+			all := analyzed(watched(time.Minute, func(s *bench.Sample) {
+				switch {
+				case s.Due >= 5*time.Second && s.Due < 5*time.Second+outage:
+					s.Outcome = bench.Rejected
+				case s.Key > 1500 && s.Key <= 1500+3*skipped && s.Key%3 == 0:
+					s.Outcome, s.Sent, s.Done = bench.Dropped, bench.Never, bench.Never
+				}
+			}))
+			if out := flat(summaryOf(t, all, View{})); strings.Contains(out, analysis.GateSent) != warns {
+				t.Errorf("%d skipped probes, outage of %v: want a warning: %v, got %s", skipped, outage, warns, out)
+			}
+		}
+	}
+}
+
+func TestConsecutiveSkippedProbesMayHideAnOutage(t *testing.T) {
+	all := analyzed(watched(10*time.Minute, func(s *bench.Sample) {
+		if s.Due >= 5*time.Second && s.Due < 5500*msec {
+			s.Outcome, s.Sent, s.Done = bench.Dropped, bench.Never, bench.Never
+		}
+	}))
+	mustSay(t, flat(summaryOf(t, all, View{})), "may hide an outage")
 }
