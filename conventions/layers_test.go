@@ -130,6 +130,7 @@ var libraries = map[string]library{
 
 	// Tests.
 	"github.com/cockroachdb/datadriven":        {tests: everywhere},
+	"github.com/rogpeppe/go-internal":          {tests: everywhere},
 	"github.com/santhosh-tekuri/jsonschema/v6": {tests: everywhere},
 	"go.uber.org/goleak":                       {tests: everywhere},
 	"golang.org/x/perf":                        {tests: everywhere},

@@ -15,6 +15,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -70,7 +71,7 @@ func TestComparisonTables(t *testing.T) {
 	if err := Comparison(&w, &c, condition.Judge(&c), 140); err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "comparison.txt", w.String())
+	golden.File(t, "testdata/comparison.txt", w.String())
 	page := comparisonPage(t)
 	wellFormed(t, page)
 	mustSay(t, page, `href="#term-response_p99_ms"`, "99th percentile of the time", "Lower is better")
@@ -129,7 +130,7 @@ func TestProjection(t *testing.T) {
 	if err := ProjectionMarkdown(&md, ps); err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "projection.md", md.String())
+	golden.File(t, "testdata/projection.md", md.String())
 	mustSay(t, tables.String(), "Downtime per year", "The largest uncertainty is crash: follower, which was not measured.")
 	path, err := WriteProjection(t.TempDir(), ps)
 	if err != nil {

@@ -19,12 +19,12 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 var (
-	rewrite = flag.Bool("rewrite", false, "rewrite the golden files in testdata")
-	out     = flag.String("out", "", "keep the reports that the tests write in this directory, for inspection")
+	out = flag.String("out", "", "keep the reports that the tests write in this directory, for inspection")
 )
 
 // The runs are cached, because simulating one costs more than reporting it.
@@ -201,26 +201,10 @@ func TestHostileNamesStayText(t *testing.T) {
 
 func TestGolden(t *testing.T) {
 	for _, name := range []string{"quickstart", "repeats", "illegal", "gatefailed", "censored", "campaign", "commit", "costs", "tolerance", "policies"} {
-		golden(t, name+".md", tables(t, name))
+		golden.File(t, "testdata/"+name+".md", tables(t, name))
 	}
 	for _, name := range []string{"quickstart", "illegal", "campaign", "blocking", "tolerance"} {
-		golden(t, name+".txt", terminal(t, name, 100))
-	}
-}
-
-func golden(t *testing.T, file, got string) {
-	t.Helper()
-	path := filepath.Join("testdata", file)
-	if *rewrite {
-		keep(t, path, got)
-		return
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("%s differs (run with -rewrite and look at the diff); got:\n%s", file, got)
+		golden.File(t, "testdata/"+name+".txt", terminal(t, name, 100))
 	}
 }
 

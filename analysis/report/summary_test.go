@@ -16,6 +16,7 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -80,7 +81,7 @@ func TestSummaryLayout(t *testing.T) {
 
 func TestSummaryGolden(t *testing.T) {
 	for _, name := range []string{"quickstart", "repeats", "illegal", "gatefailed", "censored", "campaign", "cells", "blocking", "costs", "checkpoint", "redundancy", "policies", "tolerance", "timeouts", "never"} {
-		golden(t, name+".end.txt", summaryOf(t, runs[name](), View{}))
+		golden.File(t, "testdata/"+name+".end.txt", summaryOf(t, runs[name](), View{}))
 	}
 }
 
@@ -278,7 +279,7 @@ func TestOtherSummaries(t *testing.T) {
 			t.Fatal(err)
 		}
 		checkLayout(t, name, b.String(), 80)
-		golden(t, name+".end.txt", b.String())
+		golden.File(t, "testdata/"+name+".end.txt", b.String())
 	}
 }
 

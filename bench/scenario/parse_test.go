@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,9 +11,8 @@ import (
 	"time"
 
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
-
-var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
 
 // reparse writes a scenario and reads it again.
 func reparse(t *testing.T, s *Scenario) []byte {
@@ -86,7 +84,7 @@ func TestQuickstart(t *testing.T) {
 	if !reflect.DeepEqual(s, want) {
 		t.Errorf("got  %+v\nwant %+v", s, want)
 	}
-	golden(t, "testdata/quickstart.effective", reparse(t, s))
+	golden.File(t, "testdata/quickstart.effective", string(reparse(t, s)))
 }
 
 // TestTemplate checks that the template's values are the defaults, and that the faults in its comments
@@ -216,24 +214,7 @@ func TestErrorsGolden(t *testing.T) {
 			t.Errorf("%s: %v, want Errors", file, err)
 			continue
 		}
-		golden(t, strings.TrimSuffix(file, ".yaml")+".errors", []byte(err.Error()+"\n"))
-	}
-}
-
-func golden(t *testing.T, file string, got []byte) {
-	t.Helper()
-	if *rewrite {
-		if err := os.WriteFile(file, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != string(want) {
-		t.Errorf("%s:\n got\n%s\nwant\n%s", file, got, want)
+		golden.File(t, strings.TrimSuffix(file, ".yaml")+".errors", err.Error()+"\n")
 	}
 }
 

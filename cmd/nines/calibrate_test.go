@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,16 +20,5 @@ func TestCalibrateIsInterrupted(t *testing.T) {
 	code := execute(ctx, []string{"calibrate", "--out", dir, "-q"}, console.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs})
 	if code != exit.Interrupted || !strings.Contains(errs.String(), "(nothing was kept)") || clitest.Exists(dir) || out.Len() > 0 {
 		t.Errorf("exit code %d, directory left: %v:\n%s", code, clitest.Exists(dir), &errs)
-	}
-}
-
-func TestCalibrateRefuses(t *testing.T) {
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "thesis.txt"), nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	_, errs, code := nines(t, "calibrate", "--out", dir)
-	if code != exit.Usage || !strings.Contains(errs, "is not empty (it has thesis.txt)") {
-		t.Errorf("exit code %d: %s", code, errs)
 	}
 }

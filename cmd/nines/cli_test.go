@@ -18,6 +18,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -47,7 +48,7 @@ func TestHelp(t *testing.T) {
 		if code != exit.OK || errs != "" {
 			t.Errorf("nines %v: exit code %d: %s", args, code, errs)
 		}
-		golden(t, file, out)
+		golden.File(t, filepath.Join("testdata", file), out)
 		for line := range strings.Lines(out) {
 			if utf8.RuneCountInString(line) > 80+1 && !strings.HasPrefix(strings.TrimSpace(line), "nines ") { // examples are not wrapped
 				t.Errorf("nines %v: too wide: %s", args, line)

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"flag"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -21,8 +20,6 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/results"
 )
-
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 
 // TestMain acts as nines when a test, or a run in a test, starts this binary with a command.
 func TestMain(m *testing.M) {
@@ -48,25 +45,6 @@ func nines(t *testing.T, args ...string) (out, err string, code int) {
 	var o, e bytes.Buffer
 	code = execute(t.Context(), args, console.Terminal{In: strings.NewReader(""), Out: &o, Err: &e})
 	return o.String(), e.String(), code
-}
-
-// golden compares a text with a golden file, or updates the file with -rewrite.
-func golden(t *testing.T, file, got string) {
-	t.Helper()
-	file = filepath.Join("testdata", file)
-	if *rewrite {
-		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("%s is other than this; -rewrite takes it over:\n%s", file, got)
-	}
 }
 
 func TestExecuteIsCancelled(t *testing.T) {

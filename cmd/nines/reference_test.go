@@ -9,6 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/cmd/nines/internal/reference"
+	"nines/internal/testenv/golden"
 )
 
 // TestReferencePages checks that docs/reference matches the code. make docs runs it with -rewrite.
@@ -19,7 +20,7 @@ func TestReferencePages(t *testing.T) {
 	}
 	for name, want := range pages {
 		file := filepath.Join("..", "..", "docs", "reference", name)
-		if *rewrite {
+		if golden.Rewrite() {
 			write(t, file, want)
 		}
 		if got, err := os.ReadFile(file); err != nil || string(got) != want {

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 var live = flag.Bool("live", false, "with -rewrite, also regenerate the live samples and the screenshots in the docs")
@@ -41,7 +42,7 @@ func TestSamples(t *testing.T) {
 			t.Parallel()
 			page := filepath.Join(repository, name)
 			text := newSampleDir(t, repository).render(t, page, all[name])
-			if *rewrite && !t.Failed() {
+			if golden.Rewrite() && !t.Failed() {
 				write(t, page, text)
 			}
 		})
@@ -81,14 +82,14 @@ func (d sampleDir) render(t *testing.T, page, text string) string {
 		case kind == "file" && len(args) == 1 && body != "":
 			write(t, filepath.Join(d.dir, args[0]), body)
 		case kind == "screenshot" && len(args) == 3:
-			if *rewrite && *live {
+			if golden.Rewrite() && *live {
 				d.screenshot(t, filepath.Join(filepath.Dir(page), args[0]), args[1], args[2])
 			}
 		case !strings.HasSuffix(kind, "sample") || !strings.HasPrefix(body, "$ "):
 			t.Errorf("malformed directive: %s", match)
-		case kind == "sample" || *rewrite && *live:
+		case kind == "sample" || golden.Rewrite() && *live:
 			got := d.transcript(t, body)
-			if got != body && !*rewrite {
+			if got != body && !golden.Rewrite() {
 				t.Errorf("a sample is stale; run make docs. The page has:\n%s\nThe output is:\n%s", body, got)
 			}
 			return strings.Replace(match, body, got, 1)

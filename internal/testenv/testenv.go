@@ -1,12 +1,12 @@
 // Package testenv separates integration tests from the tests that need only Go.
 //
-// An integration test needs something else: a real server, sshd, a browser, namespaces or FUSE.
-// It says so by calling [Program] or [Require] before it starts any work. The environment
-// variable NINES_INTEGRATION decides what happens then:
+// An integration test needs something else, such as a real server, sshd, a browser, namespaces or
+// FUSE, or it builds another program. It says so by calling [Program], [Require] or [Integration]
+// before it starts any work. The environment variable NINES_INTEGRATION decides what happens then:
 //
-//	unset     the test runs if the machine has what it needs, and is skipped if not
-//	off       the test is skipped, whatever is installed (make test)
-//	required  the test fails if the machine lacks what it needs (.ci/run)
+//	unset, off  the test is skipped, whatever is installed (go test, make test)
+//	on          the test runs if the machine has what it needs, and is skipped if not (make test-all)
+//	required    the test fails if the machine lacks what it needs (.ci/run)
 //
 // No test may depend on an idle machine, except those that call [Accuracy].
 package testenv
@@ -21,25 +21,36 @@ import (
 // Variable is the name of the environment variable.
 const Variable = "NINES_INTEGRATION"
 
+const (
+	accuracyVariable = "NINES_ACCURACY"
+	seedsVariable    = "NINES_SEEDS"
+)
+
 // Prefixes of the skip messages, which the test report matches.
 const (
-	Deferred         = "integration test, left to make test-all"
+	Deferred         = "integration test, which runs with NINES_INTEGRATION=on"
 	Unavailable      = "not available on this machine: "
 	NeedsIdleMachine = "needs an idle machine, left to make accuracy"
 )
 
 // GoOnly reports whether integration tests are off. It is for a TestMain that would enter a namespace.
-func GoOnly() bool { return os.Getenv(Variable) == "off" }
+func GoOnly() bool {
+	mode := os.Getenv(Variable)
+	if mode == "" {
+		return os.Getenv(accuracyVariable) == "" // most accuracy tests need a server
+	}
+	return mode == "off"
+}
 
 // Require marks an integration test. missing says what the machine lacks for it, and is nil if it has
 // everything.
 func Require(t testing.TB, missing error) {
 	t.Helper()
 	switch mode := os.Getenv(Variable); {
-	case mode == "off":
+	case GoOnly():
 		t.Skip(Deferred)
-	case mode != "" && mode != "required":
-		t.Fatalf("%s=%s: want off, required, or no value", Variable, mode)
+	case mode != "" && mode != "on" && mode != "required":
+		t.Fatalf("%s=%s: want off, on or required", Variable, mode)
 	case missing != nil && mode == "required":
 		t.Fatalf("%s%v", Unavailable, missing)
 	case missing != nil:
@@ -47,7 +58,8 @@ func Require(t testing.TB, missing error) {
 	}
 }
 
-// Integration marks an integration test that finds out only later whether it can run.
+// Integration marks an integration test that builds another program, or that finds out only later whether
+// it can run.
 func Integration(t testing.TB) {
 	t.Helper()
 	Require(t, nil)
@@ -68,9 +80,18 @@ func Accuracy(t testing.TB) {
 	switch {
 	case !strings.HasPrefix(t.Name(), "TestAccuracy"):
 		t.Fatalf("make accuracy would not find %s: begin its name with TestAccuracy", t.Name())
-	case os.Getenv("NINES_ACCURACY") == "":
+	case os.Getenv(accuracyVariable) == "":
 		t.Skip(NeedsIdleMachine)
 	}
+}
+
+// Seeds returns how many seeds or generated cases a test runs: many with NINES_SEEDS=many, which make test-all
+// and CI set, and few otherwise. With -short, as under the race detector, it is always few.
+func Seeds[T ~int | ~uint64](few, many T) T {
+	if os.Getenv(seedsVariable) == "many" && !testing.Short() {
+		return many
+	}
+	return few
 }
 
 // Size returns the size of a benchmark's input: full, or a fiftieth of that with -short, which CI uses to

@@ -19,7 +19,8 @@ func (r *recorder) Fatalf(string, ...any) { r.outcome = "failed" }
 
 func TestRequire(t *testing.T) {
 	for mode, want := range map[string][2]string{ // the outcomes when the test's requirement is met, and when it is not
-		"":         {"run", "skipped"},
+		"":         {"deferred", "deferred"},
+		"on":       {"run", "skipped"},
 		"off":      {"deferred", "deferred"},
 		"required": {"run", "failed"},
 		"requierd": {"failed", "failed"},
@@ -30,6 +31,18 @@ func TestRequire(t *testing.T) {
 			if testenv.Require(r, missing); r.outcome != want[i] {
 				t.Errorf("mode %q, missing %v: %s, want %s", mode, missing, r.outcome, want[i])
 			}
+		}
+	}
+}
+
+func TestSeeds(t *testing.T) {
+	for setting, want := range map[string]int{"": 3, "many": 100} {
+		t.Setenv("NINES_SEEDS", setting)
+		if testing.Short() {
+			want = 3
+		}
+		if got := testenv.Seeds(3, 100); got != want {
+			t.Errorf("NINES_SEEDS=%s: %d seeds, want %d", setting, got, want)
 		}
 	}
 }

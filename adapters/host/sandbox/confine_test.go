@@ -170,7 +170,7 @@ func TestConfinementAsOrdinaryUser(t *testing.T) {
 		t.Skip("needs root to switch to an unprivileged user; without root, the other tests cover this case")
 	}
 	cmd := exec.Command(self, "sandboxed", "-test.run=^TestConfinement$", "-test.v")
-	cmd.Env = append(os.Environ(), testenv.Variable+"=") // /dev/fuse may be accessible only to root
+	cmd.Env = append(os.Environ(), testenv.Variable+"=on") // /dev/fuse may be accessible only to root
 	cmd.Dir = "/"
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: TestConfinement/plain") {
