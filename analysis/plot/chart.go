@@ -3,12 +3,10 @@ package plot
 import (
 	"bytes"
 	"fmt"
-	"image"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
-	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
@@ -47,8 +45,6 @@ type legendEntry struct {
 	mark  func(draw.Canvas) // draws the swatch across the given canvas
 }
 
-const pngDPI = 160
-
 // SVG renders the chart as a standalone SVG file.
 func (c Chart) SVG(f Format) ([]byte, error) {
 	raw, _, err := c.svg(f)
@@ -72,17 +68,9 @@ func (c Chart) svg(f Format) ([]byte, []timeRegion, error) {
 
 // PNG renders the chart as a PNG image at 160 dpi.
 func (c Chart) PNG(f Format) ([]byte, error) {
-	canvas := vgimg.NewWith(vgimg.UseWH(f.Width, c.totalHeight(f)), vgimg.UseDPI(pngDPI))
+	canvas := newBitmapCanvas(f.Width, c.totalHeight(f))
 	c.paint(draw.New(canvas), f)
-	img, ok := canvas.Image().(*image.RGBA)
-	if !ok {
-		return nil, fmt.Errorf("draw chart %s as PNG: the canvas has an image of type %T", c.Name, canvas.Image())
-	}
-	data, err := encodePNG(img)
-	if err != nil {
-		return nil, fmt.Errorf("draw chart %s as PNG: %w", c.Name, err)
-	}
-	return data, nil
+	return encodePNG(canvas.pixels), nil
 }
 
 func (c Chart) totalHeight(f Format) vg.Length {

@@ -26,7 +26,7 @@ func (c Chart) Inline(f Format, class string) ([]byte, error) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.6g %.6g" role="img" class="%s" aria-label="%s">`,
 		f.Width.Points(), c.totalHeight(f).Points(), html.EscapeString(class), html.EscapeString(sanitize(c.Alt)))
-	b.Write(styleAttr.ReplaceAllFunc(raw[start+end+1:last], useCSSProperties))
+	writeRestyled(&b, raw[start+end+1:last])
 	for i := range faces {
 		faces[i].write(&b, c.totalHeight(f))
 	}
@@ -34,9 +34,28 @@ func (c Chart) Inline(f Format, class string) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// Quotes in text content are escaped, so only real attributes match.
+// writeRestyled copies SVG elements, and applies [useCSSProperties] to their style attributes, of which few
+// are distinct. Quotes in text content are escaped, so only real attributes match.
+func writeRestyled(b *bytes.Buffer, elements []byte) {
+	const attribute = `style="`
+	restyled := map[string][]byte{}
+	for {
+		before, after, found := bytes.Cut(elements, []byte(attribute))
+		b.Write(before)
+		if !found {
+			return
+		}
+		style := after[:bytes.IndexByte(after, '"')]
+		if restyled[string(style)] == nil {
+			restyled[string(style)] = useCSSProperties(style)
+		}
+		b.WriteString(attribute)
+		b.Write(restyled[string(style)])
+		elements = after[len(style):]
+	}
+}
+
 var (
-	styleAttr  = regexp.MustCompile(`style="[^"]*"`)
 	hexColour  = regexp.MustCompile(`(fill|stroke):#([0-9A-F]{6})`)
 	fontFamily = regexp.MustCompile(`font-family:[^;"]*;font-variant:[a-z]+;font-weight:([a-z0-9]+);font-style:[a-z]+`)
 )

@@ -5,30 +5,64 @@ import (
 	"image"
 	"image/color"
 	"image/png"
+	"slices"
 	"testing"
 )
 
 // The standard PNG decoder reads back exactly the pixels that were encoded.
 func TestEncodePNG(t *testing.T) {
-	img := image.NewRGBA(image.Rect(0, 0, 37, 11))
-	for x := range 37 {
-		for y := range 11 {
-			img.Set(x, y, color.RGBA{uint8(x * 7), uint8(y * 23), uint8(x * y), 255})
-		}
-	}
-	data, err := encodePNG(img)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := png.Decode(bytes.NewReader(data))
-	if err != nil || got.Bounds() != img.Bounds() {
-		t.Fatalf("%v, %v", got, err)
-	}
-	for x := range 37 {
-		for y := range 11 {
-			if color.RGBAModel.Convert(got.At(x, y)) != img.At(x, y) {
-				t.Fatalf("at %d, %d: %v, want %v", x, y, got.At(x, y), img.At(x, y))
+	for name, c := range map[string]struct {
+		width, height int
+		at            func(x, y int) color.RGBA
+	}{
+		"one pixel": {1, 1, func(int, int) color.RGBA { return color.RGBA{A: 255} }},
+		"no runs":   {37, 11, func(x, y int) color.RGBA { return color.RGBA{uint8(x * 7), uint8(y * 23), uint8(x * y), 255} }},
+		"white":     {1600, 3, func(int, int) color.RGBA { return color.RGBA{255, 255, 255, 255} }},
+		"runs of every length": {200, 200, func(x, y int) color.RGBA {
+			if x < y {
+				return color.RGBA{uint8(y), 200, uint8(3 * y), 255}
 			}
+			return color.RGBA{9, 9, 9, 255}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			img := image.NewRGBA(image.Rect(0, 0, c.width, c.height))
+			for x := range c.width {
+				for y := range c.height {
+					img.SetRGBA(x, y, c.at(x, y))
+				}
+			}
+			got, err := png.Decode(bytes.NewReader(encodePNG(img)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got.Bounds() != img.Bounds() || !bytes.Equal(got.(*image.RGBA).Pix, img.Pix) {
+				t.Error("the decoded image differs")
+			}
+		})
+	}
+}
+
+// Counts that double from one symbol to the next would give codes of up to 29 bits.
+func TestCodesAreShortAndComplete(t *testing.T) {
+	var counts [symbolCount]int
+	for symbol := range 30 {
+		counts[symbol] = 1 << symbol
+	}
+	lengths := codeLengths(counts)
+	if longest := slices.Max(lengths[:]); longest > longestCode {
+		t.Fatalf("a code has %d bits", longest)
+	}
+	var used uint
+	for symbol, length := range lengths {
+		if (length > 0) != (counts[symbol] > 0) {
+			t.Errorf("symbol %d occurs %d times and has a code of %d bits", symbol, counts[symbol], length)
 		}
+		if length > 0 {
+			used += 1 << (longestCode - length)
+		}
+	}
+	if used != 1<<longestCode {
+		t.Errorf("the codes cover %d of %d bit patterns", used, 1<<longestCode)
 	}
 }

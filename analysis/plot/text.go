@@ -17,7 +17,7 @@ func drawText(c draw.Canvas, s text.Style, pt vg.Point, line string) {
 		return
 	}
 	face := s.Handler.Cache().Lookup(s.Font, s.Font.Size)
-	pt.X += vg.Length(s.XAlign) * face.Width(line)
+	pt.X += vg.Length(s.XAlign) * textWidth(face, line)
 	c.SetColor(s.Color)
 	c.FillString(face, pt, line)
 }

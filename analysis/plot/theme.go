@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"golang.org/x/image/font"
-	gonum "gonum.org/v1/plot"
 	gfont "gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
@@ -95,7 +94,7 @@ func textStyle(t tint, size vg.Length, weight font.Weight) text.Style {
 	return text.Style{
 		Color:   t.solid(),
 		Font:    gfont.Font{Typeface: "Liberation", Variant: "Sans", Weight: weight, Size: size},
-		Handler: gonum.DefaultTextHandler,
+		Handler: textHandler{text.Plain{Fonts: gfont.DefaultCache}},
 	}
 }
 

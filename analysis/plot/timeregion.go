@@ -30,7 +30,7 @@ type recordingCanvas struct {
 
 // FillString implements [vg.Canvas].
 func (f *recordingCanvas) FillString(in font.Face, at vg.Point, text string) {
-	f.textWidths = append(f.textWidths, in.Width(text))
+	f.textWidths = append(f.textWidths, textWidth(in, text))
 	f.Canvas.FillString(in, at, text)
 }
 
