@@ -50,10 +50,6 @@ func withProductClient(s System) System {
 // withExistingBroker adds a client that knows no leader, because AMQP does not tell it. A policy of the
 // cluster may discard messages, so nothing is guaranteed.
 func withExistingBroker(s System) System {
-	f, err := sysfile.ParseBuiltin("existing.yaml", []byte("{format: 1, name: "+s.Name+", client: {protocol: amqp}}"))
-	if err != nil {
-		panic(err) // a bug, which every test of this package reveals
-	}
 	s.Settings, s.Asked = append(s.Settings, endpointsSetting, readOnlySetting), []string{endpointsSetting.Name, ReadOnly}
 	started := s.Prepare
 	s.Prepare = func(set map[string]string) (Prepared, error) {
@@ -64,6 +60,10 @@ func withExistingBroker(s System) System {
 		return Prepared{Guarantees: ofExistingCluster(g), Fits: func(nodes int) error { return checkEndpoints(set["endpoints"], nodes) }}, nil
 	}
 	s.driver.join = func(e Existing) (server.Server, error) {
+		f, err := sysfile.ParseBuiltin("existing.yaml", []byte("{format: 1, name: "+s.Name+", client: {protocol: amqp}}"))
+		if err != nil {
+			return nil, err
+		}
 		return f.Join(e.Settings, wire.Existing{TLS: e.TLS, ReadOnly: e.readOnly(), Getenv: e.Getenv, Timeout: e.Timeout})
 	}
 	return s

@@ -29,7 +29,10 @@ func Template() []byte { return append([]byte(nil), template...) }
 type Info struct{ Name, Description, Family string }
 
 // List returns the built-in scenarios, sorted by name.
-func List() ([]Info, error) {
+func List() ([]Info, error) { return listContaining("") }
+
+// listContaining is [List] for the scenarios whose file contains a text. It parses no other file.
+func listContaining(text string) ([]Info, error) {
 	files, err := fs.Glob(builtin, "builtin/*.yaml")
 	if err != nil {
 		return nil, fmt.Errorf("list the built-in scenarios: %w", err)
@@ -38,6 +41,9 @@ func List() ([]Info, error) {
 	for _, f := range files {
 		var head struct{ Description, Family string }
 		data, err := builtin.ReadFile(f)
+		if err == nil && !bytes.Contains(data, []byte(text)) {
+			continue
+		}
 		if err == nil {
 			err = yaml.Load(data, &head)
 		}
@@ -52,7 +58,7 @@ func List() ([]Info, error) {
 
 // Family returns the sorted names of the built-in scenarios in a family.
 func Family(name string) (members []string, err error) {
-	list, err := List()
+	list, err := listContaining(name)
 	for _, l := range list {
 		if name != "" && l.Family == name {
 			members = append(members, l.Name)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -60,8 +61,10 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	secrets.LearnArgs(args)
 	ctx = redact.NewContext(ctx, secrets)
 	errs := secrets.Writer(t.Err)
+	args = normalizeArgs(args)
+	_, completing := os.LookupEnv("COMP_LINE") // set by shell completion
 	code := -1
-	parser, err := kong.New(&c,
+	options := []kong.Option{
 		kong.Name("nines"),
 		kong.Description(about),
 		kong.Writers(t.Out, t.Err),
@@ -69,14 +72,17 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(t),
-	)
+	}
+	if !completing {
+		options = append(options, onlyCommand(args[0]))
+	}
+	parser, err := kong.New(&c, options...)
 	if err != nil {
 		return exit.Report(fmt.Errorf("build the command-line parser: %w", err), errs)
 	}
-	if _, asked := os.LookupEnv("COMP_LINE"); asked { // set by shell completion
+	if completing {
 		return exit.Report(completions(parser), errs)
 	}
-	args = normalizeArgs(args)
 	if err := checkCommand(parser, args); err != nil {
 		return exit.Report(err, errs)
 	}
@@ -90,6 +96,22 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	c.Run.secrets, c.Saturate.secrets = secrets, secrets
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
 	return exit.Report(k.Run(), errs)
+}
+
+// onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer
+// than many commands do. It leaves out none if there is no command of that name.
+func onlyCommand(name string) kong.Option {
+	var others []string
+	commands := reflect.TypeFor[cli]()
+	for field := range commands.Fields() {
+		if strings.ToLower(field.Name) != name {
+			others = append(others, field.Name)
+		}
+	}
+	if len(others) == commands.NumField() {
+		return kong.IgnoreFields()
+	}
+	return kong.IgnoreFields(`^cli\.(` + strings.Join(others, "|") + `)$`)
 }
 
 // normalizeArgs accepts the usual spellings of help and version.

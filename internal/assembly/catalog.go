@@ -3,6 +3,7 @@ package assembly
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"nines/adapters"
@@ -33,13 +34,7 @@ func Catalog(extra ...adapters.System) scenario.Catalog {
 	for _, h := range Hosts() {
 		cat.Hosts = append(cat.Hosts, scenario.HostEntry{Name: h.Name, Caps: h.Caps, Systems: h.Systems, RealTime: !h.Virtual, Shared: h.Shared, Listed: h.Listed, Lacks: h.Lacks})
 	}
-	for _, s := range slices.Concat(adapters.Systems(), adapters.Servers(), adapters.ClientsOnly(), adapters.Broken(), extra) {
-		e := systemEntry(s)
-		if s.Program != nil {
-			e.Host = HostOf(cat.Hosts[0].Name, s.Name).Name
-		}
-		cat.Systems = append(cat.Systems, e)
-	}
+	cat.Systems = slices.Concat(builtinEntries(), systemEntries(extra))
 	for _, w := range workloads.Catalog() {
 		cat.Workloads = append(cat.Workloads, scenario.WorkloadEntry{
 			Name: w.Name, Keys: w.Keys, Reads: w.Reads, CAS: w.CAS, Distribution: string(w.Distribution), Txns: w.Txns(),
@@ -49,6 +44,23 @@ func Catalog(extra ...adapters.System) scenario.Catalog {
 		})
 	}
 	return cat
+}
+
+// builtinEntries describes the built-in systems once, because that prepares each of them.
+var builtinEntries = sync.OnceValue(func() []scenario.SystemEntry {
+	return systemEntries(slices.Concat(adapters.Systems(), adapters.Servers(), adapters.ClientsOnly(), adapters.Broken()))
+})
+
+// systemEntries describes the systems, each real server with its default host.
+func systemEntries(systems []adapters.System) (entries []scenario.SystemEntry) {
+	for _, s := range systems {
+		e := systemEntry(s)
+		if s.Program != nil {
+			e.Host = HostOf(builtinHosts()[0].Name, s.Name).Name
+		}
+		entries = append(entries, e)
+	}
+	return entries
 }
 
 func systemEntry(s adapters.System) scenario.SystemEntry {

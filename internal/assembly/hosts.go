@@ -47,19 +47,32 @@ const sandboxHost = "sandbox"
 
 // Hosts returns all hosts, with the default first.
 func Hosts() []Host {
-	boxed, lacks := server.Caps|server.OfMachines|chaos.CanTransfer, sandbox.Disks()
-	if lacks != nil {
-		boxed &^= server.OfDisks
+	all := slices.Clone(builtinHosts())
+	for i := range all {
+		h := &all[i]
+		h.Systems = slices.Clone(h.Systems)
+		if h.Name != sandboxHost {
+			continue
+		}
+		if h.Lacks = sandbox.Disks(); h.Lacks != nil {
+			h.Caps &^= server.OfDisks
+		}
 	}
+	return all
+}
+
+// builtinHosts describes the hosts on a machine that lacks nothing. It does so once, because listing their
+// systems takes long, and hosts are looked up often.
+var builtinHosts = sync.OnceValue(func() []Host {
 	return []Host{
 		{Name: "inproc", Caps: inproc.Caps | chaos.CanHostDown, Virtual: true},
 		{Name: controls.Host, Systems: names(adapters.Broken()), Virtual: true, Simulated: true},
-		{Name: sandboxHost, Caps: boxed, Lacks: lacks, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
+		{Name: sandboxHost, Caps: server.Caps | server.OfMachines | chaos.CanTransfer, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
 		{Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Systems: names(adapters.Joinable()), Shared: true},
 		{Name: "ssh", Caps: server.Caps | server.OfMachines&^chaos.CanClientLink | chaos.CanTransfer, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},
 		onKubernetes(),
 	}
-}
+})
 
 // serversThat returns the names of the real servers with a property.
 func serversThat(can func(*adapters.System) bool) []string {
