@@ -223,16 +223,16 @@ func Systems() []System {
 
 // Lookup finds a system by its name.
 func Lookup(name string) (System, error) {
-	all := slices.Concat(Systems(), Servers(), ClientsOnly(), Broken())
-	i := slices.IndexFunc(all, func(s System) bool { return s.Name == name || slices.Contains(s.Aliases, name) })
-	if i < 0 {
-		var names []string
-		for _, s := range all {
+	var names []string
+	for _, list := range []func() []System{Systems, Servers, ClientsOnly, Broken} {
+		for _, s := range list() {
+			if s.Name == name || slices.Contains(s.Aliases, name) {
+				return s, nil
+			}
 			names = append(names, s.Name)
 		}
-		return System{}, bench.UnknownName("system", name, names)
 	}
-	return all[i], nil
+	return System{}, bench.UnknownName("system", name, names)
 }
 
 // Effective returns the given settings, with defaults filled in for the missing ones.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
 	"nines/adapters/host"
@@ -108,7 +109,7 @@ func (s *System) Processes() []string {
 	if s.driver.format == nil {
 		return nil
 	}
-	return s.driver.format.Processes
+	return slices.Clone(s.driver.format.Processes)
 }
 
 // Resolved is the result of parsing the user's args, env and config.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/connstring"
@@ -13,12 +14,32 @@ import (
 // Servers returns the real servers, which run as separate processes. Their Prepare functions leave Start
 // nil, because a binary and a host must be found first; see [System.Launch].
 func Servers() []System {
+	all := slices.Clone(servers())
+	for i := range all {
+		all[i] = all[i].clone()
+	}
+	return all
+}
+
+// servers builds the rows once, because that parses system files, and every trial looks up its system and its
+// host several times. Callers must not change the result.
+var servers = sync.OnceValue(func() []System {
 	all := append(fileServers(), etcdServer(), natsServer(), patroniServer(), pg2pcServer(), redisServer(), valkeyServer(), zookeeperServer())
 	slices.SortFunc(all, func(a, b System) int { return strings.Compare(a.Name, b.Name) })
 	for i := range all {
 		all[i] = withPodFaults(all[i])
 	}
 	return all
+})
+
+// clone returns a copy of a server whose exported fields can be changed without affecting the original.
+func (s System) clone() System {
+	s.Aliases = slices.Clone(s.Aliases)
+	s.Points = slices.Clone(s.Points)
+	s.Settings = slices.Clone(s.Settings)
+	s.Asked = slices.Clone(s.Asked)
+	s.Program = new(*s.Program)
+	return s
 }
 
 // endpointsSetting is offered by servers that can connect to an existing cluster.

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"sync"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
@@ -25,8 +24,8 @@ import (
 //go:embed systemfiles
 var systemFiles embed.FS
 
-// builtinFiles parses the embedded files once, because systems are looked up often.
-var builtinFiles = sync.OnceValue(func() (all []*sysfile.File) {
+// builtinFiles parses the embedded files.
+func builtinFiles() (all []*sysfile.File) {
 	names, _ := fs.Glob(systemFiles, "systemfiles/*.yaml") // the pattern is valid
 	for _, name := range names {
 		text, _ := systemFiles.ReadFile(name) // the file is embedded
@@ -37,7 +36,7 @@ var builtinFiles = sync.OnceValue(func() (all []*sysfile.File) {
 		all = append(all, f)
 	}
 	return all
-})
+}
 
 // fileServers returns the built-in systems that are system files.
 func fileServers() (all []System) {

@@ -46,23 +46,15 @@ type Host struct {
 const sandboxHost = "sandbox"
 
 // Hosts returns all hosts, with the default first.
-func Hosts() []Host {
-	all := slices.Clone(builtinHosts())
-	for i := range all {
-		h := &all[i]
-		h.Systems = slices.Clone(h.Systems)
-		if h.Name != sandboxHost {
-			continue
-		}
-		if h.Lacks = sandbox.Disks(); h.Lacks != nil {
-			h.Caps &^= server.OfDisks
-		}
+func Hosts() (all []Host) {
+	for _, h := range builtinHosts() {
+		all = append(all, h.onThisMachine())
 	}
 	return all
 }
 
-// builtinHosts describes the hosts on a machine that lacks nothing. It does so once, because listing their
-// systems takes long, and hosts are looked up often.
+// builtinHosts describes the hosts, whatever this machine lacks. It is built once, because every trial looks up
+// its host several times. Callers must not change the result.
 var builtinHosts = sync.OnceValue(func() []Host {
 	return []Host{
 		{Name: "inproc", Caps: inproc.Caps | chaos.CanHostDown, Virtual: true},
@@ -73,6 +65,18 @@ var builtinHosts = sync.OnceValue(func() []Host {
 		onKubernetes(),
 	}
 })
+
+// onThisMachine returns a copy of a row of builtinHosts, without the faults that this machine cannot inject.
+func (h Host) onThisMachine() Host {
+	h.Systems = slices.Clone(h.Systems)
+	if h.Name == sandboxHost {
+		h.Lacks = sandbox.Disks()
+	}
+	if h.Lacks != nil {
+		h.Caps &^= server.OfDisks
+	}
+	return h
+}
 
 // serversThat returns the names of the real servers with a property.
 func serversThat(can func(*adapters.System) bool) []string {
@@ -124,7 +128,7 @@ func usageOf(site host.Site, nodes []string) func() host.Usage {
 // HostOf returns the host on which a system runs if the scenario names the given host. With the default
 // host, real servers run in a sandbox.
 func HostOf(named, system string) Host {
-	all := Hosts()
+	all := builtinHosts()
 	if named == all[0].Name && scenario.IsSystemFile(system) {
 		named = sandboxHost
 	}
@@ -134,7 +138,7 @@ func HostOf(named, system string) Host {
 			i = other
 		}
 	}
-	return all[max(0, i)] // the scenario parser has validated the host name
+	return all[max(0, i)].onThisMachine() // the scenario parser has validated the host name
 }
 
 // Host returns the host of the trial.
