@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/testenv"
 	"nines/results"
 )
 
@@ -34,11 +36,13 @@ func (r *recording) RecordTxn(txn bench.TxnRecord) error {
 	return nil
 }
 
+var sharedCatalog = sync.OnceValue(func() scenario.Catalog { return Catalog() })
+
 // specOf returns the trial of a short scenario in virtual time, with some more fields in YAML.
 func specOf(t *testing.T, system, fields string) *Spec {
 	t.Helper()
 	text := fmt.Sprintf("name: seed\nsystems: [%s]\ntime: virtual\nwarmup: 200ms\ntiming: {heartbeat: 20ms, election: 200ms}\nprobes: {rate: 5}\n%s", system, fields)
-	s, err := scenario.Parse("seed.yaml", []byte(text), Catalog())
+	s, err := scenario.Parse("seed.yaml", []byte(text), sharedCatalog())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,17 +144,21 @@ func loads() (all []string) {
 	return all
 }
 
-// The same seed gives the same recording for every system, load and kind of fault. By default the test
-// covers every pair of these, and not every triple.
+// The same seed gives the same recording for every system, load and kind of fault. With many seeds the test
+// covers every pair of these, and not every triple. With few, each system gets a different third of the faults.
 func TestSameSeedRepeats(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs hundreds of trials")
 	}
 	loads := loads()
+	thirds := testenv.Seeds(1, 3)
 	for i, sys := range loopSystems(t) {
 		t.Run(sys.Name, func(t *testing.T) {
 			t.Parallel()
 			for j, example := range exampleFaults(sys) {
+				if !*allLoads && (i+j)%3 >= thirds {
+					continue
+				}
 				for k, load := range loads {
 					if !*allLoads && k != (i+j)%len(loads) || sys.Nodes == 1 && k/2 == 2 { // loads 4 and 5 need more than one node
 						continue
@@ -227,7 +235,7 @@ func TestSimultaneousFaultsRepeat(t *testing.T) {
 			if name != "episodes" {
 				fields += "\nduration: 2s"
 			}
-			recordRepeatedly(t, 10, "raft", fields)
+			recordRepeatedly(t, testenv.Seeds(3, 10), "raft", fields)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -62,9 +63,7 @@ func TestGuarantees(t *testing.T) {
 
 func TestUnknownGuarantee(t *testing.T) {
 	_, err := scenario.Parse("test.yaml", []byte("systems: [{system: etcd, guarantees: {durability: powerloss}}]"), Catalog())
-	if err == nil || !strings.Contains(err.Error(), `did you mean "power-loss"`) {
-		t.Errorf("error %v", err)
-	}
+	golden.Open(t).Error(t, "powerloss", err)
 }
 
 func TestKnownDefectScenariosAreValid(t *testing.T) {

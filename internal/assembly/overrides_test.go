@@ -7,12 +7,15 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/internal/assembly"
+	"nines/internal/testenv"
 )
 
 // TestOverrides checks that every built-in scenario, with other cluster sizes and systems, either works
 // or is rejected before the run starts. The trial's process must be able to read the scenario that was
-// recorded.
+// recorded. With few seeds, each scenario gets a different quarter of the overrides.
 func TestOverrides(t *testing.T) {
+	t.Parallel()
+	catalog := assembly.Catalog()
 	var sets []scenario.Set
 	for nodes := 1; nodes <= 7; nodes++ {
 		sets = append(sets, scenario.Set{Path: "nodes", Value: fmt.Sprint(nodes)})
@@ -24,23 +27,27 @@ func TestOverrides(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, b := range all {
+	quarters := testenv.Seeds(1, 4)
+	for i, b := range all {
 		file, data, err := scenario.Open(b.Name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		fine := 0
-		for _, set := range sets {
+		for j, set := range sets {
+			if fine > 0 && (i+j)%4 >= quarters {
+				continue
+			}
 			given := []scenario.Set{set}
 			if b.Name == "pod-failover" { // this scenario needs an existing cluster
 				given = []scenario.Set{{Path: "nodes", Value: "1"}, set, {Path: "systems[0].endpoints", Value: "db:1"}, {Path: "systems[0].selector", Value: "app=db"}}
 			}
-			s, err := scenario.Parse(file, data, assembly.Catalog(), given...)
+			s, err := scenario.Parse(file, data, catalog, given...)
 			if err != nil {
 				continue
 			}
 			fine++
-			if err := begins(s); err != nil {
+			if err := begins(s, catalog); err != nil {
 				t.Errorf("%s with %s: %s: %v", b.Name, set.Path, set.Value, err)
 			}
 		}
@@ -51,12 +58,12 @@ func TestOverrides(t *testing.T) {
 }
 
 // begins returns the error that would keep a trial of the scenario from starting.
-func begins(s *scenario.Scenario) error {
+func begins(s *scenario.Scenario, catalog scenario.Catalog) error {
 	text, err := s.YAML()
 	if err != nil {
 		return err
 	}
-	again, err := scenario.Recall("manifest", text, assembly.Catalog())
+	again, err := scenario.Recall("manifest", text, catalog)
 	if err != nil {
 		return err
 	}

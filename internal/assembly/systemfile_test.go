@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -90,30 +91,29 @@ func TestSystemFileIsRecorded(t *testing.T) {
 	if f := facts[2]; f.Guarantees.Leaderless || f.Episodes.Planned != 1 {
 		t.Errorf("the built-in system: %+v", f)
 	}
-	if _, err := scenario.Recall("manifest", []byte("systems: [/dev/zero]"), Catalog()); err == nil || !strings.Contains(err.Error(), "lacks the definition") {
-		t.Errorf("a recorded scenario that only names a file: %v", err)
-	}
+	_, err = scenario.Recall("manifest", []byte("systems: [/dev/zero]"), Catalog())
+	golden.Open(t).Error(t, "a recorded scenario that only names a file", err)
 }
 
 func TestSystemFileIsCheckedWhilePlanning(t *testing.T) {
+	messages := golden.Open(t)
 	const one = "systems: [sub/db.yaml]\n"
-	for _, c := range []struct{ more, scenario, want string }{
-		{"", "systems: [sub/other.yaml]", "s.yaml:1:11: systems[0]: system file: "},
-		{"helth: {get: /}\n", one, `db.yaml:10:1: system file: unknown field "helth"`},
-		{"", "systems: [{system: sub/db.yaml, synk: 1}]", `did you mean "sync"`},
-		{"", "systems: [{system: sub/db.yaml, config: 'a = 1'}]", `add {{.Config "db"}} to one of its files`},
-		{"", one + "workload: {name: lock}", "does not support cas, which the workload lock needs: want ycsb-a"},
-		{"", one + "workload: {name: register, cas: 0.5}", "set workload.cas to 0"},
-		{"", one + "workload: {name: bank}", "does not support transactions"},
-		{"", one + "faults: [{at: 1s, fault: transfer-leader(follower)}]", "does not support leadership transfer"},
-		{"", one + "faults: [{at: 1s, for: 1s, fault: 'crash(n1, sentinel)'}]", `unknown process "sentinel"`},
-		{"", one + "host: kubernetes", "host kubernetes does not run"},
-		{"", one + "matrix: {'systems[0].system': [etcd, redis]}", "a matrix cannot vary system files"},
-		{"files: {a: '{{index .Hosts 2}}'}\n", one + "nodes: 2", "db.yaml:10:12: template: "},
+	for _, c := range []struct{ more, scenario string }{
+		{"", "systems: [sub/other.yaml]"},
+		{"helth: {get: /}\n", one},
+		{"", "systems: [{system: sub/db.yaml, synk: 1}]"},
+		{"", "systems: [{system: sub/db.yaml, config: 'a = 1'}]"},
+		{"", one + "workload: {name: lock}"},
+		{"", one + "workload: {name: register, cas: 0.5}"},
+		{"", one + "workload: {name: bank}"},
+		{"", one + "faults: [{at: 1s, fault: transfer-leader(follower)}]"},
+		{"", one + "faults: [{at: 1s, for: 1s, fault: 'crash(n1, sentinel)'}]"},
+		{"", one + "host: kubernetes"},
+		{"", one + "matrix: {'systems[0].system': [etcd, redis]}"},
+		{"files: {a: '{{index .Hosts 2}}'}\n", one + "nodes: 2"},
 	} {
-		if _, _, err := parseBeside(t, registerStore+c.more, c.scenario); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s\n%s: error %v\nwant %s", c.scenario, c.more, err, c.want)
-		}
+		_, _, err := parseBeside(t, registerStore+c.more, c.scenario)
+		messages.Error(t, strings.TrimSpace(c.more+strings.TrimPrefix(c.scenario, one)), err)
 	}
 }
 

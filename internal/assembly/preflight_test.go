@@ -1,10 +1,12 @@
-package preflight
+package assembly_test
 
 import (
 	"strings"
 	"testing"
 
 	"nines/bench/scenario"
+	"nines/internal/preflight"
+	"nines/internal/testenv/golden"
 )
 
 func TestCatalogChecksThresholds(t *testing.T) {
@@ -14,7 +16,7 @@ func TestCatalogChecksThresholds(t *testing.T) {
 		"write_downtime(raft) < 5s": "raft", // the scenario has no such system
 	} {
 		text := "systems: [paxos]\nfaults: [{at: 2s, for: 3s, fault: kill(leader)}]\nthresholds: ['" + threshold + "']\n"
-		_, err := scenario.Parse("my.yaml", []byte(text), Catalog())
+		_, err := scenario.Parse("my.yaml", []byte(text), preflight.Catalog())
 		switch {
 		case want == "" && err != nil:
 			t.Errorf("%s: %v", threshold, err)
@@ -26,7 +28,6 @@ func TestCatalogChecksThresholds(t *testing.T) {
 
 func TestReadOnlyRunRefusesWriteDowntime(t *testing.T) {
 	const text = "host: endpoints\nnodes: 1\nload: {rate: 0}\nsystems: [{system: etcd, endpoints: 'http://127.0.0.1:2379', read-only: true}]\nthresholds: ['write_downtime < 5s']\n"
-	if _, err := scenario.Parse("my.yaml", []byte(text), Catalog()); err == nil || !strings.Contains(err.Error(), "this run sends no writes: use gap_max") {
-		t.Errorf("got %v", err)
-	}
+	_, err := scenario.Parse("my.yaml", []byte(text), preflight.Catalog())
+	golden.Open(t).Error(t, "write_downtime", err)
 }
