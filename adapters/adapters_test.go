@@ -1,7 +1,9 @@
 package adapters_test
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +17,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -121,81 +124,83 @@ func TestLookup(t *testing.T) {
 		t.Errorf("%v, %v", s.Name, err)
 	}
 	_, err := adapters.Lookup("etcdraf")
-	const want = `unknown system "etcdraf": did you mean "etcdraft"? There are null, single, etcdraft, hashiraft, paxos`
-	if err == nil || !strings.HasPrefix(err.Error(), want) {
-		t.Errorf("%v, want %s", err, want)
-	}
+	golden.Open(t).Error(t, "etcdraf", err)
 }
 
 func TestSettings(t *testing.T) {
+	messages := golden.Open(t)
 	for _, tc := range []struct {
 		system, name, value string
-		want                string // expected in the error; "" for no error
+		valid               bool
 	}{
-		{"etcdraft", "reads", "lease", ""},
-		{"etcdraft", "reads", "local", ""},
-		{"etcdraft", "reads", "fast", `reads: "fast" is not a read mode: want linearizable, lease or local`},
-		{"etcdraft", "prevote", "OFF", ""},
-		{"etcdraft", "prevote", "maybe", `prevote: "maybe": want true or false`},
-		{"etcdraft", "checkquorum", "no", ""},
-		{"etcdraft", "prevot", "no", `unknown setting "prevot": did you mean "prevote"? There are reads, prevote, checkquorum`},
-		{"hashiraft", "reads", "local", ""},
-		{"hashiraft", "reads", "lease", "reads: lease is not supported"},
-		{"hashiraft", "prevote", "", `prevote: "": want true or false`},
-		{"single", "reads", "local", `setting "reads": single has no settings`},
-		{"paxos", "reads", "lease", ""},
-		{"paxos-classic", "reads", "lease", "reads: lease needs a leader"},
-		{"paxos", "quorums", "3/1", ""},
-		{"paxos", "quorums", " 2 / 2 ", ""},
-		{"paxos", "quorums", "1/2", "quorums: 1 nodes in phase 1 and 2 in phase 2 need not share one of 3"},
-		{"paxos", "quorums", "4/2", "quorums: 4 nodes in phase 1: the cluster has 3"},
-		{"paxos", "quorums", "3", `quorums: "3": want the sizes for phase 1 and phase 2, such as 4/2`},
-		{"paxos", "quorums", "0/3", `quorums: "0/3": want the sizes`},
-		{"raft", "reads", "lease", `reads: "lease" is not a read mode: want linearizable or local`},
-		{"raft", "prevote", "on", ""},
-		{"raft", "checkquorum", "1", `checkquorum: "1": want true or false`},
-		{"raft", "election", "150ms..300ms", ""},
-		{"raft", "election", "150ms .. 150ms", ""},
-		{"raft", "election", "150ms", `election: "150ms": want the minimum and maximum timeout, such as 150ms..300ms`},
-		{"raft", "election", "150..300", `election: "150..300": want the minimum`},
-		{"raft", "election", "300ms..150ms", `election: "300ms..150ms": want the minimum`},
-		{"omnipaxos", "reads", "local", ""},
-		{"omnipaxos", "reads", "lease", `reads: "lease" is not a read mode: want linearizable or local`},
-		{"2pc", "presume", "abort", ""},
-		{"2pc", "presume", "commit", `presume "commit"`},
-		{"paxoscommit", "f", "0", ""},
-		{"paxoscommit", "f", "2", "F = 2 takes 2F+1 = 5 acceptors, and there are 3 nodes"},
-		{"paxoscommit", "f", "-1", `f: "-1": want a whole number, 0 or more`},
-		{"null", "service", "exponential(1ms)", ""},
-		{"null", "service", "slow", "service: "},
-		{"null", "servers", "1", ""},
-		{"null", "servers", "one", `servers: "one": want a whole number, 0 or more`},
-		{"null", "servers", "1001", "servers: 1001: want 1 to 1000, or 0"},
-		{"null", "stalls", "5s+80ms, 7s + 80ms @ n2", ""},
-		{"null", "stalls", "5s+80ms@n7", ""}, // node n7 exists in a cluster of seven or more nodes
-		{"null", "stalls", "5s", `stalls: "5s": want a start time and a duration, as in 5s+80ms`},
-		{"null", "stalls", "5s+80", `stalls: "5s+80": want a start time and a duration`},
-		{"null", "stalls", "5s+80ms@", `stalls: "5s+80ms@": want a start time and a duration`},
-		{"null", "stalls", "5s+0s", "stalls[0]: for 0s: want more than 0"},
-		{"null", "stalls", "5s+1s@leader", `stalls[0]: unknown node "leader"`},
-		{"null", "rejected", "0.5", ""},
-		{"null", "rejected", "50%", `rejected: "50%": want a fraction between 0 and 1`},
-		{"null", "unknown", "NaN", `unknown: "NaN": want a fraction between 0 and 1`},
-		{"null", "unknown", "-0.1", `unknown: "-0.1": want a fraction between 0 and 1`},
+		{"etcdraft", "reads", "lease", true},
+		{"etcdraft", "reads", "local", true},
+		{"etcdraft", "reads", "fast", false},
+		{"etcdraft", "prevote", "OFF", true},
+		{"etcdraft", "prevote", "maybe", false},
+		{"etcdraft", "checkquorum", "no", true},
+		{"etcdraft", "prevot", "no", false},
+		{"hashiraft", "reads", "local", true},
+		{"hashiraft", "reads", "lease", false},
+		{"hashiraft", "prevote", "", false},
+		{"single", "reads", "local", false},
+		{"paxos", "reads", "lease", true},
+		{"paxos-classic", "reads", "lease", false},
+		{"paxos", "quorums", "3/1", true},
+		{"paxos", "quorums", " 2 / 2 ", true},
+		{"paxos", "quorums", "1/2", false},
+		{"paxos", "quorums", "4/2", false},
+		{"paxos", "quorums", "3", false},
+		{"paxos", "quorums", "0/3", false},
+		{"raft", "reads", "lease", false},
+		{"raft", "prevote", "on", true},
+		{"raft", "checkquorum", "1", false},
+		{"raft", "election", "150ms..300ms", true},
+		{"raft", "election", "150ms .. 150ms", true},
+		{"raft", "election", "150ms", false},
+		{"raft", "election", "150..300", false},
+		{"raft", "election", "300ms..150ms", false},
+		{"omnipaxos", "reads", "local", true},
+		{"omnipaxos", "reads", "lease", false},
+		{"2pc", "presume", "abort", true},
+		{"2pc", "presume", "commit", false},
+		{"paxoscommit", "f", "0", true},
+		{"paxoscommit", "f", "2", false},
+		{"paxoscommit", "f", "-1", false},
+		{"null", "service", "exponential(1ms)", true},
+		{"null", "service", "slow", false},
+		{"null", "servers", "1", true},
+		{"null", "servers", "one", false},
+		{"null", "servers", "1001", false},
+		{"null", "stalls", "5s+80ms, 7s + 80ms @ n2", true},
+		{"null", "stalls", "5s+80ms@n7", true}, // node n7 exists in a cluster of seven or more nodes
+		{"null", "stalls", "5s", false},
+		{"null", "stalls", "5s+80", false},
+		{"null", "stalls", "5s+80ms@", false},
+		{"null", "stalls", "5s+0s", false},
+		{"null", "stalls", "5s+1s@leader", false},
+		{"null", "rejected", "0.5", true},
+		{"null", "rejected", "50%", false},
+		{"null", "unknown", "NaN", false},
+		{"null", "unknown", "-0.1", false},
 	} {
 		s, err := adapters.Lookup(tc.system)
 		if err != nil {
 			t.Fatal(err)
 		}
 		err = s.Check(map[string]string{tc.name: tc.value}, 3)
-		if got := text(err); tc.want == "" && err != nil || !strings.Contains(got, tc.want) {
-			t.Errorf("%s with %s: %q: %q, want %q", tc.system, tc.name, tc.value, got, tc.want)
+		name := fmt.Sprintf("%s with %s: %q", tc.system, tc.name, tc.value)
+		if !tc.valid {
+			messages.Error(t, name, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
 // An existing cluster accepts only client settings, and needs one endpoint per node.
 func TestExistingClusterSettings(t *testing.T) {
+	messages := golden.Open(t)
 	for _, s := range adapters.Servers() {
 		if s.Name == "pg2pc" { // nines must run its coordinators
 			continue
@@ -205,19 +210,16 @@ func TestExistingClusterSettings(t *testing.T) {
 			if !slices.ContainsFunc(s.Settings, func(o adapters.Setting) bool { return o.Name == name }) && name != "" {
 				continue
 			}
-			want := ""
 			if name != "" {
-				if set[name] = s.Effective(nil)[name]; value != "" {
-					set[name], want = value, "cannot be changed on an existing cluster"
-				}
+				set[name] = cmp.Or(value, s.Effective(nil)[name])
 			}
-			if got := text(s.Check(set, 2)); want == "" && got != "" || !strings.Contains(got, want) {
-				t.Errorf("%s with %v: %q, want %q", s.Name, set, got, want)
+			if err := s.Check(set, 2); value != "" {
+				messages.Error(t, s.Name+" with "+name, err)
+			} else if err != nil {
+				t.Errorf("%s with %v: %v", s.Name, set, err)
 			}
 		}
-		if got := text(s.Check(map[string]string{"endpoints": "127.0.0.1:1,127.0.0.1:2"}, 3)); !strings.Contains(got, "2 addresses for 3 nodes") {
-			t.Errorf("%s: %q", s.Name, got)
-		}
+		messages.Error(t, s.Name+" with too few endpoints", s.Check(map[string]string{"endpoints": "127.0.0.1:1,127.0.0.1:2"}, 3))
 	}
 }
 
@@ -285,6 +287,7 @@ func TestEffective(t *testing.T) {
 
 // A null system applies its settings and takes its node count from the host.
 func TestNullWithSettings(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, err := adapters.Lookup("null")
 		if err != nil {
@@ -294,9 +297,8 @@ func TestNullWithSettings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := p.Start(inproc.Config{Nodes: []string{"n1", "n2", "n3"}}); err == nil || !strings.Contains(err.Error(), `unknown node "n4"`) {
-			t.Errorf("a stall of a node that is not there: %v", err)
-		}
+		_, err = p.Start(inproc.Config{Nodes: []string{"n1", "n2", "n3"}})
+		messages.Error(t, "a stall of a missing node", err)
 		c, err := p.Start(inproc.Config{Nodes: []string{"n1", "n2", "n3", "n4"}})
 		if err != nil {
 			t.Fatal(err)
@@ -325,4 +327,14 @@ func TestNullWithSettings(t *testing.T) {
 			t.Errorf("an operation in the stall took %v, want what is left of 80ms", d)
 		}
 	})
+}
+
+func TestServersAreCopies(t *testing.T) {
+	changed := adapters.Servers()[0]
+	changed.Settings[0].Default = "changed"
+	changed.Asked[0] = "changed"
+	changed.Program.Name = "changed"
+	if s := adapters.Servers()[0]; slices.Contains([]string{s.Settings[0].Default, s.Asked[0], s.Program.Name}, "changed") {
+		t.Errorf("a caller has changed the registry: %+v", s)
+	}
 }

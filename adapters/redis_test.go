@@ -3,22 +3,23 @@ package adapters_test
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"nines/adapters"
+	"nines/internal/testenv/golden"
 )
 
 // A binary named redis-server may be Valkey, and vice versa. Its results must not be attributed to the
 // other product.
 func TestRedisAndValkeyAreDistinguished(t *testing.T) {
+	messages := golden.Open(t)
 	const (
 		redis  = "Redis server v=8.6.2 sha=00000000:1 malloc=jemalloc-5.3.0 bits=64 build=1"
 		valkey = "Valkey server v=9.0.3 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64 build=1"
 	)
 	for _, c := range []struct{ system, says, want string }{
-		{"redis", redis, "v8.6.2"}, {"redis", valkey, "want system: valkey"},
-		{"valkey", valkey, "v9.0.3"}, {"valkey", redis, "want system: redis"},
+		{"redis", redis, "v8.6.2"}, {"redis", valkey, ""},
+		{"valkey", valkey, "v9.0.3"}, {"valkey", redis, ""},
 	} {
 		s, err := adapters.Lookup(c.system)
 		if err != nil {
@@ -29,8 +30,10 @@ func TestRedisAndValkeyAreDistinguished(t *testing.T) {
 			t.Fatal(err)
 		}
 		v, err := s.Program.Version(t.Context(), path)
-		if got := v + text(err); !strings.HasSuffix(got, c.want) {
-			t.Errorf("%s, which says %q: %q, want %q", c.system, c.says, got, c.want)
+		if c.want == "" {
+			messages.Error(t, c.system, err)
+		} else if v != c.want || err != nil {
+			t.Errorf("%s, which says %q: %q, %v; want %q", c.system, c.says, v, err, c.want)
 		}
 	}
 }

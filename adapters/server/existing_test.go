@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // fakeExisting is an existing cluster that restarts its servers by itself.
@@ -85,9 +85,11 @@ func testVisited(t *testing.T) {
 		t.Errorf("%v; removed were keys with %q", err, l.cleaned)
 	}
 	l.secret = errors.New("user name is empty")
-	if _, err = server.Visit(l, time.Second)(w); err == nil || !strings.Contains(err.Error(), "existing node n1: user name is empty") {
+	_, err = server.Visit(l, time.Second)(w)
+	if !errors.Is(err, l.secret) {
 		t.Errorf("error without read permission: %v", err)
 	}
+	golden.Open(t).Error(t, "no read permission", err)
 }
 
 // elects is a server whose leader changes at a given time.

@@ -2,16 +2,18 @@ package server_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"nines/adapters/server"
+	"nines/internal/testenv/golden"
 )
 
 // Find prefers the given binary, then the given version, then the PATH, then the default version.
 func TestProgram(t *testing.T) {
+	messages := golden.Open(t)
 	home := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", home)
 	t.Setenv("PATH", t.TempDir())
@@ -45,32 +47,37 @@ func TestProgram(t *testing.T) {
 		t.Errorf("version %s, %v", v, err)
 	}
 	p.Oldest = "v1.0.10"
-	for version, want := range map[string]string{
-		"v1.0.9": "thing v1.0.9 is too old: want v1.0.10 or later; set version: v1.2.3 to have nines build it", "v0.9.12": "too old",
-		"v1.0.10": "", "v1.0.10-rc.1": "", "v1.1.0": "", "v2.0.0": "",
-	} {
-		if err := p.Check(version); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", version, err, want)
+	for version, valid := range map[string]bool{"v1.0.9": false, "v0.9.12": false, "v1.0.10": true, "v1.0.10-rc.1": true, "v1.1.0": true, "v2.0.0": true} {
+		err := p.Check(version)
+		if !valid {
+			messages.Error(t, version, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", version, err)
 		}
 	}
 	p.Not = "other"
 	forks := place(t.TempDir(), "thing", "Other server v=9.1.0 sha=1")
-	if _, err := p.Version(t.Context(), forks); err == nil || !strings.Contains(err.Error(), "want system: other") {
-		t.Errorf("a binary of another system: %v", err)
-	}
-	if _, err := p.Version(t.Context(), usual); err == nil || !strings.Contains(err.Error(), "printed no version") {
-		t.Errorf("a binary without a version: %v", err)
-	}
+	_, err := p.Version(t.Context(), forks)
+	messages.Error(t, "a binary of another system", err)
+	_, err = p.Version(t.Context(), usual)
+	messages.Error(t, "a binary without a version", err)
 }
 
 func TestCheckChoice(t *testing.T) {
-	for _, c := range []struct{ binary, version, want string }{
-		{"", "", ""}, {"/usr/bin/etcd", "", ""}, {"", "v3.6.7", ""}, {"", "v3.7.0-rc.1", ""},
-		{"/usr/bin/etcd", "v3.6.7", "remove one"}, {"", "3.6", "such as v3.6.7"}, {"", "v3.6.7 -exec", "such as v3.6.7"},
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		binary, version string
+		valid           bool
+	}{
+		{"", "", true}, {"/usr/bin/etcd", "", true}, {"", "v3.6.7", true}, {"", "v3.7.0-rc.1", true},
+		{"/usr/bin/etcd", "v3.6.7", false}, {"", "3.6", false}, {"", "v3.6.7 -exec", false},
 	} {
+		name := fmt.Sprintf("binary %q, version %q", c.binary, c.version)
 		err := server.CheckChoice(c.binary, c.version)
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("binary %q, version %q: %v, want %q", c.binary, c.version, err, c.want)
+		if !c.valid {
+			messages.Error(t, name, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -16,9 +16,10 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
-	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/nodetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -85,7 +86,7 @@ var errPlain = errors.New("disk faults are not enabled")
 func begin(t *testing.T, script string) (bench.Cluster, *eventLog, error) {
 	t.Helper()
 	nodes := []string{"n1", "n2"}
-	events := &eventLog{site: servertest.New(t, nodes...)}
+	events := &eventLog{site: nodetest.New(t, nodes...)}
 	c, err := server.Start(shell{script})(host.World{Nodes: nodes, Site: events.site, Events: events.add, Plain: errPlain})
 	return c, events, err
 }
@@ -183,9 +184,10 @@ func TestSlowStart(t *testing.T) {
 // If a node fails to start, the error names it and has its last output.
 func TestDoesNotStart(t *testing.T) {
 	_, _, err := begin(t, "echo the port is taken >&2; exit 3")
-	if err == nil || !strings.Contains(err.Error(), "node n1") || !strings.Contains(err.Error(), "the port is taken") {
+	if err == nil || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "the port is taken") {
 		t.Errorf("%v", err)
 	}
+	golden.Open(t).Error(t, "exit 3", err)
 	if errors.Is(err, context.DeadlineExceeded) {
 		t.Error("it waited for a node that had ended")
 	}
@@ -229,14 +231,11 @@ func TestHangingClient(t *testing.T) {
 	t.Parallel()
 	s := stuck{newFakeHosted(), new(atomic.Bool), make(chan struct{})}
 	defer close(s.release)
-	c, err := server.Start(s)(host.World{Nodes: []string{"n1"}, Site: servertest.New(t, "n1")})
+	c, err := server.Start(s)(host.World{Nodes: []string{"n1"}, Site: nodetest.New(t, "n1")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.hang.Store(true)
 	eventually(t, "the client hangs and the node counts as down", func() bool { return !s.hang.Load() && !c.(*server.Cluster).Status("n1").Up })
-	const want = "node n1: the client library still hangs"
-	if err := c.Close(); err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("Close: got %v, want %q", err, want)
-	}
+	golden.Open(t).Error(t, "Close", c.Close())
 }

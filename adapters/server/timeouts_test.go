@@ -2,7 +2,6 @@ package server_test
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // slow is a server whose nodes take a given time to form a cluster.
@@ -29,15 +29,19 @@ func (s slow) Open(ctx context.Context, _ []host.Place, _ *host.World) (bench.Di
 
 // Cluster formation may take minutes on a busy machine, but times out eventually.
 func TestFormationTimeout(t *testing.T) {
-	for takes, want := range map[time.Duration]string{150 * time.Second: "", time.Hour: "the start-up timeout of 3m0s expired"} {
+	messages := golden.Open(t)
+	for takes, forms := range map[time.Duration]bool{150 * time.Second: true, time.Hour: false} {
 		synctest.Test(t, func(t *testing.T) {
-			k := newFakeHosted()
+			k, began := newFakeHosted(), time.Now()
 			c, err := server.Host(slow{k, takes})(host.World{Nodes: []string{"n1", "n2"}, Site: k})
 			if c != nil {
 				defer c.Close()
 			}
-			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-				t.Errorf("a cluster that takes %v: %v; want %q", takes, err, want)
+			if took := time.Since(began); (err == nil) != forms || !forms && took.Round(time.Second) != 3*time.Minute {
+				t.Errorf("a cluster that takes %v: %v after %v", takes, err, took)
+			}
+			if !forms {
+				messages.Error(t, takes.String(), err)
 			}
 		})
 	}

@@ -13,28 +13,32 @@ import (
 
 	"nines/internal/command"
 	"nines/internal/environ"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestWords(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		text string
-		want []string
-		err  string
+		want []string // nil if the text is invalid
 	}{
 		{text: `kubectl delete  pod n1`, want: []string{"kubectl", "delete", "pod", "n1"}},
 		{text: `psql -c "select 1"`, want: []string{"psql", "-c", "select 1"}},
 		{text: `sh -c 'echo "$1" | wc' x ''`, want: []string{"sh", "-c", `echo "$1" | wc`, "x", ""}},
 		{text: `a\ b "c\"d" "e\f"`, want: []string{"a b", `c"d`, `e\f`}},
-		{text: `echo hi | wc`, err: "is shell syntax"},
-		{text: `echo "$HOME"`, err: "is shell syntax"},
-		{text: `echo 'hi`, err: "not closed"},
-		{text: "  ", err: "empty"},
+		{text: `echo hi | wc`},
+		{text: `echo "$HOME"`},
+		{text: `echo 'hi`},
+		{text: "  "},
 	} {
 		got, err := command.Words(c.text)
-		if !slices.Equal(got, c.want) || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
-			t.Errorf("%s: %q, %v; want %q, %q", c.text, got, err, c.want, c.err)
+		if !slices.Equal(got, c.want) || (err == nil) != (c.want != nil) {
+			t.Errorf("%s: %q, %v; want %q", c.text, got, err, c.want)
+		}
+		if c.want == nil {
+			messages.Error(t, c.text, err)
 		}
 	}
 }

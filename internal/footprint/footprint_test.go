@@ -4,13 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -101,14 +105,20 @@ func TestGuardWithoutReadings(t *testing.T) {
 }
 
 func TestVolume(t *testing.T) {
-	for want, v := range map[string]Volume{
-		"50 writes per second, to 3 keys (about 300 B in total)":                                         {Cost{92, false}, 50, 0, 3, 8, 0},
-		"50 writes per second, which create 180000 keys per hour (about 18 MB)":                          {Cost{92, false}, 50, 50, 3, 8, 0},
-		"50 writes per second, whose revisions take about 18 MB per hour until the cluster is compacted": {Cost{92, true}, 50, 0, 3, 8, 0},
-		"50 writes per second, to a queue of at most 2 MB":                                               {Rate: 50, Queue: 2e6},
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
+		Volume
+		numbers string
+	}{
+		"fixed keys": {Volume{Cost{92, false}, 50, 0, 3, 8, 0}, "50 3 300"},
+		"new keys":   {Volume{Cost{92, false}, 50, 50, 3, 8, 0}, "50 180000 18"},
+		"revisions":  {Volume{Cost{92, true}, 50, 0, 3, 8, 0}, "50 18"},
+		"a queue":    {Volume{Rate: 50, Queue: 2e6}, "50 2"},
 	} {
-		if v.String() != want || v.Negligible() != (v.NewKeys == 0 && !v.Revisions && v.Queue == 0) {
-			t.Errorf("%q, negligible: %t; want %q", v, v.Negligible(), want)
+		messages.Check(t, name, c.String())
+		numbers := strings.Join(regexp.MustCompile(`\d+`).FindAllString(c.String(), -1), " ")
+		if numbers != c.numbers || c.Negligible() != (name == "fixed keys") {
+			t.Errorf("%s: %q, negligible: %t; want the numbers %s", name, c.String(), c.Negligible(), c.numbers)
 		}
 	}
 }

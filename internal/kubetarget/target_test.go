@@ -20,6 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/internal/kubeconfig"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) {
@@ -189,9 +190,7 @@ func TestExpectComparesCertificateAuthority(t *testing.T) {
 	target, _ := pin(t, echoToken, "{}", io.Discard)
 	was := target.Record()
 	was.CASHA256 = "another"
-	if err := target.Expect(was); err == nil || !strings.Contains(err.Error(), "certificate authority") {
-		t.Errorf("%v", err)
-	}
+	golden.Open(t).Error(t, "another authority", target.Expect(was))
 }
 
 func TestUnreadableNamespace(t *testing.T) {
@@ -201,7 +200,5 @@ func TestUnreadableNamespace(t *testing.T) {
 	}
 	was := target.Record()
 	was.NamespaceUID = "known"
-	if err := errors.Join(target.Expect(was), target.Verify(t.Context(), 0)); err == nil || !strings.Contains(err.Error(), "cannot confirm") {
-		t.Errorf("a namespace that was readable when the run began: %v", err)
-	}
+	golden.Open(t).Error(t, "readable when the run began", errors.Join(target.Expect(was), target.Verify(t.Context(), 0)))
 }

@@ -2,10 +2,11 @@ package podtemplate
 
 import (
 	"reflect"
-	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"nines/internal/testenv/golden"
 )
 
 func decode(t testing.TB, text string) (o object) {
@@ -61,17 +62,17 @@ spec:
 }
 
 func TestParseErrors(t *testing.T) {
-	for text, want := range map[string]string{
-		"tolerations: []":                                       `unknown field "tolerations"`,
-		"spec: {toleration: []}":                                `unknown field "spec.toleration"`,
-		"spec: {tolerations: 3}":                                "want a pod template",
-		"spec: {containers: [{}]}":                              `want the name "*"`,
-		"spec: {containers: [{name: nine}]}":                    `container "nine"`,
-		"metadata: {labels: {app.kubernetes.io/part-of: shop}}": "selects its pods by the label",
+	messages := golden.Open(t)
+	for _, text := range []string{
+		"tolerations: []",
+		"spec: {toleration: []}",
+		"spec: {tolerations: 3}",
+		"spec: {containers: [{}]}",
+		"spec: {containers: [{name: nine}]}",
+		"metadata: {labels: {app.kubernetes.io/part-of: shop}}",
 	} {
-		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
-		}
+		_, err := Parse([]byte(text))
+		messages.Error(t, text, err)
 	}
 }
 

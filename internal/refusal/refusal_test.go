@@ -13,57 +13,67 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// TestMatch classifies the errors of the client libraries. An empty want means that the error is transient.
+// TestMatch classifies the errors of the client libraries. A refusal names the setting that helps, if there is one.
 func TestMatch(t *testing.T) {
+	messages := golden.Open(t)
 	const pg, at = "failed to connect to `user=app database=shop`:", "\n\t127.0.0.1:5432 (db): "
-	for _, c := range []struct{ protocol, err, want string }{
-		{"redis", "remote error: tls: certificate required", "certificate required; set NINES_REDIS_CERT and NINES_REDIS_KEY"},
-		{"redis", "remote error: tls: unknown certificate authority", "set NINES_REDIS_CERT and"},
-		{"redis", "tls: failed to verify certificate: x509: certificate signed by unknown authority", "set NINES_REDIS_CACERT"},
-		{"redis", "x509: certificate is valid for a.example, not b.example", "use a host name"},
-		{"redis", "x509: certificate has expired or is not yet valid", "clock"},
-		{"redis", "NOAUTH Authentication required.", "required; set REDISCLI_AUTH"},
-		{"valkey", "WRONGPASS invalid username-password pair or user is disabled.", "VALKEYCLI_AUTH"},
-		{"redis", "NOPERM this user has no permissions to run the 'set' command", "--read-only"},
-		{"redis", "LOADING Redis is loading the dataset in memory", ""},
-		{"redis", "READONLY You can't write against a read only replica.", ""},
-		{"redis", "remote error: tls: internal error", ""},
-		{"redis", "dial tcp 127.0.0.1:6379: connect: connection refused", ""},
-		{"etcd", `rpc error: code = Unavailable desc = connection error: desc = "error reading server preface: remote error: tls: bad certificate"`, "bad certificate; set ETCDCTL_CERT"},
-		{"etcd", "etcdserver: user name is empty", "ETCDCTL_USER"},
-		{"etcd", "etcdserver: no leader", ""},
-		{"patroni", pg + at + "tls error: server refused TLS connection", "PGSSLMODE"},
-		{"patroni", pg + at + "tls error: server refused TLS connection" + at + "failed SASL auth: FATAL: password authentication failed (SQLSTATE 28P01)", "PGPASSWORD"},
-		{"patroni", pg + at + "tls error: server refused TLS connection" + at + "failed to receive message: unexpected EOF", ""},
-		{"patroni", pg + at + "server error: FATAL: the database system is starting up (SQLSTATE 57P03)", ""},
-		{"patroni", pg + at + "server error: FATAL: connection requires a valid client certificate (SQLSTATE 28000)" + at + "FATAL: no pg_hba.conf entry, no encryption (SQLSTATE 28000)", "PGSSLCERT"},
-		{"patroni", pg + at + "server error: FATAL: remaining connection slots are reserved (SQLSTATE 53300)" + at + "FATAL: no pg_hba.conf entry, no encryption (SQLSTATE 28000)", ""},
-		{"mysql", "Error 1045 (28000): Access denied for user 'app'@'127.0.0.1' (using password: NO)", "MYSQL_PWD"},
-		{"mysql", "TLS requested but server does not support TLS", "unset NINES_MYSQL_CACERT"},
-		{"galera", "Error 1047 (08S01): WSREP has not yet prepared node for application use", ""},
-		{"mysql", "Error 1040: Too many connections", ""},
-		{"mongodb", "(Unauthorized) Command create requires authentication", "NINES_MONGODB_PASSWORD"},
-		{"mongodb", "(Unauthorized) not authorized on nines to execute command", "readWrite"},
-		{"mongodb", "(NotWritablePrimary) not primary", ""},
-		{"nats", "there is no connection\nnats: Authorization Violation", "NATS_PASSWORD"},
-		{"nats", "there is no connection\nnats: tls error: x509: certificate signed by unknown authority", "start the address with tls://, and set NATS_CA "},
-		{"nats", "nats: API error: code=503 err_code=10008 description=JetStream system temporarily unavailable", ""},
-		{"zookeeper", "create the parent znode /nines-X: zk: not authenticated", "NINES_ZOOKEEPER_AUTH"},
-		{"http", "status 401", "NINES_HTTP_AUTHORIZATION"},
-		{"http", "status 503: the upstream sent status 401", ""},
-		{"exec", "remote error: tls: certificate required", ""},
+	for _, c := range []struct {
+		protocol, err string
+		refused       bool
+		setting       string
+	}{
+		{"redis", "remote error: tls: certificate required", true, "NINES_REDIS_CERT"},
+		{"redis", "remote error: tls: unknown certificate authority", true, "NINES_REDIS_CERT"},
+		{"redis", "tls: failed to verify certificate: x509: certificate signed by unknown authority", true, "NINES_REDIS_CACERT"},
+		{"redis", "x509: certificate is valid for a.example, not b.example", true, ""},
+		{"redis", "x509: certificate has expired or is not yet valid", true, ""},
+		{"redis", "NOAUTH Authentication required.", true, "REDISCLI_AUTH"},
+		{"valkey", "WRONGPASS invalid username-password pair or user is disabled.", true, "VALKEYCLI_AUTH"},
+		{"redis", "NOPERM this user has no permissions to run the 'set' command", true, "--read-only"},
+		{"redis", "LOADING Redis is loading the dataset in memory", false, ""},
+		{"redis", "READONLY You can't write against a read only replica.", false, ""},
+		{"redis", "remote error: tls: internal error", false, ""},
+		{"redis", "dial tcp 127.0.0.1:6379: connect: connection refused", false, ""},
+		{"etcd", `rpc error: code = Unavailable desc = connection error: desc = "error reading server preface: remote error: tls: bad certificate"`, true, "ETCDCTL_CERT"},
+		{"etcd", "etcdserver: user name is empty", true, "ETCDCTL_USER"},
+		{"etcd", "etcdserver: no leader", false, ""},
+		{"patroni", pg + at + "tls error: server refused TLS connection", true, "PGSSLMODE"},
+		{"patroni", pg + at + "tls error: server refused TLS connection" + at + "failed SASL auth: FATAL: password authentication failed (SQLSTATE 28P01)", true, "PGPASSWORD"},
+		{"patroni", pg + at + "tls error: server refused TLS connection" + at + "failed to receive message: unexpected EOF", false, ""},
+		{"patroni", pg + at + "server error: FATAL: the database system is starting up (SQLSTATE 57P03)", false, ""},
+		{"patroni", pg + at + "server error: FATAL: connection requires a valid client certificate (SQLSTATE 28000)" + at + "FATAL: no pg_hba.conf entry, no encryption (SQLSTATE 28000)", true, "PGSSLCERT"},
+		{"patroni", pg + at + "server error: FATAL: remaining connection slots are reserved (SQLSTATE 53300)" + at + "FATAL: no pg_hba.conf entry, no encryption (SQLSTATE 28000)", false, ""},
+		{"mysql", "Error 1045 (28000): Access denied for user 'app'@'127.0.0.1' (using password: NO)", true, "MYSQL_PWD"},
+		{"mysql", "TLS requested but server does not support TLS", true, "NINES_MYSQL_CACERT"},
+		{"galera", "Error 1047 (08S01): WSREP has not yet prepared node for application use", false, ""},
+		{"mysql", "Error 1040: Too many connections", false, ""},
+		{"mongodb", "(Unauthorized) Command create requires authentication", true, "NINES_MONGODB_PASSWORD"},
+		{"mongodb", "(Unauthorized) not authorized on nines to execute command", true, "readWrite"},
+		{"mongodb", "(NotWritablePrimary) not primary", false, ""},
+		{"nats", "there is no connection\nnats: Authorization Violation", true, "NATS_PASSWORD"},
+		{"nats", "there is no connection\nnats: tls error: x509: certificate signed by unknown authority", true, "NATS_CA"},
+		{"nats", "nats: API error: code=503 err_code=10008 description=JetStream system temporarily unavailable", false, ""},
+		{"zookeeper", "create the parent znode /nines-X: zk: not authenticated", true, "NINES_ZOOKEEPER_AUTH"},
+		{"http", "status 401", true, "NINES_HTTP_AUTHORIZATION"},
+		{"http", "status 503: the upstream sent status 401", false, ""},
+		{"exec", "remote error: tls: certificate required", false, ""},
 	} {
 		e := Endpoint{Node: "n1", Protocol: Lookup(c.protocol), TLS: new(tls.Config)}
 		if c.protocol == "nats" { // its library turns TLS on by itself
 			e.TLS = nil
 		}
 		got := e.Match(t.Context(), errors.New(c.err))
-		if (got == nil) != (c.want == "") || got != nil && (!strings.Contains(got.Error(), c.want) || strings.Contains(got.Error(), "\n")) {
-			t.Errorf("%s: %q: got %v, want one line with %q", c.protocol, c.err, got, c.want)
+		if (got != nil) != c.refused || got != nil && (!strings.Contains(got.Error(), c.setting) || strings.Contains(got.Error(), "\n")) {
+			t.Errorf("%s: %q: got %v; want a refusal: %t, in one line with %q", c.protocol, c.err, got, c.refused, c.setting)
+		}
+		if got != nil {
+			messages.Error(t, c.protocol+": "+c.err, got)
 		}
 	}
 }
@@ -94,6 +104,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 
 // TestDiagnose checks that a lost connection is a refusal only if the port shows why.
 func TestDiagnose(t *testing.T) {
+	messages := golden.Open(t)
 	s := httptest.NewTLSServer(nil)
 	s.Close()
 	certs := s.TLS.Certificates
@@ -114,24 +125,27 @@ func TestDiagnose(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		serve func(net.Conn)
-		tls   *tls.Config
-		want  string
+		serve   func(net.Conn)
+		tls     *tls.Config
+		refused bool
 	}{
-		"plain text to a TLS port":           {shakeAndClose(tls.NoClientCert), nil, "the port requires TLS (EOF); start the address with rediss://"},
-		"TLS to a plain port":                {plain, new(tls.Config), "the port does not use TLS"},
-		"no certificate, and an alert":       {shakeAndClose(tls.RequireAnyClientCert), new(tls.Config), "certificate required; set NINES_REDIS_CERT"},
-		"no certificate, and no alert":       {shakeAndClose(tls.RequestClientCert), new(tls.Config), "requires a valid client certificate"},
-		"a TLS proxy without backend":        {shakeAndClose(tls.NoClientCert), new(tls.Config), ""},
-		"a mutual TLS proxy without backend": {shakeAndClose(tls.RequireAnyClientCert), &tls.Config{Certificates: certs}, ""},
-		"a TCP proxy without backend":        {func(net.Conn) {}, nil, ""},
-		"TLS to a TCP proxy without backend": {func(net.Conn) {}, new(tls.Config), ""},
-		"a port for both":                    {both, nil, ""},
+		"plain text to a TLS port":           {shakeAndClose(tls.NoClientCert), nil, true},
+		"TLS to a plain port":                {plain, new(tls.Config), true},
+		"no certificate, and an alert":       {shakeAndClose(tls.RequireAnyClientCert), new(tls.Config), true},
+		"no certificate, and no alert":       {shakeAndClose(tls.RequestClientCert), new(tls.Config), true},
+		"a TLS proxy without backend":        {shakeAndClose(tls.NoClientCert), new(tls.Config), false},
+		"a mutual TLS proxy without backend": {shakeAndClose(tls.RequireAnyClientCert), &tls.Config{Certificates: certs}, false},
+		"a TCP proxy without backend":        {func(net.Conn) {}, nil, false},
+		"TLS to a TCP proxy without backend": {func(net.Conn) {}, new(tls.Config), false},
+		"a port for both":                    {both, nil, false},
 	} {
 		e := Endpoint{Protocol: Lookup("redis"), Address: listen(t, c.serve), TLS: c.tls}
 		got := e.diagnose(t.Context(), io.EOF, time.Minute) // each of these servers closes the connection, so nothing waits
-		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", name, got, c.want)
+		if (got != nil) != c.refused {
+			t.Errorf("%s: got %v; want a refusal: %t", name, got, c.refused)
+		}
+		if got != nil {
+			messages.Error(t, name, got)
 		}
 	}
 	paused := listen(t, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })

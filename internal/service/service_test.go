@@ -15,6 +15,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/service"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -40,14 +41,18 @@ func probeWithin(t *testing.T, a service.Prober, timeout time.Duration) error {
 	return err
 }
 
-func expect(t *testing.T, what string, err error, want string, outcome bench.Outcome) {
+func expect(t *testing.T, messages *golden.Messages, what string, err error, outcome bench.Outcome) {
 	t.Helper()
-	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) || bench.OutcomeOf(err) != outcome {
-		t.Errorf("%s: %v, which is %v; want %q, %v", what, err, bench.OutcomeOf(err), want, outcome)
+	if got := bench.OutcomeOf(err); got != outcome || outcome == bench.Unknown && !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("%s: %v, which is %v; want %v", what, err, got, outcome)
+	}
+	if outcome == bench.Rejected {
+		messages.Error(t, what, err)
 	}
 }
 
 func TestHTTP(t *testing.T) {
+	messages := golden.Open(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/sick":
@@ -63,16 +68,15 @@ func TestHTTP(t *testing.T) {
 	defer s.Close()
 	for _, c := range []struct {
 		h       service.HTTP
-		want    string
 		outcome bench.Outcome
 	}{
-		{service.HTTP{URL: s.URL}, "", bench.OK},
-		{service.HTTP{URL: s.URL, Authorization: "Bearer x", Body: "well Bearer x"}, "", bench.OK},
-		{service.HTTP{URL: s.URL, Body: "sick"}, "unexpected body", bench.Rejected},
-		{service.HTTP{URL: s.URL + "/sick"}, "status 503", bench.Rejected},
-		{service.HTTP{URL: s.URL + "/sick", Status: 503}, "", bench.OK},
-		{service.HTTP{URL: s.URL + "/away"}, "", bench.OK}, // the redirect is not followed
-		{service.HTTP{URL: s.URL + "/slow"}, "deadline", bench.Unknown},
+		{service.HTTP{URL: s.URL}, bench.OK},
+		{service.HTTP{URL: s.URL, Authorization: "Bearer x", Body: "well Bearer x"}, bench.OK},
+		{service.HTTP{URL: s.URL, Body: "sick"}, bench.Rejected},
+		{service.HTTP{URL: s.URL + "/sick"}, bench.Rejected},
+		{service.HTTP{URL: s.URL + "/sick", Status: 503}, bench.OK},
+		{service.HTTP{URL: s.URL + "/away"}, bench.OK}, // the redirect is not followed
+		{service.HTTP{URL: s.URL + "/slow"}, bench.Unknown},
 	} {
 		if err := c.h.Open(); err != nil {
 			t.Fatal(err)
@@ -81,7 +85,7 @@ func TestHTTP(t *testing.T) {
 		if c.outcome == bench.Unknown {
 			timeout = short
 		}
-		expect(t, c.h.URL, probeWithin(t, &c.h, timeout), c.want, c.outcome)
+		expect(t, messages, c.h.URL, probeWithin(t, &c.h, timeout), c.outcome)
 		if err := c.h.Close(); err != nil {
 			t.Error(err)
 		}
@@ -91,7 +95,7 @@ func TestHTTP(t *testing.T) {
 	if err := errors.Join(h.Open(), h.Close()); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, "a server that is gone", probe(t, &h), "connection refused", bench.Rejected)
+	expect(t, messages, "a server that is gone", probe(t, &h), bench.Rejected)
 }
 
 func TestWrongHTTP(t *testing.T) {
@@ -103,6 +107,7 @@ func TestWrongHTTP(t *testing.T) {
 }
 
 func TestTCP(t *testing.T) {
+	messages := golden.Open(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -111,18 +116,19 @@ func TestTCP(t *testing.T) {
 	if err := at.Open(); err != nil {
 		t.Error(err)
 	}
-	expect(t, "a port that listens", probe(t, at), "", bench.OK)
+	expect(t, messages, "a port that listens", probe(t, at), bench.OK)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, "one that does not", probe(t, at), "connection refused", bench.Rejected)
+	expect(t, messages, "one that does not", probe(t, at), bench.Rejected)
 	if err := (service.TCP{Address: "localhost"}).Open(); err == nil {
 		t.Error("an address without a port will do")
 	}
 }
 
 func TestExec(t *testing.T) {
-	expect(t, "true", probe(t, service.Exec{Argv: []string{"true"}}), "", bench.OK)
-	expect(t, "a command that fails", probe(t, service.Exec{Argv: []string{"sh", "-c", "echo trying; echo no >&2; exit 2"}}), "exit code 2: no", bench.Rejected)
-	expect(t, "one that hangs", probeWithin(t, service.Exec{Argv: []string{"sleep", "600"}}, short), "deadline", bench.Unknown)
+	messages := golden.Open(t)
+	expect(t, messages, "true", probe(t, service.Exec{Argv: []string{"true"}}), bench.OK)
+	expect(t, messages, "a command that fails", probe(t, service.Exec{Argv: []string{"sh", "-c", "echo trying; echo no >&2; exit 2"}}), bench.Rejected)
+	expect(t, messages, "one that hangs", probeWithin(t, service.Exec{Argv: []string{"sleep", "600"}}, short), bench.Unknown)
 }

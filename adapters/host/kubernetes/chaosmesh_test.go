@@ -4,16 +4,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // Chaos Mesh affects one direction of a link until the fault is healed, and Hurts reports its state.
 func TestLinks(t *testing.T) {
+	messages := golden.Open(t)
 	for want, fault := range map[string]chaos.LinkFault{
 		`"action":"partition"`: {Cut: true},
 		`"delay":{"correlation":"0","jitter":"1ms","latency":"20ms"}`: {Delay: 20 * time.Millisecond, Jitter: time.Millisecond},
@@ -36,9 +37,10 @@ func TestLinks(t *testing.T) {
 		if !strings.Contains(string(spec), want) || !strings.Contains(string(spec), ways) || made["spec"].(object)["direction"] != "to" || made["spec"].(object)["mode"] != "all" || made["metadata"].(object)["ownerReferences"] == nil {
 			t.Errorf("%v: asked for %v, want %s and %s", fault, made, want, ways)
 		}
-		if got := s.Hurts(); len(got) != 1 || got[0] != fmt.Sprintf("link n1 -> n2 (%v)", fault) {
+		if got := s.Hurts(); len(got) != 1 {
 			t.Errorf("%v: active faults: %q", fault, got)
 		}
+		messages.Check(t, fmt.Sprint(fault), strings.Join(s.Hurts(), "\n"))
 		if harm := heal(); !harm.Uncounted {
 			t.Errorf("%v: Chaos Mesh cannot count packets, but the effect is %+v", fault, harm)
 		}
@@ -53,6 +55,7 @@ func TestLinks(t *testing.T) {
 
 // Chaos Mesh delays fsyncs only. Faults that it lacks are rejected with a hint at privileged pods.
 func TestDisks(t *testing.T) {
+	messages := golden.Open(t)
 	f := &fake{status: running, mesh: true}
 	s, err := open(t, f, 1)
 	if err != nil {
@@ -69,9 +72,10 @@ func TestDisks(t *testing.T) {
 			t.Errorf("asked for %s, want %s", spec, want)
 		}
 	}
-	if got := s.Hurts(); !slices.Equal(got, []string{"disk of n2 (slow-sync 20ms)"}) {
+	if got := s.Hurts(); len(got) != 1 {
 		t.Errorf("active faults: %q", got)
 	}
+	messages.Check(t, "active", strings.Join(s.Hurts(), "\n"))
 	if harm := heal(); !harm.Uncounted || len(s.Hurts()) > 0 {
 		t.Errorf("after healing: effect %+v, active faults %q", harm, s.Hurts())
 	}
@@ -87,6 +91,7 @@ func TestDisks(t *testing.T) {
 
 // A fault is injected when Chaos Mesh reports it, and its onset is shortly before.
 func TestLateChaosMesh(t *testing.T) {
+	t.Parallel()
 	f := &fake{status: running, mesh: true, meshDelay: 1500 * time.Millisecond}
 	s, err := open(t, f, 1)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/testenv/golden"
 )
 
 // serve returns a client of a mock API server that handles one request at a time.
@@ -83,6 +84,7 @@ func TestClusterDomain(t *testing.T) {
 
 // Exactly one of several pods claims a Job, although all have read it before the first patch.
 func TestClaimJob(t *testing.T) {
+	messages := golden.Open(t)
 	version, annotations := 1, map[string]string{}
 	const pods = 4
 	reads := 0
@@ -114,8 +116,8 @@ func TestClaimJob(t *testing.T) {
 		all.Go(func() {
 			if err := c.ClaimJob(t.Context(), "nines", fmt.Sprint("pod-", i)); err == nil {
 				claims.Add(1)
-			} else if !strings.Contains(err.Error(), "has already started this Job") {
-				t.Error(err)
+			} else {
+				messages.Check(t, "claimed by another pod", golden.Words(err.Error()))
 			}
 		})
 	}

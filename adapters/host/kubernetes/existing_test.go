@@ -2,8 +2,10 @@ package kubernetes_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os/exec"
 	"strings"
@@ -14,6 +16,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/host/kubernetes/internal/api/apitest"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // serveExisting returns the existing pods, as a list or as the initial events of a watch.
@@ -80,9 +83,7 @@ func TestVisit(t *testing.T) {
 	if secure, err := s.Secure(t.Context()); secure || err != nil {
 		t.Errorf("Secure returned %t, %v", secure, err)
 	}
-	if err := s.Excuse(chaos.CanCrash); err == nil || !strings.Contains(err.Error(), "pod e-0 has no container with a shell") {
-		t.Errorf("without a shell, Excuse returned %v", err)
-	}
+	golden.Open(t).Error(t, "a crash without a shell", s.Excuse(chaos.CanCrash))
 	if err := s.Excuse(chaos.CanReplace); err != nil {
 		t.Errorf("with a volume for each pod, Excuse returned %v", err)
 	}
@@ -115,6 +116,7 @@ func TestVisitOrdinaryCluster(t *testing.T) {
 
 // Pods that are unsuitable as nodes are rejected with an error that says how to fix the problem.
 func TestUnsuitablePods(t *testing.T) {
+	messages := golden.Open(t)
 	f := &fake{existing: []object{
 		existingPod("a-0", "two", "StatefulSet", "a", ready), existingPod("b-0", "two", "StatefulSet", "b", ready),
 		existingPod("d-x", "deployed", "ReplicaSet", "d", ready),
@@ -122,24 +124,15 @@ func TestUnsuitablePods(t *testing.T) {
 		existingPod("o-0", "one", "StatefulSet", "o", ready),
 	}}
 	on := connect(t, f)
-	for label, want := range map[string]string{
-		"app=etdc":     "no pod has the label app=etdc: there are pods with app=deployed, app=one, app=slow, app=two",
-		"app=two":      "pods of StatefulSet a and of StatefulSet b have the label app=two",
-		"app=deployed": "d-x belongs to ReplicaSet d: want pods of a StatefulSet",
-		"app=slow":     "pod s-1 is not ready (ErrImagePull: 404)",
-		"app=one":      "the number of pods with the label app=one is 1, but the scenario needs 2: use --nodes 1",
-	} {
-		if err := on.Check(t.Context(), 2, theirs(t, label)); err == nil || !strings.Contains(err.Error(), "namespace lab: ") || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %s", label, err, want)
-		}
+	for _, label := range []string{"app=etdc", "app=two", "app=deployed", "app=slow", "app=one"} {
+		messages.Error(t, label, on.Check(t.Context(), 2, theirs(t, label)))
 	}
 	if len(f.made) > 0 {
 		t.Errorf("made were %v", f.made)
 	}
 	for _, text := range []string{"etcd", "app!=etcd", "=etcd", "app in (a, b)"} {
-		if _, err := kubernetes.ParseLabels(text); err == nil || !strings.Contains(err.Error(), "want LABEL=VALUE") {
-			t.Errorf("%s: %v", text, err)
-		}
+		_, err := kubernetes.ParseLabels(text)
+		messages.Error(t, "the selector "+text, err)
 	}
 }
 
@@ -201,9 +194,7 @@ func TestRolloutStaysWithinSelector(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer g.Close()
-	if err := g.Refuses("rollout"); err == nil || !strings.Contains(err.Error(), "would also restart e-1") {
-		t.Errorf("rollout: %v", err)
-	}
+	golden.Open(t).Error(t, "rollout", g.Refuses("rollout"))
 	if err := g.Refuses("delete-pod"); err != nil || g.PodName("n1") != "e-0" {
 		t.Errorf("delete-pod of %q: %v", g.PodName("n1"), err)
 	}
@@ -226,9 +217,10 @@ func TestDeletionBetweenWatches(t *testing.T) {
 	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
 		conn, err := g.Dial(t.Context(), g.Places()[0].ClientAt(fmt.Sprint(workload.Port)))
 		if err != nil {
-			if !strings.Contains(err.Error(), "has no IP address") {
-				t.Error(err)
+			if _, dialed := errors.AsType[*net.OpError](err); dialed {
+				t.Errorf("the old address was dialed: %v", err)
 			}
+			golden.Open(t).Error(t, "deleted", err)
 			return
 		}
 		conn.Close()

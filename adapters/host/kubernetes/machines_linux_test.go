@@ -29,7 +29,7 @@ func TestMachines(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := kubernetes.MachinesWith(pods, w, livetest.Uncompressed)
-	if err != nil && strings.Contains(err.Error(), "cannot create PID namespaces") {
+	if err != nil && strings.Contains(err.Error(), "PID namespaces") {
 		testenv.Require(t, err)
 	}
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
+	"nines/internal/testenv/golden"
 )
 
 // testLease exceeds the time by which a busy machine may delay a renewal.
@@ -82,9 +83,7 @@ func TestPauseEndsWithoutNetwork(t *testing.T) {
 	}
 	time.Sleep(testLease / 4) // let the pod's timer report that it resumed the server
 	f.offline.Store(false)
-	if err := g.Resume("n1"); err == nil || !strings.Contains(err.Error(), "resumed early") {
-		t.Errorf("Resume does not report the shortened pause: %v", err)
-	}
+	golden.Open(t).Error(t, "Resume", g.Resume("n1"))
 }
 
 // A pause that ends while its timer is still starting must not wait for that timer to expire. The

@@ -17,6 +17,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/chaos"
 	"nines/internal/rbac"
+	"nines/internal/testenv/golden"
 )
 
 // An operated is a mock API server with pods that a test changes as an operator would.
@@ -133,6 +134,8 @@ func TestPodFaults(t *testing.T) {
 
 // A replacement is complete when the old pod is gone, and as many pods as before are ready under one leader.
 func TestReplacementWithAnotherName(t *testing.T) {
+	t.Parallel()
+	messages := golden.Open(t)
 	o := &operated{pods: []object{primary("db-1"), replica("db-2")}}
 	s := mustSelect(t, o, dbSelector())
 	pods, err := s.Pods(t.Context())
@@ -143,26 +146,33 @@ func TestReplacementWithAnotherName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for want, state := range map[string][]object{
-		"pod db-1 is still terminating":    {primary("db-1"), replica("db-2")},
-		"only 1 of 2 pods":                 {primary("db-2")},
-		"pod db-3 is not ready":            {primary("db-2"), dbPod("db-3", "replica", "Cluster", stuck)},
-		"none of the pods db-2, db-3 has ": {replica("db-2"), replica("db-3")},
+	for name, state := range map[string][]object{
+		"the old pod remains": {primary("db-1"), replica("db-2")},
+		"no new pod":          {primary("db-2")},
+		"a stuck pod":         {primary("db-2"), dbPod("db-3", "replica", "Cluster", stuck)},
+		"no leader":           {replica("db-2"), replica("db-3")},
 	} {
 		o.set(state...)
 		ctx, cancel := context.WithTimeout(t.Context(), 400*time.Millisecond)
 		if _, err := settled(ctx); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("%s: the replacement ended with %v", want, err)
+			t.Errorf("%s: the replacement ended with %v", name, err)
 		}
 		cancel()
-		if _, err := s.Pods(t.Context()); want != "pod db-1 is still terminating" && (!postponed(err) || !strings.Contains(err.Error(), want)) {
-			t.Errorf("the next fault: %v, want %s", err, want)
+		if name == "the old pod remains" {
+			continue
+		}
+		_, err := s.Pods(t.Context())
+		messages.Error(t, name, err)
+		if !postponed(err) {
+			t.Errorf("%s: the next fault is not postponed: %v", name, err)
 		}
 	}
 	o.set(primary("db-2"), replica("db-3"))
-	if did, err := settled(t.Context()); err != nil || !strings.HasSuffix(did, "with db-2 as the leader") {
-		t.Errorf("%q, %v", did, err)
+	did, err := settled(t.Context())
+	if err != nil || !strings.Contains(did, "db-2") {
+		t.Errorf("%q, %v; want the leader db-2", did, err)
 	}
+	messages.Check(t, "settled", golden.Words(did))
 }
 
 func TestBystandersAreNoTargets(t *testing.T) {
@@ -179,45 +189,48 @@ func TestBystandersAreNoTargets(t *testing.T) {
 }
 
 func TestUnsafeSelections(t *testing.T) {
+	messages := golden.Open(t)
 	unowned := replica("db-2")
 	delete(unowned["metadata"].(object), "ownerReferences")
-	for want, pods := range map[string][]object{
-		"none of the pods db-1, db-2 has the leader label role=primary": {replica("db-1"), replica("db-2")},
-		"the pods db-1, db-2 all have the leader label role=primary":    {primary("db-1"), primary("db-2")},
-		"pod db-2 is not ready (ErrImagePull: 404)":                     {primary("db-1"), dbPod("db-2", "replica", "Cluster", stuck)},
-		"pod db-2 has no owner":                                         {primary("db-1"), unowned},
-		"belong to a Job":                                               {dbPod("backup", "primary", "Job", ready)},
-		"no pod has the label app=db":                                   {},
+	for name, pods := range map[string][]object{
+		"no leader":      {replica("db-1"), replica("db-2")},
+		"two leaders":    {primary("db-1"), primary("db-2")},
+		"a stuck pod":    {primary("db-1"), dbPod("db-2", "replica", "Cluster", stuck)},
+		"an unowned pod": {primary("db-1"), unowned},
+		"only a Job":     {dbPod("backup", "primary", "Job", ready)},
+		"no pods":        {},
 	} {
-		if _, err := connectTo(t, &operated{pods: pods}).Select(t.Context(), dbSelector()); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %s", err, want)
-		}
+		_, err := connectTo(t, &operated{pods: pods}).Select(t.Context(), dbSelector())
+		messages.Error(t, name, err)
 	}
 }
 
 func TestBudgets(t *testing.T) {
+	messages := golden.Open(t)
 	all, leader := object{"app": "db"}, object{"role": "primary"}
-	for _, c := range []struct {
-		fault, ignore string
-		budget        object
-		want          string // "" if the fault is allowed
-		later         bool
+	for name, c := range map[string]struct {
+		fault, ignore  string
+		budget         object
+		allowed, later bool
 	}{
-		{"delete-pod(leader)", "", budget("b", all, 2, 1, 3), "", false},
-		{"delete-pod(leader)", "", budget("b", object{"app": "web"}, 1, 0, 1), "", false},
-		{"delete-pod(leader)", "", budget("b", all, 2, 0, 3), "loss of db-1 now", true},               // the budget's status is stale
-		{"delete-pod(leader)", "", budget("b", all, 3, 1, 4), "now: 3 of its 4 pods are ready", true}, // another pod has just gone
-		{"force-delete-pod(all)", "", budget("b", all, 2, 1, 3), "loss of db-1, db-2, db-3, although", false},
-		{"delete-pod(leader)", "other", budget("b", leader, 1, 0, 1), "add --ignore-budget b", false},
-		{"delete-pod(leader)", "b", budget("b", leader, 1, 0, 1), "", false},
-		{"evict-pod(leader)", "b", budget("b", leader, 1, 0, 1), "Kubernetes refuses every such eviction", false},
+		"within the budget":            {"delete-pod(leader)", "", budget("b", all, 2, 1, 3), true, false},
+		"a budget of other pods":       {"delete-pod(leader)", "", budget("b", object{"app": "web"}, 1, 0, 1), true, false},
+		"a stale status":               {"delete-pod(leader)", "", budget("b", all, 2, 0, 3), false, true},
+		"another pod has just gone":    {"delete-pod(leader)", "", budget("b", all, 3, 1, 4), false, true},
+		"too many pods":                {"force-delete-pod(all)", "", budget("b", all, 2, 1, 3), false, false},
+		"another budget is ignored":    {"delete-pod(leader)", "other", budget("b", leader, 1, 0, 1), false, false},
+		"the budget is ignored":        {"delete-pod(leader)", "b", budget("b", leader, 1, 0, 1), true, false},
+		"an eviction cannot ignore it": {"evict-pod(leader)", "b", budget("b", leader, 1, 0, 1), false, false},
 	} {
 		o := &operated{pods: []object{primary("db-1"), replica("db-2"), replica("db-3")}, budgets: []object{c.budget}}
 		theirs := dbSelector()
 		theirs.IgnoreBudget = c.ignore
 		_, err := injectNow(t, mustSelect(t, o, theirs), c.fault)
-		if allowed := c.want == ""; (err == nil) != allowed || (len(o.changes) > 0) != allowed || !strings.Contains(fmt.Sprint(err), c.want) || postponed(err) != c.later {
-			t.Errorf("%s with %v: %v, sent %q", c.fault, c.budget, err, o.changes)
+		if (err == nil) != c.allowed || (len(o.changes) > 0) != c.allowed || postponed(err) != c.later {
+			t.Errorf("%s: %v, sent %q", name, err, o.changes)
+		}
+		if !c.allowed {
+			messages.Error(t, name, err)
 		}
 	}
 }
@@ -233,21 +246,27 @@ func TestRefusedDisruption(t *testing.T) {
 }
 
 func TestRehearse(t *testing.T) {
+	messages := golden.Open(t)
 	o := &operated{pods: []object{primary("db-1"), replica("db-2")}, budgets: []object{budget("b", object{"app": "db"}, 1, 1, 2)}}
 	led, leaderless := mustSelect(t, o, dbSelector()), mustSelect(t, o, &kubernetes.Theirs{Labels: map[string]string{"app": "db"}})
 	for _, c := range []struct {
-		pods        *kubernetes.Selection
-		fault, want string
+		pods  *kubernetes.Selection
+		fault string
+		valid bool
 	}{
-		{led, "delete-pod(follower), evict-pod(leader)", "<nil>"},
-		{led, `run("false {leader}")`, "<nil>"},
-		{led, "delete-pod(n3)", "there is no node n3"},
-		{led, "each-of(delete-pod(all), evict-pod(all))", "PodDisruptionBudget b"},
-		{leaderless, "delete-pod(any)", "<nil>"},
-		{leaderless, "delete-pod(leader)", "add --leader-label"},
+		{led, "delete-pod(follower), evict-pod(leader)", true},
+		{led, `run("false {leader}")`, true},
+		{led, "delete-pod(n3)", false},
+		{led, "each-of(delete-pod(all), evict-pod(all))", false},
+		{leaderless, "delete-pod(any)", true},
+		{leaderless, "delete-pod(leader)", false},
 	} {
-		if err := c.pods.Rehearse(t.Context(), parseFault(t, c.fault)); !strings.Contains(fmt.Sprint(err), c.want) || len(o.changes) > 0 {
-			t.Errorf("%s: %v, want %s; sent %q", c.fault, err, c.want, o.changes)
+		err := c.pods.Rehearse(t.Context(), parseFault(t, c.fault))
+		if (err == nil) != c.valid || len(o.changes) > 0 {
+			t.Errorf("%s: %v; sent %q", c.fault, err, o.changes)
+		}
+		if !c.valid {
+			messages.Error(t, c.fault, err)
 		}
 	}
 }
@@ -280,7 +299,8 @@ func TestMissingPermissions(t *testing.T) {
 		{Resource: "pods", Verbs: []string{"delete", "list", "watch"}},
 		{Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"list"}},
 	})
-	if want := "you lack: delete, watch pods; list poddisruptionbudgets.policy;"; !strings.Contains(fmt.Sprint(err), want) {
+	if want := ": delete, watch pods; list poddisruptionbudgets.policy;"; !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("%v, want %s", err, want)
 	}
+	golden.Open(t).Error(t, "only list pods", err)
 }

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +24,7 @@ import (
 	"nines/adapters/host/kubernetes/internal/api/apitest"
 	"nines/adapters/host/ssh"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // The test binary also serves as the agent in privileged pods.
@@ -231,6 +233,7 @@ func listen(t *testing.T) int {
 // The Job owns all objects, has a deadline and is deleted at the end. Clients reach pods by name, and a
 // deleted pod is replaced.
 func TestLifecycle(t *testing.T) {
+	messages := golden.Open(t)
 	f := &fake{status: running}
 	port := listen(t)
 	s, err := open(t, f, port)
@@ -267,9 +270,11 @@ func TestLifecycle(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if did, err := settled(t.Context()); err != nil || !strings.HasPrefix(did, "n2 had a new pod after 0.") {
-			t.Errorf("%s: %q, %v", how, did, err)
+		did, err := settled(t.Context())
+		if err != nil || !regexp.MustCompile(`n2 \D*0\.`).MatchString(did) {
+			t.Errorf("%s: %q, %v; want n2 to be replaced within a second", how, did, err)
 		}
+		messages.Check(t, string(how), golden.Words(did))
 	}
 	guard, _ := json.Marshal(f.made[len(f.made)-1])
 	if !strings.Contains(string(guard), `"nodeName":"machine"`) || !strings.Contains(f.deleted[len(f.deleted)-1], name+"-1-guard?") {
@@ -286,23 +291,21 @@ func TestLifecycle(t *testing.T) {
 
 // If pods do not start, the error has the reason from Kubernetes, and nothing is left behind.
 func TestStartFailure(t *testing.T) {
-	for name, c := range map[string]struct {
-		fake *fake
-		want string
-	}{
-		"not allowed": {&fake{createError: `namespaces "lab" not found`}, `in namespace lab: namespaces "lab" not found`},
-		"no image": {&fake{status: `{"containerStatuses": [{"state": {"waiting": {"reason": "ImagePullBackOff", "message": "Back-off pulling image: 404"}}}]}`},
-			"-0: ImagePullBackOff: Back-off pulling image: 404"},
-		"it crashes": {&fake{status: `{"containerStatuses": [{"state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off"}}, "lastState": {"terminated": {"exitCode": 2, "message": "no such flag\n"}}}]}`},
-			"exited with code 2: no such flag"},
+	messages := golden.Open(t)
+	generated := regexp.MustCompile(`nines-[\w-]+`) // the name of the Job or of either pod
+	for name, f := range map[string]*fake{
+		"not allowed": {createError: `namespaces "lab" not found`},
+		"no image":    {status: `{"containerStatuses": [{"state": {"waiting": {"reason": "ImagePullBackOff", "message": "Back-off pulling image: 404"}}}]}`},
+		"it crashes":  {status: `{"containerStatuses": [{"state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off"}}, "lastState": {"terminated": {"exitCode": 2, "message": "no such flag\n"}}}]}`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := open(t, c.fake, 1)
-			if err == nil || !strings.Contains(strings.ReplaceAll(err.Error(), "-1: ", "-0: "), c.want) {
-				t.Errorf("%v, want %s", err, c.want)
+			_, err := open(t, f, 1)
+			if err == nil {
+				t.Fatal("the pods started")
 			}
-			if len(c.fake.pods) > 0 || len(c.fake.deleted) != 1 {
-				t.Errorf("%v are left; deleted were %v", c.fake.pods, c.fake.deleted)
+			messages.Check(t, name, generated.ReplaceAllString(err.Error(), "NAME"))
+			if len(f.pods) > 0 || len(f.deleted) != 1 {
+				t.Errorf("%v are left; deleted were %v", f.pods, f.deleted)
 			}
 		})
 	}

@@ -20,8 +20,8 @@ import (
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/internal/livetest"
-	"nines/adapters/server/servertest"
 	"nines/chaos"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	if lacks = sshtest.Lacks(); lacks == nil {
-		code, inside, err := servertest.Enter(os.Args, os.Stdout, os.Stderr)
+		code, inside, err := nodetest.Enter(os.Args, os.Stdout, os.Stderr)
 		if lacks = err; err == nil && !inside {
 			os.Exit(code)
 		}

@@ -4,40 +4,59 @@ package ssh
 
 import (
 	"bufio"
+	"errors"
 	"os/exec"
 	"strings"
 	"testing"
+
+	"nines/adapters/host/internal/remote"
+	"nines/internal/testenv/golden"
 )
 
 // A machine whose platform cannot run this binary is rejected.
 func TestReadGreeting(t *testing.T) {
-	for output, want := range map[string]string{
-		platform() + " 10.0.0.1 40000 10.0.0.2 22": "",
-		"Darwin arm64 ::1 40000 ::1 22":            "the machine is Darwin arm64, but this one is " + platform() + ": they must match",
-		platform():                                 "want the output of uname -sm and SSH_CONNECTION",
-	} {
+	messages := golden.Open(t)
+	read := func(output string) error {
 		c := client{out: bufio.NewReader(strings.NewReader("Welcome!\n\x1b]0;title\a" + greeting + output + "\n")), cmd: new(exec.Cmd)}
-		if _, err := c.readGreeting(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", output, err, want)
+		_, err := c.readGreeting()
+		return err
+	}
+	if err := read(platform() + " 10.0.0.1 40000 10.0.0.2 22"); err != nil {
+		t.Error(err)
+	}
+	for name, output := range map[string]string{"another platform": "Darwin arm64 ::1 40000 ::1 22", "no connection": platform()} {
+		err := read(output)
+		if err == nil {
+			t.Fatalf("%s was accepted", name)
 		}
+		messages.Check(t, name, strings.ReplaceAll(err.Error(), platform(), "PLATFORM"))
 	}
 }
 
 // The error is the last line of the output of ssh, with a remedy if one is known.
 func TestReason(t *testing.T) {
-	for output, want := range map[string]string{
-		"": "the connection was lost",
-		"a@b: Permission denied (publickey).\r\n":                                               "Permission denied (publickey).: ssh must log in non-interactively",
-		"@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\nHost key verification failed.\n": "WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!: its host key has changed",
-		"backup timed out" + loginEnd + "\n":                                                    "the connection was lost",
-		"nines: not so\n":                                                                       "nines: not so",
+	messages := golden.Open(t)
+	for _, output := range []string{
+		"",
+		"a@b: Permission denied (publickey).\r\n",
+		"@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\nHost key verification failed.\n",
+		"Host key verification failed.\n",
+		"ssh: Could not resolve hostname b\n",
+		"ssh: connect to host b port 22: Connection refused\n",
+		"ssh: connect to host b port 22: No route to host\n",
+		"channel 0: open failed: connect failed: Connection refused\n",
+		"sudo: a password is required\n",
+		"backup timed out" + loginEnd + "\n",
+		"nines: not so\n",
 	} {
 		var w stderrTail
 		if _, err := w.Write([]byte(output)); err != nil {
 			t.Fatal(err)
 		}
-		if got := w.reason("a@b").Error(); !strings.HasPrefix(got, want) {
-			t.Errorf("%q: %s, want %s", output, got, want)
+		err := w.reason("a@b")
+		messages.Error(t, output, err)
+		if silent := output == "" || strings.Contains(output, loginEnd); errors.Is(err, remote.ErrLost) != silent {
+			t.Errorf("%q: %v; want a lost connection: %t", output, err, silent)
 		}
 	}
 	var w stderrTail

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 type numbers struct{}
@@ -129,9 +130,19 @@ func TestStderrLogsTheBeginningAndTheEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := strings.TrimSpace(log.String())
-	if len(got) > headSize+2*tailSize || !strings.HasPrefix(got, "line 0\n") || !strings.Contains(got, "omitted") || !strings.HasSuffix(got, "line 999999") {
+	if len(got) > headSize+2*tailSize || !strings.HasPrefix(got, "line 0\n") || !strings.HasSuffix(got, "line 999999") {
 		t.Errorf("the log has %d bytes and ends with %q", len(got), got[len(got)-20:])
 	}
+	var notes []string
+	for line := range strings.Lines(got) {
+		if !strings.HasPrefix(line, "line ") {
+			notes = append(notes, line)
+		}
+	}
+	if len(notes) == 0 {
+		t.Error("nothing marks the omission")
+	}
+	golden.Open(t).Check(t, "omission", strings.Join(notes, ""))
 }
 
 // FuzzOutput passes arbitrary output through the line reader, and as the response to each operation.

@@ -20,6 +20,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/nodetest"
 	"nines/internal/testenv/noise"
 )
 
@@ -55,7 +56,7 @@ type cluster interface {
 
 func startCluster(t *testing.T, mode string, w host.World) (cluster, error) {
 	w.Nodes = []string{"n1", "n2", "n3"}
-	w.Site = servertest.New(t, w.Nodes...)
+	w.Site = nodetest.New(t, w.Nodes...)
 	c, err := start(mode)(w)
 	if err != nil {
 		return nil, err
@@ -189,7 +190,7 @@ func TestATransactionalNodeGetsOnlyTransactions(t *testing.T) {
 
 func TestANodeThatDoesNotSpeakTheProtocol(t *testing.T) {
 	t.Parallel()
-	for mode, want := range map[string]string{"garbage": "printed a line that is not a message: `debug: got a request`", "txn": "scenario maelstrom-txn"} {
+	for mode, want := range map[string]string{"garbage": "`debug: got a request`", "txn": "maelstrom-txn"} {
 		if _, err := startCluster(t, mode, host.World{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", mode, err, want)
 		}

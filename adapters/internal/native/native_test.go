@@ -8,6 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
+	"nines/internal/testenv/golden"
 )
 
 type (
@@ -127,19 +128,19 @@ func TestResolve(t *testing.T) {
 }
 
 func TestErrors(t *testing.T) {
-	for want, c := range map[string]struct {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
 		format *native.Format
 		in     host.Override
 	}{
-		`"pre-vote" is not a flag`:      {native.Etcd(), host.Override{Args: words("pre-vote")}},
-		"want YAML with one name":       {native.Patroni(), host.Override{Config: "ttl=30\n"}},
-		"config: ":                      {native.NATS(), host.Override{Config: "jetstream {\n a: [\n"}},
-		"want parameters of PostgreSQL": {native.PostgreSQL(), host.Override{Args: words("-D /var/lib/postgresql")}},
-		"save is a mapping":             {native.Redis("redis", "m"), host.Override{Config: "{save: {a: b}}"}},
+		"etcd: no dashes":       {native.Etcd(), host.Override{Args: words("pre-vote")}},
+		"patroni: no YAML":      {native.Patroni(), host.Override{Config: "ttl=30\n"}},
+		"nats: a wrong bracket": {native.NATS(), host.Override{Config: "jetstream {\n a: [1 }\n"}},
+		"postgresql: -D":        {native.PostgreSQL(), host.Override{Args: words("-D /var/lib/postgresql")}},
+		"redis: a nested value": {native.Redis("redis", "m"), host.Override{Config: "{save: {a: b}}"}},
 	} {
-		if _, err := c.format.Resolve(nil, overrides{c.format.Processes[0]: c.in}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
-		}
+		_, err := c.format.Resolve(nil, overrides{c.format.Processes[0]: c.in})
+		messages.Error(t, name, err)
 	}
 }
 

@@ -25,8 +25,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 )
 
 // A Client is one way in which nines sends operations to a server.
@@ -137,7 +137,7 @@ type result struct {
 }
 
 func (c *Client) newRun(t *testing.T, o *operation) *run {
-	place := servertest.New(t, Node).Places()[0]
+	place := nodetest.New(t, Node).Places()[0]
 	r := &run{t: t, Client: c, operation: o}
 	r.proxy = startProxy(t, &c.Protocol, place.ClientAt(c.Port), net.JoinHostPort(c.Server, c.Port))
 	r.instance = c.Open(t, place)

@@ -12,9 +12,9 @@ import (
 	"nines/adapters/internal/outcometest"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/pg2pc"
-	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
 	"nines/internal/dbtest"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -22,27 +22,27 @@ import (
 
 func serveEtcd(t *testing.T, ip, port string) {
 	client, peer := "http://"+ip+":"+port, "http://"+ip+":2380"
-	servertest.Serve(t, ip+":"+port, testenv.Program(t, "etcd"), "--data-dir", "data", "--unsafe-no-fsync", "--listen-client-urls", client,
+	nodetest.Serve(t, ip+":"+port, testenv.Program(t, "etcd"), "--data-dir", "data", "--unsafe-no-fsync", "--listen-client-urls", client,
 		"--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", "default="+peer)
 }
 
 func serveNATS(t *testing.T, ip, port string) {
-	servertest.Serve(t, ip+":"+port, testenv.Program(t, "nats-server"), "--addr", ip, "--port", port, "--jetstream", "--store_dir", "data")
+	nodetest.Serve(t, ip+":"+port, testenv.Program(t, "nats-server"), "--addr", ip, "--port", port, "--jetstream", "--store_dir", "data")
 }
 
 func serveZooKeeper(t *testing.T, ip, port string) {
 	_, err := os.Stat(zookeeper.Debian)
 	testenv.Require(t, err)
 	config := fmt.Sprintf("dataDir=data\nclientPortAddress=%s\nclientPort=%s\nadmin.enableServer=false\nmaxClientCnxns=0\nforceSync=no\n", ip, port)
-	servertest.Serve(t, ip+":"+port, "sh", "-c",
+	nodetest.Serve(t, ip+":"+port, "sh", "-c",
 		`printf %s "$1" >zoo.cfg; ZOO_LOG_DIR=. JMXDISABLE=true SERVER_JVMFLAGS=-XX:TieredStopAtLevel=1 exec "$0" start-foreground ./zoo.cfg`, zookeeper.Debian, config)
 }
 
 // serveRedis also starts a replica, for WAIT.
 func serveRedis(t *testing.T, ip, port string) {
 	program := testenv.Program(t, "redis-server")
-	servertest.Serve(t, ip+":"+port, program, "--bind", ip, "--port", port, "--save", "", "--repl-diskless-sync-delay", "0")
-	servertest.Serve(t, ip+":6380", program, "--bind", ip, "--port", "6380", "--save", "", "--replicaof", ip, port)
+	nodetest.Serve(t, ip+":"+port, program, "--bind", ip, "--port", port, "--save", "", "--repl-diskless-sync-delay", "0")
+	nodetest.Serve(t, ip+":6380", program, "--bind", ip, "--port", "6380", "--save", "", "--replicaof", ip, port)
 }
 
 // servePostgreSQL creates the table that Patroni's bootstrap would, or none if a coordinator creates its own.
@@ -55,7 +55,7 @@ func servePostgreSQL(table bool) func(t *testing.T, ip, port string) {
 			script += fmt.Sprintf("echo 'create table %s %s' | postgres --single -F -D data postgres; ", patroni.Table, patroni.Columns)
 		}
 		script += fmt.Sprintf("echo 'host all all 127.0.0.0/8 trust' >data/pg_hba.conf; exec postgres -D data -h %s -p %s -k '' -F -N 500", ip, port)
-		servertest.Serve(t, ip+":"+port, host.AsUser("sh", "-c", script)...)
+		nodetest.Serve(t, ip+":"+port, host.AsUser("sh", "-c", script)...)
 	}
 }
 
@@ -66,7 +66,7 @@ func serveCoordinator(t *testing.T, ip, shard string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	servertest.Serve(t, ip+":"+pg2pc.Port, self, pg2pc.Command, "0", ip+":"+pg2pc.Port, shard+":"+patroni.Port)
+	nodetest.Serve(t, ip+":"+pg2pc.Port, self, pg2pc.Command, "0", ip+":"+pg2pc.Port, shard+":"+patroni.Port)
 }
 
 func servePG2PC(t *testing.T, ip, _ string) {
@@ -83,4 +83,4 @@ func serveMongoDB(t *testing.T, ip, port string) { dbtest.MongoDB(t, ip+":"+port
 func serveRabbitMQ(t *testing.T, ip, port string) { dbtest.RabbitMQ(t, ip+":"+port) }
 
 // newPlace returns a node with an IP address of its own.
-func newPlace(t *testing.T) host.Place { return servertest.New(t, outcometest.Node).Places()[0] }
+func newPlace(t *testing.T) host.Place { return nodetest.New(t, outcometest.Node).Places()[0] }

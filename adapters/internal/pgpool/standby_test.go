@@ -14,8 +14,8 @@ import (
 	"nines/adapters/internal/pgpool"
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/reconnect"
 	"nines/internal/testenv"
 )
@@ -24,11 +24,11 @@ import (
 func TestStandbyServesOnlyReplicaReads(t *testing.T) {
 	programs, err := patroni.Config{}.Find()
 	testenv.Require(t, err)
-	address := servertest.Free(t)
+	address := nodetest.Free(t)
 	_, port, _ := strings.Cut(address, ":")
 	const script = `set -e; PATH=$0:$PATH; initdb -D data -U app -A trust -N; echo "create table kv $2" | postgres --single -F -D data postgres
 touch data/standby.signal; exec postgres -D data -h 127.0.0.1 -p "$1" -k '' -F`
-	servertest.Serve(t, address, host.AsUser("sh", "-c", script, programs.Postgres, port, patroni.Columns)...)
+	nodetest.Serve(t, address, host.AsUser("sh", "-c", script, programs.Postgres, port, patroni.Columns)...)
 	conns, err := pgxpool.New(t.Context(), "postgres://app@"+address+"/postgres?sslmode=disable")
 	if err != nil {
 		t.Fatal(err)

@@ -9,70 +9,75 @@ import (
 	"strings"
 	"testing"
 
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 // minimal is a valid file of three lines, so that what a test appends starts at line 4.
 const minimal = "format: 1\nname: db\nclient: {protocol: etcd, port: 2379}\n"
 
-var mistakes = []struct{ name, text, want string }{
-	{"empty", "", ":1:1: the file is empty"},
-	{"a scenario", "name: x\nsystems: [etcd]\n", ":1:1: this is not a system file"},
-	{"a later format", "name: db\nformat: 2\nnews: 1\n", `:2:9: format "2"`},
-	{"no client", "format: 1\nname: db\n", ":1:1: client is missing"},
-	{"a name with a slash", "format: 1\nname: a/b\n", `:2:7: name "a/b"`},
-	{"a misspelled field", minimal + "proceses: [db]\n", `:4:1: system file: unknown field "proceses": did you mean "processes"?`},
-	{"a misspelled inner field", minimal + "processes:\n  - comand: db\n", `:5:5: process: unknown field "comand": did you mean "command"?`},
-	{"a repeated field", minimal + "name: other\n", `:4:1: `},
-	{"a tab", minimal + "processes:\n\t- db\n", ":5:1: the line is indented with a tab"},
-	{"an unquoted template", minimal + "env:\n  A: {{.Host}}\n", "in quotes"},
-	{"a template in a flow list", minimal + "processes:\n  - command: [db, --bind={{.Host}}]\n", "a value needs quotes"},
-	{"an unknown value", minimal + "files:\n  a: |\n    one\n    {{.Hots}}\n", `:7:1: unknown template value "Hots": did you mean "Host`},
-	{"an unknown value in a branch not taken", minimal + "files:\n  a: '{{if false}}{{$.Port}}{{end}}'\n", `:5:6: unknown template value "Port"`},
-	{"an unknown setting", minimal + "settings: {sync: 1}\nprocesses: ['db {{.Settings.synk}}']\n", `:5:13: unknown setting "synk": did you mean "sync"?`},
-	{"an unknown function", minimal + "files:\n  a: |\n    {{jsno .Hosts}}\n", `:6:1: template: function "jsno" not defined`},
-	{"an open if", minimal + "processes: ['db {{if .ID}}']\n", ":4:13: template: an if, range or with has no {{end}}"},
-	{"the dot in a range", minimal + "files: {a: '{{range .Hosts}}{{.Dir}}{{end}}'}\n", "as in $.Host"},
-	{"an endless template", minimal + "files: {a: '{{range 99999}}{{range 99999}}{{end}}{{end}}'}\n", ":4:12: template: the template is too large"},
-	{"a string that doubles", minimal + `files: {a: '{{$s := "x"}}{{range 27}}{{$s = printf "%s%s" $s $s}}{{end}}'}`, "the result is larger than"},
-	{"a conflict for a write", "format: 1\nname: db\nclient: {protocol: http, write: {put: /, conflict: 409}}\n", `write: unknown field "conflict"`},
-	{"a node's value in the client", "format: 1\nname: db\nclient: {protocol: etcd, port: '{{.ID}}'}\n", `:3:32: unknown template value "ID"`},
-	{"a bad port", "format: 1\nname: db\nclient: {protocol: etcd, port: 70000}\n", `:3:32: port "70000"`},
-	{"an unknown protocol", "format: 1\nname: db\nclient: {protocol: postgress}\n", `did you mean "postgres"?`},
-	{"an unknown option", "format: 1\nname: db\nclient: {protocol: etcd, options: {raeds: x}}\n", `:3:9: client: unknown option "raeds"`},
-	{"a reserved setting", minimal + "settings: {version: 1}\n", `:4:12: setting "version"`},
-	{"a bad regular expression", minimal + "health: {get: /, match: '(a'}\n", ":4:25: error parsing regexp: missing closing ): `(a`"},
-	{"an address without a group", minimal + "leader: {get: /, address: 'a'}\n", ":4:27: address: want a regular expression with exactly one group"},
-	{"two kinds of check", minimal + "ready: {get: /, command: x}\n", ":4:8: ready: want exactly one of"},
-	{"a URL without a scheme", minimal + "ready: {get: '{{.Host}}:80/x'}\n", ":4:14: ready: \"192.0.2.1:80/x\": want a path"},
-	{"a query that every node passes", minimal + "leader: {query: status}\n", ":4:9: leader: every node"},
-	{"a switchover without a leader", minimal + "switchover: {post: /x}\n", ":4:13: switchover needs a leader check"},
-	{"a value that was not captured", minimal + "setup: ['echo {{.Vars.key}}']\n", `:4:9: template: <.Vars.key>: map has no entry for key "key"`},
-	{"a path above the node", minimal + "files: {a/../../x: y}\n", `:4:9: "a/../../x" is not a file in the node's directory`},
-	{"an absolute path", minimal + "files: {/etc/x: y}\n", `:4:9: "/etc/x" is not a file in the node's directory`},
-	{"data outside the node", minimal + "processes: [{command: db, data: ['../*']}]\n", `:4:34: "../*" is not a file`},
-	{"a file below a file", minimal + "files: {a: x, a/b: y}\n", ":4:15: a/b conflicts with the file a"},
-	{"shell syntax", minimal + "processes: ['db {{.Host}} > log']\n", `:4:13: "db {{.Host}} > log": '>' is shell syntax`},
-	{"a template in sh -c", minimal + "init:\n  - env A=1 bash -ec 'echo {{.Host}}'\n", ":5:5: a template value must not become shell text"},
-	{"a template after a shell option", minimal + "init:\n  - bash -co pipefail 'echo {{.Host}}'\n", ":5:5: a template value must not become shell text"},
-	{"a template in a script", minimal + "files:\n  run: |\n    #!/usr/bin/env bash\n    db {{.Host}}\n", ":7:1: run is a shell script"},
-	{"a node without a process", minimal + "processes: [{command: db, nodes: [n1, n3]}]\n", ":4:13: no process runs on node n2"},
-	{"two processes of one name", minimal + "processes: [db a, db b]\n", ":4:19: node n1 has two processes named db"},
-	{"a wrong guarantee", minimal + "guarantees: {durability: powerloss}\n", `:4:26: unknown durability guarantee "powerloss": did you mean "power-loss"?`},
-	{"a duration without a unit", minimal + "start_timeout: 30\n", `:4:16: "30": want a duration`},
-	{"probes turned off", minimal + "probes: {rate: 0}\n", `:4:16: probes: rate "0": want the probes per second for each node`},
-	{"a probe rate that is no number", minimal + "probes: {rate: NaN}\n", `:4:16: probes: rate "NaN"`},
-	{"a probe rate without its field", minimal + "probes: 5\n", `:4:9: `},
+// mistakes are invalid files, most with the line and column of their first error.
+var mistakes = []struct{ name, text, at string }{
+	{"empty", "", "1:1"},
+	{"a scenario", "name: x\nsystems: [etcd]\n", "1:1"},
+	{"a later format", "name: db\nformat: 2\nnews: 1\n", "2:9"},
+	{"no client", "format: 1\nname: db\n", "1:1"},
+	{"a name with a slash", "format: 1\nname: a/b\n", "2:7"},
+	{"a misspelled field", minimal + "proceses: [db]\n", "4:1"},
+	{"a misspelled inner field", minimal + "processes:\n  - comand: db\n", "5:5"},
+	{"a repeated field", minimal + "name: other\n", "4:1"},
+	{"a tab", minimal + "processes:\n\t- db\n", "5:1"},
+	{"an unquoted template", minimal + "env:\n  A: {{.Host}}\n", ""},
+	{"a template in a flow list", minimal + "processes:\n  - command: [db, --bind={{.Host}}]\n", ""},
+	{"an unknown value", minimal + "files:\n  a: |\n    one\n    {{.Hots}}\n", "7:1"},
+	{"an unknown value in a branch not taken", minimal + "files:\n  a: '{{if false}}{{$.Port}}{{end}}'\n", "5:6"},
+	{"an unknown setting", minimal + "settings: {sync: 1}\nprocesses: ['db {{.Settings.synk}}']\n", "5:13"},
+	{"an unknown function", minimal + "files:\n  a: |\n    {{jsno .Hosts}}\n", "6:1"},
+	{"an open if", minimal + "processes: ['db {{if .ID}}']\n", "4:13"},
+	{"the dot in a range", minimal + "files: {a: '{{range .Hosts}}{{.Dir}}{{end}}'}\n", ""},
+	{"an endless template", minimal + "files: {a: '{{range 99999}}{{range 99999}}{{end}}{{end}}'}\n", "4:12"},
+	{"a string that doubles", minimal + `files: {a: '{{$s := "x"}}{{range 27}}{{$s = printf "%s%s" $s $s}}{{end}}'}`, ""},
+	{"a conflict for a write", "format: 1\nname: db\nclient: {protocol: http, write: {put: /, conflict: 409}}\n", ""},
+	{"a node's value in the client", "format: 1\nname: db\nclient: {protocol: etcd, port: '{{.ID}}'}\n", "3:32"},
+	{"a bad port", "format: 1\nname: db\nclient: {protocol: etcd, port: 70000}\n", "3:32"},
+	{"an unknown protocol", "format: 1\nname: db\nclient: {protocol: postgress}\n", ""},
+	{"an unknown option", "format: 1\nname: db\nclient: {protocol: etcd, options: {raeds: x}}\n", "3:9"},
+	{"a reserved setting", minimal + "settings: {version: 1}\n", "4:12"},
+	{"a bad regular expression", minimal + "health: {get: /, match: '(a'}\n", "4:25"},
+	{"an address without a group", minimal + "leader: {get: /, address: 'a'}\n", "4:27"},
+	{"two kinds of check", minimal + "ready: {get: /, command: x}\n", "4:8"},
+	{"a URL without a scheme", minimal + "ready: {get: '{{.Host}}:80/x'}\n", "4:14"},
+	{"a query that every node passes", minimal + "leader: {query: status}\n", "4:9"},
+	{"a switchover without a leader", minimal + "switchover: {post: /x}\n", "4:13"},
+	{"a value that was not captured", minimal + "setup: ['echo {{.Vars.key}}']\n", "4:9"},
+	{"a path above the node", minimal + "files: {a/../../x: y}\n", "4:9"},
+	{"an absolute path", minimal + "files: {/etc/x: y}\n", "4:9"},
+	{"data outside the node", minimal + "processes: [{command: db, data: ['../*']}]\n", "4:34"},
+	{"a file below a file", minimal + "files: {a: x, a/b: y}\n", "4:15"},
+	{"shell syntax", minimal + "processes: ['db {{.Host}} > log']\n", "4:13"},
+	{"a template in sh -c", minimal + "init:\n  - env A=1 bash -ec 'echo {{.Host}}'\n", "5:5"},
+	{"a template after a shell option", minimal + "init:\n  - bash -co pipefail 'echo {{.Host}}'\n", "5:5"},
+	{"a template in a script", minimal + "files:\n  run: |\n    #!/usr/bin/env bash\n    db {{.Host}}\n", "7:1"},
+	{"a node without a process", minimal + "processes: [{command: db, nodes: [n1, n3]}]\n", "4:13"},
+	{"two processes of one name", minimal + "processes: [db a, db b]\n", "4:19"},
+	{"a wrong guarantee", minimal + "guarantees: {durability: powerloss}\n", "4:26"},
+	{"a duration without a unit", minimal + "start_timeout: 30\n", "4:16"},
+	{"probes turned off", minimal + "probes: {rate: 0}\n", "4:16"},
+	{"a probe rate that is no number", minimal + "probes: {rate: NaN}\n", "4:16"},
+	{"a probe rate without its field", minimal + "probes: 5\n", "4:9"},
 }
 
 // positioned matches the start of every line of an error.
 var positioned = regexp.MustCompile(`^db\.yaml(:\d+(:\d+)?)?: `)
 
 func TestMistakes(t *testing.T) {
+	t.Parallel()
+	messages := golden.Open(t)
 	for _, c := range mistakes {
 		_, err := Parse("db.yaml", []byte(c.text))
-		if err == nil || !strings.Contains(err.Error(), c.want) || !positioned.MatchString(err.Error()) {
-			t.Errorf("%s: error %v\nwant %s", c.name, err, c.want)
+		messages.Error(t, c.name, err)
+		if text := fmt.Sprint(err); !positioned.MatchString(text) || c.at != "" && !strings.Contains(text, "db.yaml:"+c.at+": ") {
+			t.Errorf("%s: error %v\nwant a position %s", c.name, err, c.at)
 		}
 	}
 }
@@ -127,7 +132,9 @@ func TestGuaranteesFollowSettings(t *testing.T) {
 			t.Errorf("w=%s: %+v (%v)", w, got, err)
 		}
 	}
-	if err := f.Validate(map[string]string{"w": "x"}, 3); err == nil || !strings.Contains(err.Error(), `db.yaml:6:47: unknown durability guarantee "y"`) {
+	err := f.Validate(map[string]string{"w": "x"}, 3)
+	golden.Open(t).Error(t, "an unknown level", err)
+	if !strings.Contains(fmt.Sprint(err), "db.yaml:6:47: ") {
 		t.Errorf("a setting that leads to an unknown level: %v", err)
 	}
 }
@@ -191,16 +198,22 @@ func TestReferenceExamples(t *testing.T) {
 }
 
 func TestNestedAliasesAreBounded(t *testing.T) {
+	t.Parallel()
 	text := minimal + "x-w: &w [" + strings.Repeat("a, ", 1000) + "]\nx-p: &p {command: *w}\ninit: [" + strings.Repeat("*p, ", 10_000) + "]\n"
-	if _, err := Parse("db.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), "too large once its aliases are expanded") {
-		t.Errorf("error %.200v", err)
+	_, err := Parse("db.yaml", []byte(text))
+	if err == nil {
+		t.Fatal("the file was accepted")
 	}
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	golden.Open(t).Check(t, "ten million words", first)
 }
 
 // FuzzParse checks that every error has a position, and that no file of a node lies outside its directory.
 func FuzzParse(f *testing.F) {
 	for _, c := range mistakes {
-		f.Add(c.text)
+		if c.name != "a string that doubles" && c.name != "an endless template" { // these and their mutations are slow
+			f.Add(c.text)
+		}
 	}
 	f.Add(fmt.Sprintf(fakeFile, "db"))
 	f.Fuzz(func(t *testing.T, text string) {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,9 +15,10 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/sysfile"
 	"nines/adapters/server"
-	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/nodetest"
+	"nines/internal/testenv/golden"
 )
 
 // A testCluster is a cluster of two nodes on the loopback interface.
@@ -35,7 +37,7 @@ func tryStart(t *testing.T, text string) (*testCluster, error) {
 	if self, err := os.Executable(); err == nil {
 		text = strings.ReplaceAll(text, os.Args[0], self)
 	}
-	site := servertest.New(t, "n1", "n2")
+	site := nodetest.New(t, "n1", "n2")
 	c := &testCluster{t: t, places: site.Places(), settings: make(map[string]string)}
 	s, err := sysfile.MustParse(t, text).NewServer(c.settings, "", nil)
 	if err != nil {
@@ -167,14 +169,18 @@ switchover: {post: "/leader?{{.Target.Name}}"}
 	if c.Ready() == nil {
 		t.Error("a result from before the fault counts as ready")
 	}
-	c.await("the check fails", func() bool { return strings.Contains(fmt.Sprint(c.Ready()), "output: degraded") })
+	c.await("the check fails", func() bool { return strings.Contains(fmt.Sprint(c.Ready()), "degraded") })
 
 	c.write(0, "leader", "")
 	c.await("the nodes are up without a leader", leads("", 0))
 }
 
+// varying matches the paths of binaries, and the name of a node, because either node may fail first.
+var varying = regexp.MustCompile(`/\S+(\.test|/sh|/sleep|/true|/false)\b|\bn[12]\b`)
+
 func TestStartErrors(t *testing.T) {
 	t.Parallel()
+	messages := golden.Open(t)
 	const short = "start_timeout: 10s\n" // the nodes must start within it, also on a busy machine
 	process := func(command string) string {
 		return sysfile.Minimal + "install: get db\nprocesses: [" + command + "]\n"
@@ -182,33 +188,34 @@ func TestStartErrors(t *testing.T) {
 	var all sync.WaitGroup // the cases only wait, so they run at once whatever -parallel says
 	defer all.Wait()
 	for name, c := range map[string]struct {
-		text string
-		want []string
+		text  string
+		facts []string // the nodes, outputs, limits and exit codes that the error must have
 	}{
-		"health": {fake(short + "health: {get: /conf/sub/id, match: ^up}\n"), []string{
-			"node n1 is not healthy: health (", "db.yaml:18): GET /conf/sub/id: the output does not match ^up; output: n1", "start_timeout of 10s expired",
-			"\n  command: ", ":18080 ", " --new\n", "\n    listening on 127.",
-		}},
-		"ready":      {fake(short + "ready: {get: /none}\n"), []string{"node n1 is not ready: ready (", "GET /none: status 404", "command: ", "listening on"}},
-		"leader":     {fake(short + "leader: {get: /conf/sub/id, address: (n)}\n"), []string{`address captured "n", which is not`}},
-		"exit":       {process(`"sh -c 'echo do not run as root; exit 3'"`), []string{"did not start: sh: exit status 3", "    do not run as root", "user: unprivileged"}},
-		"daemon":     {process("'true'"), []string{"must stay in the foreground", "it printed nothing"}},
-		"setup exit": {fake("setup: [{get: /exit}]\n"), []string{"node n1 did not start: fake: exit status 3"}},
-		"init":       {process("sleep 60") + "start_timeout: 1s\ninit: [sleep 61]\n", []string{"start node n", "still running when start_timeout of 1s expired", "sleep 61"}},
-		"init exit":  {process("sleep 60") + "init: [{command: sleep 600, nodes: n1}, {command: 'false', nodes: n2}]\n", []string{"start node n2: ", "exit status 1"}},
-		"setup":      {fake(short + "setup: [sleep 60]\n"), []string{"sleep 60: no response before start_timeout of 10s expired\n"}},
-		"setup hang": {fake(short + "setup: [\"sh -c 'mkdir tried && exit 3; exec sleep 60'\"]\n"), []string{"exit status 3; the next attempt was still running after"}},
-		"slow check": {fake(short + "health: {get: /hang}\n"), []string{"no response before the health check's timeout of 400ms expired (start_timeout of 10s expired)"}},
-		"missing":    {process("no-such-database"), []string{"no-such-database is not on the PATH: install it (get db)"}},
+		"health":     {fake(short + "health: {get: /conf/sub/id, match: ^up}\n"), []string{"n1 ", "db.yaml:18", "^up", ": n1", "10s", ":18080 ", " --new\n", "listening on 127."}},
+		"ready":      {fake(short + "ready: {get: /none, interval: 10s}\n"), []string{"n1 ", "/none", "404", "listening on"}},
+		"leader":     {fake(short + "leader: {get: /conf/sub/id, address: (n)}\n"), []string{`"n"`}},
+		"exit":       {process(`"sh -c 'echo do not run as root; exit 3'"`), []string{"exit status 3", "    do not run as root", "user: unprivileged"}},
+		"daemon":     {process("'true'"), nil},
+		"setup exit": {fake("setup: [{get: /exit}]\n"), []string{"n1 ", "fake: exit status 3"}},
+		"init":       {process("sleep 60") + "start_timeout: 1s\ninit: [sleep 61]\n", []string{"1s", "sleep 61"}},
+		"init exit":  {process("sleep 60") + "init: [{command: sleep 600, nodes: n1}, {command: 'false', nodes: n2}]\n", []string{"n2: ", "exit status 1"}},
+		"setup":      {fake(short + "setup: [sleep 60]\n"), []string{"sleep 60", "10s"}},
+		"setup hang": {fake(short + "setup: [\"sh -c 'mkdir tried && exit 3; exec sleep 60'\"]\n"), []string{"exit status 3"}},
+		"slow check": {fake(short + "health: {get: /hang}\n"), []string{"400ms", "10s"}},
+		"missing":    {process("no-such-database"), []string{"no-such-database", "get db"}},
 	} {
 		all.Go(func() {
 			t.Run(name, func(t *testing.T) {
 				_, err := tryStart(t, c.text)
-				for _, want := range c.want {
-					if err == nil || !strings.Contains(err.Error(), want) {
+				if err == nil {
+					t.Fatal("the cluster started")
+				}
+				for _, want := range c.facts {
+					if !strings.Contains(err.Error(), want) {
 						t.Errorf("error %v\nwant %q", err, want)
 					}
 				}
+				messages.Check(t, name, golden.Words(varying.ReplaceAllString(err.Error(), "*")))
 			})
 		})
 	}

@@ -8,18 +8,21 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/replica"
 	"nines/adapters/server/etcd"
+	"nines/internal/nodetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestParse(t *testing.T) {
-	for text, want := range map[string]string{
-		"reads=linearizable": "",
-		"reads=serializable heartbeat=50ms election=500ms":  "",
-		"reads=linearizable route=hosts":                    "",
-		"reads=linearizable route=haproxy":                  "etcd needs no proxy",
-		"reads=fast":                                        "want linearizable or serializable",
-		"reads=linearizable heartbeat=50":                   "want whole milliseconds",
-		"reads=linearizable election=1500us":                "want whole milliseconds",
-		"reads=linearizable heartbeat=100ms election=400ms": "five times the heartbeat",
+	messages := golden.Open(t)
+	for text, valid := range map[string]bool{
+		"reads=linearizable": true,
+		"reads=serializable heartbeat=50ms election=500ms":  true,
+		"reads=linearizable route=hosts":                    true,
+		"reads=linearizable route=haproxy":                  false,
+		"reads=fast":                                        false,
+		"reads=linearizable heartbeat=50":                   false,
+		"reads=linearizable election=1500us":                false,
+		"reads=linearizable heartbeat=100ms election=400ms": false,
 	} {
 		settings := map[string]string{"route": "nodes"}
 		for _, s := range strings.Fields(text) {
@@ -27,8 +30,10 @@ func TestParse(t *testing.T) {
 			settings[name] = value
 		}
 		_, err := etcd.Parse(settings)
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
+		if !valid {
+			messages.Error(t, text, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", text, err)
 		}
 	}
 }
@@ -46,4 +51,11 @@ func TestProcesses(t *testing.T) {
 			t.Errorf("%s has no %q", argv, want)
 		}
 	}
+}
+
+func TestCertificateWithoutKey(t *testing.T) {
+	c := nodetest.NewCertificates(t, "127.0.0.1", "nines")
+	env := map[string]string{"ETCDCTL_CACERT": c.CA, "ETCDCTL_CERT": c.Cert}
+	_, err := etcd.ParseAccess(func(name string) string { return env[name] }, true)
+	golden.Open(t).Error(t, "no key", err)
 }

@@ -1,24 +1,33 @@
 package nats_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"nines/adapters/host"
 	"nines/adapters/server/nats"
+	"nines/internal/testenv/golden"
 )
 
 func TestParse(t *testing.T) {
-	for _, c := range []struct{ sync, reads, want string }{
-		{"default", "any", ""},
-		{"always", "leader", ""},
-		{"", "any", `sync: "": want default or always`},
-		{"2m", "any", "sync: "},
-		{"always", "follower", `reads: "follower": want any or leader`},
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		sync, reads string
+		valid       bool
+	}{
+		{"default", "any", true},
+		{"always", "leader", true},
+		{"", "any", false},
+		{"2m", "any", false},
+		{"always", "follower", false},
 	} {
 		_, err := nats.Parse(map[string]string{"sync": c.sync, "reads": c.reads})
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("sync %q, reads %q: %v, want %q", c.sync, c.reads, err, c.want)
+		name := fmt.Sprintf("sync %q, reads %q", c.sync, c.reads)
+		if !c.valid {
+			messages.Error(t, name, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/patroni"
+	"nines/internal/testenv/golden"
 )
 
 // settings returns the default settings with some changes.
@@ -23,26 +24,31 @@ func settings(changes string) map[string]string {
 }
 
 func TestParse(t *testing.T) {
-	for changes, want := range map[string]string{
-		"": "",
-		"replication=synchronous reads=any route=pgbouncer pool=60 connect_timeout=2s postgresql=16": "",
-		"ttl=20s loop_wait=5s retry_timeout=5s":                                                      "",
-		"replication=quorum":                                                                         "want asynchronous or synchronous",
-		"reads=standby":                                                                              "want primary or any",
-		"ttl=15s":                                                                                    "ttl: \"15s\": want whole seconds, 20s or more",
-		"loop_wait=500ms":                                                                            "loop_wait: ",
-		"retry_timeout=10":                                                                           "retry_timeout: ",
-		"connect_timeout=-1s":                                                                        "connect_timeout: ",
-		"ttl=20s":                                                                                    "30s or more",
-		"pool=0":                                                                                     "want 1 to 60 connections",
-		"pool=many":                                                                                  "want 1 to 60 connections",
-		"route=haproxi":                                                                              "haproxy",
-		"postgresql=new":                                                                             "want a release, such as 15, or the directory",
-		"postgresql=15x":                                                                             "want a release", "postgresql=/opt/new/bin": "", "postgresql=9.6": "",
+	messages := golden.Open(t)
+	for changes, valid := range map[string]bool{
+		"": true,
+		"replication=synchronous reads=any route=pgbouncer pool=60 connect_timeout=2s postgresql=16": true,
+		"ttl=20s loop_wait=5s retry_timeout=5s":                                                      true,
+		"replication=quorum":                                                                         false,
+		"reads=standby":                                                                              false,
+		"ttl=15s":                                                                                    false,
+		"loop_wait=500ms":                                                                            false,
+		"retry_timeout=10":                                                                           false,
+		"connect_timeout=-1s":                                                                        false,
+		"ttl=20s":                                                                                    false,
+		"pool=0":                                                                                     false,
+		"pool=many":                                                                                  false,
+		"route=haproxi":                                                                              false,
+		"postgresql=new":                                                                             false,
+		"postgresql=15x":                                                                             false,
+		"postgresql=/opt/new/bin":                                                                    true,
+		"postgresql=9.6":                                                                             true,
 	} {
 		_, err := patroni.Parse(settings(changes))
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", changes, err, want)
+		if !valid {
+			messages.Error(t, changes, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", changes, err)
 		}
 	}
 }
@@ -162,11 +168,12 @@ func TestNamed(t *testing.T) {
 		}
 	}
 	_, err := find(t, "binary=/no/patroni etcd="+bin+" postgresql=/no/such")
-	for _, want := range []string{"binary: ", "/no/patroni", "etcd: ", bin + "/etcd", "postgresql: /no/such lacks some of postgres, initdb"} {
+	for _, want := range []string{"binary: ", "/no/patroni", "etcd: ", bin + "/etcd", "postgresql: /no/such", "postgres, initdb"} {
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "apt-get") {
 			t.Errorf("%v: want %q", err, want)
 		}
 	}
+	golden.Open(t).Error(t, "missing binaries", err)
 	set := settings("binary=" + other + " etcd=" + other + " postgresql=" + other)
 	if _, err := patroni.Settle(set); err != nil || set["postgresql"] != "19beta1" {
 		t.Errorf("version %q, %v", set["postgresql"], err)

@@ -1,34 +1,38 @@
 package redis_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
+	"nines/internal/nodetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestParse(t *testing.T) {
+	messages := golden.Open(t)
 	good := map[string]string{"wait": "0", "min-replicas": "0", "down-after": "30s", "append-only": "no", "route": "nodes"}
-	for change, want := range map[string]string{
-		"":                             "",
-		"wait=1":                       "",
-		"wait=2":                       `wait: "2": want 0 or 1`,
-		"wait=":                        `wait: "": want 0 or 1`,
-		"min-replicas=-1":              "min-replicas: ",
-		"down-after=500ms":             "",
-		"down-after=5":                 `down-after: "5": want whole milliseconds, such as 5s`,
-		"down-after=0s":                "down-after: ",
-		"route=hosts":                  "",
-		"route=haproxy":                "",
-		"route=pgbouncer":              "nodes, hosts, haproxy",
-		"append-only=always":           "",
-		"append-only=everysec":         "",
-		"append-only=sometimes":        "want one of no, everysec, always",
-		"append-only=EVERYSEC":         "want one of",
-		"min-replicas=1 wait=1":        "",
-		"down-after=1h append-only=no": "",
+	for change, valid := range map[string]bool{
+		"":                             true,
+		"wait=1":                       true,
+		"wait=2":                       false,
+		"wait=":                        false,
+		"min-replicas=-1":              false,
+		"down-after=500ms":             true,
+		"down-after=5":                 false,
+		"down-after=0s":                false,
+		"route=hosts":                  true,
+		"route=haproxy":                true,
+		"route=pgbouncer":              false,
+		"append-only=always":           true,
+		"append-only=everysec":         true,
+		"append-only=sometimes":        false,
+		"append-only=EVERYSEC":         false,
+		"min-replicas=1 wait=1":        true,
+		"down-after=1h append-only=no": true,
 	} {
 		settings := make(map[string]string)
 		for name, value := range good {
@@ -39,8 +43,10 @@ func TestParse(t *testing.T) {
 			settings[name] = value
 		}
 		_, err := redis.Parse(settings)
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", change, err, want)
+		if !valid {
+			messages.Error(t, change, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", change, err)
 		}
 	}
 }
@@ -86,5 +92,15 @@ func TestAsValkey(t *testing.T) {
 		if a, err := redis.ParseAccess(redis.AsValkey(get), false); err != nil || a.Password != want {
 			t.Errorf("with %q: %q, %v", set, a.Password, err)
 		}
+	}
+}
+
+func TestCertificatesWithoutTLS(t *testing.T) {
+	c := nodetest.NewCertificates(t, "127.0.0.1", "nines")
+	env := map[string]string{"REDISCLI_AUTH": "secret", "NINES_REDIS_CACERT": c.CA, "NINES_REDIS_CERT": c.Cert, "NINES_REDIS_KEY": c.Key}
+	_, err := redis.ParseAccess(func(name string) string { return env[name] }, false)
+	golden.Open(t).Error(t, "plain endpoints", err)
+	if strings.Contains(fmt.Sprint(err), "secret") {
+		t.Errorf("the error has the password: %v", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -45,7 +46,8 @@ func TestStart(t *testing.T) {
 	}
 	l.Close()
 	says := host.Process{Argv: []string{"sh", "-c", "cat file >&2; exit 3"}, Files: map[string]string{"file": "bad\nthe port is taken\n"}}
-	if _, err = route.Start(ctx, says, t.TempDir(), at, log); err == nil || !strings.Contains(err.Error(), "last line: the port is taken") {
+	if _, err = route.Start(ctx, says, t.TempDir(), at, log); err == nil || !strings.Contains(err.Error(), "the port is taken") {
 		t.Errorf("%v", err)
 	}
+	golden.Open(t).Error(t, "exit 3", err)
 }

@@ -1,154 +1,62 @@
 //go:build unix
 
-// Package servertest has helpers for testing server adapters. It runs nodes on this machine's loopback
-// interface, without network faults, or in a sandbox.
-//
-// This package is an implementation detail of nines. Its API remains compatible.
 package servertest
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
-	"math/rand/v2"
-	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"sync"
-	"syscall"
 	"testing"
-	"time"
 
-	"nines/adapters/host"
-	"nines/chaos"
+	"nines/bench"
+	"nines/internal/nodetest"
 )
 
 // Local is a site that implements [host.Shell]. Each node has its own address in 127.0.0.0/8.
-type Local struct {
-	places []host.Place
+type Local struct{ *local }
 
-	mu   sync.Mutex
-	cmds map[string][]*exec.Cmd // by node name
-}
+type local = nodetest.Local
 
 // New returns a site with the given nodes.
 func New(t testing.TB, nodes ...string) *Local {
 	t.Helper()
-	l := &Local{cmds: make(map[string][]*exec.Cmd)}
-	subnet := reserveSubnet(t)
-	for i, n := range nodes {
-		p := host.Place{Name: n, Client: subnet + fmt.Sprint(i+1), Peer: subnet + fmt.Sprint(i+1), Dir: filepath.Join(t.TempDir(), n)}
-		if err := os.Mkdir(p.Dir, 0o755); err != nil {
-			t.Fatal(err)
-		}
-		l.places = append(l.places, p)
+	return &Local{nodetest.New(t, nodes...)}
+}
+
+// Leader waits for a leader and returns its name. If the last argument names a node, Leader waits for a
+// leader other than that node.
+func Leader(t testing.TB, in bench.Inspector, nodes []string, other string) string {
+	t.Helper()
+	return nodetest.Leader(t, in, nodes, other)
+}
+
+// An Ask performs an operation in a session with a node.
+type Ask func(node string, op bench.Op) (bench.Reply, error)
+
+// Last is the final value that [Registers] writes.
+const Last = nodetest.Last
+
+// Registers checks that reads, writes and compare-and-swaps on an unwritten key behave as the
+// consistency checkers expect, through every node. Reads are repeated with each of readers.
+func Registers(t testing.TB, nodes []string, ask Ask, readers ...Ask) {
+	t.Helper()
+	var others []nodetest.Ask
+	for _, r := range readers {
+		others = append(others, nodetest.Ask(r))
 	}
-	return l
+	nodetest.Registers(t, nodes, nodetest.Ask(ask), others...)
 }
 
-// reserveSubnet returns a prefix such as "127.1.2." that no concurrent test uses, in any process. The
-// nodes listen on fixed ports, so two sites must not share addresses. A listener serves as the lock.
-func reserveSubnet(t testing.TB) (prefix string) {
-	for range 100 {
-		prefix = fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
-		lock, err := net.Listen("tcp4", prefix+"254:19919")
-		if err == nil {
-			t.Cleanup(func() { _ = lock.Close() })
-		}
-		if !errors.Is(err, syscall.EADDRINUSE) { // the nodes will report any other error
-			break
-		}
-	}
-	return prefix
+// Transactions checks every kind of micro-operation on unwritten keys, through every node in turn.
+func Transactions(t testing.TB, nodes []string, ask Ask) {
+	t.Helper()
+	nodetest.Transactions(t, nodes, nodetest.Ask(ask))
 }
 
-// Places implements [host.Site].
-func (l *Local) Places() []host.Place { return l.places }
-
-// Start implements [host.Shell].
-func (l *Local) Start(node string, p host.Process, out io.Writer) (host.Running, error) {
-	argv := p.CommandLine()
-	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.cmds[node] = append(l.cmds[node], cmd)
-	i := slices.IndexFunc(l.places, func(at host.Place) bool { return at.Name == node })
-	return host.Launch(cmd, l.places[i].Dir, p, out)
-}
-
-// HurtLink implements [chaos.Linker]. It always fails.
-func (*Local) HurtLink(string, string, chaos.LinkFault) (func() chaos.LinkHarm, error) {
-	return nil, errors.New("network faults are not supported on the loopback interface")
-}
-
-// Crash sends SIGKILL to the processes of a node.
-func (l *Local) Crash(node string) error { return l.signal(node, syscall.SIGKILL) }
-
-// Stop sends SIGTERM to the processes of a node.
-func (l *Local) Stop(_ context.Context, node string) error { return l.signal(node, syscall.SIGTERM) }
-
-// Pause sends SIGSTOP to the processes of a node. On Linux it waits until the commands have stopped,
-// because the other threads of a process keep running until one of them has handled the signal.
-func (l *Local) Pause(node string) error {
-	if err := l.signal(node, syscall.SIGSTOP); err != nil {
-		return err
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for end := time.Now().Add(waitTimeout); slices.ContainsFunc(l.cmds[node], hasRunningThread); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			return fmt.Errorf("node %s did not stop", node)
-		}
-	}
-	return nil
-}
-
-// runningThread matches the stat file of a thread that is runnable or in interruptible sleep.
-var runningThread = regexp.MustCompile(`\) [RS] `)
-
-func hasRunningThread(cmd *exec.Cmd) bool {
-	if ended(cmd) {
-		return false
-	}
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", cmd.Process.Pid)) // the pattern is valid
-	return slices.ContainsFunc(files, func(file string) bool {
-		stat, _ := os.ReadFile(file) // the thread may have exited
-		return runningThread.Match(stat)
-	})
-}
-
-// ended reports whether a command has exited, or never started.
-func ended(cmd *exec.Cmd) bool {
-	return cmd.Process == nil || errors.Is(cmd.Process.Signal(syscall.Signal(0)), os.ErrProcessDone)
-}
-
-// Resume sends SIGCONT to the processes of a node.
-func (l *Local) Resume(node string) error { return l.signal(node, syscall.SIGCONT) }
-
-func (l *Local) signal(node string, s syscall.Signal) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, cmd := range l.cmds[node] {
-		if ended(cmd) {
-			continue
-		}
-		if err := syscall.Kill(-cmd.Process.Pid, s); err != nil && !errors.Is(err, syscall.ESRCH) {
-			return fmt.Errorf("%v to node %s: %w", s, node, err)
-		}
-	}
-	return nil
-}
-
-// Close implements [host.Site].
-func (l *Local) Close() error {
-	var errs []error
-	for _, p := range l.places {
-		errs = append(errs, l.Crash(p.Name))
-	}
-	return errors.Join(errs...)
+// Replicas checks that there are n replicas with the given names, and waits until all store the same data,
+// with the given number of keys.
+func Replicas(t testing.TB, c interface {
+	ScanReplica(ctx context.Context, name string, visit func(key string, value []byte)) error
+}, names []string, n, keys int,
+) {
+	t.Helper()
+	nodetest.Replicas(t, c, names, n, keys)
 }

@@ -7,22 +7,24 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/zookeeper"
+	"nines/internal/testenv/golden"
 )
 
 func TestParse(t *testing.T) {
-	for change, want := range map[string]string{
-		"":                     "",
-		"reads=sync":           "",
-		"reads=quorum":         `reads: "quorum": want local or sync`,
-		"tick=2":               `tick: "2": want whole milliseconds, such as 2s`,
-		"tick=500ms":           "",
-		"tick=100ms":           "session: 10s: ZooKeeper requires 2 to 20 ticks of 100ms",
-		"session=1s":           "session: 1s",
-		"sync-limit=0":         "sync-limit: ",
-		"sync-limit=2":         "",
-		"tick=1s session=2s":   "",
-		"tick=1s session=21s":  "session: 21s",
-		"tick=-2s session=10s": "tick: ",
+	messages := golden.Open(t)
+	for change, valid := range map[string]bool{
+		"":                     true,
+		"reads=sync":           true,
+		"reads=quorum":         false,
+		"tick=2":               false,
+		"tick=500ms":           true,
+		"tick=100ms":           false,
+		"session=1s":           false,
+		"sync-limit=0":         false,
+		"sync-limit=2":         true,
+		"tick=1s session=2s":   true,
+		"tick=1s session=21s":  false,
+		"tick=-2s session=10s": false,
 	} {
 		settings := map[string]string{"tick": "2s", "sync-limit": "5", "session": "10s", "reads": "local"}
 		for _, s := range strings.Fields(change) {
@@ -30,8 +32,10 @@ func TestParse(t *testing.T) {
 			settings[name] = value
 		}
 		_, err := zookeeper.Parse(settings)
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", change, err, want)
+		if !valid {
+			messages.Error(t, change, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", change, err)
 		}
 	}
 }

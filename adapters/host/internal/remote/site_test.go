@@ -11,6 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/internal/testenv/golden"
 )
 
 // The agents are tested through the hosts that start them.
@@ -44,7 +45,8 @@ func TestLostConnection(t *testing.T) {
 	_, err := Open(host.World{Nodes: []string{"n1"}}, func(int, []byte) (Conn, error) {
 		return Conn{ReadWriteCloser: here, To: "pod a"}, nil
 	}, IdleTimeout, noAgent)
-	if want := "set up node n1: on pod a: the connection was lost"; err == nil || err.Error() != want {
-		t.Errorf("%v, want %s", err, want)
+	if !errors.Is(err, ErrLost) {
+		t.Errorf("%v, want %v", err, ErrLost)
 	}
+	golden.Open(t).Error(t, "closed", err)
 }

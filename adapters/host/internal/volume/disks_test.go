@@ -279,11 +279,11 @@ func TestStalledNodeCanEnd(t *testing.T) {
 func TestNotMounted(t *testing.T) {
 	dir := t.TempDir()
 	missing := filepath.Join(dir, "missing")
-	d, err := Mount(map[string]string{"a": missing}, filepath.Join(dir, "below"))
+	d, err := Mount(map[string]string{"node7": missing}, filepath.Join(dir, "below"))
 	if err == nil {
 		t.Fatalf("mounted on a directory that does not exist: %v", d.Close())
 	}
-	if !strings.Contains(err.Error(), "disk of node a") {
+	if !strings.Contains(err.Error(), "node7") {
 		t.Errorf("error %q does not name the node", err)
 	}
 }

@@ -16,9 +16,9 @@ import (
 	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/amqpclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/internal/dbtest"
+	"nines/internal/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -50,7 +50,7 @@ func TestSilentServer(t *testing.T) {
 
 // RabbitMQ confirms a message that reaches no queue.
 func TestMissingQueue(t *testing.T) {
-	address := servertest.Free(t)
+	address := nodetest.Free(t)
 	dbtest.RabbitMQ(t, address)
 	_, s := open(t, address)
 	publish := func(id uint64) error {

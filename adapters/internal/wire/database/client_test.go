@@ -18,9 +18,9 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/adapters/internal/wire/mysqlclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/internal/dbtest"
+	"nines/internal/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -76,8 +76,8 @@ func checkOperations(t *testing.T, at host.Place, newClient func(wire.Config) (w
 		t.Fatal(err)
 	}
 	ask := func(_ string, op bench.Op) (bench.Reply, error) { return do(t.Context(), c, at, op) }
-	servertest.Registers(t, []string{at.Name}, ask)
-	servertest.Transactions(t, []string{at.Name}, ask)
+	nodetest.Registers(t, []string{at.Name}, ask)
+	nodetest.Transactions(t, []string{at.Name}, ask)
 
 	// Concurrent additions to a key that does not exist yet lose no update.
 	var adders sync.WaitGroup
@@ -104,7 +104,7 @@ func checkOperations(t *testing.T, at host.Place, newClient func(wire.Config) (w
 	if err := c.(*database.Client).ScanReplica(t.Context(), at, prefix, func(string, []byte) { rows++ }); err != nil || rows != 6 {
 		t.Errorf("the replica has %d rows (%v), want 6", rows, err)
 	}
-	if _, err := do(t.Context(), c, host.Place{Name: "down", Client: servertest.Free(t)}, write(1)); !errors.Is(err, bench.ErrRejected) {
+	if _, err := do(t.Context(), c, host.Place{Name: "down", Client: nodetest.Free(t)}, write(1)); !errors.Is(err, bench.ErrRejected) {
 		t.Errorf("a write to a closed port: %v, want a rejection", err)
 	}
 	return c
@@ -112,7 +112,7 @@ func checkOperations(t *testing.T, at host.Place, newClient func(wire.Config) (w
 
 func TestMySQL(t *testing.T) {
 	t.Parallel()
-	at := host.Place{Name: "n1", Client: servertest.Free(t)}
+	at := host.Place{Name: "n1", Client: nodetest.Free(t)}
 	admin := dbtest.MariaDB(t, at.Client)
 	admin.Must(t, "create user plain identified by 'pw'; grant all on nines.* to plain")
 	c := checkOperations(t, at, mysqlclient.New, wire.Config{User: "plain", Password: "pw", Options: options{"tx_isolation": "'READ-COMMITTED'"}})
@@ -127,7 +127,7 @@ func TestMySQL(t *testing.T) {
 
 func TestMongoDB(t *testing.T) {
 	t.Parallel()
-	at := host.Place{Name: "n1", Client: servertest.Free(t)}
+	at := host.Place{Name: "n1", Client: nodetest.Free(t)}
 	admin := dbtest.MongoDB(t, at.Client, "--setParameter", "enableTestCommands=1")
 	c := checkOperations(t, at, mongoclient.New, wire.Config{Options: options{"w": "majority", "readConcernLevel": "linearizable"}})
 	if got, err := c.Query(t.Context(), at, `{"count": "kv", "$db": "nines"}`); !strings.Contains(got, `"n":6`) {

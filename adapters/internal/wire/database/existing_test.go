@@ -20,9 +20,9 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/adapters/internal/wire/mysqlclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/internal/dbtest"
+	"nines/internal/nodetest"
 	"nines/internal/reconnect"
 )
 
@@ -62,7 +62,7 @@ func wantWrite(t *testing.T, addresses string, env map[string]string, want strin
 // A user with all privileges can write to a read-only replica, which would break its replication.
 func TestMySQLReplicasAreNotWritten(t *testing.T) {
 	t.Parallel()
-	a, b := servertest.Free(t), servertest.Free(t)
+	a, b := nodetest.Free(t), nodetest.Free(t)
 	first, second := dbtest.MariaDB(t, a), dbtest.MariaDB(t, b)
 	both := "mysql://app@" + b + "," + a + "/shop"
 	wantWrite(t, both, nil, "n1 and n2 both accept writes")
@@ -100,7 +100,7 @@ func TestMySQLReplicasAreNotWritten(t *testing.T) {
 // A server thread that waits outlives its connection, so writes that time out must not pile up.
 func TestMySQLAbandonedWritesAreBounded(t *testing.T) {
 	t.Parallel()
-	address := servertest.Free(t)
+	address := nodetest.Free(t)
 	admin := dbtest.MariaDB(t, address, "--log-bin=log", "--server-id=1")
 	s, at := join(t, "mysql://app@"+address+"/shop", nil)
 	if _, err := do(t.Context(), s, at[0], write(1)); err != nil {
@@ -128,7 +128,7 @@ func TestMySQLAbandonedWritesAreBounded(t *testing.T) {
 
 func TestMySQLCredentials(t *testing.T) {
 	t.Parallel()
-	address, c := servertest.Free(t), servertest.NewCertificates(t, "127.0.0.1", "server")
+	address, c := nodetest.Free(t), nodetest.NewCertificates(t, "127.0.0.1", "server")
 	admin := dbtest.MariaDB(t, address, "--ssl-ca="+c.CA, "--ssl-cert="+c.Cert, "--ssl-key="+c.Key)
 	admin.Must(t, "create user plain identified by 'pw' require ssl; grant all on shop.* to plain")
 	password, url := options{"MYSQL_PWD": "pw"}, "mysql://plain@"+address+"/shop"
@@ -138,12 +138,12 @@ func TestMySQLCredentials(t *testing.T) {
 	wantWrite(t, url+"?ssl-mode=VERIFY_IDENTITY", password, "unknown authority")
 	wantWrite(t, "mysql://plain@"+address, password, "mysql://USER@HOST/DATABASE")
 	wantWrite(t, "tls://"+address, options{"MYSQL_PWD": "pw", "NINES_MYSQL_USER": "plain", "NINES_MYSQL_DATABASE": "shop", "NINES_MYSQL_CACERT": c.CA}, "")
-	wantWrite(t, url, options{"MYSQL_PWD": "pw", "NINES_MYSQL_CACERT": servertest.NewCertificates(t, "127.0.0.1", "server").CA}, "certificate")
+	wantWrite(t, url, options{"MYSQL_PWD": "pw", "NINES_MYSQL_CACERT": nodetest.NewCertificates(t, "127.0.0.1", "server").CA}, "certificate")
 }
 
 func TestMongoDBConnectionStrings(t *testing.T) {
 	t.Parallel()
-	address, c, pem := servertest.Free(t), servertest.NewCertificates(t, "127.0.0.1", "server"), filepath.Join(t.TempDir(), "server.pem")
+	address, c, pem := nodetest.Free(t), nodetest.NewCertificates(t, "127.0.0.1", "server"), filepath.Join(t.TempDir(), "server.pem")
 	cert, err1 := os.ReadFile(c.Cert)
 	key, err2 := os.ReadFile(c.Key)
 	if err := errors.Join(err1, err2, os.WriteFile(pem, append(cert, key...), 0o600)); err != nil {
@@ -162,7 +162,7 @@ func TestMongoDBConnectionStrings(t *testing.T) {
 
 	// A connection string that omits an electable member is refused, because an application would follow
 	// a failover to that member and nines cannot.
-	other := servertest.Free(t)
+	other := nodetest.Free(t)
 	admin.Must(t, fmt.Sprintf(`{"replSetReconfig": {"_id": "rs", "version": 2, "members": [{"_id": 0, "host": %q}, {"_id": 1, "host": %q}]}, "force": true}`, address, other))
 	wantWrite(t, url, password, "any of "+address+","+other+" can become the primary")
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // shortLimits starts a control early. The limits at which a driver fails exceed the stalls of a busy machine.
@@ -56,32 +58,43 @@ func (c oneNode) Dial(ctx context.Context, _ string, session uint64) (bench.Clie
 
 func TestABrokenDriverStopsTheLoad(t *testing.T) {
 	t.Parallel()
-	for mode, want := range map[string]string{
-		"exits":                        "exited (exit status 3)",
-		"prints garbage":               "not a message: `connected to the database`",
-		"prints an endless line":       "a line of more than 16 MiB",
-		"closes its output":            "closed its standard output",
-		"stops reading":                "hangs: it has not responded",
-		"ignores writes":               "hangs: it has not responded to a write",
-		"ignores writes in every copy": "either it hangs or it waits for the system without a timeout",
+	messages := golden.Open(t)
+	for mode, want := range map[string]struct {
+		quotes string // what the driver did, which the error repeats
+		hangs  bool   // a second copy of the driver works, and so proves the hang
+	}{
+		"exits":                        {quotes: "exit status 3"},
+		"prints garbage":               {quotes: "`connected to the database`"},
+		"prints an endless line":       {quotes: "16 MiB"},
+		"closes its output":            {},
+		"stops reading":                {hangs: true},
+		"ignores writes":               {hangs: true},
+		"ignores writes in every copy": {},
 	} {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
 			c := newFake(t, mode)
 			c.limits = shortLimits()
-			if strings.HasPrefix(want, "either") {
+			if mode == "ignores writes in every copy" {
 				c.limits.always = 3 * time.Second
 			}
-			if !strings.HasPrefix(want, "hangs") {
+			if !want.hangs {
 				c.limits.healthy, c.limits.afterOutage = time.Minute, time.Minute
 			}
-			for _, err := range []error{load(t.Context(), c, 2*time.Minute), c.Close()} {
-				if !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), want) || !strings.HasSuffix(err.Error(), "last words") || len(err.Error()) > 1000 {
-					t.Errorf("got %v, want a short fatal error with %q and the last output", err, want)
-				} else if !strings.Contains(err.Error(), bench.ErrFatal.Error()) {
+			errs := []error{load(t.Context(), c, 2*time.Minute), c.Close()}
+			for _, err := range errs {
+				if !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), want.quotes) || !strings.HasSuffix(err.Error(), "last words") || len(err.Error()) > 1000 {
+					t.Fatalf("got %v, want a short fatal error with %q and the last output", err, want.quotes)
+				}
+				if !strings.Contains(err.Error(), bench.ErrFatal.Error()) {
 					t.Errorf("%q lacks the text by which the analysis recognizes a failed client", err)
 				}
 			}
+			text := strings.ReplaceAll(errs[1].Error(), c.config.Driver[0], "DRIVER")
+			if mode == "stops reading" { // the oldest request without a response may be of either kind
+				text = regexp.MustCompile(`\b(read|write)\b`).ReplaceAllString(text, "REQUEST")
+			}
+			messages.Check(t, mode, golden.Words(text))
 		})
 	}
 }

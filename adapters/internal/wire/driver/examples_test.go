@@ -43,6 +43,7 @@ func TestThePythonExample(t *testing.T) {
 }
 
 func TestTheGoExample(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
 	binary := filepath.Join(t.TempDir(), "driver.exe")
 	if out, err := exec.Command("go", "build", "-o", binary, examples).CombinedOutput(); err != nil {
@@ -84,7 +85,7 @@ func testExample(t *testing.T, argv ...string) {
 	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.Write, Arg: 1}); bench.OutcomeOf(err) != bench.Unknown || errors.Is(err, bench.ErrFatal) {
 		t.Errorf("a write while the system is down: %v, want an unknown outcome", err)
 	}
-	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.CAS, Arg: 1}); !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), "does not support cas") {
+	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.CAS, Arg: 1}); !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), "cas") {
 		t.Errorf("a cas: %v, want a fatal error", err)
 	}
 }

@@ -16,30 +16,31 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/etcd"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestInvalidConfig(t *testing.T) {
-	for want, c := range map[string]wire.Config{
-		`"read"`:       {Options: map[string]string{"read": "serializable"}},
-		"linearizable": {Options: map[string]string{"reads": "stale"}},
-		"no databases": {Database: "db"},
-		"password":     {User: "root"},
+	messages := golden.Open(t)
+	for name, c := range map[string]wire.Config{
+		"an unknown option":    {Options: map[string]string{"read": "serializable"}},
+		"an unknown read mode": {Options: map[string]string{"reads": "stale"}},
+		"a database":           {Database: "db"},
+		"only a user":          {User: "root"},
 	} {
-		if _, err := etcd.New(c); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want an error with %s", c, err, want)
-		}
+		_, err := etcd.New(c)
+		messages.Error(t, name, err)
 	}
 }
 
 // The client performs every operation on a server with a port of its own.
 func TestOperations(t *testing.T) {
-	address := servertest.Free(t)
-	servertest.Serve(t, address, testenv.Program(t, "etcd"), "--listen-client-urls", "http://"+address,
+	address := nodetest.Free(t)
+	nodetest.Serve(t, address, testenv.Program(t, "etcd"), "--listen-client-urls", "http://"+address,
 		"--advertise-client-urls", "http://"+address, "--listen-peer-urls", "http://127.0.0.1:0")
 	ip, text, _ := net.SplitHostPort(address)
 	port, _ := strconv.Atoi(text)
@@ -64,8 +65,8 @@ func TestOperations(t *testing.T) {
 		t.Fatal(err)
 	}
 	ask := func(_ string, op bench.Op) (bench.Reply, error) { return session.Do(ctx, &op) }
-	servertest.Registers(t, []string{"n1"}, ask)
-	servertest.Transactions(t, []string{"n1"}, ask)
+	nodetest.Registers(t, []string{"n1"}, ask)
+	nodetest.Transactions(t, []string{"n1"}, ask)
 	keys := 0
 	if err := c.ScanReplica(ctx, at, "test/", func(string, []byte) { keys++ }); err != nil || keys != 5 {
 		t.Errorf("the replica has %d keys, want 5: %v", keys, err)

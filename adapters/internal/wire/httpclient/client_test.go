@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -207,14 +209,15 @@ func TestValueOfARead(t *testing.T) {
 }
 
 func TestClean(t *testing.T) {
-	for _, c := range []struct {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
 		delete *wire.Request
-		want   string // a substring of the expected error
+		cleans bool
 	}{
-		{&wire.Request{Method: "DELETE", Path: "/{{.Key}}"}, ""},
-		{&wire.Request{Method: "DELETE", Path: "/{{.Prefix}}?recurse"}, ""},
-		{&wire.Request{Method: "DELETE", Path: "/wrong/{{.Key}}"}, "still exists"},
-		{nil, "no delete request"},
+		"by key":       {&wire.Request{Method: "DELETE", Path: "/{{.Key}}"}, true},
+		"by prefix":    {&wire.Request{Method: "DELETE", Path: "/{{.Prefix}}?recurse"}, true},
+		"a wrong path": {&wire.Request{Method: "DELETE", Path: "/wrong/{{.Key}}"}, false},
+		"no request":   {nil, false},
 	} {
 		s, cfg := newStore(), storeConfig()
 		cfg.Delete, cfg.Existing = c.delete, &wire.Existing{Getenv: func(string) string { return "" }}
@@ -226,28 +229,31 @@ func TestClean(t *testing.T) {
 			}
 		}
 		_, err := client.Clean(t.Context(), at, testKeys)
-		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) || (len(s.data) == 1) != (c.want == "") || s.data["theirs"] == "" {
-			t.Errorf("%+v: %v, and %d keys remain", c.delete, err, len(s.data))
+		if (err == nil) != c.cleans || (len(s.data) == 1) != c.cleans || s.data["theirs"] == "" {
+			t.Errorf("%s: %v, and %d keys remain", name, err, len(s.data))
+		}
+		if err != nil {
+			messages.Check(t, name, regexp.MustCompile(`[0-9a-f]{16}`).ReplaceAllString(err.Error(), "KEY"))
 		}
 	}
 }
 
 func TestInvalidConfigurations(t *testing.T) {
-	for want, change := range map[string]func(*wire.Config){
-		"needs read and write":                     func(c *wire.Config) { c.Write = nil },
-		"write: the request must contain {{.Key}}": func(c *wire.Config) { c.Write.Path = "/config" },
-		"must contain {{.Value}}":                  func(c *wire.Config) { c.Write.Body = "1" },
-		"must contain {{.Key}} or {{.Prefix}}":     func(c *wire.Config) { c.Delete = &wire.Request{Method: "DELETE", Path: "/?recurse"} },
-		"want a path":                              func(c *wire.Config) { c.Read.Path = "http://127.0.0.1/{{.Key}}" },
-		"want conflict":                            func(c *wire.Config) { c.CAS.Conflict = nil },
-		"needs a status or a match":                func(c *wire.Config) { c.Rejected = []wire.Response{{}} },
-		`option "ssl"`:                             func(c *wire.Config) { c.Options = map[string]string{"ssl": "true"} },
+	messages := golden.Open(t)
+	for name, change := range map[string]func(*wire.Config){
+		"no write":                 func(c *wire.Config) { c.Write = nil },
+		"a write without a key":    func(c *wire.Config) { c.Write.Path = "/config" },
+		"a write without a value":  func(c *wire.Config) { c.Write.Body = "1" },
+		"a delete of everything":   func(c *wire.Config) { c.Delete = &wire.Request{Method: "DELETE", Path: "/?recurse"} },
+		"a URL":                    func(c *wire.Config) { c.Read.Path = "http://127.0.0.1/{{.Key}}" },
+		"a cas without a conflict": func(c *wire.Config) { c.CAS.Conflict = nil },
+		"an empty rejection":       func(c *wire.Config) { c.Rejected = []wire.Response{{}} },
+		"an unknown option":        func(c *wire.Config) { c.Options = map[string]string{"ssl": "true"} },
 	} {
 		cfg := storeConfig()
 		change(&cfg)
-		if _, err := New(cfg); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %q", err, want)
-		}
+		_, err := New(cfg)
+		messages.Error(t, name, err)
 	}
 }
 

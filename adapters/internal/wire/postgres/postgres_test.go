@@ -15,8 +15,8 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/postgres"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -35,10 +35,10 @@ func serve(t *testing.T, name, create string) host.Place {
 	t.Helper()
 	settings, err := patroni.Config{}.Find()
 	testenv.Require(t, err)
-	at := host.Place{Name: name, Client: servertest.Free(t)}
+	at := host.Place{Name: name, Client: nodetest.Free(t)}
 	script := fmt.Sprintf(`set -e; cd %s; PATH=%s:$PATH; %s; exec postgres -D data -h 127.0.0.1 -p %s -k '' -F`,
 		t.TempDir(), filepath.Clean(settings.Postgres), create, port(at))
-	servertest.Serve(t, at.Client, host.AsUser("sh", "-c", script)...)
+	nodetest.Serve(t, at.Client, host.AsUser("sh", "-c", script)...)
 	return at
 }
 
@@ -68,8 +68,8 @@ func TestStreamingReplication(t *testing.T) {
 		}
 		return s.Do(t.Context(), &op)
 	})
-	servertest.Registers(t, []string{"n2", "n1"}, ask)
-	servertest.Transactions(t, []string{"n2", "n1"}, ask)
+	nodetest.Registers(t, []string{"n2", "n1"}, ask)
+	nodetest.Transactions(t, []string{"n2", "n1"}, ask)
 	livetest.Await(t, "replication", func() error {
 		keys := 0
 		if err := c.ScanReplica(t.Context(), nodes["n2"], "nines/db,fault=crash(leader)-1/", func(string, []byte) { keys++ }); err != nil || keys != 5 {

@@ -19,22 +19,23 @@ import (
 	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/redis"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestInvalidConfig(t *testing.T) {
-	for want, c := range map[string]wire.Config{
-		`"wiat"`:             {Options: map[string]string{"wiat": "1"}},
-		"number of replicas": {Options: map[string]string{"wait": "-1"}},
-		"database":           {Database: "app"},
+	messages := golden.Open(t)
+	for name, c := range map[string]wire.Config{
+		"an unknown option": {Options: map[string]string{"wiat": "1"}},
+		"a negative wait":   {Options: map[string]string{"wait": "-1"}},
+		"a named database":  {Database: "app"},
 	} {
-		if _, err := redis.New(c); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want an error with %s", c, err, want)
-		}
+		_, err := redis.New(c)
+		messages.Error(t, name, err)
 	}
 }
 
@@ -50,9 +51,9 @@ func start(t *testing.T, config wire.Config, args func() []string) *cluster {
 	t.Helper()
 	c := &cluster{t: t, nodes: make(map[string]host.Place)}
 	for _, name := range []string{"n1", "n2"} {
-		c.nodes[name] = host.Place{Name: name, Client: servertest.Free(t)}
+		c.nodes[name] = host.Place{Name: name, Client: nodetest.Free(t)}
 		argv := []string{testenv.Program(t, "redis-server"), "--bind", "127.0.0.1", "--port", port(c.nodes[name].Client), "--save", ""}
-		servertest.Serve(t, c.nodes[name].Client, append(argv, args()...)...)
+		nodetest.Serve(t, c.nodes[name].Client, append(argv, args()...)...)
 	}
 	var err error
 	if c.Client, err = redis.New(config); err != nil {
@@ -97,7 +98,7 @@ func TestReplication(t *testing.T) {
 	if err := c.Setup(t.Context(), []host.Place{c.nodes["n1"], c.nodes["n2"]}); err != nil {
 		t.Fatal(err)
 	}
-	servertest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
+	nodetest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
 	c.await("n2", "info keyspace", "\ndb3:keys=1,")
 	c.await("n2", "role", "slave\n127.0.0.1\n")
 	c.await("n2", "config get 'appendonl*'", "appendonly no")
@@ -132,7 +133,7 @@ func TestRedisCluster(t *testing.T) {
 	t.Parallel()
 	var bus string // the cluster bus port of the last node
 	c := start(t, wire.Config{}, func() []string {
-		bus = port(servertest.Free(t))
+		bus = port(nodetest.Free(t))
 		return []string{"--cluster-enabled", "yes", "--cluster-port", bus}
 	})
 	c.await("n1", "cluster addslotsrange 0 8191", "OK")
@@ -141,7 +142,7 @@ func TestRedisCluster(t *testing.T) {
 	for node := range c.nodes {
 		c.await(node, "cluster info", "cluster_state:ok")
 	}
-	servertest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
+	nodetest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
 	for key := range uint64(10) {
 		if _, err := livetest.Definite(t, c.ask)("n1", bench.Op{Kind: bench.Write, Key: key, Arg: 1}); err != nil {
 			t.Fatal(err)

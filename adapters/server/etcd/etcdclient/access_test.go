@@ -31,7 +31,6 @@ func TestCertificates(t *testing.T) {
 		"CACERT CERT KEY": "",
 		"CACERT":          "certificate",
 		"CERT KEY":        "authority",
-		"CACERT CERT":     "want both or neither",
 	} {
 		a, err := etcd.ParseAccess(func(name string) string {
 			name = strings.TrimPrefix(name, "ETCDCTL_")

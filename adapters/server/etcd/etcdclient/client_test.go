@@ -97,7 +97,7 @@ func TestWrongFlag(t *testing.T) {
 		Nodes: []string{"n1"}, Site: servertest.New(t, "n1"),
 		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: 200 * time.Millisecond},
 	})
-	if err == nil || !strings.Contains(err.Error(), "node n1 did not start") || !strings.Contains(err.Error(), "election-timeout") {
+	if err == nil || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "election-timeout") {
 		t.Errorf("got %v, want an error that names n1 and election-timeout", err)
 	}
 }

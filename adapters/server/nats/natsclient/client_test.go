@@ -13,8 +13,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -33,7 +33,7 @@ func startAt(t *testing.T, c nats.Config) (host.Site, *server.Cluster) {
 	var err error
 	c.Binary = testenv.Program(t, "nats-server")
 	nodes := []string{"n1", "n2", "n3"}
-	site := servertest.New(t, nodes...)
+	site := nodetest.New(t, nodes...)
 	got, err := server.Start(natsclient.New(c))(host.World{Nodes: nodes, Site: site, Keys: "nines/nats,fault=crash(leader)-1/"})
 	if err != nil {
 		t.Fatal(err)
@@ -52,8 +52,8 @@ func TestFailover(t *testing.T) {
 	t.Parallel()
 	c := start(t, nats.Config{Sync: nats.Default, Reads: nats.OfLeader})
 	ask := livetest.Definite(t, bounded(t, c))
-	servertest.Leader(t, c, c.Nodes(), "")
-	servertest.Registers(t, c.Nodes(), ask)
+	nodetest.Leader(t, c, c.Nodes(), "")
+	nodetest.Registers(t, c.Nodes(), ask)
 	old, term := livetest.Leader(t, c, c.Nodes())
 	if _, err := livetest.Once(t, c)(old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
 		t.Errorf("a transaction: got %v, want a rejection", err)
@@ -61,7 +61,7 @@ func TestFailover(t *testing.T) {
 	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
-	next := servertest.Leader(t, c, c.Nodes(), old)
+	next := nodetest.Leader(t, c, c.Nodes(), old)
 	livetest.AwaitLaterTerm(t, c, next, term)
 	if _, err := ask(next, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
 		t.Errorf("a write through the new leader %s: %v", next, err)
@@ -69,8 +69,8 @@ func TestFailover(t *testing.T) {
 	if err := c.Restart(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := ask(old, bench.Op{Kind: bench.Read, Key: 7}); err != nil || got.Value != servertest.Last {
-		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
+	if got, err := ask(old, bench.Op{Kind: bench.Read, Key: 7}); err != nil || got.Value != nodetest.Last {
+		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(nodetest.Last))
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 )
 
 // dump returns the contents of every bucket. It waits for the end of a failover.
@@ -40,7 +40,7 @@ func awaitReplicas(t *testing.T, running *server.Running) {
 		}
 		return nil
 	})
-	servertest.Replicas(t, running, names, 3, 1)
+	nodetest.Replicas(t, running, names, 3, 1)
 }
 
 func buckets(ctx context.Context, js jetstream.JetStream) (string, error) {
@@ -65,7 +65,7 @@ func buckets(ctx context.Context, js jetstream.JetStream) (string, error) {
 func TestExistingCluster(t *testing.T) {
 	t.Parallel()
 	places, theirs := startAt(t, nats.Config{Sync: nats.Default, Reads: nats.OfLeader})
-	site := servertest.There(t, places, nats.Port)
+	site := nodetest.There(t, places, nats.Port)
 	conn, err := natsgo.Connect("nats://"+site.Places()[0].Client, natsgo.MaxReconnects(-1), natsgo.Timeout(livetest.Timeout), natsgo.ReconnectWait(100*time.Millisecond))
 	if err != nil {
 		t.Fatal(err)
@@ -86,18 +86,18 @@ func TestExistingCluster(t *testing.T) {
 	if err := running.Prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	servertest.Leader(t, running, site.Names(), "") // a trial waits for a leader before its first operation
-	servertest.Registers(t, site.Names(), ask)
+	nodetest.Leader(t, running, site.Names(), "") // a trial waits for a leader before its first operation
+	nodetest.Registers(t, site.Names(), ask)
 	awaitReplicas(t, running)
 	if !strings.Contains(dump(t, js), "nines_test") {
 		t.Error("no bucket was created, so the cleanup check would prove nothing")
 	}
 	tells := joined.(bench.Inspector)
-	old := servertest.Leader(t, tells, site.Names(), "")
+	old := nodetest.Leader(t, tells, site.Names(), "")
 	if err := theirs.Crash(old); err != nil {
 		t.Fatal(err)
 	}
-	next := servertest.Leader(t, tells, site.Names(), old)
+	next := nodetest.Leader(t, tells, site.Names(), old)
 	if _, err := ask(next, bench.Op{Kind: bench.Write, Key: 9, Arg: 9}); err != nil {
 		t.Errorf("a write through %s, which replaced %s as the leader: %v", next, old, err)
 	}

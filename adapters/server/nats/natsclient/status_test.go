@@ -12,8 +12,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -44,7 +44,7 @@ func TestLeaderAfterRestart(t *testing.T) {
 func startSingle(t *testing.T) *server.Cluster {
 	t.Helper()
 	path := testenv.Program(t, "nats-server")
-	c, err := server.Start(natsclient.New(nats.Config{Binary: path}))(host.World{Nodes: []string{"n1"}, Site: servertest.New(t, "n1")})
+	c, err := server.Start(natsclient.New(nats.Config{Binary: path}))(host.World{Nodes: []string{"n1"}, Site: nodetest.New(t, "n1")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func startSingle(t *testing.T) *server.Cluster {
 func TestNoLibraryTimeout(t *testing.T) {
 	t.Parallel()
 	c := startSingle(t)
-	servertest.Leader(t, c, c.Nodes(), "")
+	nodetest.Leader(t, c, c.Nodes(), "")
 	if err := c.Pause("n1"); err != nil {
 		t.Fatal(err)
 	}

@@ -22,8 +22,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/pg2pc/pg2pcclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 	if code, mine := pg2pcclient.Main(os.Args, os.Stderr); mine {
 		os.Exit(code)
 	}
-	code, inside, err := servertest.Enter(os.Args, os.Stdout, os.Stderr)
+	code, inside, err := nodetest.Enter(os.Args, os.Stdout, os.Stderr)
 	if forbidden = err; err == nil && !inside {
 		os.Exit(code)
 	}
@@ -58,7 +58,7 @@ func start(t *testing.T) (c *server.Cluster, places []host.Place, doubts func() 
 	var mu sync.Mutex
 	var events []bench.Event
 	nodes := []string{"n1", "n2", "n3"}
-	site := servertest.Sandbox(t, nodes...)
+	site := nodetest.Sandbox(t, nodes...)
 	got, err := server.Start(pg2pcclient.New(pg2pc.Config{Postgres: filepath.Dir(path), Self: self}))(host.World{
 		Nodes: nodes, Site: site, Keys: "test/",
 		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: time.Second},
@@ -151,7 +151,7 @@ func testLostReadLock(t *testing.T, c *server.Cluster, places []host.Place) {
 // the checkers expect through every node.
 func testTransactions(t *testing.T, c *server.Cluster) {
 	ask := livetest.Definite(t, livetest.Once(t, c))
-	servertest.Registers(t, c.Nodes(), ask)
+	nodetest.Registers(t, c.Nodes(), ask)
 	keys := keysOf(3)
 	move := func(from, to int, sum int64) error {
 		txn := &bench.Txn{Micros: []bench.Micro{{Kind: bench.Add, Key: keys[from], Arg: uint64(-sum)}, {Kind: bench.Add, Key: keys[to], Arg: uint64(sum)}}}

@@ -17,8 +17,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -27,7 +27,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // start starts a real Redis with Sentinels on three nodes, or the binary that c names.
 func start(t *testing.T, c redis.Config) (*server.Cluster, error) {
 	t.Helper()
-	return startAt(t, servertest.New(t, "n1", "n2", "n3"), c)
+	return startAt(t, nodetest.New(t, "n1", "n2", "n3"), c)
 }
 
 func startAt(t *testing.T, site host.Site, c redis.Config) (*server.Cluster, error) {
@@ -110,7 +110,7 @@ func TestProxied(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	servertest.Registers(t, c.Nodes(), livetest.Definite(t, livetest.Through(t, app)))
+	nodetest.Registers(t, c.Nodes(), livetest.Definite(t, livetest.Through(t, app)))
 	if n := app.(bench.Router).Route().Node; c.Nodes()[n] != leader {
 		t.Errorf("the application was served by %s, want the master %s", c.Nodes()[n], leader)
 	}
@@ -129,7 +129,7 @@ func TestFailover(t *testing.T) {
 // testFailover checks that registers behave as the checkers expect on every node. After a crash of the
 // master the clients of every node find the new master, and the old one returns as a replica.
 func testFailover(t *testing.T, program string) {
-	site := servertest.New(t, "n1", "n2", "n3")
+	site := nodetest.New(t, "n1", "n2", "n3")
 	c, err := startAt(t, site, redis.Config{Binary: program, DownAfter: never, Wait: 1, AppendOnly: redis.Never, Route: route.Hosts})
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +140,7 @@ func testFailover(t *testing.T, program string) {
 		t.Fatal(err)
 	}
 	byNode, byApp := livetest.Definite(t, livetest.Once(t, c)), livetest.Definite(t, livetest.Through(t, app))
-	servertest.Registers(t, c.Nodes(), byNode, byApp)
+	nodetest.Registers(t, c.Nodes(), byNode, byApp)
 	if _, err := livetest.Once(t, c)("n1", bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
 		t.Errorf("a transaction: got %v, want a rejection", err)
 	}
@@ -163,10 +163,10 @@ func testFailover(t *testing.T, program string) {
 	if got := awaitLeader(t, c, ""); got != next {
 		t.Errorf("after the restart of %s the master is %s, want %s", old, got, next)
 	}
-	if got, err := byNode(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
-		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
+	if got, err := byNode(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != nodetest.Last || err != nil {
+		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(nodetest.Last))
 	}
-	servertest.Replicas(t, c, c.Nodes(), 3, 3)
+	nodetest.Replicas(t, c, c.Nodes(), 3, 3)
 }
 
 // A server that exits immediately fails the start, although its Sentinel is running.

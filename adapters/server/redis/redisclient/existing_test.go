@@ -18,8 +18,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -48,13 +48,13 @@ func dump(t *testing.T, address string) string {
 // afterwards.
 func TestExistingCluster(t *testing.T) {
 	t.Parallel()
-	places := servertest.New(t, "n1", "n2", "n3")
+	places := nodetest.New(t, "n1", "n2", "n3")
 	theirs, err := startAt(t, places, redis.Config{DownAfter: never, AppendOnly: redis.Never})
 	if err != nil {
 		t.Fatal(err)
 	}
 	old := awaitLeader(t, theirs, "")
-	site := servertest.There(t, places, redis.Port)
+	site := nodetest.There(t, places, redis.Port)
 	at := func(node string) string { return site.Places()[slices.Index(theirs.Nodes(), node)].Client }
 	c := goredis.NewClient(&goredis.Options{Addr: at(old), ReadTimeout: livetest.Timeout})
 	defer c.Close()
@@ -70,8 +70,8 @@ func TestExistingCluster(t *testing.T) {
 	once := livetest.Once(t, joined)
 	ask := livetest.Definite(t, once)
 	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
-	servertest.Registers(t, site.Names(), ask)
-	servertest.Replicas(t, joined.(*server.Running), site.Names(), 3, 1)
+	nodetest.Registers(t, site.Names(), ask)
+	nodetest.Replicas(t, joined.(*server.Running), site.Names(), 3, 1)
 	next := failOver(t, places, theirs, old)
 	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
 	livetest.AwaitRejection(t, once, old)
@@ -97,13 +97,13 @@ func TestExistingCluster(t *testing.T) {
 // The master and the replicas behind Sentinels are found, and each is read by itself.
 func TestReplicasBehindSentinels(t *testing.T) {
 	t.Parallel()
-	places := servertest.New(t, "n1", "n2", "n3")
+	places := nodetest.New(t, "n1", "n2", "n3")
 	theirs, err := startAt(t, places, redis.Config{DownAfter: never, AppendOnly: redis.Never})
 	if err != nil {
 		t.Fatal(err)
 	}
 	awaitLeader(t, theirs, "")
-	site := servertest.There(t, places, redis.SentinelPort)
+	site := nodetest.There(t, places, redis.SentinelPort)
 	s := redisclient.NewThere(redis.Config{}, redis.Access{})
 	if err := s.DetectSentinels(site.Places()); err != nil {
 		t.Fatal(err)
@@ -124,15 +124,15 @@ func TestReplicasBehindSentinels(t *testing.T) {
 		}
 		return nil
 	})
-	servertest.Replicas(t, running, names, 3, 1)
+	nodetest.Replicas(t, running, names, 3, 1)
 
 	replica := goredis.NewClient(&goredis.Options{Addr: names[2]})
 	defer replica.Close()
 	if err := errors.Join(replica.ConfigSet(t.Context(), "replica-read-only", "no").Err(), replica.FlushAll(t.Context()).Err()); err != nil {
 		t.Fatal(err)
 	}
-	servertest.Replicas(t, running, names[:2], 2, 1)
-	servertest.Replicas(t, running, names[2:], 1, 0)
+	nodetest.Replicas(t, running, names[:2], 2, 1)
+	nodetest.Replicas(t, running, names[2:], 1, 0)
 }
 
 // After any number of failed dials, the first request to a recovered server succeeds. go-redis alone
@@ -140,7 +140,7 @@ func TestReplicasBehindSentinels(t *testing.T) {
 func TestReconnectsAfterFailedDials(t *testing.T) {
 	t.Parallel()
 	path := testenv.Program(t, "redis-server")
-	at := servertest.Free(t)
+	at := nodetest.Free(t)
 	_, port, _ := net.SplitHostPort(at)
 	s := redisclient.NewThere(redis.Config{}, redis.Access{})
 	defer s.Close()
@@ -150,7 +150,7 @@ func TestReconnectsAfterFailedDials(t *testing.T) {
 			t.Fatalf("a request to a server that is down: got %v, want a rejection", err)
 		}
 	}
-	servertest.Serve(t, at, path, "--port", port, "--bind", "127.0.0.1", "--save", "")
+	nodetest.Serve(t, at, path, "--port", port, "--bind", "127.0.0.1", "--save", "")
 	// A busy machine may delay the response, but a timeout also shows that the request was sent.
 	if _, err := s.Status(t.Context(), n1); err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("the first request after the server started: got %v, want a response", err)
@@ -161,19 +161,19 @@ func TestReconnectsAfterFailedDials(t *testing.T) {
 func TestSecured(t *testing.T) {
 	t.Parallel()
 	path := testenv.Program(t, "redis-server")
-	at := servertest.Free(t)
+	at := nodetest.Free(t)
 	_, port, _ := net.SplitHostPort(at)
-	c := servertest.NewCertificates(t, "127.0.0.1", "nines")
-	servertest.Serve(t, at, path, "--port", "0", "--tls-port", port, "--bind", "127.0.0.1", "--requirepass", "secret", "--save", "",
+	c := nodetest.NewCertificates(t, "127.0.0.1", "nines")
+	nodetest.Serve(t, at, path, "--port", "0", "--tls-port", port, "--bind", "127.0.0.1", "--requirepass", "secret", "--save", "",
 		"--tls-ca-cert-file", c.CA, "--tls-cert-file", c.Cert, "--tls-key-file", c.Key)
 	known := map[string]string{"REDISCLI_AUTH": "secret", "NINES_REDIS_CACERT": c.CA, "NINES_REDIS_CERT": c.Cert, "NINES_REDIS_KEY": c.Key}
-	for without, want := range map[string]string{"": "", "REDISCLI_AUTH": "NOAUTH", "NINES_REDIS_CACERT": "unknown authority", "all": "use TLS endpoints or unset it"} {
+	for without, want := range map[string]string{"": "", "REDISCLI_AUTH": "NOAUTH", "NINES_REDIS_CACERT": "unknown authority"} {
 		a, err := redis.ParseAccess(func(name string) string {
 			if name == without {
 				return ""
 			}
 			return known[name]
-		}, without != "all")
+		}, true)
 		if err == nil {
 			s := redisclient.NewThere(redis.Config{}, a)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -14,8 +14,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -30,7 +30,7 @@ func TestRestartedSentinel(t *testing.T) {
 			return s, site.Places()
 		},
 		"existing": func(t *testing.T, site host.Site) (server.Server, []host.Place) {
-			s, all := redisclient.NewThere(redis.Config{}, redis.Access{}), servertest.There(t, site, redis.SentinelPort).Places()
+			s, all := redisclient.NewThere(redis.Config{}, redis.Access{}), nodetest.There(t, site, redis.SentinelPort).Places()
 			if err := s.DetectSentinels(all); err != nil {
 				t.Fatal(err)
 			}
@@ -39,11 +39,11 @@ func TestRestartedSentinel(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			site := servertest.New(t, "n1", "n2")
+			site := nodetest.New(t, "n1", "n2")
 			old, next := site.Places()[0].ClientAt(redis.Port), site.Places()[1].ClientAt(redis.Port)
 			var sentinels []*sentineltest.Sentinel
 			for _, at := range site.Places() {
-				servertest.Serve(t, at.ClientAt(redis.Port), testenv.Program(t, "redis-server"), "--bind", at.Client, "--save", "")
+				nodetest.Serve(t, at.ClientAt(redis.Port), testenv.Program(t, "redis-server"), "--bind", at.Client, "--save", "")
 				sentinels = append(sentinels, sentineltest.Start(t, at.ClientAt(redis.SentinelPort), old))
 			}
 			s, all := newServer(t, site)
@@ -82,11 +82,11 @@ func TestUnresponsiveSentinels(t *testing.T) {
 	for _, first := range []string{"status", "write"} {
 		t.Run(first, func(t *testing.T) {
 			t.Parallel()
-			site := servertest.New(t, "n1", "n2")
+			site := nodetest.New(t, "n1", "n2")
 			late, hung := site.Places()[0], site.Places()[1]
 			master := late.ClientAt(redis.Port)
-			servertest.Serve(t, master, testenv.Program(t, "redis-server"), "--bind", late.Client, "--save", "")
-			s, all := redisclient.NewThere(redis.Config{}, redis.Access{}), servertest.There(t, site, redis.SentinelPort).Places()
+			nodetest.Serve(t, master, testenv.Program(t, "redis-server"), "--bind", late.Client, "--save", "")
+			s, all := redisclient.NewThere(redis.Config{}, redis.Access{}), nodetest.There(t, site, redis.SentinelPort).Places()
 			defer s.Close()
 			if err := s.DetectSentinels(all); err != nil {
 				t.Fatal(err)

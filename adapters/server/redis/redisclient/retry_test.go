@@ -13,8 +13,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/nodetest"
 )
 
 // serveWrites mocks a Redis that responds to each SET with the next of the replies, and repeats the last
@@ -52,7 +52,7 @@ func TestApplicationRetries(t *testing.T) {
 		"refused, then lost": {[]string{"-READONLY replica", "", "+OK"}, 2, bench.Unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			all := servertest.New(t, "n1").Places()
+			all := nodetest.New(t, "n1").Places()
 			l, err := net.Listen("tcp", all[0].ClientAt(redis.Port))
 			if err != nil {
 				t.Fatal(err)

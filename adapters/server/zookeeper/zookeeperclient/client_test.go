@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -13,11 +14,12 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
-	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/bench"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -49,7 +51,7 @@ func TestCluster(t *testing.T) {
 	cfg.Binary, err = program.Find("", "")
 	testenv.Require(t, err)
 	nodes := []string{"n1", "n2", "n3"}
-	site := servertest.New(t, nodes...)
+	site := nodetest.New(t, nodes...)
 	var log logBuffer
 	started, err := server.Start(zookeeperclient.New(cfg))(host.World{
 		Nodes: nodes, Site: site, Keys: "test/", Log: func(string) *slog.Logger { return slog.New(slog.NewTextHandler(&log, nil)) },
@@ -73,7 +75,7 @@ func TestCluster(t *testing.T) {
 // leader another is elected, and the old one returns with all writes.
 func testFailover(t *testing.T, c *server.Cluster) {
 	ask := livetest.Definite(t, livetest.Once(t, c))
-	servertest.Registers(t, c.Nodes(), ask)
+	nodetest.Registers(t, c.Nodes(), ask)
 	old, term := livetest.Leader(t, c, c.Nodes())
 	if _, err := livetest.Once(t, c)(old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {
 		t.Errorf("a transaction: got %v, want a rejection", err)
@@ -81,15 +83,15 @@ func testFailover(t *testing.T, c *server.Cluster) {
 	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
-	next := servertest.Leader(t, c, c.Nodes(), old)
+	next := nodetest.Leader(t, c, c.Nodes(), old)
 	if _, err := ask(next, bench.Op{Kind: bench.Write, Key: 8, Arg: 8}); err != nil {
 		t.Errorf("a write through the new leader %s: %v", next, err)
 	}
 	if err := c.Restart(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := ask(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != servertest.Last || err != nil {
-		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(servertest.Last))
+	if got, err := ask(old, bench.Op{Kind: bench.Read, Key: 7}); got.Value != nodetest.Last || err != nil {
+		t.Errorf("a read through the restarted node: got %d, %v; want %d", got.Value, err, uint64(nodetest.Last))
 	}
 	livetest.AwaitLaterTerm(t, c, next, term)
 }
@@ -100,7 +102,9 @@ func TestClosed(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Error(err)
 	}
-	if _, err := s.Status(t.Context(), host.Place{Name: "n1", Client: servertest.Free(t)}); err == nil || !strings.Contains(err.Error(), "closed") {
-		t.Errorf("Status after Close: got %v, want an error with \"closed\"", err)
+	_, err := s.Status(t.Context(), host.Place{Name: "n1", Client: nodetest.Free(t)})
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		t.Errorf("Status after Close tried to connect: %v", err)
 	}
+	golden.Open(t).Error(t, "Status", err)
 }

@@ -12,10 +12,10 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
-	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/bench"
+	"nines/internal/nodetest"
 )
 
 // dump returns all znodes below path with their data.
@@ -40,7 +40,7 @@ func dump(t *testing.T, c *zk.Conn, path string) string {
 // testExistingCluster checks that an existing ZooKeeper serves the clients of every node and accepts a
 // password, and that its data is unchanged afterwards.
 func testExistingCluster(t *testing.T, places host.Site, theirs *server.Cluster) {
-	site := servertest.There(t, places, zookeeper.Port)
+	site := nodetest.There(t, places, zookeeper.Port)
 	c, _, err := zk.Connect([]string{site.Places()[0].Client}, config.Session, zk.WithLogInfo(false))
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func testExistingCluster(t *testing.T, places host.Site, theirs *server.Cluster)
 		t.Fatal(err)
 	}
 	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
-	servertest.Registers(t, site.Names(), livetest.Definite(t, livetest.Once(t, joined)))
+	nodetest.Registers(t, site.Names(), livetest.Definite(t, livetest.Once(t, joined)))
 	if !strings.Contains(dump(t, c, "/"), "/nines-test/") {
 		t.Error("no key was written, so the cleanup check would prove nothing")
 	}

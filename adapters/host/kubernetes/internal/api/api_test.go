@@ -22,6 +22,7 @@ import (
 
 	"nines/adapters/host/kubernetes/internal/api"
 	"nines/adapters/host/kubernetes/internal/api/apitest"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreTopFunction(apitest.Heartbeat)) }
@@ -93,24 +94,27 @@ echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","s
 func TestBadKubeconfig(t *testing.T) {
 	file := serve(t, "{exec: {apiVersion: client.authentication.k8s.io/v1beta1, command: no-such-plugin, installHint: see its page}}", func(http.ResponseWriter, *http.Request) {})
 	empty := write(t, "empty", "")
-	for _, c := range []struct {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
 		access api.Access
 		env    string
-		want   string
+		quotes string // an input that the error repeats amid the wording of client-go
 	}{
-		{access: api.Access{File: "/no/such/file"}, want: "/no/such/file"},
-		{env: empty, want: "want --kubeconfig FILE"},
-		{access: api.Access{Context: "elsewhere"}, env: empty + ":" + file, want: `no context is called "elsewhere": there are here, there`},
-		{access: api.Access{Context: "there"}, env: file, want: `no cluster is called "none"`},
-		{access: api.Access{Namespace: "lab/../prod"}, env: file, want: "want at most 63 lower-case letters"},
-		{env: file, want: "see its page"},
+		"a missing file":       {access: api.Access{File: "/no/such/file"}, quotes: "/no/such/file"},
+		"an empty file":        {env: empty},
+		"an unknown context":   {access: api.Access{Context: "elsewhere"}, env: empty + ":" + file},
+		"an unknown cluster":   {access: api.Access{Context: "there"}, env: file},
+		"an invalid namespace": {access: api.Access{Namespace: "lab/../prod"}, env: file},
+		"a missing plugin":     {env: file, quotes: "see its page"},
 	} {
 		on, err := c.access.Connect(func(name string) string { return map[string]string{"KUBECONFIG": c.env}[name] })
 		if err == nil {
 			err = on.Get(t.Context(), api.Jobs, "", nil, nil)
 		}
-		if err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%+v, KUBECONFIG=%s: %v, want %s", c.access, c.env, err, c.want)
+		if c.quotes == "" {
+			messages.Error(t, name, err)
+		} else if err == nil || !strings.Contains(err.Error(), c.quotes) {
+			t.Errorf("%s: %v, want %s", name, err, c.quotes)
 		}
 	}
 }
