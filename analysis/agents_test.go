@@ -2,11 +2,11 @@ package analysis
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -52,6 +52,7 @@ func TestAgentClockError(t *testing.T) {
 }
 
 func TestAgentsGate(t *testing.T) {
+	messages := golden.Open(t)
 	good := results.Agent{Offered: 500, Error: msec / 10}
 	with := func(change func(*results.Agent)) []results.Agent {
 		a := good
@@ -63,14 +64,13 @@ func TestAgentsGate(t *testing.T) {
 		agents []results.Agent
 		lag    time.Duration
 		want   string
-		says   string
 	}{
-		{"alike", []results.Agent{good, good}, 0, passes, "clock error is at most 0.1 ms"},
-		{"one more", with(func(a *results.Agent) { a.Offered++ }), 0, passes, "500 to 501 requests"},
-		{"unequal", with(func(a *results.Agent) { a.Offered = 400 }), 0, fails, "Of 2 agents, agent 2 had 400 requests while another had 500"},
-		{"late from the start", with(func(a *results.Agent) { a.Late = 11 * msec }), 0, fails, "agent 2 began 11 ms late"},
-		{"late all along", []results.Agent{good, good}, 20 * msec, fails, "agent 2 sent 20 ms late (p99)"},
-		{"on another clock", with(func(a *results.Agent) { a.Error = 11 * msec }), 0, fails, "agent 2 has a clock error of up to 11 ms"},
+		{"alike", []results.Agent{good, good}, 0, passes},
+		{"one more", with(func(a *results.Agent) { a.Offered++ }), 0, passes},
+		{"unequal", with(func(a *results.Agent) { a.Offered = 400 }), 0, fails},
+		{"late from the start", with(func(a *results.Agent) { a.Late = 11 * msec }), 0, fails},
+		{"late all along", []results.Agent{good, good}, 20 * msec, fails},
+		{"on another clock", with(func(a *results.Agent) { a.Error = 11 * msec }), 0, fails},
 	} {
 		in := stallTrial()
 		in.Facts.Agents = c.agents
@@ -85,9 +85,7 @@ func TestAgentsGate(t *testing.T) {
 		}
 		g := gateOf(t, Analyze(in, Options{}).Gates, GateAgents)
 		wants(t, c.name, g, c.want)
-		if !strings.Contains(g.Saw, c.says) {
-			t.Errorf("%s: %q does not say %q", c.name, g.Saw, c.says)
-		}
+		messages.Check(t, c.name, g.Saw)
 	}
 	for _, g := range Analyze(stallTrial(), Options{}).Gates {
 		if g.Name == GateAgents {

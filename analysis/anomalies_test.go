@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -75,9 +76,11 @@ func TestStaleReadIsExplained(t *testing.T) {
 	s.final(0, 2)
 	c := checkNamed(t, s.analyze(), "linearizable")
 	read := c.Witness[len(c.Witness)-1]
-	if c.Anomaly != AnomalyStaleRead || read.Role != "deposed leader" || c.Leaders != "n1 (term 1), then n2 from 7.000 s (term 2)" {
+	if c.Anomaly != AnomalyStaleRead || read.Role != "deposed leader" {
 		t.Errorf("%q at a %q, leaders %q", c.Anomaly, read.Role, c.Leaders)
 	}
+	wantNumbers(t, c.Leaders, "7.000")
+	golden.Open(t).Check(t, "leaders", c.Leaders)
 	for _, text := range []string{c.Fault, c.Under, read.Under} {
 		if !strings.Contains(text, "fault 7 one-way") {
 			t.Errorf("%q does not name the latest fault", text)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // behindRoute returns a trial with random arrivals and a fault at 4 s. Its nodes are back at 5 s, and
@@ -27,8 +28,9 @@ func behindRoute(seed uint64, back time.Duration) Input {
 // The service's and the application's outages are measured separately, and random arrivals cause no
 // false outage.
 func TestApplicationIsBackLater(t *testing.T) {
-	invented := 0
-	for seed := range uint64(100) {
+	var invented uint64
+	seeds := testenv.Seeds[uint64](20, 100)
+	for seed := range seeds {
 		tr := newTrial(behindRoute(seed, 8*time.Second))
 		e := tr.episodes(tr.probes())[0]
 		if e.Out.Total < 985 || e.Out.Total > 1010 {
@@ -40,8 +42,8 @@ func TestApplicationIsBackLater(t *testing.T) {
 			invented++
 		}
 	}
-	if invented > 5 {
-		t.Errorf("in %d of 100 trials chance made outages", invented)
+	if invented > seeds/20 {
+		t.Errorf("in %d of %d trials chance made outages", invented, seeds)
 	}
 	in := behindRoute(1, 8*time.Second)
 	in.Facts.Route = ""

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 func TestAgreement(t *testing.T) {
+	messages := golden.Open(t)
 	up := func(node string, applied, digest uint64) results.Final {
 		return results.Final{Node: node, Status: bench.Status{Up: true, Applied: applied, Digest: digest}}
 	}
@@ -18,24 +20,25 @@ func TestAgreement(t *testing.T) {
 		name     string
 		statuses []results.Final
 		want     Verdict
-		why      string
 	}{
-		{"equal", []results.Final{up("n1", 9, 7), up("n2", 9, 7)}, VerdictOK, "agree at index 9"},
-		{"different at one index", []results.Final{up("n1", 9, 7), up("n2", 9, 8)}, VerdictIllegal, "n1 and n2 differ at index 9"},
-		{"not converged", []results.Final{up("n1", 9, 7), up("n2", 8, 6)}, VerdictUnknown, "n1 at 9, n2 at 8"},
-		{"one is down", []results.Final{up("n1", 9, 7), {Node: "n2"}}, VerdictUnknown, "still down after the last fault was healed: n2"},
-		{"no digests", []results.Final{up("n1", 9, 0), up("n2", 9, 0)}, VerdictNA, "do not report a digest"},
-		{"neither digests nor indexes", []results.Final{up("n1", 0, 0), up("n2", 0, 0)}, VerdictNA, "do not report a digest"},
-		{"one says nothing", []results.Final{up("n1", 9, 7)}, VerdictUnknown, "1 of 2 nodes"},
-		{"nobody says anything", nil, VerdictUnknown, "0 of 2 nodes"},
-		{"different although one is down", []results.Final{up("n1", 9, 7), {Node: "n3"}, up("n2", 9, 8)}, VerdictIllegal, "differ"},
+		{"equal", []results.Final{up("n1", 9, 7), up("n2", 9, 7)}, VerdictOK},
+		{"different at one index", []results.Final{up("n1", 9, 7), up("n2", 9, 8)}, VerdictIllegal},
+		{"not converged", []results.Final{up("n1", 9, 7), up("n2", 8, 6)}, VerdictUnknown},
+		{"one is down", []results.Final{up("n1", 9, 7), {Node: "n2"}}, VerdictUnknown},
+		{"no digests", []results.Final{up("n1", 9, 0), up("n2", 9, 0)}, VerdictNA},
+		{"neither digests nor indexes", []results.Final{up("n1", 0, 0), up("n2", 0, 0)}, VerdictNA},
+		{"one says nothing", []results.Final{up("n1", 9, 7)}, VerdictUnknown},
+		{"nobody says anything", nil, VerdictUnknown},
+		{"different although one is down", []results.Final{up("n1", 9, 7), {Node: "n3"}, up("n2", 9, 8)}, VerdictIllegal},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := facts(time.Second)
 			f.Statuses = c.statuses
-			if got := agreement(f); got.Verdict != c.want || !strings.Contains(got.Why, c.why) {
-				t.Errorf("%s: %s, want %s: …%s…", got.Verdict, got.Why, c.want, c.why)
+			got := agreement(f)
+			if got.Verdict != c.want {
+				t.Errorf("%s: %s, want %s", got.Verdict, got.Why, c.want)
 			}
+			messages.Check(t, c.name, got.Why)
 			f.Guarantees.Replicated = false
 			if got := agreement(f); got.Verdict != VerdictNA {
 				t.Errorf("not replicated: %+v", got)

@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // offered returns a 10 s trial with a fault from 4 s to 6 s, and one write at each due time. A write
 // takes 1 ms, counted from the end of the stall if it is due during one.
 func offered(dues []time.Duration, stalls ...stretch) Input {
-	in := Input{Facts: facts(10 * time.Second)}
+	in := Input{Facts: facts(10 * time.Second), Samples: make([]bench.Sample, 0, len(dues))}
 	for i, due := range dues {
 		in.Samples = append(in.Samples, bench.Sample{
 			Due: due, Sent: due, Done: stalled(due, msec, stalls...), Session: 1, Key: uint64(i), Arg: uint64(i) + 1,
@@ -122,10 +123,11 @@ func TestRecoveryOfPartOfTheLoad(t *testing.T) {
 // Poisson arrivals at any rate neither hide a recovery nor fake a loss. The true values are 1200 ms and
 // 1.2 s × rate.
 func TestRecoveryUnderNoise(t *testing.T) {
+	seeds := testenv.Seeds(2, 10)
 	for _, rate := range []float64{5, 500, 2000} {
 		worst, calm := MS(0), 0
 		bin := max(100, 1000*minPerBin/rate)
-		for seed := range uint64(10) {
+		for seed := range uint64(seeds) {
 			in := offered(poisson(rate, seed, 20*time.Second), sec(4, 5.2))
 			in.Facts.Duration = 20 * time.Second
 			in.Facts.Arrivals = "poisson"
@@ -142,8 +144,8 @@ func TestRecoveryUnderNoise(t *testing.T) {
 				calm++
 			}
 		}
-		if worst > MS(1200+bin) || calm < 10 {
-			t.Errorf("%v op/s: recovered after at most %v ms, want 1200 + one bin of %v; %d of 10 calm trials seen as such", rate, worst, bin, calm)
+		if worst > MS(1200+bin) || calm < seeds {
+			t.Errorf("%v op/s: recovered after at most %v ms, want 1200 + one bin of %v; %d of %d calm trials seen as such", rate, worst, bin, calm, seeds)
 		}
 	}
 }

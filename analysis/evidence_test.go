@@ -3,26 +3,30 @@ package analysis
 import (
 	"testing"
 
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 func TestNoEvidence(t *testing.T) {
+	messages := golden.Open(t)
 	failed := []Gate{{Name: "generator lag"}, {Name: "finished", Pass: true}, {Name: "probe lag"}}
 	for _, c := range []struct {
-		name string
-		s    Summary
-		want string
+		name   string
+		s      Summary
+		counts bool // as evidence
 	}{
-		{"correct", Summary{Valid: true, Verdict: VerdictOK}, ""},
-		{"promises nothing", Summary{Valid: true, Verdict: VerdictNA}, ""},
-		{"unknown is no pass", Summary{Valid: true, Verdict: VerdictUnknown}, "its consistency check was inconclusive"},
-		{"illegal and not valid", Summary{Verdict: VerdictIllegal, Gates: failed}, "it has a consistency violation"},
-		{"not valid", Summary{Verdict: VerdictOK, Gates: failed}, "not valid: generator lag, probe lag"},
-		{"planted", Summary{Valid: true, Verdict: VerdictOK, Facts: results.Facts{Expect: "ok"}}, "it calibrates the checkers"},
+		{"correct", Summary{Valid: true, Verdict: VerdictOK}, true},
+		{"promises nothing", Summary{Valid: true, Verdict: VerdictNA}, true},
+		{"unknown is no pass", Summary{Valid: true, Verdict: VerdictUnknown}, false},
+		{"illegal and not valid", Summary{Verdict: VerdictIllegal, Gates: failed}, false},
+		{"not valid", Summary{Verdict: VerdictOK, Gates: failed}, false},
+		{"planted", Summary{Valid: true, Verdict: VerdictOK, Facts: results.Facts{Expect: "ok"}}, false},
 	} {
-		if got := c.s.NoEvidence(); got != c.want {
-			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		got := c.s.NoEvidence()
+		if (got == "") != c.counts {
+			t.Errorf("%s: %q, want that it counts: %t", c.name, got, c.counts)
 		}
+		messages.Check(t, c.name, got)
 	}
 }
 

@@ -2,10 +2,12 @@ package analysis
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -107,7 +109,8 @@ func TestLeadersOfALockThatWasTakenBack(t *testing.T) {
 		s.Events[i].Within = 20 * msec
 	}
 	got := newTrial(s.Input).describeLeaders(0, time.Minute)
-	if want := regexp.MustCompile(`^n1 \(term 1\), then n3 from 29.* \(term 43\), then n1 from 45.* \(term 43\)$`); !want.MatchString(got) {
-		t.Errorf("%q, want %s", got, want)
+	if nodes := regexp.MustCompile(`n\d`).FindAllString(got, -1); !slices.Equal(nodes, []string{"n1", "n3", "n1"}) {
+		t.Errorf("the leaders are %q, want n1, n3 and n1 again", got)
 	}
+	golden.Open(t).Check(t, "leaders", got)
 }

@@ -2,11 +2,13 @@ package analysis
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -35,6 +37,7 @@ func operationAt(at int, kind bench.Kind, value uint64) bench.Sample {
 
 // The first of several violations is reported and all are counted, whatever the order of the file.
 func TestFirstViolation(t *testing.T) {
+	messages := golden.Open(t)
 	samples := []bench.Sample{
 		operationAt(0, bench.Write, 1), operationAt(10, bench.Write, 2), operationAt(20, bench.Read, 2), operationAt(30, bench.Read, 1), operationAt(40, bench.Write, 3),
 		operationAt(50, bench.Read, 0), operationAt(60, bench.Read, 2), operationAt(70, bench.Read, 3), operationAt(80, bench.Read, 9),
@@ -43,43 +46,52 @@ func TestFirstViolation(t *testing.T) {
 		rand.New(rand.NewPCG(seed, 0)).Shuffle(len(samples), func(i, j int) { samples[i], samples[j] = samples[j], samples[i] })
 		s := Analyze(importedHistory(samples), Options{})
 		why := whyVerdict(&s)
-		for _, says := range []string{"read of apples (session 30, n1, 1000030-1000031 ms)", "it is the first of 4 violations"} {
-			if strings.Count(why, says) != 1 {
-				t.Fatalf("%s\nwant %q once", why, says)
-			}
+		if strings.Count(why, "1000030") != 1 {
+			t.Errorf("the read at 30 ms is not named exactly once: %s", why)
 		}
+		wantNumbers(t, why, "4")
+		messages.Check(t, "four violations", why)
 	}
 }
 
 // With repeated values, the checker searches all orders and reports the same violation.
 func TestFirstViolationAmongValuesThatRepeat(t *testing.T) {
+	messages := golden.Open(t)
 	samples := []bench.Sample{operationAt(0, bench.Write, 1), operationAt(10, bench.Write, 2), operationAt(20, bench.Write, 1), operationAt(30, bench.Read, 1), operationAt(40, bench.Read, 2), operationAt(50, bench.Read, 1)}
 	s := Analyze(importedHistory(samples), Options{})
-	if why := whyVerdict(&s); why != "linearizable illegal: key 0: read of pears (session 40, n1, 1000040-1000041 ms) fits no order of the earlier operations on this key, which were linearizable until then" {
-		t.Error(why)
+	why := whyVerdict(&s)
+	if s.Verdict != VerdictIllegal {
+		t.Errorf("verdict %s: %s", s.Verdict, why)
 	}
+	wantNumbers(t, why, "1000040")
+	messages.Check(t, "the read at 40 ms", why)
 }
 
 // The diagram shows the witness together with nearby operations.
 func TestWitnessContextDiagram(t *testing.T) {
+	messages := golden.Open(t)
 	long := operationAt(5, bench.Write, 3)
 	long.Done, long.Outcome = bench.Never, bench.Unknown
 	other := operationAt(12, bench.Read, 0)
 	other.Key = 5
 	s := Analyze(importedHistory([]bench.Sample{operationAt(0, bench.Write, 1), operationAt(10, bench.Write, 2), operationAt(20, bench.Read, 1), long, other}), Options{})
 	c, _ := FirstIllegal(s.Checks)
-	want := `* |-|            write apples to key 0 (session 0, n1, 1000000-1000001 ms)
-      |--------- unknown: write plums to key 0 (session 5, n1, from 1000005 ms)
-*       |-|      write pears to key 0 (session 10, n1, 1000010-1000011 ms)
-*           |-|  key 0 was apples (session 20, n1, 1000020-1000021 ms)`
-	if got := strings.Join(c.Around, "\n"); got != want {
-		t.Errorf("%s\nwant\n%s", got, want)
+	bars := []string{
+		"* |-|           ",
+		"      |---------",
+		"*       |-|     ",
+		"*           |-| ",
 	}
+	if !slices.EqualFunc(c.Around, bars, strings.HasPrefix) {
+		t.Errorf("got %q, want the bars %q", c.Around, bars)
+	}
+	messages.Check(t, "diagram", strings.Join(c.Around, "\n"))
 }
 
 // With repeated values, each excluded response makes the search harder. Counting then stops early, and
 // always at the same lower bound.
 func TestCountingViolationsIsBounded(t *testing.T) {
+	messages := golden.Open(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	var samples []bench.Sample
 	for i := range 300 {
@@ -92,7 +104,8 @@ func TestCountingViolationsIsBounded(t *testing.T) {
 		samples = append(samples, s)
 	}
 	first, second := Analyze(importedHistory(samples), Options{}), Analyze(importedHistory(samples), Options{})
-	if why := whyVerdict(&first); first.Verdict != VerdictIllegal || !strings.Contains(why, "; the history has at least ") || why != whyVerdict(&second) {
+	if why := whyVerdict(&first); first.Verdict != VerdictIllegal || why != whyVerdict(&second) {
 		t.Errorf("%s\n%s", why, whyVerdict(&second))
 	}
+	messages.Check(t, "300 random operations", whyVerdict(&first))
 }

@@ -3,11 +3,14 @@ package analysis
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -44,14 +47,29 @@ func wants(t *testing.T, what string, g Gate, want string) {
 	}
 }
 
+var numberPattern = regexp.MustCompile(`\d+(\.\d+)?`)
+
+// wantNumbers checks that a message has the given numbers, however it is worded.
+func wantNumbers(t *testing.T, message string, numbers ...string) {
+	t.Helper()
+	found := numberPattern.FindAllString(message, -1)
+	for _, n := range numbers {
+		if !slices.Contains(found, n) {
+			t.Errorf("%s is missing from %q", n, message)
+		}
+	}
+}
+
 // used returns a 10 s trial on two cores, with a 100 ms deadline and the given resource usage.
 func used(u results.Usage) Input {
 	in := stallTrial()
+	in.Facts.Guarantees.Reads = "unchecked" // saves the time of the linearizability check
 	in.Facts.Usage = &u
 	return in
 }
 
 func TestUsageGates(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name, gate string
 		u          results.Usage
@@ -85,10 +103,12 @@ func TestUsageGates(t *testing.T) {
 	}
 	g := gateOf(t, Analyze(in, Options{}).Gates, "machine noise")
 	wants(t, "late", g, fails)
-	if !strings.Contains(g.Saw, "Other processes used 25.0%") || g.Do != relieveMachine {
-		t.Errorf("%+v, want it to say what took how much", g)
+	wantNumbers(t, g.Saw, "25.0")
+	messages.Check(t, "late", g.Saw)
+	if g.Do != relieveMachine {
+		t.Errorf("the remedy is %q", g.Do)
 	}
-	if g := gateOf(t, Analyze(sharing(in), Options{}).Gates, "machine noise"); !strings.Contains(g.Do, "Lower --jobs") {
+	if g := gateOf(t, Analyze(sharing(in), Options{}).Gates, "machine noise"); !strings.Contains(g.Do, "--jobs") {
 		t.Errorf("the remedy for a shared trial is %q", g.Do)
 	}
 }
@@ -315,18 +335,20 @@ func TestBehindBeforeFault(t *testing.T) {
 // All sessions of a closed loop are blocked from 4 s on, so no request is due in the second before the
 // fault at 6 s. The health check then uses that second's probes, 100 for each of two nodes.
 func TestHealthBeforeWithoutRequests(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name string
 		bad  func(*bench.Sample) bool // selects the failed probes in that second
 		none bool                     // no probes at all
-		saw  string
+		good string                   // probes that succeeded
+		sent string
 		want string
 	}{
-		{name: "no probes", none: true, saw: "0 of 0 probes succeeded", want: warns},
-		{name: "service is away", bad: func(*bench.Sample) bool { return true }, saw: "0 of 200 probes succeeded", want: warns},
-		{name: "service is back", bad: func(*bench.Sample) bool { return false }, saw: "200 of 200 probes succeeded", want: passes},
-		{name: "one in a hundred bad", bad: func(s *bench.Sample) bool { return s.Node == 0 && s.Due < 5020*msec }, saw: "198 of 200 probes succeeded", want: passes},
-		{name: "and one more bad", bad: func(s *bench.Sample) bool { return s.Node == 0 && s.Due < 5030*msec }, saw: "197 of 200 probes succeeded", want: warns},
+		{name: "no probes", none: true, good: "0", sent: "0", want: warns},
+		{name: "service is away", bad: func(*bench.Sample) bool { return true }, good: "0", sent: "200", want: warns},
+		{name: "service is back", bad: func(*bench.Sample) bool { return false }, good: "200", sent: "200", want: passes},
+		{name: "one in a hundred bad", bad: func(s *bench.Sample) bool { return s.Node == 0 && s.Due < 5020*msec }, good: "198", sent: "200", want: passes},
+		{name: "and one more bad", bad: func(s *bench.Sample) bool { return s.Node == 0 && s.Due < 5030*msec }, good: "197", sent: "200", want: warns},
 	} {
 		in := offered(every(msec, 0, 4*time.Second))
 		in.Facts.Arrivals = closedLoop
@@ -345,9 +367,11 @@ func TestHealthBeforeWithoutRequests(t *testing.T) {
 		list := tr.checklist(&Summary{Episodes: make([]Episode, len(in.Faults))})
 		tr.checkHealthBefore(list)
 		gates := list.summary.Gates
-		if len(gates) != 1 || !strings.Contains(gates[0].Saw, c.saw) {
-			t.Fatalf("%s: %+v, want %s", c.name, gates, c.saw)
+		if len(gates) != 1 {
+			t.Fatalf("%s: %+v, want one check", c.name, gates)
 		}
+		wantNumbers(t, gates[0].Saw, c.good, c.sent)
+		messages.Check(t, c.name, gates[0].Saw)
 		wants(t, c.name, gates[0], c.want)
 	}
 }

@@ -2,11 +2,11 @@ package analysis
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -74,6 +74,7 @@ func checkNamed(t *testing.T, s Summary, name string) Check {
 
 // A lost write is always found. It is a violation if the guarantees cover what really happened.
 func TestLossAgainstGuarantees(t *testing.T) {
+	messages := golden.Open(t)
 	const async, sync = true, false
 	for _, c := range []struct {
 		name     string
@@ -82,19 +83,19 @@ func TestLossAgainstGuarantees(t *testing.T) {
 		declared string
 		fault    string
 		failover bool
-		waiver   string // empty if the loss is a violation
+		want     Verdict // ok if the loss is waived
 	}{
-		{"fsync always, no failover", results.DurableOnPowerLoss, async, "", "kill(all)", false, ""},
-		{"fsync always, failover", results.DurableOnPowerLoss, async, "", "kill(leader)", true, "replication is asynchronous"},
-		{"synchronous failover", results.DurableOnPowerLoss, sync, "", "isolate(leader)", true, ""},
-		{"no fsync, crash", results.DurableOnCrash, sync, "", "crash(all)", true, ""},
-		{"no fsync, power loss", results.DurableOnCrash, sync, "", "kill(n2)", true, "a power loss, as caused by kill(n2) (https://example.org/guarantees)"},
-		{"in memory, no restart", results.DurableUntilRestart, async, "", "isolate(follower)", false, ""},
-		{"in memory, crash", results.DurableUntilRestart, async, "", "crash(all)", false, "a process restart"},
-		{"damaged files", results.DurableOnPowerLoss, sync, "", "corrupt(n1)", false, "damaged files"},
-		{"declared stronger", results.DurableNever, async, "crash", "crash(leader)", true, ""},
-		{"declared weaker", results.DurableOnPowerLoss, sync, "crash", "kill(all)", false, "exceeds the declared durability"},
-		{"turned off", results.DurableOnPowerLoss, sync, "none", "isolate(n3)", false, "guarantees.durability is none"},
+		{"fsync always, no failover", results.DurableOnPowerLoss, async, "", "kill(all)", false, VerdictIllegal},
+		{"fsync always, failover", results.DurableOnPowerLoss, async, "", "kill(leader)", true, VerdictOK},
+		{"synchronous failover", results.DurableOnPowerLoss, sync, "", "isolate(leader)", true, VerdictIllegal},
+		{"no fsync, crash", results.DurableOnCrash, sync, "", "crash(all)", true, VerdictIllegal},
+		{"no fsync, power loss", results.DurableOnCrash, sync, "", "kill(n2)", true, VerdictOK},
+		{"in memory, no restart", results.DurableUntilRestart, async, "", "isolate(follower)", false, VerdictIllegal},
+		{"in memory, crash", results.DurableUntilRestart, async, "", "crash(all)", false, VerdictOK},
+		{"damaged files", results.DurableOnPowerLoss, sync, "", "corrupt(n1)", false, VerdictOK},
+		{"declared stronger", results.DurableNever, async, "crash", "crash(leader)", true, VerdictIllegal},
+		{"declared weaker", results.DurableOnPowerLoss, sync, "crash", "kill(all)", false, VerdictOK},
+		{"turned off", results.DurableOnPowerLoss, sync, "none", "isolate(n3)", false, VerdictOK},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScript(results.Guarantees{Reads: "local", Survives: c.survives, AsyncReplication: c.async}).fault(c.fault, 4, 8)
@@ -110,11 +111,14 @@ func TestLossAgainstGuarantees(t *testing.T) {
 			if got.Anomaly != AnomalyLostWrite || got.Keys != 1 || len(got.Witness) != 2 {
 				t.Errorf("the loss is not reported: %+v", got)
 			}
-			if c.waiver == "" && sum.Verdict != VerdictIllegal {
-				t.Errorf("verdict %s, want illegal: %+v", sum.Verdict, got)
+			if sum.Verdict != c.want {
+				t.Errorf("verdict %s, want %s: %+v", sum.Verdict, c.want, got)
 			}
-			if c.waiver != "" && (sum.Verdict != VerdictOK || got.Observed != VerdictIllegal || !strings.Contains(got.Waiver, c.waiver)) {
-				t.Errorf("verdict %s, want ok with the waiver %q: %+v", sum.Verdict, c.waiver, got)
+			if c.want == VerdictOK {
+				if got.Observed != VerdictIllegal || got.Waiver == "" {
+					t.Errorf("the loss is not waived: %+v", got)
+				}
+				messages.Check(t, c.name, got.Waiver)
 			}
 		})
 	}

@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ func failoverTrial(outage time.Duration) Input {
 	const end = 40 * time.Second
 	down := stretch{5225 * msec, 5225*msec + outage}
 	in := stallTrial()
+	in.Facts.Guarantees.Reads = "unchecked" // saves the time of the linearizability check
 	in.Facts.Duration, in.Facts.Abandon, in.Facts.Offered = end, time.Minute, uint64(end/(2*msec))
 	in.Samples = slices.Concat(
 		ops(bench.Main, 0, 0, 2*msec, -time.Second, end, msec, down),
@@ -203,12 +205,14 @@ func TestIneffectiveInjectionVoidsItsEpisode(t *testing.T) {
 
 // The summary prints these texts verbatim.
 func TestChecksAreWholeSentences(t *testing.T) {
-	inputs := edges()
+	summaries := maps.Clone(analyzedEdges())
 	late := stallGenerator(failoverTrial(40*msec), -time.Second, 40*time.Second)
 	late.Facts.Usage = &results.Usage{Cores: 2, Generator: 39 * time.Second, PauseMax: time.Second, Machine: &results.Noise{Cores: 2, Others: time.Minute}}
-	inputs["late"], inputs["many faults"], inputs["imported"] = late, thirtyEpisodes(), importedHistory(nil)
-	for name, in := range inputs {
-		for _, g := range Analyze(in, Options{}).Gates {
+	summaries["late"] = Analyze(late, Options{})
+	summaries["many faults"] = analyzedThirtyEpisodes()
+	summaries["imported"] = Analyze(importedHistory(nil), Options{})
+	for name, s := range summaries {
+		for _, g := range s.Gates {
 			for _, text := range []string{g.Saw, g.Do} {
 				if text != "" && (!strings.HasSuffix(text, ".") || text[0] >= 'a' && text[0] <= 'z') {
 					t.Errorf("%s: check %q says %q", name, g.Name, text)

@@ -2,10 +2,10 @@ package analysis
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -33,6 +33,7 @@ func (s *script) abandon() {
 
 // An invented value is a violation even on a system that guarantees nothing.
 func TestIntegrity(t *testing.T) {
+	messages := golden.Open(t)
 	invented := func(s *script) { s.read(5, 1, 7, 99) }
 	one := func(kind bench.Kind, key, arg uint64) []bench.Micro {
 		return []bench.Micro{{Kind: kind, Key: key, Arg: arg}}
@@ -47,33 +48,32 @@ func TestIntegrity(t *testing.T) {
 		name    string
 		history func(*script)
 		want    Verdict // empty if the check is not listed
-		why     string
 	}{
-		{"invented", invented, VerdictIllegal, "key 7: the read at 5.000 s found 99, which no client had written"},
-		{"another key's", func(s *script) { s.read(5, 1, 7, 80); s.read(6, 1, 8, 70) }, VerdictIllegal, "found 80, which was written to key 8; 2 reads"},
-		{"not yet written", func(s *script) { s.read(0.5, 1, 7, 70) }, VerdictIllegal, "written to key 7 only afterwards"},
-		{"in a final read", func(s *script) { s.final(9, 99) }, VerdictIllegal, "key 9"},
-		{"found by a swap", func(s *script) { s.op(5, 1, bench.Sample{Kind: bench.CAS, Key: 7, Expect: 70, Arg: 71, Result: 99}) }, VerdictIllegal, "found 99"},
-		{"in a list", func(s *script) { s.append(3, 1, 9, 90); s.list(5, 1, 9, 90, 99) }, VerdictIllegal, "key 9: the read at 5.000 s found 99"},
-		{"popped", func(s *script) { s.transact(5, 1, one(bench.Pop, 9, 0), bench.Found{Value: 99}) }, VerdictIllegal, "found 99"},
-		{"scanned", scan(8), VerdictIllegal, "a scan from key 8"},
-		{"before the corruption", func(s *script) { invented(s.fault("corrupt(n1)", 6, 7)) }, VerdictIllegal, "found 99"},
+		{"invented", invented, VerdictIllegal},
+		{"another key's", func(s *script) { s.read(5, 1, 7, 80); s.read(6, 1, 8, 70) }, VerdictIllegal},
+		{"not yet written", func(s *script) { s.read(0.5, 1, 7, 70) }, VerdictIllegal},
+		{"in a final read", func(s *script) { s.final(9, 99) }, VerdictIllegal},
+		{"found by a swap", func(s *script) { s.op(5, 1, bench.Sample{Kind: bench.CAS, Key: 7, Expect: 70, Arg: 71, Result: 99}) }, VerdictIllegal},
+		{"in a list", func(s *script) { s.append(3, 1, 9, 90); s.list(5, 1, 9, 90, 99) }, VerdictIllegal},
+		{"popped", func(s *script) { s.transact(5, 1, one(bench.Pop, 9, 0), bench.Found{Value: 99}) }, VerdictIllegal},
+		{"scanned", scan(8), VerdictIllegal},
+		{"before the corruption", func(s *script) { invented(s.fault("corrupt(n1)", 6, 7)) }, VerdictIllegal},
 		{"after a corruption that it survives", func(s *script) {
 			invented(s.fault("corrupt(n1)", 3, 4))
 			s.Facts.Guarantees = s.Facts.Guarantees.With(results.Declared{Durability: "corruption"})
-		}, VerdictIllegal, "found 99"},
+		}, VerdictIllegal},
 
-		{"after the corruption", func(s *script) { invented(s.fault("corrupt(n1)", 3, 4)) }, VerdictNA, "corrupt(n1) damaged its files on purpose"},
-		{"turned off", func(s *script) { invented(s); s.Facts.Guarantees.Declared.Reads = "none" }, VerdictNA, "guarantees.reads is none"},
+		{"after the corruption", func(s *script) { invented(s.fault("corrupt(n1)", 3, 4)) }, VerdictNA},
+		{"turned off", func(s *script) { invented(s); s.Facts.Guarantees.Declared.Reads = "none" }, VerdictNA},
 
-		{"stale", func(s *script) { s.read(5, 1, 7, bench.IdleValue) }, "", ""},
-		{"of a rejected write", func(s *script) { s.write(3, 1, 7, 71).Outcome = bench.Rejected; s.read(5, 1, 7, 71) }, "", ""},
-		{"a correct scan", scan(6), "", ""},
+		{"stale", func(s *script) { s.read(5, 1, 7, bench.IdleValue) }, ""},
+		{"of a rejected write", func(s *script) { s.write(3, 1, 7, 71).Outcome = bench.Rejected; s.read(5, 1, 7, 71) }, ""},
+		{"a correct scan", scan(6), ""},
 		{"a counter", func(s *script) {
 			s.transact(3, 1, one(bench.Add, 9, 1))
 			s.transact(4, 1, one(bench.Add, 9, 1), bench.Found{Value: 1})
 			s.read(5, 1, 9, 2)
-		}, "", ""},
+		}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScript(results.Guarantees{Reads: results.NotGuaranteed, Txns: results.NotGuaranteed, Survives: results.DurableNever})
@@ -86,8 +86,11 @@ func TestIntegrity(t *testing.T) {
 			if i := slices.IndexFunc(sum.Checks, func(c Check) bool { return c.Name == "integrity" }); i >= 0 {
 				got = sum.Checks[i]
 			}
-			if got.Verdict != c.want || !strings.Contains(got.Why, c.why) || (len(got.Witness) > 0) != (c.want != "") {
-				t.Errorf("%q with %d operations: %s; want %q: %s", got.Verdict, len(got.Witness), got.Why, c.want, c.why)
+			if got.Verdict != c.want || (len(got.Witness) > 0) != (c.want != "") {
+				t.Errorf("%q with %d operations: %s; want %q", got.Verdict, len(got.Witness), got.Why, c.want)
+			}
+			if c.want != "" {
+				messages.Check(t, c.name, got.Why)
 			}
 			if (sum.Verdict == VerdictIllegal) != (c.want == VerdictIllegal) {
 				t.Errorf("the trial's verdict is %s", sum.Verdict)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv"
 	"nines/results"
 )
 
@@ -136,7 +137,7 @@ func simulatedFailovers(s *script, r *rand.Rand, maxLag int) (lost map[uint64]bo
 // Only writes that were really lost are counted, also when stale reads of a deposed leader look similar.
 func TestLossesOfSimulatedFailovers(t *testing.T) {
 	found, all := 0, 0
-	for seed := range uint64(120) {
+	for seed := range testenv.Seeds[uint64](12, 120) {
 		s := newScript(results.Guarantees{Reads: "primary", LeaderReads: true, Survives: results.DurableOnPowerLoss, AsyncReplication: true})
 		if seed%3 == 0 {
 			s.Facts.Route = "hosts"

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // thirtyEpisodes returns a trial with 30 injections of a 2 s fault, 5 s apart, starting at 4.003 s.
@@ -24,6 +26,7 @@ func thirtyEpisodes() Input {
 	length := start(n-1) + 5*time.Second
 	in := offered(every(msec, 0, length), stalls...)
 	in.Facts = facts(length)
+	in.Facts.Guarantees.Reads = "unchecked" // saves the time of the linearizability check
 	in.Faults = nil
 	in.Events = []bench.Event{{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1}}
 	for k := range n {
@@ -45,10 +48,13 @@ func thirtyEpisodes() Input {
 	return in
 }
 
+// analyzedThirtyEpisodes returns a summary that the tests share and must not change.
+var analyzedThirtyEpisodes = sync.OnceValue(func() Summary { return Analyze(thirtyEpisodes(), Options{}) })
+
 // TestThirtyEpisodes checks every metric of every episode against the injected stall of L = 500 + 50k
 // ms.
 func TestThirtyEpisodes(t *testing.T) {
-	s := Analyze(thirtyEpisodes(), Options{})
+	s := analyzedThirtyEpisodes()
 	if len(s.Episodes) != 30 {
 		t.Fatalf("%d episodes", len(s.Episodes))
 	}
@@ -88,6 +94,7 @@ func TestThirtyEpisodes(t *testing.T) {
 // With many faults, neither checks nor phases are listed individually, but each injection must still
 // have an effect.
 func TestManyFaults(t *testing.T) {
+	messages := golden.Open(t)
 	const last = "fault f"
 	find := func(s Summary) (g Gate) {
 		for _, x := range s.Gates {
@@ -100,20 +107,24 @@ func TestManyFaults(t *testing.T) {
 		}
 		return g
 	}
-	in := thirtyEpisodes()
-	s := Analyze(in, Options{})
-	if g := find(s); g.Name != last || !g.Pass || g.Saw != "30 of 30 injections took effect." {
+	s := analyzedThirtyEpisodes()
+	g := find(s)
+	if g.Name != last || !g.Pass || g.Warn {
 		t.Errorf("got %+v", g)
 	}
+	messages.Check(t, "all took effect", g.Saw)
 	for _, l := range s.Latency {
 		if strings.Contains(l.Phase, "f") && l.Phase != "before" && l.Phase != "after" {
 			t.Errorf("there is a phase %q", l.Phase)
 		}
 	}
+	in := thirtyEpisodes()
+	in.Samples = nil // only the evidence decides whether a fault took effect
 	in.Faults[6].Evidence, in.Faults[9].Evidence = "", ""
-	if g := find(Analyze(in, Options{})); !g.Pass || !g.Warn || g.Saw != "28 of 30 injections took effect. Injection 7, f, had no observable effect." {
-		t.Errorf("two that did nothing: %+v", g)
-	}
+	g = find(Analyze(in, Options{}))
+	wants(t, "two without evidence", g, warns)
+	wantNumbers(t, g.Saw, "28", "30", "7")
+	messages.Check(t, "two without evidence", g.Saw)
 	in.Faults = in.Faults[:manyFaults]
 	var names []string
 	for _, g := range Analyze(in, Options{}).Gates {

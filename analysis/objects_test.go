@@ -1,16 +1,19 @@
 package analysis
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
-// objectTrial extends stallTrial with a correct history of one kind of object.
+// objectTrial extends one second of stallTrial with a correct history of one kind of object.
 func objectTrial(object bench.Object, ops func(in *Input)) Input {
 	in := stallTrial()
+	in.Samples = readBack(slices.DeleteFunc(in.Samples, func(s bench.Sample) bool { return s.Due < 5*time.Second || s.Due >= 6*time.Second }))
 	in.Facts.Object, in.Facts.Lease = object, time.Second
 	in.Facts.Txns = object != bench.Locks
 	in.Facts.Guarantees.Txns = "strict-serializable"
@@ -35,6 +38,7 @@ const anObject = 1 << 41
 
 // Each kind of object has its own check, which finds its violation. The other checks pass.
 func TestObjects(t *testing.T) {
+	messages := golden.Open(t)
 	counter := func(last uint64) func(*Input) {
 		return func(in *Input) {
 			for i := range uint64(3) {
@@ -73,13 +77,11 @@ func TestObjects(t *testing.T) {
 		check  string
 		right  func(*Input)
 		wrong  func(*Input)
-		says   string
-		what   string // text expected in the witness
 	}{
-		{bench.Counters, "counters", counter(3), counter(2), "final read that found 2", "add 1 to key 2199023255552, which was 2"},
-		{bench.Queues, "queues", queue(7), queue(0), "the element from append of 7", "append 7 to key 2199023255552; append 8"},
-		{bench.Locks, "exclusive", lock(3), lock(0), "two holders at once", "swap 0 for 5 in key 2199023255552"},
-		{bench.Ranges, "scans", scan(7<<40, 8<<40), scan(8 << 40), "did not find key 2199023255552", "write 7696581394432 to key 2199023255552"},
+		{bench.Counters, "counters", counter(3), counter(2)},
+		{bench.Queues, "queues", queue(7), queue(0)},
+		{bench.Locks, "exclusive", lock(3), lock(0)},
+		{bench.Ranges, "scans", scan(7<<40, 8<<40), scan(8 << 40)},
 	} {
 		in := objectTrial(c.object, c.right)
 		s := Analyze(in, Options{})
@@ -89,16 +91,10 @@ func TestObjects(t *testing.T) {
 		in = objectTrial(c.object, c.wrong)
 		s = Analyze(in, Options{})
 		got := check(t, s, c.check)
-		if got.Verdict != VerdictIllegal || !strings.Contains(got.Why, c.says) || !strings.Contains(got.Under, "during fault 1") {
+		if got.Verdict != VerdictIllegal || len(got.Witness) == 0 || !strings.Contains(got.Under, "stall") {
 			t.Errorf("%s, wrong: %+v", c.object, got)
 		}
-		told := ""
-		for _, w := range got.Witness {
-			told += w.What + "; "
-		}
-		if !strings.Contains(told, c.what) {
-			t.Errorf("%s: the witness is %q, want one with %q", c.object, told, c.what)
-		}
+		checkViolation(t, messages, c.check, got)
 		for g, want := range map[string]Verdict{"serializable": VerdictNA, "": VerdictUnknown} {
 			in.Facts.Guarantees.Txns = g
 			if got := check(t, Analyze(in, Options{}), c.check); in.Facts.Txns && got.Verdict != want {
@@ -118,11 +114,24 @@ func TestObjects(t *testing.T) {
 
 // An acknowledged element that was neither taken nor is present at the end is lost.
 func TestDurableObjects(t *testing.T) {
+	messages := golden.Open(t)
 	in := objectTrial(bench.Queues, func(in *Input) {
 		in.step(bench.Main, 5500*msec, bench.Micro{Kind: bench.Append, Key: anObject, Arg: 7}, bench.Found{})
 		in.step(bench.Final, 20*time.Second, bench.Micro{Kind: bench.List, Key: anObject}, bench.Found{})
 	})
-	if got := check(t, Analyze(in, Options{}), "durable"); got.Verdict != VerdictIllegal || !strings.Contains(got.Why, "acknowledged elements are lost") || len(got.Witness) != 2 {
+	got := check(t, Analyze(in, Options{}), "durable")
+	if got.Verdict != VerdictIllegal || len(got.Witness) != 2 {
 		t.Errorf("%+v", got)
 	}
+	checkViolation(t, messages, "a lost element", got)
+}
+
+// checkViolation compares the explanation of a violation and its witness with their golden text.
+func checkViolation(t *testing.T, messages *golden.Messages, name string, c Check) {
+	t.Helper()
+	var operations []string
+	for _, w := range c.Witness {
+		operations = append(operations, w.What)
+	}
+	messages.Check(t, name, c.Why+"\n"+c.Under+"\n"+strings.Join(operations, "; "))
 }

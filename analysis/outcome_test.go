@@ -1,10 +1,12 @@
 package analysis
 
 import (
+	"math"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // outageScenario returns a trial of three nodes with a fault from 4 s to 8 s and the given full outages.
@@ -27,26 +29,39 @@ func leading(from, every time.Duration, n int) (out []bench.Event) {
 	return out
 }
 
+// checkOutcome checks the ending and its length in election timeouts, and compares the text with its golden
+// message.
+func checkOutcome(t *testing.T, messages *golden.Messages, name string, got, want Outcome) {
+	t.Helper()
+	if got.Ending != want.Ending || got.Censored != want.Censored || want.Timeouts > 0 && !(math.Abs(float64(got.Timeouts-want.Timeouts)) <= 0.05) {
+		t.Errorf("%s: %+v, want %+v", name, got, want)
+	}
+	messages.Check(t, name, got.String())
+}
+
 func TestOutcome(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		want   string
+		name   string
 		events []bench.Event
 		out    []stretch
+		want   Outcome
 	}{
-		{"unharmed", nil, nil},
-		{"recovered after 2.4 T (1 new leader)", leading(5*time.Second, 0, 1), []stretch{sec(4, 5.2)}},
-		{"on and off for 7.0 T", nil, []stretch{sec(4, 4.3), sec(5, 5.2), sec(7.3, 7.5)}},
-		{"out on healing, back after 2.0 T", nil, []stretch{sec(8.5, 9)}},
-		{"out after healing, to the end", nil, []stretch{sec(11, 13)}},
-		{"out until healed", nil, []stretch{sec(4, 9)}},
-		{"out after healing too, 6.0 T", nil, []stretch{sec(4, 11)}},
-		{"out after healing too, over 8.0 T", nil, []stretch{sec(4, 13)}},
-		{"livelock (7 new leaders)", leading(4500*msec, 500*msec, 7), []stretch{sec(4, 8.4)}},
-		{"out until healed (3 new leaders)", leading(4100*msec, 100*msec, 3), []stretch{sec(4, 8.4)}}, // the elections stop early, so this is not a livelock
+		{"no outage", nil, nil, Outcome{Ending: Unharmed}},
+		{"one outage", leading(5*time.Second, 0, 1), []stretch{sec(4, 5.2)}, Outcome{Ending: Recovered, Timeouts: 2.4}},
+		{"three outages", nil, []stretch{sec(4, 4.3), sec(5, 5.2), sec(7.3, 7.5)}, Outcome{Ending: OnAndOff, Timeouts: 7}},
+		{"8.5 s to 9 s", nil, []stretch{sec(8.5, 9)}, Outcome{Ending: OnHealing, Timeouts: 2}},
+		{"from 11 s on", nil, []stretch{sec(11, 13)}, Outcome{Ending: OnHealing, Censored: true}},
+		{"4 s to 9 s", nil, []stretch{sec(4, 9)}, Outcome{Ending: UntilHealed}},
+		{"4 s to 11 s", nil, []stretch{sec(4, 11)}, Outcome{Ending: BeyondHealing, Timeouts: 6}},
+		{"from 4 s on", nil, []stretch{sec(4, 13)}, Outcome{Ending: BeyondHealing, Timeouts: 8, Censored: true}},
+		{"elections go on", leading(4500*msec, 500*msec, 7), []stretch{sec(4, 8.4)}, Outcome{Ending: Livelock}},
+		{"elections stop early", leading(4100*msec, 100*msec, 3), []stretch{sec(4, 8.4)}, Outcome{Ending: UntilHealed}},
 	} {
-		e := Analyze(outageScenario(c.events, c.out...), Options{}).Episodes[0]
-		if got := e.Outcome.String(); got != c.want {
-			t.Errorf("out %v: %q, want %q", c.out, got, c.want)
+		got := Analyze(outageScenario(c.events, c.out...), Options{}).Episodes[0].Outcome
+		checkOutcome(t, messages, c.name, got, c.want)
+		if got.Changes == nil || *got.Changes != len(c.events) {
+			t.Errorf("%s: %v, want %d leader changes", c.name, got, len(c.events))
 		}
 	}
 }
@@ -55,9 +70,8 @@ func TestOutcome(t *testing.T) {
 func TestOutcomeOfWrites(t *testing.T) {
 	in := failing()
 	in.Facts.Election = time.Second
-	if got := Analyze(in, Options{}).Episodes[0].Outcome.String(); got != "recovered after 1.2 T" {
-		t.Error(got)
-	}
+	got := Analyze(in, Options{}).Episodes[0].Outcome
+	checkOutcome(t, golden.Open(t), "only writes fail", got, Outcome{Ending: Recovered, Timeouts: 1.2})
 }
 
 // Without probes there is no outcome.
@@ -71,26 +85,28 @@ func TestNoOutcome(t *testing.T) {
 
 // A service that was down at the end of an episode, with the fault still active, has not recovered.
 func TestFaultOutlastsEpisode(t *testing.T) {
+	messages := golden.Open(t)
 	next := bench.Interval{Fault: "g", Evidence: "it bit", Start: 6 * time.Second, Injected: 6 * time.Second, HealFrom: 7 * time.Second, End: 7 * time.Second}
 	for _, c := range []struct {
 		what   string
 		healed time.Duration
 		then   []bench.Interval
 		out    stretch
-		want   string
+		want   Outcome
 	}{
-		{"never healed, and out to the end", bench.Never, nil, sec(4, 13), "out to the end"},
-		{"never healed, and back", bench.Never, nil, sec(4, 6), "recovered after 4.0 T"},
-		{"never healed, as our trials note it", 0, nil, sec(4, 13), "out to the end"},
-		{"out when the next fault came", 8 * time.Second, []bench.Interval{next}, sec(4, 9), "out to the end"},
-		{"back before the next fault came", 8 * time.Second, []bench.Interval{next}, sec(4, 5), "recovered after 2.0 T"},
+		{"never healed, and out to the end", bench.Never, nil, sec(4, 13), Outcome{Ending: UntilHealed, Censored: true}},
+		{"never healed, and back", bench.Never, nil, sec(4, 6), Outcome{Ending: Recovered, Timeouts: 4}},
+		{"never healed, as our trials note it", 0, nil, sec(4, 13), Outcome{Ending: UntilHealed, Censored: true}},
+		{"out when the next fault came", 8 * time.Second, []bench.Interval{next}, sec(4, 9), Outcome{Ending: UntilHealed, Censored: true}},
+		{"back before the next fault came", 8 * time.Second, []bench.Interval{next}, sec(4, 5), Outcome{Ending: Recovered, Timeouts: 2}},
 	} {
 		in := outageScenario(nil, c.out)
 		in.Faults[0].HealFrom, in.Faults[0].End = c.healed, c.healed
 		in.Faults = append(in.Faults, c.then...)
 		e := Analyze(in, Options{}).Episodes[0]
-		if got := e.Outcome.String(); got != c.want || !(e.Outcome.After >= 0) {
-			t.Errorf("%s: %q, %v; want %q", c.what, got, e.Outcome.After, c.want)
+		checkOutcome(t, messages, c.what, e.Outcome, c.want)
+		if !(e.Outcome.After >= 0) {
+			t.Errorf("%s: back after %v", c.what, e.Outcome.After)
 		}
 	}
 }

@@ -23,6 +23,8 @@ const (
 	maxPartsInMemory = 16
 	// maxOpsPerPart limits the operations of one part, which take 150 to 200 bytes each.
 	maxOpsPerPart = 20_000_000
+	// minOpsToCollect is the size from which the memory of a part is worth a garbage collection.
+	minOpsToCollect = 10_000
 )
 
 // parts holds the operations of a long trial. They are partitioned on first use.
@@ -102,7 +104,7 @@ func (p *parts) each(do func(part int, ops []bench.Sample)) []error {
 			if errs[i] = err; err == nil {
 				do(i, ops)
 			}
-			if takes > 1 { // free this large part before the next one is loaded
+			if takes > 1 && len(ops) >= minOpsToCollect { // free this large part before the next one is loaded
 				runtime.GC()
 			}
 		})

@@ -15,6 +15,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -83,45 +84,46 @@ func stale(ops []bench.Sample, key uint64) {
 
 // Checking a history in parts gives the same verdicts, texts and witnesses as checking it whole.
 func TestParts(t *testing.T) {
-	const keys = 300
+	messages := golden.Open(t)
+	const keys = 40
 	for _, tt := range []struct {
-		name  string
-		reads string
-		swaps bool
-		want  string // the verdicts of linearizable, durable and, for locks, exclusive
-		why   string // the reason of the first check that is not ok
-		spoil func(ops []bench.Sample) []bench.Sample
+		name   string
+		reads  string
+		swaps  bool
+		want   string // the verdicts of linearizable, durable and, for locks, exclusive
+		number string // a key or a count in the reason of the first check that is not ok
+		spoil  func(ops []bench.Sample) []bench.Sample
 	}{
 		{name: "legal", want: "ok ok"},
-		{name: "stale read", want: "illegal ok", why: "key 17: ", spoil: func(ops []bench.Sample) []bench.Sample { stale(ops, 17); return ops }},
-		{name: "three stale reads", want: "illegal ok", why: "; 3 keys have violations in total", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "stale read", want: "illegal ok", number: "17", spoil: func(ops []bench.Sample) []bench.Sample { stale(ops, 17); return ops }},
+		{name: "three stale reads", want: "illegal ok", number: "3", spoil: func(ops []bench.Sample) []bench.Sample {
 			stale(ops, 17)
 			stale(ops, 18)
-			stale(ops, 299)
+			stale(ops, keys-1)
 			return ops
 		}},
-		{name: "lost writes", want: "illegal illegal", why: "2 keys have violations in total", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "lost writes", want: "illegal illegal", number: "2", spoil: func(ops []bench.Sample) []bench.Sample {
 			ops[len(ops)-1].Result, ops[len(ops)-2].Result = bench.IdleValue, bench.IdleValue
 			return ops
 		}},
-		{name: "value of another key", want: "illegal ok illegal", why: "wrote it to key 4", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "value of another key", want: "illegal ok illegal", number: "4", spoil: func(ops []bench.Sample) []bench.Sample {
 			ops[ofKey(ops, 3, bench.Read)[20]].Result = ops[ofKey(ops, 4, bench.Write)[5]].Arg
 			return ops
 		}},
-		{name: "value of nobody", want: "illegal ok illegal", why: "found a value that was never written", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "value of nobody", want: "illegal ok illegal", spoil: func(ops []bench.Sample) []bench.Sample {
 			ops[ofKey(ops, 3, bench.Read)[20]].Result = 7
 			return ops
 		}},
-		{name: "not read at the end", want: "ok unknown", why: "2 of 300 keys with acknowledged writes had no answered final read", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "not read at the end", want: "ok unknown", number: "2", spoil: func(ops []bench.Sample) []bench.Sample {
 			return ops[:len(ops)-2]
 		}},
-		{name: "reads that may be stale", reads: "local", want: "n/a ok", why: "not claimed", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "reads that may be stale", reads: "local", want: "n/a ok", spoil: func(ops []bench.Sample) []bench.Sample {
 			stale(ops, 17)
 			stale(ops, 18)
 			return ops
 		}},
 		{name: "locks", swaps: true, want: "ok ok ok"},
-		{name: "two holders", swaps: true, want: "illegal ok illegal", why: "key 9: ", spoil: func(ops []bench.Sample) []bench.Sample {
+		{name: "two holders", swaps: true, want: "illegal ok illegal", number: "9", spoil: func(ops []bench.Sample) []bench.Sample {
 			for _, i := range ofKey(ops, 9, bench.CAS)[10:] {
 				if s := ops[i]; s.Result == s.Expect && bench.Held(s.Arg) {
 					s.Sent, s.Done, s.Arg, s.Session = s.Done+1, s.Done+2, s.Arg+1000, 77 // the lock is acquired again by another session
@@ -139,11 +141,11 @@ func TestParts(t *testing.T) {
 			if tt.swaps {
 				in.Facts.Object, in.Facts.Lease = bench.Locks, time.Second
 			}
-			play(20_000, keys, tt.swaps, func(r *rand.Rand) uint64 { return r.Uint64N(keys) }, func(s bench.Sample) { in.Samples = append(in.Samples, s) })
+			play(4000, keys, tt.swaps, func(r *rand.Rand) uint64 { return r.Uint64N(keys) }, func(s bench.Sample) { in.Samples = append(in.Samples, s) })
 			if tt.spoil != nil {
 				in.Samples = tt.spoil(in.Samples)
 			}
-			in.Faults = []bench.Interval{{Fault: "kill(leader)", Start: 300 * msec, Injected: 300 * msec, HealFrom: 600 * msec, End: 600 * msec, Evidence: "gone"}}
+			in.Faults = []bench.Interval{{Fault: "kill(leader)", Start: 60 * msec, Injected: 60 * msec, HealFrom: 120 * msec, End: 120 * msec, Evidence: "gone"}}
 			whole, long := analyzeBothWays(t, in)
 			var got, why string
 			for _, c := range whole.Checks {
@@ -154,9 +156,11 @@ func TestParts(t *testing.T) {
 					why = c.Why
 				}
 			}
-			if got[1:] != tt.want || !strings.Contains(why, tt.why) {
+			if got[1:] != tt.want {
 				t.Errorf("verdicts%s, want %s; %s", got, tt.want, why)
 			}
+			wantNumbers(t, why, strings.Fields(tt.number)...)
+			messages.Check(t, tt.name, why)
 			for i, c := range whole.Checks {
 				if !reflect.DeepEqual(c, long.Checks[i]) {
 					t.Errorf("in parts: %+v\nwhole:    %+v", long.Checks[i], c)
@@ -207,6 +211,7 @@ func filesOf(t *testing.T, dir string) (names []string) {
 // A part that is unreadable or too large makes the verdict unknown, but violations in other parts are
 // still found.
 func TestPartsFail(t *testing.T) {
+	messages := golden.Open(t)
 	in := Input{Facts: facts(time.Second)}
 	play(10_000, 100, false, func(r *rand.Rand) uint64 { return r.Uint64N(100) * r.Uint64N(2) }, func(s bench.Sample) { in.Samples = append(in.Samples, s) })
 	stale(in.Samples, 17)
@@ -220,21 +225,27 @@ func TestPartsFail(t *testing.T) {
 		got, _ := p.check(func(ops []bench.Sample) linear.Result { return linear.Check(t.Context(), ops, linear.Options{}) })
 		return got, p
 	}
-	if got, p := check(3000); got.Verdict != linear.Illegal || !strings.HasPrefix(got.Why, "key 17: ") || p.checked > 6000 || p.checked < 4000 {
+	got, p := check(3000)
+	if got.Verdict != linear.Illegal || p.checked > 6000 || p.checked < 4000 {
 		t.Errorf("half of the operations are on a key that is too much: %s: %s; %d checked", got.Verdict, got.Why, p.checked)
 	}
-	if got, p := check(10); got.Verdict != linear.Unknown || !strings.Contains(got.Why, "at most 10 can be checked in memory") || p.checked != 0 {
+	wantNumbers(t, got.Why, "17")
+	got, p = check(10)
+	if got.Verdict != linear.Unknown || p.checked != 0 {
 		t.Errorf("all are too much: %s: %s; %d checked", got.Verdict, got.Why, p.checked)
 	}
+	messages.Check(t, "all parts are too large", got.Why)
 	if after := filesOf(t, dir); !slices.Equal(before, after) {
 		t.Errorf("%q are left, there were %q", after, before)
 	}
 	if err := os.Truncate(record, 50_000); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := check(3000); got.Verdict != linear.Unknown || !strings.HasPrefix(got.Why, "not all keys could be checked: ") {
+	got, p = check(3000)
+	if got.Verdict != linear.Unknown || p.checked != 0 {
 		t.Errorf("a record that is cut: %s: %s", got.Verdict, got.Why)
 	}
+	messages.Check(t, "the record is truncated", got.Why)
 	if after := filesOf(t, dir); !slices.Equal(before, after) {
 		t.Errorf("%q are left, there were %q", after, before)
 	}

@@ -4,11 +4,11 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -129,9 +129,10 @@ func TestTooFewBins(t *testing.T) {
 	in.Faults[0].Start = 1490 * msec // this leaves 349 bins, one fewer than MSER-5 needs
 	s := newTrial(in).steady()
 	g := s.settled(&results.Facts{Warmup: 2 * time.Second})
-	if s.Refused || s.From != 0 || !math.IsNaN(float64(s.Cut)) || !g.Pass || g.Warn || !strings.Contains(g.Saw, "not checked") {
+	if s.Refused || s.From != 0 || !math.IsNaN(float64(s.Cut)) || !g.Pass || g.Warn {
 		t.Errorf("%+v: %+v, want no cut, and that it was not asked", s, g)
 	}
+	golden.Open(t).Check(t, "349 bins", g.Saw)
 	in.Faults[0].Start = 1500 * msec
 	if s := newTrial(in).steady(); math.IsNaN(float64(s.Cut)) || s.Cut > 0 {
 		t.Errorf("with one bin more: %+v, want a cut in the warm-up", s)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -21,9 +22,9 @@ func encoded(t testing.TB, s Summary) string {
 
 // Missing and infinite values survive a JSON round trip.
 func TestJSON(t *testing.T) {
-	for name, in := range edges() {
+	for name, analyzed := range analyzedEdges() {
 		t.Run(name, func(t *testing.T) {
-			first := encoded(t, Analyze(in, Options{}))
+			first := encoded(t, analyzed)
 			var s Summary
 			if err := json.Unmarshal([]byte(first), &s); err != nil {
 				t.Fatal(err)
@@ -36,7 +37,7 @@ func TestJSON(t *testing.T) {
 			}
 		})
 	}
-	s := Analyze(edges()["no samples"], Options{})
+	s := analyzedEdges()["no samples"]
 	var back Summary
 	if err := json.Unmarshal([]byte(encoded(t, s)), &back); err != nil {
 		t.Fatal(err)
@@ -82,10 +83,18 @@ func edges() map[string]Input {
 	}
 }
 
-func TestEdges(t *testing.T) {
+// analyzedEdges returns the summaries of the edge cases, which the tests share and must not change.
+var analyzedEdges = sync.OnceValue(func() map[string]Summary {
+	all := map[string]Summary{}
 	for name, in := range edges() {
+		all[name] = Analyze(in, Options{})
+	}
+	return all
+})
+
+func TestEdges(t *testing.T) {
+	for name, s := range analyzedEdges() {
 		t.Run(name, func(t *testing.T) {
-			s := Analyze(in, Options{})
 			if valid := name == "as it should be" || name == "n/a" || name == "fault after it"; s.Valid != valid {
 				t.Errorf("valid %v: %v", s.Valid, reasons(&s))
 			}
@@ -99,11 +108,11 @@ func TestEdges(t *testing.T) {
 			BenchLines([]Summary{s})
 		})
 	}
-	s := Analyze(edges()["all unknown"], Options{})
+	s := analyzedEdges()["all unknown"]
 	if s.SuccessRatio != 0 || s.UserUptime != 0 || !math.IsInf(float64(s.Response.P50), 1) || !math.IsInf(float64(s.Service.P50), 1) || s.Throughput != 0 {
 		t.Errorf("all unknown: %+v", s)
 	}
-	s = Analyze(edges()["all dropped"], Options{})
+	s = analyzedEdges()["all dropped"]
 	if s.Service.N != 0 || s.Response.N != 10_000 || !math.IsInf(float64(s.Response.Max), 1) || s.Counts.Dropped != 10_000 {
 		t.Errorf("all dropped: %+v", s)
 	}

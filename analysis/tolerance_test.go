@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -45,7 +46,7 @@ var majorityOf3 = results.Tolerance{Serve: 2, Elect: 2, Reads: 2, Killed: 1}
 // protocol's guarantee, and ! disagreement.
 func formatSurvival(v Survival) string {
 	if v.Unjudged != "" {
-		return "unjudged: " + v.Unjudged
+		return "unjudged"
 	}
 	text := ""
 	for _, s := range v.Sides {
@@ -73,6 +74,7 @@ func during(at time.Duration) bool { return at >= 4*time.Second && at < 7*time.S
 // TestSurvival checks the service by side and kind against the guarantee, for three nodes with leader n1
 // and a majority of two.
 func TestSurvival(t *testing.T) {
+	messages := golden.Open(t)
 	kill := func(down ...string) bench.Interval { return bench.Interval{Fault: "kill", Nodes: down, Down: down} }
 	split := bench.Interval{Fault: "partition", Sides: [][]string{{"n1"}, {"n2", "n3"}}}
 	alive := func(nodes ...int) func(int, bench.Kind, time.Duration) bool {
@@ -108,11 +110,10 @@ func TestSurvival(t *testing.T) {
 			return !during(at) || node > 0 || k == bench.Read
 		}, "[n1 leads 1~0/1! 0~0/1+][n2 n3 1~0/1+ 1~0/1+]"},
 		{"both at once", bench.Interval{Fault: "both", Down: []string{"n3"}, Sides: split.Sides}, alive(), "[n1 leads 0~0/1+ 0~0/1+][n2 0~0/1+ 0~0/1+][n3 dead 0~0/1+ 0~0/1+]"},
-		{"not well before", kill("n3"), func(node int, _ bench.Kind, at time.Duration) bool { return at < 3300*msec || at >= 3500*msec },
-			"unjudged: before the fault, only 35 of 45 reads at n1 succeeded within the deadline"},
-		{"a bridge", bench.Interval{Fault: "partition", Sides: [][]string{{"n1"}, {"n2"}}}, alive(0, 1, 2), "unjudged: a node outside the partition's groups still reaches every node, so the sides are not separate"},
-		{"neither", bench.Interval{Fault: "slow-sync"}, alive(0, 1, 2), "unjudged: the fault neither killed nodes nor partitioned the network"},
-		{"failed", bench.Interval{Fault: "kill", Down: []string{"n3"}, Error: "no"}, alive(0, 1, 2), "unjudged: no"},
+		{"not well before", kill("n3"), func(node int, _ bench.Kind, at time.Duration) bool { return at < 3300*msec || at >= 3500*msec }, "unjudged"},
+		{"a bridge", bench.Interval{Fault: "partition", Sides: [][]string{{"n1"}, {"n2"}}}, alive(0, 1, 2), "unjudged"},
+		{"neither", bench.Interval{Fault: "slow-sync"}, alive(0, 1, 2), "unjudged"},
+		{"failed", bench.Interval{Fault: "kill", Down: []string{"n3"}, Error: "no"}, alive(0, 1, 2), "unjudged"},
 	} {
 		s := Analyze(probesUnderFault(3, majorityOf3, c.fault, c.served), Options{})
 		if len(s.Tolerance) != 2 {
@@ -123,6 +124,9 @@ func TestSurvival(t *testing.T) {
 		}
 		if got := formatSurvival(s.Tolerance[1]); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
+		}
+		if c.want == "unjudged" {
+			messages.Check(t, c.name, s.Tolerance[1].Unjudged)
 		}
 	}
 }
@@ -196,13 +200,17 @@ func TestShardsSurvive(t *testing.T) {
 
 // Overlapping faults cannot be evaluated.
 func TestFaultsAtOnce(t *testing.T) {
+	messages := golden.Open(t)
 	in := probesUnderFault(3, majorityOf3, bench.Interval{Fault: "a", Down: []string{"n3"}}, func(int, bench.Kind, time.Duration) bool { return true })
 	second := in.Faults[0]
 	second.Fault, second.Start, second.Injected = "b", 5*time.Second, 5*time.Second
 	in.Faults = append(in.Faults, second)
 	s := Analyze(in, Options{})
-	if a, b := formatSurvival(s.Tolerance[1]), formatSurvival(s.Tolerance[2]); a != "unjudged: another fault was active: b" || b != "unjudged: another fault was active: a" {
-		t.Errorf("%s; %s", a, b)
+	for _, v := range s.Tolerance[1:3] {
+		if v.Unjudged == "" {
+			t.Errorf("fault %s was evaluated: %s", v.Fault, formatSurvival(v))
+		}
+		messages.Check(t, v.Fault, v.Unjudged)
 	}
 }
 

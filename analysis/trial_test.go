@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,7 +40,7 @@ func stalled(sent, service time.Duration, stalls ...stretch) time.Duration {
 
 // ops returns successful operations of one class on one node, one per period.
 func ops(class bench.Class, node int, phase, period, from, to, service time.Duration, stalls ...stretch) []bench.Sample {
-	var out []bench.Sample
+	out := make([]bench.Sample, 0, max(0, (to-from)/period+1))
 	for due := from + phase; due < to; due += period {
 		id := uint64(len(out)+1)<<8 | uint64(node)<<4 | uint64(class)
 		out = append(out, bench.Sample{
@@ -53,7 +54,7 @@ func ops(class bench.Class, node int, phase, period, from, to, service time.Dura
 
 // readBack replaces a history's final reads with reads of every key that was certainly written.
 func readBack(samples []bench.Sample) []bench.Sample {
-	var out, finals []bench.Sample
+	out := make([]bench.Sample, 0, 2*len(samples))
 	var end time.Duration
 	for _, s := range samples {
 		if s.Class != bench.Final {
@@ -63,13 +64,13 @@ func readBack(samples []bench.Sample) []bench.Sample {
 	}
 	for i, s := range out {
 		if s.Outcome == bench.OK {
-			finals = append(finals, bench.Sample{
+			out = append(out, bench.Sample{
 				Due: end + 1, Sent: end + 1, Done: end + 2, Session: 1<<40 + uint64(i),
 				Key: s.Key, Result: s.Arg, Kind: bench.Read, Outcome: bench.OK, Class: bench.Final,
 			})
 		}
 	}
-	return append(out, finals...)
+	return out
 }
 
 func agreeing() []results.Final {
@@ -82,10 +83,10 @@ func agreeing() []results.Final {
 func stallTrial() Input {
 	stall := stretch{5003 * msec, 5083 * msec}
 	in := Input{Facts: facts(10 * time.Second)}
-	in.Samples = append(in.Samples, ops(bench.Main, 0, 0, msec, -time.Second, 10*time.Second, msec, stall)...)
-	in.Samples = append(in.Samples, ops(bench.Probe, 0, 0, 10*msec, -time.Second, 10*time.Second, msec, stall)...)
-	in.Samples = append(in.Samples, ops(bench.Probe, 1, 5*msec, 10*msec, -time.Second, 10*time.Second, msec, stall)...)
-	in.Samples = readBack(in.Samples)
+	in.Samples = readBack(slices.Concat(
+		ops(bench.Main, 0, 0, msec, -time.Second, 10*time.Second, msec, stall),
+		ops(bench.Probe, 0, 0, 10*msec, -time.Second, 10*time.Second, msec, stall),
+		ops(bench.Probe, 1, 5*msec, 10*msec, -time.Second, 10*time.Second, msec, stall)))
 	in.Facts.Offered = 10_000
 	in.Facts.Statuses = agreeing()
 	in.Facts.CPU = 12 * time.Second

@@ -3,11 +3,11 @@ package analysis
 import (
 	"encoding/json"
 	"math"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -59,27 +59,25 @@ func check(t *testing.T, s Summary, name string) Check {
 }
 
 func TestTransactions(t *testing.T) {
+	messages := golden.Open(t)
 	last := func(in *Input, back int) *bench.TxnReply { return in.Txns[len(in.Txns)-1-back].Reply }
 	for _, c := range []struct {
 		name   string
 		change func(*Input)
 		bad    string // the check that must be illegal; no other may be
-		says   string
-		under  string
 	}{
-		{"all is well", func(*Input) {}, "", "", ""},
-		{"a lost append", func(in *Input) { last(in, 1).Found[0].List = []uint64{1, 2, 3, 4} }, "isolated",
-			"read key 1099511627776 without 5", "from 5.504 s to 20.001 s, during fault 1 stall on n1 (5.000-6.000 s)"},
+		{"all is well", func(*Input) {}, ""},
+		{"a lost append", func(in *Input) { last(in, 1).Found[0].List = []uint64{1, 2, 3, 4} }, "isolated"},
 		{"a serializable system may be stale", func(in *Input) {
 			in.Facts.Guarantees.Txns = "serializable"
 			last(in, 1).Found[0].List = []uint64{1, 2, 3, 4}
-		}, "durable", "appended 5, which was acknowledged", ""},
-		{"money lost", func(in *Input) { last(in, 0).Found[0].Value = 89 }, "bank", "1 too little", "from 20.000 s"},
+		}, "durable"},
+		{"money lost", func(in *Input) { last(in, 0).Found[0].Value = 89 }, "bank"},
 		{"a register", func(in *Input) { // the transaction's write is newer than what the final read found
 			w := []bench.Micro{{Kind: bench.Write, Key: 77 << 40, Arg: 5}}
 			in.transact(bench.Main, 5700*msec, 5701*msec, 1<<52, w, bench.Found{})
 			in.transact(bench.Final, 20*time.Second, 20*time.Second+msec, 1<<53, []bench.Micro{{Kind: bench.Read, Key: 77 << 40}}, bench.Found{Value: 0})
-		}, "linearizable", "although the key's initial value was 0", "during fault 1 stall"},
+		}, "linearizable"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := txnTrial()
@@ -92,9 +90,10 @@ func TestTransactions(t *testing.T) {
 				return
 			}
 			got := check(t, s, c.bad)
-			if s.Verdict != VerdictIllegal || s.Valid || got.Verdict != VerdictIllegal || !strings.Contains(got.Why, c.says) || !strings.Contains(got.Under, c.under) {
+			if s.Verdict != VerdictIllegal || s.Valid || got.Verdict != VerdictIllegal {
 				t.Errorf("%+v", s.Checks)
 			}
+			checkViolation(t, messages, c.name, got)
 			if len(got.Witness) == 0 || got.Witness[0].Under == "" || got.Witness[0].What == "" {
 				t.Errorf("witness %+v", got.Witness)
 			}
@@ -109,9 +108,11 @@ func TestTransactions(t *testing.T) {
 	}
 	in := txnTrial()
 	in.Txns = in.Txns[1:]
-	if s := Analyze(in, Options{}); s.Verdict != VerdictUnknown || len(s.Checks) != 5 || !strings.Contains(s.Checks[3].Why, "has no record") {
-		t.Errorf("a record is missing: %+v", s.Checks)
+	s := Analyze(in, Options{})
+	if s.Verdict != VerdictUnknown || len(s.Checks) != 5 || s.Checks[3].Verdict != VerdictUnknown {
+		t.Fatalf("a record is missing: %+v", s.Checks)
 	}
+	messages.Check(t, "a record is missing", s.Checks[3].Why)
 	in = txnTrial()
 	in.Facts.Guarantees.Txns = ""
 	if c := check(t, Analyze(in, Options{}), "isolated"); c.Verdict != VerdictUnknown {
