@@ -1,24 +1,22 @@
 package stats
 
 import (
+	"cmp"
 	"flag"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"nines/internal/testenv"
 )
 
 // The values in coverages come from:
 //
 //	go test ./analysis/stats -run Coverages -draws 40000 -v
-var draws = flag.Int("draws", 2000, "draws of each simulation of coverage; a quarter with -short")
+var draws = flag.Int("draws", 0, "draws of each simulation of coverage; the default is 500, or 2000 with NINES_SEEDS=many")
 
-func drawn() int {
-	if testing.Short() {
-		return *draws / 4
-	}
-	return *draws
-}
+func drawn() int { return cmp.Or(*draws, testenv.Seeds(500, 2000)) }
 
 // measure runs a simulation repeatedly. It returns the fraction of runs that gave an interval, the
 // fraction of those intervals that contained the true value, and the standard error of that coverage.

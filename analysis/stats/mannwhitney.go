@@ -78,7 +78,7 @@ func jointRanks(a, b []float64) (ranks []int, sum int) {
 	return ranks, sum
 }
 
-// rankSums returns, for each sum, the number of ways to choose k of the ranks with that sum.
+// rankSums returns, for each sum, the number of ways to choose k of the ascending ranks with that sum.
 func rankSums(ranks []int, k int) []float64 {
 	most := 0
 	for _, r := range ranks[len(ranks)-k:] { // the k largest ranks give the highest possible sum
@@ -89,10 +89,17 @@ func rankSums(ranks []int, k int) []float64 {
 		ways[i] = make([]float64, most+1)
 	}
 	ways[0][0] = 1
+	first := make([]int, len(ranks)+1) // first[n] is the sum of the n lowest ranks
+	for i, r := range ranks {
+		first[i+1] = first[i] + r
+	}
 	for seen, r := range ranks {
-		for taken := min(k, seen+1); taken > 0; taken-- {
-			for sum := most; sum >= r; sum-- {
-				ways[taken][sum] += ways[taken-1][sum-r]
+		fewest := max(1, k-(len(ranks)-1-seen)) // with fewer, the remaining ranks cannot make k
+		for taken := min(k, seen+1); taken >= fewest; taken-- {
+			before := taken - 1
+			lowest, highest := first[before], first[seen]-first[seen-before]
+			for sum := lowest; sum <= highest; sum++ {
+				ways[taken][sum+r] += ways[before][sum]
 			}
 		}
 	}
