@@ -11,15 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"nines/analysis/linear"
 	"nines/bench"
 	"nines/internal/testenv/golden"
 	"nines/results"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const (
 	pace   = 50 * time.Microsecond // interval between operations

@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/testenv"
 	"nines/results"
 )
 
@@ -58,7 +59,7 @@ func wantFailing(t *testing.T, name string, checks []Check, text string) {
 func queued(q Queue, duration time.Duration) Trial {
 	rng := rand.New(rand.NewPCG(5, 6))
 	n := int(q.Rate * duration.Seconds())
-	var samples []bench.Sample
+	samples := make([]bench.Sample, 0, n)
 	for i, r := range q.responses(rng, n) {
 		due := time.Duration(float64(i) / q.Rate * float64(time.Second))
 		samples = append(samples, bench.Sample{Class: bench.Main, Due: due, Sent: due, Done: due + time.Duration(r*float64(ms))})
@@ -70,7 +71,7 @@ func queued(q Queue, duration time.Duration) Trial {
 // distribution.
 func TestQueues(t *testing.T) {
 	for _, law := range []Law{Markov, Deterministic} {
-		for _, load := range []float64{0.3, 0.5, 0.7} {
+		for _, load := range []float64{0.7, 0.3, 0.5}[:testenv.Seeds(1, 3)] {
 			q := Queue{Rate: 1000, Service: time.Duration(load * float64(ms)), Law: law}
 			is := Queues{Rate: 1000, Duration: 50 * time.Second, List: []Queue{q}}
 			wantFailing(t, q.String(), is.Judge([]Trial{queued(q, is.Duration)}), "")
@@ -325,10 +326,19 @@ func bursts(l Ladder, rate float64, tick, late time.Duration) Trial {
 
 func TestLadder(t *testing.T) {
 	l := Ladder{Rates: []float64{1000, 2000, 5000}, Must: 2000, Deadline: 100 * ms, Duration: 10 * time.Second}
+	type rung struct {
+		rate       float64
+		tick, late time.Duration
+	}
+	known := map[rung]Trial{}
 	trials := func(tick time.Duration, late ...time.Duration) []Trial {
 		var out []Trial
 		for i, r := range l.Rates {
-			out = append(out, bursts(l, r, tick, late[i]))
+			key := rung{r, tick, late[i]}
+			if _, ok := known[key]; !ok {
+				known[key] = bursts(l, r, tick, late[i])
+			}
+			out = append(out, known[key])
 		}
 		return out
 	}

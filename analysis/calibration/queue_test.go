@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"nines/internal/testenv"
 )
 
 func near(t *testing.T, what string, got, want, tolerance float64) {
@@ -119,10 +121,7 @@ func (q Queue) responses(rng *rand.Rand, n int) []float64 {
 // is exact for M/M/1 and an upper bound for M/D/1.
 func TestFormulasMatchSimulation(t *testing.T) {
 	const n = 4000
-	runs := 1000
-	if testing.Short() {
-		runs = 200
-	}
+	runs := testenv.Seeds(200, 1000)
 	for _, load := range []float64{0.3, 0.7} {
 		for _, law := range []Law{Markov, Deterministic} {
 			q := Queue{Rate: 1000 * load, Service: time.Millisecond, Law: law}

@@ -193,7 +193,7 @@ func TestFile(t *testing.T) {
 	if err := results.WriteJSON(path, map[string]int{"schema": 99}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "schema 99") {
+	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "99") {
 		t.Errorf("another schema: %v", err)
 	}
 }

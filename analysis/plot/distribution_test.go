@@ -9,12 +9,13 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/plot"
-	"nines/analysis/plot/plottest"
+	"nines/internal/testenv/golden"
 )
 
 // Killing a follower causes no outage in the campaign, so only the leader kills have charts: one for
 // real time, and one for virtual time.
 func TestOutages(t *testing.T) {
+	messages := golden.Open(t)
 	all := manyEpisodes()
 	charts := plot.Outages(all)
 	var names []string
@@ -24,24 +25,15 @@ func TestOutages(t *testing.T) {
 	if want := []string{"outage-kill-leader", "outage-kill-leader-modelled"}; !slices.Equal(names, want) {
 		t.Fatalf("charts %v, want %v", names, want)
 	}
-	for _, c := range []struct{ text, want string }{
-		{charts[0].Alt, "etcdraft (n = 40): median 1.26 s"},
-		{charts[0].Alt, "hashiraft (n = 12, 1 censored): median 2.29 s"},
-		{charts[0].Caption, "Systems left out for having fewer than 5 episodes: 1."},
-		{charts[0].Basis, "Resolution: one probe period, 10 ms"},
-		{charts[0].Basis, "95% confidence interval"},
-		{charts[0].Caption, "lower bound"},
-		{charts[1].Caption, "Simulated in virtual time"},
-		{charts[1].Title, "modelled"},
-	} {
-		if !strings.Contains(c.text, c.want) {
-			t.Errorf("%q does not say %q", c.text, c.want)
-		}
+	wantValues(t, charts[0].Alt, "etcdraft", "40", "1.26 s", "hashiraft", "12", "2.29 s")
+	wantValues(t, charts[0].Basis, "95%", "10 ms")
+	if strings.Contains(charts[0].Alt, "single") {
+		t.Errorf("the chart has a system with three episodes: %s", charts[0].Alt)
 	}
-	if strings.Contains(charts[0].Alt, "single") || strings.Contains(charts[0].Caption, "Simulated in virtual time") {
-		t.Errorf("the measured chart has what does not belong: %s %s", charts[0].Caption, charts[0].Alt)
+	for _, c := range charts {
+		messages.Check(t, c.Name, texts(c))
 	}
-	if few := plot.Outages(plottest.Repeats(3)); len(few) != 0 {
+	if few := plot.Outages(threeRepeats()); len(few) != 0 {
 		t.Errorf("%d charts of three episodes", len(few))
 	}
 }
@@ -49,6 +41,7 @@ func TestOutages(t *testing.T) {
 // If there are too many fault classes, those with the longest outages are drawn, and the last chart says
 // how many were omitted.
 func TestOutagesOfManyClasses(t *testing.T) {
+	messages := golden.Open(t)
 	var all []analysis.Summary
 	one := manyEpisodes()[0]
 	for i := range 14 {
@@ -66,12 +59,12 @@ func TestOutagesOfManyClasses(t *testing.T) {
 	if len(charts) != 12 || charts[0].Name != "outage-x00" || charts[11].Name != "outage-x11" {
 		t.Fatalf("%d charts, from %s on: want the 12 of the longest outages", len(charts), charts[0].Name)
 	}
-	if want := "Of 14 classes of fault, the 2 with the shortest outages are only in the tables."; !strings.Contains(charts[11].Caption, want) {
-		t.Errorf("nothing of %q in %s", want, charts[11].Caption)
+	omitted, last := strings.CutPrefix(charts[11].Caption, charts[0].Caption)
+	if !last {
+		t.Errorf("the captions differ in more than their end:\n%s\n%s", charts[0].Caption, charts[11].Caption)
 	}
-	if strings.Contains(charts[0].Caption, "too many") {
-		t.Error("it is said more than once")
-	}
+	wantValues(t, omitted, "14", "2")
+	messages.Check(t, "omitted", strings.TrimSpace(omitted))
 }
 
 // Systems that do not fit in one chart continue in another.
@@ -85,24 +78,26 @@ func TestOutagesOfManySystems(t *testing.T) {
 		all = append(all, s)
 	}
 	charts := plot.Outages(all)
-	if len(charts) != 2 || !strings.HasSuffix(charts[1].Title, ", systems 9 to 10 of 10") || !strings.Contains(charts[1].Alt, "s09") || strings.Contains(charts[1].Alt, "s07") {
+	if len(charts) != 2 || !strings.Contains(charts[1].Alt, "s09") || strings.Contains(charts[1].Alt, "s07") {
 		t.Fatalf("%d charts: %+v", len(charts), charts)
 	}
+	wantValues(t, charts[1].Title, "9", "10", "10")
+	golden.Open(t).Check(t, "second title", charts[1].Title)
 }
 
 func TestEveryEpisode(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name string
 		all  []analysis.Summary
 		want int
-	}{{"campaign", manyEpisodes(), 2}, {"repeats", plottest.Repeats(3), 2}, {"one of each", plottest.Quickstart(), 0}} {
+	}{{"campaign", manyEpisodes(), 2}, {"repeats", threeRepeats(), 2}, {"one of each", quickstart(), 0}} {
 		n := 0
 		for _, step := range plot.Steps(c.all) {
 			if chart, ok := plot.EveryEpisode(c.all, step); ok {
 				n++
-				if !strings.Contains(chart.Basis, "Resolution: one probe period, 10 ms") {
-					t.Errorf("%s: %q has no resolution", c.name, chart.Basis)
-				}
+				wantValues(t, chart.Basis, "10 ms")
+				messages.Check(t, c.name+" "+chart.Name, chart.Basis)
 			}
 		}
 		if n != c.want {
@@ -118,10 +113,9 @@ func TestClasses(t *testing.T) {
 	for _, c := range plot.Classes(episodes.Of(all)) {
 		got = append(got, c.Name)
 	}
-	want := []string{"kill(follower)", "kill(follower), modelled", "kill(leader) for 1 s", "kill(leader) for 3 s", "kill(leader) for 3 s, modelled"}
-	if !slices.Equal(got, want) {
-		t.Errorf("%q, want %q", got, want)
+	if distinct := slices.Compact(slices.Clone(got)); len(distinct) != 5 {
+		t.Errorf("%q, want five classes", got)
 	}
+	wantValues(t, strings.Join(got, "\n"), "kill(follower)", "kill(follower)", "kill(leader)", "1 s", "kill(leader)", "3 s", "kill(leader)", "3 s")
+	golden.Open(t).Check(t, "names", strings.Join(got, "\n"))
 }
-
-var manyEpisodes = plottest.Once(plottest.Campaign)

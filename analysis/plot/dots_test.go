@@ -2,8 +2,9 @@ package plot
 
 import (
 	"slices"
-	"strings"
 	"testing"
+
+	"nines/internal/testenv/golden"
 )
 
 // Up to 100 episodes get a dot each. Of 991 episodes, every tenth gets one.
@@ -25,9 +26,11 @@ func TestDots(t *testing.T) {
 	if got := spread(991).dots(); !slices.Equal(got, want) {
 		t.Errorf("of 991: %v", got)
 	}
-	for n, word := range map[int]string{100: "an episode", 101: "more than 100"} {
-		if got := dotMeaning([]gapRow{{}, {inject: spread(n)}}); !strings.HasSuffix(got, word) {
-			t.Errorf("of %d a dot is %s", n, got)
-		}
+	each, some := dotMeaning([]gapRow{{}, {inject: spread(100)}}), dotMeaning([]gapRow{{}, {inject: spread(101)}})
+	if each == some {
+		t.Errorf("a dot means the same for 100 and for 101 episodes: %s", each)
 	}
+	messages := golden.Open(t)
+	messages.Check(t, "100 episodes", each)
+	messages.Check(t, "101 episodes", some)
 }

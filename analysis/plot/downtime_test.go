@@ -7,9 +7,11 @@ import (
 
 	"nines/analysis/plot"
 	"nines/analysis/project"
+	"nines/internal/testenv/golden"
 )
 
 func TestDowntime(t *testing.T) {
+	messages := golden.Open(t)
 	outlook := func(lo, mid, hi project.Figure) project.Outlook {
 		return project.Outlook{Lo: lo, Expected: mid, Hi: hi}
 	}
@@ -40,16 +42,10 @@ func TestDowntime(t *testing.T) {
 		if name != "two" {
 			continue
 		}
-		want := "Projected downtime per year. raft (3 nodes): 30 s to 5 h; of the faults that were injected, at mid rates, 60 s to 20 min, estimated at 1.5 min." +
-			" paxos (3 nodes): 20 s to 40 min; of the faults that were injected, at mid rates, 20 s to 40 min, estimated at 20 s."
-		if c.Alt != want {
-			t.Errorf("unexpected alt text: %s", c.Alt)
-		}
-		svg, _ := c.SVG(plot.Wide)
-		for _, text := range []string{"30 s to 5 h", "20 s to 40 min", ">5 nines<", ">4 nines<", ">estimate<"} {
-			if !strings.Contains(string(svg), text) {
-				t.Errorf("the chart does not contain %q", text)
-			}
-		}
+		wantValues(t, c.Alt, "raft", "30 s", "5 h", "60 s", "20 min", "1.5 min", "paxos", "20 s", "40 min", "20 s", "40 min", "20 s")
+		drawn := labelText(svg(t, c, plot.Wide))
+		wantValues(t, drawn, "30 s", "5 h", "20 s", "40 min")
+		messages.Check(t, "alt", c.Alt)
+		messages.Check(t, "labels", drawn)
 	}
 }

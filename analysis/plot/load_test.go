@@ -2,12 +2,12 @@ package plot_test
 
 import (
 	"math"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis"
 	"nines/analysis/plot"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -39,14 +39,8 @@ func TestLoad(t *testing.T) {
 	if !ok {
 		t.Fatal("there is no chart")
 	}
-	for _, want := range []string{
-		"a,nodes=3: 200 op/s p50 2 ms p99 3 ms, 1k op/s p50 2 ms p99 6 ms.",
-		"b,nodes=3: 200 op/s p50 5 ms",
-	} {
-		if !strings.Contains(c.Alt, want) {
-			t.Errorf("the chart says\n%s\nwant %s", c.Alt, want)
-		}
-	}
+	wantValues(t, c.Alt, "a,nodes=3", "200", "2 ms", "3 ms", "1k", "2 ms", "6 ms", "b,nodes=3", "200", "5 ms")
+	golden.Open(t).Check(t, "alt", c.Alt)
 	if _, err := c.SVG(plot.Page); err != nil {
 		t.Error(err)
 	}

@@ -3,12 +3,13 @@ package plot_test
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"nines/analysis"
 	"nines/analysis/plot"
-	"nines/analysis/plot/plottest"
+	"nines/internal/testenv/golden"
 )
 
 // chartNamed returns the run's chart with the given name.
@@ -34,42 +35,50 @@ func svg(t *testing.T, c plot.Chart, f plot.Format) string {
 
 // Failed requests have their own lane, which is absent if none failed.
 func TestHeatShowsFailuresSeparately(t *testing.T) {
-	run := plottest.Censored()
+	messages := golden.Open(t)
+	run := censored()
 	failed := chartNamed(t, run, "heat-etcdraft")
-	if s := svg(t, failed, plot.Page); !strings.Contains(s, ">failed<") || !strings.Contains(failed.Caption, "The top lane shows failed requests") {
-		t.Errorf("nothing of what failed: %s", failed.Caption)
-	}
+	with := labels(svg(t, failed, plot.Wide))
+	messages.Check(t, "failures", failed.Caption+"\n"+strings.Join(with, " | "))
 	var calm []analysis.Summary
 	for _, s := range run {
+		s.Heat.Columns = slices.Clone(s.Heat.Columns)
 		for i := range s.Heat.Columns {
 			s.Heat.Columns[i].Due -= s.Heat.Columns[i].Failed
 			s.Heat.Columns[i].Failed = 0
 		}
 		calm = append(calm, s)
 	}
-	if s := svg(t, chartNamed(t, calm, "heat-etcdraft"), plot.Page); strings.Contains(s, ">failed<") {
-		t.Error("nothing failed, and there is a row for it")
+	chart := chartNamed(t, calm, "heat-etcdraft")
+	without := labels(svg(t, chart, plot.Wide))
+	if len(without) >= len(with) {
+		t.Errorf("without failures the labels are %q, and with failures %q", without, with)
 	}
+	messages.Check(t, "no failures", chart.Caption+"\n"+strings.Join(without, " | "))
 }
 
 // A narrow chart merges columns, and its legend counts the merged cells.
 func TestHeatLegendCountsWhatIsDrawn(t *testing.T) {
-	s := plottest.Quickstart()[1:2]
+	messages := golden.Open(t)
+	s := quickstart()[1:2]
 	s[0].Heat = analysis.Heat{BinMS: 100, PerDecade: 8, Columns: make([]analysis.HeatColumn, 200)}
 	for i := range 2 {
 		s[0].Heat.Columns[i] = analysis.HeatColumn{Due: 7, Row: 20, Counts: []uint32{7}}
 	}
 	c := chartNamed(t, s, "heat-etcdraft")
-	for want, f := range map[string]plot.Format{">1 to 7 requests<": plot.Wide, ">1 to 14 requests<": plot.Narrow} {
-		if !strings.Contains(svg(t, c, f), want) {
-			t.Errorf("the legend lacks %q", want)
+	for most, f := range map[string]plot.Format{"7": plot.Wide, "14": plot.Narrow} {
+		all := labels(svg(t, c, f))
+		i := slices.IndexFunc(all, regexp.MustCompile(`\b1\b.*\b`+most+`\b`).MatchString)
+		if i < 0 {
+			t.Fatalf("no label has the range from 1 to %s: %q", most, all)
 		}
+		messages.Check(t, "up to "+most, all[i])
 	}
 }
 
 // A heat map stays below 200 kB in every format, even for an hour-long trial.
 func TestHeatIsSmall(t *testing.T) {
-	for name, run := range map[string][]analysis.Summary{"hour": plottest.Hour(), "quickstart": plottest.Quickstart()} {
+	for name, run := range map[string][]analysis.Summary{"hour": hour(), "quickstart": quickstart()} {
 		for _, c := range plot.All(run) {
 			if !strings.HasPrefix(c.Name, "heat-") {
 				continue
@@ -85,7 +94,8 @@ func TestHeatIsSmall(t *testing.T) {
 
 // Summaries from an earlier version have no heat maps or roles, but still get the other charts.
 func TestOlderSummariesHaveTheirCharts(t *testing.T) {
-	run := plottest.Quickstart()
+	messages := golden.Open(t)
+	run := quickstart()
 	with := len(plot.All(run))
 	for i := range run {
 		run[i].Heat, run[i].Roles = analysis.Heat{}, nil
@@ -94,30 +104,31 @@ func TestOlderSummariesHaveTheirCharts(t *testing.T) {
 	if len(charts) != with-3 {
 		t.Errorf("%d charts, and %d with maps of three systems", len(charts), with)
 	}
-	for _, c := range charts {
-		if strings.HasPrefix(c.Name, "throughput-") && strings.Contains(c.Caption, "Lanes") {
-			t.Errorf("%s tells of lanes that are not there", c.Name)
-		}
+	caption := chartNamed(t, run, "throughput-etcdraft").Caption
+	if caption == chartNamed(t, quickstart(), "throughput-etcdraft").Caption {
+		t.Errorf("the caption explains lanes that are not there: %s", caption)
 	}
+	messages.Check(t, "caption", caption)
 }
 
 // Each node has a lane, and the legend lists only the roles that occur.
 func TestRoleLanes(t *testing.T) {
-	run := plottest.Quickstart()
-	s := svg(t, chartNamed(t, run, "throughput-etcdraft"), plot.Page)
-	for _, want := range []string{">n1<", ">n2<", ">n3<", ">leader<", ">follower<", ">down<", ">isolated<", ">knows no leader<"} {
-		if !strings.Contains(s, want) {
-			t.Errorf("no %s", want)
-		}
-	}
+	messages := golden.Open(t)
+	run := quickstart()
+	with := labels(svg(t, chartNamed(t, run, "throughput-etcdraft"), plot.Wide))
+	wantValues(t, strings.Join(with, " "), "n1", "n2", "n3")
+	messages.Check(t, "with isolation", strings.Join(with, " | "))
 	for i := range run {
+		run[i].Roles = slices.Clone(run[i].Roles)
 		for j := range run[i].Roles {
 			run[i].Roles[j].Cut = nil
 		}
 	}
-	if s := svg(t, chartNamed(t, run, "throughput-etcdraft"), plot.Page); strings.Contains(s, "isolated<") || strings.Contains(s, ">up<") {
-		t.Error("the legend explains what is not there")
+	without := labels(svg(t, chartNamed(t, run, "throughput-etcdraft"), plot.Wide))
+	if len(without) != len(with)-1 {
+		t.Errorf("without isolation the labels are %q, want one fewer than %q", without, with)
 	}
+	messages.Check(t, "without isolation", strings.Join(without, " | "))
 }
 
 // These match the SVG styles of full and partial isolation.
@@ -130,6 +141,7 @@ var (
 // Full isolation has a background and two edges, and partial isolation has a dashed edge. The legend and
 // the caption mention only the kinds that occur.
 func TestRoleLanesShowIsolation(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name        string
 		cuts        []analysis.RoleCut
@@ -141,7 +153,7 @@ func TestRoleLanesShowIsolation(t *testing.T) {
 		{"one after the other", []analysis.RoleCut{{From: 1000, To: 2000, Partly: true}, {From: 2000, To: 3000}, {From: 5000, To: 6000, Partly: true}}, 1, 2},
 		{"at once, as an earlier version has it", []analysis.RoleCut{{From: 1000, To: 3000}, {From: 2000, To: 4000}, {From: 2500, To: 3500}}, 2, 0},
 	} {
-		run := plottest.Quickstart()[1:2]
+		run := quickstart()[1:2]
 		run[0].Windows.Ops = nil // the worst-window strip uses the same fill
 		run[0].Roles = []analysis.NodeRoles{{Node: "n1", Spans: []analysis.RoleSpan{{To: 20_000, Role: analysis.RoleFollows}}, Cut: c.cuts}}
 		chart := chartNamed(t, run, "throughput-etcdraft")
@@ -157,21 +169,19 @@ func TestRoleLanesShowIsolation(t *testing.T) {
 		if count(ground) != off || count(edge) != 2*off || count(dashes) != partly {
 			t.Errorf("%s: %d grounds, %d edges and %d that are dashed, want %d, %d and %d", c.name, count(ground), count(edge), count(dashes), off, 2*off, partly)
 		}
-		if strings.Contains(s, ">isolated<") != (off > 0) || strings.Contains(s, ">partly isolated<") != (partly > 0) ||
-			strings.Contains(chart.Caption, "An isolated node") != (off > 0) || strings.Contains(chart.Caption, "A partly isolated node") != (partly > 0) {
-			t.Errorf("%s: the legend or the caption is wrong: %s", c.name, chart.Caption)
-		}
+		messages.Check(t, c.name, chart.Caption+"\n"+labelText(s))
 	}
 }
 
 // The lane of a constantly flapping link is downsampled, but a brief full isolation remains visible.
 func TestRoleLanesOfAFlakyLink(t *testing.T) {
-	run := plottest.Quickstart()[1:2]
+	run := quickstart()[1:2]
 	var cuts []analysis.RoleCut
 	for at := analysis.MS(0); at < 20_000; at++ {
 		cuts = append(cuts, analysis.RoleCut{From: at, To: at + 0.5, Partly: at != 10_000})
 	}
 	run[0].Windows.Ops = nil
+	run[0].Roles = slices.Clone(run[0].Roles)
 	for i := range run[0].Roles {
 		run[0].Roles[i].Cut = cuts
 	}
@@ -186,7 +196,8 @@ func TestRoleLanesOfAFlakyLink(t *testing.T) {
 
 // The lane of a node that constantly changes role is downsampled, but a rare role remains visible.
 func TestRoleLanesOfAFlappingNode(t *testing.T) {
-	run := plottest.Quickstart()[1:2]
+	run := quickstart()[1:2]
+	run[0].Roles = slices.Clone(run[0].Roles)
 	spans := &run[0].Roles[0].Spans
 	*spans = nil
 	const n = 40_000

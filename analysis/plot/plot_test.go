@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"nines/analysis"
@@ -20,13 +21,22 @@ import (
 
 var out = flag.String("out", "", "keep the charts that the tests draw in this directory, for inspection")
 
+// The runs are cached, because simulating one costs more than drawing it.
+var (
+	quickstart   = plottest.Once(plottest.Quickstart)
+	threeRepeats = plottest.Once(func() []analysis.Summary { return plottest.Repeats(3) })
+	censored     = plottest.Once(plottest.Censored)
+	hour         = plottest.Once(plottest.Hour)
+	manyEpisodes = plottest.Once(plottest.Campaign)
+)
+
 var eachSegment = map[string]func() []analysis.Summary{
-	"quickstart": plottest.Quickstart,
-	"repeats":    func() []analysis.Summary { return plottest.Repeats(3) },
+	"quickstart": quickstart,
+	"repeats":    threeRepeats,
 	"illegal":    plottest.Illegal,
 	"gatefailed": plottest.GateFailed,
-	"censored":   plottest.Censored,
-	"hour":       plottest.Hour,
+	"censored":   censored,
+	"hour":       hour,
 	"many":       plottest.Many,
 	"hostile":    plottest.Hostile,
 	"campaign":   manyEpisodes,
@@ -38,8 +48,11 @@ var eachSegment = map[string]func() []analysis.Summary{
 // draw renders all charts of a run, and returns the files by name.
 func draw(t *testing.T, summaries []analysis.Summary) map[string][]byte {
 	t.Helper()
+	var mu sync.Mutex
 	files := map[string][]byte{}
 	err := plot.WriteAll(plot.All(summaries), func(name string, data []byte) error {
+		mu.Lock()
+		defer mu.Unlock()
 		if files[name] != nil {
 			t.Errorf("%s is written twice", name)
 		}
@@ -73,10 +86,10 @@ func TestChartsOfEveryRun(t *testing.T) {
 	}
 }
 
-// A PNG takes about 100 ms to render, so this test covers only the runs with edge cases.
+// A PNG is slow to render, so this test covers only the runs with edge cases.
 func TestFiles(t *testing.T) {
-	for _, name := range []string{"quickstart", "empty", "one", "never"} {
-		for file, data := range draw(t, eachSegment[name]()) {
+	for _, run := range [][]analysis.Summary{quickstart()[1:2], plottest.Empty(), plottest.OneSample(), plottest.Never()} {
+		for file, data := range draw(t, run) {
 			if strings.HasSuffix(file, ".svg") {
 				wellFormed(t, file, data)
 			} else {
@@ -137,7 +150,7 @@ func notBlank(t *testing.T, name string, data []byte) {
 	}
 	b := img.Bounds()
 	colours := map[[3]uint32]bool{}
-	for y := b.Min.Y; y < b.Max.Y; y += 3 {
+	for y := b.Min.Y; y < b.Max.Y && len(colours) < 3; y += 3 {
 		for x := b.Min.X; x < b.Max.X; x += 3 {
 			r, g, bl, _ := img.At(x, y).RGBA()
 			colours[[3]uint32{r, g, bl}] = true
@@ -149,7 +162,7 @@ func notBlank(t *testing.T, name string, data []byte) {
 }
 
 func TestDeterministic(t *testing.T) {
-	a, b := plot.All(plottest.Repeats(2)), plot.All(plottest.Repeats(2))
+	a, b := plot.All(threeRepeats()), plot.All(threeRepeats())
 	for i := range a {
 		x, errX := a[i].SVG(plot.Page)
 		y, errY := b[i].SVG(plot.Page)
@@ -160,7 +173,7 @@ func TestDeterministic(t *testing.T) {
 }
 
 func TestInlineHasNoFixedColours(t *testing.T) {
-	for _, c := range plot.All(plottest.Censored()) {
+	for _, c := range plot.All(censored()) {
 		for _, f := range []plot.Format{plot.Wide, plot.Narrow} {
 			svg, err := c.Inline(f, "x")
 			if err != nil {
@@ -201,7 +214,7 @@ func TestTime(t *testing.T) {
 }
 
 func BenchmarkQuickstartCharts(b *testing.B) {
-	run := plottest.Quickstart()
+	run := quickstart()
 	for b.Loop() {
 		if err := plot.WriteAll(plot.All(run), func(string, []byte) error { return nil }); err != nil {
 			b.Fatal(err)

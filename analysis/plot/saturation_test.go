@@ -2,13 +2,13 @@ package plot_test
 
 import (
 	"math"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis"
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -41,27 +41,18 @@ func TestSaturation(t *testing.T) {
 		}, {Name: "b <i>", Knee: saturation.Knee{State: saturation.Unfinished, Rate: 500}, Open: []saturation.Open{unknown}}, {Name: "c"}},
 	}
 	c := plot.Saturation(r)
-	want := "Response time against achieved throughput. " +
-		"a: 999 op/s of 1k p50 5.00 ms p99 50.0 ms (the knee), 1.5k op/s of 2k p50 800 ms p99 ∞ (invalid), 1.6k op/s of 3k p50 ∞ p99 ∞; " +
-		"in a closed loop up to 1.9k op/s with 8 sessions. b <i>: 500 op/s of 500 p50 1.00 ms p99 2.00 ms (inconclusive). c:."
-	if c.Alt != want {
-		t.Errorf("it says\n%s\nwant\n%s", c.Alt, want)
-	}
-	const marks = " § (1 of 8 trials): The trial's consistency checks were inconclusive. " +
-		"† (1 of 8 trials): Unreliable: a flaw in the measurement could have changed this value."
-	if !strings.HasSuffix(c.Caption, "they say nothing about the system."+marks) || !strings.HasPrefix(c.Basis, "n = 8 trials.") {
-		t.Errorf("the caption says\n%s\n%s", c.Caption, c.Basis)
-	}
-	for _, f := range []plot.Format{plot.Page, plot.Narrow} {
-		svg, err := c.SVG(f)
-		if err != nil {
-			t.Fatal(err)
+	wantValues(t, c.Alt, "a:", "999", "1k", "5.00 ms", "50.0 ms", "1.5k", "2k", "800 ms", "∞", "1.6k", "3k", "∞", "∞", "1.9k", "8",
+		"b <i>:", "500", "500", "1.00 ms", "2.00 ms", "c:")
+	wantValues(t, c.Caption, "§", "1", "8", "†", "1", "8")
+	wantValues(t, c.Basis, "n = 8 ")
+	messages := golden.Open(t)
+	messages.Check(t, "texts", texts(c))
+	for name, f := range map[string]plot.Format{"wide": plot.Wide, "narrow": plot.Narrow} {
+		drawn := labelText(svg(t, c, f))
+		for _, label := range []string{"100 ms", "p99", "p50"} {
+			wantValues(t, drawn, label)
 		}
-		for _, text := range []string{"SLO 100 ms", "p99", "p50", "failed", "knee"} {
-			if !strings.Contains(string(svg), ">"+text+"<") {
-				t.Errorf("the chart has no text %q", text)
-			}
-		}
+		messages.Check(t, name+" labels", drawn)
 	}
 	if _, err := plot.Saturation(saturation.Report{}).PNG(plot.Page); err != nil {
 		t.Errorf("of nothing: %v", err)

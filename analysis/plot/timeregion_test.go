@@ -6,12 +6,11 @@ import (
 	"testing"
 
 	"nines/analysis/plot"
-	"nines/analysis/plot/plottest"
 )
 
 // An inline chart marks the areas that show a trial over time. A standalone file does not.
 func TestTimeRegions(t *testing.T) {
-	all := plottest.Quickstart()
+	all := quickstart()
 	system, steps := plot.Systems(all)[0], plot.Steps(all)
 	heat, ok := plot.Heat(system, steps)
 	if !ok {
@@ -33,7 +32,7 @@ func TestTimeRegions(t *testing.T) {
 
 // Each text has a fixed length, so that a fallback font does not change the layout.
 func TestTextHasFixedLength(t *testing.T) {
-	file, err := plot.Percentiles(plottest.Quickstart()).SVG(plot.Page)
+	file, err := plot.Percentiles(quickstart()).SVG(plot.Page)
 	if err != nil {
 		t.Fatal(err)
 	}

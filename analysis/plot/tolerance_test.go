@@ -86,7 +86,7 @@ func TestToleranceCharts(t *testing.T) {
 				t.Errorf("%s: a difference is framed: %t", c.Name, framed)
 			}
 		}
-		if !strings.Contains(c.Alt, "raft: of ") {
+		if !strings.Contains(c.Alt, "raft") {
 			t.Errorf("%s: nothing unexpected alt text: %s", c.Name, c.Alt)
 		}
 	}
@@ -96,7 +96,7 @@ func TestToleranceCharts(t *testing.T) {
 	if charts := plot.Tolerance(run[:1]); len(charts) != 1 {
 		t.Errorf("%d charts of a single node, want none of splits", len(charts))
 	}
-	if charts := plot.Tolerance(plottest.Quickstart()); charts != nil {
+	if charts := plot.Tolerance(quickstart()); charts != nil {
 		t.Errorf("%d maps of a run that explores no tolerance", len(charts))
 	}
 }

@@ -1,26 +1,29 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/section"
+	"nines/analysis/internal/view"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
+	"nines/internal/testenv/golden"
 )
 
 // A valid trial at one setting must not hide that the only trial at another setting is invalid.
 func TestInvalidPointOfASweep(t *testing.T) {
-	for name, affected := range map[string]string{"timeouts": "unnecessary elections per hour", "blocking": "time in doubt", "checkpoint": "median restart time"} {
+	messages := golden.Open(t)
+	for _, name := range []string{"timeouts", "blocking", "checkpoint"} {
 		t.Run(name, func(t *testing.T) {
 			all := slices.Clone(runs[name]())
 			all[0].Valid, all[0].Gates = false, []analysis.Gate{{Name: analysis.GateLag, Scoped: true}}
 			got := summaryOf(t, all, View{})
-			tables, caveat, _ := strings.Cut(got, "Invalid:")
-			mustSay(t, caveat, affected, "may be inaccurate")
-			mustNotSay(t, got, "affects none", "on this network")
-			if n := strings.Count(tables, "s†"); n != 1 {
+			messages.Check(t, name, got)
+			if n := strings.Count(got, "s†"); n != 1 {
 				t.Errorf("%d times are marked, want only that of the invalid trial:\n%s", n, got)
 			}
 		})
@@ -28,6 +31,7 @@ func TestInvalidPointOfASweep(t *testing.T) {
 }
 
 func TestUncertainGapIsNotedOnlyIfItMatters(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name          string
 		start, length analysis.MS
@@ -43,10 +47,13 @@ func TestUncertainGapIsNotedOnlyIfItMatters(t *testing.T) {
 			{Fault: "kill(leader)", Nodes: []string{"n1"}, From: 5, To: 15, Gap: 8},
 			{Fault: "isolate(leader)", Nodes: []string{"n1"}, From: 20, To: 23, Gap: 1},
 		}}, plottest.Config{Seconds: 30, Rate: 100, Seed: 1})
+		without := len(caveats([]analysis.Summary{s}, view.Info))
 		s.Gaps.Uncounted = []analysis.Outage{{Start: c.start, Length: c.length, Upper: c.length, Reason: "slowdown"}}
-		if got := summaryOf(t, []analysis.Summary{s}, View{}); strings.Contains(flat(got), "may hide an outage") != c.noted {
-			t.Errorf("%s: want a note: %v, got:\n%s", c.name, c.noted, got)
+		got := caveats([]analysis.Summary{s}, view.Info)
+		if (len(got) > without) != c.noted {
+			t.Errorf("%s: want a note: %v, got:\n%s", c.name, c.noted, messageText(got...))
 		}
+		messages.Check(t, c.name, messageText(got...))
 	}
 }
 
@@ -62,24 +69,27 @@ func TestUncertainGapIsComparedWithTheReadDowntimeShown(t *testing.T) {
 		if readsShown { // the column appears if reads were down for longer than writes under any fault
 			s.Episodes[1].OutReads = long
 		}
+		without := len(caveats([]analysis.Summary{s}, view.Info))
 		s.Gaps.Uncounted = []analysis.Outage{{Start: 16_000, Length: 300, Upper: 300, Reason: "slowdown"}}
-		if got := summaryOf(t, []analysis.Summary{s}, View{}); strings.Contains(flat(got), "may hide an outage") != readsShown {
-			t.Errorf("want a note: %v, got:\n%s", readsShown, got)
+		got := caveats([]analysis.Summary{s}, view.Info)
+		if (len(got) > without) != readsShown {
+			t.Errorf("want a note: %v, got:\n%s", readsShown, messageText(got...))
 		}
 	}
 }
 
 // Invalid trials say nothing about the system, so it must not appear to have failed at their rate.
 func TestKneeLimitedByInvalidTrials(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		state                 saturation.State
-		check, result, remedy string
+		state saturation.State
+		check string
 	}{
-		{saturation.Confirmed, analysis.GateLag, "may be much higher", "Stop other work"},
-		{saturation.Confirmed, analysis.GateSteady, "may be much higher", "Raise --duration"},
-		{saturation.Unconfirmed, analysis.GateNoise, "unknown", "Stop other work"},
-		{saturation.None, analysis.GateEnough, "unknown", "Raise --duration"},
-		{saturation.None, analysis.GateAccounting, "unknown", "A record is incomplete"},
+		{saturation.Confirmed, analysis.GateLag},
+		{saturation.Confirmed, analysis.GateSteady},
+		{saturation.Unconfirmed, analysis.GateNoise},
+		{saturation.None, analysis.GateEnough},
+		{saturation.None, analysis.GateAccounting},
 	} {
 		search := singleSystemSearch()
 		a := &search.Systems[0]
@@ -88,8 +98,9 @@ func TestKneeLimitedByInvalidTrials(t *testing.T) {
 		if err := EndingKnees(&out, search, nil, View{}); err != nil {
 			t.Fatal(err)
 		}
-		table, caveats, _ := strings.Cut(out.String(), "Knee of a:")
-		mustNotSay(t, table, "1050")
-		mustSay(t, caveats, c.result+", as trials at 1050 ops/s were invalid", c.remedy)
+		summary := section.SearchSummary(search, view.Of(nil))
+		mustNotSay(t, text(summary.Tables...), "1050")
+		mustSay(t, messageText(summary.Warnings...), "1050")
+		messages.Check(t, fmt.Sprint(c.state, ", ", c.check), out.String())
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
-	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/internal/testenv/golden"
 	"nines/results"
@@ -36,11 +35,13 @@ func comparisonSummary(t *testing.T, chosen compare.Chosen, a, b compare.Run) st
 // Five trials per run can give a significant difference. The summary then must not advise repeating with
 // six.
 func TestComparisonDoesNotContradictItself(t *testing.T) {
+	messages := golden.Open(t)
 	got := comparisonSummary(t, compare.Metrics(), syntheticRun("a", 5, 1), syntheticRun("b", 5, 3))
-	mustSay(t, got, "B is significantly worse in")
+	messages.Check(t, "five trials", got)
 	mustNotSay(t, got, "--repeat")
 	got = comparisonSummary(t, compare.Metrics(), syntheticRun("a", 3, 1), syntheticRun("b", 3, 3))
-	mustSay(t, got, "No significant difference", "--repeat 6")
+	mustSay(t, got, "--repeat 6")
+	messages.Check(t, "three trials", got)
 }
 
 // A percentile that falls among the failed requests is reported as worse, without a numeric difference.
@@ -74,11 +75,13 @@ func TestComparisonTables(t *testing.T) {
 	golden.File(t, "testdata/comparison.txt", w.String())
 	page := comparisonPage(t)
 	wellFormed(t, page)
-	mustSay(t, page, `href="#term-response_p99_ms"`, "99th percentile of the time", "Lower is better")
+	mustSay(t, page, `href="#term-response_p99_ms"`)
+	golden.Open(t).Check(t, "glossary entry", withoutMarkup(between(t, page, `<dt id="term-response_p99_ms">`, "</dd>")))
 }
 
 // Runs with one trial per fault are compared by their episodes, under the same significance rule.
 func TestComparisonByEpisodes(t *testing.T) {
+	messages := golden.Open(t)
 	run := func(system, host string) compare.Run {
 		r := compare.Run{Dir: host}
 		for _, s := range runs["cells"]() {
@@ -90,14 +93,14 @@ func TestComparisonByEpisodes(t *testing.T) {
 		return r
 	}
 	same := comparisonSummary(t, compare.Usual(), run("etcdraft", "sandbox"), run("etcdraft", "kubernetes"))
-	mustSay(t, same, "differs significantly under 0 of 12 faults", "A ran on one machine", "B ran in pods")
-	if n := strings.Count(flat(same), "Different hosts: sandbox in A, kubernetes in B"); n != 1 {
-		t.Errorf("the difference of hosts is noted %d times:\n%s", n, same)
-	}
-	mustSay(t, comparisonSummary(t, compare.Usual(), run("etcdraft", "sandbox"), run("paxos", "ssh")), "kill(leader) for 3 s 1164 (")
+	messages.Check(t, "one system on two hosts", same)
+	different := comparisonSummary(t, compare.Usual(), run("etcdraft", "sandbox"), run("paxos", "ssh"))
+	mustSay(t, different, "1164 (")
+	messages.Check(t, "two systems", different)
 }
 
 func TestCalibration(t *testing.T) {
+	messages := golden.Open(t)
 	none := calibration.Number(math.NaN())
 	r := calibrationOf(
 		calibration.Check{Case: "M/M/1", Figure: "p50", Unit: "ms", Expected: 0.5, Measured: 0.51, Low: 0.4, High: 0.6, Pass: true},
@@ -109,7 +112,8 @@ func TestCalibration(t *testing.T) {
 	if err := Calibration(&b, r, 100); err != nil {
 		t.Fatal(err)
 	}
-	mustSay(t, b.String(), "p50 0.500 ms 0.510 ms +2% 0.4 to 0.6 ms pass", "p99 4.00 ms 3.90 ms -2.5% ≥ 3 ms pass", "others 0 2 +2 0 FAIL", "p50 n/a 0.250 ms n/a")
+	mustSay(t, b.String(), "0.500 ms 0.510 ms +2%", "4.00 ms 3.90 ms -2.5% ≥ 3 ms", "others 0 2 +2 0", "n/a 0.250 ms n/a")
+	messages.Check(t, "terminal", b.String())
 	dir := t.TempDir()
 	if err := WriteCalibration(dir, r); err != nil {
 		t.Fatal(err)
@@ -118,10 +122,12 @@ func TestCalibration(t *testing.T) {
 	if _, missing := os.Stat(filepath.Join(dir, results.CalibrationFile)); err != nil || missing != nil {
 		t.Fatal(err, missing)
 	}
-	mustSay(t, string(md), "**Not calibrated:** 1 of 3 values", "seed 7, by nines v1", "## Queues", `- Four \| errors.`)
+	mustSay(t, string(md), "## Queues", `- Four \| errors.`)
+	messages.Check(t, "markdown", string(md))
 }
 
 func TestProjection(t *testing.T) {
+	messages := golden.Open(t)
 	ps := projections(t)
 	var tables, md bytes.Buffer
 	if err := ProjectionTerminal(&tables, ps, 100); err != nil {
@@ -131,7 +137,9 @@ func TestProjection(t *testing.T) {
 		t.Fatal(err)
 	}
 	golden.File(t, "testdata/projection.md", md.String())
-	mustSay(t, tables.String(), "Downtime per year", "The largest uncertainty is crash: follower, which was not measured.")
+	parts, headlines := section.ProjectionParts(ps), section.ProjectionHeadlines(ps)
+	mustSay(t, tables.String(), parts[0].Tables[0].Title, headlines[0].Text)
+	messages.Check(t, "headline", headlines[0].Text)
 	path, err := WriteProjection(t.TempDir(), ps)
 	if err != nil {
 		t.Fatal(err)
@@ -144,23 +152,39 @@ func TestProjection(t *testing.T) {
 	wellFormed(t, page)
 	selfContained(t, page)
 	mustNotSay(t, page, "<script", "<i>x", "<b>|")
-	mustSay(t, page, `id="system-4"`, "a paper, section 2", "The SLO of 99.99%", "Inject longer faults", "what to measure next", "overlapping crashes", "not valid (finished)", `class="narrow"`)
+	mustSay(t, page, `id="system-4"`, "a paper, section 2", "99.99%", "not valid (finished)", `class="narrow"`)
+	// The page has the messages and tables of projection.md, whose golden file has their wording.
+	shown := withoutMarkup(page)
+	for _, m := range section.ProjectionMessages(ps[:3]) {
+		mustSay(t, shown, m.Text)
+	}
+	for _, part := range section.ProjectionParts(ps[:3]) {
+		for _, table := range part.Tables {
+			last := len(table.Rows) - 1
+			mustSay(t, shown, table.Rows[0][0].Text, table.Rows[last][0].Text)
+			mustSay(t, shown, table.Notes...)
+		}
+	}
 }
 
 // The nines are rounded outwards. If read and write downtime differ, the headline says which it shows.
 func TestProjectionHeadline(t *testing.T) {
+	messages := golden.Open(t)
 	p := &project.Projection{System: "x", From: 5.3, To: 1260, LeastNines: 4.3986, MostNines: 6.7745, Of: project.Writes,
 		Kinds: []project.KindYear{{Of: project.Reads}, {Of: project.Writes, Expected: 60}}, Decides: "crash"}
 	headline := func() string { return section.ProjectionHeadlines([]*project.Projection{p})[0].Text }
-	mustSay(t, headline(), "4.3 to 6.8 nines, or 5.3 s to 21 min of downtime per year for writes. The largest uncertainty is crash.")
+	mustSay(t, headline(), "4.3", "6.8", "5.3 s", "21 min", string(project.Writes))
+	messages.Check(t, "only writes are down", headline())
 	p.Kinds[0].Expected = 58
-	mustNotSay(t, headline(), "writes")
+	mustNotSay(t, headline(), string(project.Writes))
+	messages.Check(t, "reads are down too", headline())
 }
 
 func TestProjectionAdviceAndOmissions(t *testing.T) {
+	messages := golden.Open(t)
 	got := text(tablesOf(section.ProjectionParts([]*project.Projection{manyClassProjection(t)}))...)
-	mustSay(t, got, "class | reason x7 |", "often | 100 more episodes of often", "4 further measurements",
-		"leave out 8 classes of fault that no run measured. With them, the worst case is 3.7 nines, which misses the SLO.")
+	mustSay(t, got, "x7 |", "often | 100", "3.7")
+	messages.Check(t, "eight classes are not measured", got)
 	// A fault that was not seen in five years still has a cost at high rates: up to 3.689 occurrences in
 	// that time, of an hour each.
 	rates := project.Table{Name: "t", Entries: []project.Entry{
@@ -175,6 +199,7 @@ func TestProjectionAdviceAndOmissions(t *testing.T) {
 }
 
 func TestProjectionNamesAWinnerOnlyIfSignificant(t *testing.T) {
+	messages := golden.Open(t)
 	of := func(name string, untilHealed int) *project.Projection {
 		s := project.System{Name: name}
 		for i := range 200 {
@@ -195,15 +220,20 @@ func TestProjectionNamesAWinnerOnlyIfSignificant(t *testing.T) {
 	virtual := *good
 	virtual.Modelled = true
 	for _, c := range []struct {
-		want string
-		ps   []*project.Projection
+		name   string
+		winner bool
+		ps     []*project.Projection
 	}{
-		{"good has significantly less downtime", []*project.Projection{bad, good}},
-		{"No system", []*project.Projection{bad, &virtual}},
-		{"No system", []*project.Projection{bad, good, same}},
-		{"5.6 to 7.6 nines", []*project.Projection{good}},
+		{"good and bad", true, []*project.Projection{bad, good}},
+		{"real and virtual time", false, []*project.Projection{bad, &virtual}},
+		{"two are alike", false, []*project.Projection{bad, good, same}},
+		{"one system", false, []*project.Projection{good}},
 	} {
-		mustSay(t, section.ProjectionSummary(c.ps).Headline[0].Text, c.want)
+		got := section.ProjectionSummary(c.ps).Headline[0].Text
+		if len(c.ps) > 1 && strings.Contains(got, good.System) != c.winner {
+			t.Errorf("%s: want a winner: %t, got %s", c.name, c.winner, got)
+		}
+		messages.Check(t, c.name, got)
 	}
 }
 
@@ -223,15 +253,20 @@ func TestProjectionsAreInEveryOutput(t *testing.T) {
 		t.Fatal(err)
 	}
 	wellFormed(t, string(page))
-	for _, got := range []string{tables.String(), string(md), string(page)} {
-		if mustSay(t, got, "with fault rates from the literature"); strings.Count(flat(got), "of downtime per year") != 3 {
-			t.Errorf("want a projection for each of 3 systems:\n%.2000s", got)
+	years := r.YearMessages()
+	if len(b.Years) != 3 || len(years) < 3 {
+		t.Errorf("want a projection for each of 3 systems: %+v", years)
+	}
+	for _, got := range []string{tables.String(), string(md), withoutMarkup(string(page))} {
+		for _, m := range years {
+			mustSay(t, got, m.Text)
 		}
 	}
+	golden.Open(t).Check(t, "three systems", messageText(years...))
 }
 
 func TestLivePage(t *testing.T) {
-	all := plottest.Quickstart()
+	all := quickstart()
 	for done := range len(all) {
 		live, err := NewLive(manifest(), all[:done])
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -31,8 +32,9 @@ func TestFailoverTable(t *testing.T) {
 			f.Settings, f.NonDefault = map[string]string{"version": "v1.2.3", "reads": "local"}, []string{"reads", "config"}
 		}
 	}
-	mustSay(t, text(tablesIn(all, "failover-table")...), "paxos 1.2.3 | ", "kill(leader) for 3 s (95% CI)", "the median of 6 injections",
-		"worst seen", "none seen", "reads=local, config;")
+	got := text(tablesIn(all, "failover-table")...)
+	mustSay(t, got, "paxos 1.2.3 |", "reads=local, config;")
+	golden.Open(t).Check(t, "six faults", got)
 	if !slices.Contains(chartNames(all), "failover-table") {
 		t.Error("there is no chart")
 	}
@@ -42,6 +44,7 @@ func TestFailoverTable(t *testing.T) {
 }
 
 func TestSharedLatencyIsNotShown(t *testing.T) {
+	messages := golden.Open(t)
 	alone := runs["repeats"]()
 	shared := slices.Clone(alone)
 	var a, b compare.Run
@@ -52,7 +55,8 @@ func TestSharedLatencyIsNotShown(t *testing.T) {
 	}
 	mustSay(t, summaryOf(t, alone, View{Width: 120}), "p50 latency")
 	got := summaryOf(t, shared, View{Width: 120, Verbose: true})
-	mustSay(t, got, "9 trials shared the machine, up to 2 at once", "kill(leader)")
+	mustSay(t, got, "kill(leader)")
+	messages.Check(t, "summary", got)
 	mustNotSay(t, got, "p50", "p99")
 	mustNotSay(t, text(slices.Concat(tablesIn(shared, "speed"), tablesIn(shared, "trials"), tablesIn(shared, "systems"))...), "p50 latency", "p50 service")
 	if slices.Contains(chartNames(shared), "latency-percentiles") {
@@ -67,7 +71,7 @@ func TestSharedLatencyIsNotShown(t *testing.T) {
 			t.Errorf("the comparison uses shared trials: %+v", r)
 		}
 	}
-	mustSay(t, comparisonSummary(t, compare.Usual(), a, b), "leave out the trials that shared the machine")
+	messages.Check(t, "comparison", comparisonSummary(t, compare.Usual(), a, b))
 }
 
 func TestManyVerdictsFollowTheChart(t *testing.T) {
@@ -84,7 +88,20 @@ func TestManyVerdictsFollowTheChart(t *testing.T) {
 		t.Fatal(err)
 	}
 	above, below, _ := strings.Cut(string(page), `<figure class="board`)
-	mustSay(t, above, "Consistency of sys3:", "VIOLATION")
-	mustNotSay(t, above, "Consistency of sys2:")
-	mustSay(t, below, "Systems:", "Consistency of sys2:")
+	above, below = withoutMarkup(above), withoutMarkup(below)
+	summary := summarize(all)
+	named := func(messages []section.Message, system string) section.Message {
+		i := slices.IndexFunc(messages, func(m section.Message) bool { return strings.HasSuffix(m.Label, system) })
+		if i < 0 {
+			t.Fatalf("no message is about %s: %+v", system, messages)
+		}
+		return messages[i]
+	}
+	violation, inconclusive := named(summary.Headline, "sys3"), named(summary.Context, "sys2")
+	mustSay(t, above, violation.Label+":", violation.Text)
+	mustNotSay(t, above, inconclusive.Label+":")
+	mustSay(t, below, inconclusive.Label+":")
+	for _, m := range summary.Context {
+		mustSay(t, below, m.Text)
+	}
 }

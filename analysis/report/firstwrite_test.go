@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -71,15 +73,19 @@ func TestFirstWriteAfterAFault(t *testing.T) {
 			}
 			summary := summaryOf(t, all, View{})
 			checkLayout(t, name, summary, 80)
+			firstWrite := metric.FirstWrite.Metric().Label
 			if c.shown == "" {
-				mustNotSay(t, strings.ToLower(summary), "first write")
+				mustNotSay(t, strings.ToLower(summary), firstWrite)
 				return
 			}
-			mustSay(t, summaryOf(t, all, View{Verbose: true}), "First write after: time from the fault")
-			mustSay(t, text(tablesIn(all, "overview")...), "write downtime | first write after")
-			mustSay(t, summary, " s "+c.shown)
+			mustSay(t, text(tablesIn(all, "overview")...), "write downtime | "+firstWrite)
+			mustSay(t, summary, "s "+c.shown)
 		})
 	}
+}
+
+func TestFirstWriteIsDefined(t *testing.T) {
+	golden.Open(t).Check(t, "verbose summary", summaryOf(t, analyzed(injected(silentPrimary)), View{Verbose: true}))
 }
 
 func TestFailoverTableShowsTheFirstWrite(t *testing.T) {
@@ -99,15 +105,22 @@ func TestFailoverTableShowsTheFirstWrite(t *testing.T) {
 			}
 		}
 	}
-	got := text(tablesIn(all, "failover-table")...)
-	mustSay(t, got, "bursts, first write after | | 18.0 s (18.0 to 18.0)", "First write after: time from the fault")
-	mustNotSay(t, got, "plain, first write")
+	messages := golden.Open(t)
+	tables := tablesIn(all, "failover-table")
+	got := text(tables...)
+	messages.Check(t, "table", got)
+	mustSay(t, got, "| | 18.0 s (18.0 to 18.0)")
+	if n := len(tables[0].Rows); n != 3 {
+		t.Fatalf("%d rows, want one for each system and one for the first write of bursts", n)
+	}
 	page, err := render.RunPage(section.NewReport(manifest(), all), "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	mustSay(t, string(page), "bursts, first write after")
-	if chart, _ := plot.FailoverTable(all); strings.Count(chart.Alt, ", first write 18") != 1 {
-		t.Errorf("the chart shows: %s", chart.Alt)
+	mustSay(t, string(page), tables[0].Rows[1][0].Text)
+	chart, _ := plot.FailoverTable(all)
+	if strings.Count(chart.Alt, " 18") != 1 {
+		t.Errorf("want the first write once, but the chart shows: %s", chart.Alt)
 	}
+	messages.Check(t, "chart", chart.Alt)
 }

@@ -20,12 +20,15 @@ import (
 
 // This file makes the synthetic runs that the tests report on.
 
-var manyEpisodes = plottest.Once(plottest.Campaign)
+var (
+	quickstart   = plottest.Once(plottest.Quickstart)
+	manyEpisodes = plottest.Once(plottest.Campaign)
+)
 
 // lostWritesRun is the quickstart run with probes that write each key once. hashiraft loses some
 // acknowledged writes when its leader is killed.
 func lostWritesRun() []analysis.Summary {
-	all := plottest.Quickstart()
+	all := quickstart()
 	for i := range all {
 		all[i].Episodes = slices.Clone(all[i].Episodes)
 		for j := range all[i].Episodes {
@@ -43,7 +46,7 @@ func lostWritesRun() []analysis.Summary {
 // In the last trial, the node is not seen to recover.
 func checkpointed() (all []analysis.Summary) {
 	for _, every := range []string{"500", "5000"} {
-		for _, s := range plottest.Quickstart()[1:3] {
+		for _, s := range quickstart()[1:3] {
 			s.Facts.Variant = []results.Variable{{Name: "snapshot_every", Value: every}}
 			s.Facts.System += ",snapshot_every=" + every
 			s.Episodes = slices.Clone(s.Episodes[:1])
@@ -125,7 +128,7 @@ func largeRun(systems, faults, cells, repeats int, label string) (all []analysis
 // the leader changes 7 times, of which 2 follow a leader failure.
 func electionTimeoutRun() (all []analysis.Summary) {
 	for i, election := range []time.Duration{2 * time.Second, 100 * time.Millisecond, time.Second} {
-		s := plottest.Quickstart()[1]
+		s := quickstart()[1]
 		s.Facts.System, s.Facts.Variant = "etcdraft,timing#"+string(rune('1'+i)), []results.Variable{{Name: "timing", Value: "{}"}}
 		s.Facts.Election, s.Facts.Heartbeat, s.Facts.Duration = election, election/10, time.Hour
 		if i == 0 {
@@ -149,7 +152,7 @@ func electionTimeoutRun() (all []analysis.Summary) {
 
 // failoverRun is a run of one system whose leader is replaced in each episode.
 func failoverRun() []analysis.Summary {
-	all := plottest.Quickstart()[1:2]
+	all := quickstart()[1:2]
 	for i := range all[0].Episodes {
 		e := &all[0].Episodes[i]
 		e.Failover = &analysis.Failover{Noticed: 1012, Write: analysis.Phase{After: 1060}, All: analysis.Phase{After: 350}, Asked: 21.4}
@@ -293,7 +296,7 @@ func manyClassProjection(t *testing.T) *project.Projection {
 
 // series is one run with published results, in which one system is correct and one is not.
 func series() []Part {
-	right := plottest.Quickstart()[1]
+	right := quickstart()[1]
 	right.Facts.System, right.Facts.Election, right.Episodes = "raft", 500*time.Millisecond, nil
 	right.Facts.Reported = []bench.Reported{{Source: "a paper", Fault: "kill(leader)", Outcome: "quick", NewLeader: bench.Figure{Median: 105 * time.Millisecond, Max: 100 * time.Millisecond}}}
 	none := analysis.InDoubt{Max: analysis.MS(math.NaN())}

@@ -12,6 +12,7 @@ import (
 
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -46,13 +47,19 @@ func TestOutageTimelineMergesLogsFaultsAndLeaders(t *testing.T) {
 	}
 	_, timeline, _ := strings.Cut(page, `<details class="outage"`)
 	timeline, _, _ = strings.Cut(timeline, "</details>")
+	// The lines of the servers' logs are between the entries that nines adds, which have a class.
 	rest := html.UnescapeString(timeline)
-	for _, want := range []string{"crash(leader) injected on n1", "is starting a new election", "outage ends", "became leader in term 4"} {
+	for _, want := range []string{"crash(leader)", "is starting a new election", `<li class=`} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {
 			t.Fatalf("%q is missing or out of order in:\n%.3000s", want, timeline)
 		}
 	}
+	var added []string
+	for _, entry := range regexp.MustCompile(`<li class=.*</li>`).FindAllString(timeline, -1) {
+		added = append(added, withoutMarkup(entry))
+	}
+	golden.Open(t).Check(t, "entries that nines adds", strings.Join(added, "\n"))
 	last := -1e9
 	for _, m := range regexp.MustCompile(`<time>(\S+) s</time>`).FindAllStringSubmatch(timeline, -1) {
 		var at float64
@@ -70,7 +77,9 @@ func TestLogTextStaysTextAndIsBounded(t *testing.T) {
 		lines = append(lines, strings.Repeat("<", 400))
 	}
 	page := pageWithLogs(t, lines...)
-	mustSay(t, page, "&lt;script&gt;alert(1)", "entries are left out")
+	mustSay(t, page, "&lt;script&gt;alert(1)")
+	outage := between(t, page, `<details class="outage"`, "</details>")
+	golden.Open(t).Check(t, "omitted entries", withoutMarkup(between(t, outage, `<p class="meta">`, "</p>")))
 	if strings.Contains(page, "<script>") || strings.ContainsAny(page, "\x1b\x00") {
 		t.Error("a log line became markup")
 	}
@@ -94,7 +103,7 @@ func selectAnOutage(t *testing.T, b *browser) {
 		})()`).([]any)
 		b.mouse("mousePressed", at[0].(float64), at[1].(float64))
 		b.mouse("mouseReleased", at[0].(float64), at[1].(float64))
-		const shown = `new Promise(done => setTimeout(() => done(document.querySelector('.outage').open && location.hash.includes('time=') && document.querySelector('.log').innerText.includes('became leader')), 200))`
+		const shown = `new Promise(done => setTimeout(() => done(document.querySelector('.outage').open && location.hash.includes('time=') && document.querySelector('.log').innerText.includes('is starting a new election')), 200))`
 		if b.eval(shown) != true {
 			t.Errorf("%d pixels: a click on the outage did not open its timeline and zoom to it", width)
 		}

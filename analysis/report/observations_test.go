@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/internal/testenv/golden"
 )
 
 // withChecks returns a run of two systems, of which the second has the given checks.
@@ -19,13 +20,14 @@ func withChecks(verdict analysis.Verdict, checks ...analysis.Check) []analysis.S
 func TestUnrecoveredLeadsTheSummary(t *testing.T) {
 	stuck := analysis.Check{Name: "agreement", Verdict: analysis.VerdictUnknown, Anomaly: analysis.AnomalyNotConverged, Why: "n3 lacks 319 keys"}
 	gone := analysis.Check{Name: "recovered", Verdict: analysis.VerdictUnknown, Anomaly: analysis.AnomalyNeverCameBack, Why: "no key could be read"}
-	for want, checks := range map[string][]analysis.Check{
-		"Replicas never converged: in bad #1, n3 lacks 319 keys.":   {stuck},
-		"Service never came back: in bad #1, no key could be read.": {stuck, gone},
-	} {
-		if got := summaryOf(t, withChecks(analysis.VerdictUnknown, checks...), View{}); !strings.HasPrefix(flat(got), want) {
-			t.Errorf("the summary does not start with %q:\n%s", want, got)
+	messages := golden.Open(t)
+	for name, checks := range map[string][]analysis.Check{"not converged": {stuck}, "not converged and gone": {stuck, gone}} {
+		first := summarize(withChecks(analysis.VerdictUnknown, checks...)).Headline[0]
+		mustSay(t, first.Text, "bad #1", checks[len(checks)-1].Why)
+		if got := summaryOf(t, withChecks(analysis.VerdictUnknown, checks...), View{}); !strings.HasPrefix(flat(got), flat(messageText(first))) {
+			t.Errorf("the summary does not start with %+v:\n%s", first, got)
 		}
+		messages.Check(t, name, messageText(first))
 	}
 }
 
@@ -41,12 +43,9 @@ func TestAllowedAnomaliesAreReported(t *testing.T) {
 		observed(analysis.Check{Name: "exclusive", Anomaly: "two lock holders"}))
 	all[1].Writes = &analysis.Writes{Acknowledged: 500, Lost: 104, Before: 3, Deposed: 101, Queued: 99}
 	got := summaryOf(t, all, View{})
-	mustSay(t, got, "Consistency of good: passed",
-		"Consistency of bad: linearizability, durability and mutual exclusion did not hold, but are not guaranteed here.",
-		"bad lost 104 of 500 acknowledged writes. Of these, 3 were acknowledged before the fault, and 101 after it began",
-		"99 had been queued at that node, so their number grows with the client timeout (load.abandon",
-		"Anomalies in bad: 4 stale reads; 2 reads of values that were later rolled back; two lock holders. This is not a violation: replication is asynchronous.")
-	mustNotSay(t, got, "VIOLATION")
+	mustSay(t, got, "104", "500", "101", "99", "load.abandon", "two lock holders", all[1].Checks[0].Waiver)
+	mustNotSay(t, got, "‡")
+	golden.Open(t).Check(t, "summary", got)
 }
 
 func TestViolationIsExplainedInTheSummary(t *testing.T) {
@@ -55,7 +54,8 @@ func TestViolationIsExplainedInTheSummary(t *testing.T) {
 		Witness: []analysis.Witness{{What: "key 0 was 1", Node: "n1", Role: "deposed leader", Sent: 7200, Done: 7201}},
 	})
 	all[1].Facts.Settings = map[string]string{"version": "v3.5.2"}
-	mustSay(t, summaryOf(t, all, View{Command: []string{"nines", "run", "stale.yaml"}}),
-		"bad #1 failed the linearizability check: stale read", "7.2000 7.2010 n1 (deposed leader) key 0 was 1",
-		"Closest fault: fault 5 one-way(leader -> rest)", "Leader: n1 (term 2)", "version=v3.5.2", "Repeat with: nines run stale.yaml")
+	got := summaryOf(t, all, View{Command: []string{"nines", "run", "stale.yaml"}})
+	mustSay(t, got, "bad #1", analysis.AnomalyStaleRead, "7.2000 7.2010 n1 (deposed leader) key 0 was 1",
+		"fault 5 one-way(leader -> rest)", "n1 (term 2)", "version=v3.5.2", "nines run stale.yaml")
+	golden.Open(t).Check(t, "summary", got)
 }

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/gatename"
 	"nines/analysis/threshold"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -110,15 +112,21 @@ func TestRecoveryNeedsABaselineInAWatch(t *testing.T) {
 }
 
 func TestRemediesSuitAnExistingCluster(t *testing.T) {
+	messages := golden.Open(t)
 	in := asRun(watched(22*time.Second, slowRecovery))
 	if all := analyzed(in); !all[0].Valid {
 		t.Errorf("a run with only probes is invalid:\n%s", summaryOf(t, all, View{}))
 	}
-	got := summaryOf(t, analyzed(withLoad(in)), View{})
-	mustSay(t, got, "Invalid: The p50 latency and p99 latency may be inaccurate (steady state)", "Lengthen the warm-up or measure when the cluster's other traffic is steady.")
-	got = summaryOf(t, analyzed(asRun(watched(22*time.Second, slowRecovery, 15*time.Second))), View{})
-	mustSay(t, got, "(healthy baseline)", "Check the cluster's health and the network to it")
-	mustNotSay(t, got, "warm-up", "Stop other work")
+	for gate, in := range map[string]analysis.Input{
+		analysis.GateSteady: withLoad(in),
+		gatename.Baseline:   asRun(watched(22*time.Second, slowRecovery, 15*time.Second)),
+	} {
+		all := analyzed(in)
+		if !slices.ContainsFunc(all[0].Gates, func(g analysis.Gate) bool { return g.Name == gate && !g.Pass }) {
+			t.Errorf("%s did not fail: %+v", gate, all[0].Gates)
+		}
+		messages.Check(t, gate, messageText(summarize(all).Warnings...))
+	}
 }
 
 // paused holds back the requests of nines for some time from 4 s and from 8 s on.
@@ -134,6 +142,7 @@ func paused(length, latency time.Duration) func(*bench.Sample) {
 }
 
 func TestLatencyThatIsMostlyLagIsUnreliable(t *testing.T) {
+	messages := golden.Open(t)
 	const length = 14 * time.Second
 	long := watched(length, paused(700*msec, 20*msec))
 	for name, c := range map[string]struct {
@@ -158,15 +167,15 @@ func TestLatencyThatIsMostlyLagIsUnreliable(t *testing.T) {
 			if all[0].Valid != c.valid {
 				t.Errorf("valid is %v:\n%s", all[0].Valid, got)
 			}
-			mustNotSay(t, got, "not affected")
+			messages.Check(t, name, messageText(summarize(all).Warnings...))
 			if !c.marked {
 				mustNotSay(t, got, "†")
 				wantStatus(t, all, c.metric+" < 2s", threshold.Pass)
 				return
 			}
-			mustSay(t, got, "ms†", "Stop other work")
+			mustSay(t, got, "ms†")
 			if detail := wantStatus(t, all, c.metric+" < 2s", threshold.Inconclusive); c.valid {
-				mustSay(t, detail, "send lag")
+				messages.Check(t, name+": threshold", detail)
 			}
 			wantStatus(t, all, c.metric+" < 21ms", threshold.Inconclusive)
 			wantStatus(t, all, "error_rate < 1%", threshold.Pass)
@@ -208,5 +217,8 @@ func TestConsecutiveSkippedProbesMayHideAnOutage(t *testing.T) {
 			s.Outcome, s.Sent, s.Done = bench.Dropped, bench.Never, bench.Never
 		}
 	}))
-	mustSay(t, flat(summaryOf(t, all, View{})), "may hide an outage")
+	if gaps := all[0].Gaps.Uncounted; len(gaps) != 1 || gaps[0].Reason != "unobserved" {
+		t.Errorf("the uncounted gaps are %+v, want one that was not observed", gaps)
+	}
+	golden.Open(t).Check(t, "half a second", messageText(summarize(all).Warnings...))
 }

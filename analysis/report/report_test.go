@@ -29,7 +29,7 @@ var (
 
 // The runs are cached, because simulating one costs more than reporting it.
 var runs = map[string]func() []analysis.Summary{
-	"quickstart": sync.OnceValue(plottest.Quickstart),
+	"quickstart": quickstart,
 	"repeats":    sync.OnceValue(func() []analysis.Summary { return plottest.Repeats(3) }),
 	"illegal":    sync.OnceValue(plottest.Illegal),
 	"gatefailed": sync.OnceValue(plottest.GateFailed),
@@ -68,25 +68,50 @@ func manifest() results.Manifest {
 	}
 }
 
+// cached returns a function that computes something once for each of the runs.
+func cached[T any](compute func(run string) T) func(run string) T {
+	all := map[string]func() T{}
+	for name := range runs {
+		all[name] = sync.OnceValue(func() T { return compute(name) })
+	}
+	return func(run string) T { return all[run]() }
+}
+
+// A rendering is a file of a report, or the error that prevented it.
+type rendering struct {
+	data []byte
+	err  error
+}
+
+func rendered(data []byte, err error) rendering { return rendering{data, err} }
+
+func (r rendering) text(t *testing.T) string {
+	t.Helper()
+	if r.err != nil {
+		t.Fatal(r.err)
+	}
+	return string(r.data)
+}
+
+// The tests share the model of each run, its page and its tables.md.
+var (
+	reportOf  = cached(func(run string) *section.Report { return section.NewReport(manifest(), runs[run]()) })
+	pages     = cached(func(run string) rendering { return rendered(render.RunPage(reportOf(run), "")) })
+	markdowns = cached(func(run string) rendering { return rendered(render.RunMarkdown(reportOf(run))) })
+)
+
 func pageOf(t *testing.T, name string) string {
 	t.Helper()
-	html, err := render.RunPage(section.NewReport(manifest(), runs[name]()), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if strings.Contains(string(html), "ZgotmplZ") {
+	html := pages(name).text(t)
+	if strings.Contains(html, "ZgotmplZ") {
 		t.Errorf("%s: the template took something for an address and left it out", name)
 	}
-	return string(html)
+	return html
 }
 
 func tables(t *testing.T, name string) string {
 	t.Helper()
-	md, err := render.RunMarkdown(section.NewReport(manifest(), runs[name]()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(md)
+	return markdowns(name).text(t)
 }
 
 func terminal(t *testing.T, name string, width int) string {
@@ -165,17 +190,16 @@ func wellFormed(t *testing.T, html string) {
 	}
 }
 
-var (
-	urls = regexp.MustCompile(`(?i)(https?:)?//[a-z0-9]|@import|url\(`)
-	// The SVG namespace looks like a URL, but is never fetched.
-	namespace = `xmlns="http://www.w3.org/2000/svg"`
-)
+// The SVG namespace looks like a URL, but is never fetched.
+const namespace = `xmlns="http://www.w3.org/2000/svg"`
 
 func selfContained(t *testing.T, html string) {
 	t.Helper()
-	html = strings.ReplaceAll(html, namespace, "")
-	if at := urls.FindStringIndex(html); at != nil {
-		t.Errorf("the page refers to something outside of it: %.80q", html[max(at[0]-30, 0):])
+	html = strings.ToLower(strings.ReplaceAll(html, namespace, ""))
+	for _, reference := range []*regexp.Regexp{regexp.MustCompile(`//[a-z0-9]`), regexp.MustCompile(`@import`), regexp.MustCompile(`url\(`)} {
+		if at := reference.FindStringIndex(html); at != nil {
+			t.Errorf("the page refers to something outside of it: %.80q", html[max(at[0]-30, 0):])
+		}
 	}
 }
 
@@ -210,8 +234,16 @@ func TestGolden(t *testing.T) {
 
 func TestTerminalKeepsItsWidth(t *testing.T) {
 	for name := range runs {
+		all := tablesOf(reportOf(name).Parts(section.Terminal))
 		for _, width := range []int{60, 80, 200} {
-			for line := range strings.Lines(terminal(t, name, width)) {
+			var b strings.Builder
+			if err := (render.Terminal{Width: width}).Tables(&b, all); err != nil {
+				t.Fatal(err)
+				if got := terminal(t, "quickstart", 60); got == terminal(t, "quickstart", 200) {
+					t.Errorf("the width changes nothing:\n%s", got)
+				}
+			}
+			for line := range strings.Lines(b.String()) {
 				if n := utf8.RuneCountInString(strings.TrimRight(line, "\n")); n > width {
 					t.Errorf("%s at width %d has a line of %d: %s", name, width, n, line)
 				}
@@ -222,10 +254,10 @@ func TestTerminalKeepsItsWidth(t *testing.T) {
 
 func TestDeterministic(t *testing.T) {
 	html, md := pageOf(t, "censored"), tables(t, "repeats")
-	if again := pageOf(t, "censored"); html != again {
+	if again := rendered(render.RunPage(section.NewReport(manifest(), runs["censored"]()), "")).text(t); html != again {
 		t.Error("the same run gives two different pages")
 	}
-	if again := tables(t, "repeats"); md != again {
+	if again := rendered(render.RunMarkdown(section.NewReport(manifest(), runs["repeats"]()))).text(t); md != again {
 		t.Error("the same run gives two different sets of tables")
 	}
 }

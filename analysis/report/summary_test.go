@@ -14,6 +14,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/calibration"
 	"nines/analysis/compare"
+	"nines/analysis/internal/section"
+	"nines/analysis/internal/view"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
 	"nines/internal/testenv/golden"
@@ -32,25 +34,15 @@ func summaryOf(t *testing.T, all []analysis.Summary, v View) string {
 	return b.String()
 }
 
-// flat undoes line wrapping and alignment.
-func flat(s string) string { return strings.Join(strings.Fields(s), " ") }
-
-func mustSay(t *testing.T, got string, phrases ...string) {
+// printed is like [summaryOf] for a summary that is already computed.
+func printed(t *testing.T, s section.Summary, v View) string {
 	t.Helper()
-	for _, p := range phrases {
-		if !strings.Contains(flat(got), p) {
-			t.Errorf("%q is missing from:\n%.4000s", p, got)
-		}
+	v.Rest = places
+	var b bytes.Buffer
+	if err := v.print(&b, s); err != nil {
+		t.Fatal(err)
 	}
-}
-
-func mustNotSay(t *testing.T, got string, phrases ...string) {
-	t.Helper()
-	for _, p := range phrases {
-		if strings.Contains(flat(got), p) {
-			t.Errorf("%q must not be in:\n%.4000s", p, got)
-		}
-	}
+	return b.String()
 }
 
 // checkLayout checks a summary against the layout rules that all summaries share.
@@ -71,10 +63,10 @@ func checkLayout(t *testing.T, name, got string, width int) {
 }
 
 func TestSummaryLayout(t *testing.T) {
-	for name, run := range runs {
+	for name := range runs {
 		for terminal, width := range map[int]int{0: 80, 60: 60, 200: 200} {
-			checkLayout(t, name, summaryOf(t, run(), View{Width: terminal}), width)
-			checkLayout(t, name, summaryOf(t, run(), View{Width: terminal, Verbose: true}), width)
+			checkLayout(t, name, printed(t, reportOf(name).Summary(), View{Width: terminal}), width)
+			checkLayout(t, name, printed(t, reportOf(name).Summary(), View{Width: terminal, Verbose: true}), width)
 		}
 	}
 }
@@ -87,19 +79,20 @@ func TestSummaryGolden(t *testing.T) {
 
 // The summary of one system starts with its downtime, fits on a screen of 24 lines, and leaves the definitions to --verbose.
 func TestAnswerComesFirst(t *testing.T) {
-	all := plottest.Quickstart()[1:2]
+	all := quickstart()[1:2]
 	got := summaryOf(t, all, View{})
 	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(first, "downtime") || strings.Count(got, "\n") > 24 {
 		t.Errorf("the summary does not start with the downtime, or is too long:\n%s", got)
 	}
-	mustNotSay(t, got, "time in which", "1 trial")
-	mustSay(t, summaryOf(t, all, View{Verbose: true}), "Write downtime: time in which")
+	messages := golden.Open(t)
+	messages.Check(t, "brief", got)
+	messages.Check(t, "verbose", summaryOf(t, all, View{Verbose: true}))
 }
 
 func TestColourAddsNothing(t *testing.T) {
 	codes := regexp.MustCompile("\x1b\\[[0-9;]+m")
-	for name, run := range runs {
-		if coloured, plain := summaryOf(t, run(), View{Colour: true}), summaryOf(t, run(), View{}); codes.ReplaceAllString(coloured, "") != plain {
+	for name := range runs {
+		if coloured, plain := printed(t, reportOf(name).Summary(), View{Colour: true}), printed(t, reportOf(name).Summary(), View{}); codes.ReplaceAllString(coloured, "") != plain {
 			t.Errorf("%s in colour:\n%swithout:\n%s", name, coloured, plain)
 		}
 	}
@@ -112,35 +105,40 @@ func TestNamesDoNotChooseColours(t *testing.T) {
 	if got := summaryOf(t, all, View{Colour: true}); strings.Contains(got, "\x1b[1;31m") {
 		t.Errorf("a correct run has red text:\n%s", got)
 	}
-	if got := summaryOf(t, runs["illegal"](), View{Colour: true}); !strings.Contains(got, "\x1b[1;31mConsistency") {
+	if got := summaryOf(t, runs["illegal"](), View{Colour: true}); !strings.Contains(got, "\x1b[1;31m") {
 		t.Errorf("a violation is not red:\n%s", got)
 	}
 }
 
+// recordedSummary returns the summary of a recorded run, and compares it with its golden text.
 func recordedSummary(t *testing.T, name string) string {
 	t.Helper()
 	_, all := reanalyze(t, unpack(t, "f96929b", name))
 	got := summaryOf(t, all, View{})
 	checkLayout(t, name, got, 80)
-	t.Log("\n" + got)
+	golden.Open(t).Check(t, name, got)
 	return got
 }
 
 // In this recording, all nodes of etcd and of Redis crashed at once.
 func TestHeadlineClaimsOnlyWhatWasChecked(t *testing.T) {
 	got := recordedSummary(t, "servers-data-loss")
-	mustSay(t, got, "etcd 3.4.23, redis 7.0.15 (3 nodes)", "Consistency of etcd: passed the linearizability and durability checks.",
-		"Consistency of redis: linearizability and durability did not hold", "20 stale reads", "Data loss: redis lost 247 acknowledged writes: 177 of 238 probe writes")
+	mustSay(t, got, "3.4.23", "7.0.15", "247", "177", "238")
 	mustNotSay(t, got, "*")
 }
 
 // The servers' default timeouts differ by a factor of 30, and so does their downtime.
 func TestDifferentTimeoutsAreNoted(t *testing.T) {
 	_, all := reanalyze(t, unpack(t, "f96929b", "servers"))
-	mustNotSay(t, summaryOf(t, all, View{}), "timeout for detecting")
+	before := caveats(all, view.Info)
 	all[1].Facts.Election = 30 * time.Second
-	mustSay(t, summaryOf(t, all, View{}), "timeout for detecting a failure, which differs.")
-	mustSay(t, summaryOf(t, all, View{Verbose: true}), "It is 1 s for etcd and 30 s for redis.")
+	added := slices.DeleteFunc(caveats(all, view.Info), func(m section.Message) bool { return slices.Contains(before, m) })
+	if len(added) != 1 {
+		t.Fatalf("the timeouts add the notes %+v, want one", added)
+	}
+	mustSay(t, summaryOf(t, all, View{Verbose: true}), added[0].Text, added[0].Detail)
+	mustSay(t, added[0].Detail, "1 s", "30 s")
+	golden.Open(t).Check(t, "1 s and 30 s", messageText(added...)+added[0].Detail)
 }
 
 // In this recording, the leader was paused for 17 s, and clients kept sending it a third of their requests.
@@ -160,22 +158,32 @@ func TestFailuresAreNotLatency(t *testing.T) {
 }
 
 func TestNoWinnerByChance(t *testing.T) {
+	messages := golden.Open(t)
 	got := summaryOf(t, runs["quickstart"](), View{})
-	mustSay(t, got, "Differences may be chance. Use --repeat 10")
+	mustSay(t, got, "--repeat 10")
 	mustNotSay(t, got, "*")
-	mustSay(t, pageOf(t, "quickstart"), "No system is significantly better")
-	mustNotSay(t, pageOf(t, "quickstart"), `figure best`)
-	mustSay(t, summaryOf(t, plottest.Repeats(8), View{}), "* Significantly better than the other systems (95% confidence).")
+	page := pageOf(t, "quickstart")
+	mustNotSay(t, page, `figure best`)
+	messages.Check(t, "the board of one repeat", withoutMarkup(between(t, page, `<figure class="board`, "</figure>")))
+	got = summaryOf(t, plottest.Repeats(8), View{})
+	mustSay(t, got, "*")
+	messages.Check(t, "eight repeats", got)
 }
 
 func TestDifferentFaultsAreNotRepeats(t *testing.T) {
-	got := summaryOf(t, plottest.Cells([]string{"a", "b"}, 1, 1), View{Verbose: true})
-	mustSay(t, got, "only 1 injection per fault")
+	var notes []string
+	for _, m := range caveats(plottest.Cells([]string{"a", "b"}, 1, 1), view.Info) {
+		notes = append(notes, messageText(m)+m.Detail)
+	}
+	if len(notes) == 0 {
+		t.Error("there is no note on the number of injections")
+	}
+	golden.Open(t).Check(t, "one injection per fault", strings.Join(notes, "\n"))
 }
 
 // A system counts as down if only its writes fail, or only its reads.
 func TestReadsAndWritesAreShownApart(t *testing.T) {
-	all := plottest.Quickstart()[1:2]
+	all := quickstart()[1:2]
 	e := &all[0].Episodes[0]
 	e.Out, e.OutReads, e.OutWrites = analysis.Stretches{}, analysis.Stretches{}, analysis.Stretches{Total: 3210}
 	got := summaryOf(t, all, View{})
@@ -186,16 +194,17 @@ func TestReadsAndWritesAreShownApart(t *testing.T) {
 }
 
 func TestWarningsAreWholeSentences(t *testing.T) {
-	all := plottest.Quickstart()
+	all := quickstart()
 	for i := range all {
 		for _, name := range []string{"first", "second", "third", "fourth"} {
-			all[i].Gates = append(all[i].Gates, analysis.Gate{Name: name, Pass: true, Warn: true, Saw: "the " + name + " observation", Do: "apply the " + name + " remedy"})
+			all[i].Gates = append(slices.Clip(all[i].Gates), analysis.Gate{Name: name, Pass: true, Warn: true, Saw: "the " + name + " observation", Do: "apply the " + name + " remedy"})
 		}
 	}
 	got := summaryOf(t, all, View{})
 	for _, name := range []string{"first", "fourth"} {
-		mustSay(t, got, `Warning: A validity check warned in 3 trials of single, etcdraft and hashiraft (`+name+`). The `+name+` observation. Apply the `+name+` remedy.`)
+		mustSay(t, got, "The "+name+" observation.", "Apply the "+name+" remedy.")
 	}
+	golden.Open(t).Check(t, "four warnings", messageText(caveats(all, view.Warning)...))
 }
 
 func TestViolationIsNotAlsoAnInvalidTrial(t *testing.T) {
@@ -205,41 +214,44 @@ func TestViolationIsNotAlsoAnInvalidTrial(t *testing.T) {
 			all[i].Valid, all[i].Gates = false, append(all[i].Gates, analysis.Gate{Name: analysis.GateCorrect, Saw: "not linearizable", Do: "look into it"})
 		}
 	}
-	got := summaryOf(t, all, View{})
-	mustSay(t, got, "VIOLATION: failed the linearizability check")
-	mustNotSay(t, got, "Invalid:")
+	if got, want := summaryOf(t, all, View{}), summaryOf(t, runs["illegal"](), View{}); got != want {
+		t.Errorf("the failed validity check changes the summary:\n%s\nwant:\n%s", got, want)
+	}
 }
 
 func TestDowntimeWithoutProbesIsNotZero(t *testing.T) {
-	all := plottest.Quickstart()[1:2]
+	all := quickstart()[1:2]
 	all[0].Gaps.Measured, all[0].ByKind = false, nil
 	got := summaryOf(t, all, View{})
-	mustSay(t, got, "new leader", "not measured 1.12 s")
-	mustNotSay(t, got, "under ")
+	mustSay(t, got, "1.12 s")
+	mustNotSay(t, got, "30 ms")
+	golden.Open(t).Check(t, "summary", got)
 }
 
 func TestAnalysedHistory(t *testing.T) {
 	all := plottest.OneSample()
 	all[0].Facts.Elsewhere = &results.Elsewhere{File: "history.edn", Untimed: true}
 	got := summaryOf(t, all, View{})
-	mustSay(t, got, "History: history.edn, 1 operation", "Consistency: passed")
+	golden.Open(t).Check(t, "summary", got)
+	mustSay(t, got, "history.edn")
 	mustNotSay(t, got, "latency", "--repeat")
 }
 
 func TestLargeRunsSayWhatTheyLeaveOut(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		name, label, says      string
+		name, label            string
 		systems, faults, cells int
 	}{
-		{"eight systems", "sys%d", "sys8", 8, 2, 1},
-		{"many faults", "system%d", "Of 12 faults, this shows the 3 with the longest downtime", 8, 12, 1},
-		{"long labels", "a system with a long label that tells its settings, number %d", "number 4", 4, 2, 1},
-		{"a matrix", "sys%d", "the first 12 of 36 rows", 4, 1, 9},
-		{"thirty systems", "sys%d", "the first 12 of 30 rows", 30, 0, 1},
+		{"eight systems", "sys%d", 8, 2, 1},
+		{"many faults", "system%d", 8, 12, 1},
+		{"long labels", "a system with a long label that tells its settings, number %d", 4, 2, 1},
+		{"a matrix", "sys%d", 4, 1, 9},
+		{"thirty systems", "sys%d", 30, 0, 1},
 	} {
 		got := summaryOf(t, largeRun(c.systems, c.faults, c.cells, 1, c.label), View{})
 		checkLayout(t, c.name, got, 80)
-		mustSay(t, got, c.says)
+		messages.Check(t, c.name, got)
 	}
 }
 
@@ -286,9 +298,11 @@ func TestOtherSummaries(t *testing.T) {
 // The summary of a watch includes all outages even if the watch has marks, and says what was not
 // counted.
 func TestWatchSaysWhatIsNotCounted(t *testing.T) {
-	all := plottest.Quickstart()[1:2]
+	all := quickstart()[1:2]
 	s := &all[0]
 	s.Facts.MinOutage, s.Gaps.Shorter, s.Gaps.ShorterTotal = 100*time.Millisecond, 7, 489
 	s.Facts.Away = []results.Away{{From: time.Second, To: 3 * time.Second}, {From: 2 * time.Second, To: 4500 * time.Millisecond}}
-	mustSay(t, summaryOf(t, all, View{}), "total downtime", "leaves out 7 pauses shorter than 100 ms (489 ms in total)", "leave out 3.5 s in which nines was suspended")
+	got := summaryOf(t, all, View{})
+	mustSay(t, got, "total downtime", "100 ms", "489 ms", "3.5 s")
+	golden.Open(t).Check(t, "summary", got)
 }

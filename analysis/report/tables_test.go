@@ -16,6 +16,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -48,53 +49,61 @@ func text(tables ...section.Table) string {
 }
 
 func TestSectionContent(t *testing.T) {
+	messages := golden.Open(t)
 	edited := func(all []analysis.Summary, edit func([]analysis.Summary)) []analysis.Summary { edit(all); return all }
 	nan := analysis.MS(math.NaN())
 	for _, c := range []struct {
 		name, section string
 		run           []analysis.Summary
-		want          []string
+		values        []string // cells whose values were computed independently of the report
 	}{
-		{"restart times", "snapshots", checkpointed(), []string{"etcdraft | 500 |", "| 1 | 250 | 250; hashiraft | 500", "| 0 | not observed | not observed;"}},
-		{"election timeouts", "timeouts", electionTimeoutRun(), []string{"etcdraft | 100ms | 10ms | 2 | 100 | 100 | 5.00; etcdraft | 1s | 100ms | 2 | 1000 | 1000 | under 3; etcdraft | 2s..3s"}},
-		{"replicas", "redundancy", replicas(), []string{"paxos, 3 nodes | 3000 | 3.00 | 30.0;", "paxos, 5 nodes | kill(leader) for 3 s | 400 | 1 of 1;", "paxos, 5 nodes | kill(majority) for 3 s | 3200 | 0 of 1;", "single, 1 node | kill(minority) for 3 s | n/a | n/a;"}},
-		{"failover phases", "failover", failoverRun(), []string{"kill(leader) for 4 s | etcdraft | 1 | 1012 | 1032 | 1060 | 1402 |", "accurate to within 22 ms"}},
-		{"the killed follower alone is down", "by-node", manyEpisodes(), []string{"kill(follower) for 3 s | etcdraft | 40 | 3150 (3150 to 3150) | 0 |"}},
-		{"a p90 needs enough injections", "distribution", manyEpisodes(), []string{"etcdraft | 40 | 100% (91.2% to 100%) | 1257 (1159 to 1312) | 1448", "hashiraft | 12 | 100% (73.5% to 100%) | 2290 (1870 to 2514) | too few samples"}},
+		{"restart times", "snapshots", checkpointed(), []string{"etcdraft | 500 |", "| 1 | 250 | 250; hashiraft | 500", "5000 |"}},
+		{"election timeouts", "timeouts", electionTimeoutRun(), []string{"etcdraft | 100ms | 10ms | 2 | 100 | 100 | 5.00; etcdraft | 1s | 100ms | 2 | 1000 | 1000", "etcdraft | 2s..3s"}},
+		{"replicas", "redundancy", runs["redundancy"](), []string{"| 3000 | 3.00 | 30.0;", "| 400 | 1 of 1;", "| 3200 | 0 of 1;", "| n/a | n/a;"}},
+		{"failover phases", "failover", failoverRun(), []string{"etcdraft | 1 | 1012 | 1032 | 1060 | 1402 |", "22 ms"}},
+		{"the killed follower alone is down", "by-node", manyEpisodes(), []string{"etcdraft | 40 | 3150 (3150 to 3150) | 0 |"}},
+		{"a p90 needs enough injections", "distribution", manyEpisodes(), []string{"etcdraft | 40 | 100% (91.2% to 100%) | 1257 (1159 to 1312) | 1448", "hashiraft | 12 | 100% (73.5% to 100%) | 2290 (1870 to 2514)"}},
 		{"lost writes", "lost-writes", lostWritesRun(), []string{"hashiraft | 1 | 34 of 612 | 0;"}},
-		{"published results", "published", series()[0].Summaries[:1], []string{"outcome | quick | recovered after 2.0 T", "(median) | 105 ms | 104 ms (101 to 108) | 0% | a paper", "(max) | 100 ms | 109 ms | +9%"}},
-		{"long lists are bounded", "faults", plottest.Cells([]string{"etcdraft"}, 1, 60)[:1], []string{"the first 50 episodes of each system; the other 10 are in episodes.json"}},
-		{"a weak percentile", "speed", edited(plottest.Quickstart()[1:2], func(all []analysis.Summary) {
+		{"published results", "published", series()[0].Summaries[:1], []string{"| quick |", "2.0 T", "(median) | 105 ms | 104 ms (101 to 108) | 0% | a paper", "(max) | 100 ms | 109 ms | +9%"}},
+		{"long lists are bounded", "faults", plottest.Cells([]string{"etcdraft"}, 1, 60)[:1], []string{"episodes.json"}},
+		{"a weak percentile", "speed", edited(quickstart()[1:2], func(all []analysis.Summary) {
 			all[0].Response = analysis.Quantiles{N: 9000, P50: 1, P99: 5, P999: 70, Max: 90}
 			all[0].Independent = []analysis.Independent{{Of: "response", Q: 0.999, N: 22, Need: 3688}}
-		}), []string{"| 1.00 | 5.00 | ≈ 70.0 | 90.0;", "≈ Slow requests"}},
+		}), []string{"| 1.00 | 5.00 | ≈ 70.0 | 90.0;"}},
 		{"the interval within one trial", "availability", edited(plottest.OneSample(), func(all []analysis.Summary) {
 			all[0].SuccessRatio, all[0].SuccessRange, all[0].SuccessBy = 0.9, analysis.Range{Mean: 0.9, Lo: 0.8, Hi: 0.95}, "batch means"
-		}), []string{"null | 90% (80% to 95%)", "within that trial only"}},
-		{"no steady state", "steady-state", edited(plottest.Quickstart(), func(all []analysis.Summary) { all[1].Steady.Refused, all[1].Steady.Cut = true, nan }),
-			[]string{"etcdraft | 2000 (1980 to 2020) | not observed | 0 | 5000;", "etcdraft #1 never reached a steady state"}},
-		{"a load that changes, and the knee", "configuration", edited(plottest.Quickstart()[:1], func(all []analysis.Summary) {
+		}), []string{"null | 90% (80% to 95%)"}},
+		{"no steady state", "steady-state", edited(quickstart(), func(all []analysis.Summary) { all[1].Steady.Refused, all[1].Steady.Cut = true, nan }),
+			[]string{"etcdraft | 2000 (1980 to 2020) |", "| 0 | 5000;", "etcdraft #1"}},
+		{"a load that changes, and the knee", "configuration", edited(quickstart()[:1], func(all []analysis.Summary) {
 			f := &all[0].Facts
 			f.Rate, f.Knee, f.Profile = 1250, 2500, &bench.Profile{Rate: 500, Ramp: &bench.Ramp{To: 2000, Over: 20 * time.Second}}
-		}), []string{"1250 requests/s on average (500 to 2000 op/s within 20s), 50% of its knee"}},
-		{"a warning is not a failure", "warnings", edited(plottest.Quickstart(), func(all []analysis.Summary) {
+		}), []string{"1250", "2000", "50%"}},
+		{"a warning is not a failure", "warnings", edited(quickstart(), func(all []analysis.Summary) {
 			all[2].Gates = append(all[2].Gates, analysis.Gate{Name: "machine noise", Pass: true, Warn: true, Saw: "others: 12%", Do: "stop them"})
 		}), []string{"hashiraft #1 | machine noise | others: 12% | stop them;"}},
-		{"identical checks share a row", "systems", plottest.Repeats(3), []string{"linearizability | 1, 2, 3 | passed"}},
-		{"a fault that one system was spared", "speed", plottest.Quickstart(), []string{"single did not experience partition(leader | rest)"}},
+		{"identical checks share a row", "systems", runs["repeats"](), []string{"| 1, 2, 3 |"}},
+		{"a fault that one system was spared", "speed", quickstart(), []string{"partition(leader | rest)"}},
 	} {
-		t.Run(c.name, func(t *testing.T) { mustSay(t, text(tablesIn(c.run, c.section)...), c.want...) })
+		t.Run(c.name, func(t *testing.T) {
+			tables := tablesIn(c.run, c.section)
+			mustSay(t, text(tables...), c.values...)
+			for i := range tables {
+				tables[i].Rows = tables[i].Rows[:min(len(tables[i].Rows), 10)] // keeps the golden file short
+			}
+			messages.Check(t, c.name, text(tables...))
+		})
 	}
 }
 
 func TestSpecialSectionsNeedTheirMatrix(t *testing.T) {
 	special := []string{"knees", "controls", "commit-cost", "blocking", "policies", "published", "timeouts", "snapshots", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "lost-writes"}
-	for _, p := range section.NewReport(manifest(), plottest.Repeats(3)).Parts(section.Page) {
+	for _, p := range section.NewReport(manifest(), runs["repeats"]()).Parts(section.Page) {
 		if slices.Contains(special, p.Section) && len(p.Tables) > 0 {
 			t.Errorf("a plain run has the section %s:\n%s", p.Section, text(p.Tables...))
 		}
 	}
-	if got := tablesIn(replicas()[12:], "redundancy"); len(got) > 0 {
+	if got := tablesIn(runs["redundancy"]()[12:], "redundancy"); len(got) > 0 {
 		t.Error("a single cluster size has a table of redundancy")
 	}
 }
@@ -162,8 +171,8 @@ func TestHeadingsLinkToTheirOwnDefinition(t *testing.T) {
 // A column of values from trials or episodes has a definition, unless a note below it explains it.
 func TestMeasuredColumnsAreDefined(t *testing.T) {
 	explained := []string{"message delays", "attempts per request", "sent to a faulty node", "median restart time", "max restart time"}
-	for name, run := range runs {
-		for _, p := range section.NewReport(manifest(), run()).Parts(section.Page) {
+	for name := range runs {
+		for _, p := range reportOf(name).Parts(section.Page) {
 			for _, table := range p.Tables {
 				for i, c := range table.Columns {
 					if v := table.Rows[0][i].Value; v != nil && v.N > 0 && c.Term.Definition == "" && !slices.Contains(explained, c.Heading) {
@@ -187,7 +196,7 @@ func TestBoard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mustSay(t, string(page), "No downtime was detected under isolate(leader) for 1 s.")
+	golden.Open(t).Check(t, "no downtime under isolate(leader)", withoutMarkup(between(t, string(page), `<figure class="board`, "</figure>")))
 	mustNotSay(t, string(page), "<caption>isolate(leader)")
 }
 
@@ -202,21 +211,24 @@ func TestPageOfManyTrialsCanBeSent(t *testing.T) {
 }
 
 func TestRealAgainstVirtualTime(t *testing.T) {
+	messages := golden.Open(t)
 	all := manyEpisodes()
 	r := Beside{Against: Other{Run: "virtual|run", Set: episodes.Of(all[1:2])}}.report(manifest(), all[:1])
 	md, err := render.RunMarkdown(r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	mustSay(t, string(md), "## Real time compared with virtual time", `includes the episodes of virtual\|run`)
+	mustSay(t, string(md), "## "+section.RealAgainstVirtual(episodes.Of(all)).Title, `virtual\|run`)
 	var b bytes.Buffer
-	if err := Agreement(&b, episodes.Of(all), 200); err != nil || !regexp.MustCompile(`kill\(leader\) for 3 s etcdraft 40 1257 .* 40 50\.0 1240`).MatchString(flat(b.String())) {
+	if err := Agreement(&b, episodes.Of(all), 200); err != nil || !regexp.MustCompile(`etcdraft 40 1257 .* 40 50\.0 1240`).MatchString(flat(b.String())) {
 		t.Errorf("%v:\n%s", err, &b)
 	}
+	messages.Check(t, "both", b.String())
 	b.Reset()
-	if err := Agreement(&b, episodes.Of(plottest.Quickstart()), 80); err != nil || !strings.HasPrefix(b.String(), "No fault was injected in both") {
-		t.Errorf("%v: %s", err, &b)
+	if err := Agreement(&b, episodes.Of(quickstart()), 80); err != nil {
+		t.Fatal(err)
 	}
+	messages.Check(t, "only real time", b.String())
 }
 
 // Values based on an invalid trial are marked. The knee was confirmed without that trial, so it is not
@@ -229,8 +241,9 @@ func TestSearchTables(t *testing.T) {
 	for _, p := range r.Parts(section.Markdown) {
 		got = append(got, p.Tables...)
 	}
-	mustSay(t, text(got...), "a | 1000 | 1050 | 2.00† | 40.0† | 3 of 4 | 1900 | 8 | 0.100† | 0† |", "sessions=1 | 300† | 3.00† | 5.00† | n/a | invalid: steady state;",
-		"rate=1000 #2 | 1000† | 2.00† | failed† |", "3 of 4 trials must hold")
+	mustSay(t, text(got...), "a | 1000 | 1050 | 2.00† | 40.0† | 3 of 4 | 1900 | 8 | 0.100† | 0† |", "sessions=1 | 300† | 3.00† | 5.00† | n/a |",
+		"rate=1000 #2 | 1000† | 2.00† |")
+	golden.Open(t).Check(t, "tables", text(got...))
 	page, err := render.RunPage(r, "")
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -165,50 +166,54 @@ func failing(gate string) func(*analysis.Summary) {
 
 // TestJudge breaks a good trial in every possible way.
 func TestJudge(t *testing.T) {
+	messages := golden.Open(t)
 	u := saturation.USL{Lambda: 1000, Sigma: 0.05, Kappa: 0.0002} // the peak throughput μ is about 8,800 op/s
 	v := results.Variable{Name: "rate", Value: "5000"}
 	for _, c := range []struct {
-		name   string
-		spoil  func(*analysis.Summary)
-		want   saturation.Outcome
-		reason string
+		name  string
+		spoil func(*analysis.Summary)
+		want  saturation.Outcome
 	}{
-		{"good", func(s *analysis.Summary) {}, saturation.Held, ""},
-		{"illegal", func(s *analysis.Summary) { s.Verdict = analysis.VerdictIllegal }, saturation.Wrong, "its history has a consistency violation"},
-		{"unknown", func(s *analysis.Summary) { s.Verdict = analysis.VerdictUnknown }, saturation.Held, ""},
-		{"early", func(s *analysis.Summary) { s.Facts.Failure = "boom" }, saturation.Failed, "the trial ended early: boom"},
+		{"good", func(s *analysis.Summary) {}, saturation.Held},
+		{"illegal", func(s *analysis.Summary) { s.Verdict = analysis.VerdictIllegal }, saturation.Wrong},
+		{"unknown", func(s *analysis.Summary) { s.Verdict = analysis.VerdictUnknown }, saturation.Held},
+		{"early", func(s *analysis.Summary) { s.Facts.Failure = "boom" }, saturation.Failed},
 		{"late generator", func(s *analysis.Summary) {
 			s.Response.P99 = 500
 			s.Gates = []analysis.Gate{{Name: analysis.GateLag, Saw: "late"}}
-		}, saturation.Unfit, "generator lag: late"},
-		{"late probes", failing(analysis.GateProbes), saturation.Held, ""},
-		{"unsettled", failing(analysis.GateSteady), saturation.Unfit, "steady state: seen"},
+		}, saturation.Unfit},
+		{"late probes", failing(analysis.GateProbes), saturation.Held},
+		{"unsettled", failing(analysis.GateSteady), saturation.Unfit},
 		{"unsettled and slow", func(s *analysis.Summary) {
 			failing(analysis.GateSteady)(s)
 			s.Response.P99 = 100.1
-		}, saturation.Failed, "p99 over the SLO"},
-		{"unsent", failing(analysis.GateSent), saturation.Failed, "sent against due: seen"},
+		}, saturation.Failed},
+		{"unsent", failing(analysis.GateSent), saturation.Failed},
 		{"late generator, and unsent", func(s *analysis.Summary) {
 			failing(analysis.GateSent)(s)
 			s.Gates = append(s.Gates, analysis.Gate{Name: analysis.GateBusy, Saw: "busy"})
-		}, saturation.Unfit, "generator CPU: busy"},
-		{"a gate of which nothing is known", failing("a new one"), saturation.Unfit, "a new one: seen"},
+		}, saturation.Unfit},
+		{"a gate of which nothing is known", failing("a new one"), saturation.Unfit},
 		{"a warning", func(s *analysis.Summary) {
 			s.Gates = []analysis.Gate{{Name: analysis.GateSteady, Pass: true, Warn: true}}
-		}, saturation.Held, ""},
-		{"slow", func(s *analysis.Summary) { s.Response.P99 = 100.1 }, saturation.Failed, "p99 over the SLO"},
-		{"just", func(s *analysis.Summary) { s.Response.P99 = 100 }, saturation.Held, ""},
-		{"never", func(s *analysis.Summary) { s.Response.P99 = analysis.MS(math.Inf(1)) }, saturation.Failed, "p99 over the SLO"},
-		{"few", func(s *analysis.Summary) { s.Response.P99, s.Counts.Due = analysis.MS(math.NaN()), 7 }, saturation.Unfit, "7 operations are too few for a p99"},
-		{"short", func(s *analysis.Summary) { s.Timeline = s.Timeline[:8] }, saturation.Unfit, "the measured period is too short to estimate backlog growth"},
+		}, saturation.Held},
+		{"slow", func(s *analysis.Summary) { s.Response.P99 = 100.1 }, saturation.Failed},
+		{"just", func(s *analysis.Summary) { s.Response.P99 = 100 }, saturation.Held},
+		{"never", func(s *analysis.Summary) { s.Response.P99 = analysis.MS(math.Inf(1)) }, saturation.Failed},
+		{"few", func(s *analysis.Summary) { s.Response.P99, s.Counts.Due = analysis.MS(math.NaN()), 7 }, saturation.Unfit},
+		{"short", func(s *analysis.Summary) { s.Timeline = s.Timeline[:8] }, saturation.Unfit},
 		{"backlog", func(s *analysis.Summary) {
 			s.Timeline = bins(30, func(int) (uint32, uint32) { return 500, 490 })
-		}, saturation.Failed, "the backlog grows by 100 op/s"},
+		}, saturation.Failed},
 	} {
 		s := measured("a", u, v, 1)
 		c.spoil(&s)
-		if j := saturation.Judge(&s, slo); j.Outcome != c.want || j.Why != c.reason {
-			t.Errorf("%s: %s, %q; want %s, %q", c.name, j.Outcome, j.Why, c.want, c.reason)
+		j := saturation.Judge(&s, slo)
+		if j.Outcome != c.want || (j.Why == "") != (c.want == saturation.Held) {
+			t.Errorf("%s: %s, %q; want %s", c.name, j.Outcome, j.Why, c.want)
+		}
+		if c.want != saturation.Held {
+			messages.Check(t, c.name, j.Why)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis/saturation"
+	"nines/internal/testenv/golden"
 )
 
 func curve(u saturation.USL, sizes ...float64) (points []saturation.Point) {
@@ -77,7 +78,8 @@ func TestFitWithoutPeak(t *testing.T) {
 		t.Errorf("of a straight line: %+v", u)
 	}
 	u = saturation.Fit(curve(saturation.USL{Lambda: 100, Sigma: 0.01, Kappa: 1e-5}, doubling...)) // this law peaks at 315 sessions, beyond the largest point
-	if !strings.Contains(u.Doubt, "beyond the 256 sessions") {
+	golden.Open(t).Check(t, "the peak is beyond the sessions", u.Doubt)
+	if !strings.Contains(u.Doubt, "256") {
 		t.Errorf("peak at %g of 256: doubt %q", u.PeakN, u.Doubt)
 	}
 }

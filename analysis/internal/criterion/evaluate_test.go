@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -56,110 +57,134 @@ func unfinished(s *analysis.Summary) {
 	s.Episodes[0].OutWrites.Censored, s.ByKind[0].Gaps.List[0].Censored = true, true
 }
 
-func expect(t *testing.T, text string, trials, baseline []*analysis.Summary, want ...string) {
-	t.Helper()
-	c, err := parseAndCheck(text, Threshold)
-	if err != nil {
-		t.Fatal(err)
+// expecting returns a function that evaluates a threshold. Each wanted result is the status and the start of
+// the subject, optionally followed by a colon and by values that the detail must have, separated by " ... ".
+// The details are also compared with the test's golden messages, which are numbered in order.
+func expecting(t *testing.T) func(text string, trials, baseline []*analysis.Summary, want ...string) {
+	messages, n := golden.Open(t), 0
+	return func(text string, trials, baseline []*analysis.Summary, want ...string) {
+		t.Helper()
+		c, err := parseAndCheck(text, Threshold)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, r := range c.Evaluate(trials, baseline) {
+			got = append(got, fmt.Sprintf("%s %s: %s", []string{"inconclusive", "pass", "fail"}[r.Status], r.Subject, r.Detail))
+		}
+		if !slices.EqualFunc(got, want, matches) {
+			t.Errorf("%s:\n got %q\nwant %q", text, got, want)
+		}
+		n++
+		messages.Check(t, fmt.Sprintf("%02d %s", n, text), strings.Join(got, "\n"))
 	}
-	var got []string
-	for _, r := range c.Evaluate(trials, baseline) {
-		got = append(got, fmt.Sprintf("%s %s: %s", []string{"inconclusive", "pass", "fail"}[r.Status], r.Subject, r.Detail))
+}
+
+func matches(got, want string) bool {
+	start, values, _ := strings.Cut(want, ": ")
+	for value := range strings.SplitSeq(values, " ... ") {
+		if value != "" && !strings.Contains(got, " "+value) && !strings.Contains(got, "("+value) {
+			return false
+		}
 	}
-	if !slices.EqualFunc(got, want, strings.HasPrefix) {
-		t.Errorf("%s:\n got %q\nwant %q", text, got, want)
-	}
+	return strings.HasPrefix(got, start)
 }
 
 func of(trials ...*analysis.Summary) []*analysis.Summary { return trials }
 
 func TestEveryInjectionMustMeetTheBound(t *testing.T) {
+	expect := expecting(t)
 	trials := of(trial("a", 1, 1000, 1000, 1000), trial("a", 2, 1000, 5004), trial("b", 1, 2000, 2000, 2000))
-	expect(t, "write_downtime < 5s", trials, nil, "fail a: 5.004 s (worst of 5 injections: kill(leader) in trial a-2)", "pass b: 2 s (worst of 3")
-	expect(t, "median(write_downtime(a)) < 5s", trials, nil, "pass a, kill(leader): 1 s (median of 5 injections")
-	expect(t, "write_downtime(b) < 2s", trials, nil, "fail b")
-	expect(t, "write_downtime(b) <= 2s", trials, nil, "pass b")
-	expect(t, "write_downtime(a) > 1.5s", trials, nil, "fail a: 1 s")
-	expect(t, "error_rate(b) <= 0.1%", trials, nil, "pass b: 0.1%")
-	expect(t, "error_rate(b) = 0", trials, nil, "fail b: 0.1%")
+	expect("write_downtime < 5s", trials, nil, "fail a: 5.004 s ... a-2", "pass b: 2 s")
+	expect("median(write_downtime(a)) < 5s", trials, nil, "pass a, kill(leader): 1 s")
+	expect("write_downtime(b) < 2s", trials, nil, "fail b")
+	expect("write_downtime(b) <= 2s", trials, nil, "pass b")
+	expect("write_downtime(a) > 1.5s", trials, nil, "fail a: 1 s")
+	expect("error_rate(b) <= 0.1%", trials, nil, "pass b: 0.1%")
+	expect("error_rate(b) = 0", trials, nil, "fail b: 0.1%")
 	trials[1].Episodes[1].Outcome.Ending = analysis.Livelock
-	expect(t, "outcome = recovered", trials, nil, "fail a: 4 recovered, 1 livelock", "pass b")
+	expect("outcome = recovered", trials, nil, "fail a: 4 recovered, 1 livelock", "pass b")
 	trials[1].Episodes[1].Fault = "pause(leader)"
-	expect(t, "write_downtime(fault=kill(leader)) < 5s", trials, nil, "pass a", "pass b")
+	expect("write_downtime(fault=kill(leader)) < 5s", trials, nil, "pass a", "pass b")
 }
 
 func TestDowntimeOutsideInjectionsCounts(t *testing.T) {
+	expect := expecting(t)
 	early := func(s *analysis.Summary) { addWriteOutage(s, 0, 6000) }
-	expect(t, "write_downtime < 5s", of(with(trial("a", 1, 1000), early)), nil, "fail a: 6 s (trial a-1, not within one injection)")
-	expect(t, "write_downtime < 5s", of(with(trial("a", 1), early)), nil, "fail a: 6 s")
+	expect("write_downtime < 5s", of(with(trial("a", 1, 1000), early)), nil, "fail a: 6 s ... a-1")
+	expect("write_downtime < 5s", of(with(trial("a", 1), early)), nil, "fail a: 6 s")
 	split := with(trial("a", 1, 3000), func(s *analysis.Summary) { s.Episodes[0].OutWrites = analysis.Stretches{Total: 1000, Censored: true} })
-	expect(t, "write_downtime < 2s", of(split), nil, "fail a: 3 s")
-	expect(t, "write_downtime < 5s", of(split), nil, "pass a: 3 s")
-	expect(t, "write_downtime = 0", of(trial("a", 1)), nil, "pass a: 0 ms")
+	expect("write_downtime < 2s", of(split), nil, "fail a: 3 s")
+	expect("write_downtime < 5s", of(split), nil, "pass a: 3 s")
+	expect("write_downtime = 0", of(trial("a", 1)), nil, "pass a: 0 ms")
 }
 
 func TestWhatIsUnknownDoesNotPass(t *testing.T) {
+	expect := expecting(t)
 	for _, x := range []struct {
 		text   string
 		change func(*analysis.Summary)
 		want   string
 	}{
-		{"write_downtime < 5s", unfinished, "inconclusive a: at least 1 s"},
-		{"write_downtime < 1s", unfinished, "fail a: at least 1 s"},
-		{"write_downtime < 5s", func(s *analysis.Summary) { s.Episodes[0].NA = "no leader" }, "inconclusive a: the system does not support kill(leader)"},
-		{"write_downtime < 5s", func(s *analysis.Summary) { s.Episodes[0].Evidence = "" }, "inconclusive a: no injection had an effect"},
-		{"write_downtime < 5s", func(s *analysis.Summary) { s.ByKind = nil }, "inconclusive a: write_downtime was not measured"},
+		{"write_downtime < 5s", unfinished, "inconclusive a: 1 s"},
+		{"write_downtime < 1s", unfinished, "fail a: 1 s"},
+		{"write_downtime < 5s", func(s *analysis.Summary) { s.Episodes[0].NA = "no leader" }, "inconclusive a: kill(leader)"},
+		{"write_downtime < 5s", func(s *analysis.Summary) { s.Episodes[0].Evidence = "" }, "inconclusive a"},
+		{"write_downtime < 5s", func(s *analysis.Summary) { s.ByKind = nil }, "inconclusive a: write_downtime"},
 		{"write_downtime < 5s", func(s *analysis.Summary) { s.Facts.Failure = "it hung" }, "inconclusive a"},
-		{"write_downtime < 5s", invalid, "inconclusive a: no valid injection"},
-		{"write_downtime(b) < 5s", func(*analysis.Summary) {}, `inconclusive write_downtime(b): unknown system "b"`},
-		{"gap_max < 10ms", func(*analysis.Summary) {}, "inconclusive a: outages shorter than 30 ms"},
-		{"lost_writes = 0", func(s *analysis.Summary) { s.Writes = nil }, "inconclusive a: lost_writes was not measured"},
-		{"lost_writes = 0", func(s *analysis.Summary) { s.Writes.Unread = 1 }, "inconclusive a: at least 0"},
+		{"write_downtime < 5s", invalid, "inconclusive a"},
+		{"write_downtime(b) < 5s", func(*analysis.Summary) {}, `inconclusive write_downtime(b): "b"`},
+		{"gap_max < 10ms", func(*analysis.Summary) {}, "inconclusive a: 30 ms"},
+		{"lost_writes = 0", func(s *analysis.Summary) { s.Writes = nil }, "inconclusive a: lost_writes"},
+		{"lost_writes = 0", func(s *analysis.Summary) { s.Writes.Unread = 1 }, "inconclusive a: 0"},
 	} {
-		expect(t, x.text, of(with(trial("a", 1, 1000), x.change)), nil, x.want)
+		expect(x.text, of(with(trial("a", 1, 1000), x.change)), nil, x.want)
 	}
-	expect(t, "out < 5s", of(trial("a", 1, 1000), trial("b", 1)), nil, "pass a", "inconclusive b: no fault was injected")
-	expect(t, "lost_writes = 0", of(trial("a", 1), with(trial("a", 2), func(s *analysis.Summary) { s.Writes = nil })), nil, "inconclusive a: trial a-2 has no value")
+	expect("out < 5s", of(trial("a", 1, 1000), trial("b", 1)), nil, "pass a", "inconclusive b")
+	expect("lost_writes = 0", of(trial("a", 1), with(trial("a", 2), func(s *analysis.Summary) { s.Writes = nil })), nil, "inconclusive a: a-2")
 }
 
 func TestInvalidTrials(t *testing.T) {
+	expect := expecting(t)
 	trials := of(trial("a", 1, 1000), with(trial("a", 2, 3000), invalid))
-	expect(t, "write_downtime < 5s", trials, nil, "pass a: 1 s (kill(leader) in trial a-1); left out as not valid: 1 injection")
-	expect(t, "write_downtime < 2s", trials, nil, "inconclusive a: 3 s in kill(leader) in trial a-2, which is not valid")
+	expect("write_downtime < 5s", trials, nil, "pass a: 1 s ... a-1")
+	expect("write_downtime < 2s", trials, nil, "inconclusive a: 3 s ... a-2")
 	trials[1].Writes.Lost = 7
-	expect(t, "lost_writes = 0", trials, nil, "fail a: 7")
+	expect("lost_writes = 0", trials, nil, "fail a: 7")
 	trials[1].Verdict = analysis.VerdictIllegal
-	expect(t, "lost_writes = 0", trials, nil, "fail a: 7")
+	expect("lost_writes = 0", trials, nil, "fail a: 7")
 }
 
 func TestBaseline(t *testing.T) {
+	expect := expecting(t)
 	base := repeated("a", 1000, 1010, 1020, 1030)
 	const bound = "write_downtime < baseline + 10%"
-	expect(t, bound, repeated("a", 1500, 1510, 1520, 1530), base, "fail a, kill(leader): 1.51 s against 1.01 s: +49.3% (95% CI +45.6% to +53%, 4 and 4 injections)")
-	expect(t, bound, repeated("a", 900, 1000, 1100, 1300), base, "pass a")
-	expect(t, bound, repeated("a", 900, 2000, 2000, 2000), base, "inconclusive a")
-	expect(t, bound, repeated("a", 1000, 1000), base, "inconclusive a")
-	expect(t, bound, repeated("b", 1000), base, "inconclusive b, kill(leader): it is not in the baseline", "inconclusive a, kill(leader): it is only in the baseline")
-	expect(t, "write_downtime < baseline + 600ms", repeated("a", 1500, 1510, 1520, 1530), base, "pass a")
+	expect(bound, repeated("a", 1500, 1510, 1520, 1530), base, "fail a, kill(leader): 1.51 s ... 1.01 s ... +49.3% ... +45.6% ... +53%")
+	expect(bound, repeated("a", 900, 1000, 1100, 1300), base, "pass a")
+	expect(bound, repeated("a", 900, 2000, 2000, 2000), base, "inconclusive a")
+	expect(bound, repeated("a", 1000, 1000), base, "inconclusive a")
+	expect(bound, repeated("b", 1000), base, "inconclusive b, kill(leader)", "inconclusive a, kill(leader)")
+	expect("write_downtime < baseline + 600ms", repeated("a", 1500, 1510, 1520, 1530), base, "pass a")
 	// A required improvement passes only if it is statistically significant.
-	expect(t, "write_downtime < baseline", repeated("a", 900, 910, 920, 1100), base, "inconclusive a")
+	expect("write_downtime < baseline", repeated("a", 900, 910, 920, 1100), base, "inconclusive a")
 
 	censored := repeated("a", 1000, 1010, 1020, 1030)
 	for _, s := range censored {
 		unfinished(s)
 	}
-	expect(t, bound, censored, base, "inconclusive a")
+	expect(bound, censored, base, "inconclusive a")
 
 	lossy := repeated("a", 1, 1, 1, 1)
 	lossy[3].Writes.Lost = 500
-	expect(t, "lost_writes <= baseline", lossy, base, "inconclusive a")
+	expect("lost_writes <= baseline", lossy, base, "inconclusive a")
 }
 
 func TestOneSystemAgainstAnother(t *testing.T) {
+	expect := expecting(t)
 	trials := slices.Concat(repeated("a", 1000, 1010, 1020, 1030), repeated("b", 2000, 2010, 2020, 2030), repeated("c", 990, 1005, 1015, 1040))
-	expect(t, "write_downtime(a) < write_downtime(b)", trials, nil, "pass a, kill(leader) against b")
-	expect(t, "write_downtime < write_downtime(a)", trials, nil, "fail b, kill(leader) against a", "inconclusive c, kill(leader) against a")
-	expect(t, "write_downtime(a) < write_downtime(d)", trials, nil, "inconclusive a, kill(leader): no trial or injection matches write_downtime(d)")
+	expect("write_downtime(a) < write_downtime(b)", trials, nil, "pass a, kill(leader)")
+	expect("write_downtime < write_downtime(a)", trials, nil, "fail b, kill(leader)", "inconclusive c, kill(leader)")
+	expect("write_downtime(a) < write_downtime(d)", trials, nil, "inconclusive a, kill(leader): write_downtime(d)")
 }
 
 func twoOutages(*analysis.Summary) (count int, longest, total time.Duration) {

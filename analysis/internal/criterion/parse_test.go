@@ -2,10 +2,10 @@ package criterion
 
 import (
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -43,47 +43,46 @@ func TestParse(t *testing.T) {
 }
 
 func TestParseRefuses(t *testing.T) {
-	for text, want := range map[string]string{
-		"":                                "want a metric, < or >",
-		"success_ratio > 99.9":            "did you mean 99.9%?",
-		"success_ratio > 0.999":           "write 99.9% or 0.999%",
-		"write_downtime < 5":              "needs a unit",
-		"write_downtime < 5%":             "needs a unit",
-		"write_downtime <":                "is missing",
-		"write_downtime < 5s or so":       "is not an amount",
-		"write_downtime = 5s":             "want < or >",
-		"write_downtime => 5s":            "unknown operator",
-		"write_downtime != 5s":            "unknown operator",
-		"server_memory < 500":             "write 500MB",
-		"lost_writes < 1%":                "no unit",
-		"lost_writes < 0":                 "'lost_writes = 0'",
-		"lost_writes = 0.5":               "can never hold",
-		"lost_writes >= 0":                "always holds",
-		"success_ratio > 100%":            "'success_ratio = 100%'",
-		"success_ratio >= 101%":           "can never hold",
-		"error_rate <= 100%":              "always holds",
-		"error_rate < baseline + 1%":      "'+ 1pp' for percentage points, or '101% of'",
-		"throughput > baseline - 100%":    "want less than 100%",
-		"latency_p99 < +10%":              "'latency_p99 < baseline + 10%'",
-		"latency_p99 +10%":                "--threshold 'latency_p99 <= baseline + 10%'",
-		"longest gap 5s":                  "--threshold 'gap_max <= 5s'",
-		"write_downtim < 5s":              `did you mean "write_downtime"`,
-		"max(write_downtime) < 5s":        "median(METRIC)",
-		"median(verdict) = ok":            "has no median",
-		"latency_p99 < throughput":        "units differ",
-		"latency_p99(a) < latency_p99(a)": "both sides are the same",
-		"latency_p99(a)(b) < 1s":          "want a metric with optional selectors",
+	messages := golden.Open(t)
+	for _, text := range []string{
+		"",
+		"success_ratio > 99.9",
+		"success_ratio > 0.999",
+		"write_downtime < 5",
+		"write_downtime < 5%",
+		"write_downtime <",
+		"write_downtime < 5s or so",
+		"write_downtime = 5s",
+		"write_downtime => 5s",
+		"write_downtime != 5s",
+		"server_memory < 500",
+		"lost_writes < 1%",
+		"lost_writes < 0",
+		"lost_writes = 0.5",
+		"lost_writes >= 0",
+		"success_ratio > 100%",
+		"success_ratio >= 101%",
+		"error_rate <= 100%",
+		"error_rate < baseline + 1%",
+		"throughput > baseline - 100%",
+		"latency_p99 < +10%",
+		"latency_p99 +10%",
+		"longest gap 5s",
+		"write_downtim < 5s",
+		"max(write_downtime) < 5s",
+		"median(verdict) = ok",
+		"latency_p99 < throughput",
+		"latency_p99(a) < latency_p99(a)",
+		"latency_p99(a)(b) < 1s",
 	} {
-		if c, err := parseAndCheck(text, Threshold); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %q, %v; want an error with %q", text, c, err, want)
-		}
+		_, err := parseAndCheck(text, Threshold)
+		messages.Error(t, text, err)
 	}
 }
 
 func TestLimitThatCanNeverHold(t *testing.T) {
-	if _, err := parseAndCheck("success_ratio > 99.9", Limit); err == nil || !strings.Contains(err.Error(), "did you mean 99.9%?") {
-		t.Errorf("got %v", err)
-	}
+	_, err := parseAndCheck("success_ratio > 99.9", Limit)
+	golden.Open(t).Error(t, "success_ratio > 99.9", err)
 	for _, text := range []string{"success_ratio > 0.999", "gap_max < 5000", "success_ratio < 2"} {
 		if _, err := parseAndCheck(text, Limit); err != nil {
 			t.Errorf("%q: %v", text, err)
@@ -111,37 +110,45 @@ func TestInverse(t *testing.T) {
 }
 
 func TestCheck(t *testing.T) {
+	messages := golden.Open(t)
 	facts := results.Facts{System: "etcd", Probe: time.Millisecond, Rate: 200, Duration: 10 * time.Second}
 	faulted := PlannedTrial{Facts: facts, Faults: []string{"each-of(kill(leader), pause(leader))"}, Injections: 1}
 	unprobed := PlannedTrial{Facts: results.Facts{System: "etcd"}}
 	watch := PlannedTrial{Facts: facts, Marks: true, ReadOnly: true}
+	const (
+		accepted = iota
+		refused
+		noMatch // refused with ErrNoMatch
+	)
 	for _, x := range []struct {
-		text    string
-		trial   PlannedTrial
-		want    string
-		noMatch bool
+		text  string
+		trial PlannedTrial
+		want  int
 	}{
-		{"write_downtime(etcd, fault=pause(leader)) < 5s", faulted, "", false},
-		{"write_downtime(etc) < 5s", faulted, `unknown system "etc": did you mean "etcd"?`, true},
-		{"write_downtime(fault=kill) < 5s", faulted, `unknown fault "kill"`, true},
-		{"write_downtime(nodes=5) < 5s", faulted, "not an axis", true},
-		{"latency_p99(fault=kill(leader)) < 5s", faulted, "cannot be selected by fault", true},
-		{"lost_writes = 0", faulted, "probes.once", false},
-		{"throughput > 199", faulted, "", false},
-		{"throughput > 1000", faulted, "only 200 operations per second", false},
-		{"latency_p99 < baseline + 5%", faulted, "--repeat 4", false},
-		{"write_downtime < 5s", unprobed, "probes.rate", false},
-		{"detect < 5s", unprobed, "has no faults", false},
-		{"write_downtime < 5s", watch, "use gap_max", false},
-		{"out(fault=anything) < 5s", watch, "", false},
+		{"write_downtime(etcd, fault=pause(leader)) < 5s", faulted, accepted},
+		{"write_downtime(etc) < 5s", faulted, noMatch},
+		{"write_downtime(fault=kill) < 5s", faulted, noMatch},
+		{"write_downtime(nodes=5) < 5s", faulted, noMatch},
+		{"latency_p99(fault=kill(leader)) < 5s", faulted, noMatch},
+		{"lost_writes = 0", faulted, refused},
+		{"throughput > 199", faulted, accepted},
+		{"throughput > 1000", faulted, refused},
+		{"latency_p99 < baseline + 5%", faulted, refused},
+		{"write_downtime < 5s", unprobed, refused},
+		{"detect < 5s", unprobed, refused},
+		{"write_downtime < 6s", watch, refused},
+		{"out(fault=anything) < 5s", watch, accepted},
 	} {
 		c, err := Parse(x.text, Threshold)
 		if err != nil {
 			t.Fatal(err)
 		}
 		err = c.Check([]PlannedTrial{x.trial})
-		if (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) || errors.Is(err, ErrNoMatch) != x.noMatch {
-			t.Errorf("%q: got %v, want %q", x.text, err, x.want)
+		if (err == nil) != (x.want == accepted) || errors.Is(err, ErrNoMatch) != (x.want == noMatch) {
+			t.Errorf("%q: got %v", x.text, err)
+		}
+		if x.want != accepted {
+			messages.Error(t, x.text, err)
 		}
 	}
 }

@@ -1,15 +1,18 @@
 package criterion
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 func TestPassSaysWhichOutagesItLeavesOut(t *testing.T) {
+	messages := golden.Open(t)
 	full := func(start, length analysis.MS) func(*analysis.Summary) {
 		return func(s *analysis.Summary) {
 			s.Gaps.List, s.Gaps.Count, s.Gaps.Max, s.Gaps.Total = []analysis.Outage{{Start: start, Length: length}}, 1, length, length
@@ -22,41 +25,47 @@ func TestPassSaysWhichOutagesItLeavesOut(t *testing.T) {
 		}
 	}
 	twoFaults := with(trial("a", 1, 4000, 0), func(s *analysis.Summary) { s.Episodes[1].Fault = "pause(leader)" })
-	const writes = "only writes were down for 4 s (use write_downtime)"
-	for _, x := range []struct {
+	writes := []string{"4 s", "write_downtime"}
+	for i, x := range []struct {
 		text    string
 		dialect Dialect
 		trials  []*analysis.Summary
-		want    string // "" if nothing is left out
+		want    []string // the values and the metrics of what is left out
 	}{
-		{"gap_max < 1s", Threshold, of(trial("a", 1, 4000)), "0 ms; gap_max does not count that " + writes},
+		{"gap_max < 1s", Threshold, of(trial("a", 1, 4000)), writes},
 		{"gap_max < 1s", Limit, of(trial("a", 1, 4000)), writes},
 		{"gap_total < 5s", Threshold, of(trial("a", 1, 1000, 3000)), writes},
 		{"gaps = 0", Threshold, of(trial("a", 1, 4000)), writes},
 		{"out < 1s", Threshold, of(trial("a", 1, 4000)), writes},
 		{"out(fault=kill(leader)) < 1s", Threshold, of(twoFaults), writes},
-		{"out(fault=pause(leader)) < 1s", Threshold, of(twoFaults), ""},
-		{"gap_max <= baseline", Threshold, repeated("a", 1000, 4000, 1000, 1000), "for 4 s in trial a-2 (use"},
-		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4000), unfinished)), "for at least 4 s"},
-		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4000), reads)), "only reads were down for 4 s (use read_downtime)"},
-		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4000), connections(""))), writes + ", or that only new connections were down for 2 s (use connect_downtime)"},
-		{"gap_max < 1s", Threshold, of(with(trial("a", 1), connections("n1"))), ""},
+		{"out(fault=pause(leader)) < 1s", Threshold, of(twoFaults), nil},
+		{"gap_max <= baseline", Threshold, repeated("a", 1000, 4000, 1000, 1000), []string{"4 s", "a-2"}},
+		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4000), unfinished)), writes},
+		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4000), reads)), []string{"4 s", "read_downtime"}},
+		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4000), connections(""))), []string{"4 s", "write_downtime", "2 s", "connect_downtime"}},
+		{"gap_max < 1s", Threshold, of(with(trial("a", 1), connections("n1"))), nil},
 		{"gap_max < 1s", Threshold, of(with(trial("a", 1, 4500), full(10_000, 500))), writes},
-		{"gap_max < 5s", Threshold, of(with(trial("a", 1, 4020), full(10_010, 4000))), ""},
-		{"write_downtime < 5s", Threshold, of(trial("a", 1, 4000)), ""},
+		{"gap_max < 5s", Threshold, of(with(trial("a", 1, 4020), full(10_010, 4000))), nil},
+		{"write_downtime < 5s", Threshold, of(trial("a", 1, 4000)), nil},
 	} {
 		c, err := parseAndCheck(x.text, x.dialect)
 		if err != nil {
 			t.Fatal(err)
 		}
 		r := c.Evaluate(x.trials, x.trials)[0]
-		if r.Status != Pass || !strings.Contains(r.Detail, x.want) || strings.Contains(r.Detail, "does not count") != (x.want != "") {
-			t.Errorf("%s: got %+v, want a pass that says %q", x.text, r, x.want)
+		if r.Status != Pass || strings.Contains(r.Detail, "_downtime") != (x.want != nil) {
+			t.Errorf("%s: got %+v, want a pass that leaves out %q", x.text, r, x.want)
 		}
+		for _, value := range x.want {
+			if !strings.Contains(r.Detail, value) {
+				t.Errorf("%s: %q is missing from %q", x.text, value, r.Detail)
+			}
+		}
+		messages.Check(t, fmt.Sprintf("%02d %s", i+1, x.text), r.Detail)
 	}
 }
 
 func TestWriteDowntimeWithoutWrites(t *testing.T) {
 	readOnly := with(trial("a", 1), func(s *analysis.Summary) { s.ByKind[0].Kind = "read" })
-	expect(t, "write_downtime < 5s", of(readOnly), nil, "inconclusive a: write_downtime was not measured; there were no writes, so use gap_max or gap_total")
+	expecting(t)("write_downtime < 5s", of(readOnly), nil, "inconclusive a: gap_max ... gap_total")
 }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
+	"nines/internal/testenv/golden"
 )
 
 func TestPercent(t *testing.T) {
@@ -20,26 +22,32 @@ func TestPercent(t *testing.T) {
 }
 
 func TestDowntimeCell(t *testing.T) {
+	messages := golden.Open(t)
 	sample := func(censored bool, ms ...float64) (all []metric.Sample) {
 		for _, x := range ms {
 			all = append(all, metric.Sample{Value: x, Censored: censored, Floor: 40})
 		}
 		return all
 	}
-	for want, samples := range map[string][]metric.Sample{
-		"1.18 s":                     sample(false, 1184),
-		"412 ms (range 400 to 1500)": sample(false, 400, 412, 1500),
-		"1.18 s (0.900 to 3.18)":     sample(false, 900, 1000, 1100, 1268, 2000, 3182),
-		"1.35 s (1.10 or more)":      append(sample(false, 1100, 1200, 1300, 1400, 1500), sample(true, 6000)...),
-		"≥ 4.00 s":                   sample(true, 4000),
-		"under 40 ms":                sample(false, 0, 0, 0, 0, 0, 0),
-		"under 40 ms (max 2.50 s)":   sample(false, 0, 0, 2500),
-		"not observed":               sample(false, math.NaN()),
+	for name, c := range map[string]struct {
+		samples []metric.Sample
+		numbers string
+	}{
+		"one sample":             {sample(false, 1184), "1.18"},
+		"three samples":          {sample(false, 400, 412, 1500), "412 400 1500"},
+		"six samples":            {sample(false, 900, 1000, 1100, 1268, 2000, 3182), "1.18 0.900 3.18"},
+		"one of six is censored": {append(sample(false, 1100, 1200, 1300, 1400, 1500), sample(true, 6000)...), "1.35 1.10"},
+		"censored":               {sample(true, 4000), "4.00"},
+		"all below the floor":    {sample(false, 0, 0, 0, 0, 0, 0), "40"},
+		"most below the floor":   {sample(false, 0, 0, 2500), "40 2.50"},
+		"missing":                {sample(false, math.NaN()), ""},
 	} {
-		v := view.MedianOfSamples(metric.Milliseconds, samples, view.Validity{})
-		if got := (&formatter{inline: true, spread: section.IntervalOrRange}).cell(section.Cell{Value: &v}).String(); got != want {
-			t.Errorf("%q, want %q", got, want)
+		v := view.MedianOfSamples(metric.Milliseconds, c.samples, view.Validity{})
+		got := (&formatter{inline: true, spread: section.IntervalOrRange}).cell(section.Cell{Value: &v}).String()
+		if numbers := regexp.MustCompile(`[\d.]+`).FindAllString(got, -1); strings.Join(numbers, " ") != c.numbers {
+			t.Errorf("%s: %q, want the numbers %s", name, got, c.numbers)
 		}
+		messages.Check(t, name, got)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/internal/radixsort"
 	"nines/results"
 )
 
@@ -108,7 +109,14 @@ type op struct{ due, sent, done float64 } // in ms; done is +Inf if the request 
 // ends, or never.
 func simulate(s Service, c Config) []op {
 	rng := rand.New(rand.NewPCG(c.Seed, 7))
-	var ops []op
+	type outage struct{ from, to, lose float64 }
+	var outages []outage
+	for _, st := range s.Stalls {
+		for _, w := range st.windows(c.Seconds) {
+			outages = append(outages, outage{w[0], w[1], st.Lose})
+		}
+	}
+	ops := make([]op, 0, int(1.1*c.Rate*c.Seconds))
 	for t := 0.0; ; {
 		t += rng.ExpFloat64() / c.Rate * 1000
 		if t >= c.Seconds*1000 {
@@ -117,15 +125,13 @@ func simulate(s Service, c Config) []op {
 		service := s.Median * math.Exp(s.Spread*rng.NormFloat64())
 		o := op{due: t, sent: t + 0.02 + 0.05*rng.Float64()}
 		o.done = o.sent + service
-		for _, st := range s.Stalls {
-			for _, w := range st.windows(c.Seconds) {
-				if t < w[0] || t >= w[1] {
-					continue
-				}
-				o.done = w[1] + service + 40*rng.Float64()
-				if rng.Float64() < st.Lose || w[1] >= c.Seconds*1000 {
-					o.done = math.Inf(1)
-				}
+		for _, w := range outages {
+			if t < w.from || t >= w.to {
+				continue
+			}
+			o.done = w.to + service + 40*rng.Float64()
+			if rng.Float64() < w.lose || w.to >= c.Seconds*1000 {
+				o.done = math.Inf(1)
 			}
 		}
 		ops = append(ops, o)
@@ -213,37 +219,62 @@ func timeline(ops []op, c Config) []analysis.Bin {
 		}
 	}
 	for i := range bins {
-		q := quantiles(byBin[i])
+		slices.Sort(byBin[i])
+		q := percentiles(byBin[i])
 		bins[i].P50, bins[i].P99, bins[i].Max = q.P50, q.P99, q.Max
 	}
 	return bins
 }
 
+// sortTimes sorts numbers. Unless one is negative, their bit patterns are in the same order, and a radix sort of
+// those is faster for a long list.
+func sortTimes(v []float64) {
+	if len(v) < 2000 || slices.Min(v) < 0 {
+		slices.Sort(v)
+		return
+	}
+	patterns := make([]time.Duration, len(v))
+	for i, x := range v {
+		patterns[i] = time.Duration(math.Float64bits(x))
+	}
+	radixsort.Times(patterns)
+	for i, p := range patterns {
+		v[i] = math.Float64frombits(uint64(p))
+	}
+}
+
 // quantiles summarises v, which it sorts in place.
 func quantiles(v []float64) analysis.Quantiles {
-	slices.Sort(v)
-	at := func(q float64) analysis.MS {
-		if len(v) == 0 {
-			return analysis.MS(math.NaN())
-		}
-		return analysis.MS(v[max(int(math.Ceil(q*float64(len(v))))-1, 0)])
+	sortTimes(v)
+	out := percentiles(v)
+	for x := 1.0; len(v) > 0 && x <= float64(len(v)); x *= 1.1 {
+		out.Curve = append(out.Curve, analysis.Point{Q: 1 - 1/x, MS: quantile(v, 1-1/x)})
 	}
+	if n, _ := slices.BinarySearch(v, math.Inf(1)); n < len(v) {
+		successful := percentiles(v[:n])
+		out.Successful = &successful
+	}
+	return out
+}
+
+func quantile(sorted []float64, q float64) analysis.MS {
+	if len(sorted) == 0 {
+		return analysis.MS(math.NaN())
+	}
+	return analysis.MS(sorted[max(int(math.Ceil(q*float64(len(sorted))))-1, 0)])
+}
+
+// percentiles returns the fixed percentiles of sorted values, and the mean of the finite ones.
+func percentiles(v []float64) analysis.Quantiles {
+	at := func(q float64) analysis.MS { return quantile(v, q) }
 	sum, n := 0.0, 0
 	for _, x := range v {
 		if !math.IsInf(x, 1) {
 			sum, n = sum+x, n+1
 		}
 	}
-	out := analysis.Quantiles{N: uint64(len(v)), Mean: analysis.MS(sum / float64(n)),
+	return analysis.Quantiles{N: uint64(len(v)), Mean: analysis.MS(sum / float64(n)),
 		P50: at(.5), P90: at(.9), P99: at(.99), P999: at(.999), P9999: at(.9999), Max: at(1)}
-	for x := 1.0; len(v) > 0 && x <= float64(len(v)); x *= 1.1 {
-		out.Curve = append(out.Curve, analysis.Point{Q: 1 - 1/x, MS: at(1 - 1/x)})
-	}
-	if n < len(v) {
-		successful := quantiles(v[:n])
-		successful.Curve, out.Successful = nil, &successful
-	}
-	return out
 }
 
 // fillOutages records the service's stalls as outages and episodes.
