@@ -26,24 +26,34 @@ func (r *Reader) unexpectedEOF(err error, want string) error {
 }
 
 func (r *Reader) peek() (byte, error) {
-	b, err := r.in.Peek(1)
-	if len(b) == 0 {
-		return 0, err
+	if len(r.ahead) == 0 {
+		if err := r.fill(1); err != nil {
+			return 0, err
+		}
 	}
-	return b[0], nil
+	return r.ahead[0], nil
+}
+
+// fill reads until n bytes are ahead. It returns an error if there are fewer.
+func (r *Reader) fill(n int) error {
+	_, _ = r.in.Discard(r.in.Buffered() - len(r.ahead)) // cannot fail within the buffer
+	_, err := r.in.Peek(n)
+	r.ahead, _ = r.in.Peek(r.in.Buffered())
+	return err
 }
 
 // peekSecond returns the byte after the next one, or 0 if there is none.
 func (r *Reader) peekSecond() byte {
-	if b, _ := r.in.Peek(2); len(b) == 2 {
-		return b[1]
+	if len(r.ahead) < 2 && r.fill(2) != nil {
+		return 0
 	}
-	return 0
+	return r.ahead[1]
 }
 
 // take consumes the byte that was peeked at.
 func (r *Reader) take() byte {
-	c, _ := r.in.ReadByte()
+	c := r.ahead[0]
+	r.ahead = r.ahead[1:]
 	r.read++
 	if c == '\n' {
 		r.line, r.col = r.line+1, 1
@@ -183,7 +193,8 @@ func (r *Reader) escaped() (letter rune, ok bool) {
 		}
 		return rune(n)
 	}
-	b, _ := r.in.Peek(11)
+	_ = r.fill(11) // the input may end earlier
+	b := r.ahead[:min(11, len(r.ahead))]
 	if letter = unit(b[:min(5, len(b))]); letter < 0 {
 		return 0, false
 	}

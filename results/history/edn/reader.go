@@ -2,6 +2,7 @@ package edn
 
 import (
 	"bufio"
+	"bytes"
 	"fmt"
 	"io"
 )
@@ -26,8 +27,9 @@ func (e *SyntaxError) Error() string { return fmt.Sprintf("%d:%d: %s", e.Line, e
 // A Reader reads a stream of values.
 type Reader struct {
 	in        *bufio.Reader
-	line, col int // position of the next byte
-	read      int // bytes since the last value
+	ahead     []byte // the bytes in the buffer of in that have not been taken
+	line, col int    // position of the next byte
+	read      int    // bytes since the last value
 	text      []byte
 	json      bool // the input is JSON: map keys are strings followed by a colon
 	depth     int  // current nesting depth; 0 between values
@@ -36,7 +38,11 @@ type Reader struct {
 
 // NewReader returns a Reader of r.
 func NewReader(r io.Reader) *Reader {
-	return &Reader{in: bufio.NewReaderSize(r, 1<<16), line: 1, col: 1}
+	size := 1 << 16
+	if short, ok := r.(*bytes.Reader); ok { // a CSV history needs a Reader for each cell with a transaction
+		size = min(size, short.Len())
+	}
+	return &Reader{in: bufio.NewReaderSize(r, size), line: 1, col: 1}
 }
 
 // Each calls do with every element of the input. If the first value is a vector or a list, these are its
