@@ -2,9 +2,10 @@ package txn
 
 import (
 	"cmp"
-	"fmt"
+	"encoding/binary"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"nines/bench"
@@ -92,6 +93,22 @@ func (m *searchState) has(n int32) bool {
 	return ok
 }
 
+// appendName appends bytes that are the same for two states exactly if the states are equal.
+func (m *searchState) appendName(b []byte) []byte {
+	b = binary.AppendUvarint(b, uint64(len(m.applied)))
+	for _, n := range m.applied {
+		b = binary.AppendUvarint(b, uint64(n))
+	}
+	for _, k := range slices.Sorted(maps.Keys(m.values)) {
+		b = binary.AppendUvarint(b, uint64(k))
+		b = binary.AppendUvarint(b, uint64(len(m.values[k])))
+		for _, v := range m.values[k] {
+			b = binary.AppendUvarint(b, v)
+		}
+	}
+	return b
+}
+
 func (w *exhaustiveSearch) begin(n int32) {
 	w.open = append(w.open, n)
 	for i := range w.states {
@@ -103,10 +120,14 @@ func (w *exhaustiveSearch) begin(n int32) {
 func (w *exhaustiveSearch) end(n int32) {
 	var left []searchState
 	seen := map[string]bool{}
+	var name []byte
 	fresh := func(m *searchState, ended bool) bool {
-		name := fmt.Sprint(ended, m.applied, m.values)
-		defer func() { seen[name] = true }()
-		return !seen[name]
+		name = m.appendName(strconv.AppendBool(name[:0], ended))
+		if seen[string(name)] {
+			return false
+		}
+		seen[string(name)] = true
+		return true
 	}
 	for next := w.states; len(next) > 0 && w.tries <= w.maxTries; {
 		m := next[len(next)-1]
