@@ -62,8 +62,22 @@ const (
 	keyNeedsSearch                 // the fast check does not apply
 )
 
+// A violationKind is the rule that a violation breaks.
+type violationKind uint8
+
+const (
+	unwrittenValue     violationKind = iota // an operation found a value that was never written
+	valueSwappedTwice                       // two swaps replaced the same value
+	cycleOfSwaps                            // swaps replace each other's values
+	reversedBlock                           // operations within one block are out of order
+	conflictingBlocks                       // each of two blocks must precede the other
+	blockBeforeInitial                      // a block must precede the one of the initial value
+	noLegalOrder                            // the search found no order
+)
+
 // A violation explains why a key is illegal.
 type violation struct {
+	kind    violationKind
 	at      time.Duration // when the last operation of the witness was sent
 	explain func() (why string, bad []int)
 }

@@ -3,13 +3,14 @@ package linear
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -62,21 +63,22 @@ func final(s bench.Sample) bench.Sample {
 
 // TestHistories checks histories with known verdicts. Each name gives the reason.
 func TestHistories(t *testing.T) {
+	messages := golden.Open(t)
 	tests := []struct {
 		name    string
 		history []bench.Sample
 		want    Verdict
-		bad     []int  // the expected witness, if the history is illegal
-		why     string // a substring of the explanation
+		bad     []int // the expected witness, if the history is illegal
+		values  string
 	}{
-		{"nothing happened", nil, OK, nil, "0 operations on 0 keys"},
+		{"nothing happened", nil, OK, nil, "0"},
 		{"a key that was never written is idle", []bench.Sample{read(1, 0, 0, 1)}, OK, nil, ""},
 		{"reads of a write under way may find either value, the old first", []bench.Sample{
 			write(1, 5, 0, 10), read(2, 0, 1, 2), read(3, 5, 3, 4),
 		}, OK, nil, ""},
 		{"new/old inversion: the new value was found, then the old one", []bench.Sample{
 			write(1, 5, 0, 1), write(1, 6, 2, 20), read(2, 6, 3, 4), read(3, 5, 5, 6),
-		}, Illegal, []int{0, 1, 2, 3}, "read of 5 (session 3, n0, 0.005-0.006 s) began after read of 6 (session 2, n2, 0.003-0.004 s) had finished"},
+		}, Illegal, []int{0, 1, 2, 3}, "5 6"},
 		{"inversion between concurrent reads is legal", []bench.Sample{
 			write(1, 5, 0, 1), write(1, 6, 2, 20), read(2, 6, 3, 5), read(3, 5, 4, 6),
 		}, OK, nil, ""},
@@ -86,46 +88,43 @@ func TestHistories(t *testing.T) {
 		{"stale read: it began after a newer write had finished", []bench.Sample{
 			write(1, 812, 0, 1), write(1, 940, 2, 4), read(9, 812, 5, 6),
 		}, Illegal, []int{0, 1, 2},
-			"key 17: read of 812 (session 9, n0, 0.005-0.006 s) began after write of 940 (session 1, n1, 0.002-0.004 s) had finished, " +
-				"so value 812 came after value 940; but write of 812 (session 1, n1, 0.000-0.001 s) had finished before " +
-				"that write of 940 began, so value 812 came before value 940"},
+			"17 812 940"},
 		{"lost write: the final read finds the key as if it had not been", []bench.Sample{
 			write(1, 5, 0, 1), final(read(2, 0, 9, 10)),
-		}, Illegal, []int{0, 1}, "final read of 0 (session 2, n2, 0.009-0.010 s) began after write of 5 (session 1, n1, 0.000-0.001 s) had finished, " +
-			"so value 0 came after value 5, although the key's initial value was 0"},
+		}, Illegal, []int{0, 1}, "0 5"},
 		{"read of a future write", []bench.Sample{
 			read(2, 5, 0, 1), write(1, 5, 2, 3),
-		}, Illegal, []int{0, 1}, "read of 5 (session 2, n2, 0.000-0.001 s) had finished before write of 5 (session 1, n1, 0.002-0.003 s) began"},
+		}, Illegal, []int{0, 1}, "5"},
 		{"read of a value that nobody wrote", []bench.Sample{
 			write(1, 5, 0, 1), read(2, 6, 2, 3),
-		}, Illegal, []int{1}, "found a value that was never written to this key"},
+		}, Illegal, []int{1}, ""},
 		{"read of a rejected write", []bench.Sample{
 			with(write(1, 5, 0, 1), bench.Rejected), read(2, 5, 2, 3),
-		}, Illegal, []int{0, 1}, "rejected write of 5 (session 1, n1, 0.000-0.001 s) had no effect"},
+		}, Illegal, []int{0, 1}, "5"},
 		{"read of another key's value", []bench.Sample{
 			onKey(write(1, 5, 0, 1), 18), read(2, 5, 2, 3),
-		}, Illegal, []int{0, 1}, "wrote it to key 18"},
+		}, Illegal, []int{0, 1}, "18"},
 		{"keys are independent", []bench.Sample{
 			write(1, 5, 0, 1), onKey(read(2, 0, 2, 3), 18),
-		}, OK, nil, "2 operations on 2 keys"},
+		}, OK, nil, "2"},
 		{"an unanswered write may never take effect", []bench.Sample{
 			write(1, 5, 0, 1), with(write(2, 6, 2, 3), bench.Unknown), read(3, 5, 90, 91),
-		}, OK, nil, "3 operations"},
+		}, OK, nil, "3"},
 		{"an unanswered write may take effect long after it was given up", []bench.Sample{
 			write(1, 5, 0, 1), with(write(2, 6, 2, 3), bench.Unknown), read(3, 5, 90, 91), read(3, 6, 92, 93),
 		}, OK, nil, ""},
 		{"an unanswered write that was seen cannot be unseen", []bench.Sample{
 			write(1, 5, 0, 1), with(write(2, 6, 2, 3), bench.Unknown), read(3, 6, 4, 5), read(3, 5, 6, 7),
-		}, Illegal, []int{0, 1, 2, 3}, "read of 5 (session 3, n0, 0.006-0.007 s) began after read of 6"},
+		}, Illegal, []int{0, 1, 2, 3}, "5 6"},
 		{"an unanswered write cannot take effect before it was sent", []bench.Sample{
 			read(3, 6, 0, 1), with(write(2, 6, 2, 3), bench.Unknown),
-		}, Illegal, []int{0, 1}, "had finished before unanswered write of 6 (session 2, n2, from 0.002 s) began"},
+		}, Illegal, []int{0, 1}, "6"},
 		{"an unanswered read tells nothing", []bench.Sample{
 			write(1, 5, 0, 1), with(read(2, 0, 2, 3), bench.Unknown),
-		}, OK, nil, "1 operations"},
+		}, OK, nil, "1"},
 		{"a dropped write was never sent", []bench.Sample{
 			{Kind: bench.Write, Key: 17, Arg: 5, Sent: bench.Never, Done: bench.Never, Outcome: bench.Dropped}, read(2, 5, 2, 3),
-		}, Illegal, []int{0, 1}, "dropped write of 5 (session 0, n0, never sent) had no effect"},
+		}, Illegal, []int{0, 1}, "5"},
 		{"a write that lies between two reads of another value", []bench.Sample{
 			write(1, 5, 0, 10), read(2, 5, 1, 2), write(3, 6, 3, 4), read(2, 5, 5, 6),
 		}, Illegal, []int{0, 1, 2, 3}, ""},
@@ -138,16 +137,16 @@ func TestHistories(t *testing.T) {
 		}, OK, nil, ""},
 		{"a swap between its predecessor and a write that finished too late", []bench.Sample{
 			write(1, 5, 0, 1), write(2, 6, 2, 3), swap(3, 5, 7, 5, 4, 5),
-		}, Illegal, []int{0, 1, 2}, "swaps leads from value 5 to value 7"},
+		}, Illegal, []int{0, 1, 2}, "5 7"},
 		{"two swaps of one value", []bench.Sample{
 			write(1, 5, 0, 1), swap(2, 5, 6, 5, 2, 9), swap(3, 5, 7, 5, 2, 9),
-		}, Illegal, []int{0, 1, 2}, "both replaced value 5, which was written once"},
+		}, Illegal, []int{0, 1, 2}, "5"},
 		{"swaps that each need the other", []bench.Sample{
 			swap(2, 5, 6, 5, 0, 9), swap(3, 6, 5, 6, 0, 9),
-		}, Illegal, []int{0, 1}, "form a cycle"},
+		}, Illegal, []int{0, 1}, ""},
 		{"a swap was done before what it replaced was written", []bench.Sample{
 			swap(1, 5, 6, 5, 0, 1), write(2, 5, 2, 3),
-		}, Illegal, []int{0, 1}, "swap of 5 for 6 (session 1, n1, 0.000-0.001 s) had finished before write of 5 (session 2, n2, 0.002-0.003 s) began, although value 6 replaced value 5"},
+		}, Illegal, []int{0, 1}, "5 6"},
 		{"an unanswered swap that was seen replaced what it expected", []bench.Sample{
 			write(1, 5, 0, 1), with(swap(2, 5, 6, 0, 2, 3), bench.Unknown), read(3, 6, 4, 5), read(3, 5, 6, 7),
 		}, Illegal, []int{0, 1, 2, 3}, ""},
@@ -159,31 +158,32 @@ func TestHistories(t *testing.T) {
 		}, OK, nil, ""},
 		{"a swap of a value for itself is a read", []bench.Sample{
 			write(1, 5, 0, 1), swap(2, 5, 5, 5, 2, 3), with(swap(2, 5, 5, 0, 4, 5), bench.Unknown), swap(2, 5, 6, 5, 6, 7),
-		}, OK, nil, "3 operations"},
+		}, OK, nil, "3"},
 
 		{"repeated values are searched: legal", []bench.Sample{
 			write(1, 5, 0, 1), write(1, 6, 2, 3), write(1, 5, 4, 5), read(2, 5, 6, 7),
 		}, OK, nil, ""},
 		{"repeated values are searched: illegal", []bench.Sample{
 			write(1, 5, 0, 1), write(1, 5, 2, 3), write(1, 6, 4, 5), read(2, 5, 6, 7),
-		}, Illegal, []int{0, 1, 2, 3}, "key 17 does not have unique values (5 was written more than once): no order of its 4 operations"},
+		}, Illegal, []int{0, 1, 2, 3}, "17 5 4"},
 		{"the value of an absent key is searched", []bench.Sample{
 			write(1, 5, 0, 1), write(1, 0, 2, 3), read(2, 0, 4, 5),
 		}, OK, nil, ""},
 		{"the first key that went wrong is explained", []bench.Sample{
 			onKey(read(1, 5, 8, 9), 18), read(1, 5, 2, 3),
-		}, Illegal, []int{1}, "2 keys have violations in total"},
+		}, Illegal, []int{1}, "2"},
 
-		{"an outcome is missing", []bench.Sample{with(write(1, 5, 0, 1), 0)}, Unknown, []int{0}, "sample 0 has the invalid outcome none"},
-		{"a kind is missing", []bench.Sample{op(0, 1, 0, 1)}, Unknown, []int{0}, "sample 0 has the invalid kind none"},
-		{"an answer precedes its question", []bench.Sample{write(1, 5, 3, 2)}, Unknown, []int{0}, "answered at 2000000 ns"},
+		{"an outcome is missing", []bench.Sample{with(write(1, 5, 0, 1), 0)}, Unknown, []int{0}, "0"},
+		{"a kind is missing", []bench.Sample{op(0, 1, 0, 1)}, Unknown, []int{0}, "0"},
+		{"an answer precedes its question", []bench.Sample{write(1, 5, 3, 2)}, Unknown, []int{0}, "2000000"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			got := Check(context.Background(), tt.history, Options{})
-			if got.Verdict != tt.want || !slices.Equal(got.Bad, tt.bad) || !strings.Contains(got.Why, tt.why) {
-				t.Errorf("Check = %s, %v, %q\nwant    %s, %v, %q", got.Verdict, got.Bad, got.Why, tt.want, tt.bad, tt.why)
+			if got.Verdict != tt.want || !slices.Equal(got.Bad, tt.bad) {
+				t.Errorf("got %s, %v, %q, want %s, %v", got.Verdict, got.Bad, got.Why, tt.want, tt.bad)
 			}
+			messagetest.Check(t, messages, tt.name, got.Why, tt.values)
 			if tt.want != Unknown && bruteForceVerdict(tt.history) != (tt.want == OK) {
 				t.Errorf("brute force contradicts the verdict %s", tt.want)
 			}
@@ -192,10 +192,9 @@ func TestHistories(t *testing.T) {
 }
 
 func TestNodeNames(t *testing.T) {
+	messages := golden.Open(t)
 	got := Check(context.Background(), []bench.Sample{read(4, 5, 2, 3)}, Options{Nodes: []string{"a", "b"}})
-	if want := "read of 5 (session 4, b, 0.002-0.003 s)"; !strings.Contains(got.Why, want) {
-		t.Errorf("why = %q, want it to contain %q", got.Why, want)
-	}
+	messagetest.Check(t, messages, "explanation", got.Why, "4 b")
 }
 
 // hard returns a history of one key with repeated values that is slow to search: all operations are
@@ -209,25 +208,27 @@ func hard(n int) []bench.Sample {
 }
 
 func TestSearchBudget(t *testing.T) {
+	messages := golden.Open(t)
 	legal := onKey(write(1, 500, 0, 1), 18)
 	stale := onKey(read(1, 0, 2, 3), 18)
 	tests := []struct {
-		name string
-		opts Options
-		more []bench.Sample
-		want Verdict
-		why  string
+		name   string
+		opts   Options
+		more   []bench.Sample
+		want   Verdict
+		values string
 	}{
-		{"time", Options{SearchTime: time.Millisecond}, []bench.Sample{legal}, Unknown, "was stopped: it ran out of time"},
-		{"memory", Options{SearchMemory: 1 << 20}, []bench.Sample{legal}, Unknown, "was stopped: it needs more than 1 MB"},
-		{"an illegal key is still illegal", Options{SearchMemory: 1 << 20}, []bench.Sample{legal, stale}, Illegal, "key 18"},
+		{"time", Options{SearchTime: time.Millisecond}, []bench.Sample{legal}, Unknown, ""},
+		{"memory", Options{SearchMemory: 1 << 20}, []bench.Sample{legal}, Unknown, "1"},
+		{"an illegal key is still illegal", Options{SearchMemory: 1 << 20}, []bench.Sample{legal, stale}, Illegal, "18"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			got := Check(context.Background(), append(hard(30), tt.more...), tt.opts)
-			if got.Verdict != tt.want || !strings.Contains(got.Why, tt.why) {
-				t.Errorf("Check = %s, %q, want %s, %q", got.Verdict, got.Why, tt.want, tt.why)
+			if got.Verdict != tt.want {
+				t.Errorf("Check = %s, %q, want %s", got.Verdict, got.Why, tt.want)
 			}
+			messagetest.Check(t, messages, tt.name, got.Why, tt.values)
 		})
 	}
 }

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
 	"github.com/anishathalye/porcupine"
 
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // porcupineVerdict is the first oracle: an independent checker, given the unmodified history. An
@@ -91,26 +91,15 @@ func bruteKey(samples []bench.Sample, key uint64) bool {
 	return try(state{})
 }
 
-// flaws are substrings that identify each kind of violation. Each must occur often in the random
-// histories.
-var flaws = []string{
-	"found a value that was never written", // the value was never written, or its write had no effect
-	"although the key's initial",           // the initial value's block conflicts with another block
-	"so value",                             // two blocks conflict
-	"both replaced value",
-	"form a cycle",
-	"no order of its",
-	"had finished before", // operations within one block are out of order
-}
-
-// violationKind returns the entry of flaws that an explanation contains.
-func violationKind(why string) string {
-	for _, flaw := range flaws {
-		if strings.Contains(why, flaw) {
-			return flaw
-		}
-	}
-	return why
+// kindOfViolation returns the kind of the violation that Check explains for an illegal history.
+func kindOfViolation(samples []bench.Sample) violationKind {
+	h := newHistory(samples, len(samples), Options{})
+	h.addWrites()
+	h.addReads()
+	h.chain()
+	h.order()
+	h.search(context.Background(), Options{})
+	return h.violation.kind
 }
 
 // TestOracles compares Check with both oracles on small random histories, and verifies that each witness
@@ -128,14 +117,11 @@ func TestOracles(t *testing.T) {
 		{"longer", shape{ops: 30, cas: 0.2, mutation: 0.6}, 10_000},
 		{"repeated values", shape{ops: 12, cas: 0.2, repeats: true, mutation: 1}, 30_000},
 	}
-	seen := map[string]int{}
+	var seen [noLegalOrder + 1]int
 	for _, k := range kinds {
 		t.Run(k.name, func(t *testing.T) {
 			const workers = 2
-			n := k.n
-			if testing.Short() {
-				n /= 10
-			}
+			n := testenv.Seeds(k.n/20, k.n)
 			var legal [workers]int
 			var mu sync.Mutex
 			var wg sync.WaitGroup
@@ -144,13 +130,13 @@ func TestOracles(t *testing.T) {
 					for seed := w; seed < n && !t.Failed(); seed += workers {
 						r := rand.New(rand.NewPCG(uint64(seed), uint64(k.n)))
 						samples := random(r, k.shape)
-						why := agree(t, fmt.Sprintf("%s %d", k.name, seed), samples, !k.shape.repeats)
-						if why == "" {
+						if agree(t, fmt.Sprintf("%s %d", k.name, seed), samples, !k.shape.repeats) {
 							legal[w]++
 							continue
 						}
+						kind := kindOfViolation(samples)
 						mu.Lock()
-						seen[violationKind(why)]++
+						seen[kind]++
 						mu.Unlock()
 					}
 				})
@@ -163,16 +149,16 @@ func TestOracles(t *testing.T) {
 			}
 		})
 	}
-	for _, flaw := range flaws {
-		t.Logf("%d explanations with %q", seen[flaw], flaw)
-		if seen[flaw] < 50 && !testing.Short() {
-			t.Errorf("%d explanations with %q: want plenty", seen[flaw], flaw)
+	t.Logf("violations by kind: %v", seen)
+	for kind, n := range seen {
+		if n < testenv.Seeds(2, 50) {
+			t.Errorf("%d violations of kind %d: want plenty", n, kind)
 		}
 	}
 }
 
-// agree runs every checker on one history. It returns why the history is illegal, or "".
-func agree(t *testing.T, name string, samples []bench.Sample, unique bool) string {
+// agree runs every checker on one history. It reports whether the history is legal.
+func agree(t *testing.T, name string, samples []bench.Sample, unique bool) bool {
 	legal := bruteForceVerdict(samples)
 	if porcupineVerdict(samples) != legal {
 		t.Errorf("%s: the oracles disagree, brute force says legal=%v:\n%s", name, legal, listing(samples))
@@ -193,7 +179,7 @@ func agree(t *testing.T, name string, samples []bench.Sample, unique bool) strin
 		swaps := func(s bench.Sample) bool { return s.Kind == bench.CAS }
 		if unique && !slices.ContainsFunc(witness, swaps) {
 			again := Check(context.Background(), witness, Options{})
-			if len(witness) > 6 || len(again.Bad) != len(witness) || violationKind(again.Why) != violationKind(got.Why) {
+			if len(witness) > 6 || len(again.Bad) != len(witness) || kindOfViolation(witness) != kindOfViolation(samples) {
 				t.Errorf("%s: the witness %v says %s\nby itself it says %s", name, got.Bad, got.Why, again.Why)
 			}
 		}
@@ -201,10 +187,7 @@ func agree(t *testing.T, name string, samples []bench.Sample, unique bool) strin
 	if d := Durable(samples, Options{}); d.Verdict == Illegal && (legal || bruteForceVerdict(pick(samples, d.Bad))) {
 		t.Errorf("%s: durability (%s) is stricter than linearizability:\n%s", name, d.Why, listing(samples))
 	}
-	if legal {
-		return ""
-	}
-	return got.Why
+	return legal
 }
 
 func pick(samples []bench.Sample, ops []int) []bench.Sample {

@@ -47,7 +47,7 @@ func (h *history) noLegalOrder(root int32, reason string, ops []int32) {
 	for _, op := range ops {
 		at = max(at, h.samples[op].Sent)
 	}
-	h.markIllegal(root, at, func() (string, []int) {
+	h.markIllegal(noLegalOrder, root, at, func() (string, []int) {
 		if h.whole != nil {
 			return h.explainLast(ops)
 		}

@@ -10,7 +10,7 @@ import (
 // unwritten marks a key as illegal because an operation found a value that was never written to it.
 func (h *history) unwritten(op int32, value uint64) {
 	s := &h.samples[op]
-	h.markIllegal(h.root(s.Key), s.Sent, func() (string, []int) {
+	h.markIllegal(unwrittenValue, h.root(s.Key), s.Sent, func() (string, []int) {
 		t := h.explainer()
 		why := fmt.Sprintf("%s: %s found a value that was never written to this key", h.names.Place(s.Key), t.describe(op))
 		if from := h.sourceOf(op, value); from != none {
@@ -48,7 +48,7 @@ func (h *history) sourceOf(op int32, value uint64) int32 {
 func (h *history) swappedTwice(c, a, b int32) {
 	x, y := &h.clusters[a], &h.clusters[b]
 	at := max(h.writer(a).Sent, h.writer(b).Sent)
-	h.markIllegal(x.root, at, func() (string, []int) {
+	h.markIllegal(valueSwappedTwice, x.root, at, func() (string, []int) {
 		t := h.explainer()
 		p := h.ids.pairs[c]
 		why := fmt.Sprintf("%s: %s and %s both replaced value %s", h.names.Place(p.key), t.describe(x.writer), t.describe(y.writer), h.names.Value(p.value))
@@ -63,7 +63,7 @@ func (h *history) swappedTwice(c, a, b int32) {
 
 // swapCycle marks a key as illegal because cluster c is in a cyclic chain of swaps.
 func (h *history) swapCycle(c int32) {
-	h.markIllegal(h.clusters[c].root, h.writer(c).Sent, func() (string, []int) {
+	h.markIllegal(cycleOfSwaps, h.clusters[c].root, h.writer(c).Sent, func() (string, []int) {
 		t := h.explainer()
 		why := fmt.Sprintf("%s: these swaps form a cycle, each replacing a value that another of them wrote:", h.key(c))
 		for at, sep := c, " "; ; sep = ", " {
@@ -81,7 +81,7 @@ func (h *history) swapCycle(c int32) {
 // reversed marks a key as illegal because two operations of one block contradict real time: the one that
 // must be ordered later finished before the other was sent.
 func (h *history) reversed(early, late endpoint) {
-	h.markIllegal(h.clusters[early.cluster].root, early.at, func() (string, []int) {
+	h.markIllegal(reversedBlock, h.clusters[early.cluster].root, early.at, func() (string, []int) {
 		t := h.explainer()
 		w := h.clusters[early.cluster].writer
 		if w != none && h.samples[w].Sent > late.at {
@@ -104,12 +104,16 @@ func (h *history) reversed(early, late endpoint) {
 func (h *history) conflict(x, y int32) {
 	a, _ := h.block(x)
 	b, _ := h.block(y)
-	h.markIllegal(a.root, max(a.last.at, b.last.at), func() (string, []int) {
+	kind := conflictingBlocks
+	if a.first.op == none {
+		kind = blockBeforeInitial
+	}
+	h.markIllegal(kind, a.root, max(a.last.at, b.last.at), func() (string, []int) {
 		h.simplify(&a, &b)
 		t := h.explainer()
 		why := fmt.Sprintf("%s: %s began after %s had finished, so value %s came after value %s",
 			h.key(a.root), t.describe(a.last.op), t.describe(b.first.op), h.value(a.last.cluster), h.value(b.first.cluster))
-		if a.first.op == none {
+		if kind == blockBeforeInitial {
 			why += fmt.Sprintf(", although the key's initial value was %s", h.value(a.first.cluster))
 		} else {
 			why += fmt.Sprintf("; but %s had finished before %s began, so value %s came before value %s",

@@ -116,13 +116,13 @@ func (h *history) group(b *block, first, last endpoint) bool {
 	return true
 }
 
-func (h *history) markIllegal(root int32, at time.Duration, explain func() (string, []int)) {
+func (h *history) markIllegal(kind violationKind, root int32, at time.Duration, explain func() (string, []int)) {
 	if h.clusters[root].state != keyOpen {
 		return
 	}
 	h.clusters[root].state = keyIllegal
 	h.illegal++
 	if h.illegal == 1 || at < h.violation.at {
-		h.violation = violation{at, explain}
+		h.violation = violation{kind, at, explain}
 	}
 }
