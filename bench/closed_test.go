@@ -3,13 +3,13 @@ package bench_test
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"nines/adapters/null"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // In a closed loop an operation is due when the one before it is done.
@@ -53,6 +53,7 @@ func TestClosedLoopBacksOff(t *testing.T) {
 
 // In virtual time, a closed loop with zero latency would run forever, so Run must fail.
 func TestClosedLoopWithoutLatency(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		recorded := 0
 		_, err := bench.Run(t.Context(), bench.Config{
@@ -62,7 +63,8 @@ func TestClosedLoopWithoutLatency(t *testing.T) {
 				return nil
 			}),
 		})
-		if err == nil || !strings.Contains(err.Error(), "cannot advance virtual time") || recorded < 1_000_000 {
+		messages.Error(t, "error", err)
+		if recorded < 1_000_000 {
 			t.Errorf("%d operations, then %v", recorded, err)
 		}
 	})

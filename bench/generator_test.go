@@ -2,12 +2,14 @@ package bench_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // These tests run in real time, where the generator performs operations itself. They check the order of
@@ -54,15 +56,18 @@ func TestBlockedOperationsDoNotStopTheGenerator(t *testing.T) {
 }
 
 func TestPanicInRealTime(t *testing.T) {
+	messages := golden.Open(t)
 	samples, err := runReal(t, 100_000, func(_ context.Context, op *bench.Op) (bench.Reply, error) {
 		if op.Key == 30 {
 			panic("out of cheese")
 		}
 		return bench.Reply{}, nil
 	})
-	if err == nil || !strings.Contains(err.Error(), "panic in a session: out of cheese") {
+	if err == nil || !strings.Contains(err.Error(), "out of cheese") {
 		t.Errorf("error %v", err)
 	}
+	firstLine, _, _ := strings.Cut(fmt.Sprint(err), "\n") // a stack follows
+	messages.Check(t, "error", firstLine)
 	for _, s := range samples {
 		if (s.Outcome == bench.Unknown) != (s.Key == 30) {
 			t.Errorf("sample %+v", s)

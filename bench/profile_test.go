@@ -9,6 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // profiles has every profile shape, with analytically derived expectations.
@@ -18,41 +20,43 @@ var profiles = []struct {
 	until      time.Duration
 	total      float64 // arrivals in the measured period
 	peak       float64
-	text       string
-	at1, at5   float64 // arrivals expected by 1 s and by 5 s
+	values     string
+	at1        float64 // arrivals expected by 1 s and by 5 s
+	at5        float64 // arrivals expected by 1 s and by 5 s
 	changesNot bool
 }{
-	{name: "steady", p: bench.Profile{Rate: 100}, until: 10 * time.Second, total: 1000, peak: 100, at1: 100, at5: 500, text: "100 op/s", changesNot: true},
+	{name: "steady", p: bench.Profile{Rate: 100}, until: 10 * time.Second, total: 1000, peak: 100, at1: 100, at5: 500, values: "100", changesNot: true},
 	{
 		name: "ramp", p: bench.Profile{Rate: 100, Ramp: &bench.Ramp{To: 300, Over: 10 * time.Second}}, until: 10 * time.Second,
-		total: 2000, peak: 300, at1: 110, at5: 750, text: "100 to 300 op/s within 10s",
+		total: 2000, peak: 300, at1: 110, at5: 750, values: "100 300 10s",
 	},
 	{
 		name: "ramp that is over, and falls", p: bench.Profile{Rate: 200, Ramp: &bench.Ramp{To: 0, Over: 4 * time.Second}}, until: 10 * time.Second,
-		total: 400, peak: 200, at1: 175, at5: 400, text: "200 to 0 op/s within 4s",
+		total: 400, peak: 200, at1: 175, at5: 400, values: "200 0 4s",
 	},
 	{
 		name: "burst", p: bench.Profile{Rate: 100, Burst: &bench.Burst{Times: 5, Every: 2 * time.Second, For: 500 * ms}}, until: 10 * time.Second,
-		total: 5 * (150 + 250), peak: 500, at1: 100, at5: 2*400 + 100, text: "100 op/s, 5 × that rate for 500ms of every 2s",
+		total: 5 * (150 + 250), peak: 500, at1: 100, at5: 2*400 + 100, values: "100 5 500ms 2s",
 	},
 	{
 		name: "diurnal", p: bench.Profile{Rate: 100, Diurnal: &bench.Diurnal{Amplitude: 0.5, Period: 4 * time.Second}}, until: 8 * time.Second,
-		total: 800, peak: 150, at1: 100 + 50*4/(2*math.Pi), at5: 500 + 50*4/(2*math.Pi), text: "100 op/s ± 50 %, sinusoidal with a period of 4s",
+		total: 800, peak: 150, at1: 100 + 50*4/(2*math.Pi), at5: 500 + 50*4/(2*math.Pi), values: "100 50 4s",
 	},
 	{
 		name: "diurnal that stands still at night", p: bench.Profile{Rate: 300, Diurnal: &bench.Diurnal{Amplitude: 1, Period: 2 * time.Second}}, until: 10 * time.Second,
-		total: 3000, peak: 600, at1: 300 + 600/math.Pi, at5: 1500 + 600/math.Pi, text: "300 op/s ± 100 %, sinusoidal with a period of 2s",
+		total: 3000, peak: 600, at1: 300 + 600/math.Pi, at5: 1500 + 600/math.Pi, values: "300 100 2s",
 	},
 	{
 		name:  "schedule",
 		p:     bench.Profile{Rate: 100, Schedule: []bench.Change{{0, 100}, {time.Second, 0}, {2 * time.Second, 1000}, {3 * time.Second, 0}}},
-		until: 10 * time.Second, total: 1100, peak: 1000, at1: 100, at5: 1100, text: "100 op/s, 0 from 1s on, 1000 from 2s on, 0 from 3s on",
+		until: 10 * time.Second, total: 1100, peak: 1000, at1: 100, at5: 1100, values: "100 0 1s 1000 2s 3s",
 	},
 }
 
 func near(a, b float64) bool { return math.Abs(a-b) < 1e-6*max(1, math.Abs(b)) }
 
 func TestProfiles(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range profiles {
 		t.Run(c.name, func(t *testing.T) {
 			expected := c.p.Expected(c.until)
@@ -69,9 +73,10 @@ func TestProfiles(t *testing.T) {
 			if got := c.p.Peak(c.until); !near(got, c.peak) {
 				t.Errorf("peak rate %v, want %v", got, c.peak)
 			}
-			if c.p.String() != c.text || c.p.Steady() != c.changesNot {
-				t.Errorf("%q, steady %v; want %q, %v", c.p.String(), c.p.Steady(), c.text, c.changesNot)
+			if c.p.Steady() != c.changesNot {
+				t.Errorf("steady %v, want %v", c.p.Steady(), c.changesNot)
 			}
+			messagetest.Check(t, messages, c.name, c.p.String(), c.values)
 		})
 	}
 	early := bench.Profile{Rate: 100, Ramp: &bench.Ramp{To: 300, Over: 10 * time.Second}}

@@ -12,6 +12,7 @@ import (
 
 	"nines/adapters/null"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/workloads"
 )
 
@@ -94,6 +95,7 @@ func TestPanic(t *testing.T) {
 }
 
 func TestPickerOutOfRange(t *testing.T) {
+	messages := golden.Open(t)
 	for name, cfg := range map[string]bench.Config{
 		"open":   {Open: []bench.Open{open(100, time.Hour, 10)}},
 		"closed": {Closed: []bench.Closed{closed(1, time.Hour)}},
@@ -107,9 +109,12 @@ func TestPickerOutOfRange(t *testing.T) {
 					cfg.Closed[i].Picker = func(int) bench.Picker { return bench.Pinned(-1) }
 				}
 				cfg.Cluster = &fake{}
-				if _, _, err := load(t, context.Background(), cfg); err == nil || !strings.Contains(err.Error(), "the picker chose node") {
-					t.Errorf("error %v", err)
+				_, _, err := load(t, context.Background(), cfg)
+				if err == nil {
+					t.Fatal("no error")
 				}
+				firstLine, _, _ := strings.Cut(err.Error(), "\n") // a stack follows
+				messages.Check(t, name, firstLine)
 			})
 		})
 	}
@@ -165,6 +170,7 @@ func TestSessionIDsAreNotReused(t *testing.T) {
 }
 
 func TestBadConfig(t *testing.T) {
+	messages := golden.Open(t)
 	good := func() bench.Config {
 		return bench.Config{
 			Cluster: &fake{}, Base: time.Now(), Recorder: bench.Tee(),
@@ -174,24 +180,23 @@ func TestBadConfig(t *testing.T) {
 	if _, err := bench.Run(context.Background(), good()); err != nil {
 		t.Fatal(err)
 	}
-	for want, spoil := range map[string]func(*bench.Config){
-		"no cluster":                    func(c *bench.Config) { c.Cluster = nil },
-		"a cluster of 0 nodes":          func(c *bench.Config) { c.Cluster = &fake{nodes: []string{}} },
-		"no base time":                  func(c *bench.Config) { c.Base = time.Time{} },
-		"no recorder":                   func(c *bench.Config) { c.Recorder = nil },
-		"abandon after -1s":             func(c *bench.Config) { c.Abandon = -time.Second },
-		"open stream 0: no class":       func(c *bench.Config) { c.Open[0].Class = 0 },
-		"open stream 0: want arrivals":  func(c *bench.Config) { c.Open[0].Source = nil },
-		"open stream 0: at most 0":      func(c *bench.Config) { c.Open[0].MaxInFlight = 0 },
-		"closed stream 0: no class":     func(c *bench.Config) { c.Closed[0].Class = 0 },
-		"closed stream 0: 0 sessions":   func(c *bench.Config) { c.Closed[0].Sessions = 0 },
-		"closed stream 0: want a sourc": func(c *bench.Config) { c.Closed[0].Picker = nil },
-		"a backoff of -1ns":             func(c *bench.Config) { c.Closed[0].Backoff = -1 },
+	for name, spoil := range map[string]func(*bench.Config){
+		"no cluster":               func(c *bench.Config) { c.Cluster = nil },
+		"no nodes":                 func(c *bench.Config) { c.Cluster = &fake{nodes: []string{}} },
+		"no base":                  func(c *bench.Config) { c.Base = time.Time{} },
+		"no recorder":              func(c *bench.Config) { c.Recorder = nil },
+		"negative timeout":         func(c *bench.Config) { c.Abandon = -time.Second },
+		"open: no class":           func(c *bench.Config) { c.Open[0].Class = 0 },
+		"open: no source":          func(c *bench.Config) { c.Open[0].Source = nil },
+		"open: nothing in flight":  func(c *bench.Config) { c.Open[0].MaxInFlight = 0 },
+		"closed: no class":         func(c *bench.Config) { c.Closed[0].Class = 0 },
+		"closed: no sessions":      func(c *bench.Config) { c.Closed[0].Sessions = 0 },
+		"closed: no picker":        func(c *bench.Config) { c.Closed[0].Picker = nil },
+		"closed: negative backoff": func(c *bench.Config) { c.Closed[0].Backoff = -1 },
 	} {
 		cfg := good()
 		spoil(&cfg)
-		if _, err := bench.Run(context.Background(), cfg); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("error %v, want one with %q", err, want)
-		}
+		_, err := bench.Run(context.Background(), cfg)
+		messages.Error(t, name, err)
 	}
 }

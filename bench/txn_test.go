@@ -3,13 +3,13 @@ package bench_test
 import (
 	"context"
 	"errors"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // transfers is a source of transactions with ids from 1.
@@ -96,16 +96,19 @@ func TestTxnRecords(t *testing.T) {
 
 // A load stops if the transaction recorder fails or is missing.
 func TestTxnRecorderFails(t *testing.T) {
-	for why, txns := range map[string]bench.TxnRecorder{
-		"no room":                 &txnRecords{err: errors.New("no room")},
-		"no transaction recorder": nil,
+	messages := golden.Open(t)
+	noRoom := errors.New("no room")
+	for name, txns := range map[string]bench.TxnRecorder{
+		"it fails":      &txnRecords{err: noRoom},
+		"there is none": nil,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			o := open(100, time.Second, 10)
 			o.Source = &transfers{}
 			_, _, err := load(t, t.Context(), bench.Config{Cluster: &fake{}, Txns: txns, Open: []bench.Open{o}})
-			if err == nil || !strings.Contains(err.Error(), why) {
-				t.Errorf("%s: %v", why, err)
+			messages.Error(t, name, err)
+			if txns != nil && !errors.Is(err, noRoom) {
+				t.Errorf("%s: %v", name, err)
 			}
 		})
 	}

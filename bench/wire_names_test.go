@@ -1,8 +1,13 @@
 package bench
 
-import "testing"
+import (
+	"testing"
+
+	"nines/internal/testenv/golden"
+)
 
 func TestWireNames(t *testing.T) {
+	messages := golden.Open(t)
 	driver := &Names{Wire: &WireNames{KeyPrefix: "nines/db-1/"}}
 	node := &Names{Wire: &WireNames{Keys: map[uint64]uint64{1 << 62: 1_000_000_001}, Values: []uint64{1 << 40, 7}}}
 	for _, c := range [][2]string{
@@ -12,11 +17,11 @@ func TestWireNames(t *testing.T) {
 		{node.Key(3), "3"},
 		{node.Key(1 << 62), "1000000001"},
 		{node.Value(7), "2"},
-		{node.Value(IdleValue), "no value"},
-		{node.Value(CorruptValue), "corrupt data"},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("got %q, want %q", c[0], c[1])
 		}
 	}
+	messages.Check(t, "idle value", node.Value(IdleValue))
+	messages.Check(t, "corrupt value", node.Value(CorruptValue))
 }

@@ -8,107 +8,106 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestCheck(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		text string
-		n    int
-		want string // empty if the fault is possible
+		text    string
+		n       int
+		refused bool
 	}{
-		{"kill(leader)", 1, ""},
-		{"kill(all)", 1, ""},
-		{"kill(n3)", 3, ""},
-		{"kill(n4)", 3, "there is no node n4: the cluster has 3 nodes"},
-		{"kill(random(3))", 3, ""},
-		{"kill(random(5))", 3, "random(5) needs 5 nodes, but only 3 can be chosen: the cluster has 3 nodes"},
-		{"kill(with-leader(3))", 3, ""},
-		{"kill(with-leader(4))", 3, "with-leader(4) needs 4 nodes, but only 3 can be chosen: the cluster has 3 nodes"},
-		{"kill(without-leader(2))", 3, ""},
-		{"kill(without-leader(3))", 3, "without-leader(3) needs 3 nodes, but only 2 can be chosen: the cluster has 3 nodes"},
-		{"partition(with-leader(2) | rest)", 3, ""},
-		{"partition(with-leader(3) | rest)", 3, "no nodes are left for rest: the cluster has 3 nodes"},
-		{"partition(leader | with-leader(2))", 3, "with-leader(2): another target of the fault already includes the leader, n1"},
-		{"kill(follower)", 1, "follower needs 1 node, but only 0 can be chosen: the cluster has 1 node"},
-		{"kill(minority)", 2, "the cluster has 2 nodes: there is no minority"},
-		{"kill(rest)", 3, "rest needs another target to exclude: use all for every node"},
-		{"kill(rest) + isolate(rest)", 3, "rest needs another target to exclude: use all for every node"},
-		{"kill(leader) + slow-sync(rest, 1ms)", 3, ""},
-		{"kill(leader) + slow-sync(rest, 1ms)", 1, "no nodes are left for rest: the cluster has 1 node"},
-		{"isolate(leader)", 2, ""},
-		{"isolate(leader)", 1, "the cluster has 1 node, so there are no links"},
-		{"delay(all, 1ms)", 1, "the cluster has 1 node, so there are no links"},
-		{"partition(leader | rest)", 3, ""},
-		{"partition(leader | rest)", 1, "no nodes are left for rest: the cluster has 1 node"},
-		{"partition(minority | majority)", 5, ""},
-		{"partition(minority | majority)", 2, "the cluster has 2 nodes: there is no minority"},
-		{"partition(majority | majority)", 3, "n1 would be on two sides, majority and majority"},
-		{"partition(n1 | {n1, n2})", 3, "n1 would be on two sides, n1 and {n1, n2}"},
-		{"partition(all | n1)", 3, "n1 would be on two sides, all and n1"},
-		{"partition(leader | n1)", 3, ""}, // possible whenever n1 is not the leader
-		{"partition(leader | n1)", 1, "n1 would be on two sides, leader and n1"},
-		{"partition(leader | any | rest)", 3, ""},
-		{"partition(leader | any | rest)", 2, "no nodes are left for rest: the cluster has 2 nodes"},
-		{"partition(any | follower)", 2, ""},
-		{"partition(random(2) | any)", 3, ""},
-		{"partition(random(2) | majority)", 3, "majority needs 2 nodes, but only 1 can be chosen: the cluster has 3 nodes"},
-		{"one-way(leader -> leader)", 3, "there is no link from leader to leader"},
-		{"one-way(all -> leader)", 3, ""},
-		{"kill(leader) + partition(any | rest)", 3, ""},
-		{"kill(all)", 0, "the cluster has no nodes"},
-		{"kill(lagging)", 1, ""},
-		{"bridge(any)", 3, ""},
-		{"bridge(leader)", 2, "bridge needs 3 nodes, one on either side of the bridge: the cluster has 2 nodes"},
-		{"bridge(random(2))", 5, "random(2) is 2 nodes: want a single node, as in bridge(follower)"},
-		{"ring()", 4, ""},
-		{"ring()", 3, "ring needs 4 nodes, to cut a link and leave each a majority: the cluster has 3 nodes"},
-		{"kill(rest) + ring()", 5, "rest needs another target to exclude: use all for every node"},
-		{"quorum-loss(any)", 4, ""},
-		{"quorum-loss(n1)", 4, ""}, // possible whenever n1 is not the leader
-		{"quorum-loss(leader)", 5, "leader is the leader: want a follower, as in quorum-loss(follower)"},
-		{"quorum-loss(follower)", 3, "quorum-loss needs 4 nodes, because with fewer, the leader and one follower are a majority: the cluster has 3 nodes"},
-		{"constrained(follower, 1s)", 4, ""},
-		{"constrained(minority, 1s)", 5, "minority is 2 nodes: want a single node, as in constrained(follower, 250ms)"},
-		{"constrained(follower, 1s)", 3, "constrained needs 4 nodes, because with fewer, the leader and one follower are a majority: the cluster has 3 nodes"},
-		{"chained(follower)", 3, ""},
-		{"chained(follower)", 2, "chained needs 3 nodes, two that lose their link and one that connects them: the cluster has 2 nodes"},
-		{"swizzle(all, 1s)", 1, "the cluster has 1 node, so there are no links"},
-		{"flaky(n1 -> n1, 1s)", 3, "there is no link from n1 to n1"},
-		{"at(prepared, kill(coordinator))", 1, ""},
-		{"at(prepared, kill(participant))", 1, ""}, // the only node is both coordinator and participant
-		{"at(prepared, partition(coordinator | rest))", 3, ""},
-		{"at(prepared, partition(coordinator | rest))", 1, "no nodes are left for rest: the cluster has 1 node"},
-		{"at(prepared, partition(coordinator | participant))", 3, ""},
-		{"at(prepared, partition(coordinator | participant))", 1, "participant needs 1 node, but only 0 can be chosen: the cluster has 1 node"},
-		{"at(prepared, partition(coordinator | leader))", 3, "n1 would be on two sides, coordinator and leader"},
-		{"transfer-leader(follower)", 3, ""},
-		{"transfer-leader(n2)", 1, "there is no node n2: the cluster has 1 node"},
-		{"transfer-leader(n1)", 1, "the cluster has 1 node, so leadership cannot be transferred"},
-		{"transfer-leader(leader)", 3, "leader is already the leader: want transfer-leader(follower), or one node such as transfer-leader(n2)"},
-		{"transfer-leader(all)", 3, "all is 3 nodes, but only one can become leader: want one node, as in transfer-leader(follower)"},
-		{"remove(any)", 3, ""},
-		{"remove(any)", 2, "remove(any): at least two members must remain without any: the cluster has 2 nodes"},
-		{"remove(majority)", 5, ""},
-		{"remove(majority)", 3, "remove(majority): at least two members must remain without majority: the cluster has 3 nodes"},
-		{"replace(all)", 3, ""}, // possible, because nodes are replaced one at a time
-		{"replace(all)", 2, "replace(all): at least two members must remain without all: the cluster has 2 nodes"},
-		{"add(2)", 2, ""},
-		{"add(2)", 1, "add(2): at least two members must remain when the added nodes leave: the cluster has 1 node"},
-		{"add(3)", 3, "add(3): a host has 2 spare nodes: want add(2) or less"},
-		{"add(1) + kill(rest)", 3, "rest needs another target to exclude: use all for every node"},
-		{"kill(n3), kill(n4)", 3, "kill(n4): there is no node n4: the cluster has 3 nodes"},
-		{"kill(follower) for 1s, isolate(leader)", 1, "kill(follower): follower needs 1 node, but only 0 can be chosen: the cluster has 1 node"},
-		{"one-of(kill(n3), kill(n4))", 3, ""},
-		{"one-of(kill(n5), kill(n4))", 3, "kill(n5): there is no node n5: the cluster has 3 nodes; kill(n4): there is no node n4: the cluster has 3 nodes"},
-		{"at(decided, kill(n4))", 3, "there is no node n4: the cluster has 3 nodes"},
+		{"kill(leader)", 1, false},
+		{"kill(all)", 1, false},
+		{"kill(n3)", 3, false},
+		{"kill(n4)", 3, true},
+		{"kill(random(3))", 3, false},
+		{"kill(random(5))", 3, true},
+		{"kill(with-leader(3))", 3, false},
+		{"kill(with-leader(4))", 3, true},
+		{"kill(without-leader(2))", 3, false},
+		{"kill(without-leader(3))", 3, true},
+		{"partition(with-leader(2) | rest)", 3, false},
+		{"partition(with-leader(3) | rest)", 3, true},
+		{"partition(leader | with-leader(2))", 3, true},
+		{"kill(follower)", 1, true},
+		{"kill(minority)", 2, true},
+		{"kill(rest)", 3, true},
+		{"kill(rest) + isolate(rest)", 3, true},
+		{"kill(leader) + slow-sync(rest, 1ms)", 3, false},
+		{"kill(leader) + slow-sync(rest, 1ms)", 1, true},
+		{"isolate(leader)", 2, false},
+		{"isolate(leader)", 1, true},
+		{"delay(all, 1ms)", 1, true},
+		{"partition(leader | rest)", 3, false},
+		{"partition(leader | rest)", 1, true},
+		{"partition(minority | majority)", 5, false},
+		{"partition(minority | majority)", 2, true},
+		{"partition(majority | majority)", 3, true},
+		{"partition(n1 | {n1, n2})", 3, true},
+		{"partition(all | n1)", 3, true},
+		{"partition(leader | n1)", 3, false}, // possible whenever n1 is not the leader
+		{"partition(leader | n1)", 1, true},
+		{"partition(leader | any | rest)", 3, false},
+		{"partition(leader | any | rest)", 2, true},
+		{"partition(any | follower)", 2, false},
+		{"partition(random(2) | any)", 3, false},
+		{"partition(random(2) | majority)", 3, true},
+		{"one-way(leader -> leader)", 3, true},
+		{"one-way(all -> leader)", 3, false},
+		{"kill(leader) + partition(any | rest)", 3, false},
+		{"kill(all)", 0, true},
+		{"kill(lagging)", 1, false},
+		{"bridge(any)", 3, false},
+		{"bridge(leader)", 2, true},
+		{"bridge(random(2))", 5, true},
+		{"ring()", 4, false},
+		{"ring()", 3, true},
+		{"kill(rest) + ring()", 5, true},
+		{"quorum-loss(any)", 4, false},
+		{"quorum-loss(n1)", 4, false}, // possible whenever n1 is not the leader
+		{"quorum-loss(leader)", 5, true},
+		{"quorum-loss(follower)", 3, true},
+		{"constrained(follower, 1s)", 4, false},
+		{"constrained(minority, 1s)", 5, true},
+		{"constrained(follower, 1s)", 3, true},
+		{"chained(follower)", 3, false},
+		{"chained(follower)", 2, true},
+		{"swizzle(all, 1s)", 1, true},
+		{"flaky(n1 -> n1, 1s)", 3, true},
+		{"at(prepared, kill(coordinator))", 1, false},
+		{"at(prepared, kill(participant))", 1, false}, // the only node is both coordinator and participant
+		{"at(prepared, partition(coordinator | rest))", 3, false},
+		{"at(prepared, partition(coordinator | rest))", 1, true},
+		{"at(prepared, partition(coordinator | participant))", 3, false},
+		{"at(prepared, partition(coordinator | participant))", 1, true},
+		{"at(prepared, partition(coordinator | leader))", 3, true},
+		{"transfer-leader(follower)", 3, false},
+		{"transfer-leader(n2)", 1, true},
+		{"transfer-leader(n1)", 1, true},
+		{"transfer-leader(leader)", 3, true},
+		{"transfer-leader(all)", 3, true},
+		{"remove(any)", 3, false},
+		{"remove(any)", 2, true},
+		{"remove(majority)", 5, false},
+		{"remove(majority)", 3, true},
+		{"replace(all)", 3, false}, // possible, because nodes are replaced one at a time
+		{"replace(all)", 2, true},
+		{"add(2)", 2, false},
+		{"add(2)", 1, true},
+		{"add(3)", 3, true},
+		{"add(1) + kill(rest)", 3, true},
+		{"kill(n3), kill(n4)", 3, true},
+		{"kill(follower) for 1s, isolate(leader)", 1, true},
+		{"one-of(kill(n3), kill(n4))", 3, false},
+		{"one-of(kill(n5), kill(n4))", 3, true},
+		{"at(decided, kill(n4))", 3, true},
 	} {
-		got := ""
-		if err := Check(must(t, c.text), c.n); err != nil {
-			got = err.Error()
-		}
-		if got != c.want {
-			t.Errorf("%s with %d nodes:\n got %q\nwant %q", c.text, c.n, got, c.want)
-		}
+		err := Check(must(t, c.text), c.n)
+		messagetest.ErrorIf(t, messages, fmt.Sprintf("%s, n=%d", c.text, c.n), err, c.refused)
 	}
 }
 

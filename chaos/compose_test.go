@@ -7,11 +7,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // TestSequence checks that each part is healed before the next is injected, and resolves its targets
 // when it starts.
 func TestSequence(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.killed = func(node string) {
 			delete(f.terms, node)
@@ -30,10 +34,7 @@ func TestSequence(t *testing.T) {
 		if v.Start != s || v.Injected != s || v.HealFrom != 6*s || v.End != 6*s || v.Error != "" || fmt.Sprint(v.Nodes, v.Down) != "[n1 n2 n3] []" {
 			t.Errorf("%+v", v)
 		}
-		if want := "n1 was down 3.00 s, then restarted; 1,000 fsyncs of 1 node slowed by 1ms, 1.00 s in total; " +
-			"n3 was down 1.00 s, then restarted; 1,000 fsyncs of 1 node slowed by 1ms, 1.00 s in total"; v.Evidence != want {
-			t.Errorf("evidence %q, want %q", v.Evidence, want)
-		}
+		messagetest.Check(t, messages, "evidence", v.Evidence, "n1 3.00 1,000 1ms n3 1.00")
 	})
 }
 
@@ -120,25 +121,25 @@ func TestSequenceInterrupted(t *testing.T) {
 }
 
 func TestSequenceProblems(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		fault string
-		lasts time.Duration
-		want  string
+		fault   string
+		lasts   time.Duration
+		refused bool
 	}{
-		{"kill(n1), kill(n2)", s, ""},
-		{"kill(n1) for 1s, kill(n2) for 1s", 2 * s, ""},
-		{"kill(n1) for 1s, kill(n2) for 1s", 3 * s, "3s, but the sequence lasts 2s in total: set for: 2s, or omit the duration of one part"},
-		{"kill(n1) for 1s, kill(n2)", s, "1s leaves no time for 1 part without a duration: the other parts last 1s in total"},
-		{"kill(n1), kill(n2), kill(n1) for 5s", s, "1s leaves no time for 2 parts without a duration: the other parts last 5s in total"},
-		{"kill(n1) for 2000000h, kill(n1) for 2000000h", s, "the sequence lasts longer than 1s"},
+		{"kill(n1), kill(n2)", s, false},
+		{"kill(n1) for 1s, kill(n2) for 1s", 2 * s, false},
+		{"kill(n1) for 1s, kill(n2) for 1s", 3 * s, true},
+		{"kill(n1) for 1s, kill(n2)", s, true},
+		{"kill(n1), kill(n2), kill(n1) for 5s", s, true},
+		{"kill(n1) for 2000000h, kill(n1) for 2000000h", s, true},
 	} {
-		got := ""
-		for _, p := range (Step{At: s, For: c.lasts, Fault: must(t, c.fault)}).Problems(60 * s) {
-			got += p.Field + ": " + p.Text
+		problems := Step{At: s, For: c.lasts, Fault: must(t, c.fault)}.Problems(60 * s)
+		field := ""
+		if c.refused {
+			field = "for"
 		}
-		if want := c.want; got != want && got != "for: "+want {
-			t.Errorf("%s for %v:\n got %s\nwant %s", c.fault, c.lasts, got, want)
-		}
+		checkProblems(t, messages, fmt.Sprintf("%s within %v", c.fault, c.lasts), problems, field)
 	}
 }
 
@@ -153,6 +154,7 @@ func TestSequenceDurations(t *testing.T) {
 // TestOneOf checks that the seed picks the same alternative for every system that supports it, and that
 // the interval records the choice.
 func TestOneOf(t *testing.T) {
+	messages := golden.Open(t)
 	picks := func(caps Caps) (list []string) {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.caps = caps
@@ -183,9 +185,7 @@ func TestOneOf(t *testing.T) {
 		f.caps = CanKill
 		list := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, "one-of(isolate(n1), slow-sync(n1, 1ms))")},
 			Step{At: s, For: s, Fault: must(t, "kill(n1), isolate(n1)")})
-		if got := list[0].NA + "\n" + list[1].NA; got != "isolate(n1): the system does not support network faults; slow-sync(n1, 1ms): the system does not support disk faults\n"+
-			"isolate(n1): the system does not support network faults" {
-			t.Errorf("n/a because: %s", got)
-		}
+		messagetest.Check(t, messages, "one-of", list[0].NA, "isolate(n1) slow-sync(n1,")
+		messagetest.Check(t, messages, "sequence", list[1].NA, "isolate(n1)")
 	})
 }

@@ -3,12 +3,13 @@ package chaos
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // healthy adapts a function to [Health].
@@ -172,44 +173,37 @@ func TestShorterPeriod(t *testing.T) {
 }
 
 func TestEpisodeProblems(t *testing.T) {
+	messages := golden.Open(t)
 	good := killing(t, 30)
 	for _, c := range []struct {
+		name   string
 		change func(*Step)
-		want   string // prefix of "field: text"
+		field  string // of the first problem
 	}{
-		{func(*Step) {}, ""},
-		{func(s *Step) { s.Episodes = -1 }, "episodes: -1: want the number"},
-		{func(s *Step) { s.Episodes = 10_001 }, "episodes: 10001: want at most 10000"},
-		{func(s *Step) { s.Every = 20 * time.Second }, "every: cannot be combined with episodes"},
-		{func(s *Step) { s.Jitter = time.Second }, ""},
-		{func(s *Step) { s.Jitter = 300 * time.Second }, "episodes: the first episode may last until"},
-		{func(s *Step) { s.Recover = 0 }, "recover: 0s: want a recovery timeout"},
-		{func(s *Step) { s.Rest = -s.Rest }, "rest: -1s: want the time"},
-		{func(s *Step) { s.At = 25 * time.Hour }, "at: 25h0m0s with episodes: want 24h0m0s or less"},
-		{func(s *Step) { s.At = 590 * time.Second }, "episodes: the first episode may last until"},
+		{"valid", func(*Step) {}, ""},
+		{"negative episodes", func(s *Step) { s.Episodes = -1 }, "episodes"},
+		{"too many episodes", func(s *Step) { s.Episodes = 10_001 }, "episodes"},
+		{"with every", func(s *Step) { s.Every = 20 * time.Second }, "every"},
+		{"short jitter", func(s *Step) { s.Jitter = time.Second }, ""},
+		{"long jitter", func(s *Step) { s.Jitter = 300 * time.Second }, "episodes"},
+		{"no recovery timeout", func(s *Step) { s.Recover = 0 }, "recover"},
+		{"negative rest", func(s *Step) { s.Rest = -s.Rest }, "rest"},
+		{"after a day", func(s *Step) { s.At = 25 * time.Hour }, "at"},
+		{"near the end", func(s *Step) { s.At = 590 * time.Second }, "episodes"},
 	} {
 		step := good
 		c.change(&step)
-		var text string
-		if list := step.Problems(10 * time.Minute); len(list) > 0 {
-			text = list[0].Field + ": " + list[0].Text
-		}
-		if !strings.HasPrefix(text, c.want) || (c.want == "") != (text == "") {
-			t.Errorf("got %q, want %q…", text, c.want)
-		}
+		problems := step.Problems(10 * time.Minute)
+		checkProblems(t, messages, c.name, problems[:min(1, len(problems))], c.field)
 	}
 	if list := good.Problems(good.Longest()); list != nil {
 		t.Errorf("in the longest period: %v", list)
 	}
 	other := Step{At: s, For: s, Fault: good.Fault}
-	if _, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good, other}, Duration: good.Longest(), Health: healthy(nil)}); err == nil ||
-		!strings.Contains(err.Error(), "must be the only step") {
-		t.Errorf("beside another step: %v", err)
-	}
-	if _, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good}, Duration: good.Longest()}); err == nil ||
-		!strings.Contains(err.Error(), "Health is nil") {
-		t.Errorf("without health: %v", err)
-	}
+	_, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good, other}, Duration: good.Longest(), Health: healthy(nil)})
+	messages.Error(t, "beside another step", err)
+	_, err = Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good}, Duration: good.Longest()})
+	messagetest.Error(t, messages, "without Health", err, "Health")
 }
 
 func TestJitterSpreadsEpisodes(t *testing.T) {

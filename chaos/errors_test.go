@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestInjectionFails(t *testing.T) {
@@ -38,6 +41,7 @@ func TestInjectionFails(t *testing.T) {
 
 // Failed healing is retried at the end. If it fails again, Run returns the error.
 func TestHealingFails(t *testing.T) {
+	messages := golden.Open(t)
 	for failures := range 3 {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.fail = func(what, node string, n int) error {
@@ -49,11 +53,11 @@ func TestHealingFails(t *testing.T) {
 			list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 9 * s, Steps: []Step{
 				{At: s, For: s, Fault: must(t, "kill(all)")},
 			}})
-			if wantErr := failures > 1; (err != nil) != wantErr || wantErr && err.Error() != "kill(all) could not be healed: restart n2: no port" {
-				t.Errorf("%d failures: %v", failures, err)
-			}
-			if bad := list[0].Error == "healing: restart n2: no port"; bad != (failures > 0) {
+			messagetest.ErrorIf(t, messages, "of the run", err, failures > 1)
+			if bad := strings.HasSuffix(list[0].Error, "no port"); bad != (failures > 0) {
 				t.Errorf("%d failures: %+v", failures, list)
+			} else if bad {
+				messagetest.Check(t, messages, "of the interval", list[0].Error, "n2")
 			}
 			if up := f.up["n1"] && f.up["n3"] && f.up["n2"] == (failures < 2); !up {
 				t.Errorf("%d failures: up %v", failures, f.up)
@@ -64,19 +68,22 @@ func TestHealingFails(t *testing.T) {
 
 // A node that never restarts does not block Run.
 func TestHealingHangs(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 1, func(t *testing.T, f *fake) {
 		f.slow = time.Hour // Restart blocks until its context is canceled
 		list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 9 * s, Steps: []Step{
 			{At: s, For: s, Fault: must(t, "kill(all)")},
 		}})
-		if err == nil || !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(list[0].Error, "restart n1") {
+		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%+v, %v", list, err)
 		}
+		messagetest.Check(t, messages, "of the interval", list[0].Error, "n1")
 	})
 }
 
 // Cancellation heals everything at once.
 func TestCancel(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		ctx, cancel := context.WithTimeout(t.Context(), 7*s)
 		defer cancel()
@@ -84,9 +91,10 @@ func TestCancel(t *testing.T) {
 			Step{At: 5 * s, For: 40 * s, Fault: must(t, "kill(leader)")},
 			Step{At: 6 * s, For: 40 * s, Fault: must(t, "isolate(n2)")},
 			Step{At: 50 * s, For: s, Fault: must(t, "isolate(n2)")})
-		if len(list) != 2 || list[0].End != 7*s || list[1].End != 7*s || list[0].Evidence != "n1 was down 2.00 s, then restarted" {
-			t.Errorf("%+v", list)
+		if len(list) != 2 || list[0].End != 7*s || list[1].End != 7*s {
+			t.Fatalf("%+v", list)
 		}
+		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n1 2.00")
 		if now := time.Since(f.base); now != 7*s {
 			t.Errorf("Run returned after %v", now)
 		}
@@ -94,22 +102,23 @@ func TestCancel(t *testing.T) {
 }
 
 func TestConfigIsChecked(t *testing.T) {
+	messages := golden.Open(t)
 	f := newFake(1)
 	kill := must(t, "kill(all)")
-	for want, c := range map[string]Config{
-		"chaos: Config.Cluster is nil: want a running cluster":                      {Base: f.base},
-		"chaos: Config.Base is zero: want the base instant of the trial":            {Cluster: f},
-		"chaos: step 0 has no fault":                                                {Cluster: f, Base: f.base, Steps: []Step{{For: s}}},
-		"chaos: step 0: for: the fault would end when it starts: want more than 0s": {Cluster: f, Base: f.base, Duration: s, Steps: []Step{{Fault: kill}}},
+	for name, c := range map[string]Config{
+		"no cluster":  {Base: f.base},
+		"no base":     {Cluster: f},
+		"no fault":    {Cluster: f, Base: f.base, Steps: []Step{{For: s}}},
+		"no duration": {Cluster: f, Base: f.base, Duration: s, Steps: []Step{{Fault: kill}}},
 	} {
-		if _, err := Run(t.Context(), c); err == nil || err.Error() != want {
-			t.Errorf("got %v, want %s", err, want)
-		}
+		_, err := Run(t.Context(), c)
+		messages.Error(t, name, err)
 	}
 }
 
 // TestCaps checks the capabilities that CapsOf derives from the interfaces.
 func TestCaps(t *testing.T) {
+	messages := golden.Open(t)
 	f := newFake(1)
 	if got := CapsOf(f); got != f.caps {
 		t.Errorf("a fake offers %v", got)
@@ -118,10 +127,6 @@ func TestCaps(t *testing.T) {
 		t.Errorf("a deaf one offers %v", got)
 	}
 	f.caps = CanDisk | CanLink
-	if got := CapsOf(f).String(); got != "network faults, disk faults" {
-		t.Errorf("it prints as %q", got)
-	}
-	if got := Caps(0).String(); got != "nothing" {
-		t.Errorf("none prints as %q", got)
-	}
+	messages.Check(t, "capabilities", CapsOf(f).String())
+	messages.Check(t, "none", Caps(0).String())
 }

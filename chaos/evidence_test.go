@@ -4,6 +4,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"testing"
+
+	"nines/internal/testenv/golden"
 )
 
 // uncounting is a cluster that does not count the effects of faults, and does not support stall.
@@ -31,10 +33,11 @@ func (uncounting) Refuses(kind string) error {
 
 // Uncounted effects are not reported as zero, and are evidence only if the fault was active.
 func TestEvidenceWithoutCounts(t *testing.T) {
-	for _, c := range []struct{ fault, faults, want string }{
-		{"one-way(n1 -> n2)", "link n1 -> n2 (cut)", "cut: 1 link; messages were not counted (n1 -> n2)"},
-		{"loss(n1 -> n2, 20%)", "link n1 -> n2 (loss 20%)", "loss 20%: 1 link; messages were not counted (n1 -> n2)"},
-		{"slow-sync(n1, 20ms)", "disk of n1 (slow-sync 20ms)", "the disk of 1 node was slowed by 20ms; fsyncs were not counted"},
+	messages := golden.Open(t)
+	for _, c := range []struct{ fault, faults, values string }{
+		{"one-way(n1 -> n2)", "link n1 -> n2 (cut)", "1 n1 n2"},
+		{"loss(n1 -> n2, 20%)", "link n1 -> n2 (loss 20%)", "20% 1 n1 n2"},
+		{"slow-sync(n1, 20ms)", "disk of n1 (slow-sync 20ms)", "1 20ms"},
 		{"one-way(n1 -> n2)", "", ""},
 		{"slow-sync(n1, 20ms)", "", ""},
 	} {
@@ -42,9 +45,10 @@ func TestEvidenceWithoutCounts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := in.Heal(t.Context()); err != nil || in.Evidence() != c.want {
-			t.Errorf("%s while %q: %q, %v, want %q", c.fault, c.faults, in.Evidence(), err, c.want)
+		if err := in.Heal(t.Context()); err != nil {
+			t.Error(err)
 		}
+		checkText(t, messages, c.fault, in.Evidence(), c.values)
 	}
 }
 

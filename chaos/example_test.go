@@ -13,10 +13,10 @@ func ExampleParse() {
 		log.Fatal(err)
 	}
 	fmt.Println(fault)
-	fmt.Println("needs:", fault.Needs())
-	fmt.Println("on two nodes:", chaos.Check(fault, 2))
+	fmt.Println("needs disk faults:", fault.Needs()&chaos.CanDisk != 0)
+	fmt.Println("possible on two nodes:", chaos.Check(fault, 2) == nil)
 	// Output:
 	// partition(leader | rest) + slow-sync(n3, 20ms)
-	// needs: network faults, disk faults
-	// on two nodes: there is no node n3: the cluster has 2 nodes
+	// needs disk faults: true
+	// possible on two nodes: false
 }

@@ -2,9 +2,11 @@ package chaos
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A fault is healed once the unaffected nodes have served requests for Step.Hold, or after Step.For if
@@ -38,29 +40,20 @@ func TestHold(t *testing.T) {
 }
 
 func TestHoldProblems(t *testing.T) {
+	messages := golden.Open(t)
 	good := Step{At: s, For: 10 * s, Hold: 3 * s, Fault: must(t, "kill(leader)"), Episodes: 1, Recover: 10 * s, Rest: s}
-	for _, c := range []struct {
-		change func(*Step)
-		want   string
-	}{
-		{func(*Step) {}, ""},
-		{func(s *Step) { s.Hold = -s.Hold }, "hold: -3s: want the time"},
-		{func(s *Step) { s.Hold = s.For }, "hold: 10s must be less than for (10s)"},
-		{func(s *Step) { s.Episodes = 0 }, "hold: applies only to a step with episodes"},
-		{func(s *Step) { s.Fault = must(t, "kill(leader), isolate(n1)") }, "hold: does not apply to a sequence"},
+	checkProblems(t, messages, "valid", good.Problems(time.Minute), "")
+	for name, change := range map[string]func(*Step){
+		"negative":             func(s *Step) { s.Hold = -s.Hold },
+		"as long as the fault": func(s *Step) { s.Hold = s.For },
+		"without episodes":     func(s *Step) { s.Episodes = 0 },
+		"of a sequence":        func(s *Step) { s.Fault = must(t, "kill(leader), isolate(n1)") },
 	} {
 		step := good
-		c.change(&step)
-		var text string
-		if list := step.Problems(time.Minute); len(list) > 0 {
-			text = list[0].Field + ": " + list[0].Text
-		}
-		if !strings.HasPrefix(text, c.want) || (c.want == "") != (text == "") {
-			t.Errorf("got %q, want %q…", text, c.want)
-		}
+		change(&step)
+		problems := step.Problems(time.Minute)
+		checkProblems(t, messages, name, problems[:min(1, len(problems))], "hold")
 	}
-	if _, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good}, Duration: good.Longest(), Health: healthy(nil)}); err == nil ||
-		!strings.Contains(err.Error(), "Serves is nil") {
-		t.Errorf("when nobody knows who is served: %v", err)
-	}
+	_, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good}, Duration: good.Longest(), Health: healthy(nil)})
+	messagetest.Error(t, messages, "without Serves", err, "Serves")
 }

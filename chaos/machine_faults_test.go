@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // machines is a fake cluster of real servers. Unlike fake, it logs a crash as such.
@@ -80,34 +82,35 @@ func (m *machines) runFault(t *testing.T, text string) (bench.Interval, string) 
 }
 
 func TestMachineFaults(t *testing.T) {
+	messages := golden.Open(t)
 	const powerLoss = "1s silence n1, 1s kill n1, 3s reconnect n1, 3s restart n1"
 	for _, c := range []struct{ fault, log, nodes, down, evidence string }{
 		{
 			"host-down({n1, n2})",
 			"1s silence n1, 1s silence n2, 1s crash n1, 1s crash n2, 3s reconnect n1, 3s reconnect n2, 3s restart n1, 3s restart n2",
-			"[n1 n2]", "[n1 n2]", "n1 n2 went silent; n1 was down 2.00 s, then restarted; n2 was down 2.00 s, then restarted",
+			"[n1 n2]", "[n1 n2]", "n1 n2 2.00",
 		},
-		{"host-down(leader) + kill(leader)", powerLoss, "[n1]", "[n1]", "n1 went silent, with a power loss; n1 was down 2.00 s, then restarted"},
-		{"kill(leader) + host-down(n1)", powerLoss, "[n1]", "[n1]", "n1 went silent, with a power loss; n1 was down 2.00 s, then restarted"},
+		{"host-down(leader) + kill(leader)", powerLoss, "[n1]", "[n1]", "n1 2.00"},
+		{"kill(leader) + host-down(n1)", powerLoss, "[n1]", "[n1]", "n1 2.00"},
 		{
 			"kill(n2) + host-down(n1)", "1s silence n1, 1s crash n1, 1s kill n2, 3s restart n2, 3s reconnect n1, 3s restart n1",
-			"[n1 n2]", "[n1 n2]", "n1 went silent; n1 was down 2.00 s, then restarted; n2 was down 2.00 s, then restarted",
+			"[n1 n2]", "[n1 n2]", "n1 2.00 n2",
 		},
-		{"crash(leader, patroni)", "1s crash-patroni n1, 3s restart-patroni n1", "[n1]", "[]", "patroni on n1 was down 2.00 s, then restarted"},
-		{"crash(leader, postgresql)", "1s crash-postgresql n1", "[n1]", "[]", "postgresql on n1 was killed and left to its supervisor"},
-		{"corrupt(n2)", "1s crash n2, 1s bitflip n2, 3s restart n2", "[n2]", "[n2]", "bitflip of db on n2 while it was down, then restarted"},
-		{"corrupt(n2, truncate)", "1s crash n2, 1s truncate n2, 3s restart n2", "[n2]", "[n2]", "truncate of db on n2 while it was down, then restarted"},
+		{"crash(leader, patroni)", "1s crash-patroni n1, 3s restart-patroni n1", "[n1]", "[]", "n1 2.00"},
+		{"crash(leader, postgresql)", "1s crash-postgresql n1", "[n1]", "[]", "n1"},
+		{"corrupt(n2)", "1s crash n2, 1s bitflip n2, 3s restart n2", "[n2]", "[n2]", "n2"},
+		{"corrupt(n2, truncate)", "1s crash n2, 1s truncate n2, 3s restart n2", "[n2]", "[n2]", "n2"},
 		{
 			"disk-full({n1, n2})", "3s restart-exited n2", "[n1 n2]", "[]",
-			"n1 hit 2 disk errors, and was still running after 2.00 s; n2 hit 2 disk errors, and was restarted after 2.00 s",
+			"n1 2 2.00 n2",
 		},
 		{
 			"partition(leader | clients)", "1s inject n1>clients, 1s inject clients>n1, 3s heal clients>n1, 3s heal n1>clients",
-			"[n1]", "[]", "4,000 messages dropped on 2 links (n1 | clients)",
+			"[n1]", "[]", "4,000 2 n1",
 		},
 		{
 			"one-way(n2 -> clients) + crash(n2)", "1s inject n2>clients, 1s crash n2, 3s heal n2>clients, 3s restart n2",
-			"[n2]", "[n2]", "2,000 messages dropped on 1 link (n2 -> clients); n2 was down 2.00 s, then restarted",
+			"[n2]", "[n2]", "2,000 1 n2 2.00",
 		},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
@@ -115,9 +118,10 @@ func TestMachineFaults(t *testing.T) {
 			if log != c.log {
 				t.Errorf("%s:\n got %s\nwant %s", c.fault, log, c.log)
 			}
-			if v.Fault != c.fault || fmt.Sprint(v.Nodes) != c.nodes || fmt.Sprint(v.Down) != c.down || v.Evidence != c.evidence || v.Sides != nil || v.Failed {
+			if v.Fault != c.fault || fmt.Sprint(v.Nodes) != c.nodes || fmt.Sprint(v.Down) != c.down || v.Sides != nil || v.Failed {
 				t.Errorf("%s: %+v", c.fault, v)
 			}
+			checkText(t, messages, c.fault, v.Evidence, c.evidence)
 		})
 	}
 }
@@ -140,6 +144,7 @@ func TestClientLinksAreAffectedOnlyIfNamed(t *testing.T) {
 }
 
 func TestRefusalToStartAfterCorruptionIsAResult(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.fail = func(what, node string, _ int) error {
 			if what == "restart" && node == "n2" {
@@ -148,9 +153,10 @@ func TestRefusalToStartAfterCorruptionIsAResult(t *testing.T) {
 			return nil
 		}
 		v, log := (&machines{fake: f}).runFault(t, "corrupt({n2, n3})")
-		if !v.Failed || v.Error != "" || !strings.Contains(v.Evidence, "did not come back: crc mismatch; bitflip") || !strings.HasSuffix(log, "restart n3") {
+		if !v.Failed || v.Error != "" || !strings.HasSuffix(log, "restart n3") {
 			t.Errorf("%+v\n%s", v, log)
 		}
+		messagetest.Check(t, messages, "evidence", v.Evidence, "n2 crc mismatch n3")
 	})
 }
 
@@ -169,14 +175,17 @@ func TestFailedSilenceCrashesNoNode(t *testing.T) {
 }
 
 func TestMachineFaultsThatDoNotApply(t *testing.T) {
-	for text, want := range map[string]string{
-		"crash(n1, redis)":    "no process redis: its processes are patroni, postgresql",
-		"transfer-leader(n2)": "want transfer-leader(follower)",
+	messages := golden.Open(t)
+	for text, values := range map[string]string{
+		"crash(n1, redis)":    "redis patroni postgresql",
+		"transfer-leader(n2)": "transfer-leader(follower)",
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
-			if v, log := (&machines{fake: f, choosesSuccessor: true}).runFault(t, text); !strings.Contains(v.NA, want) || log != "" {
+			v, log := (&machines{fake: f, choosesSuccessor: true}).runFault(t, text)
+			if log != "" {
 				t.Errorf("%s: %+v\n%s", text, v, log)
 			}
+			messagetest.Check(t, messages, text, v.NA, values)
 		})
 	}
 	for _, text := range []string{"host-down(n1)", "corrupt(n1)", "crash(n1, etcd)", "isolate(clients)"} {
@@ -191,6 +200,7 @@ func TestMachineFaultsThatDoNotApply(t *testing.T) {
 // If the system chooses the next leader itself, a leadership transfer may exceed the default timeout,
 // and succeeds with any new leader.
 func TestTransferToTheSystemsChoice(t *testing.T) {
+	messages := golden.Open(t)
 	for _, successor := range []string{"n2", "n3"} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.ignoresTransfer = true
@@ -200,23 +210,25 @@ func TestTransferToTheSystemsChoice(t *testing.T) {
 				f.terms = map[string]uint64{successor: 2}
 			})
 			v, _ := (&machines{fake: f, choosesSuccessor: true}).runFault(t, "transfer-leader(follower)")
-			if v.Failed || fmt.Sprint(v.Nodes) != "["+successor+"]" || !strings.Contains(v.Evidence, "n1 transferred leadership to "+successor) {
+			if v.Failed || fmt.Sprint(v.Nodes) != "["+successor+"]" {
 				t.Errorf("%+v", v)
 			}
+			messagetest.Values(t, v.Evidence, "n1 "+successor)
+			messages.Check(t, successor, golden.Words(v.Evidence)) // a poll coincides with the election
 		})
 	}
 }
 
 func TestMachineFaultSyntaxErrors(t *testing.T) {
-	for text, want := range map[string]string{
-		"crash(clients)":     "crash does not apply to the clients",
-		"bridge(clients)":    "bridge does not apply to the clients",
-		"corrupt(n1, shred)": "instead of bitflip or truncate",
-		"crash(n1, 5s)":      "instead of the name of a process",
+	messages := golden.Open(t)
+	for _, text := range []string{
+		"crash(clients)",
+		"bridge(clients)",
+		"corrupt(n1, shred)",
+		"crash(n1, 5s)",
 	} {
-		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
-		}
+		_, err := Parse(text)
+		messages.Error(t, text, err)
 	}
 	for _, text := range []string{"partition(clients | clients)", "one-way(clients -> clients)"} {
 		if Check(must(t, text), 3) == nil {

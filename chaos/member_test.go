@@ -5,55 +5,59 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // TestTransferLeader: a transfer that times out is a result, and one that is refused is an error.
 func TestTransferLeader(t *testing.T) {
-	const timedOut = "the leadership transfer from n1 to n2 timed out: after 5s, n1 was the leader"
-	for _, c := range []struct {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
 		fault    string
 		change   func(*fake)
 		evidence string
 		err      string
+		failed   bool
 	}{
-		{"transfer-leader(n2)", func(*fake) {}, "n1 transferred leadership to n2 within 15 ms (term 1 to 2)", ""},
-		{"transfer-leader(n2)", func(f *fake) { f.ignoresTransfer = true }, timedOut, ""},
-		{"transfer-leader(n2)", func(f *fake) { f.ignoresTransfer, f.slow = true, time.Hour }, timedOut, ""},
-		{"transfer-leader(n1)", func(*fake) {}, "n1 was already the leader, so there was nothing to transfer", ""},
-		{"transfer-leader(n2)", func(f *fake) { f.terms = nil }, "", "injection: no leader was elected within 5s"},
+		"transferred":      {fault: "transfer-leader(n2)", change: func(*fake) {}, evidence: "n1 n2 15 1 2"},
+		"ignored":          {fault: "transfer-leader(n2)", change: func(f *fake) { f.ignoresTransfer = true }, evidence: "n1 n2 5s", failed: true},
+		"blocked":          {fault: "transfer-leader(n2)", change: func(f *fake) { f.ignoresTransfer, f.slow = true, time.Hour }, evidence: "n1 n2 5s", failed: true},
+		"to the leader":    {fault: "transfer-leader(n1)", change: func(*fake) {}, evidence: "n1"},
+		"without a leader": {fault: "transfer-leader(n2)", change: func(f *fake) { f.terms = nil }, err: "5s"},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.transferTime = 12 * time.Millisecond
 			c.change(f)
 			list := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, c.fault)})
-			if v := list[0]; v.Evidence != c.evidence || v.Error != c.err || v.Failed != (c.evidence == timedOut) {
-				t.Errorf("%s: %+v\nwant %q, %q", c.fault, v, c.evidence, c.err)
+			if list[0].Failed != c.failed {
+				t.Errorf("%s: %+v", name, list[0])
 			}
+			checkText(t, messages, name, list[0].Evidence, c.evidence)
+			checkText(t, messages, name+": error", list[0].Error, c.err)
 		})
 	}
 }
 
 // The fault that is healed last brings the node back. The node is empty if it had been removed.
 func TestRemoveOverlapsKill(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		first, second string
-		log           []string
-		evidence      [2]string
+		first  string
+		second string
+		log    []string
 	}{
 		{
 			"kill(n2)", "remove(n2)",
 			[]string{"1s kill n2", "2s leave n2", "4s join n2"},
-			[2]string{"n2 was down 2.00 s, and another fault keeps it down", "n1 n3 remained members; n2 was down 2.00 s, then rejoined as an empty node (members: n1 n2#2 n3)"},
 		},
 		{
 			"remove(n2)", "kill(n2)",
 			[]string{"1s leave n2", "4s join n2"},
-			[2]string{"n1 n3 remained members; n2 was down 2.00 s, and another fault keeps it down", "n2 was down 2.00 s, then rejoined as an empty node (members: n1 n2#2 n3)"},
 		},
 		{
 			"remove(n2)", "remove(n2)",
 			[]string{"1s leave n2", "4s join n2"},
-			[2]string{"n1 n3 remained members; n2 was down 2.00 s, and another fault keeps it down", "it had already been removed; n2 was down 2.00 s, then rejoined as an empty node (members: n1 n2#2 n3)"},
 		},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
@@ -65,9 +69,9 @@ func TestRemoveOverlapsKill(t *testing.T) {
 			if fmt.Sprint(f.log) != fmt.Sprint(log) {
 				t.Errorf("%s, %s: got %q\nwant %q", c.first, c.second, f.log, log)
 			}
-			if got := [2]string{list[0].Evidence, list[1].Evidence}; got != c.evidence {
-				t.Errorf("got %q\nwant %q", got, c.evidence)
-			}
+			name := c.first + ", then " + c.second
+			messagetest.Check(t, messages, name+": first", list[0].Evidence, "n2 2.00")
+			messagetest.Check(t, messages, name+": second", list[1].Evidence, "n2 2.00 n2#2")
 		})
 	}
 }
@@ -75,6 +79,7 @@ func TestRemoveOverlapsKill(t *testing.T) {
 // TestReplaceWaits checks that replace waits, with a timeout, for the new node to catch up, and refuses
 // a node that another fault keeps down.
 func TestReplaceWaits(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.lagging = 3 * s
 		list := run(t, f, t.Context(),
@@ -82,45 +87,45 @@ func TestReplaceWaits(t *testing.T) {
 			Step{At: 10 * s, For: s, Fault: must(t, "replace({n1, n3})")},
 			Step{At: 20 * s, For: 2 * s, Fault: must(t, "kill(n2)")},
 			Step{At: 21 * s, For: s, Fault: must(t, "replace(n2)")})
-		if v := list[0]; v.HealFrom != 2*s || v.End != 4*s || v.Evidence != "empty nodes replaced n2 (members: n1 n2#2 n3), and caught up within 3.00 s" {
+		if v := list[0]; v.HealFrom != 2*s || v.End != 4*s {
 			t.Errorf("%+v", v)
 		}
+		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n2#2 3.00")
 		if v := list[1]; v.Injected != 13*s || v.End != 16*s || v.Evidence == "" {
 			t.Errorf("one by one: %+v", v)
 		}
-		if v := list[3]; v.Error != "injection: replace n2: another fault holds n2 down" {
-			t.Errorf("%+v", v)
-		}
+		messagetest.Check(t, messages, "a node that is down", list[3].Error, "n2")
 	})
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.lagging = time.Hour
 		list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 60 * s, Steps: []Step{{At: s, For: s, Fault: must(t, "replace(n2)")}}})
-		if v := list[0]; err == nil || v.Error != "healing: wait for n2: it has applied 0 of 10: the healing timeout of 30s expired" || v.End != 32*s {
-			t.Errorf("%v, %+v", err, v)
+		if err == nil || list[0].End != 32*s {
+			t.Errorf("%v, %+v", err, list[0])
 		}
+		messagetest.Check(t, messages, "a node that never catches up", list[0].Error, "n2 0 10 30s")
 	})
 }
 
 // TestAddWaits: whether added nodes caught up while the fault lasted is a result. Healing removes
 // them in either case, without waiting longer.
 func TestAddWaits(t *testing.T) {
-	const lagged = "members: n1 n2 n3 spare-1 spare-2; spare-1 had not caught up when it left after 4.00 s; " +
-		"spare-2 had not caught up when it left after 4.00 s"
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		lagging  time.Duration
 		evidence string
+		failed   bool
 	}{
-		{3 * s, "members: n1 n2 n3 spare-1 spare-2; spare-1 caught up within 3.00 s, and had applied 10 entries when it left; " +
-			"spare-2 caught up within 3.00 s, and had applied 10 entries when it left"},
-		{5 * s, lagged}, // too late: the fault is healed after 4 s
-		{time.Hour, lagged},
+		{3 * s, "spare-1 spare-2 3.00 10", false},
+		{5 * s, "spare-1 spare-2 4.00", true}, // too late: the fault is healed after 4 s
+		{time.Hour, "spare-1 spare-2 4.00", true},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.lagging, f.behind = c.lagging, 7
 			v := run(t, f, t.Context(), Step{At: s, For: 4 * s, Fault: must(t, "add(2)")})[0]
-			if v.Evidence != c.evidence || v.Failed != (c.evidence == lagged) || v.Error != "" || v.HealFrom != 5*s || v.End != 5*s {
-				t.Errorf("lagging %v: %+v, want %q", c.lagging, v, c.evidence)
+			if v.Failed != c.failed || v.Error != "" || v.HealFrom != 5*s || v.End != 5*s {
+				t.Errorf("lagging %v: %+v", c.lagging, v)
 			}
+			checkText(t, messages, "lagging "+c.lagging.String(), v.Evidence, c.evidence)
 		})
 	}
 }
@@ -149,6 +154,7 @@ func TestMemberFails(t *testing.T) {
 
 // Overlapping faults share the spare nodes.
 func TestSpares(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		list := run(t, f, t.Context(),
 			Step{At: 1 * s, For: 4 * s, Fault: must(t, "add(1)")},
@@ -157,9 +163,10 @@ func TestSpares(t *testing.T) {
 			Step{At: 6 * s, For: 1 * s, Fault: must(t, "add(2)")})
 		var got []string
 		for _, v := range list {
-			got = append(got, fmt.Sprint(v.Nodes, v.Error))
+			got = append(got, fmt.Sprint(v.Nodes, v.Error != ""))
 		}
-		want := []string{"[spare-1]", "[spare-2]", "[]injection: need 2 spare nodes, but only 1 of 2 are free", "[spare-1 spare-2]"}
+		messagetest.Check(t, messages, "too few are free", list[2].Error, "2 1")
+		want := []string{"[spare-1] false", "[spare-2] false", "[] true", "[spare-1 spare-2] false"}
 		if fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("got %q\nwant %q", got, want)
 		}

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // failing makes an action on a node fail the given number of times, starting with call n.
@@ -21,75 +24,74 @@ func failing(key string, n, times int) func(what, node string, k int) error {
 // Errors during restart, disk and clock faults are reported, no fault stays active, and the trial
 // continues.
 func TestNodeFaults(t *testing.T) {
+	messages := golden.Open(t)
 	const ever = 1000
 	for _, c := range []struct {
 		fault    string
 		fail     func(what, node string, k int) error
-		evidence string
-		err      string // the expected Error of the fault's interval
-		runErr   string
+		evidence string // the values in the Evidence of the fault's interval
+		err      string // the values in its Error
+		unhealed bool   // Run returns an error
 	}{
-		{fault: "restart(rolling, 3s)", evidence: "2 of 3 nodes restarted in turn (n1 n2), ready within 3.00 s of being stopped"},
-		{fault: "restart({n1, n2}, 30s)", evidence: "2 of 2 nodes restarted (n1 n2), ready within 4.00 s of being stopped"},
-		{fault: "restart({n1, n2})", fail: failing("kill n2", 0, 1), err: "injection: restart: kill n2: boom"},
+		{fault: "restart(rolling, 3s)", evidence: "2 3 n1 n2 3.00"},
+		{fault: "restart({n1, n2}, 30s)", evidence: "2 n1 n2 4.00"},
+		{fault: "restart({n1, n2})", fail: failing("kill n2", 0, 1), err: "n2 boom"},
 		{
 			fault: "restart(rolling, 1s)", fail: failing("kill n2", 0, ever),
-			evidence: "1 of 3 nodes restarted in turn (n1), ready within 1.00 s of being stopped", err: "healing: restart: kill n2: boom",
+			evidence: "1 3 n1 1.00", err: "n2 boom",
 		},
-		{fault: "restart(rolling, 1s)", fail: failing("restart n1", 0, 1), evidence: "1 of 3 nodes restarted in turn (n1)"},
-		{fault: "restart(rolling, 1s)", fail: failing("restart n1", 0, 2), err: "healing: restart n1: boom"},
-		{fault: "restart(rolling, 1s)", fail: failing("restart n1", 0, 3), err: "healing: restart n1: boom", runErr: "restart(rolling, 1s) could not be healed: restart n1: boom"},
-		{fault: "restart(rolling, 3s, graceful)", evidence: "2 of 3 nodes restarted in turn (n1 n2), ready within 3.00 s of being stopped"},
-		{fault: "crash({n1, n2})", evidence: "n1 was down 4.00 s, then restarted; n2 was down 4.00 s, then restarted"},
-		{fault: "crash({n1, n2})", fail: failing("kill n2", 0, 1), err: "injection: crash n2: boom"},
-		{fault: "stop(n1) + kill(n1)", evidence: "n1 was down 4.00 s, then restarted; n1 was down 4.00 s, and another fault keeps it down"},
-		{fault: "pause({n1, n2})", evidence: "n1 was paused for 4.00 s; n2 was paused for 4.00 s"},
-		{fault: "pause({n1, n2})", fail: failing("pause n2", 0, 1), err: "injection: pause n2: boom"},
-		{fault: "pause(n1)", fail: failing("resume n1", 0, ever), err: "healing: resume n1: boom", runErr: "pause(n1) could not be healed: resume n1: boom"},
-		{fault: "crash-loop({n1, n2}, 30s)", evidence: "n1 crashed 1 time in 4.00 s; n2 crashed 1 time in 4.00 s"},
-		{fault: "crash-loop({n1, n2}, 1s)", fail: failing("kill n2", 0, 1), err: "injection: crash-loop: kill n2: boom"},
+		{fault: "restart(rolling, 1s)", fail: failing("restart n1", 0, 1), evidence: "1 3 n1"},
+		{fault: "restart(rolling, 1s)", fail: failing("restart n1", 0, 2), err: "n1 boom"},
+		{fault: "restart(rolling, 1s)", fail: failing("restart n1", 0, 3), err: "n1 boom", unhealed: true},
+		{fault: "restart(rolling, 3s, graceful)", evidence: "2 3 n1 n2 3.00"},
+		{fault: "crash({n1, n2})", evidence: "n1 4.00 n2"},
+		{fault: "crash({n1, n2})", fail: failing("kill n2", 0, 1), err: "n2 boom"},
+		{fault: "stop(n1) + kill(n1)", evidence: "n1 4.00"},
+		{fault: "pause({n1, n2})", evidence: "n1 4.00 n2"},
+		{fault: "pause({n1, n2})", fail: failing("pause n2", 0, 1), err: "n2 boom"},
+		{fault: "pause(n1)", fail: failing("resume n1", 0, ever), err: "n1 boom", unhealed: true},
+		{fault: "crash-loop({n1, n2}, 30s)", evidence: "n1 1 4.00 n2"},
+		{fault: "crash-loop({n1, n2}, 1s)", fail: failing("kill n2", 0, 1), err: "n2 boom"},
 		{
 			fault: "crash-loop(n1, 900ms)", fail: failing("restart n1", 1, 2),
-			evidence: "n1 crashed 3 times in 4.00 s; 2 of its restarts or kills failed, the last one: restart n1: boom",
+			evidence: "n1 3 4.00 2",
 		},
-		{fault: "crash-loop(n1, 3s)", fail: failing("restart n1", 1, ever), err: "healing: restart n1: boom", runErr: "crash-loop(n1, 3s) could not be healed: restart n1: boom"},
-		{fault: "io-error({n1, n2})", fail: failing("inject n2", 0, 1), err: "injection: io-error n2: boom"},
-		{fault: "io-error(n1)", fail: failing("restart n1", 0, 1), err: "healing: io-error: restart n1: boom"},
-		{fault: "torn-write(n1)", fail: failing("restart n1", 0, ever), err: "healing: torn-write: restart n1: boom", runErr: "torn-write(n1) could not be healed: torn-write: restart n1: boom"},
+		{fault: "crash-loop(n1, 3s)", fail: failing("restart n1", 1, ever), err: "n1 boom", unhealed: true},
+		{fault: "io-error({n1, n2})", fail: failing("inject n2", 0, 1), err: "n2 boom"},
+		{fault: "io-error(n1)", fail: failing("restart n1", 0, 1), err: "n1 boom"},
+		{fault: "torn-write(n1)", fail: failing("restart n1", 0, ever), err: "n1 boom", unhealed: true},
 		{
 			fault:    "kill(n1) + io-error({n1, n2})",
-			evidence: "n1 was down 4.00 s, then restarted; n1 hit no disk error; n2 hit 1 disk error, and was restarted after 4.00 s",
+			evidence: "n1 4.00 n2 1",
 		},
 		{
 			fault:    "io-error(n1) + kill(n1)",
-			evidence: "n1 hit 1 disk error, and was restarted after 4.00 s; n1 was down 4.00 s, and another fault keeps it down",
+			evidence: "n1 1 4.00",
 		},
 		{
 			fault:    "crash-loop(n1, 1s) + disk-full(n1)", // the node stays down after the first crash
 			evidence: "",
 		},
-		{fault: "skew({n1, n2}, 1s)", fail: failing("inject n2", 0, 1), err: "injection: skew n2: boom"},
+		{fault: "skew({n1, n2}, 1s)", fail: failing("inject n2", 0, 1), err: "n2 boom"},
 		{
-			fault: "strobe(n1, 1s, 1s)", fail: failing("inject n1", 1, 1), err: "healing: strobe n1: boom",
-			evidence: "n1 read its clock 1,000 times while it was 1s ahead, and the clock jumped 2 times in 4.00 s",
+			fault: "strobe(n1, 1s, 1s)", fail: failing("inject n1", 1, 1), err: "n1 boom",
+			evidence: "n1 1,000 1s 2 4.00",
 		},
 	} {
 		t.Run(c.fault, func(t *testing.T) {
+			name := t.Name()
 			bubble(t, 3, func(t *testing.T, f *fake) {
 				f.fail = c.fail
 				list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 60 * s, Seed: 1, Steps: []Step{
 					{At: s, For: 4 * s, Fault: must(t, c.fault)},
 					{At: 9 * s, For: s, Fault: must(t, "one-way(n1 -> n2)")},
 				}})
-				if (err == nil) != (c.runErr == "") || err != nil && err.Error() != c.runErr {
-					t.Errorf("Run: %v, want %q", err, c.runErr)
-				}
-				if left := f.activeFaults(); c.runErr == "" && left != nil {
+				messagetest.ErrorIf(t, messages, name+": error of the run", err, c.unhealed)
+				if left := f.activeFaults(); !c.unhealed && left != nil {
 					t.Errorf("after the run there is still: %q", left)
 				}
-				if v := list[0]; v.Evidence != c.evidence || v.Error != c.err {
-					t.Errorf("%+v\nwant evidence %q, error %q", v, c.evidence, c.err)
-				}
+				checkText(t, messages, name, list[0].Evidence, c.evidence)
+				checkText(t, messages, name+": error", list[0].Error, c.err)
 				if v := list[1]; v.Error != "" || v.Evidence == "" {
 					t.Errorf("the trial does not go on: %+v", v)
 				}
@@ -101,11 +103,13 @@ func TestNodeFaults(t *testing.T) {
 // A node that hit no disk error is not restarted, and a disk fault keeps a stopped node down until it is
 // healed.
 func TestDiskFaultOnStoppedNode(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		list := run(t, f, t.Context(),
 			Step{At: 1 * s, For: 4 * s, Fault: must(t, "kill(n1)")},
 			Step{At: 2 * s, For: 5 * s, Fault: must(t, "io-error(n1)")})
-		if v := list[0]; v.Evidence != "n1 was down 4.00 s, and another fault keeps it down" || v.Error != "" {
+		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n1 4.00")
+		if v := list[0]; v.Error != "" {
 			t.Errorf("%+v", v)
 		}
 		if v := list[1]; v.Evidence != "" || v.Error != "" {
@@ -136,6 +140,7 @@ func TestDeadNodesAreStoppedBeforeAnyRestarts(t *testing.T) {
 
 // Cancellation stops the faults' workers, and a worker that hangs blocks nothing.
 func TestWorkersAreStopped(t *testing.T) {
+	messages := golden.Open(t)
 	for _, fault := range []string{"crash-loop(n1, 1s)", "restart(rolling, 1s)", "strobe(all, 1s, 1s)"} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2500*time.Millisecond)
@@ -151,15 +156,17 @@ func TestWorkersAreStopped(t *testing.T) {
 		list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 90 * s, Steps: []Step{
 			{At: s, For: 10 * s, Fault: must(t, "crash-loop(n1, 1s)")},
 		}})
-		if v := list[0]; !errors.Is(err, context.DeadlineExceeded) || !strings.HasPrefix(v.Error, "healing: crash-loop of n1: stop the operation in progress: ") {
+		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%+v, %v", list, err)
 		}
+		messagetest.Check(t, messages, "a restart that outlasts the healing", list[0].Error, "crash-loop n1")
 	})
 }
 
 // The next node stops only when the previous one has caught up with its own earlier state and with the
 // leader.
 func TestRollingRestartWaits(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 2, func(t *testing.T, f *fake) {
 		f.applied = map[string]uint64{"n1": 10, "n2": 7}
 		f.killed = func(node string) {
@@ -180,9 +187,12 @@ func TestRollingRestartWaits(t *testing.T) {
 		if log := strings.Join(f.log, ", "); log != "1s kill n1, 1s restart n1, 6.005s kill n2, 6.005s restart n2" && log != "1s kill n1, 1s restart n1, 6s kill n2, 6s restart n2" {
 			t.Error(log)
 		}
-		if v := list[0]; !strings.Contains(v.Evidence, "2 of 2 nodes restarted in turn (n1 n2), ready within 5.0") {
-			t.Errorf("%+v", v)
+		evidence := list[0].Evidence
+		if !strings.Contains(evidence, "5.0") { // the next digit depends on the order of a poll and an update
+			t.Errorf("%+v", list[0])
 		}
+		messagetest.Values(t, evidence, "2 n1 n2")
+		messages.Check(t, "evidence", golden.Words(evidence))
 	})
 }
 

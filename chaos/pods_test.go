@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // slowPods is a cluster whose pods take some time to be replaced, and that postpones faults at first.
@@ -63,22 +65,26 @@ func TestSlowReplacement(t *testing.T) {
 }
 
 func TestReplacementTimesOut(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		list, _, err := podEpisodes(t.Context(), t, slowPods{fake: f, takes: time.Hour}, f.base, "evict-pod(leader)", 2)
-		if err == nil || len(list) != 1 || !strings.Contains(list[0].Error, "not replaced within 16m10s") || time.Since(f.base) > 17*time.Minute {
-			t.Errorf("after %v: %+v, %v", time.Since(f.base), list, err)
+		if err == nil || len(list) != 1 || time.Since(f.base) > 17*time.Minute {
+			t.Fatalf("after %v: %+v, %v", time.Since(f.base), list, err)
 		}
+		messagetest.Check(t, messages, "error", list[0].Error, "16m10s")
 	})
 }
 
 func TestInterruptedReplacement(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		ctx, cancel := context.WithTimeout(t.Context(), 20*s)
 		defer cancel()
 		list, _, err := podEpisodes(ctx, t, slowPods{fake: f, takes: time.Hour}, f.base, "delete-pod(leader)", 2)
-		if err != nil || len(f.log) != 1 || !strings.Contains(list[0].Evidence, "interrupted") || time.Since(f.base) != 20*s {
+		if err != nil || len(f.log) != 1 || list[0].Evidence == "" || time.Since(f.base) != 20*s {
 			t.Errorf("after %v: %q, %+v, %v", time.Since(f.base), f.log, list, err)
 		}
+		messages.Check(t, "evidence", list[0].Evidence)
 	})
 }
 

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 var prepared = Point{Name: "prepared", Node: "n3", Coordinator: "n2", Participants: []string{"n2", "n3"}, Txn: 17}
@@ -14,12 +17,13 @@ var prepared = Point{Name: "prepared", Node: "n3", Coordinator: "n2", Participan
 // The fault is armed at 5 s, injected the next time that a node reaches the failpoint, and healed
 // Step.For after the injection.
 func TestPoint(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct{ fault, middle, nodes, evidence string }{
-		{"at(prepared, kill(coordinator))", "[n2 down]", "[n2]", "at prepared of 17 on n3: n2 was down 4.00 s, then restarted"},
-		{"at(prepared, kill(participant))", "[n3 down]", "[n3]", "at prepared of 17 on n3: n3 was down 4.00 s, then restarted"},
-		{"at(prepared, kill(leader))", "[n2 down]", "[n2]", "at prepared of 17 on n3: n2 was down 4.00 s, then restarted"},
+		{"at(prepared, kill(coordinator))", "[n2 down]", "[n2]", "17 n3 n2 4.00"},
+		{"at(prepared, kill(participant))", "[n3 down]", "[n3]", "17 n3 4.00"},
+		{"at(prepared, kill(leader))", "[n2 down]", "[n2]", "17 n3 n2 4.00"},
 		{"at(prepared, kill(coordinator) + slow-sync(rest, 1ms))", "[n1 sync 1ms n2 down n3 sync 1ms]", "[n2 n1 n3]",
-			"at prepared of 17 on n3: n2 was down 4.00 s, then restarted; 8,000 fsyncs of 2 nodes slowed by 1ms, 8.00 s in total"},
+			"17 n3 n2 4.00 8,000 2 1ms 8.00"},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.at(4*s, func() { f.reach(prepared) }) // ignored, because the fault is not armed yet
@@ -35,19 +39,22 @@ func TestPoint(t *testing.T) {
 			if v.Start != 7*s || v.Injected != 7*s || v.HealFrom != 11*s || v.End != 11*s {
 				t.Errorf("%s: times: %+v", c.fault, v)
 			}
-			if fmt.Sprint(v.Nodes) != c.nodes || v.Evidence != c.evidence || v.Error != "" || v.NA != "" {
-				t.Errorf("%s: %+v\nwant nodes %s, evidence %q", c.fault, v, c.nodes, c.evidence)
+			if fmt.Sprint(v.Nodes) != c.nodes || v.Error != "" || v.NA != "" {
+				t.Errorf("%s: %+v\nwant nodes %s", c.fault, v, c.nodes)
 			}
+			checkText(t, messages, c.fault, v.Evidence, c.evidence)
 		})
 	}
 }
 
 // A failpoint that is not reached in time gives an error, and the fault is not injected later.
 func TestPointNotReached(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.at(5*s+4*s+1, func() { f.reach(prepared) })
 		v := run(t, f, t.Context(), Step{At: 5 * s, For: 4 * s, Fault: must(t, "at(prepared, kill(coordinator))")})[0]
-		if v.Error != "injection: no node reached prepared within 4s" || v.Evidence != "" || v.Nodes != nil || v.Start != 5*s || v.End != 9*s {
+		messagetest.Check(t, messages, "timeout", v.Error, "prepared 4s")
+		if v.Evidence != "" || v.Nodes != nil || v.Start != 5*s || v.End != 9*s {
 			t.Errorf("%+v", v)
 		}
 		time.Sleep(s)
@@ -59,7 +66,8 @@ func TestPointNotReached(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		f.at(6*s, cancel)
 		v := run(t, f, ctx, Step{At: 5 * s, For: 4 * s, Fault: must(t, "at(prepared, kill(coordinator))")})[0]
-		if v.Error != "injection: waiting for prepared: context canceled" || v.End != 6*s || len(f.armed) > 0 {
+		messagetest.Check(t, messages, "canceled", v.Error, "prepared canceled")
+		if v.End != 6*s || len(f.armed) > 0 {
 			t.Errorf("%+v", v)
 		}
 	})
@@ -67,11 +75,12 @@ func TestPointNotReached(t *testing.T) {
 
 // TestPointFails covers errors in arming and in injection.
 func TestPointFails(t *testing.T) {
-	for _, c := range []struct{ what, fault, want string }{
-		{"arm", "at(prepared, kill(coordinator))", "injection: wait for prepared: broken"},
-		{"kill", "at(prepared, kill(coordinator))", "injection: prepared of 17 on n3: kill n2: broken"},
-		{"", "at(elected, kill(coordinator))", "injection: elected of 3 on n1: there is no coordinator at this failpoint"},
-		{"", "at(elected, kill(participant))", "injection: elected of 3 on n1: participant needs 1 node, but only 0 can be chosen: the cluster has 3 nodes"},
+	messages := golden.Open(t)
+	for _, c := range []struct{ what, fault, values string }{
+		{"arm", "at(prepared, kill(coordinator))", "prepared broken"},
+		{"kill", "at(prepared, kill(coordinator))", "prepared 17 n3 n2 broken"},
+		{"", "at(elected, kill(coordinator))", "elected 3 n1 coordinator"},
+		{"", "at(elected, kill(participant))", "elected 3 n1 participant"},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.fail = func(what, _ string, _ int) error {
@@ -83,9 +92,14 @@ func TestPointFails(t *testing.T) {
 			f.at(6*s, func() { f.reach(prepared); f.reach(Point{Name: "elected", Node: "n1", Txn: 3}) })
 			v := run(t, f, t.Context(), Step{At: 5 * s, For: 4 * s, Fault: must(t, c.fault)})[0]
 			time.Sleep(2 * s)
-			if v.Error != c.want || v.Evidence != "" {
-				t.Errorf("%s: %+v, want %s", c.fault, v, c.want)
+			if v.Evidence != "" {
+				t.Errorf("%s: %+v", c.fault, v)
 			}
+			name := c.fault
+			if c.what != "" {
+				name += " with a failed " + c.what
+			}
+			messagetest.Check(t, messages, name, v.Error, c.values)
 		})
 	}
 }
@@ -111,36 +125,36 @@ func TestPointOrder(t *testing.T) {
 }
 
 func TestPointNotApplicable(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		fault string
 		caps  Caps
-		want  string
+		name  string
 	}{
-		{"at(prepared, kill(coordinator))", CanKill, "the system does not support failpoints"},
-		{"at(prepared, kill(coordinator))", CanPoint, "the system does not support kill"},
-		{"at(voted, kill(coordinator))", ^Caps(0), "the system has no failpoint voted"},
-		{"at(prepared, kill(n4))", ^Caps(0), "there is no node n4: the cluster has 3 nodes"},
+		{"at(prepared, kill(coordinator))", CanKill, "without failpoints"},
+		{"at(prepared, kill(coordinator))", CanPoint, "without kill"},
+		{"at(voted, kill(coordinator))", ^Caps(0), "unknown failpoint"},
+		{"at(prepared, kill(n4))", ^Caps(0), "unknown node"},
 	} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.caps = c.caps
 			v := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, c.fault)})[0]
-			if v.NA != c.want || v.End != s || len(f.log) > 0 {
+			if v.NA == "" || v.End != s || len(f.log) > 0 {
 				t.Errorf("%s: %+v, log %q", c.fault, v, f.log)
 			}
+			messages.Check(t, c.name, v.NA)
 		})
 	}
 }
 
 // The wait for the failpoint counts toward the step's duration.
 func TestPointTimes(t *testing.T) {
+	messages := golden.Open(t)
 	step := Step{At: 2 * s, For: 4 * s, Fault: must(t, "at(prepared, kill(all))")}
 	if got := step.Problems(10 * s); got != nil {
 		t.Errorf("in 10 s: %v", got)
 	}
-	want := "[{for the fault may last until 10s, but the measured period ends at 9.9s: shorten it, or start it earlier}]"
-	if got := fmt.Sprint(step.Problems(9900 * time.Millisecond)); got != want {
-		t.Errorf(" got %s\nwant %s", got, want)
-	}
+	checkProblems(t, messages, "in 9.9 s", step.Problems(9900*time.Millisecond), "for")
 	step.Every = 5 * s
 	if got := len(Expand([]Step{step}, 1, 15*s)); got != 2 {
 		t.Errorf("%d injections in 15 s, want 2", got)

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // run executes a schedule on a fake cluster in virtual time.
@@ -40,51 +42,54 @@ func (f *fake) at(d time.Duration, check func()) {
 // TestEveryFaultTakesEffect injects each kind of fault on three nodes with leader n1, and checks the
 // cluster during the fault and the resulting interval.
 func TestEveryFaultTakesEffect(t *testing.T) {
+	messages := golden.Open(t)
 	const cut = " cut"
+	losesAppends := " " + LinkFault{Appends: true}.String()
+	messages.Check(t, "a link that loses appends", strings.TrimSpace(losesAppends))
 	for _, c := range []struct {
 		fault    string
 		middle   []string
 		nodes    string
 		evidence string
 	}{
-		{"kill(leader)", []string{"n1 down"}, "[n1]", "n1 was down 4.00 s, then restarted"},
-		{"kill({n2, n3})", []string{"n2 down", "n3 down"}, "[n2 n3]", "n2 was down 4.00 s, then restarted; n3 was down 4.00 s, then restarted"},
-		{"delete-pod(leader)", nil, "[n1]", "n1 replaced by delete-pod"},
-		{"drain(leader)", nil, "[n1]", "n1 replaced by drain"},
-		{"rollout()", nil, "[n1 n2 n3]", "n1 n2 n3 replaced by rollout"},
-		{"isolate(leader)", []string{"n1>n2" + cut, "n1>n3" + cut, "n2>n1" + cut, "n3>n1" + cut}, "[n1]", "16,000 messages dropped on 4 links (n1)"},
-		{"partition(n2 | rest)", []string{"n1>n2" + cut, "n2>n1" + cut, "n2>n3" + cut, "n3>n2" + cut}, "[n2 n1 n3]", "16,000 messages dropped on 4 links (n2 | n1 n3)"},
-		{"partition(n1 | n2)", []string{"n1>n2" + cut, "n2>n1" + cut}, "[n1 n2]", "8,000 messages dropped on 2 links (n1 | n2)"},
-		{"partition(n1 | n2 | n3)", []string{"n1>n2" + cut, "n1>n3" + cut, "n2>n1" + cut, "n2>n3" + cut, "n3>n1" + cut, "n3>n2" + cut}, "[n1 n2 n3]", "24,000 messages dropped on 6 links (n1 | n2 | n3)"},
-		{"one-way(leader -> rest)", []string{"n1>n2" + cut, "n1>n3" + cut}, "[n1 n2 n3]", "8,000 messages dropped on 2 links (n1 -> n2 n3)"},
-		{"delay(n3 -> n2, 50ms ± 10ms)", []string{"n3>n2 delay 50ms ± 10ms"}, "[n3 n2]", "4,000 messages delayed on 1 link (n3 -> n2)"},
-		{"loss(n1 -> n2, 20%)", []string{"n1>n2 loss 20%"}, "[n1 n2]", "800 messages dropped on 1 link (n1 -> n2)"},
-		{"append-loss(n3)", []string{"n1>n3 loses log entries", "n2>n3 loses log entries"}, "[n3]", "8,000 messages with log entries dropped on 2 links (n3)"},
-		{"append-loss(leader -> n2)", []string{"n1>n2 loses log entries"}, "[n1 n2]", "4,000 messages with log entries dropped on 1 link (n1 -> n2)"},
-		{"duplicate(n1 -> n2, 10%)", []string{"n1>n2 duplicate 10%"}, "[n1 n2]", "400 messages duplicated on 1 link (n1 -> n2)"},
-		{"reorder(n1 -> n2, 20%, 10ms)", []string{"n1>n2 reorder 20%, 10ms"}, "[n1 n2]", "800 messages reordered on 1 link (n1 -> n2)"},
-		{"rate(n1 -> n2, 1500kB/s)", []string{"n1>n2 rate 1500kB/s"}, "[n1 n2]", "4,000 messages delayed on 1 link (n1 -> n2)"},
-		{"chained(n3)", []string{"n1>n3" + cut, "n3>n1" + cut}, "[n3 n1]", "8,000 messages dropped on 2 links (n3 | n1)"},
-		{"reset(n1 -> n2)", []string{"n1>n2 reset"}, "[n1 n2]", "4,000 messages dropped on 1 link (n1 -> n2)"},
-		{"slow-sync(leader, 20ms)", []string{"n1 sync 20ms"}, "[n1]", "4,000 fsyncs of 1 node slowed by 20ms, 1m20s in total"},
-		{"stall(leader)", []string{"n1 stalls"}, "[n1]", "4,000 fsyncs of 1 node blocked, 4.00 s in total"},
-		{"restart({n1, n3}, 3s)", []string{"n1 down", "n3 down"}, "[n1 n3]", "2 of 2 nodes restarted (n1 n3), ready within 3.00 s of being stopped"},
-		{"restart(rolling, 1900ms)", []string{"n2 down"}, "[n1 n2 n3]", "3 of 3 nodes restarted in turn (n1 n2 n3), ready within 1.90 s of being stopped"},
-		{"restart(rolling)", nil, "[n1 n2 n3]", "3 of 3 nodes restarted in turn (n1 n2 n3)"},
-		{"crash-loop(n2, 700ms)", nil, "[n2]", "n2 crashed 6 times in 4.00 s"},
-		{"io-error({n2, n3})", []string{"n2 down", "n2 fails", "n3 down", "n3 fails"}, "[n2 n3]", "n2 hit 1 disk error, and was restarted after 4.00 s; n3 hit 1 disk error, and was restarted after 4.00 s"},
-		{"disk-full(leader, 1KiB)", []string{"n1 down", "n1 full after 1024"}, "[n1]", "n1 hit 1 disk error, and was restarted after 4.00 s"},
-		{"torn-write(n2)", []string{"n2 down", "n2 tears"}, "[n2]", "n2 lost power with 1,000 unsynced bytes, of which 600 reached its disk, and was restarted after 4.00 s"},
-		{"skew(n2, -200ms)", []string{"n2 clock skew -200ms"}, "[n2]", "n2 read its clock 4,000 times while it was 200ms behind"},
-		{"strobe(n2, 200ms, 300ms)", []string{"n2 clock skew 200ms"}, "[n2]", "n2 read its clock 2,100 times while it was 200ms ahead, and the clock jumped 7 times in 4.00 s"},
-		{"drift({n1, n2}, +20%)", []string{"n1 clock drift +20%", "n2 clock drift +20%"}, "[n1 n2]", "the clock of n1 drifted 800 ms ahead in 4.00 s; the clock of n2 drifted 800 ms ahead in 4.00 s"},
-		{"drift(n1, -50%)", []string{"n1 clock drift -50%"}, "[n1]", "the clock of n1 drifted 2.00 s behind in 4.00 s"},
-		{"transfer-leader(n3)", nil, "[n3]", "n1 transferred leadership to n3 within 0 ms (term 1 to 2)"},
-		{"remove(leader)", []string{"n1 down", "n1 is no member"}, "[n1]", "n2 n3 remained members; n1 was down 4.00 s, then rejoined as an empty node (members: n1#2 n2 n3)"},
-		{"replace(leader)", nil, "[n1]", "empty nodes replaced n1 (members: n1#2 n2 n3), and caught up within 4.00 s"},
-		{"replace({n1, n2})", nil, "[n1 n2]", "empty nodes replaced n1 n2 (members: n1#2 n2#2 n3), and caught up within 4.00 s"},
-		{"add(2)", []string{"spare-1 is a member", "spare-2 is a member"}, "[spare-1 spare-2]", "members: n1 n2 n3 spare-1 spare-2; spare-1 caught up within 0 ms, and had applied 10 entries when it left; spare-2 caught up within 0 ms, and had applied 10 entries when it left"},
-		{"kill(leader) + one-way(n2 -> n3)", []string{"n1 down", "n2>n3" + cut}, "[n1 n2 n3]", "n1 was down 4.00 s, then restarted; 4,000 messages dropped on 1 link (n2 -> n3)"},
+		{"kill(leader)", []string{"n1 down"}, "[n1]", "n1 4.00"},
+		{"kill({n2, n3})", []string{"n2 down", "n3 down"}, "[n2 n3]", "n2 4.00 n3"},
+		{"delete-pod(leader)", nil, "[n1]", "n1"},
+		{"drain(leader)", nil, "[n1]", "n1"},
+		{"rollout()", nil, "[n1 n2 n3]", "n1 n2 n3"},
+		{"isolate(leader)", []string{"n1>n2" + cut, "n1>n3" + cut, "n2>n1" + cut, "n3>n1" + cut}, "[n1]", "16,000 4 n1"},
+		{"partition(n2 | rest)", []string{"n1>n2" + cut, "n2>n1" + cut, "n2>n3" + cut, "n3>n2" + cut}, "[n2 n1 n3]", "16,000 4 n2 n1 n3"},
+		{"partition(n1 | n2)", []string{"n1>n2" + cut, "n2>n1" + cut}, "[n1 n2]", "8,000 2 n1 n2"},
+		{"partition(n1 | n2 | n3)", []string{"n1>n2" + cut, "n1>n3" + cut, "n2>n1" + cut, "n2>n3" + cut, "n3>n1" + cut, "n3>n2" + cut}, "[n1 n2 n3]", "24,000 6 n1 n2 n3"},
+		{"one-way(leader -> rest)", []string{"n1>n2" + cut, "n1>n3" + cut}, "[n1 n2 n3]", "8,000 2 n1 n2 n3"},
+		{"delay(n3 -> n2, 50ms ± 10ms)", []string{"n3>n2 delay 50ms ± 10ms"}, "[n3 n2]", "4,000 1 n3 n2"},
+		{"loss(n1 -> n2, 20%)", []string{"n1>n2 loss 20%"}, "[n1 n2]", "800 1 n1 n2"},
+		{"append-loss(n3)", []string{"n1>n3" + losesAppends, "n2>n3" + losesAppends}, "[n3]", "8,000 2 n3"},
+		{"append-loss(leader -> n2)", []string{"n1>n2" + losesAppends}, "[n1 n2]", "4,000 1 n1 n2"},
+		{"duplicate(n1 -> n2, 10%)", []string{"n1>n2 duplicate 10%"}, "[n1 n2]", "400 1 n1 n2"},
+		{"reorder(n1 -> n2, 20%, 10ms)", []string{"n1>n2 reorder 20%, 10ms"}, "[n1 n2]", "800 1 n1 n2"},
+		{"rate(n1 -> n2, 1500kB/s)", []string{"n1>n2 rate 1500kB/s"}, "[n1 n2]", "4,000 1 n1 n2"},
+		{"chained(n3)", []string{"n1>n3" + cut, "n3>n1" + cut}, "[n3 n1]", "8,000 2 n3 n1"},
+		{"reset(n1 -> n2)", []string{"n1>n2 reset"}, "[n1 n2]", "4,000 1 n1 n2"},
+		{"slow-sync(leader, 20ms)", []string{"n1 sync 20ms"}, "[n1]", "4,000 1 20ms 1m20s"},
+		{"stall(leader)", []string{"n1 stalls"}, "[n1]", "4,000 1 4.00"},
+		{"restart({n1, n3}, 3s)", []string{"n1 down", "n3 down"}, "[n1 n3]", "2 n1 n3 3.00"},
+		{"restart(rolling, 1900ms)", []string{"n2 down"}, "[n1 n2 n3]", "3 n1 n2 n3 1.90"},
+		{"restart(rolling)", nil, "[n1 n2 n3]", "3 n1 n2 n3"},
+		{"crash-loop(n2, 700ms)", nil, "[n2]", "n2 6 4.00"},
+		{"io-error({n2, n3})", []string{"n2 down", "n2 fails", "n3 down", "n3 fails"}, "[n2 n3]", "n2 1 4.00 n3"},
+		{"disk-full(leader, 1KiB)", []string{"n1 down", "n1 full after 1024"}, "[n1]", "n1 1 4.00"},
+		{"torn-write(n2)", []string{"n2 down", "n2 tears"}, "[n2]", "n2 1,000 600 4.00"},
+		{"skew(n2, -200ms)", []string{"n2 clock skew -200ms"}, "[n2]", "n2 4,000 200ms"},
+		{"strobe(n2, 200ms, 300ms)", []string{"n2 clock skew 200ms"}, "[n2]", "n2 2,100 200ms 7 4.00"},
+		{"drift({n1, n2}, +20%)", []string{"n1 clock drift +20%", "n2 clock drift +20%"}, "[n1 n2]", "n1 800 4.00 n2"},
+		{"drift(n1, -50%)", []string{"n1 clock drift -50%"}, "[n1]", "n1 2.00 4.00"},
+		{"transfer-leader(n3)", nil, "[n3]", "n1 n3 0 1 2"},
+		{"remove(leader)", []string{"n1 down", "n1 is no member"}, "[n1]", "n2 n3 n1 4.00 n1#2"},
+		{"replace(leader)", nil, "[n1]", "n1 n1#2 n2 n3 4.00"},
+		{"replace({n1, n2})", nil, "[n1 n2]", "n1 n2 n1#2 n2#2 n3 4.00"},
+		{"add(2)", []string{"spare-1 is a member", "spare-2 is a member"}, "[spare-1 spare-2]", "n1 n2 n3 spare-1 spare-2 0 10"},
+		{"kill(leader) + one-way(n2 -> n3)", []string{"n1 down", "n2>n3" + cut}, "[n1 n2 n3]", "n1 4.00 4,000 1 n2 n3"},
 	} {
 		t.Run(c.fault, func(t *testing.T) {
 			bubble(t, 3, func(t *testing.T, f *fake) {
@@ -101,9 +106,10 @@ func TestEveryFaultTakesEffect(t *testing.T) {
 				if v.Start != 5*s || v.Injected != 5*s || v.HealFrom != 9*s || v.End != 9*s || v.For != 4*s {
 					t.Errorf("times: %+v", v)
 				}
-				if fmt.Sprint(v.Nodes) != c.nodes || v.Evidence != c.evidence || v.Error != "" || v.NA != "" {
-					t.Errorf("got %+v\nwant nodes %s, evidence %q", v, c.nodes, c.evidence)
+				if fmt.Sprint(v.Nodes) != c.nodes || v.Error != "" || v.NA != "" {
+					t.Errorf("got %+v\nwant nodes %s", v, c.nodes)
 				}
+				checkText(t, messages, c.fault, v.Evidence, c.evidence)
 			})
 		})
 	}
@@ -133,25 +139,26 @@ func TestNoEffectNoEvidence(t *testing.T) {
 
 // An unsupported step is n/a, not an error.
 func TestNotApplicable(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		fault string
 		nodes int
 		caps  Caps
-		want  string
 	}{
-		{"partition(leader | rest)", 1, ^Caps(0), "no nodes are left for rest: the cluster has 1 node"},
-		{"kill(n2)", 1, ^Caps(0), "there is no node n2: the cluster has 1 node"},
-		{"kill(all) + isolate(all)", 3, CanKill, "the system does not support network faults"},
-		{"slow-sync(all, 1ms)", 3, 0, "the system does not support disk faults"},
+		{"partition(leader | rest)", 1, ^Caps(0)},
+		{"kill(n2)", 1, ^Caps(0)},
+		{"kill(all) + isolate(all)", 3, CanKill},
+		{"slow-sync(all, 1ms)", 3, 0},
 	} {
 		bubble(t, c.nodes, func(t *testing.T, f *fake) {
 			f.caps = c.caps
 			list := run(t, f, t.Context(),
 				Step{At: s, For: s, Fault: must(t, c.fault)},
 				Step{At: 2 * s, For: s, Fault: must(t, c.fault)})
-			if len(list) != 2 || list[0].NA != c.want || list[1].NA != c.want || list[1].Start != 2*s || list[1].End != 2*s || len(f.log) > 0 {
-				t.Errorf("%s: %+v, log %q", c.fault, list, f.log)
+			if len(list) != 2 || list[0].NA == "" || list[1].NA != list[0].NA || list[1].Start != 2*s || list[1].End != 2*s || len(f.log) > 0 {
+				t.Fatalf("%s: %+v, log %q", c.fault, list, f.log)
 			}
+			messages.Check(t, c.fault, list[0].NA)
 		})
 	}
 }
@@ -163,16 +170,19 @@ type uninspectable struct {
 }
 
 func TestLeaderNotReported(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		c := Config{Cluster: uninspectable{f, f}, Base: f.base, Duration: 9 * s, Steps: []Step{{For: s, Fault: must(t, "kill(follower)")}}}
 		list, err := Run(t.Context(), c)
-		if err != nil || len(list) != 1 || list[0].NA != "the cluster does not report its leader" {
-			t.Errorf("%+v, %v", list, err)
+		if err != nil || len(list) != 1 || list[0].NA == "" {
+			t.Fatalf("%+v, %v", list, err)
 		}
+		messages.Check(t, "n/a", list[0].NA)
 	})
 }
 
 func TestLeaderIsAwaited(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.terms = map[string]uint64{}
 		f.at(7*s, func() { f.mu.Lock(); f.terms["n2"] = 4; f.mu.Unlock() })
@@ -188,7 +198,8 @@ func TestLeaderIsAwaited(t *testing.T) {
 			Step{At: 5 * s, For: 4 * s, Fault: must(t, "kill(leader)")},
 			Step{At: 6 * s, For: 1 * s, Fault: must(t, "kill(n1)")})
 		v := list[0]
-		if v.Error != "injection: no leader was elected within 5s" || v.Start != 5*s || v.Injected != 10*s || v.End != 10*s || v.Evidence != "" {
+		messagetest.Check(t, messages, "no leader", v.Error, "5s")
+		if v.Start != 5*s || v.Injected != 10*s || v.End != 10*s || v.Evidence != "" {
 			t.Errorf("%+v", v)
 		}
 		if v := list[1]; v.Error != "" || v.Start != 6*s {
@@ -209,6 +220,7 @@ func TestLeaderOf(t *testing.T) {
 
 // Overlapping faults are cumulative, and healing one leaves the others.
 func TestOverlappingFaults(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		check := func(at time.Duration, want ...string) {
 			f.at(at+s/2, func() {
@@ -232,9 +244,8 @@ func TestOverlappingFaults(t *testing.T) {
 			Step{At: 3 * s, For: 4 * s, Fault: must(t, "kill(n2)")},
 			Step{At: 4 * s, For: 2 * s, Fault: must(t, "slow-sync(n2, 1ms)")},
 			Step{At: 5 * s, For: 4 * s, Fault: must(t, "kill(n2)")})
-		if list[2].Evidence != "n2 was down 4.00 s, and another fault keeps it down" || list[4].Evidence != "n2 was down 4.00 s, then restarted" {
-			t.Errorf("%+v", list)
-		}
+		messagetest.Check(t, messages, "first kill", list[2].Evidence, "n2 4.00")
+		messagetest.Check(t, messages, "second kill", list[4].Evidence, "n2 4.00")
 		for _, v := range list {
 			if v.Error != "" || v.Evidence == "" {
 				t.Errorf("%+v", v)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/testenv/golden"
 )
 
 const s = time.Second
@@ -32,25 +34,25 @@ func TestExpand(t *testing.T) {
 }
 
 func TestProblems(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		step Step
-		want string
+		step   Step
+		fields string
 	}{
-		{Step{At: 5 * s, For: 4 * s}, "[]"},
-		{Step{At: 16 * s, For: 4 * s}, "[]"},
-		{Step{At: 16 * s, For: 5 * s}, "[{for the fault may last until 21s, but the measured period ends at 20s: shorten it, or start it earlier}]"},
-		{Step{At: 16 * s, For: 1<<63 - 1}, "[{for the fault may last longer than the measured period of 20s}]"},
-		{Step{At: 20 * s, For: s}, "[{at 20s is not before the end of the measured period at 20s}]"},
-		{Step{At: 5 * s, For: -s}, "[{for -1s: the fault would end before it starts: want more than 0s}]"},
-		{Step{At: -s}, "[{at -1s is before the measured period: want 0s or later} {for the fault would end when it starts: want more than 0s}]"},
-		{Step{For: s, Jitter: -s}, "[{jitter -1s is negative: want the maximum random delay of an injection, 0s or more}]"},
-		{Step{For: 4 * s, Every: 4 * s}, "[{every every 4s is too often for a fault that lasts 4s with a jitter of 0s: want more than 4s}]"},
-		{Step{For: 4 * s, Every: 5 * s, Jitter: 1 * s}, "[{every every 5s is too often for a fault that lasts 4s with a jitter of 1s: want more than 5s}]"},
-		{Step{For: 1, Every: 2}, "[{every every 2ns would be more than 10000 injections in 20s: want 2.000001ms or more}]"},
+		{Step{At: 5 * s, For: 4 * s}, ""},
+		{Step{At: 16 * s, For: 4 * s}, ""},
+		{Step{At: 16 * s, For: 5 * s}, "for"},
+		{Step{At: 16 * s, For: 1<<63 - 1}, "for"},
+		{Step{At: 20 * s, For: s}, "at"},
+		{Step{At: 5 * s, For: -s}, "for"},
+		{Step{At: -s}, "at for"},
+		{Step{For: s, Jitter: -s}, "jitter"},
+		{Step{For: 4 * s, Every: 4 * s}, "every"},
+		{Step{For: 4 * s, Every: 5 * s, Jitter: 1 * s}, "every"},
+		{Step{For: 1, Every: 2}, "every"},
 	} {
-		if got := fmt.Sprint(c.step.Problems(20 * s)); got != c.want {
-			t.Errorf("%+v:\n got %s\nwant %s", c.step, got, c.want)
-		}
+		name := fmt.Sprintf("at %v, for %v, every %v, jitter %v", c.step.At, c.step.For, c.step.Every, c.step.Jitter)
+		checkProblems(t, messages, name, c.step.Problems(20*s), c.fields)
 	}
 }
 

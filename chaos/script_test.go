@@ -5,11 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // addressable is a fake whose nodes have addresses.
@@ -24,6 +25,7 @@ func newReachable() addressable {
 }
 
 func TestParseScript(t *testing.T) {
+	messages := golden.Open(t)
 	for text, want := range map[string]string{
 		`run( "kubectl delete pod {leader}" )`:                          `run("kubectl delete pod {leader}")`,
 		`run("a {n2}",heal="b {n2.address}",timeout=90s)`:               `run("a {n2}", heal="b {n2.address}", timeout=1m30s)`,
@@ -39,22 +41,21 @@ func TestParseScript(t *testing.T) {
 			t.Errorf("%s and %s differ: %v", text, want, err)
 		}
 	}
-	for text, want := range map[string]string{
-		`run(kubectl)`:   `found "kubectl" instead of a quoted string`,
-		`run("kubectl`:   `instead of a quoted string`,
-		`run("")`:        "the command is empty",
-		`run("ls | wc")`: "is shell syntax",
-		`run("sh -c 'kubectl delete pod {leader}'")`: "pass it as an argument",
-		`run("{leader} now")`:                        "want an executable first",
-		`run("stop {leadr}")`:                        `did you mean "leader"?`,
-		`run("a", heel="b")`:                         `option "heel" is unknown`,
-		`run("a", timeout=soon)`:                     "want a duration such as 30s",
-		`mark("")`:                                   "one non-empty line",
-		`mark("a", heal="b")`:                        `instead of ")"`,
+	for _, text := range []string{
+		`run(kubectl)`,
+		`run("kubectl`,
+		`run("")`,
+		`run("ls | wc")`,
+		`run("sh -c 'kubectl delete pod {leader}'")`,
+		`run("{leader} now")`,
+		`run("stop {leadr}")`,
+		`run("a", heel="b")`,
+		`run("a", timeout=soon)`,
+		`mark("")`,
+		`mark("a", heal="b")`,
 	} {
-		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
-		}
+		_, err := Parse(text)
+		messages.Error(t, text, err)
 	}
 	if f, err := Parse(Mark("a \"b\"\n \\c")); err != nil || f.String() != `mark("a \"b\" \\c")` {
 		t.Errorf("%v, %v", f, err)
@@ -84,28 +85,27 @@ func intervalOf(t *testing.T, text string, interrupt bool) bench.Interval {
 
 // Placeholders expand to arguments, and the output and exit code become the evidence.
 func TestRunScript(t *testing.T) {
+	messages := golden.Open(t)
 	v := intervalOf(t, `run("echo delete {leader} {all.address}", heal="echo back {leader}") + mark("now")`, false)
-	const want = "echo delete n1 n1.example:1 n2.example:1 n3.example:1: exit code 0: delete n1 n1.example:1 n2.example:1 n3.example:1; " +
-		"echo back n1: exit code 0: back n1; marked: now"
-	if v.Evidence != want || v.Error != "" || len(v.Nodes) != 3 {
+	if v.Error != "" || len(v.Nodes) != 3 {
 		t.Errorf("%+v", v)
 	}
+	messagetest.Check(t, messages, "evidence", v.Evidence, "delete n1 n1.example:1 n2.example:1 n3.example:1 0 back now")
 }
 
 // The heal command also runs after a failure, a timeout or cancellation.
 func TestScriptIsHealed(t *testing.T) {
 	t.Parallel()
+	messages := golden.Open(t)
 	for name, c := range map[string]struct{ command, timeout, err string }{
-		"it fails":          {"sh -c 'echo no; exit 3'", "1m", "exit code 3: no"},
-		"it takes too long": {"sleep 600", "3s", "it was killed after 3s"}, // the heal command has the same timeout
+		"it fails":          {"sh -c 'echo no; exit 3'", "1m", "3 no"},
+		"it takes too long": {"sleep 600", "3s", "3s"}, // the heal command has the same timeout
 		"the run ends":      {"true", "1m", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			healed := filepath.Join(t.TempDir(), "healed")
 			v := intervalOf(t, `run("`+c.command+`", heal="touch `+healed+`", timeout=`+c.timeout+`)`, c.err == "")
-			if (c.err == "") != (v.Error == "") || !strings.Contains(v.Error, c.err) {
-				t.Errorf("error %q, want %q", v.Error, c.err)
-			}
+			checkText(t, messages, name, v.Error, c.err)
 			if _, err := os.Stat(healed); err != nil {
 				t.Errorf("got %v, want the file that the heal command creates", err)
 			}
@@ -115,11 +115,10 @@ func TestScriptIsHealed(t *testing.T) {
 
 // A cluster without node addresses does not support commands.
 func TestScriptNeedsAddresses(t *testing.T) {
+	messages := golden.Open(t)
 	f, err := Parse(`run("true")`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := checkSupport(newFake(3), f); err == nil || !strings.Contains(err.Error(), "custom commands") {
-		t.Errorf("%v", err)
-	}
+	messages.Error(t, "without addresses", checkSupport(newFake(3), f))
 }

@@ -2,11 +2,12 @@ package chaos
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // staged returns a step whose stage kills n3.
@@ -47,6 +48,7 @@ func TestStage(t *testing.T) {
 
 // If the other nodes do not resume serving, there is no episode, and no fault stays active.
 func TestStageFails(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		step := staged(t)
 		list, err := Run(t.Context(), Config{
@@ -56,9 +58,7 @@ func TestStageFails(t *testing.T) {
 		if err != nil || len(list) != 1 || f.activeFaults() != nil {
 			t.Fatal(list, err, f.activeFaults())
 		}
-		if v := list[0]; !strings.Contains(v.Error, "injecting the stage faults: kill(n3): the unaffected nodes did not resume serving") {
-			t.Errorf("%+v", v)
-		}
+		messagetest.Check(t, messages, "nobody is served", list[0].Error, "kill(n3)")
 	})
 	alone := staged(t)
 	alone.Episodes = 0
@@ -69,6 +69,7 @@ func TestStageFails(t *testing.T) {
 
 // A stage fails if its leadership transfer times out.
 func TestStageWithFailedTransfer(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		step := staged(t)
 		f.ignoresTransfer, step.Stage = true, []Fault{must(t, "transfer-leader(n2)")}
@@ -76,8 +77,9 @@ func TestStageWithFailedTransfer(t *testing.T) {
 			Cluster: f, Base: f.base, Steps: []Step{step}, Duration: step.Longest(), Health: healthy(func() bool { return true }),
 			Serves: func(time.Duration, []string) bool { return true },
 		})
-		if err != nil || len(list) == 0 || !strings.Contains(list[0].Error, "from n1 to n2 timed out") {
-			t.Errorf("%+v, %v", list, err)
+		if err != nil || len(list) == 0 {
+			t.Fatalf("%+v, %v", list, err)
 		}
+		messagetest.Check(t, messages, "error", list[0].Error, "n1 n2")
 	})
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // supervised is a fake whose supervisor restarts nodes after a second.
@@ -32,12 +34,14 @@ func (k supervised) Restart(ctx context.Context, node string) error {
 
 // The downtime of a supervised node ends at its restart, not when the fault is healed.
 func TestRevived(t *testing.T) {
+	messages := golden.Open(t)
 	for _, lasts := range []time.Duration{4 * s, s / 2} {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			list, err := Run(t.Context(), Config{Cluster: supervised{f}, Base: f.base, Duration: 9 * s, Seed: 1, Steps: []Step{{At: s, For: lasts, Fault: must(t, "crash(n1)")}}})
-			if want := "n1 was down 1.00 s, then restarted by its supervisor"; err != nil || list[0].Evidence != want {
-				t.Errorf("for %v: %v, %+v, want %q", lasts, err, list, want)
+			if err != nil {
+				t.Fatal(err)
 			}
+			messagetest.Check(t, messages, "evidence", list[0].Evidence, "n1 1.00")
 		})
 	}
 }

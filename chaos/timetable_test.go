@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 const (
@@ -157,6 +160,7 @@ func TestFlakyPhases(t *testing.T) {
 
 // An error in a later phase is reported at healing, and all links are healed.
 func TestPhaseFails(t *testing.T) {
+	messages := golden.Open(t)
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.fail = func(what, node string, n int) error {
 			if what+" "+node == "inject n1>n2" && n == 1 {
@@ -165,9 +169,7 @@ func TestPhaseFails(t *testing.T) {
 			return nil
 		}
 		v := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, "flaky(n1, 100ms)")})[0]
-		if v.Error != "healing: flaky, while it was active: link n1 -> n2: boom" {
-			t.Errorf("%+v", v)
-		}
+		messagetest.Check(t, messages, "a later phase", v.Error, "flaky n1 n2 boom")
 	})
 	bubble(t, 3, func(t *testing.T, f *fake) { // an error in the first phase leaves nothing active
 		f.fail = func(what, node string, _ int) error {
@@ -177,9 +179,7 @@ func TestPhaseFails(t *testing.T) {
 			return nil
 		}
 		v := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, "swizzle(n1, 100ms)")})[0]
-		if v.Error != "injection: swizzle: link n2 -> n1: boom" {
-			t.Errorf("%+v", v)
-		}
+		messagetest.Check(t, messages, "the first phase", v.Error, "swizzle n2 n1 boom")
 	})
 }
 
@@ -234,22 +234,15 @@ func TestTimetablesAreSeeded(t *testing.T) {
 
 // A fault must last until its timetable's first change.
 func TestTooShort(t *testing.T) {
-	for text, want := range map[string]string{
-		"constrained(follower, 1s)":         "1s: constrained(follower, 1s) may make its first change only after 1s: want more than that",
-		"kill(n1) + flaky(all, 1s ± 500ms)": "1s: kill(n1) + flaky(all, 1s ± 500ms) may make its first change only after 1.5s: want more than that",
-		"at(elected, swizzle(all, 2s))":     "1s: at(elected, swizzle(all, 2s)) may make its first change only after 2s: want more than that",
+	messages := golden.Open(t)
+	for text, field := range map[string]string{
+		"constrained(follower, 1s)":         "for",
+		"kill(n1) + flaky(all, 1s ± 500ms)": "for",
+		"at(elected, swizzle(all, 2s))":     "for",
 		"reset(all, 999ms)":                 "",
 		"reset(all)":                        "",
 	} {
-		got := ""
-		for _, p := range (Step{At: s, For: s, Fault: must(t, text)}).Problems(60 * s) {
-			got += p.Text
-			if p.Field != "for" {
-				t.Errorf("%s: field %s", text, p.Field)
-			}
-		}
-		if got != want {
-			t.Errorf("%s: %q, want %q", text, got, want)
-		}
+		problems := Step{At: s, For: s, Fault: must(t, text)}.Problems(60 * s)
+		checkProblems(t, messages, text, problems, field)
 	}
 }

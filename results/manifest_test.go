@@ -9,10 +9,14 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A complete trial is kept even if the manifest cannot be written, and a resumed run finds it.
 func TestFinishWithoutManifestUpdate(t *testing.T) {
+	messages := golden.Open(t)
 	run := newRun(t)
 	trial, err := run.Begin("etcdraft-1", "etcdraft", 1)
 	if err != nil {
@@ -23,9 +27,11 @@ func TestFinishWithoutManifestUpdate(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir, err := trial.Finish(Facts{Failure: "panic"}, nil, nil)
-	if err == nil || !strings.Contains(err.Error(), "mark trial etcdraft-1 as complete") {
-		t.Errorf("error %v", err)
+	if err == nil {
+		t.Fatal("no error")
 	}
+	step, _, _ := strings.Cut(err.Error(), ": ") // the rest is the operating system's
+	messagetest.Check(t, messages, "error", step, "etcdraft-1")
 	if rec, err := ReadTrial(dir); err != nil || rec.Facts.Failure != "panic" {
 		t.Fatalf("the trial is gone: %v, %+v", err, rec)
 	}
@@ -129,6 +135,7 @@ func TestResumeNotes(t *testing.T) {
 
 // Resume records each new kernel once, and none if no trials remain.
 func TestResumeNotesKernels(t *testing.T) {
+	messages := golden.Open(t)
 	run := newRun(t)
 	resume := func(kernel string) []Kernel {
 		t.Helper()
@@ -149,8 +156,10 @@ func TestResumeNotesKernels(t *testing.T) {
 		}
 	}
 	m := run.Manifest()
-	if w := m.Warnings(); len(w) != 2 || w[1] != "the machine was rebooted during the run: trials before 2025-01-02 03:04:05 UTC ran on kernel 6.2, and later ones on 6.3" {
+	if w := m.Warnings(); len(w) != 2 {
 		t.Errorf("%q", w)
+	} else {
+		messagetest.Check(t, messages, "second warning", w[1], "2025-01-02 03:04:05 6.2 6.3")
 	}
 	for _, e := range m.Trials {
 		files, err := run.Begin(e.Trial, e.System, 1)

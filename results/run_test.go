@@ -3,6 +3,7 @@ package results
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -14,6 +15,8 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -45,13 +48,13 @@ func names(t *testing.T, dir string) []string {
 }
 
 func TestCreateRefusesNonEmptyDirectory(t *testing.T) {
+	messages := golden.Open(t)
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "thesis.tex"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Create(dir, Manifest{}); err == nil || !strings.Contains(err.Error(), "is not empty (it contains thesis.tex)") {
-		t.Errorf("error %v", err)
-	}
+	_, err := Create(dir, Manifest{})
+	messagetest.Error(t, messages, "not empty", err, "thesis.tex")
 	if got := names(t, dir); len(got) != 1 {
 		t.Errorf("now it holds %v", got)
 	}
@@ -156,6 +159,7 @@ func TestTrialLifecycle(t *testing.T) {
 
 // A trial whose files cannot be written is discarded.
 func TestFinishFails(t *testing.T) {
+	messages := golden.Open(t)
 	run := newRun(t)
 	trial, err := run.Begin("etcdraft-1", "etcdraft", 1)
 	if err != nil {
@@ -165,9 +169,12 @@ func TestFinishFails(t *testing.T) {
 	if err := trial.Samples.Record(some(10)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := trial.Finish(Facts{}, nil, nil); err == nil || !strings.Contains(err.Error(), "finish trial etcdraft-1") {
-		t.Errorf("error %v", err)
+	_, err = trial.Finish(Facts{}, nil, nil)
+	if err == nil {
+		t.Fatal("no error")
 	}
+	step, _, _ := strings.Cut(err.Error(), ": ") // the rest names a temporary file
+	messagetest.Check(t, messages, "error", step, "etcdraft-1")
 	if got := names(t, filepath.Join(run.Dir(), TrialsDir)); len(got) != 0 {
 		t.Errorf("left behind: %v", got)
 	}
@@ -218,40 +225,42 @@ func TestWriteFile(t *testing.T) {
 }
 
 func TestForeignFiles(t *testing.T) {
+	messages := golden.Open(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, ManifestFile)
-	if _, err := Open(dir); err == nil || !strings.Contains(err.Error(), "not a results directory") {
-		t.Errorf("empty directory: %v", err)
-	}
-	for content, want := range map[string]string{
-		"":                         "not a nines manifest",
-		"[1]":                      "not a nines manifest",
-		"{}":                       "it has no schema version",
-		`{"schema":2}`:             "a nines manifest of schema 2; this version of nines reads schema 1",
-		`{"schema":1,"trials":{}}`: "not a nines manifest",
+	_, err := Open(dir)
+	messages.Error(t, "empty directory", err)
+	for _, content := range []string{
+		"",
+		"[1]",
+		"{}",
+		`{"schema":2}`,
+		`{"schema":1,"trials":{}}`,
 	} {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		_, err := Open(dir)
 		var format *FormatError
-		if !errors.As(err, &format) || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want …%s…", content, err, want)
+		if !errors.As(err, &format) {
+			t.Errorf("%q: %v, want a *FormatError", content, err)
 		}
+		messages.Error(t, fmt.Sprintf("manifest %#q", content), err)
 	}
-	for content, want := range map[string]string{
-		"":                              "not a nines file of faults",
-		`{"at_ns":1}`:                   "not a nines file of faults",
-		`{"schema":1,"holds":"events"}`: "not a nines file of faults",
-		`{"schema":7,"holds":"faults"}`: "of schema 7",
-		"{\"schema\":1,\"holds\":\"faults\"}\n{\"fault\":\"a\"}\n{\"fault\":": "damaged or truncated at entry 2",
-		"{\"schema\":1,\"holds\":\"faults\"}\n7":                              "damaged or truncated at entry 1",
+	for _, content := range []string{
+		"",
+		`{"at_ns":1}`,
+		`{"schema":1,"holds":"events"}`,
+		`{"schema":7,"holds":"faults"}`,
+		"{\"schema\":1,\"holds\":\"faults\"}\n{\"fault\":\"a\"}\n{\"fault\":",
+		"{\"schema\":1,\"holds\":\"faults\"}\n7",
 	} {
 		_, err := parseLines[bench.Interval]("x", "faults", strings.NewReader(content))
 		var format *FormatError
-		if !errors.As(err, &format) || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want …%s…", content, err, want)
+		if !errors.As(err, &format) {
+			t.Errorf("%q: %v, want a *FormatError", content, err)
 		}
+		messages.Error(t, fmt.Sprintf("faults %#q", content), err)
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // some returns samples of every kind, outcome and class, with extreme values.
@@ -92,6 +94,7 @@ func wantSamples(t *testing.T, got, want []bench.Sample) {
 // A file that predates retries lacks their columns and is still readable. One in which they have the
 // wrong type is rejected.
 func TestSamplesWithoutTries(t *testing.T) {
+	messages := golden.Open(t)
 	type old struct {
 		Due     int64  `parquet:"due_ns"`
 		Sent    *int64 `parquet:"sent_ns,optional"`
@@ -123,9 +126,8 @@ func TestSamplesWithoutTries(t *testing.T) {
 	if got, err := ReadSamples(before); err != nil || !slices.Equal(got, want) {
 		t.Errorf("%+v, %v; want %+v", got, err, want)
 	}
-	if got, err := ReadSamples(foreign); err == nil || !strings.Contains(err.Error(), "column tries has the wrong type") {
-		t.Errorf("%+v, %v; want an error about the column tries", got, err)
-	}
+	_, err := ReadSamples(foreign)
+	messagetest.Error(t, messages, "a column of another type", err, "tries")
 }
 
 func TestSamplesRoundTripAny(t *testing.T) {
@@ -192,6 +194,7 @@ func TestSamplesInVirtualTime(t *testing.T) {
 }
 
 func TestForeignSamples(t *testing.T) {
+	messages := golden.Open(t)
 	dir := t.TempDir()
 	good := filepath.Join(dir, "good")
 	record(t, good, some(5000), 1000)
@@ -207,30 +210,30 @@ func TestForeignSamples(t *testing.T) {
 		}
 		return b.Bytes()
 	}
-	for name, c := range map[string]struct {
-		content []byte
-		want    string
-	}{
-		"empty":              {nil, "not a nines samples file (too short: truncated or in another format"},
-		"text":               {[]byte("trial,system\n"), "not a nines samples file (it does not begin like a Parquet file"},
-		"truncated":          {whole[:len(whole)-100], "not a nines samples file (truncated"},
-		"with a long footer": {append([]byte("PAR1PAR1PAR1"), 255, 255, 255, 255, 'P', 'A', 'R', '1'), "its footer is longer than the file"},
-		"half":               {whole[:len(whole)/2], "not a nines samples file (truncated"},
-		"foreign Parquet":    {parquetOf(), "without nines.schema"},
-		"of schema 99":       {parquetOf(parquet.KeyValueMetadata(schemaKey, "99")), "a samples file of schema 99; this version of nines reads schema 1"},
-		"of schema x":        {parquetOf(parquet.KeyValueMetadata(schemaKey, "x")), `its schema version is "x"`},
-		"without a column":   {parquetOf(parquet.KeyValueMetadata(schemaKey, "1")), "column due_ns is missing"},
-		"damaged in a page":  {damage(whole), ""},
+	for name, content := range map[string][]byte{
+		"empty":              nil,
+		"text":               []byte("trial,system\n"),
+		"truncated":          whole[:len(whole)-100],
+		"with a long footer": append([]byte("PAR1PAR1PAR1"), 255, 255, 255, 255, 'P', 'A', 'R', '1'),
+		"half":               whole[:len(whole)/2],
+		"foreign Parquet":    parquetOf(),
+		"of schema 99":       parquetOf(parquet.KeyValueMetadata(schemaKey, "99")),
+		"of schema x":        parquetOf(parquet.KeyValueMetadata(schemaKey, "x")),
+		"without a column":   parquetOf(parquet.KeyValueMetadata(schemaKey, "1")),
+		"damaged in a page":  damage(whole),
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(dir, "bad")
-			if err := os.WriteFile(path, c.content, 0o600); err != nil {
+			if err := os.WriteFile(path, content, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			got, err := ReadSamples(path)
 			var format *FormatError
-			if !errors.As(err, &format) || !strings.Contains(err.Error(), c.want) || !strings.HasPrefix(err.Error(), path+": ") || got != nil {
-				t.Errorf("%d samples, error %v, want …%s…", len(got), err, c.want)
+			if !errors.As(err, &format) || !strings.HasPrefix(err.Error(), path+": ") || got != nil {
+				t.Errorf("%d samples, error %v", len(got), err)
+			}
+			if name != "damaged in a page" { // its message is the Parquet library's
+				messages.Error(t, name, err)
 			}
 		})
 	}

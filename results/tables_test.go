@@ -5,12 +5,16 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/perf/benchfmt"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // TestSummaryColumns pins the order that scripts rely on.
@@ -129,6 +133,7 @@ func TestBenchNames(t *testing.T) {
 }
 
 func TestLatency(t *testing.T) {
+	messages := golden.Open(t)
 	path := filepath.Join(t.TempDir(), LatencyFile)
 	base := time.Date(2026, 1, 2, 3, 4, 5, 678e6, time.UTC)
 	var reads, writes []Timed
@@ -145,11 +150,14 @@ func TestLatency(t *testing.T) {
 	}
 	for _, want := range []string{
 		"#[StartTime: 1767323045 (seconds since epoch)", "Tag=read,1767323045.000000,1.000000,", "Tag=read,1767323047.000000,1.000000,",
-		"[read: 7 operations never succeeded, 0 took longer", "[write: 0 operations never succeeded, 1 took longer", "[cas: 1 operations never",
 	} {
 		if !strings.Contains(string(b), want) {
 			t.Errorf("no %q in\n%.600s", want, b)
 		}
+	}
+	for tag, counts := range map[string]string{"read": "7 0", "write": "0 1", "cas": "1 0"} {
+		comment := regexp.MustCompile(`\[` + tag + `: .*`).Find(b)
+		messagetest.Check(t, messages, tag, string(comment), counts)
 	}
 	sums, err := ReadLatency(path, strings.NewReader(string(b)))
 	if err != nil {

@@ -3,6 +3,7 @@ package results
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -16,6 +17,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // someTxns are transactions of 1 to 8 micro-operations of every kind; every
@@ -247,25 +250,25 @@ func TestTxnsInVirtualTime(t *testing.T) {
 }
 
 func TestBadTxnRecords(t *testing.T) {
+	messages := golden.Open(t)
 	w, err := CreateTxns(filepath.Join(t.TempDir(), TxnsFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.discard()
 	one := &bench.Txn{Micros: []bench.Micro{{Kind: bench.Read}}}
-	for want, r := range map[string]bench.TxnRecord{
-		"transaction 0x5: it has no micro-operations":                     {ID: 5, Txn: &bench.Txn{}},
-		"transaction 0x6: it has no micro-operations":                     {ID: 6},
-		"transaction 0x7: the reply has 0 results for 1 micro-operations": {ID: 7, Txn: one, Reply: &bench.TxnReply{}},
-		"transaction 0x8: the reply has 2 results for 1 micro-operations": {ID: 8, Txn: one, Reply: &bench.TxnReply{Found: make([]bench.Found, 2)}},
+	for name, r := range map[string]bench.TxnRecord{
+		"no micro-operations": {ID: 5, Txn: &bench.Txn{}},
+		"no transaction":      {ID: 6},
+		"too few results":     {ID: 7, Txn: one, Reply: &bench.TxnReply{}},
+		"too many results":    {ID: 8, Txn: one, Reply: &bench.TxnReply{Found: make([]bench.Found, 2)}},
 	} {
-		if err := w.RecordTxn(r); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want %s", r, err, want)
-		}
+		messagetest.Error(t, messages, name, w.RecordTxn(r), fmt.Sprintf("%#x", r.ID))
 	}
 }
 
 func TestForeignTxns(t *testing.T) {
+	messages := golden.Open(t)
 	dir := t.TempDir()
 	good := filepath.Join(dir, "good")
 	recordTxns(t, good, someTxns(2000))
@@ -286,31 +289,31 @@ func TestForeignTxns(t *testing.T) {
 		}
 		return b.Bytes()
 	}
-	for name, c := range map[string]struct {
-		content []byte
-		want    string
-	}{
-		"empty":              {nil, "not a nines transactions file (too short: truncated or in another format"},
-		"text":               {[]byte("trial,system\n"), "not a nines transactions file (it does not begin like a Parquet file"},
-		"truncated":          {whole[:len(whole)-100], "not a nines transactions file (truncated"},
-		"half":               {whole[:len(whole)/2], "not a nines transactions file (truncated"},
-		"samples":            {of, "not a nines transactions file (column txn is missing)"},
-		"damaged in a page":  {damage(whole), ""},
-		"without its head":   {rows(txnRow{Txn: 1, Pos: 1, Kind: "read"}), "micro-operation 1 of transaction 0x1 does not follow"},
-		"with a gap":         {rows(txnRow{Txn: 1, Kind: "read"}, txnRow{Txn: 1, Pos: 2, Kind: "read"}), "micro-operation 2 of transaction 0x1 does not follow"},
-		"of another":         {rows(txnRow{Txn: 1, Kind: "read"}, txnRow{Txn: 2, Pos: 1, Kind: "read"}), "micro-operation 1 of transaction 0x2 does not follow"},
-		"half answered":      {rows(txnRow{Txn: 1, Kind: "read"}, txnRow{Txn: 1, Pos: 1, Kind: "read", Found: new(uint64)}), "does not follow"},
-		"of an unknown kind": {rows(txnRow{Txn: 1, Kind: "txn"}), "column kind is damaged in the row group that starts at micro-operation 0: invalid value txn"},
+	for name, content := range map[string][]byte{
+		"empty":              nil,
+		"text":               []byte("trial,system\n"),
+		"truncated":          whole[:len(whole)-100],
+		"half":               whole[:len(whole)/2],
+		"samples":            of,
+		"damaged in a page":  damage(whole),
+		"without its head":   rows(txnRow{Txn: 1, Pos: 1, Kind: "read"}),
+		"with a gap":         rows(txnRow{Txn: 1, Kind: "read"}, txnRow{Txn: 1, Pos: 2, Kind: "read"}),
+		"of another":         rows(txnRow{Txn: 1, Kind: "read"}, txnRow{Txn: 2, Pos: 1, Kind: "read"}),
+		"half answered":      rows(txnRow{Txn: 1, Kind: "read"}, txnRow{Txn: 1, Pos: 1, Kind: "read", Found: new(uint64)}),
+		"of an unknown kind": rows(txnRow{Txn: 1, Kind: "txn"}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(dir, "bad")
-			if err := os.WriteFile(path, c.content, 0o600); err != nil {
+			if err := os.WriteFile(path, content, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			_, err := readTxns(path)
 			var format *FormatError
-			if !errors.As(err, &format) || !strings.Contains(err.Error(), c.want) || !strings.HasPrefix(err.Error(), path+": ") {
-				t.Errorf("error %v, want …%s…", err, c.want)
+			if !errors.As(err, &format) || !strings.HasPrefix(err.Error(), path+": ") {
+				t.Errorf("error %v", err)
+			}
+			if name != "damaged in a page" { // its message is the Parquet library's
+				messages.Error(t, name, err)
 			}
 		})
 	}

@@ -2,12 +2,15 @@ package results
 
 import (
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A trial's transactions file is kept in its directory, and its facts say whether there is one.
 func TestTrialWithTxns(t *testing.T) {
+	messages := golden.Open(t)
 	run := newRun(t)
 	trial, err := run.Begin("2pc-1", "2pc", 1)
 	if err != nil {
@@ -31,9 +34,8 @@ func TestTrialWithTxns(t *testing.T) {
 	if trial, err = run.Begin("2pc-2", "2pc", 2); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := trial.Finish(Facts{Txns: true}, nil, nil); err == nil || !strings.Contains(err.Error(), "Facts.Txns is true") {
-		t.Errorf("a record that was never begun: %v", err)
-	}
+	_, err = trial.Finish(Facts{Txns: true}, nil, nil)
+	messagetest.Error(t, messages, "a record that was never begun", err, "Facts.Txns")
 
 	if trial, err = run.Begin("2pc-3", "2pc", 3); err != nil {
 		t.Fatal(err)

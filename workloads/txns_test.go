@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // modulo shards keys by their remainder.
@@ -41,7 +42,7 @@ func TestTransfers(t *testing.T) {
 		if accounts != w.Config().Accounts || total != int64(accounts*w.Config().Initial) || !w.Txns() {
 			t.Errorf("%s: %d accounts, total %d", c.name, accounts, total)
 		}
-		const n = 20_000
+		n := testenv.Seeds(4000, 20_000)
 		var reads int
 		ids, amounts := map[uint64]bool{}, map[int64]int{}
 		for _, op := range take(w.Source(), n) {
@@ -76,7 +77,7 @@ func TestTransfers(t *testing.T) {
 				t.Fatalf("%s: a transfer among %d owners", c.name, len(owners))
 			}
 		}
-		if sd := math.Sqrt(c.reads * (1 - c.reads) / n); math.Abs(float64(reads)/n-c.reads) > 4*sd || len(amounts) != int(c.most) {
+		if sd := math.Sqrt(c.reads * (1 - c.reads) / float64(n)); math.Abs(float64(reads)/float64(n)-c.reads) > 4*sd || len(amounts) != int(c.most) {
 			t.Errorf("%s: %d reads, amounts %v", c.name, reads, amounts)
 		}
 	}

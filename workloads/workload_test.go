@@ -16,7 +16,8 @@ func workload(t *testing.T, name string, cfg Config) *Workload {
 	return w
 }
 
-func take(s bench.Source, n int) (ops []bench.Op) {
+func take(s bench.Source, n int) []bench.Op {
+	ops := make([]bench.Op, 0, n)
 	var op bench.Op
 	for range n {
 		op = bench.Op{Expect: 99, Arg: 99, Size: 99, User: 99} // Next sets every field

@@ -9,6 +9,8 @@ import (
 
 	"nines/analysis"
 	"nines/internal/assembly"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -77,25 +79,25 @@ func TestParse(t *testing.T) {
 }
 
 func TestParseErrors(t *testing.T) {
-	for text, says := range map[string]string{
-		"":                    "my.yaml: the file has no claims",
-		"claim: x":            `my.yaml:1:1: unknown field "claim": did you mean "claims"?`,
-		"claims: x":           "my.yaml:1:9: claims: want a list",
-		"claims: [x]":         "my.yaml:1:10: a claim: want a mapping",
-		"claims: [{hold: x}]": `my.yaml:1:11: unknown field "hold": did you mean "holds"? There are claim, source, parts, statement, scenario, holds`,
-		"claims: [{scenario: steady, holds: gaps < 1}]":                                 "my.yaml:1:10: claim is missing",
-		"claims: [{claim: x, holds: gaps < 1}]":                                         "my.yaml:1:10: scenario is missing",
-		"claims: [{claim: x, scenario: steady}]":                                        "my.yaml:1:10: holds is missing",
-		"claims: [{claim: x, scenario: steady, holds: gap < 1}]":                        `my.yaml:1:46: limit "gap < 1": unknown metric "gap": did you mean "gaps"?`,
-		"claims: [{claim: x, scenario: stedy, holds: gaps < 1}]":                        `my.yaml:1:31: scenario: no such file, and unknown scenario "stedy": did you mean "steady"?`,
-		"claims: [{claim: x, scenario: none.yaml, holds: gaps < 1}]":                    "my.yaml:1:31: scenario: no such file",
-		"claims: [{claim: x, scenario: {systems: [paxo]}, holds: gaps < 1}]":            `my.yaml:1:42: systems[0]: unknown system "paxo"`,
-		"claims: [{claim: x, holds: gaps < 1, parts: [{statement: y, holds: gaps<1}]}]": "in each part, not at its top level",
-		"claims: [{claim: x, parts: [{scenario: steady, holds: gaps<1}]}]":              "statement is missing",
+	messages := golden.Open(t)
+	for text, position := range map[string]string{
+		"":                    "",
+		"claim: x":            "my.yaml:1:1",
+		"claims: x":           "my.yaml:1:9",
+		"claims: [x]":         "my.yaml:1:10",
+		"claims: [{hold: x}]": "my.yaml:1:11",
+		"claims: [{scenario: steady, holds: gaps < 1}]":                                 "my.yaml:1:10",
+		"claims: [{claim: x, holds: gaps < 1}]":                                         "my.yaml:1:10",
+		"claims: [{claim: x, scenario: steady}]":                                        "my.yaml:1:10",
+		"claims: [{claim: x, scenario: steady, holds: gap < 1}]":                        "my.yaml:1:46",
+		"claims: [{claim: x, scenario: stedy, holds: gaps < 1}]":                        "my.yaml:1:31",
+		"claims: [{claim: x, scenario: none.yaml, holds: gaps < 1}]":                    "my.yaml:1:31",
+		"claims: [{claim: x, scenario: {systems: [paxo]}, holds: gaps < 1}]":            "my.yaml:1:42",
+		"claims: [{claim: x, holds: gaps < 1, parts: [{statement: y, holds: gaps<1}]}]": "",
+		"claims: [{claim: x, parts: [{scenario: steady, holds: gaps<1}]}]":              "",
 	} {
-		if _, err := Parse("my.yaml", []byte(text), assembly.Catalog()); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v, want %q", text, err, says)
-		}
+		_, err := Parse("my.yaml", []byte(text), assembly.Catalog())
+		messagetest.Error(t, messages, text, err, position)
 	}
 }
 

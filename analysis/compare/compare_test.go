@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -153,6 +155,7 @@ func responseLog(t *testing.T, n, fail int, took time.Duration) *results.Respons
 // One trial has 900 requests of 1 ms, and another has 100 of 100 ms. Merged, the 500th took 1 ms and the
 // 990th 100 ms, whereas the mean of the two medians is 50.5 ms. A p99.9 needs 3688 requests.
 func TestPercentilesAreMerged(t *testing.T) {
+	messages := golden.Open(t)
 	r := Run{Dir: "old"}
 	for i, x := range []struct {
 		n    int
@@ -182,12 +185,14 @@ func TestPercentilesAreMerged(t *testing.T) {
 	}
 	r.Trials[0].Responses = nil
 	c = compareRuns(t, r, b)
-	if row := find(t, &c.Pairs[0], "response_p50_ms"); !math.IsNaN(float64(row.A)) || !strings.Contains(strings.Join(c.Notes, "\n"), "s-1 has no latency.hlog") {
+	if row := find(t, &c.Pairs[0], "response_p50_ms"); !math.IsNaN(float64(row.A)) {
 		t.Errorf("without a log: %v, %q", row.A, c.Notes)
 	}
+	messagetest.Check(t, messages, "without a log", strings.Join(c.Notes, "\n"), "s-1 latency.hlog")
 }
 
 func TestLeftOutAndUnmatched(t *testing.T) {
+	messages := golden.Open(t)
 	a, b := run("old", "s", 1, 2, 3, 4, 5), run("new", "s", 5, 6)
 	a.Trials[1].Summary.Valid = false
 	a.Trials[1].Summary.Gates = []analysis.Gate{{Name: "generator lag"}, {Name: "finished", Pass: true}, {Name: "probe lag"}}
@@ -198,44 +203,47 @@ func TestLeftOutAndUnmatched(t *testing.T) {
 	b.Trials = append(b.Trials, run("", "yours", 1).Trials...)
 	b.Trials[0].Summary.Facts.Rate = 200
 	c := compareRuns(t, a, b)
-	if want := []LeftOut{{"A", "s-2", "not valid: generator lag, probe lag"}, {"A", "s-3", "it has a consistency violation"},
-		{"A", "s-4", "its consistency check was inconclusive"}, {"A", "s-5", "it calibrates the checkers"}}; !slices.Equal(c.LeftOut, want) {
-		t.Errorf("left out: %+v", c.LeftOut)
+	var trials, reasons []string
+	for _, l := range c.LeftOut {
+		trials = append(trials, l.Side+" "+l.Trial)
+		reasons = append(reasons, l.Trial+": "+l.Why)
 	}
-	if want := []string{"mine is in old only", "yours is in new only"}; !slices.Equal(c.Unmatched, want) {
-		t.Errorf("unmatched: %q", c.Unmatched)
+	if !slices.Equal(trials, []string{"A s-2", "A s-3", "A s-4", "A s-5"}) || len(c.Unmatched) != 2 {
+		t.Errorf("left out: %+v, unmatched: %q", c.LeftOut, c.Unmatched)
 	}
-	if got := strings.Join(c.Notes, "\n"); !strings.Contains(got, "s: Different rates: 100 op/s in A, 200 op/s in B") {
-		t.Errorf("notes: %s", got)
-	}
+	messagetest.Check(t, messages, "left out", strings.Join(reasons, "\n"), "generator probe")
+	messagetest.Check(t, messages, "unmatched", strings.Join(c.Unmatched, "\n"), "mine yours")
+	messagetest.Check(t, messages, "notes", strings.Join(c.Notes, "\n"), "100 200")
 	if r := find(t, &c.Pairs[0], "throughput_ops_s"); r.A != 1 || r.NA != 1 || r.NB != 2 {
 		t.Errorf("%+v", r)
 	}
 	for i := range b.Trials {
 		b.Trials[i].Summary.Valid = false
 	}
-	if c := compareRuns(t, a, b); c.Rows != 0 || !strings.Contains(strings.Join(c.Notes, "\n"), "s: nothing to compare, because s has no valid trial") {
+	c = compareRuns(t, a, b)
+	if c.Rows != 0 {
 		t.Errorf("%d rows: %q", c.Rows, c.Notes)
 	}
+	messages.Check(t, "notes without a valid trial", strings.Join(c.Notes, "\n"))
 }
 
 func TestNothingInCommon(t *testing.T) {
+	messages := golden.Open(t)
 	a, b := run("old", "s", 1), run("new", "other", 1)
-	if _, err := Runs(a, b); err == nil || !strings.Contains(err.Error(), "s is in old only; other is in new only") {
-		t.Errorf("%v", err)
-	}
+	_, err := Runs(a, b)
+	messagetest.Error(t, messages, "other systems", err, "s other")
 	// Matrix labels may be numbered, so the same label can denote different cells in two runs.
 	b = run("new", "s", 1)
 	b.Trials[0].Summary.Facts.Variant = []results.Variable{{Name: "for", Value: "1s"}}
-	if _, err := Runs(a, b); err == nil || !strings.Contains(err.Error(), "s (for=1s) is in new only") {
-		t.Errorf("%v", err)
-	}
+	_, err = Runs(a, b)
+	messagetest.Error(t, messages, "another cell", err, "for=1s")
 	if _, err := Runs(a, a); err == nil {
 		t.Error("a run was compared with itself")
 	}
 }
 
 func TestBySystem(t *testing.T) {
+	messages := golden.Open(t)
 	var r Run
 	for _, down := range []string{"1s", "4s"} {
 		for i, system := range []string{"2pc", "3pc", "paxos"} {
@@ -249,22 +257,26 @@ func TestBySystem(t *testing.T) {
 		for _, p := range c.Pairs {
 			out = append(out, p.Name)
 		}
-		return strings.Join(out, "; ")
+		return strings.Join(out, "\n")
 	}
 	c, err := BySystem(r, "")
-	if want := "3pc,for=1s against 2pc,for=1s; paxos,for=1s against 2pc,for=1s; 3pc,for=4s against 2pc,for=4s; paxos,for=4s against 2pc,for=4s"; err != nil || names(c) != want {
-		t.Errorf("%s, %v", names(c), err)
+	if err != nil || len(c.Pairs) != 4 {
+		t.Fatalf("%s, %v", names(c), err)
 	}
+	messages.Check(t, "the first system as the baseline", names(c))
 	if row := find(t, &c.Pairs[1], "throughput_ops_s"); row.A != 10 || row.B != 30 || row.Change.Value != 20 {
 		t.Errorf("%+v", row)
 	}
 	c, err = BySystem(r, "3pc")
-	if want := "2pc,for=1s against 3pc,for=1s; paxos,for=1s against 3pc,for=1s"; err != nil || !strings.HasPrefix(names(c), want) {
-		t.Errorf("%s, %v", names(c), err)
+	if err != nil || len(c.Pairs) != 4 {
+		t.Fatalf("%s, %v", names(c), err)
 	}
-	if _, err := BySystem(r, "4pc"); err == nil || !strings.Contains(err.Error(), "2pc,for=1s, 3pc,for=1s, paxos,for=1s") {
-		t.Errorf("%v", err)
+	if row := find(t, &c.Pairs[0], "throughput_ops_s"); row.A != 20 || row.B != 10 {
+		t.Errorf("%+v", row)
 	}
+	messages.Check(t, "3pc as the baseline", names(c))
+	_, err = BySystem(r, "4pc")
+	messagetest.Error(t, messages, "an unknown baseline", err, "2pc,for=1s 3pc,for=1s paxos,for=1s")
 	if _, err := BySystem(run("x", "s", 1, 2), ""); err == nil {
 		t.Error("one system was compared")
 	}
@@ -292,6 +304,7 @@ func TestNumbersInJSON(t *testing.T) {
 // A system that does not support a fault is not compared with systems that experienced it, but it is
 // compared with another system that missed the same fault.
 func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
+	messages := golden.Open(t)
 	var r Run
 	for i, system := range []string{"single", "raft", "paxos"} {
 		for n := range 6 {
@@ -311,7 +324,8 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const why = "single did not experience isolate(leader)"
+	why := c.Pairs[0].Spared
+	messagetest.Check(t, messages, "spared", why, "single isolate(leader)")
 	for i := range c.Pairs {
 		row := find(t, &c.Pairs[i], "throughput_ops_s")
 		if row.A == 0 || !math.IsNaN(float64(row.Change.Value)) || row.Says != Nothing || c.Pairs[i].Spared != why {

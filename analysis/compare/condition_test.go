@@ -1,12 +1,15 @@
 package compare
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"nines/analysis"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -36,6 +39,7 @@ func TestMetricsAreTheColumns(t *testing.T) {
 }
 
 func TestParseCondition(t *testing.T) {
+	messages := golden.Open(t)
 	for text, want := range map[string]string{
 		"response_p99 +10%":        "response_p99_ms +10%",
 		"response_p99_ms  + 2.5 %": "response_p99_ms +2.5%",
@@ -50,25 +54,24 @@ func TestParseCondition(t *testing.T) {
 			t.Errorf("%q is %q, %v, want %q", text, c, err, want)
 		}
 	}
-	for text, says := range map[string]string{
-		"":                                  "want a metric, + or -",
-		"response_p99":                      "want a metric, + or -",
-		"response_p99 10%":                  "want a metric, + or -",
-		"response_p99 +x%":                  "want a metric, + or -",
-		"response_p99 +1e3":                 "is measured in ms: give the amount in that unit or as a percentage",
-		"response_p99 +NaN":                 "want a metric, + or -",
-		"response_p9 +10%":                  `did you mean "response_p99"`,
-		"nonsense +10%":                     "there are ok, rejected,",
-		"system +10%":                       "unknown metric",
-		"response_p99 +10 s":                "is measured in ms: give the amount in that unit or as a percentage",
-		"response_p99 -10%":                 "for response_p99 is an increase: want 'response_p99 +10%'",
-		"success_ratio +1%":                 "for success_ratio is a decrease: want 'success_ratio -1%'",
-		"gaps +1 ms":                        "gaps has no unit",
-		"gaps +" + strings.Repeat("9", 400): "too large",
+	for _, text := range []string{
+		"",
+		"response_p99",
+		"response_p99 10%",
+		"response_p99 +x%",
+		"response_p99 +1e3",
+		"response_p99 +NaN",
+		"response_p9 +10%",
+		"nonsense +10%",
+		"system +10%",
+		"response_p99 +10 s",
+		"response_p99 -10%",
+		"success_ratio +1%",
+		"gaps +1 ms",
+		"gaps +" + strings.Repeat("9", 400),
 	} {
-		if c, err := ParseCondition(text); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q is %v, %v, want %q", text, c, err, says)
-		}
+		_, err := ParseCondition(text)
+		messages.Error(t, fmt.Sprintf("%.40s", text), err)
 	}
 }
 
@@ -92,47 +95,52 @@ func FuzzParseCondition(f *testing.F) {
 }
 
 func TestJudge(t *testing.T) {
+	messages := golden.Open(t)
 	// With eight trials of 110 to 117 against 100 to 107, the shift is -10 and its interval is -13 to
 	// -7.
 	many := compareRuns(t, run("old", "s", sequence(110, 8)...), run("new", "s", sequence(100, 8)...))
 	risen := compareRuns(t, run("old", "s", sequence(100, 8)...), run("new", "s", sequence(110, 8)...))
 	one := compareRuns(t, run("old", "s", 110), run("new", "s", 10))
 	three := compareRuns(t, run("old", "s", 110, 111, 112), run("new", "s", 10, 11, 12))
+	names := map[*Comparison]string{&many: "after a fall", &risen: "after a rise", &one: "with one trial", &three: "with three trials"}
 	for _, x := range []struct {
 		of        *Comparison
 		condition string
 		want      Outcome
-		why       string
+		values    string
 	}{
-		{&many, "throughput -5", Broken, "95% CI -13 op/s to -7 op/s"},
-		{&many, "throughput -7", Broken, "-10 op/s"}, // the whole interval is a drop of at least 7
-		{&many, "throughput -7.1", Kept, "to -7 op/s"},
-		{&many, "throughput -12", Kept, "-10 op/s"},
-		{&risen, "throughput -5", Kept, "+10 op/s"},
-		{&many, "throughput -5%", Broken, "%"},
+		{&many, "throughput -5", Broken, "-13 -7"},
+		{&many, "throughput -7", Broken, "-10"}, // the whole interval is a drop of at least 7
+		{&many, "throughput -7.1", Kept, "-7"},
+		{&many, "throughput -12", Kept, "-10"},
+		{&risen, "throughput -5", Kept, "+10"},
+		{&many, "throughput -5%", Broken, ""},
 		{&many, "throughput -8%", Kept, "-8.81%"}, // the interval ends at -6.2 %
 		{&many, "dropped +0", Kept, "0"},
-		{&one, "throughput -5", Unjudged, "1 and 1 trials; a comparison needs 4 on each side"},
-		{&one, "throughput -500", Unjudged, "1 and 1 trials"},
-		{&three, "throughput -5", Unjudged, "3 and 3 trials"},
-		{&one, "in_doubt_txns +1", Unjudged, "not measured"},
+		{&one, "throughput -5", Unjudged, "1 4"},
+		{&one, "throughput -500", Unjudged, "1"},
+		{&three, "throughput -5", Unjudged, "3"},
+		{&one, "in_doubt_txns +1", Unjudged, ""},
 	} {
 		c, err := ParseCondition(x.condition)
 		if err != nil {
 			t.Fatal(err)
 		}
 		j := c.Judge(x.of)
-		if len(j) != 1 || j[0].Outcome != x.want || !strings.Contains(j[0].Why, x.why) || j[0].Pair != "s" {
-			t.Errorf("%s: %+v, want %s, %q", x.condition, j, x.want, x.why)
+		if len(j) != 1 || j[0].Outcome != x.want || j[0].Pair != "s" {
+			t.Fatalf("%s: %+v, want %s", x.condition, j, x.want)
 		}
+		messagetest.Check(t, messages, x.condition+" "+names[x.of], j[0].Why, x.values)
 	}
 	void := run("new", "s", 110)
 	void.Trials[0].Summary.Valid = false
 	none := compareRuns(t, run("old", "s", 100), void)
 	c, _ := ParseCondition("throughput -8")
-	if j := c.Judge(&none); j[0].Outcome != Unjudged || !strings.Contains(j[0].Why, "no valid trial") {
+	j := c.Judge(&none)
+	if j[0].Outcome != Unjudged {
 		t.Errorf("without a trial: %+v", j)
 	}
+	messages.Check(t, "without a valid trial", j[0].Why)
 }
 
 func TestInfinityIsWorse(t *testing.T) {

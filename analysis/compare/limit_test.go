@@ -2,14 +2,18 @@ package compare
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
 	"nines/analysis"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 func TestParseLimit(t *testing.T) {
+	messages := golden.Open(t)
 	for text, want := range map[string]string{
 		"gap_max < 5s":                                 "gap_max_ms < 5000ms",
 		"gap_max_ms<5000":                              "gap_max_ms < 5000ms",
@@ -31,29 +35,28 @@ func TestParseLimit(t *testing.T) {
 			t.Errorf("%q is %q, %v, want %q", text, l, err, want)
 		}
 	}
-	for text, says := range map[string]string{
-		"gap_max":                               "want a metric, < or >",
-		"gap_max +5s":                           "want a metric, < or >",
-		"gap_mx < 5s":                           `did you mean "gap_max"`,
-		"gap_max < 5 eggs":                      "is a time",
-		"gaps < 3s":                             "no unit",
-		"throughput > 5ms":                      "is in op/s",
-		"gap_max(a < 5s":                        "want a metric, < or >",
-		"gap_max(a,) < 5s":                      `"": want a system`,
-		"gap_max(nodes=) < 5s":                  `"nodes=": want a system`,
-		"gap max < 5s":                          `"gap max": want a metric`,
-		"gap_max = 5s":                          "is a number: want < or >",
-		"verdict < ok":                          "is a word: want =",
-		"verdict = wrong":                       "there are ok, illegal",
-		"outcome = recoverd":                    `did you mean "recovered"`,
-		"gap_max < success_ratio":               "cannot be compared",
-		"gap_max < outcome":                     "cannot be compared",
-		"gap_max < 0% of slo_outage_max":        "above 0",
-		"gap_max < " + strings.Repeat("9", 400): "too large",
+	for _, text := range []string{
+		"gap_max",
+		"gap_max +5s",
+		"gap_mx < 5s",
+		"gap_max < 5 eggs",
+		"gaps < 3s",
+		"throughput > 5ms",
+		"gap_max(a < 5s",
+		"gap_max(a,) < 5s",
+		"gap_max(nodes=) < 5s",
+		"gap max < 5s",
+		"gap_max = 5s",
+		"verdict < ok",
+		"verdict = wrong",
+		"outcome = recoverd",
+		"gap_max < success_ratio",
+		"gap_max < outcome",
+		"gap_max < 0% of slo_outage_max",
+		"gap_max < " + strings.Repeat("9", 400),
 	} {
-		if l, err := ParseLimit(text); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q is %v, %v, want %q", text, l, err, says)
-		}
+		_, err := ParseLimit(text)
+		messages.Error(t, fmt.Sprintf("%.40s", text), err)
 	}
 }
 
@@ -91,69 +94,71 @@ func inCell(r Run, name, value string) Run {
 	return r
 }
 
-func judgements(t *testing.T, limit string, all []analysis.Summary) string {
+// judged is what a limit must yield: the outcome of each judgement, and the values in their explanations.
+type judged struct{ outcomes, values string }
+
+func checkJudgements(t *testing.T, messages *golden.Messages, name, limit string, all []analysis.Summary, want judged) {
 	t.Helper()
 	l, err := ParseLimit(limit)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var got []string
+	var outcomes, lines []string
 	for _, j := range l.Judge(all) {
-		sure := ""
+		outcome := string(j.Outcome)
 		if j.Sure {
-			sure = "surely "
+			outcome = "surely " + outcome
 		}
-		got = append(got, j.Pair+": "+sure+string(j.Outcome)+", "+j.Why)
+		outcomes = append(outcomes, outcome)
+		lines = append(lines, j.Pair+": "+outcome+", "+j.Why)
 	}
-	return strings.Join(got, "; ")
+	if got := strings.Join(outcomes, ", "); got != want.outcomes {
+		t.Errorf("%s: %s, want %s", limit, got, want.outcomes)
+	}
+	messagetest.Check(t, messages, name, strings.Join(lines, "\n"), want.values)
 }
 
 // A limit applies to the median over the valid trials.
 func TestLimit(t *testing.T) {
+	messages := golden.Open(t)
 	all := summaries(run("r", "fast", 100, 200, 900), run("r", "slow", 10), run("r", "many", sequence(160, 6)...))
 	none := all[0]
 	none.Facts.System, none.Valid = "void", false
 	all = append(all, none)
-	for limit, want := range map[string]string{
-		"throughput > 150": "fast: kept, 200 op/s (median of 3 trials; a confidence interval needs 6); slow: broken, 10 op/s (median of 1 trial; a confidence interval needs 6); " +
-			"many: surely kept, 162 op/s (median of 6 trials, 95% CI 160 op/s to 165 op/s); void: unjudged, no valid trial",
-		"throughput(many) > 162":  "many: kept, 162.5 op/s (median of 6 trials, 95% CI 160 op/s to 165 op/s)",
-		"throughput(many) > 165":  "many: surely broken, 162 op/s (median of 6 trials, 95% CI 160 op/s to 165 op/s)",
-		"in_doubt_txns(slow) < 1": "slow: unjudged, in_doubt_txns was not measured",
-		"out(slow) < 1s":          "out_ms(slow): unjudged, no trial or injection matches",
+	for limit, want := range map[string]judged{
+		"throughput > 150":        {"kept, broken, surely kept, unjudged", "200 3 10 1 162 6 160 165"},
+		"throughput(many) > 162":  {"kept", "162.5 6 160 165"},
+		"throughput(many) > 165":  {"surely broken", "162 6 160 165"},
+		"in_doubt_txns(slow) < 1": {"unjudged", ""},
+		"out(slow) < 1s":          {"unjudged", ""},
 	} {
-		if got := judgements(t, limit, all); got != want {
-			t.Errorf("%s: %q, want %q", limit, got, want)
-		}
+		checkJudgements(t, messages, limit, limit, all, want)
 	}
 }
 
 // One metric is compared with another by the confidence interval of their ratio, separately for each
 // value of the matrix axes that the two sides do not both select.
 func TestLimitBetweenTwoMetrics(t *testing.T) {
+	messages := golden.Open(t)
 	all := summaries(
 		inCell(run("r", "a", 100, 101, 102, 103), "nodes", "3"), inCell(run("r", "b", 200, 202, 204, 206), "nodes", "3"),
 		inCell(run("r", "a", 100, 101, 102, 103), "nodes", "5"), inCell(run("r", "b", 90, 100, 110, 100), "nodes", "5"),
 		inCell(run("r", "single", 5), "nodes", "7"),
 	)
-	for limit, want := range map[string]string{
-		"throughput(a) < throughput(b)": "a, nodes=3 against b: surely kept, 102 op/s against 203 op/s: -50% (95% CI -51.5% to -48.5%, 4 and 4 trials); " +
-			"a, nodes=5 against b: unjudged, 102 op/s against 100 op/s: +1.5% (95% CI -9.09% to +14.4%, 4 and 4 trials)",
-		"throughput(a, nodes=3) > throughput(b)":        "a, nodes=3 against b: surely broken, ",
-		"throughput(a, nodes=3) < 50% of throughput(b)": "a, nodes=3 against b: unjudged, ",
-		"throughput(a, nodes=3) < 49% of throughput(b)": "a, nodes=3 against b: unjudged, ",
-		"throughput(a, nodes=3) < 48% of throughput(b)": "a, nodes=3 against b: surely broken, ",
-		"throughput(a, nodes=3) < 52% of throughput(b)": "a, nodes=3 against b: surely kept, ",
-		"throughput(nodes=5) < throughput(nodes=3)": "a, nodes=5 against nodes=3: unjudged, 102 op/s against 102 op/s: 0% (95% CI -2.91% to +3%, 4 and 4 trials); " +
-			"b, nodes=5 against nodes=3: surely kept, ",
-		"throughput(a, nodes=5) < throughput(a,nodes=3)": "a, nodes=5 against nodes=3: unjudged, 102 op/s against 102 op/s: ",
-		"throughput(single) < throughput(single)":        "single, nodes=7: unjudged, 5 op/s against 5 op/s: 0% (1 and 1 trials; a comparison needs 4 on each side)",
-		"gaps(a, nodes=3) < gaps(b)":                     "a, nodes=3 against b: unjudged, gaps was not measured",
-		"slo_outage_max(a, nodes=3) < slo_outage_max(b)": "a, nodes=3 against b: surely broken, 0 ms against 0 ms: 0% (95% CI 0% to 0%",
+	for limit, want := range map[string]judged{
+		"throughput(a) < throughput(b)":                  {"surely kept, unjudged", "102 203 -50% -51.5% -48.5% 4 100 +1.5% -9.09% +14.4%"},
+		"throughput(a, nodes=3) > throughput(b)":         {"surely broken", ""},
+		"throughput(a, nodes=3) < 50% of throughput(b)":  {"unjudged", ""},
+		"throughput(a, nodes=3) < 49% of throughput(b)":  {"unjudged", ""},
+		"throughput(a, nodes=3) < 48% of throughput(b)":  {"surely broken", ""},
+		"throughput(a, nodes=3) < 52% of throughput(b)":  {"surely kept", ""},
+		"throughput(nodes=5) < throughput(nodes=3)":      {"unjudged, surely kept", "102 0% -2.91% +3% 4"},
+		"throughput(a, nodes=5) < throughput(a,nodes=3)": {"unjudged", "102"},
+		"throughput(single) < throughput(single)":        {"unjudged", "5 0% 1"},
+		"gaps(a, nodes=3) < gaps(b)":                     {"unjudged", ""},
+		"slo_outage_max(a, nodes=3) < slo_outage_max(b)": {"surely broken", "0 0%"},
 	} {
-		if got := judgements(t, limit, all); !strings.HasPrefix(got, want) || strings.Count(got, "; ") != strings.Count(want, "; ") {
-			t.Errorf("%s: %q, want %q", limit, got, want)
-		}
+		checkJudgements(t, messages, limit, limit, all, want)
 	}
 }
 
@@ -169,47 +174,43 @@ func withEpisodes(s analysis.Summary, fault string, out int, endings ...analysis
 }
 
 func TestLimitOnEpisodes(t *testing.T) {
+	messages := golden.Open(t)
 	back, never := analysis.Recovered, analysis.UntilHealed
 	one := withEpisodes(trial("a", 1, 1), "kill(leader)", 1000, back, back, back, back, back, back, never)
 	one = withEpisodes(one, "kill(majority)", 500, never, never, never, never, never, never)
 	one = withEpisodes(one, "kill(n1)", 2000, back, back, back, back, back, back)
 	none := analysis.Episode{Fault: "kill(n1)", Outcome: analysis.Outcome{Ending: back}} // the injection had no effect
 	one.Episodes = append(one.Episodes, none)
-	for limit, want := range map[string]string{
-		"outcome = recovered or unharmed": "a, kill(leader): kept, 6 recovered, 1 out until healed (7 injections); " +
-			"a, kill(majority): surely broken, 6 out until healed (6 injections); a, kill(n1): surely kept, 6 recovered (6 injections)",
-		"out(a, fault=kill( leader )) < 2s":                   "a, kill(leader): kept, 1 s (median of 7 injections, 95% CI 1 s to ∞)",
-		"out(fault=kill(leader)) < out(fault=kill(majority))": "a, kill(leader) against kill(majority): unjudged, ", // the second outage is censored
-		"out(fault=kill(majority)) < out(fault=kill(leader))": "a, kill(majority) against kill(leader): unjudged, ",
-		"out(fault=kill(leader)) < out(fault=kill(n1))":       "a, kill(leader) against kill(n1): surely kept, ",
+	for limit, want := range map[string]judged{
+		"outcome = recovered or unharmed":                     {"kept, surely broken, surely kept", "6 1 7"},
+		"out(a, fault=kill( leader )) < 2s":                   {"kept", "1 7"},
+		"out(fault=kill(leader)) < out(fault=kill(majority))": {"unjudged", ""}, // the second outage is censored
+		"out(fault=kill(majority)) < out(fault=kill(leader))": {"unjudged", ""},
+		"out(fault=kill(leader)) < out(fault=kill(n1))":       {"surely kept", ""},
 	} {
-		if got := judgements(t, limit, []analysis.Summary{one}); !strings.HasPrefix(got, want) {
-			t.Errorf("%s: %q, want %q", limit, got, want)
-		}
+		checkJudgements(t, messages, limit, limit, []analysis.Summary{one}, want)
 	}
 }
 
 // An outage that was still going on when the trial ended has a lower bound, but no upper bound.
 func TestLimitWithCensoredOutage(t *testing.T) {
+	messages := golden.Open(t)
 	one := trial("a", 1, 1)
 	one.Gaps = analysis.Outages{Measured: true, Count: 1, Total: 3000, Max: 3000, List: []analysis.Outage{{Start: 7000, Length: 3000, Censored: true}}}
-	for limit, want := range map[string]string{
-		"gap_max < 5s": "a: unjudged, at least 3 s (median of 1 trial): it had not ended",
-		"gap_max < 2s": "a: broken, at least 3 s ",
-		"gap_max > 2s": "a: kept, at least 3 s ",
-		"gap_max > 5s": "a: unjudged, ",
+	for limit, want := range map[string]judged{
+		"gap_max < 5s": {"unjudged", "3 1"},
+		"gap_max < 2s": {"broken", "3"},
+		"gap_max > 2s": {"kept", "3"},
+		"gap_max > 5s": {"unjudged", ""},
 	} {
-		if got := judgements(t, limit, []analysis.Summary{one}); !strings.HasPrefix(got, want) {
-			t.Errorf("%s: %q, want %q", limit, got, want)
-		}
+		checkJudgements(t, messages, limit, limit, []analysis.Summary{one}, want)
 	}
 	dead := withEpisodes(trial("b", 1, 1), "kill(majority)", 500, analysis.UntilHealed, analysis.UntilHealed, analysis.Recovered)
-	if got := judgements(t, "out < 2s", []analysis.Summary{dead}); !strings.HasPrefix(got, "b, kill(majority): unjudged, at least ") {
-		t.Error(got)
-	}
+	checkJudgements(t, messages, "of episodes", "out < 2s", []analysis.Summary{dead}, judged{outcomes: "unjudged"})
 }
 
 func TestLimitOnVerdicts(t *testing.T) {
+	messages := golden.Open(t)
 	as := func(v analysis.Verdict) analysis.Summary {
 		s := trial("a", 1, 1)
 		s.Verdict, s.Valid = v, v != analysis.VerdictIllegal
@@ -221,41 +222,42 @@ func TestLimitOnVerdicts(t *testing.T) {
 		of    []analysis.Summary
 		want  string
 	}{
-		{"verdict = ok", []analysis.Summary{ok, ok}, "a: surely kept, 2 ok (2 trials)"},
-		{"verdict = ok", []analysis.Summary{ok, illegal}, "a: surely broken, 1 ok, 1 illegal (2 trials)"},
-		{"verdict = ok", []analysis.Summary{ok, unknown}, "a: unjudged, 1 ok, 1 unknown (2 trials)"},
-		{"verdict = illegal", []analysis.Summary{ok, illegal, unknown}, "a: surely kept, 1 ok, 1 illegal, 1 unknown (3 trials)"},
-		{"verdict = illegal", []analysis.Summary{ok}, "a: surely broken, 1 ok (1 trial)"},
-		{"verdict = illegal", []analysis.Summary{ok, unknown}, "a: unjudged, 1 ok, 1 unknown (2 trials)"},
+		{"verdict = ok", []analysis.Summary{ok, ok}, "surely kept"},
+		{"verdict = ok", []analysis.Summary{ok, illegal}, "surely broken"},
+		{"verdict = ok", []analysis.Summary{ok, unknown}, "unjudged"},
+		{"verdict = illegal", []analysis.Summary{ok, illegal, unknown}, "surely kept"},
+		{"verdict = illegal", []analysis.Summary{ok}, "surely broken"},
+		{"verdict = illegal", []analysis.Summary{ok, unknown}, "unjudged"},
 	} {
-		if got := judgements(t, c.limit, c.of); got != c.want {
-			t.Errorf("%s: %q, want %q", c.limit, got, c.want)
+		name := c.limit + " in"
+		for _, s := range c.of {
+			name += " " + string(s.Verdict)
 		}
+		checkJudgements(t, messages, name, c.limit, c.of, judged{c.want, strconv.Itoa(len(c.of))})
 	}
 }
 
 // A limit that matches no planned trial is rejected before any trial runs.
 func TestFits(t *testing.T) {
+	messages := golden.Open(t)
 	facts := []results.Facts{
 		{System: "paxos,nodes=3,policy=two-choices", Variant: []results.Variable{{Name: "nodes", Value: "3"}, {Name: "policy", Value: "two-choices"}}},
 		{System: "etcdraft,nodes=5", Variant: []results.Variable{{Name: "nodes", Value: "5"}}},
 	}
-	for limit, says := range map[string]string{
-		"gap_max(paxos, nodes=3) < 5s":               "",
-		"gap_max(load.policy=two-choices) < 5s":      "",
-		"out(etcdraft, fault=kill(leader)) < 5s":     "",
-		"gap_max(paxo) < 5s":                         `unknown system "paxo": did you mean "paxos"?`,
-		"gap_max(paxos, nodes=5) < 5s":               "no trial matches gap_max_ms(paxos, nodes=5)",
-		"gap_max(paxos) < gap_max(etcd)":             `unknown system "etcd"`,
-		"gap_max(etcdraft, fault=kill(leader)) < 5s": "no trial matches",
+	for limit, refused := range map[string]bool{
+		"gap_max(paxos, nodes=3) < 5s":               false,
+		"gap_max(load.policy=two-choices) < 5s":      false,
+		"out(etcdraft, fault=kill(leader)) < 5s":     false,
+		"gap_max(paxo) < 5s":                         true,
+		"gap_max(paxos, nodes=5) < 5s":               true,
+		"gap_max(paxos) < gap_max(etcd)":             true,
+		"gap_max(etcdraft, fault=kill(leader)) < 5s": true,
 	} {
 		l, err := ParseLimit(limit)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := l.Fits(facts); (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v, want %q", limit, err, says)
-		}
+		messagetest.ErrorIf(t, messages, limit, l.Fits(facts), refused)
 	}
 }
 

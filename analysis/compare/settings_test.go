@@ -2,8 +2,11 @@ package compare
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -15,6 +18,7 @@ func trialWithSettings(system string, fields ...results.Variable) *Trial {
 }
 
 func TestSettingDifferencesAreListed(t *testing.T) {
+	messages := golden.Open(t)
 	base := []results.Variable{{Name: "name", Value: "a"}, {Name: "seed", Value: "1"}, {Name: "links", Value: "lan"}, {Name: "disk.sync", Value: "0s"},
 		{Name: "faults[0]", Value: "kill(leader)"}, {Name: "faults[1]", Value: "kill(any)"}}
 	with := func(name, value string) []results.Variable {
@@ -26,21 +30,23 @@ func TestSettingDifferencesAreListed(t *testing.T) {
 		return append(out, results.Variable{Name: name, Value: value})
 	}
 	for _, c := range []struct {
-		b    *Trial
-		want []string
+		name, value string
+		values      string // in the one difference, if there is one
 	}{
-		{trialWithSettings("s", base...), nil},
-		{trialWithSettings("s", with("name", "b")...), nil},
-		{trialWithSettings("s", with("seed", "2")...), nil},
-		{trialWithSettings("s", with("links", "3-region")...), []string{"Different links: lan in A, 3-region in B"}},
-		{trialWithSettings("s", with("disk.sync", "2ms")...), []string{"Different disk.sync: 0s in A, 2ms in B"}},
-		{trialWithSettings("s", with("probes.rate", "10")...), []string{"Different probes.rate: none in A, 10 in B"}},
-		{trialWithSettings("s", with("faults[1]", "kill(n1)")...), []string{"Different faults: kill(any) in A, kill(n1) in B"}},
-		{trialWithSettings("s", with("faults[2]", "kill(n1)")...), []string{"Different faults: only the 2 common ones in A, kill(n1) in B"}},
+		{"links", "lan", ""},
+		{"name", "b", ""},
+		{"seed", "2", ""},
+		{"links", "3-region", "links lan 3-region"},
+		{"disk.sync", "2ms", "disk.sync 0s 2ms"},
+		{"probes.rate", "10", "probes.rate 10"},
+		{"faults[1]", "kill(n1)", "faults kill(any) kill(n1)"},
+		{"faults[2]", "kill(n1)", "faults 2 kill(n1)"},
 	} {
-		if got := settingDifferences(trialWithSettings("s", base...), c.b); !slices.Equal(got, c.want) {
-			t.Errorf("%v: %q, want %q", c.b.Settings, got, c.want)
+		got := settingDifferences(trialWithSettings("s", base...), trialWithSettings("s", with(c.name, c.value)...))
+		if len(got) != min(1, len(c.values)) {
+			t.Errorf("%s=%s: %q", c.name, c.value, got)
 		}
+		messagetest.Check(t, messages, c.name+"="+c.value, strings.Join(got, "\n"), c.values)
 	}
 }
 

@@ -1,28 +1,30 @@
 package objects
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestBalances(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name    string
 		reads   [][]int64
 		verdict linear.Verdict
-		why     string
+		values  string
 		bad     int
 	}{
-		{"all is there", [][]int64{{40, 60}, {30, 70}}, linear.OK, "2 reads of all 2 accounts found the same total, 100", 0},
-		{"money is lost", [][]int64{{95, 10}, {95, 5}}, linear.Illegal, "the total of all 2 accounts was 105, and later 100: read that found 105", 2},
-		{"lost twice", [][]int64{{9, 1}, {8, 1}, {7, 1}}, linear.Illegal, "2 reads in total differ from the first", 2},
-		{"below zero", [][]int64{{-5, 15}, {5, 5}}, linear.Illegal, "account 0 had a balance of -5", 1},
-		{"an account is missing", [][]int64{{4, 6}, {4}}, linear.Unknown, "covered only 1 of 2 accounts", 0},
-		{"nobody looked", nil, linear.Unknown, "no read shows", 0},
+		{"all is there", [][]int64{{40, 60}, {30, 70}}, linear.OK, "2 100", 0},
+		{"money is lost", [][]int64{{95, 10}, {95, 5}}, linear.Illegal, "2 105 100", 2},
+		{"lost twice", [][]int64{{9, 1}, {8, 1}, {7, 1}}, linear.Illegal, "2", 2},
+		{"below zero", [][]int64{{-5, 15}, {5, 5}}, linear.Illegal, "0 -5", 1},
+		{"an account is missing", [][]int64{{4, 6}, {4}}, linear.Unknown, "1 2", 0},
+		{"nobody looked", nil, linear.Unknown, "", 0},
 	} {
 		var samples []bench.Sample
 		var records []bench.TxnRecord
@@ -37,8 +39,9 @@ func TestBalances(t *testing.T) {
 			records = append(records, r)
 		}
 		got := Balances(samples, records, linear.Options{})
-		if got.Verdict != c.verdict || !strings.Contains(got.Why, c.why) || len(got.Bad) != c.bad {
-			t.Errorf("%s: %+v, want %s with %q", c.name, got, c.verdict, c.why)
+		if got.Verdict != c.verdict || len(got.Bad) != c.bad {
+			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 	}
 }

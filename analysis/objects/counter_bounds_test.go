@@ -7,13 +7,14 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // With adds that have no results, a legal history is never rejected, and a read above the sum of all
 // adds always is.
 func TestBoundsAcceptLegalCounters(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 1))
-	for range 20_000 {
+	for range testenv.Seeds(2000, 20_000) {
 		type moment struct {
 			event
 			at int

@@ -2,11 +2,12 @@ package objects
 
 import (
 	"math/rand/v2"
-	"strings"
 	"testing"
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 var aCounter = object{
@@ -84,6 +85,7 @@ func asFinal(e event) event {
 }
 
 func TestCounterViolations(t *testing.T) {
+	messages := golden.Open(t)
 	const add, read = bench.Add, bench.Read
 	two := counted(1, 2, add, 0)
 	two.Arg = 2
@@ -91,71 +93,77 @@ func TestCounterViolations(t *testing.T) {
 		name    string
 		events  []event
 		verdict linear.Verdict
-		why     string
+		values  string
 		bad     int
 	}{
-		{"all is well", []event{counted(1, 2, add, 0), counted(3, 4, read, 1)}, linear.OK, "2 operations on 1 counters have a legal order", 0},
+		{"all is well", []event{counted(1, 2, add, 0), counted(3, 4, read, 1)}, linear.OK, "2 1", 0},
 		{"an add that was lost counts", []event{lost(counted(1, 2, add, 0)), counted(3, 4, add, 1)}, linear.OK, "", 0},
-		{"twice the same", []event{counted(1, 2, add, 0), counted(3, 4, add, 0)}, linear.Illegal, "two adds cannot find the same value", 2},
-		{"too much", []event{counted(1, 2, add, 0), counted(3, 4, read, 2)}, linear.Illegal, "no add is left that could have raised the counter above 1", 1},
-		{"far too much", []event{counted(1, 2, add, 0), counted(3, 4, read, 1<<63)}, linear.Illegal, "which exceeds the sum of all adds", 1},
-		{"stale", []event{counted(1, 2, add, 0), counted(3, 4, read, 0)}, linear.Illegal, "read that found 0 (session 0, n0, 0.000000003-0.000000004 s)", 2},
-		{"too late", []event{counted(1, 2, read, 1), lost(counted(3, 4, add, 0))}, linear.Illegal, "could account for that value", 2},
-		{"by two", []event{two, counted(3, 4, read, 2)}, linear.OK, "2 operations on 1 counters have a legal order", 0},
-		{"half of it", []event{two, counted(3, 4, read, 1)}, linear.Illegal, "the adds acknowledged before it make it at least 2", 1},
-		{"more than all", []event{two, lost(two), counted(3, 4, read, 5)}, linear.Illegal, "all attempted adds make it at most 4", 1},
-		{"back again", []event{lost(two), counted(3, 4, read, 2), counted(5, 6, read, 0)}, linear.Illegal, "had finished before read that found 0", 2},
+		{"twice the same", []event{counted(1, 2, add, 0), counted(3, 4, add, 0)}, linear.Illegal, "", 2},
+		{"too much", []event{counted(1, 2, add, 0), counted(3, 4, read, 2)}, linear.Illegal, "1", 1},
+		{"far too much", []event{counted(1, 2, add, 0), counted(3, 4, read, 1<<63)}, linear.Illegal, "", 1},
+		{"stale", []event{counted(1, 2, add, 0), counted(3, 4, read, 0)}, linear.Illegal, "0", 2},
+		{"too late", []event{counted(1, 2, read, 1), lost(counted(3, 4, add, 0))}, linear.Illegal, "", 2},
+		{"by two", []event{two, counted(3, 4, read, 2)}, linear.OK, "2 1", 0},
+		{"half of it", []event{two, counted(3, 4, read, 1)}, linear.Illegal, "2", 1},
+		{"more than all", []event{two, lost(two), counted(3, 4, read, 5)}, linear.Illegal, "4", 1},
+		{"back again", []event{lost(two), counted(3, 4, read, 2), counted(5, 6, read, 0)}, linear.Illegal, "0", 2},
 	} {
 		got := Counters(func() ([]bench.Sample, []bench.TxnRecord, linear.Options) {
 			s, r := records(c.events)
 			return s, r, linear.Options{}
 		}())
-		if got.Verdict != c.verdict || !strings.Contains(got.Why, c.why) || len(got.Bad) != c.bad {
-			t.Errorf("%s: %+v, want %s with %q", c.name, got, c.verdict, c.why)
+		if got.Verdict != c.verdict || len(got.Bad) != c.bad {
+			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
 func TestDurableCounters(t *testing.T) {
+	messages := golden.Open(t)
 	const add, read = bench.Add, bench.Read
 	for _, c := range []struct {
 		name    string
 		events  []event
 		verdict linear.Verdict
-		why     string
+		values  string
 	}{
-		{"all are there", []event{counted(1, 2, add, 0), lost(counted(1, 2, add, 0)), asFinal(counted(5, 6, read, 1))}, linear.OK, "account for 1 acknowledged adds to 1 counters"},
-		{"one is lost", []event{counted(1, 2, add, 0), counted(3, 4, add, 1), asFinal(counted(5, 6, read, 1))}, linear.Illegal, "acknowledged adds are lost: final read that found 1"},
+		{"all are there", []event{counted(1, 2, add, 0), lost(counted(1, 2, add, 0)), asFinal(counted(5, 6, read, 1))}, linear.OK, "1"},
+		{"one is lost", []event{counted(1, 2, add, 0), counted(3, 4, add, 1), asFinal(counted(5, 6, read, 1))}, linear.Illegal, "1"},
 		{"not one before", []event{counted(1, 5, add, 0), asFinal(counted(5, 6, read, 0))}, linear.OK, ""},
-		{"nobody looked", []event{counted(1, 2, add, 0), counted(3, 4, read, 1)}, linear.Unknown, "no final read accounts for its 1 acknowledged adds"},
+		{"nobody looked", []event{counted(1, 2, add, 0), counted(3, 4, read, 1)}, linear.Unknown, "1"},
 		{"nothing to lose", []event{lost(counted(1, 2, add, 0))}, linear.OK, ""},
 	} {
 		s, r := records(c.events)
 		got := DurableCounters(s, r, linear.Options{})
-		if got.Verdict != c.verdict || !strings.Contains(got.Why, c.why) {
-			t.Errorf("%s: %+v, want %s with %q", c.name, got, c.verdict, c.why)
+		if got.Verdict != c.verdict {
+			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
 // The verdict is unknown if a transaction's record is incomplete.
 func TestMalformedHistories(t *testing.T) {
+	messages := golden.Open(t)
 	s, r := records([]event{counted(1, 2, bench.Add, 0), counted(3, 4, bench.Add, 1)})
 	empty := bench.TxnRecord{ID: 1001, Txn: r[1].Txn, Reply: &bench.TxnReply{}}
-	for want, change := range map[string]func() ([]bench.Sample, []bench.TxnRecord){
-		"transaction 1001 has no record": func() ([]bench.Sample, []bench.TxnRecord) { return s, r[:1] },
-		"transaction 1001 has no result": func() ([]bench.Sample, []bench.TxnRecord) {
+	for name, change := range map[string]func() ([]bench.Sample, []bench.TxnRecord){
+		"no record": func() ([]bench.Sample, []bench.TxnRecord) { return s, r[:1] },
+		"no result": func() ([]bench.Sample, []bench.TxnRecord) {
 			return s, []bench.TxnRecord{r[0], empty}
 		},
-		"sample 0 was answered at 1 ns but sent at 2 ns": func() ([]bench.Sample, []bench.TxnRecord) {
+		"done before it was sent": func() ([]bench.Sample, []bench.TxnRecord) {
 			odd := s[1]
 			odd.Sent, odd.Done = 2, 1
 			return []bench.Sample{odd}, r
 		},
 	} {
 		samples, recs := change()
-		if got := Counters(samples, recs, linear.Options{}); got.Verdict != linear.Unknown || !strings.Contains(got.Why, want) {
-			t.Errorf("%+v, want unknown with %q", got, want)
+		got := Counters(samples, recs, linear.Options{})
+		if got.Verdict != linear.Unknown {
+			t.Errorf("%s: %+v, want unknown", name, got)
 		}
+		messages.Check(t, name, got.Why)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // An object is a data type's sequential model, with a generator of its operations.
@@ -194,9 +195,7 @@ func porcupineVerdict(o *object, events []event) bool {
 
 // compareWithOracle compares the checker with the oracle on many random histories.
 func compareWithOracle(t *testing.T, o *object, n, most int) {
-	if testing.Short() {
-		n /= 10
-	}
+	n = testenv.Seeds(n/20, n)
 	legal := 0
 	for seed := range n {
 		events := random(rand.New(rand.NewPCG(uint64(seed), uint64(most))), o, most)

@@ -2,12 +2,14 @@ package objects
 
 import (
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 func swap(sent, done int, expect, arg uint64) bench.Sample {
@@ -21,6 +23,7 @@ func failed(s bench.Sample, o bench.Outcome) bench.Sample {
 
 // In these histories, an odd value is the token of a held lock.
 func TestLockViolations(t *testing.T) {
+	messages := golden.Open(t)
 	const lease = 10
 	loses := swap(4, 5, 0, 5)
 	loses.Result = 3
@@ -28,30 +31,32 @@ func TestLockViolations(t *testing.T) {
 		name    string
 		samples []bench.Sample
 		verdict linear.Verdict
-		why     string
+		values  string
 	}{
-		{"one after the other", []bench.Sample{swap(1, 2, 0, 3), swap(5, 6, 3, 4), swap(7, 8, 4, 7)}, linear.OK, "2 acquisitions of 1 locks"},
+		{"one after the other", []bench.Sample{swap(1, 2, 0, 3), swap(5, 6, 3, 4), swap(7, 8, 4, 7)}, linear.OK, "2 1"},
 		{"the swap that loses", []bench.Sample{swap(1, 2, 0, 3), loses}, linear.OK, ""},
 		{"the lease is over", []bench.Sample{swap(1, 2, 0, 3), swap(11, 12, 3, 5)}, linear.OK, ""},
-		{"both have it", []bench.Sample{swap(1, 2, 0, 3), swap(3, 4, 0, 5)}, linear.Illegal, "key 1: two holders at once: user 0 with the token 3 (session 0, 0.000000001-0.000000002 s) held it until 0.000000011 s"},
-		{"before the release was sent", []bench.Sample{swap(1, 2, 0, 3), swap(3, 5, 3, 5), failed(swap(7, 8, 3, 4), bench.Unknown)}, linear.Illegal, "two holders at once"},
+		{"both have it", []bench.Sample{swap(1, 2, 0, 3), swap(3, 4, 0, 5)}, linear.Illegal, "1 0 3 0.000000011"},
+		{"before the release was sent", []bench.Sample{swap(1, 2, 0, 3), swap(3, 5, 3, 5), failed(swap(7, 8, 3, 4), bench.Unknown)}, linear.Illegal, ""},
 		{"after it was", []bench.Sample{swap(1, 2, 0, 3), failed(swap(4, 8, 3, 4), bench.Unknown), swap(4, 5, 4, 5)}, linear.OK, ""},
-		{"a release that was not sent", []bench.Sample{swap(1, 2, 0, 3), failed(swap(3, 3, 3, 4), bench.Rejected), swap(4, 5, 0, 5)}, linear.Illegal, "two holders at once"},
+		{"a release that was not sent", []bench.Sample{swap(1, 2, 0, 3), failed(swap(3, 3, 3, 4), bench.Rejected), swap(4, 5, 0, 5)}, linear.Illegal, ""},
 		{"nobody told the holder", []bench.Sample{failed(swap(1, 2, 0, 3), bench.Unknown), swap(3, 4, 3, 5)}, linear.OK, ""},
 		{"told too late", []bench.Sample{swap(1, 20, 0, 3), swap(12, 13, 3, 5)}, linear.OK, ""},
-		{"tokens fall", []bench.Sample{swap(1, 2, 0, 9), swap(3, 4, 9, 10), swap(5, 6, 0, 7)}, linear.Illegal, "a fencing token did not increase: user 0 with the token 9"},
+		{"tokens fall", []bench.Sample{swap(1, 2, 0, 9), swap(3, 4, 9, 10), swap(5, 6, 0, 7)}, linear.Illegal, "0 9"},
 		{"tokens of concurrent ones", []bench.Sample{swap(1, 14, 0, 9), swap(3, 4, 0, 7), swap(5, 6, 7, 8)}, linear.OK, ""},
 	} {
 		got := Locks(c.samples, lease, linear.Options{})
-		if got.Verdict != c.verdict || !strings.Contains(got.Why, c.why) || (len(got.Bad) == 2) != (c.verdict == linear.Illegal) {
-			t.Errorf("%s: %+v, want %s with %q", c.name, got, c.verdict, c.why)
+		if got.Verdict != c.verdict || (len(got.Bad) == 2) != (c.verdict == linear.Illegal) {
+			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
 // The checker agrees with a pairwise application of the definition on random histories.
 func TestLocksAgainstDefinition(t *testing.T) {
-	const lease, n = 8, 20_000
+	const lease = 8
+	n := testenv.Seeds(2000, 20_000)
 	legal := 0
 	for seed := range uint64(n) {
 		r := rand.New(rand.NewPCG(seed, 1))

@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // keyOf returns the key of an insert, in a different order than the IDs.
@@ -87,39 +88,44 @@ func scanned(sent, done int, from, n uint64, ids ...uint64) event {
 }
 
 func TestScanViolations(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name    string
 		events  []event
 		verdict txn.Verdict
-		why     string
+		values  string
 	}{
-		{"all is well", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 30, 50)}, txn.OK, "1 scans and reads, and 2 inserts, have a legal order"},
+		{"all is well", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 30, 50)}, txn.OK, "1 2"},
 		{"cut off", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 1, 30)}, txn.OK, ""},
-		{"missed", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 50)}, txn.Illegal, "it did not find key 3, whose insert had already finished (inserted by session 0"},
-		{"missed at the end", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 30)}, txn.Illegal, "it did not find key 5"},
-		{"out of order", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 50, 30)}, txn.Illegal, "it found 30, the value of key 3, out of order or out of range"},
-		{"too many", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 1, 30, 50)}, txn.Illegal, "it returned 2 keys, but its limit was 1"},
-		{"garbage", []event{inserted(1, 2, 5, 50), scanned(3, 4, 1, 9, 51)}, txn.Illegal, "it found 51, which was never inserted"},
-		{"from the future", []event{inserted(5, 6, 5, 50), scanned(3, 4, 1, 9, 50)}, txn.Illegal, "before that key was inserted"},
+		{"missed", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 50)}, txn.Illegal, "3 0"},
+		{"missed at the end", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 30)}, txn.Illegal, "5"},
+		{"out of order", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 9, 50, 30)}, txn.Illegal, "30 3"},
+		{"too many", []event{inserted(1, 2, 5, 50), inserted(1, 2, 3, 30), scanned(3, 4, 1, 1, 30, 50)}, txn.Illegal, "2 1"},
+		{"garbage", []event{inserted(1, 2, 5, 50), scanned(3, 4, 1, 9, 51)}, txn.Illegal, "51"},
+		{"from the future", []event{inserted(5, 6, 5, 50), scanned(3, 4, 1, 9, 50)}, txn.Illegal, ""},
 		{"each saw another half", []event{inserted(1, 9, 5, 50), inserted(1, 9, 3, 30), scanned(2, 8, 1, 9, 30), scanned(2, 8, 1, 9, 50)}, txn.Illegal, "T1"},
-		{"twice", []event{inserted(1, 2, 5, 50), inserted(3, 4, 5, 51)}, txn.Unknown, "key 5 is written more than once"},
+		{"twice", []event{inserted(1, 2, 5, 50), inserted(3, 4, 5, 51)}, txn.Unknown, "5"},
 	} {
 		s, r := records(c.events)
 		got := Scans(s, r, txn.Options{})
-		if got.Verdict != c.verdict || !strings.Contains(got.Why, c.why) {
-			t.Errorf("%s: %+v, want %s with %q", c.name, got, c.verdict, c.why)
+		if got.Verdict != c.verdict {
+			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
 // Probe keys, which sort after all others, are ignored in scan results.
 func TestScansIntoProbes(t *testing.T) {
+	messages := golden.Open(t)
 	s, r := records([]event{inserted(1, 2, 5, 50), inserted(1, 2, 1<<62, 99), inserted(3, 4, 1<<62, 98), scanned(5, 6, 1, 2, 50, 99), scanned(3, 8, 1, 9, 99)})
 	s[1].Class, s[2].Class = bench.Probe, bench.Probe
 	if got := Scans(s[:4], r[:1], txn.Options{}); got.Verdict != txn.OK {
 		t.Errorf("%+v", got)
 	}
-	if got := Scans(s, r, txn.Options{}); got.Verdict != txn.Illegal || !strings.Contains(got.Why, "did not find key 5") {
+	got := Scans(s, r, txn.Options{})
+	if got.Verdict != txn.Illegal {
 		t.Errorf("%+v", got)
 	}
+	messagetest.Check(t, messages, "explanation", got.Why, "5")
 }

@@ -3,11 +3,12 @@ package objects
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 var aSet = object{
@@ -31,7 +32,8 @@ var aSet = object{
 	unordered: true,
 	check: func(s []bench.Sample, r []bench.TxnRecord) (linear.Verdict, string, []int) {
 		got := Sets(s, r, linear.Options{})
-		if got.Why == "key 1: no read shows its elements" { // a legal order exists
+		read := slices.ContainsFunc(r, func(r bench.TxnRecord) bool { return r.Reply != nil && r.Txn.Micros[0].Kind == bench.List })
+		if got.Verdict == linear.Unknown && !read { // a legal order exists
 			got.Verdict = linear.OK
 		}
 		return got.Verdict, got.Why, got.Bad
@@ -44,6 +46,7 @@ func TestSetsAgainstPorcupine(t *testing.T) {
 }
 
 func TestSetViolations(t *testing.T) {
+	messages := golden.Open(t)
 	added := func(sent, done int, element uint64) event { return queued(sent, done, bench.Append, element) }
 	found := func(sent, done int, es ...uint64) event {
 		e := leftOver(sent, done, es...)
@@ -53,24 +56,26 @@ func TestSetViolations(t *testing.T) {
 	for name, c := range map[string]struct {
 		events  []event
 		verdict linear.Verdict
-		why     string
+		values  string
 	}{
-		"all is well":      {[]event{added(1, 2, 7), added(3, 4, 8), found(5, 6, 8, 7)}, linear.OK, "3 operations on 1 sets"},
+		"all is well":      {[]event{added(1, 2, 7), added(3, 4, 8), found(5, 6, 8, 7)}, linear.OK, "3 1"},
 		"added twice":      {[]event{added(1, 2, 7), added(3, 4, 7), found(5, 6, 7)}, linear.OK, ""},
 		"still to come":    {[]event{added(1, 9, 7), found(5, 6)}, linear.OK, ""},
-		"a stranger":       {[]event{added(1, 2, 7), found(5, 6, 7, 9)}, linear.Illegal, "the element 9 was never added"},
-		"there twice":      {[]event{added(1, 2, 7), found(5, 6, 7, 7)}, linear.Illegal, "the element 7 appears twice"},
-		"some are missing": {[]event{added(1, 2, 7), added(1, 3, 8), added(1, 4, 9), found(5, 6, 8)}, linear.Illegal, "the element 7 is missing: append of 7 (session 0, n0, 0.000000001-0.000000002 s) had finished before"},
-		"how many":         {[]event{added(1, 2, 7), added(1, 3, 8), added(1, 4, 9), found(5, 6, 8)}, linear.Illegal, "2 elements in total are missing from that read"},
-		"from the future":  {[]event{found(1, 2, 7), added(5, 6, 7)}, linear.Illegal, "was found before it was added"},
-		"two orders":       {[]event{added(1, 9, 7), added(1, 9, 8), found(3, 4, 7), found(3, 4, 8)}, linear.Illegal, "each of two reads has an element that the other lacks"},
-		"gone again":       {[]event{added(1, 9, 7), found(3, 4, 7), found(5, 6)}, linear.Illegal, "the results put"},
-		"nobody looked":    {[]event{added(1, 2, 7)}, linear.Unknown, "no read shows"},
-		"no set":           {[]event{added(1, 2, 7), queued(3, 4, bench.Pop, 7), found(5, 6)}, linear.Unknown, "it is not a set"},
+		"a stranger":       {[]event{added(1, 2, 7), found(5, 6, 7, 9)}, linear.Illegal, "9"},
+		"there twice":      {[]event{added(1, 2, 7), found(5, 6, 7, 7)}, linear.Illegal, "7"},
+		"some are missing": {[]event{added(1, 2, 7), added(1, 3, 8), added(1, 4, 9), found(5, 6, 8)}, linear.Illegal, "7"},
+		"how many":         {[]event{added(1, 2, 7), added(1, 3, 8), added(1, 4, 9), found(5, 6, 8)}, linear.Illegal, "2"},
+		"from the future":  {[]event{found(1, 2, 7), added(5, 6, 7)}, linear.Illegal, ""},
+		"two orders":       {[]event{added(1, 9, 7), added(1, 9, 8), found(3, 4, 7), found(3, 4, 8)}, linear.Illegal, ""},
+		"gone again":       {[]event{added(1, 9, 7), found(3, 4, 7), found(5, 6)}, linear.Illegal, ""},
+		"nobody looked":    {[]event{added(1, 2, 7)}, linear.Unknown, ""},
+		"no set":           {[]event{added(1, 2, 7), queued(3, 4, bench.Pop, 7), found(5, 6)}, linear.Unknown, ""},
 	} {
 		s, r := records(c.events)
-		if got := Sets(s, r, linear.Options{}); got.Verdict != c.verdict || !strings.Contains(got.Why, c.why) {
-			t.Errorf("%s: %+v, want %s with %q", name, got, c.verdict, c.why)
+		got := Sets(s, r, linear.Options{})
+		if got.Verdict != c.verdict {
+			t.Errorf("%s: %+v, want %s", name, got, c.verdict)
 		}
+		messagetest.Check(t, messages, name, got.Why, c.values)
 	}
 }

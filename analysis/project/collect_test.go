@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -28,6 +30,7 @@ func trial(name string, change func(*analysis.Summary)) analysis.Summary {
 }
 
 func TestCollect(t *testing.T) {
+	messages := golden.Open(t)
 	nan := analysis.MS(math.NaN())
 	systems := Collect([]Run{
 		{Dir: "r1", Summaries: []analysis.Summary{
@@ -55,22 +58,19 @@ func TestCollect(t *testing.T) {
 	for _, s := range systems {
 		names = append(names, s.Name)
 	}
-	if got := strings.Join(names, "; "); got != "raft (3 nodes); raft (3 nodes), modelled; raft (5 nodes); raft (3 nodes), settings 2" {
-		t.Fatalf("systems: %s", got)
+	if len(systems) != 4 || !systems[1].Modelled || systems[2].Nodes != 5 {
+		t.Fatalf("systems: %q", names)
 	}
+	messages.Check(t, "systems", strings.Join(names, "\n"))
 	raft := systems[0]
 	want := []Episode{{Fault: "kill(leader)", Duration: 2, Outage: 1.05, Later: 0.05, Ended: ByItself}, {Fault: "kill(leader)", Duration: 4, Outage: 1.05, Later: 0.05, Ended: ByItself}}
 	if len(raft.Episodes) != 2 || raft.Episodes[0] != want[0] || raft.Episodes[1] != want[1] || raft.Nodes != 3 || !raft.Quorum || raft.Modelled {
 		t.Errorf("%+v", raft)
 	}
-	if left := strings.Join(raft.LeftOut, "\n"); left != strings.Join([]string{
-		"r1: raft-2: not valid: finished", "r1: raft-3: it has a consistency violation", "r1: raft-5: it calibrates the checkers",
-		"r1: raft-6: its consistency check was inconclusive",
-		"r2: raft-3: kill(leader) at 5 s: the fault failed: it slipped", "r2: raft-4: kill(leader) at 5 s: outages were not measured: the trial had no probes",
-		"r2: raft-7: kill(leader) at 5 s: the injection had no observable effect",
-	}, "\n") {
-		t.Errorf("left out:\n%s", left)
+	if len(raft.LeftOut) != 7 {
+		t.Errorf("left out: %q", raft.LeftOut)
 	}
+	messagetest.Check(t, messages, "left out", strings.Join(raft.LeftOut, "\n"), "raft-2 raft-3 raft-4 raft-5 raft-6 raft-7 finished slipped")
 	if len(raft.NA) != 1 || raft.NA[0] != "kill(leader)" {
 		t.Errorf("n/a: %v", raft.NA)
 	}
@@ -84,6 +84,7 @@ func TestCollect(t *testing.T) {
 // censored at 10 s, and the remaining 8 s cannot be attributed to either. The third fault, at 40 s,
 // costs 2 s.
 func TestOverlappingEpisodes(t *testing.T) {
+	messages := golden.Open(t)
 	s := trial("raft-1", func(s *analysis.Summary) {
 		out := func(ms analysis.MS, censored bool) analysis.Stretches {
 			return analysis.Stretches{Count: 1, Total: ms, Longest: ms, Censored: censored}
@@ -105,16 +106,17 @@ func TestOverlappingEpisodes(t *testing.T) {
 		if !slices.Equal(got.Episodes, want) {
 			t.Errorf("%s: %+v, want %+v", which, got.Episodes, want)
 		}
-		left := "r: raft-1: kill(leader) at 20 s: an earlier fault had already made the service unavailable"
-		if len(got.LeftOut) != 1 || got.LeftOut[0] != left {
-			t.Errorf("%s: left out: %q, want %q", which, got.LeftOut, left)
+		if len(got.LeftOut) != 1 {
+			t.Fatalf("%s: left out: %q", which, got.LeftOut)
 		}
+		messagetest.Check(t, messages, "left out", got.LeftOut[0], "raft-1 20")
 	}
 }
 
 // Killing a node while another is down may lose the quorum, which says nothing about a single kill.
 // Neither does the first of two simultaneous faults.
 func TestConcurrentFaults(t *testing.T) {
+	messages := golden.Open(t)
 	s := trial("raft-1", func(s *analysis.Summary) {
 		one := s.Episodes[0]
 		at := func(fault string, from, to analysis.MS) analysis.Episode {
@@ -131,13 +133,14 @@ func TestConcurrentFaults(t *testing.T) {
 	if len(got.Episodes) != 2 || got.Episodes[0].Fault != "kill(n1)" || got.Episodes[1].Fault != "kill(n3)" {
 		t.Errorf("%+v", got.Episodes)
 	}
-	left := "r: raft-1: kill(n2) at 10 s: kill(n1) was still active, so the outage cannot be attributed to one fault"
-	if len(got.LeftOut) != 3 || got.LeftOut[0] != left {
-		t.Errorf("left out: %q, want %q first", got.LeftOut, left)
+	if len(got.LeftOut) != 3 {
+		t.Fatalf("left out: %q", got.LeftOut)
 	}
+	messagetest.Check(t, messages, "left out", strings.Join(got.LeftOut, "\n"), "kill(n2) 10 kill(n1)")
 }
 
 func TestReadCSV(t *testing.T) {
+	messages := golden.Open(t)
 	got, err := ReadCSV("o.csv", strings.NewReader("class, outage_s\nkill(leader),1.5\n\"partition(a, b)\", 0\n"))
 	if err != nil {
 		t.Fatal(err)
@@ -149,24 +152,23 @@ func TestReadCSV(t *testing.T) {
 	if err != nil || len(got) != 3 || got[0] != (Episode{Fault: "a", Duration: 2, Outage: 2, Censored: true}) || got[1].Censored || got[2] != (Episode{Fault: "a", Duration: 3, Outage: 1}) {
 		t.Errorf("%+v, %v", got, err)
 	}
-	for text, says := range map[string]string{
-		"":                                     "o.csv: the file is empty: want a header row with the columns class,outage_s",
-		"class,outage_s\n":                     "no outages below the header row",
-		"class\na\n":                           "o.csv:1: column outage_s: not found",
-		"class,outage_s,class\n":               "column class: the header has two columns with this name",
-		"class,outage_s\na,1\nb,x\n":           `o.csv:3: column outage_s: "x" is not a duration`,
-		"class,outage_s\na,-1\n":               "o.csv:2: column outage_s: -1 is out of range: want 0 to one year",
-		"class,outage_s\na,NaN\n":              "not a duration",
-		"class,outage_s\na,+Inf\n":             "is out of range",
-		"class,outage_s\na\n":                  "o.csv:2: 1 cells",
-		"class,outage_s\n,1\n":                 "column class: the cell is empty",
-		"class,outage_s\n\"a,1\n":              "o.csv:2:1: a quote that is never closed",
-		"class,outage_s,duration_s\na,1,0\n":   "column duration_s: 0 is out of range",
-		"class,outage_s,censored\na,1,maybe\n": `column censored: "maybe": want true or false`,
+	for text, mentions := range map[string]string{
+		"":                                     "",
+		"class,outage_s\n":                     "",
+		"class\na\n":                           "o.csv:1 outage_s",
+		"class,outage_s,class\n":               "class",
+		"class,outage_s\na,1\nb,x\n":           "o.csv:3 outage_s",
+		"class,outage_s\na,-1\n":               "o.csv:2 outage_s",
+		"class,outage_s\na,NaN\n":              "",
+		"class,outage_s\na,+Inf\n":             "",
+		"class,outage_s\na\n":                  "o.csv:2",
+		"class,outage_s\n,1\n":                 "class",
+		"class,outage_s\n\"a,1\n":              "o.csv:2:1",
+		"class,outage_s,duration_s\na,1,0\n":   "duration_s",
+		"class,outage_s,censored\na,1,maybe\n": "censored",
 	} {
-		if got, err := ReadCSV("o.csv", strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %+v, %v; want an error with %q", text, got, err, says)
-		}
+		_, err := ReadCSV("o.csv", strings.NewReader(text))
+		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -187,22 +189,30 @@ func TestFormsOfOutages(t *testing.T) {
 
 // Extra rows and columns produce notes, and are not read as outages.
 func TestNotesOnOutages(t *testing.T) {
-	for text, want := range map[string]string{
-		"class,outage_s\nkill(leader),2.5\nTotal,2.5\n":                   "o:3: ignored the summary row Total",
-		"class;outage_s\nkill(leader);2,5\n;\nAverage:;2,5\n":             "o:4: ignored the summary row Average:",
-		"class,remark,outage_s,who\nkill(leader),\"at\nnight\",2.5,ann\n": "o: ignored unknown columns: remark, who",
-		"class,outage_ms\nkill(leader),2.5\n":                             "o: no outage is longer than 2.5 ms: if the values are in seconds, name the column outage_s",
+	messages := golden.Open(t)
+	for text, values := range map[string]string{
+		"class,outage_s\nkill(leader),2.5\nTotal,2.5\n":                   "o:3 Total",
+		"class;outage_s\nkill(leader);2,5\n;\nAverage:;2,5\n":             "o:4 Average",
+		"class,remark,outage_s,who\nkill(leader),\"at\nnight\",2.5,ann\n": "remark who",
+		"class,outage_ms\nkill(leader),2.5\n":                             "2.5 outage_s",
 		"class,outage_ms\nkill(leader),2500\n":                            "",
 	} {
 		got, notes, err := ReadCSVNoted("o", strings.NewReader(text))
-		if err != nil || len(got) != 1 || strings.Join(notes, "\n") != want {
-			t.Errorf("%q: %+v, %q, %v; want %q", text, got, notes, err, want)
+		if err != nil || len(got) != 1 || (len(notes) > 0) != (values != "") {
+			t.Errorf("%q: %+v, %q, %v", text, got, notes, err)
 		}
+		messagetest.Check(t, messages, text, strings.Join(notes, "\n"), values)
 	}
-	const many = "more than 100000 outages"
-	if _, err := ReadCSV("o", strings.NewReader("class,outage_s\n"+strings.Repeat("a,1\n", maxOutages+1))); err == nil || !strings.Contains(err.Error(), many) {
-		t.Errorf("%v; want %s", err, many)
-	}
+	_, err := ReadCSV("o", strings.NewReader("class,outage_s\n"+strings.Repeat("a,1\n", maxOutages+1)))
+	messagetest.Error(t, messages, "too many", err, "100000")
+}
+
+// classesOverlap reports whether the pattern of one class matches the fault that another is named after.
+func classesOverlap(table Table) bool {
+	classes, _ := table.Classes(1)
+	return slices.ContainsFunc(classes, func(a Class) bool {
+		return slices.ContainsFunc(classes, func(b Class) bool { return a.Name != b.Name && a.Matches(b.Name) })
+	})
 }
 
 func FuzzReadCSV(f *testing.F) {
@@ -223,7 +233,7 @@ func FuzzReadCSV(f *testing.F) {
 		}
 		p, err := Project(s, table, Options{SLO: 0.9, Years: 1, Seed: 1})
 		if err != nil {
-			if strings.Contains(err.Error(), "would count for") { // one class's pattern matches another's faults
+			if classesOverlap(table) {
 				return
 			}
 			t.Fatal(err)
@@ -236,6 +246,7 @@ func FuzzReadCSV(f *testing.F) {
 
 // A fault injected before the system had recovered is excluded.
 func TestDependentEpisodesAreExcluded(t *testing.T) {
+	messages := golden.Open(t)
 	s := trial("raft-1", func(s *analysis.Summary) {
 		second := s.Episodes[0]
 		second.Start, second.HealFrom = 25_000, 27_000
@@ -243,9 +254,10 @@ func TestDependentEpisodesAreExcluded(t *testing.T) {
 		s.Gates = []analysis.Gate{{Name: analysis.HealthGate(1), Pass: true, Warn: true, Saw: "90 of 100 operations good"}}
 	})
 	got := Collect([]Run{{Dir: "r", Summaries: []analysis.Summary{s}}}, SLOOutage)[0]
-	if len(got.Episodes) != 1 || len(got.LeftOut) != 1 || got.LeftOut[0] != "r: raft-1: kill(leader) at 25 s: the system had not recovered from the previous fault: 90 of 100 operations good" {
-		t.Errorf("%d episodes; left out: %q", len(got.Episodes), got.LeftOut)
+	if len(got.Episodes) != 1 || len(got.LeftOut) != 1 {
+		t.Fatalf("%d episodes; left out: %q", len(got.Episodes), got.LeftOut)
 	}
+	messagetest.Check(t, messages, "left out", got.LeftOut[0], "25 90 100")
 }
 
 // Writes fail for 4 s while every node serves reads. That counts as downtime, also in older files that

@@ -2,8 +2,10 @@ package project
 
 import (
 	"math"
-	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // slowFailover projects 20 faults of the given length on a system that fails over in 25 to 40 s. With 6
@@ -24,6 +26,7 @@ func slowFailover(t *testing.T, length float64) *Projection {
 }
 
 func TestFaultsShorterThanFailover(t *testing.T) {
+	messages := golden.Open(t)
 	for _, length := range []float64{20, 30} {
 		p := slowFailover(t, length)
 		if p.From > 195 || p.From < 90 || p.To < 700 {
@@ -32,9 +35,11 @@ func TestFaultsShorterThanFailover(t *testing.T) {
 		if !p.Undetermined || !p.Classes[0].Undetermined || !math.IsNaN(float64(p.Estimate)) {
 			t.Errorf("faults of %v s: the estimate is %v s", length, p.Estimate)
 		}
-		if len(p.Next) != 1 || !strings.Contains(p.Next[0].What, "inject kill(leader) for longer, such as 3 min") {
-			t.Errorf("faults of %v s: advice %+v", length, p.Next)
+		if len(p.Next) != 1 {
+			t.Fatalf("faults of %v s: advice %+v", length, p.Next)
 		}
+		messagetest.Values(t, p.Next[0].What, "kill(leader) 3")
+		messages.Check(t, "advice", golden.Words(p.Next[0].What))
 	}
 }
 
@@ -86,18 +91,18 @@ func TestOverlappingOutagesCountOnce(t *testing.T) {
 	const day = 86400
 	e := yearly("kill(leader)", 6000)
 	e.Repair = Constant(5400)
-	p := year(t, System{Name: "x", Episodes: repeat(12, [2]float64{600, 600})}, e)
+	p := simulatedYear(t, System{Name: "x", Episodes: repeat(12, [2]float64{600, 600})}, e)
 	for what, got := range map[string]Figure{"upper end": p.To, "class": p.Classes[0].To, "simulated years": p.Mid.Years.Mean} {
 		near(t, what, got, 234.4*day, 0.001)
 	}
-	p = year(t, System{Name: "x", Episodes: repeat(12, [2]float64{5400, 5400})}, e)
+	p = simulatedYear(t, System{Name: "x", Episodes: repeat(12, [2]float64{5400, 5400})}, e)
 	if len(p.Next) != 0 {
 		t.Errorf("more episodes cannot lower the upper bound, but the advice is %+v", p.Next)
 	}
 	// Overlaps also count once for a few long outages, which are simulated one by one.
 	e = yearly("kill(leader)", 4)
 	e.Repair = Constant(Year / 4)
-	p = year(t, System{Name: "x", Episodes: repeat(12, [2]float64{Year / 4, Year / 4})}, e)
+	p = simulatedYear(t, System{Name: "x", Episodes: repeat(12, [2]float64{Year / 4, Year / 4})}, e)
 	near(t, "expected", p.Mid.Expected, Year*(1-1/math.E), 1e-9)
 	near(t, "simulated years", p.Mid.Years.Mean, Year*(1-1/math.E), 0.01)
 }

@@ -2,10 +2,11 @@ package project
 
 import (
 	"math"
-	"strings"
 	"testing"
 
 	"nines/analysis/stats"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // withDurations returns episodes of kill(leader) from pairs of duration and outage.
@@ -29,23 +30,25 @@ func repeat(n int, pairs ...[2]float64) []Episode {
 // An outage that ended by itself costs its length, and one that lasted until healing costs the repair.
 // If only the shorter faults lasted until healing, the outage was a slow failover.
 func TestKinds(t *testing.T) {
+	messages := golden.Open(t)
 	for name, c := range map[string]struct {
 		episodes []Episode
 		bound    Bound
 		until    float64
-		why      string
+		values   string
 	}{
-		"all ended":       {withDurations([2]float64{2, 1.1}, [2]float64{6, 1.2}), FailoverBound, 0, "2 of 2 outages ended while the fault was active, the longest after 1.2 s"},
-		"all lasted":      {withDurations([2]float64{2, 2.1}, [2]float64{6, 6}), RepairBound, 1, "2 lasted until the fault was healed, for up to 6 s"},
-		"one of four":     {withDurations([2]float64{2, 1}, [2]float64{2, 2.1}, [2]float64{2, 0.9}, [2]float64{2, 1.2}), EitherBound, 0.25, "3 of 4 outages ended"},
-		"a slow failover": {withDurations([2]float64{3, 3.1}, [2]float64{6, 6.1}, [2]float64{600, 8}, [2]float64{600, 9}), FailoverBound, 0, "the longest after 9 s; 2 lasted until the fault was healed, for up to 6 s"},
-		"not known":       {outages("kill(leader)", 1, 2), FailoverBound, 0, "the fault durations are unknown"},
-		"no outage":       {withDurations([2]float64{2, 0}), FailoverBound, 0, "no fault caused an outage"},
+		"all ended":       {withDurations([2]float64{2, 1.1}, [2]float64{6, 1.2}), FailoverBound, 0, "2 1.2"},
+		"all lasted":      {withDurations([2]float64{2, 2.1}, [2]float64{6, 6}), RepairBound, 1, "2 6"},
+		"one of four":     {withDurations([2]float64{2, 1}, [2]float64{2, 2.1}, [2]float64{2, 0.9}, [2]float64{2, 1.2}), EitherBound, 0.25, "3 4"},
+		"a slow failover": {withDurations([2]float64{3, 3.1}, [2]float64{6, 6.1}, [2]float64{600, 8}, [2]float64{600, 9}), FailoverBound, 0, "9 2 6"},
+		"not known":       {outages("kill(leader)", 1, 2), FailoverBound, 0, ""},
+		"no outage":       {withDurations([2]float64{2, 0}), FailoverBound, 0, ""},
 	} {
 		f := NewFit(c.episodes)
-		if f.Bound != c.bound || math.Abs(f.B-c.until) > 1e-12 || !strings.Contains(f.Why, c.why) || f.Presumed != (name == "not known") {
+		if f.Bound != c.bound || math.Abs(f.B-c.until) > 1e-12 || f.Presumed != (name == "not known") {
 			t.Errorf("%s: %s, %v until the repair: %s", name, f.Bound, f.B, f.Why)
 		}
+		messagetest.Check(t, messages, name, f.Why, c.values)
 	}
 }
 
@@ -80,7 +83,7 @@ func TestTwoFailoversAreNotRepairBound(t *testing.T) {
 func TestUntilRepair(t *testing.T) {
 	e := yearly("kill(leader)", 3)
 	e.Repair = Exponential(100)
-	p := year(t, System{Name: "x", Episodes: withDurations([2]float64{5, 1}, [2]float64{5, 1}, [2]float64{5, 2}, [2]float64{5, 5.5})}, e)
+	p := simulatedYear(t, System{Name: "x", Episodes: withDurations([2]float64{5, 1}, [2]float64{5, 1}, [2]float64{5, 2}, [2]float64{5, 5.5})}, e)
 	upTo := func(t float64) float64 { return 100 * (1 - math.Exp(-t/100)) }
 	want := 3 * (2*upTo(1) + upTo(2) + 100.5) / 4
 	near(t, "E", p.Mid.Expected, want, overlapTolerance)
@@ -108,6 +111,7 @@ func TestRangeCoversRepairBoundFraction(t *testing.T) {
 // h, that is about 21 minutes per year. Such short faults cannot be extrapolated to hours, so the range
 // starts at the observed outages.
 func TestTwentyFourEpisodes(t *testing.T) {
+	messages := golden.Open(t)
 	repair, err := LognormalOfMedian(7200, 21_600)
 	if err != nil {
 		t.Fatal(err)
@@ -116,7 +120,7 @@ func TestTwentyFourEpisodes(t *testing.T) {
 	e.Repair = repair
 	episodes := append(repeat(8, [2]float64{3, 1.2}, [2]float64{6, 1.5}), withDurations([2]float64{3, 1.1}, [2]float64{6, 1.4}, [2]float64{6, 1.3})...)
 	episodes = append(episodes, withDurations([2]float64{3, 3.1}, [2]float64{3, 3}, [2]float64{6, 6.1}, [2]float64{6, 6}, [2]float64{6, 6.2})...)
-	p := year(t, System{Name: "x", Episodes: episodes}, e)
+	p := simulatedYear(t, System{Name: "x", Episodes: episodes}, e)
 	near(t, "E", p.Mid.Expected, 21*60, 0.02)
 	if !(p.From < 5 && p.To > 30*60 && p.To < 60*60) {
 		t.Errorf("from %v s to %v s a year", p.From, p.To)
@@ -124,9 +128,7 @@ func TestTwentyFourEpisodes(t *testing.T) {
 	if y := p.Mid.Years; y.AtWorst > 0.9 || y.AtBest < 0.999 {
 		t.Errorf("it meets 99.99 %% in %v to %v of the years", y.AtWorst, y.AtBest)
 	}
-	if !strings.Contains(p.Next[0].What, "for longer") {
-		t.Errorf("advice: %+v", p.Next)
-	}
+	messages.Check(t, "advice", golden.Words(p.Next[0].What))
 }
 
 // An outage that lasted through faults of 600 s is at least that long, unless the repair comes first,
@@ -191,14 +193,13 @@ func TestNoRepairGiven(t *testing.T) {
 
 // Without fault durations, outages of 1 and 2 s may each have lasted until the repair.
 func TestUnknownDurations(t *testing.T) {
+	messages := golden.Open(t)
 	e := yearly("a", 2)
 	e.Repair = Constant(600)
 	p := year(t, System{Name: "x", Episodes: outages("a", 1, 2)}, e)
 	near(t, "E", p.Mid.Expected, 3, overlapTolerance)
 	near(t, "most", p.Mid.Hi, 1200, 0.02)
-	if !strings.Contains(p.Next[0].What, "was healed: give the duration of a") {
-		t.Errorf("advice: %+v", p.Next)
-	}
+	messages.Check(t, "advice", golden.Words(p.Next[0].What))
 }
 
 // The outages are 1, 2 (censored) and 3. The Kaplan-Meier estimate is S = 2/3 from 1 and 0 from 3, where

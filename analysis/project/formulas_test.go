@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // overlapTolerance allows for the chance that outages overlap, which the hand-computed sums ignore.
@@ -30,9 +32,21 @@ func yearly(name string, rate float64) Entry {
 	return Entry{Name: name, Rate: Range{rate, rate, rate}, Faults: []string{name}}
 }
 
+// year projects a year for a test of the formulas, which need no simulation.
 func year(t *testing.T, s System, entries ...Entry) *Projection {
 	t.Helper()
-	p, err := Project(s, Table{Name: "test", Entries: entries}, Options{SLO: 0.9999, Years: 20_000, Seed: 1})
+	return projectYears(t, 100, s, entries)
+}
+
+// simulatedYear is year with enough simulated years to compare them with the formulas.
+func simulatedYear(t *testing.T, s System, entries ...Entry) *Projection {
+	t.Helper()
+	return projectYears(t, 20_000, s, entries)
+}
+
+func projectYears(t *testing.T, years int, s System, entries []Entry) *Projection {
+	t.Helper()
+	p, err := Project(s, Table{Name: "test", Entries: entries}, Options{SLO: 0.9999, Years: years, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,18 +111,18 @@ func TestSharedEpisodes(t *testing.T) {
 }
 
 func TestPartlySharedEpisodesAreRefused(t *testing.T) {
+	messages := golden.Open(t)
 	a, b := yearly("a", 2), yearly("b", 3)
 	a.Faults, b.Faults = []string{"kill(leader)"}, []string{"kill(*)"}
 	_, err := Project(System{Name: "x", Episodes: append(outages("kill(leader)", 1), outages("kill(n2)", 1)...)},
 		Table{Name: "t", Entries: []Entry{a, b}}, Options{SLO: 0.9, Years: 1})
-	if err == nil || !strings.Contains(err.Error(), `episodes of kill(leader) would count for both "a" and "b"`) {
-		t.Errorf("got %v", err)
-	}
+	messagetest.Error(t, messages, "error", err, `kill(leader) "a" "b"`)
 }
 
 // With 3 nodes at 2 crashes per year each, 2 crashes hit the leader and 4 a follower. A leader crash
 // costs 10 s and a follower crash nothing, so E = 20.
 func TestRoles(t *testing.T) {
+	messages := golden.Open(t)
 	e := Entry{Name: "crash", Rate: Range{1, 2, 4}, PerNode: true, Leader: []string{"kill(leader)"}, Follower: []string{"kill(follower)"}}
 	s := System{Name: "x", Nodes: 3, Episodes: append(outages("kill(leader)", 10, 10), outages("kill(follower)", 0, 0)...)}
 	p := year(t, s, e)
@@ -117,14 +131,11 @@ func TestRoles(t *testing.T) {
 	near(t, "follower", p.Classes[1].Rate.Mid, 4, 1e-12)
 	near(t, "follower, high", p.Classes[1].Rate.High, 8, 1e-12)
 	s.Nodes = 0
-	if _, err := Project(s, Table{Name: "t", Entries: []Entry{e}}, Options{SLO: 0.9, Years: 1}); err == nil || !strings.Contains(err.Error(), "pass --nodes") {
-		t.Errorf("a rate per node of an unknown number of nodes: %v", err)
-	}
-	e.PerNode = false
 	_, err := Project(s, Table{Name: "t", Entries: []Entry{e}}, Options{SLO: 0.9, Years: 1})
-	if err == nil || !strings.Contains(err.Error(), `the rate of "crash" is split between leader and followers, but the number of nodes is unknown: pass --nodes`) {
-		t.Errorf("a rate that is shared out among an unknown number of nodes: %v", err)
-	}
+	messagetest.Error(t, messages, "a rate per node, without nodes", err, "--nodes")
+	e.PerNode = false
+	_, err = Project(s, Table{Name: "t", Entries: []Entry{e}}, Options{SLO: 0.9, Years: 1})
+	messagetest.Error(t, messages, "a rate per role, without nodes", err, "--nodes")
 }
 
 // Crashes stand in for a failed machine only if host-down was not measured.

@@ -84,7 +84,7 @@ func TestOverlapIsAClass(t *testing.T) {
 	crash := Entry{Name: "crash", Rate: Range{1, 2, 4}, PerNode: true, Leader: []string{"kill(leader)"}, Follower: []string{"kill(follower)"},
 		NodeDown: true, Repair: Exponential(Year / 200)}
 	s := System{Name: "x", Nodes: 3, Quorum: true, Episodes: outages("kill(leader)", 0, 0)}
-	p := year(t, s, crash)
+	p := simulatedYear(t, s, crash)
 	near(t, "E", p.Mid.Expected, 301.0/1030301*Year, 1e-9)
 	near(t, "simulated", p.Mid.Years.Mean, 301.0/1030301*Year, 0.1)
 	near(t, "simulated sd", p.Mid.Years.SD, float64(p.Mid.SD), 0.1)
@@ -93,7 +93,7 @@ func TestOverlapIsAClass(t *testing.T) {
 	}
 	for _, other := range []System{{Nodes: 3}, {Nodes: 2, Quorum: true}} {
 		other.Name, other.Episodes = "y", s.Episodes
-		if p := year(t, other, crash); p.Mid.Expected != 0 {
+		if p := simulatedYear(t, other, crash); p.Mid.Expected != 0 {
 			t.Errorf("%+v: E = %v", other, p.Mid.Expected)
 		}
 	}

@@ -6,16 +6,19 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // The simulated years have the moments that the formulas give, both for classes summed fault by fault
 // and for one that uses the normal approximation.
 func TestSimulationAgrees(t *testing.T) {
 	s := System{Name: "x", Episodes: append(append(outages("rare", 0, 10, 300), outages("usual", 1, 2, 3, 9)...), outages("often", 0.001, 0.02)...)}
-	p := year(t, s, yearly("rare", 0.2), yearly("usual", 6), yearly("often", 5000))
+	p := simulatedYear(t, s, yearly("rare", 0.2), yearly("usual", 6), yearly("often", 5000))
 	near(t, "mean", p.Mid.Years.Mean, float64(p.Mid.Expected), 0.02)
 	near(t, "sd", p.Mid.Years.SD, float64(p.Mid.SD), 0.03)
-	q := year(t, System{Name: "x", Episodes: outages("rare", 0, 10, 300)}, yearly("rare", 0.9))
+	q := simulatedYear(t, System{Name: "x", Episodes: outages("rare", 0, 10, 300)}, yearly("rare", 0.9))
 	near(t, "no outage", q.Mid.Years.None, float64(q.Mid.NoOutage), 0.02) // exp(-0.9·2/3) = 0.549
 	near(t, "no outage by hand", q.Mid.NoOutage, math.Exp(-0.6), 1e-12)
 }
@@ -23,7 +26,7 @@ func TestSimulationAgrees(t *testing.T) {
 // Outages of 1000 s occur twice per year, and the SLO allows 3153.6 s, so up to three. The Poisson
 // probability of that is e⁻²(1+2+2+4/3) = 0.857123.
 func TestMeetsSLO(t *testing.T) {
-	p := year(t, System{Name: "x", Episodes: outages("a", 1000, 1000)}, yearly("a", 2))
+	p := simulatedYear(t, System{Name: "x", Episodes: outages("a", 1000, 1000)}, yearly("a", 2))
 	want := math.Exp(-2) * (1 + 2 + 2 + 4.0/3)
 	if got := float64(p.Mid.Years.Meets); math.Abs(got-want) > 4*float64(p.Mid.Years.Error) || p.Mid.Years.Error <= 0 {
 		t.Errorf("%v ± %v, want %v", got, p.Mid.Years.Error, want)
@@ -52,21 +55,23 @@ func TestSeed(t *testing.T) {
 
 // Even a single episode gives a range, and advice on what to measure next.
 func TestOneEpisode(t *testing.T) {
+	messages := golden.Open(t)
 	p := year(t, System{Name: "x", Episodes: append(outages("a", 3), outages("b", 1, 2)...)}, yearly("a", 2), yearly("b", 1))
 	near(t, "E", p.Mid.Expected, 7.5, overlapTolerance)
 	if !(p.Mid.Lo < 7.5 && p.Mid.Hi > 50) || p.Decides != "a" {
 		t.Errorf("from %v to %v, which %s decides", p.Mid.Lo, p.Mid.Hi, p.Decides)
 	}
-	if p.Next[0].Class != "a" || !strings.Contains(p.Next[0].What, "100 more episodes of a") {
+	if p.Next[0].Class != "a" {
 		t.Errorf("advice: %v", p.Next)
 	}
+	messagetest.Values(t, p.Next[0].What, "100")
+	messages.Check(t, "advice", golden.Words(p.Next[0].What))
 }
 
 func TestNoEpisodes(t *testing.T) {
+	messages := golden.Open(t)
 	_, err := Project(System{Name: "x"}, Table{Name: "t", Entries: []Entry{yearly("a", 2)}}, Options{SLO: 0.9, Years: 1})
-	if err == nil || err.Error() != "project x: none of its 0 episodes is of a fault that has a rate in t (measured: none; with a rate: a)" {
-		t.Errorf("got %v", err)
-	}
+	messages.Error(t, "error", err)
 }
 
 // None of 12 faults caused an outage, so at most 1-0.05^(1/12) = 0.220926 of such faults do. At 3 per

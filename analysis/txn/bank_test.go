@@ -3,11 +3,13 @@ package txn
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // filled returns the preload transaction, which gives each account a balance of 100.
@@ -28,47 +30,51 @@ func banking(dos ...do) testHistory {
 }
 
 func TestBank(t *testing.T) {
+	messages := golden.Open(t)
 	unknown := func(micros ...micro) do { return do{0, 9, 9, bench.Unknown, micros} }
 	for _, c := range []struct {
-		name string
-		st   testHistory
-		want Verdict
-		says string
+		name   string
+		st     testHistory
+		want   Verdict
+		values string
 	}{
-		{"nothing but the last read", banking(filled(2), at(90, 91, 1, read(0, 100), read(1, 100))), OK, "1 reads of all 2 accounts"},
-		{"a transfer", banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(90, 91, 1, read(0, 90), read(1, 110))), OK, "1 transfers"},
+		{"nothing but the last read", banking(filled(2), at(90, 91, 1, read(0, 100), read(1, 100))), OK, "1 2"},
+		{"a transfer", banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(90, 91, 1, read(0, 90), read(1, 110))), OK, "1"},
 		{"half a transfer", banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(90, 91, 1, read(0, 90), read(1, 100))), Illegal,
-			"T2 (final, session 1, n1, 0.090-0.091 s) found a total of 190 in all accounts, 10 too little, instead of 200; T1 (session 1, n1, 0.000-0.009 s) was only partly visible: its change to key 0 was seen, but not its change to key 1"},
+			"T2 190 10 200 T1 0 1"},
 		{"a read of half a transfer", banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(0, 9, 2, read(0, 100), read(1, 110)),
-			at(90, 91, 1, read(0, 90), read(1, 110))), Illegal, "210 in all accounts, 10 too much"},
+			at(90, 91, 1, read(0, 90), read(1, 110))), Illegal, "210 10"},
 		{"a lost update", banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(0, 9, 2, add(0, -10, 100), add(1, 10, 100)),
-			at(90, 91, 1, read(0, 90), read(1, 110))), Illegal, "account 0: T1 (session 1, n1, 0.000-0.009 s) and T2 (session 2, n2, 0.000-0.009 s) both found a balance of 100"},
+			at(90, 91, 1, read(0, 90), read(1, 110))), Illegal, "0 T1 T2 100"},
 		{"an acknowledged transfer that is gone", banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)),
-			at(90, 91, 1, read(0, 100), read(1, 100))), Illegal, "lost-transfer"},
+			at(90, 91, 1, read(0, 100), read(1, 100))), Illegal, ""},
 		{"an unanswered transfer that happened", banking(filled(2), unknown(add(0, -10, 0), add(1, 10, 0)), at(90, 91, 1, read(0, 90), read(1, 110))), OK, ""},
 		{"one that did not", banking(filled(2), unknown(add(0, -10, 0), add(1, 10, 0)), at(90, 91, 1, read(0, 100), read(1, 100))), OK, ""},
-		{"overdrawn", banking(filled(2), at(0, 9, 1, add(0, -110, 100), add(1, 110, 100)), at(90, 91, 1, read(0, 0), read(1, 200))), Illegal, "account 0 had a balance of -10"},
-		{"read back in parts", banking(filled(2), at(80, 81, 1, read(1, 100)), at(90, 91, 1, read(0, 100))), Unknown, "account 1 had no answered final read"},
-		{"not filled", banking(filled(1), at(90, 91, 1, read(0, 100), read(1, 100))), Unknown, "account 1 has no acknowledged"},
+		{"overdrawn", banking(filled(2), at(0, 9, 1, add(0, -110, 100), add(1, 110, 100)), at(90, 91, 1, read(0, 0), read(1, 200))), Illegal, "0 -10"},
+		{"read back in parts", banking(filled(2), at(80, 81, 1, read(1, 100)), at(90, 91, 1, read(0, 100))), Unknown, "1"},
+		{"not filled", banking(filled(1), at(90, 91, 1, read(0, 100), read(1, 100))), Unknown, "1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := Bank(c.st.samples, c.st.records, Accounts{2, 200}, Options{})
-			if got.Verdict != c.want || !strings.Contains(got.Why, c.says) {
-				t.Errorf("%s: %s, want %s: …%s…", got.Verdict, got.Why, c.want, c.says)
+			if got.Verdict != c.want {
+				t.Errorf("%s: %s, want %s", got.Verdict, got.Why, c.want)
 			}
+			messagetest.Check(t, messages, c.name, got.Why, c.values)
 		})
 	}
 	parts := banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(80, 81, 1, read(1, 100)), at(90, 91, 1, read(0, 90)))
 	parts.samples[2].Class = bench.Final
-	if got := Bank(parts.samples, parts.records, Accounts{2, 200}, Options{}); got.Verdict != Illegal || !strings.Contains(got.Why, "found a total of 190") {
+	got := Bank(parts.samples, parts.records, Accounts{2, 200}, Options{})
+	if got.Verdict != Illegal {
 		t.Errorf("in parts: %s: %s", got.Verdict, got.Why)
 	}
+	messagetest.Check(t, messages, "half a transfer, read back in parts", got.Why, "190")
 }
 
 // A correct bank is never rejected, and every observed corruption is found.
 func TestBankProperty(t *testing.T) {
 	caught := 0
-	const rounds = 3000
+	rounds := testenv.Seeds(300, 3000)
 	for seed := range uint64(rounds) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		st := randomBank(r)
@@ -135,7 +141,8 @@ func randomBank(r *rand.Rand) testHistory {
 // If part of a transfer is missing, the explanation blames the right transfer. It mentions only that
 // transfer, the snapshot and the earlier balances.
 func TestPartialTransfer(t *testing.T) {
-	const rounds, accounts = 2000, 6
+	const accounts = 6
+	rounds := testenv.Seeds(200, 2000)
 	named := 0
 	for seed := range uint64(rounds) {
 		r := rand.New(rand.NewPCG(seed, 7))
@@ -244,6 +251,7 @@ func TestSettled(t *testing.T) {
 }
 
 func TestOneFate(t *testing.T) {
+	messages := golden.Open(t)
 	doubt := func(node string, txn uint64, detail string) bench.Event {
 		return bench.Event{At: time.Second, Node: node, Kind: bench.EventInDoubt, Txn: txn, Detail: detail}
 	}
@@ -253,23 +261,25 @@ func TestOneFate(t *testing.T) {
 	}
 	st := historyOf(at(0, 9, 1, app(1, 7)), do{0, 9, 2, bench.Rejected, []micro{app(1, 8)}}, do{0, 9, 3, bench.Unknown, []micro{app(1, 9)}})
 	for _, c := range []struct {
+		name   string
 		events []bench.Event
 		want   Verdict
-		says   string
+		values string
 	}{
-		{nil, OK, "0 transactions"},
-		{[]bench.Event{doubt("n1", 100, "committed"), doubt("n2", 101, "aborted"), doubt("n2", 102, "aborted"), doubt("n1", 0, "aborted")}, OK, "3 transactions"},
-		{[]bench.Event{doubt("n1", 102, "committed"), doubt("n2", 102, "aborted")}, Illegal, "transaction 102 (unknown, session 3, n3, from 0.000 s) was committed by n1 and aborted by n2"},
-		{[]bench.Event{doubt("n2", 100, "aborted")}, Illegal, "acknowledged to its client, but aborted by n2"},
-		{[]bench.Event{doubt("n2", 101, "committed")}, Illegal, "reported to its client as rejected, but committed by n2"},
-		{[]bench.Event{attempt(1, 1, doubt("n2", 100, "aborted")), attempt(2, 2, doubt("n1", 100, "committed"))}, OK, "1 transactions"},
-		{[]bench.Event{attempt(1, time.Second, doubt("n2", 100, "aborted"))}, Illegal, "acknowledged to its client, but aborted by n2"},
-		{[]bench.Event{attempt(2, 1, doubt("n2", 102, "aborted")), attempt(2, 2, doubt("n1", 102, "committed"))}, Illegal, "committed by n1 and aborted by n2"},
+		{"no events", nil, OK, "0"},
+		{"agreement", []bench.Event{doubt("n1", 100, "committed"), doubt("n2", 101, "aborted"), doubt("n2", 102, "aborted"), doubt("n1", 0, "aborted")}, OK, "3"},
+		{"two outcomes", []bench.Event{doubt("n1", 102, "committed"), doubt("n2", 102, "aborted")}, Illegal, "102 n1 n2"},
+		{"acknowledged but aborted", []bench.Event{doubt("n2", 100, "aborted")}, Illegal, "n2"},
+		{"rejected but committed", []bench.Event{doubt("n2", 101, "committed")}, Illegal, "n2"},
+		{"committed in a later attempt", []bench.Event{attempt(1, 1, doubt("n2", 100, "aborted")), attempt(2, 2, doubt("n1", 100, "committed"))}, OK, "1"},
+		{"the last attempt aborted", []bench.Event{attempt(1, time.Second, doubt("n2", 100, "aborted"))}, Illegal, "n2"},
+		{"two outcomes of one attempt", []bench.Event{attempt(2, 1, doubt("n2", 102, "aborted")), attempt(2, 2, doubt("n1", 102, "committed"))}, Illegal, "n1 n2"},
 	} {
 		got := OneFate(st.samples, c.events, Options{})
-		if got.Verdict != c.want || !strings.Contains(got.Why, c.says) {
-			t.Errorf("%s: %s, want %s: …%s…", got.Verdict, got.Why, c.want, c.says)
+		if got.Verdict != c.want {
+			t.Errorf("%s: %s, want %s", got.Verdict, got.Why, c.want)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 		if c.want != Illegal {
 			continue
 		}
@@ -287,7 +297,7 @@ func TestOneFate(t *testing.T) {
 				}
 			}
 			if got := OneFate(samples, events, Options{}); (got.Verdict == Illegal) != (without == len(nodes)) {
-				t.Errorf("%s: without node %d of %+v: %s", c.says, without, nodes, got.Verdict)
+				t.Errorf("%s: without node %d of %+v: %s", c.name, without, nodes, got.Verdict)
 			}
 		}
 	}
@@ -323,23 +333,26 @@ func TestRegisters(t *testing.T) {
 }
 
 func TestDurable(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		name string
-		st   testHistory
-		want Verdict
-		says string
+		name   string
+		st     testHistory
+		want   Verdict
+		values string
 	}{
-		{"kept", historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(20, 21, 2, list(1, 7, 8))), OK, "all 2 acknowledged elements of 1 lists"},
+		{"kept", historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(20, 21, 2, list(1, 7, 8))), OK, "2 1"},
 		{"lost", historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(20, 21, 2, list(1, 7))), Illegal,
-			"key 1: T1 (session 1, n1, 0.000-0.009 s) appended 8, which was acknowledged, but T2 (final, session 2, n2, 0.020-0.021 s) found [7]"},
-		{"unanswered", historyOf(do{0, 9, 1, bench.Unknown, []micro{app(1, 7)}}, at(20, 21, 2, list(1))), OK, "all 0"},
+			"1 T1 8 T2 7"},
+		{"unanswered", historyOf(do{0, 9, 1, bench.Unknown, []micro{app(1, 7)}}, at(20, 21, 2, list(1))), OK, "0"},
 		{"acknowledged after the read was sent", historyOf(at(0, 20, 1, app(1, 7)), at(20, 21, 2, list(1))), OK, ""},
-		{"not read", historyOf(at(0, 9, 1, app(1, 7)), at(20, 21, 2, list(2))), Unknown, "1 of 1 lists"},
+		{"not read", historyOf(at(0, 9, 1, app(1, 7)), at(20, 21, 2, list(2))), Unknown, "1"},
 	} {
 		st := c.st
 		st.samples[len(st.samples)-1].Class = bench.Final
-		if got := Durable(st.samples, st.records, Options{}); got.Verdict != c.want || !strings.Contains(got.Why, c.says) {
-			t.Errorf("%s: %s: %s, want %s: …%s…", c.name, got.Verdict, got.Why, c.want, c.says)
+		got := Durable(st.samples, st.records, Options{})
+		if got.Verdict != c.want {
+			t.Errorf("%s: %s: %s, want %s", c.name, got.Verdict, got.Why, c.want)
 		}
+		messagetest.Check(t, messages, c.name, got.Why, c.values)
 	}
 }

@@ -2,12 +2,14 @@ package txn
 
 import (
 	"context"
+	"path"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A do is one transaction of a handwritten history: its times, session and micro-operations.
@@ -63,50 +65,52 @@ func at(sent, done int, session uint64, micros ...micro) do {
 // TestAnomalies has a history and an explanation for each anomaly. Transactions overlap unless the
 // anomaly is about their order.
 func TestAnomalies(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
-		name string
-		st   testHistory
-		says string
+		name   string
+		st     testHistory
+		values string
 	}{
-		{Garbage, historyOf(at(0, 9, 1, list(1, 7))), "T1 (session 1, n1, 0.000-0.009 s) read 7 in key 1, which was never written to that key"},
-		{Duplicate, historyOf(at(0, 9, 1, app(1, 7)), at(0, 9, 2, list(1, 7, 7))), "read 7 twice in key 1, but T2 (session 1"},
+		{Garbage, historyOf(at(0, 9, 1, list(1, 7))), "T1 7 1"},
+		{Duplicate, historyOf(at(0, 9, 1, app(1, 7)), at(0, 9, 2, list(1, 7, 7))), "7 1 T2"},
 		{AbortedRead, historyOf(do{0, 9, 1, bench.Rejected, []micro{app(1, 7)}}, at(0, 9, 2, list(1, 7))),
-			"T1 (session 2, n2, 0.000-0.009 s) read 7 in key 1, which T2 (rejected, session 1, n1, 0.000-0.009 s) wrote; but that transaction was rejected"},
-		{AbortedRead, historyOf(do{0, 9, 1, bench.Rejected, []micro{write(1, 7)}}, at(0, 9, 2, read(1, 7))), "read 7 in key 1, which"},
-		{Intermediate, historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(0, 9, 2, list(1, 7)), at(0, 9, 3, list(1, 7, 8))), "found 7 as the latest value in key 1"},
-		{Internal, historyOf(at(0, 9, 1, app(1, 7), list(1))), "read [] in key 1, which contradicts its own earlier operations on that key"},
-		{Internal, historyOf(at(0, 9, 1, write(1, 7), read(1, 0))), "found 0 in key 1"},
-		{Incompatible, historyOf(at(0, 9, 1, app(1, 7)), at(0, 9, 2, app(1, 8)), at(0, 9, 3, list(1, 7, 8)), at(0, 9, 4, list(1, 8))), "read [8], and"},
-		{LostUpdate, historyOf(at(0, 9, 1, list(1), app(1, 7)), at(0, 9, 2, list(1), app(1, 8)), at(0, 9, 3, list(1, 7, 8))), "both found [] before they appended"},
-		{LostUpdate, historyOf(at(0, 9, 1, read(1, 0), write(1, 7)), at(0, 9, 2, read(1, 0), write(1, 8))), "both found 0 and replaced it"},
+			"T1 7 1 T2"},
+		{AbortedRead, historyOf(do{0, 9, 1, bench.Rejected, []micro{write(1, 7)}}, at(0, 9, 2, read(1, 7))), "7 1"},
+		{Intermediate, historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(0, 9, 2, list(1, 7)), at(0, 9, 3, list(1, 7, 8))), "7 1"},
+		{Internal, historyOf(at(0, 9, 1, app(1, 7), list(1))), "1"},
+		{Internal, historyOf(at(0, 9, 1, write(1, 7), read(1, 0))), "0 1"},
+		{Incompatible, historyOf(at(0, 9, 1, app(1, 7)), at(0, 9, 2, app(1, 8)), at(0, 9, 3, list(1, 7, 8)), at(0, 9, 4, list(1, 8))), "8"},
+		{LostUpdate, historyOf(at(0, 9, 1, list(1), app(1, 7)), at(0, 9, 2, list(1), app(1, 8)), at(0, 9, 3, list(1, 7, 8))), ""},
+		{LostUpdate, historyOf(at(0, 9, 1, read(1, 0), write(1, 7)), at(0, 9, 2, read(1, 0), write(1, 8))), "0"},
 		{DirtyWrite, historyOf(at(0, 9, 1, app(1, 7), app(2, 7)), at(0, 9, 2, app(1, 8), app(2, 8)), at(0, 9, 3, list(1, 7, 8), list(2, 8, 7))),
-			"T2 (session 2, n2, 0.000-0.009 s) appended 8 to key 1 right after 7 by T1 (session 1, n1, 0.000-0.009 s), although T1 appended 7 to key 2 right after 8 by T2"},
-		{Circular, historyOf(at(0, 9, 1, app(1, 7), list(2, 8)), at(0, 9, 2, app(2, 8), list(1, 7))), "read 7 in key 1, which T1"},
+			"T2 8 1 7 T1 2"},
+		{Circular, historyOf(at(0, 9, 1, app(1, 7), list(2, 8)), at(0, 9, 2, app(2, 8), list(1, 7))), "7 1 T1"},
 		{ReadSkew, historyOf(at(0, 9, 1, app(1, 7), app(2, 7)), at(0, 9, 2, list(1, 7), list(2)), at(0, 9, 3, list(2, 7))),
-			"T2 (session 2, n2, 0.000-0.009 s) read key 2 without 7, which T1 (session 1, n1, 0.000-0.009 s) appended, although T2 read 7 in key 1, which T1 appended"},
-		{WriteSkew, historyOf(at(0, 9, 1, list(1), app(2, 7)), at(0, 9, 2, list(2), app(1, 8)), at(0, 9, 3, list(1, 8), list(2, 7))), "although"},
-		{WriteSkew, historyOf(at(0, 9, 1, read(1, 0), write(2, 7)), at(0, 9, 2, read(2, 0), write(1, 8))), "found 0 in key 1, and so did not see 8, with which T2"},
-		{Incompatible, historyOf(at(0, 9, 1, app(1, 7), app(1, 8), app(1, 9)), at(0, 9, 2, list(1, 8, 7, 9))), "read [8 7 9], but T2"},
-		{Incompatible, historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(0, 9, 2, list(1, 8))), "appended 8 right after 7"},
+			"T2 2 7 T1 1"},
+		{WriteSkew, historyOf(at(0, 9, 1, list(1), app(2, 7)), at(0, 9, 2, list(2), app(1, 8)), at(0, 9, 3, list(1, 8), list(2, 7))), ""},
+		{WriteSkew, historyOf(at(0, 9, 1, read(1, 0), write(2, 7)), at(0, 9, 2, read(2, 0), write(1, 8))), "0 1 8 T2"},
+		{Incompatible, historyOf(at(0, 9, 1, app(1, 7), app(1, 8), app(1, 9)), at(0, 9, 2, list(1, 8, 7, 9))), "8 7 9 T2"},
+		{Incompatible, historyOf(at(0, 9, 1, app(1, 7), app(1, 8)), at(0, 9, 2, list(1, 8))), "8 7"},
 		// A long fork: each reader saw one of two writes and not the other.
-		{WriteSkew, historyOf(at(0, 9, 1, write(1, 7)), at(0, 9, 2, write(2, 8)), at(0, 9, 3, read(1, 7), read(2, 0)), at(0, 9, 4, read(1, 0), read(2, 8))), "so each of them"},
+		{WriteSkew, historyOf(at(0, 9, 1, write(1, 7)), at(0, 9, 2, write(2, 8)), at(0, 9, 3, read(1, 7), read(2, 0)), at(0, 9, 4, read(1, 0), read(2, 8))), ""},
 		// Each of two writers won one of two registers.
-		{NoOrder, historyOf(at(0, 9, 1, write(1, 7), write(2, 7)), at(0, 9, 2, write(1, 8), write(2, 8)), at(0, 9, 3, read(1, 7), read(2, 8))), "and T3 (session 3, n3, 0.000-0.009 s) explains their results"},
-		{NoOrder + ofRealTime, historyOf(at(0, 1, 1, write(1, 7), write(2, 7)), at(0, 1, 2, write(1, 8), write(2, 8)), at(2, 3, 3, read(1, 7)), at(2, 3, 4, read(2, 8))), "no order of T1"},
+		{NoOrder, historyOf(at(0, 9, 1, write(1, 7), write(2, 7)), at(0, 9, 2, write(1, 8), write(2, 8)), at(0, 9, 3, read(1, 7), read(2, 8))), "T3"},
+		{NoOrder + ofRealTime, historyOf(at(0, 1, 1, write(1, 7), write(2, 7)), at(0, 1, 2, write(1, 8), write(2, 8)), at(2, 3, 3, read(1, 7)), at(2, 3, 4, read(2, 8))), "T1"},
 		// The on-call write skew: each doctor leaves after seeing that the other is on call.
 		{NoOrder, historyOf(at(0, 1, 1, write(1, 1), write(2, 1)), at(2, 9, 1, read(1, 1), read(2, 1), write(1, 0)), at(2, 9, 2, read(1, 1), read(2, 1), write(2, 0))),
-			"T1 (session 2, n2, 0.002-0.009 s) fits no order of the earlier transactions"},
-		{DirtyWrite + ofProcess, historyOf(at(0, 9, 1, app(1, 8)), at(9, 9, 1, app(1, 7)), at(0, 20, 3, list(1, 7, 8))), "its session had finished"},
-		{Circular + ofRealTime, historyOf(at(0, 2, 1, list(1, 7)), at(3, 9, 2, app(1, 7))), "T1 (session 1, n1, 0.000-0.002 s) read 7 in key 1, which T2 (session 2, n2, 0.003-0.009 s) appended, although T1 was done at 0.002 s, before T2 was sent at 0.003 s"},
-		{ReadSkew + ofProcess, historyOf(at(0, 1, 1, app(1, 7)), at(1, 2, 1, list(1)), at(0, 9, 3, list(1, 7))), "read key 1 without 7"},
-		{ReadSkew + ofRealTime, historyOf(at(0, 1, 1, app(1, 7)), at(2, 3, 2, list(1))), "although T1 was done at 0.001 s, before T2 was sent at 0.002 s"},
-		{WriteSkew + ofRealTime, historyOf(at(5, 9, 1, list(1), app(2, 7)), at(0, 4, 3, app(3, 1)), at(0, 20, 2, list(3), app(1, 7)), at(0, 20, 4, list(3, 1), list(1, 7))), "so each of them"},
+			"T1"},
+		{DirtyWrite + ofProcess, historyOf(at(0, 9, 1, app(1, 8)), at(9, 9, 1, app(1, 7)), at(0, 20, 3, list(1, 7, 8))), ""},
+		{Circular + ofRealTime, historyOf(at(0, 2, 1, list(1, 7)), at(3, 9, 2, app(1, 7))), "T1 7 1 T2 0.002 0.003"},
+		{ReadSkew + ofProcess, historyOf(at(0, 1, 1, app(1, 7)), at(1, 2, 1, list(1)), at(0, 9, 3, list(1, 7))), "1 7"},
+		{ReadSkew + ofRealTime, historyOf(at(0, 1, 1, app(1, 7)), at(2, 3, 2, list(1))), "T1 0.001 T2 0.002"},
+		{WriteSkew + ofRealTime, historyOf(at(5, 9, 1, list(1), app(2, 7)), at(0, 4, 3, app(3, 1)), at(0, 20, 2, list(3), app(1, 7)), at(0, 20, 4, list(3, 1), list(1, 7))), ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := Check(context.Background(), c.st.samples, c.st.records, Options{})
-			if got.Verdict != Illegal || got.Anomalies[0].Name != c.name || !strings.Contains(got.Why, c.says) {
+			if got.Verdict != Illegal || got.Anomalies[0].Name != c.name {
 				t.Fatalf("%s: %s\n%+v", got.Verdict, got.Why, got.Anomalies)
 			}
+			messagetest.Check(t, messages, path.Base(t.Name()), got.Why, c.values)
 			weak := Check(context.Background(), c.st.samples, c.st.records, Options{Level: Serializable})
 			if timed := baseName(c.name) != c.name; timed != (weak.Verdict == OK) {
 				t.Errorf("as serializable: %s %s", weak.Verdict, weak.Why)
@@ -147,20 +151,23 @@ func TestLegal(t *testing.T) {
 
 // TestUndecided has records that allow no verdict.
 func TestUndecided(t *testing.T) {
+	messages := golden.Open(t)
 	missing := historyOf(at(0, 1, 1, app(1, 7)))
 	missing.records = nil
 	short := historyOf(at(0, 1, 1, app(1, 7), app(1, 8)))
 	short.records[0].Reply.Found = short.records[0].Reply.Found[:1]
-	for says, st := range map[string]testHistory{
-		"transaction 100 has no record":      missing,
-		"does not have a result for each":    short,
-		"is written to key 1 more than once": historyOf(slices.Repeat([]do{at(0, 1, 1, app(1, 7))}, maxGroupSize+1)...),
-		"both as a list and as a register":   historyOf(at(0, 1, 1, app(1, 7)), at(0, 1, 2, write(1, 8))),
-		"represents an absent key":           historyOf(slices.Repeat([]do{at(0, 1, 1, write(1, 0))}, maxGroupSize+1)...),
+	for name, st := range map[string]testHistory{
+		"no record":              missing,
+		"a missing result":       short,
+		"one element many times": historyOf(slices.Repeat([]do{at(0, 1, 1, app(1, 7))}, maxGroupSize+1)...),
+		"a list and a register":  historyOf(at(0, 1, 1, app(1, 7)), at(0, 1, 2, write(1, 8))),
+		"zero many times":        historyOf(slices.Repeat([]do{at(0, 1, 1, write(1, 0))}, maxGroupSize+1)...),
 	} {
-		if r := Check(context.Background(), st.samples, st.records, Options{}); r.Verdict != Unknown || !strings.Contains(r.Why, says) {
-			t.Errorf("%s: %s, want unknown: …%s…", r.Verdict, r.Why, says)
+		r := Check(context.Background(), st.samples, st.records, Options{})
+		if r.Verdict != Unknown {
+			t.Errorf("%s: %s: %s, want unknown", name, r.Verdict, r.Why)
 		}
+		messages.Check(t, name, r.Why)
 	}
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // serializable is the oracle, for at most 20 transactions. It tries every order against the simplest
@@ -105,10 +106,7 @@ func TestOracle(t *testing.T) {
 	names := map[string]int{}
 	for _, k := range kinds {
 		t.Run(k.name, func(t *testing.T) {
-			n := k.n
-			if testing.Short() {
-				n /= 10
-			}
+			n := testenv.Seeds(k.n/20, k.n)
 			var mu sync.Mutex
 			illegal, rejected, legal := 0, 0, 0
 			var wg sync.WaitGroup
@@ -190,7 +188,7 @@ func compareWithOracle(t *testing.T, st testHistory) (legal bool, got Result) {
 // directly.
 func TestBacktrackAgreesWithOracle(t *testing.T) {
 	seen := map[bool]int{}
-	for seed := range uint64(5000) {
+	for seed := range testenv.Seeds[uint64](1500, 5000) {
 		st := random(rand.New(rand.NewPCG(seed, 3)), shape{txns: 8, micros: 3, registers: 1, mutation: 0.9})
 		h, why := newHistory(st.samples, st.records, Options{})
 		if why != "" {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // An attempt is a transaction that may have committed. found is nil if it was not answered.
@@ -163,10 +164,7 @@ func (st *testHistory) playWeakly(r *rand.Rand, level Level, lag int, detectConf
 // TestWeakOracle compares Check with the oracle on small random histories, which come from systems with
 // weak isolation or from a serializable one, and may be damaged.
 func TestWeakOracle(t *testing.T) {
-	n := 6000
-	if testing.Short() {
-		n /= 10
-	}
+	n := testenv.Seeds(600, 6000)
 	for name, sh := range map[string]shape{
 		"lists":           {txns: 6, micros: 4, mutation: 0.9},
 		"registers":       {txns: 6, micros: 3, registers: 1, mutation: 0.9},
@@ -195,7 +193,7 @@ func TestWeakOracle(t *testing.T) {
 				strongest[best]++
 			}
 			t.Log(strongest)
-			if len(strongest) < 4 && !testing.Short() {
+			if len(strongest) < 4 {
 				t.Errorf("the histories do not tell all levels apart: %v", strongest)
 			}
 		})

@@ -2,12 +2,13 @@ package balance
 
 import (
 	"math"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 var three = []string{"n1", "n2", "n3"}
@@ -44,43 +45,43 @@ func TestParseAndPrint(t *testing.T) {
 }
 
 func TestParseErrors(t *testing.T) {
-	for text, want := range map[string]string{
-		"":                                 `unknown policy "": there are round-robin, random, leader, owner, pinned, weighted, two-choices, least-loaded`,
-		"roundrobin":                       `did you mean "round-robin"?`,
-		"leader(n1)":                       "leader takes no argument",
-		"pinned":                           "as in pinned(n1)",
-		"pinned()":                         `"" is not a valid node name`,
-		"pinned(n1, n2)":                   `"n1, n2" is not a valid node name`,
-		"pinned(n1":                        "closing parenthesis",
-		"weighted":                         "as in weighted(n1=3, n2=1)",
-		"weighted(n1)":                     `weight "n1": want a node and a number`,
-		"weighted(n1=-1)":                  `whole number from 0 to 4294967295, not "-1"`,
-		"weighted(n1=0, n2=0)":             "all weights are 0",
-		"weighted(n1=1, n1=2)":             "node n1 has two weights",
-		"weighted(n1=99999999999)":         "whole number",
-		"weighted(n1=1, n2=1) then":        "closing parenthesis",
-		"two-choices(2)":                   "two-choices takes no argument",
-		"random + ":                        `unknown addition "": there are avoid, retry, hedge`,
-		"random + retries":                 `did you mean "retry"?`,
-		"random + retry + retry":           "retry is given twice",
-		"random + retry(":                  "retry: want a closing parenthesis",
-		"random + retry 3":                 `unknown addition "retry 3"`,
-		"random + retry(3)":                `retry: "3": want a name and a value, as in tries=3`,
-		"random + retry(trys=3)":           `unknown setting "trys": did you mean "tries"? There are tries, backoff, cap, budget, to`,
-		"random + retry(tries=1)":          `tries: want a whole number from 2 to 100, not "1"`,
-		"random + retry(tries=2, tries=3)": "tries is given twice",
-		"random + retry(cap=2h)":           `cap: want a duration from 0s to 1h0m0s, such as 5ms, not "2h"`,
-		"random + retry(budget=0.2)":       `budget: want a percentage from 0.1% to 100%, not "0.2"`,
-		"random + retry(budget=NaN%)":      "budget: want a percentage",
-		"random + retry(to=other)":         `to: want next or same, not "other"`,
-		"random + hedge(after=0s)":         `after: want a percentile such as p95, or a duration such as 20ms, not "0s"`,
-		"random + hedge(after=p100)":       "after: want a percentile from p1 to p99.9",
-		"random + avoid(silent=0s)":        `silent: want more than 0s, not "0s"`,
-		"retry":                            `unknown policy "retry"`,
+	messages := golden.Open(t)
+	for _, text := range []string{
+		"",
+		"roundrobin",
+		"leader(n1)",
+		"pinned",
+		"pinned()",
+		"pinned(n1, n2)",
+		"pinned(n1",
+		"weighted",
+		"weighted(n1)",
+		"weighted(n1=-1)",
+		"weighted(n1=0, n2=0)",
+		"weighted(n1=1, n1=2)",
+		"weighted(n1=99999999999)",
+		"weighted(n1=1, n2=1) then",
+		"two-choices(2)",
+		"random + ",
+		"random + retries",
+		"random + retry + retry",
+		"random + retry(",
+		"random + retry 3",
+		"random + retry(3)",
+		"random + retry(trys=3)",
+		"random + retry(tries=1)",
+		"random + retry(tries=2, tries=3)",
+		"random + retry(cap=2h)",
+		"random + retry(budget=0.2)",
+		"random + retry(budget=NaN%)",
+		"random + retry(to=other)",
+		"random + hedge(after=0s)",
+		"random + hedge(after=p100)",
+		"random + avoid(silent=0s)",
+		"retry",
 	} {
-		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: error %v, want one with %q", text, err, want)
-		}
+		_, err := Parse(text)
+		messages.Error(t, text, err)
 	}
 }
 
@@ -197,10 +198,10 @@ func TestRandomFollowsFromTheSeed(t *testing.T) {
 }
 
 func TestPickersErrors(t *testing.T) {
+	messages := golden.Open(t)
 	p, _ := Parse("pinned(n4)")
-	if _, err := p.Balance(Config{Nodes: three}); err == nil || !strings.Contains(err.Error(), "there are n1, n2, n3") && !strings.Contains(err.Error(), "There are n1, n2, n3") {
-		t.Errorf("pinned to a missing node: %v", err)
-	}
+	_, err := p.Balance(Config{Nodes: three})
+	messagetest.Error(t, messages, "pinned to a missing node", err, "n1 n2 n3")
 	p, _ = Parse("leader")
 	if _, err := p.Balance(Config{Nodes: three}); err == nil {
 		t.Error("leader without anyone who knows it is accepted")

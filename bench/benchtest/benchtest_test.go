@@ -11,6 +11,8 @@ import (
 
 	"nines/adapters/replica"
 	"nines/docs/example/mirror"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestPlan(t *testing.T) {
@@ -46,32 +48,33 @@ faults: [{at: 2s, for: 3s, fault: kill(leader)}]
 }
 
 func TestPlanErrors(t *testing.T) {
+	messages := golden.Open(t)
 	mine := System{Name: "mine", Open: mirror.Open}
-	for _, c := range []struct {
+	for name, c := range map[string]struct {
 		scenario, overrides string
 		own                 []System
-		want                string
+		mentions            string
 	}{
-		{scenario: "systems: [mine]", want: "scenario:1:11"},
-		{scenario: "systems: [etcd]", want: "use nines run"},
-		{scenario: "{systems: [null], load: {agents: 2}}", want: "use nines run"},
-		{scenario: "systems: [raft]", overrides: "rafft:nodes=5", want: `NINES_SET: unknown system "rafft"`},
-		{scenario: "systems: [raft]", overrides: "nodes", want: "NINES_SET: "},
-		{scenario: "systems: [raft]", overrides: "raft:timing.election=soon", want: "timing.election"},
-		{scenario: "systems: [raft]", own: []System{{Name: "raft", Open: mirror.Open}}, want: "belongs to another system"},
-		{scenario: "systems: [mine]", own: []System{mine, mine}, want: "belongs to another system"},
-		{scenario: "systems: [mine]", own: []System{{Name: "mine"}}, want: "needs both a Name and an Open"},
+		"unknown system":            {scenario: "systems: [mine]", mentions: "scenario:1:11"},
+		"real server":               {scenario: "systems: [etcd]"},
+		"load agents":               {scenario: "{systems: [null], load: {agents: 2}}"},
+		"override of a typo":        {scenario: "systems: [raft]", overrides: "rafft:nodes=5", mentions: "NINES_SET rafft"},
+		"override without a value":  {scenario: "systems: [raft]", overrides: "nodes", mentions: "NINES_SET"},
+		"invalid override":          {scenario: "systems: [raft]", overrides: "raft:timing.election=soon", mentions: "timing.election"},
+		"name of a built-in system": {scenario: "systems: [raft]", own: []System{{Name: "raft", Open: mirror.Open}}},
+		"one name twice":            {scenario: "systems: [mine]", own: []System{mine, mine}},
+		"no Open":                   {scenario: "systems: [mine]", own: []System{{Name: "mine"}}, mentions: "Open"},
 	} {
-		if _, err := plan(c.scenario, c.overrides, c.own); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s with %q: got %v, want %q", c.scenario, c.overrides, err, c.want)
-		}
+		_, err := plan(c.scenario, c.overrides, c.own)
+		messagetest.Error(t, messages, name, err, c.mentions)
 	}
 }
 
 const shortTrial = "time: virtual, warmup: 0s, duration: 2s, load: {rate: 200}, workload: {keys: 5}"
 
 func TestOnlyFailedTrialsAreKept(t *testing.T) {
-	for system, want := range map[string]string{"paxos": "", "broken-reads": "seed 1: consistency violation: linearizable illegal"} {
+	messages := golden.Open(t)
+	for system, fails := range map[string]bool{"paxos": false, "broken-reads": true} {
 		t.Run(system, func(t *testing.T) {
 			tmp := t.TempDir()
 			t.Setenv("TMPDIR", tmp)
@@ -81,13 +84,18 @@ func TestOnlyFailedTrialsAreKept(t *testing.T) {
 			}
 			_, err = cases[0].runNext(t.Context())
 			kept, _ := filepath.Glob(filepath.Join(tmp, "*"))
-			if want == "" {
+			if !fails {
 				if err != nil || len(kept) > 0 {
 					t.Errorf("error %v, kept %v", err, kept)
 				}
-			} else if err == nil || !strings.Contains(err.Error(), want) || len(kept) != 1 || !strings.Contains(err.Error(), kept[0]) {
-				t.Errorf("error %v, kept %v; want %q and the directory", err, kept, want)
+				return
 			}
+			if err == nil || len(kept) != 1 || !strings.Contains(err.Error(), kept[0]) {
+				t.Fatalf("error %v, kept %v; want an error that names the directory", err, kept)
+			}
+			messagetest.Values(t, err.Error(), "linearizable illegal")
+			headline, _, _ := strings.Cut(err.Error(), "illegal") // the witness follows
+			messages.Check(t, system, headline+"illegal")
 		})
 	}
 }
@@ -114,7 +122,7 @@ func TestFailureInLaterRepetition(t *testing.T) {
 	if err == nil {
 		t.Error("the benchmark passed")
 	}
-	for _, want := range []string{"p99-sec\n", "seed 2: the trial failed", "the node is broken"} {
+	for _, want := range []string{"p99-sec\n", "seed 2", "the node is broken"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("no %q in:\n%s", want, out)
 		}

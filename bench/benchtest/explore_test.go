@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/adapters/controls"
+	"nines/internal/messagetest"
 )
 
 // A recordingT keeps the failures of a test.
@@ -25,7 +26,9 @@ func TestExplore(t *testing.T) {
 	r := &recordingT{T: t}
 	Explore(r, "systems: [broken, right]\nnodes: 3", Search{Trials: 8, Faults: []string{"isolate"}},
 		System{Name: "broken", Open: control.Open(true)}, System{Name: "right", Open: control.Open(false)})
-	if len(r.failures) != 1 || !strings.Contains(r.failures[0], "broken: 1 finding") || !strings.Contains(r.failures[0], "systems: [broken]") {
-		t.Errorf("want a finding of the broken system with its scenario, and no other failure: %q", r.failures)
+	if len(r.failures) != 1 || !strings.Contains(r.failures[0], "systems: [broken]") {
+		t.Fatalf("want a finding of the broken system with its scenario, and no other failure: %q", r.failures)
 	}
+	headline, _, _ := strings.Cut(r.failures[0], "\n")
+	messagetest.Values(t, headline, "broken 1")
 }

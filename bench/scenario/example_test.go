@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"errors"
 	"fmt"
 	"log"
 
@@ -24,8 +25,11 @@ faults:
 	fmt.Printf("%s: %d nodes, %v for %v\n", s.Name, s.Nodes, s.Faults[0].Fault, s.Faults[0].For)
 
 	_, err = scenario.Parse("failover.yaml", append(file, "repeat: 0\n"...), catalog)
-	fmt.Println(err)
+	var problems scenario.Errors
+	if errors.As(err, &problems) {
+		fmt.Printf("an error in line %d, column %d\n", problems[0].Line, problems[0].Col)
+	}
 	// Output:
 	// failover: 5 nodes, kill(leader) for 4s
-	// failover.yaml:4:9: repeat: 0: want 1 or more
+	// an error in line 4, column 9
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,10 +10,13 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"nines/internal/testenv/golden"
 )
 
 // Every equivalent YAML notation is accepted.
 func TestFormsOfYAML(t *testing.T) {
+	messages := golden.Open(t)
 	const head = "systems: [etcdraft]\n"
 	for text, same := range map[string]string{
 		"nodes: 3.0":                          "nodes: 3",
@@ -38,15 +42,14 @@ func TestFormsOfYAML(t *testing.T) {
 			t.Errorf("%s is not %s: %v\n%+v\n%+v", text, same, err, got, want)
 		}
 	}
-	for text, says := range map[string]string{
-		"load:\n\trate: 5": "x.yaml:3:1: the line is indented with a tab: YAML requires spaces",
-		"nodes: 3.5":       "is not a whole number",
-		"nodes: 1e30":      "is too large",
-		"load: {<<: 5}":    `unknown field of load "<<"`,
+	for _, text := range []string{
+		"load:\n\trate: 5",
+		"nodes: 3.5",
+		"nodes: 1e30",
+		"load: {<<: 5}",
 	} {
-		if _, err := Parse("x.yaml", []byte(head+text), fakeCatalog()); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", text, err, says)
-		}
+		_, err := Parse("x.yaml", []byte(head+text), fakeCatalog())
+		messages.Error(t, text, err)
 	}
 }
 
@@ -77,6 +80,7 @@ func TestEncodings(t *testing.T) {
 
 // A scenario that is too large to run is rejected quickly.
 func TestOversizedScenario(t *testing.T) {
+	messages := golden.Open(t)
 	numbers := func(n int) string {
 		var all strings.Builder
 		for i := range n {
@@ -84,13 +88,17 @@ func TestOversizedScenario(t *testing.T) {
 		}
 		return "[" + all.String() + "]"
 	}
-	for text, says := range map[string]string{
-		"systems: [" + strings.Repeat("x, ", 20_000) + "]":                                                    "systems: a list of 20000 items: want at most 10000",
-		"systems: [" + strings.Repeat("x, ", 200) + "]":                                                       "x.yaml: and 100 more",
-		"systems: [etcdraft]\nmatrix: {load.rate: " + numbers(200) + ", workload.keys: " + numbers(200) + "}": "matrix: more than 10000 combinations",
+	for name, text := range map[string]string{
+		"a long list":    "systems: [" + strings.Repeat("x, ", 20_000) + "]",
+		"many errors":    "systems: [" + strings.Repeat("x, ", 200) + "]",
+		"a large matrix": "systems: [etcdraft]\nmatrix: {load.rate: " + numbers(200) + ", workload.keys: " + numbers(200) + "}",
 	} {
-		if _, err := Parse("x.yaml", []byte(text), fakeCatalog()); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%.60s: %.300v; want %s", text, err, says)
+		_, err := Parse("x.yaml", []byte(text), fakeCatalog())
+		var list Errors
+		if !errors.As(err, &list) || len(list) > 101 {
+			t.Errorf("%s: %.300v; want at most 100 errors and a count of the others", name, err)
+			continue
 		}
+		messages.Error(t, name, list[len(list)-1])
 	}
 }

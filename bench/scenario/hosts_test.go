@@ -2,34 +2,30 @@ package scenario
 
 import (
 	"reflect"
-	"strings"
 	"testing"
 
 	"nines/chaos"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A list of machines is required on hosts that need one, and rejected elsewhere.
 func TestHosts(t *testing.T) {
+	messages := golden.Open(t)
 	cat := fakeCatalog()
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "fleet", Caps: chaos.CanLink, Listed: true})
-	for text, wrong := range map[string]string{
-		"{systems: etcdraft, host: fleet, hosts: [a, me@b, c]}":    "",
-		"{systems: etcdraft, host: fleet, hosts: [a, b, c, d]}":    "",
-		"{systems: etcdraft, host: fleet}":                         "hosts: is missing: want one machine per node",
-		"{systems: etcdraft, host: fleet, hosts: [a, b]}":          "hosts: 2 machines for 3 nodes",
-		"{systems: etcdraft, host: fleet, hosts: [a, b, a]}":       "hosts[2]: a is listed twice",
-		"{systems: etcdraft, hosts: [a, b, c]}":                    "hosts: applies only to host: fleet, but the host is inproc",
-		"{systems: etcdraft, host: fleet, hosts: [a, b, -oBad=x]}": `hosts[2]: "-oBad=x": want a machine`,
+	for text, refused := range map[string]bool{
+		"{systems: etcdraft, host: fleet, hosts: [a, me@b, c]}":    false,
+		"{systems: etcdraft, host: fleet, hosts: [a, b, c, d]}":    false,
+		"{systems: etcdraft, host: fleet}":                         true,
+		"{systems: etcdraft, host: fleet, hosts: [a, b]}":          true,
+		"{systems: etcdraft, host: fleet, hosts: [a, b, a]}":       true,
+		"{systems: etcdraft, hosts: [a, b, c]}":                    true,
+		"{systems: etcdraft, host: fleet, hosts: [a, b, -oBad=x]}": true,
 	} {
 		s, err := Parse("test.yaml", []byte(text), cat)
-		if wrong != "" {
-			if err == nil || !strings.Contains(err.Error(), wrong) {
-				t.Errorf("%s: %v, want %q", text, err, wrong)
-			}
-			continue
-		}
+		messagetest.ErrorIf(t, messages, text, err, refused)
 		if err != nil {
-			t.Errorf("%s: %v", text, err)
 			continue
 		}
 		yaml, err := s.YAML()

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestMatrix(t *testing.T) {
@@ -52,11 +55,12 @@ matrix:
 
 // An override applies to all cells, and removes an axis for the same field.
 func TestMatrixUnderOverrides(t *testing.T) {
+	messages := golden.Open(t)
 	const faults = "faults: [{at: 1s, for: 1s, fault: isolate(leader)}]\n"
 	for _, c := range []struct {
 		matrix string
 		sets   []Set
-		want   string // for each cell, its deadline and the duration of its fault, if it has one
+		want   string // for each cell, its deadline and the duration of its fault, if it has one; empty for an error
 	}{
 		{"{load.deadline: [1s, 2s]}", []Set{{"warmup", "7s"}}, "1s 1s, 2s 1s"},
 		{"{load.deadline: [1s, 2s]}", []Set{{"load.deadline", "3s"}}, "3s 1s"},
@@ -66,20 +70,20 @@ func TestMatrixUnderOverrides(t *testing.T) {
 		{"{load.deadline: [1s, 2s]}", []Set{{"load.deadline", "3s"}, {"matrix", "{load.deadline: [4s, 5s]}"}}, "4s 1s, 5s 1s"},
 		{"{nodes: [3, 5]}", []Set{{"matrix", ""}}, "100ms 1s"},
 		{"{together: [{load.deadline: 1s, nodes: 3}, {load.deadline: 2s, nodes: 5}]}", []Set{{"nodes", "3"}},
-			"--set nodes: the matrix varies it together with other fields: remove the matrix with --set matrix=, or set your own"},
+			""},
 	} {
 		s, err := Parse("f.yaml", []byte("systems: etcdraft\n"+faults+"matrix: "+c.matrix), fakeCatalog(), c.sets...)
-		var cells []string
+		messagetest.ErrorIf(t, messages, fmt.Sprint(c.matrix, " with ", c.sets), err, c.want == "")
 		if err != nil {
-			cells = []string{err.Error()}
-		} else {
-			for _, cell := range s.Cells() {
-				text := cell.Load.Deadline.String()
-				for _, f := range cell.Faults {
-					text += " " + f.For.String()
-				}
-				cells = append(cells, text)
+			continue
+		}
+		var cells []string
+		for _, cell := range s.Cells() {
+			text := cell.Load.Deadline.String()
+			for _, f := range cell.Faults {
+				text += " " + f.For.String()
 			}
+			cells = append(cells, text)
 		}
 		if got := strings.Join(cells, ", "); got != c.want {
 			t.Errorf("%s with %v:\n got %s\nwant %s", c.matrix, c.sets, got, c.want)
@@ -90,21 +94,23 @@ func TestMatrixUnderOverrides(t *testing.T) {
 // A fault that no system supports is n/a if any cell has a supported fault. Otherwise the scenario is
 // rejected, as is one with an invalid fault.
 func TestUnsupportedFaults(t *testing.T) {
-	for _, c := range []struct{ faults, want string }{
-		{"matrix: {'faults[0].fault': [isolate(leader), io-error(leader)]}\nfaults: [{at: 1s, for: 1s, fault: io-error(leader)}]", ""},
-		{"faults: [{at: 1s, for: 1s, fault: io-error(leader)}, {at: 3s, for: 1s, fault: isolate(leader)}]", ""},
-		{"faults: [{at: 1s, for: 1s, fault: io-error(leader)}]", "f.yaml:4:35: faults[0].fault: host process does not support disk faults"},
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		faults  string
+		refused bool
+	}{
+		{"matrix: {'faults[0].fault': [isolate(leader), io-error(leader)]}\nfaults: [{at: 1s, for: 1s, fault: io-error(leader)}]", false},
+		{"faults: [{at: 1s, for: 1s, fault: io-error(leader)}, {at: 3s, for: 1s, fault: isolate(leader)}]", false},
+		{"faults: [{at: 1s, for: 1s, fault: io-error(leader)}]", true},
 		{
 			"matrix: {'faults[0].fault': [io-error(all), io-error(leader)]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]",
-			"f.yaml: matrix: faults[0].fault: host process does not support disk faults, which io-error(all) needs",
+			true,
 		},
-		{"matrix: {'faults[0].fault': [isolate(leader), isolate(n9)]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]", "there is no node n9"},
+		{"matrix: {'faults[0].fault': [isolate(leader), isolate(n9)]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]", true},
 	} {
 		s, err := Parse("f.yaml", []byte("systems: etcdraft\nhost: process\nnodes: 3\n"+c.faults), fakeCatalog())
-		switch {
-		case c.want == "" && err != nil, c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
-			t.Errorf("%s:\n got %v\nwant %q", c.faults, err, c.want)
-		case err == nil && len(s.Matrix) > 0 && len(s.Cells()) != 2:
+		messagetest.ErrorIf(t, messages, c.faults, err, c.refused)
+		if err == nil && len(s.Matrix) > 0 && len(s.Cells()) != 2 {
 			t.Errorf("%s: %d cells", c.faults, len(s.Cells()))
 		}
 	}

@@ -5,11 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/internal/tree"
 )
 
 // An embedded scenario parses like a separate file, and its errors have the lines of the enclosing file.
 func TestParseNode(t *testing.T) {
+	messages := golden.Open(t)
 	const text = "name: x\nsystems: [etcdraft]\nload: {rate: 5}\nmatrix: {load.rate: [1, 2], nodes: [3, 5]}\n"
 	within := "claims: 1\nscenario:\n  " + strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n  ") + "\n"
 	node := func(text string) *Scenario {
@@ -37,7 +40,6 @@ func TestParseNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ParseNode("all.yaml", root.Content[3], fakeCatalog()); err == nil || !strings.Contains(err.Error(), `all.yaml:5:10: unknown field of load "rte"`) {
-		t.Errorf("%v", err)
-	}
+	_, err = ParseNode("all.yaml", root.Content[3], fakeCatalog())
+	messagetest.Error(t, messages, "a typo", err, "all.yaml:5:10 rte")
 }

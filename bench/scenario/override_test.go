@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"nines/internal/testenv/golden"
 )
 
 // overrideCatalog has a server with two processes, whose main config implies the setting timeout.
@@ -66,19 +68,19 @@ func TestOverrides(t *testing.T) {
 }
 
 func TestOverrideErrors(t *testing.T) {
+	messages := golden.Open(t)
 	file := scenarioBesideConfig(t)
-	for system, want := range map[string]string{
-		`db, config: other.conf`:           "other.conf: no such file",
-		`db, config: .`:                    "want a regular file",
-		`db, config: db.conf, timeout: 1s`: "timeout: is 1s, but args, env or config make it 2s",
-		`db, args: {monitr: [-v]}`:         "monitor",
-		`db, env: [A=b]`:                   "want a mapping such as {NAME: value}",
-		`db, env: {A=b: c}`:                "want a mapping such as {NAME: value}",
-		`single, args: [-v]`:               `"args"`,
+	for _, system := range []string{
+		`db, config: other.conf`,
+		`db, config: .`,
+		`db, config: db.conf, timeout: 1s`,
+		`db, args: {monitr: [-v]}`,
+		`db, env: [A=b]`,
+		`db, env: {A=b: c}`,
+		`single, args: [-v]`,
 	} {
-		if _, err := Parse(file, []byte("systems: [{system: "+system+"}]"), overrideCatalog()); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %q", system, err, want)
-		}
+		_, err := Parse(file, []byte("systems: [{system: "+system+"}]"), overrideCatalog())
+		messages.Error(t, system, err)
 	}
 }
 

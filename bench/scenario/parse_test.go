@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/chaos"
+	"nines/internal/messagetest"
 	"nines/internal/testenv/golden"
 )
 
@@ -219,6 +220,7 @@ func TestErrorsGolden(t *testing.T) {
 }
 
 func TestOpen(t *testing.T) {
+	messages := golden.Open(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, "mine")
 	if err := os.WriteFile(path, []byte("systems: single"), 0o644); err != nil {
@@ -227,14 +229,10 @@ func TestOpen(t *testing.T) {
 	if file, data, err := Open(path); err != nil || file != path || string(data) != "systems: single" {
 		t.Errorf("%q, %q, %v", file, data, err)
 	}
-	if _, _, err := Open(dir + "/"); err == nil || !strings.HasPrefix(err.Error(), "read the scenario: ") {
-		t.Errorf("a directory: %v", err)
-	}
-	_, _, err := Open("quikstart")
-	want := `no such file, and unknown scenario "quikstart": did you mean "quickstart"? There are 3-region, atomic-commit, balance, `
-	if err == nil || !strings.HasPrefix(err.Error(), want) {
-		t.Errorf("got %v\nwant %s…", err, want)
-	}
+	_, _, err := Open(dir + "/")
+	messages.Error(t, "a directory", err)
+	_, _, err = Open("quikstart")
+	messagetest.Error(t, messages, "a typo", err, "quickstart 3-region")
 }
 
 func TestNameFrom(t *testing.T) {
@@ -250,6 +248,7 @@ func TestNameFrom(t *testing.T) {
 }
 
 func TestSets(t *testing.T) {
+	messages := golden.Open(t)
 	const file = `systems: [single, {system: etcdraft, label: a}]
 load: {rate: 2000}
 links: lan
@@ -296,9 +295,8 @@ faults:
 		t.Errorf("%+v, %v", s, err)
 	}
 	for _, bad := range []string{"", "load.rate", "=5"} {
-		if _, err := ParseSet(bad); err == nil || !strings.Contains(err.Error(), "want path=value") {
-			t.Errorf("ParseSet(%q): %v", bad, err)
-		}
+		_, err := ParseSet(bad)
+		messages.Error(t, bad, err)
 	}
 }
 

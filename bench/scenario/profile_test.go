@@ -1,12 +1,15 @@
 package scenario
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // Each shape yields its profile, from absolute rates and from fractions of a knee. The limit of
@@ -56,15 +59,17 @@ func TestShapes(t *testing.T) {
 
 // A schedule replaces load.rate, so its errors do not name that field.
 func TestScheduleErrorsNameTheSchedule(t *testing.T) {
-	for load, want := range map[string]string{
-		"schedule: [{at: 0s, rate: 0}, {at: 5s, rate: 100}]": "load.schedule[0].rate: 0: the warm-up runs at the first rate",
-		"schedule: [{at: 0s, rate: 0}]":                      "load.schedule[0].rate: 0: the warm-up runs at the first rate",
-		"schedule: [{at: 0s}]":                               "load.schedule[0].rate: is missing",
-		"schedule: [{at: 0s, rate: 60% of knee}]":            "load.schedule: the knee",
+	messages := golden.Open(t)
+	for load, mentions := range map[string]string{
+		"schedule: [{at: 0s, rate: 0}, {at: 5s, rate: 100}]": "load.schedule[0].rate",
+		"schedule: [{at: 0s, rate: 0}]":                      "load.schedule[0].rate",
+		"schedule: [{at: 0s}]":                               "load.schedule[0].rate",
+		"schedule: [{at: 0s, rate: 60% of knee}]":            "load.schedule",
 	} {
 		_, err := Parse("f.yaml", []byte("systems: etcdraft\nload: {"+load+"}"), fakeCatalog())
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%s: %v; want only %q", load, err, want)
+		messagetest.Error(t, messages, load, err, mentions)
+		if strings.Contains(fmt.Sprint(err), "\n") {
+			t.Errorf("%s: %v; want one error", load, err)
 		}
 	}
 }

@@ -1,14 +1,19 @@
 package scenario
 
 import (
-	"strings"
+	"fmt"
 	"testing"
+	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // Detecting recovery takes five buckets that start up to one bucket after healing, plus the deadline of
 // 100 ms and 200 ms for the last sample to arrive. A bucket is 100 ms, or two probe periods (400 ms at 5
 // probes/s), or four operations without probes.
 func TestMinRecover(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct{ text, least, below string }{
 		{"", "900ms", "899ms"},                                                                       // 6 buckets of 100 ms + 100 ms deadline + 200 ms
 		{"probes: {rate: 5}\n", "2700ms", "2.699s"},                                                  // slow probes widen the buckets to 400 ms
@@ -22,9 +27,7 @@ func TestMinRecover(t *testing.T) {
 			t.Errorf("%q: %v", c.text, err)
 		}
 		_, err := Parse("case.yaml", []byte(text+c.below+"}]\n"), fakeCatalog())
-		if err == nil || !strings.Contains(err.Error(), "faults[0].recover: "+c.below+" is too short to detect recovery") ||
-			!strings.HasSuffix(err.Error(), "want "+strings.Replace(strings.Replace(c.least, "2700ms", "2.7s", 1), "1800ms", "1.8s", 1)+" or more") {
-			t.Errorf("%q: %v", c.text, err)
-		}
+		least, _ := time.ParseDuration(c.least)
+		messagetest.Error(t, messages, c.text, err, fmt.Sprint("faults[0].recover ", c.below, " ", least))
 	}
 }

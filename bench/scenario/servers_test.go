@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"nines/chaos"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // builtinCatalog has everything that the built-in scenarios use, including the deliberately broken
@@ -41,41 +43,41 @@ func builtinCatalog() Catalog {
 
 // A host can be limited to certain systems.
 func TestHostWithLimitedSystems(t *testing.T) {
+	messages := golden.Open(t)
 	_, err := Parse("f.yaml", []byte("{systems: [broken-vote, etcdraft], host: sim}"), builtinCatalog())
-	if err == nil || !strings.Contains(err.Error(), "systems[1]: host sim does not run etcdraft: want one of broken-promise") {
-		t.Errorf("%v", err)
-	}
+	messagetest.Error(t, messages, "error", err, "systems[1] etcdraft broken-promise")
 }
 
 // A real server runs on its own host instead of the general-purpose one, supports that host's faults,
 // and rejects settings that a process cannot honor.
 func TestRealServer(t *testing.T) {
-	for text, want := range map[string]string{
-		"{systems: [etcd], faults: [{at: 1s, for: 1s, fault: pause(leader)}]}":          "",
-		"{systems: [etcd, etcdraft], faults: [{at: 1s, for: 1s, fault: kill(leader)}]}": "",
-		"{systems: [etcd], faults: [{at: 1s, for: 1s, fault: 'drift(leader, 9%)'}]}":    "host cell does not support clock drift",
-		"{systems: [etcdraft], faults: [{at: 1s, for: 1s, fault: pause(leader)}]}":      "host inproc does not support pause",
-		"{systems: [etcd], time: virtual, disk: {kind: memory, sync: 0s}}":              "time: etcd runs as real processes",
-		"{systems: [etcd], disk: {kind: memory, sync: 1ms}}":                            "disk: etcd does its own disk I/O",
-		"{systems: [etcd], load: {forward: false}}":                                     "load.forward: etcd decides for itself whether to forward",
-		"{systems: [etcd], batch: {max_entries: 3}}":                                    "batch: etcd has its own batch limits",
-		"{systems: [etcdraft], host: cell}":                                             "host cell does not run etcdraft",
+	messages := golden.Open(t)
+	for text, refused := range map[string]bool{
+		"{systems: [etcd], faults: [{at: 1s, for: 1s, fault: pause(leader)}]}":          false,
+		"{systems: [etcd, etcdraft], faults: [{at: 1s, for: 1s, fault: kill(leader)}]}": false,
+		"{systems: [etcd], faults: [{at: 1s, for: 1s, fault: 'drift(leader, 9%)'}]}":    true,
+		"{systems: [etcdraft], faults: [{at: 1s, for: 1s, fault: pause(leader)}]}":      true,
+		"{systems: [etcd], time: virtual, disk: {kind: memory, sync: 0s}}":              true,
+		"{systems: [etcd], disk: {kind: memory, sync: 1ms}}":                            true,
+		"{systems: [etcd], load: {forward: false}}":                                     true,
+		"{systems: [etcd], batch: {max_entries: 3}}":                                    true,
+		"{systems: [etcdraft], host: cell}":                                             true,
 	} {
 		_, err := Parse("f.yaml", []byte(text), builtinCatalog())
-		if got := fmt.Sprint(err); want == "" && err != nil || !strings.Contains(got, want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
-		}
+		messagetest.ErrorIf(t, messages, text, err, refused)
 	}
 }
 
 // A host that lacks a capability on this machine gives the reason.
 func TestHostReportsMissingFeature(t *testing.T) {
+	messages := golden.Open(t)
 	cat := builtinCatalog()
 	h := &cat.Hosts[len(cat.Hosts)-1]
 	h.Caps, h.Lacks = h.Caps&^chaos.CanDisk, errors.New("there is no such file")
 	_, err := Parse("f.yaml", []byte("{systems: [etcd], faults: [{at: 1s, for: 1s, fault: stall(leader)}]}"), cat)
-	if want := "host cell does not support disk faults, which stall(leader) needs: there is no such file"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("%v, want %q", err, want)
+	messages.Error(t, "error", err)
+	if !strings.Contains(fmt.Sprint(err), h.Lacks.Error()) {
+		t.Errorf("%v, want the host's reason", err)
 	}
 }
 

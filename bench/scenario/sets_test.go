@@ -5,6 +5,9 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A scenario's overrides recreate it from any scenario with the same systems.
@@ -39,13 +42,12 @@ func TestSetsMakeTheScenario(t *testing.T) {
 
 // An override can index a list whose single item was written without brackets.
 func TestSetWithoutBrackets(t *testing.T) {
+	messages := golden.Open(t)
 	s, err := Parse("f.yaml", []byte("systems: etcdraft\nfaults: {at: 1s, for: 1s, fault: kill(all)}"), fakeCatalog(),
 		Set{"systems[0].prevote", "false"}, Set{"systems[1]", "single"}, Set{"faults[0].for", "2s"})
 	if err != nil || s.Systems[0].Settings["prevote"] != "false" || len(s.Systems) != 2 || s.Faults[0].For != 2*time.Second {
 		t.Errorf("%+v, %v", s, err)
 	}
 	_, err = Parse("f.yaml", []byte("systems: single"), fakeCatalog(), Set{"systems", "etcdraft, single"})
-	if want := `--set systems: systems[0]: "etcdraft, single": a list of systems needs brackets: want [etcdraft, single]`; err == nil || err.Error() != want {
-		t.Errorf("got %v\nwant %s", err, want)
-	}
+	messagetest.Error(t, messages, "a list", err, "systems[0]")
 }

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A system runs only at the cluster sizes that it lists, and is validated only for those.
@@ -47,6 +50,7 @@ faults:
 // Steps that use with-leader or without-leader may need more nodes than the cluster has, unless all of
 // them do.
 func TestTooManyNodes(t *testing.T) {
+	messages := golden.Open(t)
 	step := func(faults ...string) string {
 		file := "systems: etcdraft\nfaults:\n"
 		for i, f := range faults {
@@ -54,26 +58,19 @@ func TestTooManyNodes(t *testing.T) {
 		}
 		return file
 	}
-	for _, c := range []struct{ file, want string }{
+	for _, c := range []struct{ file, mentions string }{
 		{step("kill(with-leader(3))", "kill(with-leader(4))"), ""},
-		{step("kill(with-leader(4))"), "f.yaml:3:30: faults[0].fault: no system in this scenario supports kill(with-leader(4)): " +
-			"with-leader(4) needs 4 nodes, but only 3 can be chosen: the cluster has 3 nodes"},
-		{step("kill(with-leader(1))", "kill(random(4))"), "f.yaml:4:30: faults[1].fault: no system in this scenario supports kill(random(4)): " +
-			"random(4) needs 4 nodes, but only 3 can be chosen: the cluster has 3 nodes"},
+		{step("kill(with-leader(4))"), "f.yaml:3:30 faults[0].fault"},
+		{step("kill(with-leader(1))", "kill(random(4))"), "f.yaml:4:30 faults[1].fault"},
 		{"systems: [{system: etcdraft, nodes: [5]}]\nmatrix: {nodes: [3, 5]}",
-			"f.yaml:1:10: systems: no system runs with 3 nodes: the nodes field of each system lists other cluster sizes (in the cell nodes=3 of the matrix)"},
+			"f.yaml:1:10 systems"},
 		{"systems: [{system: etcdraft, nodes: [5]}]",
-			"f.yaml:1:10: systems: no system runs with 3 nodes: the nodes field of each system lists other cluster sizes"},
-		{"systems: [{system: etcdraft, nodes: [0]}]", "f.yaml:1:38: systems[0].nodes[0]: 0: want 1 to 100"},
+			"f.yaml:1:10 systems"},
+		{"systems: [{system: etcdraft, nodes: [0]}]", "f.yaml:1:38 systems[0].nodes[0]"},
 	} {
 		_, err := Parse("f.yaml", []byte(c.file), fakeCatalog())
-		got := ""
-		if err != nil {
-			got = err.Error()
-		}
-		if got != c.want {
-			t.Errorf("%s:\n got %s\nwant %s", c.file, got, c.want)
-		}
+		messagetest.ErrorIf(t, messages, c.file, err, c.mentions != "")
+		messagetest.Values(t, fmt.Sprint(err), c.mentions)
 	}
 }
 

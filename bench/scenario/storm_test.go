@@ -3,10 +3,10 @@ package scenario
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/chaos"
+	"nines/internal/messagetest"
 )
 
 // The built-in storm scenario has every kind of fault, with these exceptions. at(P, F) needs failpoints,
@@ -21,9 +21,7 @@ func TestStormHasEveryFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(s.Description, "does not include host-down, corrupt, pause, at, run, mark or the Kubernetes faults") {
-		t.Errorf("it says %q", s.Description)
-	}
+	messagetest.Values(t, s.Description, "host-down corrupt pause at run mark Kubernetes") // the faults that it lacks
 	var has []string
 	for _, step := range s.Faults {
 		for _, m := range regexp.MustCompile(`([a-z-]+)\(`).FindAllStringSubmatch(step.Fault.String(), -1) {

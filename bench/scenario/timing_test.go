@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"nines/internal/humanize"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 const ms = time.Millisecond
@@ -112,23 +114,25 @@ func TestReportedOfRanges(t *testing.T) {
 // Errors name the range that a system supports, and T is valid only for systems that use the scenario's
 // timeout.
 func TestTimeoutsOfSystems(t *testing.T) {
+	messages := golden.Open(t)
 	cat := fakeCatalog()
 	cat.Systems = append(cat.Systems, SystemEntry{
 		Name: "own", Settings: []string{"ttl"},
 		Notices: func(settings map[string]string) time.Duration { d, _ := time.ParseDuration(settings["ttl"]); return d },
 	})
-	for _, c := range []struct{ file, want string }{
-		{"systems: etcdraft\ntiming: {election: 1s..2s}", ""},
-		{"systems: etcdraft\ntiming: {election: 1s..3s}", "f.yaml:2:20: timing.election: 1s..3s: etcdraft supports only the range 1s..2s, which can also be written 1s"},
-		{"systems: single\ntiming: {election: 1s..3s}", ""},
-		{"systems: own\nduration: 20T", ""},
-		{"systems: [etcdraft, {system: own, ttl: 30s}]\nduration: 20T", `f.yaml:2:11: duration: "20T" is relative to the scenario's election timeout, but own has its own timeout of 30s: want a duration such as 10s`},
-		{"systems: [{system: own, ttl: 30s}]\ntiming: {election: 1s..2s}", "f.yaml:2:20: timing.election: a range has no effect, because own has its own timeout of 30s: remove the range"},
-		{"systems: [etcdraft, {system: own, ttl: 30s, nodes: [5]}]\nduration: 20T", ""},
+	for _, c := range []struct {
+		file    string
+		refused bool
+	}{
+		{"systems: etcdraft\ntiming: {election: 1s..2s}", false},
+		{"systems: etcdraft\ntiming: {election: 1s..3s}", true},
+		{"systems: single\ntiming: {election: 1s..3s}", false},
+		{"systems: own\nduration: 20T", false},
+		{"systems: [etcdraft, {system: own, ttl: 30s}]\nduration: 20T", true},
+		{"systems: [{system: own, ttl: 30s}]\ntiming: {election: 1s..2s}", true},
+		{"systems: [etcdraft, {system: own, ttl: 30s, nodes: [5]}]\nduration: 20T", false},
 	} {
 		_, err := Parse("f.yaml", []byte(c.file), cat)
-		if c.want == "" && err != nil || c.want != "" && (err == nil || err.Error() != c.want) {
-			t.Errorf("%s:\n got %v\nwant %s", c.file, err, c.want)
-		}
+		messagetest.ErrorIf(t, messages, c.file, err, c.refused)
 	}
 }

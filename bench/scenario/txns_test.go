@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"nines/chaos"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // txnCatalog has systems with and without transactions.
@@ -77,37 +79,38 @@ func TestTransactions(t *testing.T) {
 }
 
 func TestTransactionErrors(t *testing.T) {
-	for _, c := range []struct{ systems, workload, want string }{
-		{"2pc", "{name: bank, micros: 3}", "workload.micros: does not apply to bank: remove it, or use one of the workloads append"},
-		{"etcdraft", "{name: ycsb-a, accounts: 3}", "workload.accounts: does not apply to ycsb-a: remove it, or use one of the workloads bank"},
-		{"2pc", "{name: append, initial: 3}", "workload.initial: does not apply to append"},
-		{"2pc", "{name: bank, keys: 20}", "workload.keys: the keys of bank are its accounts: set accounts: 20 instead"},
-		{"2pc", "{name: bank, accounts: 0}", "workload.accounts: 0: want 1 or more"},
-		{"2pc", "{name: bank, preload: off}", "workload.preload: the accounts of bank would be empty, so no transfer could succeed: want on"},
-		{"paxos", "{name: bank, span: 11}", "workload: span: 11: want at most the 10 accounts; and so on"},
-		{"2pc", "{name: bank, span: 4}", "workload.span: a transaction has 4 participants, but 2pc has only 3: want at most the number of nodes"},
-		{"paxos", "{name: bank, span: 4}", ""},
-		{"[2pc, etcdraft]", "{name: bank}", "systems[1]: etcdraft does not support transactions, which the workload bank needs: want one of 2pc, 3pc, paxoscommit, paxos"},
-		{"etcdraft", "{name: append}", "etcdraft does not support transactions, which the workload append needs"},
-		{"[etcdraft, 2pc]", "{name: ycsb-a}", ""},
-		{"paxos", "{name: ycsb-e, scan_length: 5}", ""},
-		{"[paxos, 2pc]", "{name: ycsb-e}", "systems[1]: 2pc is sharded, but the scans of ycsb-e need all keys on one node: want a replicated system"},
-		{"etcdraft", "{name: ycsb-a, scan_length: 5}", "workload.scan_length: does not apply to ycsb-a: remove it, or use one of the workloads ycsb-e"},
-		{"etcdraft", "{name: ycsb-a, lease: 5s}", "workload.lease: does not apply to ycsb-a: remove it, or use one of the workloads lock"},
-		{"etcdraft", "{name: lock, lease: 5}", "workload.lease: "},
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		systems  string
+		workload string
+		refused  bool
+	}{
+		{"2pc", "{name: bank, micros: 3}", true},
+		{"etcdraft", "{name: ycsb-a, accounts: 3}", true},
+		{"2pc", "{name: append, initial: 3}", true},
+		{"2pc", "{name: bank, keys: 20}", true},
+		{"2pc", "{name: bank, accounts: 0}", true},
+		{"2pc", "{name: bank, preload: off}", true},
+		{"paxos", "{name: bank, span: 11}", true},
+		{"2pc", "{name: bank, span: 4}", true},
+		{"paxos", "{name: bank, span: 4}", false},
+		{"[2pc, etcdraft]", "{name: bank}", true},
+		{"etcdraft", "{name: append}", true},
+		{"[etcdraft, 2pc]", "{name: ycsb-a}", false},
+		{"paxos", "{name: ycsb-e, scan_length: 5}", false},
+		{"[paxos, 2pc]", "{name: ycsb-e}", true},
+		{"etcdraft", "{name: ycsb-a, scan_length: 5}", true},
+		{"etcdraft", "{name: ycsb-a, lease: 5s}", true},
+		{"etcdraft", "{name: lock, lease: 5}", true},
 	} {
 		_, err := Parse("f.yaml", []byte(fmt.Sprintf("systems: %s\nworkload: %s\n", c.systems, c.workload)), txnCatalog())
-		switch {
-		case c.want == "" && err != nil:
-			t.Errorf("%s on %s: %v", c.workload, c.systems, err)
-		case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
-			t.Errorf("%s on %s:\n got %v\nwant %s", c.workload, c.systems, err, c.want)
-		}
+		messagetest.ErrorIf(t, messages, c.workload+" on "+c.systems, err, c.refused)
 	}
 }
 
 // The validity of a system's settings may depend on the number of nodes.
 func TestSettingsOnNodes(t *testing.T) {
+	messages := golden.Open(t)
 	cat := txnCatalog()
 	cat.Systems = append(cat.Systems, SystemEntry{Name: "quorums", Check: func(_ map[string]string, nodes int) error {
 		if nodes != 5 {
@@ -115,10 +118,11 @@ func TestSettingsOnNodes(t *testing.T) {
 		}
 		return nil
 	}})
-	for text, want := range map[string]string{"nodes: 5": "", "nodes: 3": "systems[0]: 3 nodes", "nodes: 0": "nodes: 0: want 1"} {
+	for text, refused := range map[string]bool{"nodes: 5": false, "nodes: 3": true, "nodes: 0": true} {
 		_, err := Parse("f.yaml", []byte("systems: quorums\n"+text), cat)
-		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want) || strings.Count(err.Error(), "\n") > 0) {
-			t.Errorf("%s: %v, want %s", text, err, want)
+		messagetest.ErrorIf(t, messages, text, err, refused)
+		if strings.Contains(fmt.Sprint(err), "\n") {
+			t.Errorf("%s: %v; want one error", text, err)
 		}
 	}
 }

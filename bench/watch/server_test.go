@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // An exposed is a parsed scrape: values by series, and types by family.
@@ -207,28 +208,31 @@ func TestServer(t *testing.T) {
 }
 
 func TestListenRefuses(t *testing.T) {
+	messages := golden.Open(t)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer taken.Close()
 	_, port, _ := net.SplitHostPort(taken.Addr().String())
-	for address, want := range map[string]string{
-		port:             "127.0.0.1:" + port + ": the port is in use: choose another one, or 0",
-		"127.0.0.1":      "want PORT, :PORT or HOST:PORT",
-		"http://x:1/":    "is not a valid address",
-		"localhost:http": `port "http" is not a number from 0 to 65535`,
-		"70000":          `port "70000" is not a number`,
-		"":               "is not a number from",
-		"[::1:5":         "missing ']'",
+	for _, address := range []string{
+		port,
+		"127.0.0.1",
+		"http://x:1/",
+		"localhost:http",
+		"70000",
+		"",
+		"[::1:5",
 	} {
 		s, err := Listen(address)
 		if err == nil {
 			s.Close()
-			t.Errorf("listens at %q", address)
-		} else if !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", address, err, want)
 		}
+		name := address
+		if address == port {
+			name = "a port in use"
+		}
+		messages.Error(t, name, err)
 	}
 }
 

@@ -15,6 +15,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -91,10 +94,7 @@ func verdict(t *testing.T, in analysis.Input) analysis.Check {
 // bound it often is, which shows that the test can fail. A read that is stale by more than the bound is
 // detected.
 func TestSkewedClocks(t *testing.T) {
-	seeds := uint64(12)
-	if testing.Short() {
-		seeds = 4
-	}
+	seeds := testenv.Seeds[uint64](4, 12)
 	wrongly := 0
 	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
@@ -242,6 +242,7 @@ func TestSamplesArrive(t *testing.T) {
 
 // A lost agent fails the pool's work with an error that names it.
 func TestLostAgent(t *testing.T) {
+	messages := golden.Open(t)
 	rest := func(ctx context.Context, _ func() time.Duration, _ Session) error {
 		<-ctx.Done()
 		return nil
@@ -249,13 +250,12 @@ func TestLostAgent(t *testing.T) {
 	for name, tc := range map[string]struct {
 		second fakeAgent
 		spoil  func(c *Pool)
-		want   string
 		unripe bool
 	}{
-		"it cannot":  {second: fakeAgent{fails: errors.New("no such system")}, want: "load agent 2 of 2: no such system", unripe: true},
-		"it fails":   {second: quick(func(context.Context, func() time.Duration, Session) error { return errors.New("out of sessions") }), want: "load agent 2 of 2: out of sessions"},
-		"it is gone": {second: quick(rest), spoil: func(c *Pool) { c.members[1].stream.Close() }, want: "load agent 2 of 2 was lost: "},
-		"it is mute": {second: fakeAgent{work: rest}, want: "load agent 2 of 2 was lost: no response for 1"},
+		"it cannot":  {second: fakeAgent{fails: errors.New("no such system")}, unripe: true},
+		"it fails":   {second: quick(func(context.Context, func() time.Duration, Session) error { return errors.New("out of sessions") })},
+		"it is gone": {second: quick(rest), spoil: func(c *Pool) { c.members[1].stream.Close() }},
+		"it is mute": {second: fakeAgent{work: rest}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -279,9 +279,15 @@ func TestLostAgent(t *testing.T) {
 				} else if !tc.unripe {
 					t.Fatal(err)
 				}
-				if err == nil || !strings.HasPrefix(err.Error(), tc.want) {
-					t.Errorf("%v, want %s", err, tc.want)
+				if err == nil {
+					t.Fatal("no error")
 				}
+				messagetest.Values(t, err.Error(), "2")
+				text := err.Error()
+				if tc.spoil != nil { // the cause depends on which end notices the closed stream first
+					text, _, _ = strings.Cut(text, ": ")
+				}
+				messages.Check(t, name, golden.Words(text))
 			})
 		})
 	}

@@ -5,6 +5,9 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 var columns = []Column{{Name: "name"}, {Name: "note", Optional: true}, {Name: "at_ms", Instant: true}}
@@ -32,6 +35,7 @@ func all(text io.Reader) (rows []string, err error) {
 
 // A quoted cell may span lines, and the line numbers of later rows remain correct.
 func TestCellsOfSeveralLines(t *testing.T) {
+	messages := golden.Open(t)
 	for name, c := range map[string]struct{ text, want string }{
 		"in a row":           {"name,note,at_ms\na,\"one\ntwo\",1\nb,,2\n", "2[a][one\ntwo][1] 4[b][][2]"},
 		"with other ends":    {"name,note,at_ms\r\na,\"one\r\n\r\ntwo\",1\r\nb,,2\r\n", "2[a][one\n\ntwo][1] 5[b][][2]"},
@@ -47,9 +51,7 @@ func TestCellsOfSeveralLines(t *testing.T) {
 		}
 	}
 	_, err := all(strings.NewReader("name,note,at_ms\nx,,1\na,\"one,1\nb,,2\n"))
-	if want := "f:3:3: a quote that is never closed"; err == nil || !strings.HasPrefix(err.Error(), want) {
-		t.Errorf("%v; want %s", err, want)
-	}
+	messagetest.Error(t, messages, "an open quote", err, "f:3:3")
 }
 
 // endless is a reader that repeats a text forever.
@@ -59,35 +61,39 @@ type endless struct {
 }
 
 func (e *endless) Read(b []byte) (int, error) {
-	for i := range b {
-		if e.read < len(e.begin) {
-			b[i] = e.begin[e.read]
-		} else {
-			b[i] = e.text[(e.read-len(e.begin))%len(e.text)]
-		}
-		e.read++
+	rest := e.begin[min(e.read, len(e.begin)):]
+	if rest == "" {
+		repeated := strings.Repeat(e.text, len(b)/len(e.text)+2)
+		rest = repeated[(e.read-len(e.begin))%len(e.text):]
 	}
-	return len(b), nil
+	n := copy(b, rest)
+	e.read += n
+	return n, nil
 }
 
 // The reader gives up on malformed input, even if it never ends.
 func TestEndlessTables(t *testing.T) {
+	messages := golden.Open(t)
 	const head = "name,note,at_ms\n"
-	for name, c := range map[string]struct{ begin, text, says string }{
-		"nothing":        {"", "\n", "more than 2 million blank rows"},
-		"spaces":         {"", " ", "a line is longer than 16 MB"},
-		"a title":        {"", "a title\n", "not found"},
-		"names":          {"", "name,", "a line is longer than 16 MB"},
-		"blank rows":     {head, "\n", "more than 2 million blank rows"},
-		"bare commas":    {head, ",,\n", "more than 2 million blank rows"},
-		"a row":          {head, "a,", "a line is longer than 16 MB"},
-		"a quote":        {head + "a,\"", "b\n", "f:2:3: a quote that is never closed"},
-		"too many cells": {head, "a,b,c,d\n", "4 cells, but"},
+	for name, c := range map[string]struct{ begin, text, values string }{
+		"nothing":        {"", "\n", "2"},
+		"spaces":         {"", " ", "16"},
+		"a title":        {"", "a title\n", ""},
+		"names":          {"", "name,", "16"},
+		"blank rows":     {head, "\n", "2"},
+		"bare commas":    {head, ",,\n", "2"},
+		"a row":          {head, "a,", "16"},
+		"a quote":        {head + "a,\"", "b\n", "f:2:3"},
+		"too many cells": {head, "a,b,c,d\n", "4"},
 	} {
 		text := &endless{begin: c.begin, text: c.text}
-		if _, err := all(text); err == nil || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v; want %s", name, err, c.says)
+		_, err := all(text)
+		var problems Problems
+		if !errors.As(err, &problems) {
+			t.Errorf("%s: %v", name, err)
+			continue
 		}
+		messagetest.Error(t, messages, name, problems[0], c.values)
 		if text.read > 2*MaxLine {
 			t.Errorf("%s: %d MB were read", name, text.read>>20)
 		}

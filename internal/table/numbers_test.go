@@ -1,11 +1,16 @@
 package table
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func TestThousandsSeparators(t *testing.T) {
+	messages := golden.Open(t)
 	for cells, refused := range map[string]string{
 		"1.250 980,5 2.100": "1.250",
 		"1.250 980 2.100":   "1.250",
@@ -21,11 +26,10 @@ func TestThousandsSeparators(t *testing.T) {
 		r.Header([]Column{{Name: "class"}, {Name: "outage_s", Instant: true}})
 		for _, err := r.Next(); err == nil; _, err = r.Next() {
 		}
-		switch err := book.Err(); {
-		case refused == "" && err != nil:
-			t.Errorf("%s: %v", cells, err)
-		case refused != "" && (err == nil || !strings.HasPrefix(err.Error(), `f:2: column outage_ms: "`+refused+`" may have a thousands separator`)):
-			t.Errorf("%s: %v; want %s refused", cells, err, refused)
+		err := book.Err()
+		messagetest.ErrorIf(t, messages, cells, err, refused != "")
+		if refused != "" {
+			messagetest.Values(t, fmt.Sprint(err), "f:2 outage_ms "+refused)
 		}
 	}
 }

@@ -10,6 +10,9 @@ import (
 	"testing"
 	"testing/iotest"
 	"unicode/utf16"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func read(t *testing.T, data string) (string, error) {
@@ -69,32 +72,32 @@ func TestDecode(t *testing.T) {
 }
 
 func TestRefused(t *testing.T) {
-	for data, says := range map[string]string{
-		"a\nb\ncl\xe9\n":                             "line 3: the byte 0xe9 is not valid UTF-8",
-		"a\nb\n\xe9":                                 "line 3: the byte 0xe9",
-		"```csv\na,b\n```\n":                         "a Markdown code block: remove the ```",
-		"PK\x03\x04rest":                             "save the sheet as CSV",
-		"a\x00b\x00c\x00":                            "UTF-16 without a byte order mark",
-		gzipped(t, "PK\x03\x04rest"):                 "save the sheet as CSV",
-		gzipped(t, gzipped(t, gzipped(t, "a"))):      "compressed more than 2 times",
-		strings.Repeat("\x00", 257) + "ustar":        "a tar archive: extract it",
-		"\xff\xfe\x00\x00a\x00\x00\x00":              "UTF-32: save it as UTF-8",
-		gzipped(t, strings.Repeat("abc", 5000))[:40]: "unexpected EOF",
+	messages := golden.Open(t)
+	for name, data := range map[string]string{
+		"Latin-1":                "a\nb\ncl\xe9\n",
+		"Latin-1 at the end":     "a\nb\n\xe9",
+		"Markdown":               "```csv\na,b\n```\n",
+		"spreadsheet":            "PK\x03\x04rest",
+		"UTF-16":                 "a\x00b\x00c\x00",
+		"compressed spreadsheet": gzipped(t, "PK\x03\x04rest"),
+		"compressed three times": gzipped(t, gzipped(t, gzipped(t, "a"))),
+		"tar archive":            strings.Repeat("\x00", 257) + "ustar",
+		"UTF-32":                 "\xff\xfe\x00\x00a\x00\x00\x00",
+		"truncated gzip":         gzipped(t, strings.Repeat("abc", 5000))[:40],
 	} {
-		if got, err := read(t, data); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %q, %v, want %q", data, got, err, says)
-		}
+		_, err := read(t, data)
+		messages.Error(t, name, err)
 	}
 }
 
 func TestOpen(t *testing.T) {
+	messages := golden.Open(t)
 	path := filepath.Join(t.TempDir(), "x.csv")
 	if err := os.WriteFile(path, []byte("PK\x03\x04"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(path); err == nil || !strings.HasPrefix(err.Error(), path+": the file is a spreadsheet") {
-		t.Errorf("%v", err)
-	}
+	_, err := Open(path)
+	messagetest.Error(t, messages, "a spreadsheet", err, path)
 	if err := os.WriteFile(path, []byte("text"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +111,6 @@ func TestOpen(t *testing.T) {
 	if b, err := ReadFile(path, 4); err != nil || string(b) != "text" {
 		t.Errorf("%q, %v", b, err)
 	}
-	if _, err := ReadFile(path, 3); err == nil || !strings.Contains(err.Error(), "is this the right file?") {
-		t.Errorf("%v", err)
-	}
+	_, err = ReadFile(path, 3)
+	messages.Error(t, "too large", err)
 }

@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	yaml "go.yaml.in/yaml/v4"
+
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // Different spellings of the same content give the same tree.
@@ -40,27 +43,27 @@ func TestParse(t *testing.T) {
 }
 
 func TestRefused(t *testing.T) {
-	for text, want := range map[string]string{
-		"a:\n\tb: 1\n":       "f:2:1: the line is indented with a tab: YAML requires spaces",
-		"a:\n  b: 1\n\tc: 2": "f:3:1: the line is indented with a tab",
-		"a: 1\n---\nb: 2\n":  "f: the file has several YAML documents",
-		"a: [1\nb: 2\n":      "not YAML: ",
+	messages := golden.Open(t)
+	for text, mentions := range map[string]string{
+		"a:\n\tb: 1\n":       "f:2:1",
+		"a:\n  b: 1\n\tc: 2": "f:3:1",
+		"a: 1\n---\nb: 2\n":  "",
+		"a: [1\nb: 2\n":      "",
 	} {
-		if _, err := Parse("f", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v; want %s", text, err, want)
-		}
+		_, err := Parse("f", []byte(text))
+		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
 
 // Exponentially nested merges are rejected.
 func TestEndlessMerges(t *testing.T) {
+	messages := golden.Open(t)
 	text := "a0: &a0 {x: 1}\n"
 	for i := 1; i < 3000; i++ {
 		text += fmt.Sprintf("a%d: &a%d {<<: [*a%d, *a%d], k%d: 1}\n", i, i, i-1, i-1, i)
 	}
-	if _, err := Parse("f", []byte(text)); err == nil || !strings.Contains(err.Error(), "more than 100000 fields") {
-		t.Error(err)
-	}
+	_, err := Parse("f", []byte(text))
+	messagetest.Error(t, messages, "error", err, "100000")
 }
 
 // A mapping may merge itself, and a merge key may refer to something that is not a mapping.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // The same table gives the same history, however it was saved.
@@ -81,6 +82,7 @@ func TestInitialZero(t *testing.T) {
 
 // Timestamps are accepted, and times in the wrong unit are detected.
 func TestTimeFormats(t *testing.T) {
+	messages := golden.Open(t)
 	const head = "session,node,kind,key,arg,result,outcome,sent,done\n"
 	s := mustParse(t, head+"1,n1,write,3,8,,ok,2026-01-31T12:00:00.100Z,2026-01-31T13:00:00.225+01:00\n", Options{}).Samples
 	if s[0].Done-s[0].Sent != 125*time.Millisecond {
@@ -88,37 +90,35 @@ func TestTimeFormats(t *testing.T) {
 	}
 	inMillis := strings.NewReplacer("sent", "sent_ms", "done", "done_ms").Replace(head)
 	h := mustParse(t, inMillis+"1,n1,write,3,8,,ok,1738555506.010,1738555506.260\n", Options{})
-	if notes := strings.Join(h.Facts.Elsewhere.Notes, "\n"); !strings.Contains(notes, "times such as 1738555506.010 would be in January 1970: if they are in s, put that unit in the column name, as in sent_s") {
-		t.Error(notes)
-	}
-	for data, says := range map[string]string{
-		head + "1,n1,write,3,8,,ok,12:00:01,12:00:02\n":               "want a timestamp with a time zone",
-		inMillis + "1,n1,write,3,8,,ok,1.73856E+12,1.73856E+12\n":     "a spreadsheet has rounded it",
-		inMillis + "1,n1,write,3,8,,ok,1.73856e+12,\n":                "a spreadsheet has rounded it",
-		inMillis + "1,n1,write,3,8,,ok,1738555506010123,\n":           "if it is in us, put that unit in the column name",
-		inMillis + "1,n1,write,3,7.30021E+12,,ok,1,2\n":               "column arg: 7.30021E+12: a spreadsheet has rounded it",
-		inMillis + "1,n1,read,3,9,,ok,1,2\n":                          `column arg: "9": a read has no argument; put the value that it returned in result`,
-		"PK\x03\x04":                                                  "save the sheet as CSV",
-		inMillis + "1,n1,write,3,cl\xe9,,ok,1,2\n":                    "line 2: the byte 0xe9 is not valid UTF-8",
-		strings.Replace(inMillis, "sent_ms", "sent_ms,sent_s", 1):     "two columns with this name",
-		inMillis + "1,n1,write,3,8,,ok,1,2\n1,n1,write,3,9,,ok,1,2,3": "10 cells, but the header row has 9",
+	checkNotes(t, messages, "seconds as milliseconds", notesText(h), "sent_s 1738555506.010")
+	for name, data := range map[string]string{
+		"time of day":                  head + "1,n1,write,3,8,,ok,12:00:01,12:00:02\n",
+		"rounded times":                inMillis + "1,n1,write,3,8,,ok,1.73856E+12,1.73856E+12\n",
+		"rounded time in lower case":   inMillis + "1,n1,write,3,8,,ok,1.73856e+12,\n",
+		"microseconds as milliseconds": inMillis + "1,n1,write,3,8,,ok,1738555506010123,\n",
+		"rounded argument":             inMillis + "1,n1,write,3,7.30021E+12,,ok,1,2\n",
+		"read with an argument":        inMillis + "1,n1,read,3,9,,ok,1,2\n",
+		"spreadsheet":                  "PK\x03\x04",
+		"Latin-1":                      inMillis + "1,n1,write,3,cl\xe9,,ok,1,2\n",
+		"one time in two units":        strings.Replace(inMillis, "sent_ms", "sent_ms,sent_s", 1),
+		"a cell too many":              inMillis + "1,n1,write,3,8,,ok,1,2\n1,n1,write,3,9,,ok,1,2,3",
 	} {
-		if _, err := parseString(data, Options{}); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", data, err, says)
-		}
+		_, err := parseString(data, Options{})
+		messages.Error(t, name, err)
 	}
 }
 
 // Fault times are checked against the history's.
 func TestFaultsOnAnotherClock(t *testing.T) {
+	messages := golden.Open(t)
 	const data = "session,node,kind,key,arg,result,outcome,sent_ms,done_ms\n1,n1,write,3,8,,ok,1781234567000,1781234567002\n"
 	late := bench.Interval{Fault: "kill(n1)", Start: 200 * time.Millisecond, End: time.Second}
-	if _, err := parseString(data, Options{Faults: []bench.Interval{late}}); err == nil || !strings.Contains(err.Error(), "the times of both from the same clock") {
-		t.Errorf("%v", err)
-	}
+	_, err := parseString(data, Options{Faults: []bench.Interval{late}})
+	messages.Error(t, "another clock", err)
 	late.Start, late.End = 1781234597000*time.Millisecond, bench.Never
 	h := mustParse(t, data, Options{Faults: []bench.Interval{late}})
-	if notes := strings.Join(h.Facts.Elsewhere.Notes, "\n"); !strings.Contains(notes, "the fault kill(n1) is outside") || h.Faults[0].End != bench.Never {
-		t.Errorf("%s\n%+v", notes, h.Faults)
+	if h.Faults[0].End != bench.Never {
+		t.Errorf("%+v", h.Faults)
 	}
+	checkNotes(t, messages, "a fault after the history", notesText(h), "kill(n1)")
 }

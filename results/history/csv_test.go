@@ -10,7 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/messagetest"
 	"nines/internal/table"
+	"nines/internal/testenv/golden"
 	"nines/internal/text"
 	"nines/results"
 )
@@ -123,72 +125,68 @@ func TestFacts(t *testing.T) {
 
 // Each error says where the problem is, what is wrong, and what would be right.
 func TestCSVErrors(t *testing.T) {
-	for text, want := range map[string]string{
-		"":   "h: the file is empty: want a header row with the columns session,node,kind,key,arg,result,outcome,sent_ms,done_ms",
-		head: "h: the file has no operations",
-		strings.Replace(head, "kind", "kinds", 1): `h:1: column kind: not found: the header row has session,node,kinds,key,arg,result,outcome,due_ms,sent_ms,done_ms; want session,node,kind,key,arg,result,outcome,sent_ms,done_ms; did you mean the column "kinds"?`,
-		strings.Replace(head, "node", "key", 1): `h:1: column key: the header has two columns with this name: remove one
-h:1: column node: not found: the header row has session,key,kind,key,arg,result,outcome,due_ms,sent_ms,done_ms; want session,node,kind,key,arg,result,outcome,sent_ms,done_ms`,
-		head + "1,n1,read,1,,,ok,0,1":                                                    "h:2: 9 cells, but the header row has 10",
-		head + "1,n1,reed,1,,,okk,0,1,2":                                                 "h:2: column kind: unknown kind \"reed\": did you mean \"read\"? There are read, write, cas, txn, acquire, release\nh:2: column outcome: unknown outcome \"okk\": did you mean \"ok\"? There are ok, rejected, unknown, dropped, fail, info",
-		head + "1,n1,,1,,,ok,0,1,2":                                                      "h:2: column kind: the cell is empty: want one of read, write, cas, txn, acquire, release",
-		head + "1,n1,read,1,,,ok,0,soon,2s":                                              "h:2: column sent_ms: \"soon\" is not a valid time: want milliseconds such as 12.345\nh:2: column done_ms: \"2s\" is not a valid time: want milliseconds such as 12.345",
-		head + "1,n1,read,1,,,ok,0,2,1":                                                  "h:2: column done_ms: 1 is before sent_ms, 2: an operation cannot finish before it is sent",
-		head + "1,n1,read,1,,,ok,3,2,4":                                                  "h:2: column sent_ms: 2 is before due_ms, 3: an operation cannot be sent before its scheduled time",
-		head + "1,n1,read,1,,,ok,0,,1":                                                   "h:2: column sent_ms: the cell is empty: want the time when the operation was sent, or the outcome dropped",
-		head + "1,n1,read,1,,,ok,0,1,":                                                   "h:2: column done_ms: the cell is empty: want the time of the response, or the outcome unknown",
-		head + "1,n1,read,1,,,dropped,,,":                                                "h:2: column due_ms: the cell is empty: want the scheduled send time of the dropped operation",
-		head + "1,n1,read,,,,ok,0,1,2":                                                   "h:2: column key: the cell is empty: want the operation's key",
-		head + "1,n1,write,1,,,ok,0,1,2":                                                 "h:2: column arg: the cell is empty: want the value that was written",
-		head + "1,n1,cas,1,5,,ok,0,1,2":                                                  "h:2: column arg: \"5\" does not give the old and new values of a cas: want both, such as [1 2], or the old value in the column expect",
-		head + "1,n1,txn,1,[[:r 1],,ok,0,1,2":                                            "h:2: column arg: unexpected end of input in the outermost list: want ']' (at byte 8): want micro-operations such as [[:append 1 2] [:r 1 nil]]",
-		head + "1,n1,txn,1,[[:q 1 2]],,ok,0,1,2":                                         "h:2: column arg: [:q …] with 3 items is not a micro-operation: want [:add key number], [:append key value], [:cas key old new], [:pop key nil], [:r key nil], [:scan key count], [:w key value]",
-		head + "1,n1,txn,1,[[:scan 1 0]],,ok,0,1,2":                                      "h:2: column arg: \"0\" is not a valid number of keys to scan",
-		head + "1,n1,txn,1,[[:scan 1 2]],[[:scan 1 2]],ok,0,1,2":                         "h:2: column result: the scan has no result: want [:scan key count [value …]]",
-		head + "1,n1,txn,1,[[:add 1 x]],,ok,0,1,2":                                       "h:2: column arg: \"x\" is not an integer",
-		head + "1,n1,acquire,1,[2 8],2,ok,0,1,2":                                         "h:2: column arg: \"8\" is not a valid new value for this lock operation: want an odd number (the fencing token) to acquire a lock, and an even number above 0 to release it",
-		head + "1,n1,release,1,[2 0],2,ok,0,1,2":                                         "h:2: column arg: \"0\" is not a valid new value for this lock operation: want an odd number (the fencing token) to acquire a lock, and an even number above 0 to release it",
-		head + "1,n1,acquire,1,[2 7],2,ok,0,1,2":                                         "h: the history is of locks: pass --lease, the time after sending an acquisition at which its holder considers the lock expired",
-		"object," + head + "stack,1,n1,read,1,,,ok,0,1,2":                                "h:2: column object: unknown object \"stack\": there are registers, accounts, lists, counters, queues, sets, locks, ranges",
-		"object," + head + "queues,1,n1,txn,1,[[:scan 1 2]],[[:scan 1 2 []]],ok,0,1,2":   "h:2: column arg: this operation is on ranges, but earlier ones are on queues: want one data type per history",
-		"object," + head + "queues,1,n1,read,1,,,ok,0,1,2\nlocks,1,n1,read,1,,,ok,0,1,2": "h:3: column object: this operation is on locks, but earlier ones are on queues: want one data type per history",
-		"object," + head + "counters,1,n1,read,1,,many,ok,0,1,2":                         "h: counters hold integers, but \"many\" is not an integer",
-		"object," + head + "accounts,1,n1,txn,1,[[:add 1 1]],[[:add 1 1]],ok,0,1,2":      "h: an add to accounts has no result: want [:add key number found]",
-		head + "1,n1,txn,1,[[:r 1 nil]],,ok,0,1,2":                                       "h:2: column result: the transaction's result does not list each of its 1 micro-operations",
-		head + "1,n1,txn,1,[[:r 1 nil]],[[:r 2 1]],ok,0,1,":                              "h:2: column done_ms: the cell is empty: want the time of the response, or the outcome unknown",
-		head + "1,n1,txn,1,[[:r 1 nil]],[[:r 2 1]],ok,0,1,2":                             "h:2: column result: [:r …] with 3 items does not match micro-operation 1 of the invocation",
-		head + "1,n1,read,\"1,,,ok,0,1,2\n":                                              "h:2:11: a quote that is never closed\nh:2: 4 cells, but the header row has 10",
-		head + "1,n1,read,\"1\"2,,,ok,0,1,2\n":                                           "h:2:11: text after a quoted cell: want a separator, or a doubled quote for a quote inside the cell",
-		"size," + head + "x,1,n1,read,1,,,ok,0,1,2":                                      "h:2: column size: \"x\" is not a size in bytes: want a number such as 100",
-		head + "1,n1,read,1,,,ok,0,0,1\n1,n1,read,1,,,ok,1e9,1e9,1e9":                    "h: the measured period would be 12 days long, from 0 to 1000000100 ms, but the maximum is 7 days: are all times in the same unit, and from the same clock? If so, analyze the first part with --period",
-		"class," + head + "probe,1,n1,read,1,,,ok,0,1,2":                                 "h: no workload operation (class main) was scheduled at 0 ms or later, so there is no measured period",
+	messages := golden.Open(t)
+	for text, mentions := range map[string]string{
+		"":   "",
+		head: "",
+		strings.Replace(head, "kind", "kinds", 1):                                        "h:1 kind kinds",
+		strings.Replace(head, "node", "key", 1):                                          "h:1 key node",
+		head + "1,n1,read,1,,,ok,0,1":                                                    "h:2",
+		head + "1,n1,reed,1,,,okk,0,1,2":                                                 "h:2 kind read outcome ok",
+		head + "1,n1,,1,,,ok,0,1,2":                                                      "h:2 kind",
+		head + "1,n1,read,1,,,ok,0,soon,2s":                                              "h:2 sent_ms done_ms",
+		head + "1,n1,read,1,,,ok,0,2,1":                                                  "h:2 done_ms",
+		head + "1,n1,read,1,,,ok,3,2,4":                                                  "h:2 sent_ms",
+		head + "1,n1,read,1,,,ok,0,,1":                                                   "h:2 sent_ms",
+		head + "1,n1,read,1,,,ok,0,1,":                                                   "h:2 done_ms",
+		head + "1,n1,read,1,,,dropped,,,":                                                "h:2 due_ms",
+		head + "1,n1,read,,,,ok,0,1,2":                                                   "h:2 key",
+		head + "1,n1,write,1,,,ok,0,1,2":                                                 "h:2 arg",
+		head + "1,n1,cas,1,5,,ok,0,1,2":                                                  "h:2 arg",
+		head + "1,n1,txn,1,[[:r 1],,ok,0,1,2":                                            "h:2 arg",
+		head + "1,n1,txn,1,[[:q 1 2]],,ok,0,1,2":                                         "h:2 arg",
+		head + "1,n1,txn,1,[[:scan 1 0]],,ok,0,1,2":                                      "h:2 arg",
+		head + "1,n1,txn,1,[[:scan 1 2]],[[:scan 1 2]],ok,0,1,2":                         "h:2 result",
+		head + "1,n1,txn,1,[[:add 1 x]],,ok,0,1,2":                                       "h:2 arg",
+		head + "1,n1,acquire,1,[2 8],2,ok,0,1,2":                                         "h:2 arg",
+		head + "1,n1,release,1,[2 0],2,ok,0,1,2":                                         "h:2 arg",
+		head + "1,n1,acquire,1,[2 7],2,ok,0,1,2":                                         "",
+		"object," + head + "stack,1,n1,read,1,,,ok,0,1,2":                                "h:2 object",
+		"object," + head + "queues,1,n1,txn,1,[[:scan 1 2]],[[:scan 1 2 []]],ok,0,1,2":   "h:2 arg",
+		"object," + head + "queues,1,n1,read,1,,,ok,0,1,2\nlocks,1,n1,read,1,,,ok,0,1,2": "h:3 object",
+		"object," + head + "counters,1,n1,read,1,,many,ok,0,1,2":                         "",
+		"object," + head + "accounts,1,n1,txn,1,[[:add 1 1]],[[:add 1 1]],ok,0,1,2":      "",
+		head + "1,n1,txn,1,[[:r 1 nil]],,ok,0,1,2":                                       "h:2 result",
+		head + "1,n1,txn,1,[[:r 1 nil]],[[:r 2 1]],ok,0,1,":                              "h:2 done_ms",
+		head + "1,n1,txn,1,[[:r 1 nil]],[[:r 2 1]],ok,0,1,2":                             "h:2 result",
+		head + "1,n1,read,\"1,,,ok,0,1,2\n":                                              "h:2:11 h:2",
+		head + "1,n1,read,\"1\"2,,,ok,0,1,2\n":                                           "h:2:11",
+		"size," + head + "x,1,n1,read,1,,,ok,0,1,2":                                      "h:2 size",
+		head + "1,n1,read,1,,,ok,0,0,1\n1,n1,read,1,,,ok,1e9,1e9,1e9":                    "",
+		"class," + head + "probe,1,n1,read,1,,,ok,0,1,2":                                 "",
 	} {
 		_, err := parseString(text, Options{})
-		if err == nil || err.Error() != want {
-			t.Errorf("%q:\n%v\nwant\n%s", text, err, want)
-		}
+		messagetest.Error(t, messages, strings.Replace(text, head, "HEAD ", 1), err, mentions)
 	}
 }
 
 // The errors in the first lines are reported together, up to a limit.
 func TestManyErrors(t *testing.T) {
+	messages := golden.Open(t)
 	text := head + strings.Repeat("1,n1,read,1,,,ok,0,2,1\n", 5000)
 	_, err := parseString(text, Options{})
 	var list Problems
 	if !errors.As(err, &list) || len(list) != table.MostProblems+1 || list[table.MostProblems-1].Line != 21 {
 		t.Fatal(err)
 	}
-	if want := "h: 979 more problems in the first 1000 lines"; list[table.MostProblems].Error() != want {
-		t.Errorf("%s; want %s", list[table.MostProblems], want)
-	}
+	messagetest.Error(t, messages, "the last of many", list[table.MostProblems], "979 1000")
 	late := head + strings.Repeat("1,n1,read,1,,,ok,0,2,3\n", 3000) + "1,n1,raed,1,,,ok,0,2,3\n"
 	if _, err := parseString(late, Options{}); err == nil || !strings.HasPrefix(err.Error(), "h:3002: ") {
 		t.Error(err)
 	}
 	endless := head + "1,n1,read,1,,,ok,0,2," + strings.Repeat("1", table.MaxLine)
-	if _, err := parseString(endless, Options{}); err == nil || err.Error() != "h:2: a line is longer than 16 MB" {
-		t.Error(err)
-	}
+	_, err = parseString(endless, Options{})
+	messagetest.Error(t, messages, "an endless line", err, "h:2 16")
 }
 
 // A line may be longer than the read buffer, whether or not it is the last.
@@ -230,16 +228,9 @@ func TestParseTime(t *testing.T) {
 
 // Every inference produces a note.
 func TestNotes(t *testing.T) {
+	messages := golden.Open(t)
 	text := "extra," + strings.Replace(head, ",due_ms", "", 1) + "?,1,n1,write,k,0,,ok,5001,5002\n?,1,n1,read,k,,0,ok,5003,5004\n"
-	got := strings.Join(mustParse(t, text, Options{}).Facts.Elsewhere.Notes, "\n")
-	for _, want := range []string{
-		"ignored unknown columns: extra", "each operation is timed from when it was sent", "each session counts as one",
-		"times are relative to 5000 ms in the file", "the measured period is assumed to end at 100ms", "there are no probes",
-	} {
-		if !strings.Contains(got, want) {
-			t.Errorf("no note %q in\n%s", want, got)
-		}
-	}
+	messagetest.Check(t, messages, "notes", notesText(mustParse(t, text, Options{})), "extra 5000 100ms")
 }
 
 func TestFaultsFromFile(t *testing.T) {
@@ -267,12 +258,11 @@ func TestParquet(t *testing.T) {
 
 // A file that is certainly too long is rejected without being parsed.
 func TestTooLong(t *testing.T) {
+	messages := golden.Open(t)
 	b := newBuilder("h", Options{})
 	b.estimateCount = func(string) int64 { return 20_400_000 }
-	const want = "h: the file has more than 20 million operations, about 20.4 million: split it by key or by time"
-	if _, err := b.read(strings.NewReader(head), 2<<30); err == nil || err.Error() != want {
-		t.Errorf("%v; want %s", err, want)
-	}
+	_, err := b.read(strings.NewReader(head), 2<<30)
+	messagetest.Error(t, messages, "error", err, "20 20.4")
 }
 
 // Blocked clients send nothing during an outage, but probes do, so the measured period extends to the

@@ -3,28 +3,41 @@ package history
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"nines/analysis"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // A correct history stays correct wherever its last line is cut.
 func TestCutOffLastLine(t *testing.T) {
+	messages := golden.Open(t)
 	ops := sequential("write 1", "read nil -> ok 1") + op("invoke", 9, "write", "2", 5e6)
 	const rows = head + "1,n1,write,k,1,,ok,0,0,1\n2,n1,read,k,,1,ok,2,2,3\n"
-	for _, c := range []struct{ whole, last, note string }{
-		{ops, `#jepsen.history.Op{:type :info, :process 9, :f :write, :value 2, :time 6000000, :error [:crash "a \"b\"" #{1}]}`, "skipped line 6,"},
-		{"[" + ops, `{:type :ok, :process 9, :f :write, :value 2, :time 6000000}`, "skipped line 6,"},
-		{rows, `1,n1,write,k,"a,b",,ok,1000,1000,1001`, "skipped line 4,"},
-		{"session,node,kind,key,arg,result,sent_ms,done_ms,outcome\n1,n1,write,k,1,,0,1,ok\n2,n1,read,k,,1,2,3,ok\n", "1,n1,write,k,2,,4,5,unknown", "skipped line 4,"},
+	for _, c := range []struct{ whole, last, line string }{
+		{ops, `#jepsen.history.Op{:type :info, :process 9, :f :write, :value 2, :time 6000000, :error [:crash "a \"b\"" #{1}]}`, "6"},
+		{"[" + ops, `{:type :ok, :process 9, :f :write, :value 2, :time 6000000}`, "6"},
+		{rows, `1,n1,write,k,"a,b",,ok,1000,1000,1001`, "4"},
+		{"session,node,kind,key,arg,result,sent_ms,done_ms,outcome\n1,n1,write,k,1,,0,1,ok\n2,n1,read,k,,1,2,3,ok\n", "1,n1,write,k,2,,4,5,unknown", "4"},
 	} {
 		for n := 1; n < len(c.last); n++ {
 			h, err := parseString(c.whole+c.last[:n], Options{})
 			if err != nil {
 				t.Errorf("%s: %v", c.last[:n], err)
-			} else if verdict := summaryOf(h).Verdict; verdict != analysis.VerdictOK || !strings.Contains(notesText(h), c.note) {
-				t.Errorf("%s: verdict %s, notes:\n%s", c.last[:n], verdict, notesText(h))
+				continue
+			}
+			if verdict := summaryOf(h).Verdict; verdict != analysis.VerdictOK {
+				t.Errorf("%s: verdict %s", c.last[:n], verdict)
+			}
+			note := notesWith(notesText(h), c.line)
+			if len(note) != 1 {
+				t.Fatalf("%s: want one note on line %s:\n%s", c.last[:n], c.line, notesText(h))
+			}
+			if n == 1 {
+				messages.Check(t, c.last, note[0])
 			}
 		}
 	}
@@ -50,37 +63,41 @@ func TestVerdictOfCutOffFile(t *testing.T) {
 }
 
 func TestRepeatedHeader(t *testing.T) {
+	messages := golden.Open(t)
 	const first = head + "1,n1,write,k,1,,ok,0,0,1\n1,n1,read,k,,1,ok,10,10,11\n"
 	for _, second := range []string{head + "1,n1,read,k,,1,ok,20,20,21\n", "\ufeff" + strings.ToUpper(head) + "2,n1,read,k,,1,ok,2,2,3\n"} {
-		if h := mustParse(t, first+second, Options{}); len(h.Samples) != 3 || !strings.Contains(notesText(h), "repeated header in line 4") {
-			t.Errorf("%d operations, notes:\n%s", len(h.Samples), notesText(h))
+		h := mustParse(t, first+second, Options{})
+		if len(h.Samples) != 3 {
+			t.Errorf("%d operations", len(h.Samples))
 		}
+		checkNotes(t, messages, "note", notesText(h), "4")
 	}
 }
 
 func TestDamageThatIsRefused(t *testing.T) {
+	messages := golden.Open(t)
 	const row = "1,n1,write,k,1,,ok,0,0,1\n"
 	ops := sequential("write 1", "write 2")
-	for text, want := range map[string]string{
-		head + row + head + row:                                                                  "h:3: the header is repeated, and the times start over",
-		head + row + "1,n1,wri\n" + row:                                                          "h:3: 3 cells",
-		head + row + "1,n1,write,k,\"2,,ok,2,2,3\n" + row + "1,n1":                               "a quote that is never closed",
-		head + row + "1,n1,wirte,k,2,,ok,2,2,3":                                                  "unknown kind",
-		head + row + strings.Replace(head, "arg,result", "result,arg", 1):                        "h:3: column kind",
-		"[" + ops + "{:type :invoke, :error \"open\n" + ops:                                      "unexpected end of input",
-		"[" + ops + "{:type :invoke\n" + ops:                                                     "unexpected end of input",
-		ops + "{:type :invoke\n" + op("invoke", 9, "read", "nil", 9e6):                           "h:5: the line is not a whole operation",
-		strings.Repeat(ops+op("invoke", 1, "read", "nil", 9e6)+op("ok", 1, "read", "2", 9e6), 2): "h:9:1: the times of process 1 start over",
-		head + strings.Repeat(row, 99) + "1,n1,delete,k,,,ok,2,2,3\n":                            "unknown kind",
-		head + strings.Repeat(row, 99) + strings.Repeat("1,n1\n", maxSkipped+1):                  "h:101: 2 cells",
+	for name, c := range map[string]struct{ text, position string }{
+		"times that start over":      {head + row + head + row, "h:3"},
+		"a short row among few":      {head + row + "1,n1,wri\n" + row, "h:3"},
+		"an open quote":              {head + row + "1,n1,write,k,\"2,,ok,2,2,3\n" + row + "1,n1", "h:3"},
+		"a typo in the last row":     {head + row + "1,n1,wirte,k,2,,ok,2,2,3", "h:3"},
+		"another header":             {head + row + strings.Replace(head, "arg,result", "result,arg", 1), "h:3"},
+		"an open string in a list":   {"[" + ops + "{:type :invoke, :error \"open\n" + ops, ""},
+		"an open map in a list":      {"[" + ops + "{:type :invoke\n" + ops, ""},
+		"an open map among few":      {ops + "{:type :invoke\n" + op("invoke", 9, "read", "nil", 9e6), "h:5"},
+		"a process that starts over": {strings.Repeat(ops+op("invoke", 1, "read", "nil", 9e6)+op("ok", 1, "read", "2", 9e6), 2), "h:9:1"},
+		"an unknown kind among many": {head + strings.Repeat(row, 99) + "1,n1,delete,k,,,ok,2,2,3\n", "h:101"},
+		"too many short rows":        {head + strings.Repeat(row, 99) + strings.Repeat("1,n1\n", maxSkipped+1), "h:101"},
 	} {
-		if _, err := parseString(text, Options{}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s\n%v; want %s", text, err, want)
-		}
+		_, err := parseString(c.text, Options{})
+		messagetest.Error(t, messages, name, err, c.position)
 	}
 }
 
 func TestDamagedLineIsSkipped(t *testing.T) {
+	messages := golden.Open(t)
 	var csv, edn []string
 	for i := range 8 {
 		ms := 1_700_000_000_000 + 10*i
@@ -112,21 +129,28 @@ func TestDamagedLineIsSkipped(t *testing.T) {
 		h, err := parseString(strings.Join(lines, ""), Options{})
 		if err != nil {
 			t.Errorf("%q: %v", c.damaged, err)
-		} else if ok := summaryOf(h).Counts.OK; ok != 7 || h.Facts.Cut == (c.number == len(edn)) || !strings.Contains(notesText(h), fmt.Sprintf("skipped line %d,", c.number)) {
-			t.Errorf("%q: %d successes, cut %v, notes:\n%s", c.damaged, ok, h.Facts.Cut, notesText(h))
+			continue
 		}
+		if ok := summaryOf(h).Counts.OK; ok != 7 || h.Facts.Cut == (c.number == len(edn)) {
+			t.Errorf("%q: %d successes, cut %v", c.damaged, ok, h.Facts.Cut)
+		}
+		checkNotes(t, messages, fmt.Sprintf("line %d: %#q", c.number, c.damaged), notesText(h), strconv.Itoa(c.number))
 	}
 }
 
 func TestOtherLayoutsAreNotDamaged(t *testing.T) {
+	messages := golden.Open(t)
 	for name, text := range map[string]string{
 		"a map on two lines":        sequential("write 1") + "{:type :invoke, :process 9,\n :f :read, :time 5000000}\n",
 		"brackets in text":          sequential(`write 1 -> ok 1, :error ["[\"" \(]`, "read nil -> ok 1"),
 		"sorted by key":             op("invoke", 0, "write", "[1 1]", 0) + op("ok", 0, "write", "[1 1]", 1) + op("invoke", 0, "write", "[1 2]", 8) + op("ok", 0, "write", "[1 2]", 9) + op("invoke", 0, "write", "[2 1]", 2),
 		"processes that begin at 0": op("invoke", 0, "write", "1", 0) + op("ok", 0, "write", "1", 5) + op("invoke", 1, "write", "2", 0),
 	} {
-		if h, err := parseString(text, Options{}); err != nil || strings.Contains(notesText(h), "skipped") {
-			t.Errorf("%s: %v", name, err)
+		h, err := parseString(text, Options{})
+		if err != nil || h.Facts.Cut {
+			t.Errorf("%s: %v, or lines were skipped", name, err)
+			continue
 		}
+		messages.Check(t, name, notesText(h))
 	}
 }

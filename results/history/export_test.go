@@ -15,6 +15,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -243,32 +245,37 @@ func TestRoundTripEDN(t *testing.T) {
 
 // WriteEDN reports what it omitted.
 func TestExportOmissions(t *testing.T) {
+	messages := golden.Open(t)
 	h := &History{Facts: results.Facts{Nodes: []string{"n1"}, Txns: true}, Samples: []bench.Sample{
 		{Kind: bench.Read, Outcome: bench.OK}, {Kind: bench.Read, Outcome: bench.Dropped},
 	}}
 	h.Txns = []bench.TxnRecord{{ID: 1, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: bench.List}}}}}
 	var text bytes.Buffer
-	if left, err := WriteEDN(&text, h); err != nil || left != "1 dropped operation and 1 plain operation outside transactions" || text.Len() > 0 {
+	left, err := WriteEDN(&text, h)
+	if err != nil || text.Len() > 0 {
 		t.Error(left, err, &text)
 	}
+	messagetest.Check(t, messages, "left out", left, "1")
 }
 
 // Nothing is written for a history that cannot be exported.
 func TestUnwritable(t *testing.T) {
+	messages := golden.Open(t)
 	list := &bench.Txn{Micros: []bench.Micro{{Kind: bench.List, Key: 1}}}
-	for want, r := range map[string]bench.TxnRecord{
-		"transaction 7 has no record of its micro-operations":                                {ID: 8, Txn: list},
-		"the record of transaction 7 does not have a result for each micro-operation":        {ID: 7, Txn: list},
-		"transaction 7 has a micro-operation of the kind kind(99), which cannot be exported": {ID: 7, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: 99}}}, Reply: &bench.TxnReply{Found: make([]bench.Found, 1)}},
+	for name, r := range map[string]bench.TxnRecord{
+		"no record":    {ID: 8, Txn: list},
+		"no results":   {ID: 7, Txn: list},
+		"unknown kind": {ID: 7, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: 99}}}, Reply: &bench.TxnReply{Found: make([]bench.Found, 1)}},
 	} {
 		h := &History{Samples: []bench.Sample{{Kind: bench.Read, Outcome: bench.OK}, {Kind: bench.Transact, Arg: 7, Outcome: bench.OK}}, Txns: []bench.TxnRecord{r}}
 		var text bytes.Buffer
 		_, edn := WriteEDN(&text, h)
 		for _, err := range []error{WriteCSV(&text, h), edn} {
 			var refused *Unwritable
-			if !errors.As(err, &refused) || err.Error() != want || text.Len() > 0 {
-				t.Errorf("%v, and wrote %q; want %s", err, &text, want)
+			if !errors.As(err, &refused) || text.Len() > 0 {
+				t.Errorf("%s: %v, and wrote %q", name, err, &text)
 			}
+			messagetest.Error(t, messages, name, err, "7")
 		}
 	}
 }

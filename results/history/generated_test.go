@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/internal/testenv"
 )
 
 // A generatedEvent is one line of a generated history.
@@ -89,10 +90,10 @@ func generateHistory(seed uint64, forget bool) (lines []string, errors uint64) {
 	return lines, errors
 }
 
-const generatedHistories = 200
+func generatedHistories() uint64 { return testenv.Seeds[uint64](20, 200) }
 
 func TestGeneratedHistoriesGetTheirVerdict(t *testing.T) {
-	for seed := range uint64(generatedHistories) {
+	for seed := range generatedHistories() {
 		for forget, want := range map[bool]analysis.Verdict{false: analysis.VerdictOK, true: analysis.VerdictIllegal} {
 			lines, errors := generateHistory(seed, forget)
 			h := mustParse(t, strings.Join(lines, ""), Options{})
@@ -105,7 +106,7 @@ func TestGeneratedHistoriesGetTheirVerdict(t *testing.T) {
 
 func TestDamageNeverAccusesCorrectHistory(t *testing.T) {
 	inconclusive := 0
-	for seed := range uint64(generatedHistories) {
+	for seed := range generatedHistories() {
 		lines, _ := generateHistory(seed, false)
 		var csv strings.Builder
 		if err := WriteCSV(&csv, mustParse(t, strings.Join(lines, ""), Options{})); err != nil {

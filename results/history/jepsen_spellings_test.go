@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // The same operations give the same history, however a Jepsen test writes them.
@@ -41,19 +43,19 @@ func TestNamedProcesses(t *testing.T) {
 
 // Operations without a :process are sequential.
 func TestNoProcesses(t *testing.T) {
+	messages := golden.Open(t)
 	const one = "{:type :invoke, :f :read, :value [[:r 0 nil] [:r 1 nil]]} {:type :ok, :f :read, :value [[:r 0 1] [:r 1 nil]]}\n"
 	if h := mustParse(t, one+one, Options{}); len(h.Txns) != 2 || h.Samples[1].Sent <= h.Samples[0].Done {
 		t.Errorf("%+v", h.Samples)
 	}
-	for text, says := range map[string]string{
-		"{:type :invoke, :f :read}\n{:type :invoke, :f :read}":                    "h:2:1: no operation has a :process, and the operation in line 1 has not completed yet",
-		"{:type :invoke, :f :read}\n{:type :ok, :process 1, :f :read}":            "h:2:1: the operation has no :process, or others have none",
-		"{:type :invoke, :process 1, :f :read}\n{:type :ok, :f :read}":            "h:2:1: the operation has no :process, or others have none",
-		op("invoke", 0, "read", "[0 nil]", 1) + op("ok", 0, "read", "[0 1 2]", 2): "the :read of one key in line 1 completes with a vector of 3 items: want [key value]",
+	for text, mentions := range map[string]string{
+		"{:type :invoke, :f :read}\n{:type :invoke, :f :read}":                    "h:2:1",
+		"{:type :invoke, :f :read}\n{:type :ok, :process 1, :f :read}":            "h:2:1",
+		"{:type :invoke, :process 1, :f :read}\n{:type :ok, :f :read}":            "h:2:1",
+		op("invoke", 0, "read", "[0 nil]", 1) + op("ok", 0, "read", "[0 1 2]", 2): "",
 	} {
-		if _, err := parseString(text, Options{}); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s\n%v\nwant %s", text, err, says)
-		}
+		_, err := parseString(text, Options{})
+		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -75,6 +77,7 @@ func TestTransactionsByOtherNames(t *testing.T) {
 
 // An operation's node comes from its invocation, or else from its completion.
 func TestNodeFromCompletion(t *testing.T) {
+	messages := golden.Open(t)
 	h := mustParse(t, `{:process 1, :type :invoke, :f :read, :time 1} {:process 1, :type :ok, :f :read, :time 2, :node "n2"}
 {:process 1, :type :invoke, :f :read, :time 3, :node "n1"} {:process 1, :type :ok, :f :read, :time 4, :node "n2"}
 {:process 1, :type :invoke, :f :read, :time 5, :clock-offsets {}}`, Options{})
@@ -85,25 +88,23 @@ func TestNodeFromCompletion(t *testing.T) {
 	if got := strings.Join(at, " "); got != "n2 n1 all" {
 		t.Error(got)
 	}
-	if notes := strings.Join(h.Facts.Elsewhere.Notes, "\n"); !strings.Contains(notes, `ignored unknown fields: "clock-offsets"`) {
-		t.Error(notes)
-	}
+	checkNotes(t, messages, "unknown field", notesText(h), "clock-offsets")
 }
 
 // Ambiguous input is rejected.
 func TestAmbiguousOperations(t *testing.T) {
-	for text, says := range map[string]string{
-		`{:process 1, :type :invoke, :f :write, :key 7, :value [7 3], :time 1}`:           "h:1:55: the key appears to be in both :key and :value",
-		`{:process 1, :type :invoke, :key 7, :value [[:w 7 3]], :time 1}`:                 "h:1:1: a transaction cannot have a :key",
-		`{"session":1,"kind":"write","key":3,"arg":5,"outcome":"ok"}`:                     "h:1:1: these fields are the columns of a CSV history: save it as CSV",
-		`{:process 1, :type :invoke, :value 7, :time 1}`:                                  "h:1:1: the operation has no :f",
-		`{:process nil, :type :invoke, :f :read, :time 1}`:                                "h:1:11: nil is not a valid :process",
-		op("invoke", 1, "read", "nil", 1) + op("ok", 1, "read", "[7 3]", 2):               "h:2:42: the :read in line 1 has no key, but completes with a vector of 2 items",
-		op("invoke", 1, "read", "[8 nil]", 1) + op("ok", 1, "read", "[7 3]", 2):           `h:2:42: the operation completes on key "7", but line 1 invoked it on another key`,
-		`{"process":1,"type":"invoke","f":"read","time":1} {"process":1,"type":"ok","f":`: "h:1:80: unexpected end of input",
+	messages := golden.Open(t)
+	for text, mentions := range map[string]string{
+		`{:process 1, :type :invoke, :f :write, :key 7, :value [7 3], :time 1}`:           "h:1:55",
+		`{:process 1, :type :invoke, :key 7, :value [[:w 7 3]], :time 1}`:                 "h:1:1",
+		`{"session":1,"kind":"write","key":3,"arg":5,"outcome":"ok"}`:                     "h:1:1",
+		`{:process 1, :type :invoke, :value 7, :time 1}`:                                  "h:1:1",
+		`{:process nil, :type :invoke, :f :read, :time 1}`:                                "h:1:11",
+		op("invoke", 1, "read", "nil", 1) + op("ok", 1, "read", "[7 3]", 2):               "h:2:42",
+		op("invoke", 1, "read", "[8 nil]", 1) + op("ok", 1, "read", "[7 3]", 2):           "h:2:42",
+		`{"process":1,"type":"invoke","f":"read","time":1} {"process":1,"type":"ok","f":`: "h:1:80",
 	} {
-		if _, err := parseString(text, Options{}); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s\n%v\nwant %s", text, err, says)
-		}
+		_, err := parseString(text, Options{})
+		messagetest.Error(t, messages, text, err, mentions)
 	}
 }

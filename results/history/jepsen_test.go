@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // op formats a Jepsen operation.
@@ -113,45 +115,45 @@ func TestJepsenTransactions(t *testing.T) {
 }
 
 func TestJepsenErrors(t *testing.T) {
+	messages := golden.Open(t)
 	invoke := op("invoke", 0, "read", "nil", 1)
-	for text, want := range map[string]string{
-		"[1]":                              `h:1:2: "1" is not an operation: want a map such as {:type :invoke, :process 0, :f :read, :value nil, :time 0}`,
-		"[{:f :read}]":                     "h:1:2: the operation has no :process, or others have none: want a :process in every operation",
-		"{:process 0}":                     "h:1:1: the operation has no :type: want :invoke, :ok, :fail or :info",
-		"{:process 0, :type :okay}":        "h:1:20: unknown :type :okay: want :invoke, :ok, :fail or :info",
-		invoke + "{:process 0, :type :ok}": "h:2:1: only some operations have a :time: want it in all of them or in none",
-		invoke + "{:process 0, :type :ok, :time 1.5}": `h:2:31: "1.5" is not a valid :time: want an integer number of nanoseconds`,
-		invoke + invoke:                       "h:2:1: process 0 invokes an operation before its operation in line 1 has completed: want its :ok, :fail or :info first, or another process",
-		op("ok", 3, "read", "1", 1):           "h:1:1: process 3 completes an operation that it did not invoke: want its :invoke first",
-		invoke + op("ok", 0, "write", "1", 1): "h:2:1: process 0 completes :write, but invoked :read in line 1",
-		op("invoke", 0, "read", "nil", 2) + op("ok", 0, "read", "1", 1):               "h:2:1: the operation completes at 1 ns, before it was invoked at 2 ns",
-		op("invoke", 0, "push", "1", 1):                                               "h:1:46: unsupported operation :f :push: want :read, :write, :cas, :txn, :add, :enqueue, :dequeue, :drain, :transfer, :acquire or :release",
-		op("invoke", 0, "add", "1.5", 1):                                              "h:1:45: \"1.5\" is not an integer",
-		op("invoke", 0, "enqueue", "[1 2 3]", 1):                                      "h:1:49: a vector of 3 items is not a valid :enqueue value: want a value or [key value]",
-		op("invoke", 0, "drain", "nil", 1) + op("ok", 0, "drain", "5", 2):             "h:2:43: \"5\" is not a valid :drain result: want [value …] or [key [value …]]",
-		op("invoke", 0, "add", "1", 1) + op("invoke", 1, "enqueue", "1", 1):           "h:2:49: this operation is on queues, but earlier ones are on counters: want one data type per history",
-		"{:type :invoke, :process 0, :f :cas, :value [1 3], :time 1, :object :locks}": "h: the history is of locks: pass --lease, the time after sending an acquisition at which its holder considers the lock expired",
-		"{:type :invoke, :process 0, :f :cas, :value [1 3], :time 1, :object :lock}":  "h:1:69: unknown object \"lock\": did you mean \"locks\"? There are registers, accounts, lists, counters, queues, sets, locks, ranges",
-		op("invoke", 0, "cas", "1", 1):                                                `h:1:45: "1" is not a valid :cas value: want [old new] or [key [old new]]`,
-		op("invoke", 0, "write", "[1 2 3]", 1):                                        "h:1:47: a vector of 3 items is not a valid :write value: want a value or [key value]",
-		invoke + op("ok", 0, "read", "[1]", 2):                                        "h:2:42: a vector of 1 items is not a valid :read result: want a value or [key value]",
-		op("invoke", 0, "txn", "7", 1):                                                `h:1:45: "7" is not a transaction: want micro-operations such as [[:append 1 2] [:r 1 nil]]`,
-		op("invoke", 0, "txn", "[[:append 1]]", 1):                                    "h:1:46: [:append …] with 2 items is not a micro-operation: want [:append key value]",
-		op("invoke", 0, "txn", "[[:add 1 x]]", 1):                                     `h:1:46: "x" is not an integer`,
-		invoke + "{:type :ok\n " + invoke:                                             "h:4:1: unexpected end of input: want the '}' that closes the collection at line 2, column 1",
-		"{:process 0, :type :invoke, :f :read, :time 1, :class :x}":                   `h:1:55: unknown class "x": there are main, probe, preload, final`,
-		"{:process 0, :type :invoke, :f :read, :time 1, :due 2}":                      `h:1:53: "2" is not a valid :due: want an integer number of nanoseconds, no later than :time`,
-		op("invoke", 0, "read", "[1 2 3]", 1) + op("invoke", 1, "r", "(1)", 1):        "h:1:46: a vector of 3 items is not a valid :read value: want a value or [key value]\nh:2:43: a list of 1 items is not a valid :r value: want a value or [key value]",
-		op("invoke", 0, "txn", "[[:r 1 nil]]", 1) + op("ok", 0, "txn", "nil", 2):      "h:2:41: the transaction's result does not list each of its 1 micro-operations",
+	for text, mentions := range map[string]string{
+		"[1]":                              "h:1:2",
+		"[{:f :read}]":                     "h:1:2",
+		"{:process 0}":                     "h:1:1",
+		"{:process 0, :type :okay}":        "h:1:20",
+		invoke + "{:process 0, :type :ok}": "h:2:1",
+		invoke + "{:process 0, :type :ok, :time 1.5}": "h:2:31",
+		invoke + invoke:                       "h:2:1",
+		op("ok", 3, "read", "1", 1):           "h:1:1",
+		invoke + op("ok", 0, "write", "1", 1): "h:2:1",
+		op("invoke", 0, "read", "nil", 2) + op("ok", 0, "read", "1", 1):               "h:2:1",
+		op("invoke", 0, "push", "1", 1):                                               "h:1:46",
+		op("invoke", 0, "add", "1.5", 1):                                              "h:1:45",
+		op("invoke", 0, "enqueue", "[1 2 3]", 1):                                      "h:1:49",
+		op("invoke", 0, "drain", "nil", 1) + op("ok", 0, "drain", "5", 2):             "h:2:43",
+		op("invoke", 0, "add", "1", 1) + op("invoke", 1, "enqueue", "1", 1):           "h:2:49",
+		"{:type :invoke, :process 0, :f :cas, :value [1 3], :time 1, :object :locks}": "",
+		"{:type :invoke, :process 0, :f :cas, :value [1 3], :time 1, :object :lock}":  "h:1:69 locks",
+		op("invoke", 0, "cas", "1", 1):                                                "h:1:45",
+		op("invoke", 0, "write", "[1 2 3]", 1):                                        "h:1:47",
+		invoke + op("ok", 0, "read", "[1]", 2):                                        "h:2:42",
+		op("invoke", 0, "txn", "7", 1):                                                "h:1:45",
+		op("invoke", 0, "txn", "[[:append 1]]", 1):                                    "h:1:46",
+		op("invoke", 0, "txn", "[[:add 1 x]]", 1):                                     "h:1:46",
+		invoke + "{:type :ok\n " + invoke:                                             "h:4:1",
+		"{:process 0, :type :invoke, :f :read, :time 1, :class :x}":                   "h:1:55",
+		"{:process 0, :type :invoke, :f :read, :time 1, :due 2}":                      "h:1:53",
+		op("invoke", 0, "read", "[1 2 3]", 1) + op("invoke", 1, "r", "(1)", 1):        "h:1:46 h:2:43",
+		op("invoke", 0, "txn", "[[:r 1 nil]]", 1) + op("ok", 0, "txn", "nil", 2):      "h:2:41",
 	} {
 		_, err := parseString(text, Options{})
-		if err == nil || err.Error() != want {
-			t.Errorf("%s\n%v\nwant\n%s", text, err, want)
-		}
+		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
 
 func TestNemesis(t *testing.T) {
+	messages := golden.Open(t)
 	nemesis := func(f, value string, at int) string {
 		return fmt.Sprintf("{:type :info, :process :nemesis, :f :%s, :value %s, :time %d}\n", f, value, at)
 	}
@@ -183,8 +185,8 @@ func TestNemesis(t *testing.T) {
 		if got := strings.ReplaceAll(strings.Join(got, "; "), fmt.Sprint(int64(bench.Never)), "never"); got != want {
 			t.Errorf("%s\n%q; want %q", text, got, want)
 		}
-		if notes := strings.Join(h.Facts.Elsewhere.Notes, " "); want != "" && !strings.Contains(notes, " starts a fault and :") {
-			t.Errorf("%s: the notes do not say what was assumed: %s", text, notes)
+		if want != "" {
+			checkNotes(t, messages, want, notesText(h), "--nemesis")
 		}
 		if note := strings.Contains(strings.Join(h.Facts.Elsewhere.Notes, " "), ":bump-clock"); note != strings.Contains(text, "bump") {
 			t.Errorf("%s: %s", text, h.Facts.Elsewhere.Notes)
@@ -193,6 +195,7 @@ func TestNemesis(t *testing.T) {
 }
 
 func TestReadFaults(t *testing.T) {
+	messages := golden.Open(t)
 	for text, want := range map[string]string{
 		"fault,start_ms,end_ms\nkill(n1),5000,9000.5\n":                                              "kill(n1) [] 5s 5s 9.0005s 9.0005s",
 		"end_ms,start_ms,fault,nodes,heal_ms,injected_ms\n9,5,\"cut, twice\",n1 n2,8,6\n":            "cut, twice [n1 n2] 5ms 6ms 8ms 9ms",
@@ -213,49 +216,48 @@ func TestReadFaults(t *testing.T) {
 			t.Errorf("%s: %s; want %s", text, got, want)
 		}
 	}
-	for text, want := range map[string]string{
-		"fault,start\nf,1":                           ":1: column end_ms: not found: the header row has fault,start; want fault,start_ms,end_ms",
-		"fault,start_ms,end_ms\n,x,y":                ":2: column fault: the cell is empty: want the fault, such as kill(n1)\nF:2: column start_ms: \"x\" is not a valid time: want milliseconds such as 12.345\nF:2: column end_ms: \"y\" is not a valid time: want milliseconds such as 12.345",
-		"fault,start_ms,end_ms\nf,,2":                ":2: column start_ms: the cell is empty: want the time when injection began",
-		"fault,start_ms,end_ms\nf,NaN,2":             ":2: column start_ms: the cell is empty: want the time when injection began",
-		"fault,start_ms,end_ms\nf,3,2":               ":2: the times are out of order: want start_ms ≤ injected_ms ≤ heal_ms ≤ end_ms",
-		"fault,start_ms,end_ms\nf,3":                 ":2: 2 cells, but the header row has 3",
-		`{"fault":"f","start":1}`:                    `:1: column start: "1" is not a valid time: want a timestamp with a time zone, such as 2026-01-31T12:00:00.123Z, or a number with its unit in the column name, as in sent_ms`,
-		`{"fault":"f","start_ms":1,"end_ms":1e9999}`: `:1: column end_ms: "1e9999" is not a valid time: want milliseconds such as 12.345`,
+	for text, mentions := range map[string]string{
+		"fault,start\nf,1":                           "F:1 end_ms",
+		"fault,start_ms,end_ms\n,x,y":                "F:2 fault start_ms end_ms",
+		"fault,start_ms,end_ms\nf,,2":                "F:2 start_ms",
+		"fault,start_ms,end_ms\nf,NaN,2":             "F:2 start_ms",
+		"fault,start_ms,end_ms\nf,3,2":               "F:2",
+		"fault,start_ms,end_ms\nf,3":                 "F:2",
+		`{"fault":"f","start":1}`:                    "F:1 start",
+		`{"fault":"f","start_ms":1,"end_ms":1e9999}`: "F:1 end_ms",
 	} {
 		path := t.TempDir() + "/F"
 		writeText(t, path, text)
 		_, err := ReadFaults(path)
-		if err == nil || strings.ReplaceAll(err.Error(), path, "F") != "F"+want {
-			t.Errorf("%s:\n%v\nwant\nF%s", text, err, want)
-		}
+		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
 
 // A summary row is not a fault.
 func TestFaultsWithTotal(t *testing.T) {
+	messages := golden.Open(t)
 	path := t.TempDir() + "/F"
 	writeText(t, path, "fault,start_ms,end_ms\nkill(n1),1,3\nkill(n2),5,6\nTotal,,3\n")
 	faults, notes, err := ReadFaultsNoted(path)
-	if want := path + ":4: ignored the summary row Total"; err != nil || len(faults) != 2 || strings.Join(notes, "\n") != want {
-		t.Errorf("%v, %v, %v; want %s", faults, notes, err, want)
+	if err != nil || len(faults) != 2 {
+		t.Errorf("%v, %v", faults, err)
 	}
+	messagetest.Check(t, messages, "a total", strings.Join(notes, "\n"), "F:4 Total")
 	writeText(t, path, "fault,start_ms,end_ms\n")
-	if _, notes, err := ReadFaultsNoted(path); err != nil || len(notes) != 1 || notes[0] != path+": the file has no faults" {
-		t.Error(notes, err)
+	_, notes, err = ReadFaultsNoted(path)
+	if err != nil || len(notes) != 1 {
+		t.Fatal(notes, err)
 	}
+	messages.Check(t, "no faults", notes[0])
 	writeText(t, path, "fault,start_ms,end_ms\n"+strings.Repeat("kill(n1),1,3\n", maxFaults+1))
-	if _, err := ReadFaults(path); err == nil || !strings.Contains(err.Error(), "more than 10000 faults") {
-		t.Error(err)
-	}
+	_, err = ReadFaults(path)
+	messagetest.Error(t, messages, "too many", err, "10000")
 }
 
 func TestEmptyFileAndLongPeriod(t *testing.T) {
-	if _, err := newBuilder("history.edn", Options{}).read(strings.NewReader("\n"), 1); err == nil || strings.Contains(err.Error(), "columns") {
-		t.Errorf("an empty EDN file: %v", err)
-	}
-	_, err := parseString(op("invoke", 0, "read", "nil", 0), Options{Period: 100_000 * time.Hour})
-	if err == nil || !strings.HasPrefix(err.Error(), "--period: 100000h0m0s is too long") {
-		t.Errorf("a long period: %v", err)
-	}
+	messages := golden.Open(t)
+	_, err := newBuilder("history.edn", Options{}).read(strings.NewReader("\n"), 1)
+	messages.Error(t, "an empty EDN file", err)
+	_, err = parseString(op("invoke", 0, "read", "nil", 0), Options{Period: 100_000 * time.Hour})
+	messagetest.Error(t, messages, "a long period", err, "--period")
 }

@@ -9,6 +9,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 	"nines/results/history/edn"
 )
 
@@ -30,8 +32,6 @@ func sequential(ops ...string) (text string) {
 func summaryOf(h *History) analysis.Summary {
 	return analysis.Analyze(analysis.Input{Facts: h.Facts, Samples: h.Samples, Txns: h.Txns, Faults: h.Faults}, analysis.Options{})
 }
-
-func notesText(h *History) string { return strings.Join(h.Facts.Elsewhere.Notes, "\n") }
 
 func TestMeaningOfErrors(t *testing.T) {
 	for want, list := range map[meaning][]string{
@@ -67,20 +67,22 @@ func TestMeaningOfErrors(t *testing.T) {
 }
 
 func TestNegativeResponses(t *testing.T) {
+	messages := golden.Open(t)
 	const (
 		bareSwap = "cas [8 9] -> fail [8 9]"
 		absent   = " -> fail nil, :error [:key-does-not-exist \"no such key\"]"
 		notFound = " -> fail nil, :error :not-found"
 		read1    = "read nil -> ok 1"
 	)
+	plain := mustParse(t, sequential("write 1", read1), Options{})
 	for name, c := range map[string]struct {
 		ops     []string
 		errors  uint64
 		verdict analysis.Verdict
-		note    string
+		values  string
 	}{
-		"swaps without a reason":      {[]string{"write 1", bareSwap, bareSwap, read1}, 0, "ok", "served, not as errors: 2 operations"},
-		"a spurious mismatch":         {[]string{"write 1", "cas [1 2] -> fail nil, :error :precondition-failed", read1}, 0, "ok", "1 operation"},
+		"swaps without a reason":      {[]string{"write 1", bareSwap, bareSwap, read1}, 0, "ok", "2"},
+		"a spurious mismatch":         {[]string{"write 1", "cas [1 2] -> fail nil, :error :precondition-failed", read1}, 0, "ok", "1"},
 		"repeated values":             {[]string{"write 1", "write 1", bareSwap, read1}, 0, "ok", ""},
 		"beside transactions":         {[]string{"txn [[:w 0 1]]", bareSwap, "txn [[:r 0 nil]] -> ok [[:r 0 1]]"}, 0, "ok", ""},
 		"a failed swap that was read": {[]string{"write 1", bareSwap, "read nil -> ok 9"}, 0, "illegal", ""},
@@ -88,27 +90,25 @@ func TestNegativeResponses(t *testing.T) {
 		"a held mutex":                {[]string{"acquire nil", "acquire nil -> fail nil", "release nil"}, 0, "ok", ""},
 		"real failures": {[]string{"write 1", "cas [1 2] -> fail nil, :error :no-leader", "cas [1 2] -> fail nil, :exception :refused", "cas [1 2] -> fail :timed-out",
 			"read nil -> fail nil", "write 2" + absent, "cas [1 2] -> info nil, :error :cas-failed", read1}, 6, "ok", ""},
-		"a test that records no reasons": {[]string{"write 1", bareSwap, read1, bareSwap, "read nil -> fail nil", bareSwap, read1}, 3, "ok", "counted as errors: 2 compare-and-swaps"},
+		"a test that records no reasons": {[]string{"write 1", bareSwap, read1, bareSwap, "read nil -> fail nil", bareSwap, read1}, 3, "ok", "2"},
 
-		"absent at first":           {[]string{"read nil" + absent, "cas [1 2]" + absent, "read nil" + notFound, "write 1", read1}, 0, "ok", "3 operations with :fail whose key was absent"},
+		"absent at first":           {[]string{"read nil" + absent, "cas [1 2]" + absent, "read nil" + notFound, "write 1", read1}, 0, "ok", "3"},
 		"a swap of nil":             {[]string{"cas [nil 2]" + absent, "read nil"}, 0, "ok", ""},
 		"a swap of the initial 0":   {[]string{"cas [0 2]" + notFound, "read nil -> ok 0"}, 0, "ok", ""},
 		"0 from nowhere":            {[]string{"read nil" + absent, "read nil -> ok 0"}, 0, "illegal", ""},
-		"0 for an absent key":       {[]string{"cas [1 2]" + absent, "read nil -> ok 0"}, 0, "ok", "initial value"},
-		"vanished":                  {[]string{"write 1", read1, "read nil" + absent}, 0, "illegal", "after it had a value, the first in line 6"},
-		"vanished for a swap":       {[]string{"write 1", "cas [1 2]" + absent}, 0, "illegal", "line 4"},
+		"0 for an absent key":       {[]string{"cas [1 2]" + absent, "read nil -> ok 0"}, 0, "ok", ""},
+		"vanished":                  {[]string{"write 1", read1, "read nil" + absent}, 0, "illegal", "6"},
+		"vanished for a swap":       {[]string{"write 1", "cas [1 2]" + absent}, 0, "illegal", "4"},
 		"after an unanswered write": {[]string{"write 1 -> info 1", "read nil" + absent}, 1, "ok", ""},
-		"perhaps vanished":          {[]string{"write 1", read1, "read nil" + notFound}, 1, "ok", "a write may have been lost"},
-		"perhaps rolled back":       {[]string{"write 1 -> info 1", read1, "read nil" + notFound}, 2, "ok", "a write may have been lost"},
+		"perhaps vanished":          {[]string{"write 1", read1, "read nil" + notFound}, 1, "ok", ""},
+		"perhaps rolled back":       {[]string{"write 1 -> info 1", read1, "read nil" + notFound}, 2, "ok", ""},
 		"a counter":                 {[]string{"add 1", "read nil" + absent, read1}, 1, "ok", ""},
 		"versions": {[]string{"write [7 [nil 1]] -> ok [7 [1 1]]", "cas [7 [nil [3 4]]] -> fail [7 [nil [3 4]]]", "cas [7 [nil [1 2]]] -> ok [7 [2 [1 2]]]",
-			"read [7 [nil nil]] -> ok [7 [2 2]]", "read [8 [nil nil]]"}, 0, "ok", "versions are not checked"},
+			"read [7 [nil nil]] -> ok [7 [2 2]]", "read [8 [nil nil]]"}, 0, "ok", ""},
 		"versions and a stale read": {[]string{"write [7 [nil 1]]", "write [7 [nil 2]]", "read [7 [nil nil]] -> ok [7 [1 1]]"}, 0, "illegal", ""},
 	} {
 		h := mustParse(t, sequential(c.ops...), Options{})
-		if !strings.Contains(notesText(h), c.note) {
-			t.Errorf("%s: the notes lack %q:\n%s", name, c.note, notesText(h))
-		}
+		messagetest.Check(t, messages, name, addedNotes(h, plain), c.values)
 		forms := map[string]*History{"": h}
 		if len(h.Txns) == 0 {
 			var asCSV, asEDN bytes.Buffer
@@ -132,25 +132,28 @@ func TestNegativeResponses(t *testing.T) {
 
 // A swap of unknown outcome suggests that a register began with 0 only if it can have replaced that value.
 func TestInitialZeroNeedsEvidence(t *testing.T) {
-	const swap, read, swapped = "cas [0 2] -> info nil, :error :timeout", "reads found 0", "expected 0"
+	messages := golden.Open(t)
+	const swap = "cas [0 2] -> info nil, :error :timeout"
+	plain := mustParse(t, sequential("write 3", "read nil -> ok 3"), Options{})
 	for _, c := range []struct {
 		ops     []string
-		note    string
+		noted   bool
 		verdict analysis.Verdict
 	}{
-		{[]string{"write 3", "read nil -> ok 3", swap}, "", "ok"},
-		{[]string{swap, "write 3", "read nil -> ok 3"}, "", "ok"},
-		{[]string{"write 3", swap, "write 2", "read nil -> ok 2"}, "", "ok"},
-		{[]string{"write 3", swap, "read nil -> ok 2"}, "", "illegal"},
-		{[]string{swap, "read nil -> ok 2", "write 2"}, swapped, "ok"},
-		{[]string{swap, "cas [2 3] -> info nil", "read nil -> ok 3"}, swapped, "ok"},
-		{[]string{swap, "write 2 -> info 2", "read nil -> ok 2", "write 3", "read nil -> ok 2"}, swapped, "ok"}, // 2 was written twice
-		{[]string{"cas [0 2]", "read nil -> ok 2"}, read, "ok"},
+		{[]string{"write 3", "read nil -> ok 3", swap}, false, "ok"},
+		{[]string{swap, "write 3", "read nil -> ok 3"}, false, "ok"},
+		{[]string{"write 3", swap, "write 2", "read nil -> ok 2"}, false, "ok"},
+		{[]string{"write 3", swap, "read nil -> ok 2"}, false, "illegal"},
+		{[]string{swap, "read nil -> ok 2", "write 2"}, true, "ok"},
+		{[]string{swap, "cas [2 3] -> info nil", "read nil -> ok 3"}, true, "ok"},
+		{[]string{swap, "write 2 -> info 2", "read nil -> ok 2", "write 3", "read nil -> ok 2"}, true, "ok"}, // 2 was written twice
+		{[]string{"cas [0 2]", "read nil -> ok 2"}, true, "ok"},
 	} {
 		h := mustParse(t, sequential(c.ops...), Options{})
-		notes, verdict := notesText(h), summaryOf(h).Verdict
-		if !strings.Contains(notes, c.note) || strings.Contains(notes, "initial value") != (c.note != "") || verdict != c.verdict {
-			t.Errorf("%q: verdict %s, notes:\n%s", c.ops, verdict, notes)
+		note := strings.Join(notesWith(addedNotes(h, plain), "0"), "\n")
+		if verdict := summaryOf(h).Verdict; (note != "") != c.noted || verdict != c.verdict {
+			t.Errorf("%q: verdict %s, notes:\n%s", c.ops, verdict, notesText(h))
 		}
+		messages.Check(t, strings.Join(c.ops, "; "), note)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results/history/edn"
 )
 
@@ -60,16 +61,16 @@ func TestNemesisPairing(t *testing.T) {
 }
 
 func TestNemesisOptionErrors(t *testing.T) {
-	for _, c := range []struct{ text, option, want string }{
-		{withNemesis("stop start"), "stop", "want START=END"},
-		{withNemesis("stop start"), "stop=stop", "want START=END"},
-		{withNemesis("stop start"), "stop=strat", `did you mean "start"?`},
-		{withNemesis(""), "stop=start", "no operations of Jepsen's :nemesis"},
-		{head + "1,n1,read,1,,,ok,0,1,2", "stop=start", "no operations of Jepsen's :nemesis"},
+	messages := golden.Open(t)
+	for _, c := range []struct{ text, option, name string }{
+		{withNemesis("stop start"), "stop", "no end"},
+		{withNemesis("stop start"), "stop=stop", "the same twice"},
+		{withNemesis("stop start"), "stop=strat", "a typo"},
+		{withNemesis(""), "stop=start", "no nemesis"},
+		{head + "1,n1,read,1,,,ok,0,1,2", "stop=start", "CSV"},
 	} {
-		if _, err := parseString(c.text, Options{Nemesis: c.option}); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("--nemesis %s: %v; want %s", c.option, err, c.want)
-		}
+		_, err := parseString(c.text, Options{Nemesis: c.option})
+		messages.Error(t, c.name, err)
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/testenv/golden"
 )
 
 // A k6Log collects the rows of a k6 test, at Unix times in ms.
@@ -55,6 +57,7 @@ func eachK6Encoding(t *testing.T, visit func(l *k6Log, at int, ok bool), check f
 }
 
 func TestK6Rows(t *testing.T) {
+	messages := golden.Open(t)
 	status := map[bool]int{true: 200, false: 503}
 	timingOut := func(timeout, sleep int) func(*k6Log, int, bool) {
 		return func(l *k6Log, at int, ok bool) {
@@ -79,13 +82,13 @@ func TestK6Rows(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		visit func(l *k6Log, at int, ok bool)
-		note  string
+		rows  string
 	}{
-		"redirect":                    {redirecting("/", "/app"), "48 rows of redirects"},
-		"two redirects":               {redirecting("/", "/login", "/app"), "96 rows of redirects"},
-		"redirect with a name tag":    {redirecting("home", "home"), "48 rows of redirects"},
-		"connect timeout":             {timingOut(6000, 0), "20 requests that got no connection"},
-		"connect timeout, with sleep": {timingOut(3000, 400), "20 requests that got no connection"},
+		"redirect":                    {redirecting("/", "/app"), "48"},
+		"two redirects":               {redirecting("/", "/login", "/app"), "96"},
+		"redirect with a name tag":    {redirecting("home", "home"), "48"},
+		"connect timeout":             {timingOut(6000, 0), "20"},
+		"connect timeout, with sleep": {timingOut(3000, 400), "20"},
 		"redirect that is the result": {func(l *k6Log, at int, ok bool) {
 			l.response(at+5, 5, map[bool]int{true: 302, false: 503}[ok], "/short")
 			l.iteration(at, at+5)
@@ -98,16 +101,19 @@ func TestK6Rows(t *testing.T) {
 			l.response(at+3, 3, 302, "/")
 			l.response(at+2003, 0, 0, "/app")
 			l.iteration(at, at+2003)
-		}, "48 rows of redirects"},
+		}, "48"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			eachK6Encoding(t, c.visit, func(t *testing.T, text string) { wantVisits(t, text, Options{}, c.note) })
+			eachK6Encoding(t, c.visit, func(t *testing.T, text string) {
+				checkNotes(t, messages, name, wantVisits(t, text, Options{}), c.rows)
+			})
 		})
 	}
 }
 
 // TestK6RedirectBesideOtherRequests has an unrelated request that starts when a redirect ends, in some visits.
 func TestK6RedirectBesideOtherRequests(t *testing.T) {
+	messages := golden.Open(t)
 	eachK6Encoding(t, func(l *k6Log, at int, ok bool) {
 		l.response(at+3, 3, 302, "/")
 		l.response(at+23, 20, map[bool]int{true: 200, false: 503}[ok], "/app")
@@ -121,13 +127,14 @@ func TestK6RedirectBesideOtherRequests(t *testing.T) {
 		if l := s.ByLabel; len(l) != 2 || l[0].Label != "/" || !hasOutage(l[0].Gaps) || l[0].Requests != visits || l[1].Failed != 0 {
 			t.Errorf("labels %+v", l)
 		}
-		wantVisits(t, text, Options{Labels: []string{"/"}}, "48 rows of redirects")
+		checkNotes(t, messages, "note", wantVisits(t, text, Options{Labels: []string{"/"}}), "48")
 	})
 }
 
 // TestK6HangsUntilTheEnd has a server that hangs from 4 s until k6 interrupts the test at 14 s. Two users
 // each send a request every 500 ms.
 func TestK6HangsUntilTheEnd(t *testing.T) {
+	messages := golden.Open(t)
 	hanging := func(redirect, interruptions bool) func(*k6Log, int, bool) {
 		return func(l *k6Log, at int, _ bool) {
 			ms := at - logStart
@@ -148,9 +155,10 @@ func TestK6HangsUntilTheEnd(t *testing.T) {
 	for _, redirect := range []bool{false, true} {
 		eachK6Encoding(t, hanging(redirect, true), func(t *testing.T, text string) {
 			s, notes := analyzeLog(t, text, Options{})
-			if o := s.Gaps.List; len(o) != 1 || !o[0].Censored || math.Abs(float64(o[0].Length)-10_000) > 250 || o[0].Lower < 9500 || !strings.Contains(notes, "k6 interrupted 2 iterations") {
+			if o := s.Gaps.List; len(o) != 1 || !o[0].Censored || math.Abs(float64(o[0].Length)-10_000) > 250 || o[0].Lower < 9500 {
 				t.Errorf("%+v\n%s", s.Gaps, notes)
 			}
+			checkNotes(t, messages, fmt.Sprint("redirect: ", redirect), notes, "2")
 			later := strings.NewReplacer("T02:", "T03:", ",17700000", ",17700036").Replace(text)
 			if first, _ := analyzeLog(t, text+later, Options{Run: 1}); first.Gaps.Max != s.Gaps.Max || first.Facts.Duration != s.Facts.Duration {
 				t.Errorf("as the first of two runs: %+v in %v", first.Gaps, first.Facts.Duration)
@@ -195,6 +203,7 @@ func TestK6SilenceIsNoOutage(t *testing.T) {
 
 // TestK6OneEndpointHangs has an open loop, in which the second request of the failing visits never ends.
 func TestK6OneEndpointHangs(t *testing.T) {
+	messages := golden.Open(t)
 	eachK6Encoding(t, func(l *k6Log, at int, ok bool) {
 		if l.response(at+5, 5, 200, "/home"); ok {
 			l.response(at+9, 4, 200, "/orders")
@@ -203,9 +212,11 @@ func TestK6OneEndpointHangs(t *testing.T) {
 			l.ending(logStart+12_000, 71, 40)
 		}
 	}, func(t *testing.T, text string) {
-		if s, notes := analyzeLog(t, text, Options{}); s.Gaps.Count != 0 || s.Facts.Elsewhere.Log.Missing != failedVisits || !strings.Contains(notes, "20 unfinished iterations") {
+		s, notes := analyzeLog(t, text, Options{})
+		if s.Gaps.Count != 0 || s.Facts.Elsewhere.Log.Missing != failedVisits {
 			t.Errorf("%+v\n%s", s.Gaps, notes)
 		}
+		checkNotes(t, messages, "note", notes, "20")
 		if s, _ := analyzeLog(t, text, Options{Labels: []string{"/orders"}}); s.Gaps.Count != 0 || len(s.Gaps.Unobserved) != 1 {
 			t.Errorf("the label that hung: %+v", s.Gaps)
 		}

@@ -8,45 +8,48 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 // logSamples holds the same two requests in each log format: one that succeeds after 20 ms, and one that
 // starts 250 ms later and fails after 5 ms.
-var logSamples = []struct{ name, columns, text, note string }{
+var logSamples = []struct{ name, columns, text string }{
 	{"k6-csv", "", `metric_name,timestamp,metric_value,expected_response,method,status
 http_reqs,1800000000020,1,true,GET,200
 http_req_duration,1800000000020,15,true,GET,200
 http_req_blocked,1800000000020,5,true,GET,200
 http_req_duration,1800000000255,5,false,GET,503
-http_req_blo`, "ignored the last line"},
+http_req_blo`},
 	{"k6-json", "", `{"type":"Metric","data":{"name":"http_req_duration","type":"trend"},"metric":"http_req_duration"}
 {"metric":"http_req_duration","type":"Point","data":{"time":"2027-01-15T09:00:00.02+01:00","value":20,"tags":{"status":"302"}}}
 {"metric":"http_req_duration","type":"Point","data":{"time":"2027-01-15T08:00:00.255Z","value":5,"tags":{"status":"0"}}}
-{"metric":"http_req_duration","type":"Po`, "ignored the last line"},
-	{"vegeta-csv", "", "1800000000000000000,200,20000000,0,2,,b2s=,,0\r\n1800000000250000000,0,5000000,0,0,\"Get \"\"x\"\": EOF; again\",,,1\r\n", "-max-workers"},
+{"metric":"http_req_duration","type":"Po`},
+	{"vegeta-csv", "", "1800000000000000000,200,20000000,0,2,,b2s=,,0\r\n1800000000250000000,0,5000000,0,0,\"Get \"\"x\"\": EOF; again\",,,1\r\n"},
 	{"vegeta-json", "", `{"code":200,"timestamp":"2027-01-15T08:00:00Z","latency":20000000,"error":""}
-{"code":0,"timestamp":"2027-01-15T08:00:00.25Z","latency":5000000,"error":"EOF"}`, "-max-workers"},
+{"code":0,"timestamp":"2027-01-15T08:00:00.25Z","latency":5000000,"error":"EOF"}`},
 	{"jmeter-csv", "", `timeStamp,elapsed,label,responseCode,responseMessage,threadName,dataType,success,Latency
 1800000000000,20,home,200,OK,Group 1-1,text,true,3
 1800000000000,20,visit,200,"Number of samples in transaction : 1, number of failing samples : 0",Group 1-1,,true,3
 1800000000250,5,home,200,OK,Group 1-2,text,false,3
-`, "left out 1 row of transaction controllers"},
-	{"jmeter-csv", "", "1800000000000,20,home,200,OK,T 1-1,text,true,,10\n1800000000250,5,home,Non HTTP response code,x,T 1-1,text,false,,10\n", "closed loop"},
-	{"jmeter-csv", "", "timeStamp;elapsed;label;success\n2027/01/15 08:00:00.000;20;a;TRUE\n2027/01/15 08:00:00.250;5;a;FALSE\n", "assumed to be in UTC"},
+`},
+	{"jmeter-csv", "", "1800000000000,20,home,200,OK,T 1-1,text,true,,10\n1800000000250,5,home,Non HTTP response code,x,T 1-1,text,false,,10\n"},
+	{"jmeter-csv", "", "timeStamp;elapsed;label;success\n2027/01/15 08:00:00.000;20;a;TRUE\n2027/01/15 08:00:00.250;5;a;FALSE\n"},
 	{"jmeter-xml", "", `<testResults><httpSample t="20" ts="1800000000000" s="true"><httpSample t="9" ts="1800000000000" s="true"/></httpSample>
-<httpSample t="5" ts="1800000000250" s="false"/></testResults>`, "left out 1 row of sub-results"},
+<httpSample t="5" ts="1800000000250" s="false"/></testResults>`},
 	{"gatling-log", "", "RUN\ta\tb\t1800000000000\t \t3.9.5\nUSER\ts\tSTART\t1800000000000\nREQUEST\t\tr\t1800000000000\t1800000000009\tOK\t \n" +
-		"REQUEST\t\tr Redirect 1\t1800000000010\t1800000000020\tOK\t \nREQUEST\t\tr\t1800000000250\t1800000000255\tKO\tx\nREQUEST\t\tr\t18", "(line 6)"},
-	{"hey-csv", "", "response-time,DNS+dialup,DNS,Request-write,Response-delay,Response-read,status-code,offset\n0.0200,0,0,0,0,0,200,0.0000\n0.0050,0,0,0,0,0,503,0.2500\n", "error rate is unknown"},
-	{"oha-csv", "", "request-start,DNS,DNS+dialup,Response-delay,request-duration,bytes,status\n0,0,0,0,0.02,2,200\n0.25,0,0,0,0.005,2,500\n", "error rate is unknown"},
-	{"csv", "start=Time,latency=Took (ms),status=code", "My test\nTime;Took (ms);code\n1800000000,0;20,0;200 OK\n1800000000,25;5;timeout\n", "a row for every request"},
-	{"csv", "end=at:ms,latency=took,error=err", "at,took,err\n20,20ms,\n255,0.005s,refused\n", "open loop"},
-	{"csv", "start=1:us,end=3:us,ok=2:done", "from\tresult\tto\n0\tDONE\t20000\n250000\taborted\t255000\n", "listed as reads"},
+		"REQUEST\t\tr Redirect 1\t1800000000010\t1800000000020\tOK\t \nREQUEST\t\tr\t1800000000250\t1800000000255\tKO\tx\nREQUEST\t\tr\t18"},
+	{"hey-csv", "", "response-time,DNS+dialup,DNS,Request-write,Response-delay,Response-read,status-code,offset\n0.0200,0,0,0,0,0,200,0.0000\n0.0050,0,0,0,0,0,503,0.2500\n"},
+	{"oha-csv", "", "request-start,DNS,DNS+dialup,Response-delay,request-duration,bytes,status\n0,0,0,0,0.02,2,200\n0.25,0,0,0,0.005,2,500\n"},
+	{"csv", "start=Time,latency=Took (ms),status=code", "My test\nTime;Took (ms);code\n1800000000,0;20,0;200 OK\n1800000000,25;5;timeout\n"},
+	{"csv", "end=at:ms,latency=took,error=err", "at,took,err\n20,20ms,\n255,0.005s,refused\n"},
+	{"csv", "start=1:us,end=3:us,ok=2:done", "from\tresult\tto\n0\tDONE\t20000\n250000\taborted\t255000\n"},
 }
 
 func TestLogFormats(t *testing.T) {
+	messages := golden.Open(t)
 	const ms = time.Millisecond
-	for _, c := range logSamples {
+	for i, c := range logSamples {
 		h, err := parseString(c.text, Options{Columns: c.columns})
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
@@ -60,43 +63,40 @@ func TestLogFormats(t *testing.T) {
 		if strings.Join(got, "; ") != "0s 20ms true; 250ms 255ms false" || e.Format != c.name || h.Facts.Duration != 300*ms || h.Facts.Offered != 2 {
 			t.Errorf("%s: read as %s over %v: %q", c.name, e.Format, h.Facts.Duration, got)
 		}
-		if notes := strings.Join(e.Notes, "\n"); !strings.Contains(notes, c.note) {
-			t.Errorf("%s: want a note with %q:\n%s", c.name, c.note, notes)
-		}
+		messages.Check(t, fmt.Sprintf("%02d %s", i, c.name), notesText(h))
 	}
 }
 
 func TestLogErrors(t *testing.T) {
+	messages := golden.Open(t)
 	const log, mapping = "at,took,code\n1800000000,5,200\n", "start=at,latency=took:ms,status=code"
-	for _, c := range []struct{ text, columns, want string }{
-		{log, "", "name the columns, as in --columns"},
-		{log, "start=at,status=code", "--columns: want exactly two of start, end and latency"},
-		{log, "start=at,latncy=took", `did you mean "latency"`},
-		{log, "start=at,latency", `"latency" names no column`},
-		{log, "start=1,latency=took", "either names or numbers"},
-		{log, "start=1,latency=2:ms,status=9", "column 9: not found: the file has 3 columns"},
-		{log, "start=at,latency=took:ms,status=cod", `did you mean the column "code"`},
-		{log, "start=at,latency=took,status=code", `h:2: column took: "5" is not a valid latency`},
-		{log, "start=at,latency=took:ms,ok=code", `"200" is not true or false`},
-		{log + "1800000001,-5,200\n", mapping, "h:3: the latency -5ms is out of range"},
-		{"at,took,code\n12,5,200\n", mapping, "as in start=at:ms"},
-		{"at,took,code\n1.8E+12,5,200\n", mapping, "a spreadsheet has rounded it"},
-		{"at,took,code\n", mapping, "has no requests"},
-		{"metric_name,timestamp,metric_value\nvus,1800000000,1\n", "", "has no requests"},
-		{logSamples[3].text + "\n{\n\n", "", "h:3: unexpected end of JSON input"},
-		{`{"code":200,"timestamp":"0001-01-01T00:00:00Z","latency":1}`, "", "h:1: the timestamp is out of range"},
-		{`<?xml version="1.0"?>` + "\n<testResults>", "", "has no requests"},
-		{"<testResults>\n<sample t=\"1\"/>", "", "h:2: the sample lacks"},
-		{`{"latencies":{},"status_codes":{}}`, "", "vegeta encode"},
-		{"{\n\"metrics\": {\"http_req_duration\": {}}}", "", "k6's summary"},
+	for _, c := range []struct{ text, columns, mentions string }{
+		{log, "", ""},
+		{log, "start=at,status=code", ""},
+		{log, "start=at,latncy=took", "latency"},
+		{log, "start=at,latency", ""},
+		{log, "start=1,latency=took", ""},
+		{log, "start=1,latency=2:ms,status=9", ""},
+		{log, "start=at,latency=took:ms,status=cod", "code"},
+		{log, "start=at,latency=took,status=code", "h:2 took"},
+		{log, "start=at,latency=took:ms,ok=code", ""},
+		{log + "1800000001,-5,200\n", mapping, "h:3"},
+		{"at,took,code\n12,5,200\n", mapping, ""},
+		{"at,took,code\n1.8E+12,5,200\n", mapping, ""},
+		{"at,took,code\n", mapping, ""},
+		{"metric_name,timestamp,metric_value\nvus,1800000000,1\n", "", ""},
+		{logSamples[3].text + "\n{\n\n", "", "h:3"},
+		{`{"code":200,"timestamp":"0001-01-01T00:00:00Z","latency":1}`, "", "h:1"},
+		{`<?xml version="1.0"?>` + "\n<testResults>", "", ""},
+		{"<testResults>\n<sample t=\"1\"/>", "", "h:2"},
+		{`{"latencies":{},"status_codes":{}}`, "", ""},
+		{"{\n\"metrics\": {\"http_req_duration\": {}}}", "", ""},
 	} {
-		if _, err := parseString(c.text, Options{Columns: c.columns}); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%q with %q: %v; want %q", c.text, c.columns, err, c.want)
-		}
+		_, err := parseString(c.text, Options{Columns: c.columns})
+		messagetest.Error(t, messages, fmt.Sprintf("%q with %q", c.text, c.columns), err, c.mentions)
 	}
-	if _, err := parseString(log, Options{Columns: mapping, Check: Strict}); err == nil || !strings.Contains(err.Error(), "cannot be checked") {
-		t.Errorf("a check of a log: %v", err)
-	}
+	_, err := parseString(log, Options{Columns: mapping, Check: Strict})
+	messages.Error(t, "a check of a log", err)
 }
 
 // FuzzRequestLog checks that any log is either refused or can be analyzed.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // evenlySpaced returns a history of evenly spaced writes, each taking a fifth of the spacing.
@@ -21,7 +22,7 @@ func evenlySpaced(n int, every float64, columns string) string {
 
 // Seconds in a column of milliseconds produce a note, and correct times do not.
 func TestSecondsAsMilliseconds(t *testing.T) {
-	const note = "if the times are in seconds, put that unit in the column names, as in sent_s"
+	messages := golden.Open(t)
 	for name, c := range map[string]struct {
 		text  string
 		noted bool
@@ -32,20 +33,25 @@ func TestSecondsAsMilliseconds(t *testing.T) {
 		"quick, for long":    {evenlySpaced(20_000, 0.1, "sent_ms,done_ms"), false},
 		"a few milliseconds": {evenlySpaced(5, 2, "sent_ms,done_ms"), false},
 	} {
-		if notes := strings.Join(mustParse(t, c.text, Options{}).Facts.Elsewhere.Notes, "\n"); strings.Contains(notes, note) != c.noted {
-			t.Errorf("%s: %s", name, notes)
+		notes := notesWith(notesText(mustParse(t, c.text, Options{})), "sent_s")
+		if (len(notes) > 0) != c.noted {
+			t.Errorf("%s: %q", name, notes)
 		}
+		messages.Check(t, name, strings.Join(notes, "\n"))
 	}
 }
 
 // Fault times in seconds in a column of milliseconds produce a note. They are detected by comparison
 // with the history's times.
 func TestFaultsInSeconds(t *testing.T) {
+	messages := golden.Open(t)
 	text := evenlySpaced(600, 100, "sent_ms,done_ms")
 	for end, noted := range map[time.Duration]bool{25 * time.Millisecond: true, 25 * time.Second: false, bench.Never: true} {
 		h := mustParse(t, text, Options{Faults: []bench.Interval{{Fault: "kill(n1)", Start: 20 * time.Millisecond, End: end}}})
-		if notes := strings.Join(h.Facts.Elsewhere.Notes, "\n"); strings.Contains(notes, "put that unit in the column names, as in start_s") != noted {
-			t.Errorf("%v: %s", end, notes)
+		notes := notesWith(notesText(h), "start_s")
+		if (len(notes) > 0) != noted {
+			t.Errorf("%v: %q", end, notes)
 		}
+		messages.Check(t, end.String(), strings.Join(notes, "\n"))
 	}
 }

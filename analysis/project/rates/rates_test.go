@@ -2,12 +2,13 @@ package rates
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"testing"
 
 	"nines/analysis/project"
 	"nines/chaos"
+	"nines/internal/messagetest"
+	"nines/internal/testenv/golden"
 )
 
 func parse(t *testing.T, text string) project.Table {
@@ -56,65 +57,62 @@ const: {per_year: 0, repair: {constant: 5m}}
 }
 
 func TestRefused(t *testing.T) {
-	for text, says := range map[string]string{
-		"":                                    "the file has no fault classes",
-		"# nothing":                           "the file has no fault classes",
-		"{}":                                  "the file has no fault classes",
-		"a: [":                                "not YAML",
-		"a:\n\tper_year: 1":                   "rates.yaml:2:1: the line is indented with a tab",
-		"- a":                                 "rates.yaml:1:1: the file: want a mapping",
-		"a: often":                            `rates.yaml:1:4: "often" is not a rate`,
-		"a: 2 million a year":                 "is not a rate",
-		"a: 2 per rack per year":              "is not a rate",
-		"a: 2% a year":                        "is not a rate",
-		"a: 1.5 crashes in 2 years":           "is not a rate",
-		"a: 6 crashes on 5 nodes in 2 years":  "is not a rate",
-		"a: {per_node: 3 in 2 cluster-years}": "is a rate per cluster",
-		"a: {per_year: {low: 1, mid: 2 per node, high: 3}}":            "only some of low, mid and high are per node",
-		"a: {per_year: 1, repair: 5}":                                  "want a duration",
-		"a: {per_year: 1, repair: 1 month}":                            "want a duration",
-		"a: {per_year: 1, repair: 366d}":                               "up to one year",
-		"a: {}":                                                        "want exactly one of per_year (faults per cluster per year) and per_node",
-		"a: {per_year: 1, per_node: 2}":                                "want exactly one of per_year",
-		"a: {per_yaer: 1}":                                             `unknown field "per_yaer": did you mean "per_year"?`,
-		"a: {per_year: x}":                                             `"x" is not a rate: want a number of faults per year`,
-		"a: {per_year: .nan}":                                          "is not a rate",
-		"a: 3 crashes in 0 years":                                      "want a period above 0",
-		"a: 9999999999 faults in 1 day":                                "at most 10000000 faults per year",
-		"a: {per_year: 3 crashes}":                                     "such as 3 crashes in 2 years",
-		"a: {per_year: 1, planned: soon}":                              "want true or false",
-		"a: {per_year: -1}":                                            "-1: want from 0 to",
-		"a: {per_year: 1e300}":                                         "want from 0 to",
-		"a: {per_year: {low: 1, mid: 2}}":                              "all three in ascending order",
-		"a: {per_year: {low: 3, mid: 2, high: 4}}":                     "all three in ascending order",
-		"a: {per_year: {low: 1, mid: 2, hgih: 4}}":                     `did you mean "high"?`,
-		"a: {per_year: [1]}":                                           "a rate: want a mapping",
-		"a: {per_year: 1}\na: {per_year: 2}":                           `"a" appears twice`,
-		"a: {per_node: 1, leader: kill(leader)}":                       "leader and follower must be given together",
-		"a: {per_node: 1, leader: x, follower: y, faults: z}":          "want either faults, or leader and follower",
-		"a: {per_year: 1, faults: []}":                                 "want a fault such as kill(leader)",
-		"a: {per_node: 1, node_down: true}":                            "node_down needs repair, the time for which",
-		"a: {per_year: 1, node_down: true, repair: 1s}":                "node_down needs a per_node rate",
-		"a: {per_year: 1, node_down: perhaps}":                         "want true or false",
-		"a: {per_year: 1, repair: soon}":                               `"soon": want a duration`,
-		"a: {per_year: 1, repair: -5s}":                                "want a duration above 0",
-		"a: {per_year: 1, repair: {expnential: {mean: 1s}}}":           `did you mean "exponential"?`,
-		"a: {per_year: 1, repair: {}}":                                 "a repair needs exactly one of constant",
-		"a: {per_year: 1, repair: {constant: 1s, empirical: [1s]}}":    "a repair needs exactly one of constant",
-		"a: {per_year: 1, repair: {exponential: {}}}":                  "mean is missing",
-		"a: {per_year: 1, repair: {lognormal: {median: 1s}}}":          "want p95, and one of median and mean",
-		"a: {per_year: 1, repair: {lognormal: {median: 2s, p95: 1s}}}": "a p95 that is at least the median",
-		"a: {per_year: 1, repair: {lognormal: {mean: 1s, p95: 9s}}}":   "a p95 from 1 to 3.86 times the mean",
-		"a: {per_year: 1, repair: {empirical: []}}":                    "want a list of durations",
-		"a: {per_year: 1, repair: {empirical: [1s, x]}}":               `"x": want a duration`,
-		"a: {per_year: 1, source: [x]}":                                "want a string",
+	messages := golden.Open(t)
+	for _, text := range []string{
+		"",
+		"# nothing",
+		"{}",
+		"a: [",
+		"a:\n\tper_year: 1",
+		"- a",
+		"a: often",
+		"a: 2 million a year",
+		"a: 2 per rack per year",
+		"a: 2% a year",
+		"a: 1.5 crashes in 2 years",
+		"a: 6 crashes on 5 nodes in 2 years",
+		"a: {per_node: 3 in 2 cluster-years}",
+		"a: {per_year: {low: 1, mid: 2 per node, high: 3}}",
+		"a: {per_year: 1, repair: 5}",
+		"a: {per_year: 1, repair: 1 month}",
+		"a: {per_year: 1, repair: 366d}",
+		"a: {}",
+		"a: {per_year: 1, per_node: 2}",
+		"a: {per_yaer: 1}",
+		"a: {per_year: x}",
+		"a: {per_year: .nan}",
+		"a: 3 crashes in 0 years",
+		"a: 9999999999 faults in 1 day",
+		"a: {per_year: 3 crashes}",
+		"a: {per_year: 1, planned: soon}",
+		"a: {per_year: -1}",
+		"a: {per_year: 1e300}",
+		"a: {per_year: {low: 1, mid: 2}}",
+		"a: {per_year: {low: 3, mid: 2, high: 4}}",
+		"a: {per_year: {low: 1, mid: 2, hgih: 4}}",
+		"a: {per_year: [1]}",
+		"a: {per_year: 1}\na: {per_year: 2}",
+		"a: {per_node: 1, leader: kill(leader)}",
+		"a: {per_node: 1, leader: x, follower: y, faults: z}",
+		"a: {per_year: 1, faults: []}",
+		"a: {per_node: 1, node_down: true}",
+		"a: {per_year: 1, node_down: true, repair: 1s}",
+		"a: {per_year: 1, node_down: perhaps}",
+		"a: {per_year: 1, repair: soon}",
+		"a: {per_year: 1, repair: -5s}",
+		"a: {per_year: 1, repair: {expnential: {mean: 1s}}}",
+		"a: {per_year: 1, repair: {}}",
+		"a: {per_year: 1, repair: {constant: 1s, empirical: [1s]}}",
+		"a: {per_year: 1, repair: {exponential: {}}}",
+		"a: {per_year: 1, repair: {lognormal: {median: 1s}}}",
+		"a: {per_year: 1, repair: {lognormal: {median: 2s, p95: 1s}}}",
+		"a: {per_year: 1, repair: {lognormal: {mean: 1s, p95: 9s}}}",
+		"a: {per_year: 1, repair: {empirical: []}}",
+		"a: {per_year: 1, repair: {empirical: [1s, x]}}",
+		"a: {per_year: 1, source: [x]}",
 	} {
-		table, err := Parse("rates.yaml", []byte(text))
-		if err == nil {
-			t.Errorf("%q was taken: %+v", text, table)
-		} else if !strings.Contains(err.Error(), says) || !strings.HasPrefix(err.Error(), "rates.yaml") {
-			t.Errorf("%q: the error says nothing of %q: %v", text, says, err)
-		}
+		_, err := Parse("rates.yaml", []byte(text))
+		messagetest.Error(t, messages, text, err, "rates.yaml")
 	}
 	_, err := Parse("r", []byte("a: {per_year: x}\nb: {per_year: -1}"))
 	if n := strings.Count(err.Error(), "\n") + 1; n != 2 {
@@ -197,6 +195,7 @@ func FuzzParse(f *testing.F) {
 // The faults injected into real servers match the same classes as the corresponding faults of in-process
 // nodes.
 func TestBuiltinRatesServers(t *testing.T) {
+	messages := golden.Open(t)
 	table, err := Builtin()
 	if err != nil {
 		t.Fatal(err)
@@ -205,21 +204,17 @@ func TestBuiltinRatesServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for fault, want := range map[string]string{
-		"crash(leader)":   "crash of a node: leader",
-		"crash(follower)": "crash of a node: follower",
-		"stop(leader)":    "planned restart: leader",
-		"stop(follower)":  "planned restart: follower",
-	} {
+	for _, fault := range []string{"crash(leader)", "crash(follower)", "stop(leader)", "stop(follower)"} {
 		var got []string
 		for _, c := range classes {
 			if c.Matches(fault) {
 				got = append(got, c.Name)
 			}
 		}
-		if !slices.Equal(got, []string{want}) {
-			t.Errorf("%s tells what %q cost, want %q", fault, got, want)
+		if len(got) != 1 {
+			t.Errorf("%s matches the classes %q, want one", fault, got)
 		}
+		messages.Check(t, fault, strings.Join(got, "\n"))
 	}
 }
 
@@ -247,6 +242,7 @@ none: 0 crashes in 5 years
 
 // A repair time that is missing from the user's table is taken from the built-in one.
 func TestWithRepairs(t *testing.T) {
+	messages := golden.Open(t)
 	table, err := WithRepairs(parse(t, "kill(leader): {per_year: 4}\nslow: {per_year: 1, faults: \"slow-sync(leader, 20ms)\"}\nown: {per_year: 1, faults: kill(leader), repair: 5s}\nz: {per_year: 1}"))
 	if err != nil {
 		t.Fatal(err)
@@ -255,9 +251,10 @@ func TestWithRepairs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if e := table.Entries[0]; e.Repair != known.Entries[0].Repair || !strings.Contains(e.Assumption, "from the built-in rates: crash of a node") {
+	if e := table.Entries[0]; e.Repair != known.Entries[0].Repair || !strings.Contains(e.Assumption, known.Entries[0].Name) {
 		t.Errorf("%+v", e)
 	}
+	messages.Check(t, "assumption", table.Entries[0].Assumption)
 	if e := table.Entries[1]; e.Repair == nil || e.Repair.Mean() < 7200 {
 		t.Errorf("%+v", e)
 	}

@@ -2,8 +2,12 @@ package edn
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
+	"testing/iotest"
+
+	"nines/internal/testenv/golden"
 )
 
 // print formats a value so that it parses back to the same value.
@@ -76,45 +80,70 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
+// The tokens that need lookahead are read correctly wherever a read of the input ends.
+func TestShortReads(t *testing.T) {
+	const text = `#_1 #tag{:a "\u0041\ud83d\ude00\n", :b #{1 ##Inf}} #_#_[2] 3 \a`
+	want, err := all(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	err = NewReader(iotest.OneByteReader(strings.NewReader(text))).Each(func(v *Value) error {
+		got = append(got, print(v))
+		return nil
+	})
+	if err != nil || strings.Join(got, " | ") != want {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+}
+
+// checkSyntaxError checks the text of a *SyntaxError, and its position as "line:column".
+func checkSyntaxError(t *testing.T, messages *golden.Messages, name string, err error, position string) {
+	t.Helper()
+	var syntax *SyntaxError
+	if !errors.As(err, &syntax) || fmt.Sprintf("%d:%d", syntax.Line, syntax.Col) != position {
+		t.Errorf("%q: %v; want a syntax error at %s", name, err, position)
+	}
+	messages.Error(t, name, err)
+}
+
 func TestSyntaxErrors(t *testing.T) {
-	for text, want := range map[string]string{
-		"[1 2":             "1:5: unexpected end of input in the outermost list: want ']'",
-		"{:a 1}\n{:a":      `2:4: unexpected end of input: want the '}' that closes the collection at line 2, column 1`,
-		"{:a}":             "1:4: the map at line 1, column 1 has a key without a value",
-		"{:a 1)":           "1:6: unmatched ')'",
-		"]":                "1:1: unmatched ']'",
-		`{:a "x`:           "1:7: unexpected end of input: want the closing quote of the string at line 1, column 5",
-		"{: 1}":            "1:3: a name is missing",
-		"{:a #1}":          `1:6: '1' after # does not begin a tag, a set or a comment`,
-		"{:a #":            "1:6: unexpected end of input: want a tag or a set",
-		"#_":               "1:3: unexpected end of input: want a value",
-		`{:a \`:            "1:6: unexpected end of input: want a character",
-		"{" + nested(80):   "1:66: values are nested more than 64 levels deep",
-		"\"" + `a\`:        "1:4: unexpected end of input: want a character after the backslash",
-		"[1] {:a ^{:b 1}}": "1:16: unmatched '}'",
+	messages := golden.Open(t)
+	for text, position := range map[string]string{
+		"[1 2":             "1:5",
+		"{:a 1}\n{:a":      "2:4",
+		"{:a}":             "1:4",
+		"{:a 1)":           "1:6",
+		"]":                "1:1",
+		`{:a "x`:           "1:7",
+		"{: 1}":            "1:3",
+		"{:a #1}":          "1:6",
+		"{:a #":            "1:6",
+		"#_":               "1:3",
+		`{:a \`:            "1:6",
+		"{" + nested(80):   "1:66",
+		"\"" + `a\`:        "1:4",
+		"[1] {:a ^{:b 1}}": "1:16",
 	} {
 		_, err := all(text)
-		var syntax *SyntaxError
-		if !errors.As(err, &syntax) || err.Error() != want {
-			t.Errorf("%q: %v; want %s", text, err, want)
-		}
+		checkSyntaxError(t, messages, text, err, position)
 	}
 }
 
 // Input beyond a limit is rejected with an error, before it exhausts the stack or memory.
 func TestLimits(t *testing.T) {
-	for name, c := range map[string]struct{ text, want string }{
-		"discarded":      {strings.Repeat("#_", 3_000_000), "1:6000001: unexpected end of input: want a value"},
-		"discarded deep": {strings.Repeat("#_[", 1_000_000), "1:198: values are nested more than 64 levels deep"},
-		"many":           {"{" + strings.Repeat("1 ", MaxItems+1), "1:1048578: a value contains more than 524288 items: want one operation per value"},
-		"blank":          {strings.Repeat(" ", maxSize+9), "1:16777218: a value is larger than 16 MB: want one operation per value"},
-		"a comment":      {";" + strings.Repeat("x", maxSize+9), "1:16777218: a value is larger than 16 MB: want one operation per value"},
-		"tags":           {"{" + strings.Repeat("#a ", maxSize/3+9), "1:16777219: a value is larger than 16 MB: want one operation per value"},
-		"long":           {"{\"" + strings.Repeat("x", maxText+1), "1:1048580: a string is longer than 1048576 bytes"},
+	messages := golden.Open(t)
+	for name, c := range map[string]struct{ text, position string }{
+		"discarded":      {strings.Repeat("#_", 3_000_000), "1:6000001"},
+		"discarded deep": {strings.Repeat("#_[", 1_000_000), "1:198"},
+		"many":           {"{" + strings.Repeat("1 ", MaxItems+1), "1:1048578"},
+		"blank":          {strings.Repeat(" ", maxSize+9), "1:16777218"},
+		"a comment":      {";" + strings.Repeat("x", maxSize+9), "1:16777218"},
+		"tags":           {"{" + strings.Repeat("#a ", maxSize/3+9), "1:16777219"},
+		"long":           {"{\"" + strings.Repeat("x", maxText+1), "1:1048580"},
 	} {
-		if _, err := all(c.text); err == nil || err.Error() != c.want {
-			t.Errorf("%s: %v; want %s", name, err, c.want)
-		}
+		_, err := all(c.text)
+		checkSyntaxError(t, messages, name, err, c.position)
 	}
 }
 
