@@ -159,7 +159,7 @@ func TestCalibrate(t *testing.T) {
 	if clitest.Exists(filepath.Join(in, results.SamplesFile)) {
 		t.Error("the samples of the recording are left")
 	}
-	if !strings.Contains(out.String(), "Tables: "+filepath.Join(in, results.CalibrationTables)) {
+	if !strings.Contains(out.String(), filepath.Join(in, results.CalibrationTables)) {
 		t.Errorf("does not say where it is:\n%s", &out)
 	}
 }

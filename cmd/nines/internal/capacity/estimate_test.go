@@ -1,6 +1,7 @@
 package capacity
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/clitest"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 )
 
 func laptop() Machine {
@@ -20,35 +22,38 @@ func trialsOf(t *testing.T, text string) []assembly.Trial {
 }
 
 func TestCheck(t *testing.T) {
-	for text, want := range map[string]string{
-		"systems: [etcdraft]; workload: {keys: 1000000000}":                                      "would need about 1.9 TB of memory, but the limit is 8 GB (the machine's RAM). The largest part is for 1 billion keys of 100 bytes (workload.keys",
-		"systems: [etcd]; workload: {keys: 1000000000}":                                          "1 billion keys",
-		"systems: [etcd]; workload: {keys: 100000, value_size: 1MiB}":                            "315 GB of disk space, but the limit is 50 GB",
-		"systems: [raft]; workload: {name: transfer-skewed, accounts: 1000000000}":               "keys of 8 bytes",
-		"systems: [raft]; workload: {keys: 4, value_size: 2MiB}":                                 "15000 log entries of 2.1 MB",
-		"systems: [raft]; duration: 5h; batch: {snapshot_every: 1000000000}":                     "log entries",
-		"systems: [raft]; duration: 1000h; time: virtual":                                        "probes (probes.rate, duration",
-		"systems: [raft]; warmup: 1000h":                                                         "probes (probes.rate, duration, warmup",
-		"systems: [raft]; probes: {rate: 10000000}":                                              "660 million probes",
-		"systems: [raft]; duration: 10h; workload: {name: transfer-skewed}":                      "72 million transactions",
-		"systems: [raft]; load: {arrivals: closed, sessions: 100000000}":                         "100 million sessions",
-		"systems: [raft]; load: {rate: 50000000}":                                                "which 4 CPUs cannot generate",
-		"systems: [raft]; load: {ramp: {to: 50000000}}":                                          "which 4 CPUs cannot generate",
-		"systems: [raft]; load: {rate: 100000000}; time: virtual; duration: 5m":                  "of disk space",
-		"systems: [raft]; load: {rate: 100000}; duration: 1m; repeat: 10000":                     "in 10000 trials",
-		"systems: [raft]; matrix: {workload.keys: [10, 1000000000]}":                             "a trial of raft,keys=1000000000",
-		"systems: [raft]; load: {rate: 10000000}; time: virtual; disk: {kind: memory, sync: 1s}": "operations in flight",
-		"systems: [raft]; duration: 5m; workload: {name: append, micros: 4096}":                  "transactions",
-		"systems: [raft]; settle: 100h; workload: {name: queue, keys: 4000000000}":               "reading back 4 billion keys",
-		"systems: [raft]; workload: {keys: 1000000000, preload: off}":                            "",
-		"systems: [raft]; workload: {name: list, keys: 16000000}":                                "",
-		"systems: [raft]; workload: {keys: 4, value_size: 2MiB}; load: {rate: 5}":                "",
-		"systems: [raft]; load: {rate: 50000000, max_in_flight: 1000}":                           "",
-		`systems: ["null"]; load: {rate: 20000}; duration: 1h; workload: {keys: 1000000}`:        "",
+	messages := golden.Open(t)
+	for text, fits := range map[string]bool{
+		"systems: [etcdraft]; workload: {keys: 1000000000}":                                      false,
+		"systems: [etcd]; workload: {keys: 1000000000}":                                          false,
+		"systems: [etcd]; workload: {keys: 100000, value_size: 1MiB}":                            false,
+		"systems: [raft]; workload: {name: transfer-skewed, accounts: 1000000000}":               false,
+		"systems: [raft]; workload: {keys: 4, value_size: 2MiB}":                                 false,
+		"systems: [raft]; duration: 5h; batch: {snapshot_every: 1000000000}":                     false,
+		"systems: [raft]; duration: 1000h; time: virtual":                                        false,
+		"systems: [raft]; warmup: 1000h":                                                         false,
+		"systems: [raft]; probes: {rate: 10000000}":                                              false,
+		"systems: [raft]; duration: 10h; workload: {name: transfer-skewed}":                      false,
+		"systems: [raft]; load: {arrivals: closed, sessions: 100000000}":                         false,
+		"systems: [raft]; load: {rate: 50000000}":                                                false,
+		"systems: [raft]; load: {ramp: {to: 50000000}}":                                          false,
+		"systems: [raft]; load: {rate: 100000000}; time: virtual; duration: 5m":                  false,
+		"systems: [raft]; load: {rate: 100000}; duration: 1m; repeat: 10000":                     false,
+		"systems: [raft]; matrix: {workload.keys: [10, 1000000000]}":                             false,
+		"systems: [raft]; load: {rate: 10000000}; time: virtual; disk: {kind: memory, sync: 1s}": false,
+		"systems: [raft]; duration: 5m; workload: {name: append, micros: 4096}":                  false,
+		"systems: [raft]; settle: 100h; workload: {name: queue, keys: 4000000000}":               false,
+		"systems: [raft]; workload: {keys: 1000000000, preload: off}":                            true,
+		"systems: [raft]; workload: {name: list, keys: 16000000}":                                true,
+		"systems: [raft]; workload: {keys: 4, value_size: 2MiB}; load: {rate: 5}":                true,
+		"systems: [raft]; load: {rate: 50000000, max_in_flight: 1000}":                           true,
+		`systems: ["null"]; load: {rate: 20000}; duration: 1h; workload: {keys: 1000000}`:        true,
 	} {
 		err := laptop().Check(trialsOf(t, text))
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
+		if !fits {
+			messages.Error(t, text, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", text, err)
 		}
 	}
 }
@@ -84,12 +89,16 @@ func TestParallel(t *testing.T) {
 }
 
 func TestCheckWatch(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		probes, load float64
 		length       time.Duration
 		fits         bool
 	}{{100, 1000, 24 * time.Hour, true}, {10_000, 0, 0, true}, {10_000, 0, 24 * time.Hour, false}, {100, 1e9, 0, false}} {
-		if err := laptop().CheckWatch(c.probes, c.load, 2*time.Second, c.length); (err == nil) != c.fits {
+		err := laptop().CheckWatch(c.probes, c.load, 2*time.Second, c.length)
+		if !c.fits {
+			messages.Error(t, fmt.Sprintf("%v probes/s and %v op/s for %v", c.probes, c.load, c.length), err)
+		} else if err != nil {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

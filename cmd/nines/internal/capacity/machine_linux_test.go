@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestCgroupLimit(t *testing.T) {
@@ -32,7 +34,9 @@ func TestWatchProcess(t *testing.T) {
 		t.Error(err)
 	}
 	tiny := Machine{Memory: 1e6, MemoryLimit: "a test"}
-	if err := tiny.WatchProcess(t.Context(), os.Getpid()); err == nil || !strings.Contains(err.Error(), "the limit is 1 MB (a test)") {
-		t.Errorf("got %v", err)
+	err := tiny.WatchProcess(t.Context(), os.Getpid())
+	if err == nil || !strings.Contains(err.Error(), " 1 MB") {
+		t.Fatalf("got %v, want an error with the limit", err)
 	}
+	golden.Open(t).Check(t, "over the limit", golden.Words(err.Error()))
 }

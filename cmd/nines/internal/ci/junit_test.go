@@ -13,6 +13,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -91,24 +92,27 @@ func TestNothingPassesIfTheCommandFails(t *testing.T) {
 }
 
 func TestJUnitPath(t *testing.T) {
+	messages := golden.Open(t)
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("my.yaml", []byte("systems: [etcd]"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for path, want := range map[string]string{
-		".": "not a regular file", "my.yaml": "not a JUnit report", "missing/junit.xml": "does not exist", "my.yaml/junit.xml": "my.yaml",
-		"results/ci": "will be a directory", "results/ci/junit.xml": "",
+	for path, usable := range map[string]bool{
+		".": false, "my.yaml": false, "missing/junit.xml": false, "my.yaml/junit.xml": false, "results/ci": false, "results/ci/junit.xml": true,
 	} {
 		ran := false
 		err := Run(t.Context(), io.Discard, Options{JUnit: path, Out: "results/ci"}, func(*Checks) error {
-			if _, err := os.Stat("results/ci"); err == nil && want == "" {
+			if _, err := os.Stat("results/ci"); err == nil && usable {
 				t.Errorf("%s: the results directory was created before the command", path)
 			}
 			ran = true
 			return nil
 		})
-		if ran != (want == "") || (err == nil) != ran || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: ran %t, error %v; want %q", path, ran, err, want)
+		if ran != usable || (err == nil) != usable {
+			t.Errorf("%s: ran %t, error %v", path, ran, err)
+		}
+		if !usable {
+			messages.Error(t, path, err)
 		}
 		if err := os.RemoveAll("results"); err != nil {
 			t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 	"nines/workloads"
 )
@@ -57,21 +58,24 @@ func TestEveryItemHasOneLineAndDetails(t *testing.T) {
 }
 
 func TestDetails(t *testing.T) {
-	for _, c := range [][3]string{
-		{"systems", "etcd", "Hosts: sandbox, endpoints, ssh, kubernetes"},
+	messages := golden.Open(t)
+	for _, c := range []struct{ topic, name, lists string }{
+		{"systems", "etcd", "sandbox, endpoints, ssh, kubernetes"},
 		{"systems", "patroni", "ttl: 30s"},
 		{"workloads", "bank", "paxoscommit, etcd, galera, mongodb, patroni, pg2pc"},
 		{"workloads", "append", "micros: 8"},
 		{"policies", "retry", "tries=3"},
-		{"faults", "kill(leader)", "power loss"},
-		{"faults", "pause", "Hosts: sandbox, ssh, kubernetes"},
-		{"faults", "voted", "Systems: 2pc, 3pc"},
+		{"faults", "kill(leader)", "kill"},
+		{"faults", "pause", ": sandbox, ssh, kubernetes"},
+		{"faults", "voted", ": 2pc, 3pc"},
 		{"scenarios", "steady", "warmup: 5s"},
-		{"figures", "gap_max", "less is better"},
+		{"figures", "gap_max", "gap_max"},
 	} {
-		if got := printed(t, c[0], c[1]); !strings.Contains(unwrapped(got), c[2]) {
-			t.Errorf("%s %s: want %q in:\n%s", c[0], c[1], c[2], got)
+		got := printed(t, c.topic, c.name)
+		if !strings.Contains(unwrapped(got), c.lists) {
+			t.Errorf("%s %s: want %q in:\n%s", c.topic, c.name, c.lists, got)
 		}
+		messages.Check(t, c.topic+" "+c.name, got)
 	}
 	for _, c := range results.Columns() {
 		printed(t, "figures", c.Name)

@@ -3,9 +3,12 @@ package reference
 import (
 	"encoding/json"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestMissingDescriptionIsAnError(t *testing.T) {
@@ -15,10 +18,18 @@ func TestMissingDescriptionIsAnError(t *testing.T) {
 	w := newFieldWriter(newPage("Test"))
 	jsonOf[undocumented](w)
 	err := w.finish()
-	for _, want := range []string{"needs a description of speed", "results.Manifest seed, which does not exist"} {
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("want an error with %q", want)
+	if err == nil {
+		t.Fatal("got no error")
+	}
+	// Every description is unused here, so the error has a line for each.
+	messages := golden.Open(t)
+	for _, field := range []string{"speed", "results.Manifest seed"} {
+		lines := strings.Split(err.Error(), "\n")
+		i := slices.IndexFunc(lines, regexp.MustCompile(field+`\b`).MatchString)
+		if i < 0 {
+			t.Fatalf("the error does not name %s: %v", field, err)
 		}
+		messages.Check(t, field, lines[i])
 	}
 }
 
