@@ -13,6 +13,8 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 	"nines/results"
 	"nines/results/history"
 )
@@ -86,87 +88,50 @@ func TestAnalyzeMetrics(t *testing.T) {
 	}
 }
 
-// TestAnalyzeVerdicts checks the exit code for each verdict.
-func TestAnalyzeVerdicts(t *testing.T) {
-	line := func(s ...string) string { return strings.Join(s, "\n") }
-	const head = "session,node,kind,key,arg,result,outcome,due_ms,sent_ms,done_ms"
-	var many strings.Builder // repeated values, in a history too long to search
-	for i := range 60_000 {
-		fmt.Fprintf(&many, "1,n1,write,x,%d,,ok,%d,%d,%d.5\n", i%7+1, i, i, i)
-	}
-	for name, c := range map[string]struct {
-		text string
-		args []string
-		code int
-		says string
-	}{
-		"stale read":         {line(head, "1,n1,write,x,1,,ok,0,0,1", "1,n1,write,x,2,,ok,2,2,3", "2,n1,read,x,,1,ok,4,4,5"), nil, exit.Violation, "linearizable illegal"},
-		"not checked":        {line(head, "1,n1,write,x,1,,ok,0,0,1", "1,n1,write,x,2,,ok,2,2,3", "2,n1,read,x,,1,ok,4,4,5"), []string{"--check", "none"}, exit.OK, ""},
-		"same value, legal":  {line(head, "1,n1,write,x,1,,ok,0,0,1", "1,n1,write,x,2,,ok,2,2,3", "1,n1,write,x,1,,ok,4,4,5", "2,n1,read,x,,1,ok,6,6,7"), nil, exit.OK, ""},
-		"same value, not":    {line(head, "1,n1,write,x,1,,ok,0,0,1", "1,n1,write,x,2,,ok,2,2,3", "1,n1,write,x,1,,ok,4,4,5", "2,n1,read,x,,2,ok,6,6,7"), nil, exit.Violation, "key x: read of 2 (session 2, n1, 6-7 ms) fits no order of the earlier operations on this key"},
-		"beyond the budget":  {head + "\n" + many.String(), nil, exit.Invalid, "the search over its"},
-		"absent at first":    {line(head, "1,n1,read,x,,nil,ok,0,0,1", "1,n1,write,x,1,,ok,2,2,3"), nil, exit.OK, ""},
-		"absent afterwards":  {line(head, "1,n1,write,x,1,,ok,0,0,1", "1,n1,read,x,,nil,ok,2,2,3"), nil, exit.Violation, "linearizable illegal"},
-		"stale transaction":  {`{:process 0, :type :invoke, :f :txn, :value [[:append 1 1]], :time 0} {:process 0, :type :ok, :f :txn, :value [[:append 1 1]], :time 1} {:process 1, :type :invoke, :f :txn, :value [[:r 1 nil]], :time 2} {:process 1, :type :ok, :f :txn, :value [[:r 1 nil]], :time 3}{:process 1, :type :invoke, :f :txn, :value [[:r 1 nil]], :time 4} {:process 1, :type :ok, :f :txn, :value [[:r 1 [1]]], :time 5}`, nil, exit.Violation, "isolated illegal"},
-		"likewise, in order": {`{:process 0, :type :invoke, :f :txn, :value [[:append 1 1]], :time 0} {:process 0, :type :ok, :f :txn, :value [[:append 1 1]], :time 1} {:process 1, :type :invoke, :f :txn, :value [[:r 1 nil]], :time 2} {:process 1, :type :ok, :f :txn, :value [[:r 1 nil]], :time 3}{:process 1, :type :invoke, :f :txn, :value [[:r 1 nil]], :time 4} {:process 1, :type :ok, :f :txn, :value [[:r 1 [1]]], :time 5}`, []string{"--check", "serializable"}, exit.OK, ""},
-		"no times":           {`{:process 0, :type :invoke, :f :write, :value 1} {:process 0, :type :ok, :f :write, :value 1}`, nil, exit.Invalid, ""},
-	} {
-		path := filepath.Join(t.TempDir(), "h")
-		write(t, path, c.text)
-		got := analyzed(t, c.code, append([]string{path}, c.args...)...)
-		if why := got["why_verdict"].(string); !strings.Contains(why, c.says) {
-			t.Errorf("%s: %s; want %q", name, why, c.says)
-		}
-	}
-}
-
 func TestAnalyzeRefuses(t *testing.T) {
-	dir := t.TempDir()
-	bad, fine := filepath.Join(dir, "bad.csv"), filepath.Join(dir, "ten.csv")
-	write(t, bad, strings.ReplaceAll(tenOperations, ",ok,", ",okay,"))
-	write(t, fine, tenOperations)
-	full := filepath.Join(dir, "full")
-	if err := os.Mkdir(full, 0o755); err != nil {
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	write(t, "bad.csv", strings.ReplaceAll(tenOperations, ",ok,", ",okay,"))
+	write(t, "ten.csv", tenOperations)
+	if err := os.Mkdir("full", 0o755); err != nil {
 		t.Fatal(err)
 	}
-	write(t, filepath.Join(full, "file"), "")
-	for _, c := range []struct {
-		args []string
-		says string
-	}{
-		{[]string{bad}, bad + `:2: column outcome: unknown outcome "okay": did you mean "ok"?`},
-		{[]string{bad, "--out", filepath.Join(dir, "new")}, bad + ":3: column outcome"},
-		{[]string{filepath.Join(dir, "none.csv")}, "no such file"},
-		{[]string{fine, "--deadline=-1s"}, "--deadline: -1s is negative"},
-		{[]string{fine, "--faults", bad}, bad + ":1: column fault: not found"},
-		{[]string{fine, "--out", full}, "is not empty"},
-		{[]string{full}, "it is not a trial directory either"},
-		{[]string{fine, "--check", "what"}, "--check"},
-		{[]string{fine, "--lease=-1s"}, "--lease: -1s is negative"},
-		{[]string{fine, "--lease", "1s"}, "--lease applies only to a history of locks: remove it"},
+	write(t, "full/file", "")
+	for _, args := range []string{
+		"bad.csv",
+		"bad.csv --out new",
+		"none.csv",
+		"ten.csv --deadline=-1s",
+		"ten.csv --faults bad.csv",
+		"ten.csv --out full",
+		"full",
+		"ten.csv --check what",
+		"ten.csv --lease=-1s",
+		"ten.csv --lease 1s",
 	} {
-		if got := analyzed(t, exit.Usage, c.args...); !strings.Contains(got["stderr"].(string), c.says) {
-			t.Errorf("%v: %s; want %q", c.args, got["stderr"], c.says)
-		}
+		wantUsageError(t, messages, strings.Fields("analyze "+args)...)
 	}
-	if clitest.Exists(filepath.Join(dir, "new")) {
-		t.Error("a results directory was made of a bad file")
-	}
+	wantUsageError(t, messages, "compare", "ten.csv", "bad.csv") // it suggests nines analyze
+	wantOnlyFiles(t, ".", "bad.csv", "full", "ten.csv")
 }
 
 // TestAnalyzeTrialRefuses checks that flags cannot override what a trial has recorded about itself.
 func TestAnalyzeTrialRefuses(t *testing.T) {
+	messages := golden.Open(t)
 	dir, _ := recordTrial(t)
-	for flag, value := range map[string]string{"check": "strict", "initial": "5", "lease": "1s", "name": "x"} {
-		for _, path := range []string{dir, filepath.Join(dir, "trials", "null-1"), filepath.Join(dir, "trials", "null-1", results.SamplesFile)} {
-			got := analyzed(t, exit.Usage, path, "--"+flag, value)
-			if errs := got["stderr"].(string); !strings.HasPrefix(errs, "nines: --"+flag+": "+path+" is a trial of nines: ") || strings.Count(errs, "\n") != 1 {
-				t.Errorf("%s", errs)
-			}
+	for flag, value := range map[string]string{
+		"--check": "strict", "--initial": "5", "--lease": "1s", "--name": "x", "--columns": "start=a", "--label": "a", "--exclude-label": "a",
+		"--run": "2", "--nemesis": "none",
+	} {
+		if errs := wantUsageError(t, messages, "analyze", dir, flag, value); !strings.Contains(errs, flag+":") || strings.Count(errs, "\n") != 1 {
+			t.Errorf("want one line about %s: %s", flag, errs)
 		}
 	}
-	if errs := analyzed(t, exit.Usage, dir, "--check", "none", "--name", "x")["stderr"].(string); strings.Count(errs, "\n") != 2 {
-		t.Errorf("not all at once: %s", errs)
+	trial := resultdir.TrialPath(dir, "null-1")
+	for _, path := range []string{trial, filepath.Join(trial, results.SamplesFile)} {
+		if errs := wantUsageError(t, messages, "analyze", path, "--check", "none", "--name", "x"); strings.Count(errs, "\n") != 2 {
+			t.Errorf("not all at once: %s", errs)
+		}
 	}
 }
 
@@ -231,6 +196,7 @@ var notExported = []string{
 // the export all have the same metrics.
 func TestExportAnalyze(t *testing.T) {
 	clitest.Slow(t)
+	messages := golden.Open(t)
 	dir, want := recordTrial(t)
 	for _, column := range notExported {
 		delete(want, column)
@@ -238,16 +204,12 @@ func TestExportAnalyze(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "history")
 	again := filepath.Join(t.TempDir(), "again")
 	for _, format := range []string{history.CSV, history.EDN} {
-		_, errs, code := nines(t, "export", dir, "--format", format, "--out", out)
-		if code != exit.OK || !strings.Contains(errs, "to analyse it: nines analyze "+out) {
-			t.Fatalf("exit code %d: %s", code, errs)
-		}
-		again, toTuples, _ := strings.Cut(errs, "\n")
-		if (format == history.EDN) != strings.Contains(toTuples, history.ToTuples) {
+		_, errs := exitsWith(t, exit.OK, "export", dir, "--format", format, "--out", out)
+		messages.Check(t, format, errs)
+		if (format == history.EDN) != strings.Contains(errs, history.ToTuples) {
 			t.Errorf("%s: %s", format, errs)
 		}
-		args := strings.Fields(strings.TrimPrefix(again, "to analyse it: nines analyze "))
-		got := analyzed(t, exit.OK, args...)
+		got := analyzed(t, exit.OK, suggestedArgs(t, errs)...)
 		if got["verdict"] != "n/a" || got["valid"] != true { // the history has no reads
 			t.Errorf("%s: %v %v", format, got["verdict"], got["why_verdict"])
 		}
@@ -256,18 +218,26 @@ func TestExportAnalyze(t *testing.T) {
 	wantSameMetrics(t, "the trial", analyzed(t, exit.Invalid, dir), want)
 	wantSameMetrics(t, "samples.parquet", analyzed(t, exit.Invalid, filepath.Join(dir, "trials", "null-1", results.SamplesFile)), want)
 	wantSameMetrics(t, "a results directory", analyzed(t, exit.OK, out, "--out", again), want)
-	if _, errs, code := nines(t, "report", again, "-q"); code != exit.OK || !clitest.Exists(filepath.Join(again, results.ReportFile)) {
-		t.Errorf("exit code %d: %s", code, errs)
+	if !clitest.Exists(filepath.Join(again, results.ReportFile)) {
+		t.Error("--out wrote no report")
 	}
 	clitest.WantNoLeftovers(t, again)
 	if text, _, code := nines(t, "export", dir); code != exit.OK || strings.Count(text, "\n") != 801 {
 		t.Errorf("exit code %d, %d lines", code, strings.Count(text, "\n"))
 	}
 	for _, args := range [][]string{{out}, {dir, "--trial", "no"}, {dir, "--format", "xml"}, {filepath.Join(dir, "trials", "null-1"), "--trial", "null-2"}} {
-		if text, errs, code := nines(t, append([]string{"export"}, args...)...); code != exit.Usage || text != "" || errs == "" {
-			t.Errorf("%v: exit code %d: %s%s", args, code, text, errs)
-		}
+		wantUsageError(t, messages, append([]string{"export"}, args...)...)
 	}
+}
+
+// suggestedArgs returns the arguments of the nines analyze command that an export suggests.
+func suggestedArgs(t *testing.T, stderr string) []string {
+	t.Helper()
+	_, args, found := strings.Cut(linesWith(stderr, "nines analyze "), "nines analyze ")
+	if !found {
+		t.Fatalf("no command is suggested: %s", stderr)
+	}
+	return strings.Fields(args)
 }
 
 func wantSameMetrics(t *testing.T, what string, got, want map[string]any) {

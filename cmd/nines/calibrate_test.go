@@ -10,6 +10,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 )
 
 func TestCalibrateIsInterrupted(t *testing.T) {
@@ -18,7 +19,8 @@ func TestCalibrateIsInterrupted(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "calibration")
 	var out, errs bytes.Buffer
 	code := execute(ctx, []string{"calibrate", "--out", dir, "-q"}, console.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs})
-	if code != exit.Interrupted || !strings.Contains(errs.String(), "(nothing was kept)") || clitest.Exists(dir) || out.Len() > 0 {
+	if code != exit.Interrupted || clitest.Exists(dir) || out.Len() > 0 {
 		t.Errorf("exit code %d, directory left: %v:\n%s", code, clitest.Exists(dir), &errs)
 	}
+	golden.Open(t).Check(t, "stderr", errs.String())
 }

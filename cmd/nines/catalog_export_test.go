@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/histories"
+	"nines/internal/testenv/golden"
 	"nines/results"
 	"nines/results/history"
 	"nines/workloads"
@@ -22,9 +23,17 @@ import (
 
 // trialOn runs a workload in virtual time, with a leader failure and client timeouts, and returns the
 // directory that it wrote.
-func trialOn(t *testing.T, workload string) (dir string) {
+func trialOn(t *testing.T, w workloads.Entry) (dir string) {
 	t.Helper()
-	c := flags(t, "steady", "--systems", "etcdraft", "--time", "virtual", "--duration", "2s", "--rate", "300", "--out", filepath.Join(t.TempDir(), "run"),
+	const most = 50 // each key is written before the load and read after it
+	workload := w.Name
+	switch {
+	case w.Accounts > most:
+		workload += fmt.Sprint(", accounts: ", most)
+	case w.Keys > most:
+		workload += fmt.Sprint(", keys: ", most)
+	}
+	c := flags(t, "steady", "--systems", "etcdraft", "--time", "virtual", "--duration", "2s", "--rate", "300", "--set", "probes.rate=20", "--out", filepath.Join(t.TempDir(), "run"),
 		"--set", "warmup=100ms", "--set", "disk.kind=memory", "--set", "workload={name: "+workload+"}", "--set", "load.abandon=200ms",
 		"--set", "faults=[{at: 500ms, for: 500ms, fault: kill(leader)}]")
 	x, files := firstTrial(t, c)
@@ -52,23 +61,25 @@ func trialOn(t *testing.T, workload string) (dir string) {
 // metrics and the same verdict for each check, even if it has a violation.
 func TestCatalogRoundTrip(t *testing.T) {
 	clitest.Slow(t)
+	messages := golden.Open(t)
 	for _, w := range workloads.Catalog() {
 		if w.Object == bench.Messages { // no history format has messages
 			continue
 		}
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
-			dir := trialOn(t, w.Name)
+			dir := trialOn(t, w)
 			in, err := analysis.Load(dir)
 			if err != nil {
 				t.Fatal(err)
 			}
 			sum := analysis.Analyze(in, analysis.Options{})
 			checkCatalogClaims(t, w, &sum)
+			messages.Check(t, w.Name+" verifies", w.Verifies+"\n"+historyChecks(sum.Checks))
 			if c := sum.Counts; sum.Verdict != analysis.VerdictOK || c.OK < 100 || c.Rejected == 0 || c.Unknown == 0 || c.Dropped == 0 {
 				t.Errorf("verdict %s, %+v", sum.Verdict, c)
 			}
-			exportAndAnalyze(t, dir, &sum)
+			exportAndAnalyze(t, messages, dir, &sum)
 			if plant := corruptions[w.Name]; plant != nil {
 				checkCorrupted(t, in, plant)
 			}
@@ -76,30 +87,21 @@ func TestCatalogRoundTrip(t *testing.T) {
 	}
 }
 
-// catalogChecks maps phrases in a workload's description to the check that verifies them.
-var catalogChecks = []struct{ words, check string }{
-	{"is a linearizable register", "linearizable"},
-	{"is a linearizable counter", "counters"},
-	{"is a linearizable list", "isolated"},
-	{"is a linearizable FIFO queue", "queues"},
-	{"hold a lock at once", "exclusive"},
-	{"scans, reads and inserts are linearizable", "scans"},
-	{"strict serializability", "isolated"},
-	{"no account is overdrawn", "bank"},
+// objectChecks lists the checks of each object type, besides those that every workload gets.
+var objectChecks = map[bench.Object][]string{
+	bench.Counters: {"counters"},
+	bench.Lists:    {"isolated"},
+	bench.Queues:   {"queues"},
+	bench.Locks:    {"exclusive"},
+	bench.Ranges:   {"scans"},
+	bench.Accounts: {"bank"},
 }
 
-// checkCatalogClaims compares what the catalog says a workload verifies with the checks that produced a
-// verdict.
+// checkCatalogClaims compares the checks of a workload's object type with those that produced a verdict.
 func checkCatalogClaims(t *testing.T, w workloads.Entry, sum *analysis.Summary) {
 	t.Helper()
 	want := []string{"linearizable", "durable", "agreement"} // every workload gets these checks, because the probes use registers
-	said := false
-	for _, v := range catalogChecks {
-		if strings.Contains(w.Verifies, v.words) {
-			said = true
-			want = append(want, v.check)
-		}
-	}
+	want = append(want, objectChecks[w.Object]...)
 	var ran []string
 	for _, c := range sum.Checks {
 		// Accounts without transfers are also checked as registers that transactions read.
@@ -110,7 +112,7 @@ func checkCatalogClaims(t *testing.T, w workloads.Entry, sum *analysis.Summary) 
 	}
 	slices.Sort(want)
 	slices.Sort(ran)
-	if want = slices.Compact(want); !said || !slices.Equal(ran, want) {
+	if !slices.Equal(ran, want) {
 		t.Errorf("%q: the checks are %v, want %v", w.Verifies, ran, want)
 	}
 }
@@ -129,17 +131,12 @@ func historyChecks(checks []analysis.Check) string {
 
 // exportAndAnalyze runs nines export and nines analyze for each format, and compares the results with
 // sum.
-func exportAndAnalyze(t *testing.T, dir string, sum *analysis.Summary) {
+func exportAndAnalyze(t *testing.T, messages *golden.Messages, dir string, sum *analysis.Summary) {
 	t.Helper()
 	for _, format := range []string{history.CSV, history.EDN} {
 		file := filepath.Join(t.TempDir(), "history."+format)
-		_, errs, code := nines(t, "export", dir, "--format", format, "--out", file)
-		left, again, _ := strings.Cut(errs, "to analyse it: nines analyze ")
-		again, _, _ = strings.Cut(again, "\n")
-		if code != exit.OK {
-			t.Fatalf("%s: exit code %d: %s", format, code, errs)
-		}
-		got := analyzed(t, exit.OK, strings.Fields(again)...)
+		_, errs := exitsWith(t, exit.OK, "export", dir, "--format", format, "--out", file)
+		got := analyzed(t, exit.OK, suggestedArgs(t, errs)...)
 		c := sum.Counts
 		if format == history.EDN { // EDN omits dropped operations, and the export says so
 			c.Due, c.Dropped = c.Due-c.Dropped, 0
@@ -155,10 +152,11 @@ func exportAndAnalyze(t *testing.T, dir string, sum *analysis.Summary) {
 		if all := strings.Join(checks, ", "); all != checksAfterExport(sum, format) {
 			t.Errorf("%s: %s; want %s", format, all, checksAfterExport(sum, format))
 		}
-		gaps := got["gaps"] != nil
-		if elle := sum.Facts.Object == bench.Lists && format == history.EDN; !gaps || elle != strings.Contains(left, "plain operations") {
-			t.Errorf("%s: gaps are measured: %t; %s", format, gaps, left)
+		if got["gaps"] == nil {
+			t.Errorf("%s: outages are not measured", format)
 		}
+		omitted, _, _ := strings.Cut(errs, linesWith(errs, "nines analyze "))
+		messages.Check(t, fmt.Sprintf("omitted from %s of %s", format, sum.Facts.Object), golden.Words(omitted))
 	}
 }
 
@@ -283,11 +281,10 @@ func TestExportRefuses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	messages := golden.Open(t)
 	file := filepath.Join(t.TempDir(), "history")
 	for _, args := range [][]string{{dir}, {dir, "--out", file}, {dir, "--format", "edn"}} {
-		out, errs, code := nines(t, append([]string{"export"}, args...)...)
-		if code != exit.Usage || out != "" || clitest.Exists(file) || !strings.Contains(errs, "transaction 7 has no record of its micro-operations") {
-			t.Errorf("%v: exit code %d: %s%s", args, code, out, errs)
-		}
+		wantUsageError(t, messages, append([]string{"export"}, args...)...)
 	}
+	wantOnlyFiles(t, filepath.Dir(file))
 }

@@ -11,10 +11,11 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
-// tinyScenario runs in virtual time and takes about a second.
+// tinyScenario runs in virtual time. Paxos recovers from its fault, and the single node does not.
 const tinyScenario = "{name: quick, systems: [paxos, single], time: virtual, duration: 12s, warmup: 1s, load: {rate: 50, abandon: 1s}, workload: {name: ycsb-a, keys: 10}, " +
 	"timing: {heartbeat: 20ms, election: 200ms}, probes: {rate: 20}, faults: [{at: 4s, for: 4s, fault: kill(leader)}]}"
 
@@ -24,29 +25,25 @@ func TestClaims(t *testing.T) {
 	dir := t.TempDir()
 	file, out := filepath.Join(dir, "my.yaml"), filepath.Join(dir, "out")
 	write(t, file, `claims:
-  - claim: our failover takes under 2 s
+  - claim: we are back within 6 s
     source: our runbook
-    scenario: &quick `+tinyScenario+`
-    holds: gap_max(paxos) < 2s
+    scenario: &quick `+strings.Replace(tinyScenario, "paxos, ", "", 1)+`
+    holds: gap_max(single) < 6s
   - claim: one server is enough
     scenario: *quick
     holds: outcome(single) = recovered
 `)
-	text, errs, code := nines(t, "claims", file, "--out", out)
-	if code != exit.Breached {
-		t.Fatalf("exit code %d:\n%s%s", code, text, errs)
-	}
-	for _, want := range []string{
-		"1. our failover takes under 2 s supported - paxos: gap_max_ms ", "median of 6 trials",
-		"2. one server is enough refuted ", "- single, kill(leader): 6 out until healed (6 injections)", "2 claims: 1 supported, 1 refuted.",
-	} {
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
-			t.Errorf("no %q in\n%s", want, text)
-		}
-	}
+	text, _ := exitsWith(t, exit.Breached, "claims", file, "--out", out)
+	golden.Open(t).Check(t, "summary", golden.Words(text))
 	var found claims.Report
-	if err := results.ReadJSON(filepath.Join(out, results.ClaimsFile), "claims", &found); err != nil || found.Claims[1].Verdict != claims.Refuted {
-		t.Errorf("%+v, %v", found, err)
+	if err := results.ReadJSON(filepath.Join(out, results.ClaimsFile), "claims", &found); err != nil {
+		t.Fatal(err)
+	}
+	if len(found.Claims) != 2 || found.Claims[0].Verdict != claims.Supported || found.Claims[1].Verdict != claims.Refuted {
+		t.Errorf("%+v", found)
+	}
+	if trials, _ := filepath.Glob(filepath.Join(out, "*", results.TrialsDir, "*")); len(trials) != 6 {
+		t.Errorf("want one run of 6 trials for both claims: %q", trials)
 	}
 	for _, args := range [][]string{{"report", out}, {"run", "--resume", out}} {
 		again, errs, code := nines(t, args...)
@@ -57,34 +54,34 @@ func TestClaims(t *testing.T) {
 }
 
 func TestClaimsRefused(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "my.yaml")
-	write(t, file, "claims: [{claim: x, scenario: steady, holds: gap_max(paxo) < 2s}]")
-	for _, c := range []struct{ file, says string }{
-		{file, `claim "x": limit "gap_max_ms(paxo) < 2000ms": unknown system "paxo"`},
-		{filepath.Join(t.TempDir(), "none.yaml"), "read the claims: "},
-	} {
-		if _, errs, code := nines(t, "claims", c.file); code != exit.Usage || !strings.Contains(errs, c.says) {
-			t.Errorf("exit code %d: %s, want %q", code, errs, c.says)
-		}
-	}
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	write(t, "my.yaml", "claims: [{claim: x, scenario: steady, holds: gap_max(paxo) < 2s}]")
+	wantUsageError(t, messages, "claims", "my.yaml")
+	wantUsageError(t, messages, "claims", "none.yaml")
 }
 
 // TestSeries checks that several scenarios end with one combined table, and that missing runs can be
-// resumed.
+// resumed. Each scenario has its own thresholds, plus those on the command line.
 func TestSeries(t *testing.T) {
 	clitest.Slow(t)
 	dir := t.TempDir()
 	one, out := filepath.Join(dir, "one.yaml"), filepath.Join(dir, "out")
 	write(t, one, strings.Replace(tinyScenario, "{", "{reported: [{source: a paper, system: paxos, outcome: a quick recovery}], ", 1))
-	text, errs, code := nines(t, "run", one, one, "--out", out, "--fail-on", "outcome(paxos) = recovered")
-	if code != exit.OK {
-		t.Fatalf("exit code %d:\n%s", code, errs)
+	junit := filepath.Join(dir, "junit.xml")
+	checks := []string{"--threshold", "gaps(paxos) < 9", "--fail-on", "outcome(paxos) = recovered", "--junit", junit}
+	outcomes := map[string]string{
+		"gaps(paxos) < 9 [quick: paxos]":                                        "passed",
+		"gaps(paxos) < 9 [quick-2: paxos]":                                      "passed",
+		"--fail-on 'outcome(paxos) = recovered' [quick: paxos, kill(leader)]":   "passed",
+		"--fail-on 'outcome(paxos) = recovered' [quick-2: paxos, kill(leader)]": "passed",
+		"write_downtime < 2s [quick: single]":                                   "",
+		"write_downtime < 2s [quick-2: paxos]":                                  "passed",
+		"write_downtime < 2s [quick-2: single]":                                 "failure",
 	}
-	for _, want := range []string{"quick: kill(leader), T = 200ms\n", "quick-2: kill(leader), T = 200ms\n", "(published: a quick", "out until healed"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in\n%s", want, text)
-		}
-	}
+	text, _ := exitsWith(t, exit.Breached, append([]string{"run", one, withThresholds(t, "write_downtime < 2s"), "--out", out}, checks...)...)
+	wantOutcomes(t, junit, outcomes)
+	golden.Open(t).Check(t, "summary", golden.Words(text))
 	for _, file := range []string{"tables.md", "quick/report.html", "quick-2/episodes.json"} {
 		if !clitest.Exists(filepath.Join(out, file)) {
 			t.Errorf("no %s", file)
@@ -93,11 +90,12 @@ func TestSeries(t *testing.T) {
 	if err := os.RemoveAll(resultdir.TrialPath(filepath.Join(out, "quick-2"), "paxos-1")); err != nil {
 		t.Fatal(err)
 	}
-	for _, args := range [][]string{{"run", "--resume", out}, {"report", out}} { // virtual time reproduces the same results
+	for _, args := range [][]string{append([]string{"run", "--resume", out}, checks...), {"report", out}} { // virtual time reproduces the same results
 		if again, errs, _ := nines(t, args...); again != text {
 			t.Errorf("nines %v: %s\n%s", args, errs, again)
 		}
 	}
+	wantOutcomes(t, junit, outcomes)
 	again, errs, _ := nines(t, "report", out, "--json")
 	var all struct{ Runs []struct{ Run string } }
 	if err := json.Unmarshal([]byte(again), &all); err != nil || len(all.Runs) != 2 || all.Runs[1].Run != "quick-2" {

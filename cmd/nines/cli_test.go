@@ -1,25 +1,19 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"unicode/utf8"
 
-	"nines/analysis"
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/runner"
 	"nines/internal/assembly"
 	"nines/internal/testenv/golden"
-	"nines/results"
 )
 
 func TestHelp(t *testing.T) {
@@ -57,89 +51,103 @@ func TestHelp(t *testing.T) {
 	}
 }
 
+// exitsWith runs a command line in this process, and ends the test unless it exits with that code.
+func exitsWith(t *testing.T, want int, args ...string) (out, errs string) {
+	t.Helper()
+	out, errs, code := nines(t, args...)
+	if code != want {
+		t.Fatalf("nines %q: exit code %d, want %d:\n%s%s", args, code, want, errs, out)
+	}
+	return out, errs
+}
+
+// wantUsageError checks that a command line exits with code 2 and prints no result. It compares the error
+// with the golden file, and returns it.
+func wantUsageError(t *testing.T, messages *golden.Messages, args ...string) string {
+	t.Helper()
+	out, errs, code := nines(t, args...)
+	if code != exit.Usage || out != "" || errs == "" {
+		t.Errorf("nines %q: exit code %d, output %q:\n%s", args, code, out, errs)
+	}
+	messages.Check(t, "nines "+strings.Join(args, " "), errs)
+	return errs
+}
+
+// wantOnlyFiles checks the names in a directory.
+func wantOnlyFiles(t *testing.T, dir string, want ...string) {
+	t.Helper()
+	if got, err := fs.Glob(os.DirFS(dir), "*"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("%s has %q, want %q (error: %v)", dir, got, want, err)
+	}
+}
+
 // TestRefused checks that invalid input is rejected before anything starts, with the problem and the
 // remedy.
 func TestRefused(t *testing.T) {
-	full := t.TempDir()
-	file := filepath.Join(full, "file")
-	write(t, file, "no directory")
-	bad := filepath.Join(t.TempDir(), "bad.yaml")
-	write(t, bad, "systems: [etcdraf]\nduraton: 5s\nload: {rate: -1}\nfaults:\n  - {at: 5s, for: 1s, fault: kil(leader)}\n")
-	for _, c := range []struct {
-		args []string
-		says []string
-	}{
-		{[]string{"nosuch"}, []string{`unknown command "nosuch": there are run, watch, explore, saturate, claims, report, `}},
-		{[]string{"rnu"}, []string{`did you mean "run"?`}},
-		{[]string{"run", "--nosuch"}, []string{"unknown flag --nosuch (see: nines run --help)"}},
-		{[]string{"--nosuch"}, []string{"unknown flag --nosuch (see: nines --help)"}},
-		{[]string{"run", "quickstart", "more"}, []string{`unknown scenario "more"`}},
-		{[]string{"run", "literature", "--live"}, []string{"--live shows one run"}},
-		{[]string{"saturate", "literature"}, []string{"literature is a family of scenarios: choose one of atomic-commit, "}},
-		{[]string{"list"}, []string{"list what?", "scenarios"}},
-		{[]string{"list", "fault"}, []string{`did you mean "faults"?`}},
-		{[]string{"list", "systems", "etcf"}, []string{`did you mean "etcd"?`}},
-		{[]string{"list", "rates", "x"}, []string{"takes no name"}},
-		{[]string{"list", "systems", "--markdown"}, []string{"only for nines list faults"}},
-		{[]string{"report"}, []string{"<dir>"}},
-		{[]string{"report", full}, []string{full + ": not a results directory: it has no manifest.json"}},
-		{[]string{"report", file}, []string{file, "not a directory"}},
-		{[]string{"report", full + "/none"}, []string{"not a results directory"}},
-		{[]string{"trial", full, "x-1"}, []string{"not a results directory"}},
-
-		{[]string{"run", "quickstrat"}, []string{`did you mean "quickstart"?`}},
-		{[]string{"run", full}, []string{full, "is a directory"}},
-		{[]string{"run", bad, "--nodes", "x", "--set", "seed"}, []string{
-			`bad.yaml:1:11: systems[0]: unknown system "etcdraf": did you mean "etcdraft"?`,
-			`bad.yaml:2:1: unknown field "duraton": did you mean "duration"?`,
-			"bad.yaml:3:14: load.rate: -1",
-			`bad.yaml:5:30: fault "kil(leader)": unknown fault "kil": did you mean "kill"?`,
-			`--nodes: "x" is not a whole number`,
-			"--set seed: want path=value",
-		}},
-		{[]string{"run", "--duration", "5x"}, []string{`--duration: "5x" is not a duration`}},
-		{[]string{"run", "--duration", "0s"}, []string{"--duration: 0s: want 1ms or more"}},
-		{[]string{"run", "--duration", "4s", "--set", "faults=[{at: 5s, for: 1s, fault: kill(leader)}]"}, []string{"faults[0].at: 5s is not before the end"}},
-		{[]string{"run", "--duration", "5s", "--set", "duration=5y"}, []string{`--set duration: "5y" is not a duration`}},
-		{[]string{"run", "--rate", "-5"}, []string{"--rate: -5: want 0 or more"}},
-		{[]string{"run", "--rate", "many"}, []string{`--rate: "many" is not a number`}},
-		{[]string{"run", "--repeat", "0"}, []string{"--repeat: 0"}},
-		{[]string{"run", "steady", "--fail-on", "gap_max(paxo) < 5s"}, []string{`--fail-on "gap_max(paxo) < 5s": unknown system "paxo"`}},
-		{[]string{"run", "--seed=-1"}, []string{"--seed: -1"}},
-		{[]string{"run", "--systems", "single,nosuch"}, []string{`--systems: unknown system "nosuch": there are null, single`}},
-		{[]string{"run", "--systems", "a: b"}, []string{`--systems: unknown system "a: b"`}},
-		{[]string{"run", "--systems", ""}, []string{"--systems: no system to run"}},
-		{[]string{"run", "--set", "load.rte=5"}, []string{`--set load.rte: unknown field of load "rte": did you mean "rate"?`}},
-		{[]string{"run", "--set", "load"}, []string{"--set load: want path=value"}},
-		{[]string{"run", "--systems", "null"}, []string{"kill(leader)"}}, // the system named null does not support the default scenario's fault
-		{[]string{"run", "steady", "--namespace", "lab"}, []string{"--namespace are for pods", "add --host kubernetes"}},
-		{[]string{"run", "servers", "--systems", "etcd", "--host", "kubernetes", "--kubeconfig", full + "/none"}, []string{"kubeconfig: ", "no such file"}},
-		{[]string{"k8s", "manifests", "--systems", "redis"}, []string{"host kubernetes does not run redis: want one of etcd"}},
-		{[]string{"k8s", "manifests", "--set", "systems[0].binary=/bin/etcd"}, []string{"binary: pods run the binary in their image"}},
-
-		{[]string{"run", "steady", "--duration", "200ms", "--out", full}, []string{full + " is not empty (it contains file): choose a new directory"}},
-		{[]string{"run", "steady", "--duration", "200ms", "--out", file}, []string{file, "not a directory"}},
-		{[]string{"run", "steady", "--duration", "200ms", "--out", file + "/x"}, []string{file, "not a directory"}},
-	} {
-		dir := filepath.Join(t.TempDir(), "run")
-		args := c.args
-		if args[0] == "run" && !strings.Contains(strings.Join(args, " "), "--out") {
-			args = append(args[:len(args):len(args)], "--out", dir)
-		}
-		out, errs, code := nines(t, args...)
-		if code != exit.Usage || out != "" {
-			t.Errorf("nines %q: exit code %d, output %q:\n%s", args, code, out, errs)
-		}
-		for _, s := range c.says {
-			if !strings.Contains(errs, s) {
-				t.Errorf("nines %q: the error says nothing of %q:\n%s", args, s, errs)
-			}
-		}
-		if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("nines %q: was refused and left %s", args, dir)
-		}
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	if err := os.Mkdir("full", 0o755); err != nil {
+		t.Fatal(err)
 	}
-	if text, err := os.ReadFile(file); err != nil || string(text) != "no directory" {
+	write(t, "full/file", "no directory")
+	write(t, "bad.yaml", "systems: [etcdraf]\nduraton: 5s\nload: {rate: -1}\nfaults:\n  - {at: 5s, for: 1s, fault: kil(leader)}\n")
+	for _, args := range [][]string{
+		{"nosuch"},
+		{"rnu"},
+		{"run", "--nosuch"},
+		{"--nosuch"},
+		{"run", "quickstart", "more"},
+		{"run", "literature", "--live"},
+		{"saturate", "literature"},
+		{"list"},
+		{"list", "fault"},
+		{"list", "systems", "etcf"},
+		{"list", "rates", "x"},
+		{"list", "systems", "--markdown"},
+		{"report"},
+		{"report", "full"},
+		{"report", "full/file"},
+		{"report", "full/none"},
+		{"trial", "full", "x-1"},
+
+		{"run", "quickstrat"},
+		{"run", "full"},
+		{"run", "bad.yaml", "--nodes", "x", "--set", "seed"},
+		{"run", "--duration", "5x"},
+		{"run", "--duration", "0s"},
+		{"run", "--duration", "4s", "--set", "faults=[{at: 5s, for: 1s, fault: kill(leader)}]"},
+		{"run", "--duration", "5s", "--set", "duration=5y"},
+		{"run", "--rate", "-5"},
+		{"run", "--rate", "many"},
+		{"run", "--repeat", "0"},
+		{"run", "steady", "--fail-on", "gap_max(paxo) < 5s"},
+		{"run", "--seed=-1"},
+		{"run", "--systems", "single,nosuch"},
+		{"run", "--systems", "a: b"},
+		{"run", "--systems", ""},
+		{"run", "--set", "load.rte=5"},
+		{"run", "--set", "load"},
+		{"run", "--systems", "null"}, // the system named null does not support the default scenario's fault
+		{"run", "steady", "--namespace", "lab"},
+		{"run", "servers", "--systems", "etcd", "--host", "kubernetes", "--kubeconfig", "full/none"},
+		{"k8s", "manifests", "--systems", "redis"},
+		{"k8s", "manifests", "--set", "systems[0].binary=/bin/etcd"},
+
+		{"run", "steady", "--duration", "200ms", "--out", "full"},
+		{"run", "steady", "--duration", "200ms", "--out", "full/file"},
+		{"run", "steady", "--duration", "200ms", "--out", "full/file/x"},
+
+		{"run", "controls", "--systems", "paxos"}, // the host sim runs only controls
+		{"run", "steady", "--set", "workload={name: bank}", "--set", "systems=[null]"},
+		{"run", "steady", "--set", "workload={name: bank, span: 4}", "--set", "systems=[2pc]"},
+		{"run", "steady", "--set", "workload={name: bank, accounts: 5000}", "--set", "systems=[paxos]"},
+		{"run", "steady", "--set", "systems=[{system: paxos, quorums: 1/2}]"},
+		{"run", "steady", "--set", "systems=[{system: paxoscommit, f: 2}]"},
+	} {
+		wantUsageError(t, messages, args...)
+		wantOnlyFiles(t, ".", "bad.yaml", "full")
+	}
+	if text, err := os.ReadFile("full/file"); err != nil || string(text) != "no directory" {
 		t.Errorf("a file that stood in the way is now %q: %v", text, err)
 	}
 }
@@ -148,50 +156,6 @@ func write(t *testing.T, file, text string) {
 	t.Helper()
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func TestExitCode(t *testing.T) {
-	for _, c := range []struct {
-		err   error
-		want  int
-		print string
-	}{
-		{nil, exit.OK, ""},
-		{exit.Status(exit.Invalid), exit.Invalid, ""},
-		{exit.Messages{"a.yaml:1:1: no", "--rate: no"}, exit.Usage, "a.yaml:1:1: no\n--rate: no\n"},
-		{exit.BadInput(errors.New("no")), exit.Usage, "nines: no\n"},
-		{fmt.Errorf("the manifest: %w", scenario.Errors{{File: "m", Text: "no"}}), exit.Usage, "nines: the manifest: m: no\n"},
-		{fmt.Errorf("read: %w", &results.FormatError{Path: "x", Why: "foreign"}), exit.Usage, "nines: read: x: foreign\n"},
-		{fmt.Errorf("write: %w", syscall.ENOSPC), exit.Usage, "nines: write: no space left on device\n"},
-		{&os.PathError{Op: "open", Path: "x", Err: syscall.EACCES}, exit.Usage, "nines: open x: permission denied\n"},
-		{fmt.Errorf("read: %w", io.ErrUnexpectedEOF), exit.Internal, "nines: read: unexpected EOF\n"},
-		{context.Canceled, exit.Interrupted, "nines: context canceled\n"},
-		{errors.Join(exit.ErrInterrupted, syscall.EACCES), exit.Interrupted, "nines: interrupted\npermission denied\n"},
-	} {
-		var w strings.Builder
-		if got := exit.Report(c.err, &w); got != c.want || w.String() != c.print {
-			t.Errorf("%v: exit code %d, want %d; printed %q, want %q", c.err, got, c.want, w.String(), c.print)
-		}
-	}
-}
-
-func TestVerdict(t *testing.T) {
-	sum := func(v analysis.Verdict, valid bool) analysis.Summary {
-		return analysis.Summary{Verdict: v, Valid: valid}
-	}
-	ok, na := sum(analysis.VerdictOK, true), sum(analysis.VerdictNA, true)
-	for want, all := range map[error][]analysis.Summary{
-		nil:                         {ok, na},
-		exit.Status(exit.Invalid):   {ok, sum(analysis.VerdictUnknown, true), na},
-		exit.Status(exit.Violation): {sum(analysis.VerdictOK, false), sum(analysis.VerdictIllegal, false), ok},
-	} {
-		if got := exit.OfTrials(all); got != want {
-			t.Errorf("%v, want %v", got, want)
-		}
-	}
-	if got := exit.OfTrials([]analysis.Summary{sum(analysis.VerdictOK, false)}); got != exit.Status(exit.Invalid) {
-		t.Errorf("not valid: %v", got)
 	}
 }
 
@@ -206,55 +170,13 @@ func TestInit(t *testing.T) {
 	}
 }
 
-// TestBuiltins checks that every built-in scenario is valid and has a description.
-func TestBuiltins(t *testing.T) {
-	list, err := scenario.List()
+func TestSchemaCommand(t *testing.T) {
+	want, err := scenario.JSONSchema(assembly.Catalog())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, info := range list {
-		c := runCmd{Scenario: info.Name}
-		if info.Name == "pod-failover" { // this scenario starts no cluster, so it needs the address of an existing one
-			c.Endpoints, c.Selector = "db:5432", "app=db"
-		}
-		s, err := c.effective()
-		if err != nil {
-			t.Error(err)
-			continue
-		}
-		if s.Name != info.Name || s.Description == "" {
-			t.Errorf("%s: calls itself %q: %q", info.Name, s.Name, s.Description)
-		}
-		if warned := runner.TimeoutWarnings(s); warned != nil {
-			t.Errorf("%s: %s", info.Name, warned)
-		}
-		for _, p := range assembly.Plan(s) {
-			if _, err := assembly.Specify(p); err != nil {
-				t.Errorf("%s: %v", info.Name, err)
-			}
-		}
-	}
-}
-
-// The built-in scenarios that take seconds in virtual time start with their answer, and their own load and
-// schedule cause no warning.
-func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
-	if testing.Short() {
-		t.Skip("too slow for -short: renders HTML reports")
-	}
-	for name, answer := range map[string]string{
-		"quickstart": "Faults", "quickstart-txn": "Faults", "3-region": "Faults", "replication-cost": "Cost per successful request",
-		"raft-liveness": "Published and measured outcomes",
-	} {
-		out, log, code := nines(t, "run", name, "--time", "virtual", "--out", filepath.Join(t.TempDir(), name))
-		if code != exit.OK || !strings.HasPrefix(out, answer+"\n") {
-			t.Errorf("%s: exit code %d:\n%s%s", name, code, log, out)
-		}
-		for _, warning := range []string{"Warning:", "Invalid:", "began before"} {
-			if strings.Contains(out, warning) {
-				t.Errorf("%s has %q:\n%s", name, warning, out)
-			}
-		}
+	if out, _ := exitsWith(t, exit.OK, "schema"); out != string(want) {
+		t.Errorf("got another schema:\n%.200s", out)
 	}
 }
 

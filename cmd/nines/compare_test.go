@@ -3,15 +3,19 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/compare"
 	"nines/analysis/plot/plottest"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -35,7 +39,7 @@ func toyRun(t *testing.T, systems []string, slower ...float64) string {
 // toyTrial adds a trial that has already been analyzed.
 func toyTrial(t *testing.T, run *results.Run, service plottest.Service, repeat int) {
 	t.Helper()
-	s := plottest.Trial(service, plottest.Config{Seconds: 4, Rate: 200, Repeat: repeat, Seed: uint64(repeat)})
+	s := plottest.Trial(service, plottest.Config{Seconds: 2, Rate: 400, Repeat: repeat, Seed: uint64(repeat)})
 	begun, err := run.Begin(fmt.Sprintf("%s-%d", service.Name, repeat), service.Name, repeat)
 	if err != nil {
 		t.Fatal(err)
@@ -57,39 +61,91 @@ func toyTrial(t *testing.T, run *results.Run, service plottest.Service, repeat i
 	}
 }
 
-func TestCompareRuns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("too slow for -short: renders HTML reports")
-	}
-	toy := []string{"toy"}
-	old, slow := toyRun(t, toy, 1, 1.01, 1.02, 1.03, 1.04, 1.05, 1.06), toyRun(t, toy, 1.5, 1.51, 1.52, 1.53, 1.54, 1.55, 1.56)
-	for _, c := range []struct {
-		args []string
-		code int
-		says string
-	}{
-		{[]string{old, slow}, exit.OK, "7 trials in A, 7 in B"},
-		{[]string{old, slow, "--fail-on", "response_p50 +10%"}, exit.Breached, "Threshold breached: response_p50_ms"},
-		{[]string{old, slow, "--fail-on", "response_p50_ms +0.5 ms", "--fail-on", "throughput -50%"}, exit.Breached, "Threshold breached: response_p50_ms"},
-		{[]string{old, slow, "--fail-on", "response_p50 +100%", "--fail-on", "throughput -50%"}, exit.OK, "Threshold met"},
-		{[]string{slow, old, "--fail-on", "response_p50 +10%"}, exit.OK, "Threshold met"},
-		{[]string{old, slow, "--fail-on", "response_p50 < 10us"}, exit.Breached, "Threshold breached: response_p50_ms < 0.01ms"},
-		{[]string{old, slow, "--fail-on", "response_p50(toy) < 1h"}, exit.OK, "Threshold met"},
-		{[]string{old, slow, "--fail-on", "in_doubt_txns +1"}, exit.Invalid, "Threshold not evaluated: in_doubt_txns"},
-		{[]string{old, slow, "--fail-on", "in_doubt_txns +1", "--fail-on", "response_p50 +10%"}, exit.Breached, "Threshold not evaluated: in_doubt_txns"},
-	} {
-		out, errs, code := nines(t, append([]string{"compare"}, c.args...)...)
-		if code != c.code || errs != "" || !strings.Contains(out, c.says) {
-			t.Errorf("%q: exit code %d, want %d and %q: %s\n%s", c.args[2:], code, c.code, c.says, errs, out)
+// comparisonJSON is a part of the output of nines compare --json.
+type comparisonJSON struct {
+	Pairs []struct {
+		Name string
+		A, B struct {
+			Name   string
+			Trials int
+		}
+		Rows []struct {
+			Metric string
+			Says   compare.Says
 		}
 	}
-	out, _, _ := nines(t, "compare", old, slow)
-	if all, _, _ := nines(t, "compare", old, slow, "--tables"); !strings.Contains(all, "B minus A") || !strings.HasSuffix(all, strings.TrimSuffix(out, "\nAll metrics: --tables\n")) {
-		t.Errorf("with --tables, not all figures before the same end:\n%s", all)
+	LeftOut    []compare.LeftOut `json:"left_out"`
+	Conditions []struct{ Outcome string }
+}
+
+// compared runs nines compare --json, and checks its exit code.
+func compared(t *testing.T, want int, args ...string) (c comparisonJSON) {
+	t.Helper()
+	out, _ := exitsWith(t, want, append([]string{"compare", "--json"}, args...)...)
+	if err := json.Unmarshal([]byte(out), &c); err != nil {
+		t.Fatalf("%v: %s", err, out)
 	}
-	if !strings.Contains(out, "  worse\n") || strings.Contains(out, "  better\n") {
-		t.Errorf("a slower one is not worse:\n%s", out)
+	return c
+}
+
+// metrics returns the metrics with this conclusion.
+func (c *comparisonJSON) metrics(says compare.Says) (names []string) {
+	for _, pair := range c.Pairs {
+		for _, row := range pair.Rows {
+			if row.Says == says {
+				names = append(names, row.Metric)
+			}
+		}
 	}
+	return names
+}
+
+func TestCompareRuns(t *testing.T) {
+	clitest.Slow(t)
+	messages := golden.Open(t)
+	toy := []string{"toy"}
+	old, slow := toyRun(t, toy, 1, 1.01, 1.02, 1.03, 1.04, 1.05, 1.06), toyRun(t, toy, 1.5, 1.51, 1.52, 1.53, 1.54, 1.55, 1.56)
+	c := compared(t, exit.OK, old, slow)
+	if pair := c.Pairs[0]; pair.A.Trials != 7 || pair.B.Trials != 7 {
+		t.Errorf("%+v against %+v, want 7 trials each", pair.B, pair.A)
+	}
+	if worse, better := c.metrics(compare.Worse), c.metrics(compare.Better); !slices.Contains(worse, "response_p50_ms") || better != nil {
+		t.Errorf("the slower run is worse in %q and better in %q", worse, better)
+	}
+	out, _ := exitsWith(t, exit.OK, "compare", old, slow)
+	messages.Check(t, "summary", golden.Words(out))
+	summary := out[:strings.LastIndex(out, "\n\n")+1] // without the pointer to --tables
+	if all, _ := exitsWith(t, exit.OK, "compare", old, slow, "--tables"); len(all) <= len(out) || !strings.HasSuffix(all, summary) {
+		t.Errorf("with --tables, want all metrics before the same summary:\n%s", all)
+	}
+}
+
+func TestCompareFailOn(t *testing.T) {
+	clitest.Slow(t)
+	messages := golden.Open(t)
+	toy := []string{"toy"}
+	old, slow := toyRun(t, toy, 1, 1.01, 1.02, 1.03, 1.04, 1.05), toyRun(t, toy, 1.5, 1.51, 1.52, 1.53, 1.54, 1.55)
+	for _, c := range []struct {
+		conditions []string
+		code       int
+	}{
+		{[]string{"response_p50_ms +0.5 ms", "throughput -50%"}, exit.Breached},
+		{[]string{"response_p50 +100%", "throughput -50%", "response_p50(toy) < 1h"}, exit.OK},
+		{[]string{"response_p50 < 10us"}, exit.Breached},
+		{[]string{"in_doubt_txns +1"}, exit.Invalid},
+		{[]string{"in_doubt_txns +1", "response_p50 +10%"}, exit.Breached},
+	} {
+		args := []string{"compare", old, slow, "--metric", "response_p50"}
+		for _, condition := range c.conditions {
+			args = append(args, "--fail-on", condition)
+		}
+		out, errs := exitsWith(t, c.code, args...)
+		if errs != "" {
+			t.Errorf("%q: %s", c.conditions, errs)
+		}
+		messages.Check(t, strings.Join(c.conditions, ", "), golden.Words(out))
+	}
+	exitsWith(t, exit.OK, "compare", slow, old, "--fail-on", "response_p50 +10%")
 }
 
 // The comparison covers the requested metrics and those that conditions refer to.
@@ -109,43 +165,30 @@ func TestCompareMetrics(t *testing.T) {
 			t.Errorf("%q: want %s and not %s:\n%s%s", c.args, c.has, c.lacks, out, errs)
 		}
 	}
-	if _, errs, code := nines(t, "compare", old, slow, "--metric", "respnse_p99,gaps"); code != exit.Usage || !strings.Contains(errs, `--metric: unknown metric "respnse_p99": did you mean "response_p99"?`) {
-		t.Errorf("exit code %d: %s", code, errs)
-	}
+	wantUsageError(t, golden.Open(t), "compare", old, slow, "--metric", "respnse_p99,gaps")
 }
 
 func TestCompareSingleTrials(t *testing.T) {
 	old, slow := toyRun(t, []string{"toy"}, 1), toyRun(t, []string{"toy"}, 1.5)
-	out, _, code := nines(t, "compare", old, slow, "--fail-on", "response_p50 +10%")
-	if words := strings.Join(strings.Fields(out), " "); code != exit.Invalid || !strings.Contains(words, "a comparison needs 4 on each") || strings.Contains(out, "  worse\n") {
-		t.Errorf("exit code %d:\n%s", code, out)
+	if c := compared(t, exit.OK, old, slow); c.metrics(compare.Worse) != nil {
+		t.Errorf("one trial on each side shows a difference: %+v", c)
 	}
+	out, _ := exitsWith(t, exit.Invalid, "compare", old, slow, "--fail-on", "response_p50 +10%")
+	golden.Open(t).Check(t, "summary", golden.Words(out))
 }
 
 func TestCompareBySystem(t *testing.T) {
 	clitest.Slow(t)
 	dir := toyRun(t, []string{"fast", "slow"}, 1, 1.1, 1.2, 1.3)
-	out, errs, code := nines(t, "compare", dir, "--by", "system", "--json", "--fail-on", "response_p50 +50%")
-	var got struct {
-		Pairs []struct {
-			Name string
-			Rows []struct {
-				Metric string
-				A, B   json.RawMessage
-			}
-		}
-		Conditions []struct{ Outcome string }
-	}
-	if err := json.Unmarshal([]byte(out), &got); err != nil || code != exit.Breached {
-		t.Fatalf("exit code %d, %v: %s\n%s", code, err, errs, out)
-	}
-	if len(got.Pairs) != 1 || got.Pairs[0].Name != "slow against fast" || len(got.Pairs[0].Rows) < 20 || len(got.Conditions) != 1 || got.Conditions[0].Outcome != "broken" {
+	got := compared(t, exit.Breached, dir, "--by", "system", "--fail-on", "response_p50 +50%")
+	if len(got.Pairs) != 1 || got.Pairs[0].A.Name != "fast" || len(got.Pairs[0].Rows) < 20 || len(got.Conditions) != 1 || got.Conditions[0].Outcome != "broken" {
 		t.Errorf("%+v", got)
 	}
-	out, _, code = nines(t, "compare", dir, "--by", "system", "--against", "slow")
-	if code != exit.OK || !strings.Contains(out, "fast against slow: 4 trials in A, 4 in B") {
-		t.Errorf("exit code %d:\n%s", code, out)
+	pair := compared(t, exit.OK, dir, "--by", "system", "--against", "slow").Pairs[0]
+	if pair.A.Name != "slow" || pair.B.Name != "fast" || pair.A.Trials != 4 || pair.B.Trials != 4 {
+		t.Errorf("%+v against %+v", pair.B, pair.A)
 	}
+	golden.Open(t).Check(t, "name of the pair", pair.Name)
 }
 
 // Invalid trials are left out and named. Without valid trials there is nothing to compare.
@@ -160,35 +203,35 @@ func TestCompareLeavesOut(t *testing.T) {
 	if err := results.WriteJSON(filepath.Join(path, results.TrialSummaryFile), &s); err != nil {
 		t.Fatal(err)
 	}
-	out, _, code := nines(t, "compare", old, slow)
-	if code != exit.Invalid || !strings.Contains(out, "B toy-1") || !strings.Contains(out, "consistency violation") {
-		t.Errorf("exit code %d:\n%s", code, out)
+	if left := compared(t, exit.Invalid, old, slow).LeftOut; len(left) != 1 || left[0].Side != "B" || left[0].Trial != "toy-1" {
+		t.Errorf("left out %+v", left)
 	}
+	out, _ := exitsWith(t, exit.Invalid, "compare", old, slow)
+	golden.Open(t).Check(t, "summary", golden.Words(out))
 }
 
 func TestCompareRefuses(t *testing.T) {
-	old, other := toyRun(t, []string{"toy"}, 1), toyRun(t, []string{"another"}, 1)
-	bare := toyRun(t, []string{"toy"})
-	for _, c := range []struct {
-		args []string
-		says string
-	}{
-		{nil, "see: nines compare --help"},
-		{[]string{old}, "two results directories, or one with --by system"},
-		{[]string{old, other, "--by", "system"}, "not both"},
-		{[]string{old, other, "--against", "x"}, "--against is for --by system"},
-		{[]string{old, "--by", "phase"}, "system"},
-		{[]string{old, "--by", "system"}, "has one system only, toy"},
-		{[]string{old, filepath.Join(old, "nosuch")}, "not a results directory"},
-		{[]string{old, bare}, "has no complete trial"},
-		{[]string{old, other}, "no system is in both runs"},
-		{[]string{old, old}, "both runs are"},
-		{[]string{old, other, "--fail-on", "respnse_p99 +10%"}, `did you mean "response_p99"? There are ok, rejected,`},
-		{[]string{old, other, "--fail-on", "response_p99"}, "want a metric, + or - for the direction of a regression, and an amount"},
-	} {
-		out, errs, code := nines(t, append([]string{"compare"}, c.args...)...)
-		if code != exit.Usage || out != "" || !strings.Contains(errs, c.says) {
-			t.Errorf("%q: exit code %d, want %q: %s%s", c.args, code, c.says, errs, out)
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	for name, dir := range map[string]string{"old": toyRun(t, []string{"toy"}, 1), "other": toyRun(t, []string{"another"}, 1), "empty": toyRun(t, nil)} {
+		if err := os.Rename(dir, name); err != nil {
+			t.Fatal(err)
 		}
+	}
+	for _, args := range [][]string{
+		nil,
+		{"old"},
+		{"old", "other", "--by", "system"},
+		{"old", "other", "--against", "x"},
+		{"old", "--by", "phase"},
+		{"old", "--by", "system"},
+		{"old", "old/nosuch"},
+		{"old", "empty"},
+		{"old", "other"},
+		{"old", "old"},
+		{"old", "other", "--fail-on", "respnse_p99 +10%"},
+		{"old", "other", "--fail-on", "response_p99"},
+	} {
+		wantUsageError(t, messages, append([]string{"compare"}, args...)...)
 	}
 }

@@ -12,16 +12,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"nines/bench/scenario"
-	"nines/chaos"
 	"nines/cmd/nines/internal/ci"
-	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
-	"nines/cmd/nines/internal/trialproc"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/assembly"
 	"nines/internal/redact"
 )
 
@@ -52,18 +46,18 @@ func TestExamples(t *testing.T) {
 		t.Fatalf("found only %d examples: %v", len(all), all)
 	}
 	setUpExampleDir(t, repository, all)
-	seen := map[string]bool{}
+	seen, tried := map[string]bool{}, map[string]bool{}
 	for _, x := range all {
 		args := words(x.line)[1:]
 		if line := strings.Join(args, " "); !seen[line] {
 			seen[line] = true
-			t.Run(x.from+": "+line, func(t *testing.T) { tryExample(t, args) })
+			t.Run(x.from+": "+line, func(t *testing.T) { tryExample(t, args, tried) })
 		}
 	}
 }
 
 // tryExample runs a command line, or only parses it.
-func tryExample(t *testing.T, args []string) {
+func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	var c cli
 	parser, err := kong.New(&c, kong.Name("nines"), kong.Writers(io.Discard, io.Discard), kong.Exit(func(int) { t.SkipNow() })) // the example prints help
 	if err != nil {
@@ -89,7 +83,7 @@ func tryExample(t *testing.T, args []string) {
 			err = ci.Run(t.Context(), io.Discard, ci.Options{Thresholds: c.Run.Threshold, FailOn: c.Run.FailOn}, func(*ci.Checks) error { return nil })
 		}
 		if err == nil && len(names) == 1 {
-			tryTrial(t, c.Run)
+			tryTrial(t, c.Run, tried)
 		}
 	case "claims":
 		_, err = runner.ReadClaims(nil, c.Claims.File)
@@ -118,53 +112,6 @@ func tryExample(t *testing.T, args []string) {
 	}
 	if err != nil {
 		t.Error(err)
-	}
-}
-
-// tryTrial runs the first trial of a scenario in virtual time, with a low rate and fewer repetitions. It
-// leaves out scenarios that need real servers.
-func tryTrial(t *testing.T, c runCmd) {
-	s, err := c.effective()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if slices.ContainsFunc(assembly.Plan(s), func(p assembly.Trial) bool { return !p.Host().Virtual }) {
-		return
-	}
-	c.Time, c.Out = new("virtual"), t.TempDir()
-	varies := func(field string) bool {
-		return slices.ContainsFunc(s.Matrix, func(a scenario.Axis) bool { return strings.HasPrefix(a.Path, field) })
-	}
-	switch first := assembly.Plan(s)[0].Scenario; {
-	case chaos.EpisodesOf(s.Faults) != nil:
-		c.Set = append(c.Set, "faults[0].episodes=1")
-	case len(first.Faults) == 0 && len(s.Matrix) == 0:
-		c.Duration = new("2s")
-	}
-	if s.Load.Rate > 50 && !varies("load") {
-		c.Rate = new("50")
-	}
-	if s.Probes.Rate > 10 && !varies("probes") {
-		c.Set = append(c.Set, "probes.rate=10")
-	}
-	if s, err = c.effective(); err != nil {
-		t.Fatal(err)
-	}
-	run, _, err := c.create(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	name := assembly.Plan(s)[0].Name
-	process := trialproc.Child{OnMessage: func(console.TrialStatus) {}}
-	if err := process.Run(t.Context(), run.Dir(), name); err != nil {
-		t.Fatal(err)
-	}
-	got, err := resultdir.Summarize(resultdir.TrialPath(run.Dir(), name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got.Facts.Failure != "" || got.Counts.OK == 0 {
-		t.Errorf("%s: %d operations succeeded; %s", got.Facts.Trial, got.Counts.OK, got.Facts.Failure)
 	}
 }
 
@@ -316,9 +263,9 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 	}
 	for name, target := range map[string]string{
 		"docs":        "docs",
-		"k6.json.gz":  "cmd/nines/testdata/requestlogs/k6-one-of-three.json.gz",
-		"results.jtl": "cmd/nines/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
-		"jepsen.edn":  "cmd/nines/testdata/histories/nemesis-stop-then-start.edn",
+		"k6.json.gz":  "cmd/nines/internal/histories/testdata/requestlogs/k6-one-of-three.json.gz",
+		"results.jtl": "cmd/nines/internal/histories/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
+		"jepsen.edn":  "cmd/nines/internal/histories/testdata/histories/nemesis-stop-then-start.edn",
 	} {
 		if err := os.Symlink(filepath.Join(repository, target), name); err != nil {
 			t.Fatal(err)
@@ -339,8 +286,10 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 	write(t, "consul.yaml", made("init", "system", "--from", "consul"))
 	write(t, "rates.yaml", made("list", "rates"))
 	write(t, "my-claims.yaml", made("list", "claims"))
-	made("run", "--systems", "etcdraft,single", "--time", "virtual", "--rate", "100", "--set", "load.policy=round-robin", "-q", "--out", "results/quickstart")
-	made("run", "--systems", "2pc", "--time", "virtual", "--rate", "100", "--duration", "5s", "--set", "faults=[]", "--set", "workload.name=append", "-q", "--out", "results/txn")
+	made("run", "--systems", "etcdraft,single", "--time", "virtual", "--rate", "50", "--set", "probes.rate=20", "--set", "workload.keys=50",
+		"--set", "load.policy=round-robin", "-q", "--out", "results/quickstart")
+	made("run", "--systems", "2pc", "--time", "virtual", "--rate", "50", "--duration", "2s", "--set", "probes.rate=20",
+		"--set", "faults=[]", "--set", "workload.name=append", "-q", "--out", "results/txn")
 	if err := os.MkdirAll("store/latest", 0o755); err != nil {
 		t.Fatal(err)
 	}

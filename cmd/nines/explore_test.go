@@ -2,6 +2,9 @@ package main
 
 import (
 	"encoding/json"
+	"html"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,6 +15,9 @@ import (
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/explore"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
+	"nines/results"
 )
 
 func searchIn(t *testing.T, dir string) explore.State {
@@ -27,50 +33,67 @@ func searchIn(t *testing.T, dir string) explore.State {
 	return record.Searches[0]
 }
 
-// Trials are counted and not timed, so the results do not depend on the machine.
+// A search finds a bug, shrinks it, and leaves a scenario that reproduces it. Trials are counted and not timed,
+// so the results do not depend on the machine.
 func TestExploreFindsAndShrinks(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct{ system, faults, class, page string }{
-		{"broken-quorum", "", "safety", "VIOLATION"},
-		{"broken-timeout", "", "safety", "VIOLATION"},
-		{"raft", "one-way", "liveness", "no write was acknowledged"},
-	} {
+	clitest.Slow(t)
+	searches := []struct {
+		system, faults string
+		class          explore.Class
+	}{
+		{"broken-quorum", "", explore.Safety},
+		{"raft", "one-way", explore.Liveness},
+		{"broken-timeout", "", explore.Safety},
+	}
+	for _, c := range searches[:testenv.Seeds(1, len(searches))] {
 		t.Run(c.system, func(t *testing.T) {
-			clitest.Slow(t)
+			t.Parallel()
 			dir, junit := filepath.Join(t.TempDir(), "search"), filepath.Join(t.TempDir(), "junit.xml")
 			args := []string{"explore", "--systems", c.system, "--first", "--trials", "200", "--for", "1h", "--jobs", "1", "--out", dir, "--junit", junit}
 			if c.faults != "" {
 				args = append(args, "--faults", c.faults)
 			}
-			out, errs, code := nines(t, args...)
-			if code != exit.Violation || !strings.Contains(oneLine(out), "("+c.class+")") || !strings.Contains(oneLine(out), "It reproduces in every run") {
-				t.Fatalf("exit code %d: %s%s", code, out, errs)
+			out, _ := exitsWith(t, exit.Violation, args...)
+			f := wantFinding(t, dir, c.class)
+			if len(f.Plan.Faults) > 2 || !f.Shrunk || !f.Deterministic {
+				t.Errorf("want at most 2 faults, which reproduce it in every run: %s", out)
 			}
-			state := searchIn(t, dir)
-			f := state.Violations()[0]
-			if len(f.Plan.Faults) > 2 || !f.Shrunk {
-				t.Errorf("want at most 2 faults: %s", out)
+			if got := junitOutcomes(t, junit)[c.system+": "+f.Title]; got != "failure" {
+				t.Errorf("the JUnit report has the finding as %q", got)
 			}
-			found := filepath.Join(dir, c.system, f.Dir)
-			for file, want := range map[string]string{junit: "<failure", filepath.Join(found, explore.RunDir, "report.html"): c.page} {
-				if text, err := os.ReadFile(file); !strings.Contains(string(text), want) {
-					t.Errorf("%s lacks %q: %v", file, want, err)
-				}
-			}
-			if out, errs, code := nines(t, "run", filepath.Join(found, explore.ScenarioFile), "--out", filepath.Join(t.TempDir(), "run")); code != exit.Violation {
-				t.Errorf("the scenario of the finding gives exit code %d: %s%s", code, out, errs)
-			}
+			exitsWith(t, exit.Violation, "run", filepath.Join(dir, c.system, f.Dir, explore.ScenarioFile), "--out", filepath.Join(t.TempDir(), "run"))
 		})
 	}
+}
+
+// wantFinding checks the class and the report of the first violation that a search found, and returns it.
+func wantFinding(t *testing.T, dir string, class explore.Class) *explore.Finding {
+	t.Helper()
+	state := searchIn(t, dir)
+	f := state.Violations()[0]
+	if f.Class != class {
+		t.Errorf("the class is %s, want %s", f.Class, class)
+	}
+	want := f.Why
+	if class == explore.Safety { // the report has the violated check instead
+		want = f.Kind
+	}
+	page, err := os.ReadFile(filepath.Join(dir, state.System, f.Dir, explore.RunDir, results.ReportFile))
+	if !strings.Contains(strings.ToLower(html.UnescapeString(string(page))), strings.ToLower(want)) {
+		t.Errorf("the report lacks %q: %v", want, err)
+	}
+	return f
 }
 
 func TestExploreWithoutAFinding(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "search")
-	out, errs, code := nines(t, "explore", "--systems", "paxos", "--trials", "10", "--for", "1h", "--out", dir)
-	if out = oneLine(out); code != exit.OK || !strings.Contains(out, "paxos: no finding in 10 trials") || !strings.Contains(out, "does not show that the system is correct") {
-		t.Fatalf("exit code %d: %s%s", code, out, errs)
+	messages := golden.Open(t)
+	out, _ := exitsWith(t, exit.OK, "explore", "--systems", "paxos", "--trials", "10", "--for", "1h", "--out", dir)
+	if state := searchIn(t, dir); state.Coverage.Trials != 10 || len(state.Findings) > 0 {
+		t.Errorf("%d findings in %d trials, want none in 10", len(state.Findings), state.Coverage.Trials)
 	}
+	messages.Check(t, "summary", golden.Words(out))
 	if kept, _ := filepath.Glob(filepath.Join(dir, "paxos", "*")); kept != nil {
 		t.Errorf("trials without a finding were kept: %v", kept)
 	}
@@ -78,44 +101,44 @@ func TestExploreWithoutAFinding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, errs, code = nines(t, "explore", "--resume", dir); code != exit.Usage || !strings.Contains(errs, "another nines process is running") {
-		t.Errorf("resumed beside another search: exit code %d: %s", code, errs)
-	}
+	wantUsageError(t, messages, "explore", "--resume", dir)
 	lock.Close()
-	if out, errs, code = nines(t, "explore", "--resume", dir, "--for", "1s"); code != exit.OK || searchIn(t, dir).Started <= 10 {
+	if out, errs, code := nines(t, "explore", "--resume", dir, "--for", "1s", "--jobs", "1"); code != exit.OK || searchIn(t, dir).Started <= 10 {
 		t.Errorf("resumed: exit code %d: %s%s", code, out, errs)
 	}
 }
 
 func TestExploreThreshold(t *testing.T) {
 	clitest.Slow(t)
-	out, errs, code := nines(t, "explore", "--systems", "paxos", "--faults", "kill", "--threshold", "write_downtime < 3s", "--first", "--trials", "50", "--for", "1h",
-		"--out", filepath.Join(t.TempDir(), "search"))
-	if code != exit.Violation || !strings.Contains(out, "Breach of write_downtime < 3s (threshold)") {
-		t.Errorf("exit code %d: %s%s", code, out, errs)
+	dir := filepath.Join(t.TempDir(), "search")
+	const limit = "write_downtime < 3s"
+	out, _ := exitsWith(t, exit.Violation, "explore", "--systems", "paxos", "--faults", "kill", "--threshold", limit, "--first", "--trials", "50",
+		"--for", "1h", "--jobs", "1", "--out", dir)
+	if f := wantFinding(t, dir, explore.Threshold); !strings.Contains(f.Title, limit) {
+		t.Errorf("the finding is %s", f.Title)
 	}
+	golden.Open(t).Check(t, "summary", golden.Words(out))
 }
 
 func TestExploreRefuses(t *testing.T) {
+	messages := golden.Open(t)
 	t.Chdir(t.TempDir())
 	write(t, "taken", "")
-	for args, want := range map[string]string{
-		"":                                   "name the system",
-		"--systems rafd":                     `did you mean "raft"`,
-		"--systems raft --for 10":            "want a positive duration",
-		"--systems raft --exclude kil":       `did you mean "kill"`,
-		"--systems raft --set duration=5s":   "duration cannot be set",
-		"--systems raft --threshold bogus<1": "bogus",
-		"--systems raft --out .":             "is not empty",
-		"--systems etcd --nodes 1 --set host=endpoints --set systems[0].endpoints=http://127.0.0.1:1": "cannot use the host endpoints",
-		"--resume .":          "has no explore.json",
-		"--resume . --seed 2": "unchanged",
+	existing := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the search contacted an existing cluster") }))
+	defer existing.Close()
+	for _, args := range []string{
+		"",
+		"--systems rafd",
+		"--systems raft --for 10",
+		"--systems raft --exclude kil",
+		"--systems raft --set duration=5s",
+		"--systems raft --threshold bogus<1",
+		"--systems raft --out .",
+		"--systems etcd --nodes 1 --set host=endpoints --set systems[0].endpoints=" + existing.URL,
+		"--resume .",
+		"--resume . --seed 2",
 	} {
-		if _, errs, code := nines(t, append([]string{"explore"}, strings.Fields(args)...)...); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("%s: exit code %d: %s; want %q", args, code, errs, want)
-		}
+		wantUsageError(t, messages, strings.Fields("explore "+args)...)
 	}
-	if left, _ := filepath.Glob("*"); len(left) != 1 {
-		t.Errorf("refused searches left %v", left)
-	}
+	wantOnlyFiles(t, ".", "taken")
 }

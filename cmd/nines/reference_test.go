@@ -33,8 +33,9 @@ func TestReferencePages(t *testing.T) {
 }
 
 func TestEveryCommandIsDocumented(t *testing.T) {
+	heading, _, _ := strings.Cut(strings.TrimSpace(exitCodes(nil)), "\n")
 	for _, c := range commands(t) {
-		if c.Group == "" || !strings.Contains(c.Detail, "Exit codes:") {
+		if c.Group == "" || !strings.Contains(c.Detail, heading) {
 			t.Errorf("%s needs a group and exit codes", c.Name)
 		}
 		for _, o := range c.Options {

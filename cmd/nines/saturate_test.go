@@ -1,36 +1,30 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 )
 
 func TestSaturateRefuses(t *testing.T) {
-	for args, want := range map[string]string{
-		"--set time=virtual":                    "virtual time does not model CPU time",
-		"paxos-vs-raft":                         "cannot search a matrix",
-		"controls --set probes.rate=":           "host sim is simulated",
-		"--set repeat=2":                        "remove repeat and faults",
-		"--duration 500ms":                      "too short to tell whether the backlog grows",
-		"--max-rate 100":                        "--max-rate 100 gives too few requests for a p99 in 3s: use 167 or more",
-		"--slo-p99 soon":                        "--slo-p99: ",
-		"--systems paxso":                       "--systems: ",
-		"--set load.deadline=2h --set x=1":      "x",
-		"--set faults=[{at:1s,for:1s,fault:x}]": "faults",
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	for _, args := range []string{
+		"--set time=virtual",
+		"paxos-vs-raft",
+		"controls --set probes.rate=",
+		"--set repeat=2",
+		"--duration 500ms",
+		"--max-rate 100",
+		"--slo-p99 soon",
+		"--systems paxso",
+		"--set load.deadline=2h --set x=1",
+		"--set faults=[{at:1s,for:1s,fault:x}]",
 	} {
-		dir := filepath.Join(t.TempDir(), "run")
-		_, err, code := nines(t, append(strings.Fields("saturate "+args), "--out", dir)...)
-		if code != exit.Usage || !strings.Contains(err, want) {
-			t.Errorf("%s: exit code %d, %s; want %s", args, code, err, want)
-		}
-		if _, missing := os.Stat(dir); missing == nil {
-			t.Errorf("%s left a directory", args)
-		}
+		wantUsageError(t, messages, strings.Fields("saturate "+args)...)
+		wantOnlyFiles(t, ".")
 	}
 }
 

@@ -1,53 +1,47 @@
 package main
 
 import (
-	"strings"
+	"slices"
+	"strconv"
 	"testing"
 
+	"nines/adapters/controls"
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/results"
+	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 )
 
-// TestExpectedVerdicts checks that a negative control exits with 0 if and only if it has its expected
-// verdict.
-func TestExpectedVerdicts(t *testing.T) {
-	for _, c := range []struct {
-		expect  string
-		verdict analysis.Verdict
-		valid   bool
-		want    int
-	}{
-		{"illegal", analysis.VerdictIllegal, true, exit.OK},
-		{"illegal", analysis.VerdictOK, false, exit.Violation},
-		{"illegal", analysis.VerdictUnknown, false, exit.Violation},
-		{"ok", analysis.VerdictOK, true, exit.OK},
-		{"ok", analysis.VerdictIllegal, false, exit.Violation},
-		{"ok", analysis.VerdictUnknown, false, exit.Violation},
-		{"ok", analysis.VerdictOK, false, exit.Invalid},
-		{"", analysis.VerdictIllegal, true, exit.Violation},
-	} {
-		s := analysis.Summary{Facts: results.Facts{Expect: c.expect}, Verdict: c.verdict, Valid: c.valid}
-		if got := exit.Report(exit.OfTrials([]analysis.Summary{s}), &strings.Builder{}); got != c.want {
-			t.Errorf("%q, %s, valid %t: exit code %d, want %d", c.expect, c.verdict, c.valid, got, c.want)
+// The scenario has each negative control with and without its bug.
+func TestScenarioHasAllControls(t *testing.T) {
+	variants := map[string][]string{}
+	for _, p := range assembly.List(effective(t, flags(t, "controls"))) {
+		planted := p.System.Settings["planted"] != "false"
+		variants[p.System.Name] = append(variants[p.System.Name], strconv.FormatBool(planted))
+	}
+	for _, c := range controls.All() {
+		if got := variants[c.Name]; !slices.Equal(got, []string{"true", "false"}) {
+			t.Errorf("%s runs with planted = %v", c.Name, got)
 		}
 	}
 }
 
-// TestSimHost checks that the sim host runs only controls.
-func TestSimHost(t *testing.T) {
-	_, errs, code := nines(t, "run", "controls", "--systems", "paxos", "--out", t.TempDir())
-	if code != exit.Usage || !strings.Contains(errs, "host sim does not run paxos") {
-		t.Errorf("exit code %d: %s", code, errs)
-	}
-}
-
-// TestRunControls checks that every negative control is caught, and that no correct system is flagged.
+// TestRunControls runs a control of registers and one of transactions, each with and without its bug. Package
+// controls tests the verdicts of all of them.
 func TestRunControls(t *testing.T) {
 	clitest.Slow(t)
-	out, errs, code := nines(t, "run", "controls", "--out", t.TempDir())
-	if code != exit.OK || !strings.Contains(out, "The checkers are calibrated: they found a violation in all 13 systems") {
-		t.Errorf("exit code %d:\n%s%s", code, out, errs)
+	const systems = "systems=[broken-reads, {system: broken-reads, planted: false, label: reads-right}, " +
+		"broken-timeout, {system: broken-timeout, planted: false, label: timeout-right}]"
+	dir := t.TempDir()
+	out, _ := exitsWith(t, exit.OK, "run", "controls", "--set", systems, "--out", dir)
+	for trial, want := range map[string]analysis.Verdict{
+		"broken-reads-1": analysis.VerdictIllegal, "reads-right-1": analysis.VerdictOK,
+		"broken-timeout-1": analysis.VerdictIllegal, "timeout-right-1": analysis.VerdictOK,
+	} {
+		if got := recordedSummary(t, dir, trial).Verdict; got != want {
+			t.Errorf("%s: verdict %s, want %s", trial, got, want)
+		}
 	}
+	golden.Open(t).Check(t, "summary", golden.Words(out))
 }

@@ -7,11 +7,10 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/bench"
 	"nines/bench/scenario"
-	"nines/bench/trial"
-	"nines/cmd/nines/internal/clitest"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
+	"nines/results"
 )
 
 // TestStorm runs the built-in scenario storm on both Raft libraries, with each fault shortened to a
@@ -37,52 +36,27 @@ func TestStorm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	messages := golden.Open(t)
 	cannot := map[string][]string{
 		"hashiraft": {"skew", "strobe", "drift"},
 	}
 	for _, p := range assembly.Plan(s) {
 		t.Run(p.Label, func(t *testing.T) {
 			t.Parallel()
-			r, recorded := storm(t, p)
-			if r.Facts.Failure != "" {
-				t.Errorf("the trial failed: %s", r.Facts.Failure)
-			}
-			sum := analysis.Analyze(analysis.Input{Facts: r.Facts, Samples: recorded, Faults: r.Faults, Events: r.Events}, analysis.Options{})
+			sum, faults := simulateTrial(t, p)
 			if sum.Verdict != analysis.VerdictOK {
 				t.Errorf("verdict %s: %+v", sum.Verdict, sum.Checks)
 			}
-			if len(r.Faults) != 35 {
-				t.Errorf("%d faults, want 35", len(r.Faults))
+			if len(faults) != 35 {
+				t.Errorf("%d faults, want 35", len(faults))
 			}
-			for _, f := range r.Faults {
+			for _, f := range faults {
 				name, _, _ := strings.Cut(f.Fault, "(")
 				if na := slices.Contains(cannot[p.Label], name); na != (f.NA != "") || f.Error != "" || !na && f.Evidence == "" {
 					t.Errorf("%s at %v of %v: n/a %q, error %q, evidence %q", f.Fault, f.Start, f.Nodes, f.NA, f.Error, f.Evidence)
 				}
 			}
-			if note := r.Facts.Notes["converged"]; !strings.Contains(note, "after the load had ended") {
-				t.Errorf("note on convergence: %q", note)
-			}
+			messages.Check(t, "convergence", golden.Words(sum.Facts.Notes[results.NoteConverged]))
 		})
 	}
-}
-
-// storm runs a trial in virtual time, in this process.
-func storm(t *testing.T, p assembly.Trial) (r trial.Result, recorded []bench.Sample) {
-	t.Helper()
-	x, err := assembly.Specify(p)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cfg, logs, err := x.Config(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var to clitest.Samples
-	cfg.Recorder = &to
-	r = inBubble(t, cfg)
-	if err := logs.Close(); err != nil {
-		t.Error(err)
-	}
-	return r, to.List
 }

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"encoding/xml"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 )
 
 // withThresholds writes tinyScenario with the given thresholds on its second line.
@@ -17,35 +21,60 @@ func withThresholds(t *testing.T, list string) string {
 	return file
 }
 
-// wantOutput runs a command, and checks its exit code and its standard error, ignoring line breaks.
-func wantOutput(t *testing.T, code int, want []string, args ...string) {
+// junitOutcomes returns passed, failure, error or skipped for each test case of a JUnit report.
+func junitOutcomes(t *testing.T, file string) map[string]string {
 	t.Helper()
-	_, errs, got := nines(t, args...)
-	text := strings.Join(strings.Fields(errs), " ")
-	if got != code {
-		t.Errorf("%q: exit code %d, want %d:\n%s", args, got, code, errs)
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, w := range want {
-		if !strings.Contains(text, w) {
-			t.Errorf("%q: no %q in:\n%s", args, w, errs)
+	var suites struct {
+		Cases []struct {
+			Name     string                       `xml:"name,attr"`
+			Children []struct{ XMLName xml.Name } `xml:",any"`
+		} `xml:"testsuite>testcase"`
+	}
+	if err := xml.Unmarshal(text, &suites); err != nil {
+		t.Fatal(err)
+	}
+	outcomes := map[string]string{}
+	for _, c := range suites.Cases {
+		outcomes[c.Name] = "passed"
+		for _, child := range c.Children {
+			if name := child.XMLName.Local; name != "system-out" {
+				outcomes[c.Name] = name
+			}
+		}
+	}
+	return outcomes
+}
+
+// wantOutcomes checks some test cases of a JUnit report. An empty outcome means that the case must be absent.
+func wantOutcomes(t *testing.T, file string, want map[string]string) {
+	t.Helper()
+	got := junitOutcomes(t, file)
+	for name, outcome := range want {
+		if got[name] != outcome {
+			t.Errorf("%s: want %q in %q", name, outcome, got)
 		}
 	}
 }
 
 func TestThresholdsAreRefusedBeforeTheRun(t *testing.T) {
+	messages := golden.Open(t)
 	plain, out := withThresholds(t, ""), filepath.Join(t.TempDir(), "out")
-	for want, args := range map[string][]string{
-		"is a fraction of 1: did you mean 99.9%?":                      {plain, "--fail-on", "success_ratio > 99.9"},
-		"is a percentage: did you mean 99.9%?":                         {plain, "--threshold", "success_ratio > 99.9"},
-		"--threshold 'gap_max <= 5s'":                                  {plain, "--fail-on", "longest gap 5s"},
-		`unknown system "etcd"`:                                        {plain, plain, "--threshold", "write_downtime(etcd) < 5s"},
-		"needs a baseline":                                             {plain, "--repeat", "4", "--threshold", "latency_p50 < baseline + 5%"},
-		"no threshold refers to it":                                    {plain, "--baseline", out},
-		"4 valid samples of paxos in the baseline, which has 0":        {plain, "--repeat", "4", "--threshold", "latency_p50 < baseline + 5%", "--baseline", toyRun(t, []string{"toy"}, 1)},
-		`s.yaml:2:24: thresholds[1]: "gaps(raft) < 2": unknown system`: {withThresholds(t, "gaps < 2, gaps(raft) < 2")},
-		"is not a JUnit report":                                        {"--junit", plain},
+	for _, args := range [][]string{
+		{plain, "--fail-on", "success_ratio > 99.9"},
+		{plain, "--threshold", "success_ratio > 99.9"},
+		{plain, "--fail-on", "longest gap 5s"},
+		{plain, plain, "--threshold", "write_downtime(etcd) < 5s"},
+		{plain, "--repeat", "4", "--threshold", "latency_p50 < baseline + 5%"},
+		{plain, "--baseline", out},
+		{plain, "--repeat", "4", "--threshold", "latency_p50 < baseline + 5%", "--baseline", toyRun(t, []string{"toy"}, 1)},
+		{withThresholds(t, "gaps < 2, gaps(raft) < 2")},
+		{"--junit", plain},
 	} {
-		wantOutput(t, exit.Usage, []string{want}, append([]string{"run", "--out", out}, args...)...)
+		wantUsageError(t, messages, append([]string{"run", "--out", out}, args...)...)
 		if clitest.Exists(out) {
 			t.Fatalf("%q started a run", args)
 		}
@@ -54,45 +83,65 @@ func TestThresholdsAreRefusedBeforeTheRun(t *testing.T) {
 
 func TestThresholdsOfRuns(t *testing.T) {
 	clitest.Slow(t)
+	messages := golden.Open(t)
 	file, out := withThresholds(t, "write_downtime < 2s"), filepath.Join(t.TempDir(), "out")
-	results := []string{"PASS write_downtime < 2s [paxos]", "FAIL write_downtime < 2s [single]"}
-	wantOutput(t, exit.Breached, results, "run", file, "--out", out, "--junit", filepath.Join(out, "junit.xml"))
-	if !clitest.Exists(filepath.Join(out, "junit.xml")) {
-		t.Error("there is no JUnit report in the results directory")
-	}
-	wantOutput(t, exit.Breached, results, "run", "--resume", out)
-	wantOutput(t, exit.Breached, []string{"FAIL write_downtime < 2s [single]"}, "analyze", filepath.Join(out, "trials", "single-1"), "--threshold", "write_downtime < 2s")
-	wantOutput(t, exit.Invalid, []string{`INCONCLUSIVE gaps(paxos) < 9`}, "analyze", filepath.Join(out, "trials", "single-1"), "--threshold", "gaps(paxos) < 9")
+	junit := filepath.Join(out, "junit.xml")
+	outcomes := map[string]string{"write_downtime < 2s [paxos]": "passed", "write_downtime < 2s [single]": "failure"}
 
 	// A --fail-on whose comparison looks inverted causes a warning, but is applied as written.
-	plain := withThresholds(t, "")
-	wantOutput(t, exit.OK, []string{"WARNING", "--threshold 'gap_max <= 50ms'"}, "run", plain, "-q", "--out", out+"2", "--fail-on", "gap_max > 50ms")
+	_, errs := exitsWith(t, exit.Breached, "run", file, "-q", "--out", out, "--junit", junit, "--fail-on", "gap_max > 50ms")
+	wantOutcomes(t, junit, outcomes)
+	wantOutcomes(t, junit, map[string]string{"--fail-on 'gap_max > 50ms' [single]": "passed"})
+	if !strings.Contains(errs, "gap_max <= 50ms") {
+		t.Errorf("the opposite comparison is not suggested:\n%s", errs)
+	}
+	messages.Check(t, "run", golden.Words(errs))
 
-	// Each scenario has its own thresholds, plus those on the command line.
-	results = []string{"FAIL write_downtime < 2s [quick-2: single]", "PASS gaps(paxos) < 9 [quick: paxos]", "3 passed, 1 failed"}
-	wantOutput(t, exit.Breached, results, "run", plain, file, "--out", out+"3", "--threshold", "gaps(paxos) < 9")
-	wantOutput(t, exit.Breached, results, "run", "--resume", out+"3", "--threshold", "gaps(paxos) < 9")
+	junit = filepath.Join(t.TempDir(), "junit.xml")
+	exitsWith(t, exit.Breached, "run", "--resume", out, "--junit", junit)
+	wantOutcomes(t, junit, outcomes)
+
+	single := resultdir.TrialPath(out, "single-1")
+	for limit, code := range map[string]int{"write_downtime < 2s": exit.Breached, "gaps(paxos) < 9": exit.Invalid} {
+		_, errs := exitsWith(t, code, "analyze", single, "--threshold", limit)
+		messages.Check(t, "analyze with "+limit, golden.Words(errs))
+	}
 }
 
 func TestRunAgainstBaseline(t *testing.T) {
 	clitest.Slow(t)
-	base := filepath.Join(t.TempDir(), "base")
+	const relative, absolute = "write_downtime < baseline + 10%", "write_downtime < baseline + 2s"
+	base, junit := filepath.Join(t.TempDir(), "base"), filepath.Join(t.TempDir(), "junit.xml")
 	run := []string{"run", withThresholds(t, ""), "--systems", "single", "--repeat", "4", "-q", "--out"}
-	wantOutput(t, exit.OK, nil, append(run, base)...)
-	wantOutput(t, exit.Breached, []string{"FAIL write_downtime < baseline + 10%", "1 passed, 1 failed", "against this run (B): single:"}, append(run, base+"2", "--set", "faults[0].for=5s",
-		"--baseline", base, "--threshold", "write_downtime < baseline + 10%", "--threshold", "write_downtime < baseline + 2s")...)
+	exitsWith(t, exit.OK, append(run, base)...)
+	_, errs := exitsWith(t, exit.Breached, append(run, base+"2", "--set", "faults[0].for=5s",
+		"--baseline", base, "--threshold", relative, "--threshold", absolute, "--junit", junit)...)
+	wantOutcomes(t, junit, map[string]string{relative + " [single, kill(leader)]": "failure", absolute + " [single, kill(leader)]": "passed"})
+	if !strings.Contains(errs, base) {
+		t.Errorf("no note says how the run differs from its baseline:\n%s", errs)
+	}
+	golden.Open(t).Check(t, "stderr", golden.Words(errs))
 }
 
 func TestThresholdsOfCompare(t *testing.T) {
+	messages := golden.Open(t)
 	toy := []string{"toy"}
 	old, slow := toyRun(t, toy, 1, 1.01, 1.02, 1.03), toyRun(t, toy, 1.5, 1.51, 1.52, 1.53)
 	const regression = "latency_p50 < baseline + 10%"
-	wantOutput(t, exit.Breached, []string{"FAIL " + regression + " [toy]"}, "compare", old, slow, "--threshold", regression)
-	wantOutput(t, exit.OK, []string{"PASS " + regression}, "compare", slow, old, "--threshold", regression)
-	wantOutput(t, exit.Invalid, []string{`unknown system "etcd"`}, "compare", old, slow, "--threshold", "latency_p50(etcd) < 1s")
-	wantOutput(t, exit.Usage, []string{"needs two runs"}, "compare", old, "--by", "system", "--threshold", regression)
-	wantOutput(t, exit.OK, []string{"--threshold 'response_p50 <= 1ms'"}, "compare", old, slow, "--fail-on", "response_p50 > 1ms")
-	if out, _, _ := nines(t, "compare", old, slow, "--threshold", regression, "--json"); !strings.Contains(out, `"outcome": "broken"`) {
-		t.Errorf("the JSON lacks the threshold:\n%s", out)
+	for name, c := range map[string]struct {
+		args []string
+		code int
+	}{
+		"slower":         {[]string{old, slow, "--threshold", regression}, exit.Breached},
+		"faster":         {[]string{slow, old, "--threshold", regression}, exit.OK},
+		"unknown system": {[]string{old, slow, "--threshold", "latency_p50(etcd) < 1s"}, exit.Invalid},
+		"one run":        {[]string{old, "--by", "system", "--threshold", regression}, exit.Usage},
+		"inverted":       {[]string{old, slow, "--fail-on", "response_p50 > 1ms"}, exit.OK},
+	} {
+		_, errs := exitsWith(t, c.code, append([]string{"compare"}, c.args...)...)
+		messages.Check(t, name, golden.Words(errs))
+	}
+	if got := compared(t, exit.Breached, old, slow, "--threshold", regression).Conditions; len(got) != 1 || got[0].Outcome != "broken" {
+		t.Errorf("the JSON has the thresholds %+v", got)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -55,10 +57,8 @@ func availabilityBySide(s *analysis.Summary) string {
 func TestToleranceOfThree(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	out, errs, code := nines(t, toleranceArgs(dir, "etcdraft", "2pc")...)
-	if code != exit.OK {
-		t.Fatalf("exit code %d:\n%s\n%s", code, out, errs)
-	}
+	messages := golden.Open(t)
+	out, _ := exitsWith(t, exit.OK, toleranceArgs(dir, "etcdraft", "2pc")...)
 	for name, want := range map[string]string{
 		"etcdraft,nodes=3-1": `: 3 nodes 1/1
 kill(with-leader(1)): 2 nodes 1/1 1 nodes 0/0 dead
@@ -77,23 +77,32 @@ kill(without-leader(2)): 1 nodes 1/1 2 nodes 0/0 dead
 partition(with-leader(1) | rest): 1 nodes 1/1 2 nodes 2/2
 partition(with-leader(2) | rest): 2 nodes 2/2 1 nodes 1/1`,
 	} {
-		s, err := analysis.Trial(resultdir.TrialPath(dir, name), analysis.Options{})
-		if err != nil {
-			t.Fatal(err)
+		s := recordedSummary(t, dir, name)
+		if got := refutingFaults(&s); got != nil {
+			t.Errorf("%s differs from its guarantee under %q", name, got)
 		}
 		if got := availabilityBySide(&s); got != want {
 			t.Errorf("%s:\n%s\nwant\n%s", name, got, want)
 		}
 	}
-	if !strings.Contains(out, "Fault tolerance: under 14 faults, every side") || strings.Contains(out, "differ") || strings.Contains(out, "Throughput") {
-		t.Errorf("the run says\n%s", out)
+	messages.Check(t, "as guaranteed", golden.Words(out))
+	messages.Check(t, "with a false guarantee", golden.Words(checkFalseGuarantee(t, dir)))
+}
+
+// refutingFaults returns the faults under which the availability differed from the guarantee.
+func refutingFaults(s *analysis.Summary) (faults []string) {
+	differs := func(side analysis.Side) bool { return !side.Reads.Agrees || !side.Writes.Agrees }
+	for _, v := range s.Tolerance {
+		if slices.ContainsFunc(v.Sides, differs) {
+			faults = append(faults, v.Fault)
+		}
 	}
-	checkFalseGuarantee(t, dir)
+	return faults
 }
 
 // checkFalseGuarantee changes the recorded guarantee to claim that a single node stays available. The
-// regenerated report must show the faults that refute this.
-func checkFalseGuarantee(t *testing.T, dir string) {
+// regenerated report must show the faults that refute this. It returns the summary.
+func checkFalseGuarantee(t *testing.T, dir string) string {
 	t.Helper()
 	path := filepath.Join(resultdir.TrialPath(dir, "etcdraft,nodes=3-1"), results.FactsFile)
 	text, err := os.ReadFile(path)
@@ -107,12 +116,13 @@ func checkFalseGuarantee(t *testing.T, dir string) {
 	if err := os.WriteFile(path, bold, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	out, errs, code := nines(t, "report", dir)
-	if code != exit.OK {
-		t.Fatalf("exit code %d:\n%s", code, errs)
-	}
+	out, _ := exitsWith(t, exit.OK, "report", dir)
 	// Only two faults refute the guarantee: killing both followers, and isolating the leader.
-	for _, want := range []string{"under 2 of 14 faults, availability differed", "Where availability differs from the guarantee", "kill(without-leader(2))", "partition(with-leader(1)"} {
+	s := recordedSummary(t, dir, "etcdraft,nodes=3-1")
+	if got := refutingFaults(&s); !slices.Equal(got, []string{"kill(without-leader(2))", "partition(with-leader(1) | rest)"}) {
+		t.Errorf("the guarantee is refuted by %q", got)
+	}
+	for _, want := range []string{"kill(without-leader(2))", "partition(with-leader(1)"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the report does not say %q:\n%s", want, out)
 		}
@@ -120,4 +130,5 @@ func checkFalseGuarantee(t *testing.T, dir string) {
 	if strings.Contains(out, "kill(with-leader(2))") {
 		t.Errorf("the report finds a difference where there is none:\n%s", out)
 	}
+	return out
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"nines/analysis"
@@ -18,8 +17,8 @@ import (
 func TestRunOfTransactions(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "steady", "--systems", "2pc", "--systems", "paxos", "--time", "virtual", "--duration", "8s",
-		"--set", "workload={name: bank, accounts: 30, initial: 50}", "--set", "load.rate=200", "--out", dir)
+	_, errs, code := nines(t, "run", "steady", "--systems", "2pc", "--systems", "paxos", "--time", "virtual", "--duration", "6s",
+		"--set", "workload={name: bank, accounts: 30, initial: 50}", "--set", "load.rate=200", "--set", "probes.rate=20", "--set", "warmup=1s", "--out", dir)
 	if code != exit.OK {
 		t.Fatalf("exit code %d:\n%s", code, errs)
 	}
@@ -55,32 +54,8 @@ func TestRunOfTransactions(t *testing.T) {
 		if txns < 1000 || len(ids) != txns || len(probed) != 3*int(owners) {
 			t.Errorf("%s: %d transactions, %d recorded; %d pairs of nodes and owners probed", name, txns, len(ids), len(probed))
 		}
-		s, err := analysis.Trial(resultdir.TrialPath(dir, name), analysis.Options{})
-		if err != nil || s.Verdict != analysis.VerdictOK {
-			t.Errorf("%s: verdict %v, %v", name, s.Verdict, err)
-		}
-	}
-}
-
-// Unsupported combinations are rejected with a reason before anything starts.
-func TestTransactionsThatCannotRun(t *testing.T) {
-	for _, c := range []struct {
-		sets []string
-		want string
-	}{
-		{[]string{"workload={name: bank}", "systems=[null]"}, "null does not support transactions, which the workload bank needs: want one of single, etcdraft"},
-		{[]string{"workload={name: bank, span: 4}", "systems=[2pc]"}, "a transaction has 4 participants, but 2pc has only 3"},
-		{[]string{"workload={name: bank, accounts: 5000}", "systems=[paxos]"}, "accounts: 5000: want 2 to 4096"},
-		{[]string{"systems=[{system: paxos, quorums: 1/2}]"}, "need not share one of 3"},
-		{[]string{"systems=[{system: paxoscommit, f: 2}]"}, "2F+1 = 5 acceptors, and there are 3 nodes"},
-	} {
-		args := []string{"run", "steady", "--out", filepath.Join(t.TempDir(), "run")}
-		for _, s := range c.sets {
-			args = append(args, "--set", s)
-		}
-		_, errs, code := nines(t, args...)
-		if code != exit.Usage || !strings.Contains(strings.Join(strings.Fields(errs), " "), c.want) {
-			t.Errorf("%v: exit code %d, want …%s…:\n%s", c.sets, code, c.want, errs)
+		if s := recordedSummary(t, dir, name); s.Verdict != analysis.VerdictOK {
+			t.Errorf("%s: verdict %v", name, s.Verdict)
 		}
 	}
 }

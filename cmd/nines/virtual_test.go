@@ -15,14 +15,25 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/cmd/nines/internal/runner"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
+
+// recordedSummary reads the analysis that a command wrote for a trial.
+func recordedSummary(t *testing.T, dir, trial string) (s analysis.Summary) {
+	t.Helper()
+	if err := results.ReadTrialSummary(resultdir.TrialPath(dir, trial), &s); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
 
 // In virtual time, a stall of known length is measured to within the probe interval, in both repeats.
 func TestVirtualTime(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "calibrate-stall", "--time", "virtual", "--repeat", "2", "--seed", "4", "--out", dir)
+	_, errs, code := nines(t, "run", "calibrate-stall", "--time", "virtual", "--rate", "200", "--repeat", "2", "--seed", "4", "--out", dir)
 	if code != exit.OK {
 		t.Fatalf("exit code %d:\n%s", code, errs)
 	}
@@ -31,10 +42,7 @@ func TestVirtualTime(t *testing.T) {
 		if !f.Virtual || time.Since(f.Started) > time.Hour || f.CPU != 0 || f.Usage != nil {
 			t.Errorf("%s: virtual: %v, started %v, CPU time %v, usage %v", name, f.Virtual, f.Started, f.CPU, f.Usage)
 		}
-		s, err := analysis.Trial(resultdir.TrialPath(dir, name), analysis.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := recordedSummary(t, dir, name)
 		if s.Gaps.Count != 1 || s.Gaps.Max < 70 || s.Gaps.Max > 90 {
 			t.Errorf("%s: %d gaps, the longest of %v ms; want one of 80 ± 10", name, s.Gaps.Count, s.Gaps.Max)
 		}
@@ -45,20 +53,14 @@ func TestVirtualTime(t *testing.T) {
 }
 
 // TestSameSeedSameFiles checks that the default scenario gives the same results for the same seed, and
-// that the output names hashiraft as nondeterministic.
+// that the summary names a system that runs on goroutines, as hashiraft does, as nondeterministic.
 func TestSameSeedSameFiles(t *testing.T) {
 	clitest.Slow(t)
 	var dirs []string
 	for _, systems := range []string{"paxos,etcdraft", "paxos,etcdraft,hashiraft"} {
 		dir := filepath.Join(t.TempDir(), "run")
-		out, errs, code := nines(t, "run", "--time", "virtual", "--rate", "100", "--systems", systems, "--seed", "1", "--out", dir)
-		if code != exit.OK {
-			t.Fatalf("exit code %d:\n%s", code, errs)
-		}
-		noted := strings.Contains(strings.Join(strings.Fields(out), " "), "The same seed may give different results for hashiraft.")
-		if noted != strings.Contains(systems, "hashiraft") {
-			t.Errorf("output for %s:\n%s", systems, out)
-		}
+		exitsWith(t, exit.OK, "run", "--time", "virtual", "--rate", "50", "--set", "probes.rate=20", "--set", "workload.keys=50",
+			"--systems", systems, "--seed", "1", "--out", dir)
 		dirs = append(dirs, dir)
 	}
 	for name, want := range map[string]results.Engine{"paxos-1": results.EventLoop, "etcdraft-1": results.EventLoop, "hashiraft-1": results.Goroutines} {
@@ -75,6 +77,16 @@ func TestSameSeedSameFiles(t *testing.T) {
 			}
 		}
 	}
+	messages := golden.Open(t)
+	s := recordedSummary(t, dirs[0], "paxos-1")
+	repeatable := summaryText(t, s)
+	s.Facts.Engine = results.Goroutines
+	unrepeatable := summaryText(t, s)
+	if len(unrepeatable) <= len(repeatable) {
+		t.Errorf("the summary has no note on the engine:\n%s", unrepeatable)
+	}
+	messages.Check(t, "event loop", golden.Words(repeatable))
+	messages.Check(t, "goroutines", golden.Words(unrepeatable))
 }
 
 // An election timeout that is too short for the link latency causes a warning before the run and in its
@@ -83,16 +95,15 @@ func TestElectionTimeoutShorterThanLinks(t *testing.T) {
 	clitest.Slow(t)
 	dir := t.TempDir()
 	file, out := filepath.Join(dir, "short.yaml"), filepath.Join(dir, "run")
-	write(t, file, "{systems: etcdraft, time: virtual, duration: 10s, warmup: 1s, load: {rate: 100}, faults: [], "+
+	write(t, file, "{systems: etcdraft, time: virtual, duration: 10s, warmup: 1s, load: {rate: 100}, faults: [], probes: {rate: 20}, workload: {keys: 50}, "+
 		"links: [[0s, 60ms, 60ms], [60ms, 0s, 60ms], [60ms, 60ms, 0s]], timing: {heartbeat: 10ms, election: 130ms}}")
-	_, errs, code := nines(t, "run", file, "--out", out)
-	if code != exit.OK || !strings.Contains(errs, "Warning: The election timeout is 130ms") {
-		t.Errorf("exit code %d, no warning:\n%s", code, errs)
+	_, errs := exitsWith(t, exit.OK, "run", file, "--out", out)
+	warnings := runner.TimeoutWarnings(effective(t, flags(t, file)))
+	if len(warnings) != 1 || !strings.Contains(oneLine(errs), warnings[0]) {
+		t.Fatalf("want one warning, %q, in:\n%s", warnings, errs)
 	}
-	s, err := analysis.Trial(resultdir.TrialPath(out, "etcdraft-1"), analysis.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	golden.Open(t).Check(t, "warning", warnings[0])
+	s := recordedSummary(t, out, "etcdraft-1")
 	if !slices.ContainsFunc(s.Gates, func(g analysis.Gate) bool { return g.Name == analysis.GateElection && g.Warn }) {
 		t.Errorf("no gate warns: %+v", s.Gates)
 	}

@@ -1,24 +1,19 @@
-package main
+package assembly_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
-	"testing/quick"
-	"time"
-	"unicode/utf8"
 
-	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/listing"
+	"nines/bench/scenario"
 	"nines/internal/assembly"
 	"nines/internal/humanize"
 )
 
 func TestPlan(t *testing.T) {
-	s := clitest.Scenario(t, "{systems: [single, etcdraft, hashiraft], repeat: 20, seed: 5}")
+	s := parseScenario(t, "{systems: [single, etcdraft, hashiraft], repeat: 20, seed: 5}")
 	todo := assembly.Plan(s)
 	if len(todo) != 60 || !reflect.DeepEqual(todo, assembly.Plan(s)) {
 		t.Fatalf("%d trials, or another plan each time", len(todo))
@@ -44,9 +39,9 @@ func TestPlan(t *testing.T) {
 
 // A single pass over a few systems keeps the scenario's order. Matrix cells and repeats are shuffled,
 // differently for each repeat and each seed.
-func TestOrder(t *testing.T) {
+func TestPlanOrder(t *testing.T) {
 	names := func(text string) (list []string) {
-		for _, p := range assembly.Plan(clitest.Scenario(t, text)) {
+		for _, p := range assembly.Plan(parseScenario(t, text)) {
 			list = append(list, p.Name)
 		}
 		return list
@@ -57,7 +52,7 @@ func TestOrder(t *testing.T) {
 	const cells = "{systems: [single, etcdraft], matrix: {load.rate: [1, 2, 3, 4, 5]}, seed: %d}"
 	one, other := names(fmt.Sprintf(cells, 1)), names(fmt.Sprintf(cells, 2))
 	var inOrder []string
-	for _, p := range assembly.List(clitest.Scenario(t, fmt.Sprintf(cells, 1))) {
+	for _, p := range assembly.List(parseScenario(t, fmt.Sprintf(cells, 1))) {
 		inOrder = append(inOrder, p.Name)
 	}
 	if slices.Equal(one, inOrder) || slices.Equal(one, other) {
@@ -72,7 +67,7 @@ func TestOrder(t *testing.T) {
 
 // The trials of a matrix have distinct labels, and differ in the fields that the labels name.
 func TestPlanOfMatrix(t *testing.T) {
-	s := clitest.Scenario(t, `{systems: [single, etcdraft], repeat: 2, matrix: {load.rate: [10, 20], "faults": [[], [{at: 1s, for: 1s, fault: kill(all)}]]}}`)
+	s := parseScenario(t, `{systems: [single, etcdraft], repeat: 2, matrix: {load.rate: [10, 20], "faults": [[], [{at: 1s, for: 1s, fault: kill(all)}]]}}`)
 	var got []string
 	for _, p := range assembly.List(s)[:8] {
 		got = append(got, fmt.Sprintf("%s: %v, %s", p.Name, p.Scenario.Load.Rate, humanize.Count(len(p.Scenario.Faults), "fault")))
@@ -97,42 +92,12 @@ func TestPlanOfMatrix(t *testing.T) {
 	}
 }
 
-func TestSpan(t *testing.T) {
-	for d, want := range map[time.Duration]string{
-		0: "0s", time.Minute: "1m", 10 * time.Minute: "10m", time.Hour: "1h", time.Hour + time.Second: "1h0m1s", 90 * time.Second: "1m30s",
-		250 * time.Millisecond: "250ms", 10 * time.Second: "10s",
-	} {
-		if got := humanize.Span(d); got != want {
-			t.Errorf("%v: %s, want %s", d, got, want)
-		}
+// parseScenario parses a scenario with the real catalog.
+func parseScenario(t *testing.T, text string) *scenario.Scenario {
+	t.Helper()
+	s, err := scenario.Parse("test.yaml", []byte(text), assembly.Catalog())
+	if err != nil {
+		t.Fatal(err)
 	}
-}
-
-// TestListing checks that wrapping loses no word, and that only a single long word can exceed the width.
-func TestListing(t *testing.T) {
-	f := func(seed uint64) bool {
-		r := rand.New(rand.NewPCG(seed, 1))
-		var words []string
-		for range r.IntN(30) {
-			words = append(words, strings.Repeat("µ", 1+r.IntN(15)))
-		}
-		l := listing.Writer{Width: 40 + r.IntN(60)}
-		l.Row(r.IntN(5), r.IntN(12), "name", strings.Join(words, " "))
-		for line := range strings.Lines(l.Text.String()) {
-			if utf8.RuneCountInString(line)-1 > l.Width {
-				return false
-			}
-		}
-		return slices.Equal(strings.Fields(l.Text.String()), append([]string{"name"}, words...))
-	}
-	if err := quick.Check(f, nil); err != nil {
-		t.Error(err)
-	}
-	l := listing.Writer{Width: 30}
-	l.Row(1, 6, "a", "one two three four five six")
-	l.Row(1, 6, "longer", "one")
-	l.Row(2, 0, "", "one")
-	if want := " a     one two three four five\n       six\n longer\n       one\n  one\n"; l.Text.String() != want {
-		t.Errorf("%q, want %q", l.Text.String(), want)
-	}
+	return s
 }

@@ -1,9 +1,10 @@
-package main
+package assembly_test
 
 import (
 	"bytes"
 	"encoding/json"
-	"path/filepath"
+	"io/fs"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,18 +14,17 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/bench/scenario"
-	"nines/cmd/nines/internal/exit"
 	"nines/internal/assembly"
 )
 
-// schemaValidator compiles the output of nines schema with an independent library.
+// schemaValidator compiles the JSON Schema of scenarios with an independent library.
 func schemaValidator(t *testing.T) func(text string) error {
 	t.Helper()
-	out, errs, code := nines(t, "schema")
-	if code != exit.OK {
-		t.Fatalf("exit code %d: %s", code, errs)
+	out, err := scenario.JSONSchema(assembly.Catalog())
+	if err != nil {
+		t.Fatal(err)
 	}
-	doc, err := jsonschema.UnmarshalJSON(strings.NewReader(out))
+	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(out))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,13 +96,9 @@ func TestSchemaAcceptsDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	repository, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
 	yamlBlock := regexp.MustCompile("(?ms)^```yaml\n((?:#[^\n]*\n)*(\\w+):.*?)^```$")
 	n := 0
-	for name, page := range pages(t, repository) {
+	for name, page := range docPages(t) {
 		for _, m := range yamlBlock.FindAllStringSubmatch(page, -1) {
 			text := m[1]
 			isWorkflow := strings.Contains(text, "\njobs:")
@@ -121,6 +117,24 @@ func TestSchemaAcceptsDocs(t *testing.T) {
 	if n < 5 {
 		t.Errorf("found only %d examples", n)
 	}
+}
+
+// docPages returns the text of the README, the guide for contributors and each page of the docs.
+func docPages(t *testing.T) map[string]string {
+	t.Helper()
+	repository := os.DirFS("../..")
+	texts := map[string]string{}
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "docs/*/*/*.md"} {
+		names, _ := fs.Glob(repository, pattern) // the pattern is valid
+		for _, name := range names {
+			text, err := fs.ReadFile(repository, name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			texts[name] = string(text)
+		}
+	}
+	return texts
 }
 
 // TestSchemaRejectsMistakes checks that the JSON schema and the scenario parser both reject each invalid

@@ -1,22 +1,15 @@
-package main
+package histories
 
 import (
-	"path/filepath"
-	"strings"
 	"testing"
+	"time"
 
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 )
 
 // namedChecks are the values of --check that ask for a verdict.
 var namedChecks = []string{"strict", "serializable", "snapshot-isolation", "read-committed"}
-
-func historyFile(t *testing.T, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "history")
-	write(t, path, text)
-	return path
-}
 
 // TestEmptyCheckNeverPasses gives every check every kind of history in which no operation returned data.
 func TestEmptyCheckNeverPasses(t *testing.T) {
@@ -40,12 +33,13 @@ func TestEmptyCheckNeverPasses(t *testing.T) {
 		"unread accounts":       csv + "1,n1,txn,1,[[:add 1 5] [:add 2 -5]],,unknown,0,1,accounts\n",
 		"failed locks":          csv + "1,n1,acquire,1,[nil 1],,unknown,0,1,locks\n",
 	} {
-		args := []string{historyFile(t, text)}
+		r := ofText(t, text)
 		if name == "failed locks" {
-			args = append(args, "--lease", "1s")
+			r.Lease = time.Second
 		}
 		for _, check := range append([]string{""}, namedChecks...) {
-			got := analyzed(t, exit.Invalid, append(args, "--check="+check)...)
+			r.Check = check
+			got := analyzed(t, exit.Invalid, r)
 			if got["verdict"] != "unknown" {
 				t.Errorf("%s, --check %s: %v: %v", name, check, got["verdict"], got["why_verdict"])
 			}
@@ -55,48 +49,43 @@ func TestEmptyCheckNeverPasses(t *testing.T) {
 				}
 			}
 		}
-		if got := analyzed(t, exit.OK, append(args, "--check=none")...); got["verdict"] != "n/a" {
+		r.Check = "none"
+		if got := analyzed(t, exit.OK, r); got["verdict"] != "n/a" {
 			t.Errorf("%s, --check none: %v", name, got["checks"])
 		}
 	}
 
-	writes := historyFile(t, jepsen(same("write", "1")))
+	writes := ofText(t, jepsen(same("write", "1")))
 	if got := analyzed(t, exit.OK, writes); got["verdict"] != "n/a" {
 		t.Errorf("only writes: %v", got["verdict"])
 	}
-	analyzed(t, exit.Invalid, writes, "--check", "strict")
+	writes.Check = "strict"
+	analyzed(t, exit.Invalid, writes)
 
-	counter := historyFile(t, jepsen(same("add", "2"), jepsenOp{"read", "nil", "7"}))
-	if why := analyzed(t, exit.Invalid, counter, "--check", "serializable")["why_verdict"].(string); !strings.Contains(why, "use --check strict") {
-		t.Errorf("a level that has no check of counters: %s", why)
-	}
+	counter := ofText(t, jepsen(same("add", "2"), jepsenOp{"read", "nil", "7"}))
+	counter.Check = "serializable"
+	golden.Open(t).Check(t, "a level that has no check of counters", analyzed(t, exit.Invalid, counter)["why_verdict"].(string))
 }
 
-func TestAnalyzeGivesTrueReason(t *testing.T) {
+func TestReasonForImpossibleRead(t *testing.T) {
+	messages := golden.Open(t)
 	txn := func(asked, found string) jepsenOp { return jepsenOp{"txn", asked, found} }
 	twice := txn("[[:w 3 1] [:w 3 2]]", "[[:w 3 1] [:w 3 2]]")
 	read := func(found string) jepsenOp { return jepsenOp{"read", "nil", found} }
-	for name, c := range map[string]struct {
-		history string
-		flags   []string
-		why     string
-	}{
-		"intermediate read":       {jepsen(twice, txn("[[:r 3 nil]]", "[[:r 3 1]]")), nil, "G1b (a read of an intermediate version)"},
-		"plain intermediate read": {jepsen(twice, jepsenOp{"read", "[3 nil]", "[3 1]"}), nil, "G1b (a read of an intermediate version)"},
-		"read of its own future":  {jepsen(txn("[[:r 3 nil] [:w 3 1]]", "[[:r 3 1] [:w 3 1]]")), nil, "the same transaction wrote only afterwards"},
-		"unwritten value":         {jepsen(twice, txn("[[:r 3 nil]]", "[[:r 3 9]]")), nil, "never written"},
-		"string for a number":     {jepsen(jepsenOp{"write", "7", "7"}, read(`"7"`)), nil, `read of "7"`},
-		"string for a keyword":    {jepsen(jepsenOp{"write", ":a", ":a"}, read(`":a"`)), nil, "never written"},
-		"zero with another start": {jepsen(read("0")), []string{"--initial", "5"}, "never written"},
-		"zero with nil as start":  {jepsen(read("0")), []string{"--initial", "nil"}, "never written"},
+	for name, c := range map[string]struct{ history, initial, violated string }{
+		"intermediate read":       {jepsen(twice, txn("[[:r 3 nil]]", "[[:r 3 1]]")), "", "linearizable G1b"},
+		"plain intermediate read": {jepsen(twice, jepsenOp{"read", "[3 nil]", "[3 1]"}), "", "linearizable G1b"},
+		"read of its own future":  {jepsen(txn("[[:r 3 nil] [:w 3 1]]", "[[:r 3 1] [:w 3 1]]")), "", "linearizable"},
+		"unwritten value":         {jepsen(twice, txn("[[:r 3 nil]]", "[[:r 3 9]]")), "", "linearizable"},
+		"string for a number":     {jepsen(jepsenOp{"write", "7", "7"}, read(`"7"`)), "", "linearizable"},
+		"string for a keyword":    {jepsen(jepsenOp{"write", ":a", ":a"}, read(`":a"`)), "", "linearizable"},
+		"zero with another start": {jepsen(read("0")), "5", "linearizable"},
+		"zero with nil as start":  {jepsen(read("0")), "nil", "linearizable"},
 	} {
-		got := analyzed(t, exit.Violation, append([]string{historyFile(t, c.history)}, c.flags...)...)
-		if why := got["why_verdict"].(string); !strings.Contains(why, c.why) {
-			t.Errorf("%s: %s; want %q", name, why, c.why)
-		}
+		wantVerdict(t, messages, name, AnalyzeRequest{History: tempFile(t, c.history), Initial: c.initial}, c.violated)
 	}
-	analyzed(t, exit.OK, historyFile(t, jepsen(jepsenOp{"write", `"7"`, `"7"`}, read(`"7"`))))
-	analyzed(t, exit.OK, historyFile(t, jepsen(read("0"))))
-	analyzed(t, exit.OK, historyFile(t, jepsen(read("5"))), "--initial", "5.0")
-	analyzed(t, exit.Usage, historyFile(t, jepsen(jepsenOp{"add", "1", "1"}, read("6"))), "--initial", "5")
+	analyzed(t, exit.OK, ofText(t, jepsen(jepsenOp{"write", `"7"`, `"7"`}, read(`"7"`))))
+	analyzed(t, exit.OK, ofText(t, jepsen(read("0"))))
+	analyzed(t, exit.OK, AnalyzeRequest{History: tempFile(t, jepsen(read("5"))), Initial: "5.0"})
+	analyzed(t, exit.Usage, AnalyzeRequest{History: tempFile(t, jepsen(jepsenOp{"add", "1", "1"}, read("6"))), Initial: "5"})
 }

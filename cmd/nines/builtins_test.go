@@ -1,0 +1,88 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"nines/analysis"
+	"nines/bench/scenario"
+	"nines/cmd/nines/internal/clitest"
+	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/runner"
+	"nines/internal/assembly"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
+)
+
+// TestBuiltins checks that every built-in scenario is valid and has a description.
+func TestBuiltins(t *testing.T) {
+	list, err := scenario.List()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, info := range list {
+		c := runCmd{Scenario: info.Name}
+		if info.Name == "pod-failover" { // this scenario starts no cluster, so it needs the address of an existing one
+			c.Endpoints, c.Selector = "db:5432", "app=db"
+		}
+		s, err := c.effective()
+		if err != nil {
+			t.Error(err)
+			continue
+		}
+		if s.Name != info.Name || s.Description == "" {
+			t.Errorf("%s: calls itself %q: %q", info.Name, s.Name, s.Description)
+		}
+		if warned := runner.TimeoutWarnings(s); warned != nil {
+			t.Errorf("%s: %s", info.Name, warned)
+		}
+		for _, p := range assembly.Plan(s) {
+			if _, err := assembly.Specify(p); err != nil {
+				t.Errorf("%s: %v", info.Name, err)
+			}
+		}
+	}
+}
+
+// The built-in scenarios that take seconds in virtual time start with their answer, and their own load and
+// schedule cause no warning.
+func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
+	clitest.Slow(t)
+	messages := golden.Open(t)
+	for _, name := range []string{"quickstart", "quickstart-txn", "3-region", "replication-cost", "raft-liveness"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			trials := assembly.List(effective(t, flags(t, name, "--time", "virtual")))
+			var all []analysis.Summary
+			for _, p := range trials[:testenv.Seeds(1, len(trials))] {
+				s, _ := simulateTrial(t, p)
+				all = append(all, s)
+			}
+			if err := exit.OfTrials(all); err != nil {
+				t.Error(err)
+			}
+			text := summaryText(t, all...)
+			for i := range all {
+				wantNoWarning(t, &all[i], oneLine(text))
+			}
+			heading, _, _ := strings.Cut(text, "\n")
+			messages.Check(t, name, heading)
+		})
+	}
+}
+
+// wantNoWarning checks that the summary names none of the validity checks that warned in a trial, which it
+// would if they affected a value that it shows, and that each fault began after recovery from the last.
+func wantNoWarning(t *testing.T, s *analysis.Summary, summary string) {
+	t.Helper()
+	for _, g := range s.Gates {
+		if !g.Pass || g.Warn && strings.Contains(summary, g.Name) {
+			t.Errorf("%s: %s: %s", s.Facts.Trial, g.Name, g.Saw)
+		}
+	}
+	for _, e := range s.Episodes {
+		if e.Unready {
+			t.Errorf("%s: the cluster was already down at %s", s.Facts.Trial, e.Fault)
+		}
+	}
+}
