@@ -29,10 +29,15 @@ const blockSize = 64 << 10
 func (n *inode) append(b []byte) {
 	for len(b) > 0 {
 		at := n.size % blockSize
-		if at == 0 {
-			n.blocks = append(n.blocks, make([]byte, blockSize))
+		switch {
+		case n.size == 0: // most files are small, so the first block grows as needed
+			n.blocks = append(n.blocks, nil)
+		case at == 0:
+			n.blocks = append(n.blocks, make([]byte, 0, blockSize))
 		}
-		k := copy(n.blocks[len(n.blocks)-1][at:], b)
+		last := &n.blocks[len(n.blocks)-1]
+		k := min(len(b), blockSize-at)
+		*last = append((*last)[:at], b[:k]...)
 		n.size += k
 		b = b[k:]
 	}

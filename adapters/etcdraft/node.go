@@ -179,8 +179,6 @@ type logger struct{ to *slog.Logger }
 
 func (l logger) Debug(v ...any)              {}
 func (l logger) Debugf(string, ...any)       {}
-func (l logger) Info(v ...any)               { l.to.Debug(fmt.Sprint(v...)) }
-func (l logger) Infof(f string, v ...any)    { l.to.Debug(fmt.Sprintf(f, v...)) }
 func (l logger) Warning(v ...any)            { l.to.Warn(fmt.Sprint(v...)) }
 func (l logger) Warningf(f string, v ...any) { l.to.Warn(fmt.Sprintf(f, v...)) }
 func (l logger) Error(v ...any)              { l.to.Error(fmt.Sprint(v...)) }
@@ -189,3 +187,15 @@ func (l logger) Fatal(v ...any)              { panic(fmt.Sprint(v...)) }
 func (l logger) Fatalf(f string, v ...any)   { panic(fmt.Sprintf(f, v...)) }
 func (l logger) Panic(v ...any)              { panic(fmt.Sprint(v...)) }
 func (l logger) Panicf(f string, v ...any)   { panic(fmt.Sprintf(f, v...)) }
+
+func (l logger) Info(v ...any) {
+	if l.to.Enabled(context.Background(), slog.LevelDebug) {
+		l.to.Debug(fmt.Sprint(v...))
+	}
+}
+
+func (l logger) Infof(f string, v ...any) {
+	if l.to.Enabled(context.Background(), slog.LevelDebug) {
+		l.to.Debug(fmt.Sprintf(f, v...))
+	}
+}
