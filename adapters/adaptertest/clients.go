@@ -50,7 +50,7 @@ func (c *cluster) client(h *history, period time.Duration, i int, next nextOp) {
 		id      = session * 1_000_000
 		cl      bench.Client
 	)
-	for time.Since(h.base) < period {
+	for time.Since(h.base) < period && !c.dismissed.Load() {
 		if cl == nil {
 			session++
 			var err error
@@ -67,7 +67,7 @@ func (c *cluster) client(h *history, period time.Duration, i int, next nextOp) {
 			cl = nil
 		}
 		cancel()
-		time.Sleep(time.Duration(rnd.IntN(20)) * time.Millisecond)
+		time.Sleep(time.Duration(rnd.IntN(20*c.s.effort.Thinning)) * time.Millisecond)
 	}
 }
 

@@ -3,6 +3,7 @@ package adaptertest
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,6 +27,8 @@ type cluster struct {
 	targets  int                  // counter with which the method target cycles through the nodes
 	installs chan string          // nodes that have installed a snapshot
 	tune     func(*inproc.Config) // adjusts the configuration; may be nil
+
+	dismissed atomic.Bool // ends the clients before their period is over
 }
 
 // A host has the cluster operations that all systems support. Optional ones are reached by type

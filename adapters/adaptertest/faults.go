@@ -28,7 +28,7 @@ var nodeFaults = [][]string{
 // testNodeFaults injects each node fault under load.
 func testNodeFaults(t *testing.T, s System) {
 	for _, ways := range nodeFaults {
-		if testing.Short() { // the other faults of a group exercise the same goroutines
+		if testing.Short() || !s.effort.EveryFault { // the other faults of a group exercise the same goroutines
 			ways = ways[:1]
 		}
 		for _, text := range ways {

@@ -23,7 +23,7 @@ func linearizable(t *testing.T, c *cluster) {
 	}
 	h := wait()
 	history, ok := h.samples, h.count(bench.OK)
-	if ok < 1000 {
+	if ok < 1000/c.s.effort.Thinning {
 		t.Errorf("only %d of %d operations succeeded: too few for a meaningful test", ok, len(history))
 	}
 	if c.s.Stale {

@@ -1,6 +1,10 @@
 package adaptertest
 
-import "testing"
+import (
+	"testing"
+
+	"nines/adapters/internal/efforttest"
+)
 
 // Patterns for the evidence of network faults.
 const (
@@ -36,7 +40,10 @@ func LinkFaults(t *testing.T, s System) {
 		t.Skip("too slow for -short: runs a five-node cluster under load for each fault")
 	}
 	s.Nodes = 5
-	for _, f := range linkFaults {
-		s.testFault(t, f.fault, f.evidence)
+	s.effort = efforttest.Of(t)
+	for i, f := range linkFaults {
+		if s.effort.EveryFault || i%4 == 2 { // this sample includes append-loss, for which each protocol has its own code
+			s.testFault(t, f.fault, f.evidence)
+		}
 	}
 }

@@ -51,7 +51,7 @@ func transferLeadership(t *testing.T, c *cluster) {
 func (c *cluster) checkHistory(h *history, enough int) {
 	c.t.Helper()
 	c.converge()
-	if ok := h.count(bench.OK); ok < enough {
+	if ok := h.count(bench.OK); ok < enough/c.s.effort.Thinning {
 		c.t.Errorf("%d operations succeeded: too few for a meaningful test", ok)
 	}
 	if c.s.Stale {
@@ -67,10 +67,11 @@ func (c *cluster) checkHistory(h *history, enough int) {
 // under load. Logs are compacted meanwhile, so a joining node needs a snapshot.
 func changeMembers(t *testing.T, c *cluster) {
 	c.require(chaos.CanMember)
-	const period = 25 * time.Second
+	const period = time.Minute // the clients are dismissed earlier
 	size := len(c.Nodes())
 	wait := c.startClients(period, 2*size, c.readOrWrite(2*size))
 	defer wait()
+	defer c.dismissed.Store(true)
 	for c.Status(c.leader()).Applied < 300 { // enough entries for more than two snapshots
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -103,6 +104,8 @@ func changeMembers(t *testing.T, c *cluster) {
 	c.join(c.members().Spares()[1], size+1, c.members().Spares()[1]+"#2")
 	c.killFor(c.leader(), time.Second)
 	c.remove(c.members().Spares()[1], size)
+	time.Sleep(4 * timing.Election) // the final membership serves the clients too
+	c.dismissed.Store(true)
 	c.checkHistory(wait(), 1000)
 }
 

@@ -24,16 +24,23 @@ import (
 // clogged, reset and rate-limited, and duplicate and reorder messages. Disks are slow, snapshots are
 // frequent, and logs are short. Afterwards the nodes must converge, and the history with final reads
 // must be linearizable.
-func Storms(t *testing.T, s System, n uint64) { storms(t, s, n, registers) }
+func Storms(t *testing.T, s System, n uint64) {
+	s.effort.Storms = n
+	storms(t, s, n, registers)
+}
 
 // A load starts the clients of a storm, which run for period. The wait function returns when they have
 // finished. The check function checks their history and the final state, and returns the number of
 // successful operations.
 type load func(c *cluster, period time.Duration) (wait func(), judge func() (ok int))
 
+// storms runs the seeds from 1 to n. With less than the full effort, it stops as soon as enough operations have
+// succeeded.
 func storms(t *testing.T, s System, n uint64, l load) {
+	s.effort.Thinning = 1 // few operations succeed in a storm even at the full request rate
 	ok := 0
-	for seed := uint64(1); seed <= n; seed++ {
+	enough := 3 * s.Nodes * int(n)
+	for seed := uint64(1); seed <= n && (seed <= s.effort.Storms || ok < enough); seed++ {
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				rnd := rand.New(rand.NewPCG(seed, 0))
@@ -44,7 +51,7 @@ func storms(t *testing.T, s System, n uint64, l load) {
 		})
 	}
 	t.Logf("%d operations succeeded", ok)
-	if enough := 3 * s.Nodes * int(n); s.Nodes > 1 && ok < enough { // a single-node cluster is exempt: it is down most of the time
+	if s.Nodes > 1 && ok < enough { // a single-node cluster is exempt: it is down most of the time
 		t.Errorf("%d operations succeeded in %d storms: too few for a meaningful test", ok, n)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica"
 	"nines/chaos"
 )
@@ -48,6 +49,7 @@ type System struct {
 	Queues bool
 
 	queued bool
+	effort efforttest.Effort
 }
 
 // test is one test of the suite.
@@ -94,11 +96,15 @@ func Run(t *testing.T, s System) {
 	runOn(t, s)
 	if s.Queues && !testing.Short() { // the race detector has nothing to find on a single event loop
 		s.queued = true
-		t.Run("queued", func(t *testing.T) { runOn(t, s) })
+		t.Run("queued", func(queued *testing.T) {
+			efforttest.Inherit(queued, t)
+			runOn(queued, s)
+		})
 	}
 }
 
 func runOn(t *testing.T, s System) {
+	s.effort = efforttest.Of(t)
 	runAll(t, s, []test{
 		{"every node serves every operation", anySystem, everyNode},
 		{"a history under faults is linearizable", anySystem, linearizable},
@@ -115,7 +121,7 @@ func runOn(t *testing.T, s System) {
 		{"membership changes under load", withLeader, changeMembers},
 		{"members survive the kill of every node", withLeader, membersSurvive},
 	})
-	t.Run("storms", func(t *testing.T) { Storms(t, s, 10) })
+	t.Run("storms", func(t *testing.T) { storms(t, s, efforttest.MostStorms, registers) })
 	t.Run("node faults", func(t *testing.T) { testNodeFaults(t, s) })
 	if s.Txns {
 		t.Run("transactions", func(t *testing.T) { transactions(t, s) })

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/internal/efforttest"
 	"nines/bench"
 )
 
@@ -24,8 +25,8 @@ func transactions(t *testing.T, s System) {
 		{"their network and disk bytes are counted", anySystem, cost},
 		{"conflicting ones all finish", anySystem, contention},
 	})
-	t.Run("transfers keep the total", func(t *testing.T) { storms(t, s, 10, bank) })
-	t.Run("appends are serializable", func(t *testing.T) { storms(t, s, 10, lists) })
+	t.Run("transfers keep the total", func(t *testing.T) { storms(t, s, efforttest.MostStorms, bank) })
+	t.Run("appends are serializable", func(t *testing.T) { storms(t, s, efforttest.MostStorms, lists) })
 }
 
 func transact(id uint64, ms ...bench.Micro) bench.Op {
@@ -201,7 +202,9 @@ func cost(t *testing.T, c *cluster) {
 // transactions must finish and most must commit: deadlock prevention must allow progress. Only in a
 // leaderless system may a transaction be preempted until its client times out.
 func contention(t *testing.T, c *cluster) {
-	const keys, period = 4, 3 * time.Second
+	const keys = 4
+	period := max(3*time.Second/time.Duration(c.s.effort.Thinning), time.Second)
+	c.s.effort.Thinning = 1 // conflicts need the full request rate
 	c.ready()
 	h := c.startClients(period, 4*len(c.Nodes()), func(_ int, rnd *rand.Rand, id uint64, _ time.Duration) bench.Op {
 		order := rnd.Perm(keys)

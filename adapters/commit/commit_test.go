@@ -14,6 +14,7 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // idle is a protocol that does nothing.
@@ -276,18 +277,17 @@ func TestIDsAreUnique(t *testing.T) {
 
 func TestInvalidCalls(t *testing.T) {
 	n, _ := started(t, 0, 1)
-	for _, c := range []struct {
-		op   bench.Op
-		want string
-	}{
-		{bench.Op{Kind: bench.Append, Key: 1, Arg: 1, Size: 8}, "append is not a supported operation"},
-		{bench.Op{Kind: bench.Transact, Arg: 1}, "it has no micro-operations"},
-		{bench.Op{Kind: bench.Write, Key: 1, Arg: 1, Size: 3}, "value of 3 bytes"},
+	messages := golden.Open(t)
+	for name, op := range map[string]bench.Op{
+		"append":            {Kind: bench.Append, Key: 1, Arg: 1, Size: 8},
+		"empty transaction": {Kind: bench.Transact, Arg: 1},
+		"short value":       {Kind: bench.Write, Key: 1, Arg: 1, Size: 3},
 	} {
-		out := run(n, step.Input{Calls: []replica.Call{{Session: 1, Seq: 1, Attempt: 1, Op: c.op}}})
-		if len(out.Replies) != 1 || !errors.Is(out.Replies[0].Err, bench.ErrRejected) || !bytes.Contains([]byte(out.Replies[0].Err.Error()), []byte(c.want)) {
-			t.Errorf("%+v: %+v, want a rejection with %q", c.op, out.Replies, c.want)
+		out := run(n, step.Input{Calls: []replica.Call{{Session: 1, Seq: 1, Attempt: 1, Op: op}}})
+		if len(out.Replies) != 1 || !errors.Is(out.Replies[0].Err, bench.ErrRejected) {
+			t.Fatalf("%s: %+v, want a rejection", name, out.Replies)
 		}
+		messages.Error(t, name, out.Replies[0].Err)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"nines/adapters/controls"
-	"nines/analysis"
 	"nines/bench"
 	"nines/results"
 )
@@ -18,14 +17,12 @@ func TestSeveralClocks(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			for _, planted := range []bool{true, false} {
-				f, h, err := c.Run(planted)
-				if err != nil {
-					t.Fatal(err)
-				}
-				f.Agents = []results.Agent{{Error: off}, {Error: off}}
-				s := analysis.Analyze(analysis.Input{Facts: f, Samples: withClockOffsets(h.Samples, off), Txns: h.Txns, Faults: h.Faults, Events: h.Events}, analysis.Options{})
-				if string(s.Verdict) != f.Expect {
-					t.Errorf("planted %t: %s, want %s: %+v", planted, s.Verdict, f.Expect, s.Checks)
+				run := shared(t, &c, planted)
+				run.facts.Agents = []results.Agent{{Error: off}, {Error: off}}
+				run.history.Samples = withClockOffsets(run.history.Samples, off)
+				s := run.analyze()
+				if string(s.Verdict) != run.facts.Expect {
+					t.Errorf("planted %t: %s, want %s: %+v", planted, s.Verdict, run.facts.Expect, s.Checks)
 				}
 			}
 		})

@@ -2,47 +2,69 @@ package controls_test
 
 import (
 	"flag"
+	"fmt"
 	"reflect"
-	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"nines/adapters/controls"
 	"nines/adapters/replica/sim"
 	"nines/analysis"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
+	"nines/results"
 )
 
 var search = flag.Uint64("search", 0, "how many seeds to try for each control")
 
-// analyze simulates a control and analyzes the result like a trial.
-func analyze(c *controls.Control, planted bool) (analysis.Summary, sim.History, error) {
-	f, h, err := c.Run(planted)
-	return analysis.Analyze(analysis.Input{Facts: f, Samples: h.Samples, Txns: h.Txns, Faults: h.Faults, Events: h.Events}, analysis.Options{}), h, err
+// A simulation is the result of [controls.Control.Run].
+type simulation struct {
+	facts   results.Facts
+	history sim.History
+	err     error
 }
 
-// explanations lists, for each control, the check that must fail and phrases that its explanation must
-// contain.
-var explanations = map[string][]string{
-	"broken-promise":       {"agreement", "differ at index"}, // two values were chosen, which shows in the applied state
-	"broken-phase1b":       {"durable", "acknowledged write", "is lost"},
-	"broken-quorum":        {"linearizable", "write of", "session", "began after"},
-	"broken-reads":         {"linearizable", "read of", "began after write of"},
-	"broken-phase1b-queue": {"queues", "the element"},
-	"broken-quorum-scan":   {"scans", "did not find key"},
-	"broken-phase1b-lock":  {"exclusive", "two holders at once"},
-	"broken-reads-counter": {"counters", "read that found"},
-	"broken-vote":          {"durable", "acknowledged write", "is lost"},
-	"broken-commit":        {"agreement", "differ at index"}, // the client retries, so its history is legal
-	"broken-timeout":       {"atomic", "was reported to its client as rejected", "but committed by"},
-	"broken-decision":      {"atomic", "was acknowledged to its client, but aborted by"},
-	"broken-partition":     {"atomic", "was acknowledged to its client, but aborted by"},
+func simulate(c *controls.Control, planted bool) simulation {
+	facts, history, err := c.Run(planted)
+	return simulation{facts, history, err}
 }
 
-// explains reports whether checks has the named check, with all the phrases in its explanation.
-func explains(checks []analysis.Check, want []string) bool {
-	return slices.ContainsFunc(checks, func(c analysis.Check) bool {
-		return c.Name == want[0] && !slices.ContainsFunc(want[1:], func(word string) bool { return !strings.Contains(c.Why, word) })
-	})
+// simulations has a function from sync.OnceValue for each control and value of planted.
+var simulations sync.Map
+
+// shared returns the simulation of a control with its own seed. The caller must not modify it.
+func shared(t *testing.T, c *controls.Control, planted bool) simulation {
+	t.Helper()
+	once, _ := simulations.LoadOrStore(fmt.Sprint(c.Name, planted), sync.OnceValue(func() simulation { return simulate(c, planted) }))
+	run := once.(func() simulation)()
+	if run.err != nil {
+		t.Fatal(run.err)
+	}
+	return run
+}
+
+// analyze analyzes the simulation like a trial.
+func (s simulation) analyze() analysis.Summary {
+	h := &s.history
+	return analysis.Analyze(analysis.Input{Facts: s.facts, Samples: h.Samples, Txns: h.Txns, Faults: h.Faults, Events: h.Events}, analysis.Options{})
+}
+
+// failingCheck names, for each control, the check that must fail.
+var failingCheck = map[string]string{
+	"broken-promise":       "agreement", // two values were chosen, which shows in the applied state
+	"broken-phase1b":       "durable",
+	"broken-quorum":        "linearizable",
+	"broken-reads":         "linearizable",
+	"broken-phase1b-queue": "queues",
+	"broken-quorum-scan":   "scans",
+	"broken-phase1b-lock":  "exclusive",
+	"broken-reads-counter": "counters",
+	"broken-vote":          "durable",
+	"broken-commit":        "agreement", // the client retries, so its history is legal
+	"broken-timeout":       "atomic",
+	"broken-decision":      "atomic",
+	"broken-partition":     "atomic",
 }
 
 // illegal returns the checks that found a violation.
@@ -55,24 +77,38 @@ func illegal(s *analysis.Summary) (out []analysis.Check) {
 	return out
 }
 
+// explanation returns why the named check found a violation, and fails the test if it found none.
+func explanation(t *testing.T, s *analysis.Summary, check string) string {
+	t.Helper()
+	for _, c := range illegal(s) {
+		if c.Name == check {
+			return c.Why
+		}
+	}
+	t.Fatalf("the check %s found no violation: %+v", check, s.Checks)
+	return ""
+}
+
 // Every deliberate bug is detected, the correct system passes under the same schedule, and the same seed
 // gives the same history.
 func TestControls(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range controls.All() {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			for _, planted := range []bool{true, false} {
-				s, h, err := analyze(&c, planted)
-				if err != nil {
-					t.Fatal(err)
-				}
+				run := shared(t, &c, planted)
+				s := run.analyze()
 				if string(s.Verdict) != s.Facts.Expect {
 					t.Errorf("planted %t: %s, want %s: %+v", planted, s.Verdict, s.Facts.Expect, s.Checks)
 				}
-				if got := illegal(&s); planted && !explains(got, explanations[c.Name]) {
-					t.Errorf("the explanation is %+v, want %q", got, explanations[c.Name])
+				if planted {
+					messages.Check(t, c.Name, explanation(t, &s, failingCheck[c.Name]))
 				}
-				if _, again, _ := analyze(&c, planted); !reflect.DeepEqual(h, again) {
+				if planted && testenv.Seeds(0, 1) == 0 {
+					continue // the golden explanation has the history's times to the nanosecond
+				}
+				if again := simulate(&c, planted); !reflect.DeepEqual(run.history, again.history) {
 					t.Errorf("planted %t: the same seed gave another history", planted)
 				}
 			}
@@ -86,12 +122,14 @@ func TestSearch(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			for seed := range *search {
 				c.Seed = seed
-				wrong, _, err := analyze(&c, true)
-				if err != nil || wrong.Verdict != analysis.VerdictIllegal {
+				broken := simulate(&c, true)
+				wrong := broken.analyze()
+				if broken.err != nil || wrong.Verdict != analysis.VerdictIllegal {
 					continue
 				}
-				if right, _, err := analyze(&c, false); err != nil || right.Verdict != analysis.VerdictOK {
-					t.Errorf("seed %d: the correct system: %v, %s: %+v", seed, err, right.Verdict, right.Checks)
+				correct := simulate(&c, false)
+				if right := correct.analyze(); correct.err != nil || right.Verdict != analysis.VerdictOK {
+					t.Errorf("seed %d: the correct system: %v, %s: %+v", seed, correct.err, right.Verdict, right.Checks)
 				}
 				var by []string
 				for _, x := range illegal(&wrong) {

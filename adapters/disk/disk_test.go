@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -307,19 +309,16 @@ func TestCost(t *testing.T) {
 }
 
 func TestConfigIsRefused(t *testing.T) {
-	for _, tc := range []struct {
-		cfg  Config
-		want string
-	}{
-		{Config{SyncLatency: -1}, "disk: sync latency -1ns is negative"},
-		{Config{Bandwidth: -1}, "disk: bandwidth of -1 bytes per second is negative"},
-		{Config{Bandwidth: 1, Dir: "x"}, "disk: bandwidth of 1 bytes per second applies only to in-memory disks, not to real files in x"},
-		{Config{SyncLatency: 1, Dir: "x"}, "disk: sync latency 1ns applies only to in-memory disks, not to real files in x"},
-		{Config{SegmentBytes: -1}, "disk: segments of -1 bytes, want 1 or more, or 0 for 16777216"},
-		{Config{Dir: "/dev/null/x"}, "disk: mkdir /dev/null: not a directory"},
+	messages := golden.Open(t)
+	for name, cfg := range map[string]Config{
+		"negative SyncLatency":  {SyncLatency: -1},
+		"negative Bandwidth":    {Bandwidth: -1},
+		"Bandwidth with Dir":    {Bandwidth: 1, Dir: "x"},
+		"SyncLatency with Dir":  {SyncLatency: 1, Dir: "x"},
+		"negative SegmentBytes": {SegmentBytes: -1},
+		"Dir below a file":      {Dir: "/dev/null/x"},
 	} {
-		if _, err := New(tc.cfg); fmt.Sprint(err) != tc.want {
-			t.Errorf("New(%+v): %v, want %s", tc.cfg, err, tc.want)
-		}
+		_, err := New(cfg)
+		messages.Error(t, name, err)
 	}
 }

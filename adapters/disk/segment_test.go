@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/internal/testenv/golden"
 )
 
 // segmentOf returns a segment with records of the given sizes, and their offsets. The last offset is the
@@ -113,58 +115,32 @@ func TestDamage(t *testing.T) {
 				begins = a
 			}
 		}
-		if want := fmt.Sprintf("disk: opening a store: 0000000000000001.log: offset %d: ", begins); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Fatalf("bit changed in byte %d: %v, want %s…", i, err, want)
+		if want := fmt.Sprintf(" %d: ", begins); err == nil || !strings.Contains(err.Error(), segmentName(1)) || !strings.Contains(err.Error(), want) {
+			t.Fatalf("bit changed in byte %d: %v, want the segment and the offset %d", i, err, begins)
 		}
 	}
 }
 
 // A torn record is corruption in any segment but the last, and a missing segment or log is an error.
 func TestDamageAcrossSegments(t *testing.T) {
-	for name, tc := range map[string]struct {
-		damage func(dir string) error
-		want   string
-	}{
-		"cut off": {
-			func(dir string) error { return os.Truncate(filepath.Join(dir, segmentName(2)), 40) },
-			"0000000000000002.log: offset 28: truncated record, and this is not the last segment",
+	messages := golden.Open(t)
+	for name, damage := range map[string]func(dir string) error{
+		"cut off":       func(dir string) error { return os.Truncate(filepath.Join(dir, segmentName(2)), 40) },
+		"removed":       func(dir string) error { return os.Remove(filepath.Join(dir, segmentName(2))) },
+		"removed first": func(dir string) error { return os.Remove(filepath.Join(dir, segmentName(1))) },
+		"empty":         func(dir string) error { return os.Truncate(filepath.Join(dir, segmentName(3)), 0) },
+		"renamed": func(dir string) error {
+			return os.Rename(filepath.Join(dir, segmentName(1)), filepath.Join(dir, segmentName(2)))
 		},
-		"removed": {
-			func(dir string) error { return os.Remove(filepath.Join(dir, segmentName(2))) },
-			"0000000000000002.log is missing",
+		"swapped": func(dir string) error {
+			b, err := os.ReadFile(filepath.Join(dir, segmentName(1)))
+			if err != nil {
+				return err
+			}
+			return os.WriteFile(filepath.Join(dir, segmentName(2)), b, 0o644)
 		},
-		"removed first": {
-			func(dir string) error { return os.Remove(filepath.Join(dir, segmentName(1))) },
-			"0000000000000001.log is missing",
-		},
-		"empty": {
-			func(dir string) error { return os.Truncate(filepath.Join(dir, segmentName(3)), 0) },
-			"0000000000000003.log: offset 0: segment header is truncated at 0 bytes",
-		},
-		"renamed": {
-			func(dir string) error {
-				return os.Rename(filepath.Join(dir, segmentName(1)), filepath.Join(dir, segmentName(2)))
-			},
-			"0000000000000001.log is missing",
-		},
-		"swapped": {
-			func(dir string) error {
-				b, err := os.ReadFile(filepath.Join(dir, segmentName(1)))
-				if err != nil {
-					return err
-				}
-				return os.WriteFile(filepath.Join(dir, segmentName(2)), b, 0o644)
-			},
-			"0000000000000002.log: offset 8: the segment's number is 1, want 2",
-		},
-		"foreign name": {
-			func(dir string) error { return os.WriteFile(filepath.Join(dir, "1.log"), nil, 0o644) },
-			"1.log is not a valid segment name",
-		},
-		"log removed": {
-			func(dir string) error { _, err := removeAll(dir, "*.log"); return err },
-			"found snapshot but no segment: the log is missing",
-		},
+		"foreign name": func(dir string) error { return os.WriteFile(filepath.Join(dir, "1.log"), nil, 0o644) },
+		"log removed":  func(dir string) error { _, err := removeAll(dir, "*.log"); return err },
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := Config{Dir: t.TempDir(), SegmentBytes: 1}
@@ -177,11 +153,10 @@ func TestDamageAcrossSegments(t *testing.T) {
 			}
 			do(t, s.SaveSnapshot(1, nil))
 			do(t, s.Close())
-			do(t, tc.damage(cfg.Dir))
+			do(t, damage(cfg.Dir))
 			for range 2 { // a second attempt fails too
-				if _, err := d.Open(); err == nil || err.Error() != "disk: opening a store: "+tc.want {
-					t.Errorf("error %v, want %s", err, tc.want)
-				}
+				_, err := d.Open()
+				messages.Error(t, name, err)
 			}
 		})
 	}

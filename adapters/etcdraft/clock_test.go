@@ -9,6 +9,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv"
 )
 
 // The lease is measured by the leader's clock. At a quarter of the normal speed, reads stay stale much
@@ -18,7 +19,7 @@ func TestSlowClockLengthensTheLease(t *testing.T) {
 		t.Skip("adds no coverage for the race detector")
 	}
 	var longest time.Duration // latest stale read, measured from the partition
-	for range 20 {
+	for run := 0; run < 20 && (run < testenv.Seeds(2, 20) || longest < 4*election); run++ {
 		synctest.Test(t, func(t *testing.T) {
 			c := startWith(t, func(c *etcdraft.Config) { c.Reads = etcdraft.ReadLease }, time.Millisecond,
 				func(cfg *inproc.Config) { cfg.Server.Reject = true })

@@ -13,6 +13,8 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 const heartbeat, election = 50 * time.Millisecond, 500 * time.Millisecond
@@ -284,7 +286,8 @@ func TestLeaseIsTooLong(t *testing.T) {
 	}
 	var stale int
 	var last time.Duration // latest stale read, measured from the partition
-	for range 50 {
+	// The library draws its timeouts at random, so only some runs have a stale read.
+	for run := 0; run < 50 && (run < testenv.Seeds(5, 50) || stale == 0); run++ {
 		synctest.Test(t, func(t *testing.T) {
 			c := startWith(t, func(c *etcdraft.Config) { c.Reads = etcdraft.ReadLease }, time.Millisecond,
 				func(cfg *inproc.Config) { cfg.Server.Reject = true })
@@ -319,29 +322,21 @@ func TestLeaseIsTooLong(t *testing.T) {
 }
 
 func TestConfigValidate(t *testing.T) {
-	for _, tc := range []struct {
-		change func(*etcdraft.Config)
-		want   string
-	}{
-		{func(*etcdraft.Config) {}, ""},
-		{func(c *etcdraft.Config) { c.Reads = etcdraft.ReadLease }, ""},
-		{func(c *etcdraft.Config) { c.Reads, c.CheckQuorum = etcdraft.ReadLocal, false }, ""},
-		{func(c *etcdraft.Config) { c.Reads = "" }, `etcdraft: reads: "" is not a read mode: want linearizable, lease or local`},
-		{func(c *etcdraft.Config) { c.Reads, c.CheckQuorum = etcdraft.ReadLease, false },
-			"etcdraft: reads: lease needs checkquorum: true, because without it a deposed leader does not notice that its lease has expired"},
+	for _, cfg := range []etcdraft.Config{
+		etcdraft.DefaultConfig(),
+		{Reads: etcdraft.ReadLease, PreVote: true, CheckQuorum: true},
+		{Reads: etcdraft.ReadLocal, PreVote: true},
 	} {
-		cfg := etcdraft.DefaultConfig()
-		tc.change(&cfg)
-		_, err := etcdraft.Open(cfg)
-		if got := text(err); got != tc.want {
-			t.Errorf("%+v: %q, want %q", cfg, got, tc.want)
+		if _, err := etcdraft.Open(cfg); err != nil {
+			t.Errorf("%+v: %v", cfg, err)
 		}
 	}
-}
-
-func text(err error) string {
-	if err == nil {
-		return ""
+	messages := golden.Open(t)
+	for name, cfg := range map[string]etcdraft.Config{
+		"no read mode":              {PreVote: true, CheckQuorum: true},
+		"lease without checkquorum": {Reads: etcdraft.ReadLease, PreVote: true},
+	} {
+		_, err := etcdraft.Open(cfg)
+		messages.Error(t, name, err)
 	}
-	return err.Error()
 }

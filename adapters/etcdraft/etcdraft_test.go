@@ -7,6 +7,7 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/etcdraft"
+	"nines/adapters/internal/efforttest"
 	"nines/chaos"
 )
 
@@ -21,5 +22,6 @@ func TestConformance(t *testing.T) {
 		t.Fatal(err)
 	}
 	txns := !testing.Short() // Paxos covers the transaction code under the race detector
+	efforttest.Primary(t)
 	adaptertest.Run(t, adaptertest.System{Open: o, Nodes: 3, Txns: txns, Clock: chaos.CanSkew | chaos.CanDrift, Queues: true})
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica/step"
 )
 
@@ -12,5 +13,6 @@ func TestDriven(t *testing.T) {
 	if testing.Short() {
 		t.Skip("adds no coverage for the race detector")
 	}
+	efforttest.Variant(t)
 	adaptertest.Run(t, adaptertest.System{Open: step.Open(newMachine(t, nil)), Nodes: 3, Txns: true})
 }

@@ -12,6 +12,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // storm configures a short simulation with frequent crashes and network partitions.
@@ -80,7 +81,7 @@ func TestMachineStorms(t *testing.T) {
 	}
 	for _, nodes := range []int{1, 3, 5} {
 		var ok, steps, faults, installed int
-		for seed := range uint64(20) {
+		for seed := range testenv.Seeds[uint64](3, 20) {
 			cfg := storm(seed, newMachine(t, nil), nodes)
 			cfg.Network.Late, cfg.Network.Ghosts = 0.05, 0.5
 			o := simulate(t, cfg)
@@ -138,10 +139,11 @@ func TestUnsyncedVote(t *testing.T) {
 	if o.linear.Verdict != linear.Illegal || o.agree == "" {
 		t.Errorf("%s: %s; %s", o.linear.Verdict, o.linear.Why, o.agree)
 	}
-	for seed := range uint64(30) {
-		o := simulate(t, twoVotes(190+seed, right))
+	around := testenv.Seeds[uint64](1, 15)
+	for seed := 205 - around; seed < 205+around; seed++ {
+		o := simulate(t, twoVotes(seed, right))
 		if o.err != nil || o.linear.Verdict != linear.OK || o.agree != "" || o.twoLeads != "" || o.Rest == bench.Never {
-			t.Errorf("the right one, seed %d: %v, %s: %s, at rest at %v, %s, %s", 190+seed, o.err, o.linear.Verdict, o.linear.Why, o.Rest, o.agree, o.twoLeads)
+			t.Errorf("the right one, seed %d: %v, %s: %s, at rest at %v, %s, %s", seed, o.err, o.linear.Verdict, o.linear.Why, o.Rest, o.agree, o.twoLeads)
 		}
 	}
 }

@@ -6,7 +6,9 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/etcdraft"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica"
+	"nines/internal/testenv"
 )
 
 func open(t *testing.T, change func(*etcdraft.Config)) replica.Open {
@@ -24,10 +26,7 @@ func open(t *testing.T, change func(*etcdraft.Config)) replica.Open {
 
 // TestRandomFaults runs more random fault schedules than the conformance suite does.
 func TestRandomFaults(t *testing.T) {
-	storms := uint64(20)
-	if testing.Short() {
-		storms = 5
-	}
+	storms := testenv.Seeds[uint64](5, 20)
 	for _, nodes := range []int{3, 5} {
 		t.Run(fmt.Sprintf("%d nodes", nodes), func(t *testing.T) {
 			t.Parallel()
@@ -54,6 +53,7 @@ func TestConformanceOfVariants(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
+			efforttest.Variant(t)
 			adaptertest.Run(t, adaptertest.System{Open: open(t, tc.change), Nodes: tc.nodes, Stale: tc.stale, Txns: true})
 		})
 	}

@@ -2,6 +2,7 @@ package etcdraft
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 var members = &pb.ConfState{Voters: []uint64{1, 2, 3}}
@@ -232,23 +234,23 @@ func appendAndRecover(t *testing.T, d *disk.Disk, s *disk.Store, r *recovered) {
 }
 
 func TestRecoverRefuses(t *testing.T) {
+	messages := golden.Open(t)
 	for _, tc := range []struct {
 		name string
 		log  []disk.Record
 		snap []byte // snapshot at index 4
-		want string
 	}{
-		{"a hole in the log", records(entries(2, 2, 3), entries(2, 5, 6)), nil, "entry 5 follows entry 3: entries are missing"},
-		{"a hole behind the snapshot", entries(2, 6, 7), snapshotAt(4, 2), "the log starts at index 6, but the snapshot ends at 4: entries are missing"},
-		{"a hole at the beginning", entries(2, 3, 4), nil, "the log starts at index 3, but the snapshot ends at 1: entries are missing"},
-		{"a short entry", []disk.Record{{Kind: recordEntry, Index: 2, Data: make([]byte, 8)}}, nil, "entry 2 has 8 bytes, less than its 9-byte header"},
-		{"a short state", []disk.Record{{Kind: recordState, Data: make([]byte, 23)}}, nil, "record of kind 2 has 23 bytes, not 24"},
-		{"a long mark", []disk.Record{{Kind: recordInstall, Data: make([]byte, 17)}}, nil, "record of kind 3 has 17 bytes, not 16"},
-		{"an unknown record", []disk.Record{{Kind: 9}}, nil, "record of unknown kind 9"},
-		{"a short snapshot", nil, []byte("short"), "snapshot 4 of 5 bytes is truncated in its term or configuration"},
-		{"a snapshot whose configuration is cut short", nil, snapshotAt(4, 1)[:18], "snapshot 4 of 18 bytes is truncated in its term or configuration"},
-		{"a snapshot without a configuration", nil, slices.Concat(make([]byte, 8), []byte{2, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff}), "decode the configuration of snapshot 4: "},
-		{"a snapshot of something else", nil, make([]byte, 16), "restore snapshot 4: not a snapshot of the state machine"},
+		{"a hole in the log", records(entries(2, 2, 3), entries(2, 5, 6)), nil},
+		{"a hole behind the snapshot", entries(2, 6, 7), snapshotAt(4, 2)},
+		{"a hole at the beginning", entries(2, 3, 4), nil},
+		{"a short entry", []disk.Record{{Kind: recordEntry, Index: 2, Data: make([]byte, 8)}}, nil},
+		{"a short state", []disk.Record{{Kind: recordState, Data: make([]byte, 23)}}, nil},
+		{"a long mark", []disk.Record{{Kind: recordInstall, Data: make([]byte, 17)}}, nil},
+		{"an unknown record", []disk.Record{{Kind: 9}}, nil},
+		{"a short snapshot", nil, []byte("short")},
+		{"a snapshot whose configuration is cut short", nil, snapshotAt(4, 1)[:18]},
+		{"a snapshot without a configuration", nil, slices.Concat(make([]byte, 8), []byte{2, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff})},
+		{"a snapshot of something else", nil, make([]byte, 16)},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			_, s := newStore(t)
@@ -260,11 +262,19 @@ func TestRecoverRefuses(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if _, err := recoverNode(s, members); err == nil || !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("%v, want %s", err, tc.want)
-			}
+			_, err := recoverNode(s, members)
+			// Package protobuf varies the spaces in its errors from build to build.
+			messages.Error(t, tc.name, withPlainSpaces(err))
 		})
 	}
+}
+
+// withPlainSpaces replaces the no-break spaces in the text of an error.
+func withPlainSpaces(err error) error {
+	if err == nil {
+		return nil
+	}
+	return errors.New(strings.ReplaceAll(err.Error(), "\u00a0", " "))
 }
 
 // Whatever decodes successfully encodes back to the same bytes.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"log/slog"
-	"strings"
 	"testing"
 	"time"
 
@@ -12,28 +11,32 @@ import (
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/replica"
+	"nines/internal/testenv/golden"
 )
 
 func TestValidate(t *testing.T) {
-	for _, test := range []struct {
+	messages := golden.Open(t)
+	for name, test := range map[string]struct {
 		change func(*Config)
-		want   string // substring of the expected error; "" for no error
+		valid  bool
 	}{
-		{func(*Config) {}, ""},
-		{func(c *Config) { c.Reads = ReadLocal }, ""},
-		{func(c *Config) { c.Reads = "lease" }, "want linearizable or local"},
-		{func(c *Config) { c.Reads = "quorum" }, `"quorum" is not a read mode: want linearizable or local`},
-		{func(c *Config) { c.Reads = "" }, "not a read mode"},
-		{func(c *Config) { c.LeaderLease = -1 }, "leader lease"},
-		{func(c *Config) { c.CommitTimeout = -1 }, "commit timeout"},
-		{func(c *Config) { c.RPCTimeout = -1 }, "rpc timeout"},
-		{func(c *Config) { c.Pipeline = 0 }, "pipeline"},
+		"default":                {func(*Config) {}, true},
+		"local reads":            {func(c *Config) { c.Reads = ReadLocal }, true},
+		"lease reads":            {func(c *Config) { c.Reads = "lease" }, false},
+		"quorum reads":           {func(c *Config) { c.Reads = "quorum" }, false},
+		"no read mode":           {func(c *Config) { c.Reads = "" }, false},
+		"negative LeaderLease":   {func(c *Config) { c.LeaderLease = -1 }, false},
+		"negative CommitTimeout": {func(c *Config) { c.CommitTimeout = -1 }, false},
+		"negative RPCTimeout":    {func(c *Config) { c.RPCTimeout = -1 }, false},
+		"Pipeline of 0":          {func(c *Config) { c.Pipeline = 0 }, false},
 	} {
 		c := DefaultConfig()
 		test.change(&c)
 		_, err := Open(c)
-		if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
-			t.Errorf("%+v: %v, want %q in it", c, err, test.want)
+		if !test.valid {
+			messages.Error(t, name, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/hashiraft"
+	"nines/adapters/internal/efforttest"
 )
 
 func TestLinkFaults(t *testing.T) {
@@ -12,5 +13,6 @@ func TestLinkFaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	efforttest.Primary(t)
 	adaptertest.LinkFaults(t, adaptertest.System{Open: open})
 }

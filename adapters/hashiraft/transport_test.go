@@ -117,7 +117,7 @@ func TestRequestErrors(t *testing.T) {
 		}, "no thanks"},
 		{"a response of another kind", func(_ *transport, p *manualPort, m message) {
 			p.reply(m, &raft.RequestVoteResponse{})
-		}, "want *raft.AppendEntriesResponse"},
+		}, "*raft.AppendEntriesResponse"},
 		{"no response", func(*transport, *manualPort, message) {
 			time.Sleep(testTimeout)
 		}, errTimeout.Error()},

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"reflect"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func drawCommand(t *rapid.T) Command {
@@ -58,33 +58,32 @@ func TestDecodeRefuses(t *testing.T) {
 	one := txn(bench.Micro{Kind: bench.Read})
 	many := bytes.Clone(one)
 	binary.LittleEndian.PutUint32(many[headerSize+8:], 2)
-	for _, tc := range []struct {
-		b    []byte
-		want string
-	}{
-		{nil, "not a command: 0 bytes, want at least 45"},
-		{whole[:44], "not a command: 44 bytes, want at least 45"},
-		{whole[:52], "not a command: its value has 15 bytes, its size says 16"},
-		{append(bytes.Clone(whole), 0), "not a command: its value has 17 bytes, its size says 16"},
-		{huge, "not a command: value of 2147483648 bytes, want 8 to 16777216"},
-		{with(func(c *Command) { c.Size = 7 }), "not a command: value of 7 bytes, want 8 to 16777216"},
-		{with(func(c *Command) { c.Kind = bench.Read }), "not a command: kind read, want write, cas or txn"},
-		{with(func(c *Command) { c.Kind = 99 }), "not a command: kind kind(99), want write, cas or txn"},
-		{with(func(c *Command) { c.Seq = 0 }), "not a command: sequence 0, want at least 1"},
-		{with(func(c *Command) { c.Arg = 0 }), "not a command: id 0 is reserved for absent keys"},
-		{one[:len(one)-1], "not a command: damaged encoding of micro-operations: 1 elements do not fit in the remaining 24 bytes"},
-		{many, "not a command: damaged encoding of micro-operations: 2 elements do not fit in the remaining 25 bytes"},
-		{append(bytes.Clone(one), 0), "not a command: 1 trailing bytes"},
-		{txn(), "not a command: damaged encoding of micro-operations: not a transaction: it has no micro-operations"},
-		{txn(bench.Micro{Kind: bench.Transact}), "not a command: damaged encoding of micro-operations: not a transaction: micro-operation 0: kind txn, want read, write, cas, append, list, add, pop or scan"},
-		{with(func(c *Command) {
+	messages := golden.Open(t)
+	for name, b := range map[string][]byte{
+		"empty":                 nil,
+		"short header":          whole[:44],
+		"short value":           whole[:52],
+		"long value":            append(bytes.Clone(whole), 0),
+		"huge size":             huge,
+		"size 7":                with(func(c *Command) { c.Size = 7 }),
+		"read":                  with(func(c *Command) { c.Kind = bench.Read }),
+		"unknown kind":          with(func(c *Command) { c.Kind = 99 }),
+		"sequence 0":            with(func(c *Command) { c.Seq = 0 }),
+		"id 0":                  with(func(c *Command) { c.Arg = 0 }),
+		"truncated transaction": one[:len(one)-1],
+		"too high a count":      many,
+		"trailing byte":         append(bytes.Clone(one), 0),
+		"empty transaction":     txn(),
+		"nested transaction":    txn(bench.Micro{Kind: bench.Transact}),
+		"transaction with id 0": with(func(c *Command) {
 			c.Kind, c.Arg, c.Txn = bench.Transact, 0, &bench.Txn{Micros: []bench.Micro{{Kind: bench.Read}}}
-		}), "not a command: id 0 is reserved for absent keys"},
+		}),
 	} {
-		_, err := Decode(tc.b)
-		if fmt.Sprint(err) != tc.want || !errors.Is(err, ErrCommand) {
-			t.Errorf("Decode(%d bytes): %v, want %s", len(tc.b), err, tc.want)
+		_, err := Decode(b)
+		if !errors.Is(err, ErrCommand) {
+			t.Errorf("%s: %v, want ErrCommand", name, err)
 		}
+		messages.Error(t, name, err)
 	}
 }
 

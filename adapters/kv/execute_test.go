@@ -5,10 +5,10 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // list encodes a list of elements as a value.
@@ -26,6 +26,7 @@ func number(n int64) []byte { return list(uint64(n)) }
 func minus(n int64) uint64 { return uint64(-n) }
 
 func TestExecute(t *testing.T) {
+	messages := golden.Open(t)
 	held := map[uint64][]byte{1: value(100, 16), 2: list(7, 8), 3: number(30), 4: number(math.MaxInt64)}
 	type micros = []bench.Micro
 	type found = []bench.Found
@@ -33,54 +34,57 @@ func TestExecute(t *testing.T) {
 		micros micros
 		found  found
 		writes []Write
-		abort  string // expected prefix of the abort error
+		aborts bool
 	}{
 		"reads": {
 			micros{{Kind: bench.Read, Key: 1}, {Kind: bench.Read, Key: 9}, {Kind: bench.List, Key: 2}, {Kind: bench.List, Key: 9}, {Kind: bench.Read, Key: 3}},
-			found{{Value: 100}, {}, {List: []uint64{7, 8}}, {}, {Value: 30}}, nil, "",
+			found{{Value: 100}, {}, {List: []uint64{7, 8}}, {}, {Value: 30}}, nil, false,
 		},
 		"writes are seen by what follows": {
 			micros{{Kind: bench.Write, Key: 1, Arg: 5}, {Kind: bench.Read, Key: 1}, {Kind: bench.CAS, Key: 1, Expect: 5, Arg: 6}, {Kind: bench.Read, Key: 1}},
-			found{{}, {Value: 5}, {Value: 5}, {Value: 6}}, []Write{{1, value(6, 12)}}, "",
+			found{{}, {Value: 5}, {Value: 5}, {Value: 6}}, []Write{{1, value(6, 12)}}, false,
 		},
 		"appends": {
 			micros{{Kind: bench.Append, Key: 2, Arg: 9}, {Kind: bench.List, Key: 2}, {Kind: bench.Append, Key: 9, Arg: 1}, {Kind: bench.Append, Key: 2, Arg: 10}, {Kind: bench.List, Key: 9}},
 			found{{}, {List: []uint64{7, 8, 9}}, {}, {}, {List: []uint64{1}}},
-			[]Write{{2, list(7, 8, 9, 10)}, {9, list(1)}}, "",
+			[]Write{{2, list(7, 8, 9, 10)}, {9, list(1)}}, false,
 		},
 		"pops": {
 			micros{{Kind: bench.Pop, Key: 2}, {Kind: bench.Append, Key: 2, Arg: 9}, {Kind: bench.Pop, Key: 9}, {Kind: bench.Pop, Key: 2}, {Kind: bench.List, Key: 2}},
-			found{{Value: 7}, {}, {}, {Value: 8}, {List: []uint64{9}}}, []Write{{2, list(9)}}, "",
+			found{{Value: 7}, {}, {}, {Value: 8}, {List: []uint64{9}}}, []Write{{2, list(9)}}, false,
 		},
 		"what empties a list": {
 			micros{{Kind: bench.Pop, Key: 2}, {Kind: bench.Pop, Key: 2}, {Kind: bench.Pop, Key: 2}, {Kind: bench.List, Key: 2}, {Kind: bench.Read, Key: 2}},
-			found{{Value: 7}, {Value: 8}, {}, {}, {}}, []Write{{2, list()}}, "",
+			found{{Value: 7}, {Value: 8}, {}, {}, {}}, []Write{{2, list()}}, false,
 		},
 		"a transfer": {
 			micros{{Kind: bench.Add, Key: 3, Arg: minus(30)}, {Kind: bench.Add, Key: 9, Arg: 30}},
-			found{{Value: 30}, {}}, []Write{{3, number(0)}, {9, number(30)}}, "",
+			found{{Value: 30}, {}}, []Write{{3, number(0)}, {9, number(30)}}, false,
 		},
 		"a transfer of too much": {
 			micros{{Kind: bench.Add, Key: 9, Arg: 31}, {Kind: bench.Add, Key: 3, Arg: minus(31)}, {Kind: bench.Read, Key: 1}},
-			found{{}, {Value: 30}}, nil, "micro-operation 1: adding -31 to key 3, which holds 30: aborted",
+			found{{}, {Value: 30}}, nil, true,
 		},
 		"more than a number holds": {
 			micros{{Kind: bench.Add, Key: 4, Arg: 1}},
-			found{{Value: math.MaxInt64}}, nil, "micro-operation 0: adding 1 to key 4",
+			found{{Value: math.MaxInt64}}, nil, true,
 		},
 		"a cas of something else": {
 			micros{{Kind: bench.Write, Key: 1, Arg: 5}, {Kind: bench.CAS, Key: 1, Expect: 100, Arg: 6}},
-			found{{}, {Value: 5}}, nil, "micro-operation 1: cas of key 1 found 5, not 100: aborted",
+			found{{}, {Value: 5}}, nil, true,
 		},
 		"a cas of an absent key": {
 			micros{{Kind: bench.CAS, Key: 9, Expect: bench.IdleValue, Arg: 6}},
-			found{{}}, []Write{{9, value(6, 12)}}, "",
+			found{{}}, []Write{{9, value(6, 12)}}, false,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e, err := Execute(func(key uint64) []byte { return slices.Clip(held[key]) }, tc.micros, 12)
-			if (err != nil) != (tc.abort != "") || err != nil && (!errors.Is(err, bench.ErrAborted) || !strings.HasPrefix(err.Error(), tc.abort)) {
-				t.Errorf("it ends with %v, want %q", err, tc.abort)
+			if (err != nil) != tc.aborts || err != nil && !errors.Is(err, bench.ErrAborted) {
+				t.Errorf("it ends with %v, want an abort: %t", err, tc.aborts)
+			}
+			if tc.aborts {
+				messages.Error(t, name, err)
 			}
 			if !slices.EqualFunc(e.Found, tc.found, sameFound) {
 				t.Errorf("found %v, want %v", e.Found, tc.found)
@@ -100,28 +104,29 @@ func sameFound(a, b bench.Found) bool { return a.Value == b.Value && slices.Equa
 func sameWrite(a, b Write) bool { return a.Key == b.Key && slices.Equal(a.Value, b.Value) }
 
 func TestValidateTxn(t *testing.T) {
-	for _, tc := range []struct {
-		txn  *bench.Txn
-		size uint32
-		want string
+	messages := golden.Open(t)
+	for name, tc := range map[string]struct {
+		txn   *bench.Txn
+		size  uint32
+		valid bool
 	}{
-		{nil, 8, "not a transaction: it has no micro-operations"},
-		{&bench.Txn{}, 8, "not a transaction: it has no micro-operations"},
-		{&bench.Txn{Micros: make([]bench.Micro, MaxMicros+1)}, 8, "not a transaction: it has 4097 micro-operations, want at most 4096"},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.Read}, {Kind: bench.Transact}}}, 8, "not a transaction: micro-operation 1: kind txn, want read, write, cas, append, list, add, pop or scan"},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.CAS}}}, 8, "not a transaction: micro-operation 0: value id 0 is reserved for absent keys"},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.Write, Arg: 1}}}, 7, "not a transaction: micro-operation 0: value of 7 bytes, want 8 to 16777216"},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.Append}, {Kind: bench.Add}, {Kind: bench.List}, {Kind: bench.Pop}}}, 0, ""},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.Scan, Arg: 1}, {Kind: bench.List}}}, 0, "not a transaction: micro-operation 0: a scan must be the only micro-operation"},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.Scan}}}, 0, "not a transaction: a scan of 0 keys, want 1 to 10000"},
-		{&bench.Txn{Micros: []bench.Micro{{Kind: bench.Scan, Arg: MaxScan}}}, 0, ""},
+		"nil":           {nil, 8, false},
+		"empty":         {&bench.Txn{}, 8, false},
+		"too long":      {&bench.Txn{Micros: make([]bench.Micro, MaxMicros+1)}, 8, false},
+		"nested":        {&bench.Txn{Micros: []bench.Micro{{Kind: bench.Read}, {Kind: bench.Transact}}}, 8, false},
+		"id 0":          {&bench.Txn{Micros: []bench.Micro{{Kind: bench.CAS}}}, 8, false},
+		"short value":   {&bench.Txn{Micros: []bench.Micro{{Kind: bench.Write, Arg: 1}}}, 7, false},
+		"no values":     {&bench.Txn{Micros: []bench.Micro{{Kind: bench.Append}, {Kind: bench.Add}, {Kind: bench.List}, {Kind: bench.Pop}}}, 0, true},
+		"scan and list": {&bench.Txn{Micros: []bench.Micro{{Kind: bench.Scan, Arg: 1}, {Kind: bench.List}}}, 0, false},
+		"empty scan":    {&bench.Txn{Micros: []bench.Micro{{Kind: bench.Scan}}}, 0, false},
+		"longest scan":  {&bench.Txn{Micros: []bench.Micro{{Kind: bench.Scan, Arg: MaxScan}}}, 0, true},
 	} {
 		err := ValidateTxn(tc.txn, tc.size)
-		if tc.want == "" && err == nil {
-			continue
+		if (err == nil) != tc.valid || err != nil && !errors.Is(err, ErrTxn) {
+			t.Errorf("%s: %v, want it valid: %t", name, err, tc.valid)
 		}
-		if err == nil || err.Error() != tc.want || !errors.Is(err, ErrTxn) {
-			t.Errorf("%v, want %s", err, tc.want)
+		if !tc.valid {
+			messages.Error(t, name, err)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func sample() *State {
@@ -96,26 +97,22 @@ func TestMalformedSnapshotIsRefused(t *testing.T) {
 		return append(append(numbers(b, id, seq), end), outcome...)
 	}
 	reply := make([]byte, 8)
-	for name, tc := range map[string]struct {
-		body []byte
-		want string
-	}{
-		"empty":              {header(0), "not a snapshot of the state machine: truncated at byte 32"},
-		"too many keys":      {numbers(header(1), 0), "not a snapshot of the state machine: truncated at byte 40"},
-		"short value":        {numbers(key(header(1), 1, 7, 7), 0), "not a snapshot of the state machine: key 1 has a value of 7 bytes"},
-		"keys in disorder":   {numbers(key(key(header(2), 2, 8, 8), 1, 8, 8), 0), "not a snapshot of the state machine: key 1 after key 2"},
-		"key twice":          {numbers(key(key(header(2), 2, 8, 8), 2, 8, 8), 0), "not a snapshot of the state machine: key 2 after key 2"},
-		"session twice":      {session(session(numbers(header(0), 2), 1, 1, outcomeValue, reply...), 1, 1, outcomeValue, reply...), "not a snapshot of the state machine: session 1 is duplicated or has sequence 0"},
-		"session of nothing": {session(numbers(header(0), 1), 1, 0, outcomeValue, reply...), "not a snapshot of the state machine: session 1 is duplicated or has sequence 0"},
-		"unknown end":        {session(numbers(header(0), 1), 1, 1, 3), "not a snapshot of the state machine: unknown command outcome 3"},
-		"abort of nothing":   {session(numbers(header(0), 1), 1, 1, outcomeAborted, make([]byte, 12)...), "not a snapshot of the state machine: failed micro-operation is number 0, want 1 to 4096"},
-		"cut off findings":   {session(numbers(header(0), 1), 1, 1, outcomeTxn, 2, 0, 0, 0), "not a snapshot of the state machine: 2 elements do not fit in the remaining 0 bytes"},
-		"too many sessions":  {numbers(header(0), 1<<17+1), "not a snapshot of the state machine: 131073 sessions, want at most 131072"},
-		"more at the end":    {numbers(header(0), 0, 0), "not a snapshot of the state machine: 8 trailing bytes"},
+	messages := golden.Open(t)
+	for name, body := range map[string][]byte{
+		"empty":              header(0),
+		"too many keys":      numbers(header(1), 0),
+		"short value":        numbers(key(header(1), 1, 7, 7), 0),
+		"keys in disorder":   numbers(key(key(header(2), 2, 8, 8), 1, 8, 8), 0),
+		"key twice":          numbers(key(key(header(2), 2, 8, 8), 2, 8, 8), 0),
+		"session twice":      session(session(numbers(header(0), 2), 1, 1, outcomeValue, reply...), 1, 1, outcomeValue, reply...),
+		"session of nothing": session(numbers(header(0), 1), 1, 0, outcomeValue, reply...),
+		"unknown end":        session(numbers(header(0), 1), 1, 1, 3),
+		"abort of nothing":   session(numbers(header(0), 1), 1, 1, outcomeAborted, make([]byte, 12)...),
+		"cut off findings":   session(numbers(header(0), 1), 1, 1, outcomeTxn, 2, 0, 0, 0),
+		"too many sessions":  numbers(header(0), 1<<17+1),
+		"more at the end":    numbers(header(0), 0, 0),
 	} {
-		if err := New().Restore(sealed(tc.body)); err == nil || err.Error() != tc.want {
-			t.Errorf("%s: %v, want %s", name, err, tc.want)
-		}
+		messages.Error(t, name, New().Restore(sealed(body)))
 	}
 }
 

@@ -6,37 +6,40 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // A transaction is applied atomically and once, and a retry gets the original result despite later
 // changes.
 func TestTransactions(t *testing.T) {
+	messages := golden.Open(t)
 	m := New()
 	add := func(key uint64, n int64) bench.Micro { return bench.Micro{Kind: bench.Add, Key: key, Arg: uint64(n)} }
 	for i, tc := range []struct {
 		c       *Command
 		found   string // expected results, unless it aborts
-		aborted string
+		aborted bool
 		one     uint64 // value of key 1 afterward
 		two     uint64
 	}{
-		{txn(1, 1, add(1, 100), add(2, 0)), "[{0 []} {0 []}]", "", 100, 0},
-		{txn(1, 1, add(1, 100), add(2, 0)), "[{0 []} {0 []}]", "", 100, 0},
-		{txn(2, 1, add(2, 30), add(1, -30)), "[{0 []} {100 []}]", "", 70, 30},
-		{txn(3, 1, add(2, 71), add(1, -71)), "", "micro-operation 1: adding -71 to key 1, which holds 70: aborted: rejected: the operation had no effect", 70, 30},
-		{txn(2, 2, add(1, 5)), "[{70 []}]", "", 75, 30},
-		{txn(3, 1, add(2, 71), add(1, -71)), "", "micro-operation 1: adding -71 to key 1, which holds 70: aborted: rejected: the operation had no effect", 75, 30},
-		{txn(3, 2, add(2, 71), add(1, -71)), "[{30 []} {75 []}]", "", 4, 101},
+		{txn(1, 1, add(1, 100), add(2, 0)), "[{0 []} {0 []}]", false, 100, 0},
+		{txn(1, 1, add(1, 100), add(2, 0)), "[{0 []} {0 []}]", false, 100, 0},
+		{txn(2, 1, add(2, 30), add(1, -30)), "[{0 []} {100 []}]", false, 70, 30},
+		{txn(3, 1, add(2, 71), add(1, -71)), "", true, 70, 30},
+		{txn(2, 2, add(1, 5)), "[{70 []}]", false, 75, 30},
+		{txn(3, 1, add(2, 71), add(1, -71)), "", true, 75, 30},
+		{txn(3, 2, add(2, 71), add(1, -71)), "[{30 []} {75 []}]", false, 4, 101},
 	} {
 		c, r, err := m.Apply(uint64(i+1), tc.c.AppendTo(nil))
 		if c.Session != tc.c.Session || c.Seq != tc.c.Seq {
 			t.Errorf("entry %d does not tell whom to answer: %+v", i+1, c)
 		}
 		switch {
-		case tc.aborted != "":
-			if !errors.Is(err, bench.ErrAborted) || err.Error() != tc.aborted || r != (bench.Reply{}) {
-				t.Errorf("entry %d: %v, %v; want %s", i+1, r, err, tc.aborted)
+		case tc.aborted:
+			if !errors.Is(err, bench.ErrAborted) || r != (bench.Reply{}) {
+				t.Errorf("entry %d: %v, %v; want an abort", i+1, r, err)
 			}
+			messages.Error(t, "abort", err) // a retry gets the same text
 		case err != nil || fmt.Sprint(r.Txn.Found) != tc.found:
 			t.Errorf("entry %d: %v, %v; want %s", i+1, r, err, tc.found)
 		}

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -272,18 +273,15 @@ func TestPreciseNeverDeliversEarly(t *testing.T) {
 }
 
 func TestConfigIsRefused(t *testing.T) {
-	for _, tc := range []struct {
-		cfg  Config
-		want string
-	}{
-		{Config{Nodes: []string{"a", "a"}}, `link: node name "a": names must be unique and not empty`},
-		{Config{Nodes: []string{""}}, `link: node name "": names must be unique and not empty`},
-		{Config{Nodes: []string{"a"}, Queue: -1}, "link: queue of -1 messages, want 1 or more, or 0 for 65536"},
-		{Config{Nodes: []string{"a"}, Profile: table(t, []time.Duration{0, 0}, []time.Duration{0, 0})}, "link table: it has 2 rows, want 1, one for each node"},
+	messages := golden.Open(t)
+	for name, cfg := range map[string]Config{
+		"duplicate name":        {Nodes: []string{"a", "a"}},
+		"empty name":            {Nodes: []string{""}},
+		"negative Queue":        {Nodes: []string{"a"}, Queue: -1},
+		"table of another size": {Nodes: []string{"a"}, Profile: table(t, []time.Duration{0, 0}, []time.Duration{0, 0})},
 	} {
-		if _, err := New(tc.cfg); fmt.Sprint(err) != tc.want {
-			t.Errorf("New(%v): %v, want %s", tc.cfg, err, tc.want)
-		}
+		_, err := New(cfg)
+		messages.Error(t, name, err)
 	}
 	c := newCluster(t, Config{Nodes: []string{"a"}})
 	if _, err := c.Attach("b"); err == nil {

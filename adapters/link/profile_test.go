@@ -1,10 +1,11 @@
 package link
 
 import (
-	"fmt"
 	"reflect"
 	"testing"
 	"time"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestProfiles(t *testing.T) {
@@ -38,9 +39,7 @@ func TestProfiles(t *testing.T) {
 		t.Errorf("zero profile %q: %v, %v", Profile{}, got, err)
 	}
 	_, err := ParseProfile("wan")
-	if want := `unknown link profile "wan": want one of none, lan, 3-region, or a table of round-trip times`; fmt.Sprint(err) != want {
-		t.Errorf("error %v, want %s", err, want)
-	}
+	golden.Open(t).Error(t, "wan", err)
 }
 
 func TestTable(t *testing.T) {
@@ -54,18 +53,15 @@ func TestTable(t *testing.T) {
 	if want := [][]time.Duration{{0, 5 * ms}, {15 * ms, 0}}; err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("delays %v, %v; want %v", got, err, want)
 	}
-	for _, tc := range []struct {
-		rtt  [][]time.Duration
-		want string
-	}{
-		{nil, "link table: it is empty, want a row for each node"},
-		{[][]time.Duration{{0, 1}, {0}}, "link table: row 1 has 1 round-trip times, want 2, one for each node"},
-		{[][]time.Duration{{0, -ms}, {0, 0}}, "link table: row 0 column 1: round-trip time -1ms is negative"},
-		{[][]time.Duration{{0, 0}, {0, ms}}, "link table: row 1 column 1: a node's round-trip time to itself is 1ms, want 0"},
+	messages := golden.Open(t)
+	for name, rtt := range map[string][][]time.Duration{
+		"empty":          nil,
+		"short row":      {{0, 1}, {0}},
+		"negative time":  {{0, -ms}, {0, 0}},
+		"time to itself": {{0, 0}, {0, ms}},
 	} {
-		if _, err := Table(tc.rtt); fmt.Sprint(err) != tc.want {
-			t.Errorf("Table(%v): %v, want %s", tc.rtt, err, tc.want)
-		}
+		_, err := Table(rtt)
+		messages.Error(t, name, err)
 	}
 }
 

@@ -3,9 +3,10 @@ package null
 import (
 	"math"
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"time"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestDists(t *testing.T) {
@@ -45,21 +46,21 @@ func TestDists(t *testing.T) {
 }
 
 func TestBadDists(t *testing.T) {
-	for text, want := range map[string]string{
-		"":                                     "invalid duration",
-		"fast":                                 "invalid duration",
-		"-1ms":                                 "non-negative duration",
-		"uniform(3ms, 1ms)":                    "the end is before the start",
-		"uniform(1ms)":                         "uniform takes two durations, not 1",
-		"exponential(1ms":                      "closing parenthesis",
-		"exponental(1ms)":                      `did you mean "exponential"?`,
-		"normal(1ms, 2ms)":                     "there are constant, exponential, uniform",
-		"25h":                                  "want at most 24h",
-		"uniform(0, 2562047h47m16.854775807s)": "want at most 24h",
+	messages := golden.Open(t)
+	for _, text := range []string{
+		"",
+		"fast",
+		"-1ms",
+		"uniform(3ms, 1ms)",
+		"uniform(1ms)",
+		"exponential(1ms",
+		"exponental(1ms)",
+		"normal(1ms, 2ms)",
+		"25h",
+		"uniform(0, 2562047h47m16.854775807s)",
 	} {
-		if _, err := ParseDist(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: error %v, want one with %q", text, err, want)
-		}
+		_, err := ParseDist(text)
+		messages.Error(t, text, err)
 	}
 }
 

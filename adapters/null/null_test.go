@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -179,22 +179,22 @@ func TestFailures(t *testing.T) {
 }
 
 func TestBadConfig(t *testing.T) {
-	for want, cfg := range map[string]Config{
-		"nodes: -1":                         {Nodes: -1},
-		"service: uniform":                  {Service: Uniform(2, 1)},
-		"stalls[1]: for 0s":                 {Stalls: []Stall{{For: 1}, {At: 1}}},
-		"servers: -1":                       {Servers: -1},
-		"servers: 1001":                     {Servers: 1001},
-		"rejected: NaN":                     {Rejected: math.NaN()},
-		"unknown: 1.5":                      {Unknown: 1.5},
-		"rejected and unknown add up to 1.": {Rejected: 0.6, Unknown: 0.6},
-		"panics: at -1ns":                   {Panics: -1},
-		"hangs: at -2ns":                    {Hangs: -2},
-		`unknown node "n9"`:                 {Stalls: []Stall{{For: 1, Node: "n9"}}},
+	messages := golden.Open(t)
+	for name, cfg := range map[string]Config{
+		"negative Nodes":         {Nodes: -1},
+		"reversed Service":       {Service: Uniform(2, 1)},
+		"stall without a length": {Stalls: []Stall{{For: 1}, {At: 1}}},
+		"negative Servers":       {Servers: -1},
+		"too many Servers":       {Servers: 1001},
+		"Rejected is NaN":        {Rejected: math.NaN()},
+		"Unknown above 1":        {Unknown: 1.5},
+		"sum above 1":            {Rejected: 0.6, Unknown: 0.6},
+		"negative Panics":        {Panics: -1},
+		"negative Hangs":         {Hangs: -2},
+		"stall of n9":            {Stalls: []Stall{{For: 1, Node: "n9"}}},
 	} {
-		if _, err := New(cfg); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("error %v, want one with %q", err, want)
-		}
+		_, err := New(cfg)
+		messages.Error(t, name, err)
 	}
 	c, err := New(Config{Nodes: 2})
 	if err != nil {
@@ -203,9 +203,8 @@ func TestBadConfig(t *testing.T) {
 	if got := fmt.Sprint(c.Nodes()); got != "[n1 n2]" {
 		t.Errorf("nodes %s", got)
 	}
-	if _, err := c.Dial(context.Background(), "n3", 1); err == nil || !strings.Contains(err.Error(), "n1, n2") {
-		t.Errorf("dial of a missing node: %v", err)
-	}
+	_, err = c.Dial(context.Background(), "n3", 1)
+	messages.Error(t, "dial n3", err)
 }
 
 func TestDoAllocatesNothing(t *testing.T) {

@@ -6,9 +6,11 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/omnipaxos"
 	"nines/adapters/replica"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) {
@@ -40,6 +42,7 @@ func TestConformance(t *testing.T) {
 				t.Skip("adds no coverage for the race detector")
 			}
 			t.Parallel()
+			efforttest.Mark(t, tc.name == "three")
 			adaptertest.Run(t, adaptertest.System{
 				Open: open(t, tc.cfg), Nodes: tc.nodes, Txns: true, Queues: tc.name == "three", Stale: tc.cfg.Reads == omnipaxos.ReadLocal,
 				Clock: chaos.CanSkew | chaos.CanDrift, // no guarantee depends on clocks
@@ -49,24 +52,17 @@ func TestConformance(t *testing.T) {
 }
 
 func TestLinkFaults(t *testing.T) {
+	efforttest.Variant(t)
 	adaptertest.LinkFaults(t, adaptertest.System{Open: open(t, omnipaxos.DefaultConfig())})
 }
 
 func TestConfig(t *testing.T) {
-	for _, tc := range []struct {
-		cfg   omnipaxos.Config
-		nodes int
-		want  string
-	}{
-		{omnipaxos.DefaultConfig(), 256, ""},
-		{omnipaxos.DefaultConfig(), 257, "257 nodes: want 1 to 256"},
-		{omnipaxos.DefaultConfig(), 0, "0 nodes: want 1 to 256"},
-		{omnipaxos.Config{Reads: "lease"}, 3, `reads: "lease" is not a read mode: want linearizable or local`},
-		{omnipaxos.Config{}, 3, `reads: "" is not a read mode: want linearizable or local`},
-	} {
-		err := tc.cfg.Validate(tc.nodes)
-		if tc.want == "" && err != nil || tc.want != "" && (err == nil || err.Error() != tc.want) {
-			t.Errorf("%+v among %d: %v, want %q", tc.cfg, tc.nodes, err, tc.want)
-		}
+	if err := omnipaxos.DefaultConfig().Validate(256); err != nil {
+		t.Error(err)
 	}
+	messages := golden.Open(t)
+	messages.Error(t, "257 nodes", omnipaxos.DefaultConfig().Validate(257))
+	messages.Error(t, "0 nodes", omnipaxos.DefaultConfig().Validate(0))
+	messages.Error(t, "lease", omnipaxos.Config{Reads: "lease"}.Validate(3))
+	messages.Error(t, "no read mode", omnipaxos.Config{}.Validate(3))
 }

@@ -9,6 +9,7 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/replica/sim"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // testCluster is a simulated cluster in which a test can cut links. Its clocks advance together, and
@@ -128,10 +129,7 @@ func (c *testCluster) quorumConnected() (n int) {
 // For any connectivity and any prior history, the cluster is available as long as one server can reach a
 // majority (section 5).
 func TestOneQuorumConnectedServerSuffices(t *testing.T) {
-	seeds := 300
-	if testing.Short() { // the test runs on one goroutine, so the race detector has nothing to find
-		seeds = 30
-	}
+	seeds := testenv.Seeds(30, 300)
 	worst, single := 0, 0
 	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 0))

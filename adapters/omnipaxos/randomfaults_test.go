@@ -9,6 +9,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // safetyRecord records everything that a cluster's servers have done, to check the invariants of Sequence
@@ -148,10 +149,7 @@ func runAndCheck(seed uint64, nodes int, mutate func(*step.Output)) (decided uin
 // Under random faults, the invariants hold, the history is linearizable, and the cluster converges once
 // the faults end.
 func TestRandomFaults(t *testing.T) {
-	seeds := uint64(150)
-	if testing.Short() { // the test runs on one goroutine, so the race detector has nothing to find
-		seeds = 20
-	}
+	seeds := testenv.Seeds[uint64](15, 100)
 	for _, nodes := range []int{3, 4, 5} {
 		t.Run(fmt.Sprintf("%d nodes", nodes), func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,7 @@ import (
 	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func command(id uint64) []byte {
@@ -70,20 +71,17 @@ func recoverNode(records []disk.Record) (*node, error) {
 // Recovery rejects corrupt records.
 func TestRecoverRejectsCorruptRecords(t *testing.T) {
 	whole := adoptedRecord(step.NewBallot(1, 1), 0, [][]byte{command(1)}).Data
-	for _, tc := range []struct {
-		records []disk.Record
-		want    string
-	}{
-		{[]disk.Record{{Kind: 99, Data: make([]byte, 8)}}, "unknown kind 99"},
-		{[]disk.Record{{Kind: recordPromise, Data: make([]byte, 7)}}, "has 7 bytes, not 8"},
-		{[]disk.Record{{Kind: recordAdopted, Data: whole[:15]}}, "has 15 bytes, less than its header of 16"},
-		{[]disk.Record{{Kind: recordAdopted, Data: whole[:18]}}, "ends within an entry"},
-		{[]disk.Record{{Kind: recordAdopted, Data: whole[:len(whole)-1]}}, "ends within an entry"},
-		{[]disk.Record{entry(1, 1), entry(3, 3)}, "a record follows entry 2, but the log ends at 1"},
-		{[]disk.Record{entry(1, 1), numberRecord(recordDecided, 2)}, "entry 2 is decided, but the log ends at 1"},
+	messages := golden.Open(t)
+	for name, records := range map[string][]disk.Record{
+		"unknown kind":           {{Kind: 99, Data: make([]byte, 8)}},
+		"short promise":          {{Kind: recordPromise, Data: make([]byte, 7)}},
+		"short header":           {{Kind: recordAdopted, Data: whole[:15]}},
+		"truncated entry length": {{Kind: recordAdopted, Data: whole[:18]}},
+		"truncated entry":        {{Kind: recordAdopted, Data: whole[:len(whole)-1]}},
+		"gap":                    {entry(1, 1), entry(3, 3)},
+		"decided beyond the log": {entry(1, 1), numberRecord(recordDecided, 2)},
 	} {
-		if _, err := recoverNode(tc.records); err == nil || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%v, want %q", err, tc.want)
-		}
+		_, err := recoverNode(records)
+		messages.Error(t, name, err)
 	}
 }

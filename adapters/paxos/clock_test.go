@@ -13,6 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv"
 )
 
 // staleReads isolates the leader of a cluster with leases and faulty clocks, writes through the next
@@ -121,7 +122,7 @@ func TestLeaseAndClocks(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			reads := 0
-			for seed := range uint64(20) {
+			for seed := range testenv.Seeds[uint64](3, 20) {
 				reads += staleReads(t, seed, tc.leaders, tc.others)
 			}
 			if (reads > 0) != tc.stale {

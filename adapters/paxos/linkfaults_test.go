@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/paxos"
 )
 
@@ -14,6 +15,7 @@ func TestLinkFaults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			efforttest.Variant(t)
 			adaptertest.LinkFaults(t, adaptertest.System{Open: open, Leaderless: cfg.Classic})
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // world is a cluster under random faults, and the observations made of it.
@@ -317,10 +318,7 @@ func storm(cfg Config, nodes int, seed uint64) error {
 // In short runs with crashes and lost, duplicated and reordered messages, all nodes agree on a proposed
 // value in every slot, replies are linearizable, and the nodes converge once the faults end.
 func TestRandomFaults(t *testing.T) {
-	seeds := uint64(200)
-	if testing.Short() { // the test runs on one goroutine, so the race detector has nothing to find
-		seeds = 20
-	}
+	seeds := testenv.Seeds[uint64](20, 200)
 	for _, tc := range []struct {
 		name  string
 		nodes int

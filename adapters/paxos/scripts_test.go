@@ -14,7 +14,7 @@ import (
 // three nodes, with n1 as the leader if "led" is given. The -rewrite flag regenerates the expected
 // output.
 func TestScripts(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		var c *sim.Cluster
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd != "cluster" {

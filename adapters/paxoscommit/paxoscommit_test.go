@@ -2,14 +2,15 @@ package paxoscommit_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/paxoscommit"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) {
@@ -24,27 +25,32 @@ func TestSystem(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			efforttest.Mark(t, c.f == 1)
 			adaptertest.Run(t, adaptertest.System{Open: open, Nodes: c.nodes, Partitioned: true, Txns: true, Clock: chaos.CanSkew | chaos.CanDrift, Queues: true})
 		})
 	}
 }
 
 func TestConfig(t *testing.T) {
-	for _, c := range []struct {
+	messages := golden.Open(t)
+	for _, tc := range []struct {
 		f, nodes int
-		want     string
+		valid    bool
 	}{
-		{0, 1, ""},
-		{1, 3, ""},
-		{2, 5, ""},
-		{1, 2, "F = 1 takes 2F+1 = 3 acceptors, and there are 2 nodes: want more nodes, or F of at most 0"},
-		{2, 4, "F = 2 takes 2F+1 = 5 acceptors, and there are 4 nodes: want more nodes, or F of at most 1"},
-		{-1, 3, "F is -1, want 0 or more"},
-		{1, 65, "65 nodes, want at most 64"},
+		{0, 1, true},
+		{1, 3, true},
+		{2, 5, true},
+		{1, 2, false},
+		{2, 4, false},
+		{-1, 3, false},
+		{1, 65, false},
 	} {
-		err := paxoscommit.Config{F: c.f}.Validate(c.nodes)
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("F = %d of %d nodes: %v, want %q", c.f, c.nodes, err, c.want)
+		name := fmt.Sprintf("F = %d, %d nodes", tc.f, tc.nodes)
+		err := paxoscommit.Config{F: tc.f}.Validate(tc.nodes)
+		if !tc.valid {
+			messages.Error(t, name, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 	if err := paxoscommit.DefaultConfig().Validate(3); err != nil {

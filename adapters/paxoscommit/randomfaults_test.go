@@ -13,6 +13,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 const keys = 9
@@ -163,10 +164,7 @@ func checkHistory(h *sim.History, deep bool) string {
 // TestRandomFaults runs many short simulations with crashes and with lost, duplicated, reordered and late
 // messages. Transactions must be atomic, and after healing nothing may be in doubt or locked.
 func TestRandomFaults(t *testing.T) {
-	seeds := uint64(3_000)
-	if testing.Short() {
-		seeds = 200
-	}
+	seeds := testenv.Seeds[uint64](200, 3_000)
 	var next atomic.Uint64
 	var wg sync.WaitGroup
 	var mu sync.Mutex

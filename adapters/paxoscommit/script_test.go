@@ -11,7 +11,7 @@ import (
 // TestScripts runs the golden scripts. A script starts with "cluster" and its options. The -rewrite flag
 // regenerates the expected output.
 func TestScripts(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		var c *sim.Cluster
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd != "cluster" {

@@ -3,12 +3,12 @@ package raft
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/adapters/replica/step"
+	"nines/internal/testenv/golden"
 )
 
 // entryRecord returns the record of an entry with the given term, whose predecessor has term before.
@@ -74,14 +74,14 @@ func TestReplayState(t *testing.T) {
 	if n, err := recoverNode(t, step.Stable{Records: []disk.Record{first, last}}); err != nil || n.term != 4 || n.vote != none {
 		t.Errorf("term %d, vote %d, %v", n.term, n.vote, err)
 	}
-	for want, s := range map[string]step.Stable{
-		"a record of kind 1 has 3 bytes":   {Records: []disk.Record{{Kind: recordEntry, Index: 1, Data: []byte("abc")}}},
-		"a record of kind 7 has 0 bytes":   {Records: []disk.Record{{Kind: 7}}},
-		"snapshot 9 has 3 bytes":           {Index: 9, Snapshot: []byte("abc")},
-		"restore snapshot 9: not a snapsh": {Index: 9, Snapshot: make([]byte, 100)},
+	messages := golden.Open(t)
+	for name, s := range map[string]step.Stable{
+		"short entry":      {Records: []disk.Record{{Kind: recordEntry, Index: 1, Data: []byte("abc")}}},
+		"unknown kind":     {Records: []disk.Record{{Kind: 7}}},
+		"short snapshot":   {Index: 9, Snapshot: []byte("abc")},
+		"foreign snapshot": {Index: 9, Snapshot: make([]byte, 100)},
 	} {
-		if _, err := recoverNode(t, s); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %q", err, want)
-		}
+		_, err := recoverNode(t, s)
+		messages.Error(t, name, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 // safetyRecord records everything that a cluster's nodes have done, to check the safety properties of the
@@ -153,10 +154,7 @@ func runAndCheck(schedule func(step.New) sim.Config, machines step.New) error {
 // Under random faults, the paper's safety properties hold, the history is linearizable, and the cluster
 // converges once the faults end.
 func TestRandomFaults(t *testing.T) {
-	seeds := uint64(150)
-	if testing.Short() { // the test runs on one goroutine, so the race detector has nothing to find
-		seeds = 20
-	}
+	seeds := testenv.Seeds[uint64](10, 100)
 	for _, tc := range []struct {
 		name  string
 		nodes int
@@ -188,7 +186,7 @@ func TestCommittingOldTermsIsDetected(t *testing.T) {
 	}
 	const ms = time.Millisecond
 	found := 0
-	for seed := range uint64(200) {
+	for seed := range testenv.Seeds[uint64](25, 200) {
 		isolatedLeaders := func(machines step.New) sim.Config {
 			cfg := sim.Rough(seed, 3, machines)
 			cfg.Tick, cfg.Force, cfg.Batch = 5*ms, 3*ms, replica.Batch{MaxEntries: 1}

@@ -19,7 +19,7 @@ import (
 // terms of its log entries, as in the paper's figures. The command "logs" prints the logs, with a bar
 // after the commit index. The -rewrite flag regenerates the expected output.
 func TestScripts(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		var c *sim.Cluster
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			switch d.Cmd {

@@ -3,7 +3,6 @@ package raft_test
 import (
 	"math"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,20 +12,40 @@ import (
 	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 const ms = time.Millisecond
 
-// pollInterval bounds how late an expired timeout is observed.
-const pollInterval = 100 * time.Microsecond
+// tolerance is how far a timeout may be outside its range.
+const tolerance = 100 * time.Microsecond
+
+// signallingLink signals whenever its node sends a message.
+type signallingLink struct {
+	replica.Port
+	sent chan<- struct{}
+}
+
+func (l signallingLink) Send(to string, payload any, size int) {
+	l.Port.Send(to, payload, size)
+	select {
+	case l.sent <- struct{}{}:
+	default:
+	}
+}
 
 // firstTimeouts returns the first two election timeouts of a node whose two peers are down.
 func firstTimeouts(t *testing.T, election raft.Range, seed uint64) (first, second time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
+		sent := make(chan struct{}, 1)
+		openNode := open(t, raft.Config{Reads: raft.ReadIndex, Election: election})
 		c, err := inproc.Start(inproc.Config{
 			Nodes: []string{"n1", "n2", "n3"}, Seed: seed,
 			Timing: replica.Timing{Heartbeat: 100 * ms, Election: time.Second},
-		}, open(t, raft.Config{Reads: raft.ReadIndex, Election: election}))
+		}, func(env replica.Env) (replica.Replica, error) {
+			env.Link = signallingLink{env.Link, sent}
+			return openNode(env)
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -39,7 +58,11 @@ func firstTimeouts(t *testing.T, election raft.Range, seed uint64) (first, secon
 		began := time.Now()
 		until := func(term uint64) time.Duration {
 			for c.Status("n1").Term < term {
-				time.Sleep(pollInterval)
+				select {
+				case <-sent: // a node requests votes as soon as it begins a term
+				case <-time.After(time.Minute):
+					t.Fatalf("term %d did not begin", term)
+				}
 			}
 			return time.Since(began)
 		}
@@ -61,7 +84,7 @@ func TestElectionTimeouts(t *testing.T) {
 			first, second := firstTimeouts(t, r, seed)
 			all = append(all, first, second)
 		}
-		if lo, hi := slices.Min(all), slices.Max(all); lo < least-pollInterval || hi > most+pollInterval {
+		if lo, hi := slices.Min(all), slices.Max(all); lo < least-tolerance || hi > most+tolerance {
 			t.Errorf("%v: the timeouts range from %v to %v", r, lo, hi)
 		}
 		// Kolmogorov-Smirnov test against the uniform distribution, at a significance level of 1 in
@@ -104,24 +127,20 @@ func TestEqualTimeoutsSplitVotes(t *testing.T) {
 }
 
 func TestConfigValidate(t *testing.T) {
-	for _, tc := range []struct {
-		cfg  raft.Config
-		want string
-	}{
-		{raft.DefaultConfig(), ""},
-		{raft.Config{Reads: raft.ReadLocal, Election: raft.Range{Least: ms, Most: ms}}, ""},
-		{raft.Config{}, `reads: "" is not a read mode: want linearizable or local`},
-		{raft.Config{Reads: raft.ReadIndex, Election: raft.Range{Least: 2 * ms, Most: ms}}, "election: 2ms..1ms: want a minimum"},
-		{raft.Config{Reads: raft.ReadIndex, Election: raft.Range{Most: ms}}, "election: 0s..1ms: want a minimum"},
+	open(t, raft.DefaultConfig())
+	open(t, raft.Config{Reads: raft.ReadLocal, Election: raft.Range{Least: ms, Most: ms}})
+
+	messages := golden.Open(t)
+	for name, cfg := range map[string]raft.Config{
+		"no read mode":    {},
+		"reversed range":  {Reads: raft.ReadIndex, Election: raft.Range{Least: 2 * ms, Most: ms}},
+		"range from zero": {Reads: raft.ReadIndex, Election: raft.Range{Most: ms}},
 	} {
-		if _, err := raft.Open(tc.cfg); tc.want == "" && err != nil || tc.want != "" && (err == nil || !strings.Contains(err.Error(), tc.want)) {
-			t.Errorf("%+v: %v, want %q", tc.cfg, err, tc.want)
-		}
+		_, err := raft.Open(cfg)
+		messages.Error(t, name, err)
 	}
 	_, err := inproc.Start(inproc.Config{
 		Nodes: []string{"n1"}, Timing: replica.Timing{Heartbeat: 100 * ms, Election: time.Second},
 	}, open(t, raft.Config{Reads: raft.ReadIndex, Election: raft.Range{Least: 100 * ms, Most: 200 * ms}}))
-	if err == nil || !strings.Contains(err.Error(), "election: 100ms..200ms: want more than the heartbeat interval of 100ms") {
-		t.Errorf("an election timeout no longer than the heartbeat interval: %v", err)
-	}
+	messages.Error(t, "range from one heartbeat", err)
 }

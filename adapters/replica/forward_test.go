@@ -3,12 +3,14 @@ package replica
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func do(t *testing.T, s *Session, op *bench.Op) bench.Reply {
@@ -279,10 +281,12 @@ func TestFailedReplica(t *testing.T) {
 }
 
 func TestTimingIsValidated(t *testing.T) {
+	messages := golden.Open(t)
 	for _, bad := range []Timing{{}, {Heartbeat: time.Second}, {Election: time.Second}, {Heartbeat: time.Second, Election: time.Second}} {
 		s, err := Serve(Env{ID: "n1", Timing: bad}, nil, ServerConfig{})
-		if s != nil || err == nil || !strings.Contains(err.Error(), "open node n1: heartbeat") {
-			t.Errorf("%+v: %v", bad, err)
+		if s != nil {
+			t.Errorf("%+v: got a server", bad)
 		}
+		messages.Error(t, fmt.Sprintf("heartbeat %v, election %v", bad.Heartbeat, bad.Election), err)
 	}
 }

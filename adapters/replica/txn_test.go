@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 func transact(micros ...bench.Micro) *bench.Op {
@@ -39,9 +40,10 @@ func TestForwardTransactions(t *testing.T) {
 			t.Errorf("it found %s, want %s", got, want)
 		}
 		_, err := s.Do(t.Context(), transact(bench.Micro{Kind: bench.Add, Key: 3, Arg: 1 << 63}))
-		if !errors.Is(err, bench.ErrAborted) || !strings.HasPrefix(err.Error(), "at the leader: micro-operation 0: adding -9223372036854775808 to key 3") {
+		if !errors.Is(err, bench.ErrAborted) || !strings.Contains(err.Error(), "-9223372036854775808") {
 			t.Errorf("a transaction that fails at the leader: %v", err)
 		}
+		golden.Open(t).Error(t, "abort", err)
 		// The request has a 4-byte count, 25 bytes per micro-operation, and 12 bytes of padding for the
 		// 20-byte write. The response has a count, 12 bytes per result, and two list elements.
 		for i, want := range []int{requestFixed + 4 + 4*25 + 12, requestFixed + 4 + 25} {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // harness is a node and its disk, which can crash.
@@ -166,17 +166,17 @@ func TestCrashWithCommandsInFlight(t *testing.T) {
 }
 
 func TestRecoverRefuses(t *testing.T) {
+	messages := golden.Open(t)
 	for _, tc := range []struct {
 		name string
 		log  []disk.Record
 		snap []byte // snapshot at index 2
-		want string
 	}{
-		{"a hole in the log", []disk.Record{record(1), record(3)}, nil, "command 3 follows command 1: commands are missing"},
-		{"a hole after the snapshot", []disk.Record{record(4)}, snapshotAtTwo(), "command 4 follows command 2: commands are missing"},
-		{"an unknown record", []disk.Record{{Kind: 7, Index: 1}}, nil, "record of unknown kind 7"},
-		{"no command", []disk.Record{{Kind: recordCommand, Index: 1, Data: []byte("x")}}, nil, "apply command 1: "},
-		{"a snapshot of something else", nil, []byte("something else"), "restore snapshot 2: not a snapshot of the state machine"},
+		{"a hole in the log", []disk.Record{record(1), record(3)}, nil},
+		{"a hole after the snapshot", []disk.Record{record(4)}, snapshotAtTwo()},
+		{"an unknown record", []disk.Record{{Kind: 7, Index: 1}}, nil},
+		{"no command", []disk.Record{{Kind: recordCommand, Index: 1, Data: []byte("x")}}, nil},
+		{"a snapshot of something else", nil, []byte("something else")},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			h := newHarness(t, disk.Config{})
@@ -195,9 +195,7 @@ func TestRecoverRefuses(t *testing.T) {
 			if err := s.Close(); err != nil {
 				t.Fatal(err)
 			}
-			if err := h.open(); err == nil || !strings.HasPrefix(err.Error(), "single: ") || !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("%v, want %s", err, tc.want)
-			}
+			messages.Error(t, tc.name, h.open())
 		})
 	}
 }
@@ -211,9 +209,7 @@ func snapshotAtTwo() []byte {
 
 func TestOneNodeOnly(t *testing.T) {
 	_, err := Open(replica.Env{Members: []string{"n1", "n2"}})
-	if err == nil || err.Error() != "single: want one node, got 2: [n1 n2]" {
-		t.Errorf("%v", err)
-	}
+	golden.Open(t).Error(t, "two nodes", err)
 }
 
 // On a slow disk, only one snapshot is saved at a time, however many commands arrive.
@@ -273,8 +269,10 @@ func TestFailedDisk(t *testing.T) {
 			t.Errorf("it says %+v", s)
 		}
 		<-h.events // discard the initial leader event
-		if last := <-h.events; last.Kind != bench.EventFailed || !strings.Contains(last.Detail, "write 1 commands: ") {
+		last := <-h.events
+		if last.Kind != bench.EventFailed {
 			t.Errorf("the next event is %+v", last)
 		}
+		golden.Open(t).Check(t, "cause", last.Detail)
 	})
 }

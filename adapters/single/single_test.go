@@ -6,11 +6,16 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/single"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	adaptertest.TakeTurns()
+	goleak.VerifyTestMain(m)
+}
 
 func TestConformance(t *testing.T) {
+	efforttest.Primary(t)
 	adaptertest.Run(t, adaptertest.System{Open: single.Open, Nodes: 1, Txns: true, Queues: true})
 }

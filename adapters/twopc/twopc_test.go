@@ -6,6 +6,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/twopc"
 	"nines/chaos"
 )
@@ -25,6 +26,7 @@ func TestSystem(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			efforttest.Mark(t, p == twopc.Abort)
 			adaptertest.Run(t, adaptertest.System{Open: open, Nodes: 3, Partitioned: true, Txns: true, Clock: chaos.CanSkew | chaos.CanDrift, Queues: true})
 		})
 	}

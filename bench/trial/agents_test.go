@@ -11,6 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -113,9 +114,10 @@ func TestLostCrew(t *testing.T) {
 		cfg, c := manned(t, &got, errors.New("load agent 2 was lost"))
 		began := time.Now()
 		r, err := trial.Run(t.Context(), cfg)
-		if err != nil || !strings.HasPrefix(r.Facts.Failure, "load: load agent 2 was lost") || !r.Facts.Cut {
+		if err != nil || !strings.Contains(r.Facts.Failure, "load agent 2 was lost") || !r.Facts.Cut {
 			t.Errorf("%v, failure %q, cut off: %t", err, r.Facts.Failure, r.Facts.Cut)
 		}
+		golden.Open(t).Check(t, "failure", r.Facts.Failure)
 		if took := time.Since(began); took > 1500*time.Millisecond || got.count(bench.Main) == 0 || c.left.Load() != 1 {
 			t.Errorf("it ended after %v with %d operations", took, got.count(bench.Main))
 		}

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,6 +22,7 @@ import (
 	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 	"nines/results"
 	"nines/workloads"
 )
@@ -240,10 +240,19 @@ func (f *finished) isSound(t *testing.T) {
 	if len(facts.Statuses) != len(facts.Nodes) {
 		t.Errorf("%d of %d nodes told their status", len(facts.Statuses), len(facts.Nodes))
 	}
-	if !strings.Contains(facts.Notes["converged"], "after the load had ended") {
-		t.Errorf("note on convergence: %q", facts.Notes["converged"])
-	}
+	wantConverged(t, facts)
 	f.classes(t)
+}
+
+// wantConverged checks that the trial has the note of a cluster that converged. All callers share one golden
+// file, so they cannot disagree.
+func wantConverged(t *testing.T, facts *results.Facts) {
+	t.Helper()
+	note := facts.Notes[results.NoteConverged]
+	if note == "" {
+		t.Fatal("there is no note on convergence")
+	}
+	golden.File(t, "testdata/golden/converged.txt", golden.Words(note)+"\n")
 }
 
 // classes checks the number of preload, probe and final operations, and that the preload and the final

@@ -11,11 +11,13 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // TestEnough interrupts a one-minute trial after four seconds, during its first fault. That fault counts
 // and is healed after the measured period, and then all keys are read back. Every kind of load stops.
 func TestEnough(t *testing.T) {
+	messages := golden.Open(t)
 	slow := func(context.Context, string, *bench.Op) (bench.Reply, error) {
 		time.Sleep(10 * time.Millisecond)
 		return bench.Reply{}, nil
@@ -55,9 +57,10 @@ func TestEnough(t *testing.T) {
 					t.Fatal(err, r.Facts.Failure)
 				}
 				d := r.Facts.Duration
-				if says := analysis.Interrupted(&r.Facts, 1); says != "interrupted after 4.2s of 1m0s; 2 faults did not take place: kill(n2)" || d != 4200*time.Millisecond {
-					t.Fatalf("measured for %v; %s", d, says)
+				if d != 4200*time.Millisecond {
+					t.Fatalf("measured for %v", d)
 				}
+				messages.Check(t, "interruption", analysis.Interrupted(&r.Facts, 1))
 				if f := r.Faults; len(f) != 1 || f[0].HealFrom != d || f[0].End < d || f[0].End > d+100*time.Millisecond {
 					t.Errorf("faults: %+v", f)
 				}
@@ -81,11 +84,11 @@ func TestEnough(t *testing.T) {
 // An interrupted trial leaves no episodes to run on a fresh cluster. An interruption during the pause
 // after the last episode changes nothing.
 func TestEnoughEpisodes(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		episodes int
 		cut      bool
-		says     string
-	}{{100, true, "interrupted after 8.5s of 20m23s; 97 faults did not take place: kill(n2)"}, {1, false, ""}} {
+	}{{100, true}, {1, false}} {
 		synctest.Test(t, func(t *testing.T) {
 			var got samples
 			cfg := episodic(t, &fake{closed: new(atomic.Int32)}, &got, c.episodes)
@@ -99,8 +102,12 @@ func TestEnoughEpisodes(t *testing.T) {
 			if err != nil || r.Facts.Failure != "" {
 				t.Fatal(err, r.Facts.Failure)
 			}
-			if e := r.Facts.Episodes; analysis.Interrupted(&r.Facts, 1) != c.says || e.Left != 0 || len(r.Faults) != min(3, c.episodes) {
-				t.Errorf("%d episodes of %+v, %s", len(r.Faults), e, analysis.Interrupted(&r.Facts, 1))
+			says := analysis.Interrupted(&r.Facts, 1)
+			if c.cut {
+				messages.Check(t, "interruption", says)
+			}
+			if e := r.Facts.Episodes; (says != "") != c.cut || e.Left != 0 || len(r.Faults) != min(3, c.episodes) {
+				t.Errorf("%d episodes of %+v, %s", len(r.Faults), e, says)
 			}
 		})
 	}

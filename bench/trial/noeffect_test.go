@@ -1,11 +1,12 @@
 package trial_test
 
 import (
-	"strings"
+	"regexp"
 	"testing"
 	"time"
 
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
 )
 
 // A fault with nothing to affect still counts: a cut between followers, which exchange no messages, and
@@ -22,11 +23,16 @@ func TestFaultsWithNothingToAffect(t *testing.T) {
 			step(t, "kill(n1)", 8*time.Second, time.Second))
 	})
 	f.isSound(t)
-	for i, want := range []string{"cut: 6 links, on which no message was sent (", "", "n1 was already the leader, so there was nothing to transfer", "n1 was down"} {
-		if got := f.Result.Faults[i]; !strings.HasPrefix(got.Evidence, want) || got.Evidence == "" {
-			t.Errorf("%s: evidence %q, error %q, want %q", got.Fault, got.Evidence, got.Error, want)
+	for _, v := range f.Result.Faults {
+		if v.Evidence == "" || v.Error != "" || v.NA != "" {
+			t.Errorf("%+v", v)
 		}
 	}
+	// The library's random timeouts decide who leads at first, and so which nodes the cut separates.
+	messages := golden.Open(t)
+	messages.Check(t, "cut", regexp.MustCompile(`n\d`).ReplaceAllString(f.Result.Faults[0].Evidence, "NODE"))
+	messages.Check(t, "second transfer", f.Result.Faults[2].Evidence)
+	messages.Check(t, "kill", golden.Words(f.Result.Faults[3].Evidence))
 	if !f.Valid {
 		t.Errorf("not valid: %+v", f.Gates)
 	}

@@ -13,6 +13,7 @@ import (
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv"
 )
 
 // machines are the systems that can run on a single event loop.
@@ -61,8 +62,13 @@ func TestEventLoopMatchesGoroutines(t *testing.T) {
 	if testing.Short() {
 		t.Skip("too slow for -short: injects many faults")
 	}
-	for _, system := range machines {
-		for _, fault := range []string{"kill(leader)", "isolate(leader)", "delay(leader, 60ms)", "slow-sync(leader, 20ms)"} {
+	// Each round pairs every system with another fault. With few seeds, there is one round of two systems: etcdraft,
+	// whose two modes share the least code, and one of those that share package step.
+	systems := []string{"etcdraft", "raft", "paxos", "omnipaxos"}
+	faults := []string{"kill(leader)", "delay(leader, 60ms)", "isolate(leader)", "slow-sync(leader, 20ms)"}
+	for round := range testenv.Seeds(1, 2) {
+		for i, system := range systems[:testenv.Seeds(2, len(systems))] {
+			fault := faults[(2*round+i)%len(faults)]
 			t.Run(system+" "+fault, func(t *testing.T) {
 				t.Parallel()
 				const lasts = 200 * time.Second

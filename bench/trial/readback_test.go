@@ -2,7 +2,7 @@ package trial_test
 
 import (
 	"context"
-	"strings"
+	"regexp"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -10,8 +10,21 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
+	"nines/results"
 	"nines/workloads"
 )
+
+// convergence returns how long the trial waited for convergence, which is the first duration in its note.
+func convergence(t *testing.T, facts *results.Facts) time.Duration {
+	t.Helper()
+	note := facts.Notes[results.NoteConverged]
+	took, err := time.ParseDuration(regexp.MustCompile(`[\d.]+m?s`).FindString(note))
+	if err != nil {
+		t.Fatalf("note %q: %v", note, err)
+	}
+	return took
+}
 
 // A cluster that does not converge is still read back, and the trial notes its state.
 func TestNotConverged(t *testing.T) {
@@ -29,9 +42,10 @@ func TestNotConverged(t *testing.T) {
 		if err != nil || r.Facts.Failure != "" {
 			t.Fatalf("%v, failure %q", err, r.Facts.Failure)
 		}
-		if note := r.Facts.Notes["converged"]; !strings.HasPrefix(note, "not within 1s: ") || !strings.Contains(note, "n3: leader \"n1\", term 1, committed 7, applied 5") {
-			t.Errorf("note %q", note)
+		if took := convergence(t, &r.Facts); took != time.Second {
+			t.Errorf("waited for %v, want the whole timeout", took)
 		}
+		golden.Open(t).Check(t, "note", r.Facts.Notes[results.NoteConverged])
 		if s := r.Facts.Statuses; len(s) != 3 || s[2].Node != "n3" || s[2].Applied != 5 {
 			t.Errorf("statuses %+v", s)
 		}
@@ -65,9 +79,11 @@ func TestReadBackIsBounded(t *testing.T) {
 		if took := time.Since(began); took > 10*time.Second {
 			t.Errorf("the trial took %v", took)
 		}
-		if note := r.Facts.Notes["read back"]; note != "not every key was read within 2s" {
-			t.Errorf("note %q", note)
+		note := r.Facts.Notes["read back"]
+		if note == "" {
+			t.Error("there is no note on the keys that were not read")
 		}
+		golden.Open(t).Check(t, "note", note)
 	})
 }
 

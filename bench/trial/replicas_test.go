@@ -13,6 +13,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -47,7 +48,9 @@ func runServers(t *testing.T, f fakeServers, got *samples) results.Facts {
 }
 
 func TestEveryReplicaIsCompared(t *testing.T) {
+	messages := golden.Open(t)
 	leaders := map[uint64]string{1: "a", 2: "b", 3: "c"}
+	const anyError = "an error"
 	var scans atomic.Int32
 	for name, c := range map[string]struct {
 		ofN3 func(context.Context) (map[uint64]string, error)
@@ -64,7 +67,7 @@ func TestEveryReplicaIsCompared(t *testing.T) {
 			return leaders, nil
 		}, results.Replica{Node: "n3", Keys: 3}},
 		"hangs": {func(ctx context.Context) (map[uint64]string, error) { <-ctx.Done(); return nil, ctx.Err() },
-			results.Replica{Node: "n3", Error: "no response for 10s"}},
+			results.Replica{Node: "n3", Error: anyError}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -74,6 +77,10 @@ func TestEveryReplicaIsCompared(t *testing.T) {
 					}
 					return leaders, nil
 				}}, new(samples)).Replicas
+				if last := &r.Nodes[len(r.Nodes)-1]; last.Error != "" {
+					messages.Check(t, name, last.Error)
+					last.Error = anyError
+				}
 				if want := []results.Replica{{Node: "n1", Keys: 3}, {Node: "n2", Keys: 3}, c.want}; r.Reference != "n1" || !slices.Equal(r.Nodes, want) {
 					t.Errorf("%+v, want %+v", r, want)
 				}

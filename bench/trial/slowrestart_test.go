@@ -10,6 +10,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
 )
 
 // slowServers stands for real servers that take 150 s to restart.
@@ -36,13 +37,10 @@ func TestSettleBoundsRestartOfServer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("adds no coverage for the race detector")
 	}
-	for settle, want := range map[time.Duration]string{
-		time.Second:     "the healing timeout of 1m0s expired",
-		2 * time.Minute: "the healing timeout of 2m0s expired",
-		3 * time.Minute: "",
-	} {
+	messages := golden.Open(t)
+	for settle, fails := range map[time.Duration]bool{time.Second: true, 2 * time.Minute: true, 3 * time.Minute: false} {
 		f := run(t, func(t *testing.T) trial.Config {
-			c := ready(t, "etcdraft", three, nil, step(t, "crash(n1)", time.Second, time.Second))
+			c := ready(t, "single", []string{"n1"}, nil, step(t, "crash(n1)", time.Second, time.Second))
 			c.Facts.Duration, c.Settle = 3*time.Second, settle
 			start := c.Start
 			c.Start = func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
@@ -54,8 +52,16 @@ func TestSettleBoundsRestartOfServer(t *testing.T) {
 			}
 			return c
 		})
-		if got := f.Result.Facts.Failure; !strings.Contains(got, want) || want == "" && got != "" {
-			t.Errorf("settle %v: the failure is %q, want %q", settle, got, want)
+		failure := f.Result.Facts.Failure
+		if (failure != "") != fails {
+			t.Errorf("settle %v: the failure is %q", settle, failure)
 		}
+		if !fails {
+			continue
+		}
+		if timeout := max(settle, time.Minute); !strings.Contains(failure, timeout.String()) {
+			t.Errorf("settle %v: %q does not name the timeout of %v", settle, failure, timeout)
+		}
+		messages.Check(t, "settle "+settle.String(), failure)
 	}
 }

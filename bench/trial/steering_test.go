@@ -2,13 +2,13 @@ package trial_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
 )
 
 func TestReadsOnly(t *testing.T) {
@@ -43,13 +43,17 @@ func TestReadsOnly(t *testing.T) {
 			writesAfter++
 		}
 	}
-	if probes < 50 || writesAfter == 0 || !strings.Contains(fault.Evidence, "reads and no write") {
+	if probes < 50 || writesAfter == 0 || fault.Evidence == "" {
 		t.Errorf("%d probes read keys of other nodes, %d writes followed the fault, and the evidence is %q", probes, writesAfter, fault.Evidence)
 	}
 	if again := once("round-robin"); !slices.Equal(got.samples, again.samples) {
 		t.Error("the same seed gave another trial")
 	}
-	if retrying := once("round-robin + retry"); !strings.Contains(retrying.Result.Faults[0].NA, "no retry policy") {
-		t.Errorf("with retries, which choose their own nodes, the fault is %+v", retrying.Result.Faults[0])
+	retrying := once("round-robin + retry").Result.Faults[0]
+	if retrying.NA == "" {
+		t.Errorf("with retries, which choose their own nodes, the fault is %+v", retrying)
 	}
+	messages := golden.Open(t)
+	messages.Check(t, "evidence", golden.Words(fault.Evidence))
+	messages.Check(t, "with retries", retrying.NA)
 }

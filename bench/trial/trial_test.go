@@ -13,6 +13,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 	"nines/results"
 	"nines/workloads"
 )
@@ -110,11 +111,12 @@ func small(t *testing.T, f *fake, rec bench.Recorder) trial.Config {
 // When the system fails, the trial stops everything and gives the reason in Facts.Failure instead of
 // returning an error.
 func TestFailures(t *testing.T) {
+	messages := golden.Open(t)
 	for _, tc := range []struct {
 		name  string
 		fake  fake
 		spoil func(t *testing.T, c *trial.Config)
-		want  []string // substrings of Facts.Failure
+		want  []string // causes that Facts.Failure must name
 		none  bool     // there is no cluster to close
 		early bool     // the trial ends as soon as it fails
 	}{
@@ -126,17 +128,16 @@ func TestFailures(t *testing.T) {
 					return nil, errors.New("port in use")
 				}
 			},
-			want: []string{"start: port in use"}, none: true,
+			want: []string{"port in use"}, none: true,
 		},
 		{
 			name: "no leader",
 			fake: fake{status: func(node string) bench.Status { return bench.Status{Up: node != "n2"} }},
-			want: []string{"start: the nodes do not agree on a leader after 1s", `n1: leader "", term 0`, "n2 is down"},
+			want: []string{"n1", "n2"},
 		},
 		{
 			name: "two leaders",
 			fake: fake{status: func(node string) bench.Status { return bench.Status{Up: true, Leader: node} }},
-			want: []string{"start: the nodes do not agree on a leader after 1s"},
 		},
 		{
 			name: "a client panics",
@@ -146,7 +147,7 @@ func TestFailures(t *testing.T) {
 				}
 				return bench.Reply{}, nil
 			}},
-			want: []string{"load: ", "panic in a session: index out of range", "fakeClient"}, early: true,
+			want: []string{"index out of range", "fakeClient"}, early: true,
 		},
 		{
 			name: "the preload does not succeed",
@@ -156,7 +157,7 @@ func TestFailures(t *testing.T) {
 				}
 				return bench.Reply{}, nil
 			}},
-			want: []string{"preload: the write of key 3 ended rejected: full: ", `n1: leader "n1", term 1, committed 7`},
+			want: []string{"full"},
 		},
 		{
 			name: "a node does not come back",
@@ -164,14 +165,14 @@ func TestFailures(t *testing.T) {
 			spoil: func(t *testing.T, c *trial.Config) {
 				c.Faults = []chaos.Step{step(t, "kill(node 2)", 500*time.Millisecond, 200*time.Millisecond)}
 			},
-			want: []string{"faults: ", "kill(n2) could not be healed", "restart n2: the disk is damaged"},
+			want: []string{"kill(n2)", "the disk is damaged"},
 		},
 		{
 			name: "the picker fails",
 			spoil: func(_ *testing.T, c *trial.Config) {
 				c.Load.Balance = func(bench.Cluster, func() uint64) (trial.Balancer, error) { return nil, errors.New("no such node") }
 			},
-			want: []string{"load: balance: no such node"}, early: true,
+			want: []string{"no such node"}, early: true,
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -190,6 +191,11 @@ func TestFailures(t *testing.T) {
 				if took := time.Since(began); tc.early && took > 100*time.Millisecond {
 					t.Errorf("it went on for %v", took)
 				}
+				if r.Facts.Failure == "" {
+					t.Error("the trial did not fail")
+				}
+				firstLine, _, _ := strings.Cut(r.Facts.Failure, "\n") // a stack trace may follow
+				messages.Check(t, tc.name, firstLine)
 				for _, want := range tc.want {
 					if !strings.Contains(r.Facts.Failure, want) {
 						t.Errorf("failure %q does not say %q", r.Facts.Failure, want)

@@ -13,6 +13,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/testenv/golden"
 	"nines/results"
 	"nines/workloads"
 )
@@ -84,22 +85,24 @@ func TestTransactionsAreRecorded(t *testing.T) {
 		if fmt.Sprint(classes) != fmt.Sprint(want) || len(txns.list) != 302 {
 			t.Errorf("%v transactions and %d records, want %v", classes, len(txns.list), want)
 		}
-		if note := r.Facts.Notes["converged"]; note != "0s after the load had ended" {
-			t.Errorf("note %q", note)
+		wantConverged(t, &r.Facts)
+		if took := convergence(t, &r.Facts); took != 0 {
+			t.Errorf("converged after %v, want at once", took)
 		}
 	})
 }
 
 // A sharded system needs no leader to start, and has settled when nothing is in doubt or locked.
 func TestPartitioned(t *testing.T) {
+	messages := golden.Open(t)
 	for _, tc := range []struct {
-		name          string
-		status        func(node string, since time.Duration) bench.Status
-		failure, note string
+		name             string
+		status           func(node string, since time.Duration) bench.Status
+		fails, converges bool
 	}{
 		{
 			"a node is down", func(node string, _ time.Duration) bench.Status { return bench.Status{Up: node != "n2"} },
-			"start: not all nodes are up after 1s: n1: 0 in doubt, 0 locks; n2 is down", "",
+			true, false,
 		},
 		{
 			"in doubt for a while", func(node string, since time.Duration) bench.Status {
@@ -108,7 +111,7 @@ func TestPartitioned(t *testing.T) {
 					s.InDoubt, s.Locks = 1, 2
 				}
 				return s
-			}, "", "after the load had ended",
+			}, false, true,
 		},
 		{
 			"in doubt for good", func(node string, _ time.Duration) bench.Status {
@@ -117,12 +120,12 @@ func TestPartitioned(t *testing.T) {
 					s.InDoubt = 1
 				}
 				return s
-			}, "", "not within 1s: n1: 0 in doubt, 0 locks; n2: 0 in doubt, 0 locks; n3: 1 in doubt, 0 locks",
+			}, false, false,
 		},
 		{
 			"locked for good", func(node string, _ time.Duration) bench.Status {
 				return bench.Status{Up: true, Locks: 3}
-			}, "", "not within 1s: n1: 0 in doubt, 3 locks",
+			}, false, false,
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -130,11 +133,19 @@ func TestPartitioned(t *testing.T) {
 				began := time.Now()
 				f := &fake{closed: new(atomic.Int32), do: answer, status: func(node string) bench.Status { return tc.status(node, time.Since(began)) }}
 				r, err := trial.Run(t.Context(), bank(t, f, &samples{}, &txnRecords{}))
-				if err != nil || !strings.HasPrefix(r.Facts.Failure, tc.failure) || (r.Facts.Failure == "") != (tc.failure == "") {
+				if err != nil || (r.Facts.Failure != "") != tc.fails {
 					t.Fatalf("%v, failure %q", err, r.Facts.Failure)
 				}
-				if note := r.Facts.Notes["converged"]; !strings.Contains(note, tc.note) {
-					t.Errorf("note %q", note)
+				switch {
+				case tc.fails:
+					messages.Check(t, tc.name, r.Facts.Failure)
+				case tc.converges:
+					wantConverged(t, &r.Facts)
+				default:
+					if took := convergence(t, &r.Facts); took != time.Second {
+						t.Errorf("waited for %v, want the whole timeout", took)
+					}
+					messages.Check(t, tc.name, r.Facts.Notes[results.NoteConverged])
 				}
 			})
 		})
@@ -143,17 +154,15 @@ func TestPartitioned(t *testing.T) {
 
 // A trial whose transactions cannot be recorded ends.
 func TestTransactionsThatCannotBeRecorded(t *testing.T) {
-	for _, rec := range []bench.TxnRecorder{nil, &txnRecords{err: errors.New("disk full")}} {
+	messages := golden.Open(t)
+	for name, rec := range map[string]bench.TxnRecorder{"no recorder": nil, "full disk": &txnRecords{err: errors.New("disk full")}} {
 		synctest.Test(t, func(t *testing.T) {
 			f := &fake{closed: new(atomic.Int32), do: answer}
 			r, err := trial.Run(t.Context(), bank(t, f, &samples{}, rec))
-			want := "disk full"
-			if rec == nil {
-				want = "no transaction recorder"
-			}
-			if err != nil || !strings.Contains(r.Facts.Failure, want) {
+			if err != nil || r.Facts.Failure == "" || rec != nil && !strings.Contains(r.Facts.Failure, "disk full") {
 				t.Errorf("%v, failure %q", err, r.Facts.Failure)
 			}
+			messages.Check(t, name, r.Facts.Failure)
 		})
 	}
 }
@@ -176,8 +185,9 @@ func TestLeaderless(t *testing.T) {
 		if err != nil || r.Facts.Failure != "" {
 			t.Fatalf("%v, failure %q", err, r.Facts.Failure)
 		}
-		if note := r.Facts.Notes["converged"]; !strings.HasSuffix(note, "after the load had ended") || note[0] == '0' {
-			t.Errorf("note %q", note)
+		wantConverged(t, &r.Facts)
+		if convergence(t, &r.Facts) == 0 {
+			t.Error("the trial did not wait for n2")
 		}
 	})
 }

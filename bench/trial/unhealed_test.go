@@ -2,7 +2,6 @@ package trial_test
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // unhealing is a cluster on which healing a link, a disk or a clock does nothing.
@@ -36,13 +36,14 @@ func TestIneffectiveHealing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("adds no coverage for the race detector")
 	}
-	for fault, want := range map[string]string{
-		"loss(n1 -> n2, 1%)":                      "link n1 -> n2 (loss 1%)",
-		"delay(n2 -> n3, 2ms ± 1ms)":              "link n2 -> n3 (delay 2ms ± 1ms)",
-		"slow-sync(n2, 1ms)":                      "disk of n2 (slow-sync 1ms)",
-		"drift(n3, +1%)":                          "clock of n3 (drift +1%)",
-		"duplicate(all, 1%)":                      "link n1 -> n2 (duplicate 1%), link n1 -> n3 (duplicate 1%), link n2 -> n1 (duplicate 1%), link n2 -> n3 (duplicate 1%) and 2 more",
-		"slow-sync(n1, 1ms) + loss(n1 -> n3, 1%)": "link n1 -> n3 (loss 1%), disk of n1 (slow-sync 1ms)",
+	messages := golden.Open(t)
+	for _, fault := range []string{
+		"loss(n1 -> n2, 1%)",
+		"delay(n2 -> n3, 2ms ± 1ms)",
+		"slow-sync(n2, 1ms)",
+		"drift(n3, +1%)",
+		"duplicate(all, 1%)",
+		"slow-sync(n1, 1ms) + loss(n1 -> n3, 1%)",
 	} {
 		t.Run(fault, func(t *testing.T) {
 			f := run(t, func(t *testing.T) trial.Config {
@@ -58,15 +59,14 @@ func TestIneffectiveHealing(t *testing.T) {
 				}
 				return c
 			})
-			if got := f.Result.Facts.Failure; got != "faults are still active after healing: "+want {
-				t.Errorf("failure %q, want it to name the active fault: %s", got, want)
+			if f.Result.Facts.Failure == "" {
+				t.Error("the trial did not fail")
 			}
+			messages.Check(t, fault, f.Result.Facts.Failure)
 			if f.Valid || f.Verdict != analysis.VerdictOK || f.Counts.Due == 0 || len(f.Result.Facts.Statuses) != len(three) {
 				t.Errorf("valid %t, verdict %s, %d operations, %d statuses", f.Valid, f.Verdict, f.Counts.Due, len(f.Result.Facts.Statuses))
 			}
-			if note := f.Result.Facts.Notes["converged"]; !strings.Contains(note, "after the load had ended") {
-				t.Errorf("note on convergence: %q", note)
-			}
+			wantConverged(t, &f.Result.Facts)
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/internal/eventloop"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -193,8 +194,9 @@ func TestClose(t *testing.T) {
 			a.Go(func() { a.Sleep(time.Second); slept = true })
 		})
 		began := time.Now()
-		if err := a.Close(); err == nil || !strings.Contains(err.Error(), "1 processes") || !slept {
-			t.Errorf("closed with %v; the sleeper has ended: %v", err, slept)
+		golden.Open(t).Error(t, "one blocked process", a.Close())
+		if !slept {
+			t.Error("the sleeper has not ended")
 		}
 		a.Update("", signal.Notify)
 		if err := a.Close(); err != nil || time.Since(began) != 0 {

@@ -4,12 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -85,6 +85,7 @@ func TestNoProgressOnSaturatedMachine(t *testing.T) {
 
 // Saturated CPUs can explain a timeout, but not a crash or a wrong response.
 func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
+	messages := golden.Open(t)
 	for kind, c := range map[string]struct {
 		excused bool
 		change  func(*analysis.Input)
@@ -101,6 +102,7 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 		"exit":         {false, func(in *analysis.Input) { in.Events = []bench.Event{{Node: "n1", Kind: bench.EventFailed}} }},
 		"linearizable": {false, func(in *analysis.Input) { in.Samples[1].Result = 8 }},
 	} {
+		var unsaturated string // why the same trial is inconclusive on an idle machine, if it is
 		for _, stalled := range []time.Duration{0, time.Second} {
 			in := analysis.Input{
 				Facts: results.Facts{Nodes: []string{"n1"}, Duration: time.Second, Usage: &results.Usage{Machine: &results.Noise{Stalled: stalled}}},
@@ -112,9 +114,15 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 			in.Facts.Guarantees.Reads = "linearizable"
 			c.change(&in)
 			o, excused := Judge(in, 30*time.Second, nil), c.excused && stalled > 0
+			if stalled == 0 {
+				unsaturated = o.Inconclusive
+			}
 			found := slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Kind == kind })
-			if found == excused || strings.Contains(o.Inconclusive, "CPUs were saturated") != excused {
+			if found == excused || (o.Inconclusive != unsaturated) != excused {
 				t.Errorf("%s, threads waited for %v: got %+v and %q", kind, stalled, o.Symptoms, o.Inconclusive)
+			}
+			if excused {
+				messages.Check(t, kind, o.Inconclusive)
 			}
 		}
 	}

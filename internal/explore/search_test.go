@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"nines/internal/testenv/golden"
 )
 
 // A fakeRunner has a defect whose cause is known: a set of texts that must all be in the scenario.
@@ -51,9 +53,6 @@ func TestShrinkingFindsTheCause(t *testing.T) {
 		if err != nil || len(f.Plan.Faults) != len(needs)-settings || len(f.Plan.Optional) != settings || f.Plan.Rate >= 10 || !f.Shrunk || f.Reproduced != f.Runs {
 			t.Errorf("%v: %v: %+v\n%s", needs, err, f, text)
 		}
-		if len(needs) == 0 && !strings.Contains(f.History(), "No fault is needed") {
-			t.Errorf("without a fault: %s", f.History())
-		}
 		if left, _ := os.ReadDir(s.Dir); len(left) != 1 || s.State.Coverage.Trials != 400 {
 			t.Errorf("%v: %d trials, and the directory has %v", needs, s.State.Coverage.Trials, left)
 		}
@@ -62,8 +61,26 @@ func TestShrinkingFindsTheCause(t *testing.T) {
 
 func TestReproductionRate(t *testing.T) {
 	s := newSearch(t, "etcd", &fakeRunner{needs: []string{"isolate("}, every: 2})
-	if s.First = true; s.Run(t.Context()) != nil || !strings.Contains(s.State.Findings[0].History(), "It reproduced in 5 of 10 runs") {
-		t.Errorf("%+v", s.State.Findings)
+	s.First = true
+	if err := s.Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if f := s.State.Findings[0]; f.Reproduced != 5 || f.Runs != 10 || f.Deterministic {
+		t.Errorf("%+v, want it reproduced in 5 of 10 runs", f)
+	}
+}
+
+func TestHistoryOfFinding(t *testing.T) {
+	messages := golden.Open(t)
+	one := Plan{Faults: make([]Fault, 1)}
+	for name, f := range map[string]Finding{
+		"no fault":     {Runs: 3, Reproduced: 3, Deterministic: true, Shrunk: true, OriginalFaults: 2},
+		"5 of 10":      {Runs: 10, Reproduced: 5, Shrunk: true, OriginalFaults: 4, Plan: one},
+		"not repeated": {OriginalFaults: 1, Plan: one},
+	} {
+		f.Trial = 7
+		f.After = time.Minute
+		messages.Check(t, name, f.History())
 	}
 }
 

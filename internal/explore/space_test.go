@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -12,6 +13,7 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/preflight"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -35,9 +37,11 @@ func spaceOf(t testing.TB, system string, lines ...string) *Space {
 	return s
 }
 
+var catalog = sync.OnceValue(func() scenario.Catalog { return preflight.Catalog() })
+
 func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {
 	t.Helper()
-	parsed, err := scenario.Parse("plan", []byte(s.Scenario(p)), preflight.Catalog())
+	parsed, err := scenario.Parse("plan", []byte(s.Scenario(p)), catalog())
 	if err != nil {
 		t.Fatalf("%v in:\n%s", err, s.Scenario(p))
 	}
@@ -155,19 +159,18 @@ func TestFaultModel(t *testing.T) {
 }
 
 func TestBadOptions(t *testing.T) {
-	for _, c := range []struct {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
 		text   string
 		change func(*Options)
-		want   string
 	}{
-		{"systems: [raft]", func(o *Options) { o.Exclude = []string{"kil"} }, `did you mean "kill"`},
-		{"systems: [raft]", func(o *Options) { o.Include = []string{"pause"} }, "raft does not support the fault pause"},
-		{"systems: [raft]", func(o *Options) { o.Only = []string{readsOnly} }, "no kind of fault is left"},
-		{"systems: [raft]\nduration: 5s", nil, "duration cannot be set"},
-		{"systems: [{system: etcd, endpoints: 'http://127.0.0.1:1'}]\nhost: endpoints\nnodes: 1", func(*Options) {}, "cannot use the host endpoints"},
+		"misspelled kind":  {"systems: [raft]", func(o *Options) { o.Exclude = []string{"kil"} }},
+		"unsupported kind": {"systems: [raft]", func(o *Options) { o.Include = []string{"pause"} }},
+		"nothing left":     {"systems: [raft]", func(o *Options) { o.Only = []string{readsOnly} }},
+		"duration":         {"systems: [raft]\nduration: 5s", nil},
+		"endpoints":        {"systems: [{system: etcd, endpoints: 'http://127.0.0.1:1'}]\nhost: endpoints\nnodes: 1", func(*Options) {}},
 	} {
-		if _, err := newSpace(c.text, c.change); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", c.text, err, c.want)
-		}
+		_, err := newSpace(c.text, c.change)
+		messages.Error(t, name, err)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/testenv"
 )
 
 const keys = 8 // number of lists
@@ -124,10 +125,7 @@ func Elements(h *sim.History) error {
 // and together they must commit enough transactions.
 func Lives(t *testing.T, world func(seed uint64, a *commit.Audit) sim.Config) {
 	t.Helper()
-	runs := uint64(10_000)
-	if testing.Short() {
-		runs = 300
-	}
+	runs := testenv.Seeds[uint64](300, 3_000)
 	committed, steps := 0, 0
 	for seed := range runs {
 		var a commit.Audit

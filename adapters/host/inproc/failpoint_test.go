@@ -2,6 +2,7 @@ package inproc_test
 
 import (
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 var _ chaos.Pointer = (*inproc.Cluster)(nil)
@@ -137,10 +139,10 @@ func TestFaultAtPoint(t *testing.T) {
 		if err != nil || len(list) != 1 {
 			t.Fatal(list, err)
 		}
-		if v := list[0]; v.Start != 2*time.Second || v.End != 4*time.Second ||
-			v.Evidence != "at prepared of 2 on n1: n1 was down 2.00 s, then restarted" || v.Error != "" {
+		if v := list[0]; v.Start != 2*time.Second || v.End != 4*time.Second || !slices.Equal(v.Nodes, []string{"n1"}) || v.Error != "" {
 			t.Errorf("%+v", v)
 		}
+		golden.Open(t).Check(t, "evidence", list[0].Evidence)
 		if n1, n2 := p.passed["n1"].Load(), p.passed["n2"].Load(); n1 != 1 || n2 != 3 {
 			t.Errorf("n1 passed %d times and n2 %d times, want 1 and 3", n1, n2)
 		}
@@ -184,10 +186,11 @@ func TestActionsTakeTurns(t *testing.T) {
 }
 
 func TestDisarm(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, p, _ := startPacing(t)
 		_, err := c.AtPoint("boom", nil)
-		wantError(t, "an unknown point", err, `the system has no failpoint "boom"; it has [prepared decided]`)
+		messages.Error(t, "an unknown point", err)
 		action := func(pt chaos.Point) { t.Errorf("struck at %v", pt) }
 		_, err = c.AtPoint("decided", action) // this failpoint is never disarmed
 		if err != nil {

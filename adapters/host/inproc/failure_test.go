@@ -13,6 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // failing opens replicas, except on one node, where it fails without leaking anything.
@@ -37,22 +38,22 @@ func (f *failing) open(env replica.Env) (replica.Replica, error) {
 }
 
 func TestStartThatFails(t *testing.T) {
+	messages := golden.Open(t)
 	for _, tc := range []struct {
 		name  string
 		spoil func(*inproc.Config, *failing)
-		want  string
 	}{
-		{"no nodes", func(c *inproc.Config, _ *failing) { c.Nodes = nil }, "start a cluster: no nodes"},
-		{"two of one name", func(c *inproc.Config, _ *failing) { c.Nodes = []string{"n1", "n1"} }, `node name "n1"`},
-		{"bad disk", func(c *inproc.Config, _ *failing) { c.Disk.SyncLatency = -1 }, "start a cluster: disk of node n1: disk: sync latency -1ns is negative"},
-		{"the last node will not", func(_ *inproc.Config, f *failing) { f.node = "n3" }, "start a cluster: open node n3: it will not"},
+		{"no nodes", func(c *inproc.Config, _ *failing) { c.Nodes = nil }},
+		{"two of one name", func(c *inproc.Config, _ *failing) { c.Nodes = []string{"n1", "n1"} }},
+		{"bad disk", func(c *inproc.Config, _ *failing) { c.Disk.SyncLatency = -1 }},
+		{"the last node will not", func(_ *inproc.Config, f *failing) { f.node = "n3" }},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { // fails if a goroutine leaks
 				cfg, f := config(t, "n1", "n2", "n3"), &failing{}
 				tc.spoil(&cfg, f)
 				_, err := inproc.Start(cfg, f.open)
-				wantError(t, "start", err, tc.want)
+				messages.Error(t, tc.name, err)
 			})
 		})
 	}
@@ -60,6 +61,7 @@ func TestStartThatFails(t *testing.T) {
 
 // A node that cannot be restarted stays down, and can be started later.
 func TestRestartThatFails(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := &failing{}
 		c := start(t, f.open, "n1", "n2")
@@ -68,7 +70,7 @@ func TestRestartThatFails(t *testing.T) {
 		c.must(c.Kill("n1"))
 		f.set("n1")
 		for range 2 {
-			wantError(t, "restart", c.Restart(t.Context(), "n1"), "restart node n1: open node n1: it will not")
+			messages.Error(t, "restart", c.Restart(t.Context(), "n1"))
 		}
 		if s := c.Status("n1"); s.Up {
 			t.Error("the node reports that it is up")
@@ -99,6 +101,7 @@ func TestBrokenDiskIsReported(t *testing.T) {
 }
 
 func TestClose(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t, primary, "n1", "n2", "n3")
 		cl := c.dial("n2", 1)
@@ -111,7 +114,7 @@ func TestClose(t *testing.T) {
 		if _, err := cl.Do(t.Context(), &bench.Op{Kind: bench.Read}); !errors.Is(err, bench.ErrRejected) {
 			t.Errorf("an operation after the end: %v, want it rejected", err)
 		}
-		wantError(t, "restart after the end", c.Restart(t.Context(), "n1"), "closed")
+		messages.Error(t, "restart after the end", c.Restart(t.Context(), "n1"))
 		if err := c.Close(); err != nil {
 			t.Errorf("close: %v", err)
 		}

@@ -16,6 +16,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 var _ chaos.Clocker = (*inproc.Cluster)(nil)
@@ -66,6 +67,7 @@ func checkSurvived(t *testing.T, c *cluster, acked, tried uint64) {
 
 // Faults that stop a node take effect, are recorded, and leave it running with all acknowledged writes.
 func TestNodeFaults(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t, primary, "n1", "n2")
 		list, acked, tried, err := runFaults(t, c, time.Second,
@@ -73,23 +75,15 @@ func TestNodeFaults(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		want := []string{
-			"2 of 2 nodes restarted in turn (n1 n2), ready within 1 ms of being stopped",
-			"n1 crashed 4 times in 1.00 s",
-			"n1 hit 1 disk error, and was restarted after 1.00 s",
-			"n1 hit 1 disk error, and was restarted after 1.00 s",
-			"n1 lost power with 121+ unsynced bytes",
-			"n1 lost power with 121+ unsynced bytes",
-			"2 of 2 nodes restarted (n1 n2)", // n2 stores no data, so it has nothing to catch up with
-		}
 		for i, v := range list {
-			got, _, torn := strings.Cut(v.Evidence, ", of which")
-			if torn {
-				got = "n1 lost power with 121+ unsynced bytes"
+			if v.Error != "" || v.NA != "" || v.Evidence == "" {
+				t.Errorf("%+v", v)
 			}
-			if got != want[i] || v.Error != "" {
-				t.Errorf("%+v, want %s", v, want[i])
+			evidence := v.Evidence
+			if strings.HasPrefix(v.Fault, "torn-write") { // the size of the unsynced tail varies
+				evidence = golden.Words(evidence)
 			}
+			messages.Check(t, fmt.Sprint(i+1, " ", v.Fault), evidence)
 		}
 		checkSurvived(t, c, acked, tried)
 		if s := fmt.Sprint(c.eventsOf("n1")); strings.Count(s, "failed") != 4 {
@@ -117,7 +111,7 @@ func TestFullDiskKeepsUnsyncedWrites(t *testing.T) {
 			}
 		}()
 		list, _, _, err := runFaults(t, c, time.Second, "disk-full(n2, 1KiB)")
-		if err != nil || !strings.Contains(list[0].Evidence, "was restarted") {
+		if err != nil || !strings.Contains(fmt.Sprint(c.eventsOf("n2")), string(bench.EventRestarted)) {
 			t.Fatalf("%+v: %v", list, err)
 		}
 		var kept []string
@@ -148,6 +142,7 @@ func TestNodeFaultsOnFiles(t *testing.T) {
 
 // If a node cannot be restarted after its disk is healed, the run fails with the reason.
 func TestRestartAfterADiskErrorFails(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := &failing{}
 		c := start(t, f.open, "n1", "n2")
@@ -156,9 +151,9 @@ func TestRestartAfterADiskErrorFails(t *testing.T) {
 			f.set("n1")
 		}()
 		list, _, _, err := runFaults(t, c, time.Second, "io-error(n1)")
-		const want = "io-error: restart n1: restart node n1: open node n1: it will not"
-		wantError(t, "the run", err, "io-error(n1) could not be healed: "+want)
-		if v := list[0]; v.Error != "healing: "+want || v.Evidence != "" {
+		messages.Error(t, "the run", err)
+		messages.Check(t, "the fault", list[0].Error)
+		if v := list[0]; !strings.Contains(v.Error, "it will not") || v.Evidence != "" {
 			t.Errorf("%+v", v)
 		}
 		if c.Status("n1").Up || !c.Status("n2").Up {
@@ -194,10 +189,11 @@ func TestNodeDiesByItself(t *testing.T) {
 
 // A clock fault persists across a restart.
 func TestClockOutlivesItsNode(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, p, _ := startPacing(t)
 		_, err := c.HurtClock("n9", chaos.ClockFault{})
-		wantError(t, "inject a clock fault", err, `unknown node "n9"; the nodes are [n1 n2]`)
+		messages.Error(t, "inject a clock fault", err)
 		heal, err := c.HurtClock("n1", chaos.ClockFault{Offset: time.Minute})
 		if err != nil {
 			t.Fatal(err)

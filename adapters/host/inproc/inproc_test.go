@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -20,6 +19,7 @@ import (
 	"nines/adapters/single"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -140,14 +140,6 @@ func (c *cluster) must(err error) {
 	}
 }
 
-// wantError fails the test unless err contains want.
-func wantError(t *testing.T, what string, err error, want string) {
-	t.Helper()
-	if err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("%s: %v, want an error containing %q", what, err, want)
-	}
-}
-
 // eventsOf returns the events of a node, except for leadership events.
 func (c *cluster) eventsOf(node string) []string {
 	c.mu.Lock()
@@ -166,6 +158,7 @@ func (c *cluster) eventsOf(node string) []string {
 }
 
 func TestKillAndRestart(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t, primary, "n1", "n2")
 		cl := c.dial("n2", 1)
@@ -179,8 +172,8 @@ func TestKillAndRestart(t *testing.T) {
 		if s := c.Status("n2"); !s.Up {
 			t.Errorf("the other node reports %+v", s)
 		}
-		wantError(t, "kill a node that is down", c.Kill("n1"), "kill node n1: it is already down")
-		wantError(t, "restart a node that runs", c.Restart(t.Context(), "n2"), "restart node n2: it is running")
+		messages.Error(t, "kill a node that is down", c.Kill("n1"))
+		messages.Error(t, "restart a node that runs", c.Restart(t.Context(), "n2"))
 		if _, err := c.Dial(t.Context(), "n1", 2); !errors.Is(err, bench.ErrRejected) {
 			t.Errorf("a dial to a node that is down: %v, want it rejected", err)
 		}
@@ -310,18 +303,18 @@ func TestFaultsHeal(t *testing.T) {
 }
 
 func TestUnknownNodes(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t, primary, "n1", "n2")
-		const want = `unknown node "n9"; the nodes are [n1 n2]`
 		_, err := c.Dial(t.Context(), "n9", 1)
-		wantError(t, "dial", err, want)
-		wantError(t, "kill", c.Kill("n9"), want)
-		wantError(t, "restart", c.Restart(t.Context(), "n9"), want)
+		messages.Error(t, "dial", err)
+		messages.Error(t, "kill", c.Kill("n9"))
+		messages.Error(t, "restart", c.Restart(t.Context(), "n9"))
 		_, err = c.HurtDisk("n9", chaos.DiskFault{})
-		wantError(t, "inject a disk fault", err, want)
-		wantError(t, "break a disk", c.BreakDisk("n9"), want)
+		messages.Error(t, "inject a disk fault", err)
+		messages.Error(t, "break a disk", c.BreakDisk("n9"))
 		_, err = c.HurtLink("n1", "n9", chaos.LinkFault{Cut: true})
-		wantError(t, "inject a link fault", err, "no such link")
+		messages.Error(t, "inject a link fault", err)
 		if s := c.Status("n9"); s != (bench.Status{}) {
 			t.Errorf("it has a status: %+v", s)
 		}

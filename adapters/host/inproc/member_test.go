@@ -13,6 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/testenv/golden"
 )
 
 // fakeMembership is a system that only stores its membership, shared by all nodes.
@@ -67,6 +68,7 @@ var (
 // A node that has left is down and cannot be restarted. A node that joins gets an empty disk and keeps
 // it.
 func TestMembers(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		b := &fakeMembership{busy: 3}
 		c := start(t, b.open, "n1", "n2", "n3")
@@ -78,12 +80,9 @@ func TestMembers(t *testing.T) {
 		}
 		members, err := c.Leave(t.Context(), "n2")
 		must("n1 n3", members, err)
-		if err := c.Restart(t.Context(), "n2"); err == nil || err.Error() != "restart node n2: it is not a member of the cluster" {
-			t.Errorf("restarting it: %v", err)
-		}
-		if _, err := c.HurtDisk("n2", chaos.DiskFault{}); err == nil || !strings.Contains(err.Error(), "not a member") {
-			t.Errorf("injecting a disk fault: %v", err)
-		}
+		messages.Error(t, "restart", c.Restart(t.Context(), "n2"))
+		_, err = c.HurtDisk("n2", chaos.DiskFault{})
+		messages.Error(t, "disk fault", err)
 		if _, err := c.Dial(t.Context(), "n2", 1); bench.OutcomeOf(err) != bench.Rejected {
 			t.Errorf("dialling it: %v", err)
 		}
@@ -129,12 +128,12 @@ func TestMembers(t *testing.T) {
 
 // An impossible membership change fails with a reason instead of blocking.
 func TestMembersRefused(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		b := &fakeMembership{}
 		c := start(t, b.open, "n1", "n2")
-		if _, err := c.Join(t.Context(), "n7"); err == nil || !strings.Contains(err.Error(), `unknown node "n7"`) {
-			t.Errorf("an unknown node: %v", err)
-		}
+		_, err := c.Join(t.Context(), "n7")
+		messages.Error(t, "join n7", err)
 		if err := c.TransferLeader(t.Context(), "n2"); err == nil || err.Error() != "transfer to n2" {
 			t.Errorf("what the system answers: %v", err)
 		}
@@ -148,18 +147,15 @@ func TestMembersRefused(t *testing.T) {
 			_, err := c.Join(ctx, "n1")
 			second <- err
 		}()
-		_, err := c.Leave(ctx, "n2")
+		_, err = c.Leave(ctx, "n2")
 		for _, err := range []error{err, <-second} {
 			if err == nil || !strings.Contains(err.Error(), "context deadline exceeded") {
 				t.Errorf("without a leader: %v", err)
 			}
 		}
 		plain := start(t, primary, "n1", "n2")
-		if _, err := plain.Leave(t.Context(), "n2"); err == nil || !strings.Contains(err.Error(), "the system does not support membership changes") {
-			t.Errorf("a system that cannot: %v", err)
-		}
-		if err := plain.TransferLeader(t.Context(), "n2"); err == nil || err.Error() != "the system cannot transfer leadership" {
-			t.Errorf("a system that cannot: %v", err)
-		}
+		_, err = plain.Leave(t.Context(), "n2")
+		messages.Error(t, "unsupported leave", err)
+		messages.Error(t, "unsupported transfer", plain.TransferLeader(t.Context(), "n2"))
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // once is a source of one write.
@@ -92,9 +93,10 @@ func TestFailingMachine(t *testing.T) {
 		return failing{m}, err
 	}
 	h, err := sim.Run(cfg)
-	if err == nil || !strings.Contains(err.Error(), "node n1: it has had enough") || len(h.Events) == 0 {
+	if err == nil || !strings.Contains(err.Error(), "it has had enough") || len(h.Events) == 0 {
 		t.Errorf("%v, and %v", err, h.Events)
 	}
+	golden.Open(t).Error(t, "error", err)
 }
 
 type failing struct{ step.Machine }
@@ -155,35 +157,26 @@ func (f *loseThenAbort) Step(in step.Input, out *step.Output) {
 }
 
 func TestValidate(t *testing.T) {
-	for _, tc := range []struct {
-		change func(*sim.Config)
-		want   string
-	}{
-		{func(*sim.Config) {}, ""},
-		{func(c *sim.Config) { c.Nodes = 0 }, "sim: 0 nodes, want 1 or more"},
-		{func(c *sim.Config) { c.New = nil }, "sim: New is nil, want a machine constructor"},
-		{func(c *sim.Config) { c.Tick = -1 }, "sim: ticks of -1ns: want more than 0, or 0 for the default"},
-		{func(c *sim.Config) { c.ElectionTicks = -1 }, "sim: 0 ticks per heartbeat, -1 per election timeout: want more than 0, or 0 for the default"},
-		{func(c *sim.Config) { c.Force = -1 }, "sim: a duration of -1ns: want 0 or more"},
-		{func(c *sim.Config) { c.Network.Drop = 2 }, "sim: drop 2, duplicate 0, late 0, ghosts 0: want fractions from 0 to 1"},
-		{func(c *sim.Config) { c.Source = nil }, "sim: Clients is set, but Source is nil"},
-		{func(c *sim.Config) { c.Faults = []sim.Fault{{Do: sim.Kill, Whom: sim.Here}} },
-			"sim: kill(here): this target requires a protocol point"},
-		{func(c *sim.Config) { c.Faults = []sim.Fault{{Do: "tickle", Whom: "n1"}} },
-			`sim: fault "tickle": want kill, isolate, mute or deaf`},
-		{func(c *sim.Config) { c.Faults = []sim.Fault{{Do: sim.Kill, Whom: "n4"}} },
-			"sim: kill(n4): no node is called n4; there are n1 to n3"},
+	if _, err := sim.Run(calm()); err != nil {
+		t.Error(err)
+	}
+	messages := golden.Open(t)
+	for name, change := range map[string]func(*sim.Config){
+		"no nodes":               func(c *sim.Config) { c.Nodes = 0 },
+		"no constructor":         func(c *sim.Config) { c.New = nil },
+		"negative Tick":          func(c *sim.Config) { c.Tick = -1 },
+		"negative ElectionTicks": func(c *sim.Config) { c.ElectionTicks = -1 },
+		"negative Force":         func(c *sim.Config) { c.Force = -1 },
+		"Drop above 1":           func(c *sim.Config) { c.Network.Drop = 2 },
+		"no source":              func(c *sim.Config) { c.Source = nil },
+		"here without a point":   func(c *sim.Config) { c.Faults = []sim.Fault{{Do: sim.Kill, Whom: sim.Here}} },
+		"unknown fault":          func(c *sim.Config) { c.Faults = []sim.Fault{{Do: "tickle", Whom: "n1"}} },
+		"unknown node":           func(c *sim.Config) { c.Faults = []sim.Fault{{Do: sim.Kill, Whom: "n4"}} },
 	} {
 		cfg := calm()
-		tc.change(&cfg)
+		change(&cfg)
 		_, err := sim.Run(cfg)
-		got := ""
-		if err != nil {
-			got = err.Error()
-		}
-		if got != tc.want {
-			t.Errorf("%q, want %q", got, tc.want)
-		}
+		messages.Error(t, name, err)
 	}
 }
 
@@ -197,9 +190,11 @@ func TestAgreement(t *testing.T) {
 	}
 	a.Watch("n3", bench.Status{Applied: 2, Digest: 21})
 	a.Watch("n3", bench.Status{Applied: 1, Digest: 11})
-	if v, want := a.Violation(), "n2 and n3 have applied 2 entries, and their digests are 0000000000000014 and 0000000000000015"; v != want {
-		t.Errorf("%q, want %q", v, want)
+	v := a.Violation()
+	if !strings.Contains(v, "n2") || !strings.Contains(v, "n3") || strings.Contains(v, "n1") {
+		t.Errorf("%q, want the first violation, of n2 and n3", v)
 	}
+	golden.Open(t).Check(t, "violation", v)
 }
 
 func BenchmarkStorm(b *testing.B) {

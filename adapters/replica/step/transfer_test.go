@@ -1,11 +1,11 @@
 package step_test
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 
 	"nines/adapters/replica/step"
+	"nines/internal/testenv/golden"
 )
 
 // transferRecorder is a machine that records requests for a leadership transfer.
@@ -35,8 +35,6 @@ func TestTransfers(t *testing.T) {
 		if to := <-asked; to != 2 {
 			t.Errorf("it was asked to hand over to member %d", to)
 		}
-		if err := c.TransferLeader(t.Context(), c.Spares()[0]); err == nil || !strings.Contains(err.Error(), "is not a voter") {
-			t.Errorf("to a non-member: %v", err)
-		}
+		golden.Open(t).Error(t, "to a non-member", c.TransferLeader(t.Context(), c.Spares()[0]))
 	})
 }

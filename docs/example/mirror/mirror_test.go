@@ -9,7 +9,10 @@ import (
 	"nines/docs/example/mirror"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	adaptertest.TakeTurns()
+	goleak.VerifyTestMain(m)
+}
 
 func TestConformance(t *testing.T) {
 	adaptertest.Run(t, adaptertest.System{Open: mirror.Open, Nodes: 2, Txns: true})
