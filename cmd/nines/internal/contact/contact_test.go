@@ -14,6 +14,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/refusal"
+	"nines/internal/testenv/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -75,26 +76,27 @@ func (s session) Do(_ context.Context, op *bench.Op) (bench.Reply, error) {
 }
 
 func TestFirstContact(t *testing.T) {
-	const refused = "the target refused nines: "
+	messages := golden.Open(t)
 	for name, c := range map[string]struct {
 		nodes             []node
 		needAll, readOnly bool
-		want              string
+		cause             error  // the error that ends the first contact, or nil
+		refusedBy         string // the node whose refusal that is
 		after             time.Duration
 		cleaned           bool
 	}{
-		"all refuse":              {nodes: []node{always(errPassword), always(errPassword)}, want: refused + "n1: log in: Error 1045"},
+		"all refuse":              {nodes: []node{always(errPassword), always(errPassword)}, cause: errPassword, refusedBy: "n1"},
 		"one refuses":             {nodes: []node{always(errPassword), always(nil)}},
 		"one refuses, one starts": {nodes: []node{always(errPassword), startsUp(nil)}, after: 2 * time.Second},
-		"one refuses, one fails":  {nodes: []node{always(errLoading), always(errPassword)}, want: refused + "n2", after: RetryTime},
-		"starts, then refuses":    {nodes: []node{startsUp(errPassword)}, want: refused, after: 2 * time.Second},
-		"fails":                   {nodes: []node{always(errLoading)}, want: "the target did not respond within 5s: n1: read: Error 1053", after: RetryTime},
-		"may not create":          {nodes: []node{always(errCreate)}, want: "CREATE command denied"},
-		"may not write":           {nodes: []node{failsWrites(errInsert)}, want: "INSERT command denied", cleaned: true},
+		"one refuses, one fails":  {nodes: []node{always(errLoading), always(errPassword)}, cause: errPassword, refusedBy: "n2", after: RetryTime},
+		"starts, then refuses":    {nodes: []node{startsUp(errPassword)}, cause: errPassword, refusedBy: "n1", after: 2 * time.Second},
+		"fails":                   {nodes: []node{always(errLoading)}, cause: errLoading, after: RetryTime},
+		"may not create":          {nodes: []node{always(errCreate)}, cause: errCreate, refusedBy: "n1"},
+		"may not write":           {nodes: []node{failsWrites(errInsert)}, cause: errInsert, refusedBy: "n1", cleaned: true},
 		"need not write":          {nodes: []node{failsWrites(errInsert)}, readOnly: true},
 		"one may write":           {nodes: []node{failsWrites(errInsert), always(nil)}},
 		"cannot write yet":        {nodes: []node{failsWrites(errLoading)}},
-		"a trial, one refuses":    {nodes: []node{always(nil), always(errPassword)}, needAll: true, want: refused + "n2", cleaned: true},
+		"a trial, one refuses":    {nodes: []node{always(nil), always(errPassword)}, needAll: true, cause: errPassword, refusedBy: "n2", cleaned: true},
 		"a trial, one starts":     {nodes: []node{always(nil), startsUp(nil)}, needAll: true, after: 2 * time.Second},
 		"a trial, one fails":      {nodes: []node{always(nil), always(errLoading)}, needAll: true, after: RetryTime},
 	} {
@@ -117,8 +119,17 @@ func TestFirstContact(t *testing.T) {
 				if err != nil {
 					_ = target.Leave(err)
 				}
-				if took := time.Since(nodes.began); (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) || took != c.after || nodes.cleaned != c.cleaned {
-					t.Errorf("%v after %v, cleaned: %v; want %q after %v, cleaned: %v", err, took, nodes.cleaned, c.want, c.after, c.cleaned)
+				if took := time.Since(nodes.began); took != c.after || nodes.cleaned != c.cleaned {
+					t.Errorf("ended after %v, cleaned: %v; want %v and %v", took, nodes.cleaned, c.after, c.cleaned)
+				}
+				refused := new(refusal.Error)
+				errors.As(err, &refused)
+				cause := strings.TrimPrefix(fmt.Sprint(c.cause), "write: ")
+				if (err == nil) != (c.cause == nil) || !strings.Contains(fmt.Sprint(err), cause) || refused.Node != c.refusedBy {
+					t.Errorf("got %v, refused by %q; want %v and %q", err, refused.Node, c.cause, c.refusedBy)
+				}
+				if c.cause != nil {
+					messages.Error(t, name, err)
 				}
 			})
 		})

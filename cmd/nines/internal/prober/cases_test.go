@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis/threshold"
 	"nines/internal/outage"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -18,44 +19,46 @@ func url(s *service) *service {
 
 func TestThresholdsOnShapesOfOutages(t *testing.T) {
 	const pass, fail, inconclusive = threshold.Pass, threshold.Fail, threshold.Inconclusive
+	messages := golden.Open(t)
 	for name, c := range map[string]struct {
 		*service
-		line       string // the start of the only line
+		line       string // how the values of the only line begin
 		thresholds map[string]threshold.Status
 	}{
 		"a freeze, and then a cold cache": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 11000), shape: hang, extra: time.Second, slowFor: 5 * time.Second}}}),
-			"n1 was down for 6.00 s (between 4.99 s and 6.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": inconclusive, "gap_max < 6.5s": pass,
+			"down [n1] 6.00 s (4.99 s to 6.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": inconclusive, "gap_max < 6.5s": pass,
 				"error_rate = 0": pass, "success_ratio > 90%": fail},
 		},
 		"a drain with late responses": {
 			url(&service{latency: 10 * ms, stragglers: 1. / 70, incidents: []incident{{Outage: between(6000, 9000), shape: refuse}}}),
-			"n1 was down for 3.0", map[string]threshold.Status{"gap_max < 2s": fail, "gaps = 1": pass, "gap_max < 3.2s": pass},
+			"down [n1] 3.0", map[string]threshold.Status{"gap_max < 2s": fail, "gaps = 1": pass, "gap_max < 3.2s": pass},
 		},
 		"refusals amid jitter": {
 			url(&service{latency: 5 * ms, jitter: 300 * ms, incidents: []incident{{Outage: between(6000, 8000), shape: refuse}}}),
-			"n1 was down for 2.", map[string]threshold.Status{"gap_max < 1.9s": fail, "gap_total < 3s": pass},
+			"down [n1] 2.", map[string]threshold.Status{"gap_max < 1.9s": fail, "gap_total < 3s": pass},
 		},
 		"a pause whose backlog drains slowly": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(3000, 6000), shape: hang, backlog: true, extra: 2700 * ms, slowFor: 27 * time.Second}}}),
-			"n1 was down for 3.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "gap_total < 2.9s": inconclusive},
+			"down [n1] 3.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "gap_total < 2.9s": inconclusive},
 		},
 		"a slowdown": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 6001), shape: slowdown, extra: 400 * ms, slowFor: time.Hour}}}),
-			"n1 responded after 400 ms and stayed slow", map[string]threshold.Status{"gap_max < 300ms": inconclusive, "gaps = 0": inconclusive, "gap_max < 1s": pass},
+			"slowdown [n1] 400 ms", map[string]threshold.Status{"gap_max < 300ms": inconclusive, "gaps = 0": inconclusive, "gap_max < 1s": pass},
 		},
 		"a steadily slow service": {url(&service{latency: 450 * ms}), "", map[string]threshold.Status{"gaps = 0": pass, "gap_total = 0": pass, "gap_max < 200ms": pass}},
 		"steady jitter":           {url(&service{latency: 5 * ms, jitter: 300 * ms}), "", map[string]threshold.Status{"gap_total < 1s": pass, "gap_max < 1s": pass}},
 		"an outage while the prober is paused": {
 			url(&service{latency: ms, pauses: []outage.Outage{between(4000, 17000)}, incidents: []incident{{Outage: between(6000, 12000), shape: refuse}}}),
-			"n1 could not be observed for 13.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "median(gap_max) < 1s": inconclusive, "gap_max < 14s": pass},
+			"unobserved [n1] 13.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "median(gap_max) < 1s": inconclusive, "gap_max < 14s": pass},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, sum := c.watch(t, 1)
-			if got := r.text(); !strings.HasPrefix(got, c.line) || len(r.lines) != min(1, len(c.line)) {
+			if got := r.endedValues(); !strings.HasPrefix(got, c.line) || len(r.lines) != min(1, len(c.line)) {
 				t.Errorf("got\n%s\nwant only %q", got, c.line)
 			}
+			messages.Check(t, name, golden.Words(r.text()))
 			for text, want := range c.thresholds {
 				if got := evaluate(t, text, &sum); got.Status != want {
 					t.Errorf("%s: status %d (%s), want %d", text, got.Status, got.Detail, want)
@@ -89,9 +92,12 @@ func TestHangingBackend(t *testing.T) {
 func TestSleepIsUnobserved(t *testing.T) {
 	s := &scenario{nodes: 1, length: 8 * time.Second, sleeps: []time.Duration{3050 * ms}}
 	sum := s.run(t).analyze(s)
+	messages := golden.Open(t)
 	for _, text := range []string{"gap_max < 30m", "write_downtime < 30m", "gaps = 0"} {
-		if got := evaluate(t, text, &sum); got.Status != threshold.Inconclusive || !strings.Contains(got.Detail, "not observed") {
+		got := evaluate(t, text, &sum)
+		if got.Status != threshold.Inconclusive {
 			t.Errorf("%s after an hour of sleep: status %d (%s)", text, got.Status, got.Detail)
 		}
+		messages.Check(t, text, golden.Words(got.Detail))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -14,6 +13,8 @@ import (
 	"nines/bench"
 	"nines/internal/outage"
 	"nines/internal/reconnect"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // A gateway is a scenario with one node, to which clients keep one connection.
@@ -118,46 +119,45 @@ func (g *gateway) run(t *testing.T) *recording {
 }
 
 func TestConnections(t *testing.T) {
+	messages := golden.Open(t)
 	refused := errors.New("connection refused")
 	for name, c := range map[string]struct {
 		*gateway
-		want []string // the start of each line
+		want []string // how the values of each line begin
 	}{
 		"healthy": {&gateway{}, nil},
 		"half-open": {&gateway{silent: between(10000, 12000)}, []string{
-			"reads and writes stopped responding", "reads and writes were down for 2.0", "established connections to n1 failed for at least 12.0",
+			"begin [reads and writes]", "down [reads and writes] 2.0", "established-connections-down [n1] 12.0",
 		}},
-		"only the old connection is silent": {&gateway{silent: between(10000, 10001)}, []string{"established connections to n1 failed for at least 10."}},
+		"only the old connection is silent": {&gateway{silent: between(10000, 10001)}, []string{"established-connections-down [n1] 10."}},
 		"demoted": {&gateway{demoted: between(10000, 11200)}, []string{
-			"writes went down: READONLY", "writes were down for 1.2", "established connections to n1 failed for at least 11.2",
+			"begin [writes] READONLY", "down [writes] 1.2", "established-connections-down [n1] 11.2",
 		}},
 		"read-only for long": {&gateway{demoted: between(10000, 15000)}, []string{
-			"writes went down: READONLY", "writes were down for 5.", "established connections to n1 failed for at least 15.",
+			"begin [writes] READONLY", "down [writes] 5.", "established-connections-down [n1] 15.",
 		}},
 		"refusing": {&gateway{refusing: between(10000, 14000), refusal: refused}, []string{
-			"new connections went down, while established connections work: connection refused", "new connections were down for 4.0",
+			"begin new-connections-down [] connection refused", "down [new connections] 4.0",
 		}},
 		"refusing, while the pool needs another connection": {&gateway{
 			refusing: between(10000, 12000), refusal: refused, scenario: &scenario{failures: []failure{{Outage: between(10300, 10320)}}},
-		}, []string{"new connections went down", "new connections were down for 2.0"}},
+		}, []string{"begin new-connections-down []", "down [new connections] 2.0"}},
 		"draining": {&gateway{refusing: between(10000, 25000), refusal: refused}, []string{
-			"new connections went down", "nines closed its connections to n1", "reads and writes went down", "new connections were down for 15.1",
+			"begin new-connections-down []", "disconnected [n1]", "begin [reads and writes]", "down [new connections] 15.1",
 		}},
 		"shutting down": {&gateway{refusing: between(10000, 25000), refusal: reconnect.Mark(errors.New("shutting down"), reconnect.ErrShuttingDown)}, []string{
-			"nines closed its connections to n1", "new connections went down", "reads and writes went down: shutting down", "new connections were down for 1",
+			"disconnected [n1]", "begin new-connections-down []", "begin [reads and writes] shutting down", "down [new connections] 1",
 		}},
 		"frozen": {&gateway{scenario: &scenario{failures: []failure{{Outage: between(10000, 15000), hangs: true}}}}, []string{
-			"reads and writes stopped responding", "reads and writes were down for 5.00 s ± 10 ms",
+			"begin [reads and writes]", "down [reads and writes] 5.00 s ± 10 ms",
 		}},
 		"slow": {&gateway{scenario: &scenario{slow: between(10000, 20000), latency: 1500 * ms}}, []string{
-			"reads and writes stopped responding", "reads and writes responded after 1.50 s and stayed slow",
+			"begin [reads and writes]", "slowdown [reads and writes] 1.50 s",
 		}},
-		"a third fails": {&gateway{scenario: &scenario{flaky: between(10000, 20000)}}, []string{"the service became degraded", "the service was degraded for "}},
+		"a third fails": {&gateway{scenario: &scenario{flaky: between(10000, 20000)}}, []string{"begin degraded", "degraded"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := c.run(t).all; !slices.EqualFunc(got, c.want, strings.HasPrefix) {
-				t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(c.want, "\n"))
-			}
+			c.run(t).want(t, messages, name, c.want...)
 		})
 	}
 }
@@ -166,7 +166,7 @@ func TestConnections(t *testing.T) {
 // connections are rarer than probes.
 func TestConnectionErrorBound(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
-	for i := range 30 {
+	for i := range testenv.Seeds(3, 30) {
 		from := 8*time.Second + time.Duration(random.Int64N(int64(time.Second)))
 		fault := outage.Outage{From: from, To: from + time.Second + time.Duration(random.Int64N(int64(3*time.Second)))}
 		g := &gateway{refusal: fmt.Errorf("too many clients: %w", bench.ErrRejected)}

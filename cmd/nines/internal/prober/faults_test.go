@@ -10,6 +10,8 @@ import (
 
 	"nines/bench"
 	"nines/internal/outage"
+	"nines/internal/testenv"
+	"nines/results"
 )
 
 // wantTruth checks that there is exactly one outage for each injected fault, and that its start and its
@@ -26,7 +28,7 @@ func wantTruth(t *testing.T, seed uint64, r *recording, faults []outage.Outage) 
 // TestOutagesAreTheInjectedFaults: failures of all nodes are outages. The failures of one node and the
 // stalls of the prober between them are not.
 func TestOutagesAreTheInjectedFaults(t *testing.T) {
-	for seed := range uint64(40) {
+	for seed := range testenv.Seeds[uint64](6, 40) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		now := time.Second
 		next := func() outage.Outage {
@@ -57,7 +59,7 @@ func TestOutagesAreTheInjectedFaults(t *testing.T) {
 // TestFaultsOfAProxy is the exact counterpart of the tests that put a real server behind a faulty proxy. A
 // demotion, silence and refused connections are one outage each. A slowdown and partial failures are none.
 func TestFaultsOfAProxy(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testenv.Seeds[uint64](3, 20) {
 		random := rand.New(rand.NewPCG(seed, 2))
 		now := 2 * time.Second
 		next := func(length time.Duration) outage.Outage {
@@ -77,8 +79,9 @@ func TestFaultsOfAProxy(t *testing.T) {
 		if want := []string{writes, ReadsAndWrites, newConnections}; !slices.Equal(got, want) {
 			t.Errorf("seed %d: outages of %q, want %q", seed, got, want)
 		}
-		if lines := strings.Join(r.all, "\n"); strings.Count(lines, "the service was degraded") != 1 {
-			t.Errorf("seed %d: got\n%s\nwant one degraded period", seed, lines)
+		degraded := slices.DeleteFunc(r.values, func(line string) bool { return !strings.HasPrefix(line, string(results.Degraded)) })
+		if len(degraded) != 1 {
+			t.Errorf("seed %d: got\n%s\nwant one degraded period", seed, strings.Join(r.all, "\n"))
 		}
 	}
 }

@@ -17,6 +17,8 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
+	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -119,8 +121,8 @@ func (p *probes) Next(op *bench.Op) bool {
 // A recording is everything that a run produced.
 type recording struct {
 	Result
+	transcript
 	lines       []Outage
-	all         []string // every line, including beginnings and notices
 	samples     []bench.Sample
 	ongoing     []Outage // the outages in progress at 6 s
 	suspensions int
@@ -143,9 +145,11 @@ func (r *recording) text() string {
 func (r *recording) config(c bench.Cluster, base time.Time, source func(int) bench.Source) Config {
 	return Config{
 		Cluster: c, Base: base, Rate: 100, Source: source, Timeout: 10 * time.Second, MinOutage: 100 * ms, Recorder: r,
-		OnOutage:     func(o Outage) { r.lines, r.all = append(r.lines, o), append(r.all, o.String()) },
-		OnBegin:      func(o Outage) { r.all = append(r.all, o.Beginning()) },
-		OnNotice:     func(n Notice) { r.all = append(r.all, n.String()) },
+		OnBegin: r.begin, OnNotice: r.notice,
+		OnOutage: func(o Outage) {
+			r.lines = append(r.lines, o)
+			r.end(o)
+		},
 		OnSuspension: func(results.Away) { r.suspensions++ },
 	}
 }
@@ -186,6 +190,7 @@ func (s *scenario) run(t *testing.T) *recording {
 }
 
 func TestLines(t *testing.T) {
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		name string
 		scenario
@@ -194,42 +199,44 @@ func TestLines(t *testing.T) {
 		{"healthy", scenario{nodes: 3}, ""},
 		{"the leader crashes and returns later", scenario{nodes: 3, failures: []failure{
 			{Outage: between(5000, 12000), nodes: "n2"}, {Outage: between(5000, 6290), nodes: "n1 n3", hangs: true},
-		}}, "reads and writes were down for 1.29 s ± 30 ms: refused; new leader n3 after 1.21 s\n" +
-			"n2 was down for 6.99 s ± 31 ms (all nodes for 1.27 s of that): refused"},
+		}}, "down [reads and writes] 1.29 s ± 30 ms cause=refused leader=n3@1.21 s\n" +
+			"down [n2] 6.99 s ± 31 ms shared=1.27 s cause=refused"},
 		{"one node, then all", scenario{nodes: 3, failures: []failure{
 			{Outage: between(4000, 8000), nodes: "n2"}, {Outage: between(5000, 6290), nodes: "n1 n3", hangs: true},
-		}}, "reads and writes were down for 1.30 s ± 30 ms (n2, then all): refused; new leader n3 after 1.22 s\n" +
-			"n2 was down for 4.02 s ± 31 ms (all nodes for 1.30 s of that): refused"},
+		}}, "down [reads and writes] 1.30 s ± 30 ms first=n2 cause=refused leader=n3@1.22 s\n" +
+			"down [n2] 4.02 s ± 31 ms shared=1.30 s cause=refused"},
 		{"a follower", scenario{nodes: 3, failures: []failure{{Outage: between(5000, 7000), nodes: "n1"}}},
-			"n1 was down for 2.01 s ± 31 ms (other nodes were up): refused"},
+			"down [n1] 2.01 s ± 31 ms cause=refused"},
 		{"writes alone", scenario{nodes: 3, failures: []failure{{Outage: between(2000, 4000), kind: bench.Write, hangs: true}}},
-			"writes were down for 1.97 s ± 60 ms"},
+			"down [writes] 1.97 s ± 60 ms"},
 		{"reads recover first", scenario{nodes: 3, failures: []failure{{Outage: between(1000, 2000)}, {Outage: between(1000, 4000), kind: bench.Write}}},
-			"writes were down for 3.01 s ± 60 ms (reads for 1.00 s): refused"},
+			"down [writes] 3.01 s ± 60 ms part=1.00 s part=2.98 s cause=refused"},
 		{"a read-only service", scenario{nodes: 1, readOnly: true, failures: []failure{{Outage: between(2000, 4000)}, {Outage: between(5000, 5070)}}},
-			"n1 was down for 2.00 s ± 11 ms: refused"},
+			"down [n1] 2.00 s ± 11 ms cause=refused"},
 		{"ongoing at the end", scenario{nodes: 3, failures: []failure{{Outage: between(15000, 99000), hangs: true}}},
-			"reads and writes are still down after 5.00 s"},
+			"down [reads and writes] 5.00 s ongoing"},
 		{"a node is down at the end", scenario{nodes: 3, failures: []failure{{Outage: between(15000, 99000), nodes: "n1"}}},
-			"n1 is still down after 5.00 s (other nodes were up): refused"},
+			"down [n1] 5.00 s ongoing cause=refused"},
 		{"the control is down too", scenario{nodes: 3, controlDown: []outage.Outage{between(1000, 3000)}, failures: []failure{{Outage: between(1000, 3000)}, {Outage: between(7000, 9000)}}},
-			"reads and writes were down for 2.00 s ± 30 ms: refused; not counted: the control was unreachable too\nreads and writes were down for 2.00 s ± 30 ms: refused"},
+			"down [reads and writes] 2.00 s ± 30 ms cause=refused excluded\ndown [reads and writes] 2.00 s ± 30 ms cause=refused"},
 		{"the control is down while reads succeed", scenario{nodes: 3, controlDown: []outage.Outage{between(2000, 4000)}, failures: []failure{{Outage: between(2000, 4000), kind: bench.Write, hangs: true}}},
-			"writes were down for 1.97 s ± 60 ms"},
+			"down [writes] 1.97 s ± 60 ms"},
 		{"the control failed long before", scenario{nodes: 3, controlDown: []outage.Outage{between(1000, 99000)}, failures: []failure{{Outage: between(7000, 9000)}}},
-			"reads and writes were down for 2.00 s ± 30 ms: refused"},
+			"down [reads and writes] 2.00 s ± 30 ms cause=refused"},
 		{"the machine sleeps during an outage", scenario{nodes: 1, readOnly: true, sleeps: []time.Duration{3050 * ms}, failures: []failure{{Outage: between(2000, 4000)}}},
-			"n1 was down for at least 999 ms: refused\nn1 was down for 951 ms ± 10 ms: refused"},
+			"down [n1] 999 ms censored cause=refused\ndown [n1] 951 ms ± 10 ms cause=refused"},
 		{"the prober stalls", scenario{nodes: 3, stalls: []outage.Outage{between(1000, 1600), between(3000, 5000)}},
-			"reads and writes could not be observed for 2.00 s, because nines was late, offline, reconnecting or out of connections"},
+			"unobserved [reads and writes] 2.00 s (0 ms to 2.01 s) excluded"},
 		{"the prober stalls during an outage", scenario{nodes: 1, readOnly: true, stalls: []outage.Outage{between(2500, 3000)}, failures: []failure{{Outage: between(2000, 4000)}}},
-			"n1 was down for 2.00 s (between 1.49 s and 2.01 s): refused"},
+			"down [n1] 2.00 s (1.49 s to 2.01 s) cause=refused"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.length = 20 * time.Second
-			if got := c.run(t).text(); got != c.want {
+			r := c.run(t)
+			if got := r.endedValues(); got != c.want {
 				t.Errorf("got\n%s\nwant\n%s", got, c.want)
 			}
+			messages.Check(t, c.name, r.text())
 		})
 	}
 }
@@ -249,7 +256,7 @@ func TestOngoing(t *testing.T) {
 // TestErrorBound: the true length of an outage is within the reported error.
 func TestErrorBound(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	for i := range 100 {
+	for i := range testenv.Seeds(15, 100) {
 		f := failure{hangs: i%2 == 0, kind: []bench.Kind{0, 0, 0, bench.Write, bench.Read}[i%5]}
 		f.From = time.Second + time.Duration(random.Int64N(int64(time.Second)))
 		f.To = f.From + 300*ms + time.Duration(random.Int64N(int64(3*time.Second)))
@@ -263,7 +270,7 @@ func TestErrorBound(t *testing.T) {
 // TestLowRate: a run that ends long before its next probe still knows its length.
 func TestLowRate(t *testing.T) {
 	s := scenario{nodes: 1, readOnly: true, length: 63 * time.Second, failures: []failure{{Outage: between(22_000, 999_000)}}, adjust: func(c *Config) { c.Rate = 0.2 }}
-	if r := s.run(t); r.length != s.length || r.text() != "n1 is still down after 38.00 s: refused" {
+	if r := s.run(t); r.length != s.length || r.endedValues() != "down [n1] 38.00 s ongoing cause=refused" {
 		t.Errorf("a run of %v:\n%s", r.length, r.text())
 	}
 }
@@ -279,17 +286,20 @@ func TestTotalCountsOverlapsOnce(t *testing.T) {
 }
 
 func TestSuspension(t *testing.T) {
-	for _, c := range []struct {
-		last, now, slept time.Duration
-		want             string
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
+		now, slept time.Duration
+		suspended  bool
 	}{
-		{time.Second, 1100 * ms, 0, ""},
-		{time.Second, 31 * time.Second, 0, "nines was suspended for 30.00 s"},
-		{time.Second, 1100 * ms, time.Hour, "this machine was asleep for 1h0m0s"},
+		"on time":          {1100 * ms, 0, false},
+		"30 s late":        {31 * time.Second, 0, true},
+		"an hour of sleep": {1100 * ms, time.Hour, true},
 	} {
-		if got, _ := suspension(c.last, c.now, c.slept); got.Why != c.want {
-			t.Errorf("from %v to %v, asleep for %v: %q, want %q", c.last, c.now, c.slept, got.Why, c.want)
+		got, suspended := suspension(time.Second, c.now, c.slept)
+		if suspended != c.suspended || suspended && (got.From != time.Second || got.To != c.now || got.Slept != c.slept) {
+			t.Errorf("%s: suspended: %t, %+v", name, suspended, got)
 		}
+		messages.Check(t, name, got.Why)
 	}
 }
 

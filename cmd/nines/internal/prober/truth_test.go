@@ -47,20 +47,22 @@ type scores struct{ bounds, counted, thresholds, healthy, exact, live score }
 
 // TestSimulatedServices compares what a watch reports with the truth, for random services.
 func TestSimulatedServices(t *testing.T) {
+	const few, many = 40, 1000 // a rate of 1% needs that many cases
+	seeds := testenv.Seeds[uint64](few, many)
 	var all scores
 	t.Run("cases", func(t *testing.T) {
 		const workers = 4
 		for worker := range uint64(workers) {
 			t.Run(fmt.Sprint(worker), func(t *testing.T) {
 				t.Parallel()
-				for seed := worker; seed < uint64(testenv.Size(2000)); seed += workers {
+				for seed := worker; seed < seeds; seed += workers {
 					all.simulate(t, *firstSeed+seed)
 				}
 			})
 		}
 	})
 	allowed := 0.01
-	if testing.Short() { // one wrong case in so few is within that
+	if seeds == few { // one wrong case in so few is within that
 		allowed = 0.1
 	}
 	all.bounds.want(t, "the true length is within the bounds", allowed)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/internal/testenv/golden"
 )
 
 // A fakeCluster has one copy of the data, and at most one defect.
@@ -85,7 +87,7 @@ func (f *fakeCluster) Crash(node string) error {
 func (f *fakeCluster) Restart(context.Context, string) error {
 	switch f.down, f.restarted = "", time.Now(); f.defect {
 	case "no restart":
-		return errors.New("node n1 did not start")
+		return errors.New("no such binary")
 	case "loses data":
 		clear(f.data)
 	}
@@ -131,35 +133,39 @@ func (j joinedCluster) Close() error {
 }
 
 func TestTheFailingStepIsNamed(t *testing.T) {
-	for _, c := range []struct{ defect, step, output string }{
-		{"none", "", "the new leader is n2"},
-		{"leader only", "", "write    ok       through n1 only; node n2: write: status 503"},
-		{"no failover", "", "crash    warning"},
-		{"all lead", "leader", "n1, n2 and n3"},
-		{"no writes", "write", "status 503\n  log of n1"},
-		{"no absent", "read", "absent"},
-		{"not replicated", "read", "node n3: an acknowledged write is missing"},
-		{"always swaps", "cas", "expects an old value"},
-		{"deletes all", "delete", "other than its own"},
-		{"no restart", "restart", "did not start"},
-		{"loses data", "data", "missing"},
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		defect, step, status string
+		mentions             []string // nodes, times, and what the fake cluster has returned
+	}{
+		{"none", "crash", "ok", []string{"n2"}},
+		{"leader only", "write", "ok", []string{"n1", "n2", "status 503"}},
+		{"no failover", "crash", "warning", nil},
+		{"all lead", "leader", "FAILED", []string{"n1", "n2", "n3"}},
+		{"no writes", "write", "FAILED", []string{"status 503", "log of n1"}},
+		{"no absent", "read", "FAILED", []string{"status 404"}},
+		{"not replicated", "read", "FAILED", []string{errMissing.Error(), "log of n3"}},
+		{"always swaps", "cas", "FAILED", nil},
+		{"deletes all", "delete", "FAILED", nil},
+		{"no restart", "restart", "FAILED", []string{"no such binary"}},
+		{"loses data", "data", "FAILED", []string{errMissing.Error()}},
 
-		{"dead", "restart", "n1, n2 and n3 served before, and now only n2 and n3: node n1: write: status 500: locked\n  log of n1"},
-		{"read-only", "restart", "node n1: write: status 500"},
-		{"write-only", "restart", "node n1: read: status 500"},
-		{"dead, read replicas", "restart", "node n1: read: status 500"},
-		{"dead, leader only", "", "restart  warning  n1 served before the crash"},
-		{"never ready", "restart", "node n1: ready: status 500\n  log of n1"},
-		{"split brain", "restart", "it takes n1 for the leader, and n2 does not"},
-		{"bystander dies", "restart", "node n3: write: status 500"},
-		{"bystander waits", "", "crash    warning"},
-		{"no cas on one", "cas", "node n2"},
-		{"no absent on one", "read", "node n2"},
-		{"old keys unreadable", "data", "node n1: read: status 500"},
-		{"slow to rejoin", "", "restart  ok       n1 is back after 40"},
-		{"names the leader", "", "restart  ok"},
-		{"read replicas", "", "restart  ok"},
-		{"one node never works", "", "restart  ok"},
+		{"dead", "restart", "FAILED", []string{"write: status 500: locked", "log of n1"}},
+		{"read-only", "restart", "FAILED", []string{"write: status 500", "log of n1"}},
+		{"write-only", "restart", "FAILED", []string{"read: status 500", "log of n1"}},
+		{"dead, read replicas", "restart", "FAILED", []string{"read: status 500", "log of n1"}},
+		{"dead, leader only", "restart", "warning", []string{"n1"}},
+		{"never ready", "restart", "FAILED", []string{"ready: status 500", "log of n1"}},
+		{"split brain", "restart", "FAILED", []string{"n2", "log of n1"}},
+		{"bystander dies", "restart", "FAILED", []string{"write: status 500", "log of n3"}},
+		{"bystander waits", "crash", "warning", nil},
+		{"no cas on one", "cas", "FAILED", []string{"log of n2"}},
+		{"no absent on one", "read", "FAILED", []string{"log of n2"}},
+		{"old keys unreadable", "data", "FAILED", []string{"read: status 500", "log of n1"}},
+		{"slow to rejoin", "restart", "ok", []string{"n1", " 40."}},
+		{"names the leader", "restart", "ok", nil},
+		{"read replicas", "restart", "ok", nil},
+		{"one node never works", "restart", "ok", nil},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var out strings.Builder
@@ -171,13 +177,21 @@ func TestTheFailingStepIsNamed(t *testing.T) {
 				Describe: func(node string) string { return "log of " + node },
 				Leader:   true, Durable: true, Timeout: time.Minute, Out: &out,
 			}
-			failure := new(Failure)
-			if err := check.Run(t.Context()); err != nil && !errors.As(err, &failure) {
-				t.Fatal(err)
+			err := check.Run(t.Context())
+			failure, _ := errors.AsType[*Failure](err)
+			if c.status == "FAILED" && (failure == nil || failure.Step != c.step) || c.status != "FAILED" && err != nil || !f.closed {
+				t.Errorf("%s: %v, closed: %v; want the status %s at %s\n%s", c.defect, err, f.closed, c.status, c.step, &out)
 			}
-			if failure.Step != c.step || !strings.Contains(out.String(), c.output) || !f.closed {
-				t.Errorf("%s: failed at %q, want %q with %q; closed: %v\n%s", c.defect, failure.Step, c.step, c.output, f.closed, &out)
+			step := regexp.MustCompile(`(?m)^` + c.step + ` +` + c.status + ` .*\n(  .*\n)*`).FindString(out.String())
+			if step == "" {
+				t.Errorf("%s: want the status %s at %s:\n%s", c.defect, c.status, c.step, &out)
 			}
+			for _, text := range c.mentions {
+				if !strings.Contains(step, text) {
+					t.Errorf("%s: want %q in:\n%s", c.defect, text, step)
+				}
+			}
+			messages.Check(t, c.defect, golden.Words(step)) // the keys are read back in any order
 		})
 	}
 }

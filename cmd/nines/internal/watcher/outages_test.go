@@ -12,6 +12,7 @@ import (
 	"nines/analysis/project"
 	"nines/cmd/nines/internal/prober"
 	"nines/internal/outage"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -35,10 +36,14 @@ func TestFinalOutages(t *testing.T) {
 	live := []prober.Outage{down(1, 2, prober.ReadsAndWrites), down(6, 7, "writes")}
 	live[1].Leader, live[1].LeaderAfter = "n2", 500*time.Millisecond
 	all := v.finalOutages(&s, live)
-	const want = "counting lost writes as failed, writes were down for 3.00 s ± 60 ms; new leader n2 after 2.50 s\n"
-	if _, got, _ := strings.Cut(lines.String(), "  "); got != want || len(all) != 2 {
-		t.Errorf("%d outages, and the lines %q; want 2 and %q", len(all), got, want)
+	if len(all) != 2 || strings.Count(lines.String(), "\n") != 1 {
+		t.Fatalf("%d outages, and the lines %q; want 2 and one line", len(all), &lines)
 	}
+	if o := all[1]; o.What != "writes" || o.Length() != 3*time.Second || o.ErrorBound() != 60*time.Millisecond || o.Leader != "n2" || o.LeaderAfter != 2500*time.Millisecond {
+		t.Errorf("got %+v, want writes down for 3 s ± 60 ms, and the leader n2 after 2.5 s", o)
+	}
+	_, line, _ := strings.Cut(lines.String(), "  ")
+	golden.Open(t).Check(t, "longer outage", line)
 }
 
 // TestMarkedOutages checks that each mark gets all downtime until the next mark, which may be zero.
@@ -54,10 +59,10 @@ func TestMarkedOutages(t *testing.T) {
 	var got strings.Builder
 	for _, row := range v.outageRows([]prober.Outage{
 		down(3, 4, "writes"),                            // before the first mark
-		down(11, 12, "reads and writes"),                // two outages from one fault
+		down(11, 12, prober.ReadsAndWrites),             // two outages from one fault
 		down(13, 13.5, "writes"),                        //
 		down(30, 35, "reads"), down(30, 35.5, "writes"), // marked slightly late, and healed before the outage ended
-		down(49, 52, "reads and writes"), // marked after the outage began
+		down(49, 52, prober.ReadsAndWrites), // marked after the outage began
 	})[1:] {
 		fmt.Fprintln(&got, row[0], row[1], row[5])
 	}

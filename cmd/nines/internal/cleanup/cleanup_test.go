@@ -1,0 +1,62 @@
+package cleanup
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"nines/adapters/host"
+	"nines/internal/footprint"
+	"nines/internal/testenv/golden"
+)
+
+// A fakeStore has the data of watches by their IDs. The watch RUNNING keeps writing.
+type fakeStore struct {
+	watches, removed []string
+	listings         int
+}
+
+func (s *fakeStore) Stored(context.Context, host.Place) (all []footprint.Data, _ error) {
+	s.listings++
+	for _, id := range s.watches {
+		d := footprint.Data{Name: "nines/" + id + "/", Prefix: "nines/" + id + "/", Keys: 2}
+		if id == "RUNNING" {
+			d.Version = strconv.Itoa(s.listings)
+		}
+		d.Remove = func(context.Context) error {
+			s.removed = append(s.removed, id)
+			return nil
+		}
+		all = append(all, d)
+	}
+	return all, nil
+}
+
+func TestRun(t *testing.T) {
+	messages := golden.Open(t)
+	both := []string{"RUNNING", "KILLED"}
+	for name, c := range map[string]struct {
+		Request
+		watches, removed []string
+	}{
+		"no data":         {},
+		"default":         {Request{}, both, []string{"KILLED"}},
+		"force":           {Request{Force: true}, both, []string{"KILLED", "RUNNING"}},
+		"dry run":         {Request{DryRun: true}, both, nil},
+		"dry run, forced": {Request{DryRun: true, Force: true}, both, nil},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store := &fakeStore{watches: c.watches}
+			c.Store, c.Nodes, c.Idle = store, []host.Place{{Name: "n1"}}, 10*time.Second
+			var out strings.Builder
+			if err := c.Run(t.Context(), &out, &out); err != nil || !slices.Equal(store.removed, c.removed) {
+				t.Errorf("%s: removed %q, want %q: %v", name, store.removed, c.removed, err)
+			}
+			messages.Check(t, name, out.String())
+		})
+	}
+}
