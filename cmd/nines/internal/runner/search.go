@@ -27,7 +27,8 @@ type saturationSearch struct {
 	try      func(ctx context.Context, dir string, p assembly.Trial, show *console.TrialProgress) (analysis.Summary, error)
 	show     *console.Display
 	began    time.Time
-	all      []analysis.Summary // the trials so far, in order
+	all      []analysis.Summary  // the trials so far, in order
+	systems  []saturation.System // what those trials show, which takes long to compute
 }
 
 // run measures until every system's search is finished. The systems take turns, so that drift in the
@@ -56,7 +57,7 @@ func (h *saturationSearch) run(ctx context.Context) error {
 
 // found returns the current state of one system's search.
 func (h *saturationSearch) found(label string) saturation.System {
-	for _, y := range saturation.Of(h.all, h.params).Systems {
+	for _, y := range h.systems {
 		if y.Name == label {
 			return y
 		}
@@ -106,6 +107,7 @@ func (h *saturationSearch) measure(ctx context.Context, label string, point resu
 		return err
 	}
 	h.all = append(h.all, sum)
+	h.systems = saturation.Of(h.all, h.params).Systems
 	h.printResult(stage.Title, label, &sum)
 	return nil
 }
