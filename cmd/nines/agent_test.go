@@ -1,16 +1,13 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/internal/testenv"
-	"nines/results"
 )
 
 // TestAgents checks that two agent processes together generate the scenario's load, and that it is
@@ -48,9 +45,6 @@ func runAgents(t *testing.T) analysis.Summary {
 		if a.Error <= 0 || a.Offset.Abs() > time.Second+a.Error || !a.Here || a.CPU <= 0 || a.Usage == nil {
 			t.Errorf("agent %d: %+v", i+1, a)
 		}
-	}
-	if tables, err := os.ReadFile(filepath.Join(dir, results.TablesFile)); err != nil || !strings.Contains(string(tables), "clocks of the 2 load agents") {
-		t.Errorf("the tables do not say that there are several clocks: %v\n%s", err, tables)
 	}
 	return s
 }

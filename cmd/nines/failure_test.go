@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -20,6 +21,7 @@ import (
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/assembly"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -32,22 +34,23 @@ func TestSystemPanics(t *testing.T) {
 	if code != exit.Invalid {
 		t.Errorf("exit code %d, want %d:\n%s", code, exit.Invalid, errs)
 	}
-	const reason = "panic: null: panics on purpose"
-	for what, text := range map[string]string{"the tables": strings.Join(strings.Fields(out), " "), "the lines": strings.Join(strings.Fields(errs), " ")} {
-		if !strings.Contains(text, "on purpose") {
-			t.Errorf("%s do not give the reason:\n%s", what, text)
-		}
-	}
 	if got := clitest.TrialStates(t, dir); got != "dies-1 failed, lives-1 done" {
 		t.Errorf("trials: %s", got)
 	}
 	f := clitest.TrialFacts(t, dir, "dies-1")
+	stacks, err := os.ReadFile(filepath.Join(resultdir.TrialPath(dir, "dies-1"), results.StacksFile))
+	reason, _, _ := strings.Cut(string(stacks), "\n")
+	if err != nil || !strings.HasPrefix(reason, "panic: null") || !strings.Contains(string(stacks), "goroutine ") {
+		t.Fatalf("stacks: %v, %.200s", err, stacks)
+	}
 	if !strings.Contains(f.Failure, reason) || !f.Cut || len(f.Nodes) != 3 || time.Since(f.Started).Abs() > time.Minute {
 		t.Errorf("%+v", f)
 	}
-	stacks, err := os.ReadFile(filepath.Join(resultdir.TrialPath(dir, "dies-1"), results.StacksFile))
-	if err != nil || !strings.HasPrefix(string(stacks), reason) || !strings.Contains(string(stacks), "goroutine ") {
-		t.Errorf("stacks: %v, %.200s", err, stacks)
+	golden.Open(t).Check(t, "failure", f.Failure)
+	for what, text := range map[string]string{"the tables": out, "the lines": errs} {
+		if !strings.Contains(joinWords(text), reason) {
+			t.Errorf("%s do not give the reason:\n%s", what, text)
+		}
 	}
 	if !clitest.Exists(filepath.Join(resultdir.TrialPath(dir, "dies-1"), results.NodesDir, "n1.log")) {
 		t.Error("the logs of the nodes are lost")
@@ -62,15 +65,9 @@ func TestSystemPanics(t *testing.T) {
 // data is kept.
 func TestNodeDoesNotComeBack(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "run")
-	c := flags(t, shortRunArgs(dir, "--systems", "single", "--set", "disk.kind=files", "--duration", "5s",
-		"--set", "faults=[{at: 100ms, for: 4s, fault: kill(leader)}]")[1:]...)
-	s := effective(t, c)
-	run, _, err := c.create(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	show := console.NewDisplay(nil, true)
+	run, _ := plannedRun(t, "--systems", "single", "--set", "disk.kind=files", "--duration", "5s",
+		"--set", "faults=[{at: 100ms, for: 4s, fault: kill(leader)}]")
+	dir := run.Dir()
 	tampered := false
 	child := trialproc.Child{OnMessage: func(m console.TrialStatus) {
 		if m.Phase != trial.Measuring || m.At < 300*time.Millisecond || tampered {
@@ -86,10 +83,11 @@ func TestNodeDoesNotComeBack(t *testing.T) {
 	if err := child.Run(t.Context(), run.Dir(), "single-1"); err != nil || !tampered {
 		t.Fatalf("%v; tampered: %v", err, tampered)
 	}
-	show.Close()
-	if f := clitest.TrialFacts(t, dir, "single-1"); !strings.Contains(f.Failure, "kill(leader) could not be healed: ") || f.Cut {
+	f := clitest.TrialFacts(t, dir, "single-1")
+	if !strings.Contains(f.Failure, "kill(leader)") || f.Cut {
 		t.Errorf("the failure is %q", f.Failure)
 	}
+	golden.Open(t).Check(t, "failure", f.Failure)
 	sum, err := analysis.Trial(resultdir.TrialPath(dir, "single-1"), analysis.Options{})
 	if err != nil || sum.Valid || sum.Counts.Due < 100 {
 		t.Errorf("%v: %+v", err, sum.Counts)
@@ -108,9 +106,11 @@ func TestInterrupted(t *testing.T) {
 	if code, _ := p.signal(t, syscall.SIGINT); code != exit.Interrupted {
 		t.Errorf("exit code %d, want %d", code, exit.Interrupted)
 	}
-	if !strings.Contains(p.err.String(), "nines: interrupted during trial 2 of 2, single-1 (kept and reported: 1 trial; to resume: nines run --resume "+dir+")\n") {
+	ending := finalError(t, p.err.String())
+	if !strings.Contains(ending, "single-1") || !strings.Contains(ending, "nines run --resume "+dir) {
 		t.Errorf("says %s", &p.err)
 	}
+	golden.Open(t).Check(t, "error", ending)
 	if got := clitest.TrialStates(t, dir); got != "null-1 done, single-1 planned" {
 		t.Errorf("trials: %s", got)
 	}
@@ -129,7 +129,7 @@ func TestInterrupted(t *testing.T) {
 func startSecondTrial(t *testing.T) (dir string, p *process) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "run")
-	p = startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--duration", "4s", "--rate", "150")...)
+	p = startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--duration", "3s", "--rate", "200")...)
 	clitest.Await(t, "the second trial runs", func() bool { return clitest.Exists(resultdir.TrialPath(dir, "single-1.partial")) })
 	return dir, p
 }
@@ -148,12 +148,13 @@ func TestAccuracyOfInterrupt(t *testing.T) {
 func TestInterruptedAtOnce(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "null", "--duration", "2m")...)
+	p := startProcess(t, shortRunArgs(dir, "--systems", "null", "--set", "warmup=2m")...)
 	clitest.Await(t, "the trial runs", func() bool { return clitest.Exists(resultdir.TrialPath(dir, "null-1.partial")) })
 	code, _ := p.signal(t, syscall.SIGTERM)
-	if code != exit.Interrupted || !strings.Contains(p.err.String(), "(nothing was kept)") {
+	if code != exit.Interrupted {
 		t.Errorf("exit code %d: %s", code, &p.err)
 	}
+	golden.Open(t).Check(t, "error", finalError(t, p.err.String()))
 	if clitest.Exists(dir) {
 		t.Error("the directory was left behind")
 	}
@@ -167,14 +168,17 @@ func TestInterruptedWhileHung(t *testing.T) {
 		t.Run(systems, func(t *testing.T) {
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
-			p := startProcess(t, shortRunArgs(dir, "--set", "systems=["+systems+"]", "--set", "duration=1m")...)
-			// Operations are dropped once all sessions hang, which the progress line shows after 5 s.
-			clitest.Await(t, "it hangs", func() bool { return strings.Contains(p.err.String(), " failed") })
+			p := startProcess(t, shortRunArgs(dir, "--set", "systems=["+systems+"]", "--set", "duration=1m", "--metrics", "127.0.0.1:0")...)
+			awaitMetrics(t, p, "all sessions hang, so that operations are dropped", func(values map[string]float64) bool {
+				return values[series(`nines_operations_total{trial="null-1",system="null",period="measured",outcome="dropped"}`)] > 0
+			})
 			if twice {
+				before := len(p.err.String())
 				if err := p.Process.Signal(os.Interrupt); err != nil {
 					t.Fatal(err)
 				}
-				clitest.Await(t, "it has been heard", func() bool { return strings.Contains(p.err.String(), "interrupted") })
+				notice := regexp.MustCompile(`(?m)^\pL`) // a progress line begins with a bracket
+				clitest.Await(t, "it has been heard", func() bool { return notice.MatchString(p.err.String()[before:]) })
 				time.Sleep(duplicateSignalWindow) // an earlier signal would count as a duplicate
 			}
 			code, took := p.signal(t, syscall.SIGINT)
@@ -184,7 +188,7 @@ func TestInterruptedWhileHung(t *testing.T) {
 			if left := len(clitest.ChildProcesses(dir)); twice && left == 0 && runtime.GOOS == "linux" {
 				t.Errorf("it waited for the process of the trial, %v", took)
 			}
-			clitest.Await(t, "no child runs", func() bool { return len(clitest.ChildProcesses(dir)) == 0 })
+			clitest.AwaitNoChild(t, dir)
 			if clitest.Exists(resultdir.TrialPath(dir, "null-1.partial")) {
 				t.Error("left a part of a trial")
 			}
@@ -215,14 +219,14 @@ func TestFullDisk(t *testing.T) {
 	for _, c := range []struct {
 		name, size string
 		args       []string
-		says       string
+		names      string // the file or the command that the error names
 		kept       string // the trials that must be kept
 	}{
 		{"at once", "4k", nil, "manifest.json", ""},
 		{"samples", "60k", []string{"--systems", "null", "--rate", "20000"}, "samples.parquet", ""},
 		{"nodes", "200k", []string{"--systems", "null,single", "--set", "disk.kind=files", "--set", "workload.value_size=2000"},
-			"the nodes' disks are in the results directory", "null-1 done, single-1 planned"},
-		{"report", "180k", []string{"--systems", "null"}, "then run: nines report", "null-1 done"},
+			"--resume", "null-1 done, single-1 planned"},
+		{"report", "180k", []string{"--systems", "null"}, "nines report ", "null-1 done"},
 	} {
 		at := filepath.Join(t.TempDir(), "full")
 		if err := os.Mkdir(at, 0o755); err != nil {
@@ -236,8 +240,11 @@ func TestFullDisk(t *testing.T) {
 		})
 		dir := filepath.Join(at, "run")
 		out, errs, code := nines(t, shortRunArgs(dir, c.args...)...)
-		if code != exit.Usage || out != "" || !strings.Contains(errs, "no space left on device") || !strings.Contains(errs, c.says) {
+		if code != exit.Usage || out != "" || !strings.Contains(errs, syscall.ENOSPC.Error()) || !strings.Contains(errs, c.names) {
 			t.Errorf("%s: exit code %d, output %q:\n%s", c.name, code, out, errs)
+		}
+		if c.name == "nodes" { // the other errors name temporary files
+			golden.Open(t).Check(t, c.name, finalError(t, errs))
 		}
 		if c.kept == "" {
 			if clitest.Exists(dir) {
@@ -278,7 +285,7 @@ func TestFileSizeLimit(t *testing.T) {
 	p := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 200 && exec "$0" "$@"`, program}, args...)...) // ulimit -f counts 512-byte blocks
 	out, err := p.CombinedOutput()
 	if text := string(out); p.ProcessState.ExitCode() != exit.Usage || !strings.Contains(text, "samples.parquet") ||
-		!strings.Contains(text, "file too large") || !strings.Contains(text, "the trials are kept; fix that") {
+		!strings.Contains(text, syscall.EFBIG.Error()) || !strings.Contains(text, "nines report "+dir) {
 		t.Errorf("%v: %s", err, out)
 	}
 	if clitest.Exists(filepath.Join(dir, results.ReportFile)) || clitest.Exists(filepath.Join(dir, results.ChartsDir)) {

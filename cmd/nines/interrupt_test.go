@@ -3,14 +3,17 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -39,20 +42,26 @@ func TestHandleSignals(t *testing.T) {
 func TestInterruptedAlone(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "paxos", "--set", "duration=1m",
+	p := startProcess(t, shortRunArgs(dir, "--systems", "paxos", "--set", "duration=1m", "--metrics", "127.0.0.1:0",
 		"--set", "faults=[{at: 200ms, for: 40s, fault: kill(leader)}, {at: 50s, for: 1s, fault: isolate(leader)}]")...)
-	clitest.Await(t, "it is being measured", func() bool { return strings.Contains(p.err.String(), " of 60 s") })
+	messages := golden.Open(t)
+	awaitMetrics(t, p, "more than a second has been measured", func(values map[string]float64) bool {
+		return values[series(`nines_operations_due_total{trial="paxos-1",system="paxos",period="measured"}`)] > 1200
+	})
 	code, took := p.signal(t, syscall.SIGINT)
-	if code != exit.Interrupted || !strings.Contains(p.err.String(), "nines: interrupted (what was measured until then is reported; to start again: nines run steady ") {
+	if code != exit.Interrupted || strings.Contains(finalError(t, p.err.String()), "--resume") {
 		t.Errorf("exit code %d after %v: %s", code, took, &p.err)
 	}
+	messages.Check(t, "interrupted", finalError(t, p.err.String()))
 	f := clitest.TrialFacts(t, dir, "paxos-1")
 	if f.Failure != "" || f.Duration < time.Second || f.Duration > 50*time.Second || f.Offered == 0 || len(f.Statuses) != 3 {
 		t.Errorf("%+v", f)
 	}
+	if cut := f.Interrupted; cut == nil || cut.Planned != time.Minute || !slices.Equal(cut.Missed, []string{"isolate(leader)"}) {
+		t.Errorf("the interruption is recorded as %+v", cut)
+	}
 	tables, err := os.ReadFile(filepath.Join(dir, results.TablesFile))
-	says := " of 1m0s; 1 fault did not take place: isolate(leader)."
-	if err != nil || !strings.Contains(string(tables), "The run was interrupted after ") || !strings.Contains(string(tables), says) {
+	if says := analysis.Interrupted(&f, 1); err != nil || !strings.Contains(string(tables), says) {
 		t.Errorf("%v; the tables do not say %q:\n%.600s", err, says, tables)
 	}
 	run, err := results.Open(dir)
@@ -60,7 +69,9 @@ func TestInterruptedAlone(t *testing.T) {
 		t.Errorf("%v; the manifest says that the run came to its end", err)
 	}
 	clitest.WantNoLeftovers(t, dir)
-	if _, errs, code := nines(t, "run", "--resume", dir); code != exit.Usage || !strings.Contains(errs, "cannot be resumed; to start again: nines run steady ") {
+	_, errs, code := nines(t, "run", "--resume", dir)
+	if code != exit.Usage || !strings.Contains(errs, "nines run steady ") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
+	messages.Check(t, "resumed", errs)
 }

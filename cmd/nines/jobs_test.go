@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -23,15 +22,6 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/results"
 )
-
-func TestJobsRefusesLatencyThresholds(t *testing.T) {
-	args := []string{"run", "servers", "--systems", "etcd", "--dry-run", "--threshold", "latency_p99 < 1s", "--jobs"}
-	for jobs, want := range map[string]string{"2": "not reported for trials that share the machine", "0": "want auto, or a number"} {
-		if _, errs, code := nines(t, append(args, jobs)...); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("--jobs %s: exit code %d: %s", jobs, code, errs)
-		}
-	}
-}
 
 // TestJobsResume kills a run while two Redis trials run at once, and resumes it.
 func TestJobsResume(t *testing.T) {
@@ -51,7 +41,7 @@ func TestJobsResume(t *testing.T) {
 	p.signal(t, syscall.SIGKILL)
 	_, errs, code := nines(t, "run", "--resume", dir)
 	clitest.WantCompleted(t, dir, code, errs)
-	if states := clitest.TrialStates(t, dir); states != "redis-1 done, redis-2 done" || !strings.Contains(errs, "Up to 2 trials run at once") {
+	if states := clitest.TrialStates(t, dir); states != "redis-1 done, redis-2 done" {
 		t.Errorf("%s:\n%s", states, errs)
 	}
 	for name, other := range map[string]string{"redis-1": "redis-2", "redis-2": "redis-1"} {

@@ -10,6 +10,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 )
 
 // A jobObject has the fields of the printed objects that the tests read.
@@ -135,37 +136,6 @@ func TestJobOfRun(t *testing.T) {
 	}
 }
 
-func TestJobRefusals(t *testing.T) {
-	t.Chdir(t.TempDir())
-	write(t, "headers", "Accept: */*\nAuthorization: Bearer hunter2hunter2\n")
-	write(t, "tls.key", "-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----\n")
-	for line, want := range map[string]string{
-		"-- watch postgresql --endpoints postgresql://app:hunter2@pg.invalid/shop": "has a credential",
-		"-- watch --http http://api.invalid/ --header @headers":                    "headers:2 has a credential",
-		"-- watch --http http://api.invalid/ --header @/var/run/secrets/nines/h":   "only in a Job with --secret",
-		"-- watch --tcp pg.invalid:1 --credentials headers":                        "--credentials cannot be used in a Job",
-		"-- watch --tcp pg.invalid:1 --threshold soon":                             "--threshold",
-		"-- watch --tcp pg.invalid:1 --junit junit.xml":                            "use a path below it",
-		"-- watch postgresql --endpoints postgresql://pg.invalid/?sslkey=tls.key":  "has a credential",
-		"-- run --sudo":                 "--sudo: applies only to",
-		"-- watch redis":                "needs the addresses",
-		"-- run --rat 5":                "unknown flag --rat",
-		"-- run missing.yaml":           "no such file",
-		"-- run -":                      "no standard input",
-		"-- run servers --systems etcd": "cannot run",
-		"-- run --namespace other":      "valid only in namespace db",
-		"-- report results":             "want run or watch",
-		"--name pg -- run":              "want nines or nines-SUFFIX",
-		"--secret-key A=b -- run":       "need --secret",
-		"--overlay headers -- run":      "--overlay",
-	} {
-		out, errs, code := nines(t, jobArgs(strings.Fields(line)...)...)
-		if code != exit.Usage || out != "" || !strings.Contains(errs, want) || strings.Contains(errs, "hunter2") {
-			t.Errorf("%s: exit code %d, want %q:\n%s%s", line, code, want, out, errs)
-		}
-	}
-}
-
 // A pod that cannot claim its Job does not run the command.
 func TestJobStart(t *testing.T) {
 	c := newTwoClusters(t, "lab")
@@ -175,7 +145,9 @@ func TestJobStart(t *testing.T) {
 	}
 	c.user = "token: expired"
 	c.write("lab", c.lab)
-	if out, errs, code := nines(t, "k8s", "start", "--claim", "nines", "--", "version"); code != exit.Usage || out != "" || !strings.Contains(errs, "injects no faults") {
+	out, errs, code := nines(t, "k8s", "start", "--claim", "nines", "--", "version")
+	if code != exit.Usage || out != "" {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
+	golden.Open(t).Check(t, "expired token", errs)
 }

@@ -2,10 +2,12 @@ package main
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv/golden"
 )
 
 func TestManifestsOfScenarioFile(t *testing.T) {
@@ -13,13 +15,12 @@ func TestManifestsOfScenarioFile(t *testing.T) {
 	write(t, "overlay.yaml", "spec: {priorityClassName: lab}\n")
 	const drain = "faults: [{at: 5s, for: 5s, fault: drain(leader)}]\n"
 	for text, want := range map[string]map[string]int{
-		"host: kubernetes\nsystems: [{system: etcd, image: registry.example/etcd:v3.6.0, privileged: true}]":   {"registry.example/etcd": 1, "privileged: true": 1, "quay.io": 0},
-		"systems: [{system: etcd, args: [--log-level=warn], env: {A: b}}]\nrepeat: 2":                          {`"--log-level=warn"`: 1, `"A", value: "b"`: 1},
-		"host: kubernetes\nsystems: [etcd]\nmatrix: {'systems[0].privileged': [false, true], nodes: [3, 5]}":   {"kind: StatefulSet": 4, "privileged: true": 2},
-		"systems: [etcd]\nmatrix: {together: [{host: sandbox, nodes: 3}, {host: kubernetes, nodes: 5}]}":       {"kind: StatefulSet": 1, "replicas: 5": 1},
-		drain + "systems: [{system: etcd, volume: 1Gi, overlay: overlay.yaml}]":                                {"kind: Pod\n": 1, "priorityClassName: lab": 3},
-		drain + "host: kubernetes\nsystems: [{system: etcd, selector: app=db}]":                                {"kind: Pod\n": 1, "app: db": 1, "kind: StatefulSet": 0},
-		"host: endpoints\nnodes: 1\nsystems: [{system: etcd, endpoints: 'db.invalid:2379', selector: app=db}]": {"kind: ": 0, "creates no Kubernetes objects": 1},
+		"host: kubernetes\nsystems: [{system: etcd, image: registry.example/etcd:v3.6.0, privileged: true}]": {"registry.example/etcd": 1, "privileged: true": 1, "quay.io": 0},
+		"systems: [{system: etcd, args: [--log-level=warn], env: {A: b}}]\nrepeat: 2":                        {`"--log-level=warn"`: 1, `"A", value: "b"`: 1},
+		"host: kubernetes\nsystems: [etcd]\nmatrix: {'systems[0].privileged': [false, true], nodes: [3, 5]}": {"kind: StatefulSet": 4, "privileged: true": 2},
+		"systems: [etcd]\nmatrix: {together: [{host: sandbox, nodes: 3}, {host: kubernetes, nodes: 5}]}":     {"kind: StatefulSet": 1, "replicas: 5": 1},
+		drain + "systems: [{system: etcd, volume: 1Gi, overlay: overlay.yaml}]":                              {"kind: Pod\n": 1, "priorityClassName: lab": 3},
+		drain + "host: kubernetes\nsystems: [{system: etcd, selector: app=db}]":                              {"kind: Pod\n": 1, "app: db": 1, "kind: StatefulSet": 0},
 	} {
 		write(t, "s.yaml", text+"\n")
 		out, errs, code := nines(t, "k8s", "manifests", "s.yaml")
@@ -32,13 +33,6 @@ func TestManifestsOfScenarioFile(t *testing.T) {
 				t.Errorf("%s\nhas %q %d times, want %d", text, part, got, n)
 			}
 		}
-	}
-	write(t, "s.yaml", "systems: [etcdraft]\n")
-	if out, errs, code := nines(t, "k8s", "manifests", "s.yaml"); code != exit.Usage || !strings.Contains(errs, "does not run etcdraft") {
-		t.Errorf("a system that the run refuses: exit code %d: %s%s", code, out, errs)
-	}
-	if _, errs, code := nines(t, "k8s", "manifests", "s.yaml", "--systems", "etcd"); code != exit.OK {
-		t.Errorf("with --systems: exit code %d: %s", code, errs)
 	}
 }
 
@@ -54,20 +48,24 @@ func TestManifestsEscapeDollars(t *testing.T) {
 
 func TestJobNamesItsPrivilegedPods(t *testing.T) {
 	run := []string{"--", "run", "steady", "--systems", "etcd", "--host", "kubernetes"}
-	if out, _ := printJob(t, run...); strings.Contains(out, "PRIVILEGED") || !strings.Contains(out, "creates further objects") {
-		t.Errorf("without privileges:\n%s", out)
+	plain, _ := printJob(t, run...)
+	privileged, _ := printJob(t, append(run, "--set", "matrix={'systems[0].privileged': [true, false]}")...)
+	comment := func(manifests string) string {
+		text, _, _ := strings.Cut(manifests, "apiVersion: ")
+		return text
 	}
-	out, _ := printJob(t, append(run, "--set", "matrix={'systems[0].privileged': [true, false]}")...)
-	if !strings.Contains(out, "creates PRIVILEGED pods") || !strings.Contains(out, "pods/exec") {
-		t.Errorf("with privileges in one cell:\n%s", out)
+	if comment(plain) == comment(privileged) || !strings.Contains(privileged, "pods/exec") {
+		t.Errorf("with privileges in one cell:\n%s", privileged)
 	}
+	messages := golden.Open(t)
+	messages.Check(t, "without privileges", comment(plain))
+	messages.Check(t, "with privileges in one cell", comment(privileged))
 }
 
 // The pod needs its Role and its ServiceAccount until it has ended.
 func TestJobIsRemovedBeforeItsRole(t *testing.T) {
 	out, _ := printJob(t, "--", "run", "steady", "--systems", "etcd", "--host", "kubernetes")
-	_, line, _ := strings.Cut(out, "# Remove:  ")
-	line, _, _ = strings.Cut(line, "\n")
+	line := regexp.MustCompile(`kubectl .* delete .*`).FindString(out)
 	first, second, _ := strings.Cut(line, " && ")
 	if !strings.Contains(first, " delete job -l ") || !strings.HasSuffix(first, " --cascade=foreground") || !strings.Contains(second, "role,serviceaccount") {
 		t.Fatalf("the removal: %s", line)

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -11,22 +12,39 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/runner"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 // Every system that takes endpoints can have its pods selected. A dry run lists them and changes nothing.
 func TestPodFailoverDryRun(t *testing.T) {
+	t.Parallel()
 	c := newTwoClusters(t, "lab")
+	dryRun := func(system string, flags ...string) string {
+		out, errs, code := nines(t, append([]string{"run", "pod-failover", "--systems", system, "--endpoints", c.prod.Listener.Addr().String(),
+			"--selector", "app=etcd", "--leader-label", "role=master", "--kubeconfig", c.file, "--dry-run"}, flags...)...)
+		if code != exit.OK {
+			t.Fatalf("%s: exit code %d: %s", system, code, errs)
+		}
+		return out
+	}
 	for _, system := range append(assembly.HostOf(results.Endpoints, "").Systems, "./internal/starter/examples/consul.yaml") {
-		out, errs, code := nines(t, "run", "pod-failover", "--systems", system, "--endpoints", "127.0.0.1:1", "--selector", "app=etcd",
-			"--leader-label", "role=master", "--kubeconfig", c.file, "--dry-run")
-		for _, want := range []string{"Existing pods with app=etcd: etcd-0 (leader)\n", "Faults for these pods: delete-pod(leader)\n", "no PersistentVolumeClaim"} {
-			if code != exit.OK || !strings.Contains(out, want) {
-				t.Errorf("%s: exit code %d, want %q in: %s%s", system, code, want, out, errs)
-			}
+		out := dryRun(system, "--json")
+		var d runner.DryRun
+		if err := json.Unmarshal([]byte(out), &d); err != nil || len(d.ExistingPods) != 1 {
+			t.Fatalf("%s: %v: %s", system, err, out)
+		}
+		g, pods := d.ExistingPods[0], []string{"etcd-0"}
+		if g.Selector != "app=etcd" || !slices.Equal(g.Pods, pods) || g.Leader != "etcd-0" {
+			t.Errorf("%s: selected %+v", system, g)
+		}
+		if !slices.Equal(g.Faults, []string{"delete-pod(leader)"}) || !slices.Equal(g.WithoutVolume, pods) {
+			t.Errorf("%s: planned %+v", system, g)
 		}
 	}
+	golden.Open(t).Check(t, "redis", dryRun("redis"))
 	if changes := slices.DeleteFunc(c.lab.seen(""), func(r string) bool {
 		return strings.HasPrefix(r, "GET ") || strings.HasPrefix(r, "CHECK ")
 	}); len(changes) > 0 {
@@ -38,6 +56,7 @@ func TestPodFailoverDryRun(t *testing.T) {
 // A run connects to the endpoints and then asks for the deletion of the leader's pod, unless the endpoints
 // refuse it.
 func TestPodFailoverRun(t *testing.T) {
+	t.Parallel()
 	for status, deletes := range map[int]bool{http.StatusOK: true, http.StatusUnauthorized: false} {
 		c := newTwoClusters(t, "lab")
 		service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -57,22 +76,28 @@ func TestPodFailoverRun(t *testing.T) {
 }
 
 func TestPodFailoverRefusals(t *testing.T) {
+	t.Parallel()
+	messages := golden.Open(t)
 	c := newTwoClusters(t, "lab")
-	const target = "--endpoints 127.0.0.1:1 --selector app=etcd "
-	for flags, want := range map[string]string{
-		"--endpoints 127.0.0.1:1":                            "add --selector",
-		"--endpoints 127.0.0.1:1 --leader-label role=master": "add --selector",
-		"--selector app=etcd":                                "add --endpoints",
-		"--selector app=etcd --leader-label role=master":     "add --endpoints",
-		target:                            "add --leader-label",
-		target + "--leader-label master":  `leader-label: "master": want LABEL=VALUE`,
-		target + "--leader-label role=no": "none of the pods etcd-0 has the leader label role=no",
-		target + "--leader-label role=master --set faults[0].fault=evict-pod(follower)": "follower needs 1 node",
-		target + "--leader-label role=master --set faults[0].fault=crash(leader)":       "does not support crash",
+	endpoints := "--endpoints " + c.prod.Listener.Addr().String()
+	target := endpoints + " --selector app=etcd"
+	for flags, names := range map[string]string{
+		endpoints: "--selector",
+		endpoints + " --leader-label role=master":        "--selector",
+		"--selector app=etcd":                            "--endpoints",
+		"--selector app=etcd --leader-label role=master": "--endpoints",
+		target:                             "--leader-label",
+		target + " --leader-label master":  "leader-label",
+		target + " --leader-label role=no": "role=no",
+		target + " --leader-label role=master --set faults[0].fault=evict-pod(follower)": "follower",
+		target + " --leader-label role=master --set faults[0].fault=crash(leader)":       "crash",
 	} {
 		args := append([]string{"run", "pod-failover", "--kubeconfig", c.file, "--dry-run"}, strings.Fields(flags)...)
-		if _, errs, code := nines(t, args...); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("%s: exit code %d: %s, want %s", flags, code, errs, want)
+		_, errs, code := nines(t, args...)
+		if code != exit.Usage || !strings.Contains(errs, names) {
+			t.Errorf("%s: exit code %d: %s, want it to name %s", flags, code, errs, names)
 		}
+		messages.Check(t, flags, errs)
 	}
+	c.wantProdUntouched()
 }

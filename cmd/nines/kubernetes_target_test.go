@@ -9,11 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -32,9 +34,6 @@ func TestKubeconfigEditedDuringRun(t *testing.T) {
 	if got := c.lab.seen(createJob); len(got) != 3 {
 		t.Fatalf("lab received %d of 3 trials:\n%s", len(got), errs)
 	}
-	if !strings.Contains(errs, "Kubernetes: context lab, server "+c.lab.URL+", namespace lab\n") || strings.Count(errs, "enter code ABC") != 1 {
-		t.Errorf("want the target and one prompt in:\n%s", errs)
-	}
 	run, err := results.Open(out)
 	if err != nil {
 		t.Fatal(err)
@@ -42,6 +41,9 @@ func TestKubeconfigEditedDuringRun(t *testing.T) {
 	m := run.Manifest()
 	if k := m.Kubernetes; k == nil || k.Server != c.lab.URL || k.NamespaceUID != "uid-lab" || !strings.HasSuffix(m.CommandLine(), "--context lab --namespace lab") {
 		t.Errorf("recorded %+v and %s", k, m.CommandLine())
+	}
+	if !strings.Contains(errs, fmt.Sprint(m.Kubernetes)) || strings.Count(errs, "enter code ABC") != 1 {
+		t.Errorf("want the target and one prompt in:\n%s", errs)
 	}
 	written := stdout + errs
 	err = filepath.WalkDir(out, func(path string, d fs.DirEntry, err error) error {
@@ -63,37 +65,45 @@ func TestResumeKeepsCluster(t *testing.T) {
 	// During the first trial, a different cluster takes over the address of the context lab.
 	c.lab.change(func() { c.lab.onCreate = func() { c.lab.uid, c.lab.onCreate = "uid-other", nil } })
 	_, errs, _ := nines(t, c.run(out, "crash(leader)", "--context", "lab", "--namespace", "lab", "--repeat", "2")...)
-	if !strings.Contains(errs, "leads to another cluster") || !strings.Contains(errs, "nines run --resume "+out) {
+	if len(c.lab.seen(createJob)) != 1 || !strings.Contains(errs, "nines run --resume "+out) {
 		t.Fatalf("the run did not stop:\n%s", errs)
 	}
+	messages := golden.Open(t)
+	messages.Check(t, "replaced during the run", finalError(t, errs))
 	manifest := filepath.Join(out, results.ManifestFile)
 	recorded, err := os.ReadFile(manifest)
 	if err != nil {
 		t.Fatal(err)
 	}
-	refused := func(want string, flags ...string) {
+	refused := func(why, names string, flags ...string) {
 		t.Helper()
-		if _, errs, code := nines(t, append([]string{"run", "--resume", out}, flags...)...); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("%q: exit code %d: %s; want %q", flags, code, errs, want)
+		_, errs, code := nines(t, append([]string{"run", "--resume", out}, flags...)...)
+		if code != exit.Usage || !strings.Contains(errs, names) {
+			t.Errorf("%s: exit code %d: %s; want it to name %q", why, code, errs, names)
 		}
+		messages.Check(t, why, errs)
 	}
-	refused("had uid-lab when the run began")
+	refused("replaced cluster", "uid-lab")
 	c.lab.change(func() { c.lab.uid = "uid-lab" })
-	refused("began on server "+c.lab.URL, "--context", "prod")
-	refused("began in namespace lab, not default", "--namespace", "default")
+	refused("other context", c.lab.URL, "--context", "prod")
+	refused("other namespace", "default", "--namespace", "default")
 	c.write("prod", c.prod)
-	refused("context lab now names " + c.prod.URL)
+	refused("redefined context", c.prod.URL)
 	c.write("prod", c.lab)
 	if err := os.WriteFile(manifest, bytes.Replace(recorded, []byte(`"kubernetes": {`), []byte(`"ignored": {`), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	refused("does not record its Kubernetes cluster", "--kubeconfig", c.file, "--context", "lab")
+	refused("unrecorded cluster", "--namespace", "--kubeconfig", c.file, "--context", "lab")
 	if err := os.WriteFile(manifest, recorded, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if stdout, errs, code := nines(t, "run", "--resume", out, "--dry-run"); code != exit.OK || !strings.Contains(stdout, "1 trial left") {
+	stdout, errs, code := nines(t, "run", "--resume", out, "--dry-run", "--json")
+	var d runner.DryRun
+	if err := json.Unmarshal([]byte(stdout), &d); code != exit.OK || err != nil || !slices.Equal(d.Runs[0].Groups[0].Trials, []string{"etcd-2"}) {
 		t.Errorf("dry run: exit code %d: %s%s", code, stdout, errs)
 	}
+	stdout, _, _ = nines(t, "run", "--resume", out, "--dry-run")
+	messages.Check(t, "dry run", stdout)
 	if now, _ := os.ReadFile(manifest); !bytes.Equal(now, recorded) || len(c.lab.seen(createJob)) != 1 {
 		t.Fatal("a refused resume or a dry run changed something")
 	}
@@ -111,26 +121,34 @@ func TestDryRun(t *testing.T) {
 	etcd := func(flags ...string) []string {
 		return append([]string{"run", "servers", "--systems", "etcd", "--out", out}, flags...)
 	}
-	for _, tc := range []struct{ args, want []string }{
-		{[]string{"run", "--out", out}, []string{"etcdraft on host inproc, 1 trial", "Fault: ", "inside the nines process"}},
-		{[]string{"run", "steady", "failover", "--out", out}, []string{"\nsteady: ", "\nfailover: "}},
-		{[]string{"saturate", "--systems", "raft", "--out", out}, []string{"SLO: ", "raft on host inproc\n"}},
-		{[]string{"claims", "--out", out}, []string{"on host inproc"}},
-		{etcd("--set", "systems[0].version=v3.5.999"), []string{"on host sandbox", "Downloads and builds etcd v3.5.999", "Fault: crash(leader)"}},
-		{etcd("--hosts", "127.0.0.2,127.0.0.3,127.0.0.4"), []string{"SSH to 127.0.0.2, 127.0.0.3, 127.0.0.4"}},
-		{[]string{"run", "steady", "--systems", "etcd", "--out", out, "--endpoints", c.prod.URL}, []string{"existing nodes", c.prod.Listener.Addr().String()}},
-		{etcd("--host", "kubernetes", "--kubeconfig", c.file), []string{"context lab, server " + c.lab.URL + ", namespace default", "StatefulSet with 3 pods"}},
-		{c.run(out, "pause(leader)"), []string{"Existing pods with app=etcd: etcd-0\n", "Fault: pause(leader)"}},
-		{
-			[]string{"run", "steady", "--systems", "etcd", "--out", out, "--endpoints", c.prod.URL, "--kubeconfig", c.file, "--set", `faults=[{at: 1s, for: 1s, fault: 'run("kubectl get pods")'}]`},
-			[]string{"Kubernetes: context lab", `Runs the commands in run("…")`},
-		},
+	existing := func(flags ...string) []string {
+		return append([]string{"run", "steady", "--systems", "etcd", "--out", out, "--endpoints", c.prod.URL}, flags...)
+	}
+	const unreleased = "systems[0].version=v3.5.999" // so that no installed etcd changes the output
+	messages := golden.Open(t)
+	for _, tc := range []struct {
+		message     string // its name, unless the output is too long for review
+		args, names []string
+	}{
+		{"default", []string{"run", "--out", out}, []string{"etcdraft", "inproc", "kill(leader)"}},
+		{"two scenarios", []string{"run", "steady", "failover", "--out", out}, []string{"\nsteady", "\nfailover"}},
+		{"saturate", []string{"saturate", "--systems", "raft", "--out", out}, []string{"raft", "inproc"}},
+		{"", []string{"claims", "--out", out}, []string{"inproc"}},
+		{"sandbox", etcd("--set", unreleased), []string{"sandbox", "v3.5.999", "crash(leader)"}},
+		{"ssh", etcd("--set", unreleased, "--hosts", "127.0.0.2,127.0.0.3,127.0.0.4"), []string{"127.0.0.2, 127.0.0.3, 127.0.0.4"}},
+		{"endpoints", existing(), []string{c.prod.Listener.Addr().String()}},
+		{"new pods", etcd("--host", "kubernetes", "--kubeconfig", c.file), []string{c.lab.URL, "default", "StatefulSet"}},
+		{"existing pods", c.run(out, "pause(leader)"), []string{"app=etcd", "etcd-0", "pause(leader)"}},
+		{"command", existing("--kubeconfig", c.file, "--set", `faults=[{at: 1s, for: 1s, fault: 'run("kubectl get pods")'}]`), []string{c.lab.URL, `run("…")`}},
 	} {
 		stdout, errs, code := nines(t, append(tc.args, "--dry-run")...)
-		for _, want := range tc.want {
-			if code != exit.OK || !strings.Contains(stdout, want) {
-				t.Errorf("%q: exit code %d, want %q in:\n%s%s", tc.args, code, want, stdout, errs)
+		for _, name := range tc.names {
+			if code != exit.OK || !strings.Contains(stdout, name) {
+				t.Errorf("%q: exit code %d, want %q in:\n%s%s", tc.args, code, name, stdout, errs)
 			}
+		}
+		if tc.message != "" {
+			messages.Check(t, tc.message, stdout)
 		}
 		if _, err := os.Stat(out); !os.IsNotExist(err) {
 			t.Fatalf("%q created the results directory", tc.args)

@@ -9,6 +9,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 )
 
 // TestSelector checks that nothing is created for an existing cluster, and that it gets no load unless
@@ -31,14 +32,6 @@ func TestSelector(t *testing.T) {
 	c.Rate = &rate
 	if s, err = c.effective(); err != nil || s.Load.Rate != 50 || s.Load.Arrivals != scenario.Poisson {
 		t.Errorf("asked for 50 op/s it gets %+v, %v", s.Load, err)
-	}
-	for set, want := range map[string]string{
-		"systems[0].selector=mine": `selector: "mine": want LABEL=VALUE`,
-		"systems[0].image=x":       `setting "image": cannot be changed on existing pods`,
-	} {
-		if _, errs, code := nines(t, "k8s", "manifests", "servers", "--set", selector, "--set", set); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("%s: exit code %d: %s, want %s", set, code, errs, want)
-		}
 	}
 }
 
@@ -67,10 +60,13 @@ func TestExistingClusterGetsNoLoad(t *testing.T) {
 			t.Errorf("%s: its election timeout is said to be %v", f.System, f.Election)
 		}
 	}
+	messages := golden.Open(t)
 	for _, shape := range []string{"ramp: {to: 500}", "burst: {times: 4, every: 2s, for: 1s}"} {
-		if _, err := (&runCmd{Scenario: file, Set: []string{"load={" + shape + "}"}}).effective(); err == nil || !strings.Contains(err.Error(), "load.rate: 0: want more than 0") {
+		_, err := (&runCmd{Scenario: file, Set: []string{"load={" + shape + "}"}}).effective()
+		if err == nil || !strings.Contains(err.Error(), "load.rate") {
 			t.Errorf("%s: %v", shape, err)
 		}
+		messages.Error(t, shape, err)
 	}
 }
 
@@ -92,8 +88,5 @@ func TestPrivileged(t *testing.T) {
 	out, errs, code := nines(t, "k8s", "manifests", "servers", "--set", "systems=[etcd, {system: etcd, label: faulty, privileged: true}]")
 	if code != exit.OK || strings.Count(out, "kind: StatefulSet") != 2 || strings.Count(out, "privileged: true") != 1 {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
-	}
-	if _, errs, code := nines(t, "k8s", "manifests", "--set", "systems[0].privileged=please"); code != exit.Usage || !strings.Contains(errs, "want true or false") {
-		t.Errorf("exit code %d: %s", code, errs)
 	}
 }

@@ -20,7 +20,7 @@ var liveClient = http.Client{Transport: &http.Transport{DisableKeepAlives: true}
 // awaitLivePage waits until the live page contains all of want, and returns its URL.
 func awaitLivePage(t *testing.T, p *watchProcess, want ...string) (url string) {
 	t.Helper()
-	printed := regexp.MustCompile(`live: (http://127\.0\.0\.1:\d+/)`)
+	printed := regexp.MustCompile(`(?m)(http://127\.0\.0\.1:\d+/)$`)
 	p.await(t, "nines prints the URL of the live page", func() bool { return printed.MatchString(p.err.String()) })
 	url = printed.FindStringSubmatch(p.err.String())[1]
 	p.await(t, fmt.Sprintf("the live page contains %q", want), func() bool {
@@ -41,7 +41,7 @@ func TestLive(t *testing.T) {
 	clitest.Slow(t)
 	p := startNines(t, "run", "steady", "--systems", "single", "--live", "--duration", "2m", "--rate", "100", "--set", "warmup=0s",
 		"--set", "disk.kind=memory", "--set", "workload.keys=50", "--set", "faults=[{at: 500ms, for: 1s, fault: kill(leader)}]")
-	url := awaitLivePage(t, p, `title="kill(leader), at `, `data-of="succeeded" d="M`)
+	url := awaitLivePage(t, p, `title="kill(leader)`, `data-of="succeeded" d="M`)
 	other, err := http.NewRequest(http.MethodGet, url, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -70,6 +70,6 @@ func TestLiveWatch(t *testing.T) {
 	p := startWatch(t, "--http", s.URL, "--live")
 	s.awaitRequests(t, 100)
 	s.down.Store(true)
-	awaitLivePage(t, p, "DOWN for ", `data-of="unavailable"`)
+	awaitLivePage(t, p, `data-of="unavailable"`)
 	p.end(t)
 }

@@ -18,6 +18,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -47,15 +48,29 @@ func nines(t *testing.T, args ...string) (out, err string, code int) {
 	return o.String(), e.String(), code
 }
 
+// joinWords undoes the wrapping of lines, which depends on the length of temporary paths.
+func joinWords(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// finalError returns the error with which a command ended, without the progress lines before it.
+func finalError(t *testing.T, output string) string {
+	t.Helper()
+	at := strings.LastIndex("\n"+output, "\nnines: ")
+	if at < 0 {
+		t.Fatalf("no error in:\n%s", output)
+	}
+	return output[at:]
+}
+
 func TestExecuteIsCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	dir := filepath.Join(t.TempDir(), "run")
 	var out, errs bytes.Buffer
 	code := execute(ctx, []string{"run", "steady", "--systems", "null", "--out", dir, "-q"}, console.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs})
-	if code != exit.Interrupted || !strings.Contains(errs.String(), "interrupted after 0 of 1 trial (nothing was kept)") {
+	if code != exit.Interrupted {
 		t.Errorf("exit code %d: %s", code, &errs)
 	}
+	golden.Open(t).Check(t, "error", errs.String())
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
 		t.Errorf("left %s: %v", dir, err)
 	}

@@ -14,11 +14,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -29,21 +31,9 @@ func TestMetrics(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			clitest.Slow(t)
 			dir := filepath.Join(t.TempDir(), "run")
-			p := startProcess(t, shortRunArgs(dir, "--systems", "single", "--repeat", "1000", "--time", kind, "--metrics", "127.0.0.1:0",
+			p := startProcess(t, shortRunArgs(dir, "--systems", "single", "--repeat", "200", "--time", kind, "--metrics", "127.0.0.1:0",
 				"--set", "warmup=200ms", "--set", "faults=[{at: 200ms, for: 100ms, fault: kill(leader)}]")...)
-			url := ""
-			clitest.Await(t, "it says where its metrics are", func() bool {
-				url = regexp.MustCompile(`http://127\.0\.0\.1:\d+/metrics`).FindString(p.err.String())
-				return url != ""
-			})
-			var scraped map[string]float64
-			clitest.Await(t, "a trial is complete", func() bool {
-				got := scrape(t, url)
-				if got != nil && got[`nines_run_trial`] >= 2 {
-					scraped = got
-				}
-				return scraped != nil
-			})
+			scraped := awaitMetrics(t, p, "a trial is complete", func(values map[string]float64) bool { return values["nines_run_trial"] >= 2 })
 			previous := fmt.Sprintf("single-%.0f", scraped[`nines_run_trial`]-1)
 			clitest.Await(t, previous+" is analyzed", func() bool {
 				return clitest.Exists(filepath.Join(resultdir.TrialPath(dir, previous), results.TrialSummaryFile))
@@ -87,10 +77,27 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
+// pollInterval is how often a test requests a page or reads results, which takes CPU time.
+const pollInterval = 100 * time.Millisecond
+
+// awaitMetrics scrapes a run with --metrics until the values satisfy a condition, and returns them.
+func awaitMetrics(t *testing.T, p *process, what string, is func(values map[string]float64) bool) (values map[string]float64) {
+	t.Helper()
+	printed := regexp.MustCompile(`http://127\.0\.0\.1:\d+/metrics`)
+	clitest.Await(t, "it says where its metrics are", func() bool { return printed.MatchString(p.err.String()) })
+	clitest.AwaitEvery(t, pollInterval, what, func() bool {
+		values = scrape(t, printed.FindString(p.err.String()))
+		return is(values)
+	})
+	return values
+}
+
+var seriesLabel = regexp.MustCompile(`\w+="[^"]*"`)
+
 // series returns a Prometheus series name with its labels sorted, for use as a map key.
 func series(text string) string {
 	name, _, _ := strings.Cut(text, "{")
-	labels := regexp.MustCompile(`\w+="[^"]*"`).FindAllString(text, -1)
+	labels := seriesLabel.FindAllString(text, -1)
 	slices.Sort(labels)
 	return name + strings.Join(labels, "")
 }
@@ -124,12 +131,14 @@ func TestMetricsPortInUse(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
+	messages := golden.Open(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	for _, command := range []string{"run", "saturate"} {
 		_, errs, code := nines(t, command, "--out", dir, "--metrics", l.Addr().String())
-		if want := fmt.Sprintf("nines: serve metrics at %s: the port is in use", l.Addr()); code != exit.Usage || !strings.Contains(errs, want) {
+		if code != exit.Usage || !strings.Contains(errs, l.Addr().String()) {
 			t.Errorf("%s: exit code %d: %s", command, code, errs)
 		}
+		messages.Check(t, command, errs)
 		if _, err := os.Stat(dir); !os.IsNotExist(err) {
 			t.Errorf("%s left %s: %v", command, dir, err)
 		}

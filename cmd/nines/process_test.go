@@ -16,6 +16,8 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/trialproc"
+	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -25,6 +27,19 @@ func shortRunArgs(dir string, args ...string) []string {
 	return append([]string{"run", "steady", "--duration", "600ms", "--rate", "900", "--set", "warmup=0s",
 		"--set", "load.abandon=1s", "--set", "settle=5s", "--set", "disk.kind=memory", "--set", "workload.keys=50",
 		"--out", dir}, args...)
+}
+
+// plannedRun creates the results directory for [shortRunArgs], and returns it with its trials, which have
+// not run.
+func plannedRun(t *testing.T, args ...string) (*results.Run, []assembly.Trial) {
+	t.Helper()
+	c := flags(t, shortRunArgs(filepath.Join(t.TempDir(), "run"), args...)[1:]...)
+	s := effective(t, c)
+	run, _, err := c.create(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run, assembly.Plan(s)
 }
 
 // A process is nines running as a child process.
@@ -82,16 +97,16 @@ func TestRun(t *testing.T) {
 	out, errs, code := nines(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2",
 		"--set", "disk.kind=files", "--duration", "1500ms", "--set", "faults=[{at: 1100ms, for: 100ms, fault: kill(leader)}]")...)
 	clitest.WantCompleted(t, dir, code, errs)
-	for _, want := range []string{"Report: " + filepath.Join(dir, results.ReportFile), "single", "kill(leader)"} {
+	for _, want := range []string{filepath.Join(dir, results.ReportFile), "single", "kill(leader)"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("nothing of %q in:\n%s", want, out)
 		}
 	}
-	for _, want := range []string{"steady: null (3 nodes), single (1 node)", "faults: kill(leader) at 1.1s for 100ms", "results: " + dir, "[4/4]"} {
-		if !strings.Contains(errs, want) {
-			t.Errorf("nothing of %q in:\n%s", want, errs)
-		}
+	outline, progress, _ := strings.Cut(errs, "[1/4]")
+	if !strings.Contains(outline, dir) || !strings.Contains(progress, "[4/4]") {
+		t.Errorf("want the directory, and the progress of four trials, in:\n%s", errs)
 	}
+	golden.Open(t).Check(t, "outline", joinWords(outline))
 	clitest.WantNoLeftovers(t, dir)
 	if got := clitest.TrialStates(t, dir); strings.Count(got, " done") != 4 {
 		t.Errorf("trials: %s", got)
@@ -190,22 +205,25 @@ func TestOutputs(t *testing.T) {
 // TestReportRefuses checks that truncated files, unrelated files and other format versions are rejected.
 func TestReportRefuses(t *testing.T) {
 	clitest.Slow(t)
-	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, shortRunArgs(dir, "--systems", "null", "-q")...)
-	clitest.WantCompleted(t, dir, code, errs)
+	messages := golden.Open(t)
+	run, plan := plannedRun(t, "--systems", "null")
+	clitest.FinishAll(t, run, plan)
+	dir := run.Dir()
+	if _, errs, code := nines(t, "report", dir); code != exit.Invalid { // the trial has one request
+		t.Fatalf("exit code %d: %s", code, errs)
+	}
 	trial := results.TrialsDir + "/null-1/"
 	for _, c := range []struct {
-		file   string
-		change func(text string) string
-		says   string
+		name, file string
+		change     func(text string) string
 	}{
-		{results.ManifestFile, func(s string) string { return s[:len(s)/2] }, "not a nines manifest"},
-		{results.ManifestFile, func(s string) string { return strings.Replace(s, `"schema": 1`, `"schema": 7`, 1) }, "schema 7; this version of nines reads schema 1"},
-		{trial + results.FactsFile, func(string) string { return "[]" }, "not a nines trial"},
-		{trial + results.FactsFile, func(s string) string { return strings.Replace(s, `"schema": 1`, `"schema": 0`, 1) }, "schema 0"},
-		{trial + results.SamplesFile, func(s string) string { return s[:len(s)-9] }, "truncated"},
-		{trial + results.SamplesFile, func(string) string { return "PAR1 and so on PAR1" }, "not a nines samples file"},
-		{trial + results.FaultsFile, func(string) string { return "nothing\n" }, "not a nines file of faults"},
+		{"half a manifest", results.ManifestFile, func(s string) string { return s[:len(s)/2] }},
+		{"manifest of schema 7", results.ManifestFile, func(s string) string { return strings.Replace(s, `"schema": 1`, `"schema": 7`, 1) }},
+		{"facts that are a list", trial + results.FactsFile, func(string) string { return "[]" }},
+		{"facts of schema 0", trial + results.FactsFile, func(s string) string { return strings.Replace(s, `"schema": 1`, `"schema": 0`, 1) }},
+		{"truncated samples", trial + results.SamplesFile, func(s string) string { return s[:len(s)-9] }},
+		{"foreign samples", trial + results.SamplesFile, func(string) string { return "PAR1 and so on PAR1" }},
+		{"foreign faults", trial + results.FaultsFile, func(string) string { return "nothing\n" }},
 	} {
 		path := filepath.Join(dir, c.file)
 		text, err := os.ReadFile(path)
@@ -215,9 +233,10 @@ func TestReportRefuses(t *testing.T) {
 		write(t, path, c.change(string(text)))
 		before := derived(t, dir)
 		out, errs, code := nines(t, "report", dir)
-		if code != exit.Usage || out != "" || !strings.Contains(errs, c.says) || !strings.Contains(errs, path) {
-			t.Errorf("%s: exit code %d: %s", c.file, code, errs)
+		if code != exit.Usage || out != "" || !strings.Contains(errs, path) {
+			t.Errorf("%s: exit code %d: %s", c.name, code, errs)
 		}
+		messages.Check(t, c.name, errs)
 		for i, b := range derived(t, dir).text {
 			if !bytes.Equal(b, before.text[i]) {
 				t.Errorf("%s: refused, and changed %s", c.file, before.paths[i])
@@ -228,7 +247,9 @@ func TestReportRefuses(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, results.TrialsDir, "null-1")); err != nil {
 		t.Fatal(err)
 	}
-	if _, errs, code := nines(t, "report", dir); code != exit.Usage || !strings.Contains(errs, "no complete trial") {
+	_, errs, code := nines(t, "report", dir)
+	if code != exit.Usage {
 		t.Errorf("nothing to report: exit code %d: %s", code, errs)
 	}
+	messages.Check(t, "no trial", errs)
 }

@@ -2,8 +2,10 @@ package main
 
 import (
 	"context"
+	"html"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/internal/testenv/noise"
 	"nines/results"
 )
@@ -21,14 +24,10 @@ import (
 // TestInterruptedWhileReading resumes a complete run and interrupts it while it reloads the trials. The
 // report and the run's end time must not change.
 func TestInterruptedWhileReading(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "run")
-	c := flags(t, shortRunArgs(dir, "--systems", "null,single")[1:]...)
-	s := effective(t, c)
-	run, _, err := c.create(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	clitest.FinishAll(t, run, assembly.Plan(s))
+	t.Parallel()
+	run, plan := plannedRun(t, "--systems", "null,single")
+	dir := run.Dir()
+	clitest.FinishAll(t, run, plan)
 	if err := run.End(time.Now()); err != nil {
 		t.Fatal(err)
 	}
@@ -36,11 +35,12 @@ func TestInterruptedWhileReading(t *testing.T) {
 	write(t, summary, "of both")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	show := &clitest.Tripwire{Word: "reading finished trials: 1 of 2", Call: cancel}
+	show := &clitest.Tripwire{After: dir, Call: cancel} // the outline ends with the directory, and the first trial is read next
 	code := execute(ctx, []string{"run", "--resume", dir}, console.Terminal{In: strings.NewReader(""), Out: show, Err: show})
 	if code != exit.Interrupted || show.Call != nil {
 		t.Errorf("exit code %d; interrupted: %t: %s", code, show.Call == nil, show.Text.String())
 	}
+	golden.Open(t).Check(t, "output", joinWords(show.Text.String()))
 	if b, err := os.ReadFile(summary); string(b) != "of both" {
 		t.Errorf("%v: the report is now\n%s", err, b)
 	}
@@ -53,14 +53,8 @@ func TestInterruptedWhileReading(t *testing.T) {
 // reboot. A different kernel is accepted, announced, and recorded in the manifest and the report.
 func TestResumeAfterReboot(t *testing.T) {
 	clitest.Slow(t)
-	dir := filepath.Join(t.TempDir(), "run")
-	c := flags(t, shortRunArgs(dir, "--systems", "null,single")[1:]...)
-	s := effective(t, c)
-	run, _, err := c.create(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := assembly.Plan(s)
+	run, all := plannedRun(t, "--systems", "null,single")
+	dir := run.Dir()
 	clitest.FinishAll(t, run, all[:1])
 	files, err := run.Begin(all[1].Name, all[1].Label, 1)
 	if err != nil {
@@ -103,16 +97,6 @@ func TestResumeAfterReboot(t *testing.T) {
 	if before == string(text) {
 		t.Skip("this platform does not report its kernel version")
 	}
-	const says = "trials before "
-	for what, text := range map[string]string{"it": errs, results.TablesFile: "", results.ReportFile: ""} {
-		if text == "" {
-			text = contents(t, dir)[what]
-		}
-		text = strings.Join(strings.Fields(text), " ")
-		if !strings.Contains(text, says) || !strings.Contains(text, "ran on kernel 0-before-") {
-			t.Errorf("%s does not say that there were two kernels:\n%.1500s", what, text)
-		}
-	}
 	again, err := results.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -120,5 +104,16 @@ func TestResumeAfterReboot(t *testing.T) {
 	m := again.Manifest()
 	if len(m.Kernels) != 1 || !strings.HasPrefix(m.Machine.Kernel, "0-before-"+m.Kernels[0].Release) || !m.Kernels[0].Since.Equal(m.Resumed[0]) {
 		t.Errorf("kernels %+v after %s, resumed %v", m.Kernels, m.Machine.Kernel, m.Resumed)
+	}
+	warnings := m.Warnings()
+	i := slices.IndexFunc(warnings, func(w string) bool { return strings.Contains(w, "0-before-") })
+	if i < 0 {
+		t.Fatalf("no warning names the first kernel: %q", warnings)
+	}
+	written := contents(t, dir)
+	for what, text := range map[string]string{"it": errs, results.TablesFile: written[results.TablesFile], results.ReportFile: html.UnescapeString(written[results.ReportFile])} {
+		if !strings.Contains(strings.ToLower(joinWords(text)), strings.ToLower(warnings[i])) {
+			t.Errorf("%s does not say that there were two kernels:\n%.1500s", what, text)
+		}
 	}
 }

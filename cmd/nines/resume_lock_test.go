@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,19 +12,15 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
 // locked creates a run of null whose lock is held, as if by another process.
 func locked(t *testing.T) (*results.Run, *os.File) {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), "run")
-	c := flags(t, shortRunArgs(dir, "--systems", "null")[1:]...)
-	run, _, err := c.create(effective(t, c))
-	if err != nil {
-		t.Fatal(err)
-	}
-	lock, err := runner.LockDir(t.Context(), dir, 0, nil)
+	run, _ := plannedRun(t, "--systems", "null")
+	lock, err := runner.LockDir(t.Context(), run.Dir(), 0, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,11 +34,12 @@ func TestInterruptedWhileWaiting(t *testing.T) {
 	defer lock.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	show := &clitest.Tripwire{Word: "waiting", Call: cancel}
+	show := &clitest.Tripwire{Call: cancel}
 	code := execute(ctx, []string{"run", "--resume", run.Dir()}, console.Terminal{In: strings.NewReader(""), Out: show, Err: show})
-	if code != exit.Interrupted || !strings.Contains(show.Text.String(), "interrupted while waiting for another nines") {
+	if code != exit.Interrupted {
 		t.Errorf("exit code %d: %s", code, show.Text.String())
 	}
+	golden.Open(t).Check(t, "output", show.Text.String())
 	if again, err := results.Open(run.Dir()); err != nil || len(again.Manifest().Resumed) > 0 {
 		t.Errorf("%v: the manifest says that it went on", err)
 	}

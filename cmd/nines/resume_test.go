@@ -13,6 +13,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -21,15 +22,10 @@ import (
 func TestResume(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	p := startProcess(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3", "--duration", "3s", "--rate", "200")...)
-	var first, second string // the seed determines the order
-	for i, q := range assembly.Plan(effective(t, flags(t, shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3", "--duration", "3s", "--rate", "200")[1:]...))) {
-		if i == 0 {
-			first = q.Name
-		} else if i == 1 {
-			second = q.Name
-		}
-	}
+	args := shortRunArgs(dir, "--systems", "null,single", "--repeat", "2", "--seed", "3", "--duration", "2s", "--rate", "300")
+	plan := assembly.Plan(effective(t, flags(t, args[1:]...))) // the seed determines the order
+	first, second := plan[0].Name, plan[1].Name
+	p := startProcess(t, args...)
 	clitest.Await(t, "the second trial runs", func() bool {
 		return clitest.Exists(filepath.Join(resultdir.TrialPath(dir, second+".partial"), results.NodesDir))
 	})
@@ -44,7 +40,7 @@ func TestResume(t *testing.T) {
 
 	out, errs, code := nines(t, "run", "--resume", dir)
 	clitest.WantCompleted(t, dir, code, errs)
-	if !strings.Contains(errs, "[2/4]") || strings.Contains(errs, "[1/4]") || !strings.Contains(out, "Report: ") {
+	if !strings.Contains(errs, "[2/4]") || strings.Contains(errs, "[1/4]") || !strings.Contains(out, results.ReportFile) {
 		t.Errorf("says\n%s\n%s", errs, out)
 	}
 	if again := clitest.TrialFacts(t, dir, first).Started; !again.Equal(began) {
@@ -82,31 +78,28 @@ func TestResume(t *testing.T) {
 // TestResumeRefuses checks that changes that would make it a different run are rejected, and leave the
 // directory unchanged.
 func TestResumeRefuses(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "run")
-	c := flags(t, shortRunArgs(dir, "--systems", "null")[1:]...)
-	run, _, err := c.create(effective(t, c))
-	if err != nil {
-		t.Fatal(err)
-	}
+	messages := golden.Open(t)
+	run, _ := plannedRun(t, "--systems", "null")
 	path := run.Path(results.ManifestFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, tc := range []struct {
-		args   []string
-		change [2]string // the text to replace in the manifest, and its replacement
-		says   string
-		absent bool // the manifest may lack the field, such as the module list or the CPU model
+		message string // its name, unless it depends on the machine or the build
+		args    []string
+		change  [2]string // the text to replace in the manifest, and its replacement
+		names   string    // the argument or the value that the error names
+		absent  bool      // the manifest may lack the field, such as the module list or the CPU model
 	}{
-		{args: []string{"quickstart"}, says: "unchanged: remove quickstart"},
-		{args: []string{"--rate", "5", "--systems", "single", "--set", "nodes=5", "--out", "x"}, says: "unchanged: remove --systems, --rate, --set, --out"},
-		{change: [2]string{`"schema": 1`, `"schema": 2`}, says: "schema 2; this version of nines reads schema 1"},
-		{change: [2]string{`"go": "go`, `"go": "gone`}, says: "was started by another version (Go gone"},
-		{change: [2]string{`"go.etcd.io/raft/v3": "v`, `"go.etcd.io/raft/v3": "v0`}, says: "was started by another version (go.etcd.io/raft/v3 v0", absent: true},
-		{change: [2]string{`"cores": `, `"cores": 9`}, says: "was started on another machine (cores 9"},
-		{change: [2]string{`"cpu": "`, `"cpu": "Z`}, says: "was started on another machine (CPU Z", absent: true},
-		{change: [2]string{"nodes: 3", "nodes: three"}, says: "the scenario in " + path},
+		{message: "a scenario", args: []string{"quickstart"}, names: "quickstart"},
+		{message: "flags", args: []string{"--rate", "5", "--systems", "single", "--set", "nodes=5", "--out", "x"}, names: "--systems, --rate, --set, --out"},
+		{message: "schema 2", change: [2]string{`"schema": 1`, `"schema": 2`}, names: path},
+		{message: "invalid scenario", change: [2]string{"nodes: 3", "nodes: three"}, names: path},
+		{change: [2]string{`"go": "go`, `"go": "gone`}, names: "gone"},
+		{change: [2]string{`"go.etcd.io/raft/v3": "v`, `"go.etcd.io/raft/v3": "v0`}, names: "go.etcd.io/raft/v3 v0", absent: true},
+		{change: [2]string{`"cores": `, `"cores": 987`}, names: " 987"},
+		{change: [2]string{`"cpu": "`, `"cpu": "Z80`}, names: "Z80", absent: true},
 	} {
 		changed := strings.Replace(string(text), tc.change[0], tc.change[1], 1)
 		if tc.change[0] != "" && changed == string(text) {
@@ -116,17 +109,22 @@ func TestResumeRefuses(t *testing.T) {
 			t.Fatalf("nothing of %q in the manifest", tc.change[0])
 		}
 		write(t, path, changed)
-		out, errs, code := nines(t, append([]string{"run", "--resume", dir}, tc.args...)...)
-		if code != exit.Usage || out != "" || !strings.Contains(errs, tc.says) {
-			t.Errorf("%v: exit code %d: %s\nwant %q", tc, code, errs, tc.says)
+		out, errs, code := nines(t, append([]string{"run", "--resume", run.Dir()}, tc.args...)...)
+		if code != exit.Usage || out != "" || !strings.Contains(errs, tc.names) {
+			t.Errorf("%v: exit code %d: %s", tc, code, errs)
+		}
+		if tc.message != "" {
+			messages.Check(t, tc.message, errs)
 		}
 		if now, _ := os.ReadFile(path); string(now) != changed {
 			t.Errorf("%v: refused, and the manifest is changed", tc)
 		}
 	}
-	if _, errs, code := nines(t, "run", "--resume", t.TempDir()); code != exit.Usage || !strings.Contains(errs, "not a results directory") {
+	_, errs, code := nines(t, "run", "--resume", t.TempDir())
+	if code != exit.Usage {
 		t.Errorf("an empty directory: exit code %d: %s", code, errs)
 	}
+	messages.Check(t, "an empty directory", errs)
 }
 
 // TestEpisodesInVirtualTime isolates a follower 12 times for 300 ms. All episodes must be in one trial,
@@ -134,7 +132,7 @@ func TestResumeRefuses(t *testing.T) {
 func TestEpisodesInVirtualTime(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "steady", "--systems", "etcdraft", "--time", "virtual", "--set", "duration=",
+	_, errs, code := nines(t, "run", "steady", "--systems", "etcdraft", "--time", "virtual", "--set", "duration=", "--set", "probes.rate=25",
 		"--rate", "100", "--set", "faults=[{at: 2s, for: 300ms, fault: isolate(follower), episodes: 12, recover: 5s}]", "--out", dir)
 	if code != exit.OK {
 		t.Fatalf("exit code %d:\n%s", code, errs)
@@ -161,12 +159,12 @@ func TestEpisodesInVirtualTime(t *testing.T) {
 func TestNoRecoveryMakesParts(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, _ := nines(t, "run", "steady", "--systems", "etcdraft", "--time", "virtual", "--set", "duration=",
+	_, errs, _ := nines(t, "run", "steady", "--systems", "etcdraft", "--time", "virtual", "--set", "duration=", "--set", "probes.rate=25",
 		"--rate", "100", "--set", "timing.election=5s", "--set", "faults=[{at: 2s, for: 300ms, fault: kill(leader), episodes: 3, recover: 2s}]", "--out", dir)
 	if got := reported(t, dir); got != "etcdraft-1, etcdraft-1.2, etcdraft-1.3" {
 		t.Errorf("trials: %s\n%s", got, errs)
 	}
-	if !strings.Contains(errs, "[3/3] etcdraft part 3") {
+	if !strings.Contains(errs, "[3/3] etcdraft") {
 		t.Errorf("says\n%s", errs)
 	}
 	clitest.WantNoLeftovers(t, dir)

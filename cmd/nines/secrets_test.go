@@ -23,6 +23,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -166,7 +167,7 @@ func TestSecretsOfARun(t *testing.T) {
 
 	l.write("broken", "")
 	l.nines(append(run, "--out", "results/failed")...)
-	if r, err = results.ReadTrial(resultdir.TrialPath(l.path("results/failed"), "redis-1")); err != nil || !strings.Contains(r.Faults[0].Error, "exit code 1: -a: REDACTED_") {
+	if r, err = results.ReadTrial(resultdir.TrialPath(l.path("results/failed"), "redis-1")); err != nil || !strings.Contains(r.Faults[0].Error, "-a: REDACTED_") {
 		t.Errorf("the failed command's output is not in the record: %+v, %v", r.Faults, err)
 	}
 }
@@ -212,8 +213,8 @@ func TestSecretsOfSeveralRuns(t *testing.T) {
 	// A search takes long, and writes its manifest first. An interrupt makes it report the trials so far.
 	dir := l.path("results/search")
 	p := startProcess(t, "saturate", file, "--duration", "1s", "--max-rate", "1000", "--set", "time=real", "--set", "warmup=0s",
-		"--set", "description=pw=set-"+canary, "--out", dir)
-	clitest.Await(t, "a trial of the search is complete", func() bool {
+		"--set", "disk={kind: memory, sync: 1ms}", "--set", "description=pw=set-"+canary, "--out", dir)
+	clitest.AwaitEvery(t, pollInterval, "a trial of the search is complete", func() bool {
 		run, err := results.Open(dir)
 		return err == nil && len(run.TrialDirs()) > 0
 	})
@@ -238,7 +239,7 @@ func TestSecretsWhileServing(t *testing.T) {
 	}
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	for _, pattern := range []string{`http://127\.0\.0\.1:\d+/metrics`, `(?m)http://127\.0\.0\.1:\d+/$`} {
-		clitest.Await(t, "the fault is shown at "+pattern, func() bool {
+		clitest.AwaitEvery(t, pollInterval, "the fault is shown at "+pattern, func() bool {
 			r, err := client.Get(regexp.MustCompile(pattern).FindString(printed.String()))
 			if err != nil {
 				return false
@@ -262,6 +263,8 @@ func TestSecretsWhileServing(t *testing.T) {
 func TestSecretsInErrors(t *testing.T) {
 	t.Parallel()
 	l := newSecretsLab(t)
+	closed := servertest.Free(t)
+	host, port, _ := strings.Cut(closed, ":")
 	file := func(name, text string) string { return l.write(name, strings.ReplaceAll(text, "SECRET", canary)) }
 	for _, args := range [][]string{
 		{"run", file("fault.yaml", `{systems: [single], faults: [{at: 1s, for: 1s, fault: 'run("mysql -pSECRET" SECRET)'}]}`)},
@@ -274,13 +277,13 @@ func TestSecretsInErrors(t *testing.T) {
 		{"run", "redis://:" + canary + "@db"},
 		{"run", "--duration", "password=" + canary},
 		{"run", "--password=" + canary},
-		{"run", "--systems", "redis", "--endpoints", "127.0.0.1:1?password=" + canary},
+		{"run", "--systems", "redis", "--endpoints", closed + "?password=" + canary},
 		{"saturate", "--set", "load.rate=pw=" + canary},
 		{"watch", "--exec", "redis-cli -a '" + canary},
-		{"watch", "--http", "ftp://127.0.0.1/?token=" + canary},
-		{"watch", "--tcp", "app:" + canary + "@127.0.0.1:1"},
-		{"watch", "postgresql://app:" + canary + "@127.0.0.1:1"},
-		{"watch", "postgresql", "--endpoints", "host=127.0.0.1 port=1 password=" + canary},
+		{"watch", "--http", "ftp://" + closed + "/?token=" + canary},
+		{"watch", "--tcp", "app:" + canary + "@" + closed},
+		{"watch", "postgresql://app:" + canary + "@" + closed},
+		{"watch", "postgresql", "--endpoints", "host=" + host + " port=" + port + " password=" + canary},
 		{"--token=" + canary},
 	} {
 		if printed, code := l.nines(args...); code != exit.Usage {
@@ -292,14 +295,17 @@ func TestSecretsInErrors(t *testing.T) {
 // TestPlaceholdersAreNotRun: a command copied from a report does not run without its secrets.
 func TestPlaceholdersAreNotRun(t *testing.T) {
 	t.Parallel()
+	messages := golden.Open(t)
 	l := newSecretsLab(t)
 	for _, args := range [][]string{
 		{"watch", "--exec", l.tool + " -a REDACTED_1", "--for", "1s"},
 		{"run", l.scenario(), "--set", `faults[0].fault=run("` + l.tool + ` -a REDACTED_1")`},
 	} {
-		if printed, code := l.nines(args...); code != exit.Usage || !strings.Contains(printed, "real value") || l.calls() != "" {
+		printed, code := l.nines(args...)
+		if code != exit.Usage || !strings.Contains(printed, "REDACTED_1") || l.calls() != "" {
 			t.Errorf("%q: exit code %d: %s", args, code, printed)
 		}
+		messages.Check(t, args[0], printed)
 	}
 }
 
@@ -330,16 +336,15 @@ func TestSecretsOfAWatch(t *testing.T) {
 		var calls string
 		clitest.Await(t, "the command has run 30 times", func() bool { calls += l.calls(); return strings.Count(calls, canary) > 30 })
 	}
-	clitest.Await(t, "it watches", func() bool { return strings.Contains(out.String(), "watching") })
 	awaitProbes()
 	fmt.Fprintln(keyboard, "rotate password=mark-"+canary)
-	clitest.Await(t, "the mark is shown", func() bool { return strings.Contains(out.String(), "marked: ") })
+	clitest.Await(t, "the mark is shown", func() bool { return strings.Contains(out.String(), "rotate password=") })
 	l.write("broken", "")
 	awaitProbes()
 	if err := os.Remove(l.path("broken")); err != nil {
 		t.Fatal(err)
 	}
-	clitest.Await(t, "an outage has the command's output", func() bool { return strings.Contains(out.String(), "exit code 1: REDACTED") })
+	clitest.Await(t, "an outage has the command's output", func() bool { return strings.Contains(out.String(), "@h: REDACTED") })
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
@@ -366,9 +371,11 @@ func TestResumeNeedsTheSecrets(t *testing.T) {
 	clitest.Slow(t)
 	l := newSecretsLab(t)
 	resume := []string{"run", "--resume", l.cutOffRun()}
-	if printed, code := l.nines(resume...); code != exit.Usage || !strings.Contains(printed, "NINES_REDACTED_1 for") || l.calls() != "" {
+	printed, code := l.nines(resume...)
+	if code != exit.Usage || !strings.Contains(printed, "NINES_REDACTED_1") || l.calls() != "" {
 		t.Errorf("without the secret: exit code %d: %s", code, printed)
 	}
+	golden.Open(t).Check(t, "without the secret", printed)
 	if printed, code := l.nines("trial", resume[2], "redis-1"); code != exit.Usage || l.calls() != "" {
 		t.Errorf("a trial without the secret: exit code %d: %s", code, printed)
 	}
@@ -378,7 +385,7 @@ func TestResumeNeedsTheSecrets(t *testing.T) {
 	if printed, code := l.nines(given(canary + `"`)...); code != exit.Usage || l.calls() != "" {
 		t.Errorf("with a value that breaks the command: exit code %d: %s", code, printed)
 	}
-	printed, code := l.nines(given(canary)...)
+	printed, code = l.nines(given(canary)...)
 	if clitest.WantCompleted(t, l.path("results/run"), code, printed); l.calls() != "-a "+canary+"\n" {
 		t.Errorf("the command did not get the secret: %s", printed)
 	}

@@ -61,8 +61,14 @@ func (b *SyncBuffer) String() string {
 // Await polls until is returns true, and fails the test after a timeout that only a bug should reach.
 func Await(t *testing.T, what string, is func() bool) {
 	t.Helper()
+	AwaitEvery(t, 10*time.Millisecond, what, is)
+}
+
+// AwaitEvery is [Await] with another interval, for a condition that takes CPU time to check.
+func AwaitEvery(t *testing.T, interval time.Duration, what string, is func() bool) {
+	t.Helper()
 	const timeout = 3 * time.Minute
-	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(interval) {
 		if is() {
 			return
 		}
@@ -90,10 +96,16 @@ func ChildProcesses(dir string) (pids []int) {
 	return pids
 }
 
+// AwaitNoChild waits until no trial process uses a results directory.
+func AwaitNoChild(t *testing.T, dir string) {
+	t.Helper()
+	AwaitEvery(t, 200*time.Millisecond, "no child runs", func() bool { return len(ChildProcesses(dir)) == 0 })
+}
+
 // WantNoLeftovers checks that no trial process and no temporary file remains for a results directory.
 func WantNoLeftovers(t *testing.T, dir string) {
 	t.Helper()
-	Await(t, "no child runs", func() bool { return len(ChildProcesses(dir)) == 0 })
+	AwaitNoChild(t, dir)
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if name := d.Name(); strings.HasSuffix(name, ".partial") || strings.HasSuffix(name, ".tmp") || strings.HasPrefix(name, ".") || name == assembly.DisksDir {
 			t.Errorf("left behind: %s", path)
@@ -159,16 +171,17 @@ func TrialNames(all []analysis.Summary) string {
 	return strings.Join(names, " ")
 }
 
-// A Tripwire is a writer that calls Call once, at the first write that contains Word.
+// A Tripwire is a writer that calls Call once, at the first write after it has received the text After.
+// If that is empty, it is the very first write.
 type Tripwire struct {
-	Word string
+	After string
 	Call func()
 	Text SyncBuffer
 }
 
 // Write implements [io.Writer].
 func (s *Tripwire) Write(b []byte) (int, error) {
-	if s.Call != nil && strings.Contains(string(b), s.Word) {
+	if s.Call != nil && strings.Contains(s.Text.String(), s.After) {
 		s.Call()
 		s.Call = nil
 	}

@@ -3,6 +3,7 @@ package console
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"math"
 	"strings"
 	"testing"
@@ -14,40 +15,73 @@ import (
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/clitest"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
-func TestDescribeProgress(t *testing.T) {
-	for want, m := range map[string]TrialStatus{
-		"starting":                   {Phase: trial.Starting},
-		"reading back":               {Phase: trial.Reading, At: 25 * time.Second, Counts: bench.ProgressNow{OK: 5}},
-		"warm-up, 0 ok":              {Phase: trial.Measuring},
-		"warm-up, 7 ok, p99 16.3 ms": {Phase: trial.Measuring, At: -1, Counts: bench.ProgressNow{OK: 7, P99: 16_300 * time.Microsecond}},
-		"3 of 20 s, 7 ok, 5 failed, p99 1235 ms": {Phase: trial.Measuring, At: 3 * time.Second,
-			Counts: bench.ProgressNow{OK: 7, Failed: 2, Dropped: 3, P99: 1_234_567 * time.Microsecond}},
-		"episode 12 of 30, 19 s, 3 ok": {Phase: trial.Measuring, At: 19 * time.Second, Episode: 12, Counts: bench.ProgressNow{OK: 3}},
-		"last responses, 1 ok":         {Phase: trial.Measuring, At: 21 * time.Second, Counts: bench.ProgressNow{OK: 1}},
-	} {
-		if got := describeProgress(m, 20*time.Second, 30); got != want {
-			t.Errorf("%q, want %q", got, want)
+// wantValues checks that a line shows the values that were computed for it.
+func wantValues(t *testing.T, line string, values ...string) {
+	t.Helper()
+	for _, value := range values {
+		if !strings.Contains(line, value) {
+			t.Errorf("%q lacks %q", line, value)
 		}
 	}
 }
 
+func TestDescribeProgress(t *testing.T) {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
+		status TrialStatus
+		values []string
+	}{
+		"starting":      {TrialStatus{Phase: trial.Starting}, []string{string(trial.Starting)}},
+		"reading":       {TrialStatus{Phase: trial.Reading, At: 25 * time.Second, Counts: bench.ProgressNow{OK: 5}}, []string{string(trial.Reading)}},
+		"no time known": {TrialStatus{Phase: trial.Measuring}, nil},
+		"warm-up": {
+			TrialStatus{Phase: trial.Measuring, At: -1, Counts: bench.ProgressNow{OK: 7, P99: 16_300 * time.Microsecond}},
+			[]string{"7", "16.3"},
+		},
+		"failures": {
+			TrialStatus{Phase: trial.Measuring, At: 3 * time.Second, Counts: bench.ProgressNow{OK: 7, Failed: 2, Dropped: 3, P99: 1_234_567 * time.Microsecond}},
+			[]string{"20", "7", " 5 ", "1235"},
+		},
+		"episode":       {TrialStatus{Phase: trial.Measuring, At: 19 * time.Second, Episode: 12, Counts: bench.ProgressNow{OK: 3}}, []string{"12", "30", "19"}},
+		"after the end": {TrialStatus{Phase: trial.Measuring, At: 21 * time.Second, Counts: bench.ProgressNow{OK: 1}}, nil},
+	} {
+		line := describeProgress(c.status, 20*time.Second, 30)
+		wantValues(t, line, c.values...)
+		messages.Check(t, name, line)
+	}
+}
+
 func TestOutcome(t *testing.T) {
+	messages := golden.Open(t)
 	nan, inf := analysis.MS(math.NaN()), analysis.MS(math.Inf(1))
 	facts := results.Facts{Abandon: time.Second}
-	for want, s := range map[string]analysis.Summary{
-		"FAILED: it fell over": {Facts: results.Facts{Failure: "it fell over"}, Verdict: analysis.VerdictOK},
-		"verdict ok, 12 op/s, p50 1.5 ms, 1 full outage (longest 1235 ms)": {Facts: facts, Verdict: analysis.VerdictOK, Throughput: 12.3,
-			Response: analysis.Quantiles{P50: 1.5}, Gaps: analysis.Outages{Measured: true, Count: 1, Max: 1234.6}, Valid: true},
-		"verdict illegal, 0 op/s; NOT VALID: lag, load": {Facts: facts, Verdict: analysis.VerdictIllegal, Response: analysis.Quantiles{P50: nan},
-			Gates: []analysis.Gate{{Name: "lag"}, {Name: "bite", Pass: true}, {Name: "load"}}},
-		"verdict ok, 0 op/s": {Facts: facts, Verdict: analysis.VerdictOK, Response: analysis.Quantiles{P50: inf}},
+	for name, c := range map[string]struct {
+		summary analysis.Summary
+		values  []string
+	}{
+		"failed": {analysis.Summary{Facts: results.Facts{Failure: "it fell over"}, Verdict: analysis.VerdictOK}, []string{"it fell over"}},
+		"outage": {
+			analysis.Summary{Facts: facts, Verdict: analysis.VerdictOK, Throughput: 12.3, Valid: true,
+				Response: analysis.Quantiles{P50: 1.5}, Gaps: analysis.Outages{Measured: true, Count: 1, Max: 1234.6}},
+			[]string{"ok", "12 ", "1.5", "1235"},
+		},
+		"invalid": {
+			analysis.Summary{Facts: facts, Verdict: analysis.VerdictIllegal, Response: analysis.Quantiles{P50: nan},
+				Gates: []analysis.Gate{{Name: "lag"}, {Name: "bite", Pass: true}, {Name: "load"}}},
+			[]string{"illegal", "lag, load"},
+		},
+		"no response": {analysis.Summary{Facts: facts, Verdict: analysis.VerdictOK, Response: analysis.Quantiles{P50: inf}}, []string{"ok"}},
 	} {
-		if got := describeOutcome(&s); got != want {
-			t.Errorf("%q, want %q", got, want)
+		line := describeOutcome(&c.summary)
+		wantValues(t, line, c.values...)
+		if measured := name == "outage"; strings.Contains(line, "p50") != measured {
+			t.Errorf("%s: %q, want a p50 only if it is a number", name, line)
 		}
+		messages.Check(t, name, line)
 	}
 }
 
@@ -57,6 +91,7 @@ func TestPlainLines(t *testing.T) {
 	var out bytes.Buffer
 	d := NewDisplay(&out, false)
 	for i, p := range assembly.Plan(s) {
+		p.Part = i + 1
 		g := d.Begin(Position{Index: i + 1, Total: 2}, p)
 		g.Update(TrialStatus{Phase: trial.Measuring, At: time.Second})
 		d.lastProgress = d.lastProgress.Add(-progressInterval)
@@ -68,12 +103,11 @@ func TestPlainLines(t *testing.T) {
 		g.End(&analysis.Summary{Facts: results.Facts{Failure: "no " + strings.Repeat("word ", 30)}})
 	}
 	d.Close()
-	words := strings.Repeat("word ", 15)
-	one := "[1/2] null #1: starts\n[1/2] null #1: 5 of 20 s, 9 ok\n[1/2] null #1: FAILED: no " + words[:len(words)-1]
 	got := out.String()
-	if !strings.HasPrefix(got, one[:80]) || !strings.Contains(got, "\n[2/2] null #2: starts\n") || !strings.Contains(got, "\n  word word") || strings.Count(got, "9 ok") != 2 {
-		t.Errorf("%s", got)
+	if strings.Count(got, "[1/2] null #1") != 3 || strings.Count(got, "[2/2] null #2") != 3 || !strings.Contains(got, "\n  word word") {
+		t.Errorf("want three lines for each trial, of which the last is wrapped:\n%s", got)
 	}
+	golden.Open(t).Check(t, "lines", got)
 	out.Reset()
 	d = NewDisplay(&out, true)
 	d.Line("anything")
@@ -86,12 +120,13 @@ func TestPlainLines(t *testing.T) {
 // The estimate of the remaining time counts down during a trial.
 func TestTimeLeft(t *testing.T) {
 	p := assembly.Plan(clitest.Scenario(t, "{systems: [null], repeat: 2, duration: 60s}"))[0]
+	messages := golden.Open(t)
 	for _, c := range []struct {
 		at   Position
 		want string
 	}{
-		{Position{Index: 2, Total: 3, Remaining: 3 * time.Minute}, ", about 2m20s left"},
-		{Position{Index: 1, Total: 3, Remaining: time.Minute}, ", about 20s left"},
+		{Position{Index: 2, Total: 3, Remaining: 3 * time.Minute}, " 2m20s"},
+		{Position{Index: 1, Total: 3, Remaining: time.Minute}, " 20s"},
 		{Position{Index: 1, Total: 3, Remaining: 40 * time.Second}, ""}, // the estimate has been exceeded
 		{Position{Index: 1, Total: 3}, ""},
 		{Position{Index: 1, Total: 1, Remaining: time.Minute}, ""},
@@ -102,9 +137,11 @@ func TestTimeLeft(t *testing.T) {
 			g := d.Begin(c.at, p)
 			time.Sleep(40 * time.Second)
 			g.Update(TrialStatus{Phase: trial.Measuring, At: 39 * time.Second})
-			if last := out.String()[strings.Index(out.String(), "\n")+1:]; last != g.Title+": 39 of 60 s, 0 ok"+c.want+"\n" {
+			_, last, _ := strings.Cut(out.String(), "\n")
+			if left := g.remaining(); (left == "") != (c.want == "") || !strings.Contains(left, c.want) || !strings.HasSuffix(last, left+"\n") {
 				t.Errorf("of %+v: %q", c.at, last)
 			}
+			messages.Check(t, fmt.Sprintf("trial %d of %d with %v", c.at.Index, c.at.Total, c.at.Remaining), last)
 			d.Close()
 		})
 	}
@@ -122,9 +159,9 @@ func (s *slowWriter) Write(b []byte) (int, error) {
 
 // The interrupt notice is complete when the run ends, and a later interrupt prints nothing.
 func TestOnInterrupt(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
-		const said = "interrupted: stopping the trial; press Ctrl-C again to exit at once\n"
-		for interrupted, want := range map[bool]string{false: "", true: said} {
+		for _, interrupted := range []bool{false, true} {
 			ctx, cancel := context.WithCancel(t.Context())
 			out := &slowWriter{}
 			end := AnnounceInterrupt(ctx, &Display{out: out, width: 100})
@@ -132,13 +169,15 @@ func TestOnInterrupt(t *testing.T) {
 				cancel()
 			}
 			end()
-			if out.text != want { // the notice must be complete as soon as end returns
-				t.Errorf("interrupted: %t, said %q, want %q", interrupted, out.text, want)
+			said := out.text // the notice must be complete as soon as end returns
+			if (said != "") != interrupted {
+				t.Errorf("interrupted: %t, said %q", interrupted, said)
 			}
+			messages.Check(t, fmt.Sprint("interrupted: ", interrupted), said)
 			cancel()
 			synctest.Wait()
 			time.Sleep(2 * time.Second) // long enough for a late write to finish
-			if out.text != want {
+			if out.text != said {
 				t.Errorf("interrupted: %t, said %q after the end", interrupted, out.text)
 			}
 		}

@@ -5,9 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis"
 	"nines/bench"
 	"nines/bench/watch"
 	"nines/chaos"
+	"nines/cmd/nines/internal/prober"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -25,7 +28,26 @@ func TestLiveMarks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := string(html); !strings.Contains(text, "upgrade") || !strings.Contains(text, `data-of="up"`) || strings.Contains(text, `data-of="knows no leader"`) {
-		t.Errorf("no mark, or a leader is missed:\n%s", text[strings.Index(text, "<main>"):])
+	if text := string(html); !strings.Contains(text, "upgrade") || !strings.Contains(text, `data-of="up"`) {
+		t.Errorf("no mark, or no node that is up:\n%s", text[strings.Index(text, "<main>"):])
 	}
+	if spans := page.now.Roles[0].Spans; len(spans) != 1 || spans[0].Role != analysis.RoleUp {
+		t.Errorf("the roles of the node are %+v", spans)
+	}
+}
+
+// The status line of a watch shows an ongoing outage.
+func TestLiveOutage(t *testing.T) {
+	page, err := ListenLive(results.Manifest{Name: "watch"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer page.Close()
+	page.Marks = func() []bench.Interval { return nil }
+	page.Start(results.Facts{Trial: "x-1", System: "x", Repeat: 1})
+	down := prober.Outage{What: "shop"}
+	down.From, down.To = 2*time.Second, 5*time.Second
+	page.UpdateWatch(down.To, []prober.Outage{down}, new(watch.View))
+	wantValues(t, page.status, "shop", "3s")
+	golden.Open(t).Check(t, "status", page.status)
 }

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"nines/internal/testenv/golden"
 )
 
 func TestSecretKeys(t *testing.T) {
@@ -53,9 +55,11 @@ func TestUnknownSecretKeys(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "db-pw"), []byte("sesame"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := exportSecret(dir); err == nil || !strings.Contains(err.Error(), "(db-pw)") {
+	err := exportSecret(dir)
+	if err == nil || !strings.Contains(err.Error(), "db-pw") {
 		t.Errorf("no known key: %v", err)
 	}
+	golden.Open(t).Error(t, "no known key", err)
 	if err := exportSecret(filepath.Join(dir, "missing")); err != nil {
 		t.Errorf("no Secret: %v", err)
 	}
@@ -110,7 +114,8 @@ func TestArchive(t *testing.T) {
 		t.Errorf("a chart displaced the samples: %s", got["results/"+omittedFile])
 	}
 	got := archive(10_000)
-	if note := got["results/"+omittedFile]; len(got) != 3 || !strings.Contains(note, "run/trials/a/samples (20000 bytes)") || got["results/run/report.html"] != want["results/run/report.html"] {
+	if note := got["results/"+omittedFile]; len(got) != 3 || !strings.Contains(note, "run/trials/a/samples") || !strings.Contains(note, "20000") || got["results/run/report.html"] != want["results/run/report.html"] {
 		t.Errorf("%d files, and the note is %q", len(got), note)
 	}
+	golden.Open(t).Check(t, omittedFile, got["results/"+omittedFile])
 }

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis/saturation"
 	"nines/cmd/nines/internal/clitest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -17,12 +18,10 @@ func TestKneeYAML(t *testing.T) {
 		{Name: "1e3", Knee: saturation.Knee{State: saturation.Confirmed, Rate: 7.5, Limit: saturation.BySystem, Held: 3, Tried: 4, Unverified: true}},
 		{Name: "paxos", Knee: saturation.Knee{State: saturation.None, Above: 167, Limit: saturation.BySystem}},
 	}}
-	const want = "# Operations per second at which p99 is within 50ms. Put this under load, with a rate such as 60% of knee.\n# null: 200000 op/s or more (held 3 of 3; the maximum rate of the search)\n" +
-		"# 1e3: 8 op/s (held 3 of 4; unverified: a trial's consistency check was inconclusive)\n# paxos: none: not even 167 op/s was sustained\n" +
-		"knee: {etcdraft: 12000, \"null\": 200000, \"1e3\": 7.5}\n"
-	if got := kneeYAML(r); got != want {
-		t.Errorf("%s\nwant\n%s", got, want)
+	if got := kneeYAML(r); !strings.HasSuffix(got, "\nknee: {etcdraft: 12000, \"null\": 200000, \"1e3\": 7.5}\n") {
+		t.Errorf("wrong knees in:\n%s", got)
 	}
+	golden.Open(t).Check(t, results.KneeFile, kneeYAML(r))
 	// The YAML file of knees can be pasted into a scenario unchanged.
 	s := clitest.Scenario(t, "systems: [etcdraft, \"null\"]\nload:\n  rate: 60% of knee\n  "+strings.ReplaceAll(kneeYAML(r), "\n", "\n  "))
 	for _, y := range s.Systems {

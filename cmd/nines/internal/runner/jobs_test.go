@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -38,19 +39,21 @@ func TestJobsFlag(t *testing.T) {
 }
 
 func TestOnlySandboxFaultTrialsShare(t *testing.T) {
-	for text, want := range map[string]string{
-		"systems: [etcd], " + crashes: "Up to 3 trials run at once",
-		"systems: [etcd]":             "ignored for etcd, because a trial without faults",
-		"systems: [etcdraft]":         "ignored for etcdraft, because in-process",
-		"systems: [etcd], load: {arrivals: closed, sessions: 2}, " + crashes: "a closed loop",
-		"systems: [etcd], host: ssh, hosts: [a, b, c], " + crashes:           "the ssh host",
-		"systems: [etcd], host: kubernetes":                                  "the kubernetes host",
+	messages := golden.Open(t)
+	for text, shared := range map[string]bool{
+		"systems: [etcd], " + crashes: true,
+		"systems: [etcd]":             false,
+		"systems: [etcdraft]":         false,
+		"systems: [etcd], load: {arrivals: closed, sessions: 2}, " + crashes: false,
+		"systems: [etcd], host: ssh, hosts: [a, b, c], " + crashes:           false,
+		"systems: [etcd], host: kubernetes":                                  false,
 	} {
 		todo := assembly.Plan(clitest.Scenario(t, "{repeat: 5, "+text+"}"))
-		notes, shared := Jobs(3).notes(todo, false), strings.HasPrefix(want, "Up to")
-		if limit := Jobs(3).limit(todo, false); len(notes) != 1 || !strings.Contains(notes[0], want) || (limit == 3) != shared {
+		notes := Jobs(3).notes(todo, false)
+		if limit := Jobs(3).limit(todo, false); len(notes) != 1 || (limit == 3) != shared {
 			t.Errorf("%s: %d at once, with the notes %q", text, limit, notes)
 		}
+		messages.Check(t, text, strings.Join(notes, "\n"))
 		if Jobs(3).limit(todo, true) != 1 || Jobs(0).limit(todo, false) != 1 {
 			t.Errorf("%s: trials share the machine with --live, or without --jobs", text)
 		}

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -36,7 +36,7 @@ func TestResumeReadsAfterLocking(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	held, _, err := reopen(t.Context(), run.Dir(), console.NewDisplay(&clitest.Tripwire{Word: "waiting", Call: late}, false))
+	held, _, err := reopen(t.Context(), run.Dir(), console.NewDisplay(&clitest.Tripwire{Call: late}, false))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,9 +79,11 @@ func TestLockDir(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := LockDir(t.Context(), dir, 0, nil); err == nil || !strings.Contains(err.Error(), "another nines process is running") {
+	_, err = LockDir(t.Context(), dir, 0, nil)
+	if !errors.Is(err, errLocked) {
 		t.Errorf("a second lock: %v", err)
 	}
+	golden.Open(t).Error(t, "a second lock", err)
 	waited := false
 	again, err := LockDir(t.Context(), dir, time.Minute, func() {
 		waited = true

@@ -1,11 +1,13 @@
 package runner
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"nines/cmd/nines/internal/clitest"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 )
 
 // A rate given as a percentage of the knee is converted to an absolute rate for each system.
@@ -20,32 +22,43 @@ func TestPlanOfKnees(t *testing.T) {
 			t.Errorf("%s: %v op/s of %v, want %v", x.Label, f.Rate, f.Knee, want)
 		}
 	}
-	if got := outline(s)[0]; !strings.Contains(got, "at 50 % of each system's knee") {
-		t.Errorf("the outline: %s", got)
-	}
+	golden.Open(t).Check(t, "outline", outline(s)[0])
 }
 
 func TestOutline(t *testing.T) {
-	for text, want := range map[string]string{
-		"systems: [single, etcdraft, hashiraft]\nload: {rate: 500}\nfaults: [{at: 5s, for: 4s, fault: kill(leader)}, {at: 2m, every: 10s, for: 500ms, fault: isolate(any)}]\nduration: 3m": "" +
-			"test: single (1 node), etcdraft, hashiraft (3 nodes); ycsb-a at 500 op/s plus 100 to 300 probes/s for 3m each after 2s of warm-up; about 9m12s in all\n" +
-			"faults: kill(leader) at 5s for 4s, isolate(any) from 2m every 10s for 500ms",
-		"{name: x, systems: etcdraft, nodes: 5, load: {arrivals: closed, sessions: 64}, warmup: 0s, repeat: 3, duration: 58s}": "" +
-			"x: etcdraft (5 nodes); ycsb-a in a closed loop of 64 sessions plus 500 probes/s for 58s each, 3 times; about 3m in all\n" +
-			"no faults",
-		"{systems: paxos, duration: 8s, matrix: {together: [{nodes: 3, load.rate: 100}, {nodes: 5, load.rate: 400}]}}": "" +
-			"test: paxos (3 or 5 nodes); ycsb-a at 2000 op/s plus 300 to 500 probes/s for 8s each after 2s of warm-up; about 24s in all\n" +
-			"each with nodes=3 load.rate=100, or nodes=5 load.rate=400\nno faults",
-		// A warning that applies to several matrix cells is printed once.
-		"{systems: paxos, duration: 5s, links: 3-region, timing: {heartbeat: 10ms}, matrix: {timing.election: [300ms, 339ms], probes.rate: [10, 20]}}": "" +
-			"test: paxos (3 nodes); ycsb-a at 2000 op/s plus 30 to 60 probes/s for 5s each after 2s of warm-up; about 36s in all\n" +
-			"each with timing.election: 300ms, 339ms\neach with probes.rate: 10, 20\n" +
-			"Warning: The election timeout is 300ms, but over links with a round trip of 113ms an operation takes up to 339ms. " +
-			"Nodes resend messages that are still in flight, and one late message can depose the leader. Set timing.election to at least 1.13s (10 round trips).\n" +
-			"no faults",
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		name, scenario string
+		lines          int
+		computed       []string // probe rates and durations
+	}{
+		{
+			"faults",
+			"systems: [single, etcdraft, hashiraft]\nload: {rate: 500}\nduration: 3m\n" +
+				"faults: [{at: 5s, for: 4s, fault: kill(leader)}, {at: 2m, every: 10s, for: 500ms, fault: isolate(any)}]",
+			2, []string{" 100 ", " 300 ", " 9m12s"},
+		},
+		{
+			"closed loop",
+			"{name: x, systems: etcdraft, nodes: 5, load: {arrivals: closed, sessions: 64}, warmup: 0s, repeat: 3, duration: 58s}",
+			2, []string{" 500 ", " 3m"},
+		},
+		{
+			"matrix",
+			"{systems: paxos, duration: 8s, matrix: {together: [{nodes: 3, load.rate: 100}, {nodes: 5, load.rate: 400}]}}",
+			3, []string{" 300 ", " 500 ", " 24s"},
+		},
+		{
+			"one warning for several cells",
+			"{systems: paxos, duration: 5s, links: 3-region, timing: {heartbeat: 10ms}, matrix: {timing.election: [300ms, 339ms], probes.rate: [10, 20]}}",
+			5, []string{" 30 ", " 60 ", " 36s", " 113ms", " 1.13s"},
+		},
 	} {
-		if got := strings.Join(outline(clitest.Scenario(t, text)), "\n"); got != want {
-			t.Errorf("%s\nwant:\n%s", got, want)
+		lines := outline(clitest.Scenario(t, c.scenario))
+		text := strings.Join(lines, "\n")
+		if len(lines) != c.lines || slices.ContainsFunc(c.computed, func(value string) bool { return !strings.Contains(text, value) }) {
+			t.Errorf("%s: want %d lines with the values %q:\n%s", c.name, c.lines, c.computed, text)
 		}
+		messages.Check(t, c.name, text)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
+	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/assembly"
 	"nines/results"
 )
@@ -171,7 +172,8 @@ func TestProcessIsKilled(t *testing.T) {
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
-	if f := clitest.TrialFacts(t, dir, "null-1"); f.Failure != "the process of the trial ended with signal: killed" || !f.Cut {
+	killed := trialproc.ExitError{Status: "signal: killed"}
+	if f := clitest.TrialFacts(t, dir, "null-1"); f.Failure != killed.Error() || !f.Cut {
 		t.Errorf("%+v", f)
 	}
 	clitest.WantNoLeftovers(t, dir)

@@ -11,9 +11,11 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"nines/analysis"
@@ -26,6 +28,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/assembly"
 	"nines/internal/redact"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -82,17 +85,17 @@ func TestSearch(t *testing.T) {
 		order += p.System.Name[:1]
 		return queue(map[string]float64{"single": 2000, "null": 7000}[p.System.Name])(p), nil
 	}, "")
-	if err := h.run(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	synctest.Test(t, func(t *testing.T) { // no time passes, so the lines have no estimates
+		h.began = time.Now()
+		if err := h.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	})
 	if !strings.HasPrefix(order, "snsnsnsnsnsnsnsn") {
 		t.Errorf("the order of the trials is %s", order)
 	}
-	for _, want := range []string{"] single,sessions=1: starts", ": held\n", "failed (p99 over the SLO)", "single: knee ", "null: knee "} {
-		if !strings.Contains(said.String(), want) {
-			t.Errorf("it does not say %q:\n%s", want, said)
-		}
-	}
+	messages := golden.Open(t)
+	messages.Check(t, "progress", said.String())
 	var out bytes.Buffer
 	if err := resultdir.Conclude(t.Context(), console.Terminal{In: strings.NewReader(""), Out: &out, Err: io.Discard}, console.Mode{}, run, h.all, nil); err != nil {
 		t.Error(err)
@@ -104,22 +107,24 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%+v, want %g", k, knee)
 		}
 	}
+	single := r.Systems[0].Knee
+	rate := fmt.Sprintf("%.0f", single.Rate)
 	for file, want := range map[string]string{
-		results.KneeFile: fmt.Sprintf("# Operations per second at which p99 is within 100ms. Put this under load, with a rate such as 60%% of knee.\nknee: {single: %.0f, \"null\": %.0f}\n",
-			r.Systems[0].Knee.Rate, r.Systems[1].Knee.Rate),
+		results.KneeFile:   fmt.Sprintf("\nknee: {single: %s, \"null\": %.0f}\n", rate, r.Systems[1].Knee.Rate),
 		results.FoundFile:  `"state": "confirmed"`,
-		results.ReportFile: "Throughput against latency",
-		results.TablesFile: "## Maximum sustainable throughput",
-		filepath.Join(results.ChartsDir, "saturation.svg"):          "SLO 100 ms",
+		results.ReportFile: rate,
+		results.TablesFile: rate,
+		filepath.Join(results.ChartsDir, "saturation.svg"):          "100 ms",
 		filepath.Join(results.ChartsDir, "latency-percentiles.svg"): "null,rate=",
 	} {
 		if text, err := os.ReadFile(run.Path(file)); err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%s: %v, or it has not %q", file, err, want)
 		}
 	}
-	if want := fmt.Sprintf(" single %.0f ops/s %.0f ops/s ", r.Systems[0].Knee.Rate, r.Systems[0].Knee.Above); !strings.HasPrefix(out.String(), "Maximum sustainable throughput (knee): confirmed for 2 of 2 systems.") || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
-		t.Errorf("no %q in\n%s", want, &out)
+	if row := fmt.Sprintf(`single +%s \S+ +%.0f `, rate, single.Above); !regexp.MustCompile(row).Match(out.Bytes()) {
+		t.Errorf("no %q in\n%s", row, &out)
 	}
+	messages.Check(t, "summary", out.String())
 }
 
 // An interrupted search keeps its results and reports its progress.
@@ -131,29 +136,35 @@ func TestSearchInterrupted(t *testing.T) {
 		}
 		return queue(2000)(p), nil
 	}, "")
+	messages := golden.Open(t)
 	err := h.run(t.Context())
-	if !errors.Is(err, exit.ErrInterrupted) || !strings.Contains(err.Error(), "during trial 6, null,sessions=4-1") {
-		t.Errorf("error %v", err)
+	if !errors.Is(err, exit.ErrInterrupted) || len(h.all) != 5 || !strings.Contains(err.Error(), "null,sessions=4-1") {
+		t.Errorf("error %v after %d trials", err, len(h.all))
 	}
-	var out, errs bytes.Buffer
-	err = resultdir.Conclude(t.Context(), console.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs}, console.Mode{}, run, h.all, err)
-	if code := exit.Report(err, &errs); code != exit.Interrupted || !strings.Contains(errs.String(), "kept and reported: 5 trials; to start again: nines saturate saturate --systems single,null") {
-		t.Errorf("exit code %d: %s", code, &errs)
+	var out bytes.Buffer
+	terminal := console.Terminal{In: strings.NewReader(""), Out: &out, Err: io.Discard}
+	for name, err := range map[string]error{
+		"with trials":    resultdir.Conclude(t.Context(), terminal, console.Mode{}, run, h.all, err),
+		"without trials": resultdir.Conclude(t.Context(), terminal, console.Mode{}, run, nil, exit.ErrInterrupted),
+	} {
+		// A search cannot be resumed, so the error must suggest starting again.
+		var errs strings.Builder
+		code := exit.Report(err, &errs)
+		if text := errs.String(); code != exit.Interrupted || strings.Contains(text, "--resume") || !strings.Contains(text, "nines saturate saturate --systems single,null") {
+			t.Errorf("%s: exit code %d: %s", name, code, text)
+		}
+		messages.Error(t, name, err)
 	}
-	// A search cannot be resumed, so even without results the error must suggest starting again, not
-	// --resume.
-	if err := resultdir.Conclude(t.Context(), console.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs}, console.Mode{}, run, nil, exit.ErrInterrupted); strings.Contains(err.Error(), "--resume") ||
-		!strings.Contains(err.Error(), "to start again: nines saturate") {
-		t.Errorf("error %v", err)
+	if k := h.found("single").Knee; k.State != saturation.Unfinished {
+		t.Errorf("the knee is %+v", k)
 	}
-	if !strings.Contains(out.String(), "Knee of single: not found yet.") {
-		t.Errorf("it says\n%s", &out)
-	}
+	messages.Check(t, "summary", out.String())
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := h.run(ctx); err == nil || !strings.Contains(err.Error(), "interrupted after 5 trials") {
+	if err = h.run(ctx); !errors.Is(err, exit.ErrInterrupted) {
 		t.Errorf("error %v", err)
 	}
+	messages.Error(t, "between trials", err)
 }
 
 // Check the exit codes for a consistency violation and for a knee that was not found.
@@ -181,6 +192,7 @@ func TestVerdictOfSearch(t *testing.T) {
 
 // TestAddedTrial runs a trial as the child process of a search does, from its entry in the manifest.
 func TestAddedTrial(t *testing.T) {
+	t.Parallel()
 	h, run, _ := newSearch(t, nil, "duration: 1s, warmup: 0s, workload: {keys: 10}, load: {abandon: 300ms}")
 	for _, c := range []struct {
 		point    results.Variable

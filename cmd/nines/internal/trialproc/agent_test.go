@@ -3,7 +3,7 @@ package trialproc
 import (
 	"context"
 	"io"
-	"sync"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,23 +11,12 @@ import (
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/clitest"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 )
-
-// kept stores samples in memory.
-type kept struct {
-	mu      sync.Mutex
-	samples []bench.Sample
-}
-
-func (k *kept) Record(batch []bench.Sample) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.samples = append(k.samples, batch...)
-	return nil
-}
 
 // TestKilledAgent checks that a trial reports a killed agent, and keeps the recorded data.
 func TestKilledAgent(t *testing.T) {
+	t.Parallel()
 	x, err := assembly.Specify(assembly.Plan(clitest.Scenario(t, "{systems: [null], duration: 20s, warmup: 100ms, load: {agents: 2, rate: 500}}"))[0])
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +34,7 @@ func TestKilledAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer logs.Close()
-	var got kept
+	var got clitest.Samples
 	cfg.Recorder = &got
 	began := time.Now()
 	cfg.Began = func(c bench.Cluster, base time.Time) {
@@ -56,11 +45,12 @@ func TestKilledAgent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "load: load agent 2 of 2 was lost: signal: killed"; r.Facts.Failure != want || !r.Facts.Cut {
-		t.Errorf("it says %q, want %q", r.Facts.Failure, want)
+	if !strings.Contains(r.Facts.Failure, "signal: killed") || !r.Facts.Cut {
+		t.Errorf("the failure is %q, cut: %t", r.Facts.Failure, r.Facts.Cut)
 	}
+	golden.Open(t).Check(t, "failure", r.Facts.Failure)
 	by := map[uint8]int{}
-	for _, s := range got.samples {
+	for _, s := range got.List {
 		by[s.Agent]++
 	}
 	if took := time.Since(began); took > 15*time.Second || by[1] == 0 || by[2] == 0 {

@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/console"
+	"nines/internal/testenv/golden"
 )
 
 // TestMessages checks that progress messages are decoded even if they are split across writes or mixed
@@ -63,13 +64,12 @@ func TestCrashCause(t *testing.T) {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}
-	for want, d := range map[string]ExitError{
-		"the process of the trial ended with signal: killed":           {Status: "signal: killed"},
-		"the process of the trial ended with exit status 2: panic: no": {Status: "exit status 2", Stderr: "panic: no\n\ngoroutine 1"},
-	} {
-		if got := d.Error(); got != want {
-			t.Errorf("%q, want %q", got, want)
+	messages := golden.Open(t)
+	for _, d := range []ExitError{{Status: "signal: killed"}, {Status: "exit status 2", Stderr: "panic: no\n\ngoroutine 1"}} {
+		if got := d.Error(); !strings.Contains(got, d.Status) || !strings.Contains(got, causeIn(d.Stderr)) || strings.Contains(got, "goroutine") {
+			t.Errorf("%q, want the status and the cause", got)
 		}
+		messages.Error(t, d.Status, &d)
 	}
 }
 

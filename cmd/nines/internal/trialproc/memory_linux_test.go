@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/capacity"
+	"nines/internal/testenv/golden"
 )
 
 func TestProcessOverMemoryLimitIsKilled(t *testing.T) {
@@ -14,7 +15,8 @@ func TestProcessOverMemoryLimitIsKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := waitWithinMemory(cmd, capacity.Machine{Memory: 1000, MemoryLimit: "a test"})
-	if err == nil || !strings.Contains(err.Error(), "signal: killed, because it used") {
-		t.Errorf("got %v", err)
+	if err == nil || !strings.Contains(err.Error(), "signal: killed") || !strings.Contains(err.Error(), "a test") {
+		t.Fatalf("got %v", err)
 	}
+	golden.Open(t).Check(t, "error", golden.Words(err.Error()))
 }

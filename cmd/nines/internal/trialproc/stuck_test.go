@@ -22,6 +22,7 @@ import (
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
 	"nines/internal/assembly"
 	"nines/internal/redact"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -42,6 +43,8 @@ func TestStuckBubble(t *testing.T) {
 		getStuck(t, way, os.Getenv("NINES_TEST_DIR"))
 		return
 	}
+	t.Parallel()
+	messages := golden.Open(t)
 	for way, want := range stuckWays {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
@@ -62,10 +65,10 @@ func TestStuckBubble(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := clitest.TrialFacts(t, dir, "null-1")
-			const says = "the process of the trial ended with exit status 3: nines: virtual time is stuck: no progress for 500ms of real time, at "
-			if !strings.HasPrefix(got.Failure, says) || !strings.HasSuffix(got.Failure, " (see stacks.txt)") || !got.Cut {
+			if !strings.Contains(got.Failure, "500ms") || !strings.Contains(got.Failure, results.StacksFile) || !got.Cut {
 				t.Errorf("cut %t: %s", got.Cut, got.Failure)
 			}
+			messages.Check(t, "failure", golden.Words(got.Failure))
 			stacks, err := os.ReadFile(filepath.Join(resultdir.TrialPath(dir, "null-1"), results.StacksFile))
 			if err != nil || !bytes.Contains(stacks, []byte("stuckClient).Do")) || !bytes.Contains(stacks, []byte(want.sees)) {
 				t.Errorf("%v; nothing of %s in the stacks:\n%.3000s", err, want.sees, stacks)

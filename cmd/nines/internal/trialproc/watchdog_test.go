@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -80,6 +81,7 @@ func TestWatchdogIgnoresProgressingTrial(t *testing.T) {
 // kept, and that recording stops. This must also hold for a one-hour trial that keeps dropping
 // operations.
 func TestHungTrialIsAbandoned(t *testing.T) {
+	messages := golden.Open(t)
 	for _, lasts := range []time.Duration{2 * time.Second, time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			w := guard(t, ", hangs: 1500ms")
@@ -89,9 +91,10 @@ func TestHungTrialIsAbandoned(t *testing.T) {
 			if took := time.Since(began); err != nil || took < 66*time.Second || took > 67*time.Second {
 				t.Errorf("%v after %v", err, took)
 			}
-			if !strings.Contains(r.Facts.Failure, "while measuring: no progress for 1m0s") || !r.Facts.Cut || r.Facts.Trial != "null-1" || len(r.Facts.Nodes) != 3 {
+			if !strings.Contains(r.Facts.Failure, string(trial.Measuring)) || !r.Facts.Cut || r.Facts.Trial != "null-1" || len(r.Facts.Nodes) != 3 {
 				t.Errorf("%+v", r.Facts)
 			}
+			messages.Check(t, "failure", r.Facts.Failure)
 			if s := w.stacks(); !strings.Contains(s, "null.(*client).Do") || !strings.Contains(s, "goroutine ") {
 				t.Errorf("the stacks do not show who hangs:\n%.1000s", s)
 			}
@@ -112,6 +115,7 @@ func TestHungTrialIsAbandoned(t *testing.T) {
 
 // TestHungUntilCancelled checks that a hung trial that responds to cancellation keeps all its data.
 func TestHungUntilCancelled(t *testing.T) {
+	messages := golden.Open(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := guard(t, "")
 		w.cfg.Start = func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
@@ -120,9 +124,10 @@ func TestHungUntilCancelled(t *testing.T) {
 			return nil, ctx.Err()
 		}
 		r, err := w.guard(t.Context(), w.cfg)
-		if err != nil || !strings.Contains(r.Facts.Failure, "the trial hung") || r.Facts.Cut || len(r.Events) != 1 {
+		if err != nil || r.Facts.Failure == "" || r.Facts.Cut || len(r.Events) != 1 {
 			t.Errorf("%v: %+v", err, r)
 		}
+		messages.Check(t, "failure", r.Facts.Failure)
 		if !strings.Contains(w.stacks(), "TestHungUntilCancelled") {
 			t.Errorf("no stacks: %s", w.stacks())
 		}
@@ -157,9 +162,13 @@ func TestStacksOfARecoveredPanic(t *testing.T) {
 	f := results.Facts{Failure: all}
 	err := moveStackToFile(&f, dir)
 	b, readErr := os.ReadFile(filepath.Join(dir, results.StacksFile))
-	if err != nil || readErr != nil || f.Failure != "load: panic in a session: no (see stacks.txt)" || string(b) != all {
-		t.Errorf("%v, %v: %q, %q", err, readErr, f.Failure, b)
+	if err != nil || readErr != nil || string(b) != all {
+		t.Errorf("%v, %v: %q", err, readErr, b)
 	}
+	if !strings.HasPrefix(f.Failure, "load: panic in a session: no") || !strings.Contains(f.Failure, results.StacksFile) || strings.Contains(f.Failure, "\n") {
+		t.Errorf("%q, want the first line and the name of the file", f.Failure)
+	}
+	golden.Open(t).Check(t, "failure", f.Failure)
 	f.Failure = "no leader\nand no follower"
 	if err := moveStackToFile(&f, dir+"/none"); err != nil || f.Failure != "no leader\nand no follower" {
 		t.Errorf("%v: %q", err, f.Failure)

@@ -1,13 +1,15 @@
-package credentials
+package main
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"nines/cmd/nines/internal/credentials"
 )
 
-// TestByteOrderMark checks that a byte order mark is not part of the first name.
-func TestByteOrderMark(t *testing.T) {
+// TestCredentialsWithByteOrderMark checks that a byte order mark is not part of the first name.
+func TestCredentialsWithByteOrderMark(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "secrets")
 	for _, text := range []string{
 		"\ufeffNINES_TEST_A=x y\r\nNINES_TEST_B=z\r\n",
@@ -16,7 +18,7 @@ func TestByteOrderMark(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if get, err := Lookup(file); err != nil || get("NINES_TEST_A") != "x y" {
+		if get, err := credentials.Lookup(file); err != nil || get("NINES_TEST_A") != "x y" {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
