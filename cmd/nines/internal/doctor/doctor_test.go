@@ -155,6 +155,7 @@ func TestTiming(t *testing.T) {
 
 // On macOS no advice mentions apt-get, and the checks leave no file behind.
 func TestOtherPlatforms(t *testing.T) {
+	messages := golden.Open(t)
 	isolate(t, nil)
 	t.Chdir(t.TempDir())
 	checks := examine(t.Context(), "darwin")
@@ -163,7 +164,7 @@ func TestOtherPlatforms(t *testing.T) {
 	if linux < 0 || !strings.Contains(text, checks[linux].Fix) || !strings.Contains(text, "kubeconfig") || strings.Contains(text, "apt-get") {
 		t.Fatalf("got:\n%s", text)
 	}
-	golden.Open(t).Check(t, "after the measurements", render(checks[linux:], 100))
+	messages.Check(t, "after the measurements", render(checks[linux:], 100))
 	for _, dir := range []string{".", os.Getenv("HOME")} {
 		if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 			t.Errorf("%s has %v (%v)", dir, left, err)
