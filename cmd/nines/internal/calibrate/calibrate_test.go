@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/testenv"
 	"nines/results"
 )
 
@@ -26,7 +27,7 @@ func littlePlan() calibrationPlan {
 	p.outages.Rates = p.outages.Rates[2:]
 	p.hurried.Duration = 2700 * time.Millisecond // the stall ends at 2.5 s
 	p.ladder.Rates, p.ladder.Duration = p.ladder.Rates[:2], 400*time.Millisecond
-	p.recording, p.years = calibration.Recording{Operations: 1000, Rounds: 2}, 60
+	p.recording, p.years = calibration.Recording{Operations: 1000, Rounds: 2}, testenv.Seeds(6, 60)
 	return p
 }
 
