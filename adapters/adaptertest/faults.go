@@ -2,7 +2,6 @@ package adaptertest
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -32,7 +31,7 @@ func testNodeFaults(t *testing.T, s System) {
 			ways = ways[:1]
 		}
 		for _, text := range ways {
-			s.testFault(t, text, ".")
+			s.testFault(t, text, (*cluster).runFault)
 		}
 	}
 }
@@ -49,11 +48,8 @@ func (s System) lacks() chaos.Caps {
 	return lacks
 }
 
-// testFault injects a fault, if the system supports it. The fault's evidence must show that it took
-// effect. After it heals, every node must serve its clients (some node, if there is no leader) and the
-// nodes must converge. The history, including final reads, must be linearizable, which shows that
-// acknowledged writes survived.
-func (s System) testFault(t *testing.T, text, evidence string) {
+// testFault starts a cluster and calls run with a fault, if the system supports it.
+func (s System) testFault(t *testing.T, text string, run func(*cluster, chaos.Fault)) {
 	f, err := chaos.Parse(text)
 	if err != nil {
 		t.Fatal(err)
@@ -65,12 +61,15 @@ func (s System) testFault(t *testing.T, text, evidence string) {
 		synctest.Test(t, func(t *testing.T) {
 			c := start(t, s, func(cfg *inproc.Config) { cfg.Disk.SegmentBytes = 4 << 10 })
 			defer c.stop()
-			c.runFault(f, regexp.MustCompile(evidence))
+			run(c, f)
 		})
 	})
 }
 
-func (c *cluster) runFault(f chaos.Fault, evidence *regexp.Regexp) {
+// runFault injects a fault, which must have evidence that it took effect. After it heals, every node must serve
+// its clients (some node, if there is no leader) and the nodes must converge. The history, including final reads,
+// must be linearizable, which shows that acknowledged writes survived.
+func (c *cluster) runFault(f chaos.Fault) {
 	const at, lasts, period = 500 * time.Millisecond, 2500 * time.Millisecond, 6 * time.Second
 	clients := 2 * len(c.Nodes())
 	c.ready()
@@ -81,8 +80,8 @@ func (c *cluster) runFault(f chaos.Fault, evidence *regexp.Regexp) {
 		Cluster: c.host, Base: base, Duration: period, Seed: 1,
 		Steps: []chaos.Step{{At: at, For: lasts, Fault: f}},
 	})
-	if err != nil || len(list) != 1 || !evidence.MatchString(list[0].Evidence) || list[0].Error != "" {
-		c.t.Errorf("%+v, %v\nwant evidence %v", list, err, evidence)
+	if err != nil || len(list) != 1 || list[0].Evidence == "" || list[0].Error != "" {
+		c.t.Errorf("%+v, %v: want evidence and no error", list, err)
 	}
 	h := wait()
 	c.ready()

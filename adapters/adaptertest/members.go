@@ -41,8 +41,10 @@ func transferLeadership(t *testing.T, c *cluster) {
 		}
 	}
 	c.checkHistory(wait(), 500)
-	if err := c.leaders().TransferLeader(t.Context(), c.members().Spares()[0]); err == nil || !strings.Contains(err.Error(), "is not a voter") {
-		t.Errorf("a transfer to a non-member: %v", err)
+	spare := c.members().Spares()[0]
+	began := time.Now()
+	if err := c.leaders().TransferLeader(t.Context(), spare); err == nil || !strings.Contains(err.Error(), spare) || time.Since(began) > 0 {
+		t.Errorf("a transfer to a non-member: %v after %v, want it refused at once", err, time.Since(began))
 	}
 }
 
