@@ -72,7 +72,7 @@ func TestAgentsGate(t *testing.T) {
 		{"late all along", []results.Agent{good, good}, 20 * msec, fails},
 		{"on another clock", with(func(a *results.Agent) { a.Error = 11 * msec }), 0, fails},
 	} {
-		in := stallTrial()
+		in := uncheckedTrial()
 		in.Facts.Agents = c.agents
 		for i := range in.Samples {
 			s := &in.Samples[i]
@@ -87,7 +87,7 @@ func TestAgentsGate(t *testing.T) {
 		wants(t, c.name, g, c.want)
 		messages.Check(t, c.name, g.Saw)
 	}
-	for _, g := range Analyze(stallTrial(), Options{}).Gates {
+	for _, g := range Analyze(uncheckedTrial(), Options{}).Gates {
 		if g.Name == GateAgents {
 			t.Error("a gate of agents where there are none")
 		}
@@ -96,7 +96,7 @@ func TestAgentsGate(t *testing.T) {
 
 // Outages are measured by the trial's own clock, however wrong the agents' clocks are.
 func TestOutagesUseTrialClock(t *testing.T) {
-	in := stallTrial()
+	in := uncheckedTrial()
 	want := Analyze(in, Options{})
 	in.Facts.Agents = []results.Agent{{Error: 9 * msec}, {Error: 9 * msec}}
 	for i := range in.Samples {

@@ -172,7 +172,7 @@ func TestGates(t *testing.T) {
 }
 
 func TestPerOp(t *testing.T) {
-	s := Analyze(stallTrial(), Options{})
+	s := Analyze(uncheckedTrial(), Options{})
 	// There are 10,000 operations and 2,000 probes, minus the few that are due in the last millisecond
 	// and complete at 10 s.
 	n := 12000.0
@@ -180,7 +180,7 @@ func TestPerOp(t *testing.T) {
 		t.Errorf("%+v, want 1000 µs, 2 messages, 200 bytes, half a sync", p)
 	}
 	for _, host := range []string{"endpoints", "kubernetes"} { // the load generator's CPU time alone is not a metric of the system
-		in := stallTrial()
+		in := uncheckedTrial()
 		in.Facts.Host = host
 		if p := Analyze(in, Options{}).PerOp; !math.IsNaN(p.CPU) {
 			t.Errorf("on %s an operation takes %v µs", host, p.CPU)

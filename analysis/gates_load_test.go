@@ -62,8 +62,7 @@ func wantNumbers(t *testing.T, message string, numbers ...string) {
 
 // used returns a 10 s trial on two cores, with a 100 ms deadline and the given resource usage.
 func used(u results.Usage) Input {
-	in := stallTrial()
-	in.Facts.Guarantees.Reads = "unchecked" // saves the time of the linearizability check
+	in := uncheckedTrial()
 	in.Facts.Usage = &u
 	return in
 }
@@ -115,9 +114,9 @@ func TestUsageGates(t *testing.T) {
 
 // TestUsageUnknown covers older files without resource usage, and virtual time.
 func TestUsageUnknown(t *testing.T) {
-	in := stallTrial()
+	in := uncheckedTrial()
 	in.Facts.Virtual = true
-	for name, in := range map[string]Input{"not measured": stallTrial(), "virtual": in} {
+	for name, in := range map[string]Input{"not measured": uncheckedTrial(), "virtual": in} {
 		for _, g := range Analyze(in, Options{}).Gates {
 			if g.Name == "generator CPU" || g.Name == "GC pauses" || g.Name == "machine noise" {
 				t.Errorf("%s: %+v", name, g)
@@ -133,7 +132,7 @@ func TestSentGate(t *testing.T) {
 		before, then int
 		want         string
 	}{{"all sent", 0, 0, passes}, {"dropped in the fault", 0, 500, warns}, {"one in a hundred", 50, 0, warns}, {"one more", 51, 0, fails}} {
-		in := stallTrial()
+		in := uncheckedTrial()
 		for i := range in.Samples {
 			s := &in.Samples[i]
 			n := &c.before
@@ -281,7 +280,7 @@ func TestProfileGate(t *testing.T) {
 // The second fault starts half a second after an outage and gets a warning. The third starts more than a
 // second after it and does not.
 func TestHealthBefore(t *testing.T) {
-	in := stallTrial()
+	in := uncheckedTrial()
 	fault := func(at time.Duration) bench.Interval {
 		return bench.Interval{Fault: "f", Start: at, HealFrom: at + 100*msec, End: at + 100*msec, Evidence: "e"}
 	}
@@ -319,7 +318,7 @@ func TestBehindBeforeFault(t *testing.T) {
 		want string
 		n    int
 	}{{5 * time.Second, warns, 1}, {7 * time.Second, passes, 0}} {
-		in := stallTrial()
+		in := uncheckedTrial()
 		in.Faults = []bench.Interval{
 			{Fault: "f", Start: 3 * time.Second, HealFrom: c.end, End: c.end, Evidence: "e"},
 			{Fault: "f", Start: 6 * time.Second, HealFrom: 8 * time.Second, End: 8 * time.Second, Evidence: "e", Behind: []string{"n2"}},

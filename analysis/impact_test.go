@@ -16,14 +16,12 @@ import (
 func failoverTrial(outage time.Duration) Input {
 	const end = 40 * time.Second
 	down := stretch{5225 * msec, 5225*msec + outage}
-	in := stallTrial()
-	in.Facts.Guarantees.Reads = "unchecked" // saves the time of the linearizability check
+	in := uncheckedTrial()
 	in.Facts.Duration, in.Facts.Abandon, in.Facts.Offered = end, time.Minute, uint64(end/(2*msec))
 	in.Samples = slices.Concat(
 		ops(bench.Main, 0, 0, 2*msec, -time.Second, end, msec, down),
 		ops(bench.Probe, 0, 0, 10*msec, -time.Second, end, msec, down),
 		ops(bench.Probe, 1, 5*msec, 10*msec, -time.Second, end, msec, down))
-	in.Samples = readBack(in.Samples)
 	return in
 }
 
@@ -91,6 +89,7 @@ func TestInvalidBeforeFaults(t *testing.T) {
 	early := func() Input { return stallGenerator(failoverTrial(time.Second), 0, 40*time.Second) }
 	ended, violated, faultless := early(), early(), early()
 	ended.Facts.Failure = "a node panicked"
+	violated.Facts.Guarantees, violated.Samples = facts(0).Guarantees, readBack(violated.Samples)
 	violated.Samples[len(violated.Samples)-1].Result = 0 // an acknowledged write is lost
 	faultless.Faults = nil
 	for name, c := range map[string]struct {

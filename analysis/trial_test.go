@@ -99,6 +99,15 @@ func stallTrial() Input {
 	return in
 }
 
+// uncheckedTrial is stallTrial without final reads, whose only guarantee is that the replicas agree. It is for
+// tests that do not look at consistency, and is faster to analyze.
+func uncheckedTrial() Input {
+	in := stallTrial()
+	in.Facts.Guarantees.Reads, in.Facts.Guarantees.Durability = "unchecked", "none"
+	in.Samples = slices.DeleteFunc(in.Samples, func(s bench.Sample) bool { return s.Class == bench.Final })
+	return in
+}
+
 // write stores a trial in a run directory.
 func write(t testing.TB, in Input) (run *results.Run, dir string) {
 	t.Helper()

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -362,18 +363,19 @@ func checkInteraction(t *testing.T, b *browser) {
 // Without scripts, the page lacks only its interactive controls.
 func pageWithoutScripts(t *testing.T, b *browser) {
 	path := filepath.Join(t.TempDir(), "page.html")
-	keep(t, path, pageOf(t, "quickstart"))
+	page := pageOf(t, "quickstart")
+	keep(t, path, page)
 	b.call("Emulation.setScriptExecutionDisabled", map[string]any{"value": true}, nil)
 	b.call("Page.navigate", map[string]string{"url": "file://" + path}, nil)
 	for b.eval(`document.readyState === "complete" && document.querySelector('footer') !== null`) != true {
 		time.Sleep(10 * time.Millisecond)
 	}
 	text, _ := b.eval(`document.body.innerText`).(string)
-	for _, s := range []string{"passed the linearizability", "kill(leader)", "Latency before the first fault", "Longest: full outage"} {
-		if !strings.Contains(text, s) {
-			t.Errorf("no %q without scripts", s)
-		}
+	mustSay(t, text, "kill(leader)", reportOf("quickstart").Summary().Context[0].Text)
+	for _, caption := range regexp.MustCompile(`<caption>.*</caption>`).FindAllString(between(t, page, `<figure class="board`, "</figure>"), -1) {
+		mustSay(t, text, withoutMarkup(caption))
 	}
+	mustSay(t, text, withoutMarkup(regexp.MustCompile(`<p class="says [^>]* data-from=.*</p>`).FindStringSubmatch(page)[0])) // a trial's longest outage
 	if b.eval(`document.querySelector('.tools').offsetParent === null && document.querySelectorAll('.track svg').length > 0`) != true {
 		t.Error("tools that do nothing, or no charts")
 	}
