@@ -66,9 +66,9 @@ func TestEventLoopMatchesGoroutines(t *testing.T) {
 	// whose two modes share the least code, and one of those that share package step.
 	systems := []string{"etcdraft", "raft", "paxos", "omnipaxos"}
 	faults := []string{"kill(leader)", "delay(leader, 60ms)", "isolate(leader)", "slow-sync(leader, 20ms)"}
-	for round := range testenv.Seeds(1, 2) {
+	for round := range testenv.Seeds(1, len(faults)) {
 		for i, system := range systems[:testenv.Seeds(2, len(systems))] {
-			fault := faults[(2*round+i)%len(faults)]
+			fault := faults[(round+i)%len(faults)]
 			t.Run(system+" "+fault, func(t *testing.T) {
 				t.Parallel()
 				const lasts = 200 * time.Second
