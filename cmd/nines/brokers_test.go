@@ -18,6 +18,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/dbtest"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // lightBrokerRun returns the arguments of one trial of the scenario brokers, with a light load.
@@ -95,21 +96,21 @@ func TestWatchRabbitMQ(t *testing.T) {
 }
 
 func TestMessagesRefused(t *testing.T) {
-	for args, want := range map[string]string{
-		"run brokers --systems etcd":                                    "etcd is not a message broker",
-		"run servers --systems rabbitmq":                                "want messages",
-		"run brokers --set load.agents=2":                               "load.agents",
-		"run brokers --set workload.keys=5":                             "publishes to one queue",
-		"run --set workload.consume=off":                                "does not apply to ycsb-a",
-		"run --threshold lost_messages==0":                              "only by the workload messages",
-		"watch etcd --endpoints 127.0.0.1:1 --messages":                 "needs a broker or a driver",
-		"watch rabbitmq --endpoints amqp://127.0.0.1:1?heartbeat=1":     "parameters of an AMQP URL",
-		"watch rabbitmq --endpoints amqp://u:p@127.0.0.1:1":             "use NINES_AMQP_PASSWORD",
-		"watch redis --endpoints amqp://u@127.0.0.1:1":                  "connection string for amqp",
-		"watch rabbitmq --endpoints 127.0.0.1:1 --messages --read-only": "cannot be combined",
+	t.Parallel()
+	messages, closed := golden.Open(t), servertest.Free(t)
+	for _, args := range []string{
+		"run brokers --systems etcd",
+		"run servers --systems rabbitmq",
+		"run brokers --set load.agents=2",
+		"run brokers --set workload.keys=5",
+		"run --set workload.consume=off",
+		"run --threshold lost_messages==0",
+		"watch etcd --endpoints " + closed + " --messages",
+		"watch rabbitmq --endpoints amqp://" + closed + "?heartbeat=1",
+		"watch rabbitmq --endpoints amqp://u:madeup@" + closed,
+		"watch redis --endpoints amqp://u@" + closed,
+		"watch rabbitmq --endpoints " + closed + " --messages --read-only",
 	} {
-		if _, errs, code := nines(t, append(strings.Fields(args), "--out", filepath.Join(t.TempDir(), "run"))...); code != exit.Usage || !strings.Contains(oneLine(errs), want) {
-			t.Errorf("%s: exit code %d: %s; want %q", args, code, errs, want)
-		}
+		wantNothingStarted(t, messages, strings.Fields(args)...)
 	}
 }

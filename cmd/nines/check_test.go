@@ -20,6 +20,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/starter"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // starterFile saves the output of nines init system, after the replacements, and returns its path.
@@ -45,11 +46,16 @@ func TestInitSystem(t *testing.T) {
 			t.Errorf("--from %q: exit code %d: %s", name, code, errs)
 		}
 	}
-	if _, errs, code := nines(t, "check", starterFile(t, "")); code != exit.Usage || !strings.Contains(errs, "this is the template") {
-		t.Errorf("the unedited template: exit code %d: %s", code, errs)
-	}
-	if _, errs, code := nines(t, "init", "--from", "consul"); code != exit.Usage || !strings.Contains(errs, "nines init system --from") {
-		t.Errorf("--from without system: exit code %d: %s", code, errs)
+	messages := golden.Open(t)
+	for name, args := range map[string][]string{
+		"the unedited template": {"check", starterFile(t, "")},
+		"--from without system": {"init", "--from", "consul"},
+	} {
+		_, errs, code := nines(t, args...)
+		if code != exit.Usage {
+			t.Errorf("%s: exit code %d: %s", name, code, errs)
+		}
+		messages.Check(t, name, golden.Words(errs))
 	}
 }
 
@@ -188,8 +194,8 @@ func TestSystemFileOnExistingCluster(t *testing.T) {
 	const client = "client:\n  protocol: http\n  read: {get: '/kv/{{.Key}}', absent: 404}\n  write: {put: '/kv/{{.Key}}', body: '{{.Value}}'}\n"
 	const deletes = "  delete: {delete: '/kv/{{.Key}}'}\n"
 	const commands = "version: touch RAN\ninit: [touch RAN]\nprocesses: [touch RAN]\nsetup: [{put: /kv/theirs}]\nhealth: {command: touch RAN}\nleader: {command: touch RAN}\n"
-	watch := []string{"watch", "FILE", "--for", "1s"}
-	run := []string{"run", "steady", "--systems", "FILE", "--duration", "1s", "--rate", "500", "--set", "warmup=0s"}
+	watch := []string{"watch", "FILE", "--for", "500ms"}
+	run := []string{"run", "steady", "--systems", "FILE", "--duration", "1s", "--rate", "50", "--set", "warmup=0s", "--set", "workload.keys=20", "--set", "probes.rate=10"}
 	for name, c := range map[string]struct {
 		file   string
 		args   []string
@@ -213,11 +219,11 @@ func TestSystemFileOnExistingCluster(t *testing.T) {
 			}
 			out, errs, code := nines(t, append(args, "--endpoints", s.URL, "--out", results)...)
 			s.Close()
-			clitest.WantCompleted(t, results, code, out+errs)
+			clitest.WantCompleted(t, results, code, out+errs, tooShortForP99)
 			if sum, err := analysis.Trial(onlyTrialDir(t, results), analysis.Options{}); err != nil || sum.Facts.Failure != "" || sum.Counts.OK == 0 {
 				t.Errorf("%d successful operations, failure %q: %v", sum.Counts.OK, sum.Facts.Failure, err)
 			}
-			reported := regexp.MustCompile(`with the prefix "(nines-\w+-)"`).FindStringSubmatch(strings.Join(strings.Fields(out+errs), " "))
+			reported := regexp.MustCompile(`"(nines-\w+-)"`).FindStringSubmatch(out + errs)
 			if (len(store.data) > 1) != c.remain || (reported != nil) != c.remain || string(store.data["/kv/theirs"]) != "1" || clitest.Exists(ran) {
 				t.Fatalf("%d keys remain; a command ran: %v\n%s%s", len(store.data), clitest.Exists(ran), out, errs)
 			}

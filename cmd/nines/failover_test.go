@@ -20,6 +20,9 @@ const untilServed = "for: 70s, hold: 1s, " + oneEpisode
 // ever further behind.
 const oneEpisode = "episodes: 1, recover: 2m, rest: 7s"
 
+// tooShortForP99 is the validity check that a short trial fails.
+const tooShortForP99 = "enough operations"
+
 // completedTrial checks that a run completed, apart from machine noise, and analyzes one of its trials.
 func completedTrial(t *testing.T, dir, name string, code int, output string) analysis.Summary {
 	t.Helper()

@@ -2,30 +2,41 @@ package main
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/exit"
 	"nines/internal/assembly"
+	"nines/internal/testenv/golden"
 )
 
 // The system file of --maelstrom does not exist, so nothing may name it.
 func TestMaelstromNamesOnlyTheCommand(t *testing.T) {
+	messages := golden.Open(t)
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("node.sh", []byte("#!/bin/sh\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct{ command, flags, want string }{
-		{"./node.sh -v", "", "Runs the command ./node.sh -v for each node"},
-		{"./node.sh --password=hunter2hunter2", "", "Runs the command ./node.sh --password="},
-		{"./missing.sh", "", "missing.sh is not an executable file"},
-		{"./node.sh", "--time virtual", "--maelstrom ./node.sh runs as real processes"},
-		{"./node.sh", "--host kubernetes", "does not run --maelstrom ./node.sh"},
+	for _, c := range []struct {
+		command, flags string
+		code           int
+	}{
+		{"./node.sh -v", "", exit.OK},
+		{"./node.sh --password=hunter2hunter2", "", exit.OK},
+		{"./missing.sh", "", exit.OK},
+		{"./node.sh", "--time virtual", exit.Usage},
+		{"./node.sh", "--host kubernetes", exit.Usage},
 	} {
-		out, errs, _ := nines(t, append([]string{"run", "--dry-run", "--maelstrom", c.command}, strings.Fields(c.flags)...)...)
-		if out += errs; !strings.Contains(out, c.want) || strings.Contains(out, "-sh.yaml") || strings.Contains(out, "system file") || strings.Contains(out, "hunter2") {
-			t.Errorf("%s %s: want %q and no system file in:\n%s", c.command, c.flags, c.want, out)
+		out, errs, code := nines(t, append([]string{"run", "--dry-run", "--maelstrom", c.command}, strings.Fields(c.flags)...)...)
+		out += errs
+		program := strings.Fields(c.command)[0][2:]
+		if code != c.code || !strings.Contains(out, program) || strings.Contains(out, "-sh.yaml") || strings.Contains(out, "system file") || strings.Contains(out, "hunter2") {
+			t.Errorf("%s %s: exit code %d, want %d, the command and no system file in:\n%s", c.command, c.flags, code, c.code, out)
 		}
+		naming := slices.DeleteFunc(strings.Split(out, "\n"), func(line string) bool { return !strings.Contains(line, program) })
+		messages.Check(t, strings.TrimSpace(c.command+" "+c.flags), strings.Join(naming, "\n"))
 	}
 
 	if line := strings.Join((&runCmd{Maelstrom: []string{"./node.sh --password=hunter2hunter2"}}).command(), " "); strings.Contains(line, "hunter2") {

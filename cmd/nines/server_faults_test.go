@@ -112,7 +112,7 @@ func TestCloudflareScenarioHasTheFlakyLink(t *testing.T) {
 	clitest.Slow(t)
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, "run", "cloudflare-2020", "--out", dir, "--set", "systems=[{system: etcdraft, label: etcd-3.4, prevote: false}]",
-		"--set", "faults[0].for=1m", "--set", "faults[0].episodes=2")
+		"--set", "faults[0].for=20s", "--set", "faults[0].episodes=2")
 	trials, err := filepath.Glob(resultdir.TrialPath(dir, "*"))
 	if code != exit.OK || err != nil || len(trials) != 2 {
 		t.Fatalf("exit code %d, %d trials: %v\n%s", code, len(trials), err, errs)

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // TestServerThatIsMissing checks a server that is not installed. As the only system, it is an error that
@@ -24,9 +25,10 @@ func TestServerThatIsMissing(t *testing.T) {
 	const missing = "{system: etcd, binary: /no/such/etcd}"
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, shortRunArgs(dir, "--set", "systems=["+missing+"]")...)
-	if code != exit.Usage || !strings.Contains(errs, "system etcd: binary: ") || !strings.Contains(errs, "/no/such/etcd") || clitest.Exists(dir) {
+	if code != exit.Usage || !strings.Contains(errs, "/no/such/etcd") || clitest.Exists(dir) {
 		t.Errorf("alone: exit code %d: %s", code, errs)
 	}
+	golden.Open(t).Check(t, "alone", strings.Join(messagesWith(errs, "/no/such/etcd"), "\n"))
 	_, errs, code = nines(t, shortRunArgs(dir, "--set", "systems=["+missing+", null]")...)
 	if got := clitest.TrialStates(t, dir); code != exit.Invalid || got != "etcd-1 failed, null-1 done" {
 		t.Fatalf("beside another: exit code %d, %s: %s", code, got, errs)

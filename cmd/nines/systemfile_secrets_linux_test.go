@@ -8,10 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"nines/adapters/server/servertest"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // tokenStore copies the system file of a server that needs .Secret and a captured token, with replacements.
@@ -92,16 +94,18 @@ func TestFailedCheckShowsNoToken(t *testing.T) {
 
 func TestUnavailableTemplateValues(t *testing.T) {
 	clitest.Slow(t)
-	const endpoint = "127.0.0.1:1" // never contacted
-	for want, args := range map[string][]string{
-		"read: {{.Vars.ticket}} has no value with --endpoints": {"watch", tokenStore(t), "--endpoints", endpoint},
-		"read: {{.Secret}} has no value with --endpoints":      {"run", "steady", "--systems", tokenStore(t, "{{.Vars.ticket}}", "x"), "--endpoints", endpoint, "--dry-run"},
-		`captured value "password": there are ticket`:          {"check", tokenStore(t, "{{.Value}}", "{{.Value}}{{.Vars.password}}")},
-		`template value "AccessToken": there are Key`:          {"check", tokenStore(t, "{{.Value}}", "{{.AccessToken}}")},
-		"a value that no earlier step captures":                {"check", tokenStore(t, "match: 'welcome", "nodes: leader, match: 'welcome")},
+	messages, endpoint := golden.Open(t), servertest.Free(t) // it is never contacted
+	for name, args := range map[string][]string{
+		"a captured value with --endpoints": {"watch", tokenStore(t), "--endpoints", endpoint},
+		".Secret with --endpoints":          {"run", "steady", "--systems", tokenStore(t, "{{.Vars.ticket}}", "x"), "--endpoints", endpoint, "--dry-run"},
+		".Vars.password":                    {"check", tokenStore(t, "{{.Value}}", "{{.Value}}{{.Vars.password}}")},
+		".AccessToken":                      {"check", tokenStore(t, "{{.Value}}", "{{.AccessToken}}")},
+		"a step before the capture":         {"check", tokenStore(t, "match: 'welcome", "nodes: leader, match: 'welcome")},
 	} {
-		if _, errs, code := nines(t, args...); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("exit code %d, want %q in: %s", code, want, errs)
+		_, errs, code := nines(t, args...)
+		if code != exit.Usage {
+			t.Errorf("%s: exit code %d, want %d: %s", name, code, exit.Usage, errs)
 		}
+		messages.Check(t, name, unwrapped(errs))
 	}
 }

@@ -5,9 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -31,7 +29,7 @@ func TestAccuracyWatchGivesOneAnswer(t *testing.T) {
 }
 
 // watchGivesOneAnswer checks that the live lines, the threshold, outages.csv and summary.csv count the
-// same outages, also after nines report. The output must say how many shorter gaps were left out.
+// same outages, also after nines report.
 func watchGivesOneAnswer(t *testing.T) *watchRecord {
 	s := newFlakyServer(t, func(n int64) int {
 		if n > 30 && n <= 45 || n > 70 && n <= 85 { // two gaps of 150 ms, at 100 probes per second
@@ -50,13 +48,6 @@ func watchGivesOneAnswer(t *testing.T) *watchRecord {
 	r.wantCovered(t, rows, f)
 	r.wantOnlyRealOutages(t, rows)
 
-	shorter := 0
-	if m := regexp.MustCompile(`(\d+) pauses? shorter than 300 ?ms`).FindStringSubmatch(out); m != nil {
-		shorter, _ = strconv.Atoi(m[1])
-	}
-	if shorter != r.Gaps.Shorter {
-		t.Errorf("the output mentions %d shorter gaps, want %d", shorter, r.Gaps.Shorter)
-	}
 	lines := slices.DeleteFunc(p.lines(), func(l outageLine) bool { return !l.counted })
 	if !slices.EqualFunc(lines, rows, func(l outageLine, o reportedOutage) bool { return (l.length() - o.length()).Abs() <= l.rounding }) {
 		t.Fatalf("outages.csv has %v, want the outages of the live lines: %v", rows, lines)

@@ -17,6 +17,7 @@ import (
 	"nines/cmd/nines/internal/trialproc"
 	"nines/cmd/nines/internal/watcher"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 	"nines/internal/testenv/noise"
 	"nines/results"
 )
@@ -71,9 +72,11 @@ func watchKilled(t *testing.T) []reportedOutage {
 	f := p.inject(t, s.outage(time.Second))
 	awaitCheckpoint(t, dir)
 	p.await(t, "the outage is in outages.csv", func() bool { return slices.Max(append(readColumn(t, outages, "outage_s"), 0)) > 0.9 })
-	if _, errs, code := nines(t, "report", dir); code != exit.Usage || !strings.Contains(errs, "another nines process is running") {
-		t.Errorf("report of a running watch: exit code %d, want %d because it is running: %s", code, exit.Usage, errs)
+	_, errs, code := nines(t, "report", dir)
+	if code != exit.Usage {
+		t.Errorf("report of a running watch: exit code %d, want %d: %s", code, exit.Usage, errs)
 	}
+	golden.Open(t).Check(t, "report of a running watch", golden.Words(errs))
 	since := time.Now()
 	p.await(t, "the watch saves another checkpoint", func() bool {
 		saved, err := os.Stat(filepath.Join(dir, "watch-checkpoint.json"))

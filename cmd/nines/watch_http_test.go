@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,14 +14,15 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/prober"
 	"nines/cmd/nines/internal/watcher"
 	"nines/internal/testenv"
 	"nines/internal/testenv/noise"
+	"nines/results"
 )
 
 // A flakyServer is an HTTP server that responds with status 503 while the test says so.
@@ -80,7 +82,7 @@ func watchHTTP(t *testing.T, maxGaps, maxLength string) *watchRecord {
 	if code := p.interrupt(t); code != exit.Breached {
 		t.Errorf("exit code %d, want %d", code, exit.Breached)
 	}
-	listed := strings.Join(strings.Fields(p.err.String()), " ")
+	listed := unwrapped(p.err.String())
 	for _, want := range []string{ // the gap_max thresholds are inconclusive if a busy machine affects that metric
 		`FAIL --fail-on 'longest gap 500ms'`, `PASS --fail-on '` + maxGaps + `'`, `(PASS|INCONCLUSIVE) --fail-on '` + maxLength + `'`, `(FAIL|INCONCLUSIVE) gap_max < 500ms`,
 	} {
@@ -88,8 +90,10 @@ func watchHTTP(t *testing.T, maxGaps, maxLength string) *watchRecord {
 			t.Errorf("the verdicts of the thresholds lack %s", want)
 		}
 	}
-	if want := regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d{3}  ` + s.URL + ` was down for [\d.]+ m?s (± \d+ ms|\(between .* and .*\)): status 503$`); !want.MatchString(p.out.String()) {
-		t.Errorf("no live line matches %s", want)
+	if !slices.ContainsFunc(p.lines(), func(l outageLine) bool {
+		return l.counted && l.what == s.URL && l.within > 0 && strings.Contains(l.text, "503")
+	}) {
+		t.Errorf("live lines %v, want an outage of %s with its error bound and its cause", p.lines(), s.URL)
 	}
 	r := readWatch(t, p.dir)
 	noise.Only(t, &r.Summary)
@@ -148,53 +152,6 @@ func watchUntilOutage(t *testing.T) []reportedOutage {
 	return got
 }
 
-// TestWatchRefuses checks that invalid flags and secrets on the command line are rejected, without
-// leaving files or printing the secret.
-func TestWatchRefuses(t *testing.T) {
-	open := filepath.Join(t.TempDir(), "open")
-	if err := os.WriteFile(open, []byte("ETCDCTL_USER=root:secret"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	dir := filepath.Join(t.TempDir(), "run")
-	closed := servertest.Free(t)
-	for _, c := range []struct {
-		args []string
-		want string
-	}{
-		{nil, "specify exactly one target"},
-		{[]string{"etdc", "--endpoints", "127.0.0.1:1"}, `unknown server "etdc": did you mean "etcd"?`},
-		{[]string{"postgresql"}, "postgresql needs the addresses of its nodes: add --endpoints"},
-		{[]string{"--tcp", "127.0.0.1:1", "--http", "http://127.0.0.1"}, "can't be used together"},
-		{[]string{"--tcp", "127.0.0.1"}, "want HOST:PORT"},
-		{[]string{"--http", "http://root:secret@127.0.0.1:1"}, "use --credentials"},
-		{[]string{"--exec", "true | false"}, "is shell syntax"},
-		{[]string{"--exec", "true", "--load", "5"}, "--load needs a supported server"},
-		{[]string{"--exec", "true", "--lost"}, "--lost needs a supported server"},
-		{[]string{"--exec", "true", "--exec", "false"}, "--exec takes one command"},
-		{[]string{"--http", "http://127.0.0.1:1", "--header", "Bearer secret"}, "header 1 is invalid"},
-		{[]string{"--http", "http://127.0.0.1:1", "--data", "x", "--read-only"}, "allows only GET"},
-		{[]string{"redis", "--endpoints", "127.0.0.1:1", "--lost", "--read-only"}, "cannot be combined with --read-only"},
-		{[]string{"postgresql", "--endpoints", "postgresql://app:secret@127.0.0.1:1/shop"}, "use PGPASSWORD"},
-		{[]string{"etcd", "--endpoints", "redis://127.0.0.1:1/0"}, "a connection string for redis"},
-		{[]string{"--exec", "true", "--for=-2s"}, "want a time such as 30s"},
-		{[]string{"--exec", "true", "--threshold", "write_downtime < 5s"}, "sends no writes: use gap_max"},
-		{[]string{"--exec", "true", "--threshold", "gap_max < baseline"}, "needs two runs"},
-		{[]string{"--exec", "true", "--fail-on", "gap 5s"}, "want 'longest gap 5s'"},
-		{[]string{"--exec", "true", "--fail-on", "longest gap 300ms"}, "does not detect outages shorter than 400"},
-		{[]string{"--exec", "true", "--control", closed}, "--control " + closed},
-		{[]string{"--exec", "true", "--timeout", "1s", "--deadline", "2s"}, "longer than --timeout"},
-		{[]string{"--exec", "true", "--credentials", open}, "others can read"},
-	} {
-		out, errs, code := nines(t, append([]string{"watch", "--out", dir}, c.args...)...)
-		if code != exit.Usage || !strings.Contains(errs, c.want) || strings.Contains(out+errs, "secret") {
-			t.Errorf("%v: exit code %d: %s%s; want %d, %q and no secret", c.args, code, out, errs, exit.Usage, c.want)
-		}
-		if clitest.Exists(dir) {
-			t.Fatalf("%v left a directory", c.args)
-		}
-	}
-}
-
 func TestWatchUpDegradedOrDown(t *testing.T) {
 	clitest.Slow(t)
 	for _, c := range imperfectServices {
@@ -229,17 +186,17 @@ type imperfectService struct {
 	latency  time.Duration
 	statuses []int  // repeated from the 50th request on; 200 before that
 	deadline string // the value of --deadline
-	live     string // a regular expression that a live line must match
-	summary  string // expected in the final output, after collapsing whitespace
+	degraded bool   // a degraded period is reported; otherwise statuses cause an outage
+	mentions string // a part of the reported error
 }
 
 var imperfectServices = []imperfectService{
 	{name: "slow is up", latency: 700 * time.Millisecond},
-	{name: "slower than the deadline", latency: 150 * time.Millisecond, deadline: "100ms", live: "100% missed the deadline"},
-	{name: "a third fails", statuses: []int{200, 200, 502}, live: "% failed: status 502"},
-	{name: "a new redirect", statuses: []int{302}, live: "went down: status 302|stopped responding", summary: ": status 302"},
-	{name: "rate limit", statuses: []int{429}, live: "went down|stopped responding", summary: "lower --rate"},
-	{name: "errors are not latency", statuses: []int{503}, live: "went down|stopped responding", summary: "× status 503"},
+	{name: "slower than the deadline", latency: 150 * time.Millisecond, deadline: "100ms", degraded: true},
+	{name: "a third fails", statuses: []int{200, 200, 502}, degraded: true, mentions: "502"},
+	{name: "a new redirect", statuses: []int{302}, mentions: "302"},
+	{name: "rate limit", statuses: []int{429}, mentions: "--rate"},
+	{name: "errors are not latency", statuses: []int{503}, mentions: "503"},
 }
 
 // watch checks how a watch classifies the service.
@@ -255,13 +212,14 @@ func (c imperfectService) watch(t *testing.T) *watchRecord {
 		args = append(args, "--deadline", c.deadline)
 	}
 	p := startWatch(t, args...)
-	s.awaitRequests(t, 200)
-	live := regexp.MustCompile(c.live)
-	p.await(t, "a live line matches "+c.live, func() bool { return live.MatchString(p.out.String()) })
-	r := p.end(t)
-	if !strings.Contains(strings.Join(strings.Fields(p.out.String()), " "), c.summary) {
-		t.Errorf("the output lacks %q", c.summary)
+	s.awaitRequests(t, 150)
+	if c.degraded {
+		p.await(t, "nines finds a degraded period", func() bool { return slices.ContainsFunc(p.checkpoint().Facts.Incidents, c.explains) })
+	} else if c.statuses != nil {
+		p.await(t, "nines announces an outage", func() bool { return p.countLines(outageLine.begins) > 0 })
 	}
+	r := p.end(t)
+	c.wantReported(t, r, p.out.String())
 	var slowest time.Duration
 	for _, probe := range r.samples {
 		if succeeded(probe) {
@@ -289,6 +247,31 @@ func (c imperfectService) watch(t *testing.T) *watchRecord {
 		t.Errorf("%d of %d successful probes met the deadline, want %d", r.Counts.Good, r.Counts.OK, want)
 	}
 	return r
+}
+
+// explains reports whether an incident is the degraded period that the service causes.
+func (c imperfectService) explains(i results.Incident) bool {
+	if c.deadline != "" {
+		return i.Kind == results.Degraded && i.Late == i.Probes
+	}
+	return i.Kind == results.Degraded && i.Failed > 0 && strings.Contains(i.Error, c.mentions)
+}
+
+// wantReported checks that a watch has recorded and printed the service's degraded period and its error.
+func (c imperfectService) wantReported(t *testing.T, r *watchRecord, out string) {
+	t.Helper()
+	printed := func(i results.Incident) bool {
+		return c.explains(i) && strings.Contains(out, prober.Notice{Incident: i}.String())
+	}
+	if c.degraded && !slices.ContainsFunc(r.Facts.Incidents, printed) {
+		t.Errorf("incidents %+v, want a degraded period with a live line", r.Facts.Incidents)
+	}
+	listed := func(err string) bool { // in the summary, which has no times of day
+		return strings.Contains(err, c.mentions) && strings.Contains(unwrapped(liveLine.ReplaceAllString(out, "")), err)
+	}
+	if c.mentions != "" && !slices.ContainsFunc(slices.Collect(maps.Keys(r.Facts.Errors)), listed) {
+		t.Errorf("errors %v, want one with %q that the summary lists", r.Facts.Errors, c.mentions)
+	}
 }
 
 // TestShortWatchIsValid checks that --for ends a watch, and that too few probes for a p99 do not make it

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/clitest"
+	"nines/internal/testenv/golden"
 )
 
 // TestWatchHTTP2 checks that probes negotiate HTTP/2 with a private CA, that new-connection probes do not
@@ -77,10 +78,11 @@ func TestWatchSaysThatOnlyARedirectIsWatched(t *testing.T) {
 	}))
 	defer s.Close()
 	_, errs, _ := nines(t, "watch", "--http", s.URL+"/", "--http", s.URL+"/direct", "--for", "100ms", "--out", t.TempDir())
-	errs = strings.Join(strings.Fields(errs), " ")
-	if want := s.URL + "/ redirects to " + s.URL + "/app (status 302): only the redirect is watched"; !strings.Contains(errs, want) || strings.Count(errs, "redirects to") != 1 {
-		t.Errorf("got %q, want only one warning: %s", errs, want)
+	warnings := messagesWith(errs, s.URL)
+	if len(warnings) != 1 || !strings.Contains(warnings[0], s.URL+"/app") || strings.Contains(errs, "madeup") {
+		t.Fatalf("want one warning, with the target of the redirect but not its query:\n%s", errs)
 	}
+	golden.Open(t).Check(t, "warning", warnings[0])
 }
 
 // TestWatchPrintsNoLibraryLog provokes a log line of net/http, with bytes that follow a response.

@@ -1,12 +1,12 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +14,7 @@ import (
 
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
+	"nines/results"
 )
 
 // A watchProcess is nines running as a child process until the test stops it. A test waits for what it
@@ -30,7 +31,7 @@ type watchProcess struct {
 func startWatch(t *testing.T, args ...string) *watchProcess {
 	t.Helper()
 	p := startNines(t, append([]string{"watch"}, args...)...)
-	p.awaitText(t, "watching ")
+	p.awaitText(t, p.dir) // the opening line says where the report will be
 	return p
 }
 
@@ -95,7 +96,7 @@ func (p *watchProcess) mark(t *testing.T, text string) {
 	if _, err := io.WriteString(p.in, text+"\n"); err != nil {
 		t.Fatal(err)
 	}
-	p.awaitText(t, "marked: "+text)
+	p.awaitText(t, text)
 }
 
 func (p *watchProcess) signal(t *testing.T, s os.Signal) {
@@ -133,54 +134,14 @@ func (p *watchProcess) end(t *testing.T, allowed ...string) *watchRecord {
 	return readWatch(t, p.dir)
 }
 
-// An outageLine is a live line about the beginning or the end of an outage.
-type outageLine struct {
-	reportedOutage               // its period is empty if the outage has just begun
-	rounding       time.Duration // the largest error of the printed length
-	began          bool
-	counted        bool // it is the end of an outage that counts in the results
-	text           string
-}
-
-var (
-	outageLinePattern = regexp.MustCompile(`(?m)(\d\d:\d\d:\d\d\.\d{3}) +(.+?) (?:went down|stopped responding|` +
-		`(?:(?:was|were) down for(?: at least)?|still down after|responded after) ([\d.]+ m?s)(?: ± ([\d.]+ m?s)| \(between ([\d.]+ m?s) and ([\d.]+ m?s)\))?).*\n`)
-	oneNode = regexp.MustCompile(`\bn\d\b`)
-)
-
-// lines returns the live lines so far about outages, except those of single nodes.
-func (p *watchProcess) lines() []outageLine {
-	return slices.DeleteFunc(p.allLines(), func(l outageLine) bool { return oneNode.MatchString(l.what) })
-}
-
-func (p *watchProcess) allLines() (all []outageLine) {
-	for _, m := range outageLinePattern.FindAllStringSubmatch(p.output(), -1) {
-		l := outageLine{began: m[3] == "", text: strings.TrimSpace(m[0]), rounding: time.Millisecond / 2}
-		l.from = timeOfDay(m[1])
-		l.to, l.within, l.what = l.from.Add(printedDuration(m[3])), printedDuration(m[4]), m[2]
-		if m[5] != "" {
-			l.within = max(l.length()-printedDuration(m[5]), printedDuration(m[6])-l.length())
-		}
-		l.counted = !l.began && !strings.Contains(l.text, "not counted")
-		if strings.HasSuffix(m[3], " s") {
-			l.rounding *= 10
-		}
-		all = append(all, l)
-	}
-	return all
-}
-
-// printedDuration parses a duration such as "1.20 s". It returns 0 for an empty text.
-func printedDuration(text string) time.Duration {
-	d, _ := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
-	return d
-}
-
-// timeOfDay returns the instant nearest to now at which the local clock showed the time of a live line.
-func timeOfDay(clock string) time.Time {
-	now := time.Now()
-	at, _ := time.ParseInLocation(time.DateTime, now.Format(time.DateOnly)+" "+clock, time.Local)
-	return at.Add(now.Sub(at).Round(24 * time.Hour))
+// checkpoint returns the facts that the running watch has saved last. They are empty before the first time.
+func (p *watchProcess) checkpoint() *watchRecord {
+	var saved struct{ Facts results.Facts }
+	text, _ := os.ReadFile(filepath.Join(p.dir, "watch-checkpoint.json"))
+	_ = json.Unmarshal(text, &saved)
+	r := new(watchRecord)
+	r.Facts = saved.Facts
+	return r
 }
 
 // awaitEndAfter waits until the watch has printed the end of an outage that lasted until at least the

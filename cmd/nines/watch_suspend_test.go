@@ -3,7 +3,6 @@
 package main
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"nines/internal/testenv"
+	"nines/results"
 )
 
 func TestWatchSuspended(t *testing.T) {
@@ -20,42 +20,40 @@ func TestWatchSuspended(t *testing.T) {
 
 func TestAccuracyWatchSuspended(t *testing.T) {
 	testenv.Accuracy(t)
-	p, r := watchSuspended(t)
-	for _, want := range []string{"nines was suspended for 3.", "The results leave out 3."} {
-		if !strings.Contains(p.out.String(), want) {
-			t.Errorf("the output lacks %q", want)
-		}
+	r := watchSuspended(t)
+	if away := r.Facts.Away; len(away) != 1 || away[0].To-away[0].From > suspension+time.Second {
+		t.Errorf("unobserved periods %+v, want one of about %v", away, suspension)
 	}
 	if r.Gaps.Count != 0 {
 		t.Errorf("outages %v, want none", r.fullOutages())
 	}
 }
 
+// suspension is how long watchSuspended pauses nines, at least.
+const suspension = 1500 * time.Millisecond
+
 // watchSuspended pauses nines, as a sleeping machine would. It must report the suspension, and not count it
 // as an outage.
-func watchSuspended(t *testing.T) (*watchProcess, *watchRecord) {
+func watchSuspended(t *testing.T) *watchRecord {
 	s := newFlakyServer(t, nil)
 	p := startWatch(t, "--http", s.URL, "--least", "400ms")
 	s.awaitRequests(t, 50)
 	p.signal(t, syscall.SIGSTOP)
 	paused := period{from: time.Now()}
-	time.Sleep(3100 * time.Millisecond)
+	time.Sleep(suspension + 100*time.Millisecond)
 	s.CloseClientConnections() // simulate an idle timeout on the server
 	paused.to = time.Now()
 	p.signal(t, syscall.SIGCONT)
-	p.awaitText(t, "nines was suspended for ")
 	s.awaitRequests(t, 100)
 	r := p.end(t)
 
-	paused.from = paused.to.Add(-3 * time.Second) // the signal takes a moment to stop all threads
-	for _, text := range []string{"nines was suspended for", "The results leave out"} {
-		found := regexp.MustCompile(text+` ([\d.]+ s)`).FindAllStringSubmatch(p.out.String(), -1)
-		if !slices.ContainsFunc(found, func(m []string) bool { return printedDuration(m[1]) >= paused.length() }) {
-			t.Errorf("the output has %q, want %q with at least %v", found, text, paused.length())
-		}
+	paused.from = paused.to.Add(-suspension) // the signal takes a moment to stop all threads
+	printed := func(a results.Away) bool { return a.To-a.From >= suspension && strings.Contains(p.out.String(), a.Why) }
+	if !slices.ContainsFunc(r.Facts.Away, printed) {
+		t.Errorf("unobserved periods %+v, want one of at least %v with a live line", r.Facts.Away, suspension)
 	}
 	wantNoOutageIn(t, slices.Concat(r.outages(t), r.fullOutages()), "nines was paused", paused)
-	return p, r
+	return r
 }
 
 func wantNoOutageIn(t *testing.T, got []reportedOutage, what string, in period) {
@@ -65,8 +63,6 @@ func wantNoOutageIn(t *testing.T, got []reportedOutage, what string, in period) 
 	}
 }
 
-const notCountedByControl = "; not counted: the control was unreachable too\n"
-
 func TestWatchControl(t *testing.T) {
 	t.Parallel()
 	watchWithControl(t)
@@ -75,10 +71,9 @@ func TestWatchControl(t *testing.T) {
 func TestAccuracyWatchControl(t *testing.T) {
 	testenv.Accuracy(t)
 	p, r := watchWithControl(t)
-	out := p.out.String()
-	got := []int{strings.Count(out, " was down for "), strings.Count(out, notCountedByControl), r.Gaps.Count, len(r.outages(t))}
-	if want := []int{2, 1, 1, 1}; !slices.Equal(got, want) {
-		t.Errorf("outages that are printed, not counted, in the summary and in outages.csv: %v, want %v", got, want)
+	got := []int{p.countLines(outageLine.counts), p.countLines(outageLine.excluded), r.Gaps.Count, len(r.outages(t))}
+	if want := []int{1, 1, 1, 1}; !slices.Equal(got, want) {
+		t.Errorf("outages that are printed as counted and as excluded, in the summary and in outages.csv: %v, want %v", got, want)
 	}
 }
 
@@ -97,8 +92,8 @@ func watchWithControl(t *testing.T) (*watchProcess, *watchRecord) {
 	down = p.inject(t, down)
 	r := p.end(t)
 
-	if !strings.Contains(p.out.String(), notCountedByControl) {
-		t.Errorf("the output lacks %q", notCountedByControl)
+	if p.countLines(outageLine.excluded) == 0 {
+		t.Errorf("live lines %v, want an outage that is excluded", p.lines())
 	}
 	for _, got := range [][]reportedOutage{r.outages(t), r.fullOutages()} {
 		wantNoOutageIn(t, got, "the control was unreachable", r.certainlyDown(t, offline))
