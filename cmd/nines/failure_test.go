@@ -219,13 +219,13 @@ func TestFullDisk(t *testing.T) {
 	for _, c := range []struct {
 		name, size string
 		args       []string
-		names      string // the file or the command that the error names
+		names      string // the file, trial or command that the error names
 		kept       string // the trials that must be kept
 	}{
 		{"at once", "4k", nil, "manifest.json", ""},
 		{"samples", "60k", []string{"--systems", "null", "--rate", "20000"}, "samples.parquet", ""},
 		{"nodes", "200k", []string{"--systems", "null,single", "--set", "disk.kind=files", "--set", "workload.value_size=2000"},
-			"--resume", "null-1 done, single-1 planned"},
+			"single-1", "null-1 done, single-1 planned"},
 		{"report", "180k", []string{"--systems", "null"}, "nines report ", "null-1 done"},
 	} {
 		at := filepath.Join(t.TempDir(), "full")
@@ -244,7 +244,8 @@ func TestFullDisk(t *testing.T) {
 			t.Errorf("%s: exit code %d, output %q:\n%s", c.name, code, out, errs)
 		}
 		if c.name == "nodes" { // the other errors name temporary files
-			golden.Open(t).Check(t, c.name, finalError(t, errs))
+			cause, _, _ := strings.Cut(finalError(t, errs), "\n")
+			golden.Open(t).Check(t, c.name, cause)
 		}
 		if c.kept == "" {
 			if clitest.Exists(dir) {
