@@ -175,8 +175,8 @@ func TrialNames(all []analysis.Summary) string {
 // If that is empty, it is the very first write.
 type Tripwire struct {
 	After string
-	Call func()
-	Text SyncBuffer
+	Call  func()
+	Text  SyncBuffer
 }
 
 // Write implements [io.Writer].
