@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/internal/testenv/golden"
 )
 
 // counterScript starts a detached child and appends increasing numbers to a file. It survives the first
@@ -55,9 +56,10 @@ func TestPause(t *testing.T) {
 	}
 	before := read(filepath.Join(s.Places()[0].Dir, "count"))
 	time.Sleep(50 * time.Millisecond)
-	if active := s.Hurts(); len(active) != 1 || active[0] != "node n1 (paused)" {
+	if active := s.Hurts(); len(active) != 1 {
 		t.Errorf("active: %q", active)
 	}
+	golden.Open(t).Check(t, "active", strings.Join(s.Hurts(), "\n"))
 	if now := read(filepath.Join(s.Places()[0].Dir, "count")); now != before {
 		t.Errorf("it counted from %q to %q while it was paused", before, now)
 	}
@@ -105,9 +107,7 @@ func TestStop(t *testing.T) {
 	cmd, _ := startCounter(t, s)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	if err := s.Stop(ctx, "n1"); err == nil || !strings.Contains(err.Error(), "still run") {
-		t.Errorf("Stop of a process that survives SIGTERM: got %v, want an error that says that it still runs", err)
-	}
+	golden.Open(t).Error(t, "a process that survives SIGTERM", s.Stop(ctx, "n1"))
 	eventually(t, func() string {
 		if read(filepath.Join(cmd.Dir, "signaled")) == "" {
 			return "the process has not received the first SIGTERM"

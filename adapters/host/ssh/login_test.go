@@ -3,6 +3,8 @@
 package ssh_test
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -12,6 +14,7 @@ import (
 	"nines/adapters/host/ssh/sshtest"
 	"nines/chaos"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // as returns an ssh destination with root replaced by another user.
@@ -67,19 +70,20 @@ func TestStartupFiles(t *testing.T) {
 		t.Error(err)
 	}
 	m.SetBashrc("echo no terminal >&2; exit 3")
-	wantError(t, ssh.Find(on), `the login shell exited with code 3 after printing "no terminal"`, ".bashrc")
+	golden.Open(t).Error(t, "exit 3", ssh.Find(on))
 }
 
 func TestJumpHost(t *testing.T) {
 	testenv.Require(t, lacks)
 	m := sshtest.New(t, 2)
-	wantError(t, ssh.Find([]string{"inner-closed"}), "Connection refused", "the jump host cannot reach the machine")
+	wantError(t, ssh.Find([]string{"inner-closed"}), "open failed: connect failed", "Connection refused", "ssh inner-closed")
 
 	s := openSite(t, world("inner-second"), ssh.Silence)
 	server := []host.Process{{Argv: []string{"true"}, Ports: []int{2379, 2380}}}
 	restore := m.Hide(1)
 	err := s.Provide(server)
-	wantError(t, err, "ssh reaches inner-second through a jump host or NAT (from 10.78.0.11)", "cannot reach its address 10.78.0.12", "run nines on the jump host")
+	wantError(t, err, "inner-second", "10.78.0.11", "10.78.0.12")
+	golden.Open(t).Check(t, "no route", regexp.MustCompile(`\(dial [^)]*\)`).ReplaceAllString(fmt.Sprint(err), "(CAUSE)"))
 	restore()
 	if err := s.Provide(server); err != nil {
 		t.Errorf("with a route: %v", err)

@@ -17,12 +17,14 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/hosttest"
+	"nines/adapters/host/internal/remote"
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/internal/livetest"
 	"nines/chaos"
 	"nines/internal/nodetest"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // lacks is the reason why this system cannot simulate machines, or nil.
@@ -87,7 +89,7 @@ func TestMachines(t *testing.T) {
 	t.Run("ordinary user", func(t *testing.T) { testOrdinaryUser(t, m.Names[:2]) })
 	t.Run("refused", func(t *testing.T) { testUnusableMachines(t, m.Names[0]) })
 
-	if err := lost.Close(); err == nil || !strings.Contains(err.Error(), "connection was lost") {
+	if err := lost.Close(); err == nil || !strings.Contains(err.Error(), remote.ErrLost.Error()) {
 		t.Errorf("Close of the unplugged machine: got %v, want a lost connection", err)
 	}
 	plug()
@@ -119,7 +121,7 @@ func testOrdinaryUser(t *testing.T, on []string) {
 	if s.Caps()&chaos.CanLink != 0 || s.Caps()&chaos.CanCrash == 0 {
 		t.Errorf("supported faults: %v", s.Caps())
 	}
-	if why := s.Excuse(chaos.CanLink); why == nil || !strings.Contains(why.Error(), "log in as root") {
+	if why := s.Excuse(chaos.CanLink); why == nil || !strings.Contains(why.Error(), "--sudo") {
 		t.Errorf("reason for the lack of network faults: %v", why)
 	}
 	testSignals(t, s)
@@ -220,29 +222,19 @@ func testSignals(t *testing.T, s *ssh.Site) {
 
 // testUnusableMachines checks that the error names each unusable machine and a remedy.
 func testUnusableMachines(t *testing.T, first string) {
-	if _, err := ssh.OpenFor(world(first, "again"), ssh.Silence, livetest.Uncompressed); err == nil || !strings.Contains(err.Error(), "are the same machine") {
-		t.Errorf("two nodes on one machine: %v", err)
+	messages := golden.Open(t)
+	_, err := ssh.OpenFor(world(first, "again"), ssh.Silence, livetest.Uncompressed)
+	messages.Error(t, "open one machine twice", err)
+	messages.Error(t, "find one machine twice", ssh.Find([]string{first, "again"}))
+	if err := ssh.Find([]string{first}); err != nil {
+		t.Error(err)
 	}
-	for _, c := range []struct{ on, says []string }{
-		{[]string{"stranger", "nobody-knows@10.78.0.11", "no.such.machine.invalid", "root@10.78.0.1", "root@10.78.0.99"}, []string{
-			"connect to stranger: ", "log in once to accept it, with: ssh stranger",
-			"connect to nobody-knows@10.78.0.11: ", "Permission denied (", "ssh-copy-id nobody-knows@10.78.0.11",
-			"connect to no.such.machine.invalid: ", "Could not resolve", "check the host name",
-			"connect to root@10.78.0.1: ", "Connection refused", "check that sshd is running",
-			"connect to root@10.78.0.99: ", "No route to host: check the address",
-		}},
-		{[]string{first, "again"}, []string{"root@10.78.0.11 and again are the same machine"}},
-		{[]string{first}, nil},
-	} {
-		err := ssh.Find(c.on)
-		if (err == nil) != (c.says == nil) {
-			t.Errorf("%v: %v", c.on, err)
-			continue
-		}
-		for _, text := range c.says {
-			if !strings.Contains(err.Error(), text) {
-				t.Errorf("%v: %v; want %q", c.on, err, text)
-			}
-		}
-	}
+
+	// Each machine has the words of ssh and a command to try. TestReason checks the wording around them.
+	err = ssh.Find([]string{"stranger", "nobody-knows@10.78.0.11", "no.such.machine.invalid", "root@10.78.0.1", "root@10.78.0.99"})
+	wantError(t, err, "stranger: ", "Host key verification failed", "ssh stranger")
+	wantError(t, err, "nobody-knows@10.78.0.11: ", "Permission denied (", "ssh-copy-id nobody-knows@10.78.0.11")
+	wantError(t, err, "no.such.machine.invalid: ", "Could not resolve", "ssh no.such.machine.invalid")
+	wantError(t, err, "root@10.78.0.1: ", "Connection refused", "ssh root@10.78.0.1\n")
+	wantError(t, err, "root@10.78.0.99: ", "No route to host", "ssh root@10.78.0.99")
 }

@@ -5,6 +5,7 @@ package ssh_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -19,6 +20,7 @@ import (
 	"nines/adapters/internal/livetest"
 	"nines/chaos"
 	"nines/internal/testenv"
+	"nines/internal/testenv/golden"
 )
 
 // TestSharedMachines checks that a trial leaves the other software on its machines alone.
@@ -118,8 +120,9 @@ func busyPort(t *testing.T, m *sshtest.Machines, s *ssh.Site) {
 	busy := m.Listen(1, ":6379")
 	server := host.Process{Argv: []string{"touch", "started"}, Ports: []int{26379, 6379}}
 	_, err := s.Start("n1", server, io.Discard)
-	if err == nil || !strings.HasPrefix(err.Error(), "on "+m.Names[1]+": port 6379 is in use") || strings.Contains(err.Error(), "\n") {
-		t.Errorf("a port that is in use on the second machine: %v", err)
+	golden.Open(t).Error(t, "a busy port", err)
+	if text := fmt.Sprint(err); !strings.Contains(text, m.Names[1]) || strings.Contains(text, m.Names[0]) {
+		t.Errorf("got %v, want an error that names only the second machine", err)
 	}
 	if _, err := os.Stat(filepath.Join(s.Places()[0].Dir, "started")); err == nil {
 		t.Error("a server was started on the first machine")

@@ -5,6 +5,8 @@ package database_test
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -37,7 +39,7 @@ func TestInvalidOptions(t *testing.T) {
 		{mysqlclient.New, options{"parseTime": "maybe"}, "maybe"},
 		{mongoclient.New, options{"readConcern": "local"}, "readConcernLevel"},
 		{mongoclient.New, options{"readConcernLevel": "linear"}, "linearizable"},
-		{mongoclient.New, options{"w": "0"}, "w=1 or more"},
+		{mongoclient.New, options{"w": "0"}, "w=1"},
 	} {
 		if _, err := c.client(wire.Config{Options: c.options}); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v: %v, want an error with %q", c.options, err, c.want)
@@ -110,10 +112,22 @@ func checkOperations(t *testing.T, at host.Place, newClient func(wire.Config) (w
 	return c
 }
 
+// The subtests share one server, which takes seconds of CPU time to install and start.
 func TestMySQL(t *testing.T) {
 	t.Parallel()
-	at := host.Place{Name: "n1", Client: nodetest.Free(t)}
-	admin := dbtest.MariaDB(t, at.Client)
+	at, c := host.Place{Name: "n1", Client: nodetest.Free(t)}, nodetest.NewCertificates(t, "127.0.0.1", "server")
+	admin := dbtest.MariaDB(t, at.Client, "--ssl-ca="+c.CA, "--ssl-cert="+c.Cert, "--ssl-key="+c.Key, "--log-bin=log", "--server-id=1")
+	run := func(name string, test func(t *testing.T)) {
+		admin.Must(t, "set global read_only = 0")
+		t.Run(name, test)
+	}
+	run("replicas are not written", func(t *testing.T) { testMySQLReplicas(t, at.Client, admin) }) // it needs a database without tables
+	run("credentials", func(t *testing.T) { testMySQLCredentials(t, at.Client, admin, c) })
+	run("operations", func(t *testing.T) { testMySQLOperations(t, at, admin) })
+	run("abandoned writes are bounded", func(t *testing.T) { testMySQLAbandonedWrites(t, at.Client, admin) }) // it blocks all later writes
+}
+
+func testMySQLOperations(t *testing.T, at host.Place, admin dbtest.Query) {
 	admin.Must(t, "create user plain identified by 'pw'; grant all on nines.* to plain")
 	c := checkOperations(t, at, mysqlclient.New, wire.Config{User: "plain", Password: "pw", Options: options{"tx_isolation": "'READ-COMMITTED'"}})
 	if got, err := c.Query(t.Context(), at, "select @@tx_isolation, 1 union select null, 2"); got != "READ-COMMITTED\t1\n\t2" {
@@ -125,10 +139,24 @@ func TestMySQL(t *testing.T) {
 	}
 }
 
+// The subtests share one server. The last two leave it without a primary.
 func TestMongoDB(t *testing.T) {
 	t.Parallel()
-	at := host.Place{Name: "n1", Client: nodetest.Free(t)}
-	admin := dbtest.MongoDB(t, at.Client, "--setParameter", "enableTestCommands=1")
+	at, c := host.Place{Name: "n1", Client: nodetest.Free(t)}, nodetest.NewCertificates(t, "127.0.0.1", "server")
+	pem := filepath.Join(t.TempDir(), "server.pem")
+	cert, err1 := os.ReadFile(c.Cert)
+	key, err2 := os.ReadFile(c.Key)
+	if err := errors.Join(err1, err2, os.WriteFile(pem, append(cert, key...), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	admin := dbtest.MongoDB(t, at.Client, "--setParameter", "enableTestCommands=1",
+		"--tlsMode=allowTLS", "--tlsCAFile="+c.CA, "--tlsCertificateKeyFile="+pem, "--tlsAllowConnectionsWithoutCertificates")
+	t.Run("connection strings", func(t *testing.T) { testMongoDBConnectionStrings(t, at.Client, admin, c) })
+	t.Run("operations", func(t *testing.T) { testMongoDBOperations(t, at, admin) })
+	t.Run("omitted member", func(t *testing.T) { testMongoDBOmittedMember(t, at.Client, admin) })
+}
+
+func testMongoDBOperations(t *testing.T, at host.Place, admin dbtest.Query) {
 	c := checkOperations(t, at, mongoclient.New, wire.Config{Options: options{"w": "majority", "readConcernLevel": "linearizable"}})
 	if got, err := c.Query(t.Context(), at, `{"count": "kv", "$db": "nines"}`); !strings.Contains(got, `"n":6`) {
 		t.Errorf("query: %q, %v", got, err)

@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -24,6 +22,7 @@ import (
 	"nines/internal/dbtest"
 	"nines/internal/nodetest"
 	"nines/internal/reconnect"
+	"nines/internal/testenv/golden"
 )
 
 // join returns the client of an existing cluster, which has polled each node once.
@@ -50,22 +49,28 @@ func join(t *testing.T, addresses string, env map[string]string) (*database.Exis
 	return s, site.Places()
 }
 
+// tryWrite returns the error of a write to the first endpoint.
+func tryWrite(t *testing.T, addresses string, env map[string]string) error {
+	t.Helper()
+	s, at := join(t, addresses, env)
+	_, err := do(t.Context(), s, at[0], write(1))
+	return err
+}
+
 // wantWrite checks the error of a write to the first endpoint. An empty want stands for success.
 func wantWrite(t *testing.T, addresses string, env map[string]string, want string) {
 	t.Helper()
-	s, at := join(t, addresses, env)
-	if _, err := do(t.Context(), s, at[0], write(1)); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+	if err := tryWrite(t, addresses, env); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("%s with %v: %v, want %q", addresses, env, err, want)
 	}
 }
 
 // A user with all privileges can write to a read-only replica, which would break its replication.
-func TestMySQLReplicasAreNotWritten(t *testing.T) {
-	t.Parallel()
-	a, b := nodetest.Free(t), nodetest.Free(t)
-	first, second := dbtest.MariaDB(t, a), dbtest.MariaDB(t, b)
+func testMySQLReplicas(t *testing.T, a string, first dbtest.Query) {
+	b := nodetest.Free(t)
+	second := dbtest.MariaDB(t, b)
 	both := "mysql://app@" + b + "," + a + "/shop"
-	wantWrite(t, both, nil, "n1 and n2 both accept writes")
+	golden.Open(t).Error(t, "two primaries", tryWrite(t, both, nil))
 	if tables := first.Must(t, "show tables") + second.Must(t, "show tables"); tables != "" {
 		t.Fatalf("created %s", tables)
 	}
@@ -98,10 +103,7 @@ func TestMySQLReplicasAreNotWritten(t *testing.T) {
 }
 
 // A server thread that waits outlives its connection, so writes that time out must not pile up.
-func TestMySQLAbandonedWritesAreBounded(t *testing.T) {
-	t.Parallel()
-	address := nodetest.Free(t)
-	admin := dbtest.MariaDB(t, address, "--log-bin=log", "--server-id=1")
+func testMySQLAbandonedWrites(t *testing.T, address string, admin dbtest.Query) {
 	s, at := join(t, "mysql://app@"+address+"/shop", nil)
 	if _, err := do(t.Context(), s, at[0], write(1)); err != nil {
 		t.Fatal(err)
@@ -126,43 +128,37 @@ func TestMySQLAbandonedWritesAreBounded(t *testing.T) {
 	}
 }
 
-func TestMySQLCredentials(t *testing.T) {
-	t.Parallel()
-	address, c := nodetest.Free(t), nodetest.NewCertificates(t, "127.0.0.1", "server")
-	admin := dbtest.MariaDB(t, address, "--ssl-ca="+c.CA, "--ssl-cert="+c.Cert, "--ssl-key="+c.Key)
-	admin.Must(t, "create user plain identified by 'pw' require ssl; grant all on shop.* to plain")
-	password, url := options{"MYSQL_PWD": "pw"}, "mysql://plain@"+address+"/shop"
+func testMySQLCredentials(t *testing.T, address string, admin dbtest.Query, c nodetest.Certificates) {
+	admin.Must(t, "create user secure identified by 'pw' require ssl; grant all on shop.* to secure")
+	password, url := options{"MYSQL_PWD": "pw"}, "mysql://secure@"+address+"/shop"
 	wantWrite(t, url, password, "")
 	wantWrite(t, url, nil, "Access denied")
 	wantWrite(t, url+"?ssl-mode=DISABLED", password, "Access denied")
 	wantWrite(t, url+"?ssl-mode=VERIFY_IDENTITY", password, "unknown authority")
-	wantWrite(t, "mysql://plain@"+address, password, "mysql://USER@HOST/DATABASE")
-	wantWrite(t, "tls://"+address, options{"MYSQL_PWD": "pw", "NINES_MYSQL_USER": "plain", "NINES_MYSQL_DATABASE": "shop", "NINES_MYSQL_CACERT": c.CA}, "")
+	wantWrite(t, "mysql://secure@"+address, password, "mysql://USER@HOST/DATABASE")
+	wantWrite(t, "tls://"+address, options{"MYSQL_PWD": "pw", "NINES_MYSQL_USER": "secure", "NINES_MYSQL_DATABASE": "shop", "NINES_MYSQL_CACERT": c.CA}, "")
 	wantWrite(t, url, options{"MYSQL_PWD": "pw", "NINES_MYSQL_CACERT": nodetest.NewCertificates(t, "127.0.0.1", "server").CA}, "certificate")
 }
 
-func TestMongoDBConnectionStrings(t *testing.T) {
-	t.Parallel()
-	address, c, pem := nodetest.Free(t), nodetest.NewCertificates(t, "127.0.0.1", "server"), filepath.Join(t.TempDir(), "server.pem")
-	cert, err1 := os.ReadFile(c.Cert)
-	key, err2 := os.ReadFile(c.Key)
-	if err := errors.Join(err1, err2, os.WriteFile(pem, append(cert, key...), 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	admin := dbtest.MongoDB(t, address, "--tlsMode=allowTLS", "--tlsCAFile="+c.CA, "--tlsCertificateKeyFile="+pem, "--tlsAllowConnectionsWithoutCertificates")
+func testMongoDBConnectionStrings(t *testing.T, address string, admin dbtest.Query, c nodetest.Certificates) {
 	admin.Must(t, `{"createUser": "app", "pwd": "pw", "roles": ["readWrite"], "$db": "shop"}`)
+
 	password, url := options{"NINES_MONGODB_PASSWORD": "pw"}, "mongodb://app@"+address+"/shop?replicaSet=rs"
 	wantWrite(t, url, password, "")
 	wantWrite(t, url+"&authMechanism=SCRAM-SHA-256", password, "")
 	wantWrite(t, url, options{"NINES_MONGODB_PASSWORD": "other"}, "Authentication failed")
 	wantWrite(t, "mongodb://"+address+"/?authSource=shop", options{"NINES_MONGODB_USER": "app", "NINES_MONGODB_PASSWORD": "pw"}, "")
-	wantWrite(t, url+"2", password, `replica set is "rs", not "rs2"`)
+	golden.Open(t).Error(t, "another replica set", tryWrite(t, url+"2", password))
 	wantWrite(t, url+"&tls=true", password, "unknown authority")
 	wantWrite(t, url+"&tls=true", options{"NINES_MONGODB_PASSWORD": "pw", "NINES_MONGODB_CACERT": c.CA}, "")
+}
 
-	// A connection string that omits an electable member is refused, because an application would follow
-	// a failover to that member and nines cannot.
+// A connection string that omits an electable member is refused, because an application would follow
+// a failover to that member and nines cannot.
+func testMongoDBOmittedMember(t *testing.T, address string, admin dbtest.Query) {
+	password, url := options{"NINES_MONGODB_PASSWORD": "pw"}, "mongodb://app@"+address+"/shop?replicaSet=rs"
 	other := nodetest.Free(t)
 	admin.Must(t, fmt.Sprintf(`{"replSetReconfig": {"_id": "rs", "version": 2, "members": [{"_id": 0, "host": %q}, {"_id": 1, "host": %q}]}, "force": true}`, address, other))
-	wantWrite(t, url, password, "any of "+address+","+other+" can become the primary")
+	golden.Open(t).Error(t, "an omitted member", tryWrite(t, url, password))
+	wantWrite(t, url, password, address+","+other)
 }

@@ -125,7 +125,7 @@ func TestSecured(t *testing.T) {
 		"PGUSER=postgres PGPASSFILE=" + pass + " PGSSLMODE=disable":                                   "no encryption",
 		"PGSERVICE=theirs PGSERVICEFILE=" + service:                                                   "",
 		"PGUSER=poor PGDATABASE=postgres PGPASSWORD=secret PGOPTIONS=-csearch_path=own":               "",
-		"PGUSER=poor PGDATABASE=postgres PGPASSWORD=secret":                                           "use a user with the CREATE privilege",
+		"PGUSER=poor PGDATABASE=postgres PGPASSWORD=secret":                                           "search_path=SCHEMA",
 	} {
 		known := make(map[string]string)
 		for _, item := range strings.Fields(names) {

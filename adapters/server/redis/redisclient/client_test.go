@@ -2,6 +2,7 @@ package redisclient_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -173,7 +174,7 @@ func testFailover(t *testing.T, program string) {
 func TestWrongSetting(t *testing.T) {
 	t.Parallel()
 	_, err := start(t, redis.Config{DownAfter: time.Second, AppendOnly: "sometimes"})
-	if err == nil || !strings.Contains(err.Error(), "node n1 did not start") {
-		t.Errorf("got %v, want an error that says that node n1 did not start", err)
+	if err == nil || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "appendfsync") || errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("got %v, want an error that names n1 and appendfsync", err)
 	}
 }
