@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host/sandbox"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
@@ -33,20 +32,18 @@ func TestBrokersScenario(t *testing.T) {
 	clitest.Slow(t)
 	for _, name := range []string{"rabbitmq", "nats"} {
 		t.Run(name, func(t *testing.T) {
-			sys, err := adapters.Lookup(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			needsServer(t, sys)
+			needsSystem(t, name)
+			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
-			out, errs, code := nines(t, lightBrokerRun(dir, "--systems", name, "--verbose", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m")...)
-			s := completedTrial(t, dir, name+"-1", code, out+errs)
+			out, errs, code := nines(t, lightBrokerRun(dir, "--systems", name, "--verbose", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s",
+				"--set", "faults[0].recover=2m", "--set", "faults[0].rest=500ms")...)
+			s := completedTrial(t, dir, name+"-1", code, out+errs, tooShortForP99)
 			wantFailover(t, dir, &s, 0)
 			if s.Verdict != analysis.VerdictOK || !s.Facts.Messages.Drained || s.Writes.Acknowledged < int(s.Counts.OK) || s.Messages.EndToEnd.N == 0 {
 				t.Errorf("checks %+v, drain %+v, messages %+v", s.Checks, s.Facts.Messages, s.Writes)
 			}
-			if want := fmt.Sprintf("0 of %d", s.Writes.Acknowledged); !strings.Contains(out, want) || !strings.Contains(out, "Delivery downtime") {
-				t.Errorf("the summary lacks %q or the delivery downtime:\n%s", want, out)
+			if len(messagesWith(out, fmt.Sprintf(" %d", s.Writes.Acknowledged))) == 0 || s.Writes.Lost > 0 {
+				t.Errorf("want the %d confirmed messages in the summary, and none lost:\n%s", s.Writes.Acknowledged, out)
 			}
 		})
 	}
@@ -67,7 +64,7 @@ func TestBrokerDriver(t *testing.T) {
 	dir, faults := filepath.Join(t.TempDir(), "run"), "faults=[{at: 2s, for: 500ms, fault: crash(n1)}]"
 	out, errs, code := nines(t, lightBrokerRun(dir, "--nodes", "1", "--duration", "5s", "--set", faults, "--set", system, "--set", "workload.consume=off",
 		"--threshold", "lost_messages == 0")...)
-	clitest.WantCompleted(t, dir, code, out+errs, "enough operations")
+	clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
 	if r := readWatch(t, dir); r.Verdict != analysis.VerdictOK || r.Facts.Messages.Consumed || r.Writes.Acknowledged == 0 || r.Writes.Lost+r.Writes.Unread > 0 {
 		t.Errorf("checks %+v, messages %+v", r.Checks, r.Writes)
 	}

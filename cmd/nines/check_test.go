@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"maps"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
@@ -75,41 +75,39 @@ func TestGuideBuildsTheConsulExample(t *testing.T) {
 	}
 }
 
-func needsEtcdSandbox(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("starts etcd clusters")
-	}
-	etcd, err := adapters.Lookup("etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, etcd)
-}
-
 func TestCheck(t *testing.T) {
-	needsEtcdSandbox(t)
+	clitest.Slow(t)
+	needsSystem(t, "etcd")
 	temp := t.TempDir()
-	t.Setenv("TMPDIR", temp)
-	out, errs, code := nines(t, "check", starterFile(t, "etcd"))
+	out, errs, code := ninesWithEnv(t, []string{"TMPDIR=" + temp}, "check", starterFile(t, "etcd"))
 	if passed := regexp.MustCompile(`(?m)^\w+ +ok `).FindAllString(out, -1); code != exit.OK || len(passed) != 10 {
 		t.Errorf("exit code %d:\n%s%s", code, out, errs)
 	}
 	if left, _ := filepath.Glob(filepath.Join(temp, "*")); left != nil {
 		t.Errorf("left %v", left)
 	}
+}
 
-	// This client reaches etcd through its HTTP gateway, and takes every key for absent.
-	out, errs, code = nines(t, "check", starterFile(t, "etcd", "leader: {query", "# ", "client: {protocol: etcd}", `client:
+// The client of this file reaches etcd through its HTTP gateway, and takes every key for absent.
+func TestCheckFails(t *testing.T) {
+	clitest.Slow(t)
+	needsSystem(t, "etcd")
+	temp := t.TempDir()
+	out, errs, code := ninesWithEnv(t, []string{"TMPDIR=" + temp}, "check", starterFile(t, "etcd", "leader: {query", "# ", "client: {protocol: etcd}", `client:
   protocol: http
   port: 2379
   write: {post: /v3/kv/put, body: '{"key": "{{base64 .Key}}", "value": "{{base64 .Value}}"}'}
   read: {post: /v3/kv/range, body: '{"key": "{{base64 .Key}}"}', absent: 200}`))
-	for _, want := range []string{"write    ok", "read     FAILED", "write is missing", "command: ", "--initial-cluster", "log: "} {
-		if code != exit.Violation || !strings.Contains(out, want) || !strings.Contains(errs, "the step read failed") {
+	for _, want := range []string{"write ok", "read FAILED", "--initial-cluster"} {
+		if code != exit.Violation || !strings.Contains(unwrapped(out), want) {
 			t.Fatalf("exit code %d, want 1 and %q:\n%s%s", code, want, out, errs)
 		}
 	}
+	kept := messagesWith(errs, temp)
+	if len(kept) != 1 {
+		t.Fatalf("want the directory of the logs in:\n%s", errs)
+	}
+	golden.Open(t).Check(t, "conclusion", golden.Words(kept[0]))
 	if logs, _ := filepath.Glob(filepath.Join(temp, "*", "nodes", "*.log")); len(logs) != 3 {
 		t.Errorf("kept the logs %v, want three", logs)
 	}
@@ -117,10 +115,10 @@ func TestCheck(t *testing.T) {
 }
 
 // The example file starts etcd with the same options as the built-in system, and a crash of the leader
-// gives the same result.
+// gives the same result. The load comes from two agent processes.
 func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
-	needsEtcdSandbox(t)
-	t.Parallel()
+	clitest.Slow(t)
+	needsSystem(t, "etcd")
 	compareEtcdFileWithBuiltIn(t, 100*time.Millisecond)
 }
 
@@ -128,14 +126,14 @@ func TestEtcdFileAgreesWithBuiltIn(t *testing.T) {
 // shorter, because the followers' timers run while the leader is stalled before its crash.
 func TestAccuracyOfEtcdFile(t *testing.T) {
 	testenv.Accuracy(t)
-	needsEtcdSandbox(t)
+	needsSystem(t, "etcd")
 	compareEtcdFileWithBuiltIn(t, 700*time.Millisecond)
 }
 
 func compareEtcdFileWithBuiltIn(t *testing.T, leastPause time.Duration) {
 	dir := filepath.Join(t.TempDir(), "run")
 	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--systems", "etcd,"+starterFile(t, "etcd"), "--set", "matrix=",
-		"--set", "warmup=1s", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
+		"--set", "load.agents=2", "--set", "warmup=1s", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
 	type result struct {
 		options map[string]string
 		checks  map[string]analysis.Verdict
@@ -143,9 +141,15 @@ func compareEtcdFileWithBuiltIn(t *testing.T, leastPause time.Duration) {
 	}
 	var all []result
 	for _, name := range []string{"etcd-1", "etcd-file-1"} {
-		s, trial := completedTrial(t, dir, name, code, errs), resultdir.TrialPath(dir, name)
+		s, trial := completedTrial(t, dir, name, code, errs, tooShortForP99), resultdir.TrialPath(dir, name)
 		if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || len(s.Episodes) != 1 {
 			t.Fatalf("%s: verdict %s, %d episodes: %s", name, s.Verdict, len(s.Episodes), s.Facts.Failure)
+		}
+		if f := s.Facts; f.Host != "sandbox" || len(f.Agents) != 2 || s.Counts.OK == 0 || !strings.HasPrefix(f.Settings["version"], "v3.") {
+			t.Errorf("%s: version %q on %s, %d load agents, %d successes", name, f.Settings["version"], f.Host, len(f.Agents), s.Counts.OK)
+		}
+		if !math.IsNaN(float64(s.PerOp.Messages)) || !(s.PerOp.CPU > 0) {
+			t.Errorf("%s: an operation costs %+v, want CPU time and no count of messages", name, s.PerOp)
 		}
 		wantFailover(t, dir, &s, leastPause)
 		if w := s.Episodes[0].Writes; w == nil || w.Lost != 0 {

@@ -3,11 +3,10 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
-	"nines/adapters"
 	"nines/analysis"
+	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 )
 
@@ -35,11 +34,7 @@ workload: {name: ycsb-f, keys: 30, distribution: uniform, value_size: 64KiB}
 probes: {rate: 10, once: on}`, "agreement"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sys, err := adapters.Lookup(c.system)
-			if err != nil {
-				t.Fatal(err)
-			}
-			needsServer(t, sys)
+			needsSystem(t, c.system)
 			t.Parallel()
 			file, dir := filepath.Join(t.TempDir(), "s.yaml"), filepath.Join(t.TempDir(), "run")
 			if err := os.WriteFile(file, []byte("links: none\nwarmup: 1s"+c.scenario), 0o600); err != nil {
@@ -47,9 +42,11 @@ probes: {rate: 10, once: on}`, "agreement"},
 			}
 			_, errs, code := nines(t, "run", file, "--out", dir)
 			s := completedTrial(t, dir, c.system+"-1", code, errs)
-			examined := func(got analysis.Check) bool { return got.Name == c.check && got.Verdict == analysis.VerdictOK }
-			if s.Verdict != analysis.VerdictOK || !slices.ContainsFunc(s.Checks, examined) {
+			if s.Verdict != analysis.VerdictOK || !checkPassed(&s, c.check) {
 				t.Errorf("verdict %s: %+v", s.Verdict, s.Checks)
+			}
+			if len(s.Episodes) == 0 {
+				wantDefiniteOutcomes(t, readWatch(t, dir), bench.Never)
 			}
 		})
 	}

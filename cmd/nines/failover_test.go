@@ -15,23 +15,29 @@ import (
 // however long a busy machine delays the failover.
 const untilServed = "for: 70s, hold: 1s, " + oneEpisode
 
-// oneEpisode ends a trial when the cluster has recovered from its fault. The rest makes the trial long
-// enough for a p99 at 50 requests per second. At a higher rate, a server that is short of CPU time falls
-// ever further behind.
-const oneEpisode = "episodes: 1, recover: 2m, rest: 7s"
+// oneEpisode ends a trial soon after the cluster has recovered from its fault. At 50 requests per second,
+// such a trial may be too short for a p99. At a higher rate, a server that is short of CPU time falls ever
+// further behind.
+const oneEpisode = "episodes: 1, recover: 2m, rest: 500ms"
 
 // tooShortForP99 is the validity check that a short trial fails.
 const tooShortForP99 = "enough operations"
 
 // completedTrial checks that a run completed, apart from machine noise, and analyzes one of its trials.
-func completedTrial(t *testing.T, dir, name string, code int, output string) analysis.Summary {
+// allowed is passed to [clitest.WantCompleted].
+func completedTrial(t *testing.T, dir, name string, code int, output string, allowed ...string) analysis.Summary {
 	t.Helper()
-	clitest.WantCompleted(t, dir, code, output)
+	clitest.WantCompleted(t, dir, code, output, allowed...)
 	s, err := analysis.Trial(resultdir.TrialPath(dir, name), analysis.Options{})
 	if err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
 	return s
+}
+
+// checkPassed reports whether a consistency check has examined a trial and found no violation.
+func checkPassed(s *analysis.Summary, check string) bool {
+	return slices.ContainsFunc(s.Checks, func(c analysis.Check) bool { return c.Name == check && c.Verdict == analysis.VerdictOK })
 }
 
 // wantWritePause checks the only fault of a trial against the timestamps of its write probes. Writes must

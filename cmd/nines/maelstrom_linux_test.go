@@ -55,10 +55,10 @@ func TestNodesThatMaelstromAccepts(t *testing.T) {
 	} {
 		t.Run(c.command, func(t *testing.T) {
 			out, s, _ := runNode(t, c.command, append(c.flags, "--duration", "3s", "--set", "faults=[]")...)
-			if !strings.Contains(out, "passed the linearizability and durability checks") || s.Counts.OK == 0 || s.Counts.OK != s.Counts.Due {
+			if !checkPassed(&s, "linearizable") || !checkPassed(&s, "durable") || s.Counts.OK == 0 || s.Counts.OK != s.Counts.Due {
 				t.Errorf("want a pass, and all requests served; got %+v:\n%s", s.Counts, out)
 			}
-			if slices.Equal(s.Facts.Serving, []string{"n1"}) != c.leaderOnly || strings.Contains(out, "Serving nodes: only n1") != c.leaderOnly {
+			if slices.Equal(s.Facts.Serving, []string{"n1"}) != c.leaderOnly {
 				t.Errorf("the serving nodes are %v:\n%s", s.Facts.Serving, out)
 			}
 			if malformed := s.Facts.Notes[results.NoteUnusableResponses]; (malformed != "") != (c.command == "lenient.py") {
@@ -76,7 +76,8 @@ func TestMaskedStaleRead(t *testing.T) {
 	}
 	first := defaults.Faults[0]
 	out, s, trial := runNode(t, "masked-stale-read.py", "--duration", "10s", "--set", fmt.Sprintf("faults=[{at: 1s, for: %v, fault: %q}]", first.For, first.Fault))
-	if s.Verdict != analysis.VerdictIllegal || !strings.Contains(out, "stale read") {
+	stale := func(c analysis.Check) bool { return c.Reads != nil && c.Reads.Stale > 0 }
+	if s.Verdict != analysis.VerdictIllegal || !slices.ContainsFunc(s.Checks, stale) {
 		t.Fatalf("want a stale read:\n%s", out)
 	}
 	// The node saw values that count from 1, and keys that fit in 32 bits.

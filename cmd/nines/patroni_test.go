@@ -5,39 +5,22 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"nines/adapters"
 	"nines/analysis"
+	"nines/analysis/txn"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/resultdir"
 )
 
-// TestRealPatroni runs PostgreSQL with Patroni behind HAProxy in a sandbox, and shuts the primary down
-// gracefully. A standby must take over, and the clients must follow.
-func TestRealPatroni(t *testing.T) {
-	clitest.Slow(t)
-	sys, err := adapters.Lookup("patroni")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, sys)
-	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "steady", "--systems", "patroni", "--out", dir, "--set", "duration=", "--set", "warmup=1s", "--rate", "50", "--nodes", "3",
-		"--set", "workload.keys=20", "--set", "systems[0].replication=synchronous", "--set", "systems[0].route=haproxy", "--set", "systems[0].loop_wait=2s", "--set", "systems[0].connect_timeout=2s",
-		"--set", "faults=[{at: 3s, "+untilServed+", fault: stop(leader)}]")
-	s := completedTrial(t, dir, "patroni-1", code, errs)
-	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Route != "haproxy" {
-		t.Errorf("verdict %s by %q: %s", s.Verdict, s.Facts.Route, s.Facts.Failure)
-	}
-	if v := s.Facts.Settings["postgresql"]; !strings.Contains(v, ".") {
-		t.Errorf("it was PostgreSQL %q", v)
+// wantApplicationFollowed checks a failover of Patroni as an application behind HAProxy saw it.
+func wantApplicationFollowed(t *testing.T, s *analysis.Summary) {
+	t.Helper()
+	if v := s.Facts.Settings["postgresql"]; !strings.Contains(v, ".") || s.Facts.Route != "haproxy" {
+		t.Errorf("it was PostgreSQL %q, reached through %q", v, s.Facts.Route)
 	}
 	if len(s.Episodes) != 1 || s.Episodes[0].OutApplication == nil {
 		t.Fatalf("episodes %+v", s.Episodes)
 	}
-	// The failover must complete during the fault, without waiting for the old primary.
-	wantFailover(t, dir, &s, 100*time.Millisecond)
 	// On a busy machine, the application's gap may be uncounted. Its upper bound must then cover the outage.
 	e := s.Episodes[0]
 	application := e.OutApplication.Total
@@ -55,13 +38,9 @@ func TestRealPatroni(t *testing.T) {
 // where that is no violation, and none at serializable.
 func TestPostgresWriteSkew(t *testing.T) {
 	clitest.Slow(t)
-	sys, err := adapters.Lookup("patroni")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, sys)
+	needsSystem(t, "patroni")
 	dir := filepath.Join(t.TempDir(), "run")
-	out, errs, code := nines(t, "run", "../../docs/known-defects/postgresql-write-skew.yaml", "--out", dir, "--duration", "4s")
+	out, errs, code := nines(t, "run", "../../docs/known-defects/postgresql-write-skew.yaml", "--out", dir, "--duration", "3s", "--set", "warmup=0s")
 	clitest.WantCompleted(t, dir, code, errs)
 	for trial, wantSkew := range map[string]bool{"repeatable-read-1": true, "serializable-1": false} {
 		s, err := analysis.Trial(resultdir.TrialPath(dir, trial), analysis.Options{})
@@ -72,8 +51,11 @@ func TestPostgresWriteSkew(t *testing.T) {
 		if s.Verdict != analysis.VerdictOK || c.Verdict != analysis.VerdictOK || (c.Isolation.Anomaly == "G2-item") != wantSkew {
 			t.Errorf("%s: verdict %s: %s; %+v", trial, s.Verdict, c.Why, c.Isolation)
 		}
+		if wantSkew && c.Isolation.Strongest != txn.SnapshotIsolation {
+			t.Errorf("%s satisfied %s, want %s", trial, c.Isolation.Strongest, txn.SnapshotIsolation)
+		}
 	}
-	if want := "The strongest level that repeatable-read satisfied is snapshot isolation. It showed G2-item"; !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+	if want := "G2-item"; !strings.Contains(out, want) {
 		t.Errorf("the summary lacks %q:\n%s", want, out)
 	}
 }

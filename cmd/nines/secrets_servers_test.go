@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 )
@@ -41,11 +40,7 @@ func TestSecretsInServerConfiguration(t *testing.T) {
 // trial's failure quotes that log.
 func TestSecretsOfAServer(t *testing.T) {
 	clitest.Slow(t)
-	redis, err := adapters.Lookup("redis")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, redis)
+	needsSystem(t, "redis")
 	l := newSecretsLab(t)
 	printed, _ := l.nines("run", "--out", "results/run", l.configured(`
 systems: [{system: redis, env: {API_TOKEN: env-SECRET, COPY: arg-SECRET}, args: [--masterauth, arg-SECRET]}],

@@ -6,13 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"nines/adapters"
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 )
 
 // TestServerFaults injects the faults that depend on a product or on its machine into real servers.
@@ -20,71 +19,64 @@ func TestServerFaults(t *testing.T) {
 	clitest.Slow(t)
 	type result struct {
 		analysis.Episode
-		logs string // the combined logs of all nodes
-		// failedOver reports whether writes paused for at least a given time, and the downtime agrees with that.
-		failedOver func(least time.Duration) bool
+		logs    string // the combined logs of all nodes
+		changes int    // changes of leader
 	}
+	lostWrites := func(r result) bool { return r.Writes == nil || r.Writes.Lost > 0 }
+	redisRestarts := func(r result) int { return strings.Count(r.logs, "Ready to accept connections") - 3 }
 	for name, c := range map[string]struct {
-		system, settings string
-		fault, timing    string
-		evidence         string
-		problem          func(result) bool
+		system, settings, nodes string
+		fault, length           string
+		problem                 func(result) bool
 	}{
-		// After a crash, followers see their connections close and elect a leader at once.
-		"a silent leader is detected by timeout": {
-			"zookeeper", "tick: 500ms, session: 4s", "host-down(leader)", "for: 70s, hold: 1s", "went silent",
-			func(r result) bool { return !r.failedOver(2 * time.Second) },
-		},
 		"freeing space loses no unsynced write": {
-			"redis", "append-only: everysec", "disk-full(leader)", "for: 3s", "was still running",
-			func(r result) bool { return r.Writes == nil || r.Writes.Lost > 0 },
+			"redis", "append-only: everysec", "3", "disk-full(leader)", "3s",
+			func(r result) bool { return lostWrites(r) || redisRestarts(r) != 0 },
 		},
 		"freeing space restarts a server that exited": {
-			"redis", "append-only: always", "disk-full(n1)", "for: 3s", "was restarted",
-			func(r result) bool { return r.Writes == nil || r.Writes.Lost > 0 },
+			"redis", "append-only: always", "3", "disk-full(n1)", "3s",
+			func(r result) bool { return lostWrites(r) || redisRestarts(r) == 0 },
 		},
 		"a server sees a truncated file": {
-			"redis", "append-only: always", "corrupt(n2, truncate)", "for: 1s", "truncated appendonly",
+			"redis", "append-only: always", "3", "corrupt(n2, truncate)", "1s",
 			func(r result) bool {
-				return !strings.Contains(r.logs, "short read") && !strings.Contains(r.logs, "Short read") && !r.Failed
+				return !strings.Contains(r.Evidence, "appendonly") || !strings.Contains(strings.ToLower(r.logs), "short read") && !r.Failed
 			},
 		},
 		"PostgreSQL crashes under a running Patroni": {
-			"patroni", "loop_wait: 1s", "crash(leader, postgresql)", "for: 1s", "left to its supervisor",
+			"patroni", "loop_wait: 1s", "1", "crash(leader, postgresql)", "1s",
 			func(r result) bool { return !strings.Contains(r.logs, "Postgresql is not running") },
 		},
 		"Sentinel fails over on request": {
-			"redis", "down-after: 30s", "transfer-leader(follower)", "for: 1s", "transferred leadership",
-			func(r result) bool { return !strings.Contains(r.logs, "Executing user requested FAILOVER") },
+			"redis", "down-after: 30s", "3", "transfer-leader(follower)", "1s",
+			func(r result) bool {
+				return r.changes == 0 || !strings.Contains(r.logs, "Executing user requested FAILOVER")
+			},
 		},
 		"a NATS stream leader steps down": {
-			"nats", "reads: leader", "transfer-leader(follower)", "for: 1s", "transferred leadership",
-			func(r result) bool { return r.Writes == nil || r.Writes.Lost > 0 },
+			"nats", "reads: leader", "3", "transfer-leader(follower)", "1s",
+			func(r result) bool { return r.changes == 0 || lostWrites(r) },
 		},
 		"Patroni switches over": {
-			"patroni", "replication: synchronous", "transfer-leader(follower)", "for: 1s", "transferred leadership",
-			func(r result) bool { return !strings.Contains(r.logs, "received switchover request") },
+			"patroni", "replication: synchronous, loop_wait: 2s", "3", "transfer-leader(follower)", "1s",
+			func(r result) bool { return r.changes == 0 || !strings.Contains(r.logs, "received switchover request") },
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sys, err := adapters.Lookup(c.system)
-			if err != nil {
-				t.Fatal(err)
-			}
-			needsServer(t, sys)
+			needsSystem(t, c.system)
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
-			_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "matrix=", "--set", "warmup=1s",
+			_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--nodes", c.nodes, "--set", "matrix=", "--set", "warmup=1s",
 				"--set", "workload.keys=20", "--set", "settle=2m", "--set", fmt.Sprintf("systems=[{system: %s, %s}]", c.system, c.settings),
-				"--set", fmt.Sprintf("faults=[{at: 2s, %s, fault: %q, %s}]", c.timing, c.fault, oneEpisode))
-			s, trial := completedTrial(t, dir, c.system+"-1", code, errs), resultdir.TrialPath(dir, c.system+"-1")
+				"--set", fmt.Sprintf("faults=[{at: 2s, for: %s, fault: %q, %s}]", c.length, c.fault, oneEpisode))
+			s, trial := completedTrial(t, dir, c.system+"-1", code, errs, tooShortForP99), resultdir.TrialPath(dir, c.system+"-1")
 			if len(s.Episodes) != 1 {
 				t.Fatalf("%d episodes, want 1\n%s", len(s.Episodes), errs)
 			}
-			r := result{Episode: s.Episodes[0], failedOver: func(least time.Duration) bool {
-				wantFailover(t, dir, &s, least)
-				return !t.Failed()
-			}}
+			r := result{Episode: s.Episodes[0]}
+			if s.Changes != nil {
+				r.changes = int(*s.Changes)
+			}
 			for _, node := range s.Facts.Nodes {
 				log, err := os.ReadFile(filepath.Join(trial, "nodes", node+".log"))
 				if err != nil {
@@ -92,8 +84,12 @@ func TestServerFaults(t *testing.T) {
 				}
 				r.logs += string(log)
 			}
-			if !strings.Contains(r.Evidence, c.evidence) || c.problem(r) {
+			if r.Evidence == "" || c.problem(r) {
 				t.Errorf("%s: evidence %q, error %q, write downtime %v ms, writes %+v", c.fault, r.Evidence, r.Error, r.OutWrites.Total, r.Writes)
+			}
+			if !strings.HasPrefix(c.fault, "corrupt") { // whether the server starts again depends on where the file ends
+				clauses := strings.Split(golden.Words(oneNode.ReplaceAllString(r.Evidence, "NODE")), ", ")
+				golden.Open(t).Check(t, "end of the evidence", clauses[len(clauses)-1])
 			}
 		})
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -31,14 +30,14 @@ var shortTimeouts = map[string]struct {
 	"mongodb":   {"election_timeout_ms: 2000, args: --oplogSize 50", "--oplogSize 50", 9 * time.Second},
 	"galera":    {"config: max_connections=120", "max_connections=120", 20 * time.Second},
 	"nats":      {"config: {max_payload: 2MB}", `"max_payload": 2097152`, 40 * time.Second},
-	"patroni":   {"config: {ttl: 20, loop_wait: 1, retry_timeout: 3, failsafe_mode: true}", `"failsafe_mode": true`, 40 * time.Second},
-	"zookeeper": {"config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20 * time.Second},
+	"patroni":   {"route: haproxy, connect_timeout: 2s, config: {ttl: 20, loop_wait: 1, retry_timeout: 3, failsafe_mode: true}", `"failsafe_mode": true`, 40 * time.Second},
+	"zookeeper": {"session: 4s, config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20 * time.Second},
 }
 
-// TestServersScenario runs the built binary on the built-in scenario servers, with one fault, for
-// every server that has a failover. The binary stands alone in a directory, and cannot run Go.
+// TestServersScenario runs the built-in scenario servers, with one fault, for every server that has a
+// failover. nines cannot run Go meanwhile.
 func TestServersScenario(t *testing.T) {
-	t.Parallel()
+	clitest.Slow(t)
 	failOverEachServer(t, func(*testing.T, string, time.Duration) {})
 }
 
@@ -51,52 +50,67 @@ func TestAccuracyOfServersScenario(t *testing.T) {
 	})
 }
 
+// failsOver reports whether TestServersScenario runs a server. For brokers, see TestBrokersScenario.
+func failsOver(sys adapters.System) bool {
+	return (sys.Caps&chaos.CanLead != 0 || sys.FileText() != nil) && !assembly.OnlyMessages(&sys, sys.Effective(nil))
+}
+
 func failOverEachServer(t *testing.T, check func(t *testing.T, server string, downtime time.Duration)) {
 	testenv.Integration(t)
-	if testing.Short() {
-		t.Skip("builds nines")
-	}
-	bin := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s", "-o", bin, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
 	noGo := t.TempDir()
 	if err := os.WriteFile(filepath.Join(noGo, "go"), []byte("#!/bin/sh\necho nines ran go >&2\nexit 1\n"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+	env := []string{"PATH=" + noGo + string(os.PathListSeparator) + os.Getenv("PATH")}
 	for _, sys := range adapters.Servers() {
-		if sys.Caps&chaos.CanLead == 0 && sys.FileText() == nil || assembly.OnlyMessages(&sys, sys.Effective(nil)) { // see TestBrokersScenario
-			continue
+		if failsOver(sys) {
+			t.Run(sys.Name, func(t *testing.T) {
+				needsServer(t, sys)
+				t.Parallel()
+				check(t, sys.Name, failOver(t, sys, env))
+			})
 		}
-		t.Run(sys.Name, func(t *testing.T) {
-			needsServer(t, sys)
-			t.Parallel()
-			short, ok := shortTimeouts[sys.Name]
-			if !ok {
-				t.Fatal("add this server to shortTimeouts")
-			}
-			dir, fault := filepath.Join(t.TempDir(), "run"), "crash(leader)"
-			if sys.Caps&chaos.CanLead == 0 { // the fault would otherwise be repeated for every node
-				fault = "crash(n1)"
-			}
-			// Set the fault through a matrix, to test trial names that contain commas and parentheses.
-			cmd := exec.CommandContext(t.Context(), filepath.Join(bin, "nines"), "run", "servers", "--out", dir, "--rate", "50",
-				"--set", "systems=[{system: "+sys.Name+", "+short.fields+"}]", "--set", "matrix={'faults[0].fault': ['"+fault+"']}",
-				"--set", "warmup=1s", "--set", "workload.keys=50", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s", "--set", "faults[0].recover=2m",
-				"--set", "faults[0].rest=7s", "--set", "settle=4m")
-			cmd.Env = append(os.Environ(), "PATH="+noGo+string(os.PathListSeparator)+os.Getenv("PATH"))
-			out, _ := cmd.CombinedOutput()
-			name := sys.Name + ",fault=" + fault + "-1"
-			s := completedTrial(t, dir, name, cmd.ProcessState.ExitCode(), string(out))
-			check(t, sys.Name, wantFailover(t, dir, &s, 100*time.Millisecond))
-			if config := recordedConfig(t, resultdir.TrialPath(dir, name)); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {
-				t.Errorf("want %s and no directory of the machine in the recorded configuration:\n%s", short.recorded, config)
-			}
-			if sys.Name == "galera" {
-				wantIncrementalRejoin(t, resultdir.TrialPath(dir, name))
-			}
-		})
 	}
+}
+
+// failOver runs and checks a trial with one fault, and returns its write downtime.
+func failOver(t *testing.T, sys adapters.System, env []string) time.Duration {
+	short, ok := shortTimeouts[sys.Name]
+	if !ok {
+		t.Fatal("add this server to shortTimeouts")
+	}
+	fault, leastPause := "crash(leader)", 100*time.Millisecond
+	switch {
+	case sys.Caps&chaos.CanLead == 0: // the fault would otherwise be repeated for every node
+		fault = "crash(n1)"
+	case sys.Name == "zookeeper": // it detects a silent leader by timeout, and a crash at once
+		fault, leastPause = "host-down(leader)", 2*time.Second
+	}
+	workload := "ycsb-f" // with few keys, its compare-and-swaps conflict
+	if hasCASRace(t, sys) {
+		workload = "ycsb-a"
+	}
+	// Set the fault through a matrix, to test trial names that contain commas and parentheses.
+	dir, name := filepath.Join(t.TempDir(), "run"), sys.Name+",fault="+fault+"-1"
+	out, errs, code := ninesWithEnv(t, env, "run", "servers", "--out", dir, "--rate", "40",
+		"--set", "systems=[{system: "+sys.Name+", "+short.fields+"}]", "--set", "matrix={'faults[0].fault': ['"+fault+"']}",
+		"--set", "warmup=1s", "--set", "workload={name: "+workload+", keys: 5}", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s",
+		"--set", "faults[0].recover=2m", "--set", "faults[0].rest=500ms", "--set", "settle=4m")
+	clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
+	r, trial := readWatch(t, dir), resultdir.TrialPath(dir, name)
+	downtime := wantFailover(t, dir, &r.Summary, leastPause)
+	wantCorrect(t, r)
+	wantDefiniteOutcomes(t, r, toDuration(r.Episodes[0].Start))
+	if config := recordedConfig(t, trial); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {
+		t.Errorf("want %s and no directory of the machine in the recorded configuration:\n%s", short.recorded, config)
+	}
+	switch sys.Name {
+	case "galera":
+		wantIncrementalRejoin(t, trial)
+	case "patroni":
+		wantApplicationFollowed(t, &r.Summary)
+	}
+	return downtime
 }
 
 // wantIncrementalRejoin checks that Galera's n1, which founded the cluster and then crashed, needed no full
@@ -138,11 +152,7 @@ func TestRejectedOption(t *testing.T) {
 		"nats":  {"config: {max_paylod: 5}", `unknown field "max_paylod"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sys, err := adapters.Lookup(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			needsServer(t, sys)
+			needsSystem(t, name)
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "run")
 			_, errs, code := nines(t, "run", "servers", "--out", dir, "--set", "matrix=", "--set", "systems=[{system: "+name+", "+c.fields+"}]")

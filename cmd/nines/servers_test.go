@@ -1,12 +1,10 @@
 package main
 
 import (
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"nines/adapters"
 	"nines/adapters/host/sandbox"
@@ -50,32 +48,14 @@ func needsServer(t *testing.T, s adapters.System) {
 	testenv.Require(t, err)
 }
 
-// TestRealServer runs etcd in a sandbox, with load from two agent processes. Its leader crashes, causes
-// an outage, and restarts.
-func TestRealServer(t *testing.T) {
-	clitest.Slow(t)
-	etcd, err := adapters.Lookup("etcd")
+// needsSystem is [needsServer] for the name of a built-in system.
+func needsSystem(t *testing.T, name string) {
+	t.Helper()
+	s, err := adapters.Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	needsServer(t, etcd)
-	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "load.agents=2", "--set", "warmup=1s",
-		"--systems", "etcd", "--set", "matrix=", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, "+untilServed+", fault: crash(leader)}]")
-	s := completedTrial(t, dir, "etcd-1", code, errs)
-	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Host != "sandbox" || len(s.Facts.Agents) != 2 || s.Counts.OK == 0 {
-		t.Errorf("verdict %s on %s, %d load agents, %d operations ok: %s", s.Verdict, s.Facts.Host, len(s.Facts.Agents), s.Counts.OK, s.Facts.Failure)
-	}
-	if v := s.Facts.Settings["version"]; !strings.HasPrefix(v, "v3.") {
-		t.Errorf("it was version %q", v)
-	}
-	wantFailover(t, dir, &s, 100*time.Millisecond)
-	if evidence := s.Episodes[0].Evidence; !strings.Contains(evidence, "was down") {
-		t.Errorf("the evidence of the crash is %q", evidence)
-	}
-	if !math.IsNaN(float64(s.PerOp.Messages)) || !(s.PerOp.CPU > 0) {
-		t.Errorf("an operation costs %+v: messages were not counted", s.PerOp)
-	}
+	needsServer(t, s)
 }
 
 // TestRedisLosesWrites reproduces documented behavior: an isolated master accepts writes from the
@@ -83,15 +63,11 @@ func TestRealServer(t *testing.T) {
 // a consistency violation.
 func TestRedisLosesWrites(t *testing.T) {
 	clitest.Slow(t)
-	redis, err := adapters.Lookup("redis")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, redis)
+	needsSystem(t, "redis")
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "warmup=1s", "--set", "faults[0].at=2s", "--set", "faults[0].rest=4s", "--set", "systems=[{system: redis, down-after: 2s}]",
+	_, errs, code := nines(t, "run", "servers", "--out", dir, "--rate", "50", "--set", "warmup=1s", "--set", "faults[0].at=2s", "--set", "faults[0].rest=1s", "--set", "systems=[{system: redis, down-after: 2s}]",
 		"--set", "matrix=", "--set", "workload.keys=20", "--set", "faults[0].fault=isolate(leader)", "--set", "faults[0].hold=2s")
-	s := completedTrial(t, dir, "redis-1", code, errs)
+	s := completedTrial(t, dir, "redis-1", code, errs, tooShortForP99)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || len(s.Episodes) != 1 { // the verdict is OK because the replicas converge
 		t.Fatalf("verdict %s, %d episodes: %s", s.Verdict, len(s.Episodes), s.Facts.Failure)
 	}

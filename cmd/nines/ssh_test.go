@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
@@ -32,11 +31,7 @@ func needsMachines(t *testing.T) {
 func TestSSH(t *testing.T) {
 	clitest.Slow(t)
 	needsMachines(t)
-	etcd, err := adapters.Lookup("etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, etcd)
+	needsSystem(t, "etcd")
 	var says bytes.Buffer
 	code, inside, err := servertest.Enter([]string{os.Args[0], "-test.run=^TestSSH$", "-test.v"}, &says, &says)
 	switch {
@@ -56,12 +51,12 @@ func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 			"--set", "matrix=", "--set", "warmup=500ms", "--set", "workload.keys=20", "--set", "faults=[{at: 1500ms, " + fault + "}]"}, more...)
 	}
 	_, errs, code := nines(t, run(untilServed+", fault: crash(leader)", "--set", "duration=", "--set", "load.agents=2", "--out", dir)...)
-	s := completedTrial(t, dir, "etcd-1", code, errs)
+	s := completedTrial(t, dir, "etcd-1", code, errs, tooShortForP99)
 	if s.Facts.Failure != "" || s.Verdict != analysis.VerdictOK || s.Facts.Host != "ssh" || len(s.Facts.Agents) != 2 {
 		t.Errorf("verdict %s on %s, with %d load agents: %s", s.Verdict, s.Facts.Host, len(s.Facts.Agents), s.Facts.Failure)
 	}
 	wantFailover(t, dir, &s, 100*time.Millisecond)
-	if evidence := s.Episodes[0].Evidence; !strings.Contains(evidence, "was down") {
+	if evidence := s.Episodes[0].Evidence; !strings.Contains(evidence, s.Episodes[0].Nodes[0]) {
 		t.Errorf("the evidence of the crash is %q", evidence)
 	}
 	if left := m.Left(); left != "" {

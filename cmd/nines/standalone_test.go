@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -67,6 +68,9 @@ func (s *standalone) watch(dir string, more ...string) []string {
 	return append([]string{"watch", s.system, "--endpoints", s.endpoints, "--out", dir}, more...)
 }
 
+// dataLine matches a line of nines cleanup that names keys, a table or a bucket.
+var dataLine = regexp.MustCompile(`(?i).*nines[/_-].*`)
+
 // stored returns what nines has stored in the server, one line per watch.
 func (s *standalone) stored(t *testing.T) string {
 	t.Helper()
@@ -74,7 +78,7 @@ func (s *standalone) stored(t *testing.T) string {
 	if code != 0 {
 		t.Fatalf("cleanup: exit code %d: %s", code, errs)
 	}
-	return strings.TrimPrefix(out, "nothing to remove\n")
+	return strings.Join(dataLine.FindAllString(out, -1), "\n")
 }
 
 func standaloneRedis(t *testing.T, args ...string) *standalone {

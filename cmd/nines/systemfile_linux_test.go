@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
@@ -105,11 +104,7 @@ func runReplicatedRedis(t *testing.T, flags ...string) {
 func needsRedis(t *testing.T) {
 	t.Helper()
 	clitest.Slow(t)
-	redis, err := adapters.Lookup("redis")
-	if err != nil {
-		t.Fatal(err)
-	}
-	needsServer(t, redis)
+	needsSystem(t, "redis")
 	testenv.Program(t, "redis-cli")
 }
 
@@ -140,12 +135,13 @@ func TestSystemFileOverSSH(t *testing.T) {
 
 // The example driver runs on this machine, in the trial and in a load agent, and reaches etcd on the SSH hosts.
 func TestDriverOverSSH(t *testing.T) {
+	clitest.Slow(t)
 	needsMachines(t)
-	needsEtcdSandbox(t)
+	needsSystem(t, "etcd")
 	testenv.Program(t, "python3")
 	onMachines(t, func(t *testing.T, hosts ...string) {
 		const file = "../../docs/example/driver/etcd.yaml"
-		if out, errs, code := nines(t, append([]string{"check", file}, hosts...)...); code != exit.OK || !strings.Contains(out, "restart  ok") {
+		if out, errs, code := nines(t, append([]string{"check", file}, hosts...)...); code != exit.OK || !strings.Contains(unwrapped(out), "restart ok") {
 			t.Errorf("nines check: exit code %d:\n%s%s", code, out, errs)
 		}
 		dir := filepath.Join(t.TempDir(), "run")
@@ -159,7 +155,7 @@ func TestDriverOverSSH(t *testing.T) {
 // The trial is too short to be valid. It has no probes, so that only the agent's requests are counted.
 func runFromAgent(t *testing.T, dir, file, trial string, flags []string) (analysis.Summary, string) {
 	t.Helper()
-	out, errs, code := nines(t, append([]string{"run", "servers", "--systems", file, "--rate", "20", "--duration", "3s", "--out", dir, "--set", "matrix=",
+	out, errs, code := nines(t, append([]string{"run", "servers", "--systems", file, "--rate", "30", "--duration", "2s", "--out", dir, "--set", "matrix=",
 		"--set", "faults=[]", "--set", "warmup=1s", "--set", "workload.keys=5", "--set", "load.agents=1", "--set", "probes.rate=0"}, flags...)...)
 	s, err := analysis.Trial(resultdir.TrialPath(dir, trial), analysis.Options{})
 	if err != nil || s.Facts.Failure != "" || s.Counts.OK == 0 {

@@ -32,7 +32,8 @@ func tokenStore(t *testing.T, replacements ...string) string {
 
 func needsTokenStore(t *testing.T) {
 	t.Helper()
-	needsEtcdSandbox(t)
+	clitest.Slow(t)
+	needsSystem(t, "etcd")
 	testenv.Program(t, "/usr/bin/python3") // one below a home directory would not run on the SSH hosts
 }
 
@@ -84,8 +85,7 @@ func TestFailedCheckShowsNoToken(t *testing.T) {
 	needsTokenStore(t)
 	temp := t.TempDir()
 	file := tokenStore(t, `read: {get: "/`, `read: {get: "/fail`)
-	t.Setenv("TMPDIR", temp)
-	out, errs, code := nines(t, "check", file)
+	out, errs, code := ninesWithEnv(t, []string{"TMPDIR=" + temp}, "check", file)
 	if code != exit.Violation || !strings.Contains(out, "cannot serve REDACTED") || !strings.Contains(out, "issued REDACTED") {
 		t.Errorf("exit code %d:\n%s%s", code, out, errs)
 	}

@@ -5,7 +5,6 @@ package main
 import (
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -15,26 +14,28 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/testenv"
 	"nines/internal/testenv/noise"
+	"nines/results"
 )
 
 // These tests cover the behaviors of single products that a watch must not get wrong.
 
-func TestWatchBlockedCommits(t *testing.T) {
+func TestWatchPostgreSQL(t *testing.T) {
 	testenv.Integration(t)
 	t.Parallel()
-	watchBlockedCommits(t)
+	pg := startPostgres(t)
+	t.Run("blocked commits", func(t *testing.T) { watchBlockedCommits(t, pg) })
+	t.Run("smart shutdown", func(t *testing.T) { watchSmartShutdown(t, pg) })
 }
 
 func TestAccuracyWatchBlockedCommits(t *testing.T) {
 	testenv.Accuracy(t)
-	if got := watchBlockedCommits(t); len(got) != 1 || got[0].what != "writes" || got[0].length() < 2*time.Second {
+	if got := watchBlockedCommits(t, startPostgres(t)); len(got) != 1 || got[0].what != "writes" || got[0].length() < 2*time.Second {
 		t.Errorf("outages %v, want one of writes alone, of at least 2 s", got)
 	}
 }
 
 // watchBlockedCommits checks that commits that wait for a missing standby do not block reads.
-func watchBlockedCommits(t *testing.T) []reportedOutage {
-	pg := startPostgres(t)
+func watchBlockedCommits(t *testing.T, pg *postgres) []reportedOutage {
 	p := startWatch(t, "postgresql", "--endpoints", postgresURL(pg.address), "--least", "400ms")
 	pg.await("select count(*) > 0 from pg_stat_user_tables where n_tup_ins > 0", "t")
 	f := p.inject(t, knownFault{
@@ -56,29 +57,22 @@ func watchBlockedCommits(t *testing.T) []reportedOutage {
 	return got
 }
 
-func TestWatchSmartShutdown(t *testing.T) {
-	testenv.Integration(t)
-	t.Parallel()
-	watchSmartShutdown(t)
-}
-
 func TestAccuracyWatchSmartShutdown(t *testing.T) {
 	testenv.Accuracy(t)
-	if took := watchSmartShutdown(t); took > 4*time.Second {
+	if took := watchSmartShutdown(t, startPostgres(t)); took > 4*time.Second {
 		t.Errorf("the shutdown took %v, want at most 4 s", took)
 	}
 }
 
 // watchSmartShutdown checks that a watch does not hold up a shutdown that waits for all clients to leave.
-func watchSmartShutdown(t *testing.T) (took time.Duration) {
-	pg := startPostgres(t)
+func watchSmartShutdown(t *testing.T, pg *postgres) (took time.Duration) {
 	p := startWatch(t, "postgresql", "--endpoints", postgresURL(pg.address), "--least", "400ms")
 	pg.await("select count(*) > 0 from pg_stat_user_tables where n_tup_ins > 0", "t")
 	began := time.Now()
 	pg.signal(syscall.SIGTERM)
 	p.await(t, "PostgreSQL has shut down", func() bool { return !clitest.Exists(pg.pidFile()) })
 	took = time.Since(began)
-	p.awaitText(t, "went down")
+	p.await(t, "nines announces an outage", func() bool { return p.countLines(outageLine.begins) > 0 })
 	p.awaitText(t, "shutting down")
 	return took
 }
@@ -111,7 +105,7 @@ func TestAccuracyRunReplacesSilentConnections(t *testing.T) {
 	if got := time.Duration(r.Gaps.Max) * time.Millisecond; (got - silence.length()).Abs() > time.Second/2 {
 		t.Errorf("the longest outage is %v, want the %v of silence ± 500ms", got, silence.length())
 	}
-	if errs := p.err.String(); !strings.Contains(errs, "reads and writes stopped responding") || strings.Count(errs, "reads and writes were down for") != 1 {
+	if p.countLines(outageLine.begins) == 0 || p.countLines(outageLine.counts) != 1 {
 		t.Errorf("live lines %v, want one when the outage begins, and one when it ends", p.lines())
 	}
 }
@@ -122,7 +116,7 @@ func runThroughSilence(t *testing.T) (*watchProcess, *watchRecord, knownFault) {
 	proxy, scenario := newFaultyProxy(t, startRedis(t).address), filepath.Join(t.TempDir(), "quiet.yaml")
 	write(t, scenario, "duration: 10m\nwarmup: 0s\nfaults: []\n")
 	p := startNines(t, "run", scenario, "--systems", "redis", "--endpoints", proxy.address, "--repeat", "1")
-	p.awaitText(t, " of 600 s")
+	p.awaitText(t, " 600 s") // a progress line
 	proxy.awaitConnections(t, 5)
 	silence := p.inject(t, proxy.silence())
 	proxy.awaitConnections(t, 5)
@@ -133,8 +127,8 @@ func runThroughSilence(t *testing.T) (*watchProcess, *watchRecord, knownFault) {
 	noise.Only(t, &r.Summary)
 	r.wantCovered(t, r.fullOutages(), silence)
 	r.wantOnlyRealOutages(t, r.fullOutages())
-	if want := "Established connections"; !strings.Contains(p.out.String(), want) {
-		t.Errorf("the summary lacks the note %q", want)
+	if !slices.ContainsFunc(r.Facts.Incidents, func(i results.Incident) bool { return i.Kind == results.EstablishedDown }) {
+		t.Errorf("incidents %+v, want one of the kind %s", r.Facts.Incidents, results.EstablishedDown)
 	}
 	return p, r, silence
 }

@@ -12,10 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/footprint"
 	"nines/internal/testenv"
 	"nines/internal/testenv/golden"
 	"nines/internal/testenv/noise"
@@ -33,20 +35,34 @@ func awaitCheckpoint(t *testing.T, dir string) {
 func wantRecovered(t *testing.T, dir string, wrote bool) {
 	t.Helper()
 	out, errs, code := nines(t, "report", dir)
-	if !wrote {
+	r := readWatch(t, dir)
+	if wrote {
+		wantOnlyIncomplete(t, r, code)
+	} else {
 		clitest.WantCompleted(t, dir, code, errs)
-	} else if code != exit.Invalid {
-		t.Fatalf("exit code %d, want %d for an incomplete history: %s", code, exit.Invalid, errs)
-	} else if got := noise.Unexplained(&readWatch(t, dir).Summary); len(got) == 0 || slices.ContainsFunc(got, func(why string) bool { return !strings.Contains(why, "ended abruptly") }) {
-		t.Errorf("the trial is invalid or has no verdict because of %q, want only that it ended abruptly", got)
 	}
-	if !strings.Contains(out, "The run was stopped after") {
-		t.Errorf("the summary does not say that the watch stopped early:\n%s", out)
+	if early := r.Facts.Interrupted; early == nil || early.Why == "" || !strings.Contains(unwrapped(out), early.Why) {
+		t.Errorf("the summary does not say why the watch stopped early (%+v):\n%s", early, out)
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, "watch-*")); left != nil {
 		t.Errorf("left behind: %v", left)
 	}
 	clitest.WantNoLeftovers(t, dir)
+}
+
+// wantOnlyIncomplete checks that a watch has no verdict, and for no other reason than its incomplete history.
+func wantOnlyIncomplete(t *testing.T, r *watchRecord, code int) {
+	t.Helper()
+	i := slices.IndexFunc(r.Checks, func(c analysis.Check) bool { return c.Verdict == analysis.VerdictUnknown })
+	if code != exit.Invalid || !r.Facts.Cut || i < 0 {
+		t.Fatalf("exit code %d and the checks %+v, want %d and no verdict for an incomplete history", code, r.Checks, exit.Invalid)
+	}
+	golden.Open(t).Check(t, "no verdict", r.Checks[i].Why)
+	for _, reason := range noise.Unexplained(&r.Summary) {
+		if !strings.Contains(reason, r.Checks[i].Why) {
+			t.Errorf("the trial is invalid for another reason: %s", reason)
+		}
+	}
 }
 
 func TestWatchKilled(t *testing.T) {
@@ -137,7 +153,7 @@ func TestWatchCannotWrite(t *testing.T) {
 	limited := []string{"-c", `ulimit -f 64; exec "$0" "$@"`, os.Args[0]}
 	cmd := exec.CommandContext(t.Context(), "sh", append(limited, s.watch(dir, "--rate", "300", "--for", "10m")...)...)
 	out, _ := cmd.CombinedOutput()
-	if cmd.ProcessState.ExitCode() != exit.Usage || !strings.Contains(string(out), syscall.EFBIG.Error()) || !strings.Contains(string(out), "then run: nines report") {
+	if cmd.ProcessState.ExitCode() != exit.Usage || !strings.Contains(string(out), syscall.EFBIG.Error()) || !strings.Contains(string(out), "nines report "+dir) {
 		t.Fatalf("%v, want exit code %d, the write error and the advice to run nines report: %s", cmd.ProcessState, exit.Usage, out)
 	}
 	if keys := s.do(t, "keys", "*"); keys != "" {
@@ -149,19 +165,24 @@ func TestWatchCannotWrite(t *testing.T) {
 // TestQuota checks that watches and runs stop while the application can still write and has lost nothing.
 func TestQuota(t *testing.T) {
 	clitest.Slow(t)
-	stops := func(t *testing.T, want int, args ...string) {
+	_, reason, _ := strings.Cut((&footprint.QuotaError{Why: sampleText}).Error(), sampleText)
+	stops := func(t *testing.T, want int, quota int64, args ...string) {
 		t.Helper()
 		_, errs, code := nines(t, append(args, "--out", filepath.Join(t.TempDir(), "run"))...)
-		text := strings.ToLower(strings.Join(strings.Fields(errs), " "))
-		if code != want || !strings.Contains(text, "write volume: ") || !strings.Contains(text, "leaves the rest to its other clients") {
+		if code != want || !strings.Contains(unwrapped(errs), reason) {
 			t.Errorf("%s: exit code %d, want %d and a stop before the quota: %s", args[0], code, want, errs)
+		}
+		if args[0] == "run" {
+			golden.Open(t).Check(t, "volume of a run", golden.Words(strings.Join(messagesWith(errs, "nines/"), "\n")))
+		} else if len(messagesWith(errs, footprint.Bytes(quota))) < 2 {
+			t.Errorf("want the watch to print the quota at its start and at its end: %s", errs)
 		}
 	}
 	t.Run("etcd", func(t *testing.T) {
 		t.Parallel()
 		s := standaloneEtcd(t, "--quota-backend-bytes", "1000000")
-		stops(t, exit.Invalid, "watch", "etcd", "--endpoints", s.endpoints, "--rate", "600", "--load", "10", "--for", "10m")
-		stops(t, exit.Usage, "run", "steady", "--systems", "etcd", "--endpoints", s.endpoints, "--rate", "100", "--duration", "2m", "--set", "workload.keys=10", "--set", "workload.value_size=500")
+		stops(t, exit.Invalid, 1e6, "watch", "etcd", "--endpoints", s.endpoints, "--rate", "600", "--load", "10", "--for", "10m")
+		stops(t, exit.Usage, 1e6, "run", "steady", "--systems", "etcd", "--endpoints", s.endpoints, "--rate", "100", "--duration", "2m", "--set", "workload.keys=10", "--set", "workload.value_size=500")
 		s.do(t, "put", "app", "2")
 		if alarms, stored := s.do(t, "alarm", "list"), s.stored(t); alarms != "" || stored != "" {
 			t.Errorf("alarms %q and leftovers %q, want neither", alarms, stored)
@@ -171,7 +192,7 @@ func TestQuota(t *testing.T) {
 		t.Parallel()
 		s := standaloneRedis(t, "--maxmemory", "20mb", "--maxmemory-policy", "allkeys-lru")
 		s.do(t, "setrange", "app", "8000000", "x")
-		stops(t, exit.Invalid, "watch", "redis", "--endpoints", s.endpoints, "--lost", "--load", "10", "--rate", "2000", "--for", "10m")
+		stops(t, exit.Invalid, 20<<20, "watch", "redis", "--endpoints", s.endpoints, "--lost", "--load", "10", "--rate", "2000", "--for", "10m")
 		if keys, stats := s.do(t, "keys", "*"), s.do(t, "info", "stats"); keys != "app" || !strings.Contains(stats, "evicted_keys:0") {
 			t.Errorf("keys %.200q, want only app and no evictions:\n%s", keys, stats)
 		}

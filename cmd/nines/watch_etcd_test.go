@@ -218,7 +218,7 @@ func (r *watchRecord) wantElection(t *testing.T, p *watchProcess, f knownFault) 
 		elected := slices.ContainsFunc(r.events, func(e bench.Event) bool {
 			return e.Kind == bench.EventLeader && period{f.to, o.to.Add(100 * time.Millisecond)}.contains(r.at(e.At))
 		})
-		if elected && !strings.Contains(p.out.String(), "; new leader n") {
+		if elected && p.countLines(outageLine.namesLeader) == 0 {
 			t.Errorf("no live line names a new leader, want one for the outage %v", o)
 		}
 	}
@@ -241,8 +241,8 @@ func TestAccuracyWatchEtcd(t *testing.T) {
 	time.Sleep(time.Second)
 	c.crashAndUpgrade(t, p, func() { time.Sleep(time.Second); loop.end() })
 	loop.wantAgreement(t, p)
-	if want := "; new leader n"; !strings.Contains(p.out.String(), want) {
-		t.Errorf("the live lines lack %q", want)
+	if p.countLines(outageLine.namesLeader) == 0 {
+		t.Error("no live line names a new leader")
 	}
 }
 

@@ -93,13 +93,17 @@ var (
 	excludedClause = sync.OnceValue(func() *regexp.Regexp {
 		return clauseFor(func(o *prober.Outage) { o.Excluded = sampleText })
 	})
+	leaderClause = sync.OnceValue(func() *regexp.Regexp {
+		return clauseFor(func(o *prober.Outage) { o.Leader, o.LeaderAfter = sampleText, sampleLength })
+	})
 	liveLine = regexp.MustCompile(`(\d\d:\d\d:\d\d\.\d{3}) +(.*\n(?: +[^\d\s].*\n| +\d+[^:\d].*\n)*)`) // nines run wraps long lines
 	oneNode  = regexp.MustCompile(`\bn\d\b`)
 )
 
-func (l outageLine) excluded() bool { return excludedClause().MatchString(l.text) }
-func (l outageLine) begins() bool   { return l.began }
-func (l outageLine) counts() bool   { return l.counted }
+func (l outageLine) excluded() bool    { return excludedClause().MatchString(l.text) }
+func (l outageLine) namesLeader() bool { return leaderClause().MatchString(l.text) }
+func (l outageLine) begins() bool      { return l.began }
+func (l outageLine) counts() bool      { return l.counted }
 
 // lines returns the live lines so far about outages, except those of single nodes.
 func (p *watchProcess) lines() []outageLine {

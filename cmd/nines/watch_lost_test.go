@@ -50,8 +50,8 @@ func TestWatchLost(t *testing.T) {
 	if lost > want || lost < want-unknown {
 		t.Errorf("%d lost writes are reported, want the %d keys that only the old master had (%d writes have an unknown outcome)", lost, want, unknown)
 	}
-	if text := fmt.Sprintf("redis lost %d of ", lost); !strings.Contains(p.out.String(), text) {
-		t.Errorf("the summary lacks %q", text)
+	if len(messagesWith(p.out.String(), fmt.Sprintf(" %d ", lost))) == 0 {
+		t.Errorf("the summary does not show the %d lost writes", lost)
 	}
 	if left := keys(promoted); len(left) > 0 {
 		t.Errorf("keys %v are left, want none", left)

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -119,7 +118,7 @@ func (c *etcdCluster) partitionLeader(t *testing.T, p *watchProcess, hold time.D
 	own.samples = slices.DeleteFunc(slices.Clone(r.samples), func(s bench.Sample) bool { return int(s.Node) != node })
 	got := r.gaps(leader, &r.ByNode[node].Gaps)
 	own.wantOnlyRealOutages(t, got)
-	if len(own.wantCovered(t, got, isolated)) > 0 && !strings.Contains(p.out.String(), "  "+leader+" was down for ") {
+	if len(own.wantCovered(t, got, isolated)) > 0 && !slices.ContainsFunc(linesOfLeader(), outageLine.counts) {
 		t.Errorf("the live lines lack the outage of %s: %v", leader, got)
 	}
 	return leader

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
+	"nines/cmd/nines/internal/trialproc"
 	"nines/results"
 )
 
@@ -58,6 +60,19 @@ func startNines(t *testing.T, args ...string) *watchProcess {
 		}
 	})
 	return p
+}
+
+// ninesWithEnv runs a command line as a child process, with further environment variables.
+func ninesWithEnv(t *testing.T, env []string, args ...string) (out, errs string, code int) {
+	t.Helper()
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), trialproc.Executable(), args...)
+	cmd.Env = append(os.Environ(), env...)
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return stdout.String(), stderr.String(), cmd.ProcessState.ExitCode()
 }
 
 // output returns the standard error and the standard output so far.

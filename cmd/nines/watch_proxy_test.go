@@ -53,7 +53,7 @@ func TestOutageAsProxyMakesIt(t *testing.T) {
 			t.Parallel()
 			w := watchThroughProxy(t, protocol)
 			w.injectOutages(t, 0)
-			w.injectFailures(t, 2*time.Second)
+			w.injectFailures(t, 0)
 			w.check(t)
 		})
 	}
@@ -141,26 +141,14 @@ func (w *proxiedWatch) injectOutages(t *testing.T, rest time.Duration) {
 	}
 }
 
-var degradedLine = regexp.MustCompile(`(\d\d:\d\d:\d\d\.\d+) +the service (became|was) degraded`)
-
-// reportsDegradedSince reports whether a watch's output shows a degraded period that extends beyond a time.
-// A watch judges its probes in the order in which they were sent, so one that hangs can keep an earlier
-// period open until its timeout.
-func reportsDegradedSince(output string, since time.Time) bool {
-	const judgedWithin = 12 * time.Second // the default timeout of a probe, and the delay of the judgment
-	lines := degradedLine.FindAllStringSubmatch(output, -1)
-	if len(lines) == 0 || lines[len(lines)-1][2] != "became" {
-		return false
-	}
-	return lines[len(lines)-1][1] >= since.Format("15:04:05.000") || time.Since(since) > judgedWithin
-}
-
-// injectFailures cuts some responses short for at least the given time, and until the watch says so.
+// injectFailures cuts some responses short for at least the given time, and until the watch has noticed.
 func (w *proxiedWatch) injectFailures(t *testing.T, hold time.Duration) {
 	w.proxy.with(func() { w.proxy.cutEvery = 250 * time.Millisecond })
 	w.failing.from = time.Now()
 	time.Sleep(hold)
-	w.await(t, "nines reports a degraded service", func() bool { return reportsDegradedSince(w.output(), w.failing.from) })
+	w.await(t, "nines records a degraded period", func() bool {
+		return slices.ContainsFunc(partialFailures(w.checkpoint()), period{w.failing.from, time.Now()}.overlaps)
+	})
 	w.failing.to = time.Now()
 	w.proxy.with(func() { w.proxy.cutEvery = 0 })
 }

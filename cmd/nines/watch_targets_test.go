@@ -21,6 +21,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/testenv/golden"
 	"nines/results"
 )
 
@@ -65,11 +66,10 @@ func TestWatchHTTPRequests(t *testing.T) {
 	}
 }
 
-// TestPostgreSQLConnectionStrings checks that the user and the database in a connection string take
-// precedence over those in the credentials file, which do not exist.
-func TestPostgreSQLConnectionStrings(t *testing.T) {
-	clitest.Slow(t)
-	s, file := standalonePostgreSQL(t), filepath.Join(t.TempDir(), "credentials")
+// checkConnectionStrings checks that the user and the database in a connection string take
+// precedence over those in the credentials file, which do not exist. It leaves the database read-only.
+func checkConnectionStrings(t *testing.T, s *standalone) {
+	file := filepath.Join(t.TempDir(), "credentials")
 	if err := os.WriteFile(file, []byte("PGUSER=nobody\nPGDATABASE=none\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -83,12 +83,12 @@ func TestPostgreSQLConnectionStrings(t *testing.T) {
 		}
 	}
 	s.do(t, "create publication everything for all tables")
-	if _, errs, code := nines(t, s.watch(t.TempDir(), "--for", "1s")...); code != exit.Usage || !strings.Contains(errs, "the publication everything") || s.stored(t) != "" {
+	if _, errs, code := nines(t, s.watch(t.TempDir(), "--for", "1s")...); code != exit.Usage || !strings.Contains(errs, "everything") || s.stored(t) != "" {
 		t.Errorf("a table must not be created where it would be published: exit code %d: %s", code, errs)
 	}
 	s.do(t, "alter database shop set default_transaction_read_only = on")
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "steady", "--systems", "postgresql", "--endpoints", s.endpoints, "--read-only", "--duration", "2s", "--repeat", "1", "--out", dir)
+	_, errs, code := nines(t, "run", "steady", "--systems", "postgresql", "--endpoints", s.endpoints, "--read-only", "--duration", "1s", "--set", "warmup=0s", "--repeat", "1", "--out", dir)
 	clitest.WantCompleted(t, dir, code, errs, "enough operations")
 	samples, err := results.ReadSamples(filepath.Join(resultdir.TrialPath(dir, "postgresql-1"), results.SamplesFile))
 	if err != nil {
@@ -139,15 +139,9 @@ func TestWatchSentinel(t *testing.T) {
 	if err := os.WriteFile(config, fmt.Appendf(nil, "sentinel monitor main 127.0.0.1 %s 1\nsentinel monitor other 127.0.0.1 %s 1\n", master.port, other.port), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, dir := standaloneRedis(t, config, "--sentinel"), filepath.Join(t.TempDir(), "run")
-	for endpoints, want := range map[string]string{
-		s.address: "it monitors main, other: select one",
-		"redis://" + s.address + "?master_name=mian": `did you mean "main"`,
-		s.address + "," + master.address:             "n1 is a Sentinel and n2 is not",
-	} {
-		if _, errs, code := nines(t, "watch", "redis", "--endpoints", endpoints, "--out", dir); code != exit.Usage || !strings.Contains(errs, want) {
-			t.Errorf("%s: exit code %d: %s; want %q", endpoints, code, errs, want)
-		}
+	s, messages := standaloneRedis(t, config, "--sentinel"), golden.Open(t)
+	for _, endpoints := range []string{s.address, "redis://" + s.address + "?master_name=mian", s.address + "," + master.address} {
+		wantNothingStarted(t, messages, "watch", "redis", "--endpoints", endpoints)
 	}
 	p := startWatch(t, "redis", "--endpoints", "redis://"+s.address+"/0?master_name=main")
 	replica.await(t, "nines/", "keys", "*")

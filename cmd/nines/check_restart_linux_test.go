@@ -1,4 +1,4 @@
-package syscheck
+package main
 
 import (
 	"context"
@@ -13,14 +13,14 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/cmd/nines/internal/clitest"
+	"nines/cmd/nines/internal/syscheck"
 	"nines/internal/testenv"
 )
 
 // The nodes of this system file run after a restart, but respond only with status 503.
 func TestNodeThatNeverServesAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	clitest.Slow(t)
 	testenv.Program(t, "python3")
 	const file = "testdata/dead-node.yaml"
 	text, err := os.ReadFile(file)
@@ -37,7 +37,7 @@ func TestNodeThatNeverServesAgain(t *testing.T) {
 	}
 	var out strings.Builder
 	nodes := []string{"n1", "n2"}
-	check := Check{
+	check := syscheck.Check{
 		Start: func(context.Context) (bench.Cluster, error) {
 			return server.Start(s)(host.World{Nodes: nodes, Site: servertest.New(t, nodes...)})
 		},
@@ -45,7 +45,7 @@ func TestNodeThatNeverServesAgain(t *testing.T) {
 		Describe: func(node string) string { return "log of " + node },
 		Timeout:  10 * time.Second, Out: &out,
 	}
-	failure, _ := errors.AsType[*Failure](check.Run(t.Context()))
+	failure, _ := errors.AsType[*syscheck.Failure](check.Run(t.Context()))
 	if failure == nil || failure.Step != "restart" || !strings.Contains(out.String(), "GET /unused: status 503") || !strings.Contains(out.String(), "log of n2") {
 		t.Errorf("failure %v:\n%s", failure, &out)
 	}
