@@ -70,7 +70,11 @@ func (c Chart) svg(f Format) ([]byte, []timeRegion, error) {
 func (c Chart) PNG(f Format) ([]byte, error) {
 	canvas := newBitmapCanvas(f.Width, c.totalHeight(f))
 	c.paint(draw.New(canvas), f)
-	return encodePNG(canvas.pixels), nil
+	data, err := encodePNG(canvas.pixels)
+	if err != nil {
+		return nil, fmt.Errorf("draw chart %s as PNG: %w", c.Name, err)
+	}
+	return data, nil
 }
 
 func (c Chart) totalHeight(f Format) vg.Length {

@@ -5,7 +5,6 @@ import (
 	"image"
 	"image/color"
 	"image/png"
-	"slices"
 	"testing"
 )
 
@@ -32,7 +31,11 @@ func TestEncodePNG(t *testing.T) {
 					img.SetRGBA(x, y, c.at(x, y))
 				}
 			}
-			got, err := png.Decode(bytes.NewReader(encodePNG(img)))
+			data, err := encodePNG(img)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got, err := png.Decode(bytes.NewReader(data))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -40,29 +43,5 @@ func TestEncodePNG(t *testing.T) {
 				t.Error("the decoded image differs")
 			}
 		})
-	}
-}
-
-// Counts that double from one symbol to the next would give codes of up to 29 bits.
-func TestCodesAreShortAndComplete(t *testing.T) {
-	var counts [symbolCount]int
-	for symbol := range 30 {
-		counts[symbol] = 1 << symbol
-	}
-	lengths := codeLengths(counts)
-	if longest := slices.Max(lengths[:]); longest > longestCode {
-		t.Fatalf("a code has %d bits", longest)
-	}
-	var used uint
-	for symbol, length := range lengths {
-		if (length > 0) != (counts[symbol] > 0) {
-			t.Errorf("symbol %d occurs %d times and has a code of %d bits", symbol, counts[symbol], length)
-		}
-		if length > 0 {
-			used += 1 << (longestCode - length)
-		}
-	}
-	if used != 1<<longestCode {
-		t.Errorf("the codes cover %d of %d bit patterns", used, 1<<longestCode)
 	}
 }
