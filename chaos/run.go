@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/failuretext"
 )
 
 // Config configures [Run].
@@ -294,7 +295,7 @@ func (r *runner) finish(ctx context.Context) ([]bench.Interval, error) {
 	for _, e := range slices.Backward(r.episodes) {
 		if e.in != nil {
 			if err := r.healOnce(ctx, e.in); err != nil {
-				errs = append(errs, fmt.Errorf("%s could not be healed: %w", e.Fault, err))
+				errs = append(errs, fmt.Errorf("%s %s: %w", e.Fault, failuretext.NotHealed, err))
 			} else {
 				r.markHealed(e)
 			}

@@ -34,8 +34,8 @@ var rules = importRules{layers: layers, exceptions: exceptions, libraries: libra
 // layers are ordered from the lowest up. A package may import its own layer and the layers below it,
 // except those of the opposite side. If an import fails, move the code that needs it to a higher layer.
 var layers = []layer{
-	{typesLayer, shared, "bench internal/environ internal/eventloop internal/hrtimer internal/humanize internal/mismatch internal/nodeflag internal/outage " +
-		"internal/radixsort internal/redact internal/spill internal/table internal/text internal/tree"},
+	{typesLayer, shared, "bench internal/environ internal/eventloop internal/failuretext internal/hrtimer internal/humanize internal/mismatch " +
+		"internal/nodeflag internal/outage internal/radixsort internal/redact internal/spill internal/table internal/text internal/tree"},
 	{"results", shared, "results/..."},
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/agent internal/command internal/diskfault " +
@@ -107,9 +107,9 @@ var libraries = map[string]library{
 	// Files. The packages that import YAML parse the files that users write.
 	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench"},
 	"github.com/parquet-go/parquet-go":        {code: "results"},
-	"github.com/klauspost/compress":           {code: "results"},
+	"github.com/klauspost/compress":           {code: "results analysis/plot"},
 	"go.yaml.in/yaml/v4": {"internal/redact internal/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +
-		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd/nines"},
+		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd/nines internal/assembly"},
 
 	// Analysis and output.
 	"gonum.org/v1":                      {code: "analysis/..."},

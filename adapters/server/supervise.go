@@ -7,6 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/internal/failuretext"
 )
 
 // A process with [host.Process.RestartOnFailure] is restarted after restartDelay, unless it has failed
@@ -41,7 +42,7 @@ func (n *node) supervise(l *processGroup, index int, p host.Process, at launch, 
 		if !expected {
 			how := "exited"
 			if restart {
-				how += ", and will be restarted"
+				how = failuretext.WillRestart
 			}
 			n.report(bench.Event{Kind: bench.EventFailed, Detail: fmt.Sprintf("%s %s: %v%s", cmp.Or(p.Name, p.Argv[0]), how, err, at.log.tail())})
 		}

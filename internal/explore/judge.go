@@ -11,6 +11,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/failuretext"
 	"nines/results"
 )
 
@@ -51,8 +52,8 @@ type Outcome struct {
 // Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
 func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcome {
 	f := &in.Facts
-	if f.Failure != "" && len(in.Faults) == 0 && (len(in.Samples) == 0 && !f.Cut || strings.HasPrefix(f.Failure, "n/a here")) ||
-		strings.Contains(f.Failure, "which this workload sends") { // a driver or a Maelstrom node lacks a request
+	if f.Failure != "" && len(in.Faults) == 0 && (len(in.Samples) == 0 && !f.Cut || strings.HasPrefix(f.Failure, failuretext.NotAvailable)) ||
+		strings.Contains(f.Failure, failuretext.UnsupportedRequest) {
 		return Outcome{NotRun: f.Failure}
 	}
 	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults)}
@@ -133,7 +134,7 @@ func crashed(cause string) Symptom {
 func failure(text string) Symptom {
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
 	switch {
-	case strings.Contains(text, "could not be healed"):
+	case strings.Contains(text, failuretext.NotHealed):
 		return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: text}
 	case strings.HasPrefix(text, "load: ") || strings.HasPrefix(text, "read back: ") || strings.HasPrefix(text, "stop the cluster: "):
 		return Symptom{Class: Liveness, Kind: "protocol", Title: "a node or its client broke the protocol", Why: text}
@@ -153,7 +154,7 @@ func exit(in *analysis.Input) (s Symptom, found bool) {
 		}
 		detail, _, _ := strings.Cut(e.Detail, "\n")
 		why := fmt.Sprintf("%s stopped by itself at %.3f s: %s", e.Node, e.At.Seconds(), detail)
-		if !strings.Contains(detail, "exited, and will be restarted") {
+		if !strings.Contains(detail, failuretext.WillRestart) {
 			return Symptom{Class: Liveness, Kind: "exit", Title: "a node exited", Why: why}, true
 		}
 		if !found {

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/failuretext"
 	"nines/internal/testenv/golden"
 	"nines/results"
 )
@@ -60,7 +61,7 @@ func TestLiveness(t *testing.T) {
 }
 
 func TestExitWithRestartPolicy(t *testing.T) {
-	in := &analysis.Input{Events: []bench.Event{{Node: "n1", Kind: bench.EventFailed, Detail: "patroni exited, and will be restarted: exit status 1"}}}
+	in := &analysis.Input{Events: []bench.Event{{Node: "n1", Kind: bench.EventFailed, Detail: "patroni " + failuretext.WillRestart + ": exit status 1"}}}
 	if s, _ := exit(in); s.Class != Allowed {
 		t.Errorf("with a restart: %+v", s)
 	}
@@ -98,7 +99,9 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 			in.Facts.Nodes, in.Facts.Guarantees.Replicated = []string{"n1", "n2"}, true
 			in.Facts.Statuses = []results.Final{{Node: "n1", Status: bench.Status{Up: true, Applied: 2}}, {Node: "n2", Status: bench.Status{Up: true, Applied: 1}}}
 		}},
-		"no-healing":   {true, func(in *analysis.Input) { in.Facts.Failure = "kill(n1) could not be healed: not ready within 30s" }},
+		"no-healing": {true, func(in *analysis.Input) {
+			in.Facts.Failure = "kill(n1) " + failuretext.NotHealed + ": not ready within 30s"
+		}},
 		"exit":         {false, func(in *analysis.Input) { in.Events = []bench.Event{{Node: "n1", Kind: bench.EventFailed}} }},
 		"linearizable": {false, func(in *analysis.Input) { in.Samples[1].Result = 8 }},
 	} {
@@ -142,9 +145,9 @@ func TestSlowEndIsNoFinding(t *testing.T) {
 
 func TestFailures(t *testing.T) {
 	for text, want := range map[string]string{
-		"faults: kill(n1) could not be healed: exit status 1":  "no-healing",
-		"load: node n1 printed a line that is not a message":   "protocol",
-		"the process of the trial ended with exit status 2: x": "crash",
+		"faults: kill(n1) " + failuretext.NotHealed + ": exit status 1": "no-healing",
+		"load: node n1 printed a line that is not a message":            "protocol",
+		"the process of the trial ended with exit status 2: x":          "crash",
 	} {
 		if got := failure(text); got.Kind != want || got.Class != Liveness {
 			t.Errorf("%s: got %+v, want %s", text, got, want)
