@@ -28,6 +28,7 @@ var releasedRuns = map[string][]string{
 	"81cd49f":  {"protocols", "realtime", "transactions"},
 	"f96929b":  {"protocols", "realtime", "transactions", "watch", "servers", "servers-data-loss", "servers-paused-leader"},
 	"ccfdddda": {"system-file", "watch", "request-log"},
+	"67eee934": {"broker", "watch", "search/broken-quorum/linearizable/run", "search/broken-vote/allowed-no-progress/run"},
 }
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
@@ -112,6 +113,7 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 	for release, names := range releasedRuns {
 		for _, name := range names {
 			t.Run(release+"/"+name, func(t *testing.T) {
+				t.Parallel()
 				released, today := unpack(t, release, name), unpack(t, release, name)
 				run, all := reanalyze(t, today)
 				if len(all) == 0 {
