@@ -17,7 +17,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"nines/adapters/server/servertest"
+	"nines/internal/nodetest"
 	"nines/internal/testenv"
 )
 
@@ -58,7 +58,7 @@ mariadb-install-db --no-defaults --datadir="$PWD/data" --skip-test-db --skip-nam
 printf '%s\n' 'create database shop;' 'create user app;' 'grant all on *.* to app with grant option;' >init.sql
 exec "$0" --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=s.sock --init-file="$PWD/init.sql" --skip-name-resolve \
 	--innodb-log-file-size=4M --innodb-buffer-pool-size=16M --innodb-flush-log-at-trx-commit=0 "$@"`
-	servertest.Serve(t, address, append([]string{"sh", "-c", script, testenv.Program(t, "mariadbd"), "--bind-address=" + ip, "--port=" + port}, args...)...)
+	nodetest.Serve(t, address, append([]string{"sh", "-c", script, testenv.Program(t, "mariadbd"), "--bind-address=" + ip, "--port=" + port}, args...)...)
 	q := Query(func(statement string) (string, error) {
 		out, err := exec.Command(client, "--no-defaults", "-BN", "-h", ip, "-P", port, "-u", "app", "shop", "-e", statement).CombinedOutput()
 		return strings.TrimSpace(string(out)), err
@@ -72,8 +72,8 @@ exec "$0" --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=s.sock
 func RabbitMQ(t testing.TB, address string) Query {
 	t.Helper()
 	server, control, home := testenv.Program(t, "rabbitmq-server"), testenv.Program(t, "rabbitmqctl"), t.TempDir()
-	_, epmd, _ := net.SplitHostPort(servertest.Free(t))
-	_, peers, _ := net.SplitHostPort(servertest.Free(t))
+	_, epmd, _ := net.SplitHostPort(nodetest.Free(t))
+	_, peers, _ := net.SplitHostPort(nodetest.Free(t))
 	env := []string{
 		"env", "HOME=" + home, "LANG=C.UTF-8", "ERL_EPMD_PORT=" + epmd, "ERL_EPMD_ADDRESS=127.0.0.1", "RABBITMQ_NODENAME=rabbit@localhost", "RABBITMQ_DIST_PORT=" + peers,
 		"RABBITMQ_CTL_ERL_ARGS=-dist_listen false", "RABBITMQ_CONFIG_FILE=" + home + "/rabbitmq.conf", "RABBITMQ_ENABLED_PLUGINS_FILE=" + home + "/plugins",
@@ -84,7 +84,7 @@ func RabbitMQ(t testing.TB, address string) Query {
 	const script = `printf '%s\n' "listeners.tcp.1 = $1" "loopback_users = none" "distribution.listener.interface = 127.0.0.1" >"$RABBITMQ_CONFIG_FILE"
 epmd & until epmd -names; do sleep 0.1; done
 exec "$0"`
-	servertest.Serve(t, address, slices.Concat(env, namespace, []string{"sh", "-c", script, server, address})...)
+	nodetest.Serve(t, address, slices.Concat(env, namespace, []string{"sh", "-c", script, server, address})...)
 	return func(statement string) (string, error) {
 		out, err := exec.Command(env[0], slices.Concat(env[1:], []string{control, "-q"}, strings.Fields(statement))...).CombinedOutput()
 		return strings.TrimSpace(string(out)), err
@@ -96,7 +96,7 @@ exec "$0"`
 func MongoDB(t testing.TB, address string, args ...string) Query {
 	t.Helper()
 	ip, port, _ := net.SplitHostPort(address)
-	servertest.Serve(t, address, append([]string{
+	nodetest.Serve(t, address, append([]string{
 		testenv.Program(t, "mongod"), "--replSet", "rs", "--bind_ip", ip, "--port", port, "--dbpath", ".", "--nounixsocket", "--quiet", "--wiredTigerCacheSizeGB", "0.25",
 	}, args...)...)
 	q := mongoDBClient(t, address)
