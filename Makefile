@@ -13,6 +13,9 @@ SHELL       := bash
 .DEFAULT_GOAL := help
 
 GO ?= go
+# nines is linked statically, because it copies itself to SSH hosts and into pods. The tests and the
+# linters use the same setting, so that they share the compiled packages with make install.
+export CGO_ENABLED = 0
 # A timeout for commands that have none of their own.
 LIMIT := $(shell command -v timeout >/dev/null && echo timeout 900)
 
@@ -27,18 +30,17 @@ help: ## list the targets
 
 # Each of these targets is a list of steps. All its steps run even if one fails, and a summary follows.
 LINT := format vet staticcheck tidy
-test:        STEPS = $(LINT) unit
+test:        STEPS = unit
 test-all:    STEPS = $(LINT) unit race integration bench-once submodules
 lint:        STEPS = $(LINT)
 integration: STEPS = unit integration
 
 SUMMARIZED := test test-all accuracy lint $(LINT) unit race integration bench-once submodules
 .PHONY: $(SUMMARIZED)
-test: ## run the linters and every test that needs only Go
-test-all: ## make test, then the race detector, the integration tests, the benchmarks and the other modules
+test: ## run every test that needs only Go
+test-all: ## make lint, make test with many seeds, the race detector, the integration tests, the benchmarks and the other modules
 accuracy: ## run the checks of timing accuracy, before results are published (15 minutes on an idle machine)
 lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
-unit: ## run every test that needs only Go
 race: ## run the concurrent packages' tests with the race detector
 integration: ## run the tests that need real servers, namespaces, SSH, a browser or the git history
 bench-once: ## run every benchmark once at a small size, to check that it works
@@ -53,6 +55,8 @@ STEP    := $(REPORT) run $(RECORDS)
 # Go downloads only GOMAXPROCS modules at a time.
 $(filter-out accuracy,$(SUMMARIZED)): export GOGC = 600
 $(SUMMARIZED): export GORACE = atexit_sleep_ms=0
+test-all: export NINES_SEEDS ?= many
+test-all integration: export NINES_INTEGRATION ?= on
 $(SUMMARIZED):
 	@rm -rf $(RECORDS); $(GO) build -o $(REPORT) ./internal/testenv/report
 	@GOMAXPROCS=16 $(LIMIT) $(GO) list -e -deps -test ./... >/dev/null
@@ -125,6 +129,11 @@ step-submodules:
 	  $(STEP) $$module bash -ec 'cd "$$1"; $(LIMIT) $(GO) vet ./...; $(LIMIT) "$$0" ./...; $(GOTEST) ./...' "$$staticcheck" $$module || failed=1; \
 	done; exit $$failed
 
+# Package golden takes the flag -rewrite from package datadriven. Other test binaries would reject it.
+.PHONY: golden
+golden: ## rewrite the golden files, including those of make docs; select with PKG=./analysis/...
+	@$(GO) test -vet=off $(AT_ONCE) $$($(GO) list -test -f '{{.ImportPath}} {{.Deps}}' $(strip $(PKG)) | sed -n 's/\.test .*\/datadriven[] ].*//p') -rewrite
+
 .PHONY: docs
 docs: ## regenerate docs/reference, the deterministic samples in the docs, and the expected help texts
 	@$(GO) test -vet=off ./cmd/nines -run '^(TestReferencePages|TestHelp|TestSamples)$$' -rewrite $(DOCS_FLAGS)
@@ -162,17 +171,16 @@ peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragon
 .PHONY: kubernetes
 kubernetes: ## test on temporary local Kubernetes clusters, with reports in OUT (needs root, 15 minutes; PARTS=etcd, failover or job)
 	@bin=$$(mktemp -d); trap 'rm -rf "$$bin"' EXIT; \
-	CGO_ENABLED=0 $(GO) build -o "$$bin/nines" ./cmd/nines; \
+	$(GO) build -o "$$bin/nines" ./cmd/nines; \
 	(cd testbed/kubernetes; $(GO) build -o "$$bin/testbed" .); \
 	out=$$(realpath -m '$(or $(OUT),results/kubernetes)'); \
 	cd testbed/kubernetes; for part in $(or $(PARTS),etcd failover job); do \
 		"$$bin/testbed" -image "$$bin/nines" ./test-$$part "$$bin/nines" "$$out/$$part" || exit; \
 	done
 
-# Statically linked, because nines copies itself to SSH hosts and into pods.
 .PHONY: install
 install: ## install nines in Go's bin directory
-	@CGO_ENABLED=0 $(GO) install -ldflags '-s -w' ./cmd/nines
+	@$(GO) install -ldflags '-s -w' ./cmd/nines
 	@bin=$$($(GO) env GOBIN); bin=$${bin:-$$($(GO) env GOPATH | cut -d: -f1)/bin}; \
 	echo "$$bin/nines"; command -v nines >/dev/null || echo "$$bin is not on the PATH"
 
@@ -186,7 +194,7 @@ release: ## build static binaries for TARGETS, with checksums, in dist
 	if [ -e .git ]; then vcs=true version=$$(git describe --tags --always --dirty); fi; \
 	for target in $(TARGETS); do \
 	  name=nines-$$version-$${target/\//-}; mkdir dist/$$name; cp LICENSE README.md dist/$$name; \
-	  export CGO_ENABLED=0 GOOS=$${target%/*} GOARCH=$${target#*/}; \
+	  export GOOS=$${target%/*} GOARCH=$${target#*/}; \
 	  exe=; if [ $$GOOS = windows ]; then exe=.exe; fi; \
 	  $(GO) build -buildvcs=$$vcs -trimpath -ldflags '-s -w' -o dist/$$name/nines$$exe ./cmd/nines; \
 	  tar -C dist -czf dist/$$name.tar.gz $$name; rm -r dist/$$name; \

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/perf/benchmath"
 
 	"nines/analysis"
+	"nines/internal/testenv"
 	"nines/results"
 )
 
@@ -47,10 +48,9 @@ func parseBenchmarks(t *testing.T, text string) benchOutput {
 
 // TestBenchmarks runs BenchmarkFailover and BenchmarkWorkload of package bench as a user would.
 func TestBenchmarks(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds two binaries")
-	}
+	ourPackages(t) // a change of the sources invalidates the cached result
 	binary := filepath.Join(t.TempDir(), "bench.test")
 	runCommand(t, root, nil, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", binary, "./bench")
 	benchmark := func(t *testing.T, overrides, pattern string, flags ...string) benchOutput {
@@ -61,7 +61,8 @@ func TestBenchmarks(t *testing.T) {
 	const downtime = "write-downtime-sec"
 
 	t.Run("same values as nines run", func(t *testing.T) {
-		nines := build(t)
+		nines := filepath.Join(t.TempDir(), "nines")
+		runCommand(t, root, nil, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", nines, "./cmd/nines")
 		failover := runScenario(t, nines, "failover-leader.yaml", "fault=kill(leader)", 4)
 		want := map[string][]float64{}
 		for _, s := range failover {
@@ -107,10 +108,10 @@ func TestBenchmarks(t *testing.T) {
 }
 
 // runScenario runs a scenario of the benchmarks for paxos, and returns the trials of one matrix cell.
-func runScenario(t *testing.T, nines program, file, cell string, repeat int) (trials []analysis.Summary) {
+func runScenario(t *testing.T, nines, file, cell string, repeat int) (trials []analysis.Summary) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "run")
-	runCommand(t, root, nil, string(nines), "run", "bench/testdata/"+file, "--systems", "paxos", "--repeat", strconv.Itoa(repeat), "--out", dir)
+	runCommand(t, root, nil, nines, "run", "bench/testdata/"+file, "--systems", "paxos", "--repeat", strconv.Itoa(repeat), "--out", dir)
 	trials = make([]analysis.Summary, repeat)
 	for i := range trials {
 		if err := results.ReadTrialSummary(filepath.Join(dir, results.TrialsDir, "paxos,"+cell+"-"+strconv.Itoa(i+1)), &trials[i]); err != nil {
@@ -136,10 +137,8 @@ func wantValues(t *testing.T, got benchOutput, want map[string][]float64) {
 // TestBenchmarkExample runs the benchmark from the guide in its own module, with its own copy of the
 // system.
 func TestBenchmarkExample(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds another module")
-	}
 	found, err := quotes(read(t, "docs/guides/go-benchmarks.md"))
 	if err != nil || len(found) != 1 {
 		t.Fatalf("%d blocks of Go, %v", len(found), err)

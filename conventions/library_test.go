@@ -58,6 +58,7 @@ func requireThisClone(t *testing.T) string {
 
 // TestLibrary runs the program from docs/extending.md in its own module, with the go.mod shown there.
 func TestLibrary(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
 	found, err := quotes(read(t, "docs/extending.md"))
 	found = slices.DeleteFunc(found, func(q quote) bool { return !strings.HasPrefix(q.code, "package main") })
@@ -73,9 +74,6 @@ func TestLibrary(t *testing.T) {
 // TestModule checks that a fork renamed with make module can be fetched under its new module path.
 func TestModule(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds a clone")
-	}
 	_, err := os.Stat(filepath.Join(root, ".git"))
 	testenv.Require(t, err)
 	const address = "github.com/you/nines"

@@ -10,14 +10,14 @@ import (
 	"testing"
 
 	load "golang.org/x/tools/go/packages"
+
+	"nines/internal/testenv"
 )
 
 // TestOtherPlatformsTypeCheck type-checks nines for macOS and Windows, where this test cannot run it.
 func TestOtherPlatformsTypeCheck(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("type-checks all dependencies")
-	}
 	ours, err := filepath.Abs(root)
 	if err != nil {
 		t.Fatal(err)

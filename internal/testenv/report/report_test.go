@@ -48,6 +48,7 @@ func wantSummary(t *testing.T, dir string, wantPass bool, patterns ...string) (s
 
 // The last screen has the reason for each kind of failure, however much the tests printed.
 func TestFailuresFitOnOneScreen(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
 	dir := t.TempDir()
 	if out := mustRun(t, dir, "unit", false, goTest("off", "asserts", "broken", "leaks", "panics")...); !strings.Contains(out, "log line 1999") {
@@ -73,6 +74,7 @@ func TestFailuresFitOnOneScreen(t *testing.T) {
 }
 
 func TestSummaryOfTestsThatPass(t *testing.T) {
+	testenv.Integration(t)
 	t.Parallel()
 	dir := t.TempDir()
 	if out := mustRun(t, dir, "unit", true, goTest("off", "passes")...); !regexp.MustCompile(`^\n== unit\nok .*\n$`).MatchString(out) {
@@ -84,7 +86,7 @@ func TestSummaryOfTestsThatPass(t *testing.T) {
 	}
 	wantSummary(t, dir, true, `Slowest tests\n +[1-9]\d* s  \S+ TestSlow \(unit\)`, `make test-all runs: 2\n`, `make accuracy runs: 1\n`)
 
-	mustRun(t, dir, "integration", true, goTest("", "-run=TestS(erver|SH)", "passes")...)
+	mustRun(t, dir, "integration", true, goTest("on", "-run=TestS(erver|SH)", "passes")...)
 	summary := wantSummary(t, dir, true, `s  unit\n.*s  integration\n.*s  total\n`, `Not run\n  \S+ TestSSH: no sshd\n.* TestSkips: .*no terminal\n`, `\n3 passed, 0 failed, 3 skipped\n$`)
 	if strings.Contains(summary, "make test-all") {
 		t.Errorf("the integration tests have run, but the summary still lists them:\n%s", summary)
