@@ -61,7 +61,7 @@ func (j *Job) Check() error {
 	if j.Secret != "" {
 		check("--secret", j.Secret, validation.IsDNS1123Subdomain(j.Secret))
 	} else if len(j.SecretKeys)+len(j.SecretFiles) > 0 {
-		errs = append(errs, errors.New("--secret-key and --secret-file need --secret"))
+		errs = append(errs, errors.New("keys and files of a Secret need its name: add --secret"))
 	}
 	for flag, keys := range map[string]map[string]string{"--secret-key": j.SecretKeys, "--secret-file": j.SecretFiles} {
 		for variable, key := range keys {
