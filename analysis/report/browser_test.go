@@ -25,8 +25,12 @@ type browser struct {
 	out       *bufio.Reader
 	id        int
 	session   string
-	requested []string // the URLs that the page requested
+	hung      *time.Timer // ends the browser after pageTimeout
+	requested []string    // the URLs that the page requested
 }
+
+// pageTimeout limits the time that the browser spends on one page.
+const pageTimeout = 5 * time.Minute
 
 // chromium starts a headless browser. It requires Chromium, and skips the test in short mode.
 func chromium(t *testing.T) *browser {
@@ -55,14 +59,14 @@ func chromium(t *testing.T) *browser {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	hung := time.AfterFunc(5*time.Minute, func() { _ = cmd.Process.Kill() })
 	b := &browser{t: t, in: in, out: bufio.NewReader(out)}
+	b.hung = time.AfterFunc(pageTimeout, func() { _ = cmd.Process.Kill() })
 	t.Cleanup(func() {
 		b.session = ""
 		_, _ = fmt.Fprintf(in, `{"id":%d,"method":"Browser.close"}`+"\x00", b.id+1)
 		_, _ = io.Copy(io.Discard, b.out) // drain until the browser exits
 		_ = cmd.Wait()
-		hung.Stop()
+		b.hung.Stop()
 		err = errors.Join(in.Close(), out.Close())
 	})
 	if err := errors.Join(theirIn.Close(), theirOut.Close()); err != nil {
@@ -148,6 +152,7 @@ func (b *browser) call(method string, params, result any) {
 // open loads a page, and waits for it.
 func (b *browser) open(url string) {
 	b.t.Helper()
+	b.hung.Reset(pageTimeout)
 	b.call("Page.navigate", map[string]string{"url": "about:blank"}, nil)
 	b.requested = nil
 	b.call("Page.navigate", map[string]string{"url": url}, nil)
