@@ -22,6 +22,7 @@ LIMIT := $(shell command -v timeout >/dev/null && echo timeout 900)
 COUNT    ?= 6   # runs of each benchmark; benchstat needs 6 for a confidence interval
 BENCH    ?= .   # regular expression that selects benchmarks
 PKG      ?= ./...
+TESTFLAGS ?=    # for go test; -count=1 ignores cached results
 FUZZTIME ?= 10s # for each fuzz target
 
 .PHONY: help
@@ -31,9 +32,9 @@ help: ## list the targets
 # Each of these targets is a list of steps. All its steps run even if one fails, and a summary follows.
 LINT := format vet staticcheck tidy
 test:        STEPS = unit
-test-all:    STEPS = $(LINT) unit race integration bench-once submodules
+test-all:    STEPS = $(LINT) unit race servers-and-rest
 lint:        STEPS = $(LINT)
-integration: STEPS = unit integration
+integration: STEPS = unit servers tools
 
 SUMMARIZED := test test-all accuracy lint $(LINT) unit race integration bench-once submodules
 .PHONY: $(SUMMARIZED)
@@ -49,6 +50,7 @@ submodules: ## lint and test bench/peers and testbed/kubernetes
 RECORDS := $(CURDIR)/.test/steps
 REPORT  := $(CURDIR)/.test/report
 STEP    := $(REPORT) run $(RECORDS)
+MAKE_STEPS = $(MAKE) --no-print-directory -k
 
 # The compiler, the linters and the tests are short processes with small heaps, which would spend
 # much of their time collecting garbage. The race detector would sleep for a second at each exit.
@@ -60,7 +62,7 @@ test-all integration: export NINES_INTEGRATION ?= on
 $(SUMMARIZED):
 	@rm -rf $(RECORDS); $(GO) build -o $(REPORT) ./internal/testenv/report
 	@GOMAXPROCS=16 $(LIMIT) $(GO) list -e -deps -test ./... >/dev/null
-	@failed=0; $(MAKE) --no-print-directory -k $(addprefix step-,$(or $(STEPS),$@)) || failed=1; \
+	@failed=0; $(MAKE_STEPS) $(addprefix step-,$(or $(STEPS),$@)) || failed=1; \
 	$(REPORT) summary $(RECORDS); exit $$failed
 
 # This covers the other modules too.
@@ -76,7 +78,7 @@ step-staticcheck:
 step-tidy:
 	@$(STEP) 'go mod tidy' $(LIMIT) $(GO) mod tidy -diff
 
-GOTEST := $(GO) test -json -fullpath -vet=off -timeout 30m
+GOTEST := $(GO) test -json -fullpath -vet=off -timeout 30m $(TESTFLAGS)
 RACE   := -race -gcflags=all=-dwarf=false
 # Many tests wait in real time, so more packages and tests than CPUs run at once.
 AT_ONCE := -p 4 -parallel 8
@@ -97,22 +99,37 @@ step-race:
 	$(STEP) 'race detector on the analysis' $(GOTEST) $(RACE) -run '^TestParts' ./analysis && exit $$failed
 
 # Integration tests identify themselves by calling internal/testenv. The unit step turns them off and
-# lists them, and this step runs that list. The tests of servers and hosts below adapters mostly wait,
-# so they run with the race detector. The others render reports, which it would slow down too much.
-# Most of those start a cluster, and eight clusters at once can starve each other on a slow machine.
-# RabbitMQ takes ten times as long to start on a busy machine, so the test of its cluster runs alone.
-ALONE := TestBrokersScenario
-step-integration:
-	@failed=0; \
+# lists them. The shell function run takes a part of that list, the name of a step and further flags.
+DEFERRED := $(RECORDS)/deferred
+RUN_LISTED = failed=0; \
 	run() { \
 	  tests=$$(sort -u); \
-	  $(STEP) "$$1" $(GOTEST) $(AT_ONCE) "$${@:2}" -run "^($$(cut -d' ' -f2 <<<"$$tests" | sort -u | paste -sd'|' -))\$$" \
+	  $(STEP) "$$1" $(GOTEST) $(AT_ONCE) -timeout 50m "$${@:2}" -run "^($$(cut -d' ' -f2 <<<"$$tests" | sort -u | paste -sd'|' -))\$$" \
 	    $$(cut -d' ' -f1 <<<"$$tests" | uniq) || failed=1; \
-	}; \
-	CGO_ENABLED=1 run 'integration tests of adapters' $(RACE) -short < <(grep /adapters/ $(RECORDS)/deferred); \
-	run 'other integration tests' -parallel 4 -timeout 50m < <(grep -v -e /adapters/ -e $(ALONE) $(RECORDS)/deferred); \
-	run 'failover of brokers' < <(grep $(ALONE) $(RECORDS)/deferred); \
+	}
+
+# The tests of servers and hosts below adapters run with the race detector. Those of the commands render
+# reports, which it would slow down too much. Most of them start a cluster, and eight clusters at once can
+# starve each other. RabbitMQ takes ten times as long to start on a busy machine, so its cluster runs last.
+ALONE := TestBrokersScenario
+step-servers:
+	@$(RUN_LISTED); \
+	CGO_ENABLED=1 run 'integration tests of adapters' $(RACE) -short < <(grep /adapters/ $(DEFERRED)); \
+	run 'integration tests of commands' -parallel 4 < <(grep /cmd/ $(DEFERRED) | grep -v $(ALONE)); \
+	run 'failover of brokers' < <(grep $(ALONE) $(DEFERRED)); \
 	exit $$failed
+
+# These compile other programs or drive a browser, and do not depend on timing.
+step-tools:
+	@$(RUN_LISTED); \
+	run 'integration tests of builds and pages' -p 1 -parallel 1 < <(grep -v -e /adapters/ -e /cmd/ $(DEFERRED)); \
+	exit $$failed
+
+# The tests of servers often wait, so the other steps run beside them, at the CPU priority of the servers.
+# The pipe holds back their output until the servers are done.
+step-servers-and-rest:
+	@nice -n 10 $(MAKE_STEPS) step-tools step-bench-once step-submodules 2>&1 | \
+	{ failed=0; $(MAKE_STEPS) step-servers </dev/null || failed=1; cat; exit $$failed; }
 
 # Nothing runs beside a measurement, not even the compiler.
 step-accuracy:

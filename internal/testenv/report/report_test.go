@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/internal/testenv"
 )
@@ -90,6 +91,18 @@ func TestSummaryOfTestsThatPass(t *testing.T) {
 	summary := wantSummary(t, dir, true, `s  unit\n.*s  integration\n.*s  total\n`, `Not run\n  \S+ TestSSH: no sshd\n.* TestSkips: .*no terminal\n`, `\n3 passed, 0 failed, 3 skipped\n$`)
 	if strings.Contains(summary, "make test-all") {
 		t.Errorf("the integration tests have run, but the summary still lists them:\n%s", summary)
+	}
+}
+
+func TestOverlappingStepsCountOnce(t *testing.T) {
+	start := time.Unix(0, 0)
+	steps := []step{
+		{Began: start.Add(2 * time.Second), Took: 3 * time.Second},
+		{Began: start, Took: 10 * time.Second},
+		{Began: start.Add(5 * time.Second), Took: 7 * time.Second},
+	}
+	if got := elapsed(steps); got != 12*time.Second {
+		t.Errorf("got %v, want 12s", got)
 	}
 }
 

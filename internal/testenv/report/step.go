@@ -22,6 +22,7 @@ const (
 // A step is the record of one command.
 type step struct {
 	Name     string
+	Began    time.Time
 	Took     time.Duration
 	CPU      time.Duration // of the command and the descendants that it waited for
 	Tests    []test        // the top-level tests
@@ -56,7 +57,9 @@ func run(dir, name string, argv []string, out io.Writer) (passed bool, err error
 	cmd.WaitDelay = 10 * time.Second // a process that a test left behind can hold the pipe open
 	exit := cmd.Run()
 	s := r.finish(exit)
-	s.Name, s.Took = name, time.Since(began)
+	s.Name = name
+	s.Began = began
+	s.Took = time.Since(began)
 	if p := cmd.ProcessState; p != nil {
 		s.CPU = p.UserTime() + p.SystemTime()
 	}

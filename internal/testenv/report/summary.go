@@ -66,15 +66,27 @@ func printSteps(out io.Writer, steps []step) {
 	row := func(took, cpu time.Duration, name string) {
 		fmt.Fprintf(out, "%6.0f s  %6.0f s  %s\n", took.Seconds(), cpu.Seconds(), name)
 	}
-	var took, cpu time.Duration
+	var cpu time.Duration
 	for _, s := range steps {
 		if len(s.Failures) > 0 {
 			s.Name += ": FAILED"
 		}
 		row(s.Took, s.CPU, s.Name)
-		took, cpu = took+s.Took, cpu+s.CPU
+		cpu += s.CPU
 	}
-	row(took, cpu, "total")
+	row(elapsed(steps), cpu, "total")
+}
+
+// elapsed returns the time from the start of the first step to the end of the last. Steps can overlap.
+func elapsed(steps []step) (total time.Duration) {
+	if len(steps) == 0 {
+		return 0
+	}
+	first := slices.MinFunc(steps, func(a, b step) int { return a.Began.Compare(b.Began) })
+	for _, s := range steps {
+		total = max(total, s.Began.Sub(first.Began)+s.Took)
+	}
+	return total
 }
 
 // resultsByTest returns one result for each test, although several steps may have run it. A failure in any
