@@ -47,7 +47,7 @@ type scores struct{ bounds, counted, thresholds, healthy, exact, live score }
 
 // TestSimulatedServices compares what a watch reports with the truth, for random services.
 func TestSimulatedServices(t *testing.T) {
-	const few, many = 40, 1000 // a rate of 1% needs that many cases
+	const few, many = 40, 2000
 	seeds := testenv.Seeds[uint64](few, many)
 	var all scores
 	t.Run("cases", func(t *testing.T) {
