@@ -178,6 +178,9 @@ switchover: {post: "/leader?{{.Target.Name}}"}
 // varying matches the paths of binaries, and the name of a node, because either node may fail first.
 var varying = regexp.MustCompile(`/\S+(\.test|/sh|/sleep|/true|/false)\b|\bn[12]\b`)
 
+// coverageWarning is printed by the fake server when it exits under go test -cover.
+const coverageWarning = "warning: GOCOVERDIR not set, no coverage data emitted"
+
 func TestStartErrors(t *testing.T) {
 	t.Parallel()
 	messages := golden.Open(t)
@@ -215,7 +218,8 @@ func TestStartErrors(t *testing.T) {
 						t.Errorf("error %v\nwant %q", err, want)
 					}
 				}
-				messages.Check(t, name, golden.Words(varying.ReplaceAllString(err.Error(), "*")))
+				text := strings.ReplaceAll(err.Error(), coverageWarning, "")
+				messages.Check(t, name, golden.Words(varying.ReplaceAllString(text, "*")))
 			})
 		})
 	}
