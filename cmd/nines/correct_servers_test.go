@@ -40,8 +40,8 @@ probes: {rate: 10, once: on}`, "agreement"},
 			if err := os.WriteFile(file, []byte("links: none\nwarmup: 1s"+c.scenario), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			_, errs, code := nines(t, "run", file, "--out", dir)
-			s := completedTrial(t, dir, c.system+"-1", code, errs)
+			out, errs, code := nines(t, "run", file, "--out", dir)
+			s := completedTrial(t, dir, c.system+"-1", code, errs+out)
 			if s.Verdict != analysis.VerdictOK || !checkPassed(&s, c.check) {
 				t.Errorf("verdict %s: %+v", s.Verdict, s.Checks)
 			}
