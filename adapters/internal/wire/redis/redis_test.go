@@ -116,9 +116,6 @@ func TestReplication(t *testing.T) {
 
 // A query with a long deadline, such as a setup step, outlasts the read timeout of 10 s.
 func TestSlowQuery(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for 11 s")
-	}
 	t.Parallel()
 	c := start(t, wire.Config{}, func() []string { return nil })
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
