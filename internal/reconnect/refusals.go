@@ -2,10 +2,10 @@ package reconnect
 
 import (
 	"cmp"
+	"math"
 	"math/bits"
 	"time"
 
-	"nines/internal/outage"
 	"nines/results"
 )
 
@@ -53,7 +53,12 @@ func (r *refusals) failed(a *attempt, reason string) {
 
 // byChance returns how many attempts in a row may fail at the error rate of the established connections.
 func (r *refusals) byChance() float64 {
-	return outage.NoiseFloor(bits.OnesCount64(r.errors), min(r.requests, 64))
+	const (
+		unlikely    = 1e-6 // the probability of a longer streak
+		highestRate = 0.9  // a service that fails more often is down
+	)
+	rate := float64(bits.OnesCount64(r.errors)) / float64(min(r.requests, 64)+2) // the 2 keeps a few requests from deciding
+	return math.Log(unlikely) / math.Log(min(rate, highestRate))
 }
 
 func (r *refusals) end() { r.streak = streak{} }
