@@ -35,6 +35,12 @@ type RequestLog struct {
 	// Missing is the number of requests that may have failed, and have no sample: invalid lines, and
 	// requests that may have been waiting when the log ended.
 	Missing int `json:"missing,omitempty"`
+	// FailedChecks is the number of failed checks of the test script that no failed request explains.
+	FailedChecks int `json:"failed_checks,omitempty"`
+	// DefaultDeadline means that the user named no latency SLO, so that Facts.Deadline is only the default.
+	DefaultDeadline bool `json:"default_deadline,omitempty"`
+	// DefaultPeriod means that the user named no measured period, so that it ends where the log does.
+	DefaultPeriod bool `json:"default_period,omitempty"`
 }
 
 // OmitsFailures reports whether the history is a request log from which failed requests are missing.

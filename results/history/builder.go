@@ -62,7 +62,6 @@ type builder struct {
 }
 
 func newBuilder(path string, opts Options) *builder {
-	opts.Deadline = cmp.Or(opts.Deadline, DefaultDeadline)
 	opts.Bin = cmp.Or(opts.Bin, DefaultBin)
 	opts.Initial = string(normalizeBool(normalizeNumber([]byte(opts.Initial))))
 	if path == text.Stdin {

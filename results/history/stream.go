@@ -89,6 +89,8 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 }
 
 func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
+	log.DefaultDeadline = b.opts.Deadline == 0
+	log.DefaultPeriod = b.opts.Period == 0
 	s := &Stream{log: log}
 	first, last := bench.Never, -bench.Never
 	err := s.Each(func(batch []bench.Sample) error {

@@ -131,4 +131,8 @@ func (c *AnalyzeRequest) adjust(f *results.Facts) {
 			*x.to = x.of
 		}
 	}
+	if e := f.Elsewhere; e != nil && e.Log != nil {
+		e.Log.DefaultDeadline = e.Log.DefaultDeadline && c.Deadline == 0
+		e.Log.DefaultPeriod = e.Log.DefaultPeriod && c.Period == 0
+	}
 }
