@@ -42,7 +42,7 @@ type Options struct {
 // the completions within the measured period, whenever they were due, so that an overloaded system gets
 // no credit for responses after the end.
 func Analyze(in Input, opts Options) Summary {
-	t := newTrial(in)
+	t := newTrial(markReadOnly(in))
 	if in.Thinned != nil {
 		t.parts = newParts(in.Thinned.record, in.Thinned.Operations, in.Thinned.part)
 		t.parts.agents = in.Facts.Agents

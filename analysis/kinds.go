@@ -48,7 +48,7 @@ func (t *trial) byKind(p probeOutages, cutoff time.Duration) []KindOut {
 
 // loadOf returns the metrics of the workload's operations of one kind.
 func (t *trial) loadOf(kind bench.Kind, cutoff time.Duration) KindOut {
-	ops := t.where(func(s *bench.Sample) bool { return s.Kind == kind })
+	ops := t.where(func(s *bench.Sample) bool { return availabilityKind(s) == kind })
 	c := countsOf(ops, t.Facts.Deadline)
 	k := KindOut{Kind: kind.String(), Due: c.Due, Good: c.Good, SuccessRatio: ratio(float64(c.Good), float64(c.Due)),
 		IntervalAvailability: t.intervalAvailability(ops), UserUptime: userUptime(t.stretches(ops, cutoff))}

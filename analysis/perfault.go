@@ -51,7 +51,7 @@ func (t *trial) servedIn(from, to time.Duration, hit []string) Under {
 	u := Under{Seconds: max(0, to-from).Seconds(), Counts: countsOf(ops, t.Facts.Deadline), P99: quantiles(responses(ops)).P99}
 	for _, s := range ops {
 		kind := &u.Others
-		if s.Kind == bench.Read {
+		if availabilityKind(s) == bench.Read {
 			kind = &u.Reads
 		}
 		kind.Due++

@@ -75,7 +75,7 @@ func (t *trial) probes() probeOutages {
 	byKind := t.measure(streamSet{
 		cadence: schedule.Kind(), groups: 2, shards: schedule.Shards(),
 		groupOf: func(s *bench.Sample) int {
-			if s.Kind == bench.Read {
+			if changesNothing(s) {
 				return reads
 			}
 			return writes

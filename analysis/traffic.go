@@ -54,7 +54,7 @@ func appendRequest(all []compactRequest, s *bench.Sample, e *results.Elsewhere) 
 	}
 	micros := min((done - sent).Microseconds(), math.MaxUint32)
 	sent = done - time.Duration(micros)*time.Microsecond
-	return append(all, compactRequest{sent: sent, micros: uint32(micros), group: group, write: s.Kind != bench.Read, failed: s.Outcome != bench.OK})
+	return append(all, compactRequest{sent: sent, micros: uint32(micros), group: group, write: !changesNothing(s), failed: s.Outcome != bench.OK})
 }
 
 // trafficOutages measures the outages of the cluster, of each node or label, and of reads and writes.
