@@ -1,6 +1,10 @@
 package analysis
 
-import "fmt"
+import (
+	"fmt"
+
+	"nines/results"
+)
 
 // checkImported checks a history that was recorded elsewhere. Nothing is known about how its load was
 // generated or its faults were injected, so most checks only warn. Metrics still need operations
@@ -33,6 +37,9 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 			c.add(observation(s), always(outageGroups()...))
 		}
 	}
+	if t.Facts.OmitsFailures() {
+		c.add(endOfLog(t.Facts.Elsewhere.Log), always(outageGroups()...))
+	}
 	if t.Thinned != nil {
 		c.add(t.Thinned.samplingGate(), always(append(latencyGroups(), groupRecovery)...))
 	}
@@ -44,6 +51,15 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 		t.checkHealthBefore(c)
 	}
 	c.add(correct(s), nil)
+}
+
+// endOfLog warns if a log that omits failed requests is taken to cover the whole test.
+func endOfLog(log *results.RequestLog) Gate {
+	saw := "The length of the test was given."
+	if log.DefaultPeriod {
+		saw = "The log omits requests without a response, so an outage at the end of the test cannot be seen without --period."
+	}
+	return warning("end of the log", !log.DefaultPeriod, saw, "Pass the length of the test with --period.")
 }
 
 // warned turns a failed check into a warning.

@@ -11,14 +11,15 @@ import (
 )
 
 type analyzeCmd struct {
-	History  string        `arg:"" predictor:"file" help:"A request log (k6, vegeta, JMeter, Gatling or other CSV), a history in CSV or Jepsen's EDN, a samples.parquet file, or a trial directory."`
+	History  string        `arg:"" predictor:"file" help:"A request log (k6, vegeta, JMeter, Gatling, hey, oha, pgbench, YCSB or other CSV), a history in CSV or Jepsen's EDN, a samples.parquet file, or a trial directory."`
+	More     []string      `arg:"" optional:"" predictor:"file" help:"Further files of the same request log, such as those of pgbench's threads."`
 	Deadline time.Duration `placeholder:"TIME" group:"Metrics:" help:"Latency SLO, from the scheduled send time. Default: 100ms, or the trial's."`
 	Bin      time.Duration `placeholder:"TIME" group:"Metrics:" help:"Width of a time bucket for interval availability. Default: 100ms, or the trial's."`
 	Cutoff   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Idle time after which a user counts as inactive. Default: the 99th percentile of the time between a user's operations."`
-	Period   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Length of the measured period. Default: until the last operation of the load, rounded up to 100ms."`
+	Period   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Length of the measured period. Default: until the last operation of the load, rounded up to 100ms. Logs of hey, oha and pgbench need it to show an outage at the end."`
 	Columns  string        `placeholder:"MAPPING" group:"History:" help:"Read a CSV file with one row per request, given ROLE=COLUMN pairs: two of start, end and latency (with :s, :ms, :us or :ns), and status, ok or error. Optional: method, user, label."`
 	Label    []string      `sep:"none" placeholder:"NAME" group:"History:" help:"Analyze only the requests of a log with this label or URL, in which * stands for any text. May be repeated."`
-	Exclude  []string      `name:"exclude-label" sep:"none" placeholder:"NAME" group:"History:" help:"Leave out the requests of a log with this label or URL. May be repeated."`
+	Exclude  []string      `name:"exclude-label" sep:"none" placeholder:"NAME" group:"History:" help:"Leave out the requests of a log with this label or URL, or ignore a k6 check, as check:NAME. May be repeated."`
 	LogRun   int           `name:"run" placeholder:"N" group:"History:" help:"Analyze only this one of the runs that were appended to a log, from 1. Default: all."`
 	Faults   string        `placeholder:"FILE" group:"History:" help:"When faults were active: a CSV file (fault,start_ms,end_ms), JSON lines, or a faults.jsonl."`
 	Nemesis  string        `placeholder:"PAIRS" group:"History:" help:"For a Jepsen history: the nemesis operations that start and end a fault, as START=END pairs such as stop-db=start-db, or none. Default: inferred from their names."`
@@ -39,6 +40,7 @@ func (*analyzeCmd) Help() string {
 		examples(
 			"nines analyze k6.json.gz --threshold 'write_downtime < 5s' --out report",
 			"nines analyze results.jtl --label 'Order*' --threshold 'gap_max < 3s'",
+			"nines analyze pgbench_log.4711 pgbench_log.4711.1 --period 60s",
 			"nines analyze requests.csv --columns start=time,latency=took:ms,status=code --threshold 'gap_max < 5s'",
 			"nines analyze history.csv --deadline 50ms --faults faults.csv",
 			"nines analyze history.csv --threshold 'error_rate < 1%' --junit junit.xml",
@@ -56,7 +58,7 @@ func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
 	o := ci.Options{Command: "nines analyze", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out}
 	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
 		r := histories.AnalyzeRequest{
-			History: c.History, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
+			History: c.History, MoreFiles: c.More, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
 			Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Name: c.Name, Out: c.Out, Checks: checks,
 			Nemesis: c.Nemesis, Labels: c.Label, ExcludeLabels: c.Exclude, LogRun: c.LogRun, JSON: c.JSON, Verbose: c.Verbose,
 		}

@@ -193,13 +193,7 @@ func (b *builder) tooMany(about string) error {
 }
 
 // readError adds the file name to a read error.
-func (b *builder) readError(err error) error {
-	var known Problems
-	if errors.As(err, &known) {
-		return err
-	}
-	return &Problem{File: b.path, Text: err.Error()}
-}
+func (b *builder) readError(err error) error { return fileError(b.path, err) }
 
 func (r *row) errorf(column int, format string, args ...any) bool {
 	r.book.Add(r.line, 0, r.column(column), format, args...)

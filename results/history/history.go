@@ -64,6 +64,8 @@ type Options struct {
 	// the runs that were appended to the file, from 1. The default is all requests.
 	Labels, ExcludeLabels []string
 	Run                   int
+	// MoreFiles are further files of the same request log, such as those of pgbench's other threads.
+	MoreFiles []string
 }
 
 // A Problem is one error in a file, with its position.
@@ -111,6 +113,9 @@ func Open(path string, opts Options) (*Stream, error) {
 	if isParquet(path) {
 		if opts.Nemesis != "" {
 			return nil, errNoNemesis
+		}
+		if len(opts.MoreFiles) > 0 {
+			return nil, errOneHistory(path)
 		}
 		b.format = Parquet
 		if err := b.readParquet(); err != nil {
@@ -169,13 +174,15 @@ func (b *builder) read(f io.Reader, size int64) (*Stream, error) {
 	if len(bytes.TrimSpace(head)) == 0 && err != nil && !slices.Contains([]string{"", ".csv"}, filepath.Ext(b.path)) {
 		return nil, &Problem{File: b.path, Text: "the file is empty: want a history or a request log"}
 	}
-	switch log, err := b.logFormat(head); {
+	switch log, err := b.logFormat(b.path, head); {
 	case err != nil:
 		return nil, err
 	case b.opts.Nemesis != "" && (log != nil || formatOf(head) != EDN):
 		return nil, errNoNemesis
 	case log != nil:
 		return b.readLog(in, log)
+	case len(b.opts.MoreFiles) > 0:
+		return nil, errOneHistory(b.path)
 	case b.opts.Labels != nil || b.opts.ExcludeLabels != nil || b.opts.Run != 0:
 		return nil, &Problem{File: b.path, Text: "this is not a known request log: remove --label, --exclude-label and --run, or name its columns with --columns"}
 	}

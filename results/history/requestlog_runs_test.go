@@ -182,7 +182,7 @@ func TestUnrecognizedFiles(t *testing.T) {
 		"[\n  {\"ts\": 1}\n]\n",
 		"<!DOCTYPE html>\n<html>",
 		"<testsuites/>",
-		"0 1 512 0 1770000000 608\n",
+		"second,rps,p99\n1,50,3\n",
 		"\x00\x00\x00\x00\x063.13.1\x00\xff",
 		`::1 - - [02/Feb/2026:02:40:00 +0000] "GET / HTTP/1.1" 200 5` + "\n",
 	} {

@@ -44,6 +44,9 @@ http_req_blo`},
 	{"csv", "start=Time,latency=Took (ms),status=code", "My test\nTime;Took (ms);code\n1800000000,0;20,0;200 OK\n1800000000,25;5;timeout\n"},
 	{"csv", "end=at:ms,latency=took,error=err", "at,took,err\n20,20ms,\n255,0.005s,refused\n"},
 	{"csv", "start=1:us,end=3:us,ok=2:done", "from\tresult\tto\n0\tDONE\t20000\n250000\taborted\t255000\n"},
+	{"ycsb-raw", "", "READ latency raw data: op, timestamp(ms), latency(us)\nREAD,1800000000020,20000\n" +
+		"INSERT-FAILED latency raw data: op, timestamp(ms), latency(us)\nINSERT-FAILED,1800000000255,5000\nINSERT-FAILED,18"},
+	{"go-ycsb-csv", "", "operation,timestamp_us,latency_us\nREAD,1800000000000000,20000\nTOTAL,1800000000000000,20000\nCOMMIT_ERROR,1800000000250000,5000\n"},
 }
 
 func TestLogFormats(t *testing.T) {
@@ -89,6 +92,8 @@ func TestLogErrors(t *testing.T) {
 		{`{"code":200,"timestamp":"0001-01-01T00:00:00Z","latency":1}`, "", "h:1"},
 		{`<?xml version="1.0"?>` + "\n<testResults>", "", ""},
 		{"<testResults>\n<sample t=\"1\"/>", "", "h:2"},
+		{"0 1 512 0 1770000000 608\n0 2 512 0 1770000000 1000000\n0 3 -5 0 1770000001 0\n0 4\n", "", "h:2 h:3 h:4"},
+		{"operation,timestamp_us,latency_us\nREAD,1.8E+15,5\nREAD,1800000000000000,x\nREAD,5\n", "", "h:2 h:3 h:4"},
 		{`{"latencies":{},"status_codes":{}}`, "", ""},
 		{"{\n\"metrics\": {\"http_req_duration\": {}}}", "", ""},
 	} {
@@ -115,6 +120,8 @@ vus,1800000009000,1,,
 data_sent,1800000009000,71,,
 data_received,1800000009000,0,,
 `, "")
+	f.Add("0 1 600 0 1800000000 608 100\n1 1 skipped 1 1800000000 1008 0\n0 0 failed 0 1800000002 8 0\n", "")
+	f.Add(k6CheckHeader+k6Response(logStart, 200)+k6Response(logStart, 503)+strings.Repeat(k6CheckRow(logStart, "a", false), 3), "")
 	f.Fuzz(func(t *testing.T, text, columns string) {
 		h, err := parseString(text, Options{Columns: columns, Period: time.Second})
 		if err != nil {

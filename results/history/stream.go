@@ -52,13 +52,10 @@ func (s *Stream) load() (*History, error) {
 }
 
 // logFormat returns the format of a request log, or nil if the file is not a request log.
-func (b *builder) logFormat(head []byte) (*requestlog.Format, error) {
+func (b *builder) logFormat(path string, head []byte) (*requestlog.Format, error) {
 	if b.opts.Columns == "" {
 		format, err := requestlog.Detect(head)
-		if err != nil {
-			return nil, b.readError(err)
-		}
-		return format, nil
+		return format, fileError(path, err)
 	}
 	format, err := requestlog.Mapped(b.opts.Columns, head)
 	if err != nil {
@@ -76,9 +73,9 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 	if b.opts.Period == 0 {
 		selection.MaxPeriod = maxPeriod
 	}
-	log, err := format.Read(in, b.path, selection)
+	log, err := b.readLogFiles(requestlog.File{Path: b.path, Format: format, In: in}, selection)
 	if err != nil {
-		return nil, b.readError(err)
+		return nil, err
 	}
 	b.format, b.opts.Check, b.notes = format.Name, Nothing, log.Notes
 	s, err := b.buildLog(log)
@@ -91,6 +88,12 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	log.DefaultDeadline = b.opts.Deadline == 0
 	log.DefaultPeriod = b.opts.Period == 0
+	if log.DefaultDeadline {
+		b.note("no latency SLO was named: goodput, availability and SLO outages use the default of %v, which --deadline replaces", DefaultDeadline)
+	}
+	if log.DefaultPeriod && log.OmitsFailures {
+		b.note("an outage at the end of the test leaves no rows, so it cannot be seen: pass the length of the test with --period")
+	}
 	s := &Stream{log: log}
 	first, last := bench.Never, -bench.Never
 	err := s.Each(func(batch []bench.Sample) error {

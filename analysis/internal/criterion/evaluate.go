@@ -232,7 +232,13 @@ func (c *Criterion) evaluateMedian(g *group) Result {
 	return r
 }
 
+// omittedFailures is why the error rate of some request logs is unknown, or only a lower bound.
+const omittedFailures = "the log omits the requests that got no response"
+
 func whyCensored(t *Term) string {
+	if t.isErrorRate() {
+		return omittedFailures
+	}
 	if t.Metric.ID == metric.LostMessages {
 		return "the queue could not be drained"
 	}
@@ -240,6 +246,10 @@ func whyCensored(t *Term) string {
 		return "some keys could not be read back"
 	}
 	return "it had not ended when the next fault began or the trial ended"
+}
+
+func (t *Term) isErrorRate() bool {
+	return t.Metric.ID == metric.ErrorRate || t.Metric.ID == metric.BaselineErrorRate
 }
 
 // whyMissing says why a group has no usable sample.
@@ -256,6 +266,8 @@ func whyMissing(g *group, t *Term) string {
 		return "no injection had an effect"
 	case empty && g.unsupported != nil:
 		return "the system does not support " + humanize.Either(g.unsupported)
+	case t.isErrorRate() && slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return t.Facts.OmitsFailures() }):
+		return name + " is unknown, because " + omittedFailures
 	case t.Metric.Missing == metric.TooFewSamples:
 		return "there were too few requests for " + name
 	case t.Metric.Missing == metric.NotObserved:

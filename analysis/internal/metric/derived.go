@@ -167,14 +167,17 @@ func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
 	return Errors(c)
 }
 
-// ifLogged returns an error rate, unless the failed requests are missing from the history. Its upper bound
-// takes the missing requests of a request log for failures.
+// ifLogged adds the bounds of a request log to an error rate. If the log omits some failures, the rate is a lower
+// bound, and unknown if the log has none. The upper bound takes the missing requests for failures.
 func ifLogged(s *analysis.Summary, x Sample) Sample {
 	if s.Facts.OmitsFailures() {
-		return None()
+		if x.Censored = x.Value > 0; !x.Censored {
+			return None()
+		}
+		return x
 	}
-	if e := s.Facts.Elsewhere; e != nil && e.Log != nil && e.Log.Missing > 0 && x.Base > 0 {
-		missing := float64(e.Log.Missing)
+	if e := s.Facts.Elsewhere; e != nil && e.Log != nil && x.Base > 0 {
+		missing := float64(e.Log.Missing + e.Log.FailedChecks)
 		x.Above = (1 - x.Value) * missing / (x.Base + missing)
 	}
 	return x

@@ -9,8 +9,8 @@ func OfLabel(id ID, s *analysis.Summary, l *analysis.LabelOut) Sample {
 	switch {
 	case id == Requests:
 		return Of(l.Requests)
-	case id == ErrorRate && !s.Facts.OmitsFailures():
-		return Errors(&analysis.Counts{Due: l.Requests, OK: l.Requests - l.Failed})
+	case id == ErrorRate:
+		return ifLogged(s, Errors(&analysis.Counts{Due: l.Requests, OK: l.Requests - l.Failed}))
 	case !l.Gaps.Measured, id == WriteDowntime && l.Writes < l.Requests, id == ReadDowntime && l.Writes > 0:
 	case id == Outages:
 		return Of(l.Gaps.Count)

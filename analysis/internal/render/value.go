@@ -248,8 +248,11 @@ func legend(cells []section.Cell) (notes []string) {
 	if note := accuracy(cells); note != "" {
 		notes = append(notes, note)
 	}
-	if has(func(_ section.Cell, v view.Value) bool { return v.Censored }) {
+	if has(func(_ section.Cell, v view.Value) bool { return v.Censored && v.Unit != metric.Ratio }) {
 		notes = append(notes, "≥ A lower bound: the measurement ended before the true value was reached.")
+	}
+	if has(func(_ section.Cell, v view.Value) bool { return v.Censored && v.Unit == metric.Ratio }) {
+		notes = append(notes, "≥ The error rate is a lower bound: the log omits the requests that got no response.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
 		notes = append(notes, "≈ Slow requests came in bursts, so this percentile rests on few independent events.")

@@ -77,7 +77,13 @@ func (c Concept) Term() Term { return concepts[c] }
 // trial, which may be nil.
 func Concepts(f *results.Facts) []Term {
 	all := concepts
-	if f != nil && f.Deadline > 0 {
+	switch {
+	case f == nil || f.Deadline == 0:
+	case f.Elsewhere != nil && f.Elsewhere.Log != nil && f.Elsewhere.Log.DefaultDeadline:
+		all[Deadline].Definition += fmt.Sprintf(" None was named for this log, so the default of %s applies.", duration(f.Deadline))
+	case f.Elsewhere != nil && f.Elsewhere.Log != nil:
+		all[Deadline].Definition += fmt.Sprintf(" For this log the deadline is %s.", duration(f.Deadline))
+	default:
 		all[Deadline].Definition += fmt.Sprintf(" In this run the deadline is %s, and clients time out after %s.", duration(f.Deadline), duration(f.Abandon))
 	}
 	if f != nil && withoutProbes(f) {

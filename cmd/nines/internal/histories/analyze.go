@@ -22,6 +22,7 @@ import (
 // AnalyzeRequest holds the arguments of nines analyze, whose help describes them.
 type AnalyzeRequest struct {
 	History                         string
+	MoreFiles                       []string
 	Deadline, Bin, Cutoff, Period   time.Duration
 	Faults, Initial, Check, Columns string
 	Nemesis                         string

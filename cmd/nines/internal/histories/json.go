@@ -48,7 +48,7 @@ func labelsOf(s *analysis.Summary) []labelFields {
 	all := []labelFields{}
 	for _, l := range s.ByLabel {
 		errorRate := analysis.MS(l.Failed) / analysis.MS(l.Requests)
-		if s.Facts.OmitsFailures() {
+		if s.Facts.OmitsFailures() && l.Failed == 0 {
 			errorRate = analysis.MS(math.NaN())
 		}
 		all = append(all, labelFields{l.Label, l.Requests, errorRate, l.Gaps.Max, l.Gaps.Total, l.Gaps.Resolution, append([]analysis.Outage{}, l.Gaps.List...)})

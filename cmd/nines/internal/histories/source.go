@@ -3,6 +3,7 @@ package histories
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"nines/analysis"
@@ -56,9 +57,9 @@ func (s *source) close() {
 func (c *AnalyzeRequest) open() (in source, err error) {
 	opts := history.Options{
 		Name: c.Name, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Initial: c.Initial, Check: history.Check(c.Check), Lease: c.Lease,
-		Columns: c.Columns, Nemesis: c.Nemesis, Labels: c.Labels, ExcludeLabels: c.ExcludeLabels, Run: c.LogRun,
+		Columns: c.Columns, Nemesis: c.Nemesis, Labels: c.Labels, ExcludeLabels: c.ExcludeLabels, Run: c.LogRun, MoreFiles: c.MoreFiles,
 	}
-	if c.Faults == text.Stdin && c.History == text.Stdin {
+	if c.Faults == text.Stdin && (c.History == text.Stdin || slices.Contains(c.MoreFiles, text.Stdin)) {
 		return in, exit.BadInput(errors.New("--faults: the history is read from standard input: name a file of faults"))
 	}
 	if c.Faults != "" {
@@ -80,6 +81,9 @@ func (c *AnalyzeRequest) open() (in source, err error) {
 			in.log = h
 		}
 		return in, nil
+	}
+	if len(c.MoreFiles) > 0 {
+		return in, exit.BadInput(fmt.Errorf("%s is a trial of nines, and only a request log can have several files: pass one trial", c.History))
 	}
 	if err := c.refuseFileFlags(); err != nil {
 		return in, err

@@ -138,6 +138,9 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 		switch request := r.request(); {
 		case !r.valid:
 			return nil
+		case r.measurement.auxiliary:
+			l.omit(auxiliary)
+			return nil
 		case m.has(roleMessage):
 			return jmeter.addSample(r.table.Line, r.sample(request))
 		default:
@@ -169,6 +172,8 @@ type mappedReader struct {
 	*csvReader
 	mapping
 	at [numRoles]int // the index of each role's column, or -1
+	// measurement is what the name of the current row says, in a log without a column for the result.
+	measurement measurement
 }
 
 // locate finds the columns, and reports whether they are given by number.
@@ -211,7 +216,14 @@ func (r *mappedReader) isData() bool {
 func (r *mappedReader) get(role int) []byte { return r.cell(r.at[role]) }
 
 func (r *mappedReader) request() request {
-	q := request{outcome: outcomeOf(r.succeeded()), kind: kindOf(string(r.get(roleMethod)))}
+	method := r.get(roleMethod)
+	if !r.hasResult() {
+		r.measurement = parseMeasurement(string(r.name()))
+		if r.has(roleMethod) {
+			method = []byte(r.measurement.operation)
+		}
+	}
+	q := request{outcome: outcomeOf(r.succeeded() && !r.measurement.failed), kind: kindOf(string(method))}
 	stamp, other := roleStart, roleLatency
 	if !r.has(roleStart) {
 		stamp = roleEnd
@@ -219,15 +231,29 @@ func (r *mappedReader) request() request {
 		other = roleEnd
 	}
 	q.stamp = r.timestamp(&r.mapping[stamp], r.get(stamp))
-	switch cell := r.get(other); {
+	cell := r.get(other)
+	switch outcome, isWord := pgbenchOutcome(cell); {
+	case isWord:
+		q.outcome = outcome
 	case q.outcome != bench.OK && isEmpty(cell):
 	case other == roleEnd:
 		q.latency = r.timestamp(&r.mapping[other], cell) - q.stamp
 	default:
 		q.latency = r.duration(&r.mapping[other], cell)
 	}
-	q.user, q.label = r.user(r.get(roleUser)), r.labels.of(r.get(roleMethod), r.get(roleLabel))
+	q.user, q.label = r.user(r.get(roleUser)), r.labels.of(method, r.get(roleLabel))
 	return q
+}
+
+// name returns the cell that would name the operation in a log that was derived from YCSB's.
+func (r *mappedReader) name() []byte {
+	switch {
+	case r.has(roleMethod):
+		return r.get(roleMethod)
+	case r.has(roleLabel):
+		return r.get(roleLabel)
+	}
+	return r.cell(0)
 }
 
 // succeeded reports whether all columns that give a result say that the request succeeded.

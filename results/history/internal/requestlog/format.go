@@ -16,13 +16,17 @@ type Format struct {
 	read       func(*Log, *bufio.Reader) error
 	facts      results.RequestLog
 	notes      []string
-	finerTimes string // how to get finer timestamps than seconds, as the end of a note
+	finerTimes string  // how to get finer timestamps than seconds, as the end of a note
+	columns    mapping // of a CSV file with one row per request
+	// exitsOnFailure means that a test which outlasts an outage is a series of runs, with the outage between two of them.
+	exitsOnFailure bool
 }
 
 const (
 	closedLoopEffect = "a closed loop sends fewer requests while the service stalls, so the error rate and the latency percentiles understate an outage (coordinated omission)"
 	closedLoop       = "the load is normally a closed loop: " + closedLoopEffect
-	omittedFailures  = "requests without an HTTP response are not in the log, so the error rate is unknown, and every long gap between successes counts as an outage"
+	omissionEffect   = "the error rate is only a lower bound, and every long gap between successes counts as an outage"
+	omittedFailures  = "requests without an HTTP response are not in the log: " + omissionEffect
 )
 
 // HeadSize is how much of a file [Detect] needs.
@@ -33,6 +37,7 @@ const HeadSize = 16 << 10
 func Detect(head []byte) (*Format, error) {
 	first, _, _ := bytes.Cut(bytes.TrimSpace(head), []byte("\n"))
 	starts := func(pattern string) bool { return regexp.MustCompile("^" + pattern).Match(first) }
+	contains := func(pattern string) bool { return regexp.MustCompile(pattern).Match(head) }
 	has := func(text []byte, words ...string) bool {
 		for _, w := range words {
 			if !bytes.Contains(text, []byte(w)) {
@@ -55,10 +60,6 @@ func Detect(head []byte) (*Format, error) {
 		return k6("k6-json", (*Log).readK6JSON), nil
 	case starts(`\{`) && has(first, `"timestamp"`, `"latency"`, `"code"`):
 		return vegeta("vegeta-json", (*Log).readVegetaJSON), nil
-	case starts(`\{`) && has(head, `"latencies"`, `"status_codes"`):
-		return nil, errors.New("this is vegeta's report, which has no individual requests: use the output of vegeta encode --to csv")
-	case starts(`\{`) && has(head, `"metrics"`, `"http_req_duration"`):
-		return nil, errors.New("this is k6's summary, which has no individual requests: run k6 with --out json=FILE")
 	case starts(`<`) && has(head, "<testResults"):
 		return jmeter("jmeter-xml", (*Log).readJMeterXML), nil
 	case starts(`([^\t]*\t[^\t]*\t)?(RUN|USER|REQUEST|ASSERTION)\t`):
@@ -66,43 +67,73 @@ func Detect(head []byte) (*Format, error) {
 			"Gatling does not log its injection profile, and each of its users is a closed loop: " + closedLoopEffect,
 		}}, nil
 	case starts(`"?\d{19}("?[,;\t]"?\d+){4}"?[,;\t]`):
-		return vegeta("vegeta-csv", mustMap("start=1:ns,latency=3:ns,error=6,method=10,label=11").optional(roleMethod, roleLabel).read), nil
+		m := mustMap("start=1:ns,latency=3:ns,error=6,method=10,label=11").optional(roleMethod, roleLabel)
+		return vegeta("vegeta-csv", m.read).withColumns(m), nil
 	case header("metric_name", "timestamp", "metric_value"):
 		return k6("k6-csv", (*Log).readK6CSV), nil
 	case header("timestamp", "elapsed", "label", "success"):
-		return jmeter(jmeterCSV, jmeterMapping().withDefaultUnit(time.Millisecond).read), nil
+		return jmeterTable(jmeterMapping()), nil
 	case header("response-time", "status-code", "offset"):
-		return withoutFailures("hey-csv", "start=offset:s,latency=response-time:s,status=status-code"), nil
+		return hey(), nil
 	case header("request-start", "request-duration", "status"):
 		return withoutFailures("oha-csv", "start=request-start:s,latency=request-duration:s,status=status"), nil
-	case regexp.MustCompile(`^\s*(\[\s*)?\{\s*"`).Match(head) && !has(head, `"f"`) && !has(head, `"process"`) && !has(head, `"kind"`, `"outcome"`), starts(`<`): // not a history in JSON
-		return nil, Unrecognized(head)
+	case contains(`(?m)^"?[\w-]+` + ycsbTitle):
+		return ycsb(), nil
+	case contains(goYCSBTitle):
+		return goYCSB(), nil
+	case contains(pgbenchLine):
+		return pgbench(), nil
 	}
 	if m, ok := headerlessJMeter(head); ok {
-		return jmeter(jmeterCSV, m.withDefaultUnit(time.Millisecond).read), nil
+		return jmeterTable(m), nil
+	}
+	if err := refuseAggregate(head); err != nil {
+		return nil, err
+	}
+	isHistory := has(head, `"f"`) || has(head, `"process"`) || has(head, `"kind"`, `"outcome"`)
+	if contains(`^\s*(\[\s*)?\{\s*"`) && !isHistory || starts(`<`) {
+		return nil, Unrecognized(head)
 	}
 	return nil, nil
 }
 
 // Mapped returns the format of a CSV file whose columns the user describes, as in
-// "start=time,latency=took:ms,status=code". If head is the start of a JMeter log, the columns that tell its
-// requests from its other rows are added.
+// "start=time,latency=took:ms,status=code". If head is the start of a known log, what the user's columns do not say
+// about its failures and its other rows is added.
 func Mapped(columns string, head []byte) (*Format, error) {
 	m, err := parseMapping(columns)
 	if err != nil {
 		return nil, err
 	}
-	if known, _ := Detect(head); known != nil && known.Name == jmeterCSV { // the user's columns replace any advice
+	known, err := Detect(head)
+	if errors.As(err, new(aggregate)) { // the user's columns replace any other advice
+		return nil, err
+	}
+	if known != nil && !m.hasResult() && !m.addResult(known.columns) {
+		known.notes = append(known.notes, "--columns is ignored, because it does not identify the failed requests, and the file has the known format "+known.Name)
+		return known, nil
+	}
+	if known != nil && known.Name == jmeterCSV {
 		m.addJMeterColumns(head)
 	}
 	f := &Format{Name: "csv", read: m.read, notes: []string{"the log does not say whether the load was an open loop: " + closedLoopEffect}}
 	f.facts.StampsEnd = !m.has(roleStart)
-	if f.facts.OmitsFailures = !m.has(roleOK) && !m.has(roleStatus) && !m.has(roleError); f.facts.OmitsFailures {
-		f.notes = append(f.notes, "no column gives the result, so the log is taken to omit failed requests: the error rate is unknown, and every long gap between requests counts as an outage")
-	} else {
+	switch {
+	case !m.hasResult():
+		f.facts.OmitsFailures = true
+		f.notes = append(f.notes, "no column gives the result, so the log is taken to omit failed requests: "+omissionEffect)
+	case known != nil && known.facts.OmitsFailures:
+		f.facts.OmitsFailures = true
+		f.notes = append(f.notes, omittedFailures)
+	default:
 		f.notes = append(f.notes, "the log is assumed to have a row for every request: if requests without a response are omitted, the error rate is too low, and an outage appears as an unobserved period")
 	}
 	return f, nil
+}
+
+func (f *Format) withColumns(m mapping) *Format {
+	f.columns = m
+	return f
 }
 
 func k6(name string, read func(*Log, *bufio.Reader) error) *Format {
@@ -128,6 +159,24 @@ func jmeter(name string, read func(*Log, *bufio.Reader) error) *Format {
 	return &Format{Name: name, read: read, notes: []string{closedLoop, assumed}}
 }
 
+func jmeterTable(m mapping) *Format {
+	return jmeter(jmeterCSV, m.withDefaultUnit(time.Millisecond).read).withColumns(m)
+}
+
 func withoutFailures(name, columns string) *Format {
-	return &Format{Name: name, read: mustMap(columns).read, facts: results.RequestLog{OmitsFailures: true}, notes: []string{closedLoop, omittedFailures}}
+	m := mustMap(columns)
+	return &Format{Name: name, read: m.read, columns: m, facts: results.RequestLog{OmitsFailures: true}, notes: []string{closedLoop, omittedFailures}}
+}
+
+func hey() *Format {
+	const mostRows = 1_000_000 // hey discards further results
+	f := withoutFailures("hey-csv", "start=offset:s,latency=response-time:s,status=status-code")
+	f.read = func(l *Log, in *bufio.Reader) error {
+		err := f.columns.read(l, in)
+		if l.valid == mostRows {
+			l.note("hey logs only its first million responses, so the rest of the test is missing: lower its rate with -q, or shorten the test")
+		}
+		return err
+	}
+	return f
 }

@@ -72,7 +72,7 @@ func (m *mapping) addJMeterColumns(head []byte) {
 	if !headerless {
 		known = jmeterMapping()
 	}
-	if numbered := max(m[roleStart].number(), m[roleEnd].number()) > 0; numbered != headerless {
+	if m.isNumbered() != headerless {
 		return
 	}
 	for role := roleUser; role < numRoles; role++ {

@@ -23,9 +23,10 @@ const (
 	k6Sent       = "data_sent"     // k6 writes it when an iteration ends, whether or not it has completed
 	k6Received   = "data_received" // k6 writes it after k6Sent, and before the rows of a completed iteration
 	k6Users      = "vus"
+	k6Checked    = "checks" // 1 if a check of the script passed, and 0 if it failed
 )
 
-var k6Metrics = []string{k6Duration, k6Blocked, k6Dropped, k6Iteration, k6Iterations, k6Sent, k6Received, k6Users}
+var k6Metrics = []string{k6Duration, k6Blocked, k6Dropped, k6Iteration, k6Iterations, k6Sent, k6Received, k6Users, k6Checked}
 
 // k6Refused is k6's error code for a refused connection, which takes no time.
 const k6Refused = "1212"
@@ -41,6 +42,7 @@ type k6Tags struct {
 	Expected                                   string `json:"expected_response"`
 	ErrorCode                                  string `json:"error_code"`
 	Status, Method, Name, URL, Scenario, Group string
+	Check                                      string
 }
 
 // A k6Request is a request, or one hop of it.
@@ -64,6 +66,8 @@ type k6Requests struct {
 
 	timeouts       int // requests whose duration was taken from their iteration
 	stuck, waiting int // unfinished iterations that count as a failed request, and that may have had one
+
+	failedChecks map[string]int // by name
 }
 
 // A k6Run is the state of the current run.
@@ -78,7 +82,9 @@ type k6Run struct {
 
 func newK6Run() k6Run { return k6Run{byName: map[string]*k6Scenario{}} }
 
-func (l *Log) newK6Requests() *k6Requests { return &k6Requests{Log: l, k6Run: newK6Run()} }
+func (l *Log) newK6Requests() *k6Requests {
+	return &k6Requests{Log: l, k6Run: newK6Run(), failedChecks: map[string]int{}}
+}
 
 // wanted returns the name of a metric if it is read, and otherwise "".
 func (k *k6Requests) wanted(metric []byte) string {
@@ -121,6 +127,8 @@ func (k *k6Requests) addPoint(line int, p k6Point) error {
 	case k6Received:
 		s.ending.received = p.value
 		k.ended(s)
+	case k6Checked:
+		k.addCheck(s, p)
 	case k6Users:
 		if k.active = int(p.value / time.Millisecond); k.active > 0 && p.stamp > k.activeUntil {
 			k.activeUntil, k.lastActive = p.stamp, k.active
@@ -159,6 +167,7 @@ func (k *k6Requests) finish() error {
 		return err
 	}
 	err := k.finishRun()
+	k.noteChecks()
 	if k.noteIterations(); err != nil || k.valid > 0 || k.book.Skipped() > 0 {
 		return err
 	}
@@ -168,7 +177,7 @@ func (k *k6Requests) finish() error {
 func (l *Log) readK6CSV(in *bufio.Reader) error {
 	r, k := l.newCSVReader(in), l.newK6Requests()
 	columns := []table.Column{{Name: "metric_name"}, {Name: "timestamp"}, {Name: "metric_value"}}
-	for _, tag := range []string{"expected_response", "error_code", "status", "method", "name", "url", "scenario", "group"} {
+	for _, tag := range []string{"expected_response", "error_code", "status", "method", "name", "url", "scenario", "group", "check"} {
 		columns = append(columns, table.Column{Name: tag, Optional: true})
 	}
 	places, _ := r.table.Header(columns)
@@ -187,7 +196,7 @@ func (l *Log) readK6CSV(in *bufio.Reader) error {
 		if p.stamp, p.value = r.timestamp(&stamp, cell(1)), r.duration(&value, cell(2)); !r.valid {
 			return nil
 		}
-		p.k6Tags = k6Tags{tag(3), tag(4), tag(5), tag(6), tag(7), tag(8), tag(9), tag(10)}
+		p.k6Tags = k6Tags{tag(3), tag(4), tag(5), tag(6), tag(7), tag(8), tag(9), tag(10), tag(11)}
 		return k.addPoint(r.table.Line, p)
 	})
 	if err != nil {

@@ -29,6 +29,7 @@ type k6Scenario struct {
 	last                     request       // its latest request
 	mixed                    bool          // its requests have had several labels
 	untimed                  []k6Request   // failures with a duration of 0, in the order of the file
+	checks                   k6Checks
 
 	ending           k6Ending         // of its latest iteration
 	received, ends   recent           // of its completed iterations
@@ -76,7 +77,7 @@ func (k *k6Requests) scenario(name string) *k6Scenario {
 		return k.scenarios[0]
 	}
 	if k.byName[name] == nil {
-		k.byName[name] = &k6Scenario{last: request{kind: bench.Read}}
+		k.byName[name] = &k6Scenario{last: request{kind: bench.Read}, checks: k6Checks{byName: map[string]*k6Check{}}}
 		k.scenarios = append(k.scenarios, k.byName[name])
 	}
 	return k.byName[name]
@@ -94,6 +95,9 @@ func (k *k6Requests) unlogged(s *k6Scenario, stamp time.Duration, outcome bench.
 // addRequest adds a request, or holds it back if its length is unknown.
 func (k *k6Requests) addRequest(r k6Request) error {
 	s := r.scenario
+	if s.checks.requests++; r.outcome != bench.OK {
+		s.checks.addFailure(r.stamp)
+	}
 	if s.activeAtResponse = k.active; s.requestEnd > 0 {
 		s.pauses.add(r.stamp - s.requestEnd)
 	}

@@ -46,7 +46,7 @@ func (k *k6Requests) addResponse(r k6Request) (request, error) {
 			}
 		}
 	}
-	_, err := k.add(r.line, r.request)
+	_, err := k.store(r)
 	return r.request, err
 }
 
@@ -56,7 +56,7 @@ func (k *k6Requests) addRedirect(r k6Request, at int) (request, error) {
 	if at >= 0 && len(k.hops[at].rows) < maxChain {
 		h = k.hops.take(at)
 	}
-	added, err := k.add(r.line, r.request)
+	added, err := k.store(r)
 	if r.label.redirects++; added.stored {
 		k.redirects.add(added.index)
 		r.label.pending++

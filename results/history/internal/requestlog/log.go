@@ -1,8 +1,8 @@
 // Package requestlog reads the logs of load testing tools, which have the time, the latency and the
 // result of each request, but no keys or values.
 //
-// It knows the formats of k6, vegeta, JMeter, Gatling, hey and oha, and reads any other CSV file through a
-// column mapping. The requests are kept in a temporary file, so that reading needs little memory.
+// It knows the formats of k6, vegeta, JMeter, Gatling, hey, oha, pgbench, YCSB and go-ycsb, and reads any other CSV
+// file through a column mapping. The requests are kept in a temporary file, so that reading needs little memory.
 package requestlog
 
 import (
@@ -39,13 +39,15 @@ type Selection struct {
 	MaxPeriod             time.Duration // if not 0, runs that span more time cannot be analyzed together
 }
 
-// A Log is a request log that has been read. The caller must close it.
+// A Log is a request log. The caller must close it.
 type Log struct {
 	results.RequestLog
 	Labels []string      // the names of the labels by key, from 1, or nil if the log has none
 	Notes  []string      // what the format does not record, and what was assumed
 	Until  time.Duration // if not 0, requests without a row may have been waiting until then
 
+	format    *Format
+	selection Selection
 	book      *table.Book
 	file      *spill.File
 	rows      int // rows that were stored, including those that were removed
@@ -60,6 +62,10 @@ type Log struct {
 
 	omitted            [numReasons]int
 	removed, redirects bitset
+	failed             bitset // successes that a later row showed to be failures
+
+	unknownKinds bool // the requests were stored as writes, but some labels may only read
+	allReads     bool // all requests are listed as reads
 }
 
 // A request is one row of a log.
@@ -73,26 +79,31 @@ type request struct {
 	label      *label
 }
 
-// Read reads the log in a file. It skips invalid rows with a note, unless they are many.
-func (f *Format) Read(in *bufio.Reader, file string, s Selection) (l *Log, err error) {
-	l = &Log{
-		book: &table.Book{File: file, SkipsRows: true}, Notes: slices.Clone(f.notes), RequestLog: f.facts,
-		users: map[string]uint32{}, labels: newLabels(s), timeline: timeline{periods: map[periodKey]*period{}, omitsFailures: f.facts.OmitsFailures},
-	}
-	if l.file, err = spill.Create("", maxRequests/batchSize); err != nil {
+// A File is one file of a log.
+type File struct {
+	Path   string
+	Format *Format
+	In     *bufio.Reader
+}
+
+// New returns an empty log. The caller reads its files, which all have the given format, and then finishes it.
+func New(f *Format, s Selection) (*Log, error) {
+	file, err := spill.Create("", maxRequests/batchSize)
+	if err != nil {
 		return nil, err
 	}
-	if err = f.read(l, bufio.NewReaderSize(cutOffReader{l, in}, in.Size())); err == nil {
-		err = l.finish(s)
-	}
-	if err != nil {
-		return nil, errors.Join(err, l.Close())
-	}
-	if !l.fractions {
-		l.Precision = time.Second
-		l.note("the timestamps are whole seconds, so outages are known only to a second, and the charts spread the requests evenly over each second%s", f.finerTimes)
-	}
-	return l, nil
+	return &Log{
+		RequestLog: f.facts, Notes: slices.Clone(f.notes), format: f, selection: s,
+		book: &table.Book{SkipsRows: true}, file: file, users: map[string]uint32{}, labels: newLabels(s),
+		timeline: timeline{periods: map[periodKey]*period{}, omitsFailures: f.facts.OmitsFailures},
+	}, nil
+}
+
+// Read adds the rows of a file.
+func (l *Log) Read(file File) error {
+	l.book.File = file.Path
+	l.timeline.split()
+	return file.Format.read(l, bufio.NewReaderSize(cutOffReader{l, file.In}, file.In.Size()))
 }
 
 // A cutOffReader reads as much as there is of a file whose writer was killed within a compressed block or a character.
@@ -110,8 +121,8 @@ func (r cutOffReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// finish decides what depends on all rows.
-func (l *Log) finish(s Selection) error {
+// Finish decides what depends on all rows. It skips invalid rows with a note, unless they are many.
+func (l *Log) Finish() error {
 	runs := l.withoutStrays(l.timeline.runs())
 	skipped, err := l.book.Tolerate(l.valid)
 	if err != nil {
@@ -133,7 +144,14 @@ func (l *Log) finish(s Selection) error {
 	}
 	l.Labels = l.labels.names()
 	l.noteOmitted()
-	return l.selectRun(runs, s)
+	if l.unknownKinds {
+		l.settleKinds()
+	}
+	if !l.fractions {
+		l.Precision = time.Second
+		l.note("the timestamps are whole seconds, so outages are known only to a second, and the charts spread the requests evenly over each second%s", l.format.finerTimes)
+	}
+	return l.selectRun(runs, l.selection)
 }
 
 // Close removes the temporary file.
@@ -223,7 +241,14 @@ func (l *Log) Each(base time.Duration, do func([]bench.Sample) error) error {
 		}
 		batch := rows[:0]
 		for i := range rows {
-			if l.isRequest(part*batchSize+i, &rows[i]) {
+			index := part*batchSize + i
+			if l.failed.has(index) {
+				rows[i].Outcome = outcomeOf(false)
+			}
+			if l.allReads {
+				rows[i].Kind = bench.Read
+			}
+			if l.isRequest(index, &rows[i]) {
 				batch = append(batch, rows[i])
 			}
 		}
@@ -271,10 +296,10 @@ func shift(s *bench.Sample, by time.Duration) {
 
 const noMethods = "the log has no request methods: all requests are listed as reads"
 
-// kindOf treats the safe HTTP methods, and a missing one, as reads.
+// kindOf treats the safe HTTP methods, the usual names of a database's reads, and a missing method as reads.
 func kindOf(method string) bench.Kind {
 	switch strings.ToUpper(method) {
-	case "", "GET", "HEAD", "OPTIONS", "READ":
+	case "", "GET", "HEAD", "OPTIONS", "TRACE", "QUERY", "SEARCH", "READ", "BATCH_READ", "SCAN", "SELECT":
 		return bench.Read
 	}
 	return bench.Write

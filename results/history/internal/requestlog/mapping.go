@@ -127,6 +127,20 @@ func (m mapping) withDefaultUnit(unit time.Duration) mapping {
 
 func (m mapping) has(role int) bool { return m[role].name != "" }
 
+// hasResult reports whether a column says if a request succeeded.
+func (m mapping) hasResult() bool { return m.has(roleOK) || m.has(roleStatus) || m.has(roleError) }
+
+// isNumbered reports whether the columns are given by number.
+func (m mapping) isNumbered() bool { return max(m[roleStart].number(), m[roleEnd].number()) > 0 }
+
+// addResult adds the columns of another mapping that give the result, and reports whether that was possible.
+func (m *mapping) addResult(from mapping) bool {
+	if m.isNumbered() == from.isNumbered() {
+		copy(m[roleOK:roleError+1], from[roleOK:])
+	}
+	return m.hasResult()
+}
+
 // number returns the column's position, from 1, or 0 if it is given by name.
 func (c column) number() int {
 	n, _ := strconv.Atoi(c.name) // Atoi returns 0 if the column is given by name

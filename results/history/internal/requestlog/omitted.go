@@ -12,6 +12,7 @@ const (
 	subResult reason = iota
 	transaction
 	redirectHop
+	auxiliary
 	unselected
 	numReasons
 )
@@ -20,6 +21,7 @@ var reasonTexts = [numReasons]string{
 	subResult:   "of sub-results, such as redirects and embedded resources, which are part of another request",
 	transaction: "of transaction controllers, which repeat the requests in them",
 	redirectHop: "of redirects that were followed, which are part of the request that ends at their target",
+	auxiliary:   "of measurements that are not requests or that repeat other rows, such as CLEANUP, TOTAL, READ-MODIFY-WRITE and Intended-READ",
 	unselected:  "of labels that were not selected",
 }
 
@@ -57,6 +59,13 @@ func (l *Log) remove(r row, why reason) {
 	l.omitted[why]++
 	if r.label.rows--; l.redirects.has(r.index) {
 		r.label.pending--
+	}
+}
+
+// fail turns a request that was added as a success into a failure.
+func (l *Log) fail(r row) {
+	if r.stored {
+		l.failed.add(r.index)
 	}
 }
 

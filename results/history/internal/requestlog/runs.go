@@ -28,7 +28,7 @@ const (
 
 // A period is a group of rows that are close in time.
 type period struct {
-	part        int // the number of headers before it, if headers separate the runs
+	part        int // the number of splits before it, and of headers if they separate the runs
 	first, last time.Duration
 	from, to    int // the range of the indexes of its stored rows
 	line, rows  int // its first line, and its number of rows
@@ -59,6 +59,7 @@ func (p *period) String() string {
 type timeline struct {
 	periods map[periodKey]*period
 	headers []int // the lines of repeated headers
+	splits  int   // how often the log showed that the following rows are from another run or load generator
 	// omitsFailures means that a pause looks like an outage, so that it separates runs only with a header.
 	omitsFailures bool
 }
@@ -68,10 +69,13 @@ type periodKey struct {
 	minute time.Duration
 }
 
+// split separates the following rows from the earlier ones, unless their Unix times overlap.
+func (t *timeline) split() { t.splits++ }
+
 // add records the period of one row.
 func (t *timeline) add(p period) error {
-	if !p.isUnix() || t.omitsFailures {
-		p.part = len(t.headers)
+	if p.part = t.splits; !p.isUnix() || t.omitsFailures {
+		p.part += len(t.headers)
 	}
 	key := periodKey{p.part, p.first / time.Minute}
 	switch known := t.periods[key]; {
@@ -167,6 +171,8 @@ func (l *Log) selectRun(runs []period, s Selection) error {
 		l.note("%s; only run %d is analyzed", list, s.Run)
 	case overlap || all.last-all.first > cmp.Or(s.MaxPeriod, bench.Never):
 		return fmt.Errorf("%s. They do not fit into one measured period: choose one, as in --run %d", list, len(runs))
+	case l.format.exitsOnFailure:
+		l.note("%s; the time between them counts as an outage, because the tool exits when the service fails, and --run selects one", list)
 	case l.OmitsFailures:
 		return fmt.Errorf("%s. The time between them would count as an outage, because the log omits failed requests: choose one, as in --run %d", list, len(runs))
 	default:

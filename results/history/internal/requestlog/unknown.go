@@ -27,8 +27,9 @@ func Unrecognized(head []byte) error {
 		looks = "JSON"
 	case matches(`\] "[A-Z]+ \S+ HTTP/`):
 		looks = "the access log of a web server"
-	case matches(`^\d+ \d+ \w+ \d+ \d{10} \d+`):
-		looks = "a log of pgbench"
+	case len(cells) > 1 && matches(`(?i)\b(p9\d|9\d%|[rtq]ps|(ops|req|requests)/s(ec)?)(\b|\W|$)`):
+		looks = "a table of statistics with the columns " + table.Quote(bytes.Join(cells, []byte(",")))
+		advice = "statistics of intervals cannot show the length of an outage, so log one row per request, and name the columns, as in --columns " + mappingExample
 	case len(cells) > 1 && !matches(`(^|[,;|\t])[\s"]*\d[\d.]*[\s"]*([,;|\t]|$)`):
 		looks = "a table with the columns " + table.Quote(bytes.Join(cells, []byte(",")))
 		advice = "if each row is a request, name the columns, as in --columns " + mappingExample
@@ -37,5 +38,5 @@ func Unrecognized(head []byte) error {
 		advice = "if each row is a request, give the numbers of the columns, as in --columns start=1,latency=2:ms,status=3"
 	}
 	return fmt.Errorf("the file looks like %s, and is neither a history (with the columns session,node,kind,key,arg,result,outcome,sent_ms,done_ms, or from Jepsen) "+
-		"nor a log of k6, vegeta, JMeter, Gatling, hey or oha: %s", looks, advice)
+		"nor a log of k6, vegeta, JMeter, Gatling, hey, oha, pgbench, YCSB or go-ycsb: %s", looks, advice)
 }
