@@ -1,20 +1,16 @@
 // Package httppool sends HTTP requests over a pool of connections, and negotiates HTTP/2 over TLS.
 //
-// With HTTP/1.1, net/http closes the connection of a request that is abandoned. With HTTP/2 it keeps the
-// connection, and sends all later requests over it even if it has gone silent. A [Pool] retires it instead.
+// It replaces the pool of [http.Transport], which would distort a measurement in two ways. That pool silently
+// resends a request that the server has read and dropped. And it keeps an HTTP/2 connection that has gone
+// silent, and sends all later requests over it.
 package httppool
 
 import (
-	"context"
 	"crypto/tls"
+	"errors"
 	"io"
-	"maps"
-	"net"
 	"net/http"
-	"slices"
 	"sync"
-	"sync/atomic"
-	"time"
 
 	"nines/internal/reconnect"
 )
@@ -22,135 +18,97 @@ import (
 // Config configures a [Pool].
 type Config struct {
 	TLS               *tls.Config // nil for the defaults
-	MaxConns, MaxIdle int         // per host; a MaxConns of 0 means no limit
+	MaxConns, MaxIdle int         // per host; 0 means no limit
 	NoCompression     bool
 }
+
+// ErrUnprocessed marks the failure of a request that the server certainly has not processed.
+var ErrUnprocessed = errors.New("the server has not processed the request")
 
 // A Pool shares no connection with any other pool. It uses no proxy and follows no redirect.
 type Pool struct {
 	cfg Config
 
-	mu      sync.Mutex
-	current *transport // nil until the next request
-	conns   map[*conn]bool
+	mu    sync.Mutex
+	hosts map[origin]*host
 }
 
-// A transport is the connections that a pool opens until it retires them. A retired transport is
-// closed after its last request.
-type transport struct {
-	http.Transport
-	multiplexed atomic.Bool // a connection has negotiated HTTP/2
-
-	// Guarded by Pool.mu.
-	inFlight  int
-	responses map[string]uint64 // the number of responses, by host
-}
+type origin struct{ scheme, host string }
 
 // New returns a pool, which connects on demand.
-func New(c Config) *Pool { return &Pool{cfg: c, conns: make(map[*conn]bool)} }
+func New(c Config) *Pool { return &Pool{cfg: c, hosts: make(map[origin]*host)} }
 
-// Do sends a request, and returns the response with the first limit bytes of its body. The response is nil
-// if none arrived.
-func (p *Pool) Do(q *http.Request, limit int64) (*http.Response, []byte, error) {
-	t, before := p.acquire(q.URL.Host)
-	var body []byte
-	r, err := t.RoundTrip(q)
-	if err == nil {
+// Do is like [Pool.Stream], and returns the first limit bytes of the body.
+func (p *Pool) Do(q *http.Request, limit int64) (r *http.Response, body []byte, err error) {
+	err = p.Stream(q, func(response *http.Response) (err error) {
+		r = response
 		body, err = io.ReadAll(io.LimitReader(r.Body, limit))
-		_ = r.Body.Close() // the read has reported any error
-	}
-	p.mu.Lock()
-	switch {
-	case err == nil:
-		t.responses[q.URL.Host]++
-	case q.Context().Err() != nil && t == p.current && t.multiplexed.Load() && t.responses[q.URL.Host] == before:
-		p.current = nil // the host was silent for as long as the request waited
-	}
-	t.inFlight--
-	drained := t != p.current && t.inFlight == 0
-	p.mu.Unlock()
-	if drained {
-		p.close(t)
-	}
+		return err
+	})
 	return r, body, err
 }
 
-// acquire registers a request. It returns its transport, and how many responses that has had from host.
-func (p *Pool) acquire(host string) (*transport, uint64) {
+// Stream sends a request, and calls read if a response arrives. A request with a body needs GetBody.
+//
+// The server gets the request at most once. It goes to another connection only if the server had already
+// ended the first one, which is how servers limit the age and the idle time of connections.
+func (p *Pool) Stream(q *http.Request, read func(*http.Response) error) error {
+	h, before := p.enter(q)
+	err := h.exchange(q, read)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.current == nil {
-		p.current = p.newTransport()
+	switch {
+	case err == nil:
+		h.responses++
+	case q.Context().Err() != nil && h.multiplexed && h.responses == before:
+		h.retired = true // it was silent for as long as the request waited
 	}
-	p.current.inFlight++
-	return p.current, p.current.responses[host]
+	h.requests--
+	h.closeIfDrained()
+	return err
+}
+
+// enter registers a request. It returns its host, and how many responses that has had.
+func (p *Pool) enter(q *http.Request) (*host, uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	at := origin{q.URL.Scheme, q.URL.Host}
+	h := p.hosts[at]
+	if h == nil || h.retired {
+		h = newHost(p, q.URL)
+		p.hosts[at] = h
+	}
+	h.requests++
+	return h, h.responses
 }
 
 // Close closes the connections as soon as no request is in flight. A later request opens new ones.
 func (p *Pool) Close() {
 	p.mu.Lock()
-	t := p.current
-	p.current = nil
-	drained := t != nil && t.inFlight == 0
-	p.mu.Unlock()
-	if drained {
-		p.close(t)
+	defer p.mu.Unlock()
+	for _, h := range p.hosts {
+		h.retired = true
+		h.closeIfDrained()
 	}
 }
 
-// close closes the connections of a transport. CloseIdleConnections alone would miss an HTTP/2 connection
-// that has not finished resetting an abandoned stream.
-func (p *Pool) close(t *transport) {
-	t.CloseIdleConnections()
-	p.mu.Lock()
-	all := slices.Collect(maps.Keys(p.conns))
-	p.mu.Unlock()
-	for _, c := range all {
-		if c.owner == t {
-			_ = c.Close() // net/http may have closed it meanwhile
-		}
-	}
-}
-
-func (p *Pool) newTransport() *transport {
-	t := &transport{responses: make(map[string]uint64)}
-	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		socket, err := (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext(ctx, network, address)
+// exchange sends a request over the first connection that the server has not already ended.
+func (h *host) exchange(q *http.Request, read func(*http.Response) error) error {
+	for {
+		c, reused, err := h.acquire(q.Context())
 		if err != nil {
-			return nil, err
+			return reconnect.Mark(err, ErrUnprocessed)
 		}
-		c := &conn{socket, p, t}
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.conns[c] = true
-		return c, nil
-	}
-	if t.TLSClientConfig = p.cfg.TLS.Clone(); t.TLSClientConfig == nil { // a copy, because net/http modifies it
-		t.TLSClientConfig = new(tls.Config)
-	}
-	t.TLSClientConfig.VerifyConnection = func(s tls.ConnectionState) error {
-		if s.NegotiatedProtocol == "h2" {
-			t.multiplexed.Store(true)
+		missed, err := c.exchange(q, reused, read)
+		h.release(c)
+		if !missed {
+			return err
 		}
-		return nil
+		if q.GetBody != nil {
+			q = q.WithContext(q.Context()) // a copy, because net/http may still use the original
+			if q.Body, err = q.GetBody(); err != nil {
+				return err
+			}
+		}
 	}
-	t.ForceAttemptHTTP2 = true // a custom dialer or TLS configuration would turn it off
-	t.TLSHandshakeTimeout, t.IdleConnTimeout = 2*reconnect.HandshakeTimeout, 30*time.Second
-	t.MaxConnsPerHost, t.MaxIdleConnsPerHost, t.DisableCompression = p.cfg.MaxConns, p.cfg.MaxIdle, p.cfg.NoCompression
-	return t
-}
-
-// A conn is a connection that its pool knows until it is closed.
-type conn struct {
-	net.Conn
-	pool  *Pool
-	owner *transport
-}
-
-// Close implements [net.Conn].
-func (c *conn) Close() error {
-	c.pool.mu.Lock()
-	delete(c.pool.conns, c)
-	c.pool.mu.Unlock()
-	return c.Conn.Close()
 }

@@ -14,6 +14,7 @@ import (
 	"nines/adapters/server/patroni"
 	"nines/bench"
 	"nines/internal/reconnect"
+	"nines/internal/tcpstate"
 )
 
 // Options say how the client of an existing cluster connects, and what it does.
@@ -38,10 +39,16 @@ func Join(o Options) *database.Existing {
 		}
 		cfg.MaxConns, cfg.MaxConnIdleTime, cfg.HealthCheckPeriod = int32(size), database.MaxIdle, database.MaxIdle
 		cfg.ConnConfig.DialFunc, cfg.ConnConfig.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnConfig.ConnectTimeout, o.LoginTimeout)
-		cfg.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false } // see acquire
+		cfg.ShouldPing = closedWhileIdle
 		conns, err := pgxpool.NewWithConfig(context.Background(), cfg)
 		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation}, err
 	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby"})
+}
+
+// closedWhileIdle has the pool ping only a connection that the server has closed. The ping fails, and the
+// request gets another connection.
+func closedWhileIdle(_ context.Context, p pgxpool.ShouldPingParams) bool {
+	return tcpstate.Of(p.Conn.PgConn().Conn()).ClosedByPeer
 }
 
 // A pool implements [database.Pool].
@@ -53,8 +60,8 @@ type pool struct {
 
 // acquire returns the first connection that becomes available. Acquire alone opens a connection if none is
 // idle, and then waits for that login although others have become idle, which looks like an outage. The
-// login continues in the background. The pool must not ping, because interrupting a ping closes its
-// connection.
+// login continues in the background. The pool must not ping a working connection, because interrupting a
+// ping closes it.
 func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	for {
 		attempt, cancel := context.WithCancel(ctx)

@@ -45,7 +45,7 @@ func TestHTTP2WriteIsSentOnce(t *testing.T) {
 }
 
 // A server that ends a connection gracefully ignores the requests that cross its GOAWAY frame.
-func TestHTTP2IgnoredWriteIsSentAgain(t *testing.T) {
+func TestHTTP2IgnoredWriteIsRejected(t *testing.T) {
 	const settings, goAway = "\x00\x00\x00\x04\x00\x00\x00\x00\x00", "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00"
 	var connections atomic.Int64
 	s := httptest.NewUnstartedServer(nil)
@@ -66,7 +66,7 @@ func TestHTTP2IgnoredWriteIsSentAgain(t *testing.T) {
 	cfg := storeConfig()
 	cfg.Options = map[string]string{"tls": "skip-verify"}
 	_, do := open(t, cfg, host.Place{Name: "n", Client: s.Listener.Addr().String()})
-	if _, err := do(bench.Op{Kind: bench.Write, Arg: 7}); !errors.Is(err, bench.ErrRejected) || connections.Load() != 3 {
-		t.Errorf("got %v after %d connections, want a rejection after 3", err, connections.Load())
+	if _, err := do(bench.Op{Kind: bench.Write, Arg: 7}); !errors.Is(err, bench.ErrRejected) || connections.Load() != 1 {
+		t.Errorf("got %v after %d connections, want a rejection after 1", err, connections.Load())
 	}
 }

@@ -4,19 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
-	"net/http/httptrace"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
-	"sync/atomic"
 
 	"nines/bench"
 	"nines/internal/httppool"
-	"nines/internal/reconnect"
 )
 
 const (
@@ -85,28 +80,10 @@ func (c *Client) redirect(from, location string) (string, error) {
 	return u.String(), nil
 }
 
-// unprocessed matches the errors with which HTTP/2 guarantees that the server has ignored a request (RFC
-// 9113, section 8.7). net/http exports no values for them.
-var unprocessed = regexp.MustCompile(`graceful shutdown GOAWAY|REFUSED_STREAM|client conn not usable`)
-
 // roundTrip has the server process a message at most once. The error wraps [bench.ErrRejected] if it
-// certainly did not. A server that limits the requests per HTTP/2 connection ignores those in flight at the
-// limit, so they are sent again.
-func (c *Client) roundTrip(ctx context.Context, pool *httppool.Pool, target string, m *message) (r *response, err error) {
-	const maxAttempts = 3
-	for range maxAttempts {
-		if r, err = c.attempt(ctx, pool, target, m); err == nil || !unprocessed.MatchString(err.Error()) {
-			return r, err
-		}
-	}
-	return nil, reconnect.Mark(err, bench.ErrRejected)
-}
-
-// attempt sends a message exactly once.
-func (c *Client) attempt(ctx context.Context, pool *httppool.Pool, target string, m *message) (*response, error) {
-	var connected atomic.Bool
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
-	q, err := http.NewRequestWithContext(ctx, m.method, target, nil)
+// certainly did not.
+func (c *Client) roundTrip(ctx context.Context, pool *httppool.Pool, target string, m *message) (*response, error) {
+	q, err := http.NewRequestWithContext(ctx, m.method, target, strings.NewReader(m.body))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
@@ -120,14 +97,9 @@ func (c *Client) attempt(ctx context.Context, pool *httppool.Pool, target string
 	if host := m.header.Get("Host"); host != "" { // net/http ignores this header
 		q.Host = host
 	}
-	// When a reused connection breaks, net/http resends a request that looks idempotent, unless it has a
-	// body that cannot be rewound. An empty body is not transmitted for GET.
-	if m.body != "" || m.method == http.MethodGet || m.header["Idempotency-Key"] != nil || m.header["X-Idempotency-Key"] != nil {
-		q.Body, q.ContentLength = io.NopCloser(strings.NewReader(m.body)), int64(len(m.body))
-	}
 	r, body, err := pool.Do(q, maxBody+1)
 	switch {
-	case err != nil && !connected.Load():
+	case errors.Is(err, httppool.ErrUnprocessed):
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	case r == nil:
 		return nil, err

@@ -1,0 +1,26 @@
+// Package tcpstate reads the kernel's view of a TCP connection. It tells a connection that the server closed
+// while it was idle, which is no failure, from one on which the server dropped a request.
+package tcpstate
+
+import (
+	"crypto/tls"
+	"net"
+)
+
+// A State describes a connection that this process has opened. It is known only on Linux.
+type State struct {
+	Known        bool
+	Acknowledged uint64 // how many bytes the peer has acknowledged
+	ClosedByPeer bool
+}
+
+// Of returns the state of a TCP connection, which may carry TLS. For any other, it returns the zero value.
+func Of(c net.Conn) State {
+	switch c := c.(type) {
+	case *tls.Conn:
+		return Of(c.NetConn())
+	case *net.TCPConn:
+		return read(c)
+	}
+	return State{}
+}

@@ -1,0 +1,35 @@
+package tcpstate
+
+import (
+	"crypto/tls"
+	"io"
+	"net"
+	"testing"
+)
+
+func TestOf(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	client, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	server, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := Of(client), (State{Known: true}); got != want {
+		t.Errorf("a new connection: got %+v, want %+v", got, want)
+	}
+	_, _ = io.WriteString(client, "hello")
+	_, _ = io.CopyN(io.Discard, server, 5)
+	_ = server.Close()
+	_, _ = io.Copy(io.Discard, client)
+	if got, want := Of(tls.Client(client, nil)), (State{Known: true, Acknowledged: 5, ClosedByPeer: true}); got != want {
+		t.Errorf("a closed connection: got %+v, want %+v", got, want)
+	}
+}
