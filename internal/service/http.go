@@ -1,7 +1,6 @@
 package service
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -23,7 +22,7 @@ type HTTP struct {
 	Header        http.Header
 	Data          []byte // the request body
 	Status        int    // required status; 0 accepts any 2xx, and 3xx until the first 2xx response
-	Body          string // required substring of the first megabyte of the body
+	Body          string // required substring of the body
 	Authorization string // value of the Authorization header, if not empty
 	TLS           *tls.Config
 
@@ -69,8 +68,15 @@ func (h *HTTP) probe(ctx context.Context, client *httppool.Pool) error {
 	if err != nil {
 		return err
 	}
-	const most = 1 << 20
-	r, body, err := client.Do(q, most)
+	var (
+		r       *http.Response
+		verdict error
+	)
+	err = client.Stream(q, func(response *http.Response) (err error) {
+		r = response
+		verdict, err = search(r.Body, h.Body)
+		return err
+	})
 	if err != nil {
 		return cause(err)
 	}
@@ -80,10 +86,7 @@ func (h *HTTP) probe(ctx context.Context, client *httppool.Pool) error {
 	if r.StatusCode/100 == 3 && h.state.redirect.Load() == nil {
 		h.noteRedirect(r)
 	}
-	if h.Body != "" && !bytes.Contains(body, []byte(h.Body)) {
-		return errors.New("unexpected body")
-	}
-	return nil
+	return verdict
 }
 
 func (h *HTTP) checkStatus(code int) error {
