@@ -118,6 +118,11 @@ type Facts struct {
 	Incidents []Incident `json:"incidents,omitempty"`
 	// Errors counts the failed probes of a watch by their error.
 	Errors map[string]int `json:"errors,omitempty"`
+	// ConnectionProbes is the number of probes of an existing service over new connections. They are not samples.
+	ConnectionProbes int `json:"connection_probes,omitempty"`
+	// ConnectionErrors counts, by their error, the probes over new connections that failed while established
+	// connections worked.
+	ConnectionErrors map[string]int `json:"connection_errors,omitempty"`
 
 	// Agents are the separate processes that generated the load, if any, in order of their numbers.
 	Agents []Agent `json:"agents,omitempty"`

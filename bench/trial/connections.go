@@ -33,7 +33,10 @@ func (t *trial) monitorConnections(ctx context.Context) (end func()) {
 		return func() {}
 	}
 	const withoutProbes = 100 * time.Millisecond
-	m := reconnect.Start(ctx, direct, reconnect.Config{Base: t.base, Period: cmp.Or(f.Probe, withoutProbes), Timeout: cmp.Or(f.Abandon, bench.DefaultAbandon)})
+	tally := new(reconnect.Tally)
+	m := reconnect.Start(ctx, direct, reconnect.Config{
+		Base: t.base, Period: cmp.Or(f.Probe, withoutProbes), Timeout: cmp.Or(f.Abandon, bench.DefaultAbandon), Tally: tally,
+	})
 	t.loadTarget = monitored{m, inspector}
 	if t.ObserveProbes != nil && f.Probe > 0 {
 		t.observer = t.ObserveProbes(t.loadTarget, t.base)
@@ -41,6 +44,7 @@ func (t *trial) monitorConnections(ctx context.Context) (end func()) {
 	return func() {
 		m.Stop()
 		t.loadTarget, f.Incidents = direct, m.Incidents(0)
+		f.ConnectionProbes, f.ConnectionErrors = tally.Counts()
 		if t.observer != nil {
 			t.observer.End(f)
 		}

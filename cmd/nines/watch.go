@@ -24,7 +24,8 @@ type watchCmd struct {
 	Body        string   `placeholder:"TEXT" group:"Target:" help:"With --http: text that the response body must contain."`
 	Credentials string   `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Target:" help:"File of NAME=VALUE lines, read like environment variables, such as ETCDCTL_USER, REDISCLI_AUTH or PGPASSWORD."`
 
-	Rate     float64  `placeholder:"N" group:"Probes:" help:"Probe requests per second, summed over all nodes. Default: 100, less for a slow service, or 5 with --exec."`
+	Rate     float64  `placeholder:"N" group:"Probes:" help:"Limit on the requests per second, summed over all nodes, including those over new connections and for the status. Default: 100 probes per second and those on top, less for a slow service, or 5 with --exec."`
+	Wait     bool     `group:"Probes:" help:"Start even if the target is down, and measure the rest of that outage. Wrong credentials are still refused."`
 	Load     float64  `placeholder:"OPS" group:"Probes:" help:"Additional load on the cluster, in operations per second. Default: none."`
 	Lost     bool     `group:"Probes:" help:"Count acknowledged writes that are missing at the end. Each write then creates a new key, about 180,000 per hour at the default rate."`
 	Messages bool     `group:"Probes:" help:"Publish and consume messages on a queue of the watch's own, instead of writing keys. It is for nats and drivers, and implied for rabbitmq. Lost messages are always counted."`
@@ -63,7 +64,7 @@ func (*watchCmd) Help() string {
 		exitCodes(codes{
 			exit.OK:          "Success, including a watch that was stopped with Ctrl-C.",
 			exit.Violation:   "A breached threshold or a consistency violation.",
-			exit.Usage:       "Invalid input, or the target refused nines or did not respond at the start.",
+			exit.Usage:       "Invalid input, or the target refused nines or did not respond at the start (see --wait).",
 			exit.Invalid:     "An invalid measurement, an inconclusive verdict or threshold, or a stop before a quota.",
 			exit.Interrupted: "Interrupted before the measurement began, or by a second Ctrl-C.",
 		})
@@ -73,7 +74,7 @@ func (c *watchCmd) Run(ctx context.Context, t console.Terminal) error {
 	r := watcher.Request{
 		System: c.System, Endpoints: c.Endpoints, HTTP: c.HTTP, TCP: c.TCP, Exec: c.Exec, Status: c.Status, Body: c.Body,
 		Method: c.Method, Headers: c.Header, Data: c.Data, ReadOnly: c.ReadOnly, Messages: c.Messages,
-		Rate: c.Rate, Load: c.Load, Lost: c.Lost, Least: time.Duration(c.Least), For: time.Duration(c.For), UntilOutage: c.UntilOutage,
+		Rate: c.Rate, Load: c.Load, Lost: c.Lost, Least: time.Duration(c.Least), For: time.Duration(c.For), UntilOutage: c.UntilOutage, Wait: c.Wait,
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline),
 		Control: c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: console.Mode(c.output),
 	}

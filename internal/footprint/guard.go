@@ -39,6 +39,8 @@ func (e *QuotaError) Error() string {
 // used, by any client, or at 80% of the quota. The remainder also covers the deletion of the keys, which
 // takes space in etcd.
 type Guard struct {
+	Spacing time.Duration // the least time between two readings of a node
+
 	growth float64 // expected bytes per second
 	nodes  []guardedNode
 }
@@ -173,7 +175,7 @@ func (g *Guard) poll(ctx context.Context, n *guardedNode, readings chan<- readin
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(n.interval()):
+		case <-time.After(max(n.interval(), g.Spacing)):
 		}
 		if ok, err := g.check(ctx, n); ok {
 			select {

@@ -30,6 +30,11 @@ type attempt struct {
 	canceled   bool
 	usual      time.Duration // the usual duration of a login when the attempt began
 	cancel     context.CancelFunc
+
+	overtaken bool   // a later attempt has succeeded
+	witnessed bool   // established connections worked when it began
+	counted   bool   // it is in the tally
+	reason    string // why it failed, once it is counted
 }
 
 func (a *attempt) took() time.Duration { return a.end - a.start }
@@ -38,7 +43,7 @@ func (a *attempt) took() time.Duration { return a.end - a.start }
 func (m *Monitor) probeLoop(n *node) {
 	ctx, stop := context.WithCancel(m.ctx)
 	defer stop()
-	for sleep(ctx, tick) {
+	for m.awaitCheck(ctx, n) {
 		a, attemptCtx := m.nextAttempt(ctx, n)
 		if a == nil {
 			continue
@@ -55,9 +60,9 @@ func (m *Monitor) probeLoop(n *node) {
 				defer conn.Close()
 				err = conn.Probe(attemptCtx)
 			}
-			m.attempted(n, a, err, errors.Is(attemptCtx.Err(), context.Canceled))
+			current := m.attempted(n, a, err, errors.Is(attemptCtx.Err(), context.Canceled))
 			switch readOnly := errors.Is(err, ErrReadOnly); {
-			case conn == nil:
+			case conn == nil, !current:
 			case err != nil && !readOnly:
 				m.release(n, conn, err)
 			case m.isFailing(n) && sleep(ctx, grace):
@@ -89,10 +94,13 @@ func (m *Monitor) nextAttempt(ctx context.Context, n *node) (*attempt, context.C
 	if n.failing(now) || n.refusals.pending {
 		interval = m.hurried()
 	}
-	if now-n.lastAttempt < interval-tick/2 {
+	if now-n.lastAttempt < interval-m.slack() {
 		return nil, nil
 	}
 	usual := min(n.logins[0], n.logins[1])
+	if len(n.overtaken) > 0 && len(n.attempts)+len(n.overtaken) == maxAttempts {
+		m.abandon(n, now)
+	}
 	if len(n.attempts) == maxAttempts {
 		i := leastUseful(n.attempts, now)
 		if now-n.attempts[i].start < 2*usual {
@@ -105,6 +113,9 @@ func (m *Monitor) nextAttempt(ctx context.Context, n *node) (*attempt, context.C
 	ctx, a.cancel = context.WithTimeout(ctx, m.cfg.Timeout)
 	n.attempts, n.lastAttempt = append(n.attempts, a), now
 	n.recent = append(slices.DeleteFunc(n.recent, func(old *attempt) bool { return now-old.start > 2*m.cfg.Timeout }), a)
+	if n.lastError == "" && !n.failing(now) {
+		n.unwitnessed = a
+	}
 	if len(m.nodes) > 1 {
 		n.refusals.attempting(a)
 	}
@@ -136,32 +147,46 @@ func (n *node) lastDown(success *attempt) time.Duration {
 	return 0
 }
 
-// attempted records the result of an attempt. An attempt that was canceled has none.
-func (m *Monitor) attempted(n *node, a *attempt, err error, canceled bool) {
-	var reason string
+// attempted records the result of an attempt, and reports whether that tells the node's current state. An
+// attempt that was canceled has no result.
+func (m *Monitor) attempted(n *node, a *attempt, err error, canceled bool) (current bool) {
+	var reason, failure string
 	if err != nil {
 		reason = Reason(m.ctx, err)
 	}
+	readOnly := errors.Is(err, ErrReadOnly)
+	if !readOnly {
+		failure = reason
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	a.end, a.canceled = m.now(), canceled
-	readOnly := errors.Is(err, ErrReadOnly)
-	n.attempts = slices.DeleteFunc(n.attempts, func(other *attempt) bool {
-		overtaken := other.start < a.start && (err == nil || readOnly) // the other attempt's result would be out of date
-		if overtaken {
-			other.cancel()
-		}
-		return overtaken || other == a
-	})
+	a.end, a.canceled = m.now(), canceled || a.overtaken
+	n.attempts = slices.DeleteFunc(n.attempts, func(other *attempt) bool { return other == a })
+	n.overtaken = slices.DeleteFunc(n.overtaken, func(other *attempt) bool { return other == a })
+	if m.ctx.Err() != nil || err != nil && canceled {
+		return false
+	}
+	if failure == "" {
+		n.longestLogin = max(n.longestLogin, a.took())
+	}
+	m.count(a, failure)
 	switch {
-	case m.ctx.Err() != nil, err != nil && canceled:
-		return
+	case a.overtaken:
+		return false
 	case err != nil && !readOnly:
 		n.lastRefused = max(n.lastRefused, a.start)
 		n.refusals.failed(a, reason)
 		m.service.failed(a, reason)
-		return
+	default:
+		n.overtake(a)
+		m.connected(n, a, readOnly, reason)
 	}
+	return true
+}
+
+// connected records an attempt that has logged in. reason is the error of a read-only node. The caller holds
+// the lock.
+func (m *Monitor) connected(n *node, a *attempt, readOnly bool, reason string) {
 	n.logins = [2]time.Duration{a.took(), cmp.Or(n.logins[0], a.took())}
 	_, wholeService := m.service.open(m, a.end)
 	if i, ok := n.refusals.succeeded(m, a); ok && !wholeService {

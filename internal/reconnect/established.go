@@ -30,12 +30,16 @@ type node struct {
 	backoff      time.Duration
 
 	// State of the probes over new connections.
-	attempts    []*attempt // in flight, oldest first
-	recent      []*attempt // in flight or not, oldest first
-	lastAttempt time.Duration
-	lastRefused time.Duration    // when the latest attempt that failed began
-	logins      [2]time.Duration // how long the last two successful attempts took
-	refusals    refusals
+	attempts     []*attempt // in flight, oldest first
+	overtaken    []*attempt // in flight only for the tally, oldest first
+	unwitnessed  *attempt   // began while established connections worked, and they have had no result since
+	lastTurn     time.Duration
+	recent       []*attempt // in flight or not, oldest first
+	lastAttempt  time.Duration
+	lastRefused  time.Duration    // when the latest attempt that failed began
+	logins       [2]time.Duration // how long the last two successful attempts took
+	longestLogin time.Duration
+	refusals     refusals
 }
 
 // A generation is the established connections to a node between two replacements.
@@ -165,6 +169,7 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 	}
 	n.backingOff = errors.Is(err, ErrBackingOff)
 	served := err == nil && (kind != bench.Read || !n.readOnly)
+	m.witness(n, served && !n.failing(now))
 	n.refusals.established(m, now, served)
 	m.service.established(m, now, served)
 	switch {
@@ -183,6 +188,7 @@ func (m *Monitor) swap(n *node, conn Conn) (old *generation) {
 		n.retired.cancel()
 	}
 	conn.Swap()
+	n.unwitnessed = nil
 	n.retired, n.current = n.current, newGeneration()
 	n.unanswered, n.unsent, n.readOnly, n.backingOff, n.lastError = 0, 0, false, false, ""
 	return n.retired
@@ -200,7 +206,7 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 		m.mu.Unlock()
 		return
 	}
-	stale := results.Incident{Kind: results.EstablishedDown, Node: n.name, From: n.failingSince, Within: m.hurried() + m.cfg.Period, Error: n.lastError}
+	stale := results.Incident{Kind: results.EstablishedDown, Node: n.name, From: n.failingSince, Within: m.hurried() + m.cfg.Spacing + m.cfg.Period, Error: n.lastError}
 	reconnect := &results.Incident{
 		Kind: results.Reconnecting, Node: n.name,
 		From: max(n.failingSince, n.lastDown(a)), To: now + 3*m.cfg.Period + 2*max(a.usual, a.took()) + minDifference/2,
@@ -218,9 +224,9 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 	defer cancel()
 	defer old.cancel()
 	defer context.AfterFunc(old.ctx, cancel)()
-	stale.Ongoing = !exhausted && !m.awaitRecovery(ctx, conn, readOnly)
+	stale.Ongoing = !exhausted && !m.awaitRecovery(ctx, n, conn, readOnly)
 	m.mu.Lock()
-	if stale.To = m.now(); next.helped && !exhausted && stale.To-reconnect.To >= minDifference {
+	if stale.To = m.now(); next.helped && !exhausted && stale.To-reconnect.To >= minDifference+2*m.cfg.Spacing { // the first probe may wait two turns
 		m.incidents = append(m.incidents, stale)
 	}
 	m.mu.Unlock()
@@ -230,15 +236,16 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 
 // awaitRecovery probes connections that were replaced, to learn how long an application that kept them
 // would be down. It reports whether they recovered before ctx ended.
-func (m *Monitor) awaitRecovery(ctx context.Context, conn Conn, readOnly bool) bool {
-	for {
+func (m *Monitor) awaitRecovery(ctx context.Context, n *node, conn Conn, readOnly bool) bool {
+	for m.awaitTurn(ctx, n) {
 		if err := conn.Probe(ctx); err == nil || readOnly && errors.Is(err, ErrReadOnly) {
 			return true
 		}
-		if !sleep(ctx, m.hurried()) {
-			return false
+		if !sleep(ctx, m.hurried()-m.cfg.Spacing) {
+			break
 		}
 	}
+	return false
 }
 
 // sleep waits for d, and reports false if ctx ended first.

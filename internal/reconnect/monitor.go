@@ -15,6 +15,9 @@ type Config struct {
 	Base    time.Time     // time 0
 	Period  time.Duration // time between two probes to the same node; must be positive
 	Timeout time.Duration // timeout of one request
+	// Spacing is the least time between two of the monitor's own requests to a node. 0 means no limit.
+	Spacing time.Duration
+	Tally   *Tally // counts the probes over new connections; must not be nil
 }
 
 const (
@@ -72,6 +75,11 @@ func (m *Monitor) Stop() {
 	m.mu.Lock()
 	if m.ctx.Err() == nil {
 		m.incidents = append(m.incidents, m.ongoing()...)
+		for _, n := range m.nodes {
+			for len(n.overtaken) > 0 {
+				m.abandon(n, m.now())
+			}
+		}
 	}
 	m.cancel()
 	m.mu.Unlock()
@@ -113,7 +121,7 @@ func (m *Monitor) now() time.Duration { return time.Since(m.cfg.Base) }
 // steady returns the time between two new connections to a healthy node. hurried does the same for a
 // failing node.
 func (m *Monitor) steady() time.Duration {
-	return max(m.cfg.Period, steadyInterval*time.Duration(len(m.Nodes())))
+	return max(m.cfg.Period, m.cfg.Spacing, steadyInterval*time.Duration(len(m.Nodes())))
 }
 
-func (m *Monitor) hurried() time.Duration { return max(m.cfg.Period, hurriedInterval) }
+func (m *Monitor) hurried() time.Duration { return max(m.cfg.Period, m.cfg.Spacing, hurriedInterval) }

@@ -11,8 +11,6 @@ import (
 	"nines/bench"
 )
 
-// The monitor is tested with the prober, which reports what it finds.
-
 func TestReason(t *testing.T) {
 	for err, want := range map[error]string{
 		fmt.Errorf("get: %w", context.Canceled):                                       TimedOut,

@@ -80,15 +80,14 @@ func (r *refusals) established(m *Monitor, now time.Duration, ok bool) {
 func (r *refusals) open(m *Monitor, now time.Duration) (results.Incident, bool) {
 	least := max(minDifference, 3*m.hurried())
 	if !r.refused { // the login may only be slow
-		const roundTrips = 10 // for TLS, authentication and a request
-		least = max(2*least, 3*r.usual, roundTrips*m.latency)
+		least = max(2*least, m.slowLogin(r.usual))
 	}
 	if r.node == "" && len(m.nodes) > 1 { // perhaps only one of the nodes accepts connections, so wait for its next attempt
 		least += m.steady()
 	}
 	incident := results.Incident{
 		Kind: results.NewConnectionsDown, Node: r.node, From: r.from, To: now, Ongoing: true,
-		Within: max(m.steady(), r.usual/2) + tick + r.usual, Error: cmp.Or(r.reason, "no response"),
+		Within: max(m.steady(), r.usual/2) + 2*m.slack() + r.usual, Error: cmp.Or(r.reason, noResponse),
 	}
 	return incident, r.pending && (r.released || r.servedCleanly >= least || r.served >= 4*least)
 }

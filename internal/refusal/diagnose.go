@@ -21,13 +21,18 @@ import (
 var inconclusive = regexp.MustCompile(`EOF|connection reset|broken pipe|forcibly closed|connection was aborted|closed idle connection|deadline exceeded|` +
 	`timeout|timed out|granted no session|malformed HTTP|server preface|can't parse|invalid reply|could not be established|^status 400\b`)
 
+// Inconclusive reports whether [Endpoint.Explain] opens connections for an error that is no refusal by itself.
+func (e Endpoint) Inconclusive(err error) bool {
+	return err != nil && e.Protocol != nil && e.Protocol.greeting != "" && inconclusive.MatchString(err.Error())
+}
+
 const defaultReplyTimeout = 250 * time.Millisecond
 
 // diagnose returns the mismatch in the use of TLS that explains err, or nil if it finds none. Once the
 // server has responded, it waits up to replyTimeout for the next response. The whole diagnosis takes at most
 // four times as long.
 func (e Endpoint) diagnose(ctx context.Context, err error, replyTimeout time.Duration) *Error {
-	if e.Protocol.greeting == "" || !inconclusive.MatchString(err.Error()) {
+	if !e.Inconclusive(err) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 4*replyTimeout)

@@ -22,7 +22,7 @@ func existingService(run *view.Run) (all []Message) {
 		if t.Facts.Host != results.Endpoints {
 			continue
 		}
-		for _, m := range slices.Concat(nodesDown(t), incidentMessages(t), commonErrors(t)) {
+		for _, m := range slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t), commonErrors(t)) {
 			if len(run.Trials) > 1 {
 				m.Label += " in " + t.Facts.Trial
 			}

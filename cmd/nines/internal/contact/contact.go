@@ -22,6 +22,12 @@ import (
 // RetryTime is how long a target that returns transient errors is tried again.
 const RetryTime = 5 * time.Second
 
+// GlanceTime is how long a target that may be down gets to respond.
+const GlanceTime = time.Second
+
+// ErrDown means that no node has responded, and none has refused nines.
+var ErrDown = errors.New("the target did not respond")
+
 const retryInterval = 100 * time.Millisecond
 
 // A Target is a cluster, and how its nodes are reached.
@@ -30,6 +36,7 @@ type Target struct {
 	Endpoints []refusal.Endpoint // in the order of the nodes; nil if no error counts as a refusal
 	Timeout   time.Duration      // the timeout of one request
 	Writes    bool               // the clients are not read-only
+	Pacer     *Pacer             // spaces the requests; may be nil
 
 	responded []int // the nodes that served the latest read
 }
@@ -54,10 +61,29 @@ func (t *Target) AwaitAny(ctx context.Context) (time.Duration, error) {
 		case others == nil, refused != nil && time.Since(began) >= RetryTime:
 			return 0, refused
 		case time.Since(began) >= RetryTime:
-			return 0, fmt.Errorf("the target did not respond within %v: %w", time.Since(began).Truncate(time.Second), others)
+			return 0, fmt.Errorf("%w within %v: %w", ErrDown, time.Since(began).Truncate(time.Second), others)
 		}
 	}
 }
+
+// Glance is like [Target.AwaitAny], but contacts each node only once, and accepts a target that is down. The
+// latency is then 0.
+func (t *Target) Glance(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, GlanceTime)
+	defer cancel()
+	latency, errs := t.readAll(ctx, false)
+	switch refused, _ := split(errs); {
+	case t.Responded():
+		return latency, nil
+	case errors.Is(errs[0], bench.ErrFatal):
+		return 0, errs[0]
+	default:
+		return 0, refused
+	}
+}
+
+// Responded reports whether any node has served the latest read.
+func (t *Target) Responded() bool { return len(t.responded) > 0 }
 
 // CheckAll returns the first refusal of any node, for a caller that needs them all. It returns nil once
 // all nodes have responded, or after [RetryTime].
@@ -91,7 +117,7 @@ func isRefusal(err error) bool { return errors.As(err, new(*refusal.Error)) }
 // has responded denies that. Other errors are left to the measurement.
 func (t *Target) CheckWrites(ctx context.Context) (err error) {
 	const timeout = 2 * time.Second
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout+t.Pacer.spacing())
 	defer cancel()
 	for _, i := range t.responded {
 		if !t.Writes || t.endpoint(i).Protocol == nil {
@@ -162,8 +188,11 @@ func (t *Target) readAll(ctx context.Context, needAll bool) (time.Duration, []er
 // read connects to a node, and returns the latency of a read once it is connected.
 func (t *Target) read(ctx context.Context, node int) (time.Duration, error) {
 	op, at := &bench.Op{Kind: bench.Read, Key: unusedKey}, t.endpoint(node)
-	_, err := t.send(ctx, node, op)
-	if refused := at.Explain(ctx, err); refused != nil {
+	latency, err := t.send(ctx, node, op)
+	if err == nil && latency < t.Pacer.spacing() { // a second read would cost more time than the login has
+		return latency, nil
+	}
+	if refused := t.explain(ctx, node, err); refused != nil {
 		return 0, refused
 	}
 	if target, ok := t.Cluster.(reconnect.Target); ok && err != nil && !errors.Is(err, errTimeout) {
@@ -171,7 +200,7 @@ func (t *Target) read(ctx context.Context, node int) (time.Duration, error) {
 		if failure == nil {
 			err = nil
 		} else if errors.Is(err, reconnect.ErrBackingOff) { // only the new connection has an error of its own
-			if refused := at.Explain(ctx, failure); refused != nil {
+			if refused := t.explain(ctx, node, failure); refused != nil {
 				return 0, refused
 			}
 		}
@@ -179,22 +208,37 @@ func (t *Target) read(ctx context.Context, node int) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	latency, err := t.send(ctx, node, op)
+	latency, err = t.send(ctx, node, op)
 	if refused := at.Match(ctx, err); refused != nil {
 		return 0, refused
 	}
 	return latency, err
 }
 
+// explain returns the refusal that err shows, if any. The two connections of a diagnosis count as requests.
+func (t *Target) explain(ctx context.Context, node int, err error) *refusal.Error {
+	at := t.endpoint(node)
+	if refused := at.Match(ctx, err); refused != nil || !at.Inconclusive(err) {
+		return refused
+	}
+	if t.Pacer.Wait(ctx) != nil || t.Pacer.Wait(ctx) != nil {
+		return nil
+	}
+	return at.Explain(ctx, err)
+}
+
 // connectPatiently replaces a node's connection by one that allows more time for its handshake.
 func (t *Target) connectPatiently(ctx context.Context, target reconnect.Target, node int) error {
-	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
-	defer cancel()
 	conn, err := target.NewConn(ctx, t.Cluster.Nodes()[node])
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
+	if err := t.Pacer.Wait(ctx); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
 	if err := conn.Probe(ctx); err != nil {
 		return err
 	}
@@ -206,6 +250,9 @@ var errTimeout = errors.New(reconnect.TimedOut + "; if the service is that slow,
 
 // send sends a request to a node in a new session, and returns how long it took.
 func (t *Target) send(ctx context.Context, node int, op *bench.Op) (time.Duration, error) {
+	if err := t.Pacer.Wait(ctx); err != nil {
+		return 0, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
 	defer cancel()
 	began := time.Now()

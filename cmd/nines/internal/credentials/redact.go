@@ -80,9 +80,11 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 	for i := range facts.Incidents {
 		facts.Incidents[i].Error = secrets.Message(facts.Incidents[i].Error)
 	}
-	for text, count := range maps.Clone(facts.Errors) {
-		delete(facts.Errors, text)
-		facts.Errors[secrets.Message(text)] += count
+	for _, counts := range []map[string]int{facts.Errors, facts.ConnectionErrors} {
+		for text, count := range maps.Clone(counts) {
+			delete(counts, text)
+			counts[secrets.Message(text)] += count
+		}
 	}
 	for i := range faults {
 		f := &faults[i]

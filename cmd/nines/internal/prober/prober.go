@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -38,6 +39,10 @@ type Config struct {
 	Load      []bench.Open                // optional load in addition to the probes
 	// SharesConnections means that other load uses the cluster's connections, so probes wait for one.
 	SharesConnections bool
+	// ConnectionSpacing is the least time between two probes over new connections to a node, and
+	// SteadyStatus keeps the status requests from speeding up in a failover. Both serve a limit on the rate.
+	ConnectionSpacing time.Duration
+	SteadyStatus      bool
 
 	Recorder bench.Recorder
 	Sessions *atomic.Uint64 // as in [bench.Config]
@@ -50,6 +55,8 @@ type Config struct {
 	OnBegin, OnOutage func(Outage)
 	OnNotice          func(Notice)
 	OnSuspension      func(results.Away)
+	// OnResult, if not nil, is called with the error of each probe, or nil. These calls may overlap.
+	OnResult func(node int, kind bench.Kind, err error)
 }
 
 // period is the time between two probes to the same node.
@@ -67,6 +74,9 @@ type Result struct {
 	away, stalls              []results.Away
 	incidents                 []results.Incident
 	errors                    map[string]int
+
+	connectionProbes int
+	connectionErrors map[string]int
 }
 
 // Record stores in f what the analysis needs to find the same outages in the samples.
@@ -74,6 +84,7 @@ func (r *Result) Record(f *results.Facts) {
 	f.Duration, f.Probe, f.Probing, f.Offered = r.length, r.period, r.probesOnly, r.offered
 	f.MinOutage, f.Away, f.Stalls = r.minOutage, r.away, r.stalls
 	f.Incidents, f.Errors = r.incidents, r.errors
+	f.ConnectionProbes, f.ConnectionErrors = r.connectionProbes, r.connectionErrors
 }
 
 // A Prober can be run once.
@@ -81,6 +92,7 @@ type Prober struct {
 	Config
 	tracker   *tracker
 	monitor   *reconnect.Monitor
+	tally     reconnect.Tally
 	incidents incidentSource // nil if the connections are not monitored
 	taken     int            // how many ended incidents were passed to the tracker
 }
@@ -125,7 +137,9 @@ func (p *Prober) drainTimeout() time.Duration {
 func (p *Prober) Run(ctx context.Context) (Result, error) {
 	probing, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	p.monitor = reconnect.Start(probing, p.Cluster, reconnect.Config{Base: p.Base, Period: p.period(), Timeout: p.Timeout})
+	p.monitor = reconnect.Start(probing, p.Cluster, reconnect.Config{
+		Base: p.Base, Period: p.period(), Timeout: p.Timeout, Spacing: p.ConnectionSpacing, Tally: &p.tally,
+	})
 	p.incidents = p.monitor
 	defer context.AfterFunc(ctx, func() {
 		p.tracker.end()
@@ -171,6 +185,7 @@ func (p *Prober) startReporting(ctx context.Context) (stop func()) {
 func (p *Prober) result() Result {
 	r := p.tracker.result()
 	r.period, r.minOutage, r.probesOnly = p.period(), p.MinOutage, len(p.Load) == 0
+	r.connectionProbes, r.connectionErrors = p.tally.Counts()
 	return r
 }
 
@@ -188,10 +203,21 @@ func (p *Prober) reportLoop(ctx context.Context) {
 		}
 		p.report(false)
 		// Poll for the leader more often while a failover may be in progress.
-		if c, ok := p.Cluster.(interface{ Hurry() }); ok && p.tracker.suspicious() {
+		if c, ok := p.Cluster.(interface{ Hurry() }); ok && (!p.SteadyStatus || p.routedByStatus()) && p.tracker.suspicious() {
 			c.Hurry()
 		}
 	}
+}
+
+// routedByStatus reports whether the nodes only name the server that gets the probes, as Sentinels do. Slow
+// status requests would then prolong an outage.
+func (p *Prober) routedByStatus() bool {
+	in, ok := p.Cluster.(bench.Inspector)
+	nodes := p.Cluster.Nodes()
+	return ok && slices.ContainsFunc(nodes, func(node string) bool {
+		leader := in.Status(node).Leader
+		return leader != "" && !slices.Contains(nodes, leader)
+	})
 }
 
 func (p *Prober) report(final bool) {

@@ -2,7 +2,10 @@ package watcher
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os/exec"
+	"time"
 
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/exit"
@@ -11,19 +14,80 @@ import (
 	"nines/internal/service"
 )
 
-// awaitResponse waits until at least one node responds, and lowers the default rate for a service that is
-// too slow for it.
-func (v *session) awaitResponse(ctx context.Context, first *contact.Target) (err error) {
-	if err := v.checkControl(ctx); err != nil {
+// greet sends the first requests. If it returns an error, it has closed the cluster.
+func (v *session) greet(ctx context.Context) error {
+	first := &contact.Target{
+		Cluster: v.cluster, Endpoints: v.on.endpoints, Timeout: v.on.timeout, Writes: v.on.load != nil, Pacer: contact.NewPacer(v.on.rate),
+	}
+	v.contact = first
+	if err := v.awaitResponse(ctx); err != nil {
+		return errors.Join(err, first.Leave(err))
+	}
+	checks, cancel := v.timeForChecks(ctx)
+	defer cancel()
+	if err := errors.Join(v.checkQuota(checks), ctx.Err()); err != nil { // the first read may have created a table or a bucket
+		return errors.Join(err, v.cluster.Close())
+	}
+	if err := first.CheckWrites(checks); err != nil {
+		return errors.Join(exit.BadInput(err), first.Leave(err))
+	}
+	_ = first.Pacer.Wait(ctx) // the turn of the first probe; an interrupt ends the watch as it would a moment later
+	return nil
+}
+
+// timeForChecks limits the checks of the quota and of the permission to write. With --wait, they must not delay
+// the measurement of an outage, and what they miss is checked during the watch.
+func (v *session) timeForChecks(ctx context.Context) (context.Context, context.CancelFunc) {
+	switch {
+	case !v.Wait:
+		return context.WithCancel(ctx)
+	case v.contact.Responded():
+		return context.WithTimeout(ctx, contact.GlanceTime)
+	}
+	return context.WithDeadline(ctx, time.Now())
+}
+
+// awaitResponse waits until at least one node responds, unless --wait was given. It lowers the default rate for
+// a service that is too slow for it.
+func (v *session) awaitResponse(ctx context.Context) (err error) {
+	if err := errors.Join(v.checkCommand(), v.checkControl(ctx)); err != nil {
 		return err
 	}
-	switch v.on.latency, err = first.AwaitAny(ctx); {
-	case err != nil && ctx.Err() != nil:
+	await := v.contact.AwaitAny
+	if v.Wait {
+		await = v.contact.Glance
+	}
+	switch v.on.latency, err = await(ctx); {
+	case ctx.Err() != nil && !v.contact.Responded():
 		return exit.ErrInterrupted
+	case errors.Is(err, contact.ErrDown):
+		return exit.BadInput(fmt.Errorf("%w; to start during an outage, add --wait", err))
 	case err != nil:
 		return exit.BadInput(err)
-	case v.Rate == 0:
+	case v.Rate == 0 && v.contact.Responded():
 		v.on.rate = prober.SustainableRate(v.cluster, v.on.rate, v.on.latency)
+	}
+	return nil
+}
+
+// admit makes the probes of a watch with --wait call stop if the target turns out to refuse nines. The function
+// that it returns reports that refusal.
+func (v *session) admit(ctx context.Context, c *prober.Config, stop func()) (end func() error) {
+	if !v.Wait {
+		return func() error { return nil }
+	}
+	a := v.contact.Admit(ctx, stop)
+	c.OnResult = a.Observe
+	return a.End
+}
+
+// checkCommand refuses a command that cannot be started, which no recovery of the service would cure.
+func (v *session) checkCommand() error {
+	if v.on.command == "" {
+		return nil
+	}
+	if _, err := exec.LookPath(v.on.command); err != nil {
+		return exit.BadInput(errors.New("--" + v.secrets.Message(err.Error()))) // the error begins with "exec:"
 	}
 	return nil
 }

@@ -33,6 +33,7 @@ func (v *session) config(files *results.Trial, end func()) prober.Config {
 	c := prober.Config{
 		Cluster: v.cluster, Base: time.Now(), Rate: v.on.rate, Writes: v.on.load != nil, Source: v.on.probeSource, Timeout: v.on.timeout,
 		Deadline: v.deadline(), Latency: v.on.latency, MinOutage: v.minOutage(), Recorder: files.Samples, Sessions: new(atomic.Uint64),
+		ConnectionSpacing: v.on.budget.connections, SteadyStatus: v.on.budget.status > 0,
 		OnBegin:  func(o prober.Outage) { v.printAt(o.From, o.Beginning()) },
 		OnNotice: func(n prober.Notice) { v.printAt(n.From, n.String()) },
 		OnOutage: func(o prober.Outage) {
@@ -72,6 +73,9 @@ func (v *session) printAt(at time.Duration, text string) {
 // describe returns the opening line: what is watched, which outages are reported, and how to stop.
 func (v *session) describe(w *prober.Prober) string {
 	text := fmt.Sprintf("watching %s with %.4g probes per second", v.on.name, v.on.rate)
+	if v.on.rate < v.Rate {
+		text = fmt.Sprintf("watching %s with at most %.4g requests per second, of which %.4g are probes", v.on.name, v.Rate, v.on.rate)
+	}
 	if v.on.consumers != nil {
 		text += " in total, using only the queue " + messaging.QueueName(v.keys) + " (writes are publishes, and reads are deliveries)"
 	} else if v.on.load != nil {
@@ -125,11 +129,19 @@ func (v *session) readBack(w *prober.Prober, files *results.Trial, f *results.Fa
 	if f.Once { // each write created a key, so a long watch needs more time
 		within += time.Duration(f.Duration.Seconds() * v.on.rate * float64(time.Millisecond))
 	}
+	cluster, timeout := v.cluster, readBackTimeout
+	if v.Rate > 0 && !f.Once && v.Load == 0 { // with more keys, the user would wait for much of the watch's length again
+		step := time.Duration(float64(time.Second) / v.on.rate)
+		_ = v.contact.Pacer.Wait(context.Background()) // stands for the last probe
+		cluster = pacedCluster{v.cluster, v.contact.Pacer}
+		timeout += readBackClients * step
+		within += 2 * time.Duration(readBackClients+nodes) * step
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
 	up := readBackNodes(f)
 	_, err := bench.Run(ctx, bench.Config{
-		Cluster: v.cluster, Base: w.Base, Abandon: readBackTimeout, Recorder: files.Samples, Sessions: w.Sessions,
+		Cluster: cluster, Base: w.Base, Abandon: timeout, Recorder: files.Samples, Sessions: w.Sessions,
 		Closed: []bench.Closed{{
 			Class: bench.Final, Sessions: readBackClients, Until: bench.Never,
 			Source: v.on.load.Final(readBackClients, nodes), Picker: func(i int) bench.Picker { return bench.Pinned(up[i%len(up)]) },

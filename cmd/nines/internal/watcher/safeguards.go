@@ -25,6 +25,7 @@ func (v *session) checkQuota(ctx context.Context) (err error) {
 	if v.guard, err = footprint.NewGuard(ctx, v.cluster, v.on.volume()); err != nil {
 		return exit.BadInput(fmt.Errorf("%w: free some space, lower --rate, or use --read-only", err))
 	}
+	v.guard.Spacing = v.on.budget.quota
 	return nil
 }
 

@@ -40,6 +40,8 @@ type session struct {
 	guard   *footprint.Guard
 	trial   string
 	cluster bench.Cluster
+	contact *contact.Target
+	refusal error // with --wait, the refusal that ended the watch
 	keys    string
 	base    time.Time // the origin of all time offsets
 	journal journal
@@ -59,15 +61,8 @@ func (c *Request) begin(ctx context.Context, t console.Terminal, on *target, sho
 	if v.cluster, err = on.start(v.keys, v.journal.add); err != nil {
 		return nil, exit.BadInput(err)
 	}
-	first := &contact.Target{Cluster: v.cluster, Endpoints: on.endpoints, Timeout: on.timeout, Writes: on.load != nil}
-	if err := v.awaitResponse(ctx, first); err != nil {
-		return nil, errors.Join(err, first.Leave(err))
-	}
-	if err := errors.Join(v.checkQuota(ctx), ctx.Err()); err != nil { // the first read may have created a table or a bucket
-		return nil, errors.Join(err, v.cluster.Close())
-	}
-	if err := first.CheckWrites(ctx); err != nil {
-		return nil, errors.Join(exit.BadInput(err), first.Leave(err))
+	if err := v.greet(ctx); err != nil {
+		return nil, err
 	}
 	if err := v.create(); err != nil {
 		return nil, errors.Join(err, v.cluster.Close()) // Close drops any table that nines created
@@ -145,6 +140,7 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 	if c := v.on.consumers; c != nil { // they outlive ctx, to drain the queue
 		cfg.Recorder = c.Start(context.WithoutCancel(ctx), v.cluster, cfg.Base, cfg.Sessions, cfg.Recorder)
 	}
+	endAdmission := v.admit(ctx, &cfg, cancel)
 	w := prober.New(cfg)
 	v.base = w.Base
 	v.journal.subscribe(w.Event)
@@ -155,7 +151,8 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 	shown.follow(w)
 	endSupervision := v.supervise(w, saver, cancel)
 	got, err := w.Run(ctx)
-	stopped := endSupervision()
+	v.refusal = endAdmission()
+	stopped := cmp.Or(v.refusal, endSupervision())
 	shown.end()
 	if v.on.consumers != nil {
 		v.display.Line("stopping: draining and deleting the queue of this run")

@@ -86,9 +86,11 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	}
 	on.facts.Adapter, on.facts.Nodes, on.facts.Guarantees = sys.Name, site.Names(), ready.Guarantees
 	on.facts.Settings = sys.OfAsked(set)
+	// The load needs frequent readings of the quota, and is not limited by --rate either.
+	on.limit(c.Rate, demand{connections: !sys.HasDriver(), status: true, quota: c.Load == 0 && !on.volume().Negligible()})
 	on.start = func(keys string, onEvent func(time.Time, bench.Event)) (bench.Cluster, error) {
 		world.Keys, world.Events = keys, onEvent
-		return server.Join(s, trialproc.StatusInterval)(world)
+		return server.Join(s, max(trialproc.StatusInterval, on.budget.status))(world)
 	}
 	return on, nil
 }
@@ -105,13 +107,15 @@ type target struct {
 	stored    footprint.Volume     // the volume of writes, excluding the probes
 	consumers *messaging.Consumers // nil unless the probes are messages
 	timeout   time.Duration
-	rate      float64
+	rate      float64       // probes per second
+	budget    budget        // the zero value without --rate
 	latency   time.Duration // latency of a read at first contact
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool
 	prefix     keyNamer           // nil if the keys have their usual prefix
 	endpoints  []refusal.Endpoint // nil for --tcp and --exec
 	urls       []*service.HTTP    // the probers of --http, in the order of the nodes
+	command    string             // the executable of --exec
 	// start connects to the target. Node events are passed to onEvent.
 	start func(keys string, told func(time.Time, bench.Event)) (bench.Cluster, error)
 }
@@ -256,12 +260,14 @@ func (c *Request) service(get func(string) string) (*target, error) {
 			return nil, fmt.Errorf("--exec: %w", err)
 		}
 		nodes.Add(path.Base(redact.Args(words)[0]), service.Exec{Argv: words})
+		on.command = words[0]
 		on.facts.Adapter, on.rate, on.timeout = "exec", cmp.Or(c.Rate, execRate), 5*time.Second
 	}
 	on.name, on.facts.Nodes = on.facts.Adapter, nodes.Nodes()
 	if len(on.facts.Nodes) == 1 {
 		on.name = on.facts.Nodes[0]
 	}
+	on.limit(c.Rate, demand{connections: len(c.HTTP) > 0})
 	on.start = func(string, func(time.Time, bench.Event)) (bench.Cluster, error) { return nodes, nil }
 	return on, nil
 }

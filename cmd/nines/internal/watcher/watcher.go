@@ -59,7 +59,7 @@ type Request struct {
 	Messages             bool
 	Timeout, Deadline    time.Duration
 	Least, For           time.Duration
-	UntilOutage          bool
+	Wait, UntilOutage    bool
 	Control, Credentials string
 	Out, Metrics         string
 	Live                 bool
@@ -189,6 +189,9 @@ func (c *Request) conclude(t console.Terminal, v *session, got prober.Result) er
 	}
 	if early := sum.Facts.Interrupted; early != nil {
 		fmt.Fprintf(t.Err, "nines: the watch stopped early, because %s\n", early.Why)
+		if v.refusal != nil {
+			return exit.Status(exit.Usage)
+		}
 		return exit.Worse(exit.Status(exit.Invalid), exit.OfTrials(all))
 	}
 	return exit.OfTrials(all)
