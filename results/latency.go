@@ -34,8 +34,9 @@ const (
 
 // WriteLatency writes response times as an HdrHistogram log with absolute timestamps, which
 // HdrHistogram's tools can plot. There is one histogram per kind and per second of scheduled send time.
+// They are in the order of time, because readers stop at the first one beyond the range that they want.
 // base is the wall-clock time of the base instant; it is truncated to a second, because some readers
-// drop fractions. Operations that a histogram cannot hold are counted in a comment after each kind.
+// drop fractions. Operations that a histogram cannot hold are counted in a comment for each kind, at the end.
 func WriteLatency(path string, base time.Time, kinds []Tagged) error {
 	return WriteFile(path, func(w io.Writer) error {
 		log := hdrhistogram.NewHistogramLogWriter(w)
@@ -47,12 +48,7 @@ func WriteLatency(path string, base time.Time, kinds []Tagged) error {
 		if err != nil {
 			return err
 		}
-		for _, k := range kinds {
-			if err := writeKind(log, intervals, k, startMS); err != nil {
-				return err
-			}
-		}
-		return nil
+		return writeKinds(log, intervals, kinds, startMS)
 	})
 }
 
@@ -72,28 +68,59 @@ func writeHead(log *hdrhistogram.HistogramLogWriter, startMS int64) error {
 	return nil
 }
 
-func writeKind(log *hdrhistogram.HistogramLogWriter, intervals *hdrLog, k Tagged, startMS int64) error {
-	ops := slices.Clone(k.OK)
-	radixsort.By(ops, func(op Timed) time.Duration { return op.Due })
-	outside := 0
+func writeKinds(log *hdrhistogram.HistogramLogWriter, intervals *hdrLog, kinds []Tagged, startMS int64) error {
+	all := make([]unwritten, len(kinds))
+	for i, k := range kinds {
+		all[i] = unwritten{tag: k.Tag, ops: slices.Clone(k.OK)}
+		radixsort.By(all[i].ops, func(op Timed) time.Duration { return op.Due })
+	}
 	var values []int64
-	for len(ops) > 0 {
-		second := ops[0].Due.Truncate(time.Second)
-		values = values[:0]
-		n := 0
-		for ; n < len(ops) && ops[n].Due.Truncate(time.Second) == second; n++ {
-			if v := max(1, int64(ops[n].Response)); v <= hdrHighest {
-				values = append(values, v)
-			} else {
-				outside++
-			}
-		}
-		ops = ops[n:]
-		if err := intervals.write(k.Tag, startMS+second.Milliseconds(), values); err != nil {
+	for next := earliest(all); next != nil; next = earliest(all) {
+		at := startMS + next.second().Milliseconds()
+		values = next.takeSecond(values[:0])
+		if err := intervals.write(next.tag, at, values); err != nil {
 			return err
 		}
 	}
-	return log.OutputComment(fmt.Sprintf("[%s: %d operations never succeeded, %d took longer than %v: in no histogram]", k.Tag, k.Fail, outside, time.Duration(hdrMax)))
+	for i, k := range kinds {
+		const format = "[%s: %d operations never succeeded, %d took longer than %v: in no histogram]"
+		if err := log.OutputComment(fmt.Sprintf(format, k.Tag, k.Fail, all[i].tooSlow, time.Duration(hdrMax))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unwritten holds the operations of one kind that are in no interval yet, sorted by scheduled send time.
+type unwritten struct {
+	tag     string
+	ops     []Timed
+	tooSlow int // the operations that were taken, and fit in no histogram
+}
+
+// second returns the start of the next interval.
+func (u *unwritten) second() time.Duration { return u.ops[0].Due.Truncate(time.Second) }
+
+// takeSecond removes the operations of the next interval, and appends their response times to values.
+func (u *unwritten) takeSecond(values []int64) []int64 {
+	for second := u.second(); len(u.ops) > 0 && u.second() == second; u.ops = u.ops[1:] {
+		if v := max(1, int64(u.ops[0].Response)); v <= hdrHighest {
+			values = append(values, v)
+		} else {
+			u.tooSlow++
+		}
+	}
+	return values
+}
+
+// earliest returns the first kind with the earliest next interval, or nil if all are written.
+func earliest(all []unwritten) (first *unwritten) {
+	for i := range all {
+		if u := &all[i]; len(u.ops) > 0 && (first == nil || u.second() < first.second()) {
+			first = u
+		}
+	}
+	return first
 }
 
 // ReadLatency reads an HdrHistogram log and returns, for each tag, the sum of its intervals.

@@ -155,6 +155,10 @@ func TestLatency(t *testing.T) {
 			t.Errorf("no %q in\n%.600s", want, b)
 		}
 	}
+	order := strings.Join(regexp.MustCompile(`Tag=\w+,\d+`).FindAllString(string(b), -1), " ")
+	if want := "Tag=read,1767323045 Tag=write,1767323045 Tag=read,1767323046 Tag=read,1767323047"; order != want {
+		t.Errorf("the intervals are %s, want %s", order, want)
+	}
 	for tag, counts := range map[string]string{"read": "7 0", "write": "0 1", "cas": "1 0"} {
 		comment := regexp.MustCompile(`\[` + tag + `: .*`).Find(b)
 		messagetest.Check(t, messages, tag, string(comment), counts)
