@@ -156,8 +156,12 @@ func (t *trial) durable(r registers) Check {
 	}
 	got, r := t.checkPerKey(r, func(ops []bench.Sample) linear.Result { return linear.Durable(ops, t.registerOptions(nil)) })
 	c.Verdict, c.Why = Verdict(got.Verdict), got.Why
-	if c.Verdict == VerdictOK && got.Ops == 0 && !t.Facts.Txns {
+	switch {
+	case c.Verdict != VerdictOK || got.Ops > 0:
+	case !t.Facts.Txns:
 		c.Verdict, c.Why = VerdictNA, "no write was acknowledged, so none could be lost"
+	case t.Facts.Elsewhere != nil:
+		c.Verdict, c.Why = VerdictNA, "the final reads cannot show whether these transactions survived"
 	}
 	if c.Verdict == VerdictIllegal && t.Facts.MayLag && !t.Facts.Guarantees.Linearizable() {
 		c.Verdict, c.Why = VerdictUnknown, "some nodes may not have caught up, and a lagging node would explain this: "+c.Why
@@ -179,13 +183,19 @@ func (t *trial) durable(r registers) Check {
 // durableLists extends the durability check of registers to acknowledged list appends.
 func (t *trial) durableLists(c Check) Check {
 	appended := txn.Durable(t.Samples, t.Txns, t.txnOptions())
-	lists := t.checkFromTxnResult("durable", appended)
-	switch {
-	case appended.Keys == 0 && lists.Verdict == VerdictOK: // there are no lists
-	case lists.Verdict == VerdictOK && c.Verdict == VerdictOK:
-		c.Why += "; " + lists.Why
-	case lists.Verdict != VerdictOK:
-		return lists
+	if appended.Keys == 0 && appended.Verdict == txn.OK { // there are no lists
+		return c
 	}
-	return c
+	return bothDurable(c, t.checkFromTxnResult("durable", appended))
+}
+
+// bothDurable combines the durability check of the registers with that of the other objects.
+func bothDurable(registers, others Check) Check {
+	switch {
+	case others.Verdict != VerdictOK, registers.Verdict == VerdictNA:
+		return others
+	case registers.Verdict == VerdictOK:
+		registers.Why += "; " + others.Why
+	}
+	return registers
 }

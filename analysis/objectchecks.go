@@ -26,7 +26,7 @@ type objectCheck struct {
 var objectChecks = map[bench.Object]objectCheck{
 	bench.Counters: {name: "counters", check: steps(objects.Counters), durable: objects.DurableCounters, reads: true},
 	bench.Queues:   {name: "queues", check: steps(objects.Queues), durable: objects.DurableQueues},
-	bench.Sets:     {name: "sets", check: steps(objects.Sets)},
+	bench.Sets:     {name: "sets", check: steps(objects.Sets), durable: objects.DurableSets},
 	bench.Locks: {name: "exclusive", check: func(t *trial) Check {
 		got, _ := t.checkPerKey(registers{ops: t.Samples}, func(ops []bench.Sample) linear.Result {
 			return t.earliest(ops, func(ops, whole []bench.Sample) linear.Result {
@@ -95,16 +95,10 @@ func (t *trial) durableObjects(own *objectCheck, c Check) Check {
 	if own.durable == nil {
 		return c
 	}
-	d := steps(own.durable)(t)
+	// A loss is a property of the whole history, so there is no search for its first violation.
+	d := t.checkFromResult(own.durable(t.Samples, t.Txns, t.registerOptions(nil)))
 	d.Name = c.Name
-	if d.Verdict == VerdictOK && c.Verdict == VerdictOK {
-		c.Why += "; " + d.Why
-		return c
-	}
-	if d.Verdict == VerdictOK {
-		return c
-	}
-	return d
+	return bothDurable(c, d)
 }
 
 // checkFromResult converts a checker's result to an unnamed [Check] with its witness.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // changesNothing reports whether an operation counts as a read for availability: it only reads, or its
@@ -16,7 +17,7 @@ func changesNothing(s *bench.Sample) bool {
 	case bench.CAS:
 		return s.Outcome == bench.OK && s.Result != s.Expect
 	case bench.Transact:
-		return s.Result == readOnlyResult
+		return s.Result == readOnlyResult || mismatch.Is(s)
 	}
 	return s.Kind == bench.Read
 }
@@ -42,7 +43,7 @@ func markReadOnly(in Input) Input {
 	}
 	in.Samples = slices.Clone(in.Samples)
 	for i := range in.Samples {
-		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] {
+		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] && !mismatch.Is(s) {
 			s.Result = readOnlyResult
 		}
 	}

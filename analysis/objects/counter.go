@@ -148,9 +148,13 @@ func DurableCounters(samples []bench.Sample, records []bench.TxnRecord, opts lin
 				continue
 			}
 			read = true
-			if n, _ := t.within(o); int64(o.found.Value) < n {
-				lost = append(lost, lostIncrements(ops, o, n-int64(o.found.Value))...)
-				return &violation{[]*op{o}, fmt.Sprintf("acknowledged adds are lost: %s, although %d had been acknowledged before", h.describe(o), n)}, ""
+			switch least, most := t.within(o); {
+			case int64(o.found.Value) < least:
+				lost = append(lost, lostAdds(ops, o, least-int64(o.found.Value))...)
+				return &violation{[]*op{o}, fmt.Sprintf("acknowledged adds are lost: %s, although %d had been acknowledged before", h.describe(o), least)}, ""
+			case int64(o.found.Value) > most && len(t.taken.acknowledged) > 0:
+				lost = append(lost, lostAdds(ops, o, most-int64(o.found.Value))...)
+				return &violation{[]*op{o}, fmt.Sprintf("acknowledged decrements are lost, or increments were repeated: %s, %s", h.describe(o), t.outside(o))}, ""
 			}
 		}
 		if !read && ends > 0 {
@@ -164,12 +168,31 @@ func DurableCounters(samples []bench.Sample, records []bench.TxnRecord, opts lin
 	return r
 }
 
-// lostIncrements returns the samples of as many acknowledged increments as a final read lacks. It takes those
-// that were followed by an operation which found no more than they did. It returns nil unless every add is by one.
-func lostIncrements(ops []op, final *op, missing int64) (lost []int) {
-	if slices.ContainsFunc(ops, func(o op) bool { return o.kind == bench.Add && o.arg != 1 }) {
-		return nil
+// lostAdds returns the samples of the fewest acknowledged adds that make up the amount which a final read
+// lacks. The amount is negative if it lacks decrements.
+func lostAdds(ops []op, final *op, missing int64) (lost []int) {
+	if !slices.ContainsFunc(ops, func(o op) bool { return o.kind == bench.Add && o.arg != 1 }) {
+		return lostIncrements(ops, final, missing)
 	}
+	sign := int64(cmp.Compare(missing, 0))
+	size := func(o *op) int64 { return sign * int64(o.arg) }
+	var adds []*op
+	for i := range ops {
+		if o := &ops[i]; o.kind == bench.Add && o.before(final) && size(o) > 0 {
+			adds = append(adds, o)
+		}
+	}
+	slices.SortStableFunc(adds, func(a, b *op) int { return cmp.Compare(size(b), size(a)) })
+	for rest := sign * missing; rest > 0 && len(adds) > 0; adds = adds[1:] {
+		lost = append(lost, int(adds[0].sample))
+		rest -= size(adds[0])
+	}
+	return lost
+}
+
+// lostIncrements returns the samples of as many acknowledged increments as a final read lacks. It takes those
+// that were followed by an operation which found no more than they did. Every add must be by one.
+func lostIncrements(ops []op, final *op, missing int64) (lost []int) {
 	var others []int
 	lowest := int64(final.found.Value) // among the later increments
 	for i := range slices.Backward(ops) {

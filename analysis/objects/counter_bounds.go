@@ -99,7 +99,7 @@ func (t *tally) outside(o *op) string {
 	case found < least:
 		return fmt.Sprintf("although the adds acknowledged before it make it at least %d", least)
 	case found > most:
-		return fmt.Sprintf("although all attempted adds make it at most %d", most)
+		return fmt.Sprintf("although the adds sent before it finished make it at most %d", most)
 	}
 	return ""
 }

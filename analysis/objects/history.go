@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
+	"nines/internal/mismatch"
 )
 
 // An op is an operation on an object that may have had an effect or returned a result.
@@ -32,7 +33,8 @@ func (o *op) before(b *op) bool { return o.done < b.sent }
 type history struct {
 	samples []bench.Sample
 	linear.Options
-	ops []op
+	ops     []op
+	records map[uint64]*bench.TxnRecord // by ID
 }
 
 // newHistory selects the operations on the keys that are used by micro-operations of the given kinds.
@@ -54,10 +56,11 @@ func newHistory(samples []bench.Sample, records []bench.TxnRecord, opts linear.O
 			used[m.Key] = true
 		}
 	}
+	h.records = byID
 	sort := slices.SortFunc[[]op] // becomes a stable sort if the pops of a drain must keep their order
 	for i := range samples {
 		s := &samples[i]
-		if s.Outcome != bench.OK && s.Outcome != bench.Unknown || !used[s.Key] {
+		if s.Outcome != bench.OK && s.Outcome != bench.Unknown || !used[s.Key] || mismatch.Is(s) {
 			continue
 		}
 		o := op{sample: int32(i), kind: s.Kind, key: s.Key, arg: s.Arg, sent: s.Sent, done: s.Done, final: s.Class == bench.Final}

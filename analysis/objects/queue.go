@@ -153,7 +153,7 @@ func (q *queue) overlapsFinalRead(ops []op) *op {
 func (q *queue) take(o *op, value uint64, from, to time.Duration) *violation {
 	at, known := q.at[value]
 	if !known {
-		return &violation{[]*op{o}, fmt.Sprintf("the element %s was never appended to this key: %s", q.h.Names.Value(value), q.h.describe(o))}
+		return q.h.neverAdded(o, value, "appended to this key")
 	}
 	e := &q.all[at]
 	switch {
@@ -229,7 +229,8 @@ func (h *history) lostElements(ops []op) (acknowledged int, missing []*op, f *vi
 	case len(lost) > loose:
 		first := lost[0]
 		missing = lost[loose:]
-		f = &violation{[]*op{first, list}, "acknowledged elements are lost: no pop or final read returned the element from " + h.describe(first)}
+		f = &violation{[]*op{first, list}, fmt.Sprintf("acknowledged elements are lost: the element from %s was returned by no pop, nor by %s",
+			h.describe(first), h.describe(list))}
 		if len(lost) > 1 {
 			f.why += fmt.Sprintf("; %d are missing in total", len(lost))
 		}

@@ -34,11 +34,39 @@ func (q *queue) checkFIFO() *violation {
 			done = done[1:]
 		}
 		if last != nil && b.to < last.from {
-			return &violation{[]*op{last.in, b.in, last.out, b.out}, fmt.Sprintf("the element %s was appended before %s but dequeued after it: %s had finished before %s began; and %s before %s",
-				q.h.Names.Value(last.in.arg), q.h.Names.Value(b.in.arg), q.h.describe(last.in), q.h.describe(b.in), q.h.describe(b.out), q.h.describe(last.out))}
+			return q.reordered(last, b)
 		}
 	}
 	return nil
+}
+
+// reordered explains that b overtook a.
+func (q *queue) reordered(a, b *element) *violation {
+	h := q.h
+	return &violation{[]*op{a.in, b.in, a.out, b.out}, fmt.Sprintf("the element %s was appended before %s but dequeued after it: %s had finished before %s began; and %s before %s",
+		h.Names.Value(a.in.arg), h.Names.Value(b.in.arg), h.describe(a.in), h.describe(b.in), h.describe(b.out), h.describe(a.out))}
+}
+
+// overdue returns one of the elements that had to be gone at t, and that no pop sent by t removed. Its out is
+// nil unless the whole history dequeues it later. There must be more appends than unanswered pops sent by t.
+func (q *queue) overdue(appends []*op, t time.Duration) *element {
+	removals := q.h.laterRemovals(appends[0].key)
+	at := slices.IndexFunc(appends, func(in *op) bool { return removals[in.arg] == nil || removals[in.arg].sent > t })
+	in := appends[max(at, 0)] // a pop that returned a whole list can account for all of them
+	return &element{in: in, out: removals[in.arg]}
+}
+
+// fate says that an overdue element was not dequeued in time.
+func (q *queue) fate(e *element) string {
+	if e.out == nil {
+		return "was never dequeued"
+	}
+	return "was not dequeued until " + q.h.describe(e.out)
+}
+
+// excess gives the counts which show that unanswered pops cannot explain the overdue elements.
+func excess(elements, pops int) string {
+	return fmt.Sprintf("(elements that had to be gone by then: %d; unanswered pops that may have removed one: %d)", elements, pops)
 }
 
 // neverDequeued returns the acknowledged appends whose elements no known operation removed, ordered by
@@ -89,10 +117,15 @@ func (q *queue) checkMissing() *violation {
 			latest = e
 		}
 		must, can := doneBefore(stayed, latest.in.sent), sentUntil(q.unansweredPops, e.to)
-		if must > can {
-			return &violation{[]*op{stayed[0], latest.in, latest.out}, fmt.Sprintf("the element from %s was never dequeued, although %s came after it and was dequeued: %s (such elements: %d; unanswered pops that may have removed one: %d)",
-				q.h.describe(stayed[0]), q.h.describe(latest.in), q.h.describe(latest.out), must, can)}
+		if must <= can {
+			continue
 		}
+		passed := q.overdue(stayed[:must], e.to)
+		if passed.out != nil {
+			return q.reordered(passed, latest)
+		}
+		return &violation{[]*op{passed.in, latest.in, latest.out}, fmt.Sprintf("the element from %s was never dequeued, although %s came after it and was dequeued: %s %s",
+			q.h.describe(passed.in), q.h.describe(latest.in), q.h.describe(latest.out), excess(must, can))}
 	}
 	if q.list == nil {
 		return nil
@@ -101,8 +134,9 @@ func (q *queue) checkMissing() *violation {
 		return f
 	}
 	if len(stayed) > len(q.unansweredPops) {
-		return &violation{[]*op{stayed[0], q.list}, fmt.Sprintf("the element from %s was never dequeued, and is missing at the end: %s (such elements: %d; unanswered pops that may have removed one: %d)",
-			q.h.describe(stayed[0]), q.h.describe(q.list), len(stayed), len(q.unansweredPops))}
+		e := q.overdue(stayed, q.list.done)
+		return &violation{[]*op{e.in, q.list}, fmt.Sprintf("the element from %s %s, and is missing from %s %s",
+			q.h.describe(e.in), q.fate(e), q.h.describe(q.list), excess(len(stayed), len(q.unansweredPops)))}
 	}
 	return nil
 }
@@ -205,9 +239,10 @@ func (s *spans) occupied(o *op) *violation {
 			}
 		}
 		if next == nil { // an element that was never dequeued
-			f.ops = append(f.ops, s.stays[0])
-			f.why += fmt.Sprintf(": it held the element from %s, which was never dequeued (such elements: %d; unanswered pops that may have removed one: %d)",
-				s.h.describe(s.stays[0]), doneBefore(s.stays, t), sentUntil(s.unansweredPops, t))
+			must := doneBefore(s.stays, t)
+			e := s.overdue(s.stays[:max(must, 1)], t)
+			f.ops = append(f.ops, e.in)
+			f.why += fmt.Sprintf(": it held the element from %s, which %s %s", s.h.describe(e.in), s.fate(e), excess(must, sentUntil(s.unansweredPops, t)))
 			return f
 		}
 		f.ops = append(f.ops, next.in, next.out)

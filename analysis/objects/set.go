@@ -61,7 +61,7 @@ func (h *history) checkContent(o *op, added map[uint64]*op, byDone []*op) *viola
 		in, name := added[e], h.Names.Value(e)
 		switch {
 		case in == nil:
-			return &violation{[]*op{o}, fmt.Sprintf("the element %s was never added: %s", name, h.describe(o))}
+			return h.neverAdded(o, e, "added")
 		case has[e]:
 			return &violation{[]*op{o}, fmt.Sprintf("the element %s appears twice: %s", name, h.describe(o))}
 		case o.before(in):
@@ -124,4 +124,64 @@ func (h *history) checkGrowth(reads, adds []*op, added map[uint64]*op) *violatio
 		}
 	}
 	return follow(slices.DeleteFunc(adds, func(o *op) bool { return seen[o.arg] }))
+}
+
+// DurableSets checks that acknowledged elements survived: each final read of a set must have every element
+// that was acknowledged before it was sent. Linearizability implies this property, but DurableSets reports it
+// as data loss. The verdict is [linear.Unknown] if a set has acknowledged adds and no answered final read. In
+// the result, Ops counts acknowledged adds.
+func DurableSets(samples []bench.Sample, records []bench.TxnRecord, opts linear.Options) linear.Result {
+	h, why := newHistory(samples, records, opts, bench.Append)
+	if why != "" {
+		return linear.Result{Verdict: linear.Unknown, Why: why}
+	}
+	acknowledged := 0
+	var lost []int
+	t := h.checkKeys("sets", func(ops []op) (*violation, string) {
+		var adds, finals []*op
+		for i := range ops {
+			switch o := &ops[i]; {
+			case o.kind == bench.Append && o.answered():
+				adds = append(adds, o)
+			case o.kind == bench.List && o.final:
+				finals = append(finals, o)
+			}
+		}
+		acknowledged += len(adds)
+		if len(finals) == 0 && len(adds) > 0 {
+			return nil, fmt.Sprintf("no final read accounts for its %d acknowledged adds", len(adds))
+		}
+		missing, f := h.missingFrom(finals, adds)
+		lost = append(lost, missing...)
+		return f, ""
+	})
+	t.Ops, t.Says.Legal = acknowledged, "the final reads account for %d acknowledged adds to %d sets"
+	r := t.Result()
+	r.Lost = lost
+	return r
+}
+
+// missingFrom returns the samples of the adds whose elements some later read lacks, and explains the first.
+func (h *history) missingFrom(reads, adds []*op) (samples []int, f *violation) {
+	for _, o := range reads {
+		has := make(map[uint64]bool, len(o.found.List))
+		for _, e := range o.found.List {
+			has[e] = true
+		}
+		for _, in := range adds {
+			if has[in.arg] || !in.before(o) {
+				continue
+			}
+			samples = append(samples, int(in.sample))
+			if f == nil {
+				f = &violation{[]*op{in, o}, fmt.Sprintf("the element from %s is missing from %s", h.describe(in), h.describe(o))}
+			}
+		}
+	}
+	slices.Sort(samples)
+	samples = slices.Compact(samples)
+	if len(samples) > 1 {
+		f.why += fmt.Sprintf("; the final reads lack %d acknowledged elements in total", len(samples))
+	}
+	return samples, f
 }

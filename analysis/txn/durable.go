@@ -61,7 +61,8 @@ func Durable(samples []bench.Sample, records []bench.TxnRecord, opts Options) Re
 	return r
 }
 
-// finals records each list's earliest answered final read, and the positions of its elements.
+// finals records each list's shortest answered final read, and the positions of its elements. Jepsen's tests
+// read a list once on each node.
 func (h *history) finals() {
 	for n := range h.ops {
 		o := &h.ops[n]
@@ -69,15 +70,19 @@ func (h *history) finals() {
 			continue
 		}
 		for i, m := range o.txn.Micros {
-			k := h.keyOf.find(m.Key, 0)
-			if m.Kind != bench.List || h.keys[k].use != asList || h.keys[k].by != none {
+			if m.Kind != bench.List {
 				continue
 			}
-			h.keys[k].longest, h.keys[k].by = o.found[i].List, int32(n)
-			for place, e := range o.found[i].List {
-				if w := h.writtenIndex.find(uint64(k), e); w != none {
-					h.written[w].at = int32(place)
-				}
+			k := &h.keys[h.keyOf.find(m.Key, 0)]
+			if k.use == asList && (k.by == none || len(o.found[i].List) < len(k.longest)) {
+				k.longest, k.by = o.found[i].List, int32(n)
+			}
+		}
+	}
+	for k := range h.keys {
+		for place, e := range h.keys[k].longest {
+			if w := h.writtenIndex.find(uint64(k), e); w != none {
+				h.written[w].at = int32(place)
 			}
 		}
 	}

@@ -54,7 +54,11 @@ func (t *explainer) listStep(l link, name string) (why, label string) {
 	last, next, unread := t.adjacent(l)
 	a, b := t.Names.Value(last), t.Names.Value(next)
 	if unread {
-		return fmt.Sprintf("%s appended %s to %s; no read shows that element, so it comes after %s by %s, the last element that was read", to, b, name, a, from),
+		reads := "no read"
+		if t.Whole != nil {
+			reads = "no read up to the violation"
+		}
+		return fmt.Sprintf("%s appended %s to %s; %s shows that element, so it comes after %s by %s, the last element that was read", to, b, name, reads, a, from),
 			fmt.Sprintf("%s: %s, then %s", name, a, b)
 	}
 	return fmt.Sprintf("%s appended %s to %s right after %s by %s", to, b, name, a, from), fmt.Sprintf("%s: %s, then %s", name, a, b)

@@ -60,6 +60,8 @@ func TestReadsDoNotHideAWriteOutage(t *testing.T) {
 		"rw-register":    {"txn [[:w 1 #]]", "txn [[:r 1 nil] [:r 2 nil]]"},
 		"scan":           {"write [# #]", "txn [[:scan 1 1]] -> ok [[:scan 1 1 [1]]]"},
 		"an empty queue": {"enqueue #", "dequeue nil -> fail nil, :found nil"},
+		"an empty poll":  {"enqueue #", "dequeue nil -> fail :exhausted"},
+		"an overdraft":   {"transfer {:from 0, :to 1, :amount 1}", "transfer {:from 0, :to 1, :amount 9} -> fail [:negative 0 -4]"},
 		"mutex":          {"acquire [# nil]", "acquire [1 nil] -> fail :already-held"},
 	} {
 		opts := Options{Check: Nothing}

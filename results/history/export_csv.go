@@ -91,6 +91,8 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 		}
 	case colResult:
 		switch {
+		case mismatch.Is(s):
+			return append(b, "false"...)
 		case record != nil && answered:
 			return append(b, quoted(string(h.csvFormatter().micros(nil, record.Txn, record.Reply)))...)
 		case record == nil && answered && s.Kind != bench.Write:
@@ -143,9 +145,6 @@ func (h *History) object(s *bench.Sample) bench.Object {
 
 // appendResult writes the result of a read or a swap. An untouched counter is 0, not nil.
 func (h *History) appendResult(b []byte, s *bench.Sample) []byte {
-	if mismatch.Is(s) {
-		return append(b, "false"...)
-	}
 	if h.object(s) == bench.Counters {
 		return strconv.AppendInt(b, int64(s.Result), 10)
 	}

@@ -167,11 +167,14 @@ func (e *ednWriter) complete(op int32, at time.Duration) {
 	if len(found) > 0 {
 		e.line = append(append(e.line, ", :found "...), found...)
 	} else if mismatch.Is(s) {
-		e.line = append(e.line, ", :error :precondition-failed"...)
+		e.line = append(append(e.line, ", :error "...), negativeReasons[s.Kind]...)
 	}
 	e.line = append(e.line, "}\n"...)
 	e.write()
 }
+
+// negativeReasons are the :error values of a compare-and-swap and a poll that were served and declined.
+var negativeReasons = map[bench.Kind]string{bench.CAS: ":precondition-failed", bench.Transact: ":empty"}
 
 // opNames are the :f values of the operation kinds.
 var opNames = map[bench.Kind]string{bench.Read: "read", bench.Write: "write", bench.CAS: "cas", bench.Transact: "txn"}

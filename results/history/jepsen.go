@@ -27,6 +27,7 @@ type jepsen struct {
 	drains      []drained
 	noProcess   bool            // no operation has a :process, so they are sequential
 	others      map[string]bool // unknown fields
+	unsupported map[string]bool // the unsupported :f values that were reported
 	unexplained unexplained
 	versions    bool                     // some values have versions
 	lastLine    int                      // where the previous operation ended
@@ -50,7 +51,10 @@ func (b *builder) readEDN(in *bufio.Reader, size int64) error {
 	if err := b.checkSize(size, "invoke"); err != nil {
 		return err
 	}
-	j := &jepsen{builder: b, open: map[string]invoked{}, others: map[string]bool{}, latest: math.MinInt64 / 2, lastInvoked: map[string]time.Duration{}}
+	j := &jepsen{
+		builder: b, open: map[string]invoked{}, others: map[string]bool{}, unsupported: map[string]bool{},
+		unexplained: unexplained{errors: map[meaning]int{}}, latest: math.MinInt64 / 2, lastInvoked: map[string]time.Duration{},
+	}
 	lines := &intactLines{in: in, skip: func(line int) bool { return b.skip(&Problem{Line: line, Text: "the line is not a whole operation"}) }}
 	err := edn.NewReader(lines).Each(func(v *edn.Value) error {
 		if err := j.op(v); err != nil {
@@ -85,14 +89,6 @@ func (b *builder) readEDN(in *bufio.Reader, size int64) error {
 	j.noteAssumptions()
 	b.hasDue = b.hasDue && len(b.samples) > 0
 	return b.finishReading()
-}
-
-func (j *jepsen) addProblem(v *edn.Value, err error) {
-	at := v
-	if w := (*valueError)(nil); errors.As(err, &w) && w.at != nil && w.at.Line > 0 {
-		at = w.at
-	}
-	j.book.Add(at.Line, at.Col, "", "%v", err)
 }
 
 // op parses one map of the history.
@@ -172,7 +168,7 @@ func (j *jepsen) time(v *edn.Value) (time.Duration, error) {
 var txnAliases = map[string]bool{"": true, "read": true, "write": true}
 
 func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error {
-	if len(j.skipped) > 0 { // a skipped line may have completed the previous operation
+	if j.missedEvents() { // one of them may have completed the previous operation
 		delete(j.open, process)
 	}
 	if before, ok := j.open[process]; ok && j.noProcess {
@@ -194,6 +190,10 @@ func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error
 		return err
 	}
 	called := f
+	if f == broadcast {
+		f = add
+		j.sets = true
+	}
 	if value, ok := v.Get("value"); ok && txnAliases[f] && isTransaction(value) {
 		f = "txn"
 	}
@@ -215,6 +215,7 @@ func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error
 	if err := j.parseRequest(&s, f, value); err != nil {
 		return err
 	}
+	j.markFinal(&s, v)
 	err = j.checkOneRun(v, process, &s)
 	j.lastInvoked[process] = at
 	j.open[process] = invoked{len(j.samples), called, f, v.Line, value.Sequence() && (f != "cas" || value.Items[1].Sequence()), versioned}
@@ -224,7 +225,7 @@ func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error
 
 func (j *jepsen) complete(v *edn.Value, process, f string, outcome bench.Outcome, at time.Duration) error {
 	was, ok := j.open[process]
-	if !ok && len(j.skipped) > 0 { // a skipped line may have invoked it
+	if !ok && j.missedEvents() { // one of them may have invoked it
 		return nil
 	} else if !ok {
 		return valueErrorf(v, "process %s completes an operation that it did not invoke: want its :invoke first", process)
@@ -244,6 +245,7 @@ func (j *jepsen) complete(v *edn.Value, process, f string, outcome bench.Outcome
 	if s.Node == noNode {
 		j.setNode(s, v)
 	}
+	j.markFinal(s, v)
 	found, told := v.Get("found")
 	if !told {
 		found = nil
@@ -253,7 +255,7 @@ func (j *jepsen) complete(v *edn.Value, process, f string, outcome bench.Outcome
 	}
 	s.Outcome, s.Done = outcome, at
 	if outcome == bench.Rejected {
-		j.failed(v, was.sample)
+		j.failed(v, was)
 	}
 	if outcome != bench.OK {
 		return nil
@@ -318,7 +320,7 @@ func (j *jepsen) parseRequest(s *bench.Sample, f string, v *edn.Value) error {
 		}
 		return nil
 	}
-	return valueErrorf(v, "unsupported operation :f :%s: want :read, :write, :cas, :txn, :add, :enqueue, :dequeue, :drain, :transfer, :acquire or :release", f)
+	return unsupportedOperation(f)
 }
 
 // parseResult parses the value of an ok completion. found is its :found field, or nil.

@@ -5,14 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"nines/bench"
 	"nines/results/history/edn"
 )
 
 // Jepsen's :fail means only that an operation had no effect. Tests use it both for errors and for negative
 // responses, and each test has its own names for them. A name counts as a negative response if all its
-// words are about the key or its value. Any other word makes it an error, as in :node-not-found or
-// :term-mismatch.
+// words are about the data. Any other word makes it an error, as in :node-not-found, :term-mismatch or
+// :pool-exhausted.
 
 // A meaning is what the reason for a :fail says.
 type meaning uint8
@@ -21,6 +20,8 @@ const (
 	isError     meaning = iota
 	noReason            // the operation gives none
 	otherValue          // a comparison failed
+	queueEmpty          // a poll got no element
+	noFunds             // a transfer would have overdrawn an account
 	maybeAbsent         // something was not found, which need not be the key
 	keyAbsent           // the key does not exist
 )
@@ -28,17 +29,34 @@ const (
 // reasonFields are the fields in which tests put the reason for a :fail.
 var reasonFields = []string{"error", "exception", "err", "reason", "cause", "message"}
 
-// meaningOfFailure returns what a :fail says about its reason.
-func meaningOfFailure(op *edn.Value, kind bench.Kind) meaning {
+// meaningOfFailure returns what the :fail of an operation says about its reason.
+func meaningOfFailure(op *edn.Value, was invoked) meaning {
 	for _, field := range reasonFields {
 		if v, ok := op.Get(field); ok && v.Kind != edn.Nil {
 			return meaningOf(v)
 		}
 	}
-	if v, ok := op.Get("value"); ok && kind != bench.Write && (v.Kind == edn.Keyword || v.Kind == edn.String) { // older tests replace the value with the reason
+	if v := reasonInValue(op, was); v != nil {
 		return meaningOf(v)
 	}
 	return noReason
+}
+
+// reasonInValue returns the reason with which older tests replace the :value of a :fail, or nil.
+func reasonInValue(op *edn.Value, was invoked) *edn.Value {
+	v, ok := op.Get("value")
+	switch {
+	case !ok, slices.Contains([]string{"write", "w", enqueue, add}, was.f): // their own value can be a name
+		return nil
+	case was.f == transfer && v.Sequence(): // [:negative account balance]
+		return v
+	case was.keyed && v.Sequence() && len(v.Items) == 2:
+		v = &v.Items[1]
+	}
+	if v.Kind != edn.Keyword && v.Kind != edn.String {
+		return nil
+	}
+	return v
 }
 
 // The codes of Maelstrom's errors key-does-not-exist, key-already-exists and precondition-failed.
@@ -121,6 +139,10 @@ func meaningOfWords(words []string) meaning {
 		return maybeAbsent
 	case "exists", "alreadyexists", "alreadyheld", "notheld", "notlockowner", "notsucceed":
 		return otherValue
+	case "empty", "exhausted", "queueempty", "emptyqueue", "nomessage", "nomessages", "nosuchelement":
+		return queueEmpty
+	case "negative", "negativebalance", "insufficientfunds", "insufficientbalance":
+		return noFunds
 	}
 	known := in(comparisonWords, negativeWords, neutralWords)
 	if slices.ContainsFunc(words, in(comparisonWords)) && slices.ContainsFunc(words, in(negativeWords)) &&

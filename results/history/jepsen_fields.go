@@ -16,6 +16,7 @@ import (
 var knownFields = map[string]bool{
 	"process": true, "type": true, "f": true, "value": true, "key": true, "found": true, "time": true, "node": true,
 	"class": true, "user": true, "object": true, "due": true, "lock": true, "index": true, "error": true,
+	"final?": true,
 }
 
 // noteUnknownFields records the other fields, for a note.
@@ -44,8 +45,22 @@ func (j *jepsen) noteAssumptions() {
 	if j.versions {
 		j.note("values are taken as [version value], and the versions are not checked")
 	}
-	if n := j.unexplained.errors; n > 0 {
-		j.note("counted as errors: %s with :fail and no :error, because reads or writes failed likewise at the same time", humanize.Count(n, "compare-and-swap"))
+	for m, noun := range map[meaning]string{otherValue: "compare-and-swap", queueEmpty: dequeue} {
+		if n := j.unexplained.errors[m]; n > 0 {
+			j.note("counted as errors: %s with :fail and no :error, because reads or writes failed likewise at the same time", humanize.Count(n, noun))
+		}
+	}
+}
+
+// markFinal puts a read in the class of final reads if v, its invocation or completion, has :final? true.
+// A write with that mark remains part of the workload.
+func (j *jepsen) markFinal(s *bench.Sample, v *edn.Value) {
+	if mark, ok := v.Get("final?"); !ok || mark.Text != "true" {
+		return
+	}
+	writes := func(m bench.Micro) bool { return m.Kind != unresolved && m.Kind != bench.Scan }
+	if s.Kind == bench.Read || s.Kind == bench.Transact && !slices.ContainsFunc(j.txns[s.Arg-1].Txn.Micros, writes) {
+		s.Class = bench.Final
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 //
 //	:add      n            adds to a counter; :found is the previous value
 //	:enqueue  v
-//	:dequeue  nil, then v  on an empty queue, a :fail whose :found is nil
+//	:dequeue  nil, then v  on an empty queue, a :fail; the check includes it if its :found is nil
 //	:drain    nil, then [v …]
 type step struct {
 	f      string
@@ -22,13 +22,16 @@ type step struct {
 }
 
 const (
-	dequeue = "dequeue"
-	drain   = "drain"
+	add       = "add"
+	broadcast = "broadcast" // Maelstrom's name for an add to a set
+	enqueue   = "enqueue"
+	dequeue   = "dequeue"
+	drain     = "drain"
 )
 
 var steps = []step{
-	{"add", bench.Add, bench.Counters},
-	{"enqueue", bench.Append, bench.Queues},
+	{add, bench.Add, bench.Counters},
+	{enqueue, bench.Append, bench.Queues},
 	{dequeue, bench.Pop, bench.Queues},
 	{drain, bench.List, bench.Queues},
 }
@@ -100,6 +103,9 @@ func (j *jepsen) parseStepResult(m *bench.Micro, v, found *edn.Value) (r *bench.
 		}
 		f.Value = j.value(j.typed(v))
 	case bench.List:
+		if v.Kind == edn.Keyword && meaningOf(v) == queueEmpty { // older tests list the elements as dequeues
+			break
+		}
 		if !v.Sequence() {
 			return nil, valueErrorf(v, "%s is not a valid :drain result: want [value …] or [key [value …]]", describeValue(v))
 		}

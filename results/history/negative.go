@@ -11,8 +11,9 @@ import (
 )
 
 // A negative response is a :fail that the system served correctly: a compare-and-swap found another value,
-// or the key was absent. It counts as a success. It takes part in the consistency check only as far as its
-// meaning is certain, because Jepsen's checkers ignore it and so no test depends on its name.
+// the key was absent, a poll got no element, or a transfer lacked funds. It counts as a success. It takes part
+// in the consistency check only as far as its meaning is certain, because Jepsen's checkers ignore it and so
+// no test depends on its name.
 
 // A negative is an operation that failed with a reason that is not an error.
 type negative struct {
@@ -21,24 +22,40 @@ type negative struct {
 }
 
 // unexplained tracks the failures without a reason since the last :ok. That is how most tests record a
-// compare-and-swap that found another value, but some record every error that way. A compare-and-swap
-// is therefore an error if a read or a write failed likewise between the same two successes.
+// compare-and-swap that found another value, and some an empty poll, but others record every error that way.
+// Such an operation is therefore an error if a read or a write failed likewise between the same two successes.
 type unexplained struct {
-	swaps  []negative
-	others bool
-	errors int // the compare-and-swaps of the whole history that count as errors for that reason
+	pending []negative
+	others  bool
+	errors  map[meaning]int // the operations of the whole history that count as errors for that reason
+}
+
+// usualNegative returns the negative response that an operation gets in a healthy system, or isError.
+func usualNegative(f string, kind bench.Kind) meaning {
+	switch {
+	case kind == bench.CAS:
+		return otherValue
+	case f == dequeue:
+		return queueEmpty
+	case f == transfer:
+		return noFunds
+	}
+	return isError
 }
 
 // failed records a :fail.
-func (j *jepsen) failed(v *edn.Value, sample int) {
-	kind := j.samples[sample].Kind
-	switch n := (negative{sample, v.Line, meaningOfFailure(v, kind)}); {
+func (j *jepsen) failed(v *edn.Value, was invoked) {
+	kind := j.samples[was.sample].Kind
+	usual := usualNegative(was.f, kind)
+	switch n := (negative{was.sample, v.Line, meaningOfFailure(v, was)}); {
+	case n.meaning == isError:
 	case n.meaning == noReason && j.hasDue && j.hasUser: // an export of nines marks negative responses with :found or :error
-	case n.meaning == noReason && kind == bench.CAS:
-		j.unexplained.swaps = append(j.unexplained.swaps, n)
+	case n.meaning == noReason && (kind == bench.CAS || was.f == dequeue):
+		n.meaning = usual
+		j.unexplained.pending = append(j.unexplained.pending, n)
 	case n.meaning == noReason:
 		j.unexplained.others = true
-	case n.meaning == otherValue && kind == bench.CAS, n.meaning >= maybeAbsent && (kind == bench.CAS || kind == bench.Read):
+	case n.meaning == usual, n.meaning >= maybeAbsent && (kind == bench.CAS || kind == bench.Read):
 		j.negatives = append(j.negatives, n)
 	}
 }
@@ -46,12 +63,14 @@ func (j *jepsen) failed(v *edn.Value, sample int) {
 // settleUnexplained classifies the failures without a reason, at an :ok or at the end of the history.
 func (j *jepsen) settleUnexplained() {
 	u := &j.unexplained
-	if u.others {
-		u.errors += len(u.swaps)
-	} else {
-		j.negatives = append(j.negatives, u.swaps...)
+	for _, n := range u.pending {
+		if u.others {
+			u.errors[n.meaning]++
+		} else {
+			j.negatives = append(j.negatives, n)
+		}
 	}
-	u.swaps, u.others = u.swaps[:0], false
+	u.pending, u.others = u.pending[:0], false
 }
 
 // readAbsentKey reports whether the response to some read said that its key does not exist. A swap does
@@ -67,20 +86,25 @@ func (b *builder) serveNegatives() {
 	}
 	registers := b.object == "" && len(b.txns) == 0 && !b.mutex
 	exists := b.firstExistence()
-	var swaps, absent int
+	served := map[meaning]int{}
 	var vanished, doubtful []int // lines
 	for _, n := range b.negatives {
 		s := &b.samples[n.sample]
 		since, known := exists[s.Key]
 		existed := known && since < s.Sent
 		switch {
-		case n.meaning < maybeAbsent || !registers && s.Kind == bench.CAS:
-			s.Outcome, s.Result, swaps = bench.OK, mismatch.Result, swaps+1
+		case n.meaning < maybeAbsent:
+			s.Outcome, s.Result = bench.OK, mismatch.Result
+			served[n.meaning]++
+		case !registers && s.Kind == bench.CAS:
+			s.Outcome, s.Result = bench.OK, mismatch.Result
+			served[otherValue]++
 		case !registers:
 		case existed && n.meaning == maybeAbsent:
 			doubtful = append(doubtful, n.line)
 		default: // unless the key existed, an absent key fits every order of the other operations
-			s.Outcome, s.Result, absent = bench.OK, bench.IdleValue, absent+1
+			s.Outcome, s.Result = bench.OK, bench.IdleValue
+			served[keyAbsent]++
 			if s.Kind == bench.CAS && s.Expect == bench.IdleValue { // that result would mean that it swapped
 				s.Result = mismatch.Result
 			} else if existed {
@@ -88,11 +112,16 @@ func (b *builder) serveNegatives() {
 			}
 		}
 	}
-	if swaps > 0 {
-		b.note("counted as served, not as errors: %s with :fail whose comparison failed, which the consistency check ignores", humanize.Count(swaps, "operation"))
-	}
-	if absent > 0 {
-		b.note("counted as served, not as errors: %s with :fail whose key was absent", humanize.Count(absent, "operation"))
+	const ignored = ", which the consistency check ignores"
+	for m, what := range map[meaning]string{
+		otherValue: "whose comparison failed" + ignored,
+		queueEmpty: "whose queue was empty" + ignored,
+		noFunds:    "whose account had insufficient funds" + ignored,
+		keyAbsent:  "whose key was absent",
+	} {
+		if served[m] > 0 {
+			b.note("counted as served, not as errors: %s with :fail %s", humanize.Count(served[m], "operation"), what)
+		}
 	}
 	if len(vanished) > 0 {
 		b.note("%s found that a key does not exist after it had a value, the first in line %d: Jepsen's checkers ignore :fail, but nines checks it as a read of nil",

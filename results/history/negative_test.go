@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/bench"
 	"nines/internal/messagetest"
 	"nines/internal/testenv/golden"
 	"nines/results/history/edn"
@@ -46,7 +45,10 @@ func TestMeaningOfErrors(t *testing.T) {
 			`{:errorCode 100, :message "Key not found"}`, `"key 3 doesn't exist."`, `{:type "error", :code 20, :text "not found"}`,
 		},
 		maybeAbsent: {`:not-found`, `[:not-found "requested lease not found"]`, `20`, `[20 "IllegalOperation"]`, `"org.apache.zookeeper.KeeperException$NoNodeException"`},
+		queueEmpty:  {`:empty`, `:exhausted`, `"The queue is empty"`, `[:no-messages "q"]`, `"java.util.NoSuchElementException"`},
+		noFunds:     {`[:negative 3 -2]`, `:negative`, `:insufficient-funds`},
 		isError: {
+			`:pool-exhausted`, `:empty-response`, `:no-queue`, `:insufficient-replicas`,
 			`:timeout`, `:connect-refused`, `:no-leader`, `:node-not-found`, `[:node-not-found "n9"]`, `:leader-not-found`, `:term-mismatch`, `:cas-timeout`, `:cas-error`,
 			`[:temporarily-unavailable "key not found"]`, `[:timeout :precondition-failed]`, `[11 "not found"]`, `[:txn-conflict "x"]`, `:conflict`, `:failed`,
 			`"relation does not exist"`, `"timeout: key not found"`, `""`, `[]`, `{}`, `true`, `[:error]`,
@@ -54,7 +56,7 @@ func TestMeaningOfErrors(t *testing.T) {
 	} {
 		for _, text := range list {
 			err := edn.NewReader(strings.NewReader("{:error " + text + "}")).Each(func(v *edn.Value) error {
-				if got := meaningOfFailure(v, bench.CAS); got != want {
+				if got := meaningOfFailure(v, invoked{f: "cas"}); got != want {
 					t.Errorf("%s has the meaning %d, want %d", text, got, want)
 				}
 				return nil

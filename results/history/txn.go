@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/mismatch"
 	"nines/internal/table"
 	"nines/results/history/edn"
 )
@@ -198,6 +199,10 @@ func (r *row) transaction(s *bench.Sample) (ok bool) {
 	if s.Outcome != bench.OK {
 		return true
 	}
+	if isPoll(t) && bytes.EqualFold(r.cells[colResult], []byte("false")) {
+		s.Result = mismatch.Result
+		return true
+	}
 	answer, err := parseCell(r.cells[colResult])
 	if err == nil {
 		r.txns[len(r.txns)-1].Reply, err = r.parseReply(t, answer)
@@ -207,6 +212,9 @@ func (r *row) transaction(s *bench.Sample) (ok bool) {
 	}
 	return true
 }
+
+// isPoll reports whether a transaction is a single pop.
+func isPoll(t *bench.Txn) bool { return len(t.Micros) == 1 && t.Micros[0].Kind == bench.Pop }
 
 func (r *row) parseTxnCell(cell []byte) (*bench.Txn, error) {
 	v, err := parseCell(cell)
