@@ -46,7 +46,7 @@ http_req_blo`},
 	{"csv", "start=1:us,end=3:us,ok=2:done", "from\tresult\tto\n0\tDONE\t20000\n250000\taborted\t255000\n"},
 	{"ycsb-raw", "", "READ latency raw data: op, timestamp(ms), latency(us)\nREAD,1800000000020,20000\n" +
 		"INSERT-FAILED latency raw data: op, timestamp(ms), latency(us)\nINSERT-FAILED,1800000000255,5000\nINSERT-FAILED,18"},
-	{"go-ycsb-csv", "", "operation,timestamp_us,latency_us\nREAD,1800000000000000,20000\nTOTAL,1800000000000000,20000\nCOMMIT_ERROR,1800000000250000,5000\n"},
+	{"go-ycsb-csv", "", "operation,timestamp_us,latency_us\nREAD,1800000000000000,20000\nTOTAL,1800000000000000,20000\nMY COMMIT_ERROR,1800000000250000,5000\n"},
 }
 
 func TestLogFormats(t *testing.T) {

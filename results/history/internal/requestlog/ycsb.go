@@ -104,6 +104,9 @@ func isYCSBSeparator(r rune) bool { return r == ',' || r == ';' || r == '\t' || 
 
 // isRow reports whether the current line is meant as a row, unlike a message, a setting or a line of the summary.
 func (y *ycsbReader) isRow(text []byte) bool {
+	if len(y.cells) == 3 && table.UnixUnit(y.cells[1]) != "" && table.Digits(y.cells[2]) {
+		return true
+	}
 	name := y.cells[0]
 	if bytes.ContainsAny(name, " [:") || bytes.ContainsRune(text, '=') {
 		return false
