@@ -266,6 +266,9 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 		"k6.json.gz":  "cmd/nines/internal/histories/testdata/requestlogs/k6-one-of-three.json.gz",
 		"results.jtl": "cmd/nines/internal/histories/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
 		"jepsen.edn":  "cmd/nines/internal/histories/testdata/histories/nemesis-stop-then-start.edn",
+
+		"pgbench_log.4711":   "cmd/nines/internal/histories/testdata/requestlogs/pgbench-stall-thread-0.gz",
+		"pgbench_log.4711.1": "cmd/nines/internal/histories/testdata/requestlogs/pgbench-stall-thread-1.gz",
 	} {
 		if err := os.Symlink(filepath.Join(repository, target), name); err != nil {
 			t.Fatal(err)

@@ -245,3 +245,14 @@ func TestLogReport(t *testing.T) {
 	}
 	golden.Open(t).Check(t, "summary", summary.String())
 }
+
+// TestRecordedPgbench reads the files of two threads of pgbench 15, which reported 495 transactions at --rate 60.
+// Another session locked one of its tables for 3 s.
+func TestRecordedPgbench(t *testing.T) {
+	r := recording("pgbench-stall-thread-0.gz")
+	r.MoreFiles = []string{recording("pgbench-stall-thread-1.gz").History}
+	got := analyzed(t, exit.Violation, r, "write_downtime < 2s")
+	if got["operations"] != 495.0 || got["gaps"] != 1.0 || math.Abs(got["write_downtime_ms"].(float64)-3000) > 200 {
+		t.Errorf("%v transactions, %v outages, write downtime %v ms", got["operations"], got["gaps"], got["write_downtime_ms"])
+	}
+}
