@@ -24,6 +24,7 @@ func TestWatchPostgreSQL(t *testing.T) {
 	t.Parallel()
 	pg := startPostgres(t)
 	t.Run("blocked commits", func(t *testing.T) { watchBlockedCommits(t, pg) })
+	t.Run("idle timeout", func(t *testing.T) { watchIdleTimeout(t, pg) })
 	t.Run("smart shutdown", func(t *testing.T) { watchSmartShutdown(t, pg) })
 }
 
@@ -55,6 +56,17 @@ func watchBlockedCommits(t *testing.T, pg *postgres) []reportedOutage {
 		t.Errorf("none of %d reads succeeded from %v, want reads to work while commits are blocked", len(reads), late)
 	}
 	return got
+}
+
+// watchIdleTimeout checks that a connection that the server closes between two probes is no failure.
+func watchIdleTimeout(t *testing.T, pg *postgres) {
+	pg.set("idle_session_timeout", "300ms")
+	defer pg.set("idle_session_timeout", "0")
+	p := startWatch(t, "postgresql", "--endpoints", postgresURL(pg.address), "--read-only", "--rate", "2", "--for", "5s")
+	clitest.WantCompleted(t, p.dir, p.wait(t), p.output())
+	if c := readWatch(t, p.dir).Counts; 4*c.OK < 3*c.Due { // on a busy machine, a probe may cross the timeout
+		t.Errorf("%d of %d probes succeeded, want nearly all, and not every second one", c.OK, c.Due)
+	}
 }
 
 func TestAccuracyWatchSmartShutdown(t *testing.T) {

@@ -187,6 +187,7 @@ func (m *Monitor) attempted(n *node, a *attempt, err error, canceled bool) (curr
 // connected records an attempt that has logged in. reason is the error of a read-only node. The caller holds
 // the lock.
 func (m *Monitor) connected(n *node, a *attempt, readOnly bool, reason string) {
+	n.newest = a // it has overtaken all older ones
 	n.logins = [2]time.Duration{a.took(), cmp.Or(n.logins[0], a.took())}
 	_, wholeService := m.service.open(m, a.end)
 	if i, ok := n.refusals.succeeded(m, a); ok && !wholeService {

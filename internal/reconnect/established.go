@@ -30,14 +30,17 @@ type node struct {
 	backoff      time.Duration
 
 	// State of the probes over new connections.
-	attempts     []*attempt // in flight, oldest first
-	overtaken    []*attempt // in flight only for the tally, oldest first
-	unwitnessed  *attempt   // began while established connections worked, and they have had no result since
-	lastTurn     time.Duration
-	recent       []*attempt // in flight or not, oldest first
-	lastAttempt  time.Duration
-	lastRefused  time.Duration    // when the latest attempt that failed began
-	logins       [2]time.Duration // how long the last two successful attempts took
+	attempts    []*attempt // in flight, oldest first
+	overtaken   []*attempt // in flight only for the tally, oldest first
+	unwitnessed *attempt   // began while established connections worked, and they have had no result since
+	lastTurn    time.Duration
+	recent      []*attempt // in flight or not, oldest first
+	lastAttempt time.Duration
+	lastRefused time.Duration    // when the latest attempt that failed began
+	logins      [2]time.Duration // how long the last two successful attempts took
+	// newest is the successful attempt that began last. After a freeze, it is the one that waited least for the
+	// service. Before the first success, it is a zero attempt.
+	newest       *attempt
 	longestLogin time.Duration
 	refusals     refusals
 }
@@ -164,7 +167,7 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 	}
 	g.failed = g.failed || err != nil
 	if n.backingOff && err == nil {
-		from := max(n.failingSince, n.lastRefused, now-maxBackoff-n.logins[0])
+		from := max(n.failingSince, n.lastRefused, now-maxBackoff-n.newest.took())
 		m.incidents = append(m.incidents, results.Incident{Kind: results.Reconnecting, Node: n.name, From: from, To: now})
 	}
 	n.backingOff = errors.Is(err, ErrBackingOff)
@@ -209,7 +212,7 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 	stale := results.Incident{Kind: results.EstablishedDown, Node: n.name, From: n.failingSince, Within: m.hurried() + m.cfg.Spacing + m.cfg.Period, Error: n.lastError}
 	reconnect := &results.Incident{
 		Kind: results.Reconnecting, Node: n.name,
-		From: max(n.failingSince, n.lastDown(a)), To: now + 3*m.cfg.Period + 2*max(a.usual, a.took()) + minDifference/2,
+		From: max(n.failingSince, n.lastDown(n.newest)), To: now + 3*m.cfg.Period + 2*max(a.usual, a.took()) + minDifference/2,
 	}
 	// If most connections are held by requests from before the last success, they did not fail: we ran out.
 	exhausted := n.unsent > 0 && 2*int64(n.unanswered-n.unsent) < n.current.inFlight.Load()

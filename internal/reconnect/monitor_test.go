@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/results"
 )
 
 // A balancer is a target with one node, whose responses depend on the time and on the connection.
 type balancer struct {
 	// respond gets 0 for the established connection, and otherwise the number of a new one.
-	respond func(ctx context.Context, at time.Duration, connection int) error
-	base    time.Time
+	respond   func(ctx context.Context, at time.Duration, connection int) error
+	base      time.Time
+	incidents []results.Incident
 
 	mu                     sync.Mutex
 	current                int
@@ -93,6 +95,7 @@ func (b *balancer) watch(t *testing.T, period, spacing time.Duration) (probes in
 			})
 		}
 		m.Stop()
+		b.incidents = m.Incidents(0)
 		all.Wait()
 	})
 	return tally.Counts()
@@ -164,5 +167,21 @@ func TestSpacing(t *testing.T) {
 		if at := b.requests[i]; at-b.requests[i-5] < time.Second || at-b.requests[i-1] < period/2 {
 			t.Fatalf("requests at %v, want at most 5 in a second, and no burst", b.requests[i-5:i+1])
 		}
+	}
+}
+
+// TestFreezeIsNotReconnecting has the oldest of the waiting logins succeed first, as a listen queue does.
+func TestFreezeIsNotReconnecting(t *testing.T) {
+	const thaw = 4 * time.Second
+	b := &balancer{respond: func(ctx context.Context, at time.Duration, connection int) error {
+		if connection == 0 {
+			return hang(ctx)
+		}
+		return takes(thaw - at + at/1000)(ctx)
+	}}
+	b.watch(t, 10*time.Millisecond, 0)
+	i := slices.IndexFunc(b.incidents, func(i results.Incident) bool { return i.Kind == results.Reconnecting })
+	if i < 0 || b.incidents[i].From < thaw-3*hurriedInterval {
+		t.Errorf("incidents %+v, want a reconnection that begins shortly before %v", b.incidents, thaw)
 	}
 }

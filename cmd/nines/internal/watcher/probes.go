@@ -74,7 +74,7 @@ func (v *session) printAt(at time.Duration, text string) {
 func (v *session) describe(w *prober.Prober) string {
 	text := fmt.Sprintf("watching %s with %.4g probes per second", v.on.name, v.on.rate)
 	if v.on.rate < v.Rate {
-		text = fmt.Sprintf("watching %s with at most %.4g requests per second, of which %.4g are probes", v.on.name, v.Rate, v.on.rate)
+		text += fmt.Sprintf(" (%.4g with all other requests)", v.Rate)
 	}
 	if v.on.consumers != nil {
 		text += " in total, using only the queue " + messaging.QueueName(v.keys) + " (writes are publishes, and reads are deliveries)"
