@@ -116,7 +116,7 @@ func watchThroughProxy(t *testing.T, protocol proxiedProtocol) *proxiedWatch {
 		w.second = protocol.start(t)
 	}
 	w.proxy = newFaultyProxy(t, w.first.address)
-	w.watchProcess = startWatch(t, append(protocol.target(w.proxy.address), "--rate", "50", "--least", "400ms")...)
+	w.watchProcess = startWatch(t, append(protocol.target(w.proxy.address), "--rate", "80", "--least", "400ms")...)
 	if w.first.copyTables != nil {
 		w.first.copyTables(w.second)
 	}

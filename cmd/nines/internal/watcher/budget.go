@@ -15,32 +15,48 @@ type budget struct {
 	connections, status, quota time.Duration
 }
 
-// A demand says which requests a watch sends besides its probes.
-type demand struct{ connections, status, quota bool }
+// A need describes one kind of request that a watch sends besides its probes. The zero value means none.
+type need struct {
+	perProbe float64 // how many are sent for each probe
+	cost     float64 // how many requests the target receives for one
+}
 
-// divide returns the budget for a rate. There is one new connection for every 4 probes, one status request for
-// every 8, and one reading of the quota for every 16. None of these needs more than 10 per second and node.
+// A demand is what a watch sends besides its probes.
+type demand struct{ connections, status, quota need }
+
+func urlDemand() demand { return demand{connections: need{1. / 4, 1}} }
+
+// serverDemand counts a probe over a new connection as a login, a check of the role and a read.
+func serverDemand(connections, quota bool) demand {
+	d := demand{status: need{1. / 8, 1}}
+	if connections {
+		d.connections = need{1. / 8, 3}
+	}
+	if quota {
+		d.quota = need{1. / 16, 1}
+	}
+	return d
+}
+
+// divide returns the budget for a rate.
 func divide(rate float64, nodes int, d demand) budget {
-	const enough = 10
+	const enough = 10 // per second and node
 	b := budget{probes: rate}
-	parts := []struct {
-		wanted   bool
-		perProbe float64
-		interval *time.Duration
-	}{{d.connections, 1. / 4, &b.connections}, {d.status, 1. / 8, &b.status}, {d.quota, 1. / 16, &b.quota}}
 	total := 1.0
-	for _, p := range parts {
-		if p.wanted {
-			total += p.perProbe
-		}
+	for _, n := range []need{d.connections, d.status, d.quota} {
+		total += n.perProbe * n.cost
 	}
-	for _, p := range parts {
-		if p.wanted {
-			share := min(rate*p.perProbe/total, enough*float64(nodes))
-			b.probes -= share
-			*p.interval = time.Duration(float64(nodes) / share * float64(time.Second))
+	take := func(n need) time.Duration {
+		if n.perProbe == 0 {
+			return 0
 		}
+		perSecond := min(rate/total*n.perProbe, enough*float64(nodes))
+		b.probes -= perSecond * n.cost
+		return time.Duration(float64(nodes) / perSecond * float64(time.Second))
 	}
+	b.connections = take(d.connections)
+	b.status = take(d.status)
+	b.quota = take(d.quota)
 	return b
 }
 

@@ -87,7 +87,7 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	on.facts.Adapter, on.facts.Nodes, on.facts.Guarantees = sys.Name, site.Names(), ready.Guarantees
 	on.facts.Settings = sys.OfAsked(set)
 	// The load needs frequent readings of the quota, and is not limited by --rate either.
-	on.limit(c.Rate, demand{connections: !sys.HasDriver(), status: true, quota: c.Load == 0 && !on.volume().Negligible()})
+	on.limit(c.Rate, serverDemand(!sys.HasDriver(), c.Load == 0 && !on.volume().Negligible()))
 	on.start = func(keys string, onEvent func(time.Time, bench.Event)) (bench.Cluster, error) {
 		world.Keys, world.Events = keys, onEvent
 		return server.Join(s, max(trialproc.StatusInterval, on.budget.status))(world)
@@ -267,7 +267,9 @@ func (c *Request) service(get func(string) string) (*target, error) {
 	if len(on.facts.Nodes) == 1 {
 		on.name = on.facts.Nodes[0]
 	}
-	on.limit(c.Rate, demand{connections: len(c.HTTP) > 0})
+	if len(c.HTTP) > 0 { // other probes are all that their target receives
+		on.limit(c.Rate, urlDemand())
+	}
 	on.start = func(string, func(time.Time, bench.Event)) (bench.Cluster, error) { return nodes, nil }
 	return on, nil
 }

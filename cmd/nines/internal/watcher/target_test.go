@@ -13,7 +13,7 @@ func TestSystemFileLowersDefaultRate(t *testing.T) {
 	if err := os.WriteFile(file, []byte("format: 1\nname: db\nclient: {protocol: redis, port: 6379}\nprobes: {rate: 5}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for flag, want := range map[float64]float64{0: 10, 44: 32} {
+	for flag, want := range map[float64]float64{0: 10, 48: 32} {
 		c := Request{System: file, Endpoints: "127.0.0.1:1,127.0.0.1:2", Rate: flag}
 		on, err := c.server(func(string) string { return "" }, new(redact.Secrets))
 		if err != nil {
