@@ -221,8 +221,10 @@ func (t *Target) explain(ctx context.Context, node int, err error) *refusal.Erro
 	if refused := at.Match(ctx, err); refused != nil || !at.Inconclusive(err) {
 		return refused
 	}
-	if t.Pacer.Wait(ctx) != nil || t.Pacer.Wait(ctx) != nil {
-		return nil
+	for range 2 {
+		if t.Pacer.Wait(ctx) != nil {
+			return nil
+		}
 	}
 	return at.Explain(ctx, err)
 }
