@@ -129,6 +129,28 @@ func (n *node) status() bench.Status {
 	return n.last.since(n.validAfter)
 }
 
+// StatusTime returns when the node's latest status was requested. That status may lack any later write.
+func (c *Cluster) StatusTime(name string) time.Time {
+	n := c.nodes[name]
+	if n == nil {
+		return time.Time{}
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.last.asked
+}
+
+// StatusTime is like [Cluster.StatusTime].
+func (c *Hosted) StatusTime(name string) time.Time {
+	g := c.nodes[name]
+	if g == nil {
+		return time.Time{}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return g.last.asked
+}
+
 // invalidateStatus discards the responses to all status requests sent so far.
 func (n *node) invalidateStatus() {
 	n.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"nines/bench"
@@ -19,6 +20,25 @@ type serverCluster interface {
 	DialLeader(ctx context.Context, node string, session uint64) (bench.Client, error)
 }
 
+// A polledCluster reports the status of its nodes from periodic requests, so a status describes the past.
+type polledCluster interface {
+	// StatusTime returns when the node's latest status was requested.
+	StatusTime(node string) time.Time
+}
+
+// settledSince is like settled, but accepts only statuses that were requested after a time. Older ones may
+// agree although a follower has yet to apply the last writes, which would then look lost.
+func (t *trial) settledSince(since time.Time) func(bench.Inspector) bool {
+	polled, ok := t.cluster.(polledCluster)
+	if !ok {
+		return t.settled
+	}
+	outdated := func(node string) bool { return !polled.StatusTime(node).After(since) }
+	return func(in bench.Inspector) bool {
+		return !slices.ContainsFunc(t.cluster.Nodes(), outdated) && t.settled(in)
+	}
+}
+
 // readBack waits for the cluster to converge, reads every key, compares the replicas, and records each
 // node's final status.
 func (t *trial) readBack(ctx context.Context) error {
@@ -30,7 +50,7 @@ func (t *trial) readBack(ctx context.Context) error {
 	if real { // a server may need a multiple of its own timeout to rejoin
 		timeout = max(timeout, 2*f.Election)
 	}
-	took, converged := t.awaitFor(ctx, timeout, t.settled)
+	took, converged := t.awaitFor(ctx, timeout, t.settledSince(loadEnded))
 	if !converged {
 		t.note(results.NoteConverged, fmt.Sprintf("not within %v: %s", took, t.describe()))
 	} else if inspectable {
@@ -50,15 +70,23 @@ func (t *trial) readBack(ctx context.Context) error {
 	if inspectable {
 		_, converged = t.await(ctx, t.settled) // the reads may have added log entries
 		if real && f.Guarantees.Replicated && t.Consumers == nil {
-			if f.Replicas = t.compareReplicas(ctx, servers, in, converged); f.Replicas != nil {
-				f.Replicas.Waited = time.Since(loadEnded)
-			}
+			f.Replicas, f.Statuses = t.compareReplicas(ctx, servers, in, converged)
 		}
-		for _, n := range t.cluster.Nodes() {
-			f.Statuses = append(f.Statuses, results.Final{Node: n, Status: in.Status(n)})
+		if f.Replicas != nil {
+			f.Replicas.Waited = time.Since(loadEnded)
+		} else {
+			f.Statuses = t.statuses(in)
 		}
 	}
 	return errors.Join(err, unhealed)
+}
+
+// statuses returns the status of every node.
+func (t *trial) statuses(in bench.Inspector) (all []results.Final) {
+	for _, n := range t.cluster.Nodes() {
+		all = append(all, results.Final{Node: n, Status: in.Status(n)})
+	}
+	return all
 }
 
 func (t *trial) drain(ctx context.Context) error {

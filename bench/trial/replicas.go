@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"math"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -15,33 +14,52 @@ import (
 	"nines/results"
 )
 
-// compareReplicas reads every key from every replica and compares them. It returns nil if the replicas
-// cannot be read one by one. A write that its client abandoned may still be applied between two scans, so
-// a difference counts only if it persists: for the settle time, or for one more scan if the nodes have
-// already used that time without converging.
-func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.Inspector, converged bool) *results.Replicas {
+// compareReplicas reads every key from every replica and compares them. It also returns the nodes' statuses
+// after the last scan, or nothing if the replicas cannot be read one by one. A write that its client abandoned
+// may still be applied between two scans, so a difference counts only if it persists: for the settle time, or
+// for one more scan if the nodes have already used that time without converging.
+//
+// A replica that catches up during a scan is read again. Its old data and its new log position would
+// otherwise look like divergence.
+func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.Inspector, converged bool) (*results.Replicas, []results.Final) {
 	const pause = 500 * time.Millisecond
 	began := time.Now()
+	caughtUp := make(map[string]bool) // the nodes that had the reference's log position before a scan
 	for attempt := 1; ; attempt++ {
 		nodes, leader := t.listReplicas(ctx, in)
 		if len(nodes) < 2 {
-			return nil
+			return nil, nil
 		}
-		scans, seed := make([]replicaScan, len(nodes)), maphash.MakeSeed()
-		var all sync.WaitGroup
-		for i, n := range nodes {
-			all.Go(func() { scans[i] = t.scanReplica(ctx, c, n, seed) })
-		}
-		all.Wait()
+		before := t.statuses(in)
+		scans := t.scanReplicas(ctx, c, nodes)
 		if errors.Is(scans[0].err, errors.ErrUnsupported) {
-			return nil
+			return nil, nil
 		}
+		after := t.statuses(in)
 		r := compareScans(nodes, scans, leader)
-		same := !slices.ContainsFunc(r.Nodes, func(n results.Replica) bool { return n.Differs() || n.Error != "" })
-		if same || attempt > 1 && (!converged || time.Since(began) >= t.Settle) || !sleep(ctx, pause) {
-			return r
+		same, outdated := true, false
+		for _, n := range r.Nodes {
+			same = same && !n.Differs() && n.Error == ""
+			caughtUp[n.Node] = caughtUp[n.Node] || samePosition(before, n.Node, r.Reference)
+			if n.Differs() && !caughtUp[n.Node] && samePosition(after, n.Node, r.Reference) {
+				outdated = true
+				caughtUp[n.Node] = true
+			}
+		}
+		persists := attempt > 1 && !outdated && (!converged || time.Since(began) >= t.Settle)
+		if same || persists || !sleep(ctx, pause) {
+			return r, after
 		}
 	}
+}
+
+// samePosition reports whether two nodes have applied the same part of the log.
+func samePosition(statuses []results.Final, a, b string) bool {
+	applied := make(map[string]uint64)
+	for _, s := range statuses {
+		applied[s.Node] = s.Applied
+	}
+	return applied[a] == applied[b]
 }
 
 // A replicaLister is a cluster whose replicas need not be its nodes, which may be only entry points.
@@ -64,6 +82,18 @@ func (t *trial) listReplicas(ctx context.Context, in bench.Inspector) (names []s
 type replicaScan struct {
 	values map[string]uint64
 	err    error
+}
+
+// scanReplicas reads the nodes concurrently.
+func (t *trial) scanReplicas(ctx context.Context, c serverCluster, nodes []string) []replicaScan {
+	scans := make([]replicaScan, len(nodes))
+	seed := maphash.MakeSeed()
+	var all sync.WaitGroup
+	for i, n := range nodes {
+		all.Go(func() { scans[i] = t.scanReplica(ctx, c, n, seed) })
+	}
+	all.Wait()
+	return scans
 }
 
 // scanReplica reads one node. It fails if the node stops delivering keys, however many it has.
