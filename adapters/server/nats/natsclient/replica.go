@@ -1,6 +1,7 @@
 package natsclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,17 +83,25 @@ func (s *There) ScanReplica(ctx context.Context, at host.Place, keys string, vis
 	}, visit)
 }
 
-// scanBucket visits the messages that one server has stored for a bucket.
+// scanBucket visits the messages that one server has stored for a bucket. It succeeds only if it has reached
+// that server's last sequence number, because a key that it missed would look like divergence.
 func scanBucket(ctx context.Context, js jetstream.JetStream, bucket string, isWanted func(server string) bool, visit func(key string, value []byte)) error {
-	c, err := consumerOn(ctx, js, streamOf(bucket), isWanted)
+	// Only the leader reports the state of a stream, but a consumer of new messages starts at its own server's end.
+	end, err := consumerOn(ctx, js, streamOf(bucket), jetstream.DeliverNewPolicy, isWanted)
 	if err != nil {
 		return err
 	}
-	// The count of pending messages only sizes the pages. NATS 2.9 reports too many if large values have
-	// been overwritten, so the scan ends when the consumer has nothing more to deliver.
-	for info, received := c.CachedInfo(), uint64(0); info.NumPending > 0; {
+	last := end.CachedInfo().Delivered.Stream
+	c, err := consumerOn(ctx, js, streamOf(bucket), jetstream.DeliverAllPolicy, isWanted)
+	if err != nil {
+		return err
+	}
+	for info, received := c.CachedInfo(), uint64(0); info.Delivered.Stream < last; {
 		const pageSize = 50 // the server disconnects a client that has 64 MB outstanding, and a value can have 1 MB
-		page, err := c.Fetch(int(min(info.NumPending, pageSize)), jetstream.FetchMaxWait(time.Second))
+		// The count of pending messages only saves the wait for a full page. It is unreliable: NATS 2.9 reports
+		// too many if large values have been overwritten.
+		size := cmp.Or(min(info.NumPending, pageSize), pageSize)
+		page, err := c.Fetch(int(size), jetstream.FetchMaxWait(time.Second))
 		if err != nil {
 			return err
 		}
@@ -113,15 +122,16 @@ func scanBucket(ctx context.Context, js jetstream.JetStream, bucket string, isWa
 	return nil
 }
 
-// consumerOn returns a consumer of a whole stream that runs on the wanted server. NATS places each
+// consumerOn returns a consumer of a stream that runs on the wanted server. NATS places each
 // consumer on a random replica, and removes the unused ones itself.
-func consumerOn(ctx context.Context, js jetstream.JetStream, stream string, isWanted func(server string) bool) (jetstream.Consumer, error) {
+func consumerOn(ctx context.Context, js jetstream.JetStream, stream string, from jetstream.DeliverPolicy, isWanted func(server string) bool) (jetstream.Consumer, error) {
 	const attempts = 100 // with five replicas, the chance that no attempt lands on the server is 2e-10
 	err := errors.New("NATS places no consumer on this server, so it is not an active replica of the bucket")
 	for range attempts {
 		attempt, cancel := context.WithTimeout(ctx, time.Second) // a consumer on a broken replica never responds
 		c, failed := js.CreateConsumer(attempt, stream, jetstream.ConsumerConfig{
-			AckPolicy: jetstream.AckNonePolicy, Replicas: 1, MemoryStorage: true, InactiveThreshold: 5 * time.Second,
+			DeliverPolicy: from, AckPolicy: jetstream.AckNonePolicy,
+			Replicas: 1, MemoryStorage: true, InactiveThreshold: 5 * time.Second,
 		})
 		cancel()
 		switch {
