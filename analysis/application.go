@@ -1,7 +1,6 @@
 package analysis
 
 import (
-	"math"
 	"time"
 
 	"nines/internal/outage"
@@ -12,10 +11,7 @@ import (
 // until the first node answers a direct probe. The application's outage lasts until the workload
 // succeeds again through [results.Facts].Route.
 //
-// The workload is less regular than probes. A period without a response counts as an outage if it is
-// longer than would occur by chance in 1 of 100 trials, and longer than the usual gap before the first
-// fault, capped at the deadline. One mean interval between responses is subtracted, because the last
-// response came that much before the outage.
+// The workload has no period, so the mean interval between its responses takes that place.
 
 // minResponses is the number of responses before the first fault that is needed to estimate their usual
 // interval.
@@ -31,12 +27,12 @@ func (t *trial) application() outages {
 		return out
 	}
 	mean := healthy / time.Duration(n)
-	st := probeStream{Cadence: outage.Cadence{Period: mean, Step: mean, Probes: 1}}
+	st := probeStream{Cadence: outage.Cadence{Period: mean, Step: mean}}
 	for _, s := range t.load {
 		st.add(s, t.Facts.Deadline, false)
 	}
-	threshold := time.Duration(float64(mean) * math.Log(100*float64(len(t.done))))
-	threshold = max(threshold, min(usualPause(t.done, healthy), t.Facts.Deadline))
-	out.gaps, out.gapSlack = t.gaps(&st, outage.Rule{Cadence: st.Cadence, Threshold: threshold}, t.blind), threshold
+	out = t.replay(&st, outage.RuleOfRun(st.Cadence), t.blind, nil)
+	out.slo = notMeasured
+	out.gapSlack = max(out.gapSlack, out.gaps.Floor.duration())
 	return out
 }

@@ -49,6 +49,8 @@ func (t *trial) bin(ops []*bench.Sample) Bin {
 	for _, s := range ops {
 		if s.Good(t.Facts.Deadline) {
 			b.Good++
+		} else if s.Outcome == bench.OK {
+			b.Late++
 		}
 	}
 	v := responses(ops)

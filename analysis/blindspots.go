@@ -28,17 +28,35 @@ func (t *trial) blindSpots() *outage.BlindSpots {
 	blind := &outage.BlindSpots{Unobserved: periods(f.Away), Stalls: periods(f.Stalls)}
 	for _, i := range f.Incidents {
 		if i.Kind == results.Reconnecting {
-			blind.AddStall(outage.Outage{From: i.From, To: i.To})
+			blind.Reconnects = append(blind.Reconnects, outage.Outage{From: i.From, To: i.To})
 		}
 	}
-	if f.MinOutage == 0 && f.Elsewhere == nil { // a watch recorded when its probes were late
-		for i := range t.Samples {
-			if s := &t.Samples[i]; s.Sent-s.Due > f.Probe && s.Sent != bench.Never && t.isProbe(s) {
-				blind.AddStall(outage.Outage{From: s.Due, To: s.Sent})
-			}
-		}
+	if !isWatch(f) && f.Elsewhere == nil { // a watch recorded its stalls
+		t.addStalls(blind)
 	}
 	return blind
+}
+
+// addStalls adds the periods in which a probe was overdue and none was sent.
+func (t *trial) addStalls(blind *outage.BlindSpots) {
+	var late []*bench.Sample
+	for i := range t.Samples {
+		if s := &t.Samples[i]; s.Sent-s.Due > t.Facts.Probe && s.Sent != bench.Never && t.isProbe(s) {
+			late = append(late, s)
+		}
+	}
+	radixsort.By(late, func(s *bench.Sample) time.Duration { return s.Sent })
+	previous := -bench.Never
+	for _, s := range late {
+		stall := outage.Outage{From: s.Due, To: s.Sent}
+		if previous > s.Due {
+			stall.From = previous + t.Facts.Probe
+		}
+		if stall.Length() > t.Facts.Probe {
+			blind.AddStall(stall)
+		}
+		previous = s.Sent
+	}
 }
 
 // probePauses returns the unusually long periods in which an imported history has no probe of a stream in
@@ -47,7 +65,7 @@ func (t *trial) probePauses(st *probeStream) (pauses []outage.Outage) {
 	if t.Facts.Elsewhere == nil || t.Facts.Elsewhere.Untimed {
 		return nil
 	}
-	probes := slices.DeleteFunc(slices.Collect(st.inSendOrder()), func(p outage.Probe) bool { return p.Outcome == outage.Unsent })
+	probes := slices.DeleteFunc(slices.Collect(st.inSendOrder(t.end)), func(p outage.Probe) bool { return p.Outcome == outage.Unsent })
 	between := []time.Duration{0}
 	for i := 1; i < len(probes); i++ {
 		between = append(between, probes[i].Sent-probes[i-1].Sent)
@@ -72,7 +90,7 @@ func (t *trial) probePauses(st *probeStream) (pauses []outage.Outage) {
 func (st *probeStream) addPauses(to *Outages, pauses []outage.Outage, end time.Duration) {
 	for _, pause := range pauses {
 		gap := outage.Gap{Outage: pause, Upper: pause.Length()}
-		to.Unobserved = append(to.Unobserved, st.summarize(clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
+		to.Unobserved = append(to.Unobserved, st.summarize(outage.Clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
 		if gap.Verdict = outage.Unobserved; pause.From == 0 && pause.To <= st.probes[0].due {
 			to.Uncounted = append(st.summarize([]outage.Gap{gap}, 0).Uncounted, to.Uncounted...)
 		}

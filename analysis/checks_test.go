@@ -134,13 +134,6 @@ func TestGates(t *testing.T) {
 				}
 			}
 		}},
-		{"gap threshold", func(in *Input) {
-			for i := range in.Samples {
-				if s := &in.Samples[i]; s.Class == bench.Probe && s.Due >= time.Second && s.Due < 1120*msec {
-					s.Outcome = bench.Rejected
-				}
-			}
-		}},
 		{"enough operations", func(in *Input) {
 			kept := in.Samples[:0]
 			for i, s := range in.Samples {

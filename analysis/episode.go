@@ -48,6 +48,9 @@ func (t *trial) episodes(p probeOutages) []Episode {
 			})
 		}
 		e.Out, e.OutSLO, e.Unready = downtimeOf(p.cluster, f)
+		for _, shard := range p.cluster {
+			e.Unobserved = max(e.Unobserved, shard.gaps.unobservedIn(e.Start, e.Until))
+		}
 		e.ByKind = []EpKind{epKind(bench.Read, p.reads, f), epKind(bench.Write, p.writes, f)}
 		e.OutReads, _, _ = downtimeOf(p.reads, f)
 		e.OutWrites, _, _ = downtimeOf(p.writes, f)

@@ -245,18 +245,19 @@ func mostlyGood(c Counts) bool {
 	return c.Due > 0 && float64(c.Good) >= math.Round(healthyRatio*float64(c.Due))
 }
 
-// sensitivity checks that the usual pauses between probe responses are shorter than what a client would
-// call an outage, because shorter outages are not detected.
+// sensitivity warns if the ordinary pause between probe responses is longer than what a client would call an
+// outage, because outages that are not several times longer are not counted.
 func (t *trial) sensitivity(s *Summary) (Gate, scope) {
-	bound := max(ms(t.Facts.Deadline), 3*s.Gaps.Resolution)
-	g := gate(gateThreshold, s.Gaps.Threshold <= bound,
-		fmt.Sprintf("Outages shorter than %s cannot be told from the pauses before the first fault. The threshold is %s.", humanize.Millis(s.Gaps.Threshold), humanize.Millis(bound)),
-		"Stop other work on the machine, lower the rate, or lengthen the warm-up.")
+	floor := max(s.Gaps.Threshold, s.Gaps.Floor)
+	bound := 3 * max(ms(t.Facts.Deadline), 3*s.Gaps.Resolution)
+	g := warning(gateThreshold, floor <= bound,
+		fmt.Sprintf("Outages shorter than %s cannot be told from the ordinary pauses. The threshold is %s.", humanize.Millis(floor), humanize.Millis(bound)),
+		"Stop other work on the machine, lower the rate, or leave more time without faults.")
 	return g, func(p *metricPeriod) []Impact {
 		if p.kind == beforeFaults {
 			return unbounded(groupP99, groupTail)
 		}
-		return append(hiding(byTime(s.Gaps.Threshold, groupDowntime, groupDuration)), unbounded(groupOutageCount)...)
+		return append(hiding(byTime(floor, groupDowntime, groupDuration)), unbounded(groupOutageCount)...)
 	}
 }
 

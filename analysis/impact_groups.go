@@ -60,19 +60,20 @@ var metricGroups = []struct {
 	{groupCost, []string{"cpu_us_per_op", "messages_per_op", "bytes_per_op", "syncs_per_op", "server_cpu_us_per_op", "server_memory_mb"}, nil},
 	{groupDowntime, []string{
 		"write_downtime_ms", "read_downtime_ms", "gap_total_ms", "slo_outage_total_ms", "app_gap_total_ms",
+		"gap_total_upper_ms", "read_gap_total_upper_ms", "write_gap_total_upper_ms",
 		"read_gap_total_ms", "read_slo_outage_total_ms", "write_gap_total_ms", "write_slo_outage_total_ms",
 		"out_ms", "out_slo_ms", "out_reads_ms", "out_writes_ms", "out_application_ms", "out_hit_ms", "out_others_ms",
 		"partial_ms", "partial_inject_ms", "partial_heal_ms",
 		"connect_downtime_ms", "publish_downtime_ms", "delivery_downtime_ms",
 	}, nil},
 	{groupDuration, []string{
-		"gap_max_ms", "slo_outage_max_ms", "app_gap_max_ms", "on_inject_ms", "on_heal_ms",
+		"gap_max_ms", "gap_max_upper_ms", "slo_outage_max_ms", "app_gap_max_ms", "on_inject_ms", "on_heal_ms",
 		"detect_ms", "noticed_ms", "first_write_ms", "all_serve_ms", "in_doubt_ms", "in_doubt_max_ms", "stale_p50_ms", "stale_max_ms",
 		"backlog_time_ms",
 	}, nil},
 	{groupOutageCount, []string{"gaps"}, nil},
 	{groupRecord, []string{
-		"requests", "lag_p50_ms", "lag_p99_ms", "lost_writes", "writes_lost", "writes_kept", "reads_missed", "missed_reads", "stale_reads",
+		"requests", "gap_floor_ms", "lag_p50_ms", "lag_p99_ms", "lost_writes", "writes_lost", "writes_kept", "reads_missed", "missed_reads", "stale_reads",
 		"lost_messages", "duplicated_messages", "reordered_messages", "unexpected_messages",
 	}, []string{"baseline_requests"}},
 }

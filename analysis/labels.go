@@ -46,7 +46,7 @@ func (t *trial) byLabel(all []compactRequest, names []string, whole Outages) (ou
 			}
 		}
 		if n < total { // a label need not be requested all the time, so its pauses are not reported
-			l.Gaps = t.observe(own, anyRequest, bench.Never, outage.Outage{})
+			l.Gaps = t.observe(own, anyRequest, bench.Never, outage.Outage{}, nil).gaps
 			l.Gaps.Unobserved, l.Gaps.Uncounted = nil, nil
 		}
 		if l.Requests > 0 {

@@ -6,81 +6,97 @@ import (
 	"time"
 
 	"nines/internal/outage"
-	"nines/internal/radixsort"
 )
 
 // notMeasured is the result for a stream without probes.
 var notMeasured = Outages{Total: MS(nan), Max: MS(nan), Resolution: MS(nan), Threshold: MS(nan)}
 
-// outages measures the outages of a probe stream over the measured period. The argument checked has the
-// meaning of the field of [streamSet].
-func (t *trial) outages(st *probeStream, checked bool) outages {
+// outages measures the outages of a probe stream over the measured period. If the stream is one kind of
+// operation, whole holds the gaps of all probes.
+func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	if st.Period <= 0 || len(st.probes) == 0 || t.clientFailed() {
 		return outages{gaps: notMeasured, slo: notMeasured}
 	}
-	rule := t.rule(st, checked)
+	rule := outage.RuleOfRun(st.Cadence)
+	if isWatch(&t.Facts) {
+		rule = outage.RuleOfWatch(st.Cadence, t.Facts.MinOutage)
+	}
 	blind, pauses := t.blind, t.probePauses(st)
 	if len(pauses) > 0 {
-		blind = &outage.BlindSpots{Unobserved: slices.Concat(blind.Unobserved, pauses), Stalls: blind.Stalls}
+		extended := *blind
+		extended.Unobserved = slices.Concat(blind.Unobserved, pauses)
+		blind = &extended
 	}
-	gaps := t.gaps(st, rule, blind)
-	st.addPauses(&gaps, pauses, t.end)
+	out := t.replay(st, rule, blind, whole)
+	st.addPauses(&out.gaps, pauses, t.end)
 	var slo []outage.Gap
 	for _, o := range st.sloOutages(t.end) {
 		for _, part := range blind.Remove(o, st.Period) {
 			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
 		}
 	}
-	slack := rule.Shortest() + rule.Step
-	if len(t.faults) > 0 {
-		slack += st.latencySpread(t.healthyUntil())
-	}
-	out := outages{gaps: gaps, gapSlack: slack, slo: st.summarize(slo, st.Period), sloSlack: t.Facts.Deadline}
-	out.slo.Uncounted = slices.DeleteFunc(slices.Clone(gaps.Uncounted), func(o Outage) bool { return o.Reason != reason(outage.Unobserved) })
+	out.slo = st.summarize(slo, st.Period)
+	out.slo.Uncounted = out.gaps.unobserved()
+	out.sloSlack = t.Facts.Deadline
 	return out
 }
 
-// rule returns the rule for a stream. A watch has a fixed minimum length, which its live output used too.
-// Any other trial takes the threshold from the time before its first fault.
-func (t *trial) rule(st *probeStream, checked bool) outage.Rule {
-	if t.Facts.MinOutage > 0 {
-		return outage.FixedRule(st.Cadence, t.Facts.MinOutage)
-	}
-	var usual time.Duration
-	if len(t.faults) > 0 { // without faults, no part of the trial is known to be healthy
-		usual = usualPause(st.successes(), t.healthyUntil())
-	}
-	if !checked {
-		usual = min(usual, t.Facts.Deadline)
-	}
-	return outage.NewRule(st.Cadence, usual)
-}
-
-// usualPause is the 99.9th percentile (nearest rank) of the times between consecutive successes in
-// [0, until).
-func usualPause(successes []time.Duration, until time.Duration) time.Duration {
-	lo, _ := slices.BinarySearch(successes, 0)
-	hi, _ := slices.BinarySearch(successes, until)
-	if hi-lo < 2 {
-		return 0
-	}
-	between := make([]time.Duration, 0, hi-lo-1)
-	for i := lo + 1; i < hi; i++ {
-		between = append(between, successes[i]-successes[i-1])
-	}
-	radixsort.Times(between)
-	return between[rank(0.999, len(between))-1]
-}
-
-// gaps replays a stream through a meter, up to the end of the measured period.
-func (t *trial) gaps(st *probeStream, rule outage.Rule, blind *outage.BlindSpots) Outages {
-	gaps := outage.NewMeter(rule, blind).Replay(st.inSendOrder(), t.end)
+// replay passes a stream through a meter, up to the end of the measured period.
+func (t *trial) replay(st *probeStream, rule outage.Rule, blind *outage.BlindSpots, whole []outage.Gap) outages {
+	meter := outage.NewMeter(rule, blind)
+	found := outage.Including(meter.Replay(st.inSendOrder(t.end), t.end), whole)
 	for _, a := range t.Facts.Away {
 		if a.Slept > 0 { // the trial's clock stopped, so there is no gap
-			gaps = append(gaps, outage.Gap{Outage: outage.Outage{From: a.From, To: a.To}, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
+			found = append(found, outage.Gap{Outage: outage.Outage{From: a.From, To: a.To}, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
 		}
 	}
-	return st.summarize(gaps, rule.Shortest())
+	out := outages{stream: st, found: found, gaps: st.summarize(found, rule.Shortest()), gapSlack: rule.Shortest() + rule.Step}
+	t.addOrdinaryPauses(&out.gaps, st, found, meter.Floor())
+	if len(t.faults) > 0 {
+		out.gapSlack += st.latencySpread(t.healthyUntil())
+	}
+	return out
+}
+
+// addOrdinaryPauses records the floor that the ordinary pause sets, and the time in the pauses below it. A
+// service can have millions of those, so they get one entry for each period between faults.
+func (t *trial) addOrdinaryPauses(to *Outages, st *probeStream, gaps []outage.Gap, floor time.Duration) {
+	if ms(floor) > to.Threshold {
+		to.Floor = ms(floor)
+	}
+	var limits []time.Duration
+	for _, f := range t.faults {
+		limits = append(limits, f.Start, f.limit)
+	}
+	slices.Sort(limits)
+	var down, ordinary []outage.Outage
+	for _, g := range gaps {
+		switch g.Verdict {
+		case outage.Down:
+			down = append(down, g.Outage)
+		case outage.Ordinary:
+			ordinary = append(ordinary, outage.Outage{From: g.To - g.Upper, To: g.To})
+		}
+	}
+	slices.SortFunc(ordinary, func(a, b outage.Outage) int { return cmp.Compare(a.From, b.From) })
+	period := -1
+	var until time.Duration
+	for _, o := range ordinary {
+		o.From = max(o.From, until) // both views may have the same pause
+		length := o.Length() - outage.Overlap(down, o)
+		if o.Length() <= 0 || length <= 0 {
+			continue
+		}
+		until = o.To
+		if i, _ := slices.BinarySearch(limits, o.To); i != period {
+			period = i
+			to.Uncounted = append(to.Uncounted, Outage{Start: ms(o.From), Reason: reason(outage.Ordinary)})
+		}
+		entry := &to.Uncounted[len(to.Uncounted)-1]
+		entry.Length = ms(o.To) - entry.Start
+		entry.Upper += ms(length)
+		entry.Lag = max(entry.Lag, ms(st.maxLag(o)))
+	}
 }
 
 // sloOutages are the maximal periods, by due time, in which no probe was good: from the first
@@ -120,22 +136,37 @@ func (st *probeStream) summarize(list []outage.Gap, shortest time.Duration) Outa
 	out := Outages{Measured: true, Resolution: ms(st.Period), Threshold: ms(shortest)}
 	var total, longest, shorter time.Duration
 	for _, g := range list {
-		o := Outage{Start: ms(g.From), Length: ms(g.Length()), Lower: ms(g.Lower), Upper: ms(g.Upper), Censored: g.Censored, Reason: reason(g.Verdict)}
-		o.Lag = ms(st.maxLag(g.Outage))
 		switch g.Verdict {
 		case outage.Down:
-			total, longest = total+g.Length(), max(longest, g.Length())
-			out.List = append(out.List, o)
+			total += g.Length()
+			longest = max(longest, g.Length())
+			out.List = append(out.List, st.outageOf(g))
+		case outage.Unobserved:
+			out.Uncounted = append(out.Uncounted, st.outageOf(g))
 		case outage.Short:
-			out.Shorter, shorter = out.Shorter+1, shorter+g.Length()
-		case outage.Noise:
-			out.NoiseFloor = max(out.NoiseFloor, o.Upper)
+			out.Shorter++
+			shorter += g.Length()
 		default:
-			out.Uncounted = append(out.Uncounted, o)
+			out.NoiseFloor = max(out.NoiseFloor, ms(g.Upper))
 		}
 	}
-	out.Count, out.Total, out.Max, out.ShorterTotal = len(out.List), ms(total), ms(longest), ms(shorter)
+	out.Count = len(out.List)
+	out.Total = ms(total)
+	out.Max = ms(longest)
+	out.ShorterTotal = ms(shorter)
 	return out
+}
+
+func (st *probeStream) outageOf(g outage.Gap) Outage {
+	return Outage{
+		Start:    ms(g.From),
+		Length:   ms(g.Length()),
+		Censored: g.Censored,
+		Lag:      ms(st.maxLag(g.Outage)),
+		Lower:    ms(g.Lower),
+		Upper:    ms(g.Upper),
+		Reason:   reason(g.Verdict),
+	}
 }
 
 // reason returns the value of [Outage].Reason.
@@ -148,7 +179,6 @@ func reason(v outage.Verdict) string {
 
 // maxLag is the largest send lag of the probes that were due during an outage.
 func (st *probeStream) maxLag(o outage.Outage) time.Duration {
-	byDue := func(p probeResult, t time.Duration) int { return cmp.Compare(p.due, t) }
 	lo, _ := slices.BinarySearchFunc(st.probes, o.From, byDue)
 	hi, _ := slices.BinarySearchFunc(st.probes, o.To, byDue)
 	var worst time.Duration

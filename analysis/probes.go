@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -27,6 +28,8 @@ type probeResult struct {
 // outages are the outages of one stream.
 type outages struct {
 	gaps, slo Outages
+	found     []outage.Gap // what the meter returned
+	stream    *probeStream // nil if the requests of an imported history stand in for probes
 	// How long before its cause an outage may appear to start. A gap starts near the last
 	// success, or earlier if a fault stops probes that are in flight. A probe that missed the
 	// deadline may have been due a whole deadline earlier.
@@ -64,7 +67,7 @@ func (t *trial) probes() probeOutages {
 	nodes := len(t.Facts.Nodes)
 	schedule := outage.Schedule{Period: t.Facts.Probe, Nodes: nodes, Sharded: t.Facts.Guarantees.Partitioned}
 	cluster := t.measure(streamSet{
-		cadence: schedule.Cluster(), groups: 1, shards: schedule.Shards(), checked: t.Facts.Elsewhere == nil,
+		cadence: schedule.Cluster(), groups: 1, shards: schedule.Shards(),
 		groupOf: func(*bench.Sample) int { return 0 },
 	})
 	byNode := t.measure(streamSet{
@@ -73,7 +76,7 @@ func (t *trial) probes() probeOutages {
 	})
 	const reads, writes = 0, 1
 	byKind := t.measure(streamSet{
-		cadence: schedule.Kind(), groups: 2, shards: schedule.Shards(),
+		cadence: schedule.Kind(), groups: 2, shards: schedule.Shards(), whole: cluster[0],
 		groupOf: func(s *bench.Sample) int {
 			if changesNothing(s) {
 				return reads
@@ -93,9 +96,7 @@ type streamSet struct {
 	cadence        outage.Cadence
 	groups, shards int
 	groupOf        func(*bench.Sample) int
-	// checked is true if a validity check fails when the usual time between successes is as long as an
-	// outage. For the other streams, that time is capped at the deadline, so that it hides no outage.
-	checked bool
+	whole          []outages // by shard, the full outages, if they are also outages of each group
 }
 
 // measure returns the outages by group and shard. It includes the probes of the warm-up, because
@@ -120,7 +121,11 @@ func (t *trial) measure(set streamSet) [][]outages {
 		st := &streams[i]
 		st.Cadence = set.cadence
 		radixsort.By(st.probes, func(p probeResult) time.Duration { return p.due })
-		out[i/set.shards] = append(out[i/set.shards], t.outages(st, set.checked))
+		var whole []outage.Gap
+		if set.whole != nil {
+			whole = set.whole[i%set.shards].found
+		}
+		out[i/set.shards] = append(out[i/set.shards], t.outages(st, whole))
 	}
 	return out
 }
@@ -137,20 +142,8 @@ func (st *probeStream) add(s *bench.Sample, deadline time.Duration, lost bool) {
 	st.probes = append(st.probes, p)
 }
 
-// successes returns the completion times of the successful probes, sorted.
-func (st *probeStream) successes() (times []time.Duration) {
-	for _, p := range st.probes {
-		if p.outcome == outage.Succeeded {
-			times = append(times, p.done)
-		}
-	}
-	radixsort.Times(times)
-	return times
-}
-
 // latencySpread is how much the latency of the good probes varied in [0, until), from the lowest to the p99.
-// An outage is dated from its first unanswered probe and the lowest latency, so it appears to start up to
-// this much earlier than its cause.
+// A fault also stops the probes in flight, so an outage can appear to start this much earlier than its cause.
 func (st *probeStream) latencySpread(until time.Duration) time.Duration {
 	var latencies []time.Duration
 	for _, p := range st.probes {
@@ -165,10 +158,28 @@ func (st *probeStream) latencySpread(until time.Duration) time.Duration {
 	return latencies[rank(0.99, len(latencies))-1] - latencies[0]
 }
 
-func (st *probeStream) inSendOrder() iter.Seq[outage.Probe] {
+// firstResponse returns the first successful response after a time to a probe that was due at or after another.
+func (st *probeStream) firstResponse(dueFrom, after time.Duration) time.Duration {
+	first := bench.Never
+	i, _ := slices.BinarySearchFunc(st.probes, dueFrom, byDue)
+	for ; i < len(st.probes) && st.probes[i].due < first; i++ {
+		if p := &st.probes[i]; p.outcome == outage.Succeeded && p.done > after {
+			first = min(first, p.done)
+		}
+	}
+	return first
+}
+
+func byDue(p probeResult, t time.Duration) int { return cmp.Compare(p.due, t) }
+
+// inSendOrder returns the probes as they were known at end. Nines may have canceled those in flight then.
+func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
 	all := make([]outage.Probe, len(st.probes))
 	for i, p := range st.probes {
 		all[i] = outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome}
+		if p.done > end && p.done != bench.Never {
+			all[i].Outcome = outage.InFlight
+		}
 	}
 	radixsort.By(all, func(p outage.Probe) time.Duration { return p.Sent })
 	return slices.Values(all)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -142,22 +143,57 @@ func sameOutagesRapid(t *rapid.T, o Outages, length MS) {
 	}
 }
 
-// Pauses that are normal before the first fault are not gaps after it. Without a fault, no period is
-// known to be healthy.
-func TestBaselineOfGaps(t *testing.T) {
-	hiccup, stall := stretch{302 * msec, 360 * msec}, stretch{1502 * msec, 1540 * msec}
-	in := probed(1, 3*time.Second, msec, hiccup, stall)
-	if got := newTrial(in).probes().cluster[0].gaps; got.Count != 2 || got.Threshold != 20 {
-		t.Errorf("without faults: %+v, want both", got)
+// batched returns a trial whose only node responds at multiples of an interval.
+func batched(interval time.Duration) Input {
+	in := probed(1, 20*time.Second, msec)
+	for i := range in.Samples {
+		in.Samples[i].Done = in.Samples[i].Due.Truncate(interval) + interval
 	}
-	in.Faults = []bench.Interval{{Fault: "f", Start: time.Second, HealFrom: 2 * time.Second, End: 2 * time.Second}}
-	if got := newTrial(in).probes().cluster[0].gaps; got.Count != 0 || got.Threshold != 50 {
-		t.Errorf("with a hiccup of 58 ms in the baseline: %+v, want none, and a threshold of 60 - 10 ms", got)
+	return in
+}
+
+// Ordinary pauses are no downtime, but they are in its upper bound in every output.
+func TestOrdinaryPauses(t *testing.T) {
+	for interval, warns := range map[time.Duration]bool{50 * msec: false, 500 * msec: true} {
+		in := batched(interval)
+		in.Faults = []bench.Interval{{Fault: "f", Start: 5 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
+		s := Analyze(in, Options{})
+		row, pause := Row(&s), float64(ms(interval))
+		if row.GapTotal != 0 || row.GapFloor != 3*pause-10 || row.GapMaxUpper != pause || row.GapTotalUpper < 19_000 || row.GapTotalUpper > 20_000 {
+			t.Errorf("batches every %v: %+v", interval, s.Gaps)
+		}
+		if len(s.Gaps.Uncounted) != 2 {
+			t.Errorf("batches every %v: want one entry before the fault and one after it, got %+v", interval, s.Gaps.Uncounted)
+		}
+		if g := gateOf(t, s.Gates, gateThreshold); !g.Pass || g.Warn != warns {
+			t.Errorf("batches every %v: %+v", interval, g)
+		}
 	}
-	in = probed(1, 3*time.Second, msec, stall)
-	in.Faults = []bench.Interval{{Fault: "f", Start: time.Second, HealFrom: 2 * time.Second, End: 2 * time.Second}}
-	if got := newTrial(in).probes().cluster[0].gaps; got.Count != 1 {
-		t.Errorf("with a calm baseline: %+v, want one", got)
+}
+
+// Probes that are all late still observe the service, and a time in which none is sent does not.
+func TestLateProbes(t *testing.T) {
+	in := probed(1, 20*time.Second, msec)
+	in.Faults = []bench.Interval{{Fault: "f", Start: 15 * time.Second, HealFrom: 18 * time.Second, End: 18 * time.Second}}
+	for i := range in.Samples {
+		s := &in.Samples[i]
+		switch {
+		case s.Due >= 4*time.Second && s.Due < 14*time.Second:
+			s.Sent, s.Outcome = s.Due+31*msec, bench.Rejected
+		case s.Due >= 16*time.Second && s.Due < 17*time.Second:
+			s.Sent = 17 * time.Second
+		}
+		s.Done = s.Sent + msec
+	}
+	s := Analyze(in, Options{})
+	if row := Row(&s); math.Abs(row.GapTotal-10_000) > 40 || row.GapTotalUpper < 11_000 || row.GapTotalUpper > 11_100 {
+		t.Errorf("want 10 s of downtime, and 1 s more in its upper bound: %+v", s.Gaps)
+	}
+	if e := s.Episodes[0]; e.Out.Total != 0 || e.Unobserved < 1000 || e.Unobserved > 1020 {
+		t.Errorf("the episode has the downtime %v and %v unobserved, want 0 and 1 s", e.Out.Total, e.Unobserved)
+	}
+	if !slices.ContainsFunc(benchLine(&s).Values, func(m results.Measured) bool { return m.Unit == "unobserved-ms" && m.Value >= 1000 }) {
+		t.Errorf("bench.txt has %v", benchLine(&s).Values)
 	}
 }
 

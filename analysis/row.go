@@ -40,6 +40,10 @@ func Row(s *Summary) results.Row {
 		Baseline: s.Steady.Rate.Mean, Weak: weak(s), LeaderChanges: -1, ServerCPU: nan, ServerMemory: nan, AppGapTotal: nan, AppGapMax: nan,
 		WritesKept: -1, WritesLost: -1, ReadsMissed: -1, StaleReads: -1, StaleP50: nan, StaleMax: nan,
 	}
+	r.GapTotalUpper, r.GapMaxUpper = s.Gaps.upperBounds()
+	r.GapFloor = float64(max(s.Gaps.Threshold, s.Gaps.Floor))
+	r.ReadGapTotalUpper = nan
+	r.WriteGapTotalUpper = nan
 	if a := s.Application; a != nil {
 		r.AppGapTotal, r.AppGapMax = float64(a.Total), float64(a.Max)
 	}
@@ -47,8 +51,10 @@ func Row(s *Summary) results.Row {
 		switch k := &s.ByKind[i]; k.Kind {
 		case bench.Read.String():
 			r.ReadGapTotal, r.ReadSLOTotal = float64(k.Gaps.Total), float64(k.SLO.Total)
+			r.ReadGapTotalUpper, _ = k.Gaps.upperBounds()
 		case bench.Write.String():
 			r.WriteGapTotal, r.WriteSLOTotal = float64(k.Gaps.Total), float64(k.SLO.Total)
+			r.WriteGapTotalUpper, _ = k.Gaps.upperBounds()
 		}
 	}
 	if f.Shared != nil {
@@ -227,6 +233,9 @@ func benchLine(s *Summary) results.BenchLine {
 	add(s.UserUptime, "user-uptime")
 	add(float64(s.Gaps.Total), "gap-total-ms")
 	add(float64(s.Gaps.Max), "gap-max-ms")
+	if s.Gaps.Measured {
+		add(float64(s.Gaps.unobservedIn(0, MS(inf))), "unobserved-ms")
+	}
 	add(float64(s.SLO.Total), "slo-outage-total-ms")
 	add(float64(s.SLO.Max), "slo-outage-max-ms")
 	if s.Facts.Guarantees.Partitioned {

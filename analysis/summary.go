@@ -242,44 +242,6 @@ type Latency struct {
 	Service  Quantiles `json:"service"`
 }
 
-// Outages summarizes the periods without service.
-type Outages struct {
-	Measured   bool     `json:"measured"` // false without probes, unless an imported history has enough requests
-	Count      int      `json:"count"`
-	Total      MS       `json:"total_ms"`
-	Max        MS       `json:"max_ms"`
-	Resolution MS       `json:"resolution_ms"` // one probe period, or what the spacing of the requests allows
-	Threshold  MS       `json:"threshold_ms"`  // shorter gaps cannot be distinguished from normal service
-	List       []Outage `json:"list,omitempty"`
-
-	// Shorter counts the gaps that were detected but are left out of the fields above, because
-	// they were shorter than [results.Facts].MinOutage. ShorterTotal is their total length.
-	Shorter      int `json:"shorter,omitempty"`
-	ShorterTotal MS  `json:"shorter_total_ms,omitempty"`
-
-	// Unobserved are the periods in which an imported history had no probe in flight or, without probes, no request.
-	Unobserved []Outage `json:"unobserved,omitempty"`
-
-	// Uncounted are the gaps that are not outages, but may hide one. NoiseFloor is the longest outage that
-	// the usual jitter and errors, or the spacing of the requests, may have hidden.
-	Uncounted  []Outage `json:"uncounted,omitempty"`
-	NoiseFloor MS       `json:"noise_floor_ms,omitempty"`
-}
-
-// An Outage is one period without service. A censored outage lasted until the end of the measured
-// period, and its length is a lower bound.
-type Outage struct {
-	Start    MS   `json:"start_ms"` // since the base instant
-	Length   MS   `json:"length_ms"`
-	Censored bool `json:"censored,omitempty"`
-	Lag      MS   `json:"lag_ms"` // maximum send lag of its probes; if close to Length, the load generator stalled too
-
-	// The true length is between Lower and Upper, unless the outage is censored. Both are 0 if unknown.
-	Lower  MS     `json:"lower_ms,omitempty"`
-	Upper  MS     `json:"upper_ms,omitempty"`
-	Reason string `json:"reason,omitempty"` // why a gap is uncounted: slowdown, chance or unobserved
-}
-
 // An Episode describes one fault from injection to recovery. Times are measured from the start of the
 // injection unless stated otherwise. Missing values are NaN.
 type Episode struct {
@@ -309,13 +271,14 @@ type Episode struct {
 
 	// Total downtime of the cluster from injection to Until, and which nodes it affected. See
 	// [Stretches] and [Reach].
-	Out         Stretches `json:"out"`               // no probe succeeded
-	OutSLO      Stretches `json:"out_slo"`           // no probe met the deadline
-	OutReads    Stretches `json:"out_reads"`         // no read probe succeeded; see [KindOut]
-	OutWrites   Stretches `json:"out_writes"`        // no write probe succeeded
-	ByKind      []EpKind  `json:"by_kind,omitempty"` // for read and write probes; empty in older files
-	Unready     bool      `json:"unready"`           // the cluster was already down at injection
-	Behind      []string  `json:"behind,omitempty"`  // nodes that had not caught up from an earlier, healed fault
+	Out         Stretches `json:"out"`                     // no probe succeeded
+	OutSLO      Stretches `json:"out_slo"`                 // no probe met the deadline
+	OutReads    Stretches `json:"out_reads"`               // no read probe succeeded; see [KindOut]
+	OutWrites   Stretches `json:"out_writes"`              // no write probe succeeded
+	Unobserved  MS        `json:"unobserved_ms,omitempty"` // further downtime that unobserved time may hide
+	ByKind      []EpKind  `json:"by_kind,omitempty"`       // for read and write probes; empty in older files
+	Unready     bool      `json:"unready"`                 // the cluster was already down at injection
+	Behind      []string  `json:"behind,omitempty"`        // nodes that had not caught up from an earlier, healed fault
 	InjectReach Reach     `json:"inject_reach"`
 	HealReach   Reach     `json:"heal_reach"`
 	Lasting     Lasting   `json:"lasting"`
@@ -374,10 +337,11 @@ type EpKind struct {
 
 // A Bin is one slice of the timeline. It counts Main operations.
 type Bin struct {
-	Due  uint32 `json:"due"`    // operations due in the bin
-	Good uint32 `json:"good"`   // the subset of Due that met the deadline
-	Done uint32 `json:"done"`   // successful completions in the bin
-	P50  MS     `json:"p50_ms"` // response time of the operations due in the bin
+	Due  uint32 `json:"due"`            // operations due in the bin
+	Good uint32 `json:"good"`           // the subset of Due that met the deadline
+	Late uint32 `json:"late,omitempty"` // the subset of Due that succeeded after the deadline
+	Done uint32 `json:"done"`           // successful completions in the bin
+	P50  MS     `json:"p50_ms"`         // response time of the operations due in the bin
 	P99  MS     `json:"p99_ms"`
 	Max  MS     `json:"max_ms"`
 }

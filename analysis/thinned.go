@@ -100,6 +100,9 @@ func (y *exactCounts) add(s *bench.Sample) {
 		y.slo[slo].due++
 	}
 	if !good {
+		if s.Outcome == bench.OK {
+			bin.Late++
+		}
 		return
 	}
 	bin.Good++
@@ -244,6 +247,7 @@ func (th *Thinned) correct(s *Summary, t *trial) {
 	for i := range s.Timeline {
 		b := &s.Timeline[i]
 		b.Due, b.Good, b.Done = y.timeline[i].Due, y.timeline[i].Good, y.timeline[i].Done
+		b.Late = y.timeline[i].Late
 	}
 	by := 1 / th.LoadShare
 	for _, f := range []*float64{&s.Steady.Rate.Mean, &s.Steady.Rate.Lo, &s.Steady.Rate.Hi} {

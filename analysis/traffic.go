@@ -72,25 +72,24 @@ func (t *trial) trafficOutages() probeOutages {
 	for i := range all {
 		tail.From = max(tail.From, all[i].sent+all[i].latency())
 	}
-	observe := func(member func(*compactRequest) bool) outages {
-		// For SLO outages, late requests count as failed.
-		o := outages{gaps: t.observe(all, member, bench.Never, tail), slo: t.observe(all, member, t.Facts.Deadline, tail), sloSlack: t.Facts.Deadline}
-		if o.gaps.Measured {
-			o.gapSlack = o.gaps.Resolution.duration()
-		}
+	observe := func(member func(*compactRequest) bool, whole []outage.Gap) outages {
+		o := t.observe(all, member, bench.Never, tail, whole)
+		o.slo = t.observe(all, member, t.Facts.Deadline, tail, nil).gaps // late requests count as failed
+		o.sloSlack = t.Facts.Deadline
 		return o
 	}
-	cluster := observe(anyRequest)
-	part := func(member func(*compactRequest) bool) []outages {
+	cluster := observe(anyRequest, nil)
+	part := func(whole []outage.Gap, member func(*compactRequest) bool) []outages {
 		if !slices.ContainsFunc(all, func(r compactRequest) bool { return !member(&r) }) {
 			return []outages{cluster}
 		}
-		return []outages{observe(member)}
+		return []outages{observe(member, whole)}
 	}
 	p, log := probeOutages{cluster: []outages{cluster}}, t.Facts.Elsewhere.Log
-	p.reads, p.writes = part(func(r *compactRequest) bool { return !r.write }), part(func(r *compactRequest) bool { return r.write })
+	p.reads = part(cluster.found, func(r *compactRequest) bool { return !r.write })
+	p.writes = part(cluster.found, func(r *compactRequest) bool { return r.write })
 	for node := range t.Facts.Nodes {
-		p.nodes = append(p.nodes, part(func(r *compactRequest) bool { return log != nil || int(r.group) == node }))
+		p.nodes = append(p.nodes, part(nil, func(r *compactRequest) bool { return log != nil || int(r.group) == node }))
 	}
 	if names := t.Facts.Elsewhere.Labels; log != nil && names != nil {
 		p.labels = t.byLabel(all, names, cluster.gaps)
@@ -101,7 +100,8 @@ func (t *trial) trafficOutages() probeOutages {
 func anyRequest(*compactRequest) bool { return true }
 
 // observe measures one stream of requests, of which those that took longer than the deadline count as failed.
-func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool, deadline time.Duration, tail outage.Outage) Outages {
+// whole is as for [trial.outages].
+func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool, deadline time.Duration, tail outage.Outage, whole []outage.Gap) outages {
 	traffic := outage.Traffic{Deadline: t.Facts.Deadline, Tail: tail, Requests: func(yield func(outage.Probe) bool) {
 		for i := range all {
 			r := &all[i]
@@ -119,28 +119,20 @@ func (t *trial) observe(all []compactRequest, member func(*compactRequest) bool,
 	}
 	o, ok := traffic.Observe()
 	if !ok {
-		return notMeasured
+		return outages{gaps: notMeasured}
 	}
 	end := bench.Never // the last requests may end an outage after the measured period
 	if all[len(all)-1].sent >= t.end+traffic.Precision {
 		end = t.end
 	}
 	st := probeStream{Cadence: outage.Cadence{Period: o.Resolution}}
-	out := st.summarize(clip(o.Gaps, end), o.Shortest)
+	found := outage.Including(outage.Clip(o.Gaps, end), whole)
+	out := st.summarize(found, o.Shortest)
+	t.addOrdinaryPauses(&out, &st, found, o.Floor)
 	for _, pause := range o.Unobserved {
-		out.Unobserved = append(out.Unobserved, st.summarize(clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
+		out.Unobserved = append(out.Unobserved, st.summarize(outage.Clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
 	}
-	return out
-}
-
-// clip returns the parts of the gaps that lie in [0, end).
-func clip(gaps []outage.Gap, end time.Duration) (out []outage.Gap) {
-	for _, g := range gaps {
-		if g.To > 0 && g.From < end {
-			out = append(out, g.Within(0, end))
-		}
-	}
-	return out
+	return outages{gaps: out, found: found, gapSlack: o.Resolution}
 }
 
 // observation warns if the requests paused, because an outage in a pause is not seen.

@@ -67,6 +67,9 @@ type Row struct {
 
 	// InvalidMetrics are the columns that a failed validity check could have changed.
 	InvalidMetrics []string
+
+	// Upper bounds of the downtimes, in ms, and the length below which a pause is not an outage.
+	GapTotalUpper, GapMaxUpper, ReadGapTotalUpper, WriteGapTotalUpper, GapFloor float64
 }
 
 const (
@@ -148,6 +151,11 @@ var columns = []csvColumn{
 	numberColumn("stale_p50_ms", "median time for which the value of a stale read had been out of date when the read was sent", func(r *Row) float64 { return r.StaleP50 }).metric(Less, "ms", "median staleness"),
 	numberColumn("stale_max_ms", "longest time for which the value of a stale read had been out of date when the read was sent", func(r *Row) float64 { return r.StaleMax }).metric(Less, "ms", "max staleness"),
 	textColumn("invalid_metrics", "the columns that a failed validity check could have changed by more than 10%, separated by semicolons; empty if the trial is valid", func(r *Row) string { return strings.Join(r.InvalidMetrics, "; ") }),
+	numberColumn("gap_total_upper_ms", "upper bound of gap_total_ms, which includes unobserved time and the pauses below the floor; inf if an outage is censored", func(r *Row) float64 { return r.GapTotalUpper }),
+	numberColumn("gap_max_upper_ms", "upper bound of gap_max_ms", func(r *Row) float64 { return r.GapMaxUpper }),
+	numberColumn("read_gap_total_upper_ms", "upper bound of read_gap_total_ms", func(r *Row) float64 { return r.ReadGapTotalUpper }),
+	numberColumn("write_gap_total_upper_ms", "upper bound of write_gap_total_ms", func(r *Row) float64 { return r.WriteGapTotalUpper }),
+	numberColumn("gap_floor_ms", "shorter pauses are not outages: the minimum length or, if that is longer, three times the service's ordinary pause", func(r *Row) float64 { return r.GapFloor }),
 }
 
 // A csvColumn defines one column of summary.csv, whose cells come from either its text or its number

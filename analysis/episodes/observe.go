@@ -31,6 +31,8 @@ type Observation struct {
 	Outcome analysis.Outcome `json:"outcome"` // empty in older files
 	// LostWorkloadWrites is the part of LostWrites that are not probes.
 	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
+	// Unobserved is the further downtime that time in which the service was not observed may hide.
+	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
 	Figures[Bound]
 }
 
@@ -81,7 +83,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 	o := Observation{
 		Trial: s.Facts.Trial, Label: s.Facts.System, Started: s.Facts.Started, Step: e.Step, At: e.Start,
 		Valid: s.Valid, Verdict: s.Verdict, Bit: e.Error == "" && e.Evidence != "", Unready: e.Unready || len(e.Behind) > 0,
-		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome,
+		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved,
 	}
 	if s.Gaps.Measured {
 		o.Resolution = s.Gaps.Resolution

@@ -94,7 +94,7 @@ func GapSpread(all []Occurrence, side Side) Spread {
 		}
 		gaps = append(gaps, g)
 		s.Resolution = max(s.Resolution, float64(o.Trial.Gaps.Resolution))
-		s.Threshold = max(s.Threshold, float64(o.Trial.Gaps.Threshold))
+		s.Threshold = max(s.Threshold, float64(o.Trial.Gaps.Threshold), float64(o.Trial.Gaps.NoiseFloor), float64(o.Episode.Unobserved))
 	}
 	slices.SortFunc(gaps, func(a, b analysis.Outage) int { return cmp.Compare(a.Length, b.Length) })
 	for _, g := range gaps {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 )
 
 // nodesTrack returns a track with one lane for the cluster and one per node. The lanes show outages, and
@@ -34,6 +35,9 @@ func nodesTrack(t *analysis.Summary, steps []Step, s Scales) (Track, bool) {
 		c.Rows = append(c.Rows, "cluster")
 		for _, g := range t.Gaps.List {
 			box("out", 0, g.Start, g.Start+g.Length, 1, 8)
+		}
+		for _, g := range metric.Unobserved(&t.Gaps) {
+			box("unobserved", 0, g.Start, g.Start+g.Length, 1, 8)
 		}
 	}
 	for i, node := range t.Facts.Nodes {
@@ -127,5 +131,6 @@ var roleClass = map[analysis.NodeRole]string{
 
 // laneKeys are the legend entries of the lanes, in drawing order.
 var laneKeys = []TrackKey{
-	{"follows", "up"}, {"leads", "leader"}, {"lost", "knows no leader"}, {"down", "down"}, {"cut", "isolated"}, {"out", "unavailable"},
+	{"follows", "up"}, {"leads", "leader"}, {"lost", "knows no leader"}, {"down", "down"}, {"cut", "isolated"},
+	{"unobserved", "not observed"}, {"out", "unavailable"},
 }

@@ -137,6 +137,8 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 		return out, errors.New("the injection had no observable effect")
 	case math.IsNaN(out.Outage):
 		return out, errors.New("outages were not measured: the trial had no probes")
+	case e.Unobserved > max(all.Total, analysis.MS(t.Facts.Deadline.Milliseconds())):
+		return out, fmt.Errorf("the service was not observed for %s, which may hide an outage", Duration(inSeconds(e.Unobserved)))
 	case e.Unready:
 		return out, errors.New("an earlier fault had already made the service unavailable")
 	case t.Beside(i) != "":

@@ -48,7 +48,7 @@ func TestUncertainGapIsNotedOnlyIfItMatters(t *testing.T) {
 			{Fault: "isolate(leader)", Nodes: []string{"n1"}, From: 20, To: 23, Gap: 1},
 		}}, plottest.Config{Seconds: 30, Rate: 100, Seed: 1})
 		without := len(caveats([]analysis.Summary{s}, view.Info))
-		s.Gaps.Uncounted = []analysis.Outage{{Start: c.start, Length: c.length, Upper: c.length, Reason: "slowdown"}}
+		s.Gaps.Uncounted = []analysis.Outage{{Start: c.start, Length: c.length, Upper: c.length, Reason: "unobserved"}}
 		got := caveats([]analysis.Summary{s}, view.Info)
 		if (len(got) > without) != c.noted {
 			t.Errorf("%s: want a note: %v, got:\n%s", c.name, c.noted, messageText(got...))
@@ -70,7 +70,7 @@ func TestUncertainGapIsComparedWithTheReadDowntimeShown(t *testing.T) {
 			s.Episodes[1].OutReads = long
 		}
 		without := len(caveats([]analysis.Summary{s}, view.Info))
-		s.Gaps.Uncounted = []analysis.Outage{{Start: 16_000, Length: 300, Upper: 300, Reason: "slowdown"}}
+		s.Gaps.Uncounted = []analysis.Outage{{Start: 16_000, Length: 300, Upper: 300, Reason: "unobserved"}}
 		got := caveats([]analysis.Summary{s}, view.Info)
 		if (len(got) > without) != readsShown {
 			t.Errorf("want a note: %v, got:\n%s", readsShown, messageText(got...))

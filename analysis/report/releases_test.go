@@ -13,7 +13,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"nines/analysis"
@@ -33,38 +32,42 @@ var releasedRuns = map[string][]string{
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
 var corrected = map[string]string{
-	// Late responses to earlier probes split an outage, and two slowdowns counted as outages.
-	"81cd49f/realtime": `gap|\.out(_reads)?\.|_reach\.`,
-	// The outages of an application had no lag.
-	"f96929b/servers-paused-leader": `application.*lag_ms`,
+	// On a noisy machine, pauses of about 50 ms are below the floor. The longest outage must stay.
+	"81cd49f/realtime": shortPauses,
+	"f96929b/realtime": shortPauses,
+	// The resolution included the error bounds of the outages.
+	"ccfdddda/request-log": `resolution_ms`,
+	// There are more columns.
+	"67eee934/search/broken-quorum/linearizable/run": `invalid_metrics`,
 	// Only the lost writes of the probes were counted.
 	"f96929b/servers-data-loss": `writes_lost: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)`,
-	// An outage ends one latency before a response, and that latency is now taken from the requests around it.
-	"ccfdddda/request-log": `gap|slo|resolution`,
 }
 
-// wantSameDowntime checks that the downtime in each row of summary.csv is within its resolution of what it was.
-// The total may also have lost the gaps that are now listed as slowdowns.
-func wantSameDowntime(t *testing.T, released, today []any, summaries []analysis.Summary) {
-	t.Helper()
-	cell := func(row any, column string) float64 {
-		for key, value := range row.(map[string]any) {
-			if strings.HasSuffix(key, " "+column) {
-				return value.(float64)
+const shortPauses = ` gaps:|gap_total_ms|(gaps|\.out\w*|_reach\.\w+)\.(count|total_ms|list)|heal\.gap|_reach\.partial|heal_reach`
+
+// The times that derive from outages must stay within the resolution. The fields that describe the meter itself
+// need not.
+const (
+	outageTimes = `(gap|slo|\.out|reach|first_write|all_serve|application|backlog).*_ms$`
+	meterFields = `\.(lower_ms|upper_ms|lag_ms|threshold_ms|noise_floor_ms|uncounted|election_timeouts)\b`
+)
+
+// tolerance returns by how much each field of a run may differ.
+func tolerance(all []analysis.Summary) func(path string) float64 {
+	var resolution analysis.MS
+	for _, s := range all {
+		for _, k := range append(s.ByKind, analysis.KindOut{Gaps: s.Gaps}) {
+			if k.Gaps.Measured {
+				resolution = max(resolution, k.Gaps.Resolution)
 			}
 		}
-		return math.NaN()
 	}
-	for i := range released {
-		slowdowns := map[string]float64{}
-		for _, o := range summaries[i].Gaps.Uncounted {
-			slowdowns["gap_total_ms"] += float64(o.Upper)
+	times := regexp.MustCompile(outageTimes)
+	return func(path string) float64 {
+		if times.MatchString(path) {
+			return float64(resolution)
 		}
-		for column, periods := range map[string]float64{"gap_total_ms": 1, "gap_max_ms": 1, "write_gap_total_ms": 2, "read_gap_total_ms": 2} {
-			if was, now := cell(released[i], column), cell(today[i], column); !(math.Abs(now-was) <= periods*cell(released[i], "resolution_ms")+slowdowns[column]) {
-				t.Errorf("row %d: %s is %v, was %v", i, column, now, was)
-			}
-		}
+		return 0
 	}
 }
 
@@ -119,14 +122,15 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 				if len(all) == 0 {
 					t.Fatal("no trial was opened")
 				}
-				differences := diff("summary.csv", readCSV(t, released), readCSV(t, today))
+				within := tolerance(all)
+				differences := diff("summary.csv", readCSV(t, released), readCSV(t, today), within)
 				for _, s := range all {
 					file := filepath.Join(results.TrialsDir, s.Facts.Trial, results.TrialSummaryFile)
-					differences = append(differences, diff(file, readJSON(t, released, file), readJSON(t, today, file))...)
+					differences = append(differences, diff(file, readJSON(t, released, file), readJSON(t, today, file), within)...)
 				}
+				differences = slices.DeleteFunc(differences, regexp.MustCompile(meterFields).MatchString)
 				if fields := corrected[release+"/"+name]; fields != "" {
 					differences = slices.DeleteFunc(differences, regexp.MustCompile(fields).MatchString)
-					wantSameDowntime(t, readCSV(t, released), readCSV(t, today), all)
 				}
 				for _, d := range differences[:min(20, len(differences))] {
 					t.Error(d)
@@ -153,30 +157,30 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 var proseFields = []string{"by", "saw", "do", "why", "invalid_reasons", "warnings", "why_verdict"}
 
 // diff lists what a release wrote that is missing or different today. Additions are allowed.
-func diff(path string, released, today any) (differences []string) {
+func diff(path string, released, today any, within func(path string) float64) (differences []string) {
 	switch was := released.(type) {
 	case map[string]any:
 		now, _ := today.(map[string]any)
 		for key, value := range was {
 			if !slices.Contains(proseFields, key) {
-				differences = append(differences, diff(path+"."+key, value, now[key])...)
+				differences = append(differences, diff(path+"."+key, value, now[key], within)...)
 			}
 		}
 		return differences
 	case []any:
 		now, _ := today.([]any)
 		if byName := named(was); byName != nil {
-			return diff(path, byName, named(now))
+			return diff(path, byName, named(now), within)
 		}
 		if len(was) != len(now) {
 			return []string{fmt.Sprintf("%s: %d elements, was %d", path, len(now), len(was))}
 		}
 		for i := range was {
-			differences = append(differences, diff(fmt.Sprintf("%s[%d]", path, i), was[i], now[i])...)
+			differences = append(differences, diff(fmt.Sprintf("%s[%d]", path, i), was[i], now[i], within)...)
 		}
 		return differences
 	case float64: // architectures differ in the last bits
-		if now, ok := today.(float64); ok && (now == was || math.Abs(now-was) <= 1e-9*math.Abs(was)) {
+		if now, ok := today.(float64); ok && (now == was || math.Abs(now-was) <= 1e-9*math.Abs(was)+within(path)) {
 			return nil
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/threshold"
+	"nines/internal/humanize"
 )
 
 // A benchMetric is a metric of nines as a benchmark reports it.
@@ -38,7 +39,7 @@ func (c *benchCase) metrics() []benchMetric {
 		failed,
 		{id: "lost_writes", unit: "lost-writes/op", scale: 1, better: "lower", summed: true},
 		p99,
-		{id: "write_downtime_ms", unit: "write-downtime-sec", scale: milliseconds, better: "lower"},
+		{id: writeDowntime, unit: "write-downtime-sec", scale: milliseconds, better: "lower"},
 	}
 	if c.sharded {
 		all = append(all, benchMetric{id: "in_doubt_ms", unit: "in-doubt-sec", scale: milliseconds, better: "lower"})
@@ -72,6 +73,21 @@ func report(b *testing.B, metrics []benchMetric, trials []analysis.Summary) {
 		if censored {
 			b.Logf("%s is a lower bound, because the trial ended before the system had recovered", m.unit)
 		}
+		if hidden := hiddenWriteDowntime(trials); m.id == writeDowntime && value == 0 && hidden > 0 {
+			b.Logf("%s is 0, but pauses that are not counted may hide up to %s", m.unit, humanize.Millis(hidden))
+		}
 		b.ReportMetric(value*m.scale, m.unit)
 	}
+}
+
+const writeDowntime = "write_downtime_ms"
+
+// hiddenWriteDowntime returns the highest upper bound on the write downtime of the trials that have none, in ms.
+func hiddenWriteDowntime(trials []analysis.Summary) (hidden float64) {
+	for i := range trials {
+		if row := analysis.Row(&trials[i]); row.WriteGapTotal == 0 {
+			hidden = max(hidden, row.WriteGapTotalUpper)
+		}
+	}
+	return hidden
 }

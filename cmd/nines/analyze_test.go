@@ -66,7 +66,7 @@ func TestAnalyzeMetrics(t *testing.T) {
 		"system": "ten", "verdict": "ok", "valid": true, "due": 10.0, "ok": 8.0, "rejected": 1.0, "unknown": 1.0, "dropped": 0.0, "good": 7.0,
 		"period_ms": 1000.0, "throughput_ops_s": 8.0, "goodput_ops_s": 7.0, "success_ratio": 0.7, "interval_availability": 0.7,
 		"response_p50_ms": 10.0, "response_p99_ms": nil, "response_max_ms": "inf", "user_uptime": 6.0 / 8, "worst_100ms_ratio": 0.0,
-		"gaps": 1.0, "gap_max_ms": 200.0, "cpu_us_per_op": nil, "nodes": 2.0, "due_from": "recorded", "deadline_ms": 50.0,
+		"gaps": 0.0, "gap_floor_ms": 300.0, "gap_max_upper_ms": 295.0, "cpu_us_per_op": nil, "nodes": 2.0, "due_from": "recorded", "deadline_ms": 50.0,
 	} {
 		if got[name] != want {
 			t.Errorf("%s is %v, want %v", name, got[name], want)

@@ -68,10 +68,9 @@ var lineForms = sync.OnceValue(func() (all []lineForm) {
 		ongoing.Ongoing = true
 		censored.Censored = true
 		failing.Cause = sampleText
-		slow, chance := vague, vague
-		slow.Verdict = outage.Slowdown
-		chance.Verdict = outage.Chance
-		for _, o := range []prober.Outage{exact, vague, ongoing, censored, slow, chance} {
+		ordinary := vague
+		ordinary.Verdict = outage.Ordinary
+		for _, o := range []prober.Outage{exact, vague, ongoing, censored, ordinary} {
 			add(o.String(), lineForm{counted: o.Verdict == outage.Down})
 		}
 		add(exact.Beginning(), lineForm{began: true})

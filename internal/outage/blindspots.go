@@ -12,9 +12,12 @@ type BlindSpots struct {
 	// Unobserved are the periods in which the prober was suspended or had no network, in any
 	// order. They are cut out of outages, because the service may have recovered in between.
 	Unobserved []Outage
-	// Stalls are the periods in which the prober was late with a probe, sorted and disjoint. A gap
-	// must be long enough without them to count. They do not split an outage, but reduce its lower bound.
+	// Stalls are the periods in which the prober sent nothing although a probe was due, sorted and disjoint. A
+	// gap must be long enough without them to count. They do not split an outage, but reduce its lower bound.
 	Stalls []Outage
+	// Reconnects are the periods in which the prober replaced its connections to a node, in any order. They are
+	// like stalls, but only one of them can explain a gap: if it takes several, the connections were not the cause.
+	Reconnects []Outage
 }
 
 // AddStall adds a period to the stalls, and merges it with those that it touches.
@@ -27,9 +30,21 @@ func (b *BlindSpots) AddStall(o Outage) {
 	b.Stalls = slices.Replace(b.Stalls, first, end, o)
 }
 
+// reconnecting returns how much of o the longest reconnect covers, and how much all of them cover.
+func (b *BlindSpots) reconnecting(o Outage) (longest, all time.Duration) {
+	var merged BlindSpots
+	for _, r := range b.Reconnects {
+		if r.overlaps(o) {
+			longest = max(longest, min(r.To, o.To)-max(r.From, o.From))
+			merged.AddStall(r)
+		}
+	}
+	return longest, Overlap(merged.Stalls, o)
+}
+
 // Hides reports whether an unobserved period overlaps o.
 func (b *BlindSpots) Hides(o Outage) bool {
-	return slices.ContainsFunc(b.Unobserved, func(cut Outage) bool { return o.From < cut.To && cut.From < o.To })
+	return slices.ContainsFunc(b.Unobserved, o.overlaps)
 }
 
 // Remove returns the parts of o that were observed. If an unobserved period overlaps o, only the parts
@@ -37,12 +52,12 @@ func (b *BlindSpots) Hides(o Outage) bool {
 func (b *BlindSpots) Remove(o Outage, minLength time.Duration) []Outage {
 	parts := []Outage{o}
 	for _, cut := range b.Unobserved {
-		if o.To <= cut.From || cut.To <= o.From {
+		if !o.overlaps(cut) {
 			continue
 		}
 		var rest []Outage
 		for _, p := range parts {
-			if p.To <= cut.From || cut.To <= p.From {
+			if !p.overlaps(cut) {
 				rest = append(rest, p)
 				continue
 			}
@@ -60,8 +75,7 @@ func (b *BlindSpots) Remove(o Outage, minLength time.Duration) []Outage {
 
 // Overlap returns how much of o is covered by the periods in list, which are sorted and disjoint.
 func Overlap(list []Outage, o Outage) (sum time.Duration) {
-	first := sort.Search(len(list), func(i int) bool { return list[i].To > o.From })
-	for _, other := range list[first:] {
+	for _, other := range list[firstAfter(list, o.From):] {
 		if other.From >= o.To {
 			break
 		}
@@ -71,8 +85,19 @@ func Overlap(list []Outage, o Outage) (sum time.Duration) {
 }
 
 // Exceeds reports whether an outage of one node, or of one kind of operation, is not explained by the
-// full outages: it overlaps none of them, or lasts more than resolution beyond the overlap.
+// full outages: it overlaps none of them, or is longer than those by more than resolution.
 func (o Outage) Exceeds(full []Outage, resolution time.Duration) bool {
-	shared := Overlap(full, o)
-	return shared == 0 || o.Length()-shared > resolution
+	var explained time.Duration
+	for _, other := range full[firstAfter(full, o.From):] {
+		if other.From >= o.To {
+			break
+		}
+		explained += other.Length()
+	}
+	return explained == 0 || o.Length()-explained > resolution
+}
+
+// firstAfter returns the index of the first period that ends after a time.
+func firstAfter(list []Outage, at time.Duration) int {
+	return sort.Search(len(list), func(i int) bool { return list[i].To > at })
 }

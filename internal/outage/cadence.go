@@ -9,8 +9,6 @@ type Cadence struct {
 	Period time.Duration
 	// Step is the longest time between two consecutive probes to any nodes.
 	Step time.Duration
-	// Probes is the number of probes in one period, which is called a round.
-	Probes int
 }
 
 // A Schedule describes the probes of a cluster. Each node is probed once per period, and the
@@ -34,13 +32,13 @@ func (s Schedule) Shards() int {
 // Node is the cadence of the probes to one node.
 func (s Schedule) Node() Cadence {
 	period := s.Period * time.Duration(s.Shards())
-	return Cadence{Period: period, Step: period, Probes: 1}
+	return Cadence{Period: period, Step: period}
 }
 
 // Cluster is the cadence of the probes to all nodes together.
 func (s Schedule) Cluster() Cadence {
 	period := s.Node().Period
-	return Cadence{Period: period, Step: period / time.Duration(max(1, s.Nodes)), Probes: max(1, s.Nodes)}
+	return Cadence{Period: period, Step: period / time.Duration(max(1, s.Nodes))}
 }
 
 // Kind is the cadence of the reads, or of the writes, to all nodes together. They are not evenly
@@ -51,5 +49,5 @@ func (s Schedule) Kind() Cadence {
 	if s.Shards() > 1 {
 		step += period
 	}
-	return Cadence{Period: 2 * period, Step: step, Probes: max(1, s.Nodes)}
+	return Cadence{Period: 2 * period, Step: step}
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-var every10ms = FixedRule(Cadence{Period: 10 * ms, Step: 10 * ms, Probes: 1}, 100*ms)
+var every10ms = RuleOfWatch(Cadence{Period: 10 * ms, Step: 10 * ms}, 100*ms)
 
 const (
 	second = time.Second
@@ -32,7 +32,7 @@ func (s service) probe() (all []Probe) {
 func describe(gaps []Gap) string {
 	var all []string
 	for _, g := range gaps {
-		if g.Verdict < Noise {
+		if g.Verdict <= Unobserved {
 			all = append(all, fmt.Sprintf("%v %.1f in [%.1f, %.1f]", g.Verdict, g.Length().Seconds(), g.Lower.Seconds(), g.Upper.Seconds()))
 			if g.Censored {
 				all[len(all)-1] += " censored"
@@ -40,6 +40,10 @@ func describe(gaps []Gap) string {
 		}
 	}
 	return strings.Join(all, "; ")
+}
+
+func outagesIn(gaps []Gap) []Gap {
+	return slices.DeleteFunc(slices.Clone(gaps), func(g Gap) bool { return g.Verdict != Down })
 }
 
 func during(at, length time.Duration) bool { return 0 <= at && at < length }
@@ -79,16 +83,34 @@ func TestShapesOfOutages(t *testing.T) {
 		{name: "never recovers", service: refuses(time.Hour), want: "down 25.0 in [25.0, 25.0] censored"},
 		{name: "hangs", service: hangs(3*second, 5*ms), want: "down 3.0 in [3.0, 3.0]"},
 		{name: "hangs until probes time out", service: hangs(12*second, 5*ms), want: "down 12.0 in [12.0, 12.0]"},
-		{name: "hangs, and then has a cold cache", service: hangs(5*second, second), want: "down 6.0 in [5.0, 6.0]"},
-		{name: "slows down", service: hangs(0, 1500*ms), want: "slowdown 1.5 in [0.0, 1.5]"},
-		{name: "slows down, and the first requests must log in", want: "slowdown 1.8 in [0.0, 2.4]", service: func(at time.Duration) (time.Duration, Outcome) {
-			if during(at, 1800*ms) {
-				return 1800 * ms, Succeeded
+		{name: "hangs, and then has a cold cache", service: hangs(5*second, second), want: "down 6.0 in [6.0, 6.0]"},
+		{name: "slows down", service: hangs(0, 1500*ms), want: "down 1.5 in [1.5, 1.5]"},
+		{name: "is slow, and refuses for less than its latency", want: "down 0.5 in [0.5, 0.5]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, 500*ms) {
+				return ms, Failed
 			}
-			return hangs(0, 600*ms)(at)
+			return 1500 * ms, Succeeded
+		}},
+		{name: "is slow, and is not probed for a while", want: "unobserved 1.0 in [0.0, 1.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, second) {
+				return 0, Unsent
+			}
+			return 1500 * ms, Succeeded
+		}},
+		{name: "hangs until all connections wait", want: "down 3.0 in [3.0, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if at >= 200*ms && at < 3*second {
+				return 0, Unsent
+			}
+			return hangs(3*second, 5*ms)(at)
+		}},
+		{name: "refuses from the start", want: "down 5.0 in [5.0, 5.0] censored", service: func(at time.Duration) (time.Duration, Outcome) {
+			return refuses(5 * second)(at + 5*second)
+		}},
+		{name: "hangs from the start", want: "down 5.0 in [5.0, 5.0] censored", service: func(at time.Duration) (time.Duration, Outcome) {
+			return hangs(5*second, 5*ms)(at + 5*second)
 		}},
 		{name: "is always slow", service: func(time.Duration) (time.Duration, Outcome) { return 1500 * ms, Succeeded }},
-		{name: "pauses, and drains its backlog at 70% load", want: "down 3.0 in [0.9, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+		{name: "pauses, and drains its backlog at 70% load", want: "down 3.0 in [3.0, 3.0]", service: func(at time.Duration) (time.Duration, Outcome) {
 			if during(at, 10*second) {
 				return 3*second - at*3/10 + 5*ms, Succeeded
 			}
@@ -123,7 +145,7 @@ func TestShapesOfOutages(t *testing.T) {
 		{name: "refuses, and the prober stalls", service: refuses(3 * second), blind: BlindSpots{Stalls: []Outage{period(6000, 6500)}},
 			want: "down 3.0 in [2.5, 3.0]"},
 		{name: "refuses, and the prober is suspended", service: refuses(6 * second), blind: BlindSpots{Unobserved: []Outage{period(6000, 9000)}},
-			want: "down 1.0 in [1.0, 1.0] censored; down 2.0 in [2.0, 2.0]; unobserved 6.0 in [0.0, 6.0]"},
+			want: "down 1.0 in [1.0, 1.0] censored; down 2.0 in [2.0, 2.0] censored; unobserved 6.0 in [0.0, 6.0]"},
 	} {
 		if got := describe(NewMeter(every10ms, &c.blind).Replay(slices.Values(c.service.probe()), length)); got != c.want {
 			t.Errorf("a service that %s:\n got %s\nwant %s", c.name, got, c.want)
@@ -146,8 +168,7 @@ func TestNoiseNeitherMakesNorHidesAnOutage(t *testing.T) {
 	for seed := range uint64(60) {
 		s := noisy(seed, []time.Duration{1, 300 * ms}[seed%2], []float64{0, 0.1, 0.3}[seed%3])
 		gaps := NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(s.probe()), length)
-		gaps = slices.DeleteFunc(gaps, func(g Gap) bool { return g.Verdict != Down })
-		if len(gaps) != 1 || gaps[0].Lower > 1500*ms || gaps[0].Upper < 1500*ms || gaps[0].ErrorBound() > 600*ms {
+		if gaps = outagesIn(gaps); len(gaps) != 1 || gaps[0].Lower > 1500*ms || gaps[0].Upper < 1500*ms || gaps[0].ErrorBound() > 600*ms {
 			t.Errorf("seed %d: %s", seed, describe(gaps))
 		}
 	}
@@ -174,13 +195,15 @@ func TestTakeAtAnyTime(t *testing.T) {
 			case e.at > length:
 			case !e.done:
 				m.Sent(e.at)
-			case m.Done(e.id, probes[e.id]) && random.IntN(int(1+seed*seed)) == 0:
-				live = append(live, m.Take(e.at-250*ms)...)
+			default:
+				if m.Done(e.id, probes[e.id]); random.IntN(int(1+seed*seed)) == 0 {
+					live = append(live, m.Take(e.at-250*ms)...)
+				}
 			}
 		}
 		m.End(length)
 		live = append(live, m.Take(length)...)
-		if replayed := NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(probes), length); len(live) == 0 || !slices.Equal(live, replayed) {
+		if replayed := NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(probes), length); len(outagesIn(live)) == 0 || !slices.Equal(outagesIn(live), outagesIn(replayed)) {
 			t.Errorf("seed %d:\n    live %s\nreplayed %s", seed, describe(live), describe(replayed))
 		}
 	}
@@ -191,7 +214,48 @@ func TestLongOutageTakesNoMemory(t *testing.T) {
 	for at := time.Duration(0); at < time.Hour; at += 10 * ms {
 		m.Done(m.Sent(at), Probe{at, at + ms, Failed})
 	}
-	if gap, ok := m.Open(time.Hour); !ok || gap.Length() != time.Hour || cap(m.probes) > 8 {
-		t.Errorf("after an hour, the outage is %+v, and the meter has room for %d probes", gap, cap(m.probes))
+	if gap, ok := m.Open(time.Hour); !ok || gap.Length() != time.Hour || cap(m.queue) > 8 {
+		t.Errorf("after an hour, the outage is %+v, and the meter has room for %d probes", gap, cap(m.queue))
+	}
+}
+
+// The probes that were lost in an outage time out long after its end. A watch must not wait for that.
+func TestOutageIsFinalBeforeItsProbesTimeOut(t *testing.T) {
+	m := NewMeter(every10ms, new(BlindSpots))
+	for at := time.Duration(0); at < 7*second; at += 10 * ms {
+		if id := m.Sent(at); !during(at-5*second, second) {
+			m.Done(id, Probe{at, at + ms, Succeeded})
+		}
+	}
+	if got, want := describe(m.Take(7*second)), "down 1.0 in [1.0, 1.0]"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A watch of a service that has begun to batch reports the pauses only until they are the majority.
+func TestWatchForgetsOldStretches(t *testing.T) {
+	var probes []Probe
+	for at := time.Duration(0); at < 5*time.Minute; at += 10 * ms {
+		done := at + ms
+		if at > 3*time.Minute {
+			done = at.Truncate(200*ms) + 200*ms
+		}
+		probes = append(probes, Probe{at, done, Succeeded})
+	}
+	m := NewMeter(every10ms, new(BlindSpots))
+	outages := outagesIn(m.Replay(slices.Values(probes), 5*time.Minute))
+	if last := outages[len(outages)-1].To - 3*time.Minute; last < 30*second || last > 40*second || m.Floor() != 590*ms {
+		t.Errorf("the last outage ended %v after the change, and the floor is %v", last, m.Floor())
+	}
+}
+
+func TestPartIncludesFullOutages(t *testing.T) {
+	down := func(from, to time.Duration) Gap { return Gap{Outage: period(from, to), span: period(from, to)} }
+	var got []Outage
+	for _, g := range Including([]Gap{down(1000, 3000), down(5010, 5500)}, []Gap{down(1000, 2000), down(4000, 4050), down(5000, 5500)}) {
+		got = append(got, g.Outage)
+	}
+	if want := []Outage{period(1000, 3000), period(4000, 4050), period(5000, 5500)}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

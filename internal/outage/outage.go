@@ -1,28 +1,33 @@
-// Package outage measures the outages in a stream of requests. docs/measurement.md defines an outage.
+// Package outage measures the outages in a stream of requests. docs/measurement.md states the rule.
 //
-// A [Meter] has no clock and no locks. A watch feeds it as the probes happen, and the analysis replays the
+// A [Meter] looks at the successful requests in two views. A pause between the times at which their responses
+// arrived is silence. A pause between the times at which they were sent means that every request in it
+// failed. It has no clock and no locks: a watch feeds it as the probes happen, and the analysis replays the
 // recorded samples through it. All times are on the trial's clock, on which the measured period starts at 0.
 package outage
 
 import "time"
 
-// An Outage is a period in which no probe of a stream succeeded.
+// An Outage is a period in which no request of a stream succeeded.
 type Outage struct {
 	From, To time.Duration
-	Censored bool // its end was not observed, so its length is a lower bound
+	Censored bool // its start or its end was not observed, so its length is a lower bound
 }
 
 // Length is the duration of the outage.
 func (o Outage) Length() time.Duration { return o.To - o.From }
 
-// A Gap is a period in which clients waited longer than usual for a success.
+func (o Outage) overlaps(other Outage) bool { return o.From < other.To && other.From < o.To }
+
+// A Gap is a pause between two successes, less the usual spacing of the requests.
 type Gap struct {
 	Outage
 	Lower, Upper time.Duration // the bounds on how long the service was down
 	Verdict      Verdict
+	BySendTime   bool // it is a pause between send times, and not between responses
 
-	margin  time.Duration // by how much Upper exceeded the length before any later gap continued this one
-	latency time.Duration // the usual latency. The gap begins and ends that much earlier in terms of send times.
+	span    Outage // the pause, in which the other view can show the same incident
+	implied bool   // see [Including]
 }
 
 // ErrorBound is how far the true length may be from the gap's.
@@ -31,28 +36,30 @@ func (g Gap) ErrorBound() time.Duration { return max(g.Length()-g.Lower, g.Upper
 // Within returns the part of the gap in [from, to), which it must overlap.
 func (g Gap) Within(from, to time.Duration) Gap {
 	length := g.Length()
-	g.From, g.To, g.Censored = max(g.From, from), min(g.To, to), g.Censored || g.To > to
+	g.Censored = g.Censored || g.To > to
+	g.From = max(g.From, from)
+	g.To = min(g.To, to)
 	cut := length - g.Length()
-	g.Lower, g.Upper = max(0, g.Lower-cut), max(0, g.Upper-cut)
+	g.Lower = max(0, g.Lower-cut)
+	g.Upper = max(0, g.Upper-cut)
 	return g
 }
 
-// A Verdict says what a [Gap] was. Only Down is an outage, but any other gap may hide one.
+// A Verdict says what a [Gap] was. Only Down is an outage.
 type Verdict uint8
 
 // The verdicts.
 const (
 	Down       Verdict = iota
-	Slowdown           // the latency after the gap, or before it, accounts for it
-	Chance             // the errors or the jitter around the gap can account for it
-	Unobserved         // the prober was suspended, late, offline, or out of connections
-	Noise              // such gaps are usual for the stream
+	Unobserved         // nines was suspended, or sent nothing
+	Ordinary           // not above the floor that the stream's ordinary pause sets
+	Idle               // as Ordinary, but no request waited or failed in it
 	Short              // shorter than [Rule].MinLength
 )
 
 // String returns the name of the verdict, which is also its value in summary.json.
 func (v Verdict) String() string {
-	return [...]string{"down", "slowdown", "chance", "unobserved", "noise", "short"}[v]
+	return [...]string{"down", "unobserved", "ordinary", "idle", "short"}[v]
 }
 
 // A Series holds the outages that were found in one stream of probes.
@@ -63,34 +70,39 @@ type Series struct {
 	Outages    []Gap
 }
 
-// A Rule says which gaps of a stream are long enough to be outages.
+// A Rule says which pauses of a stream are outages.
 type Rule struct {
 	Cadence
-	Threshold time.Duration // successes further apart than this enclose a gap
-	MinLength time.Duration // shorter gaps are not outages; 0 keeps all
+	MinLength time.Duration // shorter gaps are not outages
+	Precision time.Duration // the unit to which the timestamps were rounded, or 0
+	// Watch means that the outages are reported as they end, so that the ordinary pause can only be that of the
+	// recent past. It also means that the service was in use before the first request.
+	Watch bool
 }
 
-// minRounds is the number of probe periods that a gap must exceed.
-const minRounds = 3
+// factor is how many times longer than the ordinary pause an outage is.
+const factor = 3
 
-// NewRule returns a rule whose threshold is three periods, or the usual time between successes if that is
-// longer.
-func NewRule(c Cadence, usual time.Duration) Rule {
-	return Rule{Cadence: c, Threshold: max(minRounds*c.Period, usual)}
+// RuleOfRun returns the rule for the probes of a run, whose minimum length is what they can resolve.
+func RuleOfRun(c Cadence) Rule { return Rule{Cadence: c, MinLength: Rule{Cadence: c}.Shortest()} }
+
+// RuleOfWatch returns the rule for the probes of a watch.
+func RuleOfWatch(c Cadence, minLength time.Duration) Rule {
+	return Rule{Cadence: c, MinLength: minLength, Watch: true}
 }
 
-// FixedRule returns a rule for outages of at least minLength. It needs no baseline, so it can be applied
-// while the history is being recorded.
-func FixedRule(c Cadence, minLength time.Duration) Rule {
-	const scheduling = 20 * time.Millisecond // the time between successes that the scheduler alone can cause
-	r := NewRule(c, min(minLength, scheduling))
-	r.MinLength = minLength
-	return r
+// Shortest is the length of the shortest outage that the rule can report.
+func (r Rule) Shortest() time.Duration { return max(r.floor(0), r.MinLength) }
+
+// floor is the length that a gap must exceed. No stream has an ordinary pause below its period. The
+// rounding of timestamps lengthens any pause by up to one unit, and is not multiplied.
+func (r Rule) floor(ordinary time.Duration) time.Duration {
+	return factor*max(0, max(ordinary, r.Period)-r.Precision) + 3*r.Precision/2 - r.Step
 }
 
-// Shortest is the length of the shortest outage that the rule reports.
-func (r Rule) Shortest() time.Duration { return max(r.Threshold-r.Step, r.MinLength) }
-
-func (r Rule) isGap(length time.Duration) bool { return length+r.Step > r.Threshold }
-
-func (r Rule) isLong(length time.Duration) bool { return r.isGap(length) && length >= r.MinLength }
+// Noticeable is the longest time between two successes that says nothing: no probe was missed in it, or the
+// scheduler alone can cause it.
+func (r Rule) Noticeable() time.Duration {
+	const scheduling = 20 * time.Millisecond
+	return max(3*r.Period/2, min(r.MinLength, scheduling))
+}

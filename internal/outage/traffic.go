@@ -1,14 +1,16 @@
 package outage
 
 import (
+	"cmp"
 	"iter"
+	"slices"
 	"time"
 )
 
 // Traffic is a stream of requests that were not sent to measure outages. Unlike probes they have no
-// schedule, so the [Rule] is derived from their spacing, and their pauses are blind spots.
+// schedule, so the [Rule] is derived from their spacing, and their long pauses are blind spots.
 type Traffic struct {
-	Requests iter.Seq[Probe] // in the order of Sent; it is iterated twice
+	Requests iter.Seq[Probe] // in the order of Sent; it is iterated several times
 	Deadline time.Duration   // no outage is shorter
 	// Precision is the unit to which the timestamps were rounded, or 0.
 	Precision time.Duration
@@ -20,12 +22,12 @@ type Traffic struct {
 
 // Observations are the gaps of a [Traffic].
 type Observations struct {
-	// A gap lasts from the first request that failed or stalled until the service responds again.
 	Gaps []Gap
 	// Unobserved are the unusually long periods in which no request was in flight.
 	Unobserved []Outage
-	Resolution time.Duration // the largest error in the length of an outage
-	Shortest   time.Duration // shorter outages may have been missed
+	Resolution time.Duration // the spacing of the requests
+	Shortest   time.Duration // see [Rule.Shortest]
+	Floor      time.Duration // see [Meter.Floor]
 }
 
 const (
@@ -41,59 +43,102 @@ func MaxIdle(spacing time.Duration) time.Duration { return max(5*spacing, spacin
 
 // Observe finds the gaps. ok is false if there are too few requests.
 func (t Traffic) Observe() (o Observations, ok bool) {
-	p, ok := t.profile()
-	if !ok {
+	var sends stretches
+	var lastSent time.Duration
+	n := 0
+	for r := range t.Requests {
+		if n++; n > 1 {
+			sends.add(r.Sent - lastSent)
+		}
+		lastSent = r.Sent
+	}
+	if n < minRequests {
 		return o, false
 	}
-	o.Resolution, o.Shortest = max(p.spacing, t.Precision+p.mean), max(t.Deadline, 3*max(p.spacing, t.Precision)/2)
-	maxIdle := MaxIdle(o.Resolution)
+	spacing := max(spacingOf(&sends), t.Precision, 1)
+	rule := Rule{Cadence: Cadence{Period: spacing}, MinLength: t.Deadline, Precision: t.Precision}
+	var blind BlindSpots
+	m := NewMeter(rule, &blind)
+	o.Gaps = m.Replay(t.withPauses(spacing, &blind), t.end(lastSent))
+	o.Unobserved = blind.Unobserved
+	o.Resolution = spacing
+	o.Shortest = rule.Shortest()
+	o.Floor = m.Floor()
 	// The rounding of timestamps widens the spacing, but cannot lengthen the tail by more than its unit.
-	silentTail := t.Tail.Length() > min(maxIdle, 5*max(p.spacing-t.Precision, p.mean)+t.Precision+max(retryPause, p.spacing))
-	if t.OmitsFailures {
-		o.Shortest *= 2
-		maxIdle = o.Shortest + p.mean
+	if t.Tail.Length() > MaxIdle(spacing-t.Precision)+t.Precision {
+		tail := Gap{Outage: t.Tail, Upper: t.Tail.Length() + spacing, span: t.Tail}
+		if t.OmitsFailures {
+			tail.Lower = max(0, tail.Length()-spacing)
+			tail.Censored = true
+		} else {
+			tail.Verdict = Unobserved
+			o.Unobserved = append(o.Unobserved, t.Tail)
+		}
+		o.Gaps = append(o.Gaps, tail)
 	}
-	var (
-		blind      BlindSpots
-		unanswered [2]time.Duration // until when the last two of the requests since the last success waited
-	)
-	requests := func(yield func(Probe) bool) {
-		busyUntil := p.first
+	return o, true
+}
+
+// spacingOf returns the ordinary pause between send times. A closed loop sends nothing during an outage, which
+// must not make the resolution coarser even if it is in most of a few stretches.
+func spacingOf(sends *stretches) time.Duration {
+	if sends.enough() && len(sends.longest) < fewStretches {
+		return slices.Min(sends.longest)
+	}
+	return cmp.Or(sends.ordinary(fewStretches), median(sends.first))
+}
+
+// withPauses returns the requests, and adds their pauses to blind. If the log omits failures, a failed request
+// fills each pause instead.
+func (t Traffic) withPauses(spacing time.Duration, blind *BlindSpots) iter.Seq[Probe] {
+	return func(yield func(Probe) bool) {
+		due, busyUntil := never, -never
 		for r := range t.Requests {
-			if idle := (Outage{From: busyUntil, To: r.Sent}); idle.Length() > maxIdle && !t.OmitsFailures {
-				blind.Unobserved = append(blind.Unobserved, idle)
-			} else if idle.Length() > maxIdle { // stand in for the first and the last request that the log omits
-				from, to := idle.From+p.mean-min(p.mean, p.latency), idle.To-p.mean
-				if !yield(Probe{from, from, Failed}) || !yield(Probe{to, idle.To, Failed}) {
+			idle := Outage{From: busyUntil, To: r.Sent}
+			switch omitted := (Probe{Sent: max(due, busyUntil), Done: r.Sent, Outcome: Failed}); {
+			case r.Sent <= omitted.Sent:
+			case t.OmitsFailures:
+				if !yield(omitted) {
 					return
 				}
+			case idle.Length() > MaxIdle(spacing):
+				blind.Unobserved = append(blind.Unobserved, idle)
 			}
-			if r.Outcome == Succeeded {
-				clear(unanswered[:])
-			} else {
-				unanswered = [2]time.Duration{max(unanswered[0], min(unanswered[1], r.Done)), max(unanswered[1], r.Done)}
-			}
-			if busyUntil = max(busyUntil, r.Done); !yield(r) {
+			due = r.Sent + spacing
+			busyUntil = max(busyUntil, r.Done)
+			if !yield(r) {
 				return
 			}
 		}
 	}
-	rule := Rule{Cadence: Cadence{Period: o.Resolution, Probes: 1}, Threshold: o.Shortest}
-	o.Gaps, o.Unobserved = NewMeter(rule, &blind).Replay(requests, p.last+1), blind.Unobserved
-	for i := range o.Gaps {
-		g := &o.Gaps[i]
-		if g.Verdict == Down && g.Censored && g.To >= p.last { // the service never responded again, and one lost request does not explain it
-			g.Lower = max(g.Lower, min(g.To, unanswered[0])-g.From-o.Resolution)
+}
+
+// end returns until when the requests observe the service. Responses thin out after the last request is sent,
+// so that is the end, unless the clients were stuck then: a request failed, or several got no response.
+func (t Traffic) end(lastSent time.Duration) time.Duration {
+	answered := -never // the last response before lastSent
+	next := never      // the first one after it
+	var stuck struct { // the requests that were sent since answered
+		n      int
+		failed bool
+		until  time.Duration
+	}
+	for r := range t.Requests {
+		switch {
+		case r.Outcome == Succeeded && r.Done <= lastSent && r.Done >= answered:
+			answered = r.Done
+			stuck.n, stuck.failed, stuck.until = 0, false, lastSent
+		case r.Sent >= answered:
+			stuck.n++
+			stuck.failed = stuck.failed || r.Outcome == Failed
+			stuck.until = max(stuck.until, r.Done)
 		}
-		g.Censored = g.Censored || g.Verdict == Down && blind.Hides(Outage{From: g.From - g.latency - 1, To: g.From})
-		g.From, g.To, g.Upper = g.From-g.latency, g.To-g.latency, max(g.Upper, g.Length()+t.Precision)
-		if g.Verdict == Down && !g.Censored {
-			o.Resolution = max(o.Resolution, g.ErrorBound())
+		if r.Outcome == Succeeded && r.Done > lastSent {
+			next = min(next, r.Done)
 		}
 	}
-	if silentTail {
-		o.Gaps = append(o.Gaps, Gap{Outage: t.Tail, Upper: t.Tail.Length() + o.Resolution, Verdict: Unobserved})
-		o.Unobserved = append(o.Unobserved, t.Tail)
+	if stuck.failed || stuck.n > 1 {
+		return min(next, stuck.until)
 	}
-	return o, true
+	return lastSent
 }

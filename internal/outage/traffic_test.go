@@ -76,13 +76,15 @@ func TestTraffic(t *testing.T) {
 	}
 }
 
-// TestTrafficHangsUntilTheEnd checks that a minute without a response is certain if several requests waited.
+// TestTrafficHangsUntilTheEnd: the clients are stuck if a request times out, or if several wait.
 func TestTrafficHangsUntilTheEnd(t *testing.T) {
-	first, second := request(2*time.Second, time.Minute, true), request(2100*ms, time.Minute, true)
-	for certain, hung := range map[bool][]Probe{false: {first}, true: {first, second}} {
+	for name, hung := range map[string][]Probe{
+		"one times out": {request(2*time.Second, time.Minute, true)},
+		"two succeed":   {request(2*time.Second, time.Minute, false), request(2100*ms, time.Minute, false)},
+	} {
 		o := observe(t, append(steady(0, 2, false), hung...))
-		if len(o.Gaps) != 1 || len(o.Outages) != 1 || (o.Gaps[0].Lower > 57*time.Second) != certain || o.Gaps[0].Lower > o.Gaps[0].Length() {
-			t.Errorf("%d requests: %+v", len(hung), o.Gaps)
+		if len(o.Gaps) != 1 || len(o.Outages) != 1 || o.Gaps[0].Lower < 57*time.Second || o.Gaps[0].Lower > 58*time.Second {
+			t.Errorf("%s: %+v", name, o.Gaps)
 		}
 	}
 }
@@ -97,6 +99,7 @@ func TestTrafficResolution(t *testing.T) {
 		from, length, latency, spacing, timeout := draw("from", 20_000, 21_000), draw("length", 3000, 9000), draw("latency", 1, 200), draw("spacing", 5, 500), draw("timeout", 1000, 5000)
 		mode, clients := rapid.SampledFrom([]string{"refuse", "delay", "drop"}).Draw(t, "mode"), rapid.IntRange(0, 4).Draw(t, "closed-loop clients")
 		var all []Probe
+		stuckUntil := from + length // a closed loop notices the recovery only after its timeout
 		for range max(1, clients) {
 			for at := time.Duration(0); at < 50*time.Second; at += spacing {
 				r := request(at, at+latency, false)
@@ -111,14 +114,17 @@ func TestTrafficResolution(t *testing.T) {
 				}
 				if all = append(all, r); clients > 0 {
 					at = r.Done
+					if r.Outcome == Failed {
+						stuckUntil = max(stuckUntil, r.Done)
+					}
 				}
 			}
 		}
 		o := observe(t, all)
-		if len(o.Outages) != 1 || len(o.Unobserved) != 0 || o.Outages[0].Censored || (o.Outages[0].Length()-length).Abs() > o.Resolution {
-			t.Fatalf("%+v; want %v", o, length)
+		if len(o.Outages) != 1 || len(o.Unobserved) != 0 || o.Outages[0].Censored || (o.Outages[0].Length()-(stuckUntil-from)).Abs() > o.Resolution {
+			t.Fatalf("%+v; want %v", o, stuckUntil-from)
 		}
-		if bound := (spacing + latency + ms) * 11 / 10; mode != "drop" && o.Resolution > bound {
+		if bound := (spacing + latency + ms) * 11 / 10; o.Resolution > bound {
 			t.Fatalf("the resolution is %v, want at most %v", o.Resolution, bound)
 		}
 	})

@@ -139,12 +139,16 @@ func leastUseful(attempts []*attempt, now time.Duration) (least int) {
 // lastDown returns when the node was last known to be down before an attempt succeeded: the start of the
 // previous attempt that ran to its end, or that waited longer without a response than the successful one took.
 func (n *node) lastDown(success *attempt) time.Duration {
+	var waited time.Duration
+	if success.took() > 2*success.usual+hurriedInterval { // the node was down while this attempt itself waited
+		waited = success.end - success.usual
+	}
 	for _, a := range slices.Backward(n.recent) {
 		if a.start < success.start && (a.end != 0 && !a.canceled || cmp.Or(a.end, success.end)-a.start > success.took()) {
-			return a.start
+			return max(a.start, waited)
 		}
 	}
-	return 0
+	return waited
 }
 
 // attempted records the result of an attempt, and reports whether that tells the node's current state. An

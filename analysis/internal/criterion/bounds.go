@@ -41,10 +41,8 @@ func (c *Criterion) straddles(s *sample) bool {
 func (c *Criterion) showBounds(s *sample) string {
 	text := fmt.Sprintf(", but the true value is between %s and %s", c.show(c.lowest(s)), c.show(s.Value+s.Above))
 	switch s.Doubt {
-	case outage.Slowdown.String():
-		return text + ", because a slowdown cannot be told from a pause whose backlog drains slowly"
-	case outage.Chance.String():
-		return text + ", because errors or jitter may hide an outage"
+	case outage.Ordinary.String():
+		return text + ", because pauses under three times the service's ordinary pause are not counted"
 	case outage.Unobserved.String():
 		return text + ", because the service was not observed all the time"
 	}

@@ -52,7 +52,7 @@ func ParseWatch(text string, outages Outages) (Criterion, error) {
 		for _, o := range []*analysis.Outages{&s.Gaps, metric.OutagesOfKind(s, bench.Read), metric.OutagesOfKind(s, bench.Write)} {
 			switch {
 			case !o.Measured:
-			case id == metric.Outages: // it counts the reported outages, and a slowdown is none
+			case id == metric.Outages:
 				x = x.AtLeast(metric.Of(count).AsCountOf(&analysis.Outages{Uncounted: metric.Unobserved(o)}))
 			case id == metric.LongestOutage:
 				x.Floor = max(x.Floor, float64(o.Threshold), float64(o.NoiseFloor))
@@ -85,7 +85,7 @@ func (c *Criterion) checkResolution(trials []PlannedTrial) error {
 		if oneKind && !trials[i].ReadOnly {
 			cadence = schedule.Kind()
 		}
-		if shortest := milliseconds(outage.FixedRule(cadence, f.MinOutage).Shortest()); c.Amount < shortest {
+		if shortest := milliseconds(outage.RuleOfWatch(cadence, f.MinOutage).Shortest()); c.Amount < shortest {
 			return fmt.Errorf("this watch does not detect outages shorter than %s: raise the bound or --rate, or lower --least", c.show(shortest))
 		}
 	}

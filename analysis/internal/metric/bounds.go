@@ -45,7 +45,7 @@ func (x Sample) AsTotalOf(all *analysis.Outages, from, to float64) Sample {
 			x.Below, x.Above = x.Below+float64(o.Length)-lower, x.Above+upper-float64(o.Length)
 		}
 	}
-	return x.withUncounted(all.Uncounted, from, to).withFloor()
+	return x.withUncounted(all.Uncounted, from, to).withFloor(Sample{}.withUncounted(Unobserved(all), from, to).Above)
 }
 
 // WithUnobserved returns the sample of a total time, with its upper bound raised by the time in a period
@@ -59,23 +59,24 @@ func Unobserved(all *analysis.Outages) []analysis.Outage {
 	return slices.DeleteFunc(slices.Clone(all.Uncounted), func(o analysis.Outage) bool { return o.Reason != outage.Unobserved.String() })
 }
 
-// withFloor raises the floor of a length of 0 to its upper bound, so that it is shown as under that.
-func (x Sample) withFloor() Sample {
-	if x.Value == 0 && x.Doubt != "" {
-		x.Floor = max(x.Floor, x.Above)
-	}
-	return x
-}
-
+// withUncounted raises the upper bound by the uncounted gaps in a period.
 func (x Sample) withUncounted(gaps []analysis.Outage, from, to float64) Sample {
 	var longest float64
 	for _, o := range gaps {
 		if cut, ok := outside(o, from, to); ok {
-			upper := float64(o.Upper) - cut
+			upper := max(0, float64(o.Upper)-cut)
 			if x.Above += upper; upper > longest {
 				longest, x.Doubt = upper, o.Reason
 			}
 		}
+	}
+	return x
+}
+
+// withFloor raises the floor of a length of 0 to what unobserved time may hide, so that it is shown as under that.
+func (x Sample) withFloor(unobserved float64) Sample {
+	if x.Value == 0 {
+		x.Floor = max(x.Floor, unobserved)
 	}
 	return x
 }
@@ -85,10 +86,11 @@ func (x Sample) AsLongestOf(streams ...*analysis.Outages) Sample {
 	lowest, highest := 0.0, x.Value
 	x.Doubt = ""
 	for _, all := range streams {
-		if x.Value > 0 && float64(all.NoiseFloor) > highest { // otherwise Floor says it
-			highest, x.Doubt = float64(all.NoiseFloor), outage.Chance.String()
+		paused := slices.ContainsFunc(all.Uncounted, isOrdinary) // otherwise the requests were only far apart
+		if (x.Value > 0 || paused) && float64(all.NoiseFloor) > highest {
+			highest, x.Doubt = float64(all.NoiseFloor), outage.Ordinary.String()
 		}
-		for _, o := range slices.Concat(all.List, all.Uncounted) {
+		for _, o := range slices.DeleteFunc(slices.Concat(all.List, all.Uncounted), isOrdinary) {
 			lower, upper := boundsOf(o)
 			if lowest = max(lowest, lower); upper > highest {
 				highest, x.Doubt = upper, o.Reason
@@ -96,8 +98,11 @@ func (x Sample) AsLongestOf(streams ...*analysis.Outages) Sample {
 		}
 	}
 	x.Below, x.Above = max(0, x.Value-lowest), highest-x.Value
-	return x.withFloor()
+	return x.withFloor(highest)
 }
+
+// isOrdinary reports whether an uncounted gap stands for many pauses below the floor.
+func isOrdinary(o analysis.Outage) bool { return o.Reason == outage.Ordinary.String() }
 
 // AsCountOf returns the sample with the bounds of the number of outages.
 func (x Sample) AsCountOf(all *analysis.Outages) Sample {

@@ -206,9 +206,8 @@ func connectDowntime(s *analysis.Summary) Sample {
 	return x.WithUnobserved(s, 0, math.Inf(1))
 }
 
-// kindDowntime declares the downtime of reads or of writes. Probes alternate between the two, so
-// all probes together detect shorter outages than one kind does. A full outage stops both kinds,
-// and is therefore a lower bound.
+// kindDowntime declares the downtime of reads or of writes. Their outages include the full outages, but not in a
+// summary from an earlier release, so the full downtime is a lower bound.
 func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stretches) Metric {
 	atLeast := func(x Sample, full Sample) Sample {
 		x = x.AtLeast(full)

@@ -21,6 +21,15 @@ type degradation struct {
 	ms                 float64
 	requests, affected uint32
 	censored           bool
+	lateIsServed       bool // the user has named no latency SLO
+}
+
+// affectedIn returns how many of a bin's requests count toward a partial outage.
+func (d degradation) affectedIn(b analysis.Bin) uint32 {
+	if d.lateIsServed {
+		return b.Due - b.Good - b.Late
+	}
+	return b.Due - b.Good
 }
 
 func (d degradation) length() Sample {
@@ -47,6 +56,9 @@ func partialOutage(s *analysis.Summary, from, to float64) degradation {
 	end := int(math.Min(float64(len(s.Timeline)), math.Floor(to/width)))
 	down := downBins(s, first, end)
 	d := degradation{measured: true}
+	if e := s.Facts.Elsewhere; e != nil && e.Log != nil {
+		d.lateIsServed = e.Log.DefaultDeadline
+	}
 	period := -1 // the bin in which the current degraded period began
 	finish := func(at int) {
 		if period >= 0 {
@@ -56,7 +68,7 @@ func partialOutage(s *analysis.Summary, from, to float64) degradation {
 	}
 	start := first
 	for i, requests, affected := first, uint32(0), uint32(0); i < end; i++ {
-		requests, affected = requests+s.Timeline[i].Due, affected+s.Timeline[i].Due-s.Timeline[i].Good
+		requests, affected = requests+s.Timeline[i].Due, affected+d.affectedIn(s.Timeline[i])
 		switch {
 		case down[i-first]:
 			finish(i)
@@ -79,15 +91,15 @@ func partialOutage(s *analysis.Summary, from, to float64) degradation {
 
 // add records a degraded period, measured from its first affected request to its last.
 func (d *degradation) add(bins []analysis.Bin, width float64) {
-	for len(bins) > 0 && bins[0].Good == bins[0].Due {
+	for len(bins) > 0 && d.affectedIn(bins[0]) == 0 {
 		bins = bins[1:]
 	}
-	for n := len(bins); n > 0 && bins[n-1].Good == bins[n-1].Due; n-- {
+	for n := len(bins); n > 0 && d.affectedIn(bins[n-1]) == 0; n-- {
 		bins = bins[:n-1]
 	}
 	d.ms += float64(len(bins)) * width
 	for _, b := range bins {
-		d.requests, d.affected = d.requests+b.Due, d.affected+b.Due-b.Good
+		d.requests, d.affected = d.requests+b.Due, d.affected+d.affectedIn(b)
 	}
 }
 

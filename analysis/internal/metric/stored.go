@@ -116,7 +116,7 @@ func OutageTime(o *analysis.Outages) Sample {
 		return None()
 	}
 	x := Sample{Value: float64(o.Total), Censored: unfinished(o), Resolution: float64(o.Resolution), Floor: floorOf(o)}
-	if o.Shorter > 0 {
+	if o.Shorter > 0 && o.NoiseFloor == 0 {
 		x.Floor = 0 // outages below the detection threshold may add up to more than that threshold
 	}
 	return x.AsTotalOf(o, 0, math.Inf(1))

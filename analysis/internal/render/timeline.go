@@ -110,6 +110,9 @@ func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, sca
 		sentences = append(sentences, "Downtime was not measured, because the trial had no probes.")
 	case len(all) == 0:
 		sentences = append(sentences, "No full outage was detected.")
+		if upper := analysis.Row(t).GapMaxUpper; upper > 0 {
+			sentences = append(sentences, "One of up to "+plot.Time(analysis.MS(upper))+" may not have been counted.")
+		}
 	default:
 		o := slices.MaxFunc(all, func(a, b outage) int { return cmp.Compare(a.Length, b.Length) })
 		v.Longest, sentences = o.span(), append(sentences, "Longest: "+o.describe(t)+".")
@@ -148,7 +151,7 @@ func (o outage) span() *span { return &span{float64(o.Start) / 1000, float64(o.S
 func (o outage) describe(t *analysis.Summary) string {
 	s := fmt.Sprintf("%s outage of %s at %s", o.kind, plot.Time(o.Length), plot.Time(o.Start))
 	if o.Censored {
-		s += ", which lasted until the end of the trial"
+		s += ", whose full length was not observed"
 	}
 	for _, e := range slices.Backward(t.Episodes) {
 		if e.NA == "" && e.Start <= o.Start+o.Length/2 {

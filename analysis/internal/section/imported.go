@@ -59,7 +59,7 @@ func derivedOutages(run *view.Run, most int) Table {
 		length.Value.Censored = r.Censored
 		t.add(text(timeInFile(s.Facts.Elsewhere, r.Start)), text(r.what), length, exact(metric.Milliseconds, r.stream.Resolution))
 	}
-	t.note(fmt.Sprintf("The spacing of the requests sets the resolution. Outages shorter than %s may be missed.", millis(s.Gaps.Threshold)))
+	t.note(fmt.Sprintf("The spacing of the requests sets the resolution. Outages shorter than %s may be missed.", millis(max(s.Gaps.Threshold, s.Gaps.Floor))))
 	return t
 }
 

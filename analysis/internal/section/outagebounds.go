@@ -10,12 +10,11 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/outage"
 	"nines/results"
 )
 
-// outageBounds returns notes on the outage whose length is least certain, and on the longest gap that may
-// hide an outage. Doubts that are shorter than the deadline, or than a watch's --least, get no note.
+// outageBounds returns notes on the outage whose length is least certain, on the longest unobserved gap, and on
+// the floor. Doubts that are shorter than the deadline, or than a watch's --least, get no note.
 func outageBounds(run *view.Run) (notes []Message) {
 	shown := slices.DeleteFunc(faultMetrics(run, run.Systems, run.Faults), func(m metric.Metric) bool {
 		return !slices.Contains([]metric.ID{metric.Downtime, metric.WriteDowntime, metric.ReadDowntime}, m.ID.ForKeys())
@@ -30,20 +29,49 @@ func outageBounds(run *view.Run) (notes []Message) {
 			millis(o.Length), where, millis(o.Lower), millis(o.Upper))})
 	}
 	uncounted := func(t *analysis.Summary, all *analysis.Outages) []analysis.Outage {
-		return slices.DeleteFunc(slices.Clone(all.Uncounted), func(o analysis.Outage) bool { // suspensions have their own note
+		return slices.DeleteFunc(metric.Unobserved(all), func(o analysis.Outage) bool { // suspensions have their own note
 			middle := time.Duration((o.Start + o.Length/2) * analysis.MS(time.Millisecond))
 			return slices.ContainsFunc(t.Facts.Away, func(a results.Away) bool { return a.From <= middle && middle <= a.To })
 		})
 	}
 	if o, where := widest(run, shown, uncounted); where != "" {
-		what := map[string]string{
-			outage.Slowdown.String():   "Responses paused %s, and then stayed slow.",
-			outage.Chance.String():     "Responses paused %s, which the errors or the jitter at that time can explain.",
-			outage.Unobserved.String(): "The service was not observed %s, because nines was late, reconnecting or out of connections.",
-		}[o.Reason]
-		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf(what+" That is not counted as downtime, but may hide an outage of up to %s.", where, millis(o.Upper))})
+		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: fmt.Sprintf(
+			"The service was not observed %s, because nines was late, reconnecting or out of connections. "+
+				"That is not counted as downtime, but may hide an outage of up to %s.", where, millis(o.Upper))})
 	}
-	return notes
+	return append(notes, ordinaryPauses(run)...)
+}
+
+// ordinaryPauses returns a note on the highest floor that a service's ordinary pause has set.
+func ordinaryPauses(run *view.Run) []Message {
+	var highest *analysis.Outages
+	var what, where string
+	for _, t := range run.Trials {
+		// Like other doubts, a floor gets no note if no client would call so short a pause an outage.
+		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
+		for _, gaps := range []*analysis.Outages{&t.Gaps, metric.OutagesOfKind(t, bench.Write)} {
+			if gaps.Floor <= least || highest != nil && gaps.Floor <= highest.Floor {
+				continue
+			}
+			highest = gaps
+			what = "Pauses"
+			if gaps != &t.Gaps {
+				what = "Pauses of writes"
+			}
+			if len(run.Trials) > 1 {
+				where = " in trial " + t.Facts.Trial
+			}
+		}
+	}
+	if highest == nil {
+		return nil
+	}
+	text := fmt.Sprintf("%s under %s are not counted as outages%s, because that is three times the service's ordinary pause.",
+		what, millis(highest.Floor), where)
+	if highest.NoiseFloor > 0 {
+		text += fmt.Sprintf(" The longest of them lasted %s.", millis(highest.NoiseFloor))
+	}
+	return []Message{{Severity: view.Info, Label: "Note", Text: text}}
 }
 
 // widest returns the gap with the widest bounds among the selected gaps of all probes and of the writes, and

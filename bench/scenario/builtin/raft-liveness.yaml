@@ -12,16 +12,16 @@ nodes: 5
 time: virtual
 timing: {heartbeat: 100ms, election: 500ms}
 # First case: n4 and n5 each reach only one node. Second case: n5 is dead, and the leader reaches only one
-# node.
+# node. The long rest keeps the repeated elections from being the ordinary behaviour of the trial.
 matrix:
   faults[0]:
-    - {at: 5s, for: 60s, stage: transfer-leader(n3), fault: "links(n1-n2-n3, n2-n4, n3-n5)", episodes: 4, recover: 15s, rest: 500ms}
-    - {at: 5s, for: 60s, stage: [kill(n5), transfer-leader(n4)], fault: "links(n1-n2-n3, n2-n4)", episodes: 4, recover: 15s, rest: 500ms}
+    - {at: 5s, for: 60s, stage: transfer-leader(n3), fault: "links(n1-n2-n3, n2-n4, n3-n5)", episodes: 4, recover: 15s, rest: 45s}
+    - {at: 5s, for: 60s, stage: [kill(n5), transfer-leader(n4)], fault: "links(n1-n2-n3, n2-n4)", episodes: 4, recover: 15s, rest: 45s}
 load: {arrivals: constant, rate: 50, abandon: 2s}
 workload: {name: ycsb-a, keys: 100, reads: 0, value_size: 8}
 probes: {rate: 10}
 faults:
-  - {at: 5s, for: 60s, fault: "links(n1-n2-n3, n2-n4, n3-n5)", episodes: 4, recover: 15s, rest: 500ms}
+  - {at: 5s, for: 60s, fault: "links(n1-n2-n3, n2-n4, n3-n5)", episodes: 4, recover: 15s, rest: 45s}
 reported:
   - {source: Howard and Abraham (2020), system: raft, fault: "links(n1-n2-n3, n2-n4, n3-n5)", outcome: no stable leader}
   - {source: Howard and Abraham (2020), system: raft-prevote, fault: "links(n1-n2-n3, n2-n4, n3-n5)", outcome: a stable leader}

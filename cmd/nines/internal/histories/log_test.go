@@ -70,7 +70,7 @@ const historyHeader = "session,node,kind,key,arg,result,outcome,sent_ms,done_ms"
 func TestOutageWithoutProbes(t *testing.T) {
 	const ok = "1,n1,read,k,,,ok,%d,%d"
 	failing := ofText(t, everyTenth(historyHeader, ok, "1,n1,read,k,,,fail,%d,%d"))
-	if got := analyzed(t, exit.OK, failing); got["gap_max_ms"] != 3000.0 || got["resolution_ms"] != 102.0 {
+	if got := analyzed(t, exit.OK, failing); got["gap_max_ms"] != 3000.0 || got["resolution_ms"] != 100.0 {
 		t.Errorf("failures: %v ± %v", got["gap_max_ms"], got["resolution_ms"])
 	}
 	failing.Faults = tempFile(t, "fault,start_ms,end_ms\nkill(n1),1950,5500\n")
@@ -151,7 +151,7 @@ func TestMisleadingRows(t *testing.T) {
 	} {
 		got := analyzed(t, exit.Breached, synthetic(name), "gap_max < 3s")
 		outage := got["outages"].([]any)[0].(map[string]any)
-		if got["gaps"] != 1.0 || math.Abs(outage["start_ms"].(float64)-4000) > 10 || math.Abs(outage["length_ms"].(float64)-5000) > 10 {
+		if got["gaps"] != 1.0 || math.Abs(outage["start_ms"].(float64)-4000-c.p50) > 10 || math.Abs(outage["length_ms"].(float64)-5000) > 10 {
 			t.Errorf("%s: outages %v", name, got["outages"])
 		}
 		if got["operations"] != c.requests || math.Abs(got["error_rate"].(float64)-20/c.requests) > 1e-9 || got["latency_p50_ms"] != c.p50 {

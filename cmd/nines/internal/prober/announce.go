@@ -3,8 +3,6 @@ package prober
 import (
 	"slices"
 	"time"
-
-	"nines/internal/outage"
 )
 
 // minSilence is how long a stream without errors must be silent before that is announced.
@@ -22,7 +20,7 @@ func (t *tracker) announce() (begun []Outage) {
 		if s.awaitsReport() {
 			continue
 		}
-		gap, ok := t.openOutage(s, now)
+		gap, ok := s.Open(now)
 		if !ok || s.sinceLast.cause == "" && gap.Length() < minSilence {
 			continue
 		}
@@ -38,11 +36,4 @@ func (t *tracker) announce() (begun []Outage) {
 // awaitsReport reports whether an outage of the stream was announced, and its end was not.
 func (s *stream) awaitsReport() bool {
 	return s.sinceLast.announced || slices.ContainsFunc(s.described, func(d description) bool { return d.announced })
-}
-
-// openOutage returns the outage that a stream is in, unless no probe has failed in it and the responses
-// were slow before.
-func (t *tracker) openOutage(s *stream, now time.Duration) (outage.Gap, bool) {
-	gap, ok := s.Open(now)
-	return gap, ok && (s.sinceLast.cause != "" || gap.Length() >= 2*(s.last.Done-s.last.Sent))
 }

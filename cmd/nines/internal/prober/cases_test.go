@@ -27,7 +27,7 @@ func TestThresholdsOnShapesOfOutages(t *testing.T) {
 	}{
 		"a freeze, and then a cold cache": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 11000), shape: hang, extra: time.Second, slowFor: 5 * time.Second}}}),
-			"down [n1] 6.00 s (4.99 s to 6.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": inconclusive, "gap_max < 6.5s": pass,
+			"down [n1] 6.00 s ± 10 ms", map[string]threshold.Status{"gap_max < 1s": fail, "gap_max < 4.5s": fail, "gap_max < 5.5s": fail, "gap_max < 6.5s": pass,
 				"error_rate = 0": pass, "success_ratio > 90%": fail},
 		},
 		"a drain with late responses": {
@@ -40,14 +40,16 @@ func TestThresholdsOnShapesOfOutages(t *testing.T) {
 		},
 		"a pause whose backlog drains slowly": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(3000, 6000), shape: hang, backlog: true, extra: 2700 * ms, slowFor: 27 * time.Second}}}),
-			"down [n1] 3.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "gap_total < 2.9s": inconclusive},
+			"down [n1] 3.0", map[string]threshold.Status{"gap_max < 1s": fail, "gap_total < 2.9s": fail},
 		},
 		"a slowdown": {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 6001), shape: slowdown, extra: 400 * ms, slowFor: time.Hour}}}),
-			"slowdown [n1] 400 ms", map[string]threshold.Status{"gap_max < 300ms": inconclusive, "gaps = 0": inconclusive, "gap_max < 1s": pass},
+			"down [n1] 400 ms", map[string]threshold.Status{"gap_max < 300ms": fail, "gaps = 0": fail, "gap_max < 1s": pass},
 		},
 		"a steadily slow service": {url(&service{latency: 450 * ms}), "", map[string]threshold.Status{"gaps = 0": pass, "gap_total = 0": pass, "gap_max < 200ms": pass}},
 		"steady jitter":           {url(&service{latency: 5 * ms, jitter: 300 * ms}), "", map[string]threshold.Status{"gap_total < 1s": pass, "gap_max < 1s": pass}},
+		"steady batches": {url(&service{latency: ms, batch: 200 * ms}), "", map[string]threshold.Status{
+			"gap_max < 150ms": inconclusive, "gap_total < 4s": inconclusive, "gap_max < 300ms": pass}},
 		"an outage while the prober is paused": {
 			url(&service{latency: ms, pauses: []outage.Outage{between(4000, 17000)}, incidents: []incident{{Outage: between(6000, 12000), shape: refuse}}}),
 			"unobserved [n1] 13.0", map[string]threshold.Status{"gap_max < 1s": inconclusive, "median(gap_max) < 1s": inconclusive, "gap_max < 14s": pass},
@@ -55,7 +57,7 @@ func TestThresholdsOnShapesOfOutages(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, sum := c.watch(t, 1)
-			if got := r.endedValues(); !strings.HasPrefix(got, c.line) || len(r.lines) != min(1, len(c.line)) {
+			if got := r.endedValues(); !strings.HasPrefix(got, c.line) || len(r.Outages) != strings.Count(c.line, "down") {
 				t.Errorf("got\n%s\nwant only %q", got, c.line)
 			}
 			messages.Check(t, name, golden.Words(r.text()))

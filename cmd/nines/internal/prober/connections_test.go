@@ -152,9 +152,9 @@ func TestConnections(t *testing.T) {
 			"begin [reads and writes]", "down [reads and writes] 5.00 s ± 10 ms",
 		}},
 		"slow": {&gateway{scenario: &scenario{slow: between(10000, 20000), latency: 1500 * ms}}, []string{
-			"begin [reads and writes]", "slowdown [reads and writes] 1.50 s",
+			"begin [reads and writes]", "down [reads and writes] 1.50 s",
 		}},
-		"a third fails": {&gateway{scenario: &scenario{flaky: between(10000, 20000)}}, []string{"begin degraded", "degraded"}},
+		"a third fails": {&gateway{scenario: &scenario{flaky: between(0, 20000)}}, []string{"begin degraded", "degraded"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.run(t).want(t, messages, name, c.want...)

@@ -57,7 +57,8 @@ func TestOutagesAreTheInjectedFaults(t *testing.T) {
 }
 
 // TestFaultsOfAProxy is the exact counterpart of the tests that put a real server behind a faulty proxy. A
-// demotion, silence and refused connections are one outage each. A slowdown and partial failures are none.
+// demotion, silence and refused connections are one outage each. So is the pause with which a slowdown
+// begins. Partial failures are none.
 func TestFaultsOfAProxy(t *testing.T) {
 	for seed := range testenv.Seeds[uint64](3, 20) {
 		random := rand.New(rand.NewPCG(seed, 2))
@@ -71,12 +72,12 @@ func TestFaultsOfAProxy(t *testing.T) {
 		g.scenario = &scenario{slow: next(4000 * ms), latency: 600 * ms, flaky: next(4000 * ms)}
 		g.adjust = func(c *Config) { c.Rate, c.MinOutage = 50, 400*ms }
 		r := g.run(t)
-		wantTruth(t, seed, r, []outage.Outage{g.demoted, g.silent, g.refusing})
+		wantTruth(t, seed, r, []outage.Outage{g.demoted, g.silent, g.refusing, {From: g.slow.From, To: g.slow.From + g.latency}})
 		var got []string
 		for _, o := range r.Outages {
 			got = append(got, o.What)
 		}
-		if want := []string{writes, ReadsAndWrites, newConnections}; !slices.Equal(got, want) {
+		if want := []string{writes, ReadsAndWrites, newConnections, ReadsAndWrites}; !slices.Equal(got, want) {
 			t.Errorf("seed %d: outages of %q, want %q", seed, got, want)
 		}
 		degraded := slices.DeleteFunc(r.values, func(line string) bool { return !strings.HasPrefix(line, string(results.Degraded)) })

@@ -44,12 +44,10 @@ type Outage struct {
 // leader n3 after 1.21 s".
 func (o *Outage) String() string {
 	switch length := humanize.Took(o.Length()); o.Verdict {
-	case outage.Slowdown:
-		return fmt.Sprintf("%s responded after %s and stayed slow; that is not counted as an outage, but may have been one of up to %s", o.What, length, humanize.Took(o.Upper))
 	case outage.Unobserved:
 		return fmt.Sprintf("%s could not be observed for %s, because nines was late, offline, reconnecting or out of connections", o.What, length)
-	case outage.Chance, outage.Noise, outage.Short:
-		return fmt.Sprintf("%s responded after %s, which the errors or jitter around that time can explain; that is not counted as an outage", o.What, length)
+	case outage.Ordinary, outage.Idle, outage.Short:
+		return fmt.Sprintf("%s responded after %s; that is not counted as an outage, because it is under three times the ordinary pause", o.What, length)
 	}
 	var b strings.Builder
 	was, is := "was", "is"

@@ -200,19 +200,19 @@ func TestLines(t *testing.T) {
 		{"the leader crashes and returns later", scenario{nodes: 3, failures: []failure{
 			{Outage: between(5000, 12000), nodes: "n2"}, {Outage: between(5000, 6290), nodes: "n1 n3", hangs: true},
 		}}, "down [reads and writes] 1.29 s ± 30 ms cause=refused leader=n3@1.21 s\n" +
-			"down [n2] 6.99 s ± 31 ms shared=1.27 s cause=refused"},
+			"down [n2] 6.99 s ± 30 ms shared=1.27 s cause=refused"},
 		{"one node, then all", scenario{nodes: 3, failures: []failure{
 			{Outage: between(4000, 8000), nodes: "n2"}, {Outage: between(5000, 6290), nodes: "n1 n3", hangs: true},
 		}}, "down [reads and writes] 1.30 s ± 30 ms first=n2 cause=refused leader=n3@1.22 s\n" +
-			"down [n2] 4.02 s ± 31 ms shared=1.30 s cause=refused"},
+			"down [n2] 4.02 s ± 30 ms shared=1.30 s cause=refused"},
 		{"a follower", scenario{nodes: 3, failures: []failure{{Outage: between(5000, 7000), nodes: "n1"}}},
-			"down [n1] 2.01 s ± 31 ms cause=refused"},
+			"down [n1] 2.01 s ± 30 ms cause=refused"},
 		{"writes alone", scenario{nodes: 3, failures: []failure{{Outage: between(2000, 4000), kind: bench.Write, hangs: true}}},
 			"down [writes] 1.97 s ± 60 ms"},
 		{"reads recover first", scenario{nodes: 3, failures: []failure{{Outage: between(1000, 2000)}, {Outage: between(1000, 4000), kind: bench.Write}}},
 			"down [writes] 3.01 s ± 60 ms part=1.00 s part=2.98 s cause=refused"},
 		{"a read-only service", scenario{nodes: 1, readOnly: true, failures: []failure{{Outage: between(2000, 4000)}, {Outage: between(5000, 5070)}}},
-			"down [n1] 2.00 s ± 11 ms cause=refused"},
+			"down [n1] 2.00 s (1.97 s to 2.03 s) cause=refused"},
 		{"ongoing at the end", scenario{nodes: 3, failures: []failure{{Outage: between(15000, 99000), hangs: true}}},
 			"down [reads and writes] 5.00 s ongoing"},
 		{"a node is down at the end", scenario{nodes: 3, failures: []failure{{Outage: between(15000, 99000), nodes: "n1"}}},
@@ -224,9 +224,9 @@ func TestLines(t *testing.T) {
 		{"the control failed long before", scenario{nodes: 3, controlDown: []outage.Outage{between(1000, 99000)}, failures: []failure{{Outage: between(7000, 9000)}}},
 			"down [reads and writes] 2.00 s ± 30 ms cause=refused"},
 		{"the machine sleeps during an outage", scenario{nodes: 1, readOnly: true, sleeps: []time.Duration{3050 * ms}, failures: []failure{{Outage: between(2000, 4000)}}},
-			"down [n1] 999 ms censored cause=refused\ndown [n1] 951 ms ± 10 ms cause=refused"},
+			"down [n1] 999 ms censored cause=refused\ndown [n1] 951 ms censored cause=refused"},
 		{"the prober stalls", scenario{nodes: 3, stalls: []outage.Outage{between(1000, 1600), between(3000, 5000)}},
-			"unobserved [reads and writes] 2.00 s (0 ms to 2.01 s) excluded"},
+			"unobserved [reads and writes] 2.00 s (0 ms to 2.03 s) excluded"},
 		{"the prober stalls during an outage", scenario{nodes: 1, readOnly: true, stalls: []outage.Outage{between(2500, 3000)}, failures: []failure{{Outage: between(2000, 4000)}}},
 			"down [n1] 2.00 s (1.49 s to 2.01 s) cause=refused"},
 	} {

@@ -56,7 +56,7 @@ func (t *tracker) take(final bool) (r report) {
 func (t *tracker) classify(s *stream, gap outage.Gap) (Outage, bool) {
 	var d description
 	for _, step := range s.described {
-		if step.end > gap.From {
+		if step.end > gap.From && step.from < gap.To {
 			d.cause, d.announced = cmp.Or(d.cause, step.cause), d.announced || step.announced
 			if d.end == 0 {
 				d.first = step.first
@@ -78,12 +78,8 @@ func (t *tracker) classify(s *stream, gap outage.Gap) (Outage, bool) {
 		return o, false // its observed parts were reported
 	case gap.Verdict == outage.Unobserved && s == t.cluster && gap.Length() > minSuspension:
 		return o, d.announced || !t.blind.Hides(gap.Outage) // a suspension has its own line
-	case gap.Verdict == outage.Slowdown && s.node == "": // a slow service has many, so report only the first
-		first := t.lastPause == 0 || gap.From > t.lastPause+degradedPause
-		t.lastPause = max(t.lastPause, gap.To)
-		return o, first || d.announced
 	}
-	return o, d.announced
+	return o, d.announced && !gap.BySendTime
 }
 
 // heldAreComplete reports whether the outages held back for merging are final: no pending or ongoing
@@ -111,7 +107,7 @@ func (t *tracker) connections(ended, ongoing []results.Incident) {
 		if o, ok := connectionOutage(i); ok {
 			t.held = append(t.held, o)
 		} else if i.Kind == results.Reconnecting {
-			t.blind.AddStall(outage.Outage{From: i.From, To: i.To})
+			t.blind.Reconnects = append(t.blind.Reconnects, outage.Outage{From: i.From, To: i.To})
 		} else {
 			t.notices = append(t.notices, Notice{Incident: i})
 		}
@@ -132,7 +128,7 @@ func (t *tracker) count(s *stream, o *Outage) bool {
 		return o.Exceeds(t.full, t.delay)
 	}
 	if s == t.cluster {
-		t.full, t.lastPause = append(t.full, o.Outage), max(t.lastPause, o.To)
+		t.full = append(t.full, o.Outage)
 	} else if !o.Exceeds(t.full, s.Period) {
 		return false
 	}
@@ -162,7 +158,7 @@ func (t *tracker) ongoing() (outages []Outage) {
 		full = append(full, gap)
 	}
 	for _, s := range t.serviceStreams() {
-		open, ok := t.openOutage(s, now)
+		open, ok := s.Open(now)
 		if ok && (s == t.cluster || open.Exceeds(full, s.Period)) {
 			outages = append(outages, s.report(open, t.describe(s, now)))
 		}
@@ -189,7 +185,7 @@ func (t *tracker) result() Result {
 	}
 	slices.SortStableFunc(r.away, func(a, b results.Away) int { return cmp.Compare(a.From, b.From) })
 	for _, s := range t.blind.Stalls {
-		r.stalls = append(r.stalls, results.Away{From: s.From, To: s.To, Why: "probes were late, or nines was reconnecting"})
+		r.stalls = append(r.stalls, results.Away{From: s.From, To: s.To, Why: "probes were late"})
 	}
 	return r
 }

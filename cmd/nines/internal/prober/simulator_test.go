@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -26,7 +27,7 @@ const (
 	hang     shape = "hang"     // they are served when it ends
 	freeze   shape = "freeze"   // as hang, and the requests in flight stop too
 	silence  shape = "silence"  // they are lost, and so is every later request on the same connections
-	slowdown shape = "slowdown" // no outage: they only take longer
+	slowdown shape = "slowdown" // they take longer, so the responses pause once
 )
 
 // An incident is a period in which a simulated service misbehaves. It is the truth that the tests know.
@@ -72,6 +73,9 @@ type service struct {
 	length             time.Duration
 
 	latency, jitter time.Duration // a request takes latency, and a uniformly distributed part of jitter
+	cacheHits       float64       // the fraction of the requests that take 3 ms
+	spread          float64       // the standard deviation of the logarithm of the latency
+	batch           time.Duration // responses wait for a multiple of this time
 	stragglers      float64       // the fraction of the requests that take 2.5 s
 	errors          float64       // the fraction of the requests that fail
 	errorsHang      bool          // they never get a response
@@ -84,6 +88,14 @@ type service struct {
 	mu      sync.Mutex
 	pools   map[string]*pool
 	limiter reconnect.Limiter
+	served  []response // the successful responses over established connections
+}
+
+// A response is an entry of the service's own record.
+type response struct {
+	arrived, done time.Duration
+	node          string
+	kind          bench.Kind
 }
 
 func (s *service) Nodes() []string { return []string{"n1", "n2", "n3"}[:s.nodes] }
@@ -125,7 +137,14 @@ func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		p.idle.Add(1)
 		p.logIn(ctx)
 	}
-	return bench.Reply{}, p.request(ctx, op.Kind)
+	arrived := time.Since(p.base)
+	if err := p.request(ctx, op.Kind); err != nil {
+		return bench.Reply{}, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.served = append(p.served, response{arrived, time.Since(p.base), p.node, op.Kind})
+	return bench.Reply{}, nil
 }
 
 func (p *pool) logIn(ctx context.Context) {
@@ -159,8 +178,14 @@ func (p *pool) request(ctx context.Context, kind bench.Kind) error {
 func (p *pool) respond(arrived time.Duration, kind bench.Kind) (done time.Duration, err error) {
 	random := rand.New(rand.NewPCG(p.seed, uint64(arrived+p.opened)*uint64(p.node[1]))) // independent of the order of goroutines
 	latency := p.latency + time.Duration(random.Float64()*float64(p.jitter+p.latency/20))
-	if random.Float64() < p.stragglers {
+	latency = time.Duration(float64(latency) * math.Exp(p.spread*random.NormFloat64()))
+	switch draw := random.Float64(); {
+	case draw < p.stragglers:
 		latency = 2500 * ms
+	case draw < p.stragglers+p.cacheHits:
+		latency = 3 * ms
+	case p.batch > 0:
+		latency += p.batch - (arrived+latency)%p.batch
 	}
 	fails := contains(p.errorsIn, arrived) && random.Float64() < p.errors
 
@@ -230,8 +255,8 @@ func (s *service) watch(t *testing.T, seed uint64) (*recording, analysis.Summary
 }
 
 func (s *service) String() string {
-	return fmt.Sprintf("%d nodes, read-only %t, %g probes per second, %d connections, latency %v + %v, stragglers %.3f, errors %.2f (hang %t) in %v, pauses %v, incidents %v",
-		s.nodes, s.readOnly, s.rate, s.connections, s.latency, s.jitter, s.stragglers, s.errors, s.errorsHang, s.errorsIn, s.pauses, s.incidents)
+	return fmt.Sprintf("%d nodes, read-only %t, %g probes per second, %d connections, latency %v + %v, cache hits %g, spread %g, batch %v, stragglers %.3f, errors %.2f (hang %t) in %v, pauses %v, incidents %v",
+		s.nodes, s.readOnly, s.rate, s.connections, s.latency, s.jitter, s.cacheHits, s.spread, s.batch, s.stragglers, s.errors, s.errorsHang, s.errorsIn, s.pauses, s.incidents)
 }
 
 func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
@@ -255,7 +280,15 @@ func randomService(random *rand.Rand, outages int, clean bool) *service {
 	if sometimes(5) {
 		s.stragglers = 1. / 70
 	}
-	s.rate = SustainableRate(s, s.rate, s.latency+s.jitter/2) // as a watch does
+	switch {
+	case sometimes(10):
+		s.latency, s.cacheHits = max(s.latency, 400*ms), 0.04
+	case sometimes(10):
+		s.latency, s.spread = 80*ms, 1
+	case sometimes(10):
+		s.batch = 200 * ms
+	}
+	s.rate = SustainableRate(s, s.rate, s.latency+(s.jitter+s.batch)/2) // as a watch does
 
 	// No outage is so short that the probes of one kind could miss it.
 	shortest := max(300*ms, time.Duration(10*float64(s.nodes)/s.rate*float64(time.Second)))
@@ -264,7 +297,11 @@ func randomService(random *rand.Rand, outages int, clean bool) *service {
 		i.Outage = outage.Outage{From: now, To: now + length}
 		s.incidents, now = append(s.incidents, i), now+length+rest
 	}
-	if sometimes(3) {
+	if outages > 0 && sometimes(20) { // the watch begins during an incident
+		now = 0
+		add(incident{shape: refuse}, shortest+span(0, 3*time.Second), 3*time.Second+2*s.latency+shortest)
+	}
+	if outages > 0 && sometimes(3) {
 		length := span(5*time.Second, 7*time.Second)
 		add(incident{shape: slowdown, extra: span(150*ms, 1500*ms), slowFor: length}, length, 2*time.Second)
 		if i := &s.incidents[0]; i.extra < 700*ms {
@@ -286,6 +323,8 @@ func randomService(random *rand.Rand, outages int, clean bool) *service {
 			length = 12 * time.Second // probes time out
 		case sometimes(5): // a cold cache
 			i.extra, i.slowFor = span(200*ms, 1500*ms), span(3*time.Second, 5*time.Second)
+		case i.shape == freeze && sometimes(8): // it takes long to catch up
+			i.extra, i.slowFor, i.backlog = length*9/10, 9*length, true
 		case i.shape == hang && sometimes(2):
 			load := pick(random, 0.3, 0.5, 0.7)
 			i.backlog, i.extra, i.slowFor = true, time.Duration(load*float64(length)), time.Duration(load/(1-load)*float64(length))
@@ -298,9 +337,19 @@ func randomService(random *rand.Rand, outages int, clean bool) *service {
 		add(i, length, i.slowFor+i.extra+2*(s.latency+shortest)+time.Second)
 	}
 	s.length = max(now, 12*time.Second)
+	if outages > 0 && sometimes(20) { // the service never recovers
+		now = s.length
+		add(incident{shape: pick(random, refuse, freeze)}, time.Hour, 0)
+		s.length += shortest + s.latency + span(0, 3*time.Second)
+	}
 	if sometimes(3) {
 		s.errors, s.errorsHang = pick(random, 0.02, 0.1, 0.3, 0.5), random.IntN(3) == 0
-		s.errorsIn = outage.Outage{From: pick(random, 0, span(0, s.length/2)), To: s.length}
+		s.errorsIn = outage.Outage{To: s.length}
+		if outages > 0 { // a healthy service does not change
+			s.errorsIn.From = pick(random, 0, span(0, s.length/2))
+		} else if s.errorsHang { // nor does it hold so many connections that its clients get no response at all
+			s.errors = 0.02
+		}
 	}
 	for at := span(0, s.length); at < s.length-3*time.Second && sometimes(4); at += span(3*time.Second, s.length) {
 		s.pauses = append(s.pauses, outage.Outage{From: at, To: at + span(100*ms, 2500*ms)})

@@ -82,9 +82,13 @@ func (t *tracker) noteUnscheduledLag() {
 
 // stallIfLate records a stall if a probe is sent too long after it was due. The caller holds the lock.
 func (t *tracker) stallIfLate(due, sent time.Duration) {
-	if sent-due > t.cluster.Threshold/3 {
+	if t.lastSent > due { // probes that are all equally late still observe the service
+		due = t.lastSent + t.cluster.Step
+	}
+	if sent-due > 2*t.cluster.Noticeable()/3 {
 		t.blind.AddStall(outage.Outage{From: due, To: sent})
 	}
+	t.lastSent = sent
 }
 
 // noteStall records a period in which the prober could have sent more probes.

@@ -29,10 +29,9 @@ type tracker struct {
 	latest  []probe                // by node, the successful probe that was sent last
 	errors  map[string]int         // number of failed probes by error, as in [results.Facts]
 
-	full      []outage.Outage // the reported outages of the cluster
-	lastPause time.Duration   // the end of the latest slowdown or outage of the cluster
-	held      []Outage        // outages that may still turn out to be parts of a longer one
-	reported  []Outage        // the reported outages that count, for [Result]
+	full     []outage.Outage // the reported outages of the cluster
+	held     []Outage        // outages that may still turn out to be parts of a longer one
+	reported []Outage        // the reported outages that count, for [Result]
 
 	incidents   []results.Incident // the incidents to record in [results.Facts]
 	refusing    []results.Incident // the periods in progress in which only new connections fail
@@ -45,6 +44,7 @@ type tracker struct {
 	// No stall that is detected in the future starts before lastDue, and no suspension before
 	// lastHeartbeat.
 	lastDue, lastHeartbeat time.Duration
+	lastSent               time.Duration // when the latest probe was sent
 	control                controlState
 
 	leaders []leaderChange
@@ -55,7 +55,7 @@ type tracker struct {
 type stream struct {
 	*outage.Meter
 	what, node string // the values of What and Node in this stream's [Outage]
-	last       probe  // the latest success that counts
+	last       probe  // the success that was sent last
 	sinceLast  description
 	described  []description   // of the gaps that the meter has not returned yet
 	outages    []outage.Outage // the recent outages
@@ -63,7 +63,7 @@ type stream struct {
 
 // A description is what the tracker knows about the time between two successes, beyond its length.
 type description struct {
-	end       time.Duration
+	from, end time.Duration
 	cause     string   // the first error
 	first     []string // the nodes that were already down when it started
 	announced bool
@@ -91,7 +91,7 @@ func newTracker(c *Config) *tracker {
 		latest: make([]probe, len(names)), errors: make(map[string]int),
 	}
 	newStream := func(cadence outage.Cadence, what, node string) *stream {
-		s := &stream{Meter: outage.NewMeter(outage.FixedRule(cadence, c.MinOutage), &t.blind), what: what, node: node}
+		s := &stream{Meter: outage.NewMeter(outage.RuleOfWatch(cadence, c.MinOutage), &t.blind), what: what, node: node}
 		s.last.Sent = -c.Latency
 		return s
 	}
@@ -161,7 +161,8 @@ func (t *tracker) done(p *probe, outcome outage.Outcome, reason string) time.Dur
 	}
 	p.Done, p.Outcome, p.reason = now, outcome, reason
 	for i, s := range t.streamsOf(p) {
-		if s.Done(p.ids[i], p.Probe) {
+		s.Done(p.ids[i], p.Probe)
+		if outcome == outage.Succeeded && p.Sent >= s.last.Sent {
 			t.endStep(s, now)
 			s.last = *p
 		} else if p.Sent >= s.last.Sent { // a late timeout belongs to an earlier outage
@@ -182,7 +183,7 @@ func (t *tracker) done(p *probe, outcome outage.Outcome, reason string) time.Dur
 
 // endStep keeps the description of the time since a stream's last success, if that may be a gap.
 func (t *tracker) endStep(s *stream, now time.Duration) {
-	if now-s.last.Sent > s.Threshold {
+	if now-s.last.Sent > s.Noticeable() {
 		s.described = append(s.described, t.describe(s, now))
 	}
 	s.sinceLast = description{}
@@ -191,6 +192,7 @@ func (t *tracker) endStep(s *stream, now time.Duration) {
 // describe returns the description of the time from a stream's last success until now.
 func (t *tracker) describe(s *stream, now time.Duration) description {
 	d := s.sinceLast
+	d.from = s.last.Sent
 	d.end = now
 	for _, n := range t.nodes {
 		if s.node == "" && s.last.Done-n.last.Done > n.Shortest()+n.Step {
@@ -252,5 +254,5 @@ func (t *tracker) suspicious() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
-	return slices.ContainsFunc(t.serviceStreams(), func(s *stream) bool { return now-s.last.Done > s.Step+s.Threshold/3 })
+	return slices.ContainsFunc(t.serviceStreams(), func(s *stream) bool { return now-s.last.Done > s.Step+2*s.Noticeable()/3 })
 }

@@ -39,11 +39,11 @@ func (s *score) want(t *testing.T, name string, fraction float64) {
 	t.Helper()
 	t.Logf("%s: wrong in %d of %d", name, len(s.wrong), s.checked)
 	if slices.Sort(s.wrong); s.checked == 0 || float64(len(s.wrong)) > fraction*float64(s.checked) {
-		t.Errorf("%s: want at most %g%% wrong:\n%s", name, 100*fraction, strings.Join(s.wrong[:min(len(s.wrong), 20)], "\n"))
+		t.Errorf("%s: want at most %g%% wrong:\n%s", name, 100*fraction, strings.Join(s.wrong[:min(len(s.wrong), 200)], "\n"))
 	}
 }
 
-type scores struct{ bounds, counted, thresholds, healthy, exact, live score }
+type scores struct{ bounds, counted, aboveFloor, thresholds, healthy, exact, live score }
 
 // TestSimulatedServices compares what a watch reports with the truth, for random services.
 func TestSimulatedServices(t *testing.T) {
@@ -61,16 +61,90 @@ func TestSimulatedServices(t *testing.T) {
 			})
 		}
 	})
-	allowed := 0.01
-	if seeds == few { // one wrong case in so few is within that
-		allowed = 0.1
+	allowed := func(fraction float64) float64 {
+		if seeds == few { // one wrong case in so few is within that
+			return 0.1
+		}
+		return fraction
 	}
-	all.bounds.want(t, "the true length is within the bounds", allowed)
-	all.healthy.want(t, "a healthy service has no outage", allowed)
-	all.live.want(t, "the live lines have the outages of the report", allowed)
-	all.counted.want(t, "a distinct outage is counted, and not only covered by an upper bound", 2*allowed)
+	all.counted.want(t, "an outage above the floor is counted, to within 25% or two probe periods", allowed(0.01))
+	all.aboveFloor.want(t, "an incident is above the floor", 0.25)
+	all.healthy.want(t, "a healthy service has no outage", allowed(1./200))
+	all.bounds.want(t, "the true length is within the bounds", allowed(0.01))
+	all.live.want(t, "the live lines have the outages of the report", allowed(0.01))
 	all.thresholds.want(t, "a threshold that the truth violates does not pass", 0)
 	all.exact.want(t, "a clean outage is exact to the resolution", 0)
+}
+
+// window returns the period in which clients can notice an incident.
+func (s *service) window(i incident) outage.Outage {
+	w := i.Outage
+	if i.shape == slowdown {
+		w.To = i.From
+	}
+	if !i.backlog {
+		w.To += i.extra
+	}
+	w.To = min(w.To+s.latency+s.jitter+s.batch, s.length)
+	return w
+}
+
+// recordedPauses returns the periods between two successes in the service's own record that begin in the window of an
+// incident, by one of their timestamps.
+func (s *service) recordedPauses(i incident, timeOf func(response) time.Duration) (periods []outage.Outage) {
+	times := []time.Duration{s.length}
+	for _, r := range s.served {
+		if i.affects(r.node, r.kind) && r.done < s.length {
+			times = append(times, timeOf(r))
+		}
+	}
+	slices.Sort(times)
+	w := s.window(i)
+	for n := 1; n < len(times) && times[n-1] < w.To; n++ {
+		if times[n] > w.From {
+			periods = append(periods, outage.Outage{From: times[n-1], To: times[n]})
+		}
+	}
+	if times[0] > w.From {
+		periods = append(periods, outage.Outage{To: times[0]})
+	}
+	return periods
+}
+
+func arrival(r response) time.Duration    { return r.arrived }
+func completion(r response) time.Duration { return r.done }
+
+// truth returns the periods in which an incident certainly left its clients without service.
+func (s *service) truth(i incident) (periods []outage.Outage) {
+	if i.shape == refuse || i.shape == silence {
+		return []outage.Outage{{From: i.From, To: min(i.To, s.length)}}
+	}
+	for _, p := range s.recordedPauses(i, completion) {
+		p.From = max(p.From, i.From)
+		p.To = min(p.To, s.window(i).To)
+		periods = append(periods, p)
+	}
+	return periods
+}
+
+// lengths returns the total and the longest of the periods that are longer than least.
+func lengths(periods []outage.Outage, least time.Duration) (total, longest time.Duration) {
+	for _, p := range periods {
+		if p.Length() > least {
+			total += p.Length()
+			longest = max(longest, p.Length())
+		}
+	}
+	return total, longest
+}
+
+// observable returns the parts of the periods in which the prober was running.
+func (s *service) observable(periods []outage.Outage) (parts []outage.Outage) {
+	blind := outage.BlindSpots{Unobserved: s.pauses}
+	for _, p := range periods {
+		parts = append(parts, blind.Remove(p, 0)...)
+	}
+	return parts
 }
 
 func (all *scores) simulate(t *testing.T, seed uint64) {
@@ -89,36 +163,53 @@ func (all *scores) simulate(t *testing.T, seed uint64) {
 	all.live.check(slices.EqualFunc(r.Outages, reported, func(a, b Outage) bool { return a.What == b.What && (a.Length()-b.Length()).Abs() <= a.Resolution }),
 		describe("the report has %q", measured(reported)))
 
-	var longest, total, writes time.Duration
-	for _, i := range s.incidents {
-		if i.shape == slowdown {
-			continue
-		}
+	truths := make(map[string]time.Duration)
+	for n, i := range s.incidents {
 		gaps := &sum.Gaps
 		switch {
 		case i.node != "":
 			gaps = &sum.ByNode[1].Gaps
 		case i.kind != 0:
-			gaps, writes = &sum.ByKind[slices.IndexFunc(sum.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps, writes+i.Length()
-		default:
-			longest, total, writes = max(longest, i.Length()), total+i.Length(), writes+i.Length()
+			gaps = &sum.ByKind[slices.IndexFunc(sum.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
 		}
-		// Only a part of an outage is observed if a pause of the prober hides the rest.
-		found := overlapping(gaps.List, outage.Outage{From: i.From, To: i.To + s.latency})
-		lower, upper := boundsOf(append(overlapping(gaps.Uncounted, outage.Outage{From: i.From, To: i.To + s.latency}), found...))
-		upper = max(upper, toDuration(gaps.NoiseFloor))
-		all.bounds.check(lower <= i.Length() && i.Length() <= upper, describe("%v is not between %v and %v", i, lower, upper))
-		// Otherwise it may be impossible to tell it from slow responses, or from a shortage of connections.
-		if i.Length() > 2*(s.latency+s.jitter+i.extra) && s.pauses == nil && !s.errorsHang && s.errors < 0.3 {
-			all.counted.check(len(found) > 0, describe("%v is not counted", i))
+		window, truth, period := s.window(i), s.truth(i), toDuration(gaps.Resolution)
+		if n+1 < len(s.incidents) {
+			window.To = min(window.To, s.incidents[n+1].From)
 		}
+		found := overlapping(gaps.List, window)
+		var counted, lower time.Duration
+		for _, o := range found {
+			counted += toDuration(o.Length)
+			lower += toDuration(o.Lower)
+		}
+		total, longest := lengths(truth, toDuration(gaps.Threshold)+period)
+		// Dead connections and a cold cache prolong what clients see.
+		silent, _ := lengths(s.recordedPauses(i, completion), toDuration(gaps.Threshold))
+		failing, _ := lengths(s.recordedPauses(i, arrival), toDuration(gaps.Threshold))
+		most := max(total, silent, failing)
+		least, _ := lengths(s.observable(truth), toDuration(max(gaps.Threshold, gaps.Floor))+period)
+		if i.shape != slowdown {
+			all.aboveFloor.check(least > 0, describe("%v is below the floor", i))
+		}
+		if least > 0 {
+			all.counted.check(counted >= least-max(least/4, 2*period) && counted <= most+max(most/4, 2*period),
+				describe("%v is %v to %v, but counted as %v", i, least, most, counted))
+		}
+		upper := upperBound(gaps, window)
+		all.bounds.check(lower <= most && total <= upper, describe("%v is %v to %v, but the bounds are %v and %v", i, total, most, lower, upper))
 		if clean {
-			all.exact.check(len(found) == 1 && (toDuration(found[0].Length)-i.Length()).Abs() <= toDuration(gaps.Resolution)+s.latency/20,
-				describe("%v is reported as %v", i, found))
+			all.exact.check(len(found) == 1 && (counted-i.Length()).Abs() <= period+s.latency/20, describe("%v is reported as %v", i, found))
+		}
+		if i.node == "" && !s.readOnly {
+			truths["write_downtime"] += total
+		}
+		if i.node == "" && i.kind == 0 {
+			truths["gap_total"] += total
+			truths["gap_max"] = max(truths["gap_max"], longest)
 		}
 	}
-	for metric, truth := range map[string]time.Duration{"gap_max": longest, "gap_total": total, "write_downtime": writes} {
-		if truth > 0 && (metric != "write_downtime" || !s.readOnly) {
+	for metric, truth := range truths {
+		if truth > 0 {
 			text := fmt.Sprintf("%s < %v", metric, truth)
 			result := evaluate(t, text, &sum)
 			all.thresholds.check(result.Status != threshold.Pass, describe("%s passes with %s", text, result.Detail))
@@ -134,12 +225,12 @@ func overlapping(list []analysis.Outage, period outage.Outage) []analysis.Outage
 	})
 }
 
-// boundsOf returns the bounds on the length of one outage that was reported as these gaps.
-func boundsOf(gaps []analysis.Outage) (lower, upper time.Duration) {
-	for _, g := range gaps {
-		lower, upper = max(lower, toDuration(g.Lower)), max(upper, toDuration(g.Upper))
+// upperBound returns how much downtime the gaps allow in a period.
+func upperBound(gaps *analysis.Outages, period outage.Outage) (upper time.Duration) {
+	for _, g := range overlapping(slices.Concat(gaps.List, gaps.Uncounted), period) {
+		upper += toDuration(g.Upper)
 	}
-	return lower, upper
+	return upper
 }
 
 // evaluate evaluates a threshold as if every validity check had passed, so that only the bounds decide.

@@ -1,0 +1,57 @@
+package outage
+
+import (
+	"slices"
+	"time"
+)
+
+// recent holds the last latencies of a view.
+type recent struct {
+	ring [21]time.Duration
+	n    int
+}
+
+func (r *recent) add(d time.Duration) {
+	r.ring[r.n%len(r.ring)] = d
+	r.n++
+}
+
+func (r *recent) median() time.Duration { return median(r.ring[:min(r.n, len(r.ring))]) }
+
+// latencies are what a meter knows about the latencies of all successes.
+type latencies struct {
+	first   []time.Duration // of the first successes, which may have had to connect
+	settled time.Duration   // the usual latency after the first stretches
+	highest time.Duration
+}
+
+func (l *latencies) add(d time.Duration) {
+	const firstSuccesses = 50
+	if len(l.first) < firstSuccesses {
+		l.first = append(l.first, d)
+	}
+	l.highest = max(l.highest, d)
+}
+
+// hopeless returns the time after which a probe in flight is taken for lost.
+func (m *Meter) hopeless() time.Duration {
+	return min(m.latencies.highest, factor*m.sends.latencies.median()+time.Second)
+}
+
+// untilResponses returns how long after the start of a stream its responses reach their usual rate, as far as a
+// pause is concerned. The first requests are also slow if the stream begins in an outage, which must not excuse
+// that outage.
+func (l *latencies) untilResponses(p pause) time.Duration {
+	if p.initial {
+		return l.settled
+	}
+	return median(l.first)
+}
+
+// median returns the middle value, the lower of the two middle values, or 0 if there is none.
+func median(values []time.Duration) time.Duration {
+	if len(values) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
+}

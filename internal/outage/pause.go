@@ -1,0 +1,222 @@
+package outage
+
+import "time"
+
+// A pause is the time between two consecutive successes in one view.
+type pause struct {
+	Outage
+	attempts
+	bySendTime bool
+	initial    bool          // no success precedes it
+	ordinary   time.Duration // of its view
+	latency    time.Duration // the usual latency before it
+	delay      time.Duration // see [pause.span]
+	idle       time.Duration // the time at its end in which no request was observing the service
+
+	// For a pause between responses:
+	latest   Outage        // when the success that was sent last before it was in flight
+	expected time.Duration // the latency of the successes around it
+}
+
+// span returns when the pause shows in the responses. Send times are delayed by the usual latency, so that
+// both views, and all streams, show one incident at the same time.
+func (p pause) span() Outage { return Outage{From: p.From + p.delay, To: p.To + p.delay} }
+
+// attempts summarizes consecutive probes of which none has succeeded.
+type attempts struct {
+	sent, failed, unsent int
+	first, last          time.Duration // their send times
+	until                time.Duration // the last completion
+}
+
+func (a *attempts) add(p Probe) {
+	if p.Outcome == Unsent {
+		a.unsent++
+		return
+	}
+	if a.sent == 0 {
+		a.first = p.Sent
+		a.until = p.Sent
+	}
+	a.sent++
+	a.last = p.Sent
+	if p.Outcome == Failed {
+		a.failed++
+		a.until = max(a.until, p.Done)
+	} else {
+		a.until = never
+	}
+}
+
+// pauseOf returns the pause of a view until a time. The attempts were made in it, before next was sent.
+func (m *Meter) pauseOf(v *view, to time.Duration, a attempts, next Probe) pause {
+	p := pause{
+		Outage:     Outage{From: v.last, To: to, Censored: next.Outcome != Succeeded},
+		attempts:   a,
+		bySendTime: v == &m.sends,
+		initial:    !v.started,
+		latency:    m.sends.latencies.median(),
+	}
+	if p.bySendTime {
+		p.until = p.last
+	}
+	if a.sent == 0 {
+		p.first = next.Sent
+	} else {
+		p.idle = max(0, next.Sent-m.Period-min(p.until, next.Sent))
+	}
+	return p
+}
+
+// endFailures ends the current pause between send times with a success, or with the end of the stream.
+func (m *Meter) endFailures(next Probe) {
+	if next.Sent-m.sends.last > m.Noticeable() {
+		p := m.pauseOf(&m.sends, next.Sent, m.failures, next)
+		if p.unsent > 0 {
+			p.idle = max(p.idle, p.Length()/time.Duration(p.sent+p.unsent)*time.Duration(p.unsent))
+		}
+		p.delay = p.latency
+		if p.failed == 0 { // the probes before it may be slow because they held all connections
+			p.delay = min(p.delay, next.latency())
+		}
+		p.delay = max(p.delay, m.delayedUntil-p.From)
+		if p.Length()-m.Step >= m.Shortest() { // outages must not overlap
+			m.delayedUntil = p.To + p.delay
+		}
+		m.sends.pauses = append(m.sends.pauses, p)
+	}
+	m.failures = attempts{}
+}
+
+// silence returns the pause in the responses that next ends. Only probes that were sent after the latest
+// success observe it: the service has passed over the earlier ones.
+func (m *Meter) silence(id int, next Probe) pause {
+	latency := m.latest.latency()
+	if next.Outcome == Succeeded {
+		latency = min(latency, next.latency())
+	}
+	if id < m.latestID {
+		id = m.base + len(m.queue)
+		next.Sent = next.Done
+	}
+	var a attempts
+	if m.latestID < m.base {
+		a = m.failures
+	}
+	for _, p := range m.queue[max(0, m.latestID+1-m.base) : id-m.base] {
+		if p.Sent < next.Done {
+			a.add(p)
+		}
+	}
+	p := m.pauseOf(&m.responses, next.Done, a, next)
+	p.latest = Outage{From: m.latest.Sent, To: m.latest.Done}
+	p.expected = latency
+	if a.unsent > factor*a.sent && m.lostBefore(p.From) > 2*a.sent { // those hold our connections
+		p.idle = p.Length()
+	}
+	return p
+}
+
+// lostBefore counts the probes in flight that the service had passed over long before a time.
+func (m *Meter) lostBefore(at time.Duration) (n int) {
+	sentBy := min(m.latest.Sent, at-m.hopeless())
+	for _, p := range m.queue {
+		if p.Sent < sentBy && p.Outcome == InFlight {
+			n++
+		}
+	}
+	return n
+}
+
+// silenceUntil returns the pause in the responses that is in progress at a time.
+func (m *Meter) silenceUntil(now time.Duration) pause {
+	return m.silence(m.base+len(m.queue), Probe{Sent: now, Done: now})
+}
+
+// judge returns the gap of a pause. If a blind spot hides a part of it, it also returns the outages in the
+// other parts.
+func (m *Meter) judge(p pause) (gaps []Gap) {
+	if p.initial && p.bySendTime {
+		p.delay = m.latencies.settled
+	}
+	if Overlap(m.blind.Stalls, p.latest) > 0 { // the stall has prolonged the recent latencies
+		p.expected = min(p.expected, m.latencies.settled)
+		p.latency = min(p.latency, m.latencies.settled)
+	}
+	if m.ended {
+		p.delay = min(p.delay, m.end-p.To)
+	}
+	whole := Gap{Outage: p.Outage, BySendTime: p.bySendTime, span: p.span()}
+	whole.From += m.Step
+	if !p.bySendTime {
+		whole.From = max(whole.From, m.start+m.latencies.untilResponses(p))
+	}
+	margin := max(m.Period, 2*p.ordinary-m.Period) // an ordinary pause may adjoin each end
+	floor := m.Rule.floor(p.ordinary)
+	counts := func(length time.Duration) bool { return length > floor && length >= m.MinLength }
+
+	seen := whole.Outage
+	seen.From = max(seen.From, p.first+p.expected)
+	seen.Censored = seen.Censored || p.initial && m.Watch
+	if p.initial && !m.Watch && p.failed == 0 { // the clients may still have been connecting
+		seen.From = seen.To
+	}
+	hidden := m.blind.Hides(whole.Outage)
+	var waited time.Duration
+	for _, part := range m.blind.Remove(seen, 0) {
+		unobserved := m.unobserved(p, part)
+		reconnect, reconnects := m.blind.reconnecting(part)
+		length := part.Length() - max(unobserved, reconnect)
+		waited = max(waited, length)
+		if counts(length) {
+			g := whole
+			g.Outage = part
+			g.From += p.delay
+			g.To += p.delay
+			g.Censored = part.Censored || hidden
+			g.Lower = max(0, part.Length()-max(unobserved, reconnects)-margin)
+			g.Upper = part.Length() + margin
+			gaps = append(gaps, g)
+		}
+	}
+
+	whole.Upper = whole.Length() + margin
+	if m.Step == 0 { // no spacing was subtracted
+		whole.Upper += m.Precision - m.Period
+	}
+	switch {
+	case len(gaps) > 0 && !hidden:
+		gaps[0].Upper = whole.Upper
+		return gaps
+	case whole.Length() < m.MinLength && waited > floor && !p.bySendTime:
+		whole.Verdict = Short
+	case whole.Length() < m.MinLength:
+		return nil
+	case whole.Length() > floor || hidden:
+		whole.Verdict = Unobserved
+	case p.failed+p.unsent > 0 || waited >= m.MinLength || Overlap(m.blind.Stalls, whole.Outage) > 0:
+		whole.Verdict = Ordinary
+		whole.Upper = whole.Length() + m.Step
+	default:
+		whole.Verdict = Idle
+		whole.Upper = whole.Length() + m.Step
+	}
+	if !hidden {
+		whole.From += p.delay
+		whole.To += p.delay
+	}
+	return append(gaps, whole)
+}
+
+// unobserved returns for how long nines was stalled or sent nothing in a part of a pause. The responses to what
+// it did not send are missing one latency later.
+func (m *Meter) unobserved(p pause, part Outage) time.Duration {
+	stalled := Overlap(m.blind.Stalls, part)
+	if !p.bySendTime {
+		stalled = max(stalled, Overlap(m.blind.Stalls, Outage{From: part.From - p.latency, To: part.To - p.latency}))
+	}
+	if part.To == p.To {
+		return max(stalled, p.idle)
+	}
+	return stalled
+}
