@@ -43,9 +43,6 @@ func checkPassed(s *analysis.Summary, check string) bool {
 // wantWritePause checks the only fault of a trial against the timestamps of its write probes. Writes must
 // have paused for at least the given time, and the reported write downtime must agree with the pauses.
 // It returns the reported downtime.
-//
-// On a busy machine, the servers can be so slow that their latency or jitter accounts for a short pause.
-// The pause is then not counted as downtime, but it must still be within the upper bounds.
 func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Duration) time.Duration {
 	t.Helper()
 	fault, writes := writeProbes(t, dir, s)
@@ -54,37 +51,28 @@ func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Du
 		done = append(done, w.Done)
 	}
 	slices.Sort(done)
-	var longest, resumed, total time.Duration
-	for i := 1; i < len(done); i++ {
-		if pause := min(done[i], s.Facts.Duration) - max(done[i-1], fault.Start); done[i-1] < fault.HealFrom && pause > longest {
-			longest, resumed = pause, done[i]
-		}
+	var longest, total time.Duration
+	for i := 1; i < len(done) && done[i-1] < fault.HealFrom; i++ {
+		longest = max(longest, min(done[i], s.Facts.Duration)-max(done[i-1], fault.Start))
 	}
-	gaps := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
-	until, steady := s.Facts.Duration, true
+	until := s.Facts.Duration
 	for _, w := range waits(writes, until) { // the latest first
 		if from := max(w[0], fault.Start); w[1]-w[0] > s.Facts.Probe && from < until {
-			total, until = total+max(0, min(w[1], until)-from), from
-		}
-		if elsewhere := w[1] <= resumed-longest || w[0] >= resumed; elsewhere && w[1]-w[0] > toDuration(gaps.Threshold) {
-			steady = false
+			total += max(0, min(w[1], until)-from)
+			until = from
 		}
 	}
 	if longest < least {
 		t.Errorf("%s: writes paused for %v, want at least %v", fault.Fault, longest, least)
 	}
-	reported, slack := toDuration(s.Episodes[0].OutWrites.Total), 2*toDuration(gaps.Resolution)
-	bound := reported
-	if !steady {
-		bound = toDuration(gaps.NoiseFloor)
-		for _, o := range slices.Concat(gaps.List, gaps.Uncounted) {
-			if start := toDuration(o.Start); start <= resumed && start+toDuration(o.Upper) > resumed-longest {
-				bound += toDuration(o.Upper)
-			}
-		}
+	gaps := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == bench.Write.String() })].Gaps
+	reported := toDuration(s.Episodes[0].OutWrites.Total)
+	slack := 2 * toDuration(gaps.Resolution)
+	for _, o := range gaps.List { // an outage starts with the first probe that was sent in it
+		slack = max(slack, 2*toDuration(gaps.Resolution)+toDuration(o.Lag))
 	}
-	detectable := longest > toDuration(gaps.Threshold)+slack // a stall before the fault raises the threshold
-	if detectable && bound < longest-slack || reported > total+slack {
+	aboveFloor := longest > toDuration(max(gaps.Threshold, gaps.Floor))+slack
+	if aboveFloor && reported < longest-slack || reported > total+slack {
 		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all waits add up to %v. The gaps are %+v",
 			fault.Fault, reported, longest, total, gaps)
 	}

@@ -21,15 +21,7 @@ func wantApplicationFollowed(t *testing.T, s *analysis.Summary) {
 	if len(s.Episodes) != 1 || s.Episodes[0].OutApplication == nil {
 		t.Fatalf("episodes %+v", s.Episodes)
 	}
-	// On a busy machine, the application's gap may be uncounted. Its upper bound must then cover the outage.
-	e := s.Episodes[0]
-	application := e.OutApplication.Total
-	for _, gap := range s.Application.Uncounted {
-		if out := e.Inject.Gap; gap.Start < out.Start+out.Length && gap.Start+gap.Upper > out.Start {
-			application += gap.Upper
-		}
-	}
-	if !(e.Detect < e.HealFrom-e.Start) || application < e.Out.Total-100 {
+	if e := s.Episodes[0]; !(e.Detect < e.HealFrom-e.Start) || e.OutApplication.Total < e.Out.Total-100 {
 		t.Errorf("a new leader after %v ms; the service was out for %+v, and the application's gaps are %+v", e.Detect, e.Out, *s.Application)
 	}
 }

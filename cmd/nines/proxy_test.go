@@ -92,7 +92,7 @@ func (p *faultyProxy) awaitConnections(t *testing.T, n int) {
 
 // silence returns a fault in which the connections stop relaying data, for good.
 func (p *faultyProxy) silence() knownFault {
-	return knownFault{name: "silence", hold: 2 * time.Second, silent: true, begin: func() { p.setSilent(true) }, end: func() { p.setSilent(false) }}
+	return knownFault{name: "silence", hold: 2 * time.Second, begin: func() { p.setSilent(true) }, end: func() { p.setSilent(false) }}
 }
 
 // refuse closes the listener. Established connections continue.

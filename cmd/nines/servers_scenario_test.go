@@ -99,6 +99,9 @@ func failOver(t *testing.T, sys adapters.System, env []string) time.Duration {
 	clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
 	r, trial := readWatch(t, dir), resultdir.TrialPath(dir, name)
 	downtime := wantFailover(t, dir, &r.Summary, leastPause)
+	if sys.Name == "zookeeper" && downtime < leastPause {
+		t.Errorf("the write downtime is %v, want at least %v", downtime, leastPause)
+	}
 	wantCorrect(t, r)
 	wantDefiniteOutcomes(t, r, toDuration(r.Episodes[0].Start))
 	if config := recordedConfig(t, trial); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {

@@ -40,7 +40,7 @@ func watchBlockedCommits(t *testing.T, pg *postgres) []reportedOutage {
 	p := startWatch(t, "postgresql", "--endpoints", postgresURL(pg.address), "--least", "400ms")
 	pg.await("select count(*) > 0 from pg_stat_user_tables where n_tup_ins > 0", "t")
 	f := p.inject(t, knownFault{
-		name: "a missing standby", hold: 3 * time.Second, kind: bench.Write, silent: true,
+		name: "a missing standby", hold: 3 * time.Second, kind: bench.Write,
 		begin: func() {
 			pg.set("synchronous_standby_names", "gone")
 			pg.await("select count(*) > 0 from pg_stat_activity where wait_event = 'SyncRep'", "t")

@@ -175,7 +175,6 @@ type knownFault struct {
 	begin, end func()
 	kind       bench.Kind // the kind of probe that fails; 0 means all
 	refusal    bool       // only new connections fail
-	silent     bool       // requests get no response instead of an error
 
 	// These fields are set by [watchProcess.inject].
 	period            // from the return of begin to the call of end: the fault was certainly active

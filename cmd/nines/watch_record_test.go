@@ -225,11 +225,11 @@ func (r *watchRecord) wantCovered(t *testing.T, got []reportedOutage, f knownFau
 	if f.kind != 0 {
 		spacing *= 2
 	}
-	// A busy machine can delay the probes, or the responses after a silence. The fault must then be within the bounds.
+	// A busy machine can delay the probes. The fault must then be within the bounds.
 	for _, gaps := range []*analysis.Outages{&r.Gaps, r.gapsOfKind(f.kind)} {
 		for _, o := range gaps.Uncounted {
 			doubt := r.between(toDuration(o.Start+o.Length-o.Upper), toDuration(o.Start+o.Upper))
-			if doubt.overlaps(down) && (f.silent || o.Reason == "unobserved") {
+			if doubt.overlaps(down) && o.Reason == "unobserved" {
 				t.Logf("%s: a gap of up to %v ms is not counted (%s)", f.name, o.Upper, o.Reason)
 				known = append(known, doubt)
 			}
