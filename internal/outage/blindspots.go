@@ -30,11 +30,12 @@ func (b *BlindSpots) AddStall(o Outage) {
 	b.Stalls = slices.Replace(b.Stalls, first, end, o)
 }
 
-// reconnecting returns how much of o the longest reconnect covers, and how much all of them cover.
-func (b *BlindSpots) reconnecting(o Outage) (longest, all time.Duration) {
+// reconnecting returns how much of o the longest reconnect covers, and how much all of them cover. Those
+// that began after the request that ended o was sent did not delay it.
+func (b *BlindSpots) reconnecting(o Outage, sent time.Duration) (longest, all time.Duration) {
 	var merged BlindSpots
 	for _, r := range b.Reconnects {
-		if r.overlaps(o) {
+		if r.overlaps(o) && r.From <= sent {
 			longest = max(longest, min(r.To, o.To)-max(r.From, o.From))
 			merged.AddStall(r)
 		}

@@ -103,6 +103,18 @@ func TestShapesOfOutages(t *testing.T) {
 			}
 			return hangs(3*second, 5*ms)(at)
 		}},
+		{name: "hangs, and pauses again in its backlog while we reconnect", want: "down 3.0 in [3.0, 3.8]; down 1.0 in [1.0, 1.0]",
+			blind: BlindSpots{Reconnects: []Outage{period(8200, 9100)}}, service: func(at time.Duration) (time.Duration, Outcome) {
+				switch {
+				case during(at, 100*ms):
+					return 3*second + 5*ms - at, Succeeded
+				case during(at, 200*ms):
+					return 4*second + 15*ms - at, Succeeded
+				case during(at, 4010*ms):
+					return 0, Unsent
+				}
+				return 5 * ms, Succeeded
+			}},
 		{name: "refuses from the start", want: "down 5.0 in [5.0, 5.0] censored", service: func(at time.Duration) (time.Duration, Outcome) {
 			return refuses(5 * second)(at + 5*second)
 		}},

@@ -11,6 +11,7 @@ type pause struct {
 	ordinary   time.Duration // of its view
 	latency    time.Duration // the usual latency before it
 	delay      time.Duration // see [pause.span]
+	resumed    time.Duration // when the success that ended it was sent
 	idle       time.Duration // the time at its end in which no request was observing the service
 
 	// For a pause between responses:
@@ -55,6 +56,7 @@ func (m *Meter) pauseOf(v *view, to time.Duration, a attempts, next Probe) pause
 		attempts:   a,
 		bySendTime: v == &m.sends,
 		initial:    !v.started,
+		resumed:    next.Sent,
 		latency:    m.sends.latencies.median(),
 	}
 	if p.bySendTime {
@@ -95,7 +97,8 @@ func (m *Meter) silence(id int, next Probe) pause {
 	if next.Outcome == Succeeded {
 		latency = min(latency, next.latency())
 	}
-	if id < m.latestID {
+	sent := next.Sent
+	if id < m.latestID { // a late response ends the pause, and all later probes are in it
 		id = m.base + len(m.queue)
 		next.Sent = next.Done
 	}
@@ -111,6 +114,7 @@ func (m *Meter) silence(id int, next Probe) pause {
 	p := m.pauseOf(&m.responses, next.Done, a, next)
 	p.latest = Outage{From: m.latest.Sent, To: m.latest.Done}
 	p.expected = latency
+	p.resumed = sent
 	if a.unsent > factor*a.sent && m.lostBefore(p.From) > 2*a.sent { // those hold our connections
 		p.idle = p.Length()
 	}
@@ -165,7 +169,7 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 	var waited time.Duration
 	for _, part := range m.blind.Remove(seen, 0) {
 		unobserved := m.unobserved(p, part)
-		reconnect, reconnects := m.blind.reconnecting(part)
+		reconnect, reconnects := m.blind.reconnecting(part, p.resumed+m.Period)
 		length := part.Length() - max(unobserved, reconnect)
 		waited = max(waited, length)
 		if counts(length) {
