@@ -62,6 +62,7 @@ func unitMetadata(cases []*benchCase) string {
 // report reports the metrics of the trials in place of ns/op, which would be the speed of the simulation.
 func report(b *testing.B, metrics []benchMetric, trials []analysis.Summary) {
 	b.ReportMetric(0, "ns/op")
+	hidden := hiddenWriteDowntime(trials)
 	for _, m := range metrics {
 		value, censored := threshold.Measure(m.id, trials)
 		if math.IsNaN(value) {
@@ -73,7 +74,7 @@ func report(b *testing.B, metrics []benchMetric, trials []analysis.Summary) {
 		if censored {
 			b.Logf("%s is a lower bound, because the trial ended before the system had recovered", m.unit)
 		}
-		if hidden := hiddenWriteDowntime(trials); m.id == writeDowntime && value == 0 && hidden > 0 {
+		if m.id == writeDowntime && value == 0 && hidden > 0 {
 			b.Logf("%s is 0, but pauses that are not counted may hide up to %s", m.unit, humanize.Millis(hidden))
 		}
 		b.ReportMetric(value*m.scale, m.unit)
