@@ -3,6 +3,8 @@ package prober
 import (
 	"slices"
 	"time"
+
+	"nines/internal/outage"
 )
 
 // minSilence is how long a stream without errors must be silent before that is announced.
@@ -20,7 +22,7 @@ func (t *tracker) announce() (begun []Outage) {
 		if s.awaitsReport() {
 			continue
 		}
-		gap, ok := s.Open(now)
+		gap, ok := s.openOutage(now)
 		if !ok || s.sinceLast.cause == "" && gap.Length() < minSilence {
 			continue
 		}
@@ -36,4 +38,12 @@ func (t *tracker) announce() (begun []Outage) {
 // awaitsReport reports whether an outage of the stream was announced, and its end was not.
 func (s *stream) awaitsReport() bool {
 	return s.sinceLast.announced || slices.ContainsFunc(s.described, func(d description) bool { return d.announced })
+}
+
+// openOutage returns the outage that the stream is in. The meter does not know the usual latency until a service
+// has responded, so the wait for a slow service's first response must not look like one.
+func (s *stream) openOutage(now time.Duration) (outage.Gap, bool) {
+	gap, ok := s.Open(now)
+	starting := s.last.Outcome != outage.Succeeded && s.sinceLast.cause == "" && gap.Length() < 2*(s.last.Done-s.last.Sent)
+	return gap, ok && !starting
 }

@@ -17,6 +17,12 @@ func url(s *service) *service {
 	return s
 }
 
+// lowerRate lowers the rate as a watch does for a slow service.
+func lowerRate(s *service) *service {
+	s.rate = SustainableRate(s, s.rate, s.latency)
+	return s
+}
+
 func TestThresholdsOnShapesOfOutages(t *testing.T) {
 	const pass, fail, inconclusive = threshold.Pass, threshold.Fail, threshold.Inconclusive
 	messages := golden.Open(t)
@@ -46,7 +52,7 @@ func TestThresholdsOnShapesOfOutages(t *testing.T) {
 			url(&service{latency: 5 * ms, incidents: []incident{{Outage: between(6000, 6001), shape: slowdown, extra: 400 * ms, slowFor: time.Hour}}}),
 			"down [n1] 400 ms", map[string]threshold.Status{"gap_max < 300ms": fail, "gaps = 0": fail, "gap_max < 1s": pass},
 		},
-		"a steadily slow service": {url(&service{latency: 450 * ms}), "", map[string]threshold.Status{"gaps = 0": pass, "gap_total = 0": pass, "gap_max < 200ms": pass}},
+		"a steadily slow service": {lowerRate(url(&service{latency: 800 * ms})), "", map[string]threshold.Status{"gaps = 0": pass, "gap_total = 0": pass, "gap_max < 200ms": pass}},
 		"steady jitter":           {url(&service{latency: 5 * ms, jitter: 300 * ms}), "", map[string]threshold.Status{"gap_total < 1s": pass, "gap_max < 1s": pass}},
 		"steady batches": {url(&service{latency: ms, batch: 200 * ms}), "", map[string]threshold.Status{
 			"gap_max < 150ms": inconclusive, "gap_total < 4s": inconclusive, "gap_max < 300ms": pass}},
@@ -59,6 +65,9 @@ func TestThresholdsOnShapesOfOutages(t *testing.T) {
 			r, sum := c.watch(t, 1)
 			if got := r.endedValues(); !strings.HasPrefix(got, c.line) || len(r.Outages) != strings.Count(c.line, "down") {
 				t.Errorf("got\n%s\nwant only %q", got, c.line)
+			}
+			if c.line == "" && len(r.all) > 0 {
+				t.Errorf("a healthy service has the live lines %q", r.all)
 			}
 			messages.Check(t, name, golden.Words(r.text()))
 			for text, want := range c.thresholds {

@@ -158,7 +158,7 @@ func (t *tracker) ongoing() (outages []Outage) {
 		full = append(full, gap)
 	}
 	for _, s := range t.serviceStreams() {
-		open, ok := s.Open(now)
+		open, ok := s.openOutage(now)
 		if ok && (s == t.cluster || open.Exceeds(full, s.Period)) {
 			outages = append(outages, s.report(open, t.describe(s, now)))
 		}
