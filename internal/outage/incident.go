@@ -174,7 +174,12 @@ func (m *Meter) longerView(incident []Gap) []Gap {
 		longest.Upper += extra
 	}
 	last := &chosen.gaps[len(chosen.gaps)-1]
-	if end := other.gaps[len(other.gaps)-1]; m.ended && end.To == m.end && end.Censored && last.BySendTime && last.Verdict == Down {
+	end := other.gaps[len(other.gaps)-1]
+	if early := min(last.To-end.To, last.delay); early > 0 && len(chosen.gaps) == 1 { // the service came back faster than it was
+		last.From -= early
+		last.To -= early
+	}
+	if m.ended && end.To == m.end && end.Censored && last.BySendTime && last.Verdict == Down {
 		// Only probes that were still in flight at the end can have ended the pause.
 		last.Upper += m.end - last.To
 		last.To = m.end

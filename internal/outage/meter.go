@@ -134,7 +134,11 @@ func (m *Meter) dequeue() {
 // advance moves a view to its next success.
 func (m *Meter) advance(v *view, to time.Duration, p Probe) {
 	v.latencies.add(p.latency())
-	if v.started && v.add(to-v.last) && m.Watch && v.enough() {
+	pause := to - v.last
+	if pause > m.Noticeable() { // the stalls of nines are not the service's pauses
+		pause -= Overlap(m.blind.Stalls, Outage{From: v.last, To: to})
+	}
+	if v.started && v.add(pause) && m.Watch && v.enough() {
 		v.usual = v.recent()
 	}
 	v.last = to

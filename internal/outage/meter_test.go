@@ -271,3 +271,20 @@ func TestPartIncludesFullOutages(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+// The send times can show a longer outage than the responses. It must still end when the responses resume.
+func TestOutageEndsWithTheFirstResponse(t *testing.T) {
+	var s service = func(at time.Duration) (time.Duration, Outcome) {
+		switch {
+		case at < 0:
+			return 200 * ms, Succeeded
+		case at < second:
+			return ms, Failed
+		}
+		return 5 * ms, Succeeded
+	}
+	got := outagesIn(NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(s.probe()), length))
+	if len(got) != 1 || got[0].Outage != period(5005, 6005) {
+		t.Errorf("got %+v, want one outage from 5.005 to 6.005 s", got)
+	}
+}

@@ -26,8 +26,9 @@ type Gap struct {
 	Verdict      Verdict
 	BySendTime   bool // it is a pause between send times, and not between responses
 
-	span    Outage // the pause, in which the other view can show the same incident
-	implied bool   // see [Including]
+	span    Outage        // the pause, in which the other view can show the same incident
+	delay   time.Duration // by how much it is later than its send times
+	implied bool          // see [Including]
 }
 
 // ErrorBound is how far the true length may be from the gap's.

@@ -121,9 +121,9 @@ func (m *Meter) silence(id int, next Probe) pause {
 	return p
 }
 
-// lostBefore counts the probes in flight that the service had passed over long before a time.
+// lostBefore counts the probes in flight that the service had passed over several latencies before a time.
 func (m *Meter) lostBefore(at time.Duration) (n int) {
-	sentBy := min(m.latest.Sent, at-m.hopeless())
+	sentBy := min(m.latest.Sent, at-factor*m.sends.latencies.median())
 	for _, p := range m.queue {
 		if p.Sent < sentBy && p.Outcome == InFlight {
 			n++
@@ -150,7 +150,7 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 	if m.ended {
 		p.delay = min(p.delay, m.end-p.To)
 	}
-	whole := Gap{Outage: p.Outage, BySendTime: p.bySendTime, span: p.span()}
+	whole := Gap{Outage: p.Outage, BySendTime: p.bySendTime, span: p.span(), delay: p.delay}
 	whole.From += m.Step
 	if !p.bySendTime {
 		whole.From = max(whole.From, m.start+m.latencies.untilResponses(p))

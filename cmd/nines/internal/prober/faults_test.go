@@ -30,10 +30,11 @@ func wantTruth(t *testing.T, seed uint64, r *recording, faults []outage.Outage) 
 func TestOutagesAreTheInjectedFaults(t *testing.T) {
 	for seed := range testenv.Seeds[uint64](6, 40) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		now := time.Second
+		const rest = 2500 * ms // a service that pauses in most seconds has a high floor
+		now := rest
 		next := func() outage.Outage {
 			period := outage.Outage{From: now, To: now + 300*ms + time.Duration(random.Int64N(int64(1500*ms)))}
-			now = period.To + time.Second + time.Duration(random.Int64N(int64(100*ms)))
+			now = period.To + rest + time.Duration(random.Int64N(int64(100*ms)))
 			return period
 		}
 		s := &scenario{nodes: 1 + random.IntN(3)}

@@ -120,6 +120,9 @@ type pool struct {
 	node   string
 	opened time.Duration
 	idle   atomic.Int64 // open connections that are not in use
+
+	lastArrival time.Duration
+	burst       uint64 // how many requests arrived then
 }
 
 func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
@@ -174,9 +177,22 @@ func (p *pool) request(ctx context.Context, kind bench.Kind) error {
 	}
 }
 
+// random returns the source of a request's luck. It does not depend on the order of goroutines, and differs
+// between the requests of a burst.
+func (p *pool) random(arrived time.Duration) *rand.Rand {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if arrived != p.lastArrival {
+		p.lastArrival = arrived
+		p.burst = 0
+	}
+	p.burst++
+	return rand.New(rand.NewPCG(p.seed+(p.burst-1)<<32, uint64(arrived+p.opened)*uint64(p.node[1])))
+}
+
 // respond returns when and how a request is answered.
 func (p *pool) respond(arrived time.Duration, kind bench.Kind) (done time.Duration, err error) {
-	random := rand.New(rand.NewPCG(p.seed, uint64(arrived+p.opened)*uint64(p.node[1]))) // independent of the order of goroutines
+	random := p.random(arrived)
 	latency := p.latency + time.Duration(random.Float64()*float64(p.jitter+p.latency/20))
 	latency = time.Duration(float64(latency) * math.Exp(p.spread*random.NormFloat64()))
 	switch draw := random.Float64(); {

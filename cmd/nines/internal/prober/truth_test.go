@@ -39,7 +39,7 @@ func (s *score) want(t *testing.T, name string, fraction float64) {
 	t.Helper()
 	t.Logf("%s: wrong in %d of %d", name, len(s.wrong), s.checked)
 	if slices.Sort(s.wrong); s.checked == 0 || float64(len(s.wrong)) > fraction*float64(s.checked) {
-		t.Errorf("%s: want at most %g%% wrong:\n%s", name, 100*fraction, strings.Join(s.wrong[:min(len(s.wrong), 200)], "\n"))
+		t.Errorf("%s: want at most %g%% wrong:\n%s", name, 100*fraction, strings.Join(s.wrong[:min(len(s.wrong), 20)], "\n"))
 	}
 }
 
