@@ -84,7 +84,7 @@ func quantileCoverage(n int, q, level float64) float64 {
 // covers, for n and m continuous values that differ by a shift; NaN where there
 // is none.
 func shiftCoverage(n, m int, level float64) float64 {
-	k := shiftRank(n, m, level)
+	k := ShiftRank(n, m, level)
 	if k < 1 {
 		return math.NaN()
 	}

@@ -34,7 +34,7 @@ func Shift(a, b []float64, level float64) (diff float64, i Interval, ok bool) {
 	}
 	slices.Sort(diffs)
 	diff = middle(diffs)
-	k := shiftRank(len(a), len(b), level)
+	k := ShiftRank(len(a), len(b), level)
 	if k < 1 {
 		return diff, none(level), false
 	}
@@ -48,16 +48,16 @@ func ShiftSizeFor(level float64) int {
 		return 0
 	}
 	n := 1
-	for shiftRank(n, n, level) < 1 {
+	for ShiftRank(n, n, level) < 1 {
 		n++
 	}
 	return n
 }
 
-// shiftRank returns the 1-based rank of the lower bound among the n·m differences, or 0 if there is
+// ShiftRank returns the 1-based rank of the lower bound among the n·m differences, or 0 if there is
 // none. The upper bound has the same rank from the top. The number of differences below the true shift
 // is the Mann-Whitney U statistic.
-func shiftRank(n, m int, level float64) int {
+func ShiftRank(n, m int, level float64) int {
 	if n < 1 || m < 1 || !(0 < level && level < 1) {
 		return 0
 	}
