@@ -16,7 +16,7 @@ type FailoverLoss struct {
 	Start    MS  `json:"start_ms"`    // since the base instant
 	Downtime MS  `json:"downtime_ms"` // of writes; 0 if only the leader changed
 	Lost     int `json:"lost"`
-	Unread   int `json:"unread,omitempty"` // acknowledged writes whose final read failed
+	Unread   int `json:"unread,omitempty"` // acknowledged writes whose fate is unknown, as in [Writes]
 }
 
 // failoverLosses attributes each lost write to the failover that is nearest to its acknowledgment. A

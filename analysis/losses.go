@@ -13,25 +13,65 @@ import (
 
 // A loss is an acknowledged write that the history shows to be lost.
 type loss struct {
-	write bench.Sample
-	read  *bench.Sample // for a register, the read that found an older value
+	write    bench.Sample
+	read     *bench.Sample // for a register, the read that found an older value
+	unproven bool          // only a final read shows it, and that may have come from a node that lags
 }
 
-// losses returns the lost writes in the order in which they were sent, and records their number in the
-// durability check. A lost write fails some check, so a history that passes all is not searched.
+// losses returns the lost writes, the proven ones first and in the order in which they were sent. It records
+// their number in the durability check. A lost write fails some check, or leaves the durability check
+// inconclusive if the final reads may lag, so other histories are not searched.
 func (t *trial) losses(checks []Check) []loss {
 	at := slices.IndexFunc(checks, func(c Check) bool { return c.Name == "durable" })
-	if at < 0 || t.messages != nil || checks[at].result() == VerdictNA || !slices.ContainsFunc(checks, func(c Check) bool { return c.result() == VerdictIllegal }) {
+	if at < 0 || t.messages != nil || checks[at].result() == VerdictNA {
 		return nil
 	}
-	all := append(t.lostValues(), t.lostUpdates()...)
+	durable := &checks[at]
+	*durable = t.unlessLagging(*durable)
+	doubtful := t.finalReadsMayLag() && durable.result() == VerdictUnknown
+	if !doubtful && !slices.ContainsFunc(checks, func(c Check) bool { return c.result() == VerdictIllegal }) {
+		return nil
+	}
+	all := t.lostValues()
+	if !t.finalReadsMayLag() {
+		all = append(all, t.lostUpdates()...)
+	}
 	slices.SortFunc(all, func(a, b loss) int {
 		return cmp.Or(cmp.Compare(a.write.Sent, b.write.Sent), cmp.Compare(a.write.Arg, b.write.Arg))
 	})
-	if c := &checks[at]; len(all) > 0 && c.result() == VerdictOK {
-		*c = waive(t.overwrittenLoss(all), c.Waiver)
+	if len(all) > 0 && durable.result() == VerdictOK {
+		*durable = waive(t.overwrittenLoss(all), durable.Waiver)
 	}
-	checks[at].Lost = len(all)
+	durable.Lost = len(all)
+	if doubtful {
+		all = append(all, t.unprovenLosses(all)...)
+	}
+	return all
+}
+
+// unlessLagging makes a failed durability check inconclusive if a lagging node would explain it.
+func (t *trial) unlessLagging(c Check) Check {
+	if c.result() != VerdictIllegal || !t.finalReadsMayLag() {
+		return c
+	}
+	why := "some nodes may not have caught up, and a lagging node would explain this: " + c.Finding()
+	return waive(Check{Name: c.Name, Verdict: VerdictUnknown, Why: why}, c.Waiver)
+}
+
+// unprovenLosses returns the further writes that would be lost if the final reads did not lag.
+func (t *trial) unprovenLosses(proven []loss) (all []loss) {
+	known := make(map[bench.Sample]bool)
+	for _, l := range proven {
+		known[l.write] = true
+	}
+	trusting := *t
+	trusting.Facts.MayLag = false
+	for _, l := range append(trusting.lostValues(), trusting.lostUpdates()...) {
+		if !known[l.write] {
+			l.unproven = true
+			all = append(all, l)
+		}
+	}
 	return all
 }
 
@@ -49,7 +89,7 @@ func (t *trial) lostValues() (all []loss) {
 		for _, values := range keys {
 			for _, v := range values {
 				if v.lostIn != nil {
-					all = append(all, loss{*v.write, new(*v.lostIn)})
+					all = append(all, loss{write: *v.write, read: new(*v.lostIn)})
 				}
 			}
 		}
@@ -92,9 +132,15 @@ func (t *trial) overwrittenLoss(all []loss) Check {
 func (t *trial) workloadFates(losses []loss) (all []fate) {
 	for i := range losses {
 		w := &losses[i].write
-		if _, once := t.fates[w.Key]; !once || w.Kind == bench.Transact {
-			all = append(all, fate{acknowledged: w.Done, end: missing, write: w, lostTo: t.faultThatLost(w), ofWorkload: true})
+		if _, once := t.fates[w.Key]; once && w.Kind != bench.Transact {
+			continue
 		}
+		f := fate{acknowledged: w.Done, end: unread, write: w, ofWorkload: true}
+		if !losses[i].unproven {
+			f.end = missing
+			f.lostTo = t.faultThatLost(w)
+		}
+		all = append(all, f)
 	}
 	return all
 }

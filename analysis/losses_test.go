@@ -77,6 +77,15 @@ func TestLostUpdatesAreCounted(t *testing.T) {
 		if w := s.analyze().Episodes[0].Writes; w.Lost != c.lost || w.Before != c.lost {
 			t.Errorf("%s: %+v, want %d lost before the fault", name, *w, c.lost)
 		}
+		s.Facts.MayLag = true
+		s.Facts.Guarantees.Survives = results.DurableOnCrash
+		sum := s.analyze()
+		if c := checkNamed(t, sum, "durable"); c.Verdict != VerdictUnknown || c.Lost != 0 {
+			t.Errorf("%s, read from a node that may lag: %+v", name, c)
+		}
+		if w := sum.Writes; w.Lost != 0 || w.LostUpper != c.lost {
+			t.Errorf("%s, read from a node that may lag: %+v, want 0 to %d lost", name, *w, c.lost)
+		}
 	}
 }
 

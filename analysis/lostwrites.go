@@ -14,8 +14,12 @@ import (
 // most are overwritten before anything shows whether they survived.
 type Writes struct {
 	Acknowledged int `json:"acknowledged"`
-	Lost         int `json:"lost"`             // acknowledged, but missing afterwards
-	Unread       int `json:"unread,omitempty"` // acknowledged, but the final read failed
+	Lost         int `json:"lost"` // acknowledged, and proven to be missing afterwards
+	// Unread were acknowledged, and their fate is unknown: the final read failed, or missed them on a node that
+	// may lag, or a broker may still hold them. If there are any, Lost is only a lower bound, and LostUpper is
+	// the sum of both. Otherwise LostUpper is 0.
+	Unread    int `json:"unread,omitempty"`
+	LostUpper int `json:"lost_upper,omitempty"`
 	// Reads counts the successful reads that were sent after their key's write was acknowledged. Missed
 	// counts those that did not find the write.
 	Reads  int `json:"reads"`
@@ -36,6 +40,13 @@ func (w *Writes) Add(o *Writes) {
 	w.Reads, w.Missed = w.Reads+o.Reads, w.Missed+o.Missed
 	w.Before, w.Deposed, w.Queued = w.Before+o.Before, w.Deposed+o.Deposed, w.Queued+o.Queued
 	w.Workload += o.Workload
+	w.setUpperBound()
+}
+
+func (w *Writes) setUpperBound() {
+	if w.Unread > 0 {
+		w.LostUpper = w.Lost + w.Unread
+	}
 }
 
 // A fate is what happened to a write.
@@ -60,10 +71,15 @@ func (t *trial) allFates(yield func(fate) bool) {
 type finalState uint8
 
 const (
-	unread finalState = iota
+	unread finalState = iota // nothing proves either of the others
 	present
 	missing
 )
+
+// finalReadsMayLag reports whether a write that a final read did not find may still exist on another node.
+func (t *trial) finalReadsMayLag() bool {
+	return t.Facts.MayLag && !t.Facts.Guarantees.Linearizable()
+}
 
 // writtenOnce returns the fate of each key that probes wrote, or nil if they overwrote keys.
 func (t *trial) writtenOnce() map[uint64]fate {
@@ -83,7 +99,9 @@ func (t *trial) writtenOnce() map[uint64]fate {
 	for i := range t.Samples {
 		s := &t.Samples[i]
 		if f, ok := all[s.Key]; ok && s.Class == bench.Final && s.Outcome == bench.OK {
-			if f.end = present; s.Result == bench.IdleValue {
+			if s.Result != bench.IdleValue {
+				f.end = present
+			} else if !t.finalReadsMayLag() {
 				f.end = missing
 			}
 			all[s.Key] = f
@@ -182,6 +200,7 @@ func (t *trial) countFates(all iter.Seq[fate], from, until time.Duration) *Write
 			w.Unread++
 		}
 	}
+	w.setUpperBound()
 	return w
 }
 

@@ -102,3 +102,31 @@ func TestLostWritesOfFaultsInQuickSuccession(t *testing.T) {
 		t.Errorf("%s: %+v; %s: %+v", e[0].Fault, e[0].Writes, e[1].Fault, e[1].Writes)
 	}
 }
+
+// From 4 s to 6 s, every write is missing from its final read. If that read may lag, this proves nothing.
+func TestWritesThatOnlyALaggingNodeLacks(t *testing.T) {
+	for name, c := range map[string]struct {
+		reads   string
+		mayLag  bool
+		want    [3]int // lost, unread and the upper bound
+		verdict Verdict
+	}{
+		"converged":          {"local", false, [3]int{300, 0, 0}, VerdictIllegal},
+		"lagging":            {"local", true, [3]int{0, 300, 300}, VerdictUnknown},
+		"linearizable reads": {"linearizable", true, [3]int{300, 0, 0}, VerdictIllegal},
+	} {
+		s := newScript(results.Guarantees{Reads: c.reads, Survives: results.DurableOnPowerLoss}).fault("kill(all)", 4, 6)
+		s.Facts.Once = true
+		s.Facts.MayLag = c.mayLag
+		s.Samples = once(func(_ int, at time.Duration) (bool, bool) { return true, at < 4*time.Second || at >= 6*time.Second })
+		got := s.analyze()
+		for _, w := range []*Writes{got.Writes, got.Episodes[0].Writes} {
+			if [3]int{w.Lost, w.Unread, w.LostUpper} != c.want || got.Verdict != c.verdict {
+				t.Errorf("%s: verdict %s and %+v, want %s and %v", name, got.Verdict, *w, c.verdict, c.want)
+			}
+		}
+		if down := got.Episodes[0].OutWrites.Total; (down > 0) != (c.want[0] > 0) {
+			t.Errorf("%s: write downtime is %v ms", name, down)
+		}
+	}
+}

@@ -119,7 +119,7 @@ func (v *valueHistory) authoritativeAfter(read *bench.Sample) bool {
 // final read, leader has no node.
 func (t *trial) authorityOf(read *bench.Sample) (leader leaderTerm, ok bool) {
 	if read.Class == bench.Final {
-		return leaderTerm{from: read.Sent}, !t.Facts.MayLag
+		return leaderTerm{from: read.Sent}, !t.finalReadsMayLag()
 	}
 	leader, ok = t.leaderOf(read)
 	return leader, ok && t.Facts.Guarantees.LeaderReads

@@ -183,12 +183,12 @@ func ifLogged(s *analysis.Summary, x Sample) Sample {
 	return x
 }
 
-// lost returns the number of lost writes, which is a lower bound if some keys could not be read back.
+// lost returns the number of lost writes, which is a lower bound if the fate of some writes is unknown.
 func lost(w *analysis.Writes) Sample {
 	if w == nil {
 		return None()
 	}
-	return Sample{Value: float64(w.Lost), Censored: w.Unread > 0, Base: float64(w.Acknowledged)}
+	return Sample{Value: float64(w.Lost), Censored: w.Unread > 0, Above: float64(w.Unread), Base: float64(w.Acknowledged)}
 }
 
 func connectDowntime(s *analysis.Summary) Sample {

@@ -99,7 +99,7 @@ func messages() []Metric {
 	return []Metric{
 		renamed(writeDowntime(), PublishDowntime, "publish downtime", "total time in which no node confirmed a message"+untilNext),
 		renamed(readDowntime(), DeliveryDowntime, "delivery downtime", "total time in which no new message reached a consumer, also because none could be published"+untilNext),
-		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound if the queue could not be drained"),
+		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more"),
 		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before", func(m *analysis.Messages) int { return m.Duplicated }),
 		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher", func(m *analysis.Messages) int { return m.Reordered }),
 		count(UnexpectedMessages, "unexpected", "deliveries of a message that was damaged, rejected or never published", func(m *analysis.Messages) int { return m.Unexpected }),

@@ -82,6 +82,9 @@ func columns() (all []Metric) {
 				}
 				return x.AsTotalOf(o, 0, math.Inf(1))
 			}
+			if m.ID == "writes_lost" {
+				return lost(s.Writes)
+			}
 			if m.ID == Outages {
 				return x.AsCountOf(&s.Gaps)
 			}
