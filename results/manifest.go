@@ -29,6 +29,9 @@ type Manifest struct {
 	Resumed []time.Time `json:"resumed,omitempty"` // when the run was resumed after an interruption
 	Kernels []Kernel    `json:"kernels,omitempty"` // kernel changes found when resuming
 
+	// ScenarioWarnings describe the fields of the scenario that cannot mean what they say.
+	ScenarioWarnings []string `json:"scenario_warnings,omitempty"`
+
 	Kubernetes *KubernetesTarget `json:"kubernetes,omitempty"` // absent if the run does not use Kubernetes, and in older files
 
 	// Columns documents summary.csv, which cannot hold comments.
@@ -59,9 +62,10 @@ func (m *Manifest) kernel() string {
 	return m.Machine.Kernel
 }
 
-// Warnings returns one line for each warning about the run as a whole. The only such warning is that its
-// trials ran on different kernels.
+// Warnings returns one line for each warning about the run as a whole: those about its scenario, and
+// that its trials ran on different kernels.
 func (m *Manifest) Warnings() (lines []string) {
+	lines = slices.Clone(m.ScenarioWarnings)
 	was := m.Machine.Kernel
 	for _, k := range m.Kernels {
 		lines = append(lines, fmt.Sprintf("the machine was rebooted during the run: trials before %s ran on kernel %s, and later ones on %s",

@@ -41,12 +41,15 @@ type View struct {
 	Command []string
 	// Verbose adds the evidence for each warning, and the definitions of the columns.
 	Verbose bool
+	// Warnings are about the run as a whole: see [results.Manifest.Warnings].
+	Warnings []string
 }
 
 // A Place names a file or a command that provides more detail.
 type Place struct{ Name, Path string }
 
 func (v View) print(w io.Writer, s section.Summary) error {
+	s.Warnings = append(s.Warnings, section.RunWarnings(v.Warnings)...)
 	var links []render.Link
 	for _, p := range v.Rest {
 		links = append(links, render.Link(p))

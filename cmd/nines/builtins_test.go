@@ -33,7 +33,7 @@ func TestBuiltins(t *testing.T) {
 		if s.Name != info.Name || s.Description == "" {
 			t.Errorf("%s: calls itself %q: %q", info.Name, s.Name, s.Description)
 		}
-		if warned := runner.TimeoutWarnings(s); warned != nil {
+		if warned := append(runner.TimeoutWarnings(s), assembly.Warnings(s)...); warned != nil {
 			t.Errorf("%s: %s", info.Name, warned)
 		}
 		for _, p := range assembly.Plan(s) {

@@ -12,10 +12,12 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"nines/bench/scenario"
 	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/assembly"
 	"nines/internal/redact"
 )
 
@@ -77,7 +79,11 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 			names, _, err = c.Run.names()
 		}
 		if err == nil {
-			_, err = c.Run.plans(names)
+			var plans []runner.Plan
+			plans, err = c.Run.plans(names)
+			for _, p := range plans {
+				wantNoScenarioWarning(t, p.Scenario)
+			}
 		}
 		if err == nil {
 			err = ci.Run(t.Context(), io.Discard, ci.Options{Thresholds: c.Run.Threshold, FailOn: c.Run.FailOn}, func(*ci.Checks) error { return nil })
@@ -88,7 +94,10 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	case "claims":
 		_, err = runner.ReadClaims(nil, c.Claims.File)
 	case "saturate":
-		_, err = c.Saturate.effective()
+		var s *scenario.Scenario
+		if s, err = c.Saturate.effective(); err == nil {
+			wantNoScenarioWarning(t, s)
+		}
 	case "explore":
 		if c.Explore.Resume == "" {
 			if _, errs, code := nines(t, append(args, "--dry-run")...); code != exit.OK {
@@ -112,6 +121,39 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	}
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+func wantNoScenarioWarning(t *testing.T, s *scenario.Scenario) {
+	t.Helper()
+	for _, warning := range assembly.Warnings(s) {
+		t.Errorf("%s: %s", s.Name, warning)
+	}
+}
+
+// The scenarios that the docs show, the one that nines init writes, and those of the built-in claims get
+// no warning.
+func TestDocumentedScenariosGetNoWarning(t *testing.T) {
+	repository, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	starter, _, _ := nines(t, "init")
+	texts := []string{starter}
+	for _, page := range pages(t, repository) {
+		for _, b := range block.FindAllStringSubmatch(page, -1) {
+			texts = append(texts, b[1])
+		}
+	}
+	found := 0
+	for _, text := range texts {
+		if s, err := scenario.Parse("docs", []byte(text), assembly.Catalog()); err == nil { // most blocks are not scenarios
+			found++
+			wantNoScenarioWarning(t, s)
+		}
+	}
+	if found < 5 {
+		t.Errorf("found only %d scenarios", found)
 	}
 }
 

@@ -52,9 +52,7 @@ func (r *Report) Summary() Summary {
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
-	for _, w := range r.Manifest.Warnings() {
-		s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Warning", Text: sentence(w)})
-	}
+	s.Warnings = append(s.Warnings, RunWarnings(r.Manifest.Warnings())...)
 	return s
 }
 

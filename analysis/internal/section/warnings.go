@@ -203,3 +203,11 @@ func samplingNote(run *view.Run) []Message {
 	}
 	return []Message{{Label: "Note", Text: text + " Use --repeat 10 for confidence intervals.", Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}
 }
+
+// RunWarnings formats the warnings about a run as a whole.
+func RunWarnings(lines []string) (all []Message) {
+	for _, line := range lines {
+		all = append(all, Message{Severity: view.Warning, Label: "Warning", Text: sentence(line)})
+	}
+	return all
+}

@@ -42,6 +42,7 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 		dir = UnusedName(filepath.Join("results", s.Name+"-"+time.Now().Format("20060102-150405")))
 	}
 	m.Name, m.Scenario, m.Seed = s.Name, string(text), s.Seed
+	m.ScenarioWarnings = assembly.Warnings(s)
 	m.Versions, m.Machine, m.Started = results.BuildVersions(), results.ThisMachine(filepath.Dir(dir)), time.Now()
 	_, missing := os.Lstat(dir)
 	run, err = results.Create(dir, m)

@@ -64,7 +64,8 @@ func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) (
 
 // Print prints the results of a run in the requested mode.
 func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary, years []*project.Projection) error {
-	search := run.Manifest().Search
+	m := run.Manifest()
+	search := m.Search
 	if o.JSON {
 		e := json.NewEncoder(w)
 		e.SetIndent("", "  ")
@@ -75,9 +76,10 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 			}{run.Dir(), saturation.Of(all, *search)})
 		}
 		return e.Encode(struct {
-			Dir    string             `json:"dir"`
-			Trials []analysis.Summary `json:"trials"`
-		}{run.Dir(), all})
+			Dir      string             `json:"dir"`
+			Trials   []analysis.Summary `json:"trials"`
+			Warnings []string           `json:"warnings,omitempty"`
+		}{run.Dir(), all, m.Warnings()})
 	}
 	if o.Quiet {
 		return nil
@@ -89,10 +91,11 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	}
 	v := console.ReportView(w, report.Place{Name: "Report", Path: run.Path(results.ReportFile)}, report.Place{Name: "Tables", Path: run.Path(results.TablesFile)})
 	v.Verbose = o.Verbose
+	v.Warnings = m.Warnings()
 	if search != nil {
 		return report.EndingKnees(w, saturation.Of(all, *search), all, v)
 	}
-	v.Command = run.Manifest().Command
+	v.Command = m.Command
 	return report.Ending(w, all, v)
 }
 

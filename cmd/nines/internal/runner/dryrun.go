@@ -21,10 +21,11 @@ type DryRun struct {
 }
 
 type dryScenario struct {
-	Name    string     `json:"scenario"`
-	Groups  []dryGroup `json:"systems"`
-	outline string
-	search  bool
+	Name     string     `json:"scenario"`
+	Groups   []dryGroup `json:"systems"`
+	Warnings []string   `json:"warnings,omitempty"`
+	outline  string
+	search   bool
 }
 
 // A dryGroup is the repeats of one system in one cell of the matrix.
@@ -40,12 +41,13 @@ func newDryRun(cluster *results.KubernetesTarget, runs []pending, existing podGr
 	d := &DryRun{Kubernetes: cluster, ExistingPods: existing}
 	for _, r := range runs {
 		s := dryScenario{Name: r.scenario.Name, outline: outline(r.scenario)[0], search: r.search != nil}
+		s.Warnings = assembly.Warnings(r.scenario)
 		if s.search {
 			s.outline = strings.Join(searchOutline(r.scenario, *r.search), "\n")
 		} else if r.resumed != nil {
 			s.outline += fmt.Sprintf("\n%s left in %s", humanize.Count(len(r.trials), "trial"), r.resumed.Dir())
 		}
-		for _, notice := range assembly.Notices(r.scenario) {
+		for _, notice := range notices(r.scenario) {
 			s.outline += "\n" + notice
 		}
 		for _, p := range r.trials {

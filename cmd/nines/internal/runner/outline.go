@@ -40,8 +40,7 @@ func outline(s *scenario.Scenario) []string {
 	for _, g := range scenario.Groups(s.Matrix) {
 		lines = append(lines, "each with "+describeAxes(g))
 	}
-	lines = append(lines, TimeoutWarnings(s)...)
-	lines = append(lines, assembly.Notices(s)...)
+	lines = append(lines, notices(s)...)
 	if len(s.Faults) == 0 {
 		return append(lines, "no faults")
 	}
@@ -79,6 +78,14 @@ func estimateDuration(s *scenario.Scenario) time.Duration {
 	var fresh estimator
 	todo := assembly.Plan(s)
 	return fresh.left(todo) / time.Duration(Jobs(0).limit(todo, false))
+}
+
+// notices returns the warnings and notes to show before a run, a search or a dry run.
+func notices(s *scenario.Scenario) (lines []string) {
+	for _, text := range assembly.Warnings(s) {
+		lines = append(lines, "warning: "+text)
+	}
+	return slices.Concat(lines, TimeoutWarnings(s), assembly.Notices(s))
 }
 
 // TimeoutWarnings warns about election timeouts that are too short for the round-trip times.

@@ -36,6 +36,7 @@ func reopen(ctx context.Context, dir string, show *console.Display) (*lockedRun,
 		return nil, nil, err
 	}
 	m := h.run.Manifest()
+	m.ScenarioWarnings = nil // the outline of the run shows them
 	for _, line := range m.Warnings() {
 		show.Line("warning: %s", line)
 	}

@@ -166,7 +166,7 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Sc
 	if err != nil {
 		return err
 	}
-	for _, line := range append(searchOutline(s, p), "results: "+run.Dir()) {
+	for _, line := range append(append(searchOutline(s, p), notices(s)...), "results: "+run.Dir()) {
 		show.Line("%s", line)
 	}
 	held, err := LockRun(ctx, run, undo)
