@@ -48,6 +48,16 @@ type Outage struct {
 	Reason string `json:"reason,omitempty"` // why a gap is uncounted: unobserved or ordinary
 }
 
+// unfinished returns how many of the outages are censored.
+func (o *Outages) unfinished() (n int) {
+	for _, g := range o.List {
+		if g.Censored {
+			n++
+		}
+	}
+	return n
+}
+
 // unobserved returns the uncounted gaps in which the service was not observed.
 func (o *Outages) unobserved() []Outage {
 	return slices.DeleteFunc(slices.Clone(o.Uncounted), func(g Outage) bool { return g.Reason != reason(outage.Unobserved) })
@@ -68,7 +78,7 @@ func (o *Outages) upperBounds() (total, longest float64) {
 	switch {
 	case !o.Measured:
 		return nan, nan
-	case slices.ContainsFunc(o.List, func(g Outage) bool { return g.Censored }):
+	case o.unfinished() > 0:
 		return inf, inf
 	}
 	longest = float64(o.NoiseFloor)

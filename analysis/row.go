@@ -189,31 +189,47 @@ func (c *Check) completedAt() (at MS) {
 }
 
 // BenchLines returns the trials in the Go benchmark format. It includes only trials that count as
-// evidence, because the format cannot mark a value as invalid. Repeats of a cell have the same name. A
-// percentile that is weak in one repeat is omitted from all of them. Otherwise it would be missing just
-// from the trials with the longest outages, and the cell would look faster than it is.
+// evidence, because the format cannot mark a value as invalid. Repeats of a cell have the same name.
+//
+// A value that is infinite, only a lower bound or a weak percentile in one repeat is omitted from all of
+// them. So is an unfinished outage of a trial that is not included. Otherwise just the worst trials would
+// lack it, and the cell would look better than it is.
 func BenchLines(summaries []Summary) []results.BenchLine {
 	var out []results.BenchLine
 	type figure struct{ cell, unit string }
-	untold := map[figure]bool{}
+	omitted := map[figure]bool{}
 	for i := range summaries {
 		s := &summaries[i]
-		if s.NoEvidence() != "" {
-			continue
+		line := benchLine(s)
+		for _, unit := range unboundedUnits(s) {
+			omitted[figure{fmt.Sprint(line.Name), unit}] = true
 		}
-		out = append(out, benchLine(s))
-		for _, p := range rowPercentiles {
-			if s.Weak(p.of, p.q) {
-				untold[figure{fmt.Sprint(out[len(out)-1].Name), p.unit}] = true
-			}
+		if s.NoEvidence() == "" {
+			out = append(out, line)
 		}
 	}
 	for i := range out {
 		l := &out[i]
 		cell := fmt.Sprint(l.Name)
-		l.Values = slices.DeleteFunc(l.Values, func(m results.Measured) bool { return untold[figure{cell, m.Unit}] })
+		l.Values = slices.DeleteFunc(l.Values, func(m results.Measured) bool { return omitted[figure{cell, m.Unit}] })
 	}
 	return out
+}
+
+// unboundedUnits returns the units of bench.txt whose true value may be far above the trial's.
+func unboundedUnits(s *Summary) (units []string) {
+	for _, p := range rowPercentiles {
+		if s.NoEvidence() == "" && (s.Weak(p.of, p.q) || math.IsInf(float64(p.value(s)), 1)) {
+			units = append(units, p.unit)
+		}
+	}
+	if s.Gaps.unfinished() > 0 {
+		units = append(units, "gap-total-ms", "gap-max-ms")
+	}
+	if s.SLO.unfinished() > 0 {
+		units = append(units, "slo-outage-total-ms", "slo-outage-max-ms")
+	}
+	return units
 }
 
 func benchLine(s *Summary) results.BenchLine {
@@ -235,6 +251,7 @@ func benchLine(s *Summary) results.BenchLine {
 	add(float64(s.Gaps.Max), "gap-max-ms")
 	if s.Gaps.Measured {
 		add(float64(s.Gaps.unobservedIn(0, MS(inf))), "unobserved-ms")
+		add(float64(s.Gaps.unfinished()), "unfinished-outages")
 	}
 	add(float64(s.SLO.Total), "slo-outage-total-ms")
 	add(float64(s.SLO.Max), "slo-outage-max-ms")

@@ -105,7 +105,7 @@ func TestParseErrors(t *testing.T) {
 func trials(system string, gaps ...float64) (all []analysis.Summary) {
 	for i, gap := range gaps {
 		s := analysis.Summary{Valid: true, Verdict: analysis.VerdictOK, Facts: results.Facts{Trial: fmt.Sprintf("%s-%d", system, i+1), System: system}}
-		s.Gaps = analysis.Outages{Measured: true, Max: analysis.MS(gap)}
+		s.Gaps = analysis.Outages{Measured: true, Max: analysis.MS(gap), List: []analysis.Outage{{Length: analysis.MS(gap)}}}
 		all = append(all, s)
 	}
 	return all

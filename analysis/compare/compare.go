@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/results"
 )
 
 // Runs calls [Chosen.Runs] with all metrics.
@@ -75,14 +75,14 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 	for _, g := range ours {
 		at := slices.IndexFunc(theirs, func(h group) bool { return h.name == g.name && h.cell == g.cell })
 		if at < 0 {
-			c.Unmatched = append(c.Unmatched, g.unmatchedText(a.Dir))
+			c.addUnmatched(&g, a.Dir)
 			continue
 		}
 		c.pair(g.name, c.side("A", g), c.side("B", theirs[at]))
 		theirs = slices.Delete(theirs, at, at+1)
 	}
 	for _, g := range theirs {
-		c.Unmatched = append(c.Unmatched, g.unmatchedText(b.Dir))
+		c.addUnmatched(&g, b.Dir)
 	}
 	if len(c.Pairs) == 0 {
 		return c, errors.New("no system is in both runs: " + strings.Join(c.Unmatched, "; "))
@@ -90,6 +90,11 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 	c.Notes = environmentDifferences(&a.Manifest, &b.Manifest)
 	c.finish()
 	return c, nil
+}
+
+func (c *Comparison) addUnmatched(g *group, dir string) {
+	c.Unmatched = append(c.Unmatched, g.unmatchedText(dir))
+	c.unmatched = append(c.unmatched, criterion.Result{Subject: g.name, Detail: "it is only in " + dir})
 }
 
 // isOneImport reports whether a run is one history that was recorded elsewhere.
@@ -159,6 +164,7 @@ func unknownSystem(name string, groups []group) error {
 func (c *Comparison) side(of string, g group) Side {
 	s := Side{Name: g.name}
 	for _, t := range g.trials {
+		s.all = append(s.all, &t.Summary)
 		name := t.Summary.Facts.Trial
 		if why := t.Summary.NoEvidence(); why != "" {
 			c.LeftOut = append(c.LeftOut, LeftOut{Side: of, Trial: name, Why: why})
@@ -200,31 +206,6 @@ func (c *Comparison) pair(name string, a, b Side) {
 	c.Pairs = append(c.Pairs, p)
 }
 
-// row compares one metric. It returns false if neither side has the metric.
-func (c *Comparison) row(m *Metric, a, b *Side) (Row, bool) {
-	x, y := a.sortedValues(m), b.sortedValues(m)
-	if len(x)+len(y) == 0 {
-		return Row{}, false
-	}
-	r := Row{Metric: m.Name, Chosen: c.chosen.has(m.Name), NA: len(x), NB: len(y), metric: m, Says: Nothing}
-	r.A, r.B = Number(c.sideValue(m, a, x)), Number(c.sideValue(m, b, y))
-	d, i, _ := stats.Shift(x, y, Level)
-	r.Change = Change{Number(d), Number(i.Lo), Number(i.Hi)}
-	d, i, _ = stats.Shift(logarithms(x), logarithms(y), Level)
-	r.Percent = Change{percent(d), percent(i.Lo), percent(i.Hi)}
-	r.P, r.Adjusted = Number(math.NaN()), Number(math.NaN())
-	if r.varies = !allEqual(x, y); r.Chosen && r.varies && significance.Testable(len(x), len(y)) {
-		r.P = Number(stats.MannWhitney(x, y))
-	}
-	return r, true
-}
-
-// clearComparison keeps the values of both sides, and removes the change and its p-value.
-func (r *Row) clearComparison() {
-	none := Number(math.NaN())
-	r.Change, r.Percent, r.P, r.varies = Change{none, none, none}, Change{none, none, none}, none, false
-}
-
 // describeMissedFaults names a side that did not experience faults that the other side did. It returns
 // "" if both experienced the same faults.
 func describeMissedFaults(a, b *Side) string {
@@ -251,84 +232,6 @@ func (s *Side) Summaries() (out []*analysis.Summary) {
 		out = append(out, &t.Summary)
 	}
 	return out
-}
-
-// allEqual reports whether all values of both sides are the same.
-func allEqual(x, y []float64) bool {
-	all := slices.Concat(x, y)
-	return slices.Min(all) == slices.Max(all)
-}
-
-// logarithms turns ratios into differences, so that a shift estimates a relative change. Metrics for
-// which a ratio makes sense are never negative; 0 becomes -Inf.
-func logarithms(x []float64) []float64 {
-	out := make([]float64, len(x))
-	for i, v := range x {
-		out[i] = math.Log(v)
-	}
-	return out
-}
-
-func percent(shift float64) Number { return Number(100 * math.Expm1(shift)) }
-
-// sortedValues returns the metric's values in ascending order, skipping trials that lack it.
-func (s *Side) sortedValues(m *Metric) []float64 {
-	out := slices.DeleteFunc(s.trialValues(m), math.IsNaN)
-	slices.Sort(out)
-	return out
-}
-
-// trialValues returns the metric's value for each trial in order, with NaN where it is missing.
-func (s *Side) trialValues(m *Metric) []float64 {
-	var out []float64
-	for _, t := range s.trials {
-		out = append(out, t.row.Value(m.Name))
-	}
-	return out
-}
-
-// sideValue returns the value that represents a side, given its sorted trial values. Normally this is
-// their median. A response time percentile or maximum is instead taken over the requests of all trials
-// together.
-func (c *Comparison) sideValue(m *Metric, s *Side, rising []float64) float64 {
-	n := len(rising)
-	switch {
-	case m.Quantile == 1 && n > 0:
-		return rising[n-1]
-	case m.Quantile > 0 && s.Trials > 1 && !s.allShared():
-		return c.mergedQuantile(m.Quantile, s)
-	}
-	return stats.Median(rising)
-}
-
-// mergedQuantile returns a response time quantile, in ms, over all requests of a side. It returns NaN if
-// there are too few requests, or if the latency logs are missing or cannot be merged.
-func (c *Comparison) mergedQuantile(q float64, s *Side) float64 {
-	var all []*results.Responses
-	for _, t := range s.trials {
-		if t.Summary.Facts.Shared != nil {
-			continue
-		}
-		if t.Responses == nil {
-			c.note("", "%s has no %s, so its percentiles cannot be merged with the others. Run nines report to make the file.", t.Summary.Facts.Trial, results.LatencyFile)
-			return math.NaN()
-		}
-		all = append(all, t.Responses)
-	}
-	sum, err := results.MergeResponses(all)
-	if err != nil {
-		c.note("", "The percentiles of %s cannot be merged: %v.", s.Name, err)
-		return math.NaN()
-	}
-	n := int(sum.Due())
-	if !stats.Supported(q, Level, n) {
-		return math.NaN()
-	}
-	d := sum.At(uint64(stats.Rank(q, n)))
-	if d == bench.Never {
-		return math.Inf(1)
-	}
-	return float64(d) / 1e6
 }
 
 // finish adjusts the p-values for all tests of all pairs, and classifies each tested row.
@@ -359,26 +262,6 @@ func (c *Comparison) finish() {
 			rows[i][j].conclude(p)
 		}
 	}
-}
-
-// conclude records the adjusted p-value and, if it is significant, the direction of the change.
-func (r *Row) conclude(p float64) {
-	r.Adjusted = Number(p)
-	if r.Adjusted <= Alpha {
-		r.Says = r.metric.classify(float64(r.Change.Value))
-	}
-}
-
-func (m *Metric) classify(change float64) Says {
-	switch {
-	case change == 0 || math.IsNaN(change):
-		return Differs // the ranks differ, but the estimated shift is zero or undefined
-	case m.Wish == Neither:
-		return Differs
-	case (change > 0) == (m.Wish == More):
-		return Better
-	}
-	return Worse
 }
 
 // TrialsFor returns the minimum number of trials per side for a change to have a confidence interval,

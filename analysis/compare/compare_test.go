@@ -332,7 +332,7 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 			t.Errorf("%s: %+v, spared %q", c.Pairs[i].Name, row, c.Pairs[i].Spared)
 		}
 	}
-	if j := condition.Judge(&c); j[0].Outcome != Unjudged || j[0].Why != why {
+	if j := condition.Judge(&c); j[0].Outcome != Unjudged || !strings.Contains(j[0].Why, "isolate(leader)") {
 		t.Errorf("%+v", j)
 	}
 	if c, err = BySystem(r, ""); err != nil { // the baseline is the first system that experienced all faults

@@ -1,14 +1,12 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
-	"regexp"
+	"math"
 	"strconv"
-	"strings"
 
 	"nines/analysis/internal/criterion"
-	"nines/analysis/internal/metric"
+	"nines/results"
 )
 
 // A Condition bounds how much worse a metric may get. For example, "response_p99 +10%" is breached by an
@@ -21,37 +19,20 @@ type Condition struct {
 	Percent bool
 }
 
-// grammar matches a metric, a sign, a number, and an optional % or unit.
-var grammar = regexp.MustCompile(`^(\S+)\s+([+-])\s*([0-9]+(?:\.[0-9]+)?)\s*(\S*)$`)
-
 // ParseCondition parses a metric, a sign that gives the direction of a regression, and an amount. The
-// metric is a column of summary.csv, with or without its unit suffix. The amount is a percentage, or a
-// number in the metric's unit; that unit may be omitted.
+// metric may omit its unit suffix. The amount is a percentage, or a number with a unit; the metric's own
+// unit may be omitted.
 func ParseCondition(text string) (Condition, error) {
-	parts := grammar.FindStringSubmatch(strings.TrimSpace(text))
-	if parts == nil {
-		return Condition{}, fmt.Errorf("condition %q: want a metric, + or - for the direction of a regression, and an amount, such as 'response_p99 +10%%' or 'throughput -200'", text)
-	}
-	m, err := FindMetric(parts[1])
+	c, err := criterion.ParseChange(text)
 	if err != nil {
 		return Condition{}, fmt.Errorf("condition %q: %w", text, err)
 	}
-	amount, err := strconv.ParseFloat(parts[3], 64)
-	if err != nil {
-		return Condition{}, fmt.Errorf("condition %q: the amount is too large", text)
+	own := &c.Left.Metric
+	m, err := FindMetric(string(own.ID))
+	if err != nil { // the metric is not a column of summary.csv
+		m = metricOf(results.Figure{Name: string(own.ID), Unit: string(own.Unit), Wish: own.Better})
 	}
-	c := Condition{Metric: m, Rise: parts[2] == "+", Amount: amount, Percent: parts[4] == "%"}
-	if worse := map[Wish]string{Less: "+", More: "-"}[m.Wish]; worse != "" && worse != parts[2] {
-		return Condition{}, fmt.Errorf("condition %q: the sign gives the direction of a regression, which for %s is %s: want '%s %s%s%s'",
-			text, m.short, map[string]string{"+": "an increase", "-": "a decrease"}[worse], parts[1], worse, parts[3], parts[4])
-	}
-	switch {
-	case parts[4] == "" || c.Percent || parts[4] == m.Unit:
-		return c, nil
-	case m.Unit == "":
-		return Condition{}, fmt.Errorf("condition %q: %s has no unit: give the amount as a plain number or a percentage", text, m.Name)
-	}
-	return Condition{}, fmt.Errorf("condition %q: %s is measured in %s: give the amount in that unit or as a percentage", text, m.Name, m.Unit)
+	return Condition{Metric: m, Rise: c.Op == criterion.AtMost, Amount: math.Abs(c.Amount), Percent: c.Percent}, nil
 }
 
 // String returns the condition in the syntax of [ParseCondition].
@@ -86,26 +67,25 @@ const (
 	Unjudged Outcome = "unjudged" // the data is missing or insufficient
 )
 
-// Judge evaluates the condition for each pair of a comparison.
-//
-// The condition is Broken if the estimated change exceeds the amount and no part of its confidence
-// interval is below the amount. For "+10%", the whole interval must be at or above 10%, so variation
-// between trials alone does not breach it. If there are too few trials for an interval, such variation
-// cannot be told from a real change, and the outcome is Unjudged.
-func (c Condition) Judge(of *Comparison) []Judgement {
-	change := criterion.Criterion{Dialect: criterion.Change, Baseline: true, Op: criterion.AtMost, Amount: c.Amount, Percent: c.Percent}
-	if !c.Rise {
-		change.Op, change.Amount = criterion.AtLeast, -c.Amount
+// Judge evaluates the condition for each pair of a comparison, exactly like the threshold
+// "METRIC <= baseline + AMOUNT". A system that only one run has is Unjudged.
+func (c Condition) Judge(of *Comparison) (out []Judgement) {
+	add := func(r criterion.Result) {
+		out = append(out, Judgement{Pair: r.Subject, Condition: c.String(), Outcome: outcomeOf(r.Status), Why: r.Detail})
 	}
-	var known bool
-	change.Left.Metric, known = metric.Find(c.Metric.Name)
-	var out []Judgement
+	change, err := criterion.ParseChange(c.String())
 	for i := range of.Pairs {
-		p, r := &of.Pairs[i], criterion.Result{Detail: "unknown metric"}
-		if known && change.Left.Metric.Trial != nil {
-			r = change.Compare(p.B.Summaries(), p.A.Summaries())
+		p := &of.Pairs[i]
+		if err != nil {
+			add(criterion.Result{Subject: p.Name, Detail: err.Error()})
+			continue
 		}
-		out = append(out, Judgement{Pair: p.Name, Condition: c.String(), Outcome: outcomeOf(r.Status), Why: cmp.Or(p.Spared, r.Detail)})
+		for _, r := range change.Compare(p.Name, p.B.all, p.A.all) {
+			add(r)
+		}
+	}
+	for _, r := range of.unmatched {
+		add(r)
 	}
 	return out
 }

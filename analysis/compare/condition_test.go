@@ -48,6 +48,9 @@ func TestParseCondition(t *testing.T) {
 		"throughput -200":          "throughput_ops_s -200op/s",
 		"throughput -200 op/s":     "throughput_ops_s -200op/s",
 		"success_ratio -0.001":     "success_ratio -0.001",
+		"response_p99 +10 s":       "response_p99_ms +10000ms",
+		"write_downtime +10%":      "write_downtime_ms +10%",
+		"error_rate +0.5pp":        "error_rate +0.005",
 		"gaps +0":                  "gaps +0",
 	} {
 		c, err := ParseCondition(text)
@@ -65,7 +68,8 @@ func TestParseCondition(t *testing.T) {
 		"response_p9 +10%",
 		"nonsense +10%",
 		"system +10%",
-		"response_p99 +10 s",
+		"response_p99 +10 MB",
+		"verdict +1",
 		"response_p99 -10%",
 		"success_ratio +1%",
 		"gaps +1 ms",
@@ -111,12 +115,13 @@ func TestJudge(t *testing.T) {
 		values    string
 	}{
 		{&many, "throughput -5", Broken, "-13 -7"},
-		{&many, "throughput -7", Broken, "-10"}, // the whole interval is a drop of at least 7
-		{&many, "throughput -7.1", Kept, "-7"},
-		{&many, "throughput -12", Kept, "-10"},
+		{&many, "throughput -6.9", Broken, "-10"},
+		{&many, "throughput -7", Unjudged, "-7"},
+		{&many, "throughput -9.9", Unjudged, "-10"},
+		{&many, "throughput -10", Kept, "-10"}, // each trial fell by 10 against the one with its seed
 		{&risen, "throughput -5", Kept, "+10"},
 		{&many, "throughput -5%", Broken, ""},
-		{&many, "throughput -8%", Kept, "-8.81%"}, // the interval ends at -6.2 %
+		{&many, "throughput -8%", Unjudged, "-8.81%"}, // the interval ends at -6.2 %
 		{&many, "dropped +0", Kept, "0"},
 		{&one, "throughput -5", Unjudged, "1 4"},
 		{&one, "throughput -500", Unjudged, "1"},
@@ -160,7 +165,7 @@ func TestInfinityIsWorse(t *testing.T) {
 		t.Errorf("%+v", j)
 	}
 	same := compareRuns(t, side("old", math.Inf(1)), side("new", math.Inf(1)))
-	if j := c.Judge(&same); j[0].Outcome != Kept {
+	if j := c.Judge(&same); j[0].Outcome != Unjudged {
 		t.Errorf("both infinite: %+v", j)
 	}
 }

@@ -17,6 +17,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"nines/analysis"
+	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
 )
@@ -39,8 +41,9 @@ type Comparison struct {
 	Unmatched []string  `json:"unmatched"` // describes the systems that only one side has
 	Notes     []string  `json:"notes"`     // differences in the setup, and data that is missing
 
-	chosen Chosen
-	notes  []note
+	chosen    Chosen
+	unmatched []criterion.Result // what a condition says about each system in Unmatched
+	notes     []note
 }
 
 // A LeftOut is a trial that was excluded from the comparison, with the reason.
@@ -68,6 +71,7 @@ type Side struct {
 	Trials int    `json:"trials"`
 
 	trials []*Trial
+	all    []*analysis.Summary // also has the trials that are left out
 }
 
 // A Row is one metric of a pair.
@@ -76,16 +80,20 @@ type Row struct {
 	Chosen bool   `json:"chosen"` // only chosen metrics are tested for significance
 	A      Number `json:"a"`      // median over trials; response percentiles cover all requests together
 	B      Number `json:"b"`
+	// CensoredA and CensoredB are set if A or B is only a lower bound.
+	CensoredA bool `json:"a_censored,omitempty"`
+	CensoredB bool `json:"b_censored,omitempty"`
 
-	Change   Change `json:"change"`     // B minus A, in the metric's unit
-	Percent  Change `json:"percent"`    // the change relative to A, in percent
-	P        Number `json:"p"`          // Mann-Whitney p-value; NaN if not chosen, too few trials, or all equal
-	Adjusted Number `json:"p_adjusted"` // P adjusted for all tests; see stats.FamilyWise
-	Says     Says   `json:"says"`       // the conclusion drawn from Adjusted
-	NA       int    `json:"trials_a"`   // number of trials that have the metric
-	NB       int    `json:"trials_b"`
-	metric   *Metric
-	varies   bool
+	Change    Change `json:"change"`     // B minus A, in the metric's unit
+	Percent   Change `json:"percent"`    // the change relative to A, in percent
+	P         Number `json:"p"`          // Mann-Whitney p-value; NaN if not chosen, too few trials, or all equal
+	Adjusted  Number `json:"p_adjusted"` // P adjusted for all tests; see stats.FamilyWise
+	Says      Says   `json:"says"`       // the conclusion drawn from Adjusted
+	NA        int    `json:"trials_a"`   // number of trials that have the metric
+	NB        int    `json:"trials_b"`
+	metric    *Metric
+	varies    bool
+	direction Says // what Says becomes if the difference is significant
 }
 
 // Says is the conclusion of a significance test.

@@ -154,7 +154,7 @@ func TestLimitBetweenTwoMetrics(t *testing.T) {
 		"throughput(a, nodes=3) < 52% of throughput(b)":  {"surely kept", ""},
 		"throughput(nodes=5) < throughput(nodes=3)":      {"unjudged, surely kept", "102 0% -2.91% +3% 4"},
 		"throughput(a, nodes=5) < throughput(a,nodes=3)": {"unjudged", "102"},
-		"throughput(single) < throughput(single)":        {"unjudged", "5 0% 1"},
+		"throughput(single) < throughput(single)":        {"unjudged", ""},
 		"gaps(a, nodes=3) < gaps(b)":                     {"unjudged", ""},
 		"slo_outage_max(a, nodes=3) < slo_outage_max(b)": {"surely broken", "0 0%"},
 	} {
@@ -182,11 +182,12 @@ func TestLimitOnEpisodes(t *testing.T) {
 	none := analysis.Episode{Fault: "kill(n1)", Outcome: analysis.Outcome{Ending: back}} // the injection had no effect
 	one.Episodes = append(one.Episodes, none)
 	for limit, want := range map[string]judged{
-		"outcome = recovered or unharmed":                     {"kept, surely broken, surely kept", "6 1 7"},
-		"out(a, fault=kill( leader )) < 2s":                   {"kept", "1 7"},
-		"out(fault=kill(leader)) < out(fault=kill(majority))": {"unjudged", ""}, // the second outage is censored
-		"out(fault=kill(majority)) < out(fault=kill(leader))": {"unjudged", ""},
-		"out(fault=kill(leader)) < out(fault=kill(n1))":       {"surely kept", ""},
+		"outcome = recovered or unharmed":                       {"kept, surely broken, surely kept", "6 1 7"},
+		"out(a, fault=kill( leader )) < 2s":                     {"kept", "1 7"},
+		"out(fault=kill(leader)) < out(fault=kill(majority))":   {"unjudged", ""}, // the second outage is censored
+		"out(fault=kill(majority)) < out(fault=kill(leader))":   {"unjudged", ""},
+		"out(fault=kill(leader)) < out(fault=kill(n1))":         {"unjudged", ""}, // one outage never ended
+		"out(fault=kill(n1)) > 110% of out(fault=kill(leader))": {"surely kept", ""},
 	} {
 		checkJudgements(t, messages, limit, limit, []analysis.Summary{one}, want)
 	}

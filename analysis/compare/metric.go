@@ -34,16 +34,20 @@ const (
 func Metrics() []Metric {
 	var out []Metric
 	for _, f := range results.Figures() {
-		m := Metric{Name: f.Name, Unit: f.Unit, Wish: f.Wish, Quantile: f.Quantile, short: metric.ID(f.Name).Short()}
-		switch f.Unit {
-		case results.Share:
-			m.Unit, m.Ratio = "", true
-		case results.Whole:
-			m.Unit, m.Count = "", true
-		}
-		out = append(out, m)
+		out = append(out, metricOf(f))
 	}
 	return out
+}
+
+func metricOf(f results.Figure) Metric {
+	m := Metric{Name: f.Name, Unit: f.Unit, Wish: f.Wish, Quantile: f.Quantile, short: metric.ID(f.Name).Short()}
+	switch f.Unit {
+	case results.Share:
+		m.Unit, m.Ratio = "", true
+	case results.Whole:
+		m.Unit, m.Count = "", true
+	}
+	return m
 }
 
 // FindMetric looks up a metric by its column name, with or without the unit suffix. The error for an

@@ -82,7 +82,7 @@ func newFailoverGrid(run *view.Run) *failoverGrid {
 			}
 			g.fewest, g.most, g.resolution = min(g.fewest, v.N), max(g.most, v.N), max(g.resolution, v.Resolution)
 			for _, x := range v.Samples {
-				if shown := max(x.Value, x.Floor); shown > 0 {
+				if shown := max(x.Estimate, x.Floor); shown > 0 {
 					g.lo, g.hi = min(g.lo, shown), max(g.hi, shown)
 				}
 			}
@@ -169,7 +169,7 @@ func (c failoverCell) draw(dc draw.Canvas, f Format, bottom, right vg.Length, x 
 		dc.Fill(box(x(v.Lo), y-f.length(0.4), x(v.Hi), y+f.length(0.4)))
 	}
 	for _, s := range v.Samples {
-		injectionTick(dc, vg.Point{X: x(s.Value), Y: y})
+		injectionTick(dc, vg.Point{X: x(s.Estimate), Y: y})
 	}
 	medianDot(dc, vg.Point{X: x(v.Estimate), Y: y})
 	if c.firstWrite > 0 {

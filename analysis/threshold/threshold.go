@@ -53,9 +53,15 @@ func (t Threshold) String() string { return t.text }
 // UsesBaseline reports whether the threshold compares with a baseline run.
 func (t Threshold) UsesBaseline() bool { return t.criterion.Baseline }
 
-// Inverse returns the threshold that was probably meant by a --fail-on that states the bad case,
+// Inverse returns the threshold that was probably meant by one that states the bad case,
 // such as "gap_max > 500ms". For any other threshold it returns "".
 func (t Threshold) Inverse() string { return t.criterion.Inverse() }
+
+// Warnings returns the likely mistakes in a threshold or, if failOn is set, in any form of --fail-on. They
+// are those that its syntax accepts. Each continues a sentence that starts with the condition. trials may be nil.
+func Warnings(text string, failOn bool, trials []PlannedTrial) []string {
+	return criterion.Warnings(text, failOn, convert(trials))
+}
 
 // A PlannedTrial is what is known about a trial before it runs.
 type PlannedTrial struct {

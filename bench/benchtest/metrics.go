@@ -72,7 +72,8 @@ func report(b *testing.B, metrics []benchMetric, trials []analysis.Summary) {
 			value /= float64(len(trials))
 		}
 		if censored {
-			b.Logf("%s is a lower bound, because the trial ended before the system had recovered", m.unit)
+			b.Logf("%s is reported as +Inf: it was %.4g when the measurement ended, and has no upper bound", m.unit, value*m.scale)
+			value = math.Inf(1) // benchstat would take a lower bound for an exact value
 		}
 		if m.id == writeDowntime && value == 0 && hidden > 0 {
 			b.Logf("%s is 0, but pauses that are not counted may hide up to %s", m.unit, humanize.Millis(hidden))

@@ -13,30 +13,31 @@ import (
 
 // evaluateWords evaluates a criterion on verdicts or outcomes.
 func (c *Criterion) evaluateWords(g *group) Result {
-	usable := g.usable()
-	rejected := func(s sample) bool { return s.present() && !slices.Contains(c.Words, s.word) }
-	if at := slices.IndexFunc(g.samples, func(s sample) bool { return s.trust == failsOnly && rejected(s) }); at >= 0 {
-		usable = append(usable, g.samples[at])
-	}
-	if len(usable) == 0 {
-		return inconclusive("%s", whyMissing(g, &c.Left))
-	}
 	var words []string
-	accepted := 0
-	for _, s := range usable {
-		if words = append(words, s.word); !rejected(s) {
-			accepted++
+	accepted, doubtful := 0, 0 // doubtful samples are not accepted, but are not valid either
+	for _, s := range g.samples {
+		switch ok := slices.Contains(c.Words, s.word); {
+		case s.word == "" || s.trial.Facts.Expect != "":
+		case s.valid() || s.Against:
+			if words = append(words, s.word); ok {
+				accepted++
+			}
+		case !ok:
+			doubtful++
 		}
 	}
-	r := Result{Detail: fmt.Sprintf("%s (%s)", tally(words), humanize.Count(len(words), usable[0].noun()))}
+	if words == nil {
+		return inconclusive("%s", whyMissing(g, &c.Left))
+	}
+	r := Result{Detail: fmt.Sprintf("%s (%s)", tally(words), humanize.Count(len(words), g.samples[0].noun()))}
 	switch {
 	case c.Left.Metric.ID == verdict:
 		r.Status = c.ofVerdicts(words, accepted)
 		r.Certain = r.Status != Inconclusive
-	case c.Left.Median: // passes if most values are accepted
+	case c.Left.Median && (2*accepted > len(words)+doubtful || 2*accepted <= len(words)): // passes if most values are accepted
 		i := stats.Proportion(accepted, len(words), view.Level)
 		r.Status, r.Certain = statusOf(2*accepted > len(words)), i.Lo > 0.5 || i.Hi < 0.5
-	case accepted < len(words) || !slices.ContainsFunc(g.samples, rejected):
+	case !c.Left.Median && (accepted < len(words) || doubtful == 0):
 		r.Status, r.Certain = statusOf(accepted == len(words)), true
 	}
 	return r

@@ -30,7 +30,7 @@ type noMatch struct{ error }
 func (noMatch) Is(target error) bool { return target == ErrNoMatch }
 
 // CheckBound rejects a criterion whose result does not depend on the measurements. For compatibility,
-// dialects other than Threshold accept one that always holds.
+// dialects other than Threshold accept one that always holds, and [Warnings] points it out.
 func (c *Criterion) CheckBound() error {
 	m := &c.Left.Metric
 	if c.Right != nil && c.Dialect == Threshold && c.Left.Format(Limit) == c.Right.Format(Limit) {
@@ -134,6 +134,11 @@ func (c *Criterion) Check(trials []PlannedTrial) error {
 	if c.Dialect != Threshold {
 		return c.checkResolution(trials)
 	}
+	return c.checkSamples(trials)
+}
+
+// checkSamples returns an error if the planned trials will not have the samples that the criterion needs.
+func (c *Criterion) checkSamples(trials []PlannedTrial) error {
 	for _, t := range c.terms() {
 		samples := map[string]int{}
 		selected := c.selected(t, trials)
@@ -163,7 +168,7 @@ func (c *Criterion) CheckBaseline(trials []PlannedTrial, baseline []*analysis.Su
 		system, most := labelsOf(&p.Facts).withoutFault(), 0
 		for _, g := range base {
 			if slices.Equal(g.labels.withoutFault(), system) {
-				most = max(most, len(g.usable()))
+				most = max(most, g.usable())
 			}
 		}
 		if most < MinSamples() {
@@ -211,30 +216,4 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 		}
 	}
 	return nil
-}
-
-// Inverse returns the threshold that was probably meant by a Limit that states the bad case, such as
-// "gap_max > 500ms". It returns "" if the criterion does not read that way.
-func (c *Criterion) Inverse() string {
-	meant := *c
-	meant.Dialect, meant.Left.Median = Threshold, false
-	accepts := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(c.Words, w) })
-	}
-	switch better := c.Left.Metric.Better; {
-	case c.Dialect != Limit || c.compares():
-		return ""
-	case c.Left.Metric.ID == verdict && !accepts(string(analysis.VerdictOK)):
-		meant.Words = []string{string(analysis.VerdictOK)}
-	case c.Left.Metric.ID == outcome && !accepts(string(analysis.Recovered), string(analysis.Unharmed)):
-		meant.Words = []string{string(analysis.Recovered), string(analysis.Unharmed)}
-	case better == results.Less && c.Op == Greater, better == results.More && c.Op == Less:
-		meant.Op = map[Operator]Operator{Greater: AtMost, Less: AtLeast}[c.Op]
-		if c.Left.Metric.Unit == metric.Ratio && c.Amount > 1 { // a ratio above 1 is a percentage without its % sign
-			meant.Amount /= 100
-		}
-	default:
-		return ""
-	}
-	return meant.String()
 }

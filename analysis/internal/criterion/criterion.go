@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/internal/humanize"
 )
@@ -35,19 +36,17 @@ type Criterion struct {
 	Percent bool
 }
 
-// A Dialect selects the defaults of a criterion. All but Threshold preserve the meaning that a form
-// of --fail-on has had since its release.
+// A Dialect is a syntax. It affects how a criterion is read and written, and which mistakes are refused,
+// but not how it is evaluated.
 type Dialect int
 
 // The dialects.
 const (
 	// Threshold applies a bound to every sample, and requires units.
 	Threshold Dialect = iota
-	// Limit applies a bound to the median of the valid trials, or of their injections of each fault.
+	// Limit is the form of --fail-on with an operator, and of claims. It applies a bound to the median.
 	Limit
-	// Change fails only if the whole confidence interval of a change is beyond the bound.
-	Change
-	// Watch applies a bound to what a watch observed, even if it is censored or not valid.
+	// Watch is the form of --fail-on that applies a bound to the outages that a watch reported.
 	Watch
 )
 
@@ -80,6 +79,28 @@ func (c *Criterion) holds(x float64) bool {
 		return x >= bound
 	}
 	return x == bound
+}
+
+// judge returns Pass or Fail if the bounds of a value leave no doubt, and otherwise Inconclusive.
+func (c *Criterion) judge(lower, upper float64) Status {
+	inside := rounded(lower) < rounded(c.Amount) && rounded(c.Amount) < rounded(upper)
+	if inside || c.holds(lower) != c.holds(upper) || math.IsNaN(lower) || math.IsNaN(upper) {
+		return Inconclusive
+	}
+	return statusOf(c.holds(lower))
+}
+
+// judgeValue applies a constant bound. An outage below the floor is measured as 0, so no value meets
+// a bound between the two.
+func (c *Criterion) judgeValue(v bounded.Value, floor float64) Status {
+	if c.belowFloor(floor) {
+		v.Upper = max(v.Upper, floor)
+	}
+	return c.judge(v.Lower, v.Upper)
+}
+
+func (c *Criterion) belowFloor(floor float64) bool {
+	return c.constant() && 0 < c.Amount && c.Amount < floor
 }
 
 // rounded removes floating-point error, so that 999 of 1000 equals 99.9%.

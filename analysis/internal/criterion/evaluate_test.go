@@ -160,7 +160,7 @@ func TestBaseline(t *testing.T) {
 	base := repeated("a", 1000, 1010, 1020, 1030)
 	const bound = "write_downtime < baseline + 10%"
 	expect(bound, repeated("a", 1500, 1510, 1520, 1530), base, "fail a, kill(leader): 1.51 s ... 1.01 s ... +49.3% ... +45.6% ... +53%")
-	expect(bound, repeated("a", 900, 1000, 1100, 1300), base, "pass a")
+	expect(bound, repeated("a", 900, 1000, 1100, 1300), base, "inconclusive a: 65")
 	expect(bound, repeated("a", 900, 2000, 2000, 2000), base, "inconclusive a")
 	expect(bound, repeated("a", 1000, 1000), base, "inconclusive a")
 	expect(bound, repeated("b", 1000), base, "inconclusive b, kill(leader)", "inconclusive a, kill(leader)")
@@ -173,6 +173,13 @@ func TestBaseline(t *testing.T) {
 		unfinished(s)
 	}
 	expect(bound, censored, base, "inconclusive a")
+
+	// The interval of failovers that vary this much is wide, but the same seeds show that nothing got worse.
+	varied := repeated("a", 1000, 1400, 1800, 2200)
+	expect(bound, repeated("a", 1050, 1400, 1700, 2300), varied, "pass a")
+	reseeded := repeated("a", 1050, 1400, 1700, 2300)
+	reseeded[0].Facts.Seed = 7
+	expect(bound, reseeded, varied, "inconclusive a")
 
 	lossy := repeated("a", 1, 1, 1, 1)
 	lossy[3].Writes.Lost = 500
@@ -191,9 +198,9 @@ func twoOutages(*analysis.Summary) (count int, longest, total time.Duration) {
 	return 2, 900 * time.Millisecond, time.Second
 }
 
-// In the forms of watch --fail-on, a value equal to the bound passes, and validity checks are ignored.
+// In the forms of watch --fail-on, a value equal to the bound passes.
 func TestWatchForms(t *testing.T) {
-	s := with(trial("a", 1), invalid)
+	s := trial("a", 1)
 	for text, want := range map[string]Status{
 		"longest gap 900ms": Pass, "longest gap 899ms": Fail, "total gap 1s": Pass, "total gap 999ms": Fail, "gaps 2": Pass, "gaps 1": Fail,
 	} {
@@ -205,4 +212,47 @@ func TestWatchForms(t *testing.T) {
 			t.Errorf("%s: got %+v, want status %d", text, got, want)
 		}
 	}
+}
+
+func TestWatchFormsDoNotPassDuringAnOutage(t *testing.T) {
+	for _, text := range []string{"longest gap 5s", "total gap 5s"} {
+		c, err := ParseWatch(text, twoOutages)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Evaluate(of(with(trial("a", 1, 900), unfinished)), nil); got[0].Status != Inconclusive {
+			t.Errorf("%s: got %+v", text, got)
+		}
+	}
+}
+
+func unrecovered(s *analysis.Summary) {
+	s.Verdict, s.Checks = analysis.VerdictUnknown, []analysis.Check{{Anomaly: analysis.AnomalyNeverCameBack}}
+}
+
+func TestUnrecoveredTrialCountsAgainstItsSystem(t *testing.T) {
+	expect := expecting(t)
+	trials := repeated("a", 500, 500, 500, 500, 500, 500, 500, 500)
+	unrecovered(trials[7])
+	base := repeated("a", 1000, 1010, 1020, 1030, 1040, 1050, 1060, 1070)
+	expect("write_downtime < 5s", trials, nil, "inconclusive a: a-8")
+	expect("median(write_downtime) < 5s", trials, nil, "inconclusive a: a-8")
+	expect("throughput > 50", trials, nil, "inconclusive a: a-8")
+	expect("write_downtime < baseline", trials, base, "inconclusive a: a-8")
+	expect("write_downtime < baseline + 10%", base, trials, "fail a")
+}
+
+func TestLatencyDoesNotImproveByFailing(t *testing.T) {
+	side := func(p99 analysis.MS, ok uint64) []*analysis.Summary {
+		trials := repeated("a", 1, 1, 1, 1)
+		for _, s := range trials {
+			s.Counts.OK = ok
+			s.Response.Successful = &analysis.Quantiles{N: ok, P99: p99}
+		}
+		return trials
+	}
+	expect := expecting(t)
+	expect("latency_p99 < baseline + 10%", side(10, 700), side(20, 990), "inconclusive a: 1% ... 30%")
+	expect("latency_p99 < baseline + 10%", side(10, 700), side(20, 700), "pass a")
+	expect("latency_p99 < 15ms", side(10, 700), nil, "pass a: 30%")
 }

@@ -19,7 +19,6 @@ const baseline = "baseline"
 var (
 	termSyntax     = regexp.MustCompile(`^([^\s()<>=]+)\s*(?:\((.*)\))?$`)
 	fractionSyntax = regexp.MustCompile(`^([0-9.]+\s*%) of\s+(.+)$`)
-	changeSyntax   = regexp.MustCompile(`^([a-z]\S*)\s+([+-])\s*([0-9].*)$`)
 )
 
 // Parse reads a criterion in the Threshold or the Limit dialect.
@@ -70,9 +69,8 @@ func HasOperator(text string) bool { return indexOutside(text, "<>=") >= 0 }
 // syntax, the error suggests the equivalent --threshold.
 func missingOperator(text string) error {
 	hint := "such as 'write_downtime < 5s' or 'error_rate < 0.1%'"
-	if parts := changeSyntax.FindStringSubmatch(strings.TrimSpace(text)); parts != nil {
-		op := map[string]Operator{"+": AtMost, "-": AtLeast}[parts[2]]
-		hint = fmt.Sprintf("such as --threshold '%s %s baseline %s %s'", parts[1], op, parts[2], parts[3])
+	if same := changeAsThreshold(text); same != "" {
+		hint = fmt.Sprintf("such as --threshold '%s'", same)
 	} else if c, err := ParseWatch(text, nil); err == nil {
 		hint = fmt.Sprintf("such as --threshold '%s <= %s'", c.Left.Format(Threshold), formatAmount(c.Amount, c.Left.Metric.Unit))
 	}

@@ -1,15 +1,18 @@
 package criterion
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
+	"nines/internal/humanize"
 )
 
 // againstBaseline pairs groups by their labels. A group that only one run has does not pass.
@@ -41,127 +44,164 @@ func (c *Criterion) againstRight(left, right groups) (all []Result) {
 				continue
 			}
 			paired = true
-			if itself := c.Left.Metric.ID == c.Right.Metric.ID && slices.Equal(g.labels, other.labels); !itself || c.Dialect == Limit {
+			if itself := c.Left.Metric.ID == c.Right.Metric.ID && slices.Equal(g.labels, other.labels); !itself {
 				all = append(all, c.finish(c.compare(g, other, other.labels.String()), g.labels.against(other.labels), g, other))
 			}
 		}
-		if !paired && c.Dialect == Threshold {
+		if !paired {
 			all = append(all, Result{Subject: g.labels.String(), Detail: "no trial or injection matches " + c.Right.Format(c.Dialect)})
 		}
 	}
 	return all
 }
 
-// Compare evaluates a criterion on one system's trials against the baseline trials, even if their system
-// names differ. The result has no subject.
-func (c *Criterion) Compare(trials, baseline []*analysis.Summary) Result {
-	var sides [2]group
-	for i, side := range [][]*analysis.Summary{trials, baseline} {
-		sides[i].trials = side
-		for _, t := range side {
-			sides[i].samples = append(sides[i].samples, c.ofTrial(&c.Left, t))
+// Compare evaluates a criterion on one system's trials against the baseline trials, even if their labels
+// differ. Its results have the given name.
+func (c *Criterion) Compare(name string, trials, baseline []*analysis.Summary) []Result {
+	renamed := func(side []*analysis.Summary) groups {
+		all := c.collect(&c.Left, side)
+		for _, g := range all {
+			last := g.labels[len(g.labels)-1]
+			if g.labels = (labels{{Name: systemName, Value: name}}); c.Left.PerInjection && last.Name == faultName {
+				g.labels = append(g.labels, last)
+			}
 		}
+		return all
 	}
-	if len(trials) == 0 || len(baseline) == 0 {
-		return inconclusive("one side has no valid trial")
-	}
-	r := c.compare(&sides[0], &sides[1], "the baseline")
-	r.Detail += c.remark(r.Status, &sides[0])
-	return r
+	return c.orNoMatch(c.againstBaseline(renamed(trials), renamed(baseline)), trials)
 }
 
 // compare computes the Hodges-Lehmann estimate of the difference between two groups, and applies the
 // bound to its confidence interval.
 func (c *Criterion) compare(g, other *group, otherName string) Result {
-	x, y, otherTerm := g.usable(), other.usable(), c.terms()[len(c.terms())-1]
+	otherTerm := c.terms()[len(c.terms())-1]
 	spared := slices.Concat(analysis.Spared(g.trials, other.trials), analysis.Spared(other.trials, g.trials))
 	switch {
-	case len(x) == 0:
+	case g.usable() == 0:
 		return inconclusive("%s", whyMissing(g, &c.Left))
-	case len(y) == 0:
+	case other.usable() == 0:
 		return inconclusive("for %s, %s", otherName, whyMissing(other, otherTerm))
-	case len(spared) > 0 && !c.Left.PerInjection && c.Dialect != Limit:
+	case len(spared) > 0 && !c.Left.PerInjection:
 		return inconclusive("the sides are not comparable, because only one supports %s", strings.Join(spared, ", "))
 	}
-	xLow, xHigh := bounds(x)
-	yLow, yHigh := bounds(y)
-	if c.Dialect == Threshold {
-		xHigh, yHigh = withUncounted(x), withUncounted(y)
+	ours, theirs := g.evidence(&c.Left), other.evidence(otherTerm)
+	x, y := ours.ForComparison(), theirs.ForComparison()
+	shift, i := view.Change(c.scale(), theirs, ours)
+	text := c.showValue(ours.Median()) + " against " + c.showValue(theirs.Median())
+	if shift.Present() && !math.IsInf(shift.Estimate, 0) {
+		text += ": " + c.showDifference(shift.Estimate)
 	}
-	estimate, interval := c.difference(xLow, yLow)
-	text := fmt.Sprintf("%s against %s: %s", c.show(stats.Median(xLow)), c.show(stats.Median(yLow)), c.showDifference(estimate))
-	of := fmt.Sprintf("%d and %d %ss", len(x), len(y), y[0].noun())
-	if math.IsNaN(interval.Lo) {
+	noun := g.samples[0].noun()
+	of := fmt.Sprintf("%d and %d %ss", g.usable(), other.usable(), noun)
+	if min(g.usable(), other.usable()) < MinSamples() {
 		return inconclusive("%s (%s; a comparison needs %d on each side)", text, of, MinSamples())
 	}
-	// A censored sample's true value may be arbitrarily high, so each end of the interval assumes the
-	// extreme case.
-	least, lower := c.difference(xLow, yHigh)
-	most, upper := c.difference(xHigh, yLow)
-	r := Result{Detail: fmt.Sprintf("%s (95%% CI %s to %s, %s)", text, c.showDifference(lower.Lo), c.showDifference(upper.Hi), of)}
-	if math.IsInf(lower.Lo, 1) { // a relative increase from zero is infinite, so show the two medians
-		r.Detail = fmt.Sprintf("%s against %s (%s)", c.show(stats.Median(xLow)), c.show(stats.Median(yLow)), of)
+	r := Result{Status: c.judge(i.Lo, i.Hi)}
+	r.Certain = r.Status != Inconclusive
+	r.Detail = fmt.Sprintf("%s (95%% CI %s to %s, %s)", text, c.showDifference(i.Lo), c.showDifference(i.Hi), of)
+	if math.IsInf(i.Lo, 1) { // an increase from zero has no percentage
+		r.Detail = fmt.Sprintf("%s (%s)", text, of)
 	}
-	r.Certain = c.holds(lower.Lo) == c.holds(upper.Hi)
+	hidden := c.hiddenByMedian(g, other, x, y)
 	switch {
-	case c.Dialect == Change:
-		best := map[bool]float64{true: lower.Lo, false: upper.Hi}[c.Op.upper()]
-		r.Status = statusOf(c.holds(estimate) || c.holds(best) && rounded(best) != rounded(c.Amount))
-		r.Certain = false
+	case r.Status != Fail && hidden != "":
+		r.withhold(hidden)
 	case r.Certain:
-		r.Status = statusOf(c.holds(lower.Lo))
-	case c.Dialect == Threshold && c.holds(0) && c.holds(least) && c.holds(most):
-		r.Status = Pass // a regression check passes on the estimate, without proof that nothing changed
-	case c.Dialect == Threshold:
-		r.Detail += "; the interval includes the bound, so more trials are needed"
-	}
-	if c.Dialect == Threshold && r.Status == Pass {
-		if why := c.hiddenByMedian(g, x, y); why != "" {
-			r.Status, r.Certain, r.Detail = Inconclusive, false, r.Detail+"; "+why
+	case c.everyPairHolds(g, other):
+		r.Status = Pass
+		r.Detail += fmt.Sprintf("; each %s meets the bound against the one with the same seed", noun)
+	default:
+		why := whyUnbounded(g, &c.Left)
+		if theirs := whyUnbounded(other, otherTerm); why == "" && theirs != "" {
+			why = "for " + otherName + ", " + theirs
 		}
+		r.Detail += "; " + cmp.Or(why, c.whatWouldDecide(shift, i, g, other))
 	}
 	return r
 }
 
-// hiddenByMedian looks for rare failures, which a comparison of typical samples cannot detect: errors or
-// lost writes in a few trials, or trials that were excluded because of a consistency violation.
-func (c *Criterion) hiddenByMedian(g *group, x, y []sample) string {
-	if at := slices.IndexFunc(g.trials, func(t *analysis.Summary) bool { return t.Verdict == analysis.VerdictIllegal }); at >= 0 {
-		return "trial " + g.trials[at].Facts.Trial + " has a consistency violation"
+func (c *Criterion) scale() bounded.Scale {
+	if c.Percent {
+		return bounded.Percent
 	}
-	mean := func(samples []sample) (sum float64) {
-		for _, s := range samples {
-			sum += s.Value
+	return bounded.Absolute
+}
+
+// meets reports whether x certainly meets the bound on its difference from y.
+func (c *Criterion) meets(x, y bounded.Value) bool {
+	d := c.scale().Difference(y, x)
+	return c.judge(d.Lower, d.Upper) == Pass
+}
+
+// everyPairHolds reports whether both groups ran with the same seeds, and each sample meets the bound against
+// its counterpart. Failover times differ so much between seeds that no interval could show that of a few trials.
+func (c *Criterion) everyPairHolds(g, other *group) bool {
+	if !c.Baseline || len(g.samples) != len(other.samples) {
+		return false
+	}
+	for _, side := range []*group{g, other} {
+		slices.SortStableFunc(side.samples, func(a, b sample) int { return cmp.Compare(a.trial.Facts.Repeat, b.trial.Facts.Repeat) })
+	}
+	x, y := g.evidence(&c.Left).Samples, other.evidence(&c.Left).Samples
+	for i := range g.samples {
+		a, b := &g.samples[i].trial.Facts, &other.samples[i].trial.Facts
+		if a.Seed != b.Seed || a.Trial != b.Trial || !c.meets(x[i].ForComparison(), y[i].ForComparison()) {
+			return false
 		}
-		return sum / float64(len(samples))
 	}
-	if m := &c.Left.Metric; m.Aggregate != metric.Median || m.Unit == metric.Count {
-		if d, _ := c.difference([]float64{mean(x)}, []float64{mean(y)}); !c.holds(d) {
-			return fmt.Sprintf("the means, %s against %s, are beyond the bound", c.show(mean(x)), c.show(mean(y)))
+	return true
+}
+
+// whatWouldDecide estimates how many samples would move an interval off the bound. Its width falls with
+// the square root of their number.
+func (c *Criterion) whatWouldDecide(shift bounded.Value, i stats.Interval, sides ...*group) string {
+	const most = 1000
+	if c.judge(shift.Lower, shift.Upper) == Inconclusive {
+		var doubt string
+		for _, s := range slices.Concat(sides[0].samples, sides[1].samples) {
+			doubt = cmp.Or(doubt, s.Doubt)
+		}
+		return fmt.Sprintf("the true change is between %s and %s%s", c.showDifference(shift.Lower), c.showDifference(shift.Upper), becauseOf(doubt))
+	}
+	reach := i.Hi - shift.Estimate
+	if shift.Estimate > c.Amount {
+		reach = shift.Estimate - i.Lo
+	}
+	n := min(len(sides[0].samples), len(sides[1].samples))
+	if needed := float64(n) * math.Pow(reach/(c.Amount-shift.Estimate), 2); needed < most {
+		return fmt.Sprintf("the interval includes the bound: about %s on each side would decide it", humanize.Count(int(needed)+1, sides[0].samples[0].noun()))
+	}
+	return "the interval includes the bound: widen the margin, or run many more trials"
+}
+
+// hiddenByMedian looks for what a comparison of typical samples cannot detect: an outage without an end or
+// failures in a few samples, and a latency that fell because the slow requests failed.
+func (c *Criterion) hiddenByMedian(g, other *group, x, y []bounded.Value) string {
+	m := &c.Left.Metric
+	if _, highest := bounded.Span(x); c.Op.upper() && math.IsInf(highest, 1) {
+		return whyUnbounded(g, &c.Left)
+	}
+	if ours, theirs := bounded.Mean(x), bounded.Mean(y); (m.Aggregate != metric.Median || m.Unit == metric.Count) && !c.meets(ours, theirs) {
+		return cmp.Or(whyUnbounded(g, &c.Left), fmt.Sprintf("the means, %s against %s, do not meet the bound", c.showValue(ours), c.showValue(theirs)))
+	}
+	if m.Omits != "" && c.Op.upper() {
+		ours, theirs := g.value(m.Omits), other.value(m.Omits)
+		_, i := bounded.Absolute.Shift(theirs.Evidence.Values(), ours.Evidence.Values(), view.Level)
+		if i.Lo > m.Tail/10 {
+			return fmt.Sprintf("it leaves out the failed requests, which rose from %s to %s: use a response_ percentile",
+				show(theirs.Estimate, metric.Ratio, math.NaN()), show(ours.Estimate, metric.Ratio, math.NaN()))
 		}
 	}
 	return ""
 }
 
+// value returns another metric of a group's trials.
+func (g *group) value(id metric.ID) view.Value {
+	return view.NewSystem("", g.trials).Value(id.Metric())
+}
+
 // MinSamples is the number of samples on each side that a comparison needs.
 func MinSamples() int { return stats.ShiftSizeFor(view.Level) }
-
-// difference estimates x minus y, in percent of y if the bound is a percentage.
-func (c *Criterion) difference(x, y []float64) (float64, stats.Interval) {
-	if !c.Percent {
-		d, i, _ := stats.Shift(y, x, view.Level)
-		return d, i
-	}
-	logs := func(values []float64) (out []float64) {
-		for _, v := range values {
-			out = append(out, math.Log(v))
-		}
-		return out
-	}
-	d, i, _ := stats.Shift(logs(y), logs(x), view.Level)
-	i.Lo, i.Hi = 100*math.Expm1(i.Lo), 100*math.Expm1(i.Hi)
-	return 100 * math.Expm1(d), i
-}
 
 func (c *Criterion) showDifference(d float64) string {
 	text := show(d, c.Left.Metric.Unit, c.Amount)

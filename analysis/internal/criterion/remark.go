@@ -20,13 +20,25 @@ import (
 func (c *Criterion) remark(status Status, g *group) string {
 	switch {
 	case status == Pass && c.Dialect != Watch && (c.Op.upper() || c.Op == Equal): // the Watch dialect counts every outage
-		return c.uncounted(g) + c.labelsBeyondBound(g)
+		return c.uncounted(g) + c.labelsBeyondBound(g) + c.omittedRequests(g)
 	case status == Inconclusive && c.Left.Metric.ID == metric.WriteDowntime && len(g.trials) > 0 && !slices.ContainsFunc(g.trials, mayHaveWritten):
 		return "; there were no writes, so use gap_max or gap_total"
 	case status == Inconclusive && slices.ContainsFunc(g.trials, c.includesLag):
 		return "; the value includes the send lag of nines itself"
 	case status == Inconclusive:
 		return c.labelsBeyondBound(g)
+	}
+	return ""
+}
+
+// omittedRequests states the error rate if a percentile leaves out more failed requests than it has above it.
+func (c *Criterion) omittedRequests(g *group) string {
+	m := &c.Left.Metric
+	if m.Omits == "" || !c.constant() {
+		return ""
+	}
+	if failed := g.value(m.Omits).Estimate; failed > m.Tail {
+		return fmt.Sprintf("; %s does not count the %s of the requests that failed (use %s)", m.ID.Short(), show(failed, metric.Ratio, math.NaN()), m.Omits)
 	}
 	return ""
 }
@@ -40,9 +52,9 @@ func (c *Criterion) labelsBeyondBound(g *group) string {
 	var parts []string
 	for _, t := range g.trials {
 		for i := range t.ByLabel {
-			s := sample{Sample: metric.OfLabel(c.Left.Metric.ID, t, &t.ByLabel[i])}
-			if len(t.ByLabel) > 1 && s.present() && s.Value >= c.Amount && !c.holds(s.Value) {
-				parts = append(parts, fmt.Sprintf("%q with %s", t.ByLabel[i].Label, c.showSample(&s)))
+			s := metric.OfLabel(c.Left.Metric.ID, t, &t.ByLabel[i])
+			if len(t.ByLabel) > 1 && s.Estimate >= c.Amount && !c.holds(s.Estimate) {
+				parts = append(parts, fmt.Sprintf("%q with %s", t.ByLabel[i].Label, c.showValue(s.Value)))
 			}
 		}
 	}
@@ -78,15 +90,15 @@ func (c *Criterion) uncounted(g *group) string {
 		var where string
 		for _, t := range g.trials {
 			if counted := countedBy(c.Left.Metric.ID, t); counted != nil {
-				if x := timeOutside(c.underFault(g, t, part.outages(t)), counted.List); x.Value > worst.Value {
+				if x := timeOutside(c.underFault(g, t, part.outages(t)), counted.List); x.Estimate > worst.Estimate {
 					worst, where = x, t.Facts.Trial
 				}
 			}
 		}
-		if worst.Value == 0 {
+		if worst.Estimate == 0 {
 			continue
 		}
-		text := show(worst.Value, metric.Milliseconds, math.NaN())
+		text := show(worst.Estimate, metric.Milliseconds, math.NaN())
 		if worst.Censored {
 			text = "at least " + text
 		}
@@ -158,7 +170,7 @@ func timeOutside(some analysis.Outages, counted []analysis.Outage) (x metric.Sam
 			rest -= overlap(o, full)
 		}
 		if rest == o.Length || rest > max(some.Threshold, 2*some.Resolution) {
-			x.Value, x.Censored = x.Value+float64(rest), x.Censored || o.Censored
+			x = metric.Observed(x.Estimate+float64(rest), x.Censored || o.Censored)
 		}
 	}
 	return x

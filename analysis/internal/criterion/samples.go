@@ -1,39 +1,32 @@
 package criterion
 
 import (
-	"math"
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/results"
 )
 
 // A sample is a term's value in one trial or fault injection.
 type sample struct {
-	metric.Sample        // its Value is NaN if the metric is missing or not numeric
-	word          string // the value, if the metric is verdict or outcome
-	origin        string // the trial, and the fault if there is one
-	trust         trust
-	injection     bool // the sample covers one injection, not a whole trial
-	extra         bool // downtime that no single injection accounts for; it is not part of a median
+	view.Observation // its value is absent if the metric is missing or not numeric
+
+	word      string // the value, if the metric is verdict or outcome
+	trial     *analysis.Summary
+	origin    string // the trial, and the fault if there is one
+	injection bool   // the sample covers one injection, not a whole trial
+	extra     bool   // downtime that no single injection accounts for; it is not part of a median
 }
 
-// trust says whether a sample may decide a pass, only a failure, or neither.
-type trust int
+func (s *sample) present() bool { return s.word != "" || s.Present() }
 
-const (
-	trusted   trust = iota
-	failsOnly       // can breach a bound but not meet one, as in a trial with a consistency violation
-	untrusted       // a validity check that affects the metric failed
-)
-
-func (s *sample) present() bool { return s.word != "" || !math.IsNaN(s.Value) }
+func (s *sample) valid() bool { return s.Status() == view.Valid }
 
 func (s *sample) noun() string {
-	if s.injection {
+	if s.injection || s.extra {
 		return "injection"
 	}
 	return "trial"
@@ -69,16 +62,16 @@ func (all *groups) of(l labels, trials ...*analysis.Summary) *group {
 func (c *Criterion) collect(t *Term, trials []*analysis.Summary) (all groups) {
 	for _, trial := range trials {
 		if t.PerInjection {
-			c.addInjections(&all, t, trial)
+			addInjections(&all, t, trial)
 		}
 		// Downtime is also defined for a trial without faults.
-		if !t.PerInjection || c.Dialect == Threshold && len(trial.Episodes) == 0 && t.Metric.Trial != nil {
+		if !t.PerInjection || len(trial.Episodes) == 0 && t.Metric.Trial != nil {
 			g := all.of(labelsOf(&trial.Facts), trial)
-			g.samples = append(g.samples, c.ofTrial(t, trial))
+			g.samples = append(g.samples, ofTrial(t, trial))
 		}
 	}
 	all = slices.DeleteFunc(all, func(g *group) bool { return !g.labels.match(t.Selectors) })
-	if c.Dialect != Threshold || !t.PerInjection {
+	if !t.PerInjection {
 		return all
 	}
 	if c.everySample() {
@@ -93,25 +86,21 @@ func (c *Criterion) collect(t *Term, trials []*analysis.Summary) (all groups) {
 	})
 }
 
-func (c *Criterion) ofTrial(t *Term, trial *analysis.Summary) sample {
-	s := sample{Sample: metric.None(), origin: "trial " + trial.Facts.Trial}
-	if !t.Numeric() {
-		s.word = string(trial.Verdict)
-		if trial.Facts.Expect != "" || !trial.Valid && trial.Verdict != analysis.VerdictIllegal {
-			s.trust = untrusted
-		}
+func ofTrial(t *Term, trial *analysis.Summary) sample {
+	s := sample{trial: trial, origin: "trial " + trial.Facts.Trial}
+	if t.Numeric() {
+		s.Observation = view.Observe(t.Metric, t.Metric.Trial(trial), trial, nil)
 		return s
 	}
-	s.Sample = t.Metric.Trial(trial)
-	s.trust = c.trustOf(t, trial, func() view.Value { return view.NewSystem("", []*analysis.Summary{trial}).Value(t.Metric) })
-	s.Censored = s.Censored && c.Dialect != Watch && c.Dialect != Change
+	s.Observation = view.Observe(t.Metric, metric.None(), trial, nil)
+	s.word = string(trial.Verdict)
 	return s
 }
 
-func (c *Criterion) addInjections(all *groups, t *Term, trial *analysis.Summary) {
+func addInjections(all *groups, t *Term, trial *analysis.Summary) {
 	own := labelsOf(&trial.Facts)
 	for i := range trial.Episodes {
-		if e := &trial.Episodes[i]; e.NA != "" && c.Dialect == Threshold {
+		if e := &trial.Episodes[i]; e.NA != "" {
 			all.of(own.withFault(e.Fault), trial).unsupported = []string{e.Fault}
 		}
 	}
@@ -121,51 +110,38 @@ func (c *Criterion) addInjections(all *groups, t *Term, trial *analysis.Summary)
 			g.ineffective++
 			continue
 		}
-		s := sample{Sample: metric.None(), origin: e.Fault + " in trial " + trial.Facts.Trial, injection: true}
-		m := t.Metric
+		s := sample{trial: trial, origin: e.Fault + " in trial " + trial.Facts.Trial, injection: true}
 		if t.Numeric() {
-			s.Sample = m.Episode(&e)
-			s.Censored = s.Censored && !c.endsWithinBound(&m, trial, s.Value)
+			s.Observation = view.Observe(t.Metric, ofInjection(&t.Metric, &e), trial, e.Episode)
 		} else { // an outcome is derived from the outages, so it has the validity of the downtime metric
-			s.word, m = string(e.Outcome.Ending), metric.Downtime.Metric()
+			m := metric.Downtime.Metric()
+			s.Observation = view.Observe(m, m.Episode(&e), trial, e.Episode)
+			s.Sample = metric.None()
+			s.word = string(e.Outcome.Ending)
 		}
-		s.trust = c.trustOf(t, trial, func() view.Value { return view.Injections{Episodes: []metric.Episode{e}}.Value(m) })
 		g.samples = append(g.samples, s)
 	}
 }
 
-// endsWithinBound reports whether downtime that lasted into the next fault, or the next mark of a
-// watch, is known from the rest of the trial to have ended within the bound.
-func (c *Criterion) endsWithinBound(m *metric.Metric, trial *analysis.Summary, seen float64) bool {
-	if c.Dialect != Threshold || !c.everySample() || !c.Op.upper() || m.ID.ForKeys() != metric.WriteDowntime && m.ID.ForKeys() != metric.ReadDowntime {
-		return false
+// ofInjection returns a metric's sample. If read or write downtime lasted into the next fault, or the next
+// mark of a watch, the rest of the trial limits it.
+func ofInjection(m *metric.Metric, e *metric.Episode) metric.Sample {
+	x := m.Episode(e)
+	kind, ok := kindOf(m)
+	if !ok || !x.Censored || m.Trial(e.Trial).Censored {
+		return x
 	}
-	whole := m.Trial(trial)
-	longest := unattributed(m, trial)
-	return !whole.Censored && c.holds(min(whole.Value+whole.Above, seen+longest.Value+longest.Above))
+	seen := metric.Of(x.Estimate).AsTotalOf(metric.OutagesOfKind(e.Trial, kind), float64(e.Start), float64(e.Until))
+	if longest := unattributed(m, e.Trial); longest.Present() {
+		x.Upper = min(m.Trial(e.Trial).Upper, seen.Upper+longest.Upper)
+	}
+	return x
 }
 
-// trustOf judges a sample by the validity of its metric. The older dialects judge the whole trial.
-func (c *Criterion) trustOf(t *Term, trial *analysis.Summary, alone func() view.Value) trust {
-	switch {
-	case c.Dialect == Watch, c.Dialect != Threshold && trial.NoEvidence() == "":
-		return trusted
-	case c.Dialect != Threshold:
-		return untrusted
-	}
-	v := alone()
-	status := v.Validity.Status
-	if !v.Present() {
-		status = view.StatusOf(trial)
-	}
-	harm := t.Metric.Aggregate == metric.Sum && t.Metric.Better == results.Less // lost writes count even in an invalid trial
-	switch {
-	case status == view.Valid:
-		return trusted
-	case status == view.Invalid && !harm:
-		return untrusted
-	}
-	return failsOnly
+// kindOf returns the kind of operation whose downtime a metric is.
+func kindOf(m *metric.Metric) (kind bench.Kind, ok bool) {
+	kind, ok = map[metric.ID]bench.Kind{metric.WriteDowntime: bench.Write, metric.ReadDowntime: bench.Read}[m.ID.ForKeys()]
+	return kind, ok
 }
 
 // mergeFaults merges each system's per-fault groups into one group with all its injections.
@@ -180,9 +156,9 @@ func (c *Criterion) mergeFaults(byFault groups, t *Term) (all groups) {
 	}
 	for _, g := range all {
 		for _, trial := range g.trials {
-			if len(trial.Episodes) > 0 {
-				s := c.ofTrial(t, trial)
-				s.Sample, s.extra = unattributed(&t.Metric, trial), true
+			if x := unattributed(&t.Metric, trial); len(trial.Episodes) > 0 && x.Present() {
+				s := ofTrial(t, trial)
+				s.Sample, s.extra = x, true
 				s.origin += ", not within one injection"
 				g.samples = append(g.samples, s)
 			}
@@ -195,44 +171,56 @@ func (c *Criterion) mergeFaults(byFault groups, t *Term) (all groups) {
 // fault, or one that lasts into the next. It is the longest single outage of the trial.
 func unattributed(m *metric.Metric, trial *analysis.Summary) metric.Sample {
 	whole := m.Trial(trial)
-	kind, ok := map[metric.ID]bench.Kind{metric.WriteDowntime: bench.Write, metric.ReadDowntime: bench.Read}[m.ID.ForKeys()]
+	kind, ok := kindOf(m)
 	if !ok { // the metric has no list of outages, so use the remainder of the trial's total
+		var parts []bounded.Value
 		for i := range trial.Episodes {
 			if e := &trial.Episodes[i]; e.NA == "" && e.Error == "" && e.Evidence != "" {
-				x := m.Episode(&metric.Episode{Episode: e, Trial: trial})
-				whole.Value, whole.Below, whole.Above = whole.Value-x.Value, max(0, whole.Below-x.Below), max(0, whole.Above-x.Above)
+				parts = append(parts, m.Episode(&metric.Episode{Episode: e, Trial: trial}).Value)
 			}
 		}
-		whole.Value = max(0, whole.Value)
+		covered := bounded.Sum(parts)
+		rest := bounded.Observed(max(0, whole.Estimate-covered.Estimate), whole.Censored)
+		rest.Lower = min(rest.Lower, max(0, whole.Lower-covered.Lower))
+		if !covered.Censored {
+			rest.Upper = max(rest.Upper, whole.Upper-covered.Upper)
+		}
+		whole.Value = rest
 		return whole
 	}
 	ofKind := metric.OutagesOfKind(trial, kind)
-	if len(trial.Gaps.List)+len(trial.Gaps.Uncounted)+len(ofKind.List)+len(ofKind.Uncounted) == 0 || math.IsNaN(whole.Value) {
+	if len(trial.Gaps.List)+len(trial.Gaps.Uncounted)+len(ofKind.List)+len(ofKind.Uncounted) == 0 || !whole.Present() {
 		return metric.None()
 	}
-	whole.Value = 0
+	whole.Estimate = 0
 	for _, o := range slices.Concat(trial.Gaps.List, ofKind.List) {
-		whole.Value = max(whole.Value, float64(o.Length))
+		whole.Estimate = max(whole.Estimate, float64(o.Length))
 	}
 	return whole.AsLongestOf(&trial.Gaps, ofKind)
 }
 
-// usable returns the samples that have a value and can be relied on.
-func (g *group) usable() []sample {
-	return slices.DeleteFunc(slices.Clone(g.samples), func(s sample) bool { return s.trust != trusted || !s.present() || s.extra })
-}
-
-// bounds returns the lower and upper bounds of the samples, each in ascending order.
-func bounds(samples []sample) (low, high []float64) {
-	for _, s := range samples {
-		low, high = append(low, s.Value), append(high, s.Value)
-		if s.Censored {
-			high[len(high)-1] = math.Inf(1)
+// count returns how many samples of trials or injections meet a condition.
+func (g *group) count(is func(*sample) bool) (n int) {
+	for i := range g.samples {
+		if s := &g.samples[i]; !s.extra && is(s) {
+			n++
 		}
 	}
-	slices.Sort(low)
-	slices.Sort(high)
-	return low, high
+	return n
+}
+
+// usable returns the number of samples that have a value and can be relied on.
+func (g *group) usable() int {
+	return g.count(func(s *sample) bool { return s.valid() && s.present() })
+}
+
+// evidence returns what each sample shows.
+func (g *group) evidence(t *Term) view.Evidence {
+	var all []view.Observation
+	for _, s := range g.samples {
+		all = append(all, s.Observation)
+	}
+	return view.Weigh(t.Metric, all)
 }
 
 // Pointers converts summaries to the form that [Criterion.Evaluate] takes.

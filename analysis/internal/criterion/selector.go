@@ -101,14 +101,10 @@ func (l labels) against(other labels) string {
 	return l.String() + " against " + differ.String()
 }
 
-// counterparts reports whether two groups differ only in what the right term selects. In the Limit
-// dialect, the left term must select it too.
+// counterparts reports whether two groups differ only in what the right term selects.
 func (c *Criterion) counterparts(left, right labels) bool {
-	selected := func(t *Term, v results.Variable) bool {
-		return slices.ContainsFunc(t.Selectors, func(s Selector) bool { return s.names(v) })
-	}
 	for _, v := range left {
-		free := selected(c.Right, v) && (c.Dialect != Limit || selected(&c.Left, v))
+		free := slices.ContainsFunc(c.Right.Selectors, func(s Selector) bool { return s.names(v) })
 		if !free && !slices.Contains(right, v) {
 			return false
 		}

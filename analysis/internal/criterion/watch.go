@@ -56,18 +56,21 @@ func ParseWatch(text string, outages Outages) (Criterion, error) {
 				x = x.AtLeast(metric.Of(count).AsCountOf(&analysis.Outages{Uncounted: metric.Unobserved(o)}))
 			case id == metric.LongestOutage:
 				x.Floor = max(x.Floor, float64(o.Threshold), float64(o.NoiseFloor))
-				x = x.AtLeast(metric.Of(o.Max).AsLongestOf(o))
+				x = x.AtLeast(metric.Observed(o.Max, metric.OutageTime(o).Censored).AsLongestOf(o))
 			default:
 				x.Floor = max(x.Floor, float64(o.Threshold), float64(o.NoiseFloor))
-				x = x.AtLeast(metric.Of(x.Value).AsTotalOf(o, 0, math.Inf(1)))
+				x = x.AtLeast(metric.Observed(x.Estimate, x.Censored || metric.OutageTime(o).Censored).AsTotalOf(o, 0, math.Inf(1)))
 			}
+		}
+		if id != metric.Outages {
+			x.Value = x.CensoredIf(metric.ConnectDowntime.Metric().Trial(s).Censored)
 		}
 		return x
 	})
 	return c, nil
 }
 
-// checkResolution refuses a --fail-on of a watch whose bound is shorter than the outages that the watch
+// checkResolution returns an error for a watch if the bound is shorter than the outages that the watch
 // can detect.
 func (c *Criterion) checkResolution(trials []PlannedTrial) error {
 	id := c.Left.Metric.ID

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/bench"
 	"nines/internal/outage"
 )
@@ -38,14 +39,15 @@ func outside(o analysis.Outage, from, to float64) (length float64, overlaps bool
 
 // AsTotalOf returns the sample with the bounds of the total length of the outages in a period, in ms.
 func (x Sample) AsTotalOf(all *analysis.Outages, from, to float64) Sample {
-	x.Below, x.Above, x.Doubt = 0, 0, ""
+	x.Value = x.Nominal()
+	x.Doubt = ""
 	for _, o := range all.List {
 		if _, ok := outside(o, from, to); ok {
 			lower, upper := boundsOf(o)
-			x.Below, x.Above = x.Below+float64(o.Length)-lower, x.Above+upper-float64(o.Length)
+			x.Value = x.Widened(float64(o.Length)-lower, upper-float64(o.Length))
 		}
 	}
-	return x.withUncounted(all.Uncounted, from, to).withFloor(Sample{}.withUncounted(Unobserved(all), from, to).Above)
+	return x.withUncounted(all.Uncounted, from, to).withFloor(Of(0).withUncounted(Unobserved(all), from, to).Upper)
 }
 
 // WithUnobserved returns the sample of a total time, with its upper bound raised by the time in a period
@@ -65,7 +67,7 @@ func (x Sample) withUncounted(gaps []analysis.Outage, from, to float64) Sample {
 	for _, o := range gaps {
 		if cut, ok := outside(o, from, to); ok {
 			upper := max(0, float64(o.Upper)-cut)
-			if x.Above += upper; upper > longest {
+			if x.Upper += upper; upper > longest {
 				longest, x.Doubt = upper, o.Reason
 			}
 		}
@@ -75,7 +77,7 @@ func (x Sample) withUncounted(gaps []analysis.Outage, from, to float64) Sample {
 
 // withFloor raises the floor of a length of 0 to what unobserved time may hide, so that it is shown as under that.
 func (x Sample) withFloor(unobserved float64) Sample {
-	if x.Value == 0 {
+	if x.Estimate == 0 {
 		x.Floor = max(x.Floor, unobserved)
 	}
 	return x
@@ -83,11 +85,11 @@ func (x Sample) withFloor(unobserved float64) Sample {
 
 // AsLongestOf returns the sample with the bounds of the longest of the outages.
 func (x Sample) AsLongestOf(streams ...*analysis.Outages) Sample {
-	lowest, highest := 0.0, x.Value
+	lowest, highest := 0.0, x.Estimate
 	x.Doubt = ""
 	for _, all := range streams {
 		paused := slices.ContainsFunc(all.Uncounted, isOrdinary) // otherwise the requests were only far apart
-		if (x.Value > 0 || paused) && float64(all.NoiseFloor) > highest {
+		if (x.Estimate > 0 || paused) && float64(all.NoiseFloor) > highest {
 			highest, x.Doubt = float64(all.NoiseFloor), outage.Ordinary.String()
 		}
 		for _, o := range slices.DeleteFunc(slices.Concat(all.List, all.Uncounted), isOrdinary) {
@@ -97,7 +99,7 @@ func (x Sample) AsLongestOf(streams ...*analysis.Outages) Sample {
 			}
 		}
 	}
-	x.Below, x.Above = max(0, x.Value-lowest), highest-x.Value
+	x.Value = x.Nominal().Widened(max(0, x.Estimate-lowest), highest-x.Estimate)
 	return x.withFloor(highest)
 }
 
@@ -106,21 +108,19 @@ func isOrdinary(o analysis.Outage) bool { return o.Reason == outage.Ordinary.Str
 
 // AsCountOf returns the sample with the bounds of the number of outages.
 func (x Sample) AsCountOf(all *analysis.Outages) Sample {
-	x = x.withUncounted(all.Uncounted, 0, math.Inf(1))
-	x.Above = float64(len(all.Uncounted))
+	x.Doubt = x.withUncounted(all.Uncounted, 0, math.Inf(1)).Doubt
+	x.Upper += float64(len(all.Uncounted))
 	return x
 }
 
 // AtLeast returns the sample, given that its true value is at least that of another.
 func (x Sample) AtLeast(other Sample) Sample {
-	if math.IsNaN(x.Value) || math.IsNaN(other.Value) {
+	if !x.Present() || !other.Present() {
 		return x
 	}
-	lower, upper := max(x.Value-x.Below, other.Value-other.Below), max(x.Value+x.Above, other.Value+other.Above)
-	if upper > x.Value+x.Above {
+	if other.Upper > x.Upper {
 		x.Doubt = other.Doubt
 	}
-	x.Value = max(x.Value, other.Value)
-	x.Below, x.Above = x.Value-lower, upper-x.Value
+	x.Value = bounded.Max(x.Value, other.Value)
 	return x
 }

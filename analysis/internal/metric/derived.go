@@ -2,8 +2,10 @@ package metric
 
 import (
 	"math"
+	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/bench"
 	"nines/results"
 )
@@ -49,7 +51,12 @@ func derived() []Metric {
 	whole := func(s *summary) *analysis.Quantiles { return &s.Response }
 	baseline := func(s *summary) *analysis.Quantiles { return &s.Steady.Response }
 	latency := func(id ID, label string, q float64, period func(*summary) *analysis.Quantiles, definition string) Metric {
+		omits := ErrorRate
+		if strings.HasPrefix(string(id), "baseline_") {
+			omits = BaselineErrorRate
+		}
 		return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: label, Definition: definition, Missing: TooFewSamples,
+			Omits: omits, Tail: 1 - q,
 			Trial: func(s *summary) Sample {
 				x := Latency(period(s), q)
 				x.Weak = period(s) == &s.Response && s.Response.Successful == nil && s.Weak("response", q)
@@ -155,7 +162,7 @@ func Errors(c *analysis.Counts) Sample {
 	if c == nil || c.Due == 0 {
 		return None()
 	}
-	return Sample{Value: float64(c.Due-c.OK) / float64(c.Due), Base: float64(c.Due)}
+	return share(c.Due-c.OK, c.Due)
 }
 
 // errorsOfService is like [Errors], but leaves out the probes of an existing service for which nines had no
@@ -171,14 +178,15 @@ func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
 // bound, and unknown if the log has none. The upper bound takes the missing requests for failures.
 func ifLogged(s *analysis.Summary, x Sample) Sample {
 	if s.Facts.OmitsFailures() {
-		if x.Censored = x.Value > 0; !x.Censored {
+		if !(x.Estimate > 0) {
 			return None()
 		}
+		x.Value = x.CensoredIf(true)
 		return x
 	}
 	if e := s.Facts.Elsewhere; e != nil && e.Log != nil && x.Base > 0 {
 		missing := float64(e.Log.Missing + e.Log.FailedChecks)
-		x.Above = (1 - x.Value) * missing / (x.Base + missing)
+		x.Upper += (1 - x.Estimate) * missing / (x.Base + missing)
 	}
 	return x
 }
@@ -188,7 +196,7 @@ func lost(w *analysis.Writes) Sample {
 	if w == nil {
 		return None()
 	}
-	return Sample{Value: float64(w.Lost), Censored: w.Unread > 0, Above: float64(w.Unread), Base: float64(w.Acknowledged)}
+	return Sample{Value: bounded.Observed(float64(w.Lost), w.Unread > 0), Base: float64(w.Acknowledged)}
 }
 
 func connectDowntime(s *analysis.Summary) Sample {
@@ -196,37 +204,34 @@ func connectDowntime(s *analysis.Summary) Sample {
 		return None()
 	}
 	var x Sample
+	var outages []bounded.Value
 	for _, i := range s.Facts.Incidents {
 		if i.Kind == results.NewConnectionsDown && i.Node == "" {
-			x.Value, x.Censored = x.Value+1000*i.Length().Seconds(), x.Censored || i.Ongoing
-			x.Resolution = max(x.Resolution, 1000*i.Within.Seconds())
-			x.Below, x.Above = x.Below+1000*i.Within.Seconds(), x.Above+1000*i.Within.Seconds()
+			within := 1000 * i.Within.Seconds()
+			outages = append(outages, bounded.Observed(1000*i.Length().Seconds(), i.Ongoing).Widened(within, within))
+			x.Resolution = max(x.Resolution, within)
 		}
 	}
+	x.Value = bounded.Sum(outages)
 	return x.WithUnobserved(s, 0, math.Inf(1))
 }
 
 // kindDowntime declares the downtime of reads or of writes. Their outages include the full outages, but not in a
 // summary from an earlier release, so the full downtime is a lower bound.
 func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stretches) Metric {
-	atLeast := func(x Sample, full Sample) Sample {
-		x = x.AtLeast(full)
-		x.Censored = x.Censored || full.Censored
-		return x
-	}
 	return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: kind.String() + " downtime",
 		Definition: "total time in which no " + kind.String() + " succeeded on any node" + untilNext,
 		Trial: func(s *analysis.Summary) Sample {
-			return atLeast(OutageTime(OutagesOfKind(s, kind)), OutageTime(&s.Gaps))
+			return OutageTime(OutagesOfKind(s, kind)).AtLeast(OutageTime(&s.Gaps))
 		},
 		Episode: func(e *Episode) Sample {
 			gaps, from, to := OutagesOfKind(e.Trial, kind), float64(e.Start), float64(e.Until)
 			x, out := OutageTime(gaps), ofEpisode(e)
-			if math.IsNaN(x.Value) {
+			if !x.Present() {
 				return x
 			}
-			x.Value, x.Censored = float64(out.Total), out.Censored
-			return atLeast(x.AsTotalOf(gaps, from, to), Sample{Value: float64(e.Out.Total), Censored: e.Out.Censored}.AsTotalOf(&e.Trial.Gaps, from, to))
+			x.Value = bounded.Observed(float64(out.Total), out.Censored)
+			return x.AsTotalOf(gaps, from, to).AtLeast(Observed(e.Out.Total, e.Out.Censored).AsTotalOf(&e.Trial.Gaps, from, to))
 		}}
 }
 

@@ -17,7 +17,7 @@ func OfLabel(id ID, s *analysis.Summary, l *analysis.LabelOut) Sample {
 	case id == TotalDowntime, (id == WriteDowntime || id == ReadDowntime) && len(s.Episodes) == 0:
 		return x
 	case id == LongestOutage, id == Downtime, id == WriteDowntime, id == ReadDowntime:
-		x.Value = float64(l.Gaps.Max)
+		x.Estimate = float64(l.Gaps.Max)
 		return x.AsLongestOf(&l.Gaps)
 	}
 	return None()

@@ -8,13 +8,13 @@
 package metric
 
 import (
-	"math"
 	"slices"
 	"strings"
 	"sync"
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/bounded"
 	"nines/results"
 )
 
@@ -31,6 +31,11 @@ type Metric struct {
 	Aggregate  Aggregate
 	Missing    Absence // what a sample without a value means
 
+	// For a percentile of the successful requests, Omits is the error rate of the requests that it leaves
+	// out, and Tail is the fraction of the others that are above it.
+	Omits ID
+	Tail  float64
+
 	Trial   func(*analysis.Summary) Sample // nil if trials do not have the metric
 	Episode func(*Episode) Sample          // nil if fault injections do not have it
 }
@@ -44,22 +49,46 @@ type Episode struct {
 
 // A Sample is a metric's value in one trial or episode.
 type Sample struct {
-	Value      float64 // NaN if there is none
-	Censored   bool    // the value is a lower bound
+	bounded.Value
 	Base       float64 // the denominator: requests for an error rate, acknowledged writes for lost writes
 	Resolution float64 // the largest measurement error, in the metric's unit; 0 if negligible
 	Floor      float64 // smaller values are measured as 0
 	Weak       bool    // a percentile that rests on few independent operations
-
-	Below, Above float64 // how far the true value may be below and above Value
-	Doubt        string  // the [analysis.Outage].Reason of the longest uncounted gap in Above, if there is one
+	Doubt      string  // the [analysis.Outage].Reason of the longest uncounted gap in Upper, if there is one
 }
 
 // Of is a sample that has only a value.
-func Of[T ~float64 | ~int | ~uint64](value T) Sample { return Sample{Value: float64(value)} }
+func Of[T ~float64 | ~int | ~uint64](value T) Sample { return Observed(value, false) }
+
+// Observed is like [Of], but the value is only a lower bound if censored is set.
+func Observed[T ~float64 | ~int | ~uint64](value T, censored bool) Sample {
+	return Sample{Value: bounded.Observed(float64(value), censored)}
+}
 
 // None is the sample of a trial or episode that does not have the metric.
-func None() Sample { return Sample{Value: math.NaN()} }
+func None() Sample { return Sample{Value: bounded.None()} }
+
+// share is the sample of a fraction.
+func share[T ~uint32 | ~uint64](part, whole T) Sample {
+	return Sample{Value: bounded.Exact(float64(part) / float64(whole)), Base: float64(whole)}
+}
+
+// ForComparison returns the value without the error of its resolution, which affects both sides of a
+// comparison alike. The upper bound still includes what uncounted gaps may hide.
+func (x Sample) ForComparison() bounded.Value {
+	if x.Resolution == 0 {
+		return x.Value
+	}
+	v := x.Nominal()
+	if x.Doubt != "" {
+		v.Upper = x.Upper
+	}
+	return v
+}
+
+// CountsDamage reports whether the metric counts events such as lost writes, which have happened even if
+// their trial is not valid.
+func (m Metric) CountsDamage() bool { return m.Aggregate == Sum && m.Better == results.Less }
 
 // Aggregate says how samples are combined.
 type Aggregate int

@@ -49,12 +49,12 @@ func TestFailuresAreNotLatency(t *testing.T) {
 		Response: analysis.Quantiles{N: 1000, P50: 2, P99: inf, Max: inf, Successful: &analysis.Quantiles{N: 700, P50: 1.5, P99: 9, Max: 12}},
 	}
 	for id, want := range map[ID]float64{ErrorRate: 0.3, LatencyP50: 1.5, LatencyP99: 9, LatencyMax: 12, ResponseP99: math.Inf(1)} {
-		if got := id.Metric().Trial(s).Value; got != want {
+		if got := id.Metric().Trial(s).Estimate; got != want {
 			t.Errorf("%s = %v, want %v", id, got, want)
 		}
 	}
 	s.Response.Successful = nil // summaries of earlier releases lack this field
-	if got := LatencyP99.Metric().Trial(s).Value; !math.IsNaN(got) {
+	if got := LatencyP99.Metric().Trial(s).Estimate; !math.IsNaN(got) {
 		t.Errorf("p99 of unknown successful requests = %v", got)
 	}
 }
@@ -63,10 +63,10 @@ func TestWriteDowntimeIncludesFullOutages(t *testing.T) {
 	s := &analysis.Summary{ByKind: []analysis.KindOut{{Kind: "write", Gaps: analysis.Outages{Measured: true, Threshold: 60}}}}
 	for _, c := range []struct{ full, writes, want analysis.MS }{{40, 0, 40}, {0, 3000, 3000}, {1000, 1020, 1020}} {
 		e := &Episode{Trial: s, Episode: &analysis.Episode{Out: analysis.Stretches{Total: c.full}, OutWrites: analysis.Stretches{Total: c.writes}}}
-		if got := WriteDowntime.Metric().Episode(e); got.Value != float64(c.want) || got.Floor != 60 {
+		if got := WriteDowntime.Metric().Episode(e); got.Estimate != float64(c.want) || got.Floor != 60 {
 			t.Errorf("full outage %v, write probes %v: %+v, want %v", c.full, c.writes, got, c.want)
 		}
-		if got := ReadDowntime.Metric().Episode(e); !math.IsNaN(got.Value) {
+		if got := ReadDowntime.Metric().Episode(e); !math.IsNaN(got.Estimate) {
 			t.Errorf("read downtime without read probes: %+v", got)
 		}
 	}
@@ -100,8 +100,8 @@ func TestPartialOutage(t *testing.T) {
 		"a hiccup":                {timeline(50, 52, 6), 0, math.NaN(), false},
 		"a full outage, no other": {full, 0, math.NaN(), false},
 	} {
-		length, share := PartialOutage.Metric().Trial(c.trial), PartialOutageShare.Metric().Trial(c.trial).Value
-		if length.Value != c.ms || length.Censored != c.censored || math.IsNaN(share) != math.IsNaN(c.share) || math.Abs(share-c.share) > 1e-9 {
+		length, share := PartialOutage.Metric().Trial(c.trial), PartialOutageShare.Metric().Trial(c.trial).Estimate
+		if length.Estimate != c.ms || length.Censored != c.censored || math.IsNaN(share) != math.IsNaN(c.share) || math.Abs(share-c.share) > 1e-9 {
 			t.Errorf("%s: %+v affecting %v, want %v ms affecting %v", name, length, share, c.ms, c.share)
 		}
 	}

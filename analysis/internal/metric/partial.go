@@ -36,14 +36,14 @@ func (d degradation) length() Sample {
 	if !d.measured {
 		return None()
 	}
-	return Sample{Value: d.ms, Censored: d.censored}
+	return Observed(d.ms, d.censored)
 }
 
 func (d degradation) share() Sample {
 	if d.requests == 0 {
 		return None()
 	}
-	return Sample{Value: float64(d.affected) / float64(d.requests), Base: float64(d.requests)}
+	return share(d.affected, d.requests)
 }
 
 // partialOutage examines the requests that were scheduled between two times, in ms.

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/bounded"
 	"nines/bench"
 	"nines/results"
 )
@@ -37,6 +38,7 @@ const (
 	ServerMemory         ID = "server_memory_mb"
 	InDoubtMax           ID = "in_doubt_max_ms"
 	InDoubtTxns          ID = "in_doubt_txns"
+	writesLost           ID = "writes_lost"
 	Worst100ms           ID = "worst_100ms_ratio"
 	Worst1s              ID = "worst_1s_ratio"
 	Worst10s             ID = "worst_10s_ratio"
@@ -74,19 +76,21 @@ func columns() (all []Metric) {
 		}
 		m.Trial = func(s *analysis.Summary) Sample {
 			row := analysis.Row(s)
-			x := Sample{Value: row.Value(f.Name), Weak: slices.Contains(row.Weak, f.Name)}
+			x := Sample{Value: bounded.Exact(row.Value(f.Name)), Weak: slices.Contains(row.Weak, f.Name)}
 			if o := outagesBehind(m.ID, s); o != nil && o.Measured {
-				x.Censored, x.Resolution, x.Floor = unfinished(o), float64(o.Resolution), floorOf(o)
+				x.Value = x.CensoredIf(unfinished(o))
+				x.Resolution = float64(o.Resolution)
+				x.Floor = floorOf(o)
 				if strings.HasSuffix(f.Name, "_max_ms") {
 					return x.AsLongestOf(o)
 				}
 				return x.AsTotalOf(o, 0, math.Inf(1))
 			}
-			if m.ID == "writes_lost" {
-				return lost(s.Writes)
-			}
-			if m.ID == Outages {
+			switch m.ID {
+			case Outages:
 				return x.AsCountOf(&s.Gaps)
+			case writesLost:
+				return lost(s.Writes)
 			}
 			return x
 		}
@@ -118,7 +122,7 @@ func OutageTime(o *analysis.Outages) Sample {
 	if !o.Measured {
 		return None()
 	}
-	x := Sample{Value: float64(o.Total), Censored: unfinished(o), Resolution: float64(o.Resolution), Floor: floorOf(o)}
+	x := Sample{Value: bounded.Observed(float64(o.Total), unfinished(o)), Resolution: float64(o.Resolution), Floor: floorOf(o)}
 	if o.Shorter > 0 && o.NoiseFloor == 0 {
 		x.Floor = 0 // outages below the detection threshold may add up to more than that threshold
 	}
@@ -139,7 +143,7 @@ func measures() (all []Metric) {
 		}
 		m.Episode = func(x *Episode) Sample {
 			b := e.Of(x.Observed)
-			s := Sample{Value: b.Value, Censored: b.Censored}
+			s := Observed(b.Value, b.Censored)
 			s.Resolution, s.Floor = precision(m.ID, x)
 			if o := outagesOfEpisode(m.ID, x.Trial); o != nil {
 				return s.AsTotalOf(o, float64(x.Start), float64(x.Until))

@@ -132,7 +132,7 @@ func settings(s *view.System) (text string) {
 func (b *bar) setDowntime(v view.Value, in view.Injections) {
 	b.From, b.To, b.Unbounded = v.Lo, v.Hi, v.Censored || math.IsInf(v.Hi, 1)
 	if !v.HasInterval() && v.N > 1 {
-		b.From, b.To = v.Samples[0].Value, v.Max().Estimate
+		b.From, b.To = v.Samples[0].Estimate, v.Max().Estimate
 	}
 	b.Range = (&formatter{inline: true, spread: section.IntervalOrRange}).uncertainty(v, false)
 	if !v.Present() {

@@ -192,8 +192,8 @@ func (f *formatter) uncertainty(v view.Value, signed bool) string {
 	case v.HasInterval():
 		f.intervals = true
 		return bound(v.Lo) + " to " + bound(v.Hi)
-	case f.spread == section.IntervalOrRange && v.N > 1 && v.Samples[0].Value < longest.Estimate:
-		return "range " + bound(v.Samples[0].Value) + " to " + bound(longest.Estimate)
+	case f.spread == section.IntervalOrRange && v.N > 1 && v.Samples[0].Estimate < longest.Estimate:
+		return "range " + bound(v.Samples[0].Estimate) + " to " + bound(longest.Estimate)
 	}
 	return ""
 }
@@ -295,8 +295,8 @@ func accuracy(cells []section.Cell) string {
 		}
 		resolution = max(resolution, c.Value.Resolution)
 		for _, s := range c.Value.Samples {
-			if s.Resolution > 0 && s.Below > max(4*s.Resolution, s.Value/10) {
-				excess = max(excess, s.Below)
+			if below := s.Estimate - s.Lower; s.Resolution > 0 && below > max(4*s.Resolution, s.Estimate/10) {
+				excess = max(excess, below)
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
@@ -25,7 +26,7 @@ func TestDowntimeCell(t *testing.T) {
 	messages := golden.Open(t)
 	sample := func(censored bool, ms ...float64) (all []metric.Sample) {
 		for _, x := range ms {
-			all = append(all, metric.Sample{Value: x, Censored: censored, Floor: 40})
+			all = append(all, metric.Sample{Value: bounded.Observed(x, censored), Floor: 40})
 		}
 		return all
 	}

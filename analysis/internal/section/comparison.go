@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/compare"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/humanize"
@@ -30,8 +31,8 @@ func Changes(p *compare.Pair) (all []Change) {
 		if !ok || !r.Chosen {
 			continue
 		}
-		side := func(x compare.Number) view.Value {
-			v := view.Exact(m.Unit, float64(x))
+		side := func(x compare.Number, censored bool) view.Value {
+			v := view.Single(m.Unit, metric.Observed(x, censored))
 			if v.Missing = m.Missing; v.Missing == metric.TooFewSamples { // in a comparison, the cause is a missing histogram, which a note reports
 				v.Missing = metric.NotApplicable
 			}
@@ -41,9 +42,10 @@ func Changes(p *compare.Pair) (all []Change) {
 			if math.IsInf(float64(c.Value), 0) { // the change is from zero, or to a percentile among the failed requests
 				scale = math.NaN()
 			}
-			return view.Value{Unit: unit, Estimate: scale * float64(c.Value), Lo: scale * float64(c.Lo), Hi: scale * float64(c.Hi), Missing: metric.NotApplicable}
+			x := bounded.Observed(scale*float64(c.Value), r.CensoredB && !r.CensoredA)
+			return view.Estimated(unit, x, scale*float64(c.Lo), scale*float64(c.Hi), metric.NotApplicable)
 		}
-		c := Change{m, side(r.A), side(r.B), estimate(m.Unit, 1, r.Change), estimate(metric.Ratio, 0.01, r.Percent), view.Exact(metric.Probability, float64(r.Adjusted)), r.Says}
+		c := Change{m, side(r.A, r.CensoredA), side(r.B, r.CensoredB), estimate(m.Unit, 1, r.Change), estimate(metric.Ratio, 0.01, r.Percent), view.Exact(metric.Probability, float64(r.Adjusted)), r.Says}
 		if c.P.Missing = metric.NotApplicable; m.Unit == metric.Ratio {
 			c.Absolute = estimate(metric.Points, 100, r.Change)
 		}
@@ -69,7 +71,7 @@ const unclearNote = "B is better or worse only if the difference is statisticall
 
 // difference is the relative change, or the absolute one where a ratio does not exist.
 func (c Change) difference() Cell {
-	if r := c.Relative; r.Present() && !math.IsInf(r.Hi, 0) {
+	if r := c.Relative; r.Present() && (!math.IsInf(r.Hi, 0) || r.Censored) {
 		return Cell{Value: &r, Signed: true}
 	}
 	return Cell{Value: &c.Absolute, Signed: true}

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
@@ -146,12 +147,12 @@ func RealAgainstVirtual(set episodes.Set) Table {
 	median := func(g *episodes.Group) Cell {
 		var all []metric.Sample
 		for _, o := range g.Used() {
-			all = append(all, metric.Sample{Value: o.Out.Value, Censored: o.Out.Censored})
+			all = append(all, metric.Observed(o.Out.Value, o.Out.Censored))
 		}
 		return value(view.MedianOfSamples(metric.Milliseconds, all, view.Validity{Status: view.StatusOf(&analysis.Summary{Verdict: g.Verdict, Valid: g.Valid})}))
 	}
 	for _, p := range set.Pairs() {
-		shift := view.Value{Unit: metric.Milliseconds, Estimate: p.Shift.Value, Lo: p.Shift.Lo, Hi: p.Shift.Hi, Missing: metric.TooFewSamples}
+		shift := view.Estimated(metric.Milliseconds, bounded.Exact(p.Shift.Value), p.Shift.Lo, p.Shift.Hi, metric.TooFewSamples)
 		t.add(text(FaultName(view.Fault{Spec: p.Measured.Fault, For: p.Measured.For})), text(p.Measured.System), count(p.Measured.Episodes), median(p.Measured),
 			count(p.Modelled.Episodes), exact(metric.PerSecond, p.Modelled.Rate), median(p.Modelled), Cell{Value: &shift, Signed: true})
 	}
@@ -266,8 +267,7 @@ func typicalEpisodeByNode(run *view.Run, step plot.Step) Table {
 		for _, n := range o.Episode.ByNode {
 			cells := []Cell{systemCell(s), text(n.Node)}
 			for _, g := range []analysis.Outage{n.Inject.Gap, n.Heal.Gap, n.Inject.SLO, n.Heal.SLO} {
-				v := view.Exact(metric.Milliseconds, float64(g.Length))
-				v.Censored = g.Censored
+				v := view.Single(metric.Milliseconds, metric.Observed(g.Length, g.Censored))
 				cells = append(cells, value(v).with(view.StatusOf(o.Trial)))
 			}
 			t.add(cells...)

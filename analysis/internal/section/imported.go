@@ -55,8 +55,7 @@ func derivedOutages(run *view.Run, most int) Table {
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.Start, b.Start) })
 	for _, r := range rows {
-		length := exact(metric.Milliseconds, r.Length)
-		length.Value.Censored = r.Censored
+		length := value(view.Single(metric.Milliseconds, metric.Observed(r.Length, r.Censored)))
 		t.add(text(timeInFile(s.Facts.Elsewhere, r.Start)), text(r.what), length, exact(metric.Milliseconds, r.stream.Resolution))
 	}
 	t.note(fmt.Sprintf("The spacing of the requests sets the resolution. Outages shorter than %s may be missed.", millis(max(s.Gaps.Threshold, s.Gaps.Floor))))
@@ -75,10 +74,7 @@ func byLabel(run *view.Run, most int) Table {
 	for i := range s.ByLabel[:min(len(s.ByLabel), most)] {
 		cells := []Cell{text(s.ByLabel[i].Label)}
 		for _, m := range shown {
-			x := metric.OfLabel(m.ID, s, &s.ByLabel[i])
-			v := view.Exact(m.Unit, x.Value)
-			v.Censored, v.Resolution, v.Floor = x.Censored, x.Resolution, x.Floor
-			cells = append(cells, value(v))
+			cells = append(cells, value(view.Single(m.Unit, metric.OfLabel(m.ID, s, &s.ByLabel[i]))))
 		}
 		t.add(cells...)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/results"
@@ -44,7 +45,7 @@ func (p period) metrics() []metric.Metric {
 	from := func(m metric.Metric, read func(*analysis.Under) float64) metric.Metric {
 		return m.FromTrial(func(s *analysis.Summary) metric.Sample {
 			if u := p.of(s); u != nil {
-				return metric.Sample{Value: read(u), Base: float64(u.Counts.Due)}
+				return metric.Sample{Value: bounded.Exact(read(u)), Base: float64(u.Counts.Due)}
 			}
 			return metric.None()
 		})
@@ -55,7 +56,7 @@ func (p period) metrics() []metric.Metric {
 		from(success, func(u *analysis.Under) float64 { return ratio(u.Counts.Good, u.Counts.Due) }),
 		from(success, func(u *analysis.Under) float64 { return ratio(u.Reads.Good, u.Reads.Due) }),
 		from(success, func(u *analysis.Under) float64 { return ratio(u.Others.Good, u.Others.Due) }),
-		from(metric.ErrorRate.Metric(), func(u *analysis.Under) float64 { return metric.Errors(&u.Counts).Value }),
+		from(metric.ErrorRate.Metric(), func(u *analysis.Under) float64 { return metric.Errors(&u.Counts).Estimate }),
 		from(metric.ResponseP99.Metric(), func(u *analysis.Under) float64 { return float64(u.P99) }),
 		from(metric.Goodput.Metric(), func(u *analysis.Under) float64 { return float64(u.Counts.Good) / u.Seconds }),
 		from(metric.Metric{}, func(u *analysis.Under) float64 { return ratio(u.Tries, u.Counts.Due-u.Counts.Dropped) }),

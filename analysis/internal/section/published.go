@@ -33,7 +33,7 @@ func reproductions(in view.Injections, r *bench.Reported) (all []reproduction) {
 		if median.Present() {
 			var numbers []float64
 			for _, s := range median.Samples {
-				numbers = append(numbers, s.Value)
+				numbers = append(numbers, s.Estimate)
 			}
 			var i stats.Interval
 			mean.Estimate, i = stats.Mean(numbers, view.Level)

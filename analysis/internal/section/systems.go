@@ -58,7 +58,7 @@ func availability(r *Report) Table {
 	t := bySystem(r, "Availability", metrics(metric.SuccessRatio, metric.IntervalAvailability, metric.UserUptime, metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.TotalSLOOutage))
 	t.withinTrial(r.Run, 1, func(s *analysis.Summary) analysis.Range {
 		if s.SuccessBy == "" {
-			return analysis.Range{Lo: metric.None().Value}
+			return analysis.Range{Lo: metric.None().Estimate}
 		}
 		return s.SuccessRange
 	})
@@ -184,7 +184,7 @@ func latencyBreakdown(s *analysis.Summary) Table {
 			name = l.Phase
 		}
 		cell := func(unit metric.Unit, x metric.Sample) Cell {
-			v := view.Exact(unit, x.Value)
+			v := view.Single(unit, x)
 			v.Missing = metric.TooFewSamples
 			return value(v).with(view.StatusOf(s))
 		}

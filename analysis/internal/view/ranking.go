@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
@@ -12,7 +13,8 @@ import (
 
 // A Winner is a system that is significantly better in a metric than every system that it competes
 // with. Systems compete if they have the same matrix settings and valid values. A single node does
-// not compete with replicated systems, and a system that lost writes does not compete on downtime.
+// not compete with replicated systems, and a system that lost writes does not compete on downtime. A system
+// cannot win if one of its trials did not recover.
 type Winner struct {
 	System *System
 	Metric metric.ID
@@ -67,7 +69,7 @@ func (r *Run) rank() (winners []Winner) {
 				pairs = append(pairs, [2]Value{field[i].Value, field[j].Value})
 			}
 		}
-		if compareValues(field[0].Value, field[1].Value, better) != 0 {
+		if compareValues(field[0].Value, field[1].Value, better) != 0 && !field[0].Value.Against {
 			candidates, decisive = append(candidates, field[0]), append(decisive, own)
 		}
 	}
@@ -136,7 +138,8 @@ func (r *Run) Comparable() (groups [][]*System) {
 }
 
 // Differ reports for each pair whether its values differ significantly, adjusting for all pairs.
-// A censored sample of the lower value counts as infinite, so censoring cannot create a difference.
+// It takes the upper bounds of the lower value and the lower bounds of the higher one, so neither
+// censoring nor a sample that is left out can create a difference.
 func Differ(pairs [][2]Value) []bool {
 	var families []stats.Family
 	var tested []int
@@ -145,8 +148,8 @@ func Differ(pairs [][2]Value) []bool {
 		if p[0].Estimate > p[1].Estimate {
 			p[0], p[1] = p[1], p[0]
 		}
-		_, lower := bounds(p[0].Samples)
-		upper, _ := bounds(p[1].Samples)
+		lower := bounded.Uppers(p[0].Evidence.ForComparison())
+		upper := bounded.Lowers(p[1].Evidence.ForComparison())
 		all := slices.Concat(lower, upper)
 		if !significance.Testable(len(lower), len(upper)) || slices.Min(all) == slices.Max(all) || stats.Median(lower) > stats.Median(upper) {
 			continue

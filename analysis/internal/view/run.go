@@ -87,7 +87,7 @@ func (r *Run) Any(is func(*results.Facts) bool) bool {
 func (r *Run) DowntimeMetric() metric.ID {
 	writes := metric.WriteDowntime.Metric()
 	for _, t := range r.Trials {
-		if t.Gaps.Measured && !present(writes.Trial(t)) {
+		if t.Gaps.Measured && !writes.Trial(t).Present() {
 			return metric.Downtime
 		}
 	}
@@ -207,14 +207,13 @@ func (s *System) Variant() []results.Variable {
 
 // Value aggregates a metric over the system's trials.
 func (s *System) Value(m metric.Metric) Value {
-	var all []observation
+	var all []Observation
 	seeds := map[uint64]bool{}
 	for _, t := range s.Trials {
 		if m.Trial == nil {
 			break
 		}
-		o := observation{Sample: m.Trial(t)}
-		o.validity = validityOf(m, o.Sample, t, nil)
+		o := Observe(m, m.Trial(t), t, nil)
 		// In virtual time, trials with the same seed are identical up to the first fault.
 		o.duplicate = t.Facts.Virtual && seeds[t.Facts.Seed]
 		seeds[t.Facts.Seed] = seeds[t.Facts.Seed] || t.Facts.Virtual && o.validity.Status == Valid
@@ -271,15 +270,14 @@ func (in Injections) Used() (used []metric.Episode, status Status) {
 
 // Value aggregates a metric over the injections that took effect.
 func (in Injections) Value(m metric.Metric) Value {
-	var all []observation
+	var all []Observation
 	for i := range in.Episodes {
 		if e := &in.Episodes[i]; e.Observed.Bit {
-			o := observation{Sample: metric.None()}
+			x := metric.None()
 			if m.Episode != nil {
-				o.Sample = m.Episode(e)
+				x = m.Episode(e)
 			}
-			o.validity = validityOf(m, o.Sample, e.Trial, e.Episode)
-			all = append(all, o)
+			all = append(all, Observe(m, x, e.Trial, e.Episode))
 		}
 	}
 	v := aggregate(m, all)

@@ -44,7 +44,7 @@ func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, 
 	if v.Status == Invalid && slices.ContainsFunc(trial.Gates, func(g analysis.Gate) bool { return !g.Pass }) {
 		v.Status = statusOfVerdict(trial.Verdict)
 	}
-	for _, g := range trial.ChecksAffecting(string(m.ID), sample.Value, episode) {
+	for _, g := range trial.ChecksAffecting(string(m.ID), sample.Estimate, episode) {
 		if !g.Pass || gatename.WarningInvalidates(g.Name, &trial.Facts) {
 			v.Status = max(v.Status, Invalid)
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"nines/analysis"
@@ -40,7 +41,7 @@ type Checks struct {
 	warnings io.Writer
 	flags    []check
 	runs     []*run
-	inverted []threshold.Threshold
+	warned   []string // the warnings about thresholds so far
 	results  []Result
 	searches []testCase // the results of nines explore
 	notes    []string   // how a run differs from its baseline
@@ -123,11 +124,14 @@ func (c *Checks) parse() error {
 			problems = append(problems, "nines: --threshold "+err.Error())
 		}
 		c.flags = append(c.flags, check{Threshold: t})
+		c.warn(t.String(), false, nil)
 	}
 	for _, text := range c.FailOn {
-		t, err := c.ParseFailOn(text)
+		t, err := threshold.ParseFailOn(text, c.Outages)
 		if err != nil {
-			problems = append(problems, "nines: "+err.Error())
+			problems = append(problems, "nines: --fail-on "+err.Error())
+		} else {
+			c.WarnAboutFailOn(text)
 		}
 		c.flags = append(c.flags, check{t, true})
 	}
@@ -137,17 +141,9 @@ func (c *Checks) parse() error {
 	return nil
 }
 
-// ParseFailOn parses an argument of --fail-on, and warns if its comparison looks inverted.
-func (c *Checks) ParseFailOn(text string) (threshold.Threshold, error) {
-	t, err := threshold.ParseFailOn(text, c.Outages)
-	if err != nil {
-		return t, fmt.Errorf("--fail-on %w", err)
-	}
-	if t.Inverse() != "" {
-		c.inverted = append(c.inverted, t)
-		warnInverted(c.warnings, t)
-	}
-	return t, nil
+// WarnAboutFailOn points out the likely mistakes in an argument of --fail-on.
+func (c *Checks) WarnAboutFailOn(text string) {
+	c.warn(strings.Join(strings.Fields(text), " "), true, nil)
 }
 
 // Evaluate applies the thresholds to the trials of a prepared run, whose results are in dir.

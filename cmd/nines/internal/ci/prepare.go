@@ -44,6 +44,11 @@ func (c *Checks) Prepare(plans ...Plan) error {
 	if problems != nil {
 		return problems
 	}
+	for i, r := range c.runs {
+		for _, t := range r.checks {
+			c.warn(t.String(), t.failOn, plans[i].Trials)
+		}
+	}
 	return c.readBaselines(plans)
 }
 

@@ -3,6 +3,7 @@ package ci
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -53,9 +54,9 @@ func (c *Checks) print(w io.Writer, secrets *redact.Secrets) {
 			fmt.Fprintln(w, strings.Join(wrap(secrets.Message(note), 0), "\n"))
 		}
 	}
-	if len(c.results) > 0 { // repeat the warnings about inverted thresholds, which have scrolled away
-		for _, t := range c.inverted {
-			warnInverted(c.warnings, t)
+	if len(c.results) > 0 { // repeat the warnings, which have scrolled away
+		for _, text := range c.warned {
+			c.printWarning(text)
 		}
 	}
 }
@@ -69,7 +70,26 @@ func wrap(text string, indent int) []string {
 	}, text), width-indent)
 }
 
-func warnInverted(w io.Writer, t threshold.Threshold) {
-	text := fmt.Sprintf("WARNING: --fail-on '%s' states what must HOLD: the command passes if it is true, and fails if it is false. To fail when it is true, use:", t)
-	fmt.Fprintf(w, "\n%s\n  --threshold '%s'\n\n", strings.Join(wrap(text, 0), "\n"), t.Inverse())
+// warn prints the likely mistakes in a condition that it has not printed before. trials may be nil.
+func (c *Checks) warn(condition string, failOn bool, trials []threshold.PlannedTrial) {
+	name := "The threshold"
+	if failOn {
+		name = "--fail-on"
+	}
+	for _, w := range threshold.Warnings(condition, failOn, trials) {
+		if text := fmt.Sprintf("WARNING: %s '%s' %s", name, condition, w); !slices.Contains(c.warned, text) {
+			c.warned = append(c.warned, text)
+			c.printWarning(text)
+		}
+	}
+}
+
+// printWarning keeps a suggested flag on a line of its own, so that it can be pasted.
+func (c *Checks) printWarning(text string) {
+	prose, flag, suggests := strings.Cut(text, " --threshold ")
+	lines := wrap(prose, 0)
+	if suggests {
+		lines = append(lines, "  --threshold "+flag)
+	}
+	fmt.Fprintf(c.warnings, "\n%s\n\n", strings.Join(lines, "\n"))
 }

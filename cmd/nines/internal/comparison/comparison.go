@@ -40,7 +40,9 @@ func (c *Request) Run(t console.Terminal) error {
 		}
 	}
 	for _, condition := range conditions {
-		chosen = chosen.With(condition.Metric)
+		if m, err := compare.FindMetric(condition.Metric.Name); err == nil { // other metrics have no row
+			chosen = chosen.With(m)
+		}
 	}
 	result, sides, err := c.compare(chosen)
 	if err != nil {
@@ -56,6 +58,13 @@ func (c *Request) Run(t console.Terminal) error {
 	}
 	for _, limit := range limits {
 		judged = append(judged, limit.Judge(later.Summaries())...)
+	}
+	incomplete := whyIncomplete(later)
+	for i := range judged {
+		if j := &judged[i]; j.Outcome == compare.Kept && incomplete != "" {
+			j.Outcome, j.Sure = compare.Unjudged, false
+			j.Why += "; " + incomplete
+		}
 	}
 	all := slices.Concat(judged, c.evaluate(later, &sides[0]))
 	for _, j := range judged {
@@ -79,13 +88,17 @@ func statuses() map[compare.Outcome]threshold.Status {
 	return map[compare.Outcome]threshold.Status{compare.Kept: threshold.Pass, compare.Broken: threshold.Fail, compare.Unjudged: threshold.Inconclusive}
 }
 
+// whyIncomplete says which trials of a run are missing, or returns "".
+func whyIncomplete(run *compare.Run) string {
+	if planned := len(run.Manifest.Trials); planned > len(run.Trials) {
+		return fmt.Sprintf("only %d of the %d trials in %s are complete", len(run.Trials), planned, run.Dir)
+	}
+	return ""
+}
+
 // evaluate applies the thresholds, and returns their results for the page and the JSON.
 func (c *Request) evaluate(run, baseline *compare.Run) (judged []compare.Judgement) {
-	incomplete := ""
-	if planned := len(run.Manifest.Trials); planned > len(run.Trials) {
-		incomplete = fmt.Sprintf("only %d of the %d trials in %s are complete", len(run.Trials), planned, run.Dir)
-	}
-	for _, r := range c.Checks.EvaluateRecorded(run.Summaries(), baseline.Summaries(), incomplete) {
+	for _, r := range c.Checks.EvaluateRecorded(run.Summaries(), baseline.Summaries(), whyIncomplete(run)) {
 		for outcome, status := range statuses() {
 			if status == r.Status {
 				judged = append(judged, compare.Judgement{Pair: r.Subject, Condition: r.Threshold, Outcome: outcome, Why: r.Detail})
@@ -100,9 +113,10 @@ func (c *Request) evaluate(run, baseline *compare.Run) (judged []compare.Judgeme
 func (c *Request) conditions() (changes []compare.Condition, limits []compare.Limit, err error) {
 	var errs []error
 	for _, text := range c.FailOn {
+		c.Checks.WarnAboutFailOn(text)
 		if compare.IsLimit(text) {
-			if _, err := c.Checks.ParseFailOn(text); err != nil {
-				errs = append(errs, err)
+			if _, err := threshold.ParseFailOn(text, nil); err != nil {
+				errs = append(errs, fmt.Errorf("--fail-on %w", err))
 				continue
 			}
 			l, err := compare.ParseLimit(text)

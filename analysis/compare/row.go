@@ -1,0 +1,142 @@
+package compare
+
+import (
+	"math"
+	"slices"
+
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/significance"
+	"nines/analysis/internal/view"
+	"nines/analysis/stats"
+	"nines/bench"
+	"nines/results"
+)
+
+// row compares one metric. It returns false if neither side has the metric.
+func (c *Comparison) row(m *Metric, a, b *Side) (Row, bool) {
+	x, y := a.sortedValues(m), b.sortedValues(m)
+	if len(x)+len(y) == 0 {
+		return Row{}, false
+	}
+	r := Row{Metric: m.Name, Chosen: c.chosen.has(m.Name), NA: len(x), NB: len(y), metric: m, Says: Nothing}
+	r.A, r.B = Number(c.sideValue(m, a, x)), Number(c.sideValue(m, b, y))
+	declared := metric.ID(m.Name).Metric()
+	before, after := view.NewSystem("", a.all).Value(declared), view.NewSystem("", b.all).Value(declared)
+	r.CensoredA, r.CensoredB = before.Censored, after.Censored
+	change := func(scale bounded.Scale) Change {
+		if len(x) == 0 || len(y) == 0 {
+			return noChange()
+		}
+		d, i := view.Change(scale, before.Evidence, after.Evidence)
+		return Change{Number(d.Estimate), Number(i.Lo), Number(i.Hi)}
+	}
+	r.Change, r.Percent = change(bounded.Absolute), change(bounded.Percent)
+	r.direction = m.direction(r.Change, after.Against)
+	r.P, r.Adjusted = Number(math.NaN()), Number(math.NaN())
+	if r.varies = !allEqual(x, y); r.Chosen && r.varies && significance.Testable(len(x), len(y)) {
+		r.P = Number(stats.MannWhitney(x, y))
+	}
+	return r, true
+}
+
+// clearComparison keeps the values of both sides, and removes the change and its p-value.
+func (r *Row) clearComparison() {
+	r.Change, r.Percent = noChange(), noChange()
+	r.P, r.varies = Number(math.NaN()), false
+}
+
+func noChange() Change {
+	none := Number(math.NaN())
+	return Change{none, none, none}
+}
+
+// allEqual reports whether all values of both sides are the same.
+func allEqual(x, y []float64) bool {
+	all := slices.Concat(x, y)
+	return slices.Min(all) == slices.Max(all)
+}
+
+// sortedValues returns the metric's values in ascending order, skipping trials that lack it.
+func (s *Side) sortedValues(m *Metric) []float64 {
+	out := slices.DeleteFunc(s.trialValues(m), math.IsNaN)
+	slices.Sort(out)
+	return out
+}
+
+// trialValues returns the metric's value for each trial in order, with NaN where it is missing.
+func (s *Side) trialValues(m *Metric) []float64 {
+	var out []float64
+	for _, t := range s.trials {
+		out = append(out, t.row.Value(m.Name))
+	}
+	return out
+}
+
+// sideValue returns the value that represents a side, given its sorted trial values. Normally this is
+// their median. A response time percentile or maximum is instead taken over the requests of all trials
+// together.
+func (c *Comparison) sideValue(m *Metric, s *Side, rising []float64) float64 {
+	n := len(rising)
+	switch {
+	case m.Quantile == 1 && n > 0:
+		return rising[n-1]
+	case m.Quantile > 0 && s.Trials > 1 && !s.allShared():
+		return c.mergedQuantile(m.Quantile, s)
+	}
+	return stats.Median(rising)
+}
+
+// mergedQuantile returns a response time quantile, in ms, over all requests of a side. It returns NaN if
+// there are too few requests, or if the latency logs are missing or cannot be merged.
+func (c *Comparison) mergedQuantile(q float64, s *Side) float64 {
+	var all []*results.Responses
+	for _, t := range s.trials {
+		if t.Summary.Facts.Shared != nil {
+			continue
+		}
+		if t.Responses == nil {
+			c.note("", "%s has no %s, so its percentiles cannot be merged with the others. Run nines report to make the file.", t.Summary.Facts.Trial, results.LatencyFile)
+			return math.NaN()
+		}
+		all = append(all, t.Responses)
+	}
+	sum, err := results.MergeResponses(all)
+	if err != nil {
+		c.note("", "The percentiles of %s cannot be merged: %v.", s.Name, err)
+		return math.NaN()
+	}
+	n := int(sum.Due())
+	if !stats.Supported(q, Level, n) {
+		return math.NaN()
+	}
+	d := sum.At(uint64(stats.Rank(q, n)))
+	if d == bench.Never {
+		return math.Inf(1)
+	}
+	return float64(d) / 1e6
+}
+
+// conclude records the adjusted p-value and, if it is significant, the direction of the change.
+func (r *Row) conclude(p float64) {
+	r.Adjusted = Number(p)
+	if r.Adjusted <= Alpha {
+		r.Says = r.direction
+	}
+}
+
+// direction returns what a change would say if it is significant. The confidence interval allows for censored
+// values and for trials that were left out, so it can include 0 although the other trials differ.
+func (m *Metric) direction(c Change, against bool) Says {
+	switch better := (c.Value > 0) == (m.Wish == More); {
+	case c.Lo < 0 && c.Hi > 0 || math.IsNaN(float64(c.Value)):
+		return Nothing
+	case c.Value == 0 || m.Wish == Neither:
+		return Differs
+	case better && against:
+		return Nothing
+	case better:
+		return Better
+	}
+	return Worse
+}

@@ -1,0 +1,154 @@
+package criterion
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/internal/humanize"
+	"nines/internal/outage"
+)
+
+func (c *Criterion) show(x float64) string {
+	if !c.constant() {
+		return show(x, c.Left.Metric.Unit, math.NaN())
+	}
+	return show(x, c.Left.Metric.Unit, c.Amount)
+}
+
+func (c *Criterion) showValue(v bounded.Value) string {
+	switch {
+	case v.Censored:
+		return "at least " + c.show(v.Estimate)
+	case math.IsInf(v.Estimate, 1) && c.constant():
+		return "infinite, because " + failedRequests
+	}
+	return c.show(v.Estimate)
+}
+
+// describe shows the worst of n samples.
+func (c *Criterion) describe(s *sample, n int) string {
+	switch {
+	case s.extra || n == 1 && s.injection:
+		return fmt.Sprintf("%s (%s)", c.showValue(s.Value), s.origin)
+	case n == 1:
+		return c.showValue(s.Value)
+	}
+	return fmt.Sprintf("%s (worst of %s: %s)", c.showValue(s.Value), humanize.Count(n, s.noun()), s.origin)
+}
+
+const (
+	// omittedFailures is why the error rate of some request logs is unknown, or only a lower bound.
+	omittedFailures = "the log omits the requests that got no response"
+	failedRequests  = "failed requests count as never answered (the latency_ metrics cover only successful requests)"
+)
+
+// whyUnbounded names the first sample that is in doubt by more than its measurement error, and says why.
+func whyUnbounded(g *group, t *Term) string {
+	for i, known := range g.evidence(t).Samples {
+		if why := g.samples[i].whyUnbounded(t); why != "" && known.Present() {
+			return g.samples[i].origin + ": " + why
+		}
+	}
+	return ""
+}
+
+func (s *sample) whyUnbounded(t *Term) string {
+	switch id := t.Metric.ID; {
+	case s.Against:
+		return whyFailed(s.trial)
+	case !s.Present():
+		return "there is no value of " + id.Short()
+	case s.Status() == view.Invalid:
+		return "the measurement is not valid, so repeat it"
+	case math.IsInf(s.Estimate, 1):
+		return id.Short() + " is infinite, because " + failedRequests
+	case !s.Censored:
+		return ""
+	case t.isErrorRate():
+		return omittedFailures
+	case id == metric.LostMessages:
+		return "the queue could not be drained"
+	case t.Metric.Unit == metric.Count && id != metric.GoodputShortfall:
+		return "some keys could not be read back"
+	}
+	return "it had not ended when the next fault began or the trial ended, so measure for longer"
+}
+
+// whyImprecise describes the measurement error of a value whose bounds include the criterion's bound.
+func (c *Criterion) whyImprecise(x metric.Sample) string {
+	if c.judge(x.Lower, x.Upper) != Inconclusive && c.belowFloor(x.Floor) {
+		return fmt.Sprintf("outages shorter than %s are not detected: raise the bound or the probe rate, or lower a watch's --least", c.show(x.Floor))
+	}
+	return fmt.Sprintf("the true value is between %s and %s%s", c.show(x.Lower), c.show(x.Upper), becauseOf(x.Doubt))
+}
+
+func becauseOf(doubt string) string {
+	return map[string]string{
+		outage.Ordinary.String():   ", because pauses under three times the service's ordinary pause are not counted",
+		outage.Unobserved.String(): ", because the service was not observed all the time",
+	}[doubt]
+}
+
+// whyFailed says why no threshold can pass with a trial.
+func whyFailed(t *analysis.Summary) string {
+	switch {
+	case t.Verdict == analysis.VerdictIllegal:
+		return "the history has a consistency violation"
+	case t.Facts.Interrupted != nil || t.Facts.Failure != "":
+		return "the trial ended early"
+	case slices.ContainsFunc(t.Checks, func(c analysis.Check) bool { return c.Anomaly == analysis.AnomalyNeverCameBack }):
+		return "the service did not recover"
+	}
+	return "the consistency check was inconclusive"
+}
+
+func (t *Term) isErrorRate() bool {
+	return t.Metric.ID == metric.ErrorRate || t.Metric.ID == metric.BaselineErrorRate
+}
+
+// whyMissing says why a group has no usable sample.
+func whyMissing(g *group, t *Term) string {
+	name := t.Metric.ID.Short()
+	at := slices.IndexFunc(g.samples, func(s sample) bool { return s.present() && !s.extra })
+	empty := g.count(func(*sample) bool { return true }) == 0
+	switch {
+	case at >= 0 && g.samples[at].Against:
+		return "no valid " + g.samples[at].noun() + ": " + whyFailed(g.samples[at].trial)
+	case at >= 0:
+		return "no valid " + g.samples[at].noun()
+	case empty && g.ineffective > 0:
+		return "no injection had an effect"
+	case empty && g.unsupported != nil:
+		return "the system does not support " + humanize.Either(g.unsupported)
+	case t.isErrorRate() && slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return t.Facts.OmitsFailures() }):
+		return name + " is unknown, because " + omittedFailures
+	case t.Metric.Missing == metric.TooFewSamples:
+		return "there were too few requests for " + name
+	case t.Metric.Missing == metric.NotObserved:
+		return "the event that " + name + " measures did not happen"
+	}
+	return name + " was not measured"
+}
+
+// leftOut describes the trials and injections that a result does not cover.
+func leftOut(g *group) (text string) {
+	if n := g.count(func(s *sample) bool { return !s.valid() && !s.Against }); n > 0 {
+		text += "; not valid: " + humanize.Count(n, g.samples[0].noun())
+	}
+	if n := g.count(func(s *sample) bool { return s.valid() && !s.present() }); n > 0 {
+		text += "; without a value: " + humanize.Count(n, g.samples[0].noun())
+	}
+	if g.ineffective > 0 {
+		text += "; without effect: " + humanize.Count(g.ineffective, "injection")
+	}
+	if g.unsupported != nil {
+		text += "; not supported: " + strings.Join(g.unsupported, ", ")
+	}
+	return text
+}

@@ -1,0 +1,114 @@
+package view
+
+import (
+	"slices"
+
+	"nines/analysis/stats"
+	"nines/analysis"
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/metric"
+	"nines/results"
+)
+
+// An Observation is a sample and how far it can be relied on.
+type Observation struct {
+	metric.Sample
+	// Against is set if the system failed its trial: it did not recover, the trial ended early, or the
+	// history was not shown to be correct.
+	Against bool
+
+	validity  Validity
+	duplicate bool // the sample repeats an earlier one, so it says nothing about variation
+}
+
+// Observe returns a sample of a trial or, if episode is not nil, of one of its injections.
+func Observe(m metric.Metric, x metric.Sample, trial *analysis.Summary, episode *analysis.Episode) Observation {
+	return Observation{Sample: x, Against: CountsAgainst(trial), validity: validityOf(m, x, trial, episode)}
+}
+
+// CountsAgainst reports whether a trial is left out because of what the system did in it.
+func CountsAgainst(trial *analysis.Summary) bool {
+	return statusOfVerdict(trial.Verdict) != Valid || trial.Facts.Failure != ""
+}
+
+// Status says how far the sample can be relied on.
+func (o Observation) Status() Status { return o.validity.Status }
+
+// counts reports whether an estimate includes the sample. Leaving one out must not hide damage, so lost
+// writes and the like always count, and so does an outage from which the system did not recover.
+func (o Observation) counts(m metric.Metric) bool {
+	return o.Present() && (o.Status() == Valid || m.CountsDamage() || o.Status() == Unverified && o.Censored)
+}
+
+// Evidence is what some observations show about a system. Thresholds, comparisons and rankings take their
+// bounds from all of them, so that a system cannot gain from a sample that the estimate leaves out.
+type Evidence struct {
+	Samples []metric.Sample // one for each observation; absent if the metric does not apply there
+	counted []bounded.Value
+}
+
+// Weigh widens the bounds of the samples that cannot be taken as they are:
+//   - If a value that every trial should have is missing, it may be anything.
+//   - If the system failed the trial, the true value may be arbitrarily worse.
+//   - If the measurement was not valid, it may be anywhere between the best and the worst sample.
+func Weigh(m metric.Metric, all []Observation) (e Evidence) {
+	expected := m.Missing == metric.NotMeasured || m.Missing == metric.TooFewSamples
+	for _, o := range all {
+		x := o.Sample
+		switch {
+		case !x.Present() && (expected || o.Against || x.Censored):
+			x = metric.Observed(0, true)
+		case o.Against && m.Better == results.More:
+			x.Lower = 0
+		case o.Against:
+			x.Value = x.CensoredIf(true)
+		}
+		if m.Unit == metric.Ratio {
+			x.Upper = min(x.Upper, 1)
+		}
+		e.Samples = append(e.Samples, x)
+		if o.counts(m) {
+			e.counted = append(e.counted, o.Value)
+		}
+	}
+	known := e.Values()
+	for i, o := range all {
+		if x := &e.Samples[i]; o.Status() == Invalid && x.Present() && !m.CountsDamage() {
+			x.Lower, x.Upper = bounded.Span(known)
+			x.Resolution = 0 // these bounds are not an error of the resolution
+		}
+	}
+	return e
+}
+
+// Values returns the values of the samples to which the metric applies.
+func (e Evidence) Values() []bounded.Value {
+	return slices.DeleteFunc(valuesOf(e.Samples), func(v bounded.Value) bool { return !v.Present() })
+}
+
+// ForComparison is like [Evidence.Values], but leaves out the errors that affect both sides alike.
+func (e Evidence) ForComparison() (all []bounded.Value) {
+	for _, s := range e.Samples {
+		if s.Present() {
+			all = append(all, s.ForComparison())
+		}
+	}
+	return all
+}
+
+// Median returns the median of the samples.
+func (e Evidence) Median() bounded.Value {
+	return withEstimate(bounded.Median(e.Values()), bounded.Median(e.counted))
+}
+
+// Change returns the typical difference of b from a, and its confidence interval.
+func Change(scale bounded.Scale, a, b Evidence) (bounded.Value, stats.Interval) {
+	shift, interval := scale.Shift(a.ForComparison(), b.ForComparison(), Level)
+	counted, _ := scale.Shift(a.counted, b.counted, Level)
+	return withEstimate(shift, counted), interval
+}
+
+func withEstimate(v, from bounded.Value) bounded.Value {
+	v.Estimate, v.Censored = from.Estimate, from.Censored
+	return v
+}
