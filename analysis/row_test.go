@@ -82,6 +82,18 @@ func TestBenchLines(t *testing.T) {
 	}
 }
 
+func TestBenchLinesOmitOutagesIfOneWasUnfinished(t *testing.T) {
+	ended, unrecovered := Analyze(stallTrial(), Options{}), Analyze(stallTrial(), Options{})
+	unrecovered.Gaps.List[0].Censored, unrecovered.Verdict = true, VerdictUnknown
+	lines := BenchLines([]Summary{ended, unrecovered})
+	has := func(unit string) bool {
+		return slices.ContainsFunc(lines[0].Values, func(m results.Measured) bool { return m.Unit == unit })
+	}
+	if len(lines) != 1 || has("gap-max-ms") || has("gap-total-ms") || !has("success-ratio") {
+		t.Errorf("got %+v", lines)
+	}
+}
+
 // Each matrix axis has its own key, so that benchstat can separate a system from its load.
 func TestBenchNamesOfAMatrix(t *testing.T) {
 	s := Analyze(stallTrial(), Options{})

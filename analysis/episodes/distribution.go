@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/analysis/internal/bounded"
 	"nines/analysis"
 	"nines/analysis/stats"
 )
@@ -56,13 +57,12 @@ func distribution(values []Bound) Distribution {
 	values = slices.DeleteFunc(slices.Clone(values), func(b Bound) bool { return math.IsNaN(b.Value) })
 	d := Distribution{N: len(values)}
 	var durations []stats.Censored
-	var low, high []float64 // lower and upper bounds of the values
+	var all []bounded.Value
 	for _, v := range values {
 		durations = append(durations, stats.Censored(v))
-		low, high = append(low, v.Value), append(high, v.Value)
+		all = append(all, bounded.Observed(v.Value, v.Censored))
 		if v.Censored {
 			d.Censored++
-			high[len(high)-1] = math.Inf(1)
 		}
 		if v.Value > 0 || v.Censored {
 			d.Some.Count++
@@ -77,21 +77,18 @@ func distribution(values []Bound) Distribution {
 	if d.Some.Count == 0 {
 		d.Some.UpperIfNone = stats.UpperIfNone(d.N, Level)
 	}
-	slices.Sort(low)
-	slices.Sort(high)
 	for q, e := range map[float64]*Estimate{0.5: &d.Median, 0.9: &d.P90, 0.95: &d.P95, 0.99: &d.P99} {
-		*e = estimate(km, low, high, q)
+		*e = estimate(km, all, q)
 	}
 	d.Curve = curve(km)
 	return d
 }
 
-func estimate(km stats.Survival, low, high []float64, q float64) Estimate {
-	lo, ok := stats.QuantileInterval(low, q, Level)
-	if !ok {
+func estimate(km stats.Survival, all []bounded.Value, q float64) Estimate {
+	i := bounded.QuantileInterval(all, q, Level)
+	if !i.Exists() {
 		return Estimate{math.NaN(), math.NaN(), math.NaN()}
 	}
-	hi, _ := stats.QuantileInterval(high, q, Level)
 	v, ok := km.Quantile(q)
 	switch {
 	case !ok:
@@ -99,7 +96,7 @@ func estimate(km stats.Survival, low, high []float64, q float64) Estimate {
 	case q == 0.5:
 		v = median(km, v)
 	}
-	return Estimate{v, lo.Lo, hi.Hi}
+	return Estimate{v, i.Lo, i.Hi}
 }
 
 // median adjusts the Kaplan-Meier median v. If the survival curve is exactly 0.5 from v to its next

@@ -33,6 +33,9 @@ type System struct {
 // lost-writes/op (if probes.once is on), in-doubt-sec (for sharded systems) and p99-sec. Without
 // faults, they are ops/s, failed-%, p50-sec, p90-sec and p99-sec.
 //
+// A value that is only a lower bound, such as an outage that lasted until the end of the trial, is
+// reported as +Inf.
+//
 // A trial that is invalid or has a consistency violation fails the benchmark, and its files are kept.
 //
 // The environment variable NINES_SET overrides fields of the scenario, like nines run --set. Overrides

@@ -2,6 +2,7 @@ package benchtest
 
 import (
 	"errors"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"nines/adapters/replica"
+	"nines/analysis"
 	"nines/docs/example/mirror"
 	"nines/internal/messagetest"
 	"nines/internal/testenv/golden"
@@ -97,6 +99,33 @@ func TestOnlyFailedTrialsAreKept(t *testing.T) {
 			headline, _, _ := strings.Cut(err.Error(), "illegal") // the witness follows
 			messages.Check(t, system, headline+"illegal")
 		})
+	}
+}
+
+// reported keeps the metrics of a benchmark.
+type reported struct {
+	*testing.T
+	values map[string]float64
+}
+
+func (r reported) ReportMetric(value float64, unit string) { r.values[unit] = value }
+
+func TestCensoredDowntimeIsNotANumberToImproveOn(t *testing.T) {
+	downtime := func(length string) float64 {
+		cases, err := plan("{systems: [single], nodes: 1, faults: [{at: 1s, for: "+length+", fault: kill(n1)}], "+shortTrial+"}", "", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := cases[0].runNext(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := reported{T: t, values: map[string]float64{}}
+		report(got, cases[0].metrics(), []analysis.Summary{s})
+		return got.values["write-downtime-sec"]
+	}
+	if recovered, censored := downtime("500ms"), downtime("1s"); !(recovered > 0.4 && recovered < 0.7) || !math.IsInf(censored, 1) {
+		t.Errorf("got %v s for an outage of 0.5 s, and %v s for one that lasts until the end", recovered, censored)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"testing"
 
 	"nines/analysis"
 	"nines/analysis/threshold"
@@ -59,8 +58,14 @@ func unitMetadata(cases []*benchCase) string {
 	return strings.Join(slices.Compact(lines), "")
 }
 
+// A reporter is the part of a *testing.B that takes results.
+type reporter interface {
+	ReportMetric(value float64, unit string)
+	Logf(format string, args ...any)
+}
+
 // report reports the metrics of the trials in place of ns/op, which would be the speed of the simulation.
-func report(b *testing.B, metrics []benchMetric, trials []analysis.Summary) {
+func report(b reporter, metrics []benchMetric, trials []analysis.Summary) {
 	b.ReportMetric(0, "ns/op")
 	hidden := hiddenWriteDowntime(trials)
 	for _, m := range metrics {

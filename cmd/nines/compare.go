@@ -16,7 +16,7 @@ type compareCmd struct {
 	Against string   `placeholder:"SYSTEM" group:"Comparison:" help:"With --by system: the baseline system. Default: the first that supported every fault."`
 	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics of summary.csv to compare, or all. Default: throughput, response_p50, response_p99, success_ratio, slo_outage_total, cpu_per_op, and any in --fail-on."`
 	ciFlags
-	FailOn []string `placeholder:"CONDITION" sep:"none" group:"Thresholds and CI:" help:"Older form of --threshold. Exit with code 1 if a metric of summary.csv got worse by more than 'response_p99 +10%' or 'throughput -200', or unless the median of the second run meets a limit such as 'write_downtime < 5s'. May be repeated."`
+	FailOn []string `placeholder:"CONDITION" sep:"none" group:"Thresholds and CI:" help:"Older form of --threshold. Exit with code 1 if a metric got worse by more than 'response_p99 +10%' or 'throughput -200', or unless the median of the second run meets a limit such as 'write_downtime < 5s'. May be repeated."`
 	JSON   bool     `xor:"print" group:"Output:" help:"Print the comparison as JSON instead of the summary."`
 	Out    string   `placeholder:"FILE" group:"Output:" help:"Also write an HTML page with the differences in setup and both runs side by side."`
 	Tables bool     `xor:"print" group:"Output:" help:"Print all metrics before the summary."`

@@ -256,3 +256,12 @@ func TestLatencyDoesNotImproveByFailing(t *testing.T) {
 	expect("latency_p99 < baseline + 10%", side(10, 700), side(20, 700), "pass a")
 	expect("latency_p99 < 15ms", side(10, 700), nil, "pass a: 30%")
 }
+
+func TestLossesThatOnlyACheckFound(t *testing.T) {
+	lossy := with(trial("a", 1), func(s *analysis.Summary) {
+		s.Writes, s.Checks = nil, []analysis.Check{{Name: "durable", Verdict: analysis.VerdictNA, Observed: analysis.VerdictIllegal, Lost: 4}}
+	})
+	expect := expecting(t)
+	expect("lost_writes = 0", of(lossy), nil, "fail a: 4")
+	expect("lost_writes < 10", of(lossy), nil, "inconclusive a")
+}

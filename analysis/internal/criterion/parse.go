@@ -11,6 +11,7 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
 	"nines/bench"
+	"nines/internal/humanize"
 )
 
 // baseline is the keyword for the left side's value in the baseline run.
@@ -163,6 +164,9 @@ func parseTerm(text string, d Dialect) (t Term, err error) {
 		parts = termSyntax.FindStringSubmatch(strings.TrimSpace(parts[2]))
 	}
 	if parts == nil || !balanced(parts[2]) {
+		if err := asHeading(text); err != nil {
+			return t, err
+		}
 		return t, fmt.Errorf("%q: want a metric with optional selectors, such as write_downtime(etcd, fault=kill(leader))", text)
 	}
 	if t.Metric, err = findMetric(parts[1]); err != nil {
@@ -199,6 +203,9 @@ func findMetric(name string) (metric.Metric, error) {
 	if slices.Contains([]string{"max", "min", "avg", "mean", "sum", "p50", "p90", "p95", "p99"}, name) {
 		return metric.Metric{}, fmt.Errorf("unknown metric %q: a bound applies to every trial or injection, or to their median(METRIC); latency percentiles are named like latency_p99", name)
 	}
+	if err := asHeading(name); err != nil {
+		return metric.Metric{}, err
+	}
 	names := []string{string(verdict), string(outcome)}
 	for _, m := range metric.All() {
 		names = append(names, m.ID.Short())
@@ -207,6 +214,22 @@ func findMetric(name string) (metric.Metric, error) {
 		return metric.Metric{}, fmt.Errorf("unknown metric %q: did you mean %q? (see: nines list metrics)", name, near)
 	}
 	return metric.Metric{}, fmt.Errorf("unknown metric %q: common ones are write_downtime, error_rate, lost_writes, latency_p99 and throughput (see: nines list metrics)", name)
+}
+
+// asHeading returns an error that names the metrics behind a heading of the summary, such as "longest outage".
+// It returns nil if the text is no heading.
+func asHeading(text string) error {
+	heading := strings.ToLower(strings.Join(strings.Fields(strings.ReplaceAll(text, "_", " ")), " "))
+	var names []string
+	for _, m := range metric.All() {
+		if label := strings.ToLower(m.Label); label == heading || label == heading+" after" {
+			names = append(names, m.ID.Short())
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return fmt.Errorf("unknown metric %q: the metric with that heading is %s (see: nines list metrics)", text, humanize.Either(names))
 }
 
 // parseWords reads alternatives that are separated by commas or "or".

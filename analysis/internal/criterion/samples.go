@@ -89,12 +89,26 @@ func (c *Criterion) collect(t *Term, trials []*analysis.Summary) (all groups) {
 func ofTrial(t *Term, trial *analysis.Summary) sample {
 	s := sample{trial: trial, origin: "trial " + trial.Facts.Trial}
 	if t.Numeric() {
-		s.Observation = view.Observe(t.Metric, t.Metric.Trial(trial), trial, nil)
+		x := t.Metric.Trial(trial)
+		if t.Metric.ID == metric.LostWrites && !x.Present() {
+			x = lossesOfChecks(trial)
+		}
+		s.Observation = view.Observe(t.Metric, x, trial, nil)
 		return s
 	}
 	s.Observation = view.Observe(t.Metric, metric.None(), trial, nil)
 	s.word = string(trial.Verdict)
 	return s
+}
+
+// lossesOfChecks returns the lost writes that the summary reports for a trial whose probes cannot count them.
+func lossesOfChecks(trial *analysis.Summary) metric.Sample {
+	for _, c := range trial.Checks {
+		if n := max(c.Lost, c.Keys); c.Name == "durable" && c.Observed != analysis.VerdictOK && n > 0 {
+			return metric.Observed(n, true)
+		}
+	}
+	return metric.None()
 }
 
 func addInjections(all *groups, t *Term, trial *analysis.Summary) {

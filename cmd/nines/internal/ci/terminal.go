@@ -91,5 +91,5 @@ func (c *Checks) printWarning(text string) {
 	if suggests {
 		lines = append(lines, "  --threshold "+flag)
 	}
-	fmt.Fprintf(c.warnings, "\n%s\n\n", strings.Join(lines, "\n"))
+	fmt.Fprintf(c.warnings, "\n%s\n", strings.Join(lines, "\n"))
 }
