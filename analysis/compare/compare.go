@@ -164,7 +164,9 @@ func unknownSystem(name string, groups []group) error {
 func (c *Comparison) side(of string, g group) Side {
 	s := Side{Name: g.name}
 	for _, t := range g.trials {
-		s.all = append(s.all, &t.Summary)
+		if t.Summary.Facts.Expect == "" { // a negative control is not a trial of the system
+			s.all = append(s.all, &t.Summary)
+		}
 		name := t.Summary.Facts.Trial
 		if why := t.Summary.NoEvidence(); why != "" {
 			c.LeftOut = append(c.LeftOut, LeftOut{Side: of, Trial: name, Why: why})

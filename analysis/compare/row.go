@@ -15,15 +15,15 @@ import (
 
 // row compares one metric. It returns false if neither side has the metric.
 func (c *Comparison) row(m *Metric, a, b *Side) (Row, bool) {
-	x, y := a.sortedValues(m), b.sortedValues(m)
+	x, y := a.values(m), b.values(m)
 	if len(x)+len(y) == 0 {
 		return Row{}, false
 	}
 	r := Row{Metric: m.Name, Chosen: c.chosen.has(m.Name), NA: len(x), NB: len(y), metric: m, Says: Nothing}
-	r.A, r.B = Number(c.sideValue(m, a, x)), Number(c.sideValue(m, b, y))
 	declared := metric.ID(m.Name).Metric()
 	before, after := view.NewSystem("", a.all).Value(declared), view.NewSystem("", b.all).Value(declared)
-	r.CensoredA, r.CensoredB = before.Censored, after.Censored
+	r.A, r.CensoredA = c.sideValue(m, a, before)
+	r.B, r.CensoredB = c.sideValue(m, b, after)
 	change := func(scale bounded.Scale) Change {
 		if len(x) == 0 || len(y) == 0 {
 			return noChange()
@@ -57,12 +57,8 @@ func allEqual(x, y []float64) bool {
 	return slices.Min(all) == slices.Max(all)
 }
 
-// sortedValues returns the metric's values in ascending order, skipping trials that lack it.
-func (s *Side) sortedValues(m *Metric) []float64 {
-	out := slices.DeleteFunc(s.trialValues(m), math.IsNaN)
-	slices.Sort(out)
-	return out
-}
+// values returns the metric's values, skipping trials that lack it.
+func (s *Side) values(m *Metric) []float64 { return slices.DeleteFunc(s.trialValues(m), math.IsNaN) }
 
 // trialValues returns the metric's value for each trial in order, with NaN where it is missing.
 func (s *Side) trialValues(m *Metric) []float64 {
@@ -73,18 +69,17 @@ func (s *Side) trialValues(m *Metric) []float64 {
 	return out
 }
 
-// sideValue returns the value that represents a side, given its sorted trial values. Normally this is
-// their median. A response time percentile or maximum is instead taken over the requests of all trials
-// together.
-func (c *Comparison) sideValue(m *Metric, s *Side, rising []float64) float64 {
-	n := len(rising)
+// sideValue returns the value that represents a side. Normally this is the median over its trials. A
+// response time percentile or maximum is instead taken over the requests of all trials together.
+func (c *Comparison) sideValue(m *Metric, s *Side, v view.Value) (value Number, censored bool) {
 	switch {
-	case m.Quantile == 1 && n > 0:
-		return rising[n-1]
+	case m.Quantile == 1:
+		return Number(v.Max().Estimate), false
 	case m.Quantile > 0 && s.Trials > 1 && !s.allShared():
-		return c.mergedQuantile(m.Quantile, s)
+		return Number(c.mergedQuantile(m.Quantile, s)), false
 	}
-	return stats.Median(rising)
+	median := v.Evidence.Median()
+	return Number(median.Estimate), median.Censored
 }
 
 // mergedQuantile returns a response time quantile, in ms, over all requests of a side. It returns NaN if

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/stats"
+	"nines/analysis/internal/bounded"
 )
 
 // An Occurrence is one episode together with the trial that it belongs to.
@@ -83,27 +83,22 @@ func OnHeal(e *analysis.Episode) analysis.Window { return e.Heal }
 
 // GapSpread summarises the full outages on one side of the episodes that were injected and measured. A
 // censored outage counts with its observed length, so the median is a lower bound if a censored outage
-// ranks at or below it.
+// could raise it.
 func GapSpread(all []Occurrence, side Side) Spread {
 	var s Spread
-	var gaps []analysis.Outage
+	var gaps []bounded.Value
 	for _, o := range all {
 		g := side(o.Episode).Gap
 		if o.Episode.NA != "" || !o.Trial.Gaps.Measured || math.IsNaN(float64(g.Length)) {
 			continue
 		}
-		gaps = append(gaps, g)
+		gaps = append(gaps, bounded.Observed(float64(g.Length), g.Censored))
 		s.Resolution = max(s.Resolution, float64(o.Trial.Gaps.Resolution))
 		s.Threshold = max(s.Threshold, float64(o.Trial.Gaps.Threshold), float64(o.Trial.Gaps.NoiseFloor), float64(o.Episode.Unobserved))
 	}
-	slices.SortFunc(gaps, func(a, b analysis.Outage) int { return cmp.Compare(a.Length, b.Length) })
-	for _, g := range gaps {
-		s.Values = append(s.Values, float64(g.Length))
-	}
-	s.Median = stats.Median(s.Values)
-	for i := 0; i <= len(gaps)/2 && i < len(gaps); i++ {
-		s.Censored = s.Censored || gaps[i].Censored
-	}
+	s.Values = slices.Sorted(slices.Values(bounded.Lowers(gaps)))
+	median := bounded.Median(gaps)
+	s.Median, s.Censored = median.Estimate, median.Censored
 	return s
 }
 

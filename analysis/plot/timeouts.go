@@ -30,6 +30,7 @@ type TimeoutPoint struct {
 	Election, Heartbeat time.Duration
 	ElectionMax         time.Duration // upper end of the timeout's range; 0 if it has no range
 	Out                 []float64     // downtime in ms after each fault that stopped a node; ascending
+	Censored            bool          // some of Out are lower bounds
 	Needless            int           // leader changes that occurred although no node had stopped
 	Hours               float64       // total measured time
 }
@@ -81,6 +82,7 @@ func timeoutPoint(trials []*analysis.Summary) TimeoutPoint {
 			}
 			if out := float64(e.AtWorst()); finite(out) {
 				p.Out = append(p.Out, out)
+				p.Censored = p.Censored || e.Out.Censored || e.OutReads.Censored || e.OutWrites.Censored
 			}
 			if n := e.Outcome.Changes; n != nil {
 				p.Needless -= *n

@@ -266,10 +266,12 @@ func comparedDowntime(c *compare.Comparison) (t Table, result Message, significa
 		row := func(result compare.Says) []Cell {
 			return append(keys[i], value(pairs[i][0]), value(pairs[i][1]), Change{Result: result}.Verdict())
 		}
+		worse := pairs[i][1].Estimate > pairs[i][0].Estimate
+		winner := map[bool]string{true: "A", false: "B"}[worse]
 		switch {
-		case !differs:
+		case !differs, slices.ContainsFunc(c.LeftOut, func(l compare.LeftOut) bool { return l.Side == winner }): // its worst trials may be missing
 			same = append(same, row(compare.Nothing))
-		case pairs[i][1].Estimate > pairs[i][0].Estimate:
+		case worse:
 			t.add(row(compare.Worse)...)
 		default:
 			t.add(row(compare.Better)...)

@@ -23,7 +23,11 @@ func timeouts(r *Report) Table {
 			validity := pointValidity(c.System, metric.Downtime, func(f *results.Facts) bool {
 				return f.Election == p.Election && f.ElectionMax == p.ElectionMax && f.Heartbeat == p.Heartbeat
 			})
-			out, hourly := view.MedianOf(metric.Milliseconds, p.Out, validity), view.Exact(metric.Plain, p.Hourly())
+			var outages []metric.Sample
+			for _, ms := range p.Out {
+				outages = append(outages, metric.Observed(ms, p.Censored))
+			}
+			out, hourly := view.MedianOfSamples(metric.Milliseconds, outages, validity), view.Exact(metric.Plain, p.Hourly())
 			hourly.Validity = validity
 			hourly.Floor = 3 / p.Hours // the rule of three
 			t.add(text(c.Name), text(humanize.Range(p.Election, p.ElectionMax)), text(humanize.Span(p.Heartbeat)), count(len(p.Out)), value(out), value(out.Max()), value(hourly))
