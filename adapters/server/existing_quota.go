@@ -21,3 +21,11 @@ func (c *Running) Meters() (meters []footprint.Meter) {
 	}
 	return meters
 }
+
+// Reserved implements [footprint.Reserver].
+func (c *Running) Reserved() int64 {
+	if s, ok := c.server.(footprint.Reserver); ok {
+		return s.Reserved()
+	}
+	return 0
+}

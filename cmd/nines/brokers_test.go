@@ -78,6 +78,8 @@ func TestWatchRabbitMQ(t *testing.T) {
 		!strings.Contains(errs, "NINES_AMQP_PASSWORD") {
 		t.Errorf("with an unknown user: exit code %d: %s", code, errs)
 	}
+	followRabbitMQAdvice(t, address, control)
+	cleanUpKilledRabbitMQWatch(t, address)
 	p := startWatch(t, "rabbitmq", "--endpoints", "amqp://"+address, "--lost", "--rate", "20")
 	p.await(t, "the queue has a consumer", func() bool {
 		time.Sleep(time.Second) // each query starts an Erlang VM

@@ -11,12 +11,14 @@ import (
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/footprint"
 )
 
 type cleanupCmd struct {
-	System      string   `arg:"" predictor:"watched" help:"Type of cluster at --endpoints: etcd, redis, valkey, nats, zookeeper, mysql, mongodb or postgresql."`
+	System      string   `arg:"" predictor:"watched" help:"Type of cluster at --endpoints: etcd, redis, valkey, nats, rabbitmq, zookeeper, mysql, mongodb or postgresql."`
 	Endpoints   string   `required:"" placeholder:"URLS" help:"The cluster's addresses or connection string, as for nines watch."`
 	Credentials string   `env:"NINES_CREDENTIALS" placeholder:"FILE" help:"File of NAME=VALUE lines, read like environment variables, such as ETCDCTL_USER, REDISCLI_AUTH or PGPASSWORD."`
+	Queue       []string `placeholder:"NAME" help:"For rabbitmq: also look for this queue, such as that of a watch on another machine. Can be repeated."`
 	Idle        duration `default:"10s" placeholder:"TIME" help:"How long data must go without a write to count as left behind. Default: 10s."`
 	DryRun      bool     `help:"List what would be removed. Change nothing."`
 	Force       bool     `help:"Also remove the data of watches and runs that are still running. They may then report lost writes."`
@@ -25,8 +27,9 @@ type cleanupCmd struct {
 // Help returns the details for nines cleanup --help.
 func (*cleanupCmd) Help() string {
 	return "A watch or run deletes its own keys when it ends, unless it is killed or cannot reach the cluster. This command removes " +
-		"such leftovers.\n\nIt removes only keys, tables, collections, buckets and znodes whose names and contents have the form that nines gives " +
-		"them. It keeps those that are still being written, and those of a nines process on this machine." +
+		"such leftovers.\n\nIt removes only keys, tables, collections, buckets, streams, queues and znodes whose names and contents have the form that nines gives " +
+		"them. It keeps those that are still being written, and those of a nines process on this machine.\n\n" +
+		"AMQP cannot list queues. For rabbitmq, it looks for the queues that you created from this machine, and for those of --queue." +
 		examples(
 			"nines cleanup etcd --endpoints http://127.0.0.1:2379",
 			"nines cleanup postgresql --endpoints postgresql://app@127.0.0.1/shop --dry-run",
@@ -52,10 +55,29 @@ func (c *cleanupCmd) Run(ctx context.Context, t console.Terminal) error {
 		return exit.BadInput(err)
 	}
 	defer client.Close()
-	store, ok := client.(cleanup.Store)
-	if !ok {
-		return exit.BadInput(fmt.Errorf("the client for %s cannot list its data: name the built-in server that has its protocol, or use the system's own tools", c.System))
+	store, err := c.store(client)
+	if err != nil {
+		return exit.BadInput(err)
 	}
 	r := cleanup.Request{Store: store, Nodes: site.Places(), Idle: time.Duration(c.Idle), DryRun: c.DryRun, Force: c.Force}
 	return r.Run(ctx, t.Out, t.Err)
+}
+
+// store returns what lists the data through a client.
+func (c *cleanupCmd) store(client any) (cleanup.Store, error) {
+	for _, name := range c.Queue {
+		if _, ok := footprint.PrefixOf(name); !ok {
+			return nil, fmt.Errorf("--queue %q: want the name of a queue of nines, which is nines_ and 12 capital letters or digits", name)
+		}
+	}
+	if f, ok := client.(cleanup.Finder); ok {
+		return cleanup.Among(f, c.Queue), nil
+	}
+	if len(c.Queue) > 0 {
+		return nil, fmt.Errorf("--queue is for rabbitmq: remove it for %s", c.System)
+	}
+	if store, ok := client.(cleanup.Store); ok {
+		return store, nil
+	}
+	return nil, fmt.Errorf("the client for %s cannot list its data: name the built-in server that has its protocol, or use the system's own tools", c.System)
 }

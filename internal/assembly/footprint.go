@@ -47,7 +47,8 @@ func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
 	s := x.Scenario
 	probes := s.Probes.Rate * float64(len(x.Nodes)) / 2
 	if HasMessages(s) { // every probe publishes
-		return footprint.Volume{Rate: 2*probes + x.Facts().Rate, Queue: messaging.MaxBacklogBytes}, x.shared()
+		v = footprint.Volume{Rate: 2*probes + x.Facts().Rate, Queue: messaging.MaxBacklogBytes, ValueSize: int(s.Workload.ValueSize)}
+		return v, x.shared()
 	}
 	v = footprint.Volume{
 		Cost: x.Adapter.Footprint, Rate: probes + x.Facts().Rate*(1-s.Workload.Reads), Keys: uint64(len(x.Nodes)), ValueSize: int(s.Workload.ValueSize),

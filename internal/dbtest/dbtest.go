@@ -7,7 +7,9 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -132,4 +134,16 @@ func mongoDBClient(t testing.TB, address string) Query {
 		text, err := bson.MarshalExtJSON(result, false, false)
 		return string(text), err
 	}
+}
+
+// NATS starts a server with JetStream and one account. account is the options of that account, and server is
+// further options of JetStream. Clients without credentials are the user app, which the account must define.
+func NATS(t testing.TB, address, account, server string) {
+	t.Helper()
+	config := filepath.Join(t.TempDir(), "nats.conf")
+	text := fmt.Sprintf("listen: %q\nno_auth_user: app\njetstream {store_dir: data, %s}\naccounts {A {%s}}\n", address, server, account)
+	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	nodetest.Serve(t, address, testenv.Program(t, "nats-server"), "--config", config)
 }

@@ -13,6 +13,7 @@ import (
 type Usage struct {
 	Used, Limit int64  // in bytes; Limit is 0 if there is no quota
 	Reserve     int64  // bytes that nines may take at any moment, such as for the buffers of new connections
+	Promised    int64  // bytes that other clients have reserved, and do not use yet
 	Quota       string // the product's name for the limit, such as maxmemory
 }
 
@@ -32,7 +33,21 @@ type QuotaError struct {
 }
 
 func (e *QuotaError) Error() string {
-	return fmt.Sprintf("the cluster uses %s of its %s of %s%s, and nines leaves the rest to its other clients", Bytes(e.Used), e.Quota, Bytes(e.Limit), e.Why)
+	return e.describe() + e.Why + ", and nines leaves the rest to its other clients"
+}
+
+func (u Usage) describe() string {
+	text := fmt.Sprintf("the cluster uses %s of its %s of %s", Bytes(u.Used), u.Quota, Bytes(u.Limit))
+	if u.Promised > 0 {
+		text += ", another " + Bytes(u.Promised) + " is reserved"
+	}
+	return text
+}
+
+// Allowance returns how many more bytes may be used before nines stops. It is not positive if the cluster is
+// too full.
+func (u Usage) Allowance() int64 {
+	return min((u.Limit-u.Promised-u.Reserve-u.Used)/3, u.ceiling()-u.Reserve-u.Used)
 }
 
 // A Guard tells a writer when to stop: when a third of the space that was free at the start has been
@@ -71,10 +86,11 @@ func (g *Guard) check(ctx context.Context, n *guardedNode) (ok bool, err error) 
 	n.last = u
 	full := &QuotaError{Usage: u}
 	if u.Limit != n.first.Limit {
-		reserve := u.Reserve + int64(backlog*g.growth)
-		n.first, n.stopAt = u, min(u.Used+(u.Limit-reserve-u.Used)/3, u.ceiling()-reserve)
-		if u.Used < u.ceiling() {
-			full.Why = fmt.Sprintf(", a burst of requests could take another %s", Bytes(reserve))
+		n.first = u
+		u.Reserve += int64(backlog * g.growth)
+		n.stopAt = u.Used + u.Allowance()
+		if u.Used < u.ceiling() && u.Reserve > 0 {
+			full.Why = fmt.Sprintf(", a burst of requests could take another %s", Bytes(u.Reserve))
 		}
 	}
 	if u.Used >= n.stopAt {
@@ -125,8 +141,7 @@ func (g *Guard) Plan() string {
 	if nearest == nil {
 		return ""
 	}
-	u := nearest.first
-	return fmt.Sprintf("the cluster uses %s of its %s of %s, and nines stops at %s", Bytes(u.Used), u.Quota, Bytes(u.Limit), Bytes(nearest.stopAt))
+	return nearest.first.describe() + ", and nines stops at " + Bytes(nearest.stopAt)
 }
 
 // Wait returns a [QuotaError] when the writes must stop, or nil when ctx ends. If no node reports its

@@ -37,6 +37,19 @@ func (v Volume) Negligible() bool {
 	return v.Growth() == 0 && v.bounded() < small
 }
 
+// Budget is how much an open-ended watch may store in a cluster whose quota is unknown.
+const Budget = 250e6
+
+// Space returns the size of a container in which a [Guard] lets the keys be written, or [Budget] if they grow
+// without end.
+func (v Volume) Space() int64 {
+	const least = 1 << 20
+	if v.Growth() > 0 {
+		return Budget
+	}
+	return least + 4*int64(v.bounded()) // the guard stops at a third
+}
+
 func (v Volume) bounded() float64 {
 	return float64(v.Keys)*float64(v.Record+v.ValueSize) + float64(v.Queue)
 }
@@ -47,7 +60,7 @@ func (v Volume) String() string {
 	hourly := Bytes(v.Growth() * time.Hour.Seconds())
 	switch {
 	case v.Queue > 0:
-		return fmt.Sprintf("%s, to a queue of at most %s", text, Bytes(v.Queue))
+		return fmt.Sprintf("%s, to a queue of at most %s per replica", text, Bytes(v.Queue))
 	case v.Revisions:
 		return fmt.Sprintf("%s, whose revisions take about %s per hour until the cluster is compacted", text, hourly)
 	case v.NewKeys > 0:

@@ -51,6 +51,8 @@ type Consumers struct {
 	sessions *atomic.Uint64
 	running  sync.WaitGroup
 
+	failures failures
+
 	recording sync.Mutex
 	to        bench.Recorder
 
@@ -134,10 +136,12 @@ func (c *Consumers) startConsumers() {
 	for node := range c.cluster.Nodes() {
 		c.running.Go(func() {
 			for {
-				if err := c.consume(node); errors.Is(err, bench.ErrFatal) {
+				err := c.consume(node)
+				if errors.Is(err, bench.ErrFatal) {
 					c.fail(err)
 					return
 				}
+				c.failures.observe(node, len(c.cluster.Nodes()), err)
 				if !pause(c.ctx, 100*time.Millisecond) {
 					return
 				}
@@ -157,9 +161,10 @@ func (c *Consumers) consume(node int) error {
 	for c.ctx.Err() == nil {
 		asked := time.Since(c.base)
 		r, err := session.Do(c.ctx, &bench.Op{Kind: bench.Receive})
-		if err != nil {
+		if err != nil && !errors.Is(err, ErrNotServed) {
 			return err
 		}
+		c.failures.observe(node, len(c.cluster.Nodes()), err)
 		if r.Value != bench.IdleValue && r.Value != Untracked {
 			c.received(bench.Sample{
 				Due: asked, Sent: asked, Done: time.Since(c.base), Session: id, Result: r.Value, Node: uint16(node),

@@ -2,10 +2,12 @@ package messaging
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"nines/bench"
+	"nines/internal/reconnect"
 )
 
 // Track returns a session whose messages the consumers expect, and which can probe delivery. All sessions
@@ -62,15 +64,31 @@ func (p *publisher) probeDelivery(ctx context.Context, op *bench.Op) (bench.Repl
 	if err != nil {
 		return bench.Reply{}, err
 	}
-	select {
-	case <-received:
-		return bench.Reply{Value: op.Arg}, nil
-	case <-ctx.Done():
+	if err := p.awaitDelivery(ctx, received); err != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if _, ok := c.pending[op.Arg]; ok {
 			c.pending[op.Arg] = nil
 		}
-		return bench.Reply{}, fmt.Errorf("the message was confirmed, but not delivered: %w", context.Cause(ctx))
+		return bench.Reply{}, fmt.Errorf("the message was confirmed, but not delivered: %w", err)
 	}
+	return bench.Reply{Value: op.Arg}, nil
+}
+
+// awaitDelivery waits for a confirmed message. It gives up if every consumer fails although the broker is up.
+// The first round of failures does not show that, because it may have begun before the confirmation.
+func (p *publisher) awaitDelivery(ctx context.Context, received <-chan struct{}) error {
+	var r *round
+	for range 2 {
+		r = p.consumers.failures.next()
+		select {
+		case <-received:
+			return nil
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-r.ended:
+		}
+	}
+	// Only the text is kept: the consumer's error may say that its request had no effect, but the publish had one.
+	return errors.New("the consumer failed: " + reconnect.Reason(ctx, r.errs[p.node]))
 }

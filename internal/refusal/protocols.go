@@ -8,8 +8,10 @@ type Protocol struct {
 	Prefix string
 	// Port is the default port.
 	Port string
-	// Container is true if the first request creates a table, a collection or a bucket.
+	// Container is true if the first request creates a table or a collection.
 	Container bool
+	// Broker is true if the client knows whether it may have created something, and removes only that.
+	Broker bool
 
 	ca     string // the variable that names the certificate authority
 	scheme string // the URL scheme that turns TLS on; "" if a certificate variable does
@@ -130,21 +132,36 @@ var mongodb = &Protocol{
 	},
 }
 
+// amqpPermissions ends with a command, so that it can be copied.
+const amqpPermissions = "the user needs configure and read on ^nines_, and write on amq.default: use --read-only, add those to its permissions, " +
+	`or replace them, if only nines has this user, with: rabbitmqctl set_permissions -p {scope} {user} '^nines_' '^amq\.default$' '^nines_'`
+
 var amqp = &Protocol{
-	Prefix: "NINES_AMQP_", Port: "5672", Container: true, ca: "NINES_AMQP_CACERT", scheme: "amqps://", greeting: "AMQP\x00\x00\x09\x01",
+	Prefix: "NINES_AMQP_", Port: "5672", Broker: true, ca: "NINES_AMQP_CACERT", scheme: "amqps://", greeting: "AMQP\x00\x00\x09\x01",
+	busy: regexp.MustCompile(`connection limit|reached the maximum allowed`), // the latter is about channels
 	rules: []rule{
 		when(`username or password not allowed|Login was refused`, "set NINES_AMQP_USER and NINES_AMQP_PASSWORD to a valid user and password"),
+		when(`access to vhost .* refused for user`, "set NINES_AMQP_VHOST, or the path of the URL, to a virtual host that the user may access; there "+amqpPermissions),
 		when(`no access to this vhost|NOT_ALLOWED`, "set NINES_AMQP_VHOST, or the path of the URL, to a virtual host that the user may access"),
-		denied(`ACCESS_REFUSED`, "give the user the permissions configure and read on ^nines_, and write on amq.default"),
+		when(`queue limit`, "nines needs one queue: raise that limit, use another virtual host, or use --read-only"),
+		{regexp.MustCompile(`ACCESS_REFUSED`), amqpPermissions, true},
 	},
 }
 
+// natsPermissions ends with the option of a user in the server's configuration, so that it can be copied.
+const natsPermissions = "use --read-only, or allow the user these subjects too: " +
+	`permissions: {publish: ["$JS.API.>", "$JS.ACK.>", "$KV.>", "nines.>"], subscribe: ["_INBOX.>"]}`
+
 var nats = &Protocol{
-	Prefix: "NATS_", Port: "4222", Container: true, ca: "NATS_CA", scheme: "tls://",
+	Prefix: "NATS_", Port: "4222", Broker: true, ca: "NATS_CA", scheme: "tls://",
 	rules: []rule{
 		when(`(?i)authorization violation|authentication (expired|revoked)`, "set NATS_USER and NATS_PASSWORD, NATS_CREDS or NATS_NKEY to valid credentials"),
 		when(`(?i)jetstream not enabled`, "enable JetStream for the server and the account"),
-		denied(`(?i)permissions violation`, "allow the user to publish to $JS.API.> and $KV.> (for messages, to nines_* and $JS.ACK.>), and to subscribe to _INBOX.>"),
+		{regexp.MustCompile(`(?i)permissions violation`), natsPermissions, true},
+		when(`maximum (number of streams|consumers limit) reached`, "nines needs one stream, and for messages one consumer: raise that limit, or use --read-only"),
+		when(`insufficient storage`, "free some JetStream file storage in the account or the server, or use --read-only"),
+		when(`applicable tiered limit|replicas > 1 not supported`, "nines creates one replica per endpoint: name as many endpoints as the account allows replicas, or use --read-only"),
+		when(`subjects overlap`, "another stream would receive the data of nines: use another account, or use --read-only"),
 	},
 }
 

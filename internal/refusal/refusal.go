@@ -5,6 +5,7 @@
 package refusal
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -46,6 +47,8 @@ type Endpoint struct {
 	Protocol *Protocol   // nil if nines does not know it, in which case no error is a refusal
 	Address  string      // HOST:PORT
 	TLS      *tls.Config // nil for plain text, and if the protocol negotiates TLS itself
+	// User and Scope, such as a virtual host, are for the fixes that are commands.
+	User, Scope string
 }
 
 // A rule gives the fix for the errors that match a pattern.
@@ -104,7 +107,7 @@ func (e Endpoint) Match(ctx context.Context, err error) *Error {
 	if errors.Is(err, ErrUnsuitable) {
 		return &Error{Node: e.Node, Cause: redact.FromContext(ctx).Message(err.Error())}
 	}
-	if busy := e.Protocol.busy; busy != nil && busy.MatchString(err.Error()) {
+	if e.Busy(err) {
 		return nil
 	}
 	rules := slices.Concat(e.tlsRules(), e.Protocol.rules)
@@ -116,11 +119,30 @@ func (e Endpoint) Match(ctx context.Context, err error) *Error {
 		for _, r := range rules {
 			if r.pattern.MatchString(line) {
 				cause := strings.TrimRight(reconnect.Reason(ctx, errors.New(line)), ".")
-				return &Error{Node: e.Node, Cause: cause, Fix: r.fix, Privilege: r.privilege}
+				return &Error{Node: e.Node, Cause: cause, Fix: e.fill(r.fix), Privilege: r.privilege}
 			}
 		}
 	}
 	return nil
+}
+
+// Busy reports whether err says that the server has no room for another client at the moment.
+func (e Endpoint) Busy(err error) bool {
+	return err != nil && e.Protocol != nil && e.Protocol.busy != nil && e.Protocol.busy.MatchString(err.Error())
+}
+
+// fill puts the user and the scope into a fix, as words of a shell command.
+func (e Endpoint) fill(fix string) string {
+	return strings.NewReplacer("{user}", shellWord(cmp.Or(e.User, "USER")), "{scope}", shellWord(cmp.Or(e.Scope, "VHOST"))).Replace(fix)
+}
+
+var plainWord = regexp.MustCompile(`^[\w/.@-]+$`)
+
+func shellWord(text string) string {
+	if plainWord.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // fellBack reports whether a later attempt went to the address with which a line begins.

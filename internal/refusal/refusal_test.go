@@ -59,6 +59,12 @@ func TestMatch(t *testing.T) {
 		{"nats", "there is no connection\nnats: Authorization Violation", true, "NATS_PASSWORD"},
 		{"nats", "there is no connection\nnats: tls error: x509: certificate signed by unknown authority", true, "NATS_CA"},
 		{"nats", "nats: API error: code=503 err_code=10008 description=JetStream system temporarily unavailable", false, ""},
+		{"nats", "nats: API error: code=400 err_code=10026 description=maximum consumers limit reached", true, "one consumer"},
+		{"nats", "nats: API error: code=400 err_code=10065 description=subjects overlap with an existing stream", true, "another account"},
+		{"nats", "nats: API error: code=400 err_code=10120 description=no JetStream default or applicable tiered limit present", true, "one replica per endpoint"},
+		{"amqp", "NOT_ALLOWED - access to vhost '/' refused for user 'app': connection limit (5) is reached", false, ""},
+		{"amqp", "NOT_ALLOWED - access to vhost 'shop' refused for user 'app'", true, "NINES_AMQP_VHOST"},
+		{"amqp", "PRECONDITION_FAILED - cannot declare queue 'nines_X': queue limit in vhost '/' (5) is reached", true, "one queue"},
 		{"zookeeper", "create the parent znode /nines-X: zk: not authenticated", true, "NINES_ZOOKEEPER_AUTH"},
 		{"http", "status 401", true, "NINES_HTTP_AUTHORIZATION"},
 		{"http", "status 503: the upstream sent status 401", false, ""},
@@ -166,3 +172,10 @@ type prefixed struct {
 }
 
 func (p prefixed) Read(b []byte) (int, error) { return p.from.Read(b) }
+
+func TestCommandIsQuoted(t *testing.T) {
+	e := Endpoint{Protocol: Lookup("amqp"), User: "o'brien", Scope: "my shop"}
+	if got := e.Match(t.Context(), errors.New("ACCESS_REFUSED")).Fix; !strings.Contains(got, `-p 'my shop' 'o'\''brien' `) {
+		t.Error(got)
+	}
+}

@@ -38,7 +38,20 @@ func (f *File) Join(settings map[string]string, access wire.Existing) (server.Se
 			return nil, errors.Join(err, s.Close())
 		}
 	}
+	if c, ok := s.client.(finder); ok {
+		return existingWithFinder{existing{s}, c}, nil
+	}
 	return existing{s}, nil
+}
+
+// A finder is a client with which nines cleanup can look up data by name.
+type finder interface {
+	StoredAmong(ctx context.Context, at host.Place, names []string) ([]footprint.Data, error)
+}
+
+type existingWithFinder struct {
+	existing
+	finder
 }
 
 // existing is the client of an existing cluster. It offers the optional methods of package server that
@@ -119,7 +132,8 @@ func (e existing) Clean(ctx context.Context, at host.Place, keys string) (left [
 // keys there.
 func (e existing) KeyPrefix(keys string) (prefix string, listed bool) {
 	if c, ok := e.server.client.(interface{ KeyPrefix(string) string }); ok {
-		return c.KeyPrefix(keys), false
+		_, listed = e.server.client.(finder)
+		return c.KeyPrefix(keys), listed
 	}
 	return keys, !e.server.file.Client.Driver.IsSet()
 }

@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -18,7 +18,9 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/footprint"
 	"nines/internal/messaging"
+	"nines/internal/refusal"
 )
 
 const (
@@ -39,10 +41,12 @@ type Client struct {
 	cancel context.CancelFunc
 	tasks  sync.WaitGroup
 
+	ledger       footprint.Ledger // the zero value unless the cluster is an existing one
+	declarations atomic.Int64     // the requests that may have created the queue
+
 	mu       sync.Mutex
-	links    map[string]*link // by node name
-	declared bool             // the queue has been created
-	touched  bool             // the queue may have been created
+	links    map[linkKey]*link
+	declared string // the name of the queue, once it has been created
 	removed  bool
 }
 
@@ -61,7 +65,10 @@ func New(c wire.Config) (*Client, error) {
 			}
 		}
 	}
-	client := &Client{config: c, login: l, links: make(map[string]*link)}
+	client := &Client{config: c, login: l, links: make(map[linkKey]*link)}
+	if c.Existing != nil {
+		client.ledger = footprint.LedgerOf("amqp")
+	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	return client, nil
 }
@@ -105,79 +112,21 @@ func (c *Client) Setup(ctx context.Context, nodes []host.Place) error {
 	return c.Prepare(ctx, nodes[0], "")
 }
 
-// Prepare creates the queue, once. A queue that a fault has destroyed must stay missing.
-func (c *Client) Prepare(ctx context.Context, at host.Place, keys string) error {
-	c.mu.Lock()
-	declared, removed := c.declared, c.removed
-	c.mu.Unlock()
-	switch e := c.config.Existing; {
-	case removed:
-		return errors.New("the queue was removed")
-	case declared || e != nil && e.ReadOnly:
-		return nil
-	}
-	// RabbitMQ 4 would drop a message after 20 deliveries to consumers that failed.
-	args := amqp.Table{amqp.QueueTypeArg: amqp.QueueTypeQuorum, "x-delivery-limit": 1_000_000}
-	if c.config.Existing != nil { // the broker removes the queue even if nines is killed
-		args[amqp.QueueMaxLenBytesArg], args[amqp.QueueMaxLenArg] = messaging.MaxBacklogBytes, messaging.MaxBacklog
-		args[amqp.QueueOverflowArg], args[amqp.QueueTTLArg] = amqp.QueueOverflowRejectPublish, time.Hour.Milliseconds()
-	} else if c.nodes > 0 {
-		args["x-quorum-initial-group-size"] = c.nodes
-	}
-	l, err := c.linkTo(ctx, at)
-	if err != nil {
-		return err
-	}
-	c.mu.Lock()
-	c.touched = true
-	c.mu.Unlock()
-	err = l.request(ctx, func(ch *amqp.Channel) error {
-		_, err := ch.QueueDeclare(c.queueOf(keys), true, false, false, false, args)
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("create a quorum queue for the messages of this run: %w", err)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.declared = true
-	return nil
-}
-
-// Clean deletes the queue from an existing cluster.
-func (c *Client) Clean(ctx context.Context, at host.Place, keys string) (left []string, err error) {
-	c.mu.Lock()
-	touched := c.touched
-	c.removed = true
-	c.mu.Unlock()
-	if !touched {
-		return nil, nil
-	}
-	l, err := c.linkTo(ctx, at)
-	if err == nil {
-		err = l.request(ctx, func(ch *amqp.Channel) error {
-			_, err := ch.QueueDelete(c.queueOf(keys), false, false, false)
-			return err
-		})
-	}
-	if err != nil {
-		return []string{"the queue " + c.queueOf(keys) + ", which expires in an hour"}, fmt.Errorf("remove it through node %s: %w", at.Name, err)
-	}
-	return nil, nil
-}
-
 // Dial implements [wire.Client].
 func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
 	return &session{client: c, at: at, keys: keys}, nil
 }
 
 // Ping implements [wire.Client]. It needs no permission, and creates nothing.
-func (c *Client) Ping(ctx context.Context, at host.Place) error {
-	l, err := c.linkTo(ctx, at)
-	if err != nil {
-		return err
-	}
-	return l.request(ctx, func(ch *amqp.Channel) error { return ch.Qos(1, 0, false) })
+func (c *Client) Ping(ctx context.Context, at host.Place) error { return c.request(ctx, at, ping) }
+
+func ping(ch *amqp.Channel) error { return ch.Qos(1, 0, false) }
+
+// Describe names the user and the virtual host, for the advice about permissions.
+func (c *Client) Describe(at host.Place, e *refusal.Endpoint) {
+	l := c.loginTo(at).withDefaults()
+	e.User = l.user
+	e.Scope = l.vhost
 }
 
 // Query implements [wire.Client]. Its only statement is declare, which creates the queue before the leader
@@ -189,19 +138,46 @@ func (c *Client) Query(ctx context.Context, at host.Place, query string) (string
 	return ownQueue, c.Prepare(ctx, at, "")
 }
 
-// linkTo returns the shared connection to a node, and replaces one that has failed.
+// A linkKey identifies a shared connection.
+type linkKey struct {
+	node  string
+	quiet bool // it never publishes, so the broker never blocks it
+}
+
+// linkTo returns the connection through which the sessions publish to a node.
 func (c *Client) linkTo(ctx context.Context, at host.Place) (*link, error) {
+	return c.sharedLink(ctx, at, linkKey{node: at.Name})
+}
+
+// sharedLink returns a shared connection, and replaces one that has failed.
+func (c *Client) sharedLink(ctx context.Context, at host.Place, key linkKey) (*link, error) {
 	c.mu.Lock()
-	l := c.links[at.Name]
+	l := c.links[key]
 	if (l == nil || l.spent()) && c.ctx.Err() == nil {
 		l = c.connect(at)
-		c.links[at.Name] = l
+		c.links[key] = l
 	}
 	c.mu.Unlock()
 	if l == nil {
 		return nil, errClosed
 	}
 	return l, l.await(ctx)
+}
+
+// request runs do through a node, also during a resource alarm. It may run it twice. It opens a second
+// connection only if the first is blocked, because the user may be allowed few.
+func (c *Client) request(ctx context.Context, at host.Place, do func(*amqp.Channel) error) error {
+	l, err := c.linkTo(ctx, at)
+	if err == nil {
+		err = l.request(ctx, do)
+	}
+	if !errors.Is(err, errBlocked) {
+		return err
+	}
+	if l, err = c.sharedLink(ctx, at, linkKey{node: at.Name, quiet: true}); err != nil {
+		return err
+	}
+	return l.request(ctx, do)
 }
 
 var errClosed = errors.New("the client is closed")

@@ -17,8 +17,6 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/amqpclient"
 	"nines/bench"
-	"nines/internal/dbtest"
-	"nines/internal/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -49,9 +47,7 @@ func TestSilentServer(t *testing.T) {
 }
 
 // RabbitMQ confirms a message that reaches no queue.
-func TestMissingQueue(t *testing.T) {
-	address := nodetest.Free(t)
-	dbtest.RabbitMQ(t, address)
+func testMissingQueue(t *testing.T, address string) {
 	_, s := open(t, address)
 	publish := func(id uint64) error {
 		_, err := s.Do(t.Context(), &bench.Op{Kind: bench.Write, Arg: id})

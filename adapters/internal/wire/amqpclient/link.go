@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -33,6 +34,17 @@ type login struct {
 	timeout                        time.Duration
 }
 
+// withDefaults fills in RabbitMQ's default user and virtual host.
+func (l login) withDefaults() login {
+	l.user = cmp.Or(l.user, "guest")
+	l.password = cmp.Or(l.password, "guest")
+	l.vhost = cmp.Or(l.vhost, "/")
+	return l
+}
+
+// place identifies the virtual host.
+func (l login) place() string { return l.address + " " + l.withDefaults().vhost }
+
 // A link is one connection. The library's calls take no context, so they run in the link's own goroutines,
 // which end when the connection does.
 type link struct {
@@ -40,6 +52,9 @@ type link struct {
 	cancel  context.CancelCauseFunc
 	created time.Time
 	ready   chan struct{} // closed when the channels are open
+	ended   chan struct{} // closed when the socket is
+	flow    atomic.Pointer[flow]
+	channel *amqp.Channel // for publishes; set when ready is closed
 
 	requests  chan request
 	publishes chan *publish
@@ -59,7 +74,11 @@ type publish struct {
 }
 
 func newLink(ctx context.Context) *link {
-	l := &link{created: time.Now(), ready: make(chan struct{}), requests: make(chan request), publishes: make(chan *publish), returned: make(chan *publish)}
+	l := &link{
+		created: time.Now(), ready: make(chan struct{}), ended: make(chan struct{}),
+		requests: make(chan request), publishes: make(chan *publish), returned: make(chan *publish),
+	}
+	l.flow.Store(newFlow())
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
 	return l
 }
@@ -80,7 +99,8 @@ func (l *link) await(ctx context.Context) error {
 
 // run connects, and serves the connection until it ends.
 func (l *link) run(to login) {
-	conn, socket, err := dial(l.ctx, to)
+	defer close(l.ended)
+	conn, socket, err := dial(l.ctx, to.withDefaults())
 	if err != nil {
 		l.cancel(err)
 		return
@@ -88,6 +108,8 @@ func (l *link) run(to login) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	closed := conn.NotifyClose(make(chan *amqp.Error, 1))
+	blocks := conn.NotifyBlocked(make(chan amqp.Blocking, 1))
+	all.Go(func() { l.followBlocks(blocks) })
 	all.Go(func() { l.servePublishes(conn, &all) })
 	all.Go(func() { l.serveRequests(conn) })
 	select {
@@ -126,8 +148,8 @@ func dial(ctx context.Context, to login) (*amqp.Connection, net.Conn, error) {
 	var conn *amqp.Connection
 	if err == nil {
 		conn, err = amqp.Open(stream, amqp.Config{
-			SASL:  []amqp.Authentication{&amqp.PlainAuth{Username: cmp.Or(to.user, "guest"), Password: cmp.Or(to.password, "guest")}},
-			Vhost: cmp.Or(to.vhost, "/"), Heartbeat: heartbeat, Locale: "en_US", Properties: amqp.Table{"connection_name": "nines"},
+			SASL:  []amqp.Authentication{&amqp.PlainAuth{Username: to.user, Password: to.password}},
+			Vhost: to.vhost, Heartbeat: heartbeat, Locale: "en_US", Properties: amqp.Table{"connection_name": "nines"},
 		})
 	}
 	if !keep() { // the library takes any failure during the login for a wrong password
@@ -161,12 +183,18 @@ func (l *link) serveRequests(conn *amqp.Connection) {
 }
 
 func (l *link) request(ctx context.Context, do func(*amqp.Channel) error) error {
+	if err := l.blocked(); err != nil {
+		return err
+	}
 	r := request{do, make(chan error, 1)}
+	flowing := l.flow.Load()
 	for requests := l.requests; ; requests = nil {
 		select {
 		case requests <- r:
 		case err := <-r.done:
 			return err
+		case <-flowing.Done():
+			return context.Cause(flowing)
 		case <-l.ctx.Done():
 			return context.Cause(l.ctx)
 		case <-ctx.Done():
@@ -186,6 +214,7 @@ func (l *link) servePublishes(conn *amqp.Connection, all *sync.WaitGroup) {
 	}
 	closed, returns := ch.NotifyClose(make(chan *amqp.Error, 1)), ch.NotifyReturn(make(chan amqp.Return))
 	all.Go(func() { l.collectReturns(returns) })
+	l.channel = ch
 	close(l.ready)
 	for {
 		select {
@@ -221,6 +250,10 @@ func (l *link) collectReturns(returns <-chan amqp.Return) {
 
 // publish sends a message, and waits for its confirmation.
 func (l *link) publish(ctx context.Context, queue string, body []byte) error {
+	if err := l.blocked(); err != nil {
+		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
+	}
+	flowing := l.flow.Load()
 	p := &publish{queue, body, make(chan *amqp.DeferredConfirmation, 1), make(chan bool, 1)}
 	var confirmation *amqp.DeferredConfirmation
 	var confirmed <-chan struct{}
@@ -234,14 +267,19 @@ func (l *link) publish(ctx context.Context, queue string, body []byte) error {
 				confirmed = confirmation.Done()
 			}
 		case <-confirmed:
-			if confirmed, returned = nil, l.returned; !confirmation.Acked() { // also if the channel was closed
-				return errors.New("the broker did not confirm the message")
+			confirmed = nil
+			if confirmation.Acked() {
+				returned = l.returned
+			} else if !l.channel.IsClosed() { // otherwise the link is about to end, with the reason
+				return errors.New("the broker did not confirm the message (basic.nack), as when the queue is full")
 			}
 		case returned <- p:
 			if <-p.back {
 				return fmt.Errorf("the broker has no queue %s: %w", queue, bench.ErrRejected)
 			}
 			return nil
+		case <-flowing.Done():
+			err = context.Cause(flowing)
 		case <-l.ctx.Done():
 			err = context.Cause(l.ctx)
 		case <-ctx.Done():

@@ -77,6 +77,9 @@ func (s *session) subscribe(ctx context.Context) error {
 	if s.consumer == nil {
 		return errClosed
 	}
+	if err := s.consumer.await(ctx); err != nil {
+		return err
+	}
 	var deliveries <-chan amqp.Delivery
 	err := s.consumer.request(ctx, func(ch *amqp.Channel) (err error) {
 		if err = ch.Qos(prefetch, 0, false); err == nil {
@@ -94,6 +97,7 @@ func (s *session) subscribe(ctx context.Context) error {
 func (s *session) Close() error {
 	if s.consumer != nil {
 		s.consumer.cancel(errClosed)
+		<-s.consumer.ended // until then it takes messages, and counts against a limit of connections
 	}
 	return nil
 }

@@ -93,13 +93,18 @@ func (s *Server) Open(ctx context.Context, all []host.Place, _ *host.World) (ben
 			return nil, fmt.Errorf("client of node %s: %w", p.Name, err)
 		}
 		if s.messages {
-			if err := retry(ctx, func(ctx context.Context) error { return createStream(ctx, js, bucket, len(all), false) }); err != nil {
+			err := retry(ctx, func(ctx context.Context) error {
+				_, err := createStream(ctx, js, jetstream.StreamConfig{Name: bucket, Replicas: len(all)})
+				return err
+			})
+			if err != nil {
 				return nil, fmt.Errorf("create a stream with %d replicas: %w", len(all), err)
 			}
 			continue
 		}
 		if i == 0 {
-			if err := retry(ctx, func(ctx context.Context) error { _, err := create(ctx, js, bucket, len(all), s.Reads); return err }); err != nil {
+			c := jetstream.KeyValueConfig{Bucket: bucket, Replicas: len(all)}
+			if err := retry(ctx, func(ctx context.Context) error { _, err := create(ctx, js, c, s.Reads); return err }); err != nil {
 				return nil, fmt.Errorf("create a bucket with %d replicas: %w", len(all), err)
 			}
 		}
@@ -117,14 +122,14 @@ func (s *Server) Open(ctx context.Context, all []host.Place, _ *host.World) (ben
 	return nil, nil
 }
 
-// create creates a bucket with the default settings. For reads from the leader, it disables direct gets
+// create creates a bucket. For reads from the leader, it disables direct gets
 // on the underlying stream.
-func create(ctx context.Context, js jetstream.JetStream, name string, replicas int, reads string) (jetstream.KeyValue, error) {
-	b, err := js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: name, Replicas: replicas})
+func create(ctx context.Context, js jetstream.JetStream, config jetstream.KeyValueConfig, reads string) (jetstream.KeyValue, error) {
+	b, err := js.CreateOrUpdateKeyValue(ctx, config)
 	if err != nil || reads == nats.OfAny {
 		return b, err
 	}
-	stream, err := js.Stream(ctx, streamOf(name))
+	stream, err := js.Stream(ctx, streamOf(config.Bucket))
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +138,7 @@ func create(ctx context.Context, js jetstream.JetStream, name string, replicas i
 	if _, err := js.UpdateStream(ctx, c); err != nil {
 		return nil, err
 	}
-	return js.KeyValue(ctx, name) // a new handle, which sees the changed setting
+	return js.KeyValue(ctx, config.Bucket) // a new handle, which sees the changed setting
 }
 
 // streamOf returns the name of a bucket's stream.

@@ -10,6 +10,7 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 
 	"nines/bench"
+	"nines/internal/reconnect"
 )
 
 // denials ends the requests that the server denies. NATS reports a missing permission to the connection
@@ -25,9 +26,11 @@ type waiter struct {
 	cancel  context.CancelCauseFunc
 }
 
+func isDenied(err error) bool { return errors.Is(err, natsgo.ErrPermissionViolation) }
+
 // report is a [natsgo.ErrHandler].
 func (d *denials) report(_ *natsgo.Conn, _ *natsgo.Subscription, err error) {
-	if !errors.Is(err, natsgo.ErrPermissionViolation) {
+	if !isDenied(err) {
 		return
 	}
 	d.mu.Lock()
@@ -55,7 +58,7 @@ func (d *denials) during(ctx context.Context, subject string, do func(context.Co
 	d.mu.Lock()
 	delete(d.waiting, w)
 	d.mu.Unlock()
-	if cause := context.Cause(ctx); err != nil && errors.Is(cause, natsgo.ErrPermissionViolation) && !errors.Is(err, cause) {
+	if cause := context.Cause(ctx); err != nil && isDenied(cause) && !errors.Is(err, cause) {
 		return cause
 	}
 	return err
@@ -64,20 +67,33 @@ func (d *denials) during(ctx context.Context, subject string, do func(context.Co
 // A deniableSession is a session whose operations end as soon as the server denies them.
 type deniableSession struct {
 	bench.Client
-	denials *denials
+	node *nodeConn
 }
 
 // Do implements [bench.Client].
 func (s deniableSession) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
-	subject := fmt.Sprintf("%016x", op.Key)
-	if stream, ok := s.Client.(*streamSession); ok {
-		subject = stream.stream
-	} else if op.Kind == bench.Read {
-		subject = ".GET."
-	}
-	err = s.denials.during(ctx, subject, func(ctx context.Context) error {
+	err = s.node.denials.during(ctx, s.subjectOf(op), func(ctx context.Context) error {
 		r, err = s.Client.Do(ctx, op)
 		return err
 	})
+	if errors.Is(err, reconnect.ErrBackingOff) { // the server may have said why it refuses the connection
+		err = errors.Join(err, s.node.conn.LastError())
+	}
 	return r, err
+}
+
+// subjectOf returns a part of the subjects to which an operation publishes.
+func (s deniableSession) subjectOf(op *bench.Op) string {
+	stream, ok := s.Client.(*streamSession)
+	switch {
+	case ok && op.Kind == bench.Receive:
+		return stream.stream + "." + consumer // of pull requests and acknowledgements
+	case ok && op.Kind == bench.Read:
+		return "API.INFO"
+	case ok:
+		return subjectOf(stream.stream)
+	case op.Kind == bench.Read:
+		return ".GET."
+	}
+	return fmt.Sprintf("%016x", op.Key)
 }

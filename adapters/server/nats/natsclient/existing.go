@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	natsgo "github.com/nats-io/nats.go"
@@ -14,6 +15,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/nats"
 	"nines/bench"
+	"nines/internal/footprint"
 )
 
 // There is the adapter for an existing NATS cluster. The trial's keys are in a bucket of their own,
@@ -27,12 +29,17 @@ type There struct {
 	replicas int
 	messages bool          // a stream takes the place of the bucket
 	creating chan struct{} // a semaphore, held while the bucket is created or deleted
+	touched  bool          // the bucket may exist; guarded by creating
+	volume   footprint.Volume
+	promised atomic.Pointer[int64] // what other streams had reserved at the start; nil until it is known
+	maxBatch atomic.Int64          // the server's limit on a pull request; 0 for none
 
 	mu       sync.Mutex
 	conns    map[string]*nodeConn // by node name
 	names    map[string]string    // node name by server name
 	bucket   string               // the bucket's name; "" until the first attempt to create it
 	streamed bool                 // the stream has been created
+	size     size                 // of the bucket; written only while creating is held too
 	removed  bool
 	leader   string // the server name of the bucket's leader
 	term     uint64 // counted here, because NATS does not expose terms
@@ -129,9 +136,10 @@ func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (b
 	name := bucketFor(keys)
 	if s.messages {
 		create := func(ctx context.Context) error { _, err := s.find(ctx, p, name); return err }
-		return deniableSession{&streamSession{conn: p.conn, js: p.js, stream: name, create: create}, &p.denials}, nil
+		session := &streamSession{conn: p.conn, js: p.js, stream: name, guest: &guest{create, &s.maxBatch}}
+		return deniableSession{session, p}, nil
 	}
-	return deniableSession{&session{bucket: func(ctx context.Context) (jetstream.KeyValue, error) { return s.find(ctx, p, name) }}, &p.denials}, nil
+	return deniableSession{&session{bucket: func(ctx context.Context) (jetstream.KeyValue, error) { return s.find(ctx, p, name) }}, p}, nil
 }
 
 // Prepare creates the bucket, without which no node reports a leader.
@@ -175,13 +183,7 @@ func (s *There) find(ctx context.Context, p *nodeConn, name string) (jetstream.K
 	case b != nil, streamed: // another session has looked up the bucket meanwhile
 		return b, nil
 	}
-	err := p.denials.during(ctx, "", func(ctx context.Context) (err error) {
-		if s.messages {
-			return createStream(ctx, p.js, name, s.replicas, true)
-		}
-		b, err = create(ctx, p.js, name, s.replicas, s.Reads)
-		return err
-	})
+	b, err := s.createContainer(ctx, p, name)
 	if err != nil {
 		return nil, fmt.Errorf("create a %s for the data of this run, with %d replicas: %w", s.container(), s.replicas, err)
 	}
@@ -277,14 +279,14 @@ func (s *There) Clean(ctx context.Context, at host.Place, _ string) (left []stri
 	name := s.bucket
 	s.removed = true
 	s.mu.Unlock()
-	if name == "" {
+	if !s.touched {
 		return nil, nil
 	}
 	p, err := s.conn(at)
 	if err == nil {
-		err = p.denials.during(ctx, ".DELETE.", func(ctx context.Context) error { return p.js.DeleteStream(ctx, streamFor(name, s.messages)) })
+		err = p.deleteStream(ctx, streamFor(name, s.messages))
 	}
-	if err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
+	if err != nil {
 		return []string{"the " + s.container() + " " + name}, fmt.Errorf("remove it through node %s: %w", at.Name, err)
 	}
 	return nil, nil

@@ -17,10 +17,23 @@ import (
 func (s *There) NewConn(ctx context.Context, at host.Place, _ string) (reconnect.Conn, error) {
 	d := &abortableDialer{ctx: ctx}
 	defer context.AfterFunc(ctx, d.abort)()
-	p, err := s.newConn(at, natsgo.SetCustomDialer(d), natsgo.Timeout(reconnect.HandshakeTimeout))
+	failures := make(chan error, 1)
+	p, err := s.newConn(at, natsgo.SetCustomDialer(d), natsgo.Timeout(reconnect.HandshakeTimeout),
+		natsgo.ReconnectErrHandler(func(_ *natsgo.Conn, err error) {
+			select {
+			case failures <- err:
+			default:
+			}
+		}))
 	dialErr := d.detach()
 	if err != nil {
 		return nil, err
+	}
+	if dialErr == nil && p.conn.IsReconnecting() { // only the handler gets the server's reason, such as a limit of connections
+		select {
+		case dialErr = <-failures:
+		case <-ctx.Done():
+		}
 	}
 	return &spareConn{s, at.Name, p, dialErr}, nil
 }
@@ -67,7 +80,7 @@ type spareConn struct {
 	server  *There
 	node    string
 	conn    *nodeConn
-	dialErr error // the library reports only that no server is available
+	dialErr error // why the first attempt failed; the library reports only that no server is available
 }
 
 func (c *spareConn) Probe(ctx context.Context) error {

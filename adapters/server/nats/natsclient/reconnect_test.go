@@ -6,6 +6,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"nines/adapters/host"
@@ -14,8 +15,9 @@ import (
 	"nines/adapters/server/nats/natsclient"
 )
 
-// serveWithoutMetadataLeader acts as a NATS server whose streams work, while the account's information is unavailable.
-func serveWithoutMetadataLeader(conn net.Conn) {
+// serveWithoutMetadataLeader acts as a NATS server whose streams work, while the account's information is unavailable
+// once electing is set.
+func serveWithoutMetadataLeader(conn net.Conn, electing *atomic.Bool) {
 	defer conn.Close()
 	fmt.Fprint(conn, `INFO {"version":"2.10.0","headers":true,"max_payload":1048576}`+"\r\n")
 	var subscription string
@@ -27,7 +29,7 @@ func serveWithoutMetadataLeader(conn net.Conn) {
 			subscription = f[2]
 		case "PUB":
 			reply := `{"name":"nines","config":{"name":"nines_test"}}`
-			if f[1] == "$JS.API.INFO" {
+			if f[1] == "$JS.API.INFO" && electing.Load() {
 				reply = `{"error":{"code":503,"err_code":10008,"description":"JetStream system temporarily unavailable"}}`
 			}
 			fmt.Fprintf(conn, "MSG %s %s %d\r\n%s\r\n", f[2], subscription, len(reply), reply)
@@ -42,6 +44,7 @@ func TestNewConnectionNeedsNoMetadataLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var electing atomic.Bool
 	var serving sync.WaitGroup
 	defer serving.Wait()
 	defer listener.Close()
@@ -51,7 +54,7 @@ func TestNewConnectionNeedsNoMetadataLeader(t *testing.T) {
 			if err != nil {
 				return
 			}
-			serving.Go(func() { serveWithoutMetadataLeader(conn) })
+			serving.Go(func() { serveWithoutMetadataLeader(conn, &electing) })
 		}
 	})
 	site, err := endpoints.Parse(listener.Addr().String())
@@ -66,6 +69,7 @@ func TestNewConnectionNeedsNoMetadataLeader(t *testing.T) {
 	if err := s.Prepare(t.Context(), at, "nines/test/"); err != nil {
 		t.Fatal(err)
 	}
+	electing.Store(true)
 	conn, err := s.NewConn(t.Context(), at, "nines/test/")
 	if err != nil {
 		t.Fatal(err)

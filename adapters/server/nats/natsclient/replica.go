@@ -123,7 +123,7 @@ func scanBucket(ctx context.Context, js jetstream.JetStream, bucket string, isWa
 }
 
 // consumerOn returns a consumer of a stream that runs on the wanted server. NATS places each
-// consumer on a random replica, and removes the unused ones itself.
+// consumer on a random replica, and removes an unused one after some seconds.
 func consumerOn(ctx context.Context, js jetstream.JetStream, stream string, from jetstream.DeliverPolicy, isWanted func(server string) bool) (jetstream.Consumer, error) {
 	const attempts = 100 // with five replicas, the chance that no attempt lands on the server is 2e-10
 	err := errors.New("NATS places no consumer on this server, so it is not an active replica of the bucket")
@@ -139,6 +139,10 @@ func consumerOn(ctx context.Context, js jetstream.JetStream, stream string, from
 			return c, nil
 		case failed != nil && (ctx.Err() != nil || !errors.Is(failed, context.DeadlineExceeded)):
 			return nil, fmt.Errorf("create a consumer: %w", failed)
+		case failed == nil: // meanwhile it would count against the account's limit of consumers
+			attempt, cancel := context.WithTimeout(ctx, time.Second)
+			_ = js.DeleteConsumer(attempt, stream, c.CachedInfo().Name)
+			cancel()
 		}
 	}
 	return nil, err

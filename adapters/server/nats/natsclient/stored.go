@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/internal/footprint"
+	"nines/internal/messaging"
 )
 
 // Stored lists the buckets and streams that any watch or trial has in the account.
@@ -24,60 +24,74 @@ func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data
 	if err := p.connected(); err != nil {
 		return nil, err
 	}
-	var buckets []string
+	err = p.denials.during(ctx, "API.STREAM.", func(ctx context.Context) error {
+		all, err = p.stored(ctx)
+		return err
+	})
+	return all, err
+}
+
+func (p *nodeConn) stored(ctx context.Context) (all []footprint.Data, err error) {
 	streams := p.js.StreamNames(ctx)
+	var names []string
 	for name := range streams.Name() {
-		if bucket, ok := strings.CutPrefix(name, streamOf("")); ok {
-			buckets = append(buckets, bucket)
-		} else if prefix, ok := footprint.PrefixOf(name); ok {
-			stream, err := p.js.Stream(ctx, name)
-			if err != nil { // its owner may have deleted it
-				continue
-			}
-			if info := stream.CachedInfo(); slices.Equal(info.Config.Subjects, []string{name}) {
-				all = append(all, footprint.Data{
-					Prefix: prefix, Name: "stream " + name, Keys: int(info.State.Msgs), Version: strconv.FormatUint(info.State.LastSeq, 10),
-					Remove: func(ctx context.Context) error { return p.js.DeleteStream(ctx, name) },
-				})
-			}
-		}
+		names = append(names, name)
 	}
 	if err := streams.Err(); err != nil {
-		return nil, fmt.Errorf("list buckets: %w", err)
+		return nil, fmt.Errorf("list buckets and streams: %w", err)
 	}
-	for _, bucket := range buckets {
-		prefix, ok := footprint.PrefixOf(bucket)
+	for _, stream := range names {
+		name, isBucket := strings.CutPrefix(stream, streamOf(""))
+		prefix, ok := footprint.PrefixOf(name)
 		if !ok {
 			continue
 		}
-		keys, sequence, err := contentOf(ctx, p.js, bucket)
-		switch {
-		case errors.Is(err, jetstream.ErrStreamNotFound): // the bucket's owner has just deleted it
-		case err != nil:
-			return nil, fmt.Errorf("read bucket %s: %w", bucket, err)
-		case footprint.AreKeys(keys):
-			all = append(all, footprint.Data{
-				Prefix: prefix, Name: "bucket " + bucket, Keys: len(keys), Version: strconv.FormatUint(sequence, 10),
-				Remove: func(ctx context.Context) error { return p.js.DeleteKeyValue(ctx, bucket) },
-			})
+		info, err := infoWithSubjects(ctx, p.js, stream)
+		if errors.Is(err, jetstream.ErrStreamNotFound) { // its owner has just deleted it
+			continue
 		}
+		if err != nil {
+			return nil, fmt.Errorf("read stream %s: %w", stream, err)
+		}
+		d := footprint.Data{
+			Prefix: prefix, Keys: int(info.State.Msgs), Messages: !isBucket, Version: strconv.FormatUint(info.State.LastSeq, 10),
+			Remove: func(ctx context.Context) error { return p.deleteStream(ctx, stream) },
+		}
+		switch {
+		case isBucket && isOwnBucket(name, info):
+			d.Name = "bucket " + name
+		case !isBucket && isOwnStream(info.Config):
+			d.Name = "stream " + name
+		default:
+			continue
+		}
+		all = append(all, d)
 	}
 	return all, nil
 }
 
-// contentOf returns the keys of a bucket, and the sequence number of its last write.
-func contentOf(ctx context.Context, js jetstream.JetStream, bucket string) (keys []string, sequence uint64, err error) {
-	stream, err := js.Stream(ctx, streamOf(bucket))
+func infoWithSubjects(ctx context.Context, js jetstream.JetStream, name string) (*jetstream.StreamInfo, error) {
+	stream, err := js.Stream(ctx, name)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	info, err := stream.Info(ctx, jetstream.WithSubjectFilter(">"))
-	if err != nil {
-		return nil, 0, err
+	return stream.Info(ctx, jetstream.WithSubjectFilter(">"))
+}
+
+// isOwnBucket reports whether nines has written all keys of a bucket, or has created it and written none.
+func isOwnBucket(bucket string, info *jetstream.StreamInfo) bool {
+	var keys []string
+	for subject := range info.State.Subjects {
+		keys = append(keys, strings.TrimPrefix(subject, "$KV."+bucket+"."))
 	}
-	keys = slices.Collect(maps.Keys(info.State.Subjects))
-	for i := range keys {
-		keys[i] = strings.TrimPrefix(keys[i], "$KV."+bucket+".")
+	return footprint.AreKeys(keys) || keys == nil && info.Config.Description == description
+}
+
+// isOwnStream also recognizes the streams of earlier releases, which have no description.
+func isOwnStream(c jetstream.StreamConfig) bool {
+	if c.Description == description {
+		return slices.Equal(c.Subjects, []string{subjectOf(c.Name)})
 	}
-	return keys, info.State.LastSeq, nil
+	return slices.Equal(c.Subjects, []string{c.Name}) && c.Retention == jetstream.WorkQueuePolicy &&
+		c.MaxMsgs == messaging.MaxBacklog && c.MaxBytes == messaging.MaxBacklogBytes
 }

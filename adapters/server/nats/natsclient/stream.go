@@ -1,9 +1,12 @@
 package natsclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	natsgo "github.com/nats-io/nats.go"
@@ -12,9 +15,10 @@ import (
 	"nines/adapters/internal/stored"
 	"nines/bench"
 	"nines/internal/messaging"
+	"nines/internal/reconnect"
 )
 
-// For the workload messages, a stream takes the place of the bucket. Its name is also its only subject.
+// For the workload messages, a stream takes the place of the bucket.
 
 const (
 	// consumer is the durable pull consumer that all sessions share.
@@ -26,18 +30,23 @@ const (
 	pullSize = 200
 )
 
-// createStream creates a stream with the default settings, and its consumer. A bounded stream drops what was
-// acknowledged, and refuses messages when it is full.
-func createStream(ctx context.Context, js jetstream.JetStream, name string, replicas int, bounded bool) error {
-	c := jetstream.StreamConfig{Name: name, Subjects: []string{name}, Replicas: replicas}
-	if bounded {
-		c.Retention, c.Discard, c.MaxMsgs, c.MaxBytes = jetstream.WorkQueuePolicy, jetstream.DiscardNew, messaging.MaxBacklog, messaging.MaxBacklogBytes
-	}
+// subjectOf returns the only subject of a stream, such as nines.ABC for nines_ABC. A permission can grant
+// those without any other, because a wildcard stands for a whole token.
+func subjectOf(stream string) string { return strings.Replace(stream, "_", ".", 1) }
+
+// createStream creates a stream with its subject, and returns its consumer. NATS refuses a subject that
+// another stream would receive too.
+func createStream(ctx context.Context, js jetstream.JetStream, c jetstream.StreamConfig) (jetstream.Consumer, error) {
+	c.Subjects = []string{subjectOf(c.Name)}
 	stream, err := js.CreateOrUpdateStream(ctx, c)
-	if err == nil {
-		_, err = stream.CreateOrUpdateConsumer(ctx, jetstream.ConsumerConfig{Durable: consumer, AckWait: ackWait})
+	if err != nil {
+		return nil, err
 	}
-	return err
+	created, err := stream.CreateOrUpdateConsumer(ctx, jetstream.ConsumerConfig{Durable: consumer, AckWait: ackWait})
+	if err != nil {
+		return nil, fmt.Errorf("create its consumer: %w", err)
+	}
+	return created, nil
 }
 
 // A streamSession publishes to a stream, or consumes from it.
@@ -45,17 +54,25 @@ type streamSession struct {
 	conn   *natsgo.Conn
 	js     jetstream.JetStream
 	stream string
-	create func(context.Context) error // nil if the stream exists
+	guest  *guest // nil in a cluster that nines has started
 
-	inbox   *natsgo.Subscription // nil until the first Receive
-	expires time.Time            // of the latest pull request
-	wanted  int                  // the messages that it may still bring
+	inbox    *natsgo.Subscription // nil until the first Receive
+	expires  time.Time            // of the latest pull request
+	wanted   int                  // the messages that it may still bring
+	heard    time.Time            // when the server last responded to one
+	unserved error                // why it will bring none, if the server has said so
+}
+
+// A guest is what a session needs in an existing cluster.
+type guest struct {
+	create   func(context.Context) error // creates the stream, unless it exists
+	maxBatch *atomic.Int64               // the server's limit on a pull request; 0 for none
 }
 
 // Do implements [bench.Client]. A Read only tests the connection.
 func (s *streamSession) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
-	if s.create != nil {
-		if err := s.create(ctx); err != nil {
+	if s.guest != nil {
+		if err := s.guest.create(ctx); err != nil {
 			return r, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 		}
 	}
@@ -63,7 +80,7 @@ func (s *streamSession) Do(ctx context.Context, op *bench.Op) (r bench.Reply, er
 	case bench.Read:
 		_, err = s.js.AccountInfo(ctx)
 	case bench.Write:
-		_, err = s.js.Publish(ctx, s.stream, stored.Value(op.Arg, op.Size), jetstream.WithRetryAttempts(0))
+		_, err = s.js.Publish(ctx, subjectOf(s.stream), stored.Value(op.Arg, op.Size), jetstream.WithRetryAttempts(0))
 	case bench.Receive:
 		r.Value, err = s.receive(ctx)
 	default:
@@ -82,27 +99,78 @@ func (s *streamSession) receive(ctx context.Context) (id uint64, err error) {
 		if s.inbox, err = s.conn.SubscribeSync(s.conn.NewInbox()); err != nil {
 			return 0, err
 		}
+		s.heard = time.Now()
 	}
 	if queued, _, _ := s.inbox.Pending(); queued == 0 && (s.wanted <= 0 || time.Now().After(s.expires)) {
-		s.wanted, s.expires = pullSize, time.Now().Add(messaging.Poll)
-		request := fmt.Appendf(nil, `{"batch":%d,"expires":%d}`, pullSize, messaging.Poll)
-		// The inbox outlives a reconnect, and may still get messages.
-		_ = s.conn.PublishRequest(jetstream.DefaultAPIPrefix+"CONSUMER.MSG.NEXT."+s.stream+"."+consumer, s.inbox.Subject, request)
+		s.pull()
 	}
 	within, cancel := context.WithTimeout(ctx, max(time.Millisecond, time.Until(s.expires)))
 	defer cancel()
-	switch m, err := s.inbox.NextMsgWithContext(within); {
-	case ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded), errors.Is(err, natsgo.ErrNoResponders):
-		return bench.IdleValue, nil
-	case err != nil:
-		return 0, err
-	case m.Reply == "": // a status, such as the expiry of a request
-		return bench.IdleValue, nil
-	default:
-		s.wanted--
-		_ = m.Ack() // without it, NATS delivers the message again
-		return stored.ID(m.Data), nil
+	for {
+		m, err := s.inbox.NextMsgWithContext(within)
+		if err == nil {
+			s.heard = time.Now()
+		}
+		switch {
+		case ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded):
+			if time.Since(s.heard) > 2*messaging.Poll { // not even the previous request has expired
+				s.noteUnserved(noConsumer)
+			}
+			return bench.IdleValue, s.unserved
+		case errors.Is(err, natsgo.ErrNoResponders):
+			s.noteUnserved(noConsumer)
+		case err != nil:
+			return 0, err
+		case m.Reply != "":
+			s.wanted--
+			s.unserved = nil
+			return stored.ID(m.Data), s.acknowledge(ctx, m)
+		case m.Header.Get("Status") == statusConflict:
+			s.noteUnserved("NATS ended its pull request: " + m.Header.Get("Description"))
+		default: // the expiry of a request
+			return bench.IdleValue, nil
+		}
 	}
+}
+
+// statusConflict is the status of a pull request that the server ends early, as when the consumer is deleted.
+const statusConflict = "409"
+
+const noConsumer = "nothing responds to its pull requests, so it was deleted or has no leader"
+
+func (s *streamSession) pull() {
+	s.wanted = pullSize
+	if s.guest != nil {
+		s.wanted = min(pullSize, cmp.Or(int(s.guest.maxBatch.Load()), pullSize))
+	}
+	s.expires = time.Now().Add(messaging.Poll)
+	s.unserved = nil
+	request := fmt.Appendf(nil, `{"batch":%d,"expires":%d}`, s.wanted, messaging.Poll)
+	// The inbox outlives a reconnect, and may still get messages.
+	_ = s.conn.PublishRequest(jetstream.DefaultAPIPrefix+"CONSUMER.MSG.NEXT."+s.stream+"."+consumer, s.inbox.Subject, request)
+}
+
+// noteUnserved keeps the reason why the pull request brings nothing. In a cluster that nines has started, that is
+// the injected fault, and the probes wait for its end.
+func (s *streamSession) noteUnserved(why string) {
+	if s.guest != nil {
+		s.unserved = reconnect.Mark(errors.New(why), messaging.ErrNotServed)
+	}
+}
+
+// acknowledge waits for the response only if the message is a test of the connection, which then shows whether
+// the user may acknowledge. Without an acknowledgement, NATS delivers the message again.
+func (s *streamSession) acknowledge(ctx context.Context, m *natsgo.Msg) error {
+	if stored.ID(m.Data) != messaging.Untracked {
+		_ = m.Ack()
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, messaging.Poll)
+	defer cancel()
+	if m.AckSync(natsgo.Context(ctx)) != nil && isDenied(context.Cause(ctx)) {
+		return context.Cause(ctx)
+	}
+	return nil
 }
 
 // Close implements [bench.Client]. The shared connection stays open.

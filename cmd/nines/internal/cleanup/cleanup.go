@@ -23,6 +23,40 @@ type Store interface {
 	Stored(ctx context.Context, at host.Place) ([]footprint.Data, error)
 }
 
+// A Finder is the client of a broker whose protocol cannot list queues.
+type Finder interface {
+	// StoredAmong is like [Store.Stored], for the queues with the given names and those that were created from
+	// this machine.
+	StoredAmong(ctx context.Context, at host.Place, names []string) ([]footprint.Data, error)
+}
+
+// Among returns the store that has the queues that f finds.
+func Among(f Finder, names []string) Store { return among{f, names} }
+
+type among struct {
+	finder Finder
+	names  []string
+}
+
+// Stored implements [Store].
+func (a among) Stored(ctx context.Context, at host.Place) ([]footprint.Data, error) {
+	return a.finder.StoredAmong(ctx, at, a.names)
+}
+
+// explain says what the search has not covered, and which names it has not found.
+func (a among) explain(out io.Writer, found []footprint.Data) {
+	if len(a.names) == 0 {
+		fmt.Fprintln(out, "AMQP cannot list queues, so nines looked only for those that you created from this machine; "+
+			"find others with rabbitmqctl list_queues, and name them with --queue")
+	}
+	for _, name := range a.names {
+		prefix, _ := footprint.PrefixOf(name)
+		if !slices.ContainsFunc(found, func(d footprint.Data) bool { return d.Prefix == prefix }) {
+			fmt.Fprintf(out, "skipped %s: the virtual host has no such queue with the arguments that nines gives it\n", name)
+		}
+	}
+}
+
 // Request holds the arguments of nines cleanup.
 type Request struct {
 	Store  Store
@@ -53,7 +87,9 @@ func (r *Request) Run(ctx context.Context, out, progress io.Writer) error {
 	case len(left)+len(inUse) == 0:
 		fmt.Fprintln(out, "nothing to remove")
 	}
-	describe := func(d footprint.Data) string { return fmt.Sprintf("%s (%s)", d.Name, humanize.Count(d.Keys, "key")) }
+	if a, ok := r.Store.(among); ok {
+		a.explain(progress, slices.Concat(left, inUse))
+	}
 	for _, d := range inUse {
 		fmt.Fprintf(out, "kept %s: a watch or run is still using it\n", describe(d))
 	}
@@ -68,6 +104,14 @@ func (r *Request) Run(ctx context.Context, out, progress io.Writer) error {
 		}
 	}
 	return errors.Join(failed...)
+}
+
+func describe(d footprint.Data) string {
+	unit := "key"
+	if d.Messages {
+		unit = "message"
+	}
+	return fmt.Sprintf("%s (%s)", d.Name, humanize.Count(d.Keys, unit))
 }
 
 // requestTimeout limits one listing or removal. It allows for millions of keys.

@@ -60,3 +60,25 @@ func TestRun(t *testing.T) {
 		})
 	}
 }
+
+// A fakeFinder has a queue whose consumer is on another machine, and one that is left.
+type fakeFinder struct{}
+
+func (fakeFinder) StoredAmong(context.Context, host.Place, []string) ([]footprint.Data, error) {
+	return []footprint.Data{
+		{Name: "queue nines_AAAAAAAAAAAA", Prefix: "nines/AAAAAAAAAAAA/", Messages: true, InUse: true},
+		{Name: "queue nines_BBBBBBBBBBBB", Prefix: "nines/BBBBBBBBBBBB/", Messages: true, Keys: 3},
+	}, nil
+}
+
+func TestQueues(t *testing.T) {
+	messages := golden.Open(t)
+	for name, queues := range map[string][]string{"noted": nil, "named": {"nines_BBBBBBBBBBBB", "nines_CCCCCCCCCCCC"}} {
+		r := Request{Store: Among(fakeFinder{}, queues), Nodes: []host.Place{{Name: "n1"}}, Idle: time.Millisecond, DryRun: true}
+		var out strings.Builder
+		if err := r.Run(t.Context(), &out, &out); err != nil || strings.Count(out.String(), "would remove") != 1 {
+			t.Errorf("%s: want one queue to be removed: %v\n%s", name, err, &out)
+		}
+		messages.Check(t, name, out.String())
+	}
+}

@@ -40,7 +40,8 @@ type refusing struct {
 func (t *Target) Admit(ctx context.Context, stop func()) *Admission {
 	a := &Admission{
 		target: t, stop: stop,
-		served: map[bench.Kind]bool{bench.Read: len(t.responded) > 0}, refusing: make(map[stream]refusing), diagnosed: make(map[int]bool),
+		served:   map[bench.Kind]bool{bench.Read: t.Responded() && !t.Messages}, // the first read was no delivery
+		refusing: make(map[stream]refusing), diagnosed: make(map[int]bool),
 	}
 	a.ctx, a.cancel = context.WithCancel(ctx)
 	return a
@@ -64,7 +65,7 @@ func (a *Admission) Observe(node int, kind bench.Kind, err error) {
 	case time.Since(first.since) >= RetryTime:
 		a.refuse(refused)
 	}
-	if refused == nil && !a.served[bench.Read] && !a.diagnosed[node] && at.Inconclusive(err) {
+	if refused == nil && !a.served[bench.Read] && !a.target.Responded() && !a.diagnosed[node] && at.Inconclusive(err) {
 		a.diagnosed[node] = true
 		a.diagnoses.Go(func() { a.diagnose(node, err) })
 	}

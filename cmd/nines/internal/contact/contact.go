@@ -36,6 +36,7 @@ type Target struct {
 	Endpoints []refusal.Endpoint // in the order of the nodes; nil if no error counts as a refusal
 	Timeout   time.Duration      // the timeout of one request
 	Writes    bool               // the clients are not read-only
+	Messages  bool               // the writes are messages, which a consumer must be able to receive
 	Pacer     *Pacer             // spaces the requests; may be nil
 
 	responded []int // the nodes that served the latest read
@@ -114,7 +115,7 @@ func split(errs []error) (refused, other error) {
 func isRefusal(err error) bool { return errors.As(err, new(*refusal.Error)) }
 
 // CheckWrites writes one key unless the clients are read-only, and returns a refusal if every node that
-// has responded denies that. Other errors are left to the measurement.
+// has responded denies that, or denies a consumer of messages. Other errors are left to the measurement.
 func (t *Target) CheckWrites(ctx context.Context) (err error) {
 	const timeout = 2 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout+t.Pacer.spacing())
@@ -125,6 +126,9 @@ func (t *Target) CheckWrites(ctx context.Context) (err error) {
 		}
 		_, failure := t.send(ctx, i, &bench.Op{Kind: bench.Write, Key: unusedKey, Arg: messaging.Untracked, Size: bench.MinValueSize})
 		refused := t.endpoint(i).Match(ctx, failure)
+		if refused == nil && t.Messages {
+			refused = t.checkConsumer(ctx, i)
+		}
 		if refused == nil {
 			return nil
 		}
@@ -133,10 +137,37 @@ func (t *Target) CheckWrites(ctx context.Context) (err error) {
 	return err
 }
 
-// Leave closes a cluster after the first requests have failed with err. It removes the table, collection
-// or bucket if they got as far as creating one. There is nothing else to remove, and a user who was refused
+// checkConsumer receives through a node until the queue is empty, and returns the refusal of that, if any.
+func (t *Target) checkConsumer(ctx context.Context, node int) *refusal.Error {
+	session, err := t.Cluster.Dial(ctx, t.Cluster.Nodes()[node], 0)
+	if err != nil {
+		return nil
+	}
+	defer session.Close()
+	for more := true; more && err == nil; {
+		var r bench.Reply
+		r, err = session.Do(ctx, &bench.Op{Kind: bench.Receive})
+		more = r.Value != bench.IdleValue
+	}
+	at := t.endpoint(node)
+	refused := at.Match(ctx, err)
+	if at.Busy(err) { // the publisher has taken the last connection, so waiting would not help
+		const fix = "for each endpoint, nines needs one connection to publish and one to consume: raise that limit"
+		refused = &refusal.Error{Node: at.Node, Cause: reconnect.Reason(ctx, err), Fix: fix}
+	}
+	if refused != nil {
+		refused.Cause = "consume from the queue: " + refused.Cause
+	}
+	return refused
+}
+
+// Leave closes a cluster after the first requests have failed with err. It removes the table, collection,
+// bucket or queue if they got as far as creating one. There is nothing else to remove, and a user who was refused
 // could not do so.
 func (t *Target) Leave(err error) error {
+	if p := t.endpoint(0).Protocol; p != nil && p.Broker && t.Writes {
+		return t.Cluster.Close()
+	}
 	var r *refusal.Error
 	created := errors.As(err, &r) && t.Writes && t.endpoint(0).Protocol.Container &&
 		(len(t.responded) > 0 || r.Privilege && !strings.HasPrefix(r.Cause, "create a "))

@@ -135,3 +135,20 @@ func TestFirstContact(t *testing.T) {
 		})
 	}
 }
+
+// A limit of connections is transient at a login, but not if the publisher has taken the last one.
+func TestRefusedConsumer(t *testing.T) {
+	for text, want := range map[string]bool{"ACCESS_REFUSED": true, "NOT_ALLOWED - connection limit (1) is reached": true, "EOF": false} {
+		c := &cluster{nodes: []node{func(op *bench.Op, _ time.Duration) error {
+			if op.Kind == bench.Receive {
+				return errors.New(text)
+			}
+			return nil
+		}}}
+		target := Target{Cluster: c, Endpoints: []refusal.Endpoint{{Protocol: refusal.Lookup("amqp")}}, Timeout: time.Minute, Writes: true, Messages: true}
+		err := errors.Join(target.CheckAll(t.Context()), target.CheckWrites(t.Context()))
+		if isRefusal(err) != want || target.Leave(err) != nil || !c.cleaned {
+			t.Errorf("%s: got %v, and the queue was removed: %v", text, err, c.cleaned)
+		}
+	}
+}

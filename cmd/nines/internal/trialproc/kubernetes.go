@@ -113,5 +113,5 @@ func existingPodsClient(x *assembly.Spec, site *kubernetes.Guest, get func(strin
 	if x.Scenario.Load.Agents > 0 && (secure || get("ETCDCTL_USER") != "") {
 		return nil, errors.New("load.agents: load agents run in pods without secrets, so they cannot use a cluster that requires TLS or a password: remove load.agents")
 	}
-	return x.Adapter.Join(adapters.Existing{Settings: x.Settings, TLS: secure, Getenv: get, Dial: site.Dial})
+	return existingClient(x, adapters.Existing{Settings: x.Settings, TLS: secure, Getenv: get, Dial: site.Dial})
 }

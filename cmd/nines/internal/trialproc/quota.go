@@ -6,9 +6,33 @@ import (
 	"fmt"
 	"time"
 
+	"nines/adapters"
+	"nines/adapters/server"
 	"nines/bench"
+	"nines/internal/assembly"
 	"nines/internal/footprint"
 )
+
+// existingClient returns the client of an existing cluster, which knows what the trial will write.
+func existingClient(x *assembly.Spec, e adapters.Existing) (server.Server, error) {
+	s, err := x.Adapter.Join(e)
+	if err == nil {
+		volume, _ := x.WriteVolume()
+		footprint.Expect(s, volume)
+	}
+	return s, err
+}
+
+// announceReservation prints what the first requests have reserved in an existing cluster, if anything.
+func announceReservation(begin startFunc, print func(line string)) startFunc {
+	return func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
+		c, err := begin(ctx, report)
+		if text := footprint.Reservation(c); text != "" {
+			print(text)
+		}
+		return c, err
+	}
+}
 
 // stopAtQuota cancels the trial before its writes endanger the quota of an existing cluster. The guard
 // runs until the context of the trial, ctx, ends.

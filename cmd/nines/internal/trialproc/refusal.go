@@ -33,7 +33,7 @@ func stopIfRefused(x *assembly.Spec, begin startFunc, cancel context.CancelCause
 		}
 		t := contact.Target{
 			Cluster: c, Endpoints: existing.reachedAt(), Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon),
-			Writes: x.Settings[adapters.ReadOnly] != "true",
+			Writes: x.Settings[adapters.ReadOnly] != "true", Messages: assembly.HasMessages(x.Scenario),
 		}
 		if err = t.CheckAll(ctx); err == nil {
 			err = t.CheckWrites(ctx)

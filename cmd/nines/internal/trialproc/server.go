@@ -92,7 +92,7 @@ func joinExisting(x *assembly.Spec) (func(host.World) (bench.Cluster, error), er
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}
-	s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, TLS: site.TLS, Getenv: get, Timeout: x.Scenario.Load.Abandon})
+	s, err := existingClient(x, adapters.Existing{Settings: x.Settings, TLS: site.TLS, Getenv: get, Timeout: x.Scenario.Load.Abandon})
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}

@@ -163,7 +163,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tel
 		volume, _ := x.WriteVolume()
 		cfg.Start = stopAtQuota(ctx, cfg.Start, volume, cancel)
 	}
-	cfg.Start = stopIfRefused(x, cfg.Start, cancel)
+	cfg.Start = announceReservation(stopIfRefused(x, cfg.Start, cancel), tell.print)
 	cfg.Recorder = bench.Tee(files.Samples, &tell.live)
 	cfg.Progress, cfg.Episode = tell.phase, tell.episode
 	cfg.ObserveProbes = reportOutages(ctx, &cfg.Facts, x.Settings[adapters.ReadOnly] == "true", func(line string) { tell.print(x.Secrets.Message(line)) })

@@ -18,6 +18,7 @@ import (
 func (v *session) greet(ctx context.Context) error {
 	first := &contact.Target{
 		Cluster: v.cluster, Endpoints: v.on.endpoints, Timeout: v.on.timeout, Writes: v.on.load != nil, Pacer: contact.NewPacer(v.on.rate),
+		Messages: v.on.consumers != nil,
 	}
 	v.contact = first
 	if err := v.awaitResponse(ctx); err != nil {

@@ -29,13 +29,10 @@ func (v *session) checkQuota(ctx context.Context) (err error) {
 	return nil
 }
 
-// storageBudget is how much an open-ended watch may store in a cluster whose quota is unknown.
-const storageBudget = 250e6
-
-// budgetTime returns when the watch will have used up [storageBudget], or 0 if that does not apply.
+// budgetTime returns when the watch will have used up [footprint.Budget], or 0 if that does not apply.
 func (v *session) budgetTime() time.Duration {
 	const year = 365 * 24 * time.Hour // also keeps the result from overflowing
-	seconds := storageBudget / v.on.volume().Growth()
+	seconds := footprint.Budget / v.on.volume().Growth()
 	if v.For > 0 || v.guard.Plan() != "" || seconds > year.Seconds() {
 		return 0
 	}
@@ -56,11 +53,14 @@ func (v *session) describeWrites() string {
 	if v.on.leavesKeys {
 		text += "; the keys will remain, because the client of this system file cannot delete"
 	}
+	if reserved := footprint.Reservation(v.cluster); reserved != "" {
+		text += "; " + reserved
+	}
 	if plan := v.guard.Plan(); plan != "" {
 		return text + "; " + plan
 	}
 	if after := v.budgetTime(); after > 0 {
-		text += fmt.Sprintf("; no quota is known, so nines stops after %s (%s) unless you set --for", humanize.Span(after.Round(time.Second)), footprint.Bytes(storageBudget))
+		text += fmt.Sprintf("; no quota is known, so nines stops after %s (%s) unless you set --for", humanize.Span(after.Round(time.Second)), footprint.Bytes(footprint.Budget))
 	}
 	return text
 }
@@ -91,7 +91,7 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 			select {
 			case <-ctx.Done():
 			case <-overBudget:
-				fail(fmt.Errorf("its keys took about %s in the cluster", footprint.Bytes(storageBudget)))
+				fail(fmt.Errorf("its keys took about %s in the cluster", footprint.Bytes(footprint.Budget)))
 			case <-tick.C:
 				if err := saver.save(w); err != nil {
 					fail(fmt.Errorf("its results could not be saved: %w", err))

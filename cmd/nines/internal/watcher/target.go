@@ -73,7 +73,7 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 		}
 		on.consumers, on.once, on.facts.Object = messaging.New(true), true, bench.Messages
 		world.Track = on.consumers.Track
-		on.stored = footprint.Volume{Rate: c.Load, Queue: messaging.MaxBacklogBytes}
+		on.stored = footprint.Volume{Rate: c.Load, Queue: messaging.MaxBacklogBytes, ValueSize: int(cfg.ValueSize)}
 	default:
 		if on.load, err = workloads.New("ycsb-a", cfg); err != nil {
 			return nil, err
@@ -90,6 +90,7 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	on.limit(c.Rate, serverDemand(!sys.HasDriver(), c.Load == 0 && !on.volume().Negligible()))
 	on.start = func(keys string, onEvent func(time.Time, bench.Event)) (bench.Cluster, error) {
 		world.Keys, world.Events = keys, onEvent
+		footprint.Expect(s, on.volume())
 		return server.Join(s, max(trialproc.StatusInterval, on.budget.status))(world)
 	}
 	return on, nil
