@@ -23,11 +23,38 @@ type broker struct {
 	consumers *messaging.Consumers
 	defect    func(b *broker, id uint64, n int, at time.Duration) error
 	stalled   func(at time.Duration) bool // nothing is delivered
+	heldErr   error                       // it cannot say what it holds
 
 	mu    sync.Mutex
 	base  time.Time
 	queue []uint64
 	count int
+	late  int // messages that it holds for a later delivery
+}
+
+// Held implements [messaging.Holder].
+func (b *broker) Held(context.Context) (string, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch {
+	case b.heldErr != nil:
+		return "", b.heldErr
+	case b.late+len(b.queue) > 0:
+		return "messages", nil
+	}
+	return "", nil
+}
+
+// addAfter holds a message for a while, as a broker does for a consumer that has failed.
+func (b *broker) addAfter(d time.Duration, id uint64) error {
+	b.late++
+	time.AfterFunc(d, func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.late--
+		b.queue = append(b.queue, id)
+	})
+	return nil
 }
 
 func (*broker) Nodes() []string { return three[:1] }
@@ -117,15 +144,8 @@ func TestBrokerDefects(t *testing.T) {
 		"timeout but stored": {defect: once(2000, func(b *broker, id uint64) error { return errors.Join(b.add(id), timeout) }), want: "ok 0 0 0 0"},
 		"timeout":            {defect: once(2000, func(*broker, uint64) error { return timeout }), want: "ok 0 0 0 0"},
 		"redelivery after the load": {
-			defect: once(2000, func(b *broker, id uint64) error {
-				time.AfterFunc(20*time.Second, func() {
-					b.mu.Lock()
-					defer b.mu.Unlock()
-					b.queue = append(b.queue, id)
-				})
-				return nil
-			}),
-			want: "ok 0 0 1 0",
+			defect: once(2000, func(b *broker, id uint64) error { return b.addAfter(20*time.Second, id) }),
+			want:   "ok 0 0 1 0",
 		},
 		"no drain": {defect: once(0, nil), stalled: between(10, 1000), want: "unknown 0 0 0 0"},
 	} {

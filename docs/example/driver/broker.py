@@ -36,6 +36,10 @@ class Broker:
     def ack(self, queue, receipt):
         self.redis.pipeline().xack(queue, "nines", receipt).xdel(queue, receipt).execute()
 
+    def count(self, queue):
+        """Returns how many messages have not been acknowledged, whether or not they were delivered."""
+        return self.redis.xlen(queue)
+
     def delete(self, queue):
         self.redis.delete(queue)
 
@@ -46,6 +50,8 @@ def handle(broker, body):
         if kind == "receive":
             value, receipt = broker.receive(queue, body["timeout_ms"])
             return {"type": "receive_ok", "value": value, "receipt": receipt}
+        if kind == "count":
+            return {"type": "count_ok", "value": broker.count(queue)}
         if kind == "publish":
             broker.publish(queue, body["value"])
         elif kind == "ack":
@@ -72,6 +78,6 @@ for line in sys.stdin:
     request = json.loads(line)
     if request["body"]["type"] == "init":
         broker = Broker(request["body"])
-        respond(request, {"type": "init_ok", "supports": ["delete"]})
+        respond(request, {"type": "init_ok", "supports": ["count", "delete"]})
     else:  # one thread per request, so that a slow request does not delay the others
         threading.Thread(target=lambda r: respond(r, handle(broker, r["body"])), args=[request], daemon=True).start()

@@ -5,13 +5,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
+	"nines/internal/humanize"
 	"nines/internal/messaging"
 )
 
-// A brokerSession sends the requests publish, receive and ack.
+// A brokerSession sends the requests publish, receive, ack and count.
 type brokerSession struct {
 	*jsonlines.Session
 	client *Client
@@ -85,4 +88,23 @@ func (s *brokerSession) receiveAndAck(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	return id, nil // after a failed ack, the broker may deliver the message again
+}
+
+// Held implements [messaging.Holder] with the optional request count.
+func (s *brokerSession) Held(ctx context.Context) (string, error) {
+	if !slices.Contains(s.driver.supports, "count") {
+		return "", errors.ErrUnsupported
+	}
+	r, err := s.Send(ctx, "count", s.queueField())
+	if err != nil {
+		return "", err
+	}
+	n, err := strconv.ParseUint(string(r.Value), 10, 31)
+	if err != nil {
+		return "", s.Fail(fmt.Errorf("responded with a count_ok whose value is %s: want the number of messages", jsonlines.Excerpt(r.Value)))
+	}
+	if n == 0 {
+		return "", nil
+	}
+	return humanize.Count(int(n), "message") + " to deliver", nil
 }
