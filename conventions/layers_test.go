@@ -40,7 +40,7 @@ var layers = []layer{
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/agent internal/command internal/diskfault " +
 		"internal/footprint internal/httppool internal/kubeconfig internal/kubetarget internal/messaging internal/podtemplate internal/rbac " +
-		"internal/reconnect internal/refusal internal/service internal/tcpstate"},
+		"internal/readback internal/reconnect internal/refusal internal/service internal/tcpstate"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored"},
 	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror"},

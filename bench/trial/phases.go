@@ -119,20 +119,25 @@ func (t *trial) everyNode(i int) bench.Picker { return bench.Pinned(i % len(t.cl
 
 // sweep performs every operation of the sources, on the nodes that pick selects.
 func (t *trial) sweep(ctx context.Context, class bench.Class, sources func(n int) func(i int) bench.Source, base time.Time, rec bench.Recorder, pick func(i int) bench.Picker, dialer bench.Dialer) error {
-	timeout := t.result.Facts.Abandon
-	if _, retries := t.cluster.(serverFinder); retries {
-		timeout = max(timeout, t.Settle)
-	} else if class == bench.Preload { // it is not measured, and all its sessions start at once
-		timeout = max(timeout, bench.DefaultAbandon)
-	}
 	_, err := bench.Run(ctx, bench.Config{
-		Cluster: t.loadTarget, Base: base, Abandon: timeout, Recorder: rec, Txns: t.Txns, Sessions: &t.sessions,
+		Cluster: t.loadTarget, Base: base, Abandon: t.sweepTimeout(class), Recorder: rec, Txns: t.Txns, Sessions: &t.sessions,
 		Closed: []bench.Closed{{
 			Class: class, Sessions: loaders, Until: bench.Never, Source: sources(loaders),
 			Picker: pick, Dialer: dialer,
 		}},
 	})
 	return err
+}
+
+// sweepTimeout returns the client timeout of the preload or the final reads.
+func (t *trial) sweepTimeout(class bench.Class) time.Duration {
+	timeout := t.result.Facts.Abandon
+	if _, retries := t.cluster.(serverFinder); retries {
+		timeout = max(timeout, t.Settle)
+	} else if class == bench.Preload { // it is not measured, and all its sessions start at once
+		timeout = max(timeout, bench.DefaultAbandon)
+	}
+	return timeout
 }
 
 // await polls until the condition holds, for at most the settle time.

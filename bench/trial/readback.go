@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/readback"
 	"nines/results"
 )
 
@@ -39,8 +40,8 @@ func (t *trial) settledSince(since time.Time) func(bench.Inspector) bool {
 	}
 }
 
-// readBack waits for the cluster to converge, reads every key, compares the replicas, and records each
-// node's final status.
+// readBack waits for the cluster to converge, compares the replicas, reads every key, and records each
+// node's final status. The comparison comes first, because it waits for replicas that only lag.
 func (t *trial) readBack(ctx context.Context) error {
 	t.Progress(Settling)
 	f, loadEnded := &t.result.Facts, time.Now()
@@ -56,27 +57,25 @@ func (t *trial) readBack(ctx context.Context) error {
 	} else if inspectable {
 		t.note(results.NoteConverged, fmt.Sprintf("%v after the load had ended", took))
 	}
-	if real && f.Guarantees.Leaderless { // all nodes serve the final reads, and none reports how far it has replicated
-		const replicationLag = time.Second
-		t.awaitFor(ctx, replicationLag, func(bench.Inspector) bool { return false })
-	}
 	unhealed := t.checkHealed()
+	replicated := real && inspectable && f.Guarantees.Replicated && t.Consumers == nil
+	if replicated {
+		_, converged = t.await(ctx, t.settledSince(loadEnded))
+		if f.Replicas, f.Statuses = t.compareReplicas(ctx, servers, in, converged); f.Replicas != nil {
+			f.Replicas.Waited = time.Since(loadEnded)
+		}
+	}
 	var err error
 	if t.Consumers != nil {
 		err = t.drain(ctx)
 	} else {
-		err = t.readEveryKey(ctx, converged)
+		err = t.readEveryKey(ctx, replicated, converged)
 	}
-	if inspectable {
-		_, converged = t.await(ctx, t.settled) // the reads may have added log entries
-		if real && f.Guarantees.Replicated && t.Consumers == nil {
-			f.Replicas, f.Statuses = t.compareReplicas(ctx, servers, in, converged)
+	if inspectable && f.Statuses == nil {
+		if converged || !replicated { // otherwise the nodes have had the settle time twice
+			t.await(ctx, t.settled) // the reads may have added log entries
 		}
-		if f.Replicas != nil {
-			f.Replicas.Waited = time.Since(loadEnded)
-		} else {
-			f.Statuses = t.statuses(in)
-		}
+		f.Statuses = t.statuses(in)
 	}
 	return errors.Join(err, unhealed)
 }
@@ -101,36 +100,54 @@ func (t *trial) drain(ctx context.Context) error {
 	return nil
 }
 
-// readEveryKey performs the final reads, with a time limit: in an unhealthy cluster every read may run
-// into the client timeout, and there may be many keys. Unread keys make the durability check
-// inconclusive.
-func (t *trial) readEveryKey(ctx context.Context, converged bool) error {
+// readEveryKey performs the final reads, at the nodes whose data is evidence of a loss. replicated means that
+// the nodes are real servers which replicate each other.
+func (t *trial) readEveryKey(ctx context.Context, replicated, converged bool) error {
 	t.Progress(Reading)
-	limit := t.Settle + t.result.Facts.Abandon
-	bounded, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	pick, leader := t.everyNode, t.finalReadLeader(converged)
-	if leader >= 0 {
-		pick = func(int) bench.Picker { return bench.Pinned(leader) }
-	}
+	f := &t.result.Facts
 	var errs errorLog
-	dialer := errs.dialer(t.loadTarget)
-	if c, ok := t.cluster.(serverFinder); ok {
-		dialer = loggingDialer{dialFunc(c.DialAny), &errs}
-	} else if servers, real := t.cluster.(serverCluster); real {
-		if leader >= 0 {
-			dialer = loggingDialer{dialFunc(servers.DialLeader), &errs}
+	dialer := t.finalDialer(&errs)
+	limit := t.Settle + f.Abandon
+	read := func(nodes []int) error { return t.readAt(ctx, nodes, dialer, limit, converged) }
+	var err error
+	if replicated {
+		r := readback.Reader{
+			Facts: f, Status: t.cluster.(bench.Inspector), Dialer: dialer, Sessions: &t.sessions, Sources: t.Sources.Final,
+			Clients: loaders, Timeout: t.sweepTimeout(bench.Final), Limit: limit, Settle: t.Settle, Alive: t.Alive,
 		}
-		dialer = retryingDialer{dialer}
-	}
-	unread := &unreadKeys{to: t.Recorder}
-	err := t.sweep(bounded, bench.Final, t.Sources.Final, t.base, unread, pick, dialer)
-	// Nodes can look settled just after healing, while the effects of a fault still make reads time out.
-	for pause := time.Second; err == nil && converged && len(unread.keys) > 0 && pause < t.Settle/2 && sleep(bounded, pause); pause *= 2 {
-		err = t.sweep(bounded, bench.Final, unread.again(t.Sources.Final), t.base, unread, pick, dialer)
+		err = r.Read(ctx, read)
+	} else {
+		err = read(t.finalNodes(converged))
 	}
 	if errs.first != nil && ctx.Err() == nil {
 		t.note(results.NoteReadBackError, errs.first.Error())
+	}
+	return err
+}
+
+// finalDialer returns the dialer of the final reads.
+func (t *trial) finalDialer(errs *errorLog) bench.Dialer {
+	if c, ok := t.cluster.(serverFinder); ok {
+		return loggingDialer{dialFunc(c.DialAny), errs}
+	}
+	if servers, real := t.cluster.(serverCluster); real {
+		return retryingDialer{loggingDialer{dialFunc(servers.DialLeader), errs}}
+	}
+	return errs.dialer(t.loadTarget)
+}
+
+// readAt reads every key from one of the nodes, with a time limit: in an unhealthy cluster every read may
+// run into the client timeout, and there may be many keys. Unread keys make the durability check
+// inconclusive.
+func (t *trial) readAt(ctx context.Context, nodes []int, dialer bench.Dialer, limit time.Duration, converged bool) error {
+	bounded, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	pick := func(i int) bench.Picker { return bench.Pinned(nodes[i%len(nodes)]) }
+	unread := &unreadKeys{to: t.Recorder}
+	err := t.sweep(bounded, bench.Final, t.Sources.Final, t.base, unread, pick, dialer)
+	// Nodes can look settled just after healing, while the effects of a fault still make reads time out.
+	for pause := time.Second; err == nil && converged && len(unread.keys) > 0 && pause < t.Settle/2 && readback.Sleep(bounded, pause); pause *= 2 {
+		err = t.sweep(bounded, bench.Final, unread.again(t.Sources.Final), t.base, unread, pick, dialer)
 	}
 	switch {
 	case err == nil:
@@ -187,38 +204,32 @@ func (f keyFilter) Next(op *bench.Op) bool {
 	return false
 }
 
-// finalReadLeader returns the leader if it alone must serve the final reads, or -1 if all nodes do. A
-// lagging follower would make writes look lost, so followers are used only if they report that they have
-// applied the same log. It sets Facts.MayLag if the nodes that it chooses may be behind.
-func (t *trial) finalReadLeader(converged bool) int {
+// finalNodes returns the nodes that serve the final reads, if they are not real servers that replicate each
+// other. A lagging follower would make writes look lost, so followers are used only if they report that they
+// have applied the same log. It sets Facts.MayLag if the nodes that it chooses may be behind.
+func (t *trial) finalNodes(converged bool) (all []int) {
 	f := &t.result.Facts
+	for i := range t.cluster.Nodes() {
+		all = append(all, i)
+	}
 	in, inspectable := t.cluster.(bench.Inspector)
 	switch {
 	case !f.Guarantees.Led() || len(f.Nodes) == 1:
 		f.MayLag = !converged
-		return -1
+		return all
 	case !inspectable:
 		f.MayLag = true
-		return -1
+		return all
 	case converged && !t.all(in, func(s bench.Status) bool { return s.Applied == 0 }):
-		return -1
+		return all
 	}
 	leader := bench.Leads(in, f.Nodes)
-	f.MayLag = leader < 0 || !isCurrent(in, f.Nodes, f.Nodes[leader])
-	return leader
-}
-
-// isCurrent reports whether a majority of the nodes follow a leader, and it has applied all that it has
-// committed.
-func isCurrent(in bench.Inspector, nodes []string, leader string) bool {
-	followers := 0
-	for _, n := range nodes {
-		if in.Status(n).Leader == leader {
-			followers++
-		}
+	if leader < 0 {
+		f.MayLag = true
+		return all
 	}
-	s := in.Status(leader)
-	return followers > len(nodes)/2 && s.Applied >= s.Committed
+	f.MayLag = !readback.IsCurrent(in, f.Nodes, f.Nodes[leader])
+	return []int{leader}
 }
 
 type dialFunc func(ctx context.Context, node string, session uint64) (bench.Client, error)
@@ -249,7 +260,7 @@ func (c *retryingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, err
 	const pause = 200 * time.Millisecond
 	for {
 		reply, err := c.Client.Do(ctx, op)
-		if err == nil || errors.Is(err, bench.ErrFatal) || !sleep(ctx, pause) {
+		if err == nil || errors.Is(err, bench.ErrFatal) || !readback.Sleep(ctx, pause) {
 			return reply, err
 		}
 		next, dialErr := c.dial(ctx) // a session must not be used after an unknown outcome
@@ -258,15 +269,5 @@ func (c *retryingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, err
 		}
 		_ = c.Client.Close() // the session has already failed, so its Close error adds nothing
 		c.Client = next
-	}
-}
-
-// sleep reports whether d passed before ctx was done.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }

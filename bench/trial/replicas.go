@@ -5,12 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
-	"math"
-	"strconv"
 	"sync"
 	"time"
 
 	"nines/bench"
+	"nines/internal/readback"
 	"nines/results"
 )
 
@@ -32,11 +31,11 @@ func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.I
 		}
 		before := t.statuses(in)
 		scans := t.scanReplicas(ctx, c, nodes)
-		if errors.Is(scans[0].err, errors.ErrUnsupported) {
+		if errors.Is(scans[0].Err, errors.ErrUnsupported) {
 			return nil, nil
 		}
 		after := t.statuses(in)
-		r := compareScans(nodes, scans, leader)
+		r := readback.Compare(nodes, scans, leader)
 		same, outdated := true, false
 		for _, n := range r.Nodes {
 			same = same && !n.Differs() && n.Error == ""
@@ -47,7 +46,7 @@ func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.I
 			}
 		}
 		persists := attempt > 1 && !outdated && (!converged || time.Since(began) >= t.Settle)
-		if same || persists || !sleep(ctx, pause) {
+		if same || persists || !readback.Sleep(ctx, pause) {
 			return r, after
 		}
 	}
@@ -78,15 +77,9 @@ func (t *trial) listReplicas(ctx context.Context, in bench.Inspector) (names []s
 	return t.cluster.Nodes(), bench.Leads(in, t.cluster.Nodes())
 }
 
-// A replicaScan is the data of one node: a hash of each key's value.
-type replicaScan struct {
-	values map[string]uint64
-	err    error
-}
-
 // scanReplicas reads the nodes concurrently.
-func (t *trial) scanReplicas(ctx context.Context, c serverCluster, nodes []string) []replicaScan {
-	scans := make([]replicaScan, len(nodes))
+func (t *trial) scanReplicas(ctx context.Context, c serverCluster, nodes []string) []readback.Scan {
+	scans := make([]readback.Scan, len(nodes))
 	seed := maphash.MakeSeed()
 	var all sync.WaitGroup
 	for i, n := range nodes {
@@ -97,7 +90,7 @@ func (t *trial) scanReplicas(ctx context.Context, c serverCluster, nodes []strin
 }
 
 // scanReplica reads one node. It fails if the node stops delivering keys, however many it has.
-func (t *trial) scanReplica(ctx context.Context, c serverCluster, node string, seed maphash.Seed) replicaScan {
+func (t *trial) scanReplica(ctx context.Context, c serverCluster, node string, seed maphash.Seed) readback.Scan {
 	const idleTimeout = 10 * time.Second
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -112,53 +105,5 @@ func (t *trial) scanReplica(ctx context.Context, c serverCluster, node string, s
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	return replicaScan{values, err}
-}
-
-// compareScans compares each node with the leader or, if that could not be read, with the node that has
-// the most keys. leader is -1 if there is none.
-func compareScans(nodes []string, scans []replicaScan, leader int) *results.Replicas {
-	reference := leader
-	if leader < 0 || scans[leader].err != nil {
-		reference = -1
-		for i, s := range scans {
-			if s.err == nil && (reference < 0 || len(s.values) > len(scans[reference].values)) {
-				reference = i
-			}
-		}
-	}
-	r := new(results.Replicas)
-	for i, s := range scans {
-		if s.err != nil {
-			r.Nodes = append(r.Nodes, results.Replica{Node: nodes[i], Error: s.err.Error()})
-			continue
-		}
-		r.Reference = nodes[reference]
-		r.Nodes = append(r.Nodes, difference(nodes[i], s.values, scans[reference].values))
-	}
-	return r
-}
-
-func difference(node string, own, reference map[string]uint64) results.Replica {
-	r, lowest := results.Replica{Node: node, Keys: len(own)}, uint64(math.MaxUint64)
-	count := func(n *int, key string) {
-		*n++
-		const digits = 16 // every server's key ends in the workload's key, in hexadecimal
-		if number, err := strconv.ParseUint(key[max(0, len(key)-digits):], 16, 64); err == nil && number < lowest {
-			lowest, r.Example = number, number
-		}
-	}
-	for key, want := range reference {
-		if got, ok := own[key]; !ok {
-			count(&r.Missing, key)
-		} else if got != want {
-			count(&r.Different, key)
-		}
-	}
-	for key := range own {
-		if _, ok := reference[key]; !ok {
-			count(&r.Extra, key)
-		}
-	}
-	return r
+	return readback.Scan{Values: values, Err: err}
 }

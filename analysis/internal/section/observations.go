@@ -35,7 +35,7 @@ func unrecovered(run *view.Run) (all []Message) {
 			case c.Waiver != "":
 				m.Severity = view.Warning
 				m.Text += " This does not fail the run, because " + withFullStop(c.Waiver)
-			case anomaly != analysis.AnomalyDiverged:
+			case anomaly != analysis.AnomalyDiverged && !isWatchTrial(trials[0]):
 				m.Text += " See nodes/ in the trial's directory, and raise settle if recovery is only slow."
 			}
 			all = append(all, m)
@@ -53,7 +53,9 @@ func withAnomaly(t *analysis.Summary, anomaly string) *analysis.Check {
 }
 
 // dataLoss reports lost writes whether or not the system guarantees to keep them.
-func dataLoss(s *view.System) []Message {
+func dataLoss(s *view.System) []Message { return append(provenLoss(s), unprovenLoss(s)...) }
+
+func provenLoss(s *view.System) []Message {
 	var (
 		keys, shown int
 		writes      analysis.Writes
@@ -81,9 +83,6 @@ func dataLoss(s *view.System) []Message {
 			m.Text = fmt.Sprintf("%s lost %s: %d of %d probe writes, and at least %d of the workload.",
 				s.Name, humanize.Count(writes.Lost, "acknowledged write"), writes.Lost-n, writes.Acknowledged-n, n)
 		}
-		if lost.Censored {
-			m.Text += " Some others could not be read back."
-		}
 		if float64(writes.Lost) == lost.Estimate { // the value covers all trials
 			m.Text += lossTiming(writes, s.Facts().Abandon)
 		}
@@ -99,7 +98,7 @@ func dataLoss(s *view.System) []Message {
 	case waiver != "":
 		m.Severity = view.Warning
 		m.Text += " This is not a violation: " + withFullStop(waiver)
-	case s.Verdict() == analysis.VerdictUnknown:
+	case s.Verdict() == analysis.VerdictUnknown && keys == 0 && writes.Lost == writes.Workload:
 		m.Text += " They were read from nodes that may not have caught up."
 	}
 	return []Message{m}

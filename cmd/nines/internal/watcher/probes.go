@@ -2,7 +2,6 @@ package watcher
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -18,9 +17,6 @@ import (
 const (
 	// defaultMinOutage is the default of --least, and the time bucket of the availability metrics.
 	defaultMinOutage = prober.DefaultMinOutage
-	// readBackClients clients read the keys back at the end, with readBackTimeout for each read.
-	readBackClients = 8
-	readBackTimeout = 2 * time.Second
 )
 
 func (c *Request) minOutage() time.Duration { return cmp.Or(c.Least, defaultMinOutage) }
@@ -114,57 +110,3 @@ func (v *session) facts(w *prober.Prober, got prober.Result) results.Facts {
 	return f
 }
 
-// readBack reads the keys that the watch wrote, with clients spread over the nodes, so that the analysis
-// can find lost writes.
-func (v *session) readBack(w *prober.Prober, files *results.Trial, f *results.Facts) error {
-	if v.on.load == nil {
-		return nil
-	}
-	if c := v.on.consumers; c != nil {
-		m, err := c.Drain(context.Background(), v.on.load.MessageProbe(0, bench.Read), 0)
-		f.Messages = &m
-		return err
-	}
-	nodes, within := len(f.Nodes), 2*readBackTimeout
-	if f.Once { // each write created a key, so a long watch needs more time
-		within += time.Duration(f.Duration.Seconds() * v.on.rate * float64(time.Millisecond))
-	}
-	cluster, timeout := v.cluster, readBackTimeout
-	if v.Rate > 0 && !f.Once && v.Load == 0 { // with more keys, the user would wait for much of the watch's length again
-		step := time.Duration(float64(time.Second) / v.on.rate)
-		_ = v.contact.Pacer.Wait(context.Background()) // stands for the last probe
-		cluster = pacedCluster{v.cluster, v.contact.Pacer}
-		timeout += readBackClients * step
-		within += 2 * time.Duration(readBackClients+nodes) * step
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), within)
-	defer cancel()
-	up := readBackNodes(f)
-	_, err := bench.Run(ctx, bench.Config{
-		Cluster: cluster, Base: w.Base, Abandon: timeout, Recorder: files.Samples, Sessions: w.Sessions,
-		Closed: []bench.Closed{{
-			Class: bench.Final, Sessions: readBackClients, Until: bench.Never,
-			Source: v.on.load.Final(readBackClients, nodes), Picker: func(i int) bench.Picker { return bench.Pinned(up[i%len(up)]) },
-		}},
-	})
-	if ctx.Err() != nil { // the service may be down
-		f.Notes["read back"] = fmt.Sprintf("not every key was read within %v", within)
-		return nil
-	}
-	return err
-}
-
-// readBackNodes returns the indexes of the nodes that are up, or of all nodes if none is. A client of a
-// node that is down would leave its keys unread.
-func readBackNodes(f *results.Facts) (up []int) {
-	var all []int
-	for i := range f.Nodes {
-		if all = append(all, i); i < len(f.Statuses) && f.Statuses[i].Up {
-			up = append(up, i)
-		}
-	}
-	if up == nil {
-		return all
-	}
-	return up
-}
