@@ -27,7 +27,7 @@ func (s deniableSession) Held(ctx context.Context) (what string, err error) {
 	if !ok {
 		return "", errors.ErrUnsupported
 	}
-	err = s.denials.during(ctx, ".CONSUMER.INFO.", func(ctx context.Context) error {
+	err = s.node.denials.during(ctx, ".CONSUMER.INFO.", func(ctx context.Context) error {
 		what, err = holder.Held(ctx)
 		return err
 	})
