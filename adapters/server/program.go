@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
-	"nines/internal/environ"
+	"nines/internal/command"
 )
 
 // A Program describes how to find or build the binary of a server.
@@ -26,7 +26,7 @@ type Program struct {
 	Oldest string // the oldest supported version; "" for any
 	Debian string // the Debian package
 	Off    string // a glob for its location outside the PATH; the last match wins
-	Ask    string // the argument that prints its version; defaults to --version
+	Ask    string // the argument that prints its version, by default --version, or a command line of several words
 	Not    string // another system whose binary has the same name and identifies itself in its version output
 }
 
@@ -159,11 +159,24 @@ func lastLine(out []byte) string {
 
 var versionPattern = regexp.MustCompile(`\d+\.\d+(\.\d+)?\S*`)
 
-// Version runs the binary at path and returns its version.
+// versionCommand returns the command that prints the version of the binary at path. Another binary that
+// p.Ask names is taken from the same directory if it is there.
+func (p *Program) versionCommand(path string) []string {
+	argv := strings.Fields(cmp.Or(p.Ask, "--version"))
+	if len(argv) == 1 {
+		return []string{path, argv[0]}
+	}
+	if argv[0] == p.Name {
+		argv[0] = path
+	} else if beside, err := exec.LookPath(filepath.Join(filepath.Dir(path), argv[0])); err == nil {
+		argv[0] = beside
+	}
+	return argv
+}
+
+// Version returns the version of the binary at path. It leaves no process and no file behind.
 func (p *Program) Version(ctx context.Context, path string) (string, error) {
-	cmd := exec.CommandContext(ctx, path, cmp.Or(p.Ask, "--version"))
-	cmd.Env = environ.Probe()
-	out, err := cmd.CombinedOutput()
+	out, err := command.Probe(ctx, p.versionCommand(path))
 	if err != nil {
 		return "", fmt.Errorf("query the version of %s: %w", path, cmp.Or(ctx.Err(), withOutput(err, out)))
 	}
@@ -183,5 +196,5 @@ func (p *Program) parseVersion(text string) (string, error) {
 		return "v" + v, nil
 	}
 	first, _, _ := strings.Cut(text, "\n")
-	return "", fmt.Errorf("%s %s printed no version: %q", p.Name, cmp.Or(p.Ask, "--version"), first)
+	return "", fmt.Errorf("%s printed no version: %q", strings.Join(p.versionCommand(p.Name), " "), first)
 }

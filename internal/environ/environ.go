@@ -49,8 +49,18 @@ func Server(home, tmp string) []string {
 	return append(env, "HOME="+home, "TMPDIR="+tmp)
 }
 
-// Probe returns the environment in which a server is asked for its version. It has no home directory.
-func Probe() []string { return Server(os.DevNull, os.TempDir()) }
+// Probe returns the environment in which a server is asked for its version. Whatever the server, its start
+// script or its runtime writes goes to the directory scratch.
+func Probe(scratch string) []string {
+	return append(Server(scratch, scratch),
+		"ERL_AFLAGS=-start_epmd false -dist_listen false", // Erlang's tools would listen, and leave epmd running
+		"ERL_CRASH_DUMP="+filepath.Join(scratch, "erl_crash.dump"),
+		"JDK_JAVA_OPTIONS=-XX:-UsePerfData", // the JVM would write to /tmp
+		"ZOO_LOG_DIR="+scratch,
+		"ZOOPIDFILE="+filepath.Join(scratch, "pid"), // zkServer.sh would create the data directory for it
+		"PYTHONDONTWRITEBYTECODE=1",
+	)
+}
 
 // Ignored returns the sorted names of the product variables that are set, and that [Server] and
 // [Trial] leave out.

@@ -16,7 +16,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
-	"nines/internal/environ"
+	"nines/internal/command"
 )
 
 // Programs holds the paths of the binaries that a trial runs.
@@ -146,9 +146,7 @@ var version = regexp.MustCompile(`\d+[.\w]*`)
 func versionOf(dir string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, filepath.Join(dir, "postgres"), "--version")
-	cmd.Env = environ.Probe()
-	out, err := cmd.Output()
+	out, err := command.Probe(ctx, []string{filepath.Join(dir, "postgres"), "--version"})
 	if err != nil {
 		return "", fmt.Errorf("query the version of PostgreSQL: %w", err)
 	}

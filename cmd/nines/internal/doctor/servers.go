@@ -12,8 +12,12 @@ import (
 	"nines/adapters/server/route"
 )
 
-// versionTimeout limits how long a server may take to print its version.
-const versionTimeout = 5 * time.Second
+// versionTimeout limits how long a server may take to print its version. That of RabbitMQ starts two
+// Erlang runtimes.
+const versionTimeout = 15 * time.Second
+
+// usualNodes is the size of the cluster whose commands are looked up.
+const usualNodes = 3
 
 // servers checks all real servers at the same time, because some take a second to start.
 func servers(ctx context.Context) []Check {
@@ -40,6 +44,12 @@ func server(ctx context.Context, s *adapters.System) Check {
 			c.Status, c.Detail = Warning, c.Detail+"; the first run will download and build "+p.Usual
 		}
 		return c
+	}
+	if s.FileText() != nil {
+		if _, err := s.FindCommands(s.Effective(nil), usualNodes, false); err != nil {
+			c.Detail = err.Error()
+			return c
+		}
 	}
 	version, err := p.Version(ctx, path)
 	switch {
