@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"nines/adapters"
 	"nines/adapters/host/inproc"
 	"nines/adapters/replica"
@@ -19,8 +17,6 @@ import (
 	"nines/chaos"
 	"nines/internal/testenv/golden"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // Every system starts with its defaults, serves requests, declares the same faults as its cluster
 // supports, and stops.

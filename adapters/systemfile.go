@@ -68,6 +68,15 @@ func (s *System) FileText() []byte {
 	return s.driver.file.Text
 }
 
+// OptionRules describes what a system file does with the args, env and config of a process, in sentences
+// without a subject. It returns nil if they are passed on unchanged, or if the system has no file.
+func (s *System) OptionRules(process string) []string {
+	if s.driver.file == nil || s.driver.file.Rules()[process] == nil {
+		return nil
+	}
+	return s.driver.file.Rules()[process].Describe()
+}
+
 // HasDriver reports whether the system's client is a program of the user's.
 func (s *System) HasDriver() bool { return s.driver.file != nil && s.driver.file.Client.Driver.IsSet() }
 
@@ -112,7 +121,7 @@ func fileSystem(f *sysfile.File) System {
 		Caps:     (server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanRun) &^ f.Lacks(),
 		Settings: []Setting{{"binary", "", "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
 		Prepare:  func(settings map[string]string) (Prepared, error) { return prepareFile(f, settings) },
-		Program:  &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program()},
+		Program:  &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand()},
 		driver: driver{
 			file: f, remote: !f.IsMaelstrom(),
 			launch: func(l Launch) (server.Server, error) { return f.NewServer(l.Settings, l.Secret, nil) },
@@ -122,9 +131,10 @@ func fileSystem(f *sysfile.File) System {
 		s.Settings = append(s.Settings, Setting{set.Name, set.Default, cmp.Or(set.Description, "A setting of the system file")})
 	}
 	if names := f.ProcessNames(); names != nil {
-		s.driver.format = native.Verbatim(names, func(settings map[string]string, overrides map[string]host.Override) error {
+		s.driver.format = native.Declared(names, f.Rules(), func(settings map[string]string, overrides map[string]host.Override) error {
 			return checkConfigUsed(f, settings, overrides)
 		})
+		s.driver.weaken = f.Weaken
 	}
 	if !f.Uses("Secret") {
 		s.driver.unprotected = "a server whose system file does not use {{.Secret}} as a password"

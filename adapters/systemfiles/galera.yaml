@@ -28,23 +28,25 @@ files:
   init.sql: |
     create user nines;
     grant all on nines.* to nines;
+  # The last value of an option counts: first the defaults, then the scenario's config, then what nines controls.
   my.cnf: |
+    [mysqld]
+    innodb_autoinc_lock_mode=2
+    innodb_log_file_size=16M
+    {{.Config}}
     [mysqld]
     datadir={{.Dir}}/data
     socket=mysqld.sock
     bind_address={{.Host}}
     skip_name_resolve
     binlog_format=ROW
-    innodb_autoinc_lock_mode=2
-    innodb_log_file_size=16M
     wsrep_on=ON
     wsrep_provider={{.Settings.provider}}
     wsrep_cluster_address=gcomm://{{join .Hosts ","}}
     wsrep_node_name={{.Name}}
     wsrep_node_address={{.Host}}
-    wsrep_provider_options="gmcast.listen_addr=tcp://{{.Host}}:4567;gcache.size=16M;evs.suspect_timeout={{.Settings.suspect_timeout}}"
+    wsrep_provider_options="gcache.size=16M;{{.Option "wsrep_provider_options"}}gmcast.listen_addr=tcp://{{.Host}}:4567;evs.suspect_timeout={{.Settings.suspect_timeout}}"
     wsrep_sync_wait={{.Settings.wsrep_sync_wait}}
-    {{.Config}}
 
 init:
   - mkdir data
@@ -59,6 +61,38 @@ processes:
     ports: [3306, 4444, 4567, 4568]
     restart: on-failure # a node exits if it cannot join the cluster
     data: [data/nines/*.ibd, data/ib_logfile0]
+    options:
+      syntax: mysql
+      controlled: [
+        # addresses and membership
+        bind_address, port, extra_port, socket, skip_networking, skip_name_resolve, report_*, proxy_protocol_networks,
+        wsrep_on, wsrep_provider, wsrep_provider_*, plugin_wsrep_provider, wsrep_cluster_*, wsrep_new_cluster, wsrep_node_*,
+        wsrep_allowlist, wsrep_recover, wsrep_start_position, binlog_format, master_host, master_port,
+        base_host, base_port, base_dir, gmcast.listen_addr, gmcast.mcast_*, gmcast.group, gmcast.peer_addr, ist.recv_*, pc.bootstrap,
+        # files and logs
+        defaults_*, no_defaults, basedir, datadir, chroot, user, pid_file, tmpdir, plugin_dir, log_error, log_basename,
+        innodb_data_home_dir, innodb_data_file_path, innodb_log_group_home_dir, innodb_undo_directory, aria_log_dir_path,
+        wsrep_data_home_dir, gcache.dir, gcache.name,
+        # credentials and keys
+        ssl*, require_secure_transport, skip_grant_tables, "*_key_management*", encrypt_*, innodb_encrypt*, aria_encrypt_tables,
+        # hooks
+        init_file, init_connect, init_slave, plugin_load*, feedback*, server_audit*, wsrep_notify_cmd, wsrep_sst_*]
+      controlled_env: [MYSQL*, MARIADB*, WSREP_*]
+      allowed: [wsrep_sst_donor_rejects_queries, socket.checksum, socket.*_buf_size]
+      settings: {wsrep_sync_wait: wsrep_sync_wait, suspect_timeout: evs.suspect_timeout}
+      weaken:
+        # With 2 a commit is written but not fsynced. With 0 it is not even written.
+        - {option: innodb_flush_log_at_trx_commit, unless: [1, 3], durability: crash}
+        - {option: innodb_flush_log_at_trx_commit, unless: [1, 2, 3], durability: no-restart}
+        - {option: innodb_flush_method, is: [nosync, littlesync, 2, 3], durability: crash}
+        - {option: innodb_doublewrite, is: off, durability: crash}
+        - {option: debug_no_sync, unless: off, durability: crash}
+        - {option: innodb_force_recovery, unless: 0, durability: no-restart}
+        - {option: wsrep_dirty_reads, unless: off, reads: none}
+        - {option: repl.commit_order, unless: 3, reads: none}
+        - {option: transaction_isolation, is: [READ-UNCOMMITTED, 0], reads: none, isolation: none}
+        # Both sides of a partition accept writes.
+        - {option: pc.ignore_*, unless: off, reads: none, durability: none, isolation: none, convergence: none}
 
 health: {query: do 1, interval: 100ms}
 ready:

@@ -10,12 +10,43 @@ settings:
   reads: primary # Which node serves reads: primary or any (may be stale)
   election_timeout_ms: 10000 # The replica set's electionTimeoutMillis
 
+files:
+  mongod.conf: "{{.Config}}"
+
 init: mkdir data
 
 processes:
-  - command: mongod --replSet rs --bind_ip {{.Host}} --dbpath data --nounixsocket --quiet --wiredTigerCacheSizeGB 0.25
+  # The command line overrides the file.
+  - command: mongod --replSet rs --bind_ip {{.Host}} --dbpath data --nounixsocket --quiet
+      {{if not (or (.Option "wiredTigerCacheSizeGB") (.Option "storage.wiredTiger.engineConfig.cacheSizeGB")
+        (.Option "wiredTigerCacheSizePct") (.Option "storage.wiredTiger.engineConfig.cacheSizePct"))}} --wiredTigerCacheSizeGB 0.25 {{end}}
+      {{if .Config}} --config mongod.conf {{end}}
     ports: [27017]
     data: [data/collection-*.wt, data/journal/WiredTigerLog.*]
+    options:
+      syntax: yaml
+      controlled: [
+        # addresses and membership
+        net.bindIp*, net.*port, net.unixDomainSocket, net.grpc, replication.replSet*, sharding,
+        bind_ip*, port, proxyPort, priorityPort, secondaryPort, grpcPort, "*unixSocket*", replSet*, configsvr, shardsvr, serverless,
+        setParameter.*host*,
+        # files and logs
+        storage.dbPath, storage.directoryPerDB, systemLog.destination, systemLog.path, systemLog.log*, systemLog.syslog*,
+        processManagement, auditLog, f, config, configExpand, dbpath, directoryperdb, logpath, logappend, logRotate, syslog*, quiet,
+        pidfilepath, fork, shutdown, repair, restore, upgrade, audit*,
+        # credentials and keys
+        security, net.tls, net.ssl, auth, keyFile, cluster*, transitionToAuth, tls*, ssl*, ldap*, kmip*, "*encryption*",
+        setParameter.*auth*, setParameter.ldap*, setParameter.oidc*, setParameter.sasl*,
+        # hooks
+        "*__exec", "*__rest", loadExtensions, cloud, snmp*, "*FreeMonitoring*", setParameter.opentelemetry*]
+      allowed: [security.javascriptEnabled, security.redactClientLogData]
+      weaken:
+        - {option: storage.engine, unless: wiredTiger, durability: no-restart}
+        - {option: storageEngine, unless: wiredTiger, durability: no-restart}
+        - {option: storage.journal.enabled, is: off, durability: no-restart}
+        - {option: nojournal, durability: no-restart}
+        - {option: "*engine*ConfigString*", is: ["*enabled=false*", "*method=none*", "*in_memory*"], durability: no-restart}
+        - {option: "*enableMajorityReadConcern", is: off, isolation: none}
 
 setup:
   - query: >-

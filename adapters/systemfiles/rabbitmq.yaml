@@ -10,6 +10,10 @@ env:
   LANG: C.UTF-8
   RABBITMQ_NODENAME: rabbit@{{.Name}}
   RABBITMQ_CONFIG_FILE: "{{.Dir}}/rabbitmq.conf"
+  # These three do not exist. The defaults would be the files of the machine's own broker.
+  RABBITMQ_CONFIG_FILES: "{{.Dir}}/conf.d"
+  RABBITMQ_ADVANCED_CONFIG_FILE: "{{.Dir}}/advanced.config"
+  RABBITMQ_CONF_ENV_FILE: "{{.Dir}}/rabbitmq-env.conf"
   RABBITMQ_ENABLED_PLUGINS_FILE: "{{.Dir}}/plugins"
   RABBITMQ_MNESIA_BASE: "{{.Dir}}/data"
   RABBITMQ_LOG_BASE: "{{.Dir}}"
@@ -19,7 +23,9 @@ env:
 files:
   .erlang.cookie: "{{.Secret}}"
   plugins: "[rabbitmq_management]."
+  # The last value of an option counts.
   rabbitmq.conf: |
+    {{.Config}}
     listeners.tcp.1 = {{.Host}}:5672
     management.tcp.ip = {{.Host}}
     management.tcp.port = 15672
@@ -28,13 +34,37 @@ files:
     cluster_formation.peer_discovery_backend = classic_config
     {{range .Nodes}}cluster_formation.classic_config.nodes.{{.ID}} = rabbit@{{.Name}}
     {{end}}
-    {{.Config}}
 
 processes:
   - name: rabbitmq
     command: rabbitmq-server
     ports: [4369, 5672, 15672, 25672]
     data: ["data/*/quorum/*/*.wal", "data/*/quorum/*/*/*.segment"]
+    options:
+      syntax: rabbitmq
+      controlled: [
+        # addresses and membership
+        "*listeners", "*.listener", management.tcp.ip, management.tcp.port, management.path_prefix, tcp_listen_options.port, proxy_protocol,
+        cluster_name, cluster_nodes, cluster_formation, cluster_partition_handling.pause_if_all_down.nodes, kernel, rabbitmq_*,
+        # files and logs
+        include, log, "*_dir", "*.dir", "*_file",
+        # credentials and keys
+        "*ssl*", "*auth_*", default_user*, default_pass, default_vhost, default_permissions, loopback_users, anonymous_login_*,
+        credential_validator, management.disable_basic_auth, trust_store,
+        # hooks, and plugins that are not enabled
+        "*definitions", aws, prometheus, mqtt, web_mqtt, stomp, web_stomp, stream.advertised_*, shovel, federation]
+      controlled_env: [RABBITMQ_*, ERL_EPMD_*, ERL_INETRC, ERL_CRASH_DUMP,
+        NODENAME, NODE_*, USE_LONGNAME, DIST_PORT, CONFIG_FILE*, "*_FILE", "*_DIR", "*_BASE", LOGS, BOOT_MODULE, SERVER_CODE_PATH]
+      allowed: [kernel.net_*time, kernel.inet_default_*_options, cluster_formation.*retr*, log.*level, log.console.formatter,
+        RABBITMQ_SERVER_*_ARGS, RABBITMQ_MAX_*, RABBITMQ_SCHEDULER_*, RABBITMQ_*_SIZE, RABBITMQ_FEATURE_FLAGS]
+      weaken:
+        - {option: ra.wal_sync_method, is: none, durability: crash}
+        - {option: ra.wal_write_strategy, is: sync_after_notify, durability: crash}
+        # These policies discard confirmed messages.
+        - {option: default_policies.*.expires, durability: none}
+        - {option: default_policies.*.message_ttl, durability: none}
+        - {option: default_policies.*.max_length*, durability: none}
+        - {option: default_policies.*.delivery_limit, durability: none}
 
 setup: {query: declare}
 ready:

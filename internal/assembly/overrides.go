@@ -77,9 +77,8 @@ func Notices(s *scenario.Scenario) []string {
 			if err != nil {
 				continue // the scenario was already validated
 			}
-			if r, _ := resolve(&sys, y.Settings, y.Overrides); r.Ignored != nil {
-				notices[fmt.Sprintf("note: %s: nines controls addresses, directories, credentials, logging and external scripts, so it ignores: %s",
-					y.Label, strings.Join(r.Ignored, ", "))] = true
+			for _, notice := range OptionNotices(&sys, y) {
+				notices[notice] = true
 			}
 			if withEpisodePerNode(c.Scenario, y) != c.Scenario {
 				notices[fmt.Sprintf("note: %s has no leader, so the target leader is each node in turn, in one episode per node", y.Label)] = true
@@ -96,6 +95,25 @@ func Notices(s *scenario.Scenario) []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(notices))
+}
+
+// OptionNotices lists the options that nines removes from a system's args, env and config, and warns of
+// the processes from whose options it removes nothing.
+func OptionNotices(sys *adapters.System, y scenario.System) (notices []string) {
+	r, _ := resolve(sys, y.Settings, y.Overrides) // the scenario was already validated
+	if r.Ignored != nil {
+		notices = append(notices, fmt.Sprintf(
+			"note: %s: nines controls addresses, directories, credentials, logging and external scripts, so it ignores: %s",
+			y.Label, strings.Join(r.Ignored, ", ")))
+	}
+	for _, process := range slices.Sorted(maps.Keys(r.Overrides)) {
+		if sys.FileText() != nil && sys.OptionRules(process) == nil {
+			notices = append(notices, fmt.Sprintf(
+				"warning: %s: the system file declares no options for %s, so its args, env and config apply unchanged, with any addresses and scripts in them",
+				y.Label, process))
+		}
+	}
+	return notices
 }
 
 // probeNotice says if a system file's probe rate is exceeded, or applies to other systems too.

@@ -71,7 +71,7 @@ func (r *Result) etcd() ([]option, error) {
 	for _, name := range slices.Sorted(maps.Keys(o.Env)) {
 		flag, forEtcd := etcdFlag(name)
 		switch {
-		case forEtcd && etcdControlled.match(flag):
+		case forEtcd && etcdControlled.controls(flag, o.Env[name]):
 			r.Ignored = append(r.Ignored, name)
 		case forEtcd && (etcdTiming(flag) != "" || fields[flag] != nil || slices.ContainsFunc(flagged, func(f option) bool { return f.name == flag })):
 			args = append(args, "--"+flag+"="+o.Env[name]) // etcd rejects an option that is set by both a variable and a flag
@@ -85,6 +85,6 @@ func (r *Result) etcd() ([]option, error) {
 			options[i].words = []string{"--" + f.name + "=" + f.value} // a boolean flag accepts a value only as --name=value
 		}
 	}
-	r.Overrides["etcd"] = host.Override{Args: commandLine(options), Env: env}
+	r.Overrides["etcd"] = host.Override{Args: commandLine(options), Env: r.keepEnv("", env)}
 	return options, err
 }

@@ -8,8 +8,6 @@ package native
 
 import (
 	"fmt"
-	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -21,12 +19,6 @@ type Format struct {
 	// Processes are the names of the processes of a node, the main process first.
 	Processes []string
 	resolve   func(r *Result, given map[string]string) error
-}
-
-// Verbatim returns the format of a product whose options nines does not know. The overrides are passed on
-// unchanged if check accepts them.
-func Verbatim(processes []string, check func(settings map[string]string, overrides map[string]host.Override) error) *Format {
-	return &Format{Processes: processes, resolve: func(r *Result, given map[string]string) error { return check(given, r.Overrides) }}
 }
 
 // Result is what remains of the user's overrides.
@@ -44,46 +36,24 @@ type Result struct {
 // record adds options to r.Options. A later one takes precedence.
 func (r *Result) record(options ...option) {
 	for _, o := range options {
-		r.Options[o.name] = strings.ToLower(strings.Trim(o.value, `"'`))
+		r.Options[o.name] = strings.ToLower(unquote(o.value))
 	}
 }
 
 // Resolve parses the user's overrides. given holds the system's named settings.
 func (f *Format) Resolve(given map[string]string, overrides map[string]host.Override) (Result, error) {
 	r := Result{Overrides: make(map[string]host.Override), Settings: make(map[string]string), Options: make(map[string]string)}
-	maps.Copy(r.Overrides, overrides)
+	newlines := strings.NewReplacer("\ufeff", "", "\r\n", "\n", "\r", "\n")
+	for process, o := range overrides {
+		o.Config = newlines.Replace(o.Config)
+		r.Overrides[process] = o
+	}
 	if err := f.resolve(&r, given); err != nil {
 		return Result{}, err
 	}
 	slices.Sort(r.Ignored)
 	r.Ignored = slices.Compact(r.Ignored)
 	return r, nil
-}
-
-// patterns is a space-separated list of option names, in which * matches any text.
-type patterns string
-
-func (p patterns) match(name string) bool {
-	return slices.ContainsFunc(strings.Fields(string(p)), func(pattern string) bool {
-		ok, _ := path.Match(pattern, name) // Match cannot fail, because the patterns are valid constants
-		return ok
-	})
-}
-
-// ignore reports whether nines controls the option, and records it if so.
-func (r *Result) ignore(controlled patterns, name string) bool {
-	if !controlled.match(name) {
-		return false
-	}
-	r.Ignored = append(r.Ignored, name)
-	return true
-}
-
-// keepEnv returns the variables that nines does not control.
-func (r *Result) keepEnv(controlled patterns, env map[string]string) map[string]string {
-	kept := maps.Clone(env)
-	maps.DeleteFunc(kept, func(name, _ string) bool { return r.ignore(controlled, name) })
-	return kept
 }
 
 // An option is a name with its value, from a command line or a configuration file.
@@ -104,6 +74,9 @@ func flags(args []string) ([]option, error) {
 			if i := strings.IndexAny(name, "= "); i >= 0 {
 				o.name, o.value = name[:i], name[i+1:]
 			}
+			if o.name == "" || strings.Contains(o.name, "\n") {
+				return nil, fmt.Errorf("args: %q has no valid name: want a list such as [--name=value]", word)
+			}
 			all = append(all, o)
 		case len(all) == 0:
 			return nil, fmt.Errorf("args: %q is not a flag: want a list such as [--name=value]", word)
@@ -118,7 +91,7 @@ func flags(args []string) ([]option, error) {
 // keepFlags returns the options of a command line that nines does not control.
 func (r *Result) keepFlags(controlled patterns, args []string) ([]option, error) {
 	all, err := flags(args)
-	return slices.DeleteFunc(all, func(o option) bool { return r.ignore(controlled, o.name) }), err
+	return slices.DeleteFunc(all, func(o option) bool { return r.ignore(controlled, o.name, o.value) }), err
 }
 
 func commandLine(options []option) (args []string) {

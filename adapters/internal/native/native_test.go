@@ -145,8 +145,8 @@ func TestErrors(t *testing.T) {
 }
 
 func TestMergeKeepsDefaults(t *testing.T) {
-	got := native.Merge(map[string]any{"a": map[string]any{"b": 1, "c": 2}}, `{"a": {"c": 9007199254740993, "d": ">"}}`)
-	if got, want := strings.Join(words(got), ""), `{"a":{"b":1,"c":9007199254740993,"d":">"}}`; got != want {
+	got := native.Merge(map[string]any{"a": map[string]any{"b": 1, "c": 2}}, `{"a": {"c": 9007199254740993, "d": ">"}, "e": 1}`, map[string]any{"e": 2})
+	if got, want := strings.Join(words(got), ""), `{"a":{"b":1,"c":9007199254740993,"d":">"},"e":2}`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

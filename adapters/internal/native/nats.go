@@ -1,7 +1,10 @@
 package native
 
 import (
+	"cmp"
 	"fmt"
+	"os"
+	"regexp"
 	"strings"
 
 	"github.com/nats-io/nats-server/v2/conf"
@@ -13,9 +16,9 @@ import (
 // connections to other clusters.
 const natsControlled patterns = `server_name listen host net port client_advertise http http_* https https_* monitor_port prof_port
 	store_dir storedir log_file logfile syslog remote_syslog pid_file pidfile ports_file_dir
-	tls ocsp* authorization accounts no_auth_user operator* root_operator* roots trusted* resolver* account_resolver* accounts_resolver* system system_account
-	gateway leaf leafnodes websocket ws mqtt
-	cluster.name cluster.listen cluster.host cluster.net cluster.port cluster.*advertise cluster.routes cluster.tls cluster.authorization cluster.accounts
+	tls ocsp* authorization accounts no_auth_user operator* root* trusted* resolver* account_resolver* accounts_resolver* system system_account
+	no_sys* default_sentinel proxies gateway leaf leafnodes websocket ws mqtt
+	cluster.name cluster.listen cluster.host cluster.net cluster.port cluster.*advertise cluster.routes cluster.tls cluster.authorization cluster.accounts cluster.permissions
 	jetstream.store jetstream.store_dir jetstream.storedir jetstream.enable* jetstream.unique_tag jetstream.tpm`
 
 // natsControlledFlags lists the command-line flags that nines controls.
@@ -30,15 +33,9 @@ func NATS() *Format {
 		if err != nil {
 			return err
 		}
-		var text strings.Builder
-		for line := range strings.Lines(o.Config) {
-			if first, _, _ := strings.Cut(strings.TrimSpace(line), " "); !r.ignore("include", first) {
-				text.WriteString(line)
-			}
-		}
-		parsed, err := conf.Parse(text.String())
+		parsed, err := r.parseNATS(o)
 		if err != nil {
-			return fmt.Errorf("config: %w", err)
+			return err
 		}
 		fields := lowerKeys(parsed)
 		js := section(fields, "jetstream") // also replaces "jetstream: enabled"
@@ -53,10 +50,53 @@ func NATS() *Format {
 			}
 		}
 		config, err := JSON(fields)
-		r.Overrides["nats"] = host.Override{Args: commandLine(args), Env: o.Env, Config: config}
+		if m := natsUndefined.FindStringSubmatch(config); m != nil {
+			return fmt.Errorf("config: the variable $%s is not defined: define it in the file, or in env", m[1])
+		}
+		r.Overrides["nats"] = host.Override{Args: commandLine(args), Env: r.keepEnv("", o.Env), Config: config}
 		return err
 	}}
 }
+
+var (
+	natsInclude   = regexp.MustCompile(`(?im)(^|[{,;])[ \t]*include[ \t]+("[^"\n]*"|'[^'\n]*'|[^\s,;}]+)[ \t]*[,;]?`)
+	natsVariable  = regexp.MustCompile(`[\s:=,\[]\$([A-Za-z_]\w*)`)
+	natsUndefined = regexp.MustCompile(`undefined variable (\w+)`)
+)
+
+// parseNATS parses a configuration without its included files, and fills in its variables. One that is
+// not defined becomes text that matches natsUndefined, which matters only if its option is kept.
+func (r *Result) parseNATS(o host.Override) (map[string]any, error) {
+	text := natsInclude.ReplaceAllString(o.Config, "$1")
+	if text != o.Config {
+		r.Ignored = append(r.Ignored, "include")
+	}
+	references := natsVariable.FindAllStringSubmatch(text, -1)
+	var definitions strings.Builder
+	for _, m := range references {
+		if value := cmp.Or(o.Env[m[1]], os.Getenv(m[1])); plainNATSValue.MatchString(value) {
+			fmt.Fprintf(&definitions, "%s: %s; ", m[1], value)
+		} else {
+			fmt.Fprintf(&definitions, "%s: %q; ", m[1], cmp.Or(value, "undefined variable "+m[1]))
+		}
+	}
+	if rest, ok := strings.CutPrefix(text, "{"); ok {
+		text = "{" + definitions.String() + rest
+	} else {
+		text = definitions.String() + text // on the first line, so that errors keep their line numbers
+	}
+	parsed, err := conf.Parse(text)
+	if err != nil {
+		return nil, fmt.Errorf("config: %w", err)
+	}
+	for _, m := range references {
+		delete(parsed, m[1]) // the server would reject a definition that is no longer used
+	}
+	return parsed, nil
+}
+
+// plainNATSValue matches a number, a size or a boolean, which quotes would turn into text.
+var plainNATSValue = regexp.MustCompile(`^(\d+([KMGT]i?B?)?|true|false)$`)
 
 // lowerKeys converts option names to lower case, at the top level and in the jetstream and cluster
 // sections. NATS treats them as case-insensitive.

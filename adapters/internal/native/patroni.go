@@ -2,6 +2,7 @@ package native
 
 import (
 	"maps"
+	"regexp"
 	"strings"
 
 	"nines/adapters/host"
@@ -9,17 +10,17 @@ import (
 
 // patroniControlled are the fields for identity, addresses, directories, authentication and the
 // watchdog, and those that run the user's scripts or restore from the user's backups.
-const patroniControlled patterns = `scope namespace name restapi ctl etcd etcd3 consul zookeeper exhibitor kubernetes raft citus watchdog log.dir
+const patroniControlled patterns = `scope namespace name restapi ctl etcd etcd3 consul zookeeper exhibitor kubernetes raft citus watchdog log.dir tags.replicatefrom
 	bootstrap.method bootstrap.post_* bootstrap.users bootstrap.pg_hba bootstrap.dcs.standby_cluster`
 
 // patroniControlledPostgres lists the fields that nines controls in both of Patroni's postgresql
 // sections.
-const patroniControlledPostgres patterns = `listen *_address data_dir config_dir bin_dir pgpass database authentication pg_hba pg_ident use_unix_socket*
-	callbacks create_replica_method* custom_conf recovery_conf pre_promote before_stop`
+const patroniControlledPostgres patterns = `listen *_address data_dir config_dir bin_dir bin_name pgpass database authentication pg_hba* pg_ident* use_unix_socket*
+	callbacks create_replica_method* custom_conf recovery_conf pre_promote before_stop *.command`
 
-const patroniControlledEnv = `PATRONI_CONFIGURATION PATRONI_NAME PATRONI_NAMESPACE PATRONI_SCOPE PATRONI_LOG_DIR PATRONI_RESTAPI_* PATRONI_CTL_* PATRONI_ETCD*
-	PATRONI_CONSUL_* PATRONI_ZOOKEEPER_* PATRONI_EXHIBITOR_* PATRONI_KUBERNETES_* PATRONI_RAFT_* PATRONI_CITUS_* PATRONI_POSTGRESQL_*
-	PATRONI_SUPERUSER_* PATRONI_REPLICATION_* PATRONI_REWIND_* ` + postgresControlledEnv
+// patroniControlledEnv are all of Patroni's variables, except those that only tune it.
+const patroniControlledEnv = `PATRONI_* !PATRONI_LOG*LEVEL !PATRONI_LOG_*FORMAT !PATRONI_LOG_TYPE !PATRONI_LOG_LOGGERS !PATRONI_LOG_MAX_QUEUE_SIZE
+	!PATRONI_THREAD_* ` + postgresControlledEnv
 
 // patroniDynamic lists the fields of the dynamic configuration. patronictl show-config prints them at
 // the top level, but they have no effect at the top level of patroni.yml.
@@ -35,7 +36,7 @@ func Patroni() *Format {
 			return err
 		}
 		o := r.Overrides["patroni"]
-		if _, err := flags(o.Args); err != nil {
+		if _, err := r.keepFlags("*", o.Args); err != nil { // each flag of Patroni selects another task, such as reading a running server
 			return err
 		}
 		fields, err := yamlFields(o.Config, true)
@@ -51,15 +52,17 @@ func Patroni() *Format {
 			section(dcs, "postgresql", "parameters")[p.name] = p.value
 			delete(section(fields, "postgresql", "parameters"), p.name) // a value in the local configuration would override the dynamic one
 		}
+		r.dropForeignStandbys(section(dcs, "postgresql", "parameters"))
+		r.dropForeignStandbys(section(fields, "postgresql", "parameters"))
 		r.patroniSettings(dcs)
 		for name, value := range section(dcs, "postgresql", "parameters") {
-			r.record(option{name: name, value: scalar(value, ",")})
+			r.recordParameters(option{name: name, value: scalar(value, ",")})
 		}
 		env := make(map[string]string)
 		maps.Copy(env, o.Env)
 		maps.Copy(env, r.Overrides["postgresql"].Env)
 		config, err := JSON(fields)
-		r.Overrides["patroni"] = host.Override{Args: o.Args, Env: r.keepEnv(patroniControlledEnv, env), Config: config}
+		r.Overrides["patroni"] = host.Override{Env: r.keepEnv(patroniControlledEnv, env), Config: config}
 		delete(r.Overrides, "postgresql")
 		return err
 	}}
@@ -75,14 +78,30 @@ func (r *Result) patroniFields(fields map[string]any) (dcs map[string]any) {
 			delete(fields, name)
 		}
 	}
-	r.prune(patroniControlled, "", fields)
 	for _, postgres := range []map[string]any{section(fields, "postgresql"), section(dcs, "postgresql")} {
+		for name, value := range postgres {
+			if parameters, ok := value.(map[string]any); ok && strings.HasPrefix(name, "parameters") { // also those of one role
+				parameters = lowerKeys(parameters)
+				r.prune(postgresControlled, "", parameters)
+				postgres[name] = parameters
+			}
+		}
 		r.prune(patroniControlledPostgres, "", postgres)
-		r.prune(postgresControlled, "", section(postgres, "parameters"))
 	}
+	r.prune(patroniControlled, "", fields)
 	// Patroni takes some parameters, such as max_connections, from the dynamic configuration only.
 	maps.Copy(section(dcs, "postgresql", "parameters"), section(fields, "postgresql", "parameters"))
 	return dcs
+}
+
+// ownStandby matches a list of standbys that includes a node of the trial.
+var ownStandby = regexp.MustCompile(`^$|\*|\bn\d+\b`)
+
+func (r *Result) dropForeignStandbys(parameters map[string]any) {
+	if !ownStandby.MatchString(scalar(parameters[standbyNames], ",")) {
+		r.Ignored = append(r.Ignored, standbyNames)
+		delete(parameters, standbyNames)
+	}
 }
 
 func (r *Result) patroniSettings(dcs map[string]any) {

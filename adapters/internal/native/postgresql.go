@@ -2,26 +2,31 @@ package native
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/adapters/host"
 )
 
-// postgresControlled are the parameters for addresses, directories, TLS and logging, and those that
-// would make a trial read from or write to the user's WAL archive.
+// postgresControlled are the parameters for addresses, directories, TLS and logging, those that run
+// commands or use a WAL archive, and those with which extensions reach other servers.
 const postgresControlled patterns = `listen_addresses port unix_socket_* data_directory config_file hba_file ident_file external_pid_file include*
-	ssl ssl_* archive_* restore_command recovery_end_command primary_conninfo primary_slot_name cluster_name
-	logging_collector log_directory log_destination stats_temp_directory`
+	ssl ssl_* krb_* bonjour* archive_* *_command recovery_target* promote_trigger_file *conninfo* primary_slot_name cluster_name
+	logging_collector log_directory log_destination stats_temp_directory *.command *.host *.*_host *.*dsn *.*url`
 
-// postgresControlledEnv are the variables that name another server or directory.
-const postgresControlledEnv patterns = `PGDATA PGHOST* PGPORT PGUSER PGDATABASE PGPASS* PGSERVICE* PGSSL*`
+// postgresControlledEnv are the variables of libpq and the server, except those that only tune them.
+const postgresControlledEnv patterns = `PG* !PG_* !PGCTLTIMEOUT !PGCONNECT_TIMEOUT !PGTZ !PGDATESTYLE !PGCLIENTENCODING`
+
+// standbyNames lists the synchronous standbys. Commits wait forever if it names those of another cluster.
+const standbyNames = "synchronous_standby_names"
 
 // PostgreSQL returns the configuration format of a PostgreSQL server that nines starts itself. The
 // resolved overrides hold only arguments and environment variables.
 func PostgreSQL() *Format {
 	return &Format{Processes: []string{"postgresql"}, resolve: func(r *Result, _ map[string]string) error {
 		parameters, err := r.parameters()
-		r.record(parameters...)
+		parameters = slices.DeleteFunc(parameters, func(p option) bool { return r.ignore(standbyNames, p.name, "") })
+		r.recordParameters(parameters...)
 		o := host.Override{Env: r.keepEnv(postgresControlledEnv, r.Overrides["postgresql"].Env)}
 		for _, p := range parameters {
 			o.Args = append(o.Args, "-c", p.name+"="+p.value)
@@ -53,11 +58,21 @@ func (r *Result) parameters() (kept []option, err error) {
 	}
 	for _, p := range all {
 		p.name = strings.ToLower(strings.ReplaceAll(strings.TrimSuffix(p.name, ":"), "-", "_"))
-		if !r.ignore(postgresControlled, p.name) {
+		if !r.ignore(postgresControlled, p.name, p.value) {
 			kept = append(kept, p)
 		}
 	}
 	return kept, err
+}
+
+// recordParameters is like [Result.record], but spells out false, of which PostgreSQL accepts any prefix.
+func (r *Result) recordParameters(all ...option) {
+	for _, p := range all {
+		if patterns("of n fa fal fals").match(strings.ToLower(p.value)) {
+			p.value = "off"
+		}
+		r.record(p)
+	}
 }
 
 // postgresValue removes the quotes and the trailing comment from a value in postgresql.conf.

@@ -3,18 +3,21 @@ package native
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/adapters/host"
 )
 
-// redisControlled are the directives for addresses, directories, replication, authentication and logging.
-const redisControlled patterns = `bind bind-source-addr port dir daemonize supervised pidfile logfile syslog-* unixsocket* tls-* protected-mode include
-	replicaof slaveof replica-announce-* slave-announce-* cluster-* requirepass masterauth masteruser primaryauth primaryuser user aclfile`
+// redisControlled are the directives for addresses, files, replication, authentication, logging and modules.
+// Sentinel and the clients need the commands that rename-command would hide.
+const redisControlled patterns = `bind bind-source-addr port dir daemonize supervised pidfile *logfile syslog-* unixsocket* tls-* rdma-* protected-mode
+	include loadmodule dbfilename appendfilename appenddirname replicaof slaveof replica-announce-* slave-announce-* cluster-*
+	requirepass masterauth masteruser primaryauth primaryuser user aclfile rename-command !sentinel !monitor`
 
 // sentinelControlled lists the options of the sentinel directive that nines controls, including the
 // scripts that would notify other systems of a failover.
-const sentinelControlled patterns = `myid announce-* resolve-hostnames known-* *-epoch auth-* sentinel-user sentinel-pass *-script`
+const sentinelControlled patterns = `myid announce-* resolve-hostnames known-* *-epoch auth-* sentinel-user sentinel-pass *-script rename-command`
 
 // ofMaster are the options of the sentinel directive whose first argument names the master.
 const ofMaster patterns = `down-after-milliseconds failover-timeout parallel-syncs *-reboot-down-after-period`
@@ -33,6 +36,7 @@ func Redis(process, master string) *Format {
 		if err != nil {
 			return err
 		}
+		server = slices.DeleteFunc(server, func(o option) bool { return r.ignore("sentinel monitor", o.name, "") })
 		r.record(server...)
 		r.redisSettings(server, given["append-only"])
 		r.setDirectives(process, server)
@@ -52,7 +56,7 @@ func (r *Result) directives(process string) (kept []option, err error) {
 		if strings.Contains(o.name+o.value, "\n") {
 			return nil, fmt.Errorf("%s: a value has several lines: want one", process)
 		}
-		if o.name = strings.ToLower(strings.Trim(o.name, `:"'`)); !r.ignore(redisControlled, o.name) {
+		if o.name = strings.ToLower(unquote(o.name)); !r.ignore(redisControlled, o.name, o.value) {
 			kept = append(kept, o)
 		}
 	}
@@ -64,13 +68,13 @@ func (r *Result) setDirectives(process string, all []option) {
 	for _, o := range all {
 		b.WriteString(o.name + " " + cmp.Or(o.value, `""`) + "\n")
 	}
-	r.Overrides[process] = host.Override{Env: r.Overrides[process].Env, Config: b.String()}
+	r.Overrides[process] = host.Override{Env: r.keepEnv("", r.Overrides[process].Env), Config: b.String()}
 }
 
 func (r *Result) redisSettings(all []option, appendOnly string) {
 	var aof, fsync string
 	for _, o := range all {
-		switch value := strings.ToLower(strings.Trim(o.value, `"'`)); o.name {
+		switch value := strings.ToLower(unquote(o.value)); o.name {
 		case "appendonly":
 			aof = value
 		case "appendfsync":
@@ -103,11 +107,11 @@ func (r *Result) sentinel(all []option, master string) (kept []option) {
 			kept = append(kept, o) // malformed: let Sentinel report the error
 			continue
 		}
-		name, last := strings.ToLower(words[0]), words[len(words)-1]
+		name, last := strings.ToLower(unquote(words[0])), words[len(words)-1]
 		switch {
-		case r.ignore(sentinelControlled, name):
 		case name == "monitor" || name == "quorum":
 			kept = append(kept, option{name: "quorum", value: last})
+		case r.ignore(sentinelControlled, name, strings.Join(words[1:], " ")):
 		case ofMaster.match(name):
 			kept = append(kept, option{name: "sentinel", value: name + " " + master + " " + last})
 			if name == "down-after-milliseconds" {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"nines/adapters/internal/native"
 	"nines/adapters/internal/wire"
 )
 
@@ -89,8 +90,9 @@ type Process struct {
 	Env       map[string]Template
 	Nodes     Nodes
 	Ports     []int
-	Restart   bool     // restart it when it fails
-	Data      []string // patterns of its data files
+	Restart   bool          // restart it when it fails
+	Data      []string      // patterns of its data files
+	Options   *native.Rules // nil if the scenario's args, env and config are passed on unchanged
 	At        Position
 }
 

@@ -49,6 +49,9 @@ func parseIn(dir, file string, data []byte) (*File, error) {
 	if err := f.Validate(nil, f.UsualSize()); err != nil {
 		return nil, err
 	}
+	if err := f.checkOptions(); err != nil {
+		return nil, err
+	}
 	return f, nil
 }
 
@@ -252,6 +255,7 @@ func (r *reader) process(f *File, n *yaml.Node) (p Process) {
 		field{"ports", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) { p.Ports = append(p.Ports, r.number(n, "port", 1, 65535)) })
 		}},
+		field{"options", func(n *yaml.Node) { p.Options = r.options(f, &p, n) }},
 		field{"restart", func(n *yaml.Node) { p.Restart = r.oneOf(n, "restart policy", "no", "on-failure") == "on-failure" }},
 		field{"data", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) {

@@ -198,3 +198,9 @@ func (f *File) Find(settings map[string]string, nodes int, remote bool) (binary 
 	}
 	return binary, nil
 }
+
+// VersionCommand returns the version command with the default settings, or "" if the file has none.
+func (f *File) VersionCommand() string {
+	argv, _ := f.Version.render(f.sampleValues(nil, 1)[0]) // Validate reports the error
+	return strings.Join(argv, " ")
+}

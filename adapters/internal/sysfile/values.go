@@ -36,6 +36,7 @@ type Values struct {
 	Target Node              // switchover only
 
 	config func(process string) string
+	option func(name string) string
 }
 
 // The names that templates may use: in the client section, in the requests of the http
@@ -45,11 +46,14 @@ func requestFields() []string {
 	return []string{"Key", "Value", "Expected", "Prefix", "Settings", "Secret", "Vars"}
 }
 func nodeFields() []string {
-	return append([]string{"Name", "ID", "Index", "Host", "Dir", "Nodes", "Peers", "Hosts", "Names", "Config", "HeartbeatMS", "ElectionMS"}, clusterFields()...)
+	return append([]string{"Name", "ID", "Index", "Host", "Dir", "Nodes", "Peers", "Hosts", "Names", "Config", "Option", "HeartbeatMS", "ElectionMS"}, clusterFields()...)
 }
 
 // Config returns the scenario's config field for the named process, by default the first.
 func (v Values) Config(process ...string) string { return v.config(strings.Join(process, " ")) }
+
+// Option returns the value that the scenario's config or args give to an option, or "".
+func (v Values) Option(name string) string { return v.option(name) }
 
 // localSecret is the value of .Secret if the nodes cannot be reached from other machines.
 const localSecret = "NINESLOCALCLUSTERSECRET234"
@@ -79,6 +83,7 @@ func (f *File) nodeValues(cluster Values, places []host.Place, w *host.World) []
 	}
 	cluster.HeartbeatMS, cluster.ElectionMS = w.Timing.Heartbeat.Milliseconds(), w.Timing.Election.Milliseconds()
 	cluster.config = func(process string) string { return w.Override(f.processName(process)).Config }
+	cluster.option = func(name string) string { return f.optionValue(w, name) }
 	all := make([]Values, len(places))
 	for i, self := range cluster.Nodes {
 		all[i] = cluster

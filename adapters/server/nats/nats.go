@@ -117,5 +117,5 @@ func (c Config) file(self int, all []host.Place, user string) string {
 	if routes != nil {
 		cluster["routes"], config["cluster"] = routes, cluster
 	}
-	return native.Merge(config, user)
+	return native.Merge(section{}, user, config)
 }

@@ -19,7 +19,16 @@ func (c Config) file(self int, all []host.Place, user string) string {
 	for _, p := range all {
 		members = append(members, p.ClientAt(etcd.ClientPort))
 	}
-	return native.Merge(section{
+	defaults := section{"bootstrap": section{
+		"dcs": section{
+			"ttl": seconds(c.TTL), "loop_wait": seconds(c.LoopWait), "retry_timeout": seconds(c.Retry),
+			"synchronous_mode": c.Replication == Synchronous,
+			// Without pg_rewind, an old primary that is ahead of the new one can never rejoin.
+			"postgresql": section{"use_pg_rewind": true},
+		},
+		"initdb": []any{section{"encoding": "UTF8"}, section{"locale": "C"}, "data-checksums"},
+	}}
+	return native.Merge(defaults, user, section{
 		"scope": scope, "name": me.Name,
 		"restapi": section{"listen": me.ClientAt(RESTPort), "connect_address": me.PeerAt(RESTPort)},
 		"etcd3":   section{"hosts": members},
@@ -27,13 +36,6 @@ func (c Config) file(self int, all []host.Place, user string) string {
 		// pauses Patroni.
 		"watchdog": section{"mode": "off"},
 		"bootstrap": section{
-			"dcs": section{
-				"ttl": seconds(c.TTL), "loop_wait": seconds(c.LoopWait), "retry_timeout": seconds(c.Retry),
-				"synchronous_mode": c.Replication == Synchronous,
-				// Without pg_rewind, an old primary that is ahead of the new one can never rejoin.
-				"postgresql": section{"use_pg_rewind": true},
-			},
-			"initdb":         []any{section{"encoding": "UTF8"}, section{"locale": "C"}, "data-checksums"},
 			"post_bootstrap": filepath.Join(c.Postgres, "psql") + " -q -v ON_ERROR_STOP=1 -f " + schemaFile,
 		},
 		"postgresql": section{
@@ -43,7 +45,7 @@ func (c Config) file(self int, all []host.Place, user string) string {
 			"pg_hba":         []string{"host all all all trust", "host replication all all trust"},
 			"parameters":     section{"unix_socket_directories": ""}, // no Unix socket: the directory's path may exceed the limit for socket paths
 		},
-	}, user)
+	})
 }
 
 func seconds(d time.Duration) int { return int(d / time.Second) }

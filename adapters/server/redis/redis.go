@@ -93,7 +93,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 			// Both processes record the current master in their configuration files, so a restart must
 			// not overwrite those.
 			Argv:  []string{"sh", "-c", "for f in redis sentinel; do test -e $f.conf || cp $f.first $f.conf; done"},
-			Files: map[string]string{"redis.first": c.server(self, all) + server.Config, "sentinel.first": c.sentinel(self, all, sentinel.Config)},
+			Files: map[string]string{"redis.first": c.server(self, all, server.Config), "sentinel.first": c.sentinel(self, all, sentinel.Config)},
 			Once:  true,
 		},
 		host.Process{Name: name, Data: data, Argv: []string{c.Binary, "redis.conf"}, Ports: host.PortsOf(all[self].ClientAt(Port))}.With(server),
@@ -101,28 +101,28 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 	}
 }
 
-// server returns the configuration file of a server. Everything else keeps the default of Redis.
-func (c Config) server(self int, all []host.Place) string {
-	lines := common(all[self], Port)
-	if self > 0 {
-		lines = append(lines, "replicaof "+at(all[0], Port))
+// server returns the configuration file of a server. The user's lines come after the settings, and before
+// the addresses, because the last value of a directive counts. Everything else keeps the default of Redis.
+func (c Config) server(self int, all []host.Place, user string) string {
+	settings := []string{
+		"repl-diskless-sync-delay 0", // otherwise the master waits for more replicas before a full sync
+		fmt.Sprintf("min-replicas-to-write %d", c.MinReplicas),
 	}
 	switch c.AppendOnly {
 	case Never:
 	case byKernel:
-		lines = append(lines, "appendonly yes", "appendfsync no")
+		settings = append(settings, "appendonly yes", "appendfsync no")
 	default:
-		lines = append(lines, "appendonly yes", "appendfsync "+c.AppendOnly)
+		settings = append(settings, "appendonly yes", "appendfsync "+c.AppendOnly)
+	}
+	lines := append(common(all[self], Port), "replica-announce-ip "+address(all[self], Port))
+	if self > 0 {
+		lines = append(lines, "replicaof "+at(all[0], Port))
 	}
 	if c.Password != "" {
 		lines = append(lines, "requirepass "+c.Password, "masterauth "+c.Password)
 	}
-	lines = append(lines,
-		"replica-announce-ip "+address(all[self], Port),
-		"repl-diskless-sync-delay 0", // otherwise the master waits for more replicas before a full sync
-		fmt.Sprintf("min-replicas-to-write %d", c.MinReplicas),
-	)
-	return text(lines)
+	return text(settings) + user + text(lines)
 }
 
 // sentinel returns the configuration file of a Sentinel. It already lists the replicas and the other

@@ -64,7 +64,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 	return []host.Process{
 		{
 			Argv:  []string{"sh", "-c", "mkdir -p data && cp myid data/"},
-			Files: map[string]string{"zoo.cfg": c.file(self, all) + own.Config, "myid": strconv.Itoa(self + 1)},
+			Files: map[string]string{"zoo.cfg": c.file(self, all, own.Config), "myid": strconv.Itoa(self + 1)},
 			Once:  true,
 		},
 		host.Process{
@@ -95,18 +95,21 @@ func logFlags(program string) []string {
 }
 
 // file returns the configuration of a server, with the timeouts of ZooKeeper's sample configuration.
-func (c Config) file(self int, all []host.Place) string {
+// The user's lines come before the addresses, because the last value of a property counts.
+func (c Config) file(self int, all []host.Place, user string) string {
 	address, port, _ := strings.Cut(all[self].ClientAt(Port), ":")
-	lines := []string{
+	settings := []string{
 		fmt.Sprintf("tickTime=%d", c.Tick.Milliseconds()),
 		"initLimit=10",
 		fmt.Sprintf("syncLimit=%d", c.SyncLimit),
+		"maxClientCnxns=0",
+	}
+	lines := []string{
 		"dataDir=data",
 		"clientPortAddress=" + address,
 		"clientPort=" + port,
 		"admin.enableServer=false",
 		"4lw.commands.whitelist=srvr",
-		"maxClientCnxns=0",
 	}
 	if len(all) > 1 {
 		for i, p := range all {
@@ -114,5 +117,5 @@ func (c Config) file(self int, all []host.Place) string {
 			lines = append(lines, fmt.Sprintf("server.%d=%s:%s", i+1, p.PeerAt(peerPort), election))
 		}
 	}
-	return strings.Join(lines, "\n") + "\n"
+	return strings.Join(settings, "\n") + "\n" + user + strings.Join(lines, "\n") + "\n"
 }

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/cmd/nines/internal/syscheck"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/assembly"
 )
@@ -25,9 +26,19 @@ func Check(ctx context.Context, t console.Terminal, s *scenario.Scenario) (err e
 	show := console.NewDisplay(t.Err, false)
 	defer show.Close()
 	noteIgnoredVariables(show, []assembly.Trial{p})
+	sys, err := assembly.SystemOf(p.System)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	for _, notice := range assembly.OptionNotices(&sys, p.System) {
+		show.Line("%s", notice)
+	}
 	child := trialproc.Child{Check: true, OnMessage: func(m console.TrialStatus) { _, _ = io.WriteString(t.Out, m.Output) }}
 	if err := child.Prepare(ctx, p, show.Line); err != nil {
 		return err
+	}
+	for _, process := range sys.Processes() {
+		syscheck.PrintOptions(t.Out, process, sys.OptionRules(process), console.Width(t.Out))
 	}
 	dir, err := os.MkdirTemp("", "nines-check-")
 	if err != nil {

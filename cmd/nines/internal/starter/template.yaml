@@ -25,6 +25,9 @@ processes:
   - name: mydb
     command: mydb --id {{.Name}} --listen {{.Host}}:8080 --data data --config mydb.conf
     # bootstrap: --new-cluster    # added for the first start of the first node only
+    # options:                    # what nines does with a scenario's args, env and config
+    #   controlled: [id, listen, data, peers]
+    #   weaken: {option: fsync, is: off, durability: crash}
 
 # EDIT: the wire protocol: http, postgres, mysql, mongodb, redis or etcd. Only http needs the requests.
 # For any other protocol, replace this section by: client: {driver: python3 driver.py}

@@ -16,6 +16,11 @@ processes:
       --initial-cluster-state new --heartbeat-interval {{.Settings.heartbeat}} --election-timeout {{.Settings.election}}
     ports: [2379, 2380]
     data: [data/member/wal/*.wal, data/member/snap/*.snap, data/member/snap/db]
+    options:
+      controlled: [name, "*-dir", "*-file", listen-*, "*advertise-*", initial-cluster*, force-new-cluster, discovery*, proxy*, log-output*]
+      controlled_env: ETCD_*
+      settings: {heartbeat: heartbeat-interval, election: election-timeout}
+      weaken: {option: unsafe-no-fsync, unless: false, durability: no-restart}
 client: {protocol: etcd}
 ready: {get: "http://{{.Host}}:2379/health", match: '"health":"true"'}
 leader: {query: status, address: 'leader=(\S+)', term: 'term=(\d+)'}
