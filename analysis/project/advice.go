@@ -26,7 +26,11 @@ func advice(p *Projection, terms []term) []Advice {
 		out = append(out, Advice{Class: class, Aim: aim, What: fmt.Sprintf(format, args...), Less: less, StdErr: Figure(nan)})
 	}
 	for _, u := range p.Unmeasured {
-		if u.Rate.Mid > 0 {
+		switch {
+		case u.Rate.Mid == 0:
+		case slices.Contains(p.NA, u.Class):
+			add(u.Class, Hidden, Figure(orInf(u.AtWorst)), "could not be injected: use a host that supports it, or give it a rate of 0 if it cannot happen. At worst it costs %s", atWorst(u.AtWorst))
+		default:
 			add(u.Class, Hidden, Figure(orInf(u.AtWorst)), "was not measured: inject %s. At worst it costs %s", humanize.Either(u.Faults), atWorst(u.AtWorst))
 		}
 	}

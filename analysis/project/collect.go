@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -37,7 +38,8 @@ type Run struct {
 // An episode's outage is all the time without service from its injection to the next fault or the end of
 // the measured period, where it is censored. An episode injected during an outage, or before the system
 // had recovered, would include part of an earlier fault's outage. Such episodes are excluded and listed
-// in LeftOut.
+// in LeftOut, as are invalid trials. They can still raise the worst case. A valid trial whose service never
+// came back counts in full.
 func Collect(runs []Run, which Outage) []System {
 	var out []System
 	at := map[string]int{}
@@ -96,29 +98,55 @@ func key(s *analysis.Summary) string {
 
 // addTrial adds a trial's episodes, or records why they are excluded.
 func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
-	f := &t.Facts
-	name := dir + ": " + f.Trial
-	if why := t.NoEvidence(); why != "" {
+	name := dir + ": " + t.Facts.Trial
+	stuck := slices.ContainsFunc(t.Checks, func(c analysis.Check) bool { return c.Anomaly == analysis.AnomalyNeverCameBack })
+	why := t.NoEvidence()
+	if stuck && t.Valid && t.Verdict == analysis.VerdictUnknown && t.Facts.Expect == "" {
+		why = ""
+	}
+	if why != "" {
 		s.LeftOut = append(s.LeftOut, name+": "+why)
+	}
+	if t.Facts.Expect != "" { // the system has a planted bug
 		return
 	}
 	for i := range t.Episodes {
 		e := &t.Episodes[i]
-		all, err := outageOf(t, i, which)
-		switch {
-		case e.NA != "":
+		if e.NA != "" {
 			if !slices.Contains(s.NA, e.Fault) {
 				s.NA = append(s.NA, e.Fault)
 			}
-		case err != nil:
-			s.LeftOut = append(s.LeftOut, fmt.Sprintf("%s: %s at %s: %v", name, e.Fault, Duration(float64(e.Start)/1000), err))
-		default:
+			continue
+		}
+		all, err := outageOf(t, i, which)
+		reads, writes := kindOf(t, e, all, bench.Read, which), kindOf(t, e, all, bench.Write, which)
+		if stuck && !slices.ContainsFunc(t.Episodes[i+1:], func(later analysis.Episode) bool { return later.NA == "" }) {
+			all.Censored, reads.Censored, writes.Censored = true, true, true
+		}
+		if why == "" && err == nil {
 			s.Episodes = append(s.Episodes, all)
-			s.Reads = append(s.Reads, kindOf(t, e, all, bench.Read, which))
-			s.Writes = append(s.Writes, kindOf(t, e, all, bench.Write, which))
+			s.Reads = append(s.Reads, reads)
+			s.Writes = append(s.Writes, writes)
 			s.Resolution = max(s.Resolution, float64(t.Gaps.Resolution)/1000)
+			continue
+		}
+		if why == "" {
+			s.LeftOut = append(s.LeftOut, fmt.Sprintf("%s: %s at %s: %v", name, e.Fault, Duration(float64(e.Start)/1000), err))
+		}
+		worse := slices.MaxFunc([]Episode{all, reads, writes}, func(a, b Episode) int { return cmp.Compare(a.Outage, b.Outage) })
+		worse.Censored = all.Censored || reads.Censored || writes.Censored
+		if t.Beside(i) == "" || worse.Censored { // two faults at once are expected to cost more than one
+			s.exclude(worse)
 		}
 	}
+}
+
+// exclude keeps an episode for the worst case alone.
+func (s *System) exclude(e Episode) {
+	if math.IsNaN(e.Outage) { // without probes, it is known only whether the service came back
+		e = Episode{Fault: e.Fault, Duration: e.Duration, Censored: e.Censored}
+	}
+	s.excluded = append(s.excluded, e)
 }
 
 // outageOf returns episode i as seen by all probes, or the reason to exclude it.
@@ -129,7 +157,6 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 		all = e.Out
 	}
 	out := episodeOf(t, e, all, e.Inject, e.Heal, which)
-	out.Gone = goneIn(t, e)
 	switch {
 	case e.Error != "":
 		return out, fmt.Errorf("the fault failed: %s", e.Error)
@@ -197,7 +224,7 @@ func episodeOf(t *analysis.Summary, e *analysis.Episode, all analysis.Stretches,
 	out := Episode{
 		Fault: e.Fault, Duration: float64(e.HealFrom-e.Start) / 1000, Outage: inSeconds(all.Total),
 		Later: inSeconds(max(0, all.Total-first.Length)), Again: inSeconds(max(0, all.Total-first.Length-second.Length)),
-		Censored: all.Censored, Ended: ByItself,
+		Censored: all.Censored, Ended: ByItself, Gone: goneIn(t, e), hidden: inSeconds(e.Unobserved),
 	}
 	if first.Length > 0 && float64(first.Start+first.Length) >= float64(e.HealFrom)-1000*slack.Seconds()-2*float64(t.Gaps.Resolution) {
 		out.Ended = ByHealing

@@ -3,6 +3,7 @@ package project
 import (
 	"slices"
 
+	"nines/analysis/internal/bounded"
 	"nines/analysis/stats"
 )
 
@@ -27,16 +28,18 @@ func drawsOf(terms []term) (out []classDraws) {
 	return out
 }
 
-// year returns the class's yearly downtime in scenario s and draw k. It is 0 for a nil class, which does
-// not apply to the system.
-func (c *classDraws) year(s, k int) (lo, hi float64) {
-	switch {
-	case c == nil:
-		return 0, 0
-	case c.lo == nil:
-		return c.rates[s] * c.means[s], c.rates[s] * c.means[s]
+// add adds the class's yearly downtime in scenario s and draw k to a sum. A nil class does not apply to the
+// system, and adds nothing.
+func (c *classDraws) add(sum *bounded.Value, s, k int) {
+	if c == nil {
+		return
 	}
-	return c.rates[s] * c.lo[k], c.rates[s] * c.hi[k]
+	lo, hi := c.means[s], c.means[s]
+	if c.lo != nil {
+		lo, hi = c.lo[k], c.hi[k]
+	}
+	sum.Lower += c.rates[s] * lo
+	sum.Upper += c.rates[s] * hi
 }
 
 // drawsOfClass returns the named class, or nil.
@@ -55,7 +58,7 @@ func (p *Projection) costs(q *Projection) (out [][2]*classDraws, all bool) {
 	for i := range p.draws {
 		c := &p.draws[i]
 		other := q.drawsOfClass(c.name)
-		if other == nil && c.lo != nil && c.rates[High] > 0 && !slices.Contains(q.NA, c.name) {
+		if other == nil && c.lo != nil && c.rates[High] > 0 {
 			all = false
 			continue
 		}
@@ -66,8 +69,8 @@ func (p *Projection) costs(q *Projection) (out [][2]*classDraws, all bool) {
 
 // Longer returns the 95% range of how many more seconds per year q is down than p, at mid rates and over
 // the classes measured for both. Both systems see the same faults, and their episodes are independent.
-// ok means that they can be ranked: the range is on the same side of 0 at low, mid and high rates, and
-// no class was measured for only one of them.
+// ok means that they can be ranked: the range is on the same side of 0 at low, mid and high rates, no
+// class was measured for only one of them, and the range of the better one covers all of its outages.
 func Longer(p, q *Projection) (i stats.Interval, ok bool) {
 	pairs, ok := p.costs(q)
 	others, also := q.costs(p)
@@ -88,9 +91,9 @@ func Longer(p, q *Projection) (i stats.Interval, ok bool) {
 		}
 		side := 0
 		switch {
-		case here.Lo > 0:
+		case here.Lo > 0 && !p.open:
 			side = 1
-		case here.Hi < 0:
+		case here.Hi < 0 && !q.open:
 			side = -1
 		}
 		ok = ok && side != 0 && (sign == 0 || side == sign)
@@ -104,13 +107,13 @@ func Longer(p, q *Projection) (i stats.Interval, ok bool) {
 func longer(pairs [][2]*classDraws, s int) stats.Interval {
 	lo, hi := make([]float64, numDraws), make([]float64, numDraws)
 	for k := range lo {
-		var first, second cost
+		var first, second bounded.Value
 		for _, c := range pairs {
-			least, most := c[0].year(s, k)
-			from, to := c[1].year(s, k)
-			first, second = cost{first.lo + least, first.hi + most}, cost{second.lo + from, second.hi + to}
+			c[0].add(&first, s, k)
+			c[1].add(&second, s, k)
 		}
-		lo[k], hi[k] = float64(distinct(second.lo)-distinct(first.hi)), float64(distinct(second.hi)-distinct(first.lo))
+		lo[k] = float64(distinct(second.Lower) - distinct(first.Upper))
+		hi[k] = float64(distinct(second.Upper) - distinct(first.Lower))
 	}
 	return stats.Interval{Lo: low(lo), Hi: high(hi), Level: Level}
 }

@@ -27,8 +27,8 @@ func TestLonger(t *testing.T) {
 	}
 }
 
-// A class measured for only one system may cost the other more. A class that does not apply to a system
-// costs it nothing.
+// A class measured for only one system may cost the other more. That holds too if its fault could not
+// be injected.
 func TestLongerByOneClass(t *testing.T) {
 	kill, cut := yearly("kill(leader)", 4), yearly("isolate(leader)", 4)
 	kill.Repair, cut.Repair = Constant(600), Constant(600)
@@ -46,7 +46,7 @@ func TestLongerByOneClass(t *testing.T) {
 	}
 	spared := System{Name: "spared", Episodes: episodes("kill(leader)", 100), NA: []string{"isolate(leader)"}}
 	both := append(episodes("kill(leader)", 1), episodes("isolate(leader)", 500)...)
-	if i, ok := Longer(year(t, spared, kill, cut), year(t, System{Name: "both", Episodes: both}, kill, cut)); !ok || !i.Contains(4*401) {
-		t.Errorf("%+v, %v, want 4 × (1 + 500 - 100) s", i, ok)
+	if i, ok := Longer(year(t, spared, kill, cut), year(t, System{Name: "both", Episodes: both}, kill, cut)); ok {
+		t.Errorf("ordered, though the first one could not be isolated: %+v", i)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/gonum/stat"
+
 	"nines/analysis/stats"
 )
 
@@ -30,54 +32,60 @@ type term struct {
 	byScenario [3]costModel
 	best       costModel // the best case that the episodes allow
 	worst      costModel // the worst case that the episodes allow
-	costDraws            // empty if the class is computed by formula rather than measured
+	// ceiling draws the costs of the [worstCase], in which no measured outage is shortened or left out.
+	ceiling costModel
+	// lo and hi are draws of the lower and upper bound of a fault's mean cost. They are nil if the class is
+	// computed rather than measured.
+	lo, hi []float64
+	until  stats.Interval // of the fraction of faults whose outage lasts until the repair
+	// initial is the mean measured length of the initial outages, and shortened their mean if the repair
+	// ends them.
+	initial, shortened float64
+	// omitted is how much measured downtime the estimate of a fault's mean cost lacks, in seconds.
+	omitted float64
 	// unresolved is how much of a fault's mean cost, in seconds, depends on how censored outages would
 	// have ended. More episodes of the same length do not reduce it.
 	unresolved float64
 	longest    float64 // the duration of the longest injected fault; 0 if unknown
 }
 
-// terms returns the classes that can be projected, those that were not measured, and those that do not
-// apply to the system.
-func (s *System) terms(t Table, seed uint64) (terms []term, missing []Class, na []string, err error) {
-	classes, err := t.Classes(s.Nodes)
-	if err != nil {
-		return nil, nil, nil, err
-	}
+// terms returns the classes that the episodes measure, and the others.
+func (s *System) terms(episodes []Episode, t Table, classes []Class, seed uint64) (terms []term, missing []Unmeasured, err error) {
 	for _, c := range classes {
-		var own []Episode
-		var names []string
-		for _, e := range s.Episodes {
-			if c.Matches(e.Fault) {
-				own = append(own, e)
-				if !slices.Contains(names, e.Fault) {
-					names = append(names, e.Fault)
-				}
-			}
-		}
+		own, excluded := matching(episodes, c.Matches), matching(s.excluded, c.Matches)
 		// An unresponsive host takes longer to detect than a crashed process. If host-down faults were
-		// measured, ignore the crashes, which are only a substitute for them.
-		if isHostDown := func(fault string) bool { return strings.HasPrefix(fault, "host-down(") }; slices.ContainsFunc(names, isHostDown) {
-			own = slices.DeleteFunc(own, func(e Episode) bool { return !isHostDown(e.Fault) })
-			names = slices.DeleteFunc(names, func(fault string) bool { return !isHostDown(fault) })
+		// measured, exclude the crashes, which are only a substitute for them.
+		if hostDown := matching(own, isHostDown); len(hostDown) > 0 {
+			excluded = append(excluded, matching(own, func(fault string) bool { return !isHostDown(fault) })...)
+			own = hostDown
 		}
+		if len(own) == 0 {
+			missing = append(missing, newUnmeasured(c, excluded))
+			continue
+		}
+		names := faultsOf(own)
 		slices.Sort(names)
-		switch {
-		case len(own) > 0:
-			terms = append(terms, newTerm(c, own, names, randFor(seed, s.Name+"\n"+strings.Join(names, "\n"))))
-		case slices.ContainsFunc(s.NA, c.Matches):
-			na = append(na, c.Name)
-		default:
-			missing = append(missing, c)
-		}
+		terms = append(terms, newTerm(c, own, excluded, names, randFor(seed, s.Name+"\n"+strings.Join(names, "\n"))))
 	}
 	if err := checkDisjoint(t, terms); err != nil {
-		return nil, nil, nil, err
+		return nil, nil, err
 	}
 	if o, ok := s.overlap(t); ok {
 		terms = append(terms, o)
 	}
-	return terms, missing, na, nil
+	return terms, missing, nil
+}
+
+func isHostDown(fault string) bool { return strings.HasPrefix(fault, "host-down(") }
+
+// matching returns the episodes of the faults that match.
+func matching(episodes []Episode, match func(fault string) bool) (out []Episode) {
+	for _, e := range episodes {
+		if match(e.Fault) {
+			out = append(out, e)
+		}
+	}
+	return out
 }
 
 // checkDisjoint requires any two classes to have either identical or disjoint episodes. Otherwise the
@@ -101,7 +109,7 @@ func checkDisjoint(t Table, terms []term) error {
 
 const noRepair = "the rates give no repair time: the worst case assumes ten times the longest measured fault"
 
-func newTerm(c Class, episodes []Episode, names []string, rng *rand.Rand) term {
+func newTerm(c Class, episodes, excluded []Episode, names []string, rng *rand.Rand) term {
 	f := NewFit(episodes)
 	t := term{class: c, fit: &f, faults: names}
 	if c.Repair == nil {
@@ -109,15 +117,7 @@ func newTerm(c Class, episodes []Episode, names []string, rng *rand.Rand) term {
 	}
 	r := newRepairTimes(c.Repair, episodes)
 	optimistic := observations(episodes, true)
-	pessimistic := optimistic
-	least := newCurve(optimistic, r)
-	most := &least
-	if f.Presumed && c.Repair != nil {
-		pessimistic = observations(episodes, false)
-		upper := newCurve(pessimistic, r)
-		most = &upper
-	}
-	t.costDraws = draws(&least, most, rng)
+	pessimistic := observations(episodes, c.Repair == nil)
 	t.best, t.worst = newCostModel(kaplanMeier(optimistic, truncated), r.usual), newCostModel(kaplanMeier(pessimistic, withUnseen), r.worst)
 	t.longest = longestFault(optimistic)
 	t.unresolved = newCostModel(kaplanMeier(pessimistic, extrapolated), r.worst).mean - newCostModel(kaplanMeier(optimistic, truncated), r.worst).mean
@@ -127,20 +127,51 @@ func newTerm(c Class, episodes []Episode, names []string, rng *rand.Rand) term {
 		t.byScenario[s].rate = c.Rate.at(Scenario(s))
 	}
 	t.best.rate, t.worst.rate = c.Rate.Mid, c.Rate.Mid
+	t.setBounds(optimistic, r.usual, newWorstCase(c.Repair, episodes, excluded), rng)
+	if len(excluded) > 0 {
+		t.omitted += max(0, t.ceiling.mean-stat.Mean(newWorstCase(c.Repair, episodes, nil).costs, nil))
+	}
 	return t
+}
+
+// setBounds draws the bounds of a fault's mean cost, and notes what separates the measured outages from
+// the estimate.
+func (t *term) setBounds(obs []observation, r Repair, worst worstCase, rng *rand.Rand) {
+	least, lasted := bestCase(obs, r)
+	w := newWeights(len(obs), rng)
+	t.lo = w.means(least, 0)
+	t.hi = w.means(worst.costs, worst.unseen)
+	t.until = stats.Interval{Lo: low(w.means(lasted, 0)), Hi: high(w.means(worst.until, 1)), Level: Level}
+	t.ceiling = newCostModel([]outcome{{untilRepair: true, cumulative: 1}}, Empirical(descending(worst.costs)[:len(obs)]))
+	t.omitted = max(0, stat.Mean(least, nil)-t.byScenario[Mid].mean)
+	for i := range obs {
+		t.initial += obs[i].at / float64(len(obs))
+		t.shortened += meanCapped(r, obs[i].at) / float64(len(obs))
+	}
+}
+
+// cover raises the term's bounds to those of the same class as other requests saw it.
+func (t *term) cover(other *term) {
+	for k := range other.hi {
+		t.lo[k] = max(t.lo[k], other.lo[k])
+		t.hi[k] = max(t.hi[k], other.hi[k])
+	}
+	if other.ceiling.mean > t.ceiling.mean {
+		t.ceiling = other.ceiling
+	}
 }
 
 // minEpisodes is the number of episodes that a central estimate needs.
 const minEpisodes = 3
 
 // unknown returns how much the class's outages in a year may exceed the best case, at the mid rate, for
-// reasons that rule out a central estimate: censoring, or too few episodes.
+// reasons that rule out a central estimate: censoring, omitted outages, or too few episodes.
 func (t *term) unknown() float64 {
 	if t.fit != nil && (t.fit.N < minEpisodes || t.fit.LowerBound) {
 		_, most := t.year(Mid)
 		return most - t.best.total()
 	}
-	return t.class.Rate.Mid * t.unresolved
+	return t.class.Rate.Mid * (t.unresolved + t.omitted)
 }
 
 // negligible reports whether an unknown extra amount of downtime is too small to discredit an estimate.
@@ -152,7 +183,7 @@ func (t *term) year(s Scenario) (least, most float64) {
 	if t.lo == nil {
 		return l.total(), l.total()
 	}
-	return l.rate * min(l.mean, t.least), l.rate * max(l.mean, t.most)
+	return l.rate * min(l.mean, low(t.lo)), l.rate * max(l.mean, high(t.hi))
 }
 
 // overlap returns the class of simultaneous crashes. A cluster of one or two nodes has none, because any
@@ -185,7 +216,9 @@ func (s *System) overlap(t Table) (term, bool) {
 		}
 	}
 	out.class.Rate = Range{out.byScenario[Low].rate, out.byScenario[Mid].rate, out.byScenario[High].rate}
-	out.best, out.worst = out.byScenario[Mid], out.byScenario[Mid]
+	out.best = out.byScenario[Mid]
+	out.worst = out.best
+	out.ceiling = out.best
 	return out, true
 }
 

@@ -22,6 +22,9 @@ type Episode struct {
 	Again float64
 	// Gone is the acknowledged writes that the fault lost. It is nil if they were not counted.
 	Gone *Gone
+
+	hidden   float64 // further downtime that time in which the service was not observed may hide
+	excluded bool    // the episode counts only against the system
 }
 
 // A System holds the episodes of one system, pooled over all runs.
@@ -40,6 +43,9 @@ type System struct {
 	// NA lists the faults that do not apply to the system. LeftOut describes the excluded trials and
 	// episodes, with the reasons.
 	NA, LeftOut []string
+
+	// excluded are the episodes of LeftOut. They can raise the worst case, but never lower it.
+	excluded []Episode
 }
 
 // A Figure is a number in a projection. It is NaN if there is no value.

@@ -29,8 +29,9 @@ func Published(dir string, set episodes.Set, which Outage) []System {
 		s := &out[at]
 		for j := range g.Observations {
 			o := &g.Observations[j]
-			e, why := published(g, o, which)
-			if why != "" {
+			e := published(g, o, which)
+			if why := whyLeftOut(o, &e); why != "" {
+				s.exclude(e)
 				s.LeftOut = append(s.LeftOut, fmt.Sprintf("%s: %s: %s at %s: %s", dir, o.Trial, g.Fault, Duration(float64(o.At)/1000), why))
 				continue
 			}
@@ -41,32 +42,40 @@ func Published(dir string, set episodes.Set, which Outage) []System {
 	return out
 }
 
-func published(g *episodes.Group, o *episodes.Observation, which Outage) (e Episode, why string) {
+// whyLeftOut returns the reason to exclude an episode, or "". A valid trial has no verdict if its service
+// never came back, and the outage that did not end then counts.
+func whyLeftOut(o *episodes.Observation, e *Episode) string {
+	stuck := o.Valid && o.Verdict == analysis.VerdictUnknown && e.Censored
+	switch {
+	case !analysis.Stands(o.Valid, o.Verdict) && !stuck:
+		return "its trial is invalid, or did not pass the consistency check"
+	case !o.Bit:
+		return "the injection had no observable effect"
+	case o.Unready:
+		return "an earlier fault had not ended when it was injected"
+	case math.IsNaN(e.Outage):
+		return "outages were not measured: the trial had no probes"
+	}
+	return ""
+}
+
+func published(g *episodes.Group, o *episodes.Observation, which Outage) Episode {
 	all := o.OutSLO
 	if which == Gap {
 		all = o.Out
-	}
-	switch {
-	case !analysis.Stands(o.Valid, o.Verdict):
-		return e, "its trial is invalid, or did not pass the consistency check"
-	case !o.Bit:
-		return e, "the injection had no observable effect"
-	case o.Unready:
-		return e, "an earlier fault had not ended when it was injected"
-	case math.IsNaN(all.Value):
-		return e, "outages were not measured: the trial had no probes"
 	}
 	first, again := min(all.Value, o.OnInject.Value), o.OnHeal.Value
 	if math.IsNaN(again) { // the effect of healing was not observed
 		again = 0
 	}
-	e = Episode{
+	e := Episode{
 		Fault: g.Fault, Duration: float64(g.For) / 1000, Outage: inSeconds(analysis.MS(all.Value)), Censored: all.Censored,
 		Later: inSeconds(analysis.MS(all.Value - first)), Again: inSeconds(analysis.MS(max(0, all.Value-first-again))),
-		Gone: goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), o.LostWrites.Censored, o.Resolution, g.Nodes),
+		Gone:   goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), o.LostWrites.Censored, o.Resolution, g.Nodes),
+		hidden: inSeconds(o.Unobserved),
 	}
 	if !(e.Duration > 0) {
 		e.Duration = math.NaN()
 	}
-	return e, ""
+	return e
 }

@@ -27,30 +27,25 @@ func newRepairTimes(r Repair, episodes []Episode) repairTimes {
 	return repairTimes{Constant(longest), Constant(extrapolationFactor * longest)}
 }
 
-// failoverCost returns the cost of a fault whose outage ended by itself. If the repair comes first, the
-// service may still need the given recovery time.
-func (r repairTimes) failoverCost(s *observation, longest, recovery float64) cost {
-	slower, _, _ := r.worst.Above(s.at)
-	lo, hi := meanCapped(r.usual, s.at)+s.rest, meanCapped(r.worst, s.at)+s.rest
-	if s.at > 0 {
-		hi += (1 - slower) * recovery
+// shortened returns the mean length of the initial outage if a repair that comes first ends it. An outage
+// without a fault duration may be that of a real incident, repair included, so it keeps its length.
+func (s *observation) shortened(r Repair) float64 {
+	if s.length == 0 {
+		return s.at
 	}
-	if s.recurrence > 0 {
-		lo += s.recurrence * (meanExcess(r.usual, s.length) - meanExcessBeyond(r.usual, s.length, extrapolationFactor*longest))
-		hi += s.recurrence * meanExcess(r.worst, s.length)
-	}
-	if s.unrecovered {
-		hi += r.worst.Mean() // the service did not recover after healing, so it may need a second repair
-	}
-	return cost{lo, hi}
+	return meanCapped(r, s.at)
 }
 
-// recovery returns an upper bound on the outage after healing.
-func (r repairTimes) recovery(s *observation) float64 {
-	if s.unrecovered {
-		return s.rest + r.worst.Mean()
+// mostIfEnded returns the most that the initial outage and the recurring ones cost, if they end by
+// themselves. If the repair comes first, the service may still need the given recovery time.
+func (s *observation) mostIfEnded(r Repair, recovery float64) float64 {
+	cost := s.at
+	if s.at > 0 {
+		slower, _, _ := r.Above(s.at)
+		cost = max(cost, meanCapped(r, s.at)+(1-slower)*recovery)
 	}
-	return s.rest
+	recurring := s.recurrence * meanExcess(r, s.length)
+	return max(cost, min(cost+recurring, r.Mean())) // outages recur only until the repair
 }
 
 // distinctRatio is the factor by which two durations must differ to be more than timing noise.

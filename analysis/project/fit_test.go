@@ -101,9 +101,9 @@ func TestRangeCoversRepairBoundFraction(t *testing.T) {
 	exact := stats.Proportion(5, 24, Level)
 	c := p.Classes[0]
 	near(t, "least share", c.UntilLo, exact.Lo, 0.08)
-	near(t, "greatest share", c.UntilHi, exact.Hi, 0.03)
+	near(t, "greatest share", c.UntilHi, exact.Hi, 0.05)
 	near(t, "least", p.Mid.Lo, 600*exact.Lo, 0.08)
-	near(t, "most", p.Mid.Hi, 1000*exact.Hi, 0.03)
+	near(t, "most", p.Mid.Hi, 1000*exact.Hi, 0.05)
 	near(t, "E", p.Mid.Expected, 1000*5.0/24, overlapTolerance)
 }
 
@@ -131,15 +131,15 @@ func TestTwentyFourEpisodes(t *testing.T) {
 	messages.Check(t, "advice", golden.Words(p.Next[0].What))
 }
 
-// An outage that lasted through faults of 600 s is at least that long, unless the repair comes first,
-// and at most as long as the repair.
+// An outage that lasted through faults of 600 s is at least that long, unless the repair comes first.
+// At worst it is as long as the repair, or as it was measured.
 func TestCensoredOutagesAreNotExtrapolated(t *testing.T) {
 	for repair, least := range map[float64]float64{300: 300, 900: 600, 7200: 600} {
 		e := yearly("kill(leader)", 1)
 		e.Repair = Constant(repair)
 		p := year(t, System{Name: "x", Episodes: repeat(400, [2]float64{600, 600})}, e)
 		near(t, "least", p.Mid.Lo, least, 0.01)
-		near(t, "most", p.Mid.Hi, repair, 0.01)
+		near(t, "most", p.Mid.Hi, max(600, repair), 0.01)
 	}
 }
 

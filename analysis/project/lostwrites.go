@@ -45,12 +45,15 @@ type Loss struct {
 // episode counted lost writes.
 func (s *System) loss(terms []term) *Loss {
 	var l Loss
-	for i := range terms {
-		t := &terms[i]
+	for j := range terms {
+		t := &terms[j]
 		var sum float64
 		n := 0
-		for _, e := range s.Episodes {
+		for i, e := range slices.Concat(s.Episodes, s.excluded) {
 			if e.Gone == nil || !slices.Contains(t.faults, e.Fault) {
+				continue
+			}
+			if i >= len(s.Episodes) && e.Gone.Seconds == 0 { // an excluded episode counts only against the system
 				continue
 			}
 			n++

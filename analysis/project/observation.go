@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"math"
 	"slices"
 )
@@ -31,23 +32,29 @@ type observation struct {
 	at          float64 // seconds until service recovered by itself, or until observation was censored
 	censored    bool    // service had not recovered by then, so a longer fault would have caused a longer outage
 	rest        float64 // the episode's downtime outside its initial outage, in seconds
-	unrecovered bool    // service was still down when last seen after healing, so rest is a lower bound
+	unrecovered bool    // service was still down when last seen
 	recurrence  float64 // recurring outage per additional second of the fault
 	length      float64 // the fault's duration; 0 if unknown
+	excluded    bool    // the episode counts only against the system
 }
 
 // observe converts an episode to an observation. If the fault's duration is unknown, optimistic says
 // whether to assume that the outage ended by itself. failovers are as for [Episode.untilHealed].
 func (e *Episode) observe(optimistic bool, failovers []float64) observation {
-	first := e.initialOutage()
-	if math.IsNaN(e.Duration) {
-		return observation{at: first, rest: e.Later, censored: e.Censored || !optimistic && e.Outage > 0}
+	s := observation{at: e.initialOutage(), rest: e.Later, unrecovered: e.Censored, excluded: e.excluded}
+	switch {
+	case math.IsNaN(e.Duration):
+		s.censored = e.Censored || !optimistic && e.Outage > 0
+		return s
+	case e.untilHealed(failovers):
+		s.censored = true
+		s.at = min(s.at, e.Duration)
+		s.rest = e.Outage - s.at
+	default:
+		s.recurrence = e.Again / e.Duration
 	}
-	if !e.untilHealed(failovers) {
-		return observation{at: first, rest: e.Later, unrecovered: e.Censored, recurrence: e.Again / e.Duration, length: e.Duration}
-	}
-	at := min(first, e.Duration)
-	return observation{at: at, censored: true, rest: e.Outage - at, unrecovered: e.Censored && e.Outage > e.Duration, length: e.Duration}
+	s.length = e.Duration
+	return s
 }
 
 // observations returns the sorted observations of the episodes. The recurrence is taken from the longest
@@ -106,4 +113,27 @@ func (e *Episode) untilHealed(failovers []float64) bool {
 	}
 	i, _ := slices.BinarySearch(failovers, first/distinctRatio)
 	return i == len(failovers) || failovers[i] > first*distinctRatio
+}
+
+// sortObservations sorts observations by time, with censored ones last among equals.
+func sortObservations(obs []observation) {
+	slices.SortStableFunc(obs, func(a, b observation) int {
+		if c := cmp.Compare(a.at, b.at); c != 0 {
+			return c
+		}
+		switch {
+		case a.censored == b.censored:
+			return cmp.Compare(a.rest, b.rest)
+		case b.censored:
+			return -1
+		}
+		return 1
+	})
+}
+
+func longestFault(obs []observation) (l float64) {
+	for i := range obs {
+		l = max(l, obs[i].length)
+	}
+	return l
 }

@@ -23,7 +23,7 @@ const (
 	// extrapolated outages last until the repair.
 	extrapolated
 	// withUnseen is like extrapolated, but counts one extra fault at risk, to reserve some probability
-	// for outcomes that were not observed. The result matches the mean of the draws from a [curve].
+	// for outcomes that were not observed.
 	withUnseen
 )
 
@@ -58,6 +58,9 @@ func kaplanMeier(obs []observation, t tail) []outcome {
 
 // cost returns the outcome's downtime if the repair takes r.
 func (o *outcome) cost(r float64) float64 {
+	if o.length == 0 { // see [observation.shortened]
+		r = max(r, o.at)
+	}
 	if o.untilRepair {
 		return r + o.rest
 	}
@@ -67,8 +70,13 @@ func (o *outcome) cost(r float64) float64 {
 // moments returns the mean and mean square of the cost of an outcome.
 func (o *outcome) moments(r Repair) (mean, square float64) {
 	_, m, sq := r.Above(0)
-	if !o.untilRepair {
-		p, above, squares := r.Above(o.at)
+	p, above, squares := r.Above(o.at)
+	switch {
+	case o.length == 0 && o.untilRepair: // see [observation.shortened]
+		m, sq = above+(1-p)*o.at, squares+(1-p)*o.at*o.at
+	case o.length == 0:
+		m, sq = o.at, o.at*o.at
+	case !o.untilRepair:
 		m, sq = m-above+p*o.at, sq-squares+p*o.at*o.at
 	}
 	mean, square = m+o.rest, sq+2*m*o.rest+o.rest*o.rest

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -25,38 +26,34 @@ var (
 // Project projects one year of the system. It fails if an option is invalid, if the table does not fit
 // the cluster, or if none of the table's classes was measured.
 //
-// If reads and writes were distinguished, the projection is for whichever has more downtime.
+// If reads and writes were distinguished, the estimate is for whichever has more downtime, and the range
+// covers both.
 func Project(s System, t Table, o Options) (*Projection, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	worse, err := newDraft(s, t, o)
+	classes, err := t.Classes(s.Nodes)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("project %s: %w", s.Name, err)
 	}
-	lost := s.loss(worse.terms)
-	var kinds []KindYear
-	for of, episodes := range map[string][]Episode{Reads: s.Reads, Writes: s.Writes} {
-		if episodes == nil {
-			continue
-		}
-		s.Episodes = episodes
-		y, err := newDraft(s, t, o)
-		if err != nil {
-			return nil, err
-		}
-		y.Of = of
-		kinds = append(kinds, KindYear{of, y.Mid.Lo, y.Mid.Expected, y.Mid.Hi})
-		if worse.Of == "" || y.Mid.Expected > worse.Mid.Expected || y.Mid.Expected == worse.Mid.Expected && of == Writes {
-			worse = y
-		}
+	p := &Projection{System: s.Name, Nodes: s.Nodes, Modelled: s.Modelled, Resolution: Figure(s.Resolution), SLO: Figure(o.SLO), Rates: t.Name, LeftOut: s.LeftOut}
+	terms, err := p.setKinds(&s, t, classes, o.Seed)
+	if err != nil {
+		return nil, fmt.Errorf("project %s: %w", s.Name, err)
 	}
-	slices.SortFunc(kinds, func(a, b KindYear) int { return cmp.Compare(a.Of, b.Of) })
-	p := worse.Projection
-	p.Kinds, p.Lost = kinds, lost
 	for sc, out := range map[Scenario]*Outlook{Low: &p.Low, Mid: &p.Mid, High: &p.High} {
-		out.Years = years(worse.terms, sc, o)
+		*out = outlook(terms, sc)
+		out.Years = years(terms, sc, o)
 	}
+	p.Lost = s.loss(terms)
+	p.setClasses(terms)
+	p.setUnmeasured(&s, classes)
+	p.setWarnings(&s, classes, terms)
+	p.setRange()
+	p.setEstimate(terms)
+	p.setWidestClass(terms)
+	p.Next = advice(p, terms)
+	p.draws = drawsOf(terms)
 	return p, nil
 }
 
@@ -66,33 +63,50 @@ const (
 	Writes = "writes"
 )
 
-// A draft is a projection computed by formula, before the Monte Carlo simulation of individual years.
-type draft struct {
-	*Projection
-	terms []term
+// kinds returns the episodes as reads and writes saw them or, if those were not distinguished, as all
+// requests did.
+func (s *System) kinds() map[string][]Episode {
+	kinds := map[string][]Episode{Reads: s.Reads, Writes: s.Writes}
+	maps.DeleteFunc(kinds, func(_ string, episodes []Episode) bool { return episodes == nil })
+	if len(kinds) == 0 {
+		kinds[""] = s.Episodes
+	}
+	return kinds
 }
 
-func newDraft(s System, t Table, o Options) (draft, error) {
-	terms, missing, na, err := s.terms(t, o.Seed)
-	if err != nil {
-		return draft{}, fmt.Errorf("project %s: %w", s.Name, err)
+// setKinds chooses the kind of request with the most downtime, and returns its terms, with bounds that
+// cover the other kind.
+func (p *Projection) setKinds(s *System, t Table, classes []Class, seed uint64) (worse []term, err error) {
+	var all []term
+	most := Figure(-1)
+	kinds := s.kinds()
+	for _, of := range slices.Sorted(maps.Keys(kinds)) {
+		terms, missing, err := s.terms(kinds[of], t, classes, seed)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.ContainsFunc(terms, func(t term) bool { return t.fit != nil }) {
+			return nil, fmt.Errorf("none of its %s is of a fault that has a rate in %s (measured: %s; with a rate: %s)",
+				humanize.Count(len(s.Episodes), "episode"), t.Name, listed(s.faults()), listed(t.faults()))
+		}
+		year := outlook(terms, Mid)
+		if of != "" {
+			p.Kinds = append(p.Kinds, KindYear{of, year.Lo, year.Expected, year.Hi})
+		}
+		if year.Expected >= most {
+			most, worse = year.Expected, terms
+			p.Of, p.Unmeasured = of, missing
+		}
+		all = append(all, terms...)
 	}
-	if !slices.ContainsFunc(terms, func(t term) bool { return t.fit != nil }) {
-		return draft{}, fmt.Errorf("project %s: none of its %s is of a fault that has a rate in %s (measured: %s; with a rate: %s)",
-			s.Name, humanize.Count(len(s.Episodes), "episode"), t.Name, listed(s.faults()), listed(t.faults()))
+	for i := range worse {
+		for j := range all {
+			if all[j].class.Name == worse[i].class.Name && all[j].fit != nil && worse[i].fit != nil {
+				worse[i].cover(&all[j])
+			}
+		}
 	}
-	p := &Projection{System: s.Name, Nodes: s.Nodes, Modelled: s.Modelled, Resolution: Figure(s.Resolution), SLO: Figure(o.SLO), Rates: t.Name, NA: na, LeftOut: s.LeftOut}
-	for sc, out := range map[Scenario]*Outlook{Low: &p.Low, Mid: &p.Mid, High: &p.High} {
-		*out = outlook(terms, sc)
-	}
-	p.setClasses(terms)
-	p.Unmeasured, p.Unrated = unmeasured(missing), s.unrated(terms)
-	p.setRange()
-	p.setEstimate(terms)
-	p.setWidestClass(terms)
-	p.Next = advice(p, terms)
-	p.draws = drawsOf(terms)
-	return draft{p, terms}, nil
+	return worse, nil
 }
 
 func outlook(terms []term, s Scenario) Outlook {
@@ -175,7 +189,7 @@ func (p *Projection) setRange() {
 	}
 	p.MostNines, p.LeastNines = Figure(Nines(float64(p.From)/Year)), Figure(Nines(float64(p.To)/Year))
 	switch budget := (1 - p.SLO) * Year; {
-	case p.To <= budget:
+	case p.To <= budget && !p.open:
 		p.SLOResult = SLOMet
 	case p.From > budget:
 		p.SLOResult = SLOMissed
@@ -218,20 +232,38 @@ func (p *Projection) setWidestClass(terms []term) {
 	}
 }
 
-func unmeasured(missing []Class) []Unmeasured {
-	var out []Unmeasured
-	for _, c := range missing {
-		u := Unmeasured{Class: c.Name, Faults: c.Faults, Rate: rates(c.Rate), AtWorst: Figure(nan), How: c.How, Source: c.Source, Assumption: c.Assumption, Planned: c.Planned, repair: nan}
-		if c.Repair != nil {
-			u.repair, u.Repair = c.Repair.Mean(), c.Repair.String()
-			u.AtWorst = distinct(c.Rate.Mid * u.repair)
-		}
-		out = append(out, u)
+// newUnmeasured describes a class without episodes. At worst, each fault causes an outage until its repair,
+// or costs as much as the worst of its excluded episodes.
+func newUnmeasured(c Class, excluded []Episode) Unmeasured {
+	u := Unmeasured{Class: c.Name, Faults: c.Faults, Rate: rates(c.Rate), AtWorst: Figure(nan), How: c.How, Source: c.Source, Assumption: c.Assumption, Planned: c.Planned, repair: nan}
+	if c.Repair != nil {
+		u.repair, u.Repair = newWorstCase(c.Repair, nil, excluded).unseen, c.Repair.String()
+		u.AtWorst = distinct(c.Rate.Mid * u.repair)
 	}
-	slices.SortStableFunc(out, func(a, b Unmeasured) int {
+	return u
+}
+
+// setUnmeasured sorts the classes without episodes, and lists those that could not be injected and the
+// measured faults that match no class.
+func (p *Projection) setUnmeasured(s *System, classes []Class) {
+	for _, u := range p.Unmeasured {
+		if slices.ContainsFunc(s.NA, Class{Faults: u.Faults}.Matches) {
+			p.NA = append(p.NA, u.Class)
+		}
+	}
+	slices.SortStableFunc(p.Unmeasured, func(a, b Unmeasured) int {
 		return cmp.Compare(orInf(b.AtWorst), orInf(a.AtWorst)) // an unknown cost sorts first
 	})
-	return out
+	for _, name := range s.faults() {
+		if rated(classes, name) {
+			continue
+		}
+		var outages []float64
+		for _, e := range matching(s.kinds()[p.Of], func(fault string) bool { return fault == name }) {
+			outages = append(outages, e.Outage)
+		}
+		p.Unrated = append(p.Unrated, Unrated{Fault: name, Episodes: len(outages), Mean: Figure(stat.Mean(outages, nil))})
+	}
 }
 
 func orInf(f Figure) float64 {
@@ -241,28 +273,11 @@ func orInf(f Figure) float64 {
 	return float64(f)
 }
 
-// unrated returns the measured faults that match no class.
-func (s *System) unrated(terms []term) []Unrated {
-	var out []Unrated
-	for _, name := range s.faults() {
-		if slices.ContainsFunc(terms, func(t term) bool { return slices.Contains(t.faults, name) }) {
-			continue
-		}
-		var outages []float64
-		for _, e := range s.Episodes {
-			if e.Fault == name {
-				outages = append(outages, e.Outage)
-			}
-		}
-		out = append(out, Unrated{Fault: name, Episodes: len(outages), Mean: Figure(stat.Mean(outages, nil))})
-	}
-	return out
-}
+func (s *System) faults() []string { return faultsOf(s.Episodes) }
 
-// faults returns the distinct faults of the episodes.
-func (s *System) faults() []string {
-	var out []string
-	for _, e := range s.Episodes {
+// faultsOf returns the distinct faults of the episodes.
+func faultsOf(episodes []Episode) (out []string) {
+	for _, e := range episodes {
 		if !slices.Contains(out, e.Fault) {
 			out = append(out, e.Fault)
 		}

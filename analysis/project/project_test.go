@@ -131,12 +131,12 @@ func TestUnmeasured(t *testing.T) {
 		t.Errorf("unrated: %+v", p.Unrated)
 	}
 	near(t, "E is without them", p.Mid.Expected, 3, overlapTolerance)
-	q := year(t, System{Name: "x", NA: []string{"c"}, Episodes: outages("a", 1, 2)}, yearly("a", 2), b, c)
+	q := year(t, System{Name: "x", NA: []string{"b"}, Episodes: outages("a", 1, 2)}, yearly("a", 2), b) // a fault that cannot be injected still happens
 	near(t, "with b at its worst", q.Worst, float64(q.Mid.Hi)+2400, overlapTolerance)
 	if q.To != q.Worst || q.Decides != "b" {
 		t.Errorf("up to %v, which %s decides", q.To, q.Decides)
 	}
-	if len(q.NA) != 1 || q.NA[0] != "c" {
+	if len(q.NA) != 1 || q.NA[0] != "b" {
 		t.Errorf("not injected: %v", q.NA)
 	}
 }

@@ -40,8 +40,11 @@ type Projection struct {
 	// Undetermined means that the Expected values rest mostly on assumptions, because outages were
 	// censored or there are too few episodes. Only the ranges are then meaningful.
 	Undetermined bool `json:"undetermined"`
-	// SLOResult compares the range with the downtime that the SLO allows.
+	// SLOResult compares the range with the downtime that the SLO allows. It is never [SLOMet] if an outage
+	// had not ended when last seen, or if its fault has no rate.
 	SLOResult SLOResult `json:"slo_result"`
+	// Warnings say where an assumption stands in for a measured outage, and which input is probably wrong.
+	Warnings []string `json:"warnings,omitempty"`
 	// MostNines and LeastNines are the downtime range From to To, expressed as nines of availability.
 	MostNines  Figure `json:"most_nines"`
 	LeastNines Figure `json:"least_nines"`
@@ -76,11 +79,12 @@ type Projection struct {
 	Classes    []Cost       `json:"classes"`    // the costliest first
 	Unmeasured []Unmeasured `json:"unmeasured"` // the worst first
 	Unrated    []Unrated    `json:"unrated"`
-	NA         []string     `json:"not_suffered,omitempty"`
+	NA         []string     `json:"not_suffered,omitempty"` // the unmeasured classes whose faults could not be injected
 	LeftOut    []string     `json:"left_out,omitempty"`
 	Next       []Advice     `json:"next"` // what to measure next, the most useful first
 
 	draws []classDraws // per-class Monte Carlo draws, which [Longer] compares
+	open  bool         // some measured outages are beyond the range, so To is no upper bound
 }
 
 // An SLOResult says whether the expected yearly downtime is within an SLO.
@@ -90,7 +94,7 @@ type SLOResult string
 const (
 	SLOMet          SLOResult = "met"          // the SLO is met even at the upper end of the downtime range
 	SLOMissed       SLOResult = "missed"       // the SLO is missed even at the lower end of the downtime range
-	SLOInconclusive SLOResult = "inconclusive" // the range includes the SLO
+	SLOInconclusive SLOResult = "inconclusive" // the range includes the SLO, or omits measured outages
 )
 
 // A KindYear is the expected yearly downtime of reads, of writes or from planned maintenance, with its
@@ -218,7 +222,7 @@ type Unmeasured struct {
 	Source     string `json:"source,omitempty"`
 	Assumption string `json:"assumption,omitempty"`
 
-	repair float64 // mean repair time; NaN if unknown
+	repair float64 // the most that a fault costs on average; NaN if unknown
 }
 
 // Worst returns the class's yearly downtime in scenario s if every fault causes an outage until its

@@ -27,9 +27,10 @@ func years(terms []term, s Scenario, o Options) Years {
 	y, _ := simulate(models(func(t *term) costModel { return t.byScenario[s] }), s, o)
 	o.Years = max(1, o.Years/5) // a fifth of the years is enough for two digits of a probability
 	_, worst := simulate(models(func(t *term) costModel { return at(t.worst, t) }), s, o)
+	_, ceiling := simulate(models(func(t *term) costModel { return at(t.ceiling, t) }), s, o)
 	_, best := simulate(models(func(t *term) costModel { return at(t.best, t) }), s, o)
 	// Sampling noise must not put the central estimate outside the range from worst to best case.
-	y.AtWorst, y.AtBest = min(y.Meets, worst), max(y.Meets, best)
+	y.AtWorst, y.AtBest = min(y.Meets, worst, ceiling), max(y.Meets, best)
 	return y
 }
 

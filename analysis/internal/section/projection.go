@@ -1,6 +1,7 @@
 package section
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -147,6 +148,9 @@ func ProjectionSummary(ps []*project.Projection) Summary {
 		if p.Decides != "" {
 			classes, by[p.Decides] = appendNew(classes, p.Decides), max(by[p.Decides], p.By)
 		}
+		if text := decidingAssumptions(p); text != "" {
+			note(text)
+		}
 		mostUnmeasured = max(mostUnmeasured, unmeasured(p))
 		if kindsDiffer(p) {
 			note(fmt.Sprintf("The downtime of %s is that of %s, which are down for longer.", p.System, p.Of))
@@ -177,6 +181,28 @@ func ProjectionSummary(ps []*project.Projection) Summary {
 	}
 	s.Tables = nonEmpty(t, largest)
 	return s
+}
+
+// decidingAssumptions states the rate and the repair time of the class with the largest uncertainty.
+func decidingAssumptions(p *project.Projection) string {
+	describe := func(rate project.Rates, repair, assumption string) string {
+		text := fmt.Sprintf("Assumed for %s: %s faults per year; repair time: %s", p.Decides, rate, cmp.Or(repair, "not given"))
+		if p.Rates != builtinRates && assumption != "" { // the report has the long assumptions of the built-in rates
+			text += "; " + assumption
+		}
+		return withFullStop(text)
+	}
+	for _, c := range p.Classes {
+		if c.Class == p.Decides && c.Episodes > 0 {
+			return describe(c.Rate, cmp.Or(c.Repair, "not given, so at worst ten times the longest fault or outage"), c.Assumption)
+		}
+	}
+	for _, u := range p.Unmeasured {
+		if u.Class == p.Decides {
+			return describe(u.Rate, u.Repair, u.Assumption)
+		}
+	}
+	return ""
 }
 
 // estimate formats a central estimate, unless the episodes leave it undetermined.
@@ -230,13 +256,19 @@ func probabilityRange(from, to project.Figure) string {
 // episodes measure one fault at a time.
 const maxActive = 0.5
 
-// projectionWarnings warns of the fault classes whose injections were too short to determine the
-// downtime, and of those with implausible rates.
+// projectionWarnings returns the warnings of the projections. It adds the fault classes whose injections
+// were too short to determine the downtime, and those with implausible rates.
 func projectionWarnings(ps []*project.Projection) (out []Message) {
 	warn := func(format string, args ...any) {
 		out = appendNew(out, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(format, args...)})
 	}
 	for _, p := range ps {
+		for _, text := range p.Warnings {
+			if slices.ContainsFunc(ps, func(q *project.Projection) bool { return !slices.Contains(q.Warnings, text) }) {
+				text = p.System + ": " + text
+			}
+			warn("%s", text)
+		}
 		var short []string
 		for _, c := range p.Classes {
 			if c.Undetermined && c.Until > 0 && !c.Presumed {

@@ -102,7 +102,7 @@ func yearToYear(ps []*project.Projection) Table {
 			if nines := math.Floor(10*float64(ninesOf(p.Worst))) / 10; p.Worst > budget {
 				worst = fmt.Sprintf("With them, the worst case is %.1f nines, which misses the SLO.", nines)
 			} else if p.Worst <= budget {
-				worst = fmt.Sprintf("With them, the worst case is %.1f nines, which meets the SLO.", nines)
+				worst = fmt.Sprintf("With them, the worst case at mid rates is %.1f nines.", nines)
 			}
 			t.note(fmt.Sprintf("%s: these values leave out %s of fault that no run measured. %s", p.System, humanize.Count(n, "class"), worst))
 		}
@@ -175,13 +175,14 @@ func notProjected(ps []*project.Projection) Table {
 			rows, systems[[3]string(row)] = appendNew(rows, [3]string(row)), append(systems[[3]string(row)], p.System)
 		}
 		for _, u := range p.Unmeasured {
-			add(u.Class, yearly(u.AtWorst), humanize.Digits(float64(u.Rate.Mid))+" per year, but never injected: inject "+humanize.Either(u.Faults))
+			why := "never injected: inject " + humanize.Either(u.Faults)
+			if slices.Contains(p.NA, u.Class) {
+				why = "n/a: the system does not support this fault here"
+			}
+			add(u.Class, yearly(u.AtWorst), humanize.Digits(float64(u.Rate.Mid))+" per year, but "+why)
 		}
 		for _, u := range p.Unrated {
 			add(u.Fault, "", fmt.Sprintf("measured (%s, mean %s), but the fault rates have no class for it", humanize.Count(u.Episodes, "episode"), yearly(u.Mean)))
-		}
-		for _, fault := range p.NA {
-			add(fault, "", "n/a: the system does not support this fault here")
 		}
 	}
 	t := newTable("Not included in the measured downtime", 1, nameColumn("fault"), numberColumn("worst case per year"), proseColumn("systems"), proseColumn("reason"))

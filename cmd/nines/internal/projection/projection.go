@@ -56,6 +56,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if err != nil {
 		return err
 	}
+	warnings := append(c.unusedFlags(), swappedRoles(table)...)
 	var all []*project.Projection
 	var unfit []error
 	for _, s := range systems {
@@ -64,6 +65,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 			unfit = append(unfit, err)
 			continue
 		}
+		p.Warnings = slices.Concat(warnings, p.Warnings)
 		all = append(all, p)
 	}
 	if len(all) == 0 {
@@ -301,7 +303,7 @@ func (c *Request) page(all []*project.Projection) (string, error) {
 	dir := c.Out
 	if dir == "" {
 		for _, name := range c.Results {
-			if info, err := os.Stat(name); err == nil && info.IsDir() {
+			if isDir(name) {
 				dir = name
 				break
 			}
