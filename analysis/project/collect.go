@@ -110,6 +110,10 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 	if t.Facts.Expect != "" { // the system has a planted bug
 		return
 	}
+	if why == "" {
+		s.unprovoked += unprovoked(t, which)
+		s.measured += t.Facts.Duration.Seconds()
+	}
 	for i := range t.Episodes {
 		e := &t.Episodes[i]
 		if e.NA != "" {
@@ -139,6 +143,21 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 			s.exclude(worse)
 		}
 	}
+}
+
+// unprovoked returns the seconds of downtime before the first fault, which belong to no episode.
+func unprovoked(t *analysis.Summary, which Outage) (sum float64) {
+	outages := t.SLO.List
+	if which == Gap {
+		outages = t.Gaps.List
+	}
+	for _, o := range outages {
+		provoked := func(e analysis.Episode) bool { return e.NA == "" && e.Start < o.Start+o.Length }
+		if !slices.ContainsFunc(t.Episodes, provoked) {
+			sum += inSeconds(o.Length)
+		}
+	}
+	return sum
 }
 
 // exclude keeps an episode for the worst case alone.

@@ -46,6 +46,9 @@ type System struct {
 
 	// excluded are the episodes of LeftOut. They can raise the worst case, but never lower it.
 	excluded []Episode
+	// unprovoked is the downtime before the first fault of the trials, and measured is the length of the
+	// trials, both in seconds.
+	unprovoked, measured float64
 }
 
 // A Figure is a number in a projection. It is NaN if there is no value.

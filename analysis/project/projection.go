@@ -41,7 +41,7 @@ type Projection struct {
 	// censored or there are too few episodes. Only the ranges are then meaningful.
 	Undetermined bool `json:"undetermined"`
 	// SLOResult compares the range with the downtime that the SLO allows. It is never [SLOMet] if an outage
-	// had not ended when last seen, or if its fault has no rate.
+	// had not ended when last seen, if its fault has no rate, or if the SLO was missed without any fault.
 	SLOResult SLOResult `json:"slo_result"`
 	// Warnings say where an assumption stands in for a measured outage, and which input is probably wrong.
 	Warnings []string `json:"warnings,omitempty"`

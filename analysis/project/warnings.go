@@ -29,6 +29,11 @@ func (p *Projection) setWarnings(s *System, classes []Class, terms []term) {
 			"Add a rate with --rates, or a rate of 0 for a fault that never happens.", humanize.All(unrated))
 	}
 	p.open = len(unfinished)+len(unrated) > 0
+	if s.unprovoked > float64(1-p.SLO)*s.measured {
+		p.open = true
+		p.warn("The service was down for %s of %s before any fault was injected, which is more than the SLO allows. "+
+			"The range omits those outages, so it cannot show that the SLO is met. Find their cause.", Duration(s.unprovoked), Duration(s.measured))
+	}
 	if len(ignored) > 0 {
 		p.warn("The outages of %s do not count, because the fault rate is 0.", humanize.All(ignored))
 	}

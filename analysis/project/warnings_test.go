@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/analysis"
 	"nines/analysis/episodes"
@@ -60,6 +61,20 @@ func TestSLOIsNotMetByAssumption(t *testing.T) {
 		t.Errorf("with a rate of 0, the SLO is %s", p.SLOResult)
 	}
 	messages.Check(t, "a rate of 0", strings.Join(p.Warnings, "\n"))
+}
+
+// An outage before the first fault has no rate. It matters if it exceeds the SLO by itself.
+func TestOutagesWithoutAFault(t *testing.T) {
+	for length, want := range map[analysis.MS]SLOResult{100: SLOMet, 4000: SLOInconclusive} {
+		s := injection{fault: "kill(leader)", length: 60, writes: 1}.summary()
+		s.Facts.Duration = time.Hour
+		s.Episodes[0].Start = 5000
+		s.SLO.List = []analysis.Outage{{Start: 0, Length: length}, {Start: 4990, Length: 1000}}
+		p := year(t, Collect([]Run{{Summaries: []analysis.Summary{s}}}, SLOOutage)[0], sixKills())
+		if p.SLOResult != want || (p.Warnings == nil) != (want == SLOMet) {
+			t.Errorf("%v ms: the SLO is %s: %q", length, p.SLOResult, p.Warnings)
+		}
+	}
 }
 
 // A system is not ranked first because the trial in which it never recovered has no verdict.

@@ -125,7 +125,7 @@ func (r *Report) YearMessages() []Message {
 		return nil
 	}
 	intro := Message{Text: "Projected availability per year, with fault rates from the literature. To use your own rates, run nines project --rates."}
-	return append([]Message{intro}, ProjectionHeadlines(r.Years)...)
+	return slices.Concat([]Message{intro}, ProjectionHeadlines(r.Years), assumptionWarnings(r.Years))
 }
 
 // builtinRates is the name of the table of fault rates that ships with nines.
@@ -258,17 +258,12 @@ const maxActive = 0.5
 
 // projectionWarnings returns the warnings of the projections. It adds the fault classes whose injections
 // were too short to determine the downtime, and those with implausible rates.
-func projectionWarnings(ps []*project.Projection) (out []Message) {
+func projectionWarnings(ps []*project.Projection) []Message {
+	out := assumptionWarnings(ps)
 	warn := func(format string, args ...any) {
 		out = appendNew(out, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(format, args...)})
 	}
 	for _, p := range ps {
-		for _, text := range p.Warnings {
-			if slices.ContainsFunc(ps, func(q *project.Projection) bool { return !slices.Contains(q.Warnings, text) }) {
-				text = p.System + ": " + text
-			}
-			warn("%s", text)
-		}
 		var short []string
 		for _, c := range p.Classes {
 			if c.Undetermined && c.Until > 0 && !c.Presumed {
@@ -282,6 +277,19 @@ func projectionWarnings(ps []*project.Projection) (out []Message) {
 		if len(short) > 0 {
 			warn("%s: some outages ended only when the fault was healed (%s). A failover may have been moments away, "+
 				"or the outage may last until the repair. Inject longer faults to find out.", p.System, strings.Join(short, ", "))
+		}
+	}
+	return out
+}
+
+// assumptionWarnings returns each warning of the projections once. It names the system unless all share it.
+func assumptionWarnings(ps []*project.Projection) (out []Message) {
+	for _, p := range ps {
+		for _, text := range p.Warnings {
+			if slices.ContainsFunc(ps, func(q *project.Projection) bool { return !slices.Contains(q.Warnings, text) }) {
+				text = p.System + ": " + text
+			}
+			out = appendNew(out, Message{Severity: view.Warning, Label: "Warning", Text: text})
 		}
 	}
 	return out
