@@ -29,7 +29,7 @@ func (c consumerState) CachedInfo() *jetstream.ConsumerInfo { return c.info }
 func TestUnacknowledgedMessagesAreHeld(t *testing.T) {
 	for _, n := range []int{0, 3} {
 		own := &streamSession{js: &queueState{info: jetstream.ConsumerInfo{NumAckPending: n}}}
-		for _, s := range []messaging.Holder{own, deniableSession{own, new(denials)}} {
+		for _, s := range []messaging.Holder{own, deniableSession{own, new(nodeConn)}} {
 			if held, err := s.Held(t.Context()); err != nil || (held != "") != (n > 0) {
 				t.Errorf("%T with %d unacknowledged messages: %q, %v", s, n, held, err)
 			}
