@@ -39,6 +39,7 @@ func TestUnprovenLossIsABound(t *testing.T) {
 		}
 		for _, id := range metrics {
 			wantStatus(t, all, id+" == 0", threshold.Inconclusive)
+			wantStatus(t, all, id+" < 200", threshold.Pass)
 		}
 		got := flat(summaryOf(t, all, View{}))
 		mustSay(t, got, "199", "2136")

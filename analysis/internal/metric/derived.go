@@ -196,7 +196,9 @@ func lost(w *analysis.Writes) Sample {
 	if w == nil {
 		return None()
 	}
-	return Sample{Value: bounded.Observed(float64(w.Lost), w.Unread > 0), Base: float64(w.Acknowledged)}
+	count := bounded.Observed(float64(w.Lost), w.Unread > 0)
+	count.Upper = float64(w.Lost + w.Unread)
+	return Sample{Value: count, Base: float64(w.Acknowledged)}
 }
 
 func connectDowntime(s *analysis.Summary) Sample {
