@@ -2,6 +2,7 @@ package adapters
 
 import (
 	"slices"
+	"strings"
 
 	"nines/results"
 )
@@ -54,11 +55,11 @@ func weakenZooKeeper(g results.Guarantees, options map[string]string) results.Gu
 }
 
 // weakenRedis lowers the durability guarantee of Redis if keys may be evicted, or if fsyncs are skipped
-// while the AOF is rewritten.
+// while the AOF is rewritten. The volatile-* policies evict only keys with an expiry, and nines sets none.
 func weakenRedis(g results.Guarantees, options map[string]string) results.Guarantees {
 	limit, policy := options["maxmemory"], options["maxmemory-policy"]
 	switch {
-	case limit != "" && limit != "0" && policy != "" && policy != "noeviction":
+	case limit != "" && limit != "0" && strings.HasPrefix(strings.ToLower(policy), "allkeys-"):
 		return atMost(g, results.DurableNever)
 	case options["no-appendfsync-on-rewrite"] == "yes":
 		return atMost(g, results.DurableOnCrash)
