@@ -43,6 +43,26 @@ func TestFailoverTable(t *testing.T) {
 	}
 }
 
+func TestFailoverTableStatesDurability(t *testing.T) {
+	all := slices.DeleteFunc(slices.Clone(runs["cells"]()), func(s analysis.Summary) bool { return s.Episodes[0].For != 3000 })
+	for i := range all {
+		g := &all[i].Facts.Guarantees
+		*g = g.WithDurability(results.DurableOnCrash, false)
+		if plot.BaseName(&all[i]) == "paxos" {
+			*g = g.WithDurability(results.DurableOnPowerLoss, true)
+		}
+	}
+	for _, row := range tablesIn(all, "failover-table")[0].Rows {
+		want := "crash"
+		if row[0].System == "paxos" {
+			want = "power loss, no failover"
+		}
+		if got := row[len(row)-1].Text; got != want && row[0].System != "" {
+			t.Errorf("%s: writes survive %q, want %q", row[0].Text, got, want)
+		}
+	}
+}
+
 func TestSharedLatencyIsNotShown(t *testing.T) {
 	messages := golden.Open(t)
 	alone := runs["repeats"]()

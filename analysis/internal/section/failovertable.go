@@ -23,7 +23,7 @@ func failoverTable(r *Report) Table {
 	for _, f := range r.Run.Faults {
 		t.Columns = append(t.Columns, metricColumn(downtime).headed(FaultName(f)).spread(IntervalOrRange))
 	}
-	t.Columns = append(t.Columns, proseColumn(lost.Label).defined(MetricTerm(lost)))
+	t.Columns = append(t.Columns, proseColumn(lost.Label).defined(MetricTerm(lost)), proseColumn("writes survive"))
 	var sizes []int
 	firstWrites := false
 	for _, s := range r.Run.Systems {
@@ -35,15 +35,42 @@ func failoverTable(r *Report) Table {
 				sizes = append(sizes, v.N)
 			}
 		}
-		t.add(append(row, lossesByFault(r.Run, s))...)
+		t.add(append(row, lossesByFault(r.Run, s), text(durabilityLevel(s.Facts().Guarantees)))...)
 		firstWrites = t.addFirstWriteRow(s, r.Run.Faults) || firstWrites
 	}
 	t.note(fmt.Sprintf("Each value is the median of %s. Lost writes are totals over all injections, valid or not.", humanize.Counts(slices.Min(sizes), slices.Max(sizes), "injection")))
 	t.explain(r.Run, []metric.Metric{downtime, lost}, "")
+	t.define("Writes survive: the most severe failure that the system guarantees acknowledged writes to survive.")
+	if slices.ContainsFunc(r.Run.Faults, func(f view.Fault) bool { return keepsUnsyncedData(f.Spec) }) {
+		t.note("host-down keeps data that was not fsynced, so it does not show what an operating system crash or a power loss would lose.")
+	}
 	if firstWrites {
 		t.define(firstWriteNote)
 	}
 	return t
+}
+
+// durabilityLevel says in a few words what a system's acknowledged writes survive.
+func durabilityLevel(g results.Guarantees) string {
+	level := map[results.DurabilityLevel]string{
+		results.DurableNever:        "not guaranteed",
+		results.DurableUntilRestart: "no restart",
+		results.DurableOnCrash:      "crash",
+		results.DurableOnPowerLoss:  "power loss",
+		results.DurableOnCorruption: "corruption",
+	}[g.Survives]
+	switch {
+	case g.Survives == "": // an in-process system, or an older result
+		return g.Durability
+	case g.AsyncReplication && g.Survives != results.DurableNever:
+		return level + ", no failover"
+	}
+	return level
+}
+
+// keepsUnsyncedData reports whether a fault looks like the failure of a machine, but spares its page cache.
+func keepsUnsyncedData(fault string) bool {
+	return strings.Contains(fault, "host-down(") && !strings.Contains(fault, "kill(")
 }
 
 // lossesByFault says under which faults a system lost how many writes.
