@@ -1,8 +1,10 @@
 package section
 
 import (
+	"fmt"
 	"slices"
 
+	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/humanize"
 	"nines/results"
@@ -34,4 +36,75 @@ func servingNodes(run *view.Run) (all []Message) {
 		}
 	}
 	return all
+}
+
+// nodesLeftDown reports the nodes that did not serve again although the faults were healed. The downtime of the
+// service does not show them. For an existing cluster, [nodesDown] does that.
+func nodesLeftDown(run *view.Run) (all []Message) {
+	for _, s := range byBase(run) {
+		trials := slices.DeleteFunc(slices.Clone(s.Trials), func(t *analysis.Summary) bool { return describeLeftDown(t) == "" })
+		if len(trials) == 0 {
+			continue
+		}
+		where := "in " + TrialName(trials[0])
+		if len(s.Trials) > 1 {
+			where = fmt.Sprintf("in %d of %d trials of %s. In %s", len(trials), len(s.Trials), s.Name, TrialName(trials[0]))
+		}
+		all = append(all, Message{Severity: view.Warning, Label: "Node down", Text: fmt.Sprintf("%s, %s.", where, describeLeftDown(trials[0]))})
+	}
+	return all
+}
+
+// describeLeftDown says which nodes of a trial never served again, or returns "".
+func describeLeftDown(t *analysis.Summary) string {
+	f := &t.Facts
+	if f.Host == results.Endpoints || f.Elsewhere != nil || f.Failure != "" || withAnomaly(t, analysis.AnomalyNeverCameBack) != nil {
+		return ""
+	}
+	if silent := silentNodes(t); len(silent) > 0 {
+		text := humanize.All(silent) + " had not served again when the load ended"
+		if last := lastHealed(t); last != nil {
+			text += fmt.Sprintf(", %s after %s was healed", millis(analysis.MS(f.Duration.Seconds()*1000)-last.End), last.Fault)
+		}
+		return text
+	}
+	var down []string
+	for _, s := range f.Statuses {
+		if !s.Up {
+			down = append(down, s.Node)
+		}
+	}
+	if len(down) == 0 || f.Notes[results.NoteConverged] == "" || withAnomaly(t, analysis.AnomalyNotConverged) != nil {
+		return ""
+	}
+	return humanize.All(down) + " had not come back when the trial ended"
+}
+
+// silentNodes returns the nodes whose probes still failed at the end of the load, while those of others
+// succeeded and no fault was active.
+func silentNodes(t *analysis.Summary) (nodes []string) {
+	unfinished := func(o analysis.Outage) bool { return o.Censored }
+	end := analysis.MS(t.Facts.Duration.Seconds() * 1000)
+	if last := lastHealed(t); last != nil && last.End >= end || slices.ContainsFunc(t.Gaps.List, unfinished) {
+		return nil
+	}
+	if t.Facts.Serving != nil { // some of its nodes never serve, and a failover changes which
+		return nil
+	}
+	for i := range t.ByNode {
+		if n := &t.ByNode[i]; slices.ContainsFunc(n.Gaps.List, unfinished) {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return nodes
+}
+
+// lastHealed returns the injection whose healing ended last, or nil if there was none.
+func lastHealed(t *analysis.Summary) (last *analysis.Episode) {
+	for i := range t.Episodes {
+		if e := &t.Episodes[i]; e.NA == "" && (last == nil || e.End > last.End) {
+			last = e
+		}
+	}
+	return last
 }

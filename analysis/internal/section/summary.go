@@ -31,7 +31,7 @@ func (r *Report) Summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(findings(r.Run), unrecovered(r.All)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
 	for _, m := range consistency(r.Run) {
 		if m.Severity == view.Failure {
 			s.Headline = append(s.Headline, m)

@@ -1,0 +1,51 @@
+package report
+
+import (
+	"slices"
+	"testing"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/internal/testenv/golden"
+	"nines/results"
+)
+
+func TestNodeThatNeverServesAgainLeadsTheSummary(t *testing.T) {
+	messages := golden.Open(t)
+	outage := func(t *analysis.Summary, unfinished bool) {
+		o := analysis.Outage{Start: 1000, Length: 9000, Censored: unfinished}
+		t.ByNode = []analysis.NodeOut{{Node: "n1"}, {Node: "n2", Gaps: analysis.Outages{List: []analysis.Outage{o}}}}
+	}
+	for _, c := range []struct {
+		name     string
+		change   func(*analysis.Summary)
+		reported bool
+	}{
+		{"up, but not serving", func(t *analysis.Summary) { outage(t, true) }, true},
+		{"recovered", func(t *analysis.Summary) { outage(t, false) }, false},
+		{"down, without probes", func(t *analysis.Summary) {
+			t.ByNode = nil
+			t.Facts.Notes = map[string]string{results.NoteConverged: "not within 10s"}
+			t.Facts.Statuses = []results.Final{{Node: "n1", Status: bench.Status{Up: true}}, {Node: "n2"}}
+		}, true},
+		{"the fault lasted to the end", func(t *analysis.Summary) {
+			outage(t, true)
+			t.Episodes = slices.Clone(t.Episodes)
+			t.Episodes[0].End = analysis.MS(t.Facts.Duration.Milliseconds())
+		}, false},
+		{"the whole service is down", func(t *analysis.Summary) {
+			outage(t, true)
+			t.Gaps.List = t.ByNode[1].Gaps.List
+		}, false},
+	} {
+		all := withChecks(analysis.VerdictOK)
+		c.change(&all[1])
+		headline := summarize(all).Headline
+		if c.reported != (len(headline) == 1) {
+			t.Errorf("%s: %+v", c.name, headline)
+		} else if c.reported {
+			mustSay(t, summaryOf(t, all, View{}), "bad #1, n2 ")
+			messages.Check(t, c.name, messageText(headline[0]))
+		}
+	}
+}
