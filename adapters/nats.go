@@ -48,6 +48,7 @@ func prepareNATS(s map[string]string) (Prepared, error) {
 		return Prepared{}, err
 	}
 	g := results.Guarantees{Reads: "local", LeaderReads: c.Reads == nats.OfLeader, Replicated: true, Source: natsDataLossURL}
+	g.LinearizableWrites = true
 	level := results.DurableOnCrash
 	if c.Sync == nats.Always {
 		level = results.DurableOnPowerLoss

@@ -38,6 +38,8 @@ func prepareZooKeeper(s map[string]string) (Prepared, error) {
 		return Prepared{}, err
 	}
 	g := results.Guarantees{Reads: "local", Replicated: true, Source: "https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html#ch_zkGuarantees"}
+	g.LinearizableWrites = true
+	g.CommittedReads = true
 	g = g.WithDurability(results.DurableOnPowerLoss, false)
 	if s["endpoints"] != "" {
 		g.Durability = asConfigured

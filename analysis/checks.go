@@ -59,7 +59,9 @@ func (t *trial) checkers() []checker {
 	}
 	of := func(check func() Check) func(registers) Check { return func(registers) Check { return check() } }
 	g, loss := t.Facts.Guarantees, t.lossWaiver()
-	all := []checker{{"linearizable", t.linearizable, t.readsWaiver()}, {"durable", t.durable, loss}}
+	all := []checker{{"linearizable", t.linearizable, t.readsWaiver()}}
+	all = append(all, t.weakerCheckers()...)
+	all = append(all, checker{"durable", t.durable, loss})
 	if t.Facts.Elsewhere == nil { // an imported history has no node states
 		all = append(all, checker{"agreement", of(t.converged), ""})
 	}
@@ -71,7 +73,7 @@ func (t *trial) checkers() []checker {
 	}
 	own := t.objectCheck()
 	if own != nil {
-		waiver := t.dependentWaiver(g.Declared.Reads)
+		waiver := t.objectWaiver()
 		if t.Facts.Txns {
 			waiver = isolation
 		}

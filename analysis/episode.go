@@ -32,9 +32,6 @@ func (t *trial) episodes(p probeOutages) []Episode {
 		if !t.overlapped(f) {
 			e.Behind = f.Behind
 		}
-		if !t.Facts.Guarantees.Partitioned { // a sharded system has no single leader
-			e.Detect = t.detect(f)
-		}
 		e.InDoubt, e.Orphaned = t.inDoubt(doubts[k]), t.inDoubt(orphaned(doubts[k], f.Nodes))
 		e.Inject = window(p.cluster, f.Start, f.HealFrom)
 		e.Heal = window(p.cluster, f.HealFrom, f.limit)
@@ -66,7 +63,7 @@ func (t *trial) episodes(p probeOutages) []Episode {
 		if !t.clientFailed() {
 			e.Lasting = t.lasting(f, base, e)
 		}
-		e.Failover = t.failover(f, p)
+		e.Failover, e.Detect = t.failover(f, p)
 		e.Outcome = t.outcome(f, p)
 	}
 	return out
@@ -126,13 +123,6 @@ func (o Outages) longest(from, to, slack MS) Outage {
 // up to slack earlier.
 func (o Outage) since(t, slack MS) bool {
 	return o.Start >= t || o.Start >= t-slack && o.Start+o.Length > t
-}
-
-// detect returns the time from the start of the injection until a node became leader in a new highest
-// term. It is NaN if none did before the next fault.
-func (t *trial) detect(f span) MS {
-	_, after := t.first(f, t.isNewLeader(f))
-	return after
 }
 
 // Recovery of throughput.

@@ -11,7 +11,7 @@ import (
 // A Failover lists the phases of a failover: a node lost the leader, a new leader was elected
 // ([Episode].Detect), a write succeeded, and all nodes served their clients. The first three are
 // measured from injection. The last is measured from healing, because a faulty node cannot serve
-// earlier. A phase that was not reached is NaN.
+// earlier. A phase that was not reached, or not observed, is NaN.
 type Failover struct {
 	Noticed MS    `json:"noticed_ms"`  // an unaffected node stopped following the leader
 	Write   Phase `json:"first_write"` // 0 if no write outage was observed
@@ -19,6 +19,9 @@ type Failover struct {
 	// Asked is the maximum delay with which the loss of the leader and the election were observed. For
 	// nodes that do not report these events themselves, it is the polling interval.
 	Asked MS `json:"asked_ms"`
+	// LeaderAtLeast is set if there was an election that the polls could not observe. It is a lower bound of
+	// the time until then, and replaces [Episode].Detect.
+	LeaderAtLeast *MS `json:"leader_at_least_ms,omitempty"`
 }
 
 // A Phase is the time until a step of a failover. A censored phase was not reached before the next fault
@@ -28,16 +31,53 @@ type Phase struct {
 	Censored bool `json:"censored,omitempty"`
 }
 
-// failover returns the phases of an episode.
-func (t *trial) failover(f span, p probeOutages) *Failover {
-	out := &Failover{Noticed: MS(nan), Write: t.firstWrite(f, p.writes), All: p.allServed(f)}
-	if !t.Facts.Guarantees.Partitioned { // a sharded system has no single leader
-		missed, at := t.first(f, t.isLeaderLoss(f))
-		out.Noticed = at
-		led, _ := t.first(f, t.isNewLeader(f))
-		out.Asked = ms(max(missed.Within, led.Within))
+// failover returns the phases of an episode, and the time from the start of the injection until a node became
+// leader in a new highest term. That time is NaN if none did before the next fault, or if it was not observed.
+func (t *trial) failover(f span, p probeOutages) (out *Failover, elected MS) {
+	out = &Failover{Noticed: MS(nan), Write: t.firstWrite(f, p.writes), All: p.allServed(f)}
+	if t.Facts.Guarantees.Partitioned { // a sharded system has no single leader
+		return out, MS(nan)
 	}
-	return out
+	replaced := t.replacedBy(f, out.Write)
+	lost, noticed := t.first(f, t.isLeaderLoss(f))
+	if !lost.Unanswered && !seenTooLate(lost, replaced) {
+		out.Noticed = noticed
+		out.Asked = ms(lost.Within)
+	}
+	led, elected := t.first(f, t.isNewLeader(f))
+	switch {
+	case seenTooLate(led, replaced): // the polls were wrong for an unknown time
+		out.LeaderAtLeast = new(MS(0))
+	case led.Unanswered:
+		out.LeaderAtLeast = new(max(0, elected-ms(led.Within)))
+	default:
+		out.Asked = max(out.Asked, ms(led.Within))
+		return out, elected
+	}
+	return out, MS(nan)
+}
+
+// replacedBy returns a time by which the leader had certainly been replaced, or Never. Writes that resume
+// while a fault keeps the leader from serving must have gone to its successor.
+func (t *trial) replacedBy(f span, write Phase) time.Duration {
+	disables := func(kind string) bool {
+		return slices.Contains([]string{"pause", "crash", "kill", "stop", "host-down", "isolate"}, kind)
+	}
+	kinds := faultKinds(&f.Interval)
+	disabled := len(kinds) > 0 && !slices.ContainsFunc(kinds, func(kind string) bool { return !disables(kind) })
+	if !disabled || !slices.Contains(f.Nodes, t.leaderBefore(f.Start).Node) || !(write.After > 0) || write.Censored {
+		return bench.Never
+	}
+	resolution := 2 * t.Facts.Probe // every second probe is a write
+	if by := f.Start + write.After.duration() + resolution; by < f.HealFrom {
+		return by
+	}
+	return bench.Never
+}
+
+// seenTooLate reports whether polls went on naming the old state after the time by which it had changed.
+func seenTooLate(e bench.Event, changedBy time.Duration) bool {
+	return e.Within > 0 && e.At-e.Within > changedBy
 }
 
 // first returns the first matching event of an episode and its time since the start of the injection.

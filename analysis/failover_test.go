@@ -114,3 +114,31 @@ func TestLeadersOfALockThatWasTakenBack(t *testing.T) {
 	}
 	golden.Open(t).Check(t, "leaders", got)
 }
+
+// The time at which the polls resumed, or corrected themselves, is not the time of the election.
+func TestUnobservedElection(t *testing.T) {
+	for _, c := range []struct {
+		name, fault     string
+		at, within      time.Duration
+		unanswered      bool
+		leader, atLeast MS
+	}{
+		{"observed", "pause(leader)", 5100 * msec, 250 * msec, false, 1100, MS(nan)},
+		{"slow polls", "pause(leader)", 5900 * msec, 900 * msec, false, 1900, MS(nan)},
+		{"polls that hung", "pause(leader)", 5100 * msec, 800 * msec, true, MS(nan), 300},
+		{"polls that hung before the fault", "slow(leader)", 6000 * msec, 2500 * msec, true, MS(nan), 0},
+		{"polls that named the old leader after writes had resumed", "pause(leader)", 6000 * msec, 250 * msec, false, MS(nan), 0},
+		{"writes that the old leader may have served", "slow(leader)", 6000 * msec, 250 * msec, false, 2000, MS(nan)},
+	} {
+		in := failing(bench.Event{At: c.at, Node: "n2", Kind: bench.EventLeader, Term: 2, Within: c.within, Unanswered: c.unanswered})
+		in.Faults[0].Fault = c.fault
+		e := Analyze(in, Options{}).Episodes[0]
+		atLeast := MS(nan)
+		if e.Failover.LeaderAtLeast != nil {
+			atLeast = *e.Failover.LeaderAtLeast
+		}
+		if !same(e.Detect, c.leader) || !same(e.Failover.Noticed, c.leader) || !same(atLeast, c.atLeast) {
+			t.Errorf("%s: noticed after %v, elected after %v or at least %v; want %v and %v", c.name, e.Failover.Noticed, e.Detect, atLeast, c.leader, c.atLeast)
+		}
+	}
+}

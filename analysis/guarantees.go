@@ -77,6 +77,15 @@ func (t *trial) dependentWaiver(declared string) string {
 	return t.lossWaiver()
 }
 
+// objectWaiver is the waiver of a check of objects that consist of plain operations, such as locks.
+func (t *trial) objectWaiver() string {
+	declared := t.Facts.Guarantees.Declared
+	if declared.Reads == "linearizable" {
+		return ""
+	}
+	return t.dependentWaiver(declared.Writes)
+}
+
 // readsWaiver says why the system's reads need not be linearizable, or returns "".
 func (t *trial) readsWaiver() string {
 	switch g := t.Facts.Guarantees; {
@@ -119,10 +128,9 @@ func (t *trial) worstFailure() (needed results.DurabilityLevel, cause string) {
 // call, the option graceful, and a closing parenthesis.
 var faultToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[a-z-]*\(|graceful|\)`)
 
-// durabilityNeeded returns the durability that it takes to survive an injected fault. Of a random choice,
-// only the fault that was picked counts.
-func durabilityNeeded(f *bench.Interval) results.DurabilityLevel {
-	var kinds []string
+// faultKinds returns the names of the calls in an injected fault. Of a random choice, only the fault that
+// was picked counts.
+func faultKinds(f *bench.Interval) (kinds []string) {
 	depth, skipBelow := 0, -1
 	for _, token := range faultToken.FindAllString(f.Fault+" "+f.Picked, -1) {
 		name, call := strings.CutSuffix(token, "(")
@@ -144,8 +152,13 @@ func durabilityNeeded(f *bench.Interval) results.DurabilityLevel {
 			}
 		}
 	}
+	return kinds
+}
+
+// durabilityNeeded returns the durability that it takes to survive an injected fault.
+func durabilityNeeded(f *bench.Interval) results.DurabilityLevel {
 	needed := results.DurableUntilRestart
-	for _, kind := range kinds {
+	for _, kind := range faultKinds(f) {
 		if level := durabilityNeededBy(kind); level.Covers(needed) {
 			needed = level
 		}

@@ -40,6 +40,10 @@ type Status struct {
 	// InDoubt and Locks are set only by sharded systems.
 	InDoubt int `json:"in_doubt,omitempty"` // prepared transactions whose outcome this node does not know
 	Locks   int `json:"locks,omitempty"`    // number of locked keys
+
+	// LeaderUnanswered means that the node is up, but the request for its leader failed or timed out.
+	// Leader and Term may then be out of date.
+	LeaderUnanswered bool `json:"-"`
 }
 
 // An Inspector is a [Cluster] whose nodes report their status.

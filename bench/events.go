@@ -52,6 +52,8 @@ type Event struct {
 	// Within is set for events that are detected by polling. The event happened up to this long before
 	// At.
 	Within time.Duration `json:"within_ns,omitempty"`
+	// Unanswered means that polls failed or timed out during Within, so At may be when they resumed.
+	Unanswered bool `json:"unanswered,omitempty"`
 
 	// Txn, Took and Locks are set only for EventInDoubt.
 	Txn   uint64        `json:"txn,omitempty"`     // transaction ID

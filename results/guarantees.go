@@ -5,7 +5,7 @@ import "slices"
 // Guarantees are the properties that a system declares, given its settings. They decide the verdict.
 // Anomalies are reported whether or not they are guaranteed to be absent.
 type Guarantees struct {
-	Reads      string `json:"reads"`      // linearizable, lease or local
+	Reads      string `json:"reads"`      // linearizable, lease, committed or local
 	Durability string `json:"durability"` // what an acknowledged write survives, in words
 	Replicated bool   `json:"replicated"` // every node holds all data, so the replicas must converge
 	// Forgets refers to the page of the system's documentation that says acknowledged writes may be lost.
@@ -31,6 +31,10 @@ type Guarantees struct {
 	// UnacknowledgedReads means that a commit which was not acknowledged may be read, and then be undone by
 	// a failover.
 	UnacknowledgedReads bool `json:"unacknowledged_reads,omitempty"`
+	// LinearizableWrites means that writes and successful swaps are linearizable, even if reads are not.
+	LinearizableWrites bool `json:"linearizable_writes,omitempty"`
+	// CommittedReads means that a value which was read is never rolled back, even if reads may be stale.
+	CommittedReads bool `json:"committed_reads,omitempty"`
 	// Source is the page of the product's documentation that states the guarantees.
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.
@@ -48,6 +52,7 @@ type Declared struct {
 	Durability  string `json:"durability,omitempty"`
 	Isolation   string `json:"isolation,omitempty"`
 	Convergence string `json:"convergence,omitempty"`
+	Writes      string `json:"writes,omitempty"`
 }
 
 // A DurabilityLevel names the most severe failure that acknowledged writes survive.
@@ -96,7 +101,7 @@ func (g Guarantees) WithDurability(level DurabilityLevel, asyncReplication bool)
 }
 
 // With returns g overridden by the guarantees that a scenario declares. A declared durability includes
-// failovers.
+// failovers. Turning off the guarantee of reads also turns off that of writes, unless it is declared.
 func (g Guarantees) With(d Declared) Guarantees {
 	override := func(field *string, declared string) {
 		switch {
@@ -108,6 +113,12 @@ func (g Guarantees) With(d Declared) Guarantees {
 	}
 	g.Declared = d
 	override(&g.Reads, d.Reads)
+	if d.Reads != "" {
+		g.CommittedReads = d.Reads == "committed"
+	}
+	if d.Writes != "" || d.Reads == "none" {
+		g.LinearizableWrites = d.Writes == "linearizable"
+	}
 	if g.Txns != "" {
 		override(&g.Txns, d.Isolation)
 	}

@@ -153,6 +153,8 @@ func TestObserve(t *testing.T) {
 		want Bound
 	}{
 		{"a new leader", analysis.Episode{Detect: 700}, func(f Figures[Bound]) Bound { return f.Detect }, Bound{700, false}},
+		{"an election that was not observed", analysis.Episode{Detect: none, Failover: &analysis.Failover{LeaderAtLeast: new(analysis.MS(300))}},
+			func(f Figures[Bound]) Bound { return f.Detect }, Bound{300, true}},
 		{"no new leader was called for", analysis.Episode{Detect: none}, func(f Figures[Bound]) Bound { return f.Detect }, Bound{nan, false}},
 		// Injected at 1 s and ended by the next fault at 5 s. The service was down for the last 0.9 s.
 		{"no new leader during the outage", analysis.Episode{Start: 1000, Until: 5000, Detect: none, Out: analysis.Stretches{Total: 900, Censored: true}},

@@ -159,8 +159,12 @@ func back95(e *analysis.Episode) Bound {
 }
 
 // detect returns the time until a new leader was elected. If there was none and the service was still
-// down at the end of the episode, the value is censored at the episode's full length.
+// down at the end of the episode, the value is censored at the episode's full length. An election
+// that the polls could not observe has only a lower bound too.
 func detect(e *analysis.Episode) Bound {
+	if f := e.Failover; f != nil && f.LeaderAtLeast != nil {
+		return Bound{float64(*f.LeaderAtLeast), true}
+	}
 	if math.IsNaN(float64(e.Detect)) && e.Out.Censored {
 		return Bound{float64(e.Until - e.Start), true}
 	}

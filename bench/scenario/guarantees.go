@@ -7,6 +7,7 @@ type Guarantees struct {
 	Durability  string
 	Isolation   string
 	Convergence string
+	Writes      string
 }
 
 // guarantees is the codec for a system's guarantees. It writes only those that were given.
@@ -16,7 +17,8 @@ func guarantees(g *Guarantees) codec {
 		return field{name, unlessZero(value, c)}
 	}
 	return unlessZero(g, section(
-		level("reads", &g.Reads, "linearizable"),
+		level("reads", &g.Reads, "linearizable", "committed"),
+		level("writes", &g.Writes, "linearizable"),
 		level("durability", &g.Durability, "corruption", "power-loss", "crash"),
 		level("isolation", &g.Isolation, "strict-serializable", "serializable", "snapshot-isolation", "read-committed"),
 		level("convergence", &g.Convergence, "eventual"),

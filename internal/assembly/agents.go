@@ -49,7 +49,11 @@ func (x *Spec) guarantees() results.Guarantees {
 		g.Forgets = ""
 	}
 	declared := results.Declared(x.System.Guarantees)
-	declared.Convergence = cmp.Or(declared.Convergence, g.Declared.Convergence) // keep the system file's convergence guarantee, which only Declared holds
+	// A system file's "eventual" is what every built-in server guarantees. Only a scenario's also demands
+	// the repair of damaged files.
+	if g.Declared.Convergence == "none" {
+		declared.Convergence = cmp.Or(declared.Convergence, "none")
+	}
 	g = g.With(declared)
 	if x.Scenario.Load.Agents > 0 && !storesWrites(&x.Ready) {
 		g.Reads = noGuarantee

@@ -33,6 +33,7 @@ func TestGuarantees(t *testing.T) {
 		"redis, append-only: always":                          {powerLoss, true},
 		"redis, args: [--appendonly yes, --appendfsync no]":   {crash, true},
 		"redis, append-only: always, args: [--maxmemory 1mb, --maxmemory-policy allkeys-lru]": {never, true},
+		"redis, append-only: os, args: [--maxmemory 1mb, --maxmemory-policy volatile-lru]":    {crash, true},
 		"redis, endpoints: '127.0.0.1:1', guarantees: {durability: crash}":                    {crash, false},
 		"zookeeper, config: 'forceSync=no'":                                                   {crash, false},
 		"zookeeper, args: [-Dzookeeper.forceSync=no]":                                         {crash, false},
@@ -57,6 +58,53 @@ func TestGuarantees(t *testing.T) {
 		}
 		if g := x.Facts().Guarantees; g.Survives != want.survives || g.AsyncReplication != want.async || !strings.HasPrefix(g.Source, "https://") {
 			t.Errorf("%s: %+v, want %+v", system, g, want)
+		}
+	}
+}
+
+func guaranteesOf(t *testing.T, system string) results.Guarantees {
+	t.Helper()
+	s, err := scenario.Parse("test.yaml", []byte("systems: [{system: "+system+"}]"), Catalog())
+	if err != nil {
+		t.Fatal(err)
+	}
+	x, err := Specify(Plan(s)[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return x.Facts().Guarantees
+}
+
+func TestGuaranteesOfSystemsWithStaleReads(t *testing.T) {
+	for system, want := range map[string]struct{ writes, committed bool }{
+		"zookeeper":                             {true, true},
+		"zookeeper, guarantees: {writes: none}": {false, true},
+		"zookeeper, guarantees: {reads: none}":  {false, false},
+		"etcd, reads: serializable":             {true, true},
+		"nats":                                  {true, false},
+		"redis":                                 {false, false},
+		"patroni, replication: synchronous":     {false, false},
+		"galera":                                {false, false},
+		"raft, reads: local, guarantees: {reads: committed, writes: linearizable}": {true, true},
+	} {
+		if g := guaranteesOf(t, system); g.LinearizableWrites != want.writes || g.CommittedReads != want.committed {
+			t.Errorf("%s: %+v, want %+v", system, g, want)
+		}
+	}
+}
+
+// The analysis takes a declared convergence as the demand that a node repairs a damaged file.
+func TestOnlyScenariosDemandRepair(t *testing.T) {
+	for system, want := range map[string]string{
+		"etcd":     "",
+		"mongodb":  "",
+		"galera":   "",
+		"rabbitmq": "none",
+		"galera, guarantees: {convergence: eventual}": "eventual",
+		"galera, guarantees: {convergence: none}":     "none",
+	} {
+		if got := guaranteesOf(t, system).Declared.Convergence; got != want {
+			t.Errorf("%s: convergence %q, want %q", system, got, want)
 		}
 	}
 }

@@ -82,7 +82,7 @@ func TestSystemFileIsRecorded(t *testing.T) {
 		facts = append(facts, x.Facts())
 	}
 	if f := facts[0]; f.Trial != "etcd-1" || f.Host != "sandbox" || !f.Guarantees.Linearizable() || f.Guarantees.Survives != results.DurableNever ||
-		f.Guarantees.Declared.Convergence != "eventual" || f.Election != 0 || f.Episodes.Planned != 3 || f.Settings["definition"] == "" {
+		f.Guarantees.Declared.Convergence != "" || f.Election != 0 || f.Episodes.Planned != 3 || f.Settings["definition"] == "" {
 		t.Errorf("with the defaults: %+v", f)
 	}
 	if f := facts[1]; f.Guarantees.Linearizable() || f.Settings["args"] != "-v" {

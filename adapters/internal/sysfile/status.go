@@ -49,13 +49,14 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	if check == nil {
 		return bench.Status{Up: true}, nil
 	}
-	if v := s.checkLeader(ctx, check, n); !errors.Is(v.err, context.DeadlineExceeded) {
+	v := s.checkLeader(ctx, check, n)
+	if !errors.Is(v.err, context.DeadlineExceeded) {
 		s.leaders.record(at.Name, v)
 	} else {
 		s.leaders.recordTimeout(at.Name, v.err)
 	}
 	leader, term := s.leaders.accordingTo(at.Name, check.Address == nil)
-	return bench.Status{Up: true, Leader: leader, Term: term}, nil
+	return bench.Status{Up: true, Leader: leader, Term: term, LeaderUnanswered: v.unanswered}, nil
 }
 
 func (s *Server) checkHealth(ctx context.Context, n *node) error {
@@ -84,7 +85,7 @@ func (s *Server) checkLeader(ctx context.Context, check *probe, n *node) (v view
 	defer cancel()
 	output, err := s.run(ctx, check, n.place)
 	if err != nil {
-		return view{err: err}
+		return view{err: err, unanswered: !check.deniesLeading(err)}
 	}
 	if term := check.Term; term != nil {
 		if m := term.FindStringSubmatch(output); m != nil {
@@ -103,6 +104,13 @@ func (s *Server) checkLeader(ctx context.Context, check *probe, n *node) (v view
 		v.err = fmt.Errorf("%s: address captured %q, which is not the name, ID or address of a node%s", check, m[1], excerpt(output))
 	}
 	return v
+}
+
+// deniesLeading reports whether a leader check that did not pass is the node's way of saying that it is not the
+// leader. A check that names the leader says nothing if it fails, and neither does one without a response.
+func (c *Check) deniesLeading(err error) bool {
+	_, transport := errors.AsType[net.Error](err) // includes timeouts
+	return c.Address == nil && !transport
 }
 
 // nodeAt returns the name of the node that a text such as 10.0.0.2:8300, rabbit@n2 or 2 refers to, or "".
@@ -129,6 +137,8 @@ type view struct {
 	leader string // "" if the node named no leader
 	term   uint64 // 0 if the check reports no term
 	err    error  // why the node named no leader
+
+	unanswered bool // the check failed, so the node may well know a leader
 }
 
 // leaders combines the views of the nodes. If the system reports no terms, each new claim of leadership

@@ -2,6 +2,11 @@ package sysfile
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"net"
+	"regexp"
+	"syscall"
 	"testing"
 )
 
@@ -13,6 +18,24 @@ func TestNodeAt(t *testing.T) {
 	} {
 		if got := nodeAt(text, nodes); got != want {
 			t.Errorf("%q is node %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestOnlyAResponseDeniesLeading(t *testing.T) {
+	ownRole, address := &Check{}, &Check{Address: regexp.MustCompile("(.+)")}
+	for _, c := range []struct {
+		check *Check
+		err   error
+		want  bool
+	}{
+		{ownRole, errors.New("status 503"), true},
+		{ownRole, expired("the timeout expired"), false},
+		{ownRole, &net.OpError{Op: "read", Err: syscall.ECONNRESET}, false},
+		{address, errors.New("status 500"), false},
+	} {
+		if got := c.check.deniesLeading(fmt.Errorf("leader: %w", c.err)); got != c.want {
+			t.Errorf("%v: %t, want %t", c.err, got, c.want)
 		}
 	}
 }

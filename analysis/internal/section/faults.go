@@ -69,7 +69,14 @@ func Failover(r *Report) Table {
 	shown := metrics(metric.LeaderLossDetected, metric.NewLeader, metric.FirstWrite, metric.WriteDowntime, metric.ReadDowntime, metric.OutageAfterHealing, metric.AllNodesAvailable)
 	t := faultDetails(r, "Failover phases", shown, func(c []Cell) bool { return c[0].Value.Present() || c[1].Value.Present() })
 	t.note("Medians over n injections. Times count from the start of the injection, unless they say after healing.")
+	if slices.ContainsFunc(r.Run.Trials, hasUnobservedElection) {
+		t.note("Where the nodes did not name their leader during the failover, the time to the new leader is only a lower bound.")
+	}
 	return t.pruned()
+}
+
+func hasUnobservedElection(t *analysis.Summary) bool {
+	return slices.ContainsFunc(t.Episodes, func(e analysis.Episode) bool { return e.Failover != nil && e.Failover.LeaderAtLeast != nil })
 }
 
 func recovery(r *Report) Table {

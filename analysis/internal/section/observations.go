@@ -152,6 +152,7 @@ func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated b
 				unwritten = max(unwritten, r.Unwritten-r.Rejected)
 			case c.Anomaly == analysis.AnomalyLostWrite, c.Anomaly == "" && c.Waiver == "": // these checks are reported elsewhere in the summary
 				continue
+			case c.Anomaly == analysis.AnomalyRolledBack && reads.RolledBack > 0: // the linearizability check has counted them
 			default:
 				others = appendNew(others, cmp.Or(c.Anomaly, "a failed "+propertyName(c.Name, t.Facts.Guarantees)+" check"))
 			}
