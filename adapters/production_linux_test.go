@@ -88,7 +88,7 @@ func formBesideProduction(t *testing.T, sys *adapters.System, binary string) {
 	p := readProduction(t, sys)
 	w := p.world()
 	w.Site = nodetest.Sandbox(t, w.Nodes...)
-	var checks []func()
+	var checks []func(formed bool)
 	for _, at := range w.Site.Places() {
 		checks = append(checks, listenAsProduction(t, w.Site.(host.Shell), at))
 	}
@@ -105,11 +105,11 @@ func formBesideProduction(t *testing.T, sys *adapters.System, binary string) {
 		t.Fatal(err)
 	}
 	c, err := server.Start(s)(w)
+	for _, check := range checks {
+		check(err == nil)
+	}
 	if err != nil {
 		t.Fatal(err)
-	}
-	for _, check := range checks {
-		check()
 	}
 	if err := c.Close(); err != nil {
 		t.Error(err)
@@ -123,7 +123,7 @@ func formBesideProduction(t *testing.T, sys *adapters.System, binary string) {
 
 // listenAsProduction starts a listener on a node. The function that it returns connects from that node,
 // which shows that the listener can be reached, and checks that no connection came earlier.
-func listenAsProduction(t *testing.T, shell host.Shell, at host.Place) (check func()) {
+func listenAsProduction(t *testing.T, shell host.Shell, at host.Place) (check func(formed bool)) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -134,20 +134,28 @@ func listenAsProduction(t *testing.T, shell host.Shell, at host.Place) (check fu
 		t.Fatal(err)
 	}
 	go func() { input.CloseWithError(running.Wait()) }()
-	t.Cleanup(func() { _ = output.Close() })
 	lines := bufio.NewScanner(output)
 	if !lines.Scan() || lines.Text() != "listening" {
 		t.Fatalf("node %s: the listener says %q, %v", at.Name, lines.Text(), lines.Err())
 	}
-	return func() {
-		c, err := at.Dial(t.Context(), "tcp4", productionAddress)
-		if err != nil {
-			t.Fatalf("node %s cannot reach the listener: %v", at.Name, err)
-		}
-		defer c.Close()
-		if lines.Scan(); lines.Text() != c.LocalAddr().String() {
-			t.Errorf("node %s connected to the other cluster from %q", at.Name, lines.Text())
-		}
+	first := make(chan string, 1)
+	go func() {
+		lines.Scan()
+		first <- lines.Text()
 		_ = output.Close()
+	}()
+	return func(formed bool) {
+		own := "" // without a cluster, the site is closed and the listener has ended
+		if formed {
+			c, err := at.Dial(t.Context(), "tcp4", productionAddress)
+			if err != nil {
+				t.Fatalf("node %s cannot reach the listener: %v", at.Name, err)
+			}
+			defer c.Close()
+			own = c.LocalAddr().String()
+		}
+		if source := <-first; source != own {
+			t.Errorf("node %s connected to the other cluster from %q", at.Name, source)
+		}
 	}
 }
