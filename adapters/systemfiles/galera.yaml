@@ -33,6 +33,7 @@ files:
     [mysqld]
     innodb_autoinc_lock_mode=2
     innodb_log_file_size=16M
+    wsrep_sync_wait={{.Settings.wsrep_sync_wait}}
     {{.Config}}
     [mysqld]
     datadir={{.Dir}}/data
@@ -46,7 +47,6 @@ files:
     wsrep_node_name={{.Name}}
     wsrep_node_address={{.Host}}
     wsrep_provider_options="gcache.size=16M;{{.Option "wsrep_provider_options"}}gmcast.listen_addr=tcp://{{.Host}}:4567;evs.suspect_timeout={{.Settings.suspect_timeout}}"
-    wsrep_sync_wait={{.Settings.wsrep_sync_wait}}
 
 init:
   - mkdir data
