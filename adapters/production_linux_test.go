@@ -142,7 +142,7 @@ func listenAsProduction(t *testing.T, shell host.Shell, at host.Place) (check fu
 	go func() {
 		lines.Scan()
 		first <- lines.Text()
-		_ = output.Close()
+		_, _ = io.Copy(io.Discard, output) // until the site is closed
 	}()
 	return func(formed bool) {
 		own := "" // without a cluster, the site is closed and the listener has ended
