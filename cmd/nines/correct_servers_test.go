@@ -30,7 +30,7 @@ faults: [{at: 1s, for: 1s, fault: crash(n1), episodes: 2, recover: 2m, rest: 1s}
 systems: [nats]
 duration: 8s
 load: {arrivals: constant, rate: 50}
-workload: {name: ycsb-f, keys: 30, distribution: uniform, value_size: 64KiB}
+workload: {name: ycsb-a, keys: 30, distribution: uniform, value_size: 64KiB}
 probes: {rate: 10, once: on}`, "agreement"},
 	} {
 		t.Run(name, func(t *testing.T) {
