@@ -157,13 +157,15 @@ func lower(g results.Guarantees, to results.Declared) results.Guarantees {
 	if results.DurabilityLevel(to.Durability).Covers(g.Survives) {
 		to.Durability = ""
 	}
-	was := g.Declared
+	declared := g.Declared
+	declared.Reads = cmp.Or(to.Reads, declared.Reads)
+	declared.Durability = cmp.Or(to.Durability, declared.Durability)
+	declared.Isolation = cmp.Or(to.Isolation, declared.Isolation)
+	declared.Convergence = cmp.Or(to.Convergence, declared.Convergence)
 	g = g.With(to)
-	g.Declared = results.Declared{
-		Reads:       cmp.Or(to.Reads, was.Reads),
-		Durability:  cmp.Or(to.Durability, was.Durability),
-		Isolation:   cmp.Or(to.Isolation, was.Isolation),
-		Convergence: cmp.Or(to.Convergence, was.Convergence),
+	if !g.LinearizableWrites && declared.Writes != "" { // it ends with the guarantee of reads
+		declared.Writes = "none"
 	}
+	g.Declared = declared
 	return g
 }

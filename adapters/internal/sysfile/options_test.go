@@ -30,13 +30,16 @@ func TestOptionsAreDescribed(t *testing.T) {
 
 func TestWeaken(t *testing.T) {
 	f := MustParse(t, withOptions)
-	strong := results.Guarantees{}.With(results.Declared{Reads: "linearizable", Durability: "power-loss", Convergence: "eventual"})
+	strong := results.Guarantees{}.With(results.Declared{Reads: "linearizable", Writes: "linearizable", Durability: "power-loss", Convergence: "eventual"})
 	if g := f.Weaken(strong, map[string]string{"fsync": "yes", "read_mode": "leader"}); g != strong {
 		t.Errorf("harmless options gave %+v", g)
 	}
 	g := f.Weaken(strong, map[string]string{"fsync": "false", "read_mode": "any"})
-	if g.Survives != results.DurableOnCrash || g.Linearizable() || g.Declared.Convergence != "none" {
+	if g.Survives != results.DurableOnCrash || g.Linearizable() || g.LinearizableWrites || g.Declared.Convergence != "none" {
 		t.Errorf("got %+v", g)
+	}
+	if g := f.Weaken(strong, map[string]string{"fsync": "0"}); !g.LinearizableWrites || g.Declared.Writes != "linearizable" {
+		t.Errorf("a rule about durability gave %+v", g)
 	}
 	weak := strong.WithDurability(results.DurableNever, false)
 	if g := f.Weaken(weak, map[string]string{"fsync": "0"}); g.Survives != results.DurableNever {
