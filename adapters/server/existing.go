@@ -82,16 +82,18 @@ func (c *Running) poll(ctx context.Context, at host.Place) {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	var role bench.Role
+	var window pollWindow
 	for {
 		asked := time.Now()
 		requestCtx, cancel := context.WithTimeout(ctx, Age)
 		s, err := c.server.Status(requestCtx, at)
 		cancel()
+		window.unanswered = window.unanswered || err != nil
 		switch {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
-			role = c.recordStatus(at.Name, role, statusReply{asked: asked, Status: s})
+			role = c.recordStatus(at.Name, role, &window, statusReply{asked: asked, Status: s})
 		case !role.Down && !c.Status(at.Name).Up:
 			if !c.expectedDown(at.Name) {
 				c.world.Events(time.Now(), bench.Event{Node: at.Name, Kind: bench.EventFailed, Detail: "no response to status requests"})
@@ -110,11 +112,11 @@ func (c *Running) poll(ctx context.Context, at host.Place) {
 // Hurry polls the nodes more often for a short time, so that a change of leader is detected quickly.
 func (c *Running) Hurry() { c.hurry.Store(time.Now().Add(Age).UnixNano()) }
 
-func (c *Running) recordStatus(node string, role bench.Role, a statusReply) bench.Role {
+func (c *Running) recordStatus(node string, role bench.Role, window *pollWindow, a statusReply) bench.Role {
 	// A node's log position is meaningless for the trial, because other clients write too.
 	a.Committed, a.Applied, a.Digest = 0, 0, 0
 	c.mu.Lock()
-	fault, before := c.faults[node], c.last[node].asked
+	fault := c.faults[node]
 	valid := a.asked.After(fault.at)
 	back := valid && fault.ended && fault.back.IsZero()
 	if valid {
@@ -130,12 +132,12 @@ func (c *Running) recordStatus(node string, role bench.Role, a statusReply) benc
 	}
 	if role.Down || back {
 		c.world.Events(time.Now(), bench.Event{Node: node, Kind: bench.EventRestarted})
-		role, before = bench.Role{}, time.Time{}
+		role = bench.Role{}
 	}
-	if e, ok := leaderEvent(node, role, a.Status); ok {
-		if !before.IsZero() {
-			e.Within = time.Since(before)
-		}
+	if back { // a server that was not running cannot have led, unlike one that only did not respond
+		*window = pollWindow{}
+	}
+	if e, ok := window.change(node, role, a); ok {
 		c.world.Events(time.Now(), e)
 	}
 	return bench.Role{Leader: a.Leader, Term: a.Term}

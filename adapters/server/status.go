@@ -52,6 +52,7 @@ func pollStatus(ctx context.Context, s Server, at host.Place, every time.Duratio
 		lastRun any
 		role    bench.Role
 		last    time.Time // when the last successful request of this run was sent
+		window  pollWindow
 	)
 	for {
 		select {
@@ -64,22 +65,22 @@ func pollStatus(ctx context.Context, s Server, at host.Place, every time.Duratio
 		status, err := s.Status(requestCtx, at)
 		cancel()
 		if err != nil {
+			window.unanswered = true
 			if failed(err); time.Since(last) > Age { // the grace period is only for a node that still responds
 				take(statusReply{asked: asked})
 			}
 			continue
 		}
-		run, valid := take(statusReply{asked, status, grace})
+		reply := statusReply{asked, status, grace}
+		run, valid := take(reply)
 		if !valid {
 			continue
 		}
 		if run != lastRun {
-			lastRun, role, last = run, bench.Role{}, time.Time{}
+			lastRun, role = run, bench.Role{}
+			window = pollWindow{}
 		}
-		if e, ok := leaderEvent(at.Name, role, status); ok {
-			if !last.IsZero() {
-				e.Within = time.Since(last)
-			}
+		if e, ok := window.change(at.Name, role, reply); ok {
 			report(e)
 			role = bench.Role{Leader: status.Leader, Term: status.Term}
 		}

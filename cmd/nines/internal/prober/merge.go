@@ -45,6 +45,7 @@ func combine(parts []Outage, last Outage) Outage {
 		o.Cause, o.Lower = cmp.Or(o.Cause, p.Cause), max(o.Lower, p.Lower)
 		if p.Leader != "" {
 			o.Leader, o.LeaderAfter = p.Leader, p.From+p.LeaderAfter-o.From
+			o.LeaderLate = p.LeaderLate
 		}
 	}
 	return o

@@ -38,6 +38,7 @@ type Outage struct {
 	Cause       string        // the first error, if there was one
 	Leader      string        // the new leader, if one was elected during it
 	LeaderAfter time.Duration // time from From until that election
+	LeaderLate  bool          // the polls did not observe the election, so LeaderAfter is an upper bound
 }
 
 // String describes the outage, such as "writes were down for 1.29 s ± 60 ms (n2, then all); new
@@ -78,7 +79,11 @@ func (o *Outage) String() string {
 	}
 	b.WriteString(because(o.Cause))
 	if o.Leader != "" {
-		fmt.Fprintf(&b, "; new leader %s after %s", o.Leader, humanize.Took(o.LeaderAfter))
+		after := humanize.Took(o.LeaderAfter)
+		if o.LeaderLate {
+			after = "at most " + after
+		}
+		fmt.Fprintf(&b, "; new leader %s after %s", o.Leader, after)
 	}
 	if o.Excluded != "" {
 		b.WriteString("; not counted: " + o.Excluded)

@@ -135,6 +135,7 @@ func (t *tracker) count(s *stream, o *Outage) bool {
 	for _, c := range t.leaders {
 		if c.at > o.From && c.at < o.To+t.delay {
 			o.Leader, o.LeaderAfter = c.leader, c.at-o.From
+			o.LeaderLate = c.late
 		}
 	}
 	return true

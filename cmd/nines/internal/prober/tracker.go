@@ -81,6 +81,7 @@ type probe struct {
 type leaderChange struct {
 	at     time.Duration
 	leader string
+	late   bool // the polls before it went unanswered
 }
 
 func newTracker(c *Config) *tracker {
@@ -245,7 +246,7 @@ func (t *tracker) event(at time.Duration, e bench.Event) {
 	}
 	t.term = r.Term
 	if n := len(t.leaders); n == 0 || t.leaders[n-1].leader != r.Leader { // a known leader may be reported again with a newer term
-		t.leaders = append(t.leaders, leaderChange{at, r.Leader})
+		t.leaders = append(t.leaders, leaderChange{at, r.Leader, e.Unanswered})
 	}
 }
 

@@ -34,6 +34,7 @@ func (v *session) finalOutages(s *analysis.Summary, live []prober.Outage) []prob
 		for j := range live {
 			if l := &live[j]; l.From < o.To && o.From < l.To {
 				o.Leader, o.LeaderAfter = l.Leader, l.From+l.LeaderAfter-o.From
+				o.LeaderLate = l.LeaderLate
 				printed = printed || l.What == o.What && l.Outage == o.Outage
 			}
 		}
