@@ -28,9 +28,9 @@ func TestDatabaseGuaranteesFollowSettings(t *testing.T) {
 		{"mongodb", settings{"read_concern": "linearizable"}, true, results.DurableOnPowerLoss},
 		{"mongodb", settings{"read_concern": "linearizable", "write_concern": "1"}, false, results.DurableNever},
 		{"mongodb", settings{"endpoints": "127.0.0.1:1"}, false, results.DurableNever},
-		{"galera", nil, false, results.DurableOnCrash},
-		{"galera", settings{"wsrep_sync_wait": "1"}, true, results.DurableOnCrash},
-		{"galera", settings{"wsrep_sync_wait": "2"}, false, results.DurableOnCrash},
+		{"galera", nil, false, results.DurableOnPowerLoss},
+		{"galera", settings{"wsrep_sync_wait": "1"}, true, results.DurableOnPowerLoss},
+		{"galera", settings{"wsrep_sync_wait": "2"}, false, results.DurableOnPowerLoss},
 		{"mysql", settings{"endpoints": "127.0.0.1:1"}, false, results.DurableNever},
 	} {
 		s, err := adapters.Lookup(c.system)

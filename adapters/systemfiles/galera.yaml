@@ -104,6 +104,6 @@ client: {protocol: mysql, user: nines}
 
 guarantees:
   reads: '{{if eq .Settings.wsrep_sync_wait "1" "3" "5" "7" "9" "11" "13" "15"}}linearizable{{end}}'
-  durability: crash
+  durability: power-loss # with innodb_flush_log_at_trx_commit=1, the default
   isolation: read-committed
   convergence: eventual

@@ -68,7 +68,10 @@ client:
 # A failover rolls back the writes that have not reached a majority:
 # https://www.mongodb.com/docs/manual/core/replica-set-rollbacks/
 guarantees:
-  reads: '{{if and (eq .Settings.write_concern "majority") (eq .Settings.read_concern "linearizable")}}linearizable{{end}}'
+  reads: >-
+    {{if and (eq .Settings.write_concern "majority") (eq .Settings.read_concern "linearizable")}}linearizable
+    {{else if eq .Settings.read_concern "majority" "linearizable" "snapshot"}}committed{{end}}
+  writes: '{{if eq .Settings.write_concern "majority"}}linearizable{{end}}'
   durability: '{{if eq .Settings.write_concern "majority"}}power-loss{{end}}'
   isolation: '{{if eq .Settings.write_concern "majority"}}snapshot-isolation{{end}}'
   convergence: eventual

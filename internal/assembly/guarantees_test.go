@@ -85,11 +85,20 @@ func TestGuaranteesOfSystemsWithStaleReads(t *testing.T) {
 		"redis":                                 {false, false},
 		"patroni, replication: synchronous":     {false, false},
 		"galera":                                {false, false},
+		"mongodb":                               {true, false},
+		"mongodb, read_concern: majority":       {true, true},
+		"mongodb, write_concern: 1":             {false, false},
 		"raft, reads: local, guarantees: {reads: committed, writes: linearizable}": {true, true},
 	} {
 		if g := guaranteesOf(t, system); g.LinearizableWrites != want.writes || g.CommittedReads != want.committed {
 			t.Errorf("%s: %+v, want %+v", system, g, want)
 		}
+	}
+}
+
+func TestGaleraSurvivesPowerLoss(t *testing.T) {
+	if got := guaranteesOf(t, "galera").Survives; got != results.DurableOnPowerLoss {
+		t.Errorf("acknowledged writes survive %s", got)
 	}
 }
 

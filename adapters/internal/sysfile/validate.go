@@ -84,7 +84,8 @@ type guaranteeField struct {
 
 func guaranteeLevels() []guaranteeField {
 	return []guaranteeField{
-		{"reads", []string{"linearizable"}},
+		{"reads", []string{"linearizable", "committed"}},
+		{"writes", []string{"linearizable"}},
 		{"durability", []string{"corruption", "power-loss", "crash"}},
 		{"isolation", []string{"strict-serializable", "serializable", "snapshot-isolation", "read-committed"}},
 		{"convergence", []string{"eventual"}},
@@ -106,6 +107,7 @@ func (f *File) Declared(settings map[string]string) (results.Declared, error) {
 	}
 	return results.Declared{
 		Reads: levels["reads"], Durability: levels["durability"], Isolation: levels["isolation"], Convergence: levels["convergence"],
+		Writes: levels["writes"],
 	}, errors.Join(errs...)
 }
 
