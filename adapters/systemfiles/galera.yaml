@@ -99,6 +99,7 @@ ready:
   query: show status where variable_name in ('wsrep_local_state_comment', 'wsrep_cluster_size')
   match: 'Synced\s+wsrep_cluster_size\s+{{len .Nodes}}$'
 leader: none
+position: {query: show status like 'wsrep_last_committed', match: '(\d+)$'}
 
 client: {protocol: mysql, user: nines}
 

@@ -56,6 +56,7 @@ setup:
 
 ready: {query: '{"hello": 1}', match: '"(isWritablePrimary|secondary)":true'}
 leader: {query: '{"hello": 1}', address: '"primary":"([^"]+)"', interval: 100ms}
+position: {query: '{"hello": 1}', match: '"opTime":\{"ts":\{"\$timestamp":\{"t":(\d+),"i":(\d+)'}
 switchover: {query: '{"replSetStepDown": 10, "secondaryCatchUpPeriodSecs": 5}'}
 
 client:

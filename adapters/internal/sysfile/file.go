@@ -36,6 +36,7 @@ type File struct {
 	Ready      *Check  // may be nil
 	Leader     *Check  // nil if the system has no leader
 	Switchover *Check  // may be nil
+	Log        *Check  // reports the log position; may be nil
 
 	Client     Client
 	Guarantees map[string]Template // by field name, as in scenarios

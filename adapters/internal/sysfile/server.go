@@ -46,7 +46,8 @@ type node struct {
 	processes []host.Process
 	// health and leader are nil if the file lacks the check, the site cannot run it, or it waits for .Vars.
 	health, leader atomic.Pointer[probe]
-	restarted      atomic.Bool // the node has been down since the cluster formed, and has not repeated its setup yet
+	position       atomic.Pointer[probe] // nil unless nines started the cluster, and the file has the check
+	restarted      atomic.Bool           // the node has been down since the cluster formed, and has not repeated its setup yet
 }
 
 // NewServer returns the server for a cluster with these settings, to which it later adds the version that
@@ -112,6 +113,9 @@ func (s *Server) prepareNode(n *node, w *host.World) (err error) {
 		err = s.prepareCheck(s.file.Leader, n, &n.leader)
 	}
 	if err != nil || s.shell == nil {
+		return err
+	}
+	if err := s.prepareCheck(s.file.Log, n, &n.position); err != nil {
 		return err
 	}
 	n.processes, err = s.file.layout(n.values, w)

@@ -23,10 +23,16 @@ func (s *Server) StatusTiming() (interval, timeout time.Duration) {
 	health, healthTimeout := s.file.Health.timing()
 	leader, leaderTimeout := s.file.Leader.timing()
 	timeout = healthTimeout + leaderTimeout
+	interval = max(health, leader)
+	if s.file.Log != nil {
+		position, positionTimeout := s.file.Log.timing()
+		interval = max(interval, position)
+		timeout += positionTimeout
+	}
 	if slices.ContainsFunc(s.file.Setup, func(c Check) bool { return c.AfterRestart }) {
 		timeout += s.file.StartTimeout
 	}
-	return max(health, leader), timeout
+	return interval, timeout
 }
 
 // Status implements [server.Server]. A node can be up although its leader check fails.
@@ -47,7 +53,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	}
 	check := n.leader.Load()
 	if check == nil {
-		return bench.Status{Up: true}, nil
+		return bench.Status{Up: true, Applied: s.logPosition(ctx, n)}, nil
 	}
 	v := s.checkLeader(ctx, check, n)
 	if !errors.Is(v.err, context.DeadlineExceeded) {
@@ -56,7 +62,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 		s.leaders.recordTimeout(at.Name, v.err)
 	}
 	leader, term := s.leaders.accordingTo(at.Name, check.Address == nil)
-	return bench.Status{Up: true, Leader: leader, Term: term, LeaderUnanswered: v.unanswered}, nil
+	return bench.Status{Up: true, Leader: leader, Term: term, LeaderUnanswered: v.unanswered, Applied: s.logPosition(ctx, n)}, nil
 }
 
 func (s *Server) checkHealth(ctx context.Context, n *node) error {

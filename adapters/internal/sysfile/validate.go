@@ -73,7 +73,7 @@ func (f *File) checks() (all []*Check) {
 	for i := range f.Setup {
 		all = append(all, &f.Setup[i])
 	}
-	return slices.DeleteFunc(append(all, f.Health, f.Leader, f.Ready, f.Switchover), func(c *Check) bool { return c == nil })
+	return slices.DeleteFunc(append(all, f.Health, f.Log, f.Leader, f.Ready, f.Switchover), func(c *Check) bool { return c == nil })
 }
 
 // A guaranteeField is a field of the guarantees section, with the levels that it accepts besides "none".
