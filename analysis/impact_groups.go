@@ -73,7 +73,7 @@ var metricGroups = []struct {
 	}, nil},
 	{groupOutageCount, []string{"gaps"}, nil},
 	{groupRecord, []string{
-		"requests", "gap_floor_ms", "lag_p50_ms", "lag_p99_ms", "lost_writes", "writes_lost", "writes_kept", "reads_missed", "missed_reads", "stale_reads",
+		"requests", "gap_floor_ms", "lag_p50_ms", "lag_p99_ms", "lost_writes", "writes_lost", "writes_lost_upper", "writes_kept", "reads_missed", "missed_reads", "stale_reads",
 		"lost_messages", "duplicated_messages", "reordered_messages", "unexpected_messages",
 	}, []string{"baseline_requests"}},
 }

@@ -125,6 +125,9 @@ func TestWritesThatOnlyALaggingNodeLacks(t *testing.T) {
 				t.Errorf("%s: verdict %s and %+v, want %s and %v", name, got.Verdict, *w, c.verdict, c.want)
 			}
 		}
+		if r := Row(&got); r.WritesLost != c.want[0] || r.WritesLostUpper != 300 {
+			t.Errorf("%s: the row has %d to %d lost writes", name, r.WritesLost, r.WritesLostUpper)
+		}
 		if down := got.Episodes[0].OutWrites.Total; (down > 0) != (c.want[0] > 0) {
 			t.Errorf("%s: write downtime is %v ms", name, down)
 		}

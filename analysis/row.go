@@ -42,6 +42,7 @@ func Row(s *Summary) results.Row {
 	}
 	r.GapTotalUpper, r.GapMaxUpper = s.Gaps.upperBounds()
 	r.GapFloor = float64(max(s.Gaps.Threshold, s.Gaps.Floor))
+	r.WritesLostUpper = -1
 	r.ReadGapTotalUpper = nan
 	r.WriteGapTotalUpper = nan
 	if a := s.Application; a != nil {
@@ -77,6 +78,7 @@ func Row(s *Summary) results.Row {
 	}
 	if w := s.Writes; w != nil {
 		r.WritesKept, r.WritesLost, r.ReadsMissed = w.Acknowledged-w.Lost-w.Unread, w.Lost, w.Missed
+		r.WritesLostUpper = w.Lost + w.Unread
 	}
 	if s.Changes != nil {
 		r.LeaderChanges = *s.Changes

@@ -82,7 +82,7 @@ type Facts struct {
 	// Replicas compares the nodes' data at the end. It is nil if the nodes cannot be read one by one.
 	Replicas *Replicas `json:"replicas,omitempty"`
 	// MayLag means that the final reads may have come from nodes that had not applied every write.
-	// The nodes had not converged or do not report their progress, and had no leader to read from.
+	// There was no current leader to read from, and the replicas were not shown to have converged.
 	MayLag  bool              `json:"may_lag,omitempty"`
 	Failure string            `json:"failure,omitempty"` // why the trial ended early; goroutine stacks are in stacks.txt
 	Cut     bool              `json:"cut,omitempty"`     // with Failure: operations are missing, so the history cannot be checked; with Elsewhere: they may explain a violation

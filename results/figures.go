@@ -70,6 +70,8 @@ type Row struct {
 
 	// Upper bounds of the downtimes, in ms, and the length below which a pause is not an outage.
 	GapTotalUpper, GapMaxUpper, ReadGapTotalUpper, WriteGapTotalUpper, GapFloor float64
+
+	WritesLostUpper int // WritesLost plus the writes whose fate is unknown; -1 if WritesLost is
 }
 
 const (
@@ -156,6 +158,7 @@ var columns = []csvColumn{
 	numberColumn("read_gap_total_upper_ms", "upper bound of read_gap_total_ms", func(r *Row) float64 { return r.ReadGapTotalUpper }),
 	numberColumn("write_gap_total_upper_ms", "upper bound of write_gap_total_ms", func(r *Row) float64 { return r.WriteGapTotalUpper }),
 	numberColumn("gap_floor_ms", "shorter pauses are not outages: the minimum length or, if that is longer, three times the service's ordinary pause", func(r *Row) float64 { return r.GapFloor }),
+	numberColumn("writes_lost_upper", "upper bound of writes_lost, which includes the writes whose loss is neither proven nor ruled out", func(r *Row) float64 { return optional(r.WritesLostUpper) }),
 }
 
 // A csvColumn defines one column of summary.csv, whose cells come from either its text or its number

@@ -6,7 +6,7 @@ import "time"
 type Messages struct {
 	// Consumed means that consumers ran during the load. Otherwise all messages stayed in the broker until the drain.
 	Consumed bool `json:"consumed"`
-	// Drained means that the broker was delivering at the end, and had no more confirmed messages. Only then is
+	// Drained means that the broker delivered every confirmed message, or said that it had no more. Only then is
 	// a missing message lost.
 	Drained    bool          `json:"drained"`
 	Drain      time.Duration `json:"drain_ns"`              // how long the drain took

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"nines/analysis/internal/bounded"
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/stats"
 )
 

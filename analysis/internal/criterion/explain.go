@@ -73,9 +73,9 @@ func (s *sample) whyUnbounded(t *Term) string {
 	case t.isErrorRate():
 		return omittedFailures
 	case id == metric.LostMessages:
-		return "the queue could not be drained"
+		return "the broker may still hold some messages"
 	case t.Metric.Unit == metric.Count && id != metric.GoodputShortfall:
-		return "some keys could not be read back"
+		return "some keys could not be read from a node that is up to date"
 	}
 	return "it had not ended when the next fault began or the trial ended, so measure for longer"
 }

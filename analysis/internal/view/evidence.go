@@ -3,10 +3,10 @@ package view
 import (
 	"slices"
 
-	"nines/analysis/stats"
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
+	"nines/analysis/stats"
 	"nines/results"
 )
 

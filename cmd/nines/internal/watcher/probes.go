@@ -109,4 +109,3 @@ func (v *session) facts(w *prober.Prober, got prober.Result) results.Facts {
 	}
 	return f
 }
-
