@@ -12,7 +12,8 @@ import (
 
 // An outputLog logs the output of a process line by line and remembers the last lines.
 type outputLog struct {
-	to *slog.Logger
+	to      *slog.Logger
+	observe func(line string) // nil unless the server reads its nodes' logs
 
 	mu   sync.Mutex
 	rest []byte // an incomplete line
@@ -52,6 +53,9 @@ func (l *outputLog) Write(b []byte) (int, error) {
 			continue
 		}
 		l.to.Info(line)
+		if l.observe != nil {
+			l.observe(line)
+		}
 		if l.cause == "" && namesCause.MatchString(line) {
 			l.cause = readable(line)
 		}

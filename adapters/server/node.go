@@ -138,6 +138,9 @@ func (n *node) run(ctx context.Context, l *processGroup, index int) (launch, err
 // launch starts p, the process with the given index, on the site.
 func (n *node) launch(l *processGroup, index int, p host.Process) (launch, host.Running, error) {
 	at := launch{slices.Concat(p.Argv, p.Bootstrap), newOutputLog(n.cluster.world.Log(n.place.Name))}
+	if reader, ok := n.cluster.server.(logReader); ok && !p.Once {
+		at.log.observe = reader.ReadLog(n.place.Name, index)
+	}
 	r, err := n.cluster.site.Start(n.place.Name, p, at.log)
 	n.mu.Lock()
 	defer n.mu.Unlock()

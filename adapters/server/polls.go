@@ -26,6 +26,16 @@ func (w *pollWindow) advance(a statusReply, now time.Time) (within time.Duration
 	return within, unanswered
 }
 
+// fail notes a request that failed. If its status still names the leader of the given role, as one that is
+// read from a log can, nothing has changed so far.
+func (w *pollWindow) fail(role bench.Role, a statusReply) {
+	if _, changed := leaderEvent("", role, a.Status); a.Leader != "" && !changed {
+		*w = pollWindow{since: a.asked}
+	} else {
+		w.unanswered = true
+	}
+}
+
 // change returns the event for a reply, and whether the leader or term has changed since the given role.
 func (w *pollWindow) change(node string, role bench.Role, a statusReply) (bench.Event, bool) {
 	e, changed := leaderEvent(node, role, a.Status)

@@ -57,6 +57,13 @@ type Transferrer interface {
 	Transfer(ctx context.Context, from, to host.Place) error
 }
 
+// A logReader is a [Server] that takes the status of a node from its log.
+type logReader interface {
+	// ReadLog is called before each start of a node's process. It returns a function that gets each line of
+	// that process's output, or nil.
+	ReadLog(node string, process int) func(line string)
+}
+
 // A signaller is a site that can kill, stop and pause the processes of its nodes.
 type signaller interface {
 	Crash(node string) error

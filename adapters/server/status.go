@@ -65,7 +65,7 @@ func pollStatus(ctx context.Context, s Server, at host.Place, every time.Duratio
 		status, err := s.Status(requestCtx, at)
 		cancel()
 		if err != nil {
-			window.unanswered = true
+			window.fail(role, statusReply{asked: asked, Status: status})
 			if failed(err); time.Since(last) > Age { // the grace period is only for a node that still responds
 				take(statusReply{asked: asked})
 			}

@@ -55,7 +55,7 @@ processes:
         "*definitions", aws, prometheus, mqtt, web_mqtt, stomp, web_stomp, stream.advertised_*, shovel, federation]
       controlled_env: [RABBITMQ_*, ERL_EPMD_*, ERL_INETRC, ERL_CRASH_DUMP,
         NODENAME, NODE_*, USE_LONGNAME, DIST_PORT, CONFIG_FILE*, "*_FILE", "*_DIR", "*_BASE", LOGS, BOOT_MODULE, SERVER_CODE_PATH]
-      allowed: [kernel.net_*time, kernel.inet_default_*_options, cluster_formation.*retr*, log.*level, log.console.formatter,
+      allowed: [kernel.net_*time, kernel.inet_default_*_options, cluster_formation.*retr*, log.console.formatter,
         RABBITMQ_SERVER_*_ARGS, RABBITMQ_MAX_*, RABBITMQ_SCHEDULER_*, RABBITMQ_*_SIZE, RABBITMQ_FEATURE_FLAGS]
       weaken:
         - {option: ra.wal_sync_method, is: none, durability: crash}
@@ -69,13 +69,14 @@ processes:
 setup: {query: declare}
 ready:
   get: http://{{.Host}}:15672/api/queues/%2F/nines?columns=online
-  headers: &login {Authorization: 'Basic {{base64 (printf "nines:%s" .Secret)}}'}
+  headers: {Authorization: 'Basic {{base64 (printf "nines:%s" .Secret)}}'}
   match: '"online":\[("[^"]+",?){ {{- len .Nodes -}} }\]'
+# The management API does not respond while a node is frozen.
 leader:
-  get: http://{{.Host}}:15672/api/queues/%2F/nines?columns=leader
-  headers: *login
-  address: '"leader":"rabbit@([^"]+)"'
-  interval: 250ms
+  log: "queue 'nines' in vhost '/': \\w+ -> \\w+ in term"
+  match: -> leader in term
+  term: 'in term: (\d+)'
+  interval: 100ms
 
 client: {protocol: amqp, user: nines, password: "{{.Secret}}"}
 

@@ -105,6 +105,8 @@ func (p *probe) String() string {
 		what = p.Method + " " + p.url
 	} else if p.argv != nil {
 		what = host.QuoteArgs(p.argv)
+	} else if p.Line != nil {
+		what = "the latest log line that matches " + strings.TrimPrefix(p.Line.String(), "(?m)")
 	}
 	return fmt.Sprintf("%s (%s:%d): %s", p.Field, p.At.File, p.At.Line, strings.TrimSpace(what))
 }
@@ -116,6 +118,8 @@ func (s *Server) run(ctx context.Context, p *probe, at host.Place) (output strin
 		output, err = s.request(ctx, p, at)
 	case p.argv != nil:
 		output, err = s.execute(ctx, &p.Command, p.values)
+	case p.Line != nil:
+		output, err = s.nodes[at.Name].latestLine()
 	default:
 		output, err = s.client.Query(ctx, at, p.query)
 	}

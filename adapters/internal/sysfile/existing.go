@@ -26,7 +26,7 @@ import (
 func (f *File) Join(settings map[string]string, access wire.Existing) (server.Server, error) {
 	clientOnly := *f
 	clientOnly.Processes, clientOnly.Init, clientOnly.Health = nil, nil, nil
-	if f.Leader != nil && f.Leader.Command.IsSet() || f.Leader.usesVars() {
+	if f.Leader.needsNode() || f.Leader.usesVars() {
 		clientOnly.Leader = nil
 	}
 	s, err := clientOnly.NewServer(settings, "", &access)
@@ -77,13 +77,16 @@ func shareHosts(nodes []host.Place) bool {
 	return len(hosts) < len(nodes)
 }
 
+// needsNode reports whether a check works only on a node that nines started. c may be nil.
+func (c *Check) needsNode() bool { return c != nil && (c.Command.IsSet() || c.Line != nil) }
+
 // FindsLeader reports whether the leader check can be relied on to identify one of the endpoints of an
 // existing cluster. A single endpoint may be a load balancer, and a server may know its nodes by other
 // names than the endpoints have.
 func (f *File) FindsLeader(nodes []host.Place) bool {
 	c := f.Leader
 	switch {
-	case c == nil || c.Command.IsSet() || c.usesVars() || len(nodes) == 1:
+	case c == nil || c.needsNode() || c.usesVars() || len(nodes) == 1:
 		return false
 	case c.Address != nil && !(f.Client.Protocol == "etcd" && c.Query.IsSet()): // etcd's status query is exempt, because it returns endpoint names
 		return !shareHosts(nodes) && !slices.ContainsFunc(nodes, func(at host.Place) bool { return net.ParseIP(wire.Host(at.Client)) == nil })

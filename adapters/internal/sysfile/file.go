@@ -97,7 +97,7 @@ type Process struct {
 	At        Position
 }
 
-// A Check is an HTTP request, a query or a command, with the output that makes it pass.
+// A Check is an HTTP request, a query, a command or a line of the log, with the output that makes it pass.
 type Check struct {
 	Field     string // the name of the check in messages, such as setup
 	Method    string // of an HTTP request
@@ -112,6 +112,7 @@ type Check struct {
 	Status   []int          // the HTTP status codes that pass; nil for 2xx
 	Match    Template       // a regular expression
 	Address  *regexp.Regexp // leader only: captures the leader's name or address
+	Line     *regexp.Regexp // leader only: selects lines of the node's log, the latest of which is the output
 	Term     *regexp.Regexp // leader only: captures the term
 	Interval time.Duration  // 0 for the default
 	At       Position

@@ -40,6 +40,9 @@ func (r *reader) check(f *File, c *Check, n *yaml.Node, names []string, more ...
 		return c
 	}
 	kinds := append(methods(), "query", "command")
+	if c.Field == "leader" {
+		kinds = append(kinds, "log")
+	}
 	switch given = slices.DeleteFunc(given, func(name string) bool { return !slices.Contains(kinds, name) }); {
 	case len(given) != 1:
 		r.Failf(n, "%s: want exactly one of %s", c.Field, strings.Join(kinds, ", "))
@@ -67,10 +70,18 @@ func (r *reader) leader(f *File, n *yaml.Node) *Check {
 		return nil
 	}
 	c := &Check{Field: "leader"}
-	r.check(f, c, n, append(nodeFields(), "Vars"), field{"address", r.capture(&c.Address, "address")}, field{"term", r.capture(&c.Term, "term")})
+	r.check(f, c, n, append(nodeFields(), "Vars"), field{"address", r.capture(&c.Address, "address")}, field{"term", r.capture(&c.Term, "term")},
+		field{"log", func(n *yaml.Node) {
+			var err error
+			if c.Line, err = compile(r.scalar(n)); err != nil {
+				r.Failf(n, "%w", err)
+			}
+		}})
 	switch {
 	case c.Address != nil && c.Match.IsSet():
 		r.Failf(n, "leader: want either match (this node is the leader) or address (which node is the leader)")
+	case c.Line != nil && c.Address == nil && !c.Match.IsSet():
+		r.Failf(n, "leader: a node would stay the leader after its first such line: let log select every change of role, and add match or address")
 	case c.Query.IsSet() && c.Address == nil && !c.Match.IsSet():
 		r.Failf(n, "leader: every node that answers the query would be the leader: add match or address")
 	}

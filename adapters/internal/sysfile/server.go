@@ -46,8 +46,9 @@ type node struct {
 	processes []host.Process
 	// health and leader are nil if the file lacks the check, the site cannot run it, or it waits for .Vars.
 	health, leader atomic.Pointer[probe]
-	position       atomic.Pointer[probe] // nil unless nines started the cluster, and the file has the check
-	restarted      atomic.Bool           // the node has been down since the cluster formed, and has not repeated its setup yet
+	position       atomic.Pointer[probe]   // nil unless nines started the cluster, and the file has the check
+	logged         atomic.Pointer[logLine] // the latest line that the leader check selects; nil if there is none
+	restarted      atomic.Bool             // the node has been down since the cluster formed, and has not repeated its setup yet
 }
 
 // NewServer returns the server for a cluster with these settings, to which it later adds the version that

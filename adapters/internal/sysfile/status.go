@@ -45,24 +45,33 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 		if !errors.Is(err, context.DeadlineExceeded) { // a node that is only slow may still be the leader
 			s.leaders.record(at.Name, view{err: err})
 			n.restarted.Store(s.formed.Load())
+		} else if check := n.leader.Load(); check != nil && check.Line != nil { // its log can still be read
+			return s.leaderStatus(context.WithoutCancel(ctx), check, n), err
 		}
 		return bench.Status{}, err
 	}
 	if err := s.repeatSetup(ctx, n); err != nil {
 		return bench.Status{}, err
 	}
-	check := n.leader.Load()
-	if check == nil {
-		return bench.Status{Up: true, Applied: s.logPosition(ctx, n)}, nil
+	var status bench.Status
+	if check := n.leader.Load(); check != nil {
+		status = s.leaderStatus(ctx, check, n)
 	}
+	status.Up = true
+	status.Applied = s.logPosition(ctx, n)
+	return status, nil
+}
+
+// leaderStatus returns the leader and the term as a node sees them.
+func (s *Server) leaderStatus(ctx context.Context, check *probe, n *node) bench.Status {
 	v := s.checkLeader(ctx, check, n)
 	if !errors.Is(v.err, context.DeadlineExceeded) {
-		s.leaders.record(at.Name, v)
+		s.leaders.record(n.place.Name, v)
 	} else {
-		s.leaders.recordTimeout(at.Name, v.err)
+		s.leaders.recordTimeout(n.place.Name, v.err)
 	}
-	leader, term := s.leaders.accordingTo(at.Name, check.Address == nil)
-	return bench.Status{Up: true, Leader: leader, Term: term, LeaderUnanswered: v.unanswered, Applied: s.logPosition(ctx, n)}, nil
+	leader, term := s.leaders.accordingTo(n.place.Name, check.Address == nil)
+	return bench.Status{Leader: leader, Term: term, LeaderUnanswered: v.unanswered}
 }
 
 func (s *Server) checkHealth(ctx context.Context, n *node) error {
@@ -116,7 +125,7 @@ func (s *Server) checkLeader(ctx context.Context, check *probe, n *node) (v view
 // leader. A check that names the leader says nothing if it fails, and neither does one without a response.
 func (c *Check) deniesLeading(err error) bool {
 	_, transport := errors.AsType[net.Error](err) // includes timeouts
-	return c.Address == nil && !transport
+	return c.Line != nil || c.Address == nil && !transport
 }
 
 // nodeAt returns the name of the node that a text such as 10.0.0.2:8300, rabbit@n2 or 2 refers to, or "".

@@ -1,0 +1,34 @@
+package sysfile
+
+import "errors"
+
+// A logLine is a line of the output of one of a node's processes.
+type logLine struct {
+	process int
+	text    string
+}
+
+// ReadLog returns the function that keeps the lines for a leader check that reads the log, or nil if the file
+// has none. What a process logged before it was restarted no longer says what its role is.
+func (s *Server) ReadLog(node string, process int) func(line string) {
+	check, n := s.file.Leader, s.nodes[node]
+	if check == nil || check.Line == nil || n == nil {
+		return nil
+	}
+	if before := n.logged.Load(); before != nil && before.process == process {
+		n.logged.CompareAndSwap(before, nil)
+	}
+	return func(line string) {
+		if check.Line.MatchString(line) {
+			n.logged.Store(&logLine{process, line})
+		}
+	}
+}
+
+func (n *node) latestLine() (string, error) {
+	line := n.logged.Load()
+	if line == nil {
+		return "", errors.New("the node has logged no such line")
+	}
+	return line.text, nil
+}
