@@ -19,7 +19,7 @@ func TestMetricsAreTheColumns(t *testing.T) {
 		"resolution_ms", "adapter", "reads", "durability", "why_verdict", "time", "success_lo", "success_hi", "warnings",
 		"read_gap_total_ms", "read_slo_outage_total_ms", "write_gap_total_ms", "write_slo_outage_total_ms", "worst_60s_ratio",
 		"worst_1s_user_uptime", "worst_10s_user_uptime", "worst_60s_user_uptime", "baseline_ops_s", "weak_percentiles", "writes_kept", "invalid_metrics",
-		"gap_total_upper_ms", "gap_max_upper_ms", "read_gap_total_upper_ms", "write_gap_total_upper_ms", "gap_floor_ms"}
+		"gap_total_upper_ms", "gap_max_upper_ms", "read_gap_total_upper_ms", "write_gap_total_upper_ms", "gap_floor_ms", "writes_lost_upper"}
 	var columns, metrics []string
 	for _, c := range results.Columns() {
 		if !slices.Contains(others, c.Name) {

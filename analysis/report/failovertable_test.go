@@ -55,7 +55,7 @@ func TestFailoverTableStatesDurability(t *testing.T) {
 	for _, row := range tablesIn(all, "failover-table")[0].Rows {
 		want := "crash"
 		if row[0].System == "paxos" {
-			want = "power loss, no failover"
+			want = "power loss, not a failover"
 		}
 		if got := row[len(row)-1].Text; got != want && row[0].System != "" {
 			t.Errorf("%s: writes survive %q, want %q", row[0].Text, got, want)

@@ -72,6 +72,8 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return ""
 	case t.isErrorRate():
 		return omittedFailures
+	case id == metric.LostWrites && s.trial.Writes == nil:
+		return "all lost writes are counted only if probes write each key once (probes.once)"
 	case id == metric.LostMessages:
 		return "the broker may still hold some messages"
 	case t.Metric.Unit == metric.Count && id != metric.GoodputShortfall:

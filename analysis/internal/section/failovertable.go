@@ -63,7 +63,7 @@ func durabilityLevel(g results.Guarantees) string {
 	case g.Survives == "": // an in-process system, or an older result
 		return g.Durability
 	case g.AsyncReplication && g.Survives != results.DurableNever:
-		return level + ", no failover"
+		return level + ", not a failover"
 	}
 	return level
 }
