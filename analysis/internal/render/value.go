@@ -248,10 +248,10 @@ func legend(cells []section.Cell) (notes []string) {
 	if note := accuracy(cells); note != "" {
 		notes = append(notes, note)
 	}
-	if has(func(_ section.Cell, v view.Value) bool { return v.Censored && v.Unit != metric.Ratio }) {
+	if has(func(c section.Cell, v view.Value) bool { return v.Censored && (v.Unit != metric.Ratio || c.Signed) }) {
 		notes = append(notes, "≥ A lower bound: the measurement ended before the true value was reached.")
 	}
-	if has(func(_ section.Cell, v view.Value) bool { return v.Censored && v.Unit == metric.Ratio }) {
+	if has(func(c section.Cell, v view.Value) bool { return v.Censored && v.Unit == metric.Ratio && !c.Signed }) {
 		notes = append(notes, "≥ The error rate is a lower bound: the log omits the requests that got no response.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
