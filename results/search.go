@@ -12,4 +12,10 @@ type Search struct {
 	MinRate     float64       `json:"min_rate_ops_s"` // lowest open-loop rate; it gives enough operations for a p99
 	MaxRate     float64       `json:"max_rate_ops_s"` // highest open-loop rate
 	MaxSessions int           `json:"max_sessions"`   // most sessions in the closed loop
+
+	// Trials is the number of open-loop trials of each system. It is 0 in older searches, which bisected
+	// the rate. Only those use Confirm and Hold.
+	Trials int `json:"trials,omitempty"`
+	// TimeLimit ends the search of a system early. 0 means no limit.
+	TimeLimit time.Duration `json:"time_limit_ns,omitempty"`
 }

@@ -50,6 +50,11 @@ type Knee struct {
 	Tried int     `json:"tried"`             // valid confirmation trials
 	Lower []Refut `json:"lowered,omitempty"` // the candidates that were not confirmed, in order
 
+	// Low and High are the range of the knee. Every trial at or below Low sustained its rate, and none
+	// at or above High did. High is 0 if the range has no upper end.
+	Low  float64 `json:"low_ops_s,omitempty"`
+	High float64 `json:"high_ops_s,omitempty"`
+
 	// Unverified means that a trial at the knee had an inconclusive consistency check.
 	Unverified bool `json:"unverified,omitempty"`
 }
