@@ -107,7 +107,7 @@ func TestRecoveryNeedsABaselineInAWatch(t *testing.T) {
 	healthy := func(*bench.Sample) {}
 	early := analyzed(watched(10*time.Second, healthy, 500*msec))
 	wantStatus(t, early, "back95 < 5s", threshold.Inconclusive)
-	mustSay(t, summaryOf(t, early, View{}), "1000 0% 20.0 ms") // the latency of the whole watch
+	mustSay(t, summaryOf(t, early, View{}), "99.8 ops/s 20.0 ms") // the latency of the whole watch
 	wantStatus(t, analyzed(watched(10*time.Second, healthy, 3*time.Second)), "back95 < 5s", threshold.Pass)
 }
 

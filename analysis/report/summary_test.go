@@ -77,12 +77,12 @@ func TestSummaryGolden(t *testing.T) {
 	}
 }
 
-// The summary of one system starts with its downtime, fits on a screen of 24 lines, and leaves the definitions to --verbose.
+// The summary of one system starts with the three results, fits on a screen of 24 lines, and leaves the definitions to --verbose.
 func TestAnswerComesFirst(t *testing.T) {
 	all := quickstart()[1:2]
 	got := summaryOf(t, all, View{})
-	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(first, "downtime") || strings.Count(got, "\n") > 24 {
-		t.Errorf("the summary does not start with the downtime, or is too long:\n%s", got)
+	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(flat(first), "2000 ops/s 1.23 ms 2.46 ms 86.5% passed") || strings.Count(got, "\n") > 24 {
+		t.Errorf("the summary does not start with the results, or is too long:\n%s", got)
 	}
 	messages := golden.Open(t)
 	messages.Check(t, "brief", got)
@@ -151,7 +151,7 @@ func TestPartialOutageIsVisible(t *testing.T) {
 // In this recording, a server answered 503 at once for 1.5 s of 7 s.
 func TestFailuresAreNotLatency(t *testing.T) {
 	got := recordedSummary(t, "watch")
-	if !regexp.MustCompile(`latency 350†? 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`downtime 1†? 1\.[45]\d s`).MatchString(flat(got)) {
+	if !regexp.MustCompile(`consistency [\d.]+ ops/s†? 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`downtime 1†? 1\.[45]\d s`).MatchString(flat(got)) {
 		t.Errorf("want an error rate of 21%%, latencies in milliseconds and one outage of 1.5 s:\n%s", got)
 	}
 	mustNotSay(t, got, "> 2 s", "--repeat")

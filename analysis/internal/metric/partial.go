@@ -10,10 +10,12 @@ import (
 // workload shows what fraction of real traffic a dead or hung node affects.
 const (
 	partialWindow = 20   // requests that are evaluated together
-	partialShare  = 0.1  // fraction of a window's requests that must have failed or missed the deadline
 	partialFloor  = 500  // ms; a shorter total is indistinguishable from a scheduling hiccup
 	maxDelayed    = 1000 // ms; requests that are older when an outage begins are not attributed to it
 )
+
+// PartialShare is the fraction of a window's requests that must have failed or missed the deadline.
+const PartialShare = 0.1
 
 // degradation summarizes the periods of a partial outage.
 type degradation struct {
@@ -74,7 +76,7 @@ func partialOutage(s *analysis.Summary, from, to float64) degradation {
 			finish(i)
 		case requests < partialWindow:
 			continue
-		case float64(affected) < partialShare*float64(requests):
+		case float64(affected) < PartialShare*float64(requests):
 			finish(start)
 		case period < 0:
 			period = start

@@ -160,7 +160,7 @@ func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 					classes = append(classes, severityClass(s))
 				}
 				if cell.Class = strings.Join(classes, " "); c.Value != nil {
-					cell.Value = machineNumber(c.Value.Estimate)
+					cell.Value = machineNumber(shownEstimate(c))
 				}
 				if c.System != "" {
 					row.System = oneLine(c.System)

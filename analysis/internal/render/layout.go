@@ -68,14 +68,7 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 	if table.Title != "" {
 		lines = t.paragraph(table.Title)
 	}
-	columns := make([]layoutColumn, len(table.Columns))
-	for i := range columns {
-		c := &columns[i]
-		c.kind, c.heading = table.Columns[i].Kind, g.Headings[i]
-		for _, row := range g.Rows {
-			c.cells, c.main, c.tail = append(c.cells, row[i]), max(c.main, length(row[i].Main)), max(c.tail, length(row[i].Tail))
-		}
-	}
+	columns := layoutColumns(table, g)
 	keys, indent := table.Keys, ""
 	var groups []Text
 	if table.Grouped {
@@ -99,6 +92,42 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 		lines = append(lines, t.paragraph(n)...)
 	}
 	return lines
+}
+
+// shortestTable is like [Terminal.table], but puts the names of groups beside their first rows if nothing
+// then has to wrap or fold, and that saves lines.
+func (t Terminal) shortestTable(table *section.Table, g Grid, notes []string) []string {
+	grouped := t.table(table, g, notes)
+	if !table.Grouped {
+		return grouped
+	}
+	flat := *table
+	flat.Grouped = false
+	for r := 1; r < len(g.Rows); r++ {
+		if table.Rows[r][0] == table.Rows[r-1][0] {
+			g.Rows[r][0] = Text{}
+		}
+	}
+	needed := -gutter
+	for _, c := range layoutColumns(table, g) {
+		needed += max(c.main+c.tail, c.unbreakable()) + gutter
+	}
+	if lines := t.table(&flat, g, notes); needed <= t.width() && len(lines) < len(grouped) {
+		return lines
+	}
+	return grouped
+}
+
+func layoutColumns(table *section.Table, g Grid) []layoutColumn {
+	columns := make([]layoutColumn, len(table.Columns))
+	for i := range columns {
+		c := &columns[i]
+		c.kind, c.heading = table.Columns[i].Kind, g.Headings[i]
+		for _, row := range g.Rows {
+			c.cells, c.main, c.tail = append(c.cells, row[i]), max(c.main, length(row[i].Main)), max(c.tail, length(row[i].Tail))
+		}
+	}
+	return columns
 }
 
 // fold splits the columns into as few blocks as the width allows. Each block starts with the key

@@ -112,8 +112,11 @@ func (m *Markdown) table(level int, t *section.Table) {
 // RunMarkdown renders tables.md.
 func RunMarkdown(r *section.Report) ([]byte, error) {
 	m, s := NewMarkdown(r.Title()), r.Summary()
-	m.Messages(slices.Concat(s.Headline, s.Context, s.Warnings, r.YearMessages())...)
-	m.Parts(r.Parts(section.Markdown)...)
+	opening, rest := section.Opening(r.Parts(section.Markdown))
+	m.Messages(s.Headline...)
+	m.Parts(opening...)
+	m.Messages(slices.Concat(s.Context, s.Warnings, r.YearMessages())...)
+	m.Parts(rest...)
 	if len(r.Manifest.Command) > 0 {
 		m.heading(2, "To repeat this run")
 		fmt.Fprintf(&m.out, "```\n%s\n```\n", strings.ReplaceAll(oneLine(r.Manifest.CommandLine()), "```", "'''"))

@@ -23,6 +23,7 @@ type page struct {
 
 	Headline, Context, Warnings, Years []section.Message
 	Differences                        []htmlTable // differences between two compared runs
+	Opening                            []htmlTable // the results of each system
 	Board                              board
 	Changes                            []changePanel
 	Method                             []string // explains how a comparison was computed
@@ -68,7 +69,11 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	p, s := newPage(r.Title(), r.Summaries), r.Summary()
 	p.Subtitle, p.Headline, p.Warnings, p.Controls = subtitle(r), s.Headline, s.Warnings, r.Run.Purpose == view.NegativeControl
 	p.Context = s.Context
-	for _, part := range parts {
+	opening, rest := section.Opening(parts)
+	for _, part := range opening {
+		p.Opening = p.tables(part.Tables...)
+	}
+	for _, part := range rest {
 		switch part.Place {
 		case section.Lead:
 			p.Lead = append(p.Lead, p.tables(part.Tables...)...)
@@ -167,7 +172,7 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 			p.figures(optional(plot.Doubt(all)), section.InDoubt), p.figures(optional(plot.Load(all)), section.ResponseTime, section.OpenLoop))
 		p.DetailFigures = slices.Concat(p.figures(plot.Outages(all), section.Outage, section.Censored), p.figures(optional(plot.Lost(all)), section.Probes))
 		if few && !r.Run.Any(func(f *results.Facts) bool { return f.Shared != nil }) {
-			p.DetailFigures = append(p.DetailFigures, p.figures([]plot.Chart{plot.Percentiles(all)}, section.ResponseTime)...)
+			p.LeadFigures = append(p.LeadFigures, p.figures([]plot.Chart{plot.Percentiles(all)}, section.ResponseTime)...)
 		}
 		if few {
 			p.DetailFigures = append(p.DetailFigures, p.figures(optional(plot.Windows(all)), section.Deadline)...)

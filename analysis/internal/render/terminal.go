@@ -44,9 +44,9 @@ func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
 	var explained []string
 	for i := range s.Tables {
 		table, grid := &s.Tables[i], Format(&s.Tables[i])
-		notes := slices.DeleteFunc(slices.Clone(grid.Legend), func(n string) bool { return slices.Contains(explained, n) })
+		notes := slices.DeleteFunc(slices.Concat(table.Notes, grid.Legend), func(n string) bool { return slices.Contains(explained, n) })
 		explained = append(explained, notes...)
-		blocks = append(blocks, t.table(table, grid, slices.Concat(table.Notes, notes)))
+		blocks = append(blocks, t.shortestTable(table, grid, notes))
 	}
 	var last []string
 	for _, l := range links {

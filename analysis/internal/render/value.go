@@ -116,6 +116,12 @@ func (f *formatter) cell(c section.Cell) Text {
 	if t.Main = f.estimate(v, c.Signed); !v.Present() {
 		return t
 	}
+	if c.Complement {
+		main, bound := complement(v)
+		t.Main = main
+		t.Tail += bound
+		return t
+	}
 	if c.OfBase && v.Base > 0 {
 		t.Main += " of " + number(metric.Count, v.Base, 1)
 	}
@@ -125,6 +131,27 @@ func (f *formatter) cell(c section.Cell) Text {
 		t.Tail += " (" + s + ")"
 	}
 	return t
+}
+
+// complement formats 1 minus a fraction. It adds the lower bound if the fraction may be over 10% higher.
+func complement(v view.Value) (main, bound string) {
+	switch {
+	case v.Censored && v.Estimate < 1:
+		return "≤ " + percent(1-v.Estimate), ""
+	case belowFloor(v):
+		return "over " + percent(1-v.Floor), ""
+	case !v.Censored && v.Upper > 1.1*v.Estimate:
+		bound = " (at least " + percent(1-v.Upper) + ")"
+	}
+	return percent(1 - v.Estimate), bound
+}
+
+// shownEstimate is the number that a cell with a value shows.
+func shownEstimate(c section.Cell) float64 {
+	if c.Complement {
+		return 1 - c.Value.Estimate
+	}
+	return c.Value.Estimate
 }
 
 // Value formats a value with its unit, for use in a sentence or beside a bar.
@@ -251,8 +278,13 @@ func legend(cells []section.Cell) (notes []string) {
 	if has(func(c section.Cell, v view.Value) bool { return v.Censored && (v.Unit != metric.Ratio || c.Signed) }) {
 		notes = append(notes, "≥ A lower bound: the measurement ended before the true value was reached.")
 	}
-	if has(func(c section.Cell, v view.Value) bool { return v.Censored && v.Unit == metric.Ratio && !c.Signed }) {
+	if has(func(c section.Cell, v view.Value) bool {
+		return v.Censored && v.Unit == metric.Ratio && !c.Signed && !c.Complement
+	}) {
 		notes = append(notes, "≥ The error rate is a lower bound: the log omits the requests that got no response.")
+	}
+	if has(func(c section.Cell, v view.Value) bool { return v.Censored && c.Complement && v.Estimate < 1 }) {
+		notes = append(notes, "≤ An upper bound: an outage had not ended when the measurement did.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
 		notes = append(notes, "≈ Slow requests came in bursts, so this percentile rests on few independent events.")

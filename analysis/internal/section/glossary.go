@@ -32,6 +32,7 @@ const (
 	Deadline
 	Probes
 	Outage
+	Availability
 	Episode
 	Censored
 	Confidence
@@ -54,6 +55,7 @@ var concepts = [...]Term{
 	Deadline:       {"deadline", "Deadline (latency SLO)", "A request is within the SLO if it succeeds within the deadline of its scheduled send time. Goodput and the success ratio count only those requests."},
 	Probes:         {"probes", "Probes", "Small requests that are sent to each node at a fixed rate, apart from the workload. Downtime is measured from probes, so its resolution is one probe period, or two for reads or writes alone."},
 	Outage:         {"outage", "Full outage", "A period in which no successful response to a probe arrived from any node, or in which every probe that was sent failed. It must be longer than three probe periods, and than three times the service's ordinary pause. This is what a recovery time objective (RTO) is compared with. In a sharded system it is the outage of the worst shard."},
+	Availability:   {"availability", "Availability", "One minus the downtime divided by the measured period, both summed over a system's trials. It describes the run's schedule of faults, not a year. Without an outage it is shown as over the value that the shortest detectable outage would give. A run without probes shows the fraction of the requests that succeeded within the deadline instead."},
 	Episode:        {"episode", "Episode", "One injection of a fault. It lasts until the next fault or the end of the trial, and its times count from the start of the injection."},
 	Censored:       {"censored", "Censored value", "An outage that had not ended when the next fault or the end of the trial came is a lower bound, marked ≥. It stays in every statistic as a lower bound."},
 	Confidence:     {"confidence", "Confidence intervals and significance", "Values are medians over trials or episodes; counts are totals, and error rates are pooled. The 95% confidence interval of a median comes from order statistics and needs 6 samples. A system is marked as the best only if a Mann-Whitney test separates it from every competitor at p ≤ 0.05, adjusted for all comparisons in the summary (Westfall and Young)."},

@@ -125,7 +125,11 @@ func consistency(run *view.Run) (all []Message) {
 	}
 	for _, o := range outcomes {
 		m := checked(o.properties, o.trials)
-		if m.Label = "Consistency"; len(byBase(run)) > 1 {
+		m.Label = "Consistency"
+		switch {
+		case len(outcomes) == 1 && m.Severity == view.Good: // a fragment like the setup's lines, so that it fits on one line
+			m.Text = strings.TrimSuffix(m.Text, ".")
+		case len(byBase(run)) > 1:
 			m.Label += " of " + systemsOf(o.trials)
 		}
 		all = append(all, m)

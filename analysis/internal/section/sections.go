@@ -35,6 +35,7 @@ var sections = []struct {
 	{"snapshots", Lead, everywhere | Live, nil, tables(snapshots)},
 	{"redundancy", Lead, everywhere | Live, nil, several(redundancy)},
 	{"tolerance", Lead, everywhere | Live, nil, several(tolerance)},
+	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table { return r.results(false) })},
 	{"failover-table", Lead, files, measurement, tables(failoverTable, failoverCells, productVersions)},
 	{"overview", Lead, files | Live, measurement, several(func(r *Report) []Table { return r.overview(false) })},
 
@@ -65,6 +66,10 @@ var sections = []struct {
 	{"faults", Faults, files, measurement, faultParts},
 	{"systems", Systems, Page, measurement, systemParts},
 }
+
+// resultsSection is the section with one row per system. It opens a report, unless the run was made to
+// answer another question.
+const resultsSection = "results"
 
 var measurement = []view.Purpose{view.Measurement}
 
@@ -155,6 +160,14 @@ func (r *Report) Parts(output Output) (all []Part) {
 		}
 	}
 	return all
+}
+
+// Opening splits off the tables that come before everything else but the headline.
+func Opening(parts []Part) (opening, rest []Part) {
+	if len(parts) > 0 && parts[0].Section == resultsSection {
+		return parts[:1], parts[1:]
+	}
+	return nil, parts
 }
 
 // Title is the run's name.

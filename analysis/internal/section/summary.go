@@ -8,8 +8,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/analysis/stats"
-	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -46,7 +44,7 @@ func (r *Report) Summary() Summary {
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
 	if len(s.Tables) == 0 {
-		s.Tables = r.overview(true)
+		s.Tables = slices.Concat(r.results(true), r.overview(true))
 		notes = slices.Concat(overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
@@ -74,14 +72,16 @@ func (t *Table) keepFirst(rows int) {
 	}
 }
 
-// overview returns the general tables of the summary, with downtime first. If short is set, it truncates
-// them and notes the omission.
+// overview returns the general tables that follow [Report.results], with downtime first. If short is set, it
+// truncates them, and leaves out the latency unless it has confidence intervals.
 func (r *Report) overview(short bool) []Table {
 	run, systems := r.Run, r.Run.Systems
-	latency := latencyOverview(run, systems)
 	if short {
-		latency.keepFirst(summarySystems)
 		systems = systems[:min(len(systems), summarySystems)]
+	}
+	latency := latencyOverview(run, systems)
+	if short && !slices.ContainsFunc(values([]Table{latency}), view.Value.HasInterval) {
+		latency = Table{}
 	}
 	var outages, faults, failovers Table
 	if len(run.Faults) == 0 || isWatch(run) { // a watch can have outages without a marked fault
@@ -110,43 +110,6 @@ func (r *Report) overview(short bool) []Table {
 // breaksDown reports whether the results per fault say more than the trial's totals.
 func breaksDown(t *analysis.Summary) bool {
 	return len(t.Episodes) != 1 || t.Gaps.Count > 1 || t.Gaps.Total-t.Episodes[0].Out.Total > t.Gaps.Resolution
-}
-
-// latencyOverview shows the error rate beside the latency of the successful requests.
-func latencyOverview(run *view.Run, systems []*view.System) Table {
-	if run.Any(func(f *results.Facts) bool { return f.Elsewhere != nil && f.Elsewhere.Untimed }) {
-		return Table{}
-	}
-	title, ids, highest := "Before the first fault", []metric.ID{metric.BaselineRequests, metric.BaselineErrorRate}, metric.BaselineMax
-	if !run.HasBaseline() {
-		title, ids, highest = "Requests", []metric.ID{metric.Requests, metric.ErrorRate}, metric.LatencyMax
-	}
-	ids = append(ids, run.SpeedMetrics()...)
-	p99 := ids[len(ids)-1].Metric()
-	sparse := slices.ContainsFunc(systems, func(s *view.System) bool { return !s.Value(p99).Present() && s.Value(highest.Metric()).Present() })
-	if sparse {
-		ids = append(ids, highest)
-	}
-	t := Table{Title: title, Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
-	t.addColumns(Interval, metrics(ids...))
-	trials := 0
-	for i, s := range systems {
-		t.addValues(s, metrics(ids...), systemCell(s))
-		for j, id := range ids {
-			t.Rows[i][1+j].Best = run.Wins(s, id, view.Fault{})
-		}
-		trials = max(trials, s.Value(p99).N, s.Value(highest.Metric()).N)
-	}
-	note := "Latency counts successful requests only."
-	if trials > 1 {
-		note = "Latency counts successful requests only, and is the median over trials."
-	}
-	if sparse {
-		note += fmt.Sprintf(" A p99 needs %d per trial.", stats.SampleSizeFor(0.99, view.Level))
-	}
-	t.define(note)
-	t.noteBest(run)
-	return t.pruned()
 }
 
 // costOverview shows what a request costs, for a run in virtual time without faults or probes. Such a run
@@ -193,10 +156,12 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) Table {
 	downtime, shown := run.DowntimeMetric().Metric(), faultMetrics(run, systems, faults)
 	var firstWrites []Cell
+	unexplained := false
 	t := byFault("Faults", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)
 		addAffected(in, shown, cells)
 		firstWrites = append(firstWrites, firstWriteCell(in))
+		unexplained = unexplained || failedWhileUp(in.Value(metric.ErrorRate.Metric()), cells[0].Value.Estimate/activeTime(in))
 		return true
 	})
 	t.Inline, t.Columns[t.Keys+1].Spread = true, IntervalOrRange
@@ -210,6 +175,9 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 	}
 	t.define(n + ".")
 	t.explain(run, shown, " while the fault was active")
+	if unexplained && !hasMessages(run) { // a broker's table has no error rate
+		t.note(errorsWithoutDowntime(run))
+	}
 	t.addFirstWrites(firstWrites)
 	t.noteBest(run)
 	return t
@@ -312,40 +280,8 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 		}
 	}
 	if run.Any(func(f *results.Facts) bool { return f.Guarantees.Partitioned }) {
-		t.note("In a sharded system, downtime is that of the worst shard.")
+		t.note(shardNote)
 	}
-}
-
-// noteBest explains the mark of a significantly best value, if the table has one.
-func (t *Table) noteBest(run *view.Run) {
-	if !slices.ContainsFunc(slices.Concat(t.Rows...), func(c Cell) bool { return c.Best }) {
-		return
-	}
-	t.note("* Significantly better than " + competitors(run) + " (95% confidence).")
-}
-
-// competitors describes the systems that a winner was compared with.
-func competitors(run *view.Run) string {
-	s := "the other systems"
-	if run.Any(func(f *results.Facts) bool { return len(f.Nodes) < 2 }) && len(run.Systems) > 2 {
-		s = "the other replicated systems"
-	}
-	var conditions []string
-	if len(run.Comparable()) > 1 {
-		conditions = append(conditions, "the same settings")
-	}
-	for _, t := range run.Trials {
-		if view.StatusOf(t) != view.Valid {
-			conditions = appendNew(conditions, "valid results")
-		}
-		if t.Writes != nil && t.Writes.Lost > 0 {
-			conditions = appendNew(conditions, "(for downtime) no lost writes")
-		}
-	}
-	if len(conditions) > 0 {
-		s += " with " + humanize.All(conditions)
-	}
-	return s
 }
 
 // longestFaults are the n faults with the longest downtime, in schedule order.
@@ -360,32 +296,4 @@ func longestFaults(run *view.Run, n int) []view.Fault {
 	}
 	ranked := slices.SortedStableFunc(slices.Values(run.Faults), func(a, b view.Fault) int { return cmp.Compare(longest[b], longest[a]) })
 	return slices.DeleteFunc(slices.Clone(run.Faults), func(f view.Fault) bool { return !slices.Contains(ranked[:n], f) })
-}
-
-// Ranking says in sentences which systems are significantly the best, or that none is.
-func Ranking(run *view.Run) (sentences []string) {
-	if !slices.ContainsFunc(run.Comparable(), func(g []*view.System) bool { return len(g) > 1 }) {
-		return nil
-	}
-	const mostNamed = 4
-	var systems []*view.System
-	wins := map[*view.System][]string{}
-	for _, w := range run.Winners() {
-		what := w.Metric.Metric().Label
-		if w.Fault != (view.Fault{}) {
-			what += " under " + FaultName(w.Fault)
-		}
-		systems, wins[w.System] = appendNew(systems, w.System), append(wins[w.System], what)
-	}
-	for _, s := range systems {
-		what := humanize.All(wins[s])
-		if len(wins[s]) > mostNamed {
-			what = fmt.Sprintf("the %d values shown in bold", len(wins[s]))
-		}
-		sentences = append(sentences, fmt.Sprintf("%s is significantly better than %s in %s.", s.Name, competitors(run), what))
-	}
-	if len(sentences) == 0 {
-		return []string{"No system is significantly better than all the others (95% confidence)."}
-	}
-	return sentences
 }

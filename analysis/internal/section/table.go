@@ -62,6 +62,8 @@ type Cell struct {
 	OfBase bool        // show the value as a part of its base: 177 of 612
 	Signed bool        // the value is a change
 	Best   bool        // the value is significantly the best
+	// Complement shows 1 minus the value, and turns its bounds around: a fraction of downtime as availability.
+	Complement bool
 
 	Text     string
 	Status   view.Status // status of the results that the text describes

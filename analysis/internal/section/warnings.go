@@ -188,9 +188,13 @@ func samplingNote(run *view.Run) []Message {
 			most, noun, per = max(most, s.Under(f).Value(run.DowntimeMetric().Metric()).N), "injection", "per fault"
 		}
 	}
+	ranking := Ranking(run)
+	undecided := len(ranking) > 0 && len(run.Winners()) == 0
 	switch enough := most >= stats.SampleSizeFor(0.5, view.Level); {
-	case enough && len(run.Winners()) == 0 && len(Ranking(run)) > 0:
-		return []Message{{Severity: view.Info, Label: "Note", Text: Ranking(run)[0]}}
+	case undecided && most > 0 && !run.CanDiffer() && !run.External():
+		return []Message{{Label: "Note", Text: ranking[0] + moreTrials(run), Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}
+	case undecided && enough:
+		return []Message{{Severity: view.Info, Label: "Note", Text: ranking[0]}}
 	case enough || most == 0 || run.External():
 		return nil
 	}

@@ -15,11 +15,14 @@ const permutations = 10_000
 // that cannot is not tested, and is not adjusted for (Tarone, Biometrics 46, 1990).
 func Testable(n, m int) bool { return leastP(n, m) <= Alpha }
 
+// Attainable reports whether n and m samples can give a significant result among independent tests.
+func Attainable(n, m, tests int) bool { return leastP(n, m)*float64(max(1, tests)) <= Alpha }
+
 // SamplesFor is the number of samples per side with which a clear difference is significant even
 // if all the given tests are independent. Correlated tests need fewer.
 func SamplesFor(tests int) int {
 	n := 1
-	for leastP(n, n)*float64(max(1, tests)) > Alpha {
+	for !Attainable(n, n, tests) {
 		n++
 	}
 	return n

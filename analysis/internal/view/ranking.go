@@ -31,10 +31,12 @@ func (r *Run) Wins(s *System, id metric.ID, f Fault) bool {
 }
 
 // HasBaseline reports whether the summary shows speed before the first fault. It does not for a run without
-// faults, or for a watch that was annotated in its first second.
+// faults, for one that starts with a fault, or for a watch that was annotated in its first second.
 func (r *Run) HasBaseline() bool {
 	const shortest = 1000 // ms
-	return len(r.Faults) > 0 && !slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return t.Facts.MinOutage > 0 && t.Steady.To < shortest })
+	annotatedEarly := func(t *analysis.Summary) bool { return t.Facts.MinOutage > 0 && t.Steady.To < shortest }
+	hasRequests := func(t *analysis.Summary) bool { return t.Steady.Response.N > 0 }
+	return len(r.Faults) > 0 && slices.ContainsFunc(r.Trials, hasRequests) && !slices.ContainsFunc(r.Trials, annotatedEarly)
 }
 
 // SpeedMetrics are the metrics by which the summary compares speed: before the first fault, or
@@ -80,6 +82,24 @@ func (r *Run) rank() (winners []Winner) {
 		}
 	}
 	return winners
+}
+
+// CanDiffer reports whether the run has enough samples for a difference to be significant, if it is large
+// enough. The more pairs are tested, the more samples that takes.
+func (r *Run) CanDiffer() bool {
+	var sizes [][2]int
+	tests := 0
+	for _, field := range r.contests() {
+		for i, a := range field {
+			for _, b := range field[i+1:] {
+				sizes = append(sizes, [2]int{a.Value.N, b.Value.N})
+				if _, tested := familyOf(a.Value, b.Value); tested {
+					tests++
+				}
+			}
+		}
+	}
+	return slices.ContainsFunc(sizes, func(n [2]int) bool { return significance.Attainable(n[0], n[1], tests) })
 }
 
 func compareValues(a, b Value, better results.Wish) int {
@@ -145,17 +165,14 @@ func Differ(pairs [][2]Value) []bool {
 	var tested []int
 	promising := false
 	for i, p := range pairs {
-		if p[0].Estimate > p[1].Estimate {
-			p[0], p[1] = p[1], p[0]
-		}
-		lower := bounded.Uppers(p[0].Evidence.ForComparison())
-		upper := bounded.Lowers(p[1].Evidence.ForComparison())
-		all := slices.Concat(lower, upper)
-		if !significance.Testable(len(lower), len(upper)) || slices.Min(all) == slices.Max(all) || stats.Median(lower) > stats.Median(upper) {
+		f, ok := familyOf(p[0], p[1])
+		if !ok {
 			continue
 		}
-		promising = promising || stats.MannWhitney(lower, upper) <= significance.Alpha
-		families, tested = append(families, stats.Family{N: len(lower), Figures: [][]float64{all}}), append(tested, i)
+		all := f.Figures[0]
+		promising = promising || stats.MannWhitney(all[:f.N], all[f.N:]) <= significance.Alpha
+		families = append(families, f)
+		tested = append(tested, i)
 	}
 	differ := make([]bool, len(pairs))
 	if promising { // skip the slow adjustment if no raw p-value is significant, since it only raises them
@@ -164,4 +181,18 @@ func Differ(pairs [][2]Value) []bool {
 		}
 	}
 	return differ
+}
+
+// familyOf returns the samples by which two values are compared, and whether a test could tell them apart.
+func familyOf(a, b Value) (f stats.Family, testable bool) {
+	if a.Estimate > b.Estimate {
+		a, b = b, a
+	}
+	lower := bounded.Uppers(a.Evidence.ForComparison())
+	upper := bounded.Lowers(b.Evidence.ForComparison())
+	all := slices.Concat(lower, upper)
+	if !significance.Testable(len(lower), len(upper)) || slices.Min(all) == slices.Max(all) || stats.Median(lower) > stats.Median(upper) {
+		return stats.Family{}, false
+	}
+	return stats.Family{N: len(lower), Figures: [][]float64{all}}, true
 }

@@ -1,0 +1,124 @@
+package section
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/analysis/stats"
+	"nines/internal/humanize"
+	"nines/results"
+)
+
+// An availabilityMeasure is the one kind of availability that a summary shows.
+type availabilityMeasure struct {
+	column  Column
+	meaning string // a sentence, or "" if nothing was measured
+	cell    func(*view.System) Cell
+}
+
+// availabilityOf measures availability by time, from the same downtime as the table of faults. Without probes it
+// counts requests instead. That would flatter a closed loop, which sends few requests during an outage.
+func availabilityOf(run *view.Run) availabilityMeasure {
+	byTime := func(heading string, downtime metric.ID, meaning string) availabilityMeasure {
+		return availabilityMeasure{
+			column:  numberColumn(heading).defined(Availability.Term()),
+			meaning: meaning,
+			cell: func(s *view.System) Cell {
+				c := value(s.FractionOfTime(downtime.Metric()))
+				c.Complement = true
+				return c
+			},
+		}
+	}
+	probed := slices.ContainsFunc(run.Trials, func(t *analysis.Summary) bool { return t.Gaps.Measured })
+	switch {
+	case probed && run.DowntimeMetric() != metric.WriteDowntime:
+		return byTime("availability", metric.TotalDowntime, "Availability is the time without a full outage.")
+	case probed && hasMessages(run):
+		return byTime("publish availability", metric.PublishDowntime, "Availability is the time without a publish outage.")
+	case probed:
+		return byTime("write availability", metric.WriteDowntime, "Availability is the time without a write outage.")
+	}
+	up := availabilityMeasure{column: numberColumn("request availability").defined(Availability.Term())}
+	if run.Any(func(f *results.Facts) bool { return f.Arrivals == "closed" || f.Elsewhere != nil }) {
+		up.column.Heading = "availability"
+		up.cell = func(*view.System) Cell { return text("not measured") }
+		return up
+	}
+	up.meaning = "Without probes, availability is the fraction of the requests that succeeded within the deadline."
+	up.cell = func(s *view.System) Cell { return value(s.Value(pooledSuccessRatio())) }
+	return up
+}
+
+// pooledSuccessRatio is the success ratio of the requests of all trials together.
+func pooledSuccessRatio() metric.Metric {
+	m := metric.SuccessRatio.Metric()
+	m.Aggregate = metric.Pooled
+	read := m.Trial
+	return m.FromTrial(func(t *analysis.Summary) metric.Sample {
+		x := read(t)
+		x.Base = float64(t.Counts.Due)
+		return x
+	})
+}
+
+// noteAvailability says what the availability of a table means, and what it cannot be compared with.
+func (t *Table) noteAvailability(run *view.Run, systems []*view.System, up availabilityMeasure) {
+	if up.meaning == "" {
+		return
+	}
+	note := up.meaning
+	if len(run.Faults) > 0 && run.Any(func(f *results.Facts) bool { return f.Probe > 0 }) {
+		note += " For a year, run nines project."
+	}
+	t.note(note)
+	errors := speedOf(run, systems).errors.Metric()
+	for _, s := range systems {
+		if faults := analysis.Spared(s.Trials, run.Trials); len(faults) > 0 {
+			t.note(fmt.Sprintf("Do not compare the availability of %s: it was spared %s.", s.Base(), humanize.All(faults)))
+		}
+		c := up.cell(s)
+		if !c.Complement {
+			continue
+		}
+		if s.Facts().Guarantees.Partitioned {
+			t.note(shardNote)
+		}
+		if failedWhileUp(s.Value(errors), c.Value.Estimate) {
+			t.note(errorsWithoutDowntime(run))
+		}
+	}
+}
+
+const shardNote = "In a sharded system, downtime and availability are those of the worst shard."
+
+// failedWhileUp reports whether many requests failed in a period, and its fraction of downtime accounts for less
+// than half of them.
+func failedWhileUp(errorRate view.Value, downtime float64) bool {
+	return errorRate.Estimate >= metric.PartialShare && downtime < errorRate.Estimate/2
+}
+
+// activeTime is the median time for which some injections were active, in ms.
+func activeTime(in view.Injections) float64 {
+	var lengths []float64
+	for _, e := range in.Episodes {
+		end := min(float64(e.End), 1000*e.Trial.Facts.Duration.Seconds())
+		lengths = append(lengths, end-float64(e.Start))
+	}
+	return stats.Median(lengths)
+}
+
+// errorsWithoutDowntime says why a high error rate does not contradict a short downtime.
+func errorsWithoutDowntime(run *view.Run) string {
+	what := "probe"
+	if run.Any(withoutProbes) {
+		what = "request"
+	}
+	if run.DowntimeMetric() == metric.WriteDowntime {
+		what = "write " + what
+	}
+	return "Downtime is time in which no " + what + " succeeds. A high error rate with little downtime means that some requests failed while others succeeded."
+}

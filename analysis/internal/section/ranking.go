@@ -1,0 +1,119 @@
+package section
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/significance"
+	"nines/analysis/internal/view"
+	"nines/internal/humanize"
+	"nines/results"
+)
+
+// noteBest explains the mark of a significantly best value, if the table has one.
+func (t *Table) noteBest(run *view.Run) {
+	if !slices.ContainsFunc(slices.Concat(t.Rows...), func(c Cell) bool { return c.Best }) {
+		return
+	}
+	t.note("* Significantly better than " + competitors(run) + " (95% confidence).")
+}
+
+// competitors describes the systems that a winner was compared with.
+func competitors(run *view.Run) string {
+	s := "the other systems"
+	if run.Any(func(f *results.Facts) bool { return len(f.Nodes) < 2 }) && len(run.Systems) > 2 {
+		s = "the other replicated systems"
+	}
+	var conditions []string
+	if len(run.Comparable()) > 1 {
+		conditions = append(conditions, "the same settings")
+	}
+	for _, t := range run.Trials {
+		if view.StatusOf(t) != view.Valid {
+			conditions = appendNew(conditions, "valid results")
+		}
+		if t.Writes != nil && t.Writes.Lost > 0 {
+			conditions = appendNew(conditions, "(for downtime) no lost writes")
+		}
+	}
+	if len(conditions) > 0 {
+		s += " with " + humanize.All(conditions)
+	}
+	return s
+}
+
+// Ranking says in sentences which systems are significantly the best, that none is, or that the run
+// cannot tell.
+func Ranking(run *view.Run) (sentences []string) {
+	if !slices.ContainsFunc(run.Comparable(), func(g []*view.System) bool { return len(g) > 1 }) {
+		return nil
+	}
+	const mostNamed = 4
+	var systems []*view.System
+	wins := map[*view.System][]string{}
+	for _, w := range run.Winners() {
+		what := w.Metric.Metric().Label
+		if w.Fault != (view.Fault{}) {
+			what += " under " + FaultName(w.Fault)
+		}
+		systems, wins[w.System] = appendNew(systems, w.System), append(wins[w.System], what)
+	}
+	for _, s := range systems {
+		what := humanize.All(wins[s])
+		if len(wins[s]) > mostNamed {
+			what = fmt.Sprintf("the %d values shown in bold", len(wins[s]))
+		}
+		sentences = append(sentences, fmt.Sprintf("%s is significantly better than %s in %s.", s.Name, competitors(run), what))
+	}
+	switch {
+	case len(sentences) > 0:
+		return sentences
+	case run.CanDiffer():
+		return []string{"No system is significantly better than all the others (95% confidence)."}
+	}
+	return []string{tooFewTrials(run)}
+}
+
+// repeatsOf is the largest number of trials that a system has with the same settings and faults.
+func repeatsOf(run *view.Run) (repeats int) {
+	for _, s := range run.Cells {
+		var seen []int
+		for _, t := range s.Trials { // the parts of a trial share its repeat number
+			seen = appendNew(seen, t.Facts.Repeat)
+		}
+		repeats = max(repeats, len(seen))
+	}
+	return repeats
+}
+
+// moreTrials returns the advice that follows [tooFewTrials], or "" if the run has already taken it.
+func moreTrials(run *view.Run) string {
+	const advised = 10
+	if repeatsOf(run) >= advised {
+		return ""
+	}
+	return fmt.Sprintf(" Use --repeat %d to compare systems.", advised)
+}
+
+// tooFewTrials says why no difference between the systems of a run could have been significant.
+func tooFewTrials(run *view.Run) string {
+	repeats := repeatsOf(run)
+	flawed := slices.ContainsFunc(run.Trials, func(t *analysis.Summary) bool { return view.StatusOf(t) != view.Valid })
+	switch {
+	case repeats == 1:
+		return "One trial cannot show a difference."
+	case flawed && significance.Testable(repeats, repeats):
+		return "Too few trials are valid to show a difference."
+	}
+	return fmt.Sprintf("%s trials per system cannot show a difference.", capitalized(inWords(repeats)))
+}
+
+// inWords spells out a number below ten, so that it can begin a sentence.
+func inWords(n int) string {
+	words := []string{"zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"}
+	if n < len(words) {
+		return words[n]
+	}
+	return fmt.Sprint(n)
+}

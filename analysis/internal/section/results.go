@@ -1,0 +1,221 @@
+package section
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/analysis/stats"
+	"nines/internal/humanize"
+	"nines/results"
+)
+
+// results returns the first table of a summary: how fast, how available and how correct each system was. If
+// short is set, it truncates the table and notes the omission.
+func (r *Report) results(short bool) []Table {
+	run := r.Run
+	if len(run.Trials) == 0 || isUntimed(run) {
+		return nil
+	}
+	systems := run.Systems
+	if short {
+		systems = systems[:min(len(systems), summarySystems)]
+	}
+	speed, up := speedOf(run, systems), availabilityOf(run)
+	shown := []metric.ID{speed.throughput}
+	if slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(speed.errors.Metric()).Estimate > 0 }) {
+		shown = append(shown, speed.errors) // latency means little without it
+	}
+	shown = append(shown, speed.latencies...)
+
+	t := Table{Title: resultsTitle(run), Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
+	t.addColumns(EstimateOnly, metrics(shown...))
+	t.Columns = append(t.Columns, up.column, nameColumn("consistency").defined(Consistency.Term()))
+	for _, s := range run.Systems {
+		t.add(slices.Concat([]Cell{systemCell(s)}, speedCells(run, s, shown), []Cell{up.cell(s), consistencyCell(s)})...)
+	}
+	if short {
+		t.keepFirst(summarySystems)
+	}
+	if r.Search == nil { // the load of a search is its result
+		t.noteLoad(run, systems)
+	}
+	t.define(speed.definition)
+	t.noteAvailability(run, systems, up)
+	t.noteBest(run)
+	t = t.pruned()
+	if len(values([]Table{t})) == 0 { // no trial got as far as its load
+		return nil
+	}
+	if short && len(run.Systems) == 1 {
+		t.drop(0)
+	}
+	return []Table{t}
+}
+
+// isUntimed reports whether the run is an imported history that has only the order of its operations.
+func isUntimed(run *view.Run) bool {
+	return run.Any(func(f *results.Facts) bool { return f.Elsewhere != nil && f.Elsewhere.Untimed })
+}
+
+// resultsTitle says which period the speed is of, and what the availability describes.
+func resultsTitle(run *view.Run) string {
+	whole, faults := "run", ""
+	switch {
+	case run.Any(func(f *results.Facts) bool { return f.Elsewhere != nil }):
+		whole = "recording"
+	case isWatch(run):
+		whole = "watch"
+	case len(run.Faults) == 0:
+		faults = ", without injected faults"
+	case run.HasBaseline():
+		return "Speed before the first fault, and availability under this schedule of faults"
+	default:
+		faults = ", under this schedule of faults"
+	}
+	if run.HasBaseline() {
+		return "Speed before the first fault, and availability over this whole " + whole
+	}
+	return "Speed and availability over this whole " + whole + faults
+}
+
+// speedMetrics are the metrics of the period whose speed a summary shows.
+type speedMetrics struct {
+	period                       string // as a title
+	requests, throughput, errors metric.ID
+	latencies                    []metric.ID
+	definition                   string
+}
+
+// speedOf chooses the time before the first fault if the run has one, and otherwise whole trials. It adds
+// the highest latency if some system has too few requests for a p99.
+func speedOf(run *view.Run, systems []*view.System) speedMetrics {
+	m := speedMetrics{period: "Requests", requests: metric.Requests, throughput: metric.Throughput, errors: metric.ErrorRate,
+		latencies: []metric.ID{metric.LatencyP50, metric.LatencyP99}}
+	highest := metric.LatencyMax
+	if run.HasBaseline() {
+		m = speedMetrics{period: "Before the first fault", requests: metric.BaselineRequests, throughput: metric.BaselineThroughput,
+			errors: metric.BaselineErrorRate, latencies: []metric.ID{metric.BaselineP50, metric.BaselineP99}}
+		highest = metric.BaselineMax
+	}
+	trials, sparse := 0, false
+	for _, s := range systems {
+		p99, most := s.Value(m.latencies[1].Metric()), s.Value(highest.Metric())
+		trials = max(trials, p99.N, most.N)
+		sparse = sparse || !p99.Present() && most.Present()
+	}
+	m.definition = "Throughput and latency count successful requests only."
+	if trials > 1 {
+		m.definition = "Throughput and latency count successful requests only, and are medians over trials."
+	}
+	if sparse {
+		m.latencies = append(m.latencies, highest)
+		m.definition += fmt.Sprintf(" A p99 needs %d per trial.", stats.SampleSizeFor(0.99, view.Level))
+	}
+	return m
+}
+
+func speedCells(run *view.Run, s *view.System, ids []metric.ID) (cells []Cell) {
+	for _, id := range ids {
+		c := value(s.Value(id.Metric()))
+		c.Best = run.Wins(s, id, view.Fault{})
+		cells = append(cells, c)
+	}
+	return cells
+}
+
+// latencyOverview adds the number of requests and the confidence intervals to the speed in [Report.results].
+func latencyOverview(run *view.Run, systems []*view.System) Table {
+	if isUntimed(run) {
+		return Table{}
+	}
+	speed := speedOf(run, systems)
+	shown := []metric.ID{speed.requests, speed.errors}
+	if slices.Contains(run.SpeedMetrics(), speed.throughput) {
+		shown = append(shown, speed.throughput)
+	}
+	shown = append(shown, speed.latencies...)
+	t := Table{Title: speed.period, Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
+	t.addColumns(Interval, metrics(shown...))
+	for _, s := range systems {
+		t.add(append([]Cell{systemCell(s)}, speedCells(run, s, shown)...)...)
+	}
+	t.define(speed.definition)
+	t.noteBest(run)
+	return t.pruned()
+}
+
+// consistencyCell is a system's verdict. It also names what went wrong within the system's guarantees, which
+// a bare pass would hide.
+func consistencyCell(s *view.System) Cell {
+	c := verdictCell(s.Verdict())
+	if c.Severity != view.Info {
+		return c
+	}
+	anomalous := slices.ContainsFunc(s.Properties(), func(p view.Property) bool { return p.Anomalous > 0 })
+	var flaw string
+	switch {
+	case len(provenLoss(s)) > 0:
+		flaw = "data loss"
+	case anomalous:
+		flaw = "anomalies"
+	default:
+		return c
+	}
+	if s.Verdict() == analysis.VerdictOK {
+		flaw = c.Text + ", with " + flaw
+	}
+	return Cell{Text: flaw, Severity: view.Warning}
+}
+
+// keptUp is the fraction of the offered load from which throughput is said to equal it.
+const keptUp = 0.99
+
+// noteLoad says for which systems the throughput is only that of the offered load. In a closed loop the system
+// sets the rate, and an imported history does not record what was offered.
+func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
+	var equal, behind []string
+	closed := false
+	for _, s := range systems {
+		done, due := run.Completed(s)
+		switch f := s.Facts(); {
+		case f.Arrivals == "closed":
+			closed = true
+		case f.Elsewhere != nil || due == 0:
+		case done+1 >= keptUp*due: // one request may be in flight when the period ends
+			equal = append(equal, s.Name)
+		case len(systems) == 1:
+			behind = append(behind, humanize.Digits(100*done/due)+"% of it")
+		default:
+			behind = append(behind, humanize.Digits(100*done/due)+"% of it for "+s.Name)
+		}
+	}
+	virtual := run.Any(func(f *results.Facts) bool { return f.Virtual })
+	if closed && virtual {
+		t.note("Throughput in virtual time is simulated, and does not show capacity.")
+	}
+	if len(behind) > 0 {
+		t.note("Throughput is below the offered load, at " + humanize.All(behind) + ".")
+	}
+	if len(equal) == 0 {
+		return
+	}
+	note := "Throughput only equals the offered load."
+	switch {
+	case len(equal) == len(systems):
+	case len(equal)+len(behind) == len(systems):
+		note = "For the rest, throughput only equals the offered load."
+	default:
+		note = "For " + humanize.All(equal) + ", throughput only equals the offered load."
+	}
+	switch {
+	case run.External(): // saturating a service that has other users would harm them
+	case virtual:
+		note += " For the maximum, run nines saturate in real time."
+	default:
+		note += " For the maximum, run nines saturate."
+	}
+	t.note(note)
+}
