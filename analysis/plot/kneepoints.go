@@ -15,7 +15,7 @@ import (
 type kneeCurve struct {
 	System
 	closed, open []kneePoint // closed-loop and open-loop points, by ascending load
-	knee         *kneePoint  // nil if no knee was confirmed
+	knee         *kneePoint  // nil if no knee was found
 }
 
 type kneePoint struct {
@@ -39,7 +39,7 @@ func kneeCurves(r saturation.Report) []kneeCurve {
 			c.closed = append(c.closed, kneePoint{load: float64(p.Sessions), x: p.Throughput, p50: float64(p.P50), p99: float64(p.P99), mark: PointMark(p.Standing)})
 		}
 		c.open = openPoints(y.Open)
-		if at := slices.IndexFunc(c.open, func(p kneePoint) bool { return p.load == y.Knee.Rate }); at >= 0 && y.Knee.State == saturation.Confirmed {
+		if at := slices.IndexFunc(c.open, func(p kneePoint) bool { return p.load == y.Knee.Rate }); at >= 0 && y.Knee.Found() {
 			c.knee = &c.open[at]
 		}
 		curves = append(curves, c)

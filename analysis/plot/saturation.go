@@ -24,7 +24,7 @@ func Saturation(r saturation.Report) Chart {
 	return Chart{
 		Name: "saturation", Title: "Throughput against latency",
 		Caption: "Response time against achieved throughput, with the p99 above and the median below. " +
-			"A ring marks the knee. A cross marks invalid trials, usually because the load generator was late; they say nothing about the system." + kneeMarks(r),
+			"A ring marks the knee. A cross marks unfit trials, which usually failed because the load generator was late; they say nothing about the system." + kneeMarks(r),
 		Basis: basis(humanize.Count(len(kneeTrials(r)), "trial"), noInterval+": a point is the median of the trials of its load", "exact"),
 		Alt:   kneeAlt(curves),
 		keys: func(Format) []legendEntry {
@@ -33,7 +33,7 @@ func Saturation(r saturation.Report) Chart {
 				keys = append(keys, systemKey(c.System))
 			}
 			return append(keys, lineKey("open loop", stroke(muted, 1, 1.8)), lineKey("closed loop", stroke(muted, 1, 1, 3, 2.5)),
-				legendEntry{"invalid", func(c draw.Canvas) {
+				legendEntry{"unfit", func(c draw.Canvas) {
 					c.DrawGlyphNoClip(draw.GlyphStyle{Color: muted.solid(), Radius: 3, Shape: draw.CrossGlyph{}}, c.Center())
 				}},
 				legendEntry{"knee", func(c draw.Canvas) { ring(c, c.Center(), muted) }})

@@ -78,6 +78,19 @@ func TestUncertainGapIsComparedWithTheReadDowntimeShown(t *testing.T) {
 	}
 }
 
+// A search that sustained nothing says which limit its lowest rate broke, and what would help.
+func TestNoKnee(t *testing.T) {
+	for remedy, lowest := range map[string]float64{"--slo-p99": 167, "--time-limit": 900} {
+		last := openPoint(lowest, 1, 240, saturation.Failed, fine)
+		last.Why = "the p99 was 240 ms, over the SLO of 100 ms"
+		search := singleSystemSearch()
+		search.Search.MinRate = 167
+		search.Systems[0].Open = []saturation.Open{last}
+		search.Systems[0].Knee = saturation.Knee{State: saturation.None, Limit: saturation.BySystem, Above: lowest}
+		mustSay(t, messageText(section.SearchSummary(search, view.Of(nil)).Warnings...), last.Why, remedy)
+	}
+}
+
 // Invalid trials say nothing about the system, so it must not appear to have failed at their rate.
 func TestKneeLimitedByInvalidTrials(t *testing.T) {
 	messages := golden.Open(t)

@@ -241,7 +241,7 @@ func TestSearchTables(t *testing.T) {
 	for _, p := range r.Parts(section.Markdown) {
 		got = append(got, p.Tables...)
 	}
-	mustSay(t, text(got...), "a | 1000 | 1050 | 2.00† | 40.0† | 3 of 4 | 1900 | 8 | 0.100† | 0† |", "sessions=1 | 300† | 3.00† | 5.00† | n/a |",
+	mustSay(t, text(got...), "a | 1000 (1000 to 1050) | 2.00† | 40.0† | 1050 | 3 of 4 | 1900 | 8 | 0.100† | 0† |", "sessions=1 | 300† | 3.00† | 5.00† | n/a |",
 		"rate=1000 #2 | 1000† | 2.00† |")
 	golden.Open(t).Check(t, "tables", text(got...))
 	page, err := render.RunPage(r, "")

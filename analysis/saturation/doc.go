@@ -2,9 +2,9 @@
 // SLO. The next point to measure depends only on the points measured so far, so the same code drives a
 // search and reports on a finished one.
 //
-// First a closed loop with a growing number of sessions estimates the system's capacity. The universal
-// scalability law is fitted to it (see [Fit]), for information only. Then [Search] finds the knee in an
-// open loop, and confirms it.
+// First a closed loop estimates the system's capacity. The universal scalability law is fitted to it (see
+// [Fit]), for information only. Then open-loop trials form a staircase: the rate goes up after a trial
+// that sustained it, and down after any other. The [Knee] and its range follow from their outcomes.
 //
 // This package is an implementation detail of nines. Its API remains compatible.
 package saturation

@@ -7,6 +7,9 @@ import (
 
 // String describes the knee in one line.
 func (k Knee) String() string {
+	if k.Low > 0 {
+		return k.withRange()
+	}
 	switch k.State {
 	case Confirmed:
 		return fmt.Sprintf("%.0f op/s%s (%s)", k.Rate, k.orMore(), strings.Join(k.how(), "; "))
@@ -28,6 +31,19 @@ func (k Knee) String() string {
 	return "not found yet"
 }
 
+func (k Knee) withRange() string {
+	notes := []string{fmt.Sprintf("%.0f to %.0f", k.Low, k.High)}
+	if k.High == 0 {
+		notes = k.why()
+	}
+	if k.Unverified {
+		notes = append(notes, unverified)
+	}
+	return fmt.Sprintf("%.0f op/s%s (%s)", k.Rate, k.orMore(), strings.Join(notes, "; "))
+}
+
+const unverified = "unverified: a trial's consistency check was inconclusive"
+
 // orMore returns the text that marks the knee as a lower bound, if the system may sustain a higher rate.
 func (k Knee) orMore() string {
 	if k.Limit == BySystem {
@@ -41,7 +57,7 @@ func (k Knee) how() []string {
 	out := []string{fmt.Sprintf("held %d of %d", k.Held, k.Tried)}
 	out = append(append(out, k.why()...), k.lowered()...)
 	if k.Unverified {
-		out = append(out, "unverified: a trial's consistency check was inconclusive")
+		out = append(out, unverified)
 	}
 	return out
 }
@@ -54,6 +70,8 @@ func (k Knee) why() []string {
 		return []string{fmt.Sprintf("at %.0f op/s the measurement was the limit, not the system", k.Above)}
 	case k.Above > 0 && k.Rate > 0:
 		return []string{fmt.Sprintf("failed at %.0f", k.Above)}
+	case k.State == Unfinished:
+		return []string{"the search ended before a higher rate failed"}
 	}
 	return nil
 }

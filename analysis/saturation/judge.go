@@ -3,9 +3,11 @@ package saturation
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"nines/analysis"
+	"nines/internal/humanize"
 )
 
 // A Judgement is the outcome of an open-loop trial at one rate.
@@ -32,7 +34,6 @@ func Judge(s *analysis.Summary, slo time.Duration) Judgement {
 
 func judge(s *analysis.Summary, growth float64, slo time.Duration) (Outcome, string) {
 	f := &s.Facts
-	bound := analysis.MS(slo.Seconds() * 1000)
 	switch {
 	case s.Verdict == analysis.VerdictIllegal:
 		return Wrong, "its history has a consistency violation"
@@ -47,16 +48,58 @@ func judge(s *analysis.Summary, growth float64, slo time.Duration) (Outcome, str
 		return Unfit, fmt.Sprintf("%d operations are too few for a p99", s.Counts.Due)
 	case math.IsNaN(growth):
 		return Unfit, "the measured period is too short to estimate backlog growth"
-	case s.Response.P99 > bound:
-		return Failed, "p99 over the SLO"
-	case Grows(growth, f.Rate, f.Duration):
-		return Failed, fmt.Sprintf("the backlog grows by %.0f op/s", growth)
+	}
+	if why := brokenLimit(s, growth, slo); why != "" {
+		return Failed, why
 	}
 	if o, why, found := firstFailedCheck(s, true); found {
 		return o, why
 	}
 	return Held, ""
 }
+
+// judgeDespiteNoise is like Judge, but uses the trials that a late load generator or a busy machine made
+// invalid. Response times count from the scheduled send time, so such flaws only add to them: a trial that
+// kept both limits has sustained its rate. One that broke a limit is the system's failure if the system
+// was too slow even when counted from the actual send time.
+func judgeDespiteNoise(s *analysis.Summary, slo time.Duration) Judgement {
+	j := Judge(s, slo)
+	if j.Outcome != Unfit || !measurable(s, j.Growth) {
+		return j
+	}
+	broken := brokenLimit(s, j.Growth, slo)
+	switch {
+	case broken == "":
+		return Judgement{Outcome: Held, Growth: j.Growth}
+	case s.Service.P99 > millis(slo):
+		return Judgement{Outcome: Failed, Why: broken, Growth: j.Growth}
+	}
+	return Judgement{Outcome: Unfit, Why: broken + "; " + j.Why, Growth: j.Growth}
+}
+
+// measurable reports whether a trial's record is enough for its p99 and its backlog.
+func measurable(s *analysis.Summary, growth float64) bool {
+	incomplete := slices.ContainsFunc(s.Gates, func(g analysis.Gate) bool {
+		return !g.Pass && (g.Name == analysis.GateAccounting || g.Name == analysis.GateEnough)
+	})
+	return !incomplete && !math.IsNaN(float64(s.Response.P99)) && !math.IsNaN(growth)
+}
+
+// brokenLimit describes the limit that a trial broke, or returns "".
+func brokenLimit(s *analysis.Summary, growth float64, slo time.Duration) string {
+	switch {
+	case math.IsInf(float64(s.Response.P99), 1) && s.Counts.OK < s.Counts.Due:
+		failed := 100 * float64(s.Counts.Due-s.Counts.OK) / float64(s.Counts.Due)
+		return fmt.Sprintf("%s%% of the requests failed, were aborted or timed out, and a p99 allows 1%%", humanize.Digits(failed))
+	case s.Response.P99 > millis(slo):
+		return fmt.Sprintf("the p99 was %s, over the SLO of %s", humanize.Millis(s.Response.P99), humanize.Millis(millis(slo)))
+	case Grows(growth, s.Facts.Rate, s.Facts.Duration):
+		return fmt.Sprintf("the backlog grew by %.0f op/s", growth)
+	}
+	return ""
+}
+
+func millis(d time.Duration) analysis.MS { return analysis.MS(d.Seconds() * 1000) }
 
 // firstFailedCheck returns the effect of the first failed validity check among those that apply before
 // the metrics or, if after is set, after them.

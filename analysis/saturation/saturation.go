@@ -37,12 +37,11 @@ type System struct {
 	P99    analysis.MS `json:"p99_ms"`
 	Peak   float64     `json:"peak_ops_s"` // highest throughput of the closed loop
 	PeakAt int         `json:"peak_sessions"`
-	USL    USL         `json:"usl"` // for information only
-	Closed []Closed    `json:"closed"`
-	Open   []Open      `json:"open"` // in the order in which they ran
+	USL    USL         `json:"usl"`    // for information only
+	Closed []Closed    `json:"closed"` // by ascending number of sessions
+	Open   []Open      `json:"open"`   // in the order in which they ran
 
-	search *Search // nil until the closed-loop sweep is complete
-	swept  bool
+	search *Search // the state of a bisection, once its closed loop is complete
 }
 
 // Standing is a trial's failed validity checks and its consistency verdict.
@@ -79,6 +78,8 @@ type Open struct {
 	P50        analysis.MS `json:"p50_ms"`
 	P99        analysis.MS `json:"p99_ms"`
 	Growth     float64     `json:"backlog_growth_ops_s"` // 0 if unknown
+	// Noise is the fraction of the CPU time that other processes and the hypervisor took.
+	Noise float64 `json:"cpu_noise,omitempty"`
 	Judgement
 	Standing
 }
@@ -121,84 +122,54 @@ func pointOf(s *analysis.Summary) (system string, v results.Variable, ok bool) {
 	return system, v, ok
 }
 
-// add records the next trial. It ignores a trial that is not at the point that Next returned.
+// add records the next trial.
 func (y *System) add(s *analysis.Summary, v results.Variable, p results.Search) {
-	next, more := y.Next(p)
 	switch {
-	case !more || next != v:
-		return
+	case p.Trials == 0:
+		y.replay(s, v, p)
+	case y.Knee.State == Void:
 	case v.Name == Sessions:
-		n, _ := strconv.Atoi(v.Value)
-		y.Closed = append(y.Closed, Closed{n, s.Throughput, s.Response.P50, s.Response.P99, s.Facts.Failure, standing(s)})
+		y.Closed = append(y.Closed, closedOf(s, v))
+		slices.SortStableFunc(y.Closed, func(a, b Closed) int { return cmp.Compare(a.Sessions, b.Sessions) })
 		if s.Verdict == analysis.VerdictIllegal {
 			y.Knee.State = Void
 		}
-		if y.swept = sweepComplete(y.Closed, p.MaxSessions); y.swept {
-			y.Peak, y.PeakAt = peak(y.Closed)
-			y.search = NewSearch(startFraction*y.Peak, p)
-		}
-	default:
-		j := Judge(s, p.SLO)
-		o := Open{
-			Rate: s.Facts.Rate, Repeat: s.Facts.Repeat, Throughput: s.Throughput, P50: s.Response.P50, P99: s.Response.P99,
-			Judgement: j, Standing: standing(s),
-		}
-		if !math.IsNaN(j.Growth) {
-			o.Growth = j.Growth
-		}
-		y.Open = append(y.Open, o)
-		y.search.Result(j.Outcome)
-		y.Knee = y.search.Knee()
+	case v.Name == Rate:
+		y.Open = append(y.Open, openOf(s, judgeDespiteNoise(s, p.SLO)))
+		y.Knee = kneeOf(y.Open, p)
 	}
 }
 
-// Next returns the next point to measure. more is false if the search is over.
-func (y *System) Next(p results.Search) (point results.Variable, more bool) {
-	switch {
-	case y.Knee.State != Unfinished:
-		return point, false
-	case !y.swept:
-		n := 1
-		if len(y.Closed) > 0 {
-			n = min(2*y.Closed[len(y.Closed)-1].Sessions, p.MaxSessions)
-		}
-		return results.Variable{Name: Sessions, Value: strconv.Itoa(n)}, true
-	}
-	rate, more := y.search.Next()
-	return results.Variable{Name: Rate, Value: strconv.FormatFloat(rate, 'f', -1, 64)}, more
+func closedOf(s *analysis.Summary, v results.Variable) Closed {
+	n, _ := strconv.Atoi(v.Value) // the search wrote it
+	return Closed{n, s.Throughput, s.Response.P50, s.Response.P99, s.Facts.Failure, standing(s)}
 }
 
-// Left estimates the number of trials that the search still needs.
-func (y *System) Left(p results.Search) int {
-	const sweep, search = 9, 12
-	switch {
-	case y.Knee.State != Unfinished:
+func openOf(s *analysis.Summary, j Judgement) Open {
+	o := Open{
+		Rate:       s.Facts.Rate,
+		Repeat:     s.Facts.Repeat,
+		Throughput: s.Throughput,
+		P50:        s.Response.P50,
+		P99:        s.Response.P99,
+		Noise:      noiseOf(&s.Facts),
+		Judgement:  j,
+		Standing:   standing(s),
+	}
+	if !math.IsNaN(j.Growth) {
+		o.Growth = j.Growth
+	}
+	return o
+}
+
+// noiseOf returns the fraction of the CPU time that other processes and the hypervisor took in a trial.
+func noiseOf(f *results.Facts) float64 {
+	if f.Usage == nil || f.Usage.Machine == nil || f.Duration == 0 {
 		return 0
-	case !y.swept:
-		return max(1, sweep-len(y.Closed)) + search
 	}
-	return y.search.left()
-}
-
-// Parameters of the closed-loop sweep.
-const (
-	startFraction       = 0.75 // the open loop starts at this fraction of the peak throughput
-	minGain             = 1.05 // throughput must grow by this factor to count as a gain
-	maxStepsWithoutGain = 2    // consecutive steps without a gain that end the sweep
-)
-
-// sweepComplete reports whether throughput has stopped rising, or the session limit is reached.
-func sweepComplete(points []Closed, most int) bool {
-	best, without := 0.0, 0
-	for _, c := range points {
-		if c.Throughput > minGain*best {
-			without = 0
-		} else {
-			without++
-		}
-		best = max(best, c.Throughput)
-	}
-	return without >= maxStepsWithoutGain || points[len(points)-1].Sessions >= most
+	m := f.Usage.Machine
+	available := f.Duration.Seconds() * float64(max(1, m.Cores))
+	return min(1, max(0, (m.Others+m.Steal).Seconds()/available))
 }
 
 func peak(points []Closed) (x float64, sessions int) {

@@ -18,14 +18,15 @@ import (
 )
 
 type saturateCmd struct {
-	Scenario string   `arg:"" optional:"" predictor:"scenario" default:"saturate" help:"A built-in scenario or a YAML file. Default: saturate."`
-	SLO      *string  `name:"slo-p99" placeholder:"TIME" group:"Search:" help:"Limit on the p99 response time. Default: the scenario's load.deadline."`
-	MaxRate  float64  `placeholder:"OPS" default:"200000" group:"Search:" help:"Highest rate to try, in operations per second. Default: 200000."`
-	Systems  []string `placeholder:"NAME" group:"Scenario:" help:"Systems to test instead of the scenario's."`
-	Duration *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period of each trial. Default: 3s."`
-	Nodes    *string  `placeholder:"N" group:"Scenario:" help:"Number of nodes in each cluster."`
-	Seed     *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load."`
-	Set      []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override any scenario field, such as load.policy=leader. May be repeated."`
+	Scenario  string   `arg:"" optional:"" predictor:"scenario" default:"saturate" help:"A built-in scenario or a YAML file. Default: saturate."`
+	SLO       *string  `name:"slo-p99" placeholder:"TIME" group:"Search:" help:"Limit on the p99 response time. Default: the scenario's load.deadline."`
+	MaxRate   float64  `placeholder:"OPS" default:"200000" group:"Search:" help:"Highest rate to try, in operations per second. Default: 200000."`
+	TimeLimit *string  `placeholder:"TIME" group:"Search:" help:"How long the search of each system may take. Default: 2m, or more with a longer --duration."`
+	Systems   []string `placeholder:"NAME" group:"Scenario:" help:"Systems to test instead of the scenario's."`
+	Duration  *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period of each trial. Default: 3s."`
+	Nodes     *string  `placeholder:"N" group:"Scenario:" help:"Number of nodes in each cluster."`
+	Seed      *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load."`
+	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override any scenario field, such as load.policy=leader. May be repeated."`
 	kubeFlags
 	safeguards
 	Out string `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/SCENARIO-TIME."`
@@ -38,8 +39,8 @@ type saturateCmd struct {
 // Help returns the details for nines saturate --help.
 func (*saturateCmd) Help() string {
 	return "The maximum sustainable throughput, or knee, is the highest rate at which the p99 response time meets the SLO and the backlog does not grow.\n\n" +
-		"Closed-loop trials with increasing concurrency give a first estimate, and a fit of the Universal Scalability Law for " +
-		"guidance. Open-loop trials then bisect the rate. A knee is confirmed when three of at most four trials sustain it. Trials " +
+		"Closed-loop trials give a first estimate. Then the rate goes up after each open-loop trial that sustained it, and down after " +
+		"any other. The knee has a range, which covers the rates with mixed outcomes, so a noisy machine widens it. Trials " +
 		"have a warm-up of 1s and no faults or probes, and the systems take turns.\n\n" +
 		"The knees are written to saturation.json and knee.yaml. With knee.yaml in its load, a scenario can use a rate such as '60% of " +
 		"knee'. Ctrl-C reports the completed trials. A search cannot be resumed." +
@@ -48,9 +49,9 @@ func (*saturateCmd) Help() string {
 			"nines saturate my.yaml --set disk.kind=memory",
 		) +
 		exitCodes(codes{
-			exit.OK:          "Every knee was found and confirmed.",
+			exit.OK:          "Every system has a knee, or a lower bound on it.",
 			exit.Violation:   "A consistency violation.",
-			exit.Invalid:     "A knee was not found or not confirmed, or a verdict is inconclusive.",
+			exit.Invalid:     "A system sustained no rate, or a verdict is inconclusive.",
 			exit.Interrupted: interrupted,
 		})
 }
@@ -63,7 +64,13 @@ func (c *saturateCmd) Run(ctx context.Context, t console.Terminal) error {
 	if err := c.checkUsed(s); err != nil {
 		return err
 	}
-	return runner.Saturate(ctx, t, c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), s, c.search(s), c.command())
+	limit, err := c.timeLimit(s)
+	if err != nil {
+		return err
+	}
+	search := c.search(s)
+	search.TimeLimit = limit
+	return runner.Saturate(ctx, t, c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), s, search, c.command())
 }
 
 // changes returns the overrides from all flags except --set.
@@ -127,13 +134,32 @@ const minOperations = 500
 
 func (c *saturateCmd) search(s *scenario.Scenario) results.Search {
 	return results.Search{
-		SLO: s.Load.Deadline, Step: 0.05, Confirm: 4, Hold: 3,
-		MinRate: float64(int(minOperations/s.Duration.Seconds()) + 1), MaxRate: c.MaxRate, MaxSessions: 512,
+		SLO:         s.Load.Deadline,
+		Step:        0.05,
+		Trials:      12,
+		MinRate:     float64(int(minOperations/s.Duration.Seconds()) + 1),
+		MaxRate:     c.MaxRate,
+		MaxSessions: 512,
 	}
+}
+
+// timeLimit returns how long the search of one system may take.
+func (c *saturateCmd) timeLimit(s *scenario.Scenario) (time.Duration, error) {
+	if c.TimeLimit == nil {
+		return max(2*time.Minute, 30*(s.Warmup+s.Duration)), nil // enough, unless the system is slow to start
+	}
+	limit, err := time.ParseDuration(*c.TimeLimit)
+	if err != nil || limit <= 0 {
+		return 0, exit.BadInput(fmt.Errorf("--time-limit %q: want a positive duration, such as 90s or 10m", *c.TimeLimit))
+	}
+	return limit, nil
 }
 
 // command returns the command line that repeats the search in a new results directory.
 func (c *saturateCmd) command() []string {
 	words := commandLine(c.secrets, []string{"nines", "saturate", c.Scenario}, c.changes(), c.Set)
+	if c.TimeLimit != nil {
+		words = append(words, "--time-limit", *c.TimeLimit)
+	}
 	return append(words, "--max-rate", strconv.FormatFloat(c.MaxRate, 'f', -1, 64))
 }

@@ -18,6 +18,7 @@ func TestSaturateRefuses(t *testing.T) {
 		"--set repeat=2",
 		"--duration 500ms",
 		"--max-rate 100",
+		"--time-limit soon",
 		"--slo-p99 soon",
 		"--systems paxso",
 		"--set load.deadline=2h --set x=1",

@@ -50,6 +50,9 @@ func Format(t *section.Table) Grid {
 		if f.intervals {
 			qualifiers = append(qualifiers, "95% CI")
 		}
+		if f.ranges {
+			qualifiers = append(qualifiers, "range")
+		}
 		heading := oneLine(c.Heading)
 		if len(qualifiers) > 0 {
 			heading += " (" + strings.Join(qualifiers, ", ") + ")"
@@ -87,6 +90,7 @@ type formatter struct {
 	inline    bool // write the unit after each number
 	spread    section.Spread
 	intervals bool // a confidence interval was written
+	ranges    bool // the bounds of a value were written
 }
 
 var marks = map[view.Status]plot.Mark{view.Unverified: plot.MarkUnverified, view.Invalid: plot.MarkInvalid, view.Violated: plot.MarkIllegal}
@@ -127,6 +131,8 @@ func (f *formatter) cell(c section.Cell) Text {
 	}
 	if c.Detail != nil && c.Detail.Present() {
 		t.Tail += " (" + Value(*c.Detail) + ")"
+	} else if c.Bounds {
+		t.Tail += f.bounds(v)
 	} else if s := f.uncertainty(v, c.Signed); s != "" {
 		t.Tail += " (" + s + ")"
 	}
@@ -198,6 +204,21 @@ func (f *formatter) estimate(v view.Value, signed bool) string {
 		return "≈ " + s
 	}
 	return s
+}
+
+// bounds formats the range of a value in parentheses, unless the estimate says it all.
+func (f *formatter) bounds(v view.Value) string {
+	divisor, _ := f.scale(v.Unit, v.Estimate)
+	lower := number(v.Unit, v.Lower, divisor)
+	switch {
+	case !math.IsInf(v.Upper, 1):
+		f.ranges = true
+		return " (" + lower + " to " + number(v.Unit, v.Upper, divisor) + ")"
+	case v.Lower < v.Estimate:
+		f.ranges = true
+		return " (" + lower + " or more)"
+	}
+	return ""
 }
 
 // uncertainty formats the confidence interval of a value, or else the range of its samples.

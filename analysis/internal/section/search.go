@@ -1,6 +1,7 @@
 package section
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
+	"nines/analysis/stats"
 	"nines/internal/humanize"
 	"nines/results"
 )
@@ -33,56 +35,130 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 		t.drop(kneeSummaryColumns)
 	}
 	t.Title, t.Inline, t.Notes = "", true, t.Notes[:1]
-	s, confirmed := Summary{Tables: nonEmpty(t)}, 0
+	s := Summary{Tables: nonEmpty(t)}
+	found := 0
 	var remedies []string
 	for _, y := range r.Systems {
-		k := y.Knee
-		if k.State == saturation.Confirmed {
-			confirmed++
+		if y.Knee.Found() {
+			found++
 		}
-		switch {
-		case k.State == saturation.Void:
-			s.Warnings = append(s.Warnings, Message{Severity: view.Failure, Label: "No knee", Text: y.Name + " had a consistency violation."})
-		case k.Limit == saturation.ByGenerator && k.State != saturation.Unfinished:
-			warning, remedy := unmeasuredKnee(y, run)
-			s.Warnings, remedies = append(s.Warnings, warning), appendNew(remedies, remedy)
-		case k.State != saturation.Confirmed || k.Limit != saturation.BySystem || k.Unverified:
-			s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Knee of " + y.Name, Text: withFullStop(k.String())})
+		warning, remedy := kneeWarning(y, r.Search, run)
+		if warning.Text != "" {
+			s.Warnings = append(s.Warnings, warning)
 		}
+		if remedy != "" {
+			remedies = appendNew(remedies, remedy)
+		}
+	}
+	if noise := medianNoise(r); noise > notableNoise {
+		remedies = append(remedies, fmt.Sprintf("Other processes and the hypervisor took %.0f%% of the CPU time, which widens the ranges. "+
+			"An idle machine can have higher knees.", 100*noise))
 	}
 	for _, remedy := range remedies {
 		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: remedy})
 	}
-	s.Headline = append([]Message{{Label: "Maximum sustainable throughput (knee)", Text: fmt.Sprintf("confirmed for %d of %s.", confirmed, humanize.Count(len(r.Systems), "system"))}}, consistency(run)...)
+	headline := Message{
+		Label: "Maximum sustainable throughput (knee)",
+		Text:  fmt.Sprintf("found for %d of %s.", found, humanize.Count(len(r.Systems), "system")),
+	}
+	s.Headline = append([]Message{headline}, consistency(run)...)
 	return s
 }
 
-// unmeasuredKnee describes a search that invalid trials ended before the system reached its limit.
-func unmeasuredKnee(y saturation.System, run *view.Run) (warning Message, remedy string) {
-	var last saturation.Open
+// notableNoise is the threshold of the validity check "machine noise" for other processes.
+const notableNoise = 0.1
+
+// medianNoise returns the fraction of the CPU time that the machine withheld in a typical trial, or NaN.
+func medianNoise(r saturation.Report) float64 {
+	var all []float64
+	for _, y := range r.Systems {
+		for _, o := range y.Open {
+			all = append(all, o.Noise)
+		}
+	}
+	return stats.Median(all)
+}
+
+// kneeWarning says why a system has no knee, or only a lower bound, and what the user can do.
+func kneeWarning(y saturation.System, p results.Search, run *view.Run) (warning Message, remedy string) {
+	k := y.Knee
+	warning = Message{Severity: view.Warning, Label: "Knee of " + y.Name}
+	last := lastMissAt(y, k.Above)
+	switch {
+	case k.State == saturation.Void:
+		return Message{Severity: view.Failure, Label: "No knee", Text: y.Name + " had a consistency violation."}, ""
+	case k.State == saturation.None && last.Why != "":
+		warning.Text = withFullStop(fmt.Sprintf("no rate was sustained. At %.0f ops/s, the lowest that was tried, %s", k.Above, last.Why))
+		switch {
+		case k.Limit == saturation.ByGenerator:
+			return warning, remedyForUnfit(last, run)
+		case k.Above > p.MinRate:
+			return warning, "The search ended before it reached its lowest rate. Raise --time-limit."
+		case !math.IsInf(float64(last.P99), 1) && float64(last.P99) > 1000*p.SLO.Seconds():
+			return warning, "The SLO is too strict for this system. Raise --slo-p99."
+		}
+		return warning, ""
+	case k.Limit == saturation.ByGenerator && k.State != saturation.Unfinished:
+		result := "unknown"
+		if k.Found() {
+			result = "may be much higher"
+		}
+		if k.Unverified {
+			result = "unverified, and " + result
+		}
+		warning.Text = fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", result, k.Above)
+		warning.Detail = sentence(last.Why)
+		return warning, remedyForUnfit(last, run)
+	case k.State == saturation.Unfinished && k.Found():
+		remedy = "A longer search can find the upper end. If it was not interrupted, raise --time-limit."
+	case k.State == saturation.Confirmed && k.Limit == saturation.BySystem && !k.Unverified:
+		return Message{}, ""
+	}
+	warning.Text = withFullStop(k.String())
+	return warning, remedy
+}
+
+// lastMissAt returns the last trial at a rate that did not sustain it.
+func lastMissAt(y saturation.System, rate float64) (last saturation.Open) {
 	for _, o := range y.Open {
-		if o.Outcome == saturation.Unfit && o.Rate == y.Knee.Above {
+		if o.Outcome != saturation.Held && o.Rate == rate {
 			last = o
 		}
 	}
-	result := "unknown"
-	if y.Knee.State == saturation.Confirmed {
-		result = "may be much higher"
-	}
-	if y.Knee.Unverified {
-		result = "unverified, and " + result
-	}
-	warning = Message{Severity: view.Warning, Label: "Knee of " + y.Name, Detail: sentence(last.Why),
-		Text: fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", result, y.Knee.Above)}
+	return last
+}
+
+func remedyForUnfit(o saturation.Open, run *view.Run) string {
 	switch {
-	case slices.Contains(last.Gates, analysis.GateAccounting):
-		return warning, "A record is incomplete. Repeat the search, and report a bug if that recurs."
-	case !slices.ContainsFunc(last.Gates, func(g string) bool { return g != analysis.GateSteady && g != analysis.GateEnough }):
-		return warning, "The trials were too short. Raise --duration."
+	case slices.Contains(o.Gates, analysis.GateAccounting):
+		return "A record is incomplete. Repeat the search, and report a bug if that recurs."
+	case !slices.ContainsFunc(o.Gates, func(g string) bool { return g != analysis.GateSteady && g != analysis.GateEnough }):
+		return "The trials were too short. Raise --duration."
 	case run.Any(func(f *results.Facts) bool { return f.Host == "inproc" }):
-		return warning, "This machine was the limit. Stop other work. If the disks are files, try --set disk.kind=memory."
+		return "This machine was the limit. Stop other work. If the disks are files, try --set disk.kind=memory."
 	}
-	return warning, "This machine was the limit. Stop other work, or use a larger machine."
+	return "This machine was the limit. Stop other work, or use a larger machine."
+}
+
+// kneeCell returns the knee of a system with its range. Flaws of the measurement do not mark it: they
+// cannot make a trial hold, and those that made one fail are part of the range.
+func kneeCell(y saturation.System) Cell {
+	k := y.Knee
+	if !k.Found() {
+		return absent(metric.NotObserved)
+	}
+	c := exact(metric.PerSecond, k.Rate)
+	c.Value.Censored = k.Limit != saturation.BySystem
+	c.Value.Lower = cmp.Or(k.Low, k.Rate)
+	c.Value.Upper = cmp.Or(k.High, k.Above) // a bisection has no High
+	if c.Value.Censored {
+		c.Value.Upper = math.Inf(1)
+	}
+	c.Bounds = true
+	if k.Unverified {
+		return c.with(view.Unverified)
+	}
+	return c
 }
 
 func knees(r *Report) Table {
@@ -93,21 +169,20 @@ func knees(r *Report) Table {
 }
 
 // kneeSummaryColumns is how many columns of the knee table the summary shows.
-const kneeSummaryColumns = 5
+const kneeSummaryColumns = 4
 
 func kneeTable(r saturation.Report) Table {
 	knee := numberColumn("").defined(Knee.Term())
-	t := newTable("Maximum sustainable throughput", 1, nameColumn("system"), knee.headed("knee"), knee.headed("failed at"),
-		metricColumn(metric.ResponseP50.Metric()), metricColumn(metric.ResponseP99.Metric()), knee.headed("confirming trials that held"),
+	t := newTable("Maximum sustainable throughput", 1, nameColumn("system"), knee.headed("knee"),
+		metricColumn(metric.ResponseP50.Metric()), metricColumn(metric.ResponseP99.Metric()),
+		knee.headed("failed at"), knee.headed("trials at the knee that held"),
 		knee.headed("closed-loop peak"), knee.headed("at sessions"), knee.headed("USL σ"), knee.headed("USL κ"), knee.headed("USL peak"), knee.headed("USL sessions"))
-	t.note(fmt.Sprintf("The knee is the highest request rate at which the p99 response time stayed within %s and the backlog did not grow. Response times are medians of the trials at the knee.", duration(r.Search.SLO)))
+	t.note(fmt.Sprintf("The knee is the highest request rate at which the p99 response time stayed within %s and the backlog did not grow. Its range allows for noise. Response times are medians of the trials at the knee.", duration(r.Search.SLO)))
 	for _, y := range r.Systems {
 		k, u := y.Knee, y.USL
-		var held, latency, peak, fit plot.Mark
+		var latency, peak, fit plot.Mark
 		for _, o := range y.AtKnee() {
-			if latency = plot.Worse(latency, plot.PointMark(o.Standing)); o.Outcome == saturation.Held {
-				held = plot.Worse(held, plot.PointMark(o.Standing))
-			}
+			latency = plot.Worse(latency, plot.PointMark(o.Standing))
 		}
 		for _, c := range y.Closed {
 			if c.Failure == "" {
@@ -123,12 +198,12 @@ func kneeTable(r saturation.Report) Table {
 			}
 			return exact(unit, x).with(statusOf(mark))
 		}
-		rate, confirming := found(metric.PerSecond, k.Rate, k.State == saturation.Confirmed, held), count(k.Held)
-		rate.Value.Censored = k.Limit != saturation.BySystem
+		confirming := count(k.Held)
 		confirming.Value.Base, confirming.OfBase = float64(k.Tried), true
 		peaks := u.PeakN > 0 && !math.IsInf(u.PeakN, 0)
-		t.add(text(y.Name), rate, found(metric.PerSecond, k.Above, k.Above > 0 && k.Limit != saturation.ByGenerator, ""),
-			found(metric.Milliseconds, float64(y.P50), k.Rate > 0, latency), found(metric.Milliseconds, float64(y.P99), k.Rate > 0, latency), confirming,
+		t.add(text(y.Name), kneeCell(y),
+			found(metric.Milliseconds, float64(y.P50), k.Rate > 0, latency), found(metric.Milliseconds, float64(y.P99), k.Rate > 0, latency),
+			found(metric.PerSecond, k.Above, k.Above > 0 && k.Limit != saturation.ByGenerator, ""), confirming,
 			found(metric.PerSecond, y.Peak, y.Peak > 0, peak), found(metric.Count, float64(y.PeakAt), y.Peak > 0, ""),
 			found(metric.Plain, u.Sigma, u.Lambda != 0, fit), found(metric.Plain, u.Kappa, u.Lambda != 0, fit),
 			found(metric.PerSecond, u.PeakX, peaks, fit), found(metric.Count, math.Round(u.PeakN), peaks, fit))
@@ -136,10 +211,7 @@ func kneeTable(r saturation.Report) Table {
 			t.note(fmt.Sprintf("The fit for %s is unreliable: %s.", y.Name, u.Doubt))
 		}
 	}
-	if p := r.Search; p.Hold > 0 {
-		t.note(fmt.Sprintf("The search narrows the knee to %.3g%%. To confirm it, %d of %d trials must hold.", 100*p.Step, p.Hold, p.Confirm))
-	}
-	t.note("USL is the universal scalability law (Gunther 2007) fitted to the closed loop, with contention σ and coherency κ. It only guides the search.")
+	t.note("USL is the universal scalability law (Gunther 2007) fitted to the closed loop, with contention σ and coherency κ. It is for information only.")
 	return t
 }
 
@@ -149,10 +221,10 @@ func searchPoints(r *Report) Table {
 	}
 	t := newTable("Points of the search", 2, nameColumn("system"), nameColumn("point"))
 	t.addColumns(EstimateOnly, metrics(metric.Throughput, metric.ResponseP50, metric.ResponseP99))
-	t.Columns = append(t.Columns, numberColumn("backlog growth").defined(Knee.Term()), proseColumn("outcome"))
-	add := func(system, point string, standing saturation.Standing, throughput float64, p50, p99 analysis.MS, growth Cell, outcome string) {
+	t.Columns = append(t.Columns, numberColumn("backlog growth").defined(Knee.Term()), numberColumn("CPU time of others"), proseColumn("outcome"))
+	add := func(system, point string, standing saturation.Standing, throughput float64, p50, p99 analysis.MS, growth, noise Cell, outcome string) {
 		status := statusOf(plot.PointMark(standing))
-		t.add(text(system), text(point), exact(metric.PerSecond, throughput).with(status), exact(metric.Milliseconds, p50).with(status), exact(metric.Milliseconds, p99).with(status), growth.with(status), text(outcome))
+		t.add(text(system), text(point), exact(metric.PerSecond, throughput).with(status), exact(metric.Milliseconds, p50).with(status), exact(metric.Milliseconds, p99).with(status), growth.with(status), noise, text(outcome))
 	}
 	for _, y := range r.Search.Systems {
 		for _, c := range y.Closed {
@@ -160,17 +232,19 @@ func searchPoints(r *Report) Table {
 			if outcome == "" && len(c.Gates) > 0 {
 				outcome = "invalid: " + strings.Join(c.Gates, ", ")
 			}
-			add(y.Name, fmt.Sprintf("sessions=%d", c.Sessions), c.Standing, c.Throughput, c.P50, c.P99, absent(metric.NotApplicable), outcome)
+			add(y.Name, fmt.Sprintf("sessions=%d", c.Sessions), c.Standing, c.Throughput, c.P50, c.P99, absent(metric.NotApplicable), absent(metric.NotApplicable), outcome)
 		}
 		for _, o := range y.Open {
 			outcome := string(o.Outcome)
 			if o.Why != "" {
 				outcome += ": " + o.Why
 			}
-			add(y.Name, fmt.Sprintf("rate=%.0f #%d", o.Rate, o.Repeat), o.Standing, o.Throughput, o.P50, o.P99, Cell{Value: exact(metric.PerSecond, math.Round(o.Growth)).Value, Signed: true}, outcome)
+			growth := exact(metric.PerSecond, math.Round(o.Growth))
+			growth.Signed = true
+			add(y.Name, fmt.Sprintf("rate=%.0f #%d", o.Rate, o.Repeat), o.Standing, o.Throughput, o.P50, o.P99, growth, exact(metric.Ratio, o.Noise), outcome)
 		}
 	}
-	t.note("Backlog growth covers the second half of the trial. A rate has failed once two of its trials have. An unfit trial did not measure its rate, says nothing about the system, and was repeated.")
+	t.note("Backlog growth covers the second half of the trial. An unfit trial failed to measure its rate, and says nothing about the system.")
 	return t
 }
 

@@ -61,6 +61,7 @@ type Cell struct {
 	Detail *view.Value // qualifies the value, in parentheses
 	OfBase bool        // show the value as a part of its base: 177 of 612
 	Signed bool        // the value is a change
+	Bounds bool        // show the value's lower and upper bounds as its range
 	Best   bool        // the value is significantly the best
 	// Complement shows 1 minus the value, and turns its bounds around: a fraction of downtime as availability.
 	Complement bool

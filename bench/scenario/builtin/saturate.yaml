@@ -1,5 +1,5 @@
 name: saturate
-description: The default scenario of nines saturate. The search for each system's maximum sustainable throughput takes about 8 minutes in total.
+description: The default scenario of nines saturate. The search for each system's maximum sustainable throughput takes up to 2 minutes.
 systems: [etcdraft, hashiraft, paxos]
 duration: 3s
 warmup: 1s

@@ -36,7 +36,7 @@ func OfRun(run *results.Run, all []analysis.Summary) error {
 	}
 	code := OK
 	for _, y := range saturation.Of(all, *search).Systems {
-		if y.Knee.State != saturation.Confirmed {
+		if !y.Knee.Found() {
 			code = Invalid
 		}
 	}

@@ -23,13 +23,13 @@ func writeKnees(run *results.Run, r saturation.Report) error {
 	})
 }
 
-// kneeYAML formats the confirmed knees as the scenario field load.knee. Caveats and unconfirmed knees
+// kneeYAML formats the knees as the scenario field load.knee. Caveats and missing knees
 // become comments above it.
 func kneeYAML(r saturation.Report) string {
 	var items []string
 	notes := ""
 	for _, y := range r.Systems {
-		if y.Knee.State == saturation.Confirmed {
+		if y.Knee.Found() {
 			items = append(items, yamlName(y.Name)+": "+strconv.FormatFloat(y.Knee.Rate, 'f', -1, 64))
 			if y.Knee.Limit == saturation.BySystem && !y.Knee.Unverified {
 				continue

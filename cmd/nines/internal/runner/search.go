@@ -26,9 +26,9 @@ type saturationSearch struct {
 	params   results.Search
 	try      func(ctx context.Context, dir string, p assembly.Trial, show *console.TrialProgress) (analysis.Summary, error)
 	show     *console.Display
-	began    time.Time
-	all      []analysis.Summary  // the trials so far, in order
-	systems  []saturation.System // what those trials show, which takes long to compute
+	took     map[string][]time.Duration // how long each trial of a system took, with its analysis
+	all      []analysis.Summary         // the trials so far, in order
+	systems  []saturation.System        // what those trials show, which takes long to compute
 }
 
 // run measures until every system's search is finished. The systems take turns, so that drift in the
@@ -39,7 +39,7 @@ func (h *saturationSearch) run(ctx context.Context) error {
 		busy = false
 		for _, y := range h.scenario.Systems {
 			found := h.found(y.Label)
-			point, more := found.Next(h.params)
+			point, more := found.NextAfter(h.params, h.took[y.Label])
 			if !more {
 				continue
 			}
@@ -65,25 +65,24 @@ func (h *saturationSearch) found(label string) saturation.System {
 	return saturation.New(label)
 }
 
-// left estimates the number of remaining trials.
-func (h *saturationSearch) left() (n int) {
+// position estimates how many trials and how much time the search still needs.
+func (h *saturationSearch) position() console.Position {
+	p := console.Position{Index: len(h.all) + 1, Total: len(h.all)}
 	for _, y := range h.scenario.Systems {
 		found := h.found(y.Label)
-		n += found.Left(h.params)
+		took := h.took[y.Label]
+		left := found.LeftAfter(h.params, took)
+		p.Total += left
+		if len(took) > 0 {
+			p.Remaining += time.Duration(left) * took[len(took)-1]
+		}
 	}
-	return n
-}
-
-// estimate returns the expected duration of that many trials, or 0 before the first has finished.
-func (h *saturationSearch) estimate(trials int) time.Duration {
-	if len(h.all) == 0 {
-		return 0
-	}
-	return time.Duration(trials) * (time.Since(h.began) / time.Duration(len(h.all)))
+	return p
 }
 
 // measure runs the trial for one rate or number of sessions, and records the result.
 func (h *saturationSearch) measure(ctx context.Context, label string, point results.Variable) error {
+	began := time.Now()
 	run, err := results.Open(h.dir) // reread, because trial processes update the manifest
 	if err != nil {
 		return err
@@ -96,8 +95,7 @@ func (h *saturationSearch) measure(ctx context.Context, label string, point resu
 	if err := run.Add(e); err != nil {
 		return err
 	}
-	left := h.left()
-	stage := h.show.Begin(console.Position{Index: len(h.all) + 1, Total: len(h.all) + left, Remaining: h.estimate(left)}, p)
+	stage := h.show.Begin(h.position(), p)
 	sum, err := h.try(ctx, h.dir, p, stage)
 	stage.Close()
 	switch {
@@ -108,6 +106,7 @@ func (h *saturationSearch) measure(ctx context.Context, label string, point resu
 	}
 	h.all = append(h.all, sum)
 	h.systems = saturation.Of(h.all, h.params).Systems
+	h.took[label] = append(h.took[label], time.Since(began))
 	h.printResult(stage.Title, label, &sum)
 	return nil
 }
@@ -132,8 +131,9 @@ func (h *saturationSearch) printResult(head, label string, s *analysis.Summary) 
 	if p99 := float64(s.Response.P99); !math.IsNaN(p99) && !math.IsInf(p99, 1) {
 		text += ", p99 " + humanize.Millis(p99)
 	}
+	found := h.found(label)
 	if s.Facts.Rate > 0 {
-		j := saturation.Judge(s, h.params.SLO)
+		j := found.Open[len(found.Open)-1]
 		text += ": " + string(j.Outcome)
 		if j.Why != "" {
 			text += " (" + j.Why + ")"
@@ -142,8 +142,8 @@ func (h *saturationSearch) printResult(head, label string, s *analysis.Summary) 
 	if s.Verdict == analysis.VerdictUnknown {
 		text += ", verdict unknown"
 	}
-	h.show.Line("%s: %s%s", head, text, console.FailedChecks(s))
-	if found := h.found(label); found.Knee.State != saturation.Unfinished {
+	h.show.Line("%s: %s", head, text)
+	if found.LeftAfter(h.params, h.took[label]) == 0 {
 		h.show.Line("%s: knee %s", label, found.Knee)
 	}
 }
@@ -175,7 +175,7 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Sc
 	}
 	defer held.Release()
 	held.target = target
-	h := &saturationSearch{dir: run.Dir(), scenario: s, params: p, try: held.runAlone, show: show, began: time.Now()}
+	h := &saturationSearch{dir: run.Dir(), scenario: s, params: p, try: held.runAlone, show: show, took: map[string][]time.Duration{}}
 	err = h.run(ctx)
 	show.Close()
 	if len(h.all) == 0 && undo() {
@@ -186,17 +186,13 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Sc
 
 // searchOutline returns the lines that describe a search before it starts.
 func searchOutline(s *scenario.Scenario, p results.Search) []string {
-	each := assembly.List(s)[0].Lasts()
-	about := time.Duration(len(s.Systems)) * typicalSearchTrials * each
+	limit := time.Duration(len(s.Systems)) * p.TimeLimit
 	return []string{
 		fmt.Sprintf("%s: %s; %s, no faults", s.Name, describeSystems(s), s.Workload.Name+plusProbes(s)),
-		fmt.Sprintf("SLO: p99 latency within %s; trials of %s after %s of warm-up; about %s in all",
-			humanize.Span(p.SLO), humanize.Span(s.Duration), humanize.Span(s.Warmup), humanize.Span(about.Round(time.Minute))),
+		fmt.Sprintf("SLO: p99 latency within %s; trials of %s after %s of warm-up; up to %s in all",
+			humanize.Span(p.SLO), humanize.Span(s.Duration), humanize.Span(s.Warmup), humanize.Span(limit)),
 	}
 }
-
-// typicalSearchTrials is the approximate number of trials in the search for one system.
-const typicalSearchTrials = 25
 
 // pointSets returns the overrides that turn a scenario into the trial of one point. Fields that derive
 // from the load are reset, so that they are derived again.
@@ -215,6 +211,9 @@ func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable 
 			v.Value = point.Value
 		}
 		sets = append(sets, v)
+	}
+	if point.Name == saturation.Sessions { // these trials only choose the first rate, so they can be short
+		sets = append(sets, results.Variable{Name: "duration", Value: max(time.Second, s.Duration/3).String()})
 	}
 	if n, err := strconv.Atoi(point.Value); err == nil && point.Name == saturation.Sessions && n < s.Load.Agents { // every agent needs a session
 		sets = append(sets, results.Variable{Name: "load.agents", Value: point.Value})

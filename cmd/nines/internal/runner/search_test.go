@@ -62,7 +62,7 @@ func queue(mu float64) func(p assembly.Trial) analysis.Summary {
 func newSearch(t *testing.T, try func(assembly.Trial) (analysis.Summary, error), fields string) (*saturationSearch, *results.Run, *bytes.Buffer) {
 	t.Helper()
 	s := clitest.Scenario(t, "{name: saturate, systems: [single, null], probes: {rate: 0}, "+cmp.Or(fields, "warmup: 1s, duration: 3s, load: {abandon: 1s}")+"}")
-	p := results.Search{SLO: s.Load.Deadline, Step: 0.05, Confirm: 4, Hold: 3, MinRate: 167, MaxRate: 200_000, MaxSessions: 512}
+	p := results.Search{SLO: s.Load.Deadline, Step: 0.05, Trials: 12, TimeLimit: 2 * time.Minute, MinRate: 167, MaxRate: 200_000, MaxSessions: 512}
 	command := []string{"nines", "saturate", "saturate", "--systems", "single,null"}
 	run, _, err := resultdir.Create(filepath.Join(t.TempDir(), "run"), s, results.Manifest{Command: command, Search: &p})
 	if err != nil {
@@ -70,7 +70,7 @@ func newSearch(t *testing.T, try func(assembly.Trial) (analysis.Summary, error),
 	}
 	var said bytes.Buffer
 	return &saturationSearch{
-		dir: run.Dir(), scenario: s, params: p, show: console.NewDisplay(&said, false), began: time.Now(),
+		dir: run.Dir(), scenario: s, params: p, show: console.NewDisplay(&said, false), took: map[string][]time.Duration{},
 		try: func(_ context.Context, _ string, p assembly.Trial, _ *console.TrialProgress) (analysis.Summary, error) {
 			return try(p)
 		},
@@ -86,7 +86,6 @@ func TestSearch(t *testing.T) {
 		return queue(map[string]float64{"single": 2000, "null": 7000}[p.System.Name])(p), nil
 	}, "")
 	synctest.Test(t, func(t *testing.T) { // no time passes, so the lines have no estimates
-		h.began = time.Now()
 		if err := h.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -103,7 +102,7 @@ func TestSearch(t *testing.T) {
 	r := saturation.Of(h.all, h.params)
 	for i, mu := range []float64{2000, 7000} {
 		knee := mu - math.Log(100)/0.1 // the rate at which an M/M/1 queue has a p99 of 100 ms
-		if k := r.Systems[i].Knee; k.State != saturation.Confirmed || k.Rate > knee || k.Above <= knee {
+		if k := r.Systems[i].Knee; k.State != saturation.Confirmed || k.Rate > knee || k.Low > knee || k.High <= knee {
 			t.Errorf("%+v, want %g", k, knee)
 		}
 	}
@@ -121,7 +120,7 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%s: %v, or it has not %q", file, err, want)
 		}
 	}
-	if row := fmt.Sprintf(`single +%s \S+ +%.0f `, rate, single.Above); !regexp.MustCompile(row).Match(out.Bytes()) {
+	if row := fmt.Sprintf(`single +%s ops/s \(%.0f to %.0f\) `, rate, single.Low, single.High); !regexp.MustCompile(row).Match(out.Bytes()) {
 		t.Errorf("no %q in\n%s", row, &out)
 	}
 	messages.Check(t, "summary", out.String())
@@ -138,7 +137,7 @@ func TestSearchInterrupted(t *testing.T) {
 	}, "")
 	messages := golden.Open(t)
 	err := h.run(t.Context())
-	if !errors.Is(err, exit.ErrInterrupted) || len(h.all) != 5 || !strings.Contains(err.Error(), "null,sessions=4-1") {
+	if !errors.Is(err, exit.ErrInterrupted) || len(h.all) != 5 || !strings.Contains(err.Error(), "null,sessions=8-1") {
 		t.Errorf("error %v after %d trials", err, len(h.all))
 	}
 	var out bytes.Buffer

@@ -4,60 +4,9 @@ import (
 	"cmp"
 	"math"
 
+	"nines/analysis"
 	"nines/results"
 )
-
-// Outcome is the result of a trial at one rate.
-type Outcome string
-
-// The possible values of [Outcome].
-const (
-	Held   Outcome = "held"
-	Failed Outcome = "failed" // the system did not sustain the rate
-	Unfit  Outcome = "unfit"  // the measurement was invalid, and says nothing about the system
-	Wrong  Outcome = "wrong"  // a consistency violation, which makes the speed irrelevant
-)
-
-// Limit is what kept the knee from being higher.
-type Limit string
-
-// The possible values of [Limit].
-const (
-	BySystem    Limit = "system"
-	ByGenerator Limit = "generator" // no trial above the knee was valid; the system's knee may be higher
-	ByMaximum   Limit = "maximum"   // the search's maximum rate was sustained
-)
-
-// State is how a search ended.
-type State string
-
-// The possible values of [State].
-const (
-	Unfinished  State = "unfinished"
-	Confirmed   State = "confirmed"
-	Unconfirmed State = "unconfirmed" // no rate was confirmed, although the knee was lowered repeatedly
-	None        State = "none"        // not even the minimum rate was sustained
-	Void        State = "void"        // a trial had a consistency violation
-)
-
-// Knee is the result of a search: the maximum sustainable throughput.
-type Knee struct {
-	State State   `json:"state"`
-	Rate  float64 `json:"rate_ops_s"`        // the highest sustained rate; 0 if none
-	Above float64 `json:"failed_at_ops_s"`   // the lowest rate above it that failed; 0 if none
-	Limit Limit   `json:"limit,omitempty"`   // what kept the knee from being higher
-	Held  int     `json:"held"`              // confirmation trials that sustained the rate
-	Tried int     `json:"tried"`             // valid confirmation trials
-	Lower []Refut `json:"lowered,omitempty"` // the candidates that were not confirmed, in order
-
-	// Low and High are the range of the knee. Every trial at or below Low sustained its rate, and none
-	// at or above High did. High is 0 if the range has no upper end.
-	Low  float64 `json:"low_ops_s,omitempty"`
-	High float64 `json:"high_ops_s,omitempty"`
-
-	// Unverified means that a trial at the knee had an inconclusive consistency check.
-	Unverified bool `json:"unverified,omitempty"`
-}
 
 // Refut is a candidate for the knee that was not confirmed.
 type Refut struct {
@@ -67,7 +16,7 @@ type Refut struct {
 	Unfit int     `json:"unfit,omitempty"` // invalid trials, not counted in Tried
 }
 
-// Parameters of the search.
+// Parameters of the bisection.
 const (
 	stride      = 1.5 // factor between rates until one fails
 	maxFailures = 2   // failed trials that make a rate fail
@@ -83,8 +32,9 @@ const (
 	over
 )
 
-// A Search finds the knee of one system. It brackets the knee, bisects the bracket at its geometric mean
-// until it is no wider than the step, and confirms the lower end with further trials.
+// A Search finds the knee of one system by bisection. It brackets the knee, bisects the bracket at its
+// geometric mean until it is no wider than the step, and confirms the lower end with further trials.
+// nines uses it only to read searches whose [results.Search.Trials] is 0, so that they keep their knees.
 //
 // A rate fails after two failed trials, so that a single stall of the machine does not decide. An unfit
 // trial is repeated, and after three the rate counts as unmeasurable. A knee is confirmed when the
@@ -104,7 +54,7 @@ type Search struct {
 // NewSearch starts a search at a rate that is expected to be near the knee.
 func NewSearch(start float64, p results.Search) *Search {
 	s := &Search{p: p, knee: Knee{State: Unfinished}}
-	s.rate = s.clamp(start)
+	s.rate = clamp(s.p, start)
 	return s
 }
 
@@ -185,12 +135,12 @@ func (s *Search) seek() {
 	case s.lo == 0 && s.hi <= s.p.MinRate:
 		s.end(None)
 	case s.lo == 0:
-		s.try(s.clamp(s.hi/2), seeking)
+		s.try(clamp(s.p, s.hi/2), seeking)
 	case s.hi == 0 && s.lo >= s.p.MaxRate:
 		s.knee.Limit = ByMaximum
 		s.try(s.lo, confirming)
 	case s.hi == 0:
-		s.try(s.clamp(s.lo*stride), seeking)
+		s.try(clamp(s.p, s.lo*stride), seeking)
 	default:
 		middle := round(math.Sqrt(s.lo * s.hi))
 		if s.hi/s.lo <= 1+s.p.Step || middle <= s.lo || middle >= s.hi {
@@ -205,7 +155,7 @@ func (s *Search) seek() {
 func (s *Search) lower() {
 	s.knee.Lower = append(s.knee.Lower, Refut{s.rate, s.held, s.held + s.failed, s.unfit})
 	s.fail()
-	s.lo = s.clamp(min(s.rate/(1+s.p.Step), s.rate-1))
+	s.lo = clamp(s.p, min(s.rate/(1+s.p.Step), s.rate-1))
 	switch {
 	case s.rate <= s.p.MinRate:
 		s.lo = 0
@@ -216,19 +166,6 @@ func (s *Search) lower() {
 	default:
 		s.try(s.lo, confirming)
 	}
-}
-
-func (s *Search) clamp(rate float64) float64 {
-	return min(max(round(rate), s.p.MinRate), s.p.MaxRate)
-}
-
-// round rounds to an integer with at most three significant digits.
-func round(rate float64) float64 {
-	if !(rate >= 1) {
-		return 1
-	}
-	unit := math.Pow(10, max(0, math.Floor(math.Log10(rate))-2))
-	return math.Round(rate/unit) * unit
 }
 
 // left estimates the number of trials that the search still needs.
@@ -245,4 +182,71 @@ func (s *Search) left() int {
 	}
 	halvings := math.Log2(math.Log(s.hi/s.lo) / math.Log(1+s.p.Step))
 	return max(1, int(math.Ceil(1.5*halvings))) + confirm // half of the rates fail, which takes two trials
+}
+
+// replay records the next trial of a bisection. It ignores a trial that is not at the expected point.
+func (y *System) replay(s *analysis.Summary, v results.Variable, p results.Search) {
+	next, more := y.nextOfBisection(p)
+	switch {
+	case !more || next != v:
+		return
+	case v.Name == Sessions:
+		y.Closed = append(y.Closed, closedOf(s, v))
+		if s.Verdict == analysis.VerdictIllegal {
+			y.Knee.State = Void
+		}
+		if sweepComplete(y.Closed, p.MaxSessions) {
+			best, _ := peak(y.Closed)
+			y.search = NewSearch(startFraction*best, p)
+		}
+	default:
+		o := openOf(s, Judge(s, p.SLO))
+		y.Open = append(y.Open, o)
+		y.search.Result(o.Outcome)
+		y.Knee = y.search.Knee()
+	}
+}
+
+// nextOfBisection doubles the sessions of the closed loop until throughput stops rising, and then bisects.
+func (y *System) nextOfBisection(p results.Search) (point results.Variable, more bool) {
+	switch {
+	case y.Knee.State != Unfinished:
+		return point, false
+	case y.search != nil:
+		rate, more := y.search.Next()
+		return ratePoint(rate), more
+	case len(y.Closed) == 0:
+		return sessionsPoint(1), true
+	}
+	return sessionsPoint(min(2*y.Closed[len(y.Closed)-1].Sessions, p.MaxSessions)), true
+}
+
+// leftOfBisection estimates the number of trials that a bisection still needs.
+func (y *System) leftOfBisection() int {
+	const sweep, search = 9, 12
+	switch {
+	case y.Knee.State != Unfinished:
+		return 0
+	case y.search == nil:
+		return max(1, sweep-len(y.Closed)) + search
+	}
+	return y.search.left()
+}
+
+// sweepComplete reports whether throughput has stopped rising, or the session limit is reached.
+func sweepComplete(points []Closed, most int) bool {
+	const (
+		minGain             = 1.05 // throughput must grow by this factor to count as a gain
+		maxStepsWithoutGain = 2    // consecutive steps without a gain that end the sweep
+	)
+	best, without := 0.0, 0
+	for _, c := range points {
+		if c.Throughput > minGain*best {
+			without = 0
+		} else {
+			without++
+		}
+		best = max(best, c.Throughput)
+	}
+	return without >= maxStepsWithoutGain || points[len(points)-1].Sessions >= most
 }
