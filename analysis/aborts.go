@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/internal/rejection"
 )
 
 // Databases abort transactions that conflict, and nines does not retry them. They count as failed
@@ -12,6 +13,19 @@ import (
 
 // isAbort reports whether a request that no fault affected is an aborted transaction.
 func isAbort(s *bench.Sample) bool { return s.Kind == bench.Transact && s.Outcome == bench.Rejected }
+
+// addReason counts a rejected transaction under the reason that its sample records.
+func (c *Counts) addReason(s *bench.Sample) {
+	if s.Kind != bench.Transact {
+		return
+	}
+	switch s.Result {
+	case rejection.Aborted:
+		c.Aborted++
+	case rejection.Refused:
+		c.Refused++
+	}
+}
 
 // withoutAborts returns the requests other than aborted transactions.
 func withoutAborts(ops []*bench.Sample) []*bench.Sample {

@@ -295,6 +295,7 @@ func (c *Counts) add(s *bench.Sample, good bool) {
 		c.OK++
 	case bench.Rejected:
 		c.Rejected++
+		c.addReason(s)
 	case bench.Dropped:
 		c.Dropped++
 	default:

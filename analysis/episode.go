@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/faultnodes"
 )
 
 // episodes returns one episode for each fault interval, in the same order.
@@ -19,6 +20,7 @@ func (t *trial) episodes(p probeOutages) []Episode {
 			Inject: noWindow, Heal: noWindow, InDoubt: t.inDoubt(nil), Orphaned: t.inDoubt(nil),
 			For: plannedDuration(f), Out: noStretches, OutSLO: noStretches, OutReads: noStretches, OutWrites: noStretches, InjectReach: noReach, HealReach: noReach, Lasting: noLasting,
 			Outcome: Outcome{After: MS(nan), Timeouts: MS(nan)},
+			Targets: faultnodes.Describe(&f),
 		}
 	}
 	base, application := t.baseline(), []outages{t.application()}

@@ -49,8 +49,8 @@ var metricGroups = []struct {
 	{groupP90, []string{"latency_p90_ms"}, nil},
 	{groupP99, []string{"latency_p99_ms", "response_p99_ms", "service_p99_ms", "end_to_end_p99_ms"}, []string{"baseline_latency_p99_ms"}},
 	{groupTail, []string{"latency_p999_ms", "latency_max_ms", "response_p999_ms", "response_max_ms", "end_to_end_max_ms"}, []string{"baseline_latency_max_ms"}},
-	{groupThroughput, []string{"ok", "throughput_ops_s", "goodput_ops_s"}, []string{"baseline_ops_s", "baseline_throughput_ops_s"}},
-	{groupErrors, []string{"error_rate", "rejected", "unknown", "dropped"}, []string{"baseline_error_rate"}},
+	{groupThroughput, []string{"ok", "throughput_ops_s", "goodput_ops_s", "commits_ops_s"}, []string{"baseline_ops_s", "baseline_throughput_ops_s"}},
+	{groupErrors, []string{"error_rate", "abort_rate", "txn_error_rate", "rejected", "unknown", "dropped"}, []string{"baseline_error_rate"}},
 	{groupSLO, []string{
 		"success_ratio", "success_lo", "success_hi", "interval_availability", "user_uptime", "equivalent_downtime_ms",
 		"worst_100ms_ratio", "worst_1s_ratio", "worst_10s_ratio", "worst_60s_ratio",

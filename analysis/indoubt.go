@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/results"
 )
 
 // A doubt is a period in which a participant did not know the outcome of a transaction that it had
@@ -46,7 +47,7 @@ func (t *trial) inDoubt(doubts []doubt) InDoubt {
 	if !t.Facts.Guarantees.Partitioned {
 		return InDoubt{Max: MS(nan), Total: MS(nan), Locks: MS(nan)}
 	}
-	var sum InDoubt
+	sum := InDoubt{Censored: t.endedInDoubt()}
 	txns := map[uint64]bool{}
 	for _, d := range doubts {
 		took := ms(d.to - d.from)
@@ -57,6 +58,12 @@ func (t *trial) inDoubt(doubts []doubt) InDoubt {
 	}
 	sum.Txns = len(txns)
 	return sum
+}
+
+// endedInDoubt reports whether a node was still in doubt when the trial ended. Nothing records since when, so the
+// doubt may belong to any fault.
+func (t *trial) endedInDoubt() bool {
+	return slices.ContainsFunc(t.Facts.Statuses, func(f results.Final) bool { return f.InDoubt > 0 })
 }
 
 // byFault assigns each doubt to the fault in t.faults with which it overlaps most. A doubt may start

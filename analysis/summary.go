@@ -207,6 +207,10 @@ type Counts struct {
 	Rejected uint64 `json:"rejected"`
 	Unknown  uint64 `json:"unknown"`
 	Dropped  uint64 `json:"dropped"`
+
+	// Rejected transactions by their reason. Imported histories and earlier releases did not record it.
+	Aborted uint64 `json:"aborted,omitempty"` // rolled back by the system
+	Refused uint64 `json:"refused,omitempty"` // any other error without effect
 }
 
 // Quantiles holds the exact latency percentiles of N operations. An operation that never succeeded
@@ -301,6 +305,10 @@ type Episode struct {
 	Failed bool `json:"failed,omitempty"`
 	// Impacts says which metrics of the episode the gates that failed or warned can affect.
 	Impacts []Impact `json:"impacts,omitempty"`
+
+	// Targets describes Nodes by the targets that selected them, such as "leader n3, rest n1 n2". It is empty in
+	// older files.
+	Targets string `json:"targets,omitempty"`
 }
 
 // InDoubt summarizes the transactions in atomic commit whose outcome a prepared participant did not know
@@ -310,6 +318,9 @@ type InDoubt struct {
 	Max   MS  `json:"max_ms"`       // the longest time in doubt
 	Total MS  `json:"total_ms"`     // sum over all participants and transactions
 	Locks MS  `json:"locks_key_ms"` // locked keys × time
+
+	// Censored is set if a transaction was still in doubt when the trial ended. The values omit it.
+	Censored bool `json:"censored,omitempty"`
 }
 
 // A Window holds the longest gap and the longest SLO outage that started in one part of an episode,

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/faultnodes"
 	"nines/internal/mismatch"
 )
 
@@ -199,10 +200,7 @@ func faultLabel(f *span) string { return fmt.Sprintf("fault %d %s", f.index+1, f
 
 // faultDetail returns a fault's label with its nodes and times.
 func (t *trial) faultDetail(f *span) string {
-	text := faultLabel(f)
-	if len(f.Nodes) > 0 {
-		text += " on " + strings.Join(f.Nodes, " ")
-	}
+	text := faultLabel(f) + faultnodes.On(&f.Interval)
 	if names := t.names(); names != nil && names.Wire == nil {
 		return text + " (" + names.Span(f.Start, f.End) + ")"
 	}

@@ -33,6 +33,14 @@ type Interval struct {
 	Behind []string `json:"behind,omitempty"`
 
 	Cuts []Cut `json:"cuts,omitempty"` // the links that the fault blocked and when, sorted by From
+
+	Targets []Target `json:"targets,omitempty"` // what each target of the fault stood for; empty in older files
+}
+
+// A Target is one of a fault's selectors with the nodes that it resolved to.
+type Target struct {
+	Name  string   `json:"name"` // as in the fault, such as "leader" or "{n1, n2}"
+	Nodes []string `json:"nodes"`
 }
 
 // A Cut is a set of links that were blocked during the same period.

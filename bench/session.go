@@ -6,6 +6,8 @@ import (
 	"math"
 	"sync/atomic"
 	"time"
+
+	"nines/internal/rejection"
 )
 
 // A session is one connection to one node. Checkers treat its ID as one sequential process. Only the
@@ -76,6 +78,7 @@ func (p *slot) ensureSession(op *Op, due, sent time.Duration, s *Sample) bool {
 		s.Due, s.Sent, s.Done = due, sent, p.run.now()
 		p.fill(s, op, id, Rejected)
 		if op.Txn != nil {
+			s.Result = rejection.Refused
 			p.recordTxn(op, Reply{}, ErrRejected)
 		}
 		return false
@@ -110,9 +113,20 @@ func (p *slot) complete(op *Op, due, sent time.Duration, s *Sample, reply Reply,
 	} else if errors.Is(err, ErrFatal) {
 		p.run.fail(err)
 	}
+	if op.Txn != nil && outcome == Rejected {
+		s.Result = reasonOf(err)
+	}
 	if gaveUp || outcome == Unknown {
 		p.retire()
 	}
+}
+
+// reasonOf returns why a transaction was rejected.
+func reasonOf(err error) uint64 {
+	if errors.Is(err, ErrAborted) {
+		return rejection.Aborted
+	}
+	return rejection.Refused
 }
 
 // recordTxn records a transaction and its reply.

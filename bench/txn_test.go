@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/rejection"
 	"nines/internal/testenv/golden"
 )
 
@@ -77,9 +78,12 @@ func TestTxnRecords(t *testing.T) {
 			1: bench.Rejected, 2: bench.Rejected, 3: bench.Unknown, 4: bench.Unknown, 5: bench.Dropped, 6: bench.Dropped,
 			7: bench.OK, 8: bench.OK, 9: bench.OK, 10: bench.OK,
 		}
+		reasons := map[uint64]uint64{1: rejection.Refused, 2: rejection.Aborted}
 		for _, s := range samples {
 			rec, found := records.all[s.Arg]
 			switch {
+			case s.Result != reasons[s.Arg]:
+				t.Errorf("transaction %d has the result %d, want %d", s.Arg, s.Result, reasons[s.Arg])
 			case s.Outcome != want[s.Arg] || s.Kind != bench.Transact || s.Key != 7:
 				t.Errorf("%+v, want it %v", s, want[s.Arg])
 			case found != (s.Outcome != bench.Dropped):

@@ -52,6 +52,8 @@ type Target struct {
 	wait  time.Duration // the fault's duration, which is also the timeout for reaching a failpoint
 	at    *Point        // the failpoint that was reached, or nil
 
+	resolved func([]bench.Target) // called with the targets of each fault that has been injected
+
 	periodEnd time.Time // a postponed fault is not injected after this time
 	turn      int       // selects the node that stands for the leader of a cluster that reports none
 
@@ -216,6 +218,7 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	if t.begin != nil {
 		t.begin()
 	}
+	targets := namedTargets(t.Cluster.Nodes(), parts, chosen)
 	t.powerLoss = targetsOf(killName, parts, chosen)
 	silent := targetsOf(hostDownName, parts, chosen)
 	var done injectedParts
@@ -239,6 +242,9 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 		if p.kind.Name == readsOnlyName && len(done) < len(parts) {
 			t.awaitNoWrite(ctx)
 		}
+	}
+	if t.resolved != nil {
+		t.resolved(targets)
 	}
 	return done, nil
 }

@@ -81,6 +81,18 @@ func chooseFor(parts []*fault, w clusterState) ([][][]int, error) {
 	return chosen, nil
 }
 
+// namedTargets pairs the selectors of all parts with the names of their nodes. The clients are not a node.
+func namedTargets(nodes []string, parts []*fault, chosen [][][]int) (targets []bench.Target) {
+	for i, p := range parts {
+		for j, s := range p.on {
+			if s.role != clients {
+				targets = append(targets, bench.Target{Name: s.String(), Nodes: nodeNamesOf(nodes, chosen[i][j:j+1])[0]})
+			}
+		}
+	}
+	return targets
+}
+
 // turn returns the counter that rotates the target "leader" through the nodes of a leaderless cluster.
 // It starts at the seed minus 1, and grows by one with each injection of the step.
 func (r *runner) turn(e *episode) int { return e.N + int((r.Seed-1)%math.MaxInt32) }

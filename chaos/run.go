@@ -246,6 +246,7 @@ func (r *runner) inject(ctx context.Context, e *episode, armed func()) {
 		load:       r.Load,
 		turn:       r.turn(e),
 		begin:      func() { v.Start = r.now() },
+		resolved:   func(targets []bench.Target) { v.Targets = slices.Concat(v.Targets, targets) },
 		armed:      armed,
 		wait:       e.For,
 		periodEnd:  r.Base.Add(r.Duration),

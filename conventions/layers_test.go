@@ -34,8 +34,8 @@ var rules = importRules{layers: layers, exceptions: exceptions, libraries: libra
 // layers are ordered from the lowest up. A package may import its own layer and the layers below it,
 // except those of the opposite side. If an import fails, move the code that needs it to a higher layer.
 var layers = []layer{
-	{typesLayer, shared, "bench internal/environ internal/eventloop internal/failuretext internal/hrtimer internal/humanize internal/mismatch " +
-		"internal/nodeflag internal/outage internal/radixsort internal/redact internal/spill internal/table internal/text internal/tree"},
+	{typesLayer, shared, "bench internal/environ internal/eventloop internal/failuretext internal/faultnodes internal/hrtimer internal/humanize internal/mismatch " +
+		"internal/nodeflag internal/outage internal/radixsort internal/redact internal/rejection internal/spill internal/table internal/text internal/tree"},
 	{"results", shared, "results/..."},
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/agent internal/command internal/diskfault " +

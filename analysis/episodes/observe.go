@@ -99,7 +99,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 		Back95Heal: Bound{float64(e.HealBack), e.Censored},
 		LostOps:    Bound{e.LostOps, e.Censored},
 		Lasting:    Bound{Value: lastingLoss(e.Lasting)},
-		InDoubt:    Bound{Value: float64(e.InDoubt.Max)},
+		InDoubt:    Bound{float64(e.InDoubt.Max), e.InDoubt.Censored},
 	}
 	if e.Until > 0 && e.HealFrom >= e.Until { // healing was not observed within the episode
 		o.OnHeal.Value, o.PartialHeal.Value = math.NaN(), math.NaN()

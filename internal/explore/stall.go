@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/faultnodes"
 	"nines/internal/humanize"
 )
 
@@ -51,7 +52,7 @@ func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bo
 			continue
 		}
 		what := fmt.Sprintf("%s from %.1f s to %.1f s, although ", noWrite, (c.to - timeout).Seconds(), c.to.Seconds())
-		under := "; the active faults were " + strings.Join(c.faults, ", ")
+		under := "; the active faults were " + strings.Join(c.faults, "; ")
 		switch {
 		case len(c.faults) == 0:
 			return &Symptom{Class: Liveness, Kind: noRecovery, Title: "no recovery after healing", Why: what + "no fault was active"}, true
@@ -101,7 +102,7 @@ func (c *stablePeriod) describe(in *analysis.Input) bool {
 		if len(f.Nodes) == 0 || f.Start >= c.to || f.End <= c.from && f.Error == "" {
 			continue
 		}
-		c.faults = append(c.faults, f.Fault+" on "+strings.Join(f.Nodes, " "))
+		c.faults = append(c.faults, f.Fault+faultnodes.On(f))
 		for _, name := range kindsOf(f) {
 			switch t := templateOf(name); {
 			case t == nil || t.role&membership != 0 || f.Error != "":

@@ -126,11 +126,11 @@ func derived() []Metric {
 			}},
 		{ID: InDoubtTotal, Unit: Milliseconds, Better: results.Less, Label: "total time in doubt", Missing: NotApplicable,
 			Definition: "time in doubt, summed over all participants and transactions",
-			Trial:      func(s *summary) Sample { return Of(s.InDoubt.Total) }},
+			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Total, s.InDoubt.Censored) }},
 		{ID: LockedKeys, Unit: KeySeconds, Better: results.Less, Label: "locks held in doubt", Missing: NotApplicable,
 			Definition: "keys locked by transactions in doubt, multiplied by how long they stayed locked",
-			Trial:      func(s *summary) Sample { return Of(s.InDoubt.Locks / 1000) },
-			Episode:    func(e *Episode) Sample { return Of(e.InDoubt.Locks / 1000) }},
+			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Locks/1000, s.InDoubt.Censored) },
+			Episode:    func(e *Episode) Sample { return Observed(e.InDoubt.Locks/1000, e.InDoubt.Censored) }},
 	}
 }
 

@@ -3,8 +3,8 @@
 //
 // A metric is declared in exactly one of three lists. The columns of summary.csv come from
 // [results.Figures], the fields of episodes.json from [episodes.Measures], and metrics that are
-// derived from a summary without being stored are in derived.go and messages.go. Table headings, the glossary and
-// thresholds all follow from the declaration.
+// derived from a summary without being stored are in derived.go, messages.go and transactions.go. Table
+// headings, the glossary and thresholds all follow from the declaration.
 package metric
 
 import (
@@ -143,7 +143,7 @@ func (m Metric) withholding() Metric {
 }
 
 var catalog = sync.OnceValue(func() []Metric {
-	all := append(derived(), messages()...)
+	all := slices.Concat(derived(), messages(), transactions())
 	for _, m := range slices.Concat(columns(), measures()) {
 		switch at := slices.IndexFunc(all, func(o Metric) bool { return o.ID == m.ID }); {
 		case at < 0:

@@ -74,6 +74,9 @@ func columns() (all []Metric) {
 		if f.Quantile > 0 || slices.Contains([]ID{ServiceP50, ServiceP99, Worst100ms, Worst1s, Worst10s}, m.ID) {
 			m.Missing = TooFewSamples
 		}
+		if m.ID == InDoubtMax || m.ID == InDoubtTxns {
+			m.Missing = NotApplicable
+		}
 		m.Trial = func(s *analysis.Summary) Sample {
 			row := analysis.Row(s)
 			x := Sample{Value: bounded.Exact(row.Value(f.Name)), Weak: slices.Contains(row.Weak, f.Name)}
@@ -91,6 +94,8 @@ func columns() (all []Metric) {
 				return x.AsCountOf(&s.Gaps)
 			case writesLost:
 				return lost(s.Writes)
+			case InDoubtMax, InDoubtTxns:
+				x.Value = x.CensoredIf(s.InDoubt.Censored)
 			}
 			return x
 		}

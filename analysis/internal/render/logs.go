@@ -10,6 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/nodelog"
 	"nines/bench"
+	"nines/internal/faultnodes"
 	"nines/internal/humanize"
 	"nines/results"
 )
@@ -135,9 +136,7 @@ func lineOf(e nodelog.Entry) logLine {
 		if e.Healed {
 			l.Text = e.Fault.Fault + " healed"
 		}
-		if len(e.Fault.Nodes) > 0 {
-			l.Text += " on " + humanize.All(e.Fault.Nodes)
-		}
+		l.Text += faultnodes.On(e.Fault)
 	case e.Event != nil:
 		l.Class, l.Text = "event", map[bench.EventKind]string{
 			bench.EventLeader: "became leader", bench.EventNoLeader: "knows no leader", bench.EventKilled: "stopped",

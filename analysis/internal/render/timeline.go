@@ -156,7 +156,7 @@ func (o outage) describe(t *analysis.Summary) string {
 	for _, e := range slices.Backward(t.Episodes) {
 		if e.NA == "" && e.Start <= o.Start+o.Length/2 {
 			if s += ", after " + e.Fault; len(e.Nodes) > 0 {
-				s += " hit " + humanize.All(e.Nodes)
+				s += " on " + section.FaultNodes(&e)
 			}
 			break
 		}

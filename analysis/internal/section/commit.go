@@ -85,5 +85,10 @@ func blocking(r *Report) Table {
 }
 
 func blockingAnswer(r *Report) []Table {
-	return []Table{blocking(r).pivot("Longest time in doubt, by how long the coordinator was down", 0, 4)}
+	byDowntime := blocking(r).pivot("Longest time in doubt, by how long the coordinator was down", 0, 4)
+	if len(byDowntime.Rows) == 0 {
+		return nil
+	}
+	byDowntime.note("This counts only the transactions whose own coordinator was down.")
+	return []Table{transactions(r.Run, r.Run.Systems), byDowntime}
 }

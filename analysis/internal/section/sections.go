@@ -35,7 +35,9 @@ var sections = []struct {
 	{"snapshots", Lead, everywhere | Live, nil, tables(snapshots)},
 	{"redundancy", Lead, everywhere | Live, nil, several(redundancy)},
 	{"tolerance", Lead, everywhere | Live, nil, several(tolerance)},
-	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table { return r.results(false) })},
+	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
+		return append(r.results(false), r.transactionOverview(false)...)
+	})},
 	{"failover-table", Lead, files, measurement, tables(failoverTable, failoverCells, productVersions)},
 	{"overview", Lead, files | Live, measurement, several(func(r *Report) []Table { return r.overview(false) })},
 

@@ -44,7 +44,7 @@ func (r *Report) Summary() Summary {
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
 	if len(s.Tables) == 0 {
-		s.Tables = slices.Concat(r.results(true), r.overview(true))
+		s.Tables = slices.Concat(r.results(true), r.transactionOverview(true), r.overview(true))
 		notes = slices.Concat(overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)

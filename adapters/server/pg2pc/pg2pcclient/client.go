@@ -146,7 +146,7 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	switch {
 	case err != nil:
 		return bench.Reply{}, err
-	case a.Aborted:
+	case a.Aborted, a.Rejected != "" && op.Kind == bench.Transact: // the coordinator rolled it back
 		return bench.Reply{}, fmt.Errorf("%s: %w", a.Rejected, bench.ErrAborted)
 	case a.Rejected != "":
 		return bench.Reply{}, fmt.Errorf("%s: %w", a.Rejected, bench.ErrRejected)

@@ -142,8 +142,8 @@ func testLostReadLock(t *testing.T, c *server.Cluster, places []host.Place) {
 		time.Sleep(5 * time.Millisecond)
 	}
 	n3("rollback")
-	if err := <-result; !errors.Is(err, bench.ErrRejected) {
-		t.Errorf("got %v, want a rejection", err)
+	if err := <-result; !errors.Is(err, bench.ErrAborted) {
+		t.Errorf("got %v, want an abort", err)
 	}
 }
 
