@@ -1,11 +1,16 @@
 name: quickstart-txn
-description: Bank transfers under 2PC, 3PC and Paxos Commit, with three faults. A coordinator is killed between the votes and the decision, a node is killed, and the network is partitioned. 3PC is unsafe in a partition and may violate atomicity. Takes about 75 s.
+description: Bank transfers under 2PC, 3PC and Paxos Commit. The coordinator is killed for 5 s between the votes and the decision. 2PC stays in doubt until it returns. The others decide without it, and pay for that with latency. Takes about a minute.
 systems: [2pc, 3pc, paxoscommit]
 nodes: 3
-duration: 20s
-load: {arrivals: poisson, rate: 300}
-workload: {name: bank, accounts: 60, reads: 5%} # a read locks all accounts
+# With these links and disks, latency shows a protocol's message delays instead of the speed of this machine.
+links:
+  - [0ms, 10ms, 10ms]
+  - [10ms, 0ms, 10ms]
+  - [10ms, 10ms, 0ms]
+disk: {kind: memory, sync: 500us}
+duration: 16s
+load: {arrivals: poisson, rate: 150}
+# Every transaction writes on all three nodes, so it does not matter which one the fault hits.
+workload: {name: bank, accounts: 3000, reads: 0, span: 3}
 faults:
-  - {at: 4s, for: 2s, fault: "at(voted, kill(coordinator))"}
-  - {at: 9s, for: 2s, fault: kill(n2)}
-  - {at: 14s, for: 3s, fault: partition(n1 | rest)}
+  - {at: 6s, for: 5s, fault: "at(voted, kill(coordinator))"}
