@@ -122,23 +122,28 @@ func (s *Server) Open(ctx context.Context, all []host.Place, _ *host.World) (ben
 	return nil, nil
 }
 
-// create creates a bucket. For reads from the leader, it disables direct gets
-// on the underlying stream.
+// create creates a bucket for the given kind of reads.
 func create(ctx context.Context, js jetstream.JetStream, config jetstream.KeyValueConfig, reads string) (jetstream.KeyValue, error) {
 	b, err := js.CreateOrUpdateKeyValue(ctx, config)
 	if err != nil || reads == nats.OfAny {
 		return b, err
 	}
-	stream, err := js.Stream(ctx, streamOf(config.Bucket))
+	return readFromLeader(ctx, js, config.Bucket)
+}
+
+// readFromLeader disables direct gets on a bucket's stream.
+func readFromLeader(ctx context.Context, js jetstream.JetStream, bucket string) (jetstream.KeyValue, error) {
+	stream, err := js.Stream(ctx, streamOf(bucket))
 	if err != nil {
 		return nil, err
 	}
-	c := stream.CachedInfo().Config
-	c.AllowDirect = false
-	if _, err := js.UpdateStream(ctx, c); err != nil {
-		return nil, err
+	if c := stream.CachedInfo().Config; c.AllowDirect {
+		c.AllowDirect = false
+		if _, err := js.UpdateStream(ctx, c); err != nil {
+			return nil, err
+		}
 	}
-	return js.KeyValue(ctx, config.Bucket) // a new handle, which sees the changed setting
+	return js.KeyValue(ctx, bucket) // a new handle, which sees the changed setting
 }
 
 // streamOf returns the name of a bucket's stream.

@@ -5,6 +5,9 @@ import (
 	"errors"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"nines/adapters/server/nats"
+	"nines/internal/footprint"
 )
 
 // description marks the streams and buckets that nines has created in an existing cluster.
@@ -13,7 +16,7 @@ const description = "Temporary data of nines. If no watch or run is using it, ni
 // createContainer creates the bucket or the stream, or finds it. The caller holds s.creating.
 func (s *There) createContainer(ctx context.Context, p *nodeConn, name string) (b jetstream.KeyValue, err error) {
 	if !s.touched {
-		if err := s.plan(ctx, p, name); err != nil {
+		if err := s.plan(ctx, p); err != nil {
 			return nil, err
 		}
 		s.touched = true
@@ -22,16 +25,31 @@ func (s *There) createContainer(ctx context.Context, p *nodeConn, name string) (
 		if s.messages {
 			return s.createWorkQueue(ctx, p, name)
 		}
-		c := jetstream.KeyValueConfig{Bucket: name, Description: description, Replicas: s.replicas, MaxBytes: s.size.bytes}
-		b, err = create(ctx, p.js, c, s.Reads)
+		b, err = s.openBucket(ctx, p, name)
 		return err
 	})
 	return b, err
 }
 
+// openBucket creates the bucket unless it exists. To create it again would reset its settings under the
+// clients that use it.
+func (s *There) openBucket(ctx context.Context, p *nodeConn, name string) (jetstream.KeyValue, error) {
+	b, err := p.js.KeyValue(ctx, name)
+	if errors.Is(err, jetstream.ErrBucketNotFound) {
+		c := jetstream.KeyValueConfig{Bucket: name, Description: description, Replicas: s.replicas, MaxBytes: s.size.bytes}
+		return create(ctx, p.js, c, s.Reads)
+	}
+	if err != nil || s.Reads == nats.OfAny {
+		return b, err
+	}
+	return readFromLeader(ctx, p.js, name)
+}
+
 // plan checks that the user may remove a bucket or stream and that there is room for one, and sets its size.
-func (s *There) plan(ctx context.Context, p *nodeConn, name string) error {
-	if err := p.deleteStream(ctx, streamFor(name, s.messages)); err != nil { // the name is new, so nothing is deleted
+func (s *There) plan(ctx context.Context, p *nodeConn) error {
+	// The trial's own name may be in use already, because load agents share it. Nothing has a new name.
+	unused := bucketFor(footprint.NewPrefix())
+	if err := p.deleteStream(ctx, streamFor(unused, s.messages)); err != nil {
 		return err
 	}
 	return p.denials.during(ctx, "API.INFO", func(ctx context.Context) error {

@@ -147,3 +147,46 @@ func TestConsumerAndConnectionLimits(t *testing.T) {
 		return nil
 	})
 }
+
+// Load agents are further clients with the trial's keys. They join when the bucket or stream is in use.
+func TestSecondClientChangesNothing(t *testing.T) {
+	b := newBroker(t, "jetstream: enabled", "")
+	for stream, messages := range map[string]bool{"KV_nines_test": false, "nines_test": true} {
+		_, session := b.join(t, "nines/test/", messages)
+		if _, err := session.Do(t.Context(), &bench.Op{Kind: bench.Write, Arg: 7}); err != nil {
+			t.Fatal(err)
+		}
+		b.join(t, "nines/test/", messages)
+		s, err := b.Stream(t.Context(), stream)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.CachedInfo().State.Msgs; got != 1 {
+			t.Errorf("%s has %d messages, want the one that the first client wrote", stream, got)
+		}
+	}
+}
+
+// An update of the bucket would let any replica serve reads for a moment.
+func TestSecondClientKeepsReadsAtTheLeader(t *testing.T) {
+	b := newBroker(t, "jetstream: enabled", "")
+	join := func() {
+		s := natsclient.NewThere(nats.Config{Reads: nats.OfLeader}, nats.Access{}, 1)
+		defer s.Close()
+		livetest.Await(t, "the bucket", func() error { return s.Prepare(t.Context(), b.at, "nines/test/") })
+	}
+	join()
+	updates, err := b.Conn().SubscribeSync("$JS.API.STREAM.UPDATE.*")
+	if err := errors.Join(err, b.Conn().Flush()); err != nil {
+		t.Fatal(err)
+	}
+	join()
+	s, err := b.Stream(t.Context(), "KV_nines_test") // its response follows the requests for updates
+	if err != nil {
+		t.Fatal(err)
+	}
+	n, _, _ := updates.Pending()
+	if direct := s.CachedInfo().Config.AllowDirect; n > 0 || direct {
+		t.Errorf("the bucket was updated %d times, and allows direct gets: %t; want neither", n, direct)
+	}
+}
