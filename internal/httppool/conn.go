@@ -19,8 +19,9 @@ import (
 
 // A conn is one HTTP/1.1 or HTTP/2 connection.
 type conn struct {
-	client      *http.ClientConn
+	client      client
 	socket      *socket
+	stale       func() bool // reports whether the server has ended an idle HTTP/1.1 connection
 	multiplexed bool
 
 	// Guarded by Pool.mu.
@@ -28,8 +29,38 @@ type conn struct {
 	lastUsed time.Time
 }
 
+// A client speaks HTTP on a connection. Its methods are those of [http.ClientConn].
+type client interface {
+	http.RoundTripper
+	io.Closer
+	Reserve() error
+	Available() int
+	Err() error
+}
+
 // dial connects to the server of a URL.
 func dial(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
+	if u.Scheme != "http" || !canPeek {
+		return dialClientConn(ctx, u, cfg)
+	}
+	s, err := dialSocket(ctx, address(ctx, u))
+	if err != nil {
+		return nil, err
+	}
+	d := newDirectConn(s, !cfg.NoCompression)
+	return &conn{client: d, socket: s, stale: d.stale, lastUsed: time.Now()}, nil
+}
+
+func dialSocket(ctx context.Context, address string) (*socket, error) {
+	tcp, err := (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	return &socket{Conn: tcp}, nil
+}
+
+// dialClientConn leaves the connection to net/http, which negotiates TLS and HTTP/2.
+func dialClientConn(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
 	c := new(conn)
 	t := &http.Transport{
 		TLSClientConfig:     cmp.Or(cfg.TLS.Clone(), new(tls.Config)), // a copy, because net/http modifies it
@@ -37,12 +68,10 @@ func dial(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
 		TLSHandshakeTimeout: 2 * reconnect.HandshakeTimeout,
 		DisableCompression:  cfg.NoCompression,
 	}
-	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		tcp, err := (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext(ctx, network, address)
-		if err != nil {
+	t.DialContext = func(ctx context.Context, _, address string) (_ net.Conn, err error) {
+		if c.socket, err = dialSocket(ctx, address); err != nil {
 			return nil, err
 		}
-		c.socket = &socket{Conn: tcp}
 		return c.socket, nil
 	}
 	t.TLSClientConfig.VerifyConnection = func(s tls.ConnectionState) error {
@@ -53,13 +82,18 @@ func dial(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
 	if c.client, err = t.NewClientConn(ctx, u.Scheme, address(ctx, u)); err != nil {
 		return nil, err
 	}
+	c.stale = c.socket.closedByPeer // net/http may not have noticed yet
 	c.lastUsed = time.Now()
 	return c, nil
 }
 
 // address returns the HOST:PORT of a URL, with an international domain name in its ASCII form.
 func address(ctx context.Context, u *url.URL) string {
-	hostPort := net.JoinHostPort(u.Hostname(), u.Port())
+	port := u.Port()
+	if port == "" {
+		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
+	}
+	hostPort := net.JoinHostPort(u.Hostname(), port)
 	if !strings.ContainsFunc(hostPort, func(r rune) bool { return r > unicode.MaxASCII }) {
 		return hostPort
 	}
@@ -95,7 +129,7 @@ var (
 // exchange sends a request over a connection that is reserved for it. missed is true if the connection was
 // reused, and the server had ended it before the request arrived. A new connection has no such excuse.
 func (c *conn) exchange(q *http.Request, reused bool, read func(*http.Response) error) (missed bool, err error) {
-	if reused && !c.multiplexed && c.socket.closedByPeer() { // net/http has not noticed yet
+	if reused && !c.multiplexed && c.stale() {
 		c.close()
 		return true, nil
 	}

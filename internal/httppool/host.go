@@ -42,14 +42,19 @@ type dialResult struct {
 // sooner. reused is false if the connection was opened for this request.
 func (h *host) acquire(ctx context.Context) (c *conn, reused bool, err error) {
 	var dialed chan dialResult
-	done := make(chan struct{})
-	defer close(done)
+	var done chan struct{} // made with dialed, which most requests do not need
+	defer func() {
+		if done != nil {
+			close(done)
+		}
+	}()
 	for ctx.Err() == nil {
 		h.pool.mu.Lock()
 		c = h.reserve()
 		if limit := h.pool.cfg.MaxConns; c == nil && dialed == nil && (limit == 0 || h.conns < limit) {
 			h.conns++
 			dialed = make(chan dialResult)
+			done = make(chan struct{})
 			go h.dialFor(dialed, done)
 		}
 		h.pool.mu.Unlock()

@@ -29,6 +29,7 @@ var ErrBusy = fmt.Errorf("all connections of nines are in use: %w", bench.ErrRej
 type Limiter struct {
 	mu    sync.Mutex
 	lanes map[lane]*slots
+	spare *slots // those of the lane that was last removed, which at a low rate happens after every request
 }
 
 type lane struct {
@@ -79,7 +80,11 @@ func (l *Limiter) enter(key lane, limit int) *slots {
 		l.lanes = make(map[lane]*slots)
 	}
 	if l.lanes[key] == nil {
-		l.lanes[key] = &slots{taken: make(chan struct{}, limit)}
+		if l.spare == nil || cap(l.spare.taken) != limit {
+			l.spare = &slots{taken: make(chan struct{}, limit)}
+		}
+		l.lanes[key] = l.spare
+		l.spare = nil
 	}
 	l.lanes[key].users++
 	return l.lanes[key]
@@ -89,6 +94,7 @@ func (l *Limiter) leave(key lane) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.lanes[key].users--; l.lanes[key].users == 0 {
+		l.spare = l.lanes[key]
 		delete(l.lanes, key)
 	}
 }

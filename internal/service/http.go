@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"sync"
 	"sync/atomic"
 
 	"nines/bench"
@@ -30,6 +31,7 @@ type HTTP struct {
 }
 
 type httpState struct {
+	request  func() (*http.Request, error) // builds it once
 	client   atomic.Pointer[httppool.Pool]
 	limiter  reconnect.Limiter
 	direct   atomic.Bool              // the service has responded with success instead of a redirect
@@ -47,7 +49,7 @@ func (h *HTTP) Open() error {
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
 		return fmt.Errorf("http: %q: want http://HOST:PORT/PATH or https://…", h.URL)
 	}
-	h.state = new(httpState)
+	h.state = &httpState{request: sync.OnceValues(h.newRequest)}
 	h.state.client.Store(h.newClient())
 	return nil
 }

@@ -6,9 +6,9 @@ import (
 	"net/http"
 )
 
-// request returns a new request for one probe. The user's headers replace the defaults.
-func (h *HTTP) request(ctx context.Context) (*http.Request, error) {
-	q, err := http.NewRequestWithContext(ctx, h.Method, h.URL, bytes.NewReader(h.Data))
+// newRequest returns the request of which each probe sends a copy. The user's headers replace the defaults.
+func (h *HTTP) newRequest() (*http.Request, error) {
+	q, err := http.NewRequest(h.Method, h.URL, bytes.NewReader(h.Data))
 	if err != nil {
 		return nil, err
 	}
@@ -23,4 +23,15 @@ func (h *HTTP) request(ctx context.Context) (*http.Request, error) {
 		q.Host = host
 	}
 	return q, nil
+}
+
+// request returns the request for one probe. All share their URL and header, which a client only reads.
+func (h *HTTP) request(ctx context.Context) (*http.Request, error) {
+	shared, err := h.state.request()
+	if err != nil {
+		return nil, err
+	}
+	q := shared.WithContext(ctx)
+	q.Body, err = q.GetBody()
+	return q, err
 }

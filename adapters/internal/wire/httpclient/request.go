@@ -128,9 +128,10 @@ func sample(cfg *wire.Config, changed string) wire.Operation {
 // render fills in the templates.
 func (r *request) render(op wire.Operation) (*message, error) {
 	var failed error
+	data := any(op) // one copy on the heap serves all templates
 	fill := func(t *template.Template) string {
 		var b strings.Builder
-		failed = errors.Join(failed, t.Execute(&b, op))
+		failed = errors.Join(failed, t.Execute(&b, data))
 		return b.String()
 	}
 	m := &message{method: r.method, path: fill(r.path), body: fill(r.body), header: make(http.Header)}

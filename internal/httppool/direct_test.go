@@ -1,0 +1,243 @@
+//go:build unix
+
+package httppool
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+)
+
+func zipped(text string) string {
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	_, _ = io.WriteString(w, text)
+	_ = w.Close()
+	return b.String()
+}
+
+// A connection is used again only after a response that was read to its end, and that nothing follows.
+func TestResponses(t *testing.T) {
+	const ok, limit = "HTTP/1.1 200 OK\r\n", 10
+	sized := func(body string) string { return fmt.Sprintf("Content-Length: %d\r\n\r\n%s", len(body), body) }
+	for name, c := range map[string]struct {
+		response, body         string
+		hangUp, failed, reused bool
+	}{
+		"length":           {response: ok + sized("hello"), body: "hello", reused: true},
+		"at the limit":     {response: ok + sized("0123456789"), body: "0123456789", reused: true},
+		"chunks":           {response: ok + "Transfer-Encoding: chunked\r\n\r\n2\r\nhe\r\n3\r\nllo\r\n0\r\nA: b\r\n\r\n", body: "hello", reused: true},
+		"gzip":             {response: ok + "Content-Encoding: GZIP\r\n" + sized(zipped("hello")), body: "hello", reused: true},
+		"empty gzip":       {response: ok + "Content-Encoding: gzip\r\n" + sized(""), reused: true},
+		"informational":    {response: "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\n\r\n" + ok + sized("hello"), body: "hello", reused: true},
+		"until the end":    {response: "HTTP/1.0 200 OK\r\n\r\nhello", hangUp: true, body: "hello"},
+		"announced close":  {response: ok + "Connection: close\r\n" + sized("hello"), body: "hello"},
+		"another protocol": {response: "HTTP/1.1 101 Switching Protocols\r\n\r\n"},
+		"surplus":          {response: ok + sized("hello") + ok + sized("wrong"), body: "hello"},
+		"endless":          {response: ok + "Content-Length: 999\r\n\r\n0123456789", body: "0123456789"},
+		"truncated":        {response: ok + "Content-Length: 9\r\n\r\nhello", hangUp: true, body: "hello", failed: true},
+		"not HTTP":         {response: "SSH-2.0\r\n", failed: true},
+		"endless header":   {response: ok + "A: " + strings.Repeat("b", maxHeaderBytes), failed: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := serveScript(t, func(conn *net.TCPConn, request int64) {
+				if request > 1 {
+					respond(conn)
+				} else if _, _ = io.WriteString(conn, c.response); c.hangUp {
+					_ = conn.Close()
+				}
+			})
+			p := openPool(t, Config{})
+			q, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, s.url, nil)
+			if _, body, err := p.Do(q, limit); string(body) != c.body || (err != nil) != c.failed || errors.Is(err, ErrUnprocessed) {
+				t.Errorf("got %q and %v; want %q, and an error: %t", body, err, c.body, c.failed)
+			}
+			if _, body, err := p.Do(q, limit); len(body) > 0 || err != nil {
+				t.Errorf("the next request got %q and %v, want its own empty response", body, err)
+			}
+			if s.requests.Load() != 2 || (s.conns.Load() == 1) != c.reused {
+				t.Errorf("%d requests over %d connections; want 2, over the same: %t", s.requests.Load(), s.conns.Load(), c.reused)
+			}
+		})
+	}
+}
+
+func TestRequestsAreThoseOfNetHTTP(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	// sent returns the bytes that the server gets, or the error.
+	sent := func(c *conn, q *http.Request) string {
+		server, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer server.Close()
+		received := make(chan string, 1)
+		go func() {
+			var b strings.Builder
+			if q, err := http.ReadRequest(bufio.NewReader(io.TeeReader(server, &b))); err == nil {
+				_, _ = io.Copy(io.Discard, q.Body)
+				respond(server)
+			}
+			received <- b.String()
+		}()
+		_, err = c.exchange(q, false, func(*http.Response) error { return nil })
+		c.close()
+		return fmt.Sprint(<-received, err)
+	}
+	headers := []http.Header{
+		{}, {"Range": {"bytes=0-1"}}, {"Accept-Encoding": {"br"}}, {"Expect": {"100-continue"}}, {"X-!#$%&'*+.^_`|~": {"a\tü", ""}},
+		{"": {"a"}}, {"A b": {"c"}}, {"A:": {"c"}}, {"Ü": {"c"}}, {"A": {"b\r\nC: d"}}, {"A": {"b", "\x7f"}},
+	}
+	for _, header := range headers {
+		for method, body := range map[string]string{"GET": "", "HEAD": "", "POST": "a\r\n\r\nb", "PUT": strings.Repeat("x", maxDirectWrite)} {
+			for _, cfg := range []Config{{}, {NoCompression: true}} {
+				var texts []string
+				for _, direct := range []bool{true, false} {
+					q, _ := http.NewRequestWithContext(t.Context(), method, "http://"+l.Addr().String()+"/a b?c=d", strings.NewReader(body))
+					q.Header = header
+					connect := dialClientConn
+					if direct {
+						connect = dial
+					}
+					c, err := connect(t.Context(), q.URL, cfg)
+					if err != nil {
+						t.Fatal(err)
+					}
+					texts = append(texts, sent(c, q))
+				}
+				if texts[0] != texts[1] {
+					t.Errorf("got %.200q, want %.200q", texts[0], texts[1])
+				}
+			}
+		}
+	}
+}
+
+func TestCancellation(t *testing.T) {
+	for name, begun := range map[string]string{"before the response": "", "in the body": "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf"} {
+		t.Run(name, func(t *testing.T) {
+			ctx, cancel := context.WithCancelCause(t.Context())
+			reason := errors.New("too slow")
+			s := serveScript(t, func(c *net.TCPConn, request int64) {
+				switch {
+				case request != 2:
+					respond(c)
+				case begun == "":
+					cancel(reason)
+				default:
+					_, _ = io.WriteString(c, begun)
+				}
+			})
+			p := openPool(t, Config{})
+			before := send(t, p, http.MethodGet, s.url)
+			q, _ := http.NewRequestWithContext(ctx, http.MethodGet, s.url, nil)
+			err := p.Stream(q, func(r *http.Response) error {
+				cancel(reason)
+				_, err := io.ReadAll(r.Body)
+				return err
+			})
+			if err != reason {
+				t.Errorf("got %v, want the reason of the cancellation", err)
+			}
+			if err := errors.Join(before, send(t, p, http.MethodGet, s.url)); err != nil || s.requests.Load() != 3 || s.conns.Load() != 2 {
+				t.Errorf("got %v after %d requests over %d connections, want 3 over 2", err, s.requests.Load(), s.conns.Load())
+			}
+		})
+	}
+}
+
+func TestResponseBeforeTheEndOfALargeRequest(t *testing.T) {
+	ended := make(chan struct{})
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		c, _, _ := http.NewResponseController(w).Hijack()
+		defer c.Close()
+		_, _ = io.WriteString(c, "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n")
+		<-ended
+	}))
+	defer s.Close()
+	defer close(ended)
+	p := openPool(t, Config{})
+	q, _ := http.NewRequestWithContext(t.Context(), http.MethodPut, s.URL, bytes.NewReader(make([]byte, 16<<20))) // more than the kernel buffers
+	if r, _, err := p.Do(q, 100); err != nil || r.StatusCode != http.StatusRequestEntityTooLarge {
+		t.Errorf("got %v and %v, want status 413", r, err)
+	}
+	if idleConn(p).Err() == nil {
+		t.Error("the connection is still open, in the middle of a request")
+	}
+}
+
+func idleConn(p *Pool) *directConn {
+	for _, h := range p.hosts {
+		return h.ready[0].client.(*directConn)
+	}
+	return nil
+}
+
+// afterOneRequest returns a pool with an idle connection, and the server's end of it.
+func afterOneRequest(t *testing.T, then func(*net.TCPConn)) (*script, *Pool, *net.TCPConn) {
+	first := make(chan *net.TCPConn, 1)
+	s := serveScript(t, func(c *net.TCPConn, request int64) {
+		if respond(c); request == 1 {
+			first <- c
+			then(c)
+		}
+	})
+	p := openPool(t, Config{})
+	if err := send(t, p, http.MethodGet, s.url); err != nil {
+		t.Fatal(err)
+	}
+	return s, p, <-first
+}
+
+func TestDataOnAnIdleConnectionIsNoResponse(t *testing.T) {
+	s, p, server := afterOneRequest(t, func(*net.TCPConn) {})
+	_, _ = io.WriteString(server, "HTTP/1.1 500 Unsolicited\r\nContent-Length: 0\r\n\r\n")
+	for d := idleConn(p); !isReadable(d.socket.Conn); {
+		time.Sleep(time.Millisecond)
+	}
+	if err := send(t, p, http.MethodGet, s.url); err != nil || s.conns.Load() != 2 {
+		t.Errorf("got %v after %d connections, want a success over a second one", err, s.conns.Load())
+	}
+}
+
+func TestIdleConnectionIsClosedAfterTheServer(t *testing.T) {
+	closed := make(chan error, 1)
+	_, _, server := afterOneRequest(t, func(c *net.TCPConn) {
+		_ = c.SetReadDeadline(time.Now().Add(20 * time.Second))
+		_, err := c.Read(make([]byte, 1))
+		closed <- err
+	})
+	_ = server.CloseWrite()
+	if err := <-closed; err != io.EOF {
+		t.Errorf("the server read %v, want the end of the connection", err)
+	}
+}
+
+func TestWatchedConnectionIsUsedAgain(t *testing.T) {
+	s, p, _ := afterOneRequest(t, func(*net.TCPConn) {})
+	d := idleConn(p)
+	for range 20 {
+		d.idleTimer.Reset(0)
+		for d.watching.TryLock() {
+			d.watching.Unlock()
+			time.Sleep(time.Millisecond)
+		}
+		if err := send(t, p, http.MethodPost, s.url); err != nil || s.conns.Load() != 1 {
+			t.Fatalf("got %v after %d connections, want a success over the first", err, s.conns.Load())
+		}
+	}
+}
