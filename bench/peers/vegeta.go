@@ -14,6 +14,7 @@ import (
 	vegeta "github.com/tsenart/vegeta/v12/lib"
 
 	"nines/bench"
+	"nines/internal/service"
 )
 
 // httpRate is the rate of the open loops over HTTP. Two CPUs sustain it with room to spare.
@@ -24,8 +25,11 @@ func httpClosedLoops() comparison {
 	sessions := []int{1, 64}
 	return comparison{
 		metrics: rateMetrics(sessions, "HTTP requests"),
-		ours:    []candidate{{"nines", rates(sessions, closedOnNewTarget((*httpTarget).ninesClosedLoop))}},
-		theirs:  []candidate{{"vegeta", rates(sessions, closedOnNewTarget((*httpTarget).vegetaClosedLoop))}},
+		ours: []candidate{
+			{"nines, vegeta's client", rates(sessions, closedOnNewTarget((*httpTarget).ninesClosedLoop))},
+			{"nines, own client", rates(sessions, closedOnNewTarget((*httpTarget).ownClosedLoop))},
+		},
+		theirs: []candidate{{"vegeta", rates(sessions, closedOnNewTarget((*httpTarget).vegetaClosedLoop))}},
 	}
 }
 
@@ -35,13 +39,17 @@ func httpClosedLoops() comparison {
 func httpOpenLoops() comparison {
 	return comparison{
 		metrics: lagMetrics("2,000 HTTP requests/s"),
-		ours:    []candidate{{"nines", measureLag(openOnNewTarget((*httpTarget).ninesOpenLoop))}},
-		theirs:  []candidate{{"vegeta", measureLag(openOnNewTarget((*httpTarget).vegetaOpenLoop))}},
+		ours: []candidate{
+			{"nines, vegeta's client", measureLag(openOnNewTarget((*httpTarget).ninesOpenLoop))},
+			{"nines, own client", measureLag(openOnNewTarget((*httpTarget).ownOpenLoop))},
+		},
+		theirs: []candidate{{"vegeta", measureLag(openOnNewTarget((*httpTarget).vegetaOpenLoop))}},
 	}
 }
 
 // An httpTarget is a loopback server in this process that responds at once, and a keep-alive client for
-// it. Both tools send the same GET request through that client.
+// it. Both tools send the same GET request through that client, which compares only their load generators.
+// No command of nines uses such a client, so nines is also measured with its own.
 type httpTarget struct {
 	*httptest.Server
 	served atomic.Int64
@@ -98,6 +106,34 @@ func (t *httpTarget) ninesClosedLoop(sessions int, d time.Duration) (float64, er
 
 func (t *httpTarget) ninesOpenLoop(d time.Duration, late *hdrhistogram.Histogram) error {
 	return openLoopOn(bench.Func(t.get), httpRate, d, late)
+}
+
+// ownClient returns the server as nines watch sees a URL.
+func (t *httpTarget) ownClient() (*service.Cluster, error) {
+	h := &service.HTTP{URL: t.URL}
+	return service.New("n1", h), h.Open()
+}
+
+func (t *httpTarget) ownClosedLoop(sessions int, d time.Duration) (float64, error) {
+	w, err := mixed()
+	if err != nil {
+		return 0, err
+	}
+	c, err := t.ownClient()
+	if err != nil {
+		return 0, err
+	}
+	defer c.Close()
+	return closedLoop(&cluster{Cluster: c}, w, sessions, d)
+}
+
+func (t *httpTarget) ownOpenLoop(d time.Duration, late *hdrhistogram.Histogram) error {
+	c, err := t.ownClient()
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	return openLoopOn(c, httpRate, d, late)
 }
 
 // vegetaClosedLoop measures vegeta's closed loop, which it runs when no rate is set.
