@@ -14,6 +14,8 @@ import (
 	"nines/results"
 )
 
+const transactionsTitle = "Transactions over the whole run"
+
 // bankTrial returns 10 s of a sharded system at 100 transactions per second. Of every ten, two are aborted, one is
 // refused and one times out. A participant is in doubt for 1.5 s during the first of two faults.
 func bankTrial(system string) analysis.Input {
@@ -46,11 +48,15 @@ func bankTrial(system string) analysis.Input {
 	return in
 }
 
-// rowsOf returns the values of the summary's table with a title, a line for each row, without validity marks.
+// rowsOf returns the values of the summary's table with a title, a line for each row. It takes the trials as valid.
 func rowsOf(title string, trials ...analysis.Input) string {
 	var all []analysis.Summary
 	for _, in := range trials {
-		all = append(all, analysis.Analyze(in, analysis.Options{}))
+		s := analysis.Analyze(in, analysis.Options{})
+		all = append(all, analysis.Summary{
+			Facts: s.Facts, Valid: true, Verdict: analysis.VerdictOK,
+			Counts: s.Counts, Throughput: s.Throughput, InDoubt: s.InDoubt, Episodes: s.Episodes,
+		})
 	}
 	tables := summarize(all).Tables
 	at := slices.IndexFunc(tables, func(t section.Table) bool { return t.Title == title })
@@ -89,7 +95,7 @@ func TestTransactionTable(t *testing.T) {
 	} {
 		in := bankTrial("a")
 		c.change(&in)
-		if got := rowsOf("Transactions", in); got != c.want {
+		if got := rowsOf(transactionsTitle, in); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -102,11 +108,26 @@ func TestTimeInDoubtOfSeveralSystems(t *testing.T) {
 	replicated.Facts.Guarantees.Partitioned = false
 	trials := []analysis.Input{bankTrial("a"), bankTrial("a"), longer, replicated}
 	for title, want := range map[string]string{
-		"Transactions":                    "a | 60.0 | 20% | 20% | 1.90 s\nb | 60.0 | 20% | 20% | n/a",
+		transactionsTitle:                 "a | 60.0 | 20% | 20% | 1.90 s\nb | 60.0 | 20% | 20% | n/a",
 		"Longest time in doubt, by fault": "kill(n1) for 2 s | 1.90 s\nkill(n2) for 2 s | under 100 ms",
 	} {
 		if got := rowsOf(title, trials...); got != want {
 			t.Errorf("%s:\n%s\nwant:\n%s", title, got, want)
 		}
+	}
+}
+
+// Virtual trials with the same seed and different faults are not copies of each other.
+func TestTimeInDoubtOfAMatrixOfFaults(t *testing.T) {
+	var trials []analysis.Input
+	for i, fault := range []string{"kill(n1)", "isolate(n1)"} {
+		in := bankTrial("a,fault=" + fault)
+		in.Facts.Virtual = true
+		in.Facts.Variant = []results.Variable{{Name: "fault", Value: fault}}
+		in.Events[0].Took += time.Duration(i) * 400 * time.Millisecond
+		trials = append(trials, in)
+	}
+	if got, want := rowsOf(transactionsTitle, trials...), "60.0 | 20% | 20% | 1.90 s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

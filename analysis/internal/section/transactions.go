@@ -36,13 +36,13 @@ func transactions(run *view.Run, systems []*view.System) Table {
 	}
 	outcomes := metrics(metric.Commits, metric.AbortRate, metric.TxnErrorRate)
 	doubt := metric.InDoubtMax.Metric()
-	t := Table{Title: "Transactions", Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
+	t := Table{Title: "Transactions over the whole run", Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
 	t.addColumns(EstimateOnly, append(outcomes, doubt))
 	t.Columns[1].Heading = "commits/s"
 	for i, s := range systems {
 		t.addValues(s, outcomes, systemCell(s))
 		t.Rows[i][1].Value.Unit = metric.Plain // the heading has the unit
-		t.Rows[i] = append(t.Rows[i], longestDoubt(s, s.Value(doubt)))
+		t.Rows[i] = append(t.Rows[i], doubtCell(s, longestOfTrials(s, doubt)))
 	}
 	if anyMeasured(systems, metric.AbortRate) {
 		t.define("Aborts: rolled back by the system, as for a conflict or a missing vote. Other errors: refused or timed out.")
@@ -52,7 +52,7 @@ func transactions(run *view.Run, systems []*view.System) Table {
 		t.note("In doubt: a participant has voted, and holds locks until it learns the outcome.")
 	}
 	for _, s := range systems {
-		if s.Value(doubt).Max().Censored {
+		if longestOfTrials(s, doubt).Censored {
 			t.note(s.Name + " was still in doubt when a trial ended, so its time is a lower bound.")
 		}
 	}
@@ -77,17 +77,31 @@ func doubtByFault(run *view.Run, systems []*view.System) Table {
 	for _, f := range run.Faults {
 		cells := []Cell{text(FaultName(f))}
 		for _, s := range systems {
-			cells = append(cells, longestDoubt(s, s.Under(f).Value(doubt)))
+			cells = append(cells, doubtCell(s, s.Under(f).Value(doubt).Max()))
 		}
 		t.add(cells...)
 	}
 	return t
 }
 
-// longestDoubt is the largest sample of a time in doubt. Nodes do not report one that is shorter than a heartbeat
-// interval.
-func longestDoubt(s *view.System, v view.Value) Cell {
-	v = v.Max()
+// longestOfTrials is the largest value of a metric in a system's trials. It reads each schedule of faults
+// separately, because the virtual trials of one seed otherwise count as a single sample.
+func longestOfTrials(s *view.System, m metric.Metric) view.Value {
+	longest := view.Absent(m.Missing)
+	censored := false
+	for _, schedule := range view.Group(s.Trials, func(f *results.Facts) string { return f.System }) {
+		v := schedule.Value(m).Max()
+		censored = censored || v.Censored
+		if !longest.Present() || v.Estimate > longest.Estimate {
+			longest = v
+		}
+	}
+	longest.Value = longest.CensoredIf(censored)
+	return longest
+}
+
+// doubtCell shows a time in doubt. Nodes do not report one that is shorter than a heartbeat interval.
+func doubtCell(s *view.System, v view.Value) Cell {
 	if v.Estimate == 0 {
 		v.Floor = 1000 * s.Facts().Heartbeat.Seconds()
 	}
