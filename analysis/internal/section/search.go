@@ -95,7 +95,7 @@ func kneeWarning(y saturation.System, p results.Search, run *view.Run) (warning 
 		case k.Above > p.MinRate:
 			return warning, "The search ended before it reached its lowest rate. Raise --time-limit."
 		case !math.IsInf(float64(last.P99), 1) && float64(last.P99) > 1000*p.SLO.Seconds():
-			return warning, "The SLO is too strict for this system. Raise --slo-p99."
+			return warning, "To allow a higher latency, raise --slo-p99."
 		}
 		return warning, ""
 	case k.Limit == saturation.ByGenerator && k.State != saturation.Unfinished:
