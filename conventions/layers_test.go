@@ -47,7 +47,7 @@ var layers = []layer{
 	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/assembly internal/virtualtime"},
 
-	{"analysis", analyzing, "analysis/... internal/knownyear"},
+	{"analysis", analyzing, "analysis/... internal/knownyear internal/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
 
 	{"commands", commands, "cmd/... internal/explore internal/preflight docs/example/measure"},

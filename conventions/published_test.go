@@ -67,7 +67,7 @@ func TestPublishedResults(t *testing.T) {
 }
 
 // checkRevision returns an error unless a run came from a build with a clean revision. A series has one
-// manifest for each of its runs, and a calibration records the build in its own file.
+// manifest for each of its runs, and a calibration or a scorecard records the build in its own file.
 func checkRevision(dir string) error {
 	files, err := fs.Glob(os.DirFS(dir), "*"+results.ManifestFile)
 	if err != nil {
@@ -75,6 +75,9 @@ func checkRevision(dir string) error {
 	}
 	if len(files) == 0 {
 		files = []string{"calibration.json"}
+		if _, err := os.Stat(filepath.Join(dir, "scorecard.json")); err == nil {
+			files = []string{"scorecard.json"}
+		}
 	}
 	for _, name := range files {
 		data, err := os.ReadFile(filepath.Join(dir, name))

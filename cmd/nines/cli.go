@@ -19,11 +19,12 @@ import (
 )
 
 type cli struct {
-	Run      runCmd      `cmd:"" group:"Measure:" help:"Run a scenario: generate load, inject faults and report."`
-	Watch    watchCmd    `cmd:"" group:"Measure:" help:"Measure the downtime of an existing cluster or service."`
-	Explore  exploreCmd  `cmd:"" group:"Measure:" help:"Search for the faults that break a system, and shrink them."`
-	Saturate saturateCmd `cmd:"" group:"Measure:" help:"Find the maximum sustainable throughput of each system."`
-	Claims   claimsCmd   `cmd:"" group:"Measure:" help:"Test claims about systems against measurements."`
+	Run       runCmd       `cmd:"" group:"Measure:" help:"Run a scenario: generate load, inject faults and report."`
+	Watch     watchCmd     `cmd:"" group:"Measure:" help:"Measure the downtime of an existing cluster or service."`
+	Explore   exploreCmd   `cmd:"" group:"Measure:" help:"Search for the faults that break a system, and shrink them."`
+	Saturate  saturateCmd  `cmd:"" group:"Measure:" help:"Find the maximum sustainable throughput of each system."`
+	Scorecard scorecardCmd `cmd:"" group:"Measure:" help:"Compare throughput, latency and availability in one table."`
+	Claims    claimsCmd    `cmd:"" group:"Measure:" help:"Test claims about systems against measurements."`
 
 	Report  reportCmd  `cmd:"" group:"Analyze results:" help:"Regenerate the report of a results directory."`
 	Compare compareCmd `cmd:"" group:"Analyze results:" help:"Compare two runs, or the systems in one run."`
@@ -93,7 +94,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	case err != nil:
 		return exit.Report(usage(err), errs)
 	}
-	c.Run.secrets, c.Saturate.secrets = secrets, secrets
+	c.Run.secrets, c.Saturate.secrets, c.Scorecard.secrets = secrets, secrets, secrets
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
 	return exit.Report(k.Run(), errs)
 }

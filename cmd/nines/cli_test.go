@@ -23,6 +23,7 @@ func TestHelp(t *testing.T) {
 		"help-run.txt":       {"run", "--help"},
 		"help-explore.txt":   {"explore", "--help"},
 		"help-saturate.txt":  {"saturate", "--help"},
+		"help-scorecard.txt": {"scorecard", "--help"},
 		"help-list.txt":      {"help", "list"},
 		"help-report.txt":    {"report", "-h"},
 		"help-compare.txt":   {"compare", "-h"},

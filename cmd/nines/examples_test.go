@@ -98,6 +98,11 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 		if s, err = c.Saturate.effective(); err == nil {
 			wantNoScenarioWarning(t, s)
 		}
+	case "scorecard":
+		if !strings.Contains(strings.Join(args, " "), ".yaml") { // a system file of the reader's
+			c.Scorecard.secrets = new(redact.Secrets)
+			_, err = c.Scorecard.plans()
+		}
 	case "explore":
 		if c.Explore.Resume == "" {
 			if _, errs, code := nines(t, append(args, "--dry-run")...); code != exit.OK {

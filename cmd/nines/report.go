@@ -10,7 +10,7 @@ import (
 )
 
 type reportCmd struct {
-	Dir     string `arg:"" predictor:"directory" help:"Results directory of a run, or of several runs that were started together."`
+	Dir     string `arg:"" predictor:"directory" help:"Results directory of a run, of several runs that were started together, or of a scorecard."`
 	Against string `xor:"print" placeholder:"DIR2" help:"Results directory of another run. Compares the run in real time with the run in virtual time, on the terminal and in the report."`
 	output
 }

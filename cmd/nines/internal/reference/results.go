@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/scorecard"
 	"nines/results"
 )
 
@@ -60,6 +61,7 @@ func commandFiles() []resultFile {
 		{results.KneeFile, "`nines saturate`: the knees, as `load.knee` for a scenario.", nil},
 		{results.SeriesFile, "`nines run` with several scenarios, and `nines claims`: the directories of the runs.", jsonOf[results.Series]},
 		{results.ClaimsFile, "`nines claims`: the verdict on each claim.", jsonOf[claims.Report]},
+		{scorecard.File, "`nines scorecard`: one row per system. [The guide](../guides/scorecard.md#files) describes it.", nil},
 		{results.CalibrationFile, "`nines calibrate`: expected and measured values.", jsonOf[calibration.Report]},
 		{results.CalibrationTables, "`nines calibrate`: the same as Markdown tables.", nil},
 		{"projection.html", "`nines project`: projected yearly availability.", nil},

@@ -72,7 +72,7 @@ func binaryEffects(p assembly.Trial) (effects []string, err error) {
 		case errors.Is(err, os.ErrNotExist) && binary == "":
 			return fmt.Sprintf("Downloads and builds %s %s into the user's cache directory.", sys.Name, cmp.Or(version, sys.Program.Usual))
 		case err != nil:
-			return fmt.Sprintf("Cannot run: %v.", err)
+			return fmt.Sprintf("%s%v.", cannotRun, err)
 		case p.Host().Listed:
 			return fmt.Sprintf("Copies %s to each machine.", path)
 		}
@@ -91,7 +91,7 @@ func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) s
 	command, isNode := nodeflag.Command(p.System.Name)
 	switch {
 	case err != nil:
-		return fmt.Sprintf("Cannot run: %v.", err)
+		return fmt.Sprintf("%s%v.", cannotRun, err)
 	case isNode:
 		return fmt.Sprintf("Runs the command %s for each node, with %s.", command, binary)
 	case p.Host().Listed:
@@ -165,3 +165,6 @@ func podEffects(x *assembly.Spec) ([]string, error) {
 	}
 	return effects, nil
 }
+
+// cannotRun starts the effect of a system whose binary is missing.
+const cannotRun = "Cannot run: "

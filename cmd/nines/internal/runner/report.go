@@ -21,6 +21,12 @@ type ReportRequest struct {
 
 // Report rebuilds the report of a results directory from its files alone.
 func Report(ctx context.Context, t console.Terminal, c ReportRequest) error {
+	if resultdir.IsScorecard(c.Dir) {
+		if c.Against != "" {
+			return exit.BadInput(fmt.Errorf("--against compares one run with another, and %s is a scorecard: name one of its steps", c.Dir))
+		}
+		return resultdir.ReportScorecard(ctx, t, c.Output, c.Dir)
+	}
 	if several, err := openSeries(c.Dir, nil); err != nil {
 		return err
 	} else if several != nil {

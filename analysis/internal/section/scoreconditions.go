@@ -1,0 +1,140 @@
+package section
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/view"
+	"nines/analysis/project"
+	"nines/internal/humanize"
+	"nines/internal/scorecard"
+)
+
+// scoreConditions states under which conditions a scorecard was measured.
+func scoreConditions(c *scorecard.Card, scores []view.Score) (all []Message) {
+	for _, condition := range []struct {
+		label string
+		of    func(*scorecard.Steps) string
+	}{
+		{"Workload", workloadCondition},
+		{"SLO", sloCondition},
+		{"Cluster", clusterCondition},
+		{"Faults", faultCondition},
+		{"Nines assume", rateCondition},
+	} {
+		if stated := perSystem(scores, condition.of); stated != "" {
+			all = append(all, Message{Label: condition.label, Text: stated})
+		}
+	}
+	m := c.Machine
+	machine := fmt.Sprintf("%s of %s, shared by the load and all local nodes; nines %s.",
+		humanize.Count(m.Cores, "core"), m.CPU, Version(c.Versions))
+	return append(all, Message{Label: "Machine", Text: machine})
+}
+
+// perSystem states a condition of the first system, and then names the systems for which it differs.
+func perSystem(scores []view.Score, of func(*scorecard.Steps) string) string {
+	var variants, sentences []string
+	systems := map[string][]string{}
+	for i := range scores {
+		if v := of(&scores[i].Steps); v != "" {
+			variants = appendNew(variants, v)
+			systems[v] = append(systems[v], scores[i].Name)
+		}
+	}
+	for i, v := range variants {
+		if i > 0 {
+			v = "For " + humanize.All(systems[v]) + ": " + v
+		}
+		sentences = append(sentences, v+".")
+	}
+	return strings.Join(sentences, " ")
+}
+
+func workloadCondition(s *scorecard.Steps) string {
+	if len(s.Search.Trials) == 0 {
+		return ""
+	}
+	field := func(name string) string { return s.Search.Settings["workload."+name] }
+	reads, _ := strconv.ParseFloat(field("reads"), 64)
+	mix := fmt.Sprintf("%.3g%% reads, which count as writes in the table", 100*reads)
+	if reads == 0 {
+		mix = "no reads"
+	}
+	keys := field("keys") + " keys"
+	if field("accounts") != "" {
+		keys = field("accounts") + " accounts"
+	}
+	return fmt.Sprintf("%s with %s, %s (%s), policy %s",
+		field("name"), mix, keys, field("distribution"), s.Search.Settings["load.policy"])
+}
+
+func sloCondition(s *scorecard.Steps) string {
+	if len(s.Search.Trials) == 0 {
+		return ""
+	}
+	return "p99 within " + duration(s.Search.Trials[0].Facts.Deadline) + " at the maximum throughput"
+}
+
+func clusterCondition(s *scorecard.Steps) string {
+	if len(s.Search.Trials) == 0 {
+		return ""
+	}
+	f := &s.Search.Trials[0].Facts
+	disk := "real files and fsyncs"
+	if s.Search.Settings["disk.kind"] == "memory" {
+		disk = "disks in memory with fsyncs of " + s.Search.Settings["disk.sync"]
+	}
+	links := "no added latency"
+	if f.RoundTrip > 0 {
+		links = "round trips of " + duration(f.RoundTrip)
+	}
+	return fmt.Sprintf("%s, %s, %s", humanize.Count(len(f.Nodes), "node"), disk, links)
+}
+
+func faultCondition(s *scorecard.Steps) string {
+	if len(s.Faults.Trials) == 0 {
+		return ""
+	}
+	crashes := view.NewSystem("", view.Of(s.Faults.Trials).Trials).
+		Select(func(e *analysis.Episode) bool { return e.Fault == scorecard.Crash })
+	f := &s.Faults.Trials[0].Facts
+	timeouts := "election timeout " + duration(f.Election)
+	if f.Host != "inproc" && f.Adapter != "etcd" { // the other servers ignore the scenario's timing
+		timeouts = "the product's own timeouts"
+	}
+	length := "until the other nodes serve again"
+	if len(crashes.Episodes) > 0 && crashes.Episodes[0].For > 0 {
+		length = "for " + millis(crashes.Episodes[0].For)
+	}
+	return fmt.Sprintf("%s of each, %s; %s", humanize.Count(len(crashes.Episodes), "injection"), length, timeouts)
+}
+
+// rateCondition lists the causes of a projection, each with the sum of its rates for leader and followers.
+func rateCondition(s *scorecard.Steps) string {
+	if s.Year == nil {
+		return ""
+	}
+	rates := map[string]project.Figure{}
+	add := func(class string, rate project.Rates) {
+		cause, _, _ := strings.Cut(class, ": ")
+		rates[cause] += rate.Mid
+	}
+	for _, c := range s.Year.Classes {
+		if len(c.Faults) > 0 { // overlapping crashes follow from the other rates
+			add(c.Class, c.Rate)
+		}
+	}
+	for _, u := range s.Year.Unmeasured {
+		add(u.Class, u.Rate)
+	}
+	var causes []string
+	for cause, rate := range rates {
+		causes = append(causes, fmt.Sprintf("%s, %.2g per year", cause, float64(rate)))
+	}
+	slices.Sort(causes)
+	return strings.Join(causes, "; ") + "; no other fault (" + scorecard.RatesFile + ")"
+}

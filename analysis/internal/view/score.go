@@ -1,0 +1,154 @@
+package view
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/saturation"
+	"nines/internal/scorecard"
+)
+
+// A Score is a system's row of a scorecard.
+type Score struct {
+	Name   string
+	Commit bool // a commit protocol, whose operations are transactions
+	Steps  scorecard.Steps
+
+	Throughput                Value // its bounds are the range of the knee
+	P50, P99, Messages, Syncs Value // at half of the throughput
+	Crash, Partition          Value // write downtime
+	PartitionErrors, InDoubt  Value
+	Verdict                   analysis.Verdict
+	Violations                []*analysis.Summary
+}
+
+// Scores computes the rows of a scorecard from its steps.
+func Scores(c *scorecard.Card) (all []Score) {
+	for i := range c.Rows {
+		all = append(all, scoreOf(&c.Rows[i]))
+	}
+	return all
+}
+
+func scoreOf(r *scorecard.Row) Score {
+	load := systemOf(r.Steps.Load.Trials)
+	faults := systemOf(r.Steps.Faults.Trials)
+	downtime := censoredIf(metric.WriteDowntime, endedByHealing)
+	s := Score{
+		Name:            r.System,
+		Commit:          r.Commit,
+		Steps:           r.Steps,
+		Throughput:      KneeValue(r.Steps.Found.Knee),
+		P50:             load.scored(metric.ResponseP50),
+		P99:             load.scored(metric.ResponseP99),
+		Messages:        load.scored(metric.MessagesPerOp),
+		Syncs:           load.scored(metric.SyncsPerOp),
+		Crash:           faults.scoredUnder(scorecard.Crash, downtime),
+		Partition:       faults.scoredUnder(scorecard.Partition, downtime),
+		PartitionErrors: faults.scoredUnder(scorecard.Partition, metric.ErrorRate.Metric()),
+		InDoubt:         faults.scoredUnder(scorecard.CoordinatorCrash, censoredIf(metric.InDoubt, outlastsFault)),
+	}
+	if len(r.Steps.Search.Trials) == 0 {
+		s.Throughput = Absent(metric.NotMeasured)
+	}
+	if len(faults.Trials) > 0 && !faults.Facts().Virtual && s.InDoubt.Missing == metric.NotInjected {
+		s.InDoubt = Absent(metric.NotApplicable) // real servers have no failpoints
+	}
+	// A search overloads the system on purpose, so an inconclusive check there marks only the throughput.
+	judged := slices.Concat(faults.Trials, load.Trials)
+	for _, t := range slices.Concat(judged, systemOf(r.Steps.Search.Trials).Trials) {
+		if t.Verdict == analysis.VerdictIllegal {
+			s.Violations = append(s.Violations, t)
+		}
+	}
+	s.Verdict = NewSystem(r.System, slices.Concat(judged, s.Violations)).Verdict()
+	return s
+}
+
+func systemOf(summaries []analysis.Summary) *System {
+	var trials []*analysis.Summary
+	for i := range summaries {
+		trials = append(trials, &summaries[i])
+	}
+	return NewSystem("", trials)
+}
+
+// KneeValue returns a knee whose bounds are its range. Flaws of the measurement do not mark it: they
+// cannot make a trial hold, and those that made one fail are part of the range.
+func KneeValue(k saturation.Knee) Value {
+	if !k.Found() {
+		return Absent(metric.NotObserved)
+	}
+	v := Exact(metric.PerSecond, k.Rate)
+	v.Lower = cmp.Or(k.Low, k.Rate)
+	v.Upper = cmp.Or(k.High, k.Above) // a bisection has no High
+	v.Value = v.CensoredIf(k.Limit != saturation.BySystem)
+	if k.Unverified {
+		v.Validity.Status = Unverified
+	}
+	return v
+}
+
+// scored is [System.Value] for a step that may not have run.
+func (s *System) scored(id metric.ID) Value {
+	if len(s.Trials) == 0 {
+		return Absent(metric.NotMeasured)
+	}
+	v := s.Value(id.Metric())
+	if s.Facts().Uncounted && (id == metric.MessagesPerOp || id == metric.SyncsPerOp) {
+		v.Missing = metric.NotApplicable
+	}
+	return v
+}
+
+func (s *System) scoredUnder(fault string, m metric.Metric) Value {
+	if len(s.Trials) == 0 {
+		return Absent(metric.NotMeasured)
+	}
+	v := s.Select(func(e *analysis.Episode) bool { return e.Fault == fault }).Value(m)
+	if v.Censored { // the interval would only repeat the length of the fault
+		v.Lo, v.Hi = math.NaN(), math.NaN()
+	}
+	return v
+}
+
+// censoredIf returns a metric whose samples are lower bounds where the fault's length decided them. A
+// scorecard does not show that length beside the value.
+func censoredIf(id metric.ID, decided func(*metric.Episode, metric.Sample) bool) metric.Metric {
+	m := id.Metric()
+	read := m.Episode
+	m.Episode = func(e *metric.Episode) metric.Sample {
+		x := read(e)
+		x.Value = x.CensoredIf(x.Estimate > 0 && decided(e, x))
+		return x
+	}
+	return m
+}
+
+func endedByHealing(e *metric.Episode, _ metric.Sample) bool {
+	return slices.Contains([]analysis.Ending{analysis.UntilHealed, analysis.BeyondHealing, analysis.Livelock}, e.Outcome.Ending)
+}
+
+func outlastsFault(e *metric.Episode, x metric.Sample) bool {
+	return x.Estimate >= float64(e.HealFrom-e.Start)
+}
+
+// ViolationExpected reports whether the system had violations, and all of them are of the kind for which
+// its protocol is known: 3PC assumes that the network does not partition (Skeen, 1981).
+func (s *Score) ViolationExpected() bool {
+	partitions := func(e analysis.Episode) bool {
+		return strings.Contains(e.Fault, "partition(") || strings.Contains(e.Fault, "isolate(")
+	}
+	return len(s.Violations) > 0 && !slices.ContainsFunc(s.Violations, func(t *analysis.Summary) bool {
+		return t.Facts.Adapter != "3pc" || !slices.ContainsFunc(t.Episodes, partitions)
+	})
+}
+
+// Word names a status other than [Valid], as scorecard.json and the labels of its charts do.
+func (s Status) Word() string {
+	return [...]string{Unverified: "inconclusive", Invalid: "invalid", Violated: "violation"}[s]
+}

@@ -1,0 +1,152 @@
+package plot
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	gonum "gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"nines/analysis"
+	"nines/analysis/internal/view"
+	"nines/analysis/saturation"
+)
+
+// Scorecard returns the charts of nines scorecard. A chart that would be empty is omitted.
+func Scorecard(scores []view.Score) (charts []Chart) {
+	var curves [2][]scoreCurve // consensus, and atomic commit
+	var points []scorePoint
+	for i := range scores {
+		s := &scores[i]
+		system := System{Name: s.Name, Index: i, hue: i}
+		if s.Verdict == analysis.VerdictIllegal {
+			system.merged = MarkIllegal
+		}
+		if c := scoreCurveOf(system, s); len(c.points) > 0 && s.Commit {
+			curves[1] = append(curves[1], c)
+		} else if len(c.points) > 0 {
+			curves[0] = append(curves[0], c)
+		}
+		if p, ok := scorePointOf(system, s); ok {
+			points = append(points, p)
+		}
+	}
+	if len(curves[0])+len(curves[1]) > 0 {
+		charts = append(charts, latencyAgainstThroughput(curves[0], curves[1]))
+	}
+	if len(points) > 0 {
+		charts = append(charts, throughputAgainstDowntime(points))
+	}
+	return charts
+}
+
+// A scoreCurve is a system's p99 in ms against the offered rate.
+type scoreCurve struct {
+	System
+	points []xy
+	slo    float64
+}
+
+// scoreCurveOf has a point for each valid open-loop trial of the search, and one for half the load.
+func scoreCurveOf(system System, s *view.Score) scoreCurve {
+	if len(s.Steps.Search.Trials) == 0 {
+		return scoreCurve{}
+	}
+	c := scoreCurve{System: system, slo: s.Steps.Search.Trials[0].Facts.Deadline.Seconds() * 1000}
+	trials := slices.DeleteFunc(slices.Clone(s.Steps.Found.Open), func(o saturation.Open) bool { return o.Outcome == saturation.Unfit })
+	for _, p := range openPoints(trials) {
+		c.points = append(c.points, xy{p.load, p.p99})
+	}
+	if s.P99.Present() && s.P99.Validity.Status < view.Invalid {
+		half := xy{s.Steps.Load.Trials[0].Facts.Rate, s.P99.Estimate}
+		at := slices.IndexFunc(append(c.points, half), func(p xy) bool { return p.X >= half.X })
+		c.points = slices.Insert(c.points, at, half)
+	}
+	return c
+}
+
+func latencyAgainstThroughput(consensus, commit []scoreCurve) Chart {
+	all := slices.Concat(consensus, commit)
+	type panel struct {
+		title  string
+		curves []scoreCurve
+	}
+	panels := slices.DeleteFunc([]panel{{"p99 of writes", consensus}, {"p99 of transactions", commit}},
+		func(p panel) bool { return len(p.curves) == 0 })
+	alt := "p99 response time against offered load."
+	for _, c := range all {
+		var points []string
+		for _, p := range c.points {
+			points = append(points, fmt.Sprintf("%s at %s op/s", Time(analysis.MS(p.Y)), formatCount(math.Round(p.X))))
+		}
+		alt += fmt.Sprintf(" %s: %s.", c.label(), strings.Join(points, ", "))
+	}
+	return Chart{
+		Name: "latency-throughput", Title: "Latency against throughput", Alt: alt,
+		Caption: "The p99 response time at each offered rate. Lower and further right is better. " +
+			"A point at the top edge is at least that high.",
+		Basis:  "A point is the median of the valid trials at its rate, in the search or at half load. " + noInterval + ".",
+		height: func(f Format) vg.Length { return vg.Length(len(panels)) * f.pickHeight(250, 290) },
+		body: func(dc draw.Canvas, f Format) {
+			height := dc.Size().Y / vg.Length(len(panels))
+			for _, p := range panels {
+				dc.Min.Y = dc.Max.Y - height
+				drawScoreCurves(dc, f, p.title, p.curves)
+				dc.Max.Y = dc.Min.Y
+			}
+		},
+	}
+}
+
+func drawScoreCurves(dc draw.Canvas, f Format, title string, curves []scoreCurve) {
+	var keys []legendEntry
+	lowest, slo, fastest := math.Inf(1), 0.0, 1.0
+	for _, c := range curves {
+		keys = append(keys, systemKey(c.System))
+		slo = max(slo, c.slo)
+		for _, p := range c.points {
+			lowest = min(lowest, p.Y)
+			fastest = max(fastest, p.X)
+		}
+	}
+	// Overload has no upper limit, and would flatten the part of the curves that matters.
+	lo, hi := logRange(max(min(lowest, slo), minLogMS), 5*slo)
+	p := throughputPlot(f, fastest, lo, hi)
+	p.Add(threshold(slo, "", f))
+	keys = append(keys, lineKey("SLO", stroke(muted, 0.9, 0.8, 5, 3)))
+	Chart{unit: title, keys: func(Format) []legendEntry { return keys }}.legend(&dc, f, true)
+	dc.Min.Y += f.length(1)
+	for _, c := range curves {
+		var shown []xy
+		for _, point := range c.points {
+			shown = append(shown, xy{point.X, min(max(point.Y, lo), hi)})
+		}
+		p.Add(line(shown, stroke(c.tint(), 1, 1.6)))
+		p.Add(plotter(func(canvas draw.Canvas, x, y func(float64) vg.Length) {
+			for _, point := range shown {
+				style := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.6, Shape: c.glyph()}
+				canvas.DrawGlyphNoClip(style, vg.Point{X: x(point.X), Y: y(point.Y)})
+			}
+		}))
+	}
+	p.Draw(dc)
+}
+
+// throughputPlot has operations per second across, and a logarithmic axis from lo to hi milliseconds.
+func throughputPlot(f Format, fastest, lo, hi float64) *gonum.Plot {
+	p := newPlot(f)
+	ticks := 8
+	if f.Narrow {
+		ticks = 4
+	}
+	p.X.Min, p.X.Max = 0, 1.08*fastest
+	p.X.Tick.Marker = linearTicks(ticks, func(v float64) string { return formatCount(v) + " op/s" })
+	p.Y.Min, p.Y.Max = lo, hi
+	p.Y.Scale = gonum.LogScale{}
+	setLogY(p, lo, hi, failureLane{}, false, "")
+	p.Add(gridLines(ticksOf(p.X), decadeTicks(lo, hi)))
+	return p
+}

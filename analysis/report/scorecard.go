@@ -1,0 +1,96 @@
+package report
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+
+	"nines/analysis/internal/render"
+	"nines/analysis/internal/section"
+	"nines/analysis/internal/view"
+	"nines/analysis/plot"
+	"nines/internal/scorecard"
+	"nines/results"
+)
+
+// Scorecard computes the values of a scorecard from its steps, writes its files in dir, and prints its summary.
+func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
+	scores := view.Scores(c)
+	for i := range scores {
+		fillRow(&c.Rows[i], &scores[i])
+	}
+	s := section.ScorecardSummary(c, scores)
+	charts := plot.Scorecard(scores)
+	command := (&results.Manifest{Command: c.Command}).CommandLine()
+
+	m := render.NewMarkdown("Scorecard")
+	m.Parts(section.Part{Tables: s.Tables})
+	m.Messages(s.Warnings...)
+	m.Messages(s.Context...)
+	m.Messages(section.Message{Label: "Command", Text: command})
+	page, err := render.ScorecardPage(s, charts, command)
+	if err != nil {
+		return fmt.Errorf("make the page of the scorecard: %w", err)
+	}
+	chartsDir := filepath.Join(dir, results.ChartsDir)
+	if err := os.MkdirAll(chartsDir, 0o755); err != nil {
+		return fmt.Errorf("create the directory for charts: %w", err)
+	}
+	err = errors.Join(
+		results.WriteJSON(filepath.Join(dir, scorecard.File), c),
+		writeMarkdown(filepath.Join(dir, scorecard.TablesFile), m),
+		write(filepath.Join(dir, scorecard.PageFile), page),
+		plot.WriteAll(charts, func(name string, data []byte) error { return write(filepath.Join(chartsDir, name), data) }),
+	)
+	if err != nil {
+		return err
+	}
+	return v.print(w, section.ScorecardForTerminal(s))
+}
+
+func fillRow(r *scorecard.Row, s *view.Score) {
+	r.Throughput = storedValue(s.Throughput)
+	r.Throughput.Low = ifFinite(s.Throughput.Lower)
+	r.Throughput.High = ifFinite(s.Throughput.Upper)
+	r.P50 = storedValue(s.P50)
+	r.P99 = storedValue(s.P99)
+	r.Messages = storedValue(s.Messages)
+	r.Syncs = storedValue(s.Syncs)
+	r.Crash = storedValue(s.Crash)
+	r.Partition = storedValue(s.Partition)
+	if s.Commit {
+		r.PartitionErrors = storedValue(s.PartitionErrors)
+		r.InDoubt = storedValue(s.InDoubt)
+	}
+	r.Nines = scorecard.Value{Missing: "not measured"}
+	if p := s.Steps.Year; p != nil {
+		r.Nines = scorecard.Value{Low: ifFinite(float64(p.LeastNines)), High: ifFinite(float64(p.MostNines))}
+	}
+	r.Verdict = s.Verdict
+	r.Expected = s.ViolationExpected()
+}
+
+func storedValue(v view.Value) scorecard.Value {
+	out := scorecard.Value{Value: ifFinite(v.Estimate)}
+	if out.Value == nil {
+		out.Missing = render.Value(v)
+		return out
+	}
+	out.Low, out.High = ifFinite(v.Lo), ifFinite(v.Hi)
+	out.AtLeast = v.Censored
+	if v.Estimate == 0 && !v.Censored {
+		out.Under = v.Floor
+	}
+	out.Mark = v.Validity.Status.Word()
+	return out
+}
+
+func ifFinite(x float64) *float64 {
+	if math.IsNaN(x) || math.IsInf(x, 0) {
+		return nil
+	}
+	return &x
+}

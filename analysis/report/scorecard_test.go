@@ -1,0 +1,181 @@
+package report
+
+import (
+	"bytes"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"nines/analysis"
+	"nines/analysis/plot/plottest"
+	"nines/analysis/project"
+	"nines/analysis/saturation"
+	"nines/internal/scorecard"
+	"nines/internal/testenv/golden"
+	"nines/results"
+)
+
+// injections is a trial with six injections of a fault of 4 s, each with an outage of about gap seconds.
+func injections(system, fault string, gap float64) analysis.Summary {
+	var stalls []plottest.Stall
+	for i := range 6 {
+		at := 2 + 6*float64(i)
+		stalls = append(stalls, plottest.Stall{Fault: fault, Nodes: []string{"n1"}, From: at, To: at + 4, Gap: gap * (1 + 0.04*float64(i))})
+	}
+	s := plottest.Trial(plottest.Service{Name: system, Median: 1, Spread: 0.2, Stalls: stalls}, plottest.Config{Seconds: 40, Rate: 20, Seed: 1})
+	s.Facts.Virtual = true
+	s.Facts.Election = time.Second
+	for i := range s.Episodes {
+		if gap >= 4 {
+			s.Episodes[i].Outcome.Ending = analysis.UntilHealed
+		}
+	}
+	return s
+}
+
+// scoredRow is a system with the given maximum throughput, and about gap seconds of downtime per fault.
+func scoredRow(name string, knee, gap float64) scorecard.Row {
+	load := plottest.Trial(plottest.Service{Name: name, Median: 2, Spread: 0.4}, plottest.Config{Seconds: 1, Rate: knee / 2, Seed: 1})
+	load.PerOp.Messages = 2.5
+	load.PerOp.Syncs = 0.25
+	load.Facts.RoundTrip = 500 * time.Microsecond
+	found := saturation.System{Knee: saturation.Knee{State: saturation.Confirmed, Limit: saturation.BySystem, Rate: knee, Low: 0.9 * knee, High: 1.1 * knee}}
+	for i, p99 := range []analysis.MS{12, 30, 80, 900} {
+		found.Open = append(found.Open, saturation.Open{Rate: knee * (0.8 + 0.1*float64(i)), P99: p99})
+	}
+	fields := map[string]string{
+		"workload.name": "ycsb-a", "workload.reads": "0", "workload.keys": "1000", "workload.distribution": "uniform",
+		"load.policy": "leader",
+	}
+	faults := []analysis.Summary{injections(name, scorecard.Crash, gap), injections(name, scorecard.Partition, 0.9*gap)}
+	return scorecard.Row{System: name, Steps: scorecard.Steps{
+		Faults: scorecard.Step{Trials: faults},
+		Search: scorecard.Step{Trials: []analysis.Summary{load}, Settings: fields},
+		Load:   scorecard.Step{Trials: []analysis.Summary{load}, Settings: fields},
+		Found:  found,
+		Year: &project.Projection{LeastNines: 4.56, MostNines: 7.04, Classes: []project.Cost{
+			{Class: "crash of a node: leader", Faults: []string{scorecard.Crash}, Rate: project.Rates{Mid: 2}},
+			{Class: "crash of a node: follower", Faults: []string{"crash(follower)"}, Rate: project.Rates{Mid: 4}},
+		}},
+	}}
+}
+
+func commitRow(name string, knee float64, inDoubt analysis.MS) scorecard.Row {
+	r := scoredRow(name, knee, 4)
+	r.Commit = true
+	coordinator := injections(name, scorecard.CoordinatorCrash, 4)
+	for i := range coordinator.Episodes {
+		coordinator.Episodes[i].InDoubt.Max = inDoubt
+	}
+	r.Steps.Faults.Trials[1] = injections(name, scorecard.Partition, 0)
+	r.Steps.Faults.Trials = append(r.Steps.Faults.Trials, coordinator)
+	return r
+}
+
+func withViolation(r scorecard.Row, fault string) scorecard.Row {
+	s := injections(r.System, fault, 0)
+	s.Verdict = analysis.VerdictIllegal
+	s.Checks = append(s.Checks, analysis.Check{Name: "atomic", Verdict: analysis.VerdictIllegal})
+	r.Steps.Faults.Trials = append(r.Steps.Faults.Trials, s)
+	return r
+}
+
+func writeScorecard(t *testing.T, rows ...scorecard.Row) (c *scorecard.Card, dir, summary string) {
+	t.Helper()
+	c = &scorecard.Card{
+		Command: []string{"nines", "scorecard"}, Rows: rows,
+		Versions: results.Versions{Nines: "v1.0.0", Revision: "0123abc"}, Machine: results.Machine{CPU: "Example CPU", Cores: 2},
+	}
+	dir = t.ArtifactDir()
+	var out bytes.Buffer
+	if err := Scorecard(&out, dir, c, View{}); err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(out.String()) {
+		if utf8.RuneCountInString(strings.TrimSuffix(line, "\n")) > 80 {
+			t.Errorf("a line is wider than 80 columns: %s", line)
+		}
+	}
+	return c, dir, out.String()
+}
+
+func TestScorecard(t *testing.T) {
+	c, dir, summary := writeScorecard(t,
+		scoredRow("etcdraft", 14000, 1.25), scoredRow("hashiraft", 9000, 2), scoredRow("raft", 14500, 1.2),
+		scoredRow("paxos", 15000, 1.22), scoredRow("omnipaxos", 14200, 1.1), scoredRow("paxos-classic", 400, 0),
+		commitRow("2pc", 5200, 4100), withViolation(commitRow("3pc", 4800, 1500), "at(voted, partition(coordinator | rest))"),
+		commitRow("paxoscommit", 4700, 1000))
+	golden.Open(t).Check(t, "summary", summary)
+
+	raft, twoPC, threePC := c.Rows[0], c.Rows[6], c.Rows[7]
+	if v := raft.Throughput; *v.Value != 14000 || *v.Low != 12600 || v.High == nil || v.AtLeast {
+		t.Errorf("throughput: %+v", v)
+	}
+	if v := raft.Crash; *v.Value < 1350 || *v.Value > 1400 || v.Low == nil || v.AtLeast || *raft.Partition.Value >= *v.Value {
+		t.Errorf("downtime: %+v and %+v", v, raft.Partition)
+	}
+	if !twoPC.Crash.AtLeast || !twoPC.InDoubt.AtLeast || threePC.InDoubt.AtLeast {
+		t.Error("exactly the values that the length of the fault decided must be lower bounds")
+	}
+	if threePC.Verdict != analysis.VerdictIllegal || !threePC.Expected || twoPC.Verdict != analysis.VerdictOK {
+		t.Errorf("verdicts: 3pc %s (expected: %t), 2pc %s", threePC.Verdict, threePC.Expected, twoPC.Verdict)
+	}
+	if i := slices.IndexFunc(c.Rows, func(r scorecard.Row) bool { return r.Incomplete() }); i >= 0 {
+		t.Errorf("%s is incomplete", c.Rows[i].System)
+	}
+	for _, name := range []string{scorecard.TablesFile, scorecard.PageFile, scorecard.File, "charts/latency-throughput.svg", "charts/throughput-downtime.svg"} {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		mustSay(t, string(text), "paxos-classic", "paxoscommit")
+		if name != scorecard.PageFile { // its style sheet has percent signs
+			mustNotSay(t, string(text), "NaN", "%!")
+		}
+	}
+}
+
+func TestScorecardWithGaps(t *testing.T) {
+	server := scoredRow("etcd", 3000, 1.4)
+	for i := range server.Steps.Faults.Trials {
+		f := &server.Steps.Faults.Trials[i].Facts
+		f.Host = "sandbox"
+		f.Virtual = false
+	}
+	server.Steps.Found.Knee.High = 0
+	server.Steps.Found.Knee.Limit = saturation.ByMaximum
+	load := &server.Steps.Load.Trials[0]
+	load.Facts.Uncounted = true
+	load.PerOp.Messages, load.PerOp.Syncs = math.NaN(), math.NaN()
+	noisy := scoredRow("paxos", 3000, 1.2)
+	noisy.Steps.Load.Trials[0].Valid = false
+	noisy.Steps.Load.Trials[0].Gates = []analysis.Gate{{Name: analysis.GateAccounting}}
+
+	c, _, summary := writeScorecard(t, noisy, server, scorecard.Row{System: "raft"})
+	golden.Open(t).Check(t, "summary", summary)
+	if r := c.Rows[0]; r.P99.Mark != "invalid" || !r.Incomplete() {
+		t.Errorf("an invalid trial: %+v", r.P99)
+	}
+	if r := c.Rows[1]; r.Syncs.Value != nil || r.Syncs.Missing != scorecard.NotApplicable || !r.Throughput.AtLeast || r.Incomplete() {
+		t.Errorf("a real server: fsyncs %+v, throughput %+v", r.Syncs, r.Throughput)
+	}
+	if r := c.Rows[2]; r.Crash.Value != nil || r.Verdict != analysis.VerdictNA || !r.Incomplete() {
+		t.Errorf("a system that was not reached: %+v, verdict %s", r.Crash, r.Verdict)
+	}
+}
+
+func TestScorecardExpectsOnlyTheKnownViolation(t *testing.T) {
+	c, _, _ := writeScorecard(t,
+		withViolation(commitRow("3pc", 1000, 1500), "crash(follower)"),
+		withViolation(commitRow("2pc", 1000, 1500), "isolate(follower)"))
+	for _, r := range c.Rows {
+		if r.Verdict != analysis.VerdictIllegal || r.Expected {
+			t.Errorf("%s: verdict %s, expected: %t", r.System, r.Verdict, r.Expected)
+		}
+	}
+}

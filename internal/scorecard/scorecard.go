@@ -1,0 +1,102 @@
+// Package scorecard has the types that nines scorecard and its report share: the results of the steps
+// that measured each system, and the content of scorecard.json.
+package scorecard
+
+import (
+	"slices"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/project"
+	"nines/analysis/saturation"
+	"nines/results"
+)
+
+// The files in the directory of a scorecard.
+const (
+	File       = "scorecard.json"
+	TablesFile = "scorecard.md"
+	PageFile   = "scorecard.html"
+	RatesFile  = "rates.yaml" // the fault rates of the projection
+)
+
+// The steps, each of which is a results directory below the directory of its system.
+const (
+	FaultStep  = "faults"
+	SearchStep = "saturate"
+	LoadStep   = "half-load"
+)
+
+// The faults behind the columns, as the built-in scenarios spell them.
+const (
+	Crash            = "crash(leader)"
+	Partition        = "isolate(leader)"
+	CoordinatorCrash = "at(voted, kill(coordinator))"
+)
+
+// A Card is the content of scorecard.json. Before the first step, its rows have only their names and kinds.
+type Card struct {
+	Schema   int              `json:"schema"`
+	Command  []string         `json:"command"`
+	Started  time.Time        `json:"started"`
+	Versions results.Versions `json:"versions"`
+	Machine  results.Machine  `json:"machine"`
+	Rows     []Row            `json:"systems"`
+}
+
+// A Row is one system.
+type Row struct {
+	System string `json:"system"` // also the name of its directory
+	Commit bool   `json:"commit_protocol"`
+
+	Throughput      Value            `json:"max_throughput_ops_s"`
+	P50             Value            `json:"half_load_p50_ms"`
+	P99             Value            `json:"half_load_p99_ms"`
+	Messages        Value            `json:"messages_per_write"`
+	Syncs           Value            `json:"fsyncs_per_write"`
+	Crash           Value            `json:"crash_write_downtime_ms"`
+	Partition       Value            `json:"partition_write_downtime_ms"`
+	PartitionErrors Value            `json:"partition_error_rate,omitzero"`
+	InDoubt         Value            `json:"coordinator_crash_in_doubt_ms,omitzero"`
+	Nines           Value            `json:"nines_per_year"`
+	Verdict         analysis.Verdict `json:"verdict"`
+	Expected        bool             `json:"violation_expected,omitempty"` // the protocol is known to be unsafe under that fault
+
+	Steps Steps `json:"-"`
+}
+
+// A Value is a cell of the scorecard.
+type Value struct {
+	Value   *float64 `json:"value"`
+	Low     *float64 `json:"low,omitempty"`
+	High    *float64 `json:"high,omitempty"`
+	AtLeast bool     `json:"at_least,omitempty"` // Value is a lower bound
+	Under   float64  `json:"under,omitempty"`    // Value is 0, and the true value is below this
+	Missing string   `json:"missing,omitempty"`  // why there is no value
+	Mark    string   `json:"mark,omitempty"`     // invalid, inconclusive or violation
+}
+
+// NotApplicable is the [Value.Missing] of what a system or its host cannot supply.
+const NotApplicable = "n/a"
+
+// Incomplete reports whether a value that the system can supply is missing or cannot be relied on. The
+// values of a trial with a violation are left to the verdict.
+func (r *Row) Incomplete() bool {
+	all := []Value{r.Throughput, r.P50, r.P99, r.Messages, r.Syncs, r.Crash, r.Partition, r.PartitionErrors, r.InDoubt, r.Nines}
+	return slices.ContainsFunc(all, func(v Value) bool {
+		return v.Missing != "" && v.Missing != NotApplicable || v.Mark != "" && v.Mark != "violation"
+	})
+}
+
+// Steps are the results from which a row is computed. A step that did not run has no trials.
+type Steps struct {
+	Faults, Search, Load Step
+	Found                saturation.System
+	Year                 *project.Projection // nil if there is none
+}
+
+// A Step is the trials of one results directory.
+type Step struct {
+	Trials   []analysis.Summary
+	Settings map[string]string // the effective fields of its scenario, by path
+}
