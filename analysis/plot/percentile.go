@@ -23,7 +23,7 @@ func Percentiles(all []analysis.Summary) Chart {
 	}
 	return Chart{
 		Name: "latency-percentiles", Title: "Latency by percentile",
-		Caption: "The time within which a fraction of all requests succeeded; each step to the right is ten times rarer. " +
+		Caption: "The time within which a fraction of all requests succeeded, including those during faults; each step to the right is ten times rarer. " +
 			"Response time runs from the scheduled send time, and service time from the actual one. Failed requests are in a lane of their own.",
 		Basis:  basis(operationsEach(systems)+" in "+trialsEach(systems)+" per system", percentileInterval(systems), "exact"),
 		Alt:    percentileAlt(systems),

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"nines/analysis"
+	"nines/analysis/report"
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
@@ -68,6 +71,34 @@ func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
 			heading, _, _ := strings.Cut(text, "\n")
 			messages.Check(t, name, heading)
 		})
+	}
+}
+
+// The summary must fit even on a noisy machine, whose warning takes three lines and marks values.
+func TestQuickstartFitsOnAScreen(t *testing.T) {
+	clitest.Slow(t)
+	const remedy = "Stop other work on the machine, or lower the rate."
+	noise := []string{"machine noise", "lag in latency"}
+	var all []analysis.Summary
+	for _, p := range assembly.List(effective(t, flags(t, "quickstart", "--time", "virtual"))) {
+		s, _ := simulateTrial(t, p)
+		s.Facts.Virtual = false
+		s.Facts.Engine = ""
+		for _, name := range noise {
+			s.Gates = append(s.Gates, analysis.Gate{Name: name, Pass: true, Warn: true, Scoped: true, Do: remedy})
+		}
+		s.Steady.Impacts = []analysis.Impact{{Checks: noise[:1], Metrics: "latency_p50"}, {Checks: noise, Metrics: "latency_p99"}}
+		all = append(all, s)
+	}
+	var out strings.Builder
+	links := []report.Place{{Name: "Report", Path: "results/quickstart-20260101-120000/report.html"}, {Name: "Tables", Path: "tables.md"}}
+	if err := report.Ending(&out, all, report.View{Rest: links}); err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSuffix(out.String(), "\n"), "\n")
+	tooWide := func(line string) bool { return utf8.RuneCountInString(line) > 80 }
+	if len(lines) > 30 || slices.ContainsFunc(lines, tooWide) || !strings.Contains(oneLine(out.String()), remedy) {
+		t.Errorf("want at most 30 lines of 80 columns with the warning, got %d lines:\n%s", len(lines), &out)
 	}
 }
 

@@ -220,6 +220,9 @@ func findMetric(name string) (metric.Metric, error) {
 // It returns nil if the text is no heading.
 func asHeading(text string) error {
 	heading := strings.ToLower(strings.Join(strings.Fields(strings.ReplaceAll(text, "_", " ")), " "))
+	if slices.Contains([]string{"availability", "write availability", "publish availability", "request availability"}, heading) {
+		return fmt.Errorf("unknown metric %q: for availability by time use write_downtime, and by requests success_ratio (see: nines list metrics)", text)
+	}
 	var names []string
 	for _, m := range metric.All() {
 		if label := strings.ToLower(m.Label); label == heading || label == heading+" after" {

@@ -74,6 +74,7 @@ func TestParseRefuses(t *testing.T) {
 		"latency_p99 < throughput",
 		"latency_p99(a) < latency_p99(a)",
 		"latency_p99(a)(b) < 1s",
+		"write availability > 99%",
 	} {
 		_, err := parseAndCheck(text, Threshold)
 		messages.Error(t, text, err)

@@ -171,7 +171,7 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 		p.LeadFigures = slices.Concat(p.LeadFigures, p.figures(optional(plot.FailoverTable(all)), section.Outage), p.figures(optional(plot.Timeouts(all)), section.Outage),
 			p.figures(optional(plot.Doubt(all)), section.InDoubt), p.figures(optional(plot.Load(all)), section.ResponseTime, section.OpenLoop))
 		p.DetailFigures = slices.Concat(p.figures(plot.Outages(all), section.Outage, section.Censored), p.figures(optional(plot.Lost(all)), section.Probes))
-		if few && !r.Run.Any(func(f *results.Facts) bool { return f.Shared != nil }) {
+		if few && !r.Run.Any(func(f *results.Facts) bool { return f.Shared != nil }) && !r.Run.Untimed() {
 			p.LeadFigures = append(p.LeadFigures, p.figures([]plot.Chart{plot.Percentiles(all)}, section.ResponseTime)...)
 		}
 		if few {

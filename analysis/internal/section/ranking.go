@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/analysis"
 	"nines/analysis/internal/significance"
 	"nines/analysis/internal/view"
 	"nines/internal/humanize"
@@ -99,12 +98,11 @@ func moreTrials(run *view.Run) string {
 // tooFewTrials says why no difference between the systems of a run could have been significant.
 func tooFewTrials(run *view.Run) string {
 	repeats := repeatsOf(run)
-	flawed := slices.ContainsFunc(run.Trials, func(t *analysis.Summary) bool { return view.StatusOf(t) != view.Valid })
 	switch {
 	case repeats == 1:
 		return "One trial cannot show a difference."
-	case flawed && significance.Testable(repeats, repeats):
-		return "Too few trials are valid to show a difference."
+	case run.ComparedSamples() < repeats && significance.Testable(repeats, repeats):
+		return "Too few trials are valid and comparable to show a difference."
 	}
 	return fmt.Sprintf("%s trials per system cannot show a difference.", capitalized(inWords(repeats)))
 }

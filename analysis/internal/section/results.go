@@ -16,7 +16,7 @@ import (
 // short is set, it truncates the table and notes the omission.
 func (r *Report) results(short bool) []Table {
 	run := r.Run
-	if len(run.Trials) == 0 || isUntimed(run) {
+	if len(run.Trials) == 0 || run.Untimed() {
 		return nil
 	}
 	systems := run.Systems
@@ -43,6 +43,9 @@ func (r *Report) results(short bool) []Table {
 		t.noteLoad(run, systems)
 	}
 	t.define(speed.definition)
+	if len(run.Trials) > len(run.Systems) {
+		t.define("Throughput is the median over trials, and availability covers all trials together.")
+	}
 	t.noteAvailability(run, systems, up)
 	t.noteBest(run)
 	t = t.pruned()
@@ -53,11 +56,6 @@ func (r *Report) results(short bool) []Table {
 		t.drop(0)
 	}
 	return []Table{t}
-}
-
-// isUntimed reports whether the run is an imported history that has only the order of its operations.
-func isUntimed(run *view.Run) bool {
-	return run.Any(func(f *results.Facts) bool { return f.Elsewhere != nil && f.Elsewhere.Untimed })
 }
 
 // resultsTitle says which period the speed is of, and what the availability describes.
@@ -106,9 +104,9 @@ func speedOf(run *view.Run, systems []*view.System) speedMetrics {
 		trials = max(trials, p99.N, most.N)
 		sparse = sparse || !p99.Present() && most.Present()
 	}
-	m.definition = "Throughput and latency count successful requests only."
+	m.definition = "Latency counts successful requests only."
 	if trials > 1 {
-		m.definition = "Throughput and latency count successful requests only, and are medians over trials."
+		m.definition = "Latency counts successful requests only, and is the median over trials."
 	}
 	if sparse {
 		m.latencies = append(m.latencies, highest)
@@ -128,7 +126,7 @@ func speedCells(run *view.Run, s *view.System, ids []metric.ID) (cells []Cell) {
 
 // latencyOverview adds the number of requests and the confidence intervals to the speed in [Report.results].
 func latencyOverview(run *view.Run, systems []*view.System) Table {
-	if isUntimed(run) {
+	if run.Untimed() {
 		return Table{}
 	}
 	speed := speedOf(run, systems)

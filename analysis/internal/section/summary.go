@@ -18,8 +18,8 @@ const (
 )
 
 // Summary is the summary of a run. It has the same layout for protocols, servers, watches and
-// analysed histories. A run that was made to answer one question shows that answer instead of the
-// general tables.
+// analysed histories. A run that was made to answer one question shows that answer first, and of the
+// general tables only the results of each system.
 func (r *Report) Summary() Summary {
 	switch {
 	case r.Search != nil:
@@ -43,8 +43,12 @@ func (r *Report) Summary() Summary {
 	}
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
-	if len(s.Tables) == 0 {
-		s.Tables = slices.Concat(r.results(true), r.transactionOverview(true), r.overview(true))
+	general := len(s.Tables) == 0
+	if general || r.Run.Purpose == view.Measurement {
+		s.Tables = append(s.Tables, r.results(true)...)
+	}
+	if general {
+		s.Tables = slices.Concat(s.Tables, r.transactionOverview(true), r.overview(true))
 		notes = slices.Concat(overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)

@@ -9,6 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/probeload"
+	"nines/analysis/internal/significance"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/humanize"
@@ -176,7 +177,7 @@ func overloadNote(run *view.Run) []Message {
 	return []Message{{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("In %s without faults, over 10%% of the requests failed or missed the deadline. If that is an overload, lower %s.", trialsOf(slow), probeload.Field)}}
 }
 
-// samplingNote says that there are too few samples, or else that no system is the best. Different
+// samplingNote says that there are too few samples to tell, or else that no system is the best. Different
 // faults are not samples of the same thing, so it counts injections per fault if the run has faults.
 func samplingNote(run *view.Run) []Message {
 	most, noun, per := 0, "trial", "per system"
@@ -193,7 +194,7 @@ func samplingNote(run *view.Run) []Message {
 	switch enough := most >= stats.SampleSizeFor(0.5, view.Level); {
 	case undecided && most > 0 && !run.CanDiffer() && !run.External():
 		return []Message{{Label: "Note", Text: ranking[0] + moreTrials(run), Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}
-	case undecided && enough:
+	case undecided && significance.Testable(most, most) && run.CanDiffer():
 		return []Message{{Severity: view.Info, Label: "Note", Text: ranking[0]}}
 	case enough || most == 0 || run.External():
 		return nil

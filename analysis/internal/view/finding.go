@@ -141,3 +141,8 @@ func (all *findings) add(f Finding, trial *analysis.Summary, check *analysis.Gat
 func (r *Run) External() bool {
 	return r.Any(func(f *results.Facts) bool { return f.Elsewhere != nil || f.Host == results.Endpoints })
 }
+
+// Untimed reports whether the run is an imported history that has only the order of its operations.
+func (r *Run) Untimed() bool {
+	return r.Any(func(f *results.Facts) bool { return f.Elsewhere != nil && f.Elsewhere.Untimed })
+}

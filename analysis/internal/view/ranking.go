@@ -87,19 +87,39 @@ func (r *Run) rank() (winners []Winner) {
 // CanDiffer reports whether the run has enough samples for a difference to be significant, if it is large
 // enough. The more pairs are tested, the more samples that takes.
 func (r *Run) CanDiffer() bool {
-	var sizes [][2]int
+	pairs := r.comparedPairs()
 	tests := 0
+	for _, p := range pairs {
+		if _, tested := familyOf(p[0], p[1]); tested {
+			tests++
+		}
+	}
+	return slices.ContainsFunc(pairs, func(p [2]Value) bool {
+		return significance.Attainable(p[0].comparedSamples(), p[1].comparedSamples(), tests)
+	})
+}
+
+// ComparedSamples is the largest number of samples that both of two competing systems have.
+func (r *Run) ComparedSamples() (most int) {
+	for _, p := range r.comparedPairs() {
+		most = max(most, min(p[0].comparedSamples(), p[1].comparedSamples()))
+	}
+	return most
+}
+
+// comparedSamples includes the samples that the estimate leaves out, which a test takes with their bounds.
+func (v Value) comparedSamples() int { return len(v.Evidence.ForComparison()) }
+
+// comparedPairs returns the values of every two competitors in every contest.
+func (r *Run) comparedPairs() (pairs [][2]Value) {
 	for _, field := range r.contests() {
 		for i, a := range field {
 			for _, b := range field[i+1:] {
-				sizes = append(sizes, [2]int{a.Value.N, b.Value.N})
-				if _, tested := familyOf(a.Value, b.Value); tested {
-					tests++
-				}
+				pairs = append(pairs, [2]Value{a.Value, b.Value})
 			}
 		}
 	}
-	return slices.ContainsFunc(sizes, func(n [2]int) bool { return significance.Attainable(n[0], n[1], tests) })
+	return pairs
 }
 
 func compareValues(a, b Value, better results.Wish) int {

@@ -1,0 +1,242 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/internal/render"
+	"nines/analysis/internal/section"
+	"nines/analysis/internal/view"
+	"nines/analysis/plot"
+	"nines/analysis/plot/plottest"
+	"nines/bench"
+	"nines/internal/testenv/golden"
+	"nines/results"
+)
+
+// served returns a run of 20 s with 100 requests per second and as many probes. Only the requests are
+// passed to load, and both to serve.
+func served(serve, load func(*bench.Sample), faults ...bench.Interval) analysis.Input {
+	in := asRun(withLoad(watched(20*time.Second, serve)))
+	in.Facts.Host = "inproc"
+	in.Faults = faults
+	for i := range in.Samples {
+		if s := &in.Samples[i]; s.Class == bench.Main {
+			load(s)
+		}
+	}
+	return in
+}
+
+func unchanged(*bench.Sample) {}
+
+// failing rejects what is due in a period.
+func failing(from, to time.Duration) func(*bench.Sample) {
+	return func(s *bench.Sample) {
+		if from <= s.Due && s.Due < to {
+			s.Outcome = bench.Rejected
+		}
+	}
+}
+
+func killed(from, to time.Duration) bench.Interval {
+	return bench.Interval{Fault: "kill(n1)", Evidence: "killed", Start: from, Injected: from, HealFrom: to, End: to}
+}
+
+// resultOf returns the cell of the first table in a system's row, in the column whose heading has the given ending.
+func resultOf(t *testing.T, all []analysis.Summary, row int, heading string) string {
+	t.Helper()
+	grid := render.Format(&summarize(all).Tables[0])
+	column := slices.IndexFunc(grid.Headings, func(h string) bool { return strings.HasSuffix(h, heading) })
+	if column < 0 {
+		t.Fatalf("no column of %q ends in %q", grid.Headings, heading)
+	}
+	return grid.Rows[row][column].String()
+}
+
+func TestAvailabilityCanBeRecounted(t *testing.T) {
+	const s = time.Second
+	fault := killed(8*s, 12*s)
+	down := served(failing(8*s, 10*s), unchanged, fault)
+	onlyWrites := served(func(x *bench.Sample) {
+		if x.Kind == bench.Write {
+			failing(8*s, 12*s)(x)
+		}
+	}, unchanged, fault)
+	onlyReads := served(func(x *bench.Sample) {
+		x.Kind = bench.Read
+		failing(8*s, 10*s)(x)
+	}, unchanged, fault)
+	unprobed := served(failing(8*s, 11*s), unchanged, fault)
+	unprobed.Facts.Probe = 0
+	unprobed.Samples = slices.DeleteFunc(unprobed.Samples, func(x bench.Sample) bool { return x.Class == bench.Probe })
+	closed := unprobed
+	closed.Facts.Arrivals = "closed"
+	healthy := served(unchanged, unchanged, fault)
+	for name, c := range map[string]struct {
+		trials        []analysis.Input
+		heading, want string
+	}{
+		"2 s of 20 s":            {[]analysis.Input{down}, "write availability", "90%"},
+		"only writes fail":       {[]analysis.Input{onlyWrites}, "write availability", "80%"},
+		"no probe writes":        {[]analysis.Input{onlyReads}, "availability", "90%"},
+		"one outage in 4 trials": {[]analysis.Input{healthy, down, healthy, healthy}, "write availability", "97.5%"},
+		"no outage":              {[]analysis.Input{healthy}, "write availability", "over 99.80%"},
+		"down at the end":        {[]analysis.Input{served(failing(15*s, 20*s), unchanged, killed(15*s, 16*s))}, "write availability", "≤ 75.1%"},
+		"no probes":              {[]analysis.Input{unprobed}, "request availability", "85%"},
+		"closed without probes":  {[]analysis.Input{closed}, "availability", "not measured"},
+	} {
+		var all []analysis.Summary
+		for _, in := range c.trials {
+			all = append(all, analyzed(in)...)
+		}
+		if got := resultOf(t, all, 0, c.heading); got != c.want {
+			t.Errorf("%s: the %s is %q, want %q", name, c.heading, got, c.want)
+		}
+	}
+}
+
+func TestUnobservedTimeBoundsAvailability(t *testing.T) {
+	in := watched(20*time.Second, failing(2*time.Second, 4*time.Second))
+	away := results.Away{From: 10 * time.Second, To: 15 * time.Second}
+	in.Facts.Away = []results.Away{away}
+	in.Samples = slices.DeleteFunc(in.Samples, func(s bench.Sample) bool { return away.From <= s.Due && s.Due < away.To })
+	in.Facts.Offered = uint64(len(in.Samples))
+	if got := resultOf(t, analyzed(in), 0, "availability"); !strings.HasPrefix(got, "90% (at least 64.") {
+		t.Errorf("2 s down and 5 s unobserved of 20 s give %q", got)
+	}
+}
+
+func TestThroughputIsComparedWithTheOfferedLoad(t *testing.T) {
+	messages := golden.Open(t)
+	fault := killed(8*time.Second, 12*time.Second)
+	closed := served(unchanged, unchanged)
+	closed.Facts.Arrivals = "closed"
+	for name, c := range map[string]struct {
+		in         analysis.Input
+		throughput string
+		saturate   bool
+	}{
+		"keeps up":            {served(unchanged, unchanged), "99.9 ops/s", true},
+		"fails under a fault": {served(failing(8*time.Second, 12*time.Second), unchanged, fault), "99.8 ops/s", true},
+		"falls behind":        {served(unchanged, func(s *bench.Sample) { s.Done += s.Due / 4 }), "80.0 ops/s", false},
+		"closed loop":         {closed, "99.9 ops/s", false},
+		"watch":               {watched(20*time.Second, unchanged), "99.9 ops/s", false},
+	} {
+		all := analyzed(c.in)
+		first := summarize(all).Brief().Tables[0]
+		text := strings.Join(append([]string{first.Title}, first.Notes...), "\n")
+		if got := resultOf(t, all, 0, "throughput"); !strings.HasPrefix(got, c.throughput) || strings.Contains(text, "nines saturate") != c.saturate {
+			t.Errorf("%s: the throughput is %s, want %s:\n%s", name, got, c.throughput, text)
+		}
+		if strings.Contains(text, "nines project") != (len(c.in.Faults) > 0) {
+			t.Errorf("%s: only a run with faults can be projected:\n%s", name, text)
+		}
+		messages.Check(t, name, text)
+	}
+}
+
+func TestSpeedOfARunThatStartsWithAFault(t *testing.T) {
+	all := analyzed(served(unchanged, unchanged, killed(0, time.Second)))
+	mustSay(t, resultOf(t, all, 0, "p50 latency"), "20.0 ms")
+}
+
+func TestErrorsWithoutDowntimeAreExplained(t *testing.T) {
+	const from, to = 8 * time.Second, 12 * time.Second
+	everyOther := func(s *bench.Sample) {
+		if s.Kind == bench.Write {
+			failing(from, to)(s)
+		}
+	}
+	explained := func(serve, load func(*bench.Sample)) []string {
+		return summarize(analyzed(served(serve, load, killed(from, to)))).Brief().Tables[1].Notes
+	}
+	for name, c := range map[string]struct {
+		serve, load func(*bench.Sample)
+		notes       int
+	}{
+		"half fail, no downtime":    {unchanged, everyOther, 1},
+		"half fail, short downtime": {failing(from, from+200*msec), everyOther, 1},
+		"down for half the time":    {failing(from, from+2*time.Second), unchanged, 0},
+		"few fail":                  {unchanged, failing(from, from+200*msec), 0},
+	} {
+		if got := explained(c.serve, c.load); len(got) != c.notes {
+			t.Errorf("%s: got the notes %q, want %d", name, got, c.notes)
+		}
+	}
+	golden.Open(t).Check(t, "note", strings.Join(explained(unchanged, everyOther), "\n"))
+}
+
+func TestVerdictDoesNotHideAllowedLosses(t *testing.T) {
+	all := quickstart()[1:3]
+	all[1].Checks = append(slices.Clone(all[1].Checks), analysis.Check{Name: "durable", Verdict: analysis.VerdictNA, Observed: analysis.VerdictIllegal, Keys: 3, Waiver: "no fsync"})
+	if clean, lossy := resultOf(t, all, 0, "consistency"), resultOf(t, all, 1, "consistency"); clean != "passed" || lossy != "passed, with data loss" {
+		t.Errorf("the verdicts are %q and %q", clean, lossy)
+	}
+	if got := resultOf(t, runs["illegal"](), 2, "consistency"); got != "violated" {
+		t.Errorf("the verdict of a violation is %q", got)
+	}
+}
+
+// A run says that it has too few trials exactly if even systems that are far apart have no winner.
+func TestTooFewTrialsCannotShowADifference(t *testing.T) {
+	trials := func(systems, repeats int, apart float64) (all []analysis.Summary) {
+		for i := range systems {
+			for r := range repeats {
+				s := plottest.Service{Name: string(rune('a' + i)), Median: 1 + apart*float64(i) + float64(r)/10, Spread: 0.1}
+				all = append(all, plottest.Trial(s, plottest.Config{Seconds: 2, Rate: 400, Repeat: r + 1, Seed: uint64(r + 1)}))
+			}
+		}
+		return all
+	}
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
+		systems, repeats int
+		enough           bool
+	}{
+		"one trial":                  {2, 1, false},
+		"two trials":                 {2, 2, false},
+		"four trials":                {2, 4, false},
+		"five trials":                {2, 5, true},
+		"five trials, of 4 systems":  {4, 5, false},
+		"seven trials, of 4 systems": {4, 7, true},
+	} {
+		distinct := view.Of(trials(c.systems, c.repeats, 5))
+		if distinct.CanDiffer() != c.enough || (len(distinct.Winners()) > 0) != c.enough {
+			t.Errorf("%s: CanDiffer is %v, with %d winners", name, distinct.CanDiffer(), len(distinct.Winners()))
+		}
+		similar := trials(c.systems, c.repeats, 0.01)
+		sentence := section.Ranking(view.Of(similar))[0]
+		mustSay(t, summaryOf(t, similar, View{}), sentence)
+		messages.Check(t, name, sentence)
+	}
+	invalid := trials(2, 6, 5)
+	for i := range 6 {
+		invalid[i].Valid = false
+	}
+	messages.Check(t, "one system has no valid trial", section.Ranking(view.Of(invalid))[0])
+}
+
+func TestReportsOpenWithTheResults(t *testing.T) {
+	title := reportOf("quickstart").Summary().Tables[0].Title
+	_, page, _ := strings.Cut(pageOf(t, "quickstart"), "<main>")
+	for _, c := range []struct {
+		text  string
+		order []string
+	}{
+		{page, []string{title, "86.5%", `<figure class="board`, plot.Percentiles(quickstart()).Title, `<section id="time"`}},
+		{tables(t, "quickstart"), []string{title, "86.5%", "Consistency:", "1.40 s"}},
+	} {
+		last := -1
+		for _, part := range c.order {
+			at := strings.Index(c.text, part)
+			if at <= last {
+				t.Errorf("%q is missing or out of order in %q", part, c.order)
+			}
+			last = at
+		}
+	}
+}
