@@ -185,9 +185,9 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 		case done+1 >= keptUp*due: // one request may be in flight when the period ends
 			equal = append(equal, s.Name)
 		case len(systems) == 1:
-			behind = append(behind, humanize.Digits(100*done/due)+"% of it")
+			behind = append(behind, humanize.Digits(100*done/due)+"%")
 		default:
-			behind = append(behind, humanize.Digits(100*done/due)+"% of it for "+s.Name)
+			behind = append(behind, humanize.Digits(100*done/due)+"% for "+s.Name)
 		}
 	}
 	virtual := run.Any(func(f *results.Facts) bool { return f.Virtual })
@@ -195,7 +195,7 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 		t.note("Throughput in virtual time is simulated, and does not show capacity.")
 	}
 	if len(behind) > 0 {
-		t.note("Throughput is below the offered load, at " + humanize.All(behind) + ".")
+		t.note("Throughput is below the offered load (" + humanize.All(behind) + ").")
 	}
 	if len(equal) == 0 {
 		return
