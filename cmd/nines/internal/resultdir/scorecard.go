@@ -176,7 +176,7 @@ func projectScorecard(dir string, c *scorecard.Card) error {
 // projectStep returns nil if the trials have no usable injection.
 func projectStep(dir string, trials []analysis.Summary, table project.Table) *project.Projection {
 	for _, s := range project.Collect([]project.Run{{Dir: dir, Summaries: trials}}, project.SLOOutage) {
-		if p, err := project.Project(s, table, project.Options{SLO: 0.9999, Years: 100_000, Seed: 1}); err == nil {
+		if p, err := project.Project(s, table, project.Options{SLO: 0.9999, Years: 10_000, Seed: 1}); err == nil {
 			return p
 		}
 	}
