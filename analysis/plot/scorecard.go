@@ -48,6 +48,7 @@ type scoreCurve struct {
 	System
 	points []xy
 	slo    float64
+	unsure float64 // the rate of the point at half load, if its trials were invalid
 }
 
 // scoreCurveOf has a point for each valid open-loop trial of the search, and one for half the load.
@@ -60,8 +61,11 @@ func scoreCurveOf(system System, s *view.Score) scoreCurve {
 	for _, p := range openPoints(trials) {
 		c.points = append(c.points, xy{p.load, p.p99})
 	}
-	if s.P99.Present() && s.P99.Validity.Status < view.Invalid {
+	if s.P99.Present() {
 		half := xy{s.Steps.Load.Trials[0].Facts.Rate, s.P99.Estimate}
+		if s.P99.Validity.Status >= view.Invalid {
+			c.unsure = half.X
+		}
 		at := slices.IndexFunc(append(c.points, half), func(p xy) bool { return p.X >= half.X })
 		c.points = slices.Insert(c.points, at, half)
 	}
@@ -87,8 +91,8 @@ func latencyAgainstThroughput(consensus, commit []scoreCurve) Chart {
 	return Chart{
 		Name: "latency-throughput", Title: "Latency against throughput", Alt: alt,
 		Caption: "The p99 response time at each offered rate. Lower and further right is better. " +
-			"A point at the top edge is at least that high.",
-		Basis:  "A point is the median of the valid trials at its rate, in the search or at half load. " + noInterval + ".",
+			"A point at the top edge is at least that high. A cross is unreliable, because its trials were invalid.",
+		Basis:  "A point is the median of the trials at its rate, in the search or at half load. " + noInterval + ".",
 		height: func(f Format) vg.Length { return vg.Length(len(panels)) * f.pickHeight(250, 290) },
 		body: func(dc draw.Canvas, f Format) {
 			height := dc.Size().Y / vg.Length(len(panels))
@@ -128,6 +132,9 @@ func drawScoreCurves(dc draw.Canvas, f Format, title string, curves []scoreCurve
 		p.Add(plotter(func(canvas draw.Canvas, x, y func(float64) vg.Length) {
 			for _, point := range shown {
 				style := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.6, Shape: c.glyph()}
+				if point.X == c.unsure {
+					style.Shape = draw.CrossGlyph{}
+				}
 				canvas.DrawGlyphNoClip(style, vg.Point{X: x(point.X), Y: y(point.Y)})
 			}
 		}))
