@@ -1,7 +1,6 @@
 package section
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -140,25 +139,9 @@ func remedyForUnfit(o saturation.Open, run *view.Run) string {
 	return "This machine was the limit. Stop other work, or use a larger machine."
 }
 
-// kneeCell returns the knee of a system with its range. Flaws of the measurement do not mark it: they
-// cannot make a trial hold, and those that made one fail are part of the range.
+// kneeCell returns the knee of a system with its range.
 func kneeCell(y saturation.System) Cell {
-	k := y.Knee
-	if !k.Found() {
-		return absent(metric.NotObserved)
-	}
-	c := exact(metric.PerSecond, k.Rate)
-	c.Value.Censored = k.Limit != saturation.BySystem
-	c.Value.Lower = cmp.Or(k.Low, k.Rate)
-	c.Value.Upper = cmp.Or(k.High, k.Above) // a bisection has no High
-	if c.Value.Censored {
-		c.Value.Upper = math.Inf(1)
-	}
-	c.Bounds = true
-	if k.Unverified {
-		return c.with(view.Unverified)
-	}
-	return c
+	return Cell{Value: new(view.KneeValue(y.Knee)), Bounds: true}
 }
 
 func knees(r *Report) Table {
