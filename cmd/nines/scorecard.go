@@ -101,12 +101,14 @@ func scoreScenarios(commit, inProcess bool) (name string, faults, speed []string
 		transfers    = "workload={name: transfer-skewed, reads: 0, accounts: 20000, initial: 1000000, distribution: uniform}"
 		fewTransfers = "workload={name: bank, reads: 0, accounts: 200, initial: 1000000}"
 		noRelay      = "links=none"
+		// Real fsyncs under load stall a virtual machine, and with it the load generator.
+		simulatedDisk = "disk={kind: memory, sync: 1ms}"
 	)
 	switch {
 	case inProcess && commit:
-		return "scorecard-commit", nil, []string{transfers, "load.policy=owner"}
+		return "scorecard-commit", nil, []string{transfers, simulatedDisk, "load.policy=owner"}
 	case inProcess: // no request is forwarded, and the proposers of leaderless Paxos do not compete
-		return "scorecard-faults", nil, []string{writes, "load.policy=leader"}
+		return "scorecard-faults", nil, []string{writes, simulatedDisk, "load.policy=leader"}
 	case commit:
 		return "scorecard-servers", []string{fewTransfers}, []string{transfers, noRelay}
 	}
