@@ -16,7 +16,7 @@ const (
 	firstMove     = 4
 	maxMove       = 16
 	streak        = 3 // trials in a row with one outcome, after which moves get longer
-	closingTrials = 2 // the last trials, which look for an upper end if the range has none
+	closingTrials = 2 // the last trials, which look for an end that the range lacks
 )
 
 // How a search keeps to its time limit.
@@ -104,10 +104,13 @@ func (y *System) nextRate(p results.Search, trialsLeft int) float64 {
 	}
 	last := y.Open[len(y.Open)-1]
 	move := moveAfter(y.Open)
+	tried := ratesOf(y.Open, Held, Failed, Unfit)
+	closing := trialsLeft <= closingTrials
 	switch {
-	case trialsLeft <= closingTrials && y.Knee.Found() && y.Knee.High == 0:
-		highest := slices.Max(ratesOf(y.Open, Held, Failed, Unfit))
-		return moved(p, highest, max(move, firstMove))
+	case closing && slices.Contains(ratesOf(y.Open, Failed, Unfit), tried[0]):
+		return moved(p, tried[0], -max(move, firstMove))
+	case closing && y.Knee.High == 0:
+		return moved(p, tried[len(tried)-1], max(move, firstMove))
 	case last.Outcome == Held:
 		return moved(p, last.Rate, move)
 	}

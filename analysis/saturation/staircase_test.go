@@ -133,6 +133,24 @@ func TestStaircaseWithNoise(t *testing.T) {
 	}
 }
 
+// If the lowest rate so far has failed, the last trials go well below it.
+func TestStaircaseFindsLowerEnd(t *testing.T) {
+	m := newMachine(1)
+	m.knee = 10_000
+	m.peak = 13_000
+	y := saturation.New("a")
+	for v, more := y.Next(staircase); more; v, more = y.Next(staircase) {
+		if y.Left(staircase) == 3 {
+			m.knee = 8000 // the machine slows down
+		}
+		s := m.trial(v)
+		y.Add(&s, v, staircase)
+	}
+	if k := y.Knee; k.Low > 8000 || k.High < 10_000 {
+		t.Errorf("the range must cover both knees: %+v", k)
+	}
+}
+
 func TestStaircaseKeepsTimeLimit(t *testing.T) {
 	for each := time.Second; each <= 22*time.Second; each += time.Second {
 		m := newMachine(1)
