@@ -52,7 +52,7 @@ func derived() []Metric {
 	baseline := func(s *summary) *analysis.Quantiles { return &s.Steady.Response }
 	latency := func(id ID, label string, q float64, period func(*summary) *analysis.Quantiles, definition string) Metric {
 		omits := ErrorRate
-		if strings.HasPrefix(string(id), "baseline_") {
+		if id.OfBaseline() {
 			omits = BaselineErrorRate
 		}
 		return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: label, Definition: definition, Missing: TooFewSamples,
@@ -253,3 +253,6 @@ func lostWrites() Metric {
 		Episode:    func(e *Episode) Sample { return lost(e.Writes) },
 	}
 }
+
+// OfBaseline reports whether a metric covers only the time before the first fault.
+func (id ID) OfBaseline() bool { return strings.HasPrefix(string(id), "baseline_") }

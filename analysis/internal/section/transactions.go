@@ -42,7 +42,7 @@ func transactions(run *view.Run, systems []*view.System) Table {
 	for i, s := range systems {
 		t.addValues(s, outcomes, systemCell(s))
 		t.Rows[i][1].Value.Unit = metric.Plain // the heading has the unit
-		t.Rows[i] = append(t.Rows[i], doubtCell(s, longestOfTrials(s, doubt)))
+		t.Rows[i] = append(t.Rows[i], doubtCell(s, s.Value(doubt).Max()))
 	}
 	if anyMeasured(systems, metric.AbortRate) {
 		t.define("Aborts: rolled back by the system, as for a conflict or a missing vote. Other errors: refused or timed out.")
@@ -52,7 +52,7 @@ func transactions(run *view.Run, systems []*view.System) Table {
 		t.note("In doubt: a participant has voted, and holds locks until it learns the outcome.")
 	}
 	for _, s := range systems {
-		if longestOfTrials(s, doubt).Censored {
+		if s.Value(doubt).Max().Censored {
 			t.note(s.Name + " was still in doubt when a trial ended, so its time is a lower bound.")
 		}
 	}
@@ -82,22 +82,6 @@ func doubtByFault(run *view.Run, systems []*view.System) Table {
 		t.add(cells...)
 	}
 	return t
-}
-
-// longestOfTrials is the largest value of a metric in a system's trials. It reads each schedule of faults
-// separately, because the virtual trials of one seed otherwise count as a single sample.
-func longestOfTrials(s *view.System, m metric.Metric) view.Value {
-	longest := view.Absent(m.Missing)
-	censored := false
-	for _, schedule := range view.Group(s.Trials, func(f *results.Facts) string { return f.System }) {
-		v := schedule.Value(m).Max()
-		censored = censored || v.Censored
-		if !longest.Present() || v.Estimate > longest.Estimate {
-			longest = v
-		}
-	}
-	longest.Value = longest.CensoredIf(censored)
-	return longest
 }
 
 // doubtCell shows a time in doubt. Nodes do not report one that is shorter than a heartbeat interval.

@@ -208,15 +208,23 @@ func (s *System) Variant() []results.Variable {
 // Value aggregates a metric over the system's trials.
 func (s *System) Value(m metric.Metric) Value {
 	var all []Observation
-	seeds := map[uint64]bool{}
+	type origin struct {
+		seed     uint64
+		schedule string
+	}
+	seen := map[origin]bool{}
 	for _, t := range s.Trials {
 		if m.Trial == nil {
 			break
 		}
 		o := Observe(m, m.Trial(t), t, nil)
 		// In virtual time, trials with the same seed are identical up to the first fault.
-		o.duplicate = t.Facts.Virtual && seeds[t.Facts.Seed]
-		seeds[t.Facts.Seed] = seeds[t.Facts.Seed] || t.Facts.Virtual && o.validity.Status == Valid
+		from := origin{seed: t.Facts.Seed}
+		if !m.ID.OfBaseline() {
+			from.schedule = t.Facts.System
+		}
+		o.duplicate = t.Facts.Virtual && seen[from]
+		seen[from] = seen[from] || t.Facts.Virtual && o.validity.Status == Valid
 		all = append(all, o)
 	}
 	v := aggregate(m, all)

@@ -85,6 +85,27 @@ func TestSameSeedInVirtualTimeIsOneSample(t *testing.T) {
 	}
 }
 
+// Virtual trials with one seed and different faults agree only until the first fault.
+func TestSameSeedWithOtherFaults(t *testing.T) {
+	var s System
+	for i, fault := range []string{"crash(leader)", "isolate(leader)"} {
+		trial := &trials("a", 1)[0]
+		trial.Facts.System = "a,fault=" + fault
+		trial.Facts.Virtual = true
+		trial.Facts.Seed = 1
+		trial.Throughput = float64(100 + i)
+		trial.Steady.Response.N = 1000
+		trial.Steady.To = 1000
+		s.Trials = append(s.Trials, trial)
+	}
+	if v := s.Value(metric.Throughput.Metric()); v.N != 2 || v.Max().Estimate != 101 {
+		t.Errorf("over whole trials: %+v", v)
+	}
+	if v := s.Value(metric.BaselineP50.Metric()); v.N != 1 {
+		t.Errorf("before the first fault: %+v", v)
+	}
+}
+
 func TestWinners(t *testing.T) {
 	fast := func() []analysis.Summary { return trials("fast", 10, 11, 12, 13, 14, 15) }
 	slow := func() []analysis.Summary { return trials("slow", 20, 21, 22, 23, 24, 25) }
