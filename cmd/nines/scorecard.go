@@ -131,7 +131,8 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string) 
 	faults.Scenario, faults.Set, speed = scoreScenarios(p.Commit, inProcess)
 	speed = append(speed, "duration=2s")
 	for _, set := range sets {
-		if !setsField(set, "duration", "warmup", "workload") {
+		ofDisk := inProcess && setsField(set, "disk") // the faults run in virtual time, which has no real files
+		if !ofDisk && !setsField(set, "duration", "warmup", "workload") {
 			faults.Set = append(faults.Set, set)
 		}
 		if !setsField(set, "faults", "probes", "repeat", "time", "load.rate") {
@@ -147,7 +148,7 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string) 
 		return p, err
 	}
 	if s := p.Search.Scenario; inProcess { // a shorter search than usual, so that nine fit in 15 minutes
-		search.TimeLimit = new((24 * (s.Warmup + s.Duration)).String())
+		search.TimeLimit = new((28 * (s.Warmup + s.Duration)).String())
 	}
 	p.Params = search.search(p.Search.Scenario)
 	if p.Params.TimeLimit, err = search.timeLimit(p.Search.Scenario); err != nil {

@@ -44,6 +44,18 @@ func TestScorecardPlans(t *testing.T) {
 	}
 }
 
+// Only the steps in real time can have real files.
+func TestScorecardWithRealFiles(t *testing.T) {
+	c := scorecardCmd{Systems: []string{"paxos"}, MaxRate: 5000, Set: []string{"disk={kind: files}"}, secrets: new(redact.Secrets)}
+	plans, err := c.plans()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if search, faults := plans[0].Search.Scenario.Disk.Kind, plans[0].Faults.Scenario.Disk.Kind; search != "files" || faults != "memory" {
+		t.Errorf("the search has the disk %s, and the faults have %s", search, faults)
+	}
+}
+
 // Making the plans contacts nothing.
 func TestScorecardRefusesExistingClusters(t *testing.T) {
 	c := scorecardCmd{
