@@ -71,7 +71,7 @@ func (k Knee) why() []string {
 	case k.Above > 0 && k.Rate > 0:
 		return []string{fmt.Sprintf("failed at %.0f", k.Above)}
 	case k.State == Unfinished:
-		return []string{"the search ended before a higher rate failed"}
+		return []string{"the search ended before it found an upper end"}
 	}
 	return nil
 }

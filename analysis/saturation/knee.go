@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/analysis"
 	"nines/results"
 )
 
@@ -99,7 +100,23 @@ func kneeOf(trials []Open, p results.Search) Knee {
 	default:
 		k.State = Unfinished
 	}
+	if slices.ContainsFunc(trials, sentLate) {
+		k.allowForDrift(p)
+	}
 	return k
+}
+
+func sentLate(o Open) bool { return slices.Contains(o.Gates, analysis.GateLag) }
+
+// allowForDrift widens the range of a knee that depends on the speed of the machine. That speed drifts over
+// minutes, which the trials of one search cannot show: on a virtual machine, the knees of successive
+// searches differed by up to four steps.
+func (k *Knee) allowForDrift(p results.Search) {
+	const steps = 3
+	k.Low = min(k.Low, moved(p, k.Rate, -steps))
+	if k.High > 0 {
+		k.High = max(k.High, moved(p, k.Rate, steps))
+	}
 }
 
 // bestThreshold returns the sustained rate that contradicts the fewest trials: those that held above it,

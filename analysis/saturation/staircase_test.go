@@ -27,6 +27,7 @@ type machine struct {
 	stalls    float64       // probability that a stall breaks the SLO, at any rate
 	taken     float64       // fraction of the CPU time, and so of the capacity, that other processes take
 	generator float64       // highest rate that the load generator can send; 0 if there is none
+	punctual  bool          // the load generator is never late
 	each      time.Duration // how long a trial takes
 	random    *rand.Rand
 }
@@ -37,12 +38,12 @@ func newMachine(seed uint64) machine {
 	return machine{knee: knee, peak: knee * (0.6 + 0.9*r.Float64()), each: 6 * time.Second, random: r}
 }
 
-// trial returns a trial that failed the check of the generator's lag, as on a shared machine.
+// trial returns a trial. Unless the machine is punctual, it has failed the check of the generator's lag.
 func (m machine) trial(v results.Variable) analysis.Summary {
 	s := analysis.Summary{Verdict: analysis.VerdictOK, BinMS: 100, Throughput: m.peak}
 	s.Facts = results.Facts{System: "a," + v.Name + "=" + v.Value, Variant: []results.Variable{v}, Duration: 3 * time.Second}
 	s.Facts.Usage = &results.Usage{Machine: &results.Noise{Cores: 2, Others: time.Duration(m.taken * 6e9)}}
-	s.Gates = []analysis.Gate{{Name: analysis.GateLag, Saw: "late"}}
+	s.Gates = []analysis.Gate{{Name: analysis.GateLag, Saw: "late", Pass: m.punctual}}
 	if v.Name == saturation.Sessions {
 		return s
 	}
@@ -84,16 +85,30 @@ func covers(k saturation.Knee, truth float64) bool {
 	return k.Low <= truth && (k.High == 0 || truth < k.High)
 }
 
-// Without noise the range contains the knee and is narrow, although every trial is invalid.
+// Without noise the range contains the knee and is narrow.
 func TestStaircaseWithoutNoise(t *testing.T) {
 	for seed := range uint64(500) {
 		m := newMachine(seed)
+		m.punctual = true
 		y, _ := m.search(t, staircase)
 		k := y.Knee
 		precise := k.Rate <= m.knee && m.knee < 1.06*k.Rate
 		narrow := k.High < 1.17*k.Low // three steps, if the trials ended before the rates could be repeated
 		if k.State != saturation.Confirmed || k.Limit != saturation.BySystem || !covers(k, m.knee) || !precise || !narrow {
 			t.Fatalf("seed %d: %+v, want %.0f", seed, k, m.knee)
+		}
+	}
+}
+
+// A machine whose load generator is late may be steady during a search, and faster or slower in the next.
+func TestRangesOverlapDespiteDrift(t *testing.T) {
+	for seed := range uint64(200) {
+		slow, fast := newMachine(seed), newMachine(seed)
+		fast.knee *= 1.25
+		a, _ := slow.search(t, staircase)
+		b, _ := fast.search(t, staircase)
+		if !covers(a.Knee, slow.knee) || !covers(b.Knee, fast.knee) || a.Knee.High < b.Knee.Low {
+			t.Fatalf("seed %d: %v and %v", seed, a.Knee, b.Knee)
 		}
 	}
 }
@@ -112,6 +127,7 @@ func TestStaircaseWithNoise(t *testing.T) {
 		for seed := range uint64(searches) {
 			noisy := newMachine(seed)
 			noisy.spread, noisy.stalls, noisy.taken = m.spread, m.stalls, m.taken
+			noisy.punctual = true // so that only the outcomes widen the range
 			y, _ := noisy.search(t, staircase)
 			k := y.Knee
 			if !k.Found() || k.Rate < k.Low || k.High > 0 && k.High <= k.Rate {
@@ -138,6 +154,7 @@ func TestStaircaseFindsLowerEnd(t *testing.T) {
 	m := newMachine(1)
 	m.knee = 10_000
 	m.peak = 13_000
+	m.punctual = true
 	y := saturation.New("a")
 	for v, more := y.Next(staircase); more; v, more = y.Next(staircase) {
 		if y.Left(staircase) == 3 {
