@@ -181,7 +181,7 @@ bench-jobs: ## compare valid episodes per hour of Redis and Patroni, one trial a
 	@NINES_BENCH_JOBS=$(strip $(COUNT)) $(GO) test -run '^$$' -bench '^BenchmarkJobs$$' -benchtime 1x -timeout 120m ./cmd/nines
 
 .PHONY: peers
-peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragonboat (4 minutes)
+peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragonboat (5 minutes)
 	@cd bench/peers && $(GO) run .
 
 # The cluster runs in its own namespaces, and is removed at the end.
