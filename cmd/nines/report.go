@@ -25,7 +25,7 @@ func (*reportCmd) Help() string {
 		exitCodes(codes{
 			exit.Violation:   "A consistency violation, or a negative control with the wrong verdict.",
 			exit.Usage:       "Invalid input, or the directory has no complete trial.",
-			exit.Invalid:     "An invalid trial, an inconclusive verdict, or an unconfirmed knee.",
+			exit.Invalid:     "An invalid trial, an inconclusive verdict, or a search without a knee.",
 			exit.Interrupted: interrupted,
 		})
 }
