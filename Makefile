@@ -60,7 +60,7 @@ $(SUMMARIZED): export GORACE = atexit_sleep_ms=0
 test-all: export NINES_SEEDS ?= many
 test-all integration: export NINES_INTEGRATION ?= on
 $(SUMMARIZED):
-	@rm -rf $(RECORDS); $(GO) build -o $(REPORT) ./internal/testenv/report
+	@rm -rf $(RECORDS); $(GO) build -o $(REPORT) ./internal/test/report
 	@GOMAXPROCS=16 $(LIMIT) $(GO) list -e -deps -test ./... >/dev/null
 	@failed=0; $(MAKE_STEPS) $(addprefix step-,$(or $(STEPS),$@)) || failed=1; \
 	$(REPORT) summary $(RECORDS); exit $$failed
@@ -98,7 +98,7 @@ step-race:
 	$(STEP) 'race detector' $(GOTEST) $(RACE) -short $(AT_ONCE) ./cmd/nines $$(grep -vxE './($(NOT_RACED))' <<<"$(call packages-with,goleak\.)") || failed=1; \
 	$(STEP) 'race detector on the analysis' $(GOTEST) $(RACE) -run '^TestParts' ./analysis && exit $$failed
 
-# Integration tests identify themselves by calling internal/testenv. The unit step turns them off and
+# Integration tests identify themselves by calling internal/test/testenv. The unit step turns them off and
 # lists them. The shell function run takes a part of that list, the name of a step and further flags.
 DEFERRED := $(RECORDS)/deferred
 RUN_LISTED = failed=0; \

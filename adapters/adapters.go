@@ -24,7 +24,7 @@ import (
 	"nines/adapters/twopc"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // Every system starts with its defaults, serves requests, declares the same faults as its cluster

@@ -19,7 +19,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // TestSecretProtectsPorts starts every server that runs on other machines with a secret. The

@@ -11,7 +11,7 @@ import (
 	"nines/adapters/internal/wire/mysqlclient"
 	"nines/adapters/server"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

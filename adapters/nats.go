@@ -8,7 +8,7 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

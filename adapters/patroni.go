@@ -7,7 +7,7 @@ import (
 	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

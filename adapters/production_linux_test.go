@@ -18,8 +18,8 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/adapters/server"
 	"nines/adapters/server/pg2pc/pg2pcclient"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // The arguments with which the test binary runs again.

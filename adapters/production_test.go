@@ -13,8 +13,8 @@ import (
 
 	"nines/adapters"
 	"nines/adapters/host"
-	"nines/internal/testenv/golden"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

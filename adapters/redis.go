@@ -11,7 +11,7 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

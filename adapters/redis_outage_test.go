@@ -11,8 +11,8 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/internal/testenv"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 )
 
 // An independent measurement with redis-cli agrees with the trial's, within the resolution of both. The

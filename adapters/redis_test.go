@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/adapters"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A binary named redis-server may be Valkey, and vice versa. Its results must not be attributed to the

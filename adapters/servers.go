@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/connstring"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Servers returns the real servers, which run as separate processes. Their Prepare functions leave Start

@@ -15,7 +15,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/nodeflag"
+	"nines/internal/base/nodeflag"
 	"nines/results"
 )
 

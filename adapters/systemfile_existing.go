@@ -5,7 +5,7 @@ import (
 	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // withExistingFile lets the client section of a system file serve an existing cluster.

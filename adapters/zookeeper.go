@@ -6,7 +6,7 @@ import (
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/chaos"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

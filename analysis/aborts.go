@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/rejection"
+	"nines/internal/base/rejection"
 )
 
 // Databases abort transactions that conflict, and nines does not retry them. They count as failed

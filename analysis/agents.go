@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // behindRoute returns a trial with random arrivals and a fault at 4 s. Its nodes are back at 5 s, and

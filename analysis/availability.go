@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/radixsort"
+	"nines/internal/base/radixsort"
 )
 
 const (

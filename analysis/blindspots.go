@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/radixsort"
 	"nines/internal/outage"
-	"nines/internal/radixsort"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

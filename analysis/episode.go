@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/faultnodes"
+	"nines/internal/base/faultnodes"
 )
 
 // episodes returns one episode for each fault interval, in the same order.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // offered returns a 10 s trial with a fault from 4 s to 6 s, and one write at each due time. A write

@@ -3,7 +3,7 @@ package analysis
 import (
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -2,7 +2,7 @@ package analysis
 
 import (
 	"nines/analysis/internal/probeload"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/gatename"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // The least send lag that makes a latency unreliable. An ordinary machine delays 1% of the requests by

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/gatename"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Names of the validity checks of the time before the first fault, and of concurrent trials.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/radixsort"
+	"nines/internal/base/radixsort"
 )
 
 // pacerPrecision is the send lag that the load generator has on an idle machine. It is part of every

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/radixsort"
+	"nines/internal/base/radixsort"
 )
 
 // Percentiles are exact. The q-quantile of N sorted values is the one of rank ⌈qN⌉ (nearest rank),

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A loss is an acknowledged write that the history shows to be lost.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

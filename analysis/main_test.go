@@ -7,7 +7,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // TestMain sets how many cases each property test generates, unless -rapid.checks does.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // thirtyEpisodes returns a trial with 30 injections of a 2 s fault, 5 s apart, starting at 4.003 s.

@@ -3,7 +3,7 @@ package analysis
 import (
 	"fmt"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // An Ending classifies how a service came through a fault.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // outageScenario returns a trial of three nodes with a fault from 4 s to 8 s and the given full outages.

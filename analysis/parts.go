@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/spill"
+	"nines/internal/base/spill"
 	"nines/results"
 )
 

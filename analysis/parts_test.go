@@ -13,7 +13,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/radixsort"
 	"nines/internal/outage"
-	"nines/internal/radixsort"
 )
 
 // A probeStream is the probes that measure one thing: the cluster, one node, or one kind of

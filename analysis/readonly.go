@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 )
 
 // changesNothing reports whether an operation counts as a read for availability: it only reads, or its

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

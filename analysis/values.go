@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 )
 
 // A value was discarded if the authoritative copy of its key later held an older value, and never held it

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

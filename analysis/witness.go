@@ -11,8 +11,8 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/faultnodes"
-	"nines/internal/mismatch"
+	"nines/internal/base/faultnodes"
+	"nines/internal/base/mismatch"
 )
 
 // addWitnesses adds the register operations that prove a violation.

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/null"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // In a closed loop an operation is due when the one before it is done.

@@ -3,7 +3,7 @@ package bench
 import (
 	"time"
 
-	"nines/internal/hrtimer"
+	"nines/internal/base/hrtimer"
 )
 
 // Precise returns a Pacer that is accurate to tens of microseconds without spinning; see package

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // profiles has every profile shape, with analytically derived expectations.

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/hrtimer"
+	"nines/internal/base/hrtimer"
 )
 
 // Run drives the cluster with the configured load and returns when every operation is done. That is at

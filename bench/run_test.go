@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/null"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/workloads"
 )
 

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/workloads"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/rejection"
+	"nines/internal/base/rejection"
 )
 
 // A session is one connection to one node. Checkers treat its ID as one sequential process. Only the

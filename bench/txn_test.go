@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/rejection"
-	"nines/internal/testenv/golden"
+	"nines/internal/base/rejection"
+	"nines/internal/test/golden"
 )
 
 // transfers is a source of transactions with ids from 1.

@@ -3,7 +3,7 @@ package bench
 import (
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestWireNames(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 func TestCheck(t *testing.T) {

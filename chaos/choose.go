@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // clusterState is the input to target selection. Nodes are numbered from 0.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 func skewClocks(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // TestSequence checks that each part is healed before the next is injected, and resolves its targets

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A ProcessCrasher kills one process of a node and leaves the others running.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // crashLoop kills and restarts the nodes repeatedly.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // injectSlowDisk returns an injector for disk faults that only add latency.

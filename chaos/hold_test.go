@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A fault is healed once the unaffected nodes have served requests for Step.Hold, or after Step.For if

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 func killNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {

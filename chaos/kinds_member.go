@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // memberKinds are the faults that change leadership or membership.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // linkFaults tracks the links that one fault affects, and the messages that it dropped or delayed on

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // machines is a fake cluster of real servers. Unlike fake, it logs a crash as such.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // TestTransferLeader: a transfer that times out is a result, and one that is refused is an error.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // checkText checks a text of an interval, such as its evidence or its error. The text must contain the

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // failing makes an action on a node fail the given number of times, starting with call n.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // nodeHolds counts the faults that keep each node down, so that faults can overlap. The first such fault

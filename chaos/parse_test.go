@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestParseCanonical(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A pattern returns the links that a fault cuts, and a description of the resulting topology.

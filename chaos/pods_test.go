@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // slowPods is a cluster whose pods take some time to be replaced, and that postpones faults at first.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 var prepared = Point{Name: "prepared", Node: "n3", Coordinator: "n2", Participants: []string{"n2", "n3"}, Txn: 17}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // restartNodes stops and restarts the nodes, either all at once or one at a time (rolling).

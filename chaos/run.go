@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/failuretext"
+	"nines/internal/base/failuretext"
 )
 
 // Config configures [Run].

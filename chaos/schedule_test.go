@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 const s = time.Second

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/command"
+	"nines/internal/base/command"
 )
 
 // A script holds the arguments of a user-defined fault: run("…") or mark("…").

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A Crasher kills a node's process, as SIGKILL does. The machine keeps running, so even writes that were

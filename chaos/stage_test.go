@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // staged returns a step whose stage kills n3.

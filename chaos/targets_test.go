@@ -3,7 +3,7 @@ package chaos
 import (
 	"testing"
 
-	"nines/internal/faultnodes"
+	"nines/internal/base/faultnodes"
 )
 
 // The record of an injection says which nodes each target stood for. The fake cluster's leader is n1.

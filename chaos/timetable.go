@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A phaseIterator returns a fault's next phase and its delay after the previous one. ok is false if

@@ -12,8 +12,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // apiReleases are the commits whose exported Go API must keep working.

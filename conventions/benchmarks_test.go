@@ -13,7 +13,7 @@ import (
 	"golang.org/x/perf/benchmath"
 
 	"nines/analysis"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

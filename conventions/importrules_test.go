@@ -53,25 +53,25 @@ func TestImportRules(t *testing.T) {
 		"adapters/internal/wire/new/a.go -> nines/adapters/server/redis":  "",
 
 		// Between the sides.
-		"cmd/nines/internal/prober/a.go -> nines/analysis":   "the recording side does not import the analysis side",
-		"internal/assembly/a.go -> nines/analysis/threshold": "the recording side does not import the analysis side",
-		"bench/trial/a.go -> nines/analysis/stats":           "the recording side does not import the analysis side",
-		"adapters/new/a.go -> nines/analysis/linear":         "the recording side does not import the analysis side",
-		"analysis/a.go -> nines/chaos":                       "the analysis side does not import the recording side",
-		"analysis/report/a.go -> nines/bench/scenario":       "the analysis side does not import the recording side",
+		"cmd/nines/internal/prober/a.go -> nines/analysis":       "the recording side does not import the analysis side",
+		"internal/run/assembly/a.go -> nines/analysis/threshold": "the recording side does not import the analysis side",
+		"bench/trial/a.go -> nines/analysis/stats":               "the recording side does not import the analysis side",
+		"adapters/new/a.go -> nines/analysis/linear":             "the recording side does not import the analysis side",
+		"analysis/a.go -> nines/chaos":                           "the analysis side does not import the recording side",
+		"analysis/report/a.go -> nines/bench/scenario":           "the analysis side does not import the recording side",
 
 		// Upwards.
-		"bench/a.go -> nines/results":                         `layer "results" is above layer "types"`,
-		"results/a.go -> nines/analysis":                      "is above",
-		"internal/outage/a.go -> nines/chaos":                 "is above",
-		"chaos/a.go -> nines/adapters/host":                   "is above",
-		"adapters/replica/a.go -> nines/adapters/link":        "is above",
-		"adapters/host/inproc/a.go -> nines/adapters/raft":    "is above",
-		"adapters/server/a.go -> nines/bench/trial":           "is above",
-		"bench/scenario/a.go -> nines/adapters":               "is above",
-		"internal/assembly/a.go -> nines/internal/preflight":  "is above",
-		"analysis/internal/view/a.go -> nines/analysis/plot":  "is above",
-		"cmd/nines/internal/prober/a.go -> nines/cmd/nines/x": "is above",
+		"bench/a.go -> nines/results":                                `layer "results" is above layer "types"`,
+		"results/a.go -> nines/analysis":                             "is above",
+		"internal/outage/a.go -> nines/chaos":                        "is above",
+		"chaos/a.go -> nines/adapters/host":                          "is above",
+		"adapters/replica/a.go -> nines/adapters/link":               "is above",
+		"adapters/host/inproc/a.go -> nines/adapters/raft":           "is above",
+		"adapters/server/a.go -> nines/bench/trial":                  "is above",
+		"bench/scenario/a.go -> nines/adapters":                      "is above",
+		"internal/run/assembly/a.go -> nines/internal/run/preflight": "is above",
+		"analysis/internal/view/a.go -> nines/analysis/plot":         "is above",
+		"cmd/nines/internal/prober/a.go -> nines/cmd/nines/x":        "is above",
 
 		// Trials, systems and hosts.
 		"bench/trial/a.go -> nines/adapters/raft":                         "from its caller",
@@ -93,13 +93,13 @@ func TestImportRules(t *testing.T) {
 		"analysis/claims/sub/a.go -> nines/bench/scenario": "the analysis side",
 
 		// Tests.
-		"bench/trial/a_test.go -> nines/analysis":                   "",
-		"chaos/a_test.go -> nines/internal/testenv/new":             "",
-		"adapters/server/servertest/a.go -> nines/analysis":         "",
-		"internal/testenv/noise/a.go -> nines/analysis":             "",
-		"adapters/server/a.go -> nines/adapters/server/servertest":  "only tests may import",
-		"cmd/nines/a.go -> nines/internal/testenv":                  "only tests may import",
-		"cmd/nines/internal/ci/a.go -> nines/internal/testenv/more": "only tests may import",
+		"bench/trial/a_test.go -> nines/analysis":                  "",
+		"chaos/a_test.go -> nines/internal/test/new":               "",
+		"adapters/server/servertest/a.go -> nines/analysis":        "",
+		"internal/test/noise/a.go -> nines/analysis":               "",
+		"adapters/server/a.go -> nines/adapters/server/servertest": "only tests may import",
+		"cmd/nines/a.go -> nines/internal/test/testenv":            "only tests may import",
+		"cmd/nines/internal/ci/a.go -> nines/internal/test/more":   "only tests may import",
 
 		// No layer.
 		"internal/new/a.go -> fmt": "belongs to no layer",
@@ -133,9 +133,9 @@ func TestImportRulesHaveNoLoopholes(t *testing.T) {
 		wantComplaint(t, c.entry+" in layer "+c.layer, edited.loopholes(), c.want)
 	}
 	for e, want := range map[exception]string{
-		{"internal/assembly", "analysis", "a reason"}: "move the code",
-		{"analysis", "internal/command", "a reason"}:  "move the code",
-		{"bench/trial", "analysis", ""}:               "has no reason",
+		{"internal/run/assembly", "analysis", "a reason"}: "move the code",
+		{"analysis", "internal/base/command", "a reason"}: "move the code",
+		{"bench/trial", "analysis", ""}:                   "has no reason",
 	} {
 		wantComplaint(t, fmt.Sprint(e), importRules{exceptions: []exception{e}}.loopholes(), want)
 	}

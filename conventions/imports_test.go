@@ -215,7 +215,7 @@ func (r importRules) excepts(from, to string) bool {
 
 // testSupport reports whether a package exists for tests. Such a package is in no layer.
 func testSupport(dir string) bool {
-	return strings.HasSuffix(path.Base(dir), "test") || covers("internal/testenv/... conventions", dir)
+	return strings.HasSuffix(path.Base(dir), "test") || covers("internal/test/... conventions", dir)
 }
 
 // released reports whether other modules can import a package.

@@ -34,23 +34,21 @@ var rules = importRules{layers: layers, exceptions: exceptions, libraries: libra
 // layers are ordered from the lowest up. A package may import its own layer and the layers below it,
 // except those of the opposite side. If an import fails, move the code that needs it to a higher layer.
 var layers = []layer{
-	{typesLayer, shared, "bench internal/environ internal/eventloop internal/failuretext internal/faultnodes internal/hrtimer internal/humanize internal/mismatch " +
-		"internal/nodeflag internal/outage internal/radixsort internal/redact internal/rejection internal/spill internal/table internal/text internal/tree"},
+	{typesLayer, shared, "bench internal/base/... internal/outage"},
 	{"results", shared, "results/..."},
 
-	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/agent internal/command internal/diskfault " +
-		"internal/footprint internal/httppool internal/kubeconfig internal/kubetarget internal/messaging internal/podtemplate internal/rbac " +
-		"internal/readback internal/reconnect internal/refusal internal/service internal/tcpstate"},
+	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
+		"adapters/internal/diskfault"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored"},
 	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror"},
 	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
-	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/assembly internal/virtualtime"},
+	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 
-	{"analysis", analyzing, "analysis/... internal/knownyear internal/scorecard"},
+	{"analysis", analyzing, "analysis/... internal/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
 
-	{"commands", commands, "cmd/... internal/explore internal/preflight docs/example/measure"},
+	{"commands", commands, "cmd/... internal/run/explore internal/run/preflight docs/example/measure"},
 }
 
 // sharedPackages are the only exported packages that the recording side and the analysis side share.
@@ -91,7 +89,7 @@ var libraries = map[string]library{
 		"adapters/internal/connstring adapters/internal/pgpool"},
 	"github.com/redis/go-redis/v9":           {code: "adapters/server/redis/redisclient adapters/internal/connstring adapters/internal/wire/redis"},
 	"github.com/go-sql-driver/mysql":         {code: "adapters/internal/wire/mysqlclient adapters/internal/connstring"},
-	"go.mongodb.org/mongo-driver/v2":         {"adapters/internal/wire/mongoclient adapters/internal/connstring", "internal/dbtest"},
+	"go.mongodb.org/mongo-driver/v2":         {"adapters/internal/wire/mongoclient adapters/internal/connstring", "internal/test/dbtest"},
 	"github.com/nats-io/nats.go":             {code: "adapters/server/nats/natsclient"},
 	"github.com/nats-io/nats-server/v2/conf": {code: "adapters/internal/native"},
 	"github.com/rabbitmq/amqp091-go":         {code: "adapters/internal/wire/amqpclient"},
@@ -101,15 +99,15 @@ var libraries = map[string]library{
 	"github.com/cespare/xxhash/v2": {code: "adapters/kv"},
 	"github.com/hanwen/go-fuse/v2": {code: "adapters/host/internal/volume"},
 	"github.com/vishvananda":       {code: "adapters/host/..."},
-	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kubeconfig internal/kubetarget internal/podtemplate cmd/nines/internal/k8sjob"},
-	"sigs.k8s.io":                  {code: "internal/podtemplate cmd/nines/internal/k8sjob"},
+	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube/kubeconfig cmd/nines/internal/kubetarget internal/kube/podtemplate cmd/nines/internal/k8sjob"},
+	"sigs.k8s.io":                  {code: "internal/kube/podtemplate cmd/nines/internal/k8sjob"},
 
 	// Files. The packages that import YAML parse the files that users write.
 	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench"},
 	"github.com/parquet-go/parquet-go":        {code: "results"},
 	"github.com/klauspost/compress":           {code: "results analysis/plot"},
-	"go.yaml.in/yaml/v4": {"internal/redact internal/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +
-		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd/nines internal/assembly"},
+	"go.yaml.in/yaml/v4": {"internal/base/redact internal/base/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +
+		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd/nines internal/run/assembly"},
 
 	// Analysis and output.
 	"gonum.org/v1":                      {code: "analysis/..."},
@@ -122,7 +120,7 @@ var libraries = map[string]library{
 	"github.com/posener/complete":       {code: "cmd/nines"},
 	"github.com/vbauerster/mpb/v8":      {code: "cmd/nines/internal/console"},
 	"golang.org/x/term":                 {code: "cmd/nines/..."},
-	"golang.org/x/text":                 {code: "internal/text"},
+	"golang.org/x/text":                 {code: "internal/base/text"},
 
 	// Extensions of the standard library.
 	"golang.org/x/sync": {code: everywhere},

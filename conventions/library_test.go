@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // newExternalModule creates a separate module with the given main package and additional go.mod lines.

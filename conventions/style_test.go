@@ -70,7 +70,7 @@ func noOutputInLibraries(ps []*pkg) []string {
 		if p.dir == "bench/benchtest" && selector(n) == "fmt.Print" { // package testing cannot print unit metadata
 			return ""
 		}
-		if spec, ok := n.(*ast.ImportSpec); ok && spec.Path.Value == `"flag"` && !covers("internal/testenv/...", p.dir) {
+		if spec, ok := n.(*ast.ImportSpec); ok && spec.Path.Value == `"flag"` && !covers("internal/test/...", p.dir) {
 			return "a library reads no flags"
 		}
 		if name := selector(n); slices.Contains(forbidden, name) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"nines/internal/radixsort"
+	"nines/internal/base/radixsort"
 )
 
 // Timed is one successful operation, for [WriteLatency].

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A complete trial is kept even if the manifest cannot be written, and a resumed run finds it.

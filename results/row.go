@@ -5,7 +5,7 @@ import (
 	"math"
 	"strconv"
 
-	"nines/internal/table"
+	"nines/internal/base/table"
 )
 
 // Cells returns the row's values in the order of [Columns].

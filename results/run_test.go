@@ -15,8 +15,8 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

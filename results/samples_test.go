@@ -16,8 +16,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // some returns samples of every kind, outcome and class, with extreme values.

@@ -17,8 +17,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // someTxns are transactions of 1 to 8 micro-operations of every kind; every

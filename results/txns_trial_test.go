@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A trial's transactions file is kept in its directory, and its facts say whether there is one.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestBadConfigs(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // modulo shards keys by their remainder.

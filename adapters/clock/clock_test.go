@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // idle is a protocol that does nothing.

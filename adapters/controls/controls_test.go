@@ -11,8 +11,8 @@ import (
 	"nines/adapters/controls"
 	"nines/adapters/replica/sim"
 	"nines/analysis"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

@@ -19,8 +19,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/diskfault"
-	"nines/internal/eventloop"
+	"nines/adapters/internal/diskfault"
+	"nines/internal/base/eventloop"
 )
 
 // A Record is one log record. The system defines the meaning of Kind.

@@ -13,7 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // segmentOf returns a segment with records of the given sizes, and their offsets. The last offset is the

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // The lease is measured by the leader's clock. At a quarter of the normal speed, reads stay stale much

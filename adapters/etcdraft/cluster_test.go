@@ -13,8 +13,8 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 const heartbeat, election = 50 * time.Millisecond, 500 * time.Millisecond

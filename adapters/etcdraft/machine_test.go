@@ -12,7 +12,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // storm configures a short simulation with frequent crashes and network partitions.

@@ -8,7 +8,7 @@ import (
 	"nines/adapters/etcdraft"
 	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 func open(t *testing.T, change func(*etcdraft.Config)) replica.Open {

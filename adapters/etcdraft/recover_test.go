@@ -13,7 +13,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 var members = &pb.ConfState{Voters: []uint64{1, 2, 3}}

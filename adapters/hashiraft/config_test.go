@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/replica"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestValidate(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"nines/internal/environ"
+	"nines/internal/base/environ"
 )
 
 // Launch implements [Shell.Start] for a node on this machine whose directory is dir. cmd is the command

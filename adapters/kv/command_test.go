@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func drawCommand(t *rapid.T) Command {

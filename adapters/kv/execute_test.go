@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // list encodes a list of elements as a value.

@@ -23,7 +23,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // DefaultQueue is the default limit of messages in flight on one link.

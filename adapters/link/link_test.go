@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

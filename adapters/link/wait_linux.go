@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"nines/internal/hrtimer"
+	"nines/internal/base/hrtimer"
 )
 
 // preciseWaiter is accurate to tens of microseconds; see package hrtimer.

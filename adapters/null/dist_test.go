@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestDists(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,7 +10,7 @@ import (
 	"nines/adapters/omnipaxos"
 	"nines/adapters/replica"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) {

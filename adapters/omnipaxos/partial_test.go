@@ -9,7 +9,7 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/replica/sim"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // testCluster is a simulated cluster in which a test can cut links. Its clocks advance together, and

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // safetyRecord records everything that a cluster's servers have done, to check the invariants of Sequence

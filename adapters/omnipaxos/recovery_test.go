@@ -9,7 +9,7 @@ import (
 	"nines/adapters/kv"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func command(id uint64) []byte {

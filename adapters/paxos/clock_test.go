@@ -13,7 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // staleReads isolates the leader of a cluster with leases and faulty clocks, writes through the next

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/adapters/paxos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestConfigValidate(t *testing.T) {

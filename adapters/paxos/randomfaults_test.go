@@ -12,7 +12,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // world is a cluster under random faults, and the observations made of it.

@@ -6,7 +6,7 @@ import (
 	"nines/adapters/commit"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Config holds the protocol's settings.

@@ -10,7 +10,7 @@ import (
 	"nines/adapters/internal/efforttest"
 	"nines/adapters/paxoscommit"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) {

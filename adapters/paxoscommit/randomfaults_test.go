@@ -13,7 +13,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 const keys = 9

@@ -8,7 +8,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/adapters/replica/step"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // entryRecord returns the record of an entry with the given term, whose predecessor has term before.

@@ -11,7 +11,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // safetyRecord records everything that a cluster's nodes have done, to check the safety properties of the

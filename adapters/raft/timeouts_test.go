@@ -12,7 +12,7 @@ import (
 	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 const ms = time.Millisecond

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // Open starts one node. It returns once the node handles messages, which may be before a leader is

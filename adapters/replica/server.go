@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // A Server is the protocol-independent part of a node, between the client sessions and the node's

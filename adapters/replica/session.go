@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/kv"
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // errRetry completes an attempt that certainly had no effect and should be retried, such as one rejected

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func transact(micros ...bench.Micro) *bench.Op {

@@ -12,8 +12,8 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/footprint"
-	"nines/internal/refusal"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/refusal"
 )
 
 // A Cleaner is a [Server] that can delete all keys with a given prefix, and no others.

@@ -2,7 +2,7 @@ package server
 
 import (
 	"nines/adapters/host"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // A metered server may have a storage quota. Meter returns nil if it has none.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"nines/adapters/host"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // A reconnector is a [Server] whose connections to an existing node can be replaced.

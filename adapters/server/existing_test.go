@@ -12,7 +12,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // fakeExisting is an existing cluster that restarts its servers by itself.

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
-	"nines/internal/command"
+	"nines/internal/base/command"
 )
 
 // A Program describes how to find or build the binary of a server.

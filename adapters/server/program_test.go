@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/adapters/server"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // Find prefers the given binary, then the given version, then the PATH, then the default version.

@@ -18,8 +18,8 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/nodetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

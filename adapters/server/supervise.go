@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/failuretext"
+	"nines/internal/base/failuretext"
 )
 
 // A process with [host.Process.RestartOnFailure] is restarted after restartDelay, unless it has failed

@@ -15,7 +15,7 @@ import (
 	"nines/adapters/kv"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // Kinds of log records.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

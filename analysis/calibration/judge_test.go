@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 func near(t *testing.T, what string, got, want, tolerance float64) {

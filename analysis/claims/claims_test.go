@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/assembly"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 //go:embed builtin.yaml

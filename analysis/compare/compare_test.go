@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

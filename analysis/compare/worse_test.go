@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

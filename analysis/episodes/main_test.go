@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // TestMain sets how many cases each property test generates, unless -rapid.checks does.

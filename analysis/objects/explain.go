@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // describe formats an operation for a violation report, with its session, node and times.

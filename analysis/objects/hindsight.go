@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 )
 
 // A check sees neither the rejected operations nor, if it is given a prefix of a history, the later responses.

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 )
 
 // An op is an operation on an object that may have had an effect or returned a result.

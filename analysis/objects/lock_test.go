@@ -7,9 +7,9 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
+	"nines/internal/test/testenv"
 )
 
 func swap(sent, done int, expect, arg uint64) bench.Sample {

@@ -9,8 +9,8 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // keyOf returns the key of an insert, in a different order than the IDs.

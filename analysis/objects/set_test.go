@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 var aSet = object{

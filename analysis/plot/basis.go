@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // basis formats [Chart.Basis] from the sample size, the confidence interval and the time resolution.

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

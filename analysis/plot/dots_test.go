@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // Up to 100 episodes get a dot each. Of 991 episodes, every tenth gets one.

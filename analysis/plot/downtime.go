@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis/project"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Downtime charts the projected range of yearly downtime of each system, on an axis of nines.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/plot"
 	"nines/analysis/project"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestDowntime(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // FailoverTable charts the downtime and the lost writes of every system, with a panel for each fault. ok

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Gaps charts the longest full outage that each fault caused in each system. The upper bar of a row is

@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stats"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // faultLengthAxis is the name of the matrix axis that varies the length of a fault.

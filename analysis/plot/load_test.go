@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

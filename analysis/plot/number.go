@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"nines/analysis"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Three formats x with at least three significant digits and no exponent: 0.0123, 1.30, 98.7, 1234567.

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // chartNamed returns the run's chart with the given name.

@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Outage selects the definition of an outage.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/table"
+	"nines/internal/base/table"
 )
 
 const (

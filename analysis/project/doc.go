@@ -16,7 +16,7 @@
 //
 // The same fault may end in a failover one time and last until its repair another. An outage that
 // lasted until its fault was healed is censored: it could have been either. The result is therefore a
-// range, from the best to the worst case that the episodes allow; see [Fit]. Package internal/knownyear
+// range, from the best to the worst case that the episodes allow; see [Fit]. Package cmd/nines/internal/knownyear
 // validates the range against synthetic systems with known downtime.
 //
 // Overlapping crashes that lose the quorum are a separate class: see [Overlap] and docs/projection.md.

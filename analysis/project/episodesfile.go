@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Published returns the systems in a run's episodes.json, which is available even if its trials were

@@ -4,8 +4,8 @@ import (
 	"math"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // slowFailover projects 20 faults of the given length on a system that fails over in 25 to 40 s. With 6

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Bound says what ends the outages of a fault class: a failover, the repair, or either.

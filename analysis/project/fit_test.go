@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/analysis/stats"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // withDurations returns episodes of kill(leader) from pairs of duration and outage.

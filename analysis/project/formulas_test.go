@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // overlapTolerance allows for the chance that outages overlap, which the hand-computed sums ignore.

@@ -11,7 +11,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 var nan = math.NaN()

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // The simulated years have the moments that the formulas give, both for classes summed fault by fault

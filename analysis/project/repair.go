@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 
 	"gonum.org/v1/gonum/stat/distuv"
 )

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // warn adds a sentence to the warnings.

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // sixKills are six faults a year, whose repair takes 3 minutes.

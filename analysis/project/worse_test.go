@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // An injection is a generated trial with one fault. Times are in seconds.

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A valid trial at one setting must not hide that the only trial at another setting is invalid.

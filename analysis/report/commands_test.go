@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/project"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

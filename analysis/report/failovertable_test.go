@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

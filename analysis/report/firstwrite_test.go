@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

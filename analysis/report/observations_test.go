@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // withChecks returns a run of two systems, of which the second has the given checks.

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/gatename"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -19,7 +19,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

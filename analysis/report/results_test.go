@@ -13,7 +13,7 @@ import (
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -16,7 +16,7 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/internal/scorecard"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -18,7 +18,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -16,7 +16,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

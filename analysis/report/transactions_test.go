@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/bench"
-	"nines/internal/rejection"
+	"nines/internal/base/rejection"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A Judgement is the outcome of an open-loop trial at one rate.

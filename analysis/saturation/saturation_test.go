@@ -12,7 +12,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

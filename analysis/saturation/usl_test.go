@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis/saturation"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func curve(u saturation.USL, sizes ...float64) (points []saturation.Point) {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // The values in coverages come from:

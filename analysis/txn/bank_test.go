@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
+	"nines/internal/test/testenv"
 )
 
 // filled returns the preload transaction, which gives each account a balance of 100.

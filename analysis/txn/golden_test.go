@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A do is one transaction of a handwritten history: its times, session and micro-operations.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // Each history satisfies a level and all weaker ones. The next stronger level reports the anomaly.

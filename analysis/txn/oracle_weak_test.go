@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // An attempt is a transaction that may have committed. found is nil if it was not answered.

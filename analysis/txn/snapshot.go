@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Under snapshot isolation, a transaction reads at its start and writes at its commit. Splitting each

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // Avoid configures a circuit breaker, like the ones in connection pools and proxies. It excludes a node

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // Config describes the cluster to which a [Policy] is applied.

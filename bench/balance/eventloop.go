@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // A loopClient is a client of a cluster that runs on an event loop. Each operation, and each hedge, runs

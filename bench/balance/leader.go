@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // leaderCacheTTL is how long a leader lookup is cached: much shorter than an election, and longer than a

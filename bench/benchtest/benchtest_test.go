@@ -13,8 +13,8 @@ import (
 	"nines/adapters/replica"
 	"nines/analysis"
 	"nines/docs/example/mirror"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 func TestPlan(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/explore"
+	"nines/internal/run/explore"
 )
 
 // A Search bounds the work of [Explore]. Its fields are the flags of nines explore.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/adapters/controls"
-	"nines/internal/messagetest"
+	"nines/internal/test/messagetest"
 )
 
 // A recordingT keeps the failures of a test.

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/threshold"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A benchMetric is a metric of nines as a benchmark reports it.

@@ -11,8 +11,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench/trial"
-	"nines/internal/assembly"
-	"nines/internal/virtualtime"
+	"nines/internal/run/assembly"
+	"nines/internal/run/virtualtime"
 	"nines/results"
 )
 

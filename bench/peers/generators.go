@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/null"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/workloads"
 )
 

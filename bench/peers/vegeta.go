@@ -14,7 +14,7 @@ import (
 	vegeta "github.com/tsenart/vegeta/v12/lib"
 
 	"nines/bench"
-	"nines/internal/service"
+	"nines/cmd/nines/internal/service"
 )
 
 // httpRate is the rate of the open loops over HTTP. Two CPUs sustain it with room to spare.

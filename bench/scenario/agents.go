@@ -1,6 +1,6 @@
 package scenario
 
-import "nines/internal/humanize"
+import "nines/internal/base/humanize"
 
 // checkAgents rejects load agents where they cannot work.
 func (d *decoder) checkAgents(s *Scenario) {

@@ -13,7 +13,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/bench"
-	source "nines/internal/text"
+	source "nines/internal/base/text"
 )
 
 //go:embed builtin/*.yaml

@@ -9,7 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // complete fills in the defaults that depend on other fields.

@@ -8,7 +8,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/bench"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 // A codec reads one part of a scenario from YAML and writes it back. Both directions are bound to the

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A sequence needs a system that supports all its parts, and a choice one that supports some. Membership

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Defaults for a fault step that sets episodes, the number of times that its fault is injected.

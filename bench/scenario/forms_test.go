@@ -11,7 +11,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // Every equivalent YAML notation is accepted.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 
 	yaml "go.yaml.in/yaml/v4"
 )

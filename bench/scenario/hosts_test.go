@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A list of machines is required on hosts that need one, and rejected elsewhere.

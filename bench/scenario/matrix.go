@@ -7,7 +7,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 // An Axis is a scenario field that a matrix varies, with its values.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // An embedded scenario parses like a separate file, and its errors have the lines of the enclosing file.

@@ -13,9 +13,9 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/command"
-	"nines/internal/humanize"
-	"nines/internal/tree"
+	"nines/internal/base/command"
+	"nines/internal/base/humanize"
+	"nines/internal/base/tree"
 )
 
 // An Override holds the args, env and config for one process of a system.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // overrideCatalog has a server with two processes, whose main config implies the setting timeout.

@@ -8,7 +8,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 // Parse parses and validates a scenario. The file name appears in errors, and is the default name of the

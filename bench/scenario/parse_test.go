@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // reparse writes a scenario and reads it again.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A fault at a failpoint is rejected if no system has the failpoint. If some have it, the fault is n/a

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // Each shape yields its profile, from absolute rates and from fractions of a knee. The limit of

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // Detecting recovery takes five buckets that start up to one bucket after healing, plus the deadline of

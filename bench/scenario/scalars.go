@@ -11,7 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // value is the codec for a scalar. parse validates and stores a text, and print writes it back.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // builtinCatalog has everything that the built-in scenarios use, including the deliberately broken

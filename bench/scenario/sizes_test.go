@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A system runs only at the cluster sizes that it lists, and is validated only for those.

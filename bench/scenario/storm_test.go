@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
+	"nines/internal/test/messagetest"
 )
 
 // The built-in storm scenario has every kind of fault, with these exceptions. at(P, F) needs failpoints,

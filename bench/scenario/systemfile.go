@@ -10,8 +10,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/nodeflag"
-	textfile "nines/internal/text"
+	"nines/internal/base/nodeflag"
+	textfile "nines/internal/base/text"
 )
 
 // IsSystemFile reports whether the name of a system is the path of a system file, or stands for the one that

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/humanize"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/base/humanize"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 const ms = time.Millisecond

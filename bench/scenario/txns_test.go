@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // txnCatalog has systems with and without transactions.

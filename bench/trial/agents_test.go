@@ -11,7 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -22,7 +22,7 @@ import (
 	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 	"nines/workloads"
 )

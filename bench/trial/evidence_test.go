@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 	"nines/workloads"
 )

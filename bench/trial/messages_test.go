@@ -12,7 +12,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/messaging"
+	"nines/internal/load/messaging"
 	"nines/results"
 	"nines/workloads"
 )

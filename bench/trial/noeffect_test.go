@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench/trial"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A fault with nothing to affect still counts: a cut between followers, which exchange no messages, and

@@ -9,7 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // machines are the systems that can run on a single event loop.

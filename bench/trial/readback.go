@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/readback"
+	"nines/internal/load/readback"
 	"nines/results"
 )
 

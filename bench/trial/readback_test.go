@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 	"nines/workloads"
 )

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/readback"
+	"nines/internal/load/readback"
 	"nines/results"
 )
 

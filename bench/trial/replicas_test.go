@@ -13,7 +13,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

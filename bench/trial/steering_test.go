@@ -8,7 +8,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestReadsOnly(t *testing.T) {

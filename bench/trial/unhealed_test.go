@@ -10,7 +10,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // unhealing is a cluster on which healing a link, a disk or a clock does nothing.

@@ -17,7 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // An exposed is a parsed scrape: values by series, and types by family.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // TestAgents checks that two agent processes together generate the scenario's load, and that it is

@@ -12,7 +12,7 @@ import (
 
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // registersCSV writes a linearizable history of n sequential operations as CSV, with 30 sessions, 3

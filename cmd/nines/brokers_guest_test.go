@@ -11,8 +11,8 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/command"
-	"nines/internal/dbtest"
+	"nines/internal/base/command"
+	"nines/internal/test/dbtest"
 )
 
 // wantBrokerRefusal runs a command that a broker must refuse for a cause, and returns the error.

@@ -15,9 +15,9 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/dbtest"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // lightBrokerRun returns the arguments of one trial of the scenario brokers, with a light load.

@@ -12,9 +12,9 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // TestBuiltins checks that every built-in scenario is valid and has a description.

@@ -15,7 +15,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/histories"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 	"nines/results/history"
 	"nines/workloads"

@@ -15,7 +15,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/syscheck"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // The nodes of this system file run after a restart, but respond only with status 503.

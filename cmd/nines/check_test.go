@@ -19,8 +19,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/starter"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // starterFile saves the output of nines init system, after the replacements, and returns its path.

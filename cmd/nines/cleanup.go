@@ -11,7 +11,7 @@ import (
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 type cleanupCmd struct {

@@ -15,7 +15,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 type cli struct {

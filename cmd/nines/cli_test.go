@@ -12,8 +12,8 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 )
 
 func TestHelp(t *testing.T) {

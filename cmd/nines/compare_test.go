@@ -15,7 +15,7 @@ import (
 	"nines/analysis/plot/plottest"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -14,7 +14,7 @@ import (
 	"nines/cmd/nines/internal/listing"
 	"nines/cmd/nines/internal/starter"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 type completionCmd struct{ kongcompletion.Completion }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/doctor"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // TestDoctorWithNothingInstalled runs nines doctor as an ordinary user with an empty PATH.

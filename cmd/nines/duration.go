@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/preflight"
+	"nines/internal/run/preflight"
 )
 
 // scaledFaults returns overrides that scale the fault schedule of a built-in scenario down to

@@ -17,8 +17,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 )
 
 // An example is a command line that a reader may copy.

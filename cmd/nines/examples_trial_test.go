@@ -8,8 +8,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/assembly"
-	"nines/internal/testenv"
+	"nines/internal/run/assembly"
+	"nines/internal/test/testenv"
 )
 
 // tryTrial runs the first trial of a scenario in virtual time, with a low rate and fewer repetitions. It

@@ -16,9 +16,9 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
-	"nines/internal/explore"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
+	"nines/internal/run/explore"
 )
 
 type exploreCmd struct {

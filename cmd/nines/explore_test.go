@@ -14,9 +14,9 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/explore"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/explore"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

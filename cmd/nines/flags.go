@@ -14,7 +14,7 @@ import (
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // BenchmarkGrowth runs nines end to end and scales one dimension at a time by ten, to show where CPU

@@ -12,7 +12,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/listing"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/workloads"
 )
 

@@ -10,7 +10,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // simulateTrial runs a trial in virtual time in this process, and analyzes it without writing its history.

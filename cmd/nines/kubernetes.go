@@ -9,8 +9,8 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 )
 
 type k8sCmd struct {

@@ -10,7 +10,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A jobObject has the fields of the printed objects that the tests read.

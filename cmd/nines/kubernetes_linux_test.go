@@ -16,8 +16,8 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/kubeconfig"
-	"nines/internal/testenv"
+	"nines/internal/kube/kubeconfig"
+	"nines/internal/test/testenv"
 )
 
 // onTerminal runs a command line on a pseudo-terminal at which the user types the given text.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestManifestsOfScenarioFile(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 )
 
 // TestSelector checks that nothing is created for an existing cluster, and that it gets no load unless

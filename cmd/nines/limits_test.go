@@ -6,7 +6,7 @@ import (
 
 	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A command that asks for more than any machine has is refused before it creates anything.

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"nines/bench/scenario"
-	"nines/internal/command"
-	"nines/internal/nodeflag"
-	"nines/internal/redact"
+	"nines/internal/base/command"
+	"nines/internal/base/nodeflag"
+	"nines/internal/base/redact"
 )
 
 // maelstromFile is the system file that --maelstrom stands for.

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

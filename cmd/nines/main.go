@@ -19,7 +19,7 @@ import (
 	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/kubetarget"
+	"nines/cmd/nines/internal/kubetarget"
 )
 
 func main() {

@@ -11,9 +11,9 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/preflight"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
+	"nines/internal/run/preflight"
 )
 
 // A change is a scenario override that comes from a flag.

@@ -8,8 +8,8 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 )
 
 // oneLine undoes the wrapping of output.

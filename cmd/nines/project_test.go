@@ -12,7 +12,7 @@ import (
 	"nines/analysis/report"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

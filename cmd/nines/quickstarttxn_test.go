@@ -8,8 +8,8 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/testenv"
+	"nines/internal/run/assembly"
+	"nines/internal/test/testenv"
 )
 
 // With every seed, 2PC is in doubt until its coordinator returns after 5 s. Paxos Commit decides after one election

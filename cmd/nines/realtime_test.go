@@ -18,8 +18,8 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/testenv"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

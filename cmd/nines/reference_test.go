@@ -9,7 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/cmd/nines/internal/reference"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // TestReferencePages checks that docs/reference matches the code. make docs runs it with -rewrite.

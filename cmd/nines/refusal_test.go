@@ -14,9 +14,9 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/refusal"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/existing/refusal"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // credentialsFile writes a file for --credentials.

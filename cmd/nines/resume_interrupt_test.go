@@ -15,9 +15,9 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
-	"nines/internal/testenv/noise"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
+	"nines/internal/test/noise"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 type runCmd struct {

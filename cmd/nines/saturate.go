@@ -11,9 +11,9 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
-	"nines/internal/redact"
+	"nines/internal/base/humanize"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

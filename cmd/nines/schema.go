@@ -3,7 +3,7 @@ package main
 import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 type schemaCmd struct{}

@@ -14,8 +14,8 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 )
 
 type scorecardCmd struct {

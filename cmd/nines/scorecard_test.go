@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 func TestScorecardPlans(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // TestScript runs the scripts in testdata/script, each in an empty directory. $TESTDATA is the directory

@@ -22,8 +22,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

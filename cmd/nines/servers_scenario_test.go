@@ -12,8 +12,8 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
-	"nines/internal/testenv"
+	"nines/internal/run/assembly"
+	"nines/internal/test/testenv"
 )
 
 // shortTimeouts has an entry for each server. fields customizes the server through args, env or config,

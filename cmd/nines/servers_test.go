@@ -12,8 +12,8 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // TestServerThatIsMissing checks a server that is not installed. As the only system, it is an error that

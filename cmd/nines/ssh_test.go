@@ -17,7 +17,7 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // needsMachines skips a test if the local SSH test machines cannot be created.

@@ -17,8 +17,8 @@ import (
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/servertest"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/dbtest"
-	"nines/internal/testenv"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/testenv"
 )
 
 // A standalone is a single real server on loopback, which stands in for a user's cluster.

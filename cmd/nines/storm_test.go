@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench/scenario"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

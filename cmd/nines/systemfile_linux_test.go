@@ -14,8 +14,8 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
-	"nines/internal/testenv"
+	"nines/internal/run/assembly"
+	"nines/internal/test/testenv"
 )
 
 // The commands that read results run nothing that a system file names, and do not need the file.

@@ -12,8 +12,8 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // tokenStore copies the system file of a server that needs .Secret and a captured token, with replacements.

@@ -10,7 +10,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // withThresholds writes tinyScenario with the given thresholds on its second line.

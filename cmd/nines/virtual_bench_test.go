@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

@@ -17,10 +17,10 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/footprint"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
-	"nines/internal/testenv/noise"
+	"nines/internal/existing/footprint"
+	"nines/internal/test/golden"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

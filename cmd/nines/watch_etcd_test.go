@@ -22,7 +22,7 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // An etcdCluster is a real etcd cluster with existing keys. It stands in for a user's cluster.

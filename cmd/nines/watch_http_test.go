@@ -20,8 +20,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/testenv"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

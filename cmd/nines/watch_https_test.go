@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // TestWatchHTTP2 checks that probes negotiate HTTP/2 with a private CA, that new-connection probes do not

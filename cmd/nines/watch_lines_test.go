@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/internal/outage"
 	"nines/results"
 )

@@ -16,7 +16,7 @@ import (
 	"nines/chaos"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/watcher"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // TestWatchCut isolates the leader of a real cluster from its peers, while clients can reach all nodes.

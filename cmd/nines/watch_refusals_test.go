@@ -12,7 +12,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // wantNothingStarted checks that a command is refused, without leaving files or printing a secret.

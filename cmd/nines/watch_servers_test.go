@@ -21,8 +21,8 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/dbtest"
-	"nines/internal/testenv"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/testenv"
 )
 
 // A backend is a single server that stands in for a user's service.

@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/report"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // In this file, times are in seconds. A negative latency is a failure.

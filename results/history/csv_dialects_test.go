@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // The same table gives the same history, however it was saved.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/table"
+	"nines/internal/base/table"
 	"nines/results/history/internal/requestlog"
 )
 

@@ -10,10 +10,10 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/table"
-	"nines/internal/testenv/golden"
-	"nines/internal/text"
+	"nines/internal/base/table"
+	"nines/internal/base/text"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 	"nines/results"
 )
 

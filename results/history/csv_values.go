@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/mismatch"
-	"nines/internal/table"
+	"nines/internal/base/mismatch"
+	"nines/internal/base/table"
 )
 
 // parseOperands parses the operation's key, argument and result.

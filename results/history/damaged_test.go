@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // A correct history stays correct wherever its last line is cut.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/mismatch"
-	"nines/internal/table"
+	"nines/internal/base/mismatch"
+	"nines/internal/base/table"
 )
 
 // WriteCSV writes a history in the CSV format that [Read] accepts: one row per operation, ordered by

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
-	"nines/internal/mismatch"
+	"nines/internal/base/humanize"
+	"nines/internal/base/mismatch"
 )
 
 // Elle reads only transactions, so a history that Elle can check is written without its other

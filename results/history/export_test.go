@@ -15,8 +15,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 	"nines/results"
 )
 

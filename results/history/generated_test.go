@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // A generatedEvent is one line of a generated history.

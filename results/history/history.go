@@ -24,8 +24,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/table"
-	"nines/internal/text"
+	"nines/internal/base/table"
+	"nines/internal/base/text"
 	"nines/results"
 	"nines/results/history/internal/requestlog"
 )

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/mismatch"
-	"nines/internal/table"
-	source "nines/internal/text"
+	"nines/internal/base/mismatch"
+	"nines/internal/base/table"
+	source "nines/internal/base/text"
 )
 
 // firstAssignedID is the first ID assigned to a text that is not a number. Numbers in the file that are

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 )
 
 // inferInitialZero treats 0 as the value of an absent key, as many systems do. It does so if the keys

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results/history/edn"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/mismatch"
+	"nines/internal/base/mismatch"
 	"nines/results/history/edn"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // The same operations give the same history, however a Jepsen test writes them.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // op formats a Jepsen operation.

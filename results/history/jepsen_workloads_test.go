@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // checkNamed returns one check of a history.

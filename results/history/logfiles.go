@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/humanize"
-	"nines/internal/text"
+	"nines/internal/base/humanize"
+	"nines/internal/base/text"
 	"nines/results/history/internal/requestlog"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
-	"nines/internal/mismatch"
+	"nines/internal/base/humanize"
+	"nines/internal/base/mismatch"
 	"nines/results/history/edn"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 func notesText(h *History) string { return strings.Join(h.Facts.Elsewhere.Notes, "\n") }

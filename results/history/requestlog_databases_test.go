@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // pgbenchRow formats a transaction that ends at a Unix time in ms.

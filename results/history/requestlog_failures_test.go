@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 const k6CheckHeader = "metric_name,timestamp,metric_value,check,status\n"

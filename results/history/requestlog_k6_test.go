@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A k6Log collects the rows of a k6 test, at Unix times in ms.

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 // logSamples holds the same two requests in each log format: one that succeeds after 20 ms, and one that

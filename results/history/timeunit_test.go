@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // evenlySpaced returns a history of evenly spaced writes, each taking a fifth of the spacing.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/mismatch"
-	"nines/internal/table"
+	"nines/internal/base/mismatch"
+	"nines/internal/base/table"
 	"nines/results/history/edn"
 )
 

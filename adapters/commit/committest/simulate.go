@@ -18,7 +18,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 const keys = 8 // number of lists

@@ -12,7 +12,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 var _ chaos.Pointer = (*inproc.Cluster)(nil)

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // failing opens replicas, except on one node, where it fails without leaking anything.

@@ -16,7 +16,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 var _ chaos.Clocker = (*inproc.Cluster)(nil)

@@ -24,7 +24,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // Caps is the set of faults that this host supports.

@@ -19,7 +19,7 @@ import (
 	"nines/adapters/single"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

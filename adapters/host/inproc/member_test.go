@@ -13,7 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // fakeMembership is a system that only stores its membership, shared by all nodes.

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // A node holds the state that survives restarts of its replica.

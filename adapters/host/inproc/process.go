@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"nines/adapters/internal/diskfault"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/diskfault"
 )
 
 // Crash implements [chaos.Crasher]. All writes survive, fsynced or not, as they do in the page cache

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // Queued is a cluster that runs on a single event loop in virtual time. It behaves like a [Cluster], is

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // Chaos Mesh affects one direction of a link until the fault is healed, and Hurts reports its state.

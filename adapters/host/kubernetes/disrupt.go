@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/host/kubernetes/internal/api"
 	"nines/chaos"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A notYet is the reason why a fault cannot be injected now. Nothing has been changed, so the fault

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // serve returns a client of a mock API server that handles one request at a time.

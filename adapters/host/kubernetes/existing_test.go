@@ -16,7 +16,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/host/kubernetes/internal/api/apitest"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // serveExisting returns the existing pods, as a list or as the initial events of a watch.

@@ -12,7 +12,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // An agent is copied to a privileged pod, starts and kills processes there, and exits with the site. Its

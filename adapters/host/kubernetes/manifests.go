@@ -12,7 +12,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/podtemplate"
+	"nines/internal/kube/podtemplate"
 )
 
 // A Workload describes what the pods of a cluster run.

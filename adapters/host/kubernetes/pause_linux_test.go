@@ -13,7 +13,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // testLease exceeds the time by which a busy machine may delay a renewal.

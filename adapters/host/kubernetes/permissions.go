@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/rbac"
+	"nines/internal/kube/rbac"
 )
 
 // CheckPermissions returns an error that lists every required permission that the user lacks. It checks

@@ -16,8 +16,8 @@ import (
 
 	"nines/adapters/host/kubernetes"
 	"nines/chaos"
-	"nines/internal/rbac"
-	"nines/internal/testenv/golden"
+	"nines/internal/kube/rbac"
+	"nines/internal/test/golden"
 )
 
 // An operated is a mock API server with pods that a test changes as an operator would.

@@ -22,7 +22,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/podtemplate"
+	"nines/internal/kube/podtemplate"
 )
 
 // An Access selects a cluster and a namespace.

@@ -24,7 +24,7 @@ import (
 	"nines/adapters/host/kubernetes/internal/api/apitest"
 	"nines/adapters/host/ssh"
 	"nines/chaos"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // The test binary also serves as the agent in privileged pods.

@@ -21,8 +21,8 @@ import (
 	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/testenv"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 	"nines/results"
 	"nines/workloads"
 )

@@ -17,7 +17,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/hosttest"
 	"nines/chaos"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 func check(t *testing.T, err error) {

@@ -16,7 +16,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/hosttest"
 	"nines/adapters/host/internal/namespace"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // roles maps the first argument to the helper process that the test binary runs as.

@@ -18,7 +18,7 @@ import (
 
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/remote"
-	"nines/internal/environ"
+	"nines/internal/base/environ"
 )
 
 // options make ssh non-interactive and give it a dedicated connection, which no other session can close

@@ -13,8 +13,8 @@ import (
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/chaos"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // as returns an ssh destination with root replaced by another user.

@@ -22,9 +22,9 @@ import (
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // lacks is the reason why this system cannot simulate machines, or nil.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"nines/adapters/host/internal/remote"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // A machine whose platform cannot run this binary is rejected.

@@ -19,8 +19,8 @@ import (
 	"nines/adapters/host/ssh/sshtest"
 	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // TestSharedMachines checks that a trial leaves the other software on its machines alone.

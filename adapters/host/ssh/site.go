@@ -11,7 +11,7 @@ import (
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/gzipfile"
 	"nines/adapters/host/internal/remote"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Main runs the agent if args show that the process was started as one. In that case mine is true, and

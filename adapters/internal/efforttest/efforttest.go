@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // An Effort is the number of generated cases in one run of the suite.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 type numbers struct{}

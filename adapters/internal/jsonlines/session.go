@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/failuretext"
+	"nines/internal/base/failuretext"
 )
 
 // A Codec converts keys and value IDs to JSON and back.

@@ -20,8 +20,8 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/nodetest"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/noise"
 )
 
 // testServer runs a testNode on each node.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sync"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // ignored counts the malformed responses to clients. As in Maelstrom, they leave the outcome of a request

@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 type (

@@ -13,7 +13,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 // lines parses text with one option per line. An option's name ends at the first separator. It also

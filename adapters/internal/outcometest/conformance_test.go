@@ -21,7 +21,7 @@ import (
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/pg2pc/pg2pcclient"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {

@@ -26,7 +26,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
 	"nines/bench"
-	"nines/internal/nodetest"
+	"nines/internal/test/nodetest"
 )
 
 // A Client is one way in which nines sends operations to a server.

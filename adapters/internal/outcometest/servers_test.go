@@ -13,9 +13,9 @@ import (
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/zookeeper"
-	"nines/internal/dbtest"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // Each of these functions starts a single server at an address. None needs to fsync.

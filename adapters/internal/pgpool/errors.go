@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // SQLSTATE codes, from https://www.postgresql.org/docs/current/errcodes-appendix.html.

@@ -13,8 +13,8 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
-	"nines/internal/reconnect"
-	"nines/internal/tcpstate"
+	"nines/internal/existing/reconnect"
+	"nines/internal/existing/tcpstate"
 )
 
 // Options say how the client of an existing cluster connects, and what it does.

@@ -10,8 +10,8 @@ import (
 
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
-	"nines/internal/footprint"
-	"nines/internal/refusal"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/refusal"
 )
 
 // Create implements [database.Pool].

@@ -15,9 +15,9 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/reconnect"
-	"nines/internal/testenv"
+	"nines/internal/existing/reconnect"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // A connection may reach a standby although the node was the primary a moment ago.

@@ -12,7 +12,7 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // statements runs statements on a table.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/command"
+	"nines/internal/base/command"
 )
 
 // A Command is a command line. It is split into words before its templates are filled in, so a value is

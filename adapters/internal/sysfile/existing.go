@@ -16,9 +16,9 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/footprint"
-	"nines/internal/reconnect"
-	"nines/internal/refusal"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 )
 
 // Join returns the client of an existing cluster. It uses only the client section and the leader check,

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Startup returns whether the nodes start one at a time, the startup timeout, and the hint for

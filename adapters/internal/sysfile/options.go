@@ -12,7 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

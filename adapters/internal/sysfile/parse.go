@@ -15,8 +15,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/table"
-	"nines/internal/tree"
+	"nines/internal/base/table"
+	"nines/internal/base/tree"
 )
 
 // Parse parses and validates the text of the system file at a path. It reads no other file and runs

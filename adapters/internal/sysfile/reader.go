@@ -10,7 +10,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/bench"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 // A reader reads the values of a system file, and collects all errors with their positions.

@@ -17,8 +17,8 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/nodetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
 )
 
 // A testCluster is a cluster of two nodes on the loopback interface.

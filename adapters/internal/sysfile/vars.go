@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 // capture handles the named groups in the output of a setup step. It conceals those that may be credentials,

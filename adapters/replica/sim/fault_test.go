@@ -10,7 +10,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // once is a source of one write.

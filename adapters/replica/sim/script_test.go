@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/adapters/replica/sim"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // transcript runs each script in turn, and compares the commands and their output with the test's golden file.

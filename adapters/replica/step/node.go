@@ -12,7 +12,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/eventloop"
+	"nines/internal/base/eventloop"
 )
 
 // An Option adapts [Open] to a system.

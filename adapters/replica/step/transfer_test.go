@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 
 	"nines/adapters/replica/step"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // transferRecorder is a machine that records requests for a leadership transfer.

@@ -8,8 +8,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/replica"
 	"nines/adapters/server/etcd"
-	"nines/internal/nodetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
 )
 
 func TestParse(t *testing.T) {

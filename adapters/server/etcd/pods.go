@@ -6,7 +6,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/internal/podtemplate"
+	"nines/internal/kube/podtemplate"
 )
 
 // Official is the prefix of the official etcd images. The version follows it.

@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/patroni"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // settings returns the default settings with some changes.

@@ -16,7 +16,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
-	"nines/internal/command"
+	"nines/internal/base/command"
 )
 
 // Programs holds the paths of the binaries that a trial runs.

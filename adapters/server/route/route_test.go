@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

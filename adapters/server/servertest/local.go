@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/nodetest"
+	"nines/internal/test/nodetest"
 )
 
 // Local is a site that implements [host.Shell]. Each node has its own address in 127.0.0.0/8.

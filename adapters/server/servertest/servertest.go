@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
-	"nines/internal/nodetest"
+	"nines/internal/test/nodetest"
 )
 
 // Certificates holds the paths of PEM files: a CA certificate, and a certificate and key that are valid

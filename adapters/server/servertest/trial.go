@@ -13,7 +13,7 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // Trial runs the first trial of a scenario on a new [Local] site and returns its summary. start starts

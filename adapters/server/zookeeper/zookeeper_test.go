@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/zookeeper"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestParse(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis/stats"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 func values(censored bool, all ...float64) (out []Value) {

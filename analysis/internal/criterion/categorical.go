@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // evaluateWords evaluates a criterion on verdicts or outcomes.

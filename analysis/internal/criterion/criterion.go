@@ -16,7 +16,7 @@ import (
 
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A Criterion is a condition that the results of a run must meet.

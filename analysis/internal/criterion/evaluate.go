@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

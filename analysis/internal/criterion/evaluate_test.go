@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

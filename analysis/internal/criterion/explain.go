@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/internal/outage"
 )
 

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // baseline is the keyword for the left side's value in the baseline run.

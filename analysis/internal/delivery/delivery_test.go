@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 type counts struct{ confirmed, missing, duplicated, reordered, unexpected int }

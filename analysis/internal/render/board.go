@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A board is the bar chart at the top of a page: the downtime of each system under each fault on

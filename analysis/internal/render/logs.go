@@ -10,8 +10,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/nodelog"
 	"nines/bench"
-	"nines/internal/faultnodes"
-	"nines/internal/humanize"
+	"nines/internal/base/faultnodes"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

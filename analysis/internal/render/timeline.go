@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A trialView shows one trial over time.

@@ -15,7 +15,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A Grid is a table whose values have been formatted.

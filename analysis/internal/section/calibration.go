@@ -7,7 +7,7 @@ import (
 	"nines/analysis/calibration"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // CalibrationTables has a table for each part of a calibration.

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/compare"
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // ClaimTables has a table for each claim, with every condition that was tested.

@@ -3,7 +3,7 @@ package section
 import (
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/faultnodes"
+	"nines/internal/base/faultnodes"
 )
 
 // FaultNodes names the nodes of an episode with their roles, such as "leader n3, rest n1 n2".

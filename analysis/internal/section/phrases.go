@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/txn"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

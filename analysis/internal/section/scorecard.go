@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/internal/scorecard"
 )
 

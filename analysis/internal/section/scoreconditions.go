@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/internal/scorecard"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
 	"nines/analysis/stats"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

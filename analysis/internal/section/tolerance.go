@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // tolerance shows how many nodes may be killed, which side of a network partition stays

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/significance"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // warnings formats the findings that concern the values in the tables.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // isWatch reports whether the run counted outages by a fixed minimum length, as a watch does.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/radixsort"
+	"nines/internal/base/radixsort"
 	"nines/results"
 )
 

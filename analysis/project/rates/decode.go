@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/project"
 	"nines/bench"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 // A decoder reads rate tables.

@@ -24,7 +24,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 //go:embed builtin.yaml

@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis/project"
 	"nines/chaos"
-	"nines/internal/messagetest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/messagetest"
 )
 
 func parse(t *testing.T, text string) project.Table {

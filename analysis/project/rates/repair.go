@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis/project"
 	"nines/bench"
-	"nines/internal/tree"
+	"nines/internal/base/tree"
 )
 
 var repairNames = []string{"constant", "exponential", "lognormal", "empirical"}

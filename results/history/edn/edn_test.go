@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // print formats a value so that it parses back to the same value.

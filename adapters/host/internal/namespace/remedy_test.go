@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestRemedy(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 
 	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // inNamespaceEnv is set when the test binary has re-executed itself in a mount namespace.

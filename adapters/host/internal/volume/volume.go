@@ -15,7 +15,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 
-	"nines/internal/diskfault"
+	"nines/adapters/internal/diskfault"
 )
 
 // volume is the disk of one node.

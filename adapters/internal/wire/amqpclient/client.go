@@ -18,9 +18,9 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/footprint"
-	"nines/internal/messaging"
-	"nines/internal/refusal"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/refusal"
+	"nines/internal/load/messaging"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/amqpclient"
 	"nines/bench"
-	"nines/internal/dbtest"
-	"nines/internal/footprint"
-	"nines/internal/nodetest"
+	"nines/internal/existing/footprint"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/nodetest"
 )
 
 // A broker is a RabbitMQ node, and a channel of its application.

@@ -7,8 +7,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"nines/bench"
-	"nines/internal/humanize"
-	"nines/internal/messaging"
+	"nines/internal/base/humanize"
+	"nines/internal/load/messaging"
 )
 
 // Held implements [messaging.Holder].

@@ -9,9 +9,9 @@ import (
 
 	"nines/adapters/internal/livetest"
 	"nines/bench"
-	"nines/internal/dbtest"
-	"nines/internal/messaging"
-	"nines/internal/nodetest"
+	"nines/internal/load/messaging"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/nodetest"
 )
 
 // A message that a consumer has prefetched is in no count of messages, but is not lost.

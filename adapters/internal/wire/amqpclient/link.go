@@ -16,7 +16,7 @@ import (
 	"nines/adapters/internal/stored"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"nines/adapters/host"
-	"nines/internal/messaging"
+	"nines/internal/load/messaging"
 )
 
 // baseArguments returns the arguments of every queue of nines.

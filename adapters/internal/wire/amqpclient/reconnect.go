@@ -6,8 +6,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/stored"
 	"nines/bench"
-	"nines/internal/messaging"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
+	"nines/internal/load/messaging"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions.

@@ -11,7 +11,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/stored"
 	"nines/bench"
-	"nines/internal/messaging"
+	"nines/internal/load/messaging"
 )
 
 // prefetch is how many messages a consumer may have without acknowledging them.

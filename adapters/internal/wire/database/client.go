@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // Client is the client of a cluster that nines has started. It implements wire.Client.

@@ -21,8 +21,8 @@ import (
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/adapters/internal/wire/mysqlclient"
 	"nines/bench"
-	"nines/internal/dbtest"
-	"nines/internal/nodetest"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

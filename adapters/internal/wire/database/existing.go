@@ -10,8 +10,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/reconnect"
-	"nines/internal/refusal"
+	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 )
 
 // Existing is the client of an existing cluster. It implements wire.Client, server.Server and server.Cleaner.

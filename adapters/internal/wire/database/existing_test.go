@@ -19,10 +19,10 @@ import (
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/adapters/internal/wire/mysqlclient"
 	"nines/bench"
-	"nines/internal/dbtest"
-	"nines/internal/nodetest"
-	"nines/internal/reconnect"
-	"nines/internal/testenv/golden"
+	"nines/internal/existing/reconnect"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
 )
 
 // join returns the client of an existing cluster, which has polled each node once.

@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/readback"
+	"nines/internal/load/readback"
 )
 
 // DialLeader opens a session for the final reads. If several nodes accept writes, the leader is only nominal and

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions.

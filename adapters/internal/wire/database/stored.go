@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // Clean implements server.Cleaner.

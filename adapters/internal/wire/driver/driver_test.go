@@ -14,7 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // shortLimits starts a control early. The limits at which a driver fails exceed the stalls of a busy machine.

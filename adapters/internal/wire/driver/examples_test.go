@@ -14,7 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 const examples = "../../../../docs/example/driver"

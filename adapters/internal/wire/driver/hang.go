@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
-	"nines/internal/messaging"
+	"nines/internal/load/messaging"
 )
 
 // A driver that does not respond may hang, or may wait for a system that is unavailable. To tell which,

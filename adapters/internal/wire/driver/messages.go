@@ -10,8 +10,8 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
-	"nines/internal/humanize"
-	"nines/internal/messaging"
+	"nines/internal/base/humanize"
+	"nines/internal/load/messaging"
 )
 
 // A brokerSession sends the requests publish, receive, ack and count.

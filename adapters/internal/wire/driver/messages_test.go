@@ -6,8 +6,8 @@ import (
 
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/messaging"
-	"nines/internal/testenv"
+	"nines/internal/load/messaging"
+	"nines/internal/test/testenv"
 )
 
 // countingDriver lists the request in its first argument, and responds to it with the value in its second.

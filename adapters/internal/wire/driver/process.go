@@ -14,7 +14,7 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
-	"nines/internal/command"
+	"nines/internal/base/command"
 )
 
 // A process is one running driver. It implements [jsonlines.Peer].

@@ -14,8 +14,8 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/bench"
-	"nines/internal/footprint"
-	"nines/internal/reconnect"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/reconnect"
 )
 
 const defaultPort = 2379

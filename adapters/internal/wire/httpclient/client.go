@@ -18,8 +18,8 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/httppool"
-	"nines/internal/reconnect"
+	"nines/internal/existing/httppool"
+	"nines/internal/existing/reconnect"
 )
 
 // A Client sends the requests of a system file. It implements [wire.Client].

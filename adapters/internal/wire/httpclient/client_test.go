@@ -17,7 +17,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 const (

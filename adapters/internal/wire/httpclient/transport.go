@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/httppool"
+	"nines/internal/existing/httppool"
 )
 
 const (

@@ -23,7 +23,7 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
-	"nines/internal/refusal"
+	"nines/internal/existing/refusal"
 )
 
 // defaultDatabase holds the collection if the user names no database.

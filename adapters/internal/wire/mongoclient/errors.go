@@ -8,7 +8,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
 	"nines/adapters/internal/wire/database"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // Error codes, from https://www.mongodb.com/docs/manual/reference/error-codes/.

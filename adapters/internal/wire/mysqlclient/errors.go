@@ -9,7 +9,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"nines/adapters/internal/wire/database"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // Error numbers, from https://mariadb.com/kb/en/mariadb-error-code-reference/ and MySQL's server error

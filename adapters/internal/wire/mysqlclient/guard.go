@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"nines/adapters/internal/wire/database"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // A guard keeps the writes of nines from harming an existing cluster. All pools of the cluster share it.

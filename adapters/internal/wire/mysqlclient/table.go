@@ -11,7 +11,7 @@ import (
 
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // tableComment identifies the tables that nines has created.

@@ -16,8 +16,8 @@ import (
 	"nines/adapters/internal/wire/postgres"
 	"nines/adapters/server/patroni"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -19,9 +19,9 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
-	"nines/internal/command"
-	"nines/internal/footprint"
-	"nines/internal/reconnect"
+	"nines/internal/base/command"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/reconnect"
 )
 
 const defaultPort = 6379

@@ -20,9 +20,9 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/redis"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

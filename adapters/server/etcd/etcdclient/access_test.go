@@ -15,7 +15,7 @@ import (
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // An etcd that requires client certificates accepts a client with one and rejects a client without.

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"nines/adapters/server/etcd"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // An authenticator logs in to a node with a password and attaches the resulting token to each request. A

@@ -26,7 +26,7 @@ import (
 	"nines/adapters/internal/stored"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // Server is the adapter for etcd. All sessions with a node share one connection, as they would in an

@@ -16,7 +16,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

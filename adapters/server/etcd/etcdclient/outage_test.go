@@ -14,8 +14,8 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/testenv"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 )
 
 // runWithFault runs a trial of a real etcd with one fault. It calls beside with the nodes' places once

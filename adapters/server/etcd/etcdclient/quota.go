@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // The default of --quota-backend-bytes, and the largest value that etcd recommends.

@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions. It shares their

@@ -14,8 +14,8 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/adapters/server/nats"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // description marks the streams and buckets that nines has created in an existing cluster.

@@ -15,7 +15,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/nats"
 	"nines/bench"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // There is the adapter for an existing NATS cluster. The trial's keys are in a bucket of their own,

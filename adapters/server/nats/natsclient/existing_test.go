@@ -17,7 +17,7 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
 	"nines/bench"
-	"nines/internal/nodetest"
+	"nines/internal/test/nodetest"
 )
 
 // dump returns the contents of every bucket. It waits for the end of a failover.

@@ -15,10 +15,10 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
 	"nines/bench"
-	"nines/internal/dbtest"
-	"nines/internal/footprint"
-	"nines/internal/messaging"
-	"nines/internal/nodetest"
+	"nines/internal/existing/footprint"
+	"nines/internal/load/messaging"
+	"nines/internal/test/dbtest"
+	"nines/internal/test/nodetest"
 )
 
 // A broker is a server with one account, and a client of that account's application.

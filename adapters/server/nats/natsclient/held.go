@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"nines/internal/humanize"
-	"nines/internal/messaging"
+	"nines/internal/base/humanize"
+	"nines/internal/load/messaging"
 )
 
 // Held implements [messaging.Holder]. It ignores the messages that have never been delivered: a stream delivers

@@ -8,9 +8,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
-	"nines/internal/messaging"
-	"nines/internal/refusal"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/refusal"
+	"nines/internal/load/messaging"
 )
 
 // NATS takes a stream's max_bytes from the limits of the account and of the server at once, and clients cannot

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/adapters/host"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions.

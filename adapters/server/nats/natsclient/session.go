@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/internal/stored"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // A session is a client session with one node.

@@ -13,8 +13,8 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // A restarted node that has loaded its stream but not found its peers is not the leader.

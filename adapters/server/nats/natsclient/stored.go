@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
-	"nines/internal/messaging"
+	"nines/internal/existing/footprint"
+	"nines/internal/load/messaging"
 )
 
 // Stored lists the buckets and streams that any watch or trial has in the account.

@@ -14,8 +14,8 @@ import (
 
 	"nines/adapters/internal/stored"
 	"nines/bench"
-	"nines/internal/messaging"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
+	"nines/internal/load/messaging"
 )
 
 // For the workload messages, a stream takes the place of the bucket.

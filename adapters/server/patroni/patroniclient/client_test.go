@@ -18,7 +18,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 // forbidden is the reason why this system allows no sandbox, or nil.

@@ -10,8 +10,8 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
-	"nines/internal/footprint"
-	"nines/internal/reconnect"
+	"nines/internal/existing/footprint"
+	"nines/internal/existing/reconnect"
 )
 
 // There is the adapter for an existing PostgreSQL primary and its standbys, with any failover mechanism.

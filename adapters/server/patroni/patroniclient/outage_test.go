@@ -10,8 +10,8 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/testenv"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
+	"nines/internal/test/testenv"
 )
 
 // An independent measurement with psql agrees with the trial's, within the resolution of both. The

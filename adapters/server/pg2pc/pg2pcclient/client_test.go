@@ -23,8 +23,8 @@ import (
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/pg2pc/pg2pcclient"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // forbidden is the reason why this system allows no sandbox, or nil.

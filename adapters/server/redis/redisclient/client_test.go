@@ -19,8 +19,8 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

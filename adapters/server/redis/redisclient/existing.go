@@ -16,8 +16,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/reconnect"
-	"nines/internal/refusal"
+	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 )
 
 // There is the adapter for an existing Redis master and its replicas, with any failover mechanism. It

@@ -19,8 +19,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // dump returns every key of a Redis with its exact value.

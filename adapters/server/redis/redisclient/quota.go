@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // connectionMemory is about how much memory Redis uses for the buffers of one connection.

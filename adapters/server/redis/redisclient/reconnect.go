@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // responseTimeout is the minimum read timeout of a connection to a node of an existing cluster. go-redis

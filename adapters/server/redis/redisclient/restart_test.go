@@ -15,8 +15,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 // After a failover, the old master and its Sentinel restart, and for a moment both still take that node for

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/nodetest"
+	"nines/internal/test/nodetest"
 )
 
 // serveWrites mocks a Redis that responds to each SET with the next of the replies, and repeats the last

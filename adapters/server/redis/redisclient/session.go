@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/internal/stored"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // waitTimeout is the timeout of WAIT. It is shorter than the client's read timeout.

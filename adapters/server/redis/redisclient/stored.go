@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // Stored lists the data that any nines watch or trial has stored in the selected database.

@@ -17,9 +17,9 @@ import (
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/bench"
-	"nines/internal/nodetest"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

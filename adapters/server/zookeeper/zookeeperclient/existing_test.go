@@ -15,7 +15,7 @@ import (
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/bench"
-	"nines/internal/nodetest"
+	"nines/internal/test/nodetest"
 )
 
 // dump returns all znodes below path with their data.

@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions.

@@ -12,7 +12,7 @@ import (
 	"nines/adapters/internal/stored"
 	"nines/adapters/server/zookeeper"
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // A session is a client session with one node.

@@ -10,7 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
 )
 
 // Stored lists the znodes that any nines watch or trial has created in the cluster.

@@ -21,8 +21,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

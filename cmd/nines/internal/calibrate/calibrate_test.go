@@ -15,7 +15,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

@@ -14,8 +14,8 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"nines/analysis/calibration"
-	"nines/internal/knownyear"
+	"nines/cmd/nines/internal/knownyear"
 )
 
 // The title and the pass criterion of the check of yearly projections.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 )
 
 // Sizes in bytes, rounded down from measurements of etcdraft.

@@ -8,8 +8,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 )
 
 func laptop() Machine {

@@ -13,7 +13,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // Override is the environment variable that turns the limits off if it is "off".

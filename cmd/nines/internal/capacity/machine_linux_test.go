@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestCgroupLimit(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 // Options are the flags of a command that concern thresholds.

@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 type testSuites struct {

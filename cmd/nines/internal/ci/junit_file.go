@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 // reserveJUnit refuses a path that cannot or should not be written. It then writes a failing

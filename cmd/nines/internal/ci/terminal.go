@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/threshold"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 const width = 80

@@ -13,8 +13,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/footprint"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/existing/footprint"
 )
 
 // A Store is the client of a cluster.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/footprint"
-	"nines/internal/testenv/golden"
+	"nines/internal/existing/footprint"
+	"nines/internal/test/golden"
 )
 
 // A fakeStore has the data of watches by their IDs. The watch RUNNING keeps writing.

@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

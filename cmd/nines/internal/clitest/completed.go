@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/noise"
+	"nines/internal/test/noise"
 	"nines/results"
 )
 

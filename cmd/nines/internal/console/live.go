@@ -14,7 +14,7 @@ import (
 	"nines/analysis/report"
 	"nines/bench"
 	"nines/bench/watch"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

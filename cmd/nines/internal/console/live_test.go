@@ -10,7 +10,7 @@ import (
 	"nines/bench/watch"
 	"nines/chaos"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/bench/watch"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // UpdateWatch shows the current view of a watch and its ongoing outages.

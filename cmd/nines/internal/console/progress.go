@@ -15,8 +15,8 @@ import (
 	"nines/bench/trial"
 	"nines/bench/watch"
 	"nines/chaos"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 )
 
 // A TrialProgress shows the progress of one trial on a [Display]. The caller closes it.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/refusal"
+	"nines/internal/existing/refusal"
 )
 
 func mysqlTarget(nodes ...node) *Target {

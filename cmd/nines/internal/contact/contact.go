@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/messaging"
-	"nines/internal/reconnect"
-	"nines/internal/refusal"
+	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
+	"nines/internal/load/messaging"
 	"nines/workloads"
 )
 

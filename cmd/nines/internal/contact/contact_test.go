@@ -13,8 +13,8 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
-	"nines/internal/refusal"
-	"nines/internal/testenv/golden"
+	"nines/internal/existing/refusal"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
-	"nines/internal/refusal"
+	"nines/internal/existing/refusal"
 )
 
 // A describer is a client that knows more about its endpoints than the name of its system tells.

@@ -8,8 +8,8 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"nines/cmd/nines/internal/console"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // A Status is the result of a check.

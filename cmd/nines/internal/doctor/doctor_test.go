@@ -19,7 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

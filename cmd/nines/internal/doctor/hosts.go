@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"nines/adapters/host/sandbox"
-	"nines/internal/kubeconfig"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/kube/kubeconfig"
 )
 
 // namespaces creates and removes a small sandbox, as a run does.

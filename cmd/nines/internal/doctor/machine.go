@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // deadline is the default latency SLO of a scenario, against which timers and disks are judged.

@@ -20,10 +20,10 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/explore"
-	"nines/internal/humanize"
-	"nines/internal/preflight"
-	"nines/internal/redact"
+	"nines/internal/base/humanize"
+	"nines/internal/base/redact"
+	"nines/internal/run/explore"
+	"nines/internal/run/preflight"
 	"nines/results"
 )
 

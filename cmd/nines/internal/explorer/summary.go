@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"nines/cmd/nines/internal/console"
-	"nines/internal/explore"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/explore"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // namedChecks are the values of --check that ask for a verdict.

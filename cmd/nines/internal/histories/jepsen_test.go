@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func jepsenFile(name string) AnalyzeRequest {

@@ -15,7 +15,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

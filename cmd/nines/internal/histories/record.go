@@ -9,7 +9,7 @@ import (
 	"nines/analysis/report"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 	"nines/results"
 )
 

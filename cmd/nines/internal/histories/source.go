@@ -10,7 +10,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/text"
+	"nines/internal/base/text"
 	"nines/results"
 	"nines/results/history"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // wantVerdict checks a history's verdict, and compares the reason for a violation with the golden file.

@@ -14,8 +14,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"nines/internal/rbac"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/kube/rbac"
 )
 
 // Paths in the pod.

@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"nines/internal/podtemplate"
+	"nines/internal/kube/podtemplate"
 )
 
 type object = map[string]any

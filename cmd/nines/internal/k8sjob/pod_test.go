@@ -14,7 +14,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestSecretKeys(t *testing.T) {

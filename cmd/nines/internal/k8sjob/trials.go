@@ -3,7 +3,7 @@ package k8sjob
 import (
 	"fmt"
 
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // AddTrials gives the Job the permissions that the trials of a run need. It rejects trials that cannot

@@ -6,7 +6,7 @@ import (
 
 	"nines/adapters"
 	"nines/chaos"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // Titles of the groups of [Faults] whose items are not faults.

@@ -9,7 +9,7 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // TestFaultDocs checks that every parameter of a fault is documented, and that its example parses.

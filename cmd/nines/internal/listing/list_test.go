@@ -9,8 +9,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 	"nines/results"
 	"nines/workloads"
 )

@@ -7,7 +7,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/workloads"
 )
 

@@ -3,7 +3,7 @@ package listing
 import (
 	"nines/adapters"
 	"nines/chaos"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/workloads"
 )
 

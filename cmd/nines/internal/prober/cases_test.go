@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/threshold"
 	"nines/internal/outage"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

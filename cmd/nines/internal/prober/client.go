@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 	"nines/internal/outage"
-	"nines/internal/reconnect"
 )
 
 // A dialer opens sessions that pass each result to the tracker at once. The engine delivers

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 	"nines/internal/outage"
-	"nines/internal/reconnect"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // A gateway is a scenario with one node, to which clients keep one connection.

@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/outage"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

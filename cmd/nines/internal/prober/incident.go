@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/outage"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 	"nines/results"
 )
 

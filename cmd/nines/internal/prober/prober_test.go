@@ -17,8 +17,8 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
-	"nines/internal/testenv"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 

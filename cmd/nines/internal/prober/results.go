@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"nines/bench"
-	"nines/internal/reconnect"
+	"nines/internal/existing/reconnect"
 )
 
 // reportingResults returns the dialer of a node's probes, whose sessions call Config.OnResult.

@@ -14,8 +14,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 	"nines/internal/outage"
-	"nines/internal/reconnect"
 	"nines/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/internal/outage"
 	"nines/results"
 )

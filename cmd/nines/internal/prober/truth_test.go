@@ -14,7 +14,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/internal/outage"
-	"nines/internal/testenv"
+	"nines/internal/test/testenv"
 )
 
 var firstSeed = flag.Uint64("seed", 0, "the seed of the first simulated service")

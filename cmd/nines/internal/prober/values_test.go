@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/humanize"
-	"nines/internal/testenv/golden"
+	"nines/internal/base/humanize"
+	"nines/internal/test/golden"
 )
 
 // A transcript holds the live lines, including beginnings and notices.

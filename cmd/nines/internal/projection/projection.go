@@ -23,7 +23,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/text"
+	"nines/internal/base/text"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMissingDescriptionIsAnError(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/listing"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 func scenarioPage() (string, error) {

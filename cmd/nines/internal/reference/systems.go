@@ -7,7 +7,7 @@ import (
 	"nines/adapters"
 	"nines/chaos"
 	"nines/cmd/nines/internal/listing"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/workloads"
 )
 

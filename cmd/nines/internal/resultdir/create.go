@@ -15,8 +15,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/kubetarget"
+	"nines/cmd/nines/internal/kubetarget"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/analysis/saturation"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/saturation"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/text"
+	"nines/internal/base/text"
 	"nines/results"
 )
 

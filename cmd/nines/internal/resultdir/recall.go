@@ -7,8 +7,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

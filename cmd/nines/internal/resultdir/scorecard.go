@@ -19,8 +19,8 @@ import (
 	"nines/analysis/saturation"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/text"
 	"nines/internal/scorecard"
-	"nines/internal/text"
 	"nines/results"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis/compare"
 	"nines/bench/scenario"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/syscheck"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // Check runs the steps of nines check on the cluster of the scenario's first trial. They run in the

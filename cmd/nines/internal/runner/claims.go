@@ -13,11 +13,11 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/humanize"
-	"nines/internal/kubetarget"
-	"nines/internal/preflight"
-	"nines/internal/redact"
-	"nines/internal/text"
+	"nines/cmd/nines/internal/kubetarget"
+	"nines/internal/base/humanize"
+	"nines/internal/base/redact"
+	"nines/internal/base/text"
+	"nines/internal/run/preflight"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // A job is one attempt at a trial.

@@ -12,9 +12,9 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
-	"nines/internal/nodeflag"
+	"nines/internal/base/humanize"
+	"nines/internal/base/nodeflag"
+	"nines/internal/run/assembly"
 )
 
 // effectsOf lists what a trial starts or touches, one sentence each. It reads only local files.

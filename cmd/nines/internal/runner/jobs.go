@@ -8,7 +8,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/capacity"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -15,8 +15,8 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
-	"nines/internal/kubeconfig"
-	"nines/internal/kubetarget"
+	"nines/internal/kube/kubeconfig"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

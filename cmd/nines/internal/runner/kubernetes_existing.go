@@ -10,9 +10,9 @@ import (
 	"nines/adapters"
 	"nines/chaos"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
-	"nines/internal/kubetarget"
+	"nines/internal/run/assembly"
 )
 
 // A podGroup is the existing pods that one selector matches, and the faults planned for them.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/kubetarget"
+	"nines/cmd/nines/internal/kubetarget"
 	"nines/results"
 )
 

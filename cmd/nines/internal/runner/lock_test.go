@@ -10,7 +10,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

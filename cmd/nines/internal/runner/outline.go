@@ -11,8 +11,8 @@ import (
 	"nines/analysis"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 )
 
 // outline returns the lines that describe a run before it starts.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 )
 
 // A rate given as a percentage of the knee is converted to an absolute rate for each system.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

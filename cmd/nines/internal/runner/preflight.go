@@ -11,9 +11,9 @@ import (
 	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/environ"
-	"nines/internal/kubetarget"
+	"nines/cmd/nines/internal/kubetarget"
+	"nines/internal/base/environ"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

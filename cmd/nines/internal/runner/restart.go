@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // restartReasons returns the validity checks for which a trial is to be run again, or nil. Only a

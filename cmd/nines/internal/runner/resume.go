@@ -16,7 +16,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -10,8 +10,8 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

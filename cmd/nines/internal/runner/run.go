@@ -12,11 +12,11 @@ import (
 	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
-	"nines/internal/kubetarget"
-	"nines/internal/preflight"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
+	"nines/internal/run/preflight"
 	"nines/results"
 )
 

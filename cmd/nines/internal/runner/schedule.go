@@ -13,8 +13,8 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 )
 
 // A scheduler runs the trials of one run, and collects their summaries.

@@ -16,7 +16,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/internal/scorecard"
 	"nines/results"
 )

@@ -26,9 +26,9 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/assembly"
-	"nines/internal/redact"
-	"nines/internal/testenv/golden"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

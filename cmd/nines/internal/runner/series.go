@@ -17,9 +17,9 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/humanize"
-	"nines/internal/kubetarget"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 

@@ -12,8 +12,8 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/assembly"
-	"nines/internal/failuretext"
+	"nines/internal/base/failuretext"
+	"nines/internal/run/assembly"
 )
 
 // runTrial runs a trial in a child process and analyses it.

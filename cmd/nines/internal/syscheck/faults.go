@@ -10,7 +10,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 func (c *Check) leader(ctx context.Context) (string, error) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 // receiveAll consumes through the node that accepted the last message, until every confirmed message has

@@ -18,8 +18,8 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/agent"
-	"nines/internal/assembly"
+	"nines/internal/load/agent"
+	"nines/internal/run/assembly"
 )
 
 // ServeAgent makes this process a load agent, which takes its task from in and responds on out.

@@ -10,8 +10,8 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/assembly"
-	"nines/internal/testenv/golden"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 )
 
 // TestKilledAgent checks that a trial reports a killed agent, and keeps the recorded data.

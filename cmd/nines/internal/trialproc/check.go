@@ -19,8 +19,8 @@ import (
 	"nines/chaos"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/syscheck"
-	"nines/internal/assembly"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -18,9 +18,9 @@ import (
 	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/environ"
-	"nines/internal/kubeconfig"
-	"nines/internal/redact"
+	"nines/internal/base/environ"
+	"nines/internal/base/redact"
+	"nines/internal/kube/kubeconfig"
 )
 
 // GracePeriod is how long a child may take to stop before it abandons its trial. It is killed after

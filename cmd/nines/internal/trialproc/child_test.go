@@ -12,7 +12,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/console"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 // TestMessages checks that progress messages are decoded even if they are split across writes or mixed

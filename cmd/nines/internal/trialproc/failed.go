@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

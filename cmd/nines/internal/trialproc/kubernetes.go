@@ -15,9 +15,9 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/kubetarget"
-	"nines/internal/podtemplate"
+	"nines/cmd/nines/internal/kubetarget"
+	"nines/internal/kube/podtemplate"
+	"nines/internal/run/assembly"
 )
 
 // startInPods returns the function that starts the trial's server in pods, and has load agents run in

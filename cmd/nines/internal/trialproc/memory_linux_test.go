@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/nines/internal/capacity"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestProcessOverMemoryLimitIsKilled(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/clitest"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -13,8 +13,8 @@ import (
 	"nines/adapters/host/ssh"
 	"nines/adapters/server"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
-	"nines/internal/kubeconfig"
+	"nines/internal/kube/kubeconfig"
+	"nines/internal/run/assembly"
 )
 
 // Prepare prepares what a trial of a real server needs: the server's binary, and a sandbox, machines or pods.

@@ -9,8 +9,8 @@ import (
 	"nines/adapters"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/assembly"
-	"nines/internal/footprint"
+	"nines/internal/existing/footprint"
+	"nines/internal/run/assembly"
 )
 
 // existingClient returns the client of an existing cluster, which knows what the trial will write.

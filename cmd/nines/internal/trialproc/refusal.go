@@ -10,8 +10,8 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/cmd/nines/internal/contact"
-	"nines/internal/assembly"
-	"nines/internal/refusal"
+	"nines/internal/existing/refusal"
+	"nines/internal/run/assembly"
 )
 
 // atEndpoints is an existing cluster, and how its nodes are reached.

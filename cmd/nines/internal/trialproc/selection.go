@@ -11,9 +11,9 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/assembly"
-	"nines/internal/kubeconfig"
-	"nines/internal/kubetarget"
+	"nines/cmd/nines/internal/kubetarget"
+	"nines/internal/kube/kubeconfig"
+	"nines/internal/run/assembly"
 )
 
 // SelectPods returns the pods behind the endpoints of a trial, after checking that they are ready and

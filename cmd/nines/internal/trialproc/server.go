@@ -14,7 +14,7 @@ import (
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // startServer returns the function that starts the real server of a trial.

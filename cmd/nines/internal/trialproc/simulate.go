@@ -8,7 +8,7 @@ import (
 
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -20,9 +20,9 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
-	"nines/internal/assembly"
-	"nines/internal/redact"
-	"nines/internal/testenv/golden"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

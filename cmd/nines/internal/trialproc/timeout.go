@@ -5,7 +5,7 @@ import (
 
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // hangTimeout returns how long a trial may make no progress in each phase before the watchdog reports it

@@ -9,7 +9,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/resultdir/resultdirtest"
-	"nines/internal/assembly"
+	"nines/internal/run/assembly"
 )
 
 // TestFaultUnsupported checks the detection of unsupported faults, for which no further part is run.

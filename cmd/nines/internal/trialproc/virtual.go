@@ -10,7 +10,7 @@ import (
 
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/exit"
-	"nines/internal/virtualtime"
+	"nines/internal/run/virtualtime"
 	"nines/results"
 )
 

@@ -10,8 +10,8 @@ import (
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/reconnect"
-	"nines/internal/service"
+	"nines/cmd/nines/internal/service"
+	"nines/internal/existing/reconnect"
 )
 
 // greet sends the first requests. If it returns an error, it has closed the cluster.

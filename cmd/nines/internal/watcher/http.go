@@ -13,8 +13,8 @@ import (
 
 	"nines/adapters/host/endpoints"
 	"nines/cmd/nines/internal/contact"
-	"nines/internal/redact"
-	"nines/internal/service"
+	"nines/cmd/nines/internal/service"
+	"nines/internal/base/redact"
 )
 
 // maxRequestFile is the maximum size of a file with headers or a request body.

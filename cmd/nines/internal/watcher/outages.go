@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/analyzed"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/table"
+	"nines/internal/base/table"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/project"
 	"nines/cmd/nines/internal/prober"
 	"nines/internal/outage"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 	"nines/results"
 )
 

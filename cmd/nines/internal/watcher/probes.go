@@ -8,9 +8,9 @@ import (
 
 	"nines/bench"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/humanize"
-	"nines/internal/messaging"
-	"nines/internal/service"
+	"nines/cmd/nines/internal/service"
+	"nines/internal/base/humanize"
+	"nines/internal/load/messaging"
 	"nines/results"
 )
 

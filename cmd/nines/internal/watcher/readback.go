@@ -7,7 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/readback"
+	"nines/internal/load/readback"
 	"nines/results"
 )
 

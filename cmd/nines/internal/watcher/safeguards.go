@@ -13,8 +13,8 @@ import (
 
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/footprint"
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
+	"nines/internal/existing/footprint"
 )
 
 // checkQuota reads the cluster's quota before the first write, and refuses a cluster that is nearly full.

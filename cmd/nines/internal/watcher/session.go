@@ -21,8 +21,8 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/footprint"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
+	"nines/internal/existing/footprint"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 )
 
 func TestSystemFileLowersDefaultRate(t *testing.T) {

@@ -25,7 +25,7 @@ import (
 	"nines/cmd/nines/internal/prober"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/redact"
+	"nines/internal/base/redact"
 	"nines/results"
 )
 

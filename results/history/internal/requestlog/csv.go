@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/table"
+	"nines/internal/base/table"
 )
 
 // A csvReader reads the rows of a CSV log.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/table"
+	"nines/internal/base/table"
 )
 
 // jmeterMapping returns the columns of a JMeter log with a header. All but the first three are optional.

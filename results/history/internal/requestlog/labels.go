@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"nines/internal/humanize"
+	"nines/internal/base/humanize"
 )
 
 const (

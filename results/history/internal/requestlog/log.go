@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/spill"
-	"nines/internal/table"
+	"nines/internal/base/spill"
+	"nines/internal/base/table"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/table"
+	"nines/internal/base/table"
 )
 
 // The roles that a column of a CSV log can have.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/humanize"
-	"nines/internal/table"
+	"nines/internal/base/humanize"
+	"nines/internal/base/table"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/table"
+	"nines/internal/base/table"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"nines/internal/kubeconfig"
+	"nines/internal/kube/kubeconfig"
 )
 
 // An Access selects a cluster and a namespace. The zero Access is what kubectl uses without flags.

@@ -22,7 +22,7 @@ import (
 
 	"nines/adapters/host/kubernetes/internal/api"
 	"nines/adapters/host/kubernetes/internal/api/apitest"
-	"nines/internal/testenv/golden"
+	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreTopFunction(apitest.Heartbeat)) }

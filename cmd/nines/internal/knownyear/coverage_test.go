@@ -1,0 +1,27 @@
+package knownyear
+
+import (
+	"testing"
+
+	"nines/internal/test/testenv"
+)
+
+// For every synthetic system, the projected range contains the true downtime in at least 93% of the
+// campaigns, and is at most three times as wide as the oracle's.
+func TestRangesCoverTrueDowntime(t *testing.T) {
+	campaigns := testenv.Seeds(15, 200)
+	for i, s := range Systems() {
+		r, err := Hold(s, campaigns, uint64(i+1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("%-44s truth %8.2f s a year, held %5.1f %%, width %8.1f s, oracle's %8.1f s (%.2f times), which held %5.1f %%",
+			r.System, r.Downtime, 100*r.Share(), r.Width, r.OracleWidth, r.Times(), 100*float64(r.OracleHeld)/float64(campaigns))
+		if r.Share() < 0.93 {
+			t.Errorf("%s: the range held the truth in %.1f %% of %d campaigns", r.System, 100*r.Share(), campaigns)
+		}
+		if !(r.Times() <= 3) {
+			t.Errorf("%s: the range is %.2f times as wide as the oracle's", r.System, r.Times())
+		}
+	}
+}

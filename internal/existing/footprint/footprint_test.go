@@ -1,0 +1,124 @@
+package footprint
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"nines/internal/test/golden"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func TestByPrefixSelectsOnlyOurKeys(t *testing.T) {
+	ours, mixed := NewPrefix(), NewPrefix()
+	got := ByPrefix([]string{
+		ours + "4000000000000000", ours + "0000000000000001", ours + "0000000000000001",
+		mixed + "0000000000000001", mixed + "config",
+		"nines/measurements/0000000000000001", "nines/etcd-1/0000000000000001", "nines/", "nines_MEASUREMENTS/0000000000000001", "x" + ours + "0000000000000001",
+	})
+	if want := []string{ours + "0000000000000001", ours + "4000000000000000"}; len(got) != 1 || !slices.Equal(got[ours], want) {
+		t.Errorf("got %v, want only %v", got, want)
+	}
+	if AreKeys(nil) || AreKeys([]string{"0000000000000001", "config"}) || !AreKeys([]string{"400000000000000a"}) {
+		t.Error("AreKeys must accept only a list of our keys that is not empty")
+	}
+}
+
+func TestLeftovers(t *testing.T) {
+	dead, paused, overwritten, growing, late := NewPrefix(), NewPrefix(), NewPrefix(), NewPrefix(), NewPrefix()
+	defer Claim(paused)()
+	Claim(dead)()
+	round := 0
+	list := func(context.Context) ([]Data, error) {
+		round++
+		all := []Data{
+			{Prefix: dead, Name: "dead"}, {Prefix: paused, Name: "paused"}, {Prefix: overwritten, Name: "overwritten", Version: fmt.Sprint(round)},
+			{Prefix: growing, Name: "growing", Keys: round}, {Prefix: late, Name: "late"},
+		}
+		return all[:3+round], nil
+	}
+	left, inUse, err := Leftovers(t.Context(), list, time.Millisecond, func() {})
+	want := 1
+	if runtime.GOOS != "linux" { // only on Linux is a paused owner of a prefix detected
+		want = 2
+	}
+	if err != nil || len(left) != want || left[0].Name != "dead" || len(inUse) != 5-want {
+		t.Errorf("left %v, in use %v, error %v", left, inUse, err)
+	}
+}
+
+type meters []Meter
+
+func (m meters) Meters() []Meter { return m }
+
+// TestGuard lets one node grow by 1% of its quota per second, while another is unreachable.
+func TestGuard(t *testing.T) {
+	for _, c := range []struct{ start, stop int64 }{{10, 40}, {70, 80}, {79, 80}, {80, 80}, {95, 95}} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			g, err := NewGuard(t.Context(), meters{
+				func(context.Context) (Usage, error) { return Usage{}, errors.New("down") },
+				func(context.Context) (Usage, error) {
+					return Usage{Used: c.start + int64(time.Since(began)/time.Second), Limit: 100}, nil
+				},
+			}, Volume{})
+			if refused := c.start >= 80; refused != (err != nil) {
+				t.Errorf("at %d%%: %v", c.start, err)
+			}
+			if err == nil {
+				err = g.Wait(t.Context())
+			}
+			if full := new(QuotaError); !errors.As(err, &full) || full.Used != c.stop {
+				t.Errorf("from %d%%: %v, want a stop at %d", c.start, err, c.stop)
+			}
+		})
+	}
+}
+
+// TestGuardWithoutReadings checks that writes stop in time if an overloaded cluster no longer responds.
+func TestGuardWithoutReadings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		g, err := NewGuard(t.Context(), meters{func(ctx context.Context) (Usage, error) {
+			if time.Since(began) > 0 {
+				<-ctx.Done()
+			}
+			return Usage{Used: 200, Limit: 1000}, ctx.Err()
+		}}, Volume{Cost: Cost{Record: 10, Revisions: true}, Rate: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := g.Wait(t.Context()); err == nil || time.Since(began) != time.Minute {
+			t.Errorf("after %v: %v; want a stop after 600 bytes", time.Since(began), err)
+		}
+	})
+}
+
+func TestVolume(t *testing.T) {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
+		Volume
+		numbers string
+	}{
+		"fixed keys": {Volume{Cost{92, false}, 50, 0, 3, 8, 0}, "50 3 300"},
+		"new keys":   {Volume{Cost{92, false}, 50, 50, 3, 8, 0}, "50 180000 18"},
+		"revisions":  {Volume{Cost{92, true}, 50, 0, 3, 8, 0}, "50 18"},
+		"a queue":    {Volume{Rate: 50, Queue: 2e6}, "50 2"},
+	} {
+		messages.Check(t, name, c.String())
+		numbers := strings.Join(regexp.MustCompile(`\d+`).FindAllString(c.String(), -1), " ")
+		if numbers != c.numbers || c.Negligible() != (name == "fixed keys") {
+			t.Errorf("%s: %q, negligible: %t; want the numbers %s", name, c.String(), c.Negligible(), c.numbers)
+		}
+	}
+}

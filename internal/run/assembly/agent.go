@@ -1,0 +1,120 @@
+package assembly
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"nines/adapters/host"
+	"nines/bench"
+	"nines/bench/trial"
+	"nines/internal/load/agent"
+	"nines/results"
+)
+
+// Agent returns the function with which a load agent prepares its task. join connects to the trial's
+// real server.
+func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) func(context.Context, []byte) (agent.Work, error) {
+	return func(_ context.Context, text []byte) (agent.Work, error) {
+		var t task
+		if err := json.Unmarshal(text, &t); err != nil {
+			return nil, fmt.Errorf("read the task: %w", err)
+		}
+		x, err := Specify(t.Trial)
+		if err != nil {
+			return nil, err
+		}
+		x.Settings, x.Secret = t.Settings, t.Secret
+		start := x.Ready.Start
+		if start == nil {
+			if start, err = join(x); err != nil {
+				return nil, err
+			}
+		}
+		w := host.World{Nodes: x.Nodes, Seed: x.Seed + uint64(x.Agent), Keys: t.Keys, Vars: t.Vars, Site: addressSite(t.Places)}
+		c, err := start(w)
+		if err != nil {
+			return nil, fmt.Errorf("find the cluster: %w", err)
+		}
+		return func(ctx context.Context, s agent.Session) ([]byte, error) {
+			d, err := x.work(ctx, c, s)
+			if err = errors.Join(err, disconnect(c)); err != nil {
+				return nil, err
+			}
+			return json.Marshal(d)
+		}, nil
+	}
+}
+
+// sessionsPerAgent is the size of each agent's range of session ids. A round number makes the agent visible in
+// an id.
+const sessionsPerAgent = 1_000_000_000
+
+// work generates the agent's share of the load.
+func (x *Spec) work(ctx context.Context, c bench.Cluster, s agent.Session) (agentReport, error) {
+	TellBase(c, s.Base)
+	var pace usageMeter
+	late := max(0, time.Since(s.Base)+x.Scenario.Warmup)
+	share := trial.Share{Cluster: c, Base: s.Base, Ends: s.Ends, Sessions: uint64(x.Agent) * sessionsPerAgent}
+	stats, f, err := share.Run(ctx, trial.Config{
+		Facts: x.Facts(), Load: x.Load(), Sources: x.sources(), Recorder: s.Samples, Txns: s.Txns,
+		CPU: pace.cpu, Pacer: pace.pacer, Usage: pace.usage,
+	})
+	d := agentReport{Agent: results.Agent{Late: late, CPU: f.CPU, Usage: f.Usage}, Keys: x.Workload.Reach(), Kernel: bootID()}
+	for _, s := range append(stats.Open, stats.Closed...) {
+		d.Agent.Offered += s.Measured.Due
+		d.Due += s.Warmup.Due + s.Measured.Due
+	}
+	return d, err
+}
+
+// disconnect disconnects from a cluster without removing keys that the trial still needs.
+func disconnect(c bench.Cluster) error {
+	if r, ok := c.(interface{ Leave() error }); ok {
+		return r.Leave()
+	}
+	return c.Close()
+}
+
+// addressSite is a site that has only the nodes' addresses.
+type addressSite []place
+
+// Places implements [host.Site].
+func (all addressSite) Places() (out []host.Place) {
+	for _, p := range all {
+		out = append(out, host.Place{Name: p.Name, Client: p.Client, Peer: p.Peer})
+	}
+	return out
+}
+
+// Close implements [host.Site].
+func (addressSite) Close() error { return nil }
+
+// agentArrivals returns the agent's arrivals. Agents take arrivals in turn, so together they generate the same
+// schedule as a single process.
+func (x *Spec) agentArrivals(all bench.Arrivals) bench.Arrivals {
+	if x.Agent == 0 {
+		return all
+	}
+	skip := x.Agent - 1
+	return func() (due time.Duration, ok bool) {
+		for range skip {
+			if due, ok = all(); !ok {
+				return due, false
+			}
+		}
+		skip = x.Scenario.Load.Agents - 1
+		return all()
+	}
+}
+
+// share returns the agent's share of a count, such as the number of sessions.
+func (x *Spec) share(n int) int {
+	if x.Agent == 0 || n == 0 {
+		return n
+	}
+	of := x.Scenario.Load.Agents
+	return max(1, n*x.Agent/of-n*(x.Agent-1)/of)
+}

@@ -1,0 +1,70 @@
+package assembly
+
+import (
+	"errors"
+	"fmt"
+
+	"nines/adapters"
+	"nines/bench"
+	"nines/internal/existing/footprint"
+	"nines/internal/load/messaging"
+)
+
+// ReadOnly reports whether the trial must not write to its cluster.
+func (x *Spec) ReadOnly() bool { return x.Settings[adapters.ReadOnly] == "true" }
+
+// checkReadOnly rejects a read-only trial that would write.
+func (x *Spec) checkReadOnly() error {
+	switch value := x.Settings[adapters.ReadOnly]; {
+	case value == "" || value == "false":
+		return nil
+	case value != "true":
+		return fmt.Errorf("%s: %q: want true or false", adapters.ReadOnly, value)
+	case !x.Host().Shared:
+		return errors.New("read-only is for an existing cluster: add --endpoints")
+	case !x.Scenario.Load.None():
+		return errors.New("read-only sends only probes: set load.rate to 0, or remove read-only")
+	case HasMessages(x.Scenario):
+		return errors.New("the workload messages publishes, and read-only does not: remove one of them")
+	case x.Scenario.Probes.Once:
+		return errors.New("probes.once counts lost writes, and read-only sends none: remove one of them")
+	}
+	return nil
+}
+
+// readProbes is an endless source of reads of one key.
+type readProbes struct{ key uint64 }
+
+// Next implements [bench.Source].
+func (p readProbes) Next(op *bench.Op) bool {
+	*op = bench.Op{Kind: bench.Read, Key: p.key}
+	return true
+}
+
+// WriteVolume returns what the trial writes to an existing cluster, apart from a closed-loop load, whose
+// rate is unknown. ok is false if it writes to none.
+func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
+	s := x.Scenario
+	probes := s.Probes.Rate * float64(len(x.Nodes)) / 2
+	if HasMessages(s) { // every probe publishes
+		v = footprint.Volume{Rate: 2*probes + x.Facts().Rate, Queue: messaging.MaxBacklogBytes, ValueSize: int(s.Workload.ValueSize)}
+		return v, x.shared()
+	}
+	v = footprint.Volume{
+		Cost: x.Adapter.Footprint, Rate: probes + x.Facts().Rate*(1-s.Workload.Reads), Keys: uint64(len(x.Nodes)), ValueSize: int(s.Workload.ValueSize),
+	}
+	v.Keys++ // the key that checks the permission to write
+	if s.Probes.Once {
+		v.NewKeys = probes
+	}
+	if !s.Load.None() || s.Workload.Preload {
+		v.Keys += s.Workload.Keys
+	}
+	return v, x.shared() && !x.ReadOnly()
+}
+
+// NeedsQuotaGuard reports whether the trial could bring an existing cluster closer to its quota.
+func (x *Spec) NeedsQuotaGuard() bool {
+	v, writes := x.WriteVolume()
+	return writes && (!x.Scenario.Load.None() || !v.Negligible())
+}

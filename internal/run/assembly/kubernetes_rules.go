@@ -1,0 +1,85 @@
+package assembly
+
+import (
+	"slices"
+	"strconv"
+
+	"nines/adapters"
+	"nines/chaos"
+	"nines/internal/kube/rbac"
+)
+
+// KubernetesRules returns the permissions that trials need in their namespace. It does not cover the
+// user's own commands, and contacts no cluster.
+func KubernetesRules(trials ...Trial) []rbac.Rule {
+	var rules []rbac.Rule
+	for _, p := range trials {
+		if KubernetesUseOf(p) == InPods {
+			rules = slices.Concat(rules, p.podRules(), p.replacementRules())
+		}
+	}
+	return rbac.Merge(rules)
+}
+
+func allow(group, resource string, verbs ...string) rbac.Rule {
+	return rbac.Rule{Group: group, Resource: resource, Verbs: verbs}
+}
+
+func optional(r rbac.Rule) rbac.Rule {
+	r.Optional = true
+	return r
+}
+
+// podRules returns the permissions that a trial needs, except those for replacing pods.
+func (p Trial) podRules() []rbac.Rule {
+	if p.SelectsPods() {
+		return []rbac.Rule{allow("", "pods", "list", "watch")}
+	}
+	var needs chaos.Caps
+	for _, f := range p.Faults() {
+		needs |= f.Needs()
+	}
+	existing := adapters.Lodged(p.System.Settings)
+	privileged, _ := strconv.ParseBool(p.System.Settings["privileged"]) // Spec.Pods reports an invalid value
+	rules := []rbac.Rule{allow("batch", "jobs", "create", "patch", "delete"), allow("", "pods", "list", "watch"), optional(allow("", "events", "list"))}
+	if !existing {
+		rules = append(rules, allow("", "services", "create"), allow("apps", "statefulsets", "create"))
+	}
+	if privileged || p.Scenario.Load.Agents > 0 || needs&(chaos.CanCrash|chaos.CanStop|chaos.CanPause) != 0 {
+		exec := allow("", "pods/exec", "get", "create")
+		exec.Optional = existing && p.Scenario.Load.Agents == 0 // without exec, these faults are reported as not applicable
+		rules = append(rules, exec)
+	}
+	if privileged {
+		return append(rules, allow("", "pods", "create"))
+	}
+	if needs&(chaos.CanLink|chaos.CanLead) != 0 {
+		rules = append(rules, optional(allow("chaos-mesh.org", "networkchaos", "create", "list", "delete")))
+	}
+	if needs&chaos.CanDisk != 0 && !existing {
+		rules = append(rules, optional(allow("chaos-mesh.org", "iochaos", "create", "list", "delete")))
+	}
+	return rules
+}
+
+// replacementRules returns the permissions for the faults that replace pods.
+func (p Trial) replacementRules() (rules []rbac.Rule) {
+	budgets := allow("policy", "poddisruptionbudgets", "list")
+	budgets.Optional = !p.SelectsPods()
+	for _, f := range p.Faults() {
+		for _, how := range chaos.ReplacementsOf(f) {
+			switch {
+			case how == chaos.Deleted || how == chaos.ForceDeleted:
+				rules = append(rules, budgets, allow("", "pods", "delete"))
+			case how == chaos.Evicted:
+				rules = append(rules, budgets, allow("", "pods/eviction", "create"))
+			case p.SelectsPods(): // pods behind endpoints support no other replacement fault
+			case how == chaos.Drained:
+				rules = append(rules, budgets, allow("", "pods", "create", "delete"), allow("", "pods/eviction", "create"))
+			case how == chaos.RolledBy:
+				rules = append(rules, allow("apps", "statefulsets", "patch"))
+			}
+		}
+	}
+	return rules
+}

@@ -1,0 +1,146 @@
+package assembly
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/adapters"
+	"nines/bench"
+	"nines/bench/scenario"
+	"nines/internal/base/humanize"
+	"nines/workloads"
+)
+
+// A use says whether a cell sets a field to other than its default, and whether that has an effect.
+type use struct {
+	field   string
+	set     bool
+	ignored bool
+	why     string // why the field is ignored, and what would be right
+}
+
+// unusedFields warns of the fields that some cell sets, and every cell ignores.
+func (w *warnings) unusedFields(s *scenario.Scenario) {
+	defaults, err := scenario.Parse("defaults", []byte("systems: single"), Catalog())
+	if err != nil { // this scenario is always valid
+		return
+	}
+	var all []use
+	for _, c := range s.Cells() {
+		here := slices.Concat(workloadUses(c.Scenario, defaults), clusterUses(c.Scenario, defaults))
+		if all == nil {
+			all = here
+		}
+		for i, u := range here {
+			all[i].set = all[i].set || u.set
+			all[i].ignored = all[i].ignored && u.ignored
+		}
+	}
+	for _, u := range all {
+		if u.set && u.ignored {
+			w.inRun(u.field, "it has no effect%s", u.why)
+		}
+	}
+}
+
+func workloadOf(s *scenario.Scenario) workloads.Entry {
+	all := workloads.Catalog()
+	return all[slices.IndexFunc(all, func(e workloads.Entry) bool { return e.Name == s.Workload.Name })] // the parser has validated the name
+}
+
+func workloadUses(s, defaults *scenario.Scenario) []use {
+	k := &s.Workload
+	e := workloadOf(s)
+	distribution := workloads.Distribution(k.Distribution)
+	return []use{{
+		field:   "workload.theta",
+		set:     k.Theta != defaults.Workload.Theta,
+		ignored: distribution == workloads.Uniform || distribution == workloads.Hotspot,
+		why:     " on the distribution " + k.Distribution + ": remove it, or set distribution: zipfian",
+	}, {
+		field:   "workload.distribution",
+		set:     distribution != e.Distribution && distribution != workloads.Uniform,
+		ignored: k.Keys == 1,
+		why:     " on a single key: remove it, or raise workload.keys",
+	}, {
+		field:   "workload.cas",
+		set:     k.CAS > 0,
+		ignored: k.Reads == 1,
+		why:     ", because all operations are reads: want workload.reads below 1",
+	}, {
+		field:   "workload.value_size",
+		set:     k.ValueSize != defaults.Workload.ValueSize && k.ValueSize != bench.MinValueSize,
+		ignored: e.Txns() && e.Object != bench.Ranges,
+		why:     " on the workload " + e.Name + ", which writes only numbers: remove it",
+	}, {
+		field:   "workload.lease",
+		set:     k.Lease != e.Lease,
+		ignored: k.Lease > s.Warmup+s.Duration,
+		why:     ", because the load ends before any lock expires: want less than the duration of " + humanize.Span(s.Duration),
+	}, {
+		field:   "probes.once",
+		set:     s.Probes.Once,
+		ignored: s.Probes.Rate == 0,
+		why:     " without probes, so lost writes are not counted: want probes.rate above 0",
+	}}
+}
+
+func clusterUses(s, defaults *scenario.Scenario) []use {
+	var ownElection, ownHeartbeat []string
+	fixedSize, existing, elsewhere := true, true, true
+	for _, y := range s.Cast() {
+		sys, err := SystemOf(y)
+		if err != nil {
+			continue // the scenario was already validated
+		}
+		host := HostOf(s.Host, y.Name)
+		shared := host.Shared || adapters.Lodged(y.Settings)
+		if shared || hasOwnTimeout(&sys, y.Settings) {
+			ownElection = append(ownElection, y.Label)
+		}
+		if shared || hasOwnTimeout(&sys, nil) { // a setting for the timeout alone leaves the heartbeat to the scenario
+			ownHeartbeat = append(ownHeartbeat, y.Label)
+		}
+		fixedSize = fixedSize && sys.Nodes > 0 && y.Sizes == nil
+		existing = existing && shared
+		elsewhere = elsewhere && (shared || host.Listed || host.Name == Kubernetes)
+	}
+	const ownTiming = ": remove it, or use the system's own settings (see: nines list systems NAME)"
+	return []use{{
+		field:   "timing.election",
+		set:     s.Timing.Election != defaults.Timing.Election,
+		ignored: len(ownElection) > 0,
+		why:     " on " + humanize.All(ownElection) + ownTiming,
+	}, {
+		field:   "timing.heartbeat",
+		set:     s.Timing.Heartbeat != defaults.Timing.Heartbeat,
+		ignored: len(ownHeartbeat) > 0,
+		why:     " on " + humanize.All(ownHeartbeat) + ownTiming,
+	}, {
+		field:   "nodes",
+		set:     s.Nodes != defaults.Nodes && s.Nodes != NodesOf(s, s.Systems[0]),
+		ignored: fixedSize,
+		why:     ", because every system has a fixed size: remove it, or add a replicated system",
+	}, {
+		field:   "hosts",
+		set:     len(s.Hosts) > 0,
+		ignored: len(s.Hosts) > s.Nodes,
+		why:     fmt.Sprintf(" beyond the first %d of its %d machines: want nodes: %[2]d, or fewer machines", s.Nodes, len(s.Hosts)),
+	}, {
+		field:   "links",
+		set:     RoundTrip(s, s.Nodes) > 0 && s.Links.Profile != defaults.Links.Profile,
+		ignored: existing,
+		why:     " on an existing cluster, which has its own network: remove it",
+	}, {
+		field:   "disk.kind",
+		set:     s.Disk.Kind != defaults.Disk.Kind,
+		ignored: elsewhere,
+		why:     " on host " + s.Host + ", whose servers use their own disks: remove it",
+	}}
+}
+
+// hasOwnTimeout reports whether a system with these settings ignores the scenario's election timeout.
+func hasOwnTimeout(sys *adapters.System, settings map[string]string) bool {
+	p, err := sys.Prepare(sys.Effective(settings))
+	return err == nil && (p.OwnTiming || p.Notices > 0)
+}

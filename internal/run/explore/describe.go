@@ -1,0 +1,107 @@
+package explore
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"nines/bench"
+	"nines/internal/base/humanize"
+)
+
+// Conclusive reports whether most trials of a search ran and reached a verdict.
+func (s *State) Conclusive() bool {
+	c := &s.Coverage
+	return c.Trials-c.Inconclusive > c.Inconclusive+c.NotRun
+}
+
+// Headline states the result of a search.
+func (s *State) Headline() string {
+	result := "no finding"
+	switch n := len(s.Violations()); {
+	case n > 0:
+		result = humanize.Count(n, "finding")
+	case !s.Conclusive():
+		result = "inconclusive, because too few trials reached a verdict; no finding"
+	}
+	return fmt.Sprintf("%s: %s in %s (%s, seed %d).", s.System, result, humanize.Count(s.Coverage.Trials, "trial"), humanize.Took(s.Spent), s.Seed)
+}
+
+// History says how a finding was found and shrunk, and how well it reproduces.
+func (f *Finding) History() string {
+	text := fmt.Sprintf("Found in trial %d, after %s.", f.Trial, humanize.Took(f.After))
+	switch {
+	case f.Runs == 0:
+		text += " There was no time to repeat it."
+	case f.Deterministic && f.Reproduced == f.Runs:
+		text += " It reproduces in every run."
+	default:
+		text += fmt.Sprintf(" It reproduced in %d of %s.", f.Reproduced, humanize.Count(f.Runs, "run"))
+	}
+	if !f.Shrunk {
+		text += " Shrinking was cut short."
+	}
+	switch n := len(f.Plan.Faults); {
+	case n == 0:
+		return text + " No fault is needed."
+	case n == f.OriginalFaults:
+		return text + " Its faults:"
+	default:
+		return text + fmt.Sprintf(" Shrunk from %d faults to %d:", f.OriginalFaults, n)
+	}
+}
+
+// Omissions says which supported faults the search leaves out, or returns "".
+func (s *Space) Omissions() string {
+	var reasons []string
+	for _, o := range s.omitted {
+		reasons = append(reasons, humanize.All(o.kinds)+", because "+o.why)
+	}
+	if reasons == nil {
+		return ""
+	}
+	return "Left out unless included: " + strings.Join(reasons, "; ") + "."
+}
+
+// Covered describes what the trials of a search exercised, in paragraphs.
+func (s *Space) Covered(state *State) (paragraphs []string) {
+	c := &state.Coverage
+	if c.Trials > 0 {
+		injections := 0
+		for _, n := range c.Faults {
+			injections += n
+		}
+		counts := []string{humanize.Count(c.Requests, "successful request"), fmt.Sprintf("%s of %s", humanize.Count(injections, "fault"), humanize.Count(len(c.Faults), "kind"))}
+		for _, e := range []struct {
+			kind bench.EventKind
+			noun string
+		}{{bench.EventLeader, "election"}, {bench.EventRestarted, "restart"}, {bench.EventInstalled, "snapshot transfer"}} {
+			if n := c.Events[string(e.kind)]; n > 0 {
+				counts = append(counts, humanize.Count(n, e.noun))
+			}
+		}
+		sizes := humanize.All(slices.Sorted(maps.Keys(c.Nodes))) + " nodes"
+		if sizes == "1 nodes" {
+			sizes = "1 node"
+		}
+		paragraphs = append(paragraphs, fmt.Sprintf("Covered: %s, on clusters of %s with %s. Progress was checked in %s.",
+			humanize.All(counts), sizes, humanize.Count(len(c.Workloads), "workload"), humanize.Count(c.Liveness, "trial")))
+	}
+	if missed := slices.DeleteFunc(slices.Clone(s.Kinds), func(k string) bool { return c.Faults[k] > 0 }); len(missed) > 0 && c.Trials > 0 {
+		paragraphs = append(paragraphs, "Not reached: "+humanize.All(missed)+".")
+	}
+	if text := s.Omissions(); text != "" {
+		paragraphs = append(paragraphs, text)
+	}
+	if c.Inconclusive > 0 {
+		paragraphs = append(paragraphs, fmt.Sprintf("A check reached no verdict in %s. In the last: %s", humanize.Count(c.Inconclusive, "trial"), state.Inconclusive))
+	}
+	if c.NotRun > 0 {
+		paragraphs = append(paragraphs, fmt.Sprintf("%s did not start. In the last: %s", humanize.Count(c.NotRun, "further trial"), state.NotRun))
+	}
+	if len(state.Violations()) == 0 && state.Conclusive() {
+		paragraphs = append(paragraphs, "This does not show that the system is correct. A longer search, or another seed, tries other trials.")
+	}
+	return paragraphs
+}

@@ -1,0 +1,220 @@
+package explore
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/threshold"
+	"nines/bench"
+	"nines/chaos"
+	"nines/internal/base/failuretext"
+	"nines/results"
+)
+
+// A Class says what a symptom means for the system.
+type Class string
+
+// The classes, most severe first.
+const (
+	Safety    Class = "safety"    // a guarantee is broken
+	Liveness  Class = "liveness"  // the system stops working
+	Threshold Class = "threshold" // a threshold of the user's is breached
+	Allowed   Class = "allowed"   // an anomaly that the system does not rule out; it is no finding
+)
+
+// A Symptom is something wrong in one trial.
+type Symptom struct {
+	Class Class `json:"class"`
+	// Kind identifies the check that failed. Symptoms of the same kind count as the same finding.
+	Kind  string `json:"kind"`
+	Title string `json:"title"`
+	Why   string `json:"why"`
+	// Allowed is the reason if the class is Allowed.
+	Allowed string `json:"allowed,omitempty"`
+}
+
+// An Outcome is the result of one trial.
+type Outcome struct {
+	Symptoms []Symptom
+	// NotRun says why the cluster never got its load, or why the scenario was refused.
+	NotRun        string
+	Inconclusive  string // why a check reached no verdict
+	Coverage      Coverage
+	Deterministic bool // the same scenario gives the same history
+	// Followers has the node that each step with the target follower hit, by the step's index.
+	Followers map[int]string
+}
+
+// Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
+func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcome {
+	f := &in.Facts
+	if f.Failure != "" && len(in.Faults) == 0 && (len(in.Samples) == 0 && !f.Cut || strings.HasPrefix(f.Failure, failuretext.NotAvailable)) ||
+		strings.Contains(f.Failure, failuretext.UnsupportedRequest) {
+		return Outcome{NotRun: f.Failure}
+	}
+	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults)}
+	var checks []analysis.Check
+	if len(thresholds) == 0 {
+		checks = analysis.Checks(in)
+	} else {
+		s := analysis.Analyze(in, analysis.Options{})
+		checks, o.Symptoms = s.Checks, breaches(s, thresholds)
+	}
+	for _, c := range checks {
+		if s, ok := symptomOf(&c); ok {
+			o.Symptoms = append(o.Symptoms, s)
+		} else if c.Verdict == analysis.VerdictUnknown {
+			o.Coverage.Inconclusive, o.Inconclusive = 1, c.Name+": "+c.Why
+		}
+	}
+	if f.Failure != "" {
+		o.Symptoms = append(o.Symptoms, failure(f.Failure))
+	} else if s, tested := stall(&in, timeout); tested {
+		if o.Coverage.Liveness = 1; s != nil {
+			o.Symptoms = append(o.Symptoms, *s)
+		}
+	}
+	if i := slices.IndexFunc(o.Symptoms, mayBeSlowness); i >= 0 && f.SaturatedCPUs() {
+		o.Coverage.Inconclusive, o.Inconclusive = 1, "the CPUs were saturated, which may be why "+o.Symptoms[i].Why
+		o.Symptoms = slices.DeleteFunc(o.Symptoms, mayBeSlowness)
+	}
+	if i := slices.IndexFunc(in.Faults, func(f bench.Interval) bool { return rolesOf(&f)&membership != 0 && f.Error != "" }); i >= 0 {
+		o.Symptoms = slices.DeleteFunc(o.Symptoms, func(s Symptom) bool { return s.Class == Liveness && s.Kind != crashKind })
+		o.Coverage.Inconclusive, o.Inconclusive = 1, "a change of membership failed, which may have left a node outside the cluster: "+in.Faults[i].Error
+	}
+	if s, ok := exit(&in); ok {
+		o.Symptoms = slices.Insert(o.Symptoms, 0, s) // it is the cause of other liveness symptoms
+	}
+	order := []Class{Safety, Liveness, Threshold, Allowed}
+	slices.SortStableFunc(o.Symptoms, func(a, b Symptom) int { return slices.Index(order, a.Class) - slices.Index(order, b.Class) })
+	return o
+}
+
+func symptomOf(c *analysis.Check) (Symptom, bool) {
+	s := Symptom{Kind: c.Name, Title: cmp.Or(c.Anomaly, "the "+c.Name+" check failed"), Why: c.Finding()}
+	switch {
+	case c.Verdict == analysis.VerdictIllegal:
+		s.Class = Safety
+	case c.Observed == analysis.VerdictIllegal:
+		s.Class, s.Kind, s.Allowed = Allowed, "allowed-"+c.Name, c.Waiver
+	case c.Verdict == analysis.VerdictUnknown && c.Anomaly == analysis.AnomalyNeverCameBack:
+		s.Class, s.Kind = Liveness, noRecovery
+	case c.Verdict == analysis.VerdictUnknown && c.Anomaly == analysis.AnomalyNotConverged:
+		s.Class, s.Kind = Liveness, noConvergence
+	default:
+		return Symptom{}, false
+	}
+	return s, true
+}
+
+// Crashed returns the outcome of a trial whose process ended abruptly.
+func Crashed(cause string) Outcome {
+	return Outcome{Symptoms: []Symptom{crashed(cause)}, Coverage: Coverage{Trials: 1}}
+}
+
+const (
+	crashKind     = "crash"
+	noConvergence = "no-convergence"
+	noHealing     = "no-healing"
+)
+
+// mayBeSlowness reports whether a correct system can show the symptom if it only runs too slowly.
+func mayBeSlowness(s Symptom) bool {
+	return slices.Contains([]string{noProgress, noRecovery, noConvergence, noHealing}, strings.TrimPrefix(s.Kind, "allowed-"))
+}
+
+func crashed(cause string) Symptom {
+	return Symptom{Class: Liveness, Kind: crashKind, Title: "the trial crashed or hung", Why: cause}
+}
+
+func failure(text string) Symptom {
+	text, _, _ = strings.Cut(text, "\ngoroutine ")
+	switch {
+	case strings.Contains(text, failuretext.NotHealed):
+		return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: text}
+	case strings.HasPrefix(text, "load: ") || strings.HasPrefix(text, "read back: ") || strings.HasPrefix(text, "stop the cluster: "):
+		return Symptom{Class: Liveness, Kind: "protocol", Title: "a node or its client broke the protocol", Why: text}
+	}
+	return crashed(text)
+}
+
+// exit finds a node that stopped by itself. Stopping is the right response to a disk that fails, and a server
+// with a restart policy may rely on it.
+func exit(in *analysis.Input) (s Symptom, found bool) {
+	for _, e := range in.Events {
+		excused := func(f bench.Interval) bool {
+			return f.Start <= e.At && slices.Contains(f.Nodes, e.Node) && rolesOf(&f)&disk != 0
+		}
+		if e.Kind != bench.EventFailed || slices.ContainsFunc(in.Faults, excused) {
+			continue
+		}
+		detail, _, _ := strings.Cut(e.Detail, "\n")
+		why := fmt.Sprintf("%s stopped by itself at %.3f s: %s", e.Node, e.At.Seconds(), detail)
+		if !strings.Contains(detail, failuretext.WillRestart) {
+			return Symptom{Class: Liveness, Kind: "exit", Title: "a node exited", Why: why}, true
+		}
+		if !found {
+			s, found = Symptom{Class: Allowed, Kind: "allowed-exit", Title: "a node exited", Why: why, Allowed: "the server is restarted after a failure"}, true
+		}
+	}
+	return s, found
+}
+
+func breaches(s analysis.Summary, thresholds []string) (all []Symptom) {
+	s.Valid, s.InvalidMetrics = true, nil // a short trial with overlapping faults never has a valid baseline
+	for i, text := range thresholds {
+		t, err := threshold.Parse(text)
+		if err != nil { // the scenario parser has checked it
+			continue
+		}
+		for _, r := range t.Evaluate([]analysis.Summary{s}, nil) {
+			if r.Status == threshold.Fail {
+				all = append(all, Symptom{Class: Threshold, Kind: fmt.Sprint("threshold-", i+1), Title: "breach of " + text, Why: r.Subject + ": " + r.Detail})
+				break
+			}
+		}
+	}
+	return all
+}
+
+func kindsOf(f *bench.Interval) []string {
+	parsed, err := chaos.Parse(f.Fault)
+	if err != nil { // the text was printed from a fault
+		return nil
+	}
+	kinds := chaos.KindsOf(parsed)
+	if chaos.PointOf(parsed) != "" {
+		kinds = append(kinds, failpoint)
+	}
+	return kinds
+}
+
+// rolesOf returns the roles that any part of an injected fault has.
+func rolesOf(f *bench.Interval) (roles role) {
+	for _, name := range kindsOf(f) {
+		if t := templateOf(name); t != nil {
+			roles |= t.role
+		}
+	}
+	return roles
+}
+
+// followers returns the nodes that the target follower stood for, where the record shows that.
+func followers(faults []bench.Interval) map[int]string {
+	found := make(map[int]string)
+	for _, f := range faults {
+		_, args, _ := strings.Cut(f.Fault, "(")
+		switch _, seen := found[f.Step]; {
+		case seen || len(f.Nodes) == 0:
+		case strings.HasPrefix(args, "follower"):
+			found[f.Step] = f.Nodes[0]
+		case strings.HasPrefix(args, "leader") && strings.Contains(args, "follower") && len(f.Nodes) == 2:
+			found[f.Step] = f.Nodes[1]
+		}
+	}
+	return found
+}

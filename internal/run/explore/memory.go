@@ -1,0 +1,153 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"nines/adapters"
+	"nines/analysis"
+	"nines/bench"
+	"nines/bench/scenario"
+	"nines/bench/trial"
+	"nines/internal/run/assembly"
+	"nines/internal/run/preflight"
+	"nines/internal/run/virtualtime"
+	"nines/results"
+)
+
+// A Job is one trial to run.
+type Job struct {
+	Scenario        string
+	ProgressTimeout time.Duration
+	// Keep is where to create a results directory for the trial, if [Job.Keeps] its outcome.
+	Keep  string
+	Want  string   // the kind of symptom to keep; if empty, any that is new
+	Known []string // the kinds that are not new
+}
+
+// Keeps returns the symptom for which a trial is worth keeping, or nil. A new symptom beside a known
+// finding is taken to have the same cause.
+func (j *Job) Keeps(o *Outcome) *Symptom {
+	known := func(s Symptom) bool { return slices.Contains(j.Known, s.Kind) }
+	explained := slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Class != Allowed && known(s) })
+	for i, s := range o.Symptoms {
+		if s.Kind == j.Want || j.Want == "" && !explained && !known(s) {
+			return &o.Symptoms[i]
+		}
+	}
+	return nil
+}
+
+// Command returns the command that repeats the trial of a finding, in its directory.
+func Command() []string { return []string{"nines", "run", ScenarioFile} }
+
+// A Runner runs trials. It returns an error only if the search cannot go on.
+type Runner interface {
+	Run(ctx context.Context, j Job) (Outcome, error)
+	// Parallel returns how many calls of Run may be in progress at once.
+	Parallel() int
+}
+
+// Memory is a [Runner] that runs trials in virtual time in this process, and writes no file for those that
+// it does not keep.
+type Memory struct {
+	own     []adapters.System
+	catalog scenario.Catalog
+	stuck   func(error)
+}
+
+// NewMemory returns a runner for the built-in systems and the given ones. stuck is called if a trial hangs,
+// and must end the process.
+func NewMemory(stuck func(error), own ...adapters.System) *Memory {
+	return &Memory{own, preflight.Catalog(own...), stuck}
+}
+
+// InMemory returns a [Memory] runner that has the system of the space.
+func (s *Space) InMemory(stuck func(error)) *Memory { return NewMemory(stuck, s.options.Own...) }
+
+// Parallel implements [Runner]. A trial in virtual time needs the process to itself.
+func (*Memory) Parallel() int { return 1 }
+
+// hangTimeout is how long a trial may make no progress. Trials of a search take milliseconds.
+const hangTimeout = 15 * time.Second
+
+// Run implements [Runner].
+func (m *Memory) Run(_ context.Context, j Job) (Outcome, error) {
+	s, err := scenario.Parse("scenario", []byte(j.Scenario), m.catalog)
+	if err != nil {
+		return Outcome{NotRun: err.Error()}, nil
+	}
+	x, err := specify(assembly.List(s)[0], m.own)
+	if err != nil {
+		return Outcome{NotRun: err.Error()}, nil
+	}
+	cfg, logs, err := x.ConfigInMemory()
+	if err != nil {
+		return Outcome{NotRun: err.Error()}, nil
+	}
+	h := new(history)
+	cfg.Recorder, cfg.Txns = h, h
+	// Package synctest uses only the name and the output of a test, which may be empty unless it fails.
+	bubble := virtualtime.Bubble{T: new(testing.T), Timeout: hangTimeout, Stuck: m.stuck}
+	r, err := bubble.Run(cfg)
+	if err != nil {
+		return Outcome{}, err
+	}
+	o := Judge(analysis.Input{Facts: r.Facts, Samples: h.samples, Txns: h.txns, Faults: r.Faults, Events: r.Events}, j.ProgressTimeout, s.Thresholds)
+	if j.Keep != "" && j.Keeps(&o) != nil {
+		if err := h.save(j.Keep, x, r, logs); err != nil {
+			return o, fmt.Errorf("keep a trial: %w", err)
+		}
+	}
+	return o, nil
+}
+
+// A history records a trial in memory.
+type history struct {
+	samples []bench.Sample
+
+	mu   sync.Mutex
+	txns []bench.TxnRecord
+}
+
+// Record implements [bench.Recorder].
+func (h *history) Record(batch []bench.Sample) error {
+	h.samples = append(h.samples, batch...)
+	return nil
+}
+
+// RecordTxn implements [bench.TxnRecorder].
+func (h *history) RecordTxn(r bench.TxnRecord) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.txns = append(h.txns, r)
+	return nil
+}
+
+// save writes the trial as the only one of a new results directory.
+func (h *history) save(dir string, x *assembly.Spec, r trial.Result, logs *assembly.Logs) error {
+	files, err := x.BeginAlone(dir, Command()...)
+	if err != nil {
+		return err
+	}
+	err = errors.Join(files.Samples.Record(h.samples), logs.Save(filepath.Join(files.Dir(), results.NodesDir)))
+	if r.Facts.Txns && err == nil {
+		var txns bench.TxnRecorder
+		txns, err = files.Txns()
+		for i := 0; i < len(h.txns) && err == nil; i++ {
+			err = txns.RecordTxn(h.txns[i])
+		}
+	}
+	if err != nil {
+		return errors.Join(err, files.Discard(err.Error()), os.RemoveAll(dir))
+	}
+	_, err = files.Finish(r.Facts, r.Faults, r.Events)
+	return err
+}

@@ -1,0 +1,81 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"nines/adapters"
+	"nines/bench/scenario"
+	"nines/internal/base/tree"
+	"nines/internal/run/preflight"
+)
+
+// Options say what to search.
+type Options struct {
+	// Scenario has the system, and the values of the fields that Given names. The search leaves those alone.
+	Scenario *scenario.Scenario
+	System   scenario.System
+	Given    []string
+	Own      []adapters.System // systems that are not built in
+
+	// Only replaces the default kinds of fault, Include adds to them, and Exclude removes from them.
+	Only, Include, Exclude []string
+	// Volatile means that the nodes keep their state only in memory, whatever they guarantee.
+	Volatile bool
+	// Plain turns off everything but uniformly random faults. It is the baseline of the benchmarks.
+	Plain bool
+}
+
+// Placeholders returns the overrides that stand for a search's own fields while the given ones are validated, so
+// that a threshold can refer to faults and to lost writes.
+func Placeholders(given []string) []scenario.Set {
+	sets := []scenario.Set{{Path: "faults", Value: "[" + placeholder.String() + "]"}}
+	if !slices.Contains(given, "probes.once") {
+		sets = append(sets, scenario.Set{Path: "probes.once", Value: "on"})
+	}
+	return sets
+}
+
+// placeholder is a fault that every system supports.
+var placeholder = Fault{At: 2 * time.Second, For: time.Second, Parts: []string{`mark("fault")`}}
+
+// ParseOptions returns the options for the text of a scenario and its overrides, with its first system.
+func ParseOptions(text string, sets []scenario.Set, own []adapters.System) (o Options, err error) {
+	if root, err := tree.Parse("scenario", []byte(text)); err == nil && root != nil { // scenario.Parse reports an error
+		for i := 0; i+1 < len(root.Content); i += 2 {
+			section, value := root.Content[i].Value, tree.Resolve(root.Content[i+1])
+			if value.ShortTag() != "!!map" {
+				o.Given = append(o.Given, section)
+			}
+			for j := 0; value.ShortTag() == "!!map" && j < len(value.Content); j += 2 {
+				o.Given = append(o.Given, section+"."+value.Content[j].Value)
+			}
+		}
+	}
+	for _, set := range sets {
+		o.Given = append(o.Given, set.Path)
+	}
+	if err := CheckGiven(o.Given); err != nil {
+		return o, err
+	}
+	if o.Scenario, err = scenario.Parse("scenario", []byte(text), preflight.Catalog(own...), append(Placeholders(o.Given), sets...)...); err == nil {
+		o.System, o.Own = o.Scenario.Systems[0], own
+	}
+	return o, err
+}
+
+// CheckGiven refuses the fields that a user cannot set.
+func CheckGiven(paths []string) error {
+	for _, path := range paths {
+		for _, own := range []string{"faults", "duration", "matrix", "repeat"} {
+			if within(path, own) {
+				return fmt.Errorf("%s cannot be set in a search, which chooses the faults and the length of each trial and runs it once: remove it", own)
+			}
+		}
+		if path == "load.agents" {
+			return fmt.Errorf("%s cannot be set in a search, whose loads are light: remove it", path)
+		}
+	}
+	return nil
+}

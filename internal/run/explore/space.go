@@ -1,0 +1,256 @@
+package explore
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/adapters"
+	"nines/bench"
+	"nines/bench/scenario"
+	"nines/internal/run/assembly"
+	"nines/internal/run/preflight"
+	"nines/workloads"
+)
+
+// A Space is the trials that a search of one system can run.
+type Space struct {
+	Label   string
+	Virtual bool
+	Kinds   []string // the kinds of fault that it injects
+	// ProgressTimeout is how long a healthy majority may acknowledge no write.
+	ProgressTimeout time.Duration
+
+	options   Options
+	omitted   []omission
+	given     []scenario.Set // the fields that the user has set
+	system    scenario.Set
+	snapshots []scenario.Set // replacements for system, with which a server takes or sends snapshots often
+	unit      time.Duration  // the system's timeout for detecting a failure, which scales all times
+	sizes     []int
+	workloads [][]scenario.Set
+	points    []string
+	slow      bool // the system takes only a light load
+	driven    bool // the client is a driver
+	scripted  bool // the nodes are Maelstrom nodes
+}
+
+// assumedTimeout stands for the timeout of a system that does not tell it. Maelstrom's Raft demos take up to
+// this long.
+const assumedTimeout = 4 * time.Second
+
+// NewSpace finds out what the system and its host support.
+func NewSpace(o Options) (*Space, error) {
+	one := *o.Scenario
+	one.Systems = []scenario.System{o.System}
+	trial := assembly.List(&one)[0]
+	host := trial.Host()
+	if !host.Boxed && host.Name != assembly.Hosts()[0].Name {
+		return nil, fmt.Errorf("a search starts many fresh clusters on this machine, so it cannot use the host %s: remove host", host.Name)
+	}
+	x, err := specify(trial, o.Own)
+	if err != nil {
+		return nil, err
+	}
+	s := &Space{Label: o.System.Label, options: o, points: x.Adapter.Points}
+	s.Virtual = host.Virtual && (!s.isGiven("time") || trial.Virtual())
+	s.scripted = x.Adapter.FileText() != nil && !x.Adapter.RunsOverSSH()
+	s.driven = x.Adapter.HasDriver()
+	s.slow = s.scripted || x.Adapter.ProbeRate() > 0
+	s.unit = cmp.Or(x.Facts().Election, assumedTimeout)
+	if s.ProgressTimeout = 30 * s.unit; !s.Virtual { // a shorter wait allows more trials, and a server fails over within a few timeouts
+		s.ProgressTimeout = 15*time.Second + 4*s.unit
+	}
+	if s.given, s.system, err = givenFields(&one, o.Given); err != nil {
+		return nil, err
+	}
+	if err := s.chooseSnapshots(one); err != nil {
+		return nil, err
+	}
+	s.sizes = s.clusterSizes(x)
+	if err := s.chooseKinds(x, host.Caps); err != nil {
+		return nil, err
+	}
+	return s, s.chooseWorkloads()
+}
+
+func specify(t assembly.Trial, own []adapters.System) (*assembly.Spec, error) {
+	if i := slices.IndexFunc(own, func(s adapters.System) bool { return s.Name == t.System.Name }); i >= 0 {
+		return assembly.SpecifyWith(t, own[i])
+	}
+	return assembly.Specify(t)
+}
+
+// givenFields returns the values of the given fields, and the field systems.
+func givenFields(s *scenario.Scenario, paths []string) (given []scenario.Set, system scenario.Set, err error) {
+	all, err := s.Sets()
+	for _, set := range all {
+		switch {
+		case within(set.Path, "systems"):
+			system = set
+			if y := s.Systems[0]; set.Value == fmt.Sprintf("{system: %s, label: %[1]s}", y.Name) {
+				system.Value = y.Name
+			}
+		case set.Path == "name" || set.Path == "seed":
+		case slices.ContainsFunc(paths, func(p string) bool { return within(set.Path, p) || within(p, set.Path) }):
+			given = append(given, set)
+		}
+	}
+	return given, system, err
+}
+
+// snapshotConfigs has the lines of configuration that bring a server's snapshots into a short trial.
+var snapshotConfigs = map[string][]string{
+	"etcd":      {"snapshot-count: 10", "snapshot-count: 100"},
+	"zookeeper": {"snapCount=10", "snapCount=100"},
+	"redis":     {"repl-backlog-size 16kb"},
+	"valkey":    {"repl-backlog-size 16kb"},
+}
+
+// chooseSnapshots leaves a server alone whose configuration the user has given.
+func (s *Space) chooseSnapshots(one scenario.Scenario) error {
+	y := one.Systems[0]
+	if len(y.Overrides) > 0 || y.Definition != "" {
+		return nil
+	}
+	for _, config := range snapshotConfigs[y.Name] {
+		y.Overrides = map[string]scenario.Override{"": {Config: config + "\n"}}
+		one.Systems = []scenario.System{y}
+		_, system, err := givenFields(&one, nil)
+		if err != nil {
+			return err
+		}
+		s.snapshots = append(s.snapshots, system)
+	}
+	return nil
+}
+
+// isGiven reports whether the user has set one of the fields, or a field below it.
+func (s *Space) isGiven(fields ...string) bool {
+	return slices.ContainsFunc(s.options.Given, func(path string) bool {
+		return slices.ContainsFunc(fields, func(f string) bool { return within(path, f) || within(f, path) })
+	})
+}
+
+func (s *Space) clusterSizes(x *assembly.Spec) []int {
+	if x.Adapter.Nodes > 0 || s.isGiven("nodes") || s.options.Scenario.Links.RTT != nil {
+		return []int{len(x.Nodes)}
+	}
+	sizes := slices.DeleteFunc([]int{3, 5}, func(n int) bool { return x.Ready.Fits != nil && x.Ready.Fits(n) != nil })
+	if len(sizes) == 0 {
+		return []int{len(x.Nodes)}
+	}
+	return sizes
+}
+
+// chooseWorkloads keeps the workloads that the scenario parser accepts for the system.
+func (s *Space) chooseWorkloads() (err error) {
+	names := workloads.Names()
+	switch {
+	case s.isGiven("workload.name"):
+		names = []string{s.options.Scenario.Workload.Name}
+	case s.scripted || s.options.Plain: // a Maelstrom node implements one workload, and cannot be asked which
+		names = []string{registers}
+	}
+	unknown := s.driven && !s.isGiven("workload.name") // every driver has reads and writes, but it cannot be asked for more
+	catalog := preflight.Catalog(s.options.Own...)
+	for _, name := range names {
+		for _, variant := range workloadVariants(name) {
+			if unknown && !onlyReadsAndWrites(variant) {
+				continue
+			}
+			if _, failed := scenario.Parse("scenario", []byte(s.Scenario(s.typical(variant))), catalog); failed != nil {
+				err = cmp.Or(err, failed)
+				continue
+			}
+			s.workloads = append(s.workloads, variant)
+		}
+	}
+	if len(s.workloads) == 0 {
+		return errors.Join(errors.New("no workload of the search fits these settings"), err)
+	}
+	return nil
+}
+
+func onlyReadsAndWrites(variant []scenario.Set) bool {
+	all := workloads.Catalog()
+	w := &all[slices.IndexFunc(all, func(e workloads.Entry) bool { return e.Name == variant[0].Value })]
+	return slices.Equal(w.Kinds(0), []bench.Kind{bench.Read, bench.Write}) && !slices.ContainsFunc(variant, func(s scenario.Set) bool { return s.Path == "workload.cas" })
+}
+
+// Typical returns a plan that is valid, for estimates.
+func (s *Space) Typical() Plan { return s.typical(s.workloads[0]) }
+
+func (s *Space) typical(workload []scenario.Set) Plan {
+	return Plan{
+		Seed: 1, Nodes: s.sizes[0], Duration: 20 * time.Second, Rate: s.rate(10), Probes: 5, Required: append(s.constants(), workload...),
+		Faults: []Fault{placeholder},
+	}
+}
+
+// rate returns the given rate, or 0 if the user's fields leave no room for one.
+func (s *Space) rate(wanted int) int {
+	if s.isGiven("load.rate", "load.schedule") || s.options.Scenario.Load.Arrivals == scenario.Closed {
+		return 0
+	}
+	return wanted
+}
+
+// constants returns the fields that all trials share.
+func (s *Space) constants() []scenario.Set {
+	sets := []scenario.Set{{Path: "warmup", Value: "0s"}, {Path: "settle", Value: max(time.Minute, s.ProgressTimeout).String()}}
+	if len(s.options.Scenario.Thresholds) > 0 { // a threshold may be about lost writes
+		sets = append(sets, scenario.Set{Path: "probes.once", Value: "on"})
+	}
+	if s.Virtual {
+		sets = append(sets, scenario.Set{Path: "time", Value: string(scenario.Virtual)})
+	}
+	return sets
+}
+
+// Scenario returns the scenario file of a plan. It contains the text of a system file, so that all trials
+// test the same system.
+func (s *Space) Scenario(p Plan) string { return s.text(p, s.system) }
+
+// File returns the scenario of a finding, for a person to read and run. It names the system file if that is
+// unchanged. If the finding is a lack of progress, a threshold makes the run fail.
+func (s *Space) File(f *Finding) string {
+	system, y, p := s.system, s.options.System, f.Plan
+	if strings.HasPrefix(f.Why, noWrite) && !s.isGiven("thresholds") {
+		p.Required = append(slices.Clone(p.Required), scenario.Set{Path: "thresholds", Value: fmt.Sprintf("[\"write_downtime < %v\"]", s.ProgressTimeout)})
+	}
+	if text, err := os.ReadFile(y.Name); err == nil && y.Definition != "" && string(text) == y.Definition {
+		one := *s.options.Scenario
+		y.Definition = ""
+		one.Systems = []scenario.System{y}
+		if _, short, err := givenFields(&one, nil); err == nil {
+			system = short
+		}
+	}
+	return fmt.Sprintf("# %s: %s\n%s", s.Label, f.Title, s.text(p, system))
+}
+
+func (s *Space) text(p Plan, system scenario.Set) string {
+	sets := append([]scenario.Set{{Path: "name", Value: "finding"}, system}, s.given...)
+	for _, set := range p.sets() {
+		switch {
+		case set.Path == system.Path:
+			sets[1] = set
+		case set.Path == "seed" || !s.isGiven(set.Path):
+			sets = append(sets, set)
+		}
+	}
+	var b strings.Builder
+	writeFields(&b, sets)
+	if len(p.Faults) > 0 {
+		b.WriteString("faults:\n")
+	}
+	for _, f := range p.Faults {
+		fmt.Fprintf(&b, "  - %v\n", f)
+	}
+	return b.String()
+}

@@ -1,0 +1,176 @@
+package explore
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"nines/bench/scenario"
+	"nines/chaos"
+	"nines/internal/run/preflight"
+	"nines/internal/test/golden"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func newSpace(text string, change func(*Options)) (*Space, error) {
+	o, err := ParseOptions(text, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	change(&o)
+	return NewSpace(o)
+}
+
+// spaceOf returns the space of a system, with further lines of a scenario.
+func spaceOf(t testing.TB, system string, lines ...string) *Space {
+	t.Helper()
+	s, err := newSpace("systems: ["+system+"]\n"+strings.Join(lines, "\n"), func(*Options) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+var catalog = sync.OnceValue(func() scenario.Catalog { return preflight.Catalog() })
+
+func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {
+	t.Helper()
+	parsed, err := scenario.Parse("plan", []byte(s.Scenario(p)), catalog())
+	if err != nil {
+		t.Fatalf("%v in:\n%s", err, s.Scenario(p))
+	}
+	return parsed
+}
+
+func TestPlansAreOrdinaryScenarios(t *testing.T) {
+	t.Parallel()
+	for _, system := range []string{"etcdraft", "paxos", "2pc", "single", "etcd", "patroni"} {
+		s, used := spaceOf(t, system), make(map[string]bool)
+		for n := range uint64(600) {
+			p := s.Plan(1, n)
+			if n < 60 {
+				parsePlan(t, s, p)
+			}
+			for _, f := range p.Faults {
+				parsed, _ := chaos.Parse(f.Text())
+				for _, kind := range chaos.KindsOf(parsed) {
+					used[kind] = true
+				}
+				used[failpoint] = used[failpoint] || chaos.PointOf(parsed) != ""
+			}
+		}
+		for _, k := range templates {
+			if used[k.name] != slices.Contains(s.Kinds, k.name) {
+				t.Errorf("%s: %s is used: %t; the kinds are %v", system, k.name, used[k.name], s.Kinds)
+			}
+		}
+		if !reflect.DeepEqual(s.Plan(1, 5), s.Plan(1, 5)) || reflect.DeepEqual(s.Plan(1, 5), s.Plan(2, 5)) || reflect.DeepEqual(s.Plan(1, 2), s.Plan(2, 1)) {
+			t.Errorf("%s: a plan must depend on the seed and the trial, and on nothing else", system)
+		}
+	}
+}
+
+// A new kind of fault must get a template, or be listed here.
+func TestEveryKindHasATemplate(t *testing.T) {
+	notSearched := []string{"delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark"}
+	for _, k := range chaos.Kinds() {
+		if (templateOf(k.Name) == nil) != slices.Contains(notSearched, k.Name) {
+			t.Errorf("the kind %s", k.Name)
+		}
+	}
+}
+
+func TestGivenFieldsStay(t *testing.T) {
+	t.Parallel()
+	s := spaceOf(t, "{system: raft, prevote: true}", "nodes: 4", "timing: {election: 300ms}", "workload: {name: bank, accounts: 5}",
+		"load: {rate: 7, policy: 'two-choices + retry(tries=2, budget=10%)'}", `thresholds: ["lost_writes == 0"]`)
+	for n := range uint64(40) {
+		got := parsePlan(t, s, s.Plan(1, n))
+		if got.Nodes != 4 || got.Timing.Election.Milliseconds() != 300 || got.Workload.Accounts != 5 || got.Load.Rate != 7 ||
+			!strings.Contains(got.Load.Policy, "tries=2") || got.Systems[0].Settings["prevote"] != "true" || len(got.Thresholds) != 1 {
+			t.Fatalf("a given field has changed:\n%s", s.Scenario(s.Plan(1, n)))
+		}
+	}
+}
+
+func TestServersGetFrequentSnapshots(t *testing.T) {
+	t.Parallel()
+	for system, want := range map[string][]string{
+		"{system: etcd, version: v3.5.5}":    {"", "snapshot-count: 10", "snapshot-count: 100"},
+		"zookeeper":                          {"", "snapCount=10", "snapCount=100"},
+		"redis":                              {"", "repl-backlog-size 16kb"},
+		"{system: etcd, args: [--pre-vote]}": {""},
+	} {
+		s, configs := spaceOf(t, system), make(map[string]bool)
+		for n := range uint64(30) {
+			got := parsePlan(t, s, s.Plan(1, n)).Systems[0]
+			configs[strings.TrimSpace(got.Overrides[""].Config)] = true
+			if got.Settings["version"] != s.options.System.Settings["version"] {
+				t.Errorf("%s: the settings became %v", system, got.Settings)
+			}
+		}
+		if got := slices.Sorted(maps.Keys(configs)); !slices.Equal(got, want) {
+			t.Errorf("%s: the configurations are %q, want %q", system, got, want)
+		}
+	}
+}
+
+func TestDriverGetsOnlyReadsAndWrites(t *testing.T) {
+	t.Parallel()
+	s := spaceOf(t, "../../../docs/example/driver/etcd.yaml")
+	for n := range uint64(40) {
+		if w := parsePlan(t, s, s.Plan(1, n)).Workload; w.CAS > 0 || !slices.Contains([]string{"register", "ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d"}, w.Name) {
+			t.Fatalf("trial %d has the workload %+v", n, w)
+		}
+	}
+}
+
+func TestFaultModel(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		system     string
+		change     func(*Options)
+		has, lacks string
+	}{
+		{"etcd", func(*Options) {}, "crash isolate pause", "corrupt skew"},
+		{"etcd", func(o *Options) { o.Include, o.Exclude = []string{"corrupt"}, []string{"pause"} }, "crash corrupt", "pause"},
+		{"etcd", func(o *Options) { o.Volatile = true }, "isolate pause", "crash kill stop host-down restart io-error"},
+		{"etcd", func(o *Options) { o.Only = []string{"crash"} }, "crash", "isolate"},
+		{"nats", func(*Options) {}, "crash", "kill torn-write"},
+		{"3pc", func(*Options) {}, "kill at", "isolate delay slow-sync skew"},
+		{"{system: paxos, reads: lease}", func(*Options) {}, "kill", "drift skew"},
+	} {
+		s, err := newSpace("systems: ["+c.system+"]", c.change)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, kind := range strings.Fields(c.has + " " + c.lacks) {
+			if want := slices.Contains(strings.Fields(c.has), kind); slices.Contains(s.Kinds, kind) != want {
+				t.Errorf("%s: want %s: %t, in %v", c.system, kind, want, s.Kinds)
+			}
+		}
+	}
+}
+
+func TestBadOptions(t *testing.T) {
+	messages := golden.Open(t)
+	for name, c := range map[string]struct {
+		text   string
+		change func(*Options)
+	}{
+		"misspelled kind":  {"systems: [raft]", func(o *Options) { o.Exclude = []string{"kil"} }},
+		"unsupported kind": {"systems: [raft]", func(o *Options) { o.Include = []string{"pause"} }},
+		"nothing left":     {"systems: [raft]", func(o *Options) { o.Only = []string{readsOnly} }},
+		"duration":         {"systems: [raft]\nduration: 5s", nil},
+		"endpoints":        {"systems: [{system: etcd, endpoints: 'http://127.0.0.1:1'}]\nhost: endpoints\nnodes: 1", func(*Options) {}},
+	} {
+		_, err := newSpace(c.text, c.change)
+		messages.Error(t, name, err)
+	}
+}

@@ -1,0 +1,199 @@
+package explore
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/internal/base/faultnodes"
+	"nines/internal/base/humanize"
+)
+
+// The kinds of symptom in which the system acknowledges no write.
+const (
+	noProgress = "no-progress"
+	noRecovery = "no-recovery"
+)
+
+// noWrite begins the explanation of such a symptom.
+const noWrite = "no write was acknowledged"
+
+// A nodeSet has one bit for each node.
+type nodeSet uint64
+
+// A stablePeriod is a period in which no fault begins or ends.
+type stablePeriod struct {
+	from, to time.Duration
+	faults   []string
+	healthy  nodeSet
+	reaches  []nodeSet // by node: the healthy nodes with which it can exchange messages, itself included
+}
+
+// stall looks for a period in which a connected, healthy majority acknowledged no write for as long as
+// the timeout. tested reports whether the trial had a period in which that could have been seen.
+func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bool) {
+	nodes := in.Facts.Nodes
+	need := len(nodes)
+	if in.Facts.Guarantees.Replicated {
+		need = len(nodes)/2 + 1
+	}
+	for _, c := range stablePeriods(in, timeout) {
+		quorum, hub := c.clique(need), c.hub(need)
+		sent, acknowledged := writesIn(in, c.to-timeout, c.to, quorum|hub)
+		const enough = 10 // writes, so that a few unlucky ones prove nothing
+		if sent < enough || len(c.faults) > 0 && !in.Facts.Guarantees.Replicated {
+			continue
+		}
+		if tested = true; acknowledged > 0 {
+			continue
+		}
+		what := fmt.Sprintf("%s from %.1f s to %.1f s, although ", noWrite, (c.to - timeout).Seconds(), c.to.Seconds())
+		under := "; the active faults were " + strings.Join(c.faults, "; ")
+		switch {
+		case len(c.faults) == 0:
+			return &Symptom{Class: Liveness, Kind: noRecovery, Title: "no recovery after healing", Why: what + "no fault was active"}, true
+		case quorum != 0:
+			return &Symptom{
+				Class: Liveness, Kind: noProgress, Title: "a healthy majority made no progress",
+				Why: what + quorum.names(nodes) + " were healthy and connected with each other" + under,
+			}, true
+		}
+		found = &Symptom{
+			Class: Allowed, Kind: "allowed-" + noProgress, Title: "no progress in a partial partition", Why: what + hub.names(nodes) + " could reach a majority" + under,
+			Allowed: "no majority was fully connected, which most protocols need",
+		}
+	}
+	return found, tested
+}
+
+// stablePeriods returns the periods without a change that last at least as long as the timeout. It omits those in which
+// the membership is not the initial one.
+func stablePeriods(in *analysis.Input, timeout time.Duration) (all []stablePeriod) {
+	changes := []time.Duration{0, in.Facts.Duration}
+	for _, f := range in.Faults {
+		if len(f.Nodes) > 0 {
+			changes = append(changes, min(f.Start, in.Facts.Duration), min(f.Injected, in.Facts.Duration), min(f.HealFrom, in.Facts.Duration), min(f.End, in.Facts.Duration))
+		}
+	}
+	slices.Sort(changes)
+	for i := 1; i < len(changes); i++ {
+		if c := (stablePeriod{from: changes[i-1], to: changes[i]}); c.to-c.from >= timeout && c.describe(in) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// describe finds the healthy nodes and their links. It returns false if it cannot.
+func (c *stablePeriod) describe(in *analysis.Input) bool {
+	nodes := in.Facts.Nodes
+	const mostNodes = 15 // clique tries every subset
+	if len(nodes) > mostNodes {
+		return false
+	}
+	c.healthy = 1<<len(nodes) - 1
+	c.reaches = slices.Repeat([]nodeSet{c.healthy}, len(nodes))
+	for i := range in.Faults {
+		f := &in.Faults[i]
+		if len(f.Nodes) == 0 || f.Start >= c.to || f.End <= c.from && f.Error == "" {
+			continue
+		}
+		c.faults = append(c.faults, f.Fault+faultnodes.On(f))
+		for _, name := range kindsOf(f) {
+			switch t := templateOf(name); {
+			case t == nil || t.role&membership != 0 || f.Error != "":
+				return false
+			case t.role&cut == 0:
+				c.healthy &^= setOf(nodes, f.Nodes...)
+			}
+		}
+		for _, cut := range f.Cuts {
+			for _, link := range cut.Links {
+				if a, b := slices.Index(nodes, link[0]), slices.Index(nodes, link[1]); a >= 0 && b >= 0 && cut.From < c.to && cut.To > c.from {
+					c.reaches[a] &^= 1 << b
+					c.reaches[b] &^= 1 << a
+				}
+			}
+		}
+	}
+	c.healthy &^= downIn(in, c.from, c.to)
+	for i := range c.reaches {
+		c.reaches[i] &= c.healthy
+	}
+	return true
+}
+
+// downIn returns the nodes that were not running at some time in a period.
+func downIn(in *analysis.Input, from, to time.Duration) (down nodeSet) {
+	for _, e := range in.Events {
+		switch node := setOf(in.Facts.Nodes, e.Node); {
+		case e.At < to && (e.Kind == bench.EventKilled || e.Kind == bench.EventFailed):
+			down |= node
+		case e.At <= from && e.Kind == bench.EventRestarted:
+			down &^= node
+		}
+	}
+	return down
+}
+
+// clique returns at least n healthy nodes that all reach each other, or 0.
+func (c *stablePeriod) clique(n int) nodeSet {
+	for set := c.healthy; set > 0; set = (set - 1) & c.healthy {
+		connected := bits.OnesCount64(uint64(set)) >= n
+		for i, reaches := range c.reaches {
+			connected = connected && (set>>i&1 == 0 || reaches&set == set)
+		}
+		if connected {
+			return set
+		}
+	}
+	return 0
+}
+
+// hub returns a healthy node that reaches at least n healthy nodes, or 0.
+func (c *stablePeriod) hub(n int) nodeSet {
+	for i, reaches := range c.reaches {
+		if c.healthy>>i&1 == 1 && bits.OnesCount64(uint64(reaches)) >= n {
+			return 1 << i
+		}
+	}
+	return 0
+}
+
+// writesIn counts the probe writes that some nodes were sent in a period, and the writes that any node
+// acknowledged in it.
+func writesIn(in *analysis.Input, from, to time.Duration, at nodeSet) (sent, acknowledged int) {
+	for i := range in.Samples {
+		s := &in.Samples[i]
+		if s.Kind == bench.Write && s.Class == bench.Probe && s.Sent >= from && s.Sent < to && at>>s.Node&1 == 1 {
+			sent++
+		}
+		if (s.Kind == bench.Write || s.Kind == bench.CAS && s.Result == s.Expect) && s.Outcome == bench.OK && s.Done >= from && s.Done < to {
+			acknowledged++
+		}
+	}
+	return sent, acknowledged
+}
+
+func setOf(all []string, names ...string) (set nodeSet) {
+	for _, name := range names {
+		if i := slices.Index(all, name); i >= 0 {
+			set |= 1 << i
+		}
+	}
+	return set
+}
+
+func (s nodeSet) names(all []string) string {
+	var names []string
+	for i, name := range all {
+		if s>>i&1 == 1 {
+			names = append(names, name)
+		}
+	}
+	return humanize.All(names)
+}

@@ -1,0 +1,29 @@
+package passes
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"nines/internal/test/testenv"
+)
+
+func TestQuiet(t *testing.T) { t.Log("only of interest after a failure") }
+
+func TestSlow(t *testing.T) {
+	t.Run("parallel", func(t *testing.T) {
+		t.Parallel()
+		time.Sleep(time.Second)
+	})
+}
+
+func TestServer(t *testing.T) {
+	t.Run("a", func(t *testing.T) { testenv.Integration(t) })
+	t.Run("b", func(t *testing.T) { testenv.Integration(t) })
+}
+
+func TestSSH(t *testing.T) { testenv.Require(t, errors.New("no sshd")) }
+
+func TestAccuracyOfTimer(t *testing.T) { testenv.Accuracy(t) }
+
+func TestSkips(t *testing.T) { t.Skip("no terminal") }
