@@ -8,6 +8,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/radixsort"
 	"nines/internal/outage"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -148,6 +149,8 @@ type trial struct {
 	blind        *outage.BlindSpots
 	parts        *parts // if Samples is only a sample of a long trial, all of its operations; otherwise nil
 }
+
+func (t *trial) kind() trialkind.Kind { return trialkind.Of(&t.Facts) }
 
 // A span is one injected fault, with missing times filled in.
 type span struct {
@@ -315,7 +318,7 @@ func (t *trial) rates() (throughput, goodput float64) {
 // perOp divides the cost of the measured period by its successful operations. These include the probes,
 // which also contribute to the cost.
 func (t *trial) perOp() PerOp {
-	if t.Facts.Elsewhere != nil {
+	if !t.kind().HasNodeStates() {
 		return PerOp{nan, nan, nan, nan}
 	}
 	n := float64(t.succeeded())

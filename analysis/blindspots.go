@@ -31,7 +31,7 @@ func (t *trial) blindSpots() *outage.BlindSpots {
 			blind.Reconnects = append(blind.Reconnects, outage.Outage{From: i.From, To: i.To})
 		}
 	}
-	if !isWatch(f) && f.Elsewhere == nil { // a watch recorded its stalls
+	if t.kind().HasScenario() { // a watch recorded its stalls
 		t.addStalls(blind)
 	}
 	return blind
@@ -62,7 +62,7 @@ func (t *trial) addStalls(blind *outage.BlindSpots) {
 // probePauses returns the unusually long periods in which an imported history has no probe of a stream in
 // flight. A trial of nines records when it did not probe.
 func (t *trial) probePauses(st *probeStream) (pauses []outage.Outage) {
-	if t.Facts.Elsewhere == nil || t.Facts.Elsewhere.Untimed {
+	if !t.kind().IsImported() || !t.kind().HasTimes() {
 		return nil
 	}
 	probes := slices.DeleteFunc(slices.Collect(st.inSendOrder(t.end)), func(p outage.Probe) bool { return p.Outcome == outage.Unsent })
@@ -97,11 +97,6 @@ func (st *probeStream) addPauses(to *Outages, pauses []outage.Outage, end time.D
 	}
 }
 
-// probesExistingCluster reports whether the load is the probes, sent over a limited number of connections.
-func (t *trial) probesExistingCluster() bool {
-	return t.Facts.Probing && t.Facts.Host == results.Endpoints
-}
-
 // forgetUnsent removes from the load of a watch the probes for which it had no connection, because they
 // are not errors of the service. Those that were due during an outage stay, so that they lower the availability.
 func (t *trial) forgetUnsent(p probeOutages) {
@@ -115,7 +110,7 @@ func (t *trial) forgetUnsent(p probeOutages) {
 		}
 		return !p.cluster[0].gaps.covers(s.Due) && !kind[0].gaps.covers(s.Due) && !p.nodes[s.Node][0].gaps.covers(s.Due)
 	}
-	if !t.probesExistingCluster() {
+	if !t.kind().OnlyProbesService() {
 		return
 	}
 	for _, s := range t.load {

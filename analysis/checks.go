@@ -16,7 +16,7 @@ import (
 // is inconclusive: a read of a value whose write is missing proves nothing, and neither does the absence
 // of violations. An imported history with skipped lines is checked, but cannot prove a violation.
 func (t *trial) checks() []Check {
-	if t.Facts.Cut && t.Facts.Elsewhere == nil {
+	if t.Facts.Cut && !t.kind().IsImported() {
 		return t.inconclusive("the trial ended abruptly, and operations are missing from its history")
 	}
 	if t.Facts.Failure != "" && len(t.Samples) == 0 {
@@ -62,7 +62,7 @@ func (t *trial) checkers() []checker {
 	all := []checker{{"linearizable", t.linearizable, t.readsWaiver()}}
 	all = append(all, t.weakerCheckers()...)
 	all = append(all, checker{"durable", t.durable, loss})
-	if t.Facts.Elsewhere == nil { // an imported history has no node states
+	if t.kind().HasNodeStates() {
 		all = append(all, checker{"agreement", of(t.converged), ""})
 	}
 	txns, isolation := t, t.dependentWaiver(g.Declared.Isolation)
@@ -162,7 +162,7 @@ func (t *trial) durable(r registers) Check {
 	case c.Verdict != VerdictOK || got.Ops > 0:
 	case !t.Facts.Txns:
 		c.Verdict, c.Why = VerdictNA, "no write was acknowledged, so none could be lost"
-	case t.Facts.Elsewhere != nil:
+	case !t.kind().KnowsWorkload():
 		c.Verdict, c.Why = VerdictNA, "the final reads cannot show whether these transactions survived"
 	}
 	if c.Verdict == VerdictIllegal && t.Facts.MayLag && !t.Facts.Guarantees.Linearizable() {

@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -40,7 +41,7 @@ func (t *trial) neverCameBack() (c Check, ok bool) {
 		c.Why = "no new message was confirmed and delivered"
 	case answered == 0:
 		c.Why = "no key could be read"
-	case f.Replicas != nil && f.Host != results.Endpoints && f.MayLag && up && !led:
+	case f.Replicas != nil && !t.kind().OnExistingCluster() && f.MayLag && up && !led:
 		c.Why = "the nodes answered reads, but had no leader"
 	default:
 		return Check{}, false
@@ -120,11 +121,11 @@ func agreement(facts results.Facts) Check {
 	switch {
 	case !facts.Guarantees.Replicated:
 		c.Why = "not claimed: the nodes do not replicate each other"
-	case facts.Replicas != nil && facts.Replicas.Reference == "" && facts.Host == results.Endpoints: // the user may lack a permission
+	case facts.Replicas != nil && facts.Replicas.Reference == "" && trialkind.Of(&facts).OnExistingCluster(): // the user may lack a permission
 		c.Why = "no replica could be read: " + facts.Replicas.Nodes[0].Error
 	case facts.Replicas != nil:
 		c.Verdict, c.Anomaly, c.Why = compareData(facts.Replicas, facts.Statuses)
-	case facts.Host == results.Endpoints:
+	case trialkind.Of(&facts).OnExistingCluster():
 		c.Why = "other clients also write to this cluster, so its nodes' final states cannot be compared"
 	default:
 		c.Verdict, c.Anomaly, c.Why = compareDigests(facts.Nodes, facts.Statuses)

@@ -7,7 +7,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/outage"
-	"nines/results"
 )
 
 // A FailoverLoss counts the acknowledged writes that one failover of an existing cluster lost. A failover
@@ -22,7 +21,7 @@ type FailoverLoss struct {
 // failoverLosses attributes each lost write to the failover that is nearest to its acknowledgment. A
 // deposed primary may acknowledge writes after the failover, too.
 func (t *trial) failoverLosses(p probeOutages) (all []FailoverLoss) {
-	if t.fates == nil || t.Facts.Host != results.Endpoints {
+	if t.fates == nil || !t.kind().OnExistingCluster() {
 		return nil
 	}
 	failovers := t.failoverPeriods(p)

@@ -175,7 +175,7 @@ func (b *prefix) last(ops []int, until int) (at int) {
 // earliest runs a check on the samples. For an imported history, it returns the first violation.
 func (t *trial) earliest(samples []bench.Sample, check func(samples, whole []bench.Sample) linear.Result) linear.Result {
 	r := check(samples, nil)
-	if t.Facts.Elsewhere == nil || r.Verdict != linear.Illegal {
+	if !t.kind().IsImported() || r.Verdict != linear.Illegal {
 		return r
 	}
 	got, count := firstViolation(samples, checkResult[linear.Result]{result: r, bad: r.Bad}, func(beginning, whole []bench.Sample) checkResult[linear.Result] {
@@ -192,7 +192,7 @@ func (t *trial) earliest(samples []bench.Sample, check func(samples, whole []ben
 // earliestOf is [trial.earliest] for checks of transactions.
 func (t *trial) earliestOf(check func([]bench.Sample, []bench.TxnRecord, txn.Options) txn.Result) txn.Result {
 	r := check(t.Samples, t.Txns, t.txnOptions())
-	if t.Facts.Elsewhere == nil || r.Verdict != txn.Illegal || len(r.Anomalies) == 0 {
+	if !t.kind().IsImported() || r.Verdict != txn.Illegal || len(r.Anomalies) == 0 {
 		return r
 	}
 	got, count := firstViolation(t.Samples, checkResult[txn.Result]{result: r, bad: r.Anomalies[0].Bad}, func(beginning, whole []bench.Sample) checkResult[txn.Result] {

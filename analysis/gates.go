@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/results"
 )
 
 // Thresholds of the validity checks.
@@ -64,7 +63,7 @@ func (t *trial) checkValidity(s *Summary) {
 		return
 	}
 	late := t.lateness(s)
-	if t.Facts.Elsewhere != nil {
+	if t.kind().IsImported() {
 		t.checkImported(c, late)
 		return
 	}
@@ -87,7 +86,7 @@ func (t *trial) checkValidity(s *Summary) {
 	if g, ok := linkOverflowGate(&t.Facts); ok {
 		c.add(g, nil)
 	}
-	if t.Facts.MinOutage == 0 { // skip this check for a watch, which measures outages however few requests it sends
+	if !t.kind().HasFixedMinOutage() { // skip this check for a watch, which measures outages however few requests it sends
 		c.add(enough(s), always(groupP99, groupTail))
 	}
 	c.add(independents(s))
@@ -97,7 +96,7 @@ func (t *trial) checkValidity(s *Summary) {
 		c.add(t.baselineHealth())
 		t.checkHealthBefore(c)
 	}
-	if s.Gaps.Measured && len(t.faults) > 0 && t.Facts.MinOutage == 0 {
+	if s.Gaps.Measured && len(t.faults) > 0 && !t.kind().HasFixedMinOutage() {
 		c.add(t.sensitivity(s))
 	}
 	if t.Thinned != nil {
@@ -189,7 +188,7 @@ func (t *trial) prober(s *Summary) Gate {
 	if own {
 		saw += fmt.Sprintf(" During the longest outage (%s), a probe was sent %s late, so the outage may be a stall of nines itself.", humanize.Millis(worst.Length), humanize.Millis(worst.Lag))
 	}
-	if p99 <= ms(t.Facts.MinOutage) && t.Facts.MinOutage > 0 && !own { // a watch does not count outages that its own send lag causes
+	if t.kind().HasFixedMinOutage() && p99 <= ms(t.Facts.MinOutage) && !own { // a watch does not count outages that its own send lag causes
 		return warning(GateProbes, p99 <= s.Gaps.Resolution, saw, relieveMachine)
 	}
 	return gate(GateProbes, p99 <= s.Gaps.Resolution && !own, saw, relieveMachine)
@@ -216,17 +215,17 @@ func (t *trial) baselineHealth() (Gate, scope) {
 	switch {
 	case !long:
 		do = "Schedule the first fault later."
-	case t.Facts.Host == results.Endpoints:
+	case t.kind().OnExistingCluster():
 		do = "Check the cluster's health and the network to it, lower the rate, or raise --deadline."
 	}
 	first := "fault"
-	if isWatch(&t.Facts) {
+	if t.kind().IsWatch() {
 		first = "annotation"
 	}
 	g := gate(gateBaseline, long && healthy,
 		fmt.Sprintf("In the %v before the first %s, %d of %d requests succeeded within the deadline. At least %.0f%% must, over at least %v.",
 			until.Round(time.Millisecond), first, c.Good, c.Due, 100*healthyRatio, healthyTime), do)
-	if isWatch(&t.Facts) {
+	if !t.kind().KnowsFaults() {
 		return watchBaseline(g)
 	}
 	return g, func(p *metricPeriod) []Impact {

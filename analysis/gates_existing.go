@@ -3,19 +3,18 @@ package analysis
 import (
 	"nines/analysis/internal/probeload"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
 // The validity checks of an existing service. nines did not start it, so a change in its latency is a
 // result. A watch also has no warm-up, fault schedule or scenario.
 
-// isWatch reports whether the trial was recorded by nines watch. Its faults are annotations.
-func isWatch(f *results.Facts) bool { return f.MinOutage > 0 }
-
 // onlyObserves reports whether the trial is a watch, or sends nothing but probes to an existing cluster.
 // Such a trial has no transient of its own making to wait for.
 func onlyObserves(f *results.Facts) bool {
-	return isWatch(f) || f.Host == results.Endpoints && f.Probing
+	kind := trialkind.Of(f)
+	return kind.IsWatch() || kind.OnlyProbesService()
 }
 
 // Remedies that replace the usual ones, by the name of the check.
@@ -36,9 +35,9 @@ var (
 func (t *trial) adaptRemedies(gates []Gate) {
 	var remedies map[string]string
 	switch {
-	case isWatch(&t.Facts):
+	case t.kind().IsWatch():
 		remedies = watchRemedies
-	case t.Facts.Host == results.Endpoints:
+	case t.kind().OnExistingCluster():
 		remedies = existingRemedies
 	}
 	for i := range gates {
@@ -73,7 +72,7 @@ func (s *Steady) remedy(f *results.Facts) string {
 		steps = append(steps, "lower the rate")
 	}
 	last := "stop other work on the machine"
-	if f.Host == results.Endpoints {
+	if trialkind.Of(f).OnExistingCluster() {
 		last = "measure when the cluster's other traffic is steady"
 	}
 	return humanize.Either(append(steps, last)) + "."

@@ -14,17 +14,17 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	c.add(gate(GateAccounting, s.Counts.Due > 0, fmt.Sprintf("The file has %d operations in the measured period.", s.Counts.Due),
 		"Set the length of the measured period with --period."), nil)
 	times := "The operations have timestamps."
-	if t.Facts.Elsewhere.Untimed {
+	if !t.kind().HasTimes() {
 		times = "The operations have no timestamps, so only the consistency verdict is meaningful."
 	}
-	c.add(gate("times", !t.Facts.Elsewhere.Untimed, times, "Record when each operation began and ended."), nil)
+	c.add(gate("times", t.kind().HasTimes(), times, "Record when each operation began and ended."), nil)
 	sent, unsent := t.sent(s)
 	if sent.Do != "" {
 		sent.Saw = fmt.Sprintf("%d of %d requests were never sent.", s.Counts.Dropped, s.Counts.Due)
 		sent.Do = "Give the load generator more clients, or lower the rate."
 	}
 	c.add(warned(sent), unsent)
-	if t.Facts.Elsewhere.Due {
+	if t.kind().HasScheduledTimes() {
 		c.add(warned(t.generator(s)), late.all)
 		c.add(lagging(s, late))
 	}

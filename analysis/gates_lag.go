@@ -79,7 +79,7 @@ func (t *trial) checkLagInLatency(c *checklist, punctual bool, late *lateness) {
 // probeLag is the scope of the check "probe lag". In a watch, and wherever the probes are the load, their
 // lag is part of the latency too.
 func (l *lateness) probeLag(p *metricPeriod) []Impact {
-	if !l.Facts.Probing && !isWatch(&l.Facts) {
+	if !l.Facts.Probing && !l.kind().IsWatch() {
 		return l.outages(p)
 	}
 	return slices.Concat(l.outages(p), latencyImpacts(l.lag(p), pacerPrecision))

@@ -47,7 +47,7 @@ func warning(name string, ok bool, saw, do string) Gate {
 func (t *trial) checkLoad(c *checklist, late *lateness) {
 	s := c.summary
 	lag := t.generator(s)
-	if t.probesExistingCluster() {
+	if t.kind().OnlyProbesService() {
 		c.add(t.skippedProbes())
 	} else {
 		c.add(t.sent(s))
@@ -156,7 +156,7 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 		saw += fmt.Sprintf(" The load had %d requests, and should have %.0f ± %.0f.", len(t.load), b.expected, bound)
 	}
 	if off(due) || miscounted {
-		if t.Facts.MinOutage > 0 { // a watch skips probes while the service is slow
+		if !t.kind().HasScenario() { // a watch skips probes while the service is slow
 			return Gate{}, nil, false
 		}
 		return gate(name, false, saw, "The load generator did not schedule the arrivals that the scenario asks for. Report this as a bug."), nil, true
@@ -300,7 +300,7 @@ func independents(s *Summary) (Gate, scope) {
 // wait, the probes do. If there are no probes either, the health is unknown.
 func (t *trial) checkHealthBefore(c *checklist) {
 	noun, do := "injection", "Leave more time between faults."
-	if isWatch(&t.Facts) {
+	if t.kind().IsWatch() {
 		noun, do = "annotation", "Annotate while the service is healthy."
 	}
 	for k := 1; k < len(t.faults); k++ {

@@ -47,7 +47,7 @@ func (t *trial) lossWaiver() string {
 		return "a failover may lose acknowledged writes (" + g.Forgets + ")"
 	case g.Declared.Durability == "none":
 		return turnedOff("durability")
-	case g.Survives == results.DurableNever && t.Facts.Host == results.Endpoints:
+	case g.Survives == results.DurableNever && t.kind().OnExistingCluster():
 		return "durability depends on the cluster's configuration, and the scenario does not declare guarantees.durability"
 	case g.Survives == results.DurableNever:
 		reason = "its configuration lets it discard data"

@@ -143,7 +143,7 @@ func (l *lateness) outages(p *metricPeriod) []Impact {
 	}
 	var hidden, longestHidden MS // the gaps that lag left uncounted. A watch has them in the bounds of its outages.
 	for _, o := range s.Gaps.Uncounted {
-		if l.Facts.MinOutage == 0 && o.Start < ms(p.to) && o.Start+o.Length > ms(p.from) {
+		if !l.kind().HasFixedMinOutage() && o.Start < ms(p.to) && o.Start+o.Length > ms(p.from) {
 			length := min(o.Length, shift(o.Lag))
 			hidden, longestHidden = hidden+length, max(longestHidden, length)
 		}

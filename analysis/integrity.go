@@ -27,7 +27,7 @@ func (t *trial) integrity(others []Check) (c Check, ok bool) {
 	g := t.Facts.Guarantees
 	passed := func(c Check) bool { return c.Name == "linearizable" && c.result() == VerdictOK }
 	switch {
-	case t.Facts.Elsewhere != nil, g.Reads == storesNothing, t.messages != nil: // an imported history may begin with unknown data, and messages have their own check
+	case !t.kind().KnowsWorkload(), g.Reads == storesNothing, t.messages != nil: // an imported history may begin with unknown data, and messages have their own check
 		return c, false
 	case !t.Facts.Txns && slices.ContainsFunc(others, passed):
 		return c, false

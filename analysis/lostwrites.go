@@ -83,7 +83,7 @@ func (t *trial) finalReadsMayLag() bool {
 
 // writtenOnce returns the fate of each key that probes wrote, or nil if they overwrote keys.
 func (t *trial) writtenOnce() map[uint64]fate {
-	if !t.Facts.Once || t.hasMessages() {
+	if !t.Facts.Once || t.kind().UsesBroker() {
 		return nil
 	}
 	all := make(map[uint64]fate)

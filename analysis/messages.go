@@ -46,8 +46,6 @@ type messageHistory struct {
 	fates      []fate          // of the missing messages
 }
 
-func (t *trial) hasMessages() bool { return t.Facts.Object == bench.Messages }
-
 // messageSamples returns all samples, with the deliveries in order. A long trial is read from its file, whose
 // error is stored in failure.
 func (t *trial) messageSamples(failure *error) iter.Seq[*bench.Sample] {
@@ -77,7 +75,7 @@ func (t *trial) messageSamples(failure *error) iter.Seq[*bench.Sample] {
 
 // compareMessages returns nil for other workloads.
 func (t *trial) compareMessages() *messageHistory {
-	if !t.hasMessages() {
+	if !t.kind().UsesBroker() {
 		return nil
 	}
 	h := &messageHistory{lostAfter: make(map[uint64]bool)}

@@ -18,7 +18,7 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 		return outages{gaps: notMeasured, slo: notMeasured}
 	}
 	rule := outage.RuleOfRun(st.Cadence)
-	if isWatch(&t.Facts) {
+	if t.kind().HasFixedMinOutage() {
 		rule = outage.RuleOfWatch(st.Cadence, t.Facts.MinOutage)
 	}
 	blind, pauses := t.blind, t.probePauses(st)

@@ -85,7 +85,7 @@ func (t *trial) probes() probeOutages {
 		},
 	})
 	p := probeOutages{cluster: cluster[0], nodes: byNode, reads: byKind[reads], writes: byKind[writes]}
-	if t.Facts.MinOutage > 0 && !p.writes[0].gaps.Measured {
+	if t.kind().IsWatch() && !p.writes[0].gaps.Measured {
 		p.reads = p.cluster // a read-only watch sends no writes, so every probe is a read
 	}
 	return p

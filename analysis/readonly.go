@@ -5,6 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/mismatch"
+	"nines/internal/trialkind"
 )
 
 // changesNothing reports whether an operation counts as a read for availability: it only reads, or its
@@ -29,7 +30,7 @@ const readOnlyResult uint64 = 1
 // markReadOnly returns the input with the marks that [changesNothing] needs. It leaves the caller's samples
 // as they are. A trial that nines recorded gets no marks, because its probes are plain reads and writes.
 func markReadOnly(in Input) Input {
-	if in.Facts.Elsewhere == nil {
+	if trialkind.Of(&in.Facts).KnowsWorkload() {
 		return in
 	}
 	ids := map[uint64]bool{}

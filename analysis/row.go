@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -64,7 +65,7 @@ func Row(s *Summary) results.Row {
 	if f.Virtual {
 		r.Time, r.LagP99 = "virtual", nan
 	}
-	if f.Elsewhere != nil && !f.Elsewhere.Due {
+	if !trialkind.Of(f).HasScheduledTimes() {
 		r.LagP99 = nan
 	}
 	if f.Guarantees.Partitioned {
@@ -147,7 +148,7 @@ func reasons(s *Summary) []string {
 }
 
 func whyVerdict(s *Summary) string {
-	if first, others := FirstIllegal(s.Checks); first != nil && s.Facts.Elsewhere != nil {
+	if first, others := FirstIllegal(s.Checks); first != nil && trialkind.Of(&s.Facts).IsImported() {
 		why := fmt.Sprintf("%s %s: %s", first.Name, first.Verdict, first.Why)
 		if len(others) > 0 {
 			why += "; also violated: " + strings.Join(others, ", ")

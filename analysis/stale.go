@@ -20,7 +20,7 @@ type Stale struct {
 // stale returns nil if the system claims linearizable reads, declares nothing or stores nothing, and for
 // transactional workloads.
 func (t *trial) stale() *Stale {
-	if r := t.Facts.Guarantees.Reads; r == "" || r == "linearizable" || r == storesNothing || t.Facts.Txns || t.hasMessages() {
+	if r := t.Facts.Guarantees.Reads; r == "" || r == "linearizable" || r == storesNothing || t.Facts.Txns || t.kind().UsesBroker() {
 		return nil
 	}
 	var (

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -129,11 +130,10 @@ func LoadThinned(dir string, opts Thinning, adjust func(*results.Facts)) (Input,
 	if err != nil {
 		return Input{}, err
 	}
-	e := r.Facts.Elsewhere
-	if e != nil && opts.Whole == 0 {
+	if trialkind.Of(&r.Facts).IsImported() && opts.Whole == 0 {
 		whole = wholeLog
 	}
-	if r.Facts.Txns || e != nil && e.Log == nil || n <= whole {
+	if e := r.Facts.Elsewhere; r.Facts.Txns || e != nil && e.Log == nil || n <= whole {
 		in, err := Load(dir)
 		if adjust != nil {
 			adjust(&in.Facts)

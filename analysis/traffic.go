@@ -10,6 +10,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/outage"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -29,7 +30,8 @@ func (r *compactRequest) latency() time.Duration { return time.Duration(r.micros
 
 // usesTraffic reports whether a trial's outages are derived from its workload.
 func usesTraffic(f *results.Facts) bool {
-	return f.Elsewhere != nil && !f.Elsewhere.Untimed && f.Probe == 0
+	kind := trialkind.Of(f)
+	return kind.OutagesFromWorkload() && kind.HasTimes()
 }
 
 // appendRequest appends an operation if it is part of the workload and was sent.

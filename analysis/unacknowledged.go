@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/results"
 )
 
 // Some products document that a commit which was never acknowledged can be read, and then be undone by a
@@ -15,7 +14,7 @@ import (
 func (t *trial) withoutUnacknowledgedReads(check func(*trial) Check) Check {
 	g, c := t.Facts.Guarantees, check(t)
 	if c.Verdict != VerdictIllegal || !g.UnacknowledgedReads || g.Declared.Isolation != "" || t.lossWaiver() != "" ||
-		!t.leaders.failedOver() && t.Facts.Host != results.Endpoints { // a proxy hides the failovers of an existing cluster
+		!t.leaders.failedOver() && !t.kind().OnExistingCluster() { // a proxy hides the failovers of an existing cluster
 		return c
 	}
 	records, unacknowledged := t.txnsByID(), map[[2]uint64]bool{}

@@ -93,7 +93,7 @@ func (t *trial) describeOp(s *bench.Sample) string {
 	names := t.names()
 	key, arg := names.Place(s.Key), names.Value(s.Arg)
 	switch {
-	case s.Kind == bench.Read && s.Outcome == bench.OK && s.Result == bench.IdleValue && t.Facts.Elsewhere == nil:
+	case s.Kind == bench.Read && s.Outcome == bench.OK && s.Result == bench.IdleValue && t.kind().KnowsWorkload():
 		return key + " had no value"
 	case s.Kind == bench.Read && s.Outcome == bench.OK:
 		return fmt.Sprintf("%s was %s", key, names.Value(s.Result))

@@ -2,7 +2,10 @@
 // that are not part of the public API.
 package gatename
 
-import "nines/results"
+import (
+	"nines/internal/trialkind"
+	"nines/results"
+)
 
 // The names of the validity checks.
 const (
@@ -13,5 +16,5 @@ const (
 // WarningInvalidates reports whether a warning of the check makes the values that it affects unreliable,
 // as a failure would. The trial itself stays valid, so its exit code does not change.
 func WarningInvalidates(name string, f *results.Facts) bool {
-	return name == LagInLatency || name == Baseline && f.MinOutage > 0
+	return name == LagInLatency || name == Baseline && !trialkind.Of(f).KnowsFaults()
 }

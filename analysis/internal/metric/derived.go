@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -119,7 +120,7 @@ func derived() []Metric {
 		{ID: LagP50, Unit: Milliseconds, Better: results.Less, Label: "p50 send lag",
 			Definition: "median of how late the load generator sent an operation",
 			Trial: func(s *summary) Sample {
-				if e := s.Facts.Elsewhere; s.Facts.Virtual || e != nil && !e.Due {
+				if s.Facts.Virtual || !trialkind.Of(&s.Facts).HasScheduledTimes() {
 					return None()
 				}
 				return Of(s.Lag.P50)
@@ -168,7 +169,7 @@ func Errors(c *analysis.Counts) Sample {
 // errorsOfService is like [Errors], but leaves out the probes of an existing service for which nines had no
 // connection.
 func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
-	if c != nil && s.Facts.Probing && s.Facts.Host == results.Endpoints {
+	if c != nil && trialkind.Of(&s.Facts).OnlyProbesService() {
 		c = &analysis.Counts{Due: c.Due - c.Dropped, OK: c.OK}
 	}
 	return Errors(c)
@@ -202,7 +203,7 @@ func lost(w *analysis.Writes) Sample {
 }
 
 func connectDowntime(s *analysis.Summary) Sample {
-	if s.Facts.Host != results.Endpoints {
+	if !trialkind.Of(&s.Facts).OnExistingCluster() {
 		return None()
 	}
 	var x Sample

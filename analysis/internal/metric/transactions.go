@@ -3,6 +3,7 @@ package metric
 import (
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -16,7 +17,7 @@ const (
 // Transactional reports whether a trial's workload consists of transactions on accounts or lists. An imported
 // history does not say why a transaction failed, and may count a declined one as a success.
 func Transactional(f *results.Facts) bool {
-	return f.Txns && f.Elsewhere == nil && (f.Object == bench.Accounts || f.Object == bench.Lists)
+	return f.Txns && trialkind.Of(f).KnowsWorkload() && (f.Object == bench.Accounts || f.Object == bench.Lists)
 }
 
 func transactions() []Metric {

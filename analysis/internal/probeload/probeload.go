@@ -2,7 +2,10 @@
 // reports.
 package probeload
 
-import "nines/results"
+import (
+	"nines/internal/trialkind"
+	"nines/results"
+)
 
 // Field names the scenario field in advice for a trial whose probes [Dominate]. It has no numbers, so that
 // a summary can merge the advice for several trials.
@@ -19,7 +22,7 @@ func Rate(f *results.Facts) float64 {
 // Dominate reports whether probes.rate, and not load.rate, decides most of a trial's traffic. A watch and
 // an imported history have neither field.
 func Dominate(f *results.Facts) bool {
-	if f.MinOutage > 0 || f.Elsewhere != nil {
+	if !trialkind.Of(f).HasScenario() {
 		return false
 	}
 	workload := f.Rate
