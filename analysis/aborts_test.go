@@ -14,7 +14,7 @@ func TestAbortsAreNotAnUnhealthyBaseline(t *testing.T) {
 		abortEvery     int
 		warns, healthy bool
 	}{{1000, false, true}, {4, true, true}, {1, true, false}} {
-		tr := &trial{end: 2 * time.Second}
+		tr := &trial{End: 2 * time.Second}
 		tr.Facts.Deadline = 100 * msec
 		for i := range 1000 {
 			at := time.Duration(i) * 2 * msec
@@ -22,7 +22,7 @@ func TestAbortsAreNotAnUnhealthyBaseline(t *testing.T) {
 			if i%c.abortEvery == 0 {
 				s.Outcome = bench.Rejected
 			}
-			tr.load, tr.due = append(tr.load, s), append(tr.due, at)
+			tr.Requests, tr.Due = append(tr.Requests, s), append(tr.Due, at)
 		}
 		var s Summary
 		tr.checkAborts(tr.checklist(&s))

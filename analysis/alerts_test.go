@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
@@ -13,7 +14,7 @@ import (
 func outageTrial(target float64) Input {
 	in := Input{Facts: facts(72 * time.Second)}
 	in.Facts.SLOTarget = target
-	for i, due := range every(windowBin, 0, 72*time.Second) {
+	for i, due := range every(record.windowBin, 0, 72*time.Second) {
 		s := bench.Sample{Due: due, Sent: due, Done: due + msec, Class: bench.Main, Outcome: bench.OK, Kind: bench.Write, Arg: uint64(i + 1)}
 		if due >= 30*time.Second && due < 32*time.Second {
 			s.Outcome = bench.Unknown
@@ -26,7 +27,7 @@ func outageTrial(target float64) Input {
 
 func alertsOf(in Input) []Alert {
 	t := newTrial(in)
-	return t.alerts(t.requestSums(t.binned(), nil))
+	return t.alerts(t.requestSums(t.Grid(), nil))
 }
 
 // An alert starts when the error rate in the long window reaches rate × (1 - target), and ends when the

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/test/testenv"
 )
@@ -13,13 +14,13 @@ import (
 // its clients are served again later.
 func behindRoute(seed uint64, back time.Duration) Input {
 	const end = 20 * time.Second
-	in := probed(3, end, msec, stretch{4 * time.Second, 5 * time.Second})
+	in := probed(3, end, msec, record.Period{4 * time.Second, 5 * time.Second})
 	in.Facts.Route = "haproxy"
 	in.Faults = []bench.Interval{{Fault: "f", Start: 4 * time.Second, HealFrom: 10 * time.Second, End: 10 * time.Second, For: 6 * time.Second}}
 	r := rand.New(rand.NewPCG(seed, 1))
 	for due := -time.Second; due < end; due += time.Duration(r.ExpFloat64() * float64(5*msec)) {
 		in.Samples = append(in.Samples, bench.Sample{
-			Due: due, Sent: due, Done: stalled(due, msec, stretch{4 * time.Second, back}), Kind: bench.Write, Outcome: bench.OK, Class: bench.Main,
+			Due: due, Sent: due, Done: stalled(due, msec, record.Period{4 * time.Second, back}), Kind: bench.Write, Outcome: bench.OK, Class: bench.Main,
 		})
 	}
 	return in

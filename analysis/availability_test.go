@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/availability"
+	"nines/analysis/internal/number"
 	"nines/bench"
 )
 
@@ -89,7 +91,7 @@ func TestTimeline(t *testing.T) {
 	in.Samples[1].Done = 300 * msec // the response misses its deadline, but arrives within the measured period
 	tr := newTrial(in)
 	bins := tr.timeline()
-	none := MS(nan)
+	none := number.NaN()
 	want := []Bin{
 		{Due: 2, Good: 1, Done: 1, P50: 1, P99: 250, Max: 250},
 		{P50: none, P99: none, Max: none},
@@ -123,10 +125,10 @@ func TestTimeline(t *testing.T) {
 
 func uptimeOf(in Input, cutoff time.Duration) float64 {
 	tr := newTrial(in)
-	return userUptime(tr.stretches(tr.load, cutoff))
+	return availability.userUptime(tr.stretches(tr.Requests, cutoff))
 }
 
 func intervalsUp(in Input) float64 {
 	tr := newTrial(in)
-	return tr.intervalAvailability(tr.load)
+	return tr.intervalAvailability(tr.Requests)
 }

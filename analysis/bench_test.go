@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/test/testenv"
 )
@@ -18,9 +19,9 @@ func millionOps() Input {
 	in := Input{Facts: facts(end)}
 	in.Facts.Nodes = []string{"n1", "n2", "n3"}
 	in.Facts.Arrivals = "poisson"
-	var stalls []stretch
+	var stalls []record.Period
 	for at := 10 * time.Second; at < end; at += 20 * time.Second {
-		stalls = append(stalls, stretch{at, at + 1300*msec})
+		stalls = append(stalls, record.Period{at, at + 1300*msec})
 		in.Faults = append(in.Faults, bench.Interval{Step: 1, Fault: "kill(leader)", Start: at, Injected: at, HealFrom: at + 4*time.Second, End: at + 5*time.Second, Evidence: "gone"})
 	}
 	answer := func(sent time.Duration) time.Duration {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -34,13 +35,13 @@ func TestAgreement(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			f := facts(time.Second)
 			f.Statuses = c.statuses
-			got := agreement(f)
+			got := verdict.agreement(f)
 			if got.Verdict != c.want {
 				t.Errorf("%s: %s, want %s", got.Verdict, got.Why, c.want)
 			}
 			messages.Check(t, c.name, got.Why)
 			f.Guarantees.Replicated = false
-			if got := agreement(f); got.Verdict != VerdictNA {
+			if got := verdict.agreement(f); got.Verdict != VerdictNA {
 				t.Errorf("not replicated: %+v", got)
 			}
 		})

@@ -8,16 +8,19 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
 // withOutages returns a 10 s trial of two nodes, probed every 10 ms, with faults at 4 s and 8 s. Both
 // nodes are down during all, and node 2 also during second.
-func withOutages(all, second []stretch) *trial {
+func withOutages(all, second []record.Period) *trial {
 	in := probed(2, 10*time.Second, msec, all...)
 	for i := range in.Samples {
 		for _, x := range second {
-			if s := &in.Samples[i]; s.Node == 1 && s.Due >= x.from && s.Due < x.to {
+			if s := &in.Samples[i]; s.Node == 1 && s.Due >= x.From && s.Due < x.To {
 				s.Outcome = bench.Unknown
 			}
 		}
@@ -38,30 +41,30 @@ func TestReachByHand(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name                                       string
-		all, second                                []stretch
+		all, second                                []record.Period
 		out                                        [2]part // the cluster's downtime in each episode
 		unready                                    [2]bool
 		total, partial, totalOnHeal, partialOnHeal part // expected outages in the first episode
 	}{
 		{name: "nothing"},
-		{name: "everybody for 1 s", all: []stretch{sec(4, 5)}, out: [2]part{{count: 1, total: 1000, longest: 1000}},
+		{name: "everybody for 1 s", all: []record.Period{sec(4, 5)}, out: [2]part{{count: 1, total: 1000, longest: 1000}},
 			total: part{count: 1, total: 1000, longest: 1000}},
-		{name: "one node until healing", second: []stretch{sec(4, 6)}, partial: part{count: 1, nodes: 1, total: 2000, longest: 2000}},
+		{name: "one node until healing", second: []record.Period{sec(4, 6)}, partial: part{count: 1, nodes: 1, total: 2000, longest: 2000}},
 		// The partial outage is the rest of node 2's outage after the full one: 4.5 s to 6 s.
-		{name: "all, then one", all: []stretch{sec(4, 4.5)}, second: []stretch{sec(4, 6)}, out: [2]part{{count: 1, total: 500, longest: 500}},
+		{name: "all, then one", all: []record.Period{sec(4, 4.5)}, second: []record.Period{sec(4, 6)}, out: [2]part{{count: 1, total: 500, longest: 500}},
 			total: part{count: 1, total: 500, longest: 500}, partial: part{count: 1, nodes: 1, total: 1500, longest: 1500}},
-		{name: "one before and after all", all: []stretch{sec(4.5, 5)}, second: []stretch{sec(4, 5.8)}, out: [2]part{{count: 1, total: 500, longest: 500}},
+		{name: "one before and after all", all: []record.Period{sec(4.5, 5)}, second: []record.Period{sec(4, 5.8)}, out: [2]part{{count: 1, total: 500, longest: 500}},
 			total: part{count: 1, total: 500, longest: 500}, partial: part{count: 2, nodes: 1, total: 1300, longest: 800}},
-		{name: "on healing too", all: []stretch{sec(4, 5), sec(6, 6.2)}, second: []stretch{sec(6, 7)}, out: [2]part{{count: 2, total: 1200, longest: 1000}},
+		{name: "on healing too", all: []record.Period{sec(4, 5), sec(6, 6.2)}, second: []record.Period{sec(6, 7)}, out: [2]part{{count: 2, total: 1200, longest: 1000}},
 			total: part{count: 1, total: 1000, longest: 1000}, totalOnHeal: part{count: 1, total: 200, longest: 200},
 			partialOnHeal: part{count: 1, nodes: 1, total: 800, longest: 800}},
 		// The outage lasts into the next fault, so it is split between the two episodes.
-		{name: "into the next", all: []stretch{sec(7.5, 8.3)}, out: [2]part{{count: 1, total: 500, longest: 500, censored: true}, {count: 1, total: 300, longest: 300}},
+		{name: "into the next", all: []record.Period{sec(7.5, 8.3)}, out: [2]part{{count: 1, total: 500, longest: 500, censored: true}, {count: 1, total: 300, longest: 300}},
 			unready: [2]bool{false, true}, totalOnHeal: part{count: 1, total: 500, longest: 500, censored: true}},
-		{name: "to the end", all: []stretch{sec(4, 5), sec(8.5, 12)}, out: [2]part{{count: 1, total: 1000, longest: 1000}, {count: 1, total: 1500, longest: 1500, censored: true}},
+		{name: "to the end", all: []record.Period{sec(4, 5), sec(8.5, 12)}, out: [2]part{{count: 1, total: 1000, longest: 1000}, {count: 1, total: 1500, longest: 1500, censored: true}},
 			total: part{count: 1, total: 1000, longest: 1000}},
-		{name: "before the first fault only", all: []stretch{sec(2, 3)}},
-		{name: "from before the fault on", all: []stretch{sec(3, 5)}, out: [2]part{{count: 1, total: 1000, longest: 1000}},
+		{name: "before the first fault only", all: []record.Period{sec(2, 3)}},
+		{name: "from before the fault on", all: []record.Period{sec(3, 5)}, out: [2]part{{count: 1, total: 1000, longest: 1000}},
 			unready: [2]bool{true, false}, total: part{count: 1, total: 1000, longest: 1000}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -124,11 +127,11 @@ func TestOutageBelongsToItsFaultAtHighLatency(t *testing.T) {
 // Node 1 responds 10 ms after the full outage ends. That is not a partial outage of node 1, although
 // node 2 stays down.
 func TestStaggeredRecoveryIsNotPartialOutage(t *testing.T) {
-	silent := func(length MS) outages {
-		return outages{gaps: Outages{Measured: true, Threshold: 20, List: []Outage{{Start: 4000, Length: length}}}}
+	silent := func(length MS) downtime.outages {
+		return downtime.outages{gaps: Outages{Measured: true, Threshold: 20, List: []Outage{{Start: 4000, Length: length}}}}
 	}
-	p := probeOutages{cluster: []outages{silent(500)}, nodes: [][]outages{{silent(510)}, {silent(2000)}}}
-	got, _ := p.reach(span{Interval: bench.Interval{Start: 4 * time.Second, HealFrom: 6 * time.Second}, limit: 8 * time.Second})
+	p := downtime.ProbeOutages{cluster: []downtime.outages{silent(500)}, nodes: [][]downtime.outages{{silent(510)}, {silent(2000)}}}
+	got, _ := p.reach(record.Span{Interval: bench.Interval{Start: 4 * time.Second, HealFrom: 6 * time.Second}, Limit: 8 * time.Second})
 	want := Reach{Total: Stretches{Count: 1, Total: 500, Longest: 500}, Partial: Stretches{Count: 1, Total: 1500, Longest: 1500}, Nodes: 1}
 	if got != want {
 		t.Errorf("%+v, want %+v", got, want)
@@ -168,7 +171,7 @@ func TestReachWithoutProbes(t *testing.T) {
 	in := offered(every(msec, 0, 10*time.Second))
 	tr := newTrial(in)
 	e := tr.episodes(tr.probes())[0]
-	if !same(e.Out.Total, MS(nan)) || !same(e.InjectReach.Partial.Total, MS(nan)) || !same(e.HealReach.Total.Longest, MS(nan)) {
+	if !same(e.Out.Total, number.NaN()) || !same(e.InjectReach.Partial.Total, number.NaN()) || !same(e.HealReach.Total.Longest, number.NaN()) {
 		t.Errorf("figures without probes: %+v", e)
 	}
 }
@@ -193,9 +196,9 @@ func TestNoTimeIsLost(t *testing.T) {
 		var got float64
 		limits := []int{2000, 3000, 3500, 7000, 10000}
 		for i := range limits[1:] {
-			f := span{Interval: bench.Interval{Start: time.Duration(limits[i]) * msec}, limit: time.Duration(limits[i+1]) * msec}
+			f := record.Span{Interval: bench.Interval{Start: time.Duration(limits[i]) * msec}, Limit: time.Duration(limits[i+1]) * msec}
 			parts, _ := Outages{List: list}.during(f, 0)
-			got += float64(sum(parts).Total)
+			got += float64(downtime.Sum(parts).Total)
 		}
 		if got != total {
 			t.Errorf("%v: episodes have %v ms, want %v", list, got, total)
@@ -208,24 +211,24 @@ func TestNoTimeIsLost(t *testing.T) {
 func TestLastingByHand(t *testing.T) {
 	for _, c := range []struct {
 		name     string
-		stalls   []stretch
+		stalls   []record.Period
 		lose     func(i int, due time.Duration) bool
 		share    float64
 		noise    float64 // 3/n if no baseline operation failed; usually n = 3900
 		damaged  bool
 		from, to MS
 	}{
-		{name: "none", stalls: []stretch{sec(4, 5)}, share: 1, noise: 3. / 3900, from: 6100, to: 10000},
-		{name: "one in ten is lost for ever", stalls: []stretch{sec(4, 5)}, lose: func(i int, due time.Duration) bool { return due > 4*time.Second && i%10 == 0 },
+		{name: "none", stalls: []record.Period{sec(4, 5)}, share: 1, noise: 3. / 3900, from: 6100, to: 10000},
+		{name: "one in ten is lost for ever", stalls: []record.Period{sec(4, 5)}, lose: func(i int, due time.Duration) bool { return due > 4*time.Second && i%10 == 0 },
 			share: 0.9, noise: 3. / 3900, damaged: true, from: 6100, to: 10000},
 		// One failure in 3900 is within the noise given by the rule of three.
-		{name: "one is lost", stalls: []stretch{sec(4, 5)}, lose: func(i int, due time.Duration) bool { return due == 8*time.Second },
+		{name: "one is lost", stalls: []record.Period{sec(4, 5)}, lose: func(i int, due time.Duration) bool { return due == 8*time.Second },
 			share: 1 - 1./3900, noise: 3. / 3900, from: 6100, to: 10000},
 		// One operation in ten fails throughout the trial: exactly 10 of the 100 in each bin.
 		{name: "as bad as before", lose: func(i int, due time.Duration) bool { return i%10 == 0 }, share: 1, noise: 3. / 3900, from: 6100, to: 10000},
-		{name: "not recovered", stalls: []stretch{sec(4, 11)}, share: 0, noise: 3. / 3900, damaged: true, from: 6100, to: 10000},
-		{name: "recovered late", stalls: []stretch{sec(4, 7)}, share: 1, noise: 3. / 3000, from: 7000, to: 10000},
-		{name: "to the last 500 ms", stalls: []stretch{sec(4, 9.5)}, share: 1, noise: 3. / 500, from: 9500, to: 10000},
+		{name: "not recovered", stalls: []record.Period{sec(4, 11)}, share: 0, noise: 3. / 3900, damaged: true, from: 6100, to: 10000},
+		{name: "recovered late", stalls: []record.Period{sec(4, 7)}, share: 1, noise: 3. / 3000, from: 7000, to: 10000},
+		{name: "to the last 500 ms", stalls: []record.Period{sec(4, 9.5)}, share: 1, noise: 3. / 500, from: 9500, to: 10000},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := offered(every(msec, 0, 10*time.Second), c.stalls...)
@@ -302,7 +305,7 @@ func TestLastingNoiseOfCorrelatedBins(t *testing.T) {
 // In a closed loop, half the baseline's rate is a lasting loss, even if every operation is good.
 func TestLastingInClosedLoop(t *testing.T) {
 	in := offered(append(every(msec, 0, 6*time.Second), every(2*msec, 6*time.Second, 10*time.Second)...))
-	in.Facts.Arrivals = closedLoop
+	in.Facts.Arrivals = record.ClosedLoop
 	tr := newTrial(in)
 	if l := tr.episodes(tr.probes())[0].Lasting; math.Abs(l.Share-0.5) > 0.01 || !l.Damaged {
 		t.Errorf("%+v, want a share of a half", l)
@@ -320,7 +323,7 @@ func TestPlannedDuration(t *testing.T) {
 		{bench.Interval{Injected: time.Second, HealFrom: time.Second}, 0},
 		{bench.Interval{Injected: time.Second}, 0},
 	} {
-		if got := plannedDuration(c.in); got != c.want {
+		if got := downtime.plannedDuration(c.in); got != c.want {
 			t.Errorf("%+v: %v, want %v", c.in, got, c.want)
 		}
 	}
@@ -348,7 +351,7 @@ func TestEpisodeJSON(t *testing.T) {
 
 // A node without probes does not hide the outages of the others.
 func TestReachIgnoresUnprobedNodes(t *testing.T) {
-	tr := withOutages(nil, []stretch{sec(4, 6)})
+	tr := withOutages(nil, []record.Period{sec(4, 6)})
 	tr.Facts.Nodes = append(tr.Facts.Nodes, "n3")
 	if r := tr.episodes(tr.probes())[0].InjectReach; r.Nodes != 1 || math.Abs(float64(r.Partial.Total)-2000) > 10 {
 		t.Errorf("%+v, want 2 s at one node", r)

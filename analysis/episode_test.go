@@ -7,13 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/test/testenv"
 )
 
 // offered returns a 10 s trial with a fault from 4 s to 6 s, and one write at each due time. A write
 // takes 1 ms, counted from the end of the stall if it is due during one.
-func offered(dues []time.Duration, stalls ...stretch) Input {
+func offered(dues []time.Duration, stalls ...record.Period) Input {
 	in := Input{Facts: facts(10 * time.Second), Samples: make([]bench.Sample, 0, len(dues))}
 	for i, due := range dues {
 		in.Samples = append(in.Samples, bench.Sample{
@@ -42,8 +45,8 @@ func poisson(rate float64, seed uint64, to time.Duration) []time.Duration {
 	return out
 }
 
-func sec(from, to float64) stretch {
-	return stretch{time.Duration(from * float64(time.Second)), time.Duration(to * float64(time.Second))}
+func sec(from, to float64) record.Period {
+	return record.Period{time.Duration(from * float64(time.Second)), time.Duration(to * float64(time.Second))}
 }
 
 // Recovery times and lost operations match hand-computed values. The load is 1000 op/s, or 100 per bin.
@@ -51,7 +54,7 @@ func TestRecoveryByHand(t *testing.T) {
 	steady := every(msec, 0, 10*time.Second)
 	for _, c := range []struct {
 		name         string
-		stalls       []stretch
+		stalls       []record.Period
 		back, heal   MS
 		lost         float64
 		censored     bool
@@ -60,37 +63,37 @@ func TestRecoveryByHand(t *testing.T) {
 	}{
 		{name: "never fell"},
 		// The operations due at 5000 ms and 5999 ms are answered at 5001 ms and 6000 ms.
-		{name: "1 s from the injection on", stalls: []stretch{sec(4, 5)}, back: 1000, lost: 1000 - 1},
-		{name: "on healing", stalls: []stretch{sec(6, 6.5)}, heal: 500, lost: 500 - 1},
-		{name: "on both sides", stalls: []stretch{sec(4, 5), sec(6, 6.5)}, back: 1000, heal: 500, lost: 1500 - 2},
-		{name: "until healing and beyond", stalls: []stretch{sec(4, 7)}, back: 3000, heal: 1000, lost: 3000 - 1},
-		{name: "to the end", stalls: []stretch{sec(4, 11)}, back: 5600, heal: 3600, lost: 6000 - 1, censored: true},
-		{name: "to the next fault", stalls: []stretch{sec(4, 8)}, back: 2600, heal: 600, lost: 3000 - 1, censored: true,
+		{name: "1 s from the injection on", stalls: []record.Period{sec(4, 5)}, back: 1000, lost: 1000 - 1},
+		{name: "on healing", stalls: []record.Period{sec(6, 6.5)}, heal: 500, lost: 500 - 1},
+		{name: "on both sides", stalls: []record.Period{sec(4, 5), sec(6, 6.5)}, back: 1000, heal: 500, lost: 1500 - 2},
+		{name: "until healing and beyond", stalls: []record.Period{sec(4, 7)}, back: 3000, heal: 1000, lost: 3000 - 1},
+		{name: "to the end", stalls: []record.Period{sec(4, 11)}, back: 5600, heal: 3600, lost: 6000 - 1, censored: true},
+		{name: "to the next fault", stalls: []record.Period{sec(4, 8)}, back: 2600, heal: 600, lost: 3000 - 1, censored: true,
 			change: func(in *Input) {
 				in.Faults = append(in.Faults, bench.Interval{Fault: "g", Start: 7 * time.Second, HealFrom: 8 * time.Second, End: 8 * time.Second})
 			}},
 		// The last window starts at bin 18 and ends at 6300 ms, so no window fits after healing. There
 		// was no service for 23 bins.
-		{name: "to the next fault, just after healing", stalls: []stretch{sec(4, 8)}, back: 1900, heal: MS(nan), lost: 2300 - 1, censored: true,
+		{name: "to the next fault, just after healing", stalls: []record.Period{sec(4, 8)}, back: 1900, heal: number.NaN(), lost: 2300 - 1, censored: true,
 			change: func(in *Input) {
 				in.Faults = append(in.Faults, bench.Interval{Fault: "g", Start: 6300 * msec, HealFrom: 7 * time.Second, End: 7 * time.Second})
 			}},
-		{name: "back, and the next fault just after healing", stalls: []stretch{sec(4, 5)}, back: 1000, heal: MS(nan), lost: 1000 - 1,
+		{name: "back, and the next fault just after healing", stalls: []record.Period{sec(4, 5)}, back: 1000, heal: number.NaN(), lost: 1000 - 1,
 			change: func(in *Input) {
 				in.Faults = append(in.Faults, bench.Interval{Fault: "g", Start: 6300 * msec, HealFrom: 7 * time.Second, End: 7 * time.Second})
 			}},
-		{name: "a fault that is n/a does not count", stalls: []stretch{sec(4, 5)}, back: 1000, lost: 1000 - 1,
+		{name: "a fault that is n/a does not count", stalls: []record.Period{sec(4, 5)}, back: 1000, lost: 1000 - 1,
 			change: func(in *Input) {
 				in.Faults = slices.Insert(in.Faults, 1, bench.Interval{Fault: "g", NA: "no", Start: 4500 * msec})
 			}},
-		{name: "bites late", stalls: []stretch{sec(5, 5.4)}, back: 1400, lost: 400 - 1},
+		{name: "bites late", stalls: []record.Period{sec(5, 5.4)}, back: 1400, lost: 400 - 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := offered(steady, c.stalls...)
 			if c.change != nil {
 				c.change(&in)
 			}
-			for _, arrivals := range []string{"constant", closedLoop} {
+			for _, arrivals := range []string{"constant", record.ClosedLoop} {
 				in.Facts.Arrivals = arrivals
 				tr := newTrial(in)
 				e := tr.episodes(tr.probes())[0]
@@ -126,7 +129,7 @@ func TestRecoveryUnderNoise(t *testing.T) {
 	seeds := testenv.Seeds(2, 10)
 	for _, rate := range []float64{5, 500, 2000} {
 		worst, calm := MS(0), 0
-		bin := max(100, 1000*minPerBin/rate)
+		bin := max(100, 1000*downtime.minPerBin/rate)
 		for seed := range uint64(seeds) {
 			in := offered(poisson(rate, seed, 20*time.Second), sec(4, 5.2))
 			in.Facts.Duration = 20 * time.Second
@@ -207,14 +210,14 @@ func TestWindows(t *testing.T) {
 	near("gap of node 1 on injection", e[0].ByNode[0].Inject.Gap, 1200)
 	near("gap on the second injection", e[2].Inject.Gap, 0)
 	near("gap on the second healing", e[2].Heal.Gap, 100)
-	if e[0].Detect != 900 || !same(e[2].Detect, MS(nan)) {
+	if e[0].Detect != 900 || !same(e[2].Detect, number.NaN()) {
 		t.Errorf("detected after %v and %v, want 900 and never", e[0].Detect, e[2].Detect)
 	}
 	// An episode lasts until the next injected fault (8 s) or the end of the trial (10 s).
-	if e[0].Until != 8000 || !same(e[1].Until, MS(nan)) || e[2].Until != 10_000 {
+	if e[0].Until != 8000 || !same(e[1].Until, number.NaN()) || e[2].Until != 10_000 {
 		t.Errorf("until %v, %v and %v, want 8000, none and 10000", e[0].Until, e[1].Until, e[2].Until)
 	}
-	if e[1].NA == "" || !same(e[1].Inject.Gap.Length, MS(nan)) || !same(e[1].Back95, MS(nan)) {
+	if e[1].NA == "" || !same(e[1].Inject.Gap.Length, number.NaN()) || !same(e[1].Back95, number.NaN()) {
 		t.Errorf("the fault that is n/a has figures: %+v", e[1])
 	}
 }
@@ -249,13 +252,13 @@ func TestDetect(t *testing.T) {
 		events []bench.Event
 		want   [2]MS // detection times for the faults at 1000 and 3000 ms
 	}{
-		{"no events", nil, [2]MS{MS(nan), MS(nan)}},
+		{"no events", nil, [2]MS{number.NaN(), number.NaN()}},
 		{"both", []bench.Event{leader(-5, 1), leader(1700, 2), leader(3400, 3)}, [2]MS{700, 400}},
-		{"only the second", []bench.Event{leader(-5, 1), leader(3400, 2)}, [2]MS{MS(nan), 400}},
-		{"at the instant of the fault", []bench.Event{leader(-5, 1), leader(1000, 2)}, [2]MS{0, MS(nan)}},
-		{"of an old term", []bench.Event{leader(-5, 7), leader(1700, 6)}, [2]MS{MS(nan), MS(nan)}},
-		{"after healing", []bench.Event{leader(-5, 1), leader(2900, 2)}, [2]MS{1900, MS(nan)}},
-		{"after the end", []bench.Event{leader(-5, 1), leader(10500, 2)}, [2]MS{MS(nan), MS(nan)}},
+		{"only the second", []bench.Event{leader(-5, 1), leader(3400, 2)}, [2]MS{number.NaN(), 400}},
+		{"at the instant of the fault", []bench.Event{leader(-5, 1), leader(1000, 2)}, [2]MS{0, number.NaN()}},
+		{"of an old term", []bench.Event{leader(-5, 7), leader(1700, 6)}, [2]MS{number.NaN(), number.NaN()}},
+		{"after healing", []bench.Event{leader(-5, 1), leader(2900, 2)}, [2]MS{1900, number.NaN()}},
+		{"after the end", []bench.Event{leader(-5, 1), leader(10500, 2)}, [2]MS{number.NaN(), number.NaN()}},
 	} {
 		tr := newTrial(Input{Facts: facts(10 * time.Second), Events: c.events, Faults: []bench.Interval{fault(1000), fault(3000)}})
 		e := tr.episodes(tr.probes())

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/number"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -47,10 +48,10 @@ func TestFailover(t *testing.T) {
 		{"the leader knows itself that it is cut off", []bench.Event{
 			happens(4500, "n1", bench.EventNoLeader, 1), happens(5100, "n2", bench.EventLeader, 2),
 		}, 1100, 1100, 0, 1},
-		{"nobody missed it", nil, MS(nan), MS(nan), 0, 0},
+		{"nobody missed it", nil, number.NaN(), number.NaN(), 0, 0},
 		{"one that was restarted knows no leader at first", []bench.Event{
 			happens(4500, "n2", bench.EventKilled, 0), happens(4600, "n2", bench.EventNoLeader, 1), happens(4700, "n2", bench.EventFollows, 1),
-		}, MS(nan), MS(nan), 0, 0},
+		}, number.NaN(), number.NaN(), 0, 0},
 		{"a leader that was not asked while it led", []bench.Event{
 			happens(5100, "n2", bench.EventFollows, 2), happens(5200, "n2", bench.EventLeader, 3), happens(5200, "n3", bench.EventFollows, 3),
 		}, 1100, 1200, 0, 2},
@@ -62,7 +63,7 @@ func TestFailover(t *testing.T) {
 			{At: 5100 * msec, Node: "n2", Kind: bench.EventLeader, Term: 43, Within: 21 * msec},
 			{At: 6100 * msec, Node: "n1", Kind: bench.EventLeader, Term: 43, Within: 20 * msec},
 		}, 1100, 1100, 21, 2},
-		{"another one, after the end", []bench.Event{happens(10_001, "n2", bench.EventLeader, 2)}, MS(nan), MS(nan), 0, 0},
+		{"another one, after the end", []bench.Event{happens(10_001, "n2", bench.EventLeader, 2)}, number.NaN(), number.NaN(), 0, 0},
 	} {
 		s := Analyze(failing(c.events...), Options{})
 		e := s.Episodes[0]
@@ -123,17 +124,17 @@ func TestUnobservedElection(t *testing.T) {
 		unanswered      bool
 		leader, atLeast MS
 	}{
-		{"observed", "pause(leader)", 5100 * msec, 250 * msec, false, 1100, MS(nan)},
-		{"slow polls", "pause(leader)", 5900 * msec, 900 * msec, false, 1900, MS(nan)},
-		{"polls that hung", "pause(leader)", 5100 * msec, 800 * msec, true, MS(nan), 300},
-		{"polls that hung before the fault", "slow(leader)", 6000 * msec, 2500 * msec, true, MS(nan), 0},
-		{"polls that named the old leader after writes had resumed", "pause(leader)", 6000 * msec, 250 * msec, false, MS(nan), 0},
-		{"writes that the old leader may have served", "slow(leader)", 6000 * msec, 250 * msec, false, 2000, MS(nan)},
+		{"observed", "pause(leader)", 5100 * msec, 250 * msec, false, 1100, number.NaN()},
+		{"slow polls", "pause(leader)", 5900 * msec, 900 * msec, false, 1900, number.NaN()},
+		{"polls that hung", "pause(leader)", 5100 * msec, 800 * msec, true, number.NaN(), 300},
+		{"polls that hung before the fault", "slow(leader)", 6000 * msec, 2500 * msec, true, number.NaN(), 0},
+		{"polls that named the old leader after writes had resumed", "pause(leader)", 6000 * msec, 250 * msec, false, number.NaN(), 0},
+		{"writes that the old leader may have served", "slow(leader)", 6000 * msec, 250 * msec, false, 2000, number.NaN()},
 	} {
 		in := failing(bench.Event{At: c.at, Node: "n2", Kind: bench.EventLeader, Term: 2, Within: c.within, Unanswered: c.unanswered})
 		in.Faults[0].Fault = c.fault
 		e := Analyze(in, Options{}).Episodes[0]
-		atLeast := MS(nan)
+		atLeast := number.NaN()
 		if e.Failover.LeaderAtLeast != nil {
 			atLeast = *e.Failover.LeaderAtLeast
 		}

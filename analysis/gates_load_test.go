@@ -9,6 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/validity"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -104,7 +107,7 @@ func TestUsageGates(t *testing.T) {
 	wants(t, "late", g, fails)
 	wantNumbers(t, g.Saw, "25.0")
 	messages.Check(t, "late", g.Saw)
-	if g.Do != relieveMachine {
+	if g.Do != validity.relieveMachine {
 		t.Errorf("the remedy is %q", g.Do)
 	}
 	if g := gateOf(t, Analyze(sharing(in), Options{}).Gates, "machine noise"); !strings.Contains(g.Do, "--jobs") {
@@ -158,8 +161,8 @@ func TestLagAgainstResponse(t *testing.T) {
 	for _, c := range []struct {
 		lag, response MS
 		want          string
-	}{{1, 2, passes}, {1.1, 2, warns}, {MS(nan), 2, passes}, {1, MS(inf), passes}, {1, MS(nan), passes}} {
-		g, _ := lagging(&Summary{Lag: Quantiles{P99: c.lag}, Response: Quantiles{P99: c.response}}, nil)
+	}{{1, 2, passes}, {1.1, 2, warns}, {number.NaN(), 2, passes}, {1, number.Inf(), passes}, {1, number.NaN(), passes}} {
+		g, _ := validity.lagging(&Summary{Lag: Quantiles{P99: c.lag}, Response: Quantiles{P99: c.response}}, nil)
 		wants(t, "lag", g, c.want)
 	}
 }
@@ -218,7 +221,7 @@ func TestArrivalsGate(t *testing.T) {
 	g, _, _ := newTrial(dropped).arrivals(true, nil)
 	wants(t, "dropped", g, warns)
 	for name, in := range map[string]Input{
-		"closed":  sent(closedLoop, even, 0),
+		"closed":  sent(record.ClosedLoop, even, 0),
 		"nothing": sent("poisson", nil, 0),
 		"few":     sent("poisson", random[:20], 0),
 	} {
@@ -350,7 +353,7 @@ func TestHealthBeforeWithoutRequests(t *testing.T) {
 		{name: "and one more bad", bad: func(s *bench.Sample) bool { return s.Node == 0 && s.Due < 5030*msec }, good: "197", sent: "200", want: warns},
 	} {
 		in := offered(every(msec, 0, 4*time.Second))
-		in.Facts.Arrivals = closedLoop
+		in.Facts.Arrivals = record.ClosedLoop
 		in.Faults = append(in.Faults, bench.Interval{Fault: "g", Start: 6 * time.Second, HealFrom: 7 * time.Second, End: 7 * time.Second, Evidence: "e"})
 		in.Faults[0].HealFrom, in.Faults[0].End = 5*time.Second, 5*time.Second
 		for _, s := range probed(2, 10*time.Second, msec).Samples {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/validity"
 	"nines/results"
 )
 
@@ -18,7 +19,7 @@ func sharing(in Input) Input {
 func TestSharedTrialHasDowntimeButNoLatency(t *testing.T) {
 	s := Analyze(sharing(failoverTrial(3*time.Second)), Options{})
 	row := Row(&s)
-	if !s.Valid || !gateOf(t, s.Gates, gateShared).Warn || !(row.GapMax > 2900) || s.FailedFromContention() != nil {
+	if !s.Valid || !gateOf(t, s.Gates, validity.gateShared).Warn || !(row.GapMax > 2900) || s.FailedFromContention() != nil {
 		t.Errorf("longest outage %v ms, with the checks %+v", row.GapMax, s.Gates)
 	}
 	for _, c := range results.Columns() {
@@ -37,7 +38,7 @@ func TestSharedTrialHasDowntimeButNoLatency(t *testing.T) {
 func TestSharedTrialOnSaturatedCPUsIsInvalid(t *testing.T) {
 	in := sharing(failoverTrial(3 * time.Second))
 	in.Facts.Usage = &results.Usage{Cores: 2, Machine: &results.Noise{Cores: 2, Stalled: in.Facts.Duration * 9 / 10}}
-	if s := Analyze(in, Options{}); s.Valid || !slices.Equal(s.FailedFromContention(), []string{gateShared}) {
+	if s := Analyze(in, Options{}); s.Valid || !slices.Equal(s.FailedFromContention(), []string{validity.gateShared}) {
 		t.Errorf("valid: %t, repeated for %q", s.Valid, s.FailedFromContention())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -138,7 +139,7 @@ func TestDurabilityNeeded(t *testing.T) {
 		{"one-of(kill(random(2)), crash(n1))", "crash(n1)", results.DurableOnCrash},
 		{"one-of(pause(n1), crash(n1)) + kill(n2)", "pause(n1)", results.DurableOnPowerLoss},
 	} {
-		if got := durabilityNeeded(&bench.Interval{Fault: c.fault, Picked: c.picked}); got != c.want {
+		if got := record.DurabilityNeeded(&bench.Interval{Fault: c.fault, Picked: c.picked}); got != c.want {
 			t.Errorf("%s, picked %q: %s, want %s", c.fault, c.picked, got, c.want)
 		}
 	}

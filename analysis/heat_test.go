@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/speed"
 	"nines/bench"
 )
 
@@ -25,7 +26,7 @@ func TestHeatCountsEveryOperation(t *testing.T) {
 			in.Samples = append(in.Samples, s)
 		}
 		h := newTrial(in).heat()
-		if n := len(h.Columns); n > heatColumns || time.Duration(n)*time.Duration(float64(h.BinMS)*1e6) < end {
+		if n := len(h.Columns); n > speed.heatColumns || time.Duration(n)*time.Duration(float64(h.BinMS)*1e6) < end {
 			t.Fatalf("%d columns of %v ms for %v", n, h.BinMS, end)
 		}
 		for _, s := range in.Samples {
@@ -65,7 +66,7 @@ func TestHeatWidth(t *testing.T) {
 		time.Millisecond: 100 * time.Millisecond, 20 * time.Second: 100 * time.Millisecond, 20*time.Second + 1: 200 * time.Millisecond,
 		90 * time.Second: 500 * time.Millisecond, time.Hour: 20 * time.Second,
 	} {
-		if got := heatWidth(end); got != want {
+		if got := speed.heatWidth(end); got != want {
 			t.Errorf("%v in columns of %v, want %v", end, got, want)
 		}
 	}

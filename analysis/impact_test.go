@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/results"
 )
@@ -15,7 +16,7 @@ import (
 // failoverTrial lasts 40 s, and has a fault at 5 s that stops the service for the given time.
 func failoverTrial(outage time.Duration) Input {
 	const end = 40 * time.Second
-	down := stretch{5225 * msec, 5225*msec + outage}
+	down := record.Period{5225 * msec, 5225*msec + outage}
 	in := uncheckedTrial()
 	in.Facts.Duration, in.Facts.Abandon, in.Facts.Offered = end, time.Minute, uint64(end/(2*msec))
 	in.Samples = slices.Concat(

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -13,13 +14,13 @@ import (
 func TestInterrupted(t *testing.T) {
 	messages := golden.Open(t)
 	for name, c := range map[string]struct {
-		out    []stretch
+		out    []record.Period
 		ending Ending
 		least  MS
 	}{
 		"nobody was harmed": {nil, "", 0},
-		"it had recovered":  {[]stretch{sec(4, 5.2)}, Recovered, 1100},
-		"it was out":        {[]stretch{sec(4, 20)}, UntilHealed, 2900},
+		"it had recovered":  {[]record.Period{sec(4, 5.2)}, Recovered, 1100},
+		"it was out":        {[]record.Period{sec(4, 20)}, UntilHealed, 2900},
 	} {
 		in := outageScenario(nil, c.out...)
 		in.Facts.Duration = 7 * time.Second

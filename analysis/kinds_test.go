@@ -9,12 +9,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
 // alternating returns a trial of n nodes whose probes alternate between writes and reads. Probes of one
 // kind stall or are refused.
-func alternating(n int, end, service time.Duration, kind bench.Kind, out stretch, refuse bool) Input {
+func alternating(n int, end, service time.Duration, kind bench.Kind, out record.Period, refuse bool) Input {
 	in := Input{Facts: facts(end)}
 	in.Facts.Nodes = nil
 	for i := range n {
@@ -27,7 +29,7 @@ func alternating(n int, end, service time.Duration, kind bench.Kind, out stretch
 			}
 			switch {
 			case s.Kind != kind:
-			case refuse && due >= out.from && due < out.to:
+			case refuse && due >= out.From && due < out.To:
 				s.Outcome = bench.Unknown
 			case !refuse:
 				s.Done = stalled(due, service, out)
@@ -48,7 +50,7 @@ func TestOutageOfOneKind(t *testing.T) {
 		service := time.Duration(rapid.Int64Range(1, int64(5*msec)).Draw(t, "service"))
 		refuse := rapid.Bool().Draw(t, "refused")
 		kind := rapid.SampledFrom([]bench.Kind{bench.Read, bench.Write}).Draw(t, "kind")
-		out := stretch{from, from + length}
+		out := record.Period{from, from + length}
 		in := alternating(n, 6*time.Second, service, kind, out, refuse)
 		in.Faults = []bench.Interval{{Fault: "f", Start: from, HealFrom: 5500 * msec, End: 5500 * msec}}
 		s := Analyze(in, Options{})
@@ -61,7 +63,7 @@ func TestOutageOfOneKind(t *testing.T) {
 		e := &s.Episodes[0]
 		for i, episode := range []Stretches{e.OutReads, e.OutWrites} {
 			k := &s.ByKind[i]
-			if k.Gaps.Resolution != 2*ms(period) || !k.Gaps.Measured || k.Due != 0 || k.SuccessRatio == k.SuccessRatio {
+			if k.Gaps.Resolution != 2*number.Millis(period) || !k.Gaps.Measured || k.Due != 0 || k.SuccessRatio == k.SuccessRatio {
 				t.Fatalf("%+v", k)
 			}
 			if k.Kind != kind.String() {
@@ -86,7 +88,7 @@ func TestOutageOfOneKind(t *testing.T) {
 
 // near allows an error of one period of a kind, which is two probe periods.
 func near(t *rapid.T, what string, got MS, want time.Duration) {
-	if d := float64(got - ms(want)); !(math.Abs(d) <= float64(2*ms(period))+1e-3) {
+	if d := float64(got - number.Millis(want)); !(math.Abs(d) <= float64(2*number.Millis(period))+1e-3) {
 		t.Fatalf("%s of %v measured as %v ms", what, want, got)
 	}
 }
@@ -100,7 +102,7 @@ func TestWriteOutageOfOneShard(t *testing.T) {
 		if turn := int((s.Due + time.Second) / period); turn/3%2 == 0 {
 			s.Kind = bench.Write
 		}
-		if s.Kind == bench.Write && probeOwner(s.Key) == 1 && s.Due >= time.Second && s.Due < 1800*msec {
+		if s.Kind == bench.Write && record.ProbeOwner(s.Key) == 1 && s.Due >= time.Second && s.Due < 1800*msec {
 			s.Outcome, s.Done = bench.Unknown, s.Due+time.Second
 		}
 	}
@@ -136,7 +138,7 @@ func TestLoadByKind(t *testing.T) {
 	if s.IntervalAvailability != 0.75 || s.UserUptime < 0.87 || s.SuccessRatio != 0.875 {
 		t.Errorf("all: %v %v %v", s.IntervalAvailability, s.UserUptime, s.SuccessRatio)
 	}
-	b, err := json.Marshal(KindOut{Kind: "read", SuccessRatio: nan, UserUptime: 0.5, IntervalAvailability: nan})
+	b, err := json.Marshal(KindOut{Kind: "read", SuccessRatio: math.NaN(), UserUptime: 0.5, IntervalAvailability: math.NaN()})
 	var back KindOut
 	if err == nil {
 		err = json.Unmarshal(b, &back)

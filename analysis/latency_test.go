@@ -8,6 +8,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/bench"
 )
 
@@ -28,7 +31,7 @@ func oneTo(n, never int) []time.Duration {
 }
 
 func TestQuantiles(t *testing.T) {
-	inf, none := MS(inf), MS(nan)
+	inf, none := number.Inf(), number.NaN()
 	for _, c := range []struct {
 		name                            string
 		values                          []time.Duration
@@ -49,7 +52,7 @@ func TestQuantiles(t *testing.T) {
 		{"p999", oneTo(10_000, 10), 4995.5, 5000, 9000, 9900, 9990, inf},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			q := quantiles(c.values)
+			q := speed.QuantilesOf(c.values)
 			got, want := []MS{q.Mean, q.P50, q.P90, q.P99, q.P999, q.Max}, []MS{c.mean, c.p50, c.p90, c.p99, c.p999, c.most}
 			if !slices.EqualFunc(got, want, same) || q.N != uint64(len(c.values)) {
 				t.Errorf("mean, p50, p90, p99, p999, max = %v of %d, want %v", got, q.N, want)
@@ -61,7 +64,7 @@ func TestQuantiles(t *testing.T) {
 // TestMinimumSampleSizes pins the minimum sample sizes that the documentation gives for each percentile.
 func TestMinimumSampleSizes(t *testing.T) {
 	for q, want := range map[float64]int{0.5: 6, 0.9: 36, 0.99: 368, 0.999: 3688, 0.9999: 36887} {
-		if supported(q, want-1) || !supported(q, want) {
+		if speed.Supported(q, want-1) || !speed.Supported(q, want) {
 			t.Errorf("a %v-quantile is not shown from %d operations on", q, want)
 		}
 	}
@@ -73,9 +76,9 @@ func TestCurve(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 5000).Draw(t, "n")
 		values := oneTo(n, rapid.IntRange(0, n-1).Draw(t, "never"))
-		c := quantiles(values).Curve
-		if len(c) > curvePoints || c[0].MS != 1 || c[len(c)-1].MS != ms(values[n-1]) {
-			t.Fatalf("%d points from %v to %v, want at most %d from 1 to %v", len(c), c[0], c[len(c)-1], curvePoints, ms(values[n-1]))
+		c := speed.QuantilesOf(values).Curve
+		if len(c) > speed.curvePoints || c[0].MS != 1 || c[len(c)-1].MS != number.Millis(values[n-1]) {
+			t.Fatalf("%d points from %v to %v, want at most %d from 1 to %v", len(c), c[0], c[len(c)-1], speed.curvePoints, number.Millis(values[n-1]))
 		}
 		for i, p := range c {
 			if p.Q < 0 || p.Q >= 1 || i > 0 && (p.Q <= c[i-1].Q || p.MS < c[i-1].MS) {
@@ -168,10 +171,10 @@ func TestPhasesPartition(t *testing.T) {
 			in.Samples = append(in.Samples, bench.Sample{Due: due, Class: bench.Main, Kind: bench.Read, Outcome: bench.Rejected})
 		}
 		tr := newTrial(in)
-		tr.faults = spans(faults, end)
+		tr.Spans = record.spans(faults, end)
 		seen := map[*bench.Sample]string{}
 		for _, p := range tr.phases()[:3] {
-			for _, s := range p.of(tr) {
+			for _, s := range p.Of(tr) {
 				if seen[s] != "" {
 					t.Fatalf("%d ns is both %s and %s", s.Due, seen[s], p.name)
 				}

@@ -154,8 +154,8 @@ func TestLossesOfSimulatedFailovers(t *testing.T) {
 		lost := simulatedFailovers(s, rand.New(rand.NewPCG(seed, 1)), int(seed%2)*10)
 		trial := newTrial(s.Input)
 		for _, l := range trial.losses(trial.checks()) {
-			if found++; !lost[l.write.Arg] {
-				t.Errorf("seed %d: the write of %d was not lost", seed, l.write.Arg)
+			if found++; !lost[l.Write.Arg] {
+				t.Errorf("seed %d: the write of %d was not lost", seed, l.Write.Arg)
 			}
 		}
 		all += len(lost)

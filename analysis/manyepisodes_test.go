@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/test/golden"
 )
@@ -19,9 +20,9 @@ func thirtyEpisodes() Input {
 	const n = 30
 	start := func(k int) time.Duration { return 4003*msec + time.Duration(k)*5*time.Second }
 	stall := func(k int) time.Duration { return 500*msec + time.Duration(k)*50*msec }
-	var stalls []stretch
+	var stalls []record.Period
 	for k := range n {
-		stalls = append(stalls, stretch{start(k), start(k) + stall(k)})
+		stalls = append(stalls, record.Period{start(k), start(k) + stall(k)})
 	}
 	length := start(n-1) + 5*time.Second
 	in := offered(every(msec, 0, length), stalls...)
@@ -125,14 +126,14 @@ func TestManyFaults(t *testing.T) {
 	wants(t, "two without evidence", g, warns)
 	wantNumbers(t, g.Saw, "28", "30", "7")
 	messages.Check(t, "two without evidence", g.Saw)
-	in.Faults = in.Faults[:manyFaults]
+	in.Faults = in.Faults[:record.ManyFaults]
 	var names []string
 	for _, g := range Analyze(in, Options{}).Gates {
 		if strings.HasPrefix(g.Name, "fault") {
 			names = append(names, fmt.Sprint(g.Name, g.Warn))
 		}
 	}
-	if len(names) != manyFaults || names[6] != "fault 7 ftrue" || names[7] != "fault 8 ffalse" {
+	if len(names) != record.ManyFaults || names[6] != "fault 7 ftrue" || names[7] != "fault 8 ffalse" {
 		t.Errorf("gates of few: %q", names)
 	}
 }

@@ -22,7 +22,7 @@ func objectTrial(object bench.Object, ops func(in *Input)) Input {
 }
 
 // plain adds an answered operation to a trial.
-func (in *Input) plain(class bench.Class, at time.Duration, s bench.Sample) {
+func plain(in *Input, class bench.Class, at time.Duration, s bench.Sample) {
 	s.Due, s.Sent, s.Done, s.Class, s.Outcome, s.Session = at, at, at+msec/2, class, bench.OK, 1<<50+uint64(len(in.Samples))
 	in.Samples = append(in.Samples, s)
 	if class == bench.Main && at >= 0 {
@@ -30,8 +30,8 @@ func (in *Input) plain(class bench.Class, at time.Duration, s bench.Sample) {
 	}
 }
 
-func (in *Input) step(class bench.Class, at time.Duration, m bench.Micro, found bench.Found) {
-	in.transact(class, at, at+msec/2, 1<<50+uint64(len(in.Samples)), []bench.Micro{m}, found)
+func step(in *Input, class bench.Class, at time.Duration, m bench.Micro, found bench.Found) {
+	transact(in, class, at, at+msec/2, 1<<50+uint64(len(in.Samples)), []bench.Micro{m}, found)
 }
 
 const anObject = 1 << 41
@@ -42,34 +42,34 @@ func TestObjects(t *testing.T) {
 	counter := func(last uint64) func(*Input) {
 		return func(in *Input) {
 			for i := range uint64(3) {
-				in.step(bench.Main, 5500*msec+time.Duration(i)*msec, bench.Micro{Kind: bench.Add, Key: anObject, Arg: 1}, bench.Found{Value: i})
+				step(in, bench.Main, 5500*msec+time.Duration(i)*msec, bench.Micro{Kind: bench.Add, Key: anObject, Arg: 1}, bench.Found{Value: i})
 			}
-			in.plain(bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject, Result: last})
+			plain(in, bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject, Result: last})
 		}
 	}
 	queue := func(first uint64) func(*Input) {
 		return func(in *Input) {
 			for i := range uint64(3) {
-				in.step(bench.Main, 5500*msec+time.Duration(i)*msec, bench.Micro{Kind: bench.Append, Key: anObject, Arg: 7 + i}, bench.Found{})
+				step(in, bench.Main, 5500*msec+time.Duration(i)*msec, bench.Micro{Kind: bench.Append, Key: anObject, Arg: 7 + i}, bench.Found{})
 			}
-			in.step(bench.Main, 5600*msec, bench.Micro{Kind: bench.Pop, Key: anObject}, bench.Found{Value: first})
-			in.step(bench.Final, 20*time.Second, bench.Micro{Kind: bench.List, Key: anObject}, bench.Found{List: []uint64{8, 9}})
+			step(in, bench.Main, 5600*msec, bench.Micro{Kind: bench.Pop, Key: anObject}, bench.Found{Value: first})
+			step(in, bench.Final, 20*time.Second, bench.Micro{Kind: bench.List, Key: anObject}, bench.Found{List: []uint64{8, 9}})
 		}
 	}
 	lock := func(found uint64) func(*Input) {
 		return func(in *Input) {
-			in.plain(bench.Main, 5500*msec, bench.Sample{Kind: bench.CAS, Key: anObject, Arg: 3, Size: 8})
-			in.plain(bench.Main, 5600*msec, bench.Sample{Kind: bench.CAS, Key: anObject, Arg: 5, Size: 8, Result: found})
-			in.plain(bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject, Result: max(3, 5-found)})
+			plain(in, bench.Main, 5500*msec, bench.Sample{Kind: bench.CAS, Key: anObject, Arg: 3, Size: 8})
+			plain(in, bench.Main, 5600*msec, bench.Sample{Kind: bench.CAS, Key: anObject, Arg: 5, Size: 8, Result: found})
+			plain(in, bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject, Result: max(3, 5-found)})
 		}
 	}
 	scan := func(found ...uint64) func(*Input) {
 		return func(in *Input) {
-			in.plain(bench.Main, 5500*msec, bench.Sample{Kind: bench.Write, Key: anObject, Arg: 7 << 40, Size: 8})
-			in.plain(bench.Main, 5501*msec, bench.Sample{Kind: bench.Write, Key: anObject + 1, Arg: 8 << 40, Size: 8})
-			in.step(bench.Main, 5600*msec, bench.Micro{Kind: bench.Scan, Key: anObject, Arg: 2}, bench.Found{List: found})
-			in.plain(bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject, Result: 7 << 40})
-			in.plain(bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject + 1, Result: 8 << 40})
+			plain(in, bench.Main, 5500*msec, bench.Sample{Kind: bench.Write, Key: anObject, Arg: 7 << 40, Size: 8})
+			plain(in, bench.Main, 5501*msec, bench.Sample{Kind: bench.Write, Key: anObject + 1, Arg: 8 << 40, Size: 8})
+			step(in, bench.Main, 5600*msec, bench.Micro{Kind: bench.Scan, Key: anObject, Arg: 2}, bench.Found{List: found})
+			plain(in, bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject, Result: 7 << 40})
+			plain(in, bench.Final, 20*time.Second, bench.Sample{Kind: bench.Read, Key: anObject + 1, Result: 8 << 40})
 		}
 	}
 	for _, c := range []struct {
@@ -116,8 +116,8 @@ func TestObjects(t *testing.T) {
 func TestDurableObjects(t *testing.T) {
 	messages := golden.Open(t)
 	in := objectTrial(bench.Queues, func(in *Input) {
-		in.step(bench.Main, 5500*msec, bench.Micro{Kind: bench.Append, Key: anObject, Arg: 7}, bench.Found{})
-		in.step(bench.Final, 20*time.Second, bench.Micro{Kind: bench.List, Key: anObject}, bench.Found{})
+		step(in, bench.Main, 5500*msec, bench.Micro{Kind: bench.Append, Key: anObject, Arg: 7}, bench.Found{})
+		step(in, bench.Final, 20*time.Second, bench.Micro{Kind: bench.List, Key: anObject}, bench.Found{})
 	})
 	got := check(t, Analyze(in, Options{}), "durable")
 	if got.Verdict != VerdictIllegal || len(got.Witness) != 2 {

@@ -5,13 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/test/golden"
 )
 
 // outageScenario returns a trial of three nodes with a fault from 4 s to 8 s and the given full outages.
 // The election timeout is 500 ms.
-func outageScenario(events []bench.Event, out ...stretch) Input {
+func outageScenario(events []bench.Event, out ...record.Period) Input {
 	in := Input{Facts: facts(12 * time.Second), Events: append([]bench.Event{{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1}}, events...)}
 	in.Facts.Nodes, in.Facts.Election = []string{"n1", "n2", "n3"}, 500*msec
 	for node := range in.Facts.Nodes {
@@ -44,19 +46,19 @@ func TestOutcome(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		events []bench.Event
-		out    []stretch
+		out    []record.Period
 		want   Outcome
 	}{
 		{"no outage", nil, nil, Outcome{Ending: Unharmed}},
-		{"one outage", leading(5*time.Second, 0, 1), []stretch{sec(4, 5.2)}, Outcome{Ending: Recovered, Timeouts: 2.4}},
-		{"three outages", nil, []stretch{sec(4, 4.3), sec(5, 5.2), sec(7.3, 7.5)}, Outcome{Ending: OnAndOff, Timeouts: 7}},
-		{"8.5 s to 9 s", nil, []stretch{sec(8.5, 9)}, Outcome{Ending: OnHealing, Timeouts: 2}},
-		{"from 11 s on", nil, []stretch{sec(11, 13)}, Outcome{Ending: OnHealing, Censored: true}},
-		{"4 s to 9 s", nil, []stretch{sec(4, 9)}, Outcome{Ending: UntilHealed}},
-		{"4 s to 11 s", nil, []stretch{sec(4, 11)}, Outcome{Ending: BeyondHealing, Timeouts: 6}},
-		{"from 4 s on", nil, []stretch{sec(4, 13)}, Outcome{Ending: BeyondHealing, Timeouts: 8, Censored: true}},
-		{"elections go on", leading(4500*msec, 500*msec, 7), []stretch{sec(4, 8.4)}, Outcome{Ending: Livelock}},
-		{"elections stop early", leading(4100*msec, 100*msec, 3), []stretch{sec(4, 8.4)}, Outcome{Ending: UntilHealed}},
+		{"one outage", leading(5*time.Second, 0, 1), []record.Period{sec(4, 5.2)}, Outcome{Ending: Recovered, Timeouts: 2.4}},
+		{"three outages", nil, []record.Period{sec(4, 4.3), sec(5, 5.2), sec(7.3, 7.5)}, Outcome{Ending: OnAndOff, Timeouts: 7}},
+		{"8.5 s to 9 s", nil, []record.Period{sec(8.5, 9)}, Outcome{Ending: OnHealing, Timeouts: 2}},
+		{"from 11 s on", nil, []record.Period{sec(11, 13)}, Outcome{Ending: OnHealing, Censored: true}},
+		{"4 s to 9 s", nil, []record.Period{sec(4, 9)}, Outcome{Ending: UntilHealed}},
+		{"4 s to 11 s", nil, []record.Period{sec(4, 11)}, Outcome{Ending: BeyondHealing, Timeouts: 6}},
+		{"from 4 s on", nil, []record.Period{sec(4, 13)}, Outcome{Ending: BeyondHealing, Timeouts: 8, Censored: true}},
+		{"elections go on", leading(4500*msec, 500*msec, 7), []record.Period{sec(4, 8.4)}, Outcome{Ending: Livelock}},
+		{"elections stop early", leading(4100*msec, 100*msec, 3), []record.Period{sec(4, 8.4)}, Outcome{Ending: UntilHealed}},
 	} {
 		got := Analyze(outageScenario(c.events, c.out...), Options{}).Episodes[0].Outcome
 		checkOutcome(t, messages, c.name, got, c.want)
@@ -91,7 +93,7 @@ func TestFaultOutlastsEpisode(t *testing.T) {
 		what   string
 		healed time.Duration
 		then   []bench.Interval
-		out    stretch
+		out    record.Period
 		want   Outcome
 	}{
 		{"never healed, and out to the end", bench.Never, nil, sec(4, 13), Outcome{Ending: UntilHealed, Censored: true}},
@@ -116,7 +118,7 @@ func TestNeverHealed(t *testing.T) {
 	in := offered(every(msec, 0, 10*time.Second), sec(4, 5))
 	in.Faults[0].HealFrom, in.Faults[0].End = bench.Never, bench.Never
 	e := Analyze(in, Options{}).Episodes[0]
-	if e.For != 0 || e.Back95 != 1000 || !same(e.HealBack, MS(nan)) {
+	if e.For != 0 || e.Back95 != 1000 || !same(e.HealBack, number.NaN()) {
 		t.Errorf("for %v, back after %v, after healing %v; want 0, 1000 and none", e.For, e.Back95, e.HealBack)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
@@ -49,7 +50,7 @@ func TestServicePerFault(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%+v, want\n%+v", got, want)
 	}
-	in.Faults = slices.Repeat([]bench.Interval{fault}, manyFaults+1)
+	in.Faults = slices.Repeat([]bench.Interval{fault}, record.ManyFaults+1)
 	if got := newTrial(in).perFaultService(); got != nil {
 		t.Errorf("of %d faults: %+v", len(in.Faults), got)
 	}

@@ -10,6 +10,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/validity"
 	"nines/bench"
 	"nines/results"
 )
@@ -17,7 +20,7 @@ import (
 const period = 10 * msec
 
 // probed returns a trial of n nodes whose probes are evenly staggered. The stalls affect all nodes.
-func probed(n int, end, service time.Duration, stalls ...stretch) Input {
+func probed(n int, end, service time.Duration, stalls ...record.Period) Input {
 	in := Input{Facts: facts(end)}
 	in.Facts.Nodes = nil
 	for i := range n {
@@ -34,22 +37,22 @@ func TestGapsByHand(t *testing.T) {
 	end := 2 * time.Second
 	for _, c := range []struct {
 		name   string
-		stalls []stretch
+		stalls []record.Period
 		gaps   []Outage
 	}{
 		{"none", nil, nil},
 		// The last response before the stall is at 301 ms, and the next at 381 ms. The gap is those 80
 		// ms minus one probe period.
-		{"80 ms", []stretch{{302 * msec, 380 * msec}}, []Outage{{Start: 311, Length: 70}}},
+		{"80 ms", []record.Period{{302 * msec, 380 * msec}}, []Outage{{Start: 311, Length: 70}}},
 		// The probe due at 300 ms is sent just as the stall begins, so the last response is at 291 ms.
-		{"80 ms, another phase", []stretch{{300 * msec, 380 * msec}}, []Outage{{Start: 301, Length: 80}}},
-		{"three periods are not a gap", []stretch{{302 * msec, 330 * msec}}, nil},
-		{"a little more is", []stretch{{302 * msec, 331 * msec}}, []Outage{{Start: 311, Length: 21}}},
-		{"begins before the base", []stretch{{-500 * msec, 100 * msec}}, []Outage{{Start: 0, Length: 101}}},
-		{"all before the base", []stretch{{-500 * msec, -100 * msec}}, nil},
-		{"goes on at the end", []stretch{{1902 * msec, 2100 * msec}}, []Outage{{Start: 1911, Length: 89, Censored: true}}},
-		{"all the time", []stretch{{-1000 * msec, 2100 * msec}}, []Outage{{Start: 0, Length: 2000, Censored: true}}},
-		{"two", []stretch{{302 * msec, 380 * msec}, {1002 * msec, 2002 * msec}}, []Outage{{Start: 311, Length: 70}, {Start: 1011, Length: 989, Censored: true}}},
+		{"80 ms, another phase", []record.Period{{300 * msec, 380 * msec}}, []Outage{{Start: 301, Length: 80}}},
+		{"three periods are not a gap", []record.Period{{302 * msec, 330 * msec}}, nil},
+		{"a little more is", []record.Period{{302 * msec, 331 * msec}}, []Outage{{Start: 311, Length: 21}}},
+		{"begins before the base", []record.Period{{-500 * msec, 100 * msec}}, []Outage{{Start: 0, Length: 101}}},
+		{"all before the base", []record.Period{{-500 * msec, -100 * msec}}, nil},
+		{"goes on at the end", []record.Period{{1902 * msec, 2100 * msec}}, []Outage{{Start: 1911, Length: 89, Censored: true}}},
+		{"all the time", []record.Period{{-1000 * msec, 2100 * msec}}, []Outage{{Start: 0, Length: 2000, Censored: true}}},
+		{"two", []record.Period{{302 * msec, 380 * msec}, {1002 * msec, 2002 * msec}}, []Outage{{Start: 311, Length: 70}, {Start: 1011, Length: 989, Censored: true}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := newTrial(probed(1, end, msec, c.stalls...)).probes()
@@ -83,7 +86,7 @@ func TestStallsAreFound(t *testing.T) {
 		length := time.Duration(rapid.Int64Range(1, int64(3*time.Second)).Draw(t, "length"))
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(2*time.Second)).Draw(t, "from"))
 		service := time.Duration(rapid.Int64Range(1, int64(5*msec)).Draw(t, "service"))
-		stall := stretch{from, from + length}
+		stall := record.Period{from, from + length}
 		p := newTrial(probed(n, 6*time.Second, service, stall)).probes()
 		for i, list := range append(p.nodes, p.cluster) {
 			o := list[0]
@@ -101,7 +104,7 @@ func TestStallsAreFound(t *testing.T) {
 	})
 }
 
-func found(t *rapid.T, what string, o Outages, stall stretch, length time.Duration) {
+func found(t *rapid.T, what string, o Outages, stall record.Period, length time.Duration) {
 	switch {
 	case o.Count == 0 && length > 4*period:
 		t.Fatalf("%s of %v not found", what, length)
@@ -111,11 +114,11 @@ func found(t *rapid.T, what string, o Outages, stall stretch, length time.Durati
 		return
 	}
 	got := o.List[0]
-	if diff := got.Length - ms(length); diff > ms(period) || diff < -ms(period) {
+	if diff := got.Length - number.Millis(length); diff > number.Millis(period) || diff < -number.Millis(period) {
 		t.Fatalf("%s of %v measured as %v ms", what, length, got.Length)
 	}
-	if got.Start < ms(stall.from)-ms(period) || got.Start > ms(stall.from)+ms(period) {
-		t.Fatalf("%s in a stall that begins at %v: begins at %v ms", what, stall.from, got.Start)
+	if got.Start < number.Millis(stall.From)-number.Millis(period) || got.Start > number.Millis(stall.From)+number.Millis(period) {
+		t.Fatalf("%s in a stall that begins at %v: begins at %v ms", what, stall.From, got.Start)
 	}
 }
 
@@ -125,14 +128,14 @@ func TestGapOfLastAvailableNode(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		length := time.Duration(rapid.Int64Range(int64(4*period), int64(time.Second)).Draw(t, "length"))
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(time.Second)).Draw(t, "from"))
-		in := probed(3, 3*time.Second, msec, stretch{from, from + length})
+		in := probed(3, 3*time.Second, msec, record.Period{from, from + length})
 		for i := range in.Samples {
 			if in.Samples[i].Node != 1 {
 				in.Samples[i].Outcome = bench.Unknown
 			}
 		}
 		p := newTrial(in).probes()
-		found(t, "cluster gap", p.cluster[0].gaps, stretch{from, from + length}, length)
+		found(t, "cluster gap", p.cluster[0].gaps, record.Period{from, from + length}, length)
 		sameOutagesRapid(t, p.nodes[0][0].gaps, 3000)
 	})
 }
@@ -158,14 +161,14 @@ func TestOrdinaryPauses(t *testing.T) {
 		in := batched(interval)
 		in.Faults = []bench.Interval{{Fault: "f", Start: 5 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
 		s := Analyze(in, Options{})
-		row, pause := Row(&s), float64(ms(interval))
+		row, pause := Row(&s), float64(number.Millis(interval))
 		if row.GapTotal != 0 || row.GapFloor != 3*pause-10 || row.GapMaxUpper != pause || row.GapTotalUpper < 19_000 || row.GapTotalUpper > 20_000 {
 			t.Errorf("batches every %v: %+v", interval, s.Gaps)
 		}
 		if len(s.Gaps.Uncounted) != 2 {
 			t.Errorf("batches every %v: want one entry before the fault and one after it, got %+v", interval, s.Gaps.Uncounted)
 		}
-		if g := gateOf(t, s.Gates, gateThreshold); !g.Pass || g.Warn != warns {
+		if g := gateOf(t, s.Gates, validity.GateThreshold); !g.Pass || g.Warn != warns {
 			t.Errorf("batches every %v: %+v", interval, g)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/validity"
 	"nines/bench"
 	"nines/results"
 )
@@ -87,7 +88,7 @@ func TestNoCPUInVirtualTime(t *testing.T) {
 		t.Errorf("CPU %v, lag %v of a trial in virtual time, want none", r.CPU, r.LagP99)
 	}
 	for _, g := range s.Gates {
-		if (g.Name == "generator lag" || g.Name == "probe lag") && (!g.Pass || g.Saw != notLate) {
+		if (g.Name == "generator lag" || g.Name == "probe lag") && (!g.Pass || g.Saw != validity.notLate) {
 			t.Errorf("gate %+v", g)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/availability"
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
@@ -13,8 +15,8 @@ func TestTimelineBinFollowsTheData(t *testing.T) {
 		period     time.Duration
 		operations int64
 		want       time.Duration
-	}{{time.Hour, 2, TimelineBin}, {2 * time.Hour, 2, time.Second}, {24 * time.Hour, 1e6, TimelineBin}, {6 * day, 1e9, time.Second}, {6 * day, 2, 100 * time.Second}} {
-		if got := timelineBinOf(c.period, c.operations); got != c.want {
+	}{{time.Hour, 2, TimelineBin}, {2 * time.Hour, 2, time.Second}, {24 * time.Hour, 1e6, TimelineBin}, {6 * availability.day, 1e9, time.Second}, {6 * availability.day, 2, 100 * time.Second}} {
+		if got := record.timelineBinOf(c.period, c.operations); got != c.want {
 			t.Errorf("%d operations in %v: bins of %v, want %v", c.operations, c.period, got, c.want)
 		}
 	}
@@ -25,8 +27,8 @@ func TestSparseHistory(t *testing.T) {
 	failed := operationAt(300_000_000, bench.Write, 2)
 	failed.Outcome = bench.Rejected
 	in := importedHistory([]bench.Sample{operationAt(0, bench.Write, 1), failed, operationAt(500_000_000, bench.Read, 1)})
-	in.Facts.Duration = 6 * day
-	in.Faults = []bench.Interval{{Fault: "kill(n1)", Start: 3 * day, HealFrom: 4 * day, End: 4 * day}}
+	in.Facts.Duration = 6 * availability.day
+	in.Faults = []bench.Interval{{Fault: "kill(n1)", Start: 3 * availability.day, HealFrom: 4 * availability.day, End: 4 * availability.day}}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	s := Analyze(in, Options{})

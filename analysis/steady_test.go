@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/validity"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -59,7 +60,7 @@ func TestSteady(t *testing.T) {
 			if !c.refused && (s.Cut < c.least || s.Cut > c.most || s.From != max(0, s.Cut)) {
 				t.Errorf("cut at %v, band from %v; want between %v and %v", s.Cut, s.From, c.least, c.most)
 			}
-			if g := s.settled(&results.Facts{Warmup: 2 * time.Second}); g.Pass != c.pass || c.pass && g.Warn != (c.least > 0) {
+			if g := validity.settled(&s, &results.Facts{Warmup: 2 * time.Second}); g.Pass != c.pass || c.pass && g.Warn != (c.least > 0) {
 				t.Errorf("%+v", g)
 			}
 			if !c.refused && (math.Abs(s.Rate.Mean-1000) > 15 || s.Rate.Lo > 1000 || s.Rate.Hi < 1000) {
@@ -128,7 +129,7 @@ func TestTooFewBins(t *testing.T) {
 	in := settlingTrial(func(time.Duration) time.Duration { return msec })
 	in.Faults[0].Start = 1490 * msec // this leaves 349 bins, one fewer than MSER-5 needs
 	s := newTrial(in).steady()
-	g := s.settled(&results.Facts{Warmup: 2 * time.Second})
+	g := validity.settled(&s, &results.Facts{Warmup: 2 * time.Second})
 	if s.Refused || s.From != 0 || !math.IsNaN(float64(s.Cut)) || !g.Pass || g.Warn {
 		t.Errorf("%+v: %+v, want no cut, and that it was not asked", s, g)
 	}

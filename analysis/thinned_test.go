@@ -69,11 +69,11 @@ func writeLongTrial(t testing.TB) (dir string) {
 // metrics close to those from all operations.
 func TestThinnedTrialMatchesWholeTrial(t *testing.T) {
 	dir := writeLongTrial(t)
-	in, err := Load(dir)
+	in, err := Read(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	part, err := LoadThinned(dir, Thinning{Whole: 1000, Load: 50_000, Checks: 30_000}, nil)
+	part, err := ReadThinned(dir, Thinning{Whole: 1000, Load: 50_000, Checks: 30_000}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +107,7 @@ func TestThinnedTrialMatchesWholeTrial(t *testing.T) {
 		!reflect.DeepEqual(thin.Checks, whole.Checks) {
 		t.Errorf("the checks are %+v for the sample, and %+v for the whole trial", thin.Checks, whole.Checks)
 	}
-	if all, err := LoadThinned(dir, Thinning{}, func(f *results.Facts) { f.Deadline = 1 }); err != nil || all.Thinned != nil || len(all.Samples) != 202_000 || all.Facts.Deadline != 1 {
+	if all, err := ReadThinned(dir, Thinning{}, func(f *results.Facts) { f.Deadline = 1 }); err != nil || all.Thinned != nil || len(all.Samples) != 202_000 || all.Facts.Deadline != 1 {
 		t.Errorf("%v: a short trial was thinned", err)
 	}
 }

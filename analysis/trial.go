@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/results"
 )
@@ -16,7 +17,7 @@ import (
 // Trial analyzes the trial in dir, and writes summary.json and latency.hlog there. It is idempotent: the
 // same input files give the same bytes.
 func Trial(dir string, opts Options) (Summary, error) {
-	in, err := LoadThinned(dir, Thinning{}, nil)
+	in, err := record.ReadThinned(dir, Thinning{}, nil)
 	if err != nil {
 		return Summary{}, err
 	}
@@ -76,29 +77,6 @@ func upToDate(dir string) bool {
 	return true
 }
 
-// Load reads the files of a trial.
-func Load(dir string) (Input, error) {
-	r, err := results.ReadTrial(dir)
-	if err != nil {
-		return Input{}, err
-	}
-	samples, err := results.ReadSamples(filepath.Join(dir, results.SamplesFile))
-	if err != nil {
-		return Input{}, err
-	}
-	in := Input{Facts: r.Facts, Samples: samples, Faults: r.Faults, Events: r.Events}
-	if !r.Facts.Txns {
-		return in, nil
-	}
-	for txn, err := range results.ReadTxns(filepath.Join(dir, results.TxnsFile)) {
-		if err != nil {
-			return Input{}, err
-		}
-		in.Txns = append(in.Txns, txn)
-	}
-	return in, nil
-}
-
 // byKind returns the workload's operations by kind, for the histograms.
 func byKind(in Input) []results.Tagged {
 	var out []results.Tagged
@@ -120,4 +98,22 @@ func byKind(in Input) []results.Tagged {
 		}
 	}
 	return out
+}
+
+// Load reads the files of a trial.
+func Load(dir string) (Input, error) {
+	return record.Read(dir)
+}
+
+// LoadThinned is like [Load], but keeps only a sample of a long trial. It always loads a transactional
+// trial fully, because its transactions are in another file, and an imported history other than a
+// request log, which has already fit in memory. adjust, if not nil, modifies the facts before anything is counted.
+func LoadThinned(dir string, opts Thinning, adjust func(*results.Facts)) (Input, error) {
+	return record.ReadThinned(dir, opts, adjust)
+}
+
+// LoadLog loads a request log with n requests. It calls each with a callback, to which each must pass
+// all requests in batches. Like [LoadThinned], it keeps only a sample of a long log.
+func LoadLog(facts results.Facts, faults []bench.Interval, n int64, each func(func([]bench.Sample) error) error) (in Input, err error) {
+	return record.ReadLog(facts, faults, n, each)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/results"
 )
@@ -29,17 +30,17 @@ func facts(duration time.Duration) results.Facts {
 
 // stalled returns the completion time of an operation. That is the service time after it was sent or, if
 // it was sent during a stall, after the end of the stall.
-func stalled(sent, service time.Duration, stalls ...stretch) time.Duration {
+func stalled(sent, service time.Duration, stalls ...record.Period) time.Duration {
 	for _, s := range stalls {
-		if sent+service > s.from && sent < s.to {
-			return s.to + service
+		if sent+service > s.From && sent < s.To {
+			return s.To + service
 		}
 	}
 	return sent + service
 }
 
 // ops returns successful operations of one class on one node, one per period.
-func ops(class bench.Class, node int, phase, period, from, to, service time.Duration, stalls ...stretch) []bench.Sample {
+func ops(class bench.Class, node int, phase, period, from, to, service time.Duration, stalls ...record.Period) []bench.Sample {
 	out := make([]bench.Sample, 0, max(0, (to-from)/period+1))
 	for due := from + phase; due < to; due += period {
 		id := uint64(len(out)+1)<<8 | uint64(node)<<4 | uint64(class)
@@ -81,7 +82,7 @@ func agreeing() []results.Final {
 // stallTrial returns a trial in which both nodes respond within 1 ms, except during a stall of 80 ms.
 // The second half of the stall is a fault with evidence.
 func stallTrial() Input {
-	stall := stretch{5003 * msec, 5083 * msec}
+	stall := record.Period{5003 * msec, 5083 * msec}
 	in := Input{Facts: facts(10 * time.Second)}
 	in.Samples = readBack(slices.Concat(
 		ops(bench.Main, 0, 0, msec, -time.Second, 10*time.Second, msec, stall),

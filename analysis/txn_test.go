@@ -12,7 +12,7 @@ import (
 )
 
 // transact adds an answered transaction to a trial.
-func (in *Input) transact(class bench.Class, sent, done time.Duration, session uint64, micros []bench.Micro, found ...bench.Found) {
+func transact(in *Input, class bench.Class, sent, done time.Duration, session uint64, micros []bench.Micro, found ...bench.Found) {
 	id := 1<<30 + uint64(len(in.Txns))
 	in.Samples = append(in.Samples, bench.Sample{Due: sent, Sent: sent, Done: done, Session: session, Key: micros[0].Key, Arg: id,
 		Kind: bench.Transact, Outcome: bench.OK, Class: class})
@@ -34,15 +34,15 @@ func txnTrial() Input {
 	in.Facts.Guarantees.Txns = "strict-serializable"
 	in.Facts.Bank = &results.Bank{Accounts: accounts, Total: 200}
 	fill := []bench.Micro{{Kind: bench.Write, Key: 0, Arg: 100}, {Kind: bench.Write, Key: 1, Arg: 100}}
-	in.transact(bench.Preload, -3*time.Second, -3*time.Second+msec, 1<<50, fill, bench.Found{}, bench.Found{})
+	transact(&in, bench.Preload, -3*time.Second, -3*time.Second+msec, 1<<50, fill, bench.Found{}, bench.Found{})
 	for i := range uint64(5) {
 		at := 5500*msec + time.Duration(i)*msec
-		in.transact(bench.Main, at, at+msec/2, 1<<50+i, []bench.Micro{{Kind: bench.Append, Key: aList, Arg: i + 1}}, bench.Found{})
+		transact(&in, bench.Main, at, at+msec/2, 1<<50+i, []bench.Micro{{Kind: bench.Append, Key: aList, Arg: i + 1}}, bench.Found{})
 	}
 	move := []bench.Micro{{Kind: bench.Add, Key: 0, Arg: ^uint64(9)}, {Kind: bench.Add, Key: 1, Arg: 10}}
-	in.transact(bench.Main, 5600*msec, 5601*msec, 1<<50+9, move, bench.Found{Value: 100}, bench.Found{Value: 100})
-	in.transact(bench.Final, 20*time.Second, 20*time.Second+msec, 1<<51, []bench.Micro{{Kind: bench.List, Key: aList}}, bench.Found{List: []uint64{1, 2, 3, 4, 5}})
-	in.transact(bench.Final, 20*time.Second, 20*time.Second+msec, 1<<51+1,
+	transact(&in, bench.Main, 5600*msec, 5601*msec, 1<<50+9, move, bench.Found{Value: 100}, bench.Found{Value: 100})
+	transact(&in, bench.Final, 20*time.Second, 20*time.Second+msec, 1<<51, []bench.Micro{{Kind: bench.List, Key: aList}}, bench.Found{List: []uint64{1, 2, 3, 4, 5}})
+	transact(&in, bench.Final, 20*time.Second, 20*time.Second+msec, 1<<51+1,
 		[]bench.Micro{{Kind: bench.Read, Key: 0}, {Kind: bench.Read, Key: 1}}, bench.Found{Value: 90}, bench.Found{Value: 110})
 	return in
 }
@@ -75,8 +75,8 @@ func TestTransactions(t *testing.T) {
 		{"money lost", func(in *Input) { last(in, 0).Found[0].Value = 89 }, "bank"},
 		{"a register", func(in *Input) { // the transaction's write is newer than what the final read found
 			w := []bench.Micro{{Kind: bench.Write, Key: 77 << 40, Arg: 5}}
-			in.transact(bench.Main, 5700*msec, 5701*msec, 1<<52, w, bench.Found{})
-			in.transact(bench.Final, 20*time.Second, 20*time.Second+msec, 1<<53, []bench.Micro{{Kind: bench.Read, Key: 77 << 40}}, bench.Found{Value: 0})
+			transact(in, bench.Main, 5700*msec, 5701*msec, 1<<52, w, bench.Found{})
+			transact(in, bench.Final, 20*time.Second, 20*time.Second+msec, 1<<53, []bench.Micro{{Kind: bench.Read, Key: 77 << 40}}, bench.Found{Value: 0})
 		}, "linearizable"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
@@ -39,7 +41,7 @@ func staleStore(r *rand.Rand, ops int) []bench.Sample {
 		default:
 			s.Arg = uint64(i + 1)
 		}
-		applied := mayHaveWritten(&s)
+		applied := record.MayHaveWritten(&s)
 		switch r.IntN(8) {
 		case 0: // the response is lost
 			s.Outcome = bench.Unknown
@@ -83,7 +85,7 @@ func (p promise) keptBy(ops []bench.Sample, sequence []int) bool {
 		return true
 	}
 	for i := range ops {
-		if mayHaveWritten(&ops[i]) && !slices.Contains(sequence, i) && p.keptBy(ops, append(slices.Clip(sequence), i)) {
+		if record.MayHaveWritten(&ops[i]) && !slices.Contains(sequence, i) && p.keptBy(ops, append(slices.Clip(sequence), i)) {
 			return true
 		}
 	}
@@ -106,7 +108,7 @@ func (p promise) explains(ops []bench.Sample, sequence []int) bool {
 	for _, s := range ops[:len(ops)-1] {
 		switch {
 		case s.Outcome != bench.OK:
-		case mayHaveWritten(&s):
+		case record.MayHaveWritten(&s):
 			if p.ordered && !inPlaceBy(s.Arg, s.Done) {
 				return false
 			}
@@ -119,12 +121,12 @@ func (p promise) explains(ops []bench.Sample, sequence []int) bool {
 	return ops[len(ops)-1].Result == values[len(values)-1]
 }
 
-func weakTrial(g results.Guarantees, ops []bench.Sample) (*trial, registers) {
+func weakTrial(g results.Guarantees, ops []bench.Sample) (*trial, verdict.registers) {
 	g.Reads = "local"
 	g.Survives = results.DurableOnPowerLoss
 	t := newTrial(newScript(g).Input)
 	t.Samples = ops
-	return t, registers{ops: ops}
+	return t, verdict.registers{ops: ops}
 }
 
 func TestWeakerChecksAgreeWithBruteForce(t *testing.T) {

@@ -8,13 +8,15 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/availability"
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
 // sumsOf puts counts on a grid of bins of 10 ms.
-func sumsOf(good, total []int64) sums {
-	b := binned{end: time.Duration(len(good)) * windowBin, bin: windowBin}
-	return newSums(b, append(slices.Clone(good), 0), append(slices.Clone(total), 0))
+func sumsOf(good, total []int64) availability.sums {
+	b := record.Grid{End: time.Duration(len(good)) * record.windowBin, Bin: record.windowBin}
+	return availability.newSums(b, append(slices.Clone(good), 0), append(slices.Clone(total), 0))
 }
 
 // TestWorstByHand has bins with 2, 2, 0, 2 and 2 operations, of which 2, 0, 0, 1
@@ -118,7 +120,7 @@ func TestWorstMinute(t *testing.T) {
 		t.Errorf("users: %v in 1 s, %v in 10 s", r.WorstUser1s, r.WorstUser10s)
 	}
 	in.Facts.Duration = time.Minute
-	if s := Analyze(in, Options{}); !slices.IsSortedFunc(s.Windows.Ops, func(a, b Worst) int { return sign(float64(a.Length - b.Length)) }) || s.Windows.Ops[len(s.Windows.Ops)-1].Length != 60_000 {
+	if s := Analyze(in, Options{}); !slices.IsSortedFunc(s.Windows.Ops, func(a, b Worst) int { return Sign(float64(a.Length - b.Length)) }) || s.Windows.Ops[len(s.Windows.Ops)-1].Length != 60_000 {
 		t.Errorf("%+v", s.Windows.Ops)
 	}
 }
@@ -154,7 +156,7 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		in := history(t)
 		tr := newTrial(in)
-		b := tr.binned()
+		b := tr.Grid()
 		ops := tr.requestSums(b, nil)
 		n := rapid.IntRange(1, 10).Draw(t, "bins")
 		ratio, at, ok := ops.worst(n)
@@ -167,14 +169,14 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 		if len(whole) != min(1, int(c.Due)) || c.Due > 0 && whole[0].Ratio != float64(c.Good)/float64(c.Due) {
 			t.Fatalf("whole period %+v of %+v", whole, c)
 		}
-		stretches := tr.stretches(tr.load, 0)
-		users := userTimeSums(b, stretches).curve(nil)
-		if up := userUptime(stretches); math.IsNaN(up) != (len(users) == 0) || len(users) > 0 && math.Abs(users[0].Ratio-up) > 1e-9 {
+		stretches := tr.stretches(tr.Requests, 0)
+		users := availability.userTimeSums(b, stretches).curve(nil)
+		if up := availability.userUptime(stretches); math.IsNaN(up) != (len(users) == 0) || len(users) > 0 && math.Abs(users[0].Ratio-up) > 1e-9 {
 			t.Fatalf("users' whole period %+v, user-uptime %v", users, up)
 		}
 		// Summing reads and writes separately and merging them equals summing all operations.
-		reads := tr.requestSums(b, func(i int) bool { return tr.load[i].Kind == bench.Read })
-		writes := tr.requestSums(b, func(i int) bool { return tr.load[i].Kind != bench.Read })
+		reads := tr.requestSums(b, func(i int) bool { return tr.Requests[i].Kind == bench.Read })
+		writes := tr.requestSums(b, func(i int) bool { return tr.Requests[i].Kind != bench.Read })
 		for i := range ops.total {
 			if reads.total[i]+writes.total[i] != ops.total[i] || reads.good[i]+writes.good[i] != ops.good[i] {
 				t.Fatalf("edge %d: reads and writes do not add up", i)
@@ -194,10 +196,10 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 
 // counted finds the worst window by brute force, counting the operations of every window.
 func counted(tr *trial, n int) (ratio float64, at int, ok bool) {
-	for i := 0; time.Duration(i+n)*windowBin <= tr.end; i++ {
+	for i := 0; time.Duration(i+n)*record.windowBin <= tr.End; i++ {
 		good, due := 0, 0
-		for _, s := range tr.load {
-			if s.Due >= time.Duration(i)*windowBin && s.Due < time.Duration(i+n)*windowBin {
+		for _, s := range tr.Requests {
+			if s.Due >= time.Duration(i)*record.windowBin && s.Due < time.Duration(i+n)*record.windowBin {
 				due++
 				if s.Good(tr.Facts.Deadline) {
 					good++
@@ -215,7 +217,7 @@ func counted(tr *trial, n int) (ratio float64, at int, ok bool) {
 func TestBinSpreader(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const bin, n = 10, 12
-		d, want := newBinSpreader(n+1), make([]int64, n+1)
+		d, want := availability.newBinSpreader(n+1), make([]int64, n+1)
 		for range rapid.IntRange(0, 8).Draw(t, "stretches") {
 			from := time.Duration(rapid.IntRange(0, bin*n-1).Draw(t, "from"))
 			to := time.Duration(rapid.IntRange(int(from), bin*n-1).Draw(t, "to"))
@@ -234,7 +236,7 @@ func TestBinSpreader(t *testing.T) {
 func TestTimeScales(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		from := time.Duration(rapid.IntRange(1, 500).Draw(t, "from")) * msec
-		stall := stretch{from, from + time.Duration(rapid.IntRange(1, 400).Draw(t, "length"))*msec}
+		stall := record.Period{from, from + time.Duration(rapid.IntRange(1, 400).Draw(t, "length"))*msec}
 		in := probed(rapid.SampledFrom([]int{1, 2, 4}).Draw(t, "nodes"), time.Second, msec, stall) // these node counts divide the probe period evenly
 		in.Samples = append(in.Samples, ops(bench.Main, 0, 0, 7*msec, 0, time.Second, msec, stall)...)
 		k := time.Duration(rapid.IntRange(2, 9).Draw(t, "times"))
@@ -250,7 +252,7 @@ func TestTimeScales(t *testing.T) {
 		x, y := a.probes().cluster[0], b.probes().cluster[0]
 		scaled(t, "gaps", x.gaps, y.gaps, MS(k))
 		scaled(t, "SLO outages", x.slo, y.slo, MS(k))
-		if a.counts() != b.counts() || math.Abs(userUptime(a.stretches(a.load, 0))-userUptime(b.stretches(b.load, 0))) > 1e-12 {
+		if a.counts() != b.counts() || math.Abs(availability.userUptime(a.stretches(a.Requests, 0))-availability.userUptime(b.stretches(b.Requests, 0))) > 1e-12 {
 			t.Fatalf("ratios differ: %+v, %+v", a.counts(), b.counts())
 		}
 	})

@@ -100,3 +100,7 @@ func (k Kind) OnlyProbesService() bool { return k.OnExistingCluster() && k.onlyP
 // UsesBroker reports whether the operations publish and receive messages, instead of reading and writing keys.
 // Facts.Messages does not tell, because it is missing if the trial ended before the drain.
 func (k Kind) UsesBroker() bool { return k.broker }
+
+// OnlyObserves reports whether the trial is a watch, or sends nothing but probes to an existing cluster. Such a
+// trial has no transient of its own making to wait for.
+func (k Kind) OnlyObserves() bool { return k.IsWatch() || k.OnlyProbesService() }

@@ -1,0 +1,40 @@
+package downtime
+
+import (
+	"time"
+
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/internal/outage"
+)
+
+// An application recovers later than the service that it uses, because of its connection pool, its
+// timeouts and any proxy in between. An outage therefore has two lengths. The service's outage lasts
+// until the first node answers a direct probe. The application's outage lasts until the workload
+// succeeds again through [results.Facts].Route.
+//
+// The workload has no period, so the mean interval between its responses takes that place.
+
+// minResponses is the number of responses before the first fault that is needed to estimate their usual
+// interval.
+const minResponses = 20
+
+// application returns the periods in which no workload operation succeeded. They are not measured if
+// clients connect to the nodes directly.
+func (t *trial) application() outages {
+	out := outages{gaps: notMeasured, slo: notMeasured}
+	healthy := t.HealthyUntil()
+	n := record.CountBetween(t.Done, 0, healthy)
+	if t.Facts.Route == "" || t.Thinned != nil || n < minResponses || t.ClientFailed() {
+		return out
+	}
+	mean := healthy / time.Duration(n)
+	st := probeStream{Cadence: outage.Cadence{Period: mean, Step: mean}}
+	for _, s := range t.Requests {
+		st.add(s, t.Facts.Deadline, false)
+	}
+	out = t.replay(&st, outage.RuleOfRun(st.Cadence), t.blind, nil)
+	out.slo = notMeasured
+	out.gapSlack = max(out.gapSlack, number.Duration(out.gaps.Floor))
+	return out
+}

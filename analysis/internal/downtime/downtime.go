@@ -1,0 +1,89 @@
+// Package downtime answers how long a system was down: the outages of the cluster, of each node and of each kind of
+// operation, and the [Episode] of each fault from its injection to the recovery.
+package downtime
+
+import (
+	"time"
+
+	"nines/analysis/internal/record"
+	"nines/bench"
+	"nines/internal/outage"
+)
+
+// Result holds the metrics of one trial. The fields are those of the same name in analysis.Summary.
+type Result struct {
+	Gaps        Outages
+	SLO         Outages
+	ByNode      []NodeOut
+	ByLabel     []LabelOut
+	Application *Outages
+	Episodes    []Episode // without their losses and impacts
+	InDoubt     InDoubt
+}
+
+// A Stream holds the outages that some of the probes saw.
+type Stream struct{ Gaps, SLO Outages }
+
+// NotProbed returns the stream of a kind of operation that no probe uses.
+func NotProbed() Stream { return Stream{Gaps: notMeasured, SLO: notMeasured} }
+
+type trial struct {
+	*record.Load
+	blind     *outage.BlindSpots
+	lost      func(*bench.Sample) bool // only while the probes are measured
+	settledAt time.Duration            // start of the baseline, which lasts until the first fault
+}
+
+// Measure finds the outages in a trial's probes. A probe for which lost returns true was acknowledged, but does not
+// count as service.
+func Measure(load *record.Load, lost func(*bench.Sample) bool) Probes {
+	t := &trial{Load: load, lost: lost}
+	t.blind = t.blindSpots()
+	p := t.probes()
+	p.blind = t.blind
+	return p
+}
+
+// Of summarizes the outages of a trial and of each fault. Recovery is measured against the time from settledAt to
+// the first fault.
+func Of(load *record.Load, p Probes, settledAt time.Duration) Result {
+	t := &trial{Load: load, blind: p.blind, settledAt: settledAt}
+	cluster := worstOf(p.cluster)
+	application := t.application()
+	r := Result{
+		Gaps:     cluster.gaps,
+		SLO:      cluster.slo,
+		ByNode:   p.byNode(t.Facts.Nodes),
+		ByLabel:  p.labels,
+		Episodes: t.episodes(p, application),
+		InDoubt:  t.inDoubt(t.doubts()),
+	}
+	if application.gaps.Measured {
+		r.Application = &application.gaps
+	}
+	return r
+}
+
+// ByKind returns the outages of reads and of writes.
+func (p Probes) ByKind() map[bench.Kind]Stream {
+	reads := worstOf(p.reads)
+	writes := worstOf(p.writes)
+	return map[bench.Kind]Stream{
+		bench.Read:  {Gaps: reads.gaps, SLO: reads.slo},
+		bench.Write: {Gaps: writes.gaps, SLO: writes.slo},
+	}
+}
+
+// Skipped reports whether a probe was never sent, although no outage explains that. In an existing service, nines
+// then had no free connection, which is not an error of the service. A probe that was due during an outage lowers the
+// availability.
+func (p Probes) Skipped(s *bench.Sample) bool {
+	if s.Outcome != bench.Dropped || int(s.Node) >= len(p.nodes) {
+		return false
+	}
+	kind := p.writes
+	if s.Kind == bench.Read {
+		kind = p.reads
+	}
+	return !p.cluster[0].gaps.covers(s.Due) && !kind[0].gaps.covers(s.Due) && !p.nodes[s.Node][0].gaps.covers(s.Due)
+}

@@ -1,0 +1,99 @@
+package downtime
+
+import (
+	"slices"
+	"time"
+
+	"nines/analysis/internal/number"
+	"nines/bench"
+	"nines/results"
+)
+
+// InDoubt summarizes the transactions in atomic commit whose outcome a prepared participant did not know
+// for a heartbeat interval or longer. The times are NaN for a system without participants.
+type InDoubt struct {
+	Txns  int       `json:"txns"`         // transactions in doubt at some participant
+	Max   number.MS `json:"max_ms"`       // the longest time in doubt
+	Total number.MS `json:"total_ms"`     // sum over all participants and transactions
+	Locks number.MS `json:"locks_key_ms"` // locked keys × time
+
+	// Censored is set if a transaction was still in doubt when the trial ended. The values omit it.
+	Censored bool `json:"censored,omitempty"`
+}
+
+// A doubt is a period in which a participant did not know the outcome of a transaction that it had
+// prepared.
+type doubt struct {
+	from, to    time.Duration
+	txn         uint64
+	locks       int
+	coordinator string // empty if unknown
+}
+
+// doubts returns the in-doubt periods that ended. The check "settled" reports those that did not.
+func (t *trial) doubts() []doubt {
+	coordinator := map[uint64]string{}
+	if t.Facts.Guarantees.Partitioned {
+		for i := range t.Samples {
+			if s := &t.Samples[i]; s.Kind == bench.Transact && int(s.Node) < len(t.Facts.Nodes) {
+				coordinator[s.Arg] = t.Facts.Nodes[s.Node] // the node that receives a transaction coordinates it
+			}
+		}
+	}
+	var out []doubt
+	for _, e := range t.Events {
+		if e.Kind == bench.EventInDoubt {
+			out = append(out, doubt{e.At - e.Took, e.At, e.Txn, e.Locks, coordinator[e.Txn]})
+		}
+	}
+	return out
+}
+
+// orphaned returns the in-doubt periods whose coordinator the fault hit. In the others, the coordinator
+// was waiting for the vote of a participant that was down.
+func orphaned(doubts []doubt, hit []string) []doubt {
+	return slices.DeleteFunc(slices.Clone(doubts), func(d doubt) bool { return !slices.Contains(hit, d.coordinator) })
+}
+
+// inDoubt summarizes in-doubt periods.
+func (t *trial) inDoubt(doubts []doubt) InDoubt {
+	if !t.Facts.Guarantees.Partitioned {
+		return InDoubt{Max: number.NaN(), Total: number.NaN(), Locks: number.NaN()}
+	}
+	sum := InDoubt{Censored: t.endedInDoubt()}
+	txns := map[uint64]bool{}
+	for _, d := range doubts {
+		took := number.Millis(d.to - d.from)
+		txns[d.txn] = true
+		sum.Max = max(sum.Max, took)
+		sum.Total += took
+		sum.Locks += took * number.MS(d.locks)
+	}
+	sum.Txns = len(txns)
+	return sum
+}
+
+// endedInDoubt reports whether a node was still in doubt when the trial ended. Nothing records since when, so the
+// doubt may belong to any fault.
+func (t *trial) endedInDoubt() bool {
+	return slices.ContainsFunc(t.Facts.Statuses, func(f results.Final) bool { return f.InDoubt > 0 })
+}
+
+// byFault assigns each doubt to the fault in t.faults with which it overlaps most. A doubt may start
+// slightly before its fault, because a failpoint hits transactions that are already undecided.
+func (t *trial) byFault(doubts []doubt) [][]doubt {
+	own := make([][]doubt, len(t.Spans))
+	for _, d := range doubts {
+		var most time.Duration
+		at := -1
+		for i, f := range t.Spans {
+			if shared := min(d.to, f.Limit) - max(d.from, f.Start); shared > most {
+				at, most = i, shared
+			}
+		}
+		if at >= 0 {
+			own[at] = append(own[at], d)
+		}
+	}
+	return own
+}

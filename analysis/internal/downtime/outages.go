@@ -1,0 +1,190 @@
+package downtime
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"nines/analysis/internal/number"
+	"nines/internal/outage"
+)
+
+// notMeasured is the result for a stream without probes.
+var notMeasured = Outages{Total: number.NaN(), Max: number.NaN(), Resolution: number.NaN(), Threshold: number.NaN()}
+
+// outages measures the outages of a probe stream over the measured period. If the stream is one kind of
+// operation, whole holds the gaps of all probes.
+func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
+	if st.Period <= 0 || len(st.probes) == 0 || t.ClientFailed() {
+		return outages{gaps: notMeasured, slo: notMeasured}
+	}
+	rule := outage.RuleOfRun(st.Cadence)
+	if t.Kind().HasFixedMinOutage() {
+		rule = outage.RuleOfWatch(st.Cadence, t.Facts.MinOutage)
+	}
+	blind, pauses := t.blind, t.probePauses(st)
+	if len(pauses) > 0 {
+		extended := *blind
+		extended.Unobserved = slices.Concat(blind.Unobserved, pauses)
+		blind = &extended
+	}
+	out := t.replay(st, rule, blind, whole)
+	st.addPauses(&out.gaps, pauses, t.End)
+	var slo []outage.Gap
+	for _, o := range st.sloOutages(t.End) {
+		for _, part := range blind.Remove(o, st.Period) {
+			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
+		}
+	}
+	out.slo = st.summarize(slo, st.Period)
+	out.slo.Uncounted = out.gaps.unobserved()
+	out.sloSlack = t.Facts.Deadline
+	return out
+}
+
+// replay passes a stream through a meter, up to the end of the measured period.
+func (t *trial) replay(st *probeStream, rule outage.Rule, blind *outage.BlindSpots, whole []outage.Gap) outages {
+	meter := outage.NewMeter(rule, blind)
+	found := outage.Including(meter.Replay(st.inSendOrder(t.End), t.End), whole)
+	for _, a := range t.Facts.Away {
+		if a.Slept > 0 { // the trial's clock stopped, so there is no gap
+			found = append(found, outage.Gap{Outage: outage.Outage{From: a.From, To: a.To}, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
+		}
+	}
+	out := outages{stream: st, found: found, gaps: st.summarize(found, rule.Shortest()), gapSlack: rule.Shortest() + rule.Step}
+	t.addOrdinaryPauses(&out.gaps, st, found, meter.Floor())
+	if len(t.Spans) > 0 {
+		out.gapSlack += st.latencySpread(t.HealthyUntil())
+	}
+	return out
+}
+
+// addOrdinaryPauses records the floor that the ordinary pause sets, and the time in the pauses below it. A
+// service can have millions of those, so they get one entry for each period between faults.
+func (t *trial) addOrdinaryPauses(to *Outages, st *probeStream, gaps []outage.Gap, floor time.Duration) {
+	if number.Millis(floor) > to.Threshold {
+		to.Floor = number.Millis(floor)
+	}
+	var limits []time.Duration
+	for _, f := range t.Spans {
+		limits = append(limits, f.Start, f.Limit)
+	}
+	slices.Sort(limits)
+	var down, ordinary []outage.Outage
+	for _, g := range gaps {
+		switch g.Verdict {
+		case outage.Down:
+			down = append(down, g.Outage)
+		case outage.Ordinary:
+			ordinary = append(ordinary, outage.Outage{From: g.To - g.Upper, To: g.To})
+		}
+	}
+	slices.SortFunc(ordinary, func(a, b outage.Outage) int { return cmp.Compare(a.From, b.From) })
+	period := -1
+	var until time.Duration
+	for _, o := range ordinary {
+		o.From = max(o.From, until) // both views may have the same pause
+		length := o.Length() - outage.Overlap(down, o)
+		if o.Length() <= 0 || length <= 0 {
+			continue
+		}
+		until = o.To
+		if i, _ := slices.BinarySearch(limits, o.To); i != period {
+			period = i
+			to.Uncounted = append(to.Uncounted, Outage{Start: number.Millis(o.From), Reason: reason(outage.Ordinary)})
+		}
+		entry := &to.Uncounted[len(to.Uncounted)-1]
+		entry.Length = number.Millis(o.To) - entry.Start
+		entry.Upper += number.Millis(length)
+		entry.Lag = max(entry.Lag, number.Millis(st.maxLag(o)))
+	}
+}
+
+// sloOutages are the maximal periods, by due time, in which no probe was good: from the first
+// probe that was not to the next that was. They last at least one period (less the rounding of
+// due times), because in a shorter time not every node was probed.
+func (st *probeStream) sloOutages(end time.Duration) []outage.Outage {
+	least := st.Period - st.Period/100
+	var out []outage.Outage
+	var from time.Duration
+	down := false
+	upAgain := func(at time.Duration) {
+		if at-from >= least && at > 0 {
+			out = append(out, outage.Outage{From: max(0, from), To: at, Censored: at == end})
+		}
+		down = false
+	}
+	for i := 0; i < len(st.probes) && st.probes[i].due < end; {
+		due, good := st.probes[i].due, false
+		for ; i < len(st.probes) && st.probes[i].due == due; i++ {
+			good = good || st.probes[i].good
+		}
+		switch {
+		case good && down:
+			upAgain(due)
+		case !good && !down:
+			from, down = due, true
+		}
+	}
+	if down {
+		upAgain(end)
+	}
+	return out
+}
+
+// summarize sums up a list of gaps. shortest is the shortest outage that could have been reported.
+func (st *probeStream) summarize(list []outage.Gap, shortest time.Duration) Outages {
+	out := Outages{Measured: true, Resolution: number.Millis(st.Period), Threshold: number.Millis(shortest)}
+	var total, longest, shorter time.Duration
+	for _, g := range list {
+		switch g.Verdict {
+		case outage.Down:
+			total += g.Length()
+			longest = max(longest, g.Length())
+			out.List = append(out.List, st.outageOf(g))
+		case outage.Unobserved:
+			out.Uncounted = append(out.Uncounted, st.outageOf(g))
+		case outage.Short:
+			out.Shorter++
+			shorter += g.Length()
+		default:
+			out.NoiseFloor = max(out.NoiseFloor, number.Millis(g.Upper))
+		}
+	}
+	out.Count = len(out.List)
+	out.Total = number.Millis(total)
+	out.Max = number.Millis(longest)
+	out.ShorterTotal = number.Millis(shorter)
+	return out
+}
+
+func (st *probeStream) outageOf(g outage.Gap) Outage {
+	return Outage{
+		Start:    number.Millis(g.From),
+		Length:   number.Millis(g.Length()),
+		Censored: g.Censored,
+		Lag:      number.Millis(st.maxLag(g.Outage)),
+		Lower:    number.Millis(g.Lower),
+		Upper:    number.Millis(g.Upper),
+		Reason:   reason(g.Verdict),
+	}
+}
+
+// reason returns the value of [Outage].Reason.
+func reason(v outage.Verdict) string {
+	if v == outage.Down {
+		return ""
+	}
+	return v.String()
+}
+
+// maxLag is the largest send lag of the probes that were due during an outage.
+func (st *probeStream) maxLag(o outage.Outage) time.Duration {
+	lo, _ := slices.BinarySearchFunc(st.probes, o.From, byDue)
+	hi, _ := slices.BinarySearchFunc(st.probes, o.To, byDue)
+	var worst time.Duration
+	for _, p := range st.probes[lo:hi] {
+		worst = max(worst, p.lag)
+	}
+	return worst
+}

@@ -1,0 +1,194 @@
+package downtime
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"nines/analysis/internal/record"
+	"nines/analysis/stats"
+	"nines/bench"
+	"nines/internal/base/radixsort"
+	"nines/internal/outage"
+)
+
+// A probeStream is the probes that measure one thing: the cluster, one node, or one kind of
+// operation. In a sharded system each shard has its own streams.
+type probeStream struct {
+	outage.Cadence
+	probes []probeResult // sorted by due time
+}
+
+// A probeResult is the result of one probe.
+type probeResult struct {
+	due, lag, done time.Duration // lag is how late it was sent
+	outcome        outage.Outcome
+	good           bool
+}
+
+// outages are the outages of one stream.
+type outages struct {
+	gaps, slo Outages
+	found     []outage.Gap // what the meter returned
+	stream    *probeStream // nil if the requests of an imported history stand in for probes
+	// How long before its cause an outage may appear to start. A gap starts near the last
+	// success, or earlier if a fault stops probes that are in flight. A probe that missed the
+	// deadline may have been due a whole deadline earlier.
+	gapSlack, sloSlack time.Duration
+}
+
+// Probes holds the outages of all streams. Each list has one entry per shard, and the worst shard
+// counts.
+type Probes struct {
+	cluster []outages
+	nodes   [][]outages // by node, in the order of Facts.Nodes
+
+	reads, writes []outages // the cluster's outages as seen by read probes and by write probes
+
+	labels []LabelOut // of a request log
+
+	blind *outage.BlindSpots
+}
+
+// NodeOut holds the outages that the clients of one node saw.
+type NodeOut struct {
+	Node string  `json:"node"`
+	Gaps Outages `json:"gaps"`
+	SLO  Outages `json:"slo"`
+}
+
+// probes measures the outages of the cluster, of each node, and of reads and writes.
+func (t *trial) probes() Probes {
+	if record.UsesTraffic(&t.Facts) {
+		return t.trafficOutages()
+	}
+	nodes := len(t.Facts.Nodes)
+	schedule := outage.Schedule{Period: t.Facts.Probe, Nodes: nodes, Sharded: t.Facts.Guarantees.Partitioned}
+	cluster := t.measure(streamSet{
+		cadence: schedule.Cluster(), groups: 1, shards: schedule.Shards(),
+		groupOf: func(*bench.Sample) int { return 0 },
+	})
+	byNode := t.measure(streamSet{
+		cadence: schedule.Node(), groups: nodes, shards: schedule.Shards(),
+		groupOf: func(s *bench.Sample) int { return int(s.Node) },
+	})
+	const reads, writes = 0, 1
+	byKind := t.measure(streamSet{
+		cadence: schedule.Kind(), groups: 2, shards: schedule.Shards(), whole: cluster[0],
+		groupOf: func(s *bench.Sample) int {
+			if record.ChangesNothing(s) {
+				return reads
+			}
+			return writes
+		},
+	})
+	p := Probes{cluster: cluster[0], nodes: byNode, reads: byKind[reads], writes: byKind[writes]}
+	if t.Kind().IsWatch() && !p.writes[0].gaps.Measured {
+		p.reads = p.cluster // a read-only watch sends no writes, so every probe is a read
+	}
+	return p
+}
+
+// A streamSet divides the probes into groups, such as one per node, and each group by shard.
+type streamSet struct {
+	cadence        outage.Cadence
+	groups, shards int
+	groupOf        func(*bench.Sample) int
+	whole          []outages // by shard, the full outages, if they are also outages of each group
+}
+
+// measure returns the outages by group and shard. It includes the probes of the warm-up, because
+// an outage may have started before the measured period.
+func (t *trial) measure(set streamSet) [][]outages {
+	streams := make([]probeStream, set.groups*set.shards)
+	for i := range t.Samples {
+		s := &t.Samples[i]
+		if !t.IsProbe(s) {
+			continue
+		}
+		group, shard := set.groupOf(s), 0
+		if set.shards > 1 {
+			shard = record.ProbeOwner(s.Key)
+		}
+		if group < set.groups && shard < set.shards {
+			streams[group*set.shards+shard].add(s, t.Facts.Deadline, t.lost(s))
+		}
+	}
+	out := make([][]outages, set.groups)
+	for i := range streams {
+		st := &streams[i]
+		st.Cadence = set.cadence
+		radixsort.By(st.probes, func(p probeResult) time.Duration { return p.due })
+		var whole []outage.Gap
+		if set.whole != nil {
+			whole = set.whole[i%set.shards].found
+		}
+		out[i/set.shards] = append(out[i/set.shards], t.outages(st, whole))
+	}
+	return out
+}
+
+// add records a probe. An acknowledged write that was later lost does not count as a success.
+func (st *probeStream) add(s *bench.Sample, deadline time.Duration, lost bool) {
+	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: outage.Failed, good: s.Good(deadline) && !lost}
+	switch {
+	case s.Sent == bench.Never:
+		p.lag, p.done, p.outcome = 0, s.Due, outage.Unsent
+	case s.Outcome == bench.OK && !lost:
+		p.outcome = outage.Succeeded
+	}
+	st.probes = append(st.probes, p)
+}
+
+// latencySpread is how much the latency of the good probes varied in [0, until), from the lowest to the p99.
+// A fault also stops the probes in flight, so an outage can appear to start this much earlier than its cause.
+func (st *probeStream) latencySpread(until time.Duration) time.Duration {
+	var latencies []time.Duration
+	for _, p := range st.probes {
+		if p.good && p.due >= 0 && p.done < until {
+			latencies = append(latencies, p.done-p.due-p.lag)
+		}
+	}
+	if len(latencies) == 0 {
+		return 0
+	}
+	radixsort.Times(latencies)
+	return latencies[stats.Rank(0.99, len(latencies))-1] - latencies[0]
+}
+
+// firstResponse returns the first successful response after a time to a probe that was due at or after another.
+func (st *probeStream) firstResponse(dueFrom, after time.Duration) time.Duration {
+	first := bench.Never
+	i, _ := slices.BinarySearchFunc(st.probes, dueFrom, byDue)
+	for ; i < len(st.probes) && st.probes[i].due < first; i++ {
+		if p := &st.probes[i]; p.outcome == outage.Succeeded && p.done > after {
+			first = min(first, p.done)
+		}
+	}
+	return first
+}
+
+func byDue(p probeResult, t time.Duration) int { return cmp.Compare(p.due, t) }
+
+// inSendOrder returns the probes as they were known at end. Nines may have canceled those in flight then.
+func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
+	all := make([]outage.Probe, len(st.probes))
+	for i, p := range st.probes {
+		all[i] = outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome}
+		if p.done > end && p.done != bench.Never {
+			all[i].Outcome = outage.InFlight
+		}
+	}
+	radixsort.By(all, func(p outage.Probe) time.Duration { return p.Sent })
+	return slices.Values(all)
+}
+
+func (p Probes) byNode(names []string) []NodeOut {
+	var out []NodeOut
+	for i, list := range p.nodes {
+		o := worstOf(list)
+		out = append(out, NodeOut{Node: names[i], Gaps: o.gaps, SLO: o.slo})
+	}
+	return out
+}

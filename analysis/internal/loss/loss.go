@@ -1,0 +1,27 @@
+// Package loss answers what a system lost: which acknowledged writes and confirmed messages are missing, and which
+// fault is the likeliest cause.
+package loss
+
+import (
+	"nines/analysis/internal/record"
+	"nines/bench"
+)
+
+// Fates holds what happened to the writes of one trial.
+type Fates struct {
+	*record.Trial
+	Messages     *MessageHistory // nil unless the workload is messages
+	fates        map[uint64]fate // by key, if probes write each key once
+	workloadLost []fate          // the lost writes that are not in fates
+}
+
+// Of compares a trial's final reads with its probes, or its deliveries with its publishes.
+func Of(trial *record.Trial) *Fates {
+	t := &Fates{Trial: trial}
+	t.fates = t.writtenOnce()
+	t.Messages = t.compareMessages()
+	return t
+}
+
+// Total counts the writes of the whole trial. It returns nil if their fates are unknown.
+func (t *Fates) Total() *Writes { return t.writesIn(-bench.Never, bench.Never) }

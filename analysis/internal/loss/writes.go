@@ -1,0 +1,223 @@
+package loss
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"nines/analysis/internal/record"
+	"nines/bench"
+)
+
+// A Write is an acknowledged write that the history shows to be lost.
+type Write struct {
+	Write    bench.Sample
+	Read     *bench.Sample // for a register, the read that found an older value
+	Unproven bool          // only a final read shows it, and that may have come from a node that lags
+}
+
+// AddProven adds what the consistency checks have shown: the lost writes other than the probes that write each key once.
+func (t *Fates) AddProven(losses []Write) {
+	for i := range losses {
+		w := &losses[i].Write
+		if _, once := t.fates[w.Key]; once && w.Kind != bench.Transact {
+			continue
+		}
+		f := fate{acknowledged: w.Done, end: unread, write: w, ofWorkload: true}
+		if !losses[i].Unproven {
+			f.end = missing
+			f.lostTo = Cause(t.Trial, w)
+		}
+		t.workloadLost = append(t.workloadLost, f)
+	}
+}
+
+// Writes counts lost writes. It applies when probes write each key once, so that the final read of a key
+// shows whether its write survived. Other writes are counted only if they are shown to be lost, because
+// most are overwritten before anything shows whether they survived.
+type Writes struct {
+	Acknowledged int `json:"acknowledged"`
+	Lost         int `json:"lost"` // acknowledged, and proven to be missing afterwards
+	// Unread were acknowledged, and their fate is unknown: the final read failed, or missed them on a node that
+	// may lag, or a broker may still hold them. If there are any, Lost is only a lower bound, and LostUpper is
+	// the sum of both. Otherwise LostUpper is 0.
+	Unread    int `json:"unread,omitempty"`
+	LostUpper int `json:"lost_upper,omitempty"`
+	// Reads counts the successful reads that were sent after their key's write was acknowledged. Missed
+	// counts those that did not find the write.
+	Reads  int `json:"reads"`
+	Missed int `json:"missed"`
+	// Of the lost writes, Before were acknowledged before the fault that lost them, and Deposed after it
+	// had begun, by a leader that was then replaced. Queued is the part of Deposed that had waited for longer
+	// than the deadline, as at a paused node. It grows with the client timeout.
+	Before  int `json:"lost_before,omitempty"`
+	Deposed int `json:"lost_deposed,omitempty"`
+	Queued  int `json:"lost_queued,omitempty"`
+	// Workload is the part of Lost, and of Acknowledged, that are not probes.
+	Workload int `json:"lost_workload,omitempty"`
+}
+
+// Add adds the counts of o to w.
+func (w *Writes) Add(o *Writes) {
+	w.Acknowledged, w.Lost, w.Unread = w.Acknowledged+o.Acknowledged, w.Lost+o.Lost, w.Unread+o.Unread
+	w.Reads, w.Missed = w.Reads+o.Reads, w.Missed+o.Missed
+	w.Before, w.Deposed, w.Queued = w.Before+o.Before, w.Deposed+o.Deposed, w.Queued+o.Queued
+	w.Workload += o.Workload
+	w.setUpperBound()
+}
+
+func (w *Writes) setUpperBound() {
+	if w.Unread > 0 {
+		w.LostUpper = w.Lost + w.Unread
+	}
+}
+
+// A fate is what happened to a write.
+type fate struct {
+	acknowledged time.Duration // [bench.Never] if it was not acknowledged
+	end          finalState
+	write        *bench.Sample
+	lostTo       *record.Span // the fault that lost the write; nil if it survived or no fault is to blame
+	ofWorkload   bool
+}
+
+// allFates yields the fates of the probe writes and of the workload's lost writes.
+func (t *Fates) allFates(yield func(fate) bool) {
+	for _, f := range t.fates {
+		if !yield(f) {
+			return
+		}
+	}
+	slices.Values(t.workloadLost)(yield)
+}
+
+type finalState uint8
+
+const (
+	unread finalState = iota // nothing proves either of the others
+	present
+	missing
+)
+
+// writtenOnce returns the fate of each key that probes wrote, or nil if they overwrote keys.
+func (t *Fates) writtenOnce() map[uint64]fate {
+	if !t.Facts.Once || t.Kind().UsesBroker() {
+		return nil
+	}
+	all := make(map[uint64]fate)
+	for i := range t.Samples {
+		if s := &t.Samples[i]; t.IsProbe(s) && s.Kind == bench.Write {
+			f := fate{acknowledged: bench.Never, write: s}
+			if s.Outcome == bench.OK {
+				f.acknowledged = s.Done
+			}
+			all[s.Key] = f
+		}
+	}
+	for i := range t.Samples {
+		s := &t.Samples[i]
+		if f, ok := all[s.Key]; ok && s.Class == bench.Final && s.Outcome == bench.OK {
+			if s.Result != bench.IdleValue {
+				f.end = present
+			} else if !t.FinalReadsMayLag() {
+				f.end = missing
+			}
+			all[s.Key] = f
+		}
+	}
+	for key, f := range all {
+		if f.end == missing && f.acknowledged != bench.Never {
+			f.lostTo = Cause(t.Trial, f.write)
+			all[key] = f
+		}
+	}
+	return all
+}
+
+// LostAfterFault reports whether a probe is a write that was acknowledged after the start of the fault that lost it.
+// Such a write does not count as service. An earlier write does, even if the fault undid it.
+func (t *Fates) LostAfterFault(s *bench.Sample) bool {
+	if s.Kind != bench.Write || s.Outcome != bench.OK {
+		return false
+	}
+	if t.Messages != nil {
+		return t.Messages.lostAfter[s.Arg]
+	}
+	f := t.fates[s.Key].lostTo
+	return f != nil && s.Done >= f.Start
+}
+
+// beforeFault is how long before a fault a lost write is still attributed to it. Such a write had not
+// been replicated beyond the node that was hit.
+const beforeFault = time.Second
+
+// OfFault counts the writes and reads of the k-th fault, from shortly before it until shortly before
+// the next fault, or the end. The first fault also gets everything before it. A lost write counts for
+// the fault that lost it, because a power loss drops unsynced writes of any age.
+func (t *Fates) OfFault(k int) *Writes {
+	from, until := t.Spans[k].Start-beforeFault, bench.Never
+	if k == 0 {
+		from = -bench.Never
+	}
+	if next := t.Spans[k].Limit; next < t.End {
+		until = next - beforeFault
+	}
+	return t.writesIn(from, until)
+}
+
+// writesIn counts the writes that were acknowledged, and the reads that were sent, in [from, until).
+func (t *Fates) writesIn(from, until time.Duration) *Writes {
+	if t.Messages != nil {
+		return t.messagesIn(from, until)
+	}
+	if t.fates == nil {
+		return nil
+	}
+	w := t.countFates(t.allFates, from, until)
+	for i := range t.Samples {
+		s := &t.Samples[i]
+		if !t.IsProbe(s) || s.Kind != bench.Read || s.Outcome != bench.OK || s.Sent < from || s.Sent >= until {
+			continue
+		}
+		if f, ok := t.fates[s.Key]; ok && f.acknowledged < s.Sent {
+			w.Reads++
+			if s.Result == bench.IdleValue {
+				w.Missed++
+			}
+		}
+	}
+	return w
+}
+
+// countFates counts the writes that were acknowledged in [from, until), or lost by a fault in that period.
+func (t *Fates) countFates(all iter.Seq[fate], from, until time.Duration) *Writes {
+	w := new(Writes)
+	for f := range all {
+		at := f.acknowledged
+		if f.lostTo != nil {
+			at = f.lostTo.Start - beforeFault // where that fault's period begins, however soon the next one follows
+		}
+		if at == bench.Never || at < from || at >= until {
+			continue
+		}
+		w.Acknowledged++
+		switch f.end {
+		case missing:
+			if w.Lost++; f.ofWorkload {
+				w.Workload++
+			}
+			if deposingFault(t.Trial, f.write) != nil {
+				w.Deposed++
+				if f.write.Service() > t.Facts.Deadline {
+					w.Queued++
+				}
+			} else if f.lostTo != nil && precedes(f.write, f.lostTo) {
+				w.Before++
+			}
+		case unread:
+			w.Unread++
+		}
+	}
+	w.setUpperBound()
+	return w
+}

@@ -1,0 +1,182 @@
+package record
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+
+	"nines/bench"
+	"nines/internal/trialkind"
+	"nines/results"
+)
+
+// A trial of several hours does not fit in memory. One pass over its samples then counts all operations,
+// and keeps all probes and a random sample of the load for percentiles, user-uptime and episodes. Counts
+// are exact, and metrics from the sample are flagged. The consistency checks use all operations, one part
+// at a time.
+
+// Thinning controls how much of a long trial is kept in memory. The zero value selects the defaults.
+type Thinning struct {
+	Whole  int64 // trials with up to this many operations are loaded fully
+	Load   int64 // a longer trial keeps about this many workload operations
+	Checks int   // operations that each CPU checks at a time, approximately
+}
+
+// Defaults of [Thinning].
+const (
+	DefaultWhole  = 4_000_000
+	DefaultLoad   = 500_000
+	DefaultChecks = 400_000
+)
+
+// Thinned describes how a long trial was sampled.
+type Thinned struct {
+	Operations int64   `json:"operations"`  // total recorded
+	LoadShare  float64 `json:"load_share"`  // fraction of the load in the random sample
+	CheckShare float64 `json:"check_share"` // fraction of the operations that were checked: 1, unless no check applied or one could not run
+	Checked    int     `json:"checked"`     // the number of those operations
+
+	path     string // path of the samples file
+	part     int    // operations checked at a time
+	exact    ExactCounts
+	requests []Request // all requests of a request log
+}
+
+// ReadThinned is like [Read], but keeps only a sample of a long trial. It always loads a transactional
+// trial fully, because its transactions are in another file, and an imported history other than a
+// request log, which has already fit in memory. adjust, if not nil, modifies the facts before anything is counted.
+func ReadThinned(dir string, opts Thinning, adjust func(*results.Facts)) (Input, error) {
+	path := filepath.Join(dir, results.SamplesFile)
+	n, err := results.CountSamples(path)
+	if err != nil {
+		return Input{}, err
+	}
+	whole := opts.Whole
+	if whole == 0 {
+		whole = DefaultWhole
+	}
+	r, err := results.ReadTrial(dir)
+	if err != nil {
+		return Input{}, err
+	}
+	if trialkind.Of(&r.Facts).IsImported() && opts.Whole == 0 {
+		whole = wholeLog
+	}
+	if e := r.Facts.Elsewhere; r.Facts.Txns || e != nil && e.Log == nil || n <= whole {
+		in, err := Read(dir)
+		if adjust != nil {
+			adjust(&in.Facts)
+		}
+		return in, err
+	}
+	if adjust != nil {
+		adjust(&r.Facts)
+	}
+	in := Input{Facts: r.Facts, Faults: r.Faults, Events: r.Events}
+	err = in.thin(n, func(do func([]bench.Sample) error) error { return results.EachSamples(path, do) }, opts)
+	if err == nil {
+		in.Thinned.path = path
+	}
+	return in, err
+}
+
+// wholeLog is the number of requests up to which a request log is loaded fully. Its outages are exact
+// even if it is sampled.
+const wholeLog = 1_000_000
+
+// ReadLog loads a request log with n requests. It calls each with a callback, to which each must pass
+// all requests in batches. Like [ReadThinned], it keeps only a sample of a long log.
+func ReadLog(facts results.Facts, faults []bench.Interval, n int64, each func(func([]bench.Sample) error) error) (in Input, err error) {
+	in = Input{Facts: facts, Faults: faults}
+	if e := facts.Elsewhere; e == nil || e.Log == nil {
+		return in, errors.New("the history is not a request log")
+	}
+	if n > wholeLog {
+		err = in.thin(n, each, Thinning{})
+		return in, err
+	}
+	in.Samples = make([]bench.Sample, 0, n)
+	err = each(func(batch []bench.Sample) error {
+		in.Samples = append(in.Samples, batch...)
+		return nil
+	})
+	return in, err
+}
+
+// thin streams the samples, counts all of them and keeps some.
+func (in *Input) thin(n int64, each func(func([]bench.Sample) error) error, opts Thinning) error {
+	load, part := opts.Load, opts.Checks
+	if load == 0 {
+		load = DefaultLoad
+	}
+	if part == 0 {
+		part = DefaultChecks
+	}
+	if f := &in.Facts; f.SLOBin > 0 && f.Duration/f.SLOBin > maxSLOBins {
+		return fmt.Errorf("time buckets of %v would divide the measured period of %v into %d, but the limit is %d: want wider buckets", f.SLOBin, f.Duration, int64(f.Duration/f.SLOBin), maxSLOBins)
+	}
+	th := &Thinned{Operations: n, LoadShare: min(1, float64(load)/float64(n)), part: part, exact: newExactCounts(&in.Facts, n)}
+	if in.Facts.Probing { // the load also measures outages, so keep all of it
+		th.LoadShare = 1
+	}
+	keep := uint64(th.LoadShare * math.MaxUint64)
+	// Preallocate, because growing the slice would briefly double its memory.
+	in.Samples = make([]bench.Sample, 0, int64(float64(load)*1.01)+min(n, probesOf(&in.Facts)))
+	at := uint64(0)
+	traffic := UsesTraffic(&in.Facts)
+	if traffic {
+		th.requests = make([]Request, 0, n)
+	}
+	err := each(func(group []bench.Sample) error {
+		for i := range group {
+			s := &group[i]
+			th.exact.add(s)
+			if traffic {
+				th.requests = appendRequest(th.requests, s, in.Facts.Elsewhere)
+			}
+			if at++; s.Class != bench.Delivery && (s.Class != bench.Main || in.Facts.Probing || Mix(at) <= keep) {
+				in.Samples = append(in.Samples, *s)
+			}
+		}
+		return nil
+	})
+	in.Thinned = th
+	return err
+}
+
+// probesOf slightly underestimates the number of probes in a trial.
+func probesOf(f *results.Facts) int64 {
+	if f.Probe <= 0 {
+		return 0
+	}
+	return int64(len(f.Nodes)) * int64((f.Warmup+f.Duration)/f.Probe)
+}
+
+// Mix is the finalizer of SplitMix64 (Steele, Lea and Flood, OOPSLA 2014). It makes consecutive numbers
+// look random, and is the same in every analysis.
+func Mix(x uint64) uint64 {
+	x += 0x9e3779b97f4a7c15
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+// Exact returns the counts of all operations of a long trial, or nil if Samples has them all.
+func (t *Trial) Exact() *ExactCounts {
+	if t.Thinned == nil {
+		return nil
+	}
+	return &t.Thinned.exact
+}
+
+// Scale is the factor from a number of requests in Samples to their number in the trial.
+func (t *Trial) Scale() float64 {
+	if t.Thinned == nil {
+		return 1
+	}
+	return 1 / t.Thinned.LoadShare
+}
+
+// SamplesFile returns the file that has all operations of a long trial, and how many of them to check at a time.
+func (t *Trial) SamplesFile() (path string, partSize int) { return t.Thinned.path, t.Thinned.part }

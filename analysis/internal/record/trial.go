@@ -1,0 +1,112 @@
+// Package record holds what a trial recorded, indexed for the analysis: its faults and leaders ([Trial]), and the
+// requests of its workload ([Load]). It reads those from files, and keeps only a sample of a long trial. It computes
+// no metric.
+package record
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"nines/bench"
+	"nines/internal/base/mismatch"
+	"nines/internal/trialkind"
+	"nines/results"
+)
+
+// A Trial is an [Input] with its faults and leaders in order.
+type Trial struct {
+	Input
+	End          time.Duration // length of the measured period
+	Spans        []Span        // injected faults, sorted by start; excludes n/a
+	Leaders      Leadership
+	LeaderStarts []time.Duration // when each leader took over; nil without leader events
+}
+
+// New indexes the faults and events of an input. It leaves the caller's data as it is.
+func New(in Input) *Trial {
+	in = markReadOnly(in)
+	in.Events = mergeLateTerms(in.Events)
+	t := &Trial{
+		Input:   in,
+		End:     in.Facts.Duration,
+		Spans:   spans(in.Faults, in.Facts.Duration),
+		Leaders: newLeadership(in.Facts.Guarantees, in.Events),
+	}
+	t.LeaderStarts = t.leaderStartTimes()
+	return t
+}
+
+// SeveralClocks reports whether load agents took part, each with a clock of its own.
+func (t *Trial) SeveralClocks() bool { return len(t.Facts.Agents) > 0 }
+
+// Kind says what recorded the trial, and what follows from that.
+func (t *Trial) Kind() trialkind.Kind { return trialkind.Of(&t.Facts) }
+
+// wasAway reports whether the prober was suspended or had no network at that time.
+func wasAway(f *results.Facts, at time.Duration) bool {
+	return slices.ContainsFunc(f.Away, func(a results.Away) bool { return a.From <= at && at < a.To })
+}
+
+// ClientFailed reports whether the trial ended because its client failed, as when a driver hangs. Failed
+// requests then say nothing about the system, so the trial has no downtime, availability or recovery
+// metrics. The failure is recognized by its text, which is all that a load agent reports.
+func (t *Trial) ClientFailed() bool { return strings.Contains(t.Facts.Failure, bench.ErrFatal.Error()) }
+
+// ClosedLoop is the value of Facts.Arrivals for a closed loop.
+const ClosedLoop = "closed"
+
+// ProbesIn returns the probes that were due in [from, to).
+func (t *Trial) ProbesIn(from, to time.Duration) []*bench.Sample {
+	var out []*bench.Sample
+	for i := range t.Samples {
+		if s := &t.Samples[i]; t.IsProbe(s) && s.Due >= from && s.Due < to {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// FinalReadsMayLag reports whether a write that a final read did not find may still exist on another node.
+func (t *Trial) FinalReadsMayLag() bool {
+	return t.Facts.MayLag && !t.Facts.Guarantees.Linearizable()
+}
+
+// IsProbe reports whether the operation measures outages.
+func (t *Trial) IsProbe(s *bench.Sample) bool {
+	return s.Class == t.Facts.ProbeClass()
+}
+
+// ProbeOwner is the shard of a probe's key: workloads.ProbeKey puts it in these bits.
+func ProbeOwner(key uint64) int { return int(key >> 16 & 0xffff) }
+
+// UsesTraffic reports whether a trial's outages are derived from its workload.
+func UsesTraffic(f *results.Facts) bool {
+	kind := trialkind.Of(f)
+	return kind.OutagesFromWorkload() && kind.HasTimes()
+}
+
+// FoundValue reports whether s is a read or a compare-and-swap that returned the value of its key.
+func FoundValue(s *bench.Sample) bool {
+	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !mismatch.Is(s)
+}
+
+// MayHaveWritten reports whether s is a write or a compare-and-swap that took effect, or may have.
+func MayHaveWritten(s *bench.Sample) bool {
+	switch s.Outcome {
+	case bench.OK:
+		return s.Kind == bench.Write || s.Kind == bench.CAS && s.Result == s.Expect
+	case bench.Unknown:
+		return s.Kind == bench.Write || s.Kind == bench.CAS
+	}
+	return false
+}
+
+// NodeName returns the name of the node in a sample.
+func (t *Trial) NodeName(n uint16) string {
+	if int(n) < len(t.Facts.Nodes) {
+		return t.Facts.Nodes[n]
+	}
+	return "n" + strconv.Itoa(int(n))
+}

@@ -1,0 +1,111 @@
+// Package roles derives each node's timeline: when it led, followed, was down, or was cut off from the others.
+package roles
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/bench"
+)
+
+// NodeRoles is the timeline of a node's role over the measured period, from its events and the fault
+// log.
+type NodeRoles struct {
+	Node  string     `json:"node"`
+	Spans []RoleSpan `json:"spans"` // contiguous, from the base instant to the end
+	// Cut lists, in order, the periods in which faults cut links of the node.
+	Cut []RoleCut `json:"cut,omitempty"`
+}
+
+// A RoleSpan is a period in which a node's role did not change.
+type RoleSpan struct {
+	From number.MS `json:"from_ms"`
+	To   number.MS `json:"to_ms"`
+	Role NodeRole  `json:"role"`
+}
+
+// A RoleCut is a period in which a node was isolated: its remaining links, in either direction, did not
+// reach a majority of the nodes, counting itself. If Partly is set, the node was not isolated, but its
+// link to another such node was cut in at least one direction.
+type RoleCut struct {
+	From   number.MS `json:"from_ms"`
+	To     number.MS `json:"to_ms"`
+	Partly bool      `json:"partly,omitempty"`
+}
+
+// A NodeRole is the role of a node at some time.
+type NodeRole string
+
+// The roles. A node leads if it believes that it is the leader, so two may lead at once.
+const (
+	RoleLeads    NodeRole = "leads"
+	RoleFollows  NodeRole = "follows"
+	RoleNoLeader NodeRole = "no leader" // the node is up, but knows no leader
+	RoleUp       NodeRole = "up"        // in a leaderless system
+	RoleDown     NodeRole = "down"
+)
+
+type trial struct{ *record.Trial }
+
+// Of returns each node's timeline, or nil if there were no leaders, role changes or cuts.
+func Of(recorded *record.Trial) []NodeRoles {
+	t := &trial{recorded}
+	events := slices.Clone(t.Events)
+	slices.SortStableFunc(events, func(a, b bench.Event) int { return cmp.Compare(a.At, b.At) })
+	led := slices.ContainsFunc(events, func(e bench.Event) bool { return e.Kind == bench.EventLeader })
+	var out []NodeRoles
+	tells, cuts := led, t.roleCuts()
+	for i, node := range t.Facts.Nodes {
+		r := NodeRoles{Node: node, Spans: t.roleSpans(node, events, led), Cut: cuts[i]}
+		tells = tells || len(r.Spans) > 1 || len(r.Cut) > 0
+		out = append(out, r)
+	}
+	if !tells {
+		return nil
+	}
+	return out
+}
+
+func (t *trial) roleSpans(node string, events []bench.Event, led bool) []RoleSpan {
+	var (
+		role  bench.Role
+		spans = []RoleSpan{{Role: roleOf(role, led)}}
+	)
+	for _, e := range events {
+		if e.Node != node || e.At >= t.End {
+			continue
+		}
+		role = role.After(e)
+		last, is := &spans[len(spans)-1], roleOf(role, led)
+		at := max(0, e.At)
+		switch {
+		case is == last.Role:
+		case number.Millis(at) == last.From: // the previous span is empty
+			last.Role = is
+			if n := len(spans); n > 1 && spans[n-2].Role == is {
+				spans = spans[:n-1]
+			}
+		default:
+			last.To = number.Millis(at)
+			spans = append(spans, RoleSpan{From: number.Millis(at), Role: is})
+		}
+	}
+	spans[len(spans)-1].To = number.Millis(t.End)
+	return spans
+}
+
+func roleOf(r bench.Role, led bool) NodeRole {
+	switch {
+	case r.Down:
+		return RoleDown
+	case r.Leads:
+		return RoleLeads
+	case r.Leader != "":
+		return RoleFollows
+	case led:
+		return RoleNoLeader
+	}
+	return RoleUp
+}

@@ -1,0 +1,162 @@
+package speed
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"nines/analysis/internal/number"
+	"nines/analysis/stats"
+	"nines/bench"
+	"nines/internal/base/radixsort"
+)
+
+// Quantiles holds the exact latency percentiles of N operations. An operation that never succeeded
+// counts as +Inf. A percentile is NaN if N is too small for it.
+type Quantiles struct {
+	N     uint64    `json:"n"`
+	Mean  number.MS `json:"mean_ms"` // over the successful operations
+	P50   number.MS `json:"p50_ms"`
+	P90   number.MS `json:"p90_ms"`
+	P99   number.MS `json:"p99_ms"`
+	P999  number.MS `json:"p999_ms"`
+	P9999 number.MS `json:"p9999_ms"`
+	Max   number.MS `json:"max_ms"`
+	Curve []Point   `json:"curve,omitempty"` // for the percentile chart; sorted by Q
+
+	// Successful is the same statistics over the operations that succeeded, without the curve.
+	// It is nil if every operation succeeded.
+	Successful *Quantiles `json:"successful,omitempty"`
+}
+
+// Point is one point of a percentile curve.
+type Point struct {
+	Q  float64   `json:"q"`
+	MS number.MS `json:"ms"`
+}
+
+// OfSuccessful returns the percentiles of the operations that succeeded.
+func OfSuccessful(q *Quantiles) *Quantiles {
+	if q.Successful != nil {
+		return q.Successful
+	}
+	return q
+}
+
+// Percentiles are exact. The q-quantile of N sorted values is the one of rank ⌈qN⌉ (nearest rank),
+// which is +Inf if a fraction of more than 1-q never succeeded. A percentile is reported only if it has
+// a two-sided 95% confidence interval, that is, if q^N ≤ 0.025. That takes 6 operations for the
+// median, 36 for p90, 368 for p99, 3688 for p99.9 and 36887 for p99.99.
+
+// Supported reports whether n operations support a q-quantile.
+func Supported(q float64, n int) bool { return stats.Supported(q, 0.95, n) }
+
+// QuantilesOf summarises values, which it sorts. [bench.Never] is infinite.
+func QuantilesOf(values []time.Duration) Quantiles {
+	radixsort.Times(values)
+	out := percentiles(values)
+	if len(values) > 0 {
+		out.Curve = curve(values)
+	}
+	if succeeded, someFailed := slices.BinarySearch(values, bench.Never); someFailed {
+		successful := percentiles(values[:succeeded])
+		out.Successful = &successful
+	}
+	return out
+}
+
+// percentiles summarises sorted values.
+func percentiles(values []time.Duration) Quantiles {
+	n := len(values)
+	at := func(q float64) number.MS {
+		if !Supported(q, n) {
+			return number.NaN()
+		}
+		return number.Millis(values[stats.Rank(q, n)-1])
+	}
+	out := Quantiles{
+		N: uint64(n), Mean: mean(values), Max: number.NaN(),
+		P50: at(0.5), P90: at(0.9), P99: at(0.99), P999: at(0.999), P9999: at(0.9999),
+	}
+	if n > 0 {
+		out.Max = number.Millis(values[n-1])
+	}
+	return out
+}
+
+func mean(values []time.Duration) number.MS {
+	sum, n := 0.0, 0
+	for _, v := range values {
+		if v != bench.Never {
+			sum += float64(v)
+			n++
+		}
+	}
+	return number.MS(number.Ratio(sum/float64(time.Millisecond), float64(n)))
+}
+
+// curvePoints bounds the points of a percentile curve.
+const curvePoints = 80
+
+// curve samples the quantiles of sorted values at points where 1/(1-q) is spaced evenly on a logarithmic
+// axis, from 1 to twice the number of values, which reaches the maximum. It skips consecutive points of
+// equal rank.
+func curve(values []time.Duration) []Point {
+	n := len(values)
+	var out []Point
+	last := 0
+	for i := range curvePoints {
+		q := 1 - math.Pow(2*float64(n), -float64(i)/(curvePoints-1))
+		if r := stats.Rank(q, n); r != last {
+			out = append(out, Point{Q: q, MS: number.Millis(values[r-1])})
+			last = r
+		}
+	}
+	return out
+}
+
+// responses returns the response times of all operations. Dropped operations count as never succeeding.
+func responses(ops []*bench.Sample) []time.Duration {
+	out := make([]time.Duration, len(ops))
+	for i, s := range ops {
+		out[i] = s.Response()
+	}
+	return out
+}
+
+// services returns the service times of the operations that were sent.
+func services(ops []*bench.Sample) []time.Duration {
+	out := make([]time.Duration, 0, len(ops))
+	for _, s := range ops {
+		if s.Outcome != bench.Dropped {
+			out = append(out, s.Service())
+		}
+	}
+	return out
+}
+
+// Lags returns the send lags of the operations that were sent.
+func Lags(ops []*bench.Sample) []time.Duration {
+	out := make([]time.Duration, 0, len(ops))
+	for _, s := range ops {
+		if s.Outcome != bench.Dropped {
+			out = append(out, s.Sent-s.Due)
+		}
+	}
+	return out
+}
+
+// overall returns the latencies of the whole load, and the effective sample sizes of the response and
+// service percentiles.
+func (t *trial) overall() (response, service, lag Quantiles, rests []Independent) {
+	of := func(name string, ops []*bench.Sample, took []time.Duration) Quantiles {
+		sorted := slices.Clone(took)
+		q := QuantilesOf(sorted)
+		rests = append(rests, t.independent(name, ops, took, sorted)...)
+		return q
+	}
+	response = of("response", t.Requests, responses(t.Requests))
+	sent := t.Where(func(s *bench.Sample) bool { return s.Outcome != bench.Dropped })
+	service = of("service", sent, services(sent))
+	return response, service, QuantilesOf(Lags(sent)), rests
+}

@@ -1,0 +1,91 @@
+package speed
+
+import (
+	"fmt"
+
+	"nines/analysis/internal/record"
+	"nines/bench"
+)
+
+// Latency is the latency of one group of operations; an empty field means all.
+type Latency struct {
+	Kind     string    `json:"kind,omitempty"`
+	Node     string    `json:"node,omitempty"`
+	Phase    string    `json:"phase,omitempty"` // before, during, after (any fault); or "during 1 kill(leader)"
+	Response Quantiles `json:"response"`
+	Service  Quantiles `json:"service"`
+}
+
+// splits returns the latencies of the load by kind, by node and by phase. Empty groups are omitted.
+func (t *trial) splits() []Latency {
+	var out []Latency
+	add := func(l Latency, ops []*bench.Sample) {
+		if len(ops) > 0 {
+			l.Response, l.Service = QuantilesOf(responses(ops)), QuantilesOf(services(ops))
+			out = append(out, l)
+		}
+	}
+	for kind := bench.Read; kind <= bench.Transact; kind++ {
+		add(Latency{Kind: kind.String()}, t.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
+	}
+	for i, node := range t.Facts.Nodes {
+		add(Latency{Node: node}, t.Where(func(s *bench.Sample) bool { return int(s.Node) == i }))
+	}
+	for _, p := range t.phases() {
+		add(Latency{Phase: p.name}, p.of(t))
+	}
+	return out
+}
+
+// A phase is a named part of the measured period, made of sorted, disjoint ranges.
+type phase struct {
+	name   string
+	ranges []record.Period
+}
+
+// Of returns the workload operations that were due in the phase.
+func (p phase) of(t *trial) []*bench.Sample {
+	var ops []*bench.Sample
+	for _, r := range p.ranges {
+		ops = append(ops, t.DueIn(r.From, r.To)...)
+	}
+	return ops
+}
+
+// phases returns "before" (the first fault), "during" (any fault) and "after" (the rest), which
+// partition the measured period. For each fault, numbered from 1, it adds phases such as "during 1
+// kill(leader)" and "after 1 kill(leader)", the second of which lasts until the next fault. A fault
+// lasts from the start of its injection, including operations in flight then, to the end of its healing.
+// With more than manyFaults, these phases are too short for percentiles and are omitted.
+func (t *trial) phases() []phase {
+	if len(t.Spans) == 0 {
+		return nil
+	}
+	covered := t.UnaffectedUntil(t.Spans[0].Start) // the end of the faults so far
+	before := phase{"before", []record.Period{{From: 0, To: covered}}}
+	during, after := phase{name: "during"}, phase{name: "after"}
+	var each []phase
+	for _, f := range t.Spans {
+		from := t.UnaffectedUntil(f.Start)
+		if from > covered {
+			after.ranges = append(after.ranges, record.Period{From: covered, To: from})
+		}
+		if f.End > covered {
+			during.ranges = append(during.ranges, record.Period{From: max(covered, from), To: f.End})
+			covered = f.End
+		}
+		until := f.Limit
+		if until < t.End { // another fault follows
+			until = max(f.End, t.UnaffectedUntil(until))
+		}
+		name := fmt.Sprintf("%d %s", f.Index+1, f.Fault)
+		each = append(each,
+			phase{"during " + name, []record.Period{{From: from, To: f.End}}},
+			phase{"after " + name, []record.Period{{From: f.End, To: until}}})
+	}
+	after.ranges = append(after.ranges, record.Period{From: covered, To: t.End})
+	if len(t.Spans) > record.ManyFaults {
+		each = nil
+	}
+	return append([]phase{before, during, after}, each...)
+}

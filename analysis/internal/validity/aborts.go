@@ -1,0 +1,37 @@
+package validity
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/analysis/internal/impact"
+	"nines/bench"
+)
+
+// Databases abort transactions that conflict, and nines does not retry them. They count as failed
+// requests, but they do not show that a system is unhealthy.
+
+// isAbort reports whether a request that no fault affected is an aborted transaction.
+func isAbort(s *bench.Sample) bool { return s.Kind == bench.Transact && s.Outcome == bench.Rejected }
+
+// withoutAborts returns the requests other than aborted transactions.
+func withoutAborts(ops []*bench.Sample) []*bench.Sample {
+	if !slices.ContainsFunc(ops, isAbort) {
+		return ops
+	}
+	return slices.DeleteFunc(slices.Clone(ops), isAbort)
+}
+
+// checkAborts warns if so many transactions abort without a fault that they distort the metrics which
+// count failed requests.
+func (t *trial) checkAborts(c *checklist) {
+	before := t.DueIn(0, t.UnaffectedUntil(t.HealthyUntil()))
+	aborted := len(before) - len(withoutAborts(before))
+	if float64(aborted) <= (1-healthyRatio)*float64(len(before)) {
+		return
+	}
+	c.add(warning("aborted transactions", false,
+		fmt.Sprintf("With no fault active, %d of %d requests were aborted transactions. They count as failed in error rates and partial outages.", aborted, len(before)),
+		"Transactions abort when they conflict. That helps to test isolation. To measure availability, use more keys or a lower rate."),
+		always(impact.Errors, impact.SLO, impact.Recovery))
+}

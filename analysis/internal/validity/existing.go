@@ -1,0 +1,70 @@
+package validity
+
+import (
+	"strings"
+
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/probeload"
+)
+
+// The validity checks of an existing service. nines did not start it, so a change in its latency is a
+// result. A watch also has no warm-up, fault schedule or scenario.
+
+// Remedies that replace the usual ones, by the name of the check.
+var (
+	watchRemedies = map[string]string{
+		GateBusy:        "nines is at its limit. Lower --rate or --load.",
+		GateIndependent: "Slow requests came in clusters, as in an outage. Watch for longer to make these percentiles more precise.",
+		GateInterrupted: "The results cover only that time. Start another watch for the rest.",
+		"whole record":  "The watch has more operations than the analysis holds in memory. If every request must count, use several shorter watches.",
+	}
+	existingRemedies = map[string]string{
+		GateFinished:  "Look for the cause in the trial's directory, and repeat the trial.",
+		GateThreshold: "Check the cluster's health and the network to it, or raise --deadline.",
+	}
+)
+
+// adaptRemedies replaces the remedies that do not apply to a watch or an existing cluster.
+func (t *trial) adaptRemedies(gates []Gate) {
+	var remedies map[string]string
+	switch {
+	case t.Kind().IsWatch():
+		remedies = watchRemedies
+	case t.Kind().OnExistingCluster():
+		remedies = existingRemedies
+	}
+	for i := range gates {
+		if g := &gates[i]; FailedOrWarned(g) && remedies[g.Name] != "" {
+			g.Do = remedies[g.Name]
+		}
+	}
+}
+
+// watchBaseline adapts the check of the time before the first fault to a watch. The user may annotate at
+// any time, and what the service did before is measured correctly. So the check only warns, and affects
+// only the metrics that compare an episode with the baseline.
+func watchBaseline(g Gate) (Gate, scope) {
+	if g = warned(g); g.Warn {
+		g.Do = "Goodput recovery is measured against the time before the first annotation. To measure it, annotate after the service has been healthy for a second."
+	}
+	return g, func(p *metricPeriod) []impact.Impact {
+		if p.kind != duringEpisode {
+			return nil
+		}
+		return impact.Unbounded(impact.Recovery)
+	}
+}
+
+// blameProbes names probes.rate in the remedies for an overload, if a lower rate of the workload would
+// barely help.
+func (t *trial) blameProbes(gates []Gate) {
+	if !probeload.Dominate(&t.Facts) {
+		return
+	}
+	advice := strings.NewReplacer("lower the rate", "lower "+probeload.Field, "Lower the rate", "Lower "+probeload.Field)
+	for i := range gates {
+		if g := &gates[i]; g.Name != GateAgents { // load agents send no probes
+			g.Do = advice.Replace(g.Do)
+		}
+	}
+}

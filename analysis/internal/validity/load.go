@@ -1,0 +1,145 @@
+package validity
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
+	"nines/internal/base/humanize"
+)
+
+// Validity checks of whether the system got the load that the scenario specifies.
+
+// Thresholds of these checks.
+const (
+	// unsentShare is the fraction of operations that may be dropped before the first fault.
+	unsentShare = 0.01
+	// lagOfResponse is the ratio of p99 send lag to p99 response time above which the results describe
+	// the load generator as much as the system.
+	lagOfResponse = 0.5
+	// busyShare is the fraction of time for which the single-threaded load generator may be busy. Above
+	// it, arrivals queue up.
+	busyShare = 0.8
+	// Thresholds for CPU pressure, steal time and other processes, as fractions of the machine's time.
+	stalledShare, stealShare, othersShare = 0.25, 0.02, 0.1
+	// The index of dispersion of arrivals may deviate by this much, plus twice the width that chance
+	// explains at 95% confidence.
+	dispersionSlack = 0.25
+	// perArrivalBin is the mean number of arrivals per bin that the chi-squared approximation needs.
+	// leastArrivalBins is the minimum number of bins.
+	perArrivalBin, leastArrivalBins = 5, 30
+	arrivalBin                      = 10 * time.Millisecond
+)
+
+// checkLoad adds the checks of the load generator and the machine.
+func (t *trial) checkLoad(c *checklist, late *lateness) {
+	s := c.measured
+	lag := t.generator(s)
+	if t.Kind().OnlyProbesService() {
+		c.add(t.skippedProbes())
+	} else {
+		c.add(t.sent(s))
+	}
+	c.add(lag, late.all)
+	if !t.Facts.Virtual {
+		t.checkLagInLatency(c, lag.Pass, late)
+	}
+	if g, affects, ok := t.arrivals(lag.Pass, late); ok {
+		c.add(g, affects)
+	}
+	if g, ok := t.agentsGate(); ok {
+		groups := impact.WorkloadGroups()
+		if s.Application != nil { // the application's outages are measured from the agents' requests
+			groups = append(groups, impact.OutageGroups()...)
+		}
+		c.add(g, always(groups...))
+	}
+	u := t.usage()
+	if u == nil || t.End <= 0 {
+		return
+	}
+	c.add(t.busy(u), late.all)
+	c.add(t.collector(u), func(p *metricPeriod) []impact.Impact {
+		return slices.Concat(late.all(p), impact.ByTime(number.Millis(u.PauseMax), impact.Tail))
+	})
+	if u.Machine != nil {
+		c.add(t.noise(u.Machine, lag.Pass, late))
+	}
+}
+
+// sent checks that the scheduled requests were sent. Sessions may run out during a fault, and the
+// requests that are dropped then count as failed. Drops before the first fault mean that the load was
+// not the scenario's.
+func (t *trial) sent(s *Measured) (Gate, scope) {
+	before := record.CountsOf(t.DueIn(0, t.HealthyUntil()), t.Facts.Deadline)
+	saw := fmt.Sprintf("%d of %d requests were never sent because no client session was free. Before the first fault, it was %d of %d.",
+		s.Counts.Dropped, s.Counts.Due, before.Dropped, before.Due)
+	do := "Raise load.max_in_flight, or lower the rate."
+	if float64(before.Dropped) > unsentShare*float64(before.Due) {
+		return gate(GateSent, false, fmt.Sprintf("%s The threshold is %.0f%%.", saw, 100*unsentShare), do), always(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
+	}
+	return warning(GateSent, s.Counts.Dropped == 0, saw, do), func(p *metricPeriod) []impact.Impact {
+		c, failed, notGood := t.outcomes(p.load)
+		dropped := float64(c.Dropped)
+		return slices.Concat(
+			impact.ByFraction(number.Ratio(dropped, failed), impact.Errors),
+			impact.ByFraction(number.Ratio(dropped, notGood), impact.SLO, impact.Recovery),
+			impact.ByFraction(number.Ratio(dropped, float64(c.Due)), impact.SpeedGroups()...))
+	}
+}
+
+// skippedProbes warns of probes that had no free connection outside an outage. They were due while the
+// service was slow, so they count against the slowest requests. A single gap that they leave is covered by
+// the bounds of the outages.
+func (t *trial) skippedProbes() (Gate, scope) {
+	saw := fmt.Sprintf("Outside the outages, nines skipped %s because all its connections were waiting for responses. That does not count as an error.", humanize.Count(len(t.Unsent), "probe"))
+	return warning(GateSent, len(t.Unsent) == 0, saw, "Probe less often, or lower --timeout if requests hang."), func(p *metricPeriod) []impact.Impact {
+		c, failed, notGood := t.outcomes(p.load)
+		skipped := float64(record.CountBetween(t.Unsent, p.from, p.to))
+		share := number.Ratio(skipped, skipped+float64(c.Due))
+		return slices.Concat(
+			impact.ByFraction(number.Ratio(skipped, skipped+failed), impact.Errors),
+			impact.ByFraction(number.Ratio(skipped, skipped+notGood), impact.SLO, impact.Recovery),
+			impact.ByFraction(share/(1-0.5), impact.P50), impact.ByFraction(share/(1-0.9), impact.P90),
+			impact.ByFraction(share/(1-0.99), impact.P99), impact.ByFraction(share/(1-0.999), impact.Tail),
+			impact.Hiding(impact.ByFraction(share, append(impact.OutageGroups(), impact.Throughput, impact.Cost)...)))
+	}
+}
+
+// lagging compares the p99 of the send lag with the p99 of the response time, which includes it.
+func lagging(s *Measured, late *lateness) (Gate, scope) {
+	lag, response := float64(s.Lag.P99), float64(s.Response.P99)
+	saw := fmt.Sprintf("The p99 of the send lag is %s, and the p99 of the response time, which includes it, is %s.", humanize.Millis(s.Lag.P99), humanize.Millis(s.Response.P99))
+	ok := math.IsNaN(lag) || math.IsNaN(response) || lag <= lagOfResponse*response
+	return warning("lag against response", ok, saw, "Compare service times, which exclude the lag, or stop other work on the machine."),
+		func(p *metricPeriod) []impact.Impact { return latencyImpacts(late.lag(p), 0) }
+}
+
+// independents checks that each percentile rests on enough independent requests.
+func independents(s *Measured) (Gate, scope) {
+	var weak []string
+	var groups []impact.MetricGroup
+	for _, x := range s.Independent {
+		if speed.Weak(s.Independent, x.Of, x.Q) {
+			weak = append(weak, fmt.Sprintf("%s p%.6g has %.0f of %d", x.Of, 100*x.Q, x.N, x.Need))
+			groups = append(groups, impact.LatencyGroups()[min(3, slices.Index(speed.ShownQuantiles, x.Q))])
+		}
+	}
+	saw := "Every percentile has enough independent requests for a confidence interval."
+	if len(weak) > 0 {
+		saw = "Some percentiles have fewer independent requests than a 95% confidence interval needs: " + strings.Join(weak, ", ") + "."
+	}
+	g := warning(GateIndependent, len(weak) == 0, saw, "Slow requests came in clusters, as in an outage. Repeat the trial to see how much these percentiles vary.")
+	return g, func(p *metricPeriod) []impact.Impact {
+		if p.kind != wholeTrial {
+			return nil
+		}
+		return impact.Unbounded(groups...)
+	}
+}

@@ -1,0 +1,74 @@
+package validity
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
+	"nines/results"
+)
+
+// busy checks the load generator's utilization. A saturated generator cannot send on time.
+func (t *trial) busy(u *results.Usage) Gate {
+	share := u.Generator.Seconds() / t.End.Seconds()
+	return gate(GateBusy, share <= busyShare,
+		fmt.Sprintf("The load generator was busy for %.1f%% of the time. The threshold is %.0f%%. Together with the nodes, it used %.0f%% of %d cores.",
+			100*share, 100*busyShare, 100*number.Ratio(t.Facts.CPU.Seconds(), t.End.Seconds()*float64(u.Cores)), u.Cores),
+		"The load generator is at its limit. Lower the rate, or use load agents.")
+}
+
+// collector checks the garbage collector's pauses. They stop the load generator and in-process nodes
+// alike, and must not be mistaken for stalls of the system.
+func (t *trial) collector(u *results.Usage) Gate {
+	bound := time.Duration(lagShare * float64(t.Facts.Deadline))
+	return gate(GatePauses, u.PauseMax <= bound,
+		fmt.Sprintf("The garbage collector paused nines %d times, for %v in total and at most %v at once. The threshold is %v.", u.Pauses, u.PauseTotal.Round(time.Microsecond), u.PauseMax.Round(time.Microsecond), bound),
+		relieveMachine)
+}
+
+// noise checks competition for CPU time. It fails the trial if the load was late too, and otherwise
+// warns.
+//
+// The three signals differ in what they can affect. CPU pressure counts the trial's own threads, and the
+// hypervisor stops the load generator together with the nodes, so the send lag measures the stalls of
+// both. Other processes can also delay the nodes alone, which only their latency shows.
+func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, scope) {
+	cores := t.End.Seconds() * float64(max(1, m.Cores))
+	stalled, steal, others := m.Stalled.Seconds()/t.End.Seconds(), m.Steal.Seconds()/cores, m.Others.Seconds()/cores
+	saw := fmt.Sprintf("Other processes used %.1f%% of the CPU time (threshold %.0f%%), the hypervisor took %.1f%% (threshold %.0f%%), and a thread was waiting for a CPU %.1f%% of the time (threshold %.0f%%).",
+		100*others, 100*othersShare, 100*steal, 100*stealShare, 100*stalled, 100*stalledShare)
+	do := relieveMachine
+	switch {
+	case t.Facts.Shared != nil && steal <= stealShare:
+		saw, do = saw+" The other trials of this run count as other processes.", "Lower --jobs."
+	case others > othersShare:
+	case steal > stealShare:
+		saw, do = saw+" The host of this virtual machine is busy.", "Repeat the trial, or use dedicated CPU cores."
+	case stalled > stalledShare:
+		saw, do = saw+" The trial's own threads competed for the CPU.", "Lower the rate, or use more CPU cores."
+	}
+	g := gate(GateNoise, others <= othersShare && steal <= stealShare && stalled <= stalledShare, saw, do)
+	if punctual {
+		g = warned(g)
+	}
+	return g, func(p *metricPeriod) []impact.Impact {
+		out := slices.Concat(late.all(p), impact.ByFraction(steal, impact.LatencyGroups()...))
+		if t.Facts.Arrivals == record.ClosedLoop { // closed-loop throughput depends on the available CPU time
+			out = append(out, impact.ByFraction(steal+others, impact.Throughput)...)
+		}
+		if others > othersShare {
+			baseline := speed.OfSuccessful(&late.measured.Steady.Response)
+			delay := baseline.P99
+			if math.IsNaN(float64(delay)) {
+				delay = baseline.Max
+			}
+			out = slices.Concat(out, impact.Unbounded(impact.LatencyGroups()...), impact.ByTime(2*min(delay, p.length()), impact.Downtime, impact.Duration))
+		}
+		return out
+	}
+}

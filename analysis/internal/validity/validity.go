@@ -1,0 +1,105 @@
+// Package validity answers whether a measurement can be trusted. Its checks test the load generator, the machine and
+// the injections, not the system. Each check that fails or warns says which metrics it can have changed.
+package validity
+
+import (
+	"slices"
+
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
+	"nines/analysis/internal/verdict"
+)
+
+// Measured holds the results that the checks examine. The fields are those of the same name in analysis.Summary.
+type Measured struct {
+	Counts      record.Counts
+	Response    speed.Quantiles
+	Lag         speed.Quantiles
+	Independent []speed.Independent
+	Steady      speed.Steady
+
+	Gaps         downtime.Outages
+	SLO          downtime.Outages
+	Application  *downtime.Outages
+	OtherOutages []downtime.Outages // of single nodes and kinds of operation
+
+	Verdict verdict.Verdict
+	Checks  []verdict.Check
+}
+
+// Result lists all checks of a trial, passed or not, and what they can affect in each period.
+type Result struct {
+	Gates      []Gate
+	WholeTrial []impact.Impact
+	Baseline   []impact.Impact
+	ByFault    [][]impact.Impact // in the order of the trial's faults
+}
+
+// Valid reports whether no check failed.
+func (r *Result) Valid() bool {
+	return !slices.ContainsFunc(r.Gates, func(g Gate) bool { return !g.Pass })
+}
+
+type trial struct{ *record.Load }
+
+// Of runs the validity checks.
+func Of(load *record.Load, s *Measured) Result {
+	t := &trial{load}
+	c := t.checklist(s)
+	switch {
+	case t.Facts.Expect != "": // the trial only calibrates the checkers
+		c.add(t.finished(), nil)
+		c.add(t.expected(s), nil)
+	case t.Kind().IsImported():
+		t.checkImported(c, t.lateness(s))
+	default:
+		t.checkRecorded(c, t.lateness(s))
+	}
+	return c.Result
+}
+
+// checkRecorded checks a trial that nines recorded. The order of the checks is their order in reports.
+func (t *trial) checkRecorded(c *checklist, late *lateness) {
+	s := c.measured
+	c.add(t.finished(), nil)
+	c.add(t.accounted(s), nil)
+	t.checkLoad(c, late)
+	t.checkShared(c)
+	if s.Gaps.Measured {
+		c.add(t.prober(s), late.probeLag)
+	}
+	t.checkInterrupted(c)
+	if g, ok := t.episodesGate(); ok {
+		c.add(g, nil)
+	}
+	if g, ok := ShortElection(t.Facts.Election, t.Facts.RoundTrip); ok {
+		c.add(g, nil)
+	}
+	if g, ok := linkOverflowGate(&t.Facts); ok {
+		c.add(g, nil)
+	}
+	derivesThreshold := !t.Kind().HasFixedMinOutage() // a watch measures outages however few requests it sends
+	if derivesThreshold {
+		c.add(enough(s), always(impact.P99, impact.Tail))
+	}
+	c.add(independents(s))
+	c.add(settled(&s.Steady, &t.Facts), func(p *metricPeriod) []impact.Impact { return t.unsettled(&s.Steady, p) })
+	t.checkAborts(c)
+	if len(t.Spans) > 0 {
+		c.add(t.baselineHealth())
+		t.checkHealthBefore(c)
+	}
+	if s.Gaps.Measured && len(t.Spans) > 0 && derivesThreshold {
+		c.add(t.sensitivity(s))
+	}
+	if t.Thinned != nil {
+		sampled := append(impact.LatencyGroups(), impact.Errors, impact.SLO, impact.Recovery)
+		c.add(samplingGate(t.Thinned), always(sampled...))
+	}
+	t.checkInjections(c)
+	c.add(correct(s), nil)
+	t.adaptRemedies(c.Gates)
+	t.blameProbes(c.Gates)
+}

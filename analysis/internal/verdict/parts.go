@@ -1,0 +1,205 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"sync"
+
+	"nines/analysis/internal/record"
+	"nines/analysis/linear"
+	"nines/bench"
+	"nines/internal/base/spill"
+	"nines/results"
+)
+
+// The checks of a trial that does not fit in memory treat each key independently. Its operations are
+// therefore partitioned by key and checked one part at a time.
+
+const (
+	// maxPartsInMemory limits the parts of normal size that are loaded at once. A larger part, which has
+	// a hot key, counts as several.
+	maxPartsInMemory = 16
+	// maxOpsPerPart limits the operations of one part, which take 150 to 200 bytes each.
+	maxOpsPerPart = 20_000_000
+	// minOpsToCollect is the size from which the memory of a part is worth a garbage collection.
+	minOpsToCollect = 10_000
+)
+
+// parts holds the operations of a long trial. They are partitioned on first use.
+type parts struct {
+	record  string // path of samples.parquet
+	size    int    // target number of operations per part
+	maxOps  int    // larger parts are not loaded
+	n       int
+	agents  []results.Agent // the load agents, whose clock errors widen the operations
+	file    *spill.File     // nil until divide is called
+	err     error           // the error from divide
+	checked int             // operations that the last check examined
+}
+
+func newParts(record string, operations int64, size int) *parts {
+	return &parts{record: record, size: size, maxOps: maxOpsPerPart, n: int(operations/int64(size)) + 1}
+}
+
+// divide partitions the samples into a temporary file, once.
+func (p *parts) divide() error {
+	if p.file != nil || p.err != nil {
+		return p.err
+	}
+	p.file, p.err = spill.Create(filepath.Dir(p.record), p.n)
+	if p.err != nil { // the trial's directory may be read-only
+		p.file, p.err = spill.Create("", p.n)
+	}
+	if p.err != nil {
+		return p.err
+	}
+	p.err = results.EachSamples(p.record, func(group []bench.Sample) error {
+		for i := range group {
+			if err := p.file.Add(int(record.Mix(group[i].Key)%uint64(p.n)), &group[i]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return p.err
+}
+
+// close removes the temporary file.
+func (p *parts) close() {
+	if p.file != nil {
+		p.file.Close()
+	}
+}
+
+// each calls do with the operations of each part, largest first, and concurrently as far as CPUs and
+// memory allow. It returns one error, or nil, per part.
+func (p *parts) each(do func(part int, ops []bench.Sample)) []error {
+	if err := p.divide(); err != nil {
+		return slices.Repeat([]error{err}, p.n)
+	}
+	order := make([]int, p.n)
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p.file.Len(b), p.file.Len(a)) })
+	workers, room := make(chan struct{}, runtime.GOMAXPROCS(0)), make(chan struct{}, maxPartsInMemory)
+	errs := make([]error, p.n)
+	var all sync.WaitGroup
+	for _, i := range order {
+		takes := min(maxPartsInMemory, 1+p.file.Len(i)/p.size)
+		workers <- struct{}{}
+		for range takes {
+			room <- struct{}{}
+		}
+		all.Go(func() {
+			defer func() {
+				for range takes {
+					<-room
+				}
+				<-workers
+			}()
+			ops, err := p.read(i)
+			if errs[i] = err; err == nil {
+				do(i, ops)
+			}
+			if takes > 1 && len(ops) >= minOpsToCollect { // free this large part before the next one is loaded
+				runtime.GC()
+			}
+		})
+	}
+	all.Wait()
+	return errs
+}
+
+func (p *parts) read(i int) ([]bench.Sample, error) {
+	if n := p.file.Len(i); n > p.maxOps {
+		return nil, fmt.Errorf("%d operations are on one key or a few keys, but at most %d can be checked in memory", n, p.maxOps)
+	}
+	ops, err := p.file.Read(i)
+	widenByClockError(ops, p.agents)
+	return ops, err
+}
+
+// check runs a per-key check on every part and joins the results. It also returns the operations of the
+// witness, which the result's Bad indexes.
+func (p *parts) check(check func(ops []bench.Sample) linear.Result) (linear.Result, []bench.Sample) {
+	says, shown := make([]linear.Result, p.n), make([][]bench.Sample, p.n)
+	one := func(i int, ops []bench.Sample) {
+		says[i] = check(ops)
+		shown[i] = pick(ops, says[i].Bad)
+	}
+	p.checked = 0
+	for i, err := range p.each(one) {
+		if err != nil {
+			says[i] = linear.Tally{Open: 1, Why: "not all keys could be checked: " + err.Error()}.Result()
+			continue
+		}
+		p.checked += p.file.Len(i)
+	}
+	whole, first := linear.Join(says)
+	if others := p.writersOf(unwritten(shown[first])); len(others) > 0 {
+		if ops, err := p.read(first); err == nil {
+			one(first, append(ops, others...))
+			whole, first = linear.Join(says)
+		}
+	}
+	return whole, shown[first]
+}
+
+// pick copies the selected operations, and rewrites indices to point to the copies.
+func pick(ops []bench.Sample, indices []int) (out []bench.Sample) {
+	for n, i := range indices {
+		out = append(out, ops[i])
+		indices[n] = n
+	}
+	return out
+}
+
+// unwritten returns the values that one of the operations read and none of them wrote.
+func unwritten(shown []bench.Sample) map[uint64]bool {
+	values := map[uint64]bool{}
+	for i := range shown {
+		if s := &shown[i]; s.Outcome == bench.OK && s.Kind != bench.Write && s.Result != bench.IdleValue {
+			values[s.Result] = true
+		}
+	}
+	for i := range shown {
+		if s := &shown[i]; s.Kind != bench.Read {
+			delete(values, s.Arg)
+		}
+	}
+	return values
+}
+
+// writersOf returns the writes of the given values to any key. A write in another part may explain a
+// value that was read.
+func (p *parts) writersOf(values map[uint64]bool) (out []bench.Sample) {
+	if len(values) == 0 {
+		return nil
+	}
+	var mu sync.Mutex
+	p.each(func(_ int, ops []bench.Sample) {
+		for i := range ops {
+			if s := &ops[i]; s.Kind == bench.Write && values[s.Arg] && (s.Outcome == bench.OK || s.Outcome == bench.Unknown) {
+				mu.Lock()
+				out = append(out, *s)
+				mu.Unlock()
+			}
+		}
+	})
+	return out
+}
+
+// checkPerKey runs a per-key check, in parts for a long trial. The result's indices refer to the
+// returned operations.
+func (t *trial) checkPerKey(r registers, check func(ops []bench.Sample) linear.Result) (linear.Result, registers) {
+	if t.parts == nil {
+		return check(r.ops), r
+	}
+	got, shown := t.parts.check(check)
+	t.Samples = shown
+	return got, registers{ops: shown}
+}

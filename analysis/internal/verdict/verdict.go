@@ -1,0 +1,67 @@
+// Package verdict answers whether a system was still correct. It runs the consistency checkers that apply to a
+// history, waives those of properties that the system does not guarantee, and explains each violation.
+package verdict
+
+import (
+	"time"
+
+	"nines/analysis/internal/loss"
+	"nines/analysis/internal/record"
+)
+
+// Result is the outcome of the checks of one trial.
+type Result struct {
+	Verdict Verdict // the worst of Checks
+	Checks  []Check
+	Lost    []loss.Write // the acknowledged writes that the history shows to be lost
+	Stale   *Stale
+	Checked int // how many operations of a long trial were checked
+}
+
+// A trial holds its own copy of the record, because a check may replace the samples or the guarantees in a copy.
+type trial struct {
+	record.Trial
+	messages    *loss.MessageHistory                // nil unless the workload is messages
+	firstWrites map[record.LeaderTerm]time.Duration // see firstWritesOfLeaders
+	parts       *parts                              // all operations of a long trial; nil if Samples has them
+}
+
+func newTrial(recorded *record.Trial, messages *loss.MessageHistory) *trial {
+	t := &trial{Trial: *recorded, messages: messages}
+	t.firstWrites = t.firstWritesOfLeaders()
+	return t.withClockErrors()
+}
+
+// Of checks a trial. messages is nil unless its workload is messages.
+func Of(recorded *record.Trial, messages *loss.MessageHistory) Result {
+	t := newTrial(recorded, messages)
+	if t.Thinned != nil {
+		path, size := t.SamplesFile()
+		t.parts = newParts(path, t.Thinned.Operations, size)
+		t.parts.agents = t.Facts.Agents
+		defer t.parts.close()
+	}
+	scratch := *t // the checks of a long trial replace its samples with a witness
+	r := Result{Checks: scratch.checks()}
+	r.Checked = t.checked()
+	r.Lost = t.losses(r.Checks)
+	r.Verdict = worst(r.Checks)
+	r.Stale = t.stale()
+	return r
+}
+
+// Checks returns only the checks of [Of], without the search for lost writes. The trial must not be thinned.
+func Checks(recorded *record.Trial, messages *loss.MessageHistory) []Check {
+	return newTrial(recorded, messages).checks()
+}
+
+// checked returns how many operations of a long trial the checks have examined.
+func (t *trial) checked() int {
+	switch {
+	case t.parts == nil:
+		return 0
+	case t.messages != nil && t.messages.Unreadable == nil:
+		return int(t.Thinned.Operations)
+	}
+	return t.parts.checked
+}
