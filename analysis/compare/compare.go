@@ -13,6 +13,7 @@ import (
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
 	"nines/bench"
+	"nines/internal/trialkind"
 )
 
 // Runs calls [Chosen.Runs] with all metrics.
@@ -99,7 +100,7 @@ func (c *Comparison) addUnmatched(g *group, dir string) {
 
 // isOneImport reports whether a run is one history that was recorded elsewhere.
 func isOneImport(groups []group) bool {
-	return len(groups) == 1 && groups[0].trials[0].Summary.Facts.Elsewhere != nil
+	return len(groups) == 1 && trialkind.Of(&groups[0].trials[0].Summary.Facts).IsImported()
 }
 
 // BySystem compares each system of one run with the system labelled against, separately in each matrix

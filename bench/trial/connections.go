@@ -7,6 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -29,7 +30,7 @@ type monitored struct {
 func (t *trial) monitorConnections(ctx context.Context) (end func()) {
 	f, direct := &t.result.Facts, t.loadTarget
 	inspector, ok := direct.(bench.Inspector)
-	if !ok || f.Host != results.Endpoints {
+	if !ok || !trialkind.Of(f).OnExistingCluster() {
 		return func() {}
 	}
 	const withoutProbes = 100 * time.Millisecond

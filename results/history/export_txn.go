@@ -6,6 +6,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/mismatch"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -27,7 +28,7 @@ func (u *Unwritable) Error() string { return u.text }
 // records indexes a history's transactions by ID. It fails if a record is missing or incomplete, or
 // cannot be exported.
 func (h *History) records() (map[uint64]*bench.TxnRecord, error) {
-	if h.Facts.Object == bench.Messages {
+	if trialkind.Of(&h.Facts).UsesBroker() {
 		return nil, unwritable("the history formats have no messages: read %s instead", results.SamplesFile)
 	}
 	txns := byID(h.Txns)

@@ -10,6 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -191,7 +192,7 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 	switch {
 	case (&analysis.Summary{Facts: *f}).Withholds(string(id)):
 		return fmt.Errorf("%s is not reported for trials that share the machine: use --jobs 1", name)
-	case id.OfMessages() && f.Object != bench.Messages:
+	case id.OfMessages() && !trialkind.Of(f).UsesBroker():
 		return fmt.Errorf("%s is measured only by the workload messages", name)
 	case writes && p.ReadOnly:
 		command := "run"
@@ -199,8 +200,8 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 			command = "watch"
 		}
 		return fmt.Errorf("%s is not measured, because this %s sends no writes: use gap_max for the longest outage, or gap_total for all outages", name, command)
-	case readBack && f.Object == bench.Messages: // every message is counted
-	case probed && f.Probe == 0 && f.Elsewhere == nil:
+	case readBack && trialkind.Of(f).UsesBroker(): // every message is counted
+	case probed && f.Probe == 0 && !trialkind.Of(f).OutagesFromWorkload():
 		return fmt.Errorf("%s is measured by probes, which are off: set probes.rate above 0", name)
 	case readBack && !f.Once && p.Marks:
 		return fmt.Errorf("%s is measured only if each key is written once: add --lost", name)

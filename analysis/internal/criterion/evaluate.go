@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -67,7 +68,7 @@ func (c *Criterion) Evaluate(trials, baseline []*analysis.Summary) (all []Result
 }
 
 func isOneImport(trials []*analysis.Summary) bool {
-	return len(trials) == 1 && trials[0].Facts.Elsewhere != nil
+	return len(trials) == 1 && trialkind.Of(&trials[0].Facts).IsImported()
 }
 
 // orNoMatch returns the results or, if there are none, one that says why.

@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/bench"
 	"nines/internal/outage"
+	"nines/internal/trialkind"
 )
 
 // Outages summarises the outages that a watch reported. Unlike the metrics gaps, gap_max and
@@ -80,7 +81,7 @@ func (c *Criterion) checkResolution(trials []PlannedTrial) error {
 	}
 	for i := range trials {
 		f := &trials[i].Facts
-		if f.MinOutage == 0 {
+		if !trialkind.Of(f).HasFixedMinOutage() {
 			continue
 		}
 		schedule := outage.Schedule{Period: f.Probe, Nodes: len(f.Nodes)}

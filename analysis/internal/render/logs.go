@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -54,7 +55,7 @@ func readLogs(dir string, summaries []analysis.Summary) map[*analysis.Summary]tr
 	var all []candidate
 	for i := range summaries {
 		t := &summaries[i]
-		if t.Facts.Elsewhere != nil || !filepath.IsLocal(t.Facts.Trial) {
+		if !trialkind.Of(&t.Facts).HasNodeStates() || !filepath.IsLocal(t.Facts.Trial) {
 			continue
 		}
 		outages := outagesOf(t)

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -43,7 +44,7 @@ func availabilityOf(run *view.Run) availabilityMeasure {
 		return byTime("write availability", metric.WriteDowntime, "Availability is the time without a write outage.")
 	}
 	up := availabilityMeasure{column: numberColumn("request availability").defined(Availability.Term())}
-	if run.Any(func(f *results.Facts) bool { return f.Arrivals == "closed" || f.Elsewhere != nil }) {
+	if run.Any(func(f *results.Facts) bool { return f.Arrivals == "closed" || trialkind.Of(f).IsImported() }) {
 		up.column.Heading = "availability"
 		up.cell = func(*view.System) Cell { return text("not measured") }
 		return up
@@ -114,7 +115,7 @@ func activeTime(in view.Injections) float64 {
 // errorsWithoutDowntime says why a high error rate does not contradict a short downtime.
 func errorsWithoutDowntime(run *view.Run) string {
 	what := "probe"
-	if run.Any(withoutProbes) {
+	if run.AnyKind(trialkind.Kind.OutagesFromWorkload) {
 		what = "request"
 	}
 	if run.DowntimeMetric() == metric.WriteDowntime {

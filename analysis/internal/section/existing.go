@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -19,7 +20,7 @@ import (
 // nodes that were down, incidents and frequent errors.
 func existingService(run *view.Run) (all []Message) {
 	for _, t := range run.Trials {
-		if t.Facts.Host != results.Endpoints {
+		if !trialkind.Of(&t.Facts).OnExistingCluster() {
 			continue
 		}
 		for _, m := range slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t), commonErrors(t)) {
@@ -68,7 +69,7 @@ func incidentMessages(t *analysis.Summary) (all []Message) {
 		order, groups[g] = appendNew(order, g), append(groups[g], i)
 	}
 	for _, g := range order {
-		if m := incidentMessage(groups[g], isWatchTrial(t)); m.Text != "" {
+		if m := incidentMessage(groups[g], trialkind.Of(&t.Facts).IsWatch()); m.Text != "" {
 			all = append(all, m)
 		}
 	}
@@ -144,7 +145,7 @@ func commonErrors(t *analysis.Summary) []Message {
 // but reused their keys.
 func lossNotCounted(t *analysis.Summary) (Message, bool) {
 	how := "set probes.once to true"
-	if isWatchTrial(t) {
+	if trialkind.Of(&t.Facts).IsWatch() {
 		how = "add --lost"
 	}
 	wrote := slices.ContainsFunc(t.ByKind, func(k analysis.KindOut) bool { return k.Kind == "write" && k.Gaps.Measured })

@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -64,7 +65,7 @@ func clusterSize(s *view.System) string {
 	for _, t := range s.Trials {
 		least, most = min(least, len(t.Facts.Nodes)), max(most, len(t.Facts.Nodes))
 	}
-	if s.Facts().Host == results.Endpoints { // the cluster may have more nodes than were named
+	if trialkind.Of(s.Facts()).OnExistingCluster() { // the cluster may have more nodes than were named
 		return " (" + humanize.Counts(least, most, "endpoint") + ")"
 	}
 	return " (" + humanize.Counts(least, most, "node") + ")"
@@ -203,7 +204,7 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 		if e := trials[0].Facts.Elsewhere; e != nil && e.Log != nil {
 			why = "a request log has no keys or values"
 		}
-		if isWatchTrial(trials[0]) && !g.Linearizable() {
+		if trialkind.Of(&trials[0].Facts).IsWatch() && !g.Linearizable() {
 			return Message{Detail: "not checked, because these probes test only whether the service responds."}
 		}
 		return Message{Text: "not checked, because " + why + "."}

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -19,13 +20,10 @@ const (
 	reportOutages  = 50
 )
 
-// withoutProbes reports whether a trial is an imported history whose outages come from its workload.
-func withoutProbes(f *results.Facts) bool { return f.Elsewhere != nil && f.Probe == 0 }
-
 // derivedOutages lists the longest outages of a history without probes, in the order of their start. It
 // includes those of only reads or only writes.
 func derivedOutages(run *view.Run, most int) Table {
-	if len(run.Trials) != 1 || !withoutProbes(&run.Trials[0].Facts) {
+	if len(run.Trials) != 1 || !trialkind.Of(&run.Trials[0].Facts).OutagesFromWorkload() {
 		return Table{}
 	}
 	s := run.Trials[0]

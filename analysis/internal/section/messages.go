@@ -7,14 +7,14 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
 // hasMessages reports whether all trials ran the workload messages.
 func hasMessages(run *view.Run) bool {
-	return len(run.Trials) > 0 && !run.Any(func(f *results.Facts) bool { return f.Object != bench.Messages })
+	return len(run.Trials) > 0 && run.EveryKind(trialkind.Kind.UsesBroker)
 }
 
 // named returns metrics under the names that they have for the run's workload.
@@ -61,7 +61,7 @@ func messagesByFault(r *Report) Table {
 func exposureNote(run *view.Run) []Message {
 	exposed := func(t *analysis.Summary) bool {
 		m := t.Facts.Messages
-		return m != nil && m.Consumed && t.Facts.Host != results.Endpoints && slices.ContainsFunc(t.Checks, func(c analysis.Check) bool {
+		return m != nil && m.Consumed && trialkind.Of(&t.Facts).StartedCluster() && slices.ContainsFunc(t.Checks, func(c analysis.Check) bool {
 			return c.Name == "durable" && c.Observed == analysis.VerdictOK && t.Facts.Guarantees.Survives.Covers(results.DurableOnCrash)
 		})
 	}

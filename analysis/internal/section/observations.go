@@ -10,8 +10,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 )
 
 // unrecovered reports the systems whose service never came back, or whose replicas did not end with the
@@ -35,7 +35,7 @@ func unrecovered(run *view.Run) (all []Message) {
 			case c.Waiver != "":
 				m.Severity = view.Warning
 				m.Text += " This does not fail the run, because " + withFullStop(c.Waiver)
-			case anomaly != analysis.AnomalyDiverged && !isWatchTrial(trials[0]):
+			case anomaly != analysis.AnomalyDiverged && !trialkind.Of(&trials[0].Facts).IsWatch():
 				m.Text += " See nodes/ in the trial's directory, and raise settle if recovery is only slow."
 			}
 			all = append(all, m)
@@ -75,7 +75,7 @@ func provenLoss(s *view.System) []Message {
 	}
 	m := Message{Severity: view.Failure, Label: "Data loss"}
 	switch lost := s.Value(metric.LostWrites.Metric()); {
-	case s.Facts().Object == bench.Messages && writes.Lost > 0:
+	case trialkind.Of(s.Facts()).UsesBroker() && writes.Lost > 0:
 		m.Text = messageLoss(s.Name, writes) + lossTiming(writes, s.Facts().Abandon)
 	case lost.Estimate > 0:
 		m.Text = fmt.Sprintf("%s lost %.0f of %.0f acknowledged writes.", s.Name, lost.Estimate, lost.Base)
@@ -143,7 +143,7 @@ func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated b
 	for _, t := range trials {
 		unwritten := 0 // two checks count these reads
 		for _, c := range t.Checks {
-			if c.Verdict != analysis.VerdictIllegal && c.Observed != analysis.VerdictIllegal || c.Name == "durable" || c.Name == "agreement" || t.Facts.Elsewhere != nil {
+			if c.Verdict != analysis.VerdictIllegal && c.Observed != analysis.VerdictIllegal || c.Name == "durable" || c.Name == "agreement" || trialkind.Of(&t.Facts).IsImported() {
 				continue
 			}
 			switch r := c.Reads; {

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -80,7 +81,7 @@ func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summar
 	for _, t := range run.Trials {
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
 		for _, o := range slices.Concat(selected(t, &t.Gaps), selected(t, metric.OutagesOfKind(t, bench.Write))) {
-			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && t.Facts.Elsewhere == nil && changesDowntime(run, shown, t, o) {
+			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && !trialkind.Of(&t.Facts).IsImported() && changesDowntime(run, shown, t, o) {
 				if gap, where = o, "at "+millis(o.Start); len(run.Trials) > 1 {
 					where += " in trial " + t.Facts.Trial
 				}
@@ -93,7 +94,7 @@ func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summar
 // changesDowntime reports whether the bounds of a gap could change one of the downtimes shown by over 10%.
 // A run with faults shows the downtime of each fault, which includes nothing before the first one.
 func changesDowntime(run *view.Run, shown []metric.Metric, t *analysis.Summary, gap analysis.Outage) bool {
-	if len(run.Faults) == 0 || isWatch(run) {
+	if len(run.Faults) == 0 || !run.EveryKind(trialkind.Kind.KnowsFaults) {
 		return true
 	}
 	system := run.Systems[slices.IndexFunc(run.Systems, func(s *view.System) bool { return slices.Contains(s.Trials, t) })]

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -62,9 +63,9 @@ func (r *Report) results(short bool) []Table {
 func resultsTitle(run *view.Run) string {
 	whole, faults := "run", ""
 	switch {
-	case run.Any(func(f *results.Facts) bool { return f.Elsewhere != nil }):
+	case run.AnyKind(trialkind.Kind.IsImported):
 		whole = "recording"
-	case isWatch(run):
+	case run.AnyKind(trialkind.Kind.IsWatch):
 		whole = "watch"
 	case len(run.Faults) == 0:
 		faults = ", without injected faults"
@@ -181,7 +182,7 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 		switch f := s.Facts(); {
 		case f.Arrivals == "closed":
 			closed = true
-		case f.Elsewhere != nil || due == 0:
+		case trialkind.Of(f).IsImported() || due == 0:
 		case done+1 >= keptUp*due: // one request may be in flight when the period ends
 			equal = append(equal, s.Name)
 		case len(systems) == 1:

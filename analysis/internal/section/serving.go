@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -58,7 +59,7 @@ func nodesLeftDown(run *view.Run) (all []Message) {
 // describeLeftDown says which nodes of a trial never served again, or returns "".
 func describeLeftDown(t *analysis.Summary) string {
 	f := &t.Facts
-	if f.Host == results.Endpoints || f.Elsewhere != nil || f.Failure != "" || withAnomaly(t, analysis.AnomalyNeverCameBack) != nil {
+	if !trialkind.Of(f).StartedCluster() || f.Failure != "" || withAnomaly(t, analysis.AnomalyNeverCameBack) != nil {
 		return ""
 	}
 	if silent := silentNodes(t); len(silent) > 0 {

@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -88,7 +89,7 @@ func (r *Report) overview(short bool) []Table {
 		latency = Table{}
 	}
 	var outages, faults, failovers Table
-	if len(run.Faults) == 0 || isWatch(run) { // a watch can have outages without a marked fault
+	if len(run.Faults) == 0 || !run.EveryKind(trialkind.Kind.KnowsFaults) { // a watch can have outages without a marked fault
 		outages, failovers = outageOverview(run, systems), lossesByFailover(run, short)
 	}
 	switch most := max(1, summaryFaultRows/max(1, len(systems))); {
@@ -268,7 +269,7 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 		case metric.ReadDowntime:
 			t.define("Read downtime: time in which no read succeeded on any node.")
 		case metric.Downtime, metric.TotalDowntime:
-			if run.Any(withoutProbes) {
+			if run.AnyKind(trialkind.Kind.OutagesFromWorkload) {
 				t.define("Downtime: time in which requests failed or stalled, and none succeeded (a full outage).")
 			} else {
 				t.define("Downtime: time in which no probe request succeeded on any node (a full outage).")

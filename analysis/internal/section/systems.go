@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -89,7 +90,7 @@ func cost(r *Report) Table {
 }
 
 func steadyState(r *Report) Table {
-	if len(r.Run.Faults) == 0 || isWatch(r.Run) || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
+	if len(r.Run.Faults) == 0 || !r.Run.EveryKind(trialkind.Kind.KnowsFaults) || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
 		return Table{}
 	}
 	instant := func(label string, of func(*analysis.Steady) analysis.MS) metric.Metric {

@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -30,7 +30,7 @@ func unprovenLoss(s *view.System) []Message {
 		return nil
 	}
 	noun := "acknowledged write"
-	if first.Facts.Object == bench.Messages {
+	if trialkind.Of(&first.Facts).UsesBroker() {
 		noun = "confirmed message"
 	}
 	text := fmt.Sprintf("%s lost between %d and %d of %s.", s.Name, writes.Lost, writes.LostUpper, humanize.Count(writes.Acknowledged, noun))
@@ -41,7 +41,7 @@ func unprovenLoss(s *view.System) []Message {
 	text += " " + capitalized(withFullStop(why))
 	switch {
 	case until == "":
-	case isWatchTrial(first):
+	case trialkind.Of(&first.Facts).IsWatch():
 		text += " For an exact count, keep the watch running until " + until + "."
 	default:
 		text += " For an exact count, raise settle, so that the trial waits until " + until + "."
@@ -60,7 +60,7 @@ func missingEvidence(f *results.Facts) (why, until string) {
 	}
 	const downText = "%s did not respond at the end, and may have them"
 	switch m := f.Messages; {
-	case f.Object == bench.Messages && (m == nil || !m.Drained && m.DrainError == ""):
+	case trialkind.Of(f).UsesBroker() && (m == nil || !m.Drained && m.DrainError == ""):
 		return "the queue was not drained", ""
 	case m != nil && !m.Drained:
 		return "they had not arrived when the drain gave up: " + m.DrainError, "the broker has redelivered them"

@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -81,7 +82,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	add("Not a violation", c.Waiver)
 	add("Closest fault", c.Fault)
 	add("Leader", c.Leaders)
-	if f.Elsewhere != nil || f.Expect != "" {
+	if trialkind.Of(f).IsImported() || f.Expect != "" {
 		return v
 	}
 	add("System", f.Adapter+", "+strings.Join(append([]string{humanize.Count(len(f.Nodes), "node")}, settings(f)...), ", "))
@@ -92,7 +93,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	default:
 		add("Guarantees", g.Source)
 	}
-	if f.Guarantees.Source != "" && f.Host != results.Endpoints {
+	if f.Guarantees.Source != "" && trialkind.Of(f).StartedCluster() {
 		add("Configuration and logs", "config/ and nodes/ in "+results.TrialsDir+"/"+f.Trial)
 	}
 	if len(r.Manifest.Command) > 0 {
@@ -110,7 +111,7 @@ func (r *Report) firstViolations() (tables []Table) {
 		for _, t := range s.Trials {
 			for k := range t.Checks {
 				c := &t.Checks[k]
-				if c.Verdict == analysis.VerdictIllegal && len(c.Witness) > 0 && t.Facts.Elsewhere == nil && (first == nil || c.Name == "durable" && first.Name != c.Name) {
+				if c.Verdict == analysis.VerdictIllegal && len(c.Witness) > 0 && !trialkind.Of(&t.Facts).IsImported() && (first == nil || c.Name == "durable" && first.Name != c.Name) {
 					first = new(r.violation(t, c))
 				}
 			}

@@ -2,20 +2,11 @@ package section
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
-	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 )
-
-// isWatch reports whether the run counted outages by a fixed minimum length, as a watch does.
-func isWatch(run *view.Run) bool {
-	return slices.ContainsFunc(run.Trials, isWatchTrial)
-}
-
-func isWatchTrial(t *analysis.Summary) bool { return t.Facts.MinOutage > 0 }
 
 // uncounted returns notes on what a watch did not count as outages.
 func uncounted(run *view.Run) (notes []Message) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -139,10 +140,10 @@ func (all *findings) add(f Finding, trial *analysis.Summary, check *analysis.Gat
 // External reports whether nines only observed the system: it was watched, or its history was
 // recorded elsewhere. Such a run cannot be repeated with --repeat.
 func (r *Run) External() bool {
-	return r.Any(func(f *results.Facts) bool { return f.Elsewhere != nil || f.Host == results.Endpoints })
+	return !r.EveryKind(trialkind.Kind.StartedCluster)
 }
 
 // Untimed reports whether the run is an imported history that has only the order of its operations.
 func (r *Run) Untimed() bool {
-	return r.Any(func(f *results.Facts) bool { return f.Elsewhere != nil && f.Elsewhere.Untimed })
+	return !r.EveryKind(trialkind.Kind.HasTimes)
 }

@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -34,7 +35,7 @@ func (r *Run) Wins(s *System, id metric.ID, f Fault) bool {
 // faults, for one that starts with a fault, or for a watch that was annotated in its first second.
 func (r *Run) HasBaseline() bool {
 	const shortest = 1000 // ms
-	annotatedEarly := func(t *analysis.Summary) bool { return t.Facts.MinOutage > 0 && t.Steady.To < shortest }
+	annotatedEarly := func(t *analysis.Summary) bool { return !trialkind.Of(&t.Facts).KnowsFaults() && t.Steady.To < shortest }
 	hasRequests := func(t *analysis.Summary) bool { return t.Steady.Response.N > 0 }
 	return len(r.Faults) > 0 && slices.ContainsFunc(r.Trials, hasRequests) && !slices.ContainsFunc(r.Trials, annotatedEarly)
 }

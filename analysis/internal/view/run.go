@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -80,6 +81,16 @@ func Group(trials []*analysis.Summary, name func(*results.Facts) string) (system
 // Any reports whether the facts of some trial meet a condition.
 func (r *Run) Any(is func(*results.Facts) bool) bool {
 	return slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return is(&t.Facts) })
+}
+
+// AnyKind reports whether the answer to a question about the kind of a trial is yes for some trial.
+func (r *Run) AnyKind(question func(trialkind.Kind) bool) bool {
+	return r.Any(func(f *results.Facts) bool { return question(trialkind.Of(f)) })
+}
+
+// EveryKind is like [Run.AnyKind], for all trials.
+func (r *Run) EveryKind(question func(trialkind.Kind) bool) bool {
+	return !r.Any(func(f *results.Facts) bool { return !question(trialkind.Of(f)) })
 }
 
 // DowntimeMetric is the metric by which faults are summarised: write downtime, or the length of

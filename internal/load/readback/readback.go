@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -76,7 +77,7 @@ func (r *Reader) awaitLeader(ctx context.Context) (name string, current bool) {
 // leader returns the newest leader, or "", and whether it has every write that survived.
 func (r *Reader) leader() (name string, current bool) {
 	nodes := r.Facts.Nodes
-	if r.Facts.Host != results.Endpoints {
+	if !trialkind.Of(r.Facts).OnExistingCluster() {
 		at := bench.Leads(r.Status, nodes)
 		if at < 0 {
 			return "", false
