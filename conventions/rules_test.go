@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"nines/results"
 )
 
 // TestRulesDetectViolations runs each rule on code that follows it and on code that breaks it, to show
@@ -40,6 +42,13 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"goroutine", goroutinesGuarded, "a/a.go", "package a\n\nfunc f() { go f() }", "a/a.go:3: starts a goroutine"},
 		{"goroutine of a group", goroutinesGuarded, "a/a.go", "package a\n\nfunc f() { wg.Go(f) }", "starts a goroutine"},
 		{"goroutine of a test", goroutinesGuarded, "a/a_test.go", "package a\n\nfunc f() { go f() }", ""},
+
+		{"guess of a watch", kindGuesses, "a/a.go", "package a\n\nvar w = t.Facts.MinOutage > 0", "a/a.go:3: MinOutage"},
+		{"minimum as a length", kindGuesses, "a/a.go", "package a\n\nvar short = gap < f.MinOutage", ""},
+		{"guess of an existing cluster", kindGuesses, "a/a.go", "package a\n\nvar e = f.Host != results.Endpoints", "Host"},
+		{"guess of an import", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil }", "Elsewhere"},
+		{"guard of a field", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil && f.Elsewhere.Final }", ""},
+		{"decision of the kind", kindGuesses, "internal/trialkind/a.go", "package a\n\nvar w = f.MinOutage > 0", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ps, err := parse(fstest.MapFS{c.file: {Data: []byte(c.src)}})

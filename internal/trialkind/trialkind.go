@@ -9,78 +9,71 @@ import (
 	"nines/results"
 )
 
-// A source is where the operations of a trial come from.
-type source int
-
-const (
-	ownCluster      source = iota // nines run, on nodes that it started
-	existingCluster               // nines run, on the endpoints host
-	watch                         // nines watch
-	imported                      // a history or a request log that another tool recorded
-)
-
 // Kind is the kind of a trial. The zero value is a run on nodes that nines started.
 type Kind struct {
-	source      source
-	untimed     bool // the file has no timestamps
-	unscheduled bool // the file has no scheduled send times
+	watch       bool // nines watch recorded it
+	existing    bool // it ran on the endpoints host, as every recorded watch does
+	imported    bool // it is a history or a request log that another tool recorded
+	untimed     bool // the imported file has no timestamps
+	unscheduled bool // the imported file has no scheduled send times
 	probes      bool // there are probes
 	onlyProbes  bool // there is no other load
-	broker      bool
+	broker      bool // the workload is messages
 }
 
-// Of returns the kind of a trial. It reads only the fields that the analysis has always gone by, so old results
-// keep their kind. Facts that set none of them describe a run on nodes that nines started.
+// Of returns the kind of a trial. Each trait follows from one field, whose zero value means an ordinary run. So
+// results that predate a field, and Facts that a program fills only in part, have just the traits that they state.
 func Of(f *results.Facts) Kind {
-	k := Kind{probes: f.Probe != 0, onlyProbes: f.Probing, broker: f.Object == bench.Messages}
-	switch {
-	case f.Elsewhere != nil:
-		k.source = imported
-		k.untimed = f.Elsewhere.Untimed
-		k.unscheduled = !f.Elsewhere.Due
-	case f.MinOutage > 0:
-		k.source = watch
-	case f.Host == results.Endpoints:
-		k.source = existingCluster
+	k := Kind{
+		watch:      f.MinOutage > 0,
+		existing:   f.Host == results.Endpoints,
+		probes:     f.Probe != 0,
+		onlyProbes: f.Probing,
+		broker:     f.Object == bench.Messages,
+	}
+	if e := f.Elsewhere; e != nil {
+		k.imported = true
+		k.untimed = e.Untimed
+		k.unscheduled = !e.Due
 	}
 	return k
 }
 
 // IsWatch reports whether nines watch recorded the trial. It is for wording. To decide what is measured or
 // checked, ask one of the questions below.
-func (k Kind) IsWatch() bool { return k.source == watch }
+func (k Kind) IsWatch() bool { return k.watch }
 
 // IsImported reports whether another tool recorded the trial. It is for wording, and for code that is about
 // the imported file itself.
-func (k Kind) IsImported() bool { return k.source == imported }
+func (k Kind) IsImported() bool { return k.imported }
 
 // OnExistingCluster reports whether nines was a client of a cluster that it did not start, in a run or a watch.
 // Such a cluster has other clients, a configuration that nines does not know, and perhaps a proxy or further nodes.
-func (k Kind) OnExistingCluster() bool { return k.source == existingCluster || k.source == watch }
+func (k Kind) OnExistingCluster() bool { return k.existing }
 
 // StartedCluster reports whether nines started the nodes, and so knows all of them and how they are configured.
 // It does not for an existing cluster or an imported history.
-func (k Kind) StartedCluster() bool { return k.source == ownCluster }
+func (k Kind) StartedCluster() bool { return !k.existing && !k.imported }
 
 // HasScenario reports whether a scenario chose the load and the probes, and the load engine kept to its schedule.
 // A watch skips probes while the service is slow, and another tool chose the load of an imported history.
-func (k Kind) HasScenario() bool { return k.source == ownCluster || k.source == existingCluster }
+func (k Kind) HasScenario() bool { return !k.watch && !k.imported }
 
 // KnowsFaults reports whether the trial's faults are all that happened to the system, with their true times.
 // The faults of a watch are annotations: the user may make them at any time, or not at all.
-func (k Kind) KnowsFaults() bool { return k.source != watch }
+func (k Kind) KnowsFaults() bool { return !k.watch }
 
 // HasFixedMinOutage reports whether outages are counted from the length Facts.MinOutage. A watch may have no
 // healthy period from which to derive a threshold, as the other kinds do.
-func (k Kind) HasFixedMinOutage() bool { return k.source == watch }
+func (k Kind) HasFixedMinOutage() bool { return k.watch }
 
 // HasNodeStates reports whether the nodes could be queried for their states and counters. An imported history
 // has only what the clients saw.
-func (k Kind) HasNodeStates() bool { return k.source != imported }
+func (k Kind) HasNodeStates() bool { return !k.imported }
 
 // KnowsWorkload reports whether nines generated the operations, and so knows the initial data, what each
 // operation is for, and why it failed. An imported history may begin with any data, and states only outcomes.
-func (k Kind) KnowsWorkload() bool { return k.source != imported }
+func (k Kind) KnowsWorkload() bool { return !k.imported }
 
 // HasTimes reports whether the operations have timestamps. An imported history may give only their order.
 func (k Kind) HasTimes() bool { return !k.untimed }
@@ -91,11 +84,11 @@ func (k Kind) HasScheduledTimes() bool { return !k.unscheduled }
 
 // OutagesFromWorkload reports whether the workload's operations stand in for probes. A run without probes chose
 // not to measure outages, but an imported history rarely has any.
-func (k Kind) OutagesFromWorkload() bool { return k.source == imported && !k.probes }
+func (k Kind) OutagesFromWorkload() bool { return k.imported && !k.probes }
 
 // OnlyProbesService reports whether the whole load is the probes of an existing cluster. They share a limited
 // number of connections, so a probe that was never sent says nothing about the service.
-func (k Kind) OnlyProbesService() bool { return k.OnExistingCluster() && k.onlyProbes }
+func (k Kind) OnlyProbesService() bool { return k.existing && k.onlyProbes }
 
 // UsesBroker reports whether the operations publish and receive messages, instead of reading and writing keys.
 // Facts.Messages does not tell, because it is missing if the trial ended before the drain.

@@ -1,0 +1,31 @@
+package report
+
+import (
+	"path/filepath"
+	"testing"
+
+	"nines/internal/trialkind"
+	"nines/results"
+)
+
+// TestKindsOfReleasedRuns checks that the trials of every release are recognized as what they were.
+func TestKindsOfReleasedRuns(t *testing.T) {
+	for release, names := range releasedRuns {
+		for _, name := range names {
+			files, err := filepath.Glob(filepath.Join(unpack(t, release, name), results.TrialsDir, "*", results.FactsFile))
+			if err != nil || len(files) == 0 {
+				t.Fatalf("%s/%s: found %d trials, %v", release, name, len(files), err)
+			}
+			r, err := results.ReadTrial(filepath.Dir(files[0]))
+			if err != nil {
+				t.Fatal(err)
+			}
+			k := trialkind.Of(&r.Facts)
+			watch, imported := name == "watch", name == "request-log"
+			if k.IsWatch() != watch || k.IsImported() != imported || k.UsesBroker() != (name == "broker") ||
+				k.StartedCluster() != (!watch && !imported) {
+				t.Errorf("%s/%s has the kind %+v", release, name, k)
+			}
+		}
+	}
+}
