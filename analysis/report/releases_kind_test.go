@@ -8,7 +8,7 @@ import (
 	"nines/results"
 )
 
-// TestKindsOfReleasedRuns checks that the trials of every release are recognized as what they were.
+// TestKindsOfReleasedRuns checks that the trials of every release keep their kind.
 func TestKindsOfReleasedRuns(t *testing.T) {
 	for release, names := range releasedRuns {
 		for _, name := range names {
@@ -21,9 +21,10 @@ func TestKindsOfReleasedRuns(t *testing.T) {
 				t.Fatal(err)
 			}
 			k := trialkind.Of(&r.Facts)
-			watch, imported := name == "watch", name == "request-log"
+			existing, imported := name == "watch", name == "request-log"
+			watch := existing && release != "f96929b" // its watches have no minimum outage, and are analyzed as runs
 			if k.IsWatch() != watch || k.IsImported() != imported || k.UsesBroker() != (name == "broker") ||
-				k.StartedCluster() != (!watch && !imported) {
+				k.StartedCluster() != (!existing && !imported) {
 				t.Errorf("%s/%s has the kind %+v", release, name, k)
 			}
 		}

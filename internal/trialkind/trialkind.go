@@ -23,6 +23,7 @@ type Kind struct {
 
 // Of returns the kind of a trial. Each trait follows from one field, whose zero value means an ordinary run. So
 // results that predate a field, and Facts that a program fills only in part, have just the traits that they state.
+// In particular, a watch that predates MinOutage counts as a run on an existing cluster.
 func Of(f *results.Facts) Kind {
 	k := Kind{
 		watch:      f.MinOutage > 0,
