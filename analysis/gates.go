@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"nines/analysis/internal/gatename"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/validity"
@@ -22,11 +21,8 @@ func (s *Summary) Voids(g *Gate) bool {
 // Withholds reports whether a metric must not be shown or compared, because it is a latency and the
 // trial shared the machine with others. The metric is named as in [Summary.ChecksAffecting].
 func (s *Summary) Withholds(metric string) bool {
-	if s.Facts.Shared == nil {
-		return false
-	}
 	group, _ := impact.GroupOf(metric)
-	return slices.Contains(impact.LatencyGroups(), group)
+	return validity.Withholds(&s.Facts, group)
 }
 
 // FailedFromContention returns the failed validity checks that concurrent trials may have caused. These
@@ -52,7 +48,7 @@ func (s *Summary) FailedFromContention() (checks []string) {
 // ChecksAffecting returns the validity checks that failed or warned and could have changed one value
 // of a metric by more than 10%. The value is invalid if one of them failed. The metric is named as
 // in summary.csv or episodes.json, and episode is nil for a value of the whole trial.
-func (s *Summary) ChecksAffecting(metric string, value float64, episode *Episode) (checks []*Gate) {
+func (s *Summary) ChecksAffecting(metric string, value float64, episode *Episode) []*Gate {
 	group, baseline := impact.GroupOf(metric)
 	impacts := s.Impacts
 	switch {
@@ -61,19 +57,7 @@ func (s *Summary) ChecksAffecting(metric string, value float64, episode *Episode
 	case baseline:
 		impacts = s.Steady.Impacts
 	}
-	for i := range s.Gates {
-		g := &s.Gates[i]
-		// A metric without a group errs on the side of a warning, unless that warning would invalidate it.
-		ungrouped := group == impact.All && !(g.Warn && gatename.WarningInvalidates(g.Name, &s.Facts))
-		affects := func(x Impact) bool {
-			applies := x.Metrics == impact.All || ungrouped || x.Metrics == group && impact.Changes(&x, value)
-			return applies && slices.Contains(x.Checks, g.Name)
-		}
-		if validity.FailedOrWarned(g) && (!g.Scoped || slices.ContainsFunc(impacts, affects)) {
-			checks = append(checks, g)
-		}
-	}
-	return checks
+	return validity.Affecting(&s.Facts, s.Gates, impacts, group, value)
 }
 
 func failed(g *Gate) bool { return !g.Pass }

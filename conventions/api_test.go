@@ -50,8 +50,10 @@ func TestAPICompatibility(t *testing.T) {
 		t.Fatal(err)
 	}
 	found := map[string]string{}
+	currentAPI := readAPI(t, filepath.Join(bin, current+".api"))
 	for _, release := range apiReleases {
-		found[release] = runCommand(t, bin, nil, tool, "-m", "-incompatible", release+".api", current+".api")
+		output := runCommand(t, bin, nil, tool, "-m", "-incompatible", release+".api", current+".api")
+		found[release] = withoutMoves(output, readAPI(t, filepath.Join(bin, release+".api")), currentAPI)
 	}
 	reportViolations(t, apiBreaks(found, read(t, acceptedChanges)))
 }
@@ -97,7 +99,7 @@ func apiBreaks(outputs map[string]string, accepted string) (complaints []string)
 		for _, f := range findings(outputs[release]) {
 			found = append(found, f)
 			if !slices.Contains(known, f) {
-				complaints = append(complaints, fmt.Sprintf("incompatible with %s: %s\n\tRestore it. If a type only moved behind an alias, add the line to %s.", release, f, acceptedChanges))
+				complaints = append(complaints, fmt.Sprintf("incompatible with %s: %s\n\tRestore it. If no program can notice the change, add the line to %s.", release, f, acceptedChanges))
 			}
 		}
 	}

@@ -79,9 +79,9 @@ const (
 	serviceTime  = "from sending to success, over all sent operations; a failed operation counts as inf"
 )
 
-// columns is summary.csv, in order. The manifest, comparisons, thresholds, nines list figures and
-// the report's glossary all derive from this list, so each definition must stand by itself. Add a
-// new column at the end, with a field in [Row] that analysis.Row fills in.
+// columns are the columns of summary.csv that have a field in [Row], in order. The manifest, comparisons,
+// thresholds, nines list metrics and the report's glossary all derive from this list, so each definition must stand
+// by itself. A new metric is declared in analysis/internal/metric instead.
 var columns = []csvColumn{
 	textColumn("trial", "the trial's directory under trials/", func(r *Row) string { return r.Trial }),
 	textColumn("system", "the system's label", func(r *Row) string { return r.System }),
@@ -252,7 +252,7 @@ func Figures() []Figure {
 	return out
 }
 
-// Columns documents summary.csv.
+// Columns documents the columns of summary.csv that a [Row] has.
 func Columns() []Column {
 	var out []Column
 	for _, c := range columns {

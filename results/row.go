@@ -3,7 +3,6 @@ package results
 import (
 	"io"
 	"math"
-	"strconv"
 
 	"nines/internal/base/table"
 )
@@ -19,7 +18,7 @@ func (r *Row) Cells() []string {
 
 func (c *csvColumn) cell(r *Row) string {
 	if c.number != nil {
-		return formatNumber(c.number(r))
+		return table.Number(c.number(r))
 	}
 	return c.text(r)
 }
@@ -35,7 +34,7 @@ func (r *Row) Value(column string) float64 {
 	return math.NaN()
 }
 
-// WriteSummary writes summary.csv.
+// WriteSummary writes the columns of summary.csv that a [Row] has. Package analysis/report writes all of them.
 func WriteSummary(path string, rows []Row) error {
 	lines := make([][]string, 1, 1+len(rows))
 	for _, c := range columns {
@@ -45,15 +44,4 @@ func WriteSummary(path string, rows []Row) error {
 		lines = append(lines, rows[i].Cells())
 	}
 	return WriteFile(path, func(w io.Writer) error { return table.Write(w, lines) })
-}
-
-func formatNumber(f float64) string {
-	switch {
-	case math.IsNaN(f):
-		return ""
-	case math.IsInf(f, 1):
-		return "inf"
-	default:
-		return strconv.FormatFloat(f, 'f', -1, 64)
-	}
 }

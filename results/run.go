@@ -59,7 +59,10 @@ func Create(dir string, m Manifest) (*Run, error) {
 	if err := makeEmpty(dir, TrialsDir); err != nil {
 		return nil, err
 	}
-	m.Schema, m.Columns = Schema, Columns()
+	m.Schema = Schema
+	if m.Columns == nil {
+		m.Columns = Columns()
+	}
 	r := &Run{dir: escapeLeadingDash(dir), manifest: m}
 	return r, r.save()
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/internal/gatename"
+	"nines/analysis/internal/validity"
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/internal/test/golden"
@@ -118,8 +118,8 @@ func TestRemediesSuitAnExistingCluster(t *testing.T) {
 		t.Errorf("a run with only probes is invalid:\n%s", summaryOf(t, all, View{}))
 	}
 	for gate, in := range map[string]analysis.Input{
-		analysis.GateSteady: withLoad(in),
-		gatename.Baseline:   asRun(watched(22*time.Second, slowRecovery, 15*time.Second)),
+		analysis.GateSteady:   withLoad(in),
+		validity.GateBaseline: asRun(watched(22*time.Second, slowRecovery, 15*time.Second)),
 	} {
 		all := analyzed(in)
 		if !slices.ContainsFunc(all[0].Gates, func(g analysis.Gate) bool { return g.Name == gate && !g.Pass }) {

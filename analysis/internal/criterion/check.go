@@ -190,7 +190,7 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 	probed := writes || among(metric.ReadDowntime, metric.Outages, metric.TotalDowntime, metric.LongestOutage, metric.TotalSLOOutage,
 		"slo_outage_max_ms", metric.Downtime, metric.SLOOutage, "out_reads_ms", outcome)
 	switch {
-	case (&analysis.Summary{Facts: *f}).Withholds(string(id)):
+	case t.Metric.WithheldIn(f):
 		return fmt.Errorf("%s is not reported for trials that share the machine: use --jobs 1", name)
 	case id.OfMessages() && !trialkind.Of(f).UsesBroker():
 		return fmt.Errorf("%s is measured only by the workload messages", name)

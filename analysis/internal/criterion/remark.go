@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/gatename"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/bench"
 	"nines/internal/base/humanize"
@@ -66,7 +66,7 @@ func (c *Criterion) labelsBeyondBound(g *group) string {
 
 func (c *Criterion) includesLag(t *analysis.Summary) bool {
 	reasons := view.NewSystem("", []*analysis.Summary{t}).Value(c.Left.Metric).Validity.Reasons
-	return slices.ContainsFunc(reasons, func(r view.Reason) bool { return r.Check.Name == gatename.LagInLatency })
+	return slices.ContainsFunc(reasons, func(r view.Reason) bool { return r.Check.Name == validity.GateLagInLatency })
 }
 
 func mayHaveWritten(t *analysis.Summary) bool {

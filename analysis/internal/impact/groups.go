@@ -38,8 +38,9 @@ func OutageGroups() []MetricGroup {
 	return []MetricGroup{Downtime, Duration, OutageCount}
 }
 
-// metricGroups assigns metrics to groups. A metric that is not listed is affected by every check
-// that has an impact in its period, so a new metric errs on the side of a warning.
+// metricGroups has the groups of the metrics that the public API accepts by name. It does not grow, because a new
+// metric states its group in its declaration. A metric without a group is affected by every check that has an
+// impact in its period.
 var metricGroups = []struct {
 	group    MetricGroup
 	metrics  []string
@@ -49,8 +50,8 @@ var metricGroups = []struct {
 	{P90, []string{"latency_p90_ms"}, nil},
 	{P99, []string{"latency_p99_ms", "response_p99_ms", "service_p99_ms", "end_to_end_p99_ms"}, []string{"baseline_latency_p99_ms"}},
 	{Tail, []string{"latency_p999_ms", "latency_max_ms", "response_p999_ms", "response_max_ms", "end_to_end_max_ms"}, []string{"baseline_latency_max_ms"}},
-	{Throughput, []string{"ok", "throughput_ops_s", "goodput_ops_s", "commits_ops_s"}, []string{"baseline_ops_s", "baseline_throughput_ops_s"}},
-	{Errors, []string{"error_rate", "abort_rate", "txn_error_rate", "rejected", "unknown", "dropped"}, []string{"baseline_error_rate"}},
+	{Throughput, []string{"ok", "throughput_ops_s", "goodput_ops_s"}, []string{"baseline_ops_s", "baseline_throughput_ops_s"}},
+	{Errors, []string{"error_rate", "rejected", "unknown", "dropped"}, []string{"baseline_error_rate"}},
 	{SLO, []string{
 		"success_ratio", "success_lo", "success_hi", "interval_availability", "user_uptime", "equivalent_downtime_ms",
 		"worst_100ms_ratio", "worst_1s_ratio", "worst_10s_ratio", "worst_60s_ratio",

@@ -45,8 +45,7 @@ const (
 	untilNext    = "; for a fault, from its injection to the next fault or the end of the trial"
 )
 
-// derived declares the metrics that are not stored in summary.csv or episodes.json. Adding one
-// here makes it available to tables, the glossary and thresholds.
+// derived declares the metrics that every workload has, other than those of stored.go.
 func derived() []Metric {
 	type summary = analysis.Summary
 	whole := func(s *summary) *analysis.Quantiles { return &s.Response }
@@ -68,15 +67,15 @@ func derived() []Metric {
 		{ID: Requests, Unit: Count, Label: "requests", Aggregate: Sum,
 			Definition: "workload requests scheduled in the measured period",
 			Trial:      func(s *summary) Sample { return Of(s.Counts.Due) }},
-		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled,
+		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled, Tables: SpeedTable,
 			Definition: "fraction of the scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
 			Trial:      func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
 			Episode:    func(e *Episode) Sample { return ifLogged(e.Trial, errorsOfService(e.Trial, e.Requests)) }},
-		latency(LatencyP50, "p50 latency", 0.5, whole, "median latency"+ofSuccessful),
+		latency(LatencyP50, "p50 latency", 0.5, whole, "median latency"+ofSuccessful).in(SpeedTable),
 		latency(LatencyP90, "p90 latency", 0.9, whole, "90th percentile latency"+ofSuccessful),
-		latency(LatencyP99, "p99 latency", 0.99, whole, "99th percentile latency"+ofSuccessful),
-		latency(LatencyP999, "p99.9 latency", 0.999, whole, "99.9th percentile latency"+ofSuccessful),
-		latency(LatencyMax, "max latency", 1, whole, "highest latency"+ofSuccessful),
+		latency(LatencyP99, "p99 latency", 0.99, whole, "99th percentile latency"+ofSuccessful).in(SpeedTable),
+		latency(LatencyP999, "p99.9 latency", 0.999, whole, "99.9th percentile latency"+ofSuccessful).in(SpeedTable),
+		latency(LatencyMax, "max latency", 1, whole, "highest latency"+ofSuccessful).in(SpeedTable),
 
 		{ID: BaselineRequests, Unit: Count, Label: "requests", Aggregate: Sum,
 			Definition: "workload requests scheduled" + beforeFaults,
@@ -111,7 +110,7 @@ func derived() []Metric {
 			Episode:    func(e *Episode) Sample { return partialOutage(e.Trial, float64(e.Start), float64(e.Until)).share() }},
 		lostWrites(),
 
-		{ID: EquivalentDowntime, Unit: Milliseconds, Better: results.Less, Label: "equivalent downtime",
+		{ID: EquivalentDowntime, Unit: Milliseconds, Better: results.Less, Label: "equivalent downtime", Tables: WindowTable,
 			Definition: "(1 - success ratio) × the measured period: the full outage that would have cost as many requests",
 			Trial:      func(s *summary) Sample { return Of(s.Downtime) }},
 		{ID: Worst60s, Unit: Ratio, Better: results.More, Label: "worst 60 s", Missing: TooFewSamples,
@@ -125,10 +124,10 @@ func derived() []Metric {
 				}
 				return Of(s.Lag.P50)
 			}},
-		{ID: InDoubtTotal, Unit: Milliseconds, Better: results.Less, Label: "total time in doubt", Missing: NotApplicable,
+		{ID: InDoubtTotal, Unit: Milliseconds, Better: results.Less, Label: "total time in doubt", Missing: NotApplicable, Tables: InDoubtTable,
 			Definition: "time in doubt, summed over all participants and transactions",
 			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Total, s.InDoubt.Censored) }},
-		{ID: LockedKeys, Unit: KeySeconds, Better: results.Less, Label: "locks held in doubt", Missing: NotApplicable,
+		{ID: LockedKeys, Unit: KeySeconds, Better: results.Less, Label: "locks held in doubt", Missing: NotApplicable, Tables: InDoubtTable,
 			Definition: "keys locked by transactions in doubt, multiplied by how long they stayed locked",
 			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Locks/1000, s.InDoubt.Censored) },
 			Episode:    func(e *Episode) Sample { return Observed(e.InDoubt.Locks/1000, e.InDoubt.Censored) }},

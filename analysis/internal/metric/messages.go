@@ -81,7 +81,8 @@ func messages() []Metric {
 		return m
 	}
 	count := func(id ID, label, definition string, read func(*analysis.Messages) int) Metric {
-		return of(Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum}, func(m *analysis.Messages) Sample { return Of(read(m)) })
+		declared := Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
+		return of(declared, func(m *analysis.Messages) Sample { return Of(read(m)) })
 	}
 	endToEnd := func(id ID, label string, q float64, which string) Metric {
 		m := of(Metric{
@@ -99,7 +100,7 @@ func messages() []Metric {
 	return []Metric{
 		renamed(writeDowntime(), PublishDowntime, "publish downtime", "total time in which no node confirmed a message"+untilNext),
 		renamed(readDowntime(), DeliveryDowntime, "delivery downtime", "total time in which no new message reached a consumer, also because none could be published"+untilNext),
-		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more"),
+		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more").in(MessageFaultTable),
 		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before", func(m *analysis.Messages) int { return m.Duplicated }),
 		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher", func(m *analysis.Messages) int { return m.Reordered }),
 		count(UnexpectedMessages, "unexpected", "deliveries of a message that was damaged, rejected or never published", func(m *analysis.Messages) int { return m.Unexpected }),
@@ -107,7 +108,7 @@ func messages() []Metric {
 		endToEnd(EndToEndP99, "p99 end to end", 0.99, "99th percentile of the"),
 		endToEnd(EndToEndMax, "max end to end", 1, "longest"),
 		of(Metric{
-			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time",
+			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Tables: MessageFaultTable,
 			Definition: "time from the end of the delivery outage, or from the start of the fault if there was none, until every earlier message had been delivered",
 		}, func(m *analysis.Messages) Sample { return Of(m.Backlog) }),
 	}

@@ -1,13 +1,14 @@
 // Package metric declares what nines measures: the ID, unit, direction, label and definition of
 // each metric, and how to read it from a trial or from one fault injection.
 //
-// A metric is declared in exactly one of three lists. The columns of summary.csv come from
-// [results.Figures], the fields of episodes.json from [episodes.Measures], and metrics that are
-// derived from a summary without being stored are in derived.go, messages.go and transactions.go. Table
-// headings, the glossary and thresholds all follow from the declaration.
+// A new metric is one entry in derived.go, messages.go or transactions.go. Thresholds, nines list metrics, the JSON
+// of nines analyze, the reference, the report's table and glossary, and the column of summary.csv all follow from
+// it. The metrics that have a field in a released type are described there instead, by [results.Figures] and
+// [episodes.Measures], and stored.go converts them.
 package metric
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +16,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/validity"
 	"nines/results"
 )
 
@@ -30,6 +33,10 @@ type Metric struct {
 	Definition string // self-contained, without a final full stop
 	Aggregate  Aggregate
 	Missing    Absence // what a sample without a value means
+
+	Group  impact.MetricGroup // decides which validity checks can affect it; by default, that of [impact.GroupOf]
+	Tables Table              // the tables of the report that show it
+	Column bool               // summary.csv has its estimate; only for a metric whose samples are never bounds
 
 	// For a percentile of the successful requests, Omits is the error rate of the requests that it leaves
 	// out, and Tail is the fraction of the others that are above it.
@@ -120,12 +127,26 @@ func (m Metric) FromTrial(read func(*analysis.Summary) Sample) Metric {
 	return m.withholding()
 }
 
+// WithheldIn reports whether the metric must not be shown or compared, because the trial shared the machine.
+func (m Metric) WithheldIn(f *results.Facts) bool { return validity.Withholds(f, m.Group) }
+
+// ChecksAffecting is like [analysis.Summary.ChecksAffecting], but goes by the declared group.
+func (m Metric) ChecksAffecting(s *analysis.Summary, episode *analysis.Episode, value float64) []*analysis.Gate {
+	impacts := s.Impacts
+	switch {
+	case episode != nil:
+		impacts = episode.Impacts
+	case m.ID.OfBaseline():
+		impacts = s.Steady.Impacts
+	}
+	return validity.Affecting(&s.Facts, s.Gates, impacts, cmp.Or(m.Group, impact.All), value)
+}
+
 // withholding returns a copy of the metric that has no sample where the trial withholds it.
 func (m Metric) withholding() Metric {
-	name := string(m.ID)
 	if read := m.Trial; read != nil {
 		m.Trial = func(s *analysis.Summary) Sample {
-			if s.Withholds(name) {
+			if m.WithheldIn(&s.Facts) {
 				return None()
 			}
 			return read(s)
@@ -133,7 +154,7 @@ func (m Metric) withholding() Metric {
 	}
 	if read := m.Episode; read != nil {
 		m.Episode = func(e *Episode) Sample {
-			if e.Trial.Withholds(name) {
+			if m.WithheldIn(&e.Trial.Facts) {
 				return None()
 			}
 			return read(e)
@@ -153,6 +174,9 @@ var catalog = sync.OnceValue(func() []Metric {
 		}
 	}
 	for i, m := range all {
+		if m.Group == "" {
+			m.Group, _ = impact.GroupOf(string(m.ID))
+		}
 		all[i] = m.withholding()
 	}
 	return all

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/impact"
 	"nines/results"
 )
 
@@ -20,6 +21,9 @@ func TestEveryMetricIsDeclaredOnce(t *testing.T) {
 		seen[m.ID.Short()] = true
 		if m.Label == "" || m.Definition == "" || strings.HasSuffix(m.Definition, ".") || m.Trial == nil && m.Episode == nil {
 			t.Errorf("%s is incomplete: %+v", m.ID, m)
+		}
+		if m.Column && m.Trial == nil {
+			t.Errorf("%s is a column of summary.csv, but trials do not have it", m.ID)
 		}
 		for _, name := range []string{string(m.ID), m.ID.Short()} {
 			if found, ok := Find(name); !ok || found.ID != m.ID {
@@ -103,6 +107,18 @@ func TestPartialOutage(t *testing.T) {
 		length, share := PartialOutage.Metric().Trial(c.trial), PartialOutageShare.Metric().Trial(c.trial).Estimate
 		if length.Estimate != c.ms || length.Censored != c.censored || math.IsNaN(share) != math.IsNaN(c.share) || math.Abs(share-c.share) > 1e-9 {
 			t.Errorf("%s: %+v affecting %v, want %v ms affecting %v", name, length, share, c.ms, c.share)
+		}
+	}
+}
+
+func TestDeclaredGroupDecidesWhichChecksAffectAMetric(t *testing.T) {
+	s := &analysis.Summary{
+		Gates:   []analysis.Gate{{Name: "late", Scoped: true}},
+		Impacts: []analysis.Impact{{Checks: []string{"late"}, Metrics: impact.Errors}},
+	}
+	for id, want := range map[ID]int{AbortRate: 1, ErrorRate: 1, Commits: 0, LatencyP99: 0, BaselineErrorRate: 0} {
+		if got := id.Metric().ChecksAffecting(s, nil, 0.5); len(got) != want {
+			t.Errorf("%d checks affect %s, want %d", len(got), id, want)
 		}
 	}
 }

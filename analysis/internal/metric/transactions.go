@@ -2,6 +2,7 @@ package metric
 
 import (
 	"nines/analysis"
+	"nines/analysis/internal/impact"
 	"nines/bench"
 	"nines/internal/trialkind"
 	"nines/results"
@@ -29,7 +30,14 @@ func transactions() []Metric {
 			return share(part(c), c.Due)
 		}
 		return Metric{
-			ID: id, Unit: Ratio, Better: results.Less, Label: label, Aggregate: Pooled,
+			ID:         id,
+			Unit:       Ratio,
+			Better:     results.Less,
+			Label:      label,
+			Aggregate:  Pooled,
+			Group:      impact.Errors,
+			Tables:     TransactionTable,
+			Column:     true,
 			Definition: "fraction of the scheduled transactions that " + definition + "; for a fault, while it was active",
 			Trial:      func(s *analysis.Summary) Sample { return read(s, &s.Counts) },
 			Episode:    func(e *Episode) Sample { return read(e.Trial, e.Requests) },
@@ -37,7 +45,13 @@ func transactions() []Metric {
 	}
 	return []Metric{
 		{
-			ID: Commits, Unit: PerSecond, Better: results.More, Label: "commits",
+			ID:         Commits,
+			Unit:       PerSecond,
+			Better:     results.More,
+			Label:      "commits",
+			Group:      impact.Throughput,
+			Tables:     TransactionTable,
+			Column:     true,
 			Definition: "committed transactions per second over the measured period, including those that only read",
 			Trial: func(s *analysis.Summary) Sample {
 				if !Transactional(&s.Facts) {

@@ -79,7 +79,9 @@ func hasUnobservedElection(t *analysis.Summary) bool {
 }
 
 func recovery(r *Report) Table {
-	t := faultDetails(r, "Recovery", metrics(metric.Downtime, metric.SLOOutage, metric.Recovery, metric.RecoveryAfterHeal, metric.GoodputShortfall, metric.LastingLoss), nil)
+	shown := metric.RecoveryTable.Metrics(metric.Downtime, metric.SLOOutage, metric.Recovery, metric.RecoveryAfterHeal,
+		metric.GoodputShortfall, metric.LastingLoss)
+	t := faultDetails(r, "Recovery", shown, nil)
 	t.note("Medians over n injections. Goodput has recovered when it is back at 95% of its baseline; the shortfall is in requests.")
 	return t.pruned()
 }

@@ -52,7 +52,7 @@ func messagesByFault(r *Report) Table {
 	if !hasMessages(r.Run) {
 		return Table{}
 	}
-	t := faultDetails(r, "Messages by fault", metrics(metric.LostMessages, metric.DuplicatedMessages, metric.ReorderedMessages, metric.UnexpectedMessages, metric.BacklogTime), nil)
+	t := faultDetails(r, "Messages by fault", metric.MessageFaultTable.Metrics(), nil)
 	t.note("Counts are totals over n injections, and the backlog time is their median.")
 	return t.pruned()
 }

@@ -50,13 +50,15 @@ func (t *Table) withinTrial(run *view.Run, column int, interval func(*analysis.S
 }
 
 func speed(r *Report) Table {
-	t := bySystem(r, "Throughput and latency, including faults", metrics(metric.Throughput, metric.Goodput, metric.ErrorRate, metric.LatencyP50, metric.LatencyP99, metric.LatencyP999, metric.LatencyMax))
+	t := bySystem(r, "Throughput and latency, including faults", metric.SpeedTable.Metrics(metric.Throughput, metric.Goodput))
 	t.note("Latency counts successful requests only. Goodput counts requests that succeeded within the deadline.")
 	return t.pruned()
 }
 
 func availability(r *Report) Table {
-	t := bySystem(r, "Availability", metrics(metric.SuccessRatio, metric.IntervalAvailability, metric.UserUptime, metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.TotalSLOOutage))
+	shown := metric.AvailabilityTable.Metrics(metric.SuccessRatio, metric.IntervalAvailability, metric.UserUptime,
+		metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.TotalSLOOutage)
+	t := bySystem(r, "Availability", shown)
 	t.withinTrial(r.Run, 1, func(s *analysis.Summary) analysis.Range {
 		if s.SuccessBy == "" {
 			return analysis.Range{Lo: metric.None().Estimate}
@@ -68,7 +70,8 @@ func availability(r *Report) Table {
 }
 
 func worstWindows(r *Report) Table {
-	t := bySystem(r, "Requests within SLO in the worst window", metrics(metric.Worst60s, metric.Worst10s, metric.Worst1s, metric.Worst100ms, metric.EquivalentDowntime))
+	shown := metric.WindowTable.Metrics(metric.Worst60s, metric.Worst10s, metric.Worst1s, metric.Worst100ms)
+	t := bySystem(r, "Requests within SLO in the worst window", shown)
 	t.note("Equivalent downtime is the full outage that would have cost as many requests.")
 	return t.pruned()
 }
@@ -77,14 +80,15 @@ func inDoubt(r *Report) Table {
 	if !r.Run.Any(func(f *results.Facts) bool { return f.Guarantees.Partitioned }) {
 		return Table{}
 	}
-	t := bySystem(r, "Transactions in doubt", metrics(metric.InDoubtTxns, metric.InDoubtMax, metric.InDoubtTotal, metric.LockedKeys))
+	t := bySystem(r, "Transactions in doubt", metric.InDoubtTable.Metrics(metric.InDoubtTxns, metric.InDoubtMax))
 	t.note("A participant is in doubt when it has prepared a transaction and does not learn its outcome within a heartbeat interval.")
 	return t.pruned()
 }
 
 func cost(r *Report) Table {
-	t := bySystem(r, "Cost per successful request, and load generator lag", metrics(metric.CPUPerOp, metric.MessagesPerOp, metric.BytesPerOp, metric.SyncsPerOp,
-		metric.ServerCPUPerOp, metric.ServerMemory, metric.LagP50, metric.LagP99, metric.Dropped))
+	shown := metric.CostTable.Metrics(metric.CPUPerOp, metric.MessagesPerOp, metric.BytesPerOp, metric.SyncsPerOp,
+		metric.ServerCPUPerOp, metric.ServerMemory, metric.LagP50, metric.LagP99, metric.Dropped)
+	t := bySystem(r, "Cost per successful request, and load generator lag", shown)
 	t.note("CPU time includes the load generator. Send lag is how late it sent a request; dropped requests were never sent.")
 	return t.pruned()
 }

@@ -34,7 +34,7 @@ func transactions(run *view.Run, systems []*view.System) Table {
 	if !run.Any(metric.Transactional) {
 		return Table{}
 	}
-	outcomes := metrics(metric.Commits, metric.AbortRate, metric.TxnErrorRate)
+	outcomes := metric.TransactionTable.Metrics()
 	doubt := metric.InDoubtMax.Metric()
 	t := Table{Title: "Transactions over the whole run", Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
 	t.addColumns(EstimateOnly, append(outcomes, doubt))

@@ -34,7 +34,7 @@ func (t *trial) adaptRemedies(gates []Gate) {
 		remedies = existingRemedies
 	}
 	for i := range gates {
-		if g := &gates[i]; FailedOrWarned(g) && remedies[g.Name] != "" {
+		if g := &gates[i]; failedOrWarned(g) && remedies[g.Name] != "" {
 			g.Do = remedies[g.Name]
 		}
 	}

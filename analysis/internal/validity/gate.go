@@ -39,5 +39,5 @@ func warning(name string, ok bool, saw, do string) Gate {
 	return g
 }
 
-// FailedOrWarned reports whether the validity check failed or warned.
-func FailedOrWarned(g *Gate) bool { return !g.Pass || g.Warn }
+// failedOrWarned reports whether the validity check failed or warned.
+func failedOrWarned(g *Gate) bool { return !g.Pass || g.Warn }

@@ -5,13 +5,15 @@ import (
 	"math"
 	"slices"
 
-	"nines/analysis/internal/gatename"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/internal/base/humanize"
 )
+
+// GateLagInLatency names the check that the send lag is no material part of a latency.
+const GateLagInLatency = "lag in latency"
 
 // The least send lag that makes a latency unreliable. An ordinary machine delays 1% of the requests by
 // a few milliseconds, and single requests by more. The first is also the threshold of "generator lag" at
@@ -63,7 +65,7 @@ func (t *trial) lagInLatency(c *checklist) (g Gate, affects scope, ok bool) {
 			}
 		}
 	}
-	return warning(gatename.LagInLatency, false, saw, relieveMachine), func(p *metricPeriod) []impact.Impact { return impacts[p.kind] }, saw != ""
+	return warning(GateLagInLatency, false, saw, relieveMachine), func(p *metricPeriod) []impact.Impact { return impacts[p.kind] }, saw != ""
 }
 
 // checkLagInLatency adds the checks that compare the send lag with the latency that includes it. If the

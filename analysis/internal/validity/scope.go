@@ -64,7 +64,7 @@ func (t *trial) checklist(s *Measured) *checklist {
 
 // add records a check and, if it failed or warned, what it can affect.
 func (c *checklist) add(g Gate, affects scope) {
-	if g.Scoped = affects != nil && FailedOrWarned(&g); g.Scoped {
+	if g.Scoped = affects != nil && failedOrWarned(&g); g.Scoped {
 		for i := range c.periods {
 			p := &c.periods[i]
 			for _, found := range affects(p) {

@@ -3,14 +3,13 @@ package validity
 import (
 	"fmt"
 
-	"nines/analysis/internal/gatename"
 	"nines/analysis/internal/impact"
 	"nines/internal/base/humanize"
 )
 
 // Names of the validity checks of the time before the first fault, and of concurrent trials.
 const (
-	GateBaseline  = gatename.Baseline
+	GateBaseline  = "healthy baseline"
 	GateThreshold = "gap threshold"
 	gateShared    = "shared machine"
 )

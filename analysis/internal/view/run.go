@@ -239,7 +239,7 @@ func (s *System) Value(m metric.Metric) Value {
 		all = append(all, o)
 	}
 	v := aggregate(m, all)
-	if !v.Present() && s.Trials[0].Withholds(string(m.ID)) {
+	if !v.Present() && m.WithheldIn(&s.Trials[0].Facts) {
 		v.Missing = metric.Withheld
 	}
 	return v

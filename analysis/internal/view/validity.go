@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/gatename"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/validity"
 )
 
 // Validity says how far a value can be relied on, and why.
@@ -44,8 +44,8 @@ func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, 
 	if v.Status == Invalid && slices.ContainsFunc(trial.Gates, func(g analysis.Gate) bool { return !g.Pass }) {
 		v.Status = statusOfVerdict(trial.Verdict)
 	}
-	for _, g := range trial.ChecksAffecting(string(m.ID), sample.Estimate, episode) {
-		if !g.Pass || gatename.WarningInvalidates(g.Name, &trial.Facts) {
+	for _, g := range m.ChecksAffecting(trial, episode, sample.Estimate) {
+		if !g.Pass || validity.WarningInvalidates(g.Name, &trial.Facts) {
 			v.Status = max(v.Status, Invalid)
 		}
 		switch g.Name {

@@ -3,6 +3,7 @@ package table
 import (
 	"encoding/csv"
 	"io"
+	"math"
 	"strconv"
 	"strings"
 )
@@ -44,4 +45,15 @@ func Write(w io.Writer, rows [][]string) error {
 		}
 	}
 	return csv.NewWriter(w).WriteAll(escaped)
+}
+
+// Number formats a value for a cell. A missing value, which is NaN, is an empty cell, and +Inf is inf.
+func Number(f float64) string {
+	switch {
+	case math.IsNaN(f):
+		return ""
+	case math.IsInf(f, 1):
+		return "inf"
+	}
+	return strconv.FormatFloat(f, 'f', -1, 64)
 }

@@ -2,7 +2,7 @@ package reference
 
 import (
 	"cmp"
-	_ "embed" // for resultfields.txt
+	_ "embed"
 	"encoding"
 	"errors"
 	"fmt"
@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"nines/analysis/episodes"
+	"nines/analysis/report"
 	"nines/results"
 )
 
@@ -85,7 +86,7 @@ func (w *fieldWriter) summaryCSV() {
 	w.page.heading(2, results.SummaryFile)
 	w.page.paragraph("One row per trial. An empty cell means that the trial has no such value.")
 	var rows [][]string
-	for _, c := range results.Columns() {
+	for _, c := range report.SummaryColumns() {
 		rows = append(rows, []string{code(c.Name), sentence(c.Doc)})
 	}
 	w.page.table([]string{"Column", "Description"}, rows)

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"nines/analysis/report"
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/kubetarget"
@@ -45,6 +46,7 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 	m.ScenarioWarnings = assembly.Warnings(s)
 	m.Versions, m.Machine, m.Started = results.BuildVersions(), results.ThisMachine(filepath.Dir(dir)), time.Now()
 	_, missing := os.Lstat(dir)
+	m.Columns = report.SummaryColumns()
 	run, err = results.Create(dir, m)
 	undo = func() bool {
 		if run == nil && missing == nil {

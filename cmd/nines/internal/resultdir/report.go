@@ -39,11 +39,8 @@ func ReadEpisodes(dir string) (report.Other, error) {
 // WriteReport writes all files that derive from the summaries, and returns the yearly projections. If
 // other is set, the report compares the measured run with the simulated one.
 func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) ([]*project.Projection, error) {
-	var rows []results.Row
-	for i := range all {
-		rows = append(rows, analysis.Row(&all[i]))
-	}
-	if err := results.WriteSummary(run.Path(results.SummaryFile), rows); err != nil {
+	summary := func(w io.Writer) error { return report.SummaryCSV(w, all) }
+	if err := results.WriteFile(run.Path(results.SummaryFile), summary); err != nil {
 		return nil, err
 	}
 	m := run.Manifest()

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"nines/adapters/server"
+	"nines/analysis/report"
 	"nines/bench"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/contact"
@@ -87,6 +88,7 @@ func (v *session) create() error {
 	}
 	_, missing := os.Lstat(dir)
 	run, err := results.Create(dir, results.Manifest{
+		Columns:  report.SummaryColumns(),
 		Name:     "watch " + v.on.name,
 		Scenario: "# no scenario: nines watch probed an existing service\n",
 		Command:  v.secrets.HideArgs(append([]string{"nines"}, os.Args[1:]...)),

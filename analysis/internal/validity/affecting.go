@@ -1,0 +1,39 @@
+package validity
+
+import (
+	"slices"
+
+	"nines/analysis/internal/impact"
+	"nines/internal/trialkind"
+	"nines/results"
+)
+
+// Affecting returns the checks that failed or warned and could have changed one value of a metric in the given group.
+// impacts are those of the period that the value covers.
+func Affecting(f *results.Facts, gates []Gate, impacts []impact.Impact, group impact.MetricGroup, value float64) (checks []*Gate) {
+	for i := range gates {
+		g := &gates[i]
+		// A metric without a group errs on the side of a warning, unless that warning would invalidate it.
+		ungrouped := group == impact.All && !(g.Warn && WarningInvalidates(g.Name, f))
+		affects := func(x impact.Impact) bool {
+			applies := x.Metrics == impact.All || ungrouped || x.Metrics == group && impact.Changes(&x, value)
+			return applies && slices.Contains(x.Checks, g.Name)
+		}
+		if failedOrWarned(g) && (!g.Scoped || slices.ContainsFunc(impacts, affects)) {
+			checks = append(checks, g)
+		}
+	}
+	return checks
+}
+
+// WarningInvalidates reports whether a warning of the check makes the values that it affects unreliable,
+// as a failure would. The trial itself stays valid, so its exit code does not change.
+func WarningInvalidates(name string, f *results.Facts) bool {
+	return name == GateLagInLatency || name == GateBaseline && !trialkind.Of(f).KnowsFaults()
+}
+
+// Withholds reports whether the metrics of a group must not be shown or compared, because they are latencies and
+// the trial shared the machine with others.
+func Withholds(f *results.Facts, group impact.MetricGroup) bool {
+	return f.Shared != nil && slices.Contains(impact.LatencyGroups(), group)
+}
