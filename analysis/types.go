@@ -16,16 +16,22 @@ import (
 
 // Numbers with missing values.
 type (
-	MS    = number.MS
+	// MS is a time in milliseconds.
+	MS = number.MS
+	// A Range is an estimate with its 95% confidence interval.
 	Range = number.Range
 )
 
 // The recorded data of a trial.
 type (
-	Counts   = record.Counts
-	Input    = record.Input
+	// Counts counts operations by outcome.
+	Counts = record.Counts
+	// Input is the recorded data of one trial.
+	Input = record.Input
+	// Thinning controls how much of a long trial is kept in memory.
 	Thinning = record.Thinning
-	Thinned  = record.Thinned
+	// Thinned describes how a long trial was sampled.
+	Thinned = record.Thinned
 )
 
 // The usual width of a bin of the timeline, and the defaults of [Thinning].
@@ -38,48 +44,85 @@ const (
 
 // Latency, throughput and cost.
 type (
-	Servers     = speed.Servers
-	PerOp       = speed.PerOp
-	Heat        = speed.Heat
-	HeatColumn  = speed.HeatColumn
+	// Servers is the resource usage of all nodes' processes.
+	Servers = speed.Servers
+	// PerOp is the cost of one successful operation, probes included.
+	PerOp = speed.PerOp
+	// Heat is a heat map of a trial's operations by due time and response time.
+	Heat = speed.Heat
+	// A HeatColumn counts the operations that were due in one time slice.
+	HeatColumn = speed.HeatColumn
+	// Independent is the effective number of independent operations behind a percentile.
 	Independent = speed.Independent
-	Quantiles   = speed.Quantiles
-	Point       = speed.Point
-	Under       = speed.Under
-	Served      = speed.Served
-	Latency     = speed.Latency
-	Steady      = speed.Steady
-	Bin         = speed.Bin
+	// Quantiles holds the exact latency percentiles of N operations.
+	Quantiles = speed.Quantiles
+	// Point is one point of a percentile curve.
+	Point = speed.Point
+	// Under describes how the load was served before the first fault, or during one fault from the start of its
+	// injection to the end of its healing.
+	Under = speed.Under
+	// Served counts the due and the good operations of one kind.
+	Served = speed.Served
+	// Latency is the latency of one group of operations; an empty field means all.
+	Latency = speed.Latency
+	// Steady describes the baseline before the first fault, with which episodes are compared.
+	Steady = speed.Steady
+	// A Bin is one slice of the timeline.
+	Bin = speed.Bin
 )
 
 // The share of the requests that were served.
 type (
-	Alert   = availability.Alert
-	Firing  = availability.Firing
+	// An Alert is one burn-rate rule, evaluated against one SLO.
+	Alert = availability.Alert
+	// A Firing is one period in which an alert fired.
+	Firing = availability.Firing
+	// KindOut is the availability of one kind of operation, for the workload and for the probes.
 	KindOut = availability.KindOut
+	// Windows holds the trial's worst window of each length.
 	Windows = availability.Windows
-	Worst   = availability.Worst
-	Share   = availability.Share
+	// Worst is the worst window of one length, or the earliest one if there is a tie.
+	Worst = availability.Worst
+	// A Share is the availability of a nonempty subset of the operations.
+	Share = availability.Share
 )
 
 // Outages, and the episode of each fault.
 type (
-	Episode   = downtime.Episode
-	Window    = downtime.Window
-	EpNode    = downtime.EpNode
-	EpKind    = downtime.EpKind
-	Failover  = downtime.Failover
-	Phase     = downtime.Phase
-	InDoubt   = downtime.InDoubt
-	LabelOut  = downtime.LabelOut
-	Lasting   = downtime.Lasting
-	Outages   = downtime.Outages
-	Outage    = downtime.Outage
-	Ending    = downtime.Ending
-	Outcome   = downtime.Outcome
-	NodeOut   = downtime.NodeOut
+	// An Episode describes one fault from injection to recovery.
+	Episode = downtime.Episode
+	// A Window holds the longest gap and the longest SLO outage that started in one part of an episode, before or
+	// after healing.
+	Window = downtime.Window
+	// EpNode is an episode as the clients of one node saw it.
+	EpNode = downtime.EpNode
+	// EpKind is an episode as the probes of one kind saw it.
+	EpKind = downtime.EpKind
+	// A Failover lists the phases of a failover.
+	Failover = downtime.Failover
+	// A Phase is the time until a step of a failover.
+	Phase = downtime.Phase
+	// InDoubt summarizes the transactions in atomic commit whose outcome a prepared participant did not know for a
+	// heartbeat interval or longer.
+	InDoubt = downtime.InDoubt
+	// LabelOut is the availability of one label of a request log, such as a URL.
+	LabelOut = downtime.LabelOut
+	// Lasting measures a fault's lasting effect.
+	Lasting = downtime.Lasting
+	// Outages summarizes the periods without service.
+	Outages = downtime.Outages
+	// An Outage is one period without service.
+	Outage = downtime.Outage
+	// An Ending classifies how a service came through a fault.
+	Ending = downtime.Ending
+	// An Outcome summarizes an episode.
+	Outcome = downtime.Outcome
+	// NodeOut holds the outages that the clients of one node saw.
+	NodeOut = downtime.NodeOut
+	// Stretches summarizes the outages of one kind in an episode.
 	Stretches = downtime.Stretches
-	Reach     = downtime.Reach
+	// Reach separates full from partial outages, among those that started either before or after healing.
+	Reach = downtime.Reach
 )
 
 // The values of [Ending], from best to worst.
@@ -95,10 +138,14 @@ const (
 
 // The roles of the nodes over time.
 type (
+	// NodeRoles is the timeline of a node's role over the measured period, from its events and the fault log.
 	NodeRoles = roles.NodeRoles
-	RoleSpan  = roles.RoleSpan
-	RoleCut   = roles.RoleCut
-	NodeRole  = roles.NodeRole
+	// A RoleSpan is a period in which a node's role did not change.
+	RoleSpan = roles.RoleSpan
+	// A RoleCut is a period in which a node was isolated.
+	RoleCut = roles.RoleCut
+	// A NodeRole is the role of a node at some time.
+	NodeRole = roles.NodeRole
 )
 
 // The values of [NodeRole].
@@ -112,27 +159,40 @@ const (
 
 // The service that remained under each fault.
 type (
+	// A Survival describes the service that remained under one fault.
 	Survival = tolerance.Survival
-	Side     = tolerance.Side
-	Service  = tolerance.Service
+	// A Side is a group of connected nodes, or the dead nodes, with the service that their clients got.
+	Side = tolerance.Side
+	// A Service is the availability of one kind of operation for the clients on one side.
+	Service = tolerance.Service
 )
 
 // Lost writes and messages.
 type (
+	// A FailoverLoss counts the acknowledged writes that one failover of an existing cluster lost.
 	FailoverLoss = loss.FailoverLoss
-	Messages     = loss.Messages
-	Writes       = loss.Writes
+	// Messages describes the deliveries of a trial or an episode.
+	Messages = loss.Messages
+	// Writes counts lost writes.
+	Writes = loss.Writes
 )
 
 // The consistency checks.
 type (
+	// ReadAnomalies counts the reads that no linearizable system could have returned, by kind.
 	ReadAnomalies = verdict.ReadAnomalies
-	Verdict       = verdict.Verdict
-	Check         = verdict.Check
-	Picture       = verdict.Picture
-	Witness       = verdict.Witness
-	Isolation     = verdict.Isolation
-	Stale         = verdict.Stale
+	// A Verdict is the result of a consistency check.
+	Verdict = verdict.Verdict
+	// A Check is the result of one consistency check of the history.
+	Check = verdict.Check
+	// Picture shows how the operations of a witness contradict each other.
+	Picture = verdict.Picture
+	// A Witness is one of the operations that prove a violation.
+	Witness = verdict.Witness
+	// Isolation places a history among the isolation levels, whichever of them the system guarantees.
+	Isolation = verdict.Isolation
+	// Stale summarizes the staleness of the workload's reads.
+	Stale = verdict.Stale
 )
 
 // The values of [Verdict], of [Check].Anomaly, and of the [Witness].Class that is not an operation.
@@ -180,6 +240,9 @@ const (
 
 // What a validity check can affect.
 type (
+	// A MetricGroup is a set of metrics that react to a flawed measurement in the same way.
 	MetricGroup = impact.MetricGroup
-	Impact      = impact.Impact
+	// An Impact says that validity checks which failed or warned could have changed a group of metrics, and by how
+	// much.
+	Impact = impact.Impact
 )

@@ -48,7 +48,7 @@ var layers = []layer{
 	{"analysis", analyzing, "analysis/... internal/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
 
-	{"commands", commands, "cmd/... internal/run/explore internal/run/preflight docs/example/measure"},
+	{"commands", commands, "cmd/... internal/commands/... docs/example/measure"},
 }
 
 // sharedPackages are the only exported packages that the recording side and the analysis side share.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/run/explore"
+	"nines/internal/commands/explore"
 )
 
 // A Search bounds the work of [Explore]. Its fields are the flags of nines explore.

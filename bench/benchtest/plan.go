@@ -11,8 +11,8 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
-	"nines/internal/run/preflight"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/run/preflight"
+	"nines/internal/commands/preflight"
 )
 
 // scaledFaults returns overrides that scale the fault schedule of a built-in scenario down to

@@ -17,8 +17,8 @@ import (
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/base/redact"
+	"nines/internal/commands/explore"
 	"nines/internal/run/assembly"
-	"nines/internal/run/explore"
 )
 
 type exploreCmd struct {

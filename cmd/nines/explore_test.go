@@ -14,7 +14,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/runner"
-	"nines/internal/run/explore"
+	"nines/internal/commands/explore"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 	"nines/results"

@@ -12,8 +12,8 @@ import (
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/redact"
+	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
-	"nines/internal/run/preflight"
 )
 
 // A change is a scenario override that comes from a flag.

@@ -135,6 +135,7 @@ func (o outages) window(from, to time.Duration) Window {
 	}
 }
 
+// Longest returns the longest outage that started in [from, to), or up to slack earlier and lasted into that period.
 func Longest(o Outages, from, to, slack number.MS) Outage {
 	var worst Outage
 	for _, x := range o.List {

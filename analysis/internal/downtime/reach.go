@@ -81,6 +81,7 @@ func downtimeOf(owners []outages, f record.Span) (out, slo Stretches, unready bo
 	return out, slo, unready
 }
 
+// Sum adds up outages.
 func Sum(parts []Outage) Stretches {
 	var s Stretches
 	for _, o := range parts {

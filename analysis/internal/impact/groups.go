@@ -6,6 +6,7 @@ import "slices"
 // docs/validity.md lists the groups.
 type MetricGroup string
 
+// The groups.
 const (
 	All         MetricGroup = "all"
 	P50         MetricGroup = "latency_p50"
@@ -23,6 +24,7 @@ const (
 	Record      MetricGroup = "record" // counts that do not depend on timing
 )
 
+// LatencyGroups are the percentiles of latency, from the lowest up.
 func LatencyGroups() []MetricGroup { return []MetricGroup{P50, P90, P99, Tail} }
 
 // SpeedGroups describe how fast the system was.

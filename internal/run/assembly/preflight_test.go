@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
-	"nines/internal/run/preflight"
+	"nines/internal/commands/preflight"
 	"nines/internal/test/golden"
 )
 

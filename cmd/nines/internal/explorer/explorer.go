@@ -22,8 +22,8 @@ import (
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
-	"nines/internal/run/explore"
-	"nines/internal/run/preflight"
+	"nines/internal/commands/explore"
+	"nines/internal/commands/preflight"
 	"nines/results"
 )
 

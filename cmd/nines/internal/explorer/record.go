@@ -12,7 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/run/explore"
+	"nines/internal/commands/explore"
 	"nines/results"
 )
 

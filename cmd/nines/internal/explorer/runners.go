@@ -14,9 +14,9 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
 	"nines/cmd/nines/internal/trialproc"
+	"nines/internal/commands/explore"
+	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
-	"nines/internal/run/explore"
-	"nines/internal/run/preflight"
 )
 
 type closingRunner interface {

@@ -8,7 +8,7 @@ import (
 
 	"nines/cmd/nines/internal/console"
 	"nines/internal/base/humanize"
-	"nines/internal/run/explore"
+	"nines/internal/commands/explore"
 	"nines/results"
 )
 

@@ -17,7 +17,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
-	"nines/internal/run/preflight"
+	"nines/internal/commands/preflight"
 	"nines/results"
 )
 

@@ -15,8 +15,8 @@ import (
 	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/humanize"
+	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
-	"nines/internal/run/preflight"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"runtime/debug"
 
 	"nines/cmd/nines/internal/capacity"
-	"nines/internal/run/explore"
+	"nines/internal/commands/explore"
 )
 
 // A Worker is a process that runs many trials of a search in virtual time, one after another.

@@ -12,8 +12,8 @@ import (
 	"nines/adapters"
 	"nines/bench"
 	"nines/bench/scenario"
+	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
-	"nines/internal/run/preflight"
 	"nines/workloads"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/run/preflight"
+	"nines/internal/commands/preflight"
 	"nines/internal/test/golden"
 )
 

@@ -16,8 +16,8 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/bench/trial"
+	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
-	"nines/internal/run/preflight"
 	"nines/internal/run/virtualtime"
 	"nines/results"
 )

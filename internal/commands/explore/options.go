@@ -8,7 +8,7 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/internal/base/tree"
-	"nines/internal/run/preflight"
+	"nines/internal/commands/preflight"
 )
 
 // Options say what to search.
