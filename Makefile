@@ -91,12 +91,13 @@ step-unit:
 
 # The race detector runs on the packages that start goroutines, which are those that check for
 # goroutine leaks. -short omits what would be too slow. All protocols run on the same goroutines,
-# so paxos and twopc stand for the others. Package analysis is concurrent only in TestParts.
-NOT_RACED := adapters/(raft|omnipaxos|threepc|paxoscommit)|analysis|conventions|bench/peers|testbed/.*
+# so paxos and twopc stand for the others. Package analysis only writes a file concurrently, and
+# package verdict is concurrent only in TestParts.
+NOT_RACED := adapters/(raft|omnipaxos|threepc|paxoscommit)|analysis|analysis/internal/verdict|conventions|bench/peers|testbed/.*
 step-race:
 	@export NINES_INTEGRATION=off CGO_ENABLED=1; failed=0; \
 	$(STEP) 'race detector' $(GOTEST) $(RACE) -short $(AT_ONCE) ./cmd/nines $$(grep -vxE './($(NOT_RACED))' <<<"$(call packages-with,goleak\.)") || failed=1; \
-	$(STEP) 'race detector on the analysis' $(GOTEST) $(RACE) -run '^TestParts' ./analysis && exit $$failed
+	$(STEP) 'race detector on the analysis' $(GOTEST) $(RACE) -run '^TestParts' ./analysis/internal/verdict && exit $$failed
 
 # Integration tests identify themselves by calling internal/test/testenv. The unit step turns them off and
 # lists them. The shell function run takes a part of that list, the name of a step and further flags.

@@ -7,19 +7,16 @@ import (
 	"testing"
 	"time"
 
-	"nines/analysis/internal/validity"
+	"nines/analysis/internal/recordtest"
 	"nines/results"
 )
 
-func sharing(in Input) Input {
-	in.Facts.Shared = &results.Sharing{Trials: []string{"a-1", "b-1"}, Peak: 2}
-	return in
-}
+const gateShared = "shared machine"
 
 func TestSharedTrialHasDowntimeButNoLatency(t *testing.T) {
-	s := Analyze(sharing(failoverTrial(3*time.Second)), Options{})
+	s := Analyze(recordtest.Sharing(recordtest.FailoverTrial(3*time.Second)), Options{})
 	row := Row(&s)
-	if !s.Valid || !gateOf(t, s.Gates, validity.gateShared).Warn || !(row.GapMax > 2900) || s.FailedFromContention() != nil {
+	if !s.Valid || !gateOf(t, s.Gates, gateShared).Warn || !(row.GapMax > 2900) || s.FailedFromContention() != nil {
 		t.Errorf("longest outage %v ms, with the checks %+v", row.GapMax, s.Gates)
 	}
 	for _, c := range results.Columns() {
@@ -36,19 +33,19 @@ func TestSharedTrialHasDowntimeButNoLatency(t *testing.T) {
 
 // Servers that wait for a CPU have outages of their own, although the load generator keeps its schedule.
 func TestSharedTrialOnSaturatedCPUsIsInvalid(t *testing.T) {
-	in := sharing(failoverTrial(3 * time.Second))
+	in := recordtest.Sharing(recordtest.FailoverTrial(3 * time.Second))
 	in.Facts.Usage = &results.Usage{Cores: 2, Machine: &results.Noise{Cores: 2, Stalled: in.Facts.Duration * 9 / 10}}
-	if s := Analyze(in, Options{}); s.Valid || !slices.Equal(s.FailedFromContention(), []string{validity.gateShared}) {
+	if s := Analyze(in, Options{}); s.Valid || !slices.Equal(s.FailedFromContention(), []string{gateShared}) {
 		t.Errorf("valid: %t, repeated for %q", s.Valid, s.FailedFromContention())
 	}
 }
 
 func TestFailedFromContention(t *testing.T) {
-	late := stallGenerator(failoverTrial(3*time.Second), 0, 40*time.Second)
+	late := recordtest.StallGenerator(recordtest.FailoverTrial(3*time.Second), 0, 40*time.Second)
 	if alone := Analyze(late, Options{}); alone.Valid || alone.FailedFromContention() != nil {
 		t.Errorf("a trial that ran alone is repeated for %q", alone.FailedFromContention())
 	}
-	s := Analyze(sharing(late), Options{})
+	s := Analyze(recordtest.Sharing(late), Options{})
 	if !slices.Contains(s.FailedFromContention(), GateLag) {
 		t.Errorf("a shared trial with late requests is repeated for %q", s.FailedFromContention())
 	}
@@ -66,7 +63,7 @@ func TestFailedFromContention(t *testing.T) {
 // A trial with episodes is short if its failover was quick, so repeating it for too few requests would select
 // for long downtimes.
 func TestShortSharedTrialIsKept(t *testing.T) {
-	s := Analyze(sharing(failoverTrial(3*time.Second)), Options{})
+	s := Analyze(recordtest.Sharing(recordtest.FailoverTrial(3*time.Second)), Options{})
 	s.Facts.Usage = &results.Usage{Machine: &results.Noise{Stalled: s.Facts.Duration}}
 	s.Gates = []Gate{{Name: GateEnough, Scoped: true}}
 	if checks := s.FailedFromContention(); checks != nil {

@@ -3,135 +3,21 @@ package analysis
 import (
 	"encoding/json"
 	"errors"
+	"math"
 	"os"
 	"path/filepath"
-	"slices"
+	"reflect"
 	"testing"
 	"time"
 
-	"nines/analysis/internal/record"
+	"nines/analysis/internal/recordtest"
 	"nines/bench"
 	"nines/results"
 )
 
-const msec = time.Millisecond
-
-// facts describes a trial of two nodes with probes every 10 ms.
-func facts(duration time.Duration) results.Facts {
-	return results.Facts{
-		Schema: results.Schema, Trial: "x-1", System: "x", Adapter: "x", Repeat: 1, Host: "inproc",
-		Guarantees: results.Guarantees{Reads: "linearizable", Durability: "everything", Replicated: true},
-		Nodes:      []string{"n1", "n2"},
-		Started:    time.Date(2026, 5, 4, 3, 2, 1, 999e6, time.UTC),
-		Duration:   duration, Deadline: 100 * msec, Abandon: 10 * time.Second, Probe: 10 * msec,
-		Arrivals: "constant", Workload: "test",
-	}
-}
-
-// stalled returns the completion time of an operation. That is the service time after it was sent or, if
-// it was sent during a stall, after the end of the stall.
-func stalled(sent, service time.Duration, stalls ...record.Period) time.Duration {
-	for _, s := range stalls {
-		if sent+service > s.From && sent < s.To {
-			return s.To + service
-		}
-	}
-	return sent + service
-}
-
-// ops returns successful operations of one class on one node, one per period.
-func ops(class bench.Class, node int, phase, period, from, to, service time.Duration, stalls ...record.Period) []bench.Sample {
-	out := make([]bench.Sample, 0, max(0, (to-from)/period+1))
-	for due := from + phase; due < to; due += period {
-		id := uint64(len(out)+1)<<8 | uint64(node)<<4 | uint64(class)
-		out = append(out, bench.Sample{
-			Due: due, Sent: due, Done: stalled(due, service, stalls...),
-			Session: id, Key: id, Arg: id, Size: 16, User: uint32(len(out) % 10), Node: uint16(node),
-			Kind: bench.Write, Outcome: bench.OK, Class: class,
-		})
-	}
-	return out
-}
-
-// readBack replaces a history's final reads with reads of every key that was certainly written.
-func readBack(samples []bench.Sample) []bench.Sample {
-	out := make([]bench.Sample, 0, 2*len(samples))
-	var end time.Duration
-	for _, s := range samples {
-		if s.Class != bench.Final {
-			out = append(out, s)
-			end = max(end, s.Done)
-		}
-	}
-	for i, s := range out {
-		if s.Outcome == bench.OK {
-			out = append(out, bench.Sample{
-				Due: end + 1, Sent: end + 1, Done: end + 2, Session: 1<<40 + uint64(i),
-				Key: s.Key, Result: s.Arg, Kind: bench.Read, Outcome: bench.OK, Class: bench.Final,
-			})
-		}
-	}
-	return out
-}
-
-func agreeing() []results.Final {
-	s := bench.Status{Up: true, Applied: 9, Digest: 7}
-	return []results.Final{{Node: "n1", Status: s}, {Node: "n2", Status: s}}
-}
-
-// stallTrial returns a trial in which both nodes respond within 1 ms, except during a stall of 80 ms.
-// The second half of the stall is a fault with evidence.
-func stallTrial() Input {
-	stall := record.Period{5003 * msec, 5083 * msec}
-	in := Input{Facts: facts(10 * time.Second)}
-	in.Samples = readBack(slices.Concat(
-		ops(bench.Main, 0, 0, msec, -time.Second, 10*time.Second, msec, stall),
-		ops(bench.Probe, 0, 0, 10*msec, -time.Second, 10*time.Second, msec, stall),
-		ops(bench.Probe, 1, 5*msec, 10*msec, -time.Second, 10*time.Second, msec, stall)))
-	in.Facts.Offered = 10_000
-	in.Facts.Statuses = agreeing()
-	in.Facts.CPU = 12 * time.Second
-	in.Facts.Cost = bench.Cost{Messages: 24_000, Bytes: 2_400_000, Syncs: 6000}
-	in.Faults = []bench.Interval{{Fault: "stall", Start: 5 * time.Second, Injected: 5 * time.Second,
-		HealFrom: 6 * time.Second, End: 6 * time.Second, Evidence: "told so", Nodes: []string{"n1"}}}
-	in.Events = []bench.Event{
-		{At: -2 * time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1},
-		{At: 5050 * msec, Node: "n2", Kind: bench.EventLeader, Term: 2}}
-	return in
-}
-
-// uncheckedTrial is stallTrial without final reads, whose only guarantee is that the replicas agree. It is for
-// tests that do not look at consistency, and is faster to analyze.
-func uncheckedTrial() Input {
-	in := stallTrial()
-	in.Facts.Guarantees.Reads, in.Facts.Guarantees.Durability = "unchecked", "none"
-	in.Samples = slices.DeleteFunc(in.Samples, func(s bench.Sample) bool { return s.Class == bench.Final })
-	return in
-}
-
-// write stores a trial in a run directory.
-func write(t testing.TB, in Input) (run *results.Run, dir string) {
-	t.Helper()
-	run, err := results.Create(filepath.Join(t.TempDir(), "run"), results.Manifest{Name: "test"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	trial, err := run.Begin(in.Facts.Trial, in.Facts.System, in.Facts.Repeat)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := trial.Samples.Record(in.Samples); err != nil {
-		t.Fatal(err)
-	}
-	if dir, err = trial.Finish(in.Facts, in.Faults, in.Events); err != nil {
-		t.Fatal(err)
-	}
-	return run, dir
-}
-
 // TestTrialFromFiles goes from recorded samples to the summary and back, twice.
 func TestTrialFromFiles(t *testing.T) {
-	_, dir := write(t, stallTrial())
+	dir := recordtest.Store(t, recordtest.StallTrial())
 	s, err := Trial(dir, Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -164,7 +50,7 @@ func TestTrialFromFiles(t *testing.T) {
 
 // A stored summary is reused only by the binary that wrote it, and only while the records are unchanged.
 func TestKnown(t *testing.T) {
-	_, dir := write(t, stallTrial())
+	dir := recordtest.Store(t, recordtest.StallTrial())
 	want, err := Trial(dir, Options{By: "this program"})
 	if err != nil {
 		t.Fatal(err)
@@ -186,5 +72,147 @@ func TestKnown(t *testing.T) {
 	}
 	if _, ok := Known(dir, "this program"); ok {
 		t.Error("known, though the faults are others")
+	}
+}
+
+// writeLongTrial writes a trial of 200,000 writes that take 1 to 2 ms, of which every 50th is rejected.
+func writeLongTrial(t testing.TB) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	w, err := results.CreateSamples(filepath.Join(dir, results.SamplesFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const n = 200_000
+	f := recordtest.Facts(20 * time.Second)
+	f.Nodes, f.Offered = []string{"n1", "n2", "n3"}, n
+	f.SLOBin, f.SLOTarget = 100*time.Millisecond, 0.98
+	f.Guarantees = results.Guarantees{Reads: "linearizable", Durability: "a kill"}
+	var batch []bench.Sample
+	add := func(s bench.Sample) {
+		if batch = append(batch, s); len(batch) == 1000 {
+			if err := w.Record(batch); err != nil {
+				t.Fatal(err)
+			}
+			batch = batch[:0]
+		}
+	}
+	for i := range uint64(n) {
+		due := time.Duration(i) * 100 * time.Microsecond
+		s := bench.Sample{Due: due, Sent: due, Done: due + time.Millisecond + time.Duration(i%1000)*time.Microsecond, Session: i%100 + 1, User: uint32(i % 97),
+			Node: uint16(i % 3), Key: i % 1000, Arg: i + 1, Kind: bench.Write, Outcome: bench.OK, Class: bench.Main}
+		if i%50 == 7 {
+			s.Outcome = bench.Rejected
+		}
+		add(s)
+		if i%100 == 0 {
+			add(bench.Sample{Due: due, Sent: due, Done: due + time.Millisecond, Session: 1e6, Key: 1 << 32, Arg: 1<<40 + i, Node: uint16(i / 100 % 3), Kind: bench.Write, Outcome: bench.OK, Class: bench.Probe})
+		}
+	}
+	if err := w.Record(batch); err != nil {
+		t.Fatal(err)
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	f.Schema = results.Schema
+	if err := results.WriteJSON(filepath.Join(dir, results.FactsFile), f); err != nil {
+		t.Fatal(err)
+	}
+	fault := []bench.Interval{{Fault: "kill(leader)", Start: 5 * time.Second, Injected: 5 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second, Evidence: "gone"}}
+	if err := results.WriteFaults(filepath.Join(dir, results.FaultsFile), fault); err != nil {
+		t.Fatal(err)
+	}
+	if err := results.WriteEvents(filepath.Join(dir, results.EventsFile), nil); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// A long trial is analyzed from a sample of its operations. The counts must still be exact, and the other
+// metrics close to those from all operations.
+func TestThinnedTrialMatchesWholeTrial(t *testing.T) {
+	dir := writeLongTrial(t)
+	in, err := Load(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	part, err := LoadThinned(dir, Thinning{Whole: 1000, Load: 50_000, Checks: 30_000}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole, thin := Analyze(in, Options{}), Analyze(part, Options{})
+	if thin.Thinned == nil || len(part.Samples) > 60_000 || len(part.Samples) < 45_000 || thin.Thinned.Checked != 202_000 || thin.Thinned.Operations != 202_000 ||
+		thin.Thinned.CheckShare != 1 {
+		t.Fatalf("%d operations were kept: %+v", len(part.Samples), thin.Thinned)
+	}
+	a, b := Row(&whole), Row(&thin)
+	for _, x := range []struct {
+		metric    string
+		got, want float64
+		tolerance float64 // allowed relative error
+	}{
+		{"due", float64(b.Due), float64(a.Due), 0}, {"ok", float64(b.OK), float64(a.OK), 0}, {"rejected", float64(b.Rejected), float64(a.Rejected), 0},
+		{"throughput", b.Throughput, a.Throughput, 0}, {"goodput", b.Goodput, a.Goodput, 0}, {"success", b.SuccessRatio, a.SuccessRatio, 0},
+		{"intervals", b.IntervalAvailability, a.IntervalAvailability, 0}, {"worst", b.Worst1s, a.Worst1s, 0}, {"worst 100 ms", b.Worst100ms, a.Worst100ms, 0},
+		{"gaps", float64(b.Gaps), float64(a.Gaps), 0}, {"gap", b.GapMax, a.GapMax, 0}, {"p50", b.ResponseP50, a.ResponseP50, 0.02},
+		{"uptime", b.UserUptime, a.UserUptime, 0.01}, {"baseline", thin.Episodes[0].Baseline, whole.Episodes[0].Baseline, 0.03},
+		{"rate", thin.Steady.Rate.Mean, whole.Steady.Rate.Mean, 0.03}, {"downtime", float64(thin.Downtime), float64(whole.Downtime), 0},
+	} {
+		if !(math.Abs(x.got-x.want) <= x.tolerance*math.Abs(x.want)) {
+			t.Errorf("%s is %v in the sample, and %v in the whole trial", x.metric, x.got, x.want)
+		}
+	}
+	for i, bin := range thin.Timeline {
+		if w := whole.Timeline[i]; bin.Due != w.Due || bin.Good != w.Good || bin.Done != w.Done {
+			t.Fatalf("bin %d is %+v in the sample, and %+v in the whole trial", i, bin, w)
+		}
+	}
+	if whole.Checks[0].Verdict != VerdictNA || // there are no reads to check
+		!reflect.DeepEqual(thin.Checks, whole.Checks) {
+		t.Errorf("the checks are %+v for the sample, and %+v for the whole trial", thin.Checks, whole.Checks)
+	}
+	if all, err := LoadThinned(dir, Thinning{}, func(f *results.Facts) { f.Deadline = 1 }); err != nil || all.Thinned != nil || len(all.Samples) != 202_000 || all.Facts.Deadline != 1 {
+		t.Errorf("%v: a short trial was thinned", err)
+	}
+}
+
+// TestLongLog checks that the outages and the highest latency of a sampled log are exact. Its writes
+// fail for 3 s, and its reads fail during the middle second of that period.
+func TestLongLog(t *testing.T) {
+	const n, step = 100_000, 100 * time.Microsecond
+	var requests []bench.Sample
+	for i := range n {
+		at := time.Duration(i) * step
+		s := bench.Sample{Due: at, Sent: at, Done: at + time.Millisecond, Class: bench.Main, Kind: bench.Read, Outcome: bench.OK}
+		if i%2 == 0 {
+			s.Kind = bench.Write
+		}
+		if second := at / time.Second; second == 3 || s.Kind == bench.Write && second >= 2 && second < 5 {
+			s.Outcome = bench.Unknown
+		}
+		if i == 77 {
+			s.Done = at + 90*time.Millisecond
+		}
+		requests = append(requests, s)
+	}
+	dir := recordtest.Store(t, Input{Samples: requests, Facts: results.Facts{
+		Schema: results.Schema, Trial: "log-1", System: "log", Repeat: 1,
+		Nodes: []string{"all"}, Duration: n * step, Deadline: 100 * time.Millisecond,
+		Guarantees: results.Guarantees{Reads: "unchecked"}, Elsewhere: &results.Elsewhere{Log: &results.RequestLog{}},
+	}})
+	in, err := LoadThinned(dir, Thinning{Whole: 1, Load: 500}, nil)
+	if err != nil || len(in.Samples) > 1000 {
+		t.Fatalf("%d samples in memory: %v", len(in.Samples), err)
+	}
+	s := Analyze(in, Options{})
+	row := Row(&s)
+	for name, c := range map[string][2]float64{
+		"full outage": {row.GapMax, 1000}, "reads": {row.ReadGapTotal, 1000}, "writes": {row.WriteGapTotal, 3000},
+		"failures": {float64(row.Unknown), 20_000}, "highest latency": {float64(s.Response.Successful.Max), 90},
+	} {
+		if c[0] < c[1]-1 || c[0] > c[1]+1 {
+			t.Errorf("%s: %v, want %v", name, c[0], c[1])
+		}
 	}
 }

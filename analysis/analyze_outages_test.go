@@ -1,0 +1,91 @@
+package analysis
+
+import (
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/validity"
+	"nines/bench"
+	"nines/results"
+)
+
+// batched returns a trial whose only node responds at multiples of an interval.
+func batched(interval time.Duration) Input {
+	in := recordtest.Probed(1, 20*time.Second, msec)
+	for i := range in.Samples {
+		in.Samples[i].Done = in.Samples[i].Due.Truncate(interval) + interval
+	}
+	return in
+}
+
+// Ordinary pauses are no downtime, but they are in its upper bound in every output.
+func TestOrdinaryPauses(t *testing.T) {
+	for interval, warns := range map[time.Duration]bool{50 * msec: false, 500 * msec: true} {
+		in := batched(interval)
+		in.Faults = []bench.Interval{{Fault: "f", Start: 5 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
+		s := Analyze(in, Options{})
+		row, pause := Row(&s), float64(number.Millis(interval))
+		if row.GapTotal != 0 || row.GapFloor != 3*pause-10 || row.GapMaxUpper != pause || row.GapTotalUpper < 19_000 || row.GapTotalUpper > 20_000 {
+			t.Errorf("batches every %v: %+v", interval, s.Gaps)
+		}
+		if len(s.Gaps.Uncounted) != 2 {
+			t.Errorf("batches every %v: want one entry before the fault and one after it, got %+v", interval, s.Gaps.Uncounted)
+		}
+		if g := gateOf(t, s.Gates, validity.GateThreshold); !g.Pass || g.Warn != warns {
+			t.Errorf("batches every %v: %+v", interval, g)
+		}
+	}
+}
+
+// Probes that are all late still observe the service, and a time in which none is sent does not.
+func TestLateProbes(t *testing.T) {
+	in := recordtest.Probed(1, 20*time.Second, msec)
+	in.Faults = []bench.Interval{{Fault: "f", Start: 15 * time.Second, HealFrom: 18 * time.Second, End: 18 * time.Second}}
+	for i := range in.Samples {
+		s := &in.Samples[i]
+		switch {
+		case s.Due >= 4*time.Second && s.Due < 14*time.Second:
+			s.Sent, s.Outcome = s.Due+31*msec, bench.Rejected
+		case s.Due >= 16*time.Second && s.Due < 17*time.Second:
+			s.Sent = 17 * time.Second
+		}
+		s.Done = s.Sent + msec
+	}
+	s := Analyze(in, Options{})
+	if row := Row(&s); math.Abs(row.GapTotal-10_000) > 40 || row.GapTotalUpper < 11_000 || row.GapTotalUpper > 11_100 {
+		t.Errorf("want 10 s of downtime, and 1 s more in its upper bound: %+v", s.Gaps)
+	}
+	if e := s.Episodes[0]; e.Out.Total != 0 || e.Unobserved < 1000 || e.Unobserved > 1020 {
+		t.Errorf("the episode has the downtime %v and %v unobserved, want 0 and 1 s", e.Out.Total, e.Unobserved)
+	}
+	if !slices.ContainsFunc(benchLine(&s).Values, func(m results.Measured) bool { return m.Unit == "unobserved-ms" && m.Value >= 1000 }) {
+		t.Errorf("bench.txt has %v", benchLine(&s).Values)
+	}
+}
+
+// A watch counts the outages that its --least flag selects, whatever happened before its first mark, and
+// reports how many shorter gaps it left out.
+func TestMinOutage(t *testing.T) {
+	in := recordtest.Probed(1, 4*time.Second, msec, recordtest.Sec(0.3, 0.37), recordtest.Sec(0.5, 1.5), recordtest.Sec(2.5, 2.57), recordtest.Sec(3, 3.5))
+	for i := range in.Samples {
+		in.Samples[i].Kind = bench.Read
+	}
+	in.Faults = []bench.Interval{{Fault: "mark", Start: 2 * time.Second, HealFrom: 2 * time.Second, End: 2 * time.Second}}
+	in.Facts.MinOutage = 400 * msec
+	s := Analyze(in, Options{})
+	if g := s.Gaps; g.Count != 2 || g.Total != 1500 || g.Threshold != 400 || g.Shorter != 2 || g.ShorterTotal != 140 {
+		t.Errorf("%+v, want 2 outages of 1500 ms and 2 shorter gaps of 140 ms", g)
+	}
+	if row := Row(&s); row.Gaps != 2 || row.ReadGapTotal != row.GapTotal {
+		t.Errorf("summary.csv has %d gaps of %v ms, and %v ms for reads", row.Gaps, row.GapTotal, row.ReadGapTotal)
+	}
+	for _, g := range s.Gates {
+		if g.Name == "gap threshold" {
+			t.Errorf("the user's own threshold is checked: %+v", g)
+		}
+	}
+}

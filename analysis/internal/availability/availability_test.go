@@ -1,0 +1,58 @@
+package availability
+
+import (
+	"flag"
+	"strconv"
+	"testing"
+	"time"
+
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/recordtest"
+	"nines/bench"
+	"nines/internal/test/testenv"
+)
+
+const msec = time.Millisecond
+
+// TestMain sets how many cases each property test generates, unless -rapid.checks does.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
+		if err := checks.Value.Set(strconv.Itoa(testenv.Seeds(25, 100))); err != nil {
+			panic(err)
+		}
+	}
+	m.Run()
+}
+
+// windowBin is the width of the bins of [record.Grid] in a short trial.
+const windowBin = 10 * msec
+
+func newTrial(in record.Input) *trial {
+	return &trial{recordtest.Load(in)}
+}
+
+// analyze measures a trial without probes.
+func analyze(in record.Input) Result {
+	return Of(recordtest.Load(in), nil, 0)
+}
+
+// A request is one workload read. due is in milliseconds.
+type request struct {
+	user uint32
+	due  int
+	good bool
+}
+
+func requestsTrial(asks ...request) record.Input {
+	in := record.Input{Facts: recordtest.Facts(time.Second)}
+	for _, a := range asks {
+		s := bench.Sample{Due: time.Duration(a.due) * msec, User: a.user, Class: bench.Main, Kind: bench.Read, Outcome: bench.OK}
+		s.Sent, s.Done = s.Due, s.Due+msec
+		if !a.good {
+			s.Done = s.Due + time.Second
+		}
+		in.Samples = append(in.Samples, s)
+	}
+	return in
+}

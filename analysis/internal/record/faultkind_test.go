@@ -1,0 +1,28 @@
+package record
+
+import (
+	"testing"
+
+	"nines/bench"
+	"nines/results"
+)
+
+func TestDurabilityNeeded(t *testing.T) {
+	for _, c := range []struct {
+		fault, picked string
+		want          results.DurabilityLevel
+	}{
+		{"isolate(leader)", "", results.DurableUntilRestart},
+		{"pause(n1) + host-down(random(2))", "", results.DurableOnCrash},
+		{"host-down(n1) + kill(n1)", "", results.DurableOnPowerLoss},
+		{"restart(rolling)", "", results.DurableOnPowerLoss},
+		{"restart(rolling, graceful)", "", results.DurableOnCrash},
+		{`mark("kill(all) \" corrupt(n1)")`, "", results.DurableUntilRestart},
+		{"one-of(kill(random(2)), crash(n1))", "crash(n1)", results.DurableOnCrash},
+		{"one-of(pause(n1), crash(n1)) + kill(n2)", "pause(n1)", results.DurableOnPowerLoss},
+	} {
+		if got := DurabilityNeeded(&bench.Interval{Fault: c.fault, Picked: c.picked}); got != c.want {
+			t.Errorf("%s, picked %q: %s, want %s", c.fault, c.picked, got, c.want)
+		}
+	}
+}

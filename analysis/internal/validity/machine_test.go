@@ -1,0 +1,78 @@
+package validity
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/recordtest"
+	"nines/bench"
+	"nines/internal/test/golden"
+	"nines/results"
+)
+
+// used returns a 10 s trial on two cores, with a 100 ms deadline and the given resource usage.
+func used(u results.Usage) record.Input {
+	in := recordtest.UncheckedTrial()
+	in.Facts.Usage = &u
+	return in
+}
+
+func TestUsageGates(t *testing.T) {
+	messages := golden.Open(t)
+	for _, c := range []struct {
+		name, gate string
+		u          results.Usage
+		want       string
+	}{
+		{"half of the time", "generator CPU", results.Usage{Cores: 2, Generator: 5 * time.Second}, passes},
+		{"80 %", "generator CPU", results.Usage{Cores: 2, Generator: 8 * time.Second}, passes},
+		{"81 %", "generator CPU", results.Usage{Cores: 2, Generator: 8100 * msec}, fails},
+		{"a tenth of the deadline", "GC pauses", results.Usage{Pauses: 4, PauseMax: 10 * msec}, passes},
+		{"more", "GC pauses", results.Usage{Pauses: 4, PauseMax: 11 * msec}, fails},
+		{"quiet", "machine noise", results.Usage{Machine: &results.Noise{Cores: 2}}, passes},
+		{"at the bounds", "machine noise", results.Usage{Machine: &results.Noise{Cores: 2, Stalled: 2500 * msec, Steal: 400 * msec, Others: 2 * time.Second}}, passes},
+		{"waiting", "machine noise", results.Usage{Machine: &results.Noise{Cores: 2, Stalled: 2501 * msec}}, warns},
+		{"stolen", "machine noise", results.Usage{Machine: &results.Noise{Cores: 2, Steal: 401 * msec}}, warns},
+		{"others", "machine noise", results.Usage{Machine: &results.Noise{Cores: 2, Others: 2001 * msec}}, warns},
+		{"others on more cores", "machine noise", results.Usage{Machine: &results.Noise{Cores: 4, Others: 2001 * msec}}, passes},
+	} {
+		s := analyze(used(c.u))
+		wants(t, c.name, gateOf(t, s.Gates, c.gate), c.want)
+		if s.Valid() != (c.want != fails) {
+			t.Errorf("%s: valid %v", c.name, s.Valid())
+		}
+	}
+	// Noise fails the trial only if the load generator was late.
+	in := used(results.Usage{Machine: &results.Noise{Cores: 2, Others: 5 * time.Second}})
+	for i := range in.Samples {
+		if s := &in.Samples[i]; s.Class == bench.Main {
+			s.Sent += 11 * msec
+			s.Done += 11 * msec
+		}
+	}
+	g := gateOf(t, analyze(in).Gates, "machine noise")
+	wants(t, "late", g, fails)
+	recordtest.WantNumbers(t, g.Saw, "25.0")
+	messages.Check(t, "late", g.Saw)
+	if g.Do != relieveMachine {
+		t.Errorf("the remedy is %q", g.Do)
+	}
+	if g := gateOf(t, analyze(recordtest.Sharing(in)).Gates, "machine noise"); !strings.Contains(g.Do, "--jobs") {
+		t.Errorf("the remedy for a shared trial is %q", g.Do)
+	}
+}
+
+// TestUsageUnknown covers older files without resource usage, and virtual time.
+func TestUsageUnknown(t *testing.T) {
+	in := recordtest.UncheckedTrial()
+	in.Facts.Virtual = true
+	for name, in := range map[string]record.Input{"not measured": recordtest.UncheckedTrial(), "virtual": in} {
+		for _, g := range analyze(in).Gates {
+			if g.Name == "generator CPU" || g.Name == "GC pauses" || g.Name == "machine noise" {
+				t.Errorf("%s: %+v", name, g)
+			}
+		}
+	}
+}
