@@ -27,7 +27,7 @@ func TestAnswers(t *testing.T) {
 	const (
 		recorded = "HasNodeStates KnowsWorkload HasTimes HasScheduledTimes "
 		run      = recorded + "HasScenario KnowsFaults "
-		watch    = recorded + "IsWatch HasFixedMinOutage "
+		watch    = recorded + "IsWatch HasFixedMinOutage OnlyObserves "
 		imported = "IsImported KnowsFaults "
 	)
 	for _, c := range []struct {
@@ -41,7 +41,7 @@ func TestAnswers(t *testing.T) {
 		{"broker before the drain", results.Facts{Object: bench.Messages}, run + "StartedCluster UsesBroker"},
 		{"existing cluster", results.Facts{Host: results.Endpoints}, run + "OnExistingCluster"},
 		{"probes of an existing cluster", results.Facts{Host: results.Endpoints, Probing: true},
-			run + "OnExistingCluster OnlyProbesService"},
+			run + "OnExistingCluster OnlyProbesService OnlyObserves"},
 		{"watch", results.Facts{Host: results.Endpoints, MinOutage: time.Second, Probing: true},
 			watch + "OnExistingCluster OnlyProbesService"},
 		{"watch with load", results.Facts{Host: results.Endpoints, MinOutage: time.Second}, watch + "OnExistingCluster"},
