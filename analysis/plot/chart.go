@@ -3,11 +3,14 @@ package plot
 import (
 	"bytes"
 	"fmt"
+	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgsvg"
+
+	"nines/internal/base/humanize"
 )
 
 // A Format specifies the size and style in which a chart is rendered.
@@ -112,9 +115,12 @@ func (c Chart) paint(dc draw.Canvas, f Format) {
 }
 
 func (c Chart) captionLines(f Format) []string {
-	return wrap(c.Caption+" "+c.Basis, f.Width-2*f.margin(), func(s string) vg.Length {
-		return textStyle(muted, f.Text, font.WeightNormal).Width(s)
-	})
+	words := strings.Fields(c.Caption + " " + c.Basis)
+	if len(words) == 0 {
+		return nil
+	}
+	style := textStyle(muted, f.Text, font.WeightNormal)
+	return humanize.WrapWords(words, "", func(line string) bool { return style.Width(line) <= f.Width-2*f.margin() })
 }
 
 func (c Chart) legendHeight(f Format) vg.Length {

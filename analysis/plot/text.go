@@ -46,24 +46,3 @@ func truncate(name string, s text.Style, room vg.Length) string {
 	}
 	return string(runes) + "…"
 }
-
-// wrap breaks a text at spaces into lines no wider than room.
-func wrap(s string, room vg.Length, width func(string) vg.Length) []string {
-	var lines []string
-	line := ""
-	for _, word := range strings.Fields(s) {
-		switch {
-		case line == "":
-			line = word
-		case width(line+" "+word) <= room:
-			line += " " + word
-		default:
-			lines = append(lines, line)
-			line = word
-		}
-	}
-	if line != "" {
-		lines = append(lines, line)
-	}
-	return lines
-}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/humanize"
 )
 
 // examples formats command lines for a help text. TestExamples runs them.
@@ -27,7 +27,7 @@ func exitCodes(own codes) string {
 	maps.Copy(all, own)
 	text := "\n\nExit codes:\n"
 	for _, code := range slices.Sorted(maps.Keys(all)) {
-		text += fmt.Sprintf("\n  %-5d%s", code, strings.Join(console.Wrap(all[code], width), "\n       "))
+		text += fmt.Sprintf("\n  %-5d%s", code, strings.Join(humanize.Wrap(all[code], width), "\n       "))
 	}
 	return text
 }

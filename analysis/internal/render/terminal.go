@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
+	"nines/internal/base/humanize"
 )
 
 const (
@@ -124,17 +125,6 @@ func words(s string) (all []string) {
 
 // wrap breaks text between words into lines of at most width characters. A longer word, such as a URL,
 // gets a line of its own.
-func wrap(s string, width int, indent string) (lines []string) {
-	line, empty := "", true
-	for _, word := range words(s) {
-		switch {
-		case empty:
-		case length(line)+1+length(word) > width:
-			lines, line = append(lines, line), indent
-		default:
-			line += " "
-		}
-		line, empty = line+word, false
-	}
-	return append(lines, line)
+func wrap(s string, width int, indent string) []string {
+	return humanize.WrapWords(words(s), indent, func(line string) bool { return length(line) <= width })
 }

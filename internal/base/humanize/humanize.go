@@ -1,4 +1,5 @@
-// Package humanize formats counts, lists, numbers and durations for messages and reports.
+// Package humanize formats counts, lists, numbers and durations for messages and reports, and wraps
+// their text.
 package humanize
 
 import (

@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"nines/analysis/threshold"
-	"nines/cmd/nines/internal/console"
+	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 )
 
@@ -62,7 +62,7 @@ func (c *Checks) print(w io.Writer, secrets *redact.Secrets) {
 }
 
 func wrap(text string, indent int) []string {
-	return console.Wrap(strings.Map(func(r rune) rune {
+	return humanize.Wrap(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
 		}

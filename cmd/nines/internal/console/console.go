@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"os"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"golang.org/x/term"
 
@@ -50,24 +48,6 @@ type Mode struct {
 	JSON    bool // JSON instead of the summary
 	Tables  bool // all tables before the summary
 	Verbose bool // evidence and definitions in the summary
-}
-
-// Wrap breaks text at spaces into lines of at most width characters, and returns at least one line. A
-// longer word gets a line of its own.
-func Wrap(text string, width int) []string {
-	var lines []string
-	line := ""
-	for word := range strings.FieldsSeq(text) {
-		switch {
-		case line == "":
-			line = word
-		case utf8.RuneCountInString(line)+1+utf8.RuneCountInString(word) <= width:
-			line += " " + word
-		default:
-			lines, line = append(lines, line), word
-		}
-	}
-	return append(lines, line)
 }
 
 // Width returns the width of the terminal, or 100 if w is not one.

@@ -12,6 +12,7 @@ import (
 
 	"nines/bench/watch"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/humanize"
 )
 
 // A Display shows the progress of a run. On a terminal it draws a bar for each running trial, below a
@@ -52,7 +53,7 @@ const barWidth = 24
 func (d *Display) Line(format string, args ...any) {
 	const indent = "\n  "
 	head, details, indented := strings.Cut(fmt.Sprintf(format, args...), indent)
-	lines := Wrap(head, d.width-2)
+	lines := humanize.Wrap(head, d.width-2)
 	if indented { // indented details, such as a command's output, are not wrapped
 		lines = append(lines, details)
 	}

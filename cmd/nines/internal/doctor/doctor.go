@@ -77,7 +77,7 @@ func render(checks []Check, width int) string {
 	const indent = 28
 	var b strings.Builder
 	wrapped := func(head, text string) {
-		lines := console.Wrap(text, max(30, width-indent))
+		lines := humanize.Wrap(text, max(30, width-indent))
 		fmt.Fprintf(&b, "%-*s%s\n", indent, head, strings.Join(lines, "\n"+strings.Repeat(" ", indent)))
 	}
 	count := map[Status]int{}

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"nines/cmd/nines/internal/console"
 	"nines/internal/base/humanize"
 	"nines/internal/commands/explore"
 	"nines/results"
@@ -16,7 +15,7 @@ const width = 80
 
 // printWrapped prints a paragraph. Lines after the first are indented further.
 func printWrapped(w io.Writer, indent, paragraph string) {
-	for i, line := range console.Wrap(paragraph, width-len(indent)-2) {
+	for i, line := range humanize.Wrap(paragraph, width-len(indent)-2) {
 		fmt.Fprintf(w, "%s%s%s\n", indent, strings.Repeat("  ", min(i, 1)), line)
 	}
 }

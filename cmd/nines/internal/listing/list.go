@@ -14,6 +14,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/humanize"
 )
 
 // Names returns what can be listed.
@@ -80,7 +81,7 @@ func (w *Writer) overview(t *Topic) {
 			room := max(20, w.Width-indent-column)
 			summary := item.Summary()
 			if utf8.RuneCountInString(summary) > room {
-				summary = strings.TrimRight(console.Wrap(summary, room-1)[0], ",;:") + "…"
+				summary = strings.TrimRight(humanize.Wrap(summary, room-1)[0], ",;:") + "…"
 			}
 			w.Row(indent, column, item.Name, summary)
 		}

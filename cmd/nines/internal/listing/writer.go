@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"nines/cmd/nines/internal/console"
+	"nines/internal/base/humanize"
 )
 
 // A Writer lays out text in two columns, wrapped to a width.
@@ -25,7 +25,7 @@ func (w *Writer) Paragraph(text string) { w.Row(0, 0, "", text) }
 func (w *Writer) Row(indent, column int, name, text string) {
 	margin := strings.Repeat(" ", indent)
 	rest := strings.Repeat(" ", indent+column)
-	lines := console.Wrap(strings.ReplaceAll(text, "`", ""), max(20, w.Width-indent-column))
+	lines := humanize.Wrap(strings.ReplaceAll(text, "`", ""), max(20, w.Width-indent-column))
 	if n := utf8.RuneCountInString(name); n < column {
 		lines[0] = margin + name + strings.Repeat(" ", column-n) + lines[0]
 	} else {

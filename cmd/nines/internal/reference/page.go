@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/listing"
+	"nines/internal/base/humanize"
 )
 
 // Pages returns every page by its file name.
@@ -41,7 +41,7 @@ func (p *page) heading(level int, title string) { p.block(strings.Repeat("#", le
 
 func (p *page) paragraph(text string) {
 	const width = 120
-	lines := console.Wrap(text, width)
+	lines := humanize.Wrap(text, width)
 	for i := 1; i < len(lines); i++ {
 		// A code span stays on one line, and a line must not start like a list item or a quotation.
 		if strings.Count(lines[i-1], "`")%2 == 1 || strings.ContainsAny(lines[i][:1], "+->") {

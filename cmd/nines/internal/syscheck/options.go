@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"nines/cmd/nines/internal/console"
+	"nines/internal/base/humanize"
 )
 
 // PrintOptions prints the rules for the args, env and config of a process, if it has any, in the layout of
@@ -17,6 +17,6 @@ func PrintOptions(w io.Writer, process string, rules []string, width int) {
 	const indent = "    "
 	fmt.Fprintf(w, "%-9s%-9sfor args, env and config of %s, the file\n", "options", "ok", process)
 	for _, rule := range rules {
-		fmt.Fprintf(w, "  %s\n", strings.Join(console.Wrap(rule, max(30, width-len(indent))), "\n"+indent))
+		fmt.Fprintf(w, "  %s\n", strings.Join(humanize.Wrap(rule, max(30, width-len(indent))), "\n"+indent))
 	}
 }
