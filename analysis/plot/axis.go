@@ -123,5 +123,50 @@ func failureLaneAbove(lo, hi float64) failureLane {
 
 func (l failureLane) middle() float64 { return math.Sqrt(l.from * l.to) }
 
+// setLogY makes the Y axis logarithmic, from lo to hi milliseconds. If infinite is set, it extends the axis
+// by the failure lane and labels the lane.
+func setLogY(p *gonum.Plot, lo, hi float64, infinite bool, failedLabel string) failureLane {
+	top := failureLaneAbove(lo, hi)
+	p.Y.Min, p.Y.Max = lo, hi
+	p.Y.Scale = gonum.LogScale{}
+	if infinite {
+		p.Y.Max = top.to
+	}
+	p.Y.Tick.Marker = withGutter(func(float64, float64) []gonum.Tick {
+		ticks := decadeTicks(lo, hi)
+		if infinite {
+			ticks = append(ticks, gonum.Tick{Value: top.middle(), Label: failedLabel})
+		}
+		return ticks
+	})
+	return top
+}
+
+// addLogGrid is [setLogY] for a plot whose X axis is complete. It also adds the grid, and shades the lane.
+func addLogGrid(p *gonum.Plot, lo, hi float64, infinite bool, failedLabel string) failureLane {
+	top := setLogY(p, lo, hi, infinite, failedLabel)
+	p.Add(gridLines(ticksOf(p.X), decadeTicks(lo, hi)))
+	if infinite {
+		p.Add(laneShade(top))
+	}
+	return top
+}
+
+// throughputPlot returns a plot whose X axis is operations per second, from 0 to most.
+func throughputPlot(f Format, most float64, ticks int) *gonum.Plot {
+	p := newPlot(f)
+	p.X.Min, p.X.Max = 0, most
+	p.X.Tick.Marker = linearTicks(ticks, func(v float64) string { return formatCount(v) + " op/s" })
+	return p
+}
+
+// ticks returns how many ticks fit on an X axis that has room for n in the wide format.
+func (f Format) ticks(n int) int {
+	if f.Narrow {
+		return n / 2
+	}
+	return n
+}
+
 // length returns x times the text size. Using this unit keeps wide and narrow charts in proportion.
 func (f Format) length(x float64) vg.Length { return f.Text * vg.Length(x) }

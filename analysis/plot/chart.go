@@ -170,11 +170,19 @@ func lineKey(label string, style draw.LineStyle) legendEntry {
 	return legendEntry{label, func(c draw.Canvas) { c.StrokeLine2(style, c.Min.X, c.Center().Y, c.Max.X, c.Center().Y) }}
 }
 
-func systemKey(s System) legendEntry {
+func (s System) key() legendEntry {
 	return legendEntry{s.label(), func(c draw.Canvas) {
 		c.StrokeLine2(stroke(s.tint(), 1, 1.8), c.Min.X, c.Center().Y, c.Max.X, c.Center().Y)
 		c.DrawGlyphNoClip(draw.GlyphStyle{Color: s.tint().solid(), Radius: 2.6, Shape: s.glyph()}, c.Center())
 	}}
+}
+
+// systemKeys returns the legend entries of systems, or of curves that embed one.
+func systemKeys[T interface{ key() legendEntry }](systems []T) (keys []legendEntry) {
+	for _, s := range systems {
+		keys = append(keys, s.key())
+	}
+	return keys
 }
 
 func areaKey(label string, t tint, alpha float64) legendEntry {

@@ -117,7 +117,7 @@ func outageChart(class FaultClass, lines []outageCurve, few int) Chart {
 		keys: func(Format) []legendEntry {
 			var keys []legendEntry
 			for _, l := range lines {
-				k := systemKey(l.System)
+				k := l.key()
 				k.label = l.legendText()
 				keys = append(keys, k)
 			}
@@ -211,11 +211,7 @@ func newOutageAxis(lines []outageCurve) outageAxis {
 func (a outageAxis) draw(dc draw.Canvas, f Format, lines []outageCurve) {
 	p := newPlot(f)
 	p.X.Min, p.X.Max = a.lo, a.hi
-	n := 8
-	if f.Narrow {
-		n = 4
-	}
-	p.X.Tick.Marker = linearTicks(n, formatMS)
+	p.X.Tick.Marker = linearTicks(f.ticks(8), formatMS)
 	if a.log {
 		p.X.Scale = gonum.LogScale{}
 		p.X.Tick.Marker = tickFunc(decadeTicks)

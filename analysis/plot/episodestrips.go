@@ -166,11 +166,7 @@ func (e strips) keys() []legendEntry {
 func secondsAxis(f Format, from, to float64) *gonum.Plot {
 	p := newPlot(f)
 	p.X.Min, p.X.Max = from, to
-	n := 10
-	if f.Narrow {
-		n = 5
-	}
-	p.X.Tick.Marker = linearTicks(n, func(s float64) string { return formatCount(s) + " s" })
+	p.X.Tick.Marker = linearTicks(f.ticks(10), func(s float64) string { return formatCount(s) + " s" })
 	p.HideY()
 	p.Y.Min, p.Y.Max = 0, 1
 	return p

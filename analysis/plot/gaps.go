@@ -113,11 +113,7 @@ func drawGaps(dc draw.Canvas, f Format, rows []gapRow) {
 	}
 	p := newPlot(f)
 	p.X.Min, p.X.Max = 0, longest
-	n := 8
-	if f.Narrow {
-		n = 4
-	}
-	p.X.Tick.Marker = linearTicks(n, func(ms float64) string { return formatMS(ms) })
+	p.X.Tick.Marker = linearTicks(f.ticks(8), formatMS)
 	p.Y.Min, p.Y.Max = 0, float64(rowsHeight(rows, f))
 	p.HideY()
 	p.Add(gridLines(ticksOf(p.X), nil), plotter(func(c draw.Canvas, x, y func(float64) vg.Length) {

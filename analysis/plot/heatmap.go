@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -104,9 +103,7 @@ func (m *heatMap) draw(dc draw.Canvas, f Format, t tint, plan schedule, failedLa
 	lo, hi := logRange(m.lo, m.hi)
 	p := newPlot(f)
 	timeAxis(p, f, plan.seconds)
-	p.Y.Min, p.Y.Max, p.Y.Scale = lo, hi, gonum.LogScale{}
-	top := failureLaneAbove(lo, hi)
-	setLogY(p, lo, hi, top, m.failed > 0, failedLabel)
+	top := setLogY(p, lo, hi, m.failed > 0, failedLabel)
 	p.Add(gridLines(nil, decadeTicks(lo, hi)), bands(plan.spans), plan.labels(f))
 	if m.failed > 0 {
 		p.Add(laneShade(top), m.failures(top))

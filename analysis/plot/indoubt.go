@@ -93,11 +93,7 @@ func Doubt(all []analysis.Summary) (c Chart, ok bool) {
 		Basis: basis(doubtEpisodes(curves)+" per point", noInterval+": the line is the range of episodes", "one heartbeat interval"),
 		Alt:   doubtAlt(curves),
 		keys: func(Format) []legendEntry {
-			var keys []legendEntry
-			for _, c := range curves {
-				keys = append(keys, systemKey(c.System))
-			}
-			return append(keys, lineKey("length of the fault", faultLengthStyle))
+			return append(systemKeys(curves), lineKey("length of the fault", faultLengthStyle))
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(280, 230) },
 		body:   func(dc draw.Canvas, f Format) { drawDoubt(dc, f, curves) },
@@ -132,9 +128,9 @@ func drawDoubt(dc draw.Canvas, f Format, curves []DoubtCurve) {
 		top = far
 	}
 	p.X.Min, p.X.Max = 0, far*1.08
-	p.X.Tick.Marker = linearTicks(5, func(v float64) string { return formatMS(v) })
+	p.X.Tick.Marker = linearTicks(5, formatMS)
 	p.Y.Min, p.Y.Max = 0, max(top, far)*1.05
-	p.Y.Tick.Marker = linearTicks(5, func(v float64) string { return formatMS(v) })
+	p.Y.Tick.Marker = linearTicks(5, formatMS)
 	p.Add(gridLines(ticksOf(p.X), ticksOf(p.Y)))
 	p.Add(plotter(func(canvas draw.Canvas, x, y func(float64) vg.Length) {
 		line([]xy{{0, 0}, {far, far}}, faultLengthStyle)(canvas, x, y)

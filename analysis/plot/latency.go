@@ -5,7 +5,6 @@ import (
 	"math"
 
 	"golang.org/x/image/font"
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -72,10 +71,8 @@ func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []timeP
 	lo, hi = logRange(lo, hi)
 	p := newPlot(f)
 	timeAxis(p, f, plan.seconds)
-	p.Y.Min, p.Y.Max, p.Y.Scale = lo, hi, gonum.LogScale{}
-	top := failureLaneAbove(lo, hi)
 	infinite := hasInfinite(bins)
-	setLogY(p, lo, hi, top, infinite, failedLabel)
+	top := setLogY(p, lo, hi, infinite, failedLabel)
 	p.Add(gridLines(nil, decadeTicks(lo, hi)), bands(plan.spans), plan.labels(f))
 	if infinite {
 		p.Add(laneShade(top), failureMarks(bins, top))

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -44,11 +43,7 @@ func Load(all []analysis.Summary) (c Chart, ok bool) {
 		Basis:   basis(trialsEach(systemsOf(curves))+" per system", noInterval, "exact"),
 		Alt:     loadAlt(curves),
 		keys: func(Format) []legendEntry {
-			var keys []legendEntry
-			for _, c := range curves {
-				keys = append(keys, systemKey(c.System))
-			}
-			return append(keys, lineKey("p50", stroke(muted, 1, 1.8)), lineKey("p99", stroke(muted, 1, 1.1, 4, 2.5)))
+			return append(systemKeys(curves), lineKey("p50", stroke(muted, 1, 1.8)), lineKey("p99", stroke(muted, 1, 1.1, 4, 2.5)))
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(280, 230) },
 		body:   func(dc draw.Canvas, f Format) { drawLoad(dc, f, curves, timeoutLabel(all)) },
@@ -97,7 +92,6 @@ func responseBeforeFaults(t *analysis.Summary) analysis.Quantiles {
 }
 
 func drawLoad(dc draw.Canvas, f Format, curves []loadCurve, failedLabel string) {
-	p := newPlot(f)
 	lo, hi, far, infinite := math.Inf(1), 0.0, 0.0, false
 	for _, c := range curves {
 		for _, pt := range c.points {
@@ -111,15 +105,8 @@ func drawLoad(dc draw.Canvas, f Format, curves []loadCurve, failedLabel string) 
 		}
 	}
 	lo, hi = logRange(max(lo, minLogMS), max(hi, minLogMS))
-	p.X.Min, p.X.Max = 0, far*1.05
-	p.X.Tick.Marker = linearTicks(5, func(v float64) string { return formatCount(v) + " op/s" })
-	p.Y.Min, p.Y.Max, p.Y.Scale = lo, hi, gonum.LogScale{}
-	top := failureLaneAbove(lo, hi)
-	setLogY(p, lo, hi, top, infinite, failedLabel)
-	p.Add(gridLines(ticksOf(p.X), decadeTicks(lo, hi)))
-	if infinite {
-		p.Add(laneShade(top))
-	}
+	p := throughputPlot(f, far*1.05, 5)
+	top := addLogGrid(p, lo, hi, infinite, failedLabel)
 	for _, c := range curves {
 		p.Add(
 			loadLine(c, stroke(c.tint(), 1, 1.9), func(p loadPoint) float64 { return p.p50 }, top),

@@ -176,7 +176,6 @@ func drawPercentiles(dc draw.Canvas, f Format, lines []curve, failedLabel string
 	}
 	lo, hi = logRange(lo, hi)
 	p.X.Min, p.X.Max, p.X.Scale = 1, far*1.05, gonum.LogScale{}
-	p.Y.Min, p.Y.Max, p.Y.Scale = lo, hi, gonum.LogScale{}
 	p.X.Tick.Marker = tickFunc(func(lo, hi float64) []gonum.Tick {
 		var ticks []gonum.Tick
 		for _, q := range percentileTicks {
@@ -190,12 +189,7 @@ func drawPercentiles(dc draw.Canvas, f Format, lines []curve, failedLabel string
 		}
 		return ticks
 	})
-	top := failureLaneAbove(lo, hi)
-	setLogY(p, lo, hi, top, infinite, failedLabel)
-	p.Add(gridLines(ticksOf(p.X), decadeTicks(lo, hi)))
-	if infinite {
-		p.Add(laneShade(top))
-	}
+	top := addLogGrid(p, lo, hi, infinite, failedLabel)
 	for _, l := range lines {
 		p.Add(l.draw(top))
 	}
@@ -203,21 +197,6 @@ func drawPercentiles(dc draw.Canvas, f Format, lines []curve, failedLabel string
 		p.Add(noDataLabel(f))
 	}
 	p.Draw(dc)
-}
-
-// setLogY sets the ticks of a logarithmic Y axis. If infinite is set, it extends the axis by the failure
-// lane and labels the lane.
-func setLogY(p *gonum.Plot, lo, hi float64, top failureLane, infinite bool, failedLabel string) {
-	if infinite {
-		p.Y.Max = top.to
-	}
-	p.Y.Tick.Marker = withGutter(func(float64, float64) []gonum.Tick {
-		ticks := decadeTicks(lo, hi)
-		if infinite {
-			ticks = append(ticks, gonum.Tick{Value: top.middle(), Label: failedLabel})
-		}
-		return ticks
-	})
 }
 
 func laneShade(l failureLane) plotter {
@@ -269,11 +248,7 @@ func (l curve) draw(top failureLane) plotter {
 }
 
 func percentileKeys(systems []System, f Format) []legendEntry {
-	var keys []legendEntry
-	for _, s := range systems {
-		keys = append(keys, systemKey(s))
-	}
-	return append(keys,
+	return append(systemKeys(systems),
 		lineKey("response time", stroke(muted, 1, 1.8)),
 		lineKey("service time", stroke(muted, 1, 1.1, 4, 2.5)))
 }

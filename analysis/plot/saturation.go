@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"golang.org/x/image/font"
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -28,11 +27,7 @@ func Saturation(r saturation.Report) Chart {
 		Basis: basis(humanize.Count(len(kneeTrials(r)), "trial"), noInterval+": a point is the median of the trials of its load", "exact"),
 		Alt:   kneeAlt(curves),
 		keys: func(Format) []legendEntry {
-			var keys []legendEntry
-			for _, c := range curves {
-				keys = append(keys, systemKey(c.System))
-			}
-			return append(keys, lineKey("open loop", stroke(muted, 1, 1.8)), lineKey("closed loop", stroke(muted, 1, 1, 3, 2.5)),
+			return append(systemKeys(curves), lineKey("open loop", stroke(muted, 1, 1.8)), lineKey("closed loop", stroke(muted, 1, 1, 3, 2.5)),
 				legendEntry{"unfit", func(c draw.Canvas) {
 					c.DrawGlyphNoClip(draw.GlyphStyle{Color: muted.solid(), Radius: 3, Shape: draw.CrossGlyph{}}, c.Center())
 				}},
@@ -53,7 +48,6 @@ func drawKnees(dc draw.Canvas, f Format, name string, curves []kneeCurve, slo fl
 	dc.Max.Y -= f.length(1.2)
 	drawText(dc, textStyle(muted, f.Text, font.WeightBold), vg.Point{X: dc.Min.X, Y: dc.Max.Y}, name)
 	dc.Max.Y -= f.length(0.6)
-	p := newPlot(f)
 	lo, hi, far, infinite := math.Inf(1), 1.01*slo, 1.0, false
 	for _, c := range curves {
 		for _, pt := range slices.Concat(c.closed, c.open) {
@@ -65,19 +59,8 @@ func drawKnees(dc draw.Canvas, f Format, name string, curves []kneeCurve, slo fl
 		}
 	}
 	lo, hi = logRange(max(lo, minLogMS), hi)
-	p.X.Min, p.X.Max = 0, far*1.05
-	n := 8
-	if f.Narrow {
-		n = 4
-	}
-	p.X.Tick.Marker = linearTicks(n, func(v float64) string { return formatCount(v) + " op/s" })
-	p.Y.Min, p.Y.Max, p.Y.Scale = lo, hi, gonum.LogScale{}
-	top := failureLaneAbove(lo, hi)
-	setLogY(p, lo, hi, top, infinite, "failed")
-	p.Add(gridLines(ticksOf(p.X), decadeTicks(lo, hi)))
-	if infinite {
-		p.Add(laneShade(top))
-	}
+	p := throughputPlot(f, far*1.05, f.ticks(8))
+	top := addLogGrid(p, lo, hi, infinite, "failed")
 	if slo > lo && slo < hi {
 		p.Add(threshold(slo, "SLO "+formatMS(slo), f))
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -106,10 +105,8 @@ func latencyAgainstThroughput(consensus, commit []scoreCurve) Chart {
 }
 
 func drawScoreCurves(dc draw.Canvas, f Format, title string, curves []scoreCurve) {
-	var keys []legendEntry
 	lowest, slo, fastest := math.Inf(1), 0.0, 1.0
 	for _, c := range curves {
-		keys = append(keys, systemKey(c.System))
 		slo = max(slo, c.slo)
 		for _, p := range c.points {
 			lowest = min(lowest, p.Y)
@@ -118,9 +115,10 @@ func drawScoreCurves(dc draw.Canvas, f Format, title string, curves []scoreCurve
 	}
 	// Overload has no upper limit, and would flatten the part of the curves that matters.
 	lo, hi := logRange(max(min(lowest, slo), minLogMS), 5*slo)
-	p := throughputPlot(f, fastest, lo, hi)
+	p := throughputPlot(f, 1.08*fastest, f.ticks(8))
+	addLogGrid(p, lo, hi, false, "")
 	p.Add(threshold(slo, "", f))
-	keys = append(keys, lineKey("SLO", stroke(muted, 0.9, 0.8, 5, 3)))
+	keys := append(systemKeys(curves), lineKey("SLO", stroke(muted, 0.9, 0.8, 5, 3)))
 	Chart{unit: title, keys: func(Format) []legendEntry { return keys }}.legend(&dc, f, true)
 	dc.Min.Y += f.length(1)
 	for _, c := range curves {
@@ -140,20 +138,4 @@ func drawScoreCurves(dc draw.Canvas, f Format, title string, curves []scoreCurve
 		}))
 	}
 	p.Draw(dc)
-}
-
-// throughputPlot has operations per second across, and a logarithmic axis from lo to hi milliseconds.
-func throughputPlot(f Format, fastest, lo, hi float64) *gonum.Plot {
-	p := newPlot(f)
-	ticks := 8
-	if f.Narrow {
-		ticks = 4
-	}
-	p.X.Min, p.X.Max = 0, 1.08*fastest
-	p.X.Tick.Marker = linearTicks(ticks, func(v float64) string { return formatCount(v) + " op/s" })
-	p.Y.Min, p.Y.Max = lo, hi
-	p.Y.Scale = gonum.LogScale{}
-	setLogY(p, lo, hi, failureLane{}, false, "")
-	p.Add(gridLines(ticksOf(p.X), decadeTicks(lo, hi)))
-	return p
 }

@@ -68,17 +68,13 @@ func throughputAgainstDowntime(points []scorePoint) Chart {
 		Caption: "Maximum throughput, and the longer of the write downtimes after a crash and in a partition. " +
 			"Lower and further right is better. An arrow means that the true value lies in that direction. " +
 			"Commit protocols count transactions, and the other systems writes.",
-		Basis: "Bars are the range of the throughput and the 95% confidence interval of the median downtime.",
-		unit:  "write downtime",
-		keys: func(Format) (keys []legendEntry) {
-			for _, p := range points {
-				keys = append(keys, systemKey(p.System))
-			}
-			return keys
-		},
+		Basis:  "Bars are the range of the throughput and the 95% confidence interval of the median downtime.",
+		unit:   "write downtime",
+		keys:   func(Format) []legendEntry { return systemKeys(points) },
 		height: func(f Format) vg.Length { return f.pickHeight(320, 380) },
 		body: func(dc draw.Canvas, f Format) {
-			p := throughputPlot(f, fastest, lo, hi)
+			p := throughputPlot(f, 1.08*fastest, f.ticks(8))
+			addLogGrid(p, lo, hi, false, "")
 			p.Add(scoreMarks(points, f))
 			p.Draw(dc)
 		},

@@ -131,11 +131,7 @@ func peaks(pts []xy, t tint, top float64, f Format) plotter {
 // timeAxis sets the horizontal axis to seconds.
 func timeAxis(p *gonum.Plot, f Format, seconds float64) {
 	p.X.Min, p.X.Max = 0, seconds
-	n := 10
-	if f.Narrow {
-		n = 5
-	}
-	p.X.Tick.Marker = clockTicks(n)
+	p.X.Tick.Marker = clockTicks(f.ticks(10))
 }
 
 // clockTicks places at most about n ticks on an axis of seconds, at round numbers of seconds, minutes or

@@ -117,11 +117,7 @@ func Timeouts(all []analysis.Summary) (c Chart, ok bool) {
 		Basis: basis(timeoutBasis(curves), noInterval, probePeriod(Systems(all))),
 		Alt:   timeoutsAlt(curves),
 		keys: func(Format) []legendEntry {
-			var keys []legendEntry
-			for _, c := range curves {
-				keys = append(keys, systemKey(c.System))
-			}
-			return append(keys, legendEntry{"shortest stable timeout", func(c draw.Canvas) { ring(c, c.Center(), muted) }})
+			return append(systemKeys(curves), legendEntry{"shortest stable timeout", func(c draw.Canvas) { ring(c, c.Center(), muted) }})
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(400, 360) },
 		body: func(dc draw.Canvas, f Format) {

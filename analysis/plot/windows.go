@@ -34,11 +34,7 @@ func Windows(all []analysis.Summary) (c Chart, ok bool) {
 		Basis:   basis(operationsEach(systems)+" in "+trialsEach(systems)+" per system", noInterval, "windows begin every "+windowGrid(all)),
 		Alt:     windowsAlt(systems),
 		keys: func(Format) []legendEntry {
-			var keys []legendEntry
-			for _, s := range systems {
-				keys = append(keys, systemKey(s))
-			}
-			return append(keys, lineKey("requests within SLO", stroke(muted, 1, 1.8)), lineKey("user-uptime", stroke(muted, 1, 1.1, 4, 2.5)))
+			return append(systemKeys(systems), lineKey("requests within SLO", stroke(muted, 1, 1.8)), lineKey("user-uptime", stroke(muted, 1, 1.1, 4, 2.5)))
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(260, 220) },
 		body:   func(dc draw.Canvas, f Format) { drawWindows(dc, f, lines) },
