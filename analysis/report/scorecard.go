@@ -71,6 +71,7 @@ func fillRow(r *scorecard.Row, s *view.Score) {
 	}
 	r.Verdict = s.Verdict
 	r.Expected = s.ViolationExpected()
+	r.Incomplete = s.Incomplete()
 }
 
 func storedValue(v view.Value) scorecard.Value {

@@ -125,7 +125,7 @@ func TestScorecard(t *testing.T) {
 	if threePC.Verdict != analysis.VerdictIllegal || !threePC.Expected || twoPC.Verdict != analysis.VerdictOK {
 		t.Errorf("verdicts: 3pc %s (expected: %t), 2pc %s", threePC.Verdict, threePC.Expected, twoPC.Verdict)
 	}
-	if i := slices.IndexFunc(c.Rows, func(r scorecard.Row) bool { return r.Incomplete() }); i >= 0 {
+	if i := slices.IndexFunc(c.Rows, func(r scorecard.Row) bool { return r.Incomplete }); i >= 0 {
 		t.Errorf("%s is incomplete", c.Rows[i].System)
 	}
 	for _, name := range []string{scorecard.TablesFile, scorecard.PageFile, scorecard.File, "charts/latency-throughput.svg", "charts/throughput-downtime.svg"} {
@@ -158,13 +158,13 @@ func TestScorecardWithGaps(t *testing.T) {
 
 	c, _, summary := writeScorecard(t, noisy, server, scorecard.Row{System: "raft"})
 	golden.Open(t).Check(t, "summary", summary)
-	if r := c.Rows[0]; r.P99.Mark != "invalid" || !r.Incomplete() {
+	if r := c.Rows[0]; r.P99.Mark != "invalid" || !r.Incomplete {
 		t.Errorf("an invalid trial: %+v", r.P99)
 	}
-	if r := c.Rows[1]; r.Syncs.Value != nil || r.Syncs.Missing != scorecard.NotApplicable || !r.Throughput.AtLeast || r.Incomplete() {
+	if r := c.Rows[1]; r.Syncs.Value != nil || r.Syncs.Missing != "n/a" || !r.Throughput.AtLeast || r.Incomplete {
 		t.Errorf("a real server: fsyncs %+v, throughput %+v", r.Syncs, r.Throughput)
 	}
-	if r := c.Rows[2]; r.Crash.Value != nil || r.Verdict != analysis.VerdictNA || !r.Incomplete() {
+	if r := c.Rows[2]; r.Crash.Value != nil || r.Verdict != analysis.VerdictNA || !r.Incomplete {
 		t.Errorf("a system that was not reached: %+v, verdict %s", r.Crash, r.Verdict)
 	}
 }

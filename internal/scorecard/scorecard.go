@@ -3,7 +3,6 @@
 package scorecard
 
 import (
-	"slices"
 	"time"
 
 	"nines/analysis"
@@ -62,7 +61,10 @@ type Row struct {
 	Verdict         analysis.Verdict `json:"verdict"`
 	Expected        bool             `json:"violation_expected,omitempty"` // the protocol is known to be unsafe under that fault
 
-	Steps Steps `json:"-"`
+	// Incomplete is set if a value that the system can supply is missing or cannot be relied on. The
+	// values of a trial with a violation are left to the verdict.
+	Incomplete bool  `json:"-"`
+	Steps      Steps `json:"-"`
 }
 
 // A Value is a cell of the scorecard.
@@ -74,18 +76,6 @@ type Value struct {
 	Under   float64  `json:"under,omitempty"`    // Value is 0, and the true value is below this
 	Missing string   `json:"missing,omitempty"`  // why there is no value
 	Mark    string   `json:"mark,omitempty"`     // invalid, inconclusive or violation
-}
-
-// NotApplicable is the [Value.Missing] of what a system or its host cannot supply.
-const NotApplicable = "n/a"
-
-// Incomplete reports whether a value that the system can supply is missing or cannot be relied on. The
-// values of a trial with a violation are left to the verdict.
-func (r *Row) Incomplete() bool {
-	all := []Value{r.Throughput, r.P50, r.P99, r.Messages, r.Syncs, r.Crash, r.Partition, r.PartitionErrors, r.InDoubt, r.Nines}
-	return slices.ContainsFunc(all, func(v Value) bool {
-		return v.Missing != "" && v.Missing != NotApplicable || v.Mark != "" && v.Mark != "violation"
-	})
 }
 
 // Steps are the results from which a row is computed. A step that did not run has no trials.

@@ -137,6 +137,20 @@ func outlastsFault(e *metric.Episode, x metric.Sample) bool {
 	return x.Estimate >= float64(e.HealFrom-e.Start)
 }
 
+// Incomplete returns the value of [scorecard.Row.Incomplete].
+func (s *Score) Incomplete() bool {
+	all := []Value{s.Throughput, s.P50, s.P99, s.Messages, s.Syncs, s.Crash, s.Partition}
+	if s.Commit {
+		all = append(all, s.PartitionErrors, s.InDoubt)
+	}
+	return s.Steps.Year == nil || slices.ContainsFunc(all, func(v Value) bool {
+		if !v.Present() {
+			return v.Missing != metric.NotApplicable
+		}
+		return math.IsInf(v.Estimate, 0) || v.Validity.Status == Unverified || v.Validity.Status == Invalid
+	})
+}
+
 // ViolationExpected reports whether the system had violations, and all of them are of the kind for which
 // its protocol is known: 3PC assumes that the network does not partition (Skeen, 1981).
 func (s *Score) ViolationExpected() bool {

@@ -12,7 +12,7 @@ func OfScorecard(c *scorecard.Card) (status error) {
 		switch r := &c.Rows[i]; {
 		case r.Verdict == analysis.VerdictIllegal && !r.Expected:
 			return Status(Violation)
-		case r.Verdict == analysis.VerdictUnknown || r.Incomplete():
+		case r.Verdict == analysis.VerdictUnknown || r.Incomplete:
 			status = Status(Invalid)
 		}
 	}
