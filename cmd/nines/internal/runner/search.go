@@ -26,9 +26,15 @@ type saturationSearch struct {
 	params   results.Search
 	try      func(ctx context.Context, dir string, p assembly.Trial, show *console.TrialProgress) (analysis.Summary, error)
 	show     *console.Display
-	took     map[string][]time.Duration // how long each trial of a system took, with its analysis
-	all      []analysis.Summary         // the trials so far, in order
-	systems  []saturation.System        // what those trials show, which takes long to compute
+	all      []analysis.Summary       // the trials so far, in order
+	systems  map[string]*systemSearch // by label
+}
+
+// A systemSearch is one system's part of a search.
+type systemSearch struct {
+	trials []analysis.Summary
+	took   []time.Duration   // how long each trial took, with its analysis
+	found  saturation.System // what the trials show, which takes long to compute
 }
 
 // run measures until every system's search is finished. The systems take turns, so that drift in the
@@ -38,8 +44,8 @@ func (h *saturationSearch) run(ctx context.Context) error {
 	for busy := true; busy; {
 		busy = false
 		for _, y := range h.scenario.Systems {
-			found := h.found(y.Label)
-			point, more := found.NextAfter(h.params, h.took[y.Label])
+			s := h.system(y.Label)
+			point, more := s.found.NextAfter(h.params, s.took)
 			if !more {
 				continue
 			}
@@ -55,26 +61,23 @@ func (h *saturationSearch) run(ctx context.Context) error {
 	return nil
 }
 
-// found returns the current state of one system's search.
-func (h *saturationSearch) found(label string) saturation.System {
-	for _, y := range h.systems {
-		if y.Name == label {
-			return y
-		}
+// system returns the current state of one system's search.
+func (h *saturationSearch) system(label string) *systemSearch {
+	if h.systems[label] == nil {
+		h.systems[label] = &systemSearch{found: saturation.New(label)}
 	}
-	return saturation.New(label)
+	return h.systems[label]
 }
 
 // position estimates how many trials and how much time the search still needs.
 func (h *saturationSearch) position() console.Position {
 	p := console.Position{Index: len(h.all) + 1, Total: len(h.all)}
 	for _, y := range h.scenario.Systems {
-		found := h.found(y.Label)
-		took := h.took[y.Label]
-		left := found.LeftAfter(h.params, took)
+		s := h.system(y.Label)
+		left := s.found.LeftAfter(h.params, s.took)
 		p.Total += left
-		if len(took) > 0 {
-			p.Remaining += time.Duration(left) * took[len(took)-1]
+		if len(s.took) > 0 {
+			p.Remaining += time.Duration(left) * s.took[len(s.took)-1]
 		}
 	}
 	return p
@@ -105,8 +108,12 @@ func (h *saturationSearch) measure(ctx context.Context, label string, point resu
 		return err
 	}
 	h.all = append(h.all, sum)
-	h.systems = saturation.Of(h.all, h.params).Systems
-	h.took[label] = append(h.took[label], time.Since(began))
+	s := h.system(label)
+	s.trials = append(s.trials, sum)
+	if found := saturation.Of(s.trials, h.params).Systems; len(found) > 0 {
+		s.found = found[0]
+	}
+	s.took = append(s.took, time.Since(began))
 	h.printResult(stage.Title, label, &sum)
 	return nil
 }
@@ -131,9 +138,9 @@ func (h *saturationSearch) printResult(head, label string, s *analysis.Summary) 
 	if p99 := float64(s.Response.P99); !math.IsNaN(p99) && !math.IsInf(p99, 1) {
 		text += ", p99 " + humanize.Millis(p99)
 	}
-	found := h.found(label)
+	y := h.system(label)
 	if s.Facts.Rate > 0 {
-		j := found.Open[len(found.Open)-1]
+		j := y.found.Open[len(y.found.Open)-1]
 		text += ": " + string(j.Outcome)
 		if j.Why != "" {
 			text += " (" + j.Why + ")"
@@ -143,8 +150,8 @@ func (h *saturationSearch) printResult(head, label string, s *analysis.Summary) 
 		text += ", verdict unknown"
 	}
 	h.show.Line("%s: %s", head, text)
-	if found.LeftAfter(h.params, h.took[label]) == 0 {
-		h.show.Line("%s: knee %s", label, found.Knee)
+	if y.found.LeftAfter(h.params, y.took) == 0 {
+		h.show.Line("%s: knee %s", label, y.found.Knee)
 	}
 }
 
@@ -175,7 +182,7 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Sc
 	}
 	defer held.Release()
 	held.target = target
-	h := &saturationSearch{dir: run.Dir(), scenario: s, params: p, try: held.runAlone, show: show, took: map[string][]time.Duration{}}
+	h := &saturationSearch{dir: run.Dir(), scenario: s, params: p, try: held.runAlone, show: show, systems: map[string]*systemSearch{}}
 	err = h.run(ctx)
 	show.Close()
 	if len(h.all) == 0 && undo() {

@@ -70,7 +70,7 @@ func newSearch(t *testing.T, try func(assembly.Trial) (analysis.Summary, error),
 	}
 	var said bytes.Buffer
 	return &saturationSearch{
-		dir: run.Dir(), scenario: s, params: p, show: console.NewDisplay(&said, false), took: map[string][]time.Duration{},
+		dir: run.Dir(), scenario: s, params: p, show: console.NewDisplay(&said, false), systems: map[string]*systemSearch{},
 		try: func(_ context.Context, _ string, p assembly.Trial, _ *console.TrialProgress) (analysis.Summary, error) {
 			return try(p)
 		},
@@ -154,7 +154,7 @@ func TestSearchInterrupted(t *testing.T) {
 		}
 		messages.Error(t, name, err)
 	}
-	if k := h.found("single").Knee; k.State != saturation.Unfinished {
+	if k := h.system("single").found.Knee; k.State != saturation.Unfinished {
 		t.Errorf("the knee is %+v", k)
 	}
 	messages.Check(t, "summary", out.String())
