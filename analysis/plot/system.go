@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // A System holds the trials of one system under test, in their original order.
@@ -37,13 +38,7 @@ func mergeCell[T any](list *[]T, cell System, name string, of func(*T) *System) 
 }
 
 // BaseName returns a trial's system label without the values that a matrix added.
-func BaseName(t *analysis.Summary) string {
-	var axes []string
-	for _, v := range t.Facts.Variant {
-		axes = append(axes, v.Name)
-	}
-	return analysis.LabelWithout(&t.Facts, axes...)
-}
+func BaseName(t *analysis.Summary) string { return view.BaseName(&t.Facts) }
 
 // hueOf returns the position of a trial's system among the run's systems, by first appearance.
 func hueOf(all []analysis.Summary, t *analysis.Summary) int {

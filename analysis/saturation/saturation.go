@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/cpunoise"
 	"nines/analysis/stats"
 	"nines/results"
 )
@@ -168,8 +169,7 @@ func noiseOf(f *results.Facts) float64 {
 		return 0
 	}
 	m := f.Usage.Machine
-	available := f.Duration.Seconds() * float64(max(1, m.Cores))
-	return min(1, max(0, (m.Others+m.Steal).Seconds()/available))
+	return min(1, max(0, cpunoise.Share(m, m.Others+m.Steal, f.Duration)))
 }
 
 func peak(points []Closed) (x float64, sessions int) {

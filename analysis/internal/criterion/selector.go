@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/analysis"
+	"nines/analysis/internal/view"
 	"nines/results"
 )
 
@@ -59,11 +59,7 @@ func withoutSpaces(s string) string { return strings.Join(strings.Fields(s), "")
 type labels []results.Variable
 
 func labelsOf(f *results.Facts) labels {
-	var axes []string
-	for _, v := range f.Variant {
-		axes = append(axes, v.Name)
-	}
-	return append(labels{{Name: systemName, Value: analysis.LabelWithout(f, axes...)}}, f.Variant...)
+	return append(labels{{Name: systemName, Value: view.BaseName(f)}}, f.Variant...)
 }
 
 func (l labels) withoutFault() labels {

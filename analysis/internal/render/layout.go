@@ -112,7 +112,10 @@ func (t Terminal) shortestTable(table *section.Table, g Grid, notes []string) []
 	for _, c := range layoutColumns(table, g) {
 		needed += max(c.main+c.tail, c.unbreakable()) + gutter
 	}
-	if lines := t.table(&flat, g, notes); needed <= t.width() && len(lines) < len(grouped) {
+	if needed > t.width() {
+		return grouped
+	}
+	if lines := t.table(&flat, g, notes); len(lines) < len(grouped) {
 		return lines
 	}
 	return grouped

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
@@ -49,7 +50,7 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 			remedies = appendNew(remedies, remedy)
 		}
 	}
-	if noise := medianNoise(r); noise > notableNoise {
+	if noise := medianNoise(r); noise > cpunoise.MaxOthers {
 		remedies = append(remedies, fmt.Sprintf("Other processes and the hypervisor took %.0f%% of the CPU time, which widens the ranges. "+
 			"An idle machine can have higher knees.", 100*noise))
 	}
@@ -63,9 +64,6 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 	s.Headline = append([]Message{headline}, consistency(run)...)
 	return s
 }
-
-// notableNoise is the threshold of the validity check "machine noise" for other processes.
-const notableNoise = 0.1
 
 // medianNoise returns the fraction of the CPU time that the machine withheld in a typical trial, or NaN.
 func medianNoise(r saturation.Report) float64 {
@@ -88,24 +86,9 @@ func kneeWarning(y saturation.System, p results.Search, run *view.Run) (warning 
 		return Message{Severity: view.Failure, Label: "No knee", Text: y.Name + " had a consistency violation."}, ""
 	case k.State == saturation.None && last.Why != "":
 		warning.Text = withFullStop(fmt.Sprintf("no rate was sustained. At %.0f ops/s, the lowest that was tried, %s", k.Above, last.Why))
-		switch {
-		case k.Limit == saturation.ByGenerator:
-			return warning, remedyForUnfit(last, run)
-		case k.Above > p.MinRate:
-			return warning, "The search ended before it reached its lowest rate. Raise --time-limit."
-		case !math.IsInf(float64(last.P99), 1) && float64(last.P99) > 1000*p.SLO.Seconds():
-			return warning, "To allow a higher latency, raise --slo-p99."
-		}
-		return warning, ""
+		return warning, remedyForNoKnee(k, last, p, run)
 	case k.Limit == saturation.ByGenerator && k.State != saturation.Unfinished:
-		result := "unknown"
-		if k.Found() {
-			result = "may be much higher"
-		}
-		if k.Unverified {
-			result = "unverified, and " + result
-		}
-		warning.Text = fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", result, k.Above)
+		warning.Text = fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", kneeDoubt(k), k.Above)
 		warning.Detail = sentence(last.Why)
 		return warning, remedyForUnfit(last, run)
 	case k.State == saturation.Unfinished && k.Found():
@@ -117,6 +100,18 @@ func kneeWarning(y saturation.System, p results.Search, run *view.Run) (warning 
 	return warning, remedy
 }
 
+// kneeDoubt says what is known about a knee if the load generator limited the search.
+func kneeDoubt(k saturation.Knee) string {
+	doubt := "unknown"
+	if k.Found() {
+		doubt = "may be much higher"
+	}
+	if k.Unverified {
+		return "unverified, and " + doubt
+	}
+	return doubt
+}
+
 // lastMissAt returns the last trial at a rate that did not sustain it.
 func lastMissAt(y saturation.System, rate float64) (last saturation.Open) {
 	for _, o := range y.Open {
@@ -125,6 +120,18 @@ func lastMissAt(y saturation.System, rate float64) (last saturation.Open) {
 		}
 	}
 	return last
+}
+
+func remedyForNoKnee(k saturation.Knee, last saturation.Open, p results.Search, run *view.Run) string {
+	switch {
+	case k.Limit == saturation.ByGenerator:
+		return remedyForUnfit(last, run)
+	case k.Above > p.MinRate:
+		return "The search ended before it reached its lowest rate. Raise --time-limit."
+	case !math.IsInf(float64(last.P99), 1) && float64(last.P99) > 1000*p.SLO.Seconds():
+		return "To allow a higher latency, raise --slo-p99."
+	}
+	return ""
 }
 
 func remedyForUnfit(o saturation.Open, run *view.Run) string {

@@ -69,16 +69,21 @@ func describeLeftDown(t *analysis.Summary) string {
 		}
 		return text
 	}
-	var down []string
-	for _, s := range f.Statuses {
-		if !s.Up {
-			down = append(down, s.Node)
-		}
-	}
+	down := downAtEnd(f)
 	if len(down) == 0 || f.Notes[results.NoteConverged] == "" || withAnomaly(t, analysis.AnomalyNotConverged) != nil {
 		return ""
 	}
 	return humanize.All(down) + " had not come back when the trial ended"
+}
+
+// downAtEnd returns the nodes that were not up when the trial last polled their status.
+func downAtEnd(f *results.Facts) (nodes []string) {
+	for _, s := range f.Statuses {
+		if !s.Up {
+			nodes = append(nodes, s.Node)
+		}
+	}
+	return nodes
 }
 
 // silentNodes returns the nodes whose probes still failed at the end of the load, while those of others

@@ -52,12 +52,7 @@ func unprovenLoss(s *view.System) []Message {
 // missingEvidence says why the fate of some writes is unknown, and which event would end that. until is ""
 // if waiting does not help.
 func missingEvidence(f *results.Facts) (why, until string) {
-	var down []string
-	for _, s := range f.Statuses {
-		if !s.Up {
-			down = append(down, s.Node)
-		}
-	}
+	down := downAtEnd(f)
 	const downText = "%s did not respond at the end, and may have them"
 	switch m := f.Messages; {
 	case trialkind.Of(f).UsesBroker() && (m == nil || !m.Drained && m.DrainError == ""):

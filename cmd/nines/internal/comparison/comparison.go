@@ -2,7 +2,6 @@
 package comparison
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -191,9 +190,7 @@ func (c *Request) write(result *compare.Comparison, judged []compare.Judgement, 
 }
 
 func printJSON(w io.Writer, result *compare.Comparison, judged []compare.Judgement) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	if err := e.Encode(struct {
+	if err := console.WriteJSON(w, struct {
 		*compare.Comparison
 		Conditions []compare.Judgement `json:"conditions"`
 	}{result, append([]compare.Judgement{}, judged...)}); err != nil {

@@ -212,11 +212,11 @@ func describeOutcome(s *analysis.Summary) string {
 			text += " (longest " + humanize.Millis(float64(s.Gaps.Max)) + ")"
 		}
 	}
-	return text + FailedChecks(s)
+	return text + failedChecks(s)
 }
 
-// FailedChecks names the validity checks that a trial failed, as a suffix for a line, or returns "".
-func FailedChecks(s *analysis.Summary) string {
+// failedChecks names the validity checks that a trial failed, as a suffix for a line, or returns "".
+func failedChecks(s *analysis.Summary) string {
 	var failed []string
 	for _, g := range s.Gates {
 		if !g.Pass {
