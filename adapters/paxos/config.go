@@ -6,6 +6,7 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/base/humanize"
 )
 
 // Reads selects how a node serves reads.
@@ -69,8 +70,9 @@ func (c Config) Validate(nodes int) error {
 		}
 	}
 	if q.Phase1+q.Phase2 <= nodes {
-		return fmt.Errorf("quorums: %d nodes in phase 1 and %d in phase 2 need not share one of %d, so a new leader could miss what was chosen: their sum must be at least %d",
-			q.Phase1, q.Phase2, nodes, nodes+1)
+		return fmt.Errorf("quorums: %s in phase 1 and %d in phase 2 need not share one of %d, "+
+			"so a new leader could miss what was chosen: their sum must be at least %d",
+			humanize.Count(q.Phase1, "node"), q.Phase2, nodes, nodes+1)
 	}
 	return nil
 }

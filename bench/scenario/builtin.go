@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"syscall"
 
 	yaml "go.yaml.in/yaml/v4"
 
@@ -87,6 +88,8 @@ func Open(arg string) (file string, data []byte, err error) {
 		return "stdin.yaml", data, nil
 	case err == nil:
 		return arg, data, nil
+	case errors.Is(err, syscall.EISDIR):
+		return "", nil, fmt.Errorf("%s is a directory: want a scenario file, or the name of a built-in scenario", arg)
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", nil, fmt.Errorf("read the scenario: %w", err)
 	}
