@@ -12,6 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/sleep"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 )
@@ -234,10 +235,8 @@ func (c *Running) throughAnyNode(ctx context.Context, try func(context.Context, 
 		if denied != nil {
 			return denied
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, Age) {
 			return err
-		case <-time.After(Age):
 		}
 	}
 }

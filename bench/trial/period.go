@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/eventloop"
+	"nines/internal/base/sleep"
 )
 
 // A period is the measured period. It can be shortened while it runs, when the last episode is over or
@@ -38,14 +39,7 @@ func (p *period) end(at time.Duration) (first bool) {
 func (p *period) length() time.Duration { return time.Duration(p.until.Load()) }
 
 func (t *trial) sleepUntil(ctx context.Context, at time.Duration) bool {
-	timer := time.NewTimer(time.Until(t.base.Add(at)))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return sleep.For(ctx, time.Until(t.base.Add(at)))
 }
 
 // endWithPeriod makes all streams of a load end with the period.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/load/readback"
 	"nines/results"
 )
@@ -146,7 +147,7 @@ func (t *trial) readAt(ctx context.Context, nodes []int, dialer bench.Dialer, li
 	unread := &unreadKeys{to: t.Recorder}
 	err := t.sweep(bounded, bench.Final, t.Sources.Final, t.base, unread, pick, dialer)
 	// Nodes can look settled just after healing, while the effects of a fault still make reads time out.
-	for pause := time.Second; err == nil && converged && len(unread.keys) > 0 && pause < t.Settle/2 && readback.Sleep(bounded, pause); pause *= 2 {
+	for pause := time.Second; err == nil && converged && len(unread.keys) > 0 && pause < t.Settle/2 && sleep.For(bounded, pause); pause *= 2 {
 		err = t.sweep(bounded, bench.Final, unread.again(t.Sources.Final), t.base, unread, pick, dialer)
 	}
 	switch {
@@ -260,7 +261,7 @@ func (c *retryingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, err
 	const pause = 200 * time.Millisecond
 	for {
 		reply, err := c.Client.Do(ctx, op)
-		if err == nil || errors.Is(err, bench.ErrFatal) || !readback.Sleep(ctx, pause) {
+		if err == nil || errors.Is(err, bench.ErrFatal) || !sleep.For(ctx, pause) {
 			return reply, err
 		}
 		next, dialErr := c.dial(ctx) // a session must not be used after an unknown outcome

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/load/readback"
 	"nines/results"
 )
@@ -46,7 +47,7 @@ func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.I
 			}
 		}
 		persists := attempt > 1 && !outdated && (!converged || time.Since(began) >= t.Settle)
-		if same || persists || !readback.Sleep(ctx, pause) {
+		if same || persists || !sleep.For(ctx, pause) {
 			return r, after
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/adapters/internal/jsonlines"
 	"nines/adapters/link"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // A node is the state of a Maelstrom node that survives restarts. It implements [jsonlines.Peer].
@@ -120,10 +121,8 @@ func (n *node) Call(ctx context.Context, r jsonlines.Request) (response *jsonlin
 		err = errDown
 	}
 	for err != nil && n.silent.Load() > 0 { // a machine that is down does not refuse requests
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 10*time.Millisecond) {
 			return nil, context.Cause(ctx)
-		case <-time.After(10 * time.Millisecond):
 		}
 	}
 	return response, err

@@ -13,6 +13,7 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // Maelstrom requires no particular node to serve, so followers may refuse or ignore every request, and
@@ -140,7 +141,7 @@ func (c *Client) awaitNode(ctx context.Context, node string) (last error) {
 		case last == nil || ctx.Err() == nil:
 			last = err
 		}
-		if !pause(ctx) {
+		if !sleep.For(ctx, retryPause) {
 			return last
 		}
 	}
@@ -155,16 +156,6 @@ func attempt(ctx context.Context, s bench.Client, op *bench.Op, timeout time.Dur
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, errNoResponse)
 	defer cancel()
 	return s.Do(ctx, op)
-}
-
-// pause reports whether ctx is still active after the pause between two attempts.
-func pause(ctx context.Context) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(retryPause):
-		return true
-	}
 }
 
 // workloadHint names the likely cause if a node does not understand its first request.
@@ -207,7 +198,7 @@ func (s *anyNodeSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, err
 	for tries := 1; ; tries++ {
 		s.route = bench.Route{Node: net.server(mayWrite(op), s.route.Node), Tries: uint8(min(tries, 255))}
 		r, err := attempt(ctx, s.client.session(net.names[s.route.Node], s.id), op, timeout)
-		if err == nil || errors.Is(err, bench.ErrFatal) || !pause(ctx) {
+		if err == nil || errors.Is(err, bench.ErrFatal) || !sleep.For(ctx, retryPause) {
 			return r, err
 		}
 		if op.Kind == bench.Write && !errors.Is(err, bench.ErrRejected) {

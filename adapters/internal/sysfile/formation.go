@@ -15,6 +15,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
 )
 
 // Startup returns whether the nodes start one at a time, the startup timeout, and the hint for
@@ -252,10 +253,8 @@ func retry(ctx context.Context, interval time.Duration, try func(context.Context
 		case took > time.Second:
 			last = fmt.Errorf("%w; the next attempt was still running after %s", last, humanize.Took(took))
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, cmp.Or(interval, retryInterval)) {
 			return last
-		case <-time.After(cmp.Or(interval, retryInterval)):
 		}
 	}
 }

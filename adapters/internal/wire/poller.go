@@ -9,6 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // A Poller requests the status of nodes in the background. A client whose sessions follow the primary needs
@@ -48,10 +49,7 @@ func (p *Poller) Add(at host.Place) {
 			ctx, cancel := context.WithTimeout(p.ctx, pollTimeout)
 			_, _ = p.status(ctx, at) // the client records the result itself
 			cancel()
-			select {
-			case <-p.ctx.Done():
-			case <-time.After(pollInterval):
-			}
+			sleep.For(p.ctx, pollInterval)
 		}
 	})
 }

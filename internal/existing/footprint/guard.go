@@ -7,6 +7,8 @@ import (
 	"math"
 	"sync"
 	"time"
+
+	"nines/internal/base/sleep"
 )
 
 // Usage is a node's storage usage.
@@ -186,12 +188,7 @@ type reading struct {
 }
 
 func (g *Guard) poll(ctx context.Context, n *guardedNode, readings chan<- reading) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(max(n.interval(), g.Spacing)):
-		}
+	for sleep.For(ctx, max(n.interval(), g.Spacing)) {
 		if ok, err := g.check(ctx, n); ok {
 			select {
 			case <-ctx.Done():

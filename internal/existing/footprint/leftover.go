@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"nines/internal/base/sleep"
 )
 
 // Data is what one watch or trial has stored in a cluster.
@@ -27,10 +29,8 @@ func Leftovers(ctx context.Context, list func(context.Context) ([]Data, error), 
 		return nil, before, err
 	}
 	onWait()
-	select {
-	case <-ctx.Done():
+	if !sleep.For(ctx, quiet) {
 		return nil, nil, ctx.Err()
-	case <-time.After(quiet):
 	}
 	after, err := list(ctx)
 	if err != nil {

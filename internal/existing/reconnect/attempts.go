@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"nines/internal/base/sleep"
 	"nines/results"
 )
 
@@ -65,7 +66,7 @@ func (m *Monitor) probeLoop(n *node) {
 			case conn == nil, !current:
 			case err != nil && !readOnly:
 				m.release(n, conn, err)
-			case m.isFailing(n) && sleep(ctx, grace):
+			case m.isFailing(n) && sleep.For(ctx, grace):
 				m.replace(n, a, conn, readOnly)
 			}
 		})

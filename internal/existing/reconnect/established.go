@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/results"
 )
 
@@ -233,7 +234,7 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 		m.incidents = append(m.incidents, stale)
 	}
 	m.mu.Unlock()
-	for old.inFlight.Load() > 0 && sleep(ctx, hurriedInterval) {
+	for old.inFlight.Load() > 0 && sleep.For(ctx, hurriedInterval) {
 	}
 }
 
@@ -244,19 +245,9 @@ func (m *Monitor) awaitRecovery(ctx context.Context, n *node, conn Conn, readOnl
 		if err := conn.Probe(ctx); err == nil || readOnly && errors.Is(err, ErrReadOnly) {
 			return true
 		}
-		if !sleep(ctx, m.hurried()-m.cfg.Spacing) {
+		if !sleep.For(ctx, m.hurried()-m.cfg.Spacing) {
 			break
 		}
 	}
 	return false
-}
-
-// sleep waits for d, and reports false if ctx ended first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/results"
 )
 
@@ -110,7 +111,7 @@ func hang(ctx context.Context) error {
 
 func takes(d time.Duration) func(context.Context) error {
 	return func(ctx context.Context) error {
-		sleep(ctx, d)
+		sleep.For(ctx, d)
 		return ctx.Err()
 	}
 }

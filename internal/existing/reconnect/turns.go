@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"nines/internal/base/sleep"
 )
 
 // awaitTurn waits until the monitor may send a request of its own to a node, and reports false if ctx ended
@@ -20,13 +22,13 @@ func (m *Monitor) awaitTurn(ctx context.Context, n *node) bool {
 	turn := first + (max(now, n.lastTurn)-first+spacing)/spacing*spacing
 	n.lastTurn = turn
 	m.mu.Unlock()
-	return sleep(ctx, turn-now)
+	return sleep.For(ctx, turn-now)
 }
 
 // awaitCheck waits until it is time to check whether a new connection to a node is due.
 func (m *Monitor) awaitCheck(ctx context.Context, n *node) bool {
 	if m.cfg.Spacing == 0 {
-		return sleep(ctx, tick)
+		return sleep.For(ctx, tick)
 	}
 	return m.awaitTurn(ctx, n)
 }

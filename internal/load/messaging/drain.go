@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
 	"nines/results"
 )
 
@@ -60,7 +61,7 @@ func (c *Consumers) drain(ctx context.Context, probes bench.Source, wait time.Du
 		node  int
 		why   = errors.New("it was stopped")
 	)
-	for ; ctx.Err() == nil && c.err() == nil; pause(ctx, markerInterval) {
+	for ; ctx.Err() == nil && c.err() == nil; sleep.For(ctx, markerInterval) {
 		c.flush()
 		err := c.sendMarker(ctx, probes, node)
 		c.mu.Lock()
@@ -118,7 +119,7 @@ func (c *Consumers) held(ctx context.Context, node int) (what string, err error)
 		return "", errors.ErrUnsupported
 	}
 	// The last acknowledgements, and the end of the consumers, take a moment to reach the queue.
-	for what, err = holder.Held(ctx); err == nil && what != "" && pause(ctx, markerInterval); {
+	for what, err = holder.Held(ctx); err == nil && what != "" && sleep.For(ctx, markerInterval); {
 		if again, err := holder.Held(ctx); err == nil {
 			what = again
 		}

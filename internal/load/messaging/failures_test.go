@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // A refusingBroker confirms messages and delivers none. The named nodes refuse consumers.
@@ -29,7 +30,7 @@ func (b refusingBroker) Dial(_ context.Context, node string, _ uint64) (bench.Cl
 
 func (refusingBroker) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	if op.Kind == bench.Receive {
-		pause(ctx, Poll)
+		sleep.For(ctx, Poll)
 	}
 	return bench.Reply{}, nil
 }

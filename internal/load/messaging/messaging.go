@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // Untracked is the ID of the messages that only test a connection. No workload uses it, and consumers do not
@@ -76,7 +77,7 @@ func (c *Consumers) Start(ctx context.Context, cluster bench.Cluster, base time.
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	c.cluster, c.base, c.sessions, c.to = cluster, base, sessions, to
 	c.running.Go(func() {
-		for pause(c.ctx, 100*time.Millisecond) {
+		for sleep.For(c.ctx, 100*time.Millisecond) {
 			c.flush()
 		}
 	})
@@ -142,7 +143,7 @@ func (c *Consumers) startConsumers() {
 					return
 				}
 				c.failures.observe(node, len(c.cluster.Nodes()), err)
-				if !pause(c.ctx, 100*time.Millisecond) {
+				if !sleep.For(c.ctx, 100*time.Millisecond) {
 					return
 				}
 			}
@@ -186,14 +187,4 @@ func (c *Consumers) received(s bench.Sample) {
 		c.progress = time.Now()
 	}
 	delete(c.pending, s.Result)
-}
-
-// pause reports whether d passed before ctx was done.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

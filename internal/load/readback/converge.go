@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // stableTime is how long the data must stay the same. Replicas that apply writes late may agree on old data.
@@ -32,7 +33,7 @@ func (r *Reader) converge(ctx context.Context) (nodes []int) {
 	if errors.Is(earlier.Err, errDown) || errors.Is(earlier.Err, bench.ErrFatal) {
 		return r.up()
 	}
-	for round := 1; Sleep(ctx, stableTime); round++ {
+	for round := 1; sleep.For(ctx, stableTime); round++ {
 		scans := r.scan(ctx, f.Nodes, seed)
 		compared := Compare(f.Nodes, scans, -1)
 		reference := Scan{Err: errDown}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -68,7 +69,7 @@ func (r *Reader) awaitLeader(ctx context.Context) (name string, current bool) {
 	const poll = 10 * time.Millisecond
 	for began := time.Now(); ; r.alive() {
 		name, current = r.leader()
-		if current || time.Since(began) >= r.Timeout || !Sleep(ctx, poll) {
+		if current || time.Since(began) >= r.Timeout || !sleep.For(ctx, poll) {
 			return name, current
 		}
 	}
@@ -137,15 +138,5 @@ func (r *Reader) reference(compared *results.Replicas) (nodes []int) {
 func (r *Reader) alive() {
 	if r.Alive != nil {
 		r.Alive()
-	}
-}
-
-// Sleep reports whether d passed before ctx was done.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }

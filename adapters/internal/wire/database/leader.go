@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/load/readback"
+	"nines/internal/base/sleep"
 )
 
 // DialLeader opens a session for the final reads. If several nodes accept writes, the leader is only nominal and
@@ -33,7 +33,7 @@ func (s *Existing) DialLeader(ctx context.Context, at host.Place, keys string) (
 			if err == nil && op.Kind == bench.Read {
 				err = confirm(ctx, peers, op, r.Value)
 			}
-			if !errors.Is(err, errPrimariesDiffer) || !readback.Sleep(ctx, pause) {
+			if !errors.Is(err, errPrimariesDiffer) || !sleep.For(ctx, pause) {
 				return r, err
 			}
 		}

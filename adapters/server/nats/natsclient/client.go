@@ -20,6 +20,7 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/route"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // bucket is the name of the bucket that holds all keys.
@@ -167,10 +168,8 @@ func retry(ctx context.Context, do func(context.Context) error) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, retryInterval) {
 			return errors.Join(err, context.Cause(ctx))
-		case <-time.After(retryInterval):
 		}
 	}
 }

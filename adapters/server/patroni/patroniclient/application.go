@@ -20,6 +20,7 @@ import (
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/route"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // Open implements [server.Opener]. It waits until the standbys are ready, starts the route's proxies,
@@ -93,10 +94,8 @@ func waitForPrimary(ctx context.Context, at *url.URL, enough int) error {
 			continue
 		}
 		n = -1
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("it does not forward to the primary: %w", errors.Join(context.Cause(ctx), err))
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 	return nil
@@ -109,10 +108,8 @@ func (s *Server) waitUntilFormed(ctx context.Context, all []host.Place) error {
 		if lack == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("%w: %w", lack, context.Cause(ctx))
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/route"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // Open implements [nines/adapters/server.Opener]. With the routes Hosts and HAProxy, the application has
@@ -77,10 +78,8 @@ func (s *Server) proxy(ctx context.Context, all []host.Place, w *host.World) (at
 			continue
 		}
 		n = -1
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return "", fmt.Errorf("haproxy does not forward to the master: %w", errors.Join(context.Cause(ctx), err))
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 	return free[0], nil
@@ -141,10 +140,8 @@ func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) 
 		if op.Kind == bench.Read || !isRefusal(err) || retries == o.MaxRetries {
 			return reply, err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, o.MinRetryBackoff<<retries) {
 			return reply, err
-		case <-time.After(o.MinRetryBackoff << retries):
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/adapters/server/zookeeper"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // Server is the adapter for ZooKeeper. All sessions with a node share one connection, as they would in
@@ -135,10 +136,8 @@ func (s *Server) Open(ctx context.Context, all []host.Place, _ *host.World) (ben
 			return nil, fmt.Errorf("client of node %s: %w", p.Name, err)
 		}
 		for !c.ready() {
-			select {
-			case <-ctx.Done():
+			if !sleep.For(ctx, 10*time.Millisecond) {
 				return nil, fmt.Errorf("client of node %s: no session: %w", p.Name, context.Cause(ctx))
-			case <-time.After(10 * time.Millisecond):
 			}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
+	"nines/internal/base/sleep"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -77,9 +78,7 @@ func (o *OnDemand) admit(ctx context.Context, j *job) error {
 	}
 	o.meter(time.Now())
 	for load := (*assembly.MachineLoad)(nil); !o.enter(j, load); load = new(o.meter(time.Now())) {
-		select {
-		case <-time.After(admissionInterval):
-		case <-ctx.Done():
+		if !sleep.For(ctx, admissionInterval) {
 			return context.Cause(ctx)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
 )
 
 // A Check tests one system.
@@ -134,18 +135,8 @@ func poll(ctx context.Context, timeout time.Duration, try func() error) error {
 		if err == nil || time.Now().After(end) {
 			return err
 		}
-		if !pause(ctx, 100*time.Millisecond) {
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return ctx.Err()
 		}
-	}
-}
-
-// pause waits for d, and reports whether ctx is still active.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }

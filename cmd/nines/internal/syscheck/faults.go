@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
 )
 
 func (c *Check) leader(ctx context.Context) (string, error) {
@@ -106,7 +107,7 @@ func (c *Check) restart(ctx context.Context) (string, error) {
 		if odd == nil {
 			return fmt.Sprintf("%s is back after %s", c.victim, humanize.Took(time.Since(began))), nil
 		}
-		if time.Now().After(end) || !pause(ctx, time.Second) {
+		if time.Now().After(end) || !sleep.For(ctx, time.Second) {
 			return "", warning("%s served before the crash, and now refuses requests in a way that no other node does: %v", c.victim, odd)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
 )
 
 // receiveAll consumes through the node that accepted the last message, until every confirmed message has
@@ -20,7 +21,7 @@ func (c *Check) receiveAll(ctx context.Context) error {
 		keys[id] = key
 	}
 	var failure error
-	for len(keys) > 0 && pause(ctx, 100*time.Millisecond) {
+	for len(keys) > 0 && sleep.For(ctx, 100*time.Millisecond) {
 		c.sessions++
 		s, err := c.cluster.Dial(ctx, c.writer, c.sessions)
 		for err == nil && len(keys) > 0 && ctx.Err() == nil {
