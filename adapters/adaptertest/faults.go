@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/adapters/host/inproc"
-	"nines/analysis/linear"
 	"nines/bench"
 	"nines/chaos"
 )
@@ -96,11 +95,7 @@ func (c *cluster) runFault(f chaos.Fault) {
 	if led && slices.Contains(after, 0) || slices.Max(after) == 0 {
 		c.t.Errorf("operations that succeeded at each node after it was healed: %v", after)
 	}
-	if c.s.Stale {
-		return
-	}
-	history := append(h.samples, c.readBack(h.base)...)
-	if r := linear.Check(context.Background(), history, linear.Options{}); r.Verdict != linear.OK {
-		c.t.Errorf("%d operations: %v: %s", len(history), r.Verdict, r.Why)
+	if !c.s.Stale {
+		c.wantLinearizable(append(h.samples, c.readBack(h.base)...))
 	}
 }

@@ -29,10 +29,15 @@ func linearizable(t *testing.T, c *cluster) {
 	if c.s.Stale {
 		return
 	}
-	if r := linear.Check(context.Background(), history, linear.Options{}); r.Verdict != linear.OK {
-		t.Errorf("%d operations, %d ok: %v: %s", len(history), ok, r.Verdict, r.Why)
-	}
+	c.wantLinearizable(history)
 	c.converge()
+}
+
+func (c *cluster) wantLinearizable(history []bench.Sample) {
+	c.t.Helper()
+	if r := linear.Check(context.Background(), history, linear.Options{}); r.Verdict != linear.OK {
+		c.t.Errorf("%d operations: %v: %s", len(history), r.Verdict, r.Why)
+	}
 }
 
 // disturb kills and isolates successive leaders or, in a sharded system, each node in turn.

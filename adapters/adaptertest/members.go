@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/analysis/linear"
 	"nines/bench"
 	"nines/chaos"
 )
@@ -56,12 +55,8 @@ func (c *cluster) checkHistory(h *history, enough int) {
 	if ok := h.count(bench.OK); ok < enough/c.s.effort.Thinning {
 		c.t.Errorf("%d operations succeeded: too few for a meaningful test", ok)
 	}
-	if c.s.Stale {
-		return
-	}
-	history := append(h.samples, c.readBack(h.base)...)
-	if r := linear.Check(context.Background(), history, linear.Options{}); r.Verdict != linear.OK {
-		c.t.Errorf("%d operations: %v: %s", len(history), r.Verdict, r.Why)
+	if !c.s.Stale {
+		c.wantLinearizable(append(h.samples, c.readBack(h.base)...))
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/adapters/link"
 	"nines/adapters/replica"
-	"nines/analysis/linear"
 	"nines/bench"
 	"nines/chaos"
 )
@@ -108,11 +107,8 @@ func registers(c *cluster, period time.Duration) (wait func(), check func() (ok 
 		h := end()
 		ok := h.count(bench.OK)
 		history := append(h.samples, c.readBack(h.base)...)
-		if c.s.Stale {
-			return ok
-		}
-		if r := linear.Check(context.Background(), history, linear.Options{}); r.Verdict != linear.OK {
-			c.t.Errorf("%d operations: %v: %s", len(history), r.Verdict, r.Why)
+		if !c.s.Stale {
+			c.wantLinearizable(history)
 		}
 		return ok
 	}

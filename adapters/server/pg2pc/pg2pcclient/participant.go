@@ -44,7 +44,6 @@ func (p *participant) ready(ctx context.Context) error {
 // A branch is the part of a transaction at one participant. It holds a connection until it is finished
 // or prepared.
 type branch struct {
-	at    *participant
 	conn  *pgxpool.Conn
 	keys  []uint64 // the keys that it locks
 	found map[uint64][]byte
@@ -57,7 +56,7 @@ func (p *participant) lock(ctx context.Context, keys []uint64) (*branch, error) 
 	if err != nil {
 		return nil, err
 	}
-	x := &branch{at: p, conn: conn, keys: keys, found: make(map[uint64][]byte)}
+	x := &branch{conn: conn, keys: keys, found: make(map[uint64][]byte)}
 	signed := make([]int64, len(keys)) // PostgreSQL's bigint is signed
 	for i, k := range keys {
 		signed[i] = int64(k)

@@ -24,9 +24,6 @@ type Cluster struct {
 	probers []Prober
 }
 
-// New returns a cluster whose only node has the given name.
-func New(name string, a Prober) *Cluster { return &Cluster{[]string{name}, []Prober{a}} }
-
 // Add adds a node.
 func (c *Cluster) Add(name string, a Prober) {
 	c.names, c.probers = append(c.names, name), append(c.probers, a)

@@ -33,7 +33,9 @@ func probeWithin(t *testing.T, a service.Prober, timeout time.Duration) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
-	c, err := service.New("it", a).Dial(ctx, "it", 1)
+	var cluster service.Cluster
+	cluster.Add("it", a)
+	c, err := cluster.Dial(ctx, "it", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
