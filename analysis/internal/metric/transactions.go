@@ -44,25 +44,29 @@ func transactions() []Metric {
 		}
 	}
 	return []Metric{
-		{
-			ID:         Commits,
-			Unit:       PerSecond,
-			Better:     results.More,
-			Label:      "commits",
-			Group:      impact.Throughput,
-			Tables:     TransactionTable,
-			Column:     true,
-			Definition: "committed transactions per second over the measured period, including those that only read",
-			Trial: func(s *analysis.Summary) Sample {
-				if !Transactional(&s.Facts) {
-					return None()
-				}
-				return Of(s.Throughput)
-			},
-		},
+		commits(),
 		fraction(AbortRate, "aborts", "the system rolled back, such as for a conflict, an overdraft or a missing vote",
 			func(c *analysis.Counts) uint64 { return c.Aborted }),
 		fraction(TxnErrorRate, "other errors", "failed without an abort, such as on a refused connection or a timeout",
 			func(c *analysis.Counts) uint64 { return c.Due - c.OK - c.Aborted }),
+	}
+}
+
+func commits() Metric {
+	return Metric{
+		ID:         Commits,
+		Unit:       PerSecond,
+		Better:     results.More,
+		Label:      "commits",
+		Group:      impact.Throughput,
+		Tables:     TransactionTable,
+		Column:     true,
+		Definition: "committed transactions per second over the measured period, including those that only read",
+		Trial: func(s *analysis.Summary) Sample {
+			if !Transactional(&s.Facts) {
+				return None()
+			}
+			return Of(s.Throughput)
+		},
 	}
 }
