@@ -25,6 +25,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/existing/footprint"
+	"nines/internal/load/sitefault"
 	"nines/results"
 )
 
@@ -118,6 +119,9 @@ const leaderlessCaps = staticClusterCaps &^ chaos.CanLead
 
 // shardedCaps are the faults supported by sharded systems, which have no shared log.
 const shardedCaps = leaderlessCaps &^ chaos.CanAppend
+
+// serverCaps returns the faults of every real server that nines starts, if its host supports them.
+func serverCaps() chaos.Caps { return server.Caps | server.OfMachines | sitefault.All() }
 
 // Systems returns the in-process systems. See [Broken] for the negative controls, and [Servers] for the
 // real servers.

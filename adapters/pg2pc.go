@@ -20,7 +20,7 @@ func pg2pcServer() System {
 	return System{
 		Name:  "pg2pc",
 		About: "Two-phase commit across PostgreSQL shards. Each node runs an independent PostgreSQL server and a nines coordinator with a durable log",
-		Caps:  server.Caps&^chaos.CanLead | server.OfMachines,
+		Caps:  serverCaps() &^ chaos.CanLead,
 		Settings: []Setting{
 			{"binary", "", "Path to postgres or its directory. Defaults to the one on PATH, or else Debian's"},
 		},

@@ -118,7 +118,7 @@ func (s *System) Install() string {
 func fileSystem(f *sysfile.File) System {
 	s := System{
 		Name: f.Name, About: f.Description,
-		Caps:     (server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanRun) &^ f.Lacks(),
+		Caps:     (serverCaps() | chaos.CanTransfer | chaos.CanRun) &^ f.Lacks(),
 		Settings: []Setting{{"binary", "", "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
 		Prepare:  func(settings map[string]string) (Prepared, error) { return prepareFile(f, settings) },
 		Program:  &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand()},

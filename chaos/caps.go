@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,40 +37,68 @@ const (
 	CanClientLink                    // network faults between clients and nodes, through Linker
 	CanCrashProcess                  // SIGKILL of one process of a node, through ProcessCrasher
 	CanCorrupt                       // damage to data files, through Corrupter
+
+	firstUnnamedCap // see withSiteFaults
 )
 
-var capNames = [...]struct {
-	cap  Caps
-	name string
-}{
-	{CanKill, "kill"},
-	{CanLink, "network faults"},
-	{CanLead, "network faults that need a single leader"},
-	{CanDisk, "disk faults"},
-	{CanPoint, "failpoints"},
-	{CanSkew, "clock skew"},
-	{CanDrift, "clock drift"},
-	{CanTransfer, "leadership transfer"},
-	{CanMember, "membership changes"},
-	{CanCrash, "crash"},
-	{CanStop, "graceful shutdown"},
-	{CanPause, "pause"},
-	{CanRun, "custom commands"},
-	{CanDouble, "duplicate messages (TCP hides them from a server)"},
-	{CanAppend, "append-loss (messages must show whether they carry log entries)"},
-	{CanReplace, "pod replacement"},
-	{CanHostDown, "host-down"},
-	{CanClientLink, "network faults on the clients' links"},
-	{CanCrashProcess, "crashing one process of a node"},
-	{CanCorrupt, "file corruption"},
+// A capability describes one bit of [Caps].
+type capability struct {
+	bit        Caps
+	name       string
+	providedBy func(bench.Cluster) bool
+}
+
+// capabilities returns all capabilities, ordered by their bits. The table omits those of site faults,
+// which follow from their declarations.
+func capabilities() []capability {
+	all := []capability{
+		{CanKill, "kill", implements[Killer]},
+		{CanLink, "network faults", implements[Linker]},
+		{CanLead, "network faults that need a single leader", implements[Linker]},
+		{CanDisk, "disk faults", implements[Disker]},
+		{CanPoint, "failpoints", implements[Pointer]},
+		{CanSkew, "clock skew", implements[Clocker]},
+		{CanDrift, "clock drift", implements[Clocker]},
+		{CanTransfer, "leadership transfer", implements[Leaderer]},
+		{CanMember, "membership changes", implements[Memberer]},
+		{CanCrash, "crash", implements[Crasher]},
+		{CanStop, "graceful shutdown", implements[Stopper]},
+		{CanRun, "custom commands", implements[Addresser]},
+		{CanDouble, "duplicate messages (TCP hides them from a server)", implements[Linker]},
+		{CanAppend, "append-loss (messages must show whether they carry log entries)", implements[Linker]},
+		{CanReplace, "pod replacement", implements[Replacer]},
+		{CanHostDown, "host-down", implements[Silencer]},
+		{CanClientLink, "network faults on the clients' links", implements[declaringLinker]},
+		{CanCrashProcess, "crashing one process of a node", implements[ProcessCrasher]},
+		{CanCorrupt, "file corruption", implements[Corrupter]},
+	}
+	for i := range kinds {
+		if k := &kinds[i]; k.onSite != nil {
+			all = append(all, capability{k.Needs, k.Name, k.onSite.providedBy})
+		}
+	}
+	slices.SortFunc(all, func(a, b capability) int { return cmp.Compare(a.bit, b.bit) })
+	return all
+}
+
+func implements[I any](c bench.Cluster) bool {
+	_, ok := c.(I)
+	return ok
+}
+
+// A declaringLinker may provide [CanClientLink]. No method corresponds to that, so the cluster must
+// declare it.
+type declaringLinker interface {
+	Linker
+	Declarer
 }
 
 // String lists the capabilities, such as "kill, disk faults".
 func (c Caps) String() string {
 	var names []string
-	for _, n := range capNames {
-		if c&n.cap != 0 {
-			names = append(names, n.name)
+	for _, can := range capabilities() {
+		if c&can.bit != 0 {
+			names = append(names, can.name)
 		}
 	}
 	if len(names) == 0 {
@@ -121,55 +150,12 @@ func excuse(c bench.Cluster, lacks Caps) error {
 // [Declarer], only those that it also declares are included.
 func CapsOf(c bench.Cluster) Caps {
 	var caps Caps
-	if _, ok := c.(Killer); ok {
-		caps |= CanKill
-	}
-	if _, ok := c.(Linker); ok {
-		caps |= CanLink | CanLead | CanDouble | CanAppend
-	}
-	if _, ok := c.(Disker); ok {
-		caps |= CanDisk
-	}
-	if _, ok := c.(Pointer); ok {
-		caps |= CanPoint
-	}
-	if _, ok := c.(Clocker); ok {
-		caps |= CanSkew | CanDrift
-	}
-	if _, ok := c.(Leaderer); ok {
-		caps |= CanTransfer
-	}
-	if _, ok := c.(Memberer); ok {
-		caps |= CanMember
-	}
-	if _, ok := c.(Crasher); ok {
-		caps |= CanCrash
-	}
-	if _, ok := c.(Stopper); ok {
-		caps |= CanStop
-	}
-	if _, ok := c.(Pauser); ok {
-		caps |= CanPause
-	}
-	if _, ok := c.(Addresser); ok {
-		caps |= CanRun
-	}
-	if _, ok := c.(Replacer); ok {
-		caps |= CanReplace
-	}
-	if _, ok := c.(Silencer); ok {
-		caps |= CanHostDown
-	}
-	if _, ok := c.(ProcessCrasher); ok {
-		caps |= CanCrashProcess
-	}
-	if _, ok := c.(Corrupter); ok {
-		caps |= CanCorrupt
+	for _, can := range capabilities() {
+		if can.providedBy(c) {
+			caps |= can.bit
+		}
 	}
 	if d, ok := c.(Declarer); ok {
-		if caps&CanLink != 0 { // no interface corresponds to CanClientLink, so the cluster must declare it
-			caps |= CanClientLink
-		}
 		caps &= d.Caps()
 	}
 	return caps

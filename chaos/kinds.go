@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"nines/internal/base/faultkind"
 )
 
 // A Kind documents one kind of fault.
@@ -23,24 +25,39 @@ type Param struct {
 	Range string // the accepted values, with their unit
 }
 
-// kind defines how a [Kind] is parsed and injected.
+// kind is the whole declaration of a fault. Other packages derive what they need from [Kinds] and
+// [Kind.Traits], and list no faults themselves.
 type kind struct {
 	Kind
 	shape     shape
-	script    bool       // the fault takes quoted strings instead of targets and an amount
-	rolling   bool       // the fault accepts "rolling" as its target
-	clients   bool       // the fault accepts "clients" as a target
-	graceful  Caps       // capabilities needed with the option graceful; 0 if it has no such option
-	implied   []selector // implicit targets, appended to the written ones
-	measure   measure
+	script    bool          // the fault takes quoted strings instead of targets and an amount
+	rolling   bool          // the fault accepts "rolling" as its target
+	clients   bool          // the fault accepts "clients" as a target
+	graceful  Caps          // capabilities needed with the option graceful; 0 if it has no such option
+	implied   []selector    // implicit targets, appended to the written ones
+	measure   *measure      // nil if the fault takes only targets
 	minAmount time.Duration // smallest accepted duration argument; 0 accepts any positive one
 	// minDuration returns the time that the fault must exceed to reach its second phase. If it is nil,
 	// any duration is accepted.
 	minDuration func(amount) time.Duration
-	// check returns an error if the fault cannot be injected at these nodes of a cluster of n.
+	// check returns an error if the fault cannot be injected at these nodes of a cluster of n. It may
+	// be nil.
 	check  func(f *fault, on [][]int, n int) error
 	inject func(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error)
+	// onSite replaces inject for a fault that acts on each node through one interface. Such a kind gets a
+	// capability of its own if it names none in Needs.
+	onSite anySiteFault
+
+	class  class  // what the analysis assumes about it; make golden copies it to package faultkind
+	search search // how nines explore generates it
+	group  string // set by inGroup
 }
+
+type (
+	class  = faultkind.Class
+	search = faultkind.Search
+	draw   = faultkind.Draw
+)
 
 // shape is the syntax of a kind's targets.
 type shape uint8
@@ -54,33 +71,42 @@ const (
 	noTarget
 )
 
-// measure is the syntax of a kind's arguments other than targets.
-type measure uint8
+// kinds is the table of faults.
+var kinds = withSiteFaults(slices.Concat(
+	inGroup("Process faults", processKinds, signalKinds),
+	inGroup("Network faults", networkKinds),
+	inGroup("Disk faults", diskKinds),
+	inGroup("Clock faults", clockKinds),
+	inGroup("Membership and leadership", memberKinds),
+	inGroup("Kubernetes faults", podKinds),
+	inGroup("Load, commands and annotations", loadKinds, scriptKinds),
+))
 
-const (
-	noAmount           measure = iota
-	duration                   // a duration, such as 20ms
-	durationWithJitter         // a duration with optional jitter, such as 50ms ± 10ms
-	percentage                 // a percentage, such as 20%
-	freeSpace                  // an optional size, such as 64KiB
-	offset                     // a signed duration, such as -200ms
-	offsetAndPeriod            // a clock offset and a period, such as 200ms, 50ms
-	driftRate                  // a signed percentage, such as +20%
-	percentAndDelay            // a percentage and a delay, such as 20%, 10ms
-	bandwidth                  // bytes per second, such as 1MB/s
-	period                     // an optional period, such as 200ms
-	processName                // an optional process name, such as postgresql
-	damage                     // an optional kind of file damage: bitflip or truncate
-	count                      // a number of nodes, such as 2
-)
-
-// optional reports whether a fault may omit this argument.
-func (m measure) optional() bool {
-	return m == freeSpace || m == period || m == processName || m == damage
+// inGroup returns the kinds of the lists with a heading.
+func inGroup(heading string, lists ...[]kind) []kind {
+	all := slices.Concat(lists...)
+	for i := range all {
+		all[i].group = heading
+	}
+	return all
 }
 
-// kinds is the table of faults. It drives the parser, the help text and injection.
-var kinds = slices.Concat(processKinds, signalKinds, networkKinds, diskKinds, clockKinds, memberKinds, podKinds, loadKinds, scriptKinds)
+// withSiteFaults fills in the fields that follow from onSite.
+func withSiteFaults(all []kind) []kind {
+	next := firstUnnamedCap
+	for i := range all {
+		k := &all[i]
+		if k.onSite == nil {
+			continue
+		}
+		k.inject = k.onSite.inject
+		if k.Needs == 0 {
+			k.Needs = next
+			next <<= 1
+		}
+	}
+	return all
+}
 
 // Kinds lists all kinds of faults, in the order of the documentation.
 func Kinds() []Kind {
@@ -88,7 +114,7 @@ func Kinds() []Kind {
 	for _, k := range kinds {
 		list = append(list, k.Kind)
 	}
-	return append(list, failpointKind)
+	return append(list, failpointKind.Kind)
 }
 
 // Names lists the names of all faults, including one-of and each-of.
@@ -100,4 +126,18 @@ func Names() []string {
 	return append(names, oneOfName, eachOfName)
 }
 
-func noCheck(*fault, [][]int, int) error { return nil }
+// Traits returns the rest of the kind's declaration. It is an implementation detail of nines.
+func (k Kind) Traits() faultkind.Traits {
+	declared := kindOf(k.Name)
+	if k.Name == failpointKind.Name {
+		declared = &failpointKind
+	}
+	if declared == nil {
+		return faultkind.Traits{}
+	}
+	t := faultkind.Traits{Group: declared.group, Class: declared.class, Search: declared.search}
+	if declared.onSite != nil {
+		t.ImplementedBy = declared.onSite.implementedBy
+	}
+	return t
+}

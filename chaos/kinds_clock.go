@@ -1,5 +1,7 @@
 package chaos
 
+import "nines/internal/base/faultkind"
+
 // clockKinds are the clock faults. skew and strobe do not affect a node that uses only timers, and drift
 // does not affect one whose timers are independent of the injected clock.
 var clockKinds = []kind{
@@ -10,7 +12,11 @@ var clockKinds = []kind{
 			Params: []Param{{"200ms", "clock offset", "any duration except 0s"}},
 		},
 		measure: offset,
-		check:   noCheck, inject: skewClocks,
+		inject:  skewClocks,
+		search: search{
+			Weight: 1, Role: faultkind.Clock | faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.One(), r.Pick("", "-")+r.Around(0.1, 10).String()) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -22,7 +28,11 @@ var clockKinds = []kind{
 			},
 		},
 		measure: offsetAndPeriod,
-		check:   noCheck, inject: strobeClocks,
+		inject:  strobeClocks,
+		search: search{
+			Weight: 1, Role: faultkind.Clock,
+			Args: func(r *draw) string { return faultkind.Join(r.One(), r.Around(0.1, 10), r.Period()) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -31,6 +41,10 @@ var clockKinds = []kind{
 			Params: []Param{{"-20%", "change in clock rate", "-90% to +900%, except 0%"}},
 		},
 		measure: driftRate,
-		check:   noCheck, inject: driftClocks,
+		inject:  driftClocks,
+		search: search{
+			Weight: 1, Role: faultkind.Clock | faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.One(), r.Pick("-80%", "-30%", "+50%", "+400%")) },
+		},
 	},
 }

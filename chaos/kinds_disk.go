@@ -1,5 +1,7 @@
 package chaos
 
+import "nines/internal/base/faultkind"
+
 const diskFullName = "disk-full"
 
 // diskKinds are the disk faults.
@@ -11,21 +13,28 @@ var diskKinds = []kind{
 			Params: []Param{{"20ms", "added latency", "more than 0s"}},
 		},
 		measure: duration,
-		check:   noCheck, inject: injectSlowDisk(func(a amount) DiskFault { return DiskFault{SyncDelay: a.d} }),
+		inject:  injectSlowDisk(func(a amount) DiskFault { return DiskFault{SyncDelay: a.d} }),
+		search: search{
+			Weight: 4, Role: faultkind.Fsync | faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.Pick("all", r.Some()), r.Around(0.004, 0.5)) },
+		},
 	},
 	{
 		Kind: Kind{
 			Name: "stall", Needs: CanDisk, Usage: []string{"stall(T)"}, Example: "stall(leader)",
 			Does: "Block every fsync until the fault is healed",
 		},
-		check: noCheck, inject: injectSlowDisk(func(amount) DiskFault { return DiskFault{Stall: true} }),
+		inject: injectSlowDisk(func(amount) DiskFault { return DiskFault{Stall: true} }),
+		search: search{Weight: 2, Role: faultkind.Fsync | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
 			Name: "io-error", Needs: CanKill | CanDisk, Usage: []string{"io-error(T)"}, Example: "io-error(follower)",
 			Does: "Fail every disk write with an I/O error. Healing restarts a node that hit an error, as after a power loss",
 		},
-		check: noCheck, inject: injectDiskFailure(func(Target, amount) DiskFault { return DiskFault{Fail: true} }),
+		inject: injectDiskFailure(func(Target, amount) DiskFault { return DiskFault{Fail: true} }),
+		class:  class{Restart: faultkind.AfterPowerLoss},
+		search: search{Weight: 1, Role: faultkind.Disk, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
@@ -34,14 +43,18 @@ var diskKinds = []kind{
 			Params: []Param{{"64KiB", "free space left, by default none", "at least 1B, in B, KiB, MiB or GiB"}},
 		},
 		measure: freeSpace,
-		check:   noCheck, inject: injectDiskFailure(func(_ Target, a amount) DiskFault { return DiskFault{Full: true, Room: a.size} }),
+		inject:  injectDiskFailure(func(_ Target, a amount) DiskFault { return DiskFault{Full: true, Room: a.size} }),
+		class:   class{Restart: faultkind.AfterCrash},
+		search:  search{Weight: 1, Role: faultkind.Disk, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
 			Name: "torn-write", Needs: CanKill | CanDisk, Usage: []string{"torn-write(T)"}, Example: "torn-write(leader)",
 			Does: "Cut the power during an fsync. Part of the write reaches the disk, truncated or corrupted",
 		},
-		check: noCheck, inject: injectDiskFailure(func(t Target, _ amount) DiskFault { return DiskFault{Tear: max(1, t.Rand.Uint64())} }),
+		inject: injectDiskFailure(func(t Target, _ amount) DiskFault { return DiskFault{Tear: max(1, t.Rand.Uint64())} }),
+		class:  class{Restart: faultkind.AfterPowerLoss},
+		search: search{Weight: 2, Role: faultkind.Disk, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
@@ -50,6 +63,11 @@ var diskKinds = []kind{
 			Params: []Param{{truncateWord, "the damage: one flipped bit, which is the default, or a file that is cut short", bitflipWord + " or " + truncateWord}},
 		},
 		measure: damage,
-		check:   noCheck, inject: corruptNodes,
+		inject:  corruptNodes,
+		class:   class{Restart: faultkind.AfterCorruption},
+		search: search{
+			Weight: 4, Role: faultkind.Disk,
+			Args: func(r *draw) string { return faultkind.Join(r.Node(), r.Pick("bitflip", "truncate")) },
+		},
 	},
 }

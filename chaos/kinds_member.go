@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 )
 
@@ -15,6 +16,7 @@ var memberKinds = []kind{
 			Does: "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
 		},
 		check: checkTransferTarget, inject: transferLeader,
+		search: search{Weight: 1, MinNodes: 2, Args: (*draw).Follower},
 	},
 	{
 		Kind: Kind{
@@ -22,6 +24,7 @@ var memberKinds = []kind{
 			Does: "Remove nodes from the membership. They leave one at a time and are stopped. Healing replaces them",
 		},
 		check: checkTwoRemain, inject: removeNodes,
+		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
@@ -29,6 +32,7 @@ var memberKinds = []kind{
 			Does: "Replace nodes with new, empty voters. Healing waits until the new nodes have caught up",
 		},
 		check: checkTwoRemain, inject: replaceNodes,
+		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
@@ -38,6 +42,7 @@ var memberKinds = []kind{
 		},
 		shape: noTarget, measure: count,
 		check: checkSpares, inject: addNodes,
+		search: search{Weight: 1, Role: faultkind.Membership, Args: func(*draw) string { return "1" }},
 	},
 }
 

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"nines/internal/base/faultkind"
 )
 
 // networkKinds are the network faults. A fault with a single target T affects every link that starts or
@@ -21,6 +23,8 @@ var networkKinds = []kind{
 		},
 		clients: true,
 		check:   checkHasLinks(linksTouching), inject: injectLinks(linksTouching, cut),
+		class:  class{Disables: true},
+		search: search{Weight: 6, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
@@ -30,6 +34,12 @@ var networkKinds = []kind{
 		shape:   sides,
 		clients: true,
 		check:   checkDisjoint, inject: injectLinks(linksBetween, cut),
+		search: search{
+			Weight: 4, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent,
+			Args: func(r *draw) string {
+				return r.Pick(r.Minority()+" | rest", "leader | rest", "leader | follower", r.Pair(" | "))
+			},
+		},
 	},
 	{
 		Kind: Kind{
@@ -39,6 +49,7 @@ var networkKinds = []kind{
 		shape:   arrow,
 		clients: true,
 		check:   checkHasLinks(linksFromTo), inject: injectLinks(linksFromTo, cut),
+		search: search{Weight: 3, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Arrow},
 	},
 	{
 		Kind: Kind{
@@ -47,6 +58,7 @@ var networkKinds = []kind{
 		},
 		shape: meshes,
 		check: checkHasLinks(linksOutsideGroups), inject: injectPattern(meshPattern),
+		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Mesh},
 	},
 	{
 		Kind: Kind{
@@ -54,6 +66,7 @@ var networkKinds = []kind{
 			Does: "Split the cluster into two random halves that only T connects",
 		},
 		check: checkBridge, inject: injectPattern(bridgePattern),
+		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
@@ -62,6 +75,10 @@ var networkKinds = []kind{
 		},
 		shape: noTarget,
 		check: checkMinNodes(4, "to cut a link and leave each a majority"), inject: injectPattern(ringPattern),
+		search: search{
+			Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent,
+			Args: func(*draw) string { return "" },
+		},
 	},
 	{
 		Kind: Kind{
@@ -71,6 +88,7 @@ var networkKinds = []kind{
 		},
 		implied: []selector{{role: leader}},
 		check:   checkHub, inject: injectPattern(starPattern),
+		search: search{Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
 	},
 	{
 		Kind: Kind{
@@ -83,6 +101,10 @@ var networkKinds = []kind{
 		implied: []selector{{role: leader}}, measure: duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHub, inject: injectPhases(constrainedPhases),
+		search: search{
+			Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent,
+			Args: func(r *draw) string { return faultkind.Join("follower", min(r.Length/2, r.Around(0.1, 2))) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -92,6 +114,7 @@ var networkKinds = []kind{
 		},
 		implied: []selector{{role: leader}},
 		check:   checkChain, inject: injectPattern(chainPattern),
+		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
 	},
 	{
 		Kind: Kind{
@@ -105,6 +128,13 @@ var networkKinds = []kind{
 		shape: targetOrArrow, measure: durationWithJitter,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Delay: a.d, Jitter: a.jitter} }),
+		search: search{
+			Weight: 6, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string {
+				d := r.PickTime(r.Around(0.01, 0.2), r.Around(0.2, 1.5))
+				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, faultkind.Round(time.Duration(r.Float64()*float64(d)))))
+			},
+		},
 	},
 	{
 		Kind: Kind{
@@ -115,6 +145,10 @@ var networkKinds = []kind{
 		shape: targetOrArrow, measure: percentage,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Loss: a.percent / 100} }),
+		search: search{
+			Weight: 2, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Percent()) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -123,6 +157,7 @@ var networkKinds = []kind{
 		},
 		shape: targetOrArrow,
 		check: checkHasLinks(linksInto), inject: injectLinks(linksInto, func(amount) LinkFault { return LinkFault{Appends: true} }),
+		search: search{Weight: 2, MinNodes: 2, Args: (*draw).One},
 	},
 	{
 		Kind: Kind{
@@ -132,6 +167,10 @@ var networkKinds = []kind{
 		},
 		shape: targetOrArrow, measure: percentage,
 		check: checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Duplicate: a.percent / 100} }),
+		search: search{
+			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Percent()) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -145,6 +184,10 @@ var networkKinds = []kind{
 		shape: targetOrArrow, measure: percentAndDelay,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Reorder: a.percent / 100, Late: a.d} }),
+		search: search{
+			Weight: 2, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Percent(), r.Around(0.01, 3)) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -155,6 +198,10 @@ var networkKinds = []kind{
 		shape: targetOrArrow, measure: bandwidth,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Rate: a.rate} }),
+		search: search{
+			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string { return fmt.Sprintf("%s, %dkB/s", r.Links(), r.Between(1, 500)) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -169,6 +216,13 @@ var networkKinds = []kind{
 		minDuration: firstChange, minAmount: minPhase,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(flakyPhases),
+		search: search{
+			Weight: 2, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string {
+				d := r.Period()
+				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, faultkind.Round(d/2)))
+			},
+		},
 	},
 	{
 		Kind: Kind{
@@ -180,6 +234,10 @@ var networkKinds = []kind{
 		measure:     duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHasLinks(linksTouching), inject: injectPhases(swizzlePhases),
+		search: search{
+			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join("all", r.Period()) },
+		},
 	},
 	{
 		Kind: Kind{
@@ -191,6 +249,10 @@ var networkKinds = []kind{
 		minDuration: firstChange, minAmount: minPhase,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(resetPhases),
+		search: search{
+			Weight: 1, MinNodes: 2,
+			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Period()) },
+		},
 	},
 }
 

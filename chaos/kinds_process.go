@@ -1,6 +1,10 @@
 package chaos
 
-import "time"
+import (
+	"time"
+
+	"nines/internal/base/faultkind"
+)
 
 const (
 	killName     = "kill"
@@ -15,7 +19,9 @@ var processKinds = []kind{
 			Name: killName, Needs: CanKill, Usage: []string{"kill(T)"}, Example: "kill(leader)",
 			Does: "Simulate a power loss: writes that were not fsynced are dropped. The node stops immediately, and its connections close. For kill -9, use crash. For a machine that loses power, use host-down(T) + kill(T)",
 		},
-		check: noCheck, inject: killNodes,
+		inject: killNodes,
+		class:  class{Restart: faultkind.AfterPowerLoss, Disables: true},
+		search: search{Weight: 6, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
@@ -23,7 +29,9 @@ var processKinds = []kind{
 			Does: "Simulate a failed machine: its processes die and its address is silent. Peers and clients get no FIN or RST, so they have to wait for their timeouts. " +
 				"Writes that were not fsynced survive, unless the same fault also kills the node, as in host-down(leader) + kill(leader)",
 		},
-		check: noCheck, inject: hostDown,
+		inject: hostDown,
+		class:  class{Restart: faultkind.AfterCrash, Disables: true},
+		search: search{Weight: 2, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
@@ -33,7 +41,9 @@ var processKinds = []kind{
 			Params: []Param{{"1s", "how long each node stays down; by default it starts again immediately", "more than 0s"}},
 		},
 		rolling: true, graceful: CanStop, measure: period,
-		check: noCheck, inject: restartNodes,
+		inject: restartNodes,
+		class:  class{Restart: faultkind.AfterPowerLoss},
+		search: search{Weight: 2, Role: faultkind.Process, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
@@ -42,6 +52,11 @@ var processKinds = []kind{
 			Params: []Param{{"500ms", "uptime before each kill", "at least 1ms"}},
 		},
 		measure: duration, minAmount: time.Millisecond,
-		check: noCheck, inject: crashLoop,
+		inject: crashLoop,
+		class:  class{Restart: faultkind.AfterPowerLoss},
+		search: search{
+			Weight: 4, Role: faultkind.Process | faultkind.Sustained,
+			Args: func(r *draw) string { return faultkind.Join(r.Some(), r.Period()) },
+		},
 	},
 }

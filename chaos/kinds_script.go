@@ -1,5 +1,7 @@
 package chaos
 
+import "nines/internal/base/faultkind"
+
 // scriptKinds are the user-defined faults, which take quoted strings.
 var scriptKinds = []kind{
 	{
@@ -15,7 +17,8 @@ var scriptKinds = []kind{
 				{"1m", "timeout of each command, by default 1m", "more than 0s"},
 			},
 		},
-		script: true, shape: noTarget, check: noCheck, inject: runCommand,
+		script: true, shape: noTarget, inject: runCommand,
+		class: class{Restart: faultkind.AfterCrash}, // the command may restart processes
 	},
 	{
 		Kind: Kind{
@@ -23,6 +26,6 @@ var scriptKinds = []kind{
 			Does:   "Annotate the report. Use it for events that nines does not cause, such as a deployment",
 			Params: []Param{{"M", "text of the annotation", "one line"}},
 		},
-		script: true, shape: noTarget, check: noCheck, inject: markOnly,
+		script: true, shape: noTarget, inject: markOnly,
 	},
 }

@@ -143,7 +143,7 @@ func (p *parser) part() (*fault, error) {
 	}
 	f.on = append(f.on, k.implied...)
 	p.acceptGraceful(f)
-	if none := p.tok.kind == mark && p.tok.text == ")"; k.measure != noAmount && !(none && k.measure.optional()) {
+	if none := p.tok.kind == mark && p.tok.text == ")"; k.measure != nil && !(none && k.measure.optional) {
 		if none {
 			return nil, p.fail(p.tok.pos, "%s is missing an argument: want %s", k.Name, k.usage())
 		}
@@ -152,7 +152,7 @@ func (p *parser) part() (*fault, error) {
 				return nil, err
 			}
 		}
-		if err := p.amount(f); err != nil {
+		if err := k.measure.parse(p, f); err != nil {
 			return nil, err
 		}
 	}

@@ -8,40 +8,82 @@ import (
 	"time"
 )
 
-// amount parses the kind's arguments other than targets.
-func (p *parser) amount(f *fault) (err error) {
-	k, a := f.kind, &f.amount
-	switch k.measure {
-	case percentage:
-		a.percent, err = p.percent(k)
-	case percentAndDelay:
-		err = p.percentAndDelay(f)
-	case bandwidth:
-		a.rate, err = p.rate(k)
-	case driftRate:
-		a.drift, err = p.drift(k)
-	case count:
-		a.n, err = p.count(k.usage())
-	case processName:
-		a.word, err = p.word(k, "the name of a process")
-	case damage:
-		a.word, err = p.word(k, bitflipWord+" or "+truncateWord, bitflipWord, truncateWord)
-	case freeSpace:
-		a.size, err = p.size(k)
-	case offset:
-		a.d, err = p.offset(k)
-	case offsetAndPeriod:
-		if a.d, err = p.atLeast(k, 1); err == nil {
-			err = p.expect(",", k)
-		}
-		if err == nil {
-			a.every, err = p.atLeast(k, time.Millisecond)
-		}
-	default:
-		if a.d, err = p.atLeast(k, max(1, k.minAmount)); err == nil && k.measure == durationWithJitter {
-			a.jitter, err = p.jitter(k, a.d)
-		}
+// A measure is the syntax of a kind's arguments other than targets. A kind may declare its own.
+type measure struct {
+	parse    func(p *parser, f *fault) error // sets f.amount
+	optional bool                            // a fault may omit the arguments
+}
+
+var (
+	duration           = &measure{parse: (*parser).positiveDuration}                 // such as 20ms
+	period             = &measure{parse: (*parser).positiveDuration, optional: true} // such as 200ms
+	durationWithJitter = &measure{parse: (*parser).durationWithJitter}               // such as 50ms ± 10ms
+	offsetAndPeriod    = &measure{parse: (*parser).offsetAndPeriod}                  // such as 200ms, 50ms
+	percentAndDelay    = &measure{parse: (*parser).percentAndDelay}                  // such as 20%, 10ms
+
+	// percentage is a percentage, such as 20%.
+	percentage = &measure{parse: func(p *parser, f *fault) (err error) {
+		f.amount.percent, err = p.percent(f.kind)
+		return err
+	}}
+	// bandwidth is bytes per second, such as 1MB/s.
+	bandwidth = &measure{parse: func(p *parser, f *fault) (err error) {
+		f.amount.rate, err = p.rate(f.kind)
+		return err
+	}}
+	// driftRate is a signed percentage, such as +20%.
+	driftRate = &measure{parse: func(p *parser, f *fault) (err error) {
+		f.amount.drift, err = p.drift(f.kind)
+		return err
+	}}
+	// offset is a signed duration, such as -200ms.
+	offset = &measure{parse: func(p *parser, f *fault) (err error) {
+		f.amount.d, err = p.offset(f.kind)
+		return err
+	}}
+	// count is a number of nodes, such as 2.
+	count = &measure{parse: func(p *parser, f *fault) (err error) {
+		f.amount.n, err = p.count(f.kind.usage())
+		return err
+	}}
+	// freeSpace is a size, such as 64KiB.
+	freeSpace = &measure{optional: true, parse: func(p *parser, f *fault) (err error) {
+		f.amount.size, err = p.size(f.kind)
+		return err
+	}}
+	// processName is the name of a process, such as postgresql.
+	processName = &measure{optional: true, parse: func(p *parser, f *fault) (err error) {
+		f.amount.word, err = p.word(f.kind, "the name of a process")
+		return err
+	}}
+	// damage is a kind of file damage.
+	damage = &measure{optional: true, parse: func(p *parser, f *fault) (err error) {
+		f.amount.word, err = p.word(f.kind, bitflipWord+" or "+truncateWord, bitflipWord, truncateWord)
+		return err
+	}}
+)
+
+func (p *parser) positiveDuration(f *fault) (err error) {
+	f.amount.d, err = p.atLeast(f.kind, max(1, f.kind.minAmount))
+	return err
+}
+
+func (p *parser) durationWithJitter(f *fault) (err error) {
+	if err := p.positiveDuration(f); err != nil {
+		return err
 	}
+	f.amount.jitter, err = p.jitter(f.kind, f.amount.d)
+	return err
+}
+
+func (p *parser) offsetAndPeriod(f *fault) (err error) {
+	if err := p.positiveDuration(f); err != nil {
+		return err
+	}
+	if err := p.expect(",", f.kind); err != nil {
+		return err
+	}
+	f.amount.every, err = p.atLeast(f.kind, time.Millisecond)
 	return err
 }
 

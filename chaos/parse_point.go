@@ -9,7 +9,7 @@ import (
 
 // pointFault parses at(point, faults).
 func (p *parser) pointFault() (Fault, error) {
-	k := &kind{Kind: failpointKind}
+	k := &failpointKind
 	p.advance()
 	if err := p.expect("(", k); err != nil {
 		return nil, err

@@ -293,7 +293,7 @@ func genPart(targets []string) *rapid.Generator[string] {
 		}
 		d := amount{d: 1 + rapid.SampledFrom([]time.Duration{0, 999, 1e6, 1e9 + 5, 3600e9}).Draw(t, "d")}
 		d.d = max(d.d, k.minAmount)
-		if k.measure.optional() && rapid.Bool().Draw(t, "none") {
+		if k.measure != nil && k.measure.optional && rapid.Bool().Draw(t, "none") {
 			return k.Name + "(" + where + ")"
 		}
 		percent := rapid.Float64Range(1e-9, 100)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 )
 
@@ -26,6 +27,7 @@ var loadKinds = []kind{
 				"It is not supported with load agents, a retry policy, or a route other than nodes",
 		},
 		check: checkReadsOnly, inject: sendReadsOnly,
+		search: search{MinNodes: 2, Role: faultkind.Modifier},
 	},
 }
 

@@ -74,6 +74,9 @@ func chooseFor(parts []*fault, w clusterState) ([][][]int, error) {
 		return nil, err
 	}
 	for i, p := range parts {
+		if p.kind.check == nil {
+			continue
+		}
 		if err := p.kind.check(p, chosen[i], w.n); err != nil {
 			return nil, err
 		}

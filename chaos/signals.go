@@ -2,14 +2,10 @@ package chaos
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/base/faultkind"
 )
 
 // A Crasher kills a node's process, as SIGKILL does. The machine keeps running, so even writes that were
@@ -47,21 +43,32 @@ var signalKinds = []kind{
 			Params: []Param{{"postgresql", "the only process to kill; by default, all processes of the node. Healing starts it again, unless it has a supervisor, such as Patroni", "a process of the server, such as patroni, postgresql, etcd, redis or sentinel"}},
 		},
 		measure: processName,
-		check:   noCheck, inject: crashNodes,
+		inject:  crashNodes,
+		class:   class{Restart: faultkind.AfterCrash, Disables: true},
+		search:  search{Weight: 4, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
 			Name: "stop", Needs: CanStop, Usage: []string{"stop(T)"}, Example: "stop(leader)",
 			Does: "Shut nodes down gracefully, as for maintenance. A leader may transfer its leadership first",
 		},
-		check: noCheck, inject: stopNodes,
+		inject: stopNodes,
+		class:  class{Restart: faultkind.AfterCrash, Disables: true},
+		search: search{Weight: 1, Role: faultkind.Process, Args: (*draw).Some},
 	},
 	{
 		Kind: Kind{
 			Name: "pause", Needs: CanPause, Usage: []string{"pause(T)"}, Example: "pause(leader)",
 			Does: "Freeze processes, as SIGSTOP does. Their connections stay open",
 		},
-		check: noCheck, inject: pauseNodes,
+		onSite: siteFault[Pauser]{
+			apply:    func(host Pauser, node string, _ amount) error { return host.Pause(node) },
+			heal:     Pauser.Resume,
+			healVerb: "resume",
+			state:    "paused",
+		},
+		class:  class{Disables: true},
+		search: search{Weight: 4, Role: faultkind.Persistent, Args: (*draw).Some},
 	},
 }
 
@@ -104,49 +111,3 @@ type stopKiller struct {
 }
 
 func (s stopKiller) Kill(node string) error { return s.Stop(s.ctx, node) }
-
-// pauseNodes pauses the nodes in quick succession.
-func pauseNodes(ctx context.Context, t Target, _ *fault, on [][]int) (Injected, error) {
-	nodes := t.Cluster.Nodes()
-	p := &pausedNodes{pauser: t.Cluster.(Pauser)}
-	p.inspector, _ = t.Cluster.(bench.Inspector)
-	for _, i := range on[0] {
-		if err := p.pauser.Pause(nodes[i]); err != nil {
-			return nil, errors.Join(fmt.Errorf("pause %s: %w", nodes[i], err), p.Heal(context.WithoutCancel(ctx)))
-		}
-		p.nodes = append(p.nodes, nodes[i])
-		p.since = append(p.since, time.Now())
-	}
-	return p, nil
-}
-
-// pausedNodes is an active pause fault.
-type pausedNodes struct {
-	pauser    Pauser
-	inspector bench.Inspector // may be nil
-	nodes     []string
-	since     []time.Time
-	evidence  []string // one entry per resumed node
-	responded bool     // a node responded while it should be paused, so there is no evidence
-}
-
-func (p *pausedNodes) Nodes() []string { return p.nodes }
-
-func (p *pausedNodes) Heal(context.Context) error {
-	for i := len(p.evidence); i < len(p.nodes); i++ {
-		n := p.nodes[i]
-		p.responded = p.responded || p.inspector != nil && p.inspector.Status(n).Up
-		if err := p.pauser.Resume(n); err != nil {
-			return fmt.Errorf("resume %s: %w", n, err)
-		}
-		p.evidence = append(p.evidence, fmt.Sprintf("%s was paused for %s", n, humanize.Took(time.Since(p.since[i]))))
-	}
-	return nil
-}
-
-func (p *pausedNodes) Evidence() string {
-	if p.responded {
-		return ""
-	}
-	return strings.Join(p.evidence, "; ")
-}

@@ -10,6 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/load/sitefault"
 )
 
 // An orchestrator is a site that keeps its nodes running by itself. A node that is crashed or stopped
@@ -118,7 +119,13 @@ func waitUntilUp(ctx context.Context, c bench.Inspector, name string) error {
 }
 
 // Caps implements [chaos.Declarer].
-func (c *Hosted) Caps() chaos.Caps { return OfHosted | c.optionalCaps(len(c.nodes)) }
+func (c *Hosted) Caps() chaos.Caps {
+	return OfHosted | c.optionalCaps(len(c.nodes)) | sitefault.Of(c.orchestrator)
+}
+
+// FaultSite is like [Cluster.FaultSite]. [Visited] has no such method, because a fault must not reach a
+// user's own pods merely because it works in those of nines.
+func (c *Hosted) FaultSite() any { return c.orchestrator }
 
 // Address implements [chaos.Addresser]. It returns the host's name for the node.
 func (c *Hosted) Address(node string) string {

@@ -21,6 +21,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/load/sitefault"
 )
 
 // A Server adapts a product, such as etcd, for measurement.
@@ -196,7 +197,7 @@ func (c *Cluster) provide() error {
 
 // Caps implements [chaos.Declarer].
 func (c *Cluster) Caps() chaos.Caps {
-	caps := Caps | c.machineCaps()
+	caps := Caps | c.machineCaps() | sitefault.Of(c.site)
 	if d, ok := c.site.(chaos.Declarer); ok {
 		caps &= d.Caps()
 	}
@@ -211,6 +212,10 @@ func (c *Cluster) Caps() chaos.Caps {
 	}
 	return caps &^ lacksOf(c.server)
 }
+
+// FaultSite lets package chaos inject the faults that the site implements and the cluster does not. It is
+// an implementation detail of nines.
+func (c *Cluster) FaultSite() any { return c.site }
 
 // lacksOf returns the faults that a server does not support, although its methods or its site may suggest
 // so. A server declares them with a method Lacks.

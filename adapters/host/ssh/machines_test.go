@@ -210,6 +210,15 @@ func testSignals(t *testing.T, s *ssh.Site) {
 	if err := r.Wait(); err == nil {
 		t.Error("the process exited successfully after a crash")
 	}
+	if damage, err := s.Corrupt("n1", []string{"greet*"}, chaos.Corruption{Truncate: true}); !strings.Contains(damage, "truncated greeting") {
+		t.Errorf("damage: %q, %v", damage, err)
+	}
+	if err := s.CrashProcess("n1", "sentinel"); err == nil || !strings.Contains(err.Error(), "sentinel is not running") {
+		t.Errorf("a crash of a missing process: %v", err)
+	}
+	if err := s.RestartProcess("n1", "sentinel"); err != nil {
+		t.Error(err)
+	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := s.Stop(ctx, "n1"); err == nil {

@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/base/faultkind"
 	"nines/internal/outage"
 )
 
@@ -63,11 +64,9 @@ func (t *trial) failover(f record.Span, p Probes) (out *Failover, elected number
 // replacedBy returns a time by which the leader had certainly been replaced, or Never. Writes that resume
 // while a fault keeps the leader from serving must have gone to its successor.
 func (t *trial) replacedBy(f record.Span, write Phase) time.Duration {
-	disables := func(kind string) bool {
-		return slices.Contains([]string{"pause", "crash", "kill", "stop", "host-down", "isolate"}, kind)
-	}
+	allowsWrites := func(kind string) bool { return !faultkind.ClassOf(kind).Disables }
 	kinds := record.FaultKinds(&f.Interval)
-	disabled := len(kinds) > 0 && !slices.ContainsFunc(kinds, func(kind string) bool { return !disables(kind) })
+	disabled := len(kinds) > 0 && !slices.ContainsFunc(kinds, allowsWrites)
 	if !disabled || !slices.Contains(f.Nodes, t.LeaderBefore(f.Start).Node) || !(write.After > 0) || write.Censored {
 		return bench.Never
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/base/faultkind"
 	"nines/results"
 )
 
@@ -44,22 +45,10 @@ func FaultKinds(f *bench.Interval) (kinds []string) {
 func DurabilityNeeded(f *bench.Interval) results.DurabilityLevel {
 	needed := results.DurableUntilRestart
 	for _, kind := range FaultKinds(f) {
-		if level := durabilityNeededBy(kind); level.Covers(needed) {
+		level := results.DurabilityLevel(faultkind.ClassOf(kind).Restart)
+		if level != "" && level.Covers(needed) {
 			needed = level
 		}
 	}
 	return needed
-}
-
-// durabilityNeededBy classifies a kind of fault. A command of the user's is taken to restart processes.
-func durabilityNeededBy(kind string) results.DurabilityLevel {
-	switch kind {
-	case "corrupt":
-		return results.DurableOnCorruption
-	case "kill", "restart", "crash-loop", "torn-write", "io-error":
-		return results.DurableOnPowerLoss
-	case "crash", "stop", "host-down", "disk-full", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run":
-		return results.DurableOnCrash
-	}
-	return results.DurableUntilRestart
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"nines/internal/base/faultkind"
 )
 
 // Each function here returns plans that are strictly smaller than the given one, the smallest first. They
@@ -86,7 +88,7 @@ func shorterFaults(p Plan) (all []Plan) {
 	const least = 100 * time.Millisecond
 	for i, f := range p.Faults {
 		if f.For >= 2*least {
-			all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = round(f.For / 2) }))
+			all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = faultkind.Round(f.For / 2) }))
 		}
 	}
 	return all

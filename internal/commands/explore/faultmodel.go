@@ -7,6 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/faultkind"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -24,7 +25,7 @@ func (s *Space) chooseKinds(x *assembly.Spec, host chaos.Caps) error {
 	for _, k := range chaos.Kinds() {
 		if t := templateOf(k.Name); t != nil {
 			known = append(known, k.Name)
-			if (x.Adapter.Caps&host).Lacks(k.Needs) == 0 && slices.Max(s.sizes) >= t.nodes && (k.Name != failpoint || len(s.points) > 0) {
+			if (x.Adapter.Caps&host).Lacks(k.Needs) == 0 && slices.Max(s.sizes) >= t.MinNodes && (k.Name != failpoint || len(s.points) > 0) {
 				supported = append(supported, k.Name)
 			}
 		}
@@ -47,7 +48,7 @@ func (s *Space) chooseKinds(x *assembly.Spec, host chaos.Caps) error {
 			s.omit(name, why)
 		}
 	}
-	if !slices.ContainsFunc(s.Kinds, func(name string) bool { return templateOf(name).role&modifier == 0 }) {
+	if !slices.ContainsFunc(s.Kinds, func(name string) bool { return templateOf(name).Role&faultkind.Modifier == 0 }) {
 		return errors.New("no kind of fault is left to inject: include one, or exclude fewer")
 	}
 	return nil
@@ -70,13 +71,13 @@ func outsideModel(t *template, g results.Guarantees, synchronous, volatile bool)
 	switch {
 	case t.needs == results.DurableOnCorruption:
 		return "files are corrupted only on request"
-	case t.needs != "" && (volatile || !survives.Covers(results.DurableOnCrash)), t.role&fsync != 0 && volatile:
+	case t.needs != "" && (volatile || !survives.Covers(results.DurableOnCrash)), t.Role&faultkind.Fsync != 0 && volatile:
 		return "its nodes are not known to keep their state on disk"
 	case t.needs != "" && !survives.Covers(t.needs):
 		return "its settings do not guarantee that writes survive a power loss"
-	case synchronous && t.role&(process|modifier) == 0:
+	case synchronous && t.Role&(faultkind.Process|faultkind.Modifier) == 0:
 		return "it assumes that a node which does not respond in time has crashed"
-	case g.Reads == "lease" && t.role&clock != 0:
+	case g.Reads == "lease" && t.Role&faultkind.Clock != 0:
 		return "its leases assume accurate clocks"
 	}
 	return ""

@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -11,32 +10,27 @@ import (
 
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/base/faultkind"
 	"nines/internal/run/assembly"
 )
 
 // A generator draws one plan.
 type generator struct {
-	*rand.Rand
+	faultkind.Draw
 	*Space
-	nodes   int
 	enabled []*template   // the kinds of fault in this trial
 	window  time.Duration // the time in which faults begin and end
-
-	// These constrain the fault that is being drawn.
-	length time.Duration
-	target string // the only node that it may target, if any
-	spare  bool   // it must leave a majority alone
 }
 
 // Plan returns trial n of the search with a seed. It depends on nothing else, so searches with different
 // seeds share nothing, and a search can resume at any trial.
 func (s *Space) Plan(seed, n uint64) Plan {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, n)), Space: s}
-	g.nodes = s.sizes[max(0, g.IntN(len(s.sizes)+1)-1)] // small clusters are faster
-	if g.window = g.around(6, 24); !s.Virtual {
+	g := &generator{Draw: faultkind.Draw{Rand: rand.New(rand.NewPCG(seed, n)), Unit: s.unit}, Space: s}
+	g.Nodes = s.sizes[max(0, g.IntN(len(s.sizes)+1)-1)] // small clusters are faster
+	if g.window = g.Around(6, 24); !s.Virtual {
 		g.window = min(12*s.unit, 2*s.unit+10*time.Second)
 	}
-	p := Plan{Seed: 1 + g.Uint64N(1e6), Nodes: g.nodes, Required: s.constants()}
+	p := Plan{Seed: 1 + g.Uint64N(1e6), Nodes: g.Nodes, Required: s.constants()}
 	if s.options.Plain {
 		g.plain(&p)
 	} else {
@@ -44,7 +38,7 @@ func (s *Space) Plan(seed, n uint64) Plan {
 		g.schedule(&p)
 		g.load(&p)
 		g.settings(&p)
-		if g.chance(0.25) {
+		if g.Chance(0.25) {
 			g.addLivenessPhase(&p)
 		}
 	}
@@ -57,12 +51,12 @@ func (s *Space) Plan(seed, n uint64) Plan {
 
 // plain draws faults of any kind at uniformly random times, under a constant load.
 func (g *generator) plain(p *Plan) {
-	p.Duration, p.Rate, p.Probes = g.window+g.unit, g.maxRate()/4, 2
+	p.Duration, p.Rate, p.Probes = g.window+g.Unit, g.maxRate()/4, 2
 	p.Required = append(p.Required, g.workloads[0]...)
-	for range g.window / g.unit / 2 {
-		if t := templateOf(g.Kinds[g.IntN(len(g.Kinds))]); t.role&modifier == 0 {
-			g.length = round(g.unit/10 + time.Duration(g.Int64N(int64(3*g.unit))))
-			g.add(p, Fault{At: g.within(g.window - g.length), For: g.length, Parts: []string{g.fault(t)}})
+	for range g.window / g.Unit / 2 {
+		if t := templateOf(g.Kinds[g.IntN(len(g.Kinds))]); t.Role&faultkind.Modifier == 0 {
+			g.Length = faultkind.Round(g.Unit/10 + time.Duration(g.Int64N(int64(3*g.Unit))))
+			g.add(p, Fault{At: g.within(g.window - g.Length), For: g.Length, Parts: []string{g.fault(t)}})
 		}
 	}
 }
@@ -73,7 +67,7 @@ func (g *generator) enableKinds() {
 	for range 1 + g.IntN(4) {
 		g.enabled = append(g.enabled, g.weighted(func(*template) bool { return true }))
 	}
-	if added := g.options.Include; len(added) > 0 && g.chance(0.5) { // the user has a special interest in these
+	if added := g.options.Include; len(added) > 0 && g.Chance(0.5) { // the user has a special interest in these
 		g.enabled[0] = cmp.Or(g.weighted(func(t *template) bool { return slices.Contains(added, t.name) }), g.enabled[0])
 	}
 }
@@ -82,8 +76,8 @@ func (g *generator) enableKinds() {
 func (g *generator) weighted(fits func(*template) bool) (picked *template) {
 	total := 0
 	for _, name := range g.Kinds {
-		if t := templateOf(name); t.weight > 0 && t.nodes <= g.nodes && fits(t) {
-			if total += t.weight; g.IntN(total) < t.weight {
+		if t := templateOf(name); t.Weight > 0 && t.MinNodes <= g.Nodes && fits(t) {
+			if total += t.Weight; g.IntN(total) < t.Weight {
 				picked = t
 			}
 		}
@@ -93,40 +87,40 @@ func (g *generator) weighted(fits func(*template) bool) (picked *template) {
 
 // schedule draws the faults.
 func (g *generator) schedule(p *Plan) {
-	p.Duration = g.window + g.unit
+	p.Duration = g.window + g.Unit
 	if !g.Virtual {
 		p.Duration = g.window + 2*time.Second
 	}
-	for len(p.Faults) < 3 && g.chance(0.5) { // slow links and disks widen the windows in which other faults matter
-		if t := g.weighted(func(t *template) bool { return t.role&sustained != 0 }); t != nil {
-			g.length = g.window
-			g.add(p, Fault{For: g.length, Parts: []string{g.fault(t)}})
+	for len(p.Faults) < 3 && g.Chance(0.5) { // slow links and disks widen the windows in which other faults matter
+		if t := g.weighted(func(t *template) bool { return t.Role&faultkind.Sustained != 0 }); t != nil {
+			g.Length = g.window
+			g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
 		}
 	}
 	reconfigured := false
-	atPoints := g.has(failpoint) && len(g.points) > 0 && g.chance(0.4)
-	for range g.between(1, 16) {
+	atPoints := g.has(failpoint) && len(g.points) > 0 && g.Chance(0.4)
+	for range g.Between(1, 16) {
 		t := g.enabled[g.IntN(len(g.enabled))]
-		if t == nil || reconfigured && t.role&membership != 0 { // two changes of membership could remove a majority
+		if t == nil || reconfigured && t.Role&faultkind.Membership != 0 { // two changes of membership could remove a majority
 			continue
 		}
-		reconfigured = reconfigured || t.role&membership != 0
-		g.length = min(g.window/2, g.pickTime(g.around(0.01, 1), g.around(0.5, 3), g.around(2, 8)))
-		f := Fault{For: g.length}
+		reconfigured = reconfigured || t.Role&faultkind.Membership != 0
+		g.Length = min(g.window/2, g.PickTime(g.Around(0.01, 1), g.Around(0.5, 3), g.Around(2, 8)))
+		f := Fault{For: g.Length}
 		switch {
-		case atPoints && g.chance(0.6):
-			g.target = g.pick("coordinator", "coordinator", "participant", g.node())
-			f.Parts = []string{fmt.Sprintf("%s(%s, %s)", failpoint, g.pick(g.points...), g.fault(t))}
-			g.target = ""
-		case t.role&cut != 0 && g.has(readsOnly) && g.chance(0.2):
-			g.target = "leader"
+		case atPoints && g.Chance(0.6):
+			g.Target = g.Pick("coordinator", "coordinator", "participant", g.Node())
+			f.Parts = []string{fmt.Sprintf("%s(%s, %s)", failpoint, g.Pick(g.points...), g.fault(t))}
+			g.Target = ""
+		case t.Role&faultkind.Cut != 0 && g.has(readsOnly) && g.Chance(0.2):
+			g.Target = "leader"
 			f.Parts = []string{g.fault(t), readsOnly + "(leader)"}
-			g.target = ""
+			g.Target = ""
 		default:
 			f.Parts = []string{g.fault(t)}
 		}
-		if f.At = g.start(p, f.end()); g.chance(0.2) && t.role&membership == 0 {
-			f.Every = round(f.end() - f.At + max(f.For/5, g.around(0.1, 3)))
+		if f.At = g.start(p, f.end()); g.Chance(0.2) && t.Role&faultkind.Membership == 0 {
+			f.Every = faultkind.Round(f.end() - f.At + max(f.For/5, g.Around(0.1, 3)))
 		}
 		g.add(p, f)
 	}
@@ -136,11 +130,11 @@ func (g *generator) schedule(p *Plan) {
 // an election, a restart or a catch-up is under way.
 func (g *generator) start(p *Plan, length time.Duration) time.Duration {
 	latest := g.window - length
-	if len(p.Faults) == 0 || g.chance(0.5) {
+	if len(p.Faults) == 0 || g.Chance(0.5) {
 		return g.within(latest)
 	}
 	other := p.Faults[g.IntN(len(p.Faults))]
-	at := g.pickTime(other.At, other.At+other.For) + g.pickTime(0, g.around(0.005, 0.5), g.around(0.5, 3))
+	at := g.PickTime(other.At, other.At+other.For) + g.PickTime(0, g.Around(0.005, 0.5), g.Around(0.5, 3))
 	if at > latest {
 		return g.within(latest)
 	}
@@ -151,24 +145,24 @@ func (g *generator) start(p *Plan, length time.Duration) time.Duration {
 // gives the system time to make progress.
 func (g *generator) addLivenessPhase(p *Plan) {
 	p.Faults = slices.DeleteFunc(p.Faults, func(f Fault) bool { return f.Every > 0 })
-	from := max(p.lastEnd(), g.unit)
-	p.Duration, p.Quiet, p.Probes = from+g.ProgressTimeout+2*g.unit, 0, max(p.Probes, 2)
+	from := max(p.lastEnd(), g.Unit)
+	p.Duration, p.Quiet, p.Probes = from+g.ProgressTimeout+2*g.Unit, 0, max(p.Probes, 2)
 	if p.Rate = min(p.Rate, 10); !g.Virtual {
 		p.Duration += 10 * time.Second // restarts take time, and delay the schedule
 	}
-	g.spare = true
-	lasting := slices.DeleteFunc(slices.Clone(g.Kinds), func(name string) bool { return templateOf(name).role&persistent == 0 })
+	g.Spare = true
+	lasting := slices.DeleteFunc(slices.Clone(g.Kinds), func(name string) bool { return templateOf(name).Role&faultkind.Persistent == 0 })
 	for range []int{0, 1, 1, 1, 2}[g.IntN(5)] {
 		if len(lasting) > 0 {
-			t := templateOf(g.pick(lasting...))
-			at := from - g.pickTime(0, g.within(from))
-			g.length = p.Duration - at
-			g.add(p, Fault{At: at, For: g.length, Parts: []string{g.fault(t)}})
+			t := templateOf(g.Pick(lasting...))
+			at := from - g.PickTime(0, g.within(from))
+			g.Length = p.Duration - at
+			g.add(p, Fault{At: at, For: g.Length, Parts: []string{g.fault(t)}})
 		}
 	}
 }
 
-func (g *generator) fault(t *template) string { return t.name + "(" + t.args(g) + ")" }
+func (g *generator) fault(t *template) string { return t.name + "(" + t.Args(&g.Draw) + ")" }
 
 // add appends a fault unless a scenario would refuse it, as when its targets overlap.
 func (g *generator) add(p *Plan, f Fault) {
@@ -196,20 +190,20 @@ func (g *generator) maxRate() int {
 // load draws the workload, its rate and the probes.
 func (g *generator) load(p *Plan) {
 	workload := g.workloads[g.IntN(len(g.workloads))]
-	if g.chance(0.3) { // the first ones are registers, whose checks are the sharpest
+	if g.Chance(0.3) { // the first ones are registers, whose checks are the sharpest
 		workload = g.workloads[g.IntN(min(2, len(g.workloads)))]
 	}
-	timeout := g.around(1, 4)
+	timeout := g.Around(1, 4)
 	if !g.Virtual {
-		timeout = g.pickTime(500*time.Millisecond, 2*time.Second, 3*time.Second)
+		timeout = g.PickTime(500*time.Millisecond, 2*time.Second, 3*time.Second)
 	}
 	p.Required = append(append(p.Required, workload...), scenario.Set{Path: "load.abandon", Value: max(timeout, g.options.Scenario.Load.Deadline).String()})
-	p.Rate, p.Probes = g.between(max(2, g.maxRate()/20), g.maxRate()), g.between(1, max(3, g.maxRate()/20))
+	p.Rate, p.Probes = g.Between(max(2, g.maxRate()/20), g.maxRate()), g.Between(1, max(3, g.maxRate()/20))
 	thresholds := len(g.options.Scenario.Thresholds) > 0
-	if g.chance(0.5) && !thresholds {
+	if g.Chance(0.5) && !thresholds {
 		p.Optional = append(p.Optional, scenario.Set{Path: "probes.once", Value: "on"})
 	}
-	if g.chance(0.25) { // later writes can repair or hide the damage
+	if g.Chance(0.25) { // later writes can repair or hide the damage
 		p.Quiet, p.Probes, p.Optional = max(time.Millisecond, g.within(g.window)), 0, nil
 	}
 	if thresholds { // outages are measured by the probes
@@ -222,15 +216,15 @@ func (g *generator) settings(p *Plan) {
 	set := func(path string, value any) {
 		p.Optional = append(p.Optional, scenario.Set{Path: path, Value: fmt.Sprint(value)})
 	}
-	if g.Virtual && g.chance(0.5) {
-		every := g.between(5, 200)
+	if g.Virtual && g.Chance(0.5) {
+		every := g.Between(5, 200)
 		set("batch.snapshot_every", every)
-		set("batch.trailing", g.between(1, every))
+		set("batch.trailing", g.Between(1, every))
 	}
-	if g.Virtual && g.chance(0.4) {
-		set("batch.max_entries", g.between(1, 4))
+	if g.Virtual && g.Chance(0.4) {
+		set("batch.max_entries", g.Between(1, 4))
 	}
-	if len(g.snapshots) > 0 && g.chance(0.5) {
+	if len(g.snapshots) > 0 && g.Chance(0.5) {
 		p.Optional = append(p.Optional, g.snapshots[g.IntN(len(g.snapshots))])
 	}
 }
@@ -268,35 +262,6 @@ func workloadVariants(name string) (variants [][]scenario.Set) {
 
 func (g *generator) has(kind string) bool { return slices.Contains(g.Kinds, kind) }
 
-func (g *generator) chance(p float64) bool { return g.Float64() < p }
-
-func (g *generator) pick(texts ...string) string { return texts[g.IntN(len(texts))] }
-
-func (g *generator) pickTime(times ...time.Duration) time.Duration { return times[g.IntN(len(times))] }
-
-func (g *generator) logUniform(least, most float64) float64 {
-	return least * math.Pow(most/least, g.Float64())
-}
-
-// between draws a number on a logarithmic scale.
-func (g *generator) between(least, most int) int {
-	return int(g.logUniform(float64(least), float64(most+1)))
-}
-
-// around draws a multiple of the system's timeout on a logarithmic scale.
-func (g *generator) around(least, most float64) time.Duration {
-	return round(time.Duration(g.logUniform(least, most) * float64(g.unit)))
-}
-
 func (g *generator) within(d time.Duration) time.Duration {
 	return time.Duration(g.Int64N(int64(max(0, d)) + 1)).Truncate(time.Millisecond)
-}
-
-// round returns a whole number of milliseconds with two significant digits.
-func round(d time.Duration) time.Duration {
-	unit := time.Millisecond
-	for d >= 100*unit {
-		unit *= 10
-	}
-	return max(time.Millisecond, d.Round(unit))
 }

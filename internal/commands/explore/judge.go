@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/failuretext"
+	"nines/internal/base/faultkind"
 	"nines/results"
 )
 
@@ -82,7 +83,7 @@ func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcom
 		o.Coverage.Inconclusive, o.Inconclusive = 1, "the CPUs were saturated, which may be why "+o.Symptoms[i].Why
 		o.Symptoms = slices.DeleteFunc(o.Symptoms, mayBeSlowness)
 	}
-	if i := slices.IndexFunc(in.Faults, func(f bench.Interval) bool { return rolesOf(&f)&membership != 0 && f.Error != "" }); i >= 0 {
+	if i := slices.IndexFunc(in.Faults, func(f bench.Interval) bool { return rolesOf(&f)&faultkind.Membership != 0 && f.Error != "" }); i >= 0 {
 		o.Symptoms = slices.DeleteFunc(o.Symptoms, func(s Symptom) bool { return s.Class == Liveness && s.Kind != crashKind })
 		o.Coverage.Inconclusive, o.Inconclusive = 1, "a change of membership failed, which may have left a node outside the cluster: "+in.Faults[i].Error
 	}
@@ -147,7 +148,7 @@ func failure(text string) Symptom {
 func exit(in *analysis.Input) (s Symptom, found bool) {
 	for _, e := range in.Events {
 		excused := func(f bench.Interval) bool {
-			return f.Start <= e.At && slices.Contains(f.Nodes, e.Node) && rolesOf(&f)&disk != 0
+			return f.Start <= e.At && slices.Contains(f.Nodes, e.Node) && rolesOf(&f)&faultkind.Disk != 0
 		}
 		if e.Kind != bench.EventFailed || slices.ContainsFunc(in.Faults, excused) {
 			continue
@@ -194,10 +195,10 @@ func kindsOf(f *bench.Interval) []string {
 }
 
 // rolesOf returns the roles that any part of an injected fault has.
-func rolesOf(f *bench.Interval) (roles role) {
+func rolesOf(f *bench.Interval) (roles faultkind.Role) {
 	for _, name := range kindsOf(f) {
 		if t := templateOf(name); t != nil {
-			roles |= t.role
+			roles |= t.Role
 		}
 	}
 	return roles

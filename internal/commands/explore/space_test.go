@@ -65,7 +65,7 @@ func TestPlansAreOrdinaryScenarios(t *testing.T) {
 				used[failpoint] = used[failpoint] || chaos.PointOf(parsed) != ""
 			}
 		}
-		for _, k := range templates {
+		for _, k := range templates() {
 			if used[k.name] != slices.Contains(s.Kinds, k.name) {
 				t.Errorf("%s: %s is used: %t; the kinds are %v", system, k.name, used[k.name], s.Kinds)
 			}
@@ -76,7 +76,7 @@ func TestPlansAreOrdinaryScenarios(t *testing.T) {
 	}
 }
 
-// A new kind of fault must get a template, or be listed here.
+// A new kind of fault must declare how a search generates it, or be listed here.
 func TestEveryKindHasATemplate(t *testing.T) {
 	notSearched := []string{"delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark"}
 	for _, k := range chaos.Kinds() {

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/base/faultkind"
 	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
 )
@@ -105,9 +106,9 @@ func (c *stablePeriod) describe(in *analysis.Input) bool {
 		c.faults = append(c.faults, f.Fault+faultnodes.On(f))
 		for _, name := range kindsOf(f) {
 			switch t := templateOf(name); {
-			case t == nil || t.role&membership != 0 || f.Error != "":
+			case t == nil || t.Role&faultkind.Membership != 0 || f.Error != "":
 				return false
-			case t.role&cut == 0:
+			case t.Role&faultkind.Cut == 0:
 				c.healthy &^= setOf(nodes, f.Nodes...)
 			}
 		}

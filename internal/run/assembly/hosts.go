@@ -16,6 +16,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/load/sitefault"
 	"nines/results"
 )
 
@@ -56,15 +57,21 @@ func Hosts() (all []Host) {
 // builtinHosts describes the hosts, whatever this machine lacks. It is built once, because every trial looks up
 // its host several times. Callers must not change the result.
 var builtinHosts = sync.OnceValue(func() []Host {
+	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer
+	sandboxCaps := onMachines | sitefault.Of((*sandbox.Site)(nil))
+	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
 		{Name: "inproc", Caps: inproc.Caps | chaos.CanHostDown, Virtual: true},
 		{Name: controls.Host, Systems: names(adapters.Broken()), Virtual: true, Simulated: true},
-		{Name: sandboxHost, Caps: server.Caps | server.OfMachines | chaos.CanTransfer, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
+		{Name: sandboxHost, Caps: sandboxCaps, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
 		{Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Systems: names(adapters.Joinable()), Shared: true},
-		{Name: "ssh", Caps: server.Caps | server.OfMachines&^chaos.CanClientLink | chaos.CanTransfer, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},
+		{Name: "ssh", Caps: sshCaps, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},
 		onKubernetes(),
 	}
 })
+
+// agentCaps returns the site faults that the host agent injects, on SSH machines and in privileged pods.
+func agentCaps() chaos.Caps { return sitefault.Of((*ssh.Site)(nil)) }
 
 // onThisMachine returns a copy of a row of builtinHosts, without the faults that this machine cannot inject.
 func (h Host) onThisMachine() Host {

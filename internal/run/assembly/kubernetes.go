@@ -12,6 +12,7 @@ import (
 	"nines/adapters/server"
 	"nines/chaos"
 	"nines/internal/kube/podtemplate"
+	"nines/internal/load/sitefault"
 	"nines/results"
 )
 
@@ -19,7 +20,13 @@ import (
 const Kubernetes = results.Kubernetes
 
 func onKubernetes() Host {
-	return Host{Name: Kubernetes, Caps: server.Caps | server.OfHosted | chaos.CanCrashProcess | chaos.CanCorrupt | chaos.CanTransfer | chaos.CanReplace, Systems: serversThat((*adapters.System).RunsInPods)}
+	caps := server.Caps | server.OfHosted | chaos.CanCrashProcess | chaos.CanCorrupt | chaos.CanTransfer | chaos.CanReplace
+	return Host{Name: Kubernetes, Caps: caps | execCaps() | agentCaps(), Systems: serversThat((*adapters.System).RunsInPods)}
+}
+
+// execCaps returns the faults that are injected by running a command in an unprivileged pod.
+func execCaps() chaos.Caps {
+	return chaos.CanCrash | chaos.CanStop | sitefault.Of((*kubernetes.Site)(nil))
 }
 
 // Pods returns the workload that runs the trial's system on Kubernetes.

@@ -45,7 +45,7 @@ func (p Trial) podRules() []rbac.Rule {
 	if !existing {
 		rules = append(rules, allow("", "services", "create"), allow("apps", "statefulsets", "create"))
 	}
-	if privileged || p.Scenario.Load.Agents > 0 || needs&(chaos.CanCrash|chaos.CanStop|chaos.CanPause) != 0 {
+	if privileged || p.Scenario.Load.Agents > 0 || needs&execCaps() != 0 {
 		exec := allow("", "pods/exec", "get", "create")
 		exec.Optional = existing && p.Scenario.Load.Agents == 0 // without exec, these faults are reported as not applicable
 		rules = append(rules, exec)

@@ -11,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"nines/adapters/host"
 	"nines/adapters/host/internal/local"
 	"nines/adapters/host/internal/reroute"
 	"nines/adapters/link"
@@ -100,22 +99,6 @@ func (o *Config) newRerouter() (*reroute.Rerouter, error) {
 // Beat is the heartbeat RPC. It does nothing.
 func (*Agent) Beat(struct{}, *struct{}) error { return nil }
 
-// Crash sends SIGKILL to all processes of the node.
-func (a *Agent) Crash(node string, _ *struct{}) error { return a.nodes.Crash(node) }
-
-// A NamedProcess is one process of a node.
-type NamedProcess struct{ Node, Name string }
-
-// CrashProcess sends SIGKILL to one process of the node. See [local.Nodes.CrashProcess].
-func (a *Agent) CrashProcess(p NamedProcess, _ *struct{}) error {
-	return a.nodes.CrashProcess(p.Node, p.Name)
-}
-
-// RestartProcess restarts a process after CrashProcess.
-func (a *Agent) RestartProcess(p NamedProcess, _ *struct{}) error {
-	return a.nodes.RestartProcess(p.Node, p.Name)
-}
-
 // A StopRequest is the argument of [Agent.Stop].
 type StopRequest struct {
 	Node   string
@@ -127,18 +110,6 @@ func (a *Agent) Stop(f StopRequest, _ *struct{}) error {
 	ctx, cancel := context.WithTimeout(context.Background(), f.Within)
 	defer cancel()
 	return a.nodes.Stop(ctx, f.Node)
-}
-
-// Pause sends SIGSTOP to all processes of the node.
-func (a *Agent) Pause(node string, _ *struct{}) error { return a.nodes.Pause(node) }
-
-// Resume sends SIGCONT to all processes of the node.
-func (a *Agent) Resume(node string, _ *struct{}) error { return a.nodes.Resume(node) }
-
-// Usage returns the resource usage of the node.
-func (a *Agent) Usage(node string, u *host.Usage) (err error) {
-	*u, err = a.nodes.Usage(node)
-	return err
 }
 
 // Hurts lists the active faults on this machine.

@@ -110,22 +110,3 @@ func (a *Agent) HurtDisk(d Disk, number *int) error {
 func (a *Agent) HealDisk(number int, harm *chaos.DiskHarm) error {
 	return a.diskFaults.end(number, harm)
 }
-
-// Force makes everything that the node has written durable.
-func (a *Agent) Force(node string, _ *struct{}) error { return a.nodes.Force(node) }
-
-// Lose discards the writes that the node has not fsynced.
-func (a *Agent) Lose(node string, _ *struct{}) error { return a.nodes.Lose(node) }
-
-// A CorruptRequest is the argument of [Agent.Corrupt].
-type CorruptRequest struct {
-	Node     string
-	Patterns []string
-	chaos.Corruption
-}
-
-// Corrupt damages a data file of the node. See [local.Nodes.Corrupt].
-func (a *Agent) Corrupt(r CorruptRequest, damage *string) (err error) {
-	*damage, err = a.nodes.Corrupt(r.Node, r.Patterns, r.Corruption)
-	return err
-}

@@ -246,13 +246,22 @@ func (n *Node) Paused() bool {
 
 // Resume sends SIGCONT to all processes of the node.
 func (n *Node) Resume() error {
+	pids, err := n.PIDs()
+	for _, pid := range pids {
+		_ = syscall.Kill(pid, syscall.SIGCONT) // the process may have exited already
+	}
+	return err
+}
+
+// PIDs returns the IDs of the node's processes, without the inits of its containers.
+func (n *Node) PIDs() (pids []int, err error) {
 	containers, err := n.containers()
 	for _, c := range containers {
 		for _, p := range c.processes {
-			_ = syscall.Kill(p.pid, syscall.SIGCONT) // the process may have exited already
+			pids = append(pids, p.pid)
 		}
 	}
-	return err
+	return pids, err
 }
 
 // Usage returns the node's CPU time since its first command, and its current memory usage.

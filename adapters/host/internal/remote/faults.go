@@ -155,11 +155,7 @@ func (s *Site) Lose(node string) error { return s.callNode(node, "Lose") }
 
 // Corrupt damages one of a stopped node's files that match the patterns, and describes the damage.
 func (s *Site) Corrupt(node string, patterns []string, c chaos.Corruption) (damage string, err error) {
-	m, err := s.machine(node)
-	if err != nil {
-		return "", err
-	}
-	err = m.call("Corrupt", agent.CorruptRequest{Node: node, Patterns: patterns, Corruption: c}, &damage)
+	err = s.queryNode(node, "Corrupt", &damage, patterns, c)
 	return damage, err
 }
 

@@ -73,12 +73,26 @@ func (r *running) Wait() error {
 // End implements [host.Running].
 func (r *running) End() error { return r.call("End", r.number, new(struct{})) }
 
-func (s *Site) callNode(node, what string) error {
+// callNode calls a method of [local.Nodes] on the machine of a node, with the node as its first argument.
+func (s *Site) callNode(node, method string, args ...any) error {
+	return s.queryNode(node, method, nil, args...)
+}
+
+// queryNode is like callNode, and stores the value that the method returns in result, unless that is nil.
+func (s *Site) queryNode(node, method string, result any, args ...any) error {
 	m, err := s.machine(node)
 	if err != nil {
 		return err
 	}
-	return m.call(what, node, new(struct{}))
+	call, err := agent.NewCall(method, append([]any{node}, args...)...)
+	if err != nil {
+		return err
+	}
+	var returned agent.Result
+	if err := m.call("OnNodes", call, &returned); err != nil || result == nil {
+		return err
+	}
+	return returned.Decode(result)
 }
 
 // Crash sends SIGKILL to all processes of a node and waits for them to exit. Writes that were not
@@ -88,20 +102,12 @@ func (s *Site) Crash(node string) error { return s.callNode(node, "Crash") }
 // CrashProcess sends SIGKILL to one process of a node, by its [host.Process.Name] or
 // [host.Process.Child].
 func (s *Site) CrashProcess(node, name string) error {
-	return s.callProcess(node, name, "CrashProcess")
+	return s.callNode(node, "CrashProcess", name)
 }
 
 // RestartProcess restarts a process after CrashProcess.
 func (s *Site) RestartProcess(node, name string) error {
-	return s.callProcess(node, name, "RestartProcess")
-}
-
-func (s *Site) callProcess(node, name, method string) error {
-	m, err := s.machine(node)
-	if err != nil {
-		return err
-	}
-	return m.call(method, agent.NamedProcess{Node: node, Name: name}, new(struct{}))
+	return s.callNode(node, "RestartProcess", name)
 }
 
 // Pause sends SIGSTOP to all processes of a node.
@@ -133,10 +139,6 @@ func (s *Site) Stop(ctx context.Context, node string) error {
 
 // Usage returns the resource usage of a node.
 func (s *Site) Usage(node string) (u host.Usage, err error) {
-	m, err := s.machine(node)
-	if err != nil {
-		return u, err
-	}
-	err = m.call("Usage", node, &u)
+	err = s.queryNode(node, "Usage", &u)
 	return u, err
 }

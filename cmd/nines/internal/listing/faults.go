@@ -28,7 +28,7 @@ func Faults() Topic {
 		for _, p := range k.Params {
 			item.Parameters = append(item.Parameters, Parameter{p.Name, p.Means, p.Range})
 		}
-		t.add(faultGroup(k.Needs), item)
+		t.add(k.Traits().Group, item)
 	}
 	for _, w := range chaos.PointWords() {
 		having := namesWhere(systems, func(s *adapters.System) (string, bool) { return s.Name, slices.Contains(s.Points, w.Name) })
@@ -42,25 +42,4 @@ func Faults() Topic {
 		t.add(CompositionTitle, Item{Name: forms[0], Description: c.Does, Forms: forms, Example: c.Example})
 	}
 	return t
-}
-
-// faultGroup returns the heading for faults that need these capabilities.
-func faultGroup(needs chaos.Caps) string {
-	for _, g := range []struct {
-		title string
-		caps  chaos.Caps
-	}{
-		{"Disk faults", chaos.CanDisk | chaos.CanCorrupt},
-		{"Network faults", chaos.CanLink | chaos.CanLead},
-		{"Clock faults", chaos.CanSkew | chaos.CanDrift},
-		{"Membership and leadership", chaos.CanMember | chaos.CanTransfer},
-		{"Failpoints", chaos.CanPoint},
-		{"Kubernetes faults", chaos.CanReplace},
-		{"Process faults", chaos.CanKill | chaos.CanHostDown | chaos.CanCrash | chaos.CanStop | chaos.CanPause},
-	} {
-		if needs&g.caps != 0 {
-			return g.title
-		}
-	}
-	return "Load, commands and annotations"
 }
