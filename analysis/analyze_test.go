@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"math/rand/v2"
+	"reflect"
 	"runtime"
 	"slices"
 	"testing"
@@ -325,6 +326,29 @@ func TestPartitioned(t *testing.T) {
 		c.change(&in)
 		if s := Analyze(in, Options{}); checkNamed(t, s, c.bad).Verdict != c.want || s.Verdict != c.want {
 			t.Errorf("%s: %+v", name, s.Checks)
+		}
+	}
+}
+
+// The packages are tested alone, so this test checks that their results reach the summary.
+func TestSummaryHasEveryResult(t *testing.T) {
+	in := recordtest.UncheckedTrial()
+	in.Facts.Route = "haproxy"
+	in.Facts.Tolerance = &results.Tolerance{}
+	in.Facts.SLOBin, in.Facts.SLOTarget = time.Second, 0.99
+	for i := range in.Samples {
+		if s := &in.Samples[i]; s.Due >= 5*time.Second && s.Due < 6*time.Second {
+			s.Outcome = bench.Unknown
+		}
+	}
+	s := reflect.ValueOf(Analyze(in, Options{}))
+	for _, name := range []string{
+		"Throughput", "Goodput", "Response", "Service", "Lag", "Independent", "Latency", "Timeline", "Heat", "Steady",
+		"Under", "PerOp", "SuccessRatio", "SuccessRange", "IntervalAvailability", "UserUptime", "Downtime", "DowntimeYear",
+		"Windows", "Shares", "Alerts", "ByKind", "Gaps", "SLO", "ByNode", "Application", "Episodes", "Roles", "Tolerance",
+	} {
+		if s.FieldByName(name).IsZero() {
+			t.Errorf("the summary has no %s", name)
 		}
 	}
 }

@@ -81,7 +81,7 @@ var metricGroups = []struct {
 	}, []string{"baseline_requests"}},
 }
 
-// GroupOf returns a metric's group, or groupAll if it has none, and whether the metric is measured
+// GroupOf returns a metric's group, or [All] if it has none, and whether the metric is measured
 // before the first fault.
 func GroupOf(metric string) (group MetricGroup, baseline bool) {
 	for _, g := range metricGroups {

@@ -57,7 +57,7 @@ func ByTime(size number.MS, groups ...MetricGroup) (out []Impact) {
 }
 
 // ByFraction returns a relative impact on each group, or none if the fraction is NaN or within
-// impactTolerance.
+// [Tolerance].
 func ByFraction(fraction float64, groups ...MetricGroup) (out []Impact) {
 	for _, g := range groups {
 		if fraction > Tolerance {

@@ -27,7 +27,7 @@ func ChangesNothing(s *bench.Sample) bool {
 // because the reply is in its record.
 const readOnlyResult uint64 = 1
 
-// markReadOnly returns the input with the marks that [changesNothing] needs. It leaves the caller's samples
+// markReadOnly returns the input with the marks that [ChangesNothing] needs. It leaves the caller's samples
 // as they are. A trial that nines recorded gets no marks, because its probes are plain reads and writes.
 func markReadOnly(in Input) Input {
 	if trialkind.Of(&in.Facts).KnowsWorkload() {

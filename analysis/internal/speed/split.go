@@ -43,7 +43,7 @@ type phase struct {
 	ranges []record.Period
 }
 
-// Of returns the workload operations that were due in the phase.
+// of returns the workload operations that were due in the phase.
 func (p phase) of(t *trial) []*bench.Sample {
 	var ops []*bench.Sample
 	for _, r := range p.ranges {
@@ -56,7 +56,7 @@ func (p phase) of(t *trial) []*bench.Sample {
 // partition the measured period. For each fault, numbered from 1, it adds phases such as "during 1
 // kill(leader)" and "after 1 kill(leader)", the second of which lasts until the next fault. A fault
 // lasts from the start of its injection, including operations in flight then, to the end of its healing.
-// With more than manyFaults, these phases are too short for percentiles and are omitted.
+// With more than [record.ManyFaults], these phases are too short for percentiles and are omitted.
 func (t *trial) phases() []phase {
 	if len(t.Spans) == 0 {
 		return nil

@@ -87,7 +87,7 @@ func (t *trial) halvesDiffer(until time.Duration) bool {
 }
 
 // Differences returns the groups of throughput and latency metrics whose values in one period differ from
-// those in a reference period by more than impactTolerance.
+// those in a reference period by more than [impact.Tolerance].
 func Differences(t *record.Load, period, reference record.Period) (groups []impact.MetricGroup) {
 	measure := func(s record.Period) (Quantiles, float64) {
 		ops := t.DueIn(s.From, t.UnaffectedUntil(s.To))
