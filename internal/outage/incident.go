@@ -77,7 +77,7 @@ func (m *Meter) suspectQueue() time.Duration {
 func (m *Meter) Unjudged() (Outage, bool) {
 	all := slices.Concat(m.judged, m.undecided)
 	for _, v := range []*view{&m.responses, &m.sends} { // those that have ended since
-		if n := len(v.pauses); n > 0 && v.pauses[n-1].Length()-m.Step >= m.Shortest() {
+		if n := len(v.pauses); n > 0 && m.mayBeOutage(v.pauses[n-1]) {
 			all = append(all, Gap{span: v.pauses[n-1].span()})
 		}
 	}

@@ -157,12 +157,22 @@ func (m *Meter) ordinary(v *view) time.Duration {
 }
 
 // date gives the view's pauses that have no ordinary pause yet the current one.
+//
+// One slow spell can be in all of a few stretches, so those cannot show that a pause is ordinary. Such a pause
+// waits, with those after it, until it exceeds the floor, there are more stretches, or the stream ends.
 func (m *Meter) date(v *view) {
 	ordinary := m.ordinary(v)
+	floor := m.Rule.floor(ordinary)
+	provisional := !m.ended && len(v.longest) < fewStretches
 	for ; v.dated < len(v.pauses); v.dated++ {
-		v.pauses[v.dated].ordinary = ordinary
+		p := &v.pauses[v.dated]
+		excused := m.mayBeOutage(*p) && p.Length()-m.Step <= floor
+		if excused && provisional {
+			return
+		}
+		p.ordinary = ordinary
 	}
-	m.floor = max(m.floor, m.Rule.floor(ordinary))
+	m.floor = max(m.floor, floor)
 }
 
 // Floor returns the highest length that a gap had to exceed, given the ordinary pause.
@@ -190,10 +200,10 @@ func (m *Meter) End(at time.Duration) {
 	if !m.responses.enough() {
 		m.latencies.settled = m.responses.latencies.median()
 	}
-	m.date(&m.responses)
-	m.date(&m.sends)
 	m.end = at
 	m.ended = true
+	m.date(&m.responses)
+	m.date(&m.sends)
 }
 
 // Replay feeds recorded probes, in the order of their send times, and returns the gaps until end. A probe that

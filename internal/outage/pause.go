@@ -23,6 +23,9 @@ type pause struct {
 // both views, and all streams, show one incident at the same time.
 func (p pause) span() Outage { return Outage{From: p.From + p.delay, To: p.To + p.delay} }
 
+// mayBeOutage reports whether a pause is long enough to be an outage of a service that has no ordinary pauses.
+func (m *Meter) mayBeOutage(p pause) bool { return p.Length()-m.Step >= m.Shortest() }
+
 // attempts summarizes consecutive probes of which none has succeeded.
 type attempts struct {
 	sent, failed, unsent int
@@ -82,7 +85,7 @@ func (m *Meter) endFailures(next Probe) {
 			p.delay = min(p.delay, next.latency())
 		}
 		p.delay = max(p.delay, m.delayedUntil-p.From)
-		if p.Length()-m.Step >= m.Shortest() { // outages must not overlap
+		if m.mayBeOutage(p) { // outages must not overlap
 			m.delayedUntil = p.To + p.delay
 		}
 		m.sends.pauses = append(m.sends.pauses, p)
