@@ -1,8 +1,6 @@
 package availability
 
 import (
-	"flag"
-	"strconv"
 	"testing"
 	"time"
 
@@ -14,14 +12,8 @@ import (
 
 const msec = time.Millisecond
 
-// TestMain sets how many cases each property test generates, unless -rapid.checks does.
 func TestMain(m *testing.M) {
-	flag.Parse()
-	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
-		if err := checks.Value.Set(strconv.Itoa(testenv.Seeds(25, 100))); err != nil {
-			panic(err)
-		}
-	}
+	testenv.RapidChecks(25, 100)
 	m.Run()
 }
 
