@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"io"
 	"slices"
 
@@ -34,7 +35,9 @@ func SummaryCSV(w io.Writer, summaries []analysis.Summary) error {
 }
 
 func declaredColumns() []metric.Metric {
-	return slices.DeleteFunc(metric.All(), func(m metric.Metric) bool { return !m.Column })
+	all := slices.DeleteFunc(metric.All(), func(m metric.Metric) bool { return m.Column == 0 })
+	slices.SortFunc(all, func(a, b metric.Metric) int { return cmp.Compare(a.Column, b.Column) })
+	return all
 }
 
 func summaryCells(s *analysis.Summary) []string {

@@ -36,7 +36,11 @@ type Metric struct {
 
 	Group  impact.MetricGroup // decides which validity checks can affect it; by default, that of [impact.GroupOf]
 	Tables Table              // the tables of the report that show it
-	Column bool               // summary.csv has its estimate; only for a metric whose samples are never bounds
+
+	// Column is the place in summary.csv after the columns of [results.Row], from 1, or 0 for none. A new column
+	// takes the next number, so that the others keep their places. A cell has only the estimate, so the metric's
+	// samples must never be bounds.
+	Column int
 
 	// For a percentile of the successful requests, Omits is the error rate of the requests that it leaves
 	// out, and Tail is the fraction of the others that are above it.
