@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -38,8 +39,9 @@ func (t *trial) collector(u *results.Usage) Gate {
 // hypervisor stops the load generator together with the nodes, so the send lag measures the stalls of
 // both. Other processes can also delay the nodes alone, which only their latency shows.
 func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, scope) {
-	cores := t.End.Seconds() * float64(max(1, m.Cores))
-	stalled, steal, others := m.Stalled.Seconds()/t.End.Seconds(), m.Steal.Seconds()/cores, m.Others.Seconds()/cores
+	stalled := m.Stalled.Seconds() / t.End.Seconds()
+	steal := cpunoise.Share(m, m.Steal, t.End)
+	others := cpunoise.Share(m, m.Others, t.End)
 	saw := fmt.Sprintf("Other processes used %.1f%% of the CPU time (threshold %.0f%%), the hypervisor took %.1f%% (threshold %.0f%%), and a thread was waiting for a CPU %.1f%% of the time (threshold %.0f%%).",
 		100*others, 100*othersShare, 100*steal, 100*stealShare, 100*stalled, 100*stalledShare)
 	do := relieveMachine
