@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"unicode/utf8"
 
@@ -52,9 +53,17 @@ func Open(path string) (f *File, err error) {
 	f = &File{file: file}
 	f.measure()
 	if f.Reader, err = Decode(file); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
+		return nil, errors.Join(withPath(path, err), file.Close())
 	}
 	return f, nil
+}
+
+// withPath makes an error name its file once. An error of the operating system, as for a directory, already does.
+func withPath(path string, err error) error {
+	if named, ok := errors.AsType[*fs.PathError](err); ok {
+		return named
+	}
+	return fmt.Errorf("%s: %w", path, err)
 }
 
 // Size limits for files that are read into memory. Hand-written fault tables and YAML files are far

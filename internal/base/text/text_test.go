@@ -114,3 +114,10 @@ func TestOpen(t *testing.T) {
 	_, err = ReadFile(path, 3)
 	messages.Error(t, "too large", err)
 }
+
+func TestOpenNamesADirectoryOnce(t *testing.T) {
+	dir := t.TempDir()
+	if _, err := Open(dir); err == nil || strings.Count(err.Error(), dir) != 1 {
+		t.Errorf("got the error %v, want one that names %s once", err, dir)
+	}
+}

@@ -3,7 +3,6 @@ package calibrate
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -185,9 +184,7 @@ func (c *Request) command() []string {
 // present prints the calibration report in the requested mode.
 func (c *Request) present(t console.Terminal, dir string, r *calibration.Report) error {
 	if c.JSON {
-		e := json.NewEncoder(t.Out)
-		e.SetIndent("", "  ")
-		return e.Encode(r)
+		return console.WriteJSON(t.Out, r)
 	}
 	if c.Quiet {
 		return nil

@@ -5,7 +5,6 @@ package explorer
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -80,9 +79,7 @@ func Run(ctx context.Context, t console.Terminal, r Request) error {
 	s.addToJUnit()
 	var err error
 	if out := redact.FromContext(ctx).Writer(t.Out); s.JSON {
-		e := json.NewEncoder(out)
-		e.SetIndent("", "  ")
-		err = e.Encode(s.record)
+		err = console.WriteJSON(out, s.record)
 	} else if !s.Quiet {
 		s.summarize(out)
 	}

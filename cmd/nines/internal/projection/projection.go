@@ -3,7 +3,6 @@ package projection
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -277,9 +276,7 @@ func (c *Request) present(t console.Terminal, all []*project.Projection) error {
 	}
 	switch {
 	case c.JSON:
-		e := json.NewEncoder(t.Out)
-		e.SetIndent("", "  ")
-		return e.Encode(all)
+		return console.WriteJSON(t.Out, all)
 	case c.Quiet:
 		return nil
 	case c.Markdown:

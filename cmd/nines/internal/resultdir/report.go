@@ -2,7 +2,6 @@ package resultdir
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -64,15 +63,13 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	m := run.Manifest()
 	search := m.Search
 	if o.JSON {
-		e := json.NewEncoder(w)
-		e.SetIndent("", "  ")
 		if search != nil {
-			return e.Encode(struct {
+			return console.WriteJSON(w, struct {
 				Dir string `json:"dir"`
 				saturation.Report
 			}{run.Dir(), saturation.Of(all, *search)})
 		}
-		return e.Encode(struct {
+		return console.WriteJSON(w, struct {
 			Dir      string             `json:"dir"`
 			Trials   []analysis.Summary `json:"trials"`
 			Warnings []string           `json:"warnings,omitempty"`
