@@ -14,7 +14,7 @@ import (
 	vegeta "github.com/tsenart/vegeta/v12/lib"
 
 	"nines/bench"
-	"nines/cmd/nines/internal/service"
+	"nines/internal/existing/service"
 )
 
 // httpRate is the rate of the open loops over HTTP. Two CPUs sustain it with room to spare.
@@ -111,7 +111,9 @@ func (t *httpTarget) ninesOpenLoop(d time.Duration, late *hdrhistogram.Histogram
 // ownClient returns the server as nines watch sees a URL.
 func (t *httpTarget) ownClient() (*service.Cluster, error) {
 	h := &service.HTTP{URL: t.URL}
-	return service.New("n1", h), h.Open()
+	c := new(service.Cluster)
+	c.Add("n1", h)
+	return c, h.Open()
 }
 
 func (t *httpTarget) ownClosedLoop(sessions int, d time.Duration) (float64, error) {

@@ -10,8 +10,8 @@ import (
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
-	"nines/cmd/nines/internal/service"
 	"nines/internal/existing/reconnect"
+	"nines/internal/existing/service"
 )
 
 // greet sends the first requests. If it returns an error, it has closed the cluster.

@@ -13,8 +13,8 @@ import (
 
 	"nines/adapters/host/endpoints"
 	"nines/cmd/nines/internal/contact"
-	"nines/cmd/nines/internal/service"
 	"nines/internal/base/redact"
+	"nines/internal/existing/service"
 )
 
 // maxRequestFile is the maximum size of a file with headers or a request body.

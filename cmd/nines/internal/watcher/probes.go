@@ -8,8 +8,8 @@ import (
 
 	"nines/bench"
 	"nines/cmd/nines/internal/prober"
-	"nines/cmd/nines/internal/service"
 	"nines/internal/base/humanize"
+	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
 	"nines/results"
 )

@@ -14,7 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
-	"nines/cmd/nines/internal/service"
+	"nines/internal/existing/service"
 	"nines/internal/test/golden"
 )
 
