@@ -60,7 +60,8 @@ func TestOutageAsProxyMakesIt(t *testing.T) {
 }
 
 // TestAccuracyOutageAsProxyMakesIt adds a slowdown, and checks that there is exactly one outage for each
-// fault, with its length within the reported error.
+// fault, with its length within the reported error. No response arrives when the slowdown begins, which is
+// an outage too, but the slow responses after that are not.
 func TestAccuracyOutageAsProxyMakesIt(t *testing.T) {
 	testenv.Accuracy(t)
 	testenv.Integration(t)
@@ -73,10 +74,12 @@ func TestAccuracyOutageAsProxyMakesIt(t *testing.T) {
 			w := watchThroughProxy(t, protocol)
 			time.Sleep(rest)
 			w.injectOutages(t, rest)
-			for _, phase := range []struct{ delay, length time.Duration }{{600 * time.Millisecond, 4 * time.Second}, {0, rest}} {
-				w.proxy.with(func() { w.proxy.delay = phase.delay })
-				time.Sleep(phase.length)
-			}
+			slow := period{from: time.Now()}
+			w.proxy.with(func() { w.proxy.delay = 600 * time.Millisecond })
+			time.Sleep(4 * time.Second)
+			w.proxy.with(func() { w.proxy.delay = 0 })
+			slow.to = time.Now()
+			time.Sleep(rest)
 			w.injectFailures(t, 4*time.Second)
 			time.Sleep(rest)
 			r := w.check(t)
@@ -84,7 +87,18 @@ func TestAccuracyOutageAsProxyMakesIt(t *testing.T) {
 			if !slices.ContainsFunc(partialFailures(r), func(p period) bool { return p.from.Sub(w.failing.from).Abs() < 2*time.Second }) {
 				t.Errorf("degraded periods %v, want one that starts within 2 s of the failures from %v", partialFailures(r), w.failing)
 			}
-			got := r.outages(t)
+			var got []reportedOutage
+			var whileSlow time.Duration
+			for _, o := range r.outages(t) {
+				if o.from.After(slow.from.Add(-rest/2)) && o.from.Before(slow.to) {
+					whileSlow += o.length()
+				} else {
+					got = append(got, o)
+				}
+			}
+			if whileSlow == 0 || whileSlow >= slow.length() {
+				t.Errorf("%v of downtime in a slowdown of %v, want only the gaps between responses", whileSlow, slow.length())
+			}
 			if len(got) != len(w.faults) {
 				t.Fatalf("%d outages, want %d: %v", len(got), len(w.faults), got)
 			}

@@ -80,7 +80,8 @@ func runWithPauses(t *testing.T, n int, every, length time.Duration) analysis.Su
 func TestAccuracyPausedTogether(t *testing.T) {
 	testenv.Accuracy(t)
 	const pauses = 9
-	s := runWithPauses(t, pauses, 1500*time.Millisecond, 400*time.Millisecond)
+	const every = 4 * time.Second // pauses in most seconds of a trial would be ordinary, and only be bounded
+	s := runWithPauses(t, pauses, every, 400*time.Millisecond)
 	var shorter, longer []analysis.MS
 	for _, e := range s.Episodes {
 		shorter = append(shorter, e.For-e.Out.Total)
