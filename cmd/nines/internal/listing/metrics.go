@@ -13,7 +13,7 @@ func Metrics() Topic {
 	t := Topic{
 		Name: "metrics", Groups: []Group{{Title: both}, {Title: trial}, {Title: injection}},
 		Note: "Use a metric in a threshold, as in `--threshold 'write_downtime < 5s'`. The unit suffix is optional. " +
-			"Metrics that are columns of summary.csv also work with the `--metric` flag of `nines compare`.",
+			"Those whose description says whether more or less is better also work with the `--metric` flag of `nines compare`.",
 	}
 	figures, metrics := results.Figures(), threshold.Metrics()
 	for _, m := range metrics {
