@@ -75,8 +75,11 @@ type Prepared struct {
 	OfPower bool
 	// Fits returns an error if the system cannot run on that many nodes. It is nil if any number works.
 	Fits func(nodes int) error
-	// Owner returns the node that owns a key, from 0 to nodes-1. It is nil unless the system is sharded.
+	// Owner returns the node that owns a key, from 0 to nodes-1, or with Shards the shard. It is nil unless the
+	// system is sharded and its keys have fixed owners.
 	Owner func(key uint64, nodes int) int
+	// Shards divides the nodes of a cluster that nines starts. It is nil unless the shards are groups of nodes.
+	Shards func(nodes []string) []results.Shard
 	// Expect returns the theoretical cost of a committed transaction with n participants, if all write
 	// and one of them coordinates. It is nil if the cost is unknown.
 	Expect func(n int) results.Expected

@@ -34,6 +34,13 @@ type Facts struct {
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
+	// Shards lists the shards that were probed. It is empty if the system is not sharded, or if each node is a shard.
+	Shards []Shard `json:"shards,omitempty"`
+	// Routed means that the client sent each request to the shard that owns its key, whichever node a sample names.
+	Routed bool `json:"routed,omitempty"`
+	// PartialView says why the probes did not cover every shard. Downtime is then only a lower bound.
+	PartialView string `json:"partial_view,omitempty"`
+
 	Duration time.Duration `json:"duration_ns"`           // length of the measured period
 	Warmup   time.Duration `json:"warmup_ns"`             // length of the warm-up before the base instant
 	Deadline time.Duration `json:"deadline_ns"`           // latency SLO, counted from the scheduled send time

@@ -14,8 +14,8 @@ type Guarantees struct {
 	// Leaderless means that the system replicates without a single leader: either every node reports
 	// itself as leader, or none does.
 	Leaderless bool `json:"leaderless,omitempty"`
-	// Partitioned means that the keys are sharded across the nodes. No lock or in-doubt transaction may
-	// remain at the end. At most one of Replicated and Partitioned is set.
+	// Partitioned means that the keys are sharded across the nodes, or across groups of them. No lock or
+	// in-doubt transaction may remain at the end. At most one of Replicated and Partitioned is set.
 	Partitioned bool `json:"partitioned,omitempty"`
 	// Txns is the isolation level: strict-serializable, serializable, snapshot-isolation, read-committed
 	// or [NotGuaranteed]. It is empty if the system has no transactions.

@@ -2,43 +2,40 @@ package workloads
 
 import (
 	"fmt"
+	"slices"
 
 	"nines/bench"
+	"nines/internal/shard"
+	"nines/results"
 )
 
 // ProbeKey returns the probe key of a node, which is outside the key range of every workload. In a
-// sharded system, a node has one probe key per shard. Bits 0 to 15 hold the node, and bits 16 to 31 hold
-// the shard, where the analysis reads it.
-func ProbeKey(node int) uint64 { return 1<<62 | uint64(node) }
+// sharded system, a node has one probe key per shard.
+func ProbeKey(node int) uint64 { return shard.ProbeKey(node) }
 
-// ownedProbes finds a probe key for every node and shard. Each node starts with a different shard, so
-// the nodes probe a shard one after another. The system decides which shard owns a key, so the bits from
-// 32 up are incremented until the key maps to the right one.
-func ownedProbes(cfg *Config) ([][]uint64, error) {
-	const tries = 1 << 16 // with 100 shards, the search fails with probability e^-655
-	all := make([][]uint64, cfg.Owners)
-	for node := range all {
-		for i := range cfg.Owners {
-			owner := (cfg.Owners + i - node) % cfg.Owners
-			key := ProbeKey(node) | uint64(owner)<<16
-			for try := 0; cfg.Owner(key) != owner; try++ {
-				if try == tries {
-					return nil, fmt.Errorf("no probe key found that belongs to owner %d of %d", owner, cfg.Owners)
-				}
-				key += 1 << 32
-			}
-			all[node] = append(all[node], key)
+// FollowShards makes the probes that are created later cover the shards of a cluster. While current returns nil,
+// those of Config.Owner apply. It is an implementation detail of nines.
+func (w *Workload) FollowShards(current func() *shard.Map) {
+	fixed := w.shards
+	w.shards = func() *shard.Map {
+		if m := current(); m != nil || fixed == nil {
+			return m
 		}
+		return fixed()
 	}
-	return all, nil
 }
 
-// probeKeys are the keys that the node's probes use.
-func (w *Workload) probeKeys(node int) []uint64 {
-	if node < len(w.probes) {
-		return w.probes[node]
+// fixedShards returns the shards of a configuration with owners.
+func fixedShards(cfg *Config) (func() *shard.Map, error) {
+	m := &shard.Map{Shards: make([]results.Shard, cfg.Owners), Owner: cfg.Owner}
+	current := func() *shard.Map { return m }
+	keys := shard.NewProbeKeys(0, current)
+	for i := range keys.Len() {
+		if !keys.Covers(keys.Key(i)) {
+			return nil, fmt.Errorf("no probe key found that belongs to owner %d of %d", i, cfg.Owners)
+		}
 	}
-	return []uint64{ProbeKey(node)}
+	return current, nil
 }
 
 // maxProbeSize limits the size of a probe's value to the default of a workload. Probes are frequent, so
@@ -51,13 +48,23 @@ func (w *Workload) Probe(node int) bench.Source {
 	if w.kind.Object == bench.Messages {
 		return w.MessageProbe(node, bench.Write, bench.Read)
 	}
-	p := &probe{keys: w.probeKeys(node), user: w.cfg.Users + uint32(node), size: min(w.cfg.ValueSize, maxProbeSize)}
+	return w.newProbe(node)
+}
+
+func (w *Workload) newProbe(node int) *probe {
+	p := &probe{
+		keys: shard.NewProbeKeys(node, w.shards),
+		user: w.cfg.Users + uint32(node),
+		size: min(w.cfg.ValueSize, maxProbeSize),
+	}
 	p.ids, _ = w.next()
+	w.ledger.add(node, p)
 	return p
 }
 
 type probe struct {
-	keys  []uint64
+	keys  *shard.ProbeKeys
+	used  []uint64 // the keys that the final reads must cover
 	user  uint32
 	size  uint32
 	ids   ids
@@ -65,11 +72,21 @@ type probe struct {
 }
 
 func (p *probe) Next(op *bench.Op) bool {
-	n := len(p.keys)
-	*op = bench.Op{Kind: bench.Read, Key: p.keys[p.count%n], User: p.user}
-	if p.count/n%2 == 0 {
+	op.Key = p.keys.Key(p.advance(op))
+	if !slices.Contains(p.used, op.Key) {
+		p.used = append(p.used, op.Key)
+	}
+	return true
+}
+
+// advance sets op to the next probe without its key, and returns the index of that key.
+func (p *probe) advance(op *bench.Op) (index int) {
+	n := p.keys.Len()
+	*op = bench.Op{Kind: bench.Read, User: p.user}
+	if p.count < n {
 		op.Kind, op.Arg, op.Size = bench.Write, p.ids.next(), p.size
 	}
+	index = p.count % n
 	p.count = (p.count + 1) % (2 * n)
-	return true
+	return index
 }

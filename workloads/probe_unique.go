@@ -1,18 +1,61 @@
 package workloads
 
 import (
-	"sync/atomic"
+	"sync"
 
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // The final value of an overwritten key reveals only its last write. To count lost writes, probes can
 // write each key once: an acknowledged key that is absent at the end was lost.
 
-// A probeLedger records the keys written by all [Workload.ProbeOnce] sources of a workload.
+// A probeLedger records the keys of all probes of a workload.
 type probeLedger struct {
-	written [][]uint64      // keys of all generated writes, by node
-	last    []atomic.Uint64 // by shard: the last acknowledged key, or 0
+	mu     sync.Mutex
+	probes map[int][]*probe // by node
+	last   map[int]uint64   // by shard: the last acknowledged key of [Workload.ProbeOnce]
+}
+
+func (l *probeLedger) add(node int, p *probe) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.probes == nil {
+		l.probes = make(map[int][]*probe)
+		l.last = make(map[int]uint64)
+	}
+	l.probes[node] = append(l.probes[node], p)
+}
+
+func (l *probeLedger) acknowledge(key uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.last[shard.OfProbe(key)] = key
+}
+
+// lastAcknowledged returns the last acknowledged key of the shard that key stands for, or 0.
+func (l *probeLedger) lastAcknowledged(key uint64) uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.last[shard.OfProbe(key)]
+}
+
+// probeKeys returns the keys that a node's probes have used. If the node has no probes in this process, it
+// returns the keys that they would use first.
+func (w *Workload) probeKeys(node int) (used []uint64) {
+	w.ledger.mu.Lock()
+	defer w.ledger.mu.Unlock()
+	for _, p := range w.ledger.probes[node] {
+		used = append(used, p.used...)
+	}
+	if len(w.ledger.probes[node]) > 0 {
+		return used
+	}
+	keys := shard.NewProbeKeys(node, w.shards)
+	for i := range keys.Len() {
+		used = append(used, keys.Key(i))
+	}
+	return used
 }
 
 // ProbeOnce is like [Workload.Probe], but writes a new key every time. Its reads target the key that was
@@ -21,52 +64,29 @@ func (w *Workload) ProbeOnce(node int) bench.Source {
 	if w.kind.Object == bench.Messages { // no message is sent twice
 		return w.Probe(node)
 	}
-	p := &uniqueKeyProbe{probe: *w.Probe(node).(*probe), w: w, node: node}
-	p.keys = append([]uint64(nil), p.keys...) // copy the keys, because nextKey modifies them
-	for len(w.ledger.written) <= node {
-		w.ledger.written = append(w.ledger.written, nil)
-	}
-	if w.ledger.last == nil {
-		w.ledger.last = make([]atomic.Uint64, len(p.keys))
-	}
-	return p
+	return &uniqueKeyProbe{probe: w.newProbe(node), ledger: &w.ledger}
 }
 
 type uniqueKeyProbe struct {
-	probe
-	w    *Workload
-	node int
+	*probe
+	ledger *probeLedger
 }
 
 func (p *uniqueKeyProbe) Next(op *bench.Op) bool {
-	i := p.count % len(p.keys)
-	p.probe.Next(op)
-	if op.Kind == bench.Read {
-		if last := p.w.ledger.last[ownerOf(p.keys[i])].Load(); last != 0 {
-			op.Key = last
-		}
-		return true
+	i := p.advance(op)
+	op.Key = p.keys.Key(i)
+	if op.Kind == bench.Write {
+		op.Key = p.keys.NewKey(i)
+		p.used = append(p.used, op.Key)
+	} else if last := p.ledger.lastAcknowledged(op.Key); last != 0 && p.keys.Covers(last) {
+		op.Key = last
 	}
-	op.Key = p.nextKey(i)
-	p.w.ledger.written[p.node] = append(p.w.ledger.written[p.node], op.Key)
 	return true
-}
-
-// nextKey advances probe key i to the next key on the same shard, by counting in the bits from 32 up.
-func (p *uniqueKeyProbe) nextKey(i int) uint64 {
-	owner := ownerOf(p.keys[i])
-	for p.keys[i] += 1 << 32; p.w.cfg.Owner != nil && p.w.cfg.Owner(p.keys[i]) != owner; {
-		p.keys[i] += 1 << 32
-	}
-	return p.keys[i]
 }
 
 // Observe implements [bench.Observer]. It records acknowledged writes.
 func (p *uniqueKeyProbe) Observe(op *bench.Op, _ bench.Reply) {
 	if op.Kind == bench.Write {
-		p.w.ledger.last[ownerOf(op.Key)].Store(op.Key)
+		p.ledger.acknowledge(op.Key)
 	}
 }
-
-// ownerOf returns the shard encoded in a probe key.
-func ownerOf(key uint64) int { return int(key >> 16 & 0xffff) }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // Each probe write uses a new key on the next shard. Reads target the key last acknowledged by any node,
@@ -25,7 +26,7 @@ func TestProbesWriteOnce(t *testing.T) {
 				}
 				owner := 0
 				if cfg.Owner != nil {
-					if owner = cfg.Owner(op.Key); owner != ownerOf(op.Key) {
+					if owner = cfg.Owner(op.Key); owner != shard.OfProbe(op.Key) {
 						t.Errorf("%s: key %x is of %d", name, op.Key, owner)
 					}
 				}

@@ -26,11 +26,7 @@ func (w *Workload) Preload(n int) func(i int) bench.Source {
 func (w *Workload) Final(n, nodes int) func(i int) bench.Source {
 	var probes []uint64
 	for node := range nodes {
-		if node < len(w.ledger.written) {
-			probes = append(probes, w.ledger.written[node]...)
-		} else {
-			probes = append(probes, w.probeKeys(node)...)
-		}
+		probes = append(probes, w.probeKeys(node)...)
 	}
 	all := sweep{keys: w.issued.Load(), probes: probes, step: uint64(n)}
 	switch {

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // A Workload creates the sources of a load. It is safe for concurrent use.
@@ -12,14 +13,14 @@ type Workload struct {
 	kind     Entry
 	cfg      Config
 	keys     keyGenerator
-	seen     []atomic.Uint64 // last observed value ID, by key; nil without compare-and-swap
-	lists    []atomic.Uint64 // number of appends, by slot; only for list workloads
-	locks    []lock          // by key; only for the lock workload
-	probes   [][]uint64      // probe keys, by node and shard; nil if not sharded
-	ledger   probeLedger     // used by ProbeOnce
-	issued   atomic.Uint64   // upper bound of the keys in generated operations
-	keyCount atomic.Uint64   // upper bound of the keys with acknowledged inserts
-	sources  atomic.Uint64   // the last source number issued
+	seen     []atomic.Uint64   // last observed value ID, by key; nil without compare-and-swap
+	lists    []atomic.Uint64   // number of appends, by slot; only for list workloads
+	locks    []lock            // by key; only for the lock workload
+	shards   func() *shard.Map // nil if not sharded
+	ledger   probeLedger       // the keys that probes have used
+	issued   atomic.Uint64     // upper bound of the keys in generated operations
+	keyCount atomic.Uint64     // upper bound of the keys with acknowledged inserts
+	sources  atomic.Uint64     // the last source number issued
 }
 
 // maxSeen limits the keys of workloads that keep state per key. At 8 bytes each, that is 128 MB.
@@ -42,7 +43,7 @@ func newWorkload(kind Entry, cfg Config) (*Workload, error) {
 	}
 	if cfg.Owner != nil {
 		var err error
-		if w.probes, err = ownedProbes(&cfg); err != nil {
+		if w.shards, err = fixedShards(&cfg); err != nil {
 			return nil, err
 		}
 	}

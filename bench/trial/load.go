@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // load configures the main load and the probes. The nodes' probes are staggered evenly over the probe
@@ -23,13 +24,13 @@ func (t *trial) load() (bench.Config, error) {
 			return bench.Config{}, err
 		}
 	}
-	nodes := len(t.cluster.Nodes())
+	nodes, period := shard.Schedule(f).Senders()
 	if f.Probe == 0 {
 		nodes = 0
 	}
-	rate := float64(time.Second) / float64(f.Probe)
+	rate := float64(time.Second) / float64(period)
 	for i := range nodes {
-		phase := f.Probe * time.Duration(i) / time.Duration(nodes)
+		phase := period * time.Duration(i) / time.Duration(nodes)
 		probes := bench.Open{
 			Class: f.ProbeClass(), Arrivals: bench.Constant(rate, phase-f.Warmup, f.Duration),
 			Source: t.Sources.Probe(i), Picker: bench.Pinned(i), MaxInFlight: bench.MaxInFlight(rate, f.Abandon),

@@ -191,7 +191,6 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if c, ok := t.cluster.(serverFinder); ok {
 		t.result.Facts.Serving = c.Serving()
 	}
-	t.steering = t.newSteering()
 	if c, ok := t.cluster.(preparer); ok {
 		if err := c.Prepare(ctx); err != nil {
 			return fmt.Errorf("start: %w", err)
@@ -205,6 +204,9 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if !ok {
 		return fmt.Errorf("start: %s after %v: %s", t.notReadyReason(), took, t.describe())
 	}
+	t.recordShards()
+	defer t.recordShards() // the view may become partial
+	t.steering = t.newSteering()
 	preloaded, err := t.preload(ctx)
 	if err != nil {
 		return err

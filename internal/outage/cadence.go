@@ -16,38 +16,47 @@ type Cadence struct {
 type Schedule struct {
 	Period time.Duration
 	Nodes  int
-	// Sharded means that each node owns a shard. A node's probes then visit the shards in turn,
-	// and each shard has its own streams.
-	Sharded bool
+	// Shards is the number of shards, or 0. A node's probes visit them in turn, and each shard has its own streams.
+	Shards int
+	// Routed means that it does not matter to which node a probe is sent. One sender then sends the probes of
+	// all nodes.
+	Routed bool
 }
 
-// Shards is the number of shards: 1 for a replicated system.
-func (s Schedule) Shards() int {
-	if s.Sharded {
-		return max(1, s.Nodes)
+// Senders returns the number of sequences of probes, and the time between two probes of one. Sender i sends to
+// node i, and the senders are evenly staggered.
+func (s Schedule) Senders() (count int, period time.Duration) {
+	if s.Routed {
+		return 1, s.Period / time.Duration(max(1, s.Nodes))
 	}
-	return 1
+	return s.Nodes, s.Period
 }
 
-// Node is the cadence of the probes to one node.
+// Node is the cadence of one sender's probes to one shard.
 func (s Schedule) Node() Cadence {
-	period := s.Period * time.Duration(s.Shards())
+	_, period := s.Senders()
+	period *= time.Duration(max(1, s.Shards))
 	return Cadence{Period: period, Step: period}
 }
 
-// Cluster is the cadence of the probes to all nodes together.
+// Cluster is the cadence of all probes to one shard.
 func (s Schedule) Cluster() Cadence {
+	senders, _ := s.Senders()
 	period := s.Node().Period
-	return Cadence{Period: period, Step: period / time.Duration(max(1, s.Nodes))}
+	return Cadence{Period: period, Step: period / time.Duration(max(1, senders))}
 }
 
-// Kind is the cadence of the reads, or of the writes, to all nodes together. They are not evenly
-// spaced, because all nodes may send one kind before any sends the other.
+// Kind is the cadence of the reads, or of the writes, to one shard. They are not evenly
+// spaced, because all senders may send one kind before any sends the other.
 func (s Schedule) Kind() Cadence {
+	senders, each := s.Senders()
 	period := s.Node().Period
-	step := s.Period + s.Period/time.Duration(max(1, s.Nodes))
-	if s.Shards() > 1 {
+	step := each + each/time.Duration(max(1, senders))
+	if s.Shards > 1 {
 		step += period
+	}
+	if s.Routed {
+		step = 2 * period
 	}
 	return Cadence{Period: 2 * period, Step: step}
 }

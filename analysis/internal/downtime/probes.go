@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/radixsort"
 	"nines/internal/outage"
+	"nines/internal/shard"
 )
 
 // A probeStream is the probes that measure one thing: the cluster, one node, or one kind of
@@ -64,18 +65,19 @@ func (t *trial) probes() Probes {
 		return t.trafficOutages()
 	}
 	nodes := len(t.Facts.Nodes)
-	schedule := outage.Schedule{Period: t.Facts.Probe, Nodes: nodes, Sharded: t.Facts.Guarantees.Partitioned}
+	schedule := shard.Schedule(&t.Facts)
+	shards := max(1, schedule.Shards)
 	cluster := t.measure(streamSet{
-		cadence: schedule.Cluster(), groups: 1, shards: schedule.Shards(),
+		cadence: schedule.Cluster(), groups: 1, shards: shards,
 		groupOf: func(*bench.Sample) int { return 0 },
 	})
 	byNode := t.measure(streamSet{
-		cadence: schedule.Node(), groups: nodes, shards: schedule.Shards(),
+		cadence: schedule.Node(), groups: nodes, shards: shards,
 		groupOf: func(s *bench.Sample) int { return int(s.Node) },
 	})
 	const reads, writes = 0, 1
 	byKind := t.measure(streamSet{
-		cadence: schedule.Kind(), groups: 2, shards: schedule.Shards(), whole: cluster[0],
+		cadence: schedule.Kind(), groups: 2, shards: shards, whole: cluster[0],
 		groupOf: func(s *bench.Sample) int {
 			if record.ChangesNothing(s) {
 				return reads

@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/internal/load/agent"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -59,7 +60,7 @@ func (x *Spec) work(ctx context.Context, c bench.Cluster, s agent.Session) (agen
 	late := max(0, time.Since(s.Base)+x.Scenario.Warmup)
 	share := trial.Share{Cluster: c, Base: s.Base, Ends: s.Ends, Sessions: uint64(x.Agent) * sessionsPerAgent}
 	stats, f, err := share.Run(ctx, trial.Config{
-		Facts: x.Facts(), Load: x.Load(), Sources: x.sources(), Recorder: s.Samples, Txns: s.Txns,
+		Facts: x.Facts(), Load: x.Load(), Sources: x.sources(func() *shard.Map { return nil }), Recorder: s.Samples, Txns: s.Txns,
 		CPU: pace.cpu, Pacer: pace.pacer, Usage: pace.usage,
 	})
 	d := agentReport{Agent: results.Agent{Late: late, CPU: f.CPU, Usage: f.Usage}, Keys: x.Workload.Reach(), Kernel: bootID()}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"nines/adapters"
-	"nines/bench"
 	"nines/internal/existing/footprint"
 	"nines/internal/load/messaging"
 )
@@ -30,15 +29,6 @@ func (x *Spec) checkReadOnly() error {
 		return errors.New("probes.once counts lost writes, and read-only sends none: remove one of them")
 	}
 	return nil
-}
-
-// readProbes is an endless source of reads of one key.
-type readProbes struct{ key uint64 }
-
-// Next implements [bench.Source].
-func (p readProbes) Next(op *bench.Op) bool {
-	*op = bench.Op{Kind: bench.Read, Key: p.key}
-	return true
 }
 
 // WriteVolume returns what the trial writes to an existing cluster, apart from a closed-loop load, whose

@@ -33,6 +33,7 @@ import (
 	"nines/internal/base/redact"
 	"nines/internal/existing/footprint"
 	"nines/internal/load/messaging"
+	"nines/internal/shard"
 	"nines/results"
 	"nines/workloads"
 )
@@ -104,13 +105,21 @@ func SpecifyWith(p Trial, sys adapters.System) (_ *Spec, err error) {
 	}
 	cfg := workloadConfig(&s.Workload)
 	cfg.Seed, cfg.Part, cfg.Parts, cfg.Now = x.Seed, x.Agent, s.Load.Agents, x.clock.now
-	if owner, n := x.Ready.Owner, len(x.Nodes); owner != nil {
+	if owner, n := x.Ready.Owner, cmp.Or(len(x.Shards()), len(x.Nodes)); owner != nil {
 		cfg.Owner, cfg.Owners = func(key uint64) int { return owner(key, n) }, n
 	}
 	if x.Workload, err = workloads.New(s.Workload.Name, cfg); err != nil {
 		return nil, err
 	}
 	return x, nil
+}
+
+// Shards returns the shards that are known before the cluster starts, if they are groups of nodes.
+func (x *Spec) Shards() []results.Shard {
+	if x.Ready.Shards == nil {
+		return nil
+	}
+	return x.Ready.Shards(x.Nodes)
 }
 
 // Config returns the trial's configuration, complete except for the recorder. The nodes keep their disks
@@ -138,6 +147,7 @@ func (x *Spec) config(dir string, logs *Logs) (trial.Config, *Logs, error) {
 	world.Vars, world.Conceal = make(map[string]string), logs.conceal
 	var pace usageMeter
 	var there host.World
+	var cluster bench.Cluster
 	load := x.Load()
 	load.Crew = x.agentStarter(&there)
 	var consumers trial.Consumers
@@ -151,11 +161,12 @@ func (x *Spec) config(dir string, logs *Logs) (trial.Config, *Logs, error) {
 			world.Events = report
 			c, err := x.savingWorld(&there).start(world, &pace)
 			x.clock.follow(c)
+			cluster = c
 			return c, err
 		},
 		Began:   TellBase,
 		Load:    load,
-		Sources: x.sources(),
+		Sources: x.sources(func() *shard.Map { return shard.MapOf(cluster) }),
 		Faults:  x.Scenario.Faults,
 		Settle:  x.Scenario.Settle,
 		CPU:     pace.cpu,
@@ -226,6 +237,7 @@ func (x *Spec) Facts() results.Facts {
 	if !x.shared() { // the timing of an existing cluster is unknown
 		x.timing(&f)
 	}
+	f.Shards = x.Shards()
 	f.Reported = s.ReportedOf(x.System)
 	if ignored := x.Custom.Ignored; ignored != nil {
 		f.Notes = map[string]string{"options ignored": strings.Join(ignored, ", ")}
@@ -245,8 +257,9 @@ func (x *Spec) timing(f *results.Facts) {
 	}
 }
 
-func (x *Spec) sources() trial.Sources {
+func (x *Spec) sources(shards func() *shard.Map) trial.Sources {
 	w := x.Workload
+	w.FollowShards(shards)
 	src := trial.Sources{
 		Main:  func(int) bench.Source { return w.Source() },
 		Probe: w.Probe,
@@ -262,7 +275,7 @@ func (x *Spec) sources() trial.Sources {
 		x.probeMessages(&src)
 	}
 	if x.ReadOnly() {
-		src.Preload, src.Probe = nil, func(node int) bench.Source { return readProbes{workloads.ProbeKey(node)} }
+		src.Preload, src.Probe = nil, func(node int) bench.Source { return shard.ReadProbes(shard.NewProbeKeys(node, shards)) }
 	}
 	return src
 }
@@ -294,7 +307,7 @@ func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balance
 	if err != nil {
 		return nil, err
 	}
-	if owner, n := x.Ready.Owner, len(x.Nodes); owner != nil {
+	if owner, n := x.Ready.Owner, len(x.Nodes); owner != nil && x.Shards() == nil {
 		p = p.Owned(func(key uint64) int { return owner(key, n) })
 	}
 	var to bench.Dialer = c
