@@ -75,7 +75,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	s.formed.Store(true)
 	if s.file.Leader != nil {
 		w.BeginStep("leader")
-		if err := retry(ctx, 0, func(context.Context) error { _, err := s.leader(); return err }); err != nil {
+		if err := retry(ctx, 0, func(context.Context) error { _, err := s.currentLeaders(); return err }); err != nil {
 			return nil, err
 		}
 	}
@@ -206,8 +206,7 @@ func (s *Server) ReadyInterval() time.Duration {
 // selected returns the nodes of a selection.
 func (s *Server) selected(which Nodes) ([]*node, error) {
 	if slices.Contains(which, leaderNode) {
-		n, err := s.leader()
-		return []*node{n}, err
+		return s.currentLeaders()
 	}
 	nodes := slices.DeleteFunc(slices.Clone(s.order), func(n *node) bool { return !which.include(n.values.Index, n.place.Name) })
 	if len(nodes) == 0 && which[0] != otherNodes {
@@ -216,17 +215,30 @@ func (s *Server) selected(which Nodes) ([]*node, error) {
 	return nodes, nil
 }
 
-// leader returns the leader if all nodes agree on it, according to their latest leader checks.
-func (s *Server) leader() (*node, error) {
+// currentLeaders returns the leader of each shard, or of the whole cluster if it has none.
+func (s *Server) currentLeaders() (all []*node, err error) {
+	for _, group := range s.groups() {
+		n, err := s.agreedLeader(group)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, n)
+	}
+	return all, nil
+}
+
+// agreedLeader returns the leader of a group if all its nodes agree on it, according to their latest leader checks.
+func (s *Server) agreedLeader(group []string) (*node, error) {
 	var agreed string
-	for i, n := range s.order {
+	for i, name := range group {
+		n := s.nodes[name]
 		leader, _ := s.leaders.accordingTo(n.place.Name, s.file.Leader.Address == nil)
 		var err error
 		switch {
 		case leader == "":
 			err = fmt.Errorf("no leader: %w", cmp.Or(s.leaders.viewOf(n.place.Name).err, errors.New("the leader check has not finished")))
 		case i > 0 && leader != agreed:
-			err = fmt.Errorf("%s: the leader is %s on this node, and %s on node %s", n.leader.Load(), leader, agreed, s.order[0].place.Name)
+			err = fmt.Errorf("%s: the leader is %s on this node, and %s on node %s", n.leader.Load(), leader, agreed, group[0])
 		}
 		if agreed = leader; err != nil {
 			return nil, &server.NodeError{Node: n.place.Name, Err: err}

@@ -94,6 +94,7 @@ func (s *Server) Attach(w *host.World) (err error) {
 		}
 		s.order, s.nodes[v.Name] = append(s.order, n), n
 	}
+	s.leaders.group = s.groupOf
 	if s.shell == nil && len(w.Vars) > 0 { // another process has set the cluster up
 		maps.Copy(s.vars, w.Vars)
 		if err := s.applyVars(); err != nil {

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 	"unicode"
 
@@ -52,6 +51,9 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	}
 	if err := s.repeatSetup(ctx, n); err != nil {
 		return bench.Status{}, err
+	}
+	if s.groupOf(at.Name) == nil { // a router has neither a leader nor a log
+		return bench.Status{Up: true}, nil
 	}
 	var status bench.Status
 	if check := n.leader.Load(); check != nil {
@@ -145,80 +147,4 @@ func nodeAt(text string, nodes []Node) string {
 		}
 	}
 	return ""
-}
-
-// A view is the result of a node's latest leader check.
-type view struct {
-	leader string // "" if the node named no leader
-	term   uint64 // 0 if the check reports no term
-	err    error  // why the node named no leader
-
-	unanswered bool // the check failed, so the node may well know a leader
-}
-
-// leaders combines the views of the nodes. If the system reports no terms, each new claim of leadership
-// starts one, so that a new leader outranks a deposed one that has not noticed yet.
-type leaders struct {
-	mu        sync.Mutex
-	views     map[string]view
-	claimants map[uint64]string // by term, the first node that claimed to lead in it
-	counted   uint64            // the highest term so far
-}
-
-func (l *leaders) record(node string, v view) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.views == nil {
-		l.views, l.claimants = make(map[string]view), make(map[uint64]string)
-	}
-	if v.leader == node {
-		if before := l.views[node]; v.term == 0 && before.leader == node {
-			v.term = before.term
-		}
-		v.term = cmp.Or(v.term, l.counted+1)
-		l.counted = max(l.counted, v.term)
-		if first := l.claimants[v.term]; first != "" && first != node { // a server may report its new role before its new term
-			v = view{err: fmt.Errorf("it claims to lead in term %d, as %s did before: term must capture a number that grows with every election", v.term, first)}
-		} else {
-			l.claimants[v.term] = node
-		}
-	}
-	l.views[node] = v
-}
-
-// recordTimeout keeps a node's view if its leader check timed out, so that a busy machine does not
-// appear to cause elections.
-func (l *leaders) recordTimeout(node string, err error) {
-	if l.viewOf(node).leader == "" {
-		l.record(node, view{err: err})
-	}
-}
-
-func (l *leaders) viewOf(node string) view {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.views[node]
-}
-
-// accordingTo returns the leader and its term as a node sees them. With ownRoleOnly, nodes say only
-// whether they are the leader themselves, and the others are taken to follow the newest one.
-func (l *leaders) accordingTo(node string, ownRoleOnly bool) (leader string, term uint64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	v := l.views[node]
-	switch {
-	case v.leader == "" && ownRoleOnly:
-		for name, other := range l.views {
-			if other.leader == name && other.term > v.term {
-				v = other
-			}
-		}
-	case v.leader != "" && v.term == 0:
-		for term, name := range l.claimants {
-			if name == v.leader {
-				v.term = max(v.term, term)
-			}
-		}
-	}
-	return v.leader, v.term
 }
