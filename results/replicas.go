@@ -20,6 +20,9 @@ type Replica struct {
 	Different int    `json:"different,omitempty"` // keys with different values
 	Example   uint64 `json:"example,omitempty"`   // the lowest missing, extra or different key
 	Error     string `json:"error,omitempty"`     // why the node could not be read
+
+	// Reference is set in a sharded system. It is the node of the same shard that this one is compared with.
+	Reference string `json:"reference,omitempty"`
 }
 
 // Differs reports whether the node was read and its data differs from the reference's.

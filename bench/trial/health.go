@@ -1,12 +1,14 @@
 package trial
 
 import (
+	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -20,11 +22,11 @@ type healthMonitor struct {
 	to       bench.Recorder
 	now      func() time.Duration // time since the base instant
 	ready    func() bool          // whether the nodes report that they are ready
-	applied  func() (least, committed uint64)
+	applied  func() []logPosition
 	deadline time.Duration
-	probed   int           // number of nodes that are probed
+	probed   [][]string    // the nodes behind each probed target: single nodes, or the shards
+	byShard  bool          // the targets are shards
 	anyNode  bool          // only some nodes serve, so one that answers a probe is enough
-	names    []string      // all nodes
 	probe    bench.Class   // the class of the probes
 	bin      time.Duration // wide enough for each bucket to have operations
 
@@ -39,8 +41,8 @@ type healthMonitor struct {
 type healthBin struct {
 	index     int64 // counted from the base instant
 	good, bad int
-	nodes     uint64 // bit set of the first 64 nodes that answered a probe in time
-	writes    uint64 // bit set of the nodes that answered a write probe in time
+	nodes     uint64 // bit set of the first 64 targets that answered a probe in time
+	writes    uint64 // bit set of the targets that answered a write probe in time
 }
 
 // healthyFraction is the fraction of the examined operations that must be good.
@@ -55,9 +57,16 @@ func newHealthMonitor(t *trial) *healthMonitor {
 		return !ok || t.ready(in)
 	}
 	v.applied, v.probe = t.applied, f.ProbeClass()
-	v.names, v.anyNode = t.cluster.Nodes(), f.Serving != nil
+	v.anyNode = f.Serving != nil
+	targets := shard.OnePerNode(t.cluster.Nodes())
+	if v.byShard = f.Shards != nil; v.byShard {
+		targets = f.Shards
+		v.bin = max(v.bin, shard.Schedule(f).Kind().Period)
+	}
 	if f.Probe > 0 {
-		v.probed = min(len(t.cluster.Nodes()), 64)
+		for _, target := range targets[:min(len(targets), 64)] {
+			v.probed = append(v.probed, target.Nodes)
+		}
 	}
 	v.ring = make([]healthBin, chaos.HealthyBins+3+int((v.deadline+chaos.HandedOver)/v.bin))
 	return v
@@ -92,43 +101,54 @@ func (v *healthMonitor) count(s *bench.Sample) {
 		return
 	}
 	b.good++
-	if s.Class == v.probe && s.Node < 64 {
-		b.nodes |= 1 << s.Node
+	target := int(s.Node)
+	if v.byShard {
+		target = shard.OfProbe(s.Key)
+	}
+	if s.Class == v.probe && target < 64 {
+		b.nodes |= 1 << target
 		if s.Kind != bench.Read {
-			b.writes |= 1 << s.Node
+			b.writes |= 1 << target
 		}
 	}
 }
 
 // catchUp tracks whether all nodes have applied what was committed a short time ago.
 type catchUp struct {
-	goal   uint64        // a commit index
+	goal   []logPosition // by replica set
 	since  time.Duration // when goal was sampled
 	caught bool          // all nodes have applied the previous goal index
 }
 
-// applied returns the lowest applied index and the highest commit index of all nodes. Both are 0 if the
-// nodes share no log or do not report their status.
-func (t *trial) applied() (least, committed uint64) {
+// A logPosition is the lowest applied index and the highest commit index of a replica set.
+type logPosition struct{ applied, committed uint64 }
+
+// reached reports whether all replicas have applied what was committed at an earlier position.
+func (p logPosition) reached(earlier logPosition) bool { return p.applied >= earlier.committed }
+
+// applied returns the position of each replica set, or nil if the nodes do not report their status.
+func (t *trial) applied() (all []logPosition) {
 	in, ok := t.cluster.(bench.Inspector)
-	if !ok || t.result.Facts.Guarantees.Partitioned {
-		return 0, 0
+	if !ok {
+		return nil
 	}
-	for i, n := range t.cluster.Nodes() {
-		s := in.Status(n)
-		if i == 0 || s.Applied < least {
-			least = s.Applied
+	for _, nodes := range shard.ReplicaSets(&t.result.Facts) {
+		p := logPosition{applied: math.MaxUint64}
+		for _, n := range nodes {
+			s := in.Status(n)
+			p.applied = min(p.applied, s.Applied)
+			p.committed = max(p.committed, s.Committed)
 		}
-		committed = max(committed, s.Committed)
+		all = append(all, p)
 	}
-	return least, committed
+	return all
 }
 
 // Healthy implements [chaos.Health]. The cluster is healthy if:
 //   - its nodes have been ready for the last buckets;
 //   - its followers have caught up, because otherwise the next fault would meet less redundancy than
 //     intended;
-//   - every bucket has good operations, including a probe of every node; and
+//   - every bucket has good operations, including a probe of every node, or of every shard; and
 //   - nearly all operations in these buckets were good.
 //
 // It must be called from one goroutine, several times per bucket.
@@ -139,12 +159,12 @@ func (v *healthMonitor) Healthy(since time.Duration) bool {
 		return false
 	}
 	const bins = chaos.HealthyBins
-	least, committed := v.applied()
+	positions := v.applied()
 	switch {
 	case v.readySince < since:
-		v.readySince, v.catchUp = now, catchUp{goal: committed, since: now}
+		v.readySince, v.catchUp = now, catchUp{goal: positions, since: now}
 	case now-v.catchUp.since >= bins*v.bin:
-		v.catchUp = catchUp{goal: committed, since: now, caught: least >= v.catchUp.goal}
+		v.catchUp = catchUp{goal: positions, since: now, caught: slices.EqualFunc(positions, v.catchUp.goal, logPosition.reached)}
 	}
 	return now-v.readySince >= bins*v.bin && v.catchUp.caught && v.served(now, since)
 }
@@ -161,7 +181,7 @@ func (v *healthMonitor) served(now, since time.Duration) bool {
 			return false
 		}
 		b := v.ring[index%int64(len(v.ring))]
-		if b.index != index || b.good == 0 || !v.covers(b.nodes, 1<<v.probed-1) {
+		if b.index != index || b.good == 0 || !v.covers(b.nodes, 1<<len(v.probed)-1) {
 			return false
 		}
 		good, bad = good+b.good, bad+b.bad
@@ -169,22 +189,23 @@ func (v *healthMonitor) served(now, since time.Duration) bool {
 	return float64(good) >= healthyFraction*float64(good+bad)
 }
 
-// covers reports whether the nodes that answered include the wanted ones, or one of them if that is enough.
+// covers reports whether the targets that answered include the wanted ones, or one of them if that is enough.
 func (v *healthMonitor) covers(answered, wanted uint64) bool {
 	return answered&wanted == wanted || v.anyNode && answered&wanted != 0
 }
 
-// serves reports whether every node that is not in hit accepted a write in each of the last buckets, all
+// serves reports whether every target with a node that is not in hit accepted a write in each of the last buckets, all
 // of them after since. See [chaos.Config].
 func (v *healthMonitor) serves(since time.Duration, hit []string) bool {
 	others := uint64(0)
-	for i, n := range v.names[:v.probed] {
-		if !slices.Contains(hit, n) {
+	spared := func(node string) bool { return !slices.Contains(hit, node) }
+	for i, nodes := range v.probed {
+		if len(nodes) == 0 || slices.ContainsFunc(nodes, spared) {
 			others |= 1 << i
 		}
 	}
 	if others == 0 { // the fault hit every node
-		others = 1<<v.probed - 1
+		others = 1<<len(v.probed) - 1
 	}
 	last := int64((v.now()-v.deadline-chaos.HandedOver)/v.bin) - 1
 	v.mu.Lock()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"nines/bench"
@@ -138,130 +137,6 @@ func (t *trial) sweepTimeout(class bench.Class) time.Duration {
 		timeout = max(timeout, bench.DefaultAbandon)
 	}
 	return timeout
-}
-
-// await polls until the condition holds, for at most the settle time.
-func (t *trial) await(ctx context.Context, is func(bench.Inspector) bool) (took time.Duration, ok bool) {
-	return t.awaitFor(ctx, t.Settle, is)
-}
-
-// awaitFor polls until the condition holds or the timeout expires.
-func (t *trial) awaitFor(ctx context.Context, timeout time.Duration, is func(bench.Inspector) bool) (took time.Duration, ok bool) {
-	in, ok := t.cluster.(bench.Inspector)
-	if !ok {
-		return 0, true
-	}
-	const poll = 10 * time.Millisecond
-	for began := time.Now(); ; {
-		took = time.Since(began)
-		if is(in) {
-			return took, true
-		}
-		if took >= timeout || ctx.Err() != nil {
-			return took, false
-		}
-		t.Alive() // this wait is bounded, so it is not a hang
-		time.Sleep(poll)
-	}
-}
-
-// ready reports whether the cluster is ready for load.
-func (t *trial) ready(in bench.Inspector) bool {
-	return t.formed(in) && t.ownCheck() == nil
-}
-
-// formed reports whether all nodes are up and, if the system has a leader, agree on it.
-func (t *trial) formed(in bench.Inspector) bool {
-	if !t.result.Facts.Guarantees.Led() {
-		return t.all(in, func(s bench.Status) bool { return s.Up })
-	}
-	return t.hasLeader(in)
-}
-
-// ownCheck polls the cluster's own readiness check, if it has one.
-func (t *trial) ownCheck() error {
-	if c, ok := t.cluster.(interface{ Ready() error }); ok {
-		return c.Ready()
-	}
-	return nil
-}
-
-// notReadyReason says what the cluster is missing if it is not ready.
-func (t *trial) notReadyReason() string {
-	if in, ok := t.cluster.(bench.Inspector); ok && t.formed(in) {
-		if err := t.ownCheck(); err != nil {
-			return err.Error()
-		}
-	}
-	if !t.result.Facts.Guarantees.Led() {
-		return "not all nodes are up"
-	}
-	return "the nodes do not agree on a leader"
-}
-
-// settled reports whether the cluster has finished all work that clients requested.
-func (t *trial) settled(in bench.Inspector) bool {
-	if t.result.Facts.Guarantees.Partitioned {
-		return t.decided(in)
-	}
-	return t.converged(in)
-}
-
-// decided reports whether all nodes are up, have no transaction in doubt, and hold no lock.
-func (t *trial) decided(in bench.Inspector) bool {
-	return t.all(in, func(s bench.Status) bool { return s.Up && s.InDoubt == 0 && s.Locks == 0 })
-}
-
-// hasLeader reports whether all nodes are up and agree on the leader and the term.
-func (t *trial) hasLeader(in bench.Inspector) bool {
-	first := in.Status(t.cluster.Nodes()[0])
-	return t.all(in, func(s bench.Status) bool {
-		return s.Up && s.Leader != "" && s.Leader == first.Leader && s.Term == first.Term
-	})
-}
-
-// converged reports whether all nodes have applied the same commands, including everything that is
-// committed.
-func (t *trial) converged(in bench.Inspector) bool {
-	first := in.Status(t.cluster.Nodes()[0])
-	return t.ready(in) && t.all(in, func(s bench.Status) bool {
-		return s.Applied == first.Applied && s.Digest == first.Digest && s.Applied >= s.Committed
-	})
-}
-
-func (t *trial) all(in bench.Inspector, is func(bench.Status) bool) bool {
-	for _, n := range t.cluster.Nodes() {
-		if !is(in.Status(n)) {
-			return false
-		}
-	}
-	return true
-}
-
-// describe formats the nodes' status for an error message.
-func (t *trial) describe() string {
-	in, ok := t.cluster.(bench.Inspector)
-	if !ok {
-		return "the nodes report no status"
-	}
-	var parts []string
-	for _, n := range t.cluster.Nodes() {
-		s := in.Status(n)
-		if !s.Up {
-			parts = append(parts, n+" is down")
-			continue
-		}
-		if s.Term == 0 && s.Committed == 0 && s.Applied == 0 && s.Digest == 0 && t.result.Facts.Guarantees.Leaderless { // it reports nothing else
-			parts = append(parts, n+" is up")
-			continue
-		}
-		if t.result.Facts.Guarantees.Partitioned {
-			parts = append(parts, fmt.Sprintf("%s: %d in doubt, %d locks", n, s.InDoubt, s.Locks))
-			continue
-		}
-		parts = append(parts, fmt.Sprintf("%s: leader %q, term %d, committed %d, applied %d, digest %016x", n, s.Leader, s.Term, s.Committed, s.Applied, s.Digest))
-	}
-	return strings.Join(parts, "; ")
 }
 
 // close records what only the client knows, and stops the cluster.

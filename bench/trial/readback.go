@@ -10,6 +10,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/sleep"
 	"nines/internal/load/readback"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -59,7 +60,7 @@ func (t *trial) readBack(ctx context.Context) error {
 		t.note(results.NoteConverged, fmt.Sprintf("%v after the load had ended", took))
 	}
 	unhealed := t.checkHealed()
-	replicated := real && inspectable && f.Guarantees.Replicated && t.Consumers == nil
+	replicated := real && inspectable && shard.Replicates(f) && t.Consumers == nil
 	if replicated {
 		_, converged = t.await(ctx, t.settledSince(loadEnded))
 		if f.Replicas, f.Statuses = t.compareReplicas(ctx, servers, in, converged); f.Replicas != nil {

@@ -1,32 +1,60 @@
 package trial
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"sync"
 	"time"
 
 	"nines/bench"
 	"nines/internal/base/sleep"
 	"nines/internal/load/readback"
+	"nines/internal/shard"
 	"nines/results"
 )
 
-// compareReplicas reads every key from every replica and compares them. It also returns the nodes' statuses
-// after the last scan, or nothing if the replicas cannot be read one by one. A write that its client abandoned
+// compareReplicas compares the replicas of the cluster, or those of each shard.
+func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.Inspector, converged bool) (*results.Replicas, []results.Final) {
+	f := &t.result.Facts
+	if !f.Guarantees.Partitioned {
+		return t.compareSet(ctx, c, in, converged, func() ([]string, int) { return t.listReplicas(ctx, in) })
+	}
+	all := new(results.Replicas)
+	statuses := t.statuses(in)
+	for _, nodes := range shard.ReplicaSets(f) {
+		r, after := t.compareSet(ctx, c, in, converged, func() ([]string, int) { return nodes, bench.Leads(in, nodes) })
+		if r == nil {
+			return nil, nil
+		}
+		all.Reference = cmp.Or(all.Reference, r.Reference)
+		for _, replica := range r.Nodes {
+			replica.Reference = r.Reference
+			all.Nodes = append(all.Nodes, replica)
+			at := slices.Index(f.Nodes, replica.Node)
+			statuses[at] = after[at]
+		}
+	}
+	return all, statuses
+}
+
+// compareSet reads every key from the replicas that list returns with the index of their leader, and compares them.
+// It also returns the nodes' statuses after the last scan, or nothing if the replicas cannot be read one by one.
+// A write that its client abandoned
 // may still be applied between two scans, so a difference counts only if it persists: for the settle time, or
 // for one more scan if the nodes have already used that time without converging.
 //
 // A replica that catches up during a scan is read again. Its old data and its new log position would
 // otherwise look like divergence.
-func (t *trial) compareReplicas(ctx context.Context, c serverCluster, in bench.Inspector, converged bool) (*results.Replicas, []results.Final) {
+func (t *trial) compareSet(ctx context.Context, c serverCluster, in bench.Inspector, converged bool, list func() ([]string, int)) (*results.Replicas, []results.Final) {
 	const pause = 500 * time.Millisecond
 	began := time.Now()
 	caughtUp := make(map[string]bool) // the nodes that had the reference's log position before a scan
 	for attempt := 1; ; attempt++ {
-		nodes, leader := t.listReplicas(ctx, in)
+		nodes, leader := list()
 		if len(nodes) < 2 {
 			return nil, nil
 		}

@@ -22,6 +22,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -197,15 +198,18 @@ func (t *trial) run(ctx context.Context) (err error) {
 		}
 	}
 
-	took, ok := t.await(ctx, t.ready)
+	took, ok := t.await(ctx, func(in bench.Inspector) bool {
+		shard.Record(&t.result.Facts, shard.MapOf(t.cluster)) // an existing cluster reports its shards with its status
+		return t.ready(in)
+	})
 	if ctx.Err() != nil {
 		return fmt.Errorf("wait for the nodes: %w", context.Cause(ctx))
 	}
 	if !ok {
 		return fmt.Errorf("start: %s after %v: %s", t.notReadyReason(), took, t.describe())
 	}
-	t.recordShards()
-	defer t.recordShards() // the view may become partial
+	shard.Record(&t.result.Facts, shard.MapOf(t.cluster))
+	defer func() { shard.RecordLater(&t.result.Facts, shard.MapOf(t.cluster)) }()
 	t.steering = t.newSteering()
 	preloaded, err := t.preload(ctx)
 	if err != nil {

@@ -61,6 +61,17 @@ func Record(f *results.Facts, m *Map) {
 	f.Guarantees.Replicated = false
 }
 
+// RecordLater is like [Record] for a map from after the probes began. Shards that were unknown then were not probed.
+func RecordLater(f *results.Facts, m *Map) {
+	switch {
+	case m == nil:
+	case m.PartialView != "":
+		f.PartialView = m.PartialView
+	case len(m.Shards) > len(f.Shards):
+		f.PartialView = "the shards were found only after the probes had begun"
+	}
+}
+
 // Of returns the shards of a trial, or nil if its system is not sharded. Unless the facts list them, each node of a
 // sharded system is a shard.
 func Of(f *results.Facts) []results.Shard {
@@ -77,6 +88,25 @@ func OnePerNode(nodes []string) []results.Shard {
 		shards[i] = results.Shard{Name: node, Nodes: []string{node}}
 	}
 	return shards
+}
+
+// ReplicaSets returns the groups of nodes that share a log, and a leader unless the system is leaderless: the
+// shards that have several nodes, or all nodes of a system that is not sharded.
+func ReplicaSets(f *results.Facts) (sets [][]string) {
+	if !f.Guarantees.Partitioned {
+		return [][]string{f.Nodes}
+	}
+	for _, s := range f.Shards {
+		if len(s.Nodes) > 1 {
+			sets = append(sets, s.Nodes)
+		}
+	}
+	return sets
+}
+
+// Replicates reports whether some nodes of a trial must end with the same data.
+func Replicates(f *results.Facts) bool {
+	return f.Guarantees.Replicated || f.Guarantees.Partitioned && len(ReplicaSets(f)) > 0
 }
 
 // OfNode returns the index of the shard that a node belongs to, or -1.

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/shard"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -120,7 +121,7 @@ func (t *trial) converged() Check {
 func agreement(facts results.Facts) Check {
 	c := Check{Name: "agreement", Verdict: VerdictNA}
 	switch {
-	case !facts.Guarantees.Replicated:
+	case !shard.Replicates(&facts):
 		c.Why = "not claimed: the nodes do not replicate each other"
 	case facts.Replicas != nil && facts.Replicas.Reference == "" && trialkind.Of(&facts).OnExistingCluster(): // the user may lack a permission
 		c.Why = "no replica could be read: " + facts.Replicas.Nodes[0].Error
@@ -128,6 +129,8 @@ func agreement(facts results.Facts) Check {
 		c.Verdict, c.Anomaly, c.Why = compareData(facts.Replicas, facts.Statuses)
 	case trialkind.Of(&facts).OnExistingCluster():
 		c.Why = "other clients also write to this cluster, so its nodes' final states cannot be compared"
+	case facts.Guarantees.Partitioned:
+		c.Why = "the replicas of the shards cannot be read one by one"
 	default:
 		c.Verdict, c.Anomaly, c.Why = compareDigests(facts.Nodes, facts.Statuses)
 	}
@@ -171,13 +174,16 @@ func compareData(r *results.Replicas, statuses []results.Final) (v Verdict, anom
 	for _, s := range statuses {
 		status[s.Node] = s.Status
 	}
-	reference, referenceName := status[r.Reference], r.Reference
-	if reference.Leader == r.Reference {
-		referenceName = "the leader " + r.Reference
-	}
 	v = VerdictUnknown
 	var problems []string
+	keys := map[string]int{} // by reference, of which each shard has one
 	for _, n := range r.Nodes {
+		referenceName := cmp.Or(n.Reference, r.Reference)
+		keys[referenceName] = n.Keys
+		reference := status[referenceName]
+		if reference.Leader == referenceName {
+			referenceName = "the leader " + referenceName
+		}
 		switch s, polled := status[n.Node]; {
 		case n.Error != "" && polled && !s.Up:
 			anomaly, problems = cmp.Or(anomaly, AnomalyNotConverged), append(problems, n.Node+" is down")
@@ -193,6 +199,13 @@ func compareData(r *results.Replicas, statuses []results.Final) (v Verdict, anom
 			}
 			anomaly, problems = cmp.Or(anomaly, AnomalyNotConverged), append(problems, text)
 		}
+	}
+	if len(problems) == 0 && len(keys) > 1 {
+		total := 0
+		for _, n := range keys {
+			total += n
+		}
+		return VerdictOK, "", fmt.Sprintf("the replicas of each of %d shards hold the same keys, %d in all", len(keys), total)
 	}
 	if len(problems) == 0 {
 		return VerdictOK, "", fmt.Sprintf("%d replicas hold the same %s", len(r.Nodes), humanize.Count(r.Nodes[0].Keys, "key"))

@@ -12,6 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/sleep"
+	"nines/internal/shard"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -34,10 +35,13 @@ type Reader struct {
 // finds replicas that differ, it also sets Facts.Replicas, unless the caller has compared them.
 func (r *Reader) Read(ctx context.Context, read func(nodes []int) error) error {
 	f := r.Facts
+	if g := f.Guarantees; f.Shards != nil && !g.Leaderless && (g.LeaderReads || g.Linearizable()) {
+		return r.readShards(ctx, read)
+	}
 	if !f.Guarantees.Led() {
 		return read(r.withoutLeader(ctx))
 	}
-	leader, current := r.awaitLeader(ctx)
+	leader, current := r.awaitLeader(ctx, f.Nodes)
 	f.MayLag = !current
 	nodes := r.up()
 	if at := slices.Index(f.Nodes, leader); at >= 0 && r.Status.Status(leader).Up {
@@ -46,8 +50,28 @@ func (r *Reader) Read(ctx context.Context, read func(nodes []int) error) error {
 		nodes = r.converge(ctx)
 	}
 	err := read(nodes)
-	if later, ok := r.leader(); ok && later != leader { // the statuses may have been out of date
+	if later, ok := r.leader(f.Nodes); ok && later != leader { // the statuses may have been out of date
 		f.MayLag = true
+	}
+	return err
+}
+
+// readShards reads a system whose clients send each read to the leader of the key's shard.
+func (r *Reader) readShards(ctx context.Context, read func(nodes []int) error) error {
+	f := r.Facts
+	sets := shard.ReplicaSets(f)
+	leaders := make([]string, len(sets))
+	f.MayLag = false
+	for i, nodes := range sets {
+		var current bool
+		leaders[i], current = r.awaitLeader(ctx, nodes)
+		f.MayLag = f.MayLag || !current
+	}
+	err := read(r.up())
+	for i, nodes := range sets {
+		if later, ok := r.leader(nodes); ok && later != leaders[i] { // the statuses may have been out of date
+			f.MayLag = true
+		}
 	}
 	return err
 }
@@ -65,19 +89,18 @@ func (r *Reader) withoutLeader(ctx context.Context) (nodes []int) {
 }
 
 // awaitLeader is like leader, but allows for a status request that fails.
-func (r *Reader) awaitLeader(ctx context.Context) (name string, current bool) {
+func (r *Reader) awaitLeader(ctx context.Context, nodes []string) (name string, current bool) {
 	const poll = 10 * time.Millisecond
 	for began := time.Now(); ; r.alive() {
-		name, current = r.leader()
+		name, current = r.leader(nodes)
 		if current || time.Since(began) >= r.Timeout || !sleep.For(ctx, poll) {
 			return name, current
 		}
 	}
 }
 
-// leader returns the newest leader, or "", and whether it has every write that survived.
-func (r *Reader) leader() (name string, current bool) {
-	nodes := r.Facts.Nodes
+// leader returns the newest leader of a replica set, or "", and whether it has every write that survived.
+func (r *Reader) leader(nodes []string) (name string, current bool) {
 	if !trialkind.Of(r.Facts).OnExistingCluster() {
 		at := bench.Leads(r.Status, nodes)
 		if at < 0 {

@@ -131,3 +131,29 @@ func TestLeaderIsReplacedDuringTheReads(t *testing.T) {
 		t.Error("the reads of a deposed leader count as evidence")
 	}
 }
+
+// A shard whose old primary is still down is read from its successor. One without a leader may have more writes.
+func TestEveryShardNeedsACurrentLeader(t *testing.T) {
+	for name, c := range map[string]struct {
+		leaders map[string]string
+		mayLag  bool
+	}{
+		"healthy":     {map[string]string{"a": "a", "b": "a", "c": "d", "d": "d"}, false},
+		"failed over": {map[string]string{"a": "a", "b": "a", "c": "c"}, false},
+		"no leader":   {map[string]string{"a": "a", "b": "a", "c": "d"}, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := reader(&endpoints{leaders: c.leaders}, results.Guarantees{Partitioned: true, LeaderReads: true})
+			r.Facts.Nodes = []string{"a", "b", "c", "d"}
+			r.Facts.Shards = []results.Shard{{Nodes: []string{"a", "b"}}, {Nodes: []string{"c", "d"}}}
+			var read []int
+			err := r.Read(t.Context(), func(nodes []int) error {
+				read = nodes
+				return nil
+			})
+			if err != nil || r.Facts.MayLag != c.mayLag || len(read) != len(c.leaders) {
+				t.Errorf("%s: %v, may lag %v, read at %v; want %v, at the nodes that are up", name, err, r.Facts.MayLag, read, c.mayLag)
+			}
+		})
+	}
+}
