@@ -84,6 +84,7 @@ func (c *Running) poll(ctx context.Context, at host.Place) {
 	defer tick.Stop()
 	var role bench.Role
 	var window pollWindow
+	answered := time.Now() // when the latest request was sent that got a response
 	for {
 		asked := time.Now()
 		requestCtx, cancel := context.WithTimeout(ctx, Age)
@@ -94,20 +95,32 @@ func (c *Running) poll(ctx context.Context, at host.Place) {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
+			answered = asked
 			role = c.recordStatus(at.Name, role, &window, statusReply{asked: asked, Status: s})
 		case !role.Down && !c.Status(at.Name).Up:
 			if !c.expectedDown(at.Name) {
-				c.world.Events(time.Now(), bench.Event{Node: at.Name, Kind: bench.EventFailed, Detail: "no response to status requests"})
+				e := bench.Event{Node: at.Name, Kind: bench.EventFailed, Detail: "no response to status requests", Within: time.Since(answered)}
+				c.world.Events(time.Now(), e)
 			}
 			role = bench.Role{Down: true}
 		}
 		for next := asked.Add(c.every); ctx.Err() == nil; {
 			<-tick.C
-			if now := time.Now(); now.After(next) || now.UnixNano() < c.hurry.Load() {
+			if now := time.Now(); now.After(next) || c.hurried(now, asked) {
 				break
 			}
 		}
 	}
+}
+
+// hurried reports whether a node is due because of [Running.Hurry]. All shards together get as many of those polls as
+// a cluster that has one.
+func (c *Running) hurried(now, lastAsked time.Time) bool {
+	shards := 1
+	if m := c.ShardMap(); m != nil {
+		shards = len(m.Shards)
+	}
+	return now.UnixNano() < c.hurry.Load() && now.Sub(lastAsked) >= time.Duration(shards-1)*pollInterval
 }
 
 // Hurry polls the nodes more often for a short time, so that a change of leader is detected quickly.

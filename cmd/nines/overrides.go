@@ -84,11 +84,31 @@ func yamlList(names []string) string {
 
 // effective returns the scenario with all overrides applied.
 func (c *runCmd) effective() (*scenario.Scenario, error) {
-	s, err := readScenario(c.secrets, c.scenario(), c.scaledFaults(), c.changes(), c.Set)
+	from, sets := openScenario(c.scenario()), c.Set
+	if c.discover != nil {
+		sets = slices.Clone(sets)
+		for _, found := range c.discover(from, c.allSets()) {
+			sets = append(sets, found.Path+"="+found.Value)
+		}
+	}
+	s, err := from.read(c.secrets, c.scaledFaults(), c.changes(), sets)
 	if err != nil {
 		return nil, c.hintAtEndpoints(err)
 	}
 	return s, c.checkUsed(s)
+}
+
+// allSets returns the valid overrides from all flags.
+func (c *runCmd) allSets() (sets []scenario.Set) {
+	for _, ch := range c.changes() {
+		sets = append(sets, ch.Set)
+	}
+	for _, text := range c.Set {
+		if set, err := scenario.ParseSet(text); err == nil {
+			sets = append(sets, set)
+		}
+	}
+	return sets
 }
 
 // hintAtEndpoints adds the remedy if --selector alone has chosen the Kubernetes host for a system that

@@ -47,6 +47,8 @@ type runCmd struct {
 
 	secrets      *redact.Secrets
 	validateOnly bool
+	// discover is [wholeCluster], or nil if nothing may be contacted.
+	discover func(scenarioSource, []scenario.Set) []scenario.Set
 }
 
 // Help returns the details for nines run --help.
@@ -86,6 +88,9 @@ func (c *runCmd) run(ctx context.Context, t console.Terminal, checks *ci.Checks)
 	}
 	r := runner.Request{Options: c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), Resume: c.Resume, Live: c.Live, Jobs: c.Jobs, Checks: checks}
 	r.ValidateOnly = c.validateOnly
+	if !c.validateOnly {
+		c.discover = func(from scenarioSource, sets []scenario.Set) []scenario.Set { return wholeCluster(ctx, from, sets) }
+	}
 	if c.Resume != "" {
 		err = c.checkResume()
 	} else {

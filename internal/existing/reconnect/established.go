@@ -14,21 +14,22 @@ import (
 
 // A node is the state of the connections to one node. It is guarded by Monitor.mu.
 type node struct {
-	name string
+	name   string
+	shards int // how many shards share its connections, or 0
 
 	// State of the established connections.
-	current      *generation
-	retired      *generation   // the previous generation, which may still be open
-	unanswered   int           // requests that were sent since the last success
-	unsent       int           // those of them for which no connection was free
-	failingSince time.Duration // when the first unanswered request was sent
-	readOnly     bool          // writes were refused as read-only, so successful reads do not count
-	backingOff   bool          // the latest failure was [ErrBackingOff]
-	lastServed   time.Duration // time of the latest success
-	lastError    string
-	loggedIn     time.Duration // when the latest login for expired credentials ended
-	swapAfter    time.Duration // the earliest time of the next replacement, if backoff is not 0
-	backoff      time.Duration
+	progress
+	reads, writes sharedPool
+	current       *generation
+	retired       *generation   // the previous generation, which may still be open
+	unsent        int           // the unanswered requests for which no connection was free
+	readOnly      bool          // writes were refused as read-only, so successful reads do not count
+	backingOff    bool          // the latest failure was [ErrBackingOff]
+	lastServed    time.Duration // time of the latest success
+	lastError     string
+	loggedIn      time.Duration // when the latest login for expired credentials ended
+	swapAfter     time.Duration // the earliest time of the next replacement, if backoff is not 0
+	backoff       time.Duration
 
 	// State of the probes over new connections.
 	attempts    []*attempt // in flight, oldest first
@@ -64,18 +65,44 @@ func newGeneration() *generation {
 	return g
 }
 
-// failing reports whether the established connections have stopped working.
-func (n *node) failing(now time.Duration) bool {
-	return n.unanswered >= 2 && now-n.failingSince >= hurriedInterval
+// progress says for how long the requests to a node or a shard have had no success.
+type progress struct {
+	unanswered   int           // requests that were sent since the last success
+	failingSince time.Duration // when the first of them was sent
+}
+
+func (p *progress) sending(now time.Duration) {
+	if p.unanswered++; p.unanswered == 1 {
+		p.failingSince = now
+	}
+}
+
+// stalled reports whether at least the given number of requests are unanswered, and not only for a moment.
+func (p *progress) stalled(now time.Duration, requests int) bool {
+	return p.unanswered >= requests && now-p.failingSince >= hurriedInterval
+}
+
+// failing reports whether the established connections have stopped working, for every shard that uses them.
+func (n *node) failing(now time.Duration) bool { return n.stalled(now, 2*max(1, n.shards)) }
+
+// node returns the node with a name, or nil.
+func (m *Monitor) node(name string) *node {
+	if i := slices.IndexFunc(m.nodes, func(n *node) bool { return n.name == name }); i >= 0 {
+		return m.nodes[i]
+	}
+	return nil
 }
 
 // Dial implements [bench.Cluster].
 func (m *Monitor) Dial(ctx context.Context, name string, id uint64) (bench.Client, error) {
-	i := slices.IndexFunc(m.nodes, func(n *node) bool { return n.name == name })
-	if i < 0 {
+	n := m.node(name)
+	switch {
+	case n == nil:
 		return m.Cluster.Dial(ctx, name, id)
+	case len(m.shards) > 0:
+		return &shardedSession{monitor: m, home: n, id: id, byNode: make(map[*node]bench.Client)}, nil
 	}
-	return &session{monitor: m, node: m.nodes[i], id: id}, nil
+	return &session{monitor: m, node: n, id: id}, nil
 }
 
 // A session sends each request over the node's current connections.
@@ -139,9 +166,7 @@ func LoggedIn(ctx context.Context, since time.Time) {
 func (m *Monitor) sending(n *node) *generation {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if n.unanswered++; n.unanswered == 1 {
-		n.failingSince = m.now()
-	}
+	n.sending(m.now())
 	n.current.inFlight.Add(1)
 	return n.current
 }
@@ -164,7 +189,9 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 	now := m.now()
 	if reconnect := g.reconnect; reconnect != nil && err == nil && now <= reconnect.To {
 		reconnect.To, g.helped, g.reconnect = now, !g.failed, nil
-		m.incidents = append(m.incidents, *reconnect)
+		if g.helped || len(m.shards) == 0 { // a node accepts new connections while its shard is down
+			m.incidents = append(m.incidents, *reconnect)
+		}
 	}
 	g.failed = g.failed || err != nil
 	if n.backingOff && err == nil {
@@ -173,9 +200,12 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 	}
 	n.backingOff = errors.Is(err, ErrBackingOff)
 	served := err == nil && (kind != bench.Read || !n.readOnly)
-	m.witness(n, served && !n.failing(now))
-	n.refusals.established(m, now, served)
-	m.service.established(m, now, served)
+	allServe := !m.shardIsDown(now)
+	m.witness(n, served && allServe && !n.failing(now))
+	if allServe || !served {
+		n.refusals.established(m, now, served)
+		m.service.established(m, now, served)
+	}
 	switch {
 	case err != nil:
 		n.readOnly, n.lastError = n.readOnly || errors.Is(err, ErrReadOnly), reason

@@ -41,9 +41,12 @@ type Monitor struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	tasks  sync.WaitGroup
+	// sharedLimit is how many requests of one kind all shards together can have in flight to a node, or 0.
+	sharedLimit int
 
 	mu         sync.Mutex
 	nodes      []*node
+	shards     []*shardState // empty if the cluster is not sharded
 	service    refusals      // new connections to all nodes together
 	hasPrimary bool          // a new connection has reached a node that accepts writes
 	latency    time.Duration // the latency of the latest success on any established connection
@@ -63,6 +66,7 @@ func Start(ctx context.Context, c bench.Cluster, cfg Config) *Monitor {
 		n.lastAttempt = m.now() - m.steady()*time.Duration(len(names)-i)/time.Duration(len(names))
 		m.nodes = append(m.nodes, n)
 	}
+	m.followShards()
 	for _, n := range m.nodes {
 		m.tasks.Go(func() { m.probeLoop(n) })
 	}

@@ -10,13 +10,13 @@ import (
 	"nines/internal/outage"
 )
 
-// Outages returns the outages of all probes together, followed by those of each kind of operation.
-func Outages(s *analysis.Summary) []outage.Series {
+// Outages returns, for each shard, the outages of all probes together, followed by those of each kind of operation.
+func Outages(s *analysis.Summary) [][]outage.Series {
 	all := []outage.Series{series("", &s.Gaps)}
 	for i := range s.ByKind {
 		all = append(all, series(s.ByKind[i].Kind, &s.ByKind[i].Gaps))
 	}
-	return all
+	return [][]outage.Series{all}
 }
 
 func series(kind string, gaps *analysis.Outages) outage.Series {

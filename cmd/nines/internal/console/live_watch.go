@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"nines/analysis"
@@ -25,7 +26,7 @@ func (l *LivePage) UpdateWatch(at time.Duration, going []prober.Outage, v *watch
 	}
 	for _, down := range going {
 		l.ShowOutage(down)
-		says += fmt.Sprintf(" DOWN for %v: %s.", down.Length().Round(100*time.Millisecond), down.What)
+		says += fmt.Sprintf(" DOWN for %v: %s.", down.Length().Round(100*time.Millisecond), strings.TrimSpace(down.Shard+" "+down.What))
 	}
 	l.showMarks()
 	l.update(TrialStatus{At: at, View: v}, says)
@@ -58,9 +59,9 @@ func (l *LivePage) ShowOutage(o prober.Outage) {
 	}
 }
 
-// down adds an outage to the timeline row of its node, or of the whole service.
+// down adds an outage to the timeline row of its node or shard, or of the whole service.
 func (g *liveTrial) down(o prober.Outage) {
-	name := cmp.Or(o.Node, o.What)
+	name := cmp.Or(o.Node, o.Shard, o.What)
 	if !slices.Contains(g.Facts.Nodes, name) {
 		g.Facts.Nodes = append(g.Facts.Nodes, name)
 	}

@@ -16,7 +16,7 @@ import (
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
 	"nines/internal/load/messaging"
-	"nines/workloads"
+	"nines/internal/shard"
 )
 
 // RetryTime is how long a target that returns transient errors is tried again.
@@ -42,8 +42,12 @@ type Target struct {
 	responded []int // the nodes that served the latest read
 }
 
-// unusedKey is a key that no workload and no probe uses, so requests for it do not affect a history.
-var unusedKey = workloads.ProbeKey(1<<16 - 1)
+// unusedKey returns a key that no workload and no probe uses, so requests for it do not affect a history. The nodes
+// of a sharded cluster use different shards, so that one shard's outage does not hide the others.
+func (t *Target) unusedKey(node int) uint64 {
+	keys := shard.NewProbeKeys(1<<16-1, func() *shard.Map { return shard.MapOf(t.Cluster) })
+	return keys.Key(node % keys.Len())
+}
 
 // AwaitAny waits until at least one node responds, and returns the lowest latency of a read. It connects
 // to every node, so that no login delays the first probes. It gives up at once if all nodes refuse, and
@@ -124,7 +128,7 @@ func (t *Target) CheckWrites(ctx context.Context) (err error) {
 		if !t.Writes || t.endpoint(i).Protocol == nil {
 			return nil
 		}
-		_, failure := t.send(ctx, i, &bench.Op{Kind: bench.Write, Key: unusedKey, Arg: messaging.Untracked, Size: bench.MinValueSize})
+		_, failure := t.send(ctx, i, &bench.Op{Kind: bench.Write, Key: t.unusedKey(i), Arg: messaging.Untracked, Size: bench.MinValueSize})
 		refused := t.endpoint(i).Match(ctx, failure)
 		if refused == nil && t.Messages {
 			refused = t.checkConsumer(ctx, i)
@@ -218,7 +222,7 @@ func (t *Target) readAll(ctx context.Context, needAll bool) (time.Duration, []er
 
 // read connects to a node, and returns the latency of a read once it is connected.
 func (t *Target) read(ctx context.Context, node int) (time.Duration, error) {
-	op, at := &bench.Op{Kind: bench.Read, Key: unusedKey}, t.endpoint(node)
+	op, at := &bench.Op{Kind: bench.Read, Key: t.unusedKey(node)}, t.endpoint(node)
 	latency, err := t.send(ctx, node, op)
 	if err == nil && latency < t.Pacer.spacing() { // a second read would cost more time than the login has
 		return latency, nil

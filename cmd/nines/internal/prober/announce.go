@@ -11,14 +11,12 @@ import (
 const minSilence = 500 * time.Millisecond
 
 // announce returns the outages that have begun since the last call. Reads, writes and nodes are
-// announced only while the rest of the service is up. The caller holds the lock.
+// announced only while the rest of their shard or of the service is up. The caller holds the lock.
 func (t *tracker) announce() (begun []Outage) {
 	// Look no further than the last probe and the last heartbeat: the time since then may turn out to be
 	// a stall or a suspension of the prober.
-	now := min(t.now(), t.lastDue+t.cluster.Step, t.lastHeartbeat+heartbeatInterval)
-	_, allDown := t.cluster.Open(now)
-	allDown = allDown || t.cluster.awaitsReport() || len(t.full) > 0 && now < t.full[len(t.full)-1].To+t.delay
-	for _, s := range t.streams() {
+	now := min(t.now(), t.lastDue+t.step, t.lastHeartbeat+heartbeatInterval)
+	for _, s := range slices.Concat(t.shardStreams(), t.nodes) {
 		if s.awaitsReport() {
 			continue
 		}
@@ -26,13 +24,19 @@ func (t *tracker) announce() (begun []Outage) {
 		if !ok || s.sinceLast.cause == "" && gap.Length() < minSilence {
 			continue
 		}
-		if s != t.cluster && (allDown || t.cluster.last.Done < gap.From+s.Period) {
+		if s.whole != nil && (t.isDown(s.whole, now) || s.whole.last.Done < gap.From+s.Period) {
 			continue
 		}
 		s.sinceLast.announced = true
 		begun = append(begun, s.report(gap, t.describe(s, now)))
 	}
 	return begun
+}
+
+// isDown reports whether a stream is in an outage, or has only just recovered from one.
+func (t *tracker) isDown(s *stream, now time.Duration) bool {
+	_, open := s.Open(now)
+	return open || s.awaitsReport() || len(s.counted) > 0 && now < s.counted[len(s.counted)-1].To+t.delay
 }
 
 // awaitsReport reports whether an outage of the stream was announced, and its end was not.

@@ -43,7 +43,7 @@ func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		ctx = reconnect.WithoutWaiting(ctx)
 	}
 	t := c.prober.tracker
-	p := t.sent(c.node, op.Kind)
+	p := t.sent(c.node, op)
 	r, err := c.do(ctx, op)
 	switch c.sent = p.Sent; {
 	case err == nil:

@@ -8,7 +8,7 @@ import (
 	"nines/internal/outage"
 )
 
-// load returns the engine's configuration: one stream of probes per node, evenly staggered. The
+// load returns the engine's configuration: one stream of probes per sender, evenly staggered. The
 // probes are the main load unless there is another.
 func (p *Prober) load() bench.Config {
 	cfg := bench.Config{Cluster: p.monitor, Base: p.Base, Abandon: p.Timeout, Recorder: p.Recorder, Pacer: bench.Sleeping(p.Base), Sessions: p.Sessions}
@@ -17,9 +17,9 @@ func (p *Prober) load() bench.Config {
 		class, s.Source = bench.Probe, &source{p.tracker, s.Source}
 		cfg.Open = append(cfg.Open, s)
 	}
-	nodes, period := len(p.Cluster.Nodes()), p.period()
-	for i := range nodes {
-		offset := period * time.Duration(i) / time.Duration(nodes)
+	senders, period := p.schedule().Senders()
+	for i := range senders {
+		offset := period * time.Duration(i) / time.Duration(senders)
 		probes := &probeSource{source: source{p.tracker, p.Source(i)}, node: i, period: period, due: offset - period, stride: 1}
 		probes.maxLatency = maxLatency(p.Cluster, p.Rate)
 		cfg.Open = append(cfg.Open, bench.Open{

@@ -51,10 +51,11 @@ func combine(parts []Outage, last Outage) Outage {
 	return o
 }
 
-// connectionOutage converts an incident to an outage, if new connections to every node failed.
-func connectionOutage(i results.Incident) (Outage, bool) {
+// refusesAll reports whether new connections to every node failed in an incident.
+func refusesAll(i results.Incident) bool { return i.Kind == results.NewConnectionsDown && i.Node == "" }
+
+// connectionOutage converts such an incident to an outage. Every shard has it.
+func connectionOutage(i results.Incident, shard string) Outage {
 	gap := outage.Gap{Outage: outage.Outage{From: i.From, To: i.To, Censored: i.Ongoing}, Lower: max(0, i.Length()-i.Within), Upper: i.Length() + i.Within}
-	return Outage{
-		Gap: gap, Resolution: i.Within, What: newConnections, Ongoing: i.Ongoing, Cause: i.Error,
-	}, i.Kind == results.NewConnectionsDown && i.Node == ""
+	return Outage{Gap: gap, Resolution: i.Within, What: newConnections, Shard: shard, Ongoing: i.Ongoing, Cause: i.Error}
 }

@@ -21,7 +21,18 @@ const (
 	newConnections = "new connections"
 )
 
-// An Outage is an outage as a watch reports it: of the whole service, of reads or writes alone,
+// subject returns the value of [Outage].What for all probes together.
+func subject(nodes []string, writes, sharded bool) string {
+	switch {
+	case writes:
+		return ReadsAndWrites
+	case sharded:
+		return reads
+	}
+	return strings.Join(nodes, " and ")
+}
+
+// An Outage is an outage as a watch reports it: of the whole service or one shard, of reads or writes alone,
 // or of one node.
 type Outage struct {
 	outage.Gap
@@ -31,6 +42,11 @@ type Outage struct {
 	Excluded   string        // why it does not count; empty if it counts
 	Parts      []Outage      // the overlapping outages that it consists of, if there are several
 
+	Shard  string   // set if it is the outage of one shard
+	Others []Outage // in a live report, the outages of other shards that are the same within the error bounds
+	shards string   // the names of all those shards
+
+	polled bool          // status requests have shown it, and not probes
 	Node   string        // set if it is the outage of one node
 	Shared time.Duration // how much of a node's outage overlapped a full outage
 
@@ -43,7 +59,9 @@ type Outage struct {
 
 // String describes the outage, such as "writes were down for 1.29 s ± 60 ms (n2, then all); new
 // leader n3 after 1.21 s".
-func (o *Outage) String() string {
+func (o *Outage) String() string { return o.label() + o.describe() }
+
+func (o *Outage) describe() string {
 	switch length := humanize.Took(o.Length()); o.Verdict {
 	case outage.Unobserved:
 		return fmt.Sprintf("%s could not be observed for %s, because nines was late, offline, reconnecting or out of connections", o.What, length)
@@ -74,7 +92,7 @@ func (o *Outage) String() string {
 		fmt.Fprintf(&b, " (%s, then all)", strings.Join(o.First, ", "))
 	case o.Node != "" && o.Shared > 0:
 		fmt.Fprintf(&b, " (all nodes for %s of that)", humanize.Took(o.Shared))
-	case o.Node != "":
+	case o.Node != "" && !o.polled:
 		b.WriteString(" (other nodes were up)")
 	}
 	b.WriteString(because(o.Cause))
@@ -94,9 +112,9 @@ func (o *Outage) String() string {
 // Beginning describes an outage that has just begun.
 func (o *Outage) Beginning() string {
 	if o.Cause == "" {
-		return o.What + " stopped responding"
+		return o.label() + o.What + " stopped responding"
 	}
-	return o.What + " went down: " + o.Cause
+	return o.label() + o.What + " went down: " + o.Cause
 }
 
 // uniform reports whether reads and writes were both down throughout, as far as the error bound can tell.
@@ -126,27 +144,36 @@ func (o *Outage) describeParts() string {
 // or new connections were down. They match Result.Outages, but have no causes or leaders. They differ
 // if acknowledged writes were lost, which the analysis counts as downtime.
 //
-// The first series holds the outages of all probes together, and each other series those of one kind.
-func Outages(facts *results.Facts, found []outage.Series) []Outage {
-	parts := probeOutages(facts, found[0], found[1:])
-	for _, i := range facts.Incidents {
-		if o, ok := connectionOutage(i); ok {
-			parts = append(parts, o)
+// found has an entry for each shard, or one if the service is not sharded. Its first series holds the outages of
+// all probes together, and each other series those of one kind.
+func Outages(facts *results.Facts, found [][]outage.Series) (all []Outage) {
+	for n, series := range found {
+		var name string
+		if len(found) == len(facts.Shards) {
+			name = facts.Shards[n].Name
 		}
+		parts := probeOutages(facts, name, series[0], series[1:])
+		for _, i := range facts.Incidents {
+			if refusesAll(i) {
+				parts = append(parts, connectionOutage(i, name))
+			}
+		}
+		all = append(all, merge(parts)...)
 	}
-	return merge(parts)
+	slices.SortStableFunc(all, func(a, b Outage) int { return cmp.Compare(a.From, b.From) })
+	return all
 }
 
-// probeOutages returns the full outages, and the read or write outages that outlast them.
-func probeOutages(facts *results.Facts, full outage.Series, byKind []outage.Series) []Outage {
+// probeOutages returns the full outages of a shard, and the read or write outages that outlast them.
+func probeOutages(facts *results.Facts, shard string, full outage.Series, byKind []outage.Series) []Outage {
 	convert := func(what string, s outage.Series) (list []Outage) {
 		for _, o := range s.Outages {
-			list = append(list, Outage{Gap: o, Resolution: s.Resolution, What: what, Ongoing: o.Censored && o.To == facts.Duration})
+			list = append(list, Outage{Gap: o, Resolution: s.Resolution, What: what, Shard: shard, Ongoing: o.Censored && o.To == facts.Duration})
 		}
 		return list
 	}
 	if !slices.ContainsFunc(byKind, func(s outage.Series) bool { return s.Kind == bench.Write.String() && s.Measured }) {
-		return convert(strings.Join(facts.Nodes, " and "), full)
+		return convert(subject(facts.Nodes, false, len(facts.Shards) > 0), full)
 	}
 	all := convert(ReadsAndWrites, full)
 	var periods []outage.Outage
@@ -171,7 +198,7 @@ func Longest(all []Outage) (longest time.Duration) {
 	return longest
 }
 
-// Total returns the time covered by the outages. Overlapping outages count once.
+// Total returns the time covered by the outages of one shard. Overlapping outages count once.
 func Total(all []Outage) (total time.Duration) {
 	var until time.Duration
 	for _, o := range slices.SortedFunc(slices.Values(all), func(a, b Outage) int { return cmp.Compare(a.From, b.From) }) {

@@ -16,6 +16,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
+	"nines/internal/outage"
 	"nines/results"
 )
 
@@ -37,6 +38,9 @@ type Config struct {
 	Latency   time.Duration               // how long a probe took before the run, if known
 	MinOutage time.Duration               // shorter gaps are not outages; must be positive
 	Load      []bench.Open                // optional load in addition to the probes
+	// Shards and Routed are as in [results.Facts]. The keys of the probes must then say which shard they are for.
+	Shards []results.Shard
+	Routed bool
 	// SharesConnections means that other load uses the cluster's connections, so probes wait for one.
 	SharesConnections bool
 	// ConnectionSpacing is the least time between two probes over new connections to a node, and
@@ -51,7 +55,8 @@ type Config struct {
 
 	// OnBegin is called when an outage is detected. OnOutage is called for each outage shortly after it
 	// ends, and at the end of the run for those that are ongoing. OnNotice is called for degraded periods
-	// and problems of connections, and OnSuspension when the prober resumes. Calls do not overlap.
+	// and problems of connections, and OnSuspension when the prober resumes. Calls do not overlap. One call
+	// can report several shards: see [Outage.Each].
 	OnBegin, OnOutage func(Outage)
 	OnNotice          func(Notice)
 	OnSuspension      func(results.Away)
@@ -62,6 +67,10 @@ type Config struct {
 // period is the time between two probes to the same node.
 func (c *Config) period() time.Duration {
 	return time.Duration(float64(len(c.Cluster.Nodes())) * float64(time.Second) / c.Rate)
+}
+
+func (c *Config) schedule() outage.Schedule {
+	return outage.Schedule{Period: c.period(), Nodes: len(c.Cluster.Nodes()), Shards: len(c.Shards), Routed: c.Routed}
 }
 
 // A Result is what a run produces besides its samples.
@@ -115,10 +124,10 @@ func (p *Prober) Event(at time.Time, e bench.Event) { p.tracker.event(at.Sub(p.B
 // Ongoing returns the outages that are in progress, except those of single nodes.
 func (p *Prober) Ongoing() []Outage { return p.tracker.ongoing() }
 
-// Shortest returns the lengths of the shortest outages that are reported: of the whole service,
+// Shortest returns the lengths of the shortest outages that are reported: of the whole service or a shard,
 // and of reads or writes alone (0 if there are no writes).
 func (p *Prober) Shortest() (full, oneKind time.Duration) {
-	if s := p.tracker.kinds[bench.Write]; s != nil {
+	if s := p.tracker.shards[0].kinds[bench.Write]; s != nil {
 		oneKind = s.Shortest()
 	}
 	return p.tracker.cluster.Shortest(), oneKind

@@ -23,30 +23,38 @@ func (t *tracker) take(final bool) (r report) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	settled := min(t.now()-t.delay, t.lastDue, t.lastHeartbeat)
+	until := make(map[*stream]time.Duration) // the other streams' outages wait for those that they are compared with
 	for _, s := range t.streams() {
-		for _, gap := range s.Take(settled) {
+		until[s] = settled
+		if s != t.cluster {
+			until[s] = until[cmp.Or(s.whole, t.cluster)]
+		}
+		for _, gap := range s.Take(until[s]) {
 			if o, ok := t.classify(s, gap); ok && o.Node == "" && o.Excluded == "" {
-				t.held = append(t.held, o)
+				s.shard.held = append(s.shard.held, o)
 			} else if ok {
 				r.ended = append(r.ended, o)
 			}
 		}
 		unjudged, ok := s.Unjudged()
 		s.described = slices.DeleteFunc(s.described, func(d description) bool { return !ok || d.end <= unjudged.From })
-		if ok && s == t.cluster { // the other streams' outages are compared with the cluster's
-			settled = min(settled, unjudged.To-1)
+		if ok {
+			until[s] = min(until[s], unjudged.To-1)
 		}
 	}
-	if final || t.heldAreComplete() {
-		merged := merge(t.held)
-		t.held, t.reported, r.ended = nil, append(t.reported, merged...), append(merged, r.ended...)
+	var merged []Outage
+	for _, s := range t.shards {
+		merged = append(merged, t.takeHeld(s, final)...)
 	}
+	t.reported = append(t.reported, merged...)
+	nodesEnded, nodesBegun := t.takeSilences(final)
+	r.ended = t.endings.pass(slices.Concat(merged, r.ended, nodesEnded), t.now(), final, endedAlike)
 	for _, n := range t.takeDegraded(final) {
 		if t.notices = append(t.notices, n); !n.Began {
 			t.incidents = append(t.incidents, n.Incident)
 		}
 	}
-	r.begun = t.announce()
+	r.begun = t.beginnings.pass(append(nodesBegun, t.announce()...), t.now(), final, beganAlike)
 	r.suspensions, r.notices, t.suspensions, t.notices = t.suspensions, t.notices, nil, nil
 	return r
 }
@@ -76,25 +84,10 @@ func (t *tracker) classify(s *stream, gap outage.Gap) (Outage, bool) {
 		return o, t.count(s, &o)
 	case gap.Verdict == outage.Unobserved && len(s.outages) > 0 && s.outages[len(s.outages)-1].To > gap.From:
 		return o, false // its observed parts were reported
-	case gap.Verdict == outage.Unobserved && s == t.cluster && gap.Length() > minSuspension:
+	case gap.Verdict == outage.Unobserved && s.whole == nil && s.shard != nil && gap.Length() > minSuspension:
 		return o, d.announced || !t.blind.Hides(gap.Outage) // a suspension has its own line
 	}
 	return o, d.announced && !gap.BySendTime
-}
-
-// heldAreComplete reports whether the outages held back for merging are final: no pending or ongoing
-// outage overlaps them.
-func (t *tracker) heldAreComplete() bool {
-	var end time.Duration
-	for i := range t.held {
-		end = max(end, t.held[i].To)
-	}
-	incomplete := func(s *stream) bool {
-		gap, ok := s.Unjudged()
-		return s.last.Done < end || ok && gap.From < end
-	}
-	return !slices.ContainsFunc(t.serviceStreams(), incomplete) &&
-		!slices.ContainsFunc(t.refusing, func(i results.Incident) bool { return i.Node == "" && i.From < end })
 }
 
 // connections records what the connection monitor has found: the incidents that have ended since the last
@@ -104,11 +97,14 @@ func (t *tracker) connections(ended, ongoing []results.Incident) {
 	defer t.mu.Unlock()
 	t.incidents = append(t.incidents, ended...)
 	for _, i := range ended {
-		if o, ok := connectionOutage(i); ok {
-			t.held = append(t.held, o)
-		} else if i.Kind == results.Reconnecting {
+		switch {
+		case refusesAll(i):
+			for _, s := range t.shards {
+				s.held = append(s.held, connectionOutage(i, s.Name))
+			}
+		case i.Kind == results.Reconnecting:
 			t.blind.Reconnects = append(t.blind.Reconnects, outage.Outage{From: i.From, To: i.To})
-		} else {
+		default:
 			t.notices = append(t.notices, Notice{Incident: i})
 		}
 	}
@@ -121,18 +117,21 @@ func (t *tracker) connections(ended, ongoing []results.Incident) {
 }
 
 // count records an outage, and adds what other streams know about it. It returns false if the outage adds
-// nothing to the cluster's outages.
+// nothing to those of other streams.
 func (t *tracker) count(s *stream, o *Outage) bool {
-	if s.node != "" { // after a failover, clients reconnect to the nodes at slightly different times
-		o.Shared = outage.Overlap(t.full, o.Outage)
-		return o.Exceeds(t.full, t.delay)
-	}
-	if s == t.cluster {
-		t.full = append(t.full, o.Outage)
-	} else if !o.Exceeds(t.full, s.Period) {
+	switch {
+	case s.node != "": // after a failover, clients reconnect to the nodes at slightly different times
+		o.Shared = outage.Overlap(s.whole.counted, o.Outage)
+		return o.Exceeds(s.whole.counted, t.delay)
+	case s.whole == nil:
+		s.counted = append(s.counted, o.Outage)
+	case !o.Exceeds(s.whole.counted, s.Period):
 		return false
 	}
-	for _, c := range t.leaders {
+	if s.shard == nil { // each shard reports it
+		return false
+	}
+	for _, c := range s.shard.leaders {
 		if c.at > o.From && c.at < o.To+t.delay {
 			o.Leader, o.LeaderAfter = c.leader, c.at-o.From
 			o.LeaderLate = c.late
@@ -144,6 +143,9 @@ func (t *tracker) count(s *stream, o *Outage) bool {
 // report returns the Outage for a gap of the stream.
 func (s *stream) report(gap outage.Gap, d description) Outage {
 	o := Outage{Gap: gap, Resolution: s.Period, What: s.what, Node: s.node, Ongoing: gap.Censored, First: d.first, Cause: d.cause}
+	if s.shard != nil {
+		o.Shard = s.shard.Name
+	}
 	if gap.Verdict != outage.Down {
 		o.Excluded = gap.Verdict.String()
 	}
@@ -154,23 +156,8 @@ func (s *stream) report(gap outage.Gap, d description) Outage {
 func (t *tracker) ongoing() (outages []Outage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	now, full := t.now(), slices.Clip(t.full)
-	if gap, ok := t.cluster.Unjudged(); ok {
-		full = append(full, gap)
-	}
-	for _, s := range t.serviceStreams() {
-		open, ok := s.openOutage(now)
-		if ok && (s == t.cluster || open.Exceeds(full, s.Period)) {
-			outages = append(outages, s.report(open, t.describe(s, now)))
-		}
-		if ok && s == t.cluster {
-			full = append(full, open.Outage)
-		}
-	}
-	for _, i := range t.refusing {
-		if o, ok := connectionOutage(i); ok {
-			outages = append(outages, o)
-		}
+	for _, s := range t.shards {
+		outages = append(outages, t.ongoingIn(s, t.now())...)
 	}
 	return outages
 }

@@ -76,14 +76,14 @@ func (t *tracker) noteUnscheduledLag() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
-	t.stallIfLate(t.lastDue+t.cluster.Step, now)
+	t.stallIfLate(t.lastDue+t.step, now)
 	t.lastDue = max(0, now)
 }
 
 // stallIfLate records a stall if a probe is sent too long after it was due. The caller holds the lock.
 func (t *tracker) stallIfLate(due, sent time.Duration) {
 	if t.lastSent > due { // probes that are all equally late still observe the service
-		due = t.lastSent + t.cluster.Step
+		due = t.lastSent + t.step
 	}
 	if sent-due > 2*t.cluster.Noticeable()/3 {
 		t.blind.AddStall(outage.Outage{From: due, To: sent})

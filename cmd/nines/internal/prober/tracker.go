@@ -3,7 +3,6 @@ package prober
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,25 +12,26 @@ import (
 	"nines/results"
 )
 
-// A tracker feeds the probes to one meter for the cluster, one per kind of operation and one
-// per node. It reads the clock while it holds its lock, so the meters get the probes in order.
+// A tracker feeds the probes to one meter for the cluster, one per node, and for each shard one for all its probes
+// and one per kind of operation. It reads the clock while it holds its lock, so the meters get the probes in order.
 type tracker struct {
 	base     time.Time
+	step     time.Duration // the time between two probes
 	delay    time.Duration // from the end of a gap to its report, so that a new leader can be known
 	deadline time.Duration
 	ended    atomic.Bool
 
-	mu      sync.Mutex
-	cluster *stream
-	kinds   map[bench.Kind]*stream // empty if the probes only read
-	nodes   []*stream              // empty if there is only one node
-	length  time.Duration          // duration of the run, once it has ended
-	latest  []probe                // by node, the successful probe that was sent last
-	errors  map[string]int         // number of failed probes by error, as in [results.Facts]
+	mu       sync.Mutex
+	cluster  *stream // if the service is sharded, its outages are those of all shards at once, and are not reported
+	shards   []*shardState
+	nodes    []*stream // empty if there is only one sender
+	statuses statuses
+	length   time.Duration  // duration of the run, once it has ended
+	latest   []probe        // by node, the successful probe that was sent last
+	errors   map[string]int // number of failed probes by error, as in [results.Facts]
 
-	full     []outage.Outage // the reported outages of the cluster
-	held     []Outage        // outages that may still turn out to be parts of a longer one
-	reported []Outage        // the reported outages that count, for [Result]
+	reported            []Outage // the reported outages that count, for [Result]
+	endings, beginnings batch
 
 	incidents   []results.Incident // the incidents to record in [results.Facts]
 	refusing    []results.Incident // the periods in progress in which only new connections fail
@@ -46,19 +46,19 @@ type tracker struct {
 	lastDue, lastHeartbeat time.Duration
 	lastSent               time.Duration // when the latest probe was sent
 	control                controlState
-
-	leaders []leaderChange
-	term    uint64
 }
 
-// A stream is the probes of the cluster, of one kind of operation, or of one node.
+// A stream is the probes of the cluster, of one shard, of one kind of operation in a shard, or of one node.
 type stream struct {
 	*outage.Meter
-	what, node string // the values of What and Node in this stream's [Outage]
-	last       probe  // the success that was sent last
+	what, node string      // the values of What and Node in this stream's [Outage]
+	shard      *shardState // nil if its probes are not those of one shard
+	whole      *stream     // for one kind of operation or one node: the stream whose outages explain its own
+	last       probe       // the success that was sent last
 	sinceLast  description
 	described  []description   // of the gaps that the meter has not returned yet
 	outages    []outage.Outage // the recent outages
+	counted    []outage.Outage // all outages that count, unless it is part of a whole
 }
 
 // A description is what the tracker knows about the time between two successes, beyond its length.
@@ -73,37 +73,54 @@ type description struct {
 type probe struct {
 	outage.Probe
 	node   int
+	shard  *shardState
 	kind   bench.Kind
-	ids    [3]int // in the meters of [tracker.streamsOf]
-	reason string // why it failed
+	ids    [maxStreams]int // in the meters of [tracker.streamsOf]
+	reason string          // why it failed
 }
 
-type leaderChange struct {
-	at     time.Duration
-	leader string
-	late   bool // the polls before it went unanswered
-}
+// maxStreams is how many streams one probe can belong to.
+const maxStreams = 4
 
 func newTracker(c *Config) *tracker {
 	names := c.Cluster.Nodes()
-	schedule := outage.Schedule{Period: c.period(), Nodes: len(names)}
+	schedule := c.schedule()
 	t := &tracker{
-		base: c.Base, delay: max(6*schedule.Period, 250*time.Millisecond), deadline: cmp.Or(c.Deadline, c.Timeout),
-		latest: make([]probe, len(names)), errors: make(map[string]int),
+		base: c.Base, step: schedule.Period / time.Duration(len(names)), delay: max(6*schedule.Node().Period, 250*time.Millisecond),
+		deadline: cmp.Or(c.Deadline, c.Timeout), latest: make([]probe, len(names)), errors: make(map[string]int),
 	}
-	newStream := func(cadence outage.Cadence, what, node string) *stream {
-		s := &stream{Meter: outage.NewMeter(outage.RuleOfWatch(cadence, c.MinOutage), &t.blind), what: what, node: node}
+	newStream := func(cadence outage.Cadence, what string, of *shardState, whole *stream) *stream {
+		s := &stream{Meter: outage.NewMeter(outage.RuleOfWatch(cadence, c.MinOutage), &t.blind), what: what, shard: of, whole: whole}
 		s.last.Sent = -c.Latency
 		return s
 	}
-	t.cluster = newStream(schedule.Cluster(), strings.Join(names, " and "), "")
-	if c.Writes {
-		t.cluster.what = ReadsAndWrites
-		t.kinds = map[bench.Kind]*stream{bench.Read: newStream(schedule.Kind(), reads, ""), bench.Write: newStream(schedule.Kind(), writes, "")}
+	what := subject(names, c.Writes, len(c.Shards) > 0)
+	for i := range max(1, len(c.Shards)) {
+		s := new(shardState)
+		if len(c.Shards) > 0 {
+			s.Shard = c.Shards[i]
+		}
+		s.all = newStream(schedule.Cluster(), what, s, nil)
+		if c.Writes {
+			s.kinds = map[bench.Kind]*stream{
+				bench.Read:  newStream(schedule.Kind(), reads, s, s.all),
+				bench.Write: newStream(schedule.Kind(), writes, s, s.all),
+			}
+		}
+		t.shards = append(t.shards, s)
 	}
-	if len(names) > 1 {
+	t.cluster = t.shards[0].all
+	if len(c.Shards) > 0 {
+		t.cluster = newStream(schedule.Cluster(), what, nil, nil)
+		t.endings = batch{shards: c.Shards, window: t.delay}
+		t.beginnings = t.endings
+	}
+	t.statuses.enabled = c.Routed
+	if senders, _ := schedule.Senders(); senders > 1 {
 		for _, name := range names {
-			t.nodes = append(t.nodes, newStream(schedule.Node(), name, name))
+			s := newStream(schedule.Node(), name, nil, t.cluster)
+			s.node = name
+			t.nodes = append(t.nodes, s)
 		}
 	}
 	return t
@@ -111,35 +128,42 @@ func newTracker(c *Config) *tracker {
 
 func (t *tracker) now() time.Duration { return time.Since(t.base) }
 
-// streamsOf returns the streams that a probe belongs to. The cluster is first, because the other
-// streams' outages are compared with its outages.
+// streamsOf returns the streams that a probe belongs to.
 func (t *tracker) streamsOf(p *probe) []*stream {
-	streams := append(make([]*stream, 0, 3), t.cluster)
-	if s := t.kinds[p.kind]; s != nil {
+	streams := append(make([]*stream, 0, maxStreams), p.shard.all)
+	if s := p.shard.kinds[p.kind]; s != nil {
 		streams = append(streams, s)
 	}
 	if p.node < len(t.nodes) {
 		streams = append(streams, t.nodes[p.node])
 	}
+	if t.sharded() {
+		streams = append(streams, t.cluster)
+	}
 	return streams
 }
 
-// streams returns all streams, the cluster's first.
-func (t *tracker) streams() []*stream { return append(t.serviceStreams(), t.nodes...) }
-
-// serviceStreams returns all streams except those of single nodes, the cluster's first.
-func (t *tracker) serviceStreams() []*stream {
-	if t.kinds == nil {
-		return []*stream{t.cluster}
+// streams returns all streams. Each comes after those with which its outages are compared.
+func (t *tracker) streams() (all []*stream) {
+	if t.sharded() {
+		all = append(all, t.cluster)
 	}
-	return []*stream{t.cluster, t.kinds[bench.Read], t.kinds[bench.Write]}
+	return slices.Concat(all, t.shardStreams(), t.nodes)
+}
+
+// shardStreams returns the streams of all shards.
+func (t *tracker) shardStreams() (all []*stream) {
+	for _, s := range t.shards {
+		all = append(all, s.streams()...)
+	}
+	return all
 }
 
 // sent records that a session has taken a probe.
-func (t *tracker) sent(node int, kind bench.Kind) *probe {
+func (t *tracker) sent(node int, op *bench.Op) *probe {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	p := &probe{Probe: outage.Probe{Sent: t.now(), Done: bench.Never}, node: node, kind: kind}
+	p := &probe{Probe: outage.Probe{Sent: t.now(), Done: bench.Never}, node: node, shard: t.shardOfKey(op.Key), kind: op.Kind}
 	for i, s := range t.streamsOf(p) {
 		p.ids[i] = s.Sent(p.Sent)
 	}
@@ -203,7 +227,8 @@ func (t *tracker) describe(s *stream, now time.Duration) description {
 	return d
 }
 
-// latency returns how long a node's latest successful probe took.
+// latency returns how long the successful probe took that was last sent to a node. The responses of a slow shard are
+// overtaken by those of the others, so they do not count.
 func (t *tracker) latency(node int) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -236,24 +261,10 @@ func (t *tracker) endAt(length time.Duration) {
 	}
 }
 
-// event records a change of leader.
-func (t *tracker) event(at time.Duration, e bench.Event) {
-	r := bench.Role{}.After(e)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if r.Leader == "" || r.Term < t.term {
-		return
-	}
-	t.term = r.Term
-	if n := len(t.leaders); n == 0 || t.leaders[n-1].leader != r.Leader { // a known leader may be reported again with a newer term
-		t.leaders = append(t.leaders, leaderChange{at, r.Leader, e.Unanswered})
-	}
-}
-
 // suspicious reports whether successes have been missing for so long that an outage may be starting.
 func (t *tracker) suspicious() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
-	return slices.ContainsFunc(t.serviceStreams(), func(s *stream) bool { return now-s.last.Done > s.Step+2*s.Noticeable()/3 })
+	return slices.ContainsFunc(t.shardStreams(), func(s *stream) bool { return now-s.last.Done > s.Step+2*s.Noticeable()/3 })
 }

@@ -12,17 +12,40 @@ import (
 	"nines/cmd/nines/internal/prober"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/service"
+	"nines/internal/shard"
 )
 
-// greet sends the first requests. If it returns an error, it has closed the cluster.
-func (v *session) greet(ctx context.Context) error {
-	first := &contact.Target{
+// connect starts the cluster and waits for its first response. If it returns an error, it has closed the cluster.
+func (v *session) connect(ctx context.Context) (err error) {
+	if v.cluster, err = v.on.start(v.keys, v.journal.add); err != nil {
+		return exit.BadInput(err)
+	}
+	v.contact = &contact.Target{
 		Cluster: v.cluster, Endpoints: v.on.endpoints, Timeout: v.on.timeout, Writes: v.on.load != nil, Pacer: contact.NewPacer(v.on.rate),
 		Messages: v.on.consumers != nil,
 	}
-	v.contact = first
 	if err := v.awaitResponse(ctx); err != nil {
-		return errors.Join(err, first.Leave(err))
+		return errors.Join(err, v.contact.Leave(err))
+	}
+	if _, ok := v.on.client.(shard.Mapper); ok && v.contact.Responded() {
+		v.contact.AwaitStatus(ctx)
+	}
+	if changed, err := v.rediscover(ctx); err != nil || !changed {
+		return err
+	}
+	return v.connect(ctx)
+}
+
+// greet sends the first requests. If it returns an error, it has closed the cluster.
+func (v *session) greet(ctx context.Context) error {
+	if err := v.connect(ctx); err != nil {
+		return err
+	}
+	first := v.contact
+	v.prepareShards(ctx)
+	v.followShards()
+	if v.Rate == 0 && first.Responded() { // the service may be too slow for the default rate
+		v.on.rate = prober.SustainableRate(v.cluster, v.on.rate, v.on.latency)
 	}
 	checks, cancel := v.timeForChecks(ctx)
 	defer cancel()
@@ -48,8 +71,7 @@ func (v *session) timeForChecks(ctx context.Context) (context.Context, context.C
 	return context.WithDeadline(ctx, time.Now())
 }
 
-// awaitResponse waits until at least one node responds, unless --wait was given. It lowers the default rate for
-// a service that is too slow for it.
+// awaitResponse waits until at least one node responds, unless --wait was given.
 func (v *session) awaitResponse(ctx context.Context) (err error) {
 	if err := errors.Join(v.checkCommand(), v.checkControl(ctx)); err != nil {
 		return err
@@ -65,8 +87,6 @@ func (v *session) awaitResponse(ctx context.Context) (err error) {
 		return exit.BadInput(fmt.Errorf("%w; to start during an outage, add --wait", err))
 	case err != nil:
 		return exit.BadInput(err)
-	case v.Rate == 0 && v.contact.Responded():
-		v.on.rate = prober.SustainableRate(v.cluster, v.on.rate, v.on.latency)
 	}
 	return nil
 }

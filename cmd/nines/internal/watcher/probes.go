@@ -29,12 +29,13 @@ func (v *session) config(files *results.Trial, end func()) prober.Config {
 	c := prober.Config{
 		Cluster: v.cluster, Base: time.Now(), Rate: v.on.rate, Writes: v.on.load != nil, Source: v.on.probeSource, Timeout: v.on.timeout,
 		Deadline: v.deadline(), Latency: v.on.latency, MinOutage: v.minOutage(), Recorder: files.Samples, Sessions: new(atomic.Uint64),
+		Shards: v.on.facts.Shards, Routed: v.on.facts.Routed,
 		ConnectionSpacing: v.on.budget.connections, SteadyStatus: v.on.budget.status > 0,
 		OnBegin:  func(o prober.Outage) { v.printAt(o.From, o.Beginning()) },
 		OnNotice: func(n prober.Notice) { v.printAt(n.From, n.String()) },
 		OnOutage: func(o prober.Outage) {
 			v.printAt(o.From, o.String())
-			if v.UntilOutage && o.Excluded == "" && !o.Ongoing {
+			if v.UntilOutage && v.endsWatch(&o) {
 				end()
 			}
 		},
@@ -50,6 +51,13 @@ func (v *session) config(files *results.Trial, end func()) prober.Config {
 		}}
 	}
 	return c
+}
+
+// endsWatch reports whether a report ends a watch with --until-outage. The worst shard counts, so a watch waits for the
+// others, and the failure of a node can be the beginning of its shard's outage.
+func (v *session) endsWatch(o *prober.Outage) bool {
+	v.hadOutage = v.hadOutage || o.Excluded == "" && !o.Ongoing
+	return v.hadOutage && (v.on.shards == nil || len(v.prober.Ongoing()) == 0)
 }
 
 // roundRobin is a [bench.Picker] that cycles through all nodes.
@@ -72,6 +80,9 @@ func (v *session) describe(w *prober.Prober) string {
 	if v.on.rate < v.Rate {
 		text += fmt.Sprintf(" (%.4g with all other requests)", v.Rate)
 	}
+	if n := len(v.on.facts.Shards); n > 0 {
+		text += " to " + humanize.Count(n, "shard")
+	}
 	if v.on.consumers != nil {
 		text += " in total, using only the queue " + messaging.QueueName(v.keys) + " (writes are publishes, and reads are deliveries)"
 	} else if v.on.load != nil {
@@ -83,6 +94,9 @@ func (v *session) describe(w *prober.Prober) string {
 	}
 	full, oneKind := w.Shortest()
 	text += "; outages of " + humanize.Took(full) + " or more are reported"
+	if v.on.shards != nil {
+		text += " for each shard"
+	}
 	if oneKind > full {
 		text += " (" + humanize.Took(oneKind) + " if only reads or only writes fail)"
 	}
@@ -93,6 +107,7 @@ func (v *session) describe(w *prober.Prober) string {
 func (v *session) facts(w *prober.Prober, got prober.Result) results.Facts {
 	f := v.on.facts
 	got.Record(&f)
+	v.recordShards(&f)
 	f.System, f.Repeat, f.Host, f.Started = v.on.name, 1, results.Endpoints, w.Base
 	f.Deadline, f.Abandon = v.deadline(), v.on.timeout
 	f.Arrivals, f.Rate, f.Workload = "constant", v.on.rate, "probes"

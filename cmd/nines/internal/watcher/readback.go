@@ -8,6 +8,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/prober"
 	"nines/internal/load/readback"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -46,9 +47,10 @@ func (v *session) readBack(w *prober.Prober, files *results.Trial, f *results.Fa
 	}
 	servers := v.cluster.(serverCluster)
 	var cluster bench.Cluster = leaderSessions{servers}
+	senders, _ := shard.Schedule(f).Senders()
 	r := readback.Reader{
 		Facts: f, Status: servers, Sessions: w.Sessions, Clients: readBackClients,
-		Sources: func(n int) func(int) bench.Source { return v.on.load.Final(n, len(f.Nodes)) },
+		Sources: func(n int) func(int) bench.Source { return v.on.load.Final(n, senders) },
 		Timeout: readBackTimeout, Limit: 2 * readBackTimeout, Settle: settleTime,
 	}
 	if f.Once { // each write created a key, so a long watch needs more time
@@ -59,7 +61,7 @@ func (v *session) readBack(w *prober.Prober, files *results.Trial, f *results.Fa
 		_ = v.contact.Pacer.Wait(context.Background()) // stands for the last probe
 		cluster = pacedCluster{cluster, v.contact.Pacer}
 		r.Timeout += readBackClients * step
-		r.Limit += 2 * time.Duration(readBackClients+len(f.Nodes)) * step
+		r.Limit += 2 * time.Duration(readBackClients+senders*max(1, len(f.Shards))) * step
 	}
 	r.Dialer = cluster
 	return r.Read(context.Background(), func(nodes []int) error {

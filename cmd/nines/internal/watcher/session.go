@@ -42,10 +42,13 @@ type session struct {
 	trial   string
 	cluster bench.Cluster
 	contact *contact.Target
-	refusal error // with --wait, the refusal that ended the watch
-	keys    string
-	base    time.Time // the origin of all time offsets
-	journal journal
+	prober  *prober.Prober
+	// hadOutage means that an outage that counts has ended.
+	hadOutage bool
+	refusal   error // with --wait, the refusal that ended the watch
+	keys      string
+	base      time.Time // the origin of all time offsets
+	journal   journal
 }
 
 // begin connects to the service, waits for its first response, and creates the results directory.
@@ -57,10 +60,6 @@ func (c *Request) begin(ctx context.Context, t console.Terminal, on *target, sho
 	}
 	if c.Quiet {
 		v.lines = io.Discard
-	}
-	var err error
-	if v.cluster, err = on.start(v.keys, v.journal.add); err != nil {
-		return nil, exit.BadInput(err)
 	}
 	if err := v.greet(ctx); err != nil {
 		return nil, err
@@ -144,6 +143,7 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 	}
 	endAdmission := v.admit(ctx, &cfg, cancel)
 	w := prober.New(cfg)
+	v.prober = w
 	v.base = w.Base
 	v.journal.subscribe(w.Event)
 	v.display.Line("%s", v.describe(w))
@@ -156,6 +156,7 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 	v.refusal = endAdmission()
 	stopped := cmp.Or(v.refusal, endSupervision())
 	shown.end()
+	v.warnOfPartialView()
 	if v.on.consumers != nil {
 		v.display.Line("stopping: draining and deleting the queue of this run")
 	} else if v.on.load != nil {

@@ -25,6 +25,7 @@ import (
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
 	"nines/internal/run/assembly"
+	"nines/internal/shard"
 	"nines/results"
 	"nines/workloads"
 )
@@ -56,9 +57,12 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	if on.leavesKeys = sys.LeavesKeys(); scenario.IsSystemFile(c.System) {
 		on.name = sys.Name
 	}
-	if limit := sys.ProbeRate() * float64(len(site.Places())); limit > 0 && c.Rate == 0 {
-		on.rate = min(on.rate, limit)
+	on.highestRate = cmp.Or(sys.ProbeRate()*float64(len(site.Places())), maxRate)
+	if c.Rate == 0 {
+		on.rate = min(on.rate, on.highestRate)
 	}
+	on.client = s
+	on.places = site.Places()
 	on.prefix, _ = s.(keyNamer)
 	on.endpoints = contact.Endpoints(sys.Name, s, site, get)
 	world := host.World{Nodes: site.Names(), Site: site, Messages: c.Messages || assembly.OnlyMessages(&sys, set)}
@@ -111,6 +115,15 @@ type target struct {
 	rate      float64       // probes per second
 	budget    budget        // the zero value without --rate
 	latency   time.Duration // latency of a read at first contact
+	// highestRate is how far the default rate may be raised for a cluster with many shards.
+	highestRate float64
+
+	client     server.Server // nil for --http, --tcp and --exec
+	places     []host.Place
+	discovered bool              // the cluster itself has named the nodes
+	expected   *shard.Map        // the map from which the rate was planned, if any
+	shards     func() *shard.Map // nil unless the probes follow shards
+
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool
 	prefix     keyNamer           // nil if the keys have their usual prefix
@@ -141,9 +154,12 @@ func (on *target) volume() footprint.Volume {
 	return v
 }
 
-// probeSource returns the source of one node's probes. Odd nodes skip their first probe, so that reads
+// probeSource returns the source of one node's probes. Odd nodes skip their first writes, so that reads
 // and writes are spread evenly over time.
 func (on *target) probeSource(node int) bench.Source {
+	if on.load == nil && on.shards != nil {
+		return on.readProbes(node)
+	}
 	if on.load == nil {
 		return service.Probes{}
 	}
@@ -152,7 +168,9 @@ func (on *target) probeSource(node int) bench.Source {
 		s = on.load.ProbeOnce(node)
 	}
 	if node%2 == 1 {
-		s.Next(new(bench.Op))
+		for range max(1, len(on.facts.Shards)) {
+			s.Next(new(bench.Op))
+		}
 	}
 	return s
 }

@@ -69,10 +69,14 @@ type Request struct {
 	ValidateOnly bool // return before anything is contacted or created
 }
 
-// Outages summarises the outages that a watch reports, for --fail-on.
+// Outages summarises the outages that a watch reports, for --fail-on. Each value is that of the worst shard.
 func Outages(s *analysis.Summary) (count int, longest, total time.Duration) {
-	all := prober.Outages(&s.Facts, analyzed.Outages(s))
-	return len(all), prober.Longest(all), prober.Total(all)
+	for _, all := range prober.ByShard(prober.Outages(&s.Facts, analyzed.Outages(s))) {
+		count = max(count, len(all))
+		longest = max(longest, prober.Longest(all))
+		total = max(total, prober.Total(all))
+	}
+	return count, longest, total
 }
 
 // Run watches the service until ctx ends or the request says to stop, and reports.
@@ -92,6 +96,9 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if on.timeout = cmp.Or(c.Timeout, max(on.timeout, c.Deadline)); c.Deadline > on.timeout {
 		return exit.BadInput(fmt.Errorf("--deadline %v is longer than --timeout %v, after which a probe fails: lower it, or raise --timeout", c.Deadline, on.timeout))
 	}
+	if on, err = c.wholeCluster(ctx, on); err != nil {
+		return err
+	}
 	length := c.For
 	if c.UntilOutage { // --for is then only a timeout
 		length = 0
@@ -99,13 +106,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if err := capacity.Here(c.Out).CheckWatch(on.rate, c.Load, on.timeout, length); err != nil {
 		return exit.BadInput(err)
 	}
-	planned := threshold.PlannedTrial{
-		Facts: results.Facts{
-			System: on.name, Nodes: on.facts.Nodes, Once: on.once, Object: on.facts.Object, MinOutage: c.minOutage(),
-			Probe: time.Duration(float64(len(on.facts.Nodes)) * float64(time.Second) / on.rate),
-		},
-		Marks: true, ReadOnly: on.load == nil,
-	}
+	planned := threshold.PlannedTrial{Facts: c.plannedFacts(on), Marks: true, ReadOnly: on.load == nil}
 	if err := cmp.Or(c.Checks.RefuseBaseline(), c.Checks.Prepare(ci.Plan{Trials: []threshold.PlannedTrial{planned}})); err != nil || c.ValidateOnly {
 		return err
 	}

@@ -1,0 +1,113 @@
+package contact
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/adapters/host"
+	"nines/adapters/host/endpoints"
+	"nines/bench"
+	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
+	"nines/internal/shard"
+	"nines/results"
+)
+
+// A discoverer is a client that can find all nodes of a cluster from some of them.
+type discoverer interface {
+	// Members returns nil if the seeds are not part of such a cluster.
+	Members(ctx context.Context, seeds []host.Place) ([]host.Place, error)
+}
+
+// Discover returns the endpoints of the whole cluster that the given endpoints are part of. Its nodes are reached in
+// the same way as the given ones. It returns "" if there is no such cluster, or if no endpoint has said so. The first
+// requests of a [Target] then explain why.
+func Discover(ctx context.Context, client any, given string) string {
+	d, ok := client.(discoverer)
+	seeds, err := endpoints.Parse(given)
+	if !ok || err != nil {
+		return ""
+	}
+	members, err := d.Members(ctx, seeds.Places())
+	if err != nil {
+		return ""
+	}
+	items := make([]string, len(members))
+	for i, at := range members {
+		like := cmp.Or(at.ConnString, seeds.Places()[0].ConnString, urlScheme.FindString(given))
+		items[i] = at.Name + "=" + withAddress(like, at.Client)
+	}
+	return strings.Join(items, ",")
+}
+
+var urlScheme = regexp.MustCompile(`[a-z]+://`)
+
+// withAddress replaces the host and the port in a URL, which may be empty. It leaves the rest as it is written, so that
+// a password in it is still recognized as a secret.
+func withAddress(url, address string) string {
+	scheme, rest, ok := strings.Cut(url, "://")
+	if !ok {
+		return address
+	}
+	end := strings.IndexAny(rest+"/", "/?#")
+	user := rest[:strings.LastIndex(rest[:end], "@")+1]
+	return scheme + "://" + user + address + rest[end:]
+}
+
+// DescribeShards returns the lines that say which shards and nodes a cluster has.
+func DescribeShards(shards []results.Shard, nodes []host.Place) []string {
+	address := make(map[string]string)
+	for _, at := range nodes {
+		address[at.Name] = at.Client
+	}
+	var names, lines []string
+	for _, s := range shards {
+		names = append(names, s.Name)
+		members := make([]string, len(s.Nodes))
+		for i, node := range s.Nodes {
+			members[i] = fmt.Sprintf("%s (%s)", node, address[node])
+		}
+		if len(members) > 0 {
+			lines = append(lines, "  "+s.Name+": "+strings.Join(members, ", "))
+		}
+	}
+	found := "found " + humanize.Count(len(shards), "shard")
+	if len(lines) == 0 {
+		return []string{found + ": " + strings.Join(names, ", ")}
+	}
+	return append([]string{found + " on " + humanize.Count(len(nodes), "node") + ":"}, lines...)
+}
+
+// PartialView returns why probes for the given shards do not cover a cluster, or "". m is its latest map, if any.
+func PartialView(m *shard.Map, probed []results.Shard) string {
+	switch {
+	case m == nil:
+		return ""
+	case m.PartialView == "" && len(m.Shards) > len(probed):
+		return fmt.Sprintf("the target has %s, which were not known when the probes began: start while it responds", humanize.Count(len(m.Shards), "shard"))
+	}
+	return m.PartialView
+}
+
+// AwaitStatus waits for at most [GlanceTime] until a node has responded to a status request. A sharded cluster then
+// has a map.
+func (t *Target) AwaitStatus(ctx context.Context) {
+	in, ok := t.Cluster.(bench.Inspector)
+	if !ok {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, GlanceTime)
+	defer cancel()
+	up := func(node string) bool { return in.Status(node).Up }
+	for !slices.ContainsFunc(t.Cluster.Nodes(), up) && sleep.For(ctx, retryInterval/10) {
+	}
+}
+
+// DescribePartialView returns the warning about a cluster whose shards are not all probed.
+func DescribePartialView(why string) string {
+	return "warning: not every shard is probed, so outages may be missed and no threshold on downtime can pass: " + why
+}
