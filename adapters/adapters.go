@@ -37,6 +37,8 @@ type System struct {
 	Aliases []string
 	// Nodes is the system's fixed cluster size, or 0 if the size is configurable.
 	Nodes int
+	// Resizable means that Nodes only replaces the default size of a scenario.
+	Resizable bool
 	// Caps are the faults that the system supports, provided that the host does too.
 	Caps chaos.Caps
 	// Latest is the ratio of the longest to the shortest randomized election timeout: 2 for the Raft

@@ -25,6 +25,7 @@ func Servers() []System {
 // host several times. Callers must not change the result.
 var servers = sync.OnceValue(func() []System {
 	all := append(fileServers(), etcdServer(), natsServer(), patroniServer(), pg2pcServer(), redisServer(), valkeyServer(), zookeeperServer())
+	all = append(all, redisClusterServer(), valkeyClusterServer())
 	slices.SortFunc(all, func(a, b System) int { return strings.Compare(a.Name, b.Name) })
 	for i := range all {
 		all[i] = withPodFaults(all[i])
@@ -70,7 +71,7 @@ func checkEndpoints(text string, nodes int) error {
 
 // systemsOf lists the systems that accept each product's connection strings.
 var systemsOf = map[string][]string{
-	"postgresql": {"patroni"}, "redis": {"redis", "valkey"}, "mysql": {"mysql", "galera"}, "mongodb": {"mongodb"}, "amqp": {"amqp"},
+	"postgresql": {"patroni"}, "redis": {"redis", "valkey", "redis-cluster", "valkey-cluster"}, "mysql": {"mysql", "galera"}, "mongodb": {"mongodb"}, "amqp": {"amqp"},
 }
 
 // checkConnStrings rejects endpoints that are connection strings of another product.

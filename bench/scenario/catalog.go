@@ -35,6 +35,7 @@ type SystemEntry struct {
 	// Host, if set, replaces the scenario's host when that is a general-purpose one.
 	Host         string
 	Txns         bool // whether the system supports transactions
+	Resizable    bool // whether Nodes only replaces the default size of a scenario
 	Partitioned  bool // whether the system is sharded
 	Broker       bool // whether the system has a built-in client for messages
 	OnlyMessages bool // whether it has no other client

@@ -160,12 +160,16 @@ func (d *decoder) checkRealServer(s *Scenario, e *SystemEntry) {
 	}
 }
 
+// SizeOf returns the cluster size of a system in this scenario. It is an implementation detail of nines.
+func (s *Scenario) SizeOf(e *SystemEntry) int { return s.nodesOf(e) }
+
 // nodesOf returns the system's cluster size in this scenario.
 func (s *Scenario) nodesOf(e *SystemEntry) int {
-	if e.Nodes > 0 {
-		return e.Nodes
+	existing := slices.ContainsFunc(s.Systems, func(y System) bool { return y.Settings["endpoints"] != "" })
+	if e.Nodes == 0 || e.Resizable && (existing || s.Nodes != defaults().Nodes) {
+		return s.Nodes
 	}
-	return s.Nodes
+	return e.Nodes
 }
 
 // anyBad reports whether there is an error at the path or within it.

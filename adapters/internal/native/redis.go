@@ -28,11 +28,11 @@ const ofMaster patterns = `down-after-milliseconds failover-timeout parallel-syn
 // resolved configuration may contain the pseudo-directive "quorum N".
 func Redis(process, master string) *Format {
 	return &Format{Processes: []string{process, "sentinel"}, resolve: func(r *Result, given map[string]string) error {
-		server, err := r.directives(process)
+		server, err := r.directives(process, redisControlled)
 		if err != nil {
 			return err
 		}
-		sentinel, err := r.directives("sentinel")
+		sentinel, err := r.directives("sentinel", redisControlled)
 		if err != nil {
 			return err
 		}
@@ -45,8 +45,33 @@ func Redis(process, master string) *Format {
 	}}
 }
 
+// clusterTunable exempts the directives that change how a Redis Cluster behaves, and not where its nodes are.
+const clusterTunable patterns = ` !cluster-node-timeout !cluster-require-full-coverage !cluster-allow-* !cluster-replica-*
+	!cluster-slave-* !cluster-migration-barrier !cluster-link-sendbuf-limit !cluster-manual-failover-timeout`
+
+// RedisCluster is like [Redis] for a server in cluster mode, which has no Sentinel.
+func RedisCluster(process string) *Format {
+	return &Format{Processes: []string{process}, resolve: func(r *Result, given map[string]string) error {
+		server, err := r.directives(process, redisControlled+clusterTunable)
+		if err != nil {
+			return err
+		}
+		server = slices.DeleteFunc(server, func(o option) bool { return r.ignore("sentinel monitor", o.name, "") })
+		r.record(server...)
+		r.redisSettings(server, given["append-only"])
+		if timeout, ok := r.Options["cluster-node-timeout"]; ok {
+			r.Settings["node-timeout"] = timeout + "ms"
+		}
+		if coverage, ok := r.Options["cluster-require-full-coverage"]; ok {
+			r.Settings["require-full-coverage"] = coverage
+		}
+		r.setDirectives(process, server)
+		return nil
+	}}
+}
+
 // directives returns the directives of a process that nines does not control.
-func (r *Result) directives(process string) (kept []option, err error) {
+func (r *Result) directives(process string, controlled patterns) (kept []option, err error) {
 	all, err := lines(r.Overrides[process].Config, " \t")
 	if err != nil {
 		return nil, err
@@ -56,7 +81,7 @@ func (r *Result) directives(process string) (kept []option, err error) {
 		if strings.Contains(o.name+o.value, "\n") {
 			return nil, fmt.Errorf("%s: a value has several lines: want one", process)
 		}
-		if o.name = strings.ToLower(unquote(o.name)); !r.ignore(redisControlled, o.name, o.value) {
+		if o.name = strings.ToLower(unquote(o.name)); !r.ignore(controlled, o.name, o.value) {
 			kept = append(kept, o)
 		}
 	}

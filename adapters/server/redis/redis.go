@@ -1,5 +1,5 @@
-// Package redis has the settings of Redis with Sentinel and the processes of a node: one server and one
-// Sentinel. Its client is in package redisclient.
+// Package redis has the settings of Redis with Sentinel and of Redis Cluster, and the processes of a node: one
+// server, with or without a Sentinel. Its client is in package redisclient.
 //
 // This package is an implementation detail of nines. Its API remains compatible.
 package redis
@@ -39,22 +39,37 @@ const (
 
 // Parse parses the settings. The caller resolves the binary.
 func Parse(settings map[string]string) (c Config, err error) {
+	if c, err = parseServer(settings); err != nil {
+		return c, err
+	}
+	if c.DownAfter, err = parseMilliseconds(settings, "down-after"); err != nil {
+		return c, err
+	}
+	c.Route, err = route.Parse(settings["route"], Routes()...)
+	return c, err
+}
+
+// parseServer parses the settings that do not depend on the failover mechanism.
+func parseServer(settings map[string]string) (c Config, err error) {
 	if c.Wait, err = strconv.Atoi(settings["wait"]); err != nil || c.Wait < 0 || c.Wait > 1 {
 		return c, fmt.Errorf("wait: %q: want 0 or 1", settings["wait"])
 	}
 	if c.MinReplicas, err = strconv.Atoi(settings["min-replicas"]); err != nil || c.MinReplicas < 0 {
 		return c, fmt.Errorf("min-replicas: %q: want a number of replicas", settings["min-replicas"])
 	}
-	c.DownAfter, err = time.ParseDuration(settings["down-after"])
-	if err != nil || c.DownAfter < time.Millisecond || c.DownAfter%time.Millisecond != 0 {
-		return c, fmt.Errorf("down-after: %q: want whole milliseconds, such as 5s", settings["down-after"])
-	}
 	c.AppendOnly = settings["append-only"]
 	if all := []string{Never, EverySecond, Always, byKernel}; !slices.Contains(all, c.AppendOnly) {
 		return c, fmt.Errorf("append-only: %q: want one of %s", c.AppendOnly, strings.Join(all, ", "))
 	}
-	c.Route, err = route.Parse(settings["route"], Routes()...)
-	return c, err
+	return c, nil
+}
+
+func parseMilliseconds(settings map[string]string, name string) (time.Duration, error) {
+	d, err := time.ParseDuration(settings[name])
+	if err != nil || d < time.Millisecond || d%time.Millisecond != 0 {
+		return 0, fmt.Errorf("%s: %q: want whole milliseconds, such as 5s", name, settings[name])
+	}
+	return d, nil
 }
 
 // Routes returns the routes by which an application can reach the master.
@@ -79,15 +94,8 @@ const Master = "mymaster"
 
 // Processes returns the processes of the node at all[self]. The first node is the initial master.
 func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Process {
-	name := "redis"
-	if c.Valkey {
-		name = "valkey"
-	}
+	name, data := c.processName(), c.dataFiles()
 	server, sentinel := w.Override(name), w.Override("sentinel")
-	data := []string{"dump.rdb"}
-	if c.AppendOnly != Never { // with an AOF, the server ignores dump.rdb
-		data = []string{"appendonlydir/*.aof", "appendonlydir/*.rdb", "appendonly.aof"}
-	}
 	return []host.Process{
 		{
 			// Both processes record the current master in their configuration files, so a restart must
@@ -101,9 +109,32 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 	}
 }
 
+func (c Config) processName() string {
+	if c.Valkey {
+		return "valkey"
+	}
+	return "redis"
+}
+
+func (c Config) dataFiles() []string {
+	if c.AppendOnly != Never { // with an AOF, the server ignores dump.rdb
+		return []string{"appendonlydir/*.aof", "appendonlydir/*.rdb", "appendonly.aof"}
+	}
+	return []string{"dump.rdb"}
+}
+
 // server returns the configuration file of a server. The user's lines come after the settings, and before
 // the addresses, because the last value of a directive counts. Everything else keeps the default of Redis.
 func (c Config) server(self int, all []host.Place, user string) string {
+	lines := c.controlled(all[self])
+	if self > 0 {
+		lines = append(lines, "replicaof "+at(all[0], Port))
+	}
+	return text(c.settings()) + user + text(lines)
+}
+
+// settings returns the directives of a server that the user's may override.
+func (c Config) settings() []string {
 	settings := []string{
 		"repl-diskless-sync-delay 0", // otherwise the master waits for more replicas before a full sync
 		fmt.Sprintf("min-replicas-to-write %d", c.MinReplicas),
@@ -115,14 +146,16 @@ func (c Config) server(self int, all []host.Place, user string) string {
 	default:
 		settings = append(settings, "appendonly yes", "appendfsync "+c.AppendOnly)
 	}
-	lines := append(common(all[self], Port), "replica-announce-ip "+address(all[self], Port))
-	if self > 0 {
-		lines = append(lines, "replicaof "+at(all[0], Port))
-	}
+	return settings
+}
+
+// controlled returns the directives for a server's addresses and password.
+func (c Config) controlled(p host.Place) []string {
+	lines := append(common(p, Port), "replica-announce-ip "+address(p, Port))
 	if c.Password != "" {
 		lines = append(lines, "requirepass "+c.Password, "masterauth "+c.Password)
 	}
-	return text(settings) + user + text(lines)
+	return lines
 }
 
 // sentinel returns the configuration file of a Sentinel. It already lists the replicas and the other

@@ -65,6 +65,7 @@ func systemEntries(systems []adapters.System) (entries []scenario.SystemEntry) {
 
 func systemEntry(s adapters.System) scenario.SystemEntry {
 	e := scenario.SystemEntry{Name: s.Name, Aliases: s.Aliases, Nodes: s.Nodes, Caps: s.Caps, Points: s.Points, Check: s.Check, Latest: s.Latest}
+	e.Resizable = s.Resizable
 	e.Notices = func(settings map[string]string) time.Duration {
 		p, err := s.Prepare(s.Effective(settings))
 		if err != nil { // the entry's Check function reports invalid settings

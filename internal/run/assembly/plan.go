@@ -67,8 +67,8 @@ func Plan(s *scenario.Scenario) []Trial {
 
 // NodesOf returns the number of nodes of a system in the scenario.
 func NodesOf(s *scenario.Scenario, y scenario.System) int {
-	if sys, err := adapters.Lookup(y.Name); err == nil && sys.Nodes > 0 {
-		return sys.Nodes
+	if sys, err := adapters.Lookup(y.Name); err == nil {
+		return s.SizeOf(&scenario.SystemEntry{Nodes: sys.Nodes, Resizable: sys.Resizable})
 	}
 	return s.Nodes
 }

@@ -1,6 +1,6 @@
 // Package redis is the client of system files for servers that speak Redis's protocol. Its sessions are those
-// of an existing Redis: each uses its own node unless that is a replica, and follows the redirections of a
-// Redis Cluster.
+// of an existing Redis: each uses its own node unless that is a replica, or the cluster client if the nodes
+// belong to a Redis Cluster.
 package redis
 
 import (
@@ -31,6 +31,7 @@ type Client struct {
 	config  wire.Config
 	cluster *redisclient.There
 	roles   *wire.Poller
+	world   *host.World // set by Attach; its places have their ports
 }
 
 // New returns a client. Its only option is wait, the number of replicas that must acknowledge each write.
@@ -55,7 +56,6 @@ func New(c wire.Config) (*Client, error) {
 	}
 	access.User, access.Password = cmp.Or(access.User, c.User), cmp.Or(access.Password, c.Password)
 	cluster := redisclient.NewThere(redis.Config{Wait: int(wait)}, access)
-	cluster.Sharded = true
 	if c.Existing != nil {
 		cluster.ReadOnly, cluster.Timeout = c.Existing.ReadOnly, c.Existing.Timeout
 	}
@@ -80,12 +80,16 @@ func (*Client) Supports(kind bench.Kind) bool {
 	return kind == bench.Read || kind == bench.Write || kind == bench.CAS
 }
 
-// Setup implements [wire.Client]. It succeeds once a node is a master.
+// Setup implements [wire.Client]. It succeeds once a node is a master. A Redis Cluster that nines has started
+// has its shards by now.
 func (c *Client) Setup(ctx context.Context, nodes []host.Place) error {
 	if c.cluster.ReadOnly {
 		return nil
 	}
-	return c.roles.FindPrimary(ctx, nodes)
+	if err := c.roles.FindPrimary(ctx, nodes); err != nil || c.world == nil || c.config.Existing != nil {
+		return err
+	}
+	return c.cluster.Attach(c.world)
 }
 
 // Dial implements [wire.Client].
@@ -134,7 +138,7 @@ func lines(reply any) (all []string) {
 	return []string{strings.TrimSpace(strings.ReplaceAll(fmt.Sprint(reply), "\r\n", "\n"))}
 }
 
-// ScanReplica reads the keys that one server stores, unless the keys are sharded.
+// ScanReplica reads the keys that one server stores.
 func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
 	return c.cluster.ScanReplica(ctx, c.place(at), keys, visit)
 }

@@ -1,6 +1,6 @@
-// Package redisclient accesses Redis with Sentinel through the go-redis client library.
+// Package redisclient accesses Redis with Sentinel, and Redis Cluster, through the go-redis client library.
 //
-// Each session is co-located with one node. It finds the master through that node's Sentinel and sends
+// With Sentinel, each session is co-located with one node. It finds the master through that node's Sentinel and sends
 // its requests over that node's links. When the master is isolated, there are therefore clients on both
 // sides of the partition.
 //

@@ -17,11 +17,10 @@ import (
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/existing/refusal"
 )
 
-// There is the adapter for an existing Redis master and its replicas, with any failover mechanism. It
-// implements [nines/adapters/server.Server] and [nines/adapters/server.Cleaner].
+// There is the adapter for an existing Redis master and its replicas, with any failover mechanism, or for an
+// existing Redis Cluster. It implements [nines/adapters/server.Server] and [nines/adapters/server.Cleaner].
 //
 // A session uses its own node if that is the master, and otherwise the node that claims to be the
 // master. The leader is inferred from the roles that the nodes report, unless the nodes are Sentinels.
@@ -29,19 +28,24 @@ type There struct {
 	redis.Config
 	// ReadOnly lets replicas serve reads while no node has been the master, as behind a reader endpoint.
 	ReadOnly bool
-	// Sharded accepts the nodes of a Redis Cluster, and follows their redirections.
+	// Sharded has no effect.
+	//
+	// Deprecated: A Redis Cluster is always accepted.
 	Sharded bool
 	// Timeout raises the request timeout to this value, if it is longer than the default of 10 s.
 	Timeout time.Duration
 
 	access    redis.Access
 	reigns    route.Reigns
-	sentinels atomic.Pointer[sentinels] // nil unless the nodes are Sentinels
+	sentinels atomic.Pointer[sentinels]  // nil unless the nodes are Sentinels
+	cluster   atomic.Pointer[cluster]    // nil unless the nodes belong to a Redis Cluster
+	world     atomic.Pointer[host.World] // nil before Attach
 	calls     sync.WaitGroup
 	limiter   reconnect.Limiter
 
 	detecting    sync.Mutex
 	unidentified []host.Place // the endpoints, until one has said whether it is a Sentinel
+	inspected    bool         // DetectSentinels has asked the endpoints for their modes
 
 	mu      sync.Mutex
 	clients map[string]*goredis.Client // by node name
@@ -72,7 +76,7 @@ func (s *There) client(at host.Place) *goredis.Client {
 // Dial implements [nines/adapters/server.Server].
 func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
 	return &session{
-		calls: &s.calls, wait: s.Wait, keys: keys, onWrite: s.recordWrite, limiter: &s.limiter, movedTo: s.movedTo,
+		calls: &s.calls, wait: s.Wait, keys: keys, onWrite: s.recordWrite, limiter: &s.limiter, cluster: s.cluster.Load,
 		client: func(ctx context.Context) (*goredis.Client, error) { return s.clientFor(ctx, at) },
 	}, nil
 }
@@ -90,7 +94,7 @@ func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, 
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	home := s.client(at)
-	if s.reigns.Leads(at.Name) || s.isSharded() {
+	if s.reigns.Leads(at.Name) || s.cluster.Load() != nil {
 		return home, nil
 	}
 	r, err := role(ctx, home) // the node may have been promoted since the last status request
@@ -108,10 +112,7 @@ func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, 
 	return nil, fmt.Errorf("%s is a replica, and no other endpoint claims to be the master: %w", at.Name, bench.ErrRejected)
 }
 
-var errSlots = refusal.Unsuitable(errors.New("this is a Redis Cluster, which shards the keys over its nodes: " +
-	"want a master and its replicas, or a system file with protocol: redis, whose client follows the redirections"))
-
-// checkMode returns an error if the node is an unexpected Sentinel, or part of a Redis Cluster that s does not accept.
+// checkMode identifies a node, and returns an error if it is an unexpected Sentinel.
 func (s *There) checkMode(ctx context.Context, at host.Place) error {
 	s.mu.Lock()
 	_, known := s.modes[at.Name]
@@ -123,8 +124,8 @@ func (s *There) checkMode(ctx context.Context, at host.Place) error {
 	switch {
 	case err != nil:
 		return err
-	case id.mode == clusterMode && !s.Sharded:
-		return errSlots
+	case id.mode == clusterMode:
+		s.useCluster(at)
 	case id.mode == sentinelMode:
 		return s.detectAgain(ctx)
 	}
@@ -140,7 +141,14 @@ func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error)
 		s.reigns.Says(at.Name, true) // the node's connections lead to the master
 		return t.status(ctx, at.Name)
 	}
+	if c := s.cluster.Load(); c != nil {
+		return c.status(ctx, at, func() { s.fixLate(ctx, c) })
+	}
 	id, err := identify(ctx, s.client(at))
+	if err == nil && id.mode == clusterMode {
+		s.useCluster(at)
+		return s.Status(ctx, at)
+	}
 	if err == nil && id.mode == sentinelMode {
 		if err = s.detectAgain(ctx); err == nil {
 			return s.Status(ctx, at)
@@ -176,10 +184,10 @@ func (s *There) Clean(ctx context.Context, at host.Place, _ string) (left []stri
 	if len(keys) == 0 {
 		return nil, nil
 	}
-	c := s.client(at)
-	if s.isSharded() {
-		return s.removeSharded(ctx, c, keys)
+	if c := s.cluster.Load(); c != nil {
+		return s.removeFrom(ctx, c, keys)
 	}
+	c := s.client(at)
 	r, err := role(ctx, c)
 	if err == nil && r != master {
 		err = errors.New("it is a replica")
@@ -228,6 +236,9 @@ func (s *There) Close() error {
 	s.mu.Unlock()
 	if t := s.sentinels.Load(); t != nil {
 		errs = append(errs, t.close())
+	}
+	if c := s.cluster.Load(); c != nil {
+		errs = append(errs, c.close())
 	}
 	s.calls.Wait()
 	return errors.Join(errs...)

@@ -42,8 +42,12 @@ func (s *There) awaitCalls() {
 // MaxInFlight returns how many requests the master's pool can have in flight.
 func (*There) MaxInFlight() int { return connections }
 
-// NewConn returns a client for a node that shares no connection with the sessions.
+// NewConn returns a client for a node that shares no connection with the sessions. The sessions of a Redis
+// Cluster belong to no node, so it has none.
 func (s *There) NewConn(_ context.Context, at host.Place, keys string) (reconnect.Conn, error) {
+	if s.cluster.Load() != nil {
+		return nil, errors.ErrUnsupported
+	}
 	return &spareConn{s, at.Name, keys, s.newClient(at)}, nil
 }
 
@@ -57,9 +61,6 @@ type spareConn struct {
 
 func (c *spareConn) Probe(ctx context.Context) error {
 	client := c.client
-	if c.server.isSharded() { // every node redirects, so any role and any key will do
-		return client.Ping(ctx).Err()
-	}
 	read := session{calls: &c.server.calls, keys: c.keys, client: func(ctx context.Context) (*goredis.Client, error) {
 		r, err := role(ctx, client)
 		if err == nil && r != master {

@@ -23,17 +23,22 @@ func (s *Server) ScanReplica(ctx context.Context, at host.Place, keys string, vi
 	if err != nil {
 		return err
 	}
-	var names []string
-	all := c.Scan(ctx, 0, "", scanPageSize).Iterator()
-	for all.Next(ctx) {
-		if strings.HasPrefix(all.Val(), keys) {
-			names = append(names, all.Val())
-		}
-	}
-	if err := all.Err(); err != nil {
+	names, err := scanKeys(ctx, c, keys)
+	if err != nil {
 		return err
 	}
 	return readKeys(ctx, c, names, visit)
+}
+
+// scanKeys returns the keys with a prefix on one server.
+func scanKeys(ctx context.Context, c *goredis.Client, prefix string) (keys []string, err error) {
+	const scanBatch = 1000 // keys examined per SCAN, which blocks other clients
+	literal := strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(prefix)
+	scan := c.Scan(ctx, 0, literal+"*", scanBatch).Iterator()
+	for scan.Next(ctx) {
+		keys = append(keys, scan.Val())
+	}
+	return keys, scan.Err()
 }
 
 // ScanReplica is like [Server.ScanReplica], but asks only for the keys that were written, because the
@@ -45,8 +50,10 @@ func (s *There) ScanReplica(ctx context.Context, at host.Place, _ string, visit 
 	s.mu.Unlock()
 	sentinels := s.sentinels.Load()
 	switch {
-	case len(names) == 0, s.isSharded(), sentinels != nil && at.Client != "": // a Sentinel itself stores no keys
+	case len(names) == 0, sentinels != nil && at.Client != "": // a Sentinel itself stores no keys
 		return errors.ErrUnsupported
+	case s.cluster.Load() != nil:
+		return s.cluster.Load().readOwn(ctx, at, names, visit)
 	case sentinels == nil:
 		return readKeys(ctx, s.client(at), names, visit)
 	}
@@ -85,20 +92,20 @@ func (s *There) ListReplicas(ctx context.Context, at host.Place, _ string) ([]st
 }
 
 // readKeys visits those of the keys that exist. It sends GET, the only read command that the workload
-// needs permission for.
+// needs permission for. It skips the keys of other shards.
 func readKeys(ctx context.Context, c *goredis.Client, names []string, visit func(key string, value []byte)) error {
 	for page := range slices.Chunk(names, scanPageSize) {
 		pipe, values := c.Pipeline(), make([]*goredis.StringCmd, len(page))
 		for i, name := range page {
 			values[i] = pipe.Get(ctx, name)
 		}
-		if _, err := pipe.Exec(ctx); err != nil && !errors.Is(err, goredis.Nil) {
+		if _, err := pipe.Exec(ctx); err != nil && !errors.Is(err, goredis.Nil) && !isRedirection(err) {
 			return err
 		}
 		for i, v := range values {
 			if value, err := v.Bytes(); err == nil {
 				visit(page[i], value)
-			} else if !errors.Is(err, goredis.Nil) {
+			} else if !errors.Is(err, goredis.Nil) && !isRedirection(err) {
 				return err
 			}
 		}

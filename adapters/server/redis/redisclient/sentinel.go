@@ -44,6 +44,7 @@ func (s *There) DetectSentinels(places []host.Place) error {
 	s.detecting.Lock()
 	defer s.detecting.Unlock()
 	s.unidentified = places
+	s.inspected = true
 	return s.detect(context.Background())
 }
 
@@ -72,6 +73,8 @@ func (s *There) detect(ctx context.Context) error {
 	all.Wait()
 	first := slices.IndexFunc(found, func(e endpoint) bool { return e.mode == sentinelMode })
 	other := slices.IndexFunc(found, func(e endpoint) bool { return e.mode != sentinelMode && e.mode != "" })
+	member := slices.IndexFunc(found, func(e endpoint) bool { return e.mode == clusterMode })
+	single := slices.IndexFunc(found, func(e endpoint) bool { return e.mode != clusterMode && e.mode != "" })
 	name := ""
 	for _, at := range places {
 		name = max(name, urlOf(at).Master)
@@ -81,7 +84,13 @@ func (s *There) detect(ctx context.Context) error {
 		return fmt.Errorf("endpoints: %s is a Sentinel and %s is not: list only Sentinels, or only the master and its replicas", places[first].Name, places[other].Name)
 	case other >= 0 && name != "":
 		return fmt.Errorf("endpoints: %s is not a Sentinel: remove master_name", places[other].Name)
+	case member >= 0 && single >= 0:
+		return fmt.Errorf("endpoints: %s belongs to a Redis Cluster and %s does not: list the nodes of only one",
+			places[member].Name, places[single].Name)
 	case other >= 0:
+		if member >= 0 {
+			s.useCluster(places[member])
+		}
 		s.unidentified = nil
 		return nil
 	case first < 0:

@@ -26,7 +26,7 @@ type session struct {
 	client  func(context.Context) (*goredis.Client, error) // returns the client to use for a request
 	onWrite func(key string)                               // if not nil, called with each key before it is written
 	limiter *reconnect.Limiter                             // if not nil, divides each connection pool between reads and writes
-	movedTo func(error) *goredis.Client                    // if not nil, it returns the client that an error redirects to, or nil
+	cluster func() *cluster                                // if it is set and returns a client, that takes the place of client and limiter
 }
 
 // Close implements [bench.Client]. The shared connections stay open.
@@ -53,39 +53,55 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	}
 }
 
-func (s *session) perform(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
-	c, err := s.client(ctx)
-	if err != nil {
-		return r, err
-	}
-	r, err = s.performOn(ctx, c, op)
-	if err != nil && s.movedTo != nil {
-		if owner := s.movedTo(err); owner != nil {
-			return s.performOn(ctx, owner, op)
-		}
-	}
-	return r, err
-}
+// A sender sends the command of an operation on one key. It also waits for the replicas that the request needs.
+type sender func(ctx context.Context, key string, r *request) error
 
-func (s *session) performOn(ctx context.Context, c *goredis.Client, op *bench.Op) (r bench.Reply, err error) {
+func (s *session) perform(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+	if send := s.clusterSender(); send != nil {
+		return s.performWith(ctx, send, op)
+	}
+	c, err := s.client(ctx)
+	if send := s.clusterSender(); send != nil { // the node has only now been identified
+		return s.performWith(ctx, send, op)
+	}
+	if err != nil {
+		return bench.Reply{}, err
+	}
 	if s.limiter != nil {
 		release, err := s.limiter.Acquire(ctx, c, op.Kind, connections/2)
 		if err != nil {
-			return r, err
+			return bench.Reply{}, err
 		}
 		defer release()
 	}
-	key := fmt.Sprintf("%s%016x", s.keys, op.Key)
+	return s.performWith(ctx, func(ctx context.Context, _ string, r *request) error { return sendTo(ctx, c, r) }, op)
+}
+
+// clusterSender returns nil unless the nodes are known to be a Redis Cluster.
+func (s *session) clusterSender() sender {
+	if s.cluster == nil || s.cluster() == nil {
+		return nil
+	}
+	return s.cluster().send
+}
+
+// keyName returns the name of a key on the server.
+func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", prefix, key) }
+
+func (s *session) performWith(ctx context.Context, send sender, op *bench.Op) (r bench.Reply, err error) {
+	key := keyName(s.keys, op.Key)
 	if op.Kind != bench.Read && s.onWrite != nil {
 		s.onWrite(key)
 	}
 	switch op.Kind {
 	case bench.Read:
-		r, err = decodeValue(c.Get(ctx, key).Bytes())
+		get := goredis.NewStringCmd(ctx, "get", key)
+		err = send(ctx, key, &request{command: get, kind: op.Kind})
+		r, err = decodeValue([]byte(get.Val()), err)
 	case bench.Write:
-		err = s.replicated(ctx, c, newWrite(ctx, op, "set", key))
+		err = send(ctx, key, &request{command: newWrite(ctx, op, "set", key), kind: op.Kind, wait: s.wait})
 	case bench.CAS:
-		r, err = s.swap(ctx, c, key, op)
+		r, err = s.swap(ctx, send, key, op)
 	default:
 		return r, fmt.Errorf("the redis adapter does not support %v: %w", op.Kind, bench.ErrRejected)
 	}
@@ -95,22 +111,31 @@ func (s *session) performOn(ctx context.Context, c *goredis.Client, op *bench.Op
 	return r, nil
 }
 
-// replicated performs a write and, if so configured, waits for replicas to acknowledge it. Both go in
-// one pipeline, because WAIT covers only the writes of its own connection.
-func (s *session) replicated(ctx context.Context, c *goredis.Client, wrote *write) error {
-	if s.wait == 0 {
-		return c.Process(ctx, wrote)
+// sendTo sends a request to one server. A write and its WAIT go in one pipeline, because WAIT covers only the writes
+// of its own connection.
+func sendTo(ctx context.Context, c *goredis.Client, r *request) error {
+	if r.wait == 0 {
+		return c.Process(ctx, r.command)
 	}
-	have := goredis.NewCmd(ctx, "wait", s.wait, waitTimeout.Milliseconds())
-	_, err := c.Pipelined(ctx, func(p goredis.Pipeliner) error { return p.BatchProcess(ctx, wrote, have) })
+	have := newWait(ctx, r.wait)
+	_, err := c.Pipelined(ctx, func(p goredis.Pipeliner) error { return p.BatchProcess(ctx, r.command, have) })
+	return acknowledged(r.command, have, r.wait, err)
+}
+
+func newWait(ctx context.Context, replicas int) *goredis.Cmd {
+	return goredis.NewCmd(ctx, "wait", replicas, waitTimeout.Milliseconds())
+}
+
+// acknowledged returns the result of a write and its WAIT, whose pipeline has ended with err.
+func acknowledged(wrote goredis.Cmder, have *goredis.Cmd, want int, err error) error {
 	switch {
 	case wrote.Err() != nil:
 		return wrote.Err()
 	case err != nil:
 		return fmt.Errorf("wait for replicas: %v", err) // not wrapped: the write took effect, so this must not count as rejected
 	}
-	if n, err := have.Int(); err != nil || n < s.wait {
-		return fmt.Errorf("%d replicas acknowledged the write within %v, want %d", n, waitTimeout, s.wait)
+	if n, err := have.Int(); err != nil || n < want {
+		return fmt.Errorf("%d replicas acknowledged the write within %v, want %d", n, waitTimeout, want)
 	}
 	return nil
 }
@@ -122,13 +147,13 @@ return found`
 
 // swap performs a compare-and-swap as a Lua script, which is atomic. All values of a key have the same
 // size, so the expected value is fully known.
-func (s *session) swap(ctx context.Context, c *goredis.Client, key string, op *bench.Op) (bench.Reply, error) {
+func (s *session) swap(ctx context.Context, send sender, key string, op *bench.Op) (bench.Reply, error) {
 	expect := ""
 	if op.Expect != bench.IdleValue {
 		expect = string(stored.Value(op.Expect, op.Size))
 	}
 	got := newWrite(ctx, op, "eval", casScript, 1, key, expect)
-	if err := s.replicated(ctx, c, got); err != nil {
+	if err := send(ctx, key, &request{command: got, kind: op.Kind, wait: s.wait}); err != nil {
 		return bench.Reply{}, err
 	}
 	text, err := got.Text()

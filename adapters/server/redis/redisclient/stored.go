@@ -14,6 +14,9 @@ func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data
 	if err := s.checkMode(ctx, at); err != nil {
 		return nil, err
 	}
+	if c := s.cluster.Load(); c != nil {
+		return s.storedIn(ctx, c, at)
+	}
 	c := s.client(at)
 	switch r, err := role(ctx, c); {
 	case err != nil:
@@ -21,13 +24,8 @@ func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data
 	case r != master:
 		return nil, errors.New("it is a replica")
 	}
-	const scanBatch = 1000 // keys examined per SCAN, which blocks other clients
-	var keys []string
-	scan := c.Scan(ctx, 0, footprint.Root+"*", scanBatch).Iterator()
-	for scan.Next(ctx) {
-		keys = append(keys, scan.Val())
-	}
-	if err := scan.Err(); err != nil {
+	keys, err := scanKeys(ctx, c, footprint.Root)
+	if err != nil {
 		return nil, fmt.Errorf("list keys: %w", err)
 	}
 	for prefix, own := range footprint.ByPrefix(keys) {
@@ -42,6 +40,35 @@ func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data
 				if err == nil && len(left) > 0 {
 					err = errors.New("the keys reappeared after being deleted")
 				}
+				return err
+			},
+		})
+	}
+	return all, nil
+}
+
+// storedIn is [There.Stored] for all shards of a Redis Cluster.
+func (s *There) storedIn(ctx context.Context, c *cluster, at host.Place) (all []footprint.Data, err error) {
+	if err := c.survey(ctx, []host.Place{at}); err != nil {
+		return nil, err
+	}
+	keys, err := c.list(ctx, footprint.Root)
+	if err != nil {
+		return nil, fmt.Errorf("list keys: %w", err)
+	}
+	for prefix, own := range footprint.ByPrefix(keys) {
+		values, err := c.forEachKey(ctx, "get", footprint.Busiest(own))
+		if err != nil {
+			return nil, fmt.Errorf("read keys: %w", err)
+		}
+		var version []any
+		for _, key := range footprint.Busiest(own) {
+			version = append(version, values[key])
+		}
+		all = append(all, footprint.Data{
+			Prefix: prefix, Name: prefix, Keys: len(own), Version: fmt.Sprintf("%.8q", version),
+			Remove: func(ctx context.Context) error {
+				_, err := s.removeFrom(ctx, c, own)
 				return err
 			},
 		})

@@ -1,0 +1,51 @@
+package redis
+
+import (
+	"context"
+	"slices"
+
+	"nines/adapters/host"
+	"nines/internal/shard"
+)
+
+// A site is a site whose places have the port and the database of the system file.
+type site struct {
+	host.Site
+	places []host.Place
+}
+
+// Places implements [host.Site].
+func (s site) Places() []host.Place { return s.places }
+
+func (c *Client) places(nodes []host.Place) (all []host.Place) {
+	for _, at := range nodes {
+		all = append(all, c.place(at))
+	}
+	return all
+}
+
+// Attach tells the client the nodes and the prefix of the keys. Nodes that nines starts are not running yet, so
+// [Client.Setup] looks for their shards.
+func (c *Client) Attach(w *host.World) error {
+	c.world = &host.World{Nodes: w.Nodes, Keys: w.Keys, Site: site{w.Site, c.places(w.Site.Places())}}
+	if c.config.Existing == nil {
+		return nil
+	}
+	return c.cluster.Attach(c.world)
+}
+
+// ShardMap implements [shard.Mapper]. It is nil unless the nodes belong to a Redis Cluster.
+func (c *Client) ShardMap() *shard.Map { return c.cluster.ShardMap() }
+
+// Members returns all nodes of the Redis Cluster that the seeds belong to, or nil if they belong to none.
+func (c *Client) Members(ctx context.Context, seeds []host.Place) ([]host.Place, error) {
+	members, err := c.cluster.Members(ctx, c.places(seeds))
+	for i, m := range members {
+		if j := slices.IndexFunc(seeds, func(seed host.Place) bool { return seed.Name == m.Name }); j >= 0 {
+			members[i] = seeds[j]
+		} else if seeds[0].ConnString == "" {
+			members[i].ConnString = ""
+		}
+	}
+	return members, err
+}

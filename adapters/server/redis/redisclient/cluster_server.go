@@ -1,0 +1,105 @@
+package redisclient
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"sync"
+
+	goredis "github.com/redis/go-redis/v9"
+
+	"nines/adapters/host"
+	"nines/adapters/server"
+	"nines/adapters/server/redis"
+	"nines/bench"
+	"nines/internal/shard"
+)
+
+// A clusterServer is the adapter for a Redis Cluster that nines starts. Its sessions share one client, which is
+// outside the nodes' network, so a partition between nodes hides none from it.
+type clusterServer struct {
+	redis.Cluster
+	calls sync.WaitGroup // calls in flight, including abandoned ones
+
+	// Attach sets these.
+	all    []host.Place
+	client *cluster
+}
+
+// NewCluster returns the adapter for a Redis Cluster that nines starts.
+func NewCluster(c redis.Cluster) server.Server {
+	silenceLibrary()
+	return &clusterServer{Cluster: c}
+}
+
+// Attach tells the adapter the nodes, before any other method is called.
+func (s *clusterServer) Attach(w *host.World) error {
+	const limit = 256 // both kinds together about fill the listen queue of a paused server
+	s.all = w.Site.Places()
+	s.client = newCluster(s.all[0].ClientAt(redis.Port), limit, func(address string) *goredis.Options {
+		o := options(address, 1)
+		o.ReadTimeout = responseTimeout
+		o.Password = s.Password
+		return o
+	})
+	return nil
+}
+
+// node returns a client whose commands go to one node, and are not redirected.
+func (s *clusterServer) node(at host.Place) *goredis.Client {
+	return s.client.node(at.ClientAt(redis.Port))
+}
+
+// Dial implements [server.Server]. The key decides where a request goes, not the node.
+func (s *clusterServer) Dial(_ context.Context, _ host.Place, keys string, _ uint64) (bench.Client, error) {
+	return &session{calls: &s.calls, wait: s.Wait, keys: keys, cluster: func() *cluster { return s.client }}, nil
+}
+
+// Status implements [server.Server]. The log position is the replication offset, which the nodes of a shard share.
+func (s *clusterServer) Status(ctx context.Context, at host.Place) (bench.Status, error) {
+	status, err := s.client.status(ctx, at, func() {})
+	if err != nil || status.LeaderUnanswered {
+		return status, err
+	}
+	text, err := s.node(at).Info(ctx, "replication").Result()
+	if err != nil {
+		return bench.Status{}, err
+	}
+	info := parseInfo(text)
+	offset := "slave_repl_offset"
+	if info["role"] == master {
+		offset = "master_repl_offset"
+	}
+	if status.Applied, err = strconv.ParseUint(info[offset], 10, 64); err != nil {
+		return bench.Status{}, fmt.Errorf("%s of %s: %w", offset, at.Name, err)
+	}
+	status.Committed = status.Applied
+	return status, nil
+}
+
+// ShardMap implements [shard.Mapper].
+func (s *clusterServer) ShardMap() *shard.Map { return s.client.shardMap() }
+
+// Transfer implements [server.Transferrer]. The replica waits until it has every write of its primary.
+func (s *clusterServer) Transfer(ctx context.Context, _, to host.Place) error {
+	return s.node(to).ClusterFailover(ctx).Err()
+}
+
+// ScanReplica reads the keys that one node stores.
+func (s *clusterServer) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(string, []byte)) error {
+	names, err := scanKeys(ctx, s.node(at), keys)
+	if err != nil {
+		return err
+	}
+	return s.client.readOwn(ctx, at, names, visit)
+}
+
+// Close implements [server.Server].
+func (s *clusterServer) Close() error {
+	if s.client == nil {
+		return nil
+	}
+	err := s.client.close()
+	s.calls.Wait()
+	return err
+}
