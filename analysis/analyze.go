@@ -138,6 +138,7 @@ func (s *Summary) setDowntime(r downtime.Result) {
 	s.Gaps = r.Gaps
 	s.SLO = r.SLO
 	s.ByNode = r.ByNode
+	s.ByShard = r.ByShard
 	s.ByLabel = r.ByLabel
 	s.Application = r.Application
 	s.Episodes = r.Episodes
@@ -147,7 +148,7 @@ func (s *Summary) setDowntime(r downtime.Result) {
 // setLosses adds the losses of the trial, and those of each fault to its episode.
 func (s *Summary) setLosses(fates *loss.Fates, probes downtime.Probes) {
 	s.Writes = fates.Total()
-	s.Failovers = fates.ByFailover(probes.FailoverPeriods(fates.Trial))
+	s.Failovers = fates.ByFailover(probes.FailoverPeriods())
 	var messages []Messages
 	if fates.Messages != nil {
 		s.Messages, messages = fates.Deliveries(probes.DeliveryResumed)
@@ -180,6 +181,11 @@ func (s *Summary) measured() *validity.Measured {
 	}
 	for i := range s.ByNode {
 		m.OtherOutages = append(m.OtherOutages, s.ByNode[i].Gaps)
+	}
+	for i := range s.ByShard {
+		if shard := &s.ByShard[i]; record.HasShardGroups(&s.Facts) {
+			m.OtherOutages = append(m.OtherOutages, shard.Gaps, shard.Reads, shard.Writes)
+		}
 	}
 	return m
 }

@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/results"
 )
 
@@ -48,10 +49,17 @@ func unboundedUnits(s *Summary) (units []string) {
 			units = append(units, p.unit)
 		}
 	}
-	if downtime.Unfinished(&s.Gaps) > 0 {
+	full := downtime.Unfinished(&s.Gaps)
+	slo := downtime.Unfinished(&s.SLO)
+	for i := range s.ByShard {
+		full += downtime.Unfinished(&s.ByShard[i].Gaps)
+		slo += downtime.Unfinished(&s.ByShard[i].SLO)
+	}
+	partial := s.Facts.PartialView != ""
+	if full > 0 || partial {
 		units = append(units, "gap-total-ms", "gap-max-ms")
 	}
-	if downtime.Unfinished(&s.SLO) > 0 {
+	if slo > 0 || partial {
 		units = append(units, "slo-outage-total-ms", "slo-outage-max-ms")
 	}
 	return units
@@ -80,7 +88,7 @@ func benchLine(s *Summary) results.BenchLine {
 	}
 	add(float64(s.SLO.Total), "slo-outage-total-ms")
 	add(float64(s.SLO.Max), "slo-outage-max-ms")
-	if s.Facts.Guarantees.Partitioned {
+	if record.ReportsDoubt(f) {
 		add(float64(s.InDoubt.Max), "in-doubt-max-ms")
 		add(float64(s.InDoubt.Total), "in-doubt-total-ms")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/trialkind"
@@ -59,6 +60,7 @@ func Row(s *Summary) results.Row {
 			r.WriteGapTotalUpper, _ = downtime.UpperBounds(&k.Gaps)
 		}
 	}
+	raiseUpperBounds(&r, s)
 	if f.Shared != nil {
 		r.ResponseP50, r.ResponseP99, r.ResponseP999, r.ResponseMax, r.ServiceP50, r.ServiceP99 = math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN()
 	}
@@ -68,7 +70,7 @@ func Row(s *Summary) results.Row {
 	if !trialkind.Of(f).HasScheduledTimes() {
 		r.LagP99 = math.NaN()
 	}
-	if f.Guarantees.Partitioned {
+	if record.ReportsDoubt(f) {
 		r.InDoubtTxns = s.InDoubt.Txns
 	}
 	if s.Gaps.Measured {
@@ -88,6 +90,30 @@ func Row(s *Summary) results.Row {
 		r.StaleReads, r.StaleP50, r.StaleMax = s.Stale.Stale, float64(s.Stale.Median), float64(s.Stale.Max)
 	}
 	return r
+}
+
+// raiseUpperBounds makes the upper bounds of downtime hold for every shard, including those that were not probed.
+func raiseUpperBounds(r *results.Row, s *Summary) {
+	raise := func(bound *float64, to float64) {
+		if to > *bound { // a bound that was not measured stays NaN
+			*bound = to
+		}
+	}
+	for i := range s.ByShard {
+		shard := &s.ByShard[i]
+		total, longest := downtime.UpperBounds(&shard.Gaps)
+		reads, _ := downtime.UpperBounds(&shard.Reads)
+		writes, _ := downtime.UpperBounds(&shard.Writes)
+		raise(&r.GapTotalUpper, total)
+		raise(&r.GapMaxUpper, longest)
+		raise(&r.ReadGapTotalUpper, reads)
+		raise(&r.WriteGapTotalUpper, writes)
+	}
+	if s.Facts.PartialView != "" {
+		for _, bound := range []*float64{&r.GapTotalUpper, &r.GapMaxUpper, &r.ReadGapTotalUpper, &r.WriteGapTotalUpper} {
+			raise(bound, math.Inf(1))
+		}
+	}
 }
 
 // worstOver returns the ratio of the worst window of a length, or NaN if there is none.

@@ -80,6 +80,9 @@ type Summary struct {
 	// Failovers has the lost writes of each failover of an existing cluster, if probes wrote each key once.
 	Failovers []FailoverLoss `json:"failovers,omitempty"`
 
+	// ByShard has the outages of each shard of a sharded system. Gaps, SLO and ByKind are those of the worst shard.
+	ByShard []ShardOut `json:"by_shard,omitempty"`
+
 	ByLabel []LabelOut `json:"by_label,omitempty"` // set for a request log that has labels; the worst label is first
 
 	// Application is the periods in which no workload operation succeeded. It is set if clients reach

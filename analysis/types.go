@@ -96,6 +96,8 @@ type (
 	Window = downtime.Window
 	// EpNode is an episode as the clients of one node saw it.
 	EpNode = downtime.EpNode
+	// EpShard is the downtime of one shard in an episode.
+	EpShard = downtime.EpShard
 	// EpKind is an episode as the probes of one kind saw it.
 	EpKind = downtime.EpKind
 	// A Failover lists the phases of a failover.
@@ -119,6 +121,8 @@ type (
 	Outcome = downtime.Outcome
 	// NodeOut holds the outages that the clients of one node saw.
 	NodeOut = downtime.NodeOut
+	// ShardOut holds the outages of one shard.
+	ShardOut = downtime.ShardOut
 	// Stretches summarizes the outages of one kind in an episode.
 	Stretches = downtime.Stretches
 	// Reach separates full from partial outages, among those that started either before or after healing.

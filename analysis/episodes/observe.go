@@ -105,6 +105,11 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 		o.OnHeal.Value, o.PartialHeal.Value = math.NaN(), math.NaN()
 	}
 	o.setFailoverPhases(e.Failover)
+	if s.Facts.PartialView != "" { // a shard that was not probed may have been down for longer
+		for _, b := range []*Bound{&o.Out, &o.OutSLO, &o.OutReads, &o.OutWrites, &o.OnInject, &o.OnHeal, &o.FirstWrite} {
+			b.Censored = true
+		}
+	}
 	o.LostWrites, o.MissedReads = Bound{Value: math.NaN()}, Bound{Value: math.NaN()}
 	if w := e.Writes; w != nil {
 		o.LostWrites, o.MissedReads = Bound{float64(w.Lost), w.Unread > 0}, Bound{Value: float64(w.Missed)}

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
 )
@@ -48,7 +49,7 @@ func DoubtCurves(all []analysis.Summary) []DoubtCurve {
 			}
 		}
 		down, err := time.ParseDuration(length)
-		if err != nil || !f.Guarantees.Partitioned {
+		if err != nil || !f.Guarantees.Partitioned || record.HasShardGroups(f) {
 			continue
 		}
 		name := analysis.LabelWithout(f, faultLengthAxis)

@@ -104,6 +104,10 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 	if stuck && t.Valid && t.Verdict == analysis.VerdictUnknown && t.Facts.Expect == "" {
 		why = ""
 	}
+	partial := t.Facts.PartialView != ""
+	if why == "" && partial {
+		why = "the probes did not cover every shard: " + t.Facts.PartialView
+	}
 	if why != "" {
 		s.LeftOut = append(s.LeftOut, name+": "+why)
 	}
@@ -138,7 +142,7 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 			s.LeftOut = append(s.LeftOut, fmt.Sprintf("%s: %s at %s: %v", name, e.Fault, Duration(float64(e.Start)/1000), err))
 		}
 		worse := slices.MaxFunc([]Episode{all, reads, writes}, func(a, b Episode) int { return cmp.Compare(a.Outage, b.Outage) })
-		worse.Censored = all.Censored || reads.Censored || writes.Censored
+		worse.Censored = all.Censored || reads.Censored || writes.Censored || partial
 		if t.Beside(i) == "" || worse.Censored { // two faults at once are expected to cost more than one
 			s.exclude(worse)
 		}

@@ -205,14 +205,14 @@ func (t *trial) shares() []Share {
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
 		add(Share{Kind: kind.String()}, 0, len(t.Requests), func(i int) bool { return t.Requests[i].Kind == kind })
 	}
-	for n, node := range t.Facts.Nodes {
+	for n, node := range t.AddressedNodes() {
 		add(Share{Node: node}, 0, len(t.Requests), func(i int) bool { return int(t.Requests[i].Node) == n })
 	}
 	for _, f := range t.Spans {
 		from, _ := slices.BinarySearch(t.Due, f.Start)
 		to, _ := slices.BinarySearch(t.Due, f.End)
 		phase := fmt.Sprintf("during %d %s", f.Index+1, f.Fault)
-		for n, node := range t.Facts.Nodes {
+		for n, node := range t.AddressedNodes() {
 			add(Share{Node: node, Phase: phase}, from, to, func(i int) bool { return int(t.Requests[i].Node) == n })
 		}
 	}

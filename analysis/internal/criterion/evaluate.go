@@ -101,7 +101,8 @@ func (c *Criterion) withoutSamples(trials []*analysis.Summary, selected groups) 
 }
 
 // finish sets the subject of a result. A threshold does not pass if the system failed a trial, or if a trial
-// of either side ended early, because the breach might have happened later.
+// of either side ended early, because the breach might have happened later. The same holds if it might have
+// happened on a shard that was not probed.
 func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 	r.Subject = subject
 	for i, g := range from {
@@ -109,6 +110,9 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 			failed := i == 0 && view.CountsAgainst(t) && c.Left.Metric.ID != verdict
 			if r.Status == Pass && (failed || t.Facts.Interrupted != nil || t.Facts.Failure != "") {
 				r.withhold("trial " + t.Facts.Trial + ": " + whyFailed(t))
+			}
+			if r.Status == Pass && t.Facts.PartialView != "" && c.Left.needsEveryShard() {
+				r.withhold("trial " + t.Facts.Trial + ": " + whyPartial(t))
 			}
 		}
 	}

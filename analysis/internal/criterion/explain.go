@@ -70,6 +70,8 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return id.Short() + " is infinite, because " + failedRequests
 	case !s.Censored:
 		return ""
+	case s.trial.Facts.PartialView != "" && t.needsEveryShard():
+		return whyPartial(s.trial)
 	case t.isErrorRate():
 		return omittedFailures
 	case id == metric.LostWrites && s.trial.Writes == nil:
@@ -108,6 +110,16 @@ func whyFailed(t *analysis.Summary) string {
 		return "the service did not recover"
 	}
 	return "the consistency check was inconclusive"
+}
+
+// whyPartial says why no threshold on availability can pass with a trial that did not probe every shard.
+func whyPartial(t *analysis.Summary) string {
+	return "the probes did not cover every shard (" + t.Facts.PartialView + ")"
+}
+
+// needsEveryShard reports whether a shard that was not probed could change the term for the worse.
+func (t *Term) needsEveryShard() bool {
+	return t.Metric.NeedsEveryShard() || !t.Numeric() && t.Metric.ID != verdict
 }
 
 func (t *Term) isErrorRate() bool {

@@ -145,7 +145,10 @@ func ofInjection(m *metric.Metric, e *metric.Episode) metric.Sample {
 	if !ok || !x.Censored || m.Trial(e.Trial).Censored {
 		return x
 	}
-	seen := metric.Of(x.Estimate).AsTotalOf(metric.OutagesOfKind(e.Trial, kind), float64(e.Start), float64(e.Until))
+	seen := metric.Highest(e.Shards(), func(shard *metric.Episode) metric.Sample {
+		outages := metric.OutagesOfKind(shard.Trial, kind)
+		return metric.Of(m.Episode(shard).Estimate).AsTotalOf(outages, float64(e.Start), float64(e.Until))
+	})
 	if longest := unattributed(m, e.Trial); longest.Present() {
 		x.Upper = min(m.Trial(e.Trial).Upper, seen.Upper+longest.Upper)
 	}
@@ -186,6 +189,9 @@ func (c *Criterion) mergeFaults(byFault groups, t *Term) (all groups) {
 func unattributed(m *metric.Metric, trial *analysis.Summary) metric.Sample {
 	whole := m.Trial(trial)
 	kind, ok := kindOf(m)
+	if ok && len(trial.ByShard) > 0 {
+		return metric.Highest(metric.Shards(trial), func(shard *analysis.Summary) metric.Sample { return unattributed(m, shard) })
+	}
 	if !ok { // the metric has no list of outages, so use the remainder of the trial's total
 		var parts []bounded.Value
 		for i := range trial.Episodes {

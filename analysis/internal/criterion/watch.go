@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/bench"
 	"nines/internal/outage"
+	"nines/internal/shard"
 	"nines/internal/trialkind"
 )
 
@@ -84,7 +85,7 @@ func (c *Criterion) checkResolution(trials []PlannedTrial) error {
 		if !trialkind.Of(f).HasFixedMinOutage() {
 			continue
 		}
-		schedule := outage.Schedule{Period: f.Probe, Nodes: len(f.Nodes)}
+		schedule := shard.Schedule(f)
 		cadence := schedule.Cluster()
 		if oneKind && !trials[i].ReadOnly {
 			cadence = schedule.Kind()

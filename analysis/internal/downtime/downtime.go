@@ -15,6 +15,7 @@ type Result struct {
 	Gaps        Outages
 	SLO         Outages
 	ByNode      []NodeOut
+	ByShard     []ShardOut
 	ByLabel     []LabelOut
 	Application *Outages
 	Episodes    []Episode // without their losses and impacts
@@ -41,6 +42,7 @@ func Measure(load *record.Load, lost func(*bench.Sample) bool) Probes {
 	t.blind = t.blindSpots()
 	p := t.probes()
 	p.blind = t.blind
+	p.trial = load.Trial
 	return p
 }
 
@@ -48,12 +50,13 @@ func Measure(load *record.Load, lost func(*bench.Sample) bool) Probes {
 // the first fault.
 func Of(load *record.Load, p Probes, settledAt time.Duration) Result {
 	t := &trial{Load: load, blind: p.blind, settledAt: settledAt}
-	cluster := worstOf(p.cluster)
+	cluster := p.ofSystem(p.cluster)
 	application := t.application()
 	r := Result{
-		Gaps:     cluster.gaps,
-		SLO:      cluster.slo,
+		Gaps:     cluster.Gaps,
+		SLO:      cluster.SLO,
 		ByNode:   p.byNode(t.Facts.Nodes),
+		ByShard:  p.byShard(),
 		ByLabel:  p.labels,
 		Episodes: t.episodes(p, application),
 		InDoubt:  t.inDoubt(t.doubts()),
@@ -66,11 +69,9 @@ func Of(load *record.Load, p Probes, settledAt time.Duration) Result {
 
 // ByKind returns the outages of reads and of writes.
 func (p Probes) ByKind() map[bench.Kind]Stream {
-	reads := worstOf(p.reads)
-	writes := worstOf(p.writes)
 	return map[bench.Kind]Stream{
-		bench.Read:  {Gaps: reads.gaps, SLO: reads.slo},
-		bench.Write: {Gaps: writes.gaps, SLO: writes.slo},
+		bench.Read:  p.ofSystem(p.reads),
+		bench.Write: p.ofSystem(p.writes),
 	}
 }
 
@@ -78,12 +79,17 @@ func (p Probes) ByKind() map[bench.Kind]Stream {
 // then had no free connection, which is not an error of the service. A probe that was due during an outage lowers the
 // availability.
 func (p Probes) Skipped(s *bench.Sample) bool {
-	if s.Outcome != bench.Dropped || int(s.Node) >= len(p.nodes) {
+	if s.Outcome != bench.Dropped || int(s.Node) >= len(p.trial.Facts.Nodes) {
+		return false
+	}
+	i, known := p.trial.ShardOf(s)
+	if !known || i >= len(p.cluster) {
 		return false
 	}
 	kind := p.writes
 	if s.Kind == bench.Read {
 		kind = p.reads
 	}
-	return !p.cluster[0].gaps.covers(s.Due) && !kind[0].gaps.covers(s.Due) && !p.nodes[s.Node][0].gaps.covers(s.Due)
+	nodeDown := p.nodes != nil && p.nodes[s.Node][0].gaps.covers(s.Due)
+	return !p.cluster[i].gaps.covers(s.Due) && !kind[i].gaps.covers(s.Due) && !nodeDown
 }

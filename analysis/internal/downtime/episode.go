@@ -56,6 +56,8 @@ type Episode struct {
 	Messages    *loss.Messages `json:"messages,omitempty"` // set for the workload messages
 	Failover    *Failover      `json:"failover,omitempty"` // nil if the fault is n/a, and in older files
 
+	ByShard []EpShard `json:"by_shard,omitempty"` // in the order of [Result].ByShard
+
 	Outcome Outcome `json:"outcome"` // empty in older files
 
 	// OutApplication is the total time in which no workload operation succeeded: see
@@ -164,6 +166,10 @@ func (e *Episode) censor() {
 	}
 	for i := range e.ByKind {
 		out, windows = append(out, &e.ByKind[i].OutSLO), append(windows, &e.ByKind[i].Heal)
+	}
+	for i := range e.ByShard {
+		s := &e.ByShard[i]
+		out = append(out, &s.Out, &s.OutSLO, &s.OutReads, &s.OutWrites)
 	}
 	for _, x := range out {
 		x.Censored = true

@@ -24,7 +24,7 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 			e.Behind = f.Behind
 		}
 		e.InDoubt = t.inDoubt(doubts[k])
-		e.Orphaned = t.inDoubt(orphaned(doubts[k], f.Nodes))
+		e.Orphaned = t.orphaned(doubts[k], f.Nodes)
 		e.Requests = new(record.CountsOf(t.DueIn(f.Start, min(f.End, t.End)), t.Facts.Deadline))
 		t.addOutages(e, f, p)
 		if application.gaps.Measured {
@@ -74,7 +74,7 @@ func (t *trial) unmeasuredEpisode(f *bench.Interval) Episode {
 		Inject:      noWindow,
 		Heal:        noWindow,
 		InDoubt:     t.inDoubt(nil),
-		Orphaned:    t.inDoubt(nil),
+		Orphaned:    t.orphaned(nil, nil),
 		Out:         noStretches,
 		OutSLO:      noStretches,
 		OutReads:    noStretches,
@@ -104,6 +104,7 @@ func (t *trial) addOutages(e *Episode, f record.Span, p Probes) {
 			Out:    out,
 		})
 	}
+	e.ByShard = p.byShardDuring(f)
 	e.ByKind = []EpKind{epKind(bench.Read, p.reads, f), epKind(bench.Write, p.writes, f)}
 	e.OutReads, _, _ = downtimeOf(p.reads, f)
 	e.OutWrites, _, _ = downtimeOf(p.writes, f)

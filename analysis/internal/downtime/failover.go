@@ -5,11 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/faultkind"
 	"nines/internal/outage"
+	"nines/internal/shard"
 )
 
 // A Failover lists the phases of a failover: a node lost the leader, a new leader was elected
@@ -39,16 +41,17 @@ type Phase struct {
 // leader in a new highest term. That time is NaN if none did before the next fault, or if it was not observed.
 func (t *trial) failover(f record.Span, p Probes) (out *Failover, elected number.MS) {
 	out = &Failover{Noticed: number.NaN(), Write: t.firstWrite(f, p.writes), All: p.allServed(f)}
-	if t.Facts.Guarantees.Partitioned { // a sharded system has no single leader
+	l, write := t.failedOverShard(f, p)
+	if l == nil {
 		return out, number.NaN()
 	}
-	replaced := t.replacedBy(f, out.Write)
-	lost, noticed := t.first(f, t.isLeaderLoss(f))
+	replaced := t.replacedBy(f, l, write)
+	lost, noticed := first(f, l, isLeaderLoss(f, l))
 	if !lost.Unanswered && !seenTooLate(lost, replaced) {
 		out.Noticed = noticed
 		out.Asked = number.Millis(lost.Within)
 	}
-	led, elected := t.first(f, t.isNewLeader(f))
+	led, elected := first(f, l, isNewLeader(f, l))
 	switch {
 	case seenTooLate(led, replaced): // the polls were wrong for an unknown time
 		out.LeaderAtLeast = new(number.MS(0))
@@ -61,16 +64,37 @@ func (t *trial) failover(f record.Span, p Probes) (out *Failover, elected number
 	return out, number.NaN()
 }
 
+// failedOverShard returns the leaders and the first write of the shard whose failover an episode reports, or nil
+// if there are no leaders. Of the shards that the fault hit, it is the one whose writes took longest to resume. One
+// that recovered without an election comes last.
+func (t *trial) failedOverShard(f record.Span, p Probes) (chosen *record.Leadership, write Phase) {
+	chosenNeeded := false
+	for i, l := range t.Leaders {
+		if !t.MayHit(&f, i) {
+			continue
+		}
+		own := t.firstWrite(f, p.writes[i:i+1])
+		election, _ := first(f, l, isNewLeader(f, l))
+		needed := election.Kind != "" || own.Censored
+		if chosen == nil || needed && !chosenNeeded || needed == chosenNeeded && own.After > write.After {
+			chosen = l
+			chosenNeeded = needed
+			write = own
+		}
+	}
+	return chosen, write
+}
+
 // replacedBy returns a time by which the leader had certainly been replaced, or Never. Writes that resume
 // while a fault keeps the leader from serving must have gone to its successor.
-func (t *trial) replacedBy(f record.Span, write Phase) time.Duration {
+func (t *trial) replacedBy(f record.Span, l *record.Leadership, write Phase) time.Duration {
 	allowsWrites := func(kind string) bool { return !faultkind.ClassOf(kind).Disables }
 	kinds := record.FaultKinds(&f.Interval)
 	disabled := len(kinds) > 0 && !slices.ContainsFunc(kinds, allowsWrites)
-	if !disabled || !slices.Contains(f.Nodes, t.LeaderBefore(f.Start).Node) || !(write.After > 0) || write.Censored {
+	if !disabled || !slices.Contains(f.Nodes, l.LeaderBefore(f.Start).Node) || !(write.After > 0) || write.Censored {
 		return bench.Never
 	}
-	resolution := 2 * t.Facts.Probe // every second probe is a write
+	resolution := shard.Schedule(&t.Facts).Kind().Period
 	if by := f.Start + number.Duration(write.After) + resolution; by < f.HealFrom {
 		return by
 	}
@@ -84,9 +108,9 @@ func seenTooLate(e bench.Event, changedBy time.Duration) bool {
 
 // first returns the first matching event of an episode and its time since the start of the injection.
 // The time is NaN if there is none before the next fault.
-func (t *trial) first(f record.Span, is func(bench.Event) bool) (first bench.Event, after number.MS) {
+func first(f record.Span, l *record.Leadership, is func(bench.Event) bool) (first bench.Event, after number.MS) {
 	first.At = bench.Never
-	for _, e := range t.Events {
+	for _, e := range l.Events {
 		if e.At >= f.Start && e.At < f.Limit && e.At < first.At && is(e) {
 			first = e
 		}
@@ -99,19 +123,19 @@ func (t *trial) first(f record.Span, is func(bench.Event) bool) (first bench.Eve
 
 // isNewLeader matches the events of a node that becomes leader in a higher term than any before the
 // fault.
-func (t *trial) isNewLeader(f record.Span) func(bench.Event) bool {
-	old := t.LeaderBefore(f.Start)
+func isNewLeader(f record.Span, l *record.Leadership) func(bench.Event) bool {
+	old := l.LeaderBefore(f.Start)
 	return func(e bench.Event) bool { return e.Kind == bench.EventLeader && e.Term > old.Term }
 }
 
 // isLeaderLoss matches the events of nodes that stop following the old leader. It ignores nodes that the
 // fault hit or that were killed, because their events reflect the fault or their restart. If the fault
 // hit every node, it ignores only the leader and killed nodes.
-func (t *trial) isLeaderLoss(f record.Span) func(bench.Event) bool {
-	old := t.LeaderBefore(f.Start)
-	all := len(f.Nodes) >= len(t.Facts.Nodes)
+func isLeaderLoss(f record.Span, l *record.Leadership) func(bench.Event) bool {
+	old := l.LeaderBefore(f.Start)
+	all := !slices.ContainsFunc(l.Nodes, func(n string) bool { return !slices.Contains(f.Nodes, n) })
 	ended := map[string]time.Duration{}
-	for _, e := range t.Events {
+	for _, e := range l.Events {
 		if at, ok := ended[e.Node]; e.Kind == bench.EventKilled && e.At >= f.Start && (!ok || e.At < at) {
 			ended[e.Node] = e.At
 		}
@@ -154,20 +178,49 @@ func (p Probes) allServed(f record.Span) Phase {
 	return all
 }
 
-// FailoverPeriods returns the write outages and the leader changes outside them, sorted and disjoint.
-func (p Probes) FailoverPeriods(t *record.Trial) (merged []outage.Outage) {
-	var all []outage.Outage
-	for _, o := range slices.Concat(worstOf(p.cluster).gaps.List, worstOf(p.writes).gaps.List) {
-		all = append(all, outage.Outage{From: number.Duration(o.Start), To: number.Duration(o.Start + o.Length)})
-	}
-	const pollingDelay = time.Second // how much later or earlier than its outage a new leader may be seen
-	for _, at := range t.LeaderStarts[min(1, len(t.LeaderStarts)):] {
-		if at > 0 && !slices.ContainsFunc(all, func(o outage.Outage) bool { return o.From-pollingDelay <= at && at <= o.To+pollingDelay }) {
-			all = append(all, outage.Outage{From: at, To: at})
+// FailoverPeriods returns the write outages and the leader changes outside them, sorted and disjoint. Those of
+// different shards that overlap are one failover.
+func (p Probes) FailoverPeriods() (merged []loss.Failover) {
+	var all []loss.Failover
+	for i := range p.cluster {
+		for _, o := range p.failoversOf(i) {
+			all = append(all, loss.Failover{Outage: o, Downtime: map[int]time.Duration{i: o.Length()}})
 		}
 	}
-	slices.SortFunc(all, func(a, b outage.Outage) int { return cmp.Compare(a.From, b.From) })
-	for _, o := range all {
+	slices.SortStableFunc(all, func(a, b loss.Failover) int { return cmp.Compare(a.From, b.From) })
+	for _, f := range all {
+		if len(merged) == 0 || f.From > merged[len(merged)-1].To {
+			merged = append(merged, f)
+			continue
+		}
+		last := &merged[len(merged)-1]
+		last.To = max(last.To, f.To)
+		for i, length := range f.Downtime {
+			last.Downtime[i] += length
+		}
+	}
+	return merged
+}
+
+// failoversOf returns the failovers of the shard with the given index.
+func (p Probes) failoversOf(i int) (merged []outage.Outage) {
+	var periods []outage.Outage
+	for _, o := range slices.Concat(p.cluster[i].gaps.List, p.writes[i].gaps.List) {
+		periods = append(periods, outage.Outage{From: number.Duration(o.Start), To: number.Duration(o.Start + o.Length)})
+	}
+	var changes []time.Duration
+	if i < len(p.trial.Leaders) {
+		changes = p.trial.Leaders[i].Changes()
+	}
+	const pollingDelay = time.Second // how much later or earlier than its outage a new leader may be seen
+	for _, at := range changes {
+		near := func(o outage.Outage) bool { return o.From-pollingDelay <= at && at <= o.To+pollingDelay }
+		if at > 0 && !slices.ContainsFunc(periods, near) {
+			periods = append(periods, outage.Outage{From: at, To: at})
+		}
+	}
+	slices.SortFunc(periods, func(a, b outage.Outage) int { return cmp.Compare(a.From, b.From) })
+	for _, o := range periods {
 		if n := len(merged); n > 0 && o.From <= merged[n-1].To {
 			merged[n-1].To = max(merged[n-1].To, o.To)
 		} else {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/results"
 )
@@ -21,6 +22,9 @@ type InDoubt struct {
 	Censored bool `json:"censored,omitempty"`
 }
 
+// noDoubt is the value for a trial that does not measure it.
+var noDoubt = InDoubt{Max: number.NaN(), Total: number.NaN(), Locks: number.NaN()}
+
 // A doubt is a period in which a participant did not know the outcome of a transaction that it had
 // prepared.
 type doubt struct {
@@ -33,7 +37,7 @@ type doubt struct {
 // doubts returns the in-doubt periods that ended. The check "settled" reports those that did not.
 func (t *trial) doubts() []doubt {
 	coordinator := map[uint64]string{}
-	if t.Facts.Guarantees.Partitioned {
+	if t.knowsCoordinators() {
 		for i := range t.Samples {
 			if s := &t.Samples[i]; s.Kind == bench.Transact && int(s.Node) < len(t.Facts.Nodes) {
 				coordinator[s.Arg] = t.Facts.Nodes[s.Node] // the node that receives a transaction coordinates it
@@ -49,16 +53,26 @@ func (t *trial) doubts() []doubt {
 	return out
 }
 
-// orphaned returns the in-doubt periods whose coordinator the fault hit. In the others, the coordinator
+// knowsCoordinators reports whether each transaction is coordinated by the node that it was sent to. Among groups
+// of nodes, a router chooses the coordinator.
+func (t *trial) knowsCoordinators() bool {
+	return t.Facts.Guarantees.Partitioned && !record.HasShardGroups(&t.Facts)
+}
+
+// orphaned summarizes the in-doubt periods whose coordinator the fault hit. In the others, the coordinator
 // was waiting for the vote of a participant that was down.
-func orphaned(doubts []doubt, hit []string) []doubt {
-	return slices.DeleteFunc(slices.Clone(doubts), func(d doubt) bool { return !slices.Contains(hit, d.coordinator) })
+func (t *trial) orphaned(doubts []doubt, hit []string) InDoubt {
+	if !t.knowsCoordinators() {
+		return noDoubt
+	}
+	spared := func(d doubt) bool { return !slices.Contains(hit, d.coordinator) }
+	return t.inDoubt(slices.DeleteFunc(slices.Clone(doubts), spared))
 }
 
 // inDoubt summarizes in-doubt periods.
 func (t *trial) inDoubt(doubts []doubt) InDoubt {
-	if !t.Facts.Guarantees.Partitioned {
-		return InDoubt{Max: number.NaN(), Total: number.NaN(), Locks: number.NaN()}
+	if !record.ReportsDoubt(&t.Facts) {
+		return noDoubt
 	}
 	sum := InDoubt{Censored: t.endedInDoubt()}
 	txns := map[uint64]bool{}

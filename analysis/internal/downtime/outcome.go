@@ -2,6 +2,7 @@ package downtime
 
 import (
 	"fmt"
+	"slices"
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -161,10 +162,14 @@ func worstParts(f record.Span, services ...[]outages) (worst []Outage, slack num
 	return worst, slack, measured
 }
 
-// leadersKeptChanging reports whether the leader changed repeatedly during an outage, including in its
+// leadersKeptChanging reports whether one shard's leader changed repeatedly during an outage, including in its
 // second half before healing.
 func (t *trial) leadersKeptChanging(o Outage, healed number.MS) bool {
 	half := (o.Start + healed) / 2
-	all, late := t.LeaderChanges(number.Duration(o.Start), number.Duration(healed)), t.LeaderChanges(number.Duration(half), number.Duration(healed))
-	return all != nil && *all >= livelockLeaders && *late > 0
+	return slices.ContainsFunc(t.Leaders, func(l *record.Leadership) bool {
+		since := func(from number.MS) int {
+			return record.CountBetween(l.Changes(), number.Duration(from), number.Duration(healed))
+		}
+		return since(o.Start) >= livelockLeaders && since(half) > 0
+	})
 }

@@ -43,20 +43,15 @@ type outages struct {
 // counts.
 type Probes struct {
 	cluster []outages
-	nodes   [][]outages // by node, in the order of Facts.Nodes
+	nodes   [][]outages // by node, in the order of Facts.Nodes: see [trial.nodeOutages]
 
 	reads, writes []outages // the cluster's outages as seen by read probes and by write probes
+
+	trial *record.Trial
 
 	labels []LabelOut // of a request log
 
 	blind *outage.BlindSpots
-}
-
-// NodeOut holds the outages that the clients of one node saw.
-type NodeOut struct {
-	Node string  `json:"node"`
-	Gaps Outages `json:"gaps"`
-	SLO  Outages `json:"slo"`
 }
 
 // probes measures the outages of the cluster, of each node, and of reads and writes.
@@ -64,16 +59,11 @@ func (t *trial) probes() Probes {
 	if record.UsesTraffic(&t.Facts) {
 		return t.trafficOutages()
 	}
-	nodes := len(t.Facts.Nodes)
 	schedule := shard.Schedule(&t.Facts)
 	shards := max(1, schedule.Shards)
 	cluster := t.measure(streamSet{
 		cadence: schedule.Cluster(), groups: 1, shards: shards,
 		groupOf: func(*bench.Sample) int { return 0 },
-	})
-	byNode := t.measure(streamSet{
-		cadence: schedule.Node(), groups: nodes, shards: shards,
-		groupOf: func(s *bench.Sample) int { return int(s.Node) },
 	})
 	const reads, writes = 0, 1
 	byKind := t.measure(streamSet{
@@ -85,7 +75,7 @@ func (t *trial) probes() Probes {
 			return writes
 		},
 	})
-	p := Probes{cluster: cluster[0], nodes: byNode, reads: byKind[reads], writes: byKind[writes]}
+	p := Probes{cluster: cluster[0], nodes: t.nodeOutages(schedule), reads: byKind[reads], writes: byKind[writes]}
 	if t.Kind().IsWatch() && !p.writes[0].gaps.Measured {
 		p.reads = p.cluster // a read-only watch sends no writes, so every probe is a read
 	}
@@ -109,12 +99,12 @@ func (t *trial) measure(set streamSet) [][]outages {
 		if !t.IsProbe(s) {
 			continue
 		}
-		group, shard := set.groupOf(s), 0
+		group, owner := set.groupOf(s), 0
 		if set.shards > 1 {
-			shard = record.ProbeOwner(s.Key)
+			owner = shard.OfProbe(s.Key)
 		}
-		if group < set.groups && shard < set.shards {
-			streams[group*set.shards+shard].add(s, t.Facts.Deadline, t.lost(s))
+		if group < set.groups && owner < set.shards {
+			streams[group*set.shards+owner].add(s, t.Facts.Deadline, t.lost(s))
 		}
 	}
 	out := make([][]outages, set.groups)
@@ -184,13 +174,4 @@ func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
 	}
 	radixsort.By(all, func(p outage.Probe) time.Duration { return p.Sent })
 	return slices.Values(all)
-}
-
-func (p Probes) byNode(names []string) []NodeOut {
-	var out []NodeOut
-	for i, list := range p.nodes {
-		o := worstOf(list)
-		out = append(out, NodeOut{Node: names[i], Gaps: o.gaps, SLO: o.slo})
-	}
-	return out
 }

@@ -64,6 +64,7 @@ func (o Outages) during(f record.Span, slack number.MS) (parts []Outage, unready
 // downtimeOf summarizes a service's outages in an episode. In a sharded system, it uses the worst shard.
 func downtimeOf(owners []outages, f record.Span) (out, slo Stretches, unready bool) {
 	out, slo = noStretches, noStretches
+	var unfinished, unfinishedSLO bool // then any shard may turn out to be the worst
 	for i, o := range owners {
 		if !o.gaps.Measured {
 			return noStretches, noStretches, false
@@ -71,6 +72,8 @@ func downtimeOf(owners []outages, f record.Span) (out, slo Stretches, unready bo
 		gaps, before := o.gaps.during(f, number.Millis(o.gapSlack))
 		bad, _ := o.slo.during(f, number.Millis(o.sloSlack))
 		unready = unready || before
+		unfinished = unfinished || Sum(gaps).Censored
+		unfinishedSLO = unfinishedSLO || Sum(bad).Censored
 		if s := Sum(gaps); i == 0 || s.Total > out.Total {
 			out = s
 		}
@@ -78,6 +81,8 @@ func downtimeOf(owners []outages, f record.Span) (out, slo Stretches, unready bo
 			slo = s
 		}
 	}
+	out.Censored = unfinished
+	slo.Censored = unfinishedSLO
 	return out, slo, unready
 }
 
@@ -127,6 +132,10 @@ func (p Probes) reach(f record.Span) (inject, heal Reach) {
 		r.slice(cuts[i-1], cuts[i])
 	}
 	r.flush()
+	if p.trial.Facts.Routed { // the probes say nothing about nodes
+		r.sides[0].Partial = noStretches
+		r.sides[1].Partial = noStretches
+	}
 	return r.sides[0].Reach, r.sides[1].Reach
 }
 

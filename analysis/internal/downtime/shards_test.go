@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
-	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // Healthy shards do not hide one that is down, and the outages of two shards do not add up.
@@ -60,7 +60,7 @@ func TestWriteOutageOfOneShard(t *testing.T) {
 		if turn := int((s.Due + time.Second) / recordtest.ProbePeriod); turn/3%2 == 0 {
 			s.Kind = bench.Write
 		}
-		if s.Kind == bench.Write && record.ProbeOwner(s.Key) == 1 && s.Due >= time.Second && s.Due < 1800*msec {
+		if s.Kind == bench.Write && shard.OfProbe(s.Key) == 1 && s.Due >= time.Second && s.Due < 1800*msec {
 			s.Outcome, s.Done = bench.Unknown, s.Due+time.Second
 		}
 	}

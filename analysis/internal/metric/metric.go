@@ -128,7 +128,7 @@ const (
 // reads.
 func (m Metric) FromTrial(read func(*analysis.Summary) Sample) Metric {
 	m.Trial, m.Episode = read, nil
-	return m.withholding()
+	return m.overShards().withholding()
 }
 
 // WithheldIn reports whether the metric must not be shown or compared, because the trial shared the machine.
@@ -181,7 +181,7 @@ var catalog = sync.OnceValue(func() []Metric {
 		if m.Group == "" {
 			m.Group, _ = impact.GroupOf(string(m.ID))
 		}
-		all[i] = m.withholding()
+		all[i] = m.overShards().withholding()
 	}
 	return all
 })

@@ -114,6 +114,10 @@ func downBins(s *analysis.Summary, first, end int) []bool {
 	for i := range s.ByKind {
 		outages = append(outages, &s.ByKind[i].Gaps)
 	}
+	for i := range s.ByShard {
+		shard := &s.ByShard[i]
+		outages = append(outages, &shard.Gaps, &shard.Reads, &shard.Writes)
+	}
 	if s.Application != nil {
 		outages = append(outages, s.Application)
 	}

@@ -150,7 +150,7 @@ func measures() (all []Metric) {
 			b := e.Of(x.Observed)
 			s := Observed(b.Value, b.Censored)
 			s.Resolution, s.Floor = precision(m.ID, x)
-			if o := outagesOfEpisode(m.ID, x.Trial); o != nil {
+			if o := outagesOfEpisode(m.ID, x.worstShard()); o != nil {
 				return s.AsTotalOf(o, float64(x.Start), float64(x.Until))
 			}
 			return s

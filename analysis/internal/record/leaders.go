@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/shard"
 	"nines/results"
 )
 
 // LeaderBefore returns the last leader event of the highest term before the given time.
-func (t *Trial) LeaderBefore(before time.Duration) (last bench.Event) {
-	for _, e := range t.Events {
+func (l *Leadership) LeaderBefore(before time.Duration) (last bench.Event) {
+	for _, e := range l.Events {
 		if e.Kind == bench.EventLeader && e.At < before && (last.Kind == "" || e.Term > last.Term || e.Term == last.Term && e.At >= last.At) {
 			last = e
 		}
@@ -23,15 +24,10 @@ func (t *Trial) LeaderBefore(before time.Duration) (last bench.Event) {
 // leaderStartTimes returns when each new highest term got its leader, up to the end of the measured
 // period. It returns nil if there are no leader events. A follower's event proves that its term had a
 // leader, even if polling never saw that leader.
-func (t *Trial) leaderStartTimes() (out []time.Duration) {
-	if !t.Facts.Guarantees.Led() {
-		return nil
-	}
-	events := slices.Clone(t.Events)
-	slices.SortStableFunc(events, func(a, b bench.Event) int { return cmp.Compare(a.At, b.At) })
+func leaderStartTimes(events []bench.Event, end time.Duration) (out []time.Duration) {
 	term, leader := uint64(0), ""
 	for _, e := range events {
-		if e.Kind != bench.EventLeader && e.Kind != bench.EventFollows || e.At >= t.End {
+		if e.Kind != bench.EventLeader && e.Kind != bench.EventFollows || e.At >= end {
 			continue
 		}
 		// A polled server may change its leader within a term: Patroni overwrites the lock that the term is taken from.
@@ -43,27 +39,37 @@ func (t *Trial) leaderStartTimes() (out []time.Duration) {
 	return out
 }
 
-// LeaderChanges counts the elections in [from, to), not counting the trial's first leader. It returns
+// LeaderChanges counts the elections in [from, to), not counting the first leader of each shard. It returns
 // nil if there are no leader events.
 func (t *Trial) LeaderChanges(from, to time.Duration) *int {
-	if t.LeaderStarts == nil {
-		return nil
+	var total *int
+	for _, l := range t.Leaders {
+		if l.starts == nil {
+			continue
+		}
+		if total == nil {
+			total = new(0)
+		}
+		*total += CountBetween(l.Changes(), from, to)
 	}
-	n := CountBetween(t.LeaderStarts[1:], from, to)
-	return &n
+	return total
 }
+
+// Changes returns when each leader after the first took over.
+func (l *Leadership) Changes() []time.Duration { return l.starts[min(1, len(l.starts)):] }
 
 // mergeLateTerms corrects the terms of polled leader events. A server may report that it is the leader
 // before it has applied an entry of its term, and report the new term only later. That would look like a
 // second election. If another node was the leader in between, the two events really are two terms.
-func mergeLateTerms(events []bench.Event) []bench.Event {
+func mergeLateTerms(events []bench.Event, shards []results.Shard) []bench.Event {
 	var out []bench.Event
 	last := map[string]int{} // index in out of each node's last event
 	for _, e := range events {
 		i, told := last[e.Node]
 		if told && e.Within > 0 && e.Kind == bench.EventLeader && out[i].Kind == e.Kind && e.Term > out[i].Term &&
 			!slices.ContainsFunc(out[i:], func(o bench.Event) bool {
-				return o.Term > out[i].Term && namedLeader(o) != "" && namedLeader(o) != e.Node
+				return o.Term > out[i].Term && namedLeader(o) != "" && namedLeader(o) != e.Node &&
+					shard.OfNode(shards, o.Node) == shard.OfNode(shards, e.Node)
 			}) {
 			out[i].Term = e.Term
 			continue
@@ -84,10 +90,13 @@ type LeaderTerm struct {
 	From time.Duration
 }
 
-// Leadership records the cluster's leaders over time, and the role that each node reported.
+// Leadership records the leaders of a cluster or of one shard over time, and the role that each node reported.
 type Leadership struct {
-	Terms []LeaderTerm            // in order; empty if the system has no single leader
-	roles map[string][]roleChange // by node, in order
+	Nodes  []string
+	Events []bench.Event           // those of Nodes
+	Terms  []LeaderTerm            // in order; empty if the system has no single leader
+	roles  map[string][]roleChange // by node, in order
+	starts []time.Duration         // when each leader took over; nil without leader events
 }
 
 type roleChange struct {
@@ -95,12 +104,14 @@ type roleChange struct {
 	bench.Role
 }
 
-func newLeadership(g results.Guarantees, events []bench.Event) Leadership {
-	l := Leadership{roles: map[string][]roleChange{}}
-	if !g.Led() {
+func (t *Trial) newLeadership(nodes []string, events []bench.Event) *Leadership {
+	l := &Leadership{Nodes: nodes, Events: events, roles: map[string][]roleChange{}}
+	if t.Facts.Guarantees.Leaderless {
 		return l
 	}
-	for _, e := range slices.SortedStableFunc(slices.Values(events), func(a, b bench.Event) int { return cmp.Compare(a.At, b.At) }) {
+	events = slices.SortedStableFunc(slices.Values(events), func(a, b bench.Event) int { return cmp.Compare(a.At, b.At) })
+	l.starts = leaderStartTimes(events, t.End)
+	for _, e := range events {
 		before := l.RoleAt(e.Node, e.At)
 		role := before.After(e)
 		if role == before {
@@ -133,8 +144,10 @@ func (l *Leadership) LeaderAt(at time.Duration) LeaderTerm {
 	return LeaderTerm{}
 }
 
-// FailedOver reports whether any two nodes were ever named as the leader.
-func (l *Leadership) FailedOver() bool {
+// FailedOver reports whether any two nodes were ever named as the leader of one shard.
+func (t *Trial) FailedOver() bool { return slices.ContainsFunc(t.Leaders, (*Leadership).failedOver) }
+
+func (l *Leadership) failedOver() bool {
 	for _, changes := range l.roles {
 		if slices.ContainsFunc(changes, func(c roleChange) bool { return c.Leader != "" && c.Leader != l.Terms[0].Node }) {
 			return true

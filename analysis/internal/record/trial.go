@@ -18,23 +18,23 @@ import (
 // A Trial is an [Input] with its faults and leaders in order.
 type Trial struct {
 	Input
-	End          time.Duration // length of the measured period
-	Spans        []Span        // injected faults, sorted by start; excludes n/a
-	Leaders      Leadership
-	LeaderStarts []time.Duration // when each leader took over; nil without leader events
+	End   time.Duration // length of the measured period
+	Spans []Span        // injected faults, sorted by start; excludes n/a
+	// Leaders has one entry for each shard of Facts.Shards, or one for all nodes of a system that is not sharded. It
+	// is empty if each node is a shard.
+	Leaders []*Leadership
 }
 
 // New indexes the faults and events of an input. It leaves the caller's data as it is.
 func New(in Input) *Trial {
 	in = markReadOnly(in)
-	in.Events = mergeLateTerms(in.Events)
+	in.Events = mergeLateTerms(in.Events, in.Facts.Shards)
 	t := &Trial{
-		Input:   in,
-		End:     in.Facts.Duration,
-		Spans:   spans(in.Faults, in.Facts.Duration),
-		Leaders: newLeadership(in.Facts.Guarantees, in.Events),
+		Input: in,
+		End:   in.Facts.Duration,
+		Spans: spans(in.Faults, in.Facts.Duration),
 	}
-	t.LeaderStarts = t.leaderStartTimes()
+	t.Leaders = t.leaderships()
 	return t
 }
 
@@ -77,9 +77,6 @@ func (t *Trial) FinalReadsMayLag() bool {
 func (t *Trial) IsProbe(s *bench.Sample) bool {
 	return s.Class == t.Facts.ProbeClass()
 }
-
-// ProbeOwner is the shard of a probe's key: workloads.ProbeKey puts it in these bits.
-func ProbeOwner(key uint64) int { return int(key >> 16 & 0xffff) }
 
 // UsesTraffic reports whether a trial's outages are derived from its workload.
 func UsesTraffic(f *results.Facts) bool {

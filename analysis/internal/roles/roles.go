@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // NodeRoles is the timeline of a node's role over the measured period, from its events and the fault
@@ -43,7 +44,7 @@ const (
 	RoleLeads    NodeRole = "leads"
 	RoleFollows  NodeRole = "follows"
 	RoleNoLeader NodeRole = "no leader" // the node is up, but knows no leader
-	RoleUp       NodeRole = "up"        // in a leaderless system
+	RoleUp       NodeRole = "up"        // in a leaderless system, or in no shard
 	RoleDown     NodeRole = "down"
 )
 
@@ -54,11 +55,11 @@ func Of(recorded *record.Trial) []NodeRoles {
 	t := &trial{recorded}
 	events := slices.Clone(t.Events)
 	slices.SortStableFunc(events, func(a, b bench.Event) int { return cmp.Compare(a.At, b.At) })
-	led := slices.ContainsFunc(events, func(e bench.Event) bool { return e.Kind == bench.EventLeader })
 	var out []NodeRoles
-	tells, cuts := led, t.roleCuts()
+	tells := slices.ContainsFunc(events, isLeaderEvent)
+	cuts := t.roleCuts()
 	for i, node := range t.Facts.Nodes {
-		r := NodeRoles{Node: node, Spans: t.roleSpans(node, events, led), Cut: cuts[i]}
+		r := NodeRoles{Node: node, Spans: t.roleSpans(node, events, t.hasLeader(node)), Cut: cuts[i]}
 		tells = tells || len(r.Spans) > 1 || len(r.Cut) > 0
 		out = append(out, r)
 	}
@@ -66,6 +67,17 @@ func Of(recorded *record.Trial) []NodeRoles {
 		return nil
 	}
 	return out
+}
+
+func isLeaderEvent(e bench.Event) bool { return e.Kind == bench.EventLeader }
+
+// hasLeader reports whether a node's cluster or shard ever had a leader. A router belongs to no shard.
+func (t *trial) hasLeader(node string) bool {
+	if !record.HasShardGroups(&t.Facts) {
+		return slices.ContainsFunc(t.Events, isLeaderEvent)
+	}
+	i := shard.OfNode(t.Facts.Shards, node)
+	return i >= 0 && slices.ContainsFunc(t.Leaders[i].Events, isLeaderEvent)
 }
 
 func (t *trial) roleSpans(node string, events []bench.Event, led bool) []RoleSpan {

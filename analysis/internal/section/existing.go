@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/trialkind"
@@ -38,10 +39,17 @@ func existingService(run *view.Run) (all []Message) {
 
 // nodesDown names each node that was down for longer than the whole service.
 func nodesDown(t *analysis.Summary) (all []Message) {
+	if t.Facts.Routed {
+		return nodesNotAnswering(t)
+	}
 	for i := range t.ByNode {
 		n := &t.ByNode[i]
 		list := n.Gaps.List
-		if len(t.ByNode) == 1 || n.Gaps.Total <= t.Gaps.Total+analysis.MS(len(list))*n.Gaps.Threshold || len(list) == 0 {
+		explained := t.Gaps.Total + analysis.MS(len(list))*n.Gaps.Threshold
+		if record.HasShardGroups(&t.Facts) { // a node's outages leave out those of the shards
+			explained = 0
+		}
+		if len(t.ByNode) == 1 || n.Gaps.Total <= explained || len(list) == 0 {
 			continue
 		}
 		text := fmt.Sprintf("%s was down for %s in %s.", n.Node, millis(n.Gaps.Total), humanize.Count(len(list), "outage"))
@@ -49,6 +57,29 @@ func nodesDown(t *analysis.Summary) (all []Message) {
 		case last.Censored && last.Start <= n.Gaps.Resolution:
 			text = n.Node + " never served a probe."
 		case last.Censored:
+			text += " It was still down at the end."
+		}
+		all = append(all, Message{Severity: view.Warning, Label: "Node down", Text: text})
+	}
+	return all
+}
+
+// nodesNotAnswering names each node that was down according to its status polls.
+func nodesNotAnswering(t *analysis.Summary) (all []Message) {
+	for _, n := range t.Roles {
+		var total analysis.MS
+		periods := 0
+		for _, s := range n.Spans {
+			if s.Role == analysis.RoleDown {
+				total += s.To - s.From
+				periods++
+			}
+		}
+		if periods == 0 {
+			continue
+		}
+		text := fmt.Sprintf("%s did not respond to status requests for %s in %s.", n.Node, millis(total), humanize.Count(periods, "period"))
+		if n.Spans[len(n.Spans)-1].Role == analysis.RoleDown {
 			text += " It was still down at the end."
 		}
 		all = append(all, Message{Severity: view.Warning, Label: "Node down", Text: text})
@@ -155,7 +186,8 @@ func lossNotCounted(t *analysis.Summary) (Message, bool) {
 // lossesByFailover lists the failovers of an existing cluster with their lost writes. If short, it keeps
 // the first ones, preferring those that lost writes.
 func lossesByFailover(run *view.Run, short bool) Table {
-	t := newTable("Lost writes by failover", 2, nameColumn("system"), nameColumn("began (UTC)"), numberColumn("write downtime"), numberColumn("lost writes"))
+	t := newTable("Lost writes by failover", 2, nameColumn("system"), nameColumn("began (UTC)"), numberColumn("write downtime"), numberColumn("lost writes"),
+		nameColumn("worst shard"))
 	t.Inline = true
 	var harmless [][]Cell
 	for _, trial := range run.Trials {
@@ -163,7 +195,7 @@ func lossesByFailover(run *view.Run, short bool) Table {
 			lost := view.Exact(metric.Count, float64(f.Lost))
 			lost.Censored = f.Unread > 0
 			began := trial.Facts.Started.Add(time.Duration(float64(f.Start) * float64(time.Millisecond)))
-			row := []Cell{text(trial.Facts.System), text(began.UTC().Format(time.DateTime)), exact(metric.Milliseconds, f.Downtime), value(lost)}
+			row := []Cell{text(trial.Facts.System), text(began.UTC().Format(time.DateTime)), exact(metric.Milliseconds, f.Downtime), value(lost), text(f.Shard)}
 			if short && f.Lost == 0 && len(trial.Failovers) > summarySystems {
 				harmless = append(harmless, row)
 			} else {
@@ -172,6 +204,9 @@ func lossesByFailover(run *view.Run, short bool) Table {
 		}
 	}
 	t.Rows = append(t.Rows, harmless...)
+	if !run.Any(record.HasShardGroups) {
+		t.drop(len(t.Columns) - 1)
+	}
 	t.detail = len(t.Rows) < 2 || !slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[3].Value.Estimate > 0 })
 	t.define("A failover is an outage of writes or a change of leader. A lost write belongs to the one nearest to its acknowledgment.")
 	if short {

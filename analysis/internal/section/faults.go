@@ -8,6 +8,7 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/stats"
@@ -228,7 +229,7 @@ func (t *Table) eachListed(run *view.Run, step plot.Step, visit func(*metric.Epi
 
 func everyEpisode(run *view.Run, step plot.Step) Table {
 	shown := metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.ErrorRate, metric.Recovery)
-	if run.Any(func(f *results.Facts) bool { return f.Guarantees.Partitioned }) {
+	if run.Any(record.ReportsDoubt) {
 		shown = append(shown, metrics(metric.InDoubt, metric.LockedKeys)...)
 	}
 	shown = named(run, shown...)

@@ -65,10 +65,11 @@ func clusterSize(s *view.System) string {
 	for _, t := range s.Trials {
 		least, most = min(least, len(t.Facts.Nodes)), max(most, len(t.Facts.Nodes))
 	}
+	size := humanize.Counts(least, most, "node")
 	if trialkind.Of(s.Facts()).OnExistingCluster() { // the cluster may have more nodes than were named
-		return " (" + humanize.Counts(least, most, "endpoint") + ")"
+		size = humanize.Counts(least, most, "endpoint")
 	}
-	return " (" + humanize.Counts(least, most, "node") + ")"
+	return " (" + size + shardCount(s) + ")"
 }
 
 // offered describes the load, and says so where it differs between trials.

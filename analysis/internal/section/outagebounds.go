@@ -80,7 +80,11 @@ func ordinaryPauses(run *view.Run) []Message {
 func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summary, *analysis.Outages) []analysis.Outage) (gap analysis.Outage, where string) {
 	for _, t := range run.Trials {
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
-		for _, o := range slices.Concat(selected(t, &t.Gaps), selected(t, metric.OutagesOfKind(t, bench.Write))) {
+		var gaps []analysis.Outage
+		for _, shard := range metric.Shards(t) {
+			gaps = slices.Concat(gaps, selected(t, &shard.Gaps), selected(t, metric.OutagesOfKind(shard, bench.Write)))
+		}
+		for _, o := range gaps {
 			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && !trialkind.Of(&t.Facts).IsImported() && changesDowntime(run, shown, t, o) {
 				if gap, where = o, "at "+millis(o.Start); len(run.Trials) > 1 {
 					where += " in trial " + t.Facts.Trial

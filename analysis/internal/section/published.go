@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/bench"
@@ -68,7 +69,7 @@ func published(r *Report) Table {
 				t.add(systemCell(s), text("outcome"), text(cited.Outcome), outcomeCell(in, true), text(""), text(cited.Source))
 				// A dead node's keys are unavailable under any protocol, so only the time in doubt shows
 				// whether the protocol blocks.
-				if doubt := in.Value(metric.InDoubt.Metric()); doubt.Present() && s.Facts().Guarantees.Partitioned {
+				if doubt := in.Value(metric.InDoubt.Metric()); doubt.Present() && record.ReportsDoubt(s.Facts()) {
 					t.add(systemCell(s), text("longest time in doubt (median)"), text(""), value(doubt), text(""), text(""))
 				}
 				t.note("T is the election timeout.")
@@ -174,7 +175,7 @@ func (t *Table) addSeriesRows(group Cell, s *view.System, fault string) {
 	for _, m := range metrics(metric.InDoubt, metric.WriteDowntime, metric.Downtime, metric.NewLeader) {
 		if v := in.Value(m); v.Present() && len(rows) == 0 {
 			label := m.Label
-			if m.ID == metric.InDoubt && s.Facts().Guarantees.Partitioned { // this, not the outcome, shows whether it blocks
+			if m.ID == metric.InDoubt && record.ReportsDoubt(s.Facts()) { // this, not the outcome, shows whether it blocks
 				label, citedOutcomes = label+citedOutcomes, ""
 			}
 			rows = append(rows, []Cell{group, system, text(label), value(v)})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/trialkind"
@@ -91,7 +92,8 @@ func downAtEnd(f *results.Facts) (nodes []string) {
 func silentNodes(t *analysis.Summary) (nodes []string) {
 	unfinished := func(o analysis.Outage) bool { return o.Censored }
 	end := analysis.MS(t.Facts.Duration.Seconds() * 1000)
-	if last := lastHealed(t); last != nil && last.End >= end || slices.ContainsFunc(t.Gaps.List, unfinished) {
+	down := func(shard *analysis.Summary) bool { return slices.ContainsFunc(shard.Gaps.List, unfinished) }
+	if last := lastHealed(t); last != nil && last.End >= end || slices.ContainsFunc(metric.Shards(t), down) {
 		return nil
 	}
 	if t.Facts.Serving != nil { // some of its nodes never serve, and a failover changes which

@@ -30,7 +30,7 @@ func (r *Report) Summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
 	for _, m := range consistency(r.Run) {
 		if m.Severity == view.Failure {
 			s.Headline = append(s.Headline, m)
@@ -103,7 +103,7 @@ func (r *Report) overview(short bool) []Table {
 		faults = faultOverview(run, systems, run.Faults)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
-	all := nonEmpty(outages, faults, failovers, messageOverview(run, systems), costOverview(run, systems), latency)
+	all := nonEmpty(outages, faults, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)
@@ -160,12 +160,13 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 // faultOverview has a row for each system under each fault.
 func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) Table {
 	downtime, shown := run.DowntimeMetric().Metric(), faultMetrics(run, systems, faults)
-	var firstWrites []Cell
+	var firstWrites, otherShards []Cell
 	unexplained := false
 	t := byFault("Faults", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)
 		addAffected(in, shown, cells)
 		firstWrites = append(firstWrites, firstWriteCell(in))
+		otherShards = append(otherShards, value(in.Value(downtime.OfOtherShards())))
 		unexplained = unexplained || failedWhileUp(in.Value(metric.ErrorRate.Metric()), cells[0].Value.Estimate/activeTime(in))
 		return true
 	})
@@ -184,6 +185,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 		t.note(errorsWithoutDowntime(run))
 	}
 	t.addFirstWrites(firstWrites)
+	t.addOtherShards(run, otherShards)
 	t.noteBest(run)
 	return t
 }

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/trialkind"
@@ -77,7 +78,7 @@ func worstWindows(r *Report) Table {
 }
 
 func inDoubt(r *Report) Table {
-	if !r.Run.Any(func(f *results.Facts) bool { return f.Guarantees.Partitioned }) {
+	if !r.Run.Any(record.ReportsDoubt) {
 		return Table{}
 	}
 	t := bySystem(r, "Transactions in doubt", metric.InDoubtTable.Metrics(metric.InDoubtTxns, metric.InDoubtMax))

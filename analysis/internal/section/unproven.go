@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/trialkind"
@@ -63,7 +64,7 @@ func missingEvidence(f *results.Facts) (why, until string) {
 		return fmt.Sprintf(downText, humanize.All(down)), "all nodes are back"
 	case !f.MayLag:
 		return "their final reads failed", "the service responds"
-	case f.Guarantees.Led():
+	case f.Guarantees.Led(), record.HasShardGroups(f) && !f.Guarantees.Leaderless:
 		return "there was no current leader to read them from", "a leader has been elected"
 	case len(down) > 0 && (f.Replicas == nil || !slices.ContainsFunc(f.Replicas.Nodes, results.Replica.Differs)):
 		return fmt.Sprintf(downText, humanize.All(down)), "all nodes are back"

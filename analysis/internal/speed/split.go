@@ -28,7 +28,7 @@ func (t *trial) splits() []Latency {
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
 		add(Latency{Kind: kind.String()}, t.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
 	}
-	for i, node := range t.Facts.Nodes {
+	for i, node := range t.AddressedNodes() {
 		add(Latency{Node: node}, t.Where(func(s *bench.Sample) bool { return int(s.Node) == i }))
 	}
 	for _, p := range t.phases() {

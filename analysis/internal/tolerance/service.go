@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // servedFraction is the fraction of probes that must be good for a shard to count as served. It counts
@@ -31,9 +31,7 @@ func (t *trial) tally(from, to time.Duration) tally {
 			continue
 		}
 		a := probeGroup{node: int(s.Node), kind: s.Kind}
-		if t.Facts.Guarantees.Partitioned {
-			a.part = record.ProbeOwner(s.Key)
-		}
+		a.part, _ = t.ShardOf(s)
 		if got[a] == nil {
 			got[a] = new(share)
 		}
@@ -47,10 +45,7 @@ func (t *trial) tally(from, to time.Duration) tally {
 
 // service summarizes the probes of all nodes on one side.
 func (t *trial) service(got tally, side *Side, kind bench.Kind) Service {
-	s := Service{Keys: 1, Agrees: true}
-	if t.Facts.Guarantees.Partitioned {
-		s.Keys = len(t.Facts.Nodes)
-	}
+	s := Service{Keys: max(1, len(shard.Of(&t.Facts))), Agrees: true}
 	for part := range s.Keys {
 		served, refused := true, true
 		for _, name := range side.Nodes {
@@ -87,8 +82,10 @@ func (t *trial) expected(side *Side, kind bench.Kind, part int) bool {
 	if side.Dead || theory == nil {
 		return false
 	}
-	if t.Facts.Guarantees.Partitioned {
-		return slices.Contains(side.Nodes, t.Facts.Nodes[part])
+	if shards := shard.Of(&t.Facts); len(shards) > 0 { // a shard needs a majority of its nodes
+		nodes := shards[part].Nodes
+		cutOff := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return slices.Contains(side.Nodes, n) })
+		return 2*len(cutOff) < len(nodes)
 	}
 	need := theory.Serve
 	if !side.Leads {

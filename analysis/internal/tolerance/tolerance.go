@@ -55,10 +55,10 @@ const evaluatedPart = 3
 type trial struct{ *record.Trial }
 
 // Of returns one entry for the period before the first fault, and one for each injected fault. It
-// returns nil unless the trial explores fault tolerance.
+// returns nil unless the trial explores fault tolerance, and its probes stay with their nodes.
 func Of(recorded *record.Trial) []Survival {
 	t := &trial{recorded}
-	if t.Facts.Tolerance == nil || len(t.Spans) == 0 || t.Facts.Probe <= 0 || t.ClientFailed() {
+	if t.Facts.Tolerance == nil || len(t.Spans) == 0 || t.Facts.Probe <= 0 || t.ClientFailed() || t.Facts.Routed {
 		return nil
 	}
 	first := t.Spans[0]
@@ -140,7 +140,7 @@ func (t *trial) leaderAt(at time.Duration) string {
 	if !t.Facts.Guarantees.Led() {
 		return ""
 	}
-	return t.LeaderBefore(at + 1).Node
+	return t.Leaders[0].LeaderBefore(at + 1).Node
 }
 
 // evaluateSides fills in each side's service from the probes that were due in [from, to-deadline), all

@@ -86,7 +86,7 @@ func (t *trial) checkers() []checker {
 	if t.Facts.Bank != nil {
 		all = append(all, checker{"bank", of(txns.bank), isolation})
 	}
-	if g.Partitioned {
+	if record.ReportsDoubt(&t.Facts) {
 		all = append(all, checker{"atomic", of(t.atomic), loss}, checker{"settled", of(t.settled), loss})
 	}
 	return all

@@ -51,7 +51,7 @@ func (t *trial) lossWaiver() string {
 		return "durability depends on the cluster's configuration, and the scenario does not declare guarantees.durability"
 	case g.Survives == results.DurableNever:
 		reason = "its configuration lets it discard data"
-	case g.AsyncReplication && t.Leaders.FailedOver():
+	case g.AsyncReplication && t.FailedOver():
 		return "replication is asynchronous, so a failover may lose acknowledged writes (" + g.Forgets + ")"
 	case g.Survives.Covers(needed):
 		return ""

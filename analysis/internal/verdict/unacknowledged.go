@@ -15,7 +15,7 @@ import (
 func (t *trial) withoutUnacknowledgedReads(check func(*trial) Check) Check {
 	g, c := t.Facts.Guarantees, check(t)
 	if c.Verdict != VerdictIllegal || !g.UnacknowledgedReads || g.Declared.Isolation != "" || t.lossWaiver() != "" ||
-		!t.Leaders.FailedOver() && !t.Kind().OnExistingCluster() { // a proxy hides the failovers of an existing cluster
+		!t.FailedOver() && !t.Kind().OnExistingCluster() { // a proxy hides the failovers of an existing cluster
 		return c
 	}
 	records, unacknowledged := t.txnsByID(), map[[2]uint64]bool{}

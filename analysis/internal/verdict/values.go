@@ -120,18 +120,21 @@ func (t *trial) hadCaughtUp(leader record.LeaderTerm, read *bench.Sample) bool {
 
 // leaderOf returns the newest leader when an operation was sent, and whether the operation went to it.
 func (t *trial) leaderOf(s *bench.Sample) (leader record.LeaderTerm, ok bool) {
-	if leader = t.Leaders.LeaderAt(s.Sent); leader.Node == "" {
+	l := t.LeadersOf(s)
+	if leader = l.LeaderAt(s.Sent); leader.Node == "" {
 		return leader, false
 	}
 	if t.isPinned(s) {
-		return leader, t.Leaders.RoleAt(t.NodeName(s.Node), s.Sent).Leader == leader.Node
+		return leader, l.RoleAt(t.NodeName(s.Node), s.Sent).Leader == leader.Node
 	}
-	return leader, !slices.ContainsFunc(t.Facts.Nodes, func(n string) bool { return n != leader.Node && t.Leaders.RoleAt(n, s.Sent).Leads })
+	return leader, !slices.ContainsFunc(l.Nodes, func(n string) bool { return n != leader.Node && l.RoleAt(n, s.Sent).Leads })
 }
 
 // isPinned reports whether an operation went to the leader that its node followed, rather than along an
-// application's route.
-func (t *trial) isPinned(s *bench.Sample) bool { return t.Facts.Route == "" || s.Class == bench.Probe }
+// application's route or to the shard of its key.
+func (t *trial) isPinned(s *bench.Sample) bool {
+	return !record.HasShardGroups(&t.Facts) && (t.Facts.Route == "" || s.Class == bench.Probe)
+}
 
 // firstWritesOfLeaders returns when each leader first acknowledged a write. It returns nil unless leaders
 // serve the reads.
@@ -160,7 +163,7 @@ func (t *trial) predates(v *valueHistory, leader record.LeaderTerm) bool {
 	if v.write == nil || !t.isPinned(v.write) {
 		return false
 	}
-	followed := t.Leaders.RoleAt(t.NodeName(v.write.Node), v.write.Done).Leader
+	followed := t.LeadersOf(v.write).RoleAt(t.NodeName(v.write.Node), v.write.Done).Leader
 	return followed != "" && followed != leader.Node
 }
 

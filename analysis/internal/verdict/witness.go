@@ -20,10 +20,11 @@ import (
 // describeRole describes the role of the node that an operation was sent to, or returns "" if it is
 // unknown.
 func (t *trial) describeRole(s *bench.Sample) string {
-	role, newest := t.Leaders.RoleAt(t.NodeName(s.Node), s.Sent), t.Leaders.LeaderAt(s.Sent)
+	l := t.LeadersOf(s)
+	role, newest := l.RoleAt(t.NodeName(s.Node), s.Sent), l.LeaderAt(s.Sent)
 	replaced := role.Leader != newest.Node
 	switch {
-	case newest.Node == "" || role.Down:
+	case newest.Node == "" || role.Down || record.HasShardGroups(&t.Facts):
 		return ""
 	case role.Leads && replaced:
 		return "deposed leader"
@@ -37,15 +38,20 @@ func (t *trial) describeRole(s *bench.Sample) string {
 	return "follower"
 }
 
-// describeLeaders names the leader at the start of a period, and the first few that followed in it.
+// describeLeaders names the leader at the start of a period, and the first few that followed in it. It
+// returns "" for a sharded system, which has several at once.
 func (t *trial) describeLeaders(from, to time.Duration) string {
 	const most = 4
-	first := t.Leaders.LeaderAt(from)
+	if t.Facts.Guarantees.Partitioned {
+		return ""
+	}
+	leaders := t.Leaders[0]
+	first := leaders.LeaderAt(from)
 	if first.Node == "" || from == bench.Never || len(t.Facts.Nodes) < 2 {
 		return ""
 	}
 	parts := []string{fmt.Sprintf("%s (term %d)", first.Node, first.Term)}
-	for _, l := range t.Leaders.Terms {
+	for _, l := range leaders.Terms {
 		if l.From > from && l.From <= to {
 			parts = append(parts, fmt.Sprintf("%s from %s (term %d)", l.Node, t.formatInstant(l.From), l.Term))
 		}

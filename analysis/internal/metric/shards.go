@@ -1,0 +1,197 @@
+package metric
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/episodes"
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/impact"
+	"nines/bench"
+)
+
+// OfEachShard reports whether each shard has a value of the metric. The system's value is the highest of them.
+func (id ID) OfEachShard() bool {
+	switch id.ForKeys() {
+	case Outages, TotalDowntime, LongestOutage, TotalSLOOutage, "slo_outage_max_ms", WriteDowntime, ReadDowntime,
+		Downtime, SLOOutage, "out_reads_ms", "out_writes_ms":
+		return true
+	}
+	return false
+}
+
+// NeedsEveryShard reports whether the metric describes availability or data loss, which one shard can ruin.
+func (m Metric) NeedsEveryShard() bool {
+	return m.onlyRisesWithShards() || slices.Contains([]impact.MetricGroup{impact.SLO, impact.Errors, impact.Recovery}, m.Group)
+}
+
+// onlyRisesWithShards reports whether the value of some shards is a lower bound of the value of all.
+func (m Metric) onlyRisesWithShards() bool {
+	return slices.Contains(impact.OutageGroups(), m.Group) || m.ID.ForKeys() == LostWrites || m.ID == writesLost
+}
+
+// Shards returns a summary for each shard of a trial, in which the outages are those of that shard alone. A system
+// that is not sharded is its only shard.
+func Shards(s *analysis.Summary) (all []*analysis.Summary) {
+	if len(s.ByShard) == 0 {
+		return []*analysis.Summary{s}
+	}
+	for i := range s.ByShard {
+		all = append(all, trialOfShard(s, i))
+	}
+	return all
+}
+
+func trialOfShard(s *analysis.Summary, i int) *analysis.Summary {
+	shard := &s.ByShard[i]
+	own := *s
+	own.ByShard = nil
+	own.Facts.PartialView = "" // this shard was probed
+	own.Gaps = shard.Gaps
+	own.SLO = shard.SLO
+	own.ByKind = slices.Clone(s.ByKind)
+	for k := range own.ByKind {
+		switch kind := &own.ByKind[k]; kind.Kind {
+		case bench.Read.String():
+			kind.Gaps = shard.Reads
+		case bench.Write.String():
+			kind.Gaps = shard.Writes
+		}
+	}
+	return &own
+}
+
+// Shards is like the function [Shards], for an episode.
+func (e *Episode) Shards() (all []*Episode) {
+	if len(e.ByShard) == 0 {
+		return []*Episode{e}
+	}
+	for i := range e.ByShard {
+		all = append(all, e.ofShard(i))
+	}
+	return all
+}
+
+func (e *Episode) ofShard(i int) *Episode {
+	shard := &e.ByShard[i]
+	episode := *e.Episode
+	episode.ByShard = nil
+	episode.Out = shard.Out
+	episode.OutSLO = shard.OutSLO
+	episode.OutReads = shard.OutReads
+	episode.OutWrites = shard.OutWrites
+	own := &Episode{Episode: &episode, Trial: trialOfShard(e.Trial, i)}
+	if e.Observed == nil {
+		return own
+	}
+	bound := func(s analysis.Stretches) episodes.Bound {
+		return episodes.Bound{Value: float64(s.Total), Censored: s.Censored}
+	}
+	own.Observed = new(*e.Observed)
+	own.Observed.Out = bound(shard.Out)
+	own.Observed.OutSLO = bound(shard.OutSLO)
+	own.Observed.OutReads = bound(shard.OutReads)
+	own.Observed.OutWrites = bound(shard.OutWrites)
+	return own
+}
+
+// worstShard returns the outages of the trial for the shard that the episode cost most.
+func (e *Episode) worstShard() *analysis.Summary {
+	return slices.MaxFunc(e.Shards(), func(a, b *Episode) int { return cmp.Compare(a.AtWorst(), b.AtWorst()) }).Trial
+}
+
+// overShards returns a copy of the metric whose bounds hold for every shard. If the probes did not cover all shards,
+// it has no upper bound.
+func (m Metric) overShards() Metric {
+	open := m.onlyRisesWithShards()
+	if read := m.Trial; read != nil {
+		m.Trial = func(s *analysis.Summary) Sample {
+			x := read(s)
+			if len(s.ByShard) > 0 && m.ID.OfEachShard() {
+				x = x.withBoundsOf(Highest(Shards(s), read))
+			}
+			x.Value = x.CensoredIf(open && x.Present() && s.Facts.PartialView != "")
+			return x
+		}
+	}
+	if read := m.Episode; read != nil {
+		m.Episode = func(e *Episode) Sample {
+			x := read(e)
+			if len(e.ByShard) > 0 && m.ID.OfEachShard() {
+				x = x.withBoundsOf(Highest(e.Shards(), read))
+			}
+			x.Value = x.CensoredIf(open && x.Present() && e.Trial.Facts.PartialView != "")
+			return x
+		}
+	}
+	return m
+}
+
+// Highest returns the highest of the samples of some shards, with bounds that hold for all of them.
+func Highest[T any](shards []T, read func(T) Sample) Sample {
+	highest := None()
+	for _, shard := range shards {
+		x := read(shard)
+		if !highest.Present() {
+			highest = x
+		}
+		highest = highest.AtLeast(x)
+		highest.Floor = max(highest.Floor, x.Floor)
+	}
+	return highest
+}
+
+// withBoundsOf returns another sample of the same value, but with this estimate.
+func (x Sample) withBoundsOf(other Sample) Sample {
+	if !x.Present() || !other.Present() {
+		return x
+	}
+	other.Value = bounded.Value{
+		Estimate: x.Estimate,
+		Lower:    min(other.Lower, x.Estimate),
+		Upper:    max(other.Upper, x.Estimate),
+		Censored: other.Censored,
+	}
+	return other
+}
+
+// OfShard returns a copy of a metric that each shard has, which covers only the shard with the given name.
+func (m Metric) OfShard(name string) Metric {
+	index := func(s *analysis.Summary) int {
+		return slices.IndexFunc(s.ByShard, func(shard analysis.ShardOut) bool { return shard.Name == name })
+	}
+	if read := m.Trial; read != nil {
+		m.Trial = func(s *analysis.Summary) Sample {
+			if i := index(s); i >= 0 {
+				return read(trialOfShard(s, i))
+			}
+			return None()
+		}
+	}
+	if read := m.Episode; read != nil {
+		m.Episode = func(e *Episode) Sample {
+			if i := index(e.Trial); i >= 0 && i < len(e.ByShard) {
+				return read(e.ofShard(i))
+			}
+			return None()
+		}
+	}
+	return m
+}
+
+// OfOtherShards returns a copy of a metric that each shard has, whose value in an episode is that of the second
+// worst shard.
+func (m Metric) OfOtherShards() Metric {
+	read := m.Episode
+	m.Trial = nil
+	m.Missing = NotApplicable
+	m.Episode = func(e *Episode) Sample {
+		byValue := func(a, b *Episode) int { return cmp.Compare(read(b).Estimate, read(a).Estimate) }
+		others := slices.SortedStableFunc(slices.Values(e.Shards()), byValue)[1:]
+		x := Highest(others, read)
+		x.Value = x.CensoredIf(x.Present() && e.Trial.Facts.PartialView != "")
+		return x
+	}
+	return m
+}
