@@ -176,6 +176,9 @@ func (c *Comparison) side(of string, g group) Side {
 		if t.Summary.Facts.Shared != nil {
 			c.note("", "Response times leave out the trials that shared the machine (--jobs).")
 		}
+		if why := t.Summary.Facts.PartialView; why != "" {
+			c.note("", "The probes of %s did not cover every shard (%s), so its downtime and availability may be worse than shown.", of, why)
+		}
 		s.trials = append(s.trials, t)
 	}
 	s.Trials = len(s.trials)

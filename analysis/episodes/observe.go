@@ -33,6 +33,8 @@ type Observation struct {
 	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
 	// Unobserved is the further downtime that time in which the service was not observed may hide.
 	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
+	// Routed is set if one sender sent all probes, instead of one for each node.
+	Routed bool `json:"routed,omitempty"`
 	Figures[Bound]
 }
 
@@ -83,7 +85,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 	o := Observation{
 		Trial: s.Facts.Trial, Label: s.Facts.System, Started: s.Facts.Started, Step: e.Step, At: e.Start,
 		Valid: s.Valid, Verdict: s.Verdict, Bit: e.Error == "" && e.Evidence != "", Unready: e.Unready || len(e.Behind) > 0,
-		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved,
+		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved, Routed: s.Facts.Routed,
 	}
 	if s.Gaps.Measured {
 		o.Resolution = s.Gaps.Resolution

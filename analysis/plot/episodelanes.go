@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 )
 
 // maxLanes is the largest number of episodes that are drawn per system.
@@ -162,8 +163,10 @@ func (o Occurrence) draw(c draw.Canvas, t tint, high, top vg.Length, x func(floa
 			fill(ink, 0.5/nodes, g.Start, g.Start+g.Length, 0.72)
 		}
 	}
-	for _, g := range o.Trial.Gaps.List {
-		fill(ink, 0.85, g.Start, g.Start+g.Length, 0.72)
+	for _, shard := range metric.Shards(o.Trial) {
+		for _, g := range shard.Gaps.List {
+			fill(ink, 0.85, g.Start, g.Start+g.Length, 0.72)
+		}
 	}
 	middle := top - high/2
 	if d := e.Start + e.Detect; finite(float64(d)) {

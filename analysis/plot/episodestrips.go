@@ -1,8 +1,10 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -22,7 +24,7 @@ func EpisodeStrips(all []analysis.Summary, step Step) Chart {
 		Name:  "episode-" + slug(step.Letter+"-"+step.Fault),
 		Title: fmt.Sprintf("Fault %s, %s: each system", step.Letter, sanitize(step.Fault)),
 		Caption: "Time is in seconds from the injection, and is shaded until healing began. The area is the requests within the SLO, by scheduled send time. " +
-			"Bars mark where no probe succeeded, on the whole cluster and on each node." + e.note,
+			"Bars mark where no probe succeeded, on " + e.whole + " and on each node." + e.note,
 		Basis:  basis(episodesEach(Systems(all), step), noInterval+": one episode per system is shown", probePeriod(Systems(all))+" for the bars, and one time bucket for the area"),
 		Alt:    e.alt(),
 		keys:   func(Format) []legendEntry { return e.keys() },
@@ -36,6 +38,7 @@ type strips struct {
 	panels   []panel
 	from, to float64
 	note     string
+	whole    string // what the lanes above those of the nodes stand for
 }
 
 // A panel shows one episode of one system.
@@ -54,7 +57,7 @@ type outageLane struct {
 }
 
 func newStrips(all []analysis.Summary, step Step) strips {
-	e := strips{from: -1, to: 3}
+	e := strips{from: -1, to: 3, whole: "the whole cluster"}
 	for _, s := range Systems(all) {
 		if s.Elsewhere(step) {
 			continue
@@ -68,6 +71,9 @@ func newStrips(all []analysis.Summary, step Step) strips {
 			}
 		} else {
 			p.fill()
+			if len(p.occurrence.Trial.ByShard) > 0 {
+				e.whole = "the cluster or each shard,"
+			}
 			e.to = max(e.to, p.viewEnd())
 			if len(occ) > 1 {
 				e.note = " If a system has several episodes, the one with the median outage is shown."
@@ -87,7 +93,8 @@ func (p *panel) fill() {
 		s := mergeBins([]analysis.Bin{b}, (float64(i)+0.5)*width-start, float64(t.BinMS))
 		p.bins = append(p.bins, s)
 	}
-	if t.Gaps.Measured {
+	p.lanes = shardLanes(t, p.occurrence.Episode)
+	if t.Gaps.Measured && p.lanes == nil {
 		p.lanes = append(p.lanes, outageLane{"cluster", true, t.Gaps.List})
 	}
 	for _, n := range t.ByNode {
@@ -95,6 +102,26 @@ func (p *panel) fill() {
 			p.lanes = append(p.lanes, outageLane{sanitize(n.Node), false, n.Gaps.List})
 		}
 	}
+}
+
+// shardLanes returns a lane for each shard. If there are too many, it keeps those that an episode cost most.
+func shardLanes(t *analysis.Summary, e *analysis.Episode) (lanes []outageLane) {
+	if !t.Gaps.Measured || len(e.ByShard) != len(t.ByShard) {
+		return nil
+	}
+	var order []int
+	for i := range t.ByShard {
+		order = append(order, i)
+	}
+	if len(order) > maxRoleLanes {
+		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(e.ByShard[b].Out.Total, e.ByShard[a].Out.Total) })
+		order = order[:maxRoleLanes]
+	}
+	for _, i := range order {
+		shard := &t.ByShard[i]
+		lanes = append(lanes, outageLane{sanitize(shardLabel(t, shard)), true, shard.Gaps.List})
+	}
+	return lanes
 }
 
 // viewEnd returns where the time axis can end, in seconds since injection. That is 1.5 s after healing,

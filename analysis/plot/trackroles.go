@@ -12,56 +12,19 @@ import (
 	"nines/analysis/internal/metric"
 )
 
-// nodesTrack returns a track with one lane for the cluster and one per node. The lanes show outages, and
-// when each node was leader, down or isolated. It returns false if there is nothing to draw.
+// nodesTrack returns a track with one lane for the cluster, or for each shard, and one per node. The lanes show
+// outages, and when each node was leader, down or isolated. It returns false if there is nothing to draw.
 func nodesTrack(t *analysis.Summary, steps []Step, s Scales) (Track, bool) {
 	c := Track{Kind: "nodes", Title: "Node roles and availability", Seconds: s.seconds, PerSecond: 1000, Unit: 1, X: timeTicks(s.seconds)}
-	paths := map[string]*strings.Builder{}
-	box := func(class string, row int, from, to analysis.MS, top, high float64) {
-		if to = min(to, analysis.MS(s.seconds*1000)); !(to > from) {
-			return
-		}
-		if paths[class] == nil {
-			paths[class] = &strings.Builder{}
-		}
-		fmt.Fprintf(paths[class], "M%s %gh%sv%gh-%sz", formatCoord(float64(from)), float64(row*laneUnits)+top, formatCoord(float64(to-from)), high, formatCoord(float64(to-from)))
+	lanes := trackLanes{trial: t, end: analysis.MS(s.seconds * 1000), paths: map[string]*strings.Builder{}}
+	if len(t.ByShard) > 0 {
+		c.Title = "Shards and node roles"
+		lanes.addShards()
+	} else {
+		lanes.addCluster()
 	}
-	out := func(row int, o analysis.Outages) {
-		for _, g := range o.List {
-			box("out", row, g.Start, g.Start+g.Length, 6, 3)
-		}
-	}
-	if t.Gaps.Measured {
-		c.Rows = append(c.Rows, "cluster")
-		for _, g := range t.Gaps.List {
-			box("out", 0, g.Start, g.Start+g.Length, 1, 8)
-		}
-		for _, g := range metric.Unobserved(&t.Gaps) {
-			box("unobserved", 0, g.Start, g.Start+g.Length, 1, 8)
-		}
-	}
-	for i, node := range t.Facts.Nodes {
-		if i == maxRoleLanes {
-			break
-		}
-		row := len(c.Rows)
-		c.Rows = append(c.Rows, sanitize(node))
-		for _, n := range t.ByNode {
-			if n.Node == node {
-				out(row, n.Gaps)
-			}
-		}
-		for _, n := range t.Roles {
-			if n.Node == node {
-				for _, r := range n.Spans {
-					box(roleClass[r.Role], row, r.From, r.To, 1, 5)
-				}
-				for _, r := range n.Cut {
-					box("cut", row, r.From, r.To, 1, 5)
-				}
-			}
-		}
-	}
+	c.Rows = lanes.rows
+	paths := lanes.paths
 	if len(paths) == 0 {
 		return c, false
 	}
@@ -83,8 +46,14 @@ func nodesTrack(t *analysis.Summary, steps []Step, s Scales) (Track, bool) {
 // nodesAlt lists the full outages and the leaders.
 func nodesAlt(t *analysis.Summary) string {
 	var out, led []string
-	for _, g := range t.Gaps.List {
-		out = append(out, fmt.Sprintf("%s at %s", Time(g.Length), Time(g.Start)))
+	for i, shard := range metric.Shards(t) {
+		for _, g := range shard.Gaps.List {
+			text := fmt.Sprintf("%s at %s", Time(g.Length), Time(g.Start))
+			if len(t.ByShard) > 0 {
+				text += " on shard " + t.ByShard[i].Name
+			}
+			out = append(out, text)
+		}
 	}
 	type term struct {
 		node string
@@ -131,6 +100,6 @@ var roleClass = map[analysis.NodeRole]string{
 
 // laneKeys are the legend entries of the lanes, in drawing order.
 var laneKeys = []TrackKey{
-	{"follows", "up"}, {"leads", "leader"}, {"lost", "knows no leader"}, {"down", "down"}, {"cut", "isolated"},
-	{"unobserved", "not observed"}, {"out", "unavailable"},
+	{"serves", "shard serves"}, {"follows", "up"}, {"leads", "leader"}, {"lost", "knows no leader"}, {"down", "down"}, {"cut", "isolated"},
+	{"unobserved", "not observed"}, {"one-kind", "no writes or no reads"}, {"out", "unavailable"},
 }

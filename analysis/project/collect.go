@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/bench"
 	"nines/internal/base/humanize"
 )
@@ -149,12 +150,20 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 	}
 }
 
-// unprovoked returns the seconds of downtime before the first fault, which belong to no episode.
-func unprovoked(t *analysis.Summary, which Outage) (sum float64) {
-	outages := t.SLO.List
-	if which == Gap {
-		outages = t.Gaps.List
+// unprovoked returns the seconds of downtime before the first fault, which belong to no episode. In a sharded system,
+// they are those of the worst shard.
+func unprovoked(t *analysis.Summary, which Outage) (most float64) {
+	for _, shard := range metric.Shards(t) {
+		outages := shard.SLO.List
+		if which == Gap {
+			outages = shard.Gaps.List
+		}
+		most = max(most, beforeFaults(t, outages))
 	}
+	return most
+}
+
+func beforeFaults(t *analysis.Summary, outages []analysis.Outage) (sum float64) {
 	for _, o := range outages {
 		provoked := func(e analysis.Episode) bool { return e.NA == "" && e.Start < o.Start+o.Length }
 		if !slices.ContainsFunc(t.Episodes, provoked) {

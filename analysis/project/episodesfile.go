@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/internal/base/humanize"
+	"nines/internal/outage"
 )
 
 // Published returns the systems in a run's episodes.json, which is available even if its trials were
@@ -60,6 +61,7 @@ func whyLeftOut(o *episodes.Observation, e *Episode) string {
 }
 
 func published(g *episodes.Group, o *episodes.Observation, which Outage) Episode {
+	senders, _ := outage.Schedule{Nodes: g.Nodes, Routed: o.Routed}.Senders()
 	all := o.OutSLO
 	if which == Gap {
 		all = o.Out
@@ -71,7 +73,7 @@ func published(g *episodes.Group, o *episodes.Observation, which Outage) Episode
 	e := Episode{
 		Fault: g.Fault, Duration: float64(g.For) / 1000, Outage: inSeconds(analysis.MS(all.Value)), Censored: all.Censored,
 		Later: inSeconds(analysis.MS(all.Value - first)), Again: inSeconds(analysis.MS(max(0, all.Value-first-again))),
-		Gone:   goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), o.LostWrites.Censored, o.Resolution, g.Nodes),
+		Gone:   goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), o.LostWrites.Censored, o.Resolution, senders),
 		hidden: inSeconds(o.Unobserved),
 	}
 	if !(e.Duration > 0) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/internal/shard"
 )
 
 // Gone is the acknowledged writes that a fault lost, in seconds' worth of writes, which is independent
@@ -13,21 +14,22 @@ type Gone struct {
 	AtLeast bool // some writes could not be read back
 }
 
-// goneOf converts a count of lost probe writes to seconds. period is a node's probe period, and every
-// second probe is a write. It returns nil if the writes were not counted.
-func goneOf(lost float64, more bool, period analysis.MS, nodes int) *Gone {
-	if !(lost >= 0) || !(period > 0) || nodes == 0 {
+// goneOf converts a count of lost probe writes to seconds. period is the time between two probes of one sender to
+// a shard, and every second probe is a write. It returns nil if the writes were not counted.
+func goneOf(lost float64, more bool, period analysis.MS, senders int) *Gone {
+	if !(lost >= 0) || !(period > 0) || senders == 0 {
 		return nil
 	}
 	const turns = 2 // probes alternate between reads and writes
-	return &Gone{lost * turns * float64(period) / 1000 / float64(nodes), more}
+	return &Gone{lost * turns * float64(period) / 1000 / float64(senders), more}
 }
 
 func goneIn(t *analysis.Summary, e *analysis.Episode) *Gone {
 	if e.Writes == nil {
 		return nil
 	}
-	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), e.Writes.Unread > 0, t.Gaps.Resolution, len(t.Facts.Nodes))
+	senders, _ := shard.Schedule(&t.Facts).Senders()
+	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), e.Writes.Unread > 0, t.Gaps.Resolution, senders)
 }
 
 // Loss is the acknowledged writes lost per year, in seconds' worth of writes, assuming that faults last

@@ -33,6 +33,7 @@ const (
 	colSize
 	colObject
 	colPhase
+	colShard
 	allColumns
 )
 
@@ -43,6 +44,7 @@ var historyColumns = [allColumns]table.Column{
 	colUser: {Name: "user", Optional: true}, colClass: {Name: "class", Optional: true}, colExpect: {Name: "expect", Optional: true},
 	colSize: {Name: "size", Optional: true}, colObject: {Name: "object", Optional: true},
 	colPhase: {Name: "phase", Optional: true}, // written by nines export and ignored on reading
+	colShard: {Name: "shard", Optional: true}, // likewise, but only for a sharded system
 }
 
 // The keywords that cells may hold, including Jepsen's synonyms.

@@ -12,10 +12,13 @@ import (
 	"nines/bench"
 	"nines/internal/base/mismatch"
 	"nines/internal/base/table"
+	"nines/internal/shard"
+	"nines/results"
 )
 
 // WriteCSV writes a history in the CSV format that [Read] accepts: one row per operation, ordered by
 // scheduled send time. The phase column says which phase of the trial or which fault that time falls in.
+// For a sharded system, a last column names the shard of each probe.
 // The error is an [*Unwritable] if the history cannot be exported.
 func WriteCSV(w io.Writer, h *History) error {
 	txns, err := h.records()
@@ -23,20 +26,27 @@ func WriteCSV(w io.Writer, h *History) error {
 		return err
 	}
 	out := bufio.NewWriterSize(w, 1<<16)
+	shards := shard.Of(&h.Facts)
 	var names []string
-	for _, c := range historyColumns {
+	for _, c := range historyColumns[:colShard] {
 		names = append(names, c.Name)
+	}
+	if len(shards) > 0 {
+		names = append(names, historyColumns[colShard].Name)
 	}
 	fmt.Fprintln(out, strings.Join(names, ","))
 	var row []byte
 	for _, i := range inOrder(h.Samples) {
 		s := &h.Samples[i]
 		row = row[:0]
-		for column := range allColumns {
+		for column := range colShard {
 			if column > 0 {
 				row = append(row, ',')
 			}
 			row = h.cell(row, column, s, txns)
+		}
+		if len(shards) > 0 {
+			row = append(append(row, ','), quoted(h.shardOf(s, shards))...)
 		}
 		if _, err := out.Write(append(row, '\n')); err != nil {
 			return fmt.Errorf("write history: %w", err)
@@ -156,6 +166,14 @@ func (h *History) node(s *bench.Sample) string {
 		return h.Facts.Nodes[s.Node]
 	}
 	return fmt.Sprintf("n%d", s.Node+1)
+}
+
+// shardOf returns the name of the shard that a probe was sent to, or "" for another operation.
+func (h *History) shardOf(s *bench.Sample, shards []results.Shard) string {
+	if i := shard.OfProbe(s.Key); s.Class == h.Facts.ProbeClass() && i < len(shards) {
+		return shards[i].Name
+	}
+	return ""
 }
 
 // phase describes the phase of the trial in which an operation was scheduled.

@@ -20,6 +20,13 @@ func OutagesOfKind(s *analysis.Summary, kind bench.Kind) *analysis.Outages {
 	return new(analysis.Outages)
 }
 
+// Explains reports whether one of some outages overlaps another outage, and is not shorter by margin or more.
+func Explains(list []analysis.Outage, o analysis.Outage, margin analysis.MS) bool {
+	return slices.ContainsFunc(list, func(other analysis.Outage) bool {
+		return o.Start < other.Start+other.Length && other.Start < o.Start+o.Length && o.Length < other.Length+margin
+	})
+}
+
 // floorOf is the length below which an outage may not have been seen.
 func floorOf(o *analysis.Outages) float64 { return float64(max(o.Threshold, o.NoiseFloor)) }
 

@@ -66,6 +66,7 @@ type Sample struct {
 	Floor      float64 // smaller values are measured as 0
 	Weak       bool    // a percentile that rests on few independent operations
 	Doubt      string  // the [analysis.Outage].Reason of the longest uncounted gap in Upper, if there is one
+	Unprobed   bool    // it is censored because the probes did not cover every shard
 }
 
 // Of is a sample that has only a value.

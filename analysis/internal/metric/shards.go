@@ -64,13 +64,17 @@ func trialOfShard(s *analysis.Summary, i int) *analysis.Summary {
 
 // Shards is like the function [Shards], for an episode.
 func (e *Episode) Shards() (all []*Episode) {
-	if len(e.ByShard) == 0 {
+	if !e.hasShards() {
 		return []*Episode{e}
 	}
 	for i := range e.ByShard {
 		all = append(all, e.ofShard(i))
 	}
 	return all
+}
+
+func (e *Episode) hasShards() bool {
+	return len(e.ByShard) > 0 && len(e.ByShard) == len(e.Trial.ByShard)
 }
 
 func (e *Episode) ofShard(i int) *Episode {
@@ -111,21 +115,28 @@ func (m Metric) overShards() Metric {
 			if len(s.ByShard) > 0 && m.ID.OfEachShard() {
 				x = x.withBoundsOf(Highest(Shards(s), read))
 			}
-			x.Value = x.CensoredIf(open && x.Present() && s.Facts.PartialView != "")
-			return x
+			return x.unprobedIf(open && s.Facts.PartialView != "")
 		}
 	}
 	if read := m.Episode; read != nil {
 		m.Episode = func(e *Episode) Sample {
 			x := read(e)
-			if len(e.ByShard) > 0 && m.ID.OfEachShard() {
+			if e.hasShards() && m.ID.OfEachShard() {
 				x = x.withBoundsOf(Highest(e.Shards(), read))
 			}
-			x.Value = x.CensoredIf(open && x.Present() && e.Trial.Facts.PartialView != "")
-			return x
+			return x.unprobedIf(open && e.Trial.Facts.PartialView != "")
 		}
 	}
 	return m
+}
+
+// unprobedIf removes the upper bound if partial is set.
+func (x Sample) unprobedIf(partial bool) Sample {
+	if partial && x.Present() {
+		x.Value = x.CensoredIf(true)
+		x.Unprobed = true
+	}
+	return x
 }
 
 // Highest returns the highest of the samples of some shards, with bounds that hold for all of them.
@@ -171,7 +182,7 @@ func (m Metric) OfShard(name string) Metric {
 	}
 	if read := m.Episode; read != nil {
 		m.Episode = func(e *Episode) Sample {
-			if i := index(e.Trial); i >= 0 && i < len(e.ByShard) {
+			if i := index(e.Trial); i >= 0 && e.hasShards() {
 				return read(e.ofShard(i))
 			}
 			return None()
@@ -189,9 +200,7 @@ func (m Metric) OfOtherShards() Metric {
 	m.Episode = func(e *Episode) Sample {
 		byValue := func(a, b *Episode) int { return cmp.Compare(read(b).Estimate, read(a).Estimate) }
 		others := slices.SortedStableFunc(slices.Values(e.Shards()), byValue)[1:]
-		x := Highest(others, read)
-		x.Value = x.CensoredIf(x.Present() && e.Trial.Facts.PartialView != "")
-		return x
+		return Highest(others, read).unprobedIf(e.Trial.Facts.PartialView != "")
 	}
 	return m
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
@@ -110,12 +111,15 @@ func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, sca
 		sentences = append(sentences, "Downtime was not measured, because the trial had no probes.")
 	case len(all) == 0:
 		sentences = append(sentences, "No full outage was detected.")
-		if upper := analysis.Row(t).GapMaxUpper; upper > 0 {
+		if upper := analysis.Row(t).GapMaxUpper; upper > 0 && finite(upper) {
 			sentences = append(sentences, "One of up to "+plot.Time(analysis.MS(upper))+" may not have been counted.")
 		}
 	default:
 		o := slices.MaxFunc(all, func(a, b outage) int { return cmp.Compare(a.Length, b.Length) })
 		v.Longest, sentences = o.span(), append(sentences, "Longest: "+o.describe(t)+".")
+	}
+	if t.Facts.PartialView != "" {
+		sentences = append(sentences, "The probes did not cover every shard.")
 	}
 	v.Status.Text = strings.Join(sentences, " ")
 	return v
@@ -124,32 +128,62 @@ func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, sca
 // An outage is a full outage, or one of reads or of writes that overlaps no full outage.
 type outage struct {
 	analysis.Outage
-	kind string
+	kind  string
+	shard string // empty if the system is not sharded
 }
 
+// outagesOf returns the outages of a trial in order. It omits those that lie within another shard's.
 func outagesOf(t *analysis.Summary) (all []outage) {
+	var candidates []outage
+	for i, shard := range metric.Shards(t) {
+		for _, o := range outagesOfShard(shard) {
+			if len(t.ByShard) > 0 {
+				o.shard = t.ByShard[i].Name
+			}
+			candidates = append(candidates, o)
+		}
+	}
+	if len(t.ByShard) == 0 {
+		return candidates
+	}
+	slices.SortStableFunc(candidates, func(a, b outage) int { return cmp.Compare(b.Length, a.Length) })
+	margin := t.Gaps.Threshold
+	for _, o := range candidates {
+		contains := func(longer outage) bool {
+			return longer.shard != o.shard && longer.Start-margin <= o.Start && o.Start+o.Length <= longer.Start+longer.Length+margin
+		}
+		if !slices.ContainsFunc(all, contains) {
+			all = append(all, o)
+		}
+	}
+	slices.SortStableFunc(all, byStart)
+	return all
+}
+
+func outagesOfShard(t *analysis.Summary) (all []outage) {
 	for _, o := range t.Gaps.List {
-		all = append(all, outage{o, "full"})
+		all = append(all, outage{Outage: o, kind: "full"})
 	}
 	for _, k := range t.ByKind {
 		for _, o := range k.Gaps.List {
-			// Skip a read or write outage that overlaps a full outage, unless it is longer by at least
-			// the detection threshold.
-			if !slices.ContainsFunc(t.Gaps.List, func(full analysis.Outage) bool {
-				return o.Start < full.Start+full.Length && full.Start < o.Start+o.Length && o.Length < full.Length+k.Gaps.Threshold
-			}) {
-				all = append(all, outage{o, k.Kind})
+			if !metric.Explains(t.Gaps.List, o, k.Gaps.Threshold) {
+				all = append(all, outage{Outage: o, kind: k.Kind})
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b outage) int { return cmp.Compare(a.Start, b.Start) })
+	slices.SortStableFunc(all, byStart)
 	return all
 }
+
+func byStart(a, b outage) int { return cmp.Compare(a.Start, b.Start) }
 
 func (o outage) span() *span { return &span{float64(o.Start) / 1000, float64(o.Start+o.Length) / 1000} }
 
 func (o outage) describe(t *analysis.Summary) string {
 	s := fmt.Sprintf("%s outage of %s at %s", o.kind, plot.Time(o.Length), plot.Time(o.Start))
+	if o.shard != "" {
+		s += " on shard " + o.shard
+	}
 	if o.Censored {
 		s += ", whose full length was not observed"
 	}

@@ -296,7 +296,10 @@ func legend(cells []section.Cell) (notes []string) {
 	if note := accuracy(cells); note != "" {
 		notes = append(notes, note)
 	}
-	if has(func(c section.Cell, v view.Value) bool { return v.Censored && (v.Unit != metric.Ratio || c.Signed) }) {
+	if has(func(_ section.Cell, v view.Value) bool { return v.Unprobed() }) {
+		notes = append(notes, "≥ and ≤ mark bounds: a shard that was not probed may have been worse.")
+	}
+	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && (v.Unit != metric.Ratio || c.Signed) }) {
 		notes = append(notes, "≥ A lower bound: the measurement ended before the true value was reached.")
 	}
 	if has(func(c section.Cell, v view.Value) bool {
@@ -304,7 +307,7 @@ func legend(cells []section.Cell) (notes []string) {
 	}) {
 		notes = append(notes, "≥ The error rate is a lower bound: the log omits the requests that got no response.")
 	}
-	if has(func(c section.Cell, v view.Value) bool { return v.Censored && c.Complement && v.Estimate < 1 }) {
+	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && c.Complement && v.Estimate < 1 }) {
 		notes = append(notes, "≤ An upper bound: an outage had not ended when the measurement did.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
@@ -320,6 +323,9 @@ func legend(cells []section.Cell) (notes []string) {
 	}
 	return notes
 }
+
+// cutShort reports whether a value is a bound because its measurement ended.
+func cutShort(v view.Value) bool { return v.Censored && !v.Unprobed() }
 
 // oneLine removes control characters and line breaks from text that may come from outside.
 func oneLine(s string) string {

@@ -19,7 +19,7 @@ func (s *System) FractionOfTime(total metric.Metric) Value {
 		}
 		o := Observe(total, x, t, nil) // validity checks bound the error of the time, not of the fraction
 		fraction := x.ForComparison().Map(func(ms float64) float64 { return min(1, ms/period) })
-		o.Sample = metric.Sample{Value: fraction.CensoredIf(x.Censored), Base: period}
+		o.Sample = metric.Sample{Value: fraction.CensoredIf(x.Censored), Base: period, Unprobed: x.Unprobed}
 		all = append(all, o)
 		floors += min(x.Floor, period)
 		periods += period

@@ -73,6 +73,11 @@ func MedianOfSamples(unit metric.Unit, samples []metric.Sample, validity Validit
 // HasInterval reports whether there is a confidence interval.
 func (v Value) HasInterval() bool { return !math.IsNaN(v.Lo) && !math.IsNaN(v.Hi) }
 
+// Unprobed reports whether the value is only a bound because the probes did not cover every shard.
+func (v Value) Unprobed() bool {
+	return v.Censored && slices.ContainsFunc(v.Samples, func(s metric.Sample) bool { return s.Unprobed })
+}
+
 // Max is the largest sample, as a value of its own.
 func (v Value) Max() Value {
 	if len(v.Samples) > 0 {

@@ -1,0 +1,146 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
+)
+
+// trackLanes collects the lanes of [nodesTrack] from top to bottom.
+type trackLanes struct {
+	trial *analysis.Summary
+	end   analysis.MS
+	rows  []string
+	paths map[string]*strings.Builder // by CSS class
+}
+
+// A stripe is the part of a lane's height that a box covers, in units of the SVG.
+type stripe struct{ top, height float64 }
+
+var (
+	wholeLane        = stripe{1, 8}
+	roleStripe       = stripe{1, 5}
+	nodeOutageStripe = stripe{6, 3}
+)
+
+// box draws a period in the last lane.
+func (l *trackLanes) box(class string, from, to analysis.MS, s stripe) {
+	if to = min(to, l.end); !(to > from) {
+		return
+	}
+	if l.paths[class] == nil {
+		l.paths[class] = &strings.Builder{}
+	}
+	top := float64((len(l.rows)-1)*laneUnits) + s.top
+	width := formatCoord(float64(to - from))
+	fmt.Fprintf(l.paths[class], "M%s %gh%sv%gh-%sz", formatCoord(float64(from)), top, width, s.height, width)
+}
+
+func (l *trackLanes) outages(class string, list []analysis.Outage, s stripe) {
+	for _, o := range list {
+		l.box(class, o.Start, o.Start+o.Length, s)
+	}
+}
+
+// addService adds a lane for the full outages of the cluster or a shard.
+func (l *trackLanes) addService(name string, gaps *analysis.Outages) {
+	l.rows = append(l.rows, sanitize(name))
+	l.outages("out", gaps.List, wholeLane)
+	l.outages("unobserved", metric.Unobserved(gaps), wholeLane)
+}
+
+func (l *trackLanes) addNode(node string) {
+	l.rows = append(l.rows, sanitize(node))
+	for _, n := range l.trial.ByNode {
+		if n.Node == node {
+			l.outages("out", n.Gaps.List, nodeOutageStripe)
+		}
+	}
+	for _, n := range l.trial.Roles {
+		if n.Node != node {
+			continue
+		}
+		for _, r := range n.Spans {
+			l.box(roleClass[r.Role], r.From, r.To, roleStripe)
+		}
+		for _, r := range n.Cut {
+			l.box("cut", r.From, r.To, roleStripe)
+		}
+	}
+}
+
+func (l *trackLanes) addCluster() {
+	t := l.trial
+	if t.Gaps.Measured {
+		l.addService("cluster", &t.Gaps)
+	}
+	for _, node := range t.Facts.Nodes[:min(len(t.Facts.Nodes), maxRoleLanes)] {
+		l.addNode(node)
+	}
+}
+
+// addShards adds the nodes that belong to no shard, and then a lane for each shard above those of its nodes.
+func (l *trackLanes) addShards() {
+	t := l.trial
+	shown := nodesWithLanes(t)
+	var inShards []string
+	for i := range t.ByShard {
+		inShards = append(inShards, t.ByShard[i].Nodes...)
+	}
+	for _, node := range shown {
+		if !slices.Contains(inShards, node) {
+			l.addNode(node)
+		}
+	}
+	for i := range t.ByShard {
+		shard := &t.ByShard[i]
+		if shard.Gaps.Measured {
+			l.addService(shardLabel(t, shard), &shard.Gaps)
+			l.box("serves", 0, analysis.MS(t.Facts.Duration.Milliseconds()), wholeLane)
+			l.outages("one-kind", outagesOfOneKind(shard), wholeLane)
+		}
+		for _, node := range shard.Nodes {
+			if slices.Contains(shown, node) {
+				l.addNode(node)
+			}
+		}
+	}
+}
+
+// shardLabel tells the lane of a shard from that of a node with the same name.
+func shardLabel(t *analysis.Summary, shard *analysis.ShardOut) string {
+	if record.HasShardGroups(&t.Facts) {
+		return shard.Name
+	}
+	return "shard " + shard.Name
+}
+
+// outagesOfOneKind returns the outages of reads or of writes that a full outage does not explain.
+func outagesOfOneKind(shard *analysis.ShardOut) (all []analysis.Outage) {
+	for _, kind := range []*analysis.Outages{&shard.Writes, &shard.Reads} {
+		for _, o := range kind.List {
+			if !metric.Explains(shard.Gaps.List, o, kind.Threshold) {
+				all = append(all, o)
+			}
+		}
+	}
+	return all
+}
+
+// nodesWithLanes returns the nodes that get a lane. If there are too many, only those whose role changed do.
+func nodesWithLanes(t *analysis.Summary) []string {
+	if len(t.Facts.Nodes) <= maxRoleLanes {
+		return t.Facts.Nodes
+	}
+	var changed []string
+	for _, n := range t.Roles {
+		if len(n.Spans) > 1 || len(n.Cut) > 0 {
+			changed = append(changed, n.Node)
+		}
+	}
+	return changed[:min(len(changed), maxRoleLanes)]
+}

@@ -1,0 +1,41 @@
+package history
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/bench"
+	"nines/internal/shard"
+	"nines/results"
+)
+
+func TestExportNamesTheShardOfEachProbe(t *testing.T) {
+	h := new(History)
+	h.Facts.Nodes = []string{"n1"}
+	h.Samples = []bench.Sample{
+		{Due: 1, Sent: 1, Done: 2, Kind: bench.Read, Outcome: bench.OK, Class: bench.Probe, Key: shard.ProbeKey(0) | 1<<16},
+		{Due: 3, Sent: 3, Done: 4, Kind: bench.Read, Outcome: bench.OK, Class: bench.Main, Key: 7},
+	}
+	export := func() (text string, lastColumn []string) {
+		var b strings.Builder
+		if err := WriteCSV(&b, h); err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(b.String()) {
+			lastColumn = append(lastColumn, strings.TrimSpace(line[strings.LastIndex(line, ",")+1:]))
+		}
+		return b.String(), lastColumn
+	}
+	if _, last := export(); last[0] != "phase" {
+		t.Errorf("without shards, the last column is %q", last)
+	}
+	shard.Record(&h.Facts, &shard.Map{Shards: []results.Shard{{Name: "eu"}, {Name: "us"}}})
+	text, last := export()
+	if !slices.Equal(last, []string{"shard", "us", ""}) {
+		t.Errorf("the last column is %q", last)
+	}
+	if back := mustParse(t, text, Options{}); len(back.Samples) != 2 {
+		t.Errorf("%d operations were read back, want 2", len(back.Samples))
+	}
+}
