@@ -12,6 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
 	"nines/adapters/internal/sysfile"
+	"nines/adapters/internal/wire/sharded"
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
@@ -117,11 +118,12 @@ func (s *System) Install() string {
 
 func fileSystem(f *sysfile.File) System {
 	s := System{
-		Name: f.Name, About: f.Description,
-		Caps:     (serverCaps() | chaos.CanTransfer | chaos.CanRun) &^ f.Lacks(),
-		Settings: []Setting{{"binary", "", "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
-		Prepare:  func(settings map[string]string) (Prepared, error) { return prepareFile(f, settings) },
-		Program:  &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand()},
+		Name: f.Name, About: f.Description, Nodes: f.Size(),
+		Resizable: f.Size() > 0, // so that another size is refused, and not ignored
+		Caps:      (serverCaps() | chaos.CanTransfer | chaos.CanRun) &^ f.Lacks(),
+		Settings:  []Setting{{"binary", "", "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
+		Prepare:   func(settings map[string]string) (Prepared, error) { return prepareFile(f, settings) },
+		Program:   &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand()},
 		driver: driver{
 			file: f, remote: !f.IsMaelstrom(),
 			launch: func(l Launch) (server.Server, error) { return f.NewServer(l.Settings, l.Secret, nil) },
@@ -167,9 +169,16 @@ func prepareFile(f *sysfile.File, settings map[string]string) (Prepared, error) 
 		g.Txns = results.NotGuaranteed
 	}
 	declared.Convergence = cmp.Or(declared.Convergence, "none")
-	return Prepared{
+	p := Prepared{
 		Guarantees: g.WithDurability(results.DurableNever, false).With(declared),
 		OwnTiming:  !f.Uses("ElectionMS"),
 		Fits:       func(nodes int) error { return f.Validate(settings, nodes) },
-	}, nil
+	}
+	if shards := f.DeclaredShards(); shards != nil {
+		p.Guarantees.Partitioned = true
+		p.Guarantees.Replicated = false
+		p.Shards = func([]string) []results.Shard { return shards }
+		p.Owner = sharded.Owner
+	}
+	return p, nil
 }

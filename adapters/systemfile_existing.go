@@ -34,7 +34,7 @@ func withExistingFile(s System, f *sysfile.File) System {
 		}
 		p.Guarantees.Leaderless = !f.FindsLeader(site.Places()) // a trial then waits for no leader
 		p.Fits = func(nodes int) error { return checkEndpoints(set["endpoints"], nodes) }
-		return p, nil
+		return p, f.CheckEndpoints(site.Names())
 	}
 	return s
 }

@@ -205,6 +205,9 @@ func (f *File) ClientSettings() (names []string) {
 			texts = slices.AppendSeq(append(texts, r.Path, r.Body), maps.Values(r.Headers))
 		}
 	}
+	for _, s := range f.Shards {
+		texts = append(texts, s.Key.Text)
+	}
 	text := templateName(strings.Join(texts, " "))
 	for _, s := range f.Settings {
 		if c.Driver.IsSet() || regexp.MustCompile(`Settings(\.|\s+")`+templateName(s.Name)+`\b`).MatchString(text) { // a driver receives all settings

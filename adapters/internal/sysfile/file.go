@@ -38,6 +38,9 @@ type File struct {
 	Switchover *Check  // may be nil
 	Log        *Check  // reports the log position; may be nil
 
+	Shards  []Shard // nil unless the file declares them
+	Routers Nodes   // the nodes that serve the keys of all shards; nil if each shard serves its own
+
 	Client     Client
 	Guarantees map[string]Template // by field name, as in scenarios
 
@@ -86,7 +89,7 @@ type NodeFile struct {
 type Process struct {
 	Name      string
 	Command   Command
-	Bootstrap Command // additional arguments for the first start of the first node
+	Bootstrap Command // additional arguments for the first start of the first node, and of each shard's first node
 	Wrapper   Command // started instead, with the command as its further arguments
 	Env       map[string]Template
 	Nodes     Nodes

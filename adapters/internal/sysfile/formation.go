@@ -75,7 +75,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	s.formed.Store(true)
 	if s.file.Leader != nil {
 		w.BeginStep("leader")
-		if err := retry(ctx, 0, func(context.Context) error { _, err := s.currentLeaders(); return err }); err != nil {
+		if err := s.awaitLeaders(ctx, all); err != nil {
 			return nil, err
 		}
 	}

@@ -40,7 +40,7 @@ func (f *File) layout(v Values, w *host.World) (all []host.Process, err error) {
 		out.Name, out.Ports, out.Data, out.RestartOnFailure = p.Name, p.Ports, p.Data, p.Restart
 		errs = append(errs, err)
 		out.Wrapper, err = p.Wrapper.render(v)
-		if errs = append(errs, err); v.Index == 0 {
+		if errs = append(errs, err); v.Index == 0 || v.Shard.First == v.Node {
 			out.Bootstrap, err = p.Bootstrap.render(v)
 			errs = append(errs, err)
 		}

@@ -92,6 +92,18 @@ func (l *leaders) recordTimeout(node string, err error) {
 	}
 }
 
+// claimants returns how many nodes report themselves as a leader.
+func (l *leaders) claimants() (count int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for node, v := range l.views {
+		if v.leader == node {
+			count++
+		}
+	}
+	return count
+}
+
 func (l *leaders) viewOf(node string) view {
 	l.mu.Lock()
 	defer l.mu.Unlock()

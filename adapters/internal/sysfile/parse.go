@@ -110,13 +110,15 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		field{"user", func(n *yaml.Node) { f.Unprivileged = r.oneOf(n, "user", "root", "unprivileged") == "unprivileged" }},
 		field{"env", r.templates(&f.Env, "env", nodeFields())},
 		field{"files", func(n *yaml.Node) { r.files(f, n) }},
+		field{"client", func(n *yaml.Node) { r.client(&f.Client, n) }}, // must precede the shards and the checks
+		field{"shards", func(n *yaml.Node) { r.shards(f, n) }},         // must precede the processes
+		field{"routers", func(n *yaml.Node) { r.routers(f, n) }},
 		field{"init", func(n *yaml.Node) { r.items(n, func(n *yaml.Node) { f.Init = append(f.Init, r.initCommand(n)) }) }},
 		field{"processes", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) { f.Processes = append(f.Processes, r.process(f, n)) })
 		}},
 		field{"start", func(n *yaml.Node) { f.Sequential = r.oneOf(n, "start order", "parallel", "sequential") == "sequential" }},
 		field{"start_timeout", r.duration(&f.StartTimeout, time.Second, maxStartTimeout)},
-		field{"client", func(n *yaml.Node) { r.client(&f.Client, n) }}, // must precede the checks
 		field{"position", func(n *yaml.Node) { f.Log = r.position(f, n) }},
 		field{"leader", func(n *yaml.Node) { f.Leader = r.leader(f, n) }},
 		field{"health", func(n *yaml.Node) { f.Health = r.health(f, n) }},
@@ -137,6 +139,7 @@ func (r *reader) file(f *File, root *yaml.Node) {
 			r.Failf(root, "%s is missing: want a line such as %s", required[0], required[1])
 		}
 	}
+	r.checkShards(f, root)
 	if f.IsMaelstrom() && len(f.Processes) != 1 {
 		r.Failf(root, "processes: with the maelstrom protocol, want exactly one, which reads standard input")
 	}
@@ -271,7 +274,7 @@ func (r *reader) process(f *File, n *yaml.Node) (p Process) {
 		p.Name = base
 	}
 	p.Name = cmp.Or(p.Name, f.Name)
-	if p.Bootstrap.IsSet() && !p.Nodes.include(0, "n1") {
+	if p.Bootstrap.IsSet() && f.Shards == nil && !p.Nodes.include(0, "n1") {
 		r.Fail(p.Bootstrap.At.errorf("bootstrap applies only to n1, which does not run this process"))
 	}
 	return p

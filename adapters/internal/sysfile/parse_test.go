@@ -65,6 +65,28 @@ var mistakes = []struct{ name, text, at string }{
 	{"probes turned off", minimal + "probes: {rate: 0}\n", "4:16"},
 	{"a probe rate that is no number", minimal + "probes: {rate: NaN}\n", "4:16"},
 	{"a probe rate without its field", minimal + "probes: 5\n", "4:9"},
+	{"one shard", minimal + "shards: [{name: a, nodes: [n1]}]\n", "4:9"},
+	{"a shard without a name", withShard("nodes: [n3]"), "6:5"},
+	{"a repeated shard", withShard("name: a, nodes: [n3]"), "6:12"},
+	{"a shard that no fault can name", withShard("name: 'us east', nodes: [n3]"), "6:12"},
+	{"a shard named like a node", withShard("name: n3, nodes: [n3]"), "6:12"},
+	{"an unknown node in a shard", withShard("name: b, nodes: [db3]"), "6:23"},
+	{"a node twice in a shard", withShard("name: b, nodes: [n3, n3]"), "6:27"},
+	{"a node in two shards", withShard("name: b, nodes: [n2]"), "6:23"},
+	{"a node in no shard", withShard("name: b, nodes: [n4]"), "5:5"},
+	{"a shard that nothing serves", withShard("name: b"), "6:5"},
+	{"a leader without nodes", withShard("name: b") + "routers: all\nleader: {get: /}\n", "6:5"},
+	{"a key template without the key", withShard("name: b, nodes: n3, key: b"), "6:31"},
+	{"a key template with a part of the key", withShard("name: b, nodes: n3, key: 'b{{slice .Key 8}}'"), "6:31"},
+	{"text after the key", withShard("name: b, nodes: n3, key: '{{.Key}}{b}'"), "6:31"},
+	{"the key twice", withShard("name: b, nodes: n3, key: '{{.Key}}{{.Key}}'"), "6:31"},
+	{"text that ends a URL's path", withShard("name: b, nodes: n3, key: 'b?{{.Key}}'"), "6:31"},
+	{"the keys of another shard", withShard("name: b, nodes: n3, key: 'a/{{.Key}}'"), "6:5"},
+	{"keys that a router cannot tell apart", minimal + "shards: [{name: a}, {name: b}]\nrouters: all\n", "4:21"},
+	{"routers without shards", minimal + "routers: all\n", "4:10"},
+	{"a shard in a template without shards", minimal + "processes: ['db {{.Shard.Name}}']\n", "1:1"},
+	{"shards of a broker", "format: 1\nname: db\nclient: {protocol: amqp}\n" + twoShards, "5:3"},
+	{"shards and a route", "format: 1\nname: db\nclient: {protocol: etcd, options: {route: hosts}}\n" + twoShards, "5:3"},
 }
 
 // positioned matches the start of every line of an error.
@@ -216,6 +238,7 @@ func FuzzParse(f *testing.F) {
 		}
 	}
 	f.Add(fmt.Sprintf(fakeFile, "db"))
+	f.Add(minimal + twoShards + "routers: [n5]\nprocesses: ['db {{.Shard.First.Host}}']\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		file, err := Parse("db.yaml", []byte(text))
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/wire/sharded"
 	"nines/bench"
 )
 
@@ -36,6 +37,14 @@ func (s *Server) StatusTiming() (interval, timeout time.Duration) {
 
 // Status implements [server.Server]. A node can be up although its leader check fails.
 func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error) {
+	status, err := s.askStatus(ctx, at)
+	if c, ok := s.client.(*sharded.Client); ok {
+		c.Observe(at.Name, status)
+	}
+	return status, err
+}
+
+func (s *Server) askStatus(ctx context.Context, at host.Place) (bench.Status, error) {
 	n := s.nodes[at.Name]
 	if n == nil {
 		return bench.Status{}, fmt.Errorf("unknown node %q", at.Name)
@@ -119,6 +128,8 @@ func (s *Server) checkLeader(ctx context.Context, check *probe, n *node) (v view
 		v.err = fmt.Errorf("%s: address captured the ID %s, but nines does not know the IDs of an existing cluster's nodes", check, m[1])
 	} else if v.leader = nodeAt(m[1], n.values.Nodes); v.leader == "" {
 		v.err = fmt.Errorf("%s: address captured %q, which is not the name, ID or address of a node%s", check, m[1], excerpt(output))
+	} else if !slices.Contains(s.groupOf(n.place.Name), v.leader) {
+		return view{err: fmt.Errorf("%s: the leader is %s, which is not in this node's shard", check, v.leader)}
 	}
 	return v
 }

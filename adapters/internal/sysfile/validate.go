@@ -1,6 +1,7 @@
 package sysfile
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -9,23 +10,34 @@ import (
 	"strings"
 
 	"nines/adapters/internal/wire"
+	"nines/adapters/internal/wire/sharded"
 	"nines/bench"
 	"nines/results"
 )
 
 // UsualSize returns the number of nodes with which the file is validated when it is read: three, or as
 // many as it names.
-func (f *File) UsualSize() int {
-	size := 3
+func (f *File) UsualSize() int { return cmp.Or(f.Size(), max(3, f.highestProcessNode())) }
+
+func (f *File) highestProcessNode() (highest int) {
 	for _, p := range f.Processes {
-		for _, name := range p.Nodes {
-			if n, err := strconv.Atoi(strings.TrimPrefix(name, "n")); err == nil {
-				size = max(size, n)
-			}
+		highest = max(highest, highestNode(p.Nodes))
+	}
+	return highest
+}
+
+// highestNode returns the highest number among the names of nodes, or 0.
+func highestNode(names []string) (highest int) {
+	for _, name := range names {
+		if n, err := strconv.Atoi(strings.TrimPrefix(name, "n")); err == nil {
+			highest = max(highest, n)
 		}
 	}
-	return size
+	return highest
 }
+
+// nodeNamed returns the name of the node with this index.
+func nodeNamed(index int) string { return "n" + strconv.Itoa(index+1) }
 
 // Validate fills in every template for a made-up cluster of this size, and returns the mistakes that
 // this reveals. Settings that are not given have their defaults.
@@ -34,6 +46,9 @@ func (f *File) Validate(settings map[string]string, nodes int) error {
 		if strings.ContainsRune(value, 0) {
 			return fmt.Errorf("setting %s contains a NUL character", name)
 		}
+	}
+	if err := f.checkSize(nodes); err != nil {
+		return err
 	}
 	_, guarantees := f.Declared(settings)
 	_, client := f.Supports(settings)
@@ -142,8 +157,20 @@ func (f *File) ClientConfig(settings map[string]string, secret string) (wire.Con
 	return out, errors.Join(append(errs, err)...)
 }
 
-// newClient is [NewClient] with the position of the client section in its errors.
+// newClient returns the file's client, which divides the keys among the shards if the file declares any.
 func (f *File) newClient(c wire.Config) (wire.Client, error) {
+	if f.Shards == nil {
+		return f.protocolClient(c)
+	}
+	layout, err := f.shardLayout(c.Settings)
+	if err != nil {
+		return nil, err
+	}
+	return sharded.New(layout, func() (wire.Client, error) { return f.protocolClient(c) })
+}
+
+// protocolClient is [NewClient] with the position of the client section in its errors.
+func (f *File) protocolClient(c wire.Config) (wire.Client, error) {
 	client, err := NewClient(c)
 	if err != nil {
 		return nil, f.Client.At.errorf("client: %s", strings.ReplaceAll(err.Error(), "\n", "; "))

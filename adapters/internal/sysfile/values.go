@@ -3,6 +3,7 @@ package sysfile
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,12 +20,27 @@ type Node struct {
 	Dir   string
 }
 
+// ShardValues is a declared shard as templates see it. A node that is in no shard sees the zero value.
+type ShardValues struct {
+	Name         string
+	ID, Index    int // counted from 1 and from 0
+	First        Node
+	Nodes        []Node
+	Peers        []Node // its nodes other than the one whose template is filled in
+	Hosts, Names []string
+}
+
+// String returns the shard's name.
+func (s ShardValues) String() string { return s.Name }
+
 // Values is the data of a file's templates.
 type Values struct {
 	Node
 	Nodes        []Node
 	Peers        []Node // the other nodes
 	Hosts, Names []string
+	Shard        ShardValues
+	Shards       []ShardValues
 	Settings     map[string]string
 	Secret       string // the same on all nodes
 	FileDir      string // the directory of the system file
@@ -46,7 +62,10 @@ func requestFields() []string {
 	return []string{"Key", "Value", "Expected", "Prefix", "Settings", "Secret", "Vars"}
 }
 func nodeFields() []string {
-	return append([]string{"Name", "ID", "Index", "Host", "Dir", "Nodes", "Peers", "Hosts", "Names", "Config", "Option", "HeartbeatMS", "ElectionMS"}, clusterFields()...)
+	return append([]string{
+		"Name", "ID", "Index", "Host", "Dir", "Nodes", "Peers", "Hosts", "Names", "Shard", "Shards",
+		"Config", "Option", "HeartbeatMS", "ElectionMS",
+	}, clusterFields()...)
 }
 
 // Config returns the scenario's config field for the named process, by default the first.
@@ -93,6 +112,33 @@ func (f *File) nodeValues(cluster Values, places []host.Place, w *host.World) []
 				all[i].Peers = append(all[i].Peers, n)
 			}
 		}
+		all[i].Shards = f.shardValues(cluster.Nodes, self)
+		if own := f.shardOf(self.Name); own >= 0 {
+			all[i].Shard = all[i].Shards[own]
+		}
+	}
+	return all
+}
+
+// shardValues returns the declared shards as the templates of one node see them.
+func (f *File) shardValues(nodes []Node, self Node) (all []ShardValues) {
+	for i, s := range f.Shards {
+		v := ShardValues{Name: s.Name, ID: i + 1, Index: i}
+		for _, name := range s.Nodes {
+			at := slices.IndexFunc(nodes, func(n Node) bool { return n.Name == name })
+			if at < 0 { // the size of the cluster is checked elsewhere
+				continue
+			}
+			n := nodes[at]
+			v.First = cmp.Or(v.First, n)
+			v.Nodes = append(v.Nodes, n)
+			v.Hosts = append(v.Hosts, n.Host)
+			v.Names = append(v.Names, n.Name)
+			if n != self {
+				v.Peers = append(v.Peers, n)
+			}
+		}
+		all = append(all, v)
 	}
 	return all
 }
@@ -110,7 +156,7 @@ func (f *File) processName(name string) string {
 func (f *File) sampleValues(settings map[string]string, nodes int) []Values {
 	places := make([]host.Place, nodes)
 	for i := range places {
-		name := fmt.Sprint("n", i+1)
+		name := nodeNamed(i)
 		places[i] = host.Place{Name: name, Peer: fmt.Sprint("192.0.2.", i+1), Dir: sampleDir + name}
 	}
 	var w host.World

@@ -115,6 +115,13 @@ type VarsUser interface {
 	SetVars(vars map[string]string)
 }
 
+// A KeyNamer is a [Client] that can put text before each key that depends on the key. Other clients get that text as
+// a part of the prefix, so all keys of a session have the same.
+type KeyNamer interface {
+	// NameKeys is called before any other method. start returns the text before a key's prefix.
+	NameKeys(start func(key uint64) string)
+}
+
 // A Client accesses the nodes of one cluster. It is safe for concurrent use.
 //
 // It may also implement the optional methods of the built-in servers: Open ([server.Opener], called

@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/results"
@@ -67,7 +66,7 @@ func Plan(s *scenario.Scenario) []Trial {
 
 // NodesOf returns the number of nodes of a system in the scenario.
 func NodesOf(s *scenario.Scenario, y scenario.System) int {
-	if sys, err := adapters.Lookup(y.Name); err == nil {
+	if sys, err := SystemOf(y); err == nil {
 		return s.SizeOf(&scenario.SystemEntry{Nodes: sys.Nodes, Resizable: sys.Resizable})
 	}
 	return s.Nodes

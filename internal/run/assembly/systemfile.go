@@ -71,6 +71,9 @@ func CheckOperations(s *adapters.System, settings map[string]string, w *workload
 		}
 	}
 	err := fmt.Errorf("its client does not support %s, which the workload %s needs", humanize.All(lacks), w.Name)
+	if p, bad := s.Prepare(s.Effective(settings)); bad == nil && p.Shards != nil && w.Txns() {
+		err = fmt.Errorf("its client does not support %s across shards, which the workload %s needs", humanize.All(lacks), w.Name)
+	}
 	switch {
 	case slices.Contains(possible, w.Name):
 		return fmt.Errorf("%w: set workload.cas to 0", err)

@@ -75,7 +75,7 @@ func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 			}
 			defer release()
 		}
-		r, err := to.Do(ctx, Table{clientTable, keys, c.replicaReads}, op)
+		r, err := to.Do(ctx, Table{clientTable, keys, c.replicaReads, c.keyStart}, op)
 		if errors.Is(err, reconnect.ErrReadOnly) {
 			c.distrust(n)
 		}

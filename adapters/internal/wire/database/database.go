@@ -94,10 +94,12 @@ type Table struct {
 	Prefix string // the prefix of every key
 	// ReplicaReads lets any node serve a [bench.Read]. Transactions always need the primary.
 	ReplicaReads bool
+
+	keyStart func(key uint64) string // nil unless a system file declares shards
 }
 
 // Key returns the primary key of a key's row.
-func (t Table) Key(key uint64) string { return fmt.Sprintf("%s%016x", t.Prefix, key) }
+func (t Table) Key(key uint64) string { return fmt.Sprintf("%s%s%016x", t.start(key), t.Prefix, key) }
 
 // tableOf returns the name of the table for a key prefix in an existing cluster.
 func tableOf(prefix string) string {

@@ -121,7 +121,7 @@ func (s *Existing) Dial(_ context.Context, at host.Place, keys string, _ uint64)
 	if err != nil {
 		return nil, err
 	}
-	t := Table{tableOf(keys), keys, s.ReplicaReads}
+	t := Table{tableOf(keys), keys, s.ReplicaReads, s.keyStart}
 	return session(func(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		r, err := s.do(ctx, n, p.requests, t, op)
 		if errors.Is(err, reconnect.ErrReadOnly) {

@@ -17,6 +17,7 @@ type nodes struct {
 	open     Opener
 	poolSize int
 	reigns   route.Reigns
+	keyStart func(key uint64) string // see [Table]
 
 	mu     sync.Mutex
 	byName map[string]*node // nil once closed
@@ -164,10 +165,11 @@ func (s *nodes) scan(ctx context.Context, at host.Place, t Table, visit func(key
 	return p.requests.Rows(ctx, t.Name, Digests(t.Prefix, visit))
 }
 
-// Digests returns a visitor of rows that passes on a digest of each row whose key has the prefix.
+// Digests returns a visitor of rows that passes on a digest of each row whose key has the prefix, which
+// may follow the text of a shard.
 func Digests(prefix string, visit func(key string, value []byte)) func(string, Row) bool {
 	return func(key string, r Row) bool {
-		if strings.HasPrefix(key, prefix) {
+		if strings.Contains(key, prefix) {
 			visit(key, fmt.Appendf(r.Data, " %d", r.ID))
 		}
 		return true

@@ -18,12 +18,13 @@ const digits = 16
 // A codec writes keys and values as strings, because many JSON libraries round 64-bit integers. It has no
 // state, so load agents agree on it.
 type codec struct {
-	prefix []byte // the key prefix as a JSON string, without the closing quote
+	prefix []byte                  // the key prefix as a JSON string, without its quotes
+	start  func(key uint64) string // the text before the prefix, which needs no escaping; may be nil
 }
 
-func newCodec(keys string) codec {
+func newCodec(keys string, start func(key uint64) string) codec {
 	quoted, _ := json.Marshal(keys) // marshaling a string cannot fail
-	return codec{quoted[:len(quoted)-1]}
+	return codec{quoted[1 : len(quoted)-1], start}
 }
 
 func appendHex(b []byte, n uint64) []byte {
@@ -34,6 +35,10 @@ func appendHex(b []byte, n uint64) []byte {
 
 // AppendKey implements [jsonlines.Codec].
 func (c codec) AppendKey(b []byte, key uint64) []byte {
+	b = append(b, '"')
+	if c.start != nil {
+		b = append(b, c.start(key)...)
+	}
 	return append(appendHex(append(b, c.prefix...), key), '"')
 }
 
@@ -61,6 +66,9 @@ func (codec) ParseValue(value json.RawMessage) (uint64, error) {
 	}
 	return 0, fmt.Errorf("responded with the value %s, which nines did not write: want the string that was written, unchanged", jsonlines.Excerpt(value))
 }
+
+// NameKeys implements wire.KeyNamer.
+func (c *Client) NameKeys(start func(key uint64) string) { c.keyStart = start }
 
 // WireNames returns how keys and values are written.
 func (*Client) WireNames(keys string) *bench.WireNames { return &bench.WireNames{KeyPrefix: keys} }

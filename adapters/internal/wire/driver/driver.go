@@ -28,8 +28,9 @@ type Client struct {
 	ctx      context.Context // canceled by Close
 	cancel   context.CancelFunc
 	monitors sync.WaitGroup
-	cleaning atomic.Bool // cleanup has begun, so hang detection must write no more keys
-	stored   keySet      // the keys to delete from an existing cluster
+	cleaning atomic.Bool             // cleanup has begun, so hang detection must write no more keys
+	stored   keySet                  // the keys to delete from an existing cluster
+	keyStart func(key uint64) string // nil unless the file declares shards
 
 	// For the workload messages:
 	messages  bool

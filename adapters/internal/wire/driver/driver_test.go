@@ -157,7 +157,7 @@ func TestInitDescribesTheCluster(t *testing.T) {
 
 // Probe keys start at 2^62, where a float64 cannot distinguish adjacent integers.
 func TestKeysAndValuesAreStrings(t *testing.T) {
-	c := newCodec(`a"b/`)
+	c := newCodec(`a"b/`, nil)
 	var key string
 	if err := json.Unmarshal(c.AppendKey(nil, 1<<62+1), &key); err != nil || key != `a"b/4000000000000001` {
 		t.Errorf("key %q, %v", key, err)
@@ -168,5 +168,12 @@ func TestKeysAndValuesAreStrings(t *testing.T) {
 	}
 	if id, err := c.ParseValue([]byte(`"b'0000000000000001'"`)); err == nil {
 		t.Errorf("a changed value is parsed as %d", id)
+	}
+}
+
+func TestKeysOfShards(t *testing.T) {
+	c := newCodec("nines/X/", func(key uint64) string { return []string{"{a}", "{b}"}[key%2] })
+	if got, want := string(c.AppendKey(nil, 11)), `"{b}nines/X/000000000000000b"`; got != want {
+		t.Errorf("key %s, want %s", got, want)
 	}
 }

@@ -26,6 +26,7 @@ type process struct {
 	initialized chan struct{} // closed when init has succeeded or the driver has failed
 	supports    []string      // the optional requests that init_ok has listed
 	keys        atomic.Pointer[string]
+	keyStart    func(key uint64) string
 	// reads and writes are tracked separately, because a driver may hang in only one of them.
 	reads, writes silence
 	receiving     bool // a receive has been sent whose receipt has not been taken; guarded by Client.mu
@@ -38,6 +39,7 @@ type process struct {
 // start starts a driver and sends it init. Errors are reported through calls.
 func (c *Client) start(node string, init []byte, calls *jsonlines.Calls) *process {
 	p := &process{node: node, calls: calls, pipe: jsonlines.NewPipe(), initialized: make(chan struct{}), receipts: make(chan receipt, 1)}
+	p.keyStart = c.keyStart
 	p.stderr.Log = io.Discard
 	var ctx context.Context
 	ctx, p.cancel = context.WithCancel(context.Background())
@@ -164,7 +166,7 @@ func (p *process) prefix() string {
 }
 
 func (p *process) session(keys string, id uint64) *jsonlines.Session {
-	return &jsonlines.Session{Peer: p, Codec: newCodec(keys), Src: "c" + strconv.FormatUint(id, 10), Dest: dest}
+	return &jsonlines.Session{Peer: p, Codec: newCodec(keys, p.keyStart), Src: "c" + strconv.FormatUint(id, 10), Dest: dest}
 }
 
 // Call implements [jsonlines.Peer].

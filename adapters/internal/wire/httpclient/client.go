@@ -31,6 +31,7 @@ type Client struct {
 	authorization            string
 	limiter                  reconnect.Limiter
 	vars                     atomic.Pointer[map[string]string]
+	keyStart                 func(key uint64) string // nil unless the file declares shards
 
 	mu      sync.Mutex
 	pools   map[string]*httppool.Pool  // by node address; redirects may lead only to these addresses
@@ -52,7 +53,7 @@ func New(c wire.Config) (_ *Client, err error) {
 		if err != nil {
 			return nil, err
 		}
-		h.addNodes(site.Places())
+		h.AllowRedirects(site.Places())
 	}
 	return h, nil
 }
@@ -96,8 +97,8 @@ func (c *Client) scheme() (name string, port int) {
 	return "http", 80
 }
 
-// addNodes makes the nodes known as targets of redirects.
-func (c *Client) addNodes(nodes []host.Place) {
+// AllowRedirects makes the nodes known as targets of redirects.
+func (c *Client) AllowRedirects(nodes []host.Place) {
 	for _, at := range nodes {
 		c.route(at)
 	}
@@ -125,7 +126,7 @@ func (c *Client) Supports(kind bench.Kind) bool {
 
 // Setup implements [wire.Client]. It creates nothing.
 func (c *Client) Setup(_ context.Context, nodes []host.Place) error {
-	c.addNodes(nodes)
+	c.AllowRedirects(nodes)
 	return nil
 }
 

@@ -79,7 +79,7 @@ func open(t *testing.T, cfg wire.Config, nodes ...host.Place) (*Client, func(ben
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	c.addNodes(nodes)
+	c.AllowRedirects(nodes)
 	s, _ := c.Dial(t.Context(), nodes[0], testKeys, 1)
 	return c, func(op bench.Op) (uint64, error) {
 		r, err := s.Do(t.Context(), &op)

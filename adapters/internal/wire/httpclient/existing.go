@@ -51,7 +51,7 @@ func (c *Client) Clean(ctx context.Context, at host.Place, keys string) (left []
 	if err == nil {
 		var found uint64
 		if found, err = s.read(ctx, last); err == nil && found != bench.IdleValue {
-			return []string{keyName(s.prefix, last)}, errors.New("the delete request succeeded, but the key still exists")
+			return []string{keyName(s.prefixOf(last), last)}, errors.New("the delete request succeeded, but the key still exists")
 		}
 	}
 	if err != nil {

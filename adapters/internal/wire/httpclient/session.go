@@ -88,8 +88,9 @@ var (
 
 // exchange sends the request for an operation, and returns the response if it means success.
 func (s *session) exchange(ctx context.Context, q *request, op *bench.Op) (*response, error) {
+	prefix := s.prefixOf(op.Key)
 	m, err := q.render(wire.Operation{
-		Prefix: s.prefix, Key: keyName(s.prefix, op.Key), Value: encodeValue(op.Arg, op.Size), Expected: encodeValue(op.Expect, op.Size),
+		Prefix: prefix, Key: keyName(prefix, op.Key), Value: encodeValue(op.Arg, op.Size), Expected: encodeValue(op.Expect, op.Size),
 		Settings: s.client.config.Settings, Secret: s.client.config.Secret, Vars: *s.client.vars.Load(),
 	})
 	if err != nil {

@@ -23,6 +23,17 @@ func (*Client) KeyPrefix(keys string) string {
 	}, keys)
 }
 
+// NameKeys implements [wire.KeyNamer].
+func (c *Client) NameKeys(start func(key uint64) string) { c.keyStart = start }
+
+// prefixOf returns the text before the digits of a key.
+func (s *session) prefixOf(key uint64) string {
+	if s.client.keyStart == nil {
+		return s.prefix
+	}
+	return s.client.keyStart(key) + s.prefix
+}
+
 func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", prefix, key) }
 
 // encodeValue returns the text of a value, such as v17xxxxx, or "" for an absent key. The leading letter

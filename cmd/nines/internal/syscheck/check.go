@@ -13,6 +13,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
+	"nines/internal/shard"
 )
 
 // A Check tests one system.
@@ -83,9 +84,12 @@ func (c *Check) Run(ctx context.Context) (err error) {
 		name string
 		run  func(context.Context) (string, error)
 	}{
-		{"start", c.start}, {"leader", c.leader}, {"write", c.write}, {"read", c.read}, {"cas", c.cas}, {"txn", c.txn},
-		{"delete", c.delete}, {"crash", c.crash}, {"restart", c.restart}, {"data", c.data},
+		{"start", c.start}, {"shards", c.shards}, {"leader", c.leader}, {"write", c.write}, {"read", c.read},
+		{"cas", c.cas}, {"txn", c.txn}, {"delete", c.delete}, {"crash", c.crash}, {"restart", c.restart}, {"data", c.data},
 	} {
+		if step.name == "shards" && shard.MapOf(c.cluster) == nil {
+			continue
+		}
 		fmt.Fprintf(c.Out, "%-9s", step.name)
 		detail, err := step.run(ctx)
 		var n *note

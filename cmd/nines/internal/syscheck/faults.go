@@ -18,7 +18,18 @@ func (c *Check) leader(ctx context.Context) (string, error) {
 	if !c.Leader {
 		return "", skipped("the system has no leader")
 	}
-	return c.awaitLeader(ctx, c.cluster.Nodes())
+	var leaders []string
+	for _, group := range c.groups() {
+		leader, err := c.awaitLeader(ctx, group.Nodes)
+		if err != nil {
+			return "", err
+		}
+		if group.Name != "" {
+			leader += " of " + group.Name
+		}
+		leaders = append(leaders, leader)
+	}
+	return humanize.All(leaders), nil
 }
 
 // awaitLeader waits until exactly one of the nodes reports itself as the leader.
@@ -41,7 +52,8 @@ func (c *Check) awaitLeader(ctx context.Context, nodes []string) (leader string,
 	return leader, err
 }
 
-// crash kills the leader, or else the node that accepted the last write, and waits for a failover.
+// crash kills the leader, or else the node that accepted the last write, and waits for a failover. In a
+// sharded system, it kills a node of the first shard.
 func (c *Check) crash(ctx context.Context) (_ string, err error) {
 	crasher, ok := c.cluster.(chaos.Crasher)
 	if d, declares := c.cluster.(chaos.Declarer); !ok || declares && d.Caps()&chaos.CanCrash == 0 {
@@ -51,18 +63,22 @@ func (c *Check) crash(ctx context.Context) (_ string, err error) {
 	if c.writes, c.reads, err = c.awaitService(ctx, c.responseTime(), c.cluster.Nodes(), asBefore(c.writes), asBefore(c.reads)); err != nil {
 		return "", fmt.Errorf("before the crash: %w", err)
 	}
+	group := c.groups()[0].Nodes
 	if c.victim = c.writer; c.Leader {
-		if c.victim, err = c.awaitLeader(ctx, c.cluster.Nodes()); err != nil {
+		if c.victim, err = c.awaitLeader(ctx, group); err != nil {
 			return "", err
 		}
+	} else if !slices.Contains(group, c.victim) {
+		c.victim = group[0]
 	}
 	began := time.Now()
 	if err := crasher.Crash(c.victim); err != nil {
 		return "", &nodeError{c.victim, err}
 	}
 	detail := "killed " + c.victim
-	others := slices.DeleteFunc(slices.Clone(c.cluster.Nodes()), func(node string) bool { return node == c.victim })
-	if len(others) < 2 { // no majority remains
+	others := without(c.cluster.Nodes(), c.victim)
+	peers := without(group, c.victim)
+	if len(peers) < 2 { // no majority remains
 		return detail, nil
 	}
 	attempt := 0
@@ -71,7 +87,7 @@ func (c *Check) crash(ctx context.Context) (_ string, err error) {
 	}
 	detail += fmt.Sprintf("; %s accepted a write after %s", c.writer, humanize.Took(time.Since(began)))
 	if c.Leader {
-		leader, err := c.awaitLeader(ctx, others)
+		leader, err := c.awaitLeader(ctx, peers)
 		if err != nil {
 			return "", fmt.Errorf("%s, but: %w", detail, err)
 		}
@@ -113,7 +129,8 @@ func (c *Check) restart(ctx context.Context) (string, error) {
 	}
 }
 
-// ready returns nil if all nodes are up and agree on the leader, and the system's own ready check passes.
+// ready returns nil if all nodes are up, the crashed node agrees with its peers on the leader, and the
+// system's own ready check passes.
 func (c *Check) ready() error {
 	if r, ok := c.cluster.(interface{ Ready() error }); ok {
 		err := r.Ready()
@@ -132,7 +149,7 @@ func (c *Check) ready() error {
 		switch s := in.Status(node); {
 		case !s.Up:
 			return &nodeError{node, errors.New("its health check does not pass")}
-		case !c.Leader:
+		case !c.Leader, !slices.Contains(c.groups()[0].Nodes, node):
 		case leader == "":
 			return &nodeError{c.victim, errors.New("its leader check finds no leader")}
 		case s.Leader != leader:

@@ -43,14 +43,18 @@ func (c *Check) next() uint64 {
 	return c.values
 }
 
-// put writes a new key through a node, and remembers it if the write is acknowledged.
+// put writes a new key of each shard through a node, and remembers those whose write is acknowledged.
 func (c *Check) put(ctx context.Context, node string) error {
-	key, value := c.next(), c.next()
-	_, err := c.do(ctx, c.cluster, node, bench.Op{Kind: bench.Write, Key: key, Arg: value})
-	if err == nil {
-		c.written[key], c.writer, c.lastKey = value, node, key
+	for _, key := range c.nextKeys() {
+		value := c.next()
+		if _, err := c.do(ctx, c.cluster, node, bench.Op{Kind: bench.Write, Key: key, Arg: value}); err != nil {
+			return err
+		}
+		c.written[key] = value
+		c.lastKey = key
 	}
-	return err
+	c.writer = node
+	return nil
 }
 
 func (c *Check) write(ctx context.Context) (_ string, err error) {
