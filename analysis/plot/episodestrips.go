@@ -99,7 +99,7 @@ func (p *panel) fill() {
 	}
 	for _, n := range t.ByNode {
 		if n.Gaps.Measured {
-			p.lanes = append(p.lanes, outageLane{sanitize(n.Node), false, n.Gaps.List})
+			p.lanes = append(p.lanes, outageLane{sanitize(n.Node), false, ownOutages(t, &n)})
 		}
 	}
 }

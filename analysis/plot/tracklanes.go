@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,7 +58,7 @@ func (l *trackLanes) addNode(node string) {
 	l.rows = append(l.rows, sanitize(node))
 	for _, n := range l.trial.ByNode {
 		if n.Node == node {
-			l.outages("out", n.Gaps.List, nodeOutageStripe)
+			l.outages("out", ownOutages(l.trial, &n), nodeOutageStripe)
 		}
 	}
 	for _, n := range l.trial.Roles {
@@ -100,8 +101,9 @@ func (l *trackLanes) addShards() {
 		shard := &t.ByShard[i]
 		if shard.Gaps.Measured {
 			l.addService(shardLabel(t, shard), &shard.Gaps)
-			l.box("serves", 0, analysis.MS(t.Facts.Duration.Milliseconds()), wholeLane)
-			l.outages("one-kind", outagesOfOneKind(shard), wholeLane)
+			oneKind := outagesOfOneKind(shard)
+			l.outages("one-kind", oneKind, wholeLane)
+			l.servesExcept(slices.Concat(shard.Gaps.List, metric.Unobserved(&shard.Gaps), oneKind))
 		}
 		for _, node := range shard.Nodes {
 			if slices.Contains(shown, node) {
@@ -109,6 +111,29 @@ func (l *trackLanes) addShards() {
 			}
 		}
 	}
+}
+
+// servesExcept fills the last lane outside some periods.
+func (l *trackLanes) servesExcept(periods []analysis.Outage) {
+	slices.SortFunc(periods, func(a, b analysis.Outage) int { return cmp.Compare(a.Start, b.Start) })
+	var from analysis.MS
+	for _, o := range periods {
+		l.box("serves", from, o.Start, wholeLane)
+		from = max(from, o.Start+o.Length)
+	}
+	l.box("serves", from, analysis.MS(l.trial.Facts.Duration.Milliseconds()), wholeLane)
+}
+
+// ownOutages returns the outages to draw for a node. If each node is a shard, they include those of the shards that
+// its clients needed, which have lanes of their own.
+func ownOutages(t *analysis.Summary, n *analysis.NodeOut) []analysis.Outage {
+	if record.HasShardGroups(&t.Facts) {
+		return n.Gaps.List
+	}
+	return slices.DeleteFunc(slices.Clone(n.Gaps.List), func(o analysis.Outage) bool {
+		explains := func(shard analysis.ShardOut) bool { return metric.Explains(shard.Gaps.List, o, n.Gaps.Threshold) }
+		return slices.ContainsFunc(t.ByShard, explains)
+	})
 }
 
 // shardLabel tells the lane of a shard from that of a node with the same name.
