@@ -78,7 +78,7 @@ func (c *Check) crash(ctx context.Context) (_ string, err error) {
 	detail := "killed " + c.victim
 	others := without(c.cluster.Nodes(), c.victim)
 	peers := without(group, c.victim)
-	if len(peers) < 2 { // no majority remains
+	if len(others) < 2 || len(peers) == 0 { // no majority remains, or no replica
 		return detail, nil
 	}
 	attempt := 0
