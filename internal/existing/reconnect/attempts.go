@@ -63,7 +63,7 @@ func (m *Monitor) probeLoop(n *node) {
 			}
 			current := m.attempted(n, a, err, errors.Is(attemptCtx.Err(), context.Canceled))
 			switch readOnly := errors.Is(err, ErrReadOnly); {
-			case conn == nil, !current:
+			case conn == nil, !current, m.routed:
 			case err != nil && !readOnly:
 				m.release(n, conn, err)
 			case m.isFailing(n) && sleep.For(ctx, grace):

@@ -41,6 +41,8 @@ type Monitor struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	tasks  sync.WaitGroup
+	// routed means that the client has connections to each shard's leader. It replaces them by itself.
+	routed bool
 	// sharedLimit is how many requests of one kind all shards together can have in flight to a node, or 0.
 	sharedLimit int
 

@@ -22,7 +22,7 @@ func (m *Monitor) followShards() {
 	for range current.Shards {
 		m.shards = append(m.shards, new(shardState))
 	}
-	if current.Routed && len(m.nodes) > 1 { // each shard has connections of its own
+	if m.routed = current.Routed && len(m.nodes) > 1; m.routed {
 		return
 	}
 	for _, n := range m.nodes {
@@ -100,8 +100,8 @@ func (s *shardedSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, err
 // clientFor returns the session of the node whose connections a request to a shard uses.
 func (s *shardedSession) clientFor(ctx context.Context, owner int) (c bench.Client, err error) {
 	m, n := s.monitor, s.home
-	if current := m.ShardMap(); current.Routed && len(m.nodes) > 1 {
-		n = m.leaderOf(current, owner)
+	if m.routed {
+		n = m.leaderOf(owner)
 	}
 	switch c = s.byNode[n]; {
 	case c != nil:
@@ -117,13 +117,13 @@ func (s *shardedSession) clientFor(ctx context.Context, owner int) (c bench.Clie
 }
 
 // leaderOf returns the node that has lately reported itself as the leader of a shard, or nil.
-func (m *Monitor) leaderOf(current *shard.Map, owner int) (leader *node) {
+func (m *Monitor) leaderOf(owner int) (leader *node) {
 	in, ok := m.Cluster.(bench.Inspector)
 	if !ok || owner < 0 {
 		return nil
 	}
 	var term uint64
-	for _, name := range current.Shards[owner].Nodes {
+	for _, name := range m.ShardMap().Shards[owner].Nodes {
 		if s := in.Status(name); s.Up && s.Leader == name && s.Term >= term {
 			leader = m.node(name)
 			term = s.Term

@@ -41,7 +41,7 @@ func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
 		return v, x.shared()
 	}
 	v = footprint.Volume{
-		Cost: x.Adapter.Footprint, Rate: probes + x.Facts().Rate*(1-s.Workload.Reads), Keys: uint64(len(x.Nodes)), ValueSize: int(s.Workload.ValueSize),
+		Cost: x.Adapter.Footprint, Rate: probes + x.Facts().Rate*(1-s.Workload.Reads), Keys: uint64(len(x.Nodes) * max(1, len(x.Shards()))), ValueSize: int(s.Workload.ValueSize),
 	}
 	v.Keys++ // the key that checks the permission to write
 	if s.Probes.Once {

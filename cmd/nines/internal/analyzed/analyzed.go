@@ -7,11 +7,22 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench"
 	"nines/internal/outage"
 )
 
-// Outages returns, for each shard, the outages of all probes together, followed by those of each kind of operation.
-func Outages(s *analysis.Summary) [][]outage.Series {
+// Outages returns the outages of all probes together, followed by those of each kind of operation. It does so for
+// each shard, or once if the facts list none.
+func Outages(s *analysis.Summary) (shards [][]outage.Series) {
+	if len(s.Facts.Shards) > 0 {
+		for i := range s.ByShard {
+			o := &s.ByShard[i]
+			shards = append(shards, []outage.Series{
+				series("", &o.Gaps), series(bench.Read.String(), &o.Reads), series(bench.Write.String(), &o.Writes),
+			})
+		}
+		return shards
+	}
 	all := []outage.Series{series("", &s.Gaps)}
 	for i := range s.ByKind {
 		all = append(all, series(s.ByKind[i].Kind, &s.ByKind[i].Gaps))

@@ -13,7 +13,6 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
-	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -46,8 +45,7 @@ func Discover(ctx context.Context, client any, given string) string {
 
 var urlScheme = regexp.MustCompile(`[a-z]+://`)
 
-// withAddress replaces the host and the port in a URL, which may be empty. It leaves the rest as it is written, so that
-// a password in it is still recognized as a secret.
+// withAddress replaces the host and the port in a URL, which may be empty. It leaves the rest as it is written.
 func withAddress(url, address string) string {
 	scheme, rest, ok := strings.Cut(url, "://")
 	if !ok {
@@ -58,8 +56,8 @@ func withAddress(url, address string) string {
 	return scheme + "://" + user + address + rest[end:]
 }
 
-// DescribeShards returns the lines that say which shards and nodes a cluster has.
-func DescribeShards(shards []results.Shard, nodes []host.Place) []string {
+// DescribeShards says which shards and nodes a cluster has. The lines after the first are indented.
+func DescribeShards(shards []results.Shard, nodes []host.Place) string {
 	address := make(map[string]string)
 	for _, at := range nodes {
 		address[at.Name] = at.Client
@@ -77,20 +75,9 @@ func DescribeShards(shards []results.Shard, nodes []host.Place) []string {
 	}
 	found := "found " + humanize.Count(len(shards), "shard")
 	if len(lines) == 0 {
-		return []string{found + ": " + strings.Join(names, ", ")}
+		return found + ": " + strings.Join(names, ", ")
 	}
-	return append([]string{found + " on " + humanize.Count(len(nodes), "node") + ":"}, lines...)
-}
-
-// PartialView returns why probes for the given shards do not cover a cluster, or "". m is its latest map, if any.
-func PartialView(m *shard.Map, probed []results.Shard) string {
-	switch {
-	case m == nil:
-		return ""
-	case m.PartialView == "" && len(m.Shards) > len(probed):
-		return fmt.Sprintf("the target has %s, which were not known when the probes began: start while it responds", humanize.Count(len(m.Shards), "shard"))
-	}
-	return m.PartialView
+	return found + " on " + humanize.Count(len(nodes), "node") + ":\n" + strings.Join(lines, "\n")
 }
 
 // AwaitStatus waits for at most [GlanceTime] until a node has responded to a status request. A sharded cluster then
@@ -105,9 +92,4 @@ func (t *Target) AwaitStatus(ctx context.Context) {
 	up := func(node string) bool { return in.Status(node).Up }
 	for !slices.ContainsFunc(t.Cluster.Nodes(), up) && sleep.For(ctx, retryInterval/10) {
 	}
-}
-
-// DescribePartialView returns the warning about a cluster whose shards are not all probed.
-func DescribePartialView(why string) string {
-	return "warning: not every shard is probed, so outages may be missed and no threshold on downtime can pass: " + why
 }

@@ -3,6 +3,7 @@ package prober
 import (
 	"context"
 	"slices"
+	"time"
 
 	"nines/bench"
 	"nines/results"
@@ -22,6 +23,9 @@ func Observe(ctx context.Context, c Config) *Observer {
 	p.incidents, _ = c.Cluster.(incidentSource)
 	return &Observer{p, p.startReporting(ctx)}
 }
+
+// Event is like [Prober.Event].
+func (o *Observer) Event(at time.Time, e bench.Event) { o.prober.Event(at, e) }
 
 // Dialer returns the dialer for the probes to a node.
 func (o *Observer) Dialer(node int) bench.Dialer {

@@ -60,6 +60,8 @@ type Config struct {
 	OnBegin, OnOutage func(Outage)
 	OnNotice          func(Notice)
 	OnSuspension      func(results.Away)
+	// OnPartialView, if not nil, is called once, when it turns out that the probes do not cover every shard.
+	OnPartialView func(warning string)
 	// OnResult, if not nil, is called with the error of each probe, or nil. These calls may overlap.
 	OnResult func(node int, kind bench.Kind, err error)
 }
@@ -103,6 +105,7 @@ type Prober struct {
 	monitor   *reconnect.Monitor
 	tally     reconnect.Tally
 	incidents incidentSource // nil if the connections are not monitored
+	warned    bool           // OnPartialView has been called
 	taken     int            // how many ended incidents were passed to the tracker
 }
 
@@ -230,6 +233,7 @@ func (p *Prober) routedByStatus() bool {
 }
 
 func (p *Prober) report(final bool) {
+	p.warnOfPartialView()
 	if p.incidents != nil {
 		ongoing := p.incidents.Ongoing() // read before the ended incidents, so that one that ends in between is not missed
 		ended := p.incidents.Incidents(p.taken)

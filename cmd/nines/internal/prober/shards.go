@@ -113,6 +113,18 @@ func (t *tracker) ongoingIn(sh *shardState, now time.Duration) (outages []Outage
 	return outages
 }
 
+// warnOfPartialView calls Config.OnPartialView if that is due.
+func (p *Prober) warnOfPartialView() {
+	if p.warned || p.OnPartialView == nil {
+		return
+	}
+	probed := results.Facts{Shards: p.Shards}
+	shard.RecordLater(&probed, shard.MapOf(p.Cluster))
+	if p.warned = probed.PartialView != ""; p.warned {
+		p.OnPartialView("warning: not every shard is probed, so outages may be missed, and no threshold on downtime can pass: " + probed.PartialView)
+	}
+}
+
 // ByShard divides outages by their shard, and keeps their order.
 func ByShard(all []Outage) (shards [][]Outage) {
 	for _, o := range all {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"nines/bench"
 	"nines/internal/existing/reconnect"
 	"nines/internal/outage"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -36,6 +38,7 @@ type incident struct {
 	shape shape
 	node  string     // empty for all nodes
 	kind  bench.Kind // 0 for reads and writes
+	shard string     // empty for all shards
 
 	// From the end of an outage, or from the start of a slowdown, requests take extra longer for a while.
 	// With a backlog, that falls to 0 over the time.
@@ -69,8 +72,9 @@ func (i *incident) delay(arrived, served time.Duration) time.Duration {
 type service struct {
 	nodes, connections int
 	readOnly           bool
-	rate               float64
-	length             time.Duration
+	sharding
+	rate   float64
+	length time.Duration
 
 	latency, jitter time.Duration // a request takes latency, and a uniformly distributed part of jitter
 	cacheHits       float64       // the fraction of the requests that take 3 ms
@@ -98,7 +102,7 @@ type response struct {
 	kind          bench.Kind
 }
 
-func (s *service) Nodes() []string { return []string{"n1", "n2", "n3"}[:s.nodes] }
+func (s *service) Nodes() []string { return numbered("n", s.nodes) }
 func (s *service) Close() error    { return nil }
 func (s *service) MaxInFlight() int {
 	return s.connections
@@ -107,6 +111,9 @@ func (s *service) MaxInFlight() int {
 func (s *service) Dial(_ context.Context, node string, _ uint64) (bench.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.routed {
+		return router{s}, nil
+	}
 	return s.pools[node], nil
 }
 
@@ -141,7 +148,7 @@ func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		p.logIn(ctx)
 	}
 	arrived := time.Since(p.base)
-	if err := p.request(ctx, op.Kind); err != nil {
+	if err := p.request(ctx, op.Kind, shard.Name(shard.OfProbe(op.Key))); err != nil {
 		return bench.Reply{}, err
 	}
 	p.mu.Lock()
@@ -161,9 +168,9 @@ func (p *pool) logIn(ctx context.Context) {
 	}
 }
 
-func (p *pool) request(ctx context.Context, kind bench.Kind) error {
+func (p *pool) request(ctx context.Context, kind bench.Kind, shard string) error {
 	now := time.Since(p.base)
-	done, err := p.respond(now, kind)
+	done, err := p.respond(now, kind, shard)
 	for _, pause := range p.pauses {
 		if contains(pause, done) {
 			done = pause.To + (done-pause.From)/1e4
@@ -191,7 +198,7 @@ func (p *pool) random(arrived time.Duration) *rand.Rand {
 }
 
 // respond returns when and how a request is answered.
-func (p *pool) respond(arrived time.Duration, kind bench.Kind) (done time.Duration, err error) {
+func (p *pool) respond(arrived time.Duration, kind bench.Kind, shard string) (done time.Duration, err error) {
 	random := p.random(arrived)
 	latency := p.latency + time.Duration(random.Float64()*float64(p.jitter+p.latency/20))
 	latency = time.Duration(float64(latency) * math.Exp(p.spread*random.NormFloat64()))
@@ -215,7 +222,7 @@ func (p *pool) respond(arrived time.Duration, kind bench.Kind) (done time.Durati
 	served := arrived
 	for _, i := range p.incidents {
 		switch during := contains(i.Outage, served); {
-		case !i.affects(p.node, kind):
+		case !i.affects(p.node, kind), i.shard != "" && i.shard != shard:
 			continue
 		case i.shape == silence && p.opened < i.To && arrived >= i.From:
 			return never, nil
@@ -233,8 +240,15 @@ func (p *pool) respond(arrived time.Duration, kind bench.Kind) (done time.Durati
 
 type sparePool struct{ *pool }
 
-func (s *sparePool) Probe(ctx context.Context) error { return s.request(ctx, bench.Read) }
-func (s *sparePool) Close()                          {}
+func (s *sparePool) Probe(ctx context.Context) error {
+	if strings.Contains(s.refusing, s.node) && contains(between(5000, 12_000), time.Since(s.base)) {
+		return errors.New("too many clients")
+	}
+	return s.request(ctx, bench.Read, s.newConnectionsRead)
+}
+
+func (s *sparePool) Close() {}
+
 func (s *sparePool) Swap() {
 	all := s.service
 	all.mu.Lock()
@@ -255,10 +269,12 @@ func (s *service) watch(t *testing.T, seed uint64) (*recording, analysis.Summary
 		dispatcher := &scenario{base: s.base, readOnly: s.readOnly, stalls: s.pauses}
 		c := r.config(s, s.base, func(int) bench.Source { return &probes{scenario: dispatcher} })
 		c.Rate, c.Writes, c.Latency, c.Sessions = s.rate, !s.readOnly, s.latency, new(atomic.Uint64)
+		p := New(s.followShards(t, c))
+		s.sendEvents(p)
 		ctx, cancel := context.WithTimeout(t.Context(), s.length)
 		defer cancel()
 		var err error
-		if r.Result, err = New(c).Run(ctx); err != nil {
+		if r.Result, err = p.Run(ctx); err != nil {
 			t.Error(err)
 		}
 	})
@@ -267,6 +283,7 @@ func (s *service) watch(t *testing.T, seed uint64) (*recording, analysis.Summary
 		Guarantees: results.Guarantees{Reads: "none", Durability: "none"},
 	}
 	r.Result.Record(&facts)
+	shard.Record(&facts, s.ShardMap())
 	return r, analysis.Analyze(analysis.Input{Facts: facts, Samples: r.samples}, analysis.Options{})
 }
 

@@ -117,8 +117,10 @@ func newTracker(c *Config) *tracker {
 	}
 	t.statuses.enabled = c.Routed
 	if senders, _ := schedule.Senders(); senders > 1 {
+		cadence := schedule.Node()
+		cadence.Step = schedule.Period // a node's probes to all shards count, but only one shard may be up
 		for _, name := range names {
-			s := newStream(schedule.Node(), name, nil, t.cluster)
+			s := newStream(cadence, name, nil, t.cluster)
 			s.node = name
 			t.nodes = append(t.nodes, s)
 		}

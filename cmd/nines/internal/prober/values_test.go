@@ -18,7 +18,7 @@ type transcript struct {
 
 func (r *transcript) begin(o Outage) {
 	r.all = append(r.all, o.Beginning())
-	r.values = append(r.values, fmt.Sprintf("begin [%s] %s", o.What, o.Cause))
+	r.values = append(r.values, fmt.Sprintf("begin [%s] %s", o.label()+o.What, o.Cause))
 }
 
 func (r *transcript) end(o Outage) {
@@ -55,7 +55,7 @@ func wording(lines []string) string {
 
 // outageValues returns the verdict, the subject, the length and the details of an outage.
 func outageValues(o Outage) string {
-	text := fmt.Sprintf("%s [%s] %s", o.Verdict, o.What, humanize.Took(o.Length()))
+	text := fmt.Sprintf("%s [%s] %s", o.Verdict, o.label()+o.What, humanize.Took(o.Length()))
 	switch {
 	case o.Ongoing:
 		text += " ongoing"

@@ -17,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/credentials"
@@ -166,7 +165,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tel
 	cfg.Start = announceReservation(stopIfRefused(x, cfg.Start, cancel), tell.print)
 	cfg.Recorder = bench.Tee(files.Samples, &tell.live)
 	cfg.Progress, cfg.Episode = tell.phase, tell.episode
-	cfg.ObserveProbes = reportOutages(ctx, &cfg.Facts, x.Settings[adapters.ReadOnly] == "true", func(line string) { tell.print(x.Secrets.Message(line)) })
+	reportOutages(ctx, x, &cfg, func(line string) { tell.print(x.Secrets.Message(line)) })
 	if tell.watched {
 		tell.watch(&cfg)
 	}

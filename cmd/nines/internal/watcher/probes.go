@@ -11,6 +11,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -39,7 +40,8 @@ func (v *session) config(files *results.Trial, end func()) prober.Config {
 				end()
 			}
 		},
-		OnSuspension: func(a results.Away) { v.printAt(a.From, a.Why+"; this period is not counted") },
+		OnPartialView: func(warning string) { v.display.Line("%s", v.secrets.Message(warning)) },
+		OnSuspension:  func(a results.Away) { v.printAt(a.From, a.Why+"; this period is not counted") },
 	}
 	if v.Control != "" {
 		c.Control = service.TCP{Address: v.Control}.Probe
@@ -80,9 +82,6 @@ func (v *session) describe(w *prober.Prober) string {
 	if v.on.rate < v.Rate {
 		text += fmt.Sprintf(" (%.4g with all other requests)", v.Rate)
 	}
-	if n := len(v.on.facts.Shards); n > 0 {
-		text += " to " + humanize.Count(n, "shard")
-	}
 	if v.on.consumers != nil {
 		text += " in total, using only the queue " + messaging.QueueName(v.keys) + " (writes are publishes, and reads are deliveries)"
 	} else if v.on.load != nil {
@@ -107,7 +106,7 @@ func (v *session) describe(w *prober.Prober) string {
 func (v *session) facts(w *prober.Prober, got prober.Result) results.Facts {
 	f := v.on.facts
 	got.Record(&f)
-	v.recordShards(&f)
+	shard.RecordLater(&f, shard.MapOf(v.cluster))
 	f.System, f.Repeat, f.Host, f.Started = v.on.name, 1, results.Endpoints, w.Base
 	f.Deadline, f.Abandon = v.deadline(), v.on.timeout
 	f.Arrivals, f.Rate, f.Workload = "constant", v.on.rate, "probes"

@@ -93,7 +93,6 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 			case <-overBudget:
 				fail(fmt.Errorf("its keys took about %s in the cluster", footprint.Bytes(footprint.Budget)))
 			case <-tick.C:
-				v.warnOfPartialView()
 				if err := saver.save(w); err != nil {
 					fail(fmt.Errorf("its results could not be saved: %w", err))
 				}

@@ -156,7 +156,6 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 	v.refusal = endAdmission()
 	stopped := cmp.Or(v.refusal, endSupervision())
 	shown.end()
-	v.warnOfPartialView()
 	if v.on.consumers != nil {
 		v.display.Line("stopping: draining and deleting the queue of this run")
 	} else if v.on.load != nil {

@@ -98,7 +98,7 @@ func (v *session) prepareShards(ctx context.Context) {
 	}
 }
 
-// followShards decides which shards the watch probes, and says so.
+// followShards decides which shards the watch probes, and lists them.
 func (v *session) followShards() {
 	on, m := v.on, shard.MapOf(v.cluster)
 	if m == nil {
@@ -114,30 +114,7 @@ func (v *session) followShards() {
 			on.stored.Keys += uint64(senders * len(m.Shards))
 			on.stored.Keys -= uint64(len(on.facts.Nodes))
 		}
-		for _, line := range contact.DescribeShards(m.Shards, on.places) {
-			v.display.Line("%s", line)
-		}
-	}
-	v.warnOfPartialView()
-}
-
-// recordShards adds the latest state of the shards to the facts.
-func (v *session) recordShards(f *results.Facts) {
-	if v.on.shards != nil {
-		shard.Record(f, v.on.shards())
-	}
-	f.PartialView = v.partialView()
-}
-
-// partialView returns why the probes do not cover every shard, or "".
-func (v *session) partialView() string {
-	return contact.PartialView(shard.MapOf(v.cluster), v.on.facts.Shards)
-}
-
-// warnOfPartialView prints the warning about a partial view, once.
-func (v *session) warnOfPartialView() {
-	if why := v.partialView(); why != "" {
-		v.display.LineOnce("%s", v.secrets.Message(contact.DescribePartialView(why)))
+		v.display.Line("%s", contact.DescribeShards(m.Shards, on.places))
 	}
 }
 
