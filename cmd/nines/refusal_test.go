@@ -67,7 +67,7 @@ func TestRefusedByRedis(t *testing.T) {
 	wantRefusal(t, messages, "redis", secure, nil, "rediss://")
 	wantRefusal(t, messages, "redis", s.address, []string{"NINES_REDIS_USER=reader", "REDISCLI_AUTH=madeup"}, "NOPERM", "--read-only")
 	cluster := standaloneRedis(t, "--cluster-enabled", "yes", "--cluster-port", portOf(servertest.Free(t)))
-	wantRefusal(t, messages, "redis", cluster.address, nil, "Redis Cluster")
+	wantRefusal(t, messages, "redis", cluster.address, nil, "Redis Cluster", "slots")
 }
 
 // TestRefusedByOneNode checks that a watch goes on while another node works, and that go-redis logs none

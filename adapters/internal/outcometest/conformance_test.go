@@ -93,6 +93,9 @@ func products() []product {
 			{"redis-existing-sentinel", behindSentinel},
 			{"redis-file", file(wire.Config{Protocol: "redis"})},
 		}},
+		{"redis-cluster", serveRedisCluster, "6379", outcometest.Redis(), registers, 0, []client{
+			{"redis-cluster-existing", existing("redis-cluster", "", "")},
+		}},
 		{"postgresql", servePostgreSQL(true), "5432", outcometest.PostgreSQL(), everything, 0, []client{
 			{"patroni-started", started("patroni", settings{"route": "nodes"})},
 			{"patroni-started-application", started("patroni", hosts)},
@@ -187,8 +190,9 @@ func TestEveryClientIsTested(t *testing.T) {
 		}
 	}
 	sameClient := map[string]string{"valkey": "redis", "galera": "mysql"}
+	sameClient["valkey-cluster"] = "redis-cluster"
 	for _, s := range adapters.Servers() {
-		if s.FileText() == nil {
+		if s.FileText() == nil && !strings.HasSuffix(s.Name, "-cluster") { // these have the sessions of an existing cluster
 			want = append(want, cmp.Or(sameClient[s.Name], s.Name)+"-started")
 		}
 	}

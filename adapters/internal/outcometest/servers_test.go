@@ -45,6 +45,14 @@ func serveRedis(t *testing.T, ip, port string) {
 	nodetest.Serve(t, ip+":6380", program, "--bind", ip, "--port", "6380", "--save", "", "--replicaof", ip, port)
 }
 
+// serveRedisCluster starts a cluster of one node. It announces no address, so its clients stay with the proxy.
+func serveRedisCluster(t *testing.T, ip, port string) {
+	nodetest.Serve(t, ip+":"+port, "sh", "-c",
+		`printf '%s\n' "$1" 'vars currentEpoch 1 lastVoteEpoch 0' >nodes.conf; shift; exec "$0" "$@"`,
+		testenv.Program(t, "redis-server"), fmt.Sprintf("%040d :0@0 myself,master - 0 0 1 connected 0-16383", 1),
+		"--bind", ip, "--port", port, "--save", "", "--cluster-enabled", "yes")
+}
+
 // servePostgreSQL creates the table that Patroni's bootstrap would, or none if a coordinator creates its own.
 func servePostgreSQL(table bool) func(t *testing.T, ip, port string) {
 	return func(t *testing.T, ip, port string) {

@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/redis"
@@ -125,7 +126,7 @@ func TestSlowQuery(t *testing.T) {
 	}
 }
 
-// Every node of a Redis Cluster serves every key, by redirection.
+// The client finds the shards of a Redis Cluster, and serves every key through every node.
 func TestRedisCluster(t *testing.T) {
 	t.Parallel()
 	var bus string // the cluster bus port of the last node
@@ -140,13 +141,20 @@ func TestRedisCluster(t *testing.T) {
 		c.await(node, "cluster info", "cluster_state:ok")
 	}
 	nodetest.Registers(t, []string{"n1", "n2"}, livetest.Definite(t, c.ask))
+	site, err := endpoints.Parse(c.nodes["n1"].Client) // only one of the members
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(c.Attach(&host.World{Site: site, Keys: "test/"}), c.Setup(t.Context(), site.Places())); err != nil {
+		t.Fatal(err)
+	}
+	if m := c.ShardMap(); m == nil || fmt.Sprint(m.Shards) != "[{s1 [n1]} {s2 []}]" || m.PartialView != "" {
+		t.Errorf("got the map %+v", m)
+	}
 	for key := range uint64(10) {
 		if _, err := livetest.Definite(t, c.ask)("n1", bench.Op{Kind: bench.Write, Key: key, Arg: 1}); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if err := c.ScanReplica(t.Context(), c.nodes["n1"], "test/", nil); !errors.Is(err, errors.ErrUnsupported) {
-		t.Errorf("shards must not be compared as replicas: %v", err)
 	}
 	if left, err := c.Clean(t.Context(), c.nodes["n1"], "test/"); err != nil || left != nil {
 		t.Errorf("%v remain: %v", left, err)

@@ -2,10 +2,12 @@ package redisclient
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"math"
 	"net"
+	"strings"
 	"sync"
 	"time"
 
@@ -67,14 +69,20 @@ func newCluster(entry string, limit int, options func(address string) *goredis.O
 	return c
 }
 
+// alias returns the router's name for an address. Given the address itself, the router would drop a loopback host.
+func alias(address string) string { return hex.EncodeToString([]byte(address)) + aliasPort }
+
+const aliasPort = ":1"
+
 // newNodeClient returns the router's client for one node.
 func (c *cluster) newNodeClient(given *goredis.Options) *goredis.Client {
 	const unlimited = 10_000 // the limiter bounds the connections instead
-	o := c.options(given.Addr)
+	address, _ := hex.DecodeString(strings.TrimSuffix(given.Addr, aliasPort)) // the router knows only aliases
+	o := c.options(string(address))
 	o.PoolSize = unlimited
 	o.MaxIdleConns = 2 * c.limit
 	client := newClient(o)
-	client.AddHook(nodeHook{c, client, given.Addr})
+	client.AddHook(nodeHook{c, client, string(address)})
 	return client
 }
 
@@ -87,12 +95,13 @@ func (c *cluster) slots(context.Context) (slots []goredis.ClusterSlot, _ error) 
 		routes = []topology.Route{{Range: topology.Range{Last: topology.Slots - 1}, Address: c.entry}}
 	}
 	for _, r := range routes {
-		slots = append(slots, goredis.ClusterSlot{Start: r.First, End: r.Last, Nodes: []goredis.ClusterNode{{Addr: r.Address}}})
+		owner := []goredis.ClusterNode{{Addr: alias(r.Address)}}
+		slots = append(slots, goredis.ClusterSlot{Start: r.First, End: r.Last, Nodes: owner})
 	}
 	// The router closes the connections to any node that its map omits, even during a request. It sends nothing to
 	// the nodes after the first of a range.
 	for _, address := range c.topology.Addresses() {
-		slots[0].Nodes = append(slots[0].Nodes, goredis.ClusterNode{Addr: address})
+		slots[0].Nodes = append(slots[0].Nodes, goredis.ClusterNode{Addr: alias(address)})
 	}
 	return slots, nil
 }

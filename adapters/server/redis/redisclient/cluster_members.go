@@ -17,7 +17,7 @@ import (
 )
 
 // survey polls the given nodes, and then every other node that they know. It fails if none of the given nodes
-// responds, or if they belong to different clusters.
+// responds, if they belong to different clusters, or if the cluster serves no keys.
 func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	var seeds []string
 	c.mu.Lock()
@@ -28,7 +28,7 @@ func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	c.mu.Unlock()
 	views, errs := c.pollAll(ctx, seeds)
 	if !slices.Contains(errs, nil) {
-		return fmt.Errorf("%s: %w", places[0].Name, errs[0])
+		return fmt.Errorf("%w: %w", errNoResponse, errs[0])
 	}
 	if err := checkSameCluster(places, views); err != nil {
 		return err
@@ -37,8 +37,15 @@ func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	others := slices.DeleteFunc(c.topology.Addresses(), func(a string) bool { return slices.Contains(seeds, a) })
 	c.mu.Unlock()
 	c.pollAll(ctx, others)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.denied == nil && len(c.topology.Routes()) == 0 {
+		return errors.New("this Redis Cluster has no slots assigned: create it first, as with redis-cli --cluster create")
+	}
 	return nil
 }
+
+var errNoResponse = errors.New("list the nodes of the Redis Cluster")
 
 func (c *cluster) pollAll(ctx context.Context, addresses []string) ([]topology.View, []error) {
 	ctx, cancel := context.WithTimeout(ctx, discoveryTimeout)
@@ -52,8 +59,6 @@ func (c *cluster) pollAll(ctx context.Context, addresses []string) ([]topology.V
 	return views, errs
 }
 
-var errSeveralClusters = errors.New("list the nodes of only one")
-
 // checkSameCluster returns an error if two of the views have no node in common.
 func checkSameCluster(places []host.Place, views []topology.View) error {
 	first := slices.IndexFunc(views, func(v topology.View) bool { return v != nil })
@@ -63,8 +68,8 @@ func checkSameCluster(places []host.Place, views []topology.View) error {
 			return ok
 		})
 		if v != nil && !shared {
-			return fmt.Errorf("%s and %s belong to different Redis Clusters: %w",
-				places[first].Name, places[i].Name, errSeveralClusters)
+			return fmt.Errorf("%s and %s belong to different Redis Clusters: list the nodes of only one",
+				places[first].Name, places[i].Name)
 		}
 	}
 	return nil

@@ -135,7 +135,7 @@ func (h nodeHook) attempt(ctx context.Context, r *request, send func() error) er
 	c.refresh(noSlot)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return fmt.Errorf("%s %s %s", words[0], words[1], c.topology.Redirect(h.address, words[2]))
+	return fmt.Errorf("%s %s %s", words[0], words[1], alias(c.topology.Redirect(h.address, words[2])))
 }
 
 // isRedirection reports whether err is the reply MOVED or ASK.

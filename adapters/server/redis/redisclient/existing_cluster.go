@@ -15,7 +15,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
-	"nines/adapters/server/redis/internal/topology"
 	"nines/internal/shard"
 )
 
@@ -99,7 +98,7 @@ func (s *There) Attach(w *host.World) error {
 		switch err := c.survey(ctx, places); {
 		case err == nil:
 			c.fix(endpointsOf(ctx, places), w.Keys, true)
-		case errors.Is(err, errSeveralClusters):
+		case !errors.Is(err, errNoResponse):
 			return err
 		}
 	}
@@ -130,7 +129,7 @@ func (s *There) Members(ctx context.Context, seeds []host.Place) ([]host.Place, 
 	if c == nil {
 		return nil, nil
 	}
-	if err := c.survey(ctx, seeds); errors.Is(err, errSeveralClusters) {
+	if err := c.survey(ctx, seeds); err != nil && !errors.Is(err, errNoResponse) {
 		return nil, err
 	}
 	endpoints := endpointsOf(ctx, seeds)
@@ -144,14 +143,10 @@ func (s *There) Members(ctx context.Context, seeds []host.Place) ([]host.Place, 
 }
 
 // placesOf names the members. Seeds that are not among them come last.
-func placesOf(members []topology.Member, seeds []host.Place) (all []host.Place) {
+func placesOf(members []string, seeds []host.Place) (all []host.Place) {
 	rest := slices.Clone(seeds)
 	number := 0
-	for _, m := range members {
-		address := m.Endpoint
-		if address == "" {
-			address = m.Announced
-		}
+	for _, address := range members {
 		has := func(at host.Place) bool { return at.ClientAt(redis.Port) == address }
 		if i := slices.IndexFunc(rest, has); i >= 0 {
 			all = append(all, rest[i])

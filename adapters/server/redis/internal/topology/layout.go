@@ -29,21 +29,14 @@ type Endpoint struct {
 	Aliases []string
 }
 
-// A Member describes a node of the cluster.
-type Member struct {
-	Endpoint  string // the user's address for it, or ""
-	Announced string
-	Responded bool
-}
-
-// Members returns all nodes, ordered by shard and then by address. Those in no shard come last.
-func (t *Topology) Members(endpoints []Endpoint) (all []Member) {
+// Members returns the addresses of all nodes, ordered by shard and then by address. Those in no shard come last.
+func (t *Topology) Members(endpoints []Endpoint) (addresses []string) {
 	t.identify(endpoints)
 	groups, others := t.groups()
 	for _, m := range append(slices.Concat(groups...), others...) {
-		all = append(all, Member{m.endpoint, m.announced, m.reported})
+		addresses = append(addresses, m.address())
 	}
-	return all
+	return addresses
 }
 
 // identify finds the nodes at the endpoints that have not responded.
@@ -165,9 +158,7 @@ func (t *Topology) Map() *shard.Map {
 		if b.owner == nil {
 			continue
 		}
-		if owners[i] = int16(b.shard); b.shard == noShard && l.partial == "" {
-			l.partial = fmt.Sprintf("slots have moved to %s, which was in no shard at the start", b.owner.address())
-		}
+		owners[i] = int16(b.shard)
 	}
 	l.stale = false
 	if l.current == nil || owners != l.owners || l.partial != l.current.PartialView {

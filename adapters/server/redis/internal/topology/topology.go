@@ -150,6 +150,9 @@ func (t *Topology) claim(n Node) (changed bool) {
 	}
 	if changed && t.layout != nil {
 		t.layout.stale = true
+		if m.shard == noShard {
+			t.Conceal("slots have moved to " + m.address() + ", which is in none of the shards that were found at the start")
+		}
 	}
 	return changed
 }
