@@ -37,6 +37,7 @@ const (
 	CanClientLink                    // network faults between clients and nodes, through Linker
 	CanCrashProcess                  // SIGKILL of one process of a node, through ProcessCrasher
 	CanCorrupt                       // damage to data files, through Corrupter
+	CanMoveSlots                     // migration of hash slots between the shards of a cluster that nines starts
 
 	firstUnnamedCap // see withSiteFaults
 )
@@ -71,6 +72,7 @@ func capabilities() []capability {
 		{CanClientLink, "network faults on the clients' links", implements[declaringLinker]},
 		{CanCrashProcess, "crashing one process of a node", implements[ProcessCrasher]},
 		{CanCorrupt, "file corruption", implements[Corrupter]},
+		{CanMoveSlots, "slot migration", implements[slotMover]},
 	}
 	for i := range kinds {
 		if k := &kinds[i]; k.onSite != nil {

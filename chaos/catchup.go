@@ -20,20 +20,25 @@ func (r *runner) inspector() (in bench.Inspector, nodes []string) {
 	return in, r.Cluster.Nodes()
 }
 
-// commitIndex returns the highest commit index that any node knows.
-func (r *runner) commitIndex() (index uint64) {
+// commitIndex returns the highest commit index that any node of a shard knows, by the shard's index. The nodes
+// that are in no shard have the index -1.
+func (r *runner) commitIndex() map[int]uint64 {
 	in, nodes := r.inspector()
-	for _, n := range nodes {
-		index = max(index, in.Status(n).Committed)
+	shards := shardsOf(r.Cluster)
+	index := make(map[int]uint64)
+	for i, n := range nodes {
+		own := shardOfNode(shards, i)
+		index[own] = max(index[own], in.Status(n).Committed)
 	}
 	return index
 }
 
-// laggingNodes returns the nodes that are down or have not applied the log up to index.
-func (r *runner) laggingNodes(index uint64) (list []string) {
+// laggingNodes returns the nodes that are down or have not applied their log up to its index.
+func (r *runner) laggingNodes(index map[int]uint64) (list []string) {
 	in, nodes := r.inspector()
-	for _, n := range nodes {
-		if s := in.Status(n); !s.Up || s.Applied < index {
+	shards := shardsOf(r.Cluster)
+	for i, n := range nodes {
+		if s := in.Status(n); !s.Up || s.Applied < index[shardOfNode(shards, i)] {
 			list = append(list, n)
 		}
 	}

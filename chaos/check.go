@@ -8,29 +8,55 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/results"
 )
 
 // Check returns an error if the fault can never be injected into a cluster of n nodes, for example
 // because it names a node that does not exist or the sides of its partition overlap. It returns nil if
 // the fault is possible with at least one choice of leader.
 func Check(f Fault, n int) error {
-	return Suffers(f, func(f Fault) error { return checkSimple(f, n) })
+	return Suffers(f, func(f Fault) error { return checkSimple(f, n, nil) })
 }
 
-func checkSimple(f Fault, n int) error {
-	parts := partsOf(f)
+// CheckSharded is like [Check] for a cluster with these nodes and shards, of which there may be none. It is an
+// implementation detail of nines.
+func CheckSharded(f Fault, nodes []string, shards []results.Shard) error {
+	return Suffers(f, func(f Fault) error { return checkSimple(f, len(nodes), groupsOf(shards, nodes)) })
+}
+
+func checkSimple(f Fault, n int, shards []group) error {
 	if n < 1 {
 		return errors.New("the cluster has no nodes")
 	}
 	var first error
-	for leader := range n {
-		_, err := chooseFor(parts, clusterState{n: n, leader: leader, point: anyPointRoles(f, n, leader), order: identityPerm})
+	for _, name := range defaultShards(shards, 0) {
+		err := checkOnShard(f, clusterState{n: n, shards: shards, defaultShard: name})
 		if err == nil {
 			return nil
 		}
-		if first == nil {
-			first = err
+		first = cmp.Or(first, err)
+	}
+	return first
+}
+
+// checkOnShard returns nil if the fault is possible with the default shard of w and some choice of leaders.
+func checkOnShard(f Fault, w clusterState) error {
+	w.order = identityPerm
+	w.shards = slices.Clone(w.shards)
+	var first error
+	for leader := range w.n {
+		w.leader = leader
+		w.point = anyPointRoles(f, w.n, leader)
+		for i, g := range w.shards {
+			if len(g.nodes) > 0 {
+				w.shards[i].leader = g.nodes[leader%len(g.nodes)]
+			}
 		}
+		_, err := chooseFor(partsOf(f), w)
+		if err == nil {
+			return nil
+		}
+		first = cmp.Or(first, err)
 	}
 	return first
 }
@@ -91,7 +117,7 @@ func checkSupport(c bench.Cluster, f Fault) error {
 	if _, ok := c.(podSource); ok { // the number of pods is known only at injection
 		return nil
 	}
-	return checkSimple(f, len(c.Nodes()))
+	return checkSimple(f, len(c.Nodes()), shardsOf(c))
 }
 
 // identityPerm returns the identity permutation. The permutation does not affect whether all targets can

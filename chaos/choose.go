@@ -12,11 +12,14 @@ import (
 // clusterState is the input to target selection. Nodes are numbered from 0.
 type clusterState struct {
 	n       int
-	leader  int              // -1 if there is no leader
+	leader  int              // -1 if there is no leader, or if each shard has its own
 	point   *pointRoles      // nil except at a failpoint
 	down    func(int) bool   // reports whether a node is down; nil if all nodes are up
 	applied func(int) uint64 // a node's applied index; nil if all are equal
 	order   func(int) []int  // draws a permutation of 0..n-1, once for each random target
+
+	shards       []group // nil unless the shards are groups of nodes
+	defaultShard string  // the shard of the targets that name none; "" if those refer to the whole cluster
 }
 
 // chooser resolves the selectors of a fault, part by part.
@@ -64,6 +67,10 @@ func choose(parts [][]selector, w clusterState) ([][][]int, error) {
 
 // resolveFixed resolves a selector that involves no random choice.
 func (c *chooser) resolveFixed(s selector) error {
+	g, err := c.groupOf(s)
+	if err != nil {
+		return err
+	}
 	var nodes []int
 	switch s.role {
 	case listed:
@@ -74,10 +81,10 @@ func (c *chooser) resolveFixed(s selector) error {
 			nodes = append(nodes, k-1)
 		}
 	case leader:
-		if c.leader < 0 {
+		if g.leader < 0 {
 			return errors.New("there is no leader")
 		}
-		nodes = []int{c.leader}
+		nodes = []int{g.leader}
 	case coordinator:
 		if c.point.coordinator < 0 {
 			return errors.New("there is no coordinator at this failpoint")
@@ -85,10 +92,8 @@ func (c *chooser) resolveFixed(s selector) error {
 		nodes = []int{c.point.coordinator}
 	case clients:
 		nodes = []int{c.n}
-	case all, rolling:
-		for i := range c.n {
-			nodes = append(nodes, i)
-		}
+	case all, rolling, wholeShard:
+		nodes = g.nodes
 	default:
 		return nil
 	}
@@ -102,23 +107,27 @@ func (c *chooser) resolveRandom(s selector, turn bool, orders map[string][]int) 
 	if _, done := c.chosen[s.String()]; done || !turn {
 		return nil
 	}
-	want := s.size(c.n)
+	g, err := c.groupOf(s)
+	if err != nil {
+		return err
+	}
+	want := s.size(len(g.nodes))
 	if want < 1 {
-		return fmt.Errorf("%s: there is no %s", clusterSize(c.n), s)
+		return fmt.Errorf("%s: there is no %s", g.size(), s)
 	}
 	taken := c.taken(s)
-	if s.role == withLeader && slices.Contains(taken, c.leader) {
-		return fmt.Errorf("%s: another target of the fault already includes the leader, n%d", s, c.leader+1)
+	if s.role == withLeader && slices.Contains(taken, g.leader) {
+		return fmt.Errorf("%s: another target of the fault already includes the leader, n%d", s, g.leader+1)
 	}
 	var nodes []int
-	for _, i := range c.candidates(s, orders[s.String()]) {
+	for _, i := range c.candidates(s, g, orders[s.String()]) {
 		if len(nodes) < want && !slices.Contains(taken, i) {
 			nodes = append(nodes, i)
 		}
 	}
 	if len(nodes) < want {
 		return fmt.Errorf("%s needs %s, but only %d can be chosen: %s",
-			s, humanize.Count(want, "node"), len(nodes), clusterSize(c.n))
+			s, humanize.Count(want, "node"), len(nodes), g.size())
 	}
 	slices.Sort(nodes)
 	c.chosen[s.String()] = nodes
@@ -126,17 +135,18 @@ func (c *chooser) resolveRandom(s selector, turn bool, orders map[string][]int) 
 }
 
 // candidates returns the nodes that are eligible for s, in order of preference.
-func (c *chooser) candidates(s selector, order []int) []int {
+func (c *chooser) candidates(s selector, g group, order []int) []int {
+	order = slices.DeleteFunc(slices.Clone(order), func(i int) bool { return !g.has(i) })
 	up := func(i int) bool { return c.down == nil || !c.down(i) }
 	var list []int
 	switch s.role {
 	case withLeader:
-		return append([]int{c.leader}, slices.DeleteFunc(slices.Clone(order), func(i int) bool { return i == c.leader })...)
+		return append([]int{g.leader}, slices.DeleteFunc(order, func(i int) bool { return i == g.leader })...)
 	case withoutLeader:
-		return slices.DeleteFunc(slices.Clone(order), func(i int) bool { return i == c.leader })
+		return slices.DeleteFunc(order, func(i int) bool { return i == g.leader })
 	case follower:
 		for _, i := range order {
-			if i != c.leader && up(i) {
+			if i != g.leader && up(i) {
 				list = append(list, i)
 			}
 		}

@@ -55,7 +55,11 @@ type Target struct {
 	resolved func([]bench.Target) // called with the targets of each fault that has been injected
 
 	periodEnd time.Time // a postponed fault is not injected after this time
-	turn      int       // selects the node that stands for the leader of a cluster that reports none
+	turn      int       // selects the node that stands for the leader of a cluster that reports none, and the default shard
+	shard     string    // the default shard, or ""
+
+	// later, if set, takes what a healed fault has yet to finish. The schedule calls that after healing all faults.
+	later func(finish func(context.Context) error)
 
 	powerLoss []int // nodes that a kill in the same fault targets
 }
@@ -81,6 +85,7 @@ type amount struct {
 	size      int64 // in bytes
 	n         int
 	word      string // a process name, or the kind of damage
+	from, to  string // shards
 }
 
 // A together is two or more faults that are injected at the same time.
@@ -138,6 +143,10 @@ func (f *fault) targetsText() string {
 func (a amount) String() string {
 	share := strconv.FormatFloat(a.percent, 'f', -1, 64) + "%"
 	switch {
+	case a.from != "" && a.n != 0:
+		return fmt.Sprintf("%s, %s, %d", a.from, a.to, a.n)
+	case a.from != "":
+		return a.from + ", " + a.to
 	case a.word != "":
 		return a.word
 	case a.n != 0:
@@ -211,7 +220,9 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	if err != nil {
 		return nil, err
 	}
-	chosen, err := t.resolve(ctx, parts)
+	state := t.clusterState(parts)
+	t.shard = state.defaultShard
+	chosen, err := t.resolve(ctx, parts, state)
 	if err != nil {
 		return nil, err
 	}

@@ -68,12 +68,14 @@ func (d *downHosts) Evidence() string {
 	return text + "; " + down
 }
 
-// injectionOrder returns the indices of simultaneous parts. reads-only comes first, so that no write is
-// caught by another part. host-down is next, because another part could otherwise stop a node while its
-// connections can still close.
+// injectionOrder returns the indices of simultaneous parts. move-slots comes first, so that the others meet an
+// open slot and are healed before it. reads-only follows, so that no write is caught by another part.
+// host-down is next, because another part could otherwise stop a node while its connections can still close.
 func injectionOrder(parts []*fault) []int {
 	order := identityPerm(len(parts))
-	priority := func(i int) int { return slices.Index([]string{hostDownName, readsOnlyName}, parts[i].kind.Name) }
+	priority := func(i int) int {
+		return slices.Index([]string{hostDownName, readsOnlyName, moveSlotsName}, parts[i].kind.Name)
+	}
 	slices.SortStableFunc(order, func(a, b int) int { return priority(b) - priority(a) })
 	return order
 }

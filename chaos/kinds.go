@@ -77,7 +77,7 @@ var kinds = withSiteFaults(slices.Concat(
 	inGroup("Network faults", networkKinds),
 	inGroup("Disk faults", diskKinds),
 	inGroup("Clock faults", clockKinds),
-	inGroup("Membership and leadership", memberKinds),
+	inGroup("Membership and leadership", memberKinds, shardKinds),
 	inGroup("Kubernetes faults", podKinds),
 	inGroup("Load, commands and annotations", loadKinds, scriptKinds),
 ))

@@ -28,10 +28,11 @@ func (e *SyntaxError) Error() string {
 //	faults = part { "+" part }
 //	part   = name "(" [ where ] [ "," ] [ amount ] ")" | name "(" text { "," word "=" ( text | duration ) } ")"
 //	where  = target | target "->" target | target "|" target { "|" target }
-//	target = word | "n2" | "node" number | "random" "(" number ")" | "{" node { "," node } "}"
+//	target = word | "n2" | "node" number | "random" "(" number ")" | "{" node { "," node } "}" |
+//	         ( "leader" | "follower" | "shard" ) "(" shard ")"
 //	text   = any characters between quotes, where \" is a quote and \\ a backslash
 //	amount = duration [ "±" duration ] | duration "," duration | number "%" [ "," duration ] |
-//	         [ "+" | "-" ] number "%" | number unit "/s" | size | number | word
+//	         [ "+" | "-" ] number "%" | number unit "/s" | size | number | word | shard "," shard [ "," number ]
 //
 // The arguments of a part depend on its name: see [Kinds]. [PointWords] lists the failpoints. ± can
 // also be written +-. To accept durations in election timeouts, use [Timeout.Parse]. Errors are of type
@@ -141,7 +142,10 @@ func (p *parser) part() (*fault, error) {
 	if err := p.targets(f); err != nil {
 		return nil, err
 	}
-	f.on = append(f.on, k.implied...)
+	for _, s := range k.implied {
+		s.shard = f.on[0].shard // a follower's leader is in the same shard
+		f.on = append(f.on, s)
+	}
 	p.acceptGraceful(f)
 	if none := p.tok.kind == mark && p.tok.text == ")"; k.measure != nil && !(none && k.measure.optional) {
 		if none {

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,11 +48,38 @@ func (p *parser) selector(k *kind) (selector, error) {
 				return selector{}, p.fail(t.pos, "%s is only valid at a failpoint, as in at(prepared, kill(%s))", t, w.Name)
 			}
 			p.advance()
-			return selector{role: w.role}, nil
+			return p.ofShard(k, w.Name, w.role)
 		}
 	}
 	n, err := p.node()
 	return selector{role: listed, nodes: []int{n}}, err
+}
+
+// ofShard parses the optional shard after a role, such as the (s2) in leader(s2).
+func (p *parser) ofShard(k *kind, name string, r role) (selector, error) {
+	if !r.takesShard() || !p.accept("(") {
+		return selector{role: r}, nil
+	}
+	shard, err := p.shardName(name + "(s2)")
+	if err != nil {
+		return selector{}, err
+	}
+	return selector{role: r, shard: shard}, p.expect(")", k)
+}
+
+// shardNamePattern matches the name of a shard. Users and servers choose those, so one may span several tokens.
+const shardNamePattern = `\w[\w.-]*`
+
+var leadingShardName = regexp.MustCompile(`^` + shardNamePattern)
+
+func (p *parser) shardName(want string) (string, error) {
+	name := leadingShardName.FindString(p.text[p.tok.pos:])
+	if name == "" {
+		return "", p.fail(p.tok.pos, "found %s instead of the name of a shard: want %s", p.tok, want)
+	}
+	p.at = p.tok.pos + len(name)
+	p.advance()
+	return name, nil
 }
 
 // list parses a set of nodes, such as {n1, n3}.

@@ -228,7 +228,8 @@ func TestKindsParse(t *testing.T) {
 
 // genFault draws any fault of the grammar.
 func genFault() *rapid.Generator[Fault] {
-	targets := []string{"leader", "follower", "any", "all", "rest", "majority", "minority", "lagging", "n1", "node 7", "{n2, n1}", "random(3)", "with-leader(2)", "without-leader(2)"}
+	targets := []string{"leader", "follower", "any", "all", "rest", "majority", "minority", "lagging", "n1", "node 7", "{n2, n1}", "random(3)", "with-leader(2)", "without-leader(2)",
+		"shard", "leader(s2)", "follower(eu-1.a)", "shard(3)"}
 	return rapid.Custom(func(t *rapid.T) Fault {
 		point := rapid.SampledFrom(append(pointNames(), "")).Draw(t, "point")
 		sel := targets
@@ -343,6 +344,7 @@ func FuzzParse(f *testing.F) {
 	}
 	f.Add("partition({n1, node 2} | random(2) | rest) + delay(any -> all, 1h0.5ms+-3µs) + loss(minority,1e1%)")
 	f.Add("kill(kill(kill(")
+	f.Add(`chained(follower(s2)) + move-slots(1, a-b.c, 3) + run("echo {shard(s1)}")`)
 	for _, c := range Compositions() {
 		f.Add(c.Example)
 	}
@@ -366,5 +368,7 @@ func FuzzParse(f *testing.F) {
 		for n := range 6 {
 			_ = Check(fault, n) // must not panic
 		}
+		sharded := newSharded()
+		_ = CheckSharded(fault, sharded.names, sharded.shards)
 	})
 }

@@ -22,31 +22,31 @@ var (
 	errNoStatus    = errors.New("the cluster does not report what its nodes have applied")
 )
 
+// clusterState returns the layout of the cluster, without the status of its nodes.
+func (t Target) clusterState(parts []*fault) clusterState {
+	nodes := t.Cluster.Nodes()
+	w := clusterState{n: len(nodes), leader: -1, shards: shardsOf(t.Cluster), order: t.Rand.Perm}
+	if t.at != nil {
+		w.point = pointRolesOf(t.at, nodes)
+	}
+	w.defaultShard = t.defaultShard(parts, w)
+	return w
+}
+
 // resolve returns the target nodes of each part, as indices into the cluster's nodes. It waits for a
 // leader if one is needed.
-func (t Target) resolve(ctx context.Context, parts []*fault) ([][][]int, error) {
+func (t Target) resolve(ctx context.Context, parts []*fault, w clusterState) ([][][]int, error) {
 	nodes := t.Cluster.Nodes()
-	w := clusterState{n: len(nodes), leader: -1, order: t.Rand.Perm}
 	inspector, ok := t.Cluster.(bench.Inspector)
 	if ok {
 		w.down = func(i int) bool { return !inspector.Status(nodes[i]).Up }
-	}
-	if t.at != nil {
-		w.point = pointRolesOf(t.at, nodes)
-		w.leader = w.point.coordinator
 	}
 	if needsLeader(parts) {
 		if !ok {
 			return nil, cmp.Or(excuse(t.Cluster, CanLead), errNoInspector)
 		}
-		if c, ok := t.Cluster.(interface{ Leaderless() bool }); ok && c.Leaderless() {
-			w.leader = t.turn % len(nodes)
-		}
-		if w.leader < 0 {
-			var err error
-			if w.leader, err = t.awaitLeader(ctx, inspector, nodes); err != nil {
-				return nil, err
-			}
+		if err := t.findLeaders(ctx, inspector, parts, &w); err != nil {
+			return nil, err
 		}
 	}
 	if needsStatus(parts) {
@@ -62,6 +62,54 @@ func (t Target) resolve(ctx context.Context, parts []*fault) ([][][]int, error) 
 	return chooseFor(parts, w)
 }
 
+// findLeaders sets the leader of each group whose leader a target depends on.
+func (t Target) findLeaders(ctx context.Context, in bench.Inspector, parts []*fault, w *clusterState) error {
+	for _, p := range parts {
+		for _, s := range p.on {
+			g, err := w.groupOf(s)
+			if err != nil {
+				return err
+			}
+			if !s.needsLeader() || g.leader >= 0 {
+				continue
+			}
+			turn := t.turn
+			if s.shard == "" { // the default shard takes turns too
+				turn /= len(defaultShards(w.shards, 0))
+			}
+			leader, err := t.leaderOf(ctx, in, g, w.point, turn)
+			if err != nil {
+				return err
+			}
+			if g.name == "" {
+				w.leader = leader
+			} else {
+				i, _ := findShard(w.shards, g.name)
+				w.shards[i].leader = leader
+			}
+		}
+	}
+	return nil
+}
+
+// leaderOf returns the leader of a group, and waits for one if necessary. At a failpoint, that is the coordinator.
+func (t Target) leaderOf(ctx context.Context, in bench.Inspector, g group, at *pointRoles, turn int) (int, error) {
+	if c, ok := t.Cluster.(interface{ Leaderless() bool }); ok && c.Leaderless() {
+		return g.nodes[turn%len(g.nodes)], nil
+	}
+	if at != nil && g.has(at.coordinator) {
+		return at.coordinator, nil
+	}
+	i, err := t.awaitLeader(ctx, in, g.names(t.Cluster.Nodes()))
+	switch {
+	case err == nil:
+		return g.nodes[i], nil
+	case g.name != "":
+		return -1, fmt.Errorf("shard %s: %w", g.name, err)
+	}
+	return -1, err
+}
+
 // chooseFor chooses the nodes of each part and checks that the parts can be
 // injected there.
 func chooseFor(parts []*fault, w clusterState) ([][][]int, error) {
@@ -74,10 +122,12 @@ func chooseFor(parts []*fault, w clusterState) ([][][]int, error) {
 		return nil, err
 	}
 	for i, p := range parts {
-		if p.kind.check == nil {
-			continue
+		if p.kind.check != nil {
+			if err := p.kind.check(p, chosen[i], w.n); err != nil {
+				return nil, err
+			}
 		}
-		if err := p.kind.check(p, chosen[i], w.n); err != nil {
+		if err := w.checkShards(p, chosen[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -96,8 +146,9 @@ func namedTargets(nodes []string, parts []*fault, chosen [][][]int) (targets []b
 	return targets
 }
 
-// turn returns the counter that rotates the target "leader" through the nodes of a leaderless cluster.
-// It starts at the seed minus 1, and grows by one with each injection of the step.
+// turn returns the counter that rotates the target "leader" through the nodes of a leaderless cluster, and
+// the default shard through the shards. It starts at the seed minus 1, and grows by one with each injection of
+// the step.
 func (r *runner) turn(e *episode) int { return e.N + int((r.Seed-1)%math.MaxInt32) }
 
 // TargetsLeader reports whether a fault, or one that it is composed of, selects nodes by their role.
@@ -110,7 +161,7 @@ func TargetsLeader(f Fault) (targets bool) {
 }
 
 func needsLeader(parts []*fault) bool {
-	return anySelector(parts, func(s selector) bool { return s.role == leader || s.role == follower || s.byLeader() })
+	return anySelector(parts, selector.needsLeader)
 }
 
 func needsStatus(parts []*fault) bool {

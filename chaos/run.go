@@ -124,6 +124,8 @@ type episode struct {
 	injected chan struct{} // closed when the fault is active, or never will be
 	healed   chan struct{} // closed when the episode is over
 	stage    injectedParts // the active faults of Step.Stage, which set up this episode
+
+	unfinished []func(context.Context) error // see Target.later
 }
 
 func newEpisode(o Occurrence) *episode {
@@ -248,6 +250,7 @@ func (r *runner) inject(ctx context.Context, e *episode, armed func()) {
 		begin:      func() { v.Start = r.now() },
 		resolved:   func(targets []bench.Target) { v.Targets = slices.Concat(v.Targets, targets) },
 		armed:      armed,
+		later:      func(finish func(context.Context) error) { e.unfinished = append(e.unfinished, finish) },
 		wait:       e.For,
 		periodEnd:  r.Base.Add(r.Duration),
 	})
@@ -285,9 +288,13 @@ func (r *runner) markHealed(e *episode) {
 
 // healOnce heals a fault with a timeout, even if ctx is canceled.
 func (r *runner) healOnce(ctx context.Context, in Injected) error {
+	return r.withHealTimeout(ctx, in.Heal)
+}
+
+func (r *runner) withHealTimeout(ctx context.Context, heal func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), r.HealWait, fmt.Errorf("the healing timeout of %v expired", r.HealWait))
 	defer cancel()
-	return in.Heal(ctx)
+	return heal(ctx)
 }
 
 // finish retries, in reverse order, the faults that could not be healed, and returns the intervals.
@@ -305,6 +312,11 @@ func (r *runner) finish(ctx context.Context) ([]bench.Interval, error) {
 	}
 	var list []bench.Interval
 	for _, e := range r.episodes {
+		for _, finish := range e.unfinished {
+			if err := r.withHealTimeout(ctx, finish); err != nil {
+				errs = append(errs, fmt.Errorf("%s %s: %w", e.Fault, failuretext.NotHealed, err))
+			}
+		}
 		if e.begun {
 			list = append(list, e.interval)
 		}

@@ -296,6 +296,9 @@ func TestHealTwice(t *testing.T) {
 			if f.caps.Lacks(k.Needs) != 0 {
 				cluster = &machines{fake: f}
 			}
+			if k.Needs == CanMoveSlots {
+				cluster = newSharded()
+			}
 			in, err := must(t, k.Example).Inject(t.Context(), Target{Cluster: cluster, Rand: stream(1, 2, 3), load: idleLoad{}})
 			if err != nil {
 				t.Fatal(err)

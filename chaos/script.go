@@ -41,7 +41,8 @@ var quoter = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 func quote(text string) string { return `"` + quoter.Replace(text) + `"` }
 
 // placeholderPattern matches node placeholders, such as {leader}, in a command.
-var placeholderPattern = regexp.MustCompile(`\{([a-z][a-z0-9-]*(?:\(\d+\))?)(\.address)?\}`)
+var placeholderPattern = regexp.MustCompile(
+	`\{([a-z][a-z0-9-]*(?:\(\d+\))?|(?:leader|follower|shard)\(` + shardNamePattern + `\))(\.address)?\}`)
 
 // shellChars suggest that an argument is a shell script.
 const shellChars = " \t\n'\"|&;<>`$"

@@ -9,8 +9,9 @@ import (
 // A selector names the nodes that a fault targets. It is resolved to actual nodes at injection.
 type selector struct {
 	role  role
-	count int   // number of nodes, for roles such as random(2)
-	nodes []int // 1-based node numbers, if the role is listed
+	count int    // number of nodes, for roles such as random(2)
+	nodes []int  // 1-based node numbers, if the role is listed
+	shard string // the shard that it names, as in leader(s2), or ""
 }
 
 type role uint8
@@ -24,6 +25,7 @@ const (
 	rest
 	rolling // all nodes, one at a time
 	coordinator
+	wholeShard
 	clients // the load generator, whose index follows that of the last node
 	follower
 	participant
@@ -66,6 +68,8 @@ var roleWords = [...]struct {
 	{TargetWord{"rest", "Every node that the fault does not otherwise name"}, rest, false},
 	{TargetWord{"majority", "The smallest majority"}, majority, false},
 	{TargetWord{"minority", "The largest minority"}, minority, false},
+	{TargetWord{"shard", "Every node of one shard. On a sharded system, the seed picks one shard for each injection. " +
+		"This target, leader, follower, lagging, majority, minority, with-leader and without-leader all refer to that shard"}, wholeShard, false},
 	{TargetWord{"coordinator", "At a failpoint: the transaction's coordinator, or the leader"}, coordinator, true},
 	{TargetWord{"participant", "At a failpoint: another node, preferably the one that reached the failpoint"}, participant, true},
 }
@@ -78,7 +82,10 @@ func TargetWords() []TargetWord {
 	}
 	list = append(list,
 		TargetWord{"n2", "The second node, also written node 2"},
-		TargetWord{"{n1, n3}", "The listed nodes"})
+		TargetWord{"{n1, n3}", "The listed nodes"},
+		TargetWord{"leader(s2)", "The current leader of the shard s2"},
+		TargetWord{"follower(s2)", "A running node of the shard s2 that is not its leader"},
+		TargetWord{"shard(s2)", "Every node of the shard s2"})
 	for _, w := range countedRoles {
 		list = append(list, TargetWord{w.Name + "(2)", w.Means})
 	}
@@ -124,6 +131,9 @@ func (s selector) String() string {
 		}
 	}
 	for _, w := range roleWords {
+		if w.role == s.role && s.shard != "" {
+			return w.Name + "(" + s.shard + ")"
+		}
 		if w.role == s.role {
 			return w.Name
 		}
@@ -147,6 +157,17 @@ func (s selector) size(n int) int {
 }
 
 func (s selector) isChoice() bool { return s.role >= follower }
+
+// takesShard reports whether the role may be written with the name of a shard.
+func (r role) takesShard() bool { return r == leader || r == follower || r == wholeShard }
+
+// perShard reports whether the selector chooses among the nodes of one shard, if the cluster has shards.
+func (s selector) perShard() bool {
+	return s.role.takesShard() || s.byLeader() || s.role == lagging || s.role == majority || s.role == minority
+}
+
+// needsLeader reports whether the selector depends on which node is the leader.
+func (s selector) needsLeader() bool { return s.role == leader || s.role == follower || s.byLeader() }
 
 // byLeader reports whether the selector is with-leader or without-leader.
 func (s selector) byLeader() bool { return s.role == withLeader || s.role == withoutLeader }

@@ -46,7 +46,7 @@ func checkSuccessor(cluster any, f Fault) error {
 }
 
 func transferLeader(ctx context.Context, t Target, _ *fault, on [][]int) (Injected, error) {
-	nodes := t.Cluster.Nodes()
+	nodes := peersOf(t.Cluster, on[0][0])
 	in, ok := t.Cluster.(bench.Inspector)
 	if !ok {
 		return nil, errNoInspector
@@ -55,7 +55,7 @@ func transferLeader(ctx context.Context, t Target, _ *fault, on [][]int) (Inject
 	if err != nil {
 		return nil, err
 	}
-	x := &transferred{from: nodes[from], to: nodes[on[0][0]]}
+	x := &transferred{from: nodes[from], to: t.Cluster.Nodes()[on[0][0]]}
 	if x.from == x.to {
 		x.evidence = x.to + " was already the leader, so there was nothing to transfer"
 		return x, nil

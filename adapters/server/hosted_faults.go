@@ -48,7 +48,7 @@ func (c *Hosted) Restart(ctx context.Context, name string) error {
 		return err
 	}
 	c.world.Events(time.Now(), bench.Event{Node: name, Kind: bench.EventRestarted})
-	if !c.majorityUp() {
+	if !hasQuorum(c, name, c.runs) {
 		return nil
 	}
 	ctx, cancel := withRestartTimeout(ctx)
@@ -56,17 +56,11 @@ func (c *Hosted) Restart(ctx context.Context, name string) error {
 	return waitUntilUp(ctx, c, name)
 }
 
-// majorityUp reports whether a majority of the nodes is not being kept down.
-func (c *Hosted) majorityUp() bool {
+// runs reports whether a node is not being kept down.
+func (c *Hosted) runs(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	run := 0
-	for _, g := range c.nodes {
-		if !g.down {
-			run++
-		}
-	}
-	return 2*run > len(c.nodes)
+	return !c.nodes[name].down
 }
 
 // Pause implements [chaos.Pauser].

@@ -210,6 +210,9 @@ func (c *Cluster) Caps() chaos.Caps {
 	if _, ok := c.server.(Transferrer); ok {
 		caps |= chaos.CanTransfer
 	}
+	if _, ok := c.server.(slotMover); ok {
+		caps |= chaos.CanMoveSlots
+	}
 	return caps &^ lacksOf(c.server)
 }
 

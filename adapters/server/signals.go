@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/shard"
+	"nines/results"
 )
 
 // Crash implements [chaos.Crasher].
@@ -57,7 +59,7 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 		}
 		n.report(bench.Event{Kind: bench.EventRestarted})
 	}
-	if !c.majorityUp() {
+	if !hasQuorum(c, name, c.runs) {
 		return nil
 	}
 	ctx, cancel := withRestartTimeout(ctx)
@@ -69,17 +71,32 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 	return err
 }
 
-// majorityUp reports whether a majority of the nodes is running.
-func (c *Cluster) majorityUp() bool {
-	run := 0
-	for _, n := range c.nodes {
-		n.mu.Lock()
-		if n.current != nil {
-			run++
-		}
-		n.mu.Unlock()
+// runs reports whether a node is running.
+func (c *Cluster) runs(name string) bool {
+	n := c.nodes[name]
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.current != nil
+}
+
+// hasQuorum reports whether a majority of a node's shard is running. The nodes that are in no shard count as one
+// group, which is the whole cluster if it has no shards.
+func hasQuorum(c bench.Cluster, name string, runs func(node string) bool) bool {
+	var shards []results.Shard
+	if m := shard.MapOf(c); m != nil {
+		shards = m.Shards
 	}
-	return 2*run > len(c.nodes)
+	var peers, running int
+	for _, node := range c.Nodes() {
+		if shard.OfNode(shards, node) != shard.OfNode(shards, name) {
+			continue
+		}
+		peers++
+		if runs(node) {
+			running++
+		}
+	}
+	return 2*running > peers
 }
 
 // Pause implements [chaos.Pauser].

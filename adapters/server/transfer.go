@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // TransferLeader implements [chaos.Leaderer].
@@ -33,6 +35,11 @@ func transferLeadership(ctx context.Context, s Server, c bench.Inspector, all []
 	t, ok := s.(Transferrer)
 	if !ok {
 		return errors.New("this server does not support leadership transfer")
+	}
+	if m := shard.MapOf(s); m != nil { // only a node of the same shard can be the leader
+		if own := shard.OfNode(m.Shards, to.Name); own >= 0 {
+			all = slices.DeleteFunc(slices.Clone(all), func(p host.Place) bool { return shard.OfNode(m.Shards, p.Name) != own })
+		}
 	}
 	var nodes []string
 	for _, p := range all {

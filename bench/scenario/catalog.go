@@ -39,6 +39,8 @@ type SystemEntry struct {
 	Partitioned  bool // whether the system is sharded
 	Broker       bool // whether the system has a built-in client for messages
 	OnlyMessages bool // whether it has no other client
+	// CheckFault, if set, replaces [chaos.Check] for a cluster that nines starts. It knows the system's shards.
+	CheckFault func(settings map[string]string, nodes int, f chaos.Fault) error
 	// Settings are the names of the system-specific settings.
 	Settings []string
 	// Describe documents a setting, for [JSONSchema]. It may be nil.

@@ -344,7 +344,7 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 			case on.Shared && y.Settings["endpoints"] != "" && f.Needs()&chaos.CanReplace != 0:
 				return errors.New("the pods behind the endpoints are unknown: add --selector")
 			}
-			return d.checkSystemSupports(e, on, s.nodesOf(e), f)
+			return d.checkSystemSupports(e, on, y.Settings, s.nodesOf(e), f)
 		})
 		if err == nil {
 			return nil
@@ -360,8 +360,8 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 
 // checkSystemSupports returns an error if a system with this many nodes does not support a fault, which
 // must be neither a sequence nor a choice.
-func (d *decoder) checkSystemSupports(e *SystemEntry, on *HostEntry, nodes int, f chaos.Fault) error {
-	if err := chaos.Check(f, nodes); err != nil {
+func (d *decoder) checkSystemSupports(e *SystemEntry, on *HostEntry, settings map[string]string, nodes int, f chaos.Fault) error {
+	if err := checkTargets(e, on, settings, nodes, f); err != nil {
 		return err
 	}
 	if point := chaos.PointOf(f); point != "" && !slices.Contains(e.Points, point) {

@@ -8,6 +8,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/chaos"
+	"nines/internal/shard"
 )
 
 // fault is the codec for a fault in the grammar of package chaos. Where possible, its errors point to
@@ -48,6 +49,18 @@ func (d *decoder) failFault(path string, n *yaml.Node, err error) {
 		at.Column++
 	}
 	d.failAt(&at, "fault %q: %s", n.Value, syntax.Msg)
+}
+
+// checkTargets returns an error if the nodes or the shards of a fault cannot exist.
+func checkTargets(e *SystemEntry, on *HostEntry, settings map[string]string, nodes int, f chaos.Fault) error {
+	if e.CheckFault != nil && !on.Shared {
+		return e.CheckFault(settings, nodes, f)
+	}
+	err := chaos.Check(f, nodes)
+	if on.Shared && errors.Is(err, shard.ErrNotSharded) { // only the running cluster can tell
+		return nil
+	}
+	return err
 }
 
 // splitByComma detects a common mistake. Inside {…}, YAML ends a value at a comma, so {fault:

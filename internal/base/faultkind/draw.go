@@ -13,8 +13,9 @@ import (
 // scale around the system's timeout, because a mild fault can be worse than a severe one.
 type Draw struct {
 	*rand.Rand
-	Nodes int
-	Unit  time.Duration // the system's timeout
+	Nodes  int
+	Shards []string      // the names of the shards, if they are groups of nodes
+	Unit   time.Duration // the system's timeout
 
 	// These constrain the fault that is being drawn.
 	Length time.Duration
@@ -70,20 +71,40 @@ func Join(args ...any) string {
 func (r *Draw) Node() string { return fmt.Sprintf("n%d", 1+r.IntN(r.Nodes)) }
 
 // Follower is the target follower.
-func (*Draw) Follower() string { return "follower" }
+func (r *Draw) Follower() string { return r.ofShard("follower") }
+
+// ofShard adds a random shard to a target, if there are shards.
+func (r *Draw) ofShard(target string) string {
+	if len(r.Shards) == 0 {
+		return target
+	}
+	return target + "(" + r.Pick(r.Shards...) + ")"
+}
+
+// TwoShards is a source and a destination, or "" if there are no two shards.
+func (r *Draw) TwoShards() string {
+	if len(r.Shards) < 2 {
+		return ""
+	}
+	order := r.Perm(len(r.Shards))
+	return Join(r.Shards[order[0]], r.Shards[order[1]])
+}
 
 // One is a single node.
 func (r *Draw) One() string {
 	if r.Target != "" {
 		return r.Target
 	}
-	return r.Pick("leader", "leader", "follower", r.Node(), r.Node())
+	return r.Pick(r.ofShard("leader"), r.ofShard("leader"), r.Follower(), r.Node(), r.Node())
 }
 
 // Some is one node in most cases, and otherwise several or all.
 func (r *Draw) Some() string {
 	if r.Target != "" || r.Nodes == 1 {
 		return r.One()
+	}
+	if len(r.Shards) > 0 && !r.Spare && r.Chance(0.1) {
+		return r.ofShard("shard")
 	}
 	if r.Spare {
 		return r.Pick(r.One(), r.Minority())

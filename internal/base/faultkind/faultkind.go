@@ -63,4 +63,5 @@ const (
 	Disk                        // a node may exit because of it
 	Fsync                       // it only delays fsync
 	Modifier                    // it is not injected by itself
+	Resharding                  // it moves keys between shards, and stops no node
 )

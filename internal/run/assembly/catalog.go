@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/bench/balance"
 	"nines/bench/scenario"
+	"nines/chaos"
 	"nines/workloads"
 )
 
@@ -72,6 +73,13 @@ func systemEntry(s adapters.System) scenario.SystemEntry {
 			return 0
 		}
 		return p.Notices
+	}
+	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {
+		p, err := s.Prepare(s.Effective(settings))
+		if err != nil || p.Shards == nil { // the entry's Check function reports invalid settings
+			return chaos.Check(f, nodes)
+		}
+		return chaos.CheckSharded(f, NodeNames(nodes), p.Shards(NodeNames(nodes)))
 	}
 	e.Describe = func(name string) string { return describeSetting(&s, name) }
 	e.Runs, e.Processes, e.ProbeRate = hasSelector, s.Processes(), s.ProbeRate()

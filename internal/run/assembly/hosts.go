@@ -57,7 +57,7 @@ func Hosts() (all []Host) {
 // builtinHosts describes the hosts, whatever this machine lacks. It is built once, because every trial looks up
 // its host several times. Callers must not change the result.
 var builtinHosts = sync.OnceValue(func() []Host {
-	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer
+	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMoveSlots
 	sandboxCaps := onMachines | sitefault.Of((*sandbox.Site)(nil))
 	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
