@@ -33,7 +33,7 @@ func asCluster(s System, title, dataLossURL string) System {
 	s.About = title + " of three shards, each a primary with one replica, through the cluster client of go-redis"
 	s.Nodes = clusterNodes
 	s.Resizable = true
-	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanRun
+	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanMoveSlots | chaos.CanRun
 	s.Lacks = nil
 	s.Settings = nil
 	for _, set := range withSentinel.Settings {

@@ -10,6 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/failuretext"
+	"nines/internal/shard"
 )
 
 // Config configures [Run].
@@ -205,8 +206,10 @@ func (r *runner) unsupported(faults ...Fault) string {
 }
 
 func (r *runner) checkSupport(f Fault) error {
-	if r.Load == nil && slices.Contains(KindsOf(f), readsOnlyName) {
-		return errNoSteerer
+	if slices.Contains(KindsOf(f), readsOnlyName) {
+		if m := shard.MapOf(r.Cluster); r.Load == nil || m != nil && m.Routed {
+			return errNoSteerer
+		}
 	}
 	return checkSupport(r.Cluster, f)
 }

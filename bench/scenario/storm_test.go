@@ -11,7 +11,7 @@ import (
 
 // The built-in storm scenario has every kind of fault, with these exceptions. at(P, F) needs failpoints,
 // which its two Raft libraries lack. pause needs a separate process, and the pod faults
-// need pods. run and mark are user-defined.
+// need pods. move-slots needs shards. run and mark are user-defined.
 func TestStormHasEveryFault(t *testing.T) {
 	file, data, err := Open("storm")
 	if err != nil {
@@ -29,7 +29,7 @@ func TestStormHasEveryFault(t *testing.T) {
 		}
 	}
 	for _, name := range chaos.Names() {
-		if want := !slices.Contains([]string{"host-down", "corrupt", "at", "pause", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "reads-only"}, name); slices.Contains(has, name) != want {
+		if want := !slices.Contains([]string{"host-down", "corrupt", "at", "pause", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "reads-only", "move-slots"}, name); slices.Contains(has, name) != want {
 			t.Errorf("%s: in the storm %t, want %t", name, !want, want)
 		}
 	}

@@ -39,6 +39,8 @@ func Words(text string) ([]string, error) {
 			}
 			word.Reset()
 			inWord = false
+		case (r == '(' || r == ')') && strings.Count(word.String(), "{") > strings.Count(word.String(), "}"):
+			word.WriteRune(r) // part of a placeholder, such as {leader(s2)}
 		case quote == 0 && strings.ContainsRune(shellSyntax, r), quote != '\'' && r == '$':
 			return nil, fmt.Errorf("%q: %q is shell syntax, but the command is not run by a shell: use sh -c '…', or quote it", text, r)
 		default:

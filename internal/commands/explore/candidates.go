@@ -107,12 +107,12 @@ func lessLoad(p Plan) (all []Plan) {
 }
 
 // withFollowers names the node that each step's target follower stood for. Some faults need that word.
-func withFollowers(p Plan, nodes map[int]string) Plan {
+func (s *Space) withFollowers(p Plan, nodes map[int]string) Plan {
 	return edited(p, func(p *Plan) {
 		for step, node := range nodes {
 			f := p.Faults[step]
 			f.Parts = slices.Clone(f.Parts)
-			if f.Parts[0] = strings.Replace(f.Parts[0], "follower", node, 1); f.Every == 0 && f.valid(p.Nodes, p.Duration) {
+			if f.Parts[0] = strings.Replace(f.Parts[0], "follower", node, 1); f.Every == 0 && s.valid(f, p) {
 				p.Faults[step] = f
 			}
 		}

@@ -25,7 +25,7 @@ func (s *Space) chooseKinds(x *assembly.Spec, host chaos.Caps) error {
 	for _, k := range chaos.Kinds() {
 		if t := templateOf(k.Name); t != nil {
 			known = append(known, k.Name)
-			if (x.Adapter.Caps&host).Lacks(k.Needs) == 0 && slices.Max(s.sizes) >= t.MinNodes && (k.Name != failpoint || len(s.points) > 0) {
+			if (x.Adapter.Caps&host).Lacks(k.Needs) == 0 && s.applies(t) {
 				supported = append(supported, k.Name)
 			}
 		}
@@ -52,6 +52,17 @@ func (s *Space) chooseKinds(x *assembly.Spec, host chaos.Caps) error {
 		return errors.New("no kind of fault is left to inject: include one, or exclude fewer")
 	}
 	return nil
+}
+
+// applies reports whether the system's clusters have what a kind of fault acts on.
+func (s *Space) applies(t *template) bool {
+	switch {
+	case t.name == failpoint && len(s.points) == 0:
+		return false
+	case t.name == readsOnly && s.shards != nil: // the key decides which node gets a write
+		return false
+	}
+	return slices.Max(s.sizes) >= t.MinNodes
 }
 
 func (s *Space) omit(kind, why string) {

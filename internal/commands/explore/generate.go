@@ -27,6 +27,11 @@ type generator struct {
 func (s *Space) Plan(seed, n uint64) Plan {
 	g := &generator{Draw: faultkind.Draw{Rand: rand.New(rand.NewPCG(seed, n)), Unit: s.unit}, Space: s}
 	g.Nodes = s.sizes[max(0, g.IntN(len(s.sizes)+1)-1)] // small clusters are faster
+	for _, shard := range s.shardsOf(g.Nodes) {
+		if len(shard.Nodes) > 0 {
+			g.Shards = append(g.Shards, shard.Name)
+		}
+	}
 	if g.window = g.Around(6, 24); !s.Virtual {
 		g.window = min(12*s.unit, 2*s.unit+10*time.Second)
 	}
@@ -166,15 +171,16 @@ func (g *generator) fault(t *template) string { return t.name + "(" + t.Args(&g.
 
 // add appends a fault unless a scenario would refuse it, as when its targets overlap.
 func (g *generator) add(p *Plan, f Fault) {
-	if f.valid(p.Nodes, p.Duration) {
+	if g.valid(f, p) {
 		p.Faults = append(p.Faults, f)
 	}
 }
 
-func (f Fault) valid(nodes int, duration time.Duration) bool {
+// valid reports whether a scenario would accept a fault in a plan.
+func (s *Space) valid(f Fault, p *Plan) bool {
 	parsed, err := chaos.Parse(f.Text())
-	return err == nil && chaos.Check(parsed, nodes) == nil &&
-		len(chaos.Step{At: f.At, For: f.For, Every: f.Every, Fault: parsed}.Problems(duration)) == 0
+	return err == nil && chaos.CheckSharded(parsed, assembly.NodeNames(p.Nodes), s.shardsOf(p.Nodes)) == nil &&
+		len(chaos.Step{At: f.At, For: f.For, Every: f.Every, Fault: parsed}.Problems(p.Duration)) == 0
 }
 
 func (g *generator) maxRate() int {

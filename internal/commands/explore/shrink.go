@@ -82,7 +82,7 @@ func (k *shrinker) fixTargets(ctx context.Context) error {
 	if ok, err := k.try(ctx, 1, []Plan{p}); !ok || len(k.outcome.Followers) == 0 {
 		return err
 	}
-	_, err := k.try(ctx, 1, []Plan{withFollowers(p, k.outcome.Followers)})
+	_, err := k.try(ctx, 1, []Plan{k.Space.withFollowers(p, k.outcome.Followers)})
 	return err
 }
 
@@ -90,7 +90,7 @@ func (k *shrinker) fixTargets(ctx context.Context) error {
 func (k *shrinker) apply(ctx context.Context, attempts int, pass func(Plan) []Plan) error {
 	for {
 		candidates := slices.DeleteFunc(pass(k.finding.Plan), func(p Plan) bool {
-			return slices.ContainsFunc(p.Faults, func(f Fault) bool { return !f.valid(p.Nodes, p.Duration) })
+			return slices.ContainsFunc(p.Faults, func(f Fault) bool { return !k.Space.valid(f, &p) })
 		})
 		if ok, err := k.try(ctx, attempts, candidates); !ok || err != nil {
 			return err

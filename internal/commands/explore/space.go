@@ -14,6 +14,7 @@ import (
 	"nines/bench/scenario"
 	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
+	"nines/results"
 	"nines/workloads"
 )
 
@@ -32,6 +33,7 @@ type Space struct {
 	snapshots []scenario.Set // replacements for system, with which a server takes or sends snapshots often
 	unit      time.Duration  // the system's timeout for detecting a failure, which scales all times
 	sizes     []int
+	shards    func(nodes []string) []results.Shard // nil unless the shards are groups of nodes
 	workloads [][]scenario.Set
 	points    []string
 	slow      bool // the system takes only a light load
@@ -56,7 +58,7 @@ func NewSpace(o Options) (*Space, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Space{Label: o.System.Label, options: o, points: x.Adapter.Points}
+	s := &Space{Label: o.System.Label, options: o, points: x.Adapter.Points, shards: x.Ready.Shards}
 	s.Virtual = host.Virtual && (!s.isGiven("time") || trial.Virtual())
 	s.scripted = x.Adapter.FileText() != nil && !x.Adapter.RunsOverSSH()
 	s.driven = x.Adapter.HasDriver()
@@ -109,6 +111,9 @@ var snapshotConfigs = map[string][]string{
 	"zookeeper": {"snapCount=10", "snapCount=100"},
 	"redis":     {"repl-backlog-size 16kb"},
 	"valkey":    {"repl-backlog-size 16kb"},
+
+	"redis-cluster":  {"repl-backlog-size 16kb"},
+	"valkey-cluster": {"repl-backlog-size 16kb"},
 }
 
 // chooseSnapshots leaves a server alone whose configuration the user has given.
@@ -145,6 +150,14 @@ func (s *Space) clusterSizes(x *assembly.Spec) []int {
 		return []int{len(x.Nodes)}
 	}
 	return sizes
+}
+
+// shardsOf returns the shards of a cluster of n nodes, or nil.
+func (s *Space) shardsOf(n int) []results.Shard {
+	if s.shards == nil {
+		return nil
+	}
+	return s.shards(assembly.NodeNames(n))
 }
 
 // chooseWorkloads keeps the workloads that the scenario parser accepts for the system.

@@ -23,6 +23,9 @@ const (
 // noWrite begins the explanation of such a symptom.
 const noWrite = "no write was acknowledged"
 
+// enoughWrites is how many writes a period needs, so that a few unlucky ones prove nothing.
+const enoughWrites = 10
+
 // A nodeSet has one bit for each node.
 type nodeSet uint64
 
@@ -37,6 +40,9 @@ type stablePeriod struct {
 // stall looks for a period in which a connected, healthy majority acknowledged no write for as long as
 // the timeout. tested reports whether the trial had a period in which that could have been seen.
 func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bool) {
+	if len(in.Facts.Shards) > 0 {
+		return shardStall(in, timeout)
+	}
 	nodes := in.Facts.Nodes
 	need := len(nodes)
 	if in.Facts.Guarantees.Replicated {
@@ -45,30 +51,42 @@ func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bo
 	for _, c := range stablePeriods(in, timeout) {
 		quorum, hub := c.clique(need), c.hub(need)
 		sent, acknowledged := writesIn(in, c.to-timeout, c.to, quorum|hub)
-		const enough = 10 // writes, so that a few unlucky ones prove nothing
-		if sent < enough || len(c.faults) > 0 && !in.Facts.Guarantees.Replicated {
+		if sent < enoughWrites || len(c.faults) > 0 && !in.Facts.Guarantees.Replicated {
 			continue
 		}
 		if tested = true; acknowledged > 0 {
 			continue
 		}
-		what := fmt.Sprintf("%s from %.1f s to %.1f s, although ", noWrite, (c.to - timeout).Seconds(), c.to.Seconds())
-		under := "; the active faults were " + strings.Join(c.faults, "; ")
-		switch {
-		case len(c.faults) == 0:
-			return &Symptom{Class: Liveness, Kind: noRecovery, Title: "no recovery after healing", Why: what + "no fault was active"}, true
-		case quorum != 0:
-			return &Symptom{
-				Class: Liveness, Kind: noProgress, Title: "a healthy majority made no progress",
-				Why: what + quorum.names(nodes) + " were healthy and connected with each other" + under,
-			}, true
+		what := c.noWrite("", timeout)
+		if len(c.faults) == 0 || quorum != 0 {
+			return c.stalled(what, quorum.names(nodes)), true
 		}
 		found = &Symptom{
-			Class: Allowed, Kind: "allowed-" + noProgress, Title: "no progress in a partial partition", Why: what + hub.names(nodes) + " could reach a majority" + under,
+			Class: Allowed, Kind: "allowed-" + noProgress, Title: "no progress in a partial partition", Why: what + hub.names(nodes) + " could reach a majority" + c.activeFaults(),
 			Allowed: "no majority was fully connected, which most protocols need",
 		}
 	}
 	return found, tested
+}
+
+// noWrite begins the explanation of a stall at the end of the period. by names the shard, if there is one.
+func (c *stablePeriod) noWrite(by string, timeout time.Duration) string {
+	return fmt.Sprintf("%s%s from %.1f s to %.1f s, although ", noWrite, by, (c.to - timeout).Seconds(), c.to.Seconds())
+}
+
+func (c *stablePeriod) activeFaults() string {
+	return "; the active faults were " + strings.Join(c.faults, "; ")
+}
+
+// stalled returns the symptom of a period in which the nodes of quorum should have made progress.
+func (c *stablePeriod) stalled(what, quorum string) *Symptom {
+	if len(c.faults) == 0 {
+		return &Symptom{Class: Liveness, Kind: noRecovery, Title: "no recovery after healing", Why: what + "no fault was active"}
+	}
+	return &Symptom{
+		Class: Liveness, Kind: noProgress, Title: "a healthy majority made no progress",
+		Why: what + quorum + " were healthy and connected with each other" + c.activeFaults(),
+	}
 }
 
 // stablePeriods returns the periods without a change that last at least as long as the timeout. It omits those in which
@@ -108,7 +126,7 @@ func (c *stablePeriod) describe(in *analysis.Input) bool {
 			switch t := templateOf(name); {
 			case t == nil || t.Role&faultkind.Membership != 0 || f.Error != "":
 				return false
-			case t.Role&faultkind.Cut == 0:
+			case t.Role&(faultkind.Cut|faultkind.Resharding) == 0:
 				c.healthy &^= setOf(nodes, f.Nodes...)
 			}
 		}
@@ -143,12 +161,17 @@ func downIn(in *analysis.Input, from, to time.Duration) (down nodeSet) {
 
 // clique returns at least n healthy nodes that all reach each other, or 0.
 func (c *stablePeriod) clique(n int) nodeSet {
+	return c.cliqueWhere(func(set nodeSet) bool { return bits.OnesCount64(uint64(set)) >= n })
+}
+
+// cliqueWhere returns healthy nodes that all reach each other and meet a condition, or 0.
+func (c *stablePeriod) cliqueWhere(enough func(nodeSet) bool) nodeSet {
 	for set := c.healthy; set > 0; set = (set - 1) & c.healthy {
-		connected := bits.OnesCount64(uint64(set)) >= n
+		connected := true
 		for i, reaches := range c.reaches {
 			connected = connected && (set>>i&1 == 0 || reaches&set == set)
 		}
-		if connected {
+		if connected && enough(set) {
 			return set
 		}
 	}

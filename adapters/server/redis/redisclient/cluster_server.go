@@ -21,21 +21,25 @@ type clusterServer struct {
 	redis.Cluster
 	calls sync.WaitGroup // calls in flight, including abandoned ones
 
+	openSlot chan struct{} // holds a token while a migration has a slot open
+
 	// Attach sets these.
 	all    []host.Place
+	keys   string // the prefix of all keys
 	client *cluster
 }
 
 // NewCluster returns the adapter for a Redis Cluster that nines starts.
 func NewCluster(c redis.Cluster) server.Server {
 	silenceLibrary()
-	return &clusterServer{Cluster: c}
+	return &clusterServer{Cluster: c, openSlot: make(chan struct{}, 1)}
 }
 
 // Attach tells the adapter the nodes, before any other method is called.
 func (s *clusterServer) Attach(w *host.World) error {
 	const limit = 256 // both kinds together about fill the listen queue of a paused server
 	s.all = w.Site.Places()
+	s.keys = w.Keys
 	s.client = newCluster(s.all[0].ClientAt(redis.Port), limit, func(address string) *goredis.Options {
 		o := options(address, 1)
 		o.ReadTimeout = responseTimeout

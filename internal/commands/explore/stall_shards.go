@@ -1,0 +1,107 @@
+package explore
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/internal/base/faultkind"
+	"nines/internal/shard"
+)
+
+// shardStall is [stall] for shards that are groups of nodes. Each shard must acknowledge writes, but only while
+// all of them can: a system may stop every shard when it has lost one.
+func shardStall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bool) {
+	for _, c := range stablePeriods(in, timeout) {
+		quorum := c.cliqueWhere(func(set nodeSet) bool { return c.servesAllShards(in, set) })
+		if quorum == 0 {
+			continue
+		}
+		for i, s := range in.Facts.Shards {
+			sent, acknowledged := probeWritesIn(in, c.to-timeout, c.to, i)
+			if sent < enoughWrites {
+				continue
+			}
+			if tested = true; acknowledged == 0 {
+				return c.stalled(c.noWrite(" by shard "+s.Name, timeout), quorum.names(in.Facts.Nodes)), true
+			}
+		}
+	}
+	return nil, tested
+}
+
+// servesAllShards reports whether these connected, healthy nodes are enough for every shard to accept writes. They
+// must include the nodes that are in no shard, such as routers.
+func (c *stablePeriod) servesAllShards(in *analysis.Input, set nodeSet) bool {
+	f := &in.Facts
+	all := setOf(f.Nodes, f.Nodes...)
+	if set == all || !f.Routed { // a system file does not say which failures its shards survive
+		return set == all
+	}
+	others := all
+	leaders, failovers := 0, 0
+	for _, s := range f.Shards {
+		nodes := setOf(f.Nodes, s.Nodes...)
+		others &^= nodes
+		leads := leaderAt(in, nodes, c.to)&set != 0
+		switch {
+		case 2*bits.OnesCount64(uint64(set&nodes)) > len(s.Nodes):
+		case !servesWithoutReplicas(f.Settings) || set&nodes == 0:
+			return false
+		case !leads && c.disturbedEarlier(in, nodes): // a replica that may lack its primary's data does not take over
+			return false
+		case !leads:
+			failovers++
+		}
+		if leads {
+			leaders++
+		}
+	}
+	return set&others == others && (failovers == 0 || 2*leaders > len(f.Shards))
+}
+
+// servesWithoutReplicas reports whether these are the settings of a Redis Cluster in which one node of a shard is
+// enough. A majority of the primaries elects a replica there.
+func servesWithoutReplicas(settings map[string]string) bool {
+	return settings["wait"] == "0" && settings["min-replicas"] == "0"
+}
+
+// leaderAt returns the last of some nodes to become a leader before a time, or 0.
+func leaderAt(in *analysis.Input, among nodeSet, at time.Duration) (leader nodeSet) {
+	var term uint64
+	for _, e := range in.Events {
+		if node := setOf(in.Facts.Nodes, e.Node) & among; node != 0 && e.Kind == bench.EventLeader && e.At < at && e.Term >= term {
+			leader = node
+			term = e.Term
+		}
+	}
+	return leader
+}
+
+// disturbedEarlier reports whether more than one fault has hit some nodes by the end of the period.
+func (c *stablePeriod) disturbedEarlier(in *analysis.Input, nodes nodeSet) bool {
+	others := slices.DeleteFunc(slices.Clone(in.Faults), func(f bench.Interval) bool {
+		cuts := rolesOf(&f)&faultkind.Cut != 0 // these also affect nodes that they do not name
+		return f.Start >= c.to || !cuts && setOf(in.Facts.Nodes, f.Nodes...)&nodes == 0
+	})
+	return len(others) > 1
+}
+
+// probeWritesIn counts the probe writes that a shard was sent in a period, and those that it acknowledged in it.
+func probeWritesIn(in *analysis.Input, from, to time.Duration, index int) (sent, acknowledged int) {
+	for i := range in.Samples {
+		s := &in.Samples[i]
+		if s.Kind != bench.Write || s.Class != bench.Probe || shard.OfProbe(s.Key) != index {
+			continue
+		}
+		if s.Sent >= from && s.Sent < to {
+			sent++
+		}
+		if s.Outcome == bench.OK && s.Done >= from && s.Done < to {
+			acknowledged++
+		}
+	}
+	return sent, acknowledged
+}
