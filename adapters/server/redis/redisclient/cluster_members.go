@@ -17,7 +17,7 @@ import (
 )
 
 // survey polls the given nodes, and then every other node that they know. It fails if none of the given nodes
-// responds, if they belong to different clusters, or if the cluster serves no keys.
+// responds, or if they belong to different clusters.
 func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	var seeds []string
 	c.mu.Lock()
@@ -37,11 +37,6 @@ func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	others := slices.DeleteFunc(c.topology.Addresses(), func(a string) bool { return slices.Contains(seeds, a) })
 	c.mu.Unlock()
 	c.pollAll(ctx, others)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.denied == nil && len(c.topology.Routes()) == 0 {
-		return errors.New("this Redis Cluster has no slots assigned: create it first, as with redis-cli --cluster create")
-	}
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"nines/adapters/server/redis/internal/topology"
 	"nines/bench"
+	"nines/internal/existing/refusal"
 )
 
 // A request is one command on its way through the router.
@@ -38,11 +39,22 @@ func (c *cluster) send(ctx context.Context, key string, r *request) error {
 		c.refresh(slot)
 		c.router.ReloadState(ctx) // a reload of the router's own may have overwritten a newer map
 	}
+	if goredis.IsClusterDownError(r.err) && c.hasNoSlots() {
+		r.err = fmt.Errorf("%w: %w", errNoSlots, bench.ErrRejected)
+	}
 	r.command.SetErr(r.err)
 	return r.err
 }
 
+// hasNoSlots reports whether the nodes have been listed, and none of them ever had a slot.
+func (c *cluster) hasNoSlots() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.topology.Addresses()) > 0 && len(c.topology.Routes()) == 0
+}
+
 var (
+	errNoSlots = refusal.Unsuitable(errors.New("this Redis Cluster has no slots; create it with redis-cli --cluster create"))
 	errNotSent = errors.New("the request was not sent")
 	// errFinal hides the error of an attempt from the router, which would retry many of them.
 	errFinal = errors.New("the request has failed")
