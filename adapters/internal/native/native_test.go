@@ -171,3 +171,11 @@ func FuzzResolve(f *testing.F) {
 		}
 	})
 }
+
+func TestRedisClusterKeepsOnlyItsPolicies(t *testing.T) {
+	const config = "cluster-node-timeout 5000\ncluster-require-full-coverage no\ncluster-announce-ip cache1\ncluster-enabled no\n"
+	r, err := native.RedisCluster("redis").Resolve(nil, map[string]host.Override{"redis": {Config: config}})
+	if err != nil || r.Settings["node-timeout"] != "5000ms" || r.Settings["require-full-coverage"] != "no" || len(r.Ignored) != 2 {
+		t.Errorf("got %+v, %v", r, err)
+	}
+}
