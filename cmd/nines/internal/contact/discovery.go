@@ -32,15 +32,35 @@ func Discover(ctx context.Context, client any, given string) string {
 		return ""
 	}
 	members, err := d.Members(ctx, seeds.Places())
-	if err != nil {
+	if err != nil || len(members) == 0 {
 		return ""
 	}
+	members = seedsFirst(members, seeds.Places())
 	items := make([]string, len(members))
 	for i, at := range members {
 		like := cmp.Or(at.ConnString, seeds.Places()[0].ConnString, urlScheme.FindString(given))
 		items[i] = at.Name + "=" + withAddress(like, at.Client)
 	}
 	return strings.Join(items, ",")
+}
+
+// seedsFirst returns the seeds, followed by the other members. Those are named after their position, because the
+// target n4 of a fault is the fourth node.
+func seedsFirst(members, seeds []host.Place) []host.Place {
+	all := slices.Clone(seeds)
+	isSeed := func(name string) bool {
+		return slices.ContainsFunc(seeds, func(at host.Place) bool { return at.Name == name })
+	}
+	for _, at := range members {
+		if isSeed(at.Name) {
+			continue
+		}
+		for at.Name = fmt.Sprint("n", len(all)+1); isSeed(at.Name); {
+			at.Name += "x"
+		}
+		all = append(all, at)
+	}
+	return all
 }
 
 var urlScheme = regexp.MustCompile(`[a-z]+://`)

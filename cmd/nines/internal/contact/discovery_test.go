@@ -14,16 +14,17 @@ import (
 type oneMore struct{ err error }
 
 func (c oneMore) Members(_ context.Context, seeds []host.Place) ([]host.Place, error) {
-	return append(seeds, host.Place{Name: "n9", Client: "[::1]:7009"}), c.err
+	return append([]host.Place{{Name: "n9", Client: "[::1]:7009"}}, seeds...), c.err
 }
 
-// A node that was found is reached like the given ones: with their TLS, user and parameters.
+// A node that was found is reached like the given ones: with their TLS, user and parameters. Its name is its position.
 func TestDiscover(t *testing.T) {
 	for given, want := range map[string]string{
-		"127.0.0.1:7001":               "n1=127.0.0.1:7001,n9=[::1]:7009",
-		"a=localhost,b=127.0.0.1:7002": "a=localhost,b=127.0.0.1:7002,n9=[::1]:7009",
-		"seed=rediss://localhost:7001": "seed=rediss://localhost:7001,n9=rediss://[::1]:7009",
-		"redis://app@localhost:7001/0": "n1=redis://app@localhost:7001/0,n9=redis://app@[::1]:7009/0",
+		"127.0.0.1:7001":               "n1=127.0.0.1:7001,n2=[::1]:7009",
+		"n2=127.0.0.1:7001":            "n2=127.0.0.1:7001,n2x=[::1]:7009",
+		"a=localhost,b=127.0.0.1:7002": "a=localhost,b=127.0.0.1:7002,n3=[::1]:7009",
+		"seed=rediss://localhost:7001": "seed=rediss://localhost:7001,n2=rediss://[::1]:7009",
+		"redis://app@localhost:7001/0": "n1=redis://app@localhost:7001/0,n2=redis://app@[::1]:7009/0",
 	} {
 		if got := Discover(t.Context(), oneMore{}, given); got != want {
 			t.Errorf("%s: got %s, want %s", given, got, want)

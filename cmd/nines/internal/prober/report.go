@@ -54,7 +54,9 @@ func (t *tracker) take(final bool) (r report) {
 			t.incidents = append(t.incidents, n.Incident)
 		}
 	}
-	r.begun = t.beginnings.pass(append(nodesBegun, t.announce()...), t.now(), final, beganAlike)
+	if !final {
+		r.begun = t.beginnings.pass(append(nodesBegun, t.announce()...), t.now(), false, beganAlike)
+	}
 	r.suspensions, r.notices, t.suspensions, t.notices = t.suspensions, t.notices, nil, nil
 	return r
 }
