@@ -24,6 +24,7 @@ type stripe struct{ top, height float64 }
 
 var (
 	wholeLane        = stripe{1, 8}
+	servingStripe    = stripe{4, 2}
 	roleStripe       = stripe{1, 5}
 	nodeOutageStripe = stripe{6, 3}
 )
@@ -113,15 +114,15 @@ func (l *trackLanes) addShards() {
 	}
 }
 
-// servesExcept fills the last lane outside some periods.
+// servesExcept draws a line in the last lane outside some periods.
 func (l *trackLanes) servesExcept(periods []analysis.Outage) {
 	slices.SortFunc(periods, func(a, b analysis.Outage) int { return cmp.Compare(a.Start, b.Start) })
 	var from analysis.MS
 	for _, o := range periods {
-		l.box("serves", from, o.Start, wholeLane)
+		l.box("serves", from, o.Start, servingStripe)
 		from = max(from, o.Start+o.Length)
 	}
-	l.box("serves", from, analysis.MS(l.trial.Facts.Duration.Milliseconds()), wholeLane)
+	l.box("serves", from, analysis.MS(l.trial.Facts.Duration.Milliseconds()), servingStripe)
 }
 
 // ownOutages returns the outages to draw for a node. If each node is a shard, they include those of the shards that

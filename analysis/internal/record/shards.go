@@ -28,6 +28,17 @@ func (t *Trial) AddressedNodes() []string {
 	return t.Facts.Nodes
 }
 
+// routed stands for the node of a routed request.
+const routed = "routed"
+
+// NodeNames returns the [Trial.NodeName] of each node.
+func (t *Trial) NodeNames() []string {
+	if t.Facts.Routed {
+		return slices.Repeat([]string{routed}, len(t.Facts.Nodes))
+	}
+	return t.Facts.Nodes
+}
+
 // ShardOf returns the index of the shard that an operation went to, which is 0 if the system is not sharded. In a
 // sharded system, only probes tell it.
 func (t *Trial) ShardOf(s *bench.Sample) (index int, known bool) {

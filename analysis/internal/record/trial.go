@@ -102,6 +102,9 @@ func MayHaveWritten(s *bench.Sample) bool {
 
 // NodeName returns the name of the node in a sample.
 func (t *Trial) NodeName(n uint16) string {
+	if t.Facts.Routed {
+		return routed
+	}
 	if int(n) < len(t.Facts.Nodes) {
 		return t.Facts.Nodes[n]
 	}

@@ -90,7 +90,12 @@ func recovery(r *Report) Table {
 func downtimeByNode(r *Report) Table {
 	shown := metrics(metric.FaultyNodeDowntime, metric.OtherNodesDowntime, metric.NodesDownBefore, metric.NodesDownAfter, metric.OutageBeforeHealing, metric.OutageAfterHealing)
 	t := faultDetails(r, "Downtime by node and phase", shown, nil)
-	t.note("Medians over n injections, as seen by clients that are pinned to one node.")
+	if r.Run.Any(func(f *results.Facts) bool { return !f.Routed }) {
+		t.note("Medians over n injections, as seen by clients that are pinned to one node.")
+	} else {
+		t.Title = "Downtime by phase"
+		t.note("Medians over n injections.")
+	}
 	return t.pruned()
 }
 

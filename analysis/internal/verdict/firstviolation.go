@@ -211,7 +211,7 @@ func (t *trial) earliestOf(check func([]bench.Sample, []bench.TxnRecord, txn.Opt
 // registerOptions returns the options for checks of plain operations. whole is nil unless the operations
 // are a prefix of a history.
 func (t *trial) registerOptions(whole []bench.Sample) linear.Options {
-	o := linear.Options{Nodes: t.Facts.Nodes, Names: t.names(), Whole: whole}
+	o := linear.Options{Nodes: t.NodeNames(), Names: t.names(), Whole: whole}
 	if whole != nil || t.parts != nil {
 		o.SearchTime = prefixSearchTime
 	}

@@ -104,7 +104,7 @@ func (r registers) without(keys map[uint64]bool) (left registers) {
 func (t *trial) level() txn.Level { return txn.Level(t.Facts.Guarantees.Txns) }
 
 func (t *trial) txnOptions() txn.Options {
-	return txn.Options{Nodes: t.Facts.Nodes, Names: t.names(), Level: t.level()}
+	return txn.Options{Nodes: t.NodeNames(), Names: t.names(), Level: t.level()}
 }
 
 // checkFromTxnResult converts a transaction checker's result to a [Check] with its witness.
