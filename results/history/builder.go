@@ -49,6 +49,7 @@ type builder struct {
 	untimed         bool
 	noNodes         bool // no operation names a node
 	exported        bool // the file was exported by nines
+	sharded         bool // it was exported from a sharded system
 	sawZero         bool
 	wroteZero       bool
 	nulls           map[uint64]string     // null-like words that occurred, by their value ID

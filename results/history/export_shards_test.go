@@ -35,7 +35,7 @@ func TestExportNamesTheShardOfEachProbe(t *testing.T) {
 	if !slices.Equal(last, []string{"shard", "us", ""}) {
 		t.Errorf("the last column is %q", last)
 	}
-	if back := mustParse(t, text, Options{}); len(back.Samples) != 2 {
-		t.Errorf("%d operations were read back, want 2", len(back.Samples))
+	if back := mustParse(t, text, Options{}); len(back.Samples) != 2 || back.Facts.PartialView == "" {
+		t.Errorf("%d operations were read back, with the partial view %q; want 2, and a reason", len(back.Samples), back.Facts.PartialView)
 	}
 }

@@ -25,6 +25,9 @@ func (b *builder) baseFacts() results.Facts {
 func (b *builder) facts() (results.Facts, error) {
 	f := b.baseFacts()
 	f.Cut = b.lacksOperations
+	if b.sharded { // the shards that serve hide the outages of the others
+		f.PartialView = "the file mixes the probes of all shards, so analyze the results directory instead"
+	}
 	last, first, probed := time.Duration(-1), time.Duration(0), time.Duration(0)
 	for i := range b.samples {
 		s := &b.samples[i]

@@ -78,7 +78,7 @@ func nodesNotAnswering(t *analysis.Summary) (all []Message) {
 		if periods == 0 {
 			continue
 		}
-		text := fmt.Sprintf("%s did not respond to status requests for %s in %s.", n.Node, millis(total), humanize.Count(periods, "period"))
+		text := fmt.Sprintf("%s did not respond to status requests for at least %s in %s.", n.Node, millis(total), humanize.Count(periods, "period"))
 		if n.Spans[len(n.Spans)-1].Role == analysis.RoleDown {
 			text += " It was still down at the end."
 		}
