@@ -35,8 +35,9 @@ func coverageOf(in *analysis.Input) Coverage {
 			}
 		}
 	}
+	led := in.Facts.Guarantees.Led() || len(in.Facts.Shards) > 0 && !in.Facts.Guarantees.Leaderless
 	for _, e := range in.Events {
-		if e.At >= 0 && (e.Kind != bench.EventLeader || in.Facts.Guarantees.Led()) { // without a single leader, every node reports itself
+		if e.At >= 0 && (e.Kind != bench.EventLeader || led) { // without a single leader, every node reports itself
 			c.Events[string(e.Kind)]++
 		}
 	}

@@ -29,7 +29,9 @@ const (
 
 // NewMigration returns a migration that sends the commands of redis-cli --cluster reshard.
 func (s *clusterServer) NewMigration(leader func(shard int) (host.Place, bool)) shard.Migration {
-	return &migration{server: s, leader: leader, slot: noSlot}
+	m := &migration{server: s, leader: leader, slot: noSlot}
+	s.resharded.Do(func() { s.calls.Go(func() { m.keepReplicas(s.client.ctx) }) })
+	return m
 }
 
 // A migration moves one slot at a time. It keeps nothing about the nodes between its steps, so the same steps repair
@@ -42,8 +44,8 @@ type migration struct {
 	opened   int
 }
 
-// A primary is one end of a migration.
-type primary struct {
+// A clusterNode is a node with its own view of the cluster.
+type clusterNode struct {
 	topology.Node
 	name   string
 	client *goredis.Client
@@ -75,7 +77,7 @@ func (m *migration) Open(ctx context.Context, from, to int) error {
 
 // choose returns the slot of a random key, or any slot of a source without keys. There are few probe keys among the
 // others, so the second slot is that of the source's first probe key.
-func (m *migration) choose(ctx context.Context, source primary) (int, error) {
+func (m *migration) choose(ctx context.Context, source clusterNode) (int, error) {
 	owned := 0
 	for _, r := range source.Slots {
 		owned += r.Last - r.First + 1
@@ -98,9 +100,9 @@ func (m *migration) choose(ctx context.Context, source primary) (int, error) {
 }
 
 // mark makes the destination accept the slot's keys, and the source redirect requests for those that it lacks.
-func (m *migration) mark(ctx context.Context, source, destination primary) error {
+func (m *migration) mark(ctx context.Context, source, destination clusterNode) error {
 	// A node ignores the claims of a slot that it imports, so it has missed any failover of the source.
-	if known, _ := destination.view.Find(source.ID); source.owns(m.slot) && !(primary{Node: known}).owns(m.slot) {
+	if known, _ := destination.view.Find(source.ID); source.owns(m.slot) && !(clusterNode{Node: known}).owns(m.slot) {
 		if err := destination.setSlot(ctx, m.slot, "node", source); err != nil {
 			return err
 		}
@@ -145,7 +147,7 @@ func (m *migration) Finish(ctx context.Context) (slots, keys int, err error) {
 }
 
 // moveKeys moves the keys of the open slot, and returns their number.
-func (m *migration) moveKeys(ctx context.Context, source, destination primary) (moved int, err error) {
+func (m *migration) moveKeys(ctx context.Context, source, destination clusterNode) (moved int, err error) {
 	address, _ := source.view.Find(destination.ID) // primaries has found it
 	command := []any{"migrate", address.IP, address.Port, "", 0, migrateTimeout.Milliseconds()}
 	if password := m.server.Password; password != "" {
@@ -175,10 +177,10 @@ func (m *migration) moveKeys(ctx context.Context, source, destination primary) (
 func isBusyKey(err error) bool { return isErrorReply(err) && strings.Contains(err.Error(), "BUSYKEY") }
 
 // announce tells the primaries of the other shards the slot's new owner. Any that miss it learn it from the owner.
-func (m *migration) announce(ctx context.Context, owner primary) {
+func (m *migration) announce(ctx context.Context, owner clusterNode) {
 	for i := range m.server.ShardMap().Shards {
 		if at, ok := m.leader(i); ok && i != m.from && i != m.to {
-			other := primary{name: at.Name, client: m.server.node(at)}
+			other := clusterNode{name: at.Name, client: m.server.node(at)}
 			_ = other.setSlot(ctx, m.slot, "node", owner)
 		}
 	}
@@ -186,7 +188,7 @@ func (m *migration) announce(ctx context.Context, owner primary) {
 
 // primaries returns both ends of the migration, if each knows the other's current role and epoch. That excludes a
 // deposed primary, whose keys are stale.
-func (m *migration) primaries(ctx context.Context) (source, destination primary, err error) {
+func (m *migration) primaries(ctx context.Context) (source, destination clusterNode, err error) {
 	if source, err = m.primaryOf(ctx, m.from); err != nil {
 		return source, destination, err
 	}
@@ -196,12 +198,20 @@ func (m *migration) primaries(ctx context.Context) (source, destination primary,
 	return source, destination, cmp.Or(source.knows(destination), destination.knows(source))
 }
 
-func (m *migration) primaryOf(ctx context.Context, index int) (primary, error) {
+func (m *migration) primaryOf(ctx context.Context, index int) (clusterNode, error) {
 	at, ok := m.leader(index)
 	if !ok {
-		return primary{}, fmt.Errorf("%s has no primary", m.server.ShardMap().Shards[index].Name)
+		return clusterNode{}, fmt.Errorf("%s has no primary", m.server.ShardMap().Shards[index].Name)
 	}
-	p := primary{name: at.Name, client: m.server.node(at)}
+	p, err := m.query(ctx, at)
+	if err == nil && p.Primary != "" {
+		err = fmt.Errorf("%s is no longer a primary", p.name)
+	}
+	return p, err
+}
+
+func (m *migration) query(ctx context.Context, at host.Place) (clusterNode, error) {
+	p := clusterNode{name: at.Name, client: m.server.node(at)}
 	reply, err := p.do(ctx, "cluster", "nodes")
 	if err != nil {
 		return p, err
@@ -210,13 +220,11 @@ func (m *migration) primaryOf(ctx context.Context, index int) (primary, error) {
 	if p.view, err = topology.Parse(text); err != nil {
 		return p, fmt.Errorf("%s: %w", p.name, err)
 	}
-	if p.Node = p.view.Self(); p.Primary != "" {
-		return p, fmt.Errorf("%s is no longer a primary", p.name)
-	}
+	p.Node = p.view.Self()
 	return p, nil
 }
 
-func (p primary) knows(other primary) error {
+func (p clusterNode) knows(other clusterNode) error {
 	n, ok := p.view.Find(other.ID)
 	switch {
 	case !ok || n.Suspect:
@@ -227,17 +235,17 @@ func (p primary) knows(other primary) error {
 	return nil
 }
 
-func (p primary) owns(slot int) bool {
+func (p clusterNode) owns(slot int) bool {
 	return slices.ContainsFunc(p.Slots, func(r topology.Range) bool { return r.First <= slot && slot <= r.Last })
 }
 
-func (p primary) setSlot(ctx context.Context, slot int, state string, other primary) error {
+func (p clusterNode) setSlot(ctx context.Context, slot int, state string, other clusterNode) error {
 	_, err := p.do(ctx, "cluster", "setslot", slot, state, other.ID)
 	return err
 }
 
 // do sends a command. A nil reply is no error.
-func (p primary) do(ctx context.Context, command ...any) (*goredis.Cmd, error) {
+func (p clusterNode) do(ctx context.Context, command ...any) (*goredis.Cmd, error) {
 	ctx, cancel := context.WithTimeout(ctx, migrationStepTimeout)
 	defer cancel()
 	reply := p.client.Do(ctx, command...)

@@ -21,7 +21,8 @@ type clusterServer struct {
 	redis.Cluster
 	calls sync.WaitGroup // calls in flight, including abandoned ones
 
-	openSlot chan struct{} // holds a token while a migration has a slot open
+	openSlot  chan struct{} // holds a token while a migration has a slot open
+	resharded sync.Once     // done by the first migration
 
 	// Attach sets these.
 	all    []host.Place
