@@ -49,7 +49,8 @@ func (m *Monitor) admit(ctx context.Context, n *node, s *shardState, kind bench.
 }
 
 // makeRoom reports whether a shard may send another request. Requests to a shard that has gone silent may never return,
-// so now and then its newest gives way, to notice a recovery. The older ones wait, in case it is only slow.
+// so now and then one gives way, to notice a recovery. The oldest waits, in case the shard is only slow. The next one
+// goes, as it would after a timeout: many late responses among failures would look like a second outage.
 func (m *Monitor) makeRoom(pool *sharedPool, s *shardState) bool {
 	var own []*request
 	for _, r := range pool.requests {
@@ -68,9 +69,9 @@ func (m *Monitor) makeRoom(pool *sharedPool, s *shardState) bool {
 		pool.displaced = make(map[*shardState]time.Duration)
 	}
 	pool.displaced[s] = now
-	newest := own[len(own)-1]
-	newest.cancel()
-	pool.remove(newest)
+	old := own[min(1, len(own)-1)]
+	old.cancel()
+	pool.remove(old)
 	return true
 }
 

@@ -104,6 +104,7 @@ func randomShardedService(random *rand.Rand) *service {
 	}
 	s := shardedService(shards, routers)
 	s.latency = pick(random, ms, 5*ms, 10*ms)
+	s.connections = max(s.connections, 2*shards+4) // with fewer, healthy shards may be unobserved
 	s.readOnly = random.IntN(5) == 0
 	s.newConnectionsRead = pick(random, "", "s1")
 	s.length = 6 * time.Second
