@@ -76,7 +76,7 @@ const aliasPort = ":1"
 
 // newNodeClient returns the router's client for one node.
 func (c *cluster) newNodeClient(given *goredis.Options) *goredis.Client {
-	const unlimited = 10_000 // the limiter bounds the connections instead
+	const unlimited = 10_000                                                  // the limiter bounds the connections instead
 	address, _ := hex.DecodeString(strings.TrimSuffix(given.Addr, aliasPort)) // the router knows only aliases
 	o := c.options(string(address))
 	o.PoolSize = unlimited
