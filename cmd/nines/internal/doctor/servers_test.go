@@ -36,7 +36,8 @@ func TestNoServerIsStarted(t *testing.T) {
 		"etcd --version", "mariadbd --version", "mongod --version", "nats-server --version", "patroni --version", "postgres --version",
 		"rabbitmqctl version", "redis-server --version", "valkey-server --version", "zkServer.sh version",
 	}
-	if got := strings.Split(strings.TrimSpace(string(text)), "\n"); !slices.Equal(got, want) {
+	got := slices.Compact(strings.Split(strings.TrimSpace(string(text)), "\n")) // some systems share a binary
+	if !slices.Equal(got, want) {
 		t.Errorf("ran %q, want %q", got, want)
 	}
 	if left, err := os.ReadDir("."); len(left) > 0 || err != nil {
