@@ -170,3 +170,17 @@ func TestTermsBelongToAShard(t *testing.T) {
 		t.Errorf("%d leader changes, want none", *s.Changes)
 	}
 }
+
+// A router chooses the coordinator, and the polls show only that a transaction was in doubt.
+func TestDoubtAmongShardGroups(t *testing.T) {
+	in := recordtest.TwoFailovers(recordtest.Cluster{Shards: 3, Routed: true})
+	in.Facts.Txns = true
+	in.Events = append(in.Events, bench.Event{At: 4 * time.Second, Node: "n3", Kind: bench.EventInDoubt, Txn: 1, Took: 2 * time.Second})
+	s := Analyze(in, Options{})
+	if e := &s.Episodes[0]; e.InDoubt.Max != 2000 || !math.IsNaN(float64(e.Orphaned.Max)) {
+		t.Errorf("in doubt %+v, orphaned %+v; want 2000 ms, and an unknown coordinator", e.InDoubt, e.Orphaned)
+	}
+	if slices.ContainsFunc(s.Checks, func(c Check) bool { return c.Name == "atomic" }) {
+		t.Error("the outcomes of the participants were checked, although they are unknown")
+	}
+}

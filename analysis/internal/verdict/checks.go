@@ -86,8 +86,11 @@ func (t *trial) checkers() []checker {
 	if t.Facts.Bank != nil {
 		all = append(all, checker{"bank", of(txns.bank), isolation})
 	}
+	if g.Partitioned && !record.HasShardGroups(&t.Facts) { // polls of a shard do not show which outcome it learned
+		all = append(all, checker{"atomic", of(t.atomic), loss})
+	}
 	if record.ReportsDoubt(&t.Facts) {
-		all = append(all, checker{"atomic", of(t.atomic), loss}, checker{"settled", of(t.settled), loss})
+		all = append(all, checker{"settled", of(t.settled), loss})
 	}
 	return all
 }
