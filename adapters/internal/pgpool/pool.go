@@ -29,6 +29,7 @@ type Options struct {
 
 // Join returns the client of a primary and its standbys, with any failover mechanism.
 func Join(o Options) *database.Existing {
+	view := &database.PartialView{Detect: detectShards}
 	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		if o.Place != nil {
 			at = o.Place(at)
@@ -41,8 +42,8 @@ func Join(o Options) *database.Existing {
 		cfg.ConnConfig.DialFunc, cfg.ConnConfig.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnConfig.ConnectTimeout, o.LoginTimeout)
 		cfg.ShouldPing = closedWhileIdle
 		conns, err := pgxpool.NewWithConfig(context.Background(), cfg)
-		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation}, err
-	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby"})
+		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation, view}, err
+	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: view})
 }
 
 // closedWhileIdle has the pool ping only a connection that the server has closed. The ping fails, and the
@@ -56,6 +57,7 @@ type pool struct {
 	conns     *pgxpool.Pool
 	address   string
 	isolation patroni.Isolation
+	view      *database.PartialView
 }
 
 // acquire returns the first connection that becomes available. Acquire alone opens a connection if none is
@@ -108,6 +110,9 @@ func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 	err = p.with(ctx, func(c *pgxpool.Conn) error {
 		return c.QueryRow(ctx, `select not pg_is_in_recovery(), current_setting('transaction_read_only')::bool`).Scan(&role.Writable, &role.ReadOnlySession)
 	})
+	if err == nil {
+		p.view.Inspect(ctx, p)
+	}
 	if role.Writable {
 		role.Primary = p.address
 	}

@@ -17,7 +17,6 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
-	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/adapters/internal/wire/mysqlclient"
 	"nines/bench"
@@ -103,7 +102,7 @@ func checkOperations(t *testing.T, at host.Place, newClient func(wire.Config) (w
 	}
 
 	rows := 0
-	if err := c.(*database.Client).ScanReplica(t.Context(), at, prefix, func(string, []byte) { rows++ }); err != nil || rows != 6 {
+	if err := c.(replicaScanner).ScanReplica(t.Context(), at, prefix, func(string, []byte) { rows++ }); err != nil || rows != 6 {
 		t.Errorf("the replica has %d rows (%v), want 6", rows, err)
 	}
 	if _, err := do(t.Context(), c, host.Place{Name: "down", Client: nodetest.Free(t)}, write(1)); !errors.Is(err, bench.ErrRejected) {
@@ -198,10 +197,14 @@ func testMongoDBOperations(t *testing.T, at host.Place, admin dbtest.Query) {
 
 	checkDemotion(t, at, mongoclient.New, wire.Config{}, func() { admin.Must(t, `{"replSetStepDown": 3600, "force": true}`) })
 	rows := 0
-	if err := c.(*database.Client).ScanReplica(t.Context(), at, prefix, func(string, []byte) { rows++ }); err != nil || rows == 0 {
+	if err := c.(replicaScanner).ScanReplica(t.Context(), at, prefix, func(string, []byte) { rows++ }); err != nil || rows == 0 {
 		t.Errorf("the secondary has %d rows: %v", rows, err)
 	}
 	if got, err := c.Query(t.Context(), at, `{"count": "kv", "$db": "nines"}`); err != nil {
 		t.Errorf("a query to the secondary: %q, %v", got, err)
 	}
+}
+
+type replicaScanner interface {
+	ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error
 }

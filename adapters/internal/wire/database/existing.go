@@ -39,6 +39,8 @@ type Access struct {
 	Replica      string // the product's word for a replica, if it has another
 	// TLS, if not nil, returns the TLS configuration for a node, which is nil for plain text.
 	TLS func(host.Place) *tls.Config
+	// Sharding is nil if the product has no shards.
+	Sharding Sharding
 }
 
 type tableState int

@@ -36,9 +36,11 @@ func New(c wire.Config) (wire.Client, error) {
 	cfg.User, cfg.Passwd = cmp.Or(c.User, "root"), c.Password
 	// The connections select no database, because it may not exist before the setup.
 	schema := cmp.Or(c.Database, "nines")
-	return database.NewClient(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
-		return newPool(cfg, c.Address(at, connstring.MySQLPort), dial, size, &pool{schema: schema})
-	}, replicaReads), nil
+	view := &database.PartialView{Detect: detectShards}
+	started := database.NewClient(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
+		return newPool(cfg, c.Address(at, connstring.MySQLPort), dial, size, &pool{schema: schema, view: view})
+	}, replicaReads)
+	return client{started, view}, nil
 }
 
 // parse parses a connection string, which may be empty, and adds the options of c that it lacks.
@@ -78,6 +80,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 	}
 	secure := c.Existing.TLS || certificates.RootCAs != nil || certificates.Certificates != nil
 	guard := new(guard)
+	view := &database.PartialView{Detect: detectShards}
 	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		cfg, err := parse(at.ConnString, c)
 		if err != nil {
@@ -97,8 +100,8 @@ func Join(c wire.Config) (*database.Existing, error) {
 		for _, name := range []string{"lock_wait_timeout", "innodb_lock_wait_timeout"} {
 			setDefault(cfg, name, "10")
 		}
-		return newPool(cfg, address, dial, size, &pool{guard: guard})
-	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table"}), nil
+		return newPool(cfg, address, dial, size, &pool{guard: guard, view: view})
+	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table", Sharding: view}), nil
 }
 
 // setTLS applies the certificates to cfg. Without a tls parameter the server is verified if secure is set,

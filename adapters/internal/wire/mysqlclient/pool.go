@@ -19,6 +19,7 @@ type pool struct {
 	db     *sql.DB
 	schema string // the database of the tables, if the connections select none
 	guard  *guard // set for an existing cluster
+	view   *database.PartialView
 }
 
 // newPool sets up p to connect to an address. It overrides the user's timeouts and error handling,
@@ -114,6 +115,9 @@ func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 		}
 		return err
 	})
+	if err == nil {
+		p.view.Inspect(ctx, p)
+	}
 	return role, err
 }
 

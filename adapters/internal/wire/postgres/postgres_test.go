@@ -5,6 +5,7 @@ package postgres_test
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -85,5 +86,52 @@ func TestStreamingReplication(t *testing.T) {
 	}
 	if r, err := ask("n1", bench.Op{Kind: bench.Read, Key: 9}); err != nil || r.Value != bench.IdleValue {
 		t.Errorf("the old primary read %d, but its sessions must stay with it to expose a split brain: %v", r.Value, err)
+	}
+}
+
+// A plain server stands in for a Citus coordinator, and for the router of declared shards.
+func TestShards(t *testing.T) {
+	at := serve(t, "n1", "initdb -D data -U postgres -A trust -E UTF8 --locale=C -N")
+	connect := func() *postgres.Client {
+		c, err := postgres.New(wire.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { c.Close() })
+		return c
+	}
+	admin := connect()
+	livetest.Await(t, "the server", func() error { return admin.Ping(t.Context(), at) })
+	for _, step := range []struct {
+		statement string
+		partial   bool
+	}{
+		{"create table public.pg_dist_node as select 1 groupid", false},
+		{"set allow_system_table_mods = on; create table pg_catalog.pg_dist_node as select 0 groupid", false},
+		{"insert into pg_catalog.pg_dist_node values (1)", true},
+	} {
+		if _, err := admin.Query(t.Context(), at, step.statement); err != nil {
+			t.Fatal(err)
+		}
+		c := connect()
+		if err := c.Ping(t.Context(), at); err != nil || (c.ShardMap() != nil) != step.partial {
+			t.Errorf("after %s: the map %+v (%v), want a partial view: %v", step.statement, c.ShardMap(), err, step.partial)
+		}
+	}
+
+	c := connect()
+	c.NameKeys(func(key uint64) string { return []string{"a/", "b/"}[key%2] })
+	s, err := c.Dial(t.Context(), at, "nines/X/", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	micros := []bench.Micro{{Kind: bench.Write, Key: 1, Arg: 1}, {Kind: bench.Write, Key: 2, Arg: 2}}
+	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.Transact, Key: 1, Arg: 3, Size: 8, Txn: &bench.Txn{Micros: micros}}); err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	err = c.ScanReplica(t.Context(), at, "nines/X/", func(key string, _ []byte) { names = append(names, key) })
+	if slices.Sort(names); err != nil || !slices.Equal(names, []string{"a/nines/X/0000000000000002", "b/nines/X/0000000000000001"}) {
+		t.Errorf("keys %q (%v), want one of each shard", names, err)
 	}
 }

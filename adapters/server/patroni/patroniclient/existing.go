@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/reconnect"
+	"nines/internal/shard"
 )
 
 // There is the adapter for an existing PostgreSQL primary and its standbys, with any failover mechanism.
@@ -59,6 +60,9 @@ func (s *There) ScanReplica(ctx context.Context, at host.Place, keys string, vis
 func (s *There) NewConn(ctx context.Context, at host.Place, keys string) (reconnect.Conn, error) {
 	return s.cluster().NewConn(ctx, at, keys)
 }
+
+// ShardMap returns a partial view if the server is part of a sharded system, such as Citus, and otherwise nil.
+func (s *There) ShardMap() *shard.Map { return s.cluster().ShardMap() }
 
 // MaxInFlight returns how many requests the primary's pool can have in flight.
 func (*There) MaxInFlight() int { return database.Connections }
