@@ -32,6 +32,8 @@ type driver struct {
 	pods func(s *System, settings map[string]string, w *host.World) (kubernetes.Workload, error)
 	// weaken applies the product's own options to its guarantees. It is nil if none affects them.
 	weaken func(g results.Guarantees, options map[string]string) results.Guarantees
+	// install says how to install a server that is written in Go, if Debian has no package.
+	install string
 	// broker is true if a server that is written in Go also supports the workload messages.
 	broker bool
 	// remote is true if the server can be started on other machines, where Launch.Secret protects it.

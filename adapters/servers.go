@@ -26,6 +26,7 @@ func Servers() []System {
 var servers = sync.OnceValue(func() []System {
 	all := append(fileServers(), etcdServer(), natsServer(), patroniServer(), pg2pcServer(), redisServer(), valkeyServer(), zookeeperServer())
 	all = append(all, redisClusterServer(), valkeyClusterServer())
+	all = append(all, mongodbShardedServer(all))
 	slices.SortFunc(all, func(a, b System) int { return strings.Compare(a.Name, b.Name) })
 	for i := range all {
 		all[i] = withPodFaults(all[i])

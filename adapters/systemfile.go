@@ -113,7 +113,7 @@ func (s *System) Install() string {
 	if f := s.driver.file; f != nil {
 		return cmp.Or(f.Install, "install "+f.Program())
 	}
-	return "sudo apt-get install " + s.Program.Debian
+	return cmp.Or(s.driver.install, "sudo apt-get install "+s.Program.Debian)
 }
 
 func fileSystem(f *sysfile.File) System {

@@ -213,6 +213,9 @@ func (c *Cluster) Caps() chaos.Caps {
 	if _, ok := c.server.(slotMover); ok {
 		caps |= chaos.CanMoveSlots
 	}
+	if len(c.Points()) > 0 {
+		caps |= chaos.CanPoint
+	}
 	return caps &^ lacksOf(c.server)
 }
 

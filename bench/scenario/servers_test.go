@@ -34,8 +34,12 @@ func builtinCatalog() Catalog {
 		cat.Systems = append(cat.Systems, SystemEntry{Name: name, Txns: name == "pg2pc", Broker: name == "nats" || name == "rabbitmq",
 			Caps: real, Host: "cell", Settings: []string{"version", "upgrade-to", "sync", "append-only", "route", "replication"}})
 	}
+	servers = append(servers, "mongodb-sharded")
+	cat.Systems = append(cat.Systems, SystemEntry{
+		Name: "mongodb-sharded", Txns: true, Caps: real | chaos.CanPoint, Points: []string{"voted"}, Host: "cell",
+	})
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "endpoints", Caps: chaos.CanReplace, Systems: []string{"postgresql"}, RealTime: true, Shared: true})
-	cat.Hosts = append(cat.Hosts, HostEntry{Name: "sim", Systems: broken}, HostEntry{Name: "cell", Caps: real, Systems: servers, RealTime: true})
+	cat.Hosts = append(cat.Hosts, HostEntry{Name: "sim", Systems: broken}, HostEntry{Name: "cell", Caps: real | chaos.CanPoint, Systems: servers, RealTime: true})
 	cat.Workloads = append(cat.Workloads, WorkloadEntry{Name: "messages", Messages: true})
 	cat.Systems = append(cat.Systems, SystemEntry{Name: "postgresql", Caps: chaos.CanReplace, Host: "cell"})
 	return cat

@@ -39,6 +39,7 @@ func Trial(t testing.TB, text string, start func(host.World) (bench.Cluster, err
 	}
 	rec := new(recorder)
 	cfg.Recorder = rec
+	cfg.Txns = rec
 	cfg.Start = func(_ context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
 		world.Events, world.Site, world.Keys = report, New(t, x.Nodes...), "test/"
 		return start(world)
@@ -50,13 +51,15 @@ func Trial(t testing.TB, text string, start func(host.World) (bench.Cluster, err
 	if err := logs.Close(); err != nil {
 		t.Error(err)
 	}
-	return analysis.Analyze(analysis.Input{Facts: result.Facts, Samples: rec.samples, Faults: result.Faults, Events: result.Events}, analysis.Options{})
+	in := analysis.Input{Facts: result.Facts, Samples: rec.samples, Txns: rec.txns, Faults: result.Faults, Events: result.Events}
+	return analysis.Analyze(in, analysis.Options{})
 }
 
-// recorder keeps the samples of a trial.
+// recorder keeps the samples and transactions of a trial.
 type recorder struct {
 	mu      sync.Mutex
 	samples []bench.Sample
+	txns    []bench.TxnRecord
 }
 
 // Record implements [bench.Recorder].
@@ -64,5 +67,13 @@ func (r *recorder) Record(batch []bench.Sample) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.samples = append(r.samples, batch...)
+	return nil
+}
+
+// RecordTxn implements [bench.TxnRecorder].
+func (r *recorder) RecordTxn(txn bench.TxnRecord) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.txns = append(r.txns, txn)
 	return nil
 }

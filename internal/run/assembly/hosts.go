@@ -58,7 +58,7 @@ func Hosts() (all []Host) {
 // its host several times. Callers must not change the result.
 var builtinHosts = sync.OnceValue(func() []Host {
 	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMoveSlots
-	sandboxCaps := onMachines | sitefault.Of((*sandbox.Site)(nil))
+	sandboxCaps := onMachines | chaos.CanPoint | sitefault.Of((*sandbox.Site)(nil))
 	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
 		{Name: "inproc", Caps: inproc.Caps | chaos.CanHostDown, Virtual: true},

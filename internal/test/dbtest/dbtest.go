@@ -101,13 +101,14 @@ func MongoDB(t testing.TB, address string, args ...string) Query {
 	nodetest.Serve(t, address, append([]string{
 		testenv.Program(t, "mongod"), "--replSet", "rs", "--bind_ip", ip, "--port", port, "--dbpath", ".", "--nounixsocket", "--quiet", "--wiredTigerCacheSizeGB", "0.25",
 	}, args...)...)
-	q := mongoDBClient(t, address)
+	q := MongoDBClient(t, address)
 	q.Must(t, fmt.Sprintf(`{"replSetInitiate": {"_id": "rs", "members": [{"_id": 0, "host": %q}]}}`, address))
 	q.await(t, `{"hello": 1}`, `"isWritablePrimary":true`)
 	return q
 }
 
-func mongoDBClient(t testing.TB, address string) Query {
+// MongoDBClient connects to one mongod or mongos.
+func MongoDBClient(t testing.TB, address string) Query {
 	t.Helper()
 	client, err := mongo.Connect(options.Client().SetHosts([]string{address}).SetDirect(true))
 	if err != nil {

@@ -21,8 +21,8 @@ type Client struct {
 }
 
 const (
-	// clientTable holds the keys of all trials.
-	clientTable = "kv"
+	// ClientTable holds the keys of all trials.
+	ClientTable = "kv"
 	// clientPoolSize is small enough that the pools of three nodes stay below MySQL's default limit of
 	// 151 connections to the primary.
 	clientPoolSize = 32
@@ -45,7 +45,7 @@ func (c *Client) Setup(ctx context.Context, all []host.Place) error {
 		}
 		role, err := c.askRole(ctx, n, p.status)
 		if err == nil && role.Writable {
-			return p.requests.Create(ctx, clientTable)
+			return p.requests.Create(ctx, ClientTable)
 		}
 		errs = append(errs, err)
 	}
@@ -54,7 +54,7 @@ func (c *Client) Setup(ctx context.Context, all []host.Place) error {
 
 // ScanReplica visits a digest of each row that one node stores.
 func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	return c.scan(ctx, at, Table{Name: clientTable, Prefix: keys}, visit)
+	return c.scan(ctx, at, Table{Name: ClientTable, Prefix: keys}, visit)
 }
 
 // Dial implements wire.Client.
@@ -63,11 +63,13 @@ func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 	if err != nil {
 		return nil, err
 	}
+	t := Table{ClientTable, keys, c.replicaReads, c.keyStart}
 	return session(func(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		to, err := c.route(ctx, n, p.requests, op.Kind)
 		if err != nil {
 			return bench.Reply{}, Rejected(err)
 		}
+		to = laneOf(to, t, op)
 		if op.Kind != bench.Read {
 			release, err := c.awaitWriteSlot(ctx, to)
 			if err != nil {
@@ -75,7 +77,7 @@ func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 			}
 			defer release()
 		}
-		r, err := to.Do(ctx, Table{clientTable, keys, c.replicaReads, c.keyStart}, op)
+		r, err := to.Do(ctx, t, op)
 		if errors.Is(err, reconnect.ErrReadOnly) {
 			c.distrust(n)
 		}

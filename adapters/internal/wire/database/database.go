@@ -76,8 +76,8 @@ const (
 	MaxIdle = 5 * time.Second
 )
 
-// dialer returns dial, or else the default dialer, limited to dialTimeout.
-func dialer(dial DialFunc) DialFunc {
+// Dialer returns dial, or else the default dialer, limited to dialTimeout.
+func Dialer(dial DialFunc) DialFunc {
 	if dial == nil {
 		dial = new(net.Dialer).DialContext
 	}

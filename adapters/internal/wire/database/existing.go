@@ -147,6 +147,7 @@ func (s *Existing) do(ctx context.Context, n *node, home Pool, t Table, op *benc
 			return r, Rejected(err)
 		}
 	}
+	to = laneOf(to, t, op)
 	release, err := s.limiter.Acquire(ctx, to, op.Kind, Connections/2)
 	if err != nil {
 		return r, err
@@ -205,7 +206,11 @@ func (s *Existing) Prepare(ctx context.Context, at host.Place, keys string) erro
 	if err != nil {
 		return err
 	}
-	return s.create(ctx, primary, tableOf(keys), false)
+	if err := s.create(ctx, primary, tableOf(keys), false); err != nil {
+		return err
+	}
+	s.warmLanes(ctx, Table{Name: tableOf(keys), Prefix: keys})
+	return nil
 }
 
 // create creates the table on a primary, once. If again is true, it does so even if the table was

@@ -50,8 +50,8 @@ func (p pools) close() {
 }
 
 func (s *nodes) openPools(at host.Place) (p pools, err error) {
-	if p.requests, err = s.open(at, dialer(nil), s.poolSize); err == nil {
-		if p.status, err = s.open(at, dialer(nil), statusPoolSize); err != nil {
+	if p.requests, err = s.open(at, Dialer(nil), s.poolSize); err == nil {
+		if p.status, err = s.open(at, Dialer(nil), statusPoolSize); err != nil {
 			p.requests.Close()
 		}
 	}
@@ -88,7 +88,7 @@ func (s *nodes) onward(from *node, address string) (p Pool, err error) {
 		return nil, errClosed
 	}
 	if from.onward[address] == nil {
-		if p, err = s.open(host.Place{Name: address, Client: address}, dialer(from.Dial), s.poolSize); err != nil {
+		if p, err = s.open(host.Place{Name: address, Client: address}, Dialer(from.Dial), s.poolSize); err != nil {
 			return nil, err
 		}
 		from.onward[address] = p

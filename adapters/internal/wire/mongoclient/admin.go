@@ -15,14 +15,25 @@ import (
 	"nines/adapters/internal/wire/database"
 )
 
+// run sends a command, which any member may serve.
+func run(ctx context.Context, c *mongo.Client, db, name string, value any, fields ...bson.E) *mongo.SingleResult {
+	command := append(bson.D{{Key: name, Value: value}}, fields...)
+	return c.Database(db).RunCommand(ctx, command, options.RunCmd().SetReadPreference(readpref.PrimaryPreferred()))
+}
+
 // Role implements [database.Pool].
 func (p *pool) Role(ctx context.Context) (database.Role, error) {
 	var hello struct {
-		Writable bool   `bson:"isWritablePrimary"`
-		Primary  string `bson:"primary"`
+		Writable     bool   `bson:"isWritablePrimary"`
+		Primary      string `bson:"primary"`
+		Message      string `bson:"msg"`
+		ConfigServer int    `bson:"configsvr"`
 	}
 	err := p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
-		return c.Database("admin").RunCommand(ctx, bson.D{{Key: "hello", Value: 1}}).Decode(&hello)
+		if err := run(ctx, c, "admin", "hello", 1).Decode(&hello); err != nil {
+			return err
+		}
+		return p.cluster.identify(ctx, c, hello.Message == "isdbgrid", hello.ConfigServer != 0)
 	})
 	return database.Role{Writable: hello.Writable, NamesPrimary: true, Primary: hello.Primary}, err
 }
@@ -50,50 +61,55 @@ func (p *pool) Query(ctx context.Context, query string) (string, error) {
 	return string(text), err
 }
 
-// Create implements [database.Pool].
-func (p *pool) Create(ctx context.Context, table string) error {
-	return p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
-		if err := c.Database(p.database).CreateCollection(ctx, table); !hasCode(err, codeNamespaceExists) {
-			return classify(err)
-		}
-		return nil
-	})
-}
-
-// Drop implements [database.Pool].
-func (p *pool) Drop(ctx context.Context, table string) error {
-	return p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
-		return c.Database(p.database).Collection(table).Drop(ctx)
-	})
-}
-
 // local returns a collection whose reads return the node's own latest data.
-func (p *pool) local(c *mongo.Client, table string) *mongo.Collection {
-	return c.Database(p.database).Collection(table, options.Collection().SetReadConcern(readconcern.Local()))
+func local(c *mongo.Client, db, table string) *mongo.Collection {
+	return c.Database(db).Collection(table, options.Collection().SetReadConcern(readconcern.Local()))
 }
 
 // Tables implements [database.Pool]. It leaves out empty collections, because only its keys show that
 // nines created a collection.
 func (p *pool) Tables(ctx context.Context) (names []string, err error) {
 	err = p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
-		all, err := c.Database(p.database).ListCollectionNames(ctx, bson.M{"type": "collection", "name": bson.M{"$regex": "^nines_"}})
-		for _, name := range all {
-			switch err := p.local(c, name).FindOne(ctx, bson.M{}).Err(); {
-			case err == nil:
-				names = append(names, name)
-			case !errors.Is(err, mongo.ErrNoDocuments):
+		if names, err = p.tablesIn(ctx, c, p.database); err != nil || p.cluster.kind() == unsharded {
+			return err
+		}
+		filter := bson.M{"name": bson.M{"$regex": "^" + Database + "($|_)", "$ne": p.database}}
+		own, err := c.ListDatabaseNames(ctx, filter, options.ListDatabases().SetAuthorizedDatabases(true))
+		for _, db := range own {
+			more, err := p.tablesIn(ctx, c, db)
+			if err != nil && !hasCode(err, codeUnauthorized) {
 				return err
 			}
+			names = append(names, more...)
 		}
 		return err
 	})
 	return names, err
 }
 
+// tablesIn lists the tables of one database, and records where they are.
+func (p *pool) tablesIn(ctx context.Context, c *mongo.Client, db string) (names []string, err error) {
+	all, err := c.Database(db).ListCollectionNames(ctx, bson.M{"type": "collection", "name": bson.M{"$regex": "^nines_"}})
+	for _, name := range all {
+		if db != p.database && db != Database && db != name { // nines does not use such a database
+			continue
+		}
+		switch err := local(c, db, name).FindOne(ctx, bson.M{}).Err(); {
+		case err == nil:
+			if p.cluster.homes.LoadOrStore(name, &home{database: db}); p.databaseOf(name) == db {
+				names = append(names, name)
+			}
+		case !errors.Is(err, mongo.ErrNoDocuments):
+			return nil, err
+		}
+	}
+	return names, err
+}
+
 // Rows implements [database.Pool]. A document of another form is visited with an empty key.
 func (p *pool) Rows(ctx context.Context, table string, visit func(string, database.Row) bool) error {
 	return p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
-		cursor, err := p.local(c, table).Find(ctx, bson.M{})
+		cursor, err := local(c, p.databaseOf(table), table).Find(ctx, bson.M{})
 		if err != nil {
 			return err
 		}

@@ -17,3 +17,26 @@ func TestClassify(t *testing.T) {
 		[]error{code(codeNotWritablePrimary), code(codeUnauthorized)},
 		[]error{code(steppedDown), code(stateChange), code(shutdown), unconfirmed})
 }
+
+// mongos reports a shard that fails during a write as a write error, and may have made earlier attempts.
+func TestClassifyRouted(t *testing.T) {
+	code := func(c int) error { return mongo.WriteException{WriteErrors: mongo.WriteErrors{{Code: c}}} }
+	const hostUnreachable, networkTimeout, noPrimaryFound = 6, 89, 133
+	livetest.WantClassified(t, classifyRouted,
+		[]error{code(codeUnauthorized), code(codeDuplicateKey)},
+		[]error{code(hostUnreachable), code(networkTimeout), code(noPrimaryFound), code(codeNotWritablePrimary)})
+}
+
+func TestCommitFailed(t *testing.T) {
+	if !commitFailed(mongo.CommandError{Code: codeWriteConflict}) {
+		t.Error("a write conflict leaves the outcome unknown")
+	}
+	for _, err := range []error{
+		mongo.CommandError{Code: codeWriteConflict, Labels: []string{"UnknownTransactionCommitResult"}},
+		mongo.CommandError{Code: codeNoSuchTransaction},
+	} {
+		if commitFailed(err) {
+			t.Errorf("%#v counts as an abort", err)
+		}
+	}
+}

@@ -12,7 +12,6 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
-	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
@@ -32,7 +31,11 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.
 		if !t.ReplicaReads {
 			o.SetReadPreference(readpref.Primary())
 		}
-		c := collection{client.Database(p.database).Collection(t.Name, o), t}
+		h, err := p.homeOf(ctx, client, t.Name)
+		if err != nil {
+			return database.Rejected(err)
+		}
+		c := collection{client.Database(h.database).Collection(t.Name, o), t}
 		var row database.Row
 		switch op.Kind {
 		case bench.Read:
@@ -42,9 +45,12 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.
 		case bench.CAS:
 			row, err = c.compareAndSwap(ctx, op)
 		default:
-			r, err = c.transact(ctx, op, p.given.WriteConcern)
+			r, err = p.transact(ctx, c, op)
 		}
 		r.Value = row.ValueID()
+		if p.cluster.kind() == router {
+			return classifyRouted(err)
+		}
 		return classify(err)
 	})
 	return r, err
@@ -108,19 +114,20 @@ func (c collection) compareAndSwap(ctx context.Context, op *bench.Op) (database.
 }
 
 // transact runs a transaction with snapshot reads.
-func (c collection) transact(ctx context.Context, op *bench.Op, concern *writeconcern.WriteConcern) (r bench.Reply, err error) {
+func (p *pool) transact(ctx context.Context, c collection, op *bench.Op) (r bench.Reply, err error) {
 	session, err := c.docs.Database().Client().StartSession()
 	if err != nil {
 		return r, database.Rejected(err)
 	}
-	defer session.EndSession(ctx) // aborts the transaction if it is still open
-	err = session.StartTransaction(options.Transaction().SetReadConcern(readconcern.Snapshot()).SetWriteConcern(concern).SetReadPreference(readpref.Primary()))
+	defer p.endSession(ctx, session)
+	err = session.StartTransaction(options.Transaction().
+		SetReadConcern(readconcern.Snapshot()).SetWriteConcern(p.given.WriteConcern).SetReadPreference(readpref.Primary()))
 	if err == nil {
 		r, err = database.Transact(mongo.NewSessionContext(ctx, session), c, op)
 	}
 	if err != nil {
 		err = database.Rejected(err)
-	} else if err = session.CommitTransaction(ctx); err != nil && !hasCode(err, codeWriteConflict) {
+	} else if err = session.CommitTransaction(ctx); err != nil && !commitFailed(err) {
 		// The driver retries a commit after a write concern error. A refused retry says nothing about the
 		// first attempt, so the outcome is unknown.
 		return bench.Reply{}, errors.New(cmp.Or(context.Cause(ctx), err).Error())
@@ -129,4 +136,18 @@ func (c collection) transact(ctx context.Context, op *bench.Op, concern *writeco
 		err = fmt.Errorf("%w: %w", err, bench.ErrAborted)
 	}
 	return r, err
+}
+
+// endSession aborts the session's transaction if it is still open. It does so even after a client timeout,
+// because the server would otherwise keep the transaction's keys locked for a minute.
+func (p *pool) endSession(ctx context.Context, session *mongo.Session) {
+	if ctx.Err() == nil {
+		session.EndSession(ctx)
+		return
+	}
+	p.background(disconnectTimeout, func(ctx context.Context) {
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		session.EndSession(context.WithValue(ctx, requestKey{}, &request{cancel: cancel}))
+	})
 }

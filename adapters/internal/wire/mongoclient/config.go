@@ -26,8 +26,8 @@ import (
 	"nines/internal/existing/refusal"
 )
 
-// defaultDatabase holds the collection if the user names no database.
-const defaultDatabase = "nines"
+// Database holds the collection if the user names no database.
+const Database = "nines"
 
 // fileOptions are the options of a system file. All but reads are parameters of a connection string.
 var fileOptions = []string{"w", "journal", "readConcernLevel", "authSource", "authMechanism", "compressors", "tls", "tlsInsecure", "reads"}
@@ -45,9 +45,25 @@ func New(c wire.Config) (wire.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return database.NewClient(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
+	cfg.cluster = newCluster(nil)
+	open := func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		return newPool(cfg, c.Address(at, connstring.MongoDBPort), dial, size), nil
-	}, replicaReads), nil
+	}
+	return &Client{database.NewClient(open, replicaReads), cfg.cluster}, nil
+}
+
+// Client is the client of a cluster that nines has started.
+type Client struct {
+	*database.Client
+	database.Sharding
+}
+
+// Direct returns at most size connections to one server of a cluster that nines has started.
+func Direct(address string, dial database.DialFunc, size int) database.Pool {
+	cfg := &config{
+		given: options.Client(), database: Database, loginTimeout: new(wire.Config).LoginTimeout(), cluster: newCluster(nil),
+	}
+	return newPool(cfg, address, dial, size)
 }
 
 // variablePrefix starts the names of the environment variables. mongosh has none for credentials.
@@ -71,6 +87,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 	if site, err := endpoints.Parse(c.Settings["endpoints"]); err == nil { // pods have no endpoints
 		seeds = len(site.Places())
 	}
+	shared := newCluster(c.Existing)
 	var (
 		mu      sync.Mutex
 		configs = make(map[string]*config) // by connection string, whose parser may read files and query DNS
@@ -90,6 +107,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 				cfg.addTLS(certificates)
 			}
 			cfg.maxIdle = database.MaxIdle
+			cfg.cluster = shared
 			configs[at.ConnString] = cfg
 		}
 		return configs[at.ConnString], nil
@@ -110,7 +128,9 @@ func Join(c wire.Config) (*database.Existing, error) {
 			address = c.Address(at, connstring.MongoDBPort)
 		}
 		return newPool(cfg, address, dial, size), nil
-	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "collection", TLS: tlsOf}), nil
+	}, database.Access{
+		ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "collection", TLS: tlsOf, Sharding: shared,
+	}), nil
 }
 
 // A config is what the pools of a cluster share.
@@ -121,6 +141,7 @@ type config struct {
 	database     string
 	loginTimeout time.Duration
 	maxIdle      time.Duration // 0 for no limit
+	cluster      *cluster
 
 	// seeds is the number of endpoints, if an application with this connection string would discover
 	// further members. It is compared with the cluster's members until one node passes that check.
@@ -160,9 +181,9 @@ func newConfig(text string, c wire.Config) (*config, error) {
 	if o.ReadConcern != nil && !slices.Contains(readConcerns, o.ReadConcern.Level) {
 		return nil, bench.UnknownName("read concern", o.ReadConcern.Level, readConcerns)
 	}
-	cfg := &config{given: o, auth: o.Auth, tls: o.TLSConfig, loginTimeout: c.LoginTimeout(), database: cmp.Or(parsed.Database, c.Database, defaultDatabase)}
+	cfg := &config{given: o, auth: o.Auth, tls: o.TLSConfig, loginTimeout: c.LoginTimeout(), database: cmp.Or(parsed.Database, c.Database, Database)}
 	if slices.Contains([]string{"admin", "local", "config"}, cfg.database) { // a system database in the URL only says where the user is defined
-		cfg.database = defaultDatabase
+		cfg.database = Database
 	}
 	if cfg.auth != nil {
 		cfg.auth.Password, cfg.auth.PasswordSet = c.Password, c.Password != ""

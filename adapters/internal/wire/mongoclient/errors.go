@@ -14,9 +14,15 @@ import (
 // Error codes, from https://www.mongodb.com/docs/manual/reference/error-codes/.
 const (
 	codeUnauthorized            = 13
+	codeIllegalOperation        = 20
+	codeAlreadyInitialized      = 23
 	codeNamespaceExists         = 48
+	codeCommandNotFound         = 59
+	codeInvalidOptions          = 72
 	codeWriteConflict           = 112
+	codeCommandNotSupported     = 115
 	codeNoSuchTransaction       = 251
+	codeAtlasError              = 8000
 	codeNotWritablePrimary      = 10107
 	codeDuplicateKey            = 11000
 	codeNotPrimaryNoSecondaryOk = 13435
@@ -49,6 +55,27 @@ func classify(err error) error {
 		return database.Rejected(err)
 	}
 	return err
+}
+
+// classifyRouted is classify for mongos, which passes on the errors of shards and may have made earlier attempts.
+// In particular, HostUnreachable arrives as a write error although the shard may have applied the write.
+func classifyRouted(err error) error {
+	if hasCode(err, codeUnauthorized, codeDuplicateKey) {
+		return database.Rejected(err)
+	}
+	return err
+}
+
+// commitFailed reports whether the error of a commit guarantees that the transaction was aborted.
+func commitFailed(err error) bool {
+	labeled, ok := errors.AsType[mongo.ServerError](err)
+	return ok && hasCode(err, codeWriteConflict) && !labeled.HasErrorLabel("UnknownTransactionCommitResult")
+}
+
+// isRefusal reports whether the server has turned a command down, and would do so again.
+func isRefusal(err error) bool {
+	return hasCode(err, codeUnauthorized, codeIllegalOperation, codeAlreadyInitialized, codeCommandNotFound,
+		codeInvalidOptions, codeCommandNotSupported, codeAtlasError)
 }
 
 // wrapping matches what the driver puts around an error. It includes connection numbers, which would make

@@ -32,11 +32,12 @@ type pool struct {
 
 	mu      sync.Mutex
 	current *client
+	lanes   map[lane]*pool
 	closing sync.WaitGroup
 }
 
 func newPool(c *config, address string, dial database.DialFunc, size int) *pool {
-	p := &pool{config: c, address: address, dial: dial, size: size}
+	p := &pool{config: c, address: address, dial: dial, size: size, lanes: make(map[lane]*pool)}
 	p.stopped, p.stop = context.WithCancel(context.Background())
 	return p
 }
@@ -197,12 +198,29 @@ func stopRetries(ctx context.Context, e *event.CommandFailedEvent) {
 	}
 }
 
+// background runs a task that Close cancels and waits for.
+func (p *pool) background(timeout time.Duration, task func(context.Context)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.stopped.Err() != nil {
+		return
+	}
+	p.closing.Go(func() {
+		ctx, cancel := context.WithTimeout(p.stopped, timeout)
+		defer cancel()
+		task(ctx)
+	})
+}
+
 // Close implements [database.Pool]. It cancels the requests in flight.
 func (p *pool) Close() {
 	p.stop()
 	p.mu.Lock()
 	if p.current != nil {
 		p.retire()
+	}
+	for _, lane := range p.lanes {
+		p.closing.Go(lane.Close)
 	}
 	p.mu.Unlock()
 	p.closing.Wait()
