@@ -84,6 +84,12 @@ func TestShapesOfOutages(t *testing.T) {
 		{name: "hangs", service: hangs(3*second, 5*ms), want: "down 3.0 in [3.0, 3.0]"},
 		{name: "hangs until probes time out", service: hangs(12*second, 5*ms), want: "down 12.0 in [12.0, 12.0]"},
 		{name: "hangs, and then has a cold cache", service: hangs(5*second, second), want: "down 6.0 in [6.0, 6.0]"},
+		{name: "holds the first probes, and fails the others", want: "down 4.0 in [4.0, 4.0]", service: func(at time.Duration) (time.Duration, Outcome) {
+			if during(at, 300*ms) {
+				return 4*second - at + 5*ms, Succeeded
+			}
+			return refuses(4 * second)(at)
+		}},
 		{name: "slows down", service: hangs(0, 1500*ms), want: "down 1.5 in [1.5, 1.5]"},
 		{name: "is slow, and refuses for less than its latency", want: "down 0.5 in [0.5, 0.5]", service: func(at time.Duration) (time.Duration, Outcome) {
 			if during(at, 500*ms) {

@@ -80,10 +80,8 @@ func (m *Meter) endFailures(next Probe) {
 		if p.unsent > 0 {
 			p.idle = max(p.idle, p.Length()/time.Duration(p.sent+p.unsent)*time.Duration(p.unsent))
 		}
-		p.delay = p.latency
-		if p.failed == 0 { // the probes before it may be slow because they held all connections
-			p.delay = min(p.delay, next.latency())
-		}
+		// The probes before it may be slow only because they waited for the end of this same outage.
+		p.delay = min(p.latency, next.latency())
 		p.delay = max(p.delay, m.delayedUntil-p.From)
 		if m.mayBeOutage(p) { // outages must not overlap
 			m.delayedUntil = p.To + p.delay
