@@ -198,7 +198,7 @@ func TestSettings(t *testing.T) {
 func TestExistingClusterSettings(t *testing.T) {
 	messages := golden.Open(t)
 	for _, s := range adapters.Servers() {
-		if s.Name == "pg2pc" { // nines must run its coordinators
+		if s.Asked == nil { // nines must start it
 			continue
 		}
 		for name, value := range map[string]string{"": "", "reads": "", "ttl": "40s", "down-after": "5s", "heartbeat": "50ms", "route": "hosts"} {

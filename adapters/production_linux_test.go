@@ -61,6 +61,9 @@ func standInForProduction() error {
 // node has its own loopback interface, so each gets its own listener in place of that cluster.
 func TestNoServerContactsProduction(t *testing.T) {
 	for _, sys := range adapters.Servers() {
+		if sys.Name == "mongodb-sharded" { // its mongod gets the same options as that of mongodb
+			continue
+		}
 		t.Run(sys.Name, func(t *testing.T) {
 			binary, err := sys.Program.Find("", "")
 			testenv.Require(t, err)

@@ -34,7 +34,7 @@ const productionAddress = "127.0.0.1:19999"
 
 func readProduction(t *testing.T, sys *adapters.System) (p production) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", "production", sys.Name+".yaml"))
+	text, err := os.ReadFile(filepath.Join("testdata", "production", strings.TrimSuffix(sys.Name, "-sharded")+".yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

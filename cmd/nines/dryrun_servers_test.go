@@ -19,7 +19,7 @@ func TestDryRunRunsNoServer(t *testing.T) {
 	bin, home := t.TempDir(), t.TempDir()
 	file := filepath.Join(t.TempDir(), "db.yaml")
 	write(t, file, "{format: 1, name: db, version: db version, init: db init, processes: db, client: {driver: db drive}}")
-	programs := []string{"db", "go", "rabbitmqctl", "mariadb-install-db", "mkdir", "true"}
+	programs := []string{"db", "go", "rabbitmqctl", "mariadb-install-db", "mongos", "mkdir", "true"}
 	systems := []string{"{system: " + file + ", args: [--peer=x]}"}
 	for _, s := range adapters.Servers() {
 		programs = append(programs, s.Program.Name)

@@ -63,7 +63,7 @@ func failOverEachServer(t *testing.T, check func(t *testing.T, server string, do
 	}
 	env := []string{"PATH=" + noGo + string(os.PathListSeparator) + os.Getenv("PATH")}
 	for _, sys := range adapters.Servers() {
-		if failsOver(sys) {
+		if failsOver(sys) && sys.Name != "mongodb-sharded" { // package mongosharded fails its eight servers over
 			t.Run(sys.Name, func(t *testing.T) {
 				needsServer(t, sys)
 				t.Parallel()

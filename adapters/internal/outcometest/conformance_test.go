@@ -192,6 +192,9 @@ func TestEveryClientIsTested(t *testing.T) {
 	sameClient := map[string]string{"valkey": "redis", "galera": "mysql"}
 	sameClient["valkey-cluster"] = "redis-cluster"
 	for _, s := range adapters.Servers() {
+		if s.Name == "mongodb-sharded" { // it has the sessions of mongodb-file
+			continue
+		}
 		if s.FileText() == nil && !strings.HasSuffix(s.Name, "-cluster") { // these have the sessions of an existing cluster
 			want = append(want, cmp.Or(sameClient[s.Name], s.Name)+"-started")
 		}
