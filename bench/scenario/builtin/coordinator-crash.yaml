@@ -3,8 +3,8 @@ description: In-doubt transactions in sharded MongoDB. The primary that coordina
 systems: [mongodb-sharded]
 duration: 45s
 warmup: 3s
-load: {rate: 20, deadline: 1s}
+load: {rate: 10, deadline: 1s}
 workload: {name: bank, accounts: 200, reads: 1%}
-probes: {rate: 10}
+probes: {rate: 5}
 faults:
   - {at: 4s, for: 20s, fault: "at(voted, crash(coordinator))"}
