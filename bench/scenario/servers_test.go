@@ -9,6 +9,7 @@ import (
 	"nines/chaos"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/results"
 )
 
 // builtinCatalog has everything that the built-in scenarios use, including the deliberately broken
@@ -28,7 +29,8 @@ func builtinCatalog() Catalog {
 		broken = append(broken, "broken-"+fault)
 		cat.Systems = append(cat.Systems, SystemEntry{Name: "broken-" + fault, Settings: []string{"planted"}})
 	}
-	const real = chaos.CanLink | chaos.CanLead | chaos.CanCrash | chaos.CanStop | chaos.CanPause | chaos.CanKill | chaos.CanDisk | chaos.CanTransfer | chaos.CanHostDown
+	const real = chaos.CanLink | chaos.CanLead | chaos.CanCrash | chaos.CanStop | chaos.CanPause | chaos.CanKill | chaos.CanDisk | chaos.CanTransfer | chaos.CanHostDown |
+		chaos.CanMoveSlots
 	servers := []string{"etcd", "nats", "redis", "valkey", "patroni", "pg2pc", "zookeeper", "mongodb", "galera", "rabbitmq"}
 	for _, name := range servers {
 		cat.Systems = append(cat.Systems, SystemEntry{Name: name, Txns: name == "pg2pc", Broker: name == "nats" || name == "rabbitmq",
@@ -38,11 +40,34 @@ func builtinCatalog() Catalog {
 	cat.Systems = append(cat.Systems, SystemEntry{
 		Name: "mongodb-sharded", Txns: true, Caps: real | chaos.CanPoint, Points: []string{"voted"}, Host: "cell",
 	})
+	servers = append(servers, "redis-cluster")
+	cat.Systems = append(cat.Systems, SystemEntry{
+		Name: "redis-cluster", Caps: real, Host: "cell", Settings: []string{"node-timeout"},
+		CheckFault: func(_ map[string]string, _ int, f chaos.Fault) error {
+			nodes := []string{"n1", "n2", "n3", "n4", "n5", "n6"}
+			return chaos.CheckSharded(f, nodes, []results.Shard{
+				{Name: "s1", Nodes: nodes[:2]}, {Name: "s2", Nodes: nodes[2:4]}, {Name: "s3", Nodes: nodes[4:]},
+			})
+		},
+	})
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "endpoints", Caps: chaos.CanReplace, Systems: []string{"postgresql"}, RealTime: true, Shared: true})
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "sim", Systems: broken}, HostEntry{Name: "cell", Caps: real | chaos.CanPoint, Systems: servers, RealTime: true})
 	cat.Workloads = append(cat.Workloads, WorkloadEntry{Name: "messages", Messages: true})
 	cat.Systems = append(cat.Systems, SystemEntry{Name: "postgresql", Caps: chaos.CanReplace, Host: "cell"})
 	return cat
+}
+
+// A shard must exist in some system of the scenario.
+func TestShardTargets(t *testing.T) {
+	for text, refused := range map[string]bool{
+		"{systems: [redis-cluster, etcd], faults: [{at: 1s, for: 1s, fault: crash(leader(s2))}]}": false,
+		"{systems: [redis-cluster], faults: [{at: 1s, for: 1s, fault: crash(leader(s4))}]}":       true,
+		"{systems: [etcd], faults: [{at: 1s, for: 1s, fault: crash(shard(s2))}]}":                 true,
+	} {
+		if _, err := Parse("f.yaml", []byte(text), builtinCatalog()); (err != nil) != refused {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
 }
 
 // A host can be limited to certain systems.
