@@ -92,6 +92,9 @@ func (t *trial) roleSpans(node string, events []bench.Event, led bool) []RoleSpa
 		role = role.After(e)
 		last, is := &spans[len(spans)-1], roleOf(role, led)
 		at := max(0, e.At)
+		if since := e.At - e.Within; e.Kind == bench.EventFailed && t.Facts.Routed && number.Millis(since) > last.From {
+			at = since // its last response, as in the live line
+		}
 		switch {
 		case is == last.Role:
 		case number.Millis(at) == last.From: // the previous span is empty

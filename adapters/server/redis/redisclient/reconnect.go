@@ -1,6 +1,7 @@
 package redisclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -42,12 +43,8 @@ func (s *There) awaitCalls() {
 // MaxInFlight returns how many requests the master's pool can have in flight.
 func (*There) MaxInFlight() int { return connections }
 
-// NewConn returns a client for a node that shares no connection with the sessions. The sessions of a Redis
-// Cluster belong to no node, so it has none.
+// NewConn returns a client for a node that shares no connection with the sessions.
 func (s *There) NewConn(_ context.Context, at host.Place, keys string) (reconnect.Conn, error) {
-	if s.cluster.Load() != nil {
-		return nil, errors.ErrUnsupported
-	}
 	return &spareConn{s, at.Name, keys, s.newClient(at)}, nil
 }
 
@@ -61,6 +58,11 @@ type spareConn struct {
 
 func (c *spareConn) Probe(ctx context.Context) error {
 	client := c.client
+	if c.server.cluster.Load() != nil { // every node redirects, so any role will do; such a connection is never swapped
+		defer context.AfterFunc(ctx, c.Close)() // ends a request that is waiting
+		_, err := identify(ctx, client)
+		return cmp.Or(ctx.Err(), err)
+	}
 	read := session{calls: &c.server.calls, keys: c.keys, client: func(ctx context.Context) (*goredis.Client, error) {
 		r, err := role(ctx, client)
 		if err == nil && r != master {
