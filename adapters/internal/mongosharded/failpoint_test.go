@@ -11,12 +11,16 @@ import (
 	"testing/synctest"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
 	"nines/chaos"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // A fakeMember responds to the commands of the status polls and of the failpoint.
 type fakeMember struct {
