@@ -52,11 +52,11 @@ func Record(f *results.Facts, m *Map) {
 		return
 	}
 	f.PartialView = m.PartialView
+	f.Routed = m.Routed
 	if len(m.Shards) == 0 {
 		return
 	}
 	f.Shards = m.Shards
-	f.Routed = m.Routed
 	f.Guarantees.Partitioned = true
 	f.Guarantees.Replicated = false
 }
