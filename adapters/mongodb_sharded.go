@@ -2,6 +2,7 @@ package adapters
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -21,7 +22,7 @@ func mongodbShardedServer(servers []System) System {
 	program := *set.Program
 	s := System{
 		Name:   "mongodb-sharded",
-		About:  "Sharded MongoDB: two shards of three members (n1-n3 and n4-n6), and n7 with the config server and mongos",
+		About:  "Sharded MongoDB with two replicated shards. They are n1-n3 and n4-n6, and n7 runs the config server and mongos",
 		Nodes:  mongosharded.Nodes,
 		Caps:   serverCaps() | chaos.CanTransfer | chaos.CanPoint,
 		Points: []string{mongosharded.Voted},
@@ -98,5 +99,5 @@ func findMongos(mongod string) (string, error) {
 			return filepath.Abs(path)
 		}
 	}
-	return "", fmt.Errorf("mongos is neither beside %s nor on the PATH", mongod)
+	return "", fmt.Errorf("mongos is neither beside %s nor on the PATH: %w", mongod, os.ErrNotExist)
 }

@@ -30,7 +30,7 @@ const clusterNodes = 6
 func asCluster(s System, title, dataLossURL string) System {
 	product, withSentinel := s.Name, s
 	s.Name += "-cluster"
-	s.About = title + " of three shards, each a primary with one replica, through the cluster client of go-redis"
+	s.About = title + " of three shards, through go-redis. Each shard is a primary with one replica"
 	s.Nodes = clusterNodes
 	s.Resizable = true
 	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanMoveSlots | chaos.CanRun

@@ -132,7 +132,7 @@ func (d *decoder) checkSystems(s *Scenario) {
 		if e == nil || e.Check == nil || d.anyBad(path) || !d.ok("nodes") || !y.takesPart(s.Nodes) {
 			continue
 		}
-		if err := e.Check(y.Settings, s.nodesOf(e)); err != nil {
+		if err := e.Check(y.Settings, s.SizeOf(e)); err != nil {
 			d.failf(path, "%w", err)
 		}
 	}
@@ -161,10 +161,7 @@ func (d *decoder) checkRealServer(s *Scenario, e *SystemEntry) {
 }
 
 // SizeOf returns the cluster size of a system in this scenario. It is an implementation detail of nines.
-func (s *Scenario) SizeOf(e *SystemEntry) int { return s.nodesOf(e) }
-
-// nodesOf returns the system's cluster size in this scenario.
-func (s *Scenario) nodesOf(e *SystemEntry) int {
+func (s *Scenario) SizeOf(e *SystemEntry) int {
 	existing := slices.ContainsFunc(s.Systems, func(y System) bool { return y.Settings["endpoints"] != "" })
 	if e.Nodes == 0 || e.Resizable && (existing || s.Nodes != defaults().Nodes) {
 		return s.Nodes
@@ -344,7 +341,7 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 			case on.Shared && y.Settings["endpoints"] != "" && f.Needs()&chaos.CanReplace != 0:
 				return errors.New("the pods behind the endpoints are unknown: add --selector")
 			}
-			return d.checkSystemSupports(e, on, y.Settings, s.nodesOf(e), f)
+			return d.checkSystemSupports(e, on, y.Settings, s.SizeOf(e), f)
 		})
 		if err == nil {
 			return nil

@@ -133,7 +133,7 @@ func (d *decoder) checkTxns(s *Scenario, e *WorkloadEntry) {
 			d.failf(fmt.Sprintf("systems[%d]", i), "%s is sharded, but the scans of %s need all keys on one node: want a replicated system", sys.Name, e.Name)
 			continue
 		}
-		nodes := s.nodesOf(sys)
+		nodes := s.SizeOf(sys)
 		// The default span is always accepted: with fewer nodes, transactions have fewer participants.
 		if e.Accounts > 0 && sys.Partitioned && d.ok("workload.span", "nodes") && s.Workload.Span > max(nodes, e.Span) {
 			d.failf("workload.span", "a transaction has %d participants, but %s has only %d: want at most the number of nodes", s.Workload.Span, y.Label, nodes)

@@ -68,7 +68,11 @@ func shorten(s *scenario.Scenario) {
 	}
 	if len(s.Faults) > 0 { // the first fault always runs
 		first := s.Faults[0]
-		longest = max(longest, first.At+first.Jitter+first.For+time.Second)
+		end := first.At + first.Jitter + first.For
+		if first.Fault.Needs()&chaos.CanPoint != 0 { // it may wait as long for its failpoint
+			end += first.For
+		}
+		longest = max(longest, end+time.Second)
 	}
 	if s.Duration > longest {
 		s.Duration = longest

@@ -45,7 +45,7 @@ func TestExceeds(t *testing.T) {
 
 func TestSchedule(t *testing.T) {
 	for s, want := range map[Schedule][3]Cadence{
-		{Period: 30 * ms, Nodes: 3}:                {{30 * ms, 10 * ms}, {30 * ms, 30 * ms}, {60 * ms, 40 * ms}},
+		{Period: 30 * ms, Nodes: 3}:            {{30 * ms, 10 * ms}, {30 * ms, 30 * ms}, {60 * ms, 40 * ms}},
 		{Period: 30 * ms, Nodes: 3, Shards: 3}: {{90 * ms, 30 * ms}, {90 * ms, 90 * ms}, {180 * ms, 130 * ms}},
 	} {
 		if got := [3]Cadence{s.Cluster(), s.Node(), s.Kind()}; got != want {

@@ -23,6 +23,8 @@ type Map struct {
 	// Routed means that requests take the same way to a shard whichever node a session was opened with, as with
 	// the client of a Redis Cluster. Probes then say nothing about single nodes.
 	Routed bool
+	// SeparatePools means that each shard has its own connections, so one that hangs cannot take those of another.
+	SeparatePools bool
 	// PartialView says why the probes cannot cover every shard, or is "" if they can.
 	PartialView string
 }

@@ -128,6 +128,7 @@ func TestStaggeredRecoveryIsNotPartialOutage(t *testing.T) {
 		return outages{gaps: Outages{Measured: true, Threshold: 20, List: []Outage{{Start: 4000, Length: length}}}}
 	}
 	p := Probes{cluster: []outages{silent(500)}, nodes: [][]outages{{silent(510)}, {silent(2000)}}}
+	p.trial = new(record.Trial)
 	got, _ := p.reach(record.Span{Interval: bench.Interval{Start: 4 * time.Second, HealFrom: 6 * time.Second}, Limit: 8 * time.Second})
 	want := Reach{Total: Stretches{Count: 1, Total: 500, Longest: 500}, Partial: Stretches{Count: 1, Total: 1500, Longest: 1500}, Nodes: 1}
 	if got != want {

@@ -28,7 +28,7 @@ func (m *Monitor) followShards() {
 	for _, n := range m.nodes {
 		n.shards = len(m.shards)
 	}
-	if limited, ok := m.Cluster.(interface{ MaxInFlight() int }); ok {
+	if limited, ok := m.Cluster.(interface{ MaxInFlight() int }); ok && !current.SeparatePools {
 		m.sharedLimit = limited.MaxInFlight() / 2 // reads and writes have half each
 	}
 }

@@ -115,7 +115,7 @@ func (s *cluster) update(shards []string, chunks []chunk) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	next := shard.Map{Routed: s.nodes == 1}
+	next := shard.Map{Routed: s.nodes == 1, SeparatePools: true}
 	last := s.current.Load()
 	if last != nil {
 		next = *last

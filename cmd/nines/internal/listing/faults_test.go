@@ -23,7 +23,10 @@ func TestFaultDocs(t *testing.T) {
 				t.Errorf("%s: no form of %q has %s", k.Name, k.Usage, p.Name)
 			}
 		}
-		text := "{systems: [etcdraft, paxos, 2pc, etcd, redis-cluster], nodes: 5, duration: 20s, faults: [" + exampleStep(&k) + "]}"
+		text := "{systems: [etcdraft, paxos, 2pc, etcd], nodes: 5, duration: 20s, faults: [" + exampleStep(&k) + "]}"
+		if k.Needs == chaos.CanMoveSlots {
+			text = "{systems: [redis-cluster], duration: 20s, faults: [" + exampleStep(&k) + "]}"
+		}
 		if host := map[chaos.Caps]string{chaos.CanRun: "endpoints", chaos.CanReplace: "kubernetes"}[k.Needs]; host != "" {
 			text = "{host: " + host + ", systems: [etcd], duration: 20s, faults: [" + exampleStep(&k) + "]}"
 		}

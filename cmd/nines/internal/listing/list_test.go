@@ -107,7 +107,7 @@ func TestSupportAgreesWithParser(t *testing.T) {
 				}
 				// Skip the fault "at", whose example names a failpoint that only some systems have.
 				if RunsOn(&s, &h) && !h.Listed && k.Name != "at" {
-					check(SupportsFault(&s, &k, h), "{systems: [%q], host: %s, nodes: 5, faults: [%s]}", s.Name, h.Name, exampleStep(&k))
+					check(SupportsFault(&s, &k, h), "{systems: [%q], host: %s, nodes: %d, faults: [%s]}", s.Name, h.Name, max(5, s.Nodes), exampleStep(&k))
 				}
 			}
 		}

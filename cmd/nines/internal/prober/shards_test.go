@@ -45,6 +45,17 @@ func TestSimulatedShards(t *testing.T) {
 	}
 }
 
+// A router that holds a shard's requests during a failover returns no errors, and nines must add none.
+func TestHeldRequestsAreNotAbandoned(t *testing.T) {
+	s := shardedService(2, 1)
+	s.layout.SeparatePools = true
+	s.incidents = []incident{{Outage: between(2000, 6000), shape: freeze, shard: "s2"}}
+	r, _ := s.watch(t, 1)
+	if len(r.errors) > 0 || len(r.Outages) != 1 || (r.Outages[0].Length()-4*time.Second).Abs() > 100*ms {
+		t.Errorf("errors %v and outages %v, want no error and one outage of 4 s", r.errors, r.Outages)
+	}
+}
+
 // notices returns the incidents that a user is told about.
 func (r *recording) notices() []results.Incident {
 	return slices.DeleteFunc(slices.Clone(r.incidents), func(i results.Incident) bool { return i.Kind == results.Reconnecting })

@@ -137,7 +137,11 @@ func (p *pool) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	if !p.readOnly {
 		limit /= 2
 	}
-	release, err := p.limiter.Acquire(ctx, p, op.Kind, limit)
+	var lane any = p
+	if p.layout != nil && p.layout.SeparatePools {
+		lane = shard.OfProbe(op.Key)
+	}
+	release, err := p.limiter.Acquire(ctx, lane, op.Kind, limit)
 	if err != nil {
 		return bench.Reply{}, err
 	}
