@@ -177,6 +177,7 @@ func (c *cluster) query(ctx context.Context, node *goredis.Client) (topology.Vie
 // findEndpointType finds out whether the cluster directs its clients to the host names that the nodes announce.
 // Only CLUSTER SLOTS shows that.
 func (c *cluster) findEndpointType(ctx context.Context, node *goredis.Client) error {
+	//lint:ignore SA1019 servers before Redis 7.0 have no CLUSTER SHARDS
 	slots, err := node.ClusterSlots(ctx).Result()
 	if err != nil && !isUnavailable(err) {
 		return err
