@@ -159,7 +159,7 @@ docs: ## regenerate docs/reference, the deterministic samples in the docs, and t
 # One page at a time, because a live sample measures in real time.
 .PHONY: samples
 samples: DOCS_FLAGS = -live -parallel 1
-samples: docs ## make docs, plus the live samples and the screenshot (needs etcd, curl, Chromium and an idle machine)
+samples: docs ## make docs, plus the live samples and the screenshot (needs etcd, Redis, curl, Chromium and an idle machine)
 
 .PHONY: fuzz
 fuzz: ## run each fuzz target for FUZZTIME (default 10s)
