@@ -112,11 +112,14 @@ RUN_LISTED = failed=0; \
 # The tests of servers and hosts below adapters run with the race detector. Those of the commands render
 # reports, which it would slow down too much. Most of them start a cluster, and eight clusters at once can
 # starve each other. RabbitMQ takes ten times as long to start on a busy machine, so its cluster runs last.
+# The eight servers of sharded MongoDB need more than one CPU, so they run alone too.
 ALONE := TestBrokersScenario
+MONGO := TestShardedMongoDB
 step-servers:
 	@$(RUN_LISTED); \
-	CGO_ENABLED=1 run 'integration tests of adapters' $(RACE) -short < <(grep /adapters/ $(DEFERRED)); \
+	CGO_ENABLED=1 run 'integration tests of adapters' $(RACE) -short < <(grep /adapters/ $(DEFERRED) | grep -v $(MONGO)); \
 	run 'integration tests of commands' -parallel 4 < <(grep /cmd/ $(DEFERRED) | grep -v $(ALONE)); \
+	CGO_ENABLED=1 run 'sharded MongoDB' $(RACE) < <(grep $(MONGO) $(DEFERRED)); \
 	run 'failover of brokers' < <(grep $(ALONE) $(DEFERRED)); \
 	exit $$failed
 

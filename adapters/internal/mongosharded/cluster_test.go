@@ -26,7 +26,7 @@ import (
 )
 
 // The cluster takes long to start, so one serves the clients of a watch and then a trial.
-func TestCluster(t *testing.T) {
+func TestShardedMongoDB(t *testing.T) {
 	mongod := testenv.Program(t, "mongod")
 	testenv.Program(t, "mongos")
 	const scenario = `{systems: [{system: mongodb-sharded, election_timeout_ms: 4000}], duration: 16s, warmup: 0s,

@@ -165,13 +165,14 @@ func (r *run) check(steps []step, tallies ...*tally) {
 }
 
 // warmUp performs the operation until it succeeds, so that the client has a connection on which it has
-// prepared its statements. The timeout grows with each attempt. It returns the trap that has followed the
+// prepared its statements. The timeout doubles with each attempt. It returns the trap that has followed the
 // steps.
 func (r *run) warmUp(timeout time.Duration) (followed *trap) {
-	var attempts time.Duration
 	livetest.Await(r.t, "the operation to succeed without a fault", func() error {
-		followed, attempts = new(trap), attempts+1
-		return r.attempt(followed, nil, attempts*timeout).err
+		followed = new(trap)
+		err := r.attempt(followed, nil, timeout).err
+		timeout = min(2*timeout, livetest.Timeout)
+		return err
 	})
 	return followed
 }
