@@ -160,11 +160,13 @@ func (p *watchProcess) checkpoint() *watchRecord {
 }
 
 // awaitEndAfter waits until the watch has printed the end of an outage that lasted until at least the
-// given time.
+// given time, to within the error bound of its line.
 func (p *watchProcess) awaitEndAfter(t *testing.T, name string, at time.Time) {
 	t.Helper()
 	p.await(t, "nines reports the end of the outage ("+name+")", func() bool {
-		return slices.ContainsFunc(p.lines(), func(l outageLine) bool { return !l.began && l.to.Add(l.rounding+clockError).After(at) })
+		return slices.ContainsFunc(p.lines(), func(l outageLine) bool {
+			return !l.began && l.to.Add(l.within+l.rounding+clockError).After(at)
+		})
 	})
 }
 
