@@ -55,6 +55,17 @@ func failsOver(sys adapters.System) bool {
 	return (sys.Caps&chaos.CanLead != 0 || sys.FileText() != nil) && !assembly.OnlyMessages(&sys, sys.Effective(nil))
 }
 
+// hasShards reports whether a server has replicated shards. Those have failover tests of their own, because this
+// one recounts the downtime from all probes together.
+func hasShards(t *testing.T, sys adapters.System) bool {
+	t.Helper()
+	p, err := sys.Prepare(sys.Effective(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p.Shards != nil
+}
+
 func failOverEachServer(t *testing.T, check func(t *testing.T, server string, downtime time.Duration)) {
 	testenv.Integration(t)
 	noGo := t.TempDir()
@@ -63,7 +74,7 @@ func failOverEachServer(t *testing.T, check func(t *testing.T, server string, do
 	}
 	env := []string{"PATH=" + noGo + string(os.PathListSeparator) + os.Getenv("PATH")}
 	for _, sys := range adapters.Servers() {
-		if failsOver(sys) && sys.Name != "mongodb-sharded" { // package mongosharded fails its eight servers over
+		if failsOver(sys) && !hasShards(t, sys) {
 			t.Run(sys.Name, func(t *testing.T) {
 				needsServer(t, sys)
 				t.Parallel()
