@@ -35,6 +35,8 @@ type Interval struct {
 	Cuts []Cut `json:"cuts,omitempty"` // the links that the fault blocked and when, sorted by From
 
 	Targets []Target `json:"targets,omitempty"` // what each target of the fault stood for; empty in older files
+
+	Operations []Operation `json:"operations,omitempty"` // the planned maintenance that the fault consisted of; empty in older files
 }
 
 // A Target is one of a fault's selectors with the nodes that it resolved to.
@@ -84,6 +86,8 @@ const (
 	EventSnapshot  EventKind = "snapshot"  // the node took a snapshot at log index Detail
 	EventInstalled EventKind = "installed" // the node installed a snapshot from another node
 	EventFailed    EventKind = "failed"    // the node stopped on its own; Detail is the reason
+	// EventVersion means that the node runs the release Detail from now on. Only nodes that can be upgraded report it.
+	EventVersion EventKind = "version"
 	// EventInDoubt means that a participant learned the outcome of a transaction that it had prepared at
 	// least one heartbeat earlier. Detail is "committed" or "aborted".
 	EventInDoubt EventKind = "in-doubt"

@@ -78,7 +78,7 @@ func Suffers(f Fault, can func(Fault) error) error {
 	case oneOf:
 		var why []string
 		for _, a := range f {
-			err := can(a)
+			err := Suffers(a, can)
 			if err == nil {
 				return nil
 			}
@@ -86,7 +86,15 @@ func Suffers(f Fault, can func(Fault) error) error {
 		}
 		return errors.New(strings.Join(why, "; "))
 	}
-	return can(f)
+	if err := can(f); err != nil {
+		return err
+	}
+	for _, triggered := range triggeredBy(f) {
+		if err := can(triggered); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkSupport returns an error if the cluster can never support the fault, which must be neither a
@@ -105,7 +113,7 @@ func checkSupport(c bench.Cluster, f Fault) error {
 	if p := PointOf(f); p != "" && !slices.Contains(c.(Pointer).Points(), p) {
 		return errors.New("the system has no failpoint " + p)
 	}
-	if err := cmp.Or(checkProcesses(c, f), checkSuccessor(c, f)); err != nil {
+	if err := cmp.Or(checkProcesses(c, f), checkSuccessor(c, f), checkRelease(c, f)); err != nil {
 		return err
 	}
 	if _, ok := c.(bench.Inspector); !ok && needsLeader(partsOf(f)) {

@@ -40,6 +40,11 @@ func Compositions() []Composition {
 			"each-of(F, G)", "Inject each of them in random order, one per injection",
 			"each-of(kill(leader), isolate(leader))",
 		},
+		{
+			triggerUsage, "Inject G when a step of a restart or a replacement begins: switchover, stop, start, remove, join, ready, catch-up or promote. " +
+				"With a number, as in catch-up 2, it is that step of the second node. G chooses its targets at that moment. Without a duration, it lasts as long as the whole fault",
+			"replace(follower) + at(catch-up, crash(leader) for 3s)",
+		},
 	}
 }
 
@@ -52,17 +57,20 @@ type stage struct {
 	lasts time.Duration // 0 means an equal share of the remaining time
 }
 
+func (s stage) String() string {
+	if s.lasts == 0 {
+		return s.fault.String()
+	}
+	return s.fault.String() + " for " + s.lasts.String()
+}
+
 // A oneOf is two or more alternatives, of which the seed picks one.
 type oneOf []Fault
 
 func (s sequence) String() string {
 	var parts []string
 	for _, st := range s {
-		text := st.fault.String()
-		if st.lasts > 0 {
-			text += " for " + st.lasts.String()
-		}
-		parts = append(parts, text)
+		parts = append(parts, st.String())
 	}
 	return strings.Join(parts, ", ")
 }
@@ -211,7 +219,7 @@ func (o oneOf) Inject(ctx context.Context, t Target) (Injected, error) {
 	t.Rand = forkRand(t.Rand)
 	var cannot error
 	for _, i := range order {
-		if err := checkSupport(t.Cluster, o[i]); err != nil {
+		if err := Suffers(o[i], func(f Fault) error { return checkSupport(t.Cluster, f) }); err != nil {
 			cannot = cmp.Or(cannot, fmt.Errorf("%s: %w", o[i], err))
 			continue
 		}

@@ -26,24 +26,18 @@ func cutsOf(in Injected, base time.Time) []bench.Cut {
 }
 
 // networkFaults returns the network faults within an injected fault.
-func networkFaults(in Injected) []*networkFault {
-	switch in := in.(type) {
-	case *networkFault:
-		return []*networkFault{in}
-	case *injectedAtPoint:
-		return networkFaults(in.Injected)
-	case *chosenAlternative:
-		return networkFaults(in.Injected)
-	case *activeSequence:
-		return networkFaults(in.all())
-	case injectedParts:
-		var all []*networkFault
-		for _, p := range in {
-			all = append(all, networkFaults(p)...)
+func networkFaults(in Injected) (all []*networkFault) {
+	for _, p := range leavesOf(in) {
+		if n, ok := p.(*networkFault); ok {
+			all = append(all, n)
 		}
-		return all
 	}
-	return nil
+	for _, o := range operationsIn(in) {
+		if triggered := o.trigger.healed(); triggered != nil {
+			all = append(all, networkFaults(triggered)...)
+		}
+	}
+	return all
 }
 
 // cutPeriods groups the links that were cut during the same period.

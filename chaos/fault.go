@@ -45,6 +45,7 @@ type Target struct {
 	// is 5 s.
 	LeaderWait time.Duration
 
+	caps  Caps          // of the cluster
 	holds *nodeHolds    // shared by overlapping faults
 	load  Steerer       // nil if the load cannot be steered
 	begin func()        // called after the targets are resolved, before any is affected
@@ -73,6 +74,9 @@ type fault struct {
 
 	graceful bool // nodes shut down gracefully
 	script   *script
+
+	procedure procedure // of planned maintenance
+	trigger   *trigger  // the fault that one of its steps triggers, or nil
 }
 
 // An amount holds a fault's arguments other than targets. The kind determines which fields are used.
@@ -92,6 +96,14 @@ type amount struct {
 type together []*fault
 
 func (f *fault) Needs() Caps {
+	needs := f.ownNeeds() | f.procedure.needs()
+	if f.trigger != nil {
+		needs |= f.trigger.fault.Needs()
+	}
+	return needs
+}
+
+func (f *fault) ownNeeds() Caps {
 	switch {
 	case f.graceful:
 		return f.kind.graceful
@@ -117,7 +129,12 @@ func (f *fault) String() string {
 	if f.graceful {
 		args = append(args, gracefulWord)
 	}
-	return f.kind.Name + "(" + strings.Join(args, ", ") + ")"
+	args = append(args, f.procedure.options()...)
+	text := f.kind.Name + "(" + strings.Join(args, ", ") + ")"
+	if f.trigger != nil {
+		text += " + " + f.trigger.String()
+	}
+	return text
 }
 
 // targetsText formats the targets that are not implied.
@@ -207,6 +224,27 @@ func partsOf(f Fault) []*fault {
 	return nil
 }
 
+// walk calls visit for each single fault that f is composed of, or that it triggers.
+func walk(f Fault, visit func(*fault)) {
+	inner := triggeredBy(f)
+	switch f := f.(type) {
+	case sequence:
+		for _, s := range f {
+			inner = append(inner, s.fault)
+		}
+	case oneOf:
+		inner = f
+	case eachOf:
+		inner = f
+	}
+	for _, p := range partsOf(f) {
+		visit(p)
+	}
+	for _, g := range inner {
+		walk(g, visit)
+	}
+}
+
 // inject resolves the targets of all parts before it injects the first, because after kill(leader) there
 // would be no leader for another part to target.
 func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
@@ -216,6 +254,7 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	if t.holds == nil {
 		t.holds = newNodeHolds()
 	}
+	t.caps = CapsOf(t.Cluster)
 	t, err := t.onPods(ctx, parts)
 	if err != nil {
 		return nil, err

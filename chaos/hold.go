@@ -11,11 +11,14 @@ import (
 // complete: see [Step.Hold].
 
 // hold keeps a fault active until the unaffected nodes have served requests for linger, or until the
-// fault's duration is over.
+// fault's duration is over. Planned maintenance runs its steps first.
 func (r *runner) hold(ctx context.Context, e *episode, linger time.Duration) {
 	awaitReplacement(ctx, e.in)
+	since := e.interval.Injected
 	for end := e.interval.Injected + e.For; ; {
-		if r.Serves(e.interval.Injected, e.interval.Nodes) {
+		if maintaining(e.in) {
+			since = r.now()
+		} else if r.Serves(since, e.interval.Nodes) {
 			sleep(ctx, min(linger, end-r.now()))
 			return
 		}

@@ -34,6 +34,7 @@ type kind struct {
 	rolling   bool          // the fault accepts "rolling" as its target
 	clients   bool          // the fault accepts "clients" as a target
 	graceful  Caps          // capabilities needed with the option graceful; 0 if it has no such option
+	options   []string      // the options of planned maintenance that it accepts; nil for other faults
 	implied   []selector    // implicit targets, appended to the written ones
 	measure   *measure      // nil if the fault takes only targets
 	minAmount time.Duration // smallest accepted duration argument; 0 accepts any positive one

@@ -28,10 +28,13 @@ var memberKinds = []kind{
 	},
 	{
 		Kind: Kind{
-			Name: "replace", Needs: CanMember, Usage: []string{"replace(T)"}, Example: "replace(leader)",
-			Does: "Replace nodes with new, empty voters. Healing waits until the new nodes have caught up",
+			Name: replaceName, Needs: CanMember, Usage: []string{"replace(T)", "replace(T, order=followers-first, switchover, wait=caught-up)"}, Example: "replace(leader)",
+			Does: "Replace nodes with new, empty ones, one at a time. A real server's node is removed from the membership, stopped, wiped, added again and " +
+				"promoted. Healing waits up to 30 s for the remaining steps",
+			Params: procedureParams,
 		},
-		check: checkTwoRemain, inject: replaceNodes,
+		options: replaceOptions,
+		check:   checkTwoRemain, inject: replaceNodes,
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
 	},
 	{
@@ -66,7 +69,7 @@ func checkTransferTarget(f *fault, on [][]int, n int) error {
 // itself could be the only node that knows that the removal is committed.
 func checkTwoRemain(f *fault, on [][]int, n int) error {
 	away := len(on[0])
-	if f.kind.Name == "replace" {
+	if f.kind.Name == replaceName {
 		away = 1 // nodes are replaced one at a time
 	}
 	if n-away < 2 {

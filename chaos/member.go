@@ -72,52 +72,6 @@ func (r *removedNodes) Evidence() string {
 	return strings.Join(r.members, " ") + " remained members; " + ends
 }
 
-func replaceNodes(ctx context.Context, t Target, _ *fault, on [][]int) (Injected, error) {
-	r := &replacedNodes{cluster: t.Cluster}
-	for i, node := range nodeNamesOf(t.Cluster.Nodes(), on)[0] {
-		if i > 0 { // wait for the previous replacement to catch up, because two empty nodes might form a majority
-			if err := awaitCaughtUp(ctx, t.Cluster, r.nodes[i-1]); err != nil {
-				return nil, fmt.Errorf("replace %s after %s: %w", node, r.nodes[i-1], err)
-			}
-		}
-		members, err := t.holds.replace(ctx, t.Cluster.(Memberer), node)
-		if err != nil {
-			return nil, fmt.Errorf("replace %s: %w", node, err)
-		}
-		r.nodes, r.members = append(r.nodes, node), members
-	}
-	r.since = time.Now()
-	return r, nil
-}
-
-// replacedNodes is an active replace fault.
-type replacedNodes struct {
-	cluster  bench.Cluster
-	nodes    []string
-	members  []string
-	since    time.Time
-	evidence string
-}
-
-func (r *replacedNodes) Nodes() []string { return r.nodes }
-
-// Heal waits until the new nodes have caught up.
-func (r *replacedNodes) Heal(ctx context.Context) error {
-	if r.evidence != "" {
-		return nil
-	}
-	for _, n := range r.nodes {
-		if err := awaitCaughtUp(ctx, r.cluster, n); err != nil {
-			return err
-		}
-	}
-	r.evidence = fmt.Sprintf("empty nodes replaced %s (members: %s), and caught up within %s",
-		strings.Join(r.nodes, " "), strings.Join(r.members, " "), humanize.Took(time.Since(r.since)))
-	return nil
-}
-
-func (r *replacedNodes) Evidence() string { return r.evidence }
-
 // awaitCaughtUp waits until a node has applied everything that was committed when it was called.
 func awaitCaughtUp(ctx context.Context, c bench.Cluster, node string) error {
 	in, ok := c.(bench.Inspector)

@@ -91,7 +91,7 @@ func TestReplaceWaits(t *testing.T) {
 			t.Errorf("%+v", v)
 		}
 		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n2#2 3.00")
-		if v := list[1]; v.Injected != 13*s || v.End != 16*s || v.Evidence == "" {
+		if v := list[1]; v.Injected != 10*s || v.End != 16*s || v.Evidence == "" {
 			t.Errorf("one by one: %+v", v)
 		}
 		messagetest.Check(t, messages, "a node that is down", list[3].Error, "n2")
@@ -99,10 +99,10 @@ func TestReplaceWaits(t *testing.T) {
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.lagging = time.Hour
 		list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 60 * s, Steps: []Step{{At: s, For: s, Fault: must(t, "replace(n2)")}}})
-		if err == nil || list[0].End != 32*s {
+		if err != nil || !list[0].Failed || list[0].End != 32*s {
 			t.Errorf("%v, %+v", err, list[0])
 		}
-		messagetest.Check(t, messages, "a node that never catches up", list[0].Error, "n2 0 10 30s")
+		messagetest.Check(t, messages, "a node that never catches up", list[0].Evidence, "n2 0 10")
 	})
 }
 
@@ -135,7 +135,7 @@ func TestMemberFails(t *testing.T) {
 	for _, c := range []struct{ fault, failing, want, last string }{
 		{"remove({n1, n2})", "leave n2", "injection: remove n2: boom", "1s join n2"},
 		{"add(2)", "join spare-2", "injection: add spare-2: boom", "1s leave spare-1"},
-		{"replace({n1, n2})", "join n2", "injection: replace n2: boom", "1s join n2"},
+		{"replace({n1, n2})", "join n2", "healing: replace n2: boom", "1s join n2"},
 	} {
 		bubble(t, 4, func(t *testing.T, f *fake) {
 			f.fail = func(what, node string, n int) error {

@@ -77,6 +77,16 @@ func (d *nodeHolds) isDown(ctx context.Context, node string) bool {
 	return h.down
 }
 
+// isHeld reports whether a fault keeps the node down, or from being restarted. If ctx ends first, it assumes so.
+func (d *nodeHolds) isHeld(ctx context.Context, node string) bool {
+	h, err := d.lock(ctx, node)
+	if err != nil {
+		return true
+	}
+	defer h.unlock()
+	return h.faults > 0
+}
+
 // hold stops the node, unless another fault already has, and keeps it from being restarted.
 func (d *nodeHolds) hold(ctx context.Context, c Killer, node string) (stopped bool, err error) {
 	h, err := d.lock(ctx, node)

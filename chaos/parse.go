@@ -25,8 +25,10 @@ func (e *SyntaxError) Error() string {
 //
 //	fault  = stage { "," stage } | "at" "(" point "," faults ")" | "each-of" "(" faults "," faults { "," faults } ")"
 //	stage  = ( faults | "one-of" "(" faults "," faults { "," faults } ")" ) [ "for" duration ]
-//	faults = part { "+" part }
-//	part   = name "(" [ where ] [ "," ] [ amount ] ")" | name "(" text { "," word "=" ( text | duration ) } ")"
+//	faults = part [ "+" timed ] { "+" part [ "+" timed ] }
+//	timed  = "at" "(" step [ number ] "," faults [ "for" duration ] ")"
+//	part   = name "(" [ where ] [ "," ] [ amount ] { "," word [ "=" word ] } ")" |
+//	         name "(" text { "," word "=" ( text | duration ) } ")"
 //	where  = target | target "->" target | target "|" target { "|" target }
 //	target = word | "n2" | "node" number | "random" "(" number ")" | "{" node { "," node } "}" |
 //	         ( "leader" | "follower" | "shard" ) "(" shard ")"
@@ -69,15 +71,18 @@ func (p *parser) fault() (Fault, error) {
 // together parses one or more faults joined by "+", which are injected at the same time.
 func (p *parser) together() (Fault, error) {
 	var parts together
-	for {
+	for more := true; more; more = p.accept("+") {
+		if n := len(parts); n > 0 && parts[n-1].kind.options != nil && p.tok.text == failpointKind.Name {
+			if err := p.trigger(parts[n-1]); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		f, err := p.part()
 		if err != nil {
 			return nil, err
 		}
 		parts = append(parts, f)
-		if !p.accept("+") {
-			break
-		}
 	}
 	if len(parts) == 1 {
 		return parts[0], nil
@@ -92,7 +97,8 @@ type parser struct {
 	at      int     // offset after tok
 	timeout Timeout // the value of the unit T
 
-	inPoint bool // inside at(…)
+	inPoint   bool // inside at(…) with a failpoint
+	inTrigger bool // inside at(…) with a step of planned maintenance
 }
 
 func (p *parser) advance() { p.tok, p.at = next(p.text, p.at) }
@@ -118,7 +124,7 @@ func (p *parser) part() (*fault, error) {
 	case name.kind == endOfText:
 		return nil, p.fail(name.pos, "a fault is missing here: want one of %s", strings.Join(Names(), ", "))
 	case name.text == failpointKind.Name:
-		return nil, p.fail(name.pos, "%s must be the whole fault of its step: want %s, where F may be several faults such as %s",
+		return nil, p.fail(name.pos, "%s must be the whole fault of its step, or follow restart or replace: want %s, where F may be several faults such as %s",
 			name.text, failpointKind.Usage[0], "kill(coordinator) + slow-sync(rest, 20ms)")
 	case name.text == eachOfName:
 		return nil, p.fail(name.pos, "each-of must be the whole fault of its step: want each-of(F, G), where F may be several faults such as %s", "kill(leader) + slow-sync(rest, 20ms)")
@@ -146,7 +152,9 @@ func (p *parser) part() (*fault, error) {
 		s.shard = f.on[0].shard // a follower's leader is in the same shard
 		f.on = append(f.on, s)
 	}
-	p.acceptGraceful(f)
+	if err := p.options(f); err != nil {
+		return nil, err
+	}
 	if none := p.tok.kind == mark && p.tok.text == ")"; k.measure != nil && !(none && k.measure.optional) {
 		if none {
 			return nil, p.fail(p.tok.pos, "%s is missing an argument: want %s", k.Name, k.usage())
@@ -160,22 +168,10 @@ func (p *parser) part() (*fault, error) {
 			return nil, err
 		}
 	}
-	p.acceptGraceful(f)
+	if err := p.options(f); err != nil {
+		return nil, err
+	}
 	return f, p.expect(")", k)
-}
-
-// acceptGraceful consumes the option graceful, if it is next and the kind accepts it.
-func (p *parser) acceptGraceful(f *fault) {
-	if f.kind.graceful == 0 || f.graceful {
-		return
-	}
-	before := *p
-	if p.accept(",") && p.tok.text == gracefulWord {
-		p.advance()
-		f.graceful = true
-		return
-	}
-	*p = before
 }
 
 func kindOf(name string) *kind {

@@ -1,5 +1,7 @@
 package chaos
 
+import "time"
+
 // sequence parses comma-separated stages. A single stage is returned as its fault.
 func (p *parser) sequence() (Fault, error) {
 	var s sequence
@@ -32,16 +34,25 @@ func (p *parser) stage() (s stage, err error) {
 	} else {
 		s.fault, err = p.together()
 	}
-	if err != nil || p.tok.kind != word || p.tok.text != "for" {
+	if err != nil {
 		return s, err
+	}
+	s.lasts, err = p.lasts(&kind{Kind: Kind{Usage: []string{Compositions()[1].Usage}}})
+	return s, err
+}
+
+// lasts parses an optional duration such as "for 2s". It returns 0 if there is none.
+func (p *parser) lasts(k *kind) (time.Duration, error) {
+	if p.tok.kind != word || p.tok.text != "for" {
+		return 0, nil
 	}
 	p.advance()
 	at := p.tok.pos
-	s.lasts, err = p.duration(&kind{Kind: Kind{Usage: []string{Compositions()[1].Usage}}})
-	if err == nil && s.lasts <= 0 {
-		err = p.fail(at, "for %v: the duration must be more than 0", s.lasts)
+	d, err := p.duration(k)
+	if err == nil && d <= 0 {
+		err = p.fail(at, "for %v: the duration must be more than 0", d)
 	}
-	return s, err
+	return d, err
 }
 
 // alternatives parses name(faults, faults).

@@ -66,23 +66,11 @@ func (partlyInjected) Postpone() bool  { return false }
 
 // ReplacementsOf returns the ways in which a fault, or any of its parts and alternatives, replaces pods.
 func ReplacementsOf(f Fault) (all []Replacement) {
-	switch f := f.(type) {
-	case sequence:
-		for _, s := range f {
-			all = append(all, ReplacementsOf(s.fault)...)
-		}
-	case eachOf:
-		return ReplacementsOf(oneOf(f))
-	case oneOf:
-		for _, a := range f {
-			all = append(all, ReplacementsOf(a)...)
-		}
-	}
-	for _, p := range partsOf(f) {
+	walk(f, func(p *fault) {
 		if p.kind.Needs == CanReplace {
 			all = append(all, Replacement(p.kind.Name))
 		}
-	}
+	})
 	return all
 }
 

@@ -50,23 +50,7 @@ func NeedsSteerer(steps []Step) (needs bool) {
 
 // KindsOf returns the names of the kinds that a fault is composed of, in order and with repetitions.
 func KindsOf(f Fault) (names []string) {
-	var inner []Fault
-	switch f := f.(type) {
-	case sequence:
-		for _, s := range f {
-			inner = append(inner, s.fault)
-		}
-	case oneOf:
-		inner = f
-	case eachOf:
-		inner = f
-	}
-	for _, g := range inner {
-		names = append(names, KindsOf(g)...)
-	}
-	for _, p := range partsOf(f) {
-		names = append(names, p.kind.Name)
-	}
+	walk(f, func(p *fault) { names = append(names, p.kind.Name) })
 	return names
 }
 

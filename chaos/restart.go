@@ -10,167 +10,219 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/maintenance"
 )
+
+// An upgrader is a cluster whose nodes may have a second release: another binary or configuration.
+type upgrader interface {
+	// Upgradable reports whether there is a second release.
+	Upgradable() bool
+	// SelectRelease selects the release with which a stopped node starts from now on.
+	SelectRelease(node string, upgraded bool)
+}
+
+// ChangesRelease reports whether a fault, or one that it is composed of, has the option upgrade or rollback. It is
+// an implementation detail of nines.
+func ChangesRelease(f Fault) (changes bool) {
+	walk(f, func(p *fault) { changes = changes || p.procedure.release != "" })
+	return changes
+}
+
+// checkRelease returns an error if the fault upgrades a cluster that has no second release.
+func checkRelease(c bench.Cluster, f Fault) error {
+	if u, ok := c.(upgrader); !ChangesRelease(f) || ok && u.Upgradable() {
+		return nil
+	}
+	return errors.New("the system has nothing to upgrade to: set upgrade-to on a server that nines starts")
+}
 
 // restartNodes stops and restarts the nodes, either all at once or one at a time (rolling).
 func restartNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {
-	r := &restarter{cluster: t.Cluster, graceful: f.graceful, holds: t.holds, down: f.amount.d, rolling: f.on[0].role == rolling, before: make(map[string]bench.Status)}
-	r.nodes = nodeNamesOf(t.Cluster.Nodes(), on)[0]
-	if r.rolling {
-		for n := range slices.Chunk(r.nodes, 1) {
-			r.groups = append(r.groups, n)
-		}
-	} else {
-		r.groups = [][]string{r.nodes}
+	if err := checkRelease(t.Cluster, f); err != nil {
+		return nil, err
 	}
-	if err := r.stop(ctx, r.groups[0]); err != nil {
-		return nil, errors.Join(err, r.start(context.WithoutCancel(ctx)))
+	r := &restart{operation: newOperation(t, f, on[0])}
+	if err := r.begin(ctx, r.run); err != nil {
+		return nil, errors.Join(err, r.undo(context.WithoutCancel(ctx)))
 	}
-	r.worker = startWorker(ctx, r.run)
 	return r, nil
 }
 
-// restarter restarts nodes group by group.
-type restarter struct {
-	cluster bench.Cluster
-	holds   *nodeHolds
-	down    time.Duration // how long each group stays down
-	rolling bool
-	// graceful shuts nodes down gracefully instead of killing them.
-	graceful bool
-	nodes    []string
-	groups   [][]string
-	worker   *worker
-
-	// These fields are owned by the worker until it has stopped.
-	held      []string // nodes that are stopped
-	restarted []string
-	before    map[string]bench.Status // each node's status when it was stopped
-	longest   time.Duration           // longest time from stopping a group until it was ready
-	stopped   time.Time
-	failed    error // set if a node could not be stopped
-	finished  bool  // the fault has been healed
+// A restart is an active restart fault.
+type restart struct {
+	*operation
+	held []string // the nodes that are stopped; owned by the worker until it has stopped
 }
 
-func (r *restarter) Nodes() []string { return r.nodes }
+func (r *restart) run() {
+	if r.fault.oneAtATime() {
+		r.inTurn(func(node string) bool { return r.restart([]string{node}) }, func(string) bool { return true })
+		return
+	}
+	if !r.switchOver(r.nodes) || !r.restart(r.nodes) {
+		return
+	}
+	for _, node := range r.nodes {
+		if !r.awaitReady(node) || !r.awaitCatchUp(node) {
+			return
+		}
+	}
+}
 
-func (r *restarter) stop(ctx context.Context, group []string) error {
-	r.stopped = time.Now()
-	for _, n := range group {
-		r.before[n] = r.status(n)
-		if _, err := r.holds.hold(ctx, r.killer(ctx), n); err != nil {
-			return fmt.Errorf("restart: kill %s: %w", n, err)
+// restart stops some nodes and starts them again.
+func (r *restart) restart(nodes []string) bool {
+	if !r.step(maintenance.Stop, nodes, func() error { return r.stop(nodes) }) {
+		return false
+	}
+	r.markInjected()
+	stayDown := func() error {
+		sleep(r.stopping, r.fault.amount.d)
+		return nil
+	}
+	if r.fault.amount.d > 0 {
+		r.step(maintenance.Down, nodes, stayDown)
+	} else {
+		awaitRank(r.ctx)
+	}
+	return r.step(maintenance.Start, nodes, r.launch)
+}
+
+func (r *restart) stop(nodes []string) error {
+	if len(r.steps) > 1 { // the first step is the injection, which is not abandoned
+		if err := r.mayDisrupt(); err != nil {
+			return err
+		}
+	}
+	for _, n := range nodes {
+		if s := r.status(n); s.Up && s.Leader != "" || r.before[n].Leader == "" {
+			r.before[n] = s
+		}
+		if _, err := r.holds.hold(r.ctx, r.killer(), n); err != nil {
+			return actionError{fmt.Errorf("restart: kill %s: %w", n, err)}
 		}
 		r.held = append(r.held, n)
+		if release := r.fault.procedure.release; release != "" {
+			r.Cluster.(upgrader).SelectRelease(n, release == upgrade)
+		}
 	}
 	return nil
 }
 
-func (r *restarter) killer(ctx context.Context) Killer {
-	if r.graceful {
-		return stopKiller{r.cluster.(Stopper), ctx}
+func (r *restart) killer() Killer {
+	if r.fault.graceful {
+		return stopKiller{r.Cluster.(Stopper), r.ctx}
 	}
-	return r.cluster.(Killer)
+	return r.Cluster.(Killer)
 }
 
+// launch starts the stopped nodes, without waiting for real servers to respond.
+func (r *restart) launch() error {
+	s, ok := r.Cluster.(serverCluster)
+	if !ok {
+		return r.start(r.ctx, r.Cluster.(starter))
+	}
+	err := r.start(r.ctx, launcher{s})
+	r.held = nil // a server that cannot start is a result, so healing does not try again
+	return err
+}
+
+// launcher adapts a serverCluster to [starter].
+type launcher struct{ serverCluster }
+
+func (l launcher) Restart(_ context.Context, node string) error { return l.Launch(node) }
+
 // start restarts the stopped nodes.
-func (r *restarter) start(ctx context.Context) error {
+func (r *restart) start(ctx context.Context, c starter) error {
 	var errs []error
 	for _, n := range slices.Clone(r.held) {
-		end, err := r.holds.release(ctx, r.cluster.(starter), n, false)
+		end, err := r.holds.release(ctx, c, n, false)
 		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
 		r.held = slices.DeleteFunc(r.held, func(h string) bool { return h == n })
 		if end.started {
-			r.restarted = append(r.restarted, n)
+			r.cover(n)
 		}
 	}
 	return errors.Join(errs...)
 }
 
-func (r *restarter) run(ctx, stopping context.Context) {
-	for i, g := range r.groups {
-		if i > 0 {
-			if stopping.Err() != nil {
-				return
-			}
-			if r.failed = r.stop(ctx, g); r.failed != nil {
-				return
-			}
-		}
-		sleep(stopping, r.down)
-		if r.start(ctx) != nil || !r.ready(stopping, g) { // Heal will retry starting the nodes that are still down
-			return
-		}
-		r.longest = max(r.longest, time.Since(r.stopped))
-	}
-}
-
-// ready waits until each node of the group has caught up. The node must know a leader, if it did before.
-// It must also have applied what it had applied when it was stopped, and what the leader had committed
-// when the node learned of it.
-func (r *restarter) ready(stopping context.Context, group []string) bool {
-	if _, ok := r.cluster.(bench.Inspector); !ok {
-		return stopping.Err() == nil
-	}
-	for _, n := range group {
-		s := r.status(n)
-		for !s.Up || r.before[n].Leader != "" && s.Leader == "" {
-			if !sleep(stopping, leaderPoll) {
-				return false
-			}
-			s = r.status(n)
-		}
-		goal := r.before[n].Applied
-		if s.Leader != n { // a node that is its own leader has no other log to follow
-			goal = max(goal, r.status(s.Leader).Committed)
-		}
-		for r.status(n).Applied < goal {
-			if !sleep(stopping, leaderPoll) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func (r *restarter) status(node string) bench.Status {
-	if c, ok := r.cluster.(bench.Inspector); ok {
-		return c.Status(node)
-	}
-	return bench.Status{}
+// undo ends a restart that could not be injected.
+func (r *restart) undo(ctx context.Context) error {
+	r.err = nil
+	return r.Heal(ctx)
 }
 
 // Heal ends the restart. It starts the nodes that are down, and stops no others.
-func (r *restarter) Heal(ctx context.Context) error {
-	if r.finished {
+func (r *restart) Heal(ctx context.Context) error {
+	return r.heal(ctx, func() error {
+		if err := r.worker.end(ctx); err != nil {
+			return fmt.Errorf("restart: %w", err)
+		}
+		if err := r.start(ctx, r.Cluster.(starter)); err != nil {
+			return err
+		}
+		if !errors.Is(r.unfinished, errExpired) {
+			return nil
+		}
+		if !r.fault.isMaintenance() { // it has skipped no node, and recovery is measured as after any fault
+			r.unfinished = nil
+		}
+		r.awaitResponses(ctx)
 		return nil
+	})
+}
+
+// awaitResponses waits for the servers that were still starting when the time ran out.
+func (r *restart) awaitResponses(ctx context.Context) {
+	s, ok := r.Cluster.(serverCluster)
+	if !ok {
+		return
 	}
-	if err := r.worker.end(ctx); err != nil {
-		return fmt.Errorf("restart: %w", err)
+	for _, n := range r.covered {
+		if err := s.AwaitResponse(ctx, n); err != nil {
+			r.unfinished = err
+			return
+		}
 	}
-	if err := r.start(ctx); err != nil {
-		return err
-	}
-	r.finished = true
-	return r.failed
 }
 
 // Evidence returns text such as "3 of 3 nodes restarted in turn (n1 n2 n3), ready within 1.20 s of being
-// stopped". A rolling restart that was healed partway through still counts as effective.
-func (r *restarter) Evidence() string {
-	if len(r.restarted) == 0 || !r.rolling && len(r.restarted) < len(r.nodes) {
+// stopped".
+func (r *restart) Evidence() string {
+	rolling := r.fault.oneAtATime()
+	switch {
+	case !r.worker.stopped(), len(r.held) > 0 && len(r.covered) == 0:
+		return ""
+	case r.unfinished == nil && (len(r.covered) == 0 || !rolling && len(r.covered) < len(r.nodes)):
 		return ""
 	}
-	turn := ""
-	if r.rolling {
-		turn = " in turn"
+	text := fmt.Sprintf("%d of %s restarted", len(r.covered), humanize.Count(len(r.nodes), "node"))
+	if rolling {
+		text += " in turn"
 	}
-	text := fmt.Sprintf("%d of %s restarted%s (%s)", len(r.restarted), humanize.Count(len(r.nodes), "node"), turn, strings.Join(r.restarted, " "))
-	if r.longest > 0 {
-		text += fmt.Sprintf(", ready within %s of being stopped", humanize.Took(r.longest))
+	if len(r.covered) > 0 {
+		text += " (" + strings.Join(r.covered, " ") + ")"
 	}
-	return text
+	if longest := r.longestAbsence(); longest > 0 {
+		text += fmt.Sprintf(", ready within %s of being stopped", humanize.Took(longest))
+	}
+	return r.evidence(text)
+}
+
+// longestAbsence returns the longest time from stopping a node until it had caught up, among the nodes that did.
+func (r *restart) longestAbsence() (longest time.Duration) {
+	stopped := make(map[string]time.Time)
+	for _, s := range r.steps {
+		for _, n := range s.nodes {
+			switch {
+			case s.action == maintenance.Stop:
+				stopped[n] = s.start
+			case s.action == maintenance.CatchUp && !s.abandoned:
+				longest = max(longest, s.end.Sub(stopped[n]))
+			}
+		}
+	}
+	return longest
 }

@@ -274,7 +274,7 @@ func (r *runner) heal(ctx context.Context, e *episode) {
 	err := r.healOnce(ctx, e.in)
 	v.End = r.now()
 	v.Nodes, v.Picked, v.Evidence = e.in.Nodes(), chosenFaults(e.in), e.in.Evidence()
-	v.Failed = failed(e.in)
+	v.Failed, v.Operations = failed(e.in), recordOperations(e.in, r.Base)
 	if err != nil {
 		v.Error = "healing: " + err.Error()
 		return

@@ -86,8 +86,8 @@ func TestEveryFaultTakesEffect(t *testing.T) {
 		{"drift(n1, -50%)", []string{"n1 clock drift -50%"}, "[n1]", "n1 2.00 4.00"},
 		{"transfer-leader(n3)", nil, "[n3]", "n1 n3 0 1 2"},
 		{"remove(leader)", []string{"n1 down", "n1 is no member"}, "[n1]", "n2 n3 n1 4.00 n1#2"},
-		{"replace(leader)", nil, "[n1]", "n1 n1#2 n2 n3 4.00"},
-		{"replace({n1, n2})", nil, "[n1 n2]", "n1 n2 n1#2 n2#2 n3 4.00"},
+		{"replace(leader)", nil, "[n1]", "n1 n1#2 n2 n3 0"},
+		{"replace({n1, n2})", nil, "[n1 n2]", "n1 n2 n1#2 n2#2 n3 0"},
 		{"add(2)", []string{"spare-1 is a member", "spare-2 is a member"}, "[spare-1 spare-2]", "n1 n2 n3 spare-1 spare-2 0 10"},
 		{"kill(leader) + one-way(n2 -> n3)", []string{"n1 down", "n2>n3" + cut}, "[n1 n2 n3]", "n1 4.00 4,000 1 n2 n3"},
 	} {

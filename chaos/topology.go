@@ -46,6 +46,24 @@ func flatten(in Injected) []Injected {
 	return []Injected{in}
 }
 
+// leavesOf returns the single faults within an injected fault, including the stages of a sequence so far.
+func leavesOf(in Injected) (leaves []Injected) {
+	switch in := in.(type) {
+	case *injectedAtPoint:
+		return leavesOf(in.Injected)
+	case *chosenAlternative:
+		return leavesOf(in.Injected)
+	case *activeSequence:
+		return leavesOf(in.all())
+	case injectedParts:
+		for _, p := range in {
+			leaves = append(leaves, leavesOf(p)...)
+		}
+		return leaves
+	}
+	return []Injected{in}
+}
+
 // CountsByLeader reports whether the fault uses with-leader or without-leader, as do the faults that
 // explore how many nodes a system can lose.
 func CountsByLeader(f Fault) bool {

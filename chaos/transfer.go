@@ -46,7 +46,16 @@ func checkSuccessor(cluster any, f Fault) error {
 }
 
 func transferLeader(ctx context.Context, t Target, _ *fault, on [][]int) (Injected, error) {
-	nodes := peersOf(t.Cluster, on[0][0])
+	x, err := t.transferTo(ctx, on[0][0])
+	if err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// transferTo transfers leadership to a node, and waits for the result.
+func (t Target) transferTo(ctx context.Context, node int) (*transferred, error) {
+	nodes := peersOf(t.Cluster, node)
 	in, ok := t.Cluster.(bench.Inspector)
 	if !ok {
 		return nil, errNoInspector
@@ -55,7 +64,7 @@ func transferLeader(ctx context.Context, t Target, _ *fault, on [][]int) (Inject
 	if err != nil {
 		return nil, err
 	}
-	x := &transferred{from: nodes[from], to: t.Cluster.Nodes()[on[0][0]]}
+	x := &transferred{from: nodes[from], to: t.Cluster.Nodes()[node]}
 	if x.from == x.to {
 		x.evidence = x.to + " was already the leader, so there was nothing to transfer"
 		return x, nil

@@ -43,6 +43,16 @@ func (w *worker) end(ctx context.Context) error {
 	}
 }
 
+// stopped reports whether the worker has returned.
+func (w *worker) stopped() bool {
+	select {
+	case <-w.done:
+		return true
+	default:
+		return false
+	}
+}
+
 // sleep waits for d or until ctx is canceled, and reports whether the full time passed.
 func sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)

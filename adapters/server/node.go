@@ -19,7 +19,8 @@ type node struct {
 	cluster   *Cluster
 	place     host.Place
 	processes []host.Process
-	upgraded  []host.Process // the processes after the first graceful stop; nil if unchanged
+	original  []host.Process // the processes of the first start
+	upgraded  []host.Process // the processes of the second release; nil if there is none
 	watching  sync.WaitGroup
 	started   bool       // the node has been started at least once
 	ending    sync.Mutex // orders the restart of a failed process with a request to exit
@@ -32,6 +33,7 @@ type node struct {
 	last            statusReply
 	statusErr       error     // why the last status request failed
 	validAfter      time.Time // responses to earlier status requests are ignored
+	releaseSelected bool      // the node has been upgraded or rolled back, which its first graceful stop would otherwise do
 	restartTimedOut bool      // the last Restart timed out waiting for a response
 }
 
@@ -288,11 +290,16 @@ func (n *node) close() error {
 
 // kill kills the node's processes. It succeeds if they have all exited already.
 func (n *node) kill() error {
+	return n.endOrExited(func() error { return n.cluster.signal.Crash(n.place.Name) })
+}
+
+// endOrExited is like end, but succeeds if the processes have all exited already.
+func (n *node) endOrExited(how func() error) error {
 	n.mu.Lock()
 	l, stays := n.current, n.persistent
 	n.mu.Unlock()
 	return n.end(func() error {
-		err := n.cluster.signal.Crash(n.place.Name)
+		err := how()
 		if err != nil && l.allExited() && stays.allExited() {
 			return nil
 		}

@@ -168,6 +168,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	places := w.Site.Places()
 	for i, p := range places {
 		n := &node{cluster: c, place: p, processes: s.Processes(i, places, &c.world), launches: make(map[int]launch)}
+		n.original = n.processes
 		if u, ok := s.(Upgrader); ok {
 			n.upgraded = u.Upgraded(i, places, &c.world)
 		}
@@ -209,6 +210,9 @@ func (c *Cluster) Caps() chaos.Caps {
 	}
 	if _, ok := c.server.(Transferrer); ok {
 		caps |= chaos.CanTransfer
+	}
+	if _, ok := c.server.(memberChanger); ok && len(c.nodes) > 1 {
+		caps |= chaos.CanMember
 	}
 	if _, ok := c.server.(slotMover); ok {
 		caps |= chaos.CanMoveSlots

@@ -19,8 +19,8 @@ func (c *Cluster) Crash(name string) error {
 func (c *Cluster) Stop(ctx context.Context, name string) error {
 	return c.down(name, "stopped", func(n *node) error {
 		err := n.stopGracefully(ctx)
-		if err == nil && n.upgraded != nil {
-			n.processes = n.upgraded
+		if err == nil && n.upgraded != nil && !n.releaseSelected {
+			c.SelectRelease(name, true)
 		}
 		return err
 	})
@@ -54,17 +54,11 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 		return fmt.Errorf("restart node %s: it is running", name)
 	}
 	if !runs {
-		if err := n.start(c.ctx); err != nil {
+		if err := c.Launch(name); err != nil {
 			return err
 		}
-		n.report(bench.Event{Kind: bench.EventRestarted})
 	}
-	if !hasQuorum(c, name, c.runs) {
-		return nil
-	}
-	ctx, cancel := withRestartTimeout(ctx)
-	defer cancel()
-	err = n.waitUntilUp(ctx)
+	err = c.AwaitResponse(ctx, name)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.restartTimedOut = err != nil

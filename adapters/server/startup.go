@@ -165,14 +165,19 @@ func (c *Cluster) exitedNode() error {
 	return nil
 }
 
+// failedProcesses returns the processes of the running node that have exited.
+func (n *node) failedProcesses() []failedProcess {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.current == nil {
+		return nil
+	}
+	return slices.Concat(n.current.failed, n.persistent.failed)
+}
+
 // exitError returns an error if a process of the running node has exited by itself.
 func (n *node) exitError() error {
-	n.mu.Lock()
-	var failed []failedProcess
-	if n.current != nil {
-		failed = slices.Concat(n.current.failed, n.persistent.failed)
-	}
-	n.mu.Unlock()
+	failed := n.failedProcesses()
 	switch {
 	case len(failed) == 0:
 		return nil
