@@ -18,12 +18,11 @@ func (p *parser) options(f *fault) error {
 			*p = before
 			return nil
 		}
-		_, notDuration := p.timeout.Time(p.tok.text)
 		switch {
 		case p.tok.text == gracefulWord && f.kind.graceful != 0 && !f.graceful:
 			p.advance()
 			f.graceful = true
-		case f.kind.options != nil && notDuration != nil && !strings.HasPrefix(p.tok.text, "T"):
+		case f.kind.options != nil && !strings.HasPrefix(p.tok.text, "T"): // T and T/2 are durations
 			if err := p.procedureOption(f); err != nil {
 				return err
 			}

@@ -348,6 +348,7 @@ func FuzzParse(f *testing.F) {
 	for _, c := range Compositions() {
 		f.Add(c.Example)
 	}
+	f.Add("restart(rolling, 1s, graceful, upgrade, order=leader-first) + at(catch-up 2, crash(leader) for 3s), replace(any, switchover=auto)")
 	f.Add("one-of(kill(n1)+add(2),replace(any)) for 1s, transfer-leader(n2), remove(minority) for 5ms")
 	f.Add("one-of(one-of(kill(n1), for 2s")
 	f.Add("ring()+rate(lagging,1e1MB/s)+reorder(all,5%,1ms)+reset(n1)+flaky(n2->n1,1s+-1s)")

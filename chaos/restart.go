@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -94,9 +95,9 @@ func (r *restart) stop(nodes []string) error {
 		}
 	}
 	for _, n := range nodes {
-		if s := r.status(n); s.Up && s.Leader != "" || r.before[n].Leader == "" {
-			r.before[n] = s
-		}
+		s := r.status(n)
+		s.Leader = cmp.Or(s.Leader, r.before[n].Leader) // an earlier step may have begun an election
+		r.before[n] = s
 		if _, err := r.holds.hold(r.ctx, r.killer(), n); err != nil {
 			return actionError{fmt.Errorf("restart: kill %s: %w", n, err)}
 		}

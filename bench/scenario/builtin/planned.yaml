@@ -3,7 +3,7 @@ description: Planned maintenance of etcd, compared with a crash. It covers a gra
 systems: [etcd]
 nodes: 3
 matrix:
-  faults[0].fault: [crash(leader), stop(leader), transfer-leader(follower), "restart(rolling, graceful)"]
+  faults[0].fault: [crash(leader), stop(leader), transfer-leader(follower), "restart(rolling, graceful, order=followers-first)"]
 warmup: 3s
 links: none
 load: {arrivals: poisson, rate: 200}
