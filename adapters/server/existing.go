@@ -12,6 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/maintenance"
 	"nines/internal/base/sleep"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
@@ -167,6 +168,14 @@ func (c *Running) expectedDown(node string) bool {
 
 // Caps implements [chaos.Declarer]. The only faults are the user's own commands.
 func (*Running) Caps() chaos.Caps { return chaos.CanRun }
+
+// Excuse implements [chaos.Excuser].
+func (*Running) Excuse(lacks chaos.Caps) error {
+	if lacks&chaos.CanMember != 0 {
+		return maintenance.ErrExisting
+	}
+	return nil
+}
 
 // Address implements [chaos.Addresser].
 func (c *Running) Address(node string) string {

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -148,4 +149,9 @@ func (v *Visited) TransferLeader(ctx context.Context, to string) error {
 		}
 	}
 	return fmt.Errorf("unknown node %q; the nodes are %v", to, v.Nodes())
+}
+
+// Excuse implements [chaos.Excuser].
+func (v *Visited) Excuse(lacks chaos.Caps) error {
+	return cmp.Or(v.Running.Excuse(lacks), v.siteFaults.Excuse(lacks))
 }

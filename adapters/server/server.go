@@ -199,6 +199,9 @@ func (c *Cluster) provide() error {
 // Caps implements [chaos.Declarer].
 func (c *Cluster) Caps() chaos.Caps {
 	caps := Caps | c.machineCaps() | sitefault.Of(c.site)
+	if _, ok := c.server.(memberChanger); ok && len(c.nodes) > 1 {
+		caps |= chaos.CanMember
+	}
 	if d, ok := c.site.(chaos.Declarer); ok {
 		caps &= d.Caps()
 	}
@@ -210,9 +213,6 @@ func (c *Cluster) Caps() chaos.Caps {
 	}
 	if _, ok := c.server.(Transferrer); ok {
 		caps |= chaos.CanTransfer
-	}
-	if _, ok := c.server.(memberChanger); ok && len(c.nodes) > 1 {
-		caps |= chaos.CanMember
 	}
 	if _, ok := c.server.(slotMover); ok {
 		caps |= chaos.CanMoveSlots

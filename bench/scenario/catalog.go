@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -79,6 +80,8 @@ type SystemEntry struct {
 type HostEntry struct {
 	Name string
 	Caps chaos.Caps
+	// Refuses, if set, returns why the host does not inject a kind of fault, whatever Caps says, or nil.
+	Refuses func(kind string) error
 	// Systems lists the systems that the host can run. If it is nil, the host is general-purpose: it
 	// runs every system that does not have its own Host.
 	Systems []string
@@ -183,10 +186,39 @@ func (c *Catalog) systemsAt(point string) (names []string) {
 	return names
 }
 
-// hostsWith lists the hosts that have all of caps.
-func (c *Catalog) hostsWith(caps chaos.Caps) (names []string) {
+// refusal returns why the host refuses a part of a fault, or nil.
+func (h *HostEntry) refusal(f chaos.Fault) error {
+	if h.Refuses == nil {
+		return nil
+	}
+	for _, kind := range chaos.KindsOf(f) {
+		if err := h.Refuses(kind); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unsupported returns why the host cannot inject a fault into a system with these capabilities, or nil.
+func (h *HostEntry) unsupported(system chaos.Caps, f chaos.Fault) error {
+	return chaos.Suffers(f, func(f chaos.Fault) error {
+		if err := h.refusal(f); err != nil {
+			return err
+		}
+		if lacks := (system & h.Caps).Lacks(f.Needs()); lacks != 0 {
+			return fmt.Errorf("it does not support %s", lacks)
+		}
+		return nil
+	})
+}
+
+// offers reports whether the host can inject a fault into a system that supports it.
+func (h *HostEntry) offers(f chaos.Fault) bool { return h.unsupported(h.Caps, f) == nil }
+
+// hostsWith lists the hosts that can inject every part of a fault.
+func (c *Catalog) hostsWith(f chaos.Fault) (names []string) {
 	for _, h := range c.Hosts {
-		if h.Caps.Lacks(caps) == 0 {
+		if h.Caps.Lacks(f.Needs()) == 0 && h.refusal(f) == nil {
 			names = append(names, h.Name)
 		}
 	}

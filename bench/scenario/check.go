@@ -272,17 +272,7 @@ func (d *decoder) anySystemHasCaps(s *Scenario, f chaos.Fault) bool {
 	return slices.ContainsFunc(s.Cast(), func(y System) bool {
 		e := d.cat.system(y.Name)
 		on := d.cat.hostOf(s.Host, e)
-		return e == nil || on == nil || missingCaps(e.Caps&on.Caps, f) == nil
-	})
-}
-
-// missingCaps returns an error if a fault needs more than caps.
-func missingCaps(caps chaos.Caps, f chaos.Fault) error {
-	return chaos.Suffers(f, func(f chaos.Fault) error {
-		if lacks := caps.Lacks(f.Needs()); lacks != 0 {
-			return fmt.Errorf("it does not support %s", lacks)
-		}
-		return nil
+		return e == nil || on == nil || on.unsupported(e.Caps, f) == nil
 	})
 }
 
@@ -290,7 +280,7 @@ func missingCaps(caps chaos.Caps, f chaos.Fault) error {
 // be lost, at least one of which is possible. It is then not an error that this one needs a larger
 // cluster.
 func (d *decoder) isToleranceStep(s *Scenario, f chaos.Fault) bool {
-	offers := func(h *HostEntry) bool { return missingCaps(h.Caps, f) == nil }
+	offers := func(h *HostEntry) bool { return h.offers(f) }
 	return slices.ContainsFunc(d.hosts(s), offers) && chaos.CountsByLeader(f) && slices.ContainsFunc(s.Faults, func(other chaos.Step) bool {
 		return other.Fault != nil && chaos.CountsByLeader(other.Fault) && d.checkSupported(s, other.Fault) == nil
 	})
@@ -317,9 +307,12 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 	if len(hosts) == 0 {
 		return nil
 	}
-	if !slices.ContainsFunc(hosts, func(h *HostEntry) bool { return missingCaps(h.Caps, f) == nil }) {
+	if !slices.ContainsFunc(hosts, func(h *HostEntry) bool { return h.offers(f) }) {
+		if why := hosts[0].refusal(f); why != nil {
+			return fmt.Errorf("host %s does not support %s: %w", hosts[0].Name, f, why)
+		}
 		who := "no host supports it"
-		if others := d.cat.hostsWith(f.Needs()); len(others) > 0 {
+		if others := d.cat.hostsWith(f); len(others) > 0 {
 			who = "use host " + strings.Join(others, " or ")
 		}
 		if why := hosts[0].Lacks; why != nil {
@@ -337,7 +330,7 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 		err := chaos.Suffers(f, func(f chaos.Fault) error {
 			switch selected := e.Runs != nil && e.Runs(y.Settings); {
 			case on.Shared && selected: // the targets are pods, whose number is not known yet
-				return missingCaps(e.Caps&on.Caps, f)
+				return on.unsupported(e.Caps, f)
 			case on.Shared && y.Settings["endpoints"] != "" && f.Needs()&chaos.CanReplace != 0:
 				return errors.New("the pods behind the endpoints are unknown: add --selector")
 			}
@@ -364,7 +357,7 @@ func (d *decoder) checkSystemSupports(e *SystemEntry, on *HostEntry, settings ma
 	if point := chaos.PointOf(f); point != "" && !slices.Contains(e.Points, point) {
 		return d.noPoint(point)
 	}
-	if err := missingCaps(e.Caps&on.Caps, f); err != nil {
+	if err := on.unsupported(e.Caps, f); err != nil {
 		return err
 	}
 	for _, name := range chaos.ProcessesOf(f) {

@@ -65,8 +65,14 @@ type machines struct {
 	pods *Site
 }
 
+// Caps implements [chaos.Declarer].
+func (m machines) Caps() chaos.Caps { return m.Site.Caps() &^ chaos.CanMember }
+
 // Excuse implements [chaos.Excuser].
 func (m machines) Excuse(lacks chaos.Caps) error {
+	if lacks&chaos.CanMember != 0 {
+		return m.pods.Excuse(lacks)
+	}
 	if lacks&chaos.CanReplace != 0 {
 		return errors.New("a replaced pod would have no agent: remove the setting privileged")
 	}

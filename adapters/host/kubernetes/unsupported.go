@@ -6,12 +6,15 @@ import (
 	"slices"
 
 	"nines/chaos"
+	"nines/internal/base/maintenance"
 )
 
 // Excuse implements [chaos.Excuser].
 func (s *Site) Excuse(lacks chaos.Caps) error {
 	const missing = "need Chaos Mesh, which is not installed or which you lack the RBAC permissions to use"
 	switch {
+	case lacks&chaos.CanMember != 0:
+		return maintenance.ErrInPods
 	case lacks&chaos.CanHostDown != 0:
 		return errors.New("host-down is not available for pods: use the sandbox or ssh host")
 	case lacks&chaos.CanKill != 0:

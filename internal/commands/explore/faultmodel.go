@@ -19,13 +19,13 @@ type omission struct {
 }
 
 // chooseKinds selects the kinds of fault to inject.
-func (s *Space) chooseKinds(x *assembly.Spec, host chaos.Caps) error {
+func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
 	o, g := &s.options, x.Facts().Guarantees
 	var known, supported []string
 	for _, k := range chaos.Kinds() {
 		if t := templateOf(k.Name); t != nil {
 			known = append(known, k.Name)
-			if (x.Adapter.Caps&host).Lacks(k.Needs) == 0 && s.applies(t) {
+			if x.Adapter.Caps.Lacks(k.Needs) == 0 && host.Supports(&k) && s.applies(t) {
 				supported = append(supported, k.Name)
 			}
 		}

@@ -74,7 +74,7 @@ func NewSpace(o Options) (*Space, error) {
 		return nil, err
 	}
 	s.sizes = s.clusterSizes(x)
-	if err := s.chooseKinds(x, host.Caps); err != nil {
+	if err := s.chooseKinds(x, &host); err != nil {
 		return nil, err
 	}
 	return s, s.chooseWorkloads()

@@ -33,7 +33,10 @@ func Catalog(extra ...adapters.System) scenario.Catalog {
 		},
 	}
 	for _, h := range Hosts() {
-		cat.Hosts = append(cat.Hosts, scenario.HostEntry{Name: h.Name, Caps: h.Caps, Systems: h.Systems, RealTime: !h.Virtual, Shared: h.Shared, Listed: h.Listed, Lacks: h.Lacks})
+		cat.Hosts = append(cat.Hosts, scenario.HostEntry{
+			Name: h.Name, Caps: h.Caps, Refuses: h.Refuses, Lacks: h.Lacks,
+			Systems: h.Systems, RealTime: !h.Virtual, Shared: h.Shared, Listed: h.Listed,
+		})
 	}
 	cat.Systems = slices.Concat(builtinEntries(), systemEntries(extra))
 	for _, w := range workloads.Catalog() {

@@ -16,6 +16,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/base/maintenance"
 	"nines/internal/load/sitefault"
 	"nines/results"
 )
@@ -24,6 +25,8 @@ import (
 type Host struct {
 	Name string
 	Caps chaos.Caps // the faults that it can inject
+	// Refuses returns why it does not inject a kind of fault, whatever Caps says, or nil. It may be nil.
+	Refuses func(kind string) error
 	// Systems are the systems that it can run. Nil means all that need no special host.
 	Systems []string
 	// Virtual means that it supports virtual time.
@@ -57,18 +60,43 @@ func Hosts() (all []Host) {
 // builtinHosts describes the hosts, whatever this machine lacks. It is built once, because every trial looks up
 // its host several times. Callers must not change the result.
 var builtinHosts = sync.OnceValue(func() []Host {
-	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMoveSlots
+	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMember | chaos.CanMoveSlots
+	onServers := new(server.Cluster).Refuses
 	sandboxCaps := onMachines | chaos.CanPoint | sitefault.Of((*sandbox.Site)(nil))
 	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
 		{Name: "inproc", Caps: inproc.Caps | chaos.CanHostDown, Virtual: true},
 		{Name: controls.Host, Systems: names(adapters.Broken()), Virtual: true, Simulated: true},
-		{Name: sandboxHost, Caps: sandboxCaps, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
-		{Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Systems: names(adapters.Joinable()), Shared: true},
-		{Name: "ssh", Caps: sshCaps, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},
+		{Name: sandboxHost, Caps: sandboxCaps, Refuses: onServers, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
+		{
+			Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Refuses: fixedMembership(maintenance.ErrExisting),
+			Systems: names(adapters.Joinable()), Shared: true,
+		},
+		{Name: "ssh", Caps: sshCaps, Refuses: onServers, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},
 		onKubernetes(),
 	}
 })
+
+// fixedMembership returns the Refuses function of a host that changes no membership.
+func fixedMembership(why error) func(kind string) error {
+	return func(kind string) error {
+		if slices.ContainsFunc(chaos.Kinds(), func(k chaos.Kind) bool { return k.Name == kind && k.Needs&chaos.CanMember != 0 }) {
+			return fmt.Errorf("%w: run the system on the host sandbox or ssh to use replace", why)
+		}
+		return nil
+	}
+}
+
+// Supports reports whether the host can inject a kind of fault into a system that supports it.
+func (h *Host) Supports(k *chaos.Kind) bool { return h.injects(k.Needs, k.Name) }
+
+// Injects reports whether the host can inject every part of a fault into a system that supports them.
+func (h *Host) Injects(f chaos.Fault) bool { return h.injects(f.Needs(), chaos.KindsOf(f)...) }
+
+func (h *Host) injects(needs chaos.Caps, kinds ...string) bool {
+	refused := func(kind string) bool { return h.Refuses != nil && h.Refuses(kind) != nil }
+	return h.Caps.Lacks(needs) == 0 && !slices.ContainsFunc(kinds, refused)
+}
 
 // agentCaps returns the site faults that the host agent injects, on SSH machines and in privileged pods.
 func agentCaps() chaos.Caps { return sitefault.Of((*ssh.Site)(nil)) }

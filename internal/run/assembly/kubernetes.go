@@ -11,6 +11,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server"
 	"nines/chaos"
+	"nines/internal/base/maintenance"
 	"nines/internal/kube/podtemplate"
 	"nines/internal/load/sitefault"
 	"nines/results"
@@ -21,7 +22,10 @@ const Kubernetes = results.Kubernetes
 
 func onKubernetes() Host {
 	caps := server.Caps | server.OfHosted | chaos.CanCrashProcess | chaos.CanCorrupt | chaos.CanTransfer | chaos.CanReplace
-	return Host{Name: Kubernetes, Caps: caps | execCaps() | agentCaps(), Systems: serversThat((*adapters.System).RunsInPods)}
+	return Host{
+		Name: Kubernetes, Caps: caps | execCaps() | agentCaps(), Refuses: fixedMembership(maintenance.ErrInPods),
+		Systems: serversThat((*adapters.System).RunsInPods),
+	}
 }
 
 // execCaps returns the faults that are injected by running a command in an unprivileged pod.

@@ -22,7 +22,7 @@ func Faults() Topic {
 	hosts, systems := Hosts(), RealSystems()
 	for _, k := range chaos.Kinds() {
 		item := Item{Name: k.Name, Description: k.Does, Forms: k.Usage, Example: k.Example, Facts: []Fact{
-			list("Hosts", namesWhere(hosts, func(h *assembly.Host) (string, bool) { return h.Name, h.Caps.Lacks(k.Needs) == 0 })),
+			list("Hosts", namesWhere(hosts, func(h *assembly.Host) (string, bool) { return h.Name, h.Supports(&k) })),
 			list("Systems", namesWhere(systems, func(s *adapters.System) (string, bool) { return s.Name, SupportsFault(s, &k, hosts...) })),
 		}}
 		for _, p := range k.Params {

@@ -38,7 +38,7 @@ func SupportsFault(s *adapters.System, k *chaos.Kind, hosts ...assembly.Host) bo
 	if s.Nodes == 1 && k.Name == "reads-only" { // another node must get the writes
 		return false
 	}
-	return slices.ContainsFunc(hosts, func(h assembly.Host) bool { return RunsOn(s, &h) && (s.Caps&h.Caps).Lacks(k.Needs) == 0 })
+	return s.Caps.Lacks(k.Needs) == 0 && slices.ContainsFunc(hosts, func(h assembly.Host) bool { return RunsOn(s, &h) && h.Supports(k) })
 }
 
 // SupportsWorkload reports whether a system with default settings can run a workload.

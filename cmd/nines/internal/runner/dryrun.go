@@ -82,7 +82,7 @@ func faultsOf(p assembly.Trial) (lines []string) {
 			lines = append(lines, before.String()+" before each episode")
 		}
 		line := describeStep(f)
-		if f.Fault.Needs()&^host.Caps != 0 {
+		if !host.Injects(f.Fault) {
 			line += " (n/a: host " + host.Name + " cannot inject it)"
 		}
 		lines = append(lines, line)
