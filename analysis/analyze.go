@@ -54,6 +54,7 @@ func Analyze(in Input, opts Options) Summary {
 		BinMS:     number.Millis(load.TimelineBin),
 		Changes:   trial.LeaderChanges(0, trial.End),
 		Roles:     roles.Of(trial),
+		Versions:  roles.Versions(trial),
 		Tolerance: tolerance.Of(trial),
 		Thinned:   in.Thinned,
 	}

@@ -77,6 +77,8 @@ type Summary struct {
 
 	Messages *Messages `json:"messages,omitempty"` // set for the workload messages
 
+	Versions []NodeVersions `json:"versions,omitempty"` // set if the nodes can be upgraded
+
 	// Failovers has the lost writes of each failover of an existing cluster, if probes wrote each key once.
 	Failovers []FailoverLoss `json:"failovers,omitempty"`
 

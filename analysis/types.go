@@ -150,6 +150,31 @@ type (
 	RoleCut = roles.RoleCut
 	// A NodeRole is the role of a node at some time.
 	NodeRole = roles.NodeRole
+	// NodeVersions lists the releases that a node ran, in order.
+	NodeVersions = roles.NodeVersions
+	// A NodeVersion is a release that a node started with.
+	NodeVersion = roles.NodeVersion
+)
+
+// Planned maintenance.
+type (
+	// An Operation is planned maintenance within an [Episode], such as a rolling restart.
+	Operation = downtime.Operation
+	// An OperationStep is one action of an [Operation].
+	OperationStep = downtime.OperationStep
+	// An OperationCost is the part of an episode's downtime and failed requests that is charged to some steps.
+	OperationCost = downtime.OperationCost
+	// An OperationStatus says whether an [Operation] finished.
+	OperationStatus = downtime.OperationStatus
+)
+
+// The values of [OperationStatus].
+const (
+	OperationFinished   = downtime.OperationFinished
+	OperationFailed     = downtime.OperationFailed
+	OperationExpired    = downtime.OperationExpired
+	OperationAborted    = downtime.OperationAborted
+	OperationUnmeasured = downtime.OperationUnmeasured
 )
 
 // The values of [NodeRole].

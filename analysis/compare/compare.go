@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/significance"
+	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/internal/trialkind"
@@ -178,6 +179,9 @@ func (c *Comparison) side(of string, g group) Side {
 		}
 		if why := t.Summary.Facts.PartialView; why != "" {
 			c.note("", "The probes of %s did not cover every shard (%s), so its downtime and availability may be worse than shown.", of, why)
+		}
+		if o := view.UnfinishedOperation(&t.Summary); o != nil {
+			c.note("", "In %s, %s did not finish, so the results may be worse than shown.", strings.TrimSpace(of+" "+g.name), o.Fault)
 		}
 		s.trials = append(s.trials, t)
 	}

@@ -117,6 +117,14 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 		o.LostWrites, o.MissedReads = Bound{float64(w.Lost), w.Unread > 0}, Bound{Value: float64(w.Missed)}
 		o.LostWorkloadWrites = w.Workload
 	}
+	if e.Partial() { // the remaining steps may have cost more
+		for _, b := range []*Bound{
+			&o.Out, &o.OutSLO, &o.OutReads, &o.OutWrites, &o.OutApplication, &o.OutHit, &o.OutOthers,
+			&o.OnInject, &o.Partial, &o.PartialInject, &o.LostOps, &o.LostWrites, &o.MissedReads,
+		} {
+			b.Censored = b.Censored || !math.IsNaN(b.Value)
+		}
+	}
 	return o
 }
 

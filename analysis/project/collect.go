@@ -194,6 +194,9 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 		return out, fmt.Errorf("the fault failed: %s", e.Error)
 	case e.Evidence == "":
 		return out, errors.New("the injection had no observable effect")
+	case e.Partial():
+		out.Censored = true
+		return out, errors.New("the episode covers only part of the operation")
 	case math.IsNaN(out.Outage):
 		return out, errors.New("outages were not measured: the trial had no probes")
 	case e.Unobserved > max(all.Total, analysis.MS(t.Facts.Deadline.Milliseconds())):

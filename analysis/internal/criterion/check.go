@@ -23,6 +23,11 @@ type PlannedTrial struct {
 	ReadOnly   bool          // the trial's probes do not write
 }
 
+// schedules reports whether one of the trial's faults contains a call.
+func (p *PlannedTrial) schedules(call string) bool {
+	return slices.ContainsFunc(p.Faults, func(f string) bool { return strings.Contains(withoutSpaces(f), call) })
+}
+
 // ErrNoMatch is wrapped by the error for selectors that match no trial.
 var ErrNoMatch = errors.New("no trial matches")
 
@@ -209,6 +214,10 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 		return fmt.Errorf("%s is measured only if probes write each key once: set probes.once to true (--set probes.once=true)", name)
 	case t.PerInjection && t.Metric.Trial == nil && len(p.Faults) == 0 && !p.Marks:
 		return fmt.Errorf("%s is measured per fault injection, and %s has no faults", name, f.System)
+	case id == metric.OperationDuration && !p.schedules("restart(") && !p.schedules("replace("):
+		return fmt.Errorf("%s is measured only for a rolling restart or a replacement, and %s has neither", name, f.System)
+	case id == metric.FullRedundancy && !p.schedules("replace("):
+		return fmt.Errorf("%s is measured only for the fault replace, and %s does not have it: select a fault, such as %[1]s(fault=replace(follower))", name, f.System)
 	}
 	if among(metric.Throughput, metric.Goodput, metric.BaselineThroughput) && c.constant() && f.Rate > 0 && f.Duration > 0 {
 		// Random arrivals exceed their rate by chance, but not by five standard deviations.

@@ -102,13 +102,18 @@ func (c *Criterion) withoutSamples(trials []*analysis.Summary, selected groups) 
 
 // finish sets the subject of a result. A threshold does not pass if the system failed a trial, or if a trial
 // of either side ended early, because the breach might have happened later. The same holds if it might have
-// happened on a shard that was not probed.
+// happened on a shard that was not probed, or in the remaining steps of an operation. If an operation failed, so
+// does the threshold.
 func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 	r.Subject = subject
 	for i, g := range from {
 		for _, t := range g.trials {
 			failed := i == 0 && view.CountsAgainst(t) && c.Left.Metric.ID != verdict
-			if r.Status == Pass && (failed || t.Facts.Interrupted != nil || t.Facts.Failure != "") {
+			unfinished := view.UnfinishedOperation(t)
+			if i == 0 && r.Status != Fail && unfinished != nil && unfinished.Status == analysis.OperationFailed {
+				return Result{Subject: subject, Status: Fail, Certain: c.everySample(), Detail: "trial " + t.Facts.Trial + ": " + whyUnfinished(unfinished)}
+			}
+			if r.Status == Pass && (failed || unfinished != nil || t.Facts.Interrupted != nil || t.Facts.Failure != "") {
 				r.withhold("trial " + t.Facts.Trial + ": " + whyFailed(t))
 			}
 			if r.Status == Pass && t.Facts.PartialView != "" && c.Left.needsEveryShard() {

@@ -72,7 +72,11 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return ""
 	case s.trial.Facts.PartialView != "" && t.needsEveryShard():
 		return whyPartial(s.trial)
-	case t.isErrorRate():
+	case s.overlapped:
+		return "the next fault began before the operation had finished"
+	case id == metric.FailedRequests && s.trial.Thinned != nil:
+		return "the trial is so long that only a sample of its requests is counted for each fault"
+	case t.isErrorRate(), id == metric.FailedRequests:
 		return omittedFailures
 	case id == metric.LostWrites && s.trial.Writes == nil:
 		return "all lost writes are counted only if probes write each key once (probes.once)"
@@ -104,12 +108,25 @@ func whyFailed(t *analysis.Summary) string {
 	switch {
 	case t.Verdict == analysis.VerdictIllegal:
 		return "the history has a consistency violation"
+	case t.Facts.Interrupted == nil && view.UnfinishedOperation(t) != nil:
+		return whyUnfinished(view.UnfinishedOperation(t))
 	case t.Facts.Interrupted != nil || t.Facts.Failure != "":
 		return "the trial ended early"
 	case slices.ContainsFunc(t.Checks, func(c analysis.Check) bool { return c.Anomaly == analysis.AnomalyNeverCameBack }):
 		return "the service did not recover"
 	}
 	return "the consistency check was inconclusive"
+}
+
+// whyUnfinished says where an operation stopped.
+func whyUnfinished(o *analysis.Operation) string {
+	switch o.Status {
+	case analysis.OperationFailed:
+		return "the operation failed at " + view.StoppedAt(o)
+	case analysis.OperationUnmeasured:
+		return "the operation ran past the measured period at " + view.StoppedAt(o)
+	}
+	return "the operation stopped unfinished at " + view.StoppedAt(o)
 }
 
 // whyPartial says why no threshold on availability can pass with a trial that did not probe every shard.

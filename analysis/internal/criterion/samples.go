@@ -19,6 +19,8 @@ type sample struct {
 	origin    string // the trial, and the fault if there is one
 	injection bool   // the sample covers one injection, not a whole trial
 	extra     bool   // downtime that no single injection accounts for; it is not part of a median
+
+	overlapped bool // the injection's episode covers only part of an operation
 }
 
 func (s *sample) present() bool { return s.word != "" || s.Present() }
@@ -124,7 +126,7 @@ func addInjections(all *groups, t *Term, trial *analysis.Summary) {
 			g.ineffective++
 			continue
 		}
-		s := sample{trial: trial, origin: e.Fault + " in trial " + trial.Facts.Trial, injection: true}
+		s := sample{trial: trial, origin: e.Fault + " in trial " + trial.Facts.Trial, injection: true, overlapped: e.Partial()}
 		if t.Numeric() {
 			s.Observation = view.Observe(t.Metric, ofInjection(&t.Metric, &e), trial, e.Episode)
 		} else { // an outcome is derived from the outages, so it has the validity of the downtime metric
@@ -143,6 +145,10 @@ func ofInjection(m *metric.Metric, e *metric.Episode) metric.Sample {
 	x := m.Episode(e)
 	kind, ok := kindOf(m)
 	if !ok || !x.Censored || m.Trial(e.Trial).Censored {
+		return x
+	}
+	if e.Partial() { // any number of the operation's outages may be in later episodes
+		x.Upper = m.Trial(e.Trial).Upper
 		return x
 	}
 	seen := metric.Highest(e.Shards(), func(shard *metric.Episode) metric.Sample {

@@ -77,6 +77,11 @@ type Episode struct {
 	// Targets describes Nodes by the targets that selected them, such as "leader n3, rest n1 n2". It is empty in
 	// older files.
 	Targets string `json:"targets,omitempty"`
+
+	// Operations is the planned maintenance that the fault consisted of. Its costs and OutsideSteps add up to the
+	// episode's write downtime and failed requests.
+	Operations   []Operation    `json:"operations,omitempty"`
+	OutsideSteps *OperationCost `json:"outside_steps,omitempty"`
 }
 
 // A Window holds the longest gap and the longest SLO outage that started in one part of an episode,

@@ -27,6 +27,7 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 		e.Orphaned = t.orphaned(doubts[k], f.Nodes)
 		e.Requests = new(record.CountsOf(t.DueIn(f.Start, min(f.End, t.End)), t.Facts.Deadline))
 		t.addOutages(e, f, p)
+		t.chargeOperations(e, f, p)
 		if application.gaps.Measured {
 			out, _, _ := downtimeOf([]outages{application}, f)
 			e.OutApplication = &out
@@ -64,6 +65,8 @@ func (t *trial) unmeasuredEpisode(f *bench.Interval) Episode {
 		HealFrom: number.Millis(f.HealFrom),
 		End:      number.Millis(f.End),
 		For:      plannedDuration(*f),
+
+		Operations: t.operations(f),
 
 		Until:       number.NaN(),
 		Detect:      number.NaN(),

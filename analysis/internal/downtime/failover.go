@@ -88,9 +88,9 @@ func (t *trial) failedOverShard(f record.Span, p Probes) (chosen *record.Leaders
 // replacedBy returns a time by which the leader had certainly been replaced, or Never. Writes that resume
 // while a fault keeps the leader from serving must have gone to its successor.
 func (t *trial) replacedBy(f record.Span, l *record.Leadership, write Phase) time.Duration {
-	allowsWrites := func(kind string) bool { return !faultkind.ClassOf(kind).Disables }
-	kinds := record.FaultKinds(&f.Interval)
-	disabled := len(kinds) > 0 && !slices.ContainsFunc(kinds, allowsWrites)
+	allowsWrites := func(c faultkind.Class) bool { return !c.Disables }
+	classes := record.FaultClasses(&f.Interval)
+	disabled := len(classes) > 0 && !slices.ContainsFunc(classes, allowsWrites)
 	if !disabled || !slices.Contains(f.Nodes, l.LeaderBefore(f.Start).Node) || !(write.After > 0) || write.Censored {
 		return bench.Never
 	}

@@ -1,7 +1,7 @@
 // Package metric declares what nines measures: the ID, unit, direction, label and definition of
 // each metric, and how to read it from a trial or from one fault injection.
 //
-// A new metric is one entry in derived.go, messages.go or transactions.go. Thresholds, nines list metrics, the JSON
+// A new metric is one entry in derived.go, or in the file of its subject. Thresholds, nines list metrics, the JSON
 // of nines analyze, the reference, the report's table and glossary, and the column of summary.csv all follow from
 // it. The metrics that have a field in a released type are described there instead, by [results.Figures] and
 // [episodes.Measures], and stored.go converts them.
@@ -169,7 +169,7 @@ func (m Metric) withholding() Metric {
 }
 
 var catalog = sync.OnceValue(func() []Metric {
-	all := slices.Concat(derived(), messages(), transactions())
+	all := slices.Concat(derived(), messages(), transactions(), operations())
 	for _, m := range slices.Concat(columns(), measures()) {
 		switch at := slices.IndexFunc(all, func(o Metric) bool { return o.ID == m.ID }); {
 		case at < 0:
@@ -182,7 +182,7 @@ var catalog = sync.OnceValue(func() []Metric {
 		if m.Group == "" {
 			m.Group, _ = impact.GroupOf(string(m.ID))
 		}
-		all[i] = m.overShards().withholding()
+		all[i] = m.overShards().overOperations().withholding()
 	}
 	return all
 })

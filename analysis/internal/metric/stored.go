@@ -77,6 +77,9 @@ func columns() (all []Metric) {
 		if m.ID == InDoubtMax || m.ID == InDoubtTxns {
 			m.Missing = NotApplicable
 		}
+		if m.ID == LeaderChanges {
+			m.Episode = leaderChanges
+		}
 		m.Trial = func(s *analysis.Summary) Sample {
 			row := analysis.Row(s)
 			x := Sample{Value: bounded.Exact(row.Value(f.Name)), Weak: slices.Contains(row.Weak, f.Name)}

@@ -98,7 +98,7 @@ func events(record *results.Record, o Outage) *selection {
 			}
 		}
 	}
-	shown := []bench.EventKind{bench.EventLeader, bench.EventNoLeader, bench.EventKilled, bench.EventRestarted, bench.EventFailed}
+	shown := []bench.EventKind{bench.EventLeader, bench.EventNoLeader, bench.EventKilled, bench.EventRestarted, bench.EventFailed, bench.EventVersion}
 	for i := range record.Events {
 		if e := &record.Events[i]; slices.Contains(shown, e.Kind) && s.covers(e.At) {
 			s.add(Entry{At: e.At, Node: e.Node, Event: e})

@@ -2,7 +2,6 @@ package record
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"nines/bench"
@@ -14,10 +13,11 @@ import (
 // call, the option graceful, and a closing parenthesis.
 var faultToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[a-z-]*\(|graceful|\)`)
 
-// FaultKinds returns the names of the calls in an injected fault. Of a random choice, only the fault that
+// FaultClasses returns the class of each call in an injected fault. Of a random choice, only the fault that
 // was picked counts.
-func FaultKinds(f *bench.Interval) (kinds []string) {
+func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
 	depth, skipBelow := 0, -1
+	restart := -1 // the index of the latest restart
 	for _, token := range faultToken.FindAllString(f.Fault+" "+f.Picked, -1) {
 		name, call := strings.CutSuffix(token, "(")
 		switch {
@@ -25,27 +25,29 @@ func FaultKinds(f *bench.Interval) (kinds []string) {
 			if skipBelow < 0 && f.Picked != "" && (name == "one-of" || name == "each-of") {
 				skipBelow = depth
 			}
-			if depth++; skipBelow < 0 && name != "" {
-				kinds = append(kinds, name)
+			if depth++; skipBelow >= 0 || name == "" {
+				continue
 			}
+			if name == "restart" {
+				restart = len(classes)
+			}
+			classes = append(classes, faultkind.ClassOf(name))
 		case token == ")":
 			if depth--; depth == skipBelow {
 				skipBelow = -1
 			}
-		case token == "graceful" && skipBelow < 0:
-			if i := slices.Index(kinds, "restart"); i >= 0 {
-				kinds[i] = "stop"
-			}
+		case token == "graceful" && skipBelow < 0 && restart >= 0:
+			classes[restart].Restart = faultkind.ClassOf("stop").Restart
 		}
 	}
-	return kinds
+	return classes
 }
 
 // DurabilityNeeded returns the durability that it takes to survive an injected fault.
 func DurabilityNeeded(f *bench.Interval) results.DurabilityLevel {
 	needed := results.DurableUntilRestart
-	for _, kind := range FaultKinds(f) {
-		level := results.DurabilityLevel(faultkind.ClassOf(kind).Restart)
+	for _, class := range FaultClasses(f) {
+		level := results.DurabilityLevel(class.Restart)
 		if level != "" && level.Covers(needed) {
 			needed = level
 		}

@@ -17,6 +17,9 @@ func TestDurabilityNeeded(t *testing.T) {
 		{"host-down(n1) + kill(n1)", "", results.DurableOnPowerLoss},
 		{"restart(rolling)", "", results.DurableOnPowerLoss},
 		{"restart(rolling, graceful)", "", results.DurableOnCrash},
+		{"restart(rolling, graceful, order=followers-first, switchover=auto)", "", results.DurableOnCrash},
+		{"restart(rolling, graceful) + at(ready 2, restart(leader))", "", results.DurableOnPowerLoss},
+		{"replace(follower) + at(catch-up, crash(leader) for 3s)", "", results.DurableOnCrash},
 		{`mark("kill(all) \" corrupt(n1)")`, "", results.DurableUntilRestart},
 		{"one-of(kill(random(2)), crash(n1))", "crash(n1)", results.DurableOnCrash},
 		{"one-of(pause(n1), crash(n1)) + kill(n2)", "pause(n1)", results.DurableOnPowerLoss},
@@ -24,5 +27,12 @@ func TestDurabilityNeeded(t *testing.T) {
 		if got := DurabilityNeeded(&bench.Interval{Fault: c.fault, Picked: c.picked}); got != c.want {
 			t.Errorf("%s, picked %q: %s, want %s", c.fault, c.picked, got, c.want)
 		}
+	}
+}
+
+// A restarted leader may lead again, so writes that resume prove no failover.
+func TestGracefulRestartDoesNotDisableItsNodes(t *testing.T) {
+	if got := FaultClasses(&bench.Interval{Fault: "restart(rolling, graceful)"}); len(got) != 1 || got[0].Disables {
+		t.Errorf("got %+v", got)
 	}
 }

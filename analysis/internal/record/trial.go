@@ -28,6 +28,7 @@ type Trial struct {
 // New indexes the faults and events of an input. It leaves the caller's data as it is.
 func New(in Input) *Trial {
 	in = markReadOnly(in)
+	in.Faults = countFailedOperations(in.Faults)
 	in.Events = mergeLateTerms(in.Events, in.Facts.Shards)
 	t := &Trial{
 		Input: in,

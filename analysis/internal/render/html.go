@@ -75,6 +75,7 @@ func (d *document) execute(name string, page any) ([]byte, error) {
 
 var templateFuncs = template.FuncMap{
 	"text":   oneLine,
+	"quote":  func(m section.Message) string { return strings.Join(quoteLines(m), "\n") },
 	"pc":     func(x float64) string { return strconv.FormatFloat(x, 'f', 2, 64) },
 	"num":    machineNumber,
 	"rows":   func(rows []string) int { return 20 * len(rows) },

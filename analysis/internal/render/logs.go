@@ -142,6 +142,7 @@ func lineOf(e nodelog.Entry) logLine {
 		l.Class, l.Text = "event", map[bench.EventKind]string{
 			bench.EventLeader: "became leader", bench.EventNoLeader: "knows no leader", bench.EventKilled: "stopped",
 			bench.EventRestarted: "restarted", bench.EventFailed: "failed: " + e.Event.Detail[:min(len(e.Event.Detail), nodelog.MaxLine)],
+			bench.EventVersion: "starts with version " + e.Event.Detail[:min(len(e.Event.Detail), nodelog.MaxLine)],
 		}[e.Event.Kind]
 		if e.Event.Kind == bench.EventLeader && e.Event.Term > 0 {
 			l.Text += fmt.Sprint(" in term ", e.Event.Term)

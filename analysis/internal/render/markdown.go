@@ -47,6 +47,9 @@ func (m *Markdown) Messages(all ...section.Message) {
 		default:
 			fmt.Fprintf(&m.out, "%s\n\n", escape(x.Full()))
 		}
+		if x.Quote != "" { // no text can end an indented code block
+			fmt.Fprintf(&m.out, "    %s\n\n", strings.Join(quoteLines(x), "\n    "))
+		}
 	}
 }
 

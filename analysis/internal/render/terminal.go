@@ -17,6 +17,7 @@ const (
 	// summary looks the same on a terminal and in a CI log.
 	SummaryWidth = 80
 	minWidth     = 40
+	quoteMark    = "  | "
 )
 
 // A Terminal writes plain text.
@@ -93,6 +94,11 @@ func (t Terminal) messages(all []section.Message) (lines []string) {
 		label := min(len(wrapped[0]), len(oneLine(m.Label)))
 		wrapped[0] = t.paint(m.Severity, wrapped[0][:label]) + wrapped[0][label:]
 		lines = append(lines, wrapped...)
+		for _, quoted := range quoteLines(m) {
+			for _, line := range wrap(quoted, t.width()-len(quoteMark), "  ") {
+				lines = append(lines, quoteMark+line)
+			}
+		}
 	}
 	return lines
 }

@@ -345,6 +345,14 @@ func message(m section.Message) string {
 	return oneLine(m.Label + ": " + m.Full())
 }
 
+// quoteLines returns the lines that a message quotes, as plain text.
+func quoteLines(m section.Message) (lines []string) {
+	for line := range strings.Lines(m.Quote) {
+		lines = append(lines, oneLine(line))
+	}
+	return lines
+}
+
 // accuracy says how exact the outage times in the cells are, or returns "" if there are none.
 func accuracy(cells []section.Cell) string {
 	var resolution, excess float64

@@ -1,4 +1,5 @@
-// Package roles derives each node's timeline: when it led, followed, was down, or was cut off from the others.
+// Package roles derives each node's timeline: when it led, followed, was down, or was cut off from the others, and
+// which versions it ran.
 package roles
 
 import (

@@ -181,9 +181,12 @@ const listedEpisodes = 50
 // outcomes and its individual injections.
 func faultParts(r *Report) (parts []Part) {
 	for _, step := range plot.Steps(r.Summaries) {
-		parts = append(parts, Part{Title: "Fault " + step.Letter + ": " + step.Fault, Step: &step, Tables: []Table{
-			outcomes(r.Run, step), everyEpisode(r.Run, step), typicalEpisodeByNode(r.Run, step), evidence(r.Run, step),
-		}})
+		tables := slices.Concat(
+			[]Table{outcomes(r.Run, step)},
+			operationSteps(r.Run, step),
+			[]Table{everyOperation(r.Run, step), everyEpisode(r.Run, step), typicalEpisodeByNode(r.Run, step), evidence(r.Run, step)},
+		)
+		parts = append(parts, Part{Title: "Fault " + step.Letter + ": " + step.Fault, Step: &step, Tables: tables})
 	}
 	return parts
 }

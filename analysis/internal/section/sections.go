@@ -52,6 +52,7 @@ var sections = []struct {
 	{"availability", Details, everywhere, measurement, tables(availability, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"distribution", Details, everywhere, measurement, tables(downtimeDistribution)},
+	{"versions", Details, everywhere, measurement, tables(versionsOverTime)},
 	{"by-shard", Details, files, measurement, tables(downtimeOfNodeShards, downtimeByFaultAndShard)},
 	{"by-node", Details, files, measurement, tables(downtimeByNode)},
 	{"incidents", Details, everywhere, measurement, tables(incidents)},

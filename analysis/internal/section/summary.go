@@ -30,7 +30,7 @@ func (r *Report) Summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
 	for _, m := range consistency(r.Run) {
 		if m.Severity == view.Failure {
 			s.Headline = append(s.Headline, m)
@@ -39,6 +39,13 @@ func (r *Report) Summary() Summary {
 		}
 	}
 	s.Context = slices.Concat(s.Context, setup(r.Run), servingNodes(r.Run))
+	for _, m := range upgrades(r.Run) {
+		if m.Severity == view.Warning {
+			s.Headline = append(s.Headline, m)
+		} else {
+			s.Context = append(s.Context, m)
+		}
+	}
 	if r.Run.Purpose == view.ToleranceMap {
 		s.Headline = append(s.Headline, toleranceResult(r.Run))
 	}
@@ -92,18 +99,23 @@ func (r *Report) overview(short bool) []Table {
 	if len(run.Faults) == 0 || !run.EveryKind(trialkind.Kind.KnowsFaults) { // a watch can have outages without a marked fault
 		outages, failovers = outageOverview(run, systems), lossesByFailover(run, short)
 	}
+	planned, unplanned := splitMaintenance(run)
+	maintenance := maintenanceOverview(run, systems, planned)
+	if short {
+		maintenance.keepFirst(summaryFaultRows)
+	}
 	switch most := max(1, summaryFaultRows/max(1, len(systems))); {
-	case len(run.Faults) == 0:
-	case short && len(run.Systems)*len(run.Faults) > summaryFaultRows && run.Tabulated():
+	case len(unplanned) == 0:
+	case short && len(run.Systems)*len(unplanned) > summaryFaultRows && run.Tabulated():
 		faults = failoverTable(r) // it is compact enough to show every fault
-	case short && len(run.Faults) > most:
-		faults = faultOverview(run, systems, longestFaults(run, most))
-		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(run.Faults), most))
+	case short && len(unplanned) > most:
+		faults = faultOverview(run, systems, longestFaults(run, unplanned, most))
+		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))
 	default:
-		faults = faultOverview(run, systems, run.Faults)
+		faults = faultOverview(run, systems, unplanned)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
-	all := nonEmpty(outages, faults, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
+	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)
@@ -292,15 +304,15 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 }
 
 // longestFaults are the n faults with the longest downtime, in schedule order.
-func longestFaults(run *view.Run, n int) []view.Fault {
+func longestFaults(run *view.Run, faults []view.Fault, n int) []view.Fault {
 	longest, downtime := map[view.Fault]float64{}, run.DowntimeMetric().Metric()
-	for _, f := range run.Faults {
+	for _, f := range faults {
 		for _, s := range run.Systems {
 			if v := s.Under(f).Value(downtime); v.Present() {
 				longest[f] = max(longest[f], v.Estimate)
 			}
 		}
 	}
-	ranked := slices.SortedStableFunc(slices.Values(run.Faults), func(a, b view.Fault) int { return cmp.Compare(longest[b], longest[a]) })
-	return slices.DeleteFunc(slices.Clone(run.Faults), func(f view.Fault) bool { return !slices.Contains(ranked[:n], f) })
+	ranked := slices.SortedStableFunc(slices.Values(faults), func(a, b view.Fault) int { return cmp.Compare(longest[b], longest[a]) })
+	return slices.DeleteFunc(slices.Clone(faults), func(f view.Fault) bool { return !slices.Contains(ranked[:n], f) })
 }

@@ -78,6 +78,7 @@ type Message struct {
 	Label    string // leads the text, and takes the severity's colour
 	Text     string // may be empty if there is a detail
 	Detail   string // evidence or background, which a brief summary omits
+	Quote    string // lines of a log, which follow the text
 }
 
 // Full returns the text with its detail.

@@ -13,8 +13,8 @@ import (
 // An Observation is a sample and how far it can be relied on.
 type Observation struct {
 	metric.Sample
-	// Against is set if the system failed its trial: it did not recover, the trial ended early, or the
-	// history was not shown to be correct.
+	// Against is set if the system failed its trial: it did not recover, the trial ended early, an operation
+	// did not finish, or the history was not shown to be correct.
 	Against bool
 
 	validity  Validity
@@ -28,7 +28,7 @@ func Observe(m metric.Metric, x metric.Sample, trial *analysis.Summary, episode 
 
 // CountsAgainst reports whether a trial is left out because of what the system did in it.
 func CountsAgainst(trial *analysis.Summary) bool {
-	return statusOfVerdict(trial.Verdict) != Valid || trial.Facts.Failure != ""
+	return statusOfVerdict(trial.Verdict) != Valid || trial.Facts.Failure != "" || UnfinishedOperation(trial) != nil
 }
 
 // Status says how far the sample can be relied on.

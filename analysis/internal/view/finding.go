@@ -101,7 +101,7 @@ func (r *Run) Findings(shown []Value) []Finding {
 		}
 		for i := range t.Episodes {
 			e := &t.Episodes[i]
-			if e.Failed {
+			if e.Failed && e.Unfinished() == nil { // planned maintenance has a headline of its own
 				x := all.add(Finding{Kind: OperationFailed, Severity: Warning, Example: e}, t, nil)
 				x.Faults = append(x.Faults, e.Fault)
 			}

@@ -90,8 +90,22 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 		f := &faults[i]
 		f.Fault, f.Picked = secrets.Fault(f.Fault), secrets.Fault(f.Picked)
 		f.Evidence, f.NA, f.Error = secrets.Message(f.Evidence), secrets.Message(f.NA), secrets.Message(f.Error)
+		for k := range f.Operations {
+			maskOperation(secrets, &f.Operations[k])
+		}
 	}
 	for i := range events {
 		events[i].Detail = secrets.Message(events[i].Detail)
+	}
+}
+
+func maskOperation(secrets *redact.Secrets, o *bench.Operation) {
+	o.Fault = secrets.Fault(o.Fault)
+	o.Unfinished = secrets.Message(o.Unfinished)
+	for i := range o.Steps {
+		o.Steps[i].Detail = secrets.Message(o.Steps[i].Detail)
+	}
+	if o.Triggered != nil {
+		o.Triggered.Fault = secrets.Fault(o.Triggered.Fault)
 	}
 }

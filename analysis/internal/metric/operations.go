@@ -1,0 +1,120 @@
+package metric
+
+import (
+	"math"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/impact"
+	"nines/internal/trialkind"
+	"nines/results"
+)
+
+// The metrics by which planned maintenance is judged, besides downtime and lost writes.
+const (
+	FailedRequests    ID = "failed_requests"
+	LeaderChanges     ID = "leader_changes"
+	OperationDuration ID = "operation_duration_ms"
+	FullRedundancy    ID = "full_redundancy_ms"
+)
+
+func operations() []Metric {
+	return []Metric{
+		{
+			ID:         FailedRequests,
+			Unit:       Count,
+			Better:     results.Less,
+			Label:      "failed requests",
+			Group:      impact.Errors,
+			Definition: "scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
+			Trial:      func(s *analysis.Summary) Sample { return failedRequests(s, &s.Counts) },
+			Episode: func(e *Episode) Sample {
+				x := failedRequests(e.Trial, e.Requests)
+				x.Value = x.CensoredIf(x.Present() && e.Trial.Thinned != nil) // it counts only the sampled requests
+				return x
+			},
+		},
+		{
+			ID:         OperationDuration,
+			Unit:       Milliseconds,
+			Better:     results.Less,
+			Label:      "operation duration",
+			Group:      impact.Duration,
+			Missing:    NotApplicable,
+			Definition: "time from the first step of a rolling restart or a replacement to the end of its last step, summed if a fault has several",
+			Episode:    operationDuration,
+		},
+		{
+			ID:         FullRedundancy,
+			Unit:       Milliseconds,
+			Better:     results.Less,
+			Label:      "full redundancy after",
+			Group:      impact.Duration,
+			Missing:    NotApplicable,
+			Definition: "time from the removal of a node until its replacement had caught up and was a full member; the longest if a fault has several replacements",
+			Episode:    fullRedundancy,
+		},
+	}
+}
+
+// leaderChanges is the episode's value of a column of summary.csv.
+func leaderChanges(e *Episode) Sample {
+	if e.Outcome.Changes == nil {
+		return None()
+	}
+	return Of(*e.Outcome.Changes)
+}
+
+// failedRequests counts the requests that make up the error rate.
+func failedRequests(s *analysis.Summary, c *analysis.Counts) Sample {
+	if !ifLogged(s, errorsOfService(s, c)).Present() {
+		return None()
+	}
+	failed := c.Due - c.OK
+	if trialkind.Of(&s.Facts).OnlyProbesService() {
+		failed -= c.Dropped
+	}
+	x := Observed(failed, s.Facts.OmitsFailures())
+	if e := s.Facts.Elsewhere; e != nil && e.Log != nil {
+		x.Upper += float64(e.Log.Missing + e.Log.FailedChecks)
+	}
+	return x
+}
+
+func operationDuration(e *Episode) Sample {
+	if len(e.Operations) == 0 {
+		return None()
+	}
+	var total analysis.MS
+	for i := range e.Operations {
+		total += e.Operations[i].Duration
+	}
+	return Observed(total, e.Unfinished() != nil)
+}
+
+func fullRedundancy(e *Episode) Sample {
+	longest := None()
+	for i := range e.Operations {
+		if took := float64(e.Operations[i].Redundancy); !math.IsNaN(took) && !(took < longest.Estimate) {
+			longest = Observed(took, e.Unfinished() != nil)
+		}
+	}
+	return longest
+}
+
+// overOperations returns a copy of the metric whose value is a lower bound if an episode covers only part of an
+// operation, and the remaining steps could have raised it.
+func (m Metric) overOperations() Metric {
+	read := m.Episode
+	accumulates := m.Group == impact.Downtime || m.CountsDamage() ||
+		slices.Contains([]ID{FailedRequests, LeaderChanges, PartialOutage, GoodputShortfall, OutageBeforeHealing}, m.ID)
+	if read == nil || !accumulates {
+		return m
+	}
+	m.Episode = func(e *Episode) Sample {
+		x := read(e)
+		x.Value = x.CensoredIf(x.Present() && e.Partial())
+		return x
+	}
+	return m
+}

@@ -1,0 +1,27 @@
+package view
+
+import (
+	"fmt"
+	"strings"
+
+	"nines/analysis"
+)
+
+// UnfinishedOperation returns an operation of the trial that did not finish, or nil. It prefers one that failed.
+func UnfinishedOperation(trial *analysis.Summary) (found *analysis.Operation) {
+	for i := range trial.Episodes {
+		switch o := trial.Episodes[i].Unfinished(); {
+		case o != nil && o.Status == analysis.OperationFailed:
+			return o
+		case found == nil:
+			found = o
+		}
+	}
+	return found
+}
+
+// StoppedAt identifies the step at which an unfinished operation stopped: step 7 (ready n2).
+func StoppedAt(o *analysis.Operation) string {
+	s := &o.Steps[o.StoppedAt-1]
+	return fmt.Sprintf("step %d (%s %s)", o.StoppedAt, s.Action, strings.Join(s.Nodes, " "))
+}
