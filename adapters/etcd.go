@@ -22,7 +22,7 @@ func etcdServer() System {
 	return System{
 		Name:   "etcd",
 		About:  "etcd, through its official Go client",
-		Caps:   serverCaps() | chaos.CanTransfer | chaos.CanRun,
+		Caps:   serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun,
 		Latest: 2,
 		Settings: append([]Setting{
 			{"version", "", "Release to build with Go and cache, such as v3.6.7. By default nines uses the etcd on PATH, and builds one if there is none"},

@@ -16,16 +16,17 @@ import (
 
 // A node is one cluster member: its location and its processes, across restarts.
 type node struct {
-	cluster   *Cluster
-	place     host.Place
-	processes []host.Process
-	original  []host.Process // the processes of the first start
-	upgraded  []host.Process // the processes of the second release; nil if there is none
-	watching  sync.WaitGroup
-	started   bool       // the node has been started at least once
-	ending    sync.Mutex // orders the restart of a failed process with a request to exit
+	cluster  *Cluster
+	place    host.Place
+	original []host.Process // the processes of the first start
+	upgraded []host.Process // the processes of the second release; nil if there is none
+	watching sync.WaitGroup
+	started  bool       // the node has been started at least once
+	ending   sync.Mutex // orders the restart of a failed process with a request to exit
 
 	mu              sync.Mutex     // held only briefly
+	processes       []host.Process // what the node runs at its next start
+	joining         []host.Process // what a replaced node runs instead until it is promoted; otherwise nil
 	current         *processGroup  // nil while the node is down
 	persistent      *processGroup  // the processes that survive a graceful stop; nil if not started
 	starts          int            // how many processes have been started; it identifies a run of the node
@@ -39,6 +40,7 @@ type node struct {
 
 // A processGroup is a set of a node's processes from their start until they exit.
 type processGroup struct {
+	plan     []host.Process  // all processes of the node when the group was started
 	log      *outputLog      // output of the most recently started process
 	failed   []failedProcess // processes that have exited and have not been restarted; guarded by node.mu
 	exited   sync.WaitGroup  // done when all processes have exited
@@ -49,6 +51,7 @@ type processGroup struct {
 
 // A launch is one start of a process.
 type launch struct {
+	name string
 	argv []string
 	log  *outputLog
 }
@@ -56,26 +59,29 @@ type launch struct {
 // A failedProcess is a process that has exited.
 type failedProcess struct {
 	launch
-	index int // position of the process in node.processes
+	index int // position of the process in processGroup.plan
 	err   error
 }
 
 // start starts the node's processes, except those that survived a graceful stop. ctx limits their setup
 // commands.
-func (n *node) start(ctx context.Context) error {
+func (n *node) start(ctx context.Context) error { return n.startOn(ctx, !n.started) }
+
+// startOn is like start. If the node's directory is empty, its init commands run too.
+func (n *node) startOn(ctx context.Context, empty bool) error {
 	n.mu.Lock()
-	stays := n.persistent
+	stays, plan := n.persistent, n.plan()
 	n.mu.Unlock()
 	if stays == nil {
 		var err error
-		if stays, err = n.startGroup(ctx, true); err != nil {
+		if stays, err = n.startGroup(ctx, plan, true, empty); err != nil {
 			return err
 		}
 		n.mu.Lock()
 		n.persistent = stays
 		n.mu.Unlock()
 	}
-	l, err := n.startGroup(ctx, false)
+	l, err := n.startGroup(ctx, plan, false, empty)
 	if err != nil {
 		return err
 	}
@@ -89,12 +95,20 @@ func (n *node) start(ctx context.Context) error {
 	return nil
 }
 
+// plan returns the processes of the node's next start. The caller holds n.mu.
+func (n *node) plan() []host.Process {
+	if n.joining != nil {
+		return n.joining
+	}
+	return n.processes
+}
+
 // startGroup starts either the processes that survive a graceful stop (if stay is true) or all the
 // others.
-func (n *node) startGroup(ctx context.Context, stay bool) (*processGroup, error) {
-	l := new(processGroup)
-	for i, p := range n.processes {
-		if p.Stays != stay {
+func (n *node) startGroup(ctx context.Context, plan []host.Process, stay, empty bool) (*processGroup, error) {
+	l := &processGroup{plan: plan}
+	for i, p := range plan {
+		if p.Stays != stay || p.Init && !empty {
 			continue
 		}
 		if at, err := n.run(ctx, l, i); err != nil {
@@ -109,11 +123,8 @@ func (n *node) startGroup(ctx context.Context, stay bool) (*processGroup, error)
 
 // run starts the process with the given index as a member of l. It waits for a setup command to exit.
 func (n *node) run(ctx context.Context, l *processGroup, index int) (launch, error) {
-	p := n.processes[index]
-	if n.started {
-		if p.Init {
-			return launch{}, nil
-		}
+	p := l.plan[index]
+	if n.started { // even an empty node must join the cluster, and not found another
 		p.Bootstrap = nil
 	}
 	at, r, err := n.launch(l, index, p)
@@ -139,7 +150,7 @@ func (n *node) run(ctx context.Context, l *processGroup, index int) (launch, err
 
 // launch starts p, the process with the given index, on the site.
 func (n *node) launch(l *processGroup, index int, p host.Process) (launch, host.Running, error) {
-	at := launch{slices.Concat(p.Argv, p.Bootstrap), newOutputLog(n.cluster.world.Log(n.place.Name))}
+	at := launch{p.Name, slices.Concat(p.Argv, p.Bootstrap), newOutputLog(n.cluster.world.Log(n.place.Name))}
 	if reader, ok := n.cluster.server.(logReader); ok && !p.Once {
 		at.log.observe = reader.ReadLog(n.place.Name, index)
 	}
@@ -197,10 +208,13 @@ func (n *node) restartExited() (restarted bool, err error) {
 		n.mu.Unlock()
 		for _, p := range failed {
 			first := p.index
-			for first > 0 && n.processes[first-1].Once {
+			for first > 0 && l.plan[first-1].Once {
 				first--
 			}
 			for i := first; i <= p.index; i++ {
+				if l.plan[i].Init {
+					continue
+				}
 				if at, err := n.run(n.cluster.ctx, l, i); err != nil {
 					return restarted, n.startError("restart", at, err)
 				}

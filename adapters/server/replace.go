@@ -9,6 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/chaos"
 )
 
 // A memberChanger is a [Server] whose nodes can be replaced by empty ones. Each method is one attempt, and is
@@ -16,11 +17,23 @@ import (
 type memberChanger interface {
 	// RemoveMember removes a node from the membership. The node is stopped afterwards.
 	RemoveMember(ctx context.Context, at host.Place, all []host.Place) error
-	// AddMember adds a node whose directory has been emptied. It returns the processes for the node's first start,
-	// given the usual ones.
+	// AddMember adds a node whose directory has been emptied. Given the usual processes, it returns those that
+	// the node runs until it is promoted. Init commands run again, but Bootstrap arguments are left out.
 	AddMember(ctx context.Context, at host.Place, all []host.Place, usual []host.Process) ([]host.Process, error)
 	// PromoteMember makes a node that has caught up a full member.
 	PromoteMember(ctx context.Context, at host.Place, all []host.Place) error
+}
+
+// A wiper is a site that can delete the files of a stopped node, and nothing else.
+type wiper interface {
+	Wipe(node string) error
+}
+
+// canReplace reports whether the server and the site have the methods to replace a node.
+func (c *Cluster) canReplace() bool {
+	_, changes := c.server.(memberChanger)
+	_, wipes := c.site.(wiper)
+	return changes && wipes && len(c.nodes) > 1
 }
 
 // memberRetry is the pause between two attempts at a membership change.
@@ -43,9 +56,10 @@ func (c *Cluster) Leave(ctx context.Context, name string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.expectExit() // some servers exit when they have been removed
+	undo := n.expectExit() // some servers exit when they have been removed
 	err = retryChange(ctx, func() error { return s.RemoveMember(ctx, n.place, c.world.Site.Places()) })
 	if err != nil {
+		undo()
 		return nil, fmt.Errorf("remove member %s: %w", name, err)
 	}
 	at := time.Now()
@@ -65,18 +79,23 @@ func (c *Cluster) Join(ctx context.Context, name string) ([]string, error) {
 	if c.runs(name) {
 		return nil, fmt.Errorf("replace node %s: it is running", name)
 	}
-	if err := n.wipe(ctx); err != nil {
+	// A health check may create a file meanwhile, or a disk fault may be active.
+	if err := retryChange(ctx, func() error { return c.site.(wiper).Wipe(name) }); err != nil {
 		return nil, fmt.Errorf("empty the directory of node %s: %w", name, err)
 	}
-	var first []host.Process
+	n.mu.Lock()
+	usual := n.processes
+	n.mu.Unlock()
+	var joining []host.Process
 	err = retryChange(ctx, func() (err error) {
-		first, err = s.AddMember(ctx, n.place, c.world.Site.Places(), slices.Clone(n.processes))
+		joining, err = s.AddMember(ctx, n.place, c.world.Site.Places(), slices.Clone(usual))
 		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("add member %s: %w", name, err)
 	}
-	if err := n.startEmpty(ctx, first); err != nil {
+	n.setJoining(joining)
+	if err := n.startOn(ctx, true); err != nil {
 		return nil, err
 	}
 	n.report(bench.Event{Kind: bench.EventJoined, Detail: name})
@@ -89,16 +108,25 @@ func (c *Cluster) Promote(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return retryChange(ctx, func() error { return s.PromoteMember(ctx, n.place, c.world.Site.Places()) })
+	if err := retryChange(ctx, func() error { return s.PromoteMember(ctx, n.place, c.world.Site.Places()) }); err != nil {
+		return fmt.Errorf("promote member %s: %w", name, err)
+	}
+	n.setJoining(nil)
+	return nil
+}
+
+func (n *node) setJoining(processes []host.Process) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.joining = processes
 }
 
 func (c *Cluster) member(name string) (*node, memberChanger, error) {
-	s, ok := c.server.(memberChanger)
-	if !ok {
-		return nil, nil, errors.New("this server does not support the replacement of a node")
+	if !c.canReplace() || lacksOf(c.server)&chaos.CanMember != 0 {
+		return nil, nil, errors.New("this cluster does not support the replacement of a node")
 	}
 	n, err := c.node(name)
-	return n, s, err
+	return n, c.server.(memberChanger), err
 }
 
 // retryChange repeats a membership change until it succeeds. If ctx ends first, it returns the server's last error.
@@ -120,50 +148,20 @@ func retryChange(ctx context.Context, attempt func() error) error {
 	}
 }
 
-// expectExit keeps an exit of the node's processes from counting as a failure.
-func (n *node) expectExit() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.current != nil {
-		n.current.expected = true
+// expectExit keeps an exit of the node's processes from counting as a failure, until undo is called.
+func (n *node) expectExit() (undo func()) {
+	set := func(expected bool) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		if n.current != nil {
+			n.current.expected, n.persistent.expected = expected, expected
+		}
 	}
+	set(true)
+	return func() { set(false) }
 }
 
 // shutDown stops all processes of the node gracefully. It succeeds if they have exited already.
 func (n *node) shutDown(ctx context.Context) error {
 	return n.endOrExited(func() error { return n.cluster.signal.Stop(ctx, n.place.Name) })
-}
-
-// wipe deletes everything in the directory of a stopped node. nines created that directory.
-func (n *node) wipe(ctx context.Context) error {
-	if n.place.Dir == "" {
-		return errors.New("the node has no directory of its own")
-	}
-	out := newOutputLog(n.cluster.world.Log(n.place.Name))
-	find := host.Process{Argv: []string{"find", n.place.Dir + "/", "-xdev", "-mindepth", "1", "-delete"}, Once: true, Installed: true}
-	r, err := n.cluster.site.Start(n.place.Name, find, out)
-	if err != nil {
-		return err
-	}
-	if err := host.Await(ctx, r); err != nil {
-		return fmt.Errorf("%w%s", err, out.tail())
-	}
-	return nil
-}
-
-// startEmpty starts a node whose directory is empty, with the given processes instead of the usual ones. Its init
-// commands run again, but it never bootstraps a cluster.
-func (n *node) startEmpty(ctx context.Context, first []host.Process) error {
-	for i := range first {
-		first[i].Init = false
-	}
-	n.mu.Lock()
-	usual := n.processes
-	n.processes = first
-	n.mu.Unlock()
-	err := n.start(ctx)
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.processes = usual
-	return err
 }

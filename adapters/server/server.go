@@ -199,7 +199,7 @@ func (c *Cluster) provide() error {
 // Caps implements [chaos.Declarer].
 func (c *Cluster) Caps() chaos.Caps {
 	caps := Caps | c.machineCaps() | sitefault.Of(c.site)
-	if _, ok := c.server.(memberChanger); ok && len(c.nodes) > 1 {
+	if c.canReplace() {
 		caps |= chaos.CanMember
 	}
 	if d, ok := c.site.(chaos.Declarer); ok {

@@ -189,7 +189,7 @@ func (n *node) exitError() error {
 	if p.err != nil {
 		how = p.err.Error()
 	}
-	return fmt.Errorf("node %s did not start: %s: %s%s%s", n.place.Name, n.processes[p.index].Name, how, p.describe(), n.fullLogLine())
+	return fmt.Errorf("node %s did not start: %s: %s%s%s", n.place.Name, p.name, how, p.describe(), n.fullLogLine())
 }
 
 // unresponsive returns the error for a node that did not come up in time.
@@ -228,8 +228,8 @@ func (c *Cluster) isCustom() bool {
 func (n *node) details() (text string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for i := range n.processes {
-		if p, ok := n.launches[i]; ok && !n.processes[i].Once {
+	for i, planned := range n.plan() {
+		if p, ok := n.launches[i]; ok && !planned.Once {
 			text += p.describe()
 		}
 	}

@@ -10,7 +10,7 @@ func (c *Cluster) SelectRelease(name string, upgraded bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.releaseSelected = true
-	n.processes = n.original
+	n.processes, n.joining = n.original, nil
 	if upgraded {
 		n.processes = n.upgraded
 	}

@@ -77,6 +77,15 @@ func (l *Local) Start(node string, p host.Process, out io.Writer) (host.Running,
 	return host.Launch(cmd, l.places[i].Dir, p, out)
 }
 
+// Wipe deletes all files of a node.
+func (l *Local) Wipe(node string) error {
+	dir := l.places[slices.IndexFunc(l.places, func(at host.Place) bool { return at.Name == node })].Dir
+	if err := os.RemoveAll(dir); err != nil {
+		return err
+	}
+	return os.Mkdir(dir, 0o755)
+}
+
 // HurtLink implements [chaos.Linker]. It always fails.
 func (*Local) HurtLink(string, string, chaos.LinkFault) (func() chaos.LinkHarm, error) {
 	return nil, errors.New("network faults are not supported on the loopback interface")

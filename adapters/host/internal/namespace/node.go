@@ -62,6 +62,9 @@ func NewNode(name string, cfg NodeConfig) (*Node, error) {
 // Tmp is the node's directory for temporary files. Its path is short enough for Unix sockets.
 func (n *Node) Tmp() string { return filepath.Join(n.cfg.Home, tmpDir) }
 
+// TempDirs returns the directories that the node sees as /tmp and /dev/shm.
+func (n *Node) TempDirs() []string { return []string{n.Tmp(), filepath.Join(n.cfg.Home, shmDir)} }
+
 // Options are the settings of one command on a node.
 type Options struct {
 	// Show lists the [TmpEntries] that the command needs beyond those named in its arguments and

@@ -159,6 +159,9 @@ func (s *Site) Corrupt(node string, patterns []string, c chaos.Corruption) (dama
 	return damage, err
 }
 
+// Wipe deletes all files of a stopped node.
+func (s *Site) Wipe(node string) error { return s.callNode(node, "Wipe") }
+
 // Hurts implements [chaos.Sufferer].
 func (s *Site) Hurts() (all []string) {
 	for _, m := range s.machines {

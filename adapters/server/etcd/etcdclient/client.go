@@ -36,6 +36,8 @@ type Server struct {
 	Access etcd.Access // must be set before the first session
 	// Dialer, if not nil, opens the connections to the nodes. It must be set before the first session.
 	Dialer func(ctx context.Context, address string) (net.Conn, error)
+	// JoinAsVoter adds a replaced node as a voting member at once, instead of as a learner.
+	JoinAsVoter bool
 
 	mu           sync.Mutex
 	clients      map[string]*clientv3.Client // by node name
@@ -105,11 +107,13 @@ func (s *Server) config(at host.Place) clientv3.Config {
 	}
 }
 
-func (s *Server) url(at host.Place) string {
+func (s *Server) url(at host.Place) string { return s.scheme() + at.ClientAt(etcd.ClientPort) }
+
+func (s *Server) scheme() string {
 	if s.Access.TLS != nil {
-		return "https://" + at.ClientAt(etcd.ClientPort)
+		return "https://"
 	}
-	return "http://" + at.ClientAt(etcd.ClientPort)
+	return "http://"
 }
 
 // dialOptions returns the options that apply s.Dialer.
@@ -259,6 +263,10 @@ func classify(err error) error {
 		if errors.Is(err, none) {
 			return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 		}
+	}
+	// A learner rejects a request before it handles it. The status code differs between releases.
+	if strings.Contains(err.Error(), rpctypes.ErrorDesc(rpctypes.ErrGRPCNotSupportedForLearner)) {
+		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	if strings.Contains(err.Error(), "Error while dialing") { // never sent; gRPC has no status code for this
 		return fmt.Errorf("%w: %w", reconnect.Mark(err, reconnect.ErrBackingOff), bench.ErrRejected)

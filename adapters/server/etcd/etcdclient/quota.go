@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"net/http"
 	"strconv"
 	"strings"
 
@@ -74,15 +72,7 @@ func (s *Server) sizeFromStatus(ctx context.Context, at host.Place) (dbSize, err
 }
 
 func (s *Server) sizeFromMetrics(ctx context.Context, at host.Place) (db dbSize, err error) {
-	transport := &http.Transport{TLSClientConfig: s.Access.TLS, DisableKeepAlives: true}
-	if s.Dialer != nil {
-		transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) { return s.Dialer(ctx, address) }
-	}
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url(at)+"/metrics", nil)
-	if err != nil {
-		return db, err
-	}
-	r, err := transport.RoundTrip(q)
+	r, err := s.httpGet(ctx, at, "/metrics")
 	if err != nil {
 		return db, err
 	}
