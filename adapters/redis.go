@@ -38,7 +38,7 @@ func valkeyServer() System {
 // writes that survive a restart, dataLossURL those that a failover may lose, and waitURL those that it may
 // lose despite WAIT.
 func withSentinel(s System, persistenceURL, dataLossURL, waitURL string) System {
-	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanRun
+	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun
 	s.Settings = []Setting{
 		{"binary", "", "Path to the server binary or its directory. Defaults to the " + s.Program.Name + " on PATH"},
 		{"wait", "0", "Replicas that must acknowledge each write (WAIT): 0 or 1"},

@@ -92,6 +92,12 @@ const (
 // Master is the name under which the Sentinels monitor the master.
 const Master = "mymaster"
 
+// The configuration files with which a node starts if it has none of its own.
+const (
+	firstServerFile   = "redis.first"
+	firstSentinelFile = "sentinel.first"
+)
+
 // Processes returns the processes of the node at all[self]. The first node is the initial master.
 func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Process {
 	name, data := c.processName(), c.dataFiles()
@@ -101,7 +107,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 			// Both processes record the current master in their configuration files, so a restart must
 			// not overwrite those.
 			Argv:  []string{"sh", "-c", "for f in redis sentinel; do test -e $f.conf || cp $f.first $f.conf; done"},
-			Files: map[string]string{"redis.first": c.server(self, all, server.Config), "sentinel.first": c.sentinel(self, all, sentinel.Config)},
+			Files: map[string]string{firstServerFile: c.server(self, all, server.Config), firstSentinelFile: c.sentinel(self, all, sentinel.Config)},
 			Once:  true,
 		},
 		host.Process{Name: name, Data: data, Argv: []string{c.Binary, "redis.conf"}, Ports: host.PortsOf(all[self].ClientAt(Port))}.With(server),
@@ -173,7 +179,7 @@ func (c Config) sentinel(self int, all []host.Place, user string) string {
 	lines := append(common(all[self], SentinelPort),
 		"sentinel announce-ip "+address(all[self], SentinelPort),
 		"sentinel myid "+sentinelID(self),
-		fmt.Sprintf("sentinel monitor %s %s %s", Master, at(all[0], Port), quorum),
+		monitor(all[0])+quorum,
 		fmt.Sprintf("sentinel down-after-milliseconds %s %d", Master, c.DownAfter.Milliseconds()),
 	)
 	if c.Password != "" { // Sentinels present their own password to each other
@@ -181,13 +187,22 @@ func (c Config) sentinel(self int, all []host.Place, user string) string {
 	}
 	for i, p := range all {
 		if i > 0 {
-			lines = append(lines, fmt.Sprintf("sentinel known-replica %s %s", Master, at(p, Port)))
+			lines = append(lines, knownReplica(p))
 		}
 		if i != self {
 			lines = append(lines, fmt.Sprintf("sentinel known-sentinel %s %s %s", Master, at(p, SentinelPort), sentinelID(i)))
 		}
 	}
 	return text(lines) + rest
+}
+
+// monitor returns a Sentinel's directive for a master, up to the quorum.
+func monitor(master host.Place) string {
+	return fmt.Sprintf("sentinel monitor %s %s ", Master, at(master, Port))
+}
+
+func knownReplica(p host.Place) string {
+	return fmt.Sprintf("sentinel known-replica %s %s", Master, at(p, Port))
 }
 
 func common(p host.Place, port string) []string {

@@ -52,7 +52,9 @@ type node struct {
 	server   *goredis.Client // for status requests
 	sentinel *goredis.SentinelClient
 
-	to map[string]*goredis.Client // connections from this node, by address; guarded by Server.mu
+	// Server.mu guards these.
+	to         map[string]*goredis.Client // connections from this node, by address
+	sentinelID string                     // set when the node is replaced
 }
 
 // nodeTimeout is the timeout of co-located sessions. It is shorter than an application's would be, so

@@ -203,15 +203,15 @@ func (m *migration) primaryOf(ctx context.Context, index int) (clusterNode, erro
 	if !ok {
 		return clusterNode{}, fmt.Errorf("%s has no primary", m.server.ShardMap().Shards[index].Name)
 	}
-	p, err := m.query(ctx, at)
+	p, err := m.server.query(ctx, at)
 	if err == nil && p.Primary != "" {
 		err = fmt.Errorf("%s is no longer a primary", p.name)
 	}
 	return p, err
 }
 
-func (m *migration) query(ctx context.Context, at host.Place) (clusterNode, error) {
-	p := clusterNode{name: at.Name, client: m.server.node(at)}
+func (s *clusterServer) query(ctx context.Context, at host.Place) (clusterNode, error) {
+	p := clusterNode{name: at.Name, client: s.node(at)}
 	reply, err := p.do(ctx, "cluster", "nodes")
 	if err != nil {
 		return p, err

@@ -31,7 +31,7 @@ func (m *migration) rejoin(ctx context.Context, at host.Place) error {
 	if leader, ok := m.leader(index); !ok || leader.Name == at.Name {
 		return nil
 	}
-	node, err := m.query(ctx, at)
+	node, err := m.server.query(ctx, at)
 	if err != nil || len(node.Slots) > 0 {
 		return err
 	}
