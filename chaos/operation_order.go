@@ -114,5 +114,8 @@ func (o *operation) transfer(from string, stopping []string) error {
 		return errors.New(x.evidence)
 	}
 	o.lastStep().detail = "to " + x.to
+	if s, ok := o.Cluster.(serverCluster); ok { // a server that is stopped before its demotion may restart as a leader
+		return o.await(func() error { return s.CheckCaughtUp(o.stopping, from) })
+	}
 	return nil
 }
