@@ -101,6 +101,9 @@ ready:
 leader: none
 position: {query: show status like 'wsrep_last_committed', match: '(\d+)$'}
 
+# An empty node gets all data, also the system tables, by a full state transfer from a running node.
+replace: {init: mkdir data}
+
 client: {protocol: mysql, user: nines}
 
 guarantees:

@@ -58,6 +58,34 @@ ready: {query: '{"hello": 1}', match: '"(isWritablePrimary|secondary)":true'}
 leader: {query: '{"hello": 1}', address: '"primary":"([^"]+)"', interval: 100ms}
 position: {query: '{"hello": 1}', match: '"opTime":\{"ts":\{"\$timestamp":\{"t":(\d+),"i":(\d+)'}
 switchover: {query: '{"replSetStepDown": 10, "secondaryCatchUpPeriodSecs": 5}'}
+# The primary, too, must see the member as a secondary, or it cannot hand over to it.
+caught_up:
+  query: '{"replSetGetStatus": 1}'
+  nodes: leader
+  match: '"name":"{{.Target.Host}}:27017","health":1[.0]*,"state":2,'
+
+# One voter at a time: https://www.mongodb.com/docs/manual/tutorial/remove-replica-set-member/
+# Each step reads the configuration, and writes it back with one member changed, as rs.remove() and rs.add() do.
+replace:
+  stop: before-remove
+  remove:
+    - query: '{"replSetGetConfig": 1}'
+      done_unless: '"host":"{{.Target.Host}}:27017"'
+      match: '"version":(?P<version>\d+),.*?"members":\[(?P<before>.*?),?\{"_id":\d+,"host":"{{.Target.Host}}:27017".*?"votes":\d\},?(?P<after>.*?)\],(?P<rest>.*?"\$oid":"\w+"\}\})'
+    - query: >-
+        {"replSetReconfig": {"_id": "rs", "version": {{add .Vars.version 1}}, {{.Vars.rest}},
+        "members": [{{.Vars.before}}{{if and .Vars.before .Vars.after}}, {{end}}{{.Vars.after}}]}}
+  add:
+    - query: '{"replSetGetConfig": 1}'
+      done_if: '"host":"{{.Target.Host}}:27017"'
+      match: '"version":(?P<version>\d+),.*?"members":\[(?P<members>.*?)\],(?P<rest>.*?"\$oid":"\w+"\}\})'
+    - query: >-
+        {"replSetReconfig": {"_id": "rs", "version": {{add .Vars.version 1}}, {{.Vars.rest}},
+        "members": [{{.Vars.members}}, {"_id": {{add .Vars.version (len .Nodes)}}, "host": "{{.Target.Host}}:27017"}]}}
+  # The primary gives the member its vote after the initial sync.
+  promote:
+    - {query: '{"replSetGetStatus": 1}', match: '"votingMembersCount":{{len .Nodes}},'}
+    - {query: '{"replSetGetConfig": 1, "commitmentStatus": true}', match: '"commitmentStatus":true'}
 
 client:
   protocol: mongodb

@@ -37,6 +37,17 @@ func (c *Check) timing() (interval, timeout time.Duration) {
 	return cmp.Or(c.Interval, requestInterval), max(requestTimeout, c.Interval)
 }
 
+// pause returns the time between two attempts at a check that is repeated until it passes.
+func (c *Check) pause() time.Duration { return cmp.Or(c.Interval, retryInterval) }
+
+// templates returns all templates of a check. c may be nil.
+func (c *Check) templates() []Template {
+	if c == nil {
+		return nil
+	}
+	return slices.AppendSeq([]Template{c.URL, c.Body, c.Query, c.Command.Template, c.Match, c.DoneIf, c.DoneUnless}, maps.Values(c.Headers))
+}
+
 // An expired is the cause of a context that has reached a named limit.
 type expired string
 
@@ -64,6 +75,8 @@ type probe struct {
 	headers          map[string]string
 	argv             []string
 	match            *regexp.Regexp // nil if any output passes
+
+	doneIf, doneUnless *regexp.Regexp // each may be nil
 }
 
 // prepare fills in the templates of a check.
@@ -80,14 +93,20 @@ func (c *Check) prepare(v Values) (*probe, error) {
 	}
 	var err error
 	p.argv, err = c.Command.render(v)
-	pattern := render(c.Match)
+	pattern := func(t Template) *regexp.Regexp {
+		text := render(t)
+		if text == "" {
+			return nil
+		}
+		compiled, err := compile(text)
+		if err != nil {
+			errs = append(errs, t.At.errorf("%w", err))
+		}
+		return compiled
+	}
+	p.match, p.doneIf, p.doneUnless = pattern(c.Match), pattern(c.DoneIf), pattern(c.DoneUnless)
 	if err := errors.Join(append(errs, err)...); err != nil {
 		return nil, err
-	}
-	if pattern != "" {
-		if p.match, err = compile(pattern); err != nil {
-			return nil, c.Match.At.errorf("%w", err)
-		}
 	}
 	if u, err := url.Parse(p.url); c.Method != "" && (err != nil || !strings.HasPrefix(p.url, "/") && (u.Host == "" || u.Scheme != "http" && u.Scheme != "https")) {
 		return nil, c.URL.At.errorf("%s: %q: want a path that starts with /, or a URL such as http://{{.Host}}:8080/health", c.Field, p.url)
@@ -124,28 +143,24 @@ func (s *Server) run(ctx context.Context, p *probe, at host.Place) (output strin
 		output, err = s.client.Query(ctx, at, p.query)
 	}
 	output = strings.TrimSpace(strings.ReplaceAll(output, "\r\n", "\n"))
-	if err == nil && p.match != nil && !p.match.MatchString(output) {
-		err = fmt.Errorf("the output does not match %s", strings.TrimPrefix(p.match.String(), "(?m)"))
+	shown := output
+	if err == nil && p.match != nil && !p.match.MatchString(output) && !p.showsDone(output) {
+		pattern := strings.TrimPrefix(p.match.String(), "(?m)")
+		err = fmt.Errorf("the output does not match %s", pattern)
+		shown = namedFields(output, pattern)
 	}
 	if err != nil && ctx.Err() != nil {
 		err = noResponse(ctx)
 	}
 	if err != nil {
-		return output, fmt.Errorf("%s: %w%s", p, err, excerpt(output))
+		return output, fmt.Errorf("%s: %w%s", p, err, excerpt(shown))
 	}
 	return output, nil
 }
 
-// excerpt formats the beginning of a check's output as a suffix for an error.
-func excerpt(output string) string {
-	const most = 400
-	if output = strings.Join(strings.Fields(output), " "); len(output) > most {
-		output = output[:max(0, strings.LastIndexByte(output[:most], ' '))] + " ..." // a cut word could be part of a secret
-	}
-	if output == "" {
-		return ""
-	}
-	return "; output: " + strings.ToValidUTF8(output, "?")
+// showsDone reports whether the output of a check shows that its step of a replacement is done.
+func (p *probe) showsDone(output string) bool {
+	return p.doneIf != nil && p.doneIf.MatchString(output) || p.doneUnless != nil && !p.doneUnless.MatchString(output)
 }
 
 // maxOutput limits the output of a check.

@@ -37,6 +37,9 @@ type File struct {
 	Leader     *Check  // nil if the system has no leader
 	Switchover *Check  // may be nil
 	Log        *Check  // reports the log position; may be nil
+	CaughtUp   *Check  // may be nil
+
+	Replace *Replace // nil if nodes cannot be replaced
 
 	Shards  []Shard // nil unless the file declares them
 	Routers Nodes   // the nodes that serve the keys of all shards; nil if each shard serves its own
@@ -90,6 +93,7 @@ type Process struct {
 	Name      string
 	Command   Command
 	Bootstrap Command // additional arguments for the first start of the first node, and of each shard's first node
+	Rejoin    Command // additional arguments for the first start of a node that is replaced
 	Wrapper   Command // started instead, with the command as its further arguments
 	Env       map[string]Template
 	Nodes     Nodes
@@ -108,9 +112,11 @@ type Check struct {
 	Headers   map[string]Template
 	Query     Template
 	Command   Command
-	Nodes     Nodes // setup and ready only
+	Nodes     Nodes // where it runs; the choices depend on Field
 
 	AfterRestart bool // setup only: the step runs again on a node that has restarted
+
+	DoneIf, DoneUnless Template // replace only: regular expressions for an output which shows that the step is done
 
 	Status   []int          // the HTTP status codes that pass; nil for 2xx
 	Match    Template       // a regular expression

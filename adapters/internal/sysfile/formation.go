@@ -181,12 +181,19 @@ func (s *Server) runOnce(ctx context.Context, c *Check, n *node, v Values) error
 }
 
 // Ready runs the ready check on its nodes, by default all.
-func (s *Server) Ready(ctx context.Context) error {
+func (s *Server) Ready(ctx context.Context) error { return s.readyFrom(ctx, nil) }
+
+// readyFrom is like Ready, but begins with the given node if the check runs there, so that an error names the
+// node that the others are waiting for.
+func (s *Server) readyFrom(ctx context.Context, first *node) error {
 	c := s.file.Ready
 	if !s.canRun(c) {
 		return nil
 	}
 	nodes, err := s.selected(c.Nodes)
+	if i := slices.Index(nodes, first); i > 0 {
+		nodes[0], nodes[i] = nodes[i], nodes[0]
+	}
 	for i := 0; i < len(nodes) && err == nil; i++ {
 		attempt, cancel := withTimeout(ctx, "the ready check's timeout", commandTimeout)
 		err = s.runOnce(attempt, c, nodes[i], nodes[i].values)
@@ -200,7 +207,7 @@ func (s *Server) ReadyInterval() time.Duration {
 	if s.file.Ready == nil {
 		return 0
 	}
-	return cmp.Or(s.file.Ready.Interval, retryInterval)
+	return s.file.Ready.pause()
 }
 
 // selected returns the nodes of a selection.

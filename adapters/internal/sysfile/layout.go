@@ -12,22 +12,13 @@ import (
 // layout fills in the init commands and the processes of a node, and adds the scenario's args and env from
 // w, which may be nil. The first command writes the node's files.
 func (f *File) layout(v Values, w *host.World) (all []host.Process, err error) {
-	files := make(map[string]string)
-	var errs []error
-	for _, file := range f.Files {
-		files[file.Path], err = file.Content.render(v)
-		errs = append(errs, err)
-	}
+	files, filesErr := renderFiles(f.Files, v)
 	if len(files) > 0 {
-		all = append(all, host.Process{Argv: []string{"true"}, Files: files, Once: true, Init: true})
+		all = append(all, fileWriter(files))
 	}
-	for _, p := range f.Init {
-		if p.Nodes.include(v.Index, v.Name) {
-			out, err := f.command(&p.Command, p.Env, v)
-			out.Once, out.Init = true, true
-			all, errs = append(all, out), append(errs, err)
-		}
-	}
+	commands, initErr := f.initCommands(f.Init, v)
+	all = append(all, commands...)
+	errs := []error{filesErr, initErr}
 	var names []string
 	for _, p := range f.Processes {
 		if !p.Nodes.include(v.Index, v.Name) {
@@ -55,6 +46,35 @@ func (f *File) layout(v Values, w *host.World) (all []host.Process, err error) {
 	}
 	for i := range all {
 		all[i].Reads = append(all[i].Reads, paths...)
+	}
+	return all, errors.Join(errs...)
+}
+
+// renderFiles returns the contents of a node's files by path.
+func renderFiles(files []NodeFile, v Values) (contents map[string]string, err error) {
+	contents = make(map[string]string)
+	var errs []error
+	for _, file := range files {
+		contents[file.Path], err = file.Content.render(v)
+		errs = append(errs, err)
+	}
+	return contents, errors.Join(errs...)
+}
+
+// fileWriter returns an init command that only writes files.
+func fileWriter(files map[string]string) host.Process {
+	return host.Process{Argv: []string{"true"}, Files: files, Once: true, Init: true}
+}
+
+// initCommands fills in the init commands that a node runs.
+func (f *File) initCommands(commands []Process, v Values) (all []host.Process, err error) {
+	var errs []error
+	for _, p := range commands {
+		if p.Nodes.include(v.Index, v.Name) {
+			out, err := f.command(&p.Command, p.Env, v)
+			out.Once, out.Init = true, true
+			all, errs = append(all, out), append(errs, err)
+		}
 	}
 	return all, errors.Join(errs...)
 }

@@ -10,8 +10,13 @@ type logLine struct {
 
 // ReadLog returns the function that keeps the lines for a leader check that reads the log, or nil if the file
 // has none. What a process logged before it was restarted no longer says what its role is.
+//
+// It also notes the restart, which may be too quick for the health check to fail.
 func (s *Server) ReadLog(node string, process int) func(line string) {
 	check, n := s.file.Leader, s.nodes[node]
+	if n != nil && s.formed.Load() {
+		n.restarted.Store(true)
+	}
 	if check == nil || check.Line == nil || n == nil {
 		return nil
 	}

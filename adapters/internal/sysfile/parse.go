@@ -109,11 +109,13 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		field{"install", func(n *yaml.Node) { f.Install = r.Text(n) }},
 		field{"user", func(n *yaml.Node) { f.Unprivileged = r.oneOf(n, "user", "root", "unprivileged") == "unprivileged" }},
 		field{"env", r.templates(&f.Env, "env", nodeFields())},
-		field{"files", func(n *yaml.Node) { r.files(f, n) }},
+		field{"files", func(n *yaml.Node) { f.Files = r.files(n, nodeFields(), nil) }},
 		field{"client", func(n *yaml.Node) { r.client(&f.Client, n) }}, // must precede the shards and the checks
 		field{"shards", func(n *yaml.Node) { r.shards(f, n) }},         // must precede the processes
 		field{"routers", func(n *yaml.Node) { r.routers(f, n) }},
-		field{"init", func(n *yaml.Node) { r.items(n, func(n *yaml.Node) { f.Init = append(f.Init, r.initCommand(n)) }) }},
+		field{"init", func(n *yaml.Node) {
+			r.items(n, func(n *yaml.Node) { f.Init = append(f.Init, r.initCommand(n, nodeFields())) })
+		}},
 		field{"processes", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) { f.Processes = append(f.Processes, r.process(f, n)) })
 		}},
@@ -125,6 +127,8 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		field{"setup", func(n *yaml.Node) { r.items(n, func(n *yaml.Node) { f.Setup = append(f.Setup, r.setup(f, n)) }) }},
 		field{"ready", func(n *yaml.Node) { f.Ready = r.ready(f, n) }},
 		field{"switchover", func(n *yaml.Node) { f.Switchover = r.switchover(f, n) }},
+		field{"caught_up", func(n *yaml.Node) { f.CaughtUp = r.caughtUp(f, n) }},
+		field{"replace", func(n *yaml.Node) { f.Replace = r.replace(f, n) }},
 		field{"guarantees", func(n *yaml.Node) { r.guarantees(f, n) }},
 		field{"probes", func(n *yaml.Node) { r.fields(n, "probes", field{"rate", r.probeRate(&f.ProbeRate)}) }},
 	)
@@ -140,6 +144,7 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		}
 	}
 	r.checkShards(f, root)
+	r.checkMaintenance(f)
 	if f.IsMaelstrom() && len(f.Processes) != 1 {
 		r.Failf(root, "processes: with the maelstrom protocol, want exactly one, which reads standard input")
 	}
@@ -198,22 +203,25 @@ func (r *reader) readSettings(f *File, n *yaml.Node) {
 	})
 }
 
-func (r *reader) files(f *File, n *yaml.Node) {
+// files reads files whose templates may use the values in names. Each may take the place of one of the earlier files.
+func (r *reader) files(n *yaml.Node, names []string, earlier []NodeFile) (files []NodeFile) {
 	r.entries(n, "files", func(key, value *yaml.Node) {
 		file := NodeFile{Path: r.localPath(key)}
-		r.template(&file.Content, nodeFields())(value)
+		r.template(&file.Content, names)(value)
 		if isShellScript(file.Path, file.Content.Text) && strings.Contains(file.Content.Text, "{{") {
 			line := 1 + strings.Count(file.Content.Text[:strings.Index(file.Content.Text, "{{")], "\n")
 			r.Fail(file.Content.line(line).errorf("%s is a shell script, and a template value must not become shell text: pass it as an argument, or in env", file.Path))
 		}
-		for _, other := range f.Files {
+		kept := slices.DeleteFunc(slices.Clone(earlier), func(other NodeFile) bool { return other.Path == file.Path })
+		for _, other := range slices.Concat(kept, files) {
 			if a, b := other.Path+"/", file.Path+"/"; strings.HasPrefix(a, b) || strings.HasPrefix(b, a) {
 				r.Failf(key, "%s conflicts with the file %s", file.Path, other.Path)
 				return
 			}
 		}
-		f.Files = append(f.Files, file)
+		files = append(files, file)
 	})
+	return files
 }
 
 // localPath reads a path that stays within the node's directory.
@@ -229,16 +237,16 @@ func (r *reader) localPath(n *yaml.Node) string {
 
 // commandFields reads a process or an init command. more lists the fields that it has besides the common
 // ones. A bare command line may replace the mapping.
-func (r *reader) commandFields(p *Process, n *yaml.Node, of string, more ...field) {
+func (r *reader) commandFields(p *Process, n *yaml.Node, of string, names []string, more ...field) {
 	p.At = r.at(n)
 	if n.Kind != yaml.MappingNode {
-		r.command(&p.Command, nodeFields())(n)
+		r.command(&p.Command, names)(n)
 		return
 	}
 	before := r.Wrong()
 	given := r.fields(n, of, append([]field{
-		{"command", r.command(&p.Command, nodeFields())},
-		{"env", r.templates(&p.Env, "env", nodeFields())},
+		{"command", r.command(&p.Command, names)},
+		{"env", r.templates(&p.Env, "env", names)},
 		{"nodes", r.nodes(&p.Nodes, allNodes, otherNodes)},
 	}, more...)...)
 	if r.Wrong() == before && !slices.Contains(given, "command") {
@@ -246,15 +254,16 @@ func (r *reader) commandFields(p *Process, n *yaml.Node, of string, more ...fiel
 	}
 }
 
-func (r *reader) initCommand(n *yaml.Node) (p Process) {
-	r.commandFields(&p, n, "init")
+func (r *reader) initCommand(n *yaml.Node, names []string) (p Process) {
+	r.commandFields(&p, n, "init", names)
 	return p
 }
 
 func (r *reader) process(f *File, n *yaml.Node) (p Process) {
-	r.commandFields(&p, n, "process",
+	r.commandFields(&p, n, "process", nodeFields(),
 		field{"name", r.name(&p.Name)},
 		field{"bootstrap", r.command(&p.Bootstrap, nodeFields())},
+		field{"rejoin", r.command(&p.Rejoin, targetFields())},
 		field{"wrapper", r.command(&p.Wrapper, nodeFields())},
 		field{"ports", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) { p.Ports = append(p.Ports, r.number(n, "port", 1, 65535)) })

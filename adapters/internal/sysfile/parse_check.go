@@ -122,12 +122,12 @@ func (r *reader) switchover(f *File, n *yaml.Node) *Check {
 		r.Failf(n, "switchover needs a leader check")
 	}
 	c := &Check{Field: "switchover"}
-	return r.check(f, c, n, append(nodeFields(), "Vars", "Leader", "Target"), field{"nodes", func(n *yaml.Node) {
+	return r.check(f, c, n, targetFields(), field{"nodes", func(n *yaml.Node) {
 		c.Nodes = Nodes{r.oneOf(n, "node", leaderNode, targetNode)}
 	}})
 }
 
-// targetNode selects the new leader, for a switchover request that must be sent to that node.
+// targetNode selects the node that a check is about, such as the new leader of a switchover.
 const targetNode = "target"
 
 // namesTarget reports whether the switchover step lets nines choose the new leader.

@@ -73,7 +73,11 @@ func (l locator) created(name string) bool { return l.written(name) || len(l.fil
 
 // written reports whether name is one of the node's files.
 func (l locator) written(name string) bool {
-	return slices.ContainsFunc(l.file.Files, func(f NodeFile) bool { return f.Path == path.Clean(name) })
+	files := l.file.Files
+	if l.file.Replace != nil {
+		files = slices.Concat(files, l.file.Replace.Files)
+	}
+	return slices.ContainsFunc(files, func(f NodeFile) bool { return f.Path == path.Clean(name) })
 }
 
 // beside returns the absolute path of the file that a word names in the directory of the system file, or "".
@@ -179,8 +183,11 @@ func (f *File) Find(settings map[string]string, nodes int, remote bool) (binary 
 			return "", err
 		}
 		commands := []*Command{&f.Version}
-		for _, c := range f.checks() {
+		for _, c := range slices.Concat(f.checks(), f.Replace.checks()) {
 			commands = append(commands, &c.Command)
+		}
+		for i := 0; f.Replace != nil && i < len(f.Replace.Init); i++ {
+			commands = append(commands, &f.Replace.Init[i].Command)
 		}
 		for _, c := range commands {
 			if p, _ := f.command(c, nil, v); len(p.Argv) > 0 { // a command that needs captured values is located when it runs

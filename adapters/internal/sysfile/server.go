@@ -49,6 +49,10 @@ type node struct {
 	position       atomic.Pointer[probe]   // nil unless nines started the cluster, and the file has the check
 	logged         atomic.Pointer[logLine] // the latest line that the leader check selects; nil if there is none
 	restarted      atomic.Bool             // the node has been down since the cluster formed, and has not repeated its setup yet
+	up             atomic.Bool             // according to its latest status
+
+	joining  atomic.Bool       // the node has been replaced, and has not passed the step join yet
+	captured map[string]string // .Vars of the node's latest replacement, whose steps run one at a time
 }
 
 // NewServer returns the server for a cluster with these settings, to which it later adds the version that
@@ -186,6 +190,9 @@ func (f *File) Lacks() (lacks chaos.Caps) {
 	}
 	if f.Switchover == nil {
 		lacks |= chaos.CanTransfer
+	}
+	if f.Replace == nil {
+		lacks |= chaos.CanMember
 	}
 	lacks |= chaos.CanCorrupt
 	for _, p := range f.Processes {

@@ -38,6 +38,9 @@ func (s *Server) StatusTiming() (interval, timeout time.Duration) {
 // Status implements [server.Server]. A node can be up although its leader check fails.
 func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error) {
 	status, err := s.askStatus(ctx, at)
+	if n := s.nodes[at.Name]; n != nil {
+		n.up.Store(status.Up)
+	}
 	if c, ok := s.client.(*sharded.Client); ok {
 		c.Observe(at.Name, status)
 	}

@@ -80,15 +80,15 @@ func (f *File) validateNode(v Values) error {
 			}
 		}
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, f.validateReplace(v))...)
 }
 
-// checks returns all checks, the setup steps first.
+// checks returns all checks but those of a replacement, the setup steps first.
 func (f *File) checks() (all []*Check) {
 	for i := range f.Setup {
 		all = append(all, &f.Setup[i])
 	}
-	return slices.DeleteFunc(append(all, f.Health, f.Log, f.Leader, f.Ready, f.Switchover), func(c *Check) bool { return c == nil })
+	return slices.DeleteFunc(append(all, f.Health, f.Log, f.Leader, f.Ready, f.Switchover, f.CaughtUp), func(c *Check) bool { return c == nil })
 }
 
 // A guaranteeField is a field of the guarantees section, with the levels that it accepts besides "none".

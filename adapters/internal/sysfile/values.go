@@ -48,8 +48,8 @@ type Values struct {
 	HeartbeatMS, ElectionMS int64 // the scenario's timing
 
 	Vars   map[string]string // what earlier setup steps have captured
-	Leader Node              // switchover only
-	Target Node              // switchover only
+	Leader Node              // switchover, caught_up and replace only
+	Target Node              // the new leader of a switchover, or the node that catches up or is replaced
 
 	config func(process string) string
 	option func(name string) string

@@ -16,15 +16,7 @@ import (
 // capture handles the named groups in the output of a setup step. It conceals those that may be credentials,
 // also if the step failed or is a repetition, and adds all to .Vars if keep is set.
 func (s *Server) capture(p *probe, output string, keep bool) {
-	if p.match == nil {
-		return
-	}
-	for i, value := range p.match.FindStringSubmatch(output) {
-		name := p.match.SubexpNames()[i]
-		if name == "" {
-			continue
-		}
-		value = strings.ReplaceAll(value, "\x00", "")
+	for name, value := range p.groups(output) {
 		if redact.MayBeSecret(name, value) && !isAddress(value, p.values.Hosts) {
 			s.conceal(value)
 		}
@@ -32,6 +24,20 @@ func (s *Server) capture(p *probe, output string, keep bool) {
 			s.vars[name] = value
 		}
 	}
+}
+
+// groups returns what the named groups of a check's match capture in its output.
+func (p *probe) groups(output string) map[string]string {
+	if p.match == nil {
+		return nil
+	}
+	groups := make(map[string]string)
+	for i, value := range p.match.FindStringSubmatch(output) {
+		if name := p.match.SubexpNames()[i]; name != "" {
+			groups[name] = strings.ReplaceAll(value, "\x00", "")
+		}
+	}
+	return groups
 }
 
 // isAddress reports whether a value is no more than one of the hosts, with or without a scheme and a port.
@@ -86,14 +92,18 @@ func clusterValuesIn(templates ...string) (references []string) {
 
 // usesVars reports whether the check needs what the setup steps capture. c may be nil.
 func (c *Check) usesVars() bool {
-	if c == nil {
-		return false
-	}
-	texts := []string{c.URL.Text, c.Body.Text, c.Query.Text, c.Command.Text, c.Match.Text}
-	for _, t := range c.Headers {
+	var texts []string
+	for _, t := range c.templates() {
 		texts = append(texts, t.Text)
 	}
 	return slices.ContainsFunc(clusterValuesIn(texts...), func(reference string) bool { return reference != ".Secret" })
+}
+
+var leaderValue = regexp.MustCompile(`\.Leader\b`)
+
+// usesLeader reports whether a template refers to .Leader.
+func usesLeader(t Template) bool {
+	return slices.ContainsFunc(action.FindAllString(t.Text, -1), leaderValue.MatchString)
 }
 
 // eachClusterValue calls check for every reference of the HTTP requests to .Secret or .Vars, and returns its
