@@ -93,7 +93,7 @@ type Process struct {
 	Name      string
 	Command   Command
 	Bootstrap Command // additional arguments for the first start of the first node, and of each shard's first node
-	Rejoin    Command // additional arguments for the first start of a node that is replaced
+	Rejoin    Command // additional arguments for a node that is replaced, until it is promoted
 	Wrapper   Command // started instead, with the command as its further arguments
 	Env       map[string]Template
 	Nodes     Nodes

@@ -50,6 +50,14 @@ var mistakes = []struct{ name, text, at string }{
 	{"a query that every node passes", minimal + "leader: {query: status}\n", "4:9"},
 	{"a switchover without a leader", minimal + "switchover: {post: /x}\n", "4:13"},
 	{"a value that was not captured", minimal + "setup: ['echo {{.Vars.key}}']\n", "4:9"},
+	{"a misspelled step of a replacement", minimal + "replace: {promot: x}\n", "4:11"},
+	{"a value that a later step captures", minimal + "replace:\n  remove: 'x {{.Vars.id}}'\n  add: {command: x, match: '(?P<id>.)'}\n", "5:11"},
+	{"a step on the stopped node", minimal + "replace: {add: {command: x, nodes: target}}\n", "4:16"},
+	{"a bad done_if", minimal + "replace: {add: {command: x, done_if: '('}}\n", "4:38"},
+	{"a replacement that names no leader", minimal + "replace: {init: 'x {{.Leader.Host}}'}\n", "4:17"},
+	{"a new node's file below a file", minimal + "files: {a: x}\nreplace: {files: {a/b: y}}\n", "5:19"},
+	{"rejoin without replace", minimal + "processes: [{command: db, rejoin: --join}]\n", "4:35"},
+	{"caught_up on a leader that is not checked", minimal + "caught_up: {get: /, nodes: leader}\n", "4:12"},
 	{"a path above the node", minimal + "files: {a/../../x: y}\n", "4:9"},
 	{"an absolute path", minimal + "files: {/etc/x: y}\n", "4:9"},
 	{"data outside the node", minimal + "processes: [{command: db, data: ['../*']}]\n", "4:34"},
@@ -239,6 +247,8 @@ func FuzzParse(f *testing.F) {
 	}
 	f.Add(fmt.Sprintf(fakeFile, "db"))
 	f.Add(minimal + twoShards + "routers: [n5]\nprocesses: ['db {{.Shard.First.Host}}']\n")
+	f.Add(minimal + "leader: {get: /}\ncaught_up: {get: /, nodes: leader}\nprocesses: [{command: db, rejoin: '{{.Leader.Host}}'}]\n" +
+		"replace: {stop: before-remove, remove: {get: /, done_unless: a, match: '(?P<id>.)'}, files: {a: '{{.Vars.id}}'}, init: [], join: x}\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		file, err := Parse("db.yaml", []byte(text))
 		if err != nil {
@@ -247,7 +257,11 @@ func FuzzParse(f *testing.F) {
 			}
 			return
 		}
-		for _, written := range file.Files {
+		files := file.Files
+		if file.Replace != nil {
+			files = slices.Concat(files, file.Replace.Files)
+		}
+		for _, written := range files {
 			if !filepath.IsLocal(written.Path) {
 				t.Errorf("accepted the path %q", written.Path)
 			}

@@ -10,6 +10,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/chaos"
+	"nines/internal/base/maintenance"
 	"nines/internal/base/redact"
 	"nines/internal/base/sleep"
 )
@@ -22,8 +23,7 @@ func (s *Server) Excuse(lacks chaos.Caps) error {
 	if lacks&chaos.CanMember == 0 || s.file.Replace != nil {
 		return nil
 	}
-	return errors.New("the system file does not say how to replace a node: add the section replace with the steps remove, add and promote, " +
-		"or replace: {} if it is enough to stop the node, empty its directory and start it")
+	return maintenance.ErrNotInFile
 }
 
 // StopsBeforeRemoval reports whether a node is stopped before RemoveMember, and not after it.
@@ -36,7 +36,7 @@ func (s *Server) RemoveMember(ctx context.Context, at host.Place, _ []host.Place
 	return s.runStep(ctx, s.file.Replace.Remove, target)
 }
 
-// AddMember runs the step add, and returns the processes for the first start of the empty node.
+// AddMember runs the step add, and returns the processes that the empty node runs until it is promoted.
 func (s *Server) AddMember(ctx context.Context, at host.Place, _ []host.Place, usual []host.Process) ([]host.Process, error) {
 	target := s.nodes[at.Name]
 	v := target.values
@@ -180,7 +180,6 @@ func (first firstStart) apply(f *File, usual []host.Process) []host.Process {
 			continue
 		}
 		p.Argv = slices.Concat(p.Argv, first.args[p.Name])
-		p.Bootstrap = nil
 		all = append(all, p)
 	}
 	return all

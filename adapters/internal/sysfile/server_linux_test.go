@@ -21,7 +21,7 @@ import (
 	"nines/internal/test/nodetest"
 )
 
-// A testCluster is a cluster of two nodes on the loopback interface.
+// A testCluster is a cluster on the loopback interface.
 type testCluster struct {
 	*server.Cluster
 	t        *testing.T
@@ -32,18 +32,20 @@ type testCluster struct {
 
 func fake(more string) string { return fmt.Sprintf(sysfile.FakeFile, os.Args[0]) + more }
 
-func tryStart(t *testing.T, text string) (*testCluster, error) {
+// tryStart starts the nodes n1 and n2, and any more.
+func tryStart(t *testing.T, text string, more ...string) (*testCluster, error) {
 	t.Helper()
 	if self, err := os.Executable(); err == nil {
 		text = strings.ReplaceAll(text, os.Args[0], self)
 	}
-	site := nodetest.New(t, "n1", "n2")
+	names := append([]string{"n1", "n2"}, more...)
+	site := nodetest.New(t, names...)
 	c := &testCluster{t: t, places: site.Places(), settings: make(map[string]string)}
 	s, err := sysfile.MustParse(t, text).NewServer(c.settings, "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	started, err := server.Start(s)(host.World{Nodes: []string{"n1", "n2"}, Site: site, Step: func(name string) { c.steps = append(c.steps, name) }})
+	started, err := server.Start(s)(host.World{Nodes: names, Site: site, Step: func(name string) { c.steps = append(c.steps, name) }})
 	if err != nil {
 		return nil, err
 	}
@@ -52,9 +54,9 @@ func tryStart(t *testing.T, text string) (*testCluster, error) {
 	return c, nil
 }
 
-func start(t *testing.T, text string) *testCluster {
+func start(t *testing.T, text string, more ...string) *testCluster {
 	t.Helper()
-	c, err := tryStart(t, text)
+	c, err := tryStart(t, text, more...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/bench/balance"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/base/maintenance"
 	"nines/workloads"
 )
 
@@ -78,6 +79,9 @@ func systemEntry(s adapters.System) scenario.SystemEntry {
 		return p.Notices
 	}
 	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {
+		if s.FileText() != nil && s.Caps.Lacks(f.Needs())&chaos.CanMember != 0 {
+			return maintenance.ErrNotInFile
+		}
 		p, err := s.Prepare(s.Effective(settings))
 		if err != nil || p.Shards == nil { // the entry's Check function reports invalid settings
 			return chaos.Check(f, nodes)
