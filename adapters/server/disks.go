@@ -23,6 +23,11 @@ func (c *Cluster) Excuse(lacks chaos.Caps) error {
 			return err
 		}
 	}
+	if e, ok := c.server.(chaos.Excuser); ok {
+		if err := e.Excuse(lacks); err != nil {
+			return err
+		}
+	}
 	if lacks&OfDisks == 0 {
 		return nil
 	}

@@ -15,13 +15,18 @@ import (
 // A memberChanger is a [Server] whose nodes can be replaced by empty ones. Each method is one attempt, and is
 // repeated after an error, so it must first check whether an earlier attempt took effect.
 type memberChanger interface {
-	// RemoveMember removes a node from the membership. The node is stopped afterwards.
+	// RemoveMember removes a node from the membership. The node is stopped afterwards; see [earlyStopper].
 	RemoveMember(ctx context.Context, at host.Place, all []host.Place) error
 	// AddMember adds a node whose directory has been emptied. Given the usual processes, it returns those that
 	// the node runs until it is promoted. Init commands run again, but Bootstrap arguments are left out.
 	AddMember(ctx context.Context, at host.Place, all []host.Place, usual []host.Process) ([]host.Process, error)
 	// PromoteMember makes a node that has caught up a full member.
 	PromoteMember(ctx context.Context, at host.Place, all []host.Place) error
+}
+
+// An earlyStopper is a [memberChanger] whose procedure may be to stop a node first, and then remove it.
+type earlyStopper interface {
+	StopsBeforeRemoval() bool
 }
 
 // A wiper is a site that can delete the files of a stopped node, and nothing else.
@@ -56,6 +61,11 @@ func (c *Cluster) Leave(ctx context.Context, name string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	if early, ok := s.(earlyStopper); ok && early.StopsBeforeRemoval() {
+		if err := c.down(name, "stopped", func(n *node) error { return n.shutDown(ctx) }); err != nil {
+			return nil, fmt.Errorf("stop %w", err)
+		}
+	}
 	undo := n.expectExit() // some servers exit when they have been removed
 	err = retryChange(ctx, func() error { return s.RemoveMember(ctx, n.place, c.world.Site.Places()) })
 	if err != nil {
@@ -63,7 +73,7 @@ func (c *Cluster) Leave(ctx context.Context, name string) ([]string, error) {
 		return nil, fmt.Errorf("remove member %s: %w", name, err)
 	}
 	at := time.Now()
-	if err := n.shutDown(ctx); err != nil {
+	if err := n.shutDown(ctx); err != nil && !errors.Is(err, errDown) {
 		return nil, fmt.Errorf("stop node %s: %w", name, err)
 	}
 	c.world.Events(at, bench.Event{Node: name, Kind: bench.EventLeft, Detail: name})

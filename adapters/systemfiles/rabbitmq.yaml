@@ -78,15 +78,6 @@ leader:
   term: 'in term: (\d+)'
   interval: 100ms
 
-# The empty node finds the cluster by peer discovery, but gets no replica of an existing queue by itself.
-replace:
-  stop: before-remove
-  remove:
-    - {command: rabbitmqctl cluster_status, done_unless: 'rabbit@{{.Target.Name}}\b'}
-    - rabbitmqctl forget_cluster_node rabbit@{{.Target.Name}}
-  join: rabbitmq-queues grow rabbit@{{.Target.Name}} all
-  promote: {command: rabbitmq-queues quorum_status nines --formatter csv, match: 'rabbit@{{.Target.Name}}\b.*"voter"'}
-
 client: {protocol: amqp, user: nines, password: "{{.Secret}}"}
 
 # A quorum queue confirms a message when a majority of its replicas has written it to disk:
