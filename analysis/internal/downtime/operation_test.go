@@ -64,12 +64,12 @@ func TestSeveralOperationsShareAnEpisode(t *testing.T) {
 		},
 		Triggered: &bench.TriggeredFault{Fault: "crash(leader)", Step: 2, Start: recordtest.Seconds(11.1), End: 14 * time.Second},
 	}
-	in := recordtest.Maintained([]record.Period{recordtest.Sec(2, 3), recordtest.Sec(11.1, 12.6)}, recordtest.Restarts(2, "n1"), replacement)
+	in := recordtest.Maintained([]record.Period{recordtest.Sec(2, 3), recordtest.Sec(11.1, 12.6), recordtest.Sec(13.5, 13.8)}, recordtest.Restarts(2, "n1"), replacement)
 	in.Events = append(in.Events, recordtest.Elected(3*time.Second, "n2", 2)...)
 	in.Events = append(in.Events, recordtest.Elected(10*time.Second, "n3", 3)...)
 	in.Events = append(in.Events, recordtest.Elected(12*time.Second, "n1", 4)...)
 	e := &analyze(in).Episodes[0]
-	wantCosts(t, e, map[int]float64{0: 1, 5: 1.5})
+	wantCosts(t, e, map[int]float64{0: 1, 5: 1.8})
 	first, second := &e.Operations[0], &e.Operations[1]
 	if *first.Changes != 1 || *second.Changes != 2 || second.Redundancy != 4000 || second.Steps[2].Triggered == "" {
 		t.Errorf("got %+v", e.Operations)

@@ -10,7 +10,8 @@ import (
 	"nines/internal/base/maintenance"
 )
 
-// An account is a period to which costs are charged: a step, or the rest of the episode.
+// An account is a period to which costs are charged: a step, the rest of a triggered fault, or the rest of the
+// episode.
 type account struct {
 	from, to   number.MS
 	disruptive bool // it changes the cluster, and does not only wait
@@ -36,6 +37,9 @@ func newLedger(e *Episode, f record.Span) ledger {
 			if s.Triggered != "" { // the step begins only when the fault has been injected
 				a.from = min(a.from, number.Millis(recorded[i].Triggered.Start))
 				a.disruptive = true
+				// The fault may outlast the operation, and then remains the cause.
+				rest := account{from: o.Steps[0].Start + o.Duration, to: number.Millis(recorded[i].Triggered.End), cost: a.cost, operation: o}
+				steps = append(steps, rest)
 			}
 			steps = append(steps, a)
 		}
@@ -141,7 +145,7 @@ func (l ledger) totals(charges []charge) map[*OperationCost]number.MS {
 				sum += c.Length
 			}
 		}
-		totals[a.cost] = sum
+		totals[a.cost] += sum
 		if a.operation != nil {
 			totals[&a.operation.OperationCost] += sum
 		}

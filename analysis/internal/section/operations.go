@@ -40,6 +40,9 @@ func maintenanceOverview(run *view.Run, systems []*view.System, faults []view.Fa
 	var costliest, otherShards []Cell
 	t := byFault("Planned maintenance", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)
+		for i := range cells {
+			cells[i].OfBase = false // so that a row fits on one line
+		}
 		costliest = append(costliest, costliestStep(in))
 		otherShards = append(otherShards, value(in.Value(downtime.OfOtherShards())))
 		return true
@@ -213,7 +216,7 @@ func stepsOf(run *view.Run, e *metric.Episode) Table {
 			if s.Leader {
 				nodes += " (leader)"
 			}
-			cells := []Cell{stepCell(o, k), text(nodes), exact(metric.Milliseconds, s.Start), exact(metric.Milliseconds, s.Duration)}
+			cells := []Cell{stepCell(o, k), text(nodes), exact(metric.Milliseconds, s.Start), stepDuration(s)}
 			t.add(append(cells, costCells(e, &s.OperationCost, s.Start+s.Duration > e.Until)...)...)
 		}
 		name := "total"
@@ -226,10 +229,23 @@ func stepsOf(run *view.Run, e *metric.Episode) Table {
 		sum(outsideSteps, text(""), c, false)
 	}
 	t.note("An outage is charged in full to the step that began it, and so are the requests that failed during it.")
+	if floor := run.DowntimeMetric().Metric().Episode(e).Floor; floor > 0 {
+		t.note(fmt.Sprintf("An outage under %s may go undetected, and counts as 0.", millis(floor)))
+	}
 	if e.Partial() && e.Unfinished() == nil {
 		t.note(fmt.Sprintf("The next fault began at %s. Later downtime belongs to its episode.", millis(e.Until)))
 	}
 	return t.pruned()
+}
+
+// stepDuration leaves out the microseconds of a step that had nothing to wait for.
+func stepDuration(s *analysis.OperationStep) Cell {
+	x := metric.Of(s.Duration)
+	if s.Duration < 1 {
+		x = metric.Of(0)
+		x.Floor = 1
+	}
+	return value(view.Single(metric.Milliseconds, x))
 }
 
 // stepCell names the step with the given index.
