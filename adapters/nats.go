@@ -17,7 +17,7 @@ func natsServer() System {
 	return System{
 		Name:  "nats",
 		About: "A NATS JetStream key-value bucket or stream, through nats.go. Every node holds a replica",
-		Caps:  serverCaps() | chaos.CanTransfer | chaos.CanRun,
+		Caps:  serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun,
 		Settings: []Setting{
 			{"version", "", "Release to build with Go and cache, such as " + nats.Usual + ". By default nines uses the nats-server on PATH, and builds one if there is none"},
 			{"binary", "", "Path to the nats-server binary"},

@@ -33,7 +33,7 @@ func asCluster(s System, title, dataLossURL string) System {
 	s.About = title + " of three shards, through go-redis. Each shard is a primary with one replica"
 	s.Nodes = clusterNodes
 	s.Resizable = true
-	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanMoveSlots | chaos.CanRun
+	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanMoveSlots | chaos.CanRun
 	s.Lacks = nil
 	s.Settings = nil
 	for _, set := range withSentinel.Settings {

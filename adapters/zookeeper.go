@@ -15,7 +15,7 @@ func zookeeperServer() System {
 	return System{
 		Name:  "zookeeper",
 		About: "ZooKeeper, through go-zookeeper",
-		Caps:  serverCaps() | chaos.CanRun,
+		Caps:  serverCaps() | chaos.CanMember | chaos.CanRun,
 		Settings: []Setting{
 			{"binary", "", "Path to zkServer.sh. Defaults to the one on PATH, or else Debian's"},
 			{"tick", "2s", "Base unit of ZooKeeper's timeouts (tickTime)"},
