@@ -64,6 +64,7 @@ var exceptions = []exception{
 	{"adapters/server/etcd", "adapters/host/kubernetes", "etcd.Theirs and etcd.Config.Pods return types of that host"},
 	{"adapters/server/patroni", "adapters/server/etcd", "the processes of a patroni.Config include etcd, in which Patroni keeps its leader lock"},
 	{"adapters/server/patroni/patroniclient", "adapters/server/etcd", "the client reads that lock from the port of that etcd"},
+	{"adapters/server/patroni/patroniclient", "adapters/server/etcd/etcdclient", "the replacement of a node replaces its member of that etcd"},
 }
 
 // A library is confined to the packages in code, and to the tests and test-support packages in tests.

@@ -2,7 +2,6 @@ package patroniclient
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -140,18 +139,15 @@ func (s *Server) checkFormed(ctx context.Context, all []host.Place) error {
 	if s.Replication != patroni.Synchronous || len(all) < 2 {
 		return nil
 	}
-	var sync struct {
-		Standby string `json:"sync_standby"`
-	}
 	n, err := s.node(all[0])
 	if err != nil {
 		return err
 	}
-	e, err := n.store.get(ctx, patroni.SyncKey)
+	state, err := n.store.syncState(ctx)
 	if err != nil {
 		return err
 	}
-	if json.Unmarshal([]byte(e.value), &sync) != nil || sync.Standby == "" {
+	if state.Standbys == "" {
 		return errors.New("no standby became synchronous")
 	}
 	return nil

@@ -18,6 +18,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/pgpool"
+	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/route"
 )
@@ -25,6 +26,7 @@ import (
 // Server is the adapter for PostgreSQL with Patroni. It implements [server.Server] and [server.Opener].
 type Server struct {
 	patroni.Config
+	dcs *etcdclient.Server
 
 	mu      sync.Mutex
 	nodes   map[string]*node
@@ -47,7 +49,9 @@ func (s *Server) own(p *pgxpool.Pool) error {
 }
 
 // New returns an adapter with the given settings.
-func New(c patroni.Config) *Server { return &Server{Config: c, nodes: make(map[string]*node)} }
+func New(c patroni.Config) *Server {
+	return &Server{Config: c, dcs: newDCS(), nodes: make(map[string]*node)}
+}
 
 // node holds the connections to a node, and the connections that its co-located sessions use.
 type node struct {
@@ -146,7 +150,7 @@ func (s *Server) Close() error {
 	}
 	s.mu.Unlock()
 	pgpool.Close(pools...)
-	var errs []error
+	errs := []error{s.dcs.Close()}
 	for _, p := range proxies {
 		errs = append(errs, p.Close())
 	}

@@ -1,6 +1,7 @@
 package patroniclient_test
 
 import (
+	"fmt"
 	"testing"
 
 	"nines/adapters/host"
@@ -14,20 +15,29 @@ import (
 	"nines/internal/test/testenv"
 )
 
-// An independent measurement with psql agrees with the trial's, within the resolution of both. The
-// primary is stopped gracefully.
+// An independent measurement with psql agrees with the trial's, within the resolution of both.
 func TestAccuracyOutageAsPsqlSeesIt(t *testing.T) {
 	testenv.Accuracy(t)
+	t.Run("stop", func(t *testing.T) { compareWithPsql(t, "stop(leader)", 10) })
+	t.Run("restart", func(t *testing.T) {
+		compareWithPsql(t, "restart(rolling, graceful, order=followers-first, switchover)", 45)
+	})
+	t.Run("replace", func(t *testing.T) { compareWithPsql(t, "replace(leader)", 45) })
+}
+
+// compareWithPsql runs a trial with a fault that lasts for the given number of seconds.
+func compareWithPsql(t *testing.T, fault string, seconds int) {
 	cfg := config(t, route.Hosts)
 	var script *servertest.Outsider
-	text := "{systems: [patroni], duration: 20s, load: {rate: 20}, probes: {rate: 20}, workload: {name: ycsb-a, keys: 20}, faults: [{at: 4s, for: 10s, fault: stop(leader)}]}"
+	text := fmt.Sprintf("{systems: [patroni], duration: %ds, load: {rate: 20}, probes: {rate: 20}, workload: {name: ycsb-a, keys: 20}, "+
+		"faults: [{at: 4s, for: %ds, fault: '%s'}]}", seconds+10, seconds, fault)
 	s := servertest.Trial(t, text, func(w host.World) (bench.Cluster, error) {
 		w.Site = servertest.Sandbox(t, w.Nodes...)
 		c, err := server.Start(patroniclient.New(cfg))(w)
 		if err != nil {
 			return nil, err
 		}
-		args := []string{"25"} // the script runs for 25 s, which covers the whole load
+		args := []string{fmt.Sprint(seconds + 15)} // the script covers the whole load
 		for _, p := range w.Site.Places() {
 			args = append(args, p.Client)
 		}

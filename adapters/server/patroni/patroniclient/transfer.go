@@ -24,12 +24,7 @@ func (s *Server) Transfer(ctx context.Context, from, to host.Place) error {
 	if err != nil {
 		return err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+from.ClientAt(patroni.RESTPort)+"/switchover", bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	resp, err := client.Do(req)
+	resp, err := callREST(ctx, http.MethodPost, from, "/switchover", body)
 	if err != nil {
 		return err
 	}
@@ -46,4 +41,14 @@ func (s *Server) Transfer(ctx context.Context, from, to host.Place) error {
 // replication Patroni chooses the successor, because only a synchronous standby may take over.
 func (s *Server) Switchover() (timeout time.Duration, choosesSuccessor bool) {
 	return max(3*s.LoopWait, 15*time.Second), s.Replication == patroni.Synchronous
+}
+
+// callREST sends a request to a node's Patroni, on a connection of its own.
+func callREST(ctx context.Context, method string, at host.Place, path string, body []byte) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, "http://"+at.ClientAt(patroni.RESTPort)+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	return client.Do(req)
 }
