@@ -42,15 +42,19 @@ func runWithFault(t *testing.T, duration, fault string, beside func([]host.Place
 func TestAccuracyOutageAsCurlSeesIt(t *testing.T) {
 	testenv.Accuracy(t)
 	testenv.Program(t, "curl")
-	var script *servertest.Outsider
-	s := runWithFault(t, "10s", "{at: 3s, for: 5s, fault: crash(leader)}", func(all []host.Place) {
-		args := []string{"15"} // the script runs for 15 s, which covers the whole load
-		for _, p := range all {
-			args = append(args, p.ClientAt(etcd.ClientPort))
-		}
-		script = servertest.Time(t, "../outage.sh", args...)
-	})
-	script.Agrees(t, s, 0)
+	for _, fault := range []string{"crash(leader)", "restart(rolling, order=followers-first)", "replace(leader)"} {
+		t.Run(fault, func(t *testing.T) {
+			var script *servertest.Outsider
+			s := runWithFault(t, "13s", "{at: 3s, for: 8s, fault: '"+fault+"'}", func(all []host.Place) {
+				args := []string{"18"} // the script runs for 18 s, which covers the whole load
+				for _, p := range all {
+					args = append(args, p.ClientAt(etcd.ClientPort))
+				}
+				script = servertest.Time(t, "../outage.sh", args...)
+			})
+			script.Agrees(t, s, 0)
+		})
+	}
 }
 
 // runWithPauses runs a trial that pauses all nodes together, n times at the given interval.
