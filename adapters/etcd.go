@@ -27,7 +27,6 @@ func etcdServer() System {
 		Settings: append([]Setting{
 			{"version", "", "Release to build with Go and cache, such as v3.6.7. By default nines uses the etcd on PATH, and builds one if there is none"},
 			{"binary", "", "Path to the etcd binary or its directory"},
-			{"upgrade-to", "", "Release that each node runs after its first graceful stop, for a rolling upgrade with restart(rolling, graceful)"},
 			endpointsSetting, readOnlySetting,
 			{"heartbeat", "", "Heartbeat interval. Defaults to the scenario's timing.heartbeat"},
 			{"election", "", "Election timeout. Defaults to the scenario's timing.election"},
@@ -47,9 +46,6 @@ func etcdServer() System {
 func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	if err := server.CheckChoice(s["binary"], s["version"]); err != nil {
 		return Prepared{}, err
-	}
-	if err := server.CheckChoice("", s["upgrade-to"]); err != nil {
-		return Prepared{}, fmt.Errorf("upgrade-to: %w", err)
 	}
 	c, err := etcd.Parse(s)
 	if err == nil && Lodged(s) {
@@ -93,7 +89,7 @@ func joinEtcd(e Existing) (server.Server, error) {
 }
 
 func etcdPods(s *System, set map[string]string, w *host.World) (what kubernetes.Workload, err error) {
-	for _, name := range []string{"binary", "upgrade-to"} {
+	for _, name := range []string{"binary", upgradeTo} {
 		if set[name] != "" {
 			return what, errors.New(name + ": pods run the binary in their image: set image or version instead")
 		}

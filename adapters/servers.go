@@ -29,7 +29,7 @@ var servers = sync.OnceValue(func() []System {
 	all = append(all, mongodbShardedServer(all))
 	slices.SortFunc(all, func(a, b System) int { return strings.Compare(a.Name, b.Name) })
 	for i := range all {
-		all[i] = withPodFaults(all[i])
+		all[i] = withUpgradeTo(withPodFaults(all[i]))
 	}
 	return all
 })

@@ -58,7 +58,7 @@ func FromFile(path string, text []byte) (System, error) {
 	if err != nil {
 		return System{}, err
 	}
-	return withPodFaults(withExistingFile(fileSystem(f), f)), nil
+	return withUpgradeTo(withPodFaults(withExistingFile(fileSystem(f), f))), nil
 }
 
 // FileText returns the text of the system's file, or nil if the system is written in Go.

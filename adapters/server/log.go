@@ -18,15 +18,21 @@ type outputLog struct {
 	mu   sync.Mutex
 	rest []byte // an incomplete line
 	last []string
-	// cause is the first line that rejects an argument or option, or that starts a Go panic. A usage text
-	// or a stack trace follows it, so the last lines would not show it.
-	cause string
+	// cause is the line that starts a Go panic, or else the first that rejects an argument or option. A usage text
+	// or other output may follow it, so the last lines would not show it.
+	cause    string
+	panicked bool
 }
 
 // tailLines is the number of lines that are shown when a server fails to start.
 const tailLines = 5
 
-var namesCause = regexp.MustCompile(`(?i)^panic: |flag provided but not defined|invalid (boolean )?value|unrecognized (option|argument|configuration parameter)`)
+var namesCause = regexp.MustCompile(`(?i)flag provided but not defined|invalid (boolean )?value|unrecognized (option|argument|configuration parameter)`)
+
+var startsPanic = regexp.MustCompile(`(?i)^(panic|fatal error): `)
+
+// stackFrame matches the lines of a Go stack trace.
+var stackFrame = regexp.MustCompile(`^(goroutine \d+ .*:|created by .*|\S+\(.*\)|\S+\.(go|s):\d+( .*)?)$`)
 
 var refusesRoot = regexp.MustCompile(`(?i)\bas (the )?["']?root\b|\broot["']? (user|execution)`)
 
@@ -56,12 +62,23 @@ func (l *outputLog) Write(b []byte) (int, error) {
 		if l.observe != nil {
 			l.observe(line)
 		}
-		if l.cause == "" && namesCause.MatchString(line) {
-			l.cause = readable(line)
-		}
-		if l.last = append(l.last, readable(line)); len(l.last) > tailLines {
-			l.last = l.last[1:]
-		}
+		l.remember(line)
+	}
+}
+
+// remember keeps a line for error messages, unless it is part of a stack trace.
+func (l *outputLog) remember(line string) {
+	switch {
+	case l.panicked && stackFrame.MatchString(line):
+		return
+	case !l.panicked && startsPanic.MatchString(line):
+		l.panicked = true
+		l.cause = line
+	case l.cause == "" && namesCause.MatchString(line):
+		l.cause = readable(line)
+	}
+	if l.last = append(l.last, readable(line)); len(l.last) > tailLines {
+		l.last = l.last[1:]
 	}
 }
 

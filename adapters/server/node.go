@@ -18,8 +18,7 @@ import (
 type node struct {
 	cluster  *Cluster
 	place    host.Place
-	original []host.Process // the processes of the first start
-	upgraded []host.Process // the processes of the second release; nil if there is none
+	releases releases
 	watching sync.WaitGroup
 	started  bool       // the node has been started at least once
 	ending   sync.Mutex // orders the restart of a failed process with a request to exit
@@ -34,7 +33,6 @@ type node struct {
 	last            statusReply
 	statusErr       error     // why the last status request failed
 	validAfter      time.Time // responses to earlier status requests are ignored
-	releaseSelected bool      // the node has been upgraded or rolled back, which its first graceful stop would otherwise do
 	restartTimedOut bool      // the last Restart timed out waiting for a response
 }
 
@@ -69,6 +67,9 @@ func (n *node) start(ctx context.Context) error { return n.startOn(ctx, !n.start
 
 // startOn is like start. If the node's directory is empty, its init commands run too.
 func (n *node) startOn(ctx context.Context, empty bool) error {
+	if err := n.installRelease(ctx); err != nil {
+		return err
+	}
 	n.mu.Lock()
 	stays, plan := n.persistent, n.plan()
 	n.mu.Unlock()
@@ -240,7 +241,7 @@ func (n *node) stopGracefully(ctx context.Context) error {
 	l, stays := n.current, n.persistent
 	n.mu.Unlock()
 	if l == nil || len(stays.run) == 0 {
-		return n.end(func() error { return n.cluster.signal.Stop(ctx, n.place.Name) })
+		return n.shutDown(ctx)
 	}
 	return n.endGroups(func() error {
 		for _, r := range l.run {

@@ -95,6 +95,7 @@ const OfMachines = chaos.CanHostDown | chaos.CanClientLink | chaos.CanCrashProce
 type Cluster struct {
 	chaos.Linker
 	server   Server
+	upgrade  *Upgrade // nil if there is none
 	site     host.Shell
 	signal   signaller
 	disks    faultyDisks
@@ -111,13 +112,17 @@ type Cluster struct {
 
 // Start returns a function that starts every node on the world's site and waits until all respond, which
 // may be before a leader is elected. The site must implement [host.Shell].
-func Start(s Server) func(host.World) (bench.Cluster, error) {
+func Start(s Server) func(host.World) (bench.Cluster, error) { return starter(s, nil) }
+
+// starter is [Start] with an upgrade, which may be nil.
+func starter(s Server, u *Upgrade) func(host.World) (bench.Cluster, error) {
 	start := func(w host.World) (bench.Cluster, error) {
 		c, err := newCluster(s, w)
 		if err != nil {
 			return nil, errors.Join(err, w.Site.Close())
 		}
-		if err := c.provide(); err != nil {
+		c.upgrade = u
+		if err := c.prepareReleases(); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 		if err := c.form(); err != nil {
@@ -168,32 +173,10 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	places := w.Site.Places()
 	for i, p := range places {
 		n := &node{cluster: c, place: p, processes: s.Processes(i, places, &c.world), launches: make(map[int]launch)}
-		n.original = n.processes
-		if u, ok := s.(Upgrader); ok {
-			n.upgraded = u.Upgraded(i, places, &c.world)
-		}
+		n.releases.original = n.processes
 		c.nodes[p.Name], c.layout = n, append(c.layout, n.processes...)
-		if w.Configured != nil {
-			if err := w.Configured(p.Name, slices.Concat(n.processes, n.upgraded)); err != nil {
-				c.cancel()
-				return nil, err
-			}
-		}
 	}
 	return c, nil
-}
-
-// provide prepares the site for all processes that the nodes will run, including upgraded ones.
-func (c *Cluster) provide() error {
-	site, ok := c.site.(provider)
-	if !ok {
-		return nil
-	}
-	var all []host.Process
-	for _, n := range c.nodes {
-		all = append(append(all, n.processes...), n.upgraded...)
-	}
-	return site.Provide(all)
 }
 
 // Caps implements [chaos.Declarer].

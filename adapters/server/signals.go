@@ -19,8 +19,8 @@ func (c *Cluster) Crash(name string) error {
 func (c *Cluster) Stop(ctx context.Context, name string) error {
 	return c.down(name, "stopped", func(n *node) error {
 		err := n.stopGracefully(ctx)
-		if err == nil && n.upgraded != nil && !n.releaseSelected {
-			c.SelectRelease(name, true)
+		if err == nil {
+			n.upgradeByDefault()
 		}
 		return err
 	})

@@ -79,6 +79,7 @@ const modelledSync = 500 * time.Microsecond
 func (d *decoder) check(s *Scenario) {
 	d.checkSystems(s)
 	d.checkSystemFiles(s)
+	d.checkUpgrades(s)
 	d.checkTrials(s)
 	d.checkHosts(s)
 	d.checkLinks(s)
@@ -328,6 +329,9 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 		e := d.cat.system(y.Name)
 		on := d.cat.hostOf(s.Host, e)
 		err := chaos.Suffers(f, func(f chaos.Fault) error {
+			if err := missingUpgrade(&y, e, f); err != nil {
+				return err
+			}
 			switch selected := e.Runs != nil && e.Runs(y.Settings); {
 			case on.Shared && selected: // the targets are pods, whose number is not known yet
 				return on.unsupported(e.Caps, f)

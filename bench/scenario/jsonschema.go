@@ -148,6 +148,9 @@ func (d *describer) system(ref string, s *shape) keywords {
 			}
 			properties[setting] = k
 		}
+		if slices.Contains(e.Settings, upgradeTo) {
+			properties[upgradeTo] = upgradeSchema(&e, properties)
+		}
 		names := []any{e.Name}
 		for _, alias := range e.Aliases {
 			names = append(names, alias)

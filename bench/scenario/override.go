@@ -218,16 +218,38 @@ func (d *decoder) anchorConfigFiles(axes []Axis) {
 	}
 	for _, a := range axes {
 		steps, _ := splitPath(a.Path) // the path was already validated
-		if len(steps) < 3 || steps[0] != "systems" || steps[2] != "config" {
+		if len(steps) < 3 || steps[0] != "systems" {
 			continue
 		}
 		for i, v := range a.Values {
-			file := d.configFile(valueOf(v))
-			if _, err := os.Stat(file); err == nil {
-				a.Values[i] = file
+			if n := valueOf(v); d.anchor(steps[2:], n) {
+				a.Values[i] = n.Value
+				if n.Kind == yaml.MappingNode {
+					a.Values[i], _ = inline(n) // it was written this way before
+				}
 			}
 		}
 	}
+}
+
+// anchor rewrites the files that the value of a system's field names, and reports whether there are any.
+func (d *decoder) anchor(field []string, n *yaml.Node) (changed bool) {
+	upgrade := field[0] == upgradeTo
+	switch {
+	case upgrade && n.Kind == yaml.MappingNode:
+		for i := 0; i+1 < len(n.Content); i += 2 {
+			changed = d.anchor(append(slices.Clone(field), n.Content[i].Value), n.Content[i+1]) || changed
+		}
+	case field[0] == "config" || upgrade && len(field) > 1 && field[1] == "config":
+		file := d.configFile(n)
+		if _, err := os.Stat(file); err == nil {
+			n.Value, changed = file, true
+		}
+	case upgrade && (len(field) == 1 || field[1] == "binary") && isPath(n.Value):
+		n.Value, _ = filepath.Abs(d.resolvePath(n)) // it fails only without a working directory
+		changed = true
+	}
+	return changed
 }
 
 // resolvePath returns the file that a value names. A relative path starts at the scenario file, or at the

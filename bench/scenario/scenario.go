@@ -89,6 +89,9 @@ type System struct {
 	// Overrides are the args, env and config of a real server, by the name of the process. Those
 	// that were given without a name are under "", and are for the main process.
 	Overrides map[string]Override
+	// Upgrade holds the Settings and Overrides of upgrade-to if that is a mapping, and is nil otherwise. A single
+	// value is among Settings.
+	Upgrade *System
 	// Guarantees override those that follow from the system's settings.
 	Guarantees Guarantees
 	// Definition is the text of the system file, or "" for a built-in system.

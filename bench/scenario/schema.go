@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -151,12 +150,7 @@ func system(y *System, cat *Catalog) codec {
 				return
 			}
 			if e != nil {
-				for _, s := range e.Settings {
-					all = append(all, field{s, setting(y, s)})
-				}
-				if e.Processes != nil {
-					all = append(all, overrideFields(y, e.Processes)...)
-				}
+				all = append(all, settingFields(y, e)...)
 			} else if v != nil {
 				all = append(all, anySetting(y, given)...) // accept any setting, so that the unknown system name is the only error
 			}
@@ -164,15 +158,8 @@ func system(y *System, cat *Catalog) codec {
 			d.imply(path, y)
 		},
 		write: func() *yaml.Node {
-			all := fields
-			for _, s := range slices.Sorted(maps.Keys(y.Settings)) {
-				if !slices.Contains(y.implied, s) {
-					all = append(all, field{s, setting(y, s)})
-				}
-			}
-			named := slices.DeleteFunc(slices.Sorted(maps.Keys(y.Overrides)), func(p string) bool { return p == "" })
 			definition := field{"definition", unlessZero(&y.Definition, verbatim(&y.Definition))}
-			return section(append(append(all, overrideFields(y, named)...), definition)...).write()
+			return section(slices.Concat(fields, givenFields(y), []field{definition})...).write()
 		},
 		shape: func() shape {
 			return section(slices.Concat(fields, overrideFields(y, nil))...).requiring("system").shape()
@@ -185,7 +172,7 @@ func anySetting(y *System, given map[string]*yaml.Node) (fields []field) {
 	for name := range given {
 		switch name {
 		case "system", "label", "nodes", "guarantees":
-		case "args", "env", "config", "definition":
+		case "args", "env", "config", "definition", upgradeTo:
 			fields = append(fields, field{name, codec{read: func(*decoder, string, *yaml.Node) {}}})
 		default:
 			fields = append(fields, field{name, setting(y, name)})

@@ -25,19 +25,33 @@ func (f *File) Program() string {
 
 // A locator finds the binaries and the files that commands name.
 type locator struct {
-	file   *File
-	binary string // the absolute path that the binary setting selects, or ""
-	remote bool   // the nodes are on other machines
+	file    *File
+	binary  string // the absolute path that the binary setting selects, or ""
+	program string // the name of the command that binary replaces
+	remote  bool   // the nodes are on other machines
 }
 
 func (f *File) newLocator(settings map[string]string, remote bool) (l locator, err error) {
 	l = locator{file: f, remote: remote}
 	if given := settings["binary"]; given != "" {
-		if l.binary, err = host.Program(given, f.Program()); err != nil {
+		l.program = f.replacedBy(given)
+		if l.binary, err = host.Program(given, l.program); err != nil {
 			return l, fmt.Errorf("binary: %w; remove the setting to use the %s on the PATH", err, f.Program())
 		}
 	}
 	return l, nil
+}
+
+// replacedBy returns the first command of a process that a binary is named after, or that a directory contains. It
+// defaults to [File.Program].
+func (f *File) replacedBy(binary string) string {
+	for _, p := range f.Processes {
+		name := path.Base(cmp.Or(p.Command.Program, p.Name))
+		if found, err := host.Program(binary, name); err == nil && filepath.Base(found) == name {
+			return name
+		}
+	}
+	return f.Program()
 }
 
 // locate prepares a command for the node with the directory dir. On this machine, its binary and the files
@@ -52,7 +66,7 @@ func (l locator) locate(p host.Process, dir string) (_ host.Process, err error) 
 	name := p.Argv[0]
 	switch file := l.beside(name); {
 	case err != nil:
-	case l.binary != "" && path.Base(name) == l.file.Program():
+	case l.binary != "" && path.Base(name) == l.program:
 		p.Argv[0] = l.binary
 	case file != "" && strings.Contains(name, "/"):
 		if err = l.provide(&p, 0, file); err == nil && !l.remote {
@@ -167,8 +181,9 @@ func (f *File) withInstallHint(err error) error {
 	return fmt.Errorf("%w: install it (%s), or set binary to the directory that has it", err, f.Install)
 }
 
-// Find checks that this machine has the binary of every command, and returns the path of the first
-// process's. It runs nothing. If the nodes are on other machines, it checks only what is copied to them.
+// Find checks that this machine has the binary of every command, and returns the path of the one that the
+// binary setting selects, or else the first process's. It runs nothing.
+// If the nodes are on other machines, it checks only what is copied to them.
 func (f *File) Find(settings map[string]string, nodes int, remote bool) (binary string, err error) {
 	l, err := f.newLocator(settings, remote)
 	if err != nil {
@@ -198,7 +213,7 @@ func (f *File) Find(settings map[string]string, nodes int, remote bool) (binary 
 			if p, err = l.locate(p, v.Dir); err != nil {
 				return "", err
 			}
-			if binary == "" && p.Name != "" {
+			if p.Name != "" && (binary == "" || p.Argv[0] == l.binary) {
 				binary = p.Argv[0]
 			}
 		}

@@ -104,9 +104,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 	server, sentinel := w.Override(name), w.Override("sentinel")
 	return []host.Process{
 		{
-			// Both processes record the current master in their configuration files, so a restart must
-			// not overwrite those.
-			Argv:  []string{"sh", "-c", "for f in redis sentinel; do test -e $f.conf || cp $f.first $f.conf; done"},
+			Argv:  []string{"sh", "-c", configure},
 			Files: map[string]string{firstServerFile: c.server(self, all, server.Config), firstSentinelFile: c.sentinel(self, all, sentinel.Config)},
 			Once:  true,
 		},

@@ -44,7 +44,7 @@ const noGuarantee = "none"
 // guarantees returns the system's guarantees given its settings and the scenario's declarations. There
 // are none if each load agent runs its own instance.
 func (x *Spec) guarantees() results.Guarantees {
-	g := x.Adapter.Guarantees(&x.Ready, x.Custom)
+	g := x.productGuarantees()
 	if x.Ready.OfPower && !x.needsAny(chaos.CanKill) {
 		g.Forgets = ""
 	}

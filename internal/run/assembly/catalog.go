@@ -94,6 +94,10 @@ func systemEntry(s adapters.System) scenario.SystemEntry {
 		r, err := resolve(&s, settings, overrides)
 		return r.Settings, err
 	}
+	e.CheckUpgrade = func(y scenario.System, nodes int) error {
+		_, err := UpgradeOf(&s, y, nodes)
+		return err
+	}
 	e.Broker = s.IsBroker()
 	e.OnlyMessages = e.Broker && OnlyMessages(&s, s.Effective(nil))
 	e.Apart = func(settings map[string]string) error { return checkAgentsCanDrive(&s, settings) }

@@ -18,21 +18,26 @@ import (
 // resolve groups a scenario's args, env and config by process, and has the system's adapter interpret
 // them.
 func resolve(sys *adapters.System, settings map[string]string, given map[string]scenario.Override) (adapters.Resolved, error) {
-	byProcess := make(map[string]host.Override)
+	return sys.Resolve(settings, byProcess(sys, given))
+}
+
+// byProcess gives the args, env and config without a process name to the system's main process.
+func byProcess(sys *adapters.System, given map[string]scenario.Override) map[string]host.Override {
+	named := make(map[string]host.Override)
 	for name, o := range given {
 		if name == "" && sys.Processes() != nil {
 			name = sys.Processes()[0]
 		}
 		// A scenario gives each of args, env and config either per process or for the default process,
 		// never both, so this merge overwrites nothing.
-		all := byProcess[name]
+		all := named[name]
 		all.Args, all.Config = append(all.Args, o.Args...), cmp.Or(o.Config, all.Config)
 		if o.Env != nil {
 			all.Env = o.Env
 		}
-		byProcess[name] = all
+		named[name] = all
 	}
-	return sys.Resolve(settings, byProcess)
+	return named
 }
 
 // customize resolves the overrides and chooses the trial's secret. It adds the overrides to the
@@ -47,10 +52,16 @@ func (x *Spec) customize() (err error) {
 	if x.System.Definition != "" {
 		x.Settings["definition"] = digest(x.System.Definition)
 	}
-	for name, o := range x.System.Overrides {
+	x.recordOverrides("", x.System.Overrides)
+	return x.prepareUpgrade()
+}
+
+// recordOverrides adds args, env and config to the effective settings, under names with a prefix.
+func (x *Spec) recordOverrides(prefix string, overrides map[string]scenario.Override) {
+	for name, o := range overrides {
 		set := func(field, value string) {
 			if value != "" {
-				x.Settings[strings.TrimSuffix(field+"."+name, ".")] = value
+				x.Settings[strings.TrimSuffix(prefix+field+"."+name, ".")] = value
 			}
 		}
 		set("args", strings.Join(redact.Args(o.Args), " "))
@@ -59,7 +70,6 @@ func (x *Spec) customize() (err error) {
 			set("config", digest(o.Config))
 		}
 	}
-	return nil
 }
 
 // digest returns a short SHA-256 hash of a file's text, with its secrets redacted first.
@@ -97,10 +107,16 @@ func Notices(s *scenario.Scenario) []string {
 	return slices.Sorted(maps.Keys(notices))
 }
 
+// usualNodes stands in for the size of a cluster where the result does not depend on it.
+const usualNodes = 3
+
 // OptionNotices lists the options that nines removes from a system's args, env and config, and warns of
 // the processes from whose options it removes nothing.
 func OptionNotices(sys *adapters.System, y scenario.System) (notices []string) {
 	r, _ := resolve(sys, y.Settings, y.Overrides) // the scenario was already validated
+	if to, _ := UpgradeOf(sys, y, cmp.Or(sys.Nodes, usualNodes)); to != nil {
+		r = to.Custom // it includes the original's
+	}
 	if r.Ignored != nil {
 		notices = append(notices, fmt.Sprintf(
 			"note: %s: nines controls addresses, directories, credentials, logging and external scripts, so it ignores: %s",
@@ -135,6 +151,9 @@ func (x *Spec) nonDefault() (names []string) {
 		if x.System.Settings[name] != defaults[name] {
 			names = append(names, name)
 		}
+	}
+	if x.System.Upgrade != nil {
+		names = append(names, UpgradeTo)
 	}
 	var args, env, config bool
 	for _, o := range x.Custom.Overrides {

@@ -48,6 +48,8 @@ type Spec struct {
 	Workload *workloads.Workload
 	// Custom is the user's args, env and config, as resolved by the adapter.
 	Custom adapters.Resolved
+	// Upgrade is the release that upgrade-to describes, or nil.
+	Upgrade *adapters.Release
 	// Secret is the random value from which the credentials of servers on SSH hosts are derived. It is
 	// empty on other hosts.
 	Secret string

@@ -19,6 +19,7 @@ func Warnings(s *scenario.Scenario) []string {
 	var all warnings
 	all.unusedFields(s)
 	all.idleSystems(s)
+	all.idleUpgrades(s)
 	all.equalCells(s)
 	for _, c := range s.Cells() {
 		all.load(c.Scenario)

@@ -19,9 +19,9 @@ import (
 // self is the path of this binary, even if its file has been replaced.
 const self = "/proc/self/exe"
 
-// isPortable reports whether a binary can be copied to another machine because it links only to the C
+// IsPortable reports whether a binary can be copied to another machine because it links only to the C
 // library, as Go binaries do. Otherwise the other machine must have a binary of the same name.
-func isPortable(path string) bool {
+func IsPortable(path string) bool {
 	f, err := elf.Open(path)
 	if err != nil {
 		return false
@@ -70,7 +70,7 @@ func (s *Site) install(path string) error {
 			err = m.call("Own", name, &there)
 			return there, err
 		})
-	case !isPortable(path):
+	case !IsPortable(path):
 		return s.setBinaryPath(path, func(*machine) (string, error) { return filepath.Base(path), nil })
 	}
 	packed, err := gzipfile.Compress(path)

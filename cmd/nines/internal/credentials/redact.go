@@ -31,6 +31,11 @@ func HideInScenario(secrets *redact.Secrets, s *scenario.Scenario) (*scenario.Sc
 			for _, o := range system.Overrides {
 				secrets.Learn(o.Config)
 			}
+			if system.Upgrade != nil {
+				for _, o := range system.Upgrade.Overrides {
+					secrets.Learn(o.Config)
+				}
+			}
 		}
 	}
 	hidden, err := secrets.HideScenario(text)
@@ -60,9 +65,10 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 		facts.Notes[name] = secrets.Message(note)
 	}
 	for name, value := range facts.Settings {
-		if field, _, _ := strings.Cut(name, "."); field == "args" || field == "env" {
+		own := strings.TrimPrefix(name, assembly.UpgradeTo+".")
+		if field, _, _ := strings.Cut(own, "."); field == "args" || field == "env" {
 			facts.Settings[name] = secrets.Text(value)
-		} else if assignment := name + "="; redact.Text(assignment+"value") != assignment+"value" { // a secret among the settings of a system file
+		} else if assignment := own + "="; redact.Text(assignment+"value") != assignment+"value" { // a secret among the settings of a system file
 			facts.Settings[name] = strings.TrimPrefix(secrets.Args([]string{assignment + value})[0], assignment)
 		}
 	}

@@ -34,7 +34,7 @@ func effectsOf(p assembly.Trial) ([]string, error) {
 		effects, err = endpointEffects(x)
 	case host.Listed:
 		machines := p.Scenario.Hosts[:len(x.Nodes)]
-		effects, err = binaryEffects(p)
+		effects = binaryEffects(x)
 		effects = append(effects,
 			fmt.Sprintf("Connects over SSH to %s, and starts an agent and one node on each.", strings.Join(machines, ", ")),
 			"Copies the agent to a temporary directory there. Network faults change the routing of the servers' traffic. The agent undoes both.")
@@ -42,7 +42,7 @@ func effectsOf(p assembly.Trial) ([]string, error) {
 			effects = append(effects, "Runs the agent as root, with sudo.")
 		}
 	case host.Boxed:
-		effects, err = binaryEffects(p)
+		effects = binaryEffects(x)
 		effects = append(effects, fmt.Sprintf("Starts %s on this machine, in private network and process namespaces.", nodes))
 	default:
 		effects = []string{fmt.Sprintf("Runs %s inside the nines process, on a simulated network.", nodes)}
@@ -54,35 +54,44 @@ func effectsOf(p assembly.Trial) ([]string, error) {
 }
 
 // binaryEffects says which server binaries a trial uses, and which it would have to build first.
-func binaryEffects(p assembly.Trial) (effects []string, err error) {
-	sys, err := assembly.SystemOf(p.System)
-	if err != nil {
-		return nil, err
+func binaryEffects(x *assembly.Spec) []string {
+	original := binaryEffect(x.Trial, &x.Adapter, x.Settings)
+	if x.Upgrade == nil {
+		return []string{original}
 	}
-	set := sys.Effective(p.System.Settings)
+	onHosts, err := trialproc.CheckUpgrade(x.Trial, &x.Adapter, x.Upgrade)
+	effect := binaryEffect(x.Trial, &x.Adapter, x.Upgrade.Settings)
+	switch why, missing := strings.CutPrefix(effect, cannotRun); {
+	case missing:
+		effect = cannotRun + assembly.UpgradeTo + ": " + why
+	case err != nil:
+		effect = fmt.Sprintf("%s%s: %v.", cannotRun, assembly.UpgradeTo, err)
+	case onHosts != "":
+		effect = fmt.Sprintf("Upgrades to the %s that is installed on each machine.", onHosts)
+	case effect == original:
+		effect = "Upgrades to a new configuration of the same binary."
+	}
+	return []string{original, effect}
+}
+
+// binaryEffect says which binary the settings select.
+func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string) string {
 	if sys.FileText() != nil {
-		return []string{fileEffect(p, &sys, set)}, nil
+		return fileEffect(p, sys, set)
 	}
-	if trialproc.InstalledOnHosts(p, &sys, set) {
-		return []string{fmt.Sprintf("Uses the %s that is installed on each machine.", sys.Program.Name)}, nil
+	if trialproc.InstalledOnHosts(p, sys, set) {
+		return fmt.Sprintf("Uses the %s that is installed on each machine.", sys.Program.Name)
 	}
-	describe := func(binary, version string) string {
-		path, err := sys.Program.Find(binary, version)
-		switch {
-		case errors.Is(err, os.ErrNotExist) && binary == "":
-			return fmt.Sprintf("Downloads and builds %s %s into the user's cache directory.", sys.Name, cmp.Or(version, sys.Program.Usual))
-		case err != nil:
-			return fmt.Sprintf("%s%v.", cannotRun, err)
-		case p.Host().Listed:
-			return fmt.Sprintf("Copies %s to each machine.", path)
-		}
-		return fmt.Sprintf("Uses %s.", path)
+	path, err := sys.Program.Find(set["binary"], set["version"])
+	switch {
+	case errors.Is(err, os.ErrNotExist) && set["binary"] == "":
+		return fmt.Sprintf("Downloads and builds %s %s into the user's cache directory.", sys.Name, cmp.Or(set["version"], sys.Program.Usual))
+	case err != nil:
+		return fmt.Sprintf("%s%v.", cannotRun, err)
+	case p.Host().Listed:
+		return fmt.Sprintf("Copies %s to each machine.", path)
 	}
-	effects = []string{describe(set["binary"], set["version"])}
-	if to := set[trialproc.UpgradeTo]; to != "" {
-		effects = append(effects, describe("", to))
-	}
-	return effects, nil
+	return fmt.Sprintf("Uses %s.", path)
 }
 
 // fileEffect says what a trial of a system file runs.

@@ -22,7 +22,7 @@ import (
 
 // startInPods returns the function that starts the trial's server in pods, and has load agents run in
 // pods too.
-func startInPods(x *assembly.Spec, p *server.Program) (func(host.World) (bench.Cluster, error), error) {
+func startInPods(x *assembly.Spec) (func(host.World) (bench.Cluster, error), error) {
 	what, err := x.Pods()
 	if err != nil {
 		return nil, exit.BadInput(err)
@@ -45,7 +45,7 @@ func startInPods(x *assembly.Spec, p *server.Program) (func(host.World) (bench.C
 	}
 	x.Hire = func(ctx context.Context) (io.ReadWriteCloser, error) { return site.Hire(ctx, Executable(), "agent") }
 	if what.Privileged {
-		return startInstalled(x, p)
+		return startReleases(x)
 	}
 	return func(w host.World) (bench.Cluster, error) {
 		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Getenv: noCredentials, Dial: site.Dial})

@@ -56,38 +56,39 @@ func checkVersion(ctx context.Context, p *server.Program, path string) error {
 	return p.Check(version)
 }
 
-// UpgradeTo is the setting that names the version for a rolling upgrade.
-const UpgradeTo = "upgrade-to"
-
 // ensureBinary finds the server binaries of a trial, and builds them if necessary.
 func ensureBinary(ctx context.Context, p assembly.Trial, notify func(format string, args ...any)) error {
 	sys, err := assembly.SystemOf(p.System)
 	if err != nil {
 		return err
 	}
-	set := sys.Effective(p.System.Settings)
-	if sys.FileText() != nil {
-		if _, err := sys.FindCommands(set, p.Scenario.Nodes, p.Host().Listed); err != nil {
-			return exit.BadInput(fmt.Errorf("system %s: %w", p.Label, err))
-		}
-		return nil
+	if err := ensureRelease(ctx, p, &sys, sys.Effective(p.System.Settings), notify); err != nil {
+		return exit.BadInput(fmt.Errorf("system %s: %w", p.Label, err))
 	}
-	if InstalledOnHosts(p, &sys, set) {
-		return nil
+	to, err := assembly.UpgradeOf(&sys, p.System, assembly.NodesOf(p.Scenario, p.System))
+	if to != nil {
+		if err = ensureRelease(ctx, p, &sys, to.Settings, notify); err == nil {
+			_, err = CheckUpgrade(p, &sys, to)
+		}
+	}
+	if err != nil {
+		return exit.BadInput(fmt.Errorf("system %s: %s: %w", p.Label, assembly.UpgradeTo, err))
+	}
+	return nil
+}
+
+// ensureRelease finds the binaries that the settings select, and builds them if necessary.
+func ensureRelease(ctx context.Context, p assembly.Trial, sys *adapters.System, set map[string]string, notify func(format string, args ...any)) error {
+	if sys.FileText() != nil || InstalledOnHosts(p, sys, set) {
+		_, err := findBinary(p, sys, set)
+		return err
 	}
 	if sys.Lacks != nil {
 		if err := sys.Lacks(set); err != nil {
-			return exit.BadInput(fmt.Errorf("system %s: %w", p.Label, err))
+			return err
 		}
 	}
-	err = install(ctx, &sys, set["binary"], set["version"], notify)
-	if to := set[UpgradeTo]; to != "" && err == nil {
-		err = install(ctx, &sys, "", to, notify)
-	}
-	if err != nil {
-		return exit.BadInput(fmt.Errorf("system %s: %w", p.Label, err))
-	}
-	return nil
+	return install(ctx, sys, set["binary"], set["version"], notify)
 }
 
 // InstalledOnHosts reports whether the server is expected to be installed on the SSH hosts. That is so
