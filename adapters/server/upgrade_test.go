@@ -53,13 +53,6 @@ func (l *eventLog) awaitFile(t *testing.T, name, want string) {
 	})
 }
 
-func succeed(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // The first graceful stop upgrades a node. Only the files and the staying processes that differ are replaced.
 func TestUpgradeAndRollback(t *testing.T) {
 	t.Parallel()

@@ -60,7 +60,10 @@ func upgradeReader(y *System, e *SystemEntry) func(*decoder, string, *yaml.Node)
 					fields[i].codec = binaryPath(y.Upgrade, f.name)
 				}
 			}
-			d.fields(path, n, fields)
+			before := len(d.errs)
+			if d.fields(path, n, fields); len(d.errs) > before {
+				d.bad[path] = true // without an unknown field, it may seem to change nothing
+			}
 		default:
 			d.failf(path, "found a %s: want a release, the path of a binary, or a mapping such as {config: ./new.conf}", kindName(n))
 		}

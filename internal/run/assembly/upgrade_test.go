@@ -74,7 +74,7 @@ func TestUpgradeRefused(t *testing.T) {
 			t.Errorf("{%s} was accepted", system)
 			continue
 		}
-		g.Add(system, filepath.ToSlash(err.Error()))
+		g.Check(t, system, filepath.ToSlash(err.Error()))
 	}
 }
 
