@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 
@@ -52,13 +53,34 @@ func checkOnShard(f Fault, w clusterState) error {
 				w.shards[i].leader = g.nodes[leader%len(g.nodes)]
 			}
 		}
-		_, err := chooseFor(partsOf(f), w)
+		chosen, err := chooseFor(partsOf(f), w)
+		if err == nil {
+			err = checkTriggers(partsOf(f), chosen)
+		}
 		if err == nil {
 			return nil
 		}
 		first = cmp.Or(first, err)
 	}
 	return first
+}
+
+// checkTriggers returns an error if a trigger waits for the step of a node that its operation does not have.
+func checkTriggers(parts []*fault, chosen [][][]int) error {
+	for i, p := range parts {
+		if p.trigger != nil && p.trigger.skip >= len(chosen[i][0]) {
+			n := len(chosen[i][0])
+			return fmt.Errorf("%s is never reached, because the operation has %s: want a position of at most %d", p.trigger, humanize.Count(n, "node"), n)
+		}
+	}
+	return nil
+}
+
+// IsMaintenance reports whether a fault, or one that it is composed of, is planned maintenance with recorded steps. It
+// is an implementation detail of nines.
+func IsMaintenance(f Fault) (is bool) {
+	walk(f, func(p *fault) { is = is || p.kind.options != nil && p.isMaintenance() })
+	return is
 }
 
 // Suffers reports whether a cluster supports a composed fault, given a function that decides this for

@@ -86,8 +86,12 @@ func (p *parser) trigger(f *fault) error {
 	if t.fault, err = p.together(); err != nil {
 		return err
 	}
+	at := p.tok.pos
 	if t.lasts, err = p.lasts(k); err != nil {
 		return err
+	}
+	if part, least := tooShort(t.fault, t.lasts); part != nil && t.lasts > 0 {
+		return p.fail(at, "for %v: %s may make its first change only after %v: want more than that", t.lasts, part, least)
 	}
 	f.trigger = t
 	return p.expect(")", k)

@@ -107,6 +107,12 @@ func tooShort(f Fault, within time.Duration) (part Fault, least time.Duration) {
 			if p.kind.minDuration != nil && within <= p.kind.minDuration(p.amount) {
 				return f, p.kind.minDuration(p.amount)
 			}
+			if p.trigger == nil || p.trigger.lasts > 0 { // the parser has checked a trigger's own duration
+				continue
+			}
+			if part, least := tooShort(p.trigger.fault, within); part != nil {
+				return part, least
+			}
 		}
 	}
 	return nil, 0

@@ -236,13 +236,17 @@ func TestTimetablesAreSeeded(t *testing.T) {
 func TestTooShort(t *testing.T) {
 	messages := golden.Open(t)
 	for text, field := range map[string]string{
-		"constrained(follower, 1s)":         "for",
-		"kill(n1) + flaky(all, 1s ± 500ms)": "for",
-		"at(elected, swizzle(all, 2s))":     "for",
-		"reset(all, 999ms)":                 "",
-		"reset(all)":                        "",
+		"constrained(follower, 1s)":                                   "for",
+		"kill(n1) + flaky(all, 1s ± 500ms)":                           "for",
+		"at(elected, swizzle(all, 2s))":                               "for",
+		"reset(all, 999ms)":                                           "",
+		"restart(rolling) + at(ready, swizzle(all, 2s))":              "for",
+		"restart(rolling) + at(ready, swizzle(all, 100ms) for 900ms)": "",
+		"reset(all)": "",
 	} {
 		problems := Step{At: s, For: s, Fault: must(t, text)}.Problems(60 * s)
 		checkProblems(t, messages, text, problems, field)
 	}
+	_, err := Parse("restart(rolling) + at(ready, swizzle(all, 500ms) for 400ms)")
+	messages.Error(t, "a trigger's own duration", err)
 }

@@ -32,7 +32,7 @@ type exploreCmd struct {
 	First     bool        `group:"Search:" help:"Stop after the first finding of each system."`
 	Seed      *string     `placeholder:"N" group:"Search:" help:"Random seed. Searches with different seeds run different trials. Default: 1."`
 	Faults    []string    `placeholder:"KIND" group:"Search:" help:"Inject only these kinds of fault, such as kill,isolate. Default: all that the system must tolerate."`
-	Include   []string    `placeholder:"KIND" group:"Search:" help:"Also inject these kinds, such as corrupt."`
+	Include   []string    `placeholder:"KIND" group:"Search:" help:"Also inject these kinds, such as corrupt. Planned maintenance has the kinds rolling-restart, upgrade, rollback and replace."`
 	Exclude   []string    `placeholder:"KIND" group:"Search:" help:"Do not inject these kinds."`
 	Threshold []string    `sep:"none" placeholder:"CONDITION" group:"Search:" help:"Also count a trial that breaches this threshold as a finding, such as 'lost_writes == 0'. May be repeated."`
 	Jobs      runner.Jobs `placeholder:"N|auto" group:"Search:" help:"Run up to N trials at once. Default: auto, as many as the machine has capacity for."`

@@ -19,7 +19,7 @@ func edited(p Plan, change func(*Plan)) Plan {
 }
 
 // fewerFaults removes all faults, then each half, each quarter and so on (delta debugging). It then removes
-// repetitions, and one of two simultaneous faults.
+// repetitions, one of two simultaneous faults, and the fault that an operation triggers.
 func fewerFaults(p Plan) (all []Plan) {
 	n := len(p.Faults)
 	for size := n; size > 0; size /= 2 {
@@ -35,6 +35,34 @@ func fewerFaults(p Plan) (all []Plan) {
 		}
 		for part := 0; part < len(f.Parts) && len(f.Parts) > 1; part++ {
 			all = append(all, edited(p, func(p *Plan) { p.Faults[i].Parts = slices.Delete(slices.Clone(f.Parts), part, part+1) }))
+		}
+	}
+	return all
+}
+
+// fewerOptions removes one option of an operation, or the position from its trigger. It keeps graceful, without
+// which the nodes would lose power, and upgrade and rollback, because any graceful stop upgrades a node otherwise.
+func fewerOptions(p Plan) (all []Plan) {
+	for i, f := range p.Faults {
+		if !f.isOperation() {
+			continue
+		}
+		with := func(part int, text string) Plan {
+			return edited(p, func(p *Plan) { p.Faults[i].Parts = slices.Replace(slices.Clone(f.Parts), part, part+1, text) })
+		}
+		name, args := argumentsOf(f.Parts[0])
+		for j, arg := range args {
+			if strings.Contains(arg, "=") || arg == "switchover" {
+				rest := slices.Delete(slices.Clone(args), j, j+1)
+				all = append(all, with(0, name+"("+strings.Join(rest, ", ")+")"))
+			}
+		}
+		if len(f.Parts) == 1 {
+			continue
+		}
+		step, fault, _ := strings.Cut(f.Parts[1], ",")
+		if first, _, later := strings.Cut(step, " "); later {
+			all = append(all, with(1, first+","+fault))
 		}
 	}
 	return all
@@ -83,11 +111,11 @@ func shorterTrial(p Plan) (all []Plan) {
 	return all
 }
 
-// shorterFaults halves the length of each fault.
+// shorterFaults halves the length of each fault, except for operations, which need their time.
 func shorterFaults(p Plan) (all []Plan) {
 	const least = 100 * time.Millisecond
 	for i, f := range p.Faults {
-		if f.For >= 2*least {
+		if f.For >= 2*least && !f.isOperation() {
 			all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = faultkind.Round(f.For / 2) }))
 		}
 	}

@@ -29,8 +29,11 @@ func coverageOf(in *analysis.Input) Coverage {
 		Nodes: map[string]int{strconv.Itoa(len(in.Facts.Nodes)): 1}, Workloads: map[string]int{in.Facts.Workload: 1},
 	}
 	for i := range in.Faults {
-		if f := &in.Faults[i]; f.Evidence != "" {
-			for _, kind := range kindsOf(f) {
+		if f := in.Faults[i]; f.Evidence != "" {
+			if len(f.Operations) > 0 && f.Operations[0].Triggered == nil {
+				f.Fault = withoutTrigger(f.Fault)
+			}
+			for _, kind := range kindsOf(&f) {
 				c.Faults[kind]++
 			}
 		}

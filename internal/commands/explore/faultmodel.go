@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/chaos"
 	"nines/internal/base/faultkind"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -22,33 +21,40 @@ type omission struct {
 func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
 	o, g := &s.options, x.Facts().Guarantees
 	var known, supported []string
-	for _, k := range chaos.Kinds() {
-		if t := templateOf(k.Name); t != nil {
-			known = append(known, k.Name)
-			if x.Adapter.Caps.Lacks(k.Needs) == 0 && host.Supports(&k) && s.applies(t) {
-				supported = append(supported, k.Name)
-			}
+	for _, t := range templates() {
+		known = append(known, t.name)
+		if t.name == failpoint || x.Adapter.Caps.Lacks(t.kind.Needs) == 0 && host.Supports(&t.kind) && s.applies(t) {
+			supported = append(supported, t.name)
 		}
 	}
 	for _, name := range slices.Concat(o.Only, o.Include, o.Exclude) {
 		switch {
 		case !slices.Contains(known, name):
 			return bench.UnknownName("kind of fault for a search", name, known)
-		case !slices.Contains(supported, name) && !slices.Contains(o.Exclude, name):
-			return fmt.Errorf("%s does not support the fault %s here; see: nines list faults %s", s.Label, name, name)
+		case slices.Contains(supported, name) || slices.Contains(o.Exclude, name):
+		case templateOf(name).formOf != "" && !s.applies(templateOf(name)):
+			return fmt.Errorf("%s has no second release for the kind %s: give it one, as in --set 'systems[0].upgrade-to=./new-binary'", s.Label, name)
+		default:
+			return fmt.Errorf("%s does not support the fault %s here; see: nines list faults %s", s.Label, name, templateOf(name).kind.Name)
 		}
 	}
 	for _, name := range supported {
 		why := outsideModel(templateOf(name), g, x.Ready.Synchronous, o.Volatile)
 		switch {
 		case slices.Contains(o.Exclude, name):
-		case slices.Contains(o.Only, name), slices.Contains(o.Include, name), o.Only == nil && why == "":
+		case slices.Contains(o.Only, name), slices.Contains(o.Include, name):
 			s.Kinds = append(s.Kinds, name)
-		case o.Only == nil:
+		case o.Only != nil, o.excludes(name):
+		case why == "":
+			s.Kinds = append(s.Kinds, name)
+		default:
 			s.omit(name, why)
 		}
 	}
-	if !slices.ContainsFunc(s.Kinds, func(name string) bool { return templateOf(name).Role&faultkind.Modifier == 0 }) {
+	if len(s.points) == 0 && len(s.operations()) == 0 { // nothing can time a fault
+		s.Kinds = slices.DeleteFunc(s.Kinds, func(name string) bool { return name == failpoint })
+	}
+	if len(s.injectable())+len(s.operations()) == 0 {
 		return errors.New("no kind of fault is left to inject: include one, or exclude fewer")
 	}
 	return nil
@@ -57,12 +63,34 @@ func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
 // applies reports whether the system's clusters have what a kind of fault acts on.
 func (s *Space) applies(t *template) bool {
 	switch {
-	case t.name == failpoint && len(s.points) == 0:
-		return false
+	case t.name == upgrade || t.name == rollback:
+		return s.options.System.Settings["upgrade-to"] != ""
 	case t.name == readsOnly && s.shards != nil: // the key decides which node gets a write
 		return false
 	}
 	return slices.Max(s.sizes) >= t.MinNodes
+}
+
+// excludes reports whether the user has excluded a kind, or one of which it is a form.
+func (o *Options) excludes(name string) bool {
+	return name != "" && (slices.Contains(o.Exclude, name) || o.excludes(templateOf(name).formOf))
+}
+
+// operations returns the kinds around which a trial of planned maintenance can be built.
+func (s *Space) operations() []string {
+	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool { return name != replace && templateOf(name).formOf == "" })
+}
+
+// ordinary returns the kinds that the other trials use. An operation on a real server would not finish in them.
+func (s *Space) ordinary() []string {
+	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool {
+		return templateOf(name).formOf != "" || name == replace && s.server || name == failpoint && len(s.points) == 0
+	})
+}
+
+// injectable returns the ordinary kinds that are injected by themselves.
+func (s *Space) injectable() []string {
+	return slices.DeleteFunc(s.ordinary(), func(name string) bool { return templateOf(name).Role&faultkind.Modifier != 0 })
 }
 
 func (s *Space) omit(kind, why string) {

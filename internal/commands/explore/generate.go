@@ -36,16 +36,16 @@ func (s *Space) Plan(seed, n uint64) Plan {
 		g.window = min(12*s.unit, 2*s.unit+10*time.Second)
 	}
 	p := Plan{Seed: 1 + g.Uint64N(1e6), Nodes: g.Nodes, Required: s.constants()}
-	if s.options.Plain {
+	switch own := rand.New(rand.NewPCG(^seed, n)); { // the other trials are the same whether or not operations are included
+	case own.Float64() < s.operationChance():
+		g.maintain(&p)
+		g.vary(&p)
+	case s.options.Plain:
 		g.plain(&p)
-	} else {
+	default:
 		g.enableKinds()
 		g.schedule(&p)
-		g.load(&p)
-		g.settings(&p)
-		if g.Chance(0.25) {
-			g.addLivenessPhase(&p)
-		}
+		g.vary(&p)
 	}
 	if p.Rate = s.rate(p.Rate); p.Rate == 0 || s.isGiven("load.ramp", "load.burst", "load.diurnal") {
 		p.Quiet = 0
@@ -54,12 +54,30 @@ func (s *Space) Plan(seed, n uint64) Plan {
 	return p
 }
 
+// vary draws what surrounds the faults of a plan.
+func (g *generator) vary(p *Plan) {
+	g.load(p)
+	g.settings(p)
+	if g.Chance(0.25) {
+		g.addLivenessPhase(p)
+	}
+}
+
+// tail returns the time from the end of the last fault to the end of the trial.
+func (g *generator) tail() time.Duration {
+	if g.Virtual {
+		return g.Unit
+	}
+	return 2 * time.Second
+}
+
 // plain draws faults of any kind at uniformly random times, under a constant load.
 func (g *generator) plain(p *Plan) {
 	p.Duration, p.Rate, p.Probes = g.window+g.Unit, g.maxRate()/4, 2
 	p.Required = append(p.Required, g.workloads[0]...)
+	kinds := g.ordinary()
 	for range g.window / g.Unit / 2 {
-		if t := templateOf(g.Kinds[g.IntN(len(g.Kinds))]); t.Role&faultkind.Modifier == 0 {
+		if t := templateOf(g.Pick(kinds...)); t.Role&faultkind.Modifier == 0 {
 			g.Length = faultkind.Round(g.Unit/10 + time.Duration(g.Int64N(int64(3*g.Unit))))
 			g.add(p, Fault{At: g.within(g.window - g.Length), For: g.Length, Parts: []string{g.fault(t)}})
 		}
@@ -80,7 +98,7 @@ func (g *generator) enableKinds() {
 // weighted picks a kind of the space that meets a condition, or returns nil.
 func (g *generator) weighted(fits func(*template) bool) (picked *template) {
 	total := 0
-	for _, name := range g.Kinds {
+	for _, name := range g.ordinary() {
 		if t := templateOf(name); t.Weight > 0 && t.MinNodes <= g.Nodes && fits(t) {
 			if total += t.Weight; g.IntN(total) < t.Weight {
 				picked = t
@@ -92,10 +110,7 @@ func (g *generator) weighted(fits func(*template) bool) (picked *template) {
 
 // schedule draws the faults.
 func (g *generator) schedule(p *Plan) {
-	p.Duration = g.window + g.Unit
-	if !g.Virtual {
-		p.Duration = g.window + 2*time.Second
-	}
+	p.Duration = g.window + g.tail()
 	for len(p.Faults) < 3 && g.Chance(0.5) { // slow links and disks widen the windows in which other faults matter
 		if t := g.weighted(func(t *template) bool { return t.Role&faultkind.Sustained != 0 }); t != nil {
 			g.Length = g.window

@@ -69,30 +69,51 @@ func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcom
 		if s, ok := symptomOf(&c); ok {
 			o.Symptoms = append(o.Symptoms, s)
 		} else if c.Verdict == analysis.VerdictUnknown {
-			o.Coverage.Inconclusive, o.Inconclusive = 1, c.Name+": "+c.Why
+			o.inconclusive(c.Name + ": " + c.Why)
 		}
 	}
+	steps := byStep(in)
 	if f.Failure != "" {
 		o.Symptoms = append(o.Symptoms, failure(f.Failure))
-	} else if s, tested := stall(&in, timeout); tested {
+	} else if s, tested := stall(steps, timeout); tested {
 		if o.Coverage.Liveness = 1; s != nil {
 			o.Symptoms = append(o.Symptoms, *s)
 		}
 	}
+	o.judgeOperations(&in, steps, timeout)
 	if i := slices.IndexFunc(o.Symptoms, mayBeSlowness); i >= 0 && f.SaturatedCPUs() {
-		o.Coverage.Inconclusive, o.Inconclusive = 1, "the CPUs were saturated, which may be why "+o.Symptoms[i].Why
-		o.Symptoms = slices.DeleteFunc(o.Symptoms, mayBeSlowness)
+		o.inconclusive("the CPUs were saturated, which may be why " + o.Symptoms[i].Why)
+		o.drop(mayBeSlowness)
 	}
-	if i := slices.IndexFunc(in.Faults, func(f bench.Interval) bool { return rolesOf(&f)&faultkind.Membership != 0 && f.Error != "" }); i >= 0 {
-		o.Symptoms = slices.DeleteFunc(o.Symptoms, func(s Symptom) bool { return s.Class == Liveness && s.Kind != crashKind })
-		o.Coverage.Inconclusive, o.Inconclusive = 1, "a change of membership failed, which may have left a node outside the cluster: "+in.Faults[i].Error
+	if i := slices.IndexFunc(in.Faults, failedToReconfigure); i >= 0 {
+		o.drop(isLackOfProgress)
+		o.inconclusive("a change of membership failed, which may have left a node outside the cluster: " + in.Faults[i].Error)
 	}
-	if s, ok := exit(&in); ok {
+	if s, ok := exit(steps); ok {
 		o.Symptoms = slices.Insert(o.Symptoms, 0, s) // it is the cause of other liveness symptoms
 	}
+	o.excuseLostMajority(&in, steps)
 	order := []Class{Safety, Liveness, Threshold, Allowed}
 	slices.SortStableFunc(o.Symptoms, func(a, b Symptom) int { return slices.Index(order, a.Class) - slices.Index(order, b.Class) })
 	return o
+}
+
+// drop removes symptoms, and reports whether there were any.
+func (o *Outcome) drop(which func(Symptom) bool) bool {
+	before := len(o.Symptoms)
+	o.Symptoms = slices.DeleteFunc(o.Symptoms, which)
+	return len(o.Symptoms) < before
+}
+
+func (o *Outcome) inconclusive(why string) { o.Coverage.Inconclusive, o.Inconclusive = 1, why }
+
+func isLackOfProgress(s Symptom) bool { return s.Class == Liveness && s.Kind != crashKind }
+
+// failedToReconfigure reports whether a change of membership had an error. That of a finished replacement is about
+// the fault that it triggered.
+func failedToReconfigure(f bench.Interval) bool {
+	finished := len(f.Operations) == 1 && f.Operations[0].Unfinished == ""
+	return rolesOf(&f)&faultkind.Membership != 0 && f.Error != "" && !finished
 }
 
 func symptomOf(c *analysis.Check) (Symptom, bool) {
@@ -121,6 +142,7 @@ const (
 	crashKind     = "crash"
 	noConvergence = "no-convergence"
 	noHealing     = "no-healing"
+	protocolKind  = "protocol"
 )
 
 // mayBeSlowness reports whether a correct system can show the symptom if it only runs too slowly.
@@ -132,13 +154,17 @@ func crashed(cause string) Symptom {
 	return Symptom{Class: Liveness, Kind: crashKind, Title: "the trial crashed or hung", Why: cause}
 }
 
+func notHealed(why string) Symptom {
+	return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: why}
+}
+
 func failure(text string) Symptom {
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
 	switch {
 	case strings.Contains(text, failuretext.NotHealed):
-		return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: text}
+		return notHealed(text)
 	case strings.HasPrefix(text, "load: ") || strings.HasPrefix(text, "read back: ") || strings.HasPrefix(text, "stop the cluster: "):
-		return Symptom{Class: Liveness, Kind: "protocol", Title: "a node or its client broke the protocol", Why: text}
+		return Symptom{Class: Liveness, Kind: protocolKind, Title: "a node or its client broke the protocol", Why: text}
 	}
 	return crashed(text)
 }
@@ -188,7 +214,10 @@ func kindsOf(f *bench.Interval) []string {
 		return nil
 	}
 	kinds := chaos.KindsOf(parsed)
-	if chaos.PointOf(parsed) != "" {
+	if form := formOfRestart(f.Fault); form != "" {
+		kinds[0] = form
+	}
+	if chaos.PointOf(parsed) != "" || withoutTrigger(f.Fault) != f.Fault {
 		kinds = append(kinds, failpoint)
 	}
 	return kinds

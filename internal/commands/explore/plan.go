@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
+	"nines/chaos"
 )
 
 // A Plan is the part of a trial's scenario that the search chooses. The fields that the user has set
@@ -34,7 +35,7 @@ type Fault struct {
 	At    time.Duration `json:"at_ns"`
 	For   time.Duration `json:"for_ns"`
 	Every time.Duration `json:"every_ns,omitempty"`
-	Parts []string      `json:"parts"` // faults that are injected together
+	Parts []string      `json:"parts"` // faults that are injected together, or an operation and its trigger
 }
 
 // Text returns the fault in the fault language.
@@ -59,6 +60,12 @@ func (f Fault) end() time.Duration {
 		return f.At + 2*f.For
 	}
 	return f.At + f.For
+}
+
+// isOperation reports whether the step is planned maintenance.
+func (f Fault) isOperation() bool {
+	parsed, err := chaos.Parse(f.Text())
+	return err == nil && chaos.IsMaintenance(parsed)
 }
 
 func (p Plan) clone() Plan {

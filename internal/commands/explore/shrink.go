@@ -58,7 +58,7 @@ func (k *shrinker) reduce(ctx context.Context) error {
 	for round := 0; ; round++ {
 		before := k.Space.Scenario(k.finding.Plan)
 		err := k.apply(ctx, attempts, fewerFaults)
-		for _, pass := range []func(Plan) []Plan{k.Space.simplerSetup, shorterTrial, shorterFaults, lessLoad} {
+		for _, pass := range []func(Plan) []Plan{fewerOptions, k.Space.simplerSetup, shorterTrial, shorterFaults, lessLoad} {
 			if err == nil {
 				err = k.apply(ctx, few, pass)
 			}

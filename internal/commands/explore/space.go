@@ -12,6 +12,7 @@ import (
 	"nines/adapters"
 	"nines/bench"
 	"nines/bench/scenario"
+	"nines/chaos"
 	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -36,6 +37,8 @@ type Space struct {
 	shards    func(nodes []string) []results.Shard // nil unless the shards are groups of nodes
 	workloads [][]scenario.Set
 	points    []string
+	server    bool // the nodes are real processes
+	transfers bool // the system has a switchover
 	slow      bool // the system takes only a light load
 	driven    bool // the client is a driver
 	scripted  bool // the nodes are Maelstrom nodes
@@ -60,6 +63,8 @@ func NewSpace(o Options) (*Space, error) {
 	}
 	s := &Space{Label: o.System.Label, options: o, points: x.Adapter.Points, shards: x.Ready.Shards}
 	s.Virtual = host.Virtual && (!s.isGiven("time") || trial.Virtual())
+	s.server = host.Boxed
+	s.transfers = x.Adapter.Caps&host.Caps&chaos.CanTransfer != 0
 	s.scripted = x.Adapter.FileText() != nil && !x.Adapter.RunsOverSSH()
 	s.driven = x.Adapter.HasDriver()
 	s.slow = s.scripted || x.Adapter.ProbeRate() > 0

@@ -10,6 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/commands/preflight"
@@ -48,9 +49,11 @@ func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {
 	return parsed
 }
 
+const upgradable = "{system: etcd, version: v3.5.5, upgrade-to: v3.6.7}"
+
 func TestPlansAreOrdinaryScenarios(t *testing.T) {
 	t.Parallel()
-	for _, system := range []string{"etcdraft", "paxos", "2pc", "single", "etcd", "patroni"} {
+	for _, system := range []string{"etcdraft", "paxos", "2pc", "single", "etcd", "patroni", upgradable} {
 		s, used := spaceOf(t, system), make(map[string]bool)
 		for n := range uint64(600) {
 			p := s.Plan(1, n)
@@ -58,11 +61,9 @@ func TestPlansAreOrdinaryScenarios(t *testing.T) {
 				parsePlan(t, s, p)
 			}
 			for _, f := range p.Faults {
-				parsed, _ := chaos.Parse(f.Text())
-				for _, kind := range chaos.KindsOf(parsed) {
+				for _, kind := range kindsOf(&bench.Interval{Fault: f.Text()}) {
 					used[kind] = true
 				}
-				used[failpoint] = used[failpoint] || chaos.PointOf(parsed) != ""
 			}
 		}
 		for _, k := range templates() {
@@ -142,7 +143,13 @@ func TestFaultModel(t *testing.T) {
 		{"etcd", func(o *Options) { o.Include, o.Exclude = []string{"corrupt"}, []string{"pause"} }, "crash corrupt", "pause"},
 		{"etcd", func(o *Options) { o.Volatile = true }, "isolate pause", "crash kill stop host-down restart io-error"},
 		{"etcd", func(o *Options) { o.Only = []string{"crash"} }, "crash", "isolate"},
-		{"nats", func(*Options) {}, "crash", "kill torn-write"},
+		{"etcd", func(*Options) {}, "rolling-restart at", "upgrade rollback add remove"},
+		{"etcd", func(o *Options) { o.Only = []string{"restart"} }, "restart", "rolling-restart at"},
+		{"etcd", func(o *Options) { o.Volatile = true }, "isolate", "rolling-restart"},
+		{upgradable, func(*Options) {}, "upgrade rollback", ""},
+		{upgradable, func(o *Options) { o.Exclude = []string{"upgrade"} }, "rolling-restart", "upgrade rollback"},
+		{upgradable, func(o *Options) { o.Exclude = []string{"restart", "replace"} }, "crash", "rolling-restart upgrade rollback at"},
+		{"nats", func(*Options) {}, "crash rolling-restart", "kill restart torn-write"},
 		{"3pc", func(*Options) {}, "kill at", "isolate delay slow-sync skew"},
 		{"{system: paxos, reads: lease}", func(*Options) {}, "kill", "drift skew"},
 	} {
@@ -164,11 +171,12 @@ func TestBadOptions(t *testing.T) {
 		text   string
 		change func(*Options)
 	}{
-		"misspelled kind":  {"systems: [raft]", func(o *Options) { o.Exclude = []string{"kil"} }},
-		"unsupported kind": {"systems: [raft]", func(o *Options) { o.Include = []string{"pause"} }},
-		"nothing left":     {"systems: [raft]", func(o *Options) { o.Only = []string{readsOnly} }},
-		"duration":         {"systems: [raft]\nduration: 5s", nil},
-		"endpoints":        {"systems: [{system: etcd, endpoints: 'http://127.0.0.1:1'}]\nhost: endpoints\nnodes: 1", func(*Options) {}},
+		"misspelled kind":   {"systems: [raft]", func(o *Options) { o.Exclude = []string{"kil"} }},
+		"unsupported kind":  {"systems: [raft]", func(o *Options) { o.Include = []string{"pause"} }},
+		"no second release": {"systems: [etcd]", func(o *Options) { o.Include = []string{"upgrade"} }},
+		"nothing left":      {"systems: [raft]", func(o *Options) { o.Only = []string{readsOnly} }},
+		"duration":          {"systems: [raft]\nduration: 5s", nil},
+		"endpoints":         {"systems: [{system: etcd, endpoints: 'http://127.0.0.1:1'}]\nhost: endpoints\nnodes: 1", func(*Options) {}},
 	} {
 		_, err := newSpace(c.text, c.change)
 		messages.Error(t, name, err)

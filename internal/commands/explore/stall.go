@@ -90,7 +90,7 @@ func (c *stablePeriod) stalled(what, quorum string) *Symptom {
 }
 
 // stablePeriods returns the periods without a change that last at least as long as the timeout. It omits those in which
-// the membership is not the initial one.
+// the membership is not known.
 func stablePeriods(in *analysis.Input, timeout time.Duration) (all []stablePeriod) {
 	changes := []time.Duration{0, in.Facts.Duration}
 	for _, f := range in.Faults {
@@ -124,7 +124,7 @@ func (c *stablePeriod) describe(in *analysis.Input) bool {
 		c.faults = append(c.faults, f.Fault+faultnodes.On(f))
 		for _, name := range kindsOf(f) {
 			switch t := templateOf(name); {
-			case t == nil || t.Role&faultkind.Membership != 0 || f.Error != "":
+			case t == nil || t.Role&faultkind.Membership != 0 && !isAbsence(f) || f.Error != "":
 				return false
 			case t.Role&(faultkind.Cut|faultkind.Resharding) == 0:
 				c.healthy &^= setOf(nodes, f.Nodes...)
@@ -152,7 +152,7 @@ func downIn(in *analysis.Input, from, to time.Duration) (down nodeSet) {
 		switch node := setOf(in.Facts.Nodes, e.Node); {
 		case e.At < to && (e.Kind == bench.EventKilled || e.Kind == bench.EventFailed):
 			down |= node
-		case e.At <= from && e.Kind == bench.EventRestarted:
+		case e.At <= from && (e.Kind == bench.EventRestarted || e.Kind == bench.EventJoined):
 			down &^= node
 		}
 	}

@@ -1,6 +1,8 @@
 package explore
 
 import (
+	"slices"
+	"strings"
 	"sync"
 
 	"nines/chaos"
@@ -13,22 +15,78 @@ type template struct {
 	faultkind.Search
 	name  string
 	needs results.DurabilityLevel // what it takes to survive it; empty if no process restarts
+	kind  chaos.Kind              // with the capabilities that it needs
+	// formOf is set for a form of restart that a search treats as a kind of its own. Excluding the kind that it names
+	// excludes it too.
+	formOf string
 }
 
 const (
 	readsOnly = "reads-only"
-	failpoint = "at"
+	failpoint = "at" // it also times a fault by a step of an operation
+	restart   = "restart"
+	replace   = "replace"
+
+	rollingRestart = "rolling-restart"
+	upgrade        = "upgrade"
+	rollback       = "rollback"
+
+	graceful = "graceful"
 )
 
 // templateOf returns nil for a kind that a search cannot inject.
-func templateOf(name string) *template { return templates()[name] }
+func templateOf(name string) *template { return templatesByName()[name] }
 
-var templates = sync.OnceValue(func() map[string]*template {
-	all := make(map[string]*template)
+var templatesByName = sync.OnceValue(func() map[string]*template {
+	byName := make(map[string]*template)
+	for _, t := range templates() {
+		byName[t.name] = t
+	}
+	return byName
+})
+
+// templates returns all templates, in the order of the documentation.
+var templates = sync.OnceValue(func() (all []*template) {
 	for _, k := range chaos.Kinds() {
 		if t := k.Traits(); t.Search.Included() {
-			all[k.Name] = &template{Search: t.Search, name: k.Name, needs: results.DurabilityLevel(t.Class.Restart)}
+			all = append(all, &template{Search: t.Search, name: k.Name, needs: results.DurabilityLevel(t.Class.Restart), kind: k})
+		}
+		if k.Name != restart {
+			continue
+		}
+		k.Needs = chaos.CanStop // these forms are graceful
+		for _, form := range [][2]string{{rollingRestart, restart}, {upgrade, restart}, {rollback, upgrade}} {
+			search := faultkind.Search{Role: faultkind.Process}
+			all = append(all, &template{Search: search, name: form[0], needs: results.DurableOnCrash, kind: k, formOf: form[1]})
 		}
 	}
 	return all
 })
+
+// formOfRestart returns the kind of a search that a restart with options belongs to, or "".
+func formOfRestart(fault string) string {
+	name, args := argumentsOf(withoutTrigger(fault))
+	switch {
+	case name != restart:
+		return ""
+	case slices.Contains(args, upgrade):
+		return upgrade
+	case slices.Contains(args, rollback):
+		return rollback
+	case args[0] == "rolling":
+		return rollingRestart
+	}
+	return ""
+}
+
+// withoutTrigger returns an operation without the fault that one of its steps triggers.
+func withoutTrigger(fault string) string {
+	operation, _, _ := strings.Cut(fault, " + "+failpoint+"(")
+	return operation
+}
+
+// argumentsOf splits a single fault at its commas.
+func argumentsOf(fault string) (name string, args []string) {
+	name, rest, _ := strings.Cut(strings.TrimSuffix(fault, ")"), "(")
+	return name, strings.Split(rest, ", ")
+}

@@ -117,7 +117,7 @@ func (p Trial) loadTime(episodes int) time.Duration {
 }
 
 // faultDuration estimates the duration of one fault. A fault that is healed after failover lasts for the
-// system's detection time, its reaction time and the hold time.
+// system's detection time, its reaction time and the hold time. In planned maintenance, it may react for each node.
 func (p Trial) faultDuration(e *chaos.Step) time.Duration {
 	if e.Hold == 0 {
 		return e.For
@@ -128,6 +128,9 @@ func (p Trial) faultDuration(e *chaos.Step) time.Duration {
 			notices = r.Notices
 		}
 	}
-	const acts = 2 * time.Second
+	acts := 2 * time.Second
+	if chaos.IsMaintenance(e.Fault) {
+		acts *= time.Duration(p.Scenario.Nodes)
+	}
 	return min(e.For, notices+acts+e.Hold)
 }

@@ -193,6 +193,9 @@ func describeStep(f chaos.Step) string {
 	if f.Hold > 0 && f.Fault.Needs() == chaos.CanReplace && !slices.Contains(chaos.ReplacementsOf(f.Fault), chaos.Drained) {
 		return fmt.Sprintf("%s %s until the pods are replaced and requests succeed again", f.Fault, when)
 	}
+	if f.Hold > 0 && chaos.IsMaintenance(f.Fault) {
+		return fmt.Sprintf("%s %s until %s after it has finished, for %s at most", f.Fault, when, humanize.Span(f.Hold), humanize.Span(f.For))
+	}
 	if f.Hold > 0 {
 		return fmt.Sprintf("%s %s until %s after the other nodes serve again, for %s at most", f.Fault, when, humanize.Span(f.Hold), humanize.Span(f.For))
 	}
