@@ -40,6 +40,7 @@ func (s *Space) Plan(seed, n uint64) Plan {
 	case own.Float64() < s.operationChance():
 		g.maintain(&p)
 		g.vary(&p)
+		p.Probes = max(p.Probes, 1) // for the threshold in the scenario of a finding
 	case s.options.Plain:
 		g.plain(&p)
 	default:

@@ -81,6 +81,10 @@ func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcom
 		}
 	}
 	o.judgeOperations(&in, steps, timeout)
+	if len(thresholds) > 0 && slices.ContainsFunc(in.Faults, isUnfinished) { // it passes no threshold, which proves nothing
+		o.drop(func(s Symptom) bool { return s.Class == Threshold })
+		o.inconclusive("an operation did not finish, so the thresholds were not applied")
+	}
 	if i := slices.IndexFunc(o.Symptoms, mayBeSlowness); i >= 0 && f.SaturatedCPUs() {
 		o.inconclusive("the CPUs were saturated, which may be why " + o.Symptoms[i].Why)
 		o.drop(mayBeSlowness)
@@ -98,12 +102,7 @@ func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcom
 	return o
 }
 
-// drop removes symptoms, and reports whether there were any.
-func (o *Outcome) drop(which func(Symptom) bool) bool {
-	before := len(o.Symptoms)
-	o.Symptoms = slices.DeleteFunc(o.Symptoms, which)
-	return len(o.Symptoms) < before
-}
+func (o *Outcome) drop(which func(Symptom) bool) { o.Symptoms = slices.DeleteFunc(o.Symptoms, which) }
 
 func (o *Outcome) inconclusive(why string) { o.Coverage.Inconclusive, o.Inconclusive = 1, why }
 

@@ -29,9 +29,6 @@ func (o *Outcome) judgeUnfinished(steps *analysis.Input, f *bench.Interval, op *
 	last := op.Steps[len(op.Steps)-1]
 	reason, _, _ := strings.Cut(op.Unfinished, "\n")
 	why := fmt.Sprintf("%s stopped at step %d (%s %s): %s", op.Fault, len(op.Steps), last.Action, strings.Join(last.Nodes, " "), reason)
-	if o.drop(func(s Symptom) bool { return s.Class == Threshold }) { // an unfinished operation passes no threshold
-		o.inconclusive(why)
-	}
 	// If nines gives up a change of membership, it leaves a node outside the cluster.
 	outside := slices.Contains([]string{maintenance.Remove, maintenance.Join, maintenance.Promote}, last.Action)
 	until := last.End
@@ -51,6 +48,10 @@ func (o *Outcome) judgeUnfinished(steps *analysis.Input, f *bench.Interval, op *
 		o.drop(isLackOfProgress)
 		o.inconclusive("a replacement did not finish, which may have left a node outside the cluster: " + why)
 	}
+}
+
+func isUnfinished(f bench.Interval) bool {
+	return slices.ContainsFunc(f.Operations, func(o bench.Operation) bool { return o.Unfinished != "" })
 }
 
 // calmBefore returns when the last fault ended that began before a time, apart from the operation itself.

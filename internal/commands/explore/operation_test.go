@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/bench/scenario"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
 	"nines/results"
@@ -224,13 +225,23 @@ func TestShrinkingDropsOptionsAndTriggers(t *testing.T) {
 	}
 }
 
+// An unfinished operation changes the exit code of a run only through a threshold.
+func TestScenarioOfFailedOperationHasAThreshold(t *testing.T) {
+	s := spaceOf(t, "etcd")
+	f := &Finding{Symptom: notHealed("a reason"), Plan: s.Typical()}
+	f.Plan.Faults = []Fault{{At: seconds(1), For: seconds(9), Parts: []string{"replace(n1)"}}}
+	if got, err := scenario.Parse("finding", []byte(s.File(f)), catalog()); err != nil || len(got.Thresholds) != 1 {
+		t.Errorf("%v in:\n%s", err, s.File(f))
+	}
+}
+
 // Without other faults, every drawn operation finishes, and a correct system has no symptom.
 func TestDrawnOperationsFinish(t *testing.T) {
 	s, err := newSpace("systems: [etcdraft]\nload: {rate: 5}", func(o *Options) { o.Only = []string{rollingRestart, replace} })
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.options.Scenario.Thresholds = []string{"lost_writes == 0"} // an unfinished operation makes it inconclusive
+	s.options.Scenario.Thresholds = []string{"lost_writes == 0"} // adds the probes that the threshold needs
 	for n := range uint64(testenv.Seeds(10, 100)) {
 		p := s.Plan(1, n)
 		text := s.Scenario(p) + `thresholds: ["lost_writes == 0"]`

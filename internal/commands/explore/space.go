@@ -235,10 +235,11 @@ func (s *Space) constants() []scenario.Set {
 func (s *Space) Scenario(p Plan) string { return s.text(p, s.system) }
 
 // File returns the scenario of a finding, for a person to read and run. It names the system file if that is
-// unchanged. If the finding is a lack of progress, a threshold makes the run fail.
+// unchanged. If the finding is a lack of progress or may have stopped an operation, a threshold makes the run fail.
 func (s *Space) File(f *Finding) string {
 	system, y, p := s.system, s.options.System, f.Plan
-	if strings.HasPrefix(f.Why, noWrite) && !s.isGiven("thresholds") {
+	stopsOperation := f.Class == Liveness && p.Probes > 0 && slices.ContainsFunc(p.Faults, Fault.isOperation)
+	if (strings.HasPrefix(f.Why, noWrite) || stopsOperation) && !s.isGiven("thresholds") {
 		p.Required = append(slices.Clone(p.Required), scenario.Set{Path: "thresholds", Value: fmt.Sprintf("[\"write_downtime < %v\"]", s.ProgressTimeout)})
 	}
 	if text, err := os.ReadFile(y.Name); err == nil && y.Definition != "" && string(text) == y.Definition {
