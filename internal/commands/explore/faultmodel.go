@@ -64,7 +64,7 @@ func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
 func (s *Space) applies(t *template) bool {
 	switch {
 	case t.name == upgrade || t.name == rollback:
-		return s.options.System.Settings["upgrade-to"] != ""
+		return s.options.System.Changes() != nil
 	case t.name == readsOnly && s.shards != nil: // the key decides which node gets a write
 		return false
 	}
