@@ -242,7 +242,7 @@ func TestOperationIsNotSupported(t *testing.T) {
 // A fault whose step never comes must not pass for one that the system survived.
 func TestTriggerIsNotReached(t *testing.T) {
 	bubble(t, 3, func(t *testing.T, f *fake) {
-		if v := newFakeServers(f).maintain(t, "replace(n2) + at(join 2, crash(leader))", 20*s); !strings.Contains(v.Error, "at(join 2, crash(leader))") {
+		if v := newFakeServers(f).maintain(t, "replace(n2, switchover) + at(switchover, crash(leader))", 20*s); !strings.Contains(v.Error, "at(switchover, crash(leader))") {
 			t.Errorf("%+v", v)
 		}
 	})
