@@ -30,7 +30,7 @@ var memberKinds = []kind{
 		Kind: Kind{
 			Name: replaceName, Needs: CanMember, Usage: []string{"replace(T)", "replace(T, order=followers-first, switchover, wait=caught-up)"}, Example: "replace(leader)",
 			Does: "Replace nodes with new, empty ones, one at a time. A real server's node is removed from the membership, stopped, wiped, added again and " +
-				"promoted. Healing waits up to 30 s for the remaining steps",
+				"promoted. Healing waits for the remaining steps: up to 30 s, or on real servers at least 1 min",
 			Params: procedureParams,
 		},
 		options: replaceOptions,

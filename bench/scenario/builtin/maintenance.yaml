@@ -1,5 +1,5 @@
 name: maintenance
-description: A careful rolling restart, and the replacement of a follower by a node with an empty disk. Takes under a minute for etcd. Choose another server with --systems.
+description: A careful rolling restart, and the replacement of a node. Takes under a minute for etcd. Choose another server with --systems.
 systems: [etcd]
 matrix:
   faults[0].fault:
