@@ -213,6 +213,12 @@ func testSignals(t *testing.T, s *ssh.Site) {
 	if damage, err := s.Corrupt("n1", []string{"greet*"}, chaos.Corruption{Truncate: true}); !strings.Contains(damage, "truncated greeting") {
 		t.Errorf("damage: %q, %v", damage, err)
 	}
+	if err := s.Wipe("n1"); err != nil {
+		t.Error(err)
+	}
+	if _, err := s.Corrupt("n1", []string{"*"}, chaos.Corruption{}); err == nil || !strings.Contains(err.Error(), "has no data") {
+		t.Errorf("a wiped node has files left: %v", err)
+	}
 	if err := s.CrashProcess("n1", "sentinel"); err == nil || !strings.Contains(err.Error(), "sentinel is not running") {
 		t.Errorf("a crash of a missing process: %v", err)
 	}

@@ -5,6 +5,7 @@ package servertest
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"os/exec"
 	"testing"
 
@@ -46,7 +47,7 @@ func (o *Outsider) Agrees(t testing.TB, s analysis.Summary, least float64) {
 	}
 	ours, within := float64(s.Episodes[0].OutWrites.Longest), 2*float64(s.Gaps.Resolution)
 	t.Logf("write downtime: %.0f ± %.0f ms; according to the script: %.0f to %.0f ms", ours, within, longest-less, longest)
-	if ours == 0 || ours < least || ours+within < longest-less || ours-within > longest {
+	if math.IsNaN(ours) || ours == 0 || ours < least || ours+within < longest-less || ours-within > longest {
 		t.Errorf("write downtime is %.0f ± %.0f ms, want %.0f to %.0f ms as the script measured, and at least %.0f ms", ours, within, longest-less, longest, least)
 	}
 }

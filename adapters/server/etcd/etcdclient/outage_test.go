@@ -42,7 +42,8 @@ func runWithFault(t *testing.T, duration, fault string, beside func([]host.Place
 func TestAccuracyOutageAsCurlSeesIt(t *testing.T) {
 	testenv.Accuracy(t)
 	testenv.Program(t, "curl")
-	for _, fault := range []string{"crash(leader)", "restart(rolling, order=followers-first)", "replace(leader)"} {
+	const restart = "restart(rolling, graceful) + at(catch-up, crash(leader) for 2s)" // alone, it has no outage to compare
+	for _, fault := range []string{"crash(leader)", restart, "replace(leader)"} {
 		t.Run(fault, func(t *testing.T) {
 			var script *servertest.Outsider
 			s := runWithFault(t, "13s", "{at: 3s, for: 8s, fault: '"+fault+"'}", func(all []host.Place) {
