@@ -36,7 +36,7 @@ files:
     wsrep_sync_wait={{.Settings.wsrep_sync_wait}}
     {{.Config}}
     [mysqld]
-    datadir={{.Dir}}/data
+    datadir="{{.Dir}}/data"
     socket=mysqld.sock
     bind_address={{.Host}}
     skip_name_resolve
