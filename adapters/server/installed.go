@@ -30,7 +30,7 @@ func (p *Program) On(site host.Site) (version string, err error) {
 
 func (p *Program) versionOn(shell host.Shell, node string) (string, error) {
 	var out bytes.Buffer
-	r, err := shell.Start(node, host.Process{Argv: p.versionCommand(p.Name), Once: true}, &out)
+	r, err := shell.Start(node, host.Process{Argv: p.versionCommand(p.Name), Once: true, Installed: true}, &out)
 	if err == nil {
 		err = r.Wait()
 	}

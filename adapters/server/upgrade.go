@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"reflect"
 	"slices"
@@ -53,6 +54,7 @@ func (c *Cluster) prepareReleases() error {
 	}
 	w := c.world
 	w.Overrides = c.upgrade.Overrides
+	w.Site = upgradeSite{w.Site, c.site, c.upgrade}
 	if err := attach(c.upgrade.To, &w); err != nil {
 		return fmt.Errorf("upgrade-to: %w", err)
 	}
@@ -78,9 +80,26 @@ func (c *Cluster) setUpgraded(processes func(int, []host.Place, *host.World) []h
 func (u *Upgrade) processes(self int, all []host.Place, w *host.World) []host.Process {
 	processes := slices.Clone(u.To.Processes(self, all, w))
 	for i, p := range processes {
-		processes[i].Installed = p.Installed || p.Argv[0] == u.Installed
+		processes[i] = u.mark(p)
 	}
 	return processes
+}
+
+// mark keeps the site from replacing the installed binary by a copy, or by another of the same name.
+func (u *Upgrade) mark(p host.Process) host.Process {
+	p.Installed = p.Installed || p.Argv[0] == u.Installed
+	return p
+}
+
+// An upgradeSite runs the commands of the second release's server, such as its version command.
+type upgradeSite struct {
+	host.Site
+	shell   host.Shell
+	upgrade *Upgrade
+}
+
+func (s upgradeSite) Start(node string, p host.Process, out io.Writer) (host.Running, error) {
+	return s.shell.Start(node, s.upgrade.mark(p), out)
 }
 
 // inspect lets a user-defined server query the version of the release.

@@ -1,6 +1,8 @@
 package server_test
 
 import (
+	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -81,6 +83,29 @@ func TestUpgradeAndRollback(t *testing.T) {
 	}
 	if want := []string{"old", "new", "old"}; !slices.Equal(versions, want) {
 		t.Errorf("versions %q, want %q", versions, want)
+	}
+}
+
+// installedOnly is a site that refuses the commands that it would have to copy.
+type installedOnly struct{ host.Site }
+
+func (s installedOnly) Start(node string, p host.Process, out io.Writer) (host.Running, error) {
+	if !p.Installed {
+		return nil, errors.New(p.Argv[0] + " is not marked as installed")
+	}
+	return s.Site.(host.Shell).Start(node, p, out)
+}
+
+// An SSH host would look an unmarked binary up by its name, and from then on run that one instead of the upgrade.
+func TestVersionOfInstalledUpgrade(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "server")
+	succeed(t, os.WriteFile(path, []byte("echo 2.0.0"), 0o600))
+	site := nodetest.New(t, "n1")
+	defer site.Close()
+	p := server.Program{Name: "sh", Ask: path}
+	if version, err := p.On(installedOnly{site}); err != nil || version != "v2.0.0" {
+		t.Errorf("version %q, %v", version, err)
 	}
 }
 
