@@ -41,7 +41,7 @@ func Compositions() []Composition {
 			"each-of(kill(leader), isolate(leader))",
 		},
 		{
-			triggerUsage, "Inject G when a step of a restart or a replacement begins. The steps are switchover, stop, start, remove, join, ready, catch-up and promote. " +
+			triggerUsage, "Inject G when a step begins. The steps of restart and replace are switchover, stop, start, remove, join, ready, catch-up and promote. " +
 				"With a number, as in catch-up 2, it is that step of the second node. G chooses its targets at that moment. Without a duration, it lasts as long as the whole fault",
 			"replace(follower) + at(catch-up, crash(leader) for 3s)",
 		},

@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -18,6 +19,8 @@ func (r *runner) hold(ctx context.Context, e *episode, linger time.Duration) {
 	for end := e.interval.Injected + e.For; ; {
 		if maintaining(e.in) {
 			since = r.now()
+		} else if slices.ContainsFunc(operationsIn(e.in), (*operation).failed) { // the cluster may never serve again
+			return
 		} else if r.Serves(since, e.interval.Nodes) {
 			sleep(ctx, min(linger, end-r.now()))
 			return

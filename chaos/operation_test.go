@@ -266,6 +266,41 @@ func TestHoldWaitsForOperation(t *testing.T) {
 	})
 }
 
+// After a failed operation the cluster may never serve again, so hold does not wait for that.
+func TestHoldEndsWithFailedOperation(t *testing.T) {
+	bubble(t, 3, func(t *testing.T, f *fake) {
+		cluster := newFakeServers(f)
+		cluster.crashes = map[string]string{"n1": "n2"}
+		step := Step{At: s, For: 60 * s, Hold: s, Episodes: 1, Recover: s, Rest: time.Millisecond, Fault: must(t, "restart(rolling, upgrade)")}
+		list, err := Run(t.Context(), Config{
+			Cluster: cluster, Base: f.base, Duration: 90 * s, Steps: []Step{step},
+			Health: alwaysHealthy{}, Serves: func(time.Duration, []string) bool { return false },
+		})
+		if err != nil || !list[0].Failed || list[0].End.Round(s) != s {
+			t.Errorf("%+v, %v", list, err)
+		}
+	})
+}
+
+// A leader that fails to report its position for a moment must not let a lagging node pass.
+func TestCatchUpIgnoresMissingPosition(t *testing.T) {
+	bubble(t, 3, func(t *testing.T, f *fake) {
+		f.applied = map[string]uint64{"n1": 10, "n2": 5, "n3": 10}
+		report := func(position uint64) func() {
+			return func() {
+				f.mu.Lock()
+				defer f.mu.Unlock()
+				f.applied["n1"] = position
+			}
+		}
+		f.at(5*s, report(0))
+		f.at(6*s, report(10))
+		if v := newFakeServers(f).maintain(t, "restart(n2, switchover)", 10*s); !v.Failed || lastStepOf(v.Operations[0]) != "catch-up n2" {
+			t.Errorf("%+v", v)
+		}
+	})
+}
+
 func TestParseProcedure(t *testing.T) {
 	for text, want := range map[string]string{
 		"restart(rolling, wait = ready, 1s, switchover, graceful, upgrade)": "restart(rolling, 1s, graceful, upgrade, switchover, wait=ready)",

@@ -132,6 +132,9 @@ func (o *operation) committed(node string, s bench.Status) (index uint64, known 
 		return s.Committed, true
 	case s.Leader != "":
 		leader := o.status(s.Leader)
+		if end(leader) == 0 && end(o.before[s.Leader]) > 0 { // the request for its position failed
+			return 0, false
+		}
 		return end(leader), leader.Up || !slices.Contains(o.Cluster.Nodes(), s.Leader)
 	case o.before[node].Leader != "":
 		return 0, false
