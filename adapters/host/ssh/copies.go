@@ -1,3 +1,5 @@
+//go:build linux
+
 package ssh
 
 import "nines/adapters/host/internal/remote"

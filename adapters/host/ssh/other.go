@@ -28,3 +28,7 @@ func Check([]string, bool) error { return errNotHere }
 
 // Open returns an error: this host needs Linux.
 func Open(host.World) (*Site, error) { return nil, errNotHere }
+
+// Copies reports whether the binary at path is copied to the machines, which only happens on Linux. It is an
+// implementation detail of nines.
+func Copies(path string) bool { return false }
