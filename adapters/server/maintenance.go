@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // A nodeChecker is a [Server] with a readiness check for one node, such as a Kubernetes probe would use.
@@ -83,10 +83,7 @@ func (c *Cluster) CheckReady(ctx context.Context, name string) error {
 func checkReady(ctx context.Context, s readyChecker) error {
 	err := s.Ready(ctx)
 	if err != nil {
-		select {
-		case <-time.After(s.ReadyInterval()):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, s.ReadyInterval())
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/sleep"
 )
 
 // A memberChanger is a [Server] whose nodes can be replaced by empty ones. Each method is one attempt, and is
@@ -150,9 +151,7 @@ func retryChange(ctx context.Context, attempt func() error) error {
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-time.After(memberRetry):
-		case <-ctx.Done():
+		if !sleep.For(ctx, memberRetry) {
 			return last
 		}
 	}

@@ -15,12 +15,6 @@ import (
 // The scenario check, the lists and the dry run agree on where the membership may change.
 func TestMembershipFaultsByHost(t *testing.T) {
 	cat := assembly.Catalog()
-	cat.Systems = slices.Clone(cat.Systems)
-	for i := range cat.Systems {
-		if e := &cat.Systems[i]; e.Name == "etcd" {
-			e.Caps |= chaos.CanMember
-		}
-	}
 	for _, c := range []struct {
 		host, fields, supported string
 		why                     error
