@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"testing"
@@ -49,8 +50,12 @@ func primary(env replica.Env) (replica.Replica, error) {
 type secondary struct{ first string }
 
 func (s secondary) Submit(replica.Call) error { return &bench.NotLeaderError{Leader: s.first} }
-func (s secondary) Status() bench.Status      { return bench.Status{Up: true, Leader: s.first} }
 func (secondary) Close() error                { return nil }
+
+// Status reports that nothing is left to apply, because a secondary keeps no data.
+func (s secondary) Status() bench.Status {
+	return bench.Status{Up: true, Leader: s.first, Applied: math.MaxInt64}
+}
 
 // cluster is a Cluster whose events are recorded.
 type cluster struct {

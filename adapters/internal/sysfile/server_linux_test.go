@@ -190,13 +190,14 @@ func TestStartErrors(t *testing.T) {
 	process := func(command string) string {
 		return sysfile.Minimal + "install: get db\nprocesses: [" + command + "]\n"
 	}
+	// A check's interval is also its timeout, so a long one lets the check respond on a busy machine.
 	var all sync.WaitGroup // the cases only wait, so they run at once whatever -parallel says
 	defer all.Wait()
 	for name, c := range map[string]struct {
 		text  string
 		facts []string // the nodes, outputs, limits and exit codes that the error must have
 	}{
-		"health":     {fake(short + "health: {get: /conf/sub/id, match: ^up}\n"), []string{"n1 ", "db.yaml:18", "^up", ": n1", "10s", ":18080 ", " --new\n", "listening on 127."}},
+		"health":     {fake(short + "health: {get: /conf/sub/id, match: ^up, interval: 3s}\n"), []string{"n1 ", "db.yaml:18", "^up", ": n1", "10s", ":18080 ", " --new\n", "listening on 127."}},
 		"ready":      {fake(short + "ready: {get: /none, interval: 10s}\n"), []string{"n1 ", "/none", "404", "listening on"}},
 		"leader":     {fake(short + "leader: {get: /conf/sub/id, address: (n)}\n"), []string{`"n"`}},
 		"exit":       {process(`"sh -c 'echo do not run as root; exit 3'"`), []string{"exit status 3", "    do not run as root", "user: unprivileged"}},
