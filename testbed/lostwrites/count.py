@@ -84,6 +84,8 @@ def crash(node):
 
 
 class Valkey:
+    binary = "valkey-server"
+
     def create(self):
         for i in NODES:
             common = f"bind {IPS[i]}\nprotected-mode no\n"
@@ -93,8 +95,8 @@ class Valkey:
         wait_for("the cluster", lambda: all(map(self.knows_all, NODES)) and self.healthy())
 
     def start(self, node):
-        start(node, "valkey-server valkey.conf")
-        start(node, "valkey-server sentinel.conf --sentinel")
+        start(node, f"{self.binary} valkey.conf")
+        start(node, f"{self.binary} sentinel.conf --sentinel")
 
     def knows_all(self, node):
         master = redis.Redis(IPS[node], 26379, socket_timeout=5).sentinel_master("m")
@@ -115,6 +117,10 @@ class Valkey:
 
     def keys(self, node):
         return {key.decode() for key in redis.Redis(IPS[node], socket_timeout=5).scan_iter(count=10000)}
+
+
+class Redis(Valkey):
+    binary = "redis-server"
 
 
 class Patroni:
@@ -208,12 +214,20 @@ def fail_over(cluster, fault):
     wait_for("the old primary to rejoin", cluster.healthy)
 
 
+def switch_over(cluster):
+    old = next(filter(cluster.is_primary, NODES))
+    redis.Redis(IPS[old], 26379, socket_timeout=5).execute_command("SENTINEL", "FAILOVER", "m")
+    wait_for("the old primary to become a replica", lambda: not cluster.is_primary(old) and cluster.healthy())
+
+
 def main():
-    products = {"valkey": Valkey, "patroni": Patroni}
+    products = {"redis": Redis, "valkey": Valkey, "patroni": Patroni}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("product", choices=products)
-    parser.add_argument("fault", choices=["crash", "host-down", "partition"])
+    parser.add_argument("fault", choices=["crash", "host-down", "partition", "switchover"])
     args = parser.parse_args()
+    if args.fault == "switchover" and args.product == "patroni":
+        parser.error("switchover is SENTINEL FAILOVER, so it needs redis or valkey")
     if os.environ.get("LOSTWRITES_ISOLATED") is None:
         os.environ["LOSTWRITES_ISOLATED"] = "1"
         os.execvp("unshare", ["unshare", "--net", "--mount", "--ipc", "--pid", "--kill-child", "--mount-proc",
@@ -226,7 +240,10 @@ def main():
     for writer in writers:
         writer.start()
     time.sleep(random.uniform(3, 13))  # any phase of Patroni's loop
-    fail_over(cluster, args.fault)
+    if args.fault == "switchover":
+        switch_over(cluster)
+    else:
+        fail_over(cluster, args.fault)
     time.sleep(3)
     stop.set()
     for writer in writers:

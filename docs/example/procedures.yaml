@@ -1,0 +1,16 @@
+name: procedures
+description: A careless and a careful rolling restart of five products at their defaults.
+systems: [etcd, {system: patroni, route: nodes}, redis, mongodb, galera]
+repeat: 3
+matrix:
+  faults[0].fault:
+    - restart(rolling, graceful, order=leader-first, wait=process)
+    - restart(rolling, graceful, order=followers-first, switchover=auto)
+timing: {heartbeat: 100ms, election: 1s} # etcd's defaults; the other systems ignore timing
+warmup: 2s
+links: none
+load: {arrivals: constant, rate: 40, deadline: 500ms}
+workload: {name: ycsb-a, keys: 20}
+probes: {rate: 10, once: on}
+faults:
+  - {at: 8s, for: 80s, hold: 2s, fault: restart(rolling), episodes: 1, recover: 30s, rest: 1s}
