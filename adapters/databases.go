@@ -69,7 +69,7 @@ func withExistingBroker(s System) System {
 	return s
 }
 
-var readsSetting = Setting{"reads", "", "Which node of an existing cluster serves reads: primary (the default) or any (may be stale)"}
+var readsSetting = Setting{Name: "reads", Default: "", About: "Which node of an existing cluster serves reads: primary (the default) or any (may be stale)"}
 
 // withExistingDatabase adds the client of an existing cluster to a system.
 func withExistingDatabase(s System, isolation string, join func(wire.Config) (*database.Existing, error)) System {

@@ -14,6 +14,7 @@ import (
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/chaos"
 	"nines/internal/existing/footprint"
+	"nines/internal/run/protocols"
 	"nines/results"
 )
 
@@ -25,15 +26,15 @@ func etcdServer() System {
 		Caps:   serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun,
 		Latest: 2,
 		Settings: append([]Setting{
-			{"version", "", "Release to build with Go and cache, such as v3.6.7. By default nines uses the etcd on PATH, and builds one if there is none"},
-			{"binary", "", "Path to the etcd binary or its directory"},
+			{Name: "version", Default: "", About: "Release to build with Go and cache, such as v3.6.7. By default nines uses the etcd on PATH, and builds one if there is none"},
+			{Name: "binary", Default: "", About: "Path to the etcd binary or its directory"},
 			endpointsSetting, readOnlySetting,
-			{"heartbeat", "", "Heartbeat interval. Defaults to the scenario's timing.heartbeat"},
-			{"election", "", "Election timeout. Defaults to the scenario's timing.election"},
-			{"reads", etcd.Linearizable, "Read mode: linearizable or serializable (served locally, may be stale)"},
-			{"route", "", "How the load reaches the cluster: with hosts, one client knows all nodes. By default each session is pinned to one node"},
-			{podPort, "", "Kubernetes: the client port of existing pods. Defaults to the container port named client or etcd-client, or 2379"},
-			{clusterDomain, "", "Kubernetes: the DNS domain in the names of existing pods. Defaults to that of the pod in which nines runs, or cluster.local"},
+			{Name: "heartbeat", Default: "", About: "Heartbeat interval. Defaults to the scenario's timing.heartbeat"},
+			{Name: "election", Default: "", About: "Election timeout. Defaults to the scenario's timing.election"},
+			{Name: "reads", Default: etcd.Linearizable, About: "Read mode: linearizable or serializable (served locally, may be stale)"},
+			{Name: "route", Default: "", About: "How the load reaches the cluster: with hosts, one client knows all nodes. By default each session is pinned to one node"},
+			{Name: podPort, Default: "", About: "Kubernetes: the client port of existing pods. Defaults to the container port named client or etcd-client, or 2379"},
+			{Name: clusterDomain, Default: "", About: "Kubernetes: the DNS domain in the names of existing pods. Defaults to that of the pod in which nines runs, or cluster.local"},
 		}, podSettings()...),
 		Footprint: footprint.Cost{Record: 130, Revisions: true},
 		Asked:     []string{"endpoints", ReadOnly, podPort, clusterDomain, "tools", "overlay", "reads"},
@@ -54,7 +55,7 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	if err != nil {
 		return Prepared{}, err
 	}
-	reads, txns := "linearizable", strictSerializable
+	reads, txns := "linearizable", protocols.StrictSerializable
 	if c.Reads == etcd.Serializable {
 		reads, txns = "local", "serializable"
 	}
@@ -63,7 +64,7 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	g.CommittedReads = true // a serializable read sees only applied entries
 	return Prepared{
 		Guarantees: g.WithDurability(results.DurableOnPowerLoss, false),
-		Tolerate:   majorityTolerance(raftSource, c.Reads == etcd.Serializable),
+		Tolerate:   protocols.MajorityTolerance(protocols.RaftSource, c.Reads == etcd.Serializable),
 		Notices:    c.Election,
 		Fits:       func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) },
 	}, nil

@@ -12,6 +12,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server/etcd"
 	"nines/chaos"
+	"nines/internal/run/setup"
 )
 
 // selector is the setting that selects the pods of an existing cluster.
@@ -37,9 +38,9 @@ func Lodged(settings map[string]string) bool {
 // ExistingPods describes the pods that the selector setting matches.
 func ExistingPods(set map[string]string) (t *kubernetes.Theirs, err error) {
 	t = &kubernetes.Theirs{IgnoreBudget: set[ignoreBudget]}
-	err = parseSetting(set, selector, &t.Labels, kubernetes.ParseLabels)
+	err = setup.ParseSetting(set, selector, &t.Labels, kubernetes.ParseLabels)
 	if err == nil && set[leaderLabel] != "" {
-		err = parseSetting(set, leaderLabel, &t.Leader, kubernetes.ParseLabels)
+		err = setup.ParseSetting(set, leaderLabel, &t.Leader, kubernetes.ParseLabels)
 	}
 	return t, err
 }
@@ -68,9 +69,9 @@ func withPodFaults(s System) System {
 	}
 	s.Caps |= chaos.CanReplace
 	s.Settings = append(slices.Clip(s.Settings),
-		Setting{selector, "", "Kubernetes: the label selector of an existing cluster's pods, such as app=db. --selector sets it"},
-		Setting{leaderLabel, "", "Kubernetes: the label that only the leader's pod has, for a selector with endpoints. --leader-label sets it"},
-		Setting{ignoreBudget, "", "Kubernetes: the name of a PodDisruptionBudget that deleting the selected pods may violate. --ignore-budget sets it"})
+		Setting{Name: selector, Default: "", About: "Kubernetes: the label selector of an existing cluster's pods, such as app=db. --selector sets it"},
+		Setting{Name: leaderLabel, Default: "", About: "Kubernetes: the label that only the leader's pod has, for a selector with endpoints. --leader-label sets it"},
+		Setting{Name: ignoreBudget, Default: "", About: "Kubernetes: the name of a PodDisruptionBudget that deleting the selected pods may violate. --ignore-budget sets it"})
 	s.Asked = append(slices.Clip(s.Asked), selector, leaderLabel, ignoreBudget)
 	prepare := s.Prepare
 	s.Prepare = func(set map[string]string) (Prepared, error) {
@@ -102,11 +103,11 @@ func checkSelector(set map[string]string, inPods bool) error {
 // podSettings returns the server settings that apply only on Kubernetes.
 func podSettings() []Setting {
 	return []Setting{
-		{"image", "", "Kubernetes: the container image. Defaults to the official image of the version"},
-		{"tools", "", "Kubernetes: an image with a static busybox in /bin. Defaults to busybox:1.37-musl"},
-		{privileged, "", "Kubernetes: true runs privileged pods, in which a nines agent injects network and disk faults. Otherwise these faults need Chaos Mesh"},
-		{"overlay", "", "Kubernetes: a file with a partial pod template, such as resources, tolerations or pull secrets, for all pods that nines creates"},
-		{"volume", "", "Kubernetes: the size of each pod's persistent volume, such as 1Gi. Without a volume, faults that replace pods are n/a"},
+		{Name: "image", Default: "", About: "Kubernetes: the container image. Defaults to the official image of the version"},
+		{Name: "tools", Default: "", About: "Kubernetes: an image with a static busybox in /bin. Defaults to busybox:1.37-musl"},
+		{Name: privileged, Default: "", About: "Kubernetes: true runs privileged pods, in which a nines agent injects network and disk faults. Otherwise these faults need Chaos Mesh"},
+		{Name: "overlay", Default: "", About: "Kubernetes: a file with a partial pod template, such as resources, tolerations or pull secrets, for all pods that nines creates"},
+		{Name: "volume", Default: "", About: "Kubernetes: the size of each pod's persistent volume, such as 1Gi. Without a volume, faults that replace pods are n/a"},
 	}
 }
 

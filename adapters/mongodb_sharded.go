@@ -27,7 +27,7 @@ func mongodbShardedServer(servers []System) System {
 		Caps:   serverCaps() | chaos.CanTransfer | chaos.CanPoint,
 		Points: []string{mongosharded.Voted},
 		Settings: []Setting{
-			{"binary", "", "Path to the mongod binary or its directory. Defaults to the one on PATH. mongos must be beside it or on PATH"},
+			{Name: "binary", Default: "", About: "Path to the mongod binary or its directory. Defaults to the one on PATH. mongos must be beside it or on PATH"},
 		},
 		Program: &program,
 		driver:  driver{format: set.driver.format, weaken: set.driver.weaken, install: set.Install()},

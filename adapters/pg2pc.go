@@ -11,6 +11,7 @@ import (
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/pg2pc/pg2pcclient"
 	"nines/chaos"
+	"nines/internal/run/protocols"
 	"nines/results"
 )
 
@@ -22,15 +23,15 @@ func pg2pcServer() System {
 		About: "Two-phase commit across PostgreSQL shards. Each node runs an independent PostgreSQL server and a nines coordinator with a durable log",
 		Caps:  serverCaps() &^ chaos.CanLead,
 		Settings: []Setting{
-			{"binary", "", "Path to postgres or its directory. Defaults to the one on PATH, or else Debian's"},
+			{Name: "binary", Default: "", About: "Path to postgres or its directory. Defaults to the one on PATH, or else Debian's"},
 		},
 		Prepare: func(map[string]string) (Prepared, error) {
 			return Prepared{
 				Guarantees: results.Guarantees{
-					Reads: "linearizable", Partitioned: true, Txns: strictSerializable,
+					Reads: "linearizable", Partitioned: true, Txns: protocols.StrictSerializable,
 					Source: "https://www.postgresql.org/docs/current/sql-prepare-transaction.html",
 				}.WithDurability(results.DurableOnPowerLoss, false),
-				Owner: commit.Owner, Tolerate: shardedTolerance,
+				Owner: commit.Owner, Tolerate: protocols.ShardedTolerance,
 			}, nil
 		},
 		Program: &server.Program{Name: "postgres", Off: "/usr/lib/postgresql/*/bin/postgres", Debian: "postgresql"},

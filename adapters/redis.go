@@ -40,12 +40,12 @@ func valkeyServer() System {
 func withSentinel(s System, persistenceURL, dataLossURL, waitURL string) System {
 	s.Caps = serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun
 	s.Settings = []Setting{
-		{"binary", "", "Path to the server binary or its directory. Defaults to the " + s.Program.Name + " on PATH"},
-		{"wait", "0", "Replicas that must acknowledge each write (WAIT): 0 or 1"},
-		{"down-after", "30s", "How long the master may be unreachable before a Sentinel considers it down (down-after-milliseconds)"},
-		{"append-only", redis.Never, "Append-only file (AOF): no, or its fsync policy (appendfsync): everysec, always, or os (left to the kernel)"},
-		{"min-replicas", "0", "Replicas that must be connected for the master to accept writes (min-replicas-to-write)"},
-		{"route", "", "How the load reaches the master: hosts (one client knows all Sentinels) or haproxy. By default each session uses one node's Sentinel"},
+		{Name: "binary", Default: "", About: "Path to the server binary or its directory. Defaults to the " + s.Program.Name + " on PATH"},
+		{Name: "wait", Default: "0", About: "Replicas that must acknowledge each write (WAIT): 0 or 1"},
+		{Name: "down-after", Default: "30s", About: "How long the master may be unreachable before a Sentinel considers it down (down-after-milliseconds)"},
+		{Name: "append-only", Default: redis.Never, About: "Append-only file (AOF): no, or its fsync policy (appendfsync): everysec, always, or os (left to the kernel)"},
+		{Name: "min-replicas", Default: "0", About: "Replicas that must be connected for the master to accept writes (min-replicas-to-write)"},
+		{Name: "route", Default: "", About: "How the load reaches the master: hosts (one client knows all Sentinels) or haproxy. By default each session uses one node's Sentinel"},
 		endpointsSetting, readOnlySetting,
 	}
 	s.Footprint = footprint.Cost{Record: 110}

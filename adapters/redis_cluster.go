@@ -41,8 +41,8 @@ func asCluster(s System, title, dataLossURL string) System {
 		case "route":
 		case "down-after":
 			s.Settings = append(s.Settings,
-				Setting{"node-timeout", "15s", "How long a node may be unreachable before the others consider it down (cluster-node-timeout)"},
-				Setting{"require-full-coverage", "yes", "With yes, all shards refuse requests while one has no primary (cluster-require-full-coverage)"})
+				Setting{Name: "node-timeout", Default: "15s", About: "How long a node may be unreachable before the others consider it down (cluster-node-timeout)"},
+				Setting{Name: "require-full-coverage", Default: "yes", About: "With yes, all shards refuse requests while one has no primary (cluster-require-full-coverage)"})
 		default:
 			s.Settings = append(s.Settings, set)
 		}

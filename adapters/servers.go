@@ -9,6 +9,7 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/connstring"
 	"nines/internal/base/humanize"
+	"nines/internal/run/setup"
 )
 
 // Servers returns the real servers, which run as separate processes. Their Prepare functions leave Start
@@ -45,12 +46,12 @@ func (s System) clone() System {
 }
 
 // endpointsSetting is offered by servers that can connect to an existing cluster.
-var endpointsSetting = Setting{"endpoints", "", "Comma-separated addresses of an existing cluster, for the endpoints host. --endpoints sets both"}
+var endpointsSetting = Setting{Name: "endpoints", Default: "", About: "Comma-separated addresses of an existing cluster, for the endpoints host. --endpoints sets both"}
 
 // ReadOnly names the setting with which the client of an existing cluster creates nothing in it.
-const ReadOnly = "read-only"
+const ReadOnly = setup.ReadOnly
 
-var readOnlySetting = Setting{ReadOnly, "", "With true, nines sends only read probes to the cluster at the endpoints, and creates nothing in it. --read-only sets it"}
+var readOnlySetting = Setting{Name: ReadOnly, Default: "", About: "With true, nines sends only read probes to the cluster at the endpoints, and creates nothing in it. --read-only sets it"}
 
 // asConfigured is the durability guarantee of an existing cluster, whose configuration is unknown.
 const asConfigured = "depends on the cluster's configuration"

@@ -121,7 +121,7 @@ func fileSystem(f *sysfile.File) System {
 		Name: f.Name, About: f.Description, Nodes: f.Size(),
 		Resizable: f.Size() > 0, // so that another size is refused, and not ignored
 		Caps:      (serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun) &^ f.Lacks(),
-		Settings:  []Setting{{"binary", "", "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
+		Settings:  []Setting{{Name: "binary", Default: "", About: "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
 		Prepare:   func(settings map[string]string) (Prepared, error) { return prepareFile(f, settings) },
 		Program:   &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand()},
 		driver: driver{
@@ -130,7 +130,7 @@ func fileSystem(f *sysfile.File) System {
 		},
 	}
 	for _, set := range f.Settings {
-		s.Settings = append(s.Settings, Setting{set.Name, set.Default, cmp.Or(set.Description, "A setting of the system file")})
+		s.Settings = append(s.Settings, Setting{Name: set.Name, Default: set.Default, About: cmp.Or(set.Description, "A setting of the system file")})
 	}
 	if names := f.ProcessNames(); names != nil {
 		s.driver.format = native.Declared(names, f.Rules(), func(settings map[string]string, overrides map[string]host.Override) error {

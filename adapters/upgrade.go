@@ -22,7 +22,7 @@ func withUpgradeTo(s System) System {
 	}
 	about := "What a node runs after restart(…, upgrade) or its first graceful stop: " + binary + ", or a mapping of settings, args, env and config"
 	at := slices.IndexFunc(s.Settings, func(set Setting) bool { return set.Name == "binary" })
-	s.Settings = slices.Insert(slices.Clone(s.Settings), at+1, Setting{upgradeTo, "", about})
+	s.Settings = slices.Insert(slices.Clone(s.Settings), at+1, Setting{Name: upgradeTo, Default: "", About: about})
 	return s
 }
 

@@ -40,8 +40,9 @@ var layers = []layer{
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
-	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored"},
-	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror"},
+	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored " +
+		"bench/servicetest/internal/..."},
+	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror docs/example/raftkv"},
 	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 
@@ -78,8 +79,8 @@ var libraries = map[string]library{
 	// Protocol libraries. The benchmarks also run them without their adapters.
 	"go.etcd.io/raft/v3":                 {"adapters/etcdraft", "bench"},
 	"google.golang.org/protobuf":         {"adapters/etcdraft", "bench"},
-	"github.com/hashicorp/raft":          {"adapters/hashiraft", "bench"},
-	"github.com/hashicorp/go-hclog":      {"adapters/hashiraft", "bench"},
+	"github.com/hashicorp/raft":          {"adapters/hashiraft docs/example/raftkv", "bench"},
+	"github.com/hashicorp/go-hclog":      {"adapters/hashiraft docs/example/raftkv", "bench"},
 	"github.com/hashicorp/go-msgpack/v2": {tests: "adapters/hashiraft"},
 
 	// Clients of real servers.
@@ -132,6 +133,7 @@ var libraries = map[string]library{
 	"github.com/rogpeppe/go-internal":          {tests: everywhere},
 	"github.com/santhosh-tekuri/jsonschema/v6": {tests: everywhere},
 	"go.uber.org/goleak":                       {tests: everywhere},
+	"golang.org/x/net/nettest":                 {tests: everywhere},
 	"golang.org/x/perf":                        {tests: everywhere},
 	"golang.org/x/tools":                       {tests: everywhere},
 	"pgregory.net/rapid":                       {tests: everywhere},

@@ -18,11 +18,12 @@ import (
 // [Replica]. It forwards operations that the replica cannot serve to the leader, and holds them while no
 // leader is known.
 type Server struct {
-	id      string
-	port    Port
-	replica Replica
-	forward bool
-	timing  Timing
+	id         string
+	port       Port
+	replica    Replica
+	forward    bool
+	atMostOnce bool // see [ServerConfig]
+	timing     Timing
 
 	open   atomic.Bool // the replica has been opened; forwarded requests that arrive earlier are dropped
 	failed atomic.Bool // the replica has failed; forwarded requests are dropped, as in a crash
@@ -48,6 +49,9 @@ type ServerConfig struct {
 	// Reject makes a node reject an operation that it cannot serve, with a leader hint, instead of
 	// forwarding and retrying it.
 	Reject bool
+	// AtMostOnce is for a system that does not remove duplicates. A command whose outcome is unknown is then never
+	// sent again, and its client gets [ErrLost] or a timeout.
+	AtMostOnce bool
 }
 
 // Serve opens a node and starts its Server.
@@ -56,14 +60,15 @@ func Serve(env Env, open Open, cfg ServerConfig) (*Server, error) {
 		return nil, fmt.Errorf("open node %s: %w", env.ID, err)
 	}
 	s := &Server{
-		id:      env.ID,
-		port:    env.Link,
-		forward: !cfg.Reject,
-		timing:  env.Timing,
-		remote:  make(map[uint64]*forwarded),
-		held:    make(map[uint64]Call),
-		stop:    make(chan struct{}),
-		loop:    env.Agenda,
+		id:         env.ID,
+		port:       env.Link,
+		forward:    !cfg.Reject,
+		atMostOnce: cfg.AtMostOnce,
+		timing:     env.Timing,
+		remote:     make(map[uint64]*forwarded),
+		held:       make(map[uint64]Call),
+		stop:       make(chan struct{}),
+		loop:       env.Agenda,
 	}
 	events := env.Events
 	env.Events = func(e bench.Event) {
@@ -130,9 +135,12 @@ func (s *Server) downError() error {
 
 // worthRetrying reports whether a session should retry after err, that is, whether the node lost its
 // leadership before or during the call.
-func (s *Server) worthRetrying(err error) bool {
+func (s *Server) worthRetrying(c *Call, err error) bool {
 	if errors.Is(err, errRetry) {
 		return true
+	}
+	if errors.Is(err, ErrLost) && !s.mayResend(c) {
+		return false
 	}
 	var notLeaderErr *bench.NotLeaderError
 	if !errors.Is(err, ErrLost) && !errors.As(err, &notLeaderErr) {
@@ -142,6 +150,9 @@ func (s *Server) worthRetrying(err error) bool {
 	defer s.mu.Unlock()
 	return s.forward && !s.closed
 }
+
+// mayResend reports whether a call that may have taken effect can be sent again.
+func (s *Server) mayResend(c *Call) bool { return !s.atMostOnce || c.Op.Kind == bench.Read }
 
 // start starts one attempt. An error means that it was not started.
 func (s *Server) start(c Call) error {
@@ -186,7 +197,7 @@ func (s *Server) forget(session uint64) (held bool) {
 	return held
 }
 
-// trackLeader tracks the leader through the replica's events. Forwarded calls are resent to every new leader,
+// trackLeader tracks the leader through the replica's events. Forwarded calls that may be resent go to every new leader,
 // even a re-elected one, because it does not have its predecessor's requests.
 func (s *Server) trackLeader(e bench.Event) {
 	var leader string
@@ -208,6 +219,11 @@ func (s *Server) trackLeader(e bench.Event) {
 	if leader != "" && e.Kind != bench.EventFailed {
 		for _, session := range sortedSessions(s.remote) {
 			f := s.remote[session]
+			if !s.mayResend(&f.call) {
+				delete(s.remote, session)
+				todo = append(todo, task{call: f.call, err: ErrLost})
+				continue
+			}
 			f.wait, f.redirected = s.initialTimeout(), false
 			todo = append(todo, s.sendRequest(leader, f))
 		}
@@ -278,7 +294,7 @@ func (s *Server) overdue(now time.Time) (todo []task) {
 		case s.failed.Load(): // the session learns of the failure when it retries
 			delete(s.remote, session)
 			todo = append(todo, task{call: f.call, err: ErrLost})
-		default:
+		case s.mayResend(&f.call):
 			f.wait, f.redirected = min(2*f.wait, maxTimeoutFactor*s.timing.Election), false
 			todo = append(todo, s.sendRequest(cmp.Or(s.leader, f.to), f))
 		}

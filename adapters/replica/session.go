@@ -17,7 +17,7 @@ var errRetry = errors.New("no leader accepted the operation")
 
 // A Session performs the operations of one sequential client on one node. It retries until the context
 // ends. Reads are simply repeated, and commands carry a sequence number by which the state machine
-// applies each only once (Ongaro's thesis, section 6.3).
+// applies each only once (Ongaro's thesis, section 6.3). If it does not, see [ServerConfig.AtMostOnce].
 type Session struct {
 	id     uint64
 	server *Server
@@ -117,7 +117,7 @@ func (s *Session) finished(e *operation, err error) (over bool, result error) {
 	switch {
 	case err == nil:
 		return true, nil
-	case s.server.worthRetrying(err):
+	case s.server.worthRetrying(&e.call, err):
 		if errors.Is(err, ErrLost) && e.call.Op.Kind != bench.Read {
 			e.lost = err
 		}

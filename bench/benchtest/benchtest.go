@@ -7,11 +7,18 @@ package benchtest
 
 import (
 	"fmt"
-	"os"
+	"slices"
 	"testing"
+	"time"
 
+	"nines/adapters/host/inproc"
 	"nines/adapters/replica"
-	"nines/analysis"
+	"nines/bench"
+	"nines/chaos"
+	"nines/internal/commands/gotest"
+	"nines/internal/run/protocols"
+	"nines/internal/run/setup"
+	"nines/results"
 )
 
 // A System is a system that is not built into nines. It must have a leader, serve linearizable reads,
@@ -19,6 +26,10 @@ import (
 type System struct {
 	Name string // the name that the scenario's list of systems uses
 	Open replica.Open
+	// Deduplicates declares that the system applies a command only once, however often it is submitted with the same
+	// session and sequence number, as [nines/adapters/kv.State] does. Only then is a write with an unknown outcome
+	// sent again.
+	Deduplicates bool
 }
 
 // Run runs a scenario, which is the YAML text of a scenario file. The scenario can name built-in systems
@@ -36,7 +47,8 @@ type System struct {
 // A value that is only a lower bound, such as an outage that lasted until the end of the trial, is
 // reported as +Inf.
 //
-// A trial that is invalid or has a consistency violation fails the benchmark, and its files are kept.
+// A trial that is invalid or has a consistency violation fails the benchmark, and its files are kept. With
+// go test -artifacts, every trial leaves its results directory and its report.
 //
 // The environment variable NINES_SET overrides fields of the scenario, like nines run --set. Overrides
 // are separated by semicolons, and one that starts with a system's label and a colon applies only to
@@ -45,27 +57,63 @@ type System struct {
 //	NINES_SET='nodes=5; paxos:timing.election=2s'
 func Run(b *testing.B, scenario string, own ...System) {
 	b.Helper()
-	cases, err := plan(scenario, os.Getenv(overridesVar), own)
+	systems, err := adapt(own)
 	if err != nil {
 		b.Fatal(err)
 	}
-	fmt.Print(unitMetadata(cases)) // b.Log would indent these lines, and benchstat would then ignore them
-	for _, c := range cases {
-		b.Run(c.name, func(sub *testing.B) {
-			defer func() {
-				if sub.Failed() { // package testing propagates a sub-benchmark's failure only in the first repetition of -count
-					b.Fail()
-				}
-			}()
-			var trials []analysis.Summary
-			for sub.Loop() {
-				summary, err := c.runNext(sub.Context())
-				if err != nil {
-					sub.Fatal(err)
-				}
-				trials = append(trials, summary)
-			}
-			report(sub, c.metrics(), trials)
+	gotest.Suite{Systems: systems, Scenario: scenario}.Benchmark(b)
+}
+
+// A Search bounds the work of [Explore]. Its fields are the flags of nines explore.
+type Search struct {
+	For    time.Duration // for each system; the default is one minute, and shrinking may take as long again
+	Trials uint64        // if not 0, also stop after this many trials
+	// Faults replaces the kinds of fault that the system must tolerate. Include and Exclude change them.
+	Faults, Include, Exclude []string
+}
+
+// Explore searches for faults that break the systems of a scenario, as nines explore does, in virtual time and in
+// this process. The scenario has no faults and no duration, and the search leaves its other fields alone:
+//
+//	benchtest.Explore(t, "systems: [mine]", benchtest.Search{For: time.Minute}, benchtest.System{Name: "mine", Open: Open})
+//
+// The first finding of each system fails the test. Its shrunk scenario is saved below testdata/nines, and from then
+// on runs before the search, as a regression test. So does the scenario of a trial that hangs or panics. Explore sets
+// GOMAXPROCS to 1 while a trial runs, so the test should not be parallel.
+//
+// NINES_SET applies as in Run, so NINES_SET=seed=2 selects other trials. NINES_SEARCH=5m replaces Search.For, and
+// NINES_SEARCH=0 runs only the saved scenarios.
+func Explore(t testing.TB, scenario string, search Search, own ...System) {
+	t.Helper()
+	systems, err := adapt(own)
+	if err != nil {
+		t.Fatal(err)
+	}
+	gotest.Suite{Systems: systems, Scenario: scenario}.Explore(t, gotest.Search(search))
+}
+
+// adapt returns the built-in systems and the caller's.
+func adapt(own []System) (setup.Systems, error) {
+	all := protocols.All()
+	for _, s := range own {
+		switch {
+		case s.Name == "" || s.Open == nil:
+			return nil, fmt.Errorf("system %q needs both a Name and an Open function", s.Name)
+		case slices.Contains(all.Names(), s.Name):
+			return nil, fmt.Errorf("the name %q belongs to another system: choose a different one", s.Name)
+		}
+		prepared := setup.Prepared{
+			Guarantees: results.Guarantees{Reads: "linearizable", Durability: "the kill of every node at once", Replicated: true, Txns: protocols.StrictSerializable},
+			Start: func(cfg inproc.Config) (bench.Cluster, error) {
+				cfg.Server.AtMostOnce = !s.Deduplicates
+				return inproc.Start(cfg, s.Open)
+			},
+		}
+		all = append(all, setup.System{
+			Name:    s.Name,
+			Caps:    inproc.Caps &^ chaos.CanPoint,
+			Prepare: func(map[string]string) (setup.Prepared, error) { return prepared, nil },
 		})
 	}
+	return all, nil
 }

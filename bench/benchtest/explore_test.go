@@ -19,6 +19,7 @@ func (r *recordingT) Error(args ...any) { r.failures = append(r.failures, fmt.Sp
 
 func TestExplore(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
+	t.Chdir(t.TempDir())
 	control, err := controls.Lookup("broken-reads")
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@ func tryTrial(t *testing.T, c runCmd, tried map[string]bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if slices.ContainsFunc(assembly.Plan(s), func(p assembly.Trial) bool { return !p.Host().Virtual }) {
+	if slices.ContainsFunc(assembly.Plan(s), func(p assembly.Trial) bool { return !assembly.HostFor(p).Virtual }) {
 		return
 	}
 	c.Time = new("virtual")

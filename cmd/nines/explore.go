@@ -115,7 +115,7 @@ func (c *exploreCmd) request(secrets *redact.Secrets) (r explorer.Request, err e
 	for _, y := range systems[max(0, len(systems)-len(c.Maelstrom)):] {
 		r.Volatile = append(r.Volatile, y.Label)
 	}
-	if r.Budget = time.Minute; slices.ContainsFunc(assembly.List(r.Scenario), func(t assembly.Trial) bool { return t.Host().Boxed }) {
+	if r.Budget = time.Minute; slices.ContainsFunc(assembly.List(r.Scenario), func(t assembly.Trial) bool { return assembly.HostFor(t).Boxed }) {
 		r.Budget = 10 * time.Minute
 	}
 	r.Budget = cmp.Or(r.More, r.Budget) / time.Duration(len(systems))

@@ -20,6 +20,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 	"nines/results"
@@ -74,7 +75,7 @@ func TestNodeDoesNotComeBack(t *testing.T) {
 			return
 		}
 		tampered = true
-		disk := filepath.Join(m.Dir, assembly.DisksDir, "n1")
+		disk := filepath.Join(m.Dir, setup.DisksDir, "n1")
 		if err := os.RemoveAll(disk); err != nil {
 			t.Error(err)
 		}

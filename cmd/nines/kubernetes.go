@@ -43,7 +43,7 @@ func (c *manifestsCmd) Run(ctx context.Context, t console.Terminal) error {
 	}
 	var all []string
 	for _, p := range assembly.List(s) {
-		if p.Repeat > 1 || p.Host().Name != assembly.Kubernetes {
+		if p.Repeat > 1 || assembly.HostFor(p).Name != assembly.Kubernetes {
 			continue
 		}
 		x, err := assembly.Specify(p)
@@ -74,7 +74,7 @@ func (c *manifestsCmd) scenario(secrets *redact.Secrets) (*scenario.Scenario, er
 		run.Systems = []string{"etcd"}
 	}
 	placed := func(p assembly.Trial) bool {
-		return p.Host().Name == host || p.Host().Shared && p.System.Settings["endpoints"] != ""
+		return assembly.HostFor(p).Name == host || assembly.HostFor(p).Shared && p.System.Settings["endpoints"] != ""
 	}
 	if s, err := from.read(secrets, nil, run.changes(), c.Set); err == nil && slices.ContainsFunc(assembly.List(s), placed) {
 		return s, nil

@@ -57,7 +57,7 @@ func TestMaelstromNamesOnlyTheCommand(t *testing.T) {
 	if err == nil {
 		_, err = sys.FindCommands(nil, s.Nodes, false)
 	}
-	if host := assembly.List(s)[0].Host(); err != nil || !host.Boxed {
+	if host := assembly.HostFor(assembly.List(s)[0]); err != nil || !host.Boxed {
 		t.Errorf("from another directory, on host %s: %v", host.Name, err)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 	"nines/internal/test/noise"
 	"nines/results"
@@ -60,7 +60,7 @@ func TestResumeAfterReboot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	disk := filepath.Join(files.Dir(), assembly.DisksDir, "n1")
+	disk := filepath.Join(files.Dir(), setup.DisksDir, "n1")
 	if err := os.MkdirAll(disk, 0o755); err != nil {
 		t.Fatal(err)
 	}

@@ -16,5 +16,5 @@ duration: 10s
 load: {rate: 200}
 probes: {once: true}
 faults: [{at: 2s, jitter: 1s, for: 3s, fault: kill(leader)}]
-`, benchtest.System{Name: "mirror", Open: mirror.Open})
+`, benchtest.System{Name: "mirror", Open: mirror.Open, Deduplicates: true})
 }

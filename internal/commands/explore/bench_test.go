@@ -4,6 +4,8 @@ import (
 	"runtime/debug"
 	"testing"
 	"time"
+
+	"nines/internal/run/protocols"
 )
 
 // BenchmarkTrial measures one worker: generating a trial, running it and checking its history.
@@ -11,7 +13,7 @@ func BenchmarkTrial(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // like a worker
 	for _, system := range []string{"raft", "paxos", "omnipaxos", "etcdraft", "2pc", "paxoscommit"} {
 		b.Run("system="+system, func(b *testing.B) {
-			s, m := spaceOf(b, system), NewMemory(func(err error) { panic(err) })
+			s, m := spaceOf(b, system), NewMemory(protocols.All(), nil)
 			var simulated time.Duration
 			for n := uint64(1); b.Loop(); n++ {
 				o, err := m.Run(b.Context(), Job{Scenario: s.Scenario(s.Plan(1, n)), ProgressTimeout: s.ProgressTimeout})

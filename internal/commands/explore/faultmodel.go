@@ -7,7 +7,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 
@@ -18,12 +17,12 @@ type omission struct {
 }
 
 // chooseKinds selects the kinds of fault to inject.
-func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
-	o, g := &s.options, x.Facts().Guarantees
+func (s *Space) chooseKinds() error {
+	o, g := &s.options, s.traits.Facts.Guarantees
 	var known, supported []string
 	for _, t := range templates() {
 		known = append(known, t.name)
-		if t.name == failpoint || x.Adapter.Caps.Lacks(t.kind.Needs) == 0 && host.Supports(&t.kind) && s.applies(t) {
+		if t.name == failpoint || s.traits.Supports(&t.kind) && s.applies(t) {
 			supported = append(supported, t.name)
 		}
 	}
@@ -39,7 +38,7 @@ func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
 		}
 	}
 	for _, name := range supported {
-		why := outsideModel(templateOf(name), g, x.Ready.Synchronous, o.Volatile)
+		why := outsideModel(templateOf(name), g, s.traits.Ready.Synchronous, o.Volatile)
 		switch {
 		case slices.Contains(o.Exclude, name):
 		case slices.Contains(o.Only, name), slices.Contains(o.Include, name):
@@ -51,7 +50,7 @@ func (s *Space) chooseKinds(x *assembly.Spec, host *assembly.Host) error {
 			s.omit(name, why)
 		}
 	}
-	if len(s.points) == 0 && len(s.operations()) == 0 { // nothing can time a fault
+	if len(s.traits.Points) == 0 && len(s.operations()) == 0 { // nothing can time a fault
 		s.Kinds = slices.DeleteFunc(s.Kinds, func(name string) bool { return name == failpoint })
 	}
 	if len(s.injectable())+len(s.operations()) == 0 {
@@ -65,7 +64,7 @@ func (s *Space) applies(t *template) bool {
 	switch {
 	case t.name == upgrade || t.name == rollback:
 		return s.options.System.Changes() != nil
-	case t.name == readsOnly && s.shards != nil: // the key decides which node gets a write
+	case t.name == readsOnly && s.traits.Ready.Shards != nil: // the key decides which node gets a write
 		return false
 	}
 	return slices.Max(s.sizes) >= t.MinNodes
@@ -84,7 +83,7 @@ func (s *Space) operations() []string {
 // ordinary returns the kinds that the other trials use. An operation on a real server would not finish in them.
 func (s *Space) ordinary() []string {
 	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool {
-		return templateOf(name).formOf != "" || name == replace && s.server || name == failpoint && len(s.points) == 0
+		return templateOf(name).formOf != "" || name == replace && s.traits.Server || name == failpoint && len(s.traits.Points) == 0
 	})
 }
 

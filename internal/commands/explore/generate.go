@@ -11,7 +11,7 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/base/faultkind"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 )
 
 // A generator draws one plan.
@@ -118,8 +118,11 @@ func (g *generator) schedule(p *Plan) {
 			g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
 		}
 	}
+	if g.traits.Service && g.has("delay") && g.Chance(0.6) { // without failpoints, only this widens a race that lasts one round trip
+		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("delay(all, %v)", g.Around(0.03, 0.2))}})
+	}
 	reconfigured := false
-	atPoints := g.has(failpoint) && len(g.points) > 0 && g.Chance(0.4)
+	atPoints := g.has(failpoint) && len(g.traits.Points) > 0 && g.Chance(0.4)
 	for range g.Between(1, 16) {
 		t := g.enabled[g.IntN(len(g.enabled))]
 		if t == nil || reconfigured && t.Role&faultkind.Membership != 0 { // two changes of membership could remove a majority
@@ -131,7 +134,7 @@ func (g *generator) schedule(p *Plan) {
 		switch {
 		case atPoints && g.Chance(0.6):
 			g.Target = g.Pick("coordinator", "coordinator", "participant", g.Node())
-			f.Parts = []string{fmt.Sprintf("%s(%s, %s)", failpoint, g.Pick(g.points...), g.fault(t))}
+			f.Parts = []string{fmt.Sprintf("%s(%s, %s)", failpoint, g.Pick(g.traits.Points...), g.fault(t))}
 			g.Target = ""
 		case t.Role&faultkind.Cut != 0 && g.has(readsOnly) && g.Chance(0.2):
 			g.Target = "leader"
@@ -195,13 +198,13 @@ func (g *generator) add(p *Plan, f Fault) {
 // valid reports whether a scenario would accept a fault in a plan.
 func (s *Space) valid(f Fault, p *Plan) bool {
 	parsed, err := chaos.Parse(f.Text())
-	return err == nil && chaos.CheckSharded(parsed, assembly.NodeNames(p.Nodes), s.shardsOf(p.Nodes)) == nil &&
+	return err == nil && chaos.CheckSharded(parsed, setup.NodeNames(p.Nodes), s.shardsOf(p.Nodes)) == nil &&
 		len(chaos.Step{At: f.At, For: f.For, Every: f.Every, Fault: parsed}.Problems(p.Duration)) == 0
 }
 
 func (g *generator) maxRate() int {
 	switch {
-	case g.slow:
+	case g.traits.Slow:
 		return 30
 	case g.Virtual:
 		return 100
@@ -238,12 +241,13 @@ func (g *generator) settings(p *Plan) {
 	set := func(path string, value any) {
 		p.Optional = append(p.Optional, scenario.Set{Path: path, Value: fmt.Sprint(value)})
 	}
-	if g.Virtual && g.Chance(0.5) {
+	batches := g.Virtual && !g.traits.Service
+	if batches && g.Chance(0.5) {
 		every := g.Between(5, 200)
 		set("batch.snapshot_every", every)
 		set("batch.trailing", g.Between(1, every))
 	}
-	if g.Virtual && g.Chance(0.4) {
+	if batches && g.Chance(0.4) {
 		set("batch.max_entries", g.Between(1, 4))
 	}
 	if len(g.snapshots) > 0 && g.Chance(0.5) {
@@ -271,7 +275,7 @@ func workloadVariants(name string) (variants [][]scenario.Set) {
 		}
 	case "append":
 		add()
-	case assembly.MessagesWorkload:
+	case setup.MessagesWorkload:
 		add()
 		add("consume", "off")
 	case "bank":

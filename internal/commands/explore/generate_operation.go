@@ -72,7 +72,7 @@ func (g *generator) replaced() string {
 	switch {
 	case g.Chance(0.7):
 		return g.One()
-	case g.Nodes > 3 && g.server: // all would take minutes
+	case g.Nodes > 3 && g.traits.Server: // all would take minutes
 		return "{" + g.Pair(", ") + "}"
 	}
 	return g.Pick("{"+g.Pair(", ")+"}", "all")
@@ -85,7 +85,7 @@ func (g *generator) operation(kind, target string) operation {
 		o.nodes = g.Nodes
 	}
 	switch {
-	case kind == replace && g.server:
+	case kind == replace && g.traits.Server:
 		o.name, o.perNode = replace, 20*time.Second // a server may refuse a change of membership for seconds after the last
 		o.steps = []string{maintenance.Remove, maintenance.Join, maintenance.Ready, maintenance.CatchUp, maintenance.Promote}
 	case kind == replace:
@@ -93,7 +93,7 @@ func (g *generator) operation(kind, target string) operation {
 		o.steps = []string{maintenance.Join, maintenance.Ready, maintenance.CatchUp}
 	default:
 		o.perNode = 3 * g.Unit
-		if g.server {
+		if g.traits.Server {
 			o.perNode = 8 * time.Second
 		}
 		o.steps = []string{maintenance.Stop, maintenance.Start, maintenance.Ready, maintenance.CatchUp}
@@ -107,7 +107,7 @@ func (g *generator) operation(kind, target string) operation {
 	if o.nodes > 1 && g.Chance(0.6) {
 		o.args = append(o.args, g.Pick("order=followers-first", "order=leader-first"))
 	}
-	if g.transfers && g.Chance(0.4) {
+	if g.traits.Transfers && g.Chance(0.4) {
 		o.args = append(o.args, "switchover")
 	}
 	if o.nodes > 1 && g.Chance(0.4) {

@@ -10,6 +10,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/failuretext"
+	"nines/internal/run/protocols"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -20,7 +21,7 @@ func kindsUnder(t *testing.T, system string, nodes int, faults ...Fault) (kinds 
 	s := spaceOf(t, system)
 	p := s.Typical()
 	p.Nodes, p.Duration, p.Faults = nodes, 40*time.Second, faults
-	o, err := s.InMemory(func(err error) { panic(err) }).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
+	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
 	if err != nil || o.NotRun != "" {
 		t.Fatal(err, o.NotRun)
 	}
@@ -137,7 +138,7 @@ func TestSlowEndIsNoFinding(t *testing.T) {
 	p := s.Typical()
 	p.Duration, p.Faults = 3*time.Second, []Fault{{At: 2900 * time.Millisecond, For: 100 * time.Millisecond, Parts: []string{"delay(all, 900ms)"}}}
 	p.Rate, p.Quiet, p.Probes = 10, time.Second, 0
-	o, err := s.InMemory(nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
+	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
 	if err != nil || o.NotRun != "" || o.Symptoms != nil || o.Inconclusive != "" {
 		t.Errorf("%v: %+v", err, o)
 	}
@@ -166,7 +167,7 @@ func TestFixedFindings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o, err := NewMemory(nil).Run(t.Context(), Job{Scenario: string(text), ProgressTimeout: 30 * time.Second})
+		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: string(text), ProgressTimeout: 30 * time.Second})
 		if err != nil || o.NotRun != "" || o.Symptoms != nil || o.Inconclusive != "" {
 			t.Errorf("%s: %v %s %s %+v", file, err, o.NotRun, o.Inconclusive, o.Symptoms)
 		}

@@ -8,16 +8,13 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/internal/commands/preflight"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/run/virtualtime"
 	"nines/results"
 )
@@ -55,48 +52,47 @@ type Runner interface {
 	Parallel() int
 }
 
-// Memory is a [Runner] that runs trials in virtual time in this process, and writes no file for those that
-// it does not keep.
+// Memory is a [Runner] that runs trials in this process, and writes no file for those that it does not keep.
 type Memory struct {
-	own     []adapters.System
+	systems setup.Systems
 	catalog scenario.Catalog
 	stuck   func(error)
 }
 
-// NewMemory returns a runner for the built-in systems and the given ones. stuck is called if a trial hangs,
-// and must end the process.
-func NewMemory(stuck func(error), own ...adapters.System) *Memory {
-	return &Memory{own, preflight.Catalog(own...), stuck}
+// NewMemory returns a runner for the systems. stuck is as in [virtualtime.Bubble].
+func NewMemory(systems setup.Systems, stuck func(error)) *Memory {
+	return &Memory{systems, InProcess(systems).Catalog, stuck}
 }
-
-// InMemory returns a [Memory] runner that has the system of the space.
-func (s *Space) InMemory(stuck func(error)) *Memory { return NewMemory(stuck, s.options.Own...) }
 
 // Parallel implements [Runner]. A trial in virtual time needs the process to itself.
 func (*Memory) Parallel() int { return 1 }
 
-// hangTimeout is how long a trial may make no progress. Trials of a search take milliseconds.
-const hangTimeout = 15 * time.Second
+// HangTimeout is how long a trial may make no progress. Trials of a search take milliseconds.
+const HangTimeout = 15 * time.Second
 
 // Run implements [Runner].
-func (m *Memory) Run(_ context.Context, j Job) (Outcome, error) {
+func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) {
 	s, err := scenario.Parse("scenario", []byte(j.Scenario), m.catalog)
 	if err != nil {
 		return Outcome{NotRun: err.Error()}, nil
 	}
-	x, err := specify(assembly.List(s)[0], m.own)
+	x, err := m.systems.Specify(setup.List(s)[0])
 	if err != nil {
 		return Outcome{NotRun: err.Error()}, nil
 	}
-	cfg, logs, err := x.ConfigInMemory()
+	cfg, logs, err := x.Config("")
 	if err != nil {
 		return Outcome{NotRun: err.Error()}, nil
 	}
 	h := new(history)
 	cfg.Recorder, cfg.Txns = h, h
-	// Package synctest uses only the name and the output of a test, which may be empty unless it fails.
-	bubble := virtualtime.Bubble{T: new(testing.T), Timeout: hangTimeout, Stuck: m.stuck}
-	r, err := bubble.Run(cfg)
+	var r trial.Result
+	if x.Virtual() {
+		bubble := virtualtime.Bubble{Timeout: HangTimeout, Stuck: m.stuck}
+		r, err = bubble.Run(cfg)
+	} else {
+		r, err = trial.Run(ctx, cfg)
+	}
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -132,7 +128,7 @@ func (h *history) RecordTxn(r bench.TxnRecord) error {
 }
 
 // save writes the trial as the only one of a new results directory.
-func (h *history) save(dir string, x *assembly.Spec, r trial.Result, logs *assembly.Logs) error {
+func (h *history) save(dir string, x *setup.Spec, r trial.Result, logs *setup.Logs) error {
 	files, err := x.BeginAlone(dir, Command()...)
 	if err != nil {
 		return err

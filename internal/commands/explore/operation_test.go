@@ -11,7 +11,8 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/run/assembly"
+	"nines/internal/run/protocols"
+	"nines/internal/run/setup"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -37,7 +38,7 @@ func recorded(fault string, steps ...string) bench.Interval {
 func trialWith(nodes int, faults ...bench.Interval) analysis.Input {
 	return analysis.Input{
 		Facts: results.Facts{
-			Nodes: assembly.NodeNames(nodes), Duration: seconds(100), Guarantees: results.Guarantees{Reads: "linearizable", Replicated: true},
+			Nodes: setup.NodeNames(nodes), Duration: seconds(100), Guarantees: results.Guarantees{Reads: "linearizable", Replicated: true},
 		},
 		Samples: []bench.Sample{
 			{Due: 1, Sent: 1, Done: 2, Kind: bench.Write, Arg: 7, Outcome: bench.OK},
@@ -67,7 +68,7 @@ func TestWrongReadCountsOnlyWithinTheFaultModel(t *testing.T) {
 			fault, change, await = "replace(all)", []string{"remove", "join"}, []string{"ready", "catch-up", "promote"}
 		}
 		var steps, deferred []string
-		for _, node := range assembly.NodeNames(1 + r.IntN(nodes)) {
+		for _, node := range setup.NodeNames(1 + r.IntN(nodes)) {
 			for i, action := range slices.Concat(change, await) {
 				if careless && i >= len(change) {
 					deferred = append(deferred, action+" "+node)
@@ -85,7 +86,7 @@ func TestWrongReadCountsOnlyWithinTheFaultModel(t *testing.T) {
 			f := during("kill("+node+")", seconds(from), seconds(to), node)
 			switch {
 			case r.IntN(4) == 0:
-				faults = append(faults, during("delay(all, 5ms)", f.Start, f.End, assembly.NodeNames(nodes)...))
+				faults = append(faults, during("delay(all, 5ms)", f.Start, f.End, setup.NodeNames(nodes)...))
 				continue
 			case i == 0:
 				o := &faults[0].Operations[0]
@@ -200,7 +201,7 @@ func TestThresholdsDuringOperations(t *testing.T) {
 	} {
 		p := s.Typical()
 		p.Duration, p.Faults = seconds(30), []Fault{{At: seconds(2), For: seconds(25), Parts: []string{fault}}}
-		o, err := s.InMemory(nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
+		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
 		if err != nil || o.NotRun != "" || len(violations(o)) != want {
 			t.Errorf("%s: %v: %+v", fault, err, o)
 		}
@@ -245,7 +246,7 @@ func TestDrawnOperationsFinish(t *testing.T) {
 	for n := range uint64(testenv.Seeds(10, 100)) {
 		p := s.Plan(1, n)
 		text := s.Scenario(p) + `thresholds: ["lost_writes == 0"]`
-		o, err := s.InMemory(nil).Run(t.Context(), Job{Scenario: text, ProgressTimeout: s.ProgressTimeout})
+		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: text, ProgressTimeout: s.ProgressTimeout})
 		if err != nil || o.NotRun != "" || len(o.Symptoms) > 0 || o.Inconclusive != "" {
 			t.Errorf("%v: %+v in:\n%s", err, o, text)
 		}

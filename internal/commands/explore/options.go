@@ -5,11 +5,22 @@ import (
 	"slices"
 	"time"
 
-	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/internal/base/tree"
-	"nines/internal/commands/preflight"
+	"nines/internal/commands/thresholds"
+	"nines/internal/run/setup"
 )
+
+// A Registry resolves the names in the scenarios of a search.
+type Registry struct {
+	Catalog  scenario.Catalog
+	TraitsOf func(setup.Trial) (setup.Traits, error)
+}
+
+// InProcess returns the registry of systems that run in this process.
+func InProcess(systems setup.Systems) Registry {
+	return Registry{Catalog: thresholds.Checking(systems.Catalog(), setup.List), TraitsOf: systems.TraitsOf}
+}
 
 // Options say what to search.
 type Options struct {
@@ -17,7 +28,7 @@ type Options struct {
 	Scenario *scenario.Scenario
 	System   scenario.System
 	Given    []string
-	Own      []adapters.System // systems that are not built in
+	Registry Registry
 
 	// Only replaces the default kinds of fault, Include adds to them, and Exclude removes from them.
 	Only, Include, Exclude []string
@@ -41,28 +52,39 @@ func Placeholders(given []string) []scenario.Set {
 var placeholder = Fault{At: 2 * time.Second, For: time.Second, Parts: []string{`mark("fault")`}}
 
 // ParseOptions returns the options for the text of a scenario and its overrides, with its first system.
-func ParseOptions(text string, sets []scenario.Set, own []adapters.System) (o Options, err error) {
+func ParseOptions(text string, sets []scenario.Set, r Registry) (o Options, err error) {
+	o.Given = GivenPaths(text, sets)
+	if err := CheckGiven(o.Given); err != nil {
+		return o, err
+	}
+	if o.Scenario, err = scenario.Parse("scenario", []byte(text), r.Catalog, append(Placeholders(o.Given), sets...)...); err == nil {
+		o.System, o.Registry = o.Scenario.Systems[0], r
+	}
+	return o, err
+}
+
+// GivenPaths returns the fields that the text of a scenario and its overrides set.
+func GivenPaths(text string, sets []scenario.Set) (paths []string) {
 	if root, err := tree.Parse("scenario", []byte(text)); err == nil && root != nil { // scenario.Parse reports an error
 		for i := 0; i+1 < len(root.Content); i += 2 {
 			section, value := root.Content[i].Value, tree.Resolve(root.Content[i+1])
 			if value.ShortTag() != "!!map" {
-				o.Given = append(o.Given, section)
+				paths = append(paths, section)
 			}
 			for j := 0; value.ShortTag() == "!!map" && j < len(value.Content); j += 2 {
-				o.Given = append(o.Given, section+"."+value.Content[j].Value)
+				paths = append(paths, section+"."+value.Content[j].Value)
 			}
 		}
 	}
 	for _, set := range sets {
-		o.Given = append(o.Given, set.Path)
+		paths = append(paths, set.Path)
 	}
-	if err := CheckGiven(o.Given); err != nil {
-		return o, err
-	}
-	if o.Scenario, err = scenario.Parse("scenario", []byte(text), preflight.Catalog(own...), append(Placeholders(o.Given), sets...)...); err == nil {
-		o.System, o.Own = o.Scenario.Systems[0], own
-	}
-	return o, err
+	return paths
+}
+
+// IsGiven reports whether one of the given paths is the field, or is above or below it.
+func IsGiven(paths []string, field string) bool {
+	return slices.ContainsFunc(paths, func(path string) bool { return within(path, field) || within(field, path) })
 }
 
 // CheckGiven refuses the fields that a user cannot set.

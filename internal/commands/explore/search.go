@@ -169,7 +169,7 @@ func (s *Search) find(ctx context.Context) error {
 }
 
 // slowTrial is the real time after which a trial in virtual time is given up. Most take milliseconds, but nodes
-// that flood each other with messages can take hours. It is longer than [hangTimeout].
+// that flood each other with messages can take hours. It is longer than [HangTimeout].
 const slowTrial = 20 * time.Second
 
 func (s *Search) run(ctx context.Context, j Job) (Outcome, error) {

@@ -9,12 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"nines/adapters"
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/chaos"
-	"nines/internal/commands/preflight"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 	"nines/workloads"
 )
@@ -34,14 +31,8 @@ type Space struct {
 	snapshots []scenario.Set // replacements for system, with which a server takes or sends snapshots often
 	unit      time.Duration  // the system's timeout for detecting a failure, which scales all times
 	sizes     []int
-	shards    func(nodes []string) []results.Shard // nil unless the shards are groups of nodes
 	workloads [][]scenario.Set
-	points    []string
-	server    bool // the nodes are real processes
-	transfers bool // the system has a switchover
-	slow      bool // the system takes only a light load
-	driven    bool // the client is a driver
-	scripted  bool // the nodes are Maelstrom nodes
+	traits    setup.Traits
 }
 
 // assumedTimeout stands for the timeout of a system that does not tell it. Maelstrom's Raft demos take up to
@@ -52,23 +43,14 @@ const assumedTimeout = 4 * time.Second
 func NewSpace(o Options) (*Space, error) {
 	one := *o.Scenario
 	one.Systems = []scenario.System{o.System}
-	trial := assembly.List(&one)[0]
-	host := trial.Host()
-	if !host.Boxed && host.Name != assembly.Hosts()[0].Name {
-		return nil, fmt.Errorf("a search starts many fresh clusters on this machine, so it cannot use the host %s: remove host", host.Name)
-	}
-	x, err := specify(trial, o.Own)
+	trial := setup.List(&one)[0]
+	traits, err := o.Registry.TraitsOf(trial)
 	if err != nil {
 		return nil, err
 	}
-	s := &Space{Label: o.System.Label, options: o, points: x.Adapter.Points, shards: x.Ready.Shards}
-	s.Virtual = host.Virtual && (!s.isGiven("time") || trial.Virtual())
-	s.server = host.Boxed
-	s.transfers = x.Adapter.Caps&host.Caps&chaos.CanTransfer != 0
-	s.scripted = x.Adapter.FileText() != nil && !x.Adapter.RunsOverSSH()
-	s.driven = x.Adapter.HasDriver()
-	s.slow = s.scripted || x.Adapter.ProbeRate() > 0
-	s.unit = cmp.Or(x.Facts().Election, assumedTimeout)
+	s := &Space{Label: o.System.Label, options: o, traits: traits}
+	s.Virtual = !traits.Server && (!s.isGiven("time") || trial.Virtual())
+	s.unit = cmp.Or(traits.Timeout, assumedTimeout)
 	if s.ProgressTimeout = 30 * s.unit; !s.Virtual { // a shorter wait allows more trials, and a server fails over within a few timeouts
 		s.ProgressTimeout = 15*time.Second + 4*s.unit
 	}
@@ -78,18 +60,11 @@ func NewSpace(o Options) (*Space, error) {
 	if err := s.chooseSnapshots(one); err != nil {
 		return nil, err
 	}
-	s.sizes = s.clusterSizes(x)
-	if err := s.chooseKinds(x, &host); err != nil {
+	s.sizes = s.clusterSizes()
+	if err := s.chooseKinds(); err != nil {
 		return nil, err
 	}
 	return s, s.chooseWorkloads()
-}
-
-func specify(t assembly.Trial, own []adapters.System) (*assembly.Spec, error) {
-	if i := slices.IndexFunc(own, func(s adapters.System) bool { return s.Name == t.System.Name }); i >= 0 {
-		return assembly.SpecifyWith(t, own[i])
-	}
-	return assembly.Specify(t)
 }
 
 // givenFields returns the values of the given fields, and the field systems.
@@ -103,7 +78,7 @@ func givenFields(s *scenario.Scenario, paths []string) (given []scenario.Set, sy
 				system.Value = y.Name
 			}
 		case set.Path == "name" || set.Path == "seed":
-		case slices.ContainsFunc(paths, func(p string) bool { return within(set.Path, p) || within(p, set.Path) }):
+		case IsGiven(paths, set.Path):
 			given = append(given, set)
 		}
 	}
@@ -141,28 +116,27 @@ func (s *Space) chooseSnapshots(one scenario.Scenario) error {
 
 // isGiven reports whether the user has set one of the fields, or a field below it.
 func (s *Space) isGiven(fields ...string) bool {
-	return slices.ContainsFunc(s.options.Given, func(path string) bool {
-		return slices.ContainsFunc(fields, func(f string) bool { return within(path, f) || within(f, path) })
-	})
+	return slices.ContainsFunc(fields, func(field string) bool { return IsGiven(s.options.Given, field) })
 }
 
-func (s *Space) clusterSizes(x *assembly.Spec) []int {
-	if x.Adapter.Nodes > 0 || s.isGiven("nodes") || s.options.Scenario.Links.RTT != nil {
-		return []int{len(x.Nodes)}
+func (s *Space) clusterSizes() []int {
+	nodes, fits := len(s.traits.Facts.Nodes), s.traits.Ready.Fits
+	if s.traits.FixedSize || s.isGiven("nodes") || s.options.Scenario.Links.RTT != nil {
+		return []int{nodes}
 	}
-	sizes := slices.DeleteFunc([]int{3, 5}, func(n int) bool { return x.Ready.Fits != nil && x.Ready.Fits(n) != nil })
+	sizes := slices.DeleteFunc([]int{3, 5}, func(n int) bool { return fits != nil && fits(n) != nil })
 	if len(sizes) == 0 {
-		return []int{len(x.Nodes)}
+		return []int{nodes}
 	}
 	return sizes
 }
 
 // shardsOf returns the shards of a cluster of n nodes, or nil.
 func (s *Space) shardsOf(n int) []results.Shard {
-	if s.shards == nil {
+	if s.traits.Ready.Shards == nil {
 		return nil
 	}
-	return s.shards(assembly.NodeNames(n))
+	return s.traits.Ready.Shards(setup.NodeNames(n))
 }
 
 // chooseWorkloads keeps the workloads that the scenario parser accepts for the system.
@@ -171,11 +145,11 @@ func (s *Space) chooseWorkloads() (err error) {
 	switch {
 	case s.isGiven("workload.name"):
 		names = []string{s.options.Scenario.Workload.Name}
-	case s.scripted || s.options.Plain: // a Maelstrom node implements one workload, and cannot be asked which
+	case s.traits.Scripted || s.options.Plain: // a Maelstrom node implements one workload, and cannot be asked which
 		names = []string{registers}
 	}
-	unknown := s.driven && !s.isGiven("workload.name") // every driver has reads and writes, but it cannot be asked for more
-	catalog := preflight.Catalog(s.options.Own...)
+	unknown := s.traits.Driven && !s.isGiven("workload.name") // every driver has reads and writes, but it cannot be asked for more
+	catalog := s.options.Registry.Catalog
 	for _, name := range names {
 		for _, variant := range workloadVariants(name) {
 			if unknown && !onlyReadsAndWrites(variant) {
@@ -195,8 +169,7 @@ func (s *Space) chooseWorkloads() (err error) {
 }
 
 func onlyReadsAndWrites(variant []scenario.Set) bool {
-	all := workloads.Catalog()
-	w := &all[slices.IndexFunc(all, func(e workloads.Entry) bool { return e.Name == variant[0].Value })]
+	w := setup.WorkloadOf(variant[0].Value)
 	return slices.Equal(w.Kinds(0), []bench.Kind{bench.Read, bench.Write}) && !slices.ContainsFunc(variant, func(s scenario.Set) bool { return s.Path == "workload.cas" })
 }
 

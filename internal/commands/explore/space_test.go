@@ -14,13 +14,14 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/commands/preflight"
+	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func newSpace(text string, change func(*Options)) (*Space, error) {
-	o, err := ParseOptions(text, nil, nil)
+	o, err := ParseOptions(text, nil, Registry{Catalog: preflight.Catalog(), TraitsOf: assembly.TraitsOf})
 	if err != nil {
 		return nil, err
 	}

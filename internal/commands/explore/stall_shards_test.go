@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/shard"
 	"nines/results"
 )
@@ -16,7 +16,7 @@ import (
 // shardedTrial returns a minute of a Redis Cluster with the primaries n1, n3 and n5, in which s2 acknowledges no write.
 func shardedTrial(faults ...bench.Interval) *analysis.Input {
 	in := &analysis.Input{Faults: faults, Facts: results.Facts{
-		Nodes: assembly.NodeNames(6), Duration: time.Minute, Routed: true,
+		Nodes: setup.NodeNames(6), Duration: time.Minute, Routed: true,
 		Settings: map[string]string{"wait": "0", "min-replicas": "0"},
 	}}
 	keys := shard.NewProbeKeys(0, func() *shard.Map {
@@ -56,7 +56,7 @@ func TestShardStall(t *testing.T) {
 		"a restarted replica":     {faults: []bench.Interval{earlier, lasting("crash(n3)", "n3")}},
 		"a replica with WAIT":     {faults: []bench.Interval{lasting("crash(n4)", "n4")}, change: func(f *results.Facts) { f.Settings["wait"] = "1" }},
 		"a node of a system file": {faults: []bench.Interval{lasting("crash(n4)", "n4")}, change: func(f *results.Facts) { f.Routed = false }},
-		"a router":                {faults: []bench.Interval{lasting("crash(n7)", "n7")}, change: func(f *results.Facts) { f.Nodes = assembly.NodeNames(7) }},
+		"a router":                {faults: []bench.Interval{lasting("crash(n7)", "n7")}, change: func(f *results.Facts) { f.Nodes = setup.NodeNames(7) }},
 	} {
 		in := shardedTrial(c.faults...)
 		if c.change != nil {

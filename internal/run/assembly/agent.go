@@ -11,6 +11,8 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/internal/load/agent"
+	"nines/internal/run/setup"
+	"nines/internal/run/usage"
 	"nines/internal/shard"
 	"nines/results"
 )
@@ -55,13 +57,13 @@ const sessionsPerAgent = 1_000_000_000
 
 // work generates the agent's share of the load.
 func (x *Spec) work(ctx context.Context, c bench.Cluster, s agent.Session) (agentReport, error) {
-	TellBase(c, s.Base)
-	var pace usageMeter
+	setup.TellBase(c, s.Base)
+	var meter usage.Meter
 	late := max(0, time.Since(s.Base)+x.Scenario.Warmup)
 	share := trial.Share{Cluster: c, Base: s.Base, Ends: s.Ends, Sessions: uint64(x.Agent) * sessionsPerAgent}
 	stats, f, err := share.Run(ctx, trial.Config{
-		Facts: x.Facts(), Load: x.Load(), Sources: x.sources(func() *shard.Map { return nil }), Recorder: s.Samples, Txns: s.Txns,
-		CPU: pace.cpu, Pacer: pace.pacer, Usage: pace.usage,
+		Facts: x.Facts(), Load: x.Load(), Sources: x.Sources(func() *shard.Map { return nil }), Recorder: s.Samples, Txns: s.Txns,
+		CPU: meter.CPU, Pacer: meter.Pacer, Usage: meter.Usage,
 	})
 	d := agentReport{Agent: results.Agent{Late: late, CPU: f.CPU, Usage: f.Usage}, Keys: x.Workload.Reach(), Kernel: bootID()}
 	for _, s := range append(stats.Open, stats.Closed...) {
@@ -92,30 +94,3 @@ func (all addressSite) Places() (out []host.Place) {
 
 // Close implements [host.Site].
 func (addressSite) Close() error { return nil }
-
-// agentArrivals returns the agent's arrivals. Agents take arrivals in turn, so together they generate the same
-// schedule as a single process.
-func (x *Spec) agentArrivals(all bench.Arrivals) bench.Arrivals {
-	if x.Agent == 0 {
-		return all
-	}
-	skip := x.Agent - 1
-	return func() (due time.Duration, ok bool) {
-		for range skip {
-			if due, ok = all(); !ok {
-				return due, false
-			}
-		}
-		skip = x.Scenario.Load.Agents - 1
-		return all()
-	}
-}
-
-// share returns the agent's share of a count, such as the number of sessions.
-func (x *Spec) share(n int) int {
-	if x.Agent == 0 || n == 0 {
-		return n
-	}
-	of := x.Scenario.Load.Agents
-	return max(1, n*x.Agent/of-n*(x.Agent-1)/of)
-}

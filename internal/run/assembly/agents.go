@@ -1,7 +1,6 @@
 package assembly
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,7 +14,6 @@ import (
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/chaos"
 	"nines/internal/load/agent"
 	"nines/results"
 )
@@ -44,17 +42,7 @@ const noGuarantee = "none"
 // guarantees returns the system's guarantees given its settings and the scenario's declarations. There
 // are none if each load agent runs its own instance.
 func (x *Spec) guarantees() results.Guarantees {
-	g := x.productGuarantees()
-	if x.Ready.OfPower && !x.needsAny(chaos.CanKill) {
-		g.Forgets = ""
-	}
-	declared := results.Declared(x.System.Guarantees)
-	// A system file's "eventual" is what every built-in server guarantees. Only a scenario's also demands
-	// the repair of damaged files.
-	if g.Declared.Convergence == "none" {
-		declared.Convergence = cmp.Or(declared.Convergence, "none")
-	}
-	g = g.With(declared)
+	g := x.WithDeclared(x.productGuarantees())
 	if x.Scenario.Load.Agents > 0 && !storesWrites(&x.Ready) {
 		g.Reads = noGuarantee
 	}

@@ -7,10 +7,8 @@ import (
 	"nines/adapters"
 	"nines/internal/existing/footprint"
 	"nines/internal/load/messaging"
+	"nines/internal/run/setup"
 )
-
-// ReadOnly reports whether the trial must not write to its cluster.
-func (x *Spec) ReadOnly() bool { return x.Settings[adapters.ReadOnly] == "true" }
 
 // checkReadOnly rejects a read-only trial that would write.
 func (x *Spec) checkReadOnly() error {
@@ -23,7 +21,7 @@ func (x *Spec) checkReadOnly() error {
 		return errors.New("read-only is for an existing cluster: add --endpoints")
 	case !x.Scenario.Load.None():
 		return errors.New("read-only sends only probes: set load.rate to 0, or remove read-only")
-	case HasMessages(x.Scenario):
+	case setup.HasMessages(x.Scenario):
 		return errors.New("the workload messages publishes, and read-only does not: remove one of them")
 	case x.Scenario.Probes.Once:
 		return errors.New("probes.once counts lost writes, and read-only sends none: remove one of them")
@@ -36,7 +34,7 @@ func (x *Spec) checkReadOnly() error {
 func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
 	s := x.Scenario
 	probes := s.Probes.Rate * float64(len(x.Nodes)) / 2
-	if HasMessages(s) { // every probe publishes
+	if setup.HasMessages(s) { // every probe publishes
 		v = footprint.Volume{Rate: 2*probes + x.Facts().Rate, Queue: messaging.MaxBacklogBytes, ValueSize: int(s.Workload.ValueSize)}
 		return v, x.shared()
 	}

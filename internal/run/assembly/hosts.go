@@ -10,7 +10,6 @@ import (
 	"nines/adapters"
 	"nines/adapters/controls"
 	"nines/adapters/host"
-	"nines/adapters/host/inproc"
 	"nines/adapters/host/sandbox"
 	"nines/adapters/host/ssh"
 	"nines/adapters/server"
@@ -18,6 +17,7 @@ import (
 	"nines/chaos"
 	"nines/internal/base/maintenance"
 	"nines/internal/load/sitefault"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -65,7 +65,7 @@ var builtinHosts = sync.OnceValue(func() []Host {
 	sandboxCaps := onMachines | chaos.CanPoint | sitefault.Of((*sandbox.Site)(nil))
 	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
-		{Name: "inproc", Caps: inproc.Caps | chaos.CanHostDown, Virtual: true},
+		{Name: setup.Host, Caps: setup.HostCaps, Virtual: true},
 		{Name: controls.Host, Systems: names(adapters.Broken()), Virtual: true, Simulated: true},
 		{Name: sandboxHost, Caps: sandboxCaps, Refuses: onServers, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
 		{
@@ -176,7 +176,10 @@ func HostOf(named, system string) Host {
 	return all[max(0, i)].onThisMachine() // the scenario parser has validated the host name
 }
 
+// HostFor returns the host of a trial.
+func HostFor(p Trial) Host { return HostOf(p.Scenario.Host, p.System.Name) }
+
 // Host returns the host of the trial.
-func (p Trial) Host() Host { return HostOf(p.Scenario.Host, p.System.Name) }
+func (x *Spec) Host() Host { return HostFor(x.Trial) }
 
 var errNoClient = errors.New("a real server needs a start function, see adapters.System.Launch")

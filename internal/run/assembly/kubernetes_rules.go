@@ -15,7 +15,7 @@ func KubernetesRules(trials ...Trial) []rbac.Rule {
 	var rules []rbac.Rule
 	for _, p := range trials {
 		if KubernetesUseOf(p) == InPods {
-			rules = slices.Concat(rules, p.podRules(), p.replacementRules())
+			rules = slices.Concat(rules, podRules(p), replacementRules(p))
 		}
 	}
 	return rbac.Merge(rules)
@@ -31,8 +31,8 @@ func optional(r rbac.Rule) rbac.Rule {
 }
 
 // podRules returns the permissions that a trial needs, except those for replacing pods.
-func (p Trial) podRules() []rbac.Rule {
-	if p.SelectsPods() {
+func podRules(p Trial) []rbac.Rule {
+	if SelectsPods(p) {
 		return []rbac.Rule{allow("", "pods", "list", "watch")}
 	}
 	var needs chaos.Caps
@@ -63,9 +63,9 @@ func (p Trial) podRules() []rbac.Rule {
 }
 
 // replacementRules returns the permissions for the faults that replace pods.
-func (p Trial) replacementRules() (rules []rbac.Rule) {
+func replacementRules(p Trial) (rules []rbac.Rule) {
 	budgets := allow("policy", "poddisruptionbudgets", "list")
-	budgets.Optional = !p.SelectsPods()
+	budgets.Optional = !SelectsPods(p)
 	for _, f := range p.Faults() {
 		for _, how := range chaos.ReplacementsOf(f) {
 			switch {
@@ -73,7 +73,7 @@ func (p Trial) replacementRules() (rules []rbac.Rule) {
 				rules = append(rules, budgets, allow("", "pods", "delete"))
 			case how == chaos.Evicted:
 				rules = append(rules, budgets, allow("", "pods/eviction", "create"))
-			case p.SelectsPods(): // pods behind endpoints support no other replacement fault
+			case SelectsPods(p): // pods behind endpoints support no other replacement fault
 			case how == chaos.Drained:
 				rules = append(rules, budgets, allow("", "pods", "create", "delete"), allow("", "pods/eviction", "create"))
 			case how == chaos.RolledBy:

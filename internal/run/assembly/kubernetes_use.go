@@ -2,7 +2,6 @@ package assembly
 
 import (
 	"regexp"
-	"slices"
 
 	"nines/chaos"
 )
@@ -23,7 +22,7 @@ var kubernetesClient = regexp.MustCompile(`\b(kubectl|helm|oc)\b`)
 // KubernetesUseOf returns the greatest use of Kubernetes among trials.
 func KubernetesUseOf(trials ...Trial) (use KubernetesUse) {
 	for _, p := range trials {
-		if p.Host().Name == Kubernetes || p.SelectsPods() {
+		if HostFor(p).Name == Kubernetes || SelectsPods(p) {
 			return InPods
 		}
 		for _, f := range p.Faults() {
@@ -41,14 +40,6 @@ func KubernetesUseOf(trials ...Trial) (use KubernetesUse) {
 
 // SelectsPods reports whether the load goes to endpoints, and the faults to the existing pods that a
 // selector matches.
-func (p Trial) SelectsPods() bool { return hasSelector(p.System.Settings) && p.Host().Shared }
+func SelectsPods(p Trial) bool { return hasSelector(p.System.Settings) && HostFor(p).Shared }
 
 func hasSelector(settings map[string]string) bool { return settings["selector"] != "" }
-
-// Faults returns every fault of the trial, including those that prepare an episode.
-func (p Trial) Faults() (all []chaos.Fault) {
-	for _, step := range p.Scenario.Faults {
-		all = slices.Concat(all, step.Stage, []chaos.Fault{step.Fault})
-	}
-	return all
-}

@@ -21,10 +21,10 @@ func (o Operations) Total() float64 { return o.Preload + o.Probes + o.Load + o.F
 // finalReadRate is a typical number of final reads per second. They stop at a time limit.
 const finalReadRate = 20_000
 
-// Operations estimates the operations of a trial that runs all its remaining episodes.
-func (p Trial) Operations() Operations { return p.operationsIn(p.loadTime(math.MaxInt)) }
+// OperationsOf estimates the operations of a trial that runs all its remaining episodes.
+func OperationsOf(p Trial) Operations { return operationsIn(p, loadTime(p, math.MaxInt)) }
 
-func (p Trial) operationsIn(d time.Duration) (o Operations) {
+func operationsIn(p Trial, d time.Duration) (o Operations) {
 	s := p.Scenario
 	o.Probes = s.Probes.Rate * float64(NodesOf(s, p.System)) * d.Seconds()
 	o.Final = min(float64(s.Workload.Keys), finalReadRate*(s.Settle+s.Load.Abandon).Seconds())

@@ -143,15 +143,8 @@ func probeNotice(s *scenario.Scenario, label string, limit float64) string {
 	return ""
 }
 
-// nonDefault returns the sorted names of the settings that differ from the system's defaults, followed by
-// args, env and config if the scenario has them.
-func (x *Spec) nonDefault() (names []string) {
-	defaults := x.Adapter.Effective(nil)
-	for _, name := range slices.Sorted(maps.Keys(x.System.Settings)) {
-		if x.System.Settings[name] != defaults[name] {
-			names = append(names, name)
-		}
-	}
+// overridden returns those of upgrade-to, args, env and config that the scenario has.
+func (x *Spec) overridden() (names []string) {
 	if x.System.Upgrade != nil {
 		names = append(names, UpgradeTo)
 	}

@@ -2,45 +2,24 @@ package assembly
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"time"
 
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
 // A Trial is one planned trial of a scenario.
-type Trial struct {
-	Name     string             // also the name of its directory
-	Label    string             // the system's label plus the matrix cell
-	Scenario *scenario.Scenario // the cell's scenario, with rates resolved for this system
-	System   scenario.System
-	Variant  []results.Variable // the cell's values
-	Repeat   int                // 1-based
-	Part     int                // 1 for the original trial, and higher for continuations
-	First    int                // the number of episodes in earlier parts
-	Agent    int                // the 1-based load agent whose share this is, or 0
-}
-
-// Virtual reports whether the trial is in virtual time.
-func (p Trial) Virtual() bool { return p.Scenario.Time == scenario.Virtual }
+type Trial = setup.Trial
 
 // List returns every trial in the order of the report: by repeat, and then as the scenario lists them.
-func List(s *scenario.Scenario) (all []Trial) {
-	for r := 1; r <= s.Repeat; r++ {
-		for _, c := range s.Cells() {
-			variant, suffix := variantOf(s.Matrix, c.Values, chaos.Timeout(c.Timing.Election))
-			for _, y := range c.Cast() {
-				label := y.Label + suffix
-				all = append(all, Trial{
-					Name: fmt.Sprintf("%s-%d", label, r), Label: label, Scenario: withEpisodePerNode(c.For(y), y), System: y,
-					Variant: variant, Repeat: r, Part: 1,
-				})
-			}
-		}
+func List(s *scenario.Scenario) []Trial {
+	all := setup.List(s)
+	for i, p := range all {
+		all[i].Scenario = withEpisodePerNode(p.Scenario, p.System)
 	}
 	return all
 }
@@ -78,47 +57,47 @@ const trialOverhead = 2 * time.Second
 // virtualSpeedup is a low estimate of how many times faster than real time virtual time runs.
 const virtualSpeedup = 50
 
-// Lasts estimates the duration of a trial that runs all its remaining episodes.
-func (p Trial) Lasts() time.Duration { return p.durationFor(math.MaxInt) }
+// Duration estimates the duration of a trial that runs all its remaining episodes.
+func Duration(p Trial) time.Duration { return durationFor(p, math.MaxInt) }
 
-// Lasted estimates the duration of a trial that ran only these episodes, and left the rest to a
+// DurationOfPart estimates the duration of a trial that ran only these episodes, and left the rest to a
 // continuation.
-func (p Trial) Lasted(e *results.Episodes) time.Duration {
+func DurationOfPart(p Trial, e *results.Episodes) time.Duration {
 	if e == nil {
-		return p.Lasts()
+		return Duration(p)
 	}
-	return p.durationFor(e.Planned - e.Left - e.First)
+	return durationFor(p, e.Planned-e.Left-e.First)
 }
 
 // virtualRate is a high estimate of the operations that a trial in virtual time performs per real
 // second.
 const virtualRate = 100_000
 
-func (p Trial) durationFor(episodes int) time.Duration {
-	d := p.loadTime(episodes)
+func durationFor(p Trial, episodes int) time.Duration {
+	d := loadTime(p, episodes)
 	if p.Virtual() && p.Scenario.Load.Arrivals != scenario.Closed { // a closed loop has no idle time to skip
 		const longest = 365 * 24 * time.Hour // prevents overflow
-		busy := min(p.operationsIn(d).Total()/virtualRate, longest.Seconds())
+		busy := min(operationsIn(p, d).Total()/virtualRate, longest.Seconds())
 		d = max(d/virtualSpeedup, time.Duration(busy)*time.Second)
 	}
 	return d + trialOverhead
 }
 
 // loadTime estimates the length of the warm-up and the measured period, with at most this many episodes.
-func (p Trial) loadTime(episodes int) time.Duration {
+func loadTime(p Trial, episodes int) time.Duration {
 	s := p.Scenario
 	d := s.Duration
 	if e := chaos.EpisodesOf(s.Faults); e != nil {
 		const recovers = 2 * time.Second
 		n := min(episodes, e.Episodes-p.First)
-		d = min(d, e.At+time.Duration(n)*(p.faultDuration(e)+recovers+e.Rest+cmp.Or(e.Jitter, e.Rest)/2))
+		d = min(d, e.At+time.Duration(n)*(faultDuration(p, e)+recovers+e.Rest+cmp.Or(e.Jitter, e.Rest)/2))
 	}
 	return d + s.Warmup
 }
 
 // faultDuration estimates the duration of one fault. A fault that is healed after failover lasts for the
 // system's detection time, its reaction time and the hold time. In planned maintenance, it may react for each node.
-func (p Trial) faultDuration(e *chaos.Step) time.Duration {
+func faultDuration(p Trial, e *chaos.Step) time.Duration {
 	if e.Hold == 0 {
 		return e.For
 	}

@@ -2,14 +2,12 @@ package assembly
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"nines/adapters"
-	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/humanize"
+	"nines/internal/run/setup"
 	"nines/results"
 	"nines/workloads"
 )
@@ -49,38 +47,8 @@ func CheckOperations(s *adapters.System, settings map[string]string, w *workload
 	if supported == nil {
 		return nil
 	}
-	missing := func(w *workloads.Entry, cas float64) (names []string) {
-		for _, kind := range w.Kinds(cas) {
-			if !slices.Contains(supported, kind) {
-				names = append(names, kind.String())
-			}
-		}
-		if slices.Contains(names, bench.Transact.String()) {
-			return []string{"transactions"}
-		}
-		return names
-	}
-	lacks := missing(w, cas)
-	if lacks == nil {
-		return nil
-	}
-	var possible []string
-	for _, other := range workloads.Catalog() {
-		if missing(&other, 0) == nil {
-			possible = append(possible, other.Name)
-		}
-	}
-	err := fmt.Errorf("its client does not support %s, which the workload %s needs", humanize.All(lacks), w.Name)
-	if p, bad := s.Prepare(s.Effective(settings)); bad == nil && p.Shards != nil && w.Txns() {
-		err = fmt.Errorf("its client does not support %s across shards, which the workload %s needs", humanize.All(lacks), w.Name)
-	}
-	switch {
-	case slices.Contains(possible, w.Name):
-		return fmt.Errorf("%w: set workload.cas to 0", err)
-	case possible != nil:
-		return fmt.Errorf("%w: want %s", err, humanize.Either(possible))
-	}
-	return err
+	p, err := s.Prepare(s.Effective(settings))
+	return setup.CheckOperations(supported, err == nil && p.Shards != nil, w, cas)
 }
 
 // withEpisodePerNode adjusts the scenario for a leaderless system defined by a system file. There, a

@@ -8,6 +8,7 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/base/humanize"
+	"nines/internal/run/setup"
 	"nines/workloads"
 )
 
@@ -43,14 +44,9 @@ func (w *warnings) unusedFields(s *scenario.Scenario) {
 	}
 }
 
-func workloadOf(s *scenario.Scenario) workloads.Entry {
-	all := workloads.Catalog()
-	return all[slices.IndexFunc(all, func(e workloads.Entry) bool { return e.Name == s.Workload.Name })] // the parser has validated the name
-}
-
 func workloadUses(s, defaults *scenario.Scenario) []use {
 	k := &s.Workload
-	e := workloadOf(s)
+	e := setup.WorkloadOf(s.Workload.Name)
 	distribution := workloads.Distribution(k.Distribution)
 	return []use{{
 		field:   "workload.theta",
@@ -128,7 +124,7 @@ func clusterUses(s, defaults *scenario.Scenario) []use {
 		why:     fmt.Sprintf(" beyond the first %d of its %d machines: want nodes: %[2]d, or fewer machines", s.Nodes, len(s.Hosts)),
 	}, {
 		field:   "links",
-		set:     RoundTrip(s, s.Nodes) > 0 && s.Links.Profile != defaults.Links.Profile,
+		set:     setup.RoundTrip(s, s.Nodes) > 0 && s.Links.Profile != defaults.Links.Profile,
 		ignored: existing,
 		why:     " on an existing cluster, which has its own network: remove it",
 	}, {

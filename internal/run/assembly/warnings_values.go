@@ -12,6 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/base/humanize"
+	"nines/internal/run/setup"
 	"nines/workloads"
 )
 
@@ -64,7 +65,7 @@ func (w *warnings) policy(s *scenario.Scenario) {
 	if m := hedgeDelay.FindStringSubmatch(p.String()); m != nil {
 		after, _ = time.ParseDuration(m[1]) // the policy has formatted it
 	}
-	switch e := workloadOf(s); {
+	switch e := setup.WorkloadOf(s.Workload.Name); {
 	case after >= s.Load.Abandon:
 		w.inCell("load.policy", "no read is hedged, because clients time out after %s and the hedge is due after %s: want a delay below load.abandon",
 			humanize.Span(s.Load.Abandon), humanize.Span(after))

@@ -3,9 +3,13 @@
 package virtualtime
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -13,20 +17,31 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
+	"nines/internal/run/usage"
+	"nines/results"
 )
 
 // DefaultTimeout is a [Bubble.Timeout] that no healthy trial reaches.
 const DefaultTimeout = time.Minute
 
+// ErrStuck is wrapped by the error of a trial whose clock has stopped.
+var ErrStuck = errors.New("virtual time is stuck")
+
+// NoteLeak is the key of the note in the facts of a trial that left goroutines behind.
+const NoteLeak = "goroutines left"
+
 // A Bubble runs trials in virtual time.
 type Bubble struct {
-	// T is the test that package synctest requires.
+	// T is the test that package synctest requires. It may be nil, as it must be in a benchmark.
 	T *testing.T
 	// Timeout is how long a trial may make no progress, in real time.
 	Timeout time.Duration
 	// Stuck is called when a trial has made no progress for Timeout. It must end the process, because a
 	// stuck bubble cannot be cancelled.
+	//
+	// If it is nil, the process must go on, as in a Go test. Run then abandons a stuck bubble, and returns an
+	// error with the stacks. It also abandons the goroutines that outlive a trial.
 	Stuck func(error)
 	// Follow, if set, is given a function that reads the trial's clock from outside the bubble.
 	Follow func(now func() time.Duration)
@@ -34,7 +49,7 @@ type Bubble struct {
 
 // Run runs one trial. It sets GOMAXPROCS to 1 meanwhile, because the goroutines of a bubble take turns,
 // which is faster on one CPU.
-func (b *Bubble) Run(cfg trial.Config) (result trial.Result, err error) {
+func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	began := time.Now()
 	clock := &bubbleClock{to: cfg.Recorder}
@@ -45,40 +60,82 @@ func (b *Bubble) Run(cfg trial.Config) (result trial.Result, err error) {
 	if b.Follow != nil {
 		b.Follow(clock.now)
 	}
-	defer b.watch(clock)()
-	synctest.Test(b.T, func(t *testing.T) {
-		cfg.Began = func(c bench.Cluster, base time.Time) {
-			assembly.TellBase(c, base)
-			go clock.pass(t.Context(), cfg.Facts.Duration+cfg.Settle)
+	var result trial.Result
+	var err error
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		if b.Stuck == nil {
+			defer tolerateLeak(&result.Facts)
 		}
-		result, err = trial.Run(t.Context(), cfg)
-	})
+		// Package synctest uses only the name and the output of a test, which may be empty.
+		synctest.Test(cmp.Or(b.T, new(testing.T)), func(t *testing.T) {
+			clock.bubble.Store(new(currentBubble()))
+			cfg.Began = func(c bench.Cluster, base time.Time) {
+				setup.TellBase(c, base)
+				go clock.pass(t.Context(), cfg.Facts.Duration+cfg.Settle)
+			}
+			result, err = trial.Run(t.Context(), cfg)
+		})
+	}()
+	if stuck := b.await(clock, ended); stuck != nil {
+		return trial.Result{}, stuck
+	}
 	result.Facts.Started = began
 	return result, err
 }
 
-// watch calls Stuck if the bubble makes no progress for too long.
-func (b *Bubble) watch(c *bubbleClock) (stop func()) {
-	ended := make(chan struct{})
-	go func() {
-		began, spent := time.Now(), assembly.CPU()
-		for last := c.beats.Load(); ; {
-			select {
-			case <-ended:
-				return
-			case <-time.After(b.Timeout):
-			}
-			if now := c.beats.Load(); now != last {
-				last, began, spent = now, time.Now(), assembly.CPU()
-				continue
-			}
-			if (idleCheck{time.Since(began), assembly.CPU() - spent}).hangs(b.Timeout) {
-				b.Stuck(fmt.Errorf("virtual time is stuck: no progress for %v of real time, at %v", b.Timeout, c.now()))
-				return
-			}
+// tolerateLeak recovers from the panic with which package synctest reports goroutines that remain. Their clock has
+// stopped, so they never run again.
+func tolerateLeak(f *results.Facts) {
+	p := recover()
+	if p == nil {
+		return
+	}
+	if !strings.Contains(fmt.Sprint(p), "blocked goroutines remain") {
+		panic(p)
+	}
+	if f.Notes == nil {
+		f.Notes = make(map[string]string)
+	}
+	f.Notes[NoteLeak] = "some goroutines of the system did not end when its nodes and clients were closed"
+}
+
+// await waits until the bubble has ended, or has made no progress for too long.
+func (b *Bubble) await(c *bubbleClock, ended <-chan struct{}) error {
+	const enoughLooks = 3 // a lock that is held outside the bubble may be released meanwhile
+	tick := time.NewTicker(min(time.Second, b.Timeout))
+	defer tick.Stop()
+	began, spent, blocked := time.Now(), usage.CPU(), 0
+	for last := c.beats.Load(); ; {
+		select {
+		case <-ended:
+			return nil
+		case <-tick.C:
 		}
-	}()
-	return func() { close(ended) }
+		if now := c.beats.Load(); now != last {
+			last, began, spent, blocked = now, time.Now(), usage.CPU(), 0
+			continue
+		}
+		hangs := idleCheck{time.Since(began), usage.CPU() - spent}.hangs(b.Timeout)
+		if b.Stuck != nil {
+			if hangs {
+				b.Stuck(c.stuckError(b.Timeout))
+			}
+			continue
+		}
+		holders := clockHolders(allStacks(), c.bubble.Load())
+		if blocked++; len(holders) == 0 || slices.ContainsFunc(holders, goroutine.runs) {
+			blocked = 0
+		}
+		if hangs || blocked >= enoughLooks {
+			return fmt.Errorf("%w\n%s", c.stuckError(time.Since(began).Round(time.Second)), explain(holders))
+		}
+	}
+}
+
+func (c *bubbleClock) stuckError(lasted time.Duration) error {
+	return fmt.Errorf("%w: no progress for %v of real time, at %v", ErrStuck, lasted, c.now())
 }
 
 // An idleCheck is a period without progress in the bubble, and the CPU time used during it.
@@ -93,9 +150,10 @@ func (l idleCheck) hangs(timeout time.Duration) bool {
 
 // A bubbleClock is a recorder that makes the progress of the bubble visible outside it.
 type bubbleClock struct {
-	to    bench.Recorder
-	at    atomic.Int64 // nanoseconds into the measured period, as of the latest sample
-	beats atomic.Uint64
+	to     bench.Recorder
+	at     atomic.Int64 // nanoseconds into the measured period, as of the latest sample
+	beats  atomic.Uint64
+	bubble atomic.Pointer[string] // see [currentBubble]
 }
 
 // Record implements [bench.Recorder].

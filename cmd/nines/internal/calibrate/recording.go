@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
 	"nines/results"
 )
 
@@ -81,7 +82,7 @@ func (w *loop) round(ctx context.Context, rec bench.Recorder, closes func() erro
 	}
 	defer cluster.Close()
 	runtime.GC() // so that this round does not pay for the garbage of the previous one
-	used, began := assembly.CPU(), time.Now()
+	used, began := usage.CPU(), time.Now()
 	_, err = bench.Run(ctx, bench.Config{
 		Cluster: cluster, Base: began, Recorder: rec,
 		Closed: []bench.Closed{{
@@ -94,7 +95,7 @@ func (w *loop) round(ctx context.Context, rec bench.Recorder, closes func() erro
 		err = closes()
 	}
 	n := float64(w.operations)
-	return float64(assembly.CPU()-used) / n, float64(time.Since(began)) / n, err
+	return float64(usage.CPU()-used) / n, float64(time.Since(began)) / n, err
 }
 
 // limitedSource ends a source after a fixed number of operations.

@@ -9,6 +9,7 @@ import (
 	"nines/bench/scenario"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 )
 
 // Sizes in bytes, rounded down from measurements of etcdraft.
@@ -74,7 +75,7 @@ func (m Machine) Check(trials []assembly.Trial) error {
 			if err := dataOf(p).check("a trial of "+p.Label, "disk space", m.Disk, freeSpace); err != nil {
 				return err
 			}
-			samples[p.Label] = p.Operations().Total()
+			samples[p.Label] = assembly.OperationsOf(p).Total()
 		}
 		allSamples += samples[p.Label]
 	}
@@ -109,16 +110,16 @@ func (m Machine) CheckWatch(probes, load float64, timeout, length time.Duration)
 
 // memoryOf estimates the memory that a trial and its analysis need.
 func (m Machine) memoryOf(p assembly.Trial) (d demands) {
-	if p.Host().Simulated { // the simulator ignores the scenario's load
+	if assembly.HostFor(p).Simulated { // the simulator ignores the scenario's load
 		return nil
 	}
-	s, ops := p.Scenario, p.Operations()
+	s, ops := p.Scenario, assembly.OperationsOf(p)
 	nodes, value := assembly.NodesOf(s, p.System), valueSize(s)
 	var copies float64 // how many copies of each value the trial's process holds
 	switch {
-	case p.Host().Boxed:
+	case assembly.HostFor(p).Boxed:
 		d.add(float64(nodes)*serverMemory, "%s (nodes)", humanize.Count(nodes, "server"))
-	case p.Host().Open == nil && !p.Host().Shared:
+	case assembly.HostFor(p).Open == nil && !assembly.HostFor(p).Shared:
 		copies = replicas(p)
 	}
 	d.add(ops.Preload*(sampleMemory+copies*(keyMemory+2*value)), "%s keys of %s (workload.keys, workload.value_size)", formatCount(ops.Preload), formatBytes(value))
@@ -149,7 +150,7 @@ func (m Machine) inFlight(p assembly.Trial) (d demands) {
 	profile := l.Profile()
 	rate, longest := profile.Mean(s.Duration), min(l.Abandon, s.Warmup+s.Duration)
 	if p.Virtual() { // CPU time is free, so only the network and the disk delay operations
-		n := min(rate*min(assembly.RoundTrip(s, s.Nodes)+s.Disk.Sync, longest).Seconds(), float64(l.MaxInFlight))
+		n := min(rate*min(setup.RoundTrip(s, s.Nodes)+s.Disk.Sync, longest).Seconds(), float64(l.MaxInFlight))
 		d.add(n*sessionMemory, "%s operations in flight (load.rate, links, disk.sync, load.max_in_flight)", formatCount(n))
 		return d
 	}
@@ -166,8 +167,8 @@ func (m Machine) backlog(rate float64, processes int, timeout time.Duration) flo
 
 // dataOf estimates the disk space that the nodes of a trial need on this machine.
 func dataOf(p assembly.Trial) (d demands) {
-	if s := p.Scenario; p.Host().Boxed {
-		keys, value := p.Operations().Preload, valueSize(s)
+	if s := p.Scenario; assembly.HostFor(p).Boxed {
+		keys, value := assembly.OperationsOf(p).Preload, valueSize(s)
 		d.add(keys*value*replicas(p), "%s keys of %s (workload.keys, workload.value_size)", formatCount(keys), formatBytes(value))
 	}
 	return d

@@ -14,6 +14,7 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -107,7 +108,7 @@ func WantNoLeftovers(t *testing.T, dir string) {
 	t.Helper()
 	AwaitNoChild(t, dir)
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
-		if name := d.Name(); strings.HasSuffix(name, ".partial") || strings.HasSuffix(name, ".tmp") || strings.HasPrefix(name, ".") || name == assembly.DisksDir {
+		if name := d.Name(); strings.HasSuffix(name, ".partial") || strings.HasSuffix(name, ".tmp") || strings.HasPrefix(name, ".") || name == setup.DisksDir {
 			t.Errorf("left behind: %s", path)
 		}
 		return err

@@ -23,6 +23,7 @@ import (
 	"nines/internal/base/redact"
 	"nines/internal/commands/explore"
 	"nines/internal/commands/preflight"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 
@@ -101,6 +102,7 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		space, err := explore.NewSpace(explore.Options{
 			Scenario: s.Scenario, System: y, Given: o.Given, Only: o.Only, Include: o.Include, Exclude: o.Exclude,
 			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain,
+			Registry: explore.Registry{Catalog: preflight.Catalog(), TraitsOf: assembly.TraitsOf},
 		})
 		if err != nil {
 			return exit.BadInput(err)

@@ -10,11 +10,11 @@ import (
 // run in an unprivileged pod.
 func (j *Job) AddTrials(trials []assembly.Trial) error {
 	for _, p := range trials {
-		if h := p.Host(); h.Boxed || h.Listed {
+		if h := assembly.HostFor(p); h.Boxed || h.Listed {
 			return fmt.Errorf("a Job cannot run %s on host %s: add --endpoints for an existing cluster, or --host kubernetes", p.Label, h.Name)
 		}
 		x, err := assembly.Specify(p)
-		if err == nil && p.Host().Name == assembly.Kubernetes {
+		if err == nil && assembly.HostFor(p).Name == assembly.Kubernetes {
 			err = j.addPods(x)
 		}
 		if err != nil {

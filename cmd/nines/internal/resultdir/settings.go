@@ -54,7 +54,7 @@ func EffectiveSettings(m *results.Manifest) map[string][]results.Variable {
 
 func fieldsOf(p assembly.Trial) (out []results.Variable) {
 	s := *p.Scenario
-	s.Host = p.Host().Name // real servers run in a sandbox even if the scenario names no host
+	s.Host = assembly.HostFor(p).Name // real servers run in a sandbox even if the scenario names no host
 	sets, err := s.Sets()
 	if err != nil {
 		return nil

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
 )
 
 // The conditions under which a trial may start beside others. Starting a cluster takes far more CPU time
@@ -44,7 +44,7 @@ func (a *admission) record(j *job) {
 }
 
 // admits reports whether next may start beside the running jobs. A fixed number of jobs waits only for memory.
-func (a *admission) admits(next *job, running []*job, load assembly.MachineLoad) bool {
+func (a *admission) admits(next *job, running []*job, load usage.MachineLoad) bool {
 	expected := func(j *job) float64 { return cmp.Or(a.demand[j.System.Label], assumedDemand) }
 	starting, reserved, measured := 0, 0.0, load.CPU*float64(a.cpus)
 	for _, j := range running {

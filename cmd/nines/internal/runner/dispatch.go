@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/console"
 	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
 )
 
 // A job is one attempt at a trial.
@@ -26,7 +27,7 @@ type job struct {
 type dispatcher struct {
 	admission
 	limit int
-	meter func(now time.Time) assembly.MachineLoad // returns the machine load since the previous call
+	meter func(now time.Time) usage.MachineLoad // returns the machine load since the previous call
 
 	todo    []*job
 	running []*job

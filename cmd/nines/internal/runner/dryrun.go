@@ -67,7 +67,7 @@ func (s *dryScenario) add(p assembly.Trial) error {
 		if err != nil {
 			return err
 		}
-		i, s.Groups = len(s.Groups), append(s.Groups, dryGroup{System: p.Label, Host: p.Host().Name, Faults: faultsOf(p), Effects: effects})
+		i, s.Groups = len(s.Groups), append(s.Groups, dryGroup{System: p.Label, Host: assembly.HostFor(p).Name, Faults: faultsOf(p), Effects: effects})
 	}
 	if !s.search {
 		s.Groups[i].Trials = append(s.Groups[i].Trials, p.Name)
@@ -76,7 +76,7 @@ func (s *dryScenario) add(p assembly.Trial) error {
 }
 
 func faultsOf(p assembly.Trial) (lines []string) {
-	host := p.Host()
+	host := assembly.HostFor(p)
 	for _, f := range p.Scenario.Faults {
 		for _, before := range f.Stage {
 			lines = append(lines, before.String()+" before each episode")

@@ -19,7 +19,7 @@ import (
 
 // effectsOf lists what a trial starts or touches, one sentence each. It reads only local files.
 func effectsOf(p assembly.Trial) ([]string, error) {
-	if p.Host().Simulated {
+	if assembly.HostFor(p).Simulated {
 		return []string{"Simulates its nodes inside the nines process."}, nil
 	}
 	x, err := assembly.Specify(p)
@@ -27,7 +27,7 @@ func effectsOf(p assembly.Trial) ([]string, error) {
 		return nil, err
 	}
 	var effects []string
-	switch host, nodes := p.Host(), humanize.Count(len(x.Nodes), "node"); {
+	switch host, nodes := assembly.HostFor(p), humanize.Count(len(x.Nodes), "node"); {
 	case host.Name == assembly.Kubernetes:
 		effects, err = podEffects(x)
 	case host.Shared:
@@ -47,7 +47,7 @@ func effectsOf(p assembly.Trial) ([]string, error) {
 	default:
 		effects = []string{fmt.Sprintf("Runs %s inside the nines process, on a simulated network.", nodes)}
 	}
-	if slices.ContainsFunc(p.Faults(), func(f chaos.Fault) bool { return f.Needs()&p.Host().Caps&chaos.CanRun != 0 }) {
+	if slices.ContainsFunc(p.Faults(), func(f chaos.Fault) bool { return f.Needs()&assembly.HostFor(p).Caps&chaos.CanRun != 0 }) {
 		effects = append(effects, `Runs the commands in run("…") on this machine, with your permissions.`)
 	}
 	return effects, err
@@ -88,7 +88,7 @@ func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string)
 		return fmt.Sprintf("Downloads and builds %s %s into the user's cache directory.", sys.Name, cmp.Or(set["version"], sys.Program.Usual))
 	case err != nil:
 		return fmt.Sprintf("%s%v.", cannotRun, err)
-	case p.Host().Listed:
+	case assembly.HostFor(p).Listed:
 		return fmt.Sprintf("Copies %s to each machine.", path)
 	}
 	return fmt.Sprintf("Uses %s.", path)
@@ -96,14 +96,14 @@ func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string)
 
 // fileEffect says what a trial of a system file runs.
 func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) string {
-	binary, err := sys.FindCommands(set, p.Scenario.Nodes, p.Host().Listed)
+	binary, err := sys.FindCommands(set, p.Scenario.Nodes, assembly.HostFor(p).Listed)
 	command, isNode := nodeflag.Command(p.System.Name)
 	switch {
 	case err != nil:
 		return fmt.Sprintf("%s%v.", cannotRun, err)
 	case isNode:
 		return fmt.Sprintf("Runs the command %s for each node, with %s.", command, binary)
-	case p.Host().Listed:
+	case assembly.HostFor(p).Listed:
 		return fmt.Sprintf("Runs the commands of the system file %s on each machine, with the %s there.", p.System.Name, binary)
 	}
 	return fmt.Sprintf("Runs the commands of the system file %s, with %s.", p.System.Name, binary)
@@ -121,7 +121,7 @@ func endpointEffects(x *assembly.Spec) ([]string, error) {
 		nodes = append(nodes, fmt.Sprintf("%s (%s)", place.Name, place.Client))
 	}
 	effects := []string{"Connects to the existing nodes " + strings.Join(nodes, ", ") + ".", describeWrites(x)}
-	if x.SelectsPods() {
+	if assembly.SelectsPods(x.Trial) {
 		effects = append(effects, "Chooses the targets of each fault among the pods that have "+x.Settings["selector"]+" at that time. Creates no Kubernetes object.")
 	}
 	return effects, nil

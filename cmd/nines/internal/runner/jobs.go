@@ -63,7 +63,7 @@ func (j Jobs) concurrent() bool { return j == AutoJobs || j > 1 }
 
 // whyAlone returns the reason why a trial in real time needs the machine to itself, or "".
 func whyAlone(p assembly.Trial) string {
-	switch h := p.Host(); {
+	switch h := assembly.HostFor(p); {
 	case h.Open == nil && !h.Shared && h.Name != assembly.Kubernetes:
 		return "in-process systems are measured for their latency"
 	case !h.Boxed:

@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/console"
 	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -61,7 +62,7 @@ func TestOnlySandboxFaultTrialsShare(t *testing.T) {
 }
 
 func TestAdmission(t *testing.T) {
-	type load = assembly.MachineLoad
+	type load = usage.MachineLoad
 	const plenty = 1e15
 	plan := assembly.Plan(clitest.Scenario(t, "{systems: [etcd, redis, nats], "+crashes+"}"))
 	// jobsOf returns a job for each system name. A name that ends in "..." is still starting.
@@ -117,11 +118,11 @@ func dispatch(t *testing.T, kinds string, limit int, busyUntil time.Duration) (s
 		var at []float64
 		d := dispatcher{
 			admission: admission{jobs: AutoJobs, cpus: 2}, limit: limit,
-			meter: func(now time.Time) assembly.MachineLoad {
+			meter: func(now time.Time) usage.MachineLoad {
 				if now.Sub(began) < busyUntil {
-					return assembly.MachineLoad{CPU: 1, Available: math.Inf(1)}
+					return usage.MachineLoad{CPU: 1, Available: math.Inf(1)}
 				}
-				return assembly.MachineLoad{Available: math.Inf(1)}
+				return usage.MachineLoad{Available: math.Inf(1)}
 			},
 			begin: func(_ context.Context, j *job) error {
 				at, j.stage = append(at, time.Since(began).Seconds()), show.Begin(console.Position{}, j.Trial)

@@ -31,12 +31,12 @@ type podGroups []podGroup
 func existingPods(ctx context.Context, target *kubetarget.Target, runs []pending) (groups podGroups, err error) {
 	for _, r := range runs {
 		for _, p := range r.trials {
-			if !p.SelectsPods() && (p.Host().Name != assembly.Kubernetes || !adapters.Lodged(p.System.Settings)) {
+			if !assembly.SelectsPods(p) && (assembly.HostFor(p).Name != assembly.Kubernetes || !adapters.Lodged(p.System.Settings)) {
 				continue
 			}
 			selector := p.System.Settings["selector"]
 			i := slices.IndexFunc(groups, func(g podGroup) bool { return g.Selector == selector })
-			if i < 0 || p.SelectsPods() && p.Repeat == 1 { // check every matrix cell once, because their faults differ
+			if i < 0 || assembly.SelectsPods(p) && p.Repeat == 1 { // check every matrix cell once, because their faults differ
 				g, err := selectedPods(ctx, target, p)
 				if err != nil {
 					return nil, exit.BadInput(err)
@@ -58,7 +58,7 @@ func existingPods(ctx context.Context, target *kubetarget.Target, runs []pending
 // selectedPods returns the existing pods of a trial, without faults.
 func selectedPods(ctx context.Context, target *kubetarget.Target, p assembly.Trial) (g podGroup, err error) {
 	g.Selector = p.System.Settings["selector"]
-	if !p.SelectsPods() {
+	if !assembly.SelectsPods(p) {
 		g.Pods, err = nodePods(ctx, target, p)
 		return g, err
 	}

@@ -14,6 +14,7 @@ import (
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/base/sleep"
 	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
 	"nines/results"
 )
 
@@ -21,7 +22,7 @@ import (
 // --jobs.
 type OnDemand struct {
 	limit int
-	meter func(now time.Time) assembly.MachineLoad
+	meter func(now time.Time) usage.MachineLoad
 	turn  chan struct{} // held by the caller that waits for admission
 
 	mu        sync.Mutex
@@ -37,7 +38,7 @@ func NewOnDemand(ctx context.Context, jobs Jobs, typical assembly.Trial, show *c
 	cpus := runtime.GOMAXPROCS(0)
 	return &OnDemand{
 		limit: jobs.limit(slices.Repeat([]assembly.Trial{typical}, max(int(jobs), trialsPerCPU*cpus)), false),
-		meter: assembly.MeterMachine("", time.Now()), turn: make(chan struct{}, 1), admission: admission{jobs: jobs, cpus: cpus},
+		meter: usage.MeterMachine("", time.Now()), turn: make(chan struct{}, 1), admission: admission{jobs: jobs, cpus: cpus},
 	}, nil
 }
 
@@ -77,7 +78,7 @@ func (o *OnDemand) admit(ctx context.Context, j *job) error {
 		return context.Cause(ctx)
 	}
 	o.meter(time.Now())
-	for load := (*assembly.MachineLoad)(nil); !o.enter(j, load); load = new(o.meter(time.Now())) {
+	for load := (*usage.MachineLoad)(nil); !o.enter(j, load); load = new(o.meter(time.Now())) {
 		if !sleep.For(ctx, admissionInterval) {
 			return context.Cause(ctx)
 		}
@@ -86,7 +87,7 @@ func (o *OnDemand) admit(ctx context.Context, j *job) error {
 }
 
 // enter starts a job if it is alone, or if the measured load leaves room for it.
-func (o *OnDemand) enter(j *job, load *assembly.MachineLoad) bool {
+func (o *OnDemand) enter(j *job, load *usage.MachineLoad) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	ok := len(o.running) == 0 || load != nil && o.admission.admits(j, o.running, *load)

@@ -13,6 +13,7 @@ import (
 	"nines/chaos"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 )
 
 // outline returns the lines that describe a run before it starts.
@@ -91,7 +92,7 @@ func notices(s *scenario.Scenario) (lines []string) {
 // TimeoutWarnings warns about election timeouts that are too short for the round-trip times.
 func TimeoutWarnings(s *scenario.Scenario) (lines []string) {
 	for _, c := range s.Cells() {
-		g, short := analysis.ShortElection(c.Timing.Election, assembly.RoundTrip(c.Scenario, c.Nodes))
+		g, short := analysis.ShortElection(c.Timing.Election, setup.RoundTrip(c.Scenario, c.Nodes))
 		line := fmt.Sprintf("Warning: %s %s", g.Saw, g.Do)
 		if short && !slices.Contains(lines, line) {
 			lines = append(lines, line)

@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -18,8 +19,8 @@ func sortSummaries(all []analysis.Summary, list []assembly.Trial) {
 		at[p.Name] = i
 	}
 	slices.SortStableFunc(all, func(a, b analysis.Summary) int {
-		ofA, partA := assembly.PartOf(&a.Facts)
-		ofB, partB := assembly.PartOf(&b.Facts)
+		ofA, partA := setup.PartOf(&a.Facts)
+		ofB, partB := setup.PartOf(&b.Facts)
 		return cmp.Or(cmp.Compare(at[ofA], at[ofB]), cmp.Compare(partA, partB))
 	})
 }

@@ -19,7 +19,7 @@ import (
 
 // startsServers reports whether a trial starts server processes in a sandbox or on machines.
 func startsServers(p assembly.Trial) bool {
-	return p.Host().Open != nil && !p.Host().Shared && p.Host().Name != assembly.Kubernetes
+	return assembly.HostFor(p).Open != nil && !assembly.HostFor(p).Shared && assembly.HostFor(p).Name != assembly.Kubernetes
 }
 
 // noteIgnoredVariables names, once, the product variables that the servers of these trials do not inherit.
@@ -129,7 +129,7 @@ func announceWrites(t console.Terminal, runs []pending) {
 	defer show.Close()
 	for _, r := range runs {
 		for _, p := range r.trials {
-			if !p.Host().Shared {
+			if !assembly.HostFor(p).Shared {
 				continue
 			}
 			if x, err := assembly.Specify(p); err == nil { // an invalid configuration is reported when the trial starts

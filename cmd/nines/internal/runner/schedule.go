@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
 )
 
 // A scheduler runs the trials of one run, and collects their summaries.
@@ -59,7 +60,7 @@ func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]ana
 	c.began = time.Now()
 	c.queue = dispatcher{
 		admission: admission{jobs: jobs, cpus: runtime.GOMAXPROCS(0)},
-		limit:     jobs.limit(missing, c.show.Watched()), meter: assembly.MeterMachine("", c.began),
+		limit:     jobs.limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),
 		begin: c.begin, execute: c.execute, end: c.end,
 	}
 	for _, p := range missing {
@@ -138,7 +139,7 @@ func (c *scheduler) end(j *job) error {
 	} else if j.err != nil {
 		return j.err
 	}
-	c.tempo.took(j.Lasted(j.summary.Facts.Episodes), time.Since(j.began))
+	c.tempo.took(assembly.DurationOfPart(j.Trial, j.summary.Facts.Episodes), time.Since(j.began))
 	if checks := j.summary.FailedFromContention(); checks != nil {
 		return c.requeue(j, checks)
 	}
@@ -175,7 +176,7 @@ func (p *estimator) took(expected, d time.Duration) {
 // left estimates how long the trials will take.
 func (p *estimator) left(todo []assembly.Trial) (d time.Duration) {
 	for _, t := range todo {
-		d += t.Lasts()
+		d += assembly.Duration(t)
 	}
 	if p.expected > 0 {
 		d = time.Duration(float64(d) * float64(p.was) / float64(p.expected))

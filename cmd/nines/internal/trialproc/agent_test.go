@@ -11,6 +11,7 @@ import (
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/clitest"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 )
 
@@ -38,7 +39,7 @@ func TestKilledAgent(t *testing.T) {
 	cfg.Recorder = &got
 	began := time.Now()
 	cfg.Began = func(c bench.Cluster, base time.Time) {
-		assembly.TellBase(c, base)
+		setup.TellBase(c, base)
 		time.AfterFunc(time.Until(base)+500*time.Millisecond, func() { _ = hired[1].cmd.Process.Kill() })
 	}
 	r, err := trial.Run(t.Context(), cfg)

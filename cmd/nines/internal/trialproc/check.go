@@ -21,6 +21,7 @@ import (
 	"nines/cmd/nines/internal/syscheck"
 	"nines/internal/existing/footprint"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -39,7 +40,7 @@ func check(ctx context.Context, x *assembly.Spec, dir string, stdout io.Writer) 
 	}
 	out := json.NewEncoder(stdout)
 	guarantees, operations := cfg.Facts.Guarantees, x.Adapter.Operations(x.Settings)
-	messages := assembly.HasMessages(x.Scenario)
+	messages := setup.HasMessages(x.Scenario)
 	c := syscheck.Check{
 		Messages: messages,
 		Start: func(ctx context.Context) (bench.Cluster, error) {
@@ -75,7 +76,7 @@ func check(ctx context.Context, x *assembly.Spec, dir string, stdout io.Writer) 
 	if failure := new(syscheck.Failure); errors.As(err, &failure) {
 		err = out.Encode(console.TrialStatus{FailedStep: failure.Step})
 	}
-	return errors.Join(err, logs.Close(), os.RemoveAll(filepath.Join(dir, assembly.DisksDir)))
+	return errors.Join(err, logs.Close(), os.RemoveAll(filepath.Join(dir, setup.DisksDir)))
 }
 
 type writerFunc func([]byte) (int, error)

@@ -103,10 +103,10 @@ func TestDurationEstimatesOfParts(t *testing.T) {
 	e := &results.Episodes{Planned: 10, Part: 1, Left: 7}
 	next, _ := p.Rest(&results.Facts{Episodes: e})
 	for _, c := range []struct{ got, want time.Duration }{
-		{p.Lasts(), 51 * time.Second},
-		{p.Lasted(nil), 51 * time.Second},
-		{p.Lasted(e), 19500 * time.Millisecond},
-		{next.Lasts(), 37500 * time.Millisecond},
+		{assembly.Duration(p), 51 * time.Second},
+		{assembly.DurationOfPart(p, nil), 51 * time.Second},
+		{assembly.DurationOfPart(p, e), 19500 * time.Millisecond},
+		{assembly.Duration(next), 37500 * time.Millisecond},
 	} {
 		if c.got != c.want {
 			t.Errorf("%v, want %v", c.got, c.want)

@@ -19,17 +19,17 @@ import (
 
 // Prepare prepares what a trial of a real server needs: the server's binary, and a sandbox, machines or pods.
 func (c *Child) Prepare(ctx context.Context, p assembly.Trial, notify func(format string, args ...any)) error {
-	if p.Host().Shared {
+	if assembly.HostFor(p).Shared {
 		return nil
 	}
-	if p.Host().Name == assembly.Kubernetes {
+	if assembly.HostFor(p).Name == assembly.Kubernetes {
 		return checkPods(ctx, c.Cluster, p)
 	}
-	if p.Host().Open == nil {
+	if assembly.HostFor(p).Open == nil {
 		return nil
 	}
 	c.ownCluster = true
-	if p.Host().Listed {
+	if assembly.HostFor(p).Listed {
 		if err := ssh.Check(p.Scenario.Hosts[:assembly.NodesOf(p.Scenario, p.System)], p.Scenario.Sudo); err != nil {
 			return exit.BadInput(err)
 		}
@@ -37,7 +37,7 @@ func (c *Child) Prepare(ctx context.Context, p assembly.Trial, notify func(forma
 	if err := ensureBinary(ctx, p, notify); err != nil {
 		return err
 	}
-	if p.Host().Boxed {
+	if assembly.HostFor(p).Boxed {
 		door, err := sandbox.Find(ctx)
 		if err != nil {
 			return exit.BadInput(fmt.Errorf("system %s needs a sandbox: %w", p.Label, err))
@@ -94,7 +94,7 @@ func ensureRelease(ctx context.Context, p assembly.Trial, sys *adapters.System, 
 // InstalledOnHosts reports whether the server is expected to be installed on the SSH hosts. That is so
 // for servers that cannot be built with Go, unless the scenario names a binary to copy.
 func InstalledOnHosts(p assembly.Trial, sys *adapters.System, set map[string]string) bool {
-	return p.Host().Listed && sys.Program.Module == "" && set["binary"] == ""
+	return assembly.HostFor(p).Listed && sys.Program.Module == "" && set["binary"] == ""
 }
 
 // install finds one version of a server, and builds it if necessary.

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/nines/internal/contact"
 	"nines/internal/existing/refusal"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 )
 
 // atEndpoints is an existing cluster, and how its nodes are reached.
@@ -33,7 +34,7 @@ func stopIfRefused(x *assembly.Spec, begin startFunc, cancel context.CancelCause
 		}
 		t := contact.Target{
 			Cluster: c, Endpoints: existing.reachedAt(), Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon),
-			Writes: x.Settings[adapters.ReadOnly] != "true", Messages: assembly.HasMessages(x.Scenario),
+			Writes: x.Settings[adapters.ReadOnly] != "true", Messages: setup.HasMessages(x.Scenario),
 		}
 		if err = t.CheckAll(ctx); err == nil {
 			err = t.CheckWrites(ctx)

@@ -83,7 +83,7 @@ func (r *release) locate(x *assembly.Spec) (err error) {
 func findBinary(p assembly.Trial, sys *adapters.System, settings map[string]string) (string, error) {
 	switch {
 	case sys.FileText() != nil:
-		return sys.FindCommands(settings, p.Scenario.Nodes, p.Host().Listed)
+		return sys.FindCommands(settings, p.Scenario.Nodes, assembly.HostFor(p).Listed)
 	case isInstalled(p, sys, settings):
 		return sys.Program.Name, nil
 	}
@@ -92,7 +92,7 @@ func findBinary(p assembly.Trial, sys *adapters.System, settings map[string]stri
 
 // isInstalled reports whether the nodes find the binary by its name: in a pod's image, or on SSH hosts.
 func isInstalled(p assembly.Trial, sys *adapters.System, settings map[string]string) bool {
-	return p.Host().Name == assembly.Kubernetes || InstalledOnHosts(p, sys, settings)
+	return assembly.HostFor(p).Name == assembly.Kubernetes || InstalledOnHosts(p, sys, settings)
 }
 
 func newUpgrade(x *assembly.Spec, from, to *release) *server.Upgrade {
@@ -116,7 +116,7 @@ func newUpgrade(x *assembly.Spec, from, to *release) *server.Upgrade {
 // neededOnHosts reports whether SSH hosts must have the binary of an upgrade at the same path as this machine. A
 // binary that cannot be copied is otherwise looked up by its name, which would find the original.
 func neededOnHosts(p assembly.Trial, original, upgraded string) bool {
-	return p.Host().Listed && original != upgraded && !ssh.Copies(upgraded)
+	return assembly.HostFor(p).Listed && original != upgraded && !ssh.Copies(upgraded)
 }
 
 // name returns the version of a release or, if it is unknown, the name of its binary. It adds the version of

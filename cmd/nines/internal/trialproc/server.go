@@ -16,7 +16,7 @@ import (
 
 // startServer returns the function that starts the real server of a trial.
 func startServer(x *assembly.Spec) (func(host.World) (bench.Cluster, error), error) {
-	if x.SelectsPods() {
+	if assembly.SelectsPods(x.Trial) {
 		return joinSelected(x)
 	}
 	if x.Host().Shared {

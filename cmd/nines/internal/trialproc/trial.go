@@ -27,6 +27,7 @@ import (
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/run/virtualtime"
 	"nines/results"
 )
@@ -171,13 +172,13 @@ func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tel
 	}
 	cfg.Began = func(c bench.Cluster, base time.Time) {
 		tell.setBase(base)
-		assembly.TellBase(c, base)
+		setup.TellBase(c, base)
 	}
 	result, err := by.run(ctx, cfg, files)
 	if result.Facts.Started.IsZero() { // the watchdog abandoned the trial
 		result.Facts.Started = tell.started()
 	}
-	disks := os.RemoveAll(filepath.Join(files.Dir(), assembly.DisksDir))
+	disks := os.RemoveAll(filepath.Join(files.Dir(), setup.DisksDir))
 	if result.Facts.Failure == "" { // after a failure, goroutines may still be using these files
 		err = errors.Join(err, disks, logs.Close())
 	}

@@ -13,6 +13,7 @@ import (
 
 	"nines/cmd/nines/internal/capacity"
 	"nines/internal/commands/explore"
+	"nines/internal/run/protocols"
 )
 
 // A Worker is a process that runs many trials of a search in virtual time, one after another.
@@ -40,7 +41,7 @@ func ServeWorker(ctx context.Context, stdin io.Reader, stdout io.Writer) error {
 	ballast := make([]byte, heap) // never touched, so it takes no memory
 	defer runtime.KeepAlive(ballast)
 	debug.SetGCPercent(100)
-	trials := explore.NewMemory(exitWithStacks)
+	trials := explore.NewMemory(protocols.All(), exitWithStacks)
 	for in, out := json.NewDecoder(stdin), json.NewEncoder(stdout); ; {
 		var j explore.Job
 		if err := in.Decode(&j); errors.Is(err, io.EOF) {

@@ -25,6 +25,7 @@ import (
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/shard"
 	"nines/results"
 	"nines/workloads"
@@ -72,7 +73,7 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	case c.ReadOnly:
 	case world.Messages:
 		cfg.Keys = 1
-		if on.load, err = workloads.New(assembly.MessagesWorkload, cfg); err != nil {
+		if on.load, err = workloads.New(setup.MessagesWorkload, cfg); err != nil {
 			return nil, err
 		}
 		on.consumers, on.once, on.facts.Object = messaging.New(true), true, bench.Messages

@@ -1,0 +1,174 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"nines/internal/commands/explore"
+	"nines/internal/run/virtualtime"
+)
+
+// searchVar is the environment variable that replaces [Search.For].
+const searchVar = "NINES_SEARCH"
+
+// A Search bounds the work of [Suite.Explore]. See [nines/bench/benchtest.Search].
+type Search struct {
+	For                      time.Duration
+	Trials                   uint64
+	Faults, Include, Exclude []string
+}
+
+// Explore runs the saved findings of each system and, if they pass, searches for a new one.
+func (u Suite) Explore(t testing.TB, limits Search) {
+	t.Helper()
+	budget, err := budgetOf(limits, os.Getenv(searchVar))
+	if err != nil {
+		t.Fatal(err)
+	}
+	spaces, seed, err := u.spaces(os.Getenv(overridesVar), limits)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, space := range spaces {
+		s := searcher{
+			space: space, memory: explore.NewMemory(u.Systems, nil), artifacts: artifactDir(t),
+			saved: filepath.Join("testdata", "nines", fileName(t.Name()), fileName(space.Label)),
+		}
+		lines, failed, err := s.replayAll(t.Context())
+		switch {
+		case err != nil || failed:
+		case budget == 0:
+			lines = append(lines, space.Label+": no search, because "+searchVar+" is 0.")
+		default:
+			var found []string
+			found, failed, err = s.search(t.Context(), seed, budget, limits.Trials)
+			lines = append(lines, found...)
+		}
+		if err != nil {
+			lines = append(lines, fmt.Sprintf("%s: %v", space.Label, err))
+		}
+		if text := strings.Join(lines, "\n"); failed || err != nil {
+			t.Error(text)
+		} else {
+			t.Log(text)
+		}
+	}
+}
+
+func budgetOf(limits Search, override string) (time.Duration, error) {
+	if override == "" {
+		return cmp.Or(limits.For, time.Minute), nil
+	}
+	d, err := time.ParseDuration(override)
+	if err != nil || d < 0 {
+		return 0, fmt.Errorf("%s: %q: want a duration such as 5m, or 0 to run only the saved findings", searchVar, override)
+	}
+	return d, nil
+}
+
+// spaces returns the space of each system, and the seed of the search.
+func (u Suite) spaces(overrideList string, search Search) (spaces []*explore.Space, seed uint64, err error) {
+	sets, err := parseOverrides(overrideList)
+	if err != nil {
+		return nil, 0, err
+	}
+	parse := func(label string) (explore.Options, error) {
+		return explore.ParseOptions(u.Scenario, slices.Concat(u.Sets, sets.of(label)), explore.InProcess(u.Systems))
+	}
+	common, err := parse("")
+	if err != nil {
+		return nil, 0, explainUnknown(err)
+	}
+	for i, y := range common.Scenario.Systems {
+		o, err := parse(y.Label)
+		if err != nil {
+			return nil, 0, err
+		}
+		o.System, o.Only, o.Include, o.Exclude = o.Scenario.Systems[min(i, len(o.Scenario.Systems)-1)], search.Faults, search.Include, search.Exclude
+		space, err := explore.NewSpace(o)
+		if err != nil {
+			return nil, 0, err
+		}
+		spaces = append(spaces, space)
+	}
+	return spaces, common.Scenario.Seed, nil
+}
+
+// A searcher runs the trials of one system.
+type searcher struct {
+	space     *explore.Space
+	memory    *explore.Memory
+	saved     string // the directory of its findings
+	artifacts string // where to keep results; "" for the temporary directory
+}
+
+// search looks for one finding, saves it, and describes the result.
+func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration, trials uint64) (lines []string, failed bool, err error) {
+	crashes, err := watchForCrash(filepath.Join(s.saved, "crash.yaml"))
+	if err != nil {
+		return nil, false, err
+	}
+	defer crashes.close()
+	dir, err := os.MkdirTemp(s.artifacts, "nines-explore-")
+	if err != nil {
+		return nil, false, err
+	}
+	runner := &watchedRunner{Memory: s.memory, crashes: crashes}
+	search := explore.Search{
+		Space: s.space, Runner: runner, Dir: dir, State: explore.State{Seed: seed},
+		Budget: budget, Overtime: max(budget, time.Minute), Trials: trials, First: true,
+	}
+	err = search.Run(ctx)
+	state := &search.State
+	if err == nil && runner.stuck == nil || len(state.Violations()) > 0 {
+		lines = append(lines, state.Headline())
+	}
+	for _, f := range state.Violations() {
+		text := s.space.File(f)
+		lines = append(lines, describe(f.Symptom), f.History(), text, s.save(f.Kind, text, runsFor(f)), reportLine(filepath.Join(dir, f.Dir, explore.RunDir)))
+	}
+	if runner.stuck != nil {
+		lines, err = append(lines, runner.stuck.Error(), "", runner.last, s.save("hang", runner.last, defaultRuns)), nil
+	}
+	if len(state.Violations()) > 0 {
+		return lines, true, err
+	}
+	if err == nil && runner.stuck == nil {
+		lines = append(lines, s.space.Covered(state)...)
+	}
+	return lines, runner.stuck != nil || !state.Conclusive(), errors.Join(err, os.RemoveAll(dir))
+}
+
+func describe(s explore.Symptom) string { return fmt.Sprintf("%s (%s): %s", s.Title, s.Class, s.Why) }
+
+// A watchedRunner notes each trial before it runs, and runs none after one has hung.
+type watchedRunner struct {
+	*explore.Memory
+	crashes *crashWatch
+	last    string // the scenario of the last trial
+	stuck   error
+}
+
+// Run implements [explore.Runner].
+func (r *watchedRunner) Run(ctx context.Context, j explore.Job) (explore.Outcome, error) {
+	if r.stuck != nil {
+		return explore.Outcome{}, r.stuck
+	}
+	r.last = j.Scenario
+	if err := r.crashes.note(j.Scenario); err != nil {
+		return explore.Outcome{}, err
+	}
+	o, err := r.Memory.Run(ctx, j)
+	if errors.Is(err, virtualtime.ErrStuck) {
+		r.stuck = err
+	}
+	return o, err
+}

@@ -1,0 +1,122 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+
+	"nines/internal/base/humanize"
+	"nines/internal/commands/explore"
+)
+
+// defaultRuns is how often a saved scenario runs if it is not known how well it reproduces.
+const defaultRuns = 20
+
+// runsLine is the comment that says how often a saved scenario runs.
+var runsLine = regexp.MustCompile(`(?m)^# Runs: ([1-9][0-9]{0,5})\s*$`)
+
+// runsFor returns how many runs miss a finding with a probability of 0.1% at most. A seed does not fix the order of
+// goroutines, so a scenario may show its finding only in some runs.
+func runsFor(f *explore.Finding) int {
+	const missed = 0.001
+	if f.Deterministic {
+		return 1
+	}
+	chance := max(0.5, float64(f.Reproduced-1)) / float64(f.Runs+1) // a low estimate, because there were few runs
+	return max(defaultRuns, int(math.Ceil(math.Log(missed)/math.Log(1-chance))))
+}
+
+var unsafeInNames = regexp.MustCompile(`[^\pL\pN_=-]+`)
+
+func fileName(text string) string { return unsafeInNames.ReplaceAllString(text, "_") }
+
+// save adds a scenario to the regression tests, and returns a line that says so.
+func (s *searcher) save(kind, scenario string, runs int) string {
+	path := filepath.Join(s.saved, fmt.Sprintf("%s-%.4x.yaml", fileName(kind), sha256.Sum256([]byte(scenario))))
+	err := os.MkdirAll(s.saved, 0o755)
+	if err == nil {
+		err = os.WriteFile(path, fmt.Appendf(nil, "# Runs: %d\n%s", runs, scenario), 0o644)
+	}
+	if err != nil {
+		return fmt.Sprintf("The scenario could not be saved: %v", err)
+	}
+	return "Saved as " + path + ", which now runs as a regression test."
+}
+
+// replayAll runs the saved scenarios until one fails.
+func (s *searcher) replayAll(ctx context.Context) (lines []string, failed bool, err error) {
+	paths, err := filepath.Glob(filepath.Join(s.saved, "*.yaml"))
+	if len(paths) == 0 {
+		return nil, false, err
+	}
+	crashes, err := watchForCrash("")
+	if err != nil {
+		return nil, false, err
+	}
+	defer crashes.close()
+	for _, path := range paths {
+		result, failed, err := s.replay(ctx, path, crashes)
+		if err != nil {
+			return lines, false, fmt.Errorf("%s: %w", path, err)
+		}
+		if lines = append(lines, path+": "+result); failed {
+			return lines, true, nil
+		}
+	}
+	return lines, false, nil
+}
+
+var virtualLine = regexp.MustCompile(`(?m)^time: virtual`)
+
+// replay runs a saved scenario until it shows any finding. As in the search, the validity checks of a benchmark do not apply.
+func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch) (result string, failed bool, err error) {
+	file, err := os.ReadFile(path)
+	if err != nil {
+		return "", false, err
+	}
+	text, runs := string(file), defaultRuns
+	if m := runsLine.FindStringSubmatch(text); m != nil {
+		runs, _ = strconv.Atoi(m[1]) // the pattern matches only small numbers
+	}
+	if !s.space.Virtual && virtualLine.MatchString(text) { // real time is a remedy for a hang, and is too slow for many runs
+		text, runs = virtualLine.ReplaceAllString(text, "time: real"), 1
+	}
+	dir, err := os.MkdirTemp(s.artifacts, "nines-regression-")
+	if err != nil {
+		return "", false, err
+	}
+	defer os.Remove(dir) // unless a trial was kept in it
+	if err := crashes.note("# " + path + "\n" + text); err != nil {
+		return "", false, err
+	}
+	job := explore.Job{Scenario: text, ProgressTimeout: s.space.ProgressTimeout, Keep: filepath.Join(dir, explore.RunDir)}
+	var state explore.State
+	for run := 1; run <= runs; run++ {
+		o, err := s.memory.Run(ctx, job)
+		switch {
+		case err != nil:
+			return "", false, err
+		case o.NotRun != "":
+			return "", false, errors.New(o.NotRun)
+		case len(o.Symptoms) > 0 && o.Symptoms[0].Class != explore.Allowed: // the most severe one is first
+			return fmt.Sprintf("failed in run %d of %d.\n%s\n%s", run, runs, describe(o.Symptoms[0]), reportLine(job.Keep)), true, nil
+		}
+		state.Coverage.Trials++
+		state.Coverage.Inconclusive += o.Coverage.Inconclusive
+		state.Inconclusive = cmp.Or(o.Inconclusive, state.Inconclusive)
+		if err := os.RemoveAll(job.Keep); err != nil {
+			return "", false, err
+		}
+	}
+	if !state.Conclusive() {
+		return "too few runs reached a verdict. In the last: " + state.Inconclusive, true, nil
+	}
+	return "passed " + humanize.Count(runs, "run") + ".", false, nil
+}

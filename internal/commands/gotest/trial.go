@@ -1,0 +1,149 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"nines/analysis"
+	"nines/bench/trial"
+	"nines/internal/commands/explore"
+	"nines/internal/run/setup"
+	"nines/internal/run/virtualtime"
+	"nines/results"
+)
+
+// Benchmark runs each system in each cell of the matrix as a sub-benchmark. See [nines/bench/benchtest.Run].
+func (u Suite) Benchmark(b *testing.B) {
+	b.Helper()
+	cases, err := u.plan(os.Getenv(overridesVar))
+	if err != nil {
+		b.Fatal(err)
+	}
+	crashes, err := watchForCrash("")
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer crashes.close()
+	fmt.Print(unitMetadata(cases)) // b.Log would indent these lines, and benchstat would then ignore them
+	artifacts := artifactDir(b)
+	if artifacts != "" {
+		fmt.Printf("The reports of %s are in %s\n", b.Name(), artifacts)
+	}
+	for _, c := range cases {
+		b.Run(c.name, func(sub *testing.B) {
+			defer func() {
+				if sub.Failed() { // package testing propagates a sub-benchmark's failure only in the first repetition of -count
+					b.Fail()
+				}
+			}()
+			var trials []analysis.Summary
+			for sub.Loop() {
+				summary, err := c.runNext(sub.Context(), crashes, artifacts)
+				if err != nil {
+					sub.Fatal(err)
+				}
+				trials = append(trials, summary)
+			}
+			report(sub, c.metrics(), trials)
+		})
+	}
+}
+
+// runNext runs the trial with the next seed, and analyzes it. It returns an error if the trial does not
+// count as evidence. It keeps the files of such a trial, and of every trial if artifacts names a directory.
+func (c *benchCase) runNext(ctx context.Context, crashes *crashWatch, artifacts string) (s analysis.Summary, err error) {
+	c.done++
+	t := c.first
+	t.Repeat, t.Name = c.done, fmt.Sprintf("%s-%d", t.Label, c.done)
+	x, err := c.systems.Specify(t)
+	if err != nil {
+		return s, err
+	}
+	dir, err := os.MkdirTemp(artifacts, "nines-"+t.Name+"-")
+	if err != nil {
+		return s, err
+	}
+	schedule := scheduleOf(x)
+	if err = crashes.note(c.name + "\n" + schedule); err == nil {
+		s, err = recordAndAnalyze(ctx, x, dir)
+	}
+	switch {
+	case err != nil:
+		return s, errors.Join(fmt.Errorf("%w\n%s", err, schedule), os.RemoveAll(dir))
+	case s.NoEvidence() != "":
+		return s, fmt.Errorf("seed %d: %s\n%s", x.Seed, whyExcluded(&s), reportLine(dir))
+	case artifacts != "":
+		return s, writeReport(dir)
+	}
+	return s, os.RemoveAll(dir)
+}
+
+// scheduleOf returns the seed and the faults of a trial.
+func scheduleOf(x *setup.Spec) string {
+	text := fmt.Sprintf("seed: %d\n", x.Seed)
+	sets, _ := x.Scenario.Sets() // a scenario that was parsed can be written
+	for _, set := range sets {
+		if strings.HasPrefix(set.Path, "faults") {
+			text += set.Path + ": " + set.Value + "\n"
+		}
+	}
+	return text
+}
+
+// recordAndAnalyze runs a trial as the only one of a new results directory.
+func recordAndAnalyze(ctx context.Context, x *setup.Spec, dir string) (analysis.Summary, error) {
+	files, err := x.BeginAlone(dir)
+	if err != nil {
+		return analysis.Summary{}, err
+	}
+	result, err := record(ctx, x, files)
+	if err != nil {
+		return analysis.Summary{}, errors.Join(err, files.Discard(err.Error()))
+	}
+	finished, err := files.Finish(result.Facts, result.Faults, result.Events)
+	if err != nil {
+		return analysis.Summary{}, err
+	}
+	return analysis.Trial(finished, analysis.Options{})
+}
+
+// record runs the cluster under its load and faults, and writes the history to files.
+func record(ctx context.Context, x *setup.Spec, files *results.Trial) (result trial.Result, err error) {
+	cfg, logs, err := x.Config(files.Dir())
+	if err != nil {
+		return result, err
+	}
+	defer func() {
+		err = errors.Join(err, logs.Close(), os.RemoveAll(filepath.Join(files.Dir(), setup.DisksDir)))
+	}()
+	cfg.Recorder = files.Samples
+	if cfg.Facts.Txns {
+		if cfg.Txns, err = files.Txns(); err != nil {
+			return result, err
+		}
+	}
+	if !x.Virtual() {
+		return trial.Run(ctx, cfg)
+	}
+	bubble := virtualtime.Bubble{Timeout: explore.HangTimeout}
+	return bubble.Run(cfg)
+}
+
+// whyExcluded explains why a trial does not count as evidence.
+func whyExcluded(s *analysis.Summary) string {
+	switch row := analysis.Row(s); {
+	case s.Verdict == analysis.VerdictIllegal:
+		return "consistency violation: " + row.WhyVerdict
+	case s.Facts.Failure != "":
+		return "the trial failed: " + s.Facts.Failure
+	case !s.Valid:
+		return fmt.Sprintf("the trial is invalid: %v", row.InvalidReasons)
+	default:
+		return s.NoEvidence() + ": " + row.WhyVerdict
+	}
+}

@@ -1,0 +1,120 @@
+package setup
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"nines/bench"
+	"nines/bench/balance"
+	"nines/bench/scenario"
+	"nines/bench/trial"
+	"nines/internal/shard"
+)
+
+// Sources returns the generators of the operations. shards returns the current shards, or nil.
+func (x *Spec) Sources(shards func() *shard.Map) trial.Sources {
+	w := x.Workload
+	w.FollowShards(shards)
+	src := trial.Sources{
+		Main:  func(int) bench.Source { return w.Source() },
+		Probe: w.Probe,
+		Final: func(n int) func(int) bench.Source { return w.Final(n, len(x.Nodes)) },
+	}
+	if x.Scenario.Probes.Once {
+		src.Probe = w.ProbeOnce
+	}
+	if x.Scenario.Workload.Preload {
+		src.Preload = w.Preload
+	}
+	if w.Object() == bench.Messages {
+		x.probeMessages(&src)
+	}
+	if x.ReadOnly() {
+		src.Preload, src.Probe = nil, func(node int) bench.Source { return shard.ReadProbes(shard.NewProbeKeys(node, shards)) }
+	}
+	return src
+}
+
+// arrivalStream separates the random stream of arrivals from those of keys and faults, which use the
+// same seed.
+const arrivalStream = 0x61727269
+
+// Load returns the main load, or one load agent's share of it.
+func (x *Spec) Load() trial.Load {
+	l := &x.Scenario.Load
+	out := trial.Load{MaxInFlight: x.share(l.MaxInFlight), Sessions: x.share(l.Sessions), Balance: x.balance}
+	p := l.Profile()
+	switch l.Arrivals {
+	case scenario.Constant:
+		out.Arrivals = func(from, until time.Duration) bench.Arrivals {
+			return x.agentArrivals(bench.ConstantProfile(p, from, until))
+		}
+	case scenario.Poisson:
+		out.Arrivals = func(from, until time.Duration) bench.Arrivals {
+			return x.agentArrivals(bench.PoissonProfile(p, from, until, rand.New(rand.NewPCG(x.Seed, arrivalStream))))
+		}
+	}
+	return out
+}
+
+func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balancer, error) {
+	p, err := balance.Parse(x.Scenario.Load.Policy)
+	if err != nil {
+		return nil, err
+	}
+	if owner, n := x.Ready.Owner, len(x.Nodes); owner != nil && x.Shards() == nil {
+		p = p.Owned(func(key uint64) int { return owner(key, n) })
+	}
+	var to bench.Dialer = c
+	front, ok := c.(interface{ Front() bench.Dialer })
+	if ok && front.Front() != nil {
+		to = front.Front()
+	}
+	leads := func() int { return -1 }
+	if in, ok := c.(bench.Inspector); ok {
+		leads = balance.Leader(in, x.Nodes)
+	}
+	b, err := p.Balance(balance.Config{Nodes: x.Nodes, Seed: x.Seed + uint64(x.Agent)<<32, Leads: leads, Dialer: to, NewSession: newSession})
+	if err != nil || b.Dialer() != nil || to == c {
+		return b, err
+	}
+	return routed{b, to}, nil
+}
+
+// routed is a balancer whose load reaches the nodes through an application's client or a proxy.
+type routed struct {
+	trial.Balancer
+	to bench.Dialer
+}
+
+func (r routed) Dialer() bench.Dialer { return r.to }
+
+// agentArrivals returns the agent's arrivals. Agents take arrivals in turn, so together they generate the same
+// schedule as a single process.
+func (x *Spec) agentArrivals(all bench.Arrivals) bench.Arrivals {
+	if x.Agent == 0 {
+		return all
+	}
+	skip := x.Agent - 1
+	return func() (due time.Duration, ok bool) {
+		for range skip {
+			if due, ok = all(); !ok {
+				return due, false
+			}
+		}
+		skip = x.Scenario.Load.Agents - 1
+		return all()
+	}
+}
+
+// share returns the agent's share of a count, such as the number of sessions.
+func (x *Spec) share(n int) int {
+	if x.Agent == 0 || n == 0 {
+		return n
+	}
+	of := x.Scenario.Load.Agents
+	return max(1, n*x.Agent/of-n*(x.Agent-1)/of)
+}
+
+// ReadOnly reports whether the trial must not write to its cluster.
+func (x *Spec) ReadOnly() bool { return x.Settings[ReadOnly] == "true" }

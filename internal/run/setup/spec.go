@@ -1,0 +1,182 @@
+// Package setup turns a scenario and a system into the configuration of a trial: its workload, load, faults and facts.
+//
+// That is all that a system needs whose nodes run inside the trial's process. Package assembly adds real servers and
+// their hosts. Go tests use this package alone, so it must import neither.
+package setup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"testing/synctest"
+	"time"
+
+	"nines/adapters/disk"
+	"nines/adapters/host"
+	"nines/adapters/link"
+	"nines/adapters/replica"
+	"nines/bench"
+	"nines/bench/scenario"
+	"nines/bench/trial"
+	"nines/chaos"
+	"nines/internal/base/redact"
+	"nines/internal/run/usage"
+	"nines/internal/shard"
+	"nines/results"
+	"nines/workloads"
+)
+
+// A Spec is a planned trial with its implementations selected. It has not started anything or written
+// any file yet.
+type Spec struct {
+	Trial
+	Ready    Prepared
+	Settings map[string]string // including defaults
+	Nodes    []string
+	Seed     uint64
+	Workload *workloads.Workload
+	// Secrets are masked in the files of the nodes. At first there are none.
+	Secrets *redact.Secrets
+
+	system System
+	clock  *loadClock
+}
+
+// Prepare applies the trial's settings to its system. The caller may change the nodes, and must then call
+// [Spec.ChooseWorkload].
+func Prepare(p Trial, sys System) (_ *Spec, err error) {
+	s := p.Scenario
+	size := s.SizeOf(&scenario.SystemEntry{Nodes: sys.Nodes, Resizable: sys.Resizable})
+	x := &Spec{
+		Trial: p, system: sys, Secrets: new(redact.Secrets), clock: new(loadClock), Settings: WithDefaults(sys.Settings, p.System.Settings),
+		Nodes: NodeNames(size), Seed: s.Seed + uint64(p.Repeat) - 1,
+	}
+	if x.Ready, err = sys.Prepare(x.Settings); err != nil {
+		return nil, fmt.Errorf("system %s: %w", p.Label, err)
+	}
+	return x, nil
+}
+
+// ChooseWorkload creates the workload for the trial's nodes.
+func (x *Spec) ChooseWorkload() (err error) {
+	s := x.Scenario
+	cfg := workloadConfig(&s.Workload)
+	cfg.Seed, cfg.Part, cfg.Parts, cfg.Now = x.Seed, x.Agent, s.Load.Agents, x.clock.now
+	if owner, n := x.Ready.Owner, cmp.Or(len(x.Shards()), len(x.Nodes)); owner != nil {
+		cfg.Owner, cfg.Owners = func(key uint64) int { return owner(key, n) }, n
+	}
+	x.Workload, err = workloads.New(s.Workload.Name, cfg)
+	return err
+}
+
+// Shards returns the shards that are known before the cluster starts, if they are groups of nodes.
+func (x *Spec) Shards() []results.Shard {
+	if x.Ready.Shards == nil {
+		return nil
+	}
+	return x.Ready.Shards(x.Nodes)
+}
+
+// Config returns the configuration of a trial whose nodes run in this process, complete except for the recorder.
+// The nodes keep their disks and logs below dir. If dir is empty, they keep both in memory.
+func (x *Spec) Config(dir string) (trial.Config, *Logs, error) {
+	world, err := x.World(dir)
+	if err != nil {
+		return trial.Config{}, nil, err
+	}
+	logs, err := x.OpenLogs(dir)
+	if err != nil {
+		return trial.Config{}, nil, err
+	}
+	return x.Assemble(world, logs, new(usage.Meter), x.Ready.Start), logs, nil
+}
+
+// Assemble returns the configuration of a trial whose cluster is started by the given function.
+func (x *Spec) Assemble(world host.World, logs *Logs, meter *usage.Meter, start func(host.World) (bench.Cluster, error)) trial.Config {
+	world.Log = logs.of
+	var cluster bench.Cluster
+	return trial.Config{
+		Facts: x.Facts(),
+		Start: func(_ context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
+			world.Events = report
+			c, err := start(world)
+			x.clock.follow(c)
+			cluster = c
+			return c, err
+		},
+		Began:   TellBase,
+		Load:    x.Load(),
+		Sources: x.Sources(func() *shard.Map { return shard.MapOf(cluster) }),
+		Faults:  x.Scenario.Faults,
+		Settle:  x.Scenario.Settle,
+		CPU:     meter.CPU,
+		Pacer:   meter.Pacer,
+		Usage:   meter.Usage,
+	}
+}
+
+// longestPoll bounds the interval between status requests. They are no more frequent than probes, because
+// they cost a server more than a light load does, and outages are only as precise as the probes.
+const longestPoll = 100 * time.Millisecond
+
+// World returns the environment that every system of the scenario runs in.
+func (x *Spec) World(dir string) (host.World, error) {
+	s := x.Scenario
+	profile, err := profileOf(&s.Links)
+	if err != nil {
+		return host.World{}, fmt.Errorf("links: %w", err)
+	}
+	d := disk.Config{SyncLatency: s.Disk.Sync, Bandwidth: s.Disk.Bandwidth}
+	if s.Disk.Kind == scenario.Files && dir != "" {
+		d = disk.Config{Dir: filepath.Join(dir, DisksDir)}
+	}
+	w := host.World{
+		Nodes:  x.Nodes,
+		Links:  link.Config{Profile: profile, Precise: s.Time == scenario.Real},
+		Disk:   d,
+		Timing: replica.Timing(s.Timing),
+		Batch: replica.Batch{
+			MaxBytes: s.Batch.MaxBytes, MaxEntries: s.Batch.MaxEntries,
+			SnapshotEvery: s.Batch.SnapshotEvery, Trailing: s.Batch.Trailing,
+		},
+		Server: replica.ServerConfig{Reject: !s.Load.Forward},
+		Seed:   x.Seed,
+		Queued: x.engine() == results.EventLoop,
+
+		Machines: s.Hosts,
+		Poll:     min(s.Probes.Period(), longestPoll),
+		Sudo:     s.Sudo,
+		Cuts:     x.NeedsAny(chaos.CanLink | chaos.CanLead | chaos.CanHostDown),
+	}
+	if x.Virtual() {
+		w.Idle = synctest.Wait
+	}
+	w.Txns, w.Messages = x.Workload.Txns(), HasMessages(s)
+	if x.Workload.CAS() && (!s.Workload.Preload || x.Workload.Object() == bench.Locks) {
+		w.CASKeys = x.Workload.Config().Keys
+	}
+	return w, nil
+}
+
+// NeedsAny reports whether any fault of the scenario needs one of these capabilities.
+func (x *Spec) NeedsAny(any chaos.Caps) bool {
+	return slices.ContainsFunc(x.Scenario.Faults, func(f chaos.Step) bool {
+		needs := f.Fault.Needs()
+		for _, g := range f.Stage {
+			needs |= g.Needs()
+		}
+		return needs&any != 0
+	})
+}
+
+// DisksDir is the subdirectory of a running trial that holds the nodes' disks.
+const DisksDir = "disks"
+
+// TellBase passes the start of the measured period to a cluster that has a Start method.
+func TellBase(c bench.Cluster, base time.Time) {
+	if s, ok := c.(interface{ Start(time.Time) }); ok {
+		s.Start(base)
+	}
+}
