@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"nines/internal/base/failuretext"
 	"nines/internal/base/humanize"
 )
 
@@ -125,7 +126,7 @@ func (b *clockFaults) Evidence() string {
 		case h.Readings > 0:
 			all = append(all, b.describe(n, h))
 		case b.confirmed:
-			all = append(all, fmt.Sprintf("the clock of %s was wrong (%v), and %s did not read it", n, b.spec, n))
+			all = append(all, fmt.Sprintf("the clock of %s was wrong (%v), and %s %s", n, b.spec, n, failuretext.ClockNotRead))
 		default:
 			return ""
 		}

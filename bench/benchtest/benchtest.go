@@ -66,7 +66,7 @@ func Run(b *testing.B, scenario string, own ...System) {
 
 // A Search bounds the work of [Explore]. Its fields are the flags of nines explore.
 type Search struct {
-	For    time.Duration // for each system; the default is one minute, and shrinking may take as long again
+	For    time.Duration // for each system; the default is one minute, and shrinking may take as long again, or a minute
 	Trials uint64        // if not 0, also stop after this many trials
 	// Faults replaces the kinds of fault that the system must tolerate. Include and Exclude change them.
 	Faults, Include, Exclude []string

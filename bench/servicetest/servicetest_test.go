@@ -129,10 +129,10 @@ func TestPanicKeepsTheSchedule(t *testing.T) {
 	g := newGoTest(t)
 	g.run("panics", benchmark, false, "the node is broken", "The process ended during this trial", "seed: 1", "crash(n1)")
 	g.run("panics", search, false, "the node is broken", "The process ended during this trial", "seed: ", "faults:")
-	g.wantFile("testdata/nines/TestFiles/service/crash.yaml")
+	g.wantFile("testdata/nines/TestFiles/service/crash-*.yaml")
 	g.env = append(g.env, "NINES_SEARCH=0")
-	g.run("panics", search, false, "the node is broken", "crash.yaml")
-	g.run("correct", search, true, "crash.yaml: passed")
+	g.run("panics", search, false, "the node is broken", "/crash-")
+	g.run("correct", search, true, ".yaml: passed")
 }
 
 func TestArtifacts(t *testing.T) {

@@ -24,9 +24,10 @@ const (
 )
 
 // ShortElection compares the election timeout with the longest round trip between two nodes. After that
-// timeout, nodes suspect each other and resend messages. ok is false if the timeout is long enough.
+// timeout, nodes suspect each other and resend messages. ok is false if the timeout is long enough, or is 0,
+// which means that it is not known.
 func ShortElection(election, trip time.Duration) (g Gate, ok bool) {
-	if election >= roundTripsPerOp*trip {
+	if election == 0 || election >= roundTripsPerOp*trip {
 		return Gate{}, false
 	}
 	return warning(GateElection, false,

@@ -27,7 +27,8 @@ func TestShortElection(t *testing.T) {
 		{time.Second, 500 * time.Microsecond, ""},
 		{time.Second, 400 * ms, "4s"},
 		{time.Second, 0, ""},
-		{0, 0, ""}, // an older file without these values
+		{0, 0, ""},       // an older file without these values
+		{0, 60 * ms, ""}, // the system has its own timeout, which is not known
 	} {
 		g, ok := ShortElection(c.election, c.trip)
 		if ok != (c.want != "") || ok && (!g.Pass || !g.Warn || !strings.Contains(g.Do, c.want)) {

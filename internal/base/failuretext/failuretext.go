@@ -9,6 +9,8 @@ const (
 	UnsupportedRequest = "which this workload sends"
 	// NotHealed is in the failure of a trial that could not end a fault.
 	NotHealed = "could not be healed"
+	// ClockNotRead is in the evidence of a clock fault, once for each node on which it had no effect.
+	ClockNotRead = "did not read it"
 	// WillRestart is in the event of a process that exited and has a restart policy.
 	WillRestart = "exited, and will be restarted"
 )

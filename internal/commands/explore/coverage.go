@@ -1,11 +1,14 @@
 package explore
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/base/failuretext"
 )
 
 // Coverage counts what trials exercised.
@@ -21,6 +24,8 @@ type Coverage struct {
 	Nodes     map[string]int `json:"nodes"`     // trials, by cluster size
 	Workloads map[string]int `json:"workloads"` // trials, by workload
 	Events    map[string]int `json:"events"`    // such as elections, by the kind of event
+	// Unserved counts, by workload, the trials in which the probes were served and no request of the workload was.
+	Unserved map[string]int `json:"unserved,omitempty"`
 }
 
 func coverageOf(in *analysis.Input) Coverage {
@@ -29,7 +34,7 @@ func coverageOf(in *analysis.Input) Coverage {
 		Nodes: map[string]int{strconv.Itoa(len(in.Facts.Nodes)): 1}, Workloads: map[string]int{in.Facts.Workload: 1},
 	}
 	for i := range in.Faults {
-		if f := in.Faults[i]; f.Evidence != "" {
+		if f := in.Faults[i]; tookEffect(&f) {
 			if len(f.Operations) > 0 && f.Operations[0].Triggered == nil {
 				f.Fault = withoutTrigger(f.Fault)
 			}
@@ -44,12 +49,36 @@ func coverageOf(in *analysis.Input) Coverage {
 			c.Events[string(e.Kind)]++
 		}
 	}
+	sent, served := make(map[bench.Class]int), make(map[bench.Class]int)
 	for i := range in.Samples {
-		if in.Samples[i].Outcome == bench.OK {
+		s := &in.Samples[i]
+		if sent[s.Class]++; s.Outcome == bench.OK {
+			served[s.Class]++
 			c.Requests++
 		}
 	}
+	if sent[bench.Main] >= enoughWrites && served[bench.Main] == 0 && served[bench.Probe] >= enoughWrites {
+		c.Unserved = map[string]int{in.Facts.Workload: 1}
+	}
 	return c
+}
+
+// tookEffect reports whether a fault was injected, and is not only a wrong clock that no node read.
+func tookEffect(f *bench.Interval) bool {
+	unread := strings.Count(f.Evidence, failuretext.ClockNotRead)
+	return f.Evidence != "" && (unread == 0 || unread < len(f.Nodes) || len(kindsOf(f)) > 1)
+}
+
+// unserved returns the workloads that the system did not serve in most of their trials. Checks of consistency pass
+// without any successful request, so they say nothing about those.
+func (c *Coverage) unserved() (names []string) {
+	for name, trials := range c.Unserved {
+		if 2*trials > c.Workloads[name] {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 func (c *Coverage) add(o Coverage) {
@@ -59,6 +88,7 @@ func (c *Coverage) add(o Coverage) {
 	addCounts(&c.Nodes, o.Nodes)
 	addCounts(&c.Workloads, o.Workloads)
 	addCounts(&c.Events, o.Events)
+	addCounts(&c.Unserved, o.Unserved)
 }
 
 func addCounts(to *map[string]int, counts map[string]int) {

@@ -10,10 +10,10 @@ import (
 	"nines/internal/base/humanize"
 )
 
-// Conclusive reports whether most trials of a search ran and reached a verdict.
+// Conclusive reports whether most trials of a search ran and reached a verdict, and the system served each workload.
 func (s *State) Conclusive() bool {
 	c := &s.Coverage
-	return c.Trials-c.Inconclusive > c.Inconclusive+c.NotRun
+	return c.Trials-c.Inconclusive > c.Inconclusive+c.NotRun && c.unserved() == nil
 }
 
 // Headline states the result of a search.
@@ -22,6 +22,8 @@ func (s *State) Headline() string {
 	switch n := len(s.Violations()); {
 	case n > 0:
 		result = humanize.Count(n, "finding")
+	case s.Coverage.unserved() != nil:
+		result = "inconclusive, because no request of " + humanize.Either(s.Coverage.unserved()) + " succeeded; no finding"
 	case !s.Conclusive():
 		result = "inconclusive, because too few trials reached a verdict; no finding"
 	}

@@ -124,7 +124,7 @@ func (k *shrinker) try(ctx context.Context, attempts int, candidates []Plan) (ok
 		}
 		j := k.job(p)
 		j.Want = k.finding.Kind
-		o, err := k.run(ctx, j)
+		o, err := k.runConfirmed(ctx, j)
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		k.changed(nil, k.finding)
@@ -144,6 +144,23 @@ func (k *shrinker) try(ctx context.Context, attempts int, candidates []Plan) (ok
 	}
 	k.outcome = best.outcome
 	return true, k.adopt(k.finding, *best.job.Keeps(&best.outcome), best.plan, best.job.Keep)
+}
+
+// runConfirmed runs a candidate. For a Go service, a symptom counts only if it soon shows again. Otherwise shrinking would
+// drift to trials that rarely show it, which make poor regression tests.
+func (k *shrinker) runConfirmed(ctx context.Context, j Job) (Outcome, error) {
+	const chances = 3
+	first, err := k.run(ctx, j)
+	if err != nil || j.Keeps(&first) == nil || !k.Space.traits.Service || !k.Space.Virtual {
+		return first, err
+	}
+	j.Keep = ""
+	for range chances {
+		if o, err := k.run(ctx, j); err != nil || j.Keeps(&o) != nil {
+			return first, err
+		}
+	}
+	return Outcome{}, nil
 }
 
 func (f *Finding) repetitions() int {

@@ -17,24 +17,25 @@ type crashWatch struct {
 	alive io.WriteCloser
 }
 
-// crashScript gets the file that describes the trial, and where to save it. Its input ends without a line only if the
+// crashScript gets the file that describes the trial, and the directory to save it in. Its input ends without a line only if the
 // process has died. An interrupt from the terminal is no crash.
 const crashScript = `trap 'rm -f "$1"; exit' INT TERM HUP
 if ! read -r line && [ -s "$1" ]; then
 	printf '\nThe process ended during this trial:\n'
 	cat "$1"
-	[ -n "$2" ] && mkdir -p "${2%/*}" && cat "$1" >"$2" && echo "Saved as $2, which now runs as a regression test."
+	saved="$2/crash-$(cksum <"$1" | cut -d' ' -f1).yaml"
+	[ -n "$2" ] && mkdir -p "$2" && cat "$1" >"$saved" && echo "Saved as $saved, which now runs as a regression test."
 fi
 rm -f "$1"`
 
-// watchForCrash starts the watch. If saveAs is not empty, a crash also saves the trial's text there.
-func watchForCrash(saveAs string) (*crashWatch, error) {
+// watchForCrash starts the watch. If saveIn names a directory, a crash also saves the trial's text there.
+func watchForCrash(saveIn string) (*crashWatch, error) {
 	f, err := os.CreateTemp("", "nines-trial-*.yaml")
 	if err != nil {
 		return nil, err
 	}
 	w := &crashWatch{file: f}
-	shell := exec.Command("sh", "-c", crashScript, "sh", f.Name(), filepath.ToSlash(saveAs))
+	shell := exec.Command("sh", "-c", crashScript, "sh", f.Name(), filepath.ToSlash(saveIn))
 	shell.Stdout = os.Stderr
 	if w.alive, err = shell.StdinPipe(); err == nil {
 		err = shell.Start()

@@ -112,7 +112,7 @@ type searcher struct {
 
 // search looks for one finding, saves it, and describes the result.
 func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration, trials uint64) (lines []string, failed bool, err error) {
-	crashes, err := watchForCrash(filepath.Join(s.saved, "crash.yaml"))
+	crashes, err := watchForCrash(s.saved)
 	if err != nil {
 		return nil, false, err
 	}

@@ -67,6 +67,11 @@ type reporter interface {
 // report reports the metrics of the trials in place of ns/op, which would be the speed of the simulation.
 func report(b reporter, metrics []benchMetric, trials []analysis.Summary) {
 	b.ReportMetric(0, "ns/op")
+	for _, e := range trials[0].Episodes {
+		if e.NA != "" {
+			b.Logf("%s was not injected: %s", e.Fault, e.NA)
+		}
+	}
 	hidden := hiddenWriteDowntime(trials)
 	for _, m := range metrics {
 		value, censored := threshold.Measure(m.id, trials)
