@@ -2,6 +2,7 @@ package linear
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"nines/bench"
@@ -111,13 +112,13 @@ func (h *history) conflict(x, y int32) {
 	h.markIllegal(kind, a.root, max(a.last.at, b.last.at), func() (string, []int) {
 		h.simplify(&a, &b)
 		t := h.explainer()
-		why := fmt.Sprintf("%s: %s began after %s had finished, so value %s came after value %s",
-			h.key(a.root), t.describe(a.last.op), t.describe(b.first.op), h.value(a.last.cluster), h.value(b.first.cluster))
+		why := fmt.Sprintf("%s: %s began after %s had finished, so %s came after %s",
+			h.key(a.root), t.describe(a.last.op), t.describe(b.first.op), h.valuePhrase(a.last.cluster), h.valuePhrase(b.first.cluster))
 		if kind == blockBeforeInitial {
 			why += fmt.Sprintf(", although the key's initial value was %s", h.value(a.first.cluster))
 		} else {
-			why += fmt.Sprintf("; but %s had finished before %s began, so value %s came before value %s",
-				t.describe(a.first.op), t.describe(b.last.op), h.value(a.first.cluster), h.value(b.last.cluster))
+			why += fmt.Sprintf("; but %s had finished before %s began, so %s came before %s",
+				t.describe(a.first.op), t.describe(b.last.op), h.valuePhrase(a.first.cluster), h.valuePhrase(b.last.cluster))
 		}
 		for _, z := range [...]*block{&a, &b} {
 			if z.first.cluster != z.last.cluster {
@@ -157,3 +158,12 @@ func (h *history) simplify(a, b *block) {
 
 func (h *history) key(c int32) string   { return h.names.Place(h.ids.pairs[c].key) }
 func (h *history) value(c int32) string { return h.names.Value(h.ids.pairs[c].value) }
+
+// valuePhrase returns text such as "value 7" or "no value".
+func (h *history) valuePhrase(c int32) string {
+	text := h.value(c)
+	if strings.HasSuffix(text, " value") {
+		return text
+	}
+	return "value " + text
+}
