@@ -7,7 +7,7 @@ matrix:
     - replace(follower)
 warmup: 3s
 links: none
-load: {arrivals: poisson, rate: 200}
+load: {arrivals: poisson, rate: 100, deadline: 500ms} # a starting server competes with the load for the CPUs
 workload: {name: ycsb-a}
 probes: {rate: 50, once: on}
 faults:
