@@ -149,7 +149,7 @@ func TestScenarioErrors(t *testing.T) {
 		`nodes=3; matrix={"faults[0].fault": ["rate(n1, 1MB/s)"]}`: "use delay or loss",
 		`matrix={"faults[0].fault": ["skew(n1, 1s)"]}`:             "does not support clock",
 		`matrix={"faults[0].fault": [crash(leader)]}`:              "set Service.Leader",
-		"workload.name=append":                                       "does not support transactions",
+		"workload.name=append":                                     "does not support transactions",
 	} {
 		g.env = append(env, "NINES_SET="+set)
 		g.run("correct", benchmark, false, want)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/adapters/host"
+	"nines/adapters/host/inproc"
 	"nines/adapters/replica/sim"
 	"nines/bench"
 	"nines/chaos"
@@ -66,7 +66,7 @@ type Prepared struct {
 	// Queues reports that the nodes can run on a single event loop; see [host.World].
 	Queues bool
 	// Start starts a cluster.
-	Start func(host.World) (bench.Cluster, error)
+	Start func(inproc.Config) (bench.Cluster, error)
 	// Simulate runs a negative control in the simulator, with its own load and faults. It is nil for
 	// other systems.
 	Simulate func() (results.Facts, sim.History, error)
