@@ -100,7 +100,7 @@ func (c *cluster) Status(name string) bench.Status {
 	return s
 }
 
-// pollInterval is how often the nodes are checked.
+// pollInterval is how often Service.Leader is called for each node.
 const pollInterval = 20 * time.Millisecond
 
 func (c *cluster) pollLeaders() {

@@ -39,7 +39,7 @@ type process struct {
 	server   io.Closer // nil until Start has returned
 	term     uint64    // not 0 while it leads
 
-	stop     context.CancelFunc // has it closed
+	stop     context.CancelFunc // makes run close the server
 	exited   chan struct{}
 	detached atomic.Bool // it has lost its network and its directory
 }

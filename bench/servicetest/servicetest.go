@@ -25,7 +25,7 @@ type Service struct {
 	// Start starts a node, or restarts it with the files that it left in its directory. All nodes start at the same
 	// time. After an error, the node is started again a second later.
 	//
-	// Closing the result must end the node's goroutines. In a crash, the node has lost its network and its directory
+	// Closing the result should end the node's goroutines. In a crash, the node has lost its network and its directory
 	// by then.
 	Start func(Node) (io.Closer, error)
 	// Client returns a client of the node with this name. It must make all its connections with dial.
@@ -62,8 +62,8 @@ type Dialer = func(ctx context.Context, network, address string) (net.Conn, erro
 // A Client sends one request at a time to one node. If it is also an [io.Closer], it is closed after its last request.
 // Keys and values consist of letters, digits and hyphens.
 //
-// An error leaves the outcome of a Put unknown, unless it wraps [ErrRejected] or nothing was sent. Such a Put is never
-// sent again. A client that retries it must have a service that removes duplicates.
+// An error leaves the outcome of a Put unknown, unless it wraps [ErrRejected] or nothing was sent. A Put with an unknown
+// outcome is never sent again. If the client itself retries it, the service must remove duplicates.
 type Client interface {
 	// Get returns the value of a key, or "" and no error if the key does not exist.
 	Get(ctx context.Context, key string) (value string, err error)

@@ -17,7 +17,7 @@ import (
 // keyPrefix precedes the 16 hexadecimal digits of a key.
 const keyPrefix = "key-"
 
-// WireNames has an explanation show keys and values as the service got them.
+// WireNames lets the explanation of a violation show keys and values as the service got them.
 func (*cluster) WireNames() *bench.WireNames { return &bench.WireNames{KeyPrefix: keyPrefix} }
 
 // A value is the hexadecimal digits of its ID, and padding.

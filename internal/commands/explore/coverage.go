@@ -49,15 +49,24 @@ func coverageOf(in *analysis.Input) Coverage {
 			c.Events[string(e.Kind)]++
 		}
 	}
-	sent, served := make(map[bench.Class]int), make(map[bench.Class]int)
+	var workloadSent, workloadServed, probesServed int
 	for i := range in.Samples {
 		s := &in.Samples[i]
-		if sent[s.Class]++; s.Outcome == bench.OK {
-			served[s.Class]++
-			c.Requests++
+		if s.Class == bench.Main {
+			workloadSent++
+		}
+		if s.Outcome != bench.OK {
+			continue
+		}
+		c.Requests++
+		switch s.Class {
+		case bench.Main:
+			workloadServed++
+		case bench.Probe:
+			probesServed++
 		}
 	}
-	if sent[bench.Main] >= enoughWrites && served[bench.Main] == 0 && served[bench.Probe] >= enoughWrites {
+	if workloadSent >= enoughWrites && workloadServed == 0 && probesServed >= enoughWrites {
 		c.Unserved = map[string]int{in.Facts.Workload: 1}
 	}
 	return c

@@ -80,8 +80,9 @@ func (u Suite) spaces(overrideList string, search Search) (spaces []*explore.Spa
 	if err != nil {
 		return nil, 0, err
 	}
+	registry := explore.InProcess(u.Systems)
 	parse := func(label string) (explore.Options, error) {
-		return explore.ParseOptions(u.Scenario, slices.Concat(u.Sets, sets.of(label)), explore.InProcess(u.Systems))
+		return explore.ParseOptions(u.Scenario, slices.Concat(u.Sets, sets.of(label)), registry)
 	}
 	common, err := parse("")
 	if err != nil {
@@ -128,21 +129,24 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	}
 	err = search.Run(ctx)
 	state := &search.State
-	if err == nil && runner.stuck == nil || len(state.Violations()) > 0 {
+	findings := state.Violations()
+	if len(findings) > 0 {
 		lines = append(lines, state.Headline())
 	}
-	for _, f := range state.Violations() {
+	for _, f := range findings {
 		text := s.space.File(f)
-		lines = append(lines, describe(f.Symptom), f.History(), text, s.save(f.Kind, text, runsFor(f)), reportLine(filepath.Join(dir, f.Dir, explore.RunDir)))
+		saved := s.save(f.Kind, text, runsFor(f))
+		lines = append(lines, describe(f.Symptom), f.History(), text, saved, reportLine(filepath.Join(dir, f.Dir, explore.RunDir), nil))
 	}
-	if runner.stuck != nil {
-		lines, err = append(lines, runner.stuck.Error(), "", runner.last, s.save("hang", runner.last, defaultRuns)), nil
+	switch {
+	case runner.stuck != nil: // err is the same, or is lost if the search ran out of time
+		err = nil
+		lines = append(lines, runner.stuck.Error(), "", runner.last, s.save("hang", runner.last, defaultRuns))
+	case err == nil && len(findings) == 0:
+		lines = append([]string{state.Headline()}, s.space.Covered(state)...)
 	}
-	if len(state.Violations()) > 0 {
+	if len(findings) > 0 {
 		return lines, true, err
-	}
-	if err == nil && runner.stuck == nil {
-		lines = append(lines, s.space.Covered(state)...)
 	}
 	return lines, runner.stuck != nil || !state.Conclusive(), errors.Join(err, os.RemoveAll(dir))
 }

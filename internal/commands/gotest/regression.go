@@ -22,7 +22,7 @@ const defaultRuns = 20
 // runsLine is the comment that says how often a saved scenario runs.
 var runsLine = regexp.MustCompile(`(?m)^# Runs: ([1-9][0-9]{0,5})\s*$`)
 
-// runsFor returns how many runs miss a finding with a probability of 0.1% at most. A seed does not fix the order of
+// runsFor returns how many runs all miss a finding with an estimated probability of 0.1%. A seed does not fix the order of
 // goroutines, so a scenario may show its finding only in some runs.
 func runsFor(f *explore.Finding) int {
 	const missed = 0.001
@@ -106,7 +106,7 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 		case o.NotRun != "":
 			return "", false, errors.New(o.NotRun)
 		case len(o.Symptoms) > 0 && o.Symptoms[0].Class != explore.Allowed: // the most severe one is first
-			return fmt.Sprintf("failed in run %d of %d.\n%s\n%s", run, runs, describe(o.Symptoms[0]), reportLine(job.Keep)), true, nil
+			return fmt.Sprintf("failed in run %d of %d.\n%s\n%s", run, runs, describe(o.Symptoms[0]), reportLine(job.Keep, nil)), true, nil
 		}
 		state.Coverage.Trials++
 		state.Coverage.Inconclusive += o.Coverage.Inconclusive

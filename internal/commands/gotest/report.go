@@ -21,16 +21,20 @@ func artifactDir(t testing.TB) string {
 }
 
 // writeReport adds summary.csv, the tables, the charts and the page to a results directory that has one trial.
-func writeReport(dir string) error {
+// It analyzes the trial if summary is nil.
+func writeReport(dir string, summary *analysis.Summary) error {
 	run, err := results.Open(dir)
 	if err != nil {
 		return err
 	}
-	summary, err := analysis.Trial(run.TrialDirs()[0], analysis.Options{})
-	if err != nil {
-		return err
+	if summary == nil {
+		s, err := analysis.Trial(run.TrialDirs()[0], analysis.Options{})
+		if err != nil {
+			return err
+		}
+		summary = &s
 	}
-	all := []analysis.Summary{summary}
+	all := []analysis.Summary{*summary}
 	err = results.WriteFile(run.Path(results.SummaryFile), func(w io.Writer) error { return pages.SummaryCSV(w, all) })
 	if err != nil {
 		return err
@@ -38,9 +42,9 @@ func writeReport(dir string) error {
 	return pages.Write(dir, run.Manifest(), all, pages.Beside{})
 }
 
-// reportLine writes the report of a failed trial, and returns the line that points to it.
-func reportLine(dir string) string {
-	if err := writeReport(dir); err != nil {
+// reportLine calls [writeReport] for a failed trial, and returns the line that points to the report.
+func reportLine(dir string, summary *analysis.Summary) string {
+	if err := writeReport(dir, summary); err != nil {
 		return fmt.Sprintf("The trial is in %s. Its report could not be written: %v", dir, err)
 	}
 	return "Report: " + filepath.Join(dir, results.ReportFile)

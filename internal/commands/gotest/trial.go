@@ -76,9 +76,9 @@ func (c *benchCase) runNext(ctx context.Context, crashes *crashWatch, artifacts 
 	case err != nil:
 		return s, errors.Join(fmt.Errorf("%w\n%s", err, schedule), os.RemoveAll(dir))
 	case s.NoEvidence() != "":
-		return s, fmt.Errorf("seed %d: %s\n%s", x.Seed, whyExcluded(&s), reportLine(dir))
+		return s, fmt.Errorf("seed %d: %s\n%s", x.Seed, whyExcluded(&s), reportLine(dir, &s))
 	case artifacts != "":
-		return s, writeReport(dir)
+		return s, writeReport(dir, &s)
 	}
 	return s, os.RemoveAll(dir)
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/workloads"
+	"nines/internal/run/setup"
 )
 
 // Operations are the expected numbers of a trial's operations.
@@ -32,14 +32,10 @@ func operationsIn(p Trial, d time.Duration) (o Operations) {
 		profile := s.Load.Profile()
 		o.Load = profile.Mean(s.Duration) * d.Seconds()
 	}
-	for _, w := range workloads.Catalog() {
-		if w.Name != s.Workload.Name {
-			continue
-		}
-		o.Txns = w.Txns()
-		if s.Workload.Preload && w.Preloads() {
-			o.Preload = float64(s.Workload.Keys)
-		}
+	w := setup.WorkloadOf(s.Workload.Name)
+	o.Txns = w.Txns()
+	if s.Workload.Preload && w.Preloads() {
+		o.Preload = float64(s.Workload.Keys)
 	}
 	return o
 }

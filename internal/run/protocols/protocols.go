@@ -3,7 +3,6 @@
 package protocols
 
 import (
-	"nines/adapters/host/inproc"
 	"nines/adapters/omnipaxos"
 	"nines/adapters/paxos"
 	"nines/adapters/paxoscommit"
@@ -24,12 +23,9 @@ const majorityDurability = "the kill of every node at once: answered when a majo
 // two-phase locking.
 const StrictSerializable = "strict-serializable"
 
-// inProcessCaps are the faults that the in-process host supports.
-const inProcessCaps = inproc.Caps | chaos.CanHostDown
-
 // staticClusterCaps are the faults supported by systems without leadership transfer and membership
 // changes.
-const staticClusterCaps = inProcessCaps &^ (chaos.CanTransfer | chaos.CanMember)
+const staticClusterCaps = setup.HostCaps &^ (chaos.CanTransfer | chaos.CanMember)
 
 // leaderlessCaps are the faults supported by systems without a leader.
 const leaderlessCaps = staticClusterCaps &^ chaos.CanLead
@@ -65,7 +61,7 @@ func Correct() []setup.System {
 		{
 			Name:     "etcdraft",
 			About:    "etcd's Raft library (go.etcd.io/raft/v3)",
-			Caps:     inProcessCaps &^ chaos.CanPoint,
+			Caps:     setup.HostCaps &^ chaos.CanPoint,
 			Latest:   2,
 			Settings: etcdSettings(),
 			Prepare:  prepareEtcd,
@@ -73,7 +69,7 @@ func Correct() []setup.System {
 		{
 			Name:     "hashiraft",
 			About:    "HashiCorp's Raft library (github.com/hashicorp/raft)",
-			Caps:     inProcessCaps &^ chaos.CanPoint &^ clockCaps,
+			Caps:     setup.HostCaps &^ chaos.CanPoint &^ clockCaps,
 			Latest:   2,
 			Settings: hashiSettings(),
 			Prepare:  prepareHashi,
@@ -107,7 +103,7 @@ func Correct() []setup.System {
 		{
 			Name:     "raft",
 			About:    "Raft as in the paper, for experiments on elections. The later additions of Raft libraries are off or absent",
-			Caps:     inProcessCaps &^ chaos.CanMember,
+			Caps:     setup.HostCaps &^ chaos.CanMember,
 			Points:   raft.Points(),
 			Settings: raftSettings(),
 			Prepare:  prepareRaft,

@@ -162,13 +162,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 
 // NeedsAny reports whether any fault of the scenario needs one of these capabilities.
 func (x *Spec) NeedsAny(any chaos.Caps) bool {
-	return slices.ContainsFunc(x.Scenario.Faults, func(f chaos.Step) bool {
-		needs := f.Fault.Needs()
-		for _, g := range f.Stage {
-			needs |= g.Needs()
-		}
-		return needs&any != 0
-	})
+	return slices.ContainsFunc(x.Faults(), func(f chaos.Fault) bool { return f.Needs()&any != 0 })
 }
 
 // DisksDir is the subdirectory of a running trial that holds the nodes' disks.

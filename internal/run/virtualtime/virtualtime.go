@@ -28,9 +28,6 @@ const DefaultTimeout = time.Minute
 // ErrStuck is wrapped by the error of a trial whose clock has stopped.
 var ErrStuck = errors.New("virtual time is stuck")
 
-// NoteLeak is the key of the note in the facts of a trial that left goroutines behind.
-const NoteLeak = "goroutines left"
-
 // A Bubble runs trials in virtual time.
 type Bubble struct {
 	// T is the test that package synctest requires. It may be nil, as it must be in a benchmark.
@@ -98,7 +95,7 @@ func tolerateLeak(f *results.Facts) {
 	if f.Notes == nil {
 		f.Notes = make(map[string]string)
 	}
-	f.Notes[NoteLeak] = "some goroutines of the system did not end when its nodes and clients were closed"
+	f.Notes["goroutines left"] = "some goroutines of the system did not end when its nodes and clients were closed"
 }
 
 // await waits until the bubble has ended, or has made no progress for too long.

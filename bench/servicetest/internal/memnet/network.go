@@ -175,7 +175,7 @@ func (n *Network) resetAll(a, b *host) (count uint64) {
 	return count
 }
 
-// Hurts implements [chaos.Sufferer].
+// Hurts lists the active link faults, for [chaos.Sufferer].
 func (n *Network) Hurts() (all []string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
