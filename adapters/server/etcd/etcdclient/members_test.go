@@ -67,10 +67,16 @@ func TestReplaceThroughLearner(t *testing.T) {
 	if err := c.Promote(ctx, node); err != nil {
 		t.Fatal(err)
 	}
+	until("a write to the voter", func() error { // until it has applied its promotion, it cannot campaign
+		_, err := livetest.Once(t, c)(node, write)
+		return err
+	})
 	until("transfer", func() error {
 		if c.Status(node).Leader == node {
 			return nil
 		}
-		return errors.Join(c.TransferLeader(ctx, node), errors.New("the new node does not lead"))
+		attempt, cancel := context.WithTimeout(ctx, 3*time.Second) // etcd does not respond if Raft gives up the transfer
+		defer cancel()
+		return errors.Join(c.TransferLeader(attempt, node), errors.New("the new node does not lead"))
 	})
 }
