@@ -33,7 +33,7 @@ func (s *Summary) Withholds(metric string) bool {
 func (s *Summary) FailedFromContention() (checks []string) {
 	f := &s.Facts
 	saturated := f.SaturatedCPUs()
-	if f.Shared == nil || s.Verdict == VerdictIllegal || f.Cut || f.Failure != "" && len(s.Episodes) > 0 && !saturated {
+	if f.Shared == nil || f.Regression != nil || s.Verdict == VerdictIllegal || f.Cut || f.Failure != "" && len(s.Episodes) > 0 && !saturated {
 		return nil
 	}
 	sensitive := []string{GateFinished, GateSent, GateLag, GateProbes, GateBusy, GatePauses, GateNoise, GateArrivals, GateSteady, validity.GateBaseline, validity.GateThreshold}

@@ -33,6 +33,11 @@ func Compositions() []Composition {
 			"kill(leader) for 2s, partition(leader | rest)",
 		},
 		{
+			untilUsage, "Heal F after an election, and then inject G. Another node must have become the leader. " +
+				"F waits at most its share of the remaining time, and what it does not use goes to the later faults without a duration",
+			"isolate(leader) until 100ms after new-leader, crash(leader)",
+		},
+		{
 			"one-of(F, G)", "Inject one of them, chosen at random each time. All systems get the same choice, except that a system that does not support it gets another",
 			"one-of(kill(leader), isolate(leader))",
 		},
@@ -48,21 +53,31 @@ func Compositions() []Composition {
 	}
 }
 
-// A sequence is two or more stages that are injected one after another.
+// A sequence is stages that are injected one after another. It has two or more, or one that waits for a new leader.
 type sequence []stage
 
 // A stage is one fault in a sequence.
 type stage struct {
 	fault Fault         // a *fault, together or oneOf
 	lasts time.Duration // 0 means an equal share of the remaining time
+	// untilLeader means that lasts counts from the election of a new leader, for which the stage waits at most its share.
+	untilLeader bool
 }
 
 func (s stage) String() string {
-	if s.lasts == 0 {
+	switch {
+	case s.untilLeader && s.lasts == 0:
+		return fmt.Sprintf("%s until %s", s.fault, newLeaderWord)
+	case s.untilLeader:
+		return fmt.Sprintf("%s until %v after %s", s.fault, s.lasts, newLeaderWord)
+	case s.lasts == 0:
 		return s.fault.String()
 	}
 	return s.fault.String() + " for " + s.lasts.String()
 }
+
+// shares reports whether the stage gets a share of the time that the explicit durations leave.
+func (s stage) shares() bool { return s.lasts == 0 || s.untilLeader }
 
 // A oneOf is two or more alternatives, of which the seed picks one.
 type oneOf []Fault
@@ -83,12 +98,12 @@ func (s sequence) Needs() Caps {
 	return needs
 }
 
-// explicitDuration returns the total of the stages' explicit durations, and the number of stages without
-// one.
+// explicitDuration returns the total of the stages' explicit durations, and the number of stages that share
+// the remaining time.
 func (s sequence) explicitDuration() (total time.Duration, implicit int) {
 	for _, st := range s {
 		total += st.lasts
-		if st.lasts == 0 {
+		if st.shares() {
 			implicit++
 		}
 	}
@@ -110,16 +125,16 @@ func (s sequence) problem(within time.Duration) string {
 	return ""
 }
 
-// durations returns the duration of each stage. Rounding remainders go to the last stages.
+// durations returns the duration of each stage if none ends early. Rounding remainders go to the last stages.
 func (s sequence) durations(within time.Duration) []time.Duration {
 	total, implicit := s.explicitDuration()
 	left := within - total
 	var all []time.Duration
 	for _, st := range s {
 		d := st.lasts
-		if d == 0 {
-			d = left / time.Duration(implicit)
-			left, implicit = left-d, implicit-1
+		if st.shares() {
+			share := left / time.Duration(implicit)
+			d, left, implicit = d+share, left-share, implicit-1
 		}
 		all = append(all, d)
 	}
@@ -151,7 +166,8 @@ type activeSequence struct {
 	target  Target
 	rands   []*rand.Rand // one per stage
 	healed  []Injected
-	current Injected // nil between stages
+	current Injected     // nil between stages
+	leaders []leadership // those before the current stage, if it waits for a new one
 }
 
 // next injects the next stage. The previous one must have been healed.
@@ -159,6 +175,13 @@ func (q *activeSequence) next(ctx context.Context) error {
 	i := len(q.healed)
 	t := q.target
 	t.Rand = q.rands[i]
+	if begin := t.begin; q.stages[i].untilLeader {
+		t.begin = func() { // the injection may first have waited for a leader
+			if q.leaders = leadersOf(t.Cluster); begin != nil {
+				begin()
+			}
+		}
+	}
 	in, err := q.stages[i].fault.Inject(ctx, t)
 	if err != nil {
 		return fmt.Errorf("%s: %w", q.stages[i].fault, err)

@@ -38,6 +38,41 @@ func TestSequence(t *testing.T) {
 	})
 }
 
+// A stage ends with an election or with its share of the time, and leaves what it does not use to later ones.
+func TestStageUntilNewLeader(t *testing.T) {
+	for text, want := range map[string]string{
+		"kill(leader) until new-leader":                                        "[1s kill n1 1.2s restart n1]",
+		"kill(leader) until 500ms after new-leader, kill(leader)":              "[1s kill n1 1.7s restart n1 1.7s kill n2 2s restart n2]",
+		"kill(leader) until new-leader, kill(n3) for 300ms":                    "[1s kill n1 1.2s restart n1 1.2s kill n3 1.5s restart n3]",
+		"kill(n3) until 400ms after new-leader, kill(leader) until new-leader": "[1s kill n3 1.7s restart n3 1.7s kill n1 1.9s restart n1]",
+	} {
+		bubble(t, 3, func(t *testing.T, f *fake) {
+			f.killed = func(node string) {
+				if delete(f.terms, node); node == "n1" {
+					time.AfterFunc(199*time.Millisecond, func() {
+						f.mu.Lock()
+						defer f.mu.Unlock()
+						f.terms["n2"] = 2
+					})
+				}
+			}
+			fault := must(t, text)
+			v := run(t, f, t.Context(), Step{At: s, For: s, Fault: fault})[0]
+			if got := fmt.Sprint(f.log); got != want || fault.String() != text || v.Error != "" || fmt.Sprint(v.Leaders) != "[n1]" {
+				t.Errorf("%s: got %s, want %s: %+v", text, got, want, v)
+			}
+		})
+	}
+}
+
+func TestBadUntil(t *testing.T) {
+	messages := golden.Open(t)
+	for _, text := range []string{"kill(n1) until", "kill(n1) until elected", "kill(n1) until 1s", "kill(n1) until 0s after new-leader"} {
+		_, err := Parse(text)
+		messages.Error(t, text, err)
+	}
+}
+
 // A sequence has no evidence if one of its parts had no effect.
 func TestSequenceNeedsAllItsEvidence(t *testing.T) {
 	bubble(t, 3, func(t *testing.T, f *fake) {

@@ -2,7 +2,7 @@ package chaos
 
 import "time"
 
-// sequence parses comma-separated stages. A single stage is returned as its fault.
+// sequence parses comma-separated stages. A single stage is returned as its fault, unless it waits for a new leader.
 func (p *parser) sequence() (Fault, error) {
 	var s sequence
 	for {
@@ -16,7 +16,7 @@ func (p *parser) sequence() (Fault, error) {
 			continue
 		}
 		switch {
-		case len(s) > 1:
+		case len(s) > 1, st.untilLeader:
 			return s, nil
 		case st.lasts > 0:
 			return nil, p.fail(at, "\"for\" applies only within a sequence, and %s is a single fault: use the step's for field", st.fault)
@@ -37,22 +37,49 @@ func (p *parser) stage() (s stage, err error) {
 	if err != nil {
 		return s, err
 	}
+	if s.untilLeader = p.acceptWord("until"); s.untilLeader {
+		s.lasts, err = p.afterNewLeader()
+		return s, err
+	}
 	s.lasts, err = p.lasts(&kind{Kind: Kind{Usage: []string{Compositions()[1].Usage}}})
 	return s, err
 }
 
 // lasts parses an optional duration such as "for 2s". It returns 0 if there is none.
 func (p *parser) lasts(k *kind) (time.Duration, error) {
-	if p.tok.kind != word || p.tok.text != "for" {
+	if !p.acceptWord("for") {
 		return 0, nil
 	}
-	p.advance()
 	at := p.tok.pos
 	d, err := p.duration(k)
 	if err == nil && d <= 0 {
 		err = p.fail(at, "for %v: the duration must be more than 0", d)
 	}
 	return d, err
+}
+
+// afterNewLeader parses "new-leader" or "100ms after new-leader".
+func (p *parser) afterNewLeader() (d time.Duration, err error) {
+	const want = "want until new-leader, or until 100ms after new-leader"
+	if p.acceptWord(newLeaderWord) {
+		return 0, nil
+	}
+	first := p.tok
+	if d, err = p.duration(&kind{Kind: Kind{Usage: []string{untilUsage}}}); err != nil || d <= 0 {
+		return 0, p.fail(first.pos, "found %s after until: %s", first, want)
+	}
+	if !p.acceptWord("after") || !p.acceptWord(newLeaderWord) {
+		return 0, p.fail(p.tok.pos, "found %s: %s", p.tok, want)
+	}
+	return d, nil
+}
+
+func (p *parser) acceptWord(text string) bool {
+	ok := p.tok.kind == word && p.tok.text == text
+	if ok {
+		p.advance()
+	}
+	return ok
 }
 
 // alternatives parses name(faults, faults).

@@ -94,7 +94,7 @@ func (t Target) findLeaders(ctx context.Context, in bench.Inspector, parts []*fa
 
 // leaderOf returns the leader of a group, and waits for one if necessary. At a failpoint, that is the coordinator.
 func (t Target) leaderOf(ctx context.Context, in bench.Inspector, g group, at *pointRoles, turn int) (int, error) {
-	if c, ok := t.Cluster.(interface{ Leaderless() bool }); ok && c.Leaderless() {
+	if isLeaderless(t.Cluster) {
 		return g.nodes[turn%len(g.nodes)], nil
 	}
 	if at != nil && g.has(at.coordinator) {

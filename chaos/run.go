@@ -178,7 +178,8 @@ func (r *runner) keepActive(ctx context.Context, e *episode) {
 		sleep(ctx, e.For)
 		return
 	}
-	for i, share := range q.stages.durations(e.For) {
+	left := e.For
+	for i, st := range q.stages {
 		if i > 0 {
 			if err := r.healOnce(ctx, q); err != nil {
 				e.interval.Error = "healing: " + err.Error()
@@ -189,7 +190,12 @@ func (r *runner) keepActive(ctx context.Context, e *episode) {
 				return
 			}
 		}
-		if !sleep(ctx, share) {
+		d := q.stages[i:].durations(left)[0]
+		if st.untilLeader {
+			waited := awaitNewLeader(ctx, r.Cluster, q.leaders, d-st.lasts)
+			d, left = st.lasts, left-waited
+		}
+		if left -= d; !sleep(ctx, d) {
 			return
 		}
 	}
@@ -242,7 +248,7 @@ func (r *runner) awaitEarlier(ctx context.Context, i int) bool {
 func (r *runner) inject(ctx context.Context, e *episode, armed func()) {
 	v := &e.interval
 	e.begun = true
-	v.Start = r.now()
+	v.Start, v.Leaders = r.now(), leaderNames(r.Cluster)
 	in, err := e.Fault.Inject(ctx, Target{
 		Cluster:    r.Cluster,
 		Rand:       e.rand(r.Seed),

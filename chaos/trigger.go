@@ -24,7 +24,7 @@ func (t *trigger) String() string {
 	if t.skip > 0 {
 		step += " " + strconv.Itoa(t.skip+1)
 	}
-	return fmt.Sprintf("%s(%s, %s)", failpointKind.Name, step, stage{t.fault, t.lasts})
+	return fmt.Sprintf("%s(%s, %s)", failpointKind.Name, step, stage{fault: t.fault, lasts: t.lasts})
 }
 
 // triggeredBy returns the faults that the steps of f trigger.

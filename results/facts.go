@@ -137,11 +137,19 @@ type Facts struct {
 	// Wire says how keys and values were written for a driver or a Maelstrom node. A summary omits it.
 	Wire *bench.WireNames `json:"wire,omitempty"`
 
+	Regression *Regression `json:"regression,omitempty"` // set if the scenario is a regression test
+
 	Elsewhere *Elsewhere `json:"elsewhere,omitempty"` // set if this is an imported history rather than a trial
 
 	// Expect and Planted are set only in a control trial, which tests the consistency checkers.
 	Expect  string `json:"expect,omitempty"`  // the required verdict: illegal or ok
 	Planted string `json:"planted,omitempty"` // the bug planted in the system; empty for the correct system
+}
+
+// Regression is the result of one trial of a regression test. The trial passed if both fields are empty.
+type Regression struct {
+	Finding      string `json:"finding,omitempty"`
+	Inconclusive string `json:"inconclusive,omitempty"` // why the trial reached no verdict
 }
 
 // An Engine executes a trial in virtual time.

@@ -52,7 +52,7 @@ func (h *history) swappedTwice(c, a, b int32) {
 	h.markIllegal(valueSwappedTwice, x.root, at, func() (string, []int) {
 		t := h.explainer()
 		p := h.ids.pairs[c]
-		why := fmt.Sprintf("%s: %s and %s both replaced value %s", h.names.Place(p.key), t.describe(x.writer), t.describe(y.writer), h.names.Value(p.value))
+		why := fmt.Sprintf("%s: %s and %s both replaced %s", h.names.Place(p.key), t.describe(x.writer), t.describe(y.writer), h.valuePhrase(c))
 		if w := h.clusters[c].writer; w != none {
 			why += fmt.Sprintf(", which was written once, by %s", t.describe(w))
 		} else {
@@ -90,7 +90,7 @@ func (h *history) reversed(early, late endpoint) {
 		}
 		why := fmt.Sprintf("%s: %s had finished before %s began", h.key(early.cluster), t.describe(late.op), t.describe(early.op))
 		if early.cluster != late.cluster {
-			why += fmt.Sprintf(", although value %s replaced value %s", h.value(late.cluster), h.value(early.cluster))
+			why += fmt.Sprintf(", although %s replaced %s", h.valuePhrase(late.cluster), h.valuePhrase(early.cluster))
 			if h.clusters[late.cluster].prev != early.cluster {
 				why += " indirectly"
 			}
@@ -112,17 +112,23 @@ func (h *history) conflict(x, y int32) {
 	h.markIllegal(kind, a.root, max(a.last.at, b.last.at), func() (string, []int) {
 		h.simplify(&a, &b)
 		t := h.explainer()
-		why := fmt.Sprintf("%s: %s began after %s had finished, so %s came after %s",
-			h.key(a.root), t.describe(a.last.op), t.describe(b.first.op), h.valuePhrase(a.last.cluster), h.valuePhrase(b.first.cluster))
-		if kind == blockBeforeInitial {
-			why += fmt.Sprintf(", although the key's initial value was %s", h.value(a.first.cluster))
-		} else {
+		why := fmt.Sprintf("%s: %s began after %s had finished, so ", h.key(a.root), t.describe(a.last.op), t.describe(b.first.op))
+		order := h.valuePhrase(a.last.cluster) + " came after " + h.valuePhrase(b.first.cluster)
+		switch {
+		case kind == blockBeforeInitial && h.isAbsent(a.last.cluster):
+			why += "the key was absent again after it had " + h.valuePhrase(b.first.cluster)
+		case kind == blockBeforeInitial && h.isAbsent(a.first.cluster):
+			why += order + ", although the key was absent only at first"
+		case kind == blockBeforeInitial:
+			why += order + ", although the key's initial value was " + h.value(a.first.cluster)
+		default:
+			why += order
 			why += fmt.Sprintf("; but %s had finished before %s began, so %s came before %s",
 				t.describe(a.first.op), t.describe(b.last.op), h.valuePhrase(a.first.cluster), h.valuePhrase(b.last.cluster))
 		}
 		for _, z := range [...]*block{&a, &b} {
 			if z.first.cluster != z.last.cluster {
-				why += fmt.Sprintf("; and an unbroken chain of swaps leads from value %s to value %s", h.value(t.head(z)), h.value(t.tail(z)))
+				why += fmt.Sprintf("; and an unbroken chain of swaps leads from %s to %s", h.valuePhrase(t.head(z)), h.valuePhrase(t.tail(z)))
 			}
 			t.segment(t.head(z), t.tail(z))
 		}
@@ -158,6 +164,9 @@ func (h *history) simplify(a, b *block) {
 
 func (h *history) key(c int32) string   { return h.names.Place(h.ids.pairs[c].key) }
 func (h *history) value(c int32) string { return h.names.Value(h.ids.pairs[c].value) }
+
+// isAbsent reports whether the value of a cluster is named as the absence of one.
+func (h *history) isAbsent(c int32) bool { return h.value(c) == "no value" }
 
 // valuePhrase returns text such as "value 7" or "no value".
 func (h *history) valuePhrase(c int32) string {

@@ -125,6 +125,11 @@ var fieldDocs = map[string]fieldDoc{
 		"A breach exits with code 1. See `nines list metrics`."},
 	"settle": {text: "How long to wait for a leader at the start, and for the replicas to converge at the end. A real server gets at least twice its own failure detection timeout to converge. A restarted server may take this long to respond, and at least a minute."},
 
+	"regression": {text: "Makes the scenario a regression test, like those that `nines explore` writes. `nines run` then exits with 1 if any trial has a " +
+		"[finding](../guides/find-faults.md#read-a-finding), and with 0 even if the trials are not valid measurements. All repeats use the same seed."},
+	"regression.progress_timeout": {text: "How long a healthy majority may acknowledge no write.", fallback: "`30s`"},
+	"regression.safety_only":      {text: "Ignore liveness findings.", fallback: "`off`"},
+
 	"slo":        {text: "The availability SLO."},
 	"slo.target": {text: "A time bucket is available if at least this fraction of its operations met `load.deadline`."},
 	"slo.bin":    {text: "Width of a time bucket."},

@@ -41,10 +41,22 @@ type Scenario struct {
 	// fault.
 	RestartInvalid bool
 
+	Regression Regression
+
 	cells   []Cell
 	derived []string // paths of fields that were derived from others
 	inT     []Set    // fields that use the unit T, if T differs between cells
 }
+
+// Regression, unless it is zero, makes a scenario a regression test. Its trials then have the same seed, and are judged
+// like those of a search for faults instead of being validated as measurements.
+type Regression struct {
+	ProgressTimeout time.Duration // how long a healthy majority may acknowledge no write
+	SafetyOnly      bool          // a lack of progress or a failing node does not fail the test
+}
+
+// IsRegression reports whether the scenario is a regression test.
+func (s *Scenario) IsRegression() bool { return s.Regression != Regression{} }
 
 // Cells returns every combination of the axes' values. The last axis varies fastest.
 func (s *Scenario) Cells() []Cell {

@@ -60,6 +60,10 @@ func schema(s *Scenario, cat *Catalog) codec {
 		)},
 		field{"reported", unless(func() bool { return len(s.Reported) == 0 }, listOf(&s.Reported, reported))},
 		field{"thresholds", thresholds(&s.Thresholds)},
+		field{"regression", unlessZero(&s.Regression, section(
+			field{"progress_timeout", unlessZero(&s.Regression.ProgressTimeout, duration(&s.Regression.ProgressTimeout, time.Millisecond))},
+			field{"safety_only", unlessZero(&s.Regression.SafetyOnly, onOff(&s.Regression.SafetyOnly))},
+		))},
 		field{"matrix", matrix(&s.Matrix)},
 	)
 }

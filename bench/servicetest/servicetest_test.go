@@ -93,10 +93,10 @@ func (g *goTest) wantFile(pattern string) {
 
 func TestFindingBecomesARegressionTest(t *testing.T) {
 	g := newGoTest(t)
-	g.run("forgets", search, false, "lost write", "report.html")
+	g.run("forgets", search, false, "(safety)", "report.html")
 	g.wantFile("testdata/nines/TestFiles/service/*.yaml")
 	g.env = append(g.env, "NINES_SEARCH=0")
-	g.run("forgets", search, false, "failed in run", "lost write")
+	g.run("forgets", search, false, "failed in run", "(safety)")
 	g.run("correct", search, true, ".yaml: passed")
 }
 

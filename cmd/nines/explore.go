@@ -27,17 +27,20 @@ type exploreCmd struct {
 	Nodes     *string  `placeholder:"N" group:"System:" help:"Number of nodes in each cluster. Default: 3 and 5."`
 	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"System:" help:"Fix a scenario field that the search would otherwise choose or leave at its default, such as systems[0].version=v3.5.2. May be repeated."`
 
-	For       *string     `placeholder:"TIME" group:"Search:" help:"How long to search, shared equally by the systems. Default: 1m for in-process systems, and otherwise 10m."`
-	Trials    uint64      `placeholder:"N" group:"Search:" help:"Also stop after N trials of each system."`
-	First     bool        `group:"Search:" help:"Stop after the first finding of each system."`
-	Seed      *string     `placeholder:"N" group:"Search:" help:"Random seed. Searches with different seeds run different trials. Default: 1."`
-	Faults    []string    `placeholder:"KIND" group:"Search:" help:"Inject only these kinds of fault, such as kill,isolate. Default: all that the system must tolerate."`
-	Include   []string    `placeholder:"KIND" group:"Search:" help:"Also inject these kinds, such as corrupt. Planned maintenance has the kinds rolling-restart, upgrade, rollback and replace."`
-	Exclude   []string    `placeholder:"KIND" group:"Search:" help:"Do not inject these kinds."`
-	Threshold []string    `sep:"none" placeholder:"CONDITION" group:"Search:" help:"Also count a trial that breaches this threshold as a finding, such as 'lost_writes == 0'. May be repeated."`
-	Jobs      runner.Jobs `placeholder:"N|auto" group:"Search:" help:"Run up to N trials at once. Default: auto, as many as the machine has capacity for."`
-	Resume    string      `predictor:"directory" placeholder:"DIR" group:"Search:" help:"Continue the search in DIR for the rest of its time, or for the time of --for."`
-	Plain     bool        `hidden:"" help:"Inject uniformly random faults under a constant load, as the baseline of the benchmarks."`
+	For        *string     `placeholder:"TIME" group:"Search:" help:"How long to search, shared equally by the systems. Default: 1m for in-process systems, and otherwise 10m."`
+	Shrink     *string     `placeholder:"TIME" group:"Search:" help:"How long the findings of each system may be shrunk, in addition to --for. 0 turns shrinking off. Default: 2m for in-process systems, and otherwise 15m."`
+	Trials     uint64      `placeholder:"N" group:"Search:" help:"Also stop after N trials of each system."`
+	First      bool        `group:"Search:" help:"Stop after the first finding of each system that a repetition confirms."`
+	SafetyOnly bool        `group:"Search:" help:"Look only for broken guarantees. A lack of progress or a failing node is then no finding."`
+	Seed       *string     `placeholder:"N" group:"Search:" help:"Random seed. Searches with different seeds run different trials. Default: 1."`
+	Faults     []string    `placeholder:"KIND" group:"Search:" help:"Inject only these kinds of fault, such as kill,isolate. Default: all that the system must tolerate."`
+	Include    []string    `placeholder:"KIND" group:"Search:" help:"Also inject these kinds, such as corrupt. Planned maintenance has the kinds rolling-restart, upgrade, rollback and replace."`
+	Exclude    []string    `placeholder:"KIND" group:"Search:" help:"Do not inject these kinds."`
+	Threshold  []string    `sep:"none" placeholder:"CONDITION" group:"Search:" help:"Also count a trial that breaches this threshold as a finding, such as 'lost_writes == 0'. May be repeated."`
+	TimeScale  *string     `placeholder:"TIME" group:"Search:" help:"The time around which the lengths of faults are drawn. Default: the system's timeout, or else its failover time in a first trial."`
+	Jobs       runner.Jobs `placeholder:"N|auto" group:"Search:" help:"Run up to N trials at once. Default: auto, as many as the machine has capacity for."`
+	Resume     string      `predictor:"directory" placeholder:"DIR" group:"Search:" help:"Continue the search in DIR for the rest of its time, or for the time of --for."`
+	Plain      bool        `hidden:"" help:"Inject uniformly random faults under a constant load, as the baseline of the benchmarks."`
 
 	Out    string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Directory for the findings, which must be new or empty. Default: results/explore-TIME."`
 	JUnit  string `name:"junit" predictor:"file" placeholder:"FILE" group:"Output:" help:"Write the findings as JUnit XML."`
@@ -50,7 +53,7 @@ type exploreCmd struct {
 func (*exploreCmd) Help() string {
 	return "Runs random fault schedules on many fresh clusters on this machine. A finding is a broken guarantee, a healthy majority that " +
 		"makes no progress, a cluster that does not recover, or a node that fails by itself. Each is shrunk to a small scenario file that " +
-		"nines run reproduces.\n\n" +
+		"nines run executes as a regression test.\n\n" +
 		"Ctrl-C reports the findings so far, and --resume continues." +
 		examples(
 			"nines explore --systems broken-quorum --first",
@@ -78,10 +81,8 @@ func (c *exploreCmd) Run(ctx context.Context, t console.Terminal) error {
 
 func (c *exploreCmd) request(secrets *redact.Secrets) (r explorer.Request, err error) {
 	r = explorer.Request{Resume: c.Resume, Out: c.Out, Jobs: c.Jobs, Quiet: c.Quiet, JSON: c.JSON, DryRun: c.DryRun}
-	if c.For != nil {
-		if r.More, err = time.ParseDuration(*c.For); err != nil || r.More <= 0 {
-			return r, exit.BadInput(fmt.Errorf("--for %q: want a positive duration, such as 90s or 10m", *c.For))
-		}
+	if err := c.parseTimes(&r); err != nil {
+		return r, exit.BadInput(err)
 	}
 	if c.Resume != "" {
 		return r, c.checkResume()
@@ -96,6 +97,9 @@ func (c *exploreCmd) request(secrets *redact.Secrets) (r explorer.Request, err e
 	changes := run.changes()
 	if c.Threshold != nil {
 		changes = append(changes, change{flag: "--threshold", Set: scenario.Set{Path: "thresholds", Value: yamlList(c.Threshold)}})
+	}
+	if c.SafetyOnly {
+		changes = append(changes, change{flag: "--safety-only", Set: scenario.Set{Path: "regression.safety_only", Value: "on"}})
 	}
 	for _, ch := range changes {
 		r.Given = append(r.Given, ch.Path)
@@ -123,12 +127,32 @@ func (c *exploreCmd) request(secrets *redact.Secrets) (r explorer.Request, err e
 	return r, nil
 }
 
+func (c *exploreCmd) parseTimes(r *explorer.Request) (err error) {
+	if c.For != nil {
+		if r.More, err = time.ParseDuration(*c.For); err != nil || r.More <= 0 {
+			return fmt.Errorf("--for %q: want a positive duration, such as 90s or 10m", *c.For)
+		}
+	}
+	if c.Shrink != nil {
+		d, err := time.ParseDuration(*c.Shrink)
+		if r.Shrink = &d; err != nil || d < 0 {
+			return fmt.Errorf("--shrink %q: want a duration such as 30m, or 0 for no shrinking", *c.Shrink)
+		}
+	}
+	if c.TimeScale != nil {
+		if r.TimeScale, err = time.ParseDuration(*c.TimeScale); err != nil || r.TimeScale < 50*time.Millisecond || r.TimeScale > 10*time.Minute {
+			return fmt.Errorf("--time-scale %q: want a duration from 50ms to 10m, such as the system's election timeout", *c.TimeScale)
+		}
+	}
+	return nil
+}
+
 // checkResume rejects the flags that would change the search.
 func (c *exploreCmd) checkResume() error {
 	rest := *c
 	rest.Resume, rest.For, rest.Jobs, rest.JUnit, rest.DryRun, rest.Quiet, rest.JSON = "", nil, 0, "", false, false, false
-	if !reflect.ValueOf(rest).IsZero() {
-		return exit.BadInput(fmt.Errorf("--resume continues the search in %s unchanged: it takes only --for, --jobs, --junit, --dry-run, --quiet and --json", c.Resume))
+	if rest.Shrink = nil; !reflect.ValueOf(rest).IsZero() {
+		return exit.BadInput(fmt.Errorf("--resume continues the search in %s unchanged: it takes only --for, --shrink, --jobs, --junit, --dry-run, --quiet and --json", c.Resume))
 	}
 	return nil
 }

@@ -33,19 +33,20 @@ func searchIn(t *testing.T, dir string) explore.State {
 	return record.Searches[0]
 }
 
-// A search finds a bug, shrinks it, and leaves a scenario that reproduces it. Trials are counted and not timed,
+// A search finds a bug, shrinks it, and leaves a scenario that fails until the bug is fixed. Trials are counted and not timed,
 // so the results do not depend on the machine.
 func TestExploreFindsAndShrinks(t *testing.T) {
 	clitest.Slow(t)
 	searches := []struct {
 		system, faults string
+		fixed          string // the system without the bug
 		class          explore.Class
 	}{
-		{"broken-quorum", "", explore.Safety},
-		{"raft", "one-way", explore.Liveness},
-		{"broken-timeout", "", explore.Safety},
+		{"broken-quorum", "", "{system: broken-quorum, planted: false}", explore.Safety},
+		{"raft", "one-way", "{system: raft, checkquorum: true, prevote: true}", explore.Liveness},
+		{"broken-timeout", "", "2pc", explore.Safety},
 	}
-	for _, c := range searches[:testenv.Seeds(1, len(searches))] {
+	for _, c := range searches[:testenv.Seeds(2, len(searches))] {
 		t.Run(c.system, func(t *testing.T) {
 			t.Parallel()
 			dir, junit := filepath.Join(t.TempDir(), "search"), filepath.Join(t.TempDir(), "junit.xml")
@@ -55,13 +56,21 @@ func TestExploreFindsAndShrinks(t *testing.T) {
 			}
 			out, _ := exitsWith(t, exit.Violation, args...)
 			f := wantFinding(t, dir, c.class)
-			if len(f.Plan.Faults) > 2 || !f.Shrunk || !f.Deterministic {
+			if f.Plan.FaultCount() > 2 || !f.Shrunk || !f.Deterministic {
 				t.Errorf("want at most 2 faults, which reproduce it in every run: %s", out)
 			}
 			if got := junitOutcomes(t, junit)[c.system+": "+f.Title]; got != "failure" {
 				t.Errorf("the JUnit report has the finding as %q", got)
 			}
-			exitsWith(t, exit.Violation, "run", filepath.Join(dir, c.system, f.Dir, explore.ScenarioFile), "--out", filepath.Join(t.TempDir(), "run"))
+			saved, failing := filepath.Join(dir, c.system, f.Dir, explore.ScenarioFile), filepath.Join(t.TempDir(), "run")
+			exitsWith(t, exit.Violation, "run", saved, "--out", failing)
+			exitsWith(t, exit.Violation, "report", failing)
+			exitsWith(t, exit.OK, "run", saved, "--set", "systems=["+c.fixed+"]", "--out", filepath.Join(t.TempDir(), "run"), "--junit", junit)
+			for name, outcome := range junitOutcomes(t, junit) {
+				if outcome == "failure" || outcome == "error" {
+					t.Errorf("after the fix, the JUnit report has %s as %s", name, outcome)
+				}
+			}
 		})
 	}
 }
@@ -130,6 +139,8 @@ func TestExploreRefuses(t *testing.T) {
 		"",
 		"--systems rafd",
 		"--systems raft --for 10",
+		"--systems raft --shrink -1s",
+		"--systems raft --time-scale 1ms",
 		"--systems raft --exclude kil",
 		"--systems raft --set duration=5s",
 		"--systems raft --threshold bogus<1",

@@ -97,9 +97,8 @@ func (c *cluster) Cost() (cost bench.Cost) {
 	return cost
 }
 
-// Status implements [bench.Inspector]. An inferred leader is the node that serves writes if only one did at
-// the start, and otherwise the running node with the most traffic. That is an estimate,
-// so it selects the targets of faults but is not recorded as an event.
+// Status implements [bench.Inspector]. An inferred leader is an estimate, so it selects the targets of faults but is not
+// recorded as an event.
 func (c *cluster) Status(name string) bench.Status {
 	if n := c.net.nodes[name]; n == nil || !n.up() {
 		return bench.Status{}
@@ -108,13 +107,26 @@ func (c *cluster) Status(name string) bench.Status {
 		return c.Cluster.Status(name)
 	}
 	up := slices.DeleteFunc(slices.Clone(c.net.names), func(other string) bool { return other != name && !c.net.nodes[other].up() })
-	leader := c.net.traffic.busiest(up)
+	return bench.Status{Up: true, Leader: c.estimateLeader(up), Term: c.net.traffic.highestTerm()}
+}
+
+// estimateLeader returns the running node with the most traffic, or "" while a majority has yet to replace a busier one. If only one
+// node served at the start, it returns the node that serves writes, unless the traffic shows that this one is cut off.
+func (c *cluster) estimateLeader(up []string) string {
+	traffic := c.net.traffic
+	leader := traffic.busiest(up)
 	if len(c.serving) == 1 {
-		if writer := c.net.names[c.net.server(true, slices.Index(c.net.names, leader))]; slices.Contains(up, writer) {
+		writer := c.net.names[c.net.server(true, slices.Index(c.net.names, leader))]
+		if slices.Contains(up, writer) && 2*traffic.of(writer) >= traffic.of(leader) {
 			leader = writer
 		}
 	}
-	return bench.Status{Up: true, Leader: leader}
+	for _, node := range c.net.names {
+		if 2*len(up) > len(c.net.names) && !slices.Contains(up, node) && traffic.of(node) > traffic.of(leader) {
+			return ""
+		}
+	}
+	return leader
 }
 
 // Pause implements [chaos.Pauser].

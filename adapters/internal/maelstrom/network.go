@@ -19,7 +19,7 @@ type network struct {
 	fabric   *link.Fabric
 	calls    *jsonlines.Calls
 	services map[string]*service
-	traffic  traffic
+	traffic  *traffic
 	ignored  ignored
 	lastID   atomic.Uint64 // of a message
 	running  sync.WaitGroup
@@ -33,6 +33,7 @@ func newNetwork(w *host.World) (*network, error) {
 		return nil, err
 	}
 	net := &network{names: w.Nodes, nodes: make(map[string]*node), fabric: fabric, calls: jsonlines.NewCalls(), services: newServices(w.Seed)}
+	net.traffic = newTraffic(w.Nodes)
 	for _, name := range w.Nodes {
 		n := &node{name: name, net: net}
 		if n.port, err = fabric.Attach(name); err != nil {
@@ -54,6 +55,7 @@ func (net *network) route(from *node, line []byte) error {
 	case err != nil:
 		return err
 	case net.nodes[m.Dest] != nil:
+		net.traffic.send(from.name)
 		from.port.Send(m.Dest, net.envelope(m.Src, m.Dest, *m.Body), len(line))
 	case net.services[m.Dest] != nil:
 		return net.callService(from, m, line)

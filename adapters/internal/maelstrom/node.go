@@ -102,7 +102,7 @@ func (n *node) up() bool {
 // lost if the node is down.
 func (n *node) receive(from string, line any) {
 	if n.current.Load().pipe.Send(line.([]byte)) && from != n.name && !n.paused.Load() {
-		n.net.traffic.count(from, n.name, time.Now())
+		n.net.traffic.arrive(from, n.name, line.([]byte))
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 
 	"nines/adapters/internal/jsonlines"
 )
@@ -62,18 +61,42 @@ func TestTheWeakStoresAreWeak(t *testing.T) {
 	}
 }
 
+// While the old leader is cut off, the other two nodes exchange the same messages.
 func TestTheBusiestNodeFollowsAnElection(t *testing.T) {
-	var tr traffic
-	now, nodes := time.Now(), []string{"n1", "n2", "n3"}
-	for _, leader := range []string{"n3", "n2"} {
-		for range 20 { // two seconds of heartbeats
-			now = now.Add(100 * time.Millisecond)
-			for _, n := range slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == leader }) {
-				tr.count(leader, n, now)
+	nodes := []string{"n1", "n2", "n3"}
+	tr, cutOff := newTraffic(nodes), ""
+	heartbeat := func(leader string) {
+		for _, follower := range slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == leader }) {
+			if tr.send(leader); leader != cutOff && follower != cutOff {
+				tr.arrive(leader, follower, nil)
+				tr.send(follower)
+				tr.arrive(follower, leader, nil)
+			}
+		}
+	}
+	for _, leader := range []string{"n1", "n3", "n2", "n3", "n1", "n2"} {
+		for range 3 {
+			if heartbeat(leader); cutOff != "" {
+				heartbeat(cutOff)
 			}
 		}
 		if got := tr.busiest(nodes); got != leader {
-			t.Errorf("the busiest node is %s, want %s", got, leader)
+			t.Errorf("with %q cut off, the busiest node is %s, want %s", cutOff, got, leader)
+		}
+		for cutOff = leader; tr.of(leader) > 1; {
+			if heartbeat(leader); tr.busiest(nodes) != leader {
+				t.Fatalf("%s was replaced without an election", leader)
+			}
+		}
+	}
+}
+
+func TestTermOf(t *testing.T) {
+	for body, want := range map[string]uint64{
+		`{"type":"vote","term":7}`: 7, `{"last_term": 3, "term": 12, "last": 5}`: 12, `{"term":"3"}`: 0, `{"term":[1,2]}`: 0, `{"term":`: 0, `{}`: 0,
+	} {
+		if got := termOf([]byte(body)); got != want {
+			t.Errorf("%s has the term %d, want %d", body, got, want)
 		}
 	}
 }

@@ -1,46 +1,92 @@
 package maelstrom
 
 import (
+	"bytes"
 	"math"
+	"strconv"
 	"sync"
-	"time"
 )
 
 // traffic finds the node that exchanges the most messages with other nodes. In a protocol with a leader
 // that is the leader, which takes part in every exchange. Nodes have no way to report it.
+//
+// Weights decay with each message and not with time, so the estimate follows fast and slow nodes alike.
 type traffic struct {
+	decay float64
+
 	mu      sync.Mutex
-	weights map[string]float64 // messages sent and received, with exponential decay
-	decayed time.Time
+	weights map[string]*weight
+	term    uint64 // the highest in a message that has arrived
 }
 
-// halfLife is short enough for a new leader to take the first place within a second or two.
-const halfLife = 500 * time.Millisecond
+type weight struct {
+	sent      float64 // messages that the node has sent
+	delivered float64 // those of them that arrived
+	received  float64
+}
 
-// count records a message that has arrived.
-func (t *traffic) count(from, to string, now time.Time) {
+func newTraffic(nodes []string) *traffic {
+	halfLife := 2 * len(nodes) // messages; a round of requests and responses has about as many
+	t := &traffic{decay: math.Exp2(-1 / float64(halfLife)), weights: make(map[string]*weight)}
+	for _, node := range nodes {
+		t.weights[node] = new(weight)
+	}
+	return t
+}
+
+// send records a message that may or may not arrive.
+func (t *traffic) send(from string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.weights == nil {
-		t.weights = make(map[string]float64)
+	for _, w := range t.weights {
+		w.sent *= t.decay
+		w.delivered *= t.decay
+		w.received *= t.decay
 	}
-	if age := now.Sub(t.decayed); age > halfLife/10 {
-		factor := math.Exp2(-float64(age) / float64(halfLife))
-		for node := range t.weights {
-			t.weights[node] *= factor
-		}
-		t.decayed = now
+	t.weights[from].sent++
+}
+
+// arrive records a message that has arrived.
+func (t *traffic) arrive(from, to string, line []byte) {
+	term := termOf(line)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.term = max(t.term, term)
+	t.weights[from].delivered++
+	t.weights[to].received++
+}
+
+// termOf returns the first field named term in a message, as most Raft nodes have one, or 0.
+func termOf(line []byte) (term uint64) {
+	_, rest, _ := bytes.Cut(line, []byte(`"term":`))
+	rest = bytes.TrimLeft(rest, " ")
+	if end := bytes.IndexAny(rest, ",}"); end > 0 {
+		term, _ = strconv.ParseUint(string(rest[:end]), 10, 64) // another type of value is no term
 	}
-	t.weights[from]++
-	t.weights[to]++
+	return term
+}
+
+// highestTerm tells an election from a deposed leader that returns and is busy for a moment.
+func (t *traffic) highestTerm() uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.term
+}
+
+// of returns the weight of a node. If only two nodes are connected, they exchange the same messages, but the leader also keeps sending
+// to the others. So lost messages count too, but too little to favor a node that is cut off.
+func (t *traffic) of(node string) float64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	w := t.weights[node]
+	exchanged := w.delivered + w.received
+	return exchanged + min(exchanged, max(0, w.sent-w.delivered))/2
 }
 
 // busiest returns the candidate with the most traffic, the first of them in a tie, or "" if there is none.
 func (t *traffic) busiest(candidates []string) (node string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	for _, c := range candidates {
-		if node == "" || t.weights[c] > t.weights[node] {
+		if node == "" || t.of(c) > t.of(node) {
 			node = c
 		}
 	}

@@ -16,7 +16,7 @@ func BenchmarkTrial(b *testing.B) {
 			s, m := spaceOf(b, system), NewMemory(protocols.All(), nil)
 			var simulated time.Duration
 			for n := uint64(1); b.Loop(); n++ {
-				o, err := m.Run(b.Context(), Job{Scenario: s.Scenario(s.Plan(1, n)), ProgressTimeout: s.ProgressTimeout})
+				o, err := m.Run(b.Context(), Job{Scenario: s.Scenario(s.Plan(1, n))})
 				if err != nil || o.NotRun != "" {
 					b.Fatal(err, o.NotRun)
 				}

@@ -19,15 +19,17 @@ func edited(p Plan, change func(*Plan)) Plan {
 }
 
 // fewerFaults removes all faults, then each half, each quarter and so on (delta debugging). It then removes
-// repetitions, one of two simultaneous faults, and the fault that an operation triggers.
+// stages in the same way, repetitions, one of two simultaneous faults, and the fault that an operation triggers.
 func fewerFaults(p Plan) (all []Plan) {
-	n := len(p.Faults)
-	for size := n; size > 0; size /= 2 {
-		for from := (n - 1) / size * size; from >= 0; from -= size { // later faults are less often the cause
-			all = append(all, edited(p, func(p *Plan) { p.Faults = slices.Delete(p.Faults, from, min(n, from+size)) }))
-		}
+	for _, rest := range withoutParts(p.Faults) {
+		all = append(all, edited(p, func(p *Plan) { p.Faults = rest }))
 	}
 	for i, f := range p.Faults {
+		for _, rest := range withoutParts(f.Stages) {
+			if len(rest) > 0 {
+				all = append(all, edited(p, func(p *Plan) { p.Faults[i] = sequenceOf(f.At, rest) }))
+			}
+		}
 		if f.Every > 0 {
 			for at := f.At; at+f.end()-f.At <= p.Duration && at < f.At+4*f.Every; at += f.Every {
 				all = append(all, edited(p, func(p *Plan) { p.Faults[i].At, p.Faults[i].Every = at, 0 }))
@@ -35,6 +37,17 @@ func fewerFaults(p Plan) (all []Plan) {
 		}
 		for part := 0; part < len(f.Parts) && len(f.Parts) > 1; part++ {
 			all = append(all, edited(p, func(p *Plan) { p.Faults[i].Parts = slices.Delete(slices.Clone(f.Parts), part, part+1) }))
+		}
+	}
+	return all
+}
+
+// withoutParts returns a list without all items, without each half, without each quarter and so on.
+func withoutParts[T any](items []T) (all [][]T) {
+	n := len(items)
+	for size := n; size > 0; size /= 2 {
+		for from := (n - 1) / size * size; from >= 0; from -= size { // later faults are less often the cause
+			all = append(all, slices.Delete(slices.Clone(items), from, min(n, from+size)))
 		}
 	}
 	return all
@@ -79,6 +92,9 @@ func (s *Space) simplerSetup(p Plan) (all []Plan) {
 	for i := range p.Optional {
 		all = append(all, edited(p, func(p *Plan) { p.Optional = slices.Delete(p.Optional, i, i+1) }))
 	}
+	if len(p.Phases) > 0 {
+		all = append(all, edited(p, func(p *Plan) { p.Phases = nil }))
+	}
 	if p.Quiet > 0 {
 		all = append(all, edited(p, func(p *Plan) { p.Quiet = 0 }))
 	}
@@ -105,18 +121,26 @@ func shorterTrial(p Plan) (all []Plan) {
 			for i := range p.Faults {
 				p.Faults[i].At -= shift
 			}
+			for i := range p.Phases {
+				p.Phases[i].At -= shift
+			}
 			p.Duration, p.Quiet = p.Duration-shift, max(0, p.Quiet-shift)
 		}))
 	}
 	return all
 }
 
-// shorterFaults halves the length of each fault, except for operations, which need their time.
+// divisors has a large step first, which saves trials.
+var divisors = [...]int{8, 2}
+
+// shorterFaults shortens each fault, except for operations and sequences, which need their time.
 func shorterFaults(p Plan) (all []Plan) {
 	const least = 100 * time.Millisecond
-	for i, f := range p.Faults {
-		if f.For >= 2*least && !f.isOperation() {
-			all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = faultkind.Round(f.For / 2) }))
+	for _, by := range divisors {
+		for i, f := range p.Faults {
+			if d := f.For / time.Duration(by); d >= least && !f.isOperation() && f.Stages == nil {
+				all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = faultkind.Round(d) }))
+			}
 		}
 	}
 	return all
@@ -125,8 +149,10 @@ func shorterFaults(p Plan) (all []Plan) {
 // lessLoad lowers the rates of the workload and the probes.
 func lessLoad(p Plan) (all []Plan) {
 	const least = 5 // requests per second; fewer make a history no easier to read
-	if p.Rate >= 2*least {
-		all = append(all, edited(p, func(p *Plan) { p.Rate /= 2 }))
+	for _, by := range divisors {
+		if p.Rate/by >= least {
+			all = append(all, edited(p, func(p *Plan) { p.Rate /= by }))
+		}
 	}
 	if p.Probes >= 4 {
 		all = append(all, edited(p, func(p *Plan) { p.Probes /= 2 }))
@@ -140,7 +166,7 @@ func (s *Space) withFollowers(p Plan, nodes map[int]string) Plan {
 		for step, node := range nodes {
 			f := p.Faults[step]
 			f.Parts = slices.Clone(f.Parts)
-			if f.Parts[0] = strings.Replace(f.Parts[0], "follower", node, 1); f.Every == 0 && s.valid(f, p) {
+			if f.Parts[0] = strings.Replace(f.Parts[0], "follower", node, 1); f.Every == 0 && f.Stages == nil && s.valid(f, p) {
 				p.Faults[step] = f
 			}
 		}

@@ -36,6 +36,8 @@ func (f *Finding) History() string {
 	switch {
 	case f.Runs == 0:
 		text += " There was no time to repeat it."
+	case f.Reproduced == 0 && !f.Confirmed:
+		return text + fmt.Sprintf(" It did not reproduce in %s, so it was not shrunk.%s", humanize.Count(f.Runs, "run"), f.faultsHeading())
 	case f.Deterministic && f.Reproduced == f.Runs:
 		text += " It reproduces in every run."
 	default:
@@ -44,14 +46,26 @@ func (f *Finding) History() string {
 	if !f.Shrunk {
 		text += " Shrinking was cut short."
 	}
-	switch n := len(f.Plan.Faults); {
+	return text + f.faultsHeading()
+}
+
+func (f *Finding) faultsHeading() string {
+	switch n := f.Plan.FaultCount(); {
 	case n == 0:
-		return text + " No fault is needed."
-	case n == f.OriginalFaults:
-		return text + " Its faults:"
+		return " No fault is needed."
+	case n >= f.OriginalFaults:
+		return " Its faults:"
 	default:
-		return text + fmt.Sprintf(" Shrunk from %d faults to %d:", f.OriginalFaults, n)
+		return fmt.Sprintf(" Shrunk from %d faults to %d:", f.OriginalFaults, n)
 	}
+}
+
+// DescribeTimeScale says what the first trial measured.
+func (s *State) DescribeTimeScale() string {
+	if s.Failover == 0 {
+		return fmt.Sprintf("No failover was measured, so the time scale is %v.", s.TimeScale)
+	}
+	return fmt.Sprintf("A failover took %s, so the time scale is %v.", humanize.Took(s.Failover), s.TimeScale)
 }
 
 // Omissions says which supported faults the search leaves out, or returns "".
@@ -90,6 +104,9 @@ func (s *Space) Covered(state *State) (paragraphs []string) {
 		paragraphs = append(paragraphs, fmt.Sprintf("Covered: %s, on clusters of %s with %s. Progress was checked in %s.",
 			humanize.All(counts), sizes, humanize.Count(len(c.Workloads), "workload"), humanize.Count(c.Liveness, "trial")))
 	}
+	if state.Failover > 0 {
+		paragraphs = append(paragraphs, state.DescribeTimeScale())
+	}
 	if missed := slices.DeleteFunc(slices.Clone(s.Kinds), func(k string) bool { return c.Faults[k] > 0 }); len(missed) > 0 && c.Trials > 0 {
 		paragraphs = append(paragraphs, "Not reached: "+humanize.All(missed)+".")
 	}
@@ -98,6 +115,9 @@ func (s *Space) Covered(state *State) (paragraphs []string) {
 	}
 	if c.Inconclusive > 0 {
 		paragraphs = append(paragraphs, fmt.Sprintf("A check reached no verdict in %s. In the last: %s", humanize.Count(c.Inconclusive, "trial"), state.Inconclusive))
+	}
+	if len(state.Pending) > 0 && slices.ContainsFunc(state.Findings, func(f *Finding) bool { return f.Trial > state.Pending[0] }) {
+		paragraphs = append(paragraphs, fmt.Sprintf("The count leaves out %s that had not finished when the search ended.", humanize.Count(len(state.Pending), "trial")))
 	}
 	if c.NotRun > 0 {
 		paragraphs = append(paragraphs, fmt.Sprintf("%s did not start. In the last: %s", humanize.Count(c.NotRun, "further trial"), state.NotRun))

@@ -92,6 +92,13 @@ func (s *Space) injectable() []string {
 	return slices.DeleteFunc(s.ordinary(), func(name string) bool { return templateOf(name).Role&faultkind.Modifier != 0 })
 }
 
+// outages returns the kinds that take a node away until they are healed.
+func (s *Space) outages() []string {
+	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool {
+		return name != isolate && templateOf(name).Role&^faultkind.Process != faultkind.Persistent
+	})
+}
+
 func (s *Space) omit(kind, why string) {
 	i := slices.IndexFunc(s.omitted, func(o omission) bool { return o.why == why })
 	if i < 0 {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"time"
 
 	"nines/bench/scenario"
@@ -27,39 +26,47 @@ type generator struct {
 func (s *Space) Plan(seed, n uint64) Plan {
 	g := &generator{Draw: faultkind.Draw{Rand: rand.New(rand.NewPCG(seed, n)), Unit: s.unit}, Space: s}
 	g.Nodes = s.sizes[max(0, g.IntN(len(s.sizes)+1)-1)] // small clusters are faster
+	classic := s.hasMotifs() && s.sizes[0] > 2 && 0 < n && n <= classicTrials
+	if classic {
+		g.Nodes = s.sizes[0]
+	}
 	for _, shard := range s.shardsOf(g.Nodes) {
 		if len(shard.Nodes) > 0 {
 			g.Shards = append(g.Shards, shard.Name)
 		}
 	}
 	if g.window = g.Around(6, 24); !s.Virtual {
-		g.window = min(12*s.unit, 2*s.unit+10*time.Second)
+		g.window = min(max(g.window, 12*s.unit), 2*s.unit+10*time.Second)
 	}
 	p := Plan{Seed: 1 + g.Uint64N(1e6), Nodes: g.Nodes, Required: s.constants()}
 	switch own := rand.New(rand.NewPCG(^seed, n)); { // the other trials are the same whether or not operations are included
+	case classic:
+		g.build(&p, g.classic(n))
 	case own.Float64() < s.operationChance():
 		g.maintain(&p)
-		g.vary(&p)
-		p.Probes = max(p.Probes, 1) // for the threshold in the scenario of a finding
+		g.vary(&p, g.randomStyle(0.3))
+		p.Probes = max(p.Probes, 1) // for the check of progress
 	case s.options.Plain:
 		g.plain(&p)
+	case s.hasMotifs() && g.Nodes > 2 && g.Chance(0.5):
+		g.combineMotifs(&p)
 	default:
 		g.enableKinds()
 		g.schedule(&p)
-		g.vary(&p)
+		g.vary(&p, g.randomStyle(0.3))
 	}
 	if p.Rate = s.rate(p.Rate); p.Rate == 0 || s.isGiven("load.ramp", "load.burst", "load.diurnal") {
-		p.Quiet = 0
+		p.Quiet, p.Phases = 0, nil
 	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return p
 }
 
 // vary draws what surrounds the faults of a plan.
-func (g *generator) vary(p *Plan) {
-	g.load(p)
+func (g *generator) vary(p *Plan, style loadStyle) {
+	g.load(p, style)
 	g.settings(p)
-	if g.Chance(0.25) {
+	if g.Chance(0.25) && !g.options.Scenario.Regression.SafetyOnly {
 		g.addLivenessPhase(p)
 	}
 }
@@ -69,7 +76,7 @@ func (g *generator) tail() time.Duration {
 	if g.Virtual {
 		return g.Unit
 	}
-	return 2 * time.Second
+	return min(4*g.Unit, 2*time.Second)
 }
 
 // plain draws faults of any kind at uniformly random times, under a constant load.
@@ -118,8 +125,8 @@ func (g *generator) schedule(p *Plan) {
 			g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
 		}
 	}
-	if g.traits.Service && g.has("delay") && g.Chance(0.6) { // without failpoints, only this widens a race that lasts one round trip
-		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("delay(all, %v)", g.Around(0.03, 0.2))}})
+	if len(g.traits.Points) == 0 && g.Chance(0.5) {
+		g.slowLinks(p, g.linkDelay())
 	}
 	reconfigured := false
 	atPoints := g.has(failpoint) && len(g.traits.Points) > 0 && g.Chance(0.4)
@@ -150,6 +157,22 @@ func (g *generator) schedule(p *Plan) {
 	}
 }
 
+// linkDelay draws a latency that is long enough to act within, and too short to cause elections.
+func (g *generator) linkDelay() time.Duration { return g.brief(0.03, 0.2) }
+
+// slowLinks delays all messages while faults occur. Without failpoints, only that widens a race that lasts one round trip.
+func (g *generator) slowLinks(p *Plan, by time.Duration) {
+	if g.has(delay) {
+		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("%s(all, %v)", delay, by)}})
+	}
+}
+
+// brief is like Around, for times in which requests and messages matter more than timeouts. They do not grow with a long timeout.
+func (g *generator) brief(least, most float64) time.Duration {
+	shrink := min(1, float64(2*time.Second)/float64(g.Unit))
+	return g.Around(least*shrink, most*shrink)
+}
+
 // start returns when a fault begins. Half of the faults follow the start or the end of another closely, when
 // an election, a restart or a catch-up is under way.
 func (g *generator) start(p *Plan, length time.Duration) time.Duration {
@@ -170,9 +193,10 @@ func (g *generator) start(p *Plan, length time.Duration) time.Duration {
 func (g *generator) addLivenessPhase(p *Plan) {
 	p.Faults = slices.DeleteFunc(p.Faults, func(f Fault) bool { return f.Every > 0 })
 	from := max(p.lastEnd(), g.Unit)
-	p.Duration, p.Quiet, p.Probes = from+g.ProgressTimeout+2*g.Unit, 0, max(p.Probes, 2)
+	p.Duration, p.Probes = from+g.ProgressTimeout+2*g.Unit, max(p.Probes, 2)
+	p.Quiet, p.Phases = 0, nil
 	if p.Rate = min(p.Rate, 10); !g.Virtual {
-		p.Duration += 10 * time.Second // restarts take time, and delay the schedule
+		p.Duration += min(10*g.Unit, 10*time.Second) // restarts take time, and delay the schedule
 	}
 	g.Spare = true
 	lasting := slices.DeleteFunc(slices.Clone(g.Kinds), func(name string) bool { return templateOf(name).Role&faultkind.Persistent == 0 })
@@ -202,40 +226,6 @@ func (s *Space) valid(f Fault, p *Plan) bool {
 		len(chaos.Step{At: f.At, For: f.For, Every: f.Every, Fault: parsed}.Problems(p.Duration)) == 0
 }
 
-func (g *generator) maxRate() int {
-	switch {
-	case g.traits.Slow:
-		return 30
-	case g.Virtual:
-		return 100
-	}
-	return 200
-}
-
-// load draws the workload, its rate and the probes.
-func (g *generator) load(p *Plan) {
-	workload := g.workloads[g.IntN(len(g.workloads))]
-	if g.Chance(0.3) { // the first ones are registers, whose checks are the sharpest
-		workload = g.workloads[g.IntN(min(2, len(g.workloads)))]
-	}
-	timeout := g.Around(1, 4)
-	if !g.Virtual {
-		timeout = g.PickTime(500*time.Millisecond, 2*time.Second, 3*time.Second)
-	}
-	p.Required = append(append(p.Required, workload...), scenario.Set{Path: "load.abandon", Value: max(timeout, g.options.Scenario.Load.Deadline).String()})
-	p.Rate, p.Probes = g.Between(max(2, g.maxRate()/20), g.maxRate()), g.Between(1, max(3, g.maxRate()/20))
-	thresholds := len(g.options.Scenario.Thresholds) > 0
-	if g.Chance(0.5) && !thresholds {
-		p.Optional = append(p.Optional, scenario.Set{Path: "probes.once", Value: "on"})
-	}
-	if g.Chance(0.25) { // later writes can repair or hide the damage
-		p.Quiet, p.Probes, p.Optional = max(time.Millisecond, g.within(g.window)), 0, nil
-	}
-	if thresholds { // outages are measured by the probes
-		p.Probes = max(p.Probes, 5)
-	}
-}
-
 // settings draws settings that bring rare code into a short trial.
 func (g *generator) settings(p *Plan) {
 	set := func(path string, value any) {
@@ -253,37 +243,6 @@ func (g *generator) settings(p *Plan) {
 	if len(g.snapshots) > 0 && g.Chance(0.5) {
 		p.Optional = append(p.Optional, g.snapshots[g.IntN(len(g.snapshots))])
 	}
-}
-
-const registers = "register"
-
-// workloadVariants returns the settings with which a search runs a workload. Few keys make conflicts
-// likely, and many keys keep the evidence of a lost write from being overwritten.
-func workloadVariants(name string) (variants [][]scenario.Set) {
-	add := func(fields ...string) {
-		sets := []scenario.Set{{Path: "workload.name", Value: name}}
-		for i := 0; i < len(fields); i += 2 {
-			sets = append(sets, scenario.Set{Path: "workload." + fields[i], Value: fields[i+1]})
-		}
-		variants = append(variants, sets)
-	}
-	switch name {
-	case registers:
-		for _, keys := range []int{3, 30} {
-			add("keys", strconv.Itoa(keys))
-			add("keys", strconv.Itoa(keys), "cas", "50%")
-		}
-	case "append":
-		add()
-	case setup.MessagesWorkload:
-		add()
-		add("consume", "off")
-	case "bank":
-		add("accounts", "8")
-	default:
-		add("keys", "8")
-	}
-	return variants
 }
 
 func (g *generator) has(kind string) bool { return slices.Contains(g.Kinds, kind) }

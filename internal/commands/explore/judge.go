@@ -10,6 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
+	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/base/failuretext"
 	"nines/internal/base/faultkind"
@@ -34,9 +35,19 @@ type Symptom struct {
 	Kind  string `json:"kind"`
 	Title string `json:"title"`
 	Why   string `json:"why"`
+	// Leaders is a sentence that says which nodes led, if that is known.
+	Leaders string `json:"leaders,omitempty"`
 	// Allowed is the reason if the class is Allowed.
 	Allowed string `json:"allowed,omitempty"`
 }
+
+// Explanation returns what happened, in sentences.
+func (s *Symptom) Explanation() string {
+	return strings.TrimSpace(strings.TrimSuffix(s.Why, ".") + ". " + s.Leaders)
+}
+
+// OnlySafety is the reason why a liveness symptom is no finding in a search for safety violations.
+const OnlySafety = "only safety was asked for"
 
 // An Outcome is the result of one trial.
 type Outcome struct {
@@ -48,16 +59,27 @@ type Outcome struct {
 	Deterministic bool // the same scenario gives the same history
 	// Followers has the node that each step with the target follower hit, by the step's index.
 	Followers map[int]string
+	Failovers []time.Duration // set for a trial with episodes; see [failovers]
 }
 
+// Violation returns the most severe symptom that is a finding, or nil.
+func (o *Outcome) Violation() *Symptom {
+	if len(o.Symptoms) == 0 || o.Symptoms[0].Class == Allowed {
+		return nil
+	}
+	return &o.Symptoms[0]
+}
+
+const defaultProgressTimeout = 30 * time.Second
+
 // Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
-func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcome {
-	f := &in.Facts
+func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Outcome {
+	f, timeout := &in.Facts, cmp.Or(rules.ProgressTimeout, defaultProgressTimeout)
 	if f.Failure != "" && len(in.Faults) == 0 && (len(in.Samples) == 0 && !f.Cut || strings.HasPrefix(f.Failure, failuretext.NotAvailable)) ||
 		strings.Contains(f.Failure, failuretext.UnsupportedRequest) {
 		return Outcome{NotRun: f.Failure}
 	}
-	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults)}
+	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults), Failovers: failovers(&in)}
 	var checks []analysis.Check
 	if len(thresholds) == 0 {
 		checks = analysis.Checks(in)
@@ -97,9 +119,26 @@ func Judge(in analysis.Input, timeout time.Duration, thresholds []string) Outcom
 		o.Symptoms = slices.Insert(o.Symptoms, 0, s) // it is the cause of other liveness symptoms
 	}
 	o.excuseLostMajority(&in, steps)
+	if rules.SafetyOnly {
+		o.ignoreLiveness(f.Failure != "" || slices.ContainsFunc(checks, func(c analysis.Check) bool { return c.Verdict == analysis.VerdictUnknown }))
+	}
+	for i := range o.Symptoms {
+		o.Symptoms[i].Leaders = describeLeaders(&in)
+	}
 	order := []Class{Safety, Liveness, Threshold, Allowed}
 	slices.SortStableFunc(o.Symptoms, func(a, b Symptom) int { return slices.Index(order, a.Class) - slices.Index(order, b.Class) })
 	return o
+}
+
+// ignoreLiveness reclassifies the liveness symptoms. unchecked says that they have kept a safety check from a verdict.
+func (o *Outcome) ignoreLiveness(unchecked bool) {
+	for i := range o.Symptoms {
+		if s := &o.Symptoms[i]; s.Class == Liveness {
+			if s.allow(OnlySafety); unchecked {
+				o.inconclusive(s.Why)
+			}
+		}
+	}
 }
 
 func (o *Outcome) drop(which func(Symptom) bool) { o.Symptoms = slices.DeleteFunc(o.Symptoms, which) }
@@ -133,8 +172,12 @@ func symptomOf(c *analysis.Check) (Symptom, bool) {
 }
 
 // Crashed returns the outcome of a trial whose process ended abruptly.
-func Crashed(cause string) Outcome {
-	return Outcome{Symptoms: []Symptom{crashed(cause)}, Coverage: Coverage{Trials: 1}}
+func Crashed(cause string, rules scenario.Regression) Outcome {
+	o := Outcome{Symptoms: []Symptom{crashed(cause)}, Coverage: Coverage{Trials: 1}}
+	if rules.SafetyOnly {
+		o.ignoreLiveness(true)
+	}
+	return o
 }
 
 const (

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/bench/scenario"
 	"nines/internal/base/failuretext"
 	"nines/internal/run/protocols"
 	"nines/internal/test/golden"
@@ -21,7 +22,7 @@ func kindsUnder(t *testing.T, system string, nodes int, faults ...Fault) (kinds 
 	s := spaceOf(t, system)
 	p := s.Typical()
 	p.Nodes, p.Duration, p.Faults = nodes, 40*time.Second, faults
-	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
+	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p)})
 	if err != nil || o.NotRun != "" {
 		t.Fatal(err, o.NotRun)
 	}
@@ -79,7 +80,7 @@ func TestNoProgressOnSaturatedMachine(t *testing.T) {
 	}
 	for stalled, want := range map[time.Duration]int{30 * time.Second: 1, 59 * time.Second: 0} {
 		in.Facts.Usage.Machine.Stalled = stalled
-		if o := Judge(in, 30*time.Second, nil); len(o.Symptoms) != want {
+		if o := Judge(in, scenario.Regression{}, nil); len(o.Symptoms) != want {
 			t.Errorf("threads waited for %v: got %+v, want %d symptoms", stalled, o.Symptoms, want)
 		}
 	}
@@ -117,7 +118,7 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 			}
 			in.Facts.Guarantees.Reads = "linearizable"
 			c.change(&in)
-			o, excused := Judge(in, 30*time.Second, nil), c.excused && stalled > 0
+			o, excused := Judge(in, scenario.Regression{}, nil), c.excused && stalled > 0
 			if stalled == 0 {
 				unsaturated = o.Inconclusive
 			}
@@ -138,7 +139,7 @@ func TestSlowEndIsNoFinding(t *testing.T) {
 	p := s.Typical()
 	p.Duration, p.Faults = 3*time.Second, []Fault{{At: 2900 * time.Millisecond, For: 100 * time.Millisecond, Parts: []string{"delay(all, 900ms)"}}}
 	p.Rate, p.Quiet, p.Probes = 10, time.Second, 0
-	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
+	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p)})
 	if err != nil || o.NotRun != "" || o.Symptoms != nil || o.Inconclusive != "" {
 		t.Errorf("%v: %+v", err, o)
 	}
@@ -167,7 +168,7 @@ func TestFixedFindings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: string(text), ProgressTimeout: 30 * time.Second})
+		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: string(text)})
 		if err != nil || o.NotRun != "" || o.Symptoms != nil || o.Inconclusive != "" {
 			t.Errorf("%s: %v %s %s %+v", file, err, o.NotRun, o.Inconclusive, o.Symptoms)
 		}

@@ -21,11 +21,12 @@ import (
 
 // A Job is one trial to run.
 type Job struct {
-	Scenario        string
-	ProgressTimeout time.Duration
+	Scenario string
 	// Keep is where to create a results directory for the trial, if [Job.Keeps] its outcome.
-	Keep  string
-	Want  string   // the kind of symptom to keep; if empty, any that is new
+	Keep string
+	Want string // the kind of symptom to keep; if empty, any that is new
+	// Title, if set with Want, is the anomaly that the symptom must be.
+	Title string
 	Known []string // the kinds that are not new
 }
 
@@ -35,7 +36,7 @@ func (j *Job) Keeps(o *Outcome) *Symptom {
 	known := func(s Symptom) bool { return slices.Contains(j.Known, s.Kind) }
 	explained := slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Class != Allowed && known(s) })
 	for i, s := range o.Symptoms {
-		if s.Kind == j.Want || j.Want == "" && !explained && !known(s) {
+		if s.Kind == j.Want && (j.Title == "" || s.Title == j.Title) || j.Want == "" && !explained && !known(s) {
 			return &o.Symptoms[i]
 		}
 	}
@@ -50,6 +51,12 @@ type Runner interface {
 	Run(ctx context.Context, j Job) (Outcome, error)
 	// Parallel returns how many calls of Run may be in progress at once.
 	Parallel() int
+}
+
+// A Pacer is a [Runner] whose trials share a machine in real time.
+type Pacer interface {
+	// AwaitCapacity returns when another trial may start.
+	AwaitCapacity(ctx context.Context) error
 }
 
 // Memory is a [Runner] that runs trials in this process, and writes no file for those that it does not keep.
@@ -96,7 +103,7 @@ func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	o := Judge(analysis.Input{Facts: r.Facts, Samples: h.samples, Txns: h.txns, Faults: r.Faults, Events: r.Events}, j.ProgressTimeout, s.Thresholds)
+	o := Judge(analysis.Input{Facts: r.Facts, Samples: h.samples, Txns: h.txns, Faults: r.Faults, Events: r.Events}, s.Regression, s.Thresholds)
 	if j.Keep != "" && j.Keeps(&o) != nil {
 		if err := h.save(j.Keep, x, r, logs); err != nil {
 			return o, fmt.Errorf("keep a trial: %w", err)

@@ -115,7 +115,7 @@ func TestWrongReadCountsOnlyWithinTheFaultModel(t *testing.T) {
 		}
 		in := trialWith(nodes, faults...)
 		in.Samples[1].Result = 8
-		o := Judge(in, seconds(30), nil)
+		o := Judge(in, scenario.Regression{}, nil)
 		if counts[within]++; len(o.Symptoms) == 0 || slices.Contains(violations(o), "linearizable") != within {
 			t.Fatalf("seed %d: within the model: %t, but got %+v for %+v", seed, within, o.Symptoms, faults)
 		}
@@ -166,7 +166,7 @@ func TestUnfinishedOperations(t *testing.T) {
 		if c.exits {
 			in.Events = []bench.Event{{At: last.End, Node: "n1", Kind: bench.EventFailed}}
 		}
-		o := Judge(in, seconds(30), nil)
+		o := Judge(in, scenario.Regression{}, nil)
 		if got := strings.Join(violations(o), " "); got != c.want || strings.Contains(o.Inconclusive, "a reason") != c.inconclusive {
 			t.Errorf("%s: got %q and %q, want %q", name, got, o.Inconclusive, c.want)
 		}
@@ -186,7 +186,7 @@ func TestProgressDuringReplacement(t *testing.T) {
 				Due: seconds(at), Sent: seconds(at), Done: seconds(at) + 1, Node: 2, Arg: uint64(100 + at), Kind: bench.Write, Class: bench.Probe, Outcome: bench.Unknown,
 			})
 		}
-		if got := violations(Judge(in, seconds(30), nil)); !slices.Equal(got, want) {
+		if got := violations(Judge(in, scenario.Regression{}, nil)); !slices.Equal(got, want) {
 			t.Errorf("%d nodes: got %v, want %v", nodes, got, want)
 		}
 	}
@@ -201,7 +201,7 @@ func TestThresholdsDuringOperations(t *testing.T) {
 	} {
 		p := s.Typical()
 		p.Duration, p.Faults = seconds(30), []Fault{{At: seconds(2), For: seconds(25), Parts: []string{fault}}}
-		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p), ProgressTimeout: s.ProgressTimeout})
+		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p)})
 		if err != nil || o.NotRun != "" || len(violations(o)) != want {
 			t.Errorf("%s: %v: %+v", fault, err, o)
 		}
@@ -226,16 +226,6 @@ func TestShrinkingDropsOptionsAndTriggers(t *testing.T) {
 	}
 }
 
-// An unfinished operation changes the exit code of a run only through a threshold.
-func TestScenarioOfFailedOperationHasAThreshold(t *testing.T) {
-	s := spaceOf(t, "etcd")
-	f := &Finding{Symptom: notHealed("a reason"), Plan: s.Typical()}
-	f.Plan.Faults = []Fault{{At: seconds(1), For: seconds(9), Parts: []string{"replace(n1)"}}}
-	if got, err := scenario.Parse("finding", []byte(s.File(f)), catalog()); err != nil || len(got.Thresholds) != 1 {
-		t.Errorf("%v in:\n%s", err, s.File(f))
-	}
-}
-
 // Without other faults, every drawn operation finishes, and a correct system has no symptom.
 func TestDrawnOperationsFinish(t *testing.T) {
 	s, err := newSpace("systems: [etcdraft]\nload: {rate: 5}", func(o *Options) { o.Only = []string{rollingRestart, replace} })
@@ -246,7 +236,7 @@ func TestDrawnOperationsFinish(t *testing.T) {
 	for n := range uint64(testenv.Seeds(10, 100)) {
 		p := s.Plan(1, n)
 		text := s.Scenario(p) + `thresholds: ["lost_writes == 0"]`
-		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: text, ProgressTimeout: s.ProgressTimeout})
+		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: text})
 		if err != nil || o.NotRun != "" || len(o.Symptoms) > 0 || o.Inconclusive != "" {
 			t.Errorf("%v: %+v in:\n%s", err, o, text)
 		}

@@ -32,6 +32,8 @@ type Options struct {
 
 	// Only replaces the default kinds of fault, Include adds to them, and Exclude removes from them.
 	Only, Include, Exclude []string
+	// TimeScale, if not 0, replaces the timeout that the system declares or that the search would measure.
+	TimeScale time.Duration
 	// Volatile means that the nodes keep their state only in memory, whatever they guarantee.
 	Volatile bool
 	// Plain turns off everything but uniformly random faults. It is the baseline of the benchmarks.

@@ -24,10 +24,17 @@ type Plan struct {
 	Duration time.Duration  `json:"duration_ns"`
 	Rate     int            `json:"rate"`               // requests per second
 	Quiet    time.Duration  `json:"quiet_ns,omitempty"` // when the workload stops, or 0 if it does not
+	Phases   []Phase        `json:"phases,omitempty"`   // the pauses and bursts before that
 	Probes   int            `json:"probes"`             // per node and second
 	Required []scenario.Set `json:"required"`           // fields that shrinking keeps
 	Optional []scenario.Set `json:"optional,omitempty"` // fields that shrinking tries to remove
 	Faults   []Fault        `json:"faults"`
+}
+
+// A Phase multiplies the rate of the workload until the next phase.
+type Phase struct {
+	At     time.Duration `json:"at_ns"`
+	Factor int           `json:"factor"` // 0 is a pause
 }
 
 // A Fault is one step of a schedule.
@@ -36,6 +43,38 @@ type Fault struct {
 	For   time.Duration `json:"for_ns"`
 	Every time.Duration `json:"every_ns,omitempty"`
 	Parts []string      `json:"parts"` // faults that are injected together, or an operation and its trigger
+	// Stages is set if the only part is a sequence; see [sequenceOf].
+	Stages []Stage `json:"stages,omitempty"`
+}
+
+// A Stage is one fault of a sequence.
+type Stage struct {
+	Fault string        `json:"fault"`
+	For   time.Duration `json:"for_ns"`
+	// Election, if not 0, is the time allowed for the election of a new leader, after which For begins.
+	Election time.Duration `json:"election_ns,omitempty"`
+}
+
+// sequenceOf returns the step that injects the stages in turn.
+func sequenceOf(at time.Duration, stages []Stage) Fault {
+	if len(stages) == 1 && stages[0].Election == 0 {
+		return Fault{At: at, For: stages[0].For, Parts: strings.Split(stages[0].Fault, " + ")}
+	}
+	f := Fault{At: at, Stages: stages}
+	var texts []string
+	for _, s := range stages {
+		f.For += s.Election + s.For
+		switch {
+		case s.Election == 0:
+			texts = append(texts, fmt.Sprintf("%s for %v", s.Fault, s.For))
+		case s.For == 0:
+			texts = append(texts, s.Fault+" until new-leader")
+		default:
+			texts = append(texts, fmt.Sprintf("%s until %v after new-leader", s.Fault, s.For))
+		}
+	}
+	f.Parts = []string{strings.Join(texts, ", ")}
+	return f
 }
 
 // Text returns the fault in the fault language.
@@ -69,8 +108,16 @@ func (f Fault) isOperation() bool {
 }
 
 func (p Plan) clone() Plan {
-	p.Faults, p.Optional = slices.Clone(p.Faults), slices.Clone(p.Optional)
+	p.Faults, p.Optional, p.Phases = slices.Clone(p.Faults), slices.Clone(p.Optional), slices.Clone(p.Phases)
 	return p
+}
+
+// FaultCount returns the number of faults, in which each stage of a sequence counts.
+func (p Plan) FaultCount() (n int) {
+	for _, f := range p.Faults {
+		n += max(1, len(f.Stages))
+	}
+	return n
 }
 
 // lastEnd returns the shortest duration in which every fault is injected at least once.
@@ -83,18 +130,36 @@ func (p Plan) lastEnd() (end time.Duration) {
 
 // sets returns the fields of the plan, except its faults.
 func (p Plan) sets() []scenario.Set {
-	load := scenario.Set{Path: "load.rate", Value: strconv.Itoa(p.Rate)}
-	if p.Quiet > 0 && p.Quiet < p.Duration {
-		load = scenario.Set{Path: "load.schedule", Value: fmt.Sprintf("[{at: 0s, rate: %d}, {at: %v, rate: 0}]", p.Rate, p.Quiet)}
+	all := []scenario.Set{{Path: "nodes", Value: strconv.Itoa(p.Nodes)}, {Path: "seed", Value: strconv.FormatUint(p.Seed, 10)}}
+	if p.Duration > 0 {
+		all = append(all, scenario.Set{Path: "duration", Value: p.Duration.String()})
 	}
-	all := []scenario.Set{
-		{Path: "nodes", Value: strconv.Itoa(p.Nodes)}, {Path: "seed", Value: strconv.FormatUint(p.Seed, 10)},
-		{Path: "duration", Value: p.Duration.String()}, {Path: "probes.rate", Value: strconv.Itoa(p.Probes)},
-	}
+	all = append(all, scenario.Set{Path: "probes.rate", Value: strconv.Itoa(p.Probes)})
 	if p.Rate > 0 {
-		all = append(all, load)
+		all = append(all, p.load())
 	}
 	return slices.Concat(all, p.Required, p.Optional)
+}
+
+// load returns the rate of the workload, or its schedule.
+func (p Plan) load() scenario.Set {
+	end := p.Duration
+	if p.Quiet > 0 {
+		end = min(end, p.Quiet)
+	}
+	steps := []string{fmt.Sprintf("{at: 0s, rate: %d}", p.Rate)}
+	for _, phase := range p.Phases {
+		if 0 < phase.At && phase.At < end {
+			steps = append(steps, fmt.Sprintf("{at: %v, rate: %d}", phase.At, phase.Factor*p.Rate))
+		}
+	}
+	if end < p.Duration {
+		steps = append(steps, fmt.Sprintf("{at: %v, rate: 0}", end))
+	}
+	if len(steps) == 1 {
+		return scenario.Set{Path: "load.rate", Value: strconv.Itoa(p.Rate)}
+	}
+	return scenario.Set{Path: "load.schedule", Value: "[" + strings.Join(steps, ", ") + "]"}
 }
 
 // writeFields writes fields as YAML. Those of one section share a line.

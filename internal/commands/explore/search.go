@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,66 +23,40 @@ const (
 // notStartedDir is the results directory of the last trial whose cluster did not start.
 const notStartedDir = "not-started"
 
-// A Finding is a kind of symptom, with the smallest trial that is known to show it.
-type Finding struct {
-	Symptom
-	Dir   string        `json:"dir"`      // relative to the directory of the search
-	Trial uint64        `json:"trial"`    // the number of the trial that found it, from 1
-	After time.Duration `json:"after_ns"` // the time that the search had taken until then
-	Seen  int           `json:"seen"`     // trials of the search that had it
-
-	Plan           Plan `json:"plan"`
-	OriginalFaults int  `json:"original_faults"`
-	Shrunk         bool `json:"shrunk"` // shrinking ran to its end
-	// Reproduced of Runs repetitions of the scenario showed it.
-	Runs          int  `json:"runs"`
-	Reproduced    int  `json:"reproduced"`
-	Deterministic bool `json:"deterministic"`
-}
-
-// State is the progress of a search, from which it can resume.
-type State struct {
-	System       string        `json:"system"`
-	Seed         uint64        `json:"seed"`
-	Started      uint64        `json:"started"`  // the number of trials that were started, without those for shrinking
-	Spent        time.Duration `json:"spent_ns"` // searching and shrinking
-	Coverage     Coverage      `json:"coverage"`
-	Findings     []*Finding    `json:"findings"`               // including those of the class Allowed
-	NotRun       string        `json:"not_run,omitempty"`      // why the last such trial did not run
-	Inconclusive string        `json:"inconclusive,omitempty"` // why the last such trial reached no verdict
-}
-
-// Violations returns the findings, without those that the system allows.
-func (s *State) Violations() []*Finding {
-	return slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Class == Allowed })
-}
-
-// A Search runs random trials of a space, and shrinks what they find.
+// A Search runs random trials of a space, and shrinks what they find. It counts trials in the order of their numbers, so
+// its findings do not depend on how many run at once.
 type Search struct {
 	Space  *Space
 	Runner Runner
 	Dir    string // where the findings go
-	// Budget ends the search, and shrinking may take Overtime more. Trials, if not 0, also ends the search, and
-	// so does the first finding if First is set.
-	Budget, Overtime time.Duration
-	Trials           uint64
-	First            bool
+	// Budget ends the search, and shrinking may take ShrinkBudget more. Trials, if not 0, also ends the search, and
+	// so does the first confirmed finding if First is set.
+	Budget, ShrinkBudget time.Duration
+	Trials               uint64
+	First                bool
 	// Changed, if set, is called after each trial. found is set if the trial had a new finding, and shrinking
-	// while one is being shrunk. Calls do not overlap, and must not retain the state.
+	// while one is being confirmed or shrunk. Calls do not overlap, and must not retain the state.
 	Changed func(s *State, found, shrinking *Finding)
 
 	State State
 
-	mu     sync.Mutex // guards State and fresh
-	fresh  []*Finding // the findings that wait for their first shrinking
-	origin time.Time  // when the search would have begun had it never been interrupted
-	jobs   atomic.Uint64
+	mu       sync.Mutex               // guards the state and the fields below
+	fresh    []*Finding               // the findings that wait for their confirmation and first shrinking
+	finished map[uint64]finishedTrial // the pending trials that wait for earlier ones, by number
+	origin   time.Time                // when the search would have begun had it never been interrupted
+	jobs     atomic.Uint64
+}
+
+type finishedTrial struct {
+	plan    Plan
+	job     Job
+	outcome Outcome
 }
 
 // ErrNotRunning is returned if no trial of a search gets as far as its load.
 var ErrNotRunning = errors.New("the system does not run")
 
-// errFound cancels the other trials in real time, which would take long.
+// errFound cancels the other trials, which could take long.
 var errFound = errors.New("a trial has the symptom")
 
 // Run searches until the budget is spent. If ctx ends first, it returns that error, and the state is complete.
@@ -93,77 +67,99 @@ func (s *Search) Run(ctx context.Context) error {
 		return err
 	}
 	defer os.RemoveAll(s.scratch())
-	allowance := s.Budget / 4 // findings that are slow to shrink must not use up the time in which others could be found
-	for s.fresh = s.State.unfinished(); !s.done(); {
-		if len(s.fresh) == 0 {
-			if err := s.find(ctx); err != nil {
-				return err
-			}
-			continue
-		}
-		began := time.Now()
-		if err := s.shrink(ctx, s.fresh[0], allowance, false); err != nil {
-			return err
-		}
-		s.fresh, allowance = s.fresh[1:], allowance-time.Since(began)
+	if err := s.chooseTimeScale(ctx); err != nil {
+		return err
+	}
+	limit := s.State.Shrinking + s.ShrinkBudget
+	s.fresh, s.finished = s.State.unfinished(), make(map[uint64]finishedTrial)
+	err := s.alternate(ctx, limit)
+	if !errors.Is(err, ErrNotRunning) && !(s.First && s.State.hasConfirmed()) {
+		err = cmp.Or(err, s.recordRest())
 	}
 	left := s.State.unfinished()
-	for i, f := range left {
-		if err := s.shrink(ctx, f, time.Until(s.origin.Add(s.Budget+s.Overtime))/time.Duration(len(left)-i), true); err != nil {
-			return err
+	for i := 0; i < len(left) && err == nil; i++ {
+		err = s.shrink(ctx, left[i], (limit-s.State.Shrinking)/time.Duration(len(left)-i), true)
+	}
+	return err
+}
+
+// alternate searches, and confirms and shrinks each finding at once. Each gets half of the time for shrinking that is left until
+// limit, because others may follow.
+func (s *Search) alternate(ctx context.Context, limit time.Duration) (err error) {
+	for err == nil && s.timeLeft() > 0 && !(s.First && s.State.hasConfirmed()) {
+		if len(s.fresh) == 0 {
+			if !s.hasTrialsLeft() {
+				return nil
+			}
+			err = s.withinBudget(ctx, s.find)
+			continue
+		}
+		f := s.fresh[0]
+		s.fresh = s.fresh[1:]
+		if err = s.withinBudget(ctx, (&shrinker{Search: s, finding: f}).confirm); err == nil && f.Confirmed && !s.First {
+			err = s.shrink(ctx, f, (limit-s.State.Shrinking)/2, false)
 		}
 	}
-	return nil
+	return err
 }
 
-// unfinished returns the findings that have yet to be shrunk or repeated.
-func (s *State) unfinished() []*Finding {
-	return slices.DeleteFunc(s.Violations(), func(f *Finding) bool { return f.Shrunk && f.Runs >= f.repetitions() })
-}
+func (s *Search) timeLeft() time.Duration { return s.Budget + s.State.Shrinking - time.Since(s.origin) }
 
-func (s *Search) done() bool { return s.over() || s.First && len(s.State.Violations()) > 0 }
+func (s *Search) hasTrialsLeft() bool { return len(s.State.Pending) > 0 || s.mayStartAnother() }
 
-func (s *Search) over() bool {
-	return time.Since(s.origin) >= s.Budget || s.Trials > 0 && s.State.Started >= s.Trials
+func (s *Search) mayStartAnother() bool { return s.Trials == 0 || s.State.Started < s.Trials }
+
+// withinBudget ends an activity when the time of the search is over, which is no error.
+func (s *Search) withinBudget(ctx context.Context, activity func(context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, s.timeLeft())
+	defer cancel()
+	if err := activity(limited); limited.Err() == nil {
+		return err
+	}
+	return context.Cause(ctx)
 }
 
 func (s *Search) scratch() string { return filepath.Join(s.Dir, ".trials") }
 
-// find runs random trials until one has a new finding or the search is over.
+// find runs random trials until one has a new finding or none is left. Those that it cancels stay pending.
 func (s *Search) find(ctx context.Context) error {
-	trials, cancel := context.WithDeadline(ctx, s.origin.Add(s.Budget))
-	defer cancel()
-	grace := time.AfterFunc(math.MaxInt64, cancel)
-	defer grace.Stop()
-	err := s.inParallel(trials, func(ctx context.Context) (more bool, err error) {
-		s.mu.Lock()
-		if s.over() || len(s.fresh) > 0 {
-			s.mu.Unlock()
-			return false, nil
-		}
-		s.State.Started++
-		n, known := s.State.Started, s.knownKinds()
-		s.mu.Unlock()
-		p := s.Space.Plan(s.State.Seed, n)
-		j := s.job(p)
-		j.Known = known
-		defer os.RemoveAll(j.Keep)
-		o, err := s.run(ctx, j)
-		if err != nil {
-			return false, err
-		}
-		found, err := s.record(n, p, &j, &o)
+	if err := s.recordInOrder(); err != nil || len(s.fresh) > 0 {
+		return err
+	}
+	again := slices.DeleteFunc(slices.Clone(s.State.Pending), func(n uint64) bool { _, ok := s.finished[n]; return ok })
+	suspected := false // a trial that waits for earlier ones seems to have a finding
+	err := s.inParallel(ctx, func() task {
+		var n uint64
 		switch {
-		case err != nil || found == nil || found.Class == Allowed:
-		case s.Space.Virtual: // the others normally end at once, which keeps the search repeatable
-			grace.Reset(slowTrial / 10)
+		case len(again) > 0:
+			n, again = again[0], again[1:]
+		case suspected || !s.mayStartAnother():
+			return nil
 		default:
-			err = errFound
+			s.State.Started++
+			n, s.State.Pending = s.State.Started, append(s.State.Pending, s.State.Started)
 		}
-		return true, err
+		known := s.State.knownKinds()
+		return func(ctx context.Context) error {
+			p := s.Space.Plan(s.State.Seed, n)
+			j := s.job(s.Space.Scenario(p))
+			j.Known = known
+			o, err := s.run(ctx, j)
+			if err != nil {
+				return errors.Join(err, os.RemoveAll(j.Keep))
+			}
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			s.finished[n] = finishedTrial{p, j, o}
+			suspected = suspected || o.Violation() != nil && j.Keeps(&o) == o.Violation()
+			if err := s.recordInOrder(); err != nil || len(s.fresh) == 0 {
+				return err
+			}
+			return errFound
+		}
 	})
-	if trials.Err() != nil || errors.Is(err, errFound) {
-		return context.Cause(ctx)
+	if errors.Is(err, errFound) {
+		return nil
 	}
 	return err
 }
@@ -185,45 +181,72 @@ func (s *Search) run(ctx context.Context, j Job) (Outcome, error) {
 	return o, err
 }
 
-// inParallel calls step in as many goroutines as the runner takes, until it returns false in each. The first
-// error cancels the others.
-func (s *Search) inParallel(ctx context.Context, step func(context.Context) (more bool, err error)) error {
+// A task runs a trial and handles its outcome.
+type task func(context.Context) error
+
+// inParallel starts tasks in order, as many at once as the runner takes, until next returns nil. It holds s.mu while it
+// calls next. The first error cancels the other tasks.
+func (s *Search) inParallel(ctx context.Context, next func() task) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var all sync.WaitGroup
-	for range s.Runner.Parallel() {
+	for slots := make(chan struct{}, s.Runner.Parallel()); ; {
+		slots <- struct{}{}
+		if p, ok := s.Runner.(Pacer); ok && p.AwaitCapacity(ctx) != nil || ctx.Err() != nil {
+			break
+		}
+		s.mu.Lock()
+		run := next()
+		s.mu.Unlock()
+		if run == nil {
+			break
+		}
 		all.Go(func() {
-			for more, err := true, error(nil); more && ctx.Err() == nil; {
-				if more, err = step(ctx); err != nil {
-					cancel(err)
-				}
+			if err := run(ctx); err != nil {
+				cancel(err)
 			}
+			<-slots
 		})
 	}
 	all.Wait()
 	return context.Cause(ctx)
 }
 
-func (s *Search) job(p Plan) Job {
-	return Job{Scenario: s.Space.Scenario(p), ProgressTimeout: s.Space.ProgressTimeout, Keep: filepath.Join(s.scratch(), fmt.Sprint(s.jobs.Add(1)))}
+func (s *Search) job(scenario string) Job {
+	return Job{Scenario: scenario, Keep: filepath.Join(s.scratch(), fmt.Sprint(s.jobs.Add(1)))}
 }
 
-// knownKinds leaves out a finding that was repeated without success, because another trial may show it more
-// reliably.
-func (s *Search) knownKinds() (kinds []string) {
-	for _, f := range s.State.Findings {
-		if f.Runs == 0 || f.Reproduced > 0 {
-			kinds = append(kinds, f.Kind)
+// recordInOrder records the finished trials that no pending one precedes. It stops at a new finding.
+func (s *Search) recordInOrder() error {
+	for len(s.State.Pending) > 0 && len(s.fresh) == 0 {
+		n := s.State.Pending[0]
+		if _, ok := s.finished[n]; !ok {
+			break
+		}
+		if err := s.record(n); err != nil {
+			return err
 		}
 	}
-	return kinds
+	return nil
+}
+
+// recordRest records the finished trials that follow one that was canceled, so that no finding is lost.
+func (s *Search) recordRest() error {
+	for _, n := range slices.Sorted(maps.Keys(s.finished)) {
+		if err := s.record(n); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // record adds the outcome of trial n to the state.
-func (s *Search) record(n uint64, p Plan, j *Job, o *Outcome) (found *Finding, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	st := &s.State
+func (s *Search) record(n uint64) error {
+	st, t := &s.State, s.finished[n]
+	p, j, o := t.plan, &t.job, &t.outcome
+	defer os.RemoveAll(j.Keep)
+	delete(s.finished, n)
+	st.Pending = slices.DeleteFunc(st.Pending, func(other uint64) bool { return other == n })
 	st.Inconclusive = cmp.Or(o.Inconclusive, st.Inconclusive)
 	if st.Coverage.add(o.Coverage); o.NotRun != "" {
 		st.Coverage.NotRun, st.NotRun = st.Coverage.NotRun+1, o.NotRun
@@ -232,7 +255,7 @@ func (s *Search) record(n uint64, p Plan, j *Job, o *Outcome) (found *Finding, e
 		}
 		const attempts = 4 // one size or workload may fail where the others run
 		if st.Coverage.Trials == 0 && st.Coverage.NotRun >= max(attempts, s.Runner.Parallel()+1) {
-			return nil, fmt.Errorf("%w: %s", ErrNotRunning, st.NotRun)
+			return fmt.Errorf("%w: %s", ErrNotRunning, st.NotRun)
 		}
 	}
 	for _, f := range st.Findings {
@@ -240,11 +263,13 @@ func (s *Search) record(n uint64, p Plan, j *Job, o *Outcome) (found *Finding, e
 			f.Seen++
 		}
 	}
-	kept := j.Keeps(o)
-	if j.Known = s.knownKinds(); kept != nil && kept == j.Keeps(o) { // another trial may have found it meanwhile
-		found = &Finding{Dir: kept.Kind, Trial: n, After: time.Since(s.origin), Seen: 1, OriginalFaults: len(p.Faults), Deterministic: o.Deterministic}
+	var found *Finding
+	saved := j.Keeps(o) != nil
+	j.Known = st.knownKinds() // an earlier trial may have found it meanwhile
+	if kept := j.Keeps(o); saved && kept != nil {
+		found = &Finding{Dir: kept.Kind, Trial: n, After: time.Since(s.origin) - st.Shrinking, Seen: 1, OriginalFaults: p.FaultCount(), Deterministic: o.Deterministic}
 		if err := s.adopt(found, *kept, p, j.Keep); err != nil {
-			return nil, err
+			return err
 		}
 		if i := slices.IndexFunc(st.Findings, func(f *Finding) bool { return f.Kind == kept.Kind }); i >= 0 {
 			found.Seen, st.Findings[i] = st.Findings[i].Seen, found
@@ -256,7 +281,7 @@ func (s *Search) record(n uint64, p Plan, j *Job, o *Outcome) (found *Finding, e
 		}
 	}
 	s.changed(found, nil)
-	return found, nil
+	return nil
 }
 
 // changed reports progress. The caller holds s.mu.
@@ -272,5 +297,9 @@ func (s *Search) adopt(f *Finding, symptom Symptom, p Plan, results string) erro
 	dir := filepath.Join(s.Dir, f.Dir)
 	run := filepath.Join(dir, RunDir)
 	err := errors.Join(os.MkdirAll(dir, 0o755), os.RemoveAll(run), os.Rename(results, run))
-	return errors.Join(err, os.WriteFile(filepath.Join(dir, ScenarioFile), []byte(s.Space.File(f)), 0o644))
+	return errors.Join(err, s.writeScenario(f))
+}
+
+func (s *Search) writeScenario(f *Finding) error {
+	return os.WriteFile(filepath.Join(s.Dir, f.Dir, ScenarioFile), []byte(s.Space.File(f)), 0o644)
 }

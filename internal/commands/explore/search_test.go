@@ -37,7 +37,7 @@ func (r *fakeRunner) Run(_ context.Context, j Job) (Outcome, error) {
 }
 
 func newSearch(t *testing.T, system string, r Runner) *Search {
-	return &Search{Space: spaceOf(t, system), Runner: r, Dir: t.TempDir(), Budget: time.Hour, Overtime: time.Hour, Trials: 400, State: State{Seed: 1}}
+	return &Search{Space: spaceOf(t, system), Runner: r, Dir: t.TempDir(), Budget: time.Hour, ShrinkBudget: time.Hour, Trials: 400, State: State{Seed: 1}}
 }
 
 func TestShrinkingFindsTheCause(t *testing.T) {
@@ -50,7 +50,7 @@ func TestShrinkingFindsTheCause(t *testing.T) {
 		f := s.State.Findings[0]
 		text, err := os.ReadFile(filepath.Join(s.Dir, f.Dir, ScenarioFile))
 		settings := len(slices.DeleteFunc(slices.Clone(needs), func(text string) bool { return strings.HasSuffix(text, "(") }))
-		if err != nil || len(f.Plan.Faults) != len(needs)-settings || len(f.Plan.Optional) != settings || f.Plan.Rate >= 10 || !f.Shrunk || f.Reproduced != f.Runs {
+		if err != nil || f.Plan.FaultCount() != len(needs)-settings || len(f.Plan.Optional) != settings || f.Plan.Rate >= 10 || !f.Shrunk || f.Reproduced != f.Runs {
 			t.Errorf("%v: %v: %+v\n%s", needs, err, f, text)
 		}
 		if left, _ := os.ReadDir(s.Dir); len(left) != 1 || s.State.Coverage.Trials != 400 {
@@ -74,8 +74,9 @@ func TestHistoryOfFinding(t *testing.T) {
 	messages := golden.Open(t)
 	one := Plan{Faults: make([]Fault, 1)}
 	for name, f := range map[string]Finding{
-		"no fault":     {Runs: 3, Reproduced: 3, Deterministic: true, Shrunk: true, OriginalFaults: 2},
-		"5 of 10":      {Runs: 10, Reproduced: 5, Shrunk: true, OriginalFaults: 4, Plan: one},
+		"no fault":     {Runs: 3, Reproduced: 3, Confirmed: true, Deterministic: true, Shrunk: true, OriginalFaults: 2},
+		"5 of 10":      {Runs: 10, Reproduced: 5, Confirmed: true, Shrunk: true, OriginalFaults: 4, Plan: one},
+		"unconfirmed":  {Runs: 10, OriginalFaults: 1, Plan: one},
 		"not repeated": {OriginalFaults: 1, Plan: one},
 	} {
 		f.Trial = 7
@@ -98,7 +99,7 @@ func TestResume(t *testing.T) {
 	}
 	resumed := newSearch(t, "paxos", s.Runner)
 	resumed.Dir, resumed.State = s.Dir, s.State
-	if err := resumed.Run(t.Context()); err != nil || len(resumed.State.Findings) != 1 || len(resumed.State.Findings[0].Plan.Faults) != 2 || resumed.State.Coverage.Trials != 400 {
+	if err := resumed.Run(t.Context()); err != nil || len(resumed.State.Findings) != 1 || resumed.State.Findings[0].Plan.FaultCount() != 2 || resumed.State.Coverage.Trials != 400 {
 		t.Errorf("%v: %+v", err, resumed.State)
 	}
 }
@@ -121,41 +122,14 @@ func (r *luckyRunner) Run(ctx context.Context, j Job) (Outcome, error) {
 
 func TestFindingThatDoesNotReproduceIsReplaced(t *testing.T) {
 	s := newSearch(t, "paxos", &luckyRunner{fakeRunner: fakeRunner{needs: []string{"kill(", "delay(", "snapshot_every"}}})
+	s.First = true // the first trial does not end the search
 	if err := s.Run(t.Context()); err != nil || len(s.State.Findings) != 1 || s.State.Findings[0].Trial == 1 || s.State.Findings[0].Reproduced != 3 {
 		t.Errorf("%v: %+v", err, s.State.Findings[0])
 	}
 }
 
-// A slowRunner takes a minute for each trial. Its first trial has a symptom that no other has.
-type slowRunner struct{ trials int }
-
-func (*slowRunner) Parallel() int { return 1 }
-
-func (r *slowRunner) Run(ctx context.Context, j Job) (o Outcome, err error) {
-	select {
-	case <-time.After(time.Minute):
-	case <-ctx.Done():
-		return o, ctx.Err()
-	}
-	if r.trials++; r.trials == 1 {
-		o.Symptoms, err = []Symptom{{Class: Safety, Kind: "durable"}}, os.Mkdir(j.Keep, 0o755)
-	}
-	o.Coverage.Trials = 1
-	return o, err
-}
-
-func TestSlowShrinkingLeavesTimeToSearch(t *testing.T) {
-	s := newSearch(t, "etcd", new(slowRunner))
-	s.Budget, s.Overtime = 10*time.Minute, 5*time.Minute
-	synctest.Test(t, func(t *testing.T) {
-		if err := s.Run(t.Context()); err != nil || s.State.Coverage.Trials < 7 || s.State.Spent > 15*time.Minute || s.State.Findings[0].Runs == 0 {
-			t.Errorf("%v: %+v, %+v", err, s.State, s.State.Findings[0])
-		}
-	})
-}
-
 func TestSlowTrialInVirtualTimeIsGivenUp(t *testing.T) {
-	s := newSearch(t, "paxos", new(slowRunner))
+	s := newSearch(t, "paxos", &timedRunner{parallel: 1, takes: func(string) time.Duration { return time.Minute }})
 	s.Trials = 3
 	synctest.Test(t, func(t *testing.T) {
 		if err := s.Run(t.Context()); err != nil || s.State.Coverage.Inconclusive != 3 || s.State.Spent != 3*slowTrial {

@@ -19,9 +19,10 @@ type shrinker struct {
 	seeds   uint64  // the number of seeds that it has tried
 }
 
-// shrink reduces a finding while the same kind of symptom remains, and then measures how often it
+// shrink reduces a finding while the same anomaly remains, and then measures how often it
 // reproduces. Running out of time is no error. The last call keeps some time for the repetitions.
-func (s *Search) shrink(ctx context.Context, f *Finding, limit time.Duration, last bool) (err error) {
+func (s *Search) shrink(ctx context.Context, f *Finding, limit time.Duration, last bool) error {
+	defer func(began time.Time) { s.State.Shrinking += time.Since(began) }(time.Now())
 	k := &shrinker{Search: s, finding: f}
 	whole, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -30,12 +31,13 @@ func (s *Search) shrink(ctx context.Context, f *Finding, limit time.Duration, la
 	}
 	reducing, cancel := context.WithTimeout(whole, limit)
 	defer cancel()
-	if !f.Shrunk {
+	err := k.confirm(reducing)
+	if err == nil && f.Confirmed && !f.Shrunk {
 		err = k.reduce(reducing)
 		f.Shrunk = err == nil
 	}
 	if err == nil || last && reducing.Err() != nil {
-		err = k.repeat(whole)
+		err = k.repeat(whole, f.repetitions())
 	}
 	if whole.Err() != nil || !last && reducing.Err() != nil {
 		return context.Cause(ctx)
@@ -43,13 +45,29 @@ func (s *Search) shrink(ctx context.Context, f *Finding, limit time.Duration, la
 	return err
 }
 
-func (k *shrinker) reduce(ctx context.Context) error {
-	// Any change gives another history, so a smaller trial that can show the symptom may not do so with the
-	// first seed.
-	attempts, few := 2, 1
-	if k.Space.Virtual {
-		attempts, few = 10, 2
+// confirm repeats the trial of a finding until it has shown the symptom a few times, which also estimates how often it does.
+func (k *shrinker) confirm(ctx context.Context) error {
+	const enough = 3
+	if k.finding.Confirmed {
+		return nil
 	}
+	err := k.repeat(ctx, enough)
+	k.finding.Confirmed = k.finding.Reproduced > 0
+	return err
+}
+
+// attempts returns how often to try a candidate that has fewer faults, and any other. Any change gives another history, so a smaller trial
+// that can show the symptom may not do so at once.
+func (k *shrinker) attempts() (fewerFaults, others int) {
+	if k.Space.Virtual {
+		return 10, 2
+	}
+	runsPerSymptom := min(3, (k.finding.Runs+1)/(k.finding.Reproduced+1))
+	return 2 * runsPerSymptom, runsPerSymptom
+}
+
+func (k *shrinker) reduce(ctx context.Context) error {
+	attempts, few := k.attempts()
 	if k.finding.Deterministic {
 		if err := k.fixTargets(ctx); err != nil {
 			return err
@@ -101,43 +119,38 @@ func (k *shrinker) apply(ctx context.Context, attempts int, pass func(Plan) []Pl
 // try runs each candidate up to a number of times, and adopts the first that shows the symptom. All get one
 // attempt before any gets a second. In virtual time the result does not depend on which trial ends first.
 func (k *shrinker) try(ctx context.Context, attempts int, candidates []Plan) (ok bool, err error) {
-	type success struct {
-		plan    Plan
-		job     Job
-		outcome Outcome
-	}
-	var best *success
+	var best *finishedTrial
 	next, end, seeds := 0, attempts*len(candidates), k.seeds
-	k.seeds += uint64(attempts)
-	err = k.inParallel(ctx, func(ctx context.Context) (bool, error) {
-		k.mu.Lock()
+	if k.seeds += uint64(attempts); end == 0 {
+		return false, nil
+	}
+	err = k.inParallel(ctx, func() task {
 		i := next
-		next++
-		more := i < end
-		k.mu.Unlock()
-		if !more {
-			return false, nil
+		if next++; i >= end {
+			return nil
 		}
 		p := candidates[i%len(candidates)]
 		if attempt := uint64(i / len(candidates)); attempt > 0 && k.finding.Deterministic {
 			p.Seed = seeds + attempt
 		}
-		j := k.job(p)
-		j.Want = k.finding.Kind
-		o, err := k.runConfirmed(ctx, j)
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		k.changed(nil, k.finding)
-		if err != nil || j.Keeps(&o) == nil || i >= end {
-			return true, errors.Join(err, os.RemoveAll(j.Keep))
+		j := k.job(k.Space.Scenario(p))
+		j.Want, j.Title = k.finding.Kind, k.finding.Title
+		return func(ctx context.Context) error {
+			o, err := k.runConfirmed(ctx, j)
+			k.mu.Lock()
+			defer k.mu.Unlock()
+			k.changed(nil, k.finding)
+			if err != nil || j.Keeps(&o) == nil || i >= end {
+				return errors.Join(err, os.RemoveAll(j.Keep))
+			}
+			if best != nil {
+				err = os.RemoveAll(best.job.Keep)
+			}
+			if best, end = (&finishedTrial{p, j, o}), i; !k.Space.Virtual && err == nil {
+				err = errFound
+			}
+			return err
 		}
-		if best != nil {
-			err = os.RemoveAll(best.job.Keep)
-		}
-		if best, end = (&success{p, j, o}), i; !k.Space.Virtual && err == nil {
-			err = errFound
-		}
-		return false, err
 	})
 	if best == nil {
 		return false, err
@@ -146,17 +159,19 @@ func (k *shrinker) try(ctx context.Context, attempts int, candidates []Plan) (ok
 	return true, k.adopt(k.finding, *best.job.Keeps(&best.outcome), best.plan, best.job.Keep)
 }
 
-// runConfirmed runs a candidate. For a Go service, a symptom counts only if it soon shows again. Otherwise shrinking would
+// runConfirmed runs a candidate. Unless the seed fixes the history, a symptom counts only if it soon shows again. Otherwise shrinking would
 // drift to trials that rarely show it, which make poor regression tests.
 func (k *shrinker) runConfirmed(ctx context.Context, j Job) (Outcome, error) {
-	const chances = 3
+	const chances = 2
 	first, err := k.run(ctx, j)
-	if err != nil || j.Keeps(&first) == nil || !k.Space.traits.Service || !k.Space.Virtual {
+	if err != nil || j.Keeps(&first) == nil || k.finding.Deterministic {
 		return first, err
 	}
-	j.Keep = ""
 	for range chances {
-		if o, err := k.run(ctx, j); err != nil || j.Keeps(&o) != nil {
+		again := k.job(j.Scenario)
+		again.Want = j.Want
+		o, err := k.run(ctx, again)
+		if err = errors.Join(err, os.RemoveAll(again.Keep)); err != nil || again.Keeps(&o) != nil {
 			return first, err
 		}
 	}
@@ -170,29 +185,28 @@ func (f *Finding) repetitions() int {
 	return 10
 }
 
-// repeat counts how often the finding's scenario shows its symptom.
-func (k *shrinker) repeat(ctx context.Context) error {
+// repeat counts how often the finding's scenario shows its symptom. It starts no more runs once enough have.
+func (k *shrinker) repeat(ctx context.Context, enough int) error {
 	f := k.finding
 	runs := f.repetitions() - f.Runs
-	return k.inParallel(ctx, func(ctx context.Context) (bool, error) {
-		k.mu.Lock()
-		runs--
-		more := runs >= 0
-		k.mu.Unlock()
-		if !more {
-			return false, nil
+	err := k.inParallel(ctx, func() task {
+		if runs--; runs < 0 || f.Reproduced >= enough {
+			return nil
 		}
-		j := k.job(f.Plan)
+		j := k.job(k.Space.Scenario(f.Plan))
 		j.Want = f.Kind
-		o, err := k.run(ctx, j)
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		if err == nil {
-			if f.Runs++; j.Keeps(&o) != nil {
-				f.Reproduced++
+		return func(ctx context.Context) error {
+			o, err := k.run(ctx, j)
+			k.mu.Lock()
+			defer k.mu.Unlock()
+			if err == nil {
+				if f.Runs++; j.Keeps(&o) != nil {
+					f.Reproduced++
+				}
 			}
+			k.changed(nil, f)
+			return errors.Join(err, os.RemoveAll(j.Keep))
 		}
-		k.changed(nil, f)
-		return true, errors.Join(err, os.RemoveAll(j.Keep))
 	})
+	return errors.Join(err, k.writeScenario(f)) // it repeats its trial according to these counts
 }

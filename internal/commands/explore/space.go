@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -29,15 +30,11 @@ type Space struct {
 	given     []scenario.Set // the fields that the user has set
 	system    scenario.Set
 	snapshots []scenario.Set // replacements for system, with which a server takes or sends snapshots often
-	unit      time.Duration  // the system's timeout for detecting a failure, which scales all times
+	unit      time.Duration  // the time scale: the system's timeout for detecting a failure
 	sizes     []int
 	workloads [][]scenario.Set
 	traits    setup.Traits
 }
-
-// assumedTimeout stands for the timeout of a system that does not tell it. Maelstrom's Raft demos take up to
-// this long.
-const assumedTimeout = 4 * time.Second
 
 // NewSpace finds out what the system and its host support.
 func NewSpace(o Options) (*Space, error) {
@@ -50,10 +47,7 @@ func NewSpace(o Options) (*Space, error) {
 	}
 	s := &Space{Label: o.System.Label, options: o, traits: traits}
 	s.Virtual = !traits.Server && (!s.isGiven("time") || trial.Virtual())
-	s.unit = cmp.Or(traits.Timeout, assumedTimeout)
-	if s.ProgressTimeout = 30 * s.unit; !s.Virtual { // a shorter wait allows more trials, and a server fails over within a few timeouts
-		s.ProgressTimeout = 15*time.Second + 4*s.unit
-	}
+	s.setTimeScale(cmp.Or(o.TimeScale, traits.Timeout, assumedTimeScale))
 	if s.given, s.system, err = givenFields(&one, o.Given); err != nil {
 		return nil, err
 	}
@@ -193,7 +187,11 @@ func (s *Space) rate(wanted int) int {
 
 // constants returns the fields that all trials share.
 func (s *Space) constants() []scenario.Set {
-	sets := []scenario.Set{{Path: "warmup", Value: "0s"}, {Path: "settle", Value: max(time.Minute, s.ProgressTimeout).String()}}
+	settle := max(time.Minute, s.ProgressTimeout)
+	if s.traits.Scripted { // these nodes have a timeout of their own for starting, and need none for converging
+		settle = s.ProgressTimeout
+	}
+	sets := []scenario.Set{{Path: "warmup", Value: "0s"}, {Path: "settle", Value: settle.String()}}
 	if len(s.options.Scenario.Thresholds) > 0 { // a threshold may be about lost writes
 		sets = append(sets, scenario.Set{Path: "probes.once", Value: "on"})
 	}
@@ -208,12 +206,11 @@ func (s *Space) constants() []scenario.Set {
 func (s *Space) Scenario(p Plan) string { return s.text(p, s.system) }
 
 // File returns the scenario of a finding, for a person to read and run. It names the system file if that is
-// unchanged. If the finding is a lack of progress or may have stopped an operation, a threshold makes the run fail.
+// unchanged.
 func (s *Space) File(f *Finding) string {
 	system, y, p := s.system, s.options.System, f.Plan
-	stopsOperation := f.Class == Liveness && p.Probes > 0 && slices.ContainsFunc(p.Faults, Fault.isOperation)
-	if (strings.HasPrefix(f.Why, noWrite) || stopsOperation) && !s.isGiven("thresholds") {
-		p.Required = append(slices.Clone(p.Required), scenario.Set{Path: "thresholds", Value: fmt.Sprintf("[\"write_downtime < %v\"]", s.ProgressTimeout)})
+	if runs := s.regressionRuns(f); runs > 1 {
+		p.Required = append(slices.Clone(p.Required), scenario.Set{Path: "repeat", Value: strconv.Itoa(runs)})
 	}
 	if text, err := os.ReadFile(y.Name); err == nil && y.Definition != "" && string(text) == y.Definition {
 		one := *s.options.Scenario
@@ -228,7 +225,7 @@ func (s *Space) File(f *Finding) string {
 
 func (s *Space) text(p Plan, system scenario.Set) string {
 	sets := append([]scenario.Set{{Path: "name", Value: "finding"}, system}, s.given...)
-	for _, set := range p.sets() {
+	for _, set := range append(p.sets(), scenario.Set{Path: "regression.progress_timeout", Value: s.ProgressTimeout.String()}) {
 		switch {
 		case set.Path == system.Path:
 			sets[1] = set

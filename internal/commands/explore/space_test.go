@@ -58,7 +58,7 @@ func TestPlansAreOrdinaryScenarios(t *testing.T) {
 		s, used := spaceOf(t, system), make(map[string]bool)
 		for n := range uint64(600) {
 			p := s.Plan(1, n)
-			if n < 60 {
+			if n < 100 {
 				parsePlan(t, s, p)
 			}
 			for _, f := range p.Faults {
@@ -162,6 +162,14 @@ func TestFaultModel(t *testing.T) {
 			if want := slices.Contains(strings.Fields(c.has), kind); slices.Contains(s.Kinds, kind) != want {
 				t.Errorf("%s: want %s: %t, in %v", c.system, kind, want, s.Kinds)
 			}
+		}
+	}
+}
+
+func TestOutagesTakeANodeAway(t *testing.T) {
+	for system, want := range map[string]string{"raft": "kill host-down crash isolate", "etcd": "kill host-down crash pause isolate"} {
+		if got := strings.Join(spaceOf(t, system).outages(), " "); got != want {
+			t.Errorf("%s: %s, want %s", system, got, want)
 		}
 	}
 }

@@ -20,9 +20,6 @@ const (
 	noRecovery = "no-recovery"
 )
 
-// noWrite begins the explanation of such a symptom.
-const noWrite = "no write was acknowledged"
-
 // enoughWrites is how many writes a period needs, so that a few unlucky ones prove nothing.
 const enoughWrites = 10
 
@@ -71,7 +68,7 @@ func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bo
 
 // noWrite begins the explanation of a stall at the end of the period. by names the shard, if there is one.
 func (c *stablePeriod) noWrite(by string, timeout time.Duration) string {
-	return fmt.Sprintf("%s%s from %.1f s to %.1f s, although ", noWrite, by, (c.to - timeout).Seconds(), c.to.Seconds())
+	return fmt.Sprintf("no write was acknowledged%s from %.1f s to %.1f s, although ", by, (c.to - timeout).Seconds(), c.to.Seconds())
 }
 
 func (c *stablePeriod) activeFaults() string {

@@ -24,6 +24,8 @@ type template struct {
 const (
 	readsOnly = "reads-only"
 	failpoint = "at" // it also times a fault by a step of an operation
+	isolate   = "isolate"
+	delay     = "delay"
 	restart   = "restart"
 	replace   = "replace"
 

@@ -125,7 +125,7 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	runner := &watchedRunner{Memory: s.memory, crashes: crashes}
 	search := explore.Search{
 		Space: s.space, Runner: runner, Dir: dir, State: explore.State{Seed: seed},
-		Budget: budget, Overtime: max(budget, time.Minute), Trials: trials, First: true,
+		Budget: budget, ShrinkBudget: max(budget, time.Minute), Trials: trials, First: true,
 	}
 	err = search.Run(ctx)
 	state := &search.State
@@ -135,13 +135,13 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	}
 	for _, f := range findings {
 		text := s.space.File(f)
-		saved := s.save(f.Kind, text, runsFor(f))
+		saved := s.save(f.Kind, text)
 		lines = append(lines, describe(f.Symptom), f.History(), text, saved, reportLine(filepath.Join(dir, f.Dir, explore.RunDir), nil))
 	}
 	switch {
 	case runner.stuck != nil: // err is the same, or is lost if the search ran out of time
 		err = nil
-		lines = append(lines, runner.stuck.Error(), "", runner.last, s.save("hang", runner.last, defaultRuns))
+		lines = append(lines, runner.stuck.Error(), "", runner.last, s.save("hang", runner.last))
 	case err == nil && len(findings) == 0:
 		lines = append([]string{state.Headline()}, s.space.Covered(state)...)
 	}
@@ -151,7 +151,9 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	return lines, runner.stuck != nil || !state.Conclusive(), errors.Join(err, os.RemoveAll(dir))
 }
 
-func describe(s explore.Symptom) string { return fmt.Sprintf("%s (%s): %s", s.Title, s.Class, s.Why) }
+func describe(s explore.Symptom) string {
+	return fmt.Sprintf("%s (%s): %s", s.Title, s.Class, s.Explanation())
+}
 
 // A watchedRunner notes each trial before it runs, and runs none after one has hung.
 type watchedRunner struct {

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -16,33 +15,19 @@ import (
 	"nines/internal/commands/explore"
 )
 
-// defaultRuns is how often a saved scenario runs if it is not known how well it reproduces.
-const defaultRuns = 20
-
-// runsLine is the comment that says how often a saved scenario runs.
-var runsLine = regexp.MustCompile(`(?m)^# Runs: ([1-9][0-9]{0,5})\s*$`)
-
-// runsFor returns how many runs all miss a finding with an estimated probability of 0.1%. A seed does not fix the order of
-// goroutines, so a scenario may show its finding only in some runs.
-func runsFor(f *explore.Finding) int {
-	const missed = 0.001
-	if f.Deterministic {
-		return 1
-	}
-	chance := max(0.5, float64(f.Reproduced-1)) / float64(f.Runs+1) // a low estimate, because there were few runs
-	return max(defaultRuns, int(math.Ceil(math.Log(missed)/math.Log(1-chance))))
-}
+// repeatLine says how often a saved scenario runs.
+var repeatLine = regexp.MustCompile(`(?m)^repeat: *([1-9][0-9]{0,3})\s*$`)
 
 var unsafeInNames = regexp.MustCompile(`[^\pL\pN_=-]+`)
 
 func fileName(text string) string { return unsafeInNames.ReplaceAllString(text, "_") }
 
 // save adds a scenario to the regression tests, and returns a line that says so.
-func (s *searcher) save(kind, scenario string, runs int) string {
+func (s *searcher) save(kind, scenario string) string {
 	path := filepath.Join(s.saved, fmt.Sprintf("%s-%.4x.yaml", fileName(kind), sha256.Sum256([]byte(scenario))))
 	err := os.MkdirAll(s.saved, 0o755)
 	if err == nil {
-		err = os.WriteFile(path, fmt.Appendf(nil, "# Runs: %d\n%s", runs, scenario), 0o644)
+		err = os.WriteFile(path, []byte(scenario), 0o644)
 	}
 	if err != nil {
 		return fmt.Sprintf("The scenario could not be saved: %v", err)
@@ -81,8 +66,8 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 	if err != nil {
 		return "", false, err
 	}
-	text, runs := string(file), defaultRuns
-	if m := runsLine.FindStringSubmatch(text); m != nil {
+	text, runs := string(file), explore.VirtualRuns
+	if m := repeatLine.FindStringSubmatch(text); m != nil {
 		runs, _ = strconv.Atoi(m[1]) // the pattern matches only small numbers
 	}
 	if !s.space.Virtual && virtualLine.MatchString(text) { // real time is a remedy for a hang, and is too slow for many runs
@@ -96,7 +81,7 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 	if err := crashes.note("# " + path + "\n" + text); err != nil {
 		return "", false, err
 	}
-	job := explore.Job{Scenario: text, ProgressTimeout: s.space.ProgressTimeout, Keep: filepath.Join(dir, explore.RunDir)}
+	job := explore.Job{Scenario: text, Keep: filepath.Join(dir, explore.RunDir)}
 	var state explore.State
 	for run := 1; run <= runs; run++ {
 		o, err := s.memory.Run(ctx, job)
@@ -105,8 +90,8 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 			return "", false, err
 		case o.NotRun != "":
 			return "", false, errors.New(o.NotRun)
-		case len(o.Symptoms) > 0 && o.Symptoms[0].Class != explore.Allowed: // the most severe one is first
-			return fmt.Sprintf("failed in run %d of %d.\n%s\n%s", run, runs, describe(o.Symptoms[0]), reportLine(job.Keep, nil)), true, nil
+		case o.Violation() != nil:
+			return fmt.Sprintf("failed in run %d of %d.\n%s\n%s", run, runs, describe(*o.Violation()), reportLine(job.Keep, nil)), true, nil
 		}
 		state.Coverage.Trials++
 		state.Coverage.Inconclusive += o.Coverage.Inconclusive

@@ -51,7 +51,10 @@ func Prepare(p Trial, sys System) (_ *Spec, err error) {
 	size := s.SizeOf(&scenario.SystemEntry{Nodes: sys.Nodes, Resizable: sys.Resizable})
 	x := &Spec{
 		Trial: p, system: sys, Secrets: new(redact.Secrets), clock: new(loadClock), Settings: WithDefaults(sys.Settings, p.System.Settings),
-		Nodes: NodeNames(size), Seed: s.Seed + uint64(p.Repeat) - 1,
+		Nodes: NodeNames(size), Seed: s.Seed,
+	}
+	if !s.IsRegression() {
+		x.Seed += uint64(p.Repeat) - 1
 	}
 	if x.Ready, err = sys.Prepare(x.Settings); err != nil {
 		return nil, fmt.Errorf("system %s: %w", p.Label, err)

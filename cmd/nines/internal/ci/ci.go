@@ -17,6 +17,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/redact"
+	"nines/internal/commands/explore"
 )
 
 // Options are the flags of a command that concern thresholds.
@@ -74,6 +75,9 @@ type Result struct {
 	Run       string
 	shown     bool // the command has already printed it
 }
+
+// regressionTest takes the place of the threshold in the result of a regression test.
+const regressionTest = "regression test"
 
 // Run runs a command with its checks, reports them to w, and returns the error that decides the
 // exit code. The JUnit file is written however the command ends.
@@ -203,6 +207,9 @@ func (c *Checks) withholdPasses(why string) {
 
 func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 	r.trials = trials
+	for _, result := range explore.Regressions(trials) {
+		c.results = append(c.results, Result{Result: result, Threshold: regressionTest, Run: r.name})
+	}
 	for _, t := range r.checks {
 		text := t.String()
 		if t.failOn {

@@ -83,6 +83,9 @@ func (c *Checks) junit(ended error, secrets *redact.Secrets) ([]byte, error) {
 	for _, r := range c.runs {
 		for i := range r.trials {
 			s := &r.trials[i]
+			if s.Facts.Regression != nil { // one of the results covers it
+				continue
+			}
 			name := strings.TrimPrefix(r.name+": "+s.Facts.Trial, ": ")
 			consistency, validity = append(consistency, consistencyCase(name, s)), append(validity, c.validityCase(name, s))
 		}

@@ -29,17 +29,20 @@ func (r *Result) name() string {
 // print lists each threshold with its measured value.
 func (c *Checks) print(w io.Writer, secrets *redact.Secrets) {
 	var listed []Result
-	counts, column := map[threshold.Status]int{}, 0
+	counts, column, heading := map[threshold.Status]int{}, 0, "Thresholds"
 	for _, r := range c.results {
 		if r.shown {
 			continue
+		}
+		if r.Threshold == regressionTest {
+			heading = "Checks"
 		}
 		if counts[r.Status]++; !c.Quiet || r.Status != threshold.Pass {
 			listed, column = append(listed, r), max(column, len(label(r.Status)))
 		}
 	}
 	if len(listed) > 0 {
-		fmt.Fprintf(w, "\nThresholds: %d passed, %d failed, %d inconclusive\n", counts[threshold.Pass], counts[threshold.Fail], counts[threshold.Inconclusive])
+		fmt.Fprintf(w, "\n%s: %d passed, %d failed, %d inconclusive\n", heading, counts[threshold.Pass], counts[threshold.Fail], counts[threshold.Inconclusive])
 	}
 	for _, r := range listed {
 		lead := fmt.Sprintf("  %-*s  ", column, label(r.Status))

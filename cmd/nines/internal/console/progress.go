@@ -223,7 +223,7 @@ func failedChecks(s *analysis.Summary) string {
 			failed = append(failed, g.Name)
 		}
 	}
-	if len(failed) == 0 {
+	if len(failed) == 0 || s.Facts.Regression != nil {
 		return ""
 	}
 	return "; NOT VALID: " + strings.Join(failed, ", ")

@@ -5,14 +5,25 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/saturation"
+	"nines/analysis/threshold"
+	"nines/internal/commands/explore"
 	"nines/results"
 )
 
 // OfTrials returns the exit status for the trials' verdicts and validity, or nil if all is well.
 func OfTrials(all []analysis.Summary) error {
 	code := OK
+	for _, r := range explore.Regressions(all) {
+		switch r.Status {
+		case threshold.Fail:
+			return Status(Violation)
+		case threshold.Inconclusive:
+			code = Invalid
+		}
+	}
 	for _, s := range all {
 		switch {
+		case s.Facts.Regression != nil:
 		case s.Facts.Expect != "" && string(s.Verdict) != s.Facts.Expect:
 			return Status(Violation) // a negative control did not get its expected verdict
 		case s.Facts.Expect != "" && s.Valid:

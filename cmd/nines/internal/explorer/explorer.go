@@ -101,7 +101,7 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		o := s.record.Settings
 		space, err := explore.NewSpace(explore.Options{
 			Scenario: s.Scenario, System: y, Given: o.Given, Only: o.Only, Include: o.Include, Exclude: o.Exclude,
-			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain,
+			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain, TimeScale: o.TimeScale,
 			Registry: explore.Registry{Catalog: preflight.Catalog(), TraitsOf: assembly.TraitsOf},
 		})
 		if err != nil {
@@ -139,10 +139,11 @@ func (s *session) reopen(ctx context.Context) (err error) {
 	if len(s.Scenario.Systems) != len(s.record.Searches) {
 		return exit.BadInput(fmt.Errorf("--resume: %s does not have one search for each system", RecordFile))
 	}
+	s.record.Shrink = cmp.Or(s.Shrink, s.record.Shrink)
 	if s.More > 0 {
 		s.record.Budget, s.record.Trials, s.record.First = 0, 0, false
 		for _, state := range s.record.Searches {
-			s.record.Budget = max(s.record.Budget, state.Spent+s.More/time.Duration(len(s.record.Searches)))
+			s.record.Budget = max(s.record.Budget, state.Searched()+s.More/time.Duration(len(s.record.Searches)))
 		}
 	}
 	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario)
@@ -195,10 +196,18 @@ func (s *session) search(ctx context.Context, space *explore.Space, state *explo
 	defer trials.Close()
 	s.show.Line("%s", s.describe(space))
 	var saved time.Time
+	measuring := state.TimeScale == 0 && space.MeasuresTimeScale()
+	if measuring {
+		s.show.Progress(space.Label+": measuring the failover time", "")
+	}
 	search := explore.Search{
 		Space: space, Runner: trials, Dir: s.dirOf(space), State: *state,
-		Budget: s.record.Budget, Overtime: s.overtime(space), Trials: s.record.Trials, First: s.record.First,
+		Budget: s.record.Budget, ShrinkBudget: s.shrinkBudget(space), Trials: s.record.Trials, First: s.record.First,
 		Changed: func(now *explore.State, found, shrinking *explore.Finding) {
+			if measuring {
+				s.show.Line("%s: %s", now.System, now.DescribeTimeScale())
+				measuring = false
+			}
 			if found != nil || time.Since(saved) >= saveInterval {
 				*state, saved = *now, time.Now()
 				_ = s.record.write(s.dir) // the last write reports the error
@@ -211,28 +220,33 @@ func (s *session) search(ctx context.Context, space *explore.Space, state *explo
 	return err
 }
 
-// overtime is how long shrinking may go on after the search has ended.
-func (s *session) overtime(space *explore.Space) time.Duration {
-	if space.Virtual {
-		return min(time.Minute, s.record.Budget)
+// shrinkBudget is how long the findings of a system may be shrunk in total, in addition to the time of the search.
+func (s *session) shrinkBudget(space *explore.Space) time.Duration {
+	switch {
+	case s.record.Shrink != nil:
+		return *s.record.Shrink
+	case space.Virtual:
+		return 2 * time.Minute
 	}
-	return s.record.Budget / 2
+	return 15 * time.Minute
 }
 
 func (s *session) progress(now *explore.State, found, shrinking *explore.Finding) {
 	left := ""
-	if d := s.record.Budget - now.Spent; d > 0 {
+	if d := s.record.Budget - now.Searched(); d > 0 {
 		left = ", " + humanize.Span(d.Round(time.Second)) + " left"
 	}
 	switch {
 	case found != nil && found.Class == explore.Allowed:
 		s.show.Line("%s: trial %d has an anomaly that is not a violation: %s", now.System, found.Trial, found.Title)
 	case found != nil:
-		s.show.Line("%s: trial %d has a finding: %s. Shrinking its %s.", now.System, found.Trial, found.Title, humanize.Count(found.OriginalFaults, "fault"))
+		s.show.Line("%s: trial %d has a finding: %s, with %s.", now.System, found.Trial, found.Title, humanize.Count(found.OriginalFaults, "fault"))
+	case shrinking != nil && !shrinking.Confirmed:
+		s.show.Progress(now.System+": confirming the finding", left)
 	case shrinking != nil:
-		s.show.Progress(fmt.Sprintf("%s: shrinking, %s left", now.System, humanize.Count(len(shrinking.Plan.Faults), "fault")), "")
+		s.show.Progress(fmt.Sprintf("%s: shrinking, %s left", now.System, humanize.Count(shrinking.Plan.FaultCount(), "fault")), "")
 	default:
-		s.show.Progress(fmt.Sprintf("%s: %s, %s", now.System, humanize.Count(now.Coverage.Trials, "trial"), humanize.Count(len(now.Violations()), "finding")), left)
+		s.show.Progress(fmt.Sprintf("%s: %s started, %s", now.System, humanize.Count(int(now.Started), "trial"), humanize.Count(len(now.Violations()), "finding")), left)
 	}
 }
 
@@ -262,7 +276,7 @@ func writeReport(run *results.Run, f *explore.Finding) error {
 			if facts.Notes == nil {
 				facts.Notes = make(map[string]string)
 			}
-			facts.Notes[results.NoteFinding] = f.Title + ": " + f.Why
+			facts.Notes[results.NoteFinding] = f.Title + ": " + f.Explanation()
 			if err := results.WriteJSON(filepath.Join(dir, results.FactsFile), facts); err != nil {
 				return err
 			}

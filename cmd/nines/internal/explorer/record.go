@@ -28,6 +28,9 @@ type Settings struct {
 	Volatile []string `json:"volatile,omitempty"` // the labels of the systems without durable state
 	Plain    bool     `json:"plain,omitempty"`
 
+	TimeScale time.Duration  `json:"time_scale_ns,omitempty"` // if the user has set it
+	Shrink    *time.Duration `json:"shrink_ns,omitempty"`     // for each system, if the user has set it
+
 	Budget time.Duration `json:"budget_ns"`        // for each system
 	Trials uint64        `json:"trials,omitempty"` // for each system
 	First  bool          `json:"first,omitempty"`

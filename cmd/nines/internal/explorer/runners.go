@@ -72,15 +72,14 @@ func (p *workers) Run(ctx context.Context, j explore.Job) (o explore.Outcome, er
 	if !crashed {
 		return o, err
 	}
-	o = explore.Crashed(crash.Error())
-	if j.Keeps(&o) == nil {
+	s, err := parse(j.Scenario)
+	if err != nil {
+		return o, err
+	}
+	if o = explore.Crashed(crash.Error(), s.Regression); j.Keeps(&o) == nil {
 		return o, nil
 	}
-	s, err := parse(j.Scenario)
-	if err == nil {
-		err = os.RemoveAll(j.Keep)
-	}
-	if err == nil {
+	if err = os.RemoveAll(j.Keep); err == nil {
 		_, _, err = resultdir.CreatePlanned(j.Keep, s, explore.Command(), nil)
 	}
 	if err != nil {
@@ -102,6 +101,9 @@ type processes struct{ trials *runner.OnDemand }
 // Parallel implements [explore.Runner].
 func (p processes) Parallel() int { return p.trials.Limit() }
 
+// AwaitCapacity implements [explore.Pacer].
+func (p processes) AwaitCapacity(ctx context.Context) error { return p.trials.AwaitCapacity(ctx) }
+
 // Run implements [explore.Runner].
 func (p processes) Run(ctx context.Context, j explore.Job) (explore.Outcome, error) {
 	s, err := parse(j.Scenario)
@@ -116,7 +118,7 @@ func (p processes) Run(ctx context.Context, j explore.Job) (explore.Outcome, err
 	if err != nil {
 		return explore.Outcome{}, err
 	}
-	return explore.Judge(in, j.ProgressTimeout, s.Thresholds), nil
+	return explore.Judge(in, s.Regression, s.Thresholds), nil
 }
 
 // Close does nothing, because no process outlives its trial.

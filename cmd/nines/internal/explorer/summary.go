@@ -31,7 +31,7 @@ func (s *session) describe(space *explore.Space) string {
 		limit = humanize.Count(int(n), "trial") + " or " + limit
 	}
 	return fmt.Sprintf("%s: searching for %s in %s, with the faults %s. Shrinking may take %s more.%s",
-		space.Label, limit, mode, humanize.All(space.Kinds), humanize.Span(s.overtime(space)), prefixed(" ", space.Omissions()))
+		space.Label, limit, mode, humanize.All(space.Kinds), humanize.Span(s.shrinkBudget(space)), prefixed(" ", space.Omissions()))
 }
 
 func prefixed(prefix, s string) string {
@@ -57,7 +57,11 @@ func (s *session) summarize(w io.Writer) {
 		for _, f := range state.Findings {
 			if f.Class == explore.Allowed {
 				fmt.Fprintln(w)
-				printWrapped(w, "", fmt.Sprintf("Not a violation: %s, in %s. Reason: %s.", f.Title, humanize.Count(f.Seen, "trial"), f.Allowed))
+				heading := "Not a violation"
+				if f.Allowed == explore.OnlySafety {
+					heading = "Ignored"
+				}
+				printWrapped(w, "", fmt.Sprintf("%s: %s, in %s. Reason: %s.", heading, f.Title, humanize.Count(f.Seen, "trial"), f.Allowed))
 				fmt.Fprintf(w, "  Report: %s\n", filepath.Join(s.dirOf(space), f.Dir, explore.RunDir, results.ReportFile))
 			}
 		}
@@ -72,11 +76,11 @@ func (s *session) summarize(w io.Writer) {
 
 func (s *session) printFinding(w io.Writer, space *explore.Space, f *explore.Finding) {
 	const indent, longest = "   ", 6 * width // the report has the whole explanation
-	why := f.Why
-	if runes := []rune(why); len(runes) > longest {
-		why = string(runes[:longest]) + " ..."
+	shown := f.Symptom
+	if runes := []rune(shown.Why); len(runes) > longest {
+		shown.Why = string(runes[:longest]) + " ..."
 	}
-	printWrapped(w, indent, strings.TrimSuffix(why, ".")+".")
+	printWrapped(w, indent, shown.Explanation())
 	printWrapped(w, indent, f.History())
 	for _, fault := range f.Plan.Faults {
 		fmt.Fprintf(w, "%s  - %v\n", indent, fault)
@@ -99,7 +103,7 @@ func (s *session) addToJUnit() {
 		state, space := &s.record.Searches[i], s.spaces[i]
 		covered := strings.Join(append([]string{state.Headline()}, space.Covered(state)...), "\n")
 		for _, f := range state.Violations() {
-			s.Checks.AddFinding(state.System+": "+f.Title, f.Why+"\n"+f.History()+"\n"+space.File(f))
+			s.Checks.AddFinding(state.System+": "+f.Title, f.Explanation()+"\n"+f.History()+"\n"+space.File(f))
 		}
 		if len(state.Violations()) == 0 {
 			s.Checks.AddSearch(state.System+": no finding", covered, state.Conclusive())

@@ -21,9 +21,10 @@ import (
 // OnDemand runs trials in real time that are not known in advance. They share the machine by the rules of
 // --jobs.
 type OnDemand struct {
-	limit int
-	meter func(now time.Time) usage.MachineLoad
-	turn  chan struct{} // held by the caller that waits for admission
+	limit    int
+	meter    func(now time.Time) usage.MachineLoad
+	typical  *job      // stands for the next trial
+	admitted time.Time // when AwaitCapacity last returned
 
 	mu        sync.Mutex
 	admission admission
@@ -38,23 +39,21 @@ func NewOnDemand(ctx context.Context, jobs Jobs, typical assembly.Trial, show *c
 	cpus := runtime.GOMAXPROCS(0)
 	return &OnDemand{
 		limit: jobs.limit(slices.Repeat([]assembly.Trial{typical}, max(int(jobs), trialsPerCPU*cpus)), false),
-		meter: usage.MeterMachine("", time.Now()), turn: make(chan struct{}, 1), admission: admission{jobs: jobs, cpus: cpus},
+		meter: usage.MeterMachine("", time.Now()), typical: &job{Trial: typical}, admission: admission{jobs: jobs, cpus: cpus},
 	}, nil
 }
 
 // Limit returns the most trials that run at once.
 func (o *OnDemand) Limit() int { return o.limit }
 
-// Run waits until the machine has capacity, and runs a scenario's only trial into a new results directory.
+// Run runs a scenario's only trial into a new results directory.
 // It returns the directory of the trial, which exists even if the trial's process crashed.
 func (o *OnDemand) Run(ctx context.Context, s *scenario.Scenario, dir string, command []string) (string, error) {
 	quiet := console.NewDisplay(io.Discard, true)
 	defer quiet.Close()
 	j := &job{Trial: assembly.List(s)[0], shared: true}
 	j.stage = quiet.Begin(console.Position{Index: 1, Total: 1, Shared: true}, j.Trial)
-	if err := o.admit(ctx, j); err != nil {
-		return "", err
-	}
+	o.enter(j)
 	defer o.leave(j)
 	run, _, err := resultdir.CreatePlanned(dir, s, command, nil)
 	if err != nil {
@@ -70,31 +69,34 @@ func (o *OnDemand) Run(ctx context.Context, s *scenario.Scenario, dir string, co
 	return trial, nil
 }
 
-func (o *OnDemand) admit(ctx context.Context, j *job) error {
-	select {
-	case o.turn <- struct{}{}:
-		defer func() { <-o.turn }()
-	case <-ctx.Done():
-		return context.Cause(ctx)
+// onDemandInterval is shorter than [admissionInterval], because the trials of a search may last only a few seconds.
+const onDemandInterval = 500 * time.Millisecond
+
+// AwaitCapacity returns when no trial runs, or when the measured load leaves room for another. Calls must not overlap.
+func (o *OnDemand) AwaitCapacity(ctx context.Context) error {
+	defer func() { o.admitted = time.Now() }()
+	if time.Since(o.admitted) >= onDemandInterval && o.admits(nil) { // the last trial has had time to enter
+		return nil
 	}
 	o.meter(time.Now())
-	for load := (*usage.MachineLoad)(nil); !o.enter(j, load); load = new(o.meter(time.Now())) {
-		if !sleep.For(ctx, admissionInterval) {
-			return context.Cause(ctx)
+	for sleep.For(ctx, onDemandInterval) {
+		if o.admits(new(o.meter(time.Now()))) {
+			return nil
 		}
 	}
-	return nil
+	return context.Cause(ctx)
 }
 
-// enter starts a job if it is alone, or if the measured load leaves room for it.
-func (o *OnDemand) enter(j *job, load *usage.MachineLoad) bool {
+func (o *OnDemand) admits(load *usage.MachineLoad) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	ok := len(o.running) == 0 || load != nil && o.admission.admits(j, o.running, *load)
-	if ok {
-		o.running = append(o.running, j)
-	}
-	return ok
+	return len(o.running) == 0 || load != nil && o.admission.admits(o.typical, o.running, *load)
+}
+
+func (o *OnDemand) enter(j *job) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.running = append(o.running, j)
 }
 
 func (o *OnDemand) leave(j *job) {

@@ -12,7 +12,7 @@ import (
 // flaw before the first fault counts, so that a restart cannot select for a good failover. In virtual
 // time a second attempt would fail in the same way.
 func restartReasons(p assembly.Trial, s *analysis.Summary) (checks []string) {
-	if f := &s.Facts; !p.Scenario.RestartInvalid || f.Restarted != nil || f.Virtual || f.Interrupted != nil {
+	if f := &s.Facts; !p.Scenario.RestartInvalid || f.Restarted != nil || f.Virtual || f.Interrupted != nil || f.Regression != nil {
 		return nil
 	}
 	for _, g := range s.InvalidBeforeFaults() {

@@ -93,6 +93,9 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 func (c *Request) thresholdPlans(runs []pending) (all []ci.Plan) {
 	for i, r := range runs {
 		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: preflight.Planned(r.scenario)}
+		if r.scenario.IsRegression() { // they are part of its result
+			p.Thresholds = nil
+		}
 		for k, t := range assembly.List(r.scenario) {
 			if len(r.trials) > 1 && !c.Live && c.Metrics == "" && c.Jobs.orAsStarted(r.resumed).shares(t) {
 				p.Trials[k].Facts.Shared = new(results.Sharing)

@@ -13,6 +13,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/base/failuretext"
+	"nines/internal/commands/explore"
 	"nines/internal/run/assembly"
 )
 
@@ -35,8 +36,14 @@ func (h *lockedRun) runAlone(ctx context.Context, _ string, p assembly.Trial, sh
 }
 
 // analyse returns the summary of a completed trial.
-func analyse(dir string, p assembly.Trial) (analysis.Summary, error) {
-	sum, err := resultdir.Summarize(resultdir.TrialPath(dir, p.Name))
+func analyse(dir string, p assembly.Trial) (sum analysis.Summary, err error) {
+	trial := resultdir.TrialPath(dir, p.Name)
+	if p.Scenario.IsRegression() {
+		err = explore.RecordRegression(trial, p.Scenario)
+	}
+	if err == nil {
+		sum, err = resultdir.Summarize(trial)
+	}
 	if err != nil {
 		return sum, fmt.Errorf("analyse trial %s: %w", p.Name, err)
 	}

@@ -1,0 +1,77 @@
+package chaos
+
+import (
+	"context"
+	"time"
+
+	"nines/bench"
+)
+
+const (
+	newLeaderWord = "new-leader"
+	untilUsage    = "F until new-leader, G or F until 100ms after new-leader, G"
+)
+
+// A leadership is the leader of a group and its term. node is "" if the group has no leader.
+type leadership struct {
+	node string
+	term uint64
+}
+
+// succeeds reports whether another node has been elected since an earlier leadership. A deposed leader that has yet to learn of
+// a later term has not. Some systems have no terms.
+func (l leadership) succeeds(earlier leadership) bool {
+	return l.node != "" && l.node != earlier.node && (l.term > earlier.term || l.term == 0 && earlier.term == 0)
+}
+
+// leadersOf returns the leadership of the cluster or of each of its shards, or nil if it has no leaders.
+func leadersOf(c bench.Cluster) (all []leadership) {
+	in, ok := c.(bench.Inspector)
+	if !ok || isLeaderless(c) {
+		return nil
+	}
+	of := func(nodes []string) leadership {
+		if i := bench.Leads(in, nodes); i >= 0 {
+			return leadership{nodes[i], in.Status(nodes[i]).Term}
+		}
+		return leadership{}
+	}
+	for _, g := range shardsOf(c) {
+		all = append(all, of(g.names(c.Nodes())))
+	}
+	if all == nil {
+		all = append(all, of(c.Nodes()))
+	}
+	return all
+}
+
+func isLeaderless(c bench.Cluster) bool {
+	l, ok := c.(interface{ Leaderless() bool })
+	return ok && l.Leaderless()
+}
+
+func leaderNames(c bench.Cluster) (names []string) {
+	for _, l := range leadersOf(c) {
+		if l.node != "" {
+			names = append(names, l.node)
+		}
+	}
+	return names
+}
+
+// awaitNewLeader polls until some group has another leader than before, for at most the timeout. It returns how long it
+// has waited.
+func awaitNewLeader(ctx context.Context, c bench.Cluster, before []leadership, timeout time.Duration) time.Duration {
+	const polls = 200 // limits the cost of a long wait in virtual time
+	for began := time.Now(); ; {
+		left := timeout - time.Since(began)
+		if left <= 0 || !sleep(ctx, min(left, max(leaderPoll, timeout/polls))) {
+			return timeout
+		}
+		for i, now := range leadersOf(c) {
+			if i < len(before) && now.succeeds(before[i]) {
+				return min(timeout, time.Since(began))
+			}
+		}
+	}
+}

@@ -1,0 +1,28 @@
+package explore
+
+import (
+	"testing"
+	"time"
+
+	"nines/analysis"
+	"nines/bench"
+	"nines/internal/test/golden"
+)
+
+func TestDescribeLeaders(t *testing.T) {
+	messages := golden.Open(t)
+	elected := func(node string, at time.Duration) bench.Event {
+		return bench.Event{Kind: bench.EventLeader, Node: node, At: at}
+	}
+	hit := func(node string) bench.Target { return bench.Target{Name: "leader", Nodes: []string{node}} }
+	for name, in := range map[string]analysis.Input{
+		"reported":  {Events: []bench.Event{elected("n3", -2*time.Second), elected("n1", -time.Second), elected("n2", time.Second), elected("n2", 2*time.Second)}},
+		"estimated": {Faults: []bench.Interval{{Leaders: []string{"n1"}, Targets: []bench.Target{hit("n1"), hit("n3")}}, {Leaders: []string{"n1"}}}},
+		"shards":    {Faults: []bench.Interval{{Start: time.Second, Leaders: []string{"n1", "n4"}}}},
+	} {
+		messages.Check(t, name, describeLeaders(&in))
+	}
+	if got := describeLeaders(&analysis.Input{Faults: []bench.Interval{{Targets: []bench.Target{hit("n1")}}}}); got != "" {
+		t.Errorf("a cluster without a leader: %s", got)
+	}
+}
