@@ -141,7 +141,7 @@ func workloadVariants(name string) (variants [][]scenario.Set) {
 			add("keys", strconv.Itoa(keys), "cas", "50%")
 		}
 		add("keys", strconv.Itoa(fewKeys), "reads", "85%")
-		add("keys", strconv.Itoa(manyKeys), "reads", "20%")
+		add("keys", strconv.Itoa(manyKeys), "reads", "20%", "preload", "off")
 	case "append":
 		add()
 	case setup.MessagesWorkload:

@@ -2,10 +2,12 @@ package explore
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
 )
 
@@ -59,8 +61,26 @@ func electedLeaders(in *analysis.Input) (all []string) {
 
 func inTurn(leaders []string) string {
 	const most = 8
-	if more := len(leaders) - most; more > 0 {
-		return strings.Join(leaders[:most], ", then ") + ", followed by " + humanize.Count(more, "more change")
+	if omitted := len(leaders) - most; omitted > 1 { // the last ones matter most
+		return fmt.Sprintf("%s at first. After %d other changes, it was %s", leaders[0], omitted, strings.Join(leaders[1+omitted:], ", then "))
 	}
 	return strings.Join(leaders, ", then ")
+}
+
+// withTargets returns the text of a fault, and the nodes behind the targets that do not name them.
+func withTargets(f *bench.Interval) string {
+	var roles []string
+	for _, t := range f.Targets {
+		role := t.Name + " was " + humanize.All(t.Nodes)
+		if t.Name != "rest" && t.Name != "all" && !strings.Contains(t.Name, t.Nodes[0]) && !slices.Contains(roles, role) {
+			roles = append(roles, role)
+		}
+	}
+	switch {
+	case roles != nil:
+		return f.Fault + ", where " + humanize.All(roles)
+	case f.Targets == nil:
+		return f.Fault + faultnodes.On(f)
+	}
+	return f.Fault
 }

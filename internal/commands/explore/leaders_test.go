@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ func TestDescribeLeaders(t *testing.T) {
 	for name, in := range map[string]analysis.Input{
 		"reported":  {Events: []bench.Event{elected("n3", -2*time.Second), elected("n1", -time.Second), elected("n2", time.Second), elected("n2", 2*time.Second)}},
 		"estimated": {Faults: []bench.Interval{{Leaders: []string{"n1"}, Targets: []bench.Target{hit("n1"), hit("n3")}}, {Leaders: []string{"n1"}}}},
+		"many":      {Faults: slices.Repeat([]bench.Interval{{Leaders: []string{"n1"}, Targets: []bench.Target{hit("n2")}}}, 6)},
 		"shards":    {Faults: []bench.Interval{{Start: time.Second, Leaders: []string{"n1", "n4"}}}},
 	} {
 		messages.Check(t, name, describeLeaders(&in))

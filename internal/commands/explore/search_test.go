@@ -148,7 +148,7 @@ func (deadRunner) Run(context.Context, Job) (Outcome, error) {
 
 func TestASystemThatDoesNotStart(t *testing.T) {
 	s := newSearch(t, "etcd", deadRunner{})
-	if err := s.Run(t.Context()); !errors.Is(err, ErrNotRunning) || !strings.Contains(err.Error(), "no such file") || s.State.Started > 10 || s.State.Conclusive() {
+	if err := s.Run(t.Context()); !errors.Is(err, ErrNotRunning) || !strings.Contains(err.Error(), "no such file") || s.State.Coverage.NotRun > 10 || s.State.Conclusive() {
 		t.Errorf("%v: %+v", err, s.State)
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
 )
 
@@ -72,7 +71,10 @@ func (c *stablePeriod) noWrite(by string, timeout time.Duration) string {
 }
 
 func (c *stablePeriod) activeFaults() string {
-	return "; the active faults were " + strings.Join(c.faults, "; ")
+	if len(c.faults) == 1 {
+		return ". The active fault was " + c.faults[0]
+	}
+	return ". The active faults were " + strings.Join(c.faults, "; ")
 }
 
 // stalled returns the symptom of a period in which the nodes of quorum should have made progress.
@@ -118,7 +120,7 @@ func (c *stablePeriod) describe(in *analysis.Input) bool {
 		if len(f.Nodes) == 0 || f.Start >= c.to || f.End <= c.from && f.Error == "" {
 			continue
 		}
-		c.faults = append(c.faults, f.Fault+faultnodes.On(f))
+		c.faults = append(c.faults, withTargets(f))
 		for _, name := range kindsOf(f) {
 			switch t := templateOf(name); {
 			case t == nil || t.Role&faultkind.Membership != 0 && !isAbsence(f) || f.Error != "":

@@ -5,6 +5,7 @@ import (
 	"io"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"nines/internal/base/humanize"
 	"nines/internal/commands/explore"
@@ -26,12 +27,16 @@ func (s *session) describe(space *explore.Space) string {
 	if space.Virtual {
 		mode = "virtual time"
 	}
-	limit := humanize.Span(s.record.Budget)
+	limit := humanize.Span(s.record.Budget.Round(time.Millisecond))
 	if n := s.record.Trials; n > 0 {
 		limit = humanize.Count(int(n), "trial") + " or " + limit
 	}
-	return fmt.Sprintf("%s: searching for %s in %s, with the faults %s. Shrinking may take %s more.%s",
-		space.Label, limit, mode, humanize.All(space.Kinds), humanize.Span(s.shrinkBudget(space)), prefixed(" ", space.Omissions()))
+	shrinking := ""
+	if d := s.shrinkBudget(space); d > 0 {
+		shrinking = " Shrinking may take " + humanize.Span(d) + " more."
+	}
+	return fmt.Sprintf("%s: searching for %s in %s, with the faults %s.%s%s",
+		space.Label, limit, mode, humanize.All(space.Kinds), shrinking, prefixed(" ", space.Omissions()))
 }
 
 func prefixed(prefix, s string) string {

@@ -108,6 +108,20 @@ func TestAdmission(t *testing.T) {
 	}
 }
 
+func TestBusyWaitingNodesShareTheCPUs(t *testing.T) {
+	trial := assembly.Plan(clitest.Scenario(t, "{systems: [etcd], "+crashes+"}"))[0]
+	for scripted, want := range map[bool]int{true: 4, false: 1} {
+		rules := admission{jobs: AutoJobs, cpus: 2, demand: map[string]float64{"etcd": 1.9}}
+		o := &OnDemand{limit: 16, scripted: scripted, typical: &job{Trial: trial}, admission: rules}
+		for o.admits(&usage.MachineLoad{CPU: 1, Available: math.Inf(1)}) && len(o.running) < o.limit {
+			o.enter(&job{Trial: trial, stage: console.NewDisplay(nil, true).Begin(console.Position{}, trial)})
+		}
+		if len(o.running) != want {
+			t.Errorf("Maelstrom nodes: %t; %d trials run, want %d", scripted, len(o.running), want)
+		}
+	}
+}
+
 // dispatch runs jobs of 11 s on a simulated clock, and returns the seconds at which they started. The CPUs
 // are saturated until busyUntil. A job is given as 's' if it may share the machine, 'a' if it runs alone,
 // and 'f' if it shares the machine and fails after 3 s.

@@ -24,6 +24,7 @@ type OnDemand struct {
 	limit    int
 	meter    func(now time.Time) usage.MachineLoad
 	typical  *job      // stands for the next trial
+	scripted bool      // the nodes are Maelstrom nodes
 	admitted time.Time // when AwaitCapacity last returned
 
 	mu        sync.Mutex
@@ -36,10 +37,14 @@ func NewOnDemand(ctx context.Context, jobs Jobs, typical assembly.Trial, show *c
 	if err := new(trialproc.Child).Prepare(ctx, typical, show.Line); err != nil {
 		return nil, err
 	}
+	traits, err := assembly.TraitsOf(typical)
+	if err != nil {
+		return nil, err
+	}
 	cpus := runtime.GOMAXPROCS(0)
 	return &OnDemand{
 		limit: jobs.limit(slices.Repeat([]assembly.Trial{typical}, max(int(jobs), trialsPerCPU*cpus)), false),
-		meter: usage.MeterMachine("", time.Now()), typical: &job{Trial: typical}, admission: admission{jobs: jobs, cpus: cpus},
+		meter: usage.MeterMachine("", time.Now()), typical: &job{Trial: typical}, scripted: traits.Scripted, admission: admission{jobs: jobs, cpus: cpus},
 	}, nil
 }
 
@@ -90,7 +95,20 @@ func (o *OnDemand) AwaitCapacity(ctx context.Context) error {
 func (o *OnDemand) admits(load *usage.MachineLoad) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return len(o.running) == 0 || load != nil && o.admission.admits(o.typical, o.running, *load)
+	rules := o.admission
+	if o.busyWaits() && len(o.running) < busyWaitingPerCPU*rules.cpus {
+		rules.jobs = Jobs(o.limit) // only memory counts
+	}
+	return len(o.running) == 0 || load != nil && rules.admits(o.typical, o.running, *load)
+}
+
+// busyWaitingPerCPU is how many trials of busy-waiting nodes share a CPU.
+const busyWaitingPerCPU = 2
+
+// busyWaits reports whether the nodes poll their input in a loop, as Maelstrom's own Raft demo does. They take any CPU
+// time that is left, so the load of the machine does not show whether another trial fits. Other nodes need far less than one CPU.
+func (o *OnDemand) busyWaits() bool {
+	return o.scripted && o.admission.demand[o.typical.System.Label] > 1
 }
 
 func (o *OnDemand) enter(j *job) {
