@@ -2,7 +2,6 @@ package linear
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"nines/bench"
@@ -165,14 +164,15 @@ func (h *history) simplify(a, b *block) {
 func (h *history) key(c int32) string   { return h.names.Place(h.ids.pairs[c].key) }
 func (h *history) value(c int32) string { return h.names.Value(h.ids.pairs[c].value) }
 
-// isAbsent reports whether the value of a cluster is named as the absence of one.
-func (h *history) isAbsent(c int32) bool { return h.value(c) == "no value" }
+// isAbsent reports whether a cluster stands for an absent key, and the nodes got no value in its place.
+func (h *history) isAbsent(c int32) bool {
+	return h.ids.pairs[c].value == bench.IdleValue && h.names != nil && h.names.Wire != nil
+}
 
 // valuePhrase returns text such as "value 7" or "no value".
 func (h *history) valuePhrase(c int32) string {
-	text := h.value(c)
-	if strings.HasSuffix(text, " value") {
-		return text
+	if h.isAbsent(c) {
+		return h.value(c)
 	}
-	return "value " + text
+	return "value " + h.value(c)
 }

@@ -224,12 +224,16 @@ func isOrAre(subjects []string) string {
 	return "are"
 }
 
-// findings repeats what a search found in the trials.
-func findings(run *view.Run) (all []Message) {
+// findings repeats the first finding of a search or a regression test that no consistency check shows.
+func findings(run *view.Run) []Message {
 	for _, t := range run.Trials {
-		if text := t.Facts.Notes[results.NoteFinding]; text != "" {
-			all = append(all, Message{Severity: view.Warning, Label: "Finding", Text: sentence(text)})
+		text := t.Facts.Notes[results.NoteFinding]
+		if r := t.Facts.Regression; r != nil && t.Verdict != analysis.VerdictIllegal {
+			text = r.Finding
+		}
+		if text != "" {
+			return []Message{{Severity: view.Warning, Label: "Finding", Text: sentence(text)}}
 		}
 	}
-	return all
+	return nil
 }

@@ -70,6 +70,9 @@ func (s *Search) Run(ctx context.Context) error {
 	if err := s.chooseTimeScale(ctx); err != nil {
 		return err
 	}
+	for _, f := range s.State.Violations() { // earlier releases did not record it
+		f.Confirmed = f.Confirmed || f.Reproduced > 0
+	}
 	limit := s.State.Shrinking + s.ShrinkBudget
 	s.fresh, s.finished = s.State.unfinished(), make(map[uint64]finishedTrial)
 	err := s.alternate(ctx, limit)
@@ -91,12 +94,12 @@ func (s *Search) alternate(ctx context.Context, limit time.Duration) (err error)
 			if !s.hasTrialsLeft() {
 				return nil
 			}
-			err = s.withinBudget(ctx, s.find)
+			err = forAtMost(ctx, s.timeLeft(), s.find)
 			continue
 		}
 		f := s.fresh[0]
 		s.fresh = s.fresh[1:]
-		if err = s.withinBudget(ctx, (&shrinker{Search: s, finding: f}).confirm); err == nil && f.Confirmed && !s.First {
+		if err = forAtMost(ctx, s.timeLeft(), (&shrinker{Search: s, finding: f}).confirm); err == nil && f.Confirmed && !s.First {
 			err = s.shrink(ctx, f, (limit-s.State.Shrinking)/2, false)
 		}
 	}
@@ -109,9 +112,9 @@ func (s *Search) hasTrialsLeft() bool { return len(s.State.Pending) > 0 || s.may
 
 func (s *Search) mayStartAnother() bool { return s.Trials == 0 || s.State.Started < s.Trials }
 
-// withinBudget ends an activity when the time of the search is over, which is no error.
-func (s *Search) withinBudget(ctx context.Context, activity func(context.Context) error) error {
-	limited, cancel := context.WithTimeout(ctx, s.timeLeft())
+// forAtMost ends an activity when its time is over, which is no error.
+func forAtMost(ctx context.Context, limit time.Duration, activity func(context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if err := activity(limited); limited.Err() == nil {
 		return err

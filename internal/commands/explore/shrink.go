@@ -24,23 +24,21 @@ type shrinker struct {
 func (s *Search) shrink(ctx context.Context, f *Finding, limit time.Duration, last bool) error {
 	defer func(began time.Time) { s.State.Shrinking += time.Since(began) }(time.Now())
 	k := &shrinker{Search: s, finding: f}
-	whole, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
+	end := time.Now().Add(limit)
 	if last {
 		limit -= limit / 4
 	}
-	reducing, cancel := context.WithTimeout(whole, limit)
-	defer cancel()
-	err := k.confirm(reducing)
-	if err == nil && f.Confirmed && !f.Shrunk {
-		err = k.reduce(reducing)
+	if err := forAtMost(ctx, limit, k.confirmAndReduce); err != nil || !last && !f.Shrunk {
+		return err
+	}
+	return forAtMost(ctx, time.Until(end), func(ctx context.Context) error { return k.repeat(ctx, f.repetitions()) })
+}
+
+func (k *shrinker) confirmAndReduce(ctx context.Context) error {
+	err := k.confirm(ctx)
+	if f := k.finding; err == nil && f.Confirmed && !f.Shrunk {
+		err = k.reduce(ctx)
 		f.Shrunk = err == nil
-	}
-	if err == nil || last && reducing.Err() != nil {
-		err = k.repeat(whole, f.repetitions())
-	}
-	if whole.Err() != nil || !last && reducing.Err() != nil {
-		return context.Cause(ctx)
 	}
 	return err
 }

@@ -55,13 +55,18 @@ func (s *Space) failoverTrial(wait time.Duration) string {
 	return s.Scenario(p) + fmt.Sprintf(step, min(p.Nodes, 5), wait, kind)
 }
 
-// chooseTimeScale measures the time scale, unless the system or an earlier part of the search has set it.
-func (s *Search) chooseTimeScale(ctx context.Context) (err error) {
+// chooseTimeScale measures the time scale, unless the system or an earlier part of the search has set it. That may take half
+// of the time of the search.
+func (s *Search) chooseTimeScale(ctx context.Context) error {
 	switch {
 	case s.State.TimeScale > 0:
 		s.Space.setTimeScale(s.State.TimeScale)
 	case s.Space.MeasuresTimeScale():
-		if s.State.Failover, err = s.measureFailover(ctx); err != nil {
+		err := forAtMost(ctx, s.timeLeft()/2, func(ctx context.Context) (err error) {
+			s.State.Failover, err = s.measureFailover(ctx)
+			return err
+		})
+		if err != nil {
 			return err
 		}
 		if s.State.Failover > 0 {
@@ -74,12 +79,9 @@ func (s *Search) chooseTimeScale(ctx context.Context) (err error) {
 }
 
 // measureFailover returns 0 if the system does not run or does not fail over. A defect can break a fast system in this trial, so
-// it gets a long wait only if a short one was not enough, and only if that leaves most of the search's time.
+// it gets a long wait only if a short one was not enough.
 func (s *Search) measureFailover(ctx context.Context) (time.Duration, error) {
-	for i, wait := range [...]time.Duration{8 * time.Second, 45 * time.Second} {
-		if i > 0 && !s.Space.Virtual && wait > s.Budget/4 {
-			break
-		}
+	for _, wait := range [...]time.Duration{8 * time.Second, 45 * time.Second} {
 		j := s.job(s.Space.failoverTrial(wait))
 		o, err := s.run(ctx, j)
 		if err = errors.Join(err, os.RemoveAll(j.Keep)); err != nil || o.NotRun != "" {

@@ -92,6 +92,9 @@ func (s *session) printFinding(w io.Writer, space *explore.Space, f *explore.Fin
 	}
 	dir := filepath.Join(s.dirOf(space), f.Dir)
 	fmt.Fprintf(w, "%sReproduce: nines run %s\n", indent, filepath.Join(dir, explore.ScenarioFile))
+	if f.Confirmed && !f.Shrunk {
+		fmt.Fprintf(w, "%sShrink further: nines explore --resume %s --shrink 30m\n", indent, s.dir)
+	}
 	fmt.Fprintf(w, "%sReport: %s\n", indent, filepath.Join(dir, explore.RunDir, results.ReportFile))
 }
 
