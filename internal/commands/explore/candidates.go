@@ -53,7 +53,8 @@ func withoutParts[T any](items []T) (all [][]T) {
 	return all
 }
 
-// fewerOptions removes one option of an operation, or the position from its trigger. It keeps graceful, without
+// fewerOptions removes one option of an operation, or the position from its trigger, or leaves only the triggered fault.
+// It keeps graceful, without
 // which the nodes would lose power, and upgrade and rollback, because any graceful stop upgrades a node otherwise.
 func fewerOptions(p Plan) (all []Plan) {
 	for i, f := range p.Faults {
@@ -74,6 +75,8 @@ func fewerOptions(p Plan) (all []Plan) {
 			continue
 		}
 		step, fault, _ := strings.Cut(f.Parts[1], ",")
+		alone, _, _ := strings.Cut(strings.TrimSuffix(strings.TrimSpace(fault), ")"), " for ")
+		all = append(all, edited(p, func(p *Plan) { p.Faults[i].Parts = []string{alone} }))
 		if first, _, later := strings.Cut(step, " "); later {
 			all = append(all, with(1, first+","+fault))
 		}

@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
 )
 
@@ -80,7 +79,7 @@ func withTargets(f *bench.Interval) string {
 	case roles != nil:
 		return f.Fault + ", where " + humanize.All(roles)
 	case f.Targets == nil:
-		return f.Fault + faultnodes.On(f)
+		return f.Fault + " on " + humanize.All(f.Nodes)
 	}
 	return f.Fault
 }

@@ -226,6 +226,15 @@ func TestShrinkingDropsOptionsAndTriggers(t *testing.T) {
 	}
 }
 
+func TestShrinkingKeepsOnlyTheTriggeredFault(t *testing.T) {
+	for _, trigger := range []string{"at(start, isolate(leader))", "at(start 2, isolate(leader) for 2s)"} {
+		p := Plan{Faults: []Fault{{Parts: []string{"restart(rolling)", trigger}}}}
+		if got := fewerOptions(p)[0].Faults[0].Text(); got != "isolate(leader)" {
+			t.Errorf("%s became %s", trigger, got)
+		}
+	}
+}
+
 // Without other faults, every drawn operation finishes, and a correct system has no symptom.
 func TestDrawnOperationsFinish(t *testing.T) {
 	s, err := newSpace("systems: [etcdraft]\nload: {rate: 5}", func(o *Options) { o.Only = []string{rollingRestart, replace} })
