@@ -36,7 +36,7 @@ type Interval struct {
 
 	Targets []Target `json:"targets,omitempty"` // what each target of the fault stood for; empty in older files
 
-	// Leaders has the leader when the injection began, or that of each shard. For Maelstrom nodes it is an estimate.
+	// Leaders has the node that the target leader stood for when the injection began, or that of each shard.
 	Leaders []string `json:"leaders,omitempty"`
 
 	Operations []Operation `json:"operations,omitempty"` // the planned maintenance that the fault consisted of; empty in older files

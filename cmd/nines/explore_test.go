@@ -64,7 +64,9 @@ func TestExploreFindsAndShrinks(t *testing.T) {
 			}
 			saved, failing := filepath.Join(dir, c.system, f.Dir, explore.ScenarioFile), filepath.Join(t.TempDir(), "run")
 			exitsWith(t, exit.Violation, "run", saved, "--out", failing)
-			exitsWith(t, exit.Violation, "report", failing)
+			if out, _ := exitsWith(t, exit.Violation, "report", failing); strings.Contains(out, "Finding: ") != (c.class == explore.Liveness) {
+				t.Errorf("the summary must repeat only a finding that no consistency check shows:\n%s", out)
+			}
 			exitsWith(t, exit.OK, "run", saved, "--set", "systems=["+c.fixed+"]", "--out", filepath.Join(t.TempDir(), "run"), "--junit", junit)
 			for name, outcome := range junitOutcomes(t, junit) {
 				if outcome == "failure" || outcome == "error" {

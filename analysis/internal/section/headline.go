@@ -228,8 +228,13 @@ func isOrAre(subjects []string) string {
 func findings(run *view.Run) []Message {
 	for _, t := range run.Trials {
 		text := t.Facts.Notes[results.NoteFinding]
-		if r := t.Facts.Regression; r != nil && t.Verdict != analysis.VerdictIllegal {
-			text = r.Finding
+		if r := t.Facts.Regression; r != nil {
+			shown := func(c analysis.Check) bool {
+				return c.Anomaly != "" && strings.Contains(r.Finding, strings.TrimSuffix(c.Finding(), "."))
+			}
+			if !slices.ContainsFunc(t.Checks, shown) {
+				text = r.Finding
+			}
 		}
 		if text != "" {
 			return []Message{{Severity: view.Warning, Label: "Finding", Text: sentence(text)}}

@@ -24,6 +24,11 @@ func TestDescribeLeaders(t *testing.T) {
 	} {
 		messages.Check(t, name, describeLeaders(&in))
 	}
+	commit := analysis.Input{Faults: []bench.Interval{{Leaders: []string{"n1"}}}}
+	commit.Facts.Guarantees.Partitioned = true
+	if got := describeLeaders(&commit); got != "" {
+		t.Errorf("a commit protocol: %s", got)
+	}
 	if got := describeLeaders(&analysis.Input{Faults: []bench.Interval{{Targets: []bench.Target{hit("n1")}}}}); got != "" {
 		t.Errorf("a cluster without a leader: %s", got)
 	}

@@ -68,6 +68,8 @@ func regressionResult(trials []*results.Regression) threshold.Result {
 	}
 	of := humanize.Count(len(trials), "trial")
 	switch {
+	case findings != nil && doubts != nil:
+		return threshold.Result{Status: threshold.Fail, Detail: fmt.Sprintf("%d of %s reached no verdict, and %d had a finding: %s", len(doubts), of, len(findings), findings[0])}
 	case findings != nil:
 		return threshold.Result{Status: threshold.Fail, Detail: fmt.Sprintf("%d of %s had a finding: %s", len(findings), of, findings[0])}
 	case 2*len(doubts) >= len(trials):

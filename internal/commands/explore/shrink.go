@@ -79,11 +79,11 @@ func (k *shrinker) reduce(ctx context.Context) error {
 				err = k.apply(ctx, few, pass)
 			}
 		}
-		switch long := len(k.finding.Plan.Faults) > shortSchedule; {
+		switch p := k.finding.Plan; {
 		case err != nil:
 			return err
-		case before != k.Space.Scenario(k.finding.Plan) && (round == 0 || long):
-		case long && k.Space.Virtual && attempts < 1000:
+		case before != k.Space.Scenario(p) && (round == 0 || p.FaultCount() > shortSchedule):
+		case len(p.Faults) > shortSchedule && k.Space.Virtual && attempts < 1000:
 			attempts *= 4
 		default:
 			return nil
