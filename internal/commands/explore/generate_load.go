@@ -53,7 +53,12 @@ func (g *generator) load(p *Plan, style loadStyle) {
 	p.Required = append(append(p.Required, g.workload(style.keys)...), scenario.Set{Path: "load.abandon", Value: timeout.String()})
 	most := g.maxRate()
 	if p.Rate = g.Between(max(2, most/20), most); style.busy {
-		p.Rate = g.Between(most/3, most)
+		busy := min(most, max(30, int(400*time.Second/g.Unit))) // the trials of a slow system are long, and must share the CPUs
+		p.Rate = g.Between(busy/3, busy)
+	}
+	if style.patient && g.traits.Server && !g.traits.Scripted {
+		const connections = 300 // each waiting request may hold one
+		p.Rate = min(p.Rate, max(2, int(connections/timeout.Seconds())))
 	}
 	p.Probes = g.Between(1, max(3, most/20))
 	thresholds := len(g.options.Scenario.Thresholds) > 0

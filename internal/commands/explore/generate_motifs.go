@@ -54,7 +54,8 @@ func (c *cast) depose(after time.Duration) Stage {
 	if c.Nodes > 4 && c.Shards == nil && c.has("partition") && c.Chance(0.6) {
 		fault = "partition(with-leader(2) | rest)"
 	}
-	return Stage{Fault: fault, For: after, Election: 5 * c.Unit / 2}
+	margin := min(c.Unit, 3*time.Second) // a long timeout varies less than a short one
+	return Stage{Fault: fault, For: after, Election: 3*c.Unit/2 + margin}
 }
 
 // tenure draws how long a leader lasts: no time, a few round trips, or long enough to serve requests.
@@ -160,9 +161,9 @@ const classicTrials = 8
 func (g *generator) classic(n uint64) design {
 	c := g.newCast()
 	stopping := slices.DeleteFunc(g.outages(), func(name string) bool { return name == isolate })
-	if g.has(isolate) && n <= 5 {
+	if stopsNodes := n >= 4 && n <= 6; g.has(isolate) && (!stopsNodes || len(stopping) == 0) {
 		c.kinds = []string{isolate}
-	} else if len(stopping) > 0 {
+	} else {
 		c.kinds = stopping
 	}
 	node, short, long := g.Node(), c.brief(0.1, 0.3), c.brief(1, 2)
@@ -171,26 +172,23 @@ func (g *generator) classic(n uint64) design {
 	case 1: // the deposed leader gets reads
 		d.stages, d.style.keys = []Stage{c.readFromDeposed()}, fewKeys
 	case 2: // it gets writes, and its clients are still waiting when it returns
-		d.stages, d.style.patient = []Stage{c.depose(long), c.depose(long)}, true
-		d.style.keys = manyKeys
+		d.stages, d.style.keys, d.style.patient = []Stage{c.depose(long), c.depose(long)}, manyKeys, true
 	case 3: // it collects more writes than its successor, which fails when it returns
 		d.stages, d.style.burst = []Stage{c.depose(short), c.depose(long)}, true
-	case 4: // leaders change within a few round trips
+	case 4: // all nodes stop at once
+		if d.style.keys = manyKeys; len(stopping) > 0 {
+			d.stages = []Stage{{Fault: c.outage("all"), For: long}}
+		}
+		d.stages = append(d.stages, c.depose(long))
+	case 5: // a node falls behind, fails while it catches up, and may then lead
+		d.stages, d.style.keys, d.style.burst = append(c.fallBehind(node, node), c.depose(long), c.depose(long)), manyKeys, true
+	case 6: // each leader stops in turn
+		d.stages = []Stage{c.depose(long), c.depose(short), c.depose(long)}
+	case 7: // a node falls behind, and the leader fails when it returns
+		d.stages, d.style.burst = append(c.fallBehind(node, c.leader), c.depose(long)), true
+	default: // leaders change within a few round trips
 		c.delay = g.linkDelay()
 		d.stages, d.delay = c.chain(5), c.delay
-	case 5: // a node falls behind, and the leader fails when it returns
-		d.stages, d.style.burst = append(c.fallBehind(node, c.leader), c.depose(long)), true
-	case 6: // a node falls behind, fails while it catches up, and may then lead
-		d.stages, d.style.burst = append(c.fallBehind(node, node), c.depose(long), c.depose(long)), true
-		d.style.keys = manyKeys
-	case 7: // each leader stops in turn
-		d.stages = []Stage{c.depose(long), c.depose(short), c.depose(long)}
-	default: // all nodes stop at once
-		d.stages = []Stage{c.depose(long)}
-		if len(stopping) > 0 {
-			d.stages = append(d.stages, Stage{Fault: c.outage("all"), For: long}, c.depose(long))
-		}
-		d.style.keys = manyKeys
 	}
 	return d
 }
