@@ -27,6 +27,7 @@ MISTAKES = {
     "fixed-next-index": "the leader never goes back in the log for a follower that is behind",
 }
 ELECTION, HEARTBEAT = 0.2, 0.05  # seconds
+STEP_DOWN = 2  # seconds after which a leader that hears from no majority gives up
 BATCH = 16  # entries in one message
 SNAPSHOT_EVERY = 100  # applied entries
 JOURNAL = "journal"
@@ -116,7 +117,8 @@ class Node:
         self.deadline = time.monotonic() + ELECTION * (1 + random.random())
 
     def on_timeout(self):
-        if self.role == "leader":
+        now = time.monotonic()
+        if self.role == "leader" and now - self.agreed(now, self.heard) < STEP_DOWN:
             self.broadcast()
             return
         self.change(term=self.term + 1, vote=self.name)
@@ -150,6 +152,7 @@ class Node:
         self.role, self.leader = "leader", self.name
         self.next = {peer: self.last() + 1 for peer in self.peers}
         self.match = {peer: 0 for peer in self.peers}
+        self.heard = {peer: time.monotonic() for peer in self.peers}
         self.round, self.confirmed, self.reads = 0, {peer: 0 for peer in self.peers}, []
         self.propose(None)
 
@@ -233,6 +236,7 @@ class Node:
         if self.role != "leader" or body["asked"] != self.term:
             return
         peer = message["src"]
+        self.heard[peer] = time.monotonic()
         self.confirmed[peer] = max(self.confirmed[peer], body["round"])
         if body["ok"]:
             self.match[peer] = max(self.match[peer], min(body["index"], self.last()))
