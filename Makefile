@@ -23,6 +23,7 @@ COUNT    ?= 6   # runs of each benchmark; benchstat needs 6 for a confidence int
 BENCH    ?= .   # regular expression that selects benchmarks
 PKG      ?= ./...
 TESTFLAGS ?=    # for go test; -count=1 ignores cached results
+BASE     ?=     # the commit that make check compares with
 FUZZTIME ?= 10s # for each fuzz target
 
 .PHONY: help
@@ -36,10 +37,11 @@ test-all:    STEPS = $(LINT) unit race servers-and-rest
 lint:        STEPS = $(LINT)
 integration: STEPS = unit servers tools
 
-SUMMARIZED := test test-all accuracy lint $(LINT) unit race integration bench-once submodules
+SUMMARIZED := check test test-all accuracy lint $(LINT) unit race integration bench-once submodules
 .PHONY: $(SUMMARIZED)
-test: ## run every test that needs only Go
-test-all: ## make lint, make test with many seeds, the race detector, the integration tests, the benchmarks and the other modules
+check: ## lint and test only the packages that your changes can affect; select the changes with BASE=COMMIT
+test: ## run the tests that need only Go, except the random searches
+test-all: ## make lint, make test with many seeds and the random searches, the race detector, the integration tests, the benchmarks and the other modules
 accuracy: ## run the checks of timing accuracy, before results are published (15 minutes on an idle machine)
 lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
 race: ## run the concurrent packages' tests with the race detector
@@ -65,15 +67,28 @@ $(SUMMARIZED):
 	@failed=0; $(MAKE_STEPS) $(addprefix step-,$(or $(STEPS),$@)) || failed=1; \
 	$(REPORT) summary $(RECORDS); exit $$failed
 
+# What the steps cover, unless make check narrows it down. The slowest tests start first.
+SLOWEST := ./cmd/nines ./conventions
+LINTED  := ./...
+TESTED  := $(SLOWEST) ./...
+MODULES := bench/peers testbed/kubernetes
+
+step-check:
+	@plan=$$($(GO) run ./internal/test/affected $(BASE)); \
+	list() { sed -n "s/^$$1 //p" <<<"$$plan" | paste -sd' ' -; }; \
+	linted=$$(list lint) modules=$$(list module); \
+	$(MAKE_STEPS) LINTED="$$linted" TESTED="$$(list test)" MODULES="$$modules" \
+	  step-format $${linted:+step-vet step-staticcheck} step-tidy step-unit $${modules:+step-submodules}
+
 # This covers the other modules too.
 step-format:
 	@$(STEP) gofmt bash -c '! "$$0" -l . 2>&1 | sed "s/$$/: run gofmt -w on it/" | grep .' "$$($(GO) env GOROOT)/bin/gofmt"
 
 step-vet:
-	@$(STEP) 'go vet' $(LIMIT) $(GO) vet ./...
+	@$(STEP) 'go vet' $(LIMIT) $(GO) vet $(LINTED)
 
 step-staticcheck:
-	@$(STEP) staticcheck $(LIMIT) $(GO) tool staticcheck ./...
+	@$(STEP) staticcheck $(LIMIT) $(GO) tool staticcheck $(LINTED)
 
 step-tidy:
 	@$(STEP) 'go mod tidy' $(LIMIT) $(GO) mod tidy -diff
@@ -85,9 +100,8 @@ AT_ONCE := -p 4 -parallel 8
 # The packages whose tests contain a regular expression.
 packages-with = $$(grep -rl --include='*_test.go' --exclude-dir=testdata '$(1)' */ | xargs -n1 dirname | sort -u | sed 's|^|./|')
 
-# The slowest packages start first.
 step-unit:
-	@NINES_INTEGRATION=off $(STEP) 'unit tests' $(GOTEST) $(AT_ONCE) ./cmd/nines ./conventions ./...
+	@NINES_INTEGRATION=off $(STEP) 'unit tests' $(GOTEST) $(AT_ONCE) $(filter $(SLOWEST),$(TESTED)) $(TESTED)
 
 # The race detector runs on the packages that start goroutines, which are those that check for
 # goroutine leaks. -short omits what would be too slow. All protocols run on the same goroutines,
@@ -146,7 +160,7 @@ step-bench-once:
 # These are separate modules, so that users of nines need not download their dependencies.
 step-submodules:
 	@staticcheck=$$($(GO) tool -n staticcheck); failed=0; \
-	for module in bench/peers testbed/kubernetes; do \
+	for module in $(MODULES); do \
 	  $(STEP) $$module bash -ec 'cd "$$1"; $(LIMIT) $(GO) vet ./...; $(LIMIT) "$$0" ./...; $(GOTEST) ./...' "$$staticcheck" $$module || failed=1; \
 	done; exit $$failed
 

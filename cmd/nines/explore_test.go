@@ -36,6 +36,7 @@ func searchIn(t *testing.T, dir string) explore.State {
 // A search finds a bug, shrinks it, and leaves a scenario that fails until the bug is fixed. Trials are counted and not timed,
 // so the results do not depend on the machine.
 func TestExploreFindsAndShrinks(t *testing.T) {
+	testenv.Search(t)
 	clitest.Slow(t)
 	searches := []struct {
 		system, faults string
@@ -46,11 +47,11 @@ func TestExploreFindsAndShrinks(t *testing.T) {
 		{"raft", "one-way", "{system: raft, checkquorum: true, prevote: true}", explore.Liveness},
 		{"broken-timeout", "", "2pc", explore.Safety},
 	}
-	for _, c := range searches[:testenv.Seeds(2, len(searches))] {
+	for _, c := range searches {
 		t.Run(c.system, func(t *testing.T) {
 			t.Parallel()
 			dir, junit := filepath.Join(t.TempDir(), "search"), filepath.Join(t.TempDir(), "junit.xml")
-			args := []string{"explore", "--systems", c.system, "--first", "--trials", "200", "--for", "1h", "--jobs", "1", "--out", dir, "--junit", junit}
+			args := []string{"explore", "--systems", c.system, "--first", "--trials", "200", "--for", "1h", "--shrink", "1h", "--jobs", "1", "--out", dir, "--junit", junit}
 			if c.faults != "" {
 				args = append(args, "--faults", c.faults)
 			}
@@ -124,7 +125,7 @@ func TestExploreThreshold(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "search")
 	const limit = "write_downtime < 3s"
 	out, _ := exitsWith(t, exit.Violation, "explore", "--systems", "paxos", "--faults", "kill", "--threshold", limit, "--first", "--trials", "50",
-		"--for", "1h", "--jobs", "1", "--out", dir)
+		"--for", "1h", "--shrink", "1h", "--jobs", "1", "--out", dir)
 	if f := wantFinding(t, dir, explore.Threshold); !strings.Contains(f.Title, limit) {
 		t.Errorf("the finding is %s", f.Title)
 	}

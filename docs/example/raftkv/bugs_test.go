@@ -1,6 +1,7 @@
 package raftkv_test
 
 import (
+	"flag"
 	"fmt"
 	"io"
 	"strings"
@@ -11,9 +12,21 @@ import (
 
 	"nines/bench/servicetest"
 	"nines/docs/example/raftkv"
+	"nines/internal/test/testenv"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+// TestFaults is a random search too. Users copy its file, so it cannot call [testenv.Search]. Without many
+// seeds, it runs only if -run selects it.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	skip := flag.Lookup("test.skip").Value
+	if !testenv.ManySeeds() && skip.String() == "" && flag.Lookup("test.run").Value.String() == "" {
+		if err := skip.Set("^TestFaults$"); err != nil {
+			panic(err)
+		}
+	}
+	goleak.VerifyTestMain(m)
+}
 
 // A recorder keeps the failures of a test.
 type recorder struct {
@@ -25,6 +38,7 @@ func (r *recorder) Error(args ...any) { r.failures += fmt.Sprint(args...) }
 
 // Each planted bug is found, fails as a regression test, and passes once it is fixed.
 func TestPlantedBugs(t *testing.T) {
+	testenv.Search(t)
 	for name, bug := range map[string]raftkv.Config{"stale reads": {StaleReads: true}, "early acknowledgement": {EarlyAck: true}} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())

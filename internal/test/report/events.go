@@ -102,7 +102,7 @@ func (r *eventReader) endTest(e event, output string) {
 		if messages := explain(output); !isSubtest && len(messages) > 0 {
 			t.Skip = messages[len(messages)-1][0]
 		}
-		for _, reason := range []string{testenv.Deferred, testenv.NeedsIdleMachine, testenv.Unavailable} {
+		for _, reason := range []string{testenv.Deferred, testenv.RandomSearch, testenv.NeedsIdleMachine, testenv.Unavailable} {
 			if _, detail, found := strings.Cut(output, reason); found {
 				detail, _, _ = strings.Cut(detail, "\n")
 				if !slices.Contains(t.NotRun, reason+detail) {

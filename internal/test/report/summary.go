@@ -131,6 +131,9 @@ func printNotRun(out io.Writer, results []test) {
 	if n := count[testenv.Deferred]; n > 0 {
 		notes = append(notes, fmt.Sprintf("integration tests, which make test-all runs: %d", n))
 	}
+	if n := count[testenv.RandomSearch]; n > 0 {
+		notes = append(notes, fmt.Sprintf("random searches, which make test-all runs: %d", n))
+	}
 	if n := count[testenv.NeedsIdleMachine]; n > 0 {
 		notes = append(notes, fmt.Sprintf("tests that need an idle machine, which make accuracy runs: %d", n))
 	}

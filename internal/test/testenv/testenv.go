@@ -31,6 +31,7 @@ const (
 	Deferred         = "integration test, which runs with NINES_INTEGRATION=on"
 	Unavailable      = "not available on this machine: "
 	NeedsIdleMachine = "needs an idle machine, left to make accuracy"
+	RandomSearch     = "random search, which runs with NINES_SEEDS=many"
 )
 
 // GoOnly reports whether integration tests are off. It is for a TestMain that would enter a namespace.
@@ -85,10 +86,21 @@ func Accuracy(t testing.TB) {
 	}
 }
 
+// ManySeeds reports whether NINES_SEEDS=many is set.
+func ManySeeds() bool { return os.Getenv(seedsVariable) == "many" }
+
+// Search marks a test that runs random trials until it finds a bug. It runs only with [ManySeeds].
+func Search(t testing.TB) {
+	t.Helper()
+	if !ManySeeds() {
+		t.Skip(RandomSearch)
+	}
+}
+
 // Seeds returns how many seeds or generated cases a test runs: many with NINES_SEEDS=many, which make test-all
 // and CI set, and few otherwise. With -short, as under the race detector, it is always few.
 func Seeds[T ~int | ~uint64](few, many T) T {
-	if os.Getenv(seedsVariable) == "many" && !testing.Short() {
+	if ManySeeds() && !testing.Short() {
 		return many
 	}
 	return few

@@ -46,3 +46,13 @@ func TestSeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestSearch(t *testing.T) {
+	for setting, want := range map[string]string{"": "deferred", "many": "run"} {
+		t.Setenv("NINES_SEEDS", setting)
+		r := &recorder{t, "run"}
+		if testenv.Search(r); r.outcome != want {
+			t.Errorf("NINES_SEEDS=%s: %s, want %s", setting, r.outcome, want)
+		}
+	}
+}
