@@ -16,7 +16,7 @@ import (
 )
 
 // apiReleases are the commits whose exported Go API must keep working.
-var apiReleases = []string{"f96929b", "ccfdddda", "67eee934"}
+var apiReleases = []string{"f96929b", "ccfdddda", "67eee934", "e8fe484f"}
 
 const (
 	// apidiff is not a tool in go.mod, because that would raise the version of golang.org/x/exp

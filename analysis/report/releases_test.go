@@ -28,6 +28,7 @@ var releasedRuns = map[string][]string{
 	"f96929b":  {"protocols", "realtime", "transactions", "watch", "servers", "servers-data-loss", "servers-paused-leader"},
 	"ccfdddda": {"system-file", "watch", "request-log"},
 	"67eee934": {"broker", "watch", "search/broken-quorum/linearizable/run", "search/broken-vote/allowed-no-progress/run"},
+	"e8fe484f": {"maintenance", "shards", "search/broken-decision/durable/run", "scorecard/paxos/faults", "scorecard/paxos/half-load"},
 }
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
@@ -98,15 +99,15 @@ func reanalyze(t *testing.T, dir string) (*results.Run, []analysis.Summary) {
 		t.Fatal(err)
 	}
 	var all []analysis.Summary
-	var rows []results.Row
 	for _, trial := range run.TrialDirs() {
 		s, err := analysis.Trial(trial, analysis.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		all, rows = append(all, s), append(rows, analysis.Row(&s))
+		all = append(all, s)
 	}
-	if err := results.WriteSummary(run.Path(results.SummaryFile), rows); err != nil {
+	summary := func(w io.Writer) error { return SummaryCSV(w, all) }
+	if err := results.WriteFile(run.Path(results.SummaryFile), summary); err != nil {
 		t.Fatal(err)
 	}
 	return run, all
