@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/significance"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
@@ -77,14 +76,14 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 	for _, g := range ours {
 		at := slices.IndexFunc(theirs, func(h group) bool { return h.name == g.name && h.cell == g.cell })
 		if at < 0 {
-			c.addUnmatched(&g, a.Dir)
+			c.Unmatched = append(c.Unmatched, g.unmatchedText(a.Dir))
 			continue
 		}
 		c.pair(g.name, c.side("A", g), c.side("B", theirs[at]))
 		theirs = slices.Delete(theirs, at, at+1)
 	}
 	for _, g := range theirs {
-		c.addUnmatched(&g, b.Dir)
+		c.Unmatched = append(c.Unmatched, g.unmatchedText(b.Dir))
 	}
 	if len(c.Pairs) == 0 {
 		return c, errors.New("no system is in both runs: " + strings.Join(c.Unmatched, "; "))
@@ -92,11 +91,6 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 	c.Notes = environmentDifferences(&a.Manifest, &b.Manifest)
 	c.finish()
 	return c, nil
-}
-
-func (c *Comparison) addUnmatched(g *group, dir string) {
-	c.Unmatched = append(c.Unmatched, g.unmatchedText(dir))
-	c.unmatched = append(c.unmatched, criterion.Result{Subject: g.name, Detail: "it is only in " + dir})
 }
 
 // isOneImport reports whether a run is one history that was recorded elsewhere.

@@ -68,7 +68,7 @@ const (
 )
 
 // Judge evaluates the condition for each pair of a comparison, exactly like the threshold
-// "METRIC <= baseline + AMOUNT". A system that only one run has is Unjudged.
+// "METRIC <= baseline + AMOUNT". A system that only one run has is in no pair, and gets no result.
 func (c Condition) Judge(of *Comparison) (out []Judgement) {
 	add := func(r criterion.Result) {
 		out = append(out, Judgement{Pair: r.Subject, Condition: c.String(), Outcome: outcomeOf(r.Status), Why: r.Detail})
@@ -83,9 +83,6 @@ func (c Condition) Judge(of *Comparison) (out []Judgement) {
 		for _, r := range change.Compare(p.Name, p.B.all, p.A.all) {
 			add(r)
 		}
-	}
-	for _, r := range of.unmatched {
-		add(r)
 	}
 	return out
 }

@@ -18,7 +18,6 @@ import (
 	"strconv"
 
 	"nines/analysis"
-	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
 )
@@ -41,9 +40,8 @@ type Comparison struct {
 	Unmatched []string  `json:"unmatched"` // describes the systems that only one side has
 	Notes     []string  `json:"notes"`     // differences in the setup, and data that is missing
 
-	chosen    Chosen
-	unmatched []criterion.Result // what a condition says about each system in Unmatched
-	notes     []note
+	chosen Chosen
+	notes  []note
 }
 
 // A LeftOut is a trial that was excluded from the comparison, with the reason.

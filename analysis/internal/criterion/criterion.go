@@ -36,8 +36,8 @@ type Criterion struct {
 	Percent bool
 }
 
-// A Dialect is a syntax. It affects how a criterion is read and written, and which mistakes are refused,
-// but not how it is evaluated.
+// A Dialect is a syntax. It affects how a criterion is read and written, which mistakes are refused,
+// and what the criterion applies to.
 type Dialect int
 
 // The dialects.
@@ -46,7 +46,8 @@ const (
 	Threshold Dialect = iota
 	// Limit is the form of --fail-on with an operator, and of claims. It applies a bound to the median.
 	Limit
-	// Watch is the form of --fail-on that applies a bound to the outages that a watch reported.
+	// Watch is the form of --fail-on that applies a bound to the outages that a watch reported. They
+	// can breach it even if the watch is invalid, because their lower bounds leave out unobserved time.
 	Watch
 )
 
@@ -119,6 +120,10 @@ func (c *Criterion) constant() bool { return !c.compares() && c.Words == nil }
 
 // everySample reports whether each trial or injection must meet the bound by itself.
 func (c *Criterion) everySample() bool { return !c.compares() && !c.Left.Median }
+
+// coversEverySystem reports whether a system is inconclusive if it has no such fault, or nothing to be compared
+// with. A [Limit] skips it.
+func (c *Criterion) coversEverySystem() bool { return c.Dialect != Limit }
 
 func (c *Criterion) terms() []*Term {
 	if c.Right == nil {

@@ -61,7 +61,7 @@ func (c *Criterion) Evaluate(trials, baseline []*analysis.Summary) (all []Result
 			all = append(all, c.finish(r, g.labels.String(), g))
 		}
 	}
-	if !c.Left.selects(faultName) {
+	if (c.coversEverySystem() || all == nil) && !c.Left.selects(faultName) {
 		all = append(all, c.withoutSamples(trials, selected)...)
 	}
 	return c.orNoMatch(all, trials)
@@ -155,7 +155,7 @@ func (c *Criterion) evaluateEvery(g *group) Result {
 		invalid := s.Status() == view.Invalid && !c.Left.Metric.CountsDamage()
 		switch status := c.judgeValue(known.Value, known.Floor); {
 		case !known.Present(), status == Pass:
-		case status == Fail && !invalid:
+		case status == Fail && (!invalid || c.Dialect == Watch):
 			return Result{Status: Fail, Certain: true, Detail: c.describe(s, g.count((*sample).present))}
 		case undecided == nil && (!invalid || c.judgeValue(s.Value, s.Floor) != Pass):
 			undecided = s

@@ -160,8 +160,8 @@ func TestBaseline(t *testing.T) {
 	base := repeated("a", 1000, 1010, 1020, 1030)
 	const bound = "write_downtime < baseline + 10%"
 	expect(bound, repeated("a", 1500, 1510, 1520, 1530), base, "fail a, kill(leader): 1.51 s ... 1.01 s ... +49.3% ... +45.6% ... +53%")
-	expect(bound, repeated("a", 900, 1000, 1100, 1300), base, "inconclusive a: 65")
-	expect(bound, repeated("a", 900, 2000, 2000, 2000), base, "inconclusive a")
+	expect(bound, repeated("a", 900, 1000, 1100, 1300), base, "pass a")
+	expect(bound, repeated("a", 900, 2000, 2000, 2000), base, "inconclusive a: 7")
 	expect(bound, repeated("a", 1000, 1000), base, "inconclusive a")
 	expect(bound, repeated("b", 1000), base, "inconclusive b, kill(leader)", "inconclusive a, kill(leader)")
 	expect("write_downtime < baseline + 600ms", repeated("a", 1500, 1510, 1520, 1530), base, "pass a")
@@ -179,7 +179,12 @@ func TestBaseline(t *testing.T) {
 	expect(bound, repeated("a", 1050, 1400, 1700, 2300), varied, "pass a")
 	reseeded := repeated("a", 1050, 1400, 1700, 2300)
 	reseeded[0].Facts.Seed = 7
-	expect(bound, reseeded, varied, "inconclusive a")
+	expect(bound, reseeded, varied, "pass a")
+	// Only the same seeds can show a small improvement.
+	improved := repeated("a", 950, 1350, 1750, 2150)
+	expect("write_downtime < baseline", improved, varied, "pass a")
+	improved[0].Facts.Seed = 7
+	expect("write_downtime < baseline", improved, varied, "inconclusive a")
 
 	lossy := repeated("a", 1, 1, 1, 1)
 	lossy[3].Writes.Lost = 500
@@ -210,6 +215,34 @@ func TestWatchForms(t *testing.T) {
 		}
 		if got := c.Evaluate(of(s), nil); got[0].Status != want {
 			t.Errorf("%s: got %+v, want status %d", text, got, want)
+		}
+	}
+}
+
+func TestInvalidWatchCanFailButNotPass(t *testing.T) {
+	for text, want := range map[string]Status{"longest gap 500ms": Fail, "gaps 1": Fail, "longest gap 5s": Inconclusive} {
+		c, err := ParseWatch(text, twoOutages)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Evaluate(of(with(trial("a", 1), invalid)), nil); got[0].Status != want {
+			t.Errorf("%s: got %+v, want status %d", text, got, want)
+		}
+	}
+}
+
+func TestLimitSkipsSystemsWithoutTheFault(t *testing.T) {
+	unsupported := with(trial("b", 1, 0), func(s *analysis.Summary) { s.Episodes[0].NA = "no leader" })
+	for _, text := range []string{"write_downtime < 5s", "write_downtime(fault=kill(leader)) < 5s"} {
+		c, err := Parse(text, Limit)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Evaluate(of(trial("a", 1, 1000), unsupported), nil); len(got) != 1 || got[0].Status != Pass {
+			t.Errorf("%s: got %+v, want one pass", text, got)
+		}
+		if got := c.Evaluate(of(unsupported), nil); len(got) != 1 || got[0].Status != Inconclusive {
+			t.Errorf("%s without any injection: got %+v, want inconclusive", text, got)
 		}
 	}
 }

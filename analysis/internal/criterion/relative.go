@@ -48,7 +48,7 @@ func (c *Criterion) againstRight(left, right groups) (all []Result) {
 				all = append(all, c.finish(c.compare(g, other, other.labels.String()), g.labels.against(other.labels), g, other))
 			}
 		}
-		if !paired {
+		if !paired && c.coversEverySystem() {
 			all = append(all, Result{Subject: g.labels.String(), Detail: "no trial or injection matches " + c.Right.Format(c.Dialect)})
 		}
 	}
@@ -110,6 +110,9 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	case c.everyPairHolds(g, other):
 		r.Status = Pass
 		r.Detail += fmt.Sprintf("; each %s meets the bound against the one with the same seed", noun)
+	case c.isRegressionCheck() && c.judge(shift.Lower, shift.Upper) == Pass:
+		r.Status = Pass
+		r.Detail += "; the estimate meets the bound, but the interval does not rule out a breach"
 	default:
 		why := whyUnbounded(g, &c.Left)
 		if theirs := whyUnbounded(other, otherTerm); why == "" && theirs != "" {
@@ -119,6 +122,10 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	}
 	return r
 }
+
+// isRegressionCheck reports whether an unchanged value would meet the bound. Such a check passes on its estimate,
+// or an unchanged system whose trials vary would rarely pass. A [Limit] states a claim, which needs the whole interval.
+func (c *Criterion) isRegressionCheck() bool { return c.Dialect != Limit && c.holds(0) }
 
 func (c *Criterion) scale() bounded.Scale {
 	if c.Percent {

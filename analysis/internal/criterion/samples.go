@@ -64,7 +64,7 @@ func (all *groups) of(l labels, trials ...*analysis.Summary) *group {
 func (c *Criterion) collect(t *Term, trials []*analysis.Summary) (all groups) {
 	for _, trial := range trials {
 		if t.PerInjection {
-			addInjections(&all, t, trial)
+			c.addInjections(&all, t, trial)
 		}
 		// Downtime is also defined for a trial without faults.
 		if !t.PerInjection || len(trial.Episodes) == 0 && t.Metric.Trial != nil {
@@ -113,10 +113,10 @@ func lossesOfChecks(trial *analysis.Summary) metric.Sample {
 	return metric.None()
 }
 
-func addInjections(all *groups, t *Term, trial *analysis.Summary) {
+func (c *Criterion) addInjections(all *groups, t *Term, trial *analysis.Summary) {
 	own := labelsOf(&trial.Facts)
 	for i := range trial.Episodes {
-		if e := &trial.Episodes[i]; e.NA != "" {
+		if e := &trial.Episodes[i]; e.NA != "" && c.coversEverySystem() {
 			all.of(own.withFault(e.Fault), trial).unsupported = []string{e.Fault}
 		}
 	}
