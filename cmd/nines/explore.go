@@ -28,7 +28,7 @@ type exploreCmd struct {
 	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"System:" help:"Fix a scenario field that the search would otherwise choose or leave at its default, such as systems[0].version=v3.5.2. May be repeated."`
 
 	For        *string     `placeholder:"TIME" group:"Search:" help:"How long to search, shared equally by the systems. Default: 1m for in-process systems, and otherwise 10m."`
-	Shrink     *string     `placeholder:"TIME" group:"Search:" help:"How long the findings of each system may be shrunk, in addition to --for. 0 turns shrinking off. Default: 2m for in-process systems, and otherwise 15m."`
+	Shrink     *string     `placeholder:"TIME" group:"Search:" help:"How long the findings of each system may be shrunk, in addition to --for. 0 turns shrinking off. Default: 2m for in-process systems, and otherwise 15m. With --for, at most half of the search time, or for in-process systems all of it, up to 1m."`
 	Trials     uint64      `placeholder:"N" group:"Search:" help:"Also stop after N trials of each system."`
 	First      bool        `group:"Search:" help:"Stop after the first finding of each system that a repetition confirms."`
 	SafetyOnly bool        `group:"Search:" help:"Look only for broken guarantees. A lack of progress or a failing node is then no finding."`

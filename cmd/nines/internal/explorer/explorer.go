@@ -221,14 +221,19 @@ func (s *session) search(ctx context.Context, space *explore.Space, state *explo
 }
 
 // shrinkBudget is how long the findings of a system may be shrunk in total, in addition to the time of the search.
+// Whoever sets --for has a time limit, such as that of a CI job, so the default is then in proportion to it.
 func (s *session) shrinkBudget(space *explore.Space) time.Duration {
+	usual, limited := 15*time.Minute, s.record.Budget/2
+	if space.Virtual {
+		usual, limited = 2*time.Minute, min(time.Minute, s.record.Budget)
+	}
 	switch {
 	case s.record.Shrink != nil:
 		return *s.record.Shrink
-	case space.Virtual:
-		return 2 * time.Minute
+	case s.More > 0:
+		return min(usual, limited)
 	}
-	return 15 * time.Minute
+	return usual
 }
 
 func (s *session) progress(now *explore.State, found, shrinking *explore.Finding) {
