@@ -14,6 +14,7 @@ import (
 	"nines/adapters"
 	"nines/adapters/host"
 	"nines/internal/base/tree"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -133,6 +134,14 @@ func TestOptionsOfSystemFilesWeakenGuarantees(t *testing.T) {
 		}
 		if g := sys.Guarantees(&prepared, resolved); g.Survives != c.durability || g.Linearizable() != c.linearizable || resolved.Ignored != nil {
 			t.Errorf("%s %s: durability %s, reads %s, ignored %v", c.system, c.args, g.Survives, g.Reads, resolved.Ignored)
+		}
+	}
+}
+
+func TestEveryServerIsNamedInSetup(t *testing.T) {
+	for _, sys := range adapters.Servers() {
+		if !slices.Contains(setup.ServerNames(), sys.Name) {
+			t.Errorf("add %s to setup.ServerNames", sys.Name)
 		}
 	}
 }

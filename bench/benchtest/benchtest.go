@@ -16,6 +16,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/commands/gotest"
+	"nines/internal/run/dedup"
 	"nines/internal/run/protocols"
 	"nines/internal/run/setup"
 	"nines/results"
@@ -28,7 +29,8 @@ type System struct {
 	Open replica.Open
 	// Deduplicates declares that the system applies a command only once, however often it is submitted with the same
 	// session and sequence number, as [nines/adapters/kv.State] does. Only then is a write with an unknown outcome
-	// sent again.
+	// sent again. If it is false, nines finds out before the first trial: it opens a separate cluster, and repeats
+	// commands there.
 	Deduplicates bool
 }
 
@@ -81,6 +83,8 @@ type Search struct {
 // on runs before the search, as a regression test. So does the scenario of a trial that hangs or panics. Explore sets
 // GOMAXPROCS to 1 while a trial runs, so the test should not be parallel.
 //
+// A workload whose requests the system never serves is named in a warning. The test fails if it serves none.
+//
 // NINES_SET applies as in Run, so NINES_SET=seed=2 selects other trials. NINES_SEARCH=5m replaces Search.For, and
 // NINES_SEARCH=0 runs only the saved scenarios.
 func Explore(t testing.TB, scenario string, search Search, own ...System) {
@@ -104,16 +108,25 @@ func adapt(own []System) (setup.Systems, error) {
 		}
 		prepared := setup.Prepared{
 			Guarantees: results.Guarantees{Reads: "linearizable", Durability: "the kill of every node at once", Replicated: true, Txns: protocols.StrictSerializable},
-			Start: func(cfg inproc.Config) (bench.Cluster, error) {
-				cfg.Server.AtMostOnce = !s.Deduplicates
-				return inproc.Start(cfg, s.Open)
-			},
+			Start:      func(cfg inproc.Config) (bench.Cluster, error) { return inproc.Start(cfg, s.Open) },
 		}
 		all = append(all, setup.System{
 			Name:    s.Name,
 			Caps:    inproc.Caps &^ chaos.CanPoint,
 			Prepare: func(map[string]string) (setup.Prepared, error) { return prepared, nil },
+			Adjust:  s.detector(),
 		})
 	}
 	return all, nil
+}
+
+// detector returns the function that decides whether a trial resends writes, or nil if every trial does.
+func (s System) detector() func(*setup.Spec, *inproc.Config) {
+	if s.Deduplicates {
+		return nil
+	}
+	return dedup.Detector(s.Open, func(reason error) {
+		gotest.Warn(fmt.Sprintf("%s does not seem to remove duplicates: %v. A write with an unknown outcome is therefore not resent, "+
+			"and counts as failed. To resend it, set Deduplicates in benchtest.System.", s.Name, reason))
+	})
 }

@@ -31,7 +31,7 @@ const failLaterVar = "NINES_TEST_FAIL_LATER"
 
 func BenchmarkOwnSystem(b *testing.B) {
 	opened := 0
-	Run(b, "{systems: [mine], nodes: 2, "+shortTrial+"}", System{Name: "mine", Open: func(env replica.Env) (replica.Replica, error) {
+	Run(b, "{systems: [mine], nodes: 2, "+shortTrial+"}", System{Name: "mine", Deduplicates: true, Open: func(env replica.Env) (replica.Replica, error) {
 		if opened++; opened > 2 && os.Getenv(failLaterVar) != "" {
 			return nil, errors.New("the node is broken")
 		}

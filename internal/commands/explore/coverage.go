@@ -108,3 +108,17 @@ func addCounts(to *map[string]int, counts map[string]int) {
 		(*to)[name] += n
 	}
 }
+
+// OmitUnserved takes the workloads that an adapter did not serve out of the coverage, and returns them. An adapter
+// cannot declare which commands it implements, so it only has to serve some workload.
+func (s *Space) OmitUnserved(c *Coverage) (names []string) {
+	names = c.unserved()
+	if s.traits.Service || len(names) == len(c.Workloads) {
+		return nil
+	}
+	for _, name := range names {
+		delete(c.Workloads, name)
+		delete(c.Unserved, name)
+	}
+	return names
+}

@@ -36,3 +36,13 @@ func TestUnreadClockIsNotCovered(t *testing.T) {
 		t.Errorf("covered: %v", c.Faults)
 	}
 }
+
+func TestAdapterMustServeSomeWorkload(t *testing.T) {
+	for conclusive, workloads := range map[bool]map[string]int{true: {"bank": 1, "register": 1}, false: {"bank": 1}} {
+		state := State{Coverage: Coverage{Trials: len(workloads), Workloads: workloads, Unserved: map[string]int{"bank": 1}}}
+		omitted := new(Space).OmitUnserved(&state.Coverage)
+		if state.Conclusive() != conclusive || slices.Contains(omitted, "bank") != conclusive {
+			t.Errorf("omitted %v: %s", omitted, state.Headline())
+		}
+	}
+}

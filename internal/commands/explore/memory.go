@@ -95,7 +95,7 @@ func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) {
 	cfg.Recorder, cfg.Txns = h, h
 	var r trial.Result
 	if x.Virtual() {
-		bubble := virtualtime.Bubble{Timeout: HangTimeout, Stuck: m.stuck}
+		bubble := virtualtime.Bubble{Timeout: HangTimeout, FullTimeout: !x.IsService(), Stuck: m.stuck}
 		r, err = bubble.Run(cfg)
 	} else {
 		r, err = trial.Run(ctx, cfg)

@@ -35,7 +35,7 @@ matrix:
   workload.name: [ycsb-a]
   faults[0].fault: [kill(leader), "loss(leader, 20%)"]
 faults: [{at: 2s, for: 3s, fault: kill(leader)}]
-`, "seed=7; mine: timing.election=2s; 2pc:nodes=4; load={rate: 10};")
+`, "seed=7; mine: timing.election=2s; 2pc:nodes=4; etcd:nodes=5; load={rate: 10};")
 	if err != nil {
 		t.Fatal(err)
 	}

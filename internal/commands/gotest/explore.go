@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/internal/base/humanize"
 	"nines/internal/commands/explore"
 	"nines/internal/run/virtualtime"
 )
@@ -129,6 +130,9 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	}
 	err = search.Run(ctx)
 	state := &search.State
+	if unserved := s.space.OmitUnserved(&state.Coverage); unserved != nil {
+		Warn(fmt.Sprintf("%s served no request of %s, which the search therefore does not cover.", s.space.Label, humanize.Either(unserved)))
+	}
 	findings := state.Violations()
 	if len(findings) > 0 {
 		lines = append(lines, state.Headline())

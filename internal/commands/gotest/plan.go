@@ -76,8 +76,9 @@ func (u Suite) plan(overrideList string) ([]*benchCase, error) {
 		}
 	}
 	// A benchmark may call Run with several scenarios, so a built-in system need not be in this one.
+	known := slices.Concat(u.Systems.Names(), setup.ServerNames(), labels(common))
 	for _, o := range sets {
-		if o.system != "" && !slices.Contains(u.Systems.Names(), o.system) && !slices.Contains(labels(common), o.system) {
+		if o.system != "" && !slices.Contains(known, o.system) {
 			return nil, fmt.Errorf("%s: unknown system %q: the scenario has %s", overridesVar, o.system, strings.Join(labels(common), ", "))
 		}
 	}

@@ -91,7 +91,8 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 		case o.NotRun != "":
 			return "", false, errors.New(o.NotRun)
 		case o.Violation() != nil:
-			return fmt.Sprintf("failed in run %d of %d.\n%s\n%s", run, runs, describe(*o.Violation()), reportLine(job.Keep, nil)), true, nil
+			const format = "failed in run %d of %d.\n%s\n%s\nDelete the file if the system need not tolerate these faults.\n%s"
+			return fmt.Sprintf(format, run, runs, describe(*o.Violation()), text, reportLine(job.Keep, nil)), true, nil
 		}
 		state.Coverage.Trials++
 		state.Coverage.Inconclusive += o.Coverage.Inconclusive

@@ -54,6 +54,9 @@ func (u Suite) Benchmark(b *testing.B) {
 	}
 }
 
+// Warn prints a warning. Package testing shows the log of a passing test, or of a parent benchmark, only with -v.
+func Warn(text string) { fmt.Println("Warning:", text) }
+
 // runNext runs the trial with the next seed, and analyzes it. It returns an error if the trial does not
 // count as evidence. It keeps the files of such a trial, and of every trial if artifacts names a directory.
 func (c *benchCase) runNext(ctx context.Context, crashes *crashWatch, artifacts string) (s analysis.Summary, err error) {
@@ -130,7 +133,10 @@ func record(ctx context.Context, x *setup.Spec, files *results.Trial) (result tr
 	if !x.Virtual() {
 		return trial.Run(ctx, cfg)
 	}
-	bubble := virtualtime.Bubble{Timeout: explore.HangTimeout}
+	bubble := virtualtime.Bubble{Timeout: virtualtime.DefaultTimeout, FullTimeout: true}
+	if x.IsService() { // it was not written for virtual time, so a hang is likely
+		bubble = virtualtime.Bubble{Timeout: explore.HangTimeout}
+	}
 	return bubble.Run(cfg)
 }
 

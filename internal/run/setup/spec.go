@@ -74,6 +74,9 @@ func (x *Spec) ChooseWorkload() (err error) {
 	return err
 }
 
+// IsService reports whether the system is an ordinary Go service.
+func (x *Spec) IsService() bool { return x.system.Service }
+
 // Shards returns the shards that are known before the cluster starts, if they are groups of nodes.
 func (x *Spec) Shards() []results.Shard {
 	if x.Ready.Shards == nil {
@@ -88,6 +91,9 @@ func (x *Spec) Config(dir string) (trial.Config, *Logs, error) {
 	world, err := x.World(dir)
 	if err != nil {
 		return trial.Config{}, nil, err
+	}
+	if x.system.Adjust != nil {
+		x.system.Adjust(x, &world)
 	}
 	logs, err := x.OpenLogs(dir)
 	if err != nil {

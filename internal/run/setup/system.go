@@ -30,6 +30,8 @@ type System struct {
 	Operations []bench.Kind
 	// Service marks an ordinary Go service, which has its own log and no failpoints.
 	Service bool
+	// Adjust, if set, may change the cluster of an in-process trial before the trial's clock starts.
+	Adjust func(*Spec, *inproc.Config)
 }
 
 // A Setting is a configuration option of a system.

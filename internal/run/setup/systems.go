@@ -18,6 +18,14 @@ const (
 	HostCaps = inproc.Caps | chaos.CanHostDown
 )
 
+// ServerNames returns the names of the built-in real servers, for packages that must not import them.
+func ServerNames() []string {
+	return []string{
+		"etcd", "galera", "mongodb", "mongodb-sharded", "nats", "patroni", "pg2pc", "rabbitmq",
+		"redis", "redis-cluster", "valkey", "valkey-cluster", "zookeeper",
+	}
+}
+
 // Systems is a registry of systems that run on [Host].
 type Systems []System
 

@@ -34,6 +34,8 @@ type Bubble struct {
 	T *testing.T
 	// Timeout is how long a trial may make no progress, in real time.
 	Timeout time.Duration
+	// FullTimeout waits for Timeout even if every goroutine is blocked. One may wait for work outside the bubble.
+	FullTimeout bool
 	// Stuck is called when a trial has made no progress for Timeout. It must end the process, because a
 	// stuck bubble cannot be cancelled.
 	//
@@ -47,7 +49,6 @@ type Bubble struct {
 // Run runs one trial. It sets GOMAXPROCS to 1 meanwhile, because the goroutines of a bubble take turns,
 // which is faster on one CPU.
 func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	began := time.Now()
 	clock := &bubbleClock{to: cfg.Recorder}
 	cfg.Recorder = clock
@@ -59,27 +60,45 @@ func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	}
 	var result trial.Result
 	var err error
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		if b.Stuck == nil {
-			defer tolerateLeak(&result.Facts)
+	stuck := b.enter(clock, &result.Facts, func(ctx context.Context) {
+		cfg.Began = func(c bench.Cluster, base time.Time) {
+			setup.TellBase(c, base)
+			go clock.pass(ctx, cfg.Facts.Duration+cfg.Settle)
 		}
-		// Package synctest uses only the name and the output of a test, which may be empty.
-		synctest.Test(cmp.Or(b.T, new(testing.T)), func(t *testing.T) {
-			clock.bubble.Store(new(currentBubble()))
-			cfg.Began = func(c bench.Cluster, base time.Time) {
-				setup.TellBase(c, base)
-				go clock.pass(t.Context(), cfg.Facts.Duration+cfg.Settle)
-			}
-			result, err = trial.Run(t.Context(), cfg)
-		})
-	}()
-	if stuck := b.await(clock, ended); stuck != nil {
+		result, err = trial.Run(ctx, cfg)
+	})
+	if stuck != nil {
 		return trial.Result{}, stuck
 	}
 	result.Facts.Started = began
 	return result, err
+}
+
+// Do is like Run for a task that is not a trial. The whole task must end within Timeout.
+func (b *Bubble) Do(task func() error) error {
+	var err error
+	if stuck := b.enter(new(bubbleClock), new(results.Facts), func(context.Context) { err = task() }); stuck != nil {
+		return stuck
+	}
+	return err
+}
+
+// enter runs a task in a new bubble, and returns an error if that gets stuck. It notes leaked goroutines in facts.
+func (b *Bubble) enter(clock *bubbleClock, facts *results.Facts, task func(context.Context)) error {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		if b.Stuck == nil {
+			defer tolerateLeak(facts)
+		}
+		// Package synctest uses only the name and the output of a test, which may be empty.
+		synctest.Test(cmp.Or(b.T, new(testing.T)), func(t *testing.T) {
+			clock.bubble.Store(new(currentBubble()))
+			task(t.Context())
+		})
+	}()
+	return b.await(clock, ended)
 }
 
 // tolerateLeak recovers from the panic with which package synctest reports goroutines that remain. Their clock has
@@ -125,7 +144,7 @@ func (b *Bubble) await(c *bubbleClock, ended <-chan struct{}) error {
 		if blocked++; len(holders) == 0 || slices.ContainsFunc(holders, goroutine.runs) {
 			blocked = 0
 		}
-		if hangs || blocked >= enoughLooks {
+		if hangs || !b.FullTimeout && blocked >= enoughLooks {
 			return fmt.Errorf("%w\n%s", c.stuckError(time.Since(began).Round(time.Second)), explain(holders))
 		}
 	}

@@ -2,6 +2,7 @@ package virtualtime
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,5 +48,15 @@ func TestIdleCheck(t *testing.T) {
 		if got := l.hangs(time.Minute); got != want {
 			t.Errorf("%+v: %v", l, got)
 		}
+	}
+}
+
+func TestFullTimeoutWaitsForWorkOutsideTheBubble(t *testing.T) {
+	outside := make(chan error, 1)
+	done := errors.New("done")
+	time.AfterFunc(4*time.Second, func() { outside <- done }) // after three looks at the stacks
+	bubble := Bubble{Timeout: DefaultTimeout, FullTimeout: true}
+	if err := bubble.Do(func() error { return <-outside }); !errors.Is(err, done) {
+		t.Error(err)
 	}
 }
