@@ -70,13 +70,15 @@ processes:
         wsrep_allowlist, wsrep_recover, wsrep_start_position, binlog_format, master_host, master_port,
         base_host, base_port, base_dir, gmcast.listen_addr, gmcast.mcast_*, gmcast.group, gmcast.peer_addr, ist.recv_*, pc.bootstrap,
         # files and logs
-        defaults_*, no_defaults, basedir, datadir, chroot, user, pid_file, tmpdir, plugin_dir, log_error, log_basename,
+        defaults_*, no_defaults, basedir, datadir, chroot, user, pid_file, tmpdir, log_error, log_basename,
         innodb_data_home_dir, innodb_data_file_path, innodb_log_group_home_dir, innodb_undo_directory, aria_log_dir_path,
         wsrep_data_home_dir, gcache.dir, gcache.name,
         # credentials and keys
         ssl*, require_secure_transport, skip_grant_tables, "*_key_management*", encrypt_*, innodb_encrypt*, aria_encrypt_tables,
-        # hooks
-        init_file, init_connect, init_slave, plugin_load*, feedback*, server_audit*, wsrep_notify_cmd, wsrep_sst_*]
+        innodb_default_encryption_key_id, "*_password_check*", "*password_reuse_check*", "*gssapi*",
+        # hooks, and plugins that contact other systems
+        init_file, init_connect, init_slave, wsrep_notify_cmd, wsrep_sst_*,
+        "*feedback*", "*server_audit*", ha_s3, s3*, ha_spider, spider*, handlersocket*]
       controlled_env: [MYSQL*, MARIADB*, WSREP_*]
       allowed: [wsrep_sst_donor_rejects_queries, socket.checksum, socket.*_buf_size]
       settings: {wsrep_sync_wait: wsrep_sync_wait, suspect_timeout: evs.suspect_timeout}

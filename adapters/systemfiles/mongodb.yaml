@@ -22,7 +22,7 @@ processes:
         (.Option "wiredTigerCacheSizePct") (.Option "storage.wiredTiger.engineConfig.cacheSizePct"))}} --wiredTigerCacheSizeGB 0.25 {{end}}
       {{if .Config}} --config mongod.conf {{end}}
     ports: [27017]
-    data: [data/collection-*.wt, data/journal/WiredTigerLog.*]
+    data: [data/collection-*.wt, data/*/collection-*.wt, data/journal/WiredTigerLog.*]
     options:
       syntax: yaml
       controlled: [
@@ -31,9 +31,9 @@ processes:
         bind_ip*, port, proxyPort, priorityPort, secondaryPort, grpcPort, "*unixSocket*", replSet*, configsvr, shardsvr, serverless,
         setParameter.*host*,
         # files and logs
-        storage.dbPath, storage.directoryPerDB, systemLog.destination, systemLog.path, systemLog.log*, systemLog.syslog*,
-        processManagement, auditLog, f, config, configExpand, dbpath, directoryperdb, logpath, logappend, logRotate, syslog*, quiet,
-        pidfilepath, fork, shutdown, repair, restore, upgrade, audit*,
+        storage.dbPath, systemLog.destination, systemLog.path, systemLog.log*, systemLog.syslog*,
+        processManagement, auditLog, f, config, configExpand, dbpath, logpath, logappend, logRotate, syslog*, quiet,
+        pidfilepath, fork, shutdown, repair, restore, upgrade, audit*, setParameter.audit*,
         # credentials and keys
         security, net.tls, net.ssl, auth, keyFile, cluster*, transitionToAuth, tls*, ssl*, ldap*, kmip*, "*encryption*",
         setParameter.*auth*, setParameter.ldap*, setParameter.oidc*, setParameter.sasl*,

@@ -45,7 +45,8 @@ processes:
       controlled: [
         # addresses and membership
         "*listeners", "*.listener", management.tcp.ip, management.tcp.port, management.path_prefix, tcp_listen_options.port, proxy_protocol,
-        cluster_name, cluster_nodes, cluster_formation, cluster_partition_handling.pause_if_all_down.nodes, kernel, rabbitmq_*,
+        cluster_name, cluster_nodes, cluster_formation, kernel, rabbitmq_*,
+        cluster_partition_handling.pause_if_all_down, cluster_partition_handling=*pause_if_all_down*,
         # files and logs
         include, log, "*_dir", "*.dir", "*_file",
         # credentials and keys
@@ -56,6 +57,11 @@ processes:
       controlled_env: [RABBITMQ_*, ERL_EPMD_*, ERL_INETRC, ERL_CRASH_DUMP,
         NODENAME, NODE_*, USE_LONGNAME, DIST_PORT, CONFIG_FILE*, "*_FILE", "*_DIR", "*_BASE", LOGS, BOOT_MODULE, SERVER_CODE_PATH]
       allowed: [kernel.net_*time, kernel.inet_default_*_options, cluster_formation.*retr*, log.console.formatter,
+        log.connection.level, log.channel.level, log.queue.level, log.mirroring.level, log.federation.level, log.upgrade.level,
+        # A higher level would hide the lines that name the leader.
+        log.console.level=debug, log.console.level=info, log.console.level=notice,
+        log.default.level=debug, log.default.level=info, log.default.level=notice,
+        log.ra.level=debug, log.ra.level=info, log.ra.level=notice,
         RABBITMQ_SERVER_*_ARGS, RABBITMQ_MAX_*, RABBITMQ_SCHEDULER_*, RABBITMQ_*_SIZE, RABBITMQ_FEATURE_FLAGS]
       weaken:
         - {option: ra.wal_sync_method, is: none, durability: crash}

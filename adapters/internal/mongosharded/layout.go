@@ -105,7 +105,7 @@ func (c *Config) mongod(at host.Place, port string, role []string, own host.Over
 	}
 	return host.Process{
 		Name: "mongod", Argv: argv, Ports: host.PortsOf(at.PeerAt(port)),
-		Data: []string{"data/collection-*.wt", "data/journal/WiredTigerLog.*"},
+		Data: []string{"data/collection-*.wt", "data/*/collection-*.wt", "data/journal/WiredTigerLog.*"},
 	}.With(own)
 }
 

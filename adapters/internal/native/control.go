@@ -2,7 +2,6 @@ package native
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -40,20 +39,10 @@ func glob(pattern, text string) bool {
 	return strings.HasSuffix(text, parts[len(parts)-1])
 }
 
-var (
-	// address matches a URL, an IP address, or a host with a port.
-	address = regexp.MustCompile(`://` +
-		`|(^|[^\w./-])\d{1,3}(\.\d{1,3}){3}($|[^\w.-])` +
-		`|\[[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*\]` +
-		`|(^|[\s,=@"'])[A-Za-z][A-Za-z0-9.-]*:\d{4,5}($|[\s,;:/"'])`)
-	// outerPath matches a path that leaves the node's directory.
-	outerPath = regexp.MustCompile(`(^|[\s,;:=@"'(\[])(/\w|/\.|\.\./|~/)`)
-)
-
 // controls reports whether nines controls an option. No list of names covers every version and plugin
 // of a product, so an option is also controlled if its value points outside the node.
 func (p patterns) controls(name, value string) bool {
-	return p.match(name) || !p.exempt(name) && (address.MatchString(value) || outerPath.MatchString(value))
+	return p.match(name) || !p.exempt(name) && pointsOutside(name, value)
 }
 
 // ignore reports whether nines controls the option, and records it if so.
@@ -74,7 +63,7 @@ func (r *Result) keepEnv(controlled patterns, env map[string]string) map[string]
 	controlled = controlledEnv + controlled
 	kept := maps.Clone(env)
 	for name, value := range env {
-		if controlled.match(name) || !controlled.exempt(name) && address.MatchString(value) {
+		if controlled.match(name) || !controlled.exempt(name) && namesAddress(name, value) {
 			r.Ignored = append(r.Ignored, name)
 			delete(kept, name)
 		}

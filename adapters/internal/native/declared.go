@@ -3,6 +3,7 @@ package native
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,7 +12,8 @@ import (
 )
 
 // Rules are what a system file declares about the options of one process. Names are patterns in which *
-// matches any text. Those of options ignore case, and treat hyphens as underscores.
+// matches any text. Those of options ignore case, and treat hyphens as underscores. In Controlled and Allowed,
+// name=value stands for an option only if it has that value.
 type Rules struct {
 	Syntax        string   // one of [Syntaxes], or "" if the process takes no config
 	Controlled    []string // options of config and args that are removed
@@ -85,6 +87,7 @@ func Declared(processes []string, rules map[string]*Rules, check func(map[string
 				continue
 			}
 			f := newFilter(rules[process], r)
+			f.controlled += rules[process].dependents(o)
 			o, err := f.apply(o)
 			if err != nil {
 				return err
@@ -107,6 +110,23 @@ func (rules *Rules) Value(resolved host.Override, name string) string {
 	_, _ = f.apply(resolved) // it was accepted when it was resolved
 	value, _ := f.value(name)
 	return value
+}
+
+// tlsOption captures the section of an option for TLS, and the product's word for TLS.
+var tlsOption = regexp.MustCompile(`^(|.*?[._])(tls|ssl)`)
+
+// dependents returns the options that cannot work once others are removed for their values: a server refuses to
+// start with TLS but without its certificate.
+func (rules *Rules) dependents(o host.Override) (all patterns) {
+	f := newFilter(rules, new(Result))
+	_, _ = f.apply(o) // the caller applies the rules again, and reports the error
+	for _, name := range f.result.Ignored {
+		_, isVariable := o.Env[name]
+		if m := tlsOption.FindStringSubmatch(fold(name)); m != nil && !isVariable && !f.controlled.match(fold(name)) {
+			all += patterns(fmt.Sprintf(" %[1]s%[2]s* %[1]s*_%[2]s", m[1], m[2]))
+		}
+	}
+	return all
 }
 
 // A filter applies rules to the overrides of one process.
@@ -138,9 +158,21 @@ func (f *filter) value(names ...string) (value string, ok bool) {
 	return "", false
 }
 
+// controls reports whether the rules remove an option, given its folded name.
+func (f *filter) controls(name, value string) bool {
+	matches := func(pattern string) bool {
+		wantName, wantValue, hasValue := strings.Cut(pattern, "=")
+		return hasValue && glob(fold(wantName), name) && glob(plainValue(wantValue), plainValue(unquote(value)))
+	}
+	if f.controlled.exempt(name) || slices.ContainsFunc(f.rules.Allowed, matches) {
+		return false
+	}
+	return slices.ContainsFunc(f.rules.Controlled, matches) || f.controlled.controls(name, value)
+}
+
 // keep reports whether an option stays, and records it as kept or as ignored.
 func (f *filter) keep(name, value string) bool {
-	if f.controlled.controls(fold(name), value) {
+	if f.controls(fold(name), value) {
 		f.remove(name)
 		return false
 	}
@@ -253,6 +285,9 @@ func (f *filter) prune(prefix string, fields map[string]any) {
 		switch value := fields[name].(type) {
 		case nil:
 		case map[string]any:
+			if len(value) == 0 && f.keep(prefix+name, "") { // an empty section may turn a feature on
+				continue
+			}
 			if f.prune(prefix+name+".", value); len(value) > 0 {
 				continue
 			}
@@ -272,7 +307,7 @@ func (rules *Rules) Describe() (lines []string) {
 			lines = append(lines, verb+" "+strings.Join(names, ", "))
 		}
 	}
-	lines = append(lines, "removes options whose value is an address or an absolute path")
+	lines = append(lines, "removes options whose value is an address or a path outside the node")
 	add("removes the options", rules.Controlled)
 	add("removes the variables", rules.ControlledEnv)
 	add("keeps", rules.Allowed)

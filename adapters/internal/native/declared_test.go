@@ -60,6 +60,17 @@ func TestDeclared(t *testing.T) {
 			want:    host.Override{Config: "{\n  \"cache\": 1\n}\n"},
 			ignored: "net.TLS.key net.tls.mode sinks",
 		},
+		"TLS goes with its certificate": {
+			syntax:  native.INI,
+			in:      host.Override{Config: "ssl = on\nssl_cert = /etc/a.pem\nlossless = on\n", Args: words("--require-ssl")},
+			want:    host.Override{Config: "lossless = on\n"},
+			ignored: "require-ssl ssl ssl_cert",
+		},
+		"an empty section": {
+			syntax: native.YAML,
+			in:     host.Override{Config: "cache: {}\n"},
+			want:   host.Override{Config: "{\n  \"cache\": {}\n}\n"},
+		},
 		"mysql": {
 			syntax: native.MySQL,
 			in: host.Override{

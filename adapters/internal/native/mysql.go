@@ -113,7 +113,16 @@ func (f *filter) mysqlLine(line string) (string, error) {
 		f.kept = append(f.kept, option{name: providerOptions, value: value})
 		return providerOptions + `="` + value + "\"\n", nil
 	}
-	if f.controlled.controls(name, value) || f.abbreviatesControlled(name) {
+	if !f.controlled.match(name) && !f.controlled.exempt(name) {
+		if rest := f.harmlessPart(name, value); rest != value {
+			if rest == "" {
+				return "", nil
+			}
+			value = rest
+			line = strings.TrimSpace(mysqlLines([]option{{name: written, value: value}}))
+		}
+	}
+	if f.controls(name, value) || f.abbreviatesControlled(name) {
 		f.remove(written)
 		return "", nil
 	}
@@ -124,6 +133,30 @@ func (f *filter) mysqlLine(line string) (string, error) {
 		f.kept = append(f.kept, option{name: f.expand(name), value: value})
 	}
 	return line + "\n", nil
+}
+
+// harmlessPart returns what remains of a value that does several things, and lists the rest as removed.
+func (f *filter) harmlessPart(name, value string) string {
+	switch {
+	case name == "log_bin" && pointsOutside(name, value): // it also turns the binary log on
+		f.remove("the path of log_bin")
+		return "binlog"
+	case strings.HasPrefix(name, "plugin_l"): // plugin_load and plugin_load_add, which may be abbreviated
+		return strings.Join(slices.DeleteFunc(strings.Split(value, ";"), f.removesPlugin), ";")
+	}
+	return value
+}
+
+// removesPlugin reports whether the settings of a plugin are controlled, and if so lists the plugin as removed. It is
+// given as FILE or NAME=FILE.
+func (f *filter) removesPlugin(plugin string) bool {
+	for _, name := range strings.FieldsFunc(plugin, func(c rune) bool { return strings.ContainsRune("=:, ", c) }) {
+		if name = fold(strings.TrimSuffix(name, ".so")); f.controlled.match(name) {
+			f.remove("the plugin " + name)
+			return true
+		}
+	}
+	return false
 }
 
 func withoutModifiers(written string) (name, modifiers string) {
@@ -138,7 +171,7 @@ func withoutModifiers(written string) (name, modifiers string) {
 func (f *filter) abbreviatesControlled(name string) bool {
 	return !f.controlled.exempt(name) && slices.ContainsFunc(f.rules.Controlled, func(pattern string) bool {
 		full, _ := withoutModifiers(fold(pattern))
-		return !strings.Contains(pattern, ".") && strings.HasPrefix(full, name)
+		return !strings.ContainsAny(pattern, ".=") && strings.HasPrefix(full, name)
 	})
 }
 

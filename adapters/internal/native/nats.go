@@ -38,6 +38,9 @@ func NATS() *Format {
 			return err
 		}
 		fields := lowerKeys(parsed)
+		if patterns("false off no disable*").match(strings.ToLower(scalar(fields["jetstream"], ""))) {
+			r.Ignored = append(r.Ignored, "jetstream")
+		}
 		js := section(fields, "jetstream") // also replaces "jetstream: enabled"
 		r.prune(natsControlled, "", fields)
 		for _, name := range []string{"sync", "sync_interval"} {
@@ -90,10 +93,16 @@ func (r *Result) parseNATS(o host.Override) (map[string]any, error) {
 		return nil, fmt.Errorf("config: %w", err)
 	}
 	for _, m := range references {
-		delete(parsed, m[1]) // the server would reject a definition that is no longer used
+		if !natsLimits.match(m[1]) {
+			delete(parsed, m[1]) // the server would reject a definition that is no longer used
+		}
 	}
 	return parsed, nil
 }
+
+// natsLimits are the options that stay in effect when another option refers to them, as in "max_pending: $max_payload".
+const natsLimits patterns = `max_payload max_pending max_connections max_subscriptions max_control_line ping_interval ping_max
+	write_deadline lame_duck_duration lame_duck_grace_period`
 
 // plainNATSValue matches a number, a size or a boolean, which quotes would turn into text.
 var plainNATSValue = regexp.MustCompile(`^(\d+([KMGT]i?B?)?|true|false)$`)

@@ -3,29 +3,32 @@ package native
 import (
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"nines/adapters/host"
 )
 
 // patroniControlled are the fields for identity, addresses, directories, authentication and the
-// watchdog, and those that run the user's scripts or restore from the user's backups.
+// watchdog, and those that run the user's scripts or restore from the user's backups. A paused cluster would
+// never start its standbys. The postgresql sections have their own list.
 const patroniControlled patterns = `scope namespace name restapi ctl etcd etcd3 consul zookeeper exhibitor kubernetes raft citus watchdog log.dir tags.replicatefrom
-	bootstrap.method bootstrap.post_* bootstrap.users bootstrap.pg_hba bootstrap.dcs.standby_cluster`
+	bootstrap.method bootstrap.post_* bootstrap.users bootstrap.pg_hba bootstrap.dcs.standby_cluster bootstrap.dcs.pause
+	!postgresql !bootstrap.dcs.postgresql`
 
 // patroniControlledPostgres lists the fields that nines controls in both of Patroni's postgresql
 // sections.
 const patroniControlledPostgres patterns = `listen *_address data_dir config_dir bin_dir bin_name pgpass database authentication pg_hba* pg_ident* use_unix_socket*
-	callbacks create_replica_method* custom_conf recovery_conf pre_promote before_stop *.command`
+	callbacks create_replica_method* custom_conf pre_promote before_stop basebackup.host basebackup.port basebackup.dbname
+	recovery_conf.* !recovery_conf.recovery_min_apply_delay !parameters*`
 
 // patroniControlledEnv are all of Patroni's variables, except those that only tune it.
 const patroniControlledEnv = `PATRONI_* !PATRONI_LOG*LEVEL !PATRONI_LOG_*FORMAT !PATRONI_LOG_TYPE !PATRONI_LOG_LOGGERS !PATRONI_LOG_MAX_QUEUE_SIZE
 	!PATRONI_THREAD_* ` + postgresControlledEnv
 
-// patroniDynamic lists the fields of the dynamic configuration. patronictl show-config prints them at
-// the top level, but they have no effect at the top level of patroni.yml.
-const patroniDynamic patterns = `ttl loop_wait retry_timeout maximum_lag_on_* max_timelines_history master_st*_timeout primary_st*_timeout
-	synchronous_* failsafe_mode check_timeline slots ignore_slots member_slots_ttl standby_cluster`
+// patroniLocal lists the top-level fields of patroni.yml that nines does not control. Every other field belongs to the
+// dynamic configuration: patronictl show-config prints it at the top level, where it has no effect in patroni.yml.
+const patroniLocal patterns = `bootstrap postgresql log tags thread_*`
 
 // Patroni returns the configuration format of Patroni with its PostgreSQL and etcd. Patroni starts
 // PostgreSQL, so the PostgreSQL overrides are moved to the patroni process. Pass its resolved
@@ -73,25 +76,62 @@ func Patroni() *Format {
 func (r *Result) patroniFields(fields map[string]any) (dcs map[string]any) {
 	dcs = section(fields, "bootstrap", "dcs")
 	for name, value := range fields {
-		if patroniDynamic.match(name) {
+		if !patroniLocal.match(name) && !patroniControlled.match(name) {
 			dcs[name] = value
 			delete(fields, name)
 		}
 	}
+	r.moveUseSlots(section(fields, "postgresql"), section(dcs, "postgresql"))
+	r.pruneMethods(patroniControlled, "bootstrap.", section(fields, "bootstrap"))
 	for _, postgres := range []map[string]any{section(fields, "postgresql"), section(dcs, "postgresql")} {
 		for name, value := range postgres {
 			if parameters, ok := value.(map[string]any); ok && strings.HasPrefix(name, "parameters") { // also those of one role
 				parameters = lowerKeys(parameters)
-				r.prune(postgresControlled, "", parameters)
+				maps.DeleteFunc(parameters, func(name string, value any) bool { return r.ignoreParameter(name, scalar(value, ",")) })
 				postgres[name] = parameters
 			}
 		}
+		r.pruneMethods(patroniControlledPostgres, "", postgres)
 		r.prune(patroniControlledPostgres, "", postgres)
 	}
 	r.prune(patroniControlled, "", fields)
 	// Patroni takes some parameters, such as max_connections, from the dynamic configuration only.
 	maps.Copy(section(dcs, "postgresql", "parameters"), section(fields, "postgresql", "parameters"))
 	return dcs
+}
+
+// moveUseSlots moves the one field of the postgresql section that Patroni ignores in its local configuration.
+func (r *Result) moveUseSlots(local, dynamic map[string]any) {
+	const name = "use_slots"
+	switch {
+	case local[name] == nil:
+	case dynamic[name] == nil:
+		dynamic[name] = local[name]
+	case scalar(dynamic[name], "") != scalar(local[name], ""):
+		r.Ignored = append(r.Ignored, "postgresql."+name)
+	}
+	delete(local, name)
+}
+
+// pruneMethods filters the ways to create a data directory. A method with a command is removed with all its settings.
+// The options of initdb and basebackup are removed one by one.
+func (r *Result) pruneMethods(controlled patterns, prefix string, fields map[string]any) {
+	for name, value := range fields {
+		if method, ok := value.(map[string]any); ok && method["command"] != nil {
+			r.Ignored = append(r.Ignored, prefix+name)
+			delete(fields, name)
+		}
+		if options, ok := value.([]any); ok && (name == "initdb" || name == "basebackup") {
+			options = slices.DeleteFunc(options, func(item any) bool {
+				flag, argument, _ := strings.Cut(scalar(item, ","), "=")
+				return r.ignore(controlled, prefix+name+"."+flag, argument)
+			})
+			fields[name] = options
+			if len(options) == 0 {
+				delete(fields, name) // the defaults apply
+			}
+		}
+	}
 }
 
 // ownStandby matches a list of standbys that includes a node of the trial.

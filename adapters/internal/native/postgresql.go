@@ -58,11 +58,23 @@ func (r *Result) parameters() (kept []option, err error) {
 	}
 	for _, p := range all {
 		p.name = strings.ToLower(strings.ReplaceAll(strings.TrimSuffix(p.name, ":"), "-", "_"))
-		if !r.ignore(postgresControlled, p.name, p.value) {
+		if !r.ignoreParameter(p.name, p.value) {
 			kept = append(kept, p)
 		}
 	}
 	return kept, err
+}
+
+// extensionInputs are the parameters of extensions, except those that probably name a file to write.
+const extensionInputs patterns = `*.* !*log* !*out* !*dump* !*pid*`
+
+// ignoreParameter is like [Result.ignore], but lets an extension read a file of this machine. PostgreSQL runs only
+// in the sandbox, where it can neither change the file nor reach an address in it.
+func (r *Result) ignoreParameter(name, value string) bool {
+	if extensionInputs.match(name) && isDataFile(value) {
+		value = ""
+	}
+	return r.ignore(postgresControlled, name, value)
 }
 
 // recordParameters is like [Result.record], but spells out false, of which PostgreSQL accepts any prefix.

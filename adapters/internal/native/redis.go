@@ -9,11 +9,14 @@ import (
 	"nines/adapters/host"
 )
 
-// redisControlled are the directives for addresses, files, replication, authentication, logging and modules.
-// Sentinel and the clients need the commands that rename-command would hide.
+// redisControlled are the directives for addresses, files, replication, authentication and logging.
+// Modules and renamed commands have rules of their own.
 const redisControlled patterns = `bind bind-source-addr port dir daemonize supervised pidfile *logfile syslog-* unixsocket* tls-* rdma-* protected-mode
-	include loadmodule dbfilename appendfilename appenddirname replicaof slaveof replica-announce-* slave-announce-* cluster-*
-	requirepass masterauth masteruser primaryauth primaryuser user aclfile rename-command !sentinel !monitor`
+	include dbfilename appendfilename appenddirname replicaof slaveof replica-announce-* slave-announce-*
+	requirepass masterauth masteruser primaryauth primaryuser user aclfile !loadmodule !sentinel !monitor`
+
+// unusedCommands may be renamed, because replicas, Sentinels and the clients never send them.
+const unusedCommands patterns = `flushall flushdb swapdb keys debug shutdown save bgsave bgrewriteaof monitor module`
 
 // sentinelControlled lists the options of the sentinel directive that nines controls, including the
 // scripts that would notify other systems of a failover.
@@ -28,11 +31,11 @@ const ofMaster patterns = `down-after-milliseconds failover-timeout parallel-syn
 // resolved configuration may contain the pseudo-directive "quorum N".
 func Redis(process, master string) *Format {
 	return &Format{Processes: []string{process, "sentinel"}, resolve: func(r *Result, given map[string]string) error {
-		server, err := r.directives(process, redisControlled)
+		server, err := r.directives(process, redisControlled+" cluster-*")
 		if err != nil {
 			return err
 		}
-		sentinel, err := r.directives("sentinel", redisControlled)
+		sentinel, err := r.directives("sentinel", redisControlled+" cluster-*")
 		if err != nil {
 			return err
 		}
@@ -45,14 +48,13 @@ func Redis(process, master string) *Format {
 	}}
 }
 
-// clusterTunable exempts the directives that change how a Redis Cluster behaves, and not where its nodes are.
-const clusterTunable patterns = ` !cluster-node-timeout !cluster-require-full-coverage !cluster-allow-* !cluster-replica-*
-	!cluster-slave-* !cluster-migration-barrier !cluster-link-sendbuf-limit !cluster-manual-failover-timeout`
+// clusterControlled are the directives that say where the nodes of a Redis Cluster are.
+const clusterControlled patterns = ` cluster-enabled cluster-config-file cluster-port cluster-announce-* cluster-preferred-endpoint-type`
 
 // RedisCluster is like [Redis] for a server in cluster mode, which has no Sentinel.
 func RedisCluster(process string) *Format {
 	return &Format{Processes: []string{process}, resolve: func(r *Result, given map[string]string) error {
-		server, err := r.directives(process, redisControlled+clusterTunable)
+		server, err := r.directives(process, redisControlled+clusterControlled)
 		if err != nil {
 			return err
 		}
@@ -77,11 +79,18 @@ func (r *Result) directives(process string, controlled patterns) (kept []option,
 		return nil, err
 	}
 	args, err := flags(r.Overrides[process].Args)
-	for _, o := range append(all, args...) {
+	all = append(all, args...)
+	for i, o := range all {
 		if strings.Contains(o.name+o.value, "\n") {
 			return nil, fmt.Errorf("%s: a value has several lines: want one", process)
 		}
-		if o.name = strings.ToLower(unquote(o.name)); !r.ignore(controlled, o.name, o.value) {
+		all[i].name = strings.ToLower(unquote(o.name))
+	}
+	for _, o := range r.keepModules(all) {
+		command, _ := firstArgument(o.value)
+		if o.name == "rename-command" && (process == "sentinel" || !unusedCommands.match(strings.ToLower(command))) {
+			r.Ignored = append(r.Ignored, o.name)
+		} else if !r.ignore(controlled, o.name, o.value) {
 			kept = append(kept, o)
 		}
 	}

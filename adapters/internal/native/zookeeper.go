@@ -8,14 +8,18 @@ import (
 
 // zookeeperControlled are the properties for addresses, directories, membership and authentication.
 const zookeeperControlled patterns = `dataDir dataLogDir clientPort* secureClientPort* observerMasterPort server.* group.* weight.* peerType
-	dynamicConfigFile initialConfig oraclePath quorumListenOnAllIPs multiAddress admin 4lw.commands.whitelist metricsProvider log audit
+	dynamicConfigFile initialConfig oraclePath quorumListenOnAllIPs multiAddress admin 4lw.commands.whitelist metricsProvider
+	log !log.threshold audit !audit.enable
 	ssl* *ortUnification quorum.auth authProvider *AuthenticationProvider superUser kerberos *ClientAuthScheme *ClientSASLAuth enforce.auth`
 
-// jvmControlled are the options of the JVM that load other code or files, run commands, open ports, or
-// redirect logs. A property is named without its -D.
-const jvmControlled patterns = `@* -javaagent -agentlib -agentpath -Xrun* -Xbootclasspath* -cp -classpath --class-path -jar -m --module* -p
-	-XX:On* -XX:Flags -XX:VMOptionsFile -Xloggc com.sun.management java.rmi java.security javax.net.ssl *ProxyHost *.proxyHost
-	log4j* logback user.dir user.home java.io.tmpdir`
+// jvmControlled are the options of the JVM that include other options, run another program or commands, open ports,
+// hold credentials, or redirect logs. A property is named without its -D.
+const jvmControlled patterns = `@* -agentlib -Xrun* -jar -m --module -XX:OnError -XX:OnOutOfMemoryError -XX:Flags -XX:VMOptionsFile
+	com.sun.management java.rmi java.security !java.security.egd javax.net.ssl *ProxyHost *.proxyHost
+	log4j*.configuration* logback.configurationFile user.dir user.home java.io.tmpdir`
+
+// jvmAgents are kept if their files exist. ZooKeeper runs only in the sandbox, which an agent cannot leave.
+const jvmAgents patterns = `-javaagent -agentpath`
 
 // jvmFlagVariables hold options of the JVM.
 const jvmFlagVariables patterns = `JVMFLAGS SERVER_JVMFLAGS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS`
@@ -30,7 +34,7 @@ func ZooKeeper() *Format {
 			return err
 		}
 		const jvm = "SERVER_JVMFLAGS"
-		env := r.keepEnv("ZOO* !ZOO_LOG4J_PROP JMX*", keepFlagsInEnv(o.Env, jvmFlagVariables, r.jvmFlags))
+		env := r.keepEnv("ZOO* !ZOO_LOG4J_PROP JMX* !*JVMFLAGS !*JAVA_*OPTIONS", keepFlagsInEnv(o.Env, jvmFlagVariables, r.jvmFlags))
 		args := append(strings.Fields(env[jvm]), r.jvmFlags(o.Args)...)
 		delete(env, jvm)
 		properties, err := lines(withoutBangComments(joinContinued(o.Config)), "=: \t")
@@ -74,6 +78,9 @@ func (r *Result) jvmFlags(args []string) (kept []string) {
 		property, ofZooKeeper := strings.CutPrefix(name, "zookeeper.")
 		if ofZooKeeper {
 			name, controlled = property, zookeeperControlled
+		}
+		if agent, _, _ := strings.Cut(value, "="); jvmAgents.match(name) && isMissing(agent) {
+			controlled = jvmAgents
 		}
 		if r.ignore(controlled, name, value) {
 			continue

@@ -21,9 +21,9 @@ func (r *reader) options(f *File, p *Process, n *yaml.Node) *native.Rules {
 	rules := new(native.Rules)
 	r.fields(n, "options",
 		field{"syntax", func(n *yaml.Node) { rules.Syntax = r.oneOf(n, "syntax", native.Syntaxes()...) }},
-		field{"controlled", r.optionNames(&rules.Controlled)},
+		field{"controlled", r.optionsWithValues(&rules.Controlled)},
 		field{"controlled_env", r.optionNames(&rules.ControlledEnv)},
-		field{"allowed", r.optionNames(&rules.Allowed)},
+		field{"allowed", r.optionsWithValues(&rules.Allowed)},
 		field{"settings", func(n *yaml.Node) { rules.Settings = r.optionSettings(f, n) }},
 		field{"weaken", func(n *yaml.Node) {
 			r.items(n, func(n *yaml.Node) { rules.Weaken = append(rules.Weaken, r.weakening(n)) })
@@ -48,6 +48,21 @@ func (r *reader) optionName(n *yaml.Node) string {
 
 func (r *reader) optionNames(into *[]string) func(*yaml.Node) {
 	return func(n *yaml.Node) { r.items(n, func(n *yaml.Node) { *into = append(*into, r.optionName(n)) }) }
+}
+
+var optionWithValue = regexp.MustCompile(`^[\w*][\w.*-]*=\S+$`)
+
+// optionsWithValues is like optionNames, but also accepts name=value.
+func (r *reader) optionsWithValues(into *[]string) func(*yaml.Node) {
+	return func(n *yaml.Node) {
+		r.items(n, func(n *yaml.Node) {
+			if optionWithValue.MatchString(n.Value) {
+				*into = append(*into, n.Value)
+			} else {
+				*into = append(*into, r.optionName(n))
+			}
+		})
+	}
 }
 
 func (r *reader) optionSettings(f *File, n *yaml.Node) map[string][]string {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,6 +99,10 @@ const (
 	firstSentinelFile = "sentinel.first"
 )
 
+// modulePath matches the paths in a filtered configuration. The server's own files do not name them, because another
+// process writes its configuration.
+var modulePath = regexp.MustCompile(`/tmp/[^\s"']+`)
+
 // Processes returns the processes of the node at all[self]. The first node is the initial master.
 func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Process {
 	name, data := c.processName(), c.dataFiles()
@@ -108,7 +113,10 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 			Files: map[string]string{firstServerFile: c.server(self, all, server.Config), firstSentinelFile: c.sentinel(self, all, sentinel.Config)},
 			Once:  true,
 		},
-		host.Process{Name: name, Data: data, Argv: []string{c.Binary, "redis.conf"}, Ports: host.PortsOf(all[self].ClientAt(Port))}.With(server),
+		host.Process{
+			Name: name, Data: data, Argv: []string{c.Binary, "redis.conf"}, Ports: host.PortsOf(all[self].ClientAt(Port)),
+			Reads: modulePath.FindAllString(server.Config, -1),
+		}.With(server),
 		host.Process{Name: "sentinel", Argv: []string{c.Binary, "sentinel.conf", "--sentinel"}, Ports: host.PortsOf(all[self].ClientAt(SentinelPort))}.With(sentinel),
 	}
 }

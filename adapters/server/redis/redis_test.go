@@ -104,3 +104,11 @@ func TestCertificatesWithoutTLS(t *testing.T) {
 		t.Errorf("the error has the password: %v", err)
 	}
 }
+
+func TestServerSeesItsModules(t *testing.T) {
+	w := host.World{Overrides: map[string]host.Override{"redis": {Config: "loadmodule \"/tmp/lib/own.so\" 1\n"}}}
+	server := redis.Config{}.Processes(0, []host.Place{{Name: "a", Client: "10.0.0.1"}}, &w)[1]
+	if got := strings.Join(server.Reads, " "); got != "/tmp/lib/own.so" {
+		t.Errorf("the server reads %q", got)
+	}
+}
