@@ -25,8 +25,10 @@ type conn struct {
 	multiplexed bool
 
 	// Guarded by Pool.mu.
-	requests int
-	lastUsed time.Time
+	requests  int
+	lastUsed  time.Time
+	responses int  // over HTTP/1.1; the request that holds the connection may read it without the lock
+	spent     bool // it gets no further request
 }
 
 // A client speaks HTTP on a connection. Its methods are those of [http.ClientConn].
@@ -126,12 +128,24 @@ var (
 	ended = regexp.MustCompile(`EOF|broken pipe|server closed idle connection|GOAWAY and closed the connection`)
 )
 
-// exchange sends a request over a connection that is reserved for it. missed is true if the connection was
-// reused, and the server had ended it before the request arrived. A new connection has no such excuse.
-func (c *conn) exchange(q *http.Request, reused bool, read func(*http.Response) error) (missed bool, err error) {
+// An outcome is what became of a request on one connection.
+type outcome int
+
+const (
+	failed outcome = iota
+	answered
+	// missed means that the connection was reused, and the server had ended it before the request arrived. A new
+	// connection has no such excuse.
+	missed
+	// unanswered means that the connection ended after the request may have arrived.
+	unanswered
+)
+
+// exchange sends a request over a connection that is reserved for it.
+func (c *conn) exchange(q *http.Request, reused bool, read func(*http.Response) error) (result outcome, err error) {
 	if reused && !c.multiplexed && c.stale() {
 		c.close()
-		return true, nil
+		return missed, nil
 	}
 	start := c.socket.written.Load()
 	r, err := c.client.RoundTrip(q)
@@ -139,22 +153,26 @@ func (c *conn) exchange(q *http.Request, reused bool, read func(*http.Response) 
 		defer r.Body.Close()
 		if reused && !c.multiplexed && r.StatusCode == http.StatusRequestTimeout && c.socket.undelivered(start) {
 			c.close() // the response was the server's farewell to an idle connection
-			return true, nil
+			return missed, nil
 		}
-		return false, read(r)
+		return answered, read(r)
 	}
 	switch text := err.Error(); {
 	case q.Context().Err() != nil:
-		return false, err
-	case goneAway.MatchString(text):
-		return reused, reconnect.Mark(err, ErrUnprocessed)
-	case refused.MatchString(text):
-		return false, reconnect.Mark(err, ErrUnprocessed)
+		return failed, err
+	case goneAway.MatchString(text) && reused:
+		return missed, reconnect.Mark(err, ErrUnprocessed)
+	case goneAway.MatchString(text), refused.MatchString(text):
+		return failed, reconnect.Mark(err, ErrUnprocessed)
 	case ended.MatchString(text) && c.socket.undelivered(start), c.client.Err() != nil && c.socket.written.Load() == start:
-		missed = reused
+		if reused {
+			result = missed
+		}
+	case ended.MatchString(text), c.socket.aborted.Load():
+		result = unanswered
 	}
 	if cause := errors.Unwrap(err); errors.Is(cause, io.EOF) || errors.As(cause, new(*net.OpError)) {
 		err = cause // without the words of net/http
 	}
-	return missed, err
+	return result, err
 }

@@ -128,7 +128,7 @@ func (d *directConn) RoundTrip(q *http.Request) (*http.Response, error) {
 	}
 	t.body = r.Body
 	t.complete = r.Body == http.NoBody
-	t.keepAlive = !r.Close && !q.Close && r.StatusCode >= http.StatusOK
+	t.keepAlive = !r.Close && r.StatusCode >= http.StatusOK
 	r.Body = t
 	if gzipped && !t.complete {
 		decompress(r)

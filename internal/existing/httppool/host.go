@@ -25,6 +25,7 @@ type host struct {
 	responses   uint64
 	multiplexed bool // a connection has negotiated HTTP/2
 	retired     bool
+	keepAlive   keepAlive
 }
 
 func newHost(p *Pool, u *url.URL) *host {
@@ -38,9 +39,12 @@ type dialResult struct {
 	err  error
 }
 
+// A usage says whether a request must be the first or the last on its connection.
+type usage struct{ first, last bool }
+
 // acquire reserves a connection for a request. If none is free, it opens one, and takes any that becomes free
 // sooner. reused is false if the connection was opened for this request.
-func (h *host) acquire(ctx context.Context) (c *conn, reused bool, err error) {
+func (h *host) acquire(ctx context.Context, u usage) (c *conn, reused bool, err error) {
 	var dialed chan dialResult
 	var done chan struct{} // made with dialed, which most requests do not need
 	defer func() {
@@ -50,7 +54,7 @@ func (h *host) acquire(ctx context.Context) (c *conn, reused bool, err error) {
 	}()
 	for ctx.Err() == nil {
 		h.pool.mu.Lock()
-		c = h.reserve()
+		c = h.reserve(u)
 		if limit := h.pool.cfg.MaxConns; c == nil && dialed == nil && (limit == 0 || h.conns < limit) {
 			h.conns++
 			dialed = make(chan dialResult)
@@ -65,7 +69,7 @@ func (h *host) acquire(ctx context.Context) (c *conn, reused bool, err error) {
 		select {
 		case r := <-dialed:
 			if r.err == nil {
-				h.adopt(r.conn)
+				h.adopt(r.conn, u)
 			}
 			return r.conn, false, r.err
 		case <-h.freed:
@@ -77,19 +81,22 @@ func (h *host) acquire(ctx context.Context) (c *conn, reused bool, err error) {
 }
 
 // reserve returns the most recently used connection that can take a request, or nil. The caller holds the lock.
-func (h *host) reserve() *conn {
+func (h *host) reserve(u usage) *conn {
 	for len(h.ready) > 0 && h.ready[0].requests == 0 && time.Since(h.ready[0].lastUsed) > maxIdleTime {
 		h.discard(0)
 	}
+	mustBeFirst := u.first || h.keepAlive.persistence == closesSilently
 	for i, c := range slices.Backward(h.ready) {
-		if c.client.Reserve() == nil {
+		usable := !c.spent && (c.responses == 0 || !mustBeFirst)
+		if usable && c.client.Reserve() == nil {
 			c.requests++
+			c.spent = u.last
 			if !c.multiplexed {
 				h.ready = slices.Delete(h.ready, i, i+1)
 			}
 			return c
 		}
-		if c.requests == 0 { // it is closed, or the server has announced its end
+		if c.requests == 0 { // it is closed, or about to be
 			h.discard(i)
 		}
 	}
@@ -121,11 +128,12 @@ func (h *host) dialFor(request chan<- dialResult, done <-chan struct{}) {
 }
 
 // adopt reserves a new connection for the request that opened it.
-func (h *host) adopt(c *conn) {
+func (h *host) adopt(c *conn, u usage) {
 	_ = c.client.Reserve() // if the server has already closed it, the request fails
 	h.pool.mu.Lock()
 	defer h.pool.mu.Unlock()
 	c.requests++
+	c.spent = u.last
 	if c.multiplexed {
 		h.multiplexed = true
 		h.ready = append(h.ready, c)
@@ -134,18 +142,24 @@ func (h *host) adopt(c *conn) {
 }
 
 // release ends a request's use of a connection.
-func (h *host) release(c *conn) {
+func (h *host) release(c *conn, result outcome) {
 	h.pool.mu.Lock()
 	defer h.pool.mu.Unlock()
+	defer h.wake()
 	c.requests--
 	c.lastUsed = time.Now()
 	if !c.multiplexed {
+		if result == answered && h.noteResponse(c) {
+			return
+		}
 		h.ready = append(h.ready, c)
+	}
+	if c.spent && c.requests == 0 {
+		h.discard(slices.Index(h.ready, c))
 	}
 	if limit := h.pool.cfg.MaxIdle; limit > 0 && len(h.ready) > limit && h.ready[0].requests == 0 {
 		h.discard(0)
 	}
-	h.wake()
 }
 
 func (h *host) wake() {

@@ -51,10 +51,11 @@ func (p *Pool) Do(q *http.Request, limit int64) (r *http.Response, body []byte, 
 // Stream sends a request, and calls read if a response arrives. A request with a body needs GetBody.
 //
 // The server gets the request at most once. It goes to another connection only if the server had already
-// ended the first one, which is how servers limit the age and the idle time of connections.
+// ended the first one, which is how servers limit the age and the idle time of connections. The exception is
+// a [Repeatable] request to a server that seems to close each connection after one response.
 func (p *Pool) Stream(q *http.Request, read func(*http.Response) error) error {
 	h, before := p.enter(q)
-	err := h.exchange(q, read)
+	err := h.exchange(q, read, false)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
@@ -92,23 +93,34 @@ func (p *Pool) Close() {
 	}
 }
 
-// exchange sends a request over the first connection that the server has not already ended.
-func (h *host) exchange(q *http.Request, read func(*http.Response) error) error {
+// exchange sends a request over the first connection that the server has not already ended. If unused is set, that
+// must not have carried an HTTP/1.1 request.
+func (h *host) exchange(q *http.Request, read func(*http.Response) error, unused bool) error {
 	for {
-		c, reused, err := h.acquire(q.Context())
+		c, reused, err := h.acquire(q.Context(), usage{first: unused, last: asksToClose(q)})
 		if err != nil {
 			return reconnect.Mark(err, ErrUnprocessed)
 		}
-		missed, err := c.exchange(q, reused, read)
-		h.release(c)
-		if !missed {
+		second := c.responses == 1
+		result, err := c.exchange(q, reused, read)
+		h.release(c, result)
+		if result == unanswered && second {
+			return h.settleUnanswered(q, read, err)
+		}
+		if result != missed {
 			return err
 		}
-		if q.GetBody != nil {
-			q = q.WithContext(q.Context()) // a copy, because net/http may still use the original
-			if q.Body, err = q.GetBody(); err != nil {
-				return err
-			}
+		if q, err = rewound(q); err != nil {
+			return err
 		}
 	}
+}
+
+// rewound returns a request that can be sent again.
+func rewound(q *http.Request) (_ *http.Request, err error) {
+	if q.GetBody != nil {
+		q = q.WithContext(q.Context()) // a copy, because net/http may still use the original
+		q.Body, err = q.GetBody()
+	}
+	return q, err
 }

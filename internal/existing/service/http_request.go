@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"net/http"
+
+	"nines/internal/existing/httppool"
 )
 
 // newRequest returns the request of which each probe sends a copy. The user's headers replace the defaults.
@@ -31,7 +33,19 @@ func (h *HTTP) request(ctx context.Context) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
+	if isRepeatable(shared) {
+		ctx = httppool.Repeatable(ctx)
+	}
 	q := shared.WithContext(ctx)
 	q.Body, err = q.GetBody()
 	return q, err
+}
+
+// isRepeatable reports whether a request changes nothing, or lets the server recognize a duplicate.
+func isRepeatable(q *http.Request) bool {
+	switch q.Method {
+	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace:
+		return true
+	}
+	return q.Header["Idempotency-Key"] != nil || q.Header["X-Idempotency-Key"] != nil
 }

@@ -39,6 +39,9 @@ func (c *Client) url(address, path string) string {
 // send sends a message to a node, and follows its redirects to other nodes with the same method and
 // body. 302 and 303 may come after a write has been applied, so only reads follow them.
 func (c *Client) send(ctx context.Context, to route, m *message, read bool) (*response, error) {
+	if read {
+		ctx = httppool.Repeatable(ctx)
+	}
 	target := c.url(to.address, m.path)
 	for hops := 0; ; hops++ {
 		r, err := c.roundTrip(ctx, to.pool, target, m)
@@ -80,8 +83,8 @@ func (c *Client) redirect(from, location string) (string, error) {
 	return u.String(), nil
 }
 
-// roundTrip has the server process a message at most once. The error wraps [bench.ErrRejected] if it
-// certainly did not.
+// roundTrip has the server process a write at most once. The error wraps [bench.ErrRejected] if it
+// certainly did not process the message.
 func (c *Client) roundTrip(ctx context.Context, pool *httppool.Pool, target string, m *message) (*response, error) {
 	q, err := http.NewRequestWithContext(ctx, m.method, target, strings.NewReader(m.body))
 	if err != nil {
