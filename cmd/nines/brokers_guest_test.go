@@ -42,12 +42,27 @@ func wantNothingToRemove(t *testing.T, system, address string) {
 // Whichever step of the set-up is denied, the broker is left as it was.
 func TestNATSDeniesOneSubject(t *testing.T) {
 	clitest.Slow(t)
-	for _, subject := range []string{"$JS.API.STREAM.DELETE.", "$JS.API.CONSUMER.", "nines.", "$JS.API.CONSUMER.MSG.NEXT.", "$JS.ACK."} {
+	for _, subject := range []string{"$JS.API.CONSUMER.", "nines.", "$JS.API.CONSUMER.MSG.NEXT.", "$JS.ACK."} {
 		t.Run(subject, func(t *testing.T) {
-			address := natsWith(t, `permissions: {publish: {deny: ["`+subject+`>"]}}`)
+			address := natsWith(t, `permissions: {publish: {deny: ["*", "`+subject+`>"]}}`)
 			wantBrokerRefusal(t, `Publish to "`+subject, "watch", "nats", "--messages", "--endpoints", address, "--for", "1s")
 			wantNothingToRemove(t, "nats", address)
 		})
+	}
+}
+
+func TestNATSUserWhoMayNotDelete(t *testing.T) {
+	clitest.Slow(t)
+	address := natsWith(t, `permissions: {publish: {deny: ["$JS.API.STREAM.DELETE.>"]}}`)
+	wantBrokerRefusal(t, "STREAM.DELETE.", "run", "brokers", "--systems", "nats", "--endpoints", address, "--set", "matrix=", "--set", "faults=[]")
+	wantNothingToRemove(t, "nats", address)
+	for _, mode := range []string{"--messages", "--lost"} {
+		p := startWatch(t, "nats", "--endpoints", address, "--for", "500ms", mode)
+		p.wait(t)
+		r := readWatch(t, p.dir)
+		if r.Writes.Acknowledged == 0 || strings.Count(joinWords(p.output()), "nines cleanup") < 2 {
+			t.Errorf("%s: %+v, want writes, and the advice to clean up at the start and at the end: %s", mode, r.Writes, p.output())
+		}
 	}
 }
 

@@ -95,7 +95,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, _ *host.World) (ben
 		}
 		if s.messages {
 			err := retry(ctx, func(ctx context.Context) error {
-				_, err := createStream(ctx, js, jetstream.StreamConfig{Name: bucket, Replicas: len(all)})
+				_, err := createStream(ctx, js, jetstream.StreamConfig{Name: bucket, Subjects: []string{subjectOf(bucket)}, Replicas: len(all)})
 				return err
 			})
 			if err != nil {

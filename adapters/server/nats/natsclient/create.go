@@ -21,10 +21,10 @@ func (s *There) createContainer(ctx context.Context, p *nodeConn, name string) (
 		}
 		s.touched = true
 	}
+	if s.messages {
+		return nil, s.createWorkQueue(ctx, p, name)
+	}
 	err = p.denials.during(ctx, name, func(ctx context.Context) (err error) {
-		if s.messages {
-			return s.createWorkQueue(ctx, p, name)
-		}
 		b, err = s.openBucket(ctx, p, name)
 		return err
 	})
@@ -45,11 +45,13 @@ func (s *There) openBucket(ctx context.Context, p *nodeConn, name string) (jetst
 	return readFromLeader(ctx, p.js, name)
 }
 
-// plan checks that the user may remove a bucket or stream and that there is room for one, and sets its size.
+// plan finds out whether the user may remove a bucket or stream, checks that there is room for one, and sets its size.
 func (s *There) plan(ctx context.Context, p *nodeConn) error {
 	// The trial's own name may be in use already, because load agents share it. Nothing has a new name.
 	unused := bucketFor(footprint.NewPrefix())
-	if err := p.deleteStream(ctx, streamFor(unused, s.messages)); err != nil {
+	if err := p.deleteStream(ctx, streamFor(unused, s.messages)); isDenied(err) && s.mayLeave {
+		s.undeletable.Store(true)
+	} else if err != nil {
 		return err
 	}
 	return p.denials.during(ctx, "API.INFO", func(ctx context.Context) error {
@@ -64,17 +66,11 @@ func (s *There) plan(ctx context.Context, p *nodeConn) error {
 	})
 }
 
-// createWorkQueue creates a stream that drops what was acknowledged, and refuses messages when it is full.
-func (s *There) createWorkQueue(ctx context.Context, p *nodeConn, name string) error {
-	c, err := createStream(ctx, p.js, jetstream.StreamConfig{
-		Name: name, Description: description, Replicas: s.replicas,
-		Retention: jetstream.WorkQueuePolicy, Discard: jetstream.DiscardNew, MaxMsgs: s.size.messages, MaxBytes: s.size.bytes,
-	})
-	if err == nil {
-		s.maxBatch.Store(int64(c.CachedInfo().Config.MaxRequestBatch))
-	}
-	return err
-}
+// AllowLeftovers implements [footprint.Leaver].
+func (s *There) AllowLeftovers() { s.mayLeave = true }
+
+// LeavesData implements [footprint.Leaver].
+func (s *There) LeavesData() bool { return s.undeletable.Load() }
 
 // deleteStream also succeeds if there is no such stream.
 func (p *nodeConn) deleteStream(ctx context.Context, stream string) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -72,6 +73,11 @@ type deniableSession struct {
 
 // Do implements [bench.Client].
 func (s deniableSession) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
+	if stream, ok := s.Client.(*streamSession); ok { // its subject is known only once it exists
+		if err := stream.guest.create(ctx); err != nil {
+			return r, fmt.Errorf("%w: %w", err, bench.ErrRejected)
+		}
+	}
 	err = s.node.denials.during(ctx, s.subjectOf(op), func(ctx context.Context) error {
 		r, err = s.Client.Do(ctx, op)
 		return err
@@ -91,7 +97,7 @@ func (s deniableSession) subjectOf(op *bench.Op) string {
 	case ok && op.Kind == bench.Read:
 		return "API.INFO"
 	case ok:
-		return subjectOf(stream.stream)
+		return strconv.Quote(stream.subject())
 	case op.Kind == bench.Read:
 		return ".GET."
 	}

@@ -25,14 +25,17 @@ type There struct {
 	nats.Config
 	ReadOnly bool // create no bucket; must be set before the first session
 
-	access   nats.Access
-	replicas int
-	messages bool          // a stream takes the place of the bucket
-	creating chan struct{} // a semaphore, held while the bucket is created or deleted
-	touched  bool          // the bucket may exist; guarded by creating
-	volume   footprint.Volume
-	promised atomic.Pointer[int64] // what other streams had reserved at the start; nil until it is known
-	maxBatch atomic.Int64          // the server's limit on a pull request; 0 for none
+	access      nats.Access
+	replicas    int
+	messages    bool          // a stream takes the place of the bucket
+	creating    chan struct{} // a semaphore, held while the bucket is created or deleted
+	touched     bool          // the bucket may exist; guarded by creating
+	volume      footprint.Volume
+	promised    atomic.Pointer[int64]  // what other streams had reserved at the start; nil until it is known
+	maxBatch    atomic.Int64           // the server's limit on a pull request; 0 for none
+	subject     atomic.Pointer[string] // of the stream; nil until it has been created
+	undeletable atomic.Bool            // the user may not delete the bucket or stream
+	mayLeave    bool                   // that is no reason to refuse
 
 	mu       sync.Mutex
 	conns    map[string]*nodeConn // by node name
@@ -136,7 +139,7 @@ func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (b
 	name := bucketFor(keys)
 	if s.messages {
 		create := func(ctx context.Context) error { _, err := s.find(ctx, p, name); return err }
-		session := &streamSession{conn: p.conn, js: p.js, stream: name, guest: &guest{create, &s.maxBatch}}
+		session := &streamSession{conn: p.conn, js: p.js, stream: name, guest: &guest{create, &s.maxBatch, &s.subject}}
 		return deniableSession{session, p}, nil
 	}
 	return deniableSession{&session{bucket: func(ctx context.Context) (jetstream.KeyValue, error) { return s.find(ctx, p, name) }}, p}, nil

@@ -29,9 +29,14 @@ type broker struct {
 
 func newBroker(t *testing.T, account, server string) broker {
 	t.Helper()
+	return newBrokerWithUser(t, account, server, "user: app")
+}
+
+func newBrokerWithUser(t *testing.T, account, server, user string) broker {
+	t.Helper()
 	t.Parallel()
 	at := host.Place{Name: "n1", Client: nodetest.Free(t)}
-	dbtest.NATS(t, at.Client, account+", users: [{user: app}]", server)
+	dbtest.NATS(t, at.Client, account+", users: [{"+user+"}]", server)
 	conn, err := natsgo.Connect("nats://"+at.Client, natsgo.Timeout(livetest.Timeout))
 	if err != nil {
 		t.Fatal(err)
@@ -188,5 +193,32 @@ func TestSecondClientKeepsReadsAtTheLeader(t *testing.T) {
 	n, _, _ := updates.Pending()
 	if direct := s.CachedInfo().Config.AllowDirect; n > 0 || direct {
 		t.Errorf("the bucket was updated %d times, and allows direct gets: %t; want neither", n, direct)
+	}
+}
+
+func TestStreamGetsASubjectThatWorks(t *testing.T) {
+	const keys, name = "nines/AAAAAAAAAAAA/", "nines_AAAAAAAAAAAA"
+	for title, c := range map[string]struct{ allowed, taken, want string }{
+		"own subjects":  {"nines.>", "orders", "nines.AAAAAAAAAAAA"},
+		"single tokens": {"*", "orders", name},
+		"overlap":       {">", "nines.>", name},
+	} {
+		t.Run(title, func(t *testing.T) {
+			b := newBrokerWithUser(t, "jetstream: enabled", "", `user: app, permissions: {publish: ["$JS.>", "`+c.allowed+`"]}`)
+			b.mustCreate(t, jetstream.StreamConfig{Name: "orders", Subjects: []string{c.taken}})
+			s, first := b.join(t, keys, true)
+			_, second := b.join(t, keys, true)
+			for _, session := range []bench.Client{first, second} {
+				if _, err := session.Do(t.Context(), &bench.Op{Kind: bench.Write, Arg: 7}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if got, err := b.StreamNameBySubject(t.Context(), c.want); got != name {
+				t.Errorf("%s belongs to stream %q: %v", c.want, got, err)
+			}
+			if all, err := s.Stored(t.Context(), b.at); len(all) != 1 || all[0].Keys != 2 {
+				t.Errorf("cleanup finds %+v, want one stream with 2 messages: %v", all, err)
+			}
+		})
 	}
 }

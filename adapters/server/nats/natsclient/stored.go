@@ -90,7 +90,7 @@ func isOwnBucket(bucket string, info *jetstream.StreamInfo) bool {
 // isOwnStream also recognizes the streams of earlier releases, which have no description.
 func isOwnStream(c jetstream.StreamConfig) bool {
 	if c.Description == description {
-		return slices.Equal(c.Subjects, []string{subjectOf(c.Name)})
+		return len(c.Subjects) == 1 && slices.Contains(subjectsFor(c.Name), c.Subjects[0])
 	}
 	return slices.Equal(c.Subjects, []string{c.Name}) && c.Retention == jetstream.WorkQueuePolicy &&
 		c.MaxMsgs == messaging.MaxBacklog && c.MaxBytes == messaging.MaxBacklogBytes

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -30,14 +29,8 @@ const (
 	pullSize = 200
 )
 
-// subjectOf returns the only subject of a stream, such as nines.ABC for nines_ABC. A permission can grant
-// those without any other, because a wildcard stands for a whole token.
-func subjectOf(stream string) string { return strings.Replace(stream, "_", ".", 1) }
-
-// createStream creates a stream with its subject, and returns its consumer. NATS refuses a subject that
-// another stream would receive too.
+// createStream creates a stream, and returns its consumer.
 func createStream(ctx context.Context, js jetstream.JetStream, c jetstream.StreamConfig) (jetstream.Consumer, error) {
-	c.Subjects = []string{subjectOf(c.Name)}
 	stream, err := js.CreateOrUpdateStream(ctx, c)
 	if err != nil {
 		return nil, err
@@ -67,20 +60,24 @@ type streamSession struct {
 type guest struct {
 	create   func(context.Context) error // creates the stream, unless it exists
 	maxBatch *atomic.Int64               // the server's limit on a pull request; 0 for none
+	subject  *atomic.Pointer[string]     // of the stream; set by create
+}
+
+// subject returns the only subject of the stream, which must exist.
+func (s *streamSession) subject() string {
+	if s.guest != nil {
+		return *s.guest.subject.Load()
+	}
+	return subjectOf(s.stream)
 }
 
 // Do implements [bench.Client]. A Read only tests the connection.
 func (s *streamSession) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
-	if s.guest != nil {
-		if err := s.guest.create(ctx); err != nil {
-			return r, fmt.Errorf("%w: %w", err, bench.ErrRejected)
-		}
-	}
 	switch op.Kind {
 	case bench.Read:
 		_, err = s.js.AccountInfo(ctx)
 	case bench.Write:
-		_, err = s.js.Publish(ctx, subjectOf(s.stream), stored.Value(op.Arg, op.Size), jetstream.WithRetryAttempts(0))
+		_, err = s.js.Publish(ctx, s.subject(), stored.Value(op.Arg, op.Size), jetstream.WithRetryAttempts(0))
 	case bench.Receive:
 		r.Value, err = s.receive(ctx)
 	default:

@@ -53,6 +53,9 @@ func (v *session) describeWrites() string {
 	if v.on.leavesKeys {
 		text += "; the keys will remain, because the client of this system file cannot delete"
 	}
+	if l, ok := v.on.client.(footprint.Leaver); ok && l.LeavesData() {
+		text += "; this user may not delete the data, so it will remain until you run nines cleanup as one who may"
+	}
 	if reserved := footprint.Reservation(v.cluster); reserved != "" {
 		text += "; " + reserved
 	}

@@ -63,6 +63,9 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 		on.rate = min(on.rate, on.highestRate)
 	}
 	on.client = s
+	if l, ok := s.(footprint.Leaver); ok { // unlike a trial, a watch does not fail if its data remains
+		l.AllowLeftovers()
+	}
 	on.places = site.Places()
 	on.prefix, _ = s.(keyNamer)
 	on.endpoints = contact.Endpoints(sys.Name, s, site, get)
