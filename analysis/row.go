@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
+	"nines/internal/shard"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -109,7 +110,7 @@ func raiseUpperBounds(r *results.Row, s *Summary) {
 		raise(&r.ReadGapTotalUpper, reads)
 		raise(&r.WriteGapTotalUpper, writes)
 	}
-	if s.Facts.PartialView != "" {
+	if shard.DowntimeInDoubt(&s.Facts) {
 		for _, bound := range []*float64{&r.GapTotalUpper, &r.GapMaxUpper, &r.ReadGapTotalUpper, &r.WriteGapTotalUpper} {
 			raise(bound, math.Inf(1))
 		}

@@ -40,6 +40,9 @@ type Facts struct {
 	Routed bool `json:"routed,omitempty"`
 	// PartialView says why the probes did not cover every shard. Downtime is then only a lower bound.
 	PartialView string `json:"partial_view,omitempty"`
+	// PartialViewAccepted makes thresholds judge the shards that were probed as if there were no others. It is the
+	// choice of whoever evaluates them, so it is not stored.
+	PartialViewAccepted bool `json:"-"`
 
 	Duration time.Duration `json:"duration_ns"`           // length of the measured period
 	Warmup   time.Duration `json:"warmup_ns"`             // length of the warm-up before the base instant
@@ -120,6 +123,8 @@ type Facts struct {
 	// MinOutage is the length of the shortest outage that a watch counts (--least). If it is 0,
 	// the threshold is derived from the time before the first fault.
 	MinOutage time.Duration `json:"min_outage_ns,omitempty"`
+	// RateLimit is the --rate of a watch, which its probes share with its other requests. It is 0 if none was given.
+	RateLimit float64 `json:"rate_limit,omitempty"`
 	// Incidents are the periods, other than outages, in which an existing service misbehaved or nines
 	// reconnected. They are sorted by when they were detected.
 	Incidents []Incident `json:"incidents,omitempty"`

@@ -37,6 +37,8 @@ type Report struct {
 	Schema int     `json:"schema"`
 	File   string  `json:"file,omitempty"` // the claims file; empty for the built-in claims
 	Claims []Claim `json:"claims"`
+	// AcceptPartialView means that claims on downtime are judged by the shards that were probed.
+	AcceptPartialView bool `json:"accept_partial_view,omitempty"`
 }
 
 // A Verdict is the outcome of testing a statement.

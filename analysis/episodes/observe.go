@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/internal/shard"
 )
 
 // An Observation holds the results of one episode.
@@ -107,7 +108,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 		o.OnHeal.Value, o.PartialHeal.Value = math.NaN(), math.NaN()
 	}
 	o.setFailoverPhases(e.Failover)
-	if s.Facts.PartialView != "" { // a shard that was not probed may have been down for longer
+	if shard.DowntimeInDoubt(&s.Facts) { // a shard that was not probed may have been down for longer
 		for _, b := range []*Bound{&o.Out, &o.OutSLO, &o.OutReads, &o.OutWrites, &o.OnInject, &o.OnHeal, &o.FirstWrite} {
 			b.Censored = true
 		}

@@ -55,7 +55,7 @@ func (*analyzeCmd) Help() string {
 }
 
 func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
-	o := ci.Options{Command: "nines analyze", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out}
+	o := ci.Options{Command: "nines analyze", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out, AcceptPartialView: c.AcceptPartialView}
 	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
 		r := histories.AnalyzeRequest{
 			History: c.History, MoreFiles: c.More, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,

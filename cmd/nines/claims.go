@@ -13,6 +13,7 @@ type claimsCmd struct {
 	Out   string `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/claims-TIME."`
 	Quiet bool   `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
 	JSON  bool   `group:"Output:" help:"Print the verdicts as JSON instead of the summary."`
+	partialViewFlag
 	kubeFlags
 	safeguards
 }
@@ -38,5 +39,5 @@ func (*claimsCmd) Help() string {
 
 // Run implements the command.
 func (c *claimsCmd) Run(ctx context.Context, t console.Terminal) error {
-	return runner.Claims(ctx, t, c.options(c.Out, c.kubeFlags, metricsFlags{}, output{Quiet: c.Quiet, JSON: c.JSON}), c.File)
+	return runner.Claims(ctx, t, c.options(c.Out, c.kubeFlags, metricsFlags{}, output{Quiet: c.Quiet, JSON: c.JSON}), c.File, c.AcceptPartialView)
 }

@@ -37,7 +37,7 @@ func (*compareCmd) Help() string {
 }
 
 func (c *compareCmd) Run(ctx context.Context, t console.Terminal) error {
-	o := ci.Options{Command: "nines compare", Thresholds: c.Threshold, JUnit: c.JUnit, Lenient: true}
+	o := ci.Options{Command: "nines compare", Thresholds: c.Threshold, JUnit: c.JUnit, Lenient: true, AcceptPartialView: c.AcceptPartialView}
 	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
 		r := comparison.Request{
 			A: c.A, B: c.B, By: c.By, Against: c.Against, Metric: c.Metric, FailOn: c.FailOn,

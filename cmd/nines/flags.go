@@ -22,6 +22,12 @@ import (
 type ciFlags struct {
 	Threshold []string `sep:"none" placeholder:"EXPR" group:"Thresholds and CI:" help:"Exit with code 1 unless this holds in every trial and fault injection, such as 'write_downtime < 5s', 'error_rate < 1%' or 'lost_writes = 0' (see: nines list metrics). May be repeated."`
 	JUnit     string   `name:"junit" predictor:"file" placeholder:"FILE" group:"Thresholds and CI:" help:"Write thresholds, consistency verdicts and validity checks as JUnit XML, even if the command fails."`
+	partialViewFlag
+}
+
+// partialViewFlag belongs to every command in which a threshold can pass.
+type partialViewFlag struct {
+	AcceptPartialView bool `group:"Thresholds and CI:" help:"Let a threshold on downtime pass although the probes did not reach every shard. Its result then covers only what they reached."`
 }
 
 // hostFlags select where the nodes run.

@@ -77,7 +77,7 @@ func (*runCmd) Help() string {
 func (c *runCmd) Run(ctx context.Context, t console.Terminal) error {
 	o := ci.Options{
 		Command: "nines run", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
-		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun,
+		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun, AcceptPartialView: c.AcceptPartialView,
 	}
 	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error { return c.run(ctx, t, checks) })
 }

@@ -80,6 +80,7 @@ func (c *watchCmd) Run(ctx context.Context, t console.Terminal) error {
 	}
 	o := ci.Options{
 		Command: "nines watch", Thresholds: c.Threshold, FailOn: c.FailOn, Outages: watcher.Outages, JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet,
+		AcceptPartialView: c.AcceptPartialView,
 	}
 	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
 		r.Checks, r.ValidateOnly = checks, c.validateOnly

@@ -69,10 +69,15 @@ func RecordLater(f *results.Facts, m *Map) {
 	case m == nil:
 	case m.PartialView != "":
 		f.PartialView = m.PartialView
+	case len(m.Shards) == 1: // every key belongs to it
+		f.PartialView = ""
 	case len(m.Shards) > len(f.Shards):
 		f.PartialView = "the shards were found only after the probes had begun"
 	}
 }
+
+// DowntimeInDoubt reports whether the downtime of a trial is only a lower bound, because of shards that were not probed.
+func DowntimeInDoubt(f *results.Facts) bool { return f.PartialView != "" && !f.PartialViewAccepted }
 
 // Of returns the shards of a trial, or nil if its system is not sharded. Unless the facts list them, each node of a
 // sharded system is a shard.

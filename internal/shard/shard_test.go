@@ -98,3 +98,10 @@ func TestShardsThatAreFoundLateAreAPartialView(t *testing.T) {
 		t.Errorf("known at the start: %q; found late: %q with shards %v", known.PartialView, late.PartialView, late.Shards)
 	}
 }
+
+func TestOnlyShardIsProbedEvenIfFoundLate(t *testing.T) {
+	f := new(results.Facts)
+	if shard.RecordLater(f, slotMap(1, nil)); f.PartialView != "" {
+		t.Errorf("partial view: %s", f.PartialView)
+	}
+}

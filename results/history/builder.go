@@ -47,9 +47,10 @@ type builder struct {
 
 	hasDue, hasUser bool
 	untimed         bool
-	noNodes         bool // no operation names a node
-	exported        bool // the file was exported by nines
-	sharded         bool // it was exported from a sharded system
+	noNodes         bool   // no operation names a node
+	exported        bool   // the file was exported by nines
+	firstShard      string // the first that a probe of such a file names
+	sharded         bool   // its probes name several shards
 	sawZero         bool
 	wroteZero       bool
 	nulls           map[uint64]string     // null-like words that occurred, by their value ID

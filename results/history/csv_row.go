@@ -44,7 +44,7 @@ var historyColumns = [allColumns]table.Column{
 	colUser: {Name: "user", Optional: true}, colClass: {Name: "class", Optional: true}, colExpect: {Name: "expect", Optional: true},
 	colSize: {Name: "size", Optional: true}, colObject: {Name: "object", Optional: true},
 	colPhase: {Name: "phase", Optional: true}, // written by nines export and ignored on reading
-	colShard: {Name: "shard", Optional: true}, // written for a sharded system; its cells are ignored too
+	colShard: {Name: "shard", Optional: true}, // written for a sharded system
 }
 
 // The keywords that cells may hold, including Jepsen's synonyms.
@@ -128,7 +128,6 @@ func (b *builder) readCSV(in *bufio.Reader, size int64) error {
 		b.note("ignored unknown columns: %s", strings.Join(others, ", "))
 	}
 	b.hasDue, b.hasUser, b.exported = places[colDue].At >= 0, places[colUser].At >= 0, places[colPhase].At >= 0
-	b.sharded = b.exported && places[colShard].At >= 0
 	if err := b.checkSize(size, "\n"); err != nil {
 		return err
 	}
@@ -157,6 +156,7 @@ func (b *builder) readCSV(in *bufio.Reader, size int64) error {
 			cut = len(cells) - 1
 		}
 		r.add(cut)
+		b.noteShard(r.cells[colShard])
 		if len(b.samples) > maxOperations {
 			return b.tooMany("")
 		}

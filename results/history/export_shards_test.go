@@ -35,7 +35,12 @@ func TestExportNamesTheShardOfEachProbe(t *testing.T) {
 	if !slices.Equal(last, []string{"shard", "us", ""}) {
 		t.Errorf("the last column is %q", last)
 	}
-	if back := mustParse(t, text, Options{}); len(back.Samples) != 2 || back.Facts.PartialView == "" {
-		t.Errorf("%d operations were read back, with the partial view %q; want 2, and a reason", len(back.Samples), back.Facts.PartialView)
+	if why := mustParse(t, text, Options{}).Facts.PartialView; why != "" {
+		t.Errorf("the probes of one shard are a partial view: %s", why)
+	}
+	h.Samples = append(h.Samples, bench.Sample{Due: 5, Sent: 5, Done: 6, Kind: bench.Read, Outcome: bench.OK, Class: bench.Probe, Key: shard.ProbeKey(0)})
+	text, _ = export()
+	if back := mustParse(t, text, Options{}); len(back.Samples) != 3 || back.Facts.PartialView == "" {
+		t.Errorf("%d operations were read back, with the partial view %q; want 3, and a reason", len(back.Samples), back.Facts.PartialView)
 	}
 }

@@ -113,3 +113,14 @@ func (b *builder) probePeriod() time.Duration {
 	slices.Sort(between)
 	return between[len(between)/2]
 }
+
+// noteShard records the shard that a row of an exported file names, if any.
+func (b *builder) noteShard(name []byte) {
+	switch {
+	case !b.exported || len(name) == 0:
+	case b.firstShard == "":
+		b.firstShard = string(name)
+	case b.firstShard != string(name):
+		b.sharded = true
+	}
+}

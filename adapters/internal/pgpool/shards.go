@@ -16,9 +16,11 @@ func detectShards(query database.Query) (why string, err error) {
 	case err != nil:
 		return "", err
 	case strings.HasPrefix(version, "CockroachDB "):
-		return "CockroachDB divides its data into ranges, and the probes reach only those that hold their keys", nil
+		return query.Unless("select count(*) from crdb_internal.gossip_liveness", "1",
+			"CockroachDB divides its data into ranges, and the probes reach only those that hold their keys"), nil
 	case strings.Contains(version, "-YB-"):
-		return "YugabyteDB divides its data into tablets, and the probes reach only those that hold their keys", nil
+		return query.Unless("select count(*) from yb_servers()", "1",
+			"YugabyteDB divides its data into tablets, and the probes reach only those that hold their keys"), nil
 	case citusTables != "1":
 		return "", nil
 	}
@@ -27,6 +29,8 @@ func detectShards(query database.Query) (why string, err error) {
 	if err != nil || workers == "0" {
 		return "", err
 	}
-	return "this is a Citus cluster with workers, and the table of nines is not distributed over them: " +
-		"watch each group of nodes by itself to see its outages", nil
+	const shardsElsewhere = "select count(*) from pg_catalog.pg_dist_placement " +
+		"where groupid <> (select groupid from pg_catalog.pg_dist_local_group)"
+	return query.Unless(shardsElsewhere, "0", "this is a Citus cluster with workers, and the table of nines is not distributed "+
+		"over them: watch each group of nodes by itself to see its outages"), nil
 }

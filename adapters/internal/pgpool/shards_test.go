@@ -18,3 +18,17 @@ func TestDetectShardsByVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestOneStorageNodeIsNoPartialView(t *testing.T) {
+	for _, version := range []string{"CockroachDB CCL v23.1.8", "PostgreSQL 11.2-YB-2.20.2.0-b0"} {
+		why, err := detectShards(func(statement string) (string, error) {
+			if strings.Contains(statement, "version()") {
+				return version + "\t0", nil
+			}
+			return "1", nil
+		})
+		if why != "" || err != nil {
+			t.Errorf("%s: %q (%v)", version, why, err)
+		}
+	}
+}

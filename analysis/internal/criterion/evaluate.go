@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
+	"nines/internal/shard"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -116,12 +117,15 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 			if r.Status == Pass && (failed || unfinished != nil || t.Facts.Interrupted != nil || t.Facts.Failure != "") {
 				r.withhold("trial " + t.Facts.Trial + ": " + whyFailed(t))
 			}
-			if r.Status == Pass && t.Facts.PartialView != "" && c.Left.needsEveryShard() {
+			if r.Status == Pass && shard.DowntimeInDoubt(&t.Facts) && c.Left.needsEveryShard() {
 				r.withhold("trial " + t.Facts.Trial + ": " + whyPartial(t))
 			}
 		}
 	}
 	r.Detail += c.remark(r.Status, from[0])
+	if r.Status != Inconclusive {
+		r.Detail += coverage(from)
+	}
 	return r
 }
 
@@ -153,11 +157,11 @@ func (c *Criterion) evaluateEvery(g *group) Result {
 	for i, known := range g.evidence(&c.Left).Samples {
 		s := &g.samples[i]
 		invalid := s.Status() == view.Invalid && !c.Left.Metric.CountsDamage()
-		switch status := c.judgeValue(known.Value, known.Floor); {
+		switch status := c.judgeValue(known.Value, lowestBound(known.Floor, &s.trial.Facts)); {
 		case !known.Present(), status == Pass:
 		case status == Fail && (!invalid || c.Dialect == Watch):
 			return Result{Status: Fail, Certain: true, Detail: c.describe(s, g.count((*sample).present))}
-		case undecided == nil && (!invalid || c.judgeValue(s.Value, s.Floor) != Pass):
+		case undecided == nil && (!invalid || c.judgeValue(s.Value, s.lowestBound()) != Pass):
 			undecided = s
 		}
 	}
@@ -165,7 +169,9 @@ func (c *Criterion) evaluateEvery(g *group) Result {
 	case g.usable() == 0:
 		return inconclusive("%s", whyMissing(g, &c.Left))
 	case undecided != nil && undecided.Present():
-		why := cmp.Or(undecided.whyUnbounded(&c.Left), c.whyImprecise(undecided.Sample))
+		x := undecided.Sample
+		x.Floor = undecided.lowestBound()
+		why := cmp.Or(undecided.whyUnbounded(&c.Left), c.whyImprecise(x))
 		return inconclusive("%s in %s: %s", c.showValue(undecided.Value), undecided.origin, why)
 	case undecided != nil:
 		return inconclusive("%s: %s", undecided.origin, undecided.whyUnbounded(&c.Left))
@@ -199,7 +205,10 @@ func (c *Criterion) evaluateMedian(g *group) Result {
 	}
 	evidence := g.evidence(&c.Left)
 	known, middle := evidence.Values(), evidence.Median()
-	floor := slices.MaxFunc(g.samples, func(a, b sample) int { return cmp.Compare(a.Floor, b.Floor) }).Floor
+	var floor float64
+	for i := range g.samples {
+		floor = max(floor, g.samples[i].lowestBound())
+	}
 	r := Result{Status: c.judgeValue(middle, floor)}
 	r.Detail = fmt.Sprintf("%s (median of %s", c.showValue(middle), humanize.Count(g.usable(), g.samples[0].noun()))
 	if i := bounded.QuantileInterval(known, 0.5, view.Level); i.Exists() {

@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/outage"
+	"nines/internal/shard"
 )
 
 func (c *Criterion) show(x float64) string {
@@ -70,7 +71,7 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return id.Short() + " is infinite, because " + failedRequests
 	case !s.Censored:
 		return ""
-	case s.trial.Facts.PartialView != "" && t.needsEveryShard():
+	case shard.DowntimeInDoubt(&s.trial.Facts) && t.needsEveryShard():
 		return whyPartial(s.trial)
 	case s.overlapped:
 		return "the next fault began before the operation had finished"
@@ -129,9 +130,21 @@ func whyUnfinished(o *analysis.Operation) string {
 	return "the operation stopped unfinished at " + view.StoppedAt(o)
 }
 
-// whyPartial says why no threshold on availability can pass with a trial that did not probe every shard.
+// whyPartial says why no threshold on downtime can pass with a trial that did not probe every shard.
 func whyPartial(t *analysis.Summary) string {
-	return "the probes did not cover every shard (" + t.Facts.PartialView + ")"
+	return "the probes did not cover every shard (" + t.Facts.PartialView + "); to judge only what they reached, add --accept-partial-view"
+}
+
+// coverage continues a result with what it covers, if a trial did not probe every shard.
+func coverage(from []*group) string {
+	for _, g := range from {
+		for _, t := range g.trials {
+			if t.Facts.PartialView != "" {
+				return "; covers only what the requests reached (" + t.Facts.PartialView + ")"
+			}
+		}
+	}
+	return ""
 }
 
 // needsEveryShard reports whether a shard that was not probed could change the term for the worse.

@@ -1,6 +1,7 @@
 package criterion
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -17,19 +18,24 @@ func analyzed(in record.Input) []*analysis.Summary {
 	return []*analysis.Summary{&s}
 }
 
+func evaluateAnyForm(t *testing.T, text string, trials []*analysis.Summary) Result {
+	t.Helper()
+	c, err := parseAndCheck(text, Threshold)
+	if !HasOperator(text) {
+		c, err = ParseWatch(text, func(s *analysis.Summary) (int, time.Duration, time.Duration) {
+			return s.Gaps.Count, time.Duration(s.Gaps.Max) * time.Millisecond, time.Duration(s.Gaps.Total) * time.Millisecond
+		})
+	}
+	if err != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	return c.Evaluate(trials, nil)[0]
+}
+
 func wantStatuses(t *testing.T, trials []*analysis.Summary, want map[string]Status) {
 	t.Helper()
 	for text, status := range want {
-		c, err := parseAndCheck(text, Threshold)
-		if err != nil {
-			c, err = ParseWatch(text, func(s *analysis.Summary) (int, time.Duration, time.Duration) {
-				return s.Gaps.Count, time.Duration(s.Gaps.Max) * time.Millisecond, time.Duration(s.Gaps.Total) * time.Millisecond
-			})
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r := c.Evaluate(trials, nil); len(r) == 0 || r[0].Status != status {
+		if r := evaluateAnyForm(t, text, trials); r.Status != status {
 			t.Errorf("%s: %+v, want %v", text, r, status)
 		}
 	}
@@ -59,23 +65,35 @@ func TestUnfinishedOutageOfAnotherShard(t *testing.T) {
 	})
 }
 
-func TestPartialViewCannotPass(t *testing.T) {
+func TestPartialViewWithholdsOnlyDowntime(t *testing.T) {
 	in := recordtest.TwoFailovers(recordtest.Cluster{Shards: 3, Routed: true})
 	in.Facts.PartialView = "s4 has no probe key"
-	wantStatuses(t, analyzed(in), map[string]Status{
-		"write_downtime < 1m":         Inconclusive,
-		"median(write_downtime) < 1m": Inconclusive,
-		"gap_max < 1m":                Inconclusive,
-		"gaps < 100":                  Inconclusive,
-		"success_ratio > 50%":         Inconclusive,
-		"error_rate < 50%":            Inconclusive,
-		"outcome = recovered":         Inconclusive,
-		"longest gap 1m":              Inconclusive,
-		"total gap 1m":                Inconclusive,
-		"gaps 100":                    Inconclusive,
-		"write_downtime < 1s":         Fail,
-		"success_ratio > 99%":         Fail,
-		"longest gap 1s":              Fail,
-		"latency_p50 < 1s":            Pass,
-	})
+	trials := analyzed(in)
+	trials[0].Facts.Once = true
+	trials[0].Writes = &analysis.Writes{Acknowledged: 10}
+	for accepted, downtime := range map[bool]Status{false: Inconclusive, true: Pass} {
+		trials[0].Facts.PartialViewAccepted = accepted
+		wantStatuses(t, trials, map[string]Status{
+			"write_downtime < 1m":         downtime,
+			"median(write_downtime) < 1m": downtime,
+			"gap_max < 1m":                downtime,
+			"out < 1m":                    downtime,
+			"gaps < 100":                  downtime,
+			"outcome = recovered":         downtime,
+			"longest gap 1m":              downtime,
+			"total gap 1m":                downtime,
+			"gaps 100":                    downtime,
+			"write_downtime < 1s":         Fail,
+			"success_ratio > 99%":         Fail,
+			"longest gap 1s":              Fail,
+			"success_ratio > 50%":         Pass,
+			"error_rate < 50%":            Pass,
+			"lost_writes = 0":             Pass,
+			"latency_p50 < 1s":            Pass,
+		})
+		detail := evaluateAnyForm(t, "gap_max < 1m", trials).Detail
+		if !strings.Contains(detail, in.Facts.PartialView) || strings.Contains(detail, "--accept-partial-view") == accepted {
+			t.Errorf("accepted %t: %s; want the reason, and the flag unless it was given", accepted, detail)
+		}
+	}
 }

@@ -11,9 +11,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/bench"
-	"nines/internal/outage"
-	"nines/internal/shard"
-	"nines/internal/trialkind"
 )
 
 // Outages summarises the outages that a watch reported. Unlike the metrics gaps, gap_max and
@@ -70,31 +67,6 @@ func ParseWatch(text string, outages Outages) (Criterion, error) {
 		return x
 	})
 	return c, nil
-}
-
-// checkResolution returns an error for a watch if the bound is shorter than the outages that the watch
-// can detect.
-func (c *Criterion) checkResolution(trials []PlannedTrial) error {
-	id := c.Left.Metric.ID
-	oneKind := c.Dialect == Watch && id != metric.Outages || id.ForKeys() == metric.WriteDowntime || id.ForKeys() == metric.ReadDowntime
-	if !c.constant() || !c.Op.upper() || c.Amount == 0 || !oneKind && id != metric.LongestOutage && id != metric.TotalDowntime && id != metric.Downtime {
-		return nil
-	}
-	for i := range trials {
-		f := &trials[i].Facts
-		if !trialkind.Of(f).HasFixedMinOutage() {
-			continue
-		}
-		schedule := shard.Schedule(f)
-		cadence := schedule.Cluster()
-		if oneKind && !trials[i].ReadOnly {
-			cadence = schedule.Kind()
-		}
-		if shortest := milliseconds(outage.RuleOfWatch(cadence, f.MinOutage).Shortest()); c.Amount < shortest {
-			return fmt.Errorf("this watch does not detect outages shorter than %s: raise the bound or --rate, or lower --least", c.show(shortest))
-		}
-	}
-	return nil
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

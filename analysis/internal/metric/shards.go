@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/impact"
 	"nines/bench"
+	"nines/internal/shard"
 )
 
 // OfEachShard reports whether each shard has a value of the metric. The system's value is the highest of them.
@@ -21,14 +22,14 @@ func (id ID) OfEachShard() bool {
 	return false
 }
 
-// NeedsEveryShard reports whether the metric describes availability or data loss, which one shard can ruin.
+// NeedsEveryShard reports whether the metric describes downtime, which may be longer on a shard that was not probed.
+// The other metrics describe the requests that were sent, or the endpoints.
 func (m Metric) NeedsEveryShard() bool {
-	return m.onlyRisesWithShards() || slices.Contains([]impact.MetricGroup{impact.SLO, impact.Errors, impact.Recovery}, m.Group)
-}
-
-// onlyRisesWithShards reports whether the value of some shards is a lower bound of the value of all.
-func (m Metric) onlyRisesWithShards() bool {
-	return slices.Contains(impact.OutageGroups(), m.Group) || m.ID.ForKeys() == LostWrites || m.ID == writesLost
+	switch m.ID {
+	case ConnectDowntime, "stale_p50_ms", "stale_max_ms":
+		return false
+	}
+	return slices.Contains(impact.OutageGroups(), m.Group)
 }
 
 // Shards returns a summary for each shard of a trial, in which the outages are those of that shard alone. A system
@@ -108,14 +109,14 @@ func (e *Episode) worstShard() *analysis.Summary {
 // overShards returns a copy of the metric whose bounds hold for every shard. If the probes did not cover all shards,
 // it has no upper bound.
 func (m Metric) overShards() Metric {
-	open := m.onlyRisesWithShards()
+	open := m.NeedsEveryShard()
 	if read := m.Trial; read != nil {
 		m.Trial = func(s *analysis.Summary) Sample {
 			x := read(s)
 			if len(s.ByShard) > 0 && m.ID.OfEachShard() {
 				x = x.withBoundsOf(Highest(Shards(s), read))
 			}
-			return x.unprobedIf(open && s.Facts.PartialView != "")
+			return x.unprobedIf(open && shard.DowntimeInDoubt(&s.Facts))
 		}
 	}
 	if read := m.Episode; read != nil {
@@ -124,7 +125,7 @@ func (m Metric) overShards() Metric {
 			if e.hasShards() && m.ID.OfEachShard() {
 				x = x.withBoundsOf(Highest(e.Shards(), read))
 			}
-			return x.unprobedIf(open && e.Trial.Facts.PartialView != "")
+			return x.unprobedIf(open && shard.DowntimeInDoubt(&e.Trial.Facts))
 		}
 	}
 	return m
@@ -200,7 +201,7 @@ func (m Metric) OfOtherShards() Metric {
 	m.Episode = func(e *Episode) Sample {
 		byValue := func(a, b *Episode) int { return cmp.Compare(read(b).Estimate, read(a).Estimate) }
 		others := slices.SortedStableFunc(slices.Values(e.Shards()), byValue)[1:]
-		return Highest(others, read).unprobedIf(e.Trial.Facts.PartialView != "")
+		return Highest(others, read).unprobedIf(shard.DowntimeInDoubt(&e.Trial.Facts))
 	}
 	return m
 }

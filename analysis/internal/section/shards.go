@@ -29,7 +29,7 @@ func partialViews(run *view.Run) (all []Message) {
 			m.Label += " of " + s.Name
 		}
 		m.Text = "The probes did not cover every shard: " + withFullStop(s.Trials[at].Facts.PartialView) +
-			" Downtime may be longer than shown, so no threshold on downtime or availability can pass."
+			" Downtime may be longer than shown, so a threshold on it passes only with --accept-partial-view."
 		all = append(all, m)
 	}
 	return all

@@ -157,6 +157,11 @@ func (s *Existing) do(ctx context.Context, n *node, home Pool, t Table, op *benc
 	case s.ReadOnly && op.Kind != bench.Read:
 		return r, Rejected(errors.New("the client is read-only"))
 	case s.ReadOnly:
+		if router, ok := to.(Router); ok {
+			if reached, err := router.ReachShard(ctx, t.Name); reached {
+				return r, Rejected(err)
+			}
+		}
 		role, err := to.Role(ctx)
 		if err == nil && !role.Writable && !anyNode {
 			err = s.errReplica()

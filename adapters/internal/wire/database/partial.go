@@ -11,6 +11,15 @@ import (
 // A Query runs a statement as [Pool.Query] does.
 type Query func(statement string) (string, error)
 
+// Unless returns the reason for a partial view, or "" if a statement has the result that rules it out. The reason
+// stands if the statement fails, because the user may lack the privilege.
+func (q Query) Unless(statement, result, why string) string {
+	if got, err := q(statement); err == nil && got == result {
+		return ""
+	}
+	return why
+}
+
 // A PartialView finds out whether a server is part of a sharded system, whose shards the one table of nines does not
 // cover. All pools of a cluster share it. It implements [Sharding].
 type PartialView struct {

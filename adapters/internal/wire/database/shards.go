@@ -21,6 +21,9 @@ type Router interface {
 	// Lane returns the pool for an operation, which the router closes. Each shard has its own, so that requests
 	// which wait for one shard leave connections for the others.
 	Lane(t Table, op *bench.Op) Pool
+	// ReachShard sends a read-only probe that the only shard must serve. The table does not exist. It sends nothing
+	// and reports false unless the node is the router of one shard.
+	ReachShard(ctx context.Context, table string) (reached bool, err error)
 }
 
 func laneOf(p Pool, t Table, op *bench.Op) Pool {

@@ -172,7 +172,7 @@ func (s *cluster) refreshDue() bool {
 // follow keeps the map up to date. While the config servers are down no chunk moves, so the last map stays valid.
 func (p *pool) follow(table string) {
 	stored, ok := p.cluster.homes.Load(table)
-	if !ok || !stored.(*home).sharded || !p.cluster.refreshDue() {
+	if !ok || !stored.(*home).sharded || p.cluster.only.Load() != nil || !p.cluster.refreshDue() {
 		return
 	}
 	p.background(refreshInterval, func(ctx context.Context) {

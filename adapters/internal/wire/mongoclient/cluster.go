@@ -42,6 +42,8 @@ type cluster struct {
 	rights     atomic.Pointer[rights]
 	homes      sync.Map // *home by table
 	current    atomic.Pointer[shard.Map]
+	counting   sync.Once
+	only       atomic.Pointer[onlyShard] // nil unless it takes the place of a sharded collection
 
 	mu        sync.Mutex // orders the changes of current, and guards the rest
 	chunks    []chunk
@@ -78,7 +80,7 @@ func (s *cluster) identify(ctx context.Context, c *mongo.Client, isRouter, isCon
 	switch {
 	case isRouter:
 		if s.readOnly {
-			s.limit("with --read-only, the probes reach mongos and no shard: leave it out to probe every shard")
+			s.limitUnlessOneShard(ctx, c, "with --read-only, the probes reach mongos and no shard: leave it out to probe every shard")
 		}
 		s.nodeKind.Store(int32(router))
 	case s.identified.Load() || !s.existing:
@@ -90,9 +92,11 @@ func (s *cluster) identify(ctx context.Context, c *mongo.Client, isRouter, isCon
 		if err != nil {
 			return err
 		}
-		if name != "" {
+		if name != "" && !s.isOnlyShard(ctx, c, name) {
 			s.limit(fmt.Sprintf("the endpoints are the members of shard %s, and no other shard is probed: "+
 				"give the addresses of mongos instead", name))
+		}
+		if name != "" {
 			s.nodeKind.Store(int32(shardMember))
 		}
 	}

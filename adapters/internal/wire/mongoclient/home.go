@@ -82,10 +82,10 @@ func (p *pool) homeBehindRouter(ctx context.Context, c *mongo.Client, r *rights,
 	}
 	h := &home{database: r.ownDatabase(table, "enableSharding"), sharded: true}
 	if h.database == "" {
-		p.cluster.limit("the user may not shard a collection, so the probes reach only one shard: " + grantRoles)
+		p.cluster.limitUnlessOneShard(ctx, c, "the user may not shard a collection, so the probes reach only one shard: "+grantRoles)
 		h = &home{database: p.database}
 	} else if _, err := listShards(ctx, c); isRefusal(err) {
-		p.cluster.limit("the user may not read which shards there are, so the probes reach only one: " + grantRoles)
+		p.cluster.limitUnlessOneShard(ctx, c, "the user may not read which shards there are, so the probes reach only one: "+grantRoles)
 		h.sharded = false
 	} else if err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func (p *pool) Create(ctx context.Context, table string) error {
 			if !isRefusal(err) {
 				return err
 			}
-			p.cluster.limit(fmt.Sprintf("the cluster refused to shard a collection, so the probes may reach only one shard (%v): %s",
+			p.cluster.limitUnlessOneShard(ctx, c, fmt.Sprintf("the cluster refused to shard a collection, so the probes may reach only one shard (%v): %s",
 				shorten(err), grantRoles))
 		}
 		if err := c.Database(h.database).CreateCollection(ctx, table); !hasCode(err, codeNamespaceExists) {

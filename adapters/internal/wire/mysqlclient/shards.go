@@ -15,7 +15,8 @@ func detectShards(query database.Query) (why string, err error) {
 	case err != nil:
 		return "", err
 	case strings.Contains(version, "-TiDB-"):
-		return "TiDB divides its data into Regions, and the probes reach only those that hold their keys", nil
+		return query.Unless("select count(*) from information_schema.tikv_store_status", "1",
+			"TiDB divides its data into Regions, and the probes reach only those that hold their keys"), nil
 	case !strings.Contains(version, "-Vitess"):
 		return "", nil
 	}

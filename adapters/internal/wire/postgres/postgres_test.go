@@ -109,6 +109,9 @@ func TestShards(t *testing.T) {
 		{"create table public.pg_dist_node as select 1 groupid", false},
 		{"set allow_system_table_mods = on; create table pg_catalog.pg_dist_node as select 0 groupid", false},
 		{"insert into pg_catalog.pg_dist_node values (1)", true},
+		{"set allow_system_table_mods = on; create table pg_catalog.pg_dist_local_group as select 0 groupid; " +
+			"create table pg_catalog.pg_dist_placement as select 0 groupid", false},
+		{"insert into pg_catalog.pg_dist_placement values (1)", true},
 	} {
 		if _, err := admin.Query(t.Context(), at, step.statement); err != nil {
 			t.Fatal(err)

@@ -27,8 +27,8 @@ func serveWithoutMetadataLeader(conn net.Conn, electing *atomic.Bool) {
 			fmt.Fprint(conn, "PONG\r\n")
 		case "SUB":
 			subscription = f[2]
-		case "PUB":
-			reply := `{"name":"nines","config":{"name":"nines_test"}}`
+		case "PUB", "HPUB":
+			reply := `{"name":"nines","stream":"nines_test","config":{"name":"nines_test"}}`
 			if f[1] == "$JS.API.INFO" && electing.Load() {
 				reply = `{"error":{"code":503,"err_code":10008,"description":"JetStream system temporarily unavailable"}}`
 			}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"math"
 	"net"
 	"strings"
@@ -37,15 +36,17 @@ type cluster struct {
 	cancel   context.CancelFunc
 	polls    sync.WaitGroup
 	reloads  sync.Mutex // held while the router reloads its map
+	counting sync.Once  // sets denied and oneShard
 	topology topology.Topology
 
-	mu     sync.Mutex // also guards topology
-	peers  map[string]*peer
-	entry  string    // the address that gets the requests while no slots are known
-	denied error     // why the cluster does not answer CLUSTER NODES, or nil
-	typed  bool      // it is known whether the cluster prefers host names
-	turn   int       // the node that refresh last asked in turn
-	turned time.Time // when it did
+	mu       sync.Mutex // also guards topology
+	peers    map[string]*peer
+	entry    string    // the address that gets the requests while no slots are known
+	denied   error     // why the cluster does not answer CLUSTER NODES, or nil
+	oneShard bool      // it has one shard, so that denial hides none
+	typed    bool      // it is known whether the cluster prefers host names
+	turn     int       // the node that refresh last asked in turn
+	turned   time.Time // when it did
 }
 
 // A peer is the state of the requests to one address, other than those of the sessions.
@@ -159,9 +160,7 @@ func (c *cluster) query(ctx context.Context, node *goredis.Client) (topology.Vie
 	}
 	text, err := node.ClusterNodes(ctx).Result()
 	if isUnavailable(err) {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.denied = err
+		c.noteDenial(ctx, node, err)
 		return nil, nil
 	}
 	if err != nil {
@@ -215,16 +214,12 @@ func (c *cluster) record(address string, asked time.Time, v topology.View, err e
 		return c.topology.Merge(address, v)
 	}
 	if c.topology.Fixed() {
-		c.topology.Conceal(c.deniedReason())
+		c.concealIfDenied()
 	}
 	if changed = c.peer(c.entry).silent; changed {
 		c.entry = address
 	}
 	return changed
-}
-
-func (c *cluster) deniedReason() string {
-	return fmt.Sprintf("this is a Redis Cluster, and nines needs CLUSTER NODES to find its shards: %v", c.denied)
 }
 
 // refreshInterval is how long a request may take before the map is in doubt, and the least time between two polls of

@@ -236,6 +236,32 @@ func TestClusterThatHidesItsNodes(t *testing.T) {
 	}
 }
 
+func TestHiddenNodesOfOneShard(t *testing.T) {
+	const slots, missing, moved = 16384, "_", "-MOVED 1 @2"
+	for name, c := range map[string]struct {
+		most, last string
+		partial    bool
+	}{
+		"the primary":        {missing, missing, false},
+		"a replica":          {moved, moved, false},
+		"one slot elsewhere": {missing, moved, true},
+	} {
+		reads := 0
+		f := newFakeCluster(t, nil, func(_ int, command string) string {
+			if command != "get" {
+				return map[string]string{"cluster": "-NOPERM"}[command]
+			}
+			if reads++; reads == slots {
+				return c.last
+			}
+			return c.most
+		})
+		if m := attach(t, f.addresses[0], 0, redis.Access{}).ShardMap(); (m.PartialView != "") != c.partial {
+			t.Errorf("%s: the partial view is %q", name, m.PartialView)
+		}
+	}
+}
+
 func TestClusterMembers(t *testing.T) {
 	certificates := nodetest.NewCertificates(t, "127.0.0.1", "cache")
 	pair, err := tls.LoadX509KeyPair(certificates.Cert, certificates.Key)

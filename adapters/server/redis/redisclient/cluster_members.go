@@ -96,9 +96,7 @@ func (c *cluster) fix(endpoints []topology.Endpoint, keys string, surveyed bool)
 		return
 	}
 	c.topology.Fix(endpoints, func(key uint64) string { return keyName(keys, key) }, surveyed)
-	if c.denied != nil {
-		c.topology.Conceal(c.deniedReason())
-	}
+	c.concealIfDenied()
 }
 
 // status polls a node, and returns the leader and the term of its shard. A node that is in no shard, or has migrated

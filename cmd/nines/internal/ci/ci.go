@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,6 +35,8 @@ type Options struct {
 	Outages func(*analysis.Summary) (count int, longest, total time.Duration)
 	// Lenient excludes invalid trials instead of failing the command.
 	Lenient bool
+	// AcceptPartialView lets thresholds on downtime pass for the shards that were probed.
+	AcceptPartialView bool
 }
 
 // Checks are the thresholds of one command, and their results so far. A nil *Checks has none.
@@ -207,6 +210,10 @@ func (c *Checks) withholdPasses(why string) {
 
 func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 	r.trials = trials
+	if c.AcceptPartialView {
+		trials = AcceptingPartialViews(trials)
+		baseline = AcceptingPartialViews(baseline)
+	}
 	for _, result := range explore.Regressions(trials) {
 		c.results = append(c.results, Result{Result: result, Threshold: regressionTest, Run: r.name})
 	}
@@ -219,6 +226,15 @@ func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 			c.results = append(c.results, Result{Result: result, Threshold: text, Run: r.name})
 		}
 	}
+}
+
+// AcceptingPartialViews returns copies of the trials for thresholds alone, so that reports keep their bounds.
+func AcceptingPartialViews(trials []analysis.Summary) []analysis.Summary {
+	trials = slices.Clone(trials)
+	for i := range trials {
+		trials[i].Facts.PartialViewAccepted = true
+	}
+	return trials
 }
 
 // AddShown adds the outcome of a --fail-on that the command evaluated and printed itself.

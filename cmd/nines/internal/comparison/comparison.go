@@ -160,18 +160,27 @@ func (c *Request) compare(chosen compare.Chosen) (result compare.Comparison, sid
 	case c.Against != "" && c.By == "":
 		return result, sides, errors.New("--against is for --by system (see: nines compare --help)")
 	}
-	if sides[0], err = resultdir.ReadForComparison(c.A); err != nil {
+	if sides[0], err = c.read(c.A); err != nil {
 		return result, sides, err
 	}
 	if c.B == "" {
 		result, err = chosen.BySystem(sides[0], c.Against)
 		return result, sides, err
 	}
-	if sides[1], err = resultdir.ReadForComparison(c.B); err != nil {
+	if sides[1], err = c.read(c.B); err != nil {
 		return result, sides, err
 	}
 	result, err = chosen.Runs(sides[0], sides[1])
 	return result, sides, err
+}
+
+// read reads one side. An accepted partial view applies to the whole comparison, whose notes say what it covers.
+func (c *Request) read(dir string) (compare.Run, error) {
+	run, err := resultdir.ReadForComparison(dir)
+	for i := range run.Trials {
+		run.Trials[i].Summary.Facts.PartialViewAccepted = c.Checks.AcceptPartialView
+	}
+	return run, err
 }
 
 // write writes the HTML page if --out was given.

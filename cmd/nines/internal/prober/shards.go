@@ -121,7 +121,8 @@ func (p *Prober) warnOfPartialView() {
 	probed := results.Facts{Shards: p.Shards}
 	shard.RecordLater(&probed, shard.MapOf(p.Cluster))
 	if p.warned = probed.PartialView != ""; p.warned {
-		p.OnPartialView("warning: not every shard is probed, so outages may be missed, and no threshold on downtime can pass: " + probed.PartialView)
+		p.OnPartialView("warning: not every shard is probed, so outages may be missed, " +
+			"and a threshold on downtime passes only with --accept-partial-view: " + probed.PartialView)
 	}
 }
 

@@ -23,12 +23,13 @@ import (
 
 type claimsRun struct {
 	Options
-	File string
+	File              string
+	AcceptPartialView bool
 }
 
 // Claims runs the scenarios of the claims in a file, or of the built-in claims if file is empty.
-func Claims(ctx context.Context, t console.Terminal, o Options, file string) error {
-	c := &claimsRun{o, file}
+func Claims(ctx context.Context, t console.Terminal, o Options, file string, acceptPartialView bool) error {
+	c := &claimsRun{o, file, acceptPartialView}
 	all, err := ReadClaims(redact.FromContext(ctx), file)
 	if err != nil {
 		return exit.BadInput(err)
@@ -117,7 +118,7 @@ func (c *claimsRun) begin(all *claims.File, plans []Plan, target *kubetarget.Tar
 	if err != nil {
 		return nil, err
 	}
-	r := claims.Report{Schema: results.Schema, File: c.File, Claims: all.Claims}
+	r := claims.Report{Schema: results.Schema, File: c.File, Claims: all.Claims, AcceptPartialView: c.AcceptPartialView}
 	if err := results.WriteJSON(filepath.Join(s.dir, results.ClaimsFile), &r); err != nil {
 		s.undo()
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/report"
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/kubetarget"
@@ -209,6 +210,9 @@ func (s *series) claims() (*claims.Report, error) {
 	runs := map[string][]analysis.Summary{}
 	for _, p := range s.parts {
 		runs[p.Run] = p.Summaries
+		if r.AcceptPartialView {
+			runs[p.Run] = ci.AcceptingPartialViews(p.Summaries)
+		}
 	}
 	claims.Judge(r.Claims, runs)
 	return &r, nil

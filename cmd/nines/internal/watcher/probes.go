@@ -114,6 +114,7 @@ func (v *session) facts(w *prober.Prober, got prober.Result) results.Facts {
 		f.Rate, f.Workload, f.Policy = v.Load, v.on.load.Name(), "round-robin"
 	}
 	f.SLOTarget, f.SLOBin = 0.95, defaultMinOutage
+	f.RateLimit = v.Rate
 	f.Once = v.on.once
 	f.Uncounted, f.Notes = true, make(map[string]string)
 	if in, ok := v.cluster.(bench.Inspector); ok {

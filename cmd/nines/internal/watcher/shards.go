@@ -53,10 +53,10 @@ func (c *Request) wholeCluster(ctx context.Context, on *target) (*target, error)
 func (c *Request) plannedFacts(on *target) results.Facts {
 	f := results.Facts{
 		System: on.name, Nodes: on.facts.Nodes, Once: on.once, Object: on.facts.Object, MinOutage: c.minOutage(),
-		Probe: time.Duration(float64(len(on.facts.Nodes)) * float64(time.Second) / on.rate),
+		Probe: time.Duration(float64(len(on.facts.Nodes)) * float64(time.Second) / on.rate), RateLimit: c.Rate,
 	}
 	shard.Record(&f, on.expected)
-	f.PartialView = "" // the watch still runs, and its thresholds are inconclusive
+	f.PartialView = "" // the watch still runs, and its thresholds say what they cover
 	return f
 }
 
