@@ -24,7 +24,7 @@ func batched(interval time.Duration) Input {
 
 // Ordinary pauses are no downtime, but they are in its upper bound in every output.
 func TestOrdinaryPauses(t *testing.T) {
-	for interval, warns := range map[time.Duration]bool{50 * msec: false, 500 * msec: true} {
+	for interval, warns := range map[time.Duration]bool{100 * msec: false, 500 * msec: true} {
 		in := batched(interval)
 		in.Faults = []bench.Interval{{Fault: "f", Start: 5 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
 		s := Analyze(in, Options{})

@@ -121,6 +121,7 @@ func TestTimeScales(t *testing.T) {
 		in := recordtest.Probed(rapid.SampledFrom([]int{1, 2, 4}).Draw(t, "nodes"), time.Second, msec, stall) // these node counts divide the probe period evenly
 		in.Samples = append(in.Samples, recordtest.Writes(bench.Main, 0, 0, 7*msec, 0, time.Second, msec, stall)...)
 		k := time.Duration(rapid.IntRange(2, 9).Draw(t, "times"))
+		in.Facts.Deadline = 10 * msec // so that it sets the shortest silence at every scale
 		slow := in
 		slow.Samples = slices.Clone(in.Samples)
 		for i := range slow.Samples {

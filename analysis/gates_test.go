@@ -57,7 +57,7 @@ func TestLateGeneratorInvalidatesOnlyWhatItCanChange(t *testing.T) {
 	for _, c := range []struct {
 		outage        time.Duration
 		validDowntime bool
-	}{{30 * time.Second, true}, {40 * msec, false}} {
+	}{{30 * time.Second, true}, {120 * msec, false}} {
 		s := Analyze(recordtest.StallGenerator(recordtest.FailoverTrial(c.outage), 0, 40*time.Second), Options{})
 		if s.Valid || gateOf(t, s.Gates, GateLag).Pass || gateOf(t, s.Gates, GateProbes).Pass {
 			t.Fatalf("outage of %v: the trial is valid although the load was 20 ms late: %+v", c.outage, s.Gates)
@@ -149,14 +149,14 @@ func TestUnhealthyBaseline(t *testing.T) {
 		in := recordtest.FailoverTrial(20 * time.Second)
 		for i := range in.Samples {
 			if s := &in.Samples[i]; s.Class == bench.Main && s.Due < 4*time.Second && i%every == 0 {
-				s.Done += 200 * msec
+				s.Outcome = bench.Unknown
 			}
 		}
 		s := Analyze(in, Options{})
 		wants(t, "baseline", gateOf(t, s.Gates, "healthy baseline"), fails)
 		e := &s.Episodes[0]
 		if got := s.ChecksAffecting("out_ms", float64(e.Out.Total), e); invalidates(got) == valid || !invalidates(s.ChecksAffecting("back95_ms", 20_000, e)) {
-			t.Errorf("1 in %d requests slow: the downtime is affected by %q; impacts %+v", every, names(got), e.Impacts)
+			t.Errorf("1 in %d requests failed: the downtime is affected by %q; impacts %+v", every, names(got), e.Impacts)
 		}
 	}
 }

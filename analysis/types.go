@@ -132,6 +132,7 @@ type (
 // The values of [Ending], from best to worst.
 const (
 	Unharmed      = downtime.Unharmed
+	Degraded      = downtime.Degraded
 	OnHealing     = downtime.OnHealing
 	Recovered     = downtime.Recovered
 	OnAndOff      = downtime.OnAndOff

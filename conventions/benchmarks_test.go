@@ -68,6 +68,7 @@ func TestBenchmarks(t *testing.T) {
 		for _, s := range failover {
 			e := &s.Episodes[0]
 			want[downtime] = append(want[downtime], float64(max(e.OutWrites.Total, e.Out.Total))/1000) // a full outage stops writes too
+			want["good-%"] = append(want["good-%"], 100*float64(e.Requests.Good)/float64(e.Requests.Due))
 			want["failed-%"] = append(want["failed-%"], 100*float64(e.Requests.Due-e.Requests.OK)/float64(e.Requests.Due))
 			want["lost-writes/op"] = append(want["lost-writes/op"], float64(e.Writes.Lost))
 			want["p99-sec"] = append(want["p99-sec"], float64(s.Response.Successful.P99)/1000)

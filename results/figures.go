@@ -105,7 +105,7 @@ var columns = []csvColumn{
 	numberColumn("service_p50_ms", "median time "+serviceTime, func(r *Row) float64 { return r.ServiceP50 }).metric(Less, "ms", "p50 service time"),
 	numberColumn("service_p99_ms", "99th percentile of the time "+serviceTime, func(r *Row) float64 { return r.ServiceP99 }).metric(Less, "ms", "p99 service time"),
 	numberColumn("lag_p99_ms", "99th percentile of how late the load generator sent an operation", func(r *Row) float64 { return r.LagP99 }).metric(Less, "ms", "p99 send lag"),
-	numberColumn("success_ratio", "fraction of the scheduled operations that succeeded within the deadline (the latency SLO)", func(r *Row) float64 { return r.SuccessRatio }).metric(More, Share, "within SLO"),
+	numberColumn("success_ratio", "fraction of the scheduled operations that succeeded within the deadline (the latency SLO)", func(r *Row) float64 { return r.SuccessRatio }).metric(More, Share, "good requests"),
 	numberColumn("interval_availability", "fraction of the time buckets with load in which the success ratio reached the SLO target", func(r *Row) float64 { return r.IntervalAvailability }).metric(More, Share, "time buckets within SLO"),
 	numberColumn("user_uptime", "fraction of users' active time that followed an operation within the deadline (Hauer et al., NSDI 2020)", func(r *Row) float64 { return r.UserUptime }).metric(More, Share, "user-uptime"),
 	numberColumn("gaps", "number of full outages: periods in which no probe succeeded on any node", func(r *Row) float64 { return optional(r.Gaps) }).metric(Less, Whole, "full outages"),

@@ -277,15 +277,15 @@ func TestOutages(t *testing.T) {
 		is.Stalls = change(slices.Clone(o.Stalls))
 		wantFailing(t, name, o.Judge(all(is, 1)), want)
 	}
-	twist("a stall of 90 ms", "200 probes/s: gap, 80ms stall", func(s []Stall) []Stall {
-		s[7].For = 90 * ms
+	twist("a stall of 260 ms", "200 probes/s: gap, 250ms stall", func(s []Stall) []Stall {
+		s[12].For = 260 * ms
 		return s
 	})
 	twist("a stall that does not happen", "100 probes/s: gap, 1s stall", func(s []Stall) []Stall {
 		return slices.Delete(s, 17, 18)
 	})
 	twist("one that nobody asked for", "50 probes/s: other gaps", func(s []Stall) []Stall {
-		return append(s, Stall{At: s[0].At + 1200*ms, For: 80 * ms})
+		return append(s, Stall{At: s[0].At + 1200*ms, For: 120 * ms})
 	})
 	twist("all nodes instead of one", "200 probes/s: other gaps", func(s []Stall) []Stall {
 		s[22].Node = ""

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/outage"
 )
 
 // Outages is the experiment that checks outage detection. Probes must find stalls of known length and
@@ -49,7 +50,7 @@ func (o Outages) Title() string {
 // Bound explains how the bounds are derived.
 func (o Outages) Bound() string {
 	return "Worst of five phase offsets from the probes. Bound: the spacing p of the cluster's probes (a node's probe period P if only that node stalls), which is within the stated resolution " +
-		"of one period. A stall of length L gives a gap between L-p and L, which is detected if L is at least three periods, and an SLO outage of L minus the deadline, ± p."
+		"of one period. A stall of length L gives a gap between L-p and L, which is detected if L is at least three periods and 100 ms, and an SLO outage of L minus the deadline, ± p."
 }
 
 // Judge checks the trials, one per rate.
@@ -64,6 +65,7 @@ func (o Outages) Judge(trials []Trial) []Check {
 func (o Outages) judge(rate float64, t *Trial) []Check {
 	period := time.Duration(float64(time.Second) / rate)
 	step := period / time.Duration(o.Nodes)
+	shortest := max(3*period, min(outage.ShortSilence, o.Deadline))
 	of := fmt.Sprintf("%g probes/s", rate)
 	p := inMS(period)
 	out := []Check{check(of, "probe period", "ms", p, inMS(spacing(t.Samples)), p-inMS(tick), p+inMS(tick))}
@@ -74,10 +76,10 @@ func (o Outages) judge(rate float64, t *Trial) []Check {
 			node := newReportedOutages(nodeGaps(t, s.Node))
 			node.skip(o.Stalls, s.Node)
 			figure := fmt.Sprintf("gap, %v stall of %s", s.For, s.Node)
-			out = append(out, node.worst(of, figure, same, expectedOutage{s.For, -period, 0, 2 * period}), node.unexplained(of, "other gaps of "+s.Node))
+			out = append(out, node.worst(of, figure, same, expectedOutage{s.For, -period, 0, shortest - period}), node.unexplained(of, "other gaps of "+s.Node))
 			continue
 		}
-		out = append(out, gaps.worst(of, fmt.Sprintf("gap, %v stall", s.For), same, expectedOutage{s.For, -step, 0, 3*period - step}))
+		out = append(out, gaps.worst(of, fmt.Sprintf("gap, %v stall", s.For), same, expectedOutage{s.For, -step, 0, shortest - step}))
 		if s.For > o.Deadline {
 			out = append(out, slo.worst(of, fmt.Sprintf("SLO outage, %v stall", s.For), same, expectedOutage{s.For - o.Deadline, -step, step, period}))
 		}

@@ -200,8 +200,8 @@ func (c failoverCell) text() string {
 		return "not measured"
 	case v.Censored:
 		return "≥ " + Time(analysis.MS(v.Estimate)) + mark
-	case v.Estimate == 0 && v.Floor > 0:
-		return "under " + Time(analysis.MS(v.Floor)) + mark
+	case v.Under() > 0:
+		return "under " + Time(analysis.MS(humanize.RoundUp(v.Under(), 3))) + mark
 	}
 	return Time(analysis.MS(v.Estimate)) + mark
 }

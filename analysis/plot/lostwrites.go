@@ -9,6 +9,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 )
 
 // Lost charts the write downtime and the number of lost acknowledged writes, for each fault and system.
@@ -38,6 +40,12 @@ type lostRow struct {
 	analysis.Writes
 }
 
+// undetectedWriteDowntime returns the upper bound of a write downtime that was measured as 0.
+func undetectedWriteDowntime(o Occurrence) float64 {
+	m := metric.WriteDowntime.Metric()
+	return view.Single(m.Unit, m.Episode(&metric.Episode{Episode: o.Episode, Trial: o.Trial})).Under()
+}
+
 func lostRows(all []analysis.Summary) (rows []lostRow) {
 	systems, measured := WholeSystems(all), false
 	for _, step := range Steps(all) {
@@ -50,6 +58,7 @@ func lostRows(all []analysis.Summary) (rows []lostRow) {
 			for _, o := range occurrences {
 				if w := o.Episode.Writes; w != nil && o.Episode.NA == "" {
 					row.Add(w)
+					row.downtime.Threshold = max(row.downtime.Threshold, undetectedWriteDowntime(o))
 					row.missingReason, measured = "", true
 				}
 			}

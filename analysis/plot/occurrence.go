@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/internal/base/humanize"
 )
 
 // An Occurrence is one episode together with the trial that it belongs to.
@@ -116,7 +117,7 @@ func (s Spread) Text() string {
 	case len(s.Values) == 0 || math.IsNaN(s.Median):
 		return "not measured"
 	case s.Highest() == 0 && s.Threshold > 0:
-		return "under " + formatMS(s.Threshold)
+		return "under " + formatMS(humanize.RoundUp(s.Threshold, 3))
 	case s.Highest() == 0:
 		return "none"
 	}

@@ -22,7 +22,7 @@ type scorePoint struct {
 
 // scorePointOf takes the longer of the two downtimes. It returns false if a coordinate is unknown.
 func scorePointOf(system System, s *view.Score) (scorePoint, bool) {
-	shown := func(v view.Value) float64 { return max(v.Estimate, v.Floor, minLogMS) }
+	shown := func(v view.Value) float64 { return max(v.Estimate, v.Under(), minLogMS) }
 	down := s.Crash
 	if !down.Present() || s.Partition.Estimate > down.Estimate {
 		down = s.Partition

@@ -73,7 +73,7 @@ func TestSharedLatencyIsNotShown(t *testing.T) {
 		shared[i].Facts.Shared = &results.Sharing{Trials: []string{"other-1"}, Peak: 1}
 		a.Trials, b.Trials = append(a.Trials, compare.NewTrial(alone[i], nil)), append(b.Trials, compare.NewTrial(shared[i], nil))
 	}
-	mustSay(t, summaryOf(t, alone, View{Width: 120}), "p50 latency")
+	mustSay(t, summaryOf(t, alone, View{Width: 120}), "p50", "p99")
 	got := summaryOf(t, shared, View{Width: 120, Verbose: true})
 	mustSay(t, got, "kill(leader)")
 	messages.Check(t, "summary", got)

@@ -35,7 +35,12 @@ var releasedRuns = map[string][]string{
 var corrected = map[string]string{
 	// On a noisy machine, pauses of about 50 ms are below the floor. The longest outage must stay.
 	"81cd49f/realtime": shortPauses,
-	"f96929b/realtime": shortPauses,
+	"f96929b/realtime": shortPauses + `|outcome.after_ms: 1747\.`,
+	// A baseline that is slow, but has no outage, only gets a warning.
+	"f96929b/servers": `healthy baseline.pass: true`,
+	// A fault that made requests late was called unharmed.
+	"67eee934/search/broken-vote/allowed-no-progress/run": lateRequests,
+	"e8fe484f/scorecard/paxos/faults":                     lateRequests,
 	// The resolution included the error bounds of the outages.
 	"ccfdddda/request-log": `resolution_ms`,
 	// There are more columns.
@@ -43,6 +48,8 @@ var corrected = map[string]string{
 	// Only the lost writes of the probes were counted.
 	"f96929b/servers-data-loss": `writes_lost: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)`,
 }
+
+const lateRequests = `ending: degraded, was unharmed`
 
 const shortPauses = ` gaps:|gap_total_ms|(gaps|\.out\w*|_reach\.\w+)\.(count|total_ms|list)|heal\.gap|_reach\.partial|heal_reach`
 

@@ -82,9 +82,7 @@ func storedValue(v view.Value) scorecard.Value {
 	}
 	out.Low, out.High = ifFinite(v.Lo), ifFinite(v.Hi)
 	out.AtLeast = v.Censored
-	if v.Estimate == 0 && !v.Censored {
-		out.Under = v.Floor
-	}
+	out.Under = v.Under()
 	out.Mark = v.Validity.Status.Word()
 	return out
 }

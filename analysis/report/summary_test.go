@@ -81,7 +81,7 @@ func TestSummaryGolden(t *testing.T) {
 func TestAnswerComesFirst(t *testing.T) {
 	all := quickstart()[1:2]
 	got := summaryOf(t, all, View{})
-	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(flat(first), "2000 ops/s 1.23 ms 2.46 ms 86.5% passed") || strings.Count(got, "\n") > 24 {
+	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(flat(first), "2000 ops/s 1.23 ms 2.46 ms 86.5% 87.5% passed") || strings.Count(got, "\n") > 24 {
 		t.Errorf("the summary does not start with the results, or is too long:\n%s", got)
 	}
 	messages := golden.Open(t)
@@ -188,9 +188,9 @@ func TestReadsAndWritesAreShownApart(t *testing.T) {
 	e.Out, e.OutReads, e.OutWrites = analysis.Stretches{}, analysis.Stretches{}, analysis.Stretches{Total: 3210}
 	got := summaryOf(t, all, View{})
 	mustSay(t, got, "1 3.21 s")
-	mustNotSay(t, got, "read downtime")
+	mustNotSay(t, got, " read ")
 	e.OutReads.Total = 5000
-	mustSay(t, summaryOf(t, all, View{}), "read downtime", "3.21 s 5.00 s")
+	mustSay(t, summaryOf(t, all, View{}), " read ", "3.21 s 5.00 s")
 }
 
 func TestWarningsAreWholeSentences(t *testing.T) {

@@ -11,7 +11,8 @@ import (
 
 // Measure returns the value of one of the [Metrics] over the trials of one system, combined as in the
 // summary of a run. It is taken over the fault injections if the trials have faults and the metric is
-// measured per injection. The value is NaN if there is none. It is a lower bound if censored is true.
+// measured per injection, except for latency and the success ratio.
+// The value is NaN if there is none. It is a lower bound if censored is true.
 func Measure(id string, trials []analysis.Summary) (value float64, censored bool) {
 	m, ok := metric.Find(id)
 	if !ok || len(trials) == 0 {
@@ -19,7 +20,7 @@ func Measure(id string, trials []analysis.Summary) (value float64, censored bool
 	}
 	system := view.NewSystem(trials[0].Facts.System, criterion.Pointers(trials))
 	var v view.Value
-	if injections := system.Select(func(*analysis.Episode) bool { return true }); m.Episode != nil && injections.Scheduled() {
+	if injections := system.Select(func(*analysis.Episode) bool { return true }); m.Episode != nil && !m.TrialFirst && injections.Scheduled() {
 		v = injections.Value(m)
 	} else {
 		v = system.Value(m)

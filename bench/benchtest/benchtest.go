@@ -42,9 +42,9 @@ type System struct {
 // repetition of -count takes the next seed. The scenario's repeat and thresholds fields are not used.
 // With -benchtime 1x, the seeds do not depend on the speed of the machine.
 //
-// The metrics are those of nines run. With faults, they are write-downtime-sec, failed-%,
+// The metrics are those of nines run. With faults, they are write-downtime-sec, good-%, failed-%,
 // lost-writes/op (if probes.once is on), in-doubt-sec (for sharded systems) and p99-sec. Without
-// faults, they are ops/s, failed-%, p50-sec, p90-sec and p99-sec.
+// faults, they are ops/s, good-%, failed-%, p50-sec, p90-sec and p99-sec.
 //
 // A value that is only a lower bound, such as an outage that lasted until the end of the trial, is
 // reported as +Inf.

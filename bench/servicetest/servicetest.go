@@ -77,7 +77,7 @@ var ErrRejected = bench.ErrRejected
 // Benchmark runs a sub-benchmark for each fault, which is written in the fault language. The default is crash(leader)
 // and isolate(leader). Without [Service.Leader], their target is n1.
 //
-// One iteration is one trial, in which the fault lasts 10 s. The metrics are write-downtime-sec, failed-%,
+// One iteration is one trial, in which the fault lasts 10 s. The metrics are write-downtime-sec, good-%, failed-%,
 // lost-writes/op and p99-sec. A consistency violation or an invalid trial fails the benchmark. With
 // go test -artifacts, every trial leaves its report.
 func Benchmark(b *testing.B, s Service, faults ...string) {

@@ -19,22 +19,22 @@ import (
 // that are old enough for their operations to have passed the deadline and to have arrived here.
 // Sessions deliver samples in batches.
 type healthMonitor struct {
-	to       bench.Recorder
-	now      func() time.Duration // time since the base instant
-	ready    func() bool          // whether the nodes report that they are ready
-	applied  func() []logPosition
-	deadline time.Duration
-	probed   [][]string    // the nodes behind each probed target: single nodes, or the shards
-	byShard  bool          // the targets are shards
-	anyNode  bool          // only some nodes serve, so one that answers a probe is enough
-	probe    bench.Class   // the class of the probes
-	bin      time.Duration // wide enough for each bucket to have operations
+	to      bench.Recorder
+	now     func() time.Duration // time since the base instant
+	ready   func() bool          // whether the nodes report that they are ready
+	applied func() []logPosition
+	probed  [][]string    // the nodes behind each probed target: single nodes, or the shards
+	byShard bool          // the targets are shards
+	anyNode bool          // only some nodes serve, so one that answers a probe is enough
+	probe   bench.Class   // the class of the probes
+	bin     time.Duration // wide enough for each bucket to have operations
 
 	readySince time.Duration // start of the current ready period; -1 if the last poll was not ready
 	catchUp    catchUp
 
-	mu   sync.Mutex
-	ring []healthBin // covers more than the age of the oldest examined bucket
+	mu      sync.Mutex
+	latency healthyLatency
+	ring    []healthBin // covers more than the age of the oldest examined bucket
 }
 
 // A healthBin summarizes the operations that were due in one bucket.
@@ -50,7 +50,7 @@ const healthyFraction = 0.95
 
 func newHealthMonitor(t *trial) *healthMonitor {
 	f := &t.result.Facts
-	v := &healthMonitor{to: t.Recorder, deadline: f.Deadline, bin: chaos.HealthyBin(f.Probe, f.Rate), readySince: -1}
+	v := &healthMonitor{to: t.Recorder, bin: chaos.HealthyBin(f.Probe, f.Rate), readySince: -1}
 	v.now = func() time.Duration { return time.Since(t.base) }
 	v.ready = func() bool {
 		in, ok := t.cluster.(bench.Inspector)
@@ -68,7 +68,12 @@ func newHealthMonitor(t *trial) *healthMonitor {
 			v.probed = append(v.probed, target.Nodes)
 		}
 	}
-	v.ring = make([]healthBin, chaos.HealthyBins+3+int((v.deadline+chaos.HandedOver)/v.bin))
+	v.latency = healthyLatency{deadline: f.Deadline, bin: v.bin, until: chaos.HealthyBins * v.bin, slowest: map[int64]time.Duration{}}
+	if len(t.Faults) > 0 {
+		v.latency.until = max(v.latency.until, t.Faults[0].At)
+	}
+	highestLimit := max(f.Deadline, 2*learnedBins*v.bin)
+	v.ring = make([]healthBin, chaos.HealthyBins+3+int((highestLimit+chaos.HandedOver)/v.bin))
 	return v
 }
 
@@ -83,6 +88,7 @@ func (v *healthMonitor) Record(batch []bench.Sample) error {
 }
 
 func (v *healthMonitor) count(s *bench.Sample) {
+	v.latency.add(s)
 	if s.Due < 0 {
 		return
 	}
@@ -94,7 +100,7 @@ func (v *healthMonitor) count(s *bench.Sample) {
 	case b.index < index:
 		*b = healthBin{index: index}
 	}
-	if !s.Good(v.deadline) {
+	if !s.Good(v.latency.limit()) {
 		if !v.anyNode || s.Class != v.probe {
 			b.bad++
 		}
@@ -172,9 +178,9 @@ func (v *healthMonitor) Healthy(since time.Duration) bool {
 // served reports whether the operations in the last buckets, all after since, meet the conditions of
 // Healthy.
 func (v *healthMonitor) served(now, since time.Duration) bool {
-	last := int64((now-v.deadline-chaos.HandedOver)/v.bin) - 1
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	last := v.lastComplete(now)
 	good, bad := 0, 0
 	for index := last; index > last-chaos.HealthyBins; index-- {
 		if index < 0 || time.Duration(index)*v.bin < since {
@@ -187,6 +193,11 @@ func (v *healthMonitor) served(now, since time.Duration) bool {
 		good, bad = good+b.good, bad+b.bad
 	}
 	return float64(good) >= healthyFraction*float64(good+bad)
+}
+
+// lastComplete returns the latest bucket whose good operations have all arrived. The caller holds mu.
+func (v *healthMonitor) lastComplete(now time.Duration) int64 {
+	return int64((now-v.latency.limit()-chaos.HandedOver)/v.bin) - 1
 }
 
 // covers reports whether the targets that answered include the wanted ones, or one of them if that is enough.
@@ -207,9 +218,9 @@ func (v *healthMonitor) serves(since time.Duration, hit []string) bool {
 	if others == 0 { // the fault hit every node
 		others = 1<<len(v.probed) - 1
 	}
-	last := int64((v.now()-v.deadline-chaos.HandedOver)/v.bin) - 1
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	last := v.lastComplete(v.now())
 	for index := last; index > last-chaos.HealthyBins; index-- {
 		if index < 0 || time.Duration(index)*v.bin < since {
 			return false

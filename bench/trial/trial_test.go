@@ -331,16 +331,17 @@ func TestClosedLoop(t *testing.T) {
 	})
 }
 
-// An 80 ms stall is measured to within one probe period, although it is shorter than the 100 ms
+// A stall of 120 ms is measured to within one probe period, although it is shorter than the
 // deadline. This holds on one node and on three, wherever the stall starts between two probes.
 func TestStallIsFound(t *testing.T) {
-	const stall, period = 80 * time.Millisecond, 10 * time.Millisecond
+	const stall, period = 120 * time.Millisecond, 10 * time.Millisecond
 	for _, nodes := range [][]string{{"n1"}, three} {
 		for _, phase := range []time.Duration{0, time.Microsecond, 3300 * time.Microsecond, 5 * time.Millisecond, 9999 * time.Microsecond} {
 			at := 3*time.Second + phase
 			t.Run(fmt.Sprintf("%d nodes at %v", len(nodes), at), func(t *testing.T) {
 				f := run(t, func(t *testing.T) trial.Config {
 					c := ready(t, "null", nodes, map[string]string{"stalls": fmt.Sprintf("%v+%v", at, stall)})
+					c.Facts.Deadline = 150 * time.Millisecond
 					c.Facts.Duration = 5 * time.Second
 					return c
 				})
@@ -368,7 +369,7 @@ func TestStallIsFound(t *testing.T) {
 // A stall of one node is a gap for that node, but not for the cluster.
 func TestStallOfOneNode(t *testing.T) {
 	f := run(t, func(t *testing.T) trial.Config {
-		c := ready(t, "null", three, map[string]string{"stalls": "3s+80ms@n2"})
+		c := ready(t, "null", three, map[string]string{"stalls": "3s+120ms@n2"})
 		c.Facts.Duration = 5 * time.Second
 		return c
 	})

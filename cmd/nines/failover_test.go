@@ -9,6 +9,7 @@ import (
 	"nines/bench"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/outage"
 )
 
 // untilServed is the timing of a fault that is healed a second after the other nodes serve requests,
@@ -71,7 +72,7 @@ func wantWritePause(t *testing.T, dir string, s *analysis.Summary, least time.Du
 	for _, o := range gaps.List { // an outage starts with the first probe that was sent in it
 		slack = max(slack, 2*toDuration(gaps.Resolution)+toDuration(o.Lag))
 	}
-	aboveFloor := longest > toDuration(max(gaps.Threshold, gaps.Floor))+slack
+	aboveFloor := longest > max(outage.ShortSilence, toDuration(max(gaps.Threshold, gaps.Floor))+slack)
 	if aboveFloor && reported < longest-slack || reported > total+slack {
 		t.Errorf("%s: the write downtime is %v, but the longest pause of the write probes is %v, and all waits add up to %v. The gaps are %+v",
 			fault.Fault, reported, longest, total, gaps)

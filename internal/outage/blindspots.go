@@ -21,26 +21,36 @@ type BlindSpots struct {
 }
 
 // AddStall adds a period to the stalls, and merges it with those that it touches.
-func (b *BlindSpots) AddStall(o Outage) {
-	first := sort.Search(len(b.Stalls), func(i int) bool { return b.Stalls[i].To >= o.From })
+func (b *BlindSpots) AddStall(o Outage) { b.Stalls = Merge(b.Stalls, o) }
+
+// Merge adds a period to a sorted and disjoint list, and joins it with those that it touches.
+func Merge(list []Outage, o Outage) []Outage {
+	first := sort.Search(len(list), func(i int) bool { return list[i].To >= o.From })
 	end := first
-	for ; end < len(b.Stalls) && b.Stalls[end].From <= o.To; end++ {
-		o.From, o.To = min(o.From, b.Stalls[end].From), max(o.To, b.Stalls[end].To)
+	for ; end < len(list) && list[end].From <= o.To; end++ {
+		o.From = min(o.From, list[end].From)
+		o.To = max(o.To, list[end].To)
 	}
-	b.Stalls = slices.Replace(b.Stalls, first, end, o)
+	return slices.Replace(list, first, end, o)
+}
+
+// Intersects reports whether o overlaps a period, or contains an instant, of a sorted and disjoint list.
+func Intersects(list []Outage, o Outage) bool {
+	i := firstAfter(list, o.From)
+	return i < len(list) && list[i].From <= o.To
 }
 
 // reconnecting returns how much of o the longest reconnect covers, and how much all of them cover. Those
 // that began after the request that ended o was sent did not delay it.
 func (b *BlindSpots) reconnecting(o Outage, sent time.Duration) (longest, all time.Duration) {
-	var merged BlindSpots
+	var merged []Outage
 	for _, r := range b.Reconnects {
 		if r.overlaps(o) && r.From <= sent {
 			longest = max(longest, min(r.To, o.To)-max(r.From, o.From))
-			merged.AddStall(r)
+			merged = Merge(merged, r)
 		}
 	}
-	return longest, Overlap(merged.Stalls, o)
+	return longest, Overlap(merged, o)
 }
 
 // Hides reports whether an unobserved period overlaps o.

@@ -56,6 +56,7 @@ type Meter struct {
 // A view is a series of times of successes.
 type view struct {
 	stretches
+	faultFree faultFree
 	latencies recent
 	usual     time.Duration // the ordinary pause of a watch
 	last      time.Duration
@@ -141,6 +142,9 @@ func (m *Meter) advance(v *view, to time.Duration, p Probe) {
 	if v.started && v.add(pause) && m.Watch && v.enough() {
 		v.usual = v.recent()
 	}
+	if v.started {
+		v.faultFree.add(m.Faults, Outage{From: v.last, To: to}, pause)
+	}
 	v.last = to
 	v.started = true
 	if m.Watch && v.enough() {
@@ -152,6 +156,9 @@ func (m *Meter) advance(v *view, to time.Duration, p Probe) {
 func (m *Meter) ordinary(v *view) time.Duration {
 	if m.Watch && v.enough() {
 		return v.usual
+	}
+	if ordinary, ok := v.faultFree.ordinary(); ok {
+		return ordinary
 	}
 	return v.ordinary(fewStretches)
 }

@@ -69,3 +69,30 @@ func (s *stretches) recent() time.Duration {
 	s.longest = s.longest[max(0, len(s.longest)-recentStretches):]
 	return s.ordinary(recentStretches)
 }
+
+// faultFree finds the ordinary pause of the time without faults, so that a fault cannot raise the floor by which it
+// is judged.
+type faultFree struct {
+	before  stretches // before the first fault
+	outside stretches // also between and after the faults
+}
+
+// add adds a pause, which lasted from one success to the next.
+func (f *faultFree) add(faults []Outage, between Outage, pause time.Duration) {
+	if len(faults) == 0 || Intersects(faults, between) {
+		return
+	}
+	if between.To < faults[0].From {
+		f.before.add(pause)
+	}
+	f.outside.add(pause)
+}
+
+// ordinary prefers the time before the first fault, because the effects of a fault can outlast it. ok is false if
+// there were no faults, or hardly any successes without them.
+func (f *faultFree) ordinary() (pause time.Duration, ok bool) {
+	if f.before.enough() {
+		return f.before.ordinary(fewStretches), true
+	}
+	return f.outside.ordinary(fewStretches), len(f.outside.first) >= stretchSuccesses
+}

@@ -79,7 +79,18 @@ type Rule struct {
 	// Watch means that the outages are reported as they end, so that the ordinary pause can only be that of the
 	// recent past. It also means that the service was in use before the first request.
 	Watch bool
+
+	// Faults are the periods in which a fault is known to have been active, sorted and disjoint. The ordinary pause
+	// comes from the time without them.
+	Faults []Outage
+	// A silence shorter than MinSilence is latency, unless a request failed in it or it overlaps one of the
+	// Elections, which are sorted and disjoint.
+	MinSilence time.Duration
+	Elections  []Outage
 }
+
+// ShortSilence is the length below which a silence is latency, unless the user asks for less.
+const ShortSilence = 100 * time.Millisecond
 
 // factor is how many times longer than the ordinary pause an outage is.
 const factor = 3

@@ -138,9 +138,21 @@ func (m *Meter) silenceUntil(now time.Duration) pause {
 	return m.silence(m.base+len(m.queue), Probe{Sent: now, Done: now})
 }
 
+// minSilence returns the length below which a pause is only latency.
+func (m *Meter) minSilence(p pause) time.Duration {
+	if p.bySendTime || p.failed > 0 || Intersects(m.Elections, p.Outage) {
+		return 0
+	}
+	return m.MinSilence
+}
+
 // judge returns the gap of a pause. If a blind spot hides a part of it, it also returns the outages in the
 // other parts.
 func (m *Meter) judge(p pause) (gaps []Gap) {
+	minSilence := m.minSilence(p)
+	if p.Length() < minSilence {
+		return nil
+	}
 	if p.initial && p.bySendTime {
 		p.delay = m.latencies.settled
 	}
@@ -173,7 +185,7 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 		reconnect, reconnects := m.blind.reconnecting(part, p.resumed+m.Period)
 		length := part.Length() - max(unobserved, reconnect)
 		waited = max(waited, length)
-		if counts(length) {
+		if counts(length) && p.Length()-unobserved >= minSilence {
 			g := whole
 			g.Outage = part
 			g.From += p.delay

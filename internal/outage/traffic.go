@@ -17,7 +17,8 @@ type Traffic struct {
 	// OmitsFailures means that failed requests are missing, so that every long gap is an outage.
 	OmitsFailures bool
 	// Tail is the time from the last response until the end of the measured period.
-	Tail Outage
+	Tail   Outage
+	Faults []Outage // see [Rule]
 }
 
 // Observations are the gaps of a [Traffic].
@@ -56,7 +57,7 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 		return o, false
 	}
 	spacing := max(spacingOf(&sends), t.Precision, 1)
-	rule := Rule{Cadence: Cadence{Period: spacing}, MinLength: t.Deadline, Precision: t.Precision}
+	rule := Rule{Cadence: Cadence{Period: spacing}, MinLength: t.Deadline, Precision: t.Precision, Faults: t.Faults}
 	var blind BlindSpots
 	m := NewMeter(rule, &blind)
 	o.Gaps = m.Replay(t.withPauses(spacing, &blind), t.end(lastSent))

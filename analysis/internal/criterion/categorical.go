@@ -16,7 +16,7 @@ func (c *Criterion) evaluateWords(g *group) Result {
 	var words []string
 	accepted, doubtful := 0, 0 // doubtful samples are not accepted, but are not valid either
 	for _, s := range g.samples {
-		switch ok := slices.Contains(c.Words, s.word); {
+		switch ok := c.accepts(s.word); {
 		case s.word == "" || s.trial.Facts.Expect != "":
 		case s.valid() || s.Against:
 			if words = append(words, s.word); ok {
@@ -41,6 +41,15 @@ func (c *Criterion) evaluateWords(g *group) Result {
 		r.Status, r.Certain = statusOf(accepted == len(words)), true
 	}
 	return r
+}
+
+// accepts reports whether a value is one of the criterion's words. An injection that is only degraded lies between
+// unharmed and recovered, so it is accepted if both of those are.
+func (c *Criterion) accepts(word string) bool {
+	if slices.Contains(c.Words, word) {
+		return true
+	}
+	return word == string(analysis.Degraded) && c.accepts(string(analysis.Unharmed)) && c.accepts(string(analysis.Recovered))
 }
 
 // ofVerdicts evaluates a criterion by the worst verdict, because one violation proves a system

@@ -70,6 +70,7 @@ func (c *Criterion) CheckBound() error {
 
 // CheckNames refuses selectors that match no trial. The error wraps [ErrNoMatch].
 func (c *Criterion) CheckNames(trials []PlannedTrial) error {
+	c = c.scopedTo(trials)
 	for _, t := range c.terms() {
 		if len(c.selected(t, trials)) == 0 {
 			return noMatch{c.whyNoMatch(t, trials)}
@@ -134,6 +135,7 @@ func (c *Criterion) whyNoMatch(t *Term, trials []PlannedTrial) error {
 
 // Check refuses a criterion that the planned trials cannot pass.
 func (c *Criterion) Check(trials []PlannedTrial) error {
+	c = c.scopedTo(trials)
 	if err := c.CheckNames(trials); err != nil {
 		return err
 	}
@@ -169,6 +171,7 @@ func (c *Criterion) checkSamples(trials []PlannedTrial) error {
 
 // CheckBaseline refuses a baseline that has too few valid samples of a system that is planned.
 func (c *Criterion) CheckBaseline(trials []PlannedTrial, baseline []*analysis.Summary) error {
+	c = c.scopedTo(trials)
 	base := c.collect(&c.Left, baseline)
 	for _, p := range c.selected(&c.Left, trials) {
 		system, most := labelsOf(&p.Facts).withoutFault(), 0

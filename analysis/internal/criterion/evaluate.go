@@ -48,6 +48,7 @@ func inconclusive(format string, args ...any) Result {
 
 // Evaluate returns at least one result. The baseline is used only if the criterion refers to it.
 func (c *Criterion) Evaluate(trials, baseline []*analysis.Summary) (all []Result) {
+	c = c.scopedTo(recorded(trials))
 	selected := c.collect(&c.Left, trials)
 	switch {
 	case c.Baseline && isOneImport(trials) && isOneImport(baseline): // imports are named after their files

@@ -25,7 +25,7 @@ func (c *Criterion) show(x float64) string {
 func (c *Criterion) showValue(v bounded.Value) string {
 	switch {
 	case v.Censored:
-		return "at least " + c.show(v.Estimate)
+		return "at least " + c.show(min(v.Lower, v.Estimate))
 	case math.IsInf(v.Estimate, 1) && c.constant():
 		return "infinite, because " + failedRequests
 	}

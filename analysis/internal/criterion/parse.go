@@ -190,7 +190,7 @@ func perInjection(t *Term, d Dialect) bool {
 	if _, stored := episodes.FindMeasure(string(m.ID)); m.ID == outcome || stored && d == Limit {
 		return true
 	}
-	return m.Episode != nil && (m.Trial == nil || m.Unit == metric.Milliseconds || t.selects(faultName))
+	return m.Episode != nil && !m.TrialFirst && (m.Trial == nil || m.Unit == metric.Milliseconds || t.selects(faultName))
 }
 
 func findMetric(name string) (metric.Metric, error) {
@@ -240,7 +240,7 @@ func parseWords(id metric.ID, text string) (words []string, err error) {
 	known := []string{string(analysis.VerdictOK), string(analysis.VerdictIllegal)}
 	if id == outcome {
 		known = nil
-		for _, e := range []analysis.Ending{analysis.Unharmed, analysis.OnHealing, analysis.Recovered, analysis.OnAndOff, analysis.UntilHealed, analysis.BeyondHealing, analysis.Livelock} {
+		for _, e := range []analysis.Ending{analysis.Unharmed, analysis.Degraded, analysis.OnHealing, analysis.Recovered, analysis.OnAndOff, analysis.UntilHealed, analysis.BeyondHealing, analysis.Livelock} {
 			known = append(known, string(e))
 		}
 	}

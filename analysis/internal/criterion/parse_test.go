@@ -130,7 +130,7 @@ func TestCheck(t *testing.T) {
 		{"write_downtime(etc) < 5s", faulted, noMatch},
 		{"write_downtime(fault=kill) < 5s", faulted, noMatch},
 		{"write_downtime(nodes=5) < 5s", faulted, noMatch},
-		{"latency_p99(fault=kill(leader)) < 5s", faulted, noMatch},
+		{"response_p99(fault=kill(leader)) < 5s", faulted, noMatch},
 		{"lost_writes = 0", faulted, refused},
 		{"throughput > 199", faulted, accepted},
 		{"throughput > 1000", faulted, refused},

@@ -58,6 +58,7 @@ func (c *Criterion) againstRight(left, right groups) (all []Result) {
 // Compare evaluates a criterion on one system's trials against the baseline trials, even if their labels
 // differ. Its results have the given name.
 func (c *Criterion) Compare(name string, trials, baseline []*analysis.Summary) []Result {
+	c = c.scopedTo(recorded(trials))
 	renamed := func(side []*analysis.Summary) groups {
 		all := c.collect(&c.Left, side)
 		for _, g := range all {

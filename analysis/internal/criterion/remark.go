@@ -37,7 +37,14 @@ func (c *Criterion) omittedRequests(g *group) string {
 	if m.Omits == "" || !c.constant() {
 		return ""
 	}
-	if failed := g.value(m.Omits).Estimate; failed > m.Tail {
+	failed := g.value(m.Omits).Estimate
+	if c.Left.PerInjection {
+		selected := func(e *analysis.Episode) bool {
+			return labelsOf(&g.trials[0].Facts).withFault(e.Fault).match(c.Left.Selectors)
+		}
+		failed = view.NewSystem("", g.trials).Select(selected).Value(m.Omits.Metric()).Estimate
+	}
+	if failed > m.Tail {
 		return fmt.Sprintf("; %s does not count the %s of the requests that failed (use %s)", m.ID.Short(), show(failed, metric.Ratio, math.NaN()), m.Omits)
 	}
 	return ""

@@ -33,7 +33,7 @@ func (t *trial) application() outages {
 	for _, s := range t.Requests {
 		st.add(s, t.Facts.Deadline, false)
 	}
-	out = t.replay(&st, outage.RuleOfRun(st.Cadence), t.blind, nil)
+	out = t.replay(&st, t.ruleOfRun(st.Cadence), t.blind, nil)
 	out.slo = notMeasured
 	out.gapSlack = max(out.gapSlack, number.Duration(out.gaps.Floor))
 	return out

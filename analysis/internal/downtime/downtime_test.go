@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/outage"
 	"nines/internal/test/testenv"
 )
 
@@ -38,7 +39,7 @@ func analyze(in record.Input) Result {
 func TestOutageOfOneKind(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 5).Draw(t, "nodes")
-		length := time.Duration(rapid.Int64Range(int64(8*recordtest.ProbePeriod), int64(3*time.Second)).Draw(t, "length"))
+		length := time.Duration(rapid.Int64Range(int64(outage.ShortSilence), int64(3*time.Second)).Draw(t, "length"))
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(2*time.Second)).Draw(t, "from"))
 		service := time.Duration(rapid.Int64Range(1, int64(5*msec)).Draw(t, "service"))
 		refuse := rapid.Bool().Draw(t, "refused")

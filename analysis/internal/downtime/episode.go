@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/bench"
 )
 
@@ -67,6 +68,8 @@ type Episode struct {
 	// Requests counts the operations that were scheduled while the fault was active, from the
 	// start of its injection to the end of its healing. It is nil if the fault was not injected.
 	Requests *record.Counts `json:"requests,omitempty"`
+	// Latency covers those of them that succeeded. It has every percentile, however few they were.
+	Latency *speed.Quantiles `json:"latency,omitempty"`
 
 	// Failed is set if the system did not complete what the fault asked of it, such as a leadership
 	// transfer. That is a result: Evidence describes it, and the episode counts.
@@ -185,7 +188,7 @@ func (e *Episode) censor() {
 	if f := e.Failover; f != nil && f.Write.After == 0 {
 		f.Write.Censored = true
 	}
-	if e.Outcome.Ending == Unharmed {
+	if e.Outcome.Ending == Unharmed || e.Outcome.Ending == Degraded {
 		e.Outcome.Ending, e.Outcome.After = "", number.NaN()
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/bench"
 	"nines/internal/base/faultnodes"
 )
@@ -25,7 +26,9 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 		}
 		e.InDoubt = t.inDoubt(doubts[k])
 		e.Orphaned = t.orphaned(doubts[k], f.Nodes)
-		e.Requests = new(record.CountsOf(t.DueIn(f.Start, min(f.End, t.End)), t.Facts.Deadline))
+		requests := t.DueIn(f.Start, min(f.End, t.End))
+		e.Requests = new(record.CountsOf(requests, t.Facts.Deadline))
+		e.Latency = new(speed.LatencyOf(requests))
 		t.addOutages(e, f, p)
 		t.chargeOperations(e, f, p)
 		if application.gaps.Measured {

@@ -1,8 +1,11 @@
 package downtime
 
 import (
+	"slices"
+
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/internal/base/faultkind"
 )
 
 // firstWrite returns the time from the injection until a write succeeded again: the end of the first
@@ -10,11 +13,11 @@ import (
 // active. In a sharded system, it uses the shard with the longest outage.
 func (t *trial) firstWrite(f record.Span, shards []outages) Phase {
 	healed := number.Millis(f.HealFrom)
-	if f.HealFrom-f.Injected <= t.Facts.Probe { // an annotation, or another fault without a duration, has its effect later
+	if t.isInstant(f) {
 		healed = number.Millis(f.Limit)
 	}
 	var worst []Outage
-	var first Outage
+	var first Phase
 	for _, o := range shards {
 		if !o.gaps.Measured {
 			return Phase{After: number.NaN()}
@@ -24,13 +27,33 @@ func (t *trial) firstWrite(f record.Span, shards []outages) Phase {
 		slack := min(number.Millis(o.gapSlack), (healed-number.Millis(f.Start))/2)
 		if len(parts) > 0 && !parts[0].since(healed, slack) && Sum(parts).Longest > Sum(worst).Longest {
 			worst = parts
-			first = o.firstEnded(f, parts)
+			first = t.writesResumed(f, o, o.firstEnded(f, parts))
 		}
 	}
-	if worst == nil {
-		return Phase{}
+	return first
+}
+
+// isInstant reports whether a fault has no duration, like an annotation, and so has its effect later.
+func (t *trial) isInstant(f record.Span) bool { return f.HealFrom-f.Injected <= t.Facts.Probe }
+
+// writesResumed returns the end of the first outage of a fault. A failover can begin late, as when a partitioned
+// leader serves until its lease ends. Under a fault that only slows the system, an outage that is shorter than the
+// service before it did not delay the first write.
+func (t *trial) writesResumed(f record.Span, o outages, first Outage) Phase {
+	served := first.Start - number.Millis(max(f.Start, f.Injected))
+	if served > first.Length && o.stream != nil && t.onlySlows(f) {
+		if at := o.stream.firstResponse(f.Start, f.Start); number.Millis(at) <= first.Start {
+			return Phase{After: number.Millis(at - f.Start)}
+		}
 	}
 	return Phase{first.Start + first.Length - number.Millis(f.Start), first.Censored}
+}
+
+// onlySlows reports whether every node keeps running under a fault, and no link is cut.
+func (t *trial) onlySlows(f record.Span) bool {
+	classes := record.FaultClasses(&f.Interval)
+	stops := func(c faultkind.Class) bool { return c != faultkind.Class{} }
+	return !t.isInstant(f) && len(classes) > 0 && !slices.ContainsFunc(classes, stops) && len(f.Cuts)+len(f.Sides) == 0
 }
 
 // firstEnded returns the first of an episode's outages that did not end merely with a late response to a request

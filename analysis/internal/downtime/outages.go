@@ -18,17 +18,13 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	if st.Period <= 0 || len(st.probes) == 0 || t.ClientFailed() {
 		return outages{gaps: notMeasured, slo: notMeasured}
 	}
-	rule := outage.RuleOfRun(st.Cadence)
-	if t.Kind().HasFixedMinOutage() {
-		rule = outage.RuleOfWatch(st.Cadence, t.Facts.MinOutage)
-	}
 	blind, pauses := t.blind, t.probePauses(st)
 	if len(pauses) > 0 {
 		extended := *blind
 		extended.Unobserved = slices.Concat(blind.Unobserved, pauses)
 		blind = &extended
 	}
-	out := t.replay(st, rule, blind, whole)
+	out := t.replay(st, t.rule(st.Cadence), blind, whole)
 	st.addPauses(&out.gaps, pauses, t.End)
 	var slo []outage.Gap
 	for _, o := range st.sloOutages(t.End) {

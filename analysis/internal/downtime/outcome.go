@@ -14,7 +14,8 @@ type Ending string
 
 // The endings, from best to worst.
 const (
-	Unharmed      Ending = "unharmed"              // there was no full outage
+	Unharmed      Ending = "unharmed"              // there was no outage, and requests were served as before
+	Degraded      Ending = "degraded"              // there was no outage, but requests were late or failed
 	OnHealing     Ending = "out on healing"        // the first outage started at or after healing
 	Recovered     Ending = "recovered"             // the service recovered before the fault was healed
 	OnAndOff      Ending = "on and off"            // like Recovered, but with several outages and mostly available
@@ -40,7 +41,7 @@ type Outcome struct {
 func (o Outcome) String() string {
 	text := string(o.Ending)
 	switch long := o.long(); o.Ending {
-	case "", Unharmed, Livelock:
+	case "", Unharmed, Degraded, Livelock:
 	case UntilHealed:
 		if o.Censored { // healing was not observed
 			text = "out to the end"
@@ -122,6 +123,9 @@ func (t *trial) outcome(f record.Span, p Probes) Outcome {
 	switch end := last.Start + last.Length; {
 	case len(parts) == 0:
 		out.Ending, out.After = Unharmed, 0
+		if t.degraded(f) {
+			out.Ending = Degraded
+		}
 		return out
 	case before.Count == 0:
 		out.Ending, out.After = OnHealing, back-healed

@@ -61,13 +61,15 @@ func (t *trial) probes() Probes {
 	}
 	schedule := shard.Schedule(&t.Facts)
 	shards := max(1, schedule.Shards)
+	nodes := t.nodeOutages(schedule)
+	isolated := t.isolatedShards(nodes)
 	cluster := t.measure(streamSet{
-		cadence: schedule.Cluster(), groups: 1, shards: shards,
+		cadence: schedule.Cluster(), groups: 1, shards: shards, isolated: isolated,
 		groupOf: func(*bench.Sample) int { return 0 },
 	})
 	const reads, writes = 0, 1
 	byKind := t.measure(streamSet{
-		cadence: schedule.Kind(), groups: 2, shards: shards, whole: cluster[0],
+		cadence: schedule.Kind(), groups: 2, shards: shards, whole: cluster[0], isolated: isolated,
 		groupOf: func(s *bench.Sample) int {
 			if record.ChangesNothing(s) {
 				return reads
@@ -75,7 +77,7 @@ func (t *trial) probes() Probes {
 			return writes
 		},
 	})
-	p := Probes{cluster: cluster[0], nodes: t.nodeOutages(schedule), reads: byKind[reads], writes: byKind[writes]}
+	p := Probes{cluster: cluster[0], nodes: nodes, reads: byKind[reads], writes: byKind[writes]}
 	if t.Kind().IsWatch() && !p.writes[0].gaps.Measured {
 		p.reads = p.cluster // a read-only watch sends no writes, so every probe is a read
 	}
@@ -88,6 +90,7 @@ type streamSet struct {
 	groups, shards int
 	groupOf        func(*bench.Sample) int
 	whole          []outages // by shard, the full outages, if they are also outages of each group
+	isolated       isolations
 }
 
 // measure returns the outages by group and shard. It includes the probes of the warm-up, because
@@ -104,7 +107,7 @@ func (t *trial) measure(set streamSet) [][]outages {
 			owner = shard.OfProbe(s.Key)
 		}
 		if group < set.groups && owner < set.shards {
-			streams[group*set.shards+owner].add(s, t.Facts.Deadline, t.lost(s))
+			streams[group*set.shards+owner].add(s, t.Facts.Deadline, t.lost(s) || set.isolated.cover(owner, s))
 		}
 	}
 	out := make([][]outages, set.groups)
@@ -121,13 +124,14 @@ func (t *trial) measure(set streamSet) [][]outages {
 	return out
 }
 
-// add records a probe. An acknowledged write that was later lost does not count as a success.
-func (st *probeStream) add(s *bench.Sample, deadline time.Duration, lost bool) {
-	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: outage.Failed, good: s.Good(deadline) && !lost}
+// add records a probe. If discounted is set, it is no success whatever its outcome: the write was later lost, or
+// its shard was isolated.
+func (st *probeStream) add(s *bench.Sample, deadline time.Duration, discounted bool) {
+	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: outage.Failed, good: s.Good(deadline) && !discounted}
 	switch {
 	case s.Sent == bench.Never:
 		p.lag, p.done, p.outcome = 0, s.Due, outage.Unsent
-	case s.Outcome == bench.OK && !lost:
+	case s.Outcome == bench.OK && !discounted:
 		p.outcome = outage.Succeeded
 	}
 	st.probes = append(st.probes, p)

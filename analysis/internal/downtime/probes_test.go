@@ -38,7 +38,9 @@ func TestGapsByHand(t *testing.T) {
 		{"two", []record.Period{{From: 302 * msec, To: 380 * msec}, {From: 1002 * msec, To: 2002 * msec}}, []Outage{{Start: 311, Length: 70}, {Start: 1011, Length: 989, Censored: true}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			p := probesOf(recordtest.Probed(1, end, msec, c.stalls...))
+			in := recordtest.Probed(1, end, msec, c.stalls...)
+			in.Facts.Deadline = 20 * msec // a silence shorter than the deadline would be latency
+			p := probesOf(in)
 			sameOutages(t, "cluster gaps", p.cluster[0].gaps, c.gaps)
 			sameOutages(t, "gaps of the node", p.nodes[0][0].gaps, c.gaps)
 		})
@@ -70,15 +72,21 @@ func TestStallsAreFound(t *testing.T) {
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(2*time.Second)).Draw(t, "from"))
 		service := time.Duration(rapid.Int64Range(1, int64(5*msec)).Draw(t, "service"))
 		stall := record.Period{From: from, To: from + length}
-		p := probesOf(recordtest.Probed(n, 6*time.Second, service, stall))
+		in := recordtest.Probed(n, 6*time.Second, service, stall)
+		in.Facts.Deadline = rapid.SampledFrom([]time.Duration{30 * msec, 100 * msec}).Draw(t, "deadline")
+		p := probesOf(in)
 		for i, list := range append(p.nodes, p.cluster) {
 			o := list[0]
 			what := fmt.Sprintf("node %d", i+1)
 			if i == n {
 				what = "cluster"
 			}
-			found(t, what+" gap", o.gaps, stall, length)
-			if want := length + 2*service - 100*msec; want > 2*recordtest.ProbePeriod {
+			if length >= in.Facts.Deadline {
+				found(t, what+" gap", o.gaps, stall, length)
+			} else if length < in.Facts.Deadline-recordtest.ProbePeriod && o.gaps.Count > 0 {
+				t.Fatalf("%s: a silence of %v is an outage", what, length)
+			}
+			if want := length + 2*service - in.Facts.Deadline; want > 2*recordtest.ProbePeriod {
 				found(t, what+" SLO outage", o.slo, stall, want)
 			} else if want < -recordtest.ProbePeriod && o.slo.Count > 0 {
 				t.Fatalf("%s: SLO outages %+v in a stall of %v", what, o.slo, length)
@@ -117,6 +125,7 @@ func TestGapOfLastAvailableNode(t *testing.T) {
 				in.Samples[i].Outcome = bench.Unknown
 			}
 		}
+		in.Facts.Deadline = 30 * msec // so that no stall is only latency
 		p := probesOf(in)
 		found(t, "cluster gap", p.cluster[0].gaps, record.Period{From: from, To: from + length}, length)
 		sameOutagesRapid(t, p.nodes[0][0].gaps, 3000)

@@ -62,6 +62,8 @@ func (t *trial) observe(all []record.Request, member func(*record.Request) bool,
 	}}
 	if log := t.Facts.Elsewhere.Log; log != nil {
 		traffic.Precision, traffic.OmitsFailures = log.Precision, log.OmitsFailures
+	} else {
+		traffic.Faults = t.faultPeriods()
 	}
 	o, ok := traffic.Observe()
 	if !ok {

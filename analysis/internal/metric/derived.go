@@ -42,6 +42,7 @@ const (
 const (
 	ofSuccessful = " of the successful requests, measured from the scheduled send time so that queueing counts"
 	beforeFaults = ", in the steady state before the first fault"
+	whileActive  = "; for a fault, while it was active"
 	untilNext    = "; for a fault, from its injection to the next fault or the end of the trial"
 )
 
@@ -55,20 +56,24 @@ func derived() []Metric {
 		if id.OfBaseline() {
 			omits = BaselineErrorRate
 		}
-		return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: label, Definition: definition, Missing: TooFewSamples,
+		m := Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: label, Definition: definition, Missing: TooFewSamples,
 			Omits: omits, Tail: 1 - q,
 			Trial: func(s *summary) Sample {
 				x := Latency(period(s), q)
 				x.Weak = period(s) == &s.Response && s.Response.Successful == nil && s.Weak("response", q)
 				return x
 			}}
+		if id.OfBaseline() {
+			return m
+		}
+		return m.alsoDuringFaults(func(e *Episode) Sample { return latencyDuring(e, q) })
 	}
 	return []Metric{
 		{ID: Requests, Unit: Count, Label: "requests", Aggregate: Sum,
 			Definition: "workload requests scheduled in the measured period",
 			Trial:      func(s *summary) Sample { return Of(s.Counts.Due) }},
 		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled, Tables: SpeedTable,
-			Definition: "fraction of the scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
+			Definition: "fraction of the scheduled requests that were rejected, timed out or could not be sent" + whileActive,
 			Trial:      func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
 			Episode:    func(e *Episode) Sample { return ifLogged(e.Trial, errorsOfService(e.Trial, e.Requests)) }},
 		latency(LatencyP50, "p50 latency", 0.5, whole, "median latency"+ofSuccessful).in(SpeedTable),

@@ -47,6 +47,9 @@ type Metric struct {
 	Omits ID
 	Tail  float64
 
+	// TrialFirst means that the name alone stands for the value of a whole trial, although injections have one too.
+	TrialFirst bool
+
 	Trial   func(*analysis.Summary) Sample // nil if trials do not have the metric
 	Episode func(*Episode) Sample          // nil if fault injections do not have it
 }

@@ -80,6 +80,9 @@ func columns() (all []Metric) {
 		if m.ID == LeaderChanges {
 			m.Episode = leaderChanges
 		}
+		if m.ID == SuccessRatio {
+			m = m.alsoDuringFaults(goodDuring)
+		}
 		m.Trial = func(s *analysis.Summary) Sample {
 			row := analysis.Row(s)
 			x := Sample{Value: bounded.Exact(row.Value(f.Name)), Weak: slices.Contains(row.Weak, f.Name)}
@@ -153,10 +156,15 @@ func measures() (all []Metric) {
 			b := e.Of(x.Observed)
 			s := Observed(b.Value, b.Censored)
 			s.Resolution, s.Floor = precision(m.ID, x)
-			if o := outagesOfEpisode(m.ID, x.worstShard()); o != nil {
-				return s.AsTotalOf(o, float64(x.Start), float64(x.Until))
+			o := outagesOfEpisode(m.ID, x.worstShard())
+			if o == nil {
+				return s
 			}
-			return s
+			until := float64(x.Until)
+			if m.ID == FirstWrite && s.Estimate > 0 { // later outages cannot change it
+				until = float64(x.Start) + s.Estimate
+			}
+			return s.AsTotalOf(o, float64(x.Start), until)
 		}
 		all = append(all, m)
 	}

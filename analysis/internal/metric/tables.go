@@ -7,7 +7,7 @@ type Table int
 const (
 	SpeedTable        Table = 1 << iota // Throughput and latency, including faults
 	AvailabilityTable                   // Availability
-	WindowTable                         // Requests within SLO in the worst window
+	WindowTable                         // Good requests in the worst window
 	CostTable                           // Cost per successful request, and load generator lag
 	InDoubtTable                        // Transactions in doubt
 	TransactionTable                    // Transactions over the whole run

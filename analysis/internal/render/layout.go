@@ -80,7 +80,12 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 			lines = append(lines, "")
 		}
 		shrink(block, room)
-		lines = append(lines, headings(block, indent)...)
+		heading := headings(block, indent)
+		if i == 0 && len(lines) == 1 && len(heading) > 1 && strings.HasPrefix(heading[0], strings.Repeat(" ", length(lines[0])+2*gutter)) {
+			lines[0] += heading[0][length(lines[0]):] // the title fits beside the wrapped headings
+			heading = heading[1:]
+		}
+		lines = append(lines, heading...)
 		for r := range g.Rows {
 			if groups != nil && (r == 0 || table.Rows[r][0] != table.Rows[r-1][0]) {
 				lines = append(lines, t.paragraph(groups[r].String())...)

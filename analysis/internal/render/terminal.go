@@ -54,7 +54,7 @@ func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
 	for _, l := range links {
 		last = append(last, l.Name+": "+l.Path)
 	}
-	return writeBlocks(w, append(blocks, t.messages(s.Context), warnings, last), "")
+	return writeBlocks(w, append(blocks, slices.Concat(t.messages(s.Context), warnings), last), "")
 }
 
 // Tables writes full tables and then paragraphs, at the terminal's width.

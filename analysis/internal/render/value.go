@@ -120,6 +120,9 @@ func (f *formatter) cell(c section.Cell) Text {
 	if t.Main = f.estimate(v, c.Signed); !v.Present() {
 		return t
 	}
+	if v.Excluded > 0 {
+		t.Tail += fmt.Sprintf(" [%d/%d]", v.Included, v.Included+v.Excluded)
+	}
 	if c.Complement {
 		main, bound := complement(v)
 		t.Main = main
@@ -137,19 +140,6 @@ func (f *formatter) cell(c section.Cell) Text {
 		t.Tail += " (" + s + ")"
 	}
 	return t
-}
-
-// complement formats 1 minus a fraction. It adds the lower bound if the fraction may be over 10% higher.
-func complement(v view.Value) (main, bound string) {
-	switch {
-	case v.Censored && v.Estimate < 1:
-		return "≤ " + percent(1-v.Estimate), ""
-	case belowFloor(v):
-		return "over " + percent(1-v.Floor), ""
-	case !v.Censored && v.Upper > 1.1*v.Estimate:
-		bound = " (at least " + percent(1-v.Upper) + ")"
-	}
-	return percent(1 - v.Estimate), bound
 }
 
 // shownEstimate is the number that a cell with a value shows.
@@ -179,22 +169,20 @@ var absences = map[metric.Absence]string{
 	metric.TooFewSamples: "too few samples", metric.NotInjected: "not injected", metric.Withheld: "shared machine",
 }
 
-func belowFloor(v view.Value) bool { return v.Estimate == 0 && v.Floor > 0 && !v.Censored }
-
 // failed reports whether a percentile of all requests falls among the failed ones.
 func failed(v view.Value, signed bool) bool {
 	return math.IsInf(v.Estimate, 1) && v.Unit == metric.Milliseconds && !signed
 }
 
 func (f *formatter) estimate(v view.Value, signed bool) string {
-	divisor, suffix := f.scale(v.Unit, max(math.Abs(v.Estimate), v.Floor))
+	divisor, suffix := f.scale(v.Unit, max(math.Abs(v.Estimate), v.Floor, v.Under()))
 	switch {
 	case !v.Present():
 		return absences[v.Missing]
 	case failed(v, signed):
 		return "failed"
-	case belowFloor(v):
-		return "under " + humanize.Digits(v.Floor/divisor) + suffix
+	case v.Under() > 0:
+		return "under " + humanize.Digits(humanize.RoundUp(v.Under()/divisor, 3)) + suffix
 	}
 	s := sign(v.Estimate, signed) + number(v.Unit, v.Estimate, divisor) + suffix
 	switch {
@@ -226,7 +214,7 @@ func (f *formatter) uncertainty(v view.Value, signed bool) string {
 	if f.spread == section.EstimateOnly || failed(v, signed) {
 		return ""
 	}
-	divisor, _ := f.scale(v.Unit, max(math.Abs(v.Estimate), v.Floor))
+	divisor, _ := f.scale(v.Unit, max(math.Abs(v.Estimate), v.Floor, v.Under()))
 	bound := func(x float64) string { return sign(x, signed) + number(v.Unit, x, divisor) }
 	longest := v.Max()
 	switch {
@@ -311,7 +299,10 @@ func legend(cells []section.Cell) (notes []string) {
 		notes = append(notes, "≤ An upper bound: an outage had not ended when the measurement did.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
-		notes = append(notes, "≈ Slow requests came in bursts, so this percentile rests on few independent events.")
+		notes = append(notes, "≈ This percentile rests on few requests, or on a few bursts of slow ones.")
+	}
+	if has(func(_ section.Cell, v view.Value) bool { return v.Excluded > 0 }) {
+		notes = append(notes, "[k/n] The value covers only k of n trials or injections. The others were invalid, inconclusive or incorrect, or had too few successful requests.")
 	}
 	if has(func(c section.Cell, v view.Value) bool { return failed(v, c.Signed) }) {
 		notes = append(notes, `A response time of "failed" means that this percentile of all requests falls among the failed ones.`)
@@ -351,28 +342,4 @@ func quoteLines(m section.Message) (lines []string) {
 		lines = append(lines, oneLine(line))
 	}
 	return lines
-}
-
-// accuracy says how exact the outage times in the cells are, or returns "" if there are none.
-func accuracy(cells []section.Cell) string {
-	var resolution, excess float64
-	for _, c := range cells {
-		if c.Value == nil || !c.Value.Present() {
-			continue
-		}
-		resolution = max(resolution, c.Value.Resolution)
-		for _, s := range c.Value.Samples {
-			if below := s.Estimate - s.Lower; s.Resolution > 0 && below > max(4*s.Resolution, s.Estimate/10) {
-				excess = max(excess, below)
-			}
-		}
-	}
-	show := func(ms float64) string { return humanize.Trim(Value(view.Exact(metric.Milliseconds, math.Ceil(ms)))) }
-	switch {
-	case excess > 0:
-		return fmt.Sprintf("Outage times have a resolution of %s, but some may be up to %s too long.", show(resolution), show(excess))
-	case resolution > 0:
-		return fmt.Sprintf("Outage times are accurate to within %s.", show(resolution))
-	}
-	return ""
 }

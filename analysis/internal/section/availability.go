@@ -3,9 +3,11 @@ package section
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
@@ -20,8 +22,7 @@ type availabilityMeasure struct {
 	cell    func(*view.System) Cell
 }
 
-// availabilityOf measures availability by time, from the same downtime as the table of faults. Without probes it
-// counts requests instead. That would flatter a closed loop, which sends few requests during an outage.
+// availabilityOf measures availability by time, from the same downtime as the table of faults.
 func availabilityOf(run *view.Run) availabilityMeasure {
 	byTime := func(heading string, downtime metric.ID, meaning string) availabilityMeasure {
 		return availabilityMeasure{
@@ -43,39 +44,68 @@ func availabilityOf(run *view.Run) availabilityMeasure {
 	case probed:
 		return byTime("write availability", metric.WriteDowntime, "Availability is the time without a write outage.")
 	}
-	up := availabilityMeasure{column: numberColumn("request availability").defined(Availability.Term())}
-	if run.Any(func(f *results.Facts) bool { return f.Arrivals == "closed" || trialkind.Of(f).IsImported() }) {
-		up.column.Heading = "availability"
-		up.cell = func(*view.System) Cell { return text("not measured") }
-		return up
+	return availabilityMeasure{
+		column: numberColumn("availability").defined(Availability.Term()),
+		cell: func(s *view.System) Cell {
+			if s.Value(goodRequests()).Present() { // they take the place of this column
+				return value(view.Absent(metric.NotMeasured))
+			}
+			return text("not measured")
+		},
 	}
-	up.meaning = "Without probes, availability is the fraction of the requests that succeeded within the deadline."
-	up.cell = func(s *view.System) Cell { return value(s.Value(pooledSuccessRatio())) }
-	return up
 }
 
-// pooledSuccessRatio is the success ratio of the requests of all trials together.
-func pooledSuccessRatio() metric.Metric {
+// goodRequests is the success ratio of all trials or injections together. A closed loop has none, because it sends few
+// requests during an outage. Nor has a log that omits its failures.
+func goodRequests() metric.Metric {
 	m := metric.SuccessRatio.Metric()
 	m.Aggregate = metric.Pooled
-	read := m.Trial
-	return m.FromTrial(func(t *analysis.Summary) metric.Sample {
-		x := read(t)
+	ofTrial := m.Trial
+	ofEpisode := m.Episode
+	undercounts := func(t *analysis.Summary) bool {
+		return t.Facts.Arrivals == record.ClosedLoop && !trialkind.Of(&t.Facts).IsImported() || t.Facts.OmitsFailures()
+	}
+	m.Trial = func(t *analysis.Summary) metric.Sample {
+		if undercounts(t) {
+			return metric.None()
+		}
+		x := ofTrial(t)
 		x.Base = float64(t.Counts.Due)
 		return x
-	})
+	}
+	m.Episode = func(e *metric.Episode) metric.Sample {
+		if undercounts(e.Trial) {
+			return metric.None()
+		}
+		return ofEpisode(e)
+	}
+	return m
+}
+
+// goodRequestsNote defines the column of [goodRequests].
+func goodRequestsNote(run *view.Run) string {
+	d := run.Trials[0].Facts.Deadline
+	if run.Any(func(f *results.Facts) bool { return f.Deadline != d }) {
+		return "Good requests succeeded within their deadline."
+	}
+	return "Good requests succeeded within " + duration(d) + "."
 }
 
 // noteAvailability says what the availability of a table means, and what it cannot be compared with.
 func (t *Table) noteAvailability(run *view.Run, systems []*view.System, up availabilityMeasure) {
-	if up.meaning == "" {
-		return
+	if up.meaning != "" {
+		t.define(up.meaning)
 	}
-	note := up.meaning
+	var sentences []string
+	if slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(goodRequests()).Present() }) {
+		sentences = append(sentences, goodRequestsNote(run))
+	}
 	if len(run.Faults) > 0 && run.Any(func(f *results.Facts) bool { return f.Probe > 0 }) {
-		note += " For a year, run nines project."
+		sentences = append(sentences, "For yearly downtime, run nines project.")
 	}
-	t.note(note)
+	if sentences != nil {
+		t.note(strings.Join(sentences, " "))
+	}
 	errors := speedOf(run, systems).errors.Metric()
 	for _, s := range systems {
 		if faults := analysis.Spared(s.Trials, run.Trials); len(faults) > 0 {

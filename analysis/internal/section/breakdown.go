@@ -104,7 +104,7 @@ func (p requestSubset) windows() []metric.Metric {
 }
 
 func byKindAndNode(r *Report) Table {
-	t := newTable("Requests within SLO by operation and node", 2, nameColumn("system"), nameColumn("subset"))
+	t := newTable("Good requests by operation and node", 2, nameColumn("system"), nameColumn("subset"))
 	t.addColumns(EstimateOnly, requestSubset{}.windows())
 	for _, s := range r.Run.Cells {
 		for _, p := range subsetsOf(s) {
@@ -123,7 +123,7 @@ func byKindAndNode(r *Report) Table {
 // byNodeDuringFaults shows which side of a network partition stayed usable.
 func byNodeDuringFaults(r *Report) Table {
 	const mostPhases = 20 // per system
-	t := newTable("Requests within SLO by node during each fault", 2, nameColumn("system"), nameColumn("phase"))
+	t := newTable("Good requests by node during each fault", 2, nameColumn("system"), nameColumn("phase"))
 	var nodes []string
 	for _, trial := range r.Run.Trials {
 		for _, n := range trial.Facts.Nodes {

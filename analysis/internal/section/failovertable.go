@@ -37,6 +37,7 @@ func failoverTable(r *Report) Table {
 		}
 		t.add(append(row, lossesByFault(r.Run, s), text(durabilityLevel(s.Facts().Guarantees)))...)
 		firstWrites = t.addFirstWriteRow(s, r.Run.Faults) || firstWrites
+		t.addGoodRequestsRow(r.Run, s)
 	}
 	t.note(fmt.Sprintf("Each value is the median of %s. Lost writes are totals over all injections, valid or not.", humanize.Counts(slices.Min(sizes), slices.Max(sizes), "injection")))
 	t.explain(r.Run, []metric.Metric{downtime, lost}, "")
@@ -48,6 +49,26 @@ func failoverTable(r *Report) Table {
 		t.define(firstWriteNote)
 	}
 	return t
+}
+
+// addGoodRequestsRow adds a row below a system's row of the failover table, if its downtime alone would hide that
+// requests were late or failed.
+func (t *Table) addGoodRequestsRow(run *view.Run, s *view.System) {
+	good := goodRequests()
+	row := make([]Cell, len(t.Columns))
+	row[0] = text(s.Name + ", " + good.Label)
+	hidden := false
+	for i, f := range run.Faults {
+		in := s.Under(f)
+		v := in.Value(good)
+		row[1+i] = value(v)
+		down := in.Value(run.DowntimeMetric().Metric()).Estimate / activeTime(in)
+		hidden = hidden || failedWhileUp(view.Exact(metric.Ratio, 1-v.Estimate), down)
+	}
+	if hidden {
+		t.add(row...)
+		t.define(goodRequestsNote(run))
+	}
 }
 
 // durabilityLevel says in a few words what a system's acknowledged writes survive.

@@ -33,7 +33,7 @@ func byFault(title string, systems []*view.System, faults []view.Fault, shown []
 			row := t.Rows[len(t.Rows)-1]
 			n := 0
 			for _, c := range row[3:] {
-				n = max(n, c.Value.N)
+				n = max(n, c.Value.N+c.Value.Excluded)
 			}
 			if row[2] = count(n); !edit(s, f, in, row[3:]) {
 				t.Rows = t.Rows[:len(t.Rows)-1]
@@ -236,7 +236,7 @@ func (t *Table) eachListed(run *view.Run, step plot.Step, visit func(*metric.Epi
 }
 
 func everyEpisode(run *view.Run, step plot.Step) Table {
-	shown := metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.ErrorRate, metric.Recovery)
+	shown := metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.SuccessRatio, metric.LatencyP99, metric.ErrorRate, metric.Recovery)
 	if run.Any(record.ReportsDoubt) {
 		shown = append(shown, metrics(metric.InDoubt, metric.LockedKeys)...)
 	}

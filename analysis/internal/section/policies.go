@@ -67,7 +67,7 @@ func (p period) metrics() []metric.Metric {
 func policyTable(system *view.System) Table {
 	t := newTable("Load-balancing policies under each fault: "+system.Name, 2, nameColumn("fault"), nameColumn("policy"))
 	t.addColumns(EstimateOnly, period{}.metrics()[:6])
-	t.Columns[3].Heading, t.Columns[4].Heading = "reads within SLO", "writes within SLO"
+	t.Columns[3].Heading, t.Columns[4].Heading = "good reads", "good writes"
 	t.Columns, t.Grouped = append(t.Columns, numberColumn("attempts per request"), numberColumn("sent to a faulty node")), true
 	var periods []period
 	for _, trial := range system.Trials {

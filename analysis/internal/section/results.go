@@ -26,16 +26,18 @@ func (r *Report) results(short bool) []Table {
 	}
 	speed, up := speedOf(run, systems), availabilityOf(run)
 	shown := []metric.ID{speed.throughput}
-	if slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(speed.errors.Metric()).Estimate > 0 }) {
+	failed := slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(speed.errors.Metric()).Estimate > 0 })
+	inNextTable := short && anyMeasured(systems, metric.AbortRate) && len(r.answers()) == 0 // that of the transactions
+	if failed && !inNextTable {
 		shown = append(shown, speed.errors) // latency means little without it
 	}
 	shown = append(shown, speed.latencies...)
 
 	t := Table{Title: resultsTitle(run), Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
 	t.addColumns(EstimateOnly, metrics(shown...))
-	t.Columns = append(t.Columns, up.column, nameColumn("consistency").defined(Consistency.Term()))
+	t.Columns = append(t.Columns, up.column, metricColumn(goodRequests()), nameColumn("consistency").defined(Consistency.Term()))
 	for _, s := range run.Systems {
-		t.add(slices.Concat([]Cell{systemCell(s)}, speedCells(run, s, shown), []Cell{up.cell(s), consistencyCell(s)})...)
+		t.add(slices.Concat([]Cell{systemCell(s)}, speedCells(run, s, shown), []Cell{up.cell(s), value(s.Value(goodRequests())), consistencyCell(s)})...)
 	}
 	if short {
 		t.keepFirst(summarySystems)
@@ -45,7 +47,7 @@ func (r *Report) results(short bool) []Table {
 	}
 	t.define(speed.definition)
 	if len(run.Trials) > len(run.Systems) {
-		t.define("Throughput is the median over trials, and availability covers all trials together.")
+		t.define("Throughput is the median over trials, and availability and good requests cover all trials together.")
 	}
 	t.noteAvailability(run, systems, up)
 	t.noteBest(run)

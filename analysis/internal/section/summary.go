@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/trialkind"
@@ -109,10 +110,10 @@ func (r *Report) overview(short bool) []Table {
 	case short && len(run.Systems)*len(unplanned) > summaryFaultRows && run.Tabulated():
 		faults = failoverTable(r) // it is compact enough to show every fault
 	case short && len(unplanned) > most:
-		faults = faultOverview(run, systems, longestFaults(run, unplanned, most))
+		faults = faultOverview(run, systems, longestFaults(run, unplanned, most), short)
 		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))
 	default:
-		faults = faultOverview(run, systems, unplanned)
+		faults = faultOverview(run, systems, unplanned, short)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
 	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
@@ -166,11 +167,18 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 			shown = slices.Delete(shown, 1, 3)
 		}
 	}
-	return shown
+	afterDowntimes := 1
+	for afterDowntimes < len(shown) && shown[afterDowntimes].Group == impact.Downtime {
+		afterDowntimes++
+	}
+	requests := []metric.Metric{goodRequests(), metric.LatencyP99.Metric()}
+	requests = slices.DeleteFunc(requests, func(m metric.Metric) bool { return !measured(m) })
+	return slices.Insert(shown, afterDowntimes, requests...)
 }
 
-// faultOverview has a row for each system under each fault.
-func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) Table {
+// faultOverview has a row for each system under each fault. If short is set, a comparison of single injections omits
+// their number.
+func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, short bool) Table {
 	downtime, shown := run.DowntimeMetric().Metric(), faultMetrics(run, systems, faults)
 	var firstWrites, otherShards []Cell
 	unexplained := false
@@ -191,7 +199,11 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault) T
 	if slices.ContainsFunc(values([]Table{t}), func(v view.Value) bool { return v.N > 1 }) {
 		n += "; times are medians over them"
 	}
-	t.define(n + ".")
+	if short && len(systems) > 1 && !slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[t.Keys].Value.Estimate > 1 }) {
+		t.drop(t.Keys)
+	} else {
+		t.define(n + ".")
+	}
 	t.explain(run, shown, " while the fault was active")
 	if unexplained && !hasMessages(run) { // a broker's table has no error rate
 		t.note(errorsWithoutDowntime(run))
@@ -290,6 +302,8 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 			}
 		case metric.ApplicationDowntime, metric.TotalAppDowntime:
 			t.define("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")
+		case metric.SuccessRatio:
+			t.define("Good requests and latency: of the requests that were scheduled" + errorPeriod + ".")
 		case metric.ErrorRate:
 			t.define("Error rate: requests that failed or timed out" + errorPeriod + ".")
 		case metric.PartialOutage:

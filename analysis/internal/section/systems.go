@@ -66,13 +66,13 @@ func availability(r *Report) Table {
 		}
 		return s.SuccessRange
 	})
-	t.note("Within SLO: requests that succeeded within the deadline. In a full outage no probe succeeded; in an SLO outage none succeeded within the deadline.")
+	t.note("Good requests succeeded within the deadline. In a full outage no probe succeeded; in an SLO outage none succeeded within the deadline.")
 	return t.pruned()
 }
 
 func worstWindows(r *Report) Table {
 	shown := metric.WindowTable.Metrics(metric.Worst60s, metric.Worst10s, metric.Worst1s, metric.Worst100ms)
-	t := bySystem(r, "Requests within SLO in the worst window", shown)
+	t := bySystem(r, "Good requests in the worst window", shown)
 	t.note("Equivalent downtime is the full outage that would have cost as many requests.")
 	return t.pruned()
 }

@@ -13,6 +13,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
 )
 
 // warnings formats the findings that concern the values in the tables.
@@ -20,11 +21,6 @@ func warnings(run *view.Run, tables []Table) (all []Message) {
 	shown := values(tables)
 	for _, f := range run.Findings(shown) {
 		all = append(all, finding(run, f, tables))
-	}
-	excluded := slices.ContainsFunc(shown, func(v view.Value) bool { return v.Excluded > 0 })
-	if excluded {
-		all = append(all, Message{Severity: view.Info, Label: "Note", Text: "Values leave out trials that were invalid, inconclusive or incorrect.",
-			Detail: "That applies only where the system also has valid trials."})
 	}
 	return all
 }
@@ -165,16 +161,26 @@ func timeoutNote(run *view.Run) []Message {
 		Detail: "It is " + humanize.All(timeouts) + "."}}
 }
 
-// overloadNote points to the probes if they may have overloaded a system in trials without faults. In a
-// trial with faults, the check of the baseline does that.
+// overloadNote names the settings to change if many requests were not good in trials without faults. In a
+// trial with faults, the checks of the baseline do that.
 func overloadNote(run *view.Run) []Message {
 	slow := slices.DeleteFunc(slices.Clone(run.Trials), func(t *analysis.Summary) bool {
-		return len(t.Episodes) > 0 || 10*t.Counts.Good >= 9*t.Counts.Due || !probeload.Dominate(&t.Facts)
+		return len(t.Episodes) > 0 || 10*t.Counts.Good >= 9*t.Counts.Due
 	})
-	if len(slow) == 0 {
+	advice := ""
+	if slices.ContainsFunc(slow, func(t *analysis.Summary) bool { return probeload.Dominate(&t.Facts) }) {
+		advice = " If that is an overload, lower " + probeload.Field + "."
+	}
+	late := func(t *analysis.Summary) bool {
+		return trialkind.Of(&t.Facts).HasScenario() && 10*t.Counts.Good < 9*t.Counts.OK
+	}
+	if slices.ContainsFunc(slow, late) {
+		advice += " If this latency is expected, raise load.deadline."
+	}
+	if advice == "" {
 		return nil
 	}
-	return []Message{{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("In %s without faults, over 10%% of the requests failed or missed the deadline. If that is an overload, lower %s.", trialsOf(slow), probeload.Field)}}
+	return []Message{{Severity: view.Info, Label: "Note", Text: fmt.Sprintf("In %s without faults, over 10%% of the requests failed or missed the deadline.%s", trialsOf(slow), advice)}}
 }
 
 // samplingNote says that there are too few samples to tell, or else that no system is the best. Different

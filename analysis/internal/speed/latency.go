@@ -54,22 +54,30 @@ func Supported(q float64, n int) bool { return stats.Supported(q, 0.95, n) }
 // QuantilesOf summarises values, which it sorts. [bench.Never] is infinite.
 func QuantilesOf(values []time.Duration) Quantiles {
 	radixsort.Times(values)
-	out := percentiles(values)
+	out := percentiles(values, Supported)
 	if len(values) > 0 {
 		out.Curve = curve(values)
 	}
 	if succeeded, someFailed := slices.BinarySearch(values, bench.Never); someFailed {
-		successful := percentiles(values[:succeeded])
+		successful := percentiles(values[:succeeded], Supported)
 		out.Successful = &successful
 	}
 	return out
 }
 
+// LatencyOf summarises the operations that succeeded, without the curve. It includes the percentiles that are not
+// [Supported], because the worst faults leave the fewest successes.
+func LatencyOf(ops []*bench.Sample) Quantiles {
+	values := slices.DeleteFunc(responses(ops), func(d time.Duration) bool { return d == bench.Never })
+	radixsort.Times(values)
+	return percentiles(values, func(_ float64, n int) bool { return n > 0 })
+}
+
 // percentiles summarises sorted values.
-func percentiles(values []time.Duration) Quantiles {
+func percentiles(values []time.Duration, reported func(q float64, n int) bool) Quantiles {
 	n := len(values)
 	at := func(q float64) number.MS {
-		if !Supported(q, n) {
+		if !reported(q, n) {
 			return number.NaN()
 		}
 		return number.Millis(values[stats.Rank(q, n)-1])

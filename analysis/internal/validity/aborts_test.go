@@ -28,7 +28,7 @@ func TestAbortsAreNotAnUnhealthyBaseline(t *testing.T) {
 		tr := newTrial(in)
 		list := tr.checklist(&Measured{})
 		tr.checkAborts(list)
-		if baseline, _ := tr.baselineHealth(); baseline.Pass != c.healthy || (len(list.Gates) == 1 && list.Gates[0].Warn) != c.warns {
+		if baseline, _ := tr.baselineHealth(tr.Facts.Deadline); baseline.Pass != c.healthy || (len(list.Gates) == 1 && list.Gates[0].Warn) != c.warns {
 			t.Errorf("one abort in %d: %+v, %+v", c.abortEvery, baseline, list.Gates)
 		}
 	}

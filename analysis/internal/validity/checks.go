@@ -152,7 +152,7 @@ func (t *trial) sensitivity(s *Measured) (Gate, scope) {
 	bound := 3 * max(number.Millis(t.Facts.Deadline), 3*s.Gaps.Resolution)
 	g := warning(GateThreshold, floor <= bound,
 		fmt.Sprintf("Outages shorter than %s cannot be told from the ordinary pauses. The threshold is %s.", humanize.Millis(floor), humanize.Millis(bound)),
-		"Stop other work on the machine, lower the rate, or leave more time without faults.")
+		relieveMachine)
 	return g, func(p *metricPeriod) []impact.Impact {
 		if p.kind == beforeFaults {
 			return impact.Unbounded(impact.P99, impact.Tail)

@@ -24,7 +24,7 @@ var (
 	}
 )
 
-// adaptRemedies replaces the remedies that do not apply to a watch or an existing cluster.
+// adaptRemedies replaces the remedies that do not apply to a watch, an existing cluster or virtual time.
 func (t *trial) adaptRemedies(gates []Gate) {
 	var remedies map[string]string
 	switch {
@@ -32,6 +32,8 @@ func (t *trial) adaptRemedies(gates []Gate) {
 		remedies = watchRemedies
 	case t.Kind().OnExistingCluster():
 		remedies = existingRemedies
+	case t.Facts.Virtual:
+		remedies = map[string]string{GateThreshold: "The system pauses even without a fault. Raise load.deadline, or make its disks and links faster."}
 	}
 	for i := range gates {
 		if g := &gates[i]; failedOrWarned(g) && remedies[g.Name] != "" {

@@ -7,22 +7,66 @@ import (
 	"strings"
 	"time"
 
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/bench"
+	"nines/internal/base/humanize"
 )
 
-// baselineHealth checks the period before the first fault, without which episodes have no baseline.
-func (t *trial) baselineHealth() (Gate, scope) {
-	until := t.HealthyUntil()
-	before := withoutAborts(t.DueIn(0, t.UnaffectedUntil(until)))
+// checkHealth checks the time before each fault.
+func (t *trial) checkHealth(c *checklist) {
+	before := t.baseline()
+	deadline := t.usableDeadline(before, c.measured)
+	c.add(t.baselineHealth(deadline))
+	if deadline > t.Facts.Deadline {
+		c.add(t.shortDeadline(before, deadline), always(impact.SLO, impact.Recovery))
+	}
+	t.checkHealthBefore(c, deadline)
+}
+
+// baseline returns the requests that show the health before the first fault.
+func (t *trial) baseline() []*bench.Sample {
+	return withoutAborts(t.DueIn(0, t.UnaffectedUntil(t.HealthyUntil())))
+}
+
+// usableDeadline returns the latency up to which a request shows that the system is healthy. That is the trial's
+// deadline, unless the system missed it before the first fault without having an outage. To be slow is a result, and
+// not a flaw of the measurement.
+func (t *trial) usableDeadline(before []*bench.Sample, s *Measured) time.Duration {
+	// The requests in flight at the first fault belong to that fault.
+	finished := slices.DeleteFunc(slices.Clone(before), func(s *bench.Sample) bool { return s.Done > t.HealthyUntil() })
+	latency := speed.LatencyOf(finished)
+	endedEarly := func(o downtime.Outage) bool { return o.Start+o.Length <= number.Millis(t.HealthyUntil()) }
+	stalled := slices.ContainsFunc(s.Gaps.List, endedEarly)
+	if !t.Kind().KnowsFaults() || stalled || !(latency.P99 > number.Millis(t.Facts.Deadline)) {
+		return t.Facts.Deadline
+	}
+	return number.Duration(number.MS(humanize.RoundUp(2*float64(latency.P99), 1)))
+}
+
+// shortDeadline warns that the healthy system misses the deadline.
+func (t *trial) shortDeadline(before []*bench.Sample, usable time.Duration) Gate {
 	c := record.CountsOf(before, t.Facts.Deadline)
+	saw := fmt.Sprintf("Before the first fault, only %d of %d requests succeeded within the deadline of %v.", c.Good, c.Due, t.Facts.Deadline)
+	do := "Requests miss the deadline even without a fault. Raise load.deadline, or lower the rate if the system is overloaded."
+	return warning("deadline", false, fmt.Sprintf("%s A deadline of %v would suit this system.", saw, usable), do)
+}
+
+// baselineHealth checks the period before the first fault, without which episodes have no baseline.
+func (t *trial) baselineHealth(deadline time.Duration) (Gate, scope) {
+	until := t.HealthyUntil()
+	before := withoutInFlight(t.baseline(), until, deadline)
+	c := record.CountsOf(before, deadline)
 	healthy, long := mostlyGood(c), until >= healthyTime
-	do := "Stop other work on the machine, lower the rate, lengthen the warm-up, or raise the deadline."
+	do := "Stop other work on the machine, lower the rate, lengthen the warm-up, or raise load.deadline."
 	switch {
 	case !long:
 		do = "Schedule the first fault later."
+	case t.Facts.Virtual:
+		do = "Lower the rate, lengthen the warm-up, or raise load.deadline or timing.election."
 	case t.Kind().OnExistingCluster():
 		do = "Check the cluster's health and the network to it, lower the rate, or raise --deadline."
 	}
@@ -31,8 +75,8 @@ func (t *trial) baselineHealth() (Gate, scope) {
 		first = "annotation"
 	}
 	g := gate(GateBaseline, long && healthy,
-		fmt.Sprintf("In the %v before the first %s, %d of %d requests succeeded within the deadline. At least %.0f%% must, over at least %v.",
-			until.Round(time.Millisecond), first, c.Good, c.Due, 100*healthyRatio, healthyTime), do)
+		fmt.Sprintf("In the %v before the first %s, %d of %d requests succeeded within %v. At least %.0f%% must, over at least %v.",
+			until.Round(time.Millisecond), first, c.Good, c.Due, deadline, 100*healthyRatio, healthyTime), do)
 	if !t.Kind().KnowsFaults() {
 		return watchBaseline(g)
 	}
@@ -43,7 +87,7 @@ func (t *trial) baselineHealth() (Gate, scope) {
 		case healthy:
 			return impact.Unbounded(impact.Recovery)
 		}
-		return t.unhealthy(before, p)
+		return t.unhealthy(before, deadline, p)
 	}
 }
 
@@ -57,7 +101,7 @@ func mostlyGood(c record.Counts) bool {
 //
 // The workload's requests show the health. If none was due, as in a closed loop whose sessions all
 // wait, the probes do. If there are no probes either, the health is unknown.
-func (t *trial) checkHealthBefore(c *checklist) {
+func (t *trial) checkHealthBefore(c *checklist, deadline time.Duration) {
 	noun, do := "injection", "Leave more time between faults."
 	if t.Kind().IsWatch() {
 		noun, do = "annotation", "Annotate while the service is healthy."
@@ -70,12 +114,10 @@ func (t *trial) checkHealthBefore(c *checklist) {
 		if len(ops) == 0 {
 			what, ops = "probes", t.ProbesIn(from, to)
 		}
-		ops = slices.DeleteFunc(slices.Clone(ops), func(s *bench.Sample) bool { // ignore requests that the fault may have hit in flight
-			return !s.Good(t.Facts.Deadline) && s.Done >= start && s.Due+t.Facts.Deadline >= start
-		})
-		n := record.CountsOf(ops, t.Facts.Deadline)
+		ops = withoutInFlight(ops, start, deadline)
+		n := record.CountsOf(ops, deadline)
 		unmeasured := from >= to // the window lies after the measured period
-		saw := fmt.Sprintf("In the %v before %s %d, %d of %d %s succeeded within the deadline. At least %.0f%% should.", healthyTime, noun, f.Index+1, n.Good, n.Due, what, 100*healthyRatio)
+		saw := fmt.Sprintf("In the %v before %s %d, %d of %d %s succeeded within %v. At least %.0f%% should.", healthyTime, noun, f.Index+1, n.Good, n.Due, what, deadline, 100*healthyRatio)
 		behind := len(f.Behind) > 0 && !t.Overlapped(f)
 		if behind {
 			saw += " Replication to " + strings.Join(f.Behind, ", ") + " had not caught up."
@@ -88,9 +130,16 @@ func (t *trial) checkHealthBefore(c *checklist) {
 			case behind:
 				return impact.Unbounded(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
 			}
-			return t.unhealthy(ops, p)
+			return t.unhealthy(ops, deadline, p)
 		})
 	}
+}
+
+// withoutInFlight leaves out the requests that a fault may have hit in flight.
+func withoutInFlight(ops []*bench.Sample, fault, deadline time.Duration) []*bench.Sample {
+	return slices.DeleteFunc(slices.Clone(ops), func(s *bench.Sample) bool {
+		return !s.Good(deadline) && s.Done >= fault && s.Due+deadline >= fault
+	})
 }
 
 // HealthGate returns the name of the validity check of the system's health before an episode. Episodes
@@ -99,8 +148,10 @@ func HealthGate(episode int) string { return fmt.Sprintf("health before fault %d
 
 // unhealthy estimates how failures that began before a period affect it. It assumes that they continued
 // at the rate seen in the given requests.
-func (t *trial) unhealthy(before []*bench.Sample, p *metricPeriod) []impact.Impact {
-	was, failedBefore, notGoodBefore := t.outcomes(before)
+func (t *trial) unhealthy(before []*bench.Sample, deadline time.Duration, p *metricPeriod) []impact.Impact {
+	was := record.CountsOf(before, deadline)
+	failedBefore := float64(was.Due - was.OK)
+	notGoodBefore := float64(was.Due - was.Good)
 	if was.Due == 0 {
 		return impact.Unbounded(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
 	}

@@ -94,7 +94,7 @@ func TestHealthBeforeWithoutRequests(t *testing.T) {
 		}
 		tr := newTrial(in)
 		list := tr.checklist(&Measured{})
-		tr.checkHealthBefore(list)
+		tr.checkHealthBefore(list, tr.Facts.Deadline)
 		gates := list.Gates
 		if len(gates) != 1 {
 			t.Fatalf("%s: %+v, want one check", c.name, gates)

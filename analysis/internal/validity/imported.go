@@ -50,9 +50,9 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	c.add(warned(enough(s)), always(impact.P99, impact.Tail))
 	c.add(independents(s))
 	if len(t.Spans) > 0 {
-		healthy, unhealthy := t.baselineHealth()
+		healthy, unhealthy := t.baselineHealth(t.Facts.Deadline)
 		c.add(warned(healthy), unhealthy)
-		t.checkHealthBefore(c)
+		t.checkHealthBefore(c, t.Facts.Deadline)
 	}
 	c.add(correct(s), nil)
 }

@@ -104,9 +104,10 @@ func (t *trial) skippedProbes() (Gate, scope) {
 		c, failed, notGood := t.outcomes(p.load)
 		skipped := float64(record.CountBetween(t.Unsent, p.from, p.to))
 		share := number.Ratio(skipped, skipped+float64(c.Due))
+		tolerated := (1 - healthyRatio) * float64(c.Due) // even a healthy service may have as many that are not good
 		return slices.Concat(
 			impact.ByFraction(number.Ratio(skipped, skipped+failed), impact.Errors),
-			impact.ByFraction(number.Ratio(skipped, skipped+notGood), impact.SLO, impact.Recovery),
+			impact.ByFraction(number.Ratio(skipped, max(tolerated, skipped+notGood)), impact.SLO, impact.Recovery),
 			impact.ByFraction(share/(1-0.5), impact.P50), impact.ByFraction(share/(1-0.9), impact.P90),
 			impact.ByFraction(share/(1-0.99), impact.P99), impact.ByFraction(share/(1-0.999), impact.Tail),
 			impact.Hiding(impact.ByFraction(share, append(impact.OutageGroups(), impact.Throughput, impact.Cost)...)))

@@ -24,11 +24,13 @@ func remedy(s *speed.Steady, f *results.Facts) string {
 	if probeload.Dominate(f) { // an overload does not settle either, and the user may not suspect one at a low rate
 		steps = append(steps, "lower the rate")
 	}
-	last := "stop other work on the machine"
-	if trialkind.Of(f).OnExistingCluster() {
-		last = "measure when the cluster's other traffic is steady"
+	switch {
+	case trialkind.Of(f).OnExistingCluster():
+		steps = append(steps, "measure when the cluster's other traffic is steady")
+	case !f.Virtual:
+		steps = append(steps, "stop other work on the machine")
 	}
-	return humanize.Either(append(steps, last)) + "."
+	return humanize.Either(steps) + "."
 }
 
 // settled checks that the system had warmed up before the measured period.

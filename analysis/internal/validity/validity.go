@@ -88,8 +88,7 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	c.add(settled(&s.Steady, &t.Facts), func(p *metricPeriod) []impact.Impact { return t.unsettled(&s.Steady, p) })
 	t.checkAborts(c)
 	if len(t.Spans) > 0 {
-		c.add(t.baselineHealth())
-		t.checkHealthBefore(c)
+		t.checkHealth(c)
 	}
 	if s.Gaps.Measured && len(t.Spans) > 0 && derivesThreshold {
 		c.add(t.sensitivity(s))

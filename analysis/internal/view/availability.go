@@ -18,14 +18,14 @@ func (s *System) FractionOfTime(total metric.Metric) Value {
 			continue
 		}
 		o := Observe(total, x, t, nil) // validity checks bound the error of the time, not of the fraction
-		fraction := x.ForComparison().Map(func(ms float64) float64 { return min(1, ms/period) })
+		fraction := x.Map(func(ms float64) float64 { return min(1, ms/period) })
 		o.Sample = metric.Sample{Value: fraction.CensoredIf(x.Censored), Base: period, Unprobed: x.Unprobed}
 		all = append(all, o)
-		floors += min(x.Floor, period)
+		floors += min(max(x.Floor, x.Upper), period)
 		periods += period
 	}
-	v := aggregate(metric.Metric{Unit: metric.Ratio, Aggregate: metric.Pooled}, all)
-	if v.Present() {
+	v := aggregate(metric.Metric{Unit: metric.Ratio, Aggregate: metric.Pooled, Better: total.Better}, all)
+	if v.Estimate == 0 {
 		v.Floor = floors / periods
 	}
 	return v

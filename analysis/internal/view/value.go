@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -28,7 +27,8 @@ type Value struct {
 	Floor      float64 // the highest floor of the samples
 	Weak       bool    // some sample rests on few independent operations
 	Against    bool    // the system failed one of the trials
-	Excluded   int     // samples that were left out because they are not valid
+	Excluded   int     // samples that were left out, because they are not valid or too few requests succeeded
+	Included   int     // samples that were not left out, including those that are not independent
 
 	Samples  []metric.Sample // the independent samples, ascending
 	Evidence Evidence        // also has the samples that were left out
@@ -78,6 +78,15 @@ func (v Value) Unprobed() bool {
 	return v.Censored && slices.ContainsFunc(v.Samples, func(s metric.Sample) bool { return s.Unprobed })
 }
 
+// Under returns what a value that was measured as 0 is known to be below, or 0 for any other value. A threshold
+// passes only above it.
+func (v Value) Under() float64 {
+	if v.Estimate != 0 || v.Censored || v.Floor == 0 {
+		return 0
+	}
+	return max(v.Floor, v.Upper)
+}
+
 // Max is the largest sample, as a value of its own.
 func (v Value) Max() Value {
 	if len(v.Samples) > 0 {
@@ -112,49 +121,6 @@ func (v Value) Positive() Value {
 	}
 	i := stats.Proportion(k, v.N, Level)
 	return Value{Value: bounded.Exact(float64(k) / float64(v.N)), Unit: metric.Ratio, Lo: i.Lo, Hi: i.Hi, N: v.N, Validity: v.Validity}
-}
-
-// aggregate combines the valid samples. If none is valid, it combines all of them, and the value takes
-// their worst status.
-func aggregate(m metric.Metric, all []Observation) Value {
-	v := Absent(m.Missing)
-	v.Unit = m.Unit
-	v.Evidence = Weigh(m, slices.DeleteFunc(slices.Clone(all), func(o Observation) bool { return o.duplicate }))
-	v.Against = slices.ContainsFunc(all, func(o Observation) bool { return o.Against })
-	all = slices.DeleteFunc(all, func(o Observation) bool { return !o.Present() })
-	onlyValid := slices.ContainsFunc(all, func(o Observation) bool { return o.validity.Status == Valid })
-	var used, weighted []bounded.Value
-	for _, o := range all {
-		v.Validity.addReasons(o.validity.Reasons)
-		if onlyValid && !o.counts(m) {
-			v.Excluded++
-			continue
-		}
-		v.Validity.Status = max(v.Validity.Status, o.validity.Status)
-		used = append(used, o.Value)
-		weighted = append(weighted, o.Map(func(x float64) float64 { return x * o.Base }))
-		if !o.duplicate {
-			v.Samples = append(v.Samples, o.Sample)
-		}
-		v.Base += o.Base
-		v.Resolution, v.Floor = max(v.Resolution, o.Resolution), max(v.Floor, o.Floor)
-		v.Weak = v.Weak || o.Weak
-	}
-	if len(used) == 0 {
-		return v
-	}
-	slices.SortStableFunc(v.Samples, func(a, b metric.Sample) int { return cmp.Compare(a.Estimate, b.Estimate) })
-	v.N = len(v.Samples)
-	switch m.Aggregate {
-	case metric.Sum:
-		v.Value = bounded.Sum(used)
-	case metric.Pooled:
-		v.Value = bounded.Sum(weighted).Map(func(x float64) float64 { return x / v.Base })
-	case metric.Median:
-		v.Value = bounded.Median(used)
-		v.setInterval(0.5)
-	}
-	return v
 }
 
 // setInterval sets the confidence interval of a quantile. It allows for censoring, but not for the

@@ -49,9 +49,9 @@ func TestValue(t *testing.T) {
 }
 
 func TestInvalidSamples(t *testing.T) {
-	all := trials("a", 1, 2, 90)
+	all := trials("a", 100, 200, 90)
 	all[2].Valid, all[2].Gates = false, []analysis.Gate{{Name: analysis.GateLag}}
-	if v := downtime(all); v.Estimate != 1.5 || v.Excluded != 1 || v.Validity.Status != Valid || len(v.Validity.Reasons) != 1 {
+	if v := downtime(all); v.Estimate != 150 || v.Excluded != 1 || v.Validity.Status != Valid || len(v.Validity.Reasons) != 1 {
 		t.Errorf("one invalid trial: %+v", v)
 	}
 	if v := downtime(all[2:]); v.Estimate != 90 || v.Validity.Status != Invalid {

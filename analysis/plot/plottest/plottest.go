@@ -199,6 +199,9 @@ func countRequests(sum *analysis.Summary, ops []op) {
 				if !math.IsInf(o.done, 1) {
 					e.Requests.OK++
 				}
+				if o.done-o.due <= 100 {
+					e.Requests.Good++
+				}
 			}
 		}
 	}

@@ -4,6 +4,6 @@ systems: [{system: null, stalls: 5s+80ms}]
 nodes: 3
 duration: 10s
 warmup: 1s
-load: {arrivals: constant, rate: 1000, deadline: 100ms}
+load: {arrivals: constant, rate: 1000, deadline: 75ms} # a silence within the deadline would be latency
 workload: {name: ycsb-a}
 probes: {rate: 100}

@@ -15,5 +15,4 @@ load: {arrivals: poisson, rate: 20}
 workload: {name: bank, accounts: 1000, reads: 0, initial: 1000000}
 probes: {rate: 25}
 faults:
-  # Without a long rest, outages would fill so much of the trial that they count as ordinary pauses.
-  - {at: 10s, for: 30s, fault: crash(leader), episodes: 8, recover: 20s, rest: 10s}
+  - {at: 10s, for: 30s, fault: crash(leader), episodes: 8, recover: 20s}

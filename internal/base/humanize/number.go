@@ -59,3 +59,13 @@ func Rough(seconds float64) (number, unit string) {
 	}
 	return "0", ""
 }
+
+// RoundUp rounds a positive upper bound up to some significant digits, so that it still holds when it is printed.
+func RoundUp(x float64, digits int) float64 {
+	if !(x > 0) || math.IsInf(x, 1) {
+		return x
+	}
+	const floatError = 1e-9
+	unit := math.Pow(10, math.Floor(math.Log10(x))+1-float64(digits))
+	return math.Ceil(x/unit-floatError) * unit
+}

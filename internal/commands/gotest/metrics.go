@@ -24,10 +24,12 @@ type benchMetric struct {
 func (c *benchCase) metrics() []benchMetric {
 	const milliseconds, fraction = 1e-3, 100
 	failed := benchMetric{id: "error_rate", unit: "failed-%", scale: fraction, better: "lower"}
+	good := benchMetric{id: goodRequests, unit: "good-%", scale: fraction, better: "higher"}
 	p99 := benchMetric{id: "latency_p99_ms", unit: "p99-sec", scale: milliseconds, better: "lower"}
 	if len(c.first.Scenario.Faults) == 0 {
 		return []benchMetric{
 			failed,
+			good,
 			{id: "throughput_ops_s", unit: "ops/s", scale: 1, better: "higher"},
 			{id: "latency_p50_ms", unit: "p50-sec", scale: milliseconds, better: "lower"},
 			{id: "latency_p90_ms", unit: "p90-sec", scale: milliseconds, better: "lower"},
@@ -36,6 +38,7 @@ func (c *benchCase) metrics() []benchMetric {
 	}
 	all := []benchMetric{
 		failed,
+		good,
 		{id: "lost_writes", unit: "lost-writes/op", scale: 1, better: "lower", summed: true},
 		p99,
 		{id: writeDowntime, unit: "write-downtime-sec", scale: milliseconds, better: "lower"},
@@ -74,7 +77,7 @@ func report(b reporter, metrics []benchMetric, trials []analysis.Summary) {
 	}
 	hidden := hiddenWriteDowntime(trials)
 	for _, m := range metrics {
-		value, censored := threshold.Measure(m.id, trials)
+		value, censored := measure(m.id, trials)
 		if math.IsNaN(value) {
 			continue
 		}
@@ -92,7 +95,31 @@ func report(b reporter, metrics []benchMetric, trials []analysis.Summary) {
 	}
 }
 
-const writeDowntime = "write_downtime_ms"
+const (
+	writeDowntime = "write_downtime_ms"
+	goodRequests  = "success_ratio"
+)
+
+// measure is like [threshold.Measure], but the good requests cover the same time as the failed ones: that in which a
+// fault was active, if there was one.
+func measure(id string, trials []analysis.Summary) (value float64, censored bool) {
+	if id != goodRequests {
+		return threshold.Measure(id, trials)
+	}
+	var good, due uint64
+	for i := range trials {
+		for _, e := range trials[i].Episodes {
+			if e.Requests != nil && e.Error == "" && e.Evidence != "" {
+				good += e.Requests.Good
+				due += e.Requests.Due
+			}
+		}
+	}
+	if due == 0 {
+		return threshold.Measure(id, trials)
+	}
+	return float64(good) / float64(due), false
+}
 
 // hiddenWriteDowntime returns the highest upper bound on the write downtime of the trials that have none, in ms.
 func hiddenWriteDowntime(trials []analysis.Summary) (hidden float64) {

@@ -75,7 +75,7 @@ func TestCalibrationFindsABrokenHarness(t *testing.T) {
 		{"arrivals at another rate", "stall", "rate: 1000", "rate: 1010", []string{"operations due open loop"}},
 		{"outages as said", "outages", "", "", nil},
 		{"half the probes", "outages", "[100, 200]", "[50, 100]", []string{"100 probes/s probe period", "200 probes/s probe period"}},
-		{"an outage of another length", "outages", "+80ms", "+76ms", []string{"200 probes/s gap, 80ms stall", "100 probes/s gap, 80ms stall"}},
+		{"an outage of another length", "outages", "+250ms", "+246ms", []string{"200 probes/s gap, 250ms stall", "100 probes/s gap, 250ms stall"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

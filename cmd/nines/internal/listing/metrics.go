@@ -31,7 +31,7 @@ func Metrics() Topic {
 		}
 	}
 	t.add("Text values", Item{Name: "verdict", Description: "the consistency verdict of a trial: ok, or illegal for a violation"})
-	t.add("Text values", Item{Name: "outcome", Description: "how an injection ended: unharmed, recovered, out on healing, on and off, " +
+	t.add("Text values", Item{Name: "outcome", Description: "how an injection ended: unharmed, degraded, recovered, out on healing, on and off, " +
 		"out until healed, out after healing too, or livelock"})
 	for _, c := range results.Columns() {
 		if c.Name != "verdict" && !slices.ContainsFunc(metrics, func(m threshold.Metric) bool { return m.ID == c.Name }) {

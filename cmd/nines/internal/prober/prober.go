@@ -21,7 +21,7 @@ import (
 )
 
 // DefaultMinOutage is the usual value of Config.MinOutage.
-const DefaultMinOutage = 100 * time.Millisecond
+const DefaultMinOutage = outage.ShortSilence
 
 // Line formats a live line about a period that began at the given time.
 func Line(began time.Time, text string) string { return began.Format("15:04:05.000") + "  " + text }

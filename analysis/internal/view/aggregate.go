@@ -1,0 +1,82 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/metric"
+	"nines/results"
+)
+
+// aggregate combines the valid samples. If none is valid, or if the valid ones alone would flatter the system, it
+// combines all of them, and the value takes their worst status.
+func aggregate(m metric.Metric, all []Observation) Value {
+	present := slices.DeleteFunc(slices.Clone(all), func(o Observation) bool { return !o.Present() })
+	v := combine(m, present)
+	counted := slices.DeleteFunc(slices.Clone(present), func(o Observation) bool { return !o.counts(m) })
+	if len(counted) < len(present) && slices.ContainsFunc(counted, func(o Observation) bool { return o.Status() == Valid }) {
+		if valid := combine(m, counted); !flatters(m, valid, v) {
+			valid.Validity.Reasons = v.Validity.Reasons
+			v = valid
+		}
+	}
+	v.Excluded = len(present) - v.Included
+	if m.Missing == metric.TooFewSamples && v.Present() {
+		v.Excluded = len(all) - v.Included
+	}
+	v.Evidence = Weigh(m, slices.DeleteFunc(slices.Clone(all), func(o Observation) bool { return o.duplicate }))
+	v.Against = slices.ContainsFunc(all, func(o Observation) bool { return o.Against })
+	return v
+}
+
+// flatters reports whether a part of the samples looks better than all of them, in its estimate or in its worst
+// sample. That can be a selection effect, because a check rarely casts doubt on a fault that did no harm. Speed is
+// exempt: a stalled load generator always makes it look worse than it is.
+func flatters(m metric.Metric, part, all Value) bool {
+	worse := func(a, b float64) bool { return a > (1+impact.Tolerance)*b }
+	switch {
+	case slices.Contains(impact.SpeedGroups(), m.Group):
+		return false
+	case m.Better == results.More && m.Unit == metric.Ratio:
+		return worse(1-all.Estimate, 1-part.Estimate)
+	}
+	return m.Better == results.Less && (worse(all.Estimate, part.Estimate) || worse(all.Max().Estimate, part.Max().Estimate))
+}
+
+// combine applies the metric's statistic to samples that all have a value.
+func combine(m metric.Metric, all []Observation) Value {
+	v := Absent(m.Missing)
+	v.Unit = m.Unit
+	if len(all) == 0 {
+		return v
+	}
+	var used, weighted []bounded.Value
+	for _, o := range all {
+		v.Validity.addReasons(o.validity.Reasons)
+		v.Validity.Status = max(v.Validity.Status, o.validity.Status)
+		used = append(used, o.Value)
+		weighted = append(weighted, o.Map(func(x float64) float64 { return x * o.Base }))
+		if !o.duplicate {
+			v.Samples = append(v.Samples, o.Sample)
+		}
+		v.Base += o.Base
+		v.Resolution = max(v.Resolution, o.Resolution)
+		v.Floor = max(v.Floor, o.Floor)
+		v.Weak = v.Weak || o.Weak
+	}
+	slices.SortStableFunc(v.Samples, func(a, b metric.Sample) int { return cmp.Compare(a.Estimate, b.Estimate) })
+	v.N = len(v.Samples)
+	v.Included = len(all)
+	switch m.Aggregate {
+	case metric.Sum:
+		v.Value = bounded.Sum(used)
+	case metric.Pooled:
+		v.Value = bounded.Sum(weighted).Map(func(x float64) float64 { return x / v.Base })
+	case metric.Median:
+		v.Value = bounded.Median(used)
+		v.setInterval(0.5)
+	}
+	return v
+}
