@@ -146,6 +146,18 @@ func (m *Meter) minSilence(p pause) time.Duration {
 	return m.MinSilence
 }
 
+// longEnough reports whether the observed length of a pause exceeds the floor.
+//
+// The floor is at least three periods, because while only one node serves, two failed probes make such a pause.
+// A silence without failures needs only two periods, in which every node has held a probe for a whole period. A trial
+// that knows its faults counts those too, so that the downtime of a slow system depends less on the probe rate.
+func (m *Meter) longEnough(p pause, length time.Duration) bool {
+	if m.minSilence(p) > 0 && len(m.Faults) > 0 {
+		return length+m.Step > max(factor*max(p.ordinary, m.Step), 2*m.Period)
+	}
+	return length > m.Rule.floor(p.ordinary) && length >= m.MinLength
+}
+
 // judge returns the gap of a pause. If a blind spot hides a part of it, it also returns the outages in the
 // other parts.
 func (m *Meter) judge(p pause) (gaps []Gap) {
@@ -170,7 +182,6 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 	}
 	margin := max(m.Period, 2*p.ordinary-m.Period) // an ordinary pause may adjoin each end
 	floor := m.Rule.floor(p.ordinary)
-	counts := func(length time.Duration) bool { return length > floor && length >= m.MinLength }
 
 	seen := whole.Outage
 	seen.From = max(seen.From, p.first+p.expected)
@@ -185,7 +196,7 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 		reconnect, reconnects := m.blind.reconnecting(part, p.resumed+m.Period)
 		length := part.Length() - max(unobserved, reconnect)
 		waited = max(waited, length)
-		if counts(length) && p.Length()-unobserved >= minSilence {
+		if m.longEnough(p, length) && p.Length()-unobserved >= minSilence {
 			g := whole
 			g.Outage = part
 			g.From += p.delay

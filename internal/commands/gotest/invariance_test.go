@@ -48,7 +48,7 @@ func eachProtocol(t *testing.T, test func(t *testing.T, system string, seed int)
 
 func TestIdleTimeAndProbeRateDoNotMatter(t *testing.T) {
 	eachProtocol(t, func(t *testing.T, system string, seed int) {
-		for _, fault := range []string{"crash(leader)", "slow-sync(all, 30ms)", "slow-sync(all, 300ms)", "delay(leader, 200ms)", "loss(leader, 20%)"} {
+		for _, fault := range []string{"crash(leader)", "slow-sync(all, 30ms)", "slow-sync(all, 110ms)", "slow-sync(all, 300ms)", "delay(leader, 200ms)", "loss(leader, 20%)"} {
 			run := func(lasts, idle, probes int) analysis.Summary {
 				return simulate(t, system, seed, "duration: %ds, probes: {rate: %d}, faults: [{at: 2s, for: %ds, fault: '%s'}]", 2+lasts+idle, probes, lasts, fault)
 			}
