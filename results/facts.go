@@ -41,7 +41,7 @@ type Facts struct {
 	// PartialView says why the probes did not cover every shard. Downtime is then only a lower bound.
 	PartialView string `json:"partial_view,omitempty"`
 	// PartialViewAccepted makes thresholds judge the shards that were probed as if there were no others. It is the
-	// choice of whoever evaluates them, so it is not stored.
+	// choice of the command that evaluates them, so it is not stored.
 	PartialViewAccepted bool `json:"-"`
 
 	Duration time.Duration `json:"duration_ns"`           // length of the measured period

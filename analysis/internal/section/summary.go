@@ -191,6 +191,9 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 		return true
 	})
 	t.Inline, t.Columns[t.Keys+1].Spread = true, IntervalOrRange
+	if p99 := slices.IndexFunc(shown, func(m metric.Metric) bool { return m.ID == metric.LatencyP99 }); short && p99 >= 0 {
+		t.Columns[t.Keys+1+p99].Spread = EstimateOnly // a terminal has no room for a second interval
+	}
 	if len(run.Systems) == 1 {
 		t.drop(1)
 		t.Grouped = false

@@ -221,7 +221,7 @@ func (s *session) search(ctx context.Context, space *explore.Space, state *explo
 }
 
 // shrinkBudget is how long the findings of a system may be shrunk in total, in addition to the time of the search.
-// Whoever sets --for has a time limit, such as that of a CI job, so the default is then in proportion to it.
+// A user who sets --for has a time limit, such as that of a CI job, so the default is then in proportion to it.
 func (s *session) shrinkBudget(space *explore.Space) time.Duration {
 	usual, limited := 15*time.Minute, s.record.Budget/2
 	if space.Virtual {
