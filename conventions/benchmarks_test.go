@@ -129,7 +129,7 @@ func wantValues(t *testing.T, got benchOutput, want map[string][]float64) {
 		if !slices.EqualFunc(got.values["paxos"][unit], values, func(a, b float64) bool { return math.Abs(a-b) <= b/1000 }) {
 			t.Errorf("%s: the benchmark reports %v, and nines run %v", unit, got.values["paxos"][unit], values)
 		}
-		if better := got.better[unit]; better == "" || (better == "higher") != (unit == "ops/s") {
+		if better := got.better[unit]; better == "" || (better == "higher") != (unit == "ops/s" || unit == "good-%") {
 			t.Errorf("%s: better=%s", unit, better)
 		}
 	}
