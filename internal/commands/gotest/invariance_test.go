@@ -3,6 +3,7 @@ package gotest
 import (
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 
 	"nines/analysis"
@@ -146,10 +147,11 @@ func TestSystemSlowerThanItsDeadlineGetsItsFaults(t *testing.T) {
 		t.Fatalf("%d episodes", len(s.Episodes))
 	}
 	wantNear(t, "downtime", valueOf(writeDowntime, s), 2000, 1000)
+	var advice string
 	for _, g := range s.Gates {
-		if g.Name == "deadline" && g.Warn {
-			return
-		}
+		advice += g.Do
 	}
-	t.Error("nothing warns of the deadline")
+	if !strings.Contains(advice, "load.deadline") || strings.Contains(advice, "machine") {
+		t.Errorf("want advice on the deadline, and none on the machine: %s", advice)
+	}
 }
