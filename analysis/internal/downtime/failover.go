@@ -219,13 +219,8 @@ func (p Probes) failoversOf(i int) (merged []outage.Outage) {
 			periods = append(periods, outage.Outage{From: at, To: at})
 		}
 	}
-	slices.SortFunc(periods, func(a, b outage.Outage) int { return cmp.Compare(a.From, b.From) })
 	for _, o := range periods {
-		if n := len(merged); n > 0 && o.From <= merged[n-1].To {
-			merged[n-1].To = max(merged[n-1].To, o.To)
-		} else {
-			merged = append(merged, o)
-		}
+		merged = outage.Merge(merged, o)
 	}
 	return merged
 }

@@ -36,12 +36,15 @@ func (t *trial) baseline() []*bench.Sample {
 // deadline, unless the system missed it before the first fault without having an outage. To be slow is a result, and
 // not a flaw of the measurement.
 func (t *trial) usableDeadline(before []*bench.Sample, s *Measured) time.Duration {
+	until := t.HealthyUntil()
+	endedEarly := func(o downtime.Outage) bool { return o.Start+o.Length <= number.Millis(until) }
+	if !t.Kind().KnowsFaults() || slices.ContainsFunc(s.Gaps.List, endedEarly) {
+		return t.Facts.Deadline
+	}
 	// The requests in flight at the first fault belong to that fault.
-	finished := slices.DeleteFunc(slices.Clone(before), func(s *bench.Sample) bool { return s.Done > t.HealthyUntil() })
+	finished := slices.DeleteFunc(slices.Clone(before), func(s *bench.Sample) bool { return s.Done > until })
 	latency := speed.LatencyOf(finished)
-	endedEarly := func(o downtime.Outage) bool { return o.Start+o.Length <= number.Millis(t.HealthyUntil()) }
-	stalled := slices.ContainsFunc(s.Gaps.List, endedEarly)
-	if !t.Kind().KnowsFaults() || stalled || !(latency.P99 > number.Millis(t.Facts.Deadline)) {
+	if !(latency.P99 > number.Millis(t.Facts.Deadline)) {
 		return t.Facts.Deadline
 	}
 	return number.Duration(number.MS(humanize.RoundUp(2*float64(latency.P99), 1)))
