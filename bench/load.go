@@ -79,6 +79,9 @@ type Config struct {
 	// Txns receives the record of every transaction, before its sample is recorded. Its first error
 	// stops the load. It may be nil if there are no transactions.
 	Txns TxnRecorder
+	// OnError, if not nil, is called concurrently with the sample and the error of each operation whose
+	// Dial or Do failed.
+	OnError func(Sample, error)
 	// Pacer waits for the due times of open streams; nil means Precise(Base).
 	// In virtual time it must be Sleeping(Base).
 	Pacer Pacer

@@ -73,6 +73,7 @@ type run struct {
 	abandon        time.Duration
 	sessions       *atomic.Uint64 // the last session ID issued
 	txns           TxnRecorder
+	onError        func(Sample, error)
 	sweeper        sweeper
 	open           []*openStream
 	closed         []*closedStream
@@ -95,6 +96,7 @@ func newRun(ctx context.Context, cfg *Config) *run {
 		abandon:  cfg.Abandon,
 		sessions: cfg.Sessions,
 		txns:     cfg.Txns,
+		onError:  cfg.OnError,
 		recorder: cfg.Recorder,
 		full:     make(chan *chunk, chunksInFlight),
 		spare:    make(chan *chunk, chunksInFlight),

@@ -73,7 +73,7 @@ func (p *slot) ensureSession(op *Op, due, sent time.Duration, s *Sample) bool {
 	deadline := int64(due + p.run.abandon)
 	if p.session != nil {
 		p.session.deadline.Store(deadline)
-	} else if id, ok := p.dial(deadline); !ok {
+	} else if id, err := p.dial(deadline); err != nil {
 		// The dial failed, so the operation was never sent.
 		s.Due, s.Sent, s.Done = due, sent, p.run.now()
 		p.fill(s, op, id, Rejected)
@@ -81,6 +81,7 @@ func (p *slot) ensureSession(op *Op, due, sent time.Duration, s *Sample) bool {
 			s.Result = rejection.Refused
 			p.recordTxn(op, Reply{}, ErrRejected)
 		}
+		p.reportError(s, err)
 		return false
 	}
 	return true
@@ -116,8 +117,18 @@ func (p *slot) complete(op *Op, due, sent time.Duration, s *Sample, reply Reply,
 	if op.Txn != nil && outcome == Rejected {
 		s.Result = reasonOf(err)
 	}
+	if err != nil {
+		p.reportError(s, err)
+	}
 	if gaveUp || outcome == Unknown {
 		p.retire()
+	}
+}
+
+// reportError passes a failed operation to [Config.OnError].
+func (p *slot) reportError(s *Sample, err error) {
+	if p.run.onError != nil {
+		p.run.onError(*s, err)
 	}
 }
 
@@ -170,7 +181,7 @@ func (p *slot) recordPanic(op *Op, due, sent time.Duration, s *Sample) {
 }
 
 // dial opens a session for an operation with the given deadline.
-func (p *slot) dial(deadline int64) (id uint64, ok bool) {
+func (p *slot) dial(deadline int64) (id uint64, err error) {
 	r := p.run
 	c := &session{id: r.sessions.Add(1)}
 	c.ctx, c.cancel = context.WithCancel(r.ctx)
@@ -187,14 +198,15 @@ func (p *slot) dial(deadline int64) (id uint64, ok bool) {
 		c.router, _ = client.(Router)
 		c.timer, _ = client.(requestTimer)
 		if c.deadline.Load() != markAbandoned {
-			return c.id, true
+			return c.id, nil
 		}
+		err = context.DeadlineExceeded
 	} else if errors.Is(err, ErrFatal) {
 		r.fail(err)
 	}
 	p.count.dialsFailed.Add(1)
 	p.retire()
-	return c.id, false
+	return c.id, err
 }
 
 // retire closes the session, if there is one. The slot's next operation gets a new session ID, so that a
