@@ -60,20 +60,62 @@ func Unfinished(o *Outages) (n int) {
 	return n
 }
 
-// unobserved returns the uncounted gaps in which the service was not observed.
-func (o *Outages) unobserved() []Outage {
+// Unobserved returns the uncounted gaps in which the service was not observed.
+func Unobserved(o *Outages) []Outage {
 	return slices.DeleteFunc(slices.Clone(o.Uncounted), func(g Outage) bool { return g.Reason != reason(outage.Unobserved) })
 }
 
 // UnobservedIn returns how much downtime the unobserved gaps may hide in a period.
-func UnobservedIn(o *Outages, from, to number.MS) (total number.MS) {
-	for _, g := range o.unobserved() {
-		if end := g.Start + g.Length; g.Start < to && end > from {
-			total += g.Upper - max(0, from-g.Start) - max(0, end-to)
-		}
-	}
+func UnobservedIn(o *Outages, from, to number.MS) number.MS {
+	total, _ := HiddenIn(Unobserved(o), from, to)
 	return total
 }
+
+// HiddenIn returns how much downtime some uncounted gaps may hide in a period, and the reason of the longest.
+func HiddenIn(gaps []Outage, from, to number.MS) (total number.MS, why string) {
+	var longest number.MS
+	for _, g := range gaps {
+		if !g.overlaps(from, to) {
+			continue
+		}
+		inside := max(0, g.Upper-max(0, from-g.Start)-max(0, g.Start+g.Length-to))
+		total += inside
+		if inside > longest {
+			longest = inside
+			why = g.Reason
+		}
+	}
+	return total, why
+}
+
+// ErrorIn returns by how much the counted outages of a period can have been shorter or longer in total.
+func ErrorIn(o *Outages, from, to number.MS) (shorter, longer number.MS) {
+	for _, g := range o.List {
+		if g.overlaps(from, to) {
+			lower, upper := g.bounds()
+			shorter += g.Length - lower
+			longer += upper - g.Length
+		}
+	}
+	return shorter, longer
+}
+
+// LongestBounds returns the bounds of the longest outage, apart from the ordinary pauses. why is set if the upper
+// bound is that of an uncounted gap.
+func LongestBounds(o *Outages) (lowest, highest number.MS, why string) {
+	for _, g := range slices.DeleteFunc(slices.Concat(o.List, o.Uncounted), IsOrdinary) {
+		lower, upper := g.bounds()
+		lowest = max(lowest, lower)
+		if upper > highest {
+			highest = upper
+			why = g.Reason
+		}
+	}
+	return lowest, highest, why
+}
+
+// IsOrdinary reports whether an uncounted gap stands for many pauses below the floor.
+func IsOrdinary(g Outage) bool { return g.Reason == reason(outage.Ordinary) }
 
 // UpperBounds returns the most that the total and the longest outage can have been, in ms.
 func UpperBounds(o *Outages) (total, longest float64) {
@@ -83,16 +125,20 @@ func UpperBounds(o *Outages) (total, longest float64) {
 	case Unfinished(o) > 0:
 		return math.Inf(1), math.Inf(1)
 	}
-	longest = float64(o.NoiseFloor)
 	for _, g := range slices.Concat(o.List, o.Uncounted) {
-		upper := float64(g.Upper)
-		if g.Upper == 0 { // a summary from an earlier release
-			upper = float64(g.Length)
-		}
-		total += upper
-		if g.Reason != reason(outage.Ordinary) {
-			longest = max(longest, upper)
-		}
+		_, upper := g.bounds()
+		total += float64(upper)
 	}
-	return total, longest
+	_, highest, _ := LongestBounds(o)
+	return total, float64(max(highest, o.NoiseFloor))
 }
+
+// bounds returns the range of the true length. A summary from an earlier release has none.
+func (g Outage) bounds() (lower, upper number.MS) {
+	if g.Upper == 0 {
+		return g.Length, g.Length
+	}
+	return g.Lower, g.Upper
+}
+
+func (g Outage) overlaps(from, to number.MS) bool { return g.Start < to && g.Start+g.Length > from }

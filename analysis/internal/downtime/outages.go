@@ -33,7 +33,7 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 		}
 	}
 	out.slo = st.summarize(slo, st.Period)
-	out.slo.Uncounted = out.gaps.unobserved()
+	out.slo.Uncounted = Unobserved(&out.gaps)
 	out.sloSlack = t.Facts.Deadline
 	return out
 }

@@ -1,11 +1,13 @@
 package metric
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
 	"nines/bench"
 	"nines/internal/outage"
 )
@@ -30,30 +32,11 @@ func Explains(list []analysis.Outage, o analysis.Outage, margin analysis.MS) boo
 // floorOf is the length below which an outage may not have been seen.
 func floorOf(o *analysis.Outages) float64 { return float64(max(o.Threshold, o.NoiseFloor)) }
 
-// boundsOf returns the bounds of an outage. A summary from an earlier release has none.
-func boundsOf(o analysis.Outage) (lower, upper float64) {
-	if o.Upper == 0 {
-		return float64(o.Length), float64(o.Length)
-	}
-	return float64(o.Lower), float64(o.Upper)
-}
-
-// outside returns how much of an outage is outside a period, in ms, and whether the rest is inside.
-func outside(o analysis.Outage, from, to float64) (length float64, overlaps bool) {
-	start, end := float64(o.Start), float64(o.Start+o.Length)
-	return max(0, from-start) + max(0, end-to), start < to && end > from
-}
-
 // AsTotalOf returns the sample with the bounds of the total length of the outages in a period, in ms.
 func (x Sample) AsTotalOf(all *analysis.Outages, from, to float64) Sample {
-	x.Value = x.Nominal()
+	shorter, longer := downtime.ErrorIn(all, analysis.MS(from), analysis.MS(to))
+	x.Value = x.Nominal().Widened(float64(shorter), float64(longer))
 	x.Doubt = ""
-	for _, o := range all.List {
-		if _, ok := outside(o, from, to); ok {
-			lower, upper := boundsOf(o)
-			x.Value = x.Widened(float64(o.Length)-lower, upper-float64(o.Length))
-		}
-	}
 	return x.withUncounted(all.Uncounted, from, to).withFloor(Of(0).withUncounted(Unobserved(all), from, to).Upper)
 }
 
@@ -64,21 +47,13 @@ func (x Sample) WithUnobserved(s *analysis.Summary, from, to float64) Sample {
 }
 
 // Unobserved returns the uncounted gaps in which the service was not observed.
-func Unobserved(all *analysis.Outages) []analysis.Outage {
-	return slices.DeleteFunc(slices.Clone(all.Uncounted), func(o analysis.Outage) bool { return o.Reason != outage.Unobserved.String() })
-}
+func Unobserved(all *analysis.Outages) []analysis.Outage { return downtime.Unobserved(all) }
 
 // withUncounted raises the upper bound by the uncounted gaps in a period.
 func (x Sample) withUncounted(gaps []analysis.Outage, from, to float64) Sample {
-	var longest float64
-	for _, o := range gaps {
-		if cut, ok := outside(o, from, to); ok {
-			upper := max(0, float64(o.Upper)-cut)
-			if x.Upper += upper; upper > longest {
-				longest, x.Doubt = upper, o.Reason
-			}
-		}
-	}
+	hidden, why := downtime.HiddenIn(gaps, analysis.MS(from), analysis.MS(to))
+	x.Upper += float64(hidden)
+	x.Doubt = cmp.Or(why, x.Doubt)
 	return x
 }
 
@@ -95,23 +70,20 @@ func (x Sample) AsLongestOf(streams ...*analysis.Outages) Sample {
 	lowest, highest := 0.0, x.Estimate
 	x.Doubt = ""
 	for _, all := range streams {
-		paused := slices.ContainsFunc(all.Uncounted, isOrdinary) // otherwise the requests were only far apart
+		paused := slices.ContainsFunc(all.Uncounted, downtime.IsOrdinary) // otherwise the requests were only far apart
 		if (x.Estimate > 0 || paused) && float64(all.NoiseFloor) > highest {
 			highest, x.Doubt = float64(all.NoiseFloor), outage.Ordinary.String()
 		}
-		for _, o := range slices.DeleteFunc(slices.Concat(all.List, all.Uncounted), isOrdinary) {
-			lower, upper := boundsOf(o)
-			if lowest = max(lowest, lower); upper > highest {
-				highest, x.Doubt = upper, o.Reason
-			}
+		lower, upper, why := downtime.LongestBounds(all)
+		lowest = max(lowest, float64(lower))
+		if float64(upper) > highest {
+			highest = float64(upper)
+			x.Doubt = why
 		}
 	}
 	x.Value = x.Nominal().Widened(max(0, x.Estimate-lowest), highest-x.Estimate)
 	return x.withFloor(highest)
 }
-
-// isOrdinary reports whether an uncounted gap stands for many pauses below the floor.
-func isOrdinary(o analysis.Outage) bool { return o.Reason == outage.Ordinary.String() }
 
 // AsCountOf returns the sample with the bounds of the number of outages.
 func (x Sample) AsCountOf(all *analysis.Outages) Sample {
