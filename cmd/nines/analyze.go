@@ -17,7 +17,7 @@ type analyzeCmd struct {
 	Bin      time.Duration `placeholder:"TIME" group:"Metrics:" help:"Width of a time bucket for interval availability. Default: 100ms, or the trial's."`
 	Cutoff   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Idle time after which a user counts as inactive. Default: the 99th percentile of the time between a user's operations."`
 	Period   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Length of the measured period. Default: until the last operation of the load, rounded up to 100ms. Logs of hey, oha and pgbench need it to show an outage at the end."`
-	Columns  string        `placeholder:"MAPPING" group:"History:" help:"Read a CSV file with one row per request, given ROLE=COLUMN pairs: two of start, end and latency (with :s, :ms, :us or :ns), and status, ok or error. Optional: method, user, label."`
+	Columns  string        `placeholder:"MAPPING" group:"History:" help:"Read a CSV file with one row per request, given ROLE=COLUMN pairs: two of start, end and latency (with :s, :ms, :us or :ns), and status, ok or error. Optional: due (the intended start), method, user, label."`
 	Label    []string      `sep:"none" placeholder:"NAME" group:"History:" help:"Analyze only the requests of a log with this label or URL, in which * stands for any text. May be repeated."`
 	Exclude  []string      `name:"exclude-label" sep:"none" placeholder:"NAME" group:"History:" help:"Leave out the requests of a log with this label or URL, or ignore a k6 check, as check:NAME. May be repeated."`
 	LogRun   int           `name:"run" placeholder:"N" group:"History:" help:"Analyze only this one of the runs that were appended to a log, from 1. Default: all."`

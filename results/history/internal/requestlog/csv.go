@@ -241,6 +241,12 @@ func (r *mappedReader) request() request {
 	default:
 		q.latency = r.duration(&r.mapping[other], cell)
 	}
+	if due := r.get(roleDue); !isEmpty(due) {
+		q.connecting = max(0, r.start(q)-r.timestamp(&r.mapping[roleDue], due))
+		if !r.StampsEnd {
+			q.stamp -= q.connecting
+		}
+	}
 	q.user, q.label = r.user(r.get(roleUser)), r.labels.of(method, r.get(roleLabel))
 	return q
 }

@@ -116,7 +116,10 @@ func Mapped(columns string, head []byte) (*Format, error) {
 	if known != nil && known.Name == jmeterCSV {
 		m.addJMeterColumns(head)
 	}
-	f := &Format{Name: "csv", read: m.read, notes: []string{"the log does not say whether the load was an open loop: " + closedLoopEffect}}
+	f := &Format{Name: "csv", read: m.read}
+	if !m.has(roleDue) {
+		f.notes = []string{"the log does not say whether the load was an open loop: " + closedLoopEffect + "; if it has intended start times, add due=COLUMN to --columns"}
+	}
 	f.facts.StampsEnd = !m.has(roleStart)
 	switch {
 	case !m.hasResult():

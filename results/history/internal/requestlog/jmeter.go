@@ -38,11 +38,24 @@ func (s *jmeterSample) isEmptyTransaction() bool {
 // isResource reports whether the sample comes from one of the threads that download embedded resources.
 func (s *jmeterSample) isResource() bool { return bytes.HasPrefix(s.thread, []byte("ResDownload-")) }
 
+// isFixture reports whether the sample comes from a setUp or tearDown thread group. Only the name shows that, and
+// in a distributed test it follows that of the host.
+func (s *jmeterSample) isFixture() bool {
+	for _, kind := range []string{"setUp", "tearDown"} {
+		if bytes.HasPrefix(s.thread, []byte(kind)) || bytes.Contains(s.thread, []byte(kind+" Thread Group")) {
+			return true
+		}
+	}
+	return false
+}
+
 // jmeterSamples sorts out the samples that are requests.
 type jmeterSamples struct {
 	*Log
 	threads  []jmeterThread // by user; the first stands for all threads if the log does not name them
 	samplers map[*label]*jmeterSampler
+	fixtures []row // of setUp and tearDown thread groups
+	hasLoad  bool  // another thread group has a row
 }
 
 // A jmeterThread is the recent past of one thread.
@@ -123,6 +136,11 @@ func (j *jmeterSamples) addSample(line int, s *jmeterSample) error {
 	}
 	if added.stored {
 		j.observe(s, span)
+		if s.isFixture() {
+			j.fixtures = append(j.fixtures, added)
+		} else {
+			j.hasLoad = true
+		}
 	}
 	return err
 }
@@ -175,6 +193,11 @@ func (j *jmeterSamples) observe(s *jmeterSample, span interval) {
 // does, even where the timestamps are too coarse to show it. Samplers that send nothing show no traffic while others do, and they never
 // failed or stalled, as a script that calls a service might.
 func (j *jmeterSamples) finish() {
+	for _, r := range j.fixtures {
+		if j.hasLoad && !j.removed.has(r.index) { // some plans run their whole load in a setUp group
+			j.remove(r, fixture)
+		}
+	}
 	for l, e := range j.samplers {
 		l.repeats = !e.plain && e.repeats > l.rows
 	}

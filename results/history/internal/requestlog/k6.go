@@ -45,6 +45,13 @@ type k6Tags struct {
 	Check                                      string
 }
 
+// isFixture reports whether a point comes from setup() or teardown(). They run outside the scenarios, unlike a group
+// to which the script gave such a name.
+func (t *k6Tags) isFixture() bool {
+	outermost, _, _ := strings.Cut(strings.TrimPrefix(t.Group, "::"), "::")
+	return t.Scenario == "" && (outermost == "setup" || outermost == "teardown")
+}
+
 // A k6Request is a request, or one hop of it.
 type k6Request struct {
 	request
@@ -108,6 +115,12 @@ func (k *k6Requests) addPoint(line int, p k6Point) error {
 		}
 	}
 	k.latest = p.stamp
+	if p.isFixture() {
+		if p.metric == k6Duration {
+			k.omit(fixture)
+		}
+		return nil
+	}
 	s := k.scenario(p.Scenario)
 	switch p.metric {
 	case k6Duration:

@@ -64,6 +64,8 @@ type Log struct {
 	removed, redirects bitset
 	failed             bitset // successes that a later row showed to be failures
 
+	sinceDue []time.Duration // by row: the latency from the intended start, if another row gave it
+
 	unknownKinds bool // the requests were stored as writes, but some labels may only read
 	allReads     bool // all requests are listed as reads
 }
@@ -248,9 +250,13 @@ func (l *Log) Each(base time.Duration, do func([]bench.Sample) error) error {
 			if l.allReads {
 				rows[i].Kind = bench.Read
 			}
-			if l.isRequest(index, &rows[i]) {
-				batch = append(batch, rows[i])
+			if !l.isRequest(index, &rows[i]) {
+				continue
 			}
+			if index < len(l.sinceDue) {
+				rows[i].Due = min(rows[i].Due, rows[i].Done-l.sinceDue[index])
+			}
+			batch = append(batch, rows[i])
 		}
 		if l.Precision > 0 {
 			l.spread(batch)

@@ -16,6 +16,7 @@ import (
 const (
 	roleStart = iota
 	roleEnd
+	roleDue // the intended start
 	roleLatency
 	roleOK
 	roleStatus
@@ -32,7 +33,7 @@ const (
 	numRoles
 )
 
-var roleNames = [numRoles]string{"start", "end", "latency", "ok", "status", "error", "method", "user", "label", "message", "url", "first_byte", "connect", "idle"}
+var roleNames = [numRoles]string{"start", "end", "due", "latency", "ok", "status", "error", "method", "user", "label", "message", "url", "first_byte", "connect", "idle"}
 
 // A mapping gives the column of each role.
 type mapping [numRoles]column
@@ -67,7 +68,7 @@ func parseMapping(text string) (m mapping, err error) {
 	}
 	times, numbered, named := 0, false, false
 	for role, c := range m {
-		if c.name != "" && role <= roleLatency {
+		if c.name != "" && role <= roleLatency && role != roleDue {
 			times++
 		}
 		numbered, named = numbered || c.number() > 0, named || c.name != "" && c.number() == 0

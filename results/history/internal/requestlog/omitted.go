@@ -13,6 +13,7 @@ const (
 	transaction
 	redirectHop
 	auxiliary
+	fixture
 	unselected
 	numReasons
 )
@@ -21,7 +22,8 @@ var reasonTexts = [numReasons]string{
 	subResult:   "of sub-results, such as redirects and embedded resources, which are part of another request",
 	transaction: "of transaction controllers, which repeat the requests in them",
 	redirectHop: "of redirects that were followed, which are part of the request that ends at their target",
-	auxiliary:   "of measurements that are not requests or that repeat other rows, such as CLEANUP, TOTAL, READ-MODIFY-WRITE and Intended-READ",
+	auxiliary:   "of measurements that are not requests or that repeat other rows, such as CLEANUP, TOTAL and READ-MODIFY-WRITE",
+	fixture:     "of the test's setup and teardown, which are not part of the load",
 	unselected:  "of labels that were not selected",
 }
 

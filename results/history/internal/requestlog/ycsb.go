@@ -17,9 +17,10 @@ import (
 // result, and some measurements are not requests. Both tools write the rows of one name together, at the end of a run.
 
 const (
-	ycsbTitle   = " latency raw data:" // follows the name in the first line of each block
-	ycsbCleanup = "CLEANUP"            // the last measurement of each thread
-	goYCSBTitle = `(?im)^\W*operation\W+timestamp_us\W+latency_us\W*$`
+	ycsbTitle    = " latency raw data:" // follows the name in the first line of each block
+	ycsbCleanup  = "CLEANUP"            // the last measurement of each thread
+	ycsbIntended = "Intended-"          // begins the names that measurement.interval=both adds
+	goYCSBTitle  = `(?im)^\W*operation\W+timestamp_us\W+latency_us\W*$`
 )
 
 func ycsb() *Format {
@@ -37,11 +38,12 @@ type measurement struct {
 	operation string // the name without the result
 	failed    bool
 	auxiliary bool // it is not a request, or it repeats other rows
+	intended  bool // it repeats a request, with the latency from its intended start
 }
 
 // parseMeasurement parses a name such as READ, UPDATE-FAILED, READ-NOT_FOUND or INSERT_ERROR.
 func parseMeasurement(name string) measurement {
-	name, intended := strings.CutPrefix(name, "Intended-")
+	name, intended := strings.CutPrefix(name, ycsbIntended)
 	m := measurement{operation: name}
 	for _, suffix := range []string{"_ERROR", "-ERROR", "-FAILED"} {
 		if operation, ok := strings.CutSuffix(name, suffix); ok {
@@ -58,6 +60,7 @@ func parseMeasurement(name string) measurement {
 		m = measurement{operation: operation, failed: true}
 	}
 	m.auxiliary = intended
+	m.intended = intended
 	return m
 }
 
@@ -75,10 +78,16 @@ type ycsbReader struct {
 	block  measurement
 	names  map[string]bool // of the blocks of the current run
 	latest time.Duration   // the highest timestamp so far
+
+	// The rows of a name and those of its intended twin are in the same order. Either block can come first.
+	indexes           map[string][]int32
+	intendedLatencies map[string][]time.Duration
+	lastStart         time.Duration // of the requests of the current run
 }
 
 func (l *Log) readYCSB(in *bufio.Reader, unit time.Duration) error {
-	y := ycsbReader{Log: l, unit: unit, names: map[string]bool{}}
+	y := ycsbReader{Log: l, unit: unit, names: map[string]bool{}, indexes: map[string][]int32{}, intendedLatencies: map[string][]time.Duration{}}
+	defer y.finishRun()
 	header := regexp.MustCompile(goYCSBTitle)
 	return l.eachLine(in, func(line int, text []byte, unterminated bool) error {
 		y.cells = slices.AppendSeq(y.cells[:0], bytes.FieldsFuncSeq(text, isYCSBSeparator))
@@ -126,7 +135,13 @@ func (y *ycsbReader) readRow(line int, unterminated bool) error {
 	case string(y.cells[0]) != y.name:
 		y.beginBlock(string(y.cells[0]), r.stamp)
 	}
-	if y.latest = max(y.latest, r.stamp); y.block.auxiliary {
+	y.latest = max(y.latest, r.stamp)
+	if y.block.intended && y.names[y.name] && y.inRange(line, r) {
+		y.intendedLatencies[y.name] = append(y.intendedLatencies[y.name], r.latency)
+		y.valid++
+		return nil
+	}
+	if y.block.auxiliary {
 		y.omit(auxiliary)
 		return nil
 	}
@@ -135,8 +150,34 @@ func (y *ycsbReader) readRow(line int, unterminated bool) error {
 	if r.kind = bench.Read; isCoreOperation(y.block.operation) {
 		r.kind = kindOf(y.block.operation)
 	}
-	_, err := y.add(line, r)
+	added, err := y.add(line, r)
+	if added.stored && y.names[y.name] {
+		y.indexes[y.name] = append(y.indexes[y.name], int32(added.index))
+		y.lastStart = max(y.lastStart, y.start(r))
+	}
 	return err
+}
+
+// finishRun gives the requests of a run their intended start times, if it has any.
+func (y *ycsbReader) finishRun() {
+	if len(y.intendedLatencies) > 0 {
+		y.sinceDue = append(y.sinceDue, make([]time.Duration, y.rows-len(y.sinceDue))...)
+		y.ends = append(y.ends, y.lastStart) // a run that fell behind goes on after its last request was due
+		y.note("latency counts from the intended start times in the Intended- rows, which avoids coordinated omission if YCSB ran with -target")
+		y.Notes = slices.DeleteFunc(y.Notes, func(note string) bool { return note == closedLoop })
+		for name, indexes := range y.indexes {
+			latencies := y.intendedLatencies[ycsbIntended+name]
+			if len(latencies) < len(indexes) {
+				y.note("some requests have no Intended- row, so their latency counts from their actual start")
+			}
+			for i := range min(len(indexes), len(latencies)) {
+				y.sinceDue[indexes[i]] = latencies[i]
+			}
+		}
+	}
+	clear(y.names)
+	clear(y.indexes)
+	clear(y.intendedLatencies)
 }
 
 func (y *ycsbReader) parse() (r request, problem string) {
@@ -158,9 +199,11 @@ func (y *ycsbReader) parse() (r request, problem string) {
 // had ended with a cleanup, or had the same name. Time alone does not show it, because a service can fail for good.
 func (y *ycsbReader) beginBlock(name string, stamp time.Duration) {
 	titled := y.name == "" // a file that was sorted by time has no blocks
-	if titled && stamp > y.latest && (y.names[ycsbCleanup] || y.names[name] || y.unit == time.Microsecond) {
+	// A twin is stamped just after its row, which may be the last of the run.
+	twin := strings.HasPrefix(name, ycsbIntended) && stamp-y.latest < sameInstant
+	if titled && !twin && stamp > y.latest && (y.names[ycsbCleanup] || y.names[name] || y.unit == time.Microsecond) {
 		y.timeline.split()
-		clear(y.names)
+		y.finishRun()
 	}
 	y.name = name
 	y.block = parseMeasurement(name)
