@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/significance"
+	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/bench"
@@ -170,6 +171,9 @@ func (c *Comparison) side(of string, g group) Side {
 		}
 		if t.Summary.Facts.Shared != nil {
 			c.note("", "Response times leave out the trials that shared the machine (--jobs).")
+		}
+		if validity.FoundOmission(t.Summary.Gates) {
+			c.note("", "Fewer requests were sent while the service stalled, so percentiles and ratios understate that time (coordinated omission).")
 		}
 		if why := t.Summary.Facts.PartialView; why != "" {
 			c.note("", "The probes of %s did not cover every shard (%s), so its downtime and availability may be worse than shown.", of, why)

@@ -104,10 +104,15 @@ func TestJudge(t *testing.T) {
 	// With eight trials of 110 to 117 against 100 to 107, the shift is -10 and its interval is -13 to
 	// -7.
 	many := compareRuns(t, run("old", "s", sequence(110, 8)...), run("new", "s", sequence(100, 8)...))
+	other := run("new", "s", sequence(100, 8)...)
+	for i := range other.Trials {
+		other.Trials[i].Summary.Facts.Seed += 100
+	}
+	reseeded := compareRuns(t, run("old", "s", sequence(110, 8)...), other)
 	risen := compareRuns(t, run("old", "s", sequence(100, 8)...), run("new", "s", sequence(110, 8)...))
 	one := compareRuns(t, run("old", "s", 110), run("new", "s", 10))
 	three := compareRuns(t, run("old", "s", 110, 111, 112), run("new", "s", 10, 11, 12))
-	names := map[*Comparison]string{&many: "after a fall", &risen: "after a rise", &one: "with one trial", &three: "with three trials"}
+	names := map[*Comparison]string{&many: "after a fall", &reseeded: "with other seeds", &risen: "after a rise", &one: "with one trial", &three: "with three trials"}
 	for _, x := range []struct {
 		of        *Comparison
 		condition string
@@ -116,12 +121,13 @@ func TestJudge(t *testing.T) {
 	}{
 		{&many, "throughput -5", Broken, "-13 -7"},
 		{&many, "throughput -6.9", Broken, "-10"},
-		{&many, "throughput -7", Unjudged, "-7"},
-		{&many, "throughput -9.9", Unjudged, "-10"},
+		{&reseeded, "throughput -7", Unjudged, "-7"},
+		{&many, "throughput -9.9", Broken, "-10"},
+		{&reseeded, "throughput -9.9", Unjudged, "-10"},
 		{&many, "throughput -10", Kept, "-10"}, // each trial fell by 10 against the one with its seed
 		{&risen, "throughput -5", Kept, "+10"},
 		{&many, "throughput -5%", Broken, ""},
-		{&many, "throughput -8%", Unjudged, "-8.81%"}, // the interval ends at -6.2 %
+		{&reseeded, "throughput -8%", Unjudged, "-8.81%"}, // the interval ends at -6.2 %
 		{&many, "dropped +0", Kept, "0"},
 		{&one, "throughput -5", Unjudged, "1 4"},
 		{&one, "throughput -500", Unjudged, "1"},

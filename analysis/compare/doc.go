@@ -86,7 +86,7 @@ type Row struct {
 	Percent   Change `json:"percent"`    // the change relative to A, in percent
 	P         Number `json:"p"`          // Mann-Whitney p-value; NaN if not chosen, too few trials, or all equal
 	Adjusted  Number `json:"p_adjusted"` // P adjusted for all tests; see stats.FamilyWise
-	Says      Says   `json:"says"`       // the conclusion drawn from Adjusted
+	Says      Says   `json:"says"`       // the conclusion drawn from Adjusted, or by Comparison.Adopt
 	NA        int    `json:"trials_a"`   // number of trials that have the metric
 	NB        int    `json:"trials_b"`
 	metric    *Metric

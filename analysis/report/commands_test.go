@@ -44,6 +44,20 @@ func TestComparisonDoesNotContradictItself(t *testing.T) {
 	messages.Check(t, "three trials", got)
 }
 
+func TestHeadlineDoesNotDenyABreach(t *testing.T) {
+	c, err := compare.Usual().Runs(syntheticRun("a", 6, 1), syntheticRun("b", 6, 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	breach := compare.Judgement{Pair: "toy", Condition: "first_write < baseline + 10%", Outcome: compare.Broken, Why: "+30%"}
+	var w bytes.Buffer
+	if err := EndingComparison(&w, &c, []compare.Judgement{breach}, View{}); err != nil {
+		t.Fatal(err)
+	}
+	mustSay(t, w.String(), breach.Condition)
+	mustNotSay(t, w.String(), "No significant difference")
+}
+
 // A percentile that falls among the failed requests is reported as worse, without a numeric difference.
 func TestComparisonWithFailedPercentile(t *testing.T) {
 	failing := syntheticRun("b", 6, 1)

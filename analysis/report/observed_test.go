@@ -174,10 +174,10 @@ func TestLatencyThatIsMostlyLagIsUnreliable(t *testing.T) {
 				return
 			}
 			mustSay(t, got, "ms†")
-			if detail := wantStatus(t, all, c.metric+" < 2s", threshold.Inconclusive); c.valid {
+			if detail := wantStatus(t, all, c.metric+" < 21ms", threshold.Inconclusive); c.valid {
 				messages.Check(t, name+": threshold", detail)
 			}
-			wantStatus(t, all, c.metric+" < 21ms", threshold.Inconclusive)
+			wantStatus(t, all, c.metric+" < 2s", threshold.Pass)
 			wantStatus(t, all, "error_rate < 1%", threshold.Pass)
 			if c.valid {
 				wantStatus(t, all, "connect_downtime = 0", threshold.Pass) // it is in no metric group

@@ -18,7 +18,7 @@ func (c *Criterion) evaluateWords(g *group) Result {
 	for _, s := range g.samples {
 		switch ok := c.accepts(s.word); {
 		case s.word == "" || s.trial.Facts.Expect != "":
-		case s.valid() || s.Against:
+		case s.valid() || s.Against || s.Noise != nil && c.ignoresNoise(s.word):
 			if words = append(words, s.word); ok {
 				accepted++
 			}
@@ -41,6 +41,12 @@ func (c *Criterion) evaluateWords(g *group) Result {
 		r.Status, r.Certain = statusOf(accepted == len(words)), true
 	}
 	return r
+}
+
+// ignoresNoise reports whether a value decides despite noise. Noise changes no verdict. It can hide a short outage,
+// or prevent a recovery, but it cannot fake one.
+func (c *Criterion) ignoresNoise(word string) bool {
+	return c.Left.Metric.ID == verdict || c.accepts(word) && c.accepts(string(analysis.Recovered))
 }
 
 // accepts reports whether a value is one of the criterion's words. An injection that is only degraded lies between

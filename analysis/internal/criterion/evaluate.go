@@ -23,6 +23,9 @@ type Result struct {
 	Status  Status
 	Certain bool   // the whole confidence interval supports the status
 	Detail  string // the measured value, or why there is none
+	// Proved is 1 or -1 if a comparison was decided by a proven increase or decrease, where no change would have
+	// given the opposite status. Otherwise it is 0.
+	Proved float64
 }
 
 // Status is the outcome of an evaluation.
@@ -124,6 +127,9 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 		}
 	}
 	r.Detail += c.remark(r.Status, from[0])
+	if r.Status == Pass {
+		r.Detail += c.omission(from[0])
+	}
 	if r.Status != Inconclusive {
 		r.Detail += coverage(from)
 	}
@@ -133,10 +139,15 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 // withhold makes a result inconclusive.
 func (r *Result) withhold(why string) {
 	r.Status, r.Certain = Inconclusive, false
+	r.Proved = 0
 	r.Detail += "; " + why
 }
 
 func (c *Criterion) evaluateAlone(g *group) (r Result) {
+	for i := range g.samples { // in a comparison, both sides omit requests
+		s := &g.samples[i]
+		s.Sample = c.Left.Metric.WithOmitted(s.Sample, s.trial, s.episode)
+	}
 	switch {
 	case !c.Left.Numeric():
 		r = c.evaluateWords(g)
@@ -144,6 +155,9 @@ func (c *Criterion) evaluateAlone(g *group) (r Result) {
 		r = c.evaluateMedian(g)
 	default:
 		r = c.evaluateEvery(g)
+	}
+	if n := g.count(func(s *sample) bool { return s.Noise != nil }); n > 0 && r.Status != Inconclusive {
+		r.Detail += "; allows for noise in " + humanize.Count(n, g.samples[0].noun())
 	}
 	if g.usable() > 0 && r.Status != Fail {
 		r.Detail += leftOut(g)
@@ -155,29 +169,33 @@ func (c *Criterion) evaluateAlone(g *group) (r Result) {
 func (c *Criterion) evaluateEvery(g *group) Result {
 	c.sortWorstFirst(g.samples)
 	var undecided *sample
+	var doubted metric.Sample // its bounds
 	for i, known := range g.evidence(&c.Left).Samples {
 		s := &g.samples[i]
-		invalid := s.Status() == view.Invalid && !c.Left.Metric.CountsDamage()
+		invalid := s.Status() == view.Invalid && s.Noise == nil && !c.Left.Metric.CountsDamage()
+		if c.Dialect == Watch {
+			known.Lower = max(known.Lower, s.Lower)
+		}
 		switch status := c.judgeValue(known.Value, lowestBound(known.Floor, &s.trial.Facts)); {
 		case !known.Present(), status == Pass:
 		case status == Fail && (!invalid || c.Dialect == Watch):
 			return Result{Status: Fail, Certain: true, Detail: c.describe(s, g.count((*sample).present))}
 		case undecided == nil && (!invalid || c.judgeValue(s.Value, s.lowestBound()) != Pass):
 			undecided = s
+			doubted = known
 		}
 	}
 	switch {
 	case g.usable() == 0:
 		return inconclusive("%s", whyMissing(g, &c.Left))
 	case undecided != nil && undecided.Present():
-		x := undecided.Sample
-		x.Floor = undecided.lowestBound()
-		why := cmp.Or(undecided.whyUnbounded(&c.Left), c.whyImprecise(x))
+		doubted.Floor = undecided.lowestBound()
+		why := cmp.Or(undecided.whyUnbounded(&c.Left), c.whyImprecise(doubted, *undecided))
 		return inconclusive("%s in %s: %s", c.showValue(undecided.Value), undecided.origin, why)
 	case undecided != nil:
 		return inconclusive("%s: %s", undecided.origin, undecided.whyUnbounded(&c.Left))
 	}
-	worst := slices.IndexFunc(g.samples, func(s sample) bool { return s.valid() && s.Present() })
+	worst := slices.IndexFunc(g.samples, func(s sample) bool { return s.usable() && s.Present() })
 	return Result{Status: Pass, Certain: true, Detail: c.describe(&g.samples[worst], g.usable())}
 }
 
@@ -222,10 +240,7 @@ func (c *Criterion) evaluateMedian(g *group) Result {
 	switch breaching := g.count(func(s *sample) bool { return c.judgeValue(s.Value, 0) == Fail }); {
 	case r.Status == Inconclusive:
 		x := metric.Sample{Value: middle, Floor: floor}
-		for _, s := range g.samples {
-			x.Doubt = cmp.Or(x.Doubt, s.Doubt)
-		}
-		r.Detail += "; " + cmp.Or(whyUnbounded(g, &c.Left), c.whyImprecise(x))
+		r.Detail += "; " + cmp.Or(whyUnbounded(g, &c.Left), c.whyImprecise(x, g.samples...))
 	case r.Status == Pass && breaching > 0:
 		r.Detail += fmt.Sprintf("; not met by %s", humanize.Count(breaching, g.samples[0].noun()))
 	}

@@ -1,6 +1,7 @@
 package criterion
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -46,6 +47,7 @@ func (c *Criterion) describe(s *sample, n int) string {
 const (
 	// omittedFailures is why the error rate of some request logs is unknown, or only a lower bound.
 	omittedFailures = "the log omits the requests that got no response"
+	omittedLoad     = "fewer requests were sent while the service stalled (coordinated omission)"
 	failedRequests  = "failed requests count as never answered (the latency_ metrics cover only successful requests)"
 )
 
@@ -65,7 +67,7 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return whyFailed(s.trial)
 	case !s.Present():
 		return "there is no value of " + id.Short()
-	case s.Status() == view.Invalid:
+	case s.Status() == view.Invalid && s.Noise == nil:
 		return "the measurement is not valid, so repeat it"
 	case math.IsInf(s.Estimate, 1):
 		return id.Short() + " is infinite, because " + failedRequests
@@ -90,18 +92,31 @@ func (s *sample) whyUnbounded(t *Term) string {
 }
 
 // whyImprecise describes the measurement error of a value whose bounds include the criterion's bound.
-func (c *Criterion) whyImprecise(x metric.Sample) string {
+func (c *Criterion) whyImprecise(x metric.Sample, from ...sample) string {
 	if c.judge(x.Lower, x.Upper) != Inconclusive && c.belowFloor(x.Floor) {
 		return fmt.Sprintf("outages shorter than %s are not detected: raise the bound or the probe rate, or lower a watch's --least", c.show(x.Floor))
 	}
-	return fmt.Sprintf("the true value is between %s and %s%s", c.show(x.Lower), c.show(x.Upper), becauseOf(x.Doubt))
+	return fmt.Sprintf("the true value is between %s and %s%s", c.show(x.Lower), c.show(x.Upper), becauseOf(from))
 }
 
-func becauseOf(doubt string) string {
-	return map[string]string{
-		outage.Ordinary.String():   ", because pauses under three times the service's ordinary pause are not counted",
-		outage.Unobserved.String(): ", because the service was not observed all the time",
-	}[doubt]
+// becauseOf continues a sentence on the bounds of some samples with their cause, and with what would narrow them.
+func becauseOf(samples []sample) string {
+	var doubt string
+	for _, s := range samples {
+		if s.Noise != nil && s.Doubt != metric.Omitted {
+			return fmt.Sprintf(", because of noise (%s); it needs a repeat on a quieter machine, or a wider margin", s.Noise.Checks[0])
+		}
+		doubt = cmp.Or(doubt, s.Doubt)
+	}
+	switch doubt {
+	case metric.Omitted:
+		return ", because " + omittedLoad + "; no number of repeats would decide it, so use an open loop or a threshold on downtime"
+	case outage.Unobserved.String():
+		return ", because the service was not observed all the time; it needs a repeat without such gaps, or a wider margin"
+	case outage.Ordinary.String():
+		return ", because pauses under three times the service's ordinary pause are not counted; more repeats would not narrow that"
+	}
+	return "; more repeats would not narrow that"
 }
 
 // whyFailed says why no threshold can pass with a trial.
@@ -182,10 +197,10 @@ func whyMissing(g *group, t *Term) string {
 
 // leftOut describes the trials and injections that a result does not cover.
 func leftOut(g *group) (text string) {
-	if n := g.count(func(s *sample) bool { return !s.valid() && !s.Against }); n > 0 {
+	if n := g.count(func(s *sample) bool { return !s.usable() && !s.Against }); n > 0 {
 		text += "; not valid: " + humanize.Count(n, g.samples[0].noun())
 	}
-	if n := g.count(func(s *sample) bool { return s.valid() && !s.present() }); n > 0 {
+	if n := g.count(func(s *sample) bool { return s.usable() && !s.present() }); n > 0 {
 		text += "; without a value: " + humanize.Count(n, g.samples[0].noun())
 	}
 	if g.ineffective > 0 {

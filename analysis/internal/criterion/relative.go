@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
 )
 
 // againstBaseline pairs groups by their labels. A group that only one run has does not pass.
@@ -88,14 +87,15 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	ours, theirs := g.evidence(&c.Left), other.evidence(otherTerm)
 	x, y := ours.ForComparison(), theirs.ForComparison()
 	shift, i := view.Change(c.scale(), theirs, ours)
-	text := c.showValue(ours.Median()) + " against " + c.showValue(theirs.Median())
+	medians := c.showValue(ours.Median()) + " against " + c.showValue(theirs.Median())
+	text := medians
 	if shift.Present() && !math.IsInf(shift.Estimate, 0) {
 		text += ": " + c.showDifference(shift.Estimate)
 	}
 	noun := g.samples[0].noun()
 	of := fmt.Sprintf("%d and %d %ss", g.usable(), other.usable(), noun)
 	if min(g.usable(), other.usable()) < MinSamples() {
-		return inconclusive("%s (%s; a comparison needs %d on each side)", text, of, MinSamples())
+		return inconclusive("%s (%s; a comparison needs at least %s on each side)", text, of, repeatsFor(float64(MinSamples()), g, other))
 	}
 	r := Result{Status: c.judge(i.Lo, i.Hi)}
 	r.Certain = r.Status != Inconclusive
@@ -104,13 +104,19 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 		r.Detail = fmt.Sprintf("%s (%s)", text, of)
 	}
 	hidden := c.hiddenByMedian(g, other, x, y)
+	pairs := c.pairedChanges(g, other)
+	paired := pairs.interval()
 	switch {
-	case r.Status != Fail && hidden != "":
+	case r.Status != Fail && c.judge(paired.Lo, paired.Hi) != Fail && hidden != "":
 		r.withhold(hidden)
-	case r.Certain:
-	case c.everyPairHolds(g, other):
-		r.Status = Pass
-		r.Detail += fmt.Sprintf("; each %s meets the bound against the one with the same seed", noun)
+	case r.Status == Fail, r.Certain && c.judge(paired.Lo, paired.Hi) != Fail:
+	case c.judge(paired.Lo, paired.Hi) != Inconclusive:
+		i = paired
+		r.Status = c.judge(i.Lo, i.Hi)
+		r.Detail = c.describePairs(pairs, noun)
+		if len(g.samples) == len(other.samples) { // otherwise a median includes samples without a counterpart
+			r.Detail = medians + ": " + r.Detail
+		}
 	case c.isRegressionCheck() && c.judge(shift.Lower, shift.Upper) == Pass:
 		r.Status = Pass
 		r.Detail += "; the estimate meets the bound, but the interval does not rule out a breach"
@@ -119,7 +125,10 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 		if theirs := whyUnbounded(other, otherTerm); why == "" && theirs != "" {
 			why = "for " + otherName + ", " + theirs
 		}
-		r.Detail += "; " + cmp.Or(why, c.whatWouldDecide(shift, i, g, other))
+		r.Detail += "; " + cmp.Or(why, c.whatWouldDecide(shift, i, pairs, g, other))
+	}
+	if r.Status == statusOf(!c.holds(0)) && (i.Lo > 0 || i.Hi < 0) {
+		r.Proved = math.Copysign(1, i.Lo)
 	}
 	return r
 }
@@ -139,47 +148,6 @@ func (c *Criterion) scale() bounded.Scale {
 func (c *Criterion) meets(x, y bounded.Value) bool {
 	d := c.scale().Difference(y, x)
 	return c.judge(d.Lower, d.Upper) == Pass
-}
-
-// everyPairHolds reports whether both groups ran with the same seeds, and each sample meets the bound against
-// its counterpart. Failover times differ so much between seeds that no interval could show that of a few trials.
-func (c *Criterion) everyPairHolds(g, other *group) bool {
-	if !c.Baseline || len(g.samples) != len(other.samples) {
-		return false
-	}
-	for _, side := range []*group{g, other} {
-		slices.SortStableFunc(side.samples, func(a, b sample) int { return cmp.Compare(a.trial.Facts.Repeat, b.trial.Facts.Repeat) })
-	}
-	x, y := g.evidence(&c.Left).Samples, other.evidence(&c.Left).Samples
-	for i := range g.samples {
-		a, b := &g.samples[i].trial.Facts, &other.samples[i].trial.Facts
-		if a.Seed != b.Seed || a.Trial != b.Trial || !c.meets(x[i].ForComparison(), y[i].ForComparison()) {
-			return false
-		}
-	}
-	return true
-}
-
-// whatWouldDecide estimates how many samples would move an interval off the bound. Its width falls with
-// the square root of their number.
-func (c *Criterion) whatWouldDecide(shift bounded.Value, i stats.Interval, sides ...*group) string {
-	const most = 1000
-	if c.judge(shift.Lower, shift.Upper) == Inconclusive {
-		var doubt string
-		for _, s := range slices.Concat(sides[0].samples, sides[1].samples) {
-			doubt = cmp.Or(doubt, s.Doubt)
-		}
-		return fmt.Sprintf("the true change is between %s and %s%s", c.showDifference(shift.Lower), c.showDifference(shift.Upper), becauseOf(doubt))
-	}
-	reach := i.Hi - shift.Estimate
-	if shift.Estimate > c.Amount {
-		reach = shift.Estimate - i.Lo
-	}
-	n := min(len(sides[0].samples), len(sides[1].samples))
-	if needed := float64(n) * math.Pow(reach/(c.Amount-shift.Estimate), 2); needed < most {
-		return fmt.Sprintf("the interval includes the bound: about %s on each side would decide it", humanize.Count(int(needed)+1, sides[0].samples[0].noun()))
-	}
-	return "the interval includes the bound: widen the margin, or run many more trials"
 }
 
 // hiddenByMedian looks for what a comparison of typical samples cannot detect: an outage without an end or

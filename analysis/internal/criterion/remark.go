@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/bench"
@@ -27,6 +28,18 @@ func (c *Criterion) remark(status Status, g *group) string {
 		return "; the value includes the send lag of nines itself"
 	case status == Inconclusive:
 		return c.labelsBeyondBound(g)
+	}
+	return ""
+}
+
+// omission warns that a pass may rest on a load that waited for the service.
+func (c *Criterion) omission(g *group) string {
+	switch {
+	case !c.Left.Metric.SuffersFromOmission():
+	case slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return validity.FoundOmission(t.Gates) }):
+		return "; " + omittedLoad
+	case slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return t.Facts.Arrivals == record.ClosedLoop }):
+		return "; a closed loop understates stalls (coordinated omission)"
 	}
 	return ""
 }

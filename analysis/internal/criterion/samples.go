@@ -16,9 +16,10 @@ type sample struct {
 
 	word      string // the value, if the metric is verdict or outcome
 	trial     *analysis.Summary
-	origin    string // the trial, and the fault if there is one
-	injection bool   // the sample covers one injection, not a whole trial
-	extra     bool   // downtime that no single injection accounts for; it is not part of a median
+	episode   *analysis.Episode // nil for a sample of the whole trial
+	origin    string            // the trial, and the fault if there is one
+	injection bool              // the sample covers one injection, not a whole trial
+	extra     bool              // downtime that no single injection accounts for; it is not part of a median
 
 	overlapped bool // the injection's episode covers only part of an operation
 }
@@ -26,6 +27,9 @@ type sample struct {
 func (s *sample) present() bool { return s.word != "" || s.Present() }
 
 func (s *sample) valid() bool { return s.Status() == view.Valid }
+
+// usable reports whether the bounds of the sample can be relied on.
+func (s *sample) usable() bool { return s.valid() || s.Noise != nil }
 
 func (s *sample) noun() string {
 	if s.injection || s.extra {
@@ -126,7 +130,7 @@ func (c *Criterion) addInjections(all *groups, t *Term, trial *analysis.Summary)
 			g.ineffective++
 			continue
 		}
-		s := sample{trial: trial, origin: e.Fault + " in trial " + trial.Facts.Trial, injection: true, overlapped: e.Partial()}
+		s := sample{trial: trial, episode: e.Episode, origin: e.Fault + " in trial " + trial.Facts.Trial, injection: true, overlapped: e.Partial()}
 		if t.Numeric() {
 			s.Observation = view.Observe(t.Metric, ofInjection(&t.Metric, &e), trial, e.Episode)
 		} else { // an outcome is derived from the outages, so it has the validity of the downtime metric
@@ -237,7 +241,7 @@ func (g *group) count(is func(*sample) bool) (n int) {
 
 // usable returns the number of samples that have a value and can be relied on.
 func (g *group) usable() int {
-	return g.count(func(s *sample) bool { return s.valid() && s.present() })
+	return g.count(func(s *sample) bool { return s.usable() && s.present() })
 }
 
 // evidence returns what each sample shows.

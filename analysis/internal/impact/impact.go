@@ -20,6 +20,9 @@ type Impact struct {
 	Fraction float64 `json:"error_fraction,omitempty"`
 	// Hides is set if the true value may be higher, so that a value of 0 is affected too.
 	Hides bool `json:"hides,omitempty"`
+	// Omitted is the estimated number of requests that a closed loop did not send, and that would have counted against
+	// the metrics.
+	Omitted float64 `json:"omitted_requests,omitempty"`
 }
 
 // Tolerance is the relative error above which a metric counts as affected.

@@ -140,14 +140,18 @@ func (m Metric) WithheldIn(f *results.Facts) bool { return validity.Withholds(f,
 
 // ChecksAffecting is like [analysis.Summary.ChecksAffecting], but goes by the declared group.
 func (m Metric) ChecksAffecting(s *analysis.Summary, episode *analysis.Episode, value float64) []*analysis.Gate {
-	impacts := s.Impacts
+	return validity.Affecting(&s.Facts, s.Gates, m.impactsIn(s, episode), cmp.Or(m.Group, impact.All), value)
+}
+
+// impactsIn returns the impacts on the period that a sample covers.
+func (m Metric) impactsIn(s *analysis.Summary, episode *analysis.Episode) []impact.Impact {
 	switch {
 	case episode != nil:
-		impacts = episode.Impacts
+		return episode.Impacts
 	case m.ID.OfBaseline():
-		impacts = s.Steady.Impacts
+		return s.Steady.Impacts
 	}
-	return validity.Affecting(&s.Facts, s.Gates, impacts, cmp.Or(m.Group, impact.All), value)
+	return s.Impacts
 }
 
 // withholding returns a copy of the metric that has no sample where the trial withholds it.

@@ -110,7 +110,7 @@ func thresholdResult(o compare.Outcome) Cell {
 	case compare.Broken:
 		return Cell{Text: "breached", Severity: view.Failure}
 	}
-	return Cell{Text: "not evaluated", Severity: view.Warning}
+	return Cell{Text: "inconclusive", Severity: view.Warning}
 }
 
 // ComparisonMethod explains how the tables of a comparison were computed.
@@ -122,7 +122,7 @@ func ComparisonMethod(c *compare.Comparison) []string {
 	return []string{
 		fmt.Sprintf("A is %s, and B is %s. Values are medians over trials, except that the response_ percentiles cover the requests of all trials together.", c.A, c.B),
 		"The change is the median of all pairwise differences between trials (Hodges-Lehmann). Its confidence interval is not adjusted for multiple comparisons.",
-		fmt.Sprintf("p comes from a Mann-Whitney test, adjusted for all tests here (Westfall-Young). A difference is significant if p is at most %v.", compare.Alpha),
+		fmt.Sprintf("p comes from a Mann-Whitney test, adjusted for all tests here (Westfall-Young). A difference is significant if p is at most %v, or if a threshold proves it.", compare.Alpha),
 		fmt.Sprintf("A confidence interval needs %d trials per side. With %d, a consistent difference is always significant; fewer may suffice if several metrics change together.", interval, significant),
 	}
 }
@@ -138,7 +138,10 @@ func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summar
 	}
 	t.keepFirst(summaryFaultRows)
 	t.note(unclearNote)
-	s.Headline, s.Tables = append(s.Headline, result), nonEmpty(t)
+	s.Tables = nonEmpty(t)
+	if !contradicts(result, len(t.Rows) > 0, judged) {
+		s.Headline = append(s.Headline, result)
+	}
 	warn := func(format string, args ...any) {
 		s.Warnings = append(s.Warnings, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(format, args...)})
 	}
@@ -157,6 +160,17 @@ func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summar
 		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: withFullStop(line)})
 	}
 	return s
+}
+
+// contradicts reports whether the result of the significance tests would read as a denial of the thresholds: it
+// reassures although one is breached, or it has nothing to compare although one was decided.
+func contradicts(result Message, compared bool, judged []compare.Judgement) bool {
+	return slices.ContainsFunc(judged, func(j compare.Judgement) bool {
+		if !compared {
+			return j.Outcome != compare.Unjudged
+		}
+		return j.Outcome == compare.Broken && result.Severity < view.Warning
+	})
 }
 
 func sides(c *compare.Comparison) Message {

@@ -37,3 +37,18 @@ func WarningInvalidates(name string, f *results.Facts) bool {
 func Withholds(f *results.Facts, group impact.MetricGroup) bool {
 	return f.Shared != nil && slices.Contains(impact.LatencyGroups(), group)
 }
+
+// IsNoise reports whether a check found a disturbance whose effect on a group of metrics has bounds: a stall, a busy
+// machine, or requests that were already slow before the fault. After any other flaw, nothing is known of the true value.
+func IsNoise(g *Gate, group impact.MetricGroup) bool {
+	switch g.Name {
+	case GateLag, GateLagInLatency, GateProbes, GateBusy, GatePauses, GateNoise, GateArrivals:
+		return g.Scoped
+	case GateBaseline:
+		return g.Scoped && group != impact.Recovery // a poor baseline is too easy to recover to
+	}
+	return false
+}
+
+// Invalidates reports whether a check that affects a value makes it unreliable.
+func Invalidates(g *Gate, f *results.Facts) bool { return !g.Pass || WarningInvalidates(g.Name, f) }

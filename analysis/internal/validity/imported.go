@@ -44,6 +44,9 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	if t.Facts.OmitsFailures() {
 		c.add(endOfLog(t.Facts.Elsewhere.Log), always(impact.OutageGroups()...))
 	}
+	if t.Kind().HasTimes() {
+		t.checkOmission(c)
+	}
 	if t.Thinned != nil {
 		c.add(samplingGate(t.Thinned), always(append(impact.LatencyGroups(), impact.Recovery)...))
 	}

@@ -78,7 +78,8 @@ func (c *checklist) add(g Gate, affects scope) {
 // record adds an impact, and merges it with an equal one of another check.
 func (p *metricPeriod) record(check string, found impact.Impact) {
 	at := slices.IndexFunc(*p.impacts, func(o impact.Impact) bool {
-		return o.Metrics == found.Metrics && o.Error == found.Error && o.Fraction == found.Fraction && o.Hides == found.Hides
+		return o.Metrics == found.Metrics && o.Error == found.Error && o.Fraction == found.Fraction && o.Hides == found.Hides &&
+			o.Omitted == found.Omitted
 	})
 	if at < 0 {
 		at, *p.impacts = len(*p.impacts), append(*p.impacts, found)

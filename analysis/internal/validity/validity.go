@@ -66,6 +66,9 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	c.add(t.finished(), nil)
 	c.add(t.accounted(s), nil)
 	t.checkLoad(c, late)
+	if t.Facts.Arrivals == record.ClosedLoop {
+		t.checkOmission(c)
+	}
 	t.checkShared(c)
 	if s.Gaps.Measured {
 		c.add(t.prober(s), late.probeLag)

@@ -16,6 +16,8 @@ type Observation struct {
 	// Against is set if the system failed its trial: it did not recover, the trial ended early, an operation
 	// did not finish, or the history was not shown to be correct.
 	Against bool
+	// Noise is set if the sample is invalid only because of noise, so that it still has bounds.
+	Noise *metric.Noise
 
 	validity  Validity
 	duplicate bool // the sample repeats an earlier one, so it says nothing about variation
@@ -23,7 +25,11 @@ type Observation struct {
 
 // Observe returns a sample of a trial or, if episode is not nil, of one of its injections.
 func Observe(m metric.Metric, x metric.Sample, trial *analysis.Summary, episode *analysis.Episode) Observation {
-	return Observation{Sample: x, Against: CountsAgainst(trial), validity: validityOf(m, x, trial, episode)}
+	o := Observation{Sample: x, Against: CountsAgainst(trial), validity: validityOf(m, x, trial, episode)}
+	if o.Status() == Invalid && !o.Against {
+		o.Noise = m.NoiseIn(trial, episode, x.Estimate)
+	}
+	return o
 }
 
 // CountsAgainst reports whether a trial is left out because of what the system did in it.
@@ -50,7 +56,8 @@ type Evidence struct {
 // Weigh widens the bounds of the samples that cannot be taken as they are:
 //   - If a value that every trial should have is missing, it may be anything.
 //   - If the system failed the trial, the true value may be arbitrarily worse.
-//   - If the measurement was not valid, it may be anywhere between the best and the worst sample.
+//   - If noise disturbed the measurement, it may be wrong by as much as that noise can explain.
+//   - If the measurement was not valid, it is taken to be between the best and the worst sample.
 func Weigh(m metric.Metric, all []Observation) (e Evidence) {
 	expected := m.Missing == metric.NotMeasured || m.Missing == metric.TooFewSamples
 	for _, o := range all {
@@ -71,14 +78,35 @@ func Weigh(m metric.Metric, all []Observation) (e Evidence) {
 			e.counted = append(e.counted, o.Value)
 		}
 	}
+	if e.counted == nil { // no valid sample shows what is ordinary, so the noise alone sets the bounds
+		for i, o := range all {
+			if o.Noise != nil && o.Present() {
+				e.Samples[i].Value = o.withNoise(m)
+				e.counted = append(e.counted, o.Value)
+			}
+		}
+	}
 	known := e.Values()
 	for i, o := range all {
 		if x := &e.Samples[i]; o.Status() == Invalid && x.Present() && !m.CountsDamage() {
 			x.Lower, x.Upper = bounded.Span(known)
 			x.Resolution = 0 // these bounds are not an error of the resolution
+			if o.Noise != nil && o.Present() {
+				own := o.withNoise(m)
+				x.Lower = max(x.Lower, own.Lower)
+				x.Upper = min(x.Upper, own.Upper)
+			}
 		}
 	}
 	return e
+}
+
+func (o Observation) withNoise(m metric.Metric) bounded.Value {
+	v := o.Noise.Widen(m, o.Sample)
+	if m.Unit == metric.Ratio {
+		v.Upper = min(v.Upper, 1)
+	}
+	return v
 }
 
 // Values returns the values of the samples to which the metric applies.

@@ -45,7 +45,7 @@ func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, 
 		v.Status = statusOfVerdict(trial.Verdict)
 	}
 	for _, g := range m.ChecksAffecting(trial, episode, sample.Estimate) {
-		if !g.Pass || validity.WarningInvalidates(g.Name, &trial.Facts) {
+		if validity.Invalidates(g, &trial.Facts) {
 			v.Status = max(v.Status, Invalid)
 		}
 		switch g.Name {

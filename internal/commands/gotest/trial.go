@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/internal/commands/explore"
 	"nines/internal/run/setup"
@@ -30,6 +31,11 @@ func (u Suite) Benchmark(b *testing.B) {
 	}
 	defer crashes.close()
 	fmt.Print(unitMetadata(cases)) // b.Log would indent these lines, and benchstat would then ignore them
+	for _, c := range cases {
+		if c.first.Scenario.Load.Arrivals == scenario.Closed {
+			Warn(c.name + " runs a closed loop, so its latency and its ratios of requests understate stalls (coordinated omission).")
+		}
+	}
 	artifacts := artifactDir(b)
 	if artifacts != "" {
 		fmt.Printf("The reports of %s are in %s\n", b.Name(), artifacts)

@@ -186,7 +186,7 @@ func (c *Checks) noteDifferences(r *run, dir string) {
 }
 
 // EvaluateRecorded applies the thresholds to results that existed before the command, and returns
-// the outcomes. If incomplete says why trials are missing, no threshold passes.
+// the outcomes, after those of [Checks.AddShown]. If incomplete says why trials are missing, no threshold passes.
 func (c *Checks) EvaluateRecorded(trials, baseline []analysis.Summary, incomplete string) []Result {
 	if c == nil {
 		return nil

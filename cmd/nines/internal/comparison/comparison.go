@@ -58,26 +58,20 @@ func (c *Request) Run(t console.Terminal) error {
 	for _, limit := range limits {
 		judged = append(judged, limit.Judge(later.Summaries())...)
 	}
-	incomplete := whyIncomplete(later)
-	for i := range judged {
-		if j := &judged[i]; j.Outcome == compare.Kept && incomplete != "" {
-			j.Outcome, j.Sure = compare.Unjudged, false
-			j.Why += "; " + incomplete
-		}
+	judged = c.evaluate(judged, later, &sides[0])
+	gated := false // a threshold compares the runs, which it can do even if noise made every trial invalid
+	for _, text := range slices.Concat(c.FailOn, c.Checks.Thresholds) {
+		gated = result.Adopt(text) || gated
 	}
-	all := slices.Concat(judged, c.evaluate(later, &sides[0]))
-	for _, j := range judged {
-		c.Checks.AddShown(j.Condition, threshold.Result{Subject: j.Pair, Status: statuses()[j.Outcome], Detail: j.Why})
-	}
-	if err := c.write(&result, all, sides); err != nil {
+	if err := c.write(&result, judged, sides); err != nil {
 		return err
 	}
 	if c.JSON {
-		err = printJSON(t.Out, &result, all)
+		err = printJSON(t.Out, &result, judged)
 	} else {
 		err = c.present(t.Out, &result, judged)
 	}
-	if err == nil && result.Rows == 0 { // there was nothing to compare
+	if err == nil && result.Rows == 0 && !gated { // there was nothing to compare
 		return exit.Status(exit.Invalid)
 	}
 	return err
@@ -95,12 +89,21 @@ func whyIncomplete(run *compare.Run) string {
 	return ""
 }
 
-// evaluate applies the thresholds, and returns their results for the page and the JSON.
-func (c *Request) evaluate(run, baseline *compare.Run) (judged []compare.Judgement) {
-	for _, r := range c.Checks.EvaluateRecorded(run.Summaries(), baseline.Summaries(), whyIncomplete(run)) {
+// evaluate applies the thresholds, and returns the final results of --fail-on followed by theirs.
+func (c *Request) evaluate(judged []compare.Judgement, run, baseline *compare.Run) []compare.Judgement {
+	for _, j := range judged {
+		c.Checks.AddShown(j.Condition, threshold.Result{Subject: j.Pair, Status: statuses()[j.Outcome], Detail: j.Why})
+	}
+	for i, r := range c.Checks.EvaluateRecorded(run.Summaries(), baseline.Summaries(), whyIncomplete(run)) {
+		if i == len(judged) {
+			judged = append(judged, compare.Judgement{Pair: r.Subject, Condition: r.Threshold})
+		}
+		j := &judged[i]
+		j.Why = r.Detail
+		j.Sure = j.Sure && r.Status != threshold.Inconclusive
 		for outcome, status := range statuses() {
 			if status == r.Status {
-				judged = append(judged, compare.Judgement{Pair: r.Subject, Condition: r.Threshold, Outcome: outcome, Why: r.Detail})
+				j.Outcome = outcome
 			}
 		}
 	}

@@ -1,0 +1,29 @@
+package compare
+
+import "nines/analysis/internal/criterion"
+
+// Adopt makes the rows say what a threshold, or the text of a [Condition], proves about their metric. A threshold
+// tests one metric that was named in advance, and pairs trials by seed, so it can prove a change that the adjusted
+// test of all metrics misses. Adopt reports whether the text is a comparison with the baseline.
+func (c *Comparison) Adopt(threshold string) bool {
+	gate, err := criterion.Parse(threshold, criterion.Threshold)
+	if err != nil {
+		gate, err = criterion.ParseChange(threshold)
+	}
+	if err != nil || !gate.Baseline {
+		return false
+	}
+	for i := range c.Pairs {
+		p := &c.Pairs[i]
+		for _, result := range gate.Compare(p.Name, p.B.all, p.A.all) {
+			for j := range p.Rows {
+				// The result may concern one fault, and the whole trial may have changed the other way.
+				if r := &p.Rows[j]; r.Metric == string(gate.Left.Metric.ID) && result.Proved*float64(r.Change.Value) > 0 {
+					r.Chosen = true
+					r.Says = r.metric.direction(Change{Value: r.Change.Value}, false)
+				}
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,41 @@
+package compare
+
+import (
+	"testing"
+	"time"
+
+	"nines/analysis"
+)
+
+func TestRowsSayWhatAThresholdProves(t *testing.T) {
+	known := recorder{}
+	side := func(dir string, step time.Duration) Run {
+		var all []behavior
+		for i := range 6 {
+			all = append(all, behavior{repeat: i + 1, latency: time.Millisecond, outage: time.Duration(3+i) * step, verdict: analysis.VerdictOK})
+		}
+		return known.run(dir, all)
+	}
+	fast := side("fast", 200*time.Millisecond)
+	slow := side("slow", 260*time.Millisecond)
+	for _, c := range []struct {
+		a, b      Run
+		threshold string
+		want      Says
+	}{
+		{fast, slow, "gap_max < baseline + 10%", Worse},
+		{fast, slow, "gap_max +10%", Worse},
+		{slow, fast, "gap_max < baseline - 10%", Better},
+		{fast, slow, "gap_max < baseline + 50%", Nothing},
+		{fast, slow, "gap_max < 1s", Nothing},
+	} {
+		both, err := Usual().Runs(c.a, c.b)
+		if err != nil {
+			t.Fatal(err)
+		}
+		both.Adopt(c.threshold)
+		if row := find(t, &both.Pairs[0], "gap_max_ms"); row.Says != c.want || c.want != Nothing && !row.Chosen {
+			t.Errorf("%s: want %s, got %+v", c.threshold, c.want, row)
+		}
+	}
+}

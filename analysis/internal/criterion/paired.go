@@ -1,0 +1,112 @@
+package criterion
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/view"
+	"nines/analysis/stats"
+	"nines/internal/base/humanize"
+	"nines/internal/trialkind"
+)
+
+// changes are the differences between the samples of two runs that had the same seed. Failover times vary so much
+// between seeds that a few trials show a change only in this way.
+type changes []bounded.Value
+
+// pairedChanges returns nil unless each sample of the smaller group has a counterpart.
+func (c *Criterion) pairedChanges(g, other *group) (all changes) {
+	if !c.Baseline {
+		return nil
+	}
+	theirs := other.bySeed(&c.Left)
+	for seed, ours := range g.bySeed(&c.Left) {
+		for i := range min(len(ours), len(theirs[seed])) {
+			all = append(all, c.scale().Difference(theirs[seed][i], ours[i]))
+		}
+	}
+	missing := func(d bounded.Value) bool { return !d.Present() }
+	if len(all) < min(len(g.samples), len(other.samples)) || slices.ContainsFunc(all, missing) {
+		return nil
+	}
+	return all
+}
+
+// bySeed returns the values of each seed, in the order in which they were measured.
+func (g *group) bySeed(t *Term) map[uint64][]bounded.Value {
+	slices.SortStableFunc(g.samples, func(a, b sample) int { return cmp.Compare(a.trial.Facts.Repeat, b.trial.Facts.Repeat) })
+	all := map[uint64][]bounded.Value{}
+	for i, x := range g.evidence(t).Samples {
+		if f := &g.samples[i].trial.Facts; trialkind.Of(f).HasScenario() {
+			all[f.Seed] = append(all[f.Seed], x.ForComparison())
+		}
+	}
+	return all
+}
+
+// interval returns the confidence interval of the median change. Fewer pairs than that needs must all agree.
+func (all changes) interval() stats.Interval {
+	i := bounded.QuantileInterval(all, 0.5, view.Level)
+	if !i.Exists() && len(all) > 0 {
+		i.Lo, i.Hi = bounded.Span(all)
+	}
+	return i
+}
+
+func (c *Criterion) describePairs(all changes, noun string) string {
+	kind := "95% CI"
+	if !stats.Supported(0.5, view.Level, len(all)) {
+		kind = "range"
+	}
+	i := all.interval()
+	return fmt.Sprintf("%s (%s %s to %s, %s paired by seed)", c.showDifference(bounded.Median(all).Estimate),
+		kind, c.showDifference(i.Lo), c.showDifference(i.Hi), humanize.Count(len(all), noun))
+}
+
+// whatWouldDecide estimates how many repeats would move the unpaired or the paired interval off the bound.
+func (c *Criterion) whatWouldDecide(shift bounded.Value, i stats.Interval, pairs changes, g, other *group) string {
+	const most = 1000
+	needed := min(
+		c.samplesToDecide(shift, i, min(len(g.samples), len(other.samples))),
+		c.samplesToDecide(bounded.Median(pairs), pairs.interval(), len(pairs)))
+	switch {
+	case needed < most:
+		return fmt.Sprintf("the interval includes the bound: about %s on each side would decide it", repeatsFor(needed, g, other))
+	case c.judge(shift.Lower, shift.Upper) == Inconclusive:
+		cause := becauseOf(slices.Concat(g.samples, other.samples))
+		return fmt.Sprintf("the true change is between %s and %s%s", c.showDifference(shift.Lower), c.showDifference(shift.Upper), cause)
+	}
+	return fmt.Sprintf("the interval includes the bound: it would take over %s to decide, so widen the margin", repeatsFor(most, g, other))
+}
+
+// samplesToDecide extrapolates from n samples. An interval closes in on the bounds of its estimate with the square
+// root of their number. The result is +Inf if no number is enough.
+func (c *Criterion) samplesToDecide(change bounded.Value, i stats.Interval, n int) float64 {
+	excess := (i.Hi - change.Upper) / (c.Amount - change.Upper)
+	if change.Lower > c.Amount {
+		excess = (change.Lower - i.Lo) / (change.Lower - c.Amount)
+	}
+	if c.judge(change.Lower, change.Upper) == Inconclusive || math.IsNaN(excess) {
+		return math.Inf(1)
+	}
+	return math.Floor(float64(n)*excess*excess) + 1
+}
+
+// repeatsFor says how many repeats give each side a number of usable samples. A watch or an import has no repeats.
+func repeatsFor(samples float64, sides ...*group) string {
+	var repeats float64
+	for _, g := range sides {
+		if !trialkind.Of(&g.trials[0].Facts).HasScenario() {
+			return humanize.Count(int(samples), g.samples[0].noun())
+		}
+		had := map[int]bool{} // a repeat can have several parts
+		for _, t := range g.trials {
+			had[t.Facts.Repeat] = true
+		}
+		repeats = max(repeats, math.Ceil(samples*float64(len(had))/float64(g.usable())))
+	}
+	return humanize.Count(int(repeats), "repeat")
+}

@@ -1,0 +1,168 @@
+package metric
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/validity"
+	"nines/results"
+)
+
+// Noise is the error that stalls and a busy machine can have caused in one sample. They make a system look worse than
+// it is, but they can also hide what happened while nines was not sending.
+type Noise struct {
+	Checks []string // the validity checks that found it
+
+	group    impact.MetricGroup
+	time     float64 // by which the sample can look worse, in ms
+	fraction float64 // the same as a part of the sample; 1 if it is unknown
+	unseen   float64 // time in which the service may have been down without being seen, in ms
+	period   float64 // of the trial, in ms
+	requests float64 // of the trial
+}
+
+// NoiseIn returns the noise for which a value is invalid. It returns nil if the value is valid, or has another flaw.
+func (m Metric) NoiseIn(s *analysis.Summary, episode *analysis.Episode, value float64) *Noise {
+	n := Noise{group: cmp.Or(m.Group, impact.All), period: 1000 * s.Facts.Duration.Seconds(), requests: float64(s.Counts.Due)}
+	for _, g := range m.ChecksAffecting(s, episode, value) {
+		if !validity.Invalidates(g, &s.Facts) {
+			continue
+		}
+		if !validity.IsNoise(g, n.group) {
+			return nil
+		}
+		n.Checks = append(n.Checks, g.Name)
+	}
+	if n.Checks == nil {
+		return nil
+	}
+	found := func(check string) bool { return slices.Contains(n.Checks, check) }
+	for _, i := range m.impactsIn(s, episode) {
+		if i.Metrics != n.group || i.Hides || !slices.ContainsFunc(i.Checks, found) {
+			continue
+		}
+		n.time += float64(i.Error)
+		n.fraction = min(1, n.fraction+i.Fraction)
+		if i.Error == 0 && i.Fraction == 0 {
+			n.fraction = 1
+		}
+	}
+	switch {
+	case n.group == impact.All, n.group == impact.Recovery, n.group == impact.SLO && m.ID != SuccessRatio:
+		n.fraction = 1 // a few late requests can be all of a worst window or of a recovery time
+	case slices.Contains(impact.LatencyGroups(), n.group) && s.Lag.Max > 0:
+		n.time += float64(s.Lag.Max) // punctual requests queue behind the late ones
+	}
+	n.unseen = m.unseenIn(s, episode)
+	return &n
+}
+
+// unseenIn returns how much longer than measured the service can have been down in the period of a sample, in ms.
+func (m Metric) unseenIn(s *analysis.Summary, episode *analysis.Episode) float64 {
+	var from analysis.MS
+	to := analysis.MS(1000 * s.Facts.Duration.Seconds())
+	switch {
+	case episode != nil:
+		from, to = episode.Start, episode.Until
+	case m.ID.OfBaseline():
+		from, to = s.Steady.From, s.Steady.To
+	}
+	if !s.Gaps.Measured {
+		return float64(to - from)
+	}
+	_, longer := downtime.ErrorIn(&s.Gaps, from, to)
+	return float64(longer + downtime.UnobservedIn(&s.Gaps, from, to))
+}
+
+// Widen returns the bounds of the value that a sample of a metric would have had without the noise.
+func (n *Noise) Widen(m Metric, x Sample) bounded.Value {
+	inflated := n.costOf(n.time, m.Unit, x)
+	hidden := n.hiddenIn(m, x)
+	switch {
+	case math.IsInf(x.Lower, 1): // a percentile among the failed requests, which the noise may have caused
+		x.Lower = 0
+		return x.Value
+	case m.Better == results.Less:
+		return x.Widened(inflated+n.fraction*x.Lower, hidden)
+	case m.Better == results.More && m.Unit == Ratio:
+		return x.Widened(hidden, inflated+n.fraction*max(0, 1-x.Upper))
+	case m.Better == results.More && n.fraction < 1:
+		return x.Widened(hidden, x.Estimate*n.fraction/(1-n.fraction))
+	case m.Better == results.More:
+		return x.Widened(hidden, math.Inf(1))
+	}
+	return x.Widened(x.Lower, math.Inf(1))
+}
+
+// hiddenIn returns by how much the true value can be worse than the bounds of a sample.
+func (n *Noise) hiddenIn(m Metric, x Sample) float64 {
+	switch {
+	case n.group == impact.All, n.group == impact.OutageCount, slices.Contains(impact.LatencyGroups(), n.group):
+		return 0 // a latency counts from the due time, and a count of outages includes the unobserved gaps
+	case slices.Contains(impact.OutageGroups(), n.group) && x.Lower < x.Upper:
+		return 0 // the bounds already reach from one observed success to the next
+	case n.group == impact.Cost && n.unseen >= n.period:
+		return math.Inf(1)
+	case n.group == impact.Cost: // the requests of a burst may have shared their cost
+		return x.Upper * n.unseen / (n.period - n.unseen)
+	}
+	return n.costOf(n.unseen, m.Unit, x)
+}
+
+// costOf converts a time without service to the unit of a sample.
+func (n *Noise) costOf(ms float64, unit Unit, x Sample) float64 {
+	if ms == 0 || unit == Milliseconds {
+		return ms
+	}
+	share := ms / n.period
+	switch {
+	case unit == Ratio && x.Base > 0 && slices.Contains(impact.WorkloadGroups(), n.group):
+		return share * n.requests / x.Base
+	case unit == Ratio:
+		return share
+	case unit == PerSecond:
+		return share * n.requests / (n.period / 1000)
+	}
+	return share * n.requests
+}
+
+// Omitted is the [Sample].Doubt of a value whose bounds allow for the requests that a closed loop did not send.
+const Omitted = "omitted"
+
+// SuffersFromOmission reports whether the metric looks better if fewer requests are sent while the service stalls.
+func (m Metric) SuffersFromOmission() bool {
+	return m.Group == impact.Errors || m.Group == impact.SLO || slices.Contains(impact.LatencyGroups(), m.Group)
+}
+
+// WithOmitted returns a sample whose bounds include the value that a steady load would have measured.
+func (m Metric) WithOmitted(x Sample, s *analysis.Summary, episode *analysis.Episode) Sample {
+	for _, i := range m.impactsIn(s, episode) {
+		if i.Omitted == 0 || i.Metrics != m.Group || !x.Present() {
+			continue
+		}
+		share := i.Omitted / (i.Omitted + cmp.Or(x.Base, float64(s.Counts.Due)))
+		switch {
+		case m.ID == ServiceP50, m.ID == ServiceP99, m.ID == UserUptime, m.ID == IntervalAvailability:
+			continue // they are meant to leave out queueing, or are weighted by time
+		case i.Error > 0 && x.Estimate >= float64(s.Response.Max) && !s.Facts.OmitsFailures():
+			continue // no omitted request would have waited longer than the slowest one that was sent
+		case i.Error > 0:
+			x.Upper += float64(i.Error)
+		case m.ID == EquivalentDowntime:
+			x.Upper += share * (1000*s.Facts.Duration.Seconds() - x.Upper)
+		case m.Unit == Ratio && m.Better == results.More:
+			x.Lower -= share * x.Lower
+		case m.Unit == Ratio:
+			x.Upper += share * max(0, 1-x.Upper)
+		default:
+			continue
+		}
+		x.Doubt = Omitted
+	}
+	return x
+}
