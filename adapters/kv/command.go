@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // A Command is a log entry that writes one key or runs a transaction.
@@ -21,7 +22,7 @@ type Command struct {
 }
 
 // A command is encoded in little-endian byte order as kind (1 byte), session, seq, key, expect (8 each),
-// size (4), and the value: Arg (8) padded with zeros to Size. In place of the value, a Transact has Arg
+// size (4), and the value: Arg (8) padded to Size. In place of the value, a Transact has Arg
 // (8) and its micro-operations, as written by [AppendMicros].
 const (
 	headerSize = 1 + 4*8 + 4
@@ -54,10 +55,7 @@ func (c *Command) AppendTo(b []byte) []byte {
 	if c.Kind == bench.Transact {
 		return AppendMicros(b, c.Txn.Micros, c.Size)
 	}
-	if c.Size > bench.MinValueSize {
-		b = append(b, make([]byte, c.Size-bench.MinValueSize)...)
-	}
-	return b
+	return padding.Append(b, c.Arg, int(c.Size)-bench.MinValueSize)
 }
 
 // Decode is the inverse of [Command.AppendTo]. b must hold exactly one command. The content of the

@@ -6,13 +6,14 @@ import (
 	"fmt"
 
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // The parts of a transaction are encoded as a count (4 bytes) followed by the elements, in little-endian
 // byte order. The encodings are used in logs and snapshots, and to compute message sizes.
 //
 //	micro-operations: kind (1), key, expect, arg (8 each); a Write or CAS
-//	                  pads arg with zeros to the value size
+//	                  pads arg to the value size
 //	found:            value (8), list length (4), list elements (8 each)
 //	writes:           key (8), value length (4), value
 const (
@@ -55,8 +56,8 @@ func AppendMicros(b []byte, micros []bench.Micro, size uint32) []byte {
 		b = binary.LittleEndian.AppendUint64(b, m.Key)
 		b = binary.LittleEndian.AppendUint64(b, m.Expect)
 		b = binary.LittleEndian.AppendUint64(b, m.Arg)
-		if writesValue(m) && size > bench.MinValueSize {
-			b = append(b, make([]byte, size-bench.MinValueSize)...)
+		if writesValue(m) {
+			b = padding.Append(b, m.Arg, int(size)-bench.MinValueSize)
 		}
 	}
 	return b

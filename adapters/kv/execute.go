@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // An Effect holds the results and the write set of a transaction.
@@ -111,9 +112,8 @@ func perform(m *bench.Micro, old []byte, size uint32) (found bench.Found, next [
 
 // value returns id padded to size bytes.
 func value(id uint64, size uint32) []byte {
-	v := make([]byte, size)
-	binary.LittleEndian.PutUint64(v, id)
-	return v
+	v := binary.LittleEndian.AppendUint64(make([]byte, 0, size), id)
+	return padding.Append(v, id, int(size)-len(v))
 }
 
 // elements decodes a list.

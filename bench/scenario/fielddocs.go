@@ -91,7 +91,7 @@ var fieldDocs = map[string]fieldDoc{
 	"workload.theta":              {text: "Skew (exponent) of the zipfian and `latest` distributions."},
 	"workload.hot_keys":           {text: "For `hotspot`: the fraction of keys that are hot.", fallback: "`0.2`"},
 	"workload.hot_ops":            {text: "For `hotspot`: the fraction of operations on hot keys.", fallback: "`0.8`"},
-	"workload.value_size":         {text: "Size of each written value."},
+	"workload.value_size":         {text: "Size of each written value. Its content is pseudorandom, so that it does not compress."},
 	"workload.users":              {text: "Number of logical users that operations are attributed to, for per-user availability."},
 	"workload.reads":              {text: "Fraction of operations that are reads.", fallback: "set by the workload"},
 	"workload.cas":                {text: "For `register`: the fraction of writes that are compare-and-swap."},

@@ -7,11 +7,11 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
 	"nines/bench"
 	"nines/bench/servicetest/internal/memnet"
 	"nines/chaos"
+	"nines/internal/base/padding"
 )
 
 // keyPrefix precedes the 16 hexadecimal digits of a key.
@@ -21,22 +21,21 @@ const keyPrefix = "key-"
 func (*cluster) WireNames() *bench.WireNames { return &bench.WireNames{KeyPrefix: keyPrefix} }
 
 // A value is the hexadecimal digits of its ID, and padding.
-const (
-	idDigits = 16
-	padding  = "x"
-)
+const idDigits = 16
 
 func encodeValue(id uint64, size uint32) string {
-	return fmt.Sprintf("%0*x%s", idDigits, id, strings.Repeat(padding, max(0, int(size)-idDigits)))
+	return string(padding.AppendText(fmt.Appendf(nil, "%0*x", idDigits, id), id, int(size)-idDigits))
 }
 
 func decodeValue(text string) uint64 {
 	if text == "" {
 		return bench.IdleValue
 	}
-	digits := strings.TrimRight(text, padding)
-	id, err := strconv.ParseUint(digits, 16, 64)
-	if err != nil || len(digits) != idDigits || id == bench.IdleValue {
+	if len(text) < idDigits {
+		return bench.CorruptValue
+	}
+	id, err := strconv.ParseUint(text[:idDigits], 16, 64)
+	if err != nil || id == bench.IdleValue || !padding.ValidText(id, []byte(text[idDigits:])) {
 		return bench.CorruptValue
 	}
 	return id

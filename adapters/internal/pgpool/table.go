@@ -58,17 +58,19 @@ func (s statements) put() string {
 // padding returns the bytes that, together with the ID, give a value its size.
 func padding(op *bench.Op) []byte { return database.Value(op.Arg, op.Size).Data }
 
-// get reads a key, and the node's role in the same statement.
+// get reads a key, and the node's role in the same statement. The outer join returns the role even if the row
+// does not exist.
 func (s statements) get(ctx context.Context, key uint64, fromStandby bool) (bench.Reply, error) {
 	var (
 		standby bool
-		id      int64
+		row     database.Row
 	)
-	err := s.conn.QueryRow(ctx, `select pg_is_in_recovery(), coalesce((select id from `+s.name+` where key = $1), 0)`, s.Key(key)).Scan(&standby, &id)
+	query := `select pg_is_in_recovery(), coalesce(id, 0), padding from (select 1) one left join ` + s.name + ` on key = $1`
+	err := s.conn.QueryRow(ctx, query, s.Key(key)).Scan(&standby, &row.ID, &row.Data)
 	if err == nil && standby && !fromStandby {
 		err = errStandby
 	}
-	return bench.Reply{Value: uint64(id)}, err
+	return bench.Reply{Value: row.ValueID()}, err
 }
 
 // compareAndSwap tries until the swap succeeds, or a read finds a different value.

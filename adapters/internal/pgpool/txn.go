@@ -3,6 +3,7 @@ package pgpool
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -49,17 +50,21 @@ func (s statements) queue(b *pgx.Batch, op *bench.Op, m *bench.Micro, found *ben
 	key := s.Key(m.Key)
 	switch m.Kind {
 	case bench.Read:
-		then(b.Queue(`select coalesce((select id from `+s.name+` where key = $1), 0)`, key), func(id int64) error { found.Value = uint64(id); return nil })
+		b.Queue(`select id, padding from `+s.name+` where key = $1`, key).QueryRow(func(row pgx.Row) (err error) {
+			found.Value, err = valueID(row)
+			return err
+		})
 	case bench.CAS:
-		then(b.Queue(`select coalesce((select id from `+s.name+` where key = $1 for update), 0)`, key), func(id int64) error {
-			if found.Value = uint64(id); found.Value != m.Expect {
+		b.Queue(`select id, padding from `+s.name+` where key = $1 for update`, key).QueryRow(func(row pgx.Row) (err error) {
+			found.Value, err = valueID(row)
+			if err == nil && found.Value != m.Expect {
 				return fmt.Errorf("key %d holds %d, not %d: %w", m.Key, found.Value, m.Expect, bench.ErrAborted)
 			}
-			return nil
+			return err
 		})
 		fallthrough
 	case bench.Write:
-		b.Queue(s.put(), key, int64(m.Arg), padding(op))
+		b.Queue(s.put(), key, int64(m.Arg), database.Value(m.Arg, op.Size).Data)
 	case bench.Add:
 		query := `insert into ` + s.name + ` as t values ($1, $2, '') on conflict (key) do update set id = t.id + excluded.id returning id`
 		then(b.Queue(query, key, int64(m.Arg)), func(sum int64) error {
@@ -89,14 +94,21 @@ func (s statements) queue(b *pgx.Batch, op *bench.Op, m *bench.Micro, found *ben
 			return nil
 		})
 	case bench.Scan:
-		query := `select array(select id from ` + s.name + ` where key >= $1 and left(key, length($2::text)) = $2::text order by key limit $3)`
-		then(b.Queue(query, key, s.Prefix, int64(m.Arg)), func(ids []int64) error {
-			for _, id := range ids {
-				found.List = append(found.List, uint64(id))
-			}
-			return nil
+		query := `select id, padding from ` + s.name + ` where key >= $1 and left(key, length($2::text)) = $2::text order by key limit $3`
+		b.Queue(query, key, s.Prefix, int64(m.Arg)).Query(func(rows pgx.Rows) (err error) {
+			found.List, err = pgx.AppendRows(found.List, rows, func(row pgx.CollectableRow) (uint64, error) { return valueID(row) })
+			return err
 		})
 	}
+}
+
+// valueID returns the ID of the value in a row of id and padding, or [bench.IdleValue] if there is no row.
+func valueID(row pgx.Row) (uint64, error) {
+	var r database.Row
+	if err := row.Scan(&r.ID, &r.Data); err != nil && !errors.Is(err, pgx.ErrNoRows) {
+		return 0, err
+	}
+	return r.ValueID(), nil
 }
 
 // then registers a callback that receives the single value returned by a queued statement.

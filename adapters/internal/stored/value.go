@@ -1,18 +1,18 @@
-// Package stored is the form in which the clients of real servers store a value: its ID, padded with zeros.
+// Package stored is the form in which the clients of real servers store a value: its ID, and then its padding.
 package stored
 
 import (
-	"bytes"
 	"encoding/binary"
 
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // Value returns the bytes of a value.
 func Value(id uint64, size uint32) []byte {
-	b := make([]byte, max(size, bench.MinValueSize))
+	b := make([]byte, bench.MinValueSize, max(size, bench.MinValueSize))
 	binary.BigEndian.PutUint64(b, id)
-	return b
+	return padding.Append(b, id, int(size)-len(b))
 }
 
 // ID returns the ID of the value that a key holds, or [bench.CorruptValue] if no client could have written
@@ -25,8 +25,8 @@ func ID(value []byte) uint64 {
 }
 
 // PaddedID is [ID] for a value whose ID is stored apart from its padding.
-func PaddedID(id uint64, padding []byte) uint64 {
-	if bytes.Count(padding, []byte{0}) != len(padding) {
+func PaddedID(id uint64, rest []byte) uint64 {
+	if !padding.Valid(id, rest) {
 		return bench.CorruptValue
 	}
 	return id

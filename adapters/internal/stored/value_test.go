@@ -1,6 +1,7 @@
 package stored
 
 import (
+	"bytes"
 	"testing"
 
 	"nines/bench"
@@ -21,6 +22,9 @@ func FuzzDamagedValue(f *testing.F) {
 			t.Errorf("a part of an ID reads as %d", got)
 		}
 		value[int(at)%len(value)] ^= flip
+		if rest := value[bench.MinValueSize:]; len(rest) > 0 && len(bytes.Trim(rest, "\x00")) == 0 {
+			return // as earlier releases wrote it
+		}
 		if got := ID(value); got == id || got == bench.IdleValue {
 			t.Errorf("%d with a damaged byte reads as %d", id, got)
 		}

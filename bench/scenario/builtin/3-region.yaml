@@ -1,5 +1,5 @@
 name: 3-region
-description: Two Raft libraries across three regions, with the leader isolated. The regions are 83 to 171 ms apart. Takes about 50 s per system.
+description: Two Raft libraries across three regions, with the leader isolated. The round trips between regions are 32, 75 and 113 ms. Takes about 50 s per system.
 systems: [etcdraft, hashiraft]
 nodes: 3
 links: 3-region

@@ -114,7 +114,7 @@ type Row struct {
 
 // Value returns the row for a value of the given ID and size.
 func Value(id uint64, size uint32) Row {
-	return Row{int64(id), make([]byte, max(size, bench.MinValueSize)-bench.MinValueSize)}
+	return Row{int64(id), stored.Value(id, size)[bench.MinValueSize:]}
 }
 
 // ValueID returns the ID of the value or the number in a row, or [bench.CorruptValue].

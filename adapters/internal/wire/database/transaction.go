@@ -79,7 +79,7 @@ func apply(ctx context.Context, tx Tx, m bench.Micro, size uint32) (found bench.
 	}
 	switch m.Kind {
 	case bench.CAS:
-		if found.Value = uint64(r.ID); found.Value != m.Expect {
+		if found.Value = r.ValueID(); found.Value != m.Expect {
 			return found, fmt.Errorf("key %d holds %d, not %d: %w", m.Key, found.Value, m.Expect, bench.ErrAborted)
 		}
 		r = Value(m.Arg, size)

@@ -10,6 +10,7 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // digits is the length of a key or a value ID in hexadecimal.
@@ -48,9 +49,7 @@ func (codec) AppendValue(b []byte, id uint64, size uint32) []byte {
 		return append(b, "null"...)
 	}
 	b = appendHex(append(b, '"'), id)
-	for n := uint32(digits); n < size; n++ {
-		b = append(b, 'x')
-	}
+	b = padding.AppendText(b, id, int(size)-digits)
 	return append(b, '"')
 }
 
@@ -58,7 +57,7 @@ func (codec) AppendValue(b []byte, id uint64, size uint32) []byte {
 func (codec) ParseValue(value json.RawMessage) (uint64, error) {
 	if len(value) >= digits+2 && value[0] == '"' {
 		if id, err := strconv.ParseUint(string(value[1:1+digits]), 16, 64); err == nil {
-			if string(bytes.TrimLeft(value[1+digits:], "x")) != `"` {
+			if rest, closed := bytes.CutSuffix(value[1+digits:], []byte(`"`)); !closed || !padding.ValidText(id, rest) {
 				return bench.CorruptValue, nil
 			}
 			return id, nil

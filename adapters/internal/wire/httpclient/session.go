@@ -97,9 +97,11 @@ func (s *session) exchange(ctx context.Context, q *request, op *bench.Op) (*resp
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	r, err := s.client.send(ctx, s.route, m, op.Kind == bench.Read)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+	maskValues(r.body)
+	switch {
 	case slices.ContainsFunc(s.client.rejected, func(rejected *selector) bool { return rejected.selects(r) }):
 		return nil, fmt.Errorf("%s: %w", r, bench.ErrRejected)
 	case q.absent.selects(r):

@@ -1,13 +1,14 @@
 package httpclient
 
 import (
+	"bytes"
 	"encoding/base64"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // Keys and values consist of letters, digits and hyphens, so they need no escaping in a path, a query, a
@@ -36,35 +37,90 @@ func (s *session) prefixOf(key uint64) string {
 
 func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", prefix, key) }
 
-// encodeValue returns the text of a value, such as v17xxxxx, or "" for an absent key. The leading letter
+// separator stands between the ID of a value and its padding. It tells a damaged value from other text, such as an
+// error page with status 200, which may not come from the store at all.
+const separator = "xx"
+
+// encodeValue returns the text of a value, such as v17xxoW5n, or "" for an absent key. The leading letter
 // keeps servers from storing it as a number, which could round it.
 func encodeValue(id uint64, size uint32) string {
 	if id == bench.IdleValue {
 		return ""
 	}
-	text := "v" + strconv.FormatUint(id, 10)
-	return text + strings.Repeat("x", max(0, int(size)-len(text)))
+	b := append(make([]byte, 0, size), 'v')
+	b = strconv.AppendUint(b, id, 10)
+	room := max(0, int(size)-len(b))
+	b = append(b, separator[:min(room, len(separator))]...)
+	return string(padding.AppendText(b, id, room-len(separator)))
 }
 
-// damagedValue matches text that begins like a padded value. Other text, such as an error page with status
-// 200, may not come from the store at all.
-var damagedValue = regexp.MustCompile(`^v[0-9]+xx`)
+// base64Start begins the base64 form of every value, so the two forms cannot be confused.
+const base64Start = "dj"
 
-// decodeValue returns the ID of a value, which may be in quotes and in base64. The base64 form of a value
-// begins with d, so the two forms cannot be confused.
+// decodeValue returns the ID of a value, which may be in quotes and in base64.
 func decodeValue(text string) (id uint64, ok bool) {
-	text = strings.Trim(text, "\" \t\r\n")
-	if strings.HasPrefix(text, "d") {
-		plain, err := base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "="))
-		if err != nil {
+	value := []byte(strings.Trim(text, "\" \t\r\n"))
+	if bytes.HasPrefix(value, []byte(base64Start)) {
+		var err error
+		if value, err = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(value, "=")); err != nil {
 			return 0, false
 		}
-		text = string(plain)
 	}
-	digits, ok := strings.CutPrefix(strings.TrimRight(text, "x"), "v")
-	id, err := strconv.ParseUint(digits, 10, 64)
-	if err != nil && damagedValue.MatchString(text) {
+	id, rest := splitValue(value)
+	if id != bench.IdleValue && !padding.ValidText(id, rest) {
 		return bench.CorruptValue, true
 	}
-	return id, ok && err == nil && id != bench.IdleValue
+	return id, id != bench.IdleValue
 }
+
+// splitValue returns the ID and the padding of a value, or [bench.IdleValue] for other text.
+func splitValue(value []byte) (id uint64, rest []byte) {
+	value, ok := bytes.CutPrefix(value, []byte("v"))
+	if !ok {
+		return bench.IdleValue, nil
+	}
+	digits, rest, _ := bytes.Cut(value, []byte(separator))
+	id, err := strconv.ParseUint(string(bytes.TrimRight(digits, separator)), 10, 64)
+	if err != nil {
+		return bench.IdleValue, nil
+	}
+	return id, rest
+}
+
+// maskValues overwrites the padding of each intact value in a response with the letter x. Random letters would
+// sooner or later spell a word that a system file looks for, such as "nil", and so turn a value into an absent key.
+func maskValues(body []byte) {
+	for len(body) > 0 {
+		n := 0
+		for n < len(body) && alphanumeric[body[n]] {
+			n++
+		}
+		word := body[:n]
+		body = body[min(n+1, len(body)):]
+		if !bytes.HasPrefix(word, []byte(base64Start)) {
+			maskValue(word)
+		} else if plain, err := base64.RawStdEncoding.AppendDecode(nil, word); err == nil && maskValue(plain) {
+			base64.RawStdEncoding.Encode(word, plain)
+		}
+	}
+}
+
+func maskValue(word []byte) (masked bool) {
+	id, rest := splitValue(word)
+	if id == bench.IdleValue || !padding.ValidText(id, rest) {
+		return false
+	}
+	for i := range rest {
+		rest[i] = 'x'
+	}
+	return true
+}
+
+// alphanumeric has the bytes of a value in both forms. It is a table because a CPU cannot predict comparisons of
+// random text.
+var alphanumeric = func() (is [256]bool) {
+	for c := range is {
+		is[c] = 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
+	}
+	return is
+}()

@@ -95,7 +95,7 @@ func (c collection) Scan(ctx context.Context, from, limit uint64) (ids []uint64,
 	var found []document
 	err = cursor.All(ctx, &found)
 	for _, d := range found {
-		ids = append(ids, uint64(d.ID))
+		ids = append(ids, database.Row{ID: d.ID, Data: d.Data}.ValueID())
 	}
 	return ids, err
 }

@@ -147,8 +147,8 @@ func (s statements) Put(ctx context.Context, key uint64, r database.Row) error {
 }
 
 func (s statements) Scan(ctx context.Context, from, limit uint64) (ids []uint64, err error) {
-	query := "select " + readOnlyColumns + ", id from (select 1) one left join " + // as in get
-		"(select k, id from " + s.name + " where k between ? and ? and id != 0 order by k limit ?) found on true order by k"
+	query := "select " + readOnlyColumns + ", id, data from (select 1) one left join " + // as in get
+		"(select k, id, data from " + s.name + " where k between ? and ? and id != 0 order by k limit ?) found on true order by k"
 	rows, err := s.conn.QueryContext(ctx, query, s.Key(from), s.Key(math.MaxUint64), limit)
 	if err != nil {
 		return nil, err
@@ -158,15 +158,16 @@ func (s statements) Scan(ctx context.Context, from, limit uint64) (ids []uint64,
 		var (
 			flags readOnlyFlags
 			id    sql.NullInt64
+			data  sql.RawBytes
 		)
-		if err := rows.Scan(&flags.server, &flags.engine, &id); err != nil {
+		if err := rows.Scan(&flags.server, &flags.engine, &id, &data); err != nil {
 			return nil, err
 		}
 		if !flags.writable() {
 			return nil, reconnect.ErrReadOnly
 		}
 		if id.Valid {
-			ids = append(ids, uint64(id.Int64))
+			ids = append(ids, database.Row{ID: id.Int64, Data: data}.ValueID())
 		}
 	}
 	return ids, rows.Err()
@@ -178,8 +179,8 @@ func (s statements) compareAndSwap(ctx context.Context, op *bench.Op) (bench.Rep
 		if swapped, err := s.swap(ctx, op); err != nil || swapped {
 			return bench.Reply{Value: op.Expect}, err
 		}
-		if found, err := s.Get(ctx, op.Key); err != nil || uint64(found.ID) != op.Expect {
-			return bench.Reply{Value: uint64(found.ID)}, database.Rejected(err)
+		if found, err := s.Get(ctx, op.Key); err != nil || found.ValueID() != op.Expect {
+			return bench.Reply{Value: found.ValueID()}, database.Rejected(err)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"nines/adapters/internal/stored"
 	"nines/adapters/kv"
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // maxTxnOps is etcd's default for --max-txn-ops.
@@ -38,7 +39,7 @@ func (s *session) transact(ctx context.Context, op *bench.Op) (bench.Reply, erro
 	}
 	var puts []clientv3.Op
 	for _, w := range effect.Writes {
-		puts = append(puts, clientv3.OpPut(s.key(w.Key), string(swapByteOrder(w.Value))))
+		puts = append(puts, clientv3.OpPut(s.key(w.Key), string(storedForm(w.Value))))
 	}
 	done, err := s.client.Txn(ctx).If(unchanged...).Then(puts...).Commit()
 	if err == nil && !done.Succeeded {
@@ -92,6 +93,16 @@ func (s *session) scan(ctx context.Context, m *bench.Micro) (bench.Reply, error)
 		found.List = append(found.List, stored.ID(pair.Value))
 	}
 	return bench.Reply{Txn: &bench.TxnReply{Found: []bench.Found{found}}}, nil
+}
+
+// storedForm converts a value or a list of package kv in place. Padding has no byte order.
+func storedForm(value []byte) []byte {
+	words := value
+	if len(value) > bench.MinValueSize && padding.Valid(binary.LittleEndian.Uint64(value), value[bench.MinValueSize:]) {
+		words = value[:bench.MinValueSize]
+	}
+	swapByteOrder(words)
+	return value
 }
 
 // swapByteOrder converts a value in place between this package's big-endian words and the little-endian
