@@ -113,6 +113,7 @@ func (s *Summary) setSpeed(r speed.Result) {
 	s.Lag = r.Lag
 	s.Independent = r.Independent
 	s.Latency = r.Latency
+	s.ByRegion = r.ByRegion
 	s.Timeline = r.Timeline
 	s.Heat = r.Heat
 	s.Steady = r.Steady

@@ -38,6 +38,8 @@ type Summary struct {
 	Lag        Quantiles `json:"lag"`
 	Latency    []Latency `json:"latency"` // split by kind, node and phase
 
+	ByRegion []RegionLatency `json:"by_region,omitempty"` // set if the links are unequal
+
 	SuccessRatio         float64 `json:"success_ratio"`
 	IntervalAvailability float64 `json:"interval_availability"`
 	UserUptime           float64 `json:"user_uptime"`

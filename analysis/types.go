@@ -65,6 +65,8 @@ type (
 	Served = speed.Served
 	// Latency is the latency of one group of operations; an empty field means all.
 	Latency = speed.Latency
+	// RegionLatency is the latency of the clients in one region.
+	RegionLatency = speed.RegionLatency
 	// Steady describes the baseline before the first fault, with which episodes are compared.
 	Steady = speed.Steady
 	// A Bin is one slice of the timeline.

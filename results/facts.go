@@ -34,6 +34,9 @@ type Facts struct {
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
+	// Placement is set if the links are unequal, or if the scenario chooses the first leader.
+	Placement *Placement `json:"placement,omitempty"`
+
 	// Shards lists the shards that were probed. It is empty if the system is not sharded, or if each node is a shard.
 	Shards []Shard `json:"shards,omitempty"`
 	// Routed means that the client sent each request to the shard that owns its key, whichever node a sample names.

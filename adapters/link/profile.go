@@ -11,6 +11,7 @@ import (
 // The zero value adds no delay.
 type Profile struct {
 	name       string
+	regions    []string          // the names of the sites, if they have any
 	rtt        [][]time.Duration // between sites; the diagonal is within a site
 	roundRobin bool              // nodes are assigned to sites round-robin; otherwise each node is a site
 }
@@ -28,7 +29,7 @@ func profiles() []Profile {
 	return []Profile{
 		{name: "none"},
 		{name: "lan", roundRobin: true, rtt: [][]time.Duration{{datacenterRTT}}},
-		{name: "3-region", roundRobin: true, rtt: [][]time.Duration{
+		{name: "3-region", roundRobin: true, regions: []string{"Dallas", "Washington", "London"}, rtt: [][]time.Duration{
 			{datacenterRTT, 32 * ms, 113 * ms},
 			{32 * ms, datacenterRTT, 75 * ms},
 			{113 * ms, 75 * ms, datacenterRTT},
@@ -86,6 +87,14 @@ func (p Profile) String() string {
 		return "none"
 	}
 	return p.name
+}
+
+// Region returns the name of the region of node i, or "" if the profile names none.
+func (p Profile) Region(i int) string {
+	if p.regions == nil {
+		return ""
+	}
+	return p.regions[i%len(p.regions)]
 }
 
 // Delays returns the one-way delay from node i to node j of a cluster of n.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/significance"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
@@ -201,6 +202,9 @@ func (c *Comparison) pair(name string, a, b Side) {
 			if r, ok := c.row(&m, &a, &b); ok {
 				if p.Spared != "" {
 					r.clearComparison()
+				} else if view.LeadersDiffer(a.Summaries(), b.Summaries(), metric.ID(m.Name).Metric()) {
+					r.clearComparison()
+					c.note(name, "The leaders were in different locations, so the metrics that depend on their location are not compared.")
 				}
 				p.Rows = append(p.Rows, r)
 			}

@@ -83,6 +83,7 @@ func (d *decoder) check(s *Scenario) {
 	d.checkTrials(s)
 	d.checkHosts(s)
 	d.checkLinks(s)
+	d.checkLeader(s)
 	d.checkLoad(s)
 	d.checkAgents(s)
 	d.checkKnee(s)

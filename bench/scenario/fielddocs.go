@@ -41,6 +41,10 @@ var fieldDocs = map[string]fieldDoc{
 		"systems that allow it. Other durations can refer to the minimum as `T`."},
 
 	"links": {text: "Network latency between nodes: a profile, or a matrix of round-trip times with one row per node.", fallback: "`lan`, or `none` if all systems are real servers"},
+	"leader": {
+		text:     "The first leader: a node such as `n2`, `central` for the node with the lowest mean round-trip time, or `elected` to leave it to the system. Ignored on an existing cluster.",
+		fallback: "`central` if the links are unequal, otherwise `elected`",
+	},
 
 	"disk":           {text: "Storage of in-process systems."},
 	"disk.kind":      {text: "`files` uses real files and real fsync. `memory` models a disk.", fallback: "`files`, or `memory` in virtual time"},

@@ -20,6 +20,7 @@ type Scenario struct {
 	Sudo        bool     // become root on those machines with sudo
 	Time        Time
 	Links       Links
+	Leader      string // the first leader: a node, CentralLeader, ElectedLeader, or "" for the default
 	Disk        Disk
 	Timing      Timing
 	Batch       Batch

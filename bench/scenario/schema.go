@@ -30,6 +30,7 @@ func schema(s *Scenario, cat *Catalog) codec {
 		field{"time", oneOf(&s.Time, "time mode", Real, Virtual)},
 		field{"timing", timing(&s.Timing)}, // must precede all durations, which may use the unit T
 		field{"links", links(&s.Links, cat)},
+		field{"leader", unlessZero(&s.Leader, label(&s.Leader))},
 		field{"disk", section(
 			field{"kind", oneOf(&s.Disk.Kind, "kind of disk", Files, Memory)},
 			field{"sync", duration(&s.Disk.Sync, any)},

@@ -36,6 +36,7 @@ time: real # or virtual: a much faster simulation, in which computation takes no
 #     - [10ms, 0ms, 80ms]
 #     - [80ms, 80ms, 0ms]
 links: lan
+# leader: n2 # the first leader; on unequal links, the default is the most central node
 
 # Storage: real files with real fsync, or memory with a modeled fsync latency (sync) and
 # optional bandwidth per second. Virtual time defaults to {kind: memory, sync: 500us}.

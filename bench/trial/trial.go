@@ -3,6 +3,7 @@
 //
 // A trial has these phases:
 //   - The cluster starts and must elect a leader. In a sharded system, all nodes must be up.
+//   - The leader is moved to the chosen node, if there is one.
 //   - The preload writes the initial keys.
 //   - The load and the probes run through the warm-up and the measured period, while the fault schedule
 //     is executed.
@@ -29,7 +30,7 @@ import (
 // Config configures a trial.
 type Config struct {
 	// Facts describes the trial, and Run adds its findings to it. The fields Duration, Warmup, Abandon,
-	// Probe and Seed are also inputs that control the trial.
+	// Probe, Seed and Placement are also inputs that control the trial.
 	Facts results.Facts
 	// Start starts the cluster. Nodes may call report from any goroutine.
 	Start func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error)
@@ -207,6 +208,9 @@ func (t *trial) run(ctx context.Context) (err error) {
 	}
 	if !ok {
 		return fmt.Errorf("start: %s after %v: %s", t.notReadyReason(), took, t.describe())
+	}
+	if err := t.placeLeader(ctx); err != nil {
+		return err
 	}
 	shard.Record(&t.result.Facts, shard.MapOf(t.cluster))
 	defer func() { shard.RecordLater(&t.result.Facts, shard.MapOf(t.cluster)) }()

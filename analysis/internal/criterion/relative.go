@@ -83,6 +83,8 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 		return inconclusive("for %s, %s", otherName, whyMissing(other, otherTerm))
 	case len(spared) > 0 && !c.Left.PerInjection:
 		return inconclusive("the sides are not comparable, because only one supports %s", strings.Join(spared, ", "))
+	case view.LeadersDiffer(g.trials, other.trials, c.Left.Metric) && g.trials[0].Facts.Adapter != other.trials[0].Facts.Adapter:
+		return inconclusive("the systems are not comparable, because their leaders were in different locations")
 	}
 	ours, theirs := g.evidence(&c.Left), other.evidence(otherTerm)
 	x, y := ours.ForComparison(), theirs.ForComparison()

@@ -68,6 +68,8 @@ func Ranking(run *view.Run) (sentences []string) {
 	switch {
 	case len(sentences) > 0:
 		return sentences
+	case run.LeadersDiffer():
+		return []string{unrankedLeaders}
 	case run.CanDiffer():
 		return []string{"No system is significantly better than all the others (95% confidence)."}
 	}

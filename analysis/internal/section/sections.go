@@ -49,6 +49,7 @@ var sections = []struct {
 
 	{"search-points", Details, files, nil, tables(searchPoints)},
 	{"speed", Details, everywhere, measurement, tables(speed)},
+	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
 	{"availability", Details, everywhere, measurement, tables(availability, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"distribution", Details, everywhere, measurement, tables(downtimeDistribution)},

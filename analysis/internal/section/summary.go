@@ -39,7 +39,7 @@ func (r *Report) Summary() Summary {
 			s.Context = append(s.Context, m)
 		}
 	}
-	s.Context = slices.Concat(s.Context, setup(r.Run), servingNodes(r.Run))
+	s.Context = slices.Concat(s.Context, setup(r.Run), leaderLocations(r.Run), servingNodes(r.Run))
 	for _, m := range upgrades(r.Run) {
 		if m.Severity == view.Warning {
 			s.Headline = append(s.Headline, m)
@@ -62,7 +62,7 @@ func (r *Report) Summary() Summary {
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
-	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
+	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
 	s.Warnings = append(s.Warnings, RunWarnings(r.Manifest.Warnings())...)
 	return s
 }

@@ -196,7 +196,7 @@ func samplingNote(run *view.Run) []Message {
 		}
 	}
 	ranking := Ranking(run)
-	undecided := len(ranking) > 0 && len(run.Winners()) == 0
+	undecided := len(ranking) > 0 && len(run.Winners()) == 0 && !run.LeadersDiffer()
 	switch enough := most >= stats.SampleSizeFor(0.5, view.Level); {
 	case undecided && most > 0 && !run.CanDiffer() && !run.External():
 		return []Message{{Label: "Note", Text: ranking[0] + moreTrials(run), Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}

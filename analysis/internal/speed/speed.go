@@ -16,6 +16,7 @@ type Result struct {
 	Lag         Quantiles
 	Independent []Independent
 	Latency     []Latency
+	ByRegion    []RegionLatency
 	Timeline    []Bin
 	Heat        Heat
 	Steady      Steady
@@ -38,6 +39,7 @@ func Of(load *record.Load) Result {
 		PerOp:    t.perOp(),
 		Servers:  t.servers(),
 	}
+	r.ByRegion = t.byRegion(&r.Steady)
 	r.Throughput, r.Goodput = t.rates()
 	r.Response, r.Service, r.Lag, r.Independent = t.overall()
 	if exact := t.Exact(); exact != nil {

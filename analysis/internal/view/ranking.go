@@ -15,7 +15,7 @@ import (
 // A Winner is a system that is significantly better in a metric than every system that it competes
 // with. Systems compete if they have the same matrix settings and valid values. A single node does
 // not compete with replicated systems, and a system that lost writes does not compete on downtime. A system
-// cannot win if one of its trials did not recover.
+// cannot win if one of its trials did not recover, or if the leaders were in different locations.
 type Winner struct {
 	System *System
 	Metric metric.ID
@@ -60,7 +60,7 @@ func (r *Run) rank() (winners []Winner) {
 	var candidates []Winner
 	var pairs [][2]Value
 	var decisive [][]int // for each candidate, the pairs that it must win
-	for _, field := range r.contests() {
+	for _, field := range slices.DeleteFunc(r.contests(), leadersDiffer) {
 		better := field[0].Metric.Metric().Better
 		slices.SortStableFunc(field, func(a, b Winner) int { return compareValues(a.Value, b.Value, better) })
 		var own []int

@@ -170,6 +170,9 @@ func (x *Spec) Facts() results.Facts {
 	if x.shared() { // the timing of an existing cluster is unknown
 		f.Election, f.ElectionMax, f.Heartbeat, f.RoundTrip = 0, 0, 0, 0
 	}
+	if x.shared() || x.Host().Simulated { // it has its own network, and its leader must stay where it is
+		f.Placement = nil
+	}
 	if ignored := x.Custom.Ignored; ignored != nil {
 		f.Notes = map[string]string{"options ignored": strings.Join(ignored, ", ")}
 	}

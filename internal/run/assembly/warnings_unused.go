@@ -128,6 +128,11 @@ func clusterUses(s, defaults *scenario.Scenario) []use {
 		ignored: existing,
 		why:     " on an existing cluster, which has its own network: remove it",
 	}, {
+		field:   "leader",
+		set:     s.Leader != "" && s.Leader != scenario.ElectedLeader,
+		ignored: existing,
+		why:     " on an existing cluster, whose leader stays where it is: remove it",
+	}, {
 		field:   "disk.kind",
 		set:     s.Disk.Kind != defaults.Disk.Kind,
 		ignored: elsewhere,

@@ -37,6 +37,7 @@ func (x *Spec) Facts() results.Facts {
 	f.Expected, f.Tolerance, f.NonDefault = x.expected(), x.tolerance(), x.nonDefault()
 	x.timing(&f)
 	f.Shards = x.Shards()
+	f.Placement = x.placement()
 	f.Reported = s.ReportedOf(x.System)
 	return f
 }

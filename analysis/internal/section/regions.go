@@ -1,0 +1,133 @@
+package section
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/internal/base/humanize"
+)
+
+const unrankedLeaders = "Systems whose leaders were in different locations are not ranked, because that alone can explain a difference."
+
+// leaderLocations says where the first leaders were, if the links are unequal or the scenario chose one.
+func leaderLocations(run *view.Run) []Message {
+	var places []string
+	systems := map[string][]string{}
+	for _, s := range run.Systems {
+		if where := firstLeaderOf(s); where != "" {
+			places = appendNew(places, where)
+			systems[where] = append(systems[where], s.Name)
+		}
+	}
+	if places == nil {
+		return nil
+	}
+	for i, where := range places {
+		if len(systems[where]) < len(run.Systems) {
+			places[i] += " for " + humanize.Some(systems[where], summarySystems)
+		}
+	}
+	return []Message{{Label: "First leader", Text: strings.Join(places, "; ")}}
+}
+
+// firstLeaderOf returns text such as "n2 (London)", or "n1 in 3 trials and n2 in 1 trial".
+func firstLeaderOf(s *view.System) string {
+	var places []string
+	trials := map[string]int{}
+	for _, t := range s.Trials {
+		if t.Facts.Placement == nil {
+			continue
+		}
+		var leaders []string
+		for _, node := range view.FirstLeaders(t) {
+			leaders = append(leaders, withRegion(t, node))
+		}
+		if where := strings.Join(leaders, " + "); where != "" {
+			places = appendNew(places, where)
+			trials[where]++
+		}
+	}
+	if len(places) < 2 {
+		return strings.Join(places, "")
+	}
+	slices.Sort(places)
+	for i, where := range places {
+		places[i] += " in " + humanize.Count(trials[where], "trial")
+	}
+	return humanize.All(places)
+}
+
+func withRegion(t *analysis.Summary, node string) string {
+	regions := view.PlacementOf(t).Regions
+	if i := slices.Index(t.Facts.Nodes, node); 0 <= i && i < len(regions) && regions[i] != node {
+		return fmt.Sprintf("%s (%s)", node, regions[i])
+	}
+	return node
+}
+
+// leaderWarnings names the systems whose leader could not be placed, and says if that prevents a ranking.
+func leaderWarnings(run *view.Run) (all []Message) {
+	warn := func(text string) { all = append(all, Message{Severity: view.Warning, Label: "Warning", Text: text}) }
+	for _, s := range byBase(run) {
+		for _, t := range s.Trials {
+			if p := view.PlacementOf(t); p.Failure != "" {
+				warn(withFullStop(fmt.Sprintf("The leader of %s could not be placed on %s: %s", s.Name, withRegion(t, p.Leader), p.Failure)))
+				break
+			}
+		}
+	}
+	if run.LeadersDiffer() {
+		warn(unrankedLeaders)
+	}
+	return all
+}
+
+// latencyByRegion covers the same period as the latency of the summary.
+func latencyByRegion(r *Report) Table {
+	title := "Latency by client region"
+	baseline := r.Run.HasBaseline()
+	if baseline {
+		title += ", before the first fault"
+	}
+	t := newTable(title, 2, nameColumn("system"), nameColumn("client region"))
+	t.addColumns(Interval, regionMetrics("", baseline))
+	for _, s := range r.Run.Systems {
+		var regions []string
+		for _, trial := range s.Trials {
+			for i := range trial.ByRegion {
+				regions = appendNew(regions, trial.ByRegion[i].Region)
+			}
+		}
+		for _, region := range regions {
+			t.addValues(s, regionMetrics(region, baseline), systemCell(s), text(region))
+		}
+	}
+	t.note("A client is in the region of the node that it sends its request to.")
+	for _, m := range leaderLocations(r.Run) {
+		t.note(m.Label + ": " + m.Text + ".")
+	}
+	return t.pruned()
+}
+
+func regionMetrics(region string, baseline bool) []metric.Metric {
+	latency := func(id metric.ID, q float64) metric.Metric {
+		return id.Metric().FromTrial(func(s *analysis.Summary) metric.Sample {
+			at := slices.IndexFunc(s.ByRegion, func(l analysis.RegionLatency) bool { return l.Region == region })
+			switch {
+			case at < 0:
+				return metric.None()
+			case baseline:
+				return metric.Latency(&s.ByRegion[at].Steady, q)
+			}
+			return metric.Latency(&s.ByRegion[at].Response, q)
+		})
+	}
+	if baseline {
+		return []metric.Metric{latency(metric.BaselineP50, 0.5), latency(metric.BaselineP99, 0.99), latency(metric.BaselineMax, 1)}
+	}
+	return []metric.Metric{latency(metric.LatencyP50, 0.5), latency(metric.LatencyP99, 0.99), latency(metric.LatencyMax, 1)}
+}

@@ -1,0 +1,31 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+)
+
+// The values of [Scenario.Leader] other than the name of a node.
+const (
+	CentralLeader = "central" // the node with the lowest mean round-trip time to the others
+	ElectedLeader = "elected" // whichever node the system elects
+)
+
+func (d *decoder) checkLeader(s *Scenario) {
+	if s.Leader == "" || !d.ok("nodes") {
+		return
+	}
+	size := s.Nodes
+	for _, y := range s.Cast() {
+		if entry := d.cat.system(y.Name); entry != nil {
+			size = max(size, s.SizeOf(entry))
+		}
+	}
+	valid := []string{CentralLeader, ElectedLeader}
+	for i := range size {
+		valid = append(valid, fmt.Sprintf("n%d", i+1))
+	}
+	if !slices.Contains(valid, s.Leader) {
+		d.failf("leader", "%q: want %s, %s, or a node from n1 to n%d", s.Leader, CentralLeader, ElectedLeader, size)
+	}
+}

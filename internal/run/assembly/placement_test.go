@@ -1,0 +1,102 @@
+package assembly
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/adapters/link"
+	"nines/analysis"
+	"nines/bench/scenario"
+	"nines/internal/test/testenv"
+)
+
+const lightWrites = "duration: 2s\nload: {arrivals: constant, rate: 30, deadline: 1s}\nworkload: {keys: 3, reads: 0}\n"
+
+func summaryOf(t *testing.T, system, fields string) analysis.Summary {
+	t.Helper()
+	r := record(t, system, lightWrites+fields)
+	return analysis.Analyze(analysis.Input{Facts: r.Facts, Samples: r.samples.Samples(), Faults: r.Faults, Events: r.Events}, analysis.Options{})
+}
+
+func TestEveryProtocolStartsWithTheChosenLeader(t *testing.T) {
+	for _, system := range []string{"etcdraft", "hashiraft", "raft", "paxos", "omnipaxos"} {
+		for seed := range testenv.Seeds(3, 15) {
+			nodes := 3 + 2*(seed%2)
+			leader := seed % nodes
+			s := summaryOf(t, system, fmt.Sprintf("seed: %d\nnodes: %d\nleader: n%d", seed, nodes, leader+1))
+			if spans := s.Roles[leader].Spans; len(spans) != 1 || spans[0].Role != analysis.RoleLeads || s.SuccessRatio != 1 {
+				t.Errorf("%s, seed %d: %+v, roles %v, success ratio %v", system, seed, s.Facts.Placement, spans, s.SuccessRatio)
+			}
+		}
+	}
+}
+
+func TestLatencyDoesNotDependOnTheNumbersOfNodes(t *testing.T) {
+	roundTrips := [3][3]int{{0, 4, 40}, {4, 0, 30}, {40, 30, 0}}
+	const central = 1
+	for _, systems := range []string{"etcdraft, omnipaxos", "omnipaxos, etcdraft", "paxos"} {
+		for _, sites := range [][]int{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}} {
+			links := "links:\n"
+			for _, site := range sites {
+				row := roundTrips[site]
+				links += fmt.Sprintf("  - [%dms, %dms, %dms]\n", row[sites[0]], row[sites[1]], row[sites[2]])
+			}
+			s := summaryOf(t, systems, links)
+			for node, site := range sites {
+				want := float64(roundTrips[site][central] + roundTrips[central][0]) // to the leader, and on to its neighbour
+				if got := float64(s.ByRegion[node].Steady.P50); !(math.Abs(got-want) < 2) {
+					t.Errorf("%s, sites %v: p50 of %v ms at site %d, want %v", s.Facts.System, sites, got, site, want)
+				}
+			}
+		}
+	}
+}
+
+func TestPlacement(t *testing.T) {
+	for text, want := range map[string]string{
+		"systems: [raft]": "<nil>",
+		"systems: [raft]\nnodes: 2\nlinks: [[0s, 9ms], [9ms, 0s]]":          "<nil>",
+		"systems: [raft]\nleader: n3":                                       "&{[] n3 }",
+		"systems: [raft]\nlinks: 3-region":                                  "&{[Dallas Washington London] n2 }",
+		"systems: [raft]\nlinks: 3-region\nleader: elected":                 "&{[Dallas Washington London]  }",
+		"systems: [raft]\nlinks: 3-region\nregression: {safety_only: true}": "&{[Dallas Washington London]  }",
+		"systems: [2pc]\nlinks: 3-region":                                   "&{[Dallas Washington London]  }",
+		"systems: [single]\nlinks: 3-region":                                "<nil>",
+		"systems: [{system: etcd, endpoints: '127.0.0.1:1,127.0.0.1:2,127.0.0.1:3'}]\nhost: endpoints\nlinks: 3-region\nleader: n1": "<nil>",
+	} {
+		s, err := scenario.Parse("s.yaml", []byte(text), sharedCatalog())
+		if err != nil {
+			t.Fatal(err)
+		}
+		x, err := Specify(List(s)[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(x.Facts().Placement); got != want {
+			t.Errorf("%q: placement %s, want %s", text, got, want)
+		}
+	}
+	for _, leader := range []string{"n0", "n4", "London"} {
+		if _, err := scenario.Parse("s.yaml", []byte("systems: [raft]\nleader: "+leader), sharedCatalog()); err == nil {
+			t.Errorf("leader %s is accepted", leader)
+		}
+	}
+}
+
+func TestThreeRegionDescribesItsRoundTrips(t *testing.T) {
+	file, text, _ := scenario.Open("3-region")
+	s, err := scenario.Parse(file, text, sharedCatalog())
+	if err != nil {
+		t.Fatal(err)
+	}
+	profile, _ := link.ParseProfile(s.Links.Profile)
+	d, _ := profile.Delays(s.Nodes)
+	trips := []int64{(2 * d[0][1]).Milliseconds(), (2 * d[0][2]).Milliseconds(), (2 * d[1][2]).Milliseconds()}
+	slices.Sort(trips)
+	if want := fmt.Sprintf("%d, %d and %d ms", trips[0], trips[1], trips[2]); !strings.Contains(s.Description, want) {
+		t.Errorf("%q lacks %s", s.Description, want)
+	}
+}
