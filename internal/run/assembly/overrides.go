@@ -96,7 +96,11 @@ func Notices(s *scenario.Scenario) []string {
 			if note := probeNotice(c.Scenario, y.Label, sys.ProbeRate()); note != "" {
 				notices[note] = true
 			}
-			switch on := HostOf(c.Host, y.Name); {
+			on := HostOf(c.Host, y.Name)
+			if (on.Listed || on.Name == Kubernetes) && optionsOf(&sys, y).Options["loadmodule"] != "" {
+				notices[fmt.Sprintf(moduleWarning, y.Label)] = true
+			}
+			switch {
 			case on.Listed && sys.Unprotected() != "":
 				notices[fmt.Sprintf("warning: %s: %s cannot be protected, and is open to anyone who can reach the hosts during the run", y.Label, sys.Unprotected())] = true
 			case on.Name == Kubernetes && !adapters.Lodged(y.Settings):
@@ -110,13 +114,22 @@ func Notices(s *scenario.Scenario) []string {
 // usualNodes stands in for the size of a cluster where the result does not depend on it.
 const usualNodes = 3
 
+const moduleWarning = "warning: %s: loadmodule is kept, and these nodes can reach other machines: " +
+	"remove it if the module has a built-in address, or use the host sandbox"
+
+// optionsOf returns the args, env and config of a system, including those of its upgrade.
+func optionsOf(sys *adapters.System, y scenario.System) adapters.Resolved {
+	if to, _ := UpgradeOf(sys, y, cmp.Or(sys.Nodes, usualNodes)); to != nil {
+		return to.Custom // it includes the original's
+	}
+	r, _ := resolve(sys, y.Settings, y.Overrides) // the scenario was already validated
+	return r
+}
+
 // OptionNotices lists the options that nines removes from a system's args, env and config, and warns of
 // the processes from whose options it removes nothing.
 func OptionNotices(sys *adapters.System, y scenario.System) (notices []string) {
-	r, _ := resolve(sys, y.Settings, y.Overrides) // the scenario was already validated
-	if to, _ := UpgradeOf(sys, y, cmp.Or(sys.Nodes, usualNodes)); to != nil {
-		r = to.Custom // it includes the original's
-	}
+	r := optionsOf(sys, y)
 	if r.Ignored != nil {
 		notices = append(notices, fmt.Sprintf(
 			"note: %s: nines controls addresses, directories, credentials, logging and external scripts, so it ignores: %s",

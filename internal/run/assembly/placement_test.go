@@ -18,7 +18,7 @@ const lightWrites = "duration: 2s\nload: {arrivals: constant, rate: 30, deadline
 func summaryOf(t *testing.T, system, fields string) analysis.Summary {
 	t.Helper()
 	r := record(t, system, lightWrites+fields)
-	return analysis.Analyze(analysis.Input{Facts: r.Facts, Samples: r.samples.Samples(), Faults: r.Faults, Events: r.Events}, analysis.Options{})
+	return analysis.Analyze(analysis.Input{Facts: r.Facts, Samples: r.samples, Faults: r.Faults, Events: r.Events}, analysis.Options{})
 }
 
 func TestEveryProtocolStartsWithTheChosenLeader(t *testing.T) {
