@@ -1,12 +1,14 @@
 package kv
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
 	"testing"
 
 	"nines/bench"
+	"nines/internal/base/padding"
 )
 
 // write and cas are commands of session s with 16-byte values.
@@ -130,7 +132,9 @@ func TestDigest(t *testing.T) {
 		m := New()
 		for i := uint64(1); i < 10; i++ {
 			if c := entries[i]; c != nil {
-				if _, _, err := m.Apply(i, c.AppendTo(nil)); err != nil {
+				entry := c.AppendTo(nil)
+				clear(entry[headerSize+bench.MinValueSize:]) // the same bytes in every release
+				if _, _, err := m.Apply(i, entry); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -153,6 +157,17 @@ func TestDigest(t *testing.T) {
 	// The expected digest is hard-coded because digests are compared across builds.
 	if got, want := digest(map[uint64]*Command{1: a, 2: b, 5: cas(1, 2, 1, 1, 3)}), uint64(0x184a6e90bd7cf937); got != want {
 		t.Errorf("digest %#x, want %#x", got, want)
+	}
+}
+
+func TestEntriesAndValuesHaveRandomPadding(t *testing.T) {
+	c := write(1, 1, 1, 17)
+	want := padding.Append(nil, c.Arg, int(c.Size)-bench.MinValueSize)
+	micros := AppendMicros(nil, []bench.Micro{{Kind: bench.Write, Arg: c.Arg}}, c.Size)
+	for _, b := range [][]byte{c.AppendTo(nil), micros, value(c.Arg, c.Size)} {
+		if !bytes.HasSuffix(b, want) {
+			t.Errorf("%x does not end in %x", b, want)
+		}
 	}
 }
 

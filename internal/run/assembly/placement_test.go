@@ -55,6 +55,14 @@ func TestLatencyDoesNotDependOnTheNumbersOfNodes(t *testing.T) {
 	}
 }
 
+func TestALeaderThatCannotBePlacedIsRecorded(t *testing.T) {
+	x := specOf(t, "omnipaxos", lightWrites+"leader: n1")
+	x.Ready.OwnTiming = true // so no election can be forced
+	if p := recordSpec(t, x).Facts.Placement; p.Leader != "n1" || p.Failure == "" {
+		t.Errorf("placement %+v, want a failure", p)
+	}
+}
+
 func TestPlacement(t *testing.T) {
 	for text, want := range map[string]string{
 		"systems: [raft]": "<nil>",

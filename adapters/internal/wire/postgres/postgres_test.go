@@ -87,6 +87,38 @@ func TestStreamingReplication(t *testing.T) {
 	if r, err := ask("n1", bench.Op{Kind: bench.Read, Key: 9}); err != nil || r.Value != bench.IdleValue {
 		t.Errorf("the old primary read %d, but its sessions must stay with it to expose a split brain: %v", r.Value, err)
 	}
+	t.Run("whole values", func(t *testing.T) { checkWholeValues(t, c, nodes["n2"], ask) })
+}
+
+// checkWholeValues checks that a large value takes its size on the server, and that every kind of read sees its end.
+func checkWholeValues(t *testing.T, c *postgres.Client, at host.Place, ask nodetest.Ask) {
+	query := func(sql string) string {
+		got, err := c.Query(t.Context(), at, sql)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return got
+	}
+	if _, err := ask(at.Name, bench.Op{Kind: bench.Write, Key: 10, Arg: 10, Size: 64 << 10}); err != nil {
+		t.Fatal(err)
+	}
+	table := query("select relid::regclass from pg_stat_user_tables")
+	if got := query("select pg_column_size(padding) + 8 from " + table + " where id = 10"); got != "65536" {
+		t.Errorf("a value of 64 KiB takes %s bytes", got)
+	}
+	query("update " + table + " set padding = padding || 'damage'::bytea where id = 10")
+	if r, err := ask(at.Name, bench.Op{Kind: bench.Read, Key: 10}); err != nil || r.Value != bench.CorruptValue {
+		t.Errorf("a damaged value reads as %d, %v", r.Value, err)
+	}
+	for _, kind := range []bench.Kind{bench.Read, bench.Scan} {
+		r, err := ask(at.Name, bench.Op{Kind: bench.Transact, Arg: 11, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: kind, Key: 10, Arg: 1}}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if found := r.Txn.Found[0]; found.Value != bench.CorruptValue && !slices.Contains(found.List, bench.CorruptValue) {
+			t.Errorf("a %v in a transaction finds %v for a damaged value", kind, found)
+		}
+	}
 }
 
 // A plain server stands in for a Citus coordinator, and for the router of declared shards.
