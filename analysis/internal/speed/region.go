@@ -20,21 +20,16 @@ func (t *trial) byRegion(steady *Steady) (out []RegionLatency) {
 	if p == nil || t.Facts.Routed || t.Facts.Route != "" {
 		return nil
 	}
+	healthy := t.DueIn(number.Duration(steady.From), t.UnaffectedUntil(t.HealthyUntil()))
 	for i, region := range p.Regions {
 		if slices.Index(p.Regions, region) < i {
 			continue
 		}
-		ops := t.Where(func(s *bench.Sample) bool { return int(s.Node) < len(p.Regions) && p.Regions[s.Node] == region })
-		if len(ops) == 0 {
-			continue
+		here := func(s *bench.Sample) bool { return int(s.Node) < len(p.Regions) && p.Regions[s.Node] == region }
+		if all := t.Where(here); len(all) > 0 {
+			early := slices.DeleteFunc(slices.Clone(healthy), func(s *bench.Sample) bool { return !here(s) })
+			out = append(out, RegionLatency{region, QuantilesOf(responses(early)), QuantilesOf(responses(all))})
 		}
-		var early []*bench.Sample
-		for _, s := range ops {
-			if due := number.Millis(s.Due); steady.From <= due && due < steady.To {
-				early = append(early, s)
-			}
-		}
-		out = append(out, RegionLatency{region, QuantilesOf(responses(early)), QuantilesOf(responses(ops))})
 	}
 	return out
 }

@@ -55,6 +55,17 @@ func TestLatencyDoesNotDependOnTheNumbersOfNodes(t *testing.T) {
 	}
 }
 
+func TestRegionsDivideTheBaseline(t *testing.T) {
+	s := summaryOf(t, "raft", "nodes: 4\nlinks: 3-region\nfaults: [{at: 1s, for: 500ms, fault: kill(leader)}]")
+	rest := s.Steady.Response.N
+	for _, r := range s.ByRegion {
+		rest -= r.Steady.N
+	}
+	if len(s.ByRegion) != 3 || rest != 0 {
+		t.Errorf("%d regions leave %d of %d requests", len(s.ByRegion), rest, s.Steady.Response.N)
+	}
+}
+
 func TestALeaderThatCannotBePlacedIsRecorded(t *testing.T) {
 	x := specOf(t, "omnipaxos", lightWrites+"leader: n1")
 	x.Ready.OwnTiming = true // so no election can be forced
