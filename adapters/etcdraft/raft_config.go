@@ -44,13 +44,13 @@ func (c Config) raftConfig(id uint64, clock tickTimeouts, log *memoryLog, applie
 // proposal returns one MsgProp with an entry for each call.
 func proposal(from *uint64, calls []replica.Call) *pb.Message {
 	var (
-		buf  = make([]byte, 0, len(calls)*64)
+		buf  = replica.Batch{}.Buffer(calls, 0)
 		ents = make([]pb.Entry, len(calls))
 		m    = &pb.Message{Type: pb.MsgProp.Enum(), From: from, Entries: make([]*pb.Entry, len(calls))}
 	)
 	for i := range calls {
 		from := len(buf)
-		buf = calls[i].Command().AppendTo(buf) // if buf is reallocated, earlier entries keep the old array
+		buf = calls[i].Command().AppendTo(buf)
 		ents[i].Data = buf[from:len(buf):len(buf)]
 		m.Entries[i] = &ents[i]
 	}

@@ -86,11 +86,11 @@ func (n *node) silent(f *follower) bool { return f.heardAt+uint64(n.env.Election
 // propose proposes the calls' commands, in batches of one message each.
 func (n *node) propose(calls []replica.Call) {
 	for len(calls) > 0 {
-		buf := make([]byte, 0, len(calls)*64)
+		buf := n.env.Batch.Buffer(calls, 0)
 		values := make([][]byte, 0, len(calls))
 		for i := range calls {
 			from := len(buf)
-			buf = calls[i].Command().AppendTo(buf) // if buf is reallocated, earlier values keep the old array
+			buf = calls[i].Command().AppendTo(buf)
 			if n.env.Batch.Full(len(values), len(buf)) {
 				break
 			}

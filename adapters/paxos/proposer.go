@@ -82,13 +82,13 @@ func (n *node) silent(to int) bool {
 // propose proposes the calls' commands, in batches of one message each.
 func (n *node) propose(calls []replica.Call) {
 	for len(calls) > 0 {
-		buf := make([]byte, 0, len(calls)*64)
+		buf := n.env.Batch.Buffer(calls, 8) // each value starts with its ballot
 		values := make([][]byte, 0, len(calls))
 		slot, bytes := n.lead.last, 0
 		for i := range calls {
 			from := len(buf)
 			buf = order.AppendUint64(buf, uint64(n.lead.ballot))
-			buf = calls[i].Command().AppendTo(buf) // if buf is reallocated, earlier values keep the old array
+			buf = calls[i].Command().AppendTo(buf)
 			if n.env.Batch.Full(len(values), bytes+len(buf)-from) {
 				break
 			}

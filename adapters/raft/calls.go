@@ -13,7 +13,7 @@ func (n *node) handleCalls(calls []replica.Call) {
 	if len(calls) == 0 {
 		return
 	}
-	buf := make([]byte, 0, 80*len(calls))
+	buf := replica.Batch{}.Buffer(calls, entryHeader)
 	for i := range calls {
 		c := &calls[i]
 		switch {

@@ -141,6 +141,21 @@ func (b Batch) Fit(entries [][]byte) int {
 	return len(entries)
 }
 
+// Buffer returns an empty buffer for encoding the commands of the calls, each after a header of the given
+// size. It has room for those that fit in one message, and for the first that does not.
+func (b Batch) Buffer(calls []Call, header int) []byte {
+	bytes := 0
+	for k := range calls {
+		if c := &calls[k]; c.Op.Kind != bench.Read {
+			bytes += header + c.Command().Len()
+		}
+		if b.Full(k, bytes) {
+			break
+		}
+	}
+	return make([]byte, 0, bytes)
+}
+
 // A Call is one attempt at one operation. It is a value, so a replica may keep it after its session has
 // moved on.
 type Call struct {

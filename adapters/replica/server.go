@@ -217,6 +217,7 @@ func (s *Server) trackLeader(e bench.Event) {
 	s.leader = leader
 	todo := s.release(len(s.held))
 	if leader != "" && e.Kind != bench.EventFailed {
+		todo = slices.Grow(todo, len(s.remote))
 		for _, session := range sortedSessions(s.remote) {
 			f := s.remote[session]
 			if !s.mayResend(&f.call) {
@@ -255,9 +256,11 @@ func (s *Server) tick() {
 // retry retries the calls that are stuck because of a lost message or a stale hint.
 func (s *Server) retry(now time.Time) {
 	s.mu.Lock()
-	todo := append(s.release(probeCalls), s.overdue(now)...)
+	released := s.release(probeCalls)
+	overdue := s.overdue(now)
 	s.mu.Unlock()
-	s.run(todo)
+	s.run(released)
+	s.run(overdue)
 }
 
 // probeCalls is the number of held calls released per tick, to probe whether the presumed leader is
@@ -271,7 +274,9 @@ func (s *Server) release(limit int) (todo []task) {
 		return nil
 	}
 	sessions := sortedSessions(s.held)
-	for _, session := range sessions[:min(limit, len(sessions))] {
+	sessions = sessions[:min(limit, len(sessions))]
+	todo = make([]task, 0, len(sessions))
+	for _, session := range sessions {
 		todo = append(todo, task{call: s.held[session], err: errRetry})
 		delete(s.held, session)
 	}
@@ -288,6 +293,7 @@ func (s *Server) overdue(now time.Time) (todo []task) {
 		}
 	}
 	slices.Sort(due)
+	todo = make([]task, 0, len(due))
 	for _, session := range due {
 		f := s.remote[session]
 		switch {

@@ -40,11 +40,12 @@ type node struct {
 
 	// Owned by the run goroutine.
 	kv            *kv.State
-	index         uint64  // index of the last command appended
-	waiting       []write // appended, and waiting for the next fsync
-	syncing       []write // covered by the fsync in progress; empty if the disk is idle
-	snapshotIndex uint64  // applied index at the last snapshot
-	saving        bool    // a snapshot is being saved
+	index         uint64        // index of the last command appended
+	waiting       []write       // appended, and waiting for the next fsync
+	syncing       []write       // covered by the fsync in progress; empty if the disk is idle
+	records       []disk.Record // the last append, kept for its capacity
+	snapshotIndex uint64        // applied index at the last snapshot
+	saving        bool          // a snapshot is being saved
 }
 
 // write is a command in the log.
@@ -191,17 +192,21 @@ func (n *node) step() error {
 
 // handleCalls serves reads and appends commands to the log.
 func (n *node) handleCalls(calls []replica.Call) error {
-	var recs []disk.Record
+	recs := n.records[:0]
+	buf := replica.Batch{}.Buffer(calls, 0)
 	for _, c := range calls {
 		if c.Op.Kind == bench.Read {
 			c.Complete(n.kv.Read(c.Op.Key), nil)
 			continue
 		}
 		n.index++
-		w := write{c, n.index, c.Command().AppendTo(nil)}
+		start := len(buf)
+		buf = c.Command().AppendTo(buf)
+		w := write{c, n.index, buf[start:]}
 		n.waiting = append(n.waiting, w)
 		recs = append(recs, disk.Record{Kind: recordCommand, Index: w.index, Data: w.data})
 	}
+	n.records = recs
 	if len(recs) == 0 {
 		return nil
 	}
