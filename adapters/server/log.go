@@ -27,7 +27,16 @@ type outputLog struct {
 // tailLines is the number of lines that are shown when a server fails to start.
 const tailLines = 5
 
-var namesCause = regexp.MustCompile(`(?i)flag provided but not defined|invalid (boolean )?value|unrecognized (option|argument|configuration parameter)`)
+// namesCause reports whether a line rejects an argument or option. It uses no regular expression, because an
+// overloaded server may log a line for every request.
+func namesCause(line string) bool {
+	line = strings.ToLower(line)
+	phrases := []string{
+		"flag provided but not defined", "invalid value", "invalid boolean value",
+		"unrecognized option", "unrecognized argument", "unrecognized configuration parameter",
+	}
+	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(line, phrase) })
+}
 
 var startsPanic = regexp.MustCompile(`(?i)^(panic|fatal error): `)
 
@@ -74,12 +83,20 @@ func (l *outputLog) remember(line string) {
 	case !l.panicked && startsPanic.MatchString(line):
 		l.panicked = true
 		l.cause = line
-	case l.cause == "" && namesCause.MatchString(line):
+	case l.cause == "" && namesCause(line):
 		l.cause = readable(line)
 	}
-	if l.last = append(l.last, readable(line)); len(l.last) > tailLines {
+	if l.last = append(l.last, line); len(l.last) > tailLines {
 		l.last = l.last[1:]
 	}
+}
+
+// readableLast returns the last lines. l.mu must be held.
+func (l *outputLog) readableLast() (lines []string) {
+	for _, line := range l.last {
+		lines = append(lines, readable(line))
+	}
+	return lines
 }
 
 // readable returns the level, message and error of a JSON log line. Other lines are returned unchanged.
@@ -101,10 +118,11 @@ func readable(line string) string {
 func (l *outputLog) lastLines() (lines []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.cause != "" && !slices.Contains(l.last, l.cause) {
+	last := l.readableLast()
+	if l.cause != "" && !slices.Contains(last, l.cause) {
 		lines = []string{l.cause, "..."}
 	}
-	lines = append(lines, l.last...)
+	lines = append(lines, last...)
 	if rest := strings.TrimSpace(string(l.rest)); rest != "" {
 		lines = append(lines, rest)
 	}
@@ -131,7 +149,8 @@ func (l *outputLog) tail() string {
 	if l.cause != "" {
 		return ": " + l.cause
 	}
-	before, last := l.last[:len(l.last)-1], l.last[len(l.last)-1]
+	lines := l.readableLast()
+	before, last := lines[:len(lines)-1], lines[len(lines)-1]
 	text := ": " + last
 	if len(before) > 0 {
 		text += "; before that:\n  " + strings.Join(before, "\n  ")

@@ -22,6 +22,7 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/route"
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 )
 
 // Server is the adapter for Redis with Sentinel. It implements [nines/adapters/server.Server].
@@ -29,6 +30,7 @@ type Server struct {
 	redis.Config
 	calls   sync.WaitGroup // calls in flight, including abandoned ones
 	masters directory
+	limiter reconnect.Limiter
 
 	mu           sync.Mutex
 	all          []host.Place
@@ -60,6 +62,10 @@ type node struct {
 // nodeTimeout is the timeout of co-located sessions. It is shorter than an application's would be, so
 // that they notice a new master quickly.
 const nodeTimeout = time.Second
+
+// sessionConnections limits the connections from one node to another, for reads and for writes each. Opening
+// one takes as much CPU time as dozens of requests, so a backlog must wait for those that are open.
+const sessionConnections = 256
 
 // Processes implements [nines/adapters/server.Server].
 func (s *Server) Processes(self int, all []host.Place, w *host.World) []host.Process {
@@ -116,7 +122,7 @@ func (s *Server) connections(from *node, to string) (*goredis.Client, error) {
 	}
 	for _, p := range s.all {
 		if p.ClientAt(redis.Port) == to {
-			const many = 10_000 // so that no session waits for a connection
+			const many = 10_000 // the limiter bounds the connections instead
 			o := s.options(to, many)
 			o.Dialer = from.Dial
 			c := newClient(o)
@@ -131,7 +137,7 @@ func (s *Server) connections(from *node, to string) (*goredis.Client, error) {
 func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
 	n := s.node(at)
 	return &session{
-		calls: &s.calls, wait: s.Wait, keys: keys,
+		calls: &s.calls, wait: s.Wait, keys: keys, limiter: &s.limiter, limit: sessionConnections,
 		client: func(context.Context) (*goredis.Client, error) { return s.connections(n, s.masters.master(n.Name)) },
 	}, nil
 }

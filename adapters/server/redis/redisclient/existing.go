@@ -76,7 +76,8 @@ func (s *There) client(at host.Place) *goredis.Client {
 // Dial implements [nines/adapters/server.Server].
 func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
 	return &session{
-		calls: &s.calls, wait: s.Wait, keys: keys, onWrite: s.recordWrite, limiter: &s.limiter, cluster: s.cluster.Load,
+		calls: &s.calls, wait: s.Wait, keys: keys, onWrite: s.recordWrite, cluster: s.cluster.Load,
+		limiter: &s.limiter, limit: connections / 2,
 		client: func(ctx context.Context) (*goredis.Client, error) { return s.clientFor(ctx, at) },
 	}, nil
 }

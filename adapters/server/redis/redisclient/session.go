@@ -26,6 +26,7 @@ type session struct {
 	client  func(context.Context) (*goredis.Client, error) // returns the client to use for a request
 	onWrite func(key string)                               // if not nil, called with each key before it is written
 	limiter *reconnect.Limiter                             // if not nil, divides each connection pool between reads and writes
+	limit   int                                            // the connections that limiter allows each of the two
 	cluster func() *cluster                                // if it is set and returns a client, that takes the place of client and limiter
 }
 
@@ -68,7 +69,7 @@ func (s *session) perform(ctx context.Context, op *bench.Op) (bench.Reply, error
 		return bench.Reply{}, err
 	}
 	if s.limiter != nil {
-		release, err := s.limiter.Acquire(ctx, c, op.Kind, connections/2)
+		release, err := s.limiter.Acquire(ctx, c, op.Kind, s.limit)
 		if err != nil {
 			return bench.Reply{}, err
 		}
