@@ -2,6 +2,7 @@ package bench
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -17,14 +18,25 @@ type closedStream struct {
 	instant, instantOps atomic.Int64
 }
 
+// closedBuffers is the most sample buffers that a closed stream has. With one for each of a thousand
+// sessions, writing a sample would always miss the CPU's cache.
+const closedBuffers = 64
+
+type sharedBuffer struct {
+	sync.Mutex
+	sampleBuffer
+	_ [48]byte // fills a cache line
+}
+
 func newClosedStream(r *run, cfg *Closed) *closedStream {
 	s := &closedStream{run: r, cfg: cfg, backoff: cfg.Backoff}
 	s.count.maxInFlight = cfg.Sessions
 	if s.backoff == 0 {
 		s.backoff = DefaultBackoff
 	}
+	buffers := make([]sharedBuffer, min(cfg.Sessions, closedBuffers))
 	for i := range cfg.Sessions {
-		w := &closedWorker{stream: s, source: cfg.Source(i), picker: cfg.Picker(i)}
+		w := &closedWorker{stream: s, source: cfg.Source(i), picker: cfg.Picker(i), samples: &buffers[i%len(buffers)]}
 		w.tracker, _ = w.picker.(Tracker)
 		for node := range r.nodes {
 			w.slots = append(w.slots, newSlot(r, &s.count, s.cfg.Class, w.source, cfg.Dialer, node))
@@ -59,7 +71,7 @@ type closedWorker struct {
 	tracker          Tracker // the picker, if it implements Tracker
 	slots            []slot  // indexed by node
 	op               Op
-	chunk            *chunk
+	samples          *sharedBuffer
 	active           *slot // the slot with an operation in flight, or nil
 	due              time.Duration
 	warmup, measured uint64
@@ -68,7 +80,6 @@ type closedWorker struct {
 
 func (w *closedWorker) run() {
 	r := w.stream.run
-	w.chunk = r.newChunk()
 	defer w.end()
 	defer r.recovered("a closed-loop session")
 	due, until := r.now(), w.stream.cfg.Until
@@ -76,7 +87,7 @@ func (w *closedWorker) run() {
 		node := w.picker.Pick(&w.op)
 		checkPick(node, len(w.slots))
 		w.active = &w.slots[node]
-		s := w.chunk.next()
+		s := new(Sample)
 		w.due = due
 		w.perform(node, s)
 		due = s.Done
@@ -125,10 +136,10 @@ func (w *closedWorker) record(s *Sample) {
 	} else {
 		w.measured++
 	}
-	if w.chunk.commit() {
-		w.stream.run.submit(w.chunk)
-		w.chunk = w.stream.run.newChunk()
-	}
+	w.samples.Lock()
+	full := w.samples.add(w.stream.run, s)
+	w.samples.Unlock()
+	w.stream.run.submit(full)
 }
 
 // backOff sleeps for the stream's backoff and returns the current time.
@@ -154,12 +165,15 @@ func (w *closedWorker) backOff() time.Duration {
 // flight but does not close its client, which may hold locks.
 func (w *closedWorker) end() {
 	if w.active != nil {
-		s := w.chunk.next()
+		s := new(Sample)
 		w.active.recordPanic(&w.op, w.due, w.due, s)
 		w.record(s)
 	}
 	for i := range w.slots {
 		w.slots[i].retire()
 	}
-	w.stream.run.submit(w.chunk)
+	w.samples.Lock()
+	rest := w.samples.take()
+	w.samples.Unlock()
+	w.stream.run.submit(rest)
 }

@@ -22,14 +22,29 @@ type chunk struct {
 	n       int
 }
 
-// next returns the next free sample for the caller to fill in.
-func (c *chunk) next() *Sample { return &c.samples[c.n] }
+// A sampleBuffer fills one chunk after another. It is not safe for concurrent use.
+type sampleBuffer struct{ chunk *chunk }
 
-// commit adds the sample returned by next to the chunk, and reports whether the chunk should be
-// submitted.
-func (c *chunk) commit() bool {
+// add records a sample. If that completes a chunk, the caller must submit it.
+func (b *sampleBuffer) add(r *run, s *Sample) (full *chunk) {
+	if b.chunk == nil {
+		b.chunk = r.newChunk()
+	}
+	c := b.chunk
+	c.samples[c.n] = *s
 	c.n++
-	return c.n == chunkSize || c.samples[c.n-1].Due-c.samples[0].Due > chunkSpan
+	if c.n < chunkSize && s.Due-c.samples[0].Due <= chunkSpan {
+		return nil
+	}
+	b.chunk = nil
+	return c
+}
+
+// take returns the incomplete chunk, or nil.
+func (b *sampleBuffer) take() *chunk {
+	c := b.chunk
+	b.chunk = nil
+	return c
 }
 
 // newChunk returns an empty chunk.
@@ -42,10 +57,10 @@ func (r *run) newChunk() *chunk {
 	}
 }
 
-// submit passes c to the collector.
+// submit passes c to the collector, unless it is nil.
 func (r *run) submit(c *chunk) {
 	switch {
-	case c.n == 0:
+	case c == nil:
 	case r.timeline != nil:
 		r.record(c)
 	default:

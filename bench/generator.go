@@ -61,7 +61,7 @@ func (g *generator) sendAll(resumed bool) (kept *worker) {
 		case s.next > now:
 			now = g.pacer.Wait(g.until)
 		case s.cfg.Source.Next(&s.op):
-			if w := s.assign(s.next); g.planner != nil {
+			if w := s.assign(s.next, now); g.planner != nil {
 				kept = w
 			} else {
 				w.start()

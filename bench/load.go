@@ -107,6 +107,11 @@ type Open struct {
 	// MaxInFlight limits the operations in flight. An operation that becomes due while the limit is
 	// reached is dropped. The function MaxInFlight computes the usual value.
 	MaxInFlight int
+	// Backpressure makes operations wait in a queue for their node while it has a large backlog
+	// and more would not raise its throughput; see [Sample.Queued]. They count towards MaxInFlight, and are
+	// dropped once half of their timeout has passed. Set it in real time, where the sessions for a large
+	// backlog would take the CPU time that the system needs. It has no effect on a [Timed] cluster.
+	Backpressure bool
 }
 
 // MaxInFlight returns the number of operations in flight during a full outage, when they arrive at the

@@ -3,6 +3,8 @@ package bench
 import (
 	"sync/atomic"
 	"time"
+
+	"nines/internal/base/sendwindow"
 )
 
 type openStream struct {
@@ -13,7 +15,7 @@ type openStream struct {
 	pools    []*pool // indexed by node
 	tracker  Tracker // the picker, if it implements Tracker
 	op       Op
-	dropped  *chunk
+	dropped  sampleBuffer
 	next     time.Duration // when the next operation is due
 	ended    bool          // the stream has no more operations
 }
@@ -21,13 +23,25 @@ type openStream struct {
 func newOpenStream(r *run, cfg *Open) *openStream {
 	s := &openStream{run: r, cfg: cfg}
 	s.tracker, _ = cfg.Picker.(Tracker)
+	_, onTimeline := r.cluster.(Timed)
 	for node := range r.nodes {
-		s.pools = append(s.pools, &pool{stream: s, node: node})
+		p := &pool{stream: s, node: node}
+		if cfg.Backpressure && !onTimeline {
+			p.window = new(sendwindow.Window)
+		}
+		s.pools = append(s.pools, p)
 	}
 	return s
 }
 
-func (s *openStream) stats() StreamStats { return s.count.stats(s.cfg.Class) }
+func (s *openStream) stats() StreamStats {
+	st := s.count.stats(s.cfg.Class)
+	for _, p := range s.pools {
+		st.Warmup.Dropped += p.expired.warmup.Dropped
+		st.Measured.Dropped += p.expired.measured.Dropped
+	}
+	return st
+}
 
 // earliest returns the stream whose next operation is due first, or nil if all have ended. There are few
 // streams, so a linear search is enough.
@@ -48,8 +62,8 @@ func (s *openStream) advance() {
 }
 
 // assign gives the stream's operation to a worker, which has not started on it yet. It returns nil if it
-// drops the operation.
-func (s *openStream) assign(due time.Duration) *worker {
+// drops or queues the operation.
+func (s *openStream) assign(due, now time.Duration) *worker {
 	node := s.cfg.Picker.Pick(&s.op)
 	checkPick(node, len(s.pools))
 	count := s.count.due(due)
@@ -65,24 +79,29 @@ func (s *openStream) assign(due time.Duration) *worker {
 		s.tracker.Sent(node)
 	}
 	s.count.maxInFlight = max(s.count.maxInFlight, inFlight+1)
-	return s.pools[node].assign(&s.op, due)
+	return s.pools[node].assign(&s.op, due, now)
+}
+
+// finished counts an assigned operation as no longer in flight.
+func (s *openStream) finished(node int) {
+	s.inFlight.Add(-1)
+	if s.tracker != nil {
+		s.tracker.Done(node)
+	}
 }
 
 // drop records the stream's operation as dropped.
 func (s *openStream) drop(due time.Duration, node int) {
-	if s.dropped == nil {
-		s.dropped = s.run.newChunk()
-	}
-	op := &s.op
-	*s.dropped.next() = Sample{
+	sample := s.droppedSample(&s.op, due, node)
+	s.run.submit(s.dropped.add(s.run, &sample))
+}
+
+func (s *openStream) droppedSample(op *Op, due time.Duration, node int) Sample {
+	return Sample{
 		Due: due, Sent: Never, Done: Never,
 		Key: op.Key, Arg: op.Arg, Expect: op.Expect,
 		User: op.User, Size: op.Size, Node: uint16(node),
 		Kind: op.Kind, Outcome: Dropped, Class: s.cfg.Class,
-	}
-	if s.dropped.commit() {
-		s.run.submit(s.dropped)
-		s.dropped = nil
 	}
 }
 
@@ -95,12 +114,8 @@ func (s *openStream) close() {
 
 // flush submits the remaining samples after all workers have exited.
 func (s *openStream) flush() {
-	if s.dropped != nil {
-		s.run.submit(s.dropped)
-	}
+	s.run.submit(s.dropped.take())
 	for _, p := range s.pools {
-		if p.chunk != nil {
-			s.run.submit(p.chunk)
-		}
+		s.run.submit(p.samples.take())
 	}
 }

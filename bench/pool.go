@@ -3,36 +3,42 @@ package bench
 import (
 	"sync"
 	"time"
+
+	"nines/internal/base/sendwindow"
 )
 
-// A pool holds the workers of one stream for one node. It grows when an operation is due while all
+// A pool holds the workers of one stream for one node. It grows when an operation is sent while all
 // workers are busy, and never shrinks.
 type pool struct {
 	stream *openStream
 	node   int
 
-	mu     sync.Mutex
-	free   []*worker // a stack: the most recently used worker is reused first
-	chunk  *chunk    // shared by the pool's workers, so that thousands of sessions do not need a chunk each
-	closed bool
+	mu       sync.Mutex
+	free     []*worker          // a stack: the most recently used worker is reused first
+	samples  sampleBuffer       // shared by the pool's workers, so that thousands of sessions do not need a chunk each
+	window   *sendwindow.Window // nil without [Open.Backpressure]
+	backlog  backlog
+	draining bool    // a goroutine runs drain
+	expired  counter // operations that were dropped from the backlog
+	closed   bool
 }
 
-// assign gives op to a free worker, or to a new one.
-func (p *pool) assign(op *Op, due time.Duration) *worker {
-	w := p.take()
-	if w == nil {
-		s := p.stream
-		w = &worker{pool: p, wake: make(chan struct{}, 1)}
-		w.slot = newSlot(s.run, &s.count, s.cfg.Class, s.cfg.Source, s.cfg.Dialer, p.node)
-		s.run.startWorker(w)
-	}
-	w.op, w.due = *op, due
-	return w
-}
-
-func (p *pool) take() *worker {
+// assign gives op to a worker. It returns nil if op has to wait in the backlog.
+func (p *pool) assign(op *Op, due, now time.Duration) *worker {
 	p.mu.Lock()
-	defer p.mu.Unlock()
+	ticket, admitted := p.admit(now)
+	if !admitted {
+		p.enqueue(op, due)
+		p.mu.Unlock()
+		return nil
+	}
+	w := p.takeFree()
+	p.mu.Unlock()
+	return p.hand(w, queuedOp{*op, due, Never}, ticket)
+}
+
+// takeFree returns a free worker, or nil. p.mu must be held.
+func (p *pool) takeFree() *worker {
 	last := len(p.free) - 1
 	if last < 0 {
 		return nil
@@ -42,106 +48,83 @@ func (p *pool) take() *worker {
 	return w
 }
 
-// release records w's sample. If again is true and the pool is still open, it returns w to the free list
-// and reports true.
-func (p *pool) release(w *worker, again bool) bool {
-	p.stream.inFlight.Add(-1)
-	if t := p.stream.tracker; t != nil {
-		t.Done(p.node)
+// hand gives an operation to w, or to a new worker if w is nil.
+func (p *pool) hand(w *worker, q queuedOp, ticket sendwindow.Ticket) *worker {
+	if w == nil {
+		s := p.stream
+		w = &worker{pool: p, wake: make(chan struct{}, 1)}
+		w.slot = newSlot(s.run, &s.count, s.cfg.Class, s.cfg.Source, s.cfg.Dialer, p.node)
+		s.run.startWorker(w)
 	}
-	var full *chunk
+	w.op = q.op
+	w.due = q.due
+	w.queued = q.since
+	w.ticket = ticket
+	return w
+}
+
+// A workerState is what a worker does after an operation.
+type workerState int
+
+const (
+	idle     workerState = iota // it is in the free list
+	assigned                    // it has another operation
+	stopping                    // the pool is closed
+)
+
+// release records w's sample, and decides what w does next.
+func (p *pool) release(w *worker) workerState {
+	p.stream.finished(p.node)
 	p.mu.Lock()
-	if p.chunk == nil {
-		p.chunk = p.stream.run.newChunk()
-	}
-	*p.chunk.next() = w.sample
-	if p.chunk.commit() {
-		full, p.chunk = p.chunk, nil
-	}
-	again = again && !p.closed
-	if again {
+	full := p.complete(w)
+	state := stopping
+	if ticket, ok := p.admitQueued(); ok {
+		p.hand(w, p.backlog.pop(), ticket)
+		state = assigned
+	} else if !p.closed || p.draining {
 		p.free = append(p.free, w)
+		state = idle
 	}
 	p.mu.Unlock()
-	if full != nil {
-		p.stream.run.submit(full)
+	p.stream.run.submit(full)
+	return state
+}
+
+// discard records the sample of a worker that cannot be used again.
+func (p *pool) discard(w *worker) {
+	p.stream.finished(p.node)
+	p.mu.Lock()
+	full := p.complete(w)
+	p.mu.Unlock()
+	p.stream.run.submit(full)
+}
+
+// complete ends w's operation, and returns the chunk if it is full. p.mu must be held.
+func (p *pool) complete(w *worker) (full *chunk) {
+	s := &w.sample
+	if w.queued != Never {
+		s.Queued = w.sent - w.queued
 	}
-	return again
+	if p.window != nil {
+		p.window.Done(w.ticket, s.Done-s.Sent, s.Outcome == OK)
+	}
+	return p.samples.add(p.stream.run, s)
 }
 
 func (p *pool) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true
+	p.stopFreeIfDone()
+}
+
+// stopFreeIfDone stops the free workers if no operation will need them. p.mu must be held.
+func (p *pool) stopFreeIfDone() {
+	if !p.closed || p.draining {
+		return
+	}
 	for _, w := range p.free {
 		p.stream.run.stopWorker(w)
 	}
 	p.free = nil
-}
-
-// A worker performs operations on one node, opening a new session whenever the previous one is retired.
-type worker struct {
-	pool   *pool
-	slot   slot
-	op     Op
-	due    time.Duration
-	sent   time.Duration
-	sample Sample
-	wake   chan struct{}      // signals that op and due are set; closed to stop the worker
-	onDone func(Reply, error) // completion callback, used instead of wake on a Timeline
-	busy   bool               // an operation is in flight
-}
-
-// start sends the assigned operation without waiting for it. It does nothing if w is nil.
-func (w *worker) start() {
-	switch {
-	case w == nil:
-	case w.pool.stream.run.timeline != nil:
-		w.begin()
-	default:
-		w.wake <- struct{}{}
-	}
-}
-
-// performHere performs the assigned operation in the calling goroutine, while the worker's own goroutine
-// sleeps. It does nothing if w is nil.
-func (w *worker) performHere() {
-	if w == nil {
-		return
-	}
-	again := false
-	defer func() {
-		if !again {
-			close(w.wake)
-		}
-	}()
-	defer w.pool.stream.run.recovered("a session")
-	again = w.perform()
-}
-
-func (w *worker) run() {
-	defer w.end()
-	defer w.pool.stream.run.recovered("a session")
-	for range w.wake {
-		if !w.perform() {
-			return
-		}
-	}
-}
-
-// perform runs the worker's operation and reports whether the worker should continue.
-func (w *worker) perform() bool {
-	w.sent = w.pool.stream.run.now()
-	w.busy = true
-	w.slot.perform(&w.op, w.due, w.sent, &w.sample)
-	w.busy = false
-	return w.pool.release(w, true)
-}
-
-func (w *worker) end() {
-	if w.busy {
-		w.slot.recordPanic(&w.op, w.due, w.sent, &w.sample)
-		w.pool.release(w, false)
-	}
-	w.slot.retire()
 }

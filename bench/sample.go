@@ -89,6 +89,10 @@ type Sample struct {
 	Tries   uint8 // number of requests, including hedges; 1 without a Router, 0 if dropped
 	Hedges  uint8 // number of requests sent while another was still in flight
 	Agent   uint8 // the load agent that sent and timed the operation, from 1; 0 is the trial's own process
+
+	// Queued is the part of the time before Sent in which the operation waited for its node to complete
+	// earlier ones; see [Open.Backpressure].
+	Queued time.Duration
 }
 
 // MostAgents is the maximum number of load agents that Sample.Agent can identify.
@@ -103,14 +107,17 @@ func (s *Sample) Response() time.Duration {
 	return s.Done - s.Due
 }
 
-// Service returns the service time: from when the operation was sent until it succeeded. It returns
-// [Never] if the operation did not succeed.
+// Service returns the service time: from when the operation was sent or queued until it succeeded. It
+// returns [Never] if the operation did not succeed.
 func (s *Sample) Service() time.Duration {
 	if s.Outcome != OK {
 		return Never
 	}
-	return s.Done - s.Sent
+	return s.Done - s.Sent + s.Queued
 }
+
+// Lag returns how late the load generator was with an operation that was sent. It excludes Queued.
+func (s *Sample) Lag() time.Duration { return s.Sent - s.Queued - s.Due }
 
 // Good reports whether the operation succeeded within deadline of its due time.
 func (s *Sample) Good(deadline time.Duration) bool {

@@ -157,6 +157,7 @@ func (p *slot) fill(s *Sample, op *Op, session uint64, outcome Outcome) {
 	s.User, s.Size, s.Kind = op.User, op.Size, op.Kind
 	s.Node, s.Class, s.Outcome = uint16(p.node), p.class, outcome
 	s.Tries, s.Hedges = 1, 0
+	s.Queued = 0
 }
 
 func (s *Sample) setRoute(r Route) {

@@ -103,7 +103,7 @@ func (w *worker) begin() {
 
 // finish records the operation and frees the worker.
 func (w *worker) finish() {
-	if !w.pool.release(w, true) {
+	if w.pool.release(w) == stopping {
 		w.pool.stream.run.stopWorker(w)
 	}
 }

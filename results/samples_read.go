@@ -69,7 +69,7 @@ func parseSamples(path string, r io.ReaderAt, size int64, do func([]bench.Sample
 		return err
 	}
 	columns := sampleColumns
-	for _, later := range [][]column[bench.Sample]{routeColumns, agentColumn} {
+	for _, later := range [][]column[bench.Sample]{routeColumns, agentColumn, queuedColumn} {
 		if !c.has(later[0].name) {
 			continue
 		}
@@ -172,6 +172,14 @@ var agentColumn = []column[bench.Sample]{
 	{"agent", func(s *bench.Sample, v *parquet.Value) bool {
 		s.Agent = uint8(v.Uint32())
 		return uint32(s.Agent) == v.Uint32()
+	}},
+}
+
+// queuedColumn is missing in files that predate backpressure.
+var queuedColumn = []column[bench.Sample]{
+	{"queued_ns", func(s *bench.Sample, v *parquet.Value) bool {
+		s.Queued = time.Duration(v.Int64())
+		return true
 	}},
 }
 

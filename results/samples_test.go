@@ -65,6 +65,30 @@ func record(t testing.TB, path string, samples []bench.Sample, batch int) {
 	}
 }
 
+func TestDeferredCompression(t *testing.T) {
+	dir := t.TempDir()
+	path := filepath.Join(dir, SamplesFile)
+	want := some(20_000)
+	want[3].Queued = time.Second
+	want[15_000].Queued = time.Minute
+	w, err := CreateSamples(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(w.Record(want[:10]), w.DeferCompression(), w.Record(want[10:]), w.Close(), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := ReadSamples(path); err != nil || !slices.Equal(got, want) {
+		t.Errorf("read %d samples and %v, want the %d that were recorded", len(got), err, len(want))
+	}
+	if files, _ := os.ReadDir(dir); len(files) != 1 {
+		t.Errorf("the directory has %v, want one file", files)
+	}
+	if w.Record(want) == nil {
+		t.Error("a closed writer accepted samples")
+	}
+}
+
 func TestSamplesRoundTrip(t *testing.T) {
 	for _, n := range []int{0, 1, rowsPerBatch, 5000, rowsPerGroup + 17} {
 		path := filepath.Join(t.TempDir(), SamplesFile)

@@ -57,6 +57,7 @@ func (t *trial) mainLoad(cfg *bench.Config) error {
 		cfg.Open = append(cfg.Open, bench.Open{
 			Class: bench.Main, Arrivals: t.Load.Arrivals(-f.Warmup, f.Duration),
 			Source: t.Sources.Main(0), Picker: b.Picker(0), Dialer: b.Dialer(), MaxInFlight: t.Load.MaxInFlight,
+			Backpressure: !f.Virtual,
 		})
 		return nil
 	}

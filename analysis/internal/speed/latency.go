@@ -148,7 +148,7 @@ func Lags(ops []*bench.Sample) []time.Duration {
 	out := make([]time.Duration, 0, len(ops))
 	for _, s := range ops {
 		if s.Outcome != bench.Dropped {
-			out = append(out, s.Sent-s.Due)
+			out = append(out, s.Lag())
 		}
 	}
 	return out

@@ -21,7 +21,7 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 	}
 	b := t.arrivalBins()
 	due, chance := t.dispersion(b, func(s *bench.Sample) time.Duration { return s.Due })
-	sent, _ := t.dispersion(b, func(s *bench.Sample) time.Duration { return s.Sent })
+	sent, _ := t.dispersion(b, offeredAt)
 	if b.n < leastArrivalBins || math.IsNaN(due) || math.IsNaN(sent) {
 		return Gate{}, nil, false
 	}

@@ -74,7 +74,7 @@ func (l *lateness) workload(p *metricPeriod) []impact.Impact {
 		switch {
 		case s.Outcome == bench.Dropped:
 		case s.Outcome != bench.OK:
-			if s.Sent-s.Due > LagBound(l.Facts.Deadline) {
+			if s.Lag() > LagBound(l.Facts.Deadline) {
 				failedLate++
 			}
 		case !s.Good(l.Facts.Deadline) && number.Millis(s.Response()-l.Facts.Deadline) <= lag.Max:

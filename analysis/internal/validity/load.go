@@ -47,6 +47,9 @@ func (t *trial) checkLoad(c *checklist, late *lateness) {
 	} else {
 		c.add(t.sent(s))
 	}
+	if g, ok := t.backpressure(); ok {
+		c.add(g, always())
+	}
 	c.add(lag, late.all)
 	if !t.Facts.Virtual {
 		t.checkLagInLatency(c, lag.Pass, late)
@@ -76,18 +79,21 @@ func (t *trial) checkLoad(c *checklist, late *lateness) {
 
 // sent checks that the scheduled requests were sent. Sessions may run out during a fault, and the
 // requests that are dropped then count as failed. Drops before the first fault mean that the load was
-// not the scenario's.
+// not the scenario's. Requests that expired in a node's backlog are a result, and do not count here.
 func (t *trial) sent(s *Measured) (Gate, scope) {
-	before := record.CountsOf(t.DueIn(0, t.HealthyUntil()), t.Facts.Deadline)
+	healthy := t.DueIn(0, t.HealthyUntil())
+	before := record.CountsOf(healthy, t.Facts.Deadline)
+	before.Dropped -= countExpired(healthy)
+	unsent := s.Counts.Dropped - countExpired(t.Requests)
 	saw := fmt.Sprintf("%d of %d requests were never sent because no client session was free. Before the first fault, it was %d of %d.",
-		s.Counts.Dropped, s.Counts.Due, before.Dropped, before.Due)
+		unsent, s.Counts.Due, before.Dropped, before.Due)
 	do := "Raise load.max_in_flight, or lower the rate."
 	if float64(before.Dropped) > unsentShare*float64(before.Due) {
 		return gate(GateSent, false, fmt.Sprintf("%s The threshold is %.0f%%.", saw, 100*unsentShare), do), always(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
 	}
-	return warning(GateSent, s.Counts.Dropped == 0, saw, do), func(p *metricPeriod) []impact.Impact {
+	return warning(GateSent, unsent == 0, saw, do), func(p *metricPeriod) []impact.Impact {
 		c, failed, notGood := t.outcomes(p.load)
-		dropped := float64(c.Dropped)
+		dropped := float64(c.Dropped - countExpired(p.load))
 		return slices.Concat(
 			impact.ByFraction(number.Ratio(dropped, failed), impact.Errors),
 			impact.ByFraction(number.Ratio(dropped, notGood), impact.SLO, impact.Recovery),

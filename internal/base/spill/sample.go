@@ -8,8 +8,8 @@ import (
 	"nines/bench"
 )
 
-// maxSampleSize is the maximum size of an encoded sample: eleven varints and the single-byte fields.
-const maxSampleSize = 11*binary.MaxVarintLen64 + byteFields
+// maxSampleSize is the maximum size of an encoded sample: twelve varints and the single-byte fields.
+const maxSampleSize = 12*binary.MaxVarintLen64 + byteFields
 
 // byteFields is the number of single-byte fields of a sample.
 const byteFields = 6
@@ -38,6 +38,7 @@ func appendSample(b []byte, s *bench.Sample, due time.Duration) []byte {
 	b = binary.AppendVarint(b, int64(s.Due-due))
 	b = binary.AppendVarint(b, int64(s.Sent-s.Due))
 	b = binary.AppendVarint(b, int64(s.Done-s.Sent))
+	b = binary.AppendVarint(b, int64(s.Queued))
 	b = binary.AppendUvarint(b, s.Session)
 	b = binary.AppendUvarint(b, s.Key)
 	b = binary.AppendUvarint(b, s.Arg)
@@ -63,6 +64,7 @@ func (d *decoder) decode(bytes []byte) {
 		s.Due = d.due + d.duration()
 		s.Sent = s.Due + d.duration()
 		s.Done = s.Sent + d.duration()
+		s.Queued = d.duration()
 		s.Session, s.Key, s.Arg, s.Expect, s.Result = d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
 		s.User, s.Size, s.Node = uint32(d.uvarint()), uint32(d.uvarint()), uint16(d.uvarint())
 		if len(d.rest) < byteFields {

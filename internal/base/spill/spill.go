@@ -73,20 +73,49 @@ func (f *File) Len(part int) int { return f.parts[part].samples }
 // Read returns the samples of a partition in the order in which they were added. After the last Add, it
 // is safe to read several partitions concurrently.
 func (f *File) Read(part int) ([]bench.Sample, error) {
+	samples := make([]bench.Sample, 0, f.Len(part))
+	err := f.Each(part, func(batch []bench.Sample) error {
+		samples = append(samples, batch...)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return samples, nil
+}
+
+var errCorrupt = errors.New("read a temporary file: the data is corrupt")
+
+// Each is like Read, but passes the samples to do in batches. do must not retain the slice.
+func (f *File) Each(part int, do func([]bench.Sample) error) error {
 	p := &f.parts[part]
-	d := decoder{samples: make([]bench.Sample, 0, p.samples)}
+	var d decoder
+	left := p.samples
+	pass := func(encoded []byte) error {
+		d.samples = d.samples[:0]
+		d.decode(encoded)
+		if d.corrupt {
+			return errCorrupt
+		}
+		left -= len(d.samples)
+		return do(d.samples)
+	}
 	bytes := make([]byte, blockSize+maxSampleSize)
 	for _, b := range p.blocks {
 		if _, err := f.file.ReadAt(bytes[:b.size], b.at); err != nil {
-			return nil, fmt.Errorf("read a temporary file: %w", err)
+			return fmt.Errorf("read a temporary file: %w", err)
 		}
-		d.decode(bytes[:b.size])
+		if err := pass(bytes[:b.size]); err != nil {
+			return err
+		}
 	}
-	d.decode(p.buffer)
-	if d.corrupt || len(d.samples) != p.samples {
-		return nil, errors.New("read a temporary file: the data is corrupt")
+	if err := pass(p.buffer); err != nil {
+		return err
 	}
-	return d.samples, nil
+	if left != 0 {
+		return errCorrupt
+	}
+	return nil
 }
 
 // Close removes the file.

@@ -144,12 +144,21 @@ func faultUnsupported(faults []bench.Interval) bool {
 	return len(faults) > 0 && faults[len(faults)-1].NA != ""
 }
 
+// longestDeferral is the longest trial whose samples are compressed after the measurement, where that takes
+// no CPU time from the system. A longer trial could need gigabytes until then, and minutes to stop.
+const longestDeferral = time.Minute
+
 // runCluster runs the trial with the nodes' disks and logs in its directory. It removes the disks
 // afterwards.
 func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tell *progressReporter, by timeMode) (trial.Result, error) {
 	cfg, logs, err := x.Config(files.Dir())
 	if err != nil {
 		return trial.Result{}, err
+	}
+	if f := &cfg.Facts; !f.Virtual && f.Duration <= longestDeferral {
+		if err := files.Samples.DeferCompression(); err != nil {
+			return trial.Result{}, errors.Join(err, logs.Close())
+		}
 	}
 	if cfg.Facts.Txns {
 		if cfg.Txns, err = files.Txns(); err != nil {
