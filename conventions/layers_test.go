@@ -46,7 +46,7 @@ var layers = []layer{
 	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 
-	{"analysis", analyzing, "analysis/... internal/scorecard"},
+	{"analysis", analyzing, "analysis/... internal/rounds internal/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
 
 	{"commands", commands, "cmd/... internal/commands/... docs/example/measure"},

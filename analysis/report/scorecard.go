@@ -22,6 +22,7 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	for i := range scores {
 		fillRow(&c.Rows[i], &scores[i])
 	}
+	c.Comparisons = view.Comparisons(c)
 	s := section.ScorecardSummary(c, scores)
 	charts := plot.Scorecard(scores)
 	command := (&results.Manifest{Command: c.Command}).CommandLine()
@@ -48,7 +49,7 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	if err != nil {
 		return err
 	}
-	return v.print(w, section.ScorecardForTerminal(s))
+	return v.print(w, section.ScorecardForTerminal(c, scores))
 }
 
 func fillRow(r *scorecard.Row, s *view.Score) {

@@ -5,11 +5,11 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/cpunoise"
 	"nines/analysis/stats"
+	"nines/internal/rounds"
 	"nines/results"
 )
 
@@ -28,6 +28,9 @@ type Report struct {
 	Schema  int            `json:"schema"`
 	Search  results.Search `json:"search"`
 	Systems []System       `json:"systems"`
+
+	// Comparison is the result of the interleaved rounds, or nil if there were none.
+	Comparison *rounds.Comparison `json:"comparison,omitempty"`
 }
 
 // System is the state of the search for one system.
@@ -88,11 +91,11 @@ type Open struct {
 // Of builds the report of a saturation search by replaying its trials, which must be in execution order.
 // The same trials always give the same report and the same next points.
 func Of(all []analysis.Summary, p results.Search) Report {
-	r := Report{Schema: Schema, Search: p}
+	r := Report{Schema: Schema, Search: p, Comparison: rounds.OfSearch(all)}
 	at := map[string]int{}
 	for i := range all {
-		name, v, ok := pointOf(&all[i])
-		if !ok {
+		name, v, ok := rounds.PointOf(&all[i])
+		if !ok || v.Name == rounds.BaselineVariable {
 			continue
 		}
 		if _, ok := at[name]; !ok {
@@ -113,16 +116,6 @@ func New(name string) System {
 	return System{Name: name, Knee: Knee{State: Unfinished}, P50: nan, P99: nan}
 }
 
-// pointOf splits a trial's label into its system and the point that it measured.
-func pointOf(s *analysis.Summary) (system string, v results.Variable, ok bool) {
-	if len(s.Facts.Variant) != 1 {
-		return "", v, false
-	}
-	v = s.Facts.Variant[0]
-	system, ok = strings.CutSuffix(s.Facts.System, ","+v.Name+"="+v.Value)
-	return system, v, ok
-}
-
 // add records the next trial.
 func (y *System) add(s *analysis.Summary, v results.Variable, p results.Search) {
 	switch {
@@ -135,6 +128,8 @@ func (y *System) add(s *analysis.Summary, v results.Variable, p results.Search) 
 		if s.Verdict == analysis.VerdictIllegal {
 			y.Knee.State = Void
 		}
+	case v.Name == rounds.Variable && s.Verdict == analysis.VerdictIllegal:
+		y.Knee.State = Void
 	case v.Name == Rate:
 		y.Open = append(y.Open, openOf(s, judgeDespiteNoise(s, p.SLO)))
 		y.Knee = kneeOf(y.Open, p)

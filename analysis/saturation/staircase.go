@@ -66,6 +66,10 @@ func (y *System) remaining(p results.Search, took []time.Duration) (closed []int
 	if len(y.Open) == 0 {
 		// The most useful counts come first. The last two only complete the fit and the chart.
 		closed = []int{max(1, p.MaxSessions/8), p.MaxSessions, max(1, p.MaxSessions/64), 1}
+		// If the first count is already too slow for the SLO, more sessions would only wait and time out.
+		if slices.ContainsFunc(y.Closed, func(c Closed) bool { return c.Sessions == closed[0] && c.P50 > millis(p.SLO) }) {
+			closed = slices.Delete(closed, 1, 2)
+		}
 		closed = closed[min(len(closed), len(y.Closed)):]
 	}
 	open = max(0, p.Trials-len(y.Open))

@@ -245,3 +245,31 @@ func TestOutcomesOfInvalidTrials(t *testing.T) {
 		}
 	}
 }
+
+// The rounds can leave time for only a few open-loop trials. The search itself must not lose a tenth of the peak.
+func TestShortSearchReachesThePeak(t *testing.T) {
+	p := staircase
+	p.Trials = 6
+	var shares []float64
+	for seed := range uint64(200) {
+		m := newMachine(seed)
+		m.peak = m.knee
+		m.spread = 0.05
+		y, _ := m.search(t, p)
+		shares = append(shares, y.Knee.Rate/m.peak)
+	}
+	slices.Sort(shares)
+	if median, low := stats.Median(shares), stats.Quantile(shares, 0.1); median < 0.95 || low < 0.9 {
+		t.Errorf("the median knee is %.3f of the peak, and a tenth are below %.3f", median, low)
+	}
+}
+
+func TestNoMoreSessionsBeyondTheSLO(t *testing.T) {
+	for p50, want := range map[analysis.MS]string{1: "512", 5000: "8"} {
+		y := saturation.New("a")
+		y.Closed = []saturation.Closed{{Sessions: 64, P50: p50}}
+		if next, _ := y.Next(staircase); next.Value != want {
+			t.Errorf("after a median of %v ms: %v, want %s sessions", p50, next, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -20,8 +21,8 @@ import (
 type saturateCmd struct {
 	Scenario  string   `arg:"" optional:"" predictor:"scenario" default:"saturate" help:"A built-in scenario or a YAML file. Default: saturate."`
 	SLO       *string  `name:"slo-p99" placeholder:"TIME" group:"Search:" help:"Limit on the p99 response time. Default: the scenario's load.deadline."`
-	MaxRate   float64  `placeholder:"OPS" default:"200000" group:"Search:" help:"Highest rate to try, in operations per second. Default: 200000."`
-	TimeLimit *string  `placeholder:"TIME" group:"Search:" help:"How long the search of each system may take. Default: 2m, or more with a longer --duration."`
+	MaxRate   *float64 `placeholder:"OPS" group:"Search:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
+	TimeLimit *string  `placeholder:"TIME" group:"Search:" help:"How long the search of each system may take, with its rounds. Default: 2m, or more with a longer --duration."`
 	Systems   []string `placeholder:"NAME" group:"Scenario:" help:"Systems to test instead of the scenario's."`
 	Duration  *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period of each trial. Default: 3s."`
 	Nodes     *string  `placeholder:"N" group:"Scenario:" help:"Number of nodes in each cluster."`
@@ -42,6 +43,8 @@ func (*saturateCmd) Help() string {
 		"Closed-loop trials give a first estimate. Then the rate goes up after each open-loop trial that sustained it, and down after " +
 		"any other. The knee has a range, which covers the rates with mixed outcomes, so a noisy machine widens it. Trials " +
 		"have a warm-up of 1s and no faults or probes, and the systems take turns.\n\n" +
+		"Several systems are also compared in interleaved closed-loop rounds. Each gets its ratio to the first, with a confidence " +
+		"interval, and its CPU time per operation. Systems that cannot be told apart tie.\n\n" +
 		"The knees are written to saturation.json and knee.yaml. With knee.yaml in its load, a scenario can use a rate such as '60% of " +
 		"knee'. Ctrl-C reports the completed trials. A search cannot be resumed." +
 		examples(
@@ -119,8 +122,8 @@ func (c *saturateCmd) effective() (*scenario.Scenario, error) {
 		wrong = errors.New("saturate searches for the highest constant rate: remove ramp, burst, diurnal or schedule from --set")
 	case s.Duration < time.Second:
 		wrong = fmt.Errorf("duration %s is too short to tell whether the backlog grows: use 1s or more", humanize.Span(s.Duration))
-	case !(c.MaxRate >= minOperations/s.Duration.Seconds()):
-		wrong = fmt.Errorf("--max-rate %v gives too few requests for a p99 in %s: use %.0f or more", c.MaxRate, humanize.Span(s.Duration), minOperations/s.Duration.Seconds())
+	case c.MaxRate != nil && !(*c.MaxRate >= minOperations/s.Duration.Seconds()):
+		wrong = fmt.Errorf("--max-rate %v gives too few requests for a p99 in %s: use %.0f or more", *c.MaxRate, humanize.Span(s.Duration), minOperations/s.Duration.Seconds())
 	}
 	if wrong != nil {
 		return nil, exit.BadInput(wrong)
@@ -133,14 +136,24 @@ func (c *saturateCmd) effective() (*scenario.Scenario, error) {
 const minOperations = 500
 
 func (c *saturateCmd) search(s *scenario.Scenario) results.Search {
-	return results.Search{
+	p := results.Search{
 		SLO:         s.Load.Deadline,
 		Step:        0.05,
 		Trials:      12,
 		MinRate:     float64(int(minOperations/s.Duration.Seconds()) + 1),
-		MaxRate:     c.MaxRate,
+		MaxRate:     200_000,
 		MaxSessions: 512,
 	}
+	isServer := func(y scenario.System) bool { return !assembly.HostOf(s.Host, y.Name).Virtual }
+	if !slices.ContainsFunc(s.Systems, isServer) {
+		// These sessions need no connections. At 3 ms per write, 512 of them could not exceed 170,000 op/s.
+		p.MaxSessions = 4096
+		p.MaxRate = 2_000_000
+	}
+	if c.MaxRate != nil {
+		p.MaxRate = *c.MaxRate
+	}
+	return p
 }
 
 // timeLimit returns how long the search of one system may take.
@@ -158,8 +171,16 @@ func (c *saturateCmd) timeLimit(s *scenario.Scenario) (time.Duration, error) {
 // command returns the command line that repeats the search in a new results directory.
 func (c *saturateCmd) command() []string {
 	words := commandLine(c.secrets, []string{"nines", "saturate", c.Scenario}, c.changes(), c.Set)
-	if c.TimeLimit != nil {
-		words = append(words, "--time-limit", *c.TimeLimit)
+	return append(words, limitFlags(c.TimeLimit, c.MaxRate)...)
+}
+
+// limitFlags returns the flags for the limits of a search that the user has set.
+func limitFlags(timeLimit *string, maxRate *float64) (words []string) {
+	if timeLimit != nil {
+		words = append(words, "--time-limit", *timeLimit)
 	}
-	return append(words, "--max-rate", strconv.FormatFloat(c.MaxRate, 'f', -1, 64))
+	if maxRate != nil {
+		words = append(words, "--max-rate", strconv.FormatFloat(*maxRate, 'f', -1, 64))
+	}
+	return words
 }

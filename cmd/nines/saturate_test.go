@@ -37,13 +37,30 @@ func TestSaturateAbandon(t *testing.T) {
 		"load.deadline=500ms": 5 * time.Second,
 		"load.abandon=7s":     7 * time.Second,
 	} {
-		c := saturateCmd{Scenario: "steady", MaxRate: 1e5}
+		c := saturateCmd{Scenario: "steady"}
 		if set != "" {
 			c.Set = []string{set}
 		}
 		s, err := c.effective()
 		if err != nil || s.Load.Abandon != want || s.Duration != 3*time.Second || s.Probes.Rate != 0 {
 			t.Errorf("%q: %v, %+v", set, err, s)
+		}
+	}
+}
+
+// Only in-process systems get the higher limits.
+func TestSaturateLimits(t *testing.T) {
+	for systems, want := range map[string]struct {
+		sessions int
+		rate     float64
+	}{"paxos raft": {4096, 2e6}, "paxos etcd": {512, 2e5}} {
+		c := saturateCmd{Scenario: "saturate", Systems: strings.Fields(systems)}
+		s, err := c.effective()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p := c.search(s); p.MaxSessions != want.sessions || p.MaxRate != want.rate {
+			t.Errorf("%s: %+v", systems, p)
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,14 +18,15 @@ import (
 )
 
 type scorecardCmd struct {
-	Systems []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the built-in consensus and commit protocols."`
-	MaxRate float64  `placeholder:"OPS" default:"200000" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000."`
-	Seed    *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
-	Set     []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override a scenario field in the steps that it applies to, such as nodes=5. May be repeated."`
-	DryRun  bool     `group:"Safety:" help:"Print the steps, the faults and everything that would be started. Change nothing."`
-	Out     string   `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/scorecard-TIME."`
-	Quiet   bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
-	JSON    bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
+	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the built-in consensus and commit protocols."`
+	MaxRate   *float64 `placeholder:"OPS" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
+	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or 75s for in-process systems."`
+	Seed      *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
+	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override a scenario field in the steps that it applies to, such as nodes=5. May be repeated."`
+	DryRun    bool     `group:"Safety:" help:"Print the steps, the faults and everything that would be started. Change nothing."`
+	Out       string   `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/scorecard-TIME."`
+	Quiet     bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
+	JSON      bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
 
 	secrets *redact.Secrets
 }
@@ -36,6 +36,8 @@ func (*scorecardCmd) Help() string {
 	return "Each system gets one row: maximum throughput, latency at half of that, messages and fsyncs per write, write downtime " +
 		"after a crash and in a partition, projected nines per year, and the verdict. The built-in protocols take about 15 minutes " +
 		"on an idle machine. A real server takes several minutes.\n\n" +
+		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
+		"per operation. Systems that cannot be told apart tie.\n\n" +
 		"The steps are ordinary results of nines run and nines saturate, in a directory for each system. Ctrl-C reports the " +
 		"completed steps, and nines report rebuilds the scorecard from them. See docs/guides/scorecard.md." +
 		examples(
@@ -59,7 +61,7 @@ func (c *scorecardCmd) Run(ctx context.Context, t console.Terminal) error {
 	o := runner.Options{Out: c.Out, DryRun: c.DryRun, Output: console.Mode{Quiet: c.Quiet, JSON: c.JSON}}
 	changes := changesOf(c.Systems, []option{{"--seed", "seed", c.Seed}})
 	command := commandLine(c.secrets, []string{"nines", "scorecard"}, changes, c.Set)
-	return runner.Scorecard(ctx, t, o, plans, append(command, "--max-rate", strconv.FormatFloat(c.MaxRate, 'f', -1, 64)))
+	return runner.Scorecard(ctx, t, o, plans, append(command, limitFlags(c.TimeLimit, c.MaxRate)...))
 }
 
 // plans reads the scenarios of all steps, so that a mistake shows before the first trial.
@@ -103,12 +105,13 @@ func scoreScenarios(commit, inProcess bool) (name string, faults, speed []string
 		noRelay      = "links=none"
 		// Real fsyncs under load stall a virtual machine, and with it the load generator.
 		simulatedDisk = "disk={kind: memory, sync: 1ms}"
+		shortWarmup   = "warmup=500ms"
 	)
 	switch {
 	case inProcess && commit:
-		return "scorecard-commit", nil, []string{transfers, simulatedDisk, "load.policy=owner"}
+		return "scorecard-commit", nil, []string{transfers, simulatedDisk, shortWarmup, "load.policy=owner"}
 	case inProcess: // no request is forwarded, and the proposers of leaderless Paxos do not compete
-		return "scorecard-faults", nil, []string{writes, simulatedDisk, "load.policy=leader"}
+		return "scorecard-faults", nil, []string{writes, simulatedDisk, shortWarmup, "load.policy=leader"}
 	case commit:
 		return "scorecard-servers", []string{fewTransfers}, []string{transfers, noRelay}
 	}
@@ -122,6 +125,7 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string) 
 		return e.Name == system.Name && e.Partitioned
 	})
 	inProcess := system.Definition == "" && assembly.HostOf("inproc", system.Name).Virtual
+	p.InProcess = inProcess
 	if !inProcess {
 		p.Jobs = runner.AutoJobs
 	}
@@ -143,12 +147,14 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string) 
 	if p.Faults, err = faults.plan(); err != nil {
 		return p, err
 	}
-	search := saturateCmd{Scenario: "saturate", Systems: one, Seed: c.Seed, MaxRate: c.MaxRate, Set: speed, secrets: c.secrets}
+	search := saturateCmd{Scenario: "saturate", Systems: one, Seed: c.Seed, Set: speed, secrets: c.secrets}
+	search.MaxRate = c.MaxRate
+	search.TimeLimit = c.TimeLimit
 	if p.Search.Scenario, err = search.effective(); err != nil {
 		return p, err
 	}
-	if s := p.Search.Scenario; inProcess { // a shorter search than usual, so that nine fit in 15 minutes
-		search.TimeLimit = new((28 * (s.Warmup + s.Duration)).String())
+	if s := p.Search.Scenario; inProcess && c.TimeLimit == nil { // a shorter search than usual, so that nine fit in 15 minutes
+		search.TimeLimit = new((30 * (s.Warmup + s.Duration)).String())
 	}
 	p.Params = search.search(p.Search.Scenario)
 	if p.Params.TimeLimit, err = search.timeLimit(p.Search.Scenario); err != nil {

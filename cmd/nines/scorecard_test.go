@@ -11,7 +11,7 @@ import (
 
 func TestScorecardPlans(t *testing.T) {
 	c := scorecardCmd{
-		Systems: []string{"paxos", "2pc", "etcd", "paxos"}, MaxRate: 5000, secrets: new(redact.Secrets),
+		Systems: []string{"paxos", "2pc", "etcd", "paxos"}, MaxRate: new(5000.0), secrets: new(redact.Secrets),
 		Set: []string{"nodes=5", "duration=4s", "load.rate=7", "systems[3].label=other"},
 	}
 	plans, err := c.plans()
@@ -46,7 +46,7 @@ func TestScorecardPlans(t *testing.T) {
 
 // Only the steps in real time can have real files.
 func TestScorecardWithRealFiles(t *testing.T) {
-	c := scorecardCmd{Systems: []string{"paxos"}, MaxRate: 5000, Set: []string{"disk={kind: files}"}, secrets: new(redact.Secrets)}
+	c := scorecardCmd{Systems: []string{"paxos"}, MaxRate: new(5000.0), Set: []string{"disk={kind: files}"}, secrets: new(redact.Secrets)}
 	plans, err := c.plans()
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func TestScorecardWithRealFiles(t *testing.T) {
 // Making the plans contacts nothing.
 func TestScorecardRefusesExistingClusters(t *testing.T) {
 	c := scorecardCmd{
-		Systems: []string{"etcd"}, MaxRate: 5000, secrets: new(redact.Secrets),
+		Systems: []string{"etcd"}, MaxRate: new(5000.0), secrets: new(redact.Secrets),
 		Set: []string{"nodes=1", "host=endpoints", "systems[0].endpoints=127.0.0.1:1"},
 	}
 	if _, err := c.plans(); err == nil || !strings.Contains(err.Error(), "existing clusters") {

@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
+	"nines/internal/rounds"
 	"nines/results"
 )
 
@@ -41,6 +42,14 @@ type Card struct {
 	Versions results.Versions `json:"versions"`
 	Machine  results.Machine  `json:"machine"`
 	Rows     []Row            `json:"systems"`
+
+	Comparisons []*rounds.Comparison `json:"comparisons,omitempty"` // one for each class
+}
+
+// A Class is the systems that get the same workload, disks and links, and so are compared with each other.
+type Class struct {
+	Commit    bool // commit protocols
+	InProcess bool
 }
 
 // A Row is one system.

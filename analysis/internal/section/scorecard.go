@@ -8,15 +8,27 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
+	"nines/analysis/saturation"
 	"nines/internal/base/humanize"
 	"nines/internal/scorecard"
 )
 
 // ScorecardSummary is a scorecard: a table for each kind of protocol, the conditions, and the caveats.
 func ScorecardSummary(c *scorecard.Card, scores []view.Score) Summary {
-	s := Summary{
-		Tables:  nonEmpty(scoreTable(scores, false), scoreTable(scores, true)),
-		Context: scoreConditions(c, scores),
+	return scorecardSummary(c, scores, func(t Table) []Table { return []Table{t} })
+}
+
+// ScorecardForTerminal is [ScorecardSummary] with tables that fit in 80 columns.
+func ScorecardForTerminal(c *scorecard.Card, scores []view.Score) Summary {
+	return scorecardSummary(c, scores, speedAndFaults)
+}
+
+func scorecardSummary(c *scorecard.Card, scores []view.Score, layOut func(Table) []Table) Summary {
+	s := Summary{Context: scoreConditions(c, scores)}
+	for _, commit := range []bool{false, true} {
+		if t := scoreTable(scores, commit); len(t.Rows) > 0 {
+			s.Tables = slices.Concat(s.Tables, layOut(t), scoreRounds(c, commit))
+		}
 	}
 	for i := range scores {
 		s.Warnings = append(s.Warnings, scoreWarnings(&scores[i])...)
@@ -28,27 +40,40 @@ func ScorecardSummary(c *scorecard.Card, scores []view.Score) Summary {
 // speedColumns is the number of leading columns of a score table that are not about faults.
 const speedColumns = 6
 
-// ScorecardForTerminal splits each table into its speed and its faults, so that both fit in 80 columns.
-func ScorecardForTerminal(s Summary) Summary {
-	var tables []Table
-	for _, t := range s.Tables {
-		speed, faults := t, t
-		for len(speed.Columns) > speedColumns {
-			speed.drop(speedColumns)
-		}
-		speed.Notes = t.Notes[:1]
-		for range speedColumns - 1 {
-			faults.drop(1)
-		}
-		faults.Title, faults.Notes = "", t.Notes[1:]
-		faults.Inline = true
-		for i, c := range faults.Columns {
-			faults.Columns[i] = c.spread(EstimateOnly)
-		}
-		tables = append(tables, speed, faults)
+// speedAndFaults splits a score table in two.
+func speedAndFaults(t Table) []Table {
+	speed, faults := t, t
+	for len(speed.Columns) > speedColumns {
+		speed.drop(speedColumns)
 	}
-	s.Tables = tables
-	return s
+	speed.Notes = t.Notes[:1]
+	for range speedColumns - 1 {
+		faults.drop(1)
+	}
+	faults.Title, faults.Notes = "", t.Notes[1:]
+	faults.Inline = true
+	for i, c := range faults.Columns {
+		faults.Columns[i] = c.spread(EstimateOnly)
+	}
+	return []Table{speed, faults}
+}
+
+// scoreRounds returns the comparisons of either the commit protocols or the other systems.
+func scoreRounds(c *scorecard.Card, commit bool) (all []Table) {
+	var names []string
+	var found []saturation.System
+	for i := range c.Rows {
+		if r := &c.Rows[i]; r.Commit == commit {
+			names = append(names, r.System)
+			found = append(found, r.Steps.Found)
+		}
+	}
+	for _, compared := range c.Comparisons {
+		if slices.Contains(names, compared.Systems[0].Name) {
+			all = append(all, searchRounds(compared, found))
+		}
+	}
+	return nonEmpty(all...)
 }
 
 // scoreTable has the rows of either the commit protocols or the other systems.

@@ -27,15 +27,15 @@ func atKnees(r saturation.Report, all []analysis.Summary) []analysis.Summary {
 }
 
 // SearchSummary is the summary of a saturation search. A search deliberately overloads the system, so
-// invalid trials cause no warning, but values that depend on them are marked. No system is marked as the
-// best, because one search per system cannot show significance.
+// invalid trials cause no warning, but values that depend on them are marked. Only the rounds rank the
+// systems, because one search per system cannot show significance.
 func SearchSummary(r saturation.Report, run *view.Run) Summary {
 	t := kneeTable(r)
 	for len(t.Columns) > kneeSummaryColumns {
 		t.drop(kneeSummaryColumns)
 	}
 	t.Title, t.Inline, t.Notes = "", true, t.Notes[:1]
-	s := Summary{Tables: nonEmpty(t)}
+	s := Summary{Tables: nonEmpty(t, searchRounds(r.Comparison, r.Systems))}
 	found := 0
 	var remedies []string
 	for _, y := range r.Systems {
@@ -240,5 +240,5 @@ func searchPoints(r *Report) Table {
 
 // SearchTables are the tables that a search prints on the terminal.
 func SearchTables(r saturation.Report, run *view.Run) []Table {
-	return nonEmpty(kneeTable(r), failedConsistency(&Report{All: run}))
+	return nonEmpty(kneeTable(r), searchRounds(r.Comparison, r.Systems), failedConsistency(&Report{All: run}))
 }

@@ -26,6 +26,7 @@ var sections = []struct {
 	build    func(*Report) []Part
 }{
 	{"knees", Lead, everywhere | Live, nil, tables(knees)},
+	{"search-rounds", Lead, everywhere, nil, tables(roundsOfSearch)},
 	{"controls", Lead, everywhere | Live, nil, tables(controls)},
 	{"commit-cost", Lead, everywhere | Live, nil, tables(commitCost)},
 	{"blocking", Lead, everywhere | Live, nil, tables(blocking)},
@@ -38,6 +39,7 @@ var sections = []struct {
 	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
 		return append(r.results(false), r.transactionOverview(false)...)
 	})},
+	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},
 	{"failover-table", Lead, files, measurement, tables(failoverTable, failoverCells, productVersions)},
 	{"overview", Lead, files | Live, measurement, several(func(r *Report) []Table { return r.overview(false) })},
 

@@ -57,7 +57,7 @@ func (r *Report) Summary() Summary {
 		s.Tables = append(s.Tables, r.results(true)...)
 	}
 	if general {
-		s.Tables = slices.Concat(s.Tables, r.transactionOverview(true), r.overview(true))
+		s.Tables = slices.Concat(s.Tables, roundsOverview(r), r.transactionOverview(true), r.overview(true))
 		notes = slices.Concat(overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)

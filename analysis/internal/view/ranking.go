@@ -82,12 +82,15 @@ func (r *Run) rank() (winners []Winner) {
 			winners = append(winners, c)
 		}
 	}
-	return winners
+	return append(r.winnersOfRounds(), winners...)
 }
 
 // CanDiffer reports whether the run has enough samples for a difference to be significant, if it is large
 // enough. The more pairs are tested, the more samples that takes.
 func (r *Run) CanDiffer() bool {
+	if slices.ContainsFunc(r.Comparable(), func(group []*System) bool { return r.Rounds(group) != nil }) {
+		return true
+	}
 	pairs := r.comparedPairs()
 	tests := 0
 	for _, p := range pairs {
@@ -149,11 +152,11 @@ func (r *Run) contests() (all [][]Winner) {
 	}
 	downtime, lost := r.DowntimeMetric().Metric(), metric.LostWrites.Metric()
 	for _, systems := range r.Comparable() {
-		replicated := slices.DeleteFunc(slices.Clone(systems), func(s *System) bool { return len(s.Facts().Nodes) < 2 })
-		if len(replicated) > 1 {
-			systems = replicated
-		}
+		systems = competing(systems)
 		for _, id := range r.SpeedMetrics() {
+			if id == metric.Throughput && r.Rounds(systems) != nil {
+				continue // see winnersOfRounds
+			}
 			add(systems, id, Fault{}, func(s *System) (Value, bool) { return s.Value(id.Metric()), true })
 		}
 		for _, f := range r.Faults {
@@ -164,6 +167,15 @@ func (r *Run) contests() (all [][]Winner) {
 		}
 	}
 	return all
+}
+
+// competing leaves out single nodes if several systems are replicated.
+func competing(systems []*System) []*System {
+	replicated := slices.DeleteFunc(slices.Clone(systems), func(s *System) bool { return len(s.Facts().Nodes) < 2 })
+	if len(replicated) > 1 {
+		return replicated
+	}
+	return systems
 }
 
 // Comparable groups the systems that have the same matrix settings.

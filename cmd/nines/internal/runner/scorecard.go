@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
-	"nines/analysis/saturation"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
@@ -20,7 +20,7 @@ import (
 // A ScorePlan is the steps that measure one system of a scorecard.
 type ScorePlan struct {
 	System string
-	Commit bool // the system is a commit protocol
+	scorecard.Class
 
 	Faults   Plan
 	Jobs     Jobs // for the faults
@@ -29,7 +29,7 @@ type ScorePlan struct {
 	HalfLoad func(knee float64) (Plan, error)
 }
 
-// Scorecard measures one system after the other, and reports them side by side. If a step fails, the other
+// Scorecard measures one class of systems after the other, and reports them side by side. If a step fails, the other
 // systems are still measured.
 func Scorecard(ctx context.Context, t console.Terminal, o Options, plans []ScorePlan, command []string) error {
 	if err := o.reviewScorecard(ctx, t, plans); err != nil {
@@ -43,22 +43,14 @@ func Scorecard(ctx context.Context, t console.Terminal, o Options, plans []Score
 	if err != nil {
 		return err
 	}
-	var failed error
-	for i, p := range plans {
-		if !o.Output.Quiet {
-			fmt.Fprintf(t.Err, "System %d of %d: %s\n", i+1, len(plans), p.System)
-		}
-		err := p.run(ctx, t, filepath.Join(dir, p.System), o.Output.Quiet)
-		if ctx.Err() != nil {
-			failed = fmt.Errorf("%w at %s (what was recorded is kept in %s)", exit.ErrInterrupted, p.System, dir)
-			break
-		}
-		if err != nil {
-			failed = errors.Join(failed, fmt.Errorf("%s: %w", p.System, err))
-		}
-		if exit.IsUnwritable(err) {
-			break
-		}
+	r := scoreRun{dir: dir, terminal: t, output: console.Mode{Quiet: o.Output.Quiet}}
+	r.terminal.Out = io.Discard
+	for _, class := range byClass(plans) {
+		r.measure(ctx, class)
+	}
+	failed := r.failed
+	if ctx.Err() != nil {
+		failed = fmt.Errorf("%w (what was recorded is kept in %s)", exit.ErrInterrupted, dir)
 	}
 	status := resultdir.ReportScorecard(context.WithoutCancel(ctx), t, o.Output, dir)
 	switch {
@@ -99,34 +91,87 @@ func (o Options) reviewScorecard(ctx context.Context, t console.Terminal, plans 
 	return err
 }
 
-// run executes the steps in subdirectories of dir. The faults come first, so that no verdict rests on a
-// healthy cluster alone. Their exit statuses are dropped, because the scorecard judges all steps together.
-func (p *ScorePlan) run(ctx context.Context, t console.Terminal, dir string, quiet bool) error {
-	t.Out = io.Discard
-	step := func(name string) Options {
-		return Options{Out: filepath.Join(dir, name), Output: console.Mode{Quiet: quiet}}
+func byClass(plans []ScorePlan) (classes [][]ScorePlan) {
+	for _, p := range plans {
+		i := slices.IndexFunc(classes, func(class []ScorePlan) bool { return class[0].Class == p.Class })
+		if i < 0 {
+			i = len(classes)
+			classes = append(classes, nil)
+		}
+		classes[i] = append(classes[i], p)
 	}
-	err := Run(ctx, t, Request{Options: step(scorecard.FaultStep), Plans: []Plan{p.Faults}, Jobs: p.Jobs})
-	if err != nil && !isStatus(err) {
-		return err
+	return classes
+}
+
+// A scoreRun executes the steps of a scorecard.
+type scoreRun struct {
+	dir      string
+	terminal console.Terminal
+	output   console.Mode
+	failed   error // of all steps so far
+}
+
+// measure runs the steps of the systems of one class. The faults come first, so that no verdict rests on a healthy
+// cluster alone.
+func (r *scoreRun) measure(ctx context.Context, plans []ScorePlan) {
+	var passed []ScorePlan
+	for _, p := range plans {
+		if r.step(ctx, p.System, scorecard.FaultStep, p.Faults, p.Jobs) {
+			passed = append(passed, p)
+		}
 	}
-	err = Saturate(ctx, t, step(scorecard.SearchStep), p.Search.Scenario, p.Params, p.Search.Command)
-	if err != nil && !isStatus(err) {
-		return err
+	knees := r.search(ctx, passed)
+	for _, p := range passed {
+		if knees[p.System] == 0 {
+			continue // the scorecard says why
+		}
+		if load, err := p.HalfLoad(knees[p.System]); r.completed(p.System, err) {
+			r.step(ctx, p.System, scorecard.LoadStep, load, 0)
+		}
 	}
-	var found saturation.Report
-	if err := results.ReadJSON(filepath.Join(dir, scorecard.SearchStep, results.FoundFile), "nines search", &found); err != nil {
-		return err
+}
+
+// step runs a scenario, and reports whether it was completed.
+func (r *scoreRun) step(ctx context.Context, system, name string, plan Plan, jobs Jobs) bool {
+	o := Options{Out: filepath.Join(r.dir, system, name), Output: r.output}
+	return !r.stopped(ctx) && r.completed(system, Run(ctx, r.terminal, Request{Options: o, Plans: []Plan{plan}, Jobs: jobs}))
+}
+
+// search interleaves the searches of the systems, and returns the knees that they found.
+func (r *scoreRun) search(ctx context.Context, plans []ScorePlan) map[string]float64 {
+	if r.stopped(ctx) {
+		return nil
 	}
-	if len(found.Systems) == 0 || !found.Systems[0].Knee.Found() {
-		return nil // the scorecard says why
+	show := console.NewDisplay(r.terminal.Err, r.output.Quiet)
+	var searches []*saturationSearch
+	for _, p := range plans {
+		h, err := beginSearch(ctx, filepath.Join(r.dir, p.System, scorecard.SearchStep), p.Search, p.Params, nil, show)
+		if r.completed(p.System, err) {
+			searches = append(searches, h)
+		}
 	}
-	load, err := p.HalfLoad(found.Systems[0].Knee.Rate)
-	if err != nil {
-		return err
+	interleave(ctx, show, searches...)
+	show.Close()
+	knees := map[string]float64{}
+	for _, h := range searches {
+		y := h.systems[0].found
+		if r.completed(y.Name, h.conclude(ctx, r.terminal, r.output)) && y.Knee.Found() {
+			knees[y.Name] = y.Knee.Rate
+		}
+		h.Release()
 	}
-	if err := Run(ctx, t, Request{Options: step(scorecard.LoadStep), Plans: []Plan{load}}); !isStatus(err) {
-		return err
+	return knees
+}
+
+// completed records the error of a step. It drops an exit status, because the scorecard judges all steps together.
+func (r *scoreRun) completed(system string, err error) bool {
+	if err == nil || isStatus(err) {
+		return true
 	}
-	return nil
+	r.failed = errors.Join(r.failed, fmt.Errorf("%s: %w", system, err))
+	return false
+}
+
+func (r *scoreRun) stopped(ctx context.Context) bool {
+	return ctx.Err() != nil || exit.IsUnwritable(r.failed)
 }

@@ -13,84 +13,77 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/humanize"
+	"nines/internal/rounds"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
 
-// A saturationSearch finds the knee of each system: the highest rate that it sustains.
+// A saturationSearch finds the knee of each system of one results directory: the highest rate that it sustains.
 type saturationSearch struct {
-	dir      string
+	*lockedRun
 	scenario *scenario.Scenario // each trial overrides the load of this scenario
 	params   results.Search
 	try      func(ctx context.Context, dir string, p assembly.Trial, show *console.TrialProgress) (analysis.Summary, error)
 	show     *console.Display
-	all      []analysis.Summary       // the trials so far, in order
-	systems  map[string]*systemSearch // by label
+	all      []analysis.Summary // the trials so far, in order
+	systems  []*systemSearch
+	err      error // what ended the search early
 }
 
 // A systemSearch is one system's part of a search.
 type systemSearch struct {
-	trials []analysis.Summary
-	took   []time.Duration   // how long each trial took, with its analysis
-	found  saturation.System // what the trials show, which takes long to compute
+	in      *saturationSearch
+	adapter string
+	host    assembly.Host
+	trials  []analysis.Summary
+	took    []time.Duration   // how long each trial took, with its analysis
+	found   saturation.System // what the trials show, which takes long to compute
 }
 
-// run measures until every system's search is finished. The systems take turns, so that drift in the
-// machine's speed affects all alike.
-func (h *saturationSearch) run(ctx context.Context) error {
-	defer console.AnnounceInterrupt(ctx, h.show)()
-	for busy := true; busy; {
-		busy = false
-		for _, y := range h.scenario.Systems {
-			s := h.system(y.Label)
-			point, more := s.found.NextAfter(h.params, s.took)
-			if !more {
-				continue
-			}
-			busy = true
-			if ctx.Err() != nil {
-				return fmt.Errorf("%w after %s", exit.ErrInterrupted, humanize.Count(len(h.all), "trial"))
-			}
-			if err := h.measure(ctx, y.Label, point); err != nil {
-				return err
-			}
-		}
+// beginSearch creates and locks the results directory of a search. The caller releases it.
+func beginSearch(ctx context.Context, out string, plan Plan, p results.Search, target *kubetarget.Target, show *console.Display) (*saturationSearch, error) {
+	s := plan.Scenario
+	m := resultdir.WithKubernetes(results.Manifest{Command: plan.Command, Search: &p}, s, target)
+	run, undo, err := resultdir.Create(out, s, m)
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	for _, line := range append(append(searchOutline(s, p), notices(s)...), "results: "+run.Dir()) {
+		show.Line("%s", line)
+	}
+	held, err := LockRun(ctx, run, undo)
+	if err != nil {
+		return nil, err
+	}
+	held.target = target
+	h := &saturationSearch{lockedRun: held, scenario: s, params: p, try: held.runAlone, show: show}
+	for _, y := range s.Systems {
+		host := assembly.HostOf(s.Host, y.Name)
+		h.systems = append(h.systems, &systemSearch{in: h, adapter: y.Name, host: host, found: saturation.New(y.Label)})
+	}
+	return h, nil
 }
 
-// system returns the current state of one system's search.
-func (h *saturationSearch) system(label string) *systemSearch {
-	if h.systems[label] == nil {
-		h.systems[label] = &systemSearch{found: saturation.New(label)}
+// conclude reports the search, and returns its error or its exit status.
+func (h *saturationSearch) conclude(ctx context.Context, t console.Terminal, o console.Mode) error {
+	if len(h.all) == 0 && h.undo() {
+		return fmt.Errorf("%w (nothing was kept)", h.err)
 	}
-	return h.systems[label]
-}
-
-// position estimates how many trials and how much time the search still needs.
-func (h *saturationSearch) position() console.Position {
-	p := console.Position{Index: len(h.all) + 1, Total: len(h.all)}
-	for _, y := range h.scenario.Systems {
-		s := h.system(y.Label)
-		left := s.found.LeftAfter(h.params, s.took)
-		p.Total += left
-		if len(s.took) > 0 {
-			p.Remaining += time.Duration(left) * s.took[len(s.took)-1]
-		}
-	}
-	return p
+	return resultdir.Conclude(ctx, t, o, h.run, h.all, h.err)
 }
 
 // measure runs the trial for one rate or number of sessions, and records the result.
-func (h *saturationSearch) measure(ctx context.Context, label string, point results.Variable) error {
+func (s *systemSearch) measure(ctx context.Context, point results.Variable, at console.Position) error {
+	h := s.in
 	began := time.Now()
-	run, err := results.Open(h.dir) // reread, because trial processes update the manifest
+	run, err := results.Open(h.run.Dir()) // reread, because trial processes update the manifest
 	if err != nil {
 		return err
 	}
-	e := h.entry(label, point)
+	e := h.entry(s.found.Name, point)
 	p, err := resultdir.AddedTrial(run.Manifest().Scenario, e)
 	if err != nil {
 		return err
@@ -98,8 +91,8 @@ func (h *saturationSearch) measure(ctx context.Context, label string, point resu
 	if err := run.Add(e); err != nil {
 		return err
 	}
-	stage := h.show.Begin(h.position(), p)
-	sum, err := h.try(ctx, h.dir, p, stage)
+	stage := h.show.Begin(at, p)
+	sum, err := h.try(ctx, h.run.Dir(), p, stage)
 	stage.Close()
 	switch {
 	case errors.Is(err, exit.ErrInterrupted):
@@ -108,13 +101,12 @@ func (h *saturationSearch) measure(ctx context.Context, label string, point resu
 		return err
 	}
 	h.all = append(h.all, sum)
-	s := h.system(label)
 	s.trials = append(s.trials, sum)
 	if found := saturation.Of(s.trials, h.params).Systems; len(found) > 0 {
 		s.found = found[0]
 	}
 	s.took = append(s.took, time.Since(began))
-	h.printResult(stage.Title, label, &sum)
+	s.printResult(stage.Title, &sum)
 	return nil
 }
 
@@ -133,25 +125,24 @@ func (h *saturationSearch) entry(label string, point results.Variable) results.E
 }
 
 // printResult prints the result of a trial, and the knee if the trial completed its system's search.
-func (h *saturationSearch) printResult(head, label string, s *analysis.Summary) {
-	text := fmt.Sprintf("%.0f op/s", s.Throughput)
-	if p99 := float64(s.Response.P99); !math.IsNaN(p99) && !math.IsInf(p99, 1) {
+func (s *systemSearch) printResult(head string, sum *analysis.Summary) {
+	text := fmt.Sprintf("%.0f op/s", sum.Throughput)
+	if p99 := float64(sum.Response.P99); !math.IsNaN(p99) && !math.IsInf(p99, 1) {
 		text += ", p99 " + humanize.Millis(p99)
 	}
-	y := h.system(label)
-	if s.Facts.Rate > 0 {
-		j := y.found.Open[len(y.found.Open)-1]
+	if sum.Facts.Rate > 0 {
+		j := s.found.Open[len(s.found.Open)-1]
 		text += ": " + string(j.Outcome)
 		if j.Why != "" {
 			text += " (" + j.Why + ")"
 		}
 	}
-	if s.Verdict == analysis.VerdictUnknown {
+	if sum.Verdict == analysis.VerdictUnknown {
 		text += ", verdict unknown"
 	}
-	h.show.Line("%s: %s", head, text)
-	if y.found.LeftAfter(h.params, y.took) == 0 {
-		h.show.Line("%s: knee %s", label, y.found.Knee)
+	s.in.show.Line("%s: %s", head, text)
+	if s.found.LeftAfter(s.in.params, s.took) == 0 {
+		s.in.show.Line("%s: knee %s", s.found.Name, s.found.Knee)
 	}
 }
 
@@ -169,26 +160,14 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Sc
 		return err
 	}
 	defer unwatch()
-	run, undo, err := resultdir.Create(c.Out, s, resultdir.WithKubernetes(results.Manifest{Command: command, Search: &p}, s, target))
+	h, err := beginSearch(ctx, c.Out, Plan{Scenario: s, Command: command}, p, target, show)
 	if err != nil {
 		return err
 	}
-	for _, line := range append(append(searchOutline(s, p), notices(s)...), "results: "+run.Dir()) {
-		show.Line("%s", line)
-	}
-	held, err := LockRun(ctx, run, undo)
-	if err != nil {
-		return err
-	}
-	defer held.Release()
-	held.target = target
-	h := &saturationSearch{dir: run.Dir(), scenario: s, params: p, try: held.runAlone, show: show, systems: map[string]*systemSearch{}}
-	err = h.run(ctx)
+	defer h.Release()
+	interleave(ctx, show, h)
 	show.Close()
-	if len(h.all) == 0 && undo() {
-		return fmt.Errorf("%w (nothing was kept)", err)
-	}
-	return resultdir.Conclude(ctx, t, c.Output, run, h.all, err)
+	return h.conclude(ctx, t, c.Output)
 }
 
 // searchOutline returns the lines that describe a search before it starts.
@@ -204,6 +183,10 @@ func searchOutline(s *scenario.Scenario, p results.Search) []string {
 // pointSets returns the overrides that turn a scenario into the trial of one point. Fields that derive
 // from the load are reset, so that they are derived again.
 func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable {
+	baseline := point.Name == rounds.BaselineVariable
+	if baseline || point.Name == rounds.Variable {
+		point.Name = saturation.Sessions
+	}
 	arrivals := s.Load.Arrivals
 	switch {
 	case point.Name == saturation.Sessions:
@@ -219,11 +202,14 @@ func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable 
 		}
 		sets = append(sets, v)
 	}
-	if point.Name == saturation.Sessions { // these trials only choose the first rate, so they can be short
+	if point.Name == saturation.Sessions { // these trials need no p99 and no backlog, so they can be short
 		sets = append(sets, results.Variable{Name: "duration", Value: max(time.Second, s.Duration/3).String()})
 	}
 	if n, err := strconv.Atoi(point.Value); err == nil && point.Name == saturation.Sessions && n < s.Load.Agents { // every agent needs a session
 		sets = append(sets, results.Variable{Name: "load.agents", Value: point.Value})
+	}
+	if baseline {
+		sets = append(sets, results.Variable{Name: "systems", Value: "[" + rounds.BaselineSystem + "]"})
 	}
 	return sets
 }

@@ -27,6 +27,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/redact"
+	"nines/internal/rounds"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -61,20 +62,38 @@ func queue(mu float64) func(p assembly.Trial) analysis.Summary {
 // newSearch returns a search whose trials are simulated by try.
 func newSearch(t *testing.T, try func(assembly.Trial) (analysis.Summary, error), fields string) (*saturationSearch, *results.Run, *bytes.Buffer) {
 	t.Helper()
-	s := clitest.Scenario(t, "{name: saturate, systems: [single, null], probes: {rate: 0}, "+cmp.Or(fields, "warmup: 1s, duration: 3s, load: {abandon: 1s}")+"}")
+	h, said := searchOf(t, "{name: saturate, systems: [single, null], probes: {rate: 0}, "+cmp.Or(fields, "warmup: 1s, duration: 3s, load: {abandon: 1s}")+"}")
+	simulate(h, try)
+	return h, h.run, said
+}
+
+func simulate(h *saturationSearch, try func(assembly.Trial) (analysis.Summary, error)) {
+	h.try = func(_ context.Context, _ string, p assembly.Trial, _ *console.TrialProgress) (analysis.Summary, error) {
+		return try(p)
+	}
+}
+
+// searchOf begins the search of a scenario, and also returns its progress lines.
+func searchOf(t *testing.T, text string) (*saturationSearch, *bytes.Buffer) {
+	t.Helper()
+	s := clitest.Scenario(t, text)
 	p := results.Search{SLO: s.Load.Deadline, Step: 0.05, Trials: 12, TimeLimit: 2 * time.Minute, MinRate: 167, MaxRate: 200_000, MaxSessions: 512}
 	command := []string{"nines", "saturate", "saturate", "--systems", "single,null"}
-	run, _, err := resultdir.Create(filepath.Join(t.TempDir(), "run"), s, results.Manifest{Command: command, Search: &p})
+	var said bytes.Buffer
+	out := filepath.Join(t.TempDir(), "run")
+	h, err := beginSearch(t.Context(), out, Plan{Scenario: s, Command: command}, p, nil, console.NewDisplay(&said, false))
 	if err != nil {
 		t.Fatal(err)
 	}
-	var said bytes.Buffer
-	return &saturationSearch{
-		dir: run.Dir(), scenario: s, params: p, show: console.NewDisplay(&said, false), systems: map[string]*systemSearch{},
-		try: func(_ context.Context, _ string, p assembly.Trial, _ *console.TrialProgress) (analysis.Summary, error) {
-			return try(p)
-		},
-	}, run, &said
+	t.Cleanup(h.Release)
+	said.Reset()
+	return h, &said
+}
+
+func runSearch(ctx context.Context, h *saturationSearch) error {
+	h.err = nil
+	interleave(ctx, h.show, h)
+	return h.err
 }
 
 // TestSearch runs a complete search for two systems, and checks the report.
@@ -86,11 +105,11 @@ func TestSearch(t *testing.T) {
 		return queue(map[string]float64{"single": 2000, "null": 7000}[p.System.Name])(p), nil
 	}, "")
 	synctest.Test(t, func(t *testing.T) { // no time passes, so the lines have no estimates
-		if err := h.run(t.Context()); err != nil {
+		if err := runSearch(t.Context(), h); err != nil {
 			t.Fatal(err)
 		}
 	})
-	if !strings.HasPrefix(order, "snsnsnsnsnsnsnsn") {
+	if !strings.HasPrefix(order, "snnsnssnsnnsnssn") {
 		t.Errorf("the order of the trials is %s", order)
 	}
 	messages := golden.Open(t)
@@ -105,6 +124,9 @@ func TestSearch(t *testing.T) {
 		if k := r.Systems[i].Knee; k.State != saturation.Confirmed || k.Rate > knee || k.Low > knee || k.High <= knee {
 			t.Errorf("%+v, want %g", k, knee)
 		}
+	}
+	if c := r.Comparison; c.Rounds != rounds.Usual || c.Baseline != nil || math.Abs(c.Systems[1].Ratio.Value-3.5) > 1e-9 {
+		t.Errorf("the comparison is %+v", c)
 	}
 	single := r.Systems[0].Knee
 	rate := fmt.Sprintf("%.0f", single.Rate)
@@ -136,8 +158,8 @@ func TestSearchInterrupted(t *testing.T) {
 		return queue(2000)(p), nil
 	}, "")
 	messages := golden.Open(t)
-	err := h.run(t.Context())
-	if !errors.Is(err, exit.ErrInterrupted) || len(h.all) != 5 || !strings.Contains(err.Error(), "null,sessions=8-1") {
+	err := runSearch(t.Context(), h)
+	if !errors.Is(err, exit.ErrInterrupted) || len(h.all) != 5 || !strings.Contains(err.Error(), "single,sessions=8-1") {
 		t.Errorf("error %v after %d trials", err, len(h.all))
 	}
 	var out bytes.Buffer
@@ -154,13 +176,13 @@ func TestSearchInterrupted(t *testing.T) {
 		}
 		messages.Error(t, name, err)
 	}
-	if k := h.system("single").found.Knee; k.State != saturation.Unfinished {
+	if k := h.systems[0].found.Knee; k.State != saturation.Unfinished {
 		t.Errorf("the knee is %+v", k)
 	}
 	messages.Check(t, "summary", out.String())
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err = h.run(ctx); !errors.Is(err, exit.ErrInterrupted) {
+	if err = runSearch(ctx, h); !errors.Is(err, exit.ErrInterrupted) {
 		t.Errorf("error %v", err)
 	}
 	messages.Error(t, "between trials", err)
@@ -180,7 +202,7 @@ func TestVerdictOfSearch(t *testing.T) {
 			}
 			return s, nil
 		}, "")
-		if err := h.run(t.Context()); err != nil {
+		if err := runSearch(t.Context(), h); err != nil {
 			t.Fatal(err)
 		}
 		if code := exit.Status(0); !errors.As(exit.OfRun(run, h.all), &code) || int(code) != want {
@@ -231,12 +253,7 @@ func TestAddedTrial(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, err := LockRun(t.Context(), run, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer own.Release()
-	sum, err := own.runAlone(t.Context(), run.Dir(), p, h.show.Begin(console.Position{Index: 1, Total: 1}, p))
+	sum, err := h.runAlone(t.Context(), run.Dir(), p, h.show.Begin(console.Position{Index: 1, Total: 1}, p))
 	if err != nil || sum.Throughput == 0 || sum.Facts.Arrivals != "closed" {
 		t.Errorf("%v: %+v", err, sum.Facts)
 	}

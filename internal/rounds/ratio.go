@@ -1,0 +1,92 @@
+package rounds
+
+import (
+	"math"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/stats"
+)
+
+// Fewest is the number of rounds that a confidence interval and a result need.
+const Fewest = 4
+
+// confidence is the level of the interval of a ratio.
+const confidence = 0.95
+
+// A Ratio is one throughput divided by another. Low and High are 0 if it has no confidence interval.
+type Ratio struct {
+	Value float64 `json:"value"`
+	Low   float64 `json:"low,omitempty"`
+	High  float64 `json:"high,omitempty"`
+}
+
+// logRatios returns the logarithm of the ratio of a to b for each round that both have.
+func logRatios(a, b []*analysis.Summary) (logs []float64) {
+	for _, x := range a {
+		sameRound := func(y *analysis.Summary) bool { return y.Facts.Repeat == x.Facts.Repeat }
+		if i := slices.IndexFunc(b, sameRound); i >= 0 {
+			logs = append(logs, math.Log(x.Throughput/b[i].Throughput))
+		}
+	}
+	return logs
+}
+
+func ratioOf(logs []float64) Ratio {
+	if len(logs) == 0 {
+		return Ratio{}
+	}
+	mean, margin := trimmedMean(logs, confidence)
+	if math.IsNaN(margin) {
+		return Ratio{Value: math.Exp(mean)}
+	}
+	return Ratio{Value: math.Exp(mean), Low: math.Exp(mean - margin), High: math.Exp(mean + margin)}
+}
+
+// levelFor returns the confidence that a difference between two of the systems needs. All pairs share a risk of
+// 5% (Bonferroni). No pair gets more than 1%, because users repeat comparisons too.
+func levelFor(systems int) float64 {
+	pairs := max(1, systems*(systems-1)/2)
+	return max(0.99, 1-(1-confidence)/float64(pairs))
+}
+
+func resultOf(logs []float64, level float64) Result {
+	switch mean, margin := trimmedMean(logs, level); {
+	case math.IsNaN(margin):
+		return Unknown
+	case mean > margin:
+		return Faster
+	case mean < -margin:
+		return Slower
+	}
+	return Tie
+}
+
+// trimmedMean returns the mean without the lowest and the highest fifth of the values, so that a few stalls of
+// the machine decide nothing. The margin is half the width of its confidence interval, or NaN. It follows from
+// the winsorized variance (Tukey and McLaughlin, 1963).
+func trimmedMean(values []float64, level float64) (mean, margin float64) {
+	n := len(values)
+	kept := slices.Sorted(slices.Values(values))[n/5 : n-n/5]
+	mean, _ = stats.Mean(kept, level)
+	if n < Fewest {
+		return mean, math.NaN()
+	}
+	var winsorized []float64
+	for _, x := range values {
+		winsorized = append(winsorized, min(max(x, kept[0]), kept[len(kept)-1]))
+	}
+	h := float64(len(kept))
+	standardError := stats.Deviation(winsorized) * math.Sqrt(float64(n-1)/(h*(h-1)))
+	return mean, stats.Student(h-1, level) * standardError
+}
+
+// Margin returns how far the widest confidence interval extends above its ratio, as a fraction of the ratio.
+func (c *Comparison) Margin() (widest float64) {
+	for _, y := range c.Systems {
+		if y.Ratio.High > 0 {
+			widest = max(widest, y.Ratio.High/y.Ratio.Value-1)
+		}
+	}
+	return widest
+}

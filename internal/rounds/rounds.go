@@ -1,0 +1,142 @@
+// Package rounds compares the throughput of systems that were measured in interleaved rounds. A round has one
+// closed-loop trial of each system. Only trials of the same round are divided by each other, so a machine whose
+// speed drifts changes no ratio, and a noisy one widens the confidence intervals.
+package rounds
+
+import (
+	"math"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/stats"
+)
+
+// A Comparison is the result of the rounds of systems that got the same load.
+type Comparison struct {
+	Rounds    int      `json:"rounds"`
+	Sessions  int      `json:"sessions,omitempty"`
+	CPUs      int      `json:"cpus,omitempty"`
+	Reference string   `json:"reference,omitempty"` // the first system that has a throughput
+	Systems   []System `json:"systems"`
+	Baseline  *System  `json:"baseline,omitempty"` // measured only for its cost
+}
+
+// A System is one row of a comparison. A number that is 0 was not measured.
+type System struct {
+	Name       string   `json:"system"`
+	Rounds     int      `json:"rounds"` // those in which it has a throughput
+	Throughput float64  `json:"throughput_ops_s,omitempty"`
+	Ratio      Ratio    `json:"ratio,omitzero"`
+	Result     Result   `json:"result"`
+	SlowerThan []string `json:"slower_than,omitempty"`
+	TiesWith   []string `json:"ties_with,omitempty"`
+	Cost
+}
+
+// Result is how a system's throughput compares with that of another.
+type Result string
+
+// The possible values of [Result].
+const (
+	Reference Result = "reference"
+	Faster    Result = "faster"
+	Slower    Result = "slower"
+	Tie       Result = "tie"
+	Unknown   Result = "unknown"   // the two have too few rounds in common
+	Violation Result = "violation" // a consistency violation makes the speed irrelevant
+	Baseline  Result = "baseline"
+)
+
+// A Series is the trials of one system. The repeat number of a trial is its round.
+type Series struct {
+	Name     string
+	Trials   []*analysis.Summary
+	Violated bool // in any trial, also outside the rounds
+}
+
+// Compare compares every two systems, and gives the ratio of each to the first.
+func Compare(all []Series) *Comparison {
+	c := new(Comparison)
+	var ranked []Series
+	for _, s := range all {
+		for _, t := range s.Trials {
+			c.Rounds = max(c.Rounds, t.Facts.Repeat)
+			if u := t.Facts.Usage; u != nil {
+				c.CPUs = u.Cores
+			}
+		}
+		if len(s.usable()) > 0 {
+			ranked = append(ranked, s)
+		}
+	}
+	if len(ranked) > 0 {
+		c.Reference = ranked[0].Name
+	}
+	for _, s := range all {
+		c.Systems = append(c.Systems, s.against(ranked))
+	}
+	return c
+}
+
+// against compares a system with the ranked ones, of which the first is the reference.
+func (s Series) against(ranked []Series) System {
+	y := s.medians()
+	level := levelFor(len(ranked))
+	for i, other := range ranked {
+		logs := logRatios(s.usable(), other.usable())
+		result := resultOf(logs, level)
+		switch {
+		case other.Name == s.Name:
+			result = Reference
+		case result == Slower:
+			y.SlowerThan = append(y.SlowerThan, other.Name)
+		case result == Tie:
+			y.TiesWith = append(y.TiesWith, other.Name)
+		}
+		if i == 0 {
+			y.Result = result
+			y.Ratio = ratioOf(logs)
+		}
+	}
+	switch {
+	case s.Violated:
+		y.Result = Violation
+	case y.Result == Reference:
+		y.Ratio = Ratio{Value: 1}
+	}
+	return y
+}
+
+func (s Series) medians() System {
+	trials := s.usable()
+	return System{
+		Name:       s.Name,
+		Rounds:     len(trials),
+		Throughput: median(trials, func(t *analysis.Summary) float64 { return t.Throughput }),
+		Result:     Unknown,
+		Cost:       costOf(trials),
+	}
+}
+
+// usable returns the trials that have a throughput. Those that a busy machine made invalid count too, because
+// its noise shows as the spread between the rounds.
+func (s Series) usable() []*analysis.Summary {
+	incomplete := func(g analysis.Gate) bool { return !g.Pass && g.Name == analysis.GateAccounting }
+	return slices.DeleteFunc(slices.Clone(s.Trials), func(t *analysis.Summary) bool {
+		return s.Violated || t.Facts.Failure != "" || !(t.Throughput > 0) || slices.ContainsFunc(t.Gates, incomplete)
+	})
+}
+
+// median returns 0 if no trial has a value.
+func median(trials []*analysis.Summary, of func(*analysis.Summary) float64) float64 {
+	var values []float64
+	for _, t := range trials {
+		if x := of(t); x > 0 && !math.IsInf(x, 1) {
+			values = append(values, x)
+		}
+	}
+	if len(values) == 0 {
+		return 0
+	}
+	return stats.Median(values)
+}

@@ -1,0 +1,87 @@
+package rounds
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/analysis"
+	"nines/results"
+)
+
+// The variables that mark the trials of the rounds within a saturation search. Their value is the number of sessions.
+const (
+	Variable         = "round-sessions"
+	BaselineVariable = "baseline-sessions"
+)
+
+// BaselineSystem has the load, the disk and the state machine of every in-process system, and no replication.
+const BaselineSystem = "single"
+
+// PointOf splits the label of a search's trial into its system and the point that it measured.
+func PointOf(s *analysis.Summary) (system string, v results.Variable, ok bool) {
+	if len(s.Facts.Variant) != 1 {
+		return "", v, false
+	}
+	v = s.Facts.Variant[0]
+	system, ok = strings.CutSuffix(s.Facts.System, ","+v.Name+"="+v.Value)
+	return system, v, ok
+}
+
+// OfSearch compares the systems of saturation searches, in the order of their first trials. It returns nil if
+// there were no rounds.
+func OfSearch(trials []analysis.Summary) *Comparison {
+	var all []Series
+	baseline := Series{Name: BaselineSystem}
+	sessions := 0
+	for i := range trials {
+		t := &trials[i]
+		name, v, ok := PointOf(t)
+		if !ok {
+			continue
+		}
+		if v.Name == BaselineVariable {
+			baseline.Trials = append(baseline.Trials, t)
+			continue
+		}
+		at := slices.IndexFunc(all, func(s Series) bool { return s.Name == name })
+		if at < 0 {
+			at = len(all)
+			all = append(all, Series{Name: name})
+		}
+		s := &all[at]
+		s.Violated = s.Violated || t.Verdict == analysis.VerdictIllegal
+		if v.Name == Variable {
+			s.Trials = append(s.Trials, t)
+			sessions, _ = strconv.Atoi(v.Value) // the search wrote it
+		}
+	}
+	if sessions == 0 {
+		return nil
+	}
+	c := Compare(all)
+	c.Sessions = sessions
+	if len(baseline.Trials) > 0 {
+		c.Baseline = new(baseline.medians())
+		c.Baseline.Result = Baseline
+	}
+	return c
+}
+
+// Order returns the systems in the order in which they run in a round, which counts from 1. An even round mirrors
+// the one before it, so the two cancel a steady drift. Each such pair begins with the next system.
+func Order[T any](systems []T, round int) []T {
+	first := (round - 1) / 2 % max(1, len(systems))
+	order := slices.Concat(systems[first:], systems[:first])
+	if round%2 == 0 {
+		slices.Reverse(order)
+	}
+	return order
+}
+
+// Usual is the number of rounds on a quiet machine. Fewer could look precise by chance.
+const Usual = 12
+
+// Precise reports whether further rounds are not worth their time. It ignores the results, because stopping at
+// the first significant difference would find one between equal systems.
+func (c *Comparison) Precise() bool { return c.Rounds >= Usual && c.Margin() <= 0.05 }
