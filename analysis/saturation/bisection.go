@@ -18,10 +18,11 @@ type Refut struct {
 
 // Parameters of the bisection.
 const (
-	stride      = 1.5 // factor between rates until one fails
-	maxFailures = 2   // failed trials that make a rate fail
-	maxUnfit    = 3   // unfit trials after which a rate counts as unmeasurable
-	maxLowered  = 5   // how often the knee is lowered before the search gives up
+	firstShare  = 0.75 // the first rate, as a fraction of the closed loop's peak throughput
+	stride      = 1.5  // factor between rates until one fails
+	maxFailures = 2    // failed trials that make a rate fail
+	maxUnfit    = 3    // unfit trials after which a rate counts as unmeasurable
+	maxLowered  = 5    // how often the knee is lowered before the search gives up
 )
 
 type phase int
@@ -197,7 +198,7 @@ func (y *System) replay(s *analysis.Summary, v results.Variable, p results.Searc
 		}
 		if sweepComplete(y.Closed, p.MaxSessions) {
 			best, _ := peak(y.Closed)
-			y.search = NewSearch(startFraction*best, p)
+			y.search = NewSearch(firstShare*best, p)
 		}
 	default:
 		o := openOf(s, Judge(s, p.SLO))

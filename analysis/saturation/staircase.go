@@ -12,7 +12,7 @@ import (
 // Parameters of the staircase. A move is a number of steps, each of which changes the rate by
 // [results.Search.Step].
 const (
-	startFraction = 0.75 // the first rate, as a fraction of the closed loop's peak throughput
+	startFraction = 0.9 // the first rate, as a fraction of the closed loop's peak throughput
 	firstMove     = 4
 	maxMove       = 16
 	streak        = 3 // trials in a row with one outcome, after which moves get longer

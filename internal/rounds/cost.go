@@ -31,3 +31,12 @@ func ownCPU(t *analysis.Summary) float64 {
 	}
 	return 0
 }
+
+// takenCPUs returns the CPU time per second of other processes and the hypervisor.
+func takenCPUs(t *analysis.Summary) float64 {
+	u := t.Facts.Usage
+	if u == nil || u.Machine == nil {
+		return 0
+	}
+	return (u.Machine.Others + u.Machine.Steal).Seconds() / t.Facts.Duration.Seconds()
+}

@@ -44,10 +44,11 @@ func ratioOf(logs []float64) Ratio {
 }
 
 // levelFor returns the confidence that a difference between two of the systems needs. All pairs share a risk of
-// 5% (Bonferroni). No pair gets more than 1%, because users repeat comparisons too.
+// 5% (Bonferroni). Only half of it is spent, because far in its tails a trimmed mean errs about twice as often as
+// Student's t predicts. No pair gets more than 1%, because users repeat comparisons too.
 func levelFor(systems int) float64 {
 	pairs := max(1, systems*(systems-1)/2)
-	return max(0.99, 1-(1-confidence)/float64(pairs))
+	return max(0.99, 1-(1-confidence)/float64(2*pairs))
 }
 
 func resultOf(logs []float64, level float64) Result {
@@ -68,7 +69,10 @@ func resultOf(logs []float64, level float64) Result {
 func trimmedMean(values []float64, level float64) (mean, margin float64) {
 	n := len(values)
 	kept := slices.Sorted(slices.Values(values))[n/5 : n-n/5]
-	mean, _ = stats.Mean(kept, level)
+	h := float64(len(kept))
+	for _, x := range kept {
+		mean += x / h
+	}
 	if n < Fewest {
 		return mean, math.NaN()
 	}
@@ -76,7 +80,6 @@ func trimmedMean(values []float64, level float64) (mean, margin float64) {
 	for _, x := range values {
 		winsorized = append(winsorized, min(max(x, kept[0]), kept[len(kept)-1]))
 	}
-	h := float64(len(kept))
 	standardError := stats.Deviation(winsorized) * math.Sqrt(float64(n-1)/(h*(h-1)))
 	return mean, stats.Student(h-1, level) * standardError
 }

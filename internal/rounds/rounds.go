@@ -16,6 +16,7 @@ type Comparison struct {
 	Rounds    int      `json:"rounds"`
 	Sessions  int      `json:"sessions,omitempty"`
 	CPUs      int      `json:"cpus,omitempty"`
+	Taken     float64  `json:"cpus_of_others,omitempty"`
 	Reference string   `json:"reference,omitempty"` // the first system that has a throughput
 	Systems   []System `json:"systems"`
 	Baseline  *System  `json:"baseline,omitempty"` // measured only for its cost
@@ -58,7 +59,9 @@ type Series struct {
 func Compare(all []Series) *Comparison {
 	c := new(Comparison)
 	var ranked []Series
+	var trials []*analysis.Summary
 	for _, s := range all {
+		trials = append(trials, s.Trials...)
 		for _, t := range s.Trials {
 			c.Rounds = max(c.Rounds, t.Facts.Repeat)
 			if u := t.Facts.Usage; u != nil {
@@ -69,6 +72,7 @@ func Compare(all []Series) *Comparison {
 			ranked = append(ranked, s)
 		}
 	}
+	c.Taken = median(trials, takenCPUs)
 	if len(ranked) > 0 {
 		c.Reference = ranked[0].Name
 	}
@@ -131,7 +135,7 @@ func (s Series) usable() []*analysis.Summary {
 func median(trials []*analysis.Summary, of func(*analysis.Summary) float64) float64 {
 	var values []float64
 	for _, t := range trials {
-		if x := of(t); x > 0 && !math.IsInf(x, 1) {
+		if x := of(t); x >= 0 && !math.IsInf(x, 1) {
 			values = append(values, x)
 		}
 	}

@@ -47,7 +47,7 @@ func (m machine) compare(seed uint64, mostRounds int, truth ...float64) *Compari
 			}
 			all[i].Trials = append(all[i].Trials, trial(round, x))
 		}
-		if round%2 == 1 {
+		if round%2 == 1 || round < min(Usual, mostRounds) {
 			continue
 		}
 		if c := Compare(all); c.Precise() || round >= mostRounds {
@@ -91,14 +91,14 @@ func TestCopyTiesAndHandicapLoses(t *testing.T) {
 
 func TestManyEqualSystemsTie(t *testing.T) {
 	wrong := 0
-	for seed := range uint64(100) {
+	for seed := range uint64(600) {
 		c := machine{noise: 0.05}.compare(seed, Usual, 1, 1, 1, 1, 1, 1)
 		if slices.ContainsFunc(c.Systems, func(y System) bool { return len(y.TiesWith) != 5 }) {
 			wrong++
 		}
 	}
-	if wrong > 8 {
-		t.Errorf("%d of 100 comparisons found a difference", wrong)
+	if wrong > 36 { // 6%
+		t.Errorf("%d of 600 comparisons found a difference", wrong)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
@@ -63,7 +64,7 @@ func roundsTable(c *rounds.Comparison, flag string) Table {
 	several := len(c.Systems) > 1
 	if several {
 		t.Title += ", in " + humanize.Count(c.Rounds, "interleaved round")
-		t.Columns = append(t.Columns, numberColumn("ratio").spread(Interval), nameColumn("result"))
+		t.Columns = append(t.Columns, numberColumn("paired ratio").spread(Interval), nameColumn("result"))
 		t.noteRanking(c, flag)
 	}
 	t.Columns = append(t.Columns, numberColumn("CPU per op"), numberColumn("in nines"), numberColumn("busy CPUs"))
@@ -161,6 +162,9 @@ func (t *Table) noteCPU(c *rounds.Comparison) {
 	machine := ""
 	if c.CPUs > 0 {
 		machine = " This machine has " + humanize.Count(c.CPUs, "CPU") + "."
+	}
+	if c.Taken > cpunoise.MaxOthers*float64(c.CPUs) {
+		machine += fmt.Sprintf(" Other processes and the hypervisor took %.1f.", c.Taken)
 	}
 	for _, y := range c.Systems {
 		switch {
