@@ -160,7 +160,7 @@ func (c *cluster) query(ctx context.Context, node *goredis.Client) (topology.Vie
 	}
 	text, err := node.ClusterNodes(ctx).Result()
 	if isUnavailable(err) {
-		c.noteDenial(ctx, node, err)
+		c.noteDenial(node, err)
 		return nil, nil
 	}
 	if err != nil {

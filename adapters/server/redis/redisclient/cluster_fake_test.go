@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
@@ -237,6 +238,7 @@ func TestClusterThatHidesItsNodes(t *testing.T) {
 }
 
 func TestHiddenNodesOfOneShard(t *testing.T) {
+	t.Parallel()
 	const slots, missing, moved = 16384, "_", "-MOVED 1 @2"
 	for name, c := range map[string]struct {
 		most, last string
@@ -247,6 +249,7 @@ func TestHiddenNodesOfOneShard(t *testing.T) {
 		"one slot elsewhere": {missing, moved, true},
 	} {
 		reads := 0
+		began := time.Now()
 		f := newFakeCluster(t, nil, func(_ int, command string) string {
 			if command != "get" {
 				return map[string]string{"cluster": "-NOPERM"}[command]
@@ -258,6 +261,9 @@ func TestHiddenNodesOfOneShard(t *testing.T) {
 		})
 		if m := attach(t, f.addresses[0], 0, redis.Access{}).ShardMap(); (m.PartialView != "") != c.partial {
 			t.Errorf("%s: the partial view is %q", name, m.PartialView)
+		}
+		if took := time.Since(began); took < time.Second {
+			t.Errorf("%s: the reads came in a burst of %v", name, took)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"time"
 
 	goredis "github.com/redis/go-redis/v9"
 
@@ -12,9 +13,9 @@ import (
 )
 
 // noteDenial records that the cluster does not list its nodes, and finds out once whether that hides any shard.
-func (c *cluster) noteDenial(ctx context.Context, node *goredis.Client, denial error) {
+func (c *cluster) noteDenial(node *goredis.Client, denial error) {
 	c.counting.Do(func() {
-		one := hasOneShard(context.WithoutCancel(ctx), node) // the client has its own timeouts
+		one := hasOneShard(c.ctx, node) // this outlasts a poll, and the client has its own timeouts
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.denied = denial
@@ -33,12 +34,21 @@ func (c *cluster) deniedReason() string {
 	return fmt.Sprintf("this is a Redis Cluster, and nines needs CLUSTER NODES to find its shards: %v", c.denied)
 }
 
+// Redis executes a pipeline before it serves other clients, so the reads of the slots are spread over 1.3 s.
+const (
+	slotBatch    = 256
+	slotInterval = 20 * time.Millisecond
+)
+
 // hasOneShard reports whether one node serves all slots. It needs no permission beyond those of the probes, because it
 // reads a missing key of each slot. Its batches start small, so a cluster with several shards gets only a few reads.
 func hasOneShard(ctx context.Context, node *goredis.Client) bool {
 	owners := make(map[string]bool) // "" is the node itself
 	keys := keyOfEachSlot()
-	for size := 8; len(keys) > 0 && len(owners) < 2; size *= 4 {
+	pace := time.NewTicker(slotInterval)
+	defer pace.Stop()
+	for size := 8; len(keys) > 0 && len(owners) < 2; size = min(4*size, slotBatch) {
+		<-pace.C
 		batch := keys[:min(size, len(keys))]
 		keys = keys[len(batch):]
 		pipe := node.Pipeline()
