@@ -60,7 +60,7 @@ func TestInterleavedDirectories(t *testing.T) {
 // The trials are simulated, so nothing is contacted.
 func TestRoundsOfAnExistingCluster(t *testing.T) {
 	for maxRate, want := range map[float64]bool{500: false, 5000: true} {
-		h, _ := searchOf(t, "{systems: [{system: etcd, endpoints: '127.0.0.1:1'}], nodes: 1, host: endpoints, probes: {rate: 0}}")
+		h, _ := searchOf(t, "{systems: [{system: etcd, endpoints: '127.0.0.1:1'}], nodes: 1, host: endpoints, load: {rate: 10}, probes: {rate: 0}}")
 		h.params.MaxRate = maxRate
 		h.params.Trials = 1
 		simulate(h, func(p assembly.Trial) (analysis.Summary, error) { return queue(2000)(p), nil })
