@@ -25,11 +25,22 @@ type Ratio struct {
 func logRatios(a, b []*analysis.Summary) (logs []float64) {
 	for _, x := range a {
 		sameRound := func(y *analysis.Summary) bool { return y.Facts.Repeat == x.Facts.Repeat }
-		if i := slices.IndexFunc(b, sameRound); i >= 0 {
+		if i := slices.IndexFunc(b, sameRound); i >= 0 && sameChances(x, b[i]) {
 			logs = append(logs, math.Log(x.Throughput/b[i].Throughput))
 		}
 	}
 	return logs
+}
+
+// sameChances reports whether the locations of the leaders favour neither trial.
+func sameChances(a, b *analysis.Summary) bool {
+	return a.Facts.Adapter == b.Facts.Adapter || !unplaced(a) && !unplaced(b)
+}
+
+// unplaced reports whether a trial on unequal links chose its own leader.
+func unplaced(t *analysis.Summary) bool {
+	p := t.Facts.Placement
+	return p != nil && p.Regions != nil && (p.Failure != "" || p.Leader == "" && t.Facts.Guarantees.Led())
 }
 
 func ratioOf(logs []float64) Ratio {

@@ -31,6 +31,7 @@ type System struct {
 	Result     Result   `json:"result"`
 	SlowerThan []string `json:"slower_than,omitempty"`
 	TiesWith   []string `json:"ties_with,omitempty"`
+	Unplaced   bool     `json:"leader_unplaced,omitempty"`
 	Cost
 }
 
@@ -118,6 +119,7 @@ func (s Series) medians() System {
 		Rounds:     len(trials),
 		Throughput: median(trials, func(t *analysis.Summary) float64 { return t.Throughput }),
 		Result:     Unknown,
+		Unplaced:   slices.ContainsFunc(trials, unplaced),
 		Cost:       costOf(trials),
 	}
 }

@@ -153,3 +153,19 @@ func TestCost(t *testing.T) {
 		}
 	}
 }
+
+func TestUnplacedLeaderIsNotRanked(t *testing.T) {
+	for failure, want := range map[string]Result{"": Faster, "refused": Unknown} {
+		all := []Series{{Name: "a"}, {Name: "b"}}
+		for round := 1; round <= Fewest; round++ {
+			b := trial(round, 200)
+			b.Facts.Adapter = "b"
+			b.Facts.Placement = &results.Placement{Regions: []string{"east", "west"}, Leader: "n1", Failure: failure}
+			all[0].Trials = append(all[0].Trials, trial(round, 100))
+			all[1].Trials = append(all[1].Trials, b)
+		}
+		if got := Compare(all).Systems[1]; got.Result != want {
+			t.Errorf("got %+v, want %s", got, want)
+		}
+	}
+}

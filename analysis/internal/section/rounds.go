@@ -124,6 +124,9 @@ func (t *Table) noteRanking(c *rounds.Comparison, flag string) {
 		if y.Rounds < c.Rounds && y.Result != rounds.Violation {
 			t.note(fmt.Sprintf("%s completed only %d of the rounds.", y.Name, y.Rounds))
 		}
+		if y.Unplaced {
+			t.note("The links are unequal, so rounds in which the leader of " + y.Name + " was not placed rank it only against its copies.")
+		}
 		if y.Result == rounds.Unknown {
 			t.note(fmt.Sprintf("A result needs %d rounds.", rounds.Fewest))
 		}

@@ -210,6 +210,7 @@ func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable 
 	}
 	if baseline {
 		sets = append(sets, results.Variable{Name: "systems", Value: "[" + rounds.BaselineSystem + "]"})
+		sets = append(sets, results.Variable{Name: "leader"})
 	}
 	return sets
 }
