@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
@@ -198,4 +199,23 @@ func TestCoordinatedOmissionDoesNotPass(t *testing.T) {
 	}
 	healthy := service{latency: ms, down: recordtest.Sec(4, 4)}.measure(true, nil, asRun)
 	expecting(t)("success_ratio > 99.9%", of(healthy), nil, "pass a: coordinated omission")
+}
+
+func TestNoiseNeverMakesAThresholdPass(t *testing.T) {
+	for seed := range testenv.Seeds[uint64](10, 100) {
+		r := rand.New(rand.NewPCG(seed, 4))
+		v := randomService(r)
+		quiet := v.measure(false, nil, asRun)
+		noisy := v.measure(false, randomStalls(r), asRun)
+		better := quiet.SuccessRatio + impact.Tolerance*(1-quiet.SuccessRatio) // a smaller error leaves a value valid
+		length := v.down.To - v.down.From
+		for _, text := range []string{
+			fmt.Sprint("write_downtime < ", length), fmt.Sprint("gap_max < ", length), fmt.Sprint("latency_p50 < ", v.latency),
+			fmt.Sprintf("success_ratio > %.2f%%", 100*better), "write_downtime < baseline - 5%",
+		} {
+			if got := evaluate(t, text, slices.Repeat(of(noisy), 4), slices.Repeat(of(quiet), 4)); got.Status == Pass {
+				t.Errorf("seed %d: %s passes with %s", seed, text, got.Detail)
+			}
+		}
+	}
 }

@@ -164,7 +164,11 @@ func (c *Criterion) hiddenByMedian(g, other *group, x, y []bounded.Value) string
 	}
 	if m.Omits != "" && c.Op.upper() {
 		ours, theirs := g.value(m.Omits), other.value(m.Omits)
-		_, i := bounded.Absolute.Shift(theirs.Evidence.Values(), ours.Evidence.Values(), view.Level)
+		failed := ours.Evidence.Values()
+		for i := range failed { // a failure is missing from the percentile even if noise caused it
+			failed[i] = failed[i].Nominal()
+		}
+		_, i := bounded.Absolute.Shift(theirs.Evidence.Values(), failed, view.Level)
 		if i.Lo > m.Tail/10 {
 			return fmt.Sprintf("it leaves out the failed requests, which rose from %s to %s: use a response_ percentile",
 				show(theirs.Estimate, metric.Ratio, math.NaN()), show(ours.Estimate, metric.Ratio, math.NaN()))

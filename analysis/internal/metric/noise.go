@@ -62,7 +62,7 @@ func (m Metric) NoiseIn(s *analysis.Summary, episode *analysis.Episode, value fl
 	return &n
 }
 
-// unseenIn returns how much longer than measured the service can have been down in the period of a sample, in ms.
+// unseenIn returns for how long the service can have been down unseen in the period of a sample, in ms.
 func (m Metric) unseenIn(s *analysis.Summary, episode *analysis.Episode) float64 {
 	var from analysis.MS
 	to := analysis.MS(1000 * s.Facts.Duration.Seconds())
@@ -75,8 +75,8 @@ func (m Metric) unseenIn(s *analysis.Summary, episode *analysis.Episode) float64
 	if !s.Gaps.Measured {
 		return float64(to - from)
 	}
-	_, longer := downtime.ErrorIn(&s.Gaps, from, to)
-	return float64(longer + downtime.UnobservedIn(&s.Gaps, from, to))
+	shorter, longer := downtime.ErrorIn(&s.Gaps, from, to) // a stall within an outage lowers its lower bound
+	return float64(shorter + longer + downtime.UnobservedIn(&s.Gaps, from, to))
 }
 
 // Widen returns the bounds of the value that a sample of a metric would have had without the noise.
@@ -84,11 +84,12 @@ func (n *Noise) Widen(m Metric, x Sample) bounded.Value {
 	inflated := n.costOf(n.time, m.Unit, x)
 	hidden := n.hiddenIn(m, x)
 	switch {
-	case math.IsInf(x.Lower, 1): // a percentile among the failed requests, which the noise may have caused
+	case math.IsInf(x.Estimate, 1): // a percentile among the failed requests, which the noise may have caused
 		x.Lower = 0
 		return x.Value
 	case m.Better == results.Less:
-		return x.Widened(inflated+n.fraction*x.Lower, hidden)
+		allowed := x.Estimate - x.Lower // the lower bound of an outage already leaves out the stalls in it
+		return x.Widened(max(0, inflated+n.fraction*x.Estimate-allowed), hidden)
 	case m.Better == results.More && m.Unit == Ratio:
 		return x.Widened(hidden, inflated+n.fraction*max(0, 1-x.Upper))
 	case m.Better == results.More && n.fraction < 1:
@@ -104,6 +105,8 @@ func (n *Noise) hiddenIn(m Metric, x Sample) float64 {
 	switch {
 	case n.group == impact.All, n.group == impact.OutageCount, slices.Contains(impact.LatencyGroups(), n.group):
 		return 0 // a latency counts from the due time, and a count of outages includes the unobserved gaps
+	case m.ID == TotalSLOOutage, m.ID == SLOOutage, m.ID == "slo_outage_max_ms":
+		return n.unseen // a probe that a stall delayed until after an outage can still meet a long deadline
 	case slices.Contains(impact.OutageGroups(), n.group) && x.Lower < x.Upper:
 		return 0 // the bounds already reach from one observed success to the next
 	case n.group == impact.Cost && n.unseen >= n.period:
