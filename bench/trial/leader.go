@@ -76,10 +76,20 @@ func (t *trial) transferLeader(ctx context.Context, from, to string) error {
 	}
 	request, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if err := t.cluster.(chaos.Leaderer).TransferLeader(request, to); err != nil {
-		return err
-	}
 	moved := func(in bench.Inspector) bool { return in.Status(to).Leader != from && t.ready(in) }
+	for {
+		err := t.cluster.(chaos.Leaderer).TransferLeader(request, to)
+		if err == nil {
+			break
+		}
+		// A new cluster may refuse at first. A Sentinel does until it has discovered the replicas.
+		if _, ok := t.awaitFor(request, time.Second, moved); ok {
+			return nil
+		}
+		if request.Err() != nil {
+			return err
+		}
+	}
 	if _, ok := t.awaitFor(ctx, timeout, moved); !ok {
 		return fmt.Errorf("its leadership transfer timed out after %v", timeout)
 	}
