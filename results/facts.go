@@ -131,8 +131,10 @@ type Facts struct {
 	// Incidents are the periods, other than outages, in which an existing service misbehaved or nines
 	// reconnected. They are sorted by when they were detected.
 	Incidents []Incident `json:"incidents,omitempty"`
-	// Errors counts the failed probes of a watch by their error.
+	// Errors counts the failed probes by their error.
 	Errors map[string]int `json:"errors,omitempty"`
+	// RequestErrors counts the failed requests of the workload by their error.
+	RequestErrors map[string]int `json:"request_errors,omitempty"`
 	// ConnectionProbes is the number of probes of an existing service over new connections. They are not samples.
 	ConnectionProbes int `json:"connection_probes,omitempty"`
 	// ConnectionErrors counts, by their error, the probes over new connections that failed while established

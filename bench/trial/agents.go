@@ -46,6 +46,8 @@ func (t *trial) startAgents(ctx context.Context) (err error) {
 
 // runLoad runs this process's load and, concurrently, that of the load agents.
 func (t *trial) runLoad(ctx context.Context, load bench.Config) (bench.Stats, error) {
+	recordErrors := t.countErrors(ctx, &load)
+	defer recordErrors()
 	if t.crew == nil {
 		return bench.Run(ctx, load)
 	}
@@ -127,7 +129,7 @@ type Share struct {
 }
 
 // Run runs the agent's load, using only the load settings of cfg. It returns the load generator's
-// counts, and facts with this process's resource usage in the measured period.
+// counts, and facts with this process's resource usage in the measured period and its errors, which are not redacted.
 func (s Share) Run(ctx context.Context, cfg Config) (bench.Stats, results.Facts, error) {
 	cfg.Facts.Probe = 0
 	t := newTrial(cfg)
@@ -140,6 +142,8 @@ func (s Share) Run(ctx context.Context, cfg Config) (bench.Stats, results.Facts,
 	t.endWithPeriod(&load)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	var failures errorTally
+	load.OnError = func(s bench.Sample, err error) { failures.observe(ctx, s, err) }
 	var wg sync.WaitGroup
 	wg.Go(func() { t.measureCost(ctx) })
 	wg.Go(func() {
@@ -154,5 +158,6 @@ func (s Share) Run(ctx context.Context, cfg Config) (bench.Stats, results.Facts,
 		stop()
 	}
 	wg.Wait()
+	t.result.Facts.RequestErrors = failures.verbatim()
 	return stats, t.result.Facts, err
 }

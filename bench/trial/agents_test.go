@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/base/redact"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -24,7 +26,12 @@ type crew struct {
 	lost    error // if set, Work fails with this error after a second, as if an agent were lost
 	ends    chan time.Duration
 	left    atomic.Int32
+
+	mu     sync.Mutex
+	errors map[string]int
 }
+
+func (c *crew) RequestErrors() map[string]int { return c.errors }
 
 func (c *crew) End(length time.Duration) {
 	for range c.of {
@@ -43,13 +50,19 @@ func (c *crew) Work(ctx context.Context, base time.Time, to bench.Recorder, txns
 	if c.lost != nil {
 		time.AfterFunc(time.Second, func() { cancel(c.lost) })
 	}
+	c.errors = map[string]int{}
 	agents, errs := make([]results.Agent, c.of), make(chan error, c.of)
 	for i := range c.of {
 		go func() {
 			cfg := c.cfg
 			cfg.Recorder, cfg.Txns = to, txns
 			share := trial.Share{Cluster: c.cluster, Base: base, Ends: c.ends, Sessions: uint64(i+1) * 1000}
-			stats, f, err := share.Run(ctx, cfg)
+			stats, f, err := share.Run(redact.NewContext(ctx, new(redact.Secrets)), cfg) // an agent knows no secrets
+			c.mu.Lock()
+			for text, n := range f.RequestErrors {
+				c.errors[text] += n
+			}
+			c.mu.Unlock()
 			agents[i] = results.Agent{Offered: stats.Open[0].Measured.Due, CPU: f.CPU}
 			errs <- err
 		}()

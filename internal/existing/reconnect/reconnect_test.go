@@ -15,6 +15,7 @@ func TestReason(t *testing.T) {
 	for err, want := range map[error]string{
 		fmt.Errorf("get: %w", context.Canceled):                                       TimedOut,
 		fmt.Errorf("status 503: %w", bench.ErrRejected):                               "status 503",
+		fmt.Errorf("%w: node is down", bench.ErrRejected):                             "node is down",
 		errors.New("read tcp 10.0.0.1:51234->10.0.0.2:6379: read: connection reset"):  "connection reset",
 		errors.New("bad \x1b[2J\tscreen"):                                             "bad [2J screen",
 		errors.New(strings.Repeat("x", 500)):                                          strings.Repeat("x", 240) + "…",

@@ -1,10 +1,11 @@
 package reconnect
 
 import (
-	"maps"
 	"slices"
 	"sync"
 	"time"
+
+	"nines/internal/base/errorcount"
 )
 
 // A Tally counts the probes over new connections, and those that failed while established connections
@@ -12,14 +13,14 @@ import (
 type Tally struct {
 	mu     sync.Mutex
 	probes int
-	errors map[string]int
+	errors errorcount.Counter
 }
 
 // Counts returns the number of probes that had a result, and the failures by their error.
 func (t *Tally) Counts() (probes int, errors map[string]int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.probes, maps.Clone(t.errors)
+	return t.probes, t.errors.Counts()
 }
 
 func (t *Tally) addProbe() {
@@ -29,16 +30,9 @@ func (t *Tally) addProbe() {
 }
 
 func (t *Tally) addFailure(reason string) {
-	const maxErrors = 20 // errors may contain IDs, and then all differ
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.errors == nil {
-		t.errors = make(map[string]int)
-	}
-	if t.errors[reason] == 0 && len(t.errors) >= maxErrors {
-		reason = "other errors"
-	}
-	t.errors[reason]++
+	t.errors.Add(reason, 1)
 }
 
 // noResponse is the reason of an attempt that was given up before its timeout.

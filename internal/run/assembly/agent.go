@@ -66,6 +66,7 @@ func (x *Spec) work(ctx context.Context, c bench.Cluster, s agent.Session) (agen
 		CPU: meter.CPU, Pacer: meter.Pacer, Usage: meter.Usage,
 	})
 	d := agentReport{Agent: results.Agent{Late: late, CPU: f.CPU, Usage: f.Usage}, Keys: x.Workload.Reach(), Kernel: bootID()}
+	d.Errors = f.RequestErrors
 	for _, s := range append(stats.Open, stats.Closed...) {
 		d.Agent.Offered += s.Measured.Due
 		d.Due += s.Warmup.Due + s.Measured.Due

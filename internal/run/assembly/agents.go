@@ -91,7 +91,7 @@ func (x *Spec) agentStarter(there *host.World) func(context.Context) (trial.Crew
 		if err != nil {
 			return nil, err
 		}
-		return &agentGroup{c, x}, nil
+		return &agentGroup{Pool: c, x: x}, nil
 	}
 }
 
@@ -133,8 +133,12 @@ func (x *Spec) tasks(there *host.World) (all [][]byte, err error) {
 // agentGroup decodes the reports of an [agent.Pool]. It implements [trial.Crew].
 type agentGroup struct {
 	*agent.Pool
-	x *Spec
+	x      *Spec
+	errors map[string]int
 }
+
+// RequestErrors counts the failed requests of all agents by their error.
+func (c *agentGroup) RequestErrors() map[string]int { return c.errors }
 
 // agentReport is the final report of an agent.
 type agentReport struct {
@@ -142,12 +146,14 @@ type agentReport struct {
 	Due    uint64 // total operations scheduled
 	Keys   uint64 // see [workloads.Workload.Reach]
 	Kernel string // the boot id of its machine
+	Errors map[string]int
 }
 
 // Work implements [trial.Crew].
 func (c *agentGroup) Work(ctx context.Context, base time.Time, to bench.Recorder, txns bench.TxnRecorder) ([]results.Agent, error) {
 	reports, err := c.Pool.Work(ctx, base, to, txns)
 	var all []results.Agent
+	c.errors = make(map[string]int)
 	for i, r := range reports {
 		var d agentReport
 		if err := json.Unmarshal(r.Text, &d); err != nil {
@@ -157,6 +163,9 @@ func (c *agentGroup) Work(ctx context.Context, base time.Time, to bench.Recorder
 			return nil, fmt.Errorf("load agent %d counted %d operations, and %d have arrived", i+1, d.Due, r.Operations)
 		}
 		c.x.Workload.Extend(d.Keys)
+		for text, n := range d.Errors {
+			c.errors[text] += n
+		}
 		d.Agent.Error, d.Agent.Offset, d.Agent.Gained = r.Error, r.Ahead, r.Gained
 		if d.Agent.Here = d.Kernel == bootID(); d.Agent.Here && d.Agent.Usage != nil {
 			d.Agent.Usage.Machine = nil // the trial measures this machine itself

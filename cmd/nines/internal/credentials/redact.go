@@ -86,7 +86,7 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 	for i := range facts.Incidents {
 		facts.Incidents[i].Error = secrets.Message(facts.Incidents[i].Error)
 	}
-	for _, counts := range []map[string]int{facts.Errors, facts.ConnectionErrors} {
+	for _, counts := range []map[string]int{facts.Errors, facts.RequestErrors, facts.ConnectionErrors} {
 		for text, count := range maps.Clone(counts) {
 			delete(counts, text)
 			counts[secrets.Message(text)] += count

@@ -2,7 +2,6 @@ package prober
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -169,7 +168,7 @@ func (t *tracker) result() Result {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	r := Result{Outages: slices.Clone(t.reported), length: t.length, away: slices.Clone(t.away)}
-	r.incidents, r.errors = slices.Concat(t.incidents, t.refusing), maps.Clone(t.errors)
+	r.incidents, r.errors = slices.Concat(t.incidents, t.refusing), t.errors.Counts()
 	if t.degradation.announced {
 		r.incidents = append(r.incidents, *t.degradation.period)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/errorcount"
 	"nines/internal/outage"
 	"nines/results"
 )
@@ -26,9 +27,9 @@ type tracker struct {
 	shards   []*shardState
 	nodes    []*stream // empty if there is only one sender
 	statuses statuses
-	length   time.Duration  // duration of the run, once it has ended
-	latest   []probe        // by node, the successful probe that was sent last
-	errors   map[string]int // number of failed probes by error, as in [results.Facts]
+	length   time.Duration      // duration of the run, once it has ended
+	latest   []probe            // by node, the successful probe that was sent last
+	errors   errorcount.Counter // of the failed probes
 
 	reported            []Outage // the reported outages that count, for [Result]
 	endings, beginnings batch
@@ -87,7 +88,7 @@ func newTracker(c *Config) *tracker {
 	schedule := c.schedule()
 	t := &tracker{
 		base: c.Base, step: schedule.Period / time.Duration(len(names)), delay: max(6*schedule.Node().Period, 250*time.Millisecond),
-		deadline: cmp.Or(c.Deadline, c.Timeout), latest: make([]probe, len(names)), errors: make(map[string]int),
+		deadline: cmp.Or(c.Deadline, c.Timeout), latest: make([]probe, len(names)),
 	}
 	newStream := func(cadence outage.Cadence, what string, of *shardState, whole *stream) *stream {
 		s := &stream{Meter: outage.NewMeter(outage.RuleOfWatch(cadence, c.MinOutage), &t.blind), what: what, shard: of, whole: whole}
@@ -175,9 +176,6 @@ func (t *tracker) sent(node int, op *bench.Op) *probe {
 	return p
 }
 
-// maxErrors is how many different errors are counted separately.
-const maxErrors = 20
-
 // done records the outcome of a probe that has just completed, and returns the time.
 func (t *tracker) done(p *probe, outcome outage.Outcome, reason string) time.Duration {
 	t.mu.Lock()
@@ -200,10 +198,7 @@ func (t *tracker) done(p *probe, outcome outage.Outcome, reason string) time.Dur
 		t.latest[p.node] = *p
 	}
 	if outcome == outage.Failed && p.Sent >= 0 {
-		if t.errors[reason] == 0 && len(t.errors) >= maxErrors {
-			reason = "other errors"
-		}
-		t.errors[reason]++
+		t.errors.Add(reason, 1)
 	}
 	return now
 }
