@@ -51,6 +51,7 @@ func Analyze(in Input, opts Options) Summary {
 		Schema:    results.Schema,
 		Facts:     withoutNames(in.Facts),
 		Counts:    load.Counts(),
+		Responses: load.Responses(),
 		BinMS:     number.Millis(load.TimelineBin),
 		Changes:   trial.LeaderChanges(0, trial.End),
 		Roles:     roles.Of(trial),

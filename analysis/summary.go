@@ -77,6 +77,8 @@ type Summary struct {
 	Under     []Under     `json:"under,omitempty"`     // service before the first fault and during each fault; empty if there are many faults
 	Thinned   *Thinned    `json:"thinned,omitempty"`   // set if the trial was too long to load fully
 
+	Responses Responses `json:"responses,omitzero"` // the latency histogram, and the requests that did no work
+
 	Messages *Messages `json:"messages,omitempty"` // set for the workload messages
 
 	Versions []NodeVersions `json:"versions,omitempty"` // set if the nodes can be upgraded

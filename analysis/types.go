@@ -278,3 +278,10 @@ type (
 	// much.
 	Impact = impact.Impact
 )
+
+// Responses describes the successful requests of a load: how many of its Reads were EmptyReads, how many of its Swaps
+// were UnmatchedSwaps, and the Histogram of their latencies.
+type Responses = record.Responses
+
+// A Bucket is the Count of the requests whose latency was above From and at most To.
+type Bucket = record.Bucket

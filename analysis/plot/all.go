@@ -35,6 +35,9 @@ func All(summaries []analysis.Summary) []Chart {
 	if few && !anyShared(summaries) {
 		charts = append(charts, Percentiles(summaries))
 	}
+	if c, ok := Histogram(summaries); ok && few {
+		charts = append(charts, c)
+	}
 	if c, ok := Timeouts(summaries); ok {
 		charts = append(charts, c)
 	}

@@ -121,6 +121,9 @@ func failureLaneAbove(lo, hi float64) failureLane {
 	return failureLane{from: hi * math.Pow(10, d*0.035), to: hi * math.Pow(10, d*0.105)}
 }
 
+// failedLabel names the lane. It gives no time, because a rejected request fails long before the client timeout.
+const failedLabel = "failed"
+
 func (l failureLane) middle() float64 { return math.Sqrt(l.from * l.to) }
 
 // setLogY makes the Y axis logarithmic, from lo to hi milliseconds. If infinite is set, it extends the axis

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"nines/analysis"
@@ -92,3 +93,29 @@ func episodesEach(systems []System, step Step) string {
 	}
 	return strings.Join(had, ", ") + " (episodes)"
 }
+
+// of completes a chart of some systems: it says which of them ran in virtual time, because a chart may be shared
+// without its report.
+func (c Chart) of(systems ...System) Chart {
+	var virtual []string
+	for _, s := range systems {
+		if slices.ContainsFunc(s.Trials, func(t *analysis.Summary) bool { return t.Facts.Virtual }) {
+			virtual = append(virtual, s.Name)
+		}
+	}
+	c.Caption = virtualNote(virtual, len(systems)) + c.Caption
+	return c
+}
+
+// virtualNote returns the first sentence of a caption, given the names of the systems that ran in virtual time.
+func virtualNote(virtual []string, systems int) string {
+	switch len(virtual) {
+	case 0:
+		return ""
+	case systems:
+		return simulated + ". "
+	}
+	return simulated + ": " + sanitize(humanize.All(virtual)) + ". "
+}
+
+const simulated = "Simulated in virtual time"

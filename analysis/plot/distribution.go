@@ -154,7 +154,7 @@ func outageCaption(class FaultClass, lines []outageCurve, few int) string {
 		text += fmt.Sprintf(" Systems left out for having fewer than %d episodes: %d.", minEpisodes, few)
 	}
 	if class.Virtual {
-		text = "Simulated in virtual time. " + text
+		text = simulated + ". " + text
 	}
 	return text
 }

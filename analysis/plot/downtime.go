@@ -17,9 +17,16 @@ import (
 
 // Downtime charts the projected range of yearly downtime of each system, on an axis of nines.
 func Downtime(ps []*project.Projection) Chart {
+	var virtual []string
+	for _, p := range ps {
+		if p.Modelled {
+			virtual = append(virtual, p.System)
+		}
+	}
 	return Chart{
 		Name: "downtime", Title: "Projected downtime and nines per year",
-		Caption: "The dark bar is the 95% confidence interval of the expected downtime from the injected faults, at mid fault rates. " +
+		Caption: virtualNote(virtual, len(ps)) +
+			"The dark bar is the 95% confidence interval of the expected downtime from the injected faults, at mid fault rates. " +
 			"The light bar adds low to high fault rates, and the worst case of the unmeasured faults.",
 		Basis: basis(downtimeEpisodes(ps), fmt.Sprintf("%g %% range", 100*project.Level), downtimeResolution(ps)),
 		Alt:   downtimeAlt(ps),

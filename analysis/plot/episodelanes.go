@@ -3,7 +3,6 @@ package plot
 import (
 	"fmt"
 	"math"
-	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/text"
@@ -40,7 +39,7 @@ func EveryEpisode(all []analysis.Summary, step Step) (c Chart, ok bool) {
 		keys:    func(Format) []legendEntry { return episodeLaneKeys() },
 		height:  func(f Format) vg.Length { return f.length(1.6) + e.rows(f) },
 		body:    e.draw,
-	}, true
+	}.of(Systems(all)...), true
 }
 
 // everyEpisode holds the episodes of a step. Times are in seconds since injection.
@@ -58,8 +57,9 @@ type systemEpisodes struct {
 func newEveryEpisode(all []analysis.Summary, step Step) everyEpisode {
 	e := everyEpisode{from: -0.5, to: 2}
 	for _, s := range Systems(all) {
+		s, occurrences := s.under(step)
 		of := systemEpisodes{System: s}
-		for _, o := range s.Occurrences(step) {
+		for _, o := range occurrences {
 			if o.Episode.NA != "" {
 				continue
 			}
@@ -81,24 +81,7 @@ func (e everyEpisode) caption() string {
 	if e.omitted > 0 {
 		text += fmt.Sprintf(" Another %d episodes are not drawn.", e.omitted)
 	}
-	return text + e.modelledNote()
-}
-
-// modelledNote returns caption text that names the systems that ran in virtual time.
-func (e everyEpisode) modelledNote() string {
-	var modelled []string
-	for _, s := range e.systems {
-		if s.episodes[0].Trial.Facts.Virtual {
-			modelled = append(modelled, sanitize(s.Name))
-		}
-	}
-	switch {
-	case len(modelled) == len(e.systems):
-		return " MODELLED."
-	case len(modelled) > 0:
-		return " MODELLED: " + strings.Join(modelled, ", ") + "."
-	}
-	return ""
+	return text
 }
 
 func episodeLaneKeys() []legendEntry {

@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // A system gets at most maxPanels panels. In [PanelsBySystem], each matrix cell gets at most
@@ -89,7 +90,7 @@ func episodePanels(e everyEpisode, step Step, systems []System, panels int) (c C
 	return Chart{
 		Name:    "panels-" + slug(step.Letter+"-"+step.Fault),
 		Title:   fmt.Sprintf("Fault %s, %s: episode by episode", step.Letter, sanitize(step.Fault)),
-		Caption: caption + e.modelledNote(),
+		Caption: caption,
 		Basis:   basis(episodesEach(systems, step), noInterval, "one time bucket, "+formatMS(float64(e.systems[0].Trials[0].BinMS))),
 		Alt:     e.alt(),
 		keys: func(Format) []legendEntry {
@@ -100,7 +101,7 @@ func episodePanels(e everyEpisode, step Step, systems []System, panels int) (c C
 		},
 		height: m.height,
 		body:   m.draw,
-	}, true
+	}.of(systems...), true
 }
 
 // sampleEvenly selects n episodes at evenly spaced ranks of outage length, including the shortest and
@@ -195,7 +196,7 @@ func (m episodeGrid) panels(s systemEpisodes) []panel {
 		p := &out[i]
 		p.system, p.occurrence = s.System, &s.episodes[i]
 		p.fill()
-		p.bins = slices.DeleteFunc(p.bins, func(b timePoint) bool { return b.at < m.from || b.at > m.to })
+		p.bins = slices.DeleteFunc(p.bins, func(b view.TimePoint) bool { return b.At < m.from || b.At > m.to })
 	}
 	return out
 }
@@ -203,7 +204,7 @@ func (m episodeGrid) panels(s systemEpisodes) []panel {
 func (p *panel) highest() float64 {
 	top := 0.0
 	for _, b := range p.bins {
-		top = max(top, b.due, b.good)
+		top = max(top, b.Due, b.Good)
 	}
 	return top
 }
@@ -221,10 +222,10 @@ func (p *panel) drawSmall(c draw.Canvas, f Format, e everyEpisode, highest float
 	drawText(c, faint, vg.Point{X: c.Min.X, Y: c.Max.Y + f.length(0.35)}, truncate(head, faint, c.Size().X))
 	p.shade(c, x)
 	c.StrokeLine2(stroke(axis, 1, 0.6), c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
-	good := points(p.bins, func(b timePoint) float64 { return b.good })
+	good := points(p.bins, func(b view.TimePoint) float64 { return b.Good })
 	area(horizontalLine(good, 0), good, p.system.tint(), 0.4)(c, x, y)
 	line(good, stroke(p.system.tint(), 1, 0.9))(c, x, y)
-	line(points(p.bins, func(b timePoint) float64 { return b.due }), stroke(muted, 0.8, 0.7, 2, 1.5))(c, x, y)
+	line(points(p.bins, func(b view.TimePoint) float64 { return b.Due }), stroke(muted, 0.8, 0.7, 2, 1.5))(c, x, y)
 	if d := float64(p.occurrence.Episode.Detect); finite(d) {
 		detectMark(c, x(d/1000), c.Min.Y)
 	}

@@ -13,6 +13,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // EpisodeStrips charts the typical episode of one fault step for each system, against the time since
@@ -30,7 +31,7 @@ func EpisodeStrips(all []analysis.Summary, step Step) Chart {
 		keys:   func(Format) []legendEntry { return e.keys() },
 		height: e.height,
 		body:   e.draw,
-	}
+	}.of(Systems(all)...)
 }
 
 // strips is the data of an [EpisodeStrips] chart. Times are in seconds since injection.
@@ -46,7 +47,7 @@ type panel struct {
 	system     System
 	na         string
 	occurrence *Occurrence
-	bins       []timePoint // times are relative to the injection
+	bins       []view.TimePoint // times are relative to the injection
 	lanes      []outageLane
 }
 
@@ -62,8 +63,8 @@ func newStrips(all []analysis.Summary, step Step) strips {
 		if s.Elsewhere(step) {
 			continue
 		}
+		s, occ := s.under(step)
 		p := panel{system: s}
-		occ := s.Occurrences(step)
 		if p.occurrence = TypicalOccurrence(occ); p.occurrence == nil {
 			p.na = "n/a"
 			if len(occ) > 0 {
@@ -90,7 +91,7 @@ func (p *panel) fill() {
 	t, start := p.occurrence.Trial, float64(p.occurrence.Episode.Start)/1000
 	width := float64(t.BinMS) / 1000
 	for i, b := range t.Timeline {
-		s := mergeBins([]analysis.Bin{b}, (float64(i)+0.5)*width-start, float64(t.BinMS))
+		s := view.MergeBins([]analysis.Bin{b}, (float64(i)+0.5)*width-start, float64(t.BinMS))
 		p.bins = append(p.bins, s)
 	}
 	p.lanes = shardLanes(t, p.occurrence.Episode)
@@ -270,8 +271,8 @@ func (p *panel) shade(c draw.Canvas, x func(float64) vg.Length) {
 
 // graph draws the goodput as an area, and the offered load as a dashed line.
 func (p *panel) graph(c draw.Canvas, f Format, x func(float64) vg.Length) {
-	due := points(p.bins, func(b timePoint) float64 { return b.due })
-	good := points(p.bins, func(b timePoint) float64 { return b.good })
+	due := points(p.bins, func(b view.TimePoint) float64 { return b.Due })
+	good := points(p.bins, func(b view.TimePoint) float64 { return b.Good })
 	top := 1.0
 	for _, d := range due {
 		if d.X >= -2 {

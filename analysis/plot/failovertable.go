@@ -44,7 +44,7 @@ func FailoverTable(all []analysis.Summary) (c Chart, ok bool) {
 			return g.panelHeight(f) * vg.Length((len(g.faults)+g.across(f)-1)/g.across(f))
 		},
 		body: g.draw,
-	}, true
+	}.of(WholeSystems(all)...), true
 }
 
 // A failoverGrid has a cell for each fault and system.
@@ -192,7 +192,7 @@ func injectionTick(c draw.Canvas, at vg.Point) {
 // text formats the median downtime.
 func (c failoverCell) text() string {
 	v := c.downtime
-	mark := map[view.Status]Mark{view.Unverified: MarkUnverified, view.Invalid: MarkInvalid, view.Violated: MarkIllegal}[v.Validity.Status].suffix()
+	mark := markOf(v.Validity.Status).suffix()
 	switch {
 	case v.Missing == metric.NotApplicable:
 		return "n/a"

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/internal/base/humanize"
 )
 
@@ -27,7 +28,7 @@ func Gaps(all []analysis.Summary) Chart {
 		Alt:    gapsAlt(rows),
 		height: func(f Format) vg.Length { return rowsHeight(rows, f) + f.length(2.6) },
 		body:   func(dc draw.Canvas, f Format) { drawGaps(dc, f, rows) },
-	}
+	}.of(systems...)
 }
 
 // A gapRow holds one system's outages under a fault, or a heading if system is nil.
@@ -44,23 +45,30 @@ func gapRows(all []analysis.Summary) []gapRow {
 	for _, step := range Steps(all) {
 		rows = append(rows, gapRow{heading: step.Letter + "  " + sanitize(step.Fault)})
 		for i := range systems {
-			if systems[i].Elsewhere(step) {
-				continue
+			if !systems[i].Elsewhere(step) {
+				rows = append(rows, gapRowOf(systems[i], step))
 			}
-			occ := systems[i].Occurrences(step)
-			row := gapRow{system: &systems[i], inject: GapSpread(occ, OnInject), heal: GapSpread(occ, OnHeal)}
-			if TypicalOccurrence(occ) == nil {
-				row.na = "n/a"
-				if len(occ) > 0 && occ[0].Episode.NA != "" {
-					row.na += ": " + sanitize(occ[0].Episode.NA)
-				}
-			} else if len(row.inject.Values) == 0 {
-				row.na = "not measured: the trial had no probes"
-			}
-			rows = append(rows, row)
 		}
 	}
 	return rows
+}
+
+func gapRowOf(s System, step Step) gapRow {
+	in := s.model().Select(step.Is)
+	inject, injectStatus := outageSpread(in, metric.OutageBeforeHealing)
+	heal, healStatus := outageSpread(in, metric.OutageAfterHealing)
+	row := gapRow{system: &s, inject: inject, heal: heal}
+	switch used, _ := in.Used(); {
+	case in.Unsupported != "":
+		row.na = "n/a: " + sanitize(in.Unsupported)
+	case len(used) == 0:
+		row.na = "not injected"
+	case len(inject.Values) == 0:
+		row.na = "not measured: the trial had no probes"
+	default:
+		s = s.marked(max(injectStatus, healStatus))
+	}
+	return row
 }
 
 // gapEpisodes describes the number of episodes per row.

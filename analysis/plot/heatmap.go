@@ -38,10 +38,10 @@ func Heat(s System, steps []Step) (c Chart, ok bool) {
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(230, 200) },
 		body: func(dc draw.Canvas, f Format) {
-			area := m.draw(dc, f, s.tint(), plan, timeoutLabel([]analysis.Summary{*t}), t.Facts.Deadline.Seconds()*1000)
+			area := m.draw(dc, f, s.tint(), plan, t.Facts.Deadline.Seconds()*1000)
 			addTimeRegion(dc, area, t, 0, plan.seconds)
 		},
-	}, true
+	}.of(s), true
 }
 
 // A heatMap is a trial's heat map with its totals and extremes.
@@ -99,7 +99,7 @@ func (m *heatMap) ramp(t tint) legendEntry {
 	}}
 }
 
-func (m *heatMap) draw(dc draw.Canvas, f Format, t tint, plan schedule, failedLabel string, deadline float64) vg.Rectangle {
+func (m *heatMap) draw(dc draw.Canvas, f Format, t tint, plan schedule, deadline float64) vg.Rectangle {
 	lo, hi := logRange(m.lo, m.hi)
 	p := newPlot(f)
 	timeAxis(p, f, plan.seconds)

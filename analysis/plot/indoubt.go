@@ -11,7 +11,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/record"
-	"nines/analysis/stats"
 	"nines/internal/base/humanize"
 )
 
@@ -89,7 +88,7 @@ func Doubt(all []analysis.Summary) (c Chart, ok bool) {
 	}
 	return Chart{
 		Name: "in-doubt", Title: "Time in doubt against coordinator downtime",
-		Caption: "The longest time for which a participant was in doubt in an episode: the median over episodes, with a line from the 10th to the 90th percentile. " +
+		Caption: "The longest time for which a participant was in doubt in an episode: the median over episodes, with a line from the shortest to the longest. " +
 			"The dashed line is the length of the fault.",
 		Basis: basis(doubtEpisodes(curves)+" per point", noInterval+": the line is the range of episodes", "one heartbeat interval"),
 		Alt:   doubtAlt(curves),
@@ -98,7 +97,7 @@ func Doubt(all []analysis.Summary) (c Chart, ok bool) {
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(280, 230) },
 		body:   func(dc draw.Canvas, f Format) { drawDoubt(dc, f, curves) },
-	}, true
+	}.of(Systems(all)...), true
 }
 
 // doubtEpisodes describes the number of episodes per point.
@@ -150,8 +149,8 @@ func doubtLine(c DoubtCurve, aside vg.Length) plotter {
 		var medians []xy
 		for _, p := range c.Points {
 			if len(p.Longest) > 0 {
-				medians = append(medians, xy{p.Down, stats.Median(p.Longest)})
-				line([]xy{{p.Down, stats.Quantile(p.Longest, 0.1)}, {p.Down, stats.Quantile(p.Longest, 0.9)}}, stroke(c.tint(), 0.55, 3))(canvas, beside, y)
+				medians = append(medians, xy{p.Down, tableMedian(p.Longest)})
+				line([]xy{{p.Down, p.Longest[0]}, {p.Down, p.Longest[len(p.Longest)-1]}}, stroke(c.tint(), 0.55, 3))(canvas, beside, y)
 			}
 		}
 		line(medians, stroke(c.tint(), 1, 1.7))(canvas, beside, y)
@@ -174,7 +173,7 @@ func doubtAlt(curves []DoubtCurve) string {
 				alt += fmt.Sprintf(" for %s no episode", formatMS(p.Down))
 				continue
 			}
-			alt += fmt.Sprintf(" for %s median %s, at most %s", formatMS(p.Down), formatMS(stats.Median(p.Longest)), formatMS(p.Longest[len(p.Longest)-1]))
+			alt += fmt.Sprintf(" for %s median %s, at most %s", formatMS(p.Down), formatMS(tableMedian(p.Longest)), formatMS(p.Longest[len(p.Longest)-1]))
 		}
 		alt += "."
 	}

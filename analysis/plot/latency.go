@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // Latency charts the p50, p99 and maximum response time of a system's typical trial, by scheduled send
@@ -26,7 +26,7 @@ func Latency(s System, steps []Step) Chart {
 			formatMS(float64(t.BinMS)), aggregationNote(t, per, "median p50", "p99 and max are the worst of")+trialNote(s, t)),
 		Basis: singleTrialBasis(s, t, "time buckets of "+formatMS(float64(t.BinMS))+"; times are exact"),
 		Alt: fmt.Sprintf("%s: response p50 %s, p99 %s, worst %s over the whole period.", s.label(),
-			formatLatency(t, t.Response.P50), formatLatency(t, t.Response.P99), formatLatency(t, t.Response.Max)),
+			formatLatency(float64(t.Response.P50)), formatLatency(float64(t.Response.P99)), formatLatency(float64(t.Response.Max))),
 		keys: func(f Format) []legendEntry {
 			keys := []legendEntry{
 				lineKey("p50", stroke(s.tint(), 1, 1.9)),
@@ -42,24 +42,24 @@ func Latency(s System, steps []Step) Chart {
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(230, 200) },
 		body: func(dc draw.Canvas, f Format) {
-			drawLatency(dc, f, s, plan, bins, deadline, timeoutLabel([]analysis.Summary{*t}))
+			drawLatency(dc, f, s, plan, bins, deadline)
 		},
-	}
+	}.of(s)
 }
 
-func hasInfinite(bins []timePoint) bool {
+func hasInfinite(bins []view.TimePoint) bool {
 	for _, b := range bins {
-		if math.IsInf(b.max, 1) {
+		if math.IsInf(b.Max, 1) {
 			return true
 		}
 	}
 	return false
 }
 
-func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []timePoint, deadlineMS float64, failedLabel string) {
-	p50 := points(bins, func(b timePoint) float64 { return b.p50 })
-	p99 := points(bins, func(b timePoint) float64 { return b.p99 })
-	worst := points(bins, func(b timePoint) float64 { return b.max })
+func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []view.TimePoint, deadlineMS float64) {
+	p50 := points(bins, func(b view.TimePoint) float64 { return b.P50 })
+	p99 := points(bins, func(b view.TimePoint) float64 { return b.P99 })
+	worst := points(bins, func(b view.TimePoint) float64 { return b.Max })
 	lo, hi := math.Inf(1), 0.0
 	for _, line := range [][]xy{p50, p99, worst} {
 		for i := range line {
@@ -90,18 +90,18 @@ func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []timeP
 
 // failureMarks shades the failure lane: light where any request failed, darker where 1% failed, and
 // solid where half failed.
-func failureMarks(bins []timePoint, top failureLane) plotter {
+func failureMarks(bins []view.TimePoint, top failureLane) plotter {
 	return func(c draw.Canvas, x, y func(float64) vg.Length) {
 		half := 0.0
 		if len(bins) > 1 {
-			half = (bins[1].at - bins[0].at) / 2
+			half = (bins[1].At - bins[0].At) / 2
 		}
 		for i := 0; i < len(bins); {
-			j, share := i+1, bins[i].failureOpacity()
-			for j < len(bins) && bins[j].failureOpacity() == share {
+			j, share := i+1, failureOpacity(bins[i])
+			for j < len(bins) && failureOpacity(bins[j]) == share {
 				j++
 			}
-			x0, x1 := clampX(c, x(bins[i].at-half)), clampX(c, x(bins[j-1].at+half))
+			x0, x1 := clampX(c, x(bins[i].At-half)), clampX(c, x(bins[j-1].At+half))
 			if share > 0 {
 				c.SetColor(alarm.alpha(share))
 				c.Fill(box(x0, y(top.from), max(x1, x0+1), y(top.to)))
@@ -112,13 +112,13 @@ func failureMarks(bins []timePoint, top failureLane) plotter {
 }
 
 // failureOpacity returns the opacity of the point's mark in the failure lane.
-func (s timePoint) failureOpacity() float64 {
+func failureOpacity(b view.TimePoint) float64 {
 	switch {
-	case math.IsInf(s.p50, 1):
+	case math.IsInf(b.P50, 1):
 		return 1
-	case math.IsInf(s.p99, 1):
+	case math.IsInf(b.P99, 1):
 		return 0.75
-	case math.IsInf(s.max, 1):
+	case math.IsInf(b.Max, 1):
 		return 0.45
 	}
 	return 0

@@ -9,7 +9,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
-	"nines/analysis/stats"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 )
 
 // rateAxis is the name of the matrix axis that varies the offered load.
@@ -39,15 +40,16 @@ func Load(all []analysis.Summary) (c Chart, ok bool) {
 	}
 	return Chart{
 		Name: "load", Title: "Latency against load",
-		Caption: "Response time before the first fault, at each offered load. The solid line is the median, and the dashed line the p99.",
-		Basis:   basis(trialsEach(systemsOf(curves))+" per system", noInterval, "exact"),
-		Alt:     loadAlt(curves),
+		Caption: "Latency of the successful requests at each offered load, before the first fault if the run has such a period. " +
+			"The solid line is the median, and the dashed line the p99. They are shown as failed if over 50% or 1% of the requests failed.",
+		Basis: basis(trialsEach(systemsOf(curves))+" per system", noInterval, "exact"),
+		Alt:   loadAlt(curves),
 		keys: func(Format) []legendEntry {
 			return append(systemKeys(curves), lineKey("p50", stroke(muted, 1, 1.8)), lineKey("p99", stroke(muted, 1, 1.1, 4, 2.5)))
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(280, 230) },
-		body:   func(dc draw.Canvas, f Format) { drawLoad(dc, f, curves, timeoutLabel(all)) },
-	}, true
+		body:   func(dc draw.Canvas, f Format) { drawLoad(dc, f, curves) },
+	}.of(Systems(all)...), true
 }
 
 func systemsOf(curves []loadCurve) []System {
@@ -59,6 +61,10 @@ func systemsOf(curves []loadCurve) []System {
 }
 
 func loadCurves(all []analysis.Summary) []loadCurve {
+	median, tail := metric.LatencyP50, metric.LatencyP99
+	if view.Of(all).HasBaseline() {
+		median, tail = metric.BaselineP50, metric.BaselineP99
+	}
 	var curves []loadCurve
 	for _, s := range Systems(all) {
 		f := &s.Trials[0].Facts
@@ -66,32 +72,28 @@ func loadCurves(all []analysis.Summary) []loadCurve {
 		if name == s.Name || f.Rate <= 0 { // the matrix does not vary the rate
 			continue
 		}
-		p := loadPoint{rate: f.Rate, p50: math.NaN(), p99: math.NaN()}
-		var p50, p99 []float64
-		for _, t := range s.Trusted() {
-			q := responseBeforeFaults(t)
-			p50, p99 = append(p50, float64(q.P50)), append(p99, float64(q.P99))
-		}
-		p.p50, p.p99 = stats.Median(p50), stats.Median(p99)
-		c := mergeCell(&curves, s, name, func(c *loadCurve) *System { return &c.System })
+		p50, p50Status := latencyOrFailed(s, median)
+		p99, p99Status := latencyOrFailed(s, tail)
+		p := loadPoint{rate: f.Rate, p50: p50, p99: p99}
+		cell := s.behind(median).marked(max(p50Status, p99Status))
+		c := mergeCell(&curves, cell, name, func(c *loadCurve) *System { return &c.System })
 		c.points = append(c.points, p)
 		slices.SortFunc(c.points, func(a, b loadPoint) int { return int(a.rate - b.rate) })
 	}
 	return curves
 }
 
-// responseBeforeFaults returns the response times before the first fault, or over the whole trial if it
-// has no such phase.
-func responseBeforeFaults(t *analysis.Summary) analysis.Quantiles {
-	for _, l := range t.Latency {
-		if l.Phase == "before" && l.Kind == "" && l.Node == "" {
-			return l.Response
-		}
+// latencyOrFailed returns a percentile of the successful requests, or +Inf if more requests failed than lie above it.
+func latencyOrFailed(s System, id metric.ID) (float64, view.Status) {
+	m := id.Metric()
+	if failed := s.model().Value(m.Omits.Metric()); failed.Estimate > m.Tail {
+		return math.Inf(1), failed.Validity.Status
 	}
-	return t.Response
+	v := s.model().Value(m)
+	return v.Estimate, v.Validity.Status
 }
 
-func drawLoad(dc draw.Canvas, f Format, curves []loadCurve, failedLabel string) {
+func drawLoad(dc draw.Canvas, f Format, curves []loadCurve) {
 	lo, hi, far, infinite := math.Inf(1), 0.0, 0.0, false
 	for _, c := range curves {
 		for _, pt := range c.points {

@@ -14,17 +14,19 @@ import (
 // cell returns a trial of a matrix over the offered load, with the given latencies before the first
 // fault.
 func cell(system, rate string, ops, p50, p99 float64) analysis.Summary {
+	before := analysis.Quantiles{N: 1000, P50: analysis.MS(p50), P99: analysis.MS(p99)}
+	if math.IsInf(p99, 1) {
+		before.Successful = &analysis.Quantiles{N: 900, P50: before.P50, P99: 77}
+	}
 	return analysis.Summary{
 		Valid: true, Verdict: analysis.VerdictOK,
 		Facts: results.Facts{
 			System: system, Rate: ops, Abandon: 10 * time.Second,
 			Variant: []results.Variable{{Name: "nodes", Value: "3"}, {Name: "rate", Value: rate}},
 		},
-		Latency: []analysis.Latency{
-			{Kind: "read", Phase: "before", Response: analysis.Quantiles{P50: 77, P99: 77}},
-			{Phase: "before", Response: analysis.Quantiles{P50: analysis.MS(p50), P99: analysis.MS(p99)}},
-		},
-		Response: analysis.Quantiles{P50: 88, P99: 88},
+		Episodes: []analysis.Episode{{Fault: "kill(leader)"}},
+		Steady:   analysis.Steady{Response: before},
+		Response: analysis.Quantiles{N: 2000, P50: 88, P99: 88},
 	}
 }
 

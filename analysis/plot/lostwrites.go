@@ -2,7 +2,6 @@ package plot
 
 import (
 	"fmt"
-	"strconv"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
@@ -28,7 +27,7 @@ func Lost(all []analysis.Summary) (Chart, bool) {
 		Alt:     lostAlt(rows),
 		height:  func(f Format) vg.Length { return f.length(1.6) + lostHeight(f)*vg.Length(len(rows)) },
 		body:    func(dc draw.Canvas, f Format) { drawLost(dc, f, rows) },
-	}, true
+	}.of(systems...), true
 }
 
 // A lostRow holds one system's results under a fault, or a heading if system is nil.
@@ -37,30 +36,22 @@ type lostRow struct {
 	system        *System
 	missingReason string // why the row has no data; empty if it has
 	downtime      Spread
-	analysis.Writes
-}
-
-// undetectedWriteDowntime returns the upper bound of a write downtime that was measured as 0.
-func undetectedWriteDowntime(o Occurrence) float64 {
-	m := metric.WriteDowntime.Metric()
-	return view.Single(m.Unit, m.Episode(&metric.Episode{Episode: o.Episode, Trial: o.Trial})).Under()
+	lost          view.Value
 }
 
 func lostRows(all []analysis.Summary) (rows []lostRow) {
 	systems, measured := WholeSystems(all), false
 	for _, step := range Steps(all) {
 		rows = append(rows, lostRow{heading: step.Letter + "  " + sanitize(step.Fault)})
-		for i := range systems {
-			occurrences := systems[i].Occurrences(step)
-			row := lostRow{system: &systems[i], missingReason: systems[i].Without(step), downtime: GapSpread(occurrences, func(e *analysis.Episode) analysis.Window {
-				return analysis.Window{Gap: analysis.Outage{Length: e.OutWrites.Total, Censored: e.OutWrites.Censored}}
-			})}
-			for _, o := range occurrences {
-				if w := o.Episode.Writes; w != nil && o.Episode.NA == "" {
-					row.Add(w)
-					row.downtime.Threshold = max(row.downtime.Threshold, undetectedWriteDowntime(o))
-					row.missingReason, measured = "", true
-				}
+		for _, s := range systems {
+			in := s.model().Select(step.Is)
+			downtime := in.Value(metric.WriteDowntime.Metric())
+			row := lostRow{system: &s, downtime: spreadOf(downtime), lost: in.Value(metric.LostWrites.Metric())}
+			if row.lost.Present() {
+				measured = true
+				s = s.marked(max(downtime.Validity.Status, row.lost.Validity.Status))
+			} else {
+				row.missingReason = s.Without(step)
 			}
 			rows = append(rows, row)
 		}
@@ -89,10 +80,13 @@ func lostHeight(f Format) vg.Length {
 // drawLost draws two columns of labelled bars: write downtime and lost writes.
 func drawLost(dc draw.Canvas, f Format, rows []lostRow) {
 	quiet := textStyle(muted, f.Text*0.95, font.WeightNormal)
-	longest, most, left := 1.0, 1, vg.Length(0)
+	longest, most, left := 1.0, 1.0, vg.Length(0)
 	for _, r := range rows {
 		if r.system != nil {
-			longest, most = max(longest, r.downtime.Highest()), max(most, r.Lost)
+			longest = max(longest, r.downtime.Highest())
+			if r.lost.Present() {
+				most = max(most, r.lost.Estimate)
+			}
 			left = max(left, textStyle(ink, f.Text, font.WeightNormal).Width(r.system.label())+f.length(0.8))
 		}
 	}
@@ -118,7 +112,7 @@ func drawLost(dc draw.Canvas, f Format, rows []lostRow) {
 		for i, bar := range []struct {
 			share float64
 			says  string
-		}{{r.downtime.Median / longest, r.downtime.Text()}, {float64(r.Lost) / float64(most), r.lostText()}} {
+		}{{r.downtime.Median / longest, r.downtime.Text()}, {r.lost.Estimate / most, r.lostText()}} {
 			x := at.X + left + vg.Length(i)*half
 			end := x
 			if bar.share > 0 && r.missingReason == "" {
@@ -138,12 +132,12 @@ func drawLost(dc draw.Canvas, f Format, rows []lostRow) {
 // lostText formats the number of lost writes. It is a lower bound if some could not be read back.
 func (r *lostRow) lostText() string {
 	switch {
-	case r.Lost == 0 && r.Unread == 0:
+	case r.lost.Censored:
+		return fmt.Sprintf("≥ %.0f", r.lost.Estimate)
+	case r.lost.Estimate == 0:
 		return "none"
-	case r.Unread > 0:
-		return "≥ " + strconv.Itoa(r.Lost)
 	}
-	return fmt.Sprintf("%d of %d", r.Lost, r.Acknowledged)
+	return fmt.Sprintf("%.0f of %.0f", r.lost.Estimate, r.lost.Base)
 }
 
 func lostAlt(rows []lostRow) string {

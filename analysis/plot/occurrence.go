@@ -7,7 +7,8 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 )
 
@@ -17,18 +18,31 @@ type Occurrence struct {
 	Episode *analysis.Episode
 }
 
-// Occurrences returns the episodes of a step in the system's trusted trials, in order. It skips
-// injections that had no effect, if their trial is valid.
+// Occurrences returns the episodes of a step that the tables use for the system's downtime, in order. If there
+// are none, it returns the episodes that the system does not support.
 func (s System) Occurrences(step Step) []Occurrence {
+	_, all := s.under(step)
+	return all
+}
+
+// under returns [System.Occurrences], and the system with their mark.
+func (s System) under(step Step) (System, []Occurrence) {
 	var out []Occurrence
-	for _, t := range s.Trusted() {
+	used, status := s.model().Select(step.Is).Behind(metric.Downtime.Metric())
+	for _, e := range used {
+		out = append(out, Occurrence{e.Trial, e.Episode})
+	}
+	if len(out) > 0 {
+		return s.marked(status), out
+	}
+	for _, t := range s.Trials {
 		for i := range t.Episodes {
-			if e := &t.Episodes[i]; step.Is(e) && !(t.Valid && ineffective(e)) {
+			if e := &t.Episodes[i]; step.Is(e) && e.NA != "" {
 				out = append(out, Occurrence{t, e})
 			}
 		}
 	}
-	return out
+	return s, out
 }
 
 // ineffective reports whether an injection failed or had no effect. Its trial may still be valid.
@@ -86,21 +100,39 @@ func OnHeal(e *analysis.Episode) analysis.Window { return e.Heal }
 // censored outage counts with its observed length, so the median is a lower bound if a censored outage
 // could raise it.
 func GapSpread(all []Occurrence, side Side) Spread {
-	var s Spread
-	var gaps []bounded.Value
+	var gaps []metric.Sample
 	for _, o := range all {
-		g := side(o.Episode).Gap
-		if o.Episode.NA != "" || !o.Trial.Gaps.Measured || math.IsNaN(float64(g.Length)) {
+		if o.Episode.NA != "" || !o.Trial.Gaps.Measured {
 			continue
 		}
-		gaps = append(gaps, bounded.Observed(float64(g.Length), g.Censored))
-		s.Resolution = max(s.Resolution, float64(o.Trial.Gaps.Resolution))
-		s.Threshold = max(s.Threshold, float64(o.Trial.Gaps.Threshold), float64(o.Trial.Gaps.NoiseFloor), float64(o.Episode.Unobserved))
+		g := side(o.Episode).Gap
+		x := metric.Observed(g.Length, g.Censored)
+		x.Resolution = float64(o.Trial.Gaps.Resolution)
+		x.Floor = float64(max(o.Trial.Gaps.Threshold, o.Trial.Gaps.NoiseFloor, o.Episode.Unobserved))
+		gaps = append(gaps, x)
 	}
-	s.Values = slices.Sorted(slices.Values(bounded.Lowers(gaps)))
-	median := bounded.Median(gaps)
-	s.Median, s.Censored = median.Estimate, median.Censored
+	return spreadOf(view.MedianOfSamples(metric.Milliseconds, gaps, view.Validity{}))
+}
+
+// spreadOf converts a value of the tables.
+func spreadOf(v view.Value) Spread {
+	s := Spread{Median: v.Estimate, Censored: v.Censored, Resolution: v.Resolution, Threshold: max(v.Floor, v.Under())}
+	for _, x := range v.Samples {
+		s.Values = append(s.Values, x.Estimate)
+	}
 	return s
+}
+
+// outageSpread converts the value of a metric of full outages. Its detection threshold is that of the downtime.
+func outageSpread(in view.Injections, id metric.ID) (Spread, view.Status) {
+	v := in.Value(id.Metric())
+	v.Floor = max(v.Floor, in.Value(metric.Downtime.Metric()).Floor)
+	return spreadOf(v), v.Validity.Status
+}
+
+// tableMedian returns the median of numbers that no metric declares, as the tables compute it.
+func tableMedian(ms []float64) float64 {
+	return view.MedianOf(metric.Milliseconds, ms, view.Validity{}).Estimate
 }
 
 // Highest returns the longest outage, or 0 if there is none.

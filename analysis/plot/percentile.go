@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
-	"nines/analysis/stats"
+	"nines/analysis/internal/metric"
 )
 
 // Percentiles charts the systems' latency distributions on a logarithmic axis of 1/(1-q), which gives
@@ -18,21 +18,22 @@ import (
 func Percentiles(all []analysis.Summary) Chart {
 	systems := Systems(all)
 	var lines []curve
-	for _, s := range systems {
-		lines = append(lines, systemCurves(s)...)
+	for i, s := range systems {
+		systems[i] = s.behind(metric.ResponseP99)
+		lines = append(lines, systemCurves(systems[i])...)
 	}
 	return Chart{
 		Name: "latency-percentiles", Title: "Latency by percentile",
 		Caption: "The time within which a fraction of all requests succeeded, including those during faults; each step to the right is ten times rarer. " +
 			"Response time runs from the scheduled send time, and service time from the actual one. Failed requests are in a lane of their own.",
 		Basis:  basis(operationsEach(systems)+" in "+trialsEach(systems)+" per system", percentileInterval(systems), "exact"),
-		Alt:    percentileAlt(systems),
+		Alt:    percentileAlt(Systems(all)),
 		keys:   func(f Format) []legendEntry { return percentileKeys(systems, f) },
 		height: func(f Format) vg.Length { return f.pickHeight(300, 250) },
 		body: func(dc draw.Canvas, f Format) {
-			drawPercentiles(dc, f, lines, timeoutLabel(all))
+			drawPercentiles(dc, f, lines)
 		},
-	}
+	}.of(systems...)
 }
 
 // percentileInterval describes how the chart shows the variation between trials.
@@ -50,18 +51,6 @@ func (f Format) pickHeight(wide, narrow vg.Length) vg.Length {
 		return narrow
 	}
 	return wide
-}
-
-// timeoutLabel returns the axis label for failed requests: more than the longest client timeout.
-func timeoutLabel(all []analysis.Summary) string {
-	longest := 0.0
-	for i := range all {
-		longest = max(longest, all[i].Facts.Abandon.Seconds()*1000)
-	}
-	if longest == 0 {
-		return "failed"
-	}
-	return "> " + formatMS(longest)
 }
 
 // A curve is a latency distribution. X is 1/(1-q), and Y is the latency in ms, or +Inf for failed
@@ -135,7 +124,7 @@ func medianCurve(each [][]xy) []xy {
 			}
 		}
 		if 2*len(at) >= len(each) {
-			out = append(out, xy{p.X, stats.Median(at)})
+			out = append(out, xy{p.X, tableMedian(at)})
 		}
 	}
 	return out
@@ -161,7 +150,7 @@ func interpolate(c []xy, x float64) float64 {
 
 var percentileTicks = []float64{0, 0.5, 0.9, 0.99, 0.999, 0.9999, 0.99999, 0.999999, 0.9999999}
 
-func drawPercentiles(dc draw.Canvas, f Format, lines []curve, failedLabel string) {
+func drawPercentiles(dc draw.Canvas, f Format, lines []curve) {
 	p := newPlot(f)
 	lo, hi, far, infinite := math.Inf(1), 0.0, 100.0, false
 	for _, l := range lines {
@@ -256,19 +245,17 @@ func percentileKeys(systems []System, f Format) []legendEntry {
 func percentileAlt(systems []System) string {
 	alt := "Response time by percentile."
 	for _, s := range systems {
-		t := s.Typical()
-		alt += fmt.Sprintf(" %s: p50 %s, p99 %s, p99.9 %s.", s.label(), formatLatency(t, t.Response.P50), formatLatency(t, t.Response.P99), formatLatency(t, t.Response.P999))
+		at := func(id metric.ID) string { return formatLatency(s.model().Value(id.Metric()).Estimate) }
+		alt += fmt.Sprintf(" %s: p50 %s, p99 %s, p99.9 %s.", s.behind(metric.ResponseP99).label(),
+			at(metric.ResponseP50), at(metric.ResponseP99), at("response_p999_ms"))
 	}
 	return alt
 }
 
-// formatLatency formats a latency. An infinite one is shown as more than the trial's client timeout.
-func formatLatency(t *analysis.Summary, ms analysis.MS) string {
-	if math.IsInf(float64(ms), 1) {
-		if t.Facts.Abandon <= 0 {
-			return "failed"
-		}
-		return "> " + formatMS(t.Facts.Abandon.Seconds()*1000)
+// formatLatency formats a response time, which is infinite if the request failed.
+func formatLatency(ms float64) string {
+	if math.IsInf(ms, 1) {
+		return failedLabel
 	}
-	return Time(ms)
+	return Time(analysis.MS(ms))
 }

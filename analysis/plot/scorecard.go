@@ -12,12 +12,14 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
+	"nines/internal/base/humanize"
 )
 
 // Scorecard returns the charts of nines scorecard. A chart that would be empty is omitted.
 func Scorecard(scores []view.Score) (charts []Chart) {
 	var curves [2][]scoreCurve // consensus, and atomic commit
 	var points []scorePoint
+	var virtual []string
 	for i := range scores {
 		s := &scores[i]
 		system := System{Name: s.Name, Index: i, hue: i}
@@ -31,13 +33,20 @@ func Scorecard(scores []view.Score) (charts []Chart) {
 		}
 		if p, ok := scorePointOf(system, s); ok {
 			points = append(points, p)
+			if slices.ContainsFunc(s.Steps.Faults.Trials, func(t analysis.Summary) bool { return t.Facts.Virtual }) {
+				virtual = append(virtual, s.Name)
+			}
 		}
 	}
 	if len(curves[0])+len(curves[1]) > 0 {
 		charts = append(charts, latencyAgainstThroughput(curves[0], curves[1]))
 	}
 	if len(points) > 0 {
-		charts = append(charts, throughputAgainstDowntime(points))
+		c := throughputAgainstDowntime(points)
+		if len(virtual) > 0 {
+			c.Caption += " " + simulated + ": the downtime of " + sanitize(humanize.All(virtual)) + "."
+		}
+		charts = append(charts, c)
 	}
 	return charts
 }

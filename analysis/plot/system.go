@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
 
@@ -19,6 +20,7 @@ type System struct {
 
 	hue    int  // palette index, shared by all matrix cells of the same system
 	merged Mark // the most severe mark of the matrix cells that were merged into the system
+	judged bool // [System.behind] chose the trials, and merged is their mark
 }
 
 // mergeCell adds the trials of a matrix cell to the list element with the given name, creating the
@@ -33,6 +35,7 @@ func mergeCell[T any](list *[]T, cell System, name string, of func(*T) *System) 
 	}
 	t := &(*list)[at]
 	of(t).Trials = append(of(t).Trials, cell.Trials...)
+	of(t).judged = cell.judged
 	of(t).merged = Worse(of(t).merged, cell.Mark())
 	return t
 }
@@ -102,8 +105,28 @@ func (s System) Tint() string {
 func (s System) tint() tint              { return palette[s.hue%len(palette)] }
 func (s System) glyph() draw.GlyphDrawer { return glyphs[(s.Index+s.Index/len(palette))%len(glyphs)] }
 
+// model returns the system as the tables see it. Charts take their values from it.
+func (s System) model() *view.System { return view.NewSystem(s.Name, s.Trials) }
+
+// behind returns the system with only the trials that the tables use for a metric, and with the mark of that value.
+func (s System) behind(id metric.ID) System {
+	trials, status := s.model().Behind(id.Metric())
+	s.Trials = trials
+	return s.marked(status)
+}
+
+// marked returns the system with the mark of a value, instead of the mark of its trials.
+func (s System) marked(status view.Status) System {
+	s.judged = true
+	s.merged = markOf(status)
+	return s
+}
+
 // Trusted returns the trials whose results can be relied on, or all trials if there are none.
 func (s System) Trusted() []*analysis.Summary {
+	if s.judged {
+		return s.Trials
+	}
 	var ok []*analysis.Summary
 	for _, t := range s.Trials {
 		if MarkOf(t).Trusted() {
@@ -141,16 +164,10 @@ const (
 )
 
 // MarkOf returns the most severe mark that applies to a trial.
-func MarkOf(s *analysis.Summary) Mark {
-	switch {
-	case s.Verdict == analysis.VerdictIllegal:
-		return MarkIllegal
-	case !s.Valid:
-		return MarkInvalid
-	case s.Verdict != analysis.VerdictOK && s.Verdict != analysis.VerdictNA:
-		return MarkUnverified
-	}
-	return MarkNone
+func MarkOf(s *analysis.Summary) Mark { return markOf(view.StatusOf(s)) }
+
+func markOf(s view.Status) Mark {
+	return map[view.Status]Mark{view.Unverified: MarkUnverified, view.Invalid: MarkInvalid, view.Violated: MarkIllegal}[s]
 }
 
 // Trusted reports whether a result that is flagged with this mark can still be relied on.
@@ -185,6 +202,9 @@ func (m Mark) Note() string {
 // Mark returns the most severe mark among the trials that [System.Trusted] returns. A curve over
 // matrix cells has the most severe mark of its points.
 func (s System) Mark() Mark {
+	if s.judged {
+		return s.merged
+	}
 	worst := s.merged
 	for _, t := range s.Trusted() {
 		worst = Worse(worst, MarkOf(t))

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // Throughput charts the requests per second of a system's typical trial over time: offered, succeeded,
@@ -29,7 +30,7 @@ func Throughput(s System, steps []Step) Chart {
 	for _, o := range s.Trusted() {
 		if o != t {
 			b, _ := timeline(o)
-			others = append(others, points(b, func(b timePoint) float64 { return b.done }))
+			others = append(others, points(b, func(b view.TimePoint) float64 { return b.Done }))
 		}
 	}
 	return Chart{
@@ -56,17 +57,17 @@ func Throughput(s System, steps []Step) Chart {
 			}
 			lanes.draw(dc, f, p, plan, s.tint(), worstHeight(f, marked))
 		},
-	}
+	}.of(s)
 }
 
-func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []timePoint, per int, others [][]xy) *gonum.Plot {
+func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []view.TimePoint, per int, others [][]xy) *gonum.Plot {
 	p := newPlot(f)
 	timeAxis(p, f, plan.seconds)
 	p.Y.Min, p.Y.Max = 0, throughputTop(bins)
 	p.Y.Tick.Marker = withGutter(linearTicks(4, formatCount))
-	due := points(bins, func(b timePoint) float64 { return b.due })
-	good := points(bins, func(b timePoint) float64 { return b.good })
-	done := points(bins, func(b timePoint) float64 { return b.done })
+	due := points(bins, func(b view.TimePoint) float64 { return b.Due })
+	good := points(bins, func(b view.TimePoint) float64 { return b.Good })
+	done := points(bins, func(b view.TimePoint) float64 { return b.Done })
 	p.Add(gridLines(nil, linearTicks(4, formatCount)(0, p.Y.Max)), bands(plan.spans), plan.labels(f))
 	p.Add(area(horizontalLine(good, 0), good, s.tint(), 0.3))
 	for _, o := range others {
@@ -74,7 +75,7 @@ func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []ti
 	}
 	p.Add(line(due, stroke(muted, 0.8, 0.9, 2, 1.5)))
 	if per > 1 {
-		p.Add(area(points(bins, func(b timePoint) float64 { return b.doneLow }), points(bins, func(b timePoint) float64 { return b.doneHigh }), s.tint(), 0.12))
+		p.Add(area(points(bins, func(b view.TimePoint) float64 { return b.DoneLow }), points(bins, func(b view.TimePoint) float64 { return b.DoneHigh }), s.tint(), 0.12))
 	}
 	if len(bins) == 0 {
 		p.Add(noDataLabel(f))
@@ -87,10 +88,10 @@ func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []ti
 
 // throughputTop returns the top of the Y axis, about 50% above the usual rates. Bursts beyond it are
 // labelled by peaks.
-func throughputTop(bins []timePoint) float64 {
+func throughputTop(bins []view.TimePoint) float64 {
 	var v []float64
 	for _, b := range bins {
-		v = append(v, b.due, b.done)
+		v = append(v, b.Due, b.Done)
 	}
 	top := max(1.5*quantileOf(v, 0.95), 1.25*quantileOf(v, 0.98))
 	if highest := quantileOf(v, 1); highest <= top*1.05 {

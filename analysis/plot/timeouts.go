@@ -15,7 +15,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
-	"nines/analysis/stats"
 )
 
 // A TimeoutCurve holds the results of one system at several election timeouts.
@@ -124,10 +123,10 @@ func Timeouts(all []analysis.Summary) (c Chart, ok bool) {
 			middle := dc.Min.Y + 0.45*dc.Size().Y
 			upper, lower := dc, dc
 			upper.Min.Y, lower.Max.Y = middle, middle
-			drawTimeouts(upper, f, "downtime after a crash", curves, formatMS, func(p TimeoutPoint) float64 { return stats.Median(p.Out) })
+			drawTimeouts(upper, f, "downtime after a crash", curves, formatMS, func(p TimeoutPoint) float64 { return tableMedian(p.Out) })
 			drawTimeouts(lower, f, "unnecessary elections per hour", curves, formatCount, TimeoutPoint.Hourly)
 		},
-	}, true
+	}.of(Systems(all)...), true
 }
 
 // Hourly returns the number of unnecessary leader changes per hour.
@@ -201,7 +200,7 @@ func timeoutsAlt(curves []TimeoutCurve) string {
 			if i > 0 {
 				alt += ";"
 			}
-			alt += fmt.Sprintf(" %s: %s of downtime after a crash, %s unnecessary elections per hour", p.Election, formatMS(stats.Median(p.Out)), formatCount(p.Hourly()))
+			alt += fmt.Sprintf(" %s: %s of downtime after a crash, %s unnecessary elections per hour", p.Election, formatMS(tableMedian(p.Out)), formatCount(p.Hourly()))
 			if i == c.Edge() {
 				alt += " (the shortest stable timeout)"
 			}

@@ -27,6 +27,9 @@ func Tolerance(all []analysis.Summary) []Chart {
 	if slices.ContainsFunc(maps, func(m ToleranceMap) bool { return splitGrid.columns(m) > 0 }) {
 		charts = append(charts, split)
 	}
+	for i, c := range charts {
+		charts[i] = c.of(Systems(all)...)
+	}
 	return charts
 }
 

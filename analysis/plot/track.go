@@ -12,6 +12,7 @@ import (
 	gonum "gonum.org/v1/plot"
 
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // A Track is an interactive chart over time for an HTML page. The page stretches its SVG to any width,
@@ -72,10 +73,10 @@ func SharedScales(all []analysis.Summary) Scales {
 	for i := range all {
 		t := &all[i]
 		s.seconds = max(s.seconds, seconds(t))
-		bins, _ := timelineOf(t, s.points)
+		bins, _ := view.Timeline(t, s.points)
 		s.rate = max(s.rate, throughputTop(bins))
 		for _, b := range bins {
-			for _, v := range []float64{b.p50, b.p99, b.max} {
+			for _, v := range []float64{b.P50, b.P99, b.Max} {
 				if finite(v) {
 					s.low, s.top = min(s.low, max(v, minLogMS)), max(s.top, v)
 				}
@@ -90,10 +91,10 @@ func SharedScales(all []analysis.Summary) Scales {
 // Tracks returns the tracks of one trial: requests per second, response time, and the role and
 // availability of each node. The last two are omitted if the trial has no data for them.
 func Tracks(t *analysis.Summary, steps []Step, s Scales) []Track {
-	bins, per := timelineOf(t, s.points)
+	bins, per := view.Timeline(t, s.points)
 	width := float64(per) * float64(t.BinMS) / 1000
 	out := []Track{rateTrack(t, bins, width, s)}
-	if slices.ContainsFunc(bins, func(b timePoint) bool { return !math.IsNaN(b.max) }) { // a running trial has no latencies yet
+	if slices.ContainsFunc(bins, func(b view.TimePoint) bool { return !math.IsNaN(b.Max) }) { // a running trial has no latencies yet
 		out = append(out, responseTrack(t, bins, width, s))
 	}
 	for i := range out {
@@ -134,7 +135,7 @@ func trackBands(spans []span, perSecond float64) string {
 
 // trackLine writes a series as a path, with two X units per point and a gap at each missing value. If
 // filled is set, the path is closed along the X axis to form an area.
-func trackLine(b *strings.Builder, class, name string, bins []timePoint, of func(timePoint) float64, filled bool) {
+func trackLine(b *strings.Builder, class, name string, bins []view.TimePoint, of func(view.TimePoint) float64, filled bool) {
 	fmt.Fprintf(b, `<path class="%s" data-of="%s" d="`, class, name)
 	var x, y int
 	drawing := false
@@ -176,19 +177,19 @@ func relativePoint(dx, dy int) string {
 	return fmt.Sprintf(" %d %d", dx, dy)
 }
 
-func rateTrack(t *analysis.Summary, bins []timePoint, width float64, s Scales) Track {
+func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scales) Track {
 	c := Track{Kind: "rate", Title: "Requests per second", Seconds: s.seconds, PerSecond: 2 / width, Unit: width, // one Y unit is one request
 		Alt:  throughputAlt(System{Name: t.Facts.System}, t),
 		Keys: []TrackKey{{"due", "offered"}, {"good", "within SLO"}, {"done", "succeeded"}}}
-	scaled := func(of func(timePoint) float64) func(timePoint) float64 {
-		return func(b timePoint) float64 { return of(b) * c.Unit }
+	scaled := func(of func(view.TimePoint) float64) func(view.TimePoint) float64 {
+		return func(b view.TimePoint) float64 { return of(b) * c.Unit }
 	}
 	var b strings.Builder
 	c.open(&b, math.Ceil(s.rate*c.Unit))
 	b.WriteString("<!--bands-->")
-	trackLine(&b, "good", "within SLO", bins, scaled(func(b timePoint) float64 { return b.good }), true)
-	trackLine(&b, "due", "offered", bins, scaled(func(b timePoint) float64 { return b.due }), false)
-	trackLine(&b, "done", "succeeded", bins, scaled(func(b timePoint) float64 { return b.done }), false)
+	trackLine(&b, "good", "within SLO", bins, scaled(func(b view.TimePoint) float64 { return b.Good }), true)
+	trackLine(&b, "due", "offered", bins, scaled(func(b view.TimePoint) float64 { return b.Due }), false)
+	trackLine(&b, "done", "succeeded", bins, scaled(func(b view.TimePoint) float64 { return b.Done }), false)
 	b.WriteString("</g></svg>")
 	c.SVG = template.HTML(b.String())
 	c.X = timeTicks(s.seconds)
@@ -200,29 +201,29 @@ func rateTrack(t *analysis.Summary, bins []timePoint, width float64, s Scales) T
 }
 
 // trackPeaks returns a label for the maximum of each burst beyond the top of the axis.
-func trackPeaks(bins []timePoint, s Scales) (out []TrackTick) {
+func trackPeaks(bins []view.TimePoint, s Scales) (out []TrackTick) {
 	for i := 0; i < len(bins); i++ {
-		if bins[i].done <= s.rate {
+		if bins[i].Done <= s.rate {
 			continue
 		}
 		peak := bins[i]
-		for ; i < len(bins) && bins[i].done > s.rate; i++ {
-			if bins[i].done > peak.done {
+		for ; i < len(bins) && bins[i].Done > s.rate; i++ {
+			if bins[i].Done > peak.Done {
 				peak = bins[i]
 			}
 		}
-		if n := len(out); n > 0 && peak.at-out[n-1].At < s.seconds/6 { // too close to the previous label
+		if n := len(out); n > 0 && peak.At-out[n-1].At < s.seconds/6 { // too close to the previous label
 			continue
 		}
-		out = append(out, TrackTick{peak.at, 100 * peak.at / s.seconds, formatCount(roundTo(peak.done, 2))})
+		out = append(out, TrackTick{peak.At, 100 * peak.At / s.seconds, formatCount(roundTo(peak.Done, 2))})
 	}
 	return out
 }
 
-func responseTrack(t *analysis.Summary, bins []timePoint, width float64, s Scales) Track {
+func responseTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scales) Track {
 	c := Track{Kind: "response", Title: "Response time", Seconds: s.seconds, PerSecond: 2 / width, Unit: perDecade, Low: s.low,
 		Alt: fmt.Sprintf("Response p50 %s, p99 %s, worst %s over the whole period.",
-			formatLatency(t, t.Response.P50), formatLatency(t, t.Response.P99), formatLatency(t, t.Response.Max)),
+			formatLatency(float64(t.Response.P50)), formatLatency(float64(t.Response.P99)), formatLatency(float64(t.Response.Max))),
 		Keys: []TrackKey{{"p50", "p50"}, {"p99", "p99"}, {"max", "max"}}}
 	span := perDecade * math.Log10(s.top/s.low)
 	high := span
@@ -231,8 +232,8 @@ func responseTrack(t *analysis.Summary, bins []timePoint, width float64, s Scale
 		c.Never = span*(1+failureLaneFraction/2) - 1
 	}
 	// Y is relative to the lowest response time, so that the axis starts at 0.
-	at := func(of func(timePoint) float64) func(timePoint) float64 {
-		return func(b timePoint) float64 {
+	at := func(of func(view.TimePoint) float64) func(view.TimePoint) float64 {
+		return func(b view.TimePoint) float64 {
 			v := of(b)
 			if math.IsInf(v, 1) {
 				return c.Never + 1
@@ -243,9 +244,9 @@ func responseTrack(t *analysis.Summary, bins []timePoint, width float64, s Scale
 	var b strings.Builder
 	c.open(&b, high)
 	b.WriteString("<!--bands-->")
-	trackLine(&b, "max", "max", bins, at(func(b timePoint) float64 { return b.max }), false)
-	trackLine(&b, "p99", "p99", bins, at(func(b timePoint) float64 { return b.p99 }), false)
-	trackLine(&b, "p50", "p50", bins, at(func(b timePoint) float64 { return b.p50 }), false)
+	trackLine(&b, "max", "max", bins, at(func(b view.TimePoint) float64 { return b.Max }), false)
+	trackLine(&b, "p99", "p99", bins, at(func(b view.TimePoint) float64 { return b.P99 }), false)
+	trackLine(&b, "p50", "p50", bins, at(func(b view.TimePoint) float64 { return b.P50 }), false)
 	b.WriteString("</g></svg>")
 	c.SVG = template.HTML(b.String())
 	c.X = timeTicks(s.seconds)
@@ -264,7 +265,7 @@ func responseTrack(t *analysis.Summary, bins []timePoint, width float64, s Scale
 	if s.hasFailures {
 		lane := 100 * (c.Never + 1) / high
 		c.Y = slices.DeleteFunc(c.Y, func(t TrackTick) bool { return lane-t.Percent < minLabelSpacing })
-		c.Y = append(c.Y, TrackTick{0, lane, "failed"})
+		c.Y = append(c.Y, TrackTick{0, lane, failedLabel})
 	}
 	return c
 }

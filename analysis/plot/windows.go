@@ -3,13 +3,14 @@ package plot
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
-	"nines/analysis/stats"
+	"nines/analysis/internal/metric"
 )
 
 // Windows charts each system's worst availability in any window, against the window length. The success
@@ -18,10 +19,11 @@ import (
 func Windows(all []analysis.Summary) (c Chart, ok bool) {
 	systems := Systems(all)
 	var lines []windowLine
-	for _, s := range systems {
+	for i, s := range systems {
+		systems[i] = s.behind(metric.Worst1s)
 		for _, users := range []bool{true, false} {
-			if pts := medianWindows(s.Trusted(), users); len(pts) > 0 {
-				lines = append(lines, windowLine{s, users, pts})
+			if pts := windowCurve(s, users); len(pts) > 0 {
+				lines = append(lines, windowLine{systems[i], users, pts})
 			}
 		}
 	}
@@ -32,13 +34,13 @@ func Windows(all []analysis.Summary) (c Chart, ok bool) {
 		Name: "windows", Title: "Worst availability by window length",
 		Caption: fmt.Sprintf("The lowest fraction of requests within the SLO (solid) and the lowest user-uptime (dashed) in any window of a given length. The right end is the whole trial.%s", windowTrials(systems)),
 		Basis:   basis(operationsEach(systems)+" in "+trialsEach(systems)+" per system", noInterval, "windows begin every "+windowGrid(all)),
-		Alt:     windowsAlt(systems),
+		Alt:     windowsAlt(lines),
 		keys: func(Format) []legendEntry {
 			return append(systemKeys(systems), lineKey("requests within SLO", stroke(muted, 1, 1.8)), lineKey("user-uptime", stroke(muted, 1, 1.1, 4, 2.5)))
 		},
 		height: func(f Format) vg.Length { return f.pickHeight(260, 220) },
 		body:   func(dc draw.Canvas, f Format) { drawWindows(dc, f, lines) },
-	}, true
+	}.of(systems...), true
 }
 
 // A windowLine is one curve. X is the window length in ms, and Y is the worst availability.
@@ -55,20 +57,25 @@ func windowsOf(t *analysis.Summary, users bool) []analysis.Worst {
 	return t.Windows.Ops
 }
 
-// medianWindows returns the median over the trials at each window length that all of them have.
-func medianWindows(trials []*analysis.Summary, users bool) []xy {
-	var out []xy
+// windowCurve returns the system's value at each window length that all the trials behind it have.
+func windowCurve(s System, users bool) (out []xy) {
+	like := metric.Worst1s
+	if users {
+		like = metric.UserUptime
+	}
+	trials := s.behind(like).Trials
 	for _, w := range windowsOf(trials[0], users) {
-		var at []float64
-		for _, t := range trials {
+		read := func(t *analysis.Summary) metric.Sample {
 			for _, other := range windowsOf(t, users) {
 				if other.Length == w.Length {
-					at = append(at, other.Ratio)
+					return metric.Of(other.Ratio)
 				}
 			}
+			return metric.None()
 		}
-		if len(at) == len(trials) {
-			out = append(out, xy{float64(w.Length), stats.Median(at)})
+		lacks := func(t *analysis.Summary) bool { return !read(t).Present() }
+		if v := s.model().Value(like.Metric().FromTrial(read)); v.Present() && !slices.ContainsFunc(trials, lacks) {
+			out = append(out, xy{float64(w.Length), v.Estimate})
 		}
 	}
 	return out
@@ -134,11 +141,14 @@ func windowTrials(systems []System) string {
 	return fmt.Sprintf(" Each line is the median of %d trials.", most)
 }
 
-func windowsAlt(systems []System) string {
+func windowsAlt(lines []windowLine) string {
 	alt := "The lowest fraction of requests within the SLO in any window, by its length."
-	for _, s := range systems {
-		alt += fmt.Sprintf(" %s:", s.label())
-		for i, p := range medianWindows(s.Trusted(), false) {
+	for _, l := range lines {
+		if l.users {
+			continue
+		}
+		alt += fmt.Sprintf(" %s:", l.system.label())
+		for i, p := range l.pts {
 			if i > 0 {
 				alt += ","
 			}

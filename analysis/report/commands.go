@@ -118,8 +118,21 @@ func EndingSeries(w io.Writer, parts []Part, v View) error { return v.print(w, s
 // WriteSeries writes tables.md in the directory of several runs: the outcome of each fault for each
 // system, what was measured, and the published results.
 func WriteSeries(dir, name string, parts []Part) error {
+	var all []results.Threshold
+	for _, p := range parts {
+		ofRun, err := readThresholds(filepath.Join(dir, p.Run))
+		if err != nil {
+			return err
+		}
+		for _, t := range ofRun {
+			t.Subject = p.Run + ": " + t.Subject
+			all = append(all, t)
+		}
+	}
+	verdict, thresholds := section.Summary{}.WithThresholds(all)
 	m := render.NewMarkdown(name)
-	m.Parts(section.Part{Tables: seriesSummary(parts).Tables})
+	m.Messages(verdict.Headline...)
+	m.Parts(section.Part{Tables: append(thresholds, seriesSummary(parts).Tables...)})
 	for _, p := range parts {
 		m.Link(p.Run, p.Run, results.TablesFile)
 	}

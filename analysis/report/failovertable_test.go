@@ -107,7 +107,7 @@ func TestManyVerdictsFollowTheChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	above, below, _ := strings.Cut(string(page), `<figure class="board`)
+	above, below, _ := strings.Cut(string(page), `<i class="gauge"`) // the first downtime
 	above, below = withoutMarkup(above), withoutMarkup(below)
 	summary := summarize(all)
 	named := func(messages []section.Message, system string) section.Message {

@@ -88,6 +88,16 @@ func Terminal(w io.Writer, summaries []analysis.Summary, b Beside, width int) er
 	return render.Terminal{Width: width}.Tables(w, tablesOf(r.Parts(section.Terminal)), r.YearMessages()...)
 }
 
+// Histograms prints the latency histogram of each system, for a terminal of the given width in characters. For a
+// saturation search, they are of the trials at the knees.
+func Histograms(w io.Writer, m results.Manifest, summaries []analysis.Summary, width int) error {
+	terminal := render.Terminal{Width: width}
+	if tables := section.NewReport(m, summaries).Histograms(); len(tables) > 0 {
+		return terminal.Tables(w, tables)
+	}
+	return terminal.Tables(w, nil, section.Message{Text: "There is no latency histogram: it needs timed requests, from trials that did not share the machine."})
+}
+
 func tablesOf(parts []section.Part) (tables []section.Table) {
 	for _, p := range parts {
 		tables = append(tables, p.Tables...)
@@ -113,6 +123,10 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 		html    []byte
 		pageErr error
 	)
+	var err error
+	if r.Thresholds, err = readThresholds(dir); err != nil {
+		return err
+	}
 	page.Go(func() { html, pageErr = render.RunPage(r, dir) })
 	tables, err := render.RunMarkdown(r)
 	if err == nil {
@@ -126,6 +140,16 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 		return err
 	}
 	return write(filepath.Join(dir, results.ReportFile), html)
+}
+
+// readThresholds reads the recorded outcomes of a run's thresholds, if it had any.
+func readThresholds(dir string) ([]results.Threshold, error) {
+	var all results.Thresholds
+	err := results.ReadJSON(filepath.Join(dir, results.ThresholdsFile), "list of thresholds", &all)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	}
+	return all.Results, err
 }
 
 func writeCharts(dir string, r *section.Report) error {

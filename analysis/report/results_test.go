@@ -227,7 +227,7 @@ func TestReportsOpenWithTheResults(t *testing.T) {
 		text  string
 		order []string
 	}{
-		{page, []string{title, "86.5%", `<figure class="board`, plot.Percentiles(quickstart()).Title, `<section id="time"`}},
+		{page, []string{title, "86.5%", "1.40 s", plot.Percentiles(quickstart()).Title, `<section id="time"`, `<figure class="board`}},
 		{tables(t, "quickstart"), []string{title, "86.5%", "Consistency:", "1.40 s"}},
 	} {
 		last := -1

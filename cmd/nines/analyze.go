@@ -30,6 +30,8 @@ type analyzeCmd struct {
 	Out      string        `placeholder:"DIR" group:"Output:" help:"Also write the full report to this directory, which must be new or empty."`
 	JSON     bool          `group:"Output:" help:"Print the JSON object on a terminal too."`
 	Verbose  bool          `group:"Output:" help:"Add the evidence for each warning and the definitions of the columns to the summary."`
+
+	Histogram bool `group:"Output:" help:"Print the latency histogram. It goes to standard error if the JSON object is printed."`
 	ciFlags
 }
 
@@ -61,6 +63,7 @@ func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
 			History: c.History, MoreFiles: c.More, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
 			Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Name: c.Name, Out: c.Out, Checks: checks,
 			Nemesis: c.Nemesis, Labels: c.Label, ExcludeLabels: c.Exclude, LogRun: c.LogRun, JSON: c.JSON, Verbose: c.Verbose,
+			Histogram: c.Histogram,
 		}
 		return r.Run(ctx, t)
 	})

@@ -19,6 +19,7 @@ type ExactCounts struct {
 
 	facts       *results.Facts
 	counts      Counts
+	responses   Responses
 	timelineBin time.Duration
 	gridBin     time.Duration
 }
@@ -86,6 +87,7 @@ func (c *ExactCounts) addCompletion(s *bench.Sample, good bool) {
 
 func (c *ExactCounts) addRequest(s *bench.Sample, good bool) {
 	c.counts.count(s, good)
+	c.responses.add(s)
 	c.Grid[s.Due/c.gridBin].Add(good)
 	if c.SLO != nil {
 		c.SLO[s.Due/c.facts.SLOBin].Add(good)

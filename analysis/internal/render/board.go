@@ -12,7 +12,7 @@ import (
 	"nines/internal/base/humanize"
 )
 
-// A board is the bar chart at the top of a page: the downtime of each system under each fault on
+// A board is the bar chart of a page: the downtime of each system under each fault on
 // one axis, and then the latency without faults.
 type board struct {
 	Title        string

@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"fmt"
 	"html/template"
@@ -26,8 +27,9 @@ type document struct {
 	Script template.JS
 	Terms  []section.Term
 
-	linked bool  // the page has a glossary
-	err    error // the first chart that could not be drawn
+	tints  map[string]string // the colour of each system
+	linked bool              // the page has a glossary
+	err    error             // the first chart that could not be drawn
 }
 
 // term returns the anchor of a glossary entry, and makes sure that the page has the entry.
@@ -120,6 +122,8 @@ type htmlTable struct {
 	Headings []htmlHeading
 	Rows     []htmlRow
 	Notes    []string
+
+	bars bool // a column has bars
 }
 
 type htmlHeading struct{ Text, Class, Term string }
@@ -133,6 +137,31 @@ type htmlCell struct {
 	Key         bool
 	Text, Class string
 	Value       string // the value by which the column is sorted
+	Bar         *cellBar
+}
+
+// A cellBar shows the value of a cell as a percentage of the highest value in its column.
+type cellBar struct {
+	Width float64
+	Tint  string
+}
+
+// addBars gives the cells of a column their bars, if there is something to compare.
+func (d *document) addBars(h *htmlTable, t *section.Table, column int) {
+	values := make([]float64, len(t.Rows))
+	for r, row := range t.Rows {
+		if v := row[column].Value; v != nil && finite(v.Estimate) {
+			values[r] = v.Estimate
+		}
+	}
+	highest := slices.Max(values)
+	if len(values) < 2 || highest == 0 {
+		return
+	}
+	h.bars = true
+	for r, row := range h.Rows {
+		row.Cells[column].Bar = &cellBar{100 * values[r] / highest, cmp.Or(d.tints[row.System], plot.System{}.Tint())}
+	}
 }
 
 // Long reports whether the table is collapsed until the reader expands it.
@@ -169,6 +198,11 @@ func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 				row.Cells = append(row.Cells, cell)
 			}
 			h.Rows = append(h.Rows, row)
+		}
+		for i, c := range t.Columns {
+			if c.Bars {
+				d.addBars(&h, &t, i)
+			}
 		}
 		all = append(all, h)
 	}

@@ -114,9 +114,11 @@ func (m *Markdown) table(level int, t *section.Table) {
 
 // RunMarkdown renders tables.md.
 func RunMarkdown(r *section.Report) ([]byte, error) {
-	m, s := NewMarkdown(r.Title()), r.Summary()
+	m := NewMarkdown(r.Title())
+	s, thresholds := r.Summary().WithThresholds(r.Thresholds)
 	opening, rest := section.Opening(r.Parts(section.Markdown))
 	m.Messages(s.Headline...)
+	m.Parts(section.Part{Tables: thresholds})
 	m.Parts(opening...)
 	m.Messages(slices.Concat(s.Context, s.Warnings, r.YearMessages())...)
 	m.Parts(rest...)

@@ -22,9 +22,11 @@ type page struct {
 	Live            bool
 
 	Headline, Context, Warnings, Years []section.Message
+	Thresholds                         []htmlTable
 	Differences                        []htmlTable // differences between two compared runs
 	Opening                            []htmlTable // the results of each system
 	Board                              board
+	BoardBelow                         bool // the tables at the top already show the values of the board
 	Changes                            []changePanel
 	Method                             []string // explains how a comparison was computed
 	Lead                               []htmlTable
@@ -66,7 +68,13 @@ func newPage(title string, summaries []analysis.Summary) *page {
 
 // leadPage builds the top of a run's page: the summary, the main tables and the failed checks.
 func leadPage(r *section.Report, parts []section.Part) *page {
-	p, s := newPage(r.Title(), r.Summaries), r.Summary()
+	p := newPage(r.Title(), r.Summaries)
+	s, thresholds := r.Summary().WithThresholds(r.Thresholds)
+	p.Thresholds = p.tables(thresholds...)
+	p.tints = map[string]string{}
+	for _, system := range plot.Systems(r.Summaries) {
+		p.tints[oneLine(plot.BaseName(system.Trials[0]))] = system.Tint()
+	}
 	p.Subtitle, p.Headline, p.Warnings, p.Controls = subtitle(r), s.Headline, s.Warnings, r.Run.Purpose == view.NegativeControl
 	p.Context = s.Context
 	opening, rest := section.Opening(parts)
@@ -91,6 +99,7 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	// would obscure the main result.
 	if r.Run.Purpose == view.Measurement && r.Search == nil && len(plot.TimeoutCurves(r.Summaries)) == 0 {
 		p.Board = boardOf(r.Run, r.Summaries)
+		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() })
 	}
 	return p
 }
@@ -168,11 +177,13 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 	case r.Run.Purpose == view.ToleranceMap:
 		p.LeadFigures = p.figures(plot.Tolerance(all), section.FaultTolerance)
 	case r.Run.Purpose == view.Measurement && len(all) > 0:
-		p.LeadFigures = slices.Concat(p.LeadFigures, p.figures(optional(plot.FailoverTable(all)), section.Outage), p.figures(optional(plot.Timeouts(all)), section.Outage),
+		p.LeadFigures = slices.Concat(p.LeadFigures, p.figures(optional(plot.Timeouts(all)), section.Outage),
 			p.figures(optional(plot.Doubt(all)), section.InDoubt), p.figures(optional(plot.Load(all)), section.ResponseTime, section.OpenLoop))
-		p.DetailFigures = slices.Concat(p.figures(plot.Outages(all), section.Outage, section.Censored), p.figures(optional(plot.Lost(all)), section.Probes))
+		p.DetailFigures = slices.Concat(p.figures(optional(plot.FailoverTable(all)), section.Outage),
+			p.figures(plot.Outages(all), section.Outage, section.Censored), p.figures(optional(plot.Lost(all)), section.Probes))
 		if few && !r.Run.Any(func(f *results.Facts) bool { return f.Shared != nil }) && !r.Run.Untimed() {
-			p.LeadFigures = append(p.LeadFigures, p.figures([]plot.Chart{plot.Percentiles(all)}, section.ResponseTime)...)
+			latency := append(optional(plot.Histogram(all)), plot.Percentiles(all))
+			p.LeadFigures = append(p.LeadFigures, p.figures(latency, section.ResponseTime)...)
 		}
 		if few {
 			p.DetailFigures = append(p.DetailFigures, p.figures(optional(plot.Windows(all)), section.Deadline)...)

@@ -16,6 +16,7 @@ const (
 	// SummaryWidth is the maximum width of a summary, apart from its warnings. It is fixed so that a
 	// summary looks the same on a terminal and in a CI log.
 	SummaryWidth = 80
+	screenHeight = 30 // lines in which the summary of a small run should fit
 	minWidth     = 40
 	quoteMark    = "  | "
 )
@@ -54,7 +55,23 @@ func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
 	for _, l := range links {
 		last = append(last, l.Name+": "+l.Path)
 	}
-	return writeBlocks(w, append(blocks, slices.Concat(t.messages(s.Context), warnings), last), "")
+	messages := len(blocks)
+	blocks = append(blocks, slices.Concat(t.messages(s.Context), warnings), last)
+	if !t.Verbose && height(blocks) == screenHeight+1 { // give up a blank line to keep the first line on the screen
+		blocks[messages-1] = append(blocks[messages-1], blocks[messages]...)
+		blocks[messages] = nil
+	}
+	return writeBlocks(w, blocks, "")
+}
+
+// height is the number of lines that [writeBlocks] writes.
+func height(blocks [][]string) (lines int) {
+	for _, b := range blocks {
+		if len(b) > 0 {
+			lines += len(b) + 1
+		}
+	}
+	return max(0, lines-1)
 }
 
 // Tables writes full tables and then paragraphs, at the terminal's width.

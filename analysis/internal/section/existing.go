@@ -3,9 +3,7 @@ package section
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"nines/analysis"
@@ -18,13 +16,13 @@ import (
 )
 
 // existingService returns the messages about an existing cluster that the outage tables do not cover:
-// nodes that were down, incidents and frequent errors.
+// nodes that were down, and incidents.
 func existingService(run *view.Run) (all []Message) {
 	for _, t := range run.Trials {
 		if !trialkind.Of(&t.Facts).OnExistingCluster() {
 			continue
 		}
-		for _, m := range slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t), commonErrors(t)) {
+		for _, m := range slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t)) {
 			if len(run.Trials) > 1 {
 				m.Label += " in " + t.Facts.Trial
 			}
@@ -149,27 +147,6 @@ func incidentLength(i results.Incident) string {
 		return duration(i.Length())
 	}
 	return duration(i.Length()) + " ± " + duration(i.Within)
-}
-
-// commonErrors lists the most frequent errors of a watch.
-func commonErrors(t *analysis.Summary) []Message {
-	const listed = 3
-	counts := t.Facts.Errors
-	var parts []string
-	for _, text := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
-		parts = append(parts, fmt.Sprintf("%d × %s", counts[text], text))
-	}
-	if parts == nil {
-		return nil
-	}
-	m := Message{Label: "Errors", Text: withFullStop(parts[0])}
-	if others := parts[1:]; len(others) > 0 {
-		if len(others) >= listed {
-			others = append(others[:listed-1], "the others are in trial.json")
-		}
-		m.Label, m.Detail = "Most frequent error", withFullStop("Further errors: "+strings.Join(others, "; "))
-	}
-	return []Message{m}
 }
 
 // lossNotCounted returns a note that lost writes were not counted. The note applies if the probes wrote,

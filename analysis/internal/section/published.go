@@ -134,7 +134,8 @@ func SeriesSummary(runs []NamedRun) Summary {
 	}
 	t.note("T is the election timeout. Measured values are medians over episodes, unless the row says otherwise.")
 	whole := view.Of(all)
-	return Summary{Headline: append(unfinishedOperations(whole), consistency(whole)...), Tables: nonEmpty(t), Warnings: warnings(whole, []Table{t})}
+	notes := slices.Concat(warnings(whole, []Table{t}), commonErrors(whole), noOpNotes(whole, byBase(whole)))
+	return Summary{Headline: append(unfinishedOperations(whole), consistency(whole)...), Tables: nonEmpty(t), Warnings: notes}
 }
 
 // conditions lists the matrix settings of a trial, other than its faults, and its election timeout.

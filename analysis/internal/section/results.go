@@ -14,8 +14,9 @@ import (
 )
 
 // results returns the first table of a summary: how fast, how available and how correct each system was. If
-// short is set, it truncates the table and notes the omission.
-func (r *Report) results(short bool) []Table {
+// short is set, it truncates the table and notes the omission. errorsFollow means that the table of transactions
+// comes next, if the run has any, and stands in for the error rate.
+func (r *Report) results(short, errorsFollow bool) []Table {
 	run := r.Run
 	if len(run.Trials) == 0 || run.Untimed() {
 		return nil
@@ -27,7 +28,7 @@ func (r *Report) results(short bool) []Table {
 	speed, up := speedOf(run, systems), availabilityOf(run)
 	shown := []metric.ID{speed.throughput}
 	failed := slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(speed.errors.Metric()).Estimate > 0 })
-	inNextTable := short && anyMeasured(systems, metric.AbortRate) && len(r.answers()) == 0 // that of the transactions
+	inNextTable := errorsFollow && anyMeasured(systems, metric.AbortRate)
 	if failed && !inNextTable {
 		shown = append(shown, speed.errors) // latency means little without it
 	}

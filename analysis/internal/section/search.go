@@ -54,6 +54,7 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 		remedies = append(remedies, fmt.Sprintf("Other processes and the hypervisor took %.0f%% of the CPU time, which widens the ranges. "+
 			"An idle machine can have higher knees.", 100*noise))
 	}
+	s.Warnings = append(s.Warnings, noOpNotes(run, byBase(run))...)
 	for _, remedy := range remedies {
 		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: remedy})
 	}

@@ -5,6 +5,7 @@
 package section
 
 import (
+	"cmp"
 	"slices"
 
 	"nines/analysis"
@@ -37,11 +38,11 @@ var sections = []struct {
 	{"redundancy", Lead, everywhere | Live, nil, several(redundancy)},
 	{"tolerance", Lead, everywhere | Live, nil, several(tolerance)},
 	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
-		return append(r.results(false), r.transactionOverview(false)...)
+		return append(r.results(false, false), r.transactionOverview(false)...)
 	})},
 	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},
-	{"failover-table", Lead, files, measurement, tables(failoverTable, failoverCells, productVersions)},
-	{"overview", Lead, files | Live, measurement, several(func(r *Report) []Table { return r.overview(false) })},
+	{"failover-table", Lead, files, measurement, tables(failoverTable, productVersions)},
+	{"overview", Lead, files | Live, measurement, overviewParts},
 
 	{"imported", Lead, files, measurement, several(func(r *Report) []Table {
 		return []Table{derivedOutages(r.Run, reportOutages), byLabel(r.Run, reportOutages), importNotes(r)}
@@ -49,9 +50,11 @@ var sections = []struct {
 	{"failed-checks", Problems, everywhere | Live, nil, tables(failedConsistency, failedValidity)},
 	{"violations", Problems, Markdown, nil, several(violationTables)}, // the HTML page draws violations as diagrams instead
 
+	{"failover-table", Details, files, measurement, tables(failoverCells)},
 	{"search-points", Details, files, nil, tables(searchPoints)},
 	{"speed", Details, everywhere, measurement, tables(speed)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
+	{"responses", Details, everywhere, measurement, tables(errorTable, noOpTable)},
 	{"availability", Details, everywhere, measurement, tables(availability, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"distribution", Details, everywhere, measurement, tables(downtimeDistribution)},
@@ -138,6 +141,8 @@ type Report struct {
 	Run, All  *view.Run
 	Search    *saturation.Report // nil unless the run was a saturation search
 
+	Thresholds []results.Threshold // as the command that made the run evaluated them
+
 	Years    []*project.Projection // yearly downtime projections, using the built-in fault rates
 	OtherRun string                // name of the run to compare episodes with; empty if there is none
 	Other    episodes.Set
@@ -161,11 +166,14 @@ func (r *Report) Parts(output Output) (all []Part) {
 			continue
 		}
 		for _, p := range s.build(r) {
-			if p.Section, p.Place, p.Tables = s.id, s.place, nonEmpty(p.Tables...); len(p.Tables) > 0 {
+			p.Section = s.id
+			p.Place = max(p.Place, s.place) // a section may put a part further down
+			if p.Tables = nonEmpty(p.Tables...); len(p.Tables) > 0 {
 				all = append(all, p)
 			}
 		}
 	}
+	slices.SortStableFunc(all, func(a, b Part) int { return cmp.Compare(a.Place, b.Place) })
 	return all
 }
 

@@ -54,7 +54,7 @@ func (r *Report) Summary() Summary {
 	var notes []Message
 	general := len(s.Tables) == 0
 	if general || r.Run.Purpose == view.Measurement {
-		s.Tables = append(s.Tables, r.results(true)...)
+		s.Tables = append(s.Tables, r.results(true, general)...)
 	}
 	if general {
 		s.Tables = slices.Concat(s.Tables, roundsOverview(r), r.transactionOverview(true), r.overview(true))
@@ -62,7 +62,8 @@ func (r *Report) Summary() Summary {
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
-	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
+	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
+		noOpNotes(r.Run, r.Run.Systems), outageBounds(r.Run), uncounted(r.Run), notes)
 	s.Warnings = append(s.Warnings, RunWarnings(r.Manifest.Warnings())...)
 	return s
 }
@@ -96,6 +97,7 @@ func (r *Report) overview(short bool) []Table {
 	if short && !slices.ContainsFunc(values([]Table{latency}), view.Value.HasInterval) {
 		latency = Table{}
 	}
+	latency.detail = !short
 	var outages, faults, failovers Table
 	if len(run.Faults) == 0 || !run.EveryKind(trialkind.Kind.KnowsFaults) { // a watch can have outages without a marked fault
 		outages, failovers = outageOverview(run, systems), lossesByFailover(run, short)
@@ -116,6 +118,7 @@ func (r *Report) overview(short bool) []Table {
 		faults = faultOverview(run, systems, unplanned, short)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
+	faults.detail = faults.detail || !short && run.Tabulated() // the failover table has its downtimes
 	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
@@ -123,6 +126,18 @@ func (r *Report) overview(short bool) []Table {
 		}
 	}
 	return all
+}
+
+// overviewParts moves the tables of the overview that repeat values of other tables to the details.
+func overviewParts(r *Report) (parts []Part) {
+	for _, t := range r.overview(false) {
+		p := Part{Tables: []Table{t}}
+		if t.detail {
+			p.Place = Details
+		}
+		parts = append(parts, p)
+	}
+	return parts
 }
 
 // breaksDown reports whether the results per fault say more than the trial's totals.
@@ -191,6 +206,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 		return true
 	})
 	t.Inline, t.Columns[t.Keys+1].Spread = true, IntervalOrRange
+	t.Columns[t.Keys+1].Bars = true
 	if p99 := slices.IndexFunc(shown, func(m metric.Metric) bool { return m.ID == metric.LatencyP99 }); short && p99 >= 0 {
 		t.Columns[t.Keys+1+p99].Spread = EstimateOnly // a terminal has no room for a second interval
 	}

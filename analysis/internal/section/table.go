@@ -30,6 +30,7 @@ type Column struct {
 	Heading string
 	Kind    Kind
 	Spread  Spread
+	Bars    bool // a page draws a bar beside each value
 	Term    Term // the definition that the heading links to; the zero value if there is none
 
 	metric string // the label of the column's metric, which its heading may not be

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/record"
 	"nines/internal/base/radixsort"
 	"nines/results"
 )
@@ -168,6 +169,11 @@ func measure(sum *analysis.Summary, ops []op, c Config) {
 	sum.SuccessRatio = float64(good) / float64(max(n, 1))
 	sum.UserUptime = sum.SuccessRatio - 0.002
 	sum.Response, sum.Service, sum.Lag = quantiles(response), quantiles(service), quantiles(lag)
+	for _, ms := range response {
+		if !math.IsInf(ms, 1) {
+			sum.Responses.Histogram = record.AddToHistogram(sum.Responses.Histogram, analysis.MS(ms), 1)
+		}
+	}
 	sum.Timeline = timeline(ops, c)
 	up := 0
 	for _, b := range sum.Timeline {

@@ -43,6 +43,7 @@ type Options struct {
 type Checks struct {
 	Options
 	warnings io.Writer
+	secrets  *redact.Secrets
 	flags    []check
 	runs     []*run
 	warned   []string // the warnings about thresholds so far
@@ -86,7 +87,7 @@ const regressionTest = "regression test"
 // exit code. The JUnit file is written however the command ends.
 func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) error) error {
 	secrets := redact.FromContext(ctx)
-	c := &Checks{Options: o, warnings: secrets.Writer(w)}
+	c := &Checks{Options: o, warnings: secrets.Writer(w), secrets: secrets}
 	if err := c.reserveJUnit(); err != nil {
 		return exit.BadInput(fmt.Errorf("--junit: %w", err))
 	}
@@ -96,7 +97,7 @@ func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) erro
 	}
 	finished := err == nil || errors.As(err, new(exit.Status))
 	if !finished {
-		c.withholdPasses("the command did not finish")
+		c.withholdPasses(didNotFinish)
 	}
 	for _, r := range c.results {
 		if finished {

@@ -48,6 +48,8 @@ type Mode struct {
 	JSON    bool // JSON instead of the summary
 	Tables  bool // all tables before the summary
 	Verbose bool // evidence and definitions in the summary
+
+	Histogram bool // the latency histograms before the summary
 }
 
 // Width returns the width of the terminal, or 100 if w is not one.

@@ -30,7 +30,7 @@ type AnalyzeRequest struct {
 	Name, Out                       string
 	Labels, ExcludeLabels           []string
 	LogRun                          int
-	JSON, Verbose                   bool
+	JSON, Verbose, Histogram        bool
 	Checks                          *ci.Checks
 }
 
@@ -66,6 +66,7 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 			return err
 		}
 		sum = analysis.Analyze(in, analysis.Options{Cutoff: c.Cutoff})
+		c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil, "")
 	case src.Thinned != nil:
 		return exit.BadInput(fmt.Errorf("%s has %d operations, too many to copy with --out: run nines report on its results directory instead", c.History, src.operations()))
 	default:
@@ -75,7 +76,6 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 		}
 		notes = append(notes, "Report: "+run.Path(results.ReportFile))
 	}
-	c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil, "")
 	screen := t.Out
 	if c.JSON || !console.IsTerminal(t.Out) {
 		screen = t.Err
@@ -86,6 +86,11 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 	for _, check := range sum.Checks {
 		if i := check.Isolation; i != nil && i.Strongest != "" && i.Violated != "" {
 			notes = append(notes, fmt.Sprintf("the strongest isolation level that the history satisfies is %s: %s violates %s", i.Strongest, i.Anomaly, i.Violated))
+		}
+	}
+	if c.Histogram {
+		if err := report.Histograms(screen, results.Manifest{}, []analysis.Summary{sum}, console.Width(screen)); err != nil {
+			return err
 		}
 	}
 	if console.IsTerminal(screen) {

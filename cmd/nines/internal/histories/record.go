@@ -34,6 +34,7 @@ func (c *AnalyzeRequest) report(in source) (run *results.Run, sum analysis.Summa
 		}
 		_ = os.RemoveAll(run.Path(results.TrialsDir))
 		_ = os.Remove(run.Path(results.ManifestFile))
+		_ = os.Remove(run.Path(results.ThresholdsFile))
 		resultdir.RemoveReport(run)
 		if missing != nil {
 			_ = os.Remove(c.Out)
@@ -49,6 +50,8 @@ func (c *AnalyzeRequest) report(in source) (run *results.Run, sum analysis.Summa
 	if err := run.End(time.Now()); err != nil {
 		return run, sum, err
 	}
+	c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil, "")
+	c.Checks.Record(run.Dir(), true)
 	_, err = resultdir.WriteReport(run, []analysis.Summary{sum}, report.Other{})
 	return run, sum, err
 }

@@ -28,6 +28,7 @@ func runFiles() []resultFile {
 		{results.ManifestFile, "The effective scenario, the command line, versions and the machine.", jsonOf[results.Manifest]},
 		{results.SummaryFile, "One row per trial.", (*fieldWriter).summaryCSV},
 		{results.EpisodesFile, "Downtime and other metrics per fault injection, as distributions.", jsonOf[episodes.Set]},
+		{results.ThresholdsFile, "The outcome of each threshold, if the run had any. `nines report` keeps it.", jsonOf[results.Thresholds]},
 		{results.ReportFile, "The report, as a self-contained web page.", nil},
 		{results.TablesFile, "The report's tables in Markdown.", nil},
 		{results.ChartsDir + "/", "The report's charts as SVG files.", nil},

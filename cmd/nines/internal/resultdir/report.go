@@ -83,6 +83,11 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 			return err
 		}
 	}
+	if o.Histogram {
+		if err := report.Histograms(w, m, all, console.Width(w)); err != nil {
+			return err
+		}
+	}
 	v := console.ReportView(w, report.Place{Name: "Report", Path: run.Path(results.ReportFile)}, report.Place{Name: "Tables", Path: run.Path(results.TablesFile)})
 	v.Verbose = o.Verbose
 	v.Warnings = m.Warnings()

@@ -86,6 +86,7 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		return fmt.Errorf("%w (nothing was kept)", err)
 	}
 	c.Checks.Evaluate(held.run.Dir(), all)
+	c.Checks.Record(held.run.Dir(), err == nil && ctx.Err() == nil && !resultdir.Interrupted(held.run))
 	return resultdir.Conclude(ctx, t, c.Output, held.run, all, err)
 }
 
@@ -155,11 +156,11 @@ var errLiveOne = exit.BadInput(errors.New("--live shows one run: name one scenar
 func (c *Request) together(ctx context.Context, t console.Terminal, s *series, show *console.Display) error {
 	show.Line("%s; results: %s", humanize.Count(len(s.members), "run"), s.dir)
 	s.jobs = c.Jobs
+	s.checks = c.Checks
 	err := s.run(ctx, show)
 	show.Close()
 	var code error
 	for _, p := range s.parts {
-		c.Checks.Evaluate(filepath.Join(s.dir, p.Run), p.Summaries)
 		code = exit.Worse(code, exit.OfTrials(p.Summaries))
 	}
 	return s.conclude(c.Output, t, err, code)

@@ -30,6 +30,7 @@ type series struct {
 	dir     string
 	target  *kubetarget.Target // nil if no run uses a Kubernetes cluster
 	jobs    Jobs
+	checks  *ci.Checks
 	members []member
 	parts   []report.Part // the runs that have at least one trial
 	undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
@@ -135,6 +136,8 @@ func (s *series) one(ctx context.Context, m member, which string, show *console.
 	}
 	all, err := RunTrials(ctx, h, of, show)
 	if len(all) > 0 {
+		s.checks.Evaluate(h.run.Dir(), all)
+		s.checks.Record(h.run.Dir(), err == nil)
 		if _, _, failed := resultdir.Finish(h.run, all, err == nil); failed != nil {
 			return errors.Join(err, failed)
 		}
@@ -181,6 +184,14 @@ func (s *series) present(o console.Mode, w io.Writer) error {
 		}{s.dir, s.parts})
 	case o.Quiet:
 		return nil
+	}
+	if o.Histogram {
+		for _, p := range s.parts {
+			fmt.Fprintf(w, "Run %s\n\n", p.Run)
+			if err := report.Histograms(w, results.Manifest{}, p.Summaries, console.Width(w)); err != nil {
+				return err
+			}
+		}
 	}
 	return report.EndingSeries(w, s.parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.TablesFile)}))
 }

@@ -177,6 +177,7 @@ func (c *Request) conclude(t console.Terminal, v *session, got prober.Result) er
 	}
 	all := []analysis.Summary{sum}
 	c.Checks.Evaluate(run.Dir(), all)
+	c.Checks.Record(run.Dir(), true)
 	years, err := resultdir.WriteReport(run, all, report.Other{})
 	if err != nil {
 		resultdir.RemoveReport(run)
