@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -19,6 +20,23 @@ func (e *events) add(at time.Time, ev bench.Event) {
 	defer e.mu.Unlock()
 	e.list = append(e.list, ev)
 	e.at = append(e.at, at)
+}
+
+// forgetEarlierRoles keeps only the last of the events in which a node reported its leader.
+func (e *events) forgetEarlierRoles() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	seen := map[string]bool{}
+	for i := len(e.list) - 1; i >= 0; i-- {
+		switch ev := e.list[i]; ev.Kind {
+		case bench.EventLeader, bench.EventFollows, bench.EventNoLeader:
+			if seen[ev.Node] {
+				e.list = slices.Delete(e.list, i, i+1)
+				e.at = slices.Delete(e.at, i, i+1)
+			}
+			seen[ev.Node] = true
+		}
+	}
 }
 
 // since returns the events with times relative to base.

@@ -20,6 +20,8 @@ func (t *trial) placeLeader(ctx context.Context) error {
 	}
 	own := *f.Placement // copy, because the caller owns Config
 	f.Placement = &own
+	// Nothing has been written yet, so this change of leader must not count as a failover that excuses a lost write.
+	defer t.events.forgetEarlierRoles()
 	err := t.moveLeader(ctx, own.Leader)
 	if err == nil {
 		return nil

@@ -9,6 +9,7 @@ import (
 
 	"nines/adapters/link"
 	"nines/analysis"
+	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/test/testenv"
 )
@@ -63,6 +64,14 @@ func TestRegionsDivideTheBaseline(t *testing.T) {
 	}
 	if len(s.ByRegion) != 3 || rest != 0 {
 		t.Errorf("%d regions leave %d of %d requests", len(s.ByRegion), rest, s.Steady.Response.N)
+	}
+}
+
+func TestPlacementIsNoFailover(t *testing.T) {
+	for _, e := range record(t, "omnipaxos", lightWrites+"leader: n1").Events {
+		if e.Kind == bench.EventLeader && e.Node != "n1" {
+			t.Errorf("an earlier leader is recorded: %+v", e)
+		}
 	}
 }
 
