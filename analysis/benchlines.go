@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/results"
@@ -20,6 +21,8 @@ import (
 // A value that is infinite, only a lower bound or a weak percentile in one repeat is omitted from all of
 // them. So is an unfinished outage of a trial that is not included. Otherwise just the worst trials would
 // lack it, and the cell would look better than it is.
+//
+// It has a fixed set of metrics. The lines of bench.txt come from [nines/analysis/report.BenchLines].
 func BenchLines(summaries []Summary) []results.BenchLine {
 	var out []results.BenchLine
 	type figure struct{ cell, unit string }
@@ -44,11 +47,6 @@ func BenchLines(summaries []Summary) []results.BenchLine {
 
 // unboundedUnits returns the units of bench.txt whose true value may be far above the trial's.
 func unboundedUnits(s *Summary) (units []string) {
-	for _, p := range rowPercentiles {
-		if s.NoEvidence() == "" && (s.Weak(p.of, p.q) || math.IsInf(float64(p.value(s)), 1)) {
-			units = append(units, p.unit)
-		}
-	}
 	full := downtime.Unfinished(&s.Gaps)
 	slo := downtime.Unfinished(&s.SLO)
 	for i := range s.ByShard {
@@ -56,53 +54,54 @@ func unboundedUnits(s *Summary) (units []string) {
 		slo += downtime.Unfinished(&s.ByShard[i].SLO)
 	}
 	partial := s.Facts.PartialView != ""
-	if full > 0 || partial {
-		units = append(units, "gap-total-ms", "gap-max-ms")
-	}
-	if slo > 0 || partial {
-		units = append(units, "slo-outage-total-ms", "slo-outage-max-ms")
+	row := Row(s)
+	for _, m := range impact.Metrics() {
+		unbounded := s.NoEvidence() == "" && (isWeak(s, m) || math.IsInf(benchValue(s, &row, m.ID), 1))
+		switch {
+		case strings.HasPrefix(m.ID, "gap_"):
+			unbounded = full > 0 || partial
+		case strings.HasPrefix(m.ID, "slo_outage_"):
+			unbounded = slo > 0 || partial
+		}
+		if unbounded {
+			units = append(units, m.Bench)
+		}
 	}
 	return units
 }
 
 func benchLine(s *Summary) results.BenchLine {
-	f := &s.Facts
-	var values []results.Measured
-	add := func(v float64, unit string) { values = append(values, results.Measured{Value: v, Unit: unit}) }
-	if !f.Virtual { // throughput in virtual time says nothing about capacity
-		add(s.Throughput, "ops/s")
-		add(s.Goodput, "good-ops/s")
-	}
-	for _, p := range rowPercentiles {
-		if f.Shared == nil {
-			add(float64(p.value(s)), p.unit)
+	line := results.BenchLine{Name: BenchName(s)}
+	row := Row(s)
+	for _, m := range impact.Metrics() {
+		simulated := s.Facts.Virtual && m.Group == impact.Throughput // it says nothing about capacity
+		if m.Bench != "" && !simulated && !s.Withholds(m.ID) {
+			line.Values = append(line.Values, results.Measured{Value: benchValue(s, &row, m.ID), Unit: m.Bench})
 		}
 	}
-	add(s.SuccessRatio, "success-ratio")
-	add(s.UserUptime, "user-uptime")
-	add(float64(s.Gaps.Total), "gap-total-ms")
-	add(float64(s.Gaps.Max), "gap-max-ms")
-	if s.Gaps.Measured {
-		add(float64(downtime.UnobservedIn(&s.Gaps, 0, number.Inf())), "unobserved-ms")
-		add(float64(downtime.Unfinished(&s.Gaps)), "unfinished-outages")
-	}
-	add(float64(s.SLO.Total), "slo-outage-total-ms")
-	add(float64(s.SLO.Max), "slo-outage-max-ms")
-	if record.ReportsDoubt(f) {
-		add(float64(s.InDoubt.Max), "in-doubt-max-ms")
-		add(float64(s.InDoubt.Total), "in-doubt-total-ms")
-	}
-	add(s.PerOp.CPU, "cpu-us/op")
-	add(s.PerOp.Messages, "messages/op")
-	add(s.PerOp.Bytes, "wire-B/op")
-	add(s.PerOp.Syncs, "syncs/op")
-	return results.BenchLine{Name: benchName(s), Values: values}
+	return line
 }
 
-// benchName has a key for everything that can differ between trials, including matrix axes, so that
+// benchValue is like [results.Row.Value], but also has the values that were released only in bench.txt.
+func benchValue(s *Summary, row *results.Row, id string) float64 {
+	switch {
+	case id == "service_p999_ms":
+		return float64(s.Service.P999)
+	case id == "unobserved_ms" && s.Gaps.Measured:
+		return float64(downtime.UnobservedIn(&s.Gaps, 0, number.Inf()))
+	case id == "unfinished_outages" && s.Gaps.Measured:
+		return float64(downtime.Unfinished(&s.Gaps))
+	case id == "in_doubt_total_ms" && record.ReportsDoubt(&s.Facts):
+		return float64(s.InDoubt.Total)
+	}
+	return row.Value(id)
+}
+
+// BenchName is the name of a trial in bench.txt.
+// It has a key for everything that can differ between trials, including matrix axes, so that
 // benchstat can use any of them for rows or columns. Axes over nodes or faults map to the keys that are
 // always present.
-func benchName(s *Summary) []results.Setting {
+func BenchName(s *Summary) []results.Setting {
 	f := &s.Facts
 	var axes []string
 	name := []results.Setting{{}, {Key: "nodes", Value: strconv.Itoa(len(f.Nodes))}, {Key: "workload", Value: f.Workload}}

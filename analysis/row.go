@@ -3,11 +3,13 @@ package analysis
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
@@ -126,30 +128,20 @@ func worstOver(list []Worst, length time.Duration) float64 {
 	return w.Ratio
 }
 
-// rowPercentiles lists the percentiles in summary.csv and bench.txt, with their names there.
-var rowPercentiles = []struct {
-	of           string
-	q            float64
-	column, unit string // column is empty if it appears only in bench.txt
-	value        func(*Summary) MS
-}{
-	{"response", 0.5, "response_p50_ms", "p50-response-ms", func(s *Summary) MS { return s.Response.P50 }},
-	{"response", 0.99, "response_p99_ms", "p99-response-ms", func(s *Summary) MS { return s.Response.P99 }},
-	{"response", 0.999, "response_p999_ms", "p999-response-ms", func(s *Summary) MS { return s.Response.P999 }},
-	{"service", 0.5, "service_p50_ms", "p50-service-ms", func(s *Summary) MS { return s.Service.P50 }},
-	{"service", 0.99, "service_p99_ms", "p99-service-ms", func(s *Summary) MS { return s.Service.P99 }},
-	{"service", 0.999, "", "p999-service-ms", func(s *Summary) MS { return s.Service.P999 }},
-}
-
 // weak returns the columns whose percentiles rest on too few independent requests.
 func weak(s *Summary) []string {
 	var out []string
-	for _, p := range rowPercentiles {
-		if p.column != "" && s.Weak(p.of, p.q) {
-			out = append(out, p.column)
+	for _, m := range impact.Metrics() {
+		if isWeak(s, m) && slices.ContainsFunc(results.Figures(), func(f results.Figure) bool { return f.Name == m.ID }) {
+			out = append(out, m.ID)
 		}
 	}
 	return out
+}
+
+func isWeak(s *Summary, m impact.Metric) bool {
+	of, _, _ := strings.Cut(m.ID, "_")
+	return m.Quantile > 0 && s.Weak(of, m.Quantile)
 }
 
 // warnings lists the validity checks that passed with a warning.

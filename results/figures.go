@@ -2,6 +2,7 @@ package results
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -74,14 +75,8 @@ type Row struct {
 	WritesLostUpper int // WritesLost plus the writes whose fate is unknown; -1 if WritesLost is
 }
 
-const (
-	responseTime = "from the scheduled send time to success, over all scheduled operations; a failed operation counts as inf"
-	serviceTime  = "from sending to success, over all sent operations; a failed operation counts as inf"
-)
-
-// columns are the columns of summary.csv that have a field in [Row], in order. The manifest, comparisons,
-// thresholds, nines list metrics and the report's glossary all derive from this list, so each definition must stand
-// by itself. A new metric is declared in analysis/internal/metric instead.
+// columns are the columns of summary.csv that have a field in [Row], in order. The list does not grow: a metric is
+// declared in analysis/internal/metric.
 var columns = []csvColumn{
 	textColumn("trial", "the trial's directory under trials/", func(r *Row) string { return r.Trial }),
 	textColumn("system", "the system's label", func(r *Row) string { return r.System }),
@@ -92,44 +87,44 @@ var columns = []csvColumn{
 	textColumn("invalid_reasons", "the validity checks that failed, separated by semicolons", func(r *Row) string { return strings.Join(r.InvalidReasons, "; ") }),
 	textColumn("verdict", "ok, illegal (a consistency violation), unknown (inconclusive, not a pass), or n/a (no guarantee to check)", func(r *Row) string { return r.Verdict }),
 	numberColumn("due", "workload operations scheduled in the measured period", func(r *Row) float64 { return float64(r.Due) }),
-	numberColumn("ok", "scheduled operations that succeeded", func(r *Row) float64 { return float64(r.OK) }).metric(More, Whole, "succeeded"),
-	numberColumn("rejected", "scheduled operations that failed and certainly had no effect", func(r *Row) float64 { return float64(r.Rejected) }).metric(Less, Whole, "rejected"),
-	numberColumn("unknown", "scheduled operations that failed or timed out and may have had an effect", func(r *Row) float64 { return float64(r.Unknown) }).metric(Less, Whole, "outcome unknown"),
-	numberColumn("dropped", "scheduled operations that were never sent, because no client session or connection was free", func(r *Row) float64 { return float64(r.Dropped) }).metric(Less, Whole, "dropped"),
-	numberColumn("throughput_ops_s", "successful operations per second in the measured period", func(r *Row) float64 { return r.Throughput }).metric(More, "op/s", "throughput"),
-	numberColumn("goodput_ops_s", "operations per second that succeeded within the deadline (the latency SLO)", func(r *Row) float64 { return r.Goodput }).metric(More, "op/s", "goodput"),
-	numberColumn("response_p50_ms", "median time "+responseTime, func(r *Row) float64 { return r.ResponseP50 }).responseTime(0.5, "p50 response time"),
-	numberColumn("response_p99_ms", "99th percentile of the time "+responseTime, func(r *Row) float64 { return r.ResponseP99 }).responseTime(0.99, "p99 response time"),
-	numberColumn("response_p999_ms", "99.9th percentile of the time "+responseTime, func(r *Row) float64 { return r.ResponseP999 }).responseTime(0.999, "p99.9 response time"),
-	numberColumn("response_max_ms", "longest time "+responseTime, func(r *Row) float64 { return r.ResponseMax }).responseTime(1, "max response time"),
-	numberColumn("service_p50_ms", "median time "+serviceTime, func(r *Row) float64 { return r.ServiceP50 }).metric(Less, "ms", "p50 service time"),
-	numberColumn("service_p99_ms", "99th percentile of the time "+serviceTime, func(r *Row) float64 { return r.ServiceP99 }).metric(Less, "ms", "p99 service time"),
-	numberColumn("lag_p99_ms", "99th percentile of how late the load generator sent an operation", func(r *Row) float64 { return r.LagP99 }).metric(Less, "ms", "p99 send lag"),
-	numberColumn("success_ratio", "fraction of the scheduled operations that succeeded within the deadline (the latency SLO)", func(r *Row) float64 { return r.SuccessRatio }).metric(More, Share, "good requests"),
-	numberColumn("interval_availability", "fraction of the time buckets with load in which the success ratio reached the SLO target", func(r *Row) float64 { return r.IntervalAvailability }).metric(More, Share, "time buckets within SLO"),
-	numberColumn("user_uptime", "fraction of users' active time that followed an operation within the deadline (Hauer et al., NSDI 2020)", func(r *Row) float64 { return r.UserUptime }).metric(More, Share, "user-uptime"),
-	numberColumn("gaps", "number of full outages: periods in which no probe succeeded on any node", func(r *Row) float64 { return optional(r.Gaps) }).metric(Less, Whole, "full outages"),
-	numberColumn("gap_total_ms", "total length of the periods in which no probe succeeded on any node", func(r *Row) float64 { return r.GapTotal }).metric(Less, "ms", "total downtime"),
-	numberColumn("gap_max_ms", "the longest period in which no probe succeeded on any node", func(r *Row) float64 { return r.GapMax }).metric(Less, "ms", "longest outage"),
-	numberColumn("slo_outage_total_ms", "total length of the periods in which no probe succeeded within the deadline", func(r *Row) float64 { return r.SLOTotal }).metric(Less, "ms", "total SLO outage"),
-	numberColumn("slo_outage_max_ms", "the longest period in which no probe succeeded within the deadline", func(r *Row) float64 { return r.SLOMax }).metric(Less, "ms", "longest SLO outage"),
-	numberColumn("cpu_us_per_op", "CPU time per successful operation, of the load generator and all nodes together", func(r *Row) float64 { return r.CPU }).metric(Less, "µs", "CPU time"),
-	numberColumn("messages_per_op", "messages between nodes per successful operation", func(r *Row) float64 { return r.Messages }).metric(Less, "", "messages"),
-	numberColumn("bytes_per_op", "bytes sent between nodes per successful operation", func(r *Row) float64 { return r.Bytes }).metric(Less, "B", "network traffic"),
-	numberColumn("syncs_per_op", "fsyncs per successful operation", func(r *Row) float64 { return r.Syncs }).metric(Less, "", "fsyncs"),
+	metricColumn("ok", func(r *Row) float64 { return float64(r.OK) }),
+	metricColumn("rejected", func(r *Row) float64 { return float64(r.Rejected) }),
+	metricColumn("unknown", func(r *Row) float64 { return float64(r.Unknown) }),
+	metricColumn("dropped", func(r *Row) float64 { return float64(r.Dropped) }),
+	metricColumn("throughput_ops_s", func(r *Row) float64 { return r.Throughput }),
+	metricColumn("goodput_ops_s", func(r *Row) float64 { return r.Goodput }),
+	metricColumn("response_p50_ms", func(r *Row) float64 { return r.ResponseP50 }),
+	metricColumn("response_p99_ms", func(r *Row) float64 { return r.ResponseP99 }),
+	metricColumn("response_p999_ms", func(r *Row) float64 { return r.ResponseP999 }),
+	metricColumn("response_max_ms", func(r *Row) float64 { return r.ResponseMax }),
+	metricColumn("service_p50_ms", func(r *Row) float64 { return r.ServiceP50 }),
+	metricColumn("service_p99_ms", func(r *Row) float64 { return r.ServiceP99 }),
+	metricColumn("lag_p99_ms", func(r *Row) float64 { return r.LagP99 }),
+	metricColumn("success_ratio", func(r *Row) float64 { return r.SuccessRatio }),
+	metricColumn("interval_availability", func(r *Row) float64 { return r.IntervalAvailability }),
+	metricColumn("user_uptime", func(r *Row) float64 { return r.UserUptime }),
+	metricColumn("gaps", func(r *Row) float64 { return optional(r.Gaps) }),
+	metricColumn("gap_total_ms", func(r *Row) float64 { return r.GapTotal }),
+	metricColumn("gap_max_ms", func(r *Row) float64 { return r.GapMax }),
+	metricColumn("slo_outage_total_ms", func(r *Row) float64 { return r.SLOTotal }),
+	metricColumn("slo_outage_max_ms", func(r *Row) float64 { return r.SLOMax }),
+	metricColumn("cpu_us_per_op", func(r *Row) float64 { return r.CPU }),
+	metricColumn("messages_per_op", func(r *Row) float64 { return r.Messages }),
+	metricColumn("bytes_per_op", func(r *Row) float64 { return r.Bytes }),
+	metricColumn("syncs_per_op", func(r *Row) float64 { return r.Syncs }),
 	numberColumn("resolution_ms", "resolution of outage lengths: one probe period, or without probes what the spacing of the requests allows", func(r *Row) float64 { return r.Resolution }),
 	textColumn("adapter", "the kind of system", func(r *Row) string { return r.Adapter }),
 	textColumn("reads", "the declared read guarantee: linearizable, lease, local or none", func(r *Row) string { return r.Reads }),
 	textColumn("durability", "the declared durability: what an acknowledged write survives", func(r *Row) string { return r.Durability }),
 	textColumn("why_verdict", "the consistency checks that were not ok", func(r *Row) string { return r.WhyVerdict }),
-	numberColumn("in_doubt_max_ms", "the longest time for which a participant in atomic commit did not know the outcome of a transaction that it had prepared", func(r *Row) float64 { return r.InDoubtMax }).metric(Less, "ms", "longest time in doubt"),
-	numberColumn("in_doubt_txns", "transactions about which a participant was in doubt for one heartbeat interval or longer", func(r *Row) float64 { return optional(r.InDoubtTxns) }).metric(Less, Whole, "transactions in doubt"),
+	metricColumn("in_doubt_max_ms", func(r *Row) float64 { return r.InDoubtMax }),
+	metricColumn("in_doubt_txns", func(r *Row) float64 { return optional(r.InDoubtTxns) }),
 	textColumn("time", "real, or virtual: a simulation in which CPU time is free and throughput equals the offered load", func(r *Row) string { return r.Time }),
 	numberColumn("success_lo", "lower end of the success ratio's 95% confidence interval within the trial; it excludes variation between trials", func(r *Row) float64 { return r.SuccessLo }),
 	numberColumn("success_hi", "upper end of the success ratio's 95% confidence interval within the trial", func(r *Row) float64 { return r.SuccessHi }),
-	numberColumn("worst_100ms_ratio", "the lowest success ratio of any 100 ms window with load", func(r *Row) float64 { return r.Worst100ms }).metric(More, Share, "worst 100 ms"),
-	numberColumn("worst_1s_ratio", "the lowest success ratio of any 1 s window", func(r *Row) float64 { return r.Worst1s }).metric(More, Share, "worst 1 s"),
-	numberColumn("worst_10s_ratio", "the lowest success ratio of any 10 s window", func(r *Row) float64 { return r.Worst10s }).metric(More, Share, "worst 10 s"),
+	metricColumn("worst_100ms_ratio", func(r *Row) float64 { return r.Worst100ms }),
+	metricColumn("worst_1s_ratio", func(r *Row) float64 { return r.Worst1s }),
+	metricColumn("worst_10s_ratio", func(r *Row) float64 { return r.Worst10s }),
 	textColumn("warnings", "the validity checks that passed with a warning, separated by semicolons", func(r *Row) string { return strings.Join(r.Warnings, "; ") }),
 	numberColumn("read_gap_total_ms", "total time in which no read probe succeeded; the resolution is two probe periods", func(r *Row) float64 { return r.ReadGapTotal }),
 	numberColumn("read_slo_outage_total_ms", "total time in which no read probe succeeded within the deadline", func(r *Row) float64 { return r.ReadSLOTotal }),
@@ -141,17 +136,17 @@ var columns = []csvColumn{
 	numberColumn("worst_60s_user_uptime", "the lowest user-uptime of any 60 s window", func(r *Row) float64 { return r.WorstUser60s }),
 	numberColumn("baseline_ops_s", "successful operations per second in the steady state before the first fault", func(r *Row) float64 { return r.Baseline }),
 	textColumn("weak_percentiles", "the percentile columns that have too few independent operations for a 95% confidence interval, separated by semicolons; only repeated trials show how much they vary", func(r *Row) string { return strings.Join(r.Weak, "; ") }),
-	numberColumn("leader_changes", "how often a node became leader in a new term in the measured period; empty for a system without a leader", func(r *Row) float64 { return optional(r.LeaderChanges) }).metric(Less, Whole, "leader changes"),
-	numberColumn("server_cpu_us_per_op", "the part of cpu_us_per_op that the server processes used; empty if the nodes run inside nines", func(r *Row) float64 { return r.ServerCPU }).metric(Less, "µs", "server CPU time"),
-	numberColumn("server_memory_mb", "memory of all server processes at the end of the measured period", func(r *Row) float64 { return r.ServerMemory }).metric(Less, "MB", "server memory"),
-	numberColumn("app_gap_total_ms", "total time in which no workload operation succeeded, if clients reach the service through a route such as a proxy", func(r *Row) float64 { return r.AppGapTotal }).metric(Less, "ms", "application downtime"),
-	numberColumn("app_gap_max_ms", "the longest period in which no workload operation succeeded, if clients reach the service through a route", func(r *Row) float64 { return r.AppGapMax }).metric(Less, "ms", "longest application outage"),
+	metricColumn("leader_changes", func(r *Row) float64 { return optional(r.LeaderChanges) }),
+	metricColumn("server_cpu_us_per_op", func(r *Row) float64 { return r.ServerCPU }),
+	metricColumn("server_memory_mb", func(r *Row) float64 { return r.ServerMemory }),
+	metricColumn("app_gap_total_ms", func(r *Row) float64 { return r.AppGapTotal }),
+	metricColumn("app_gap_max_ms", func(r *Row) float64 { return r.AppGapMax }),
 	numberColumn("writes_kept", "acknowledged probe writes that were present at the end; empty unless probes write each key once", func(r *Row) float64 { return optional(r.WritesKept) }),
-	numberColumn("writes_lost", "acknowledged writes that were missing at the end or on a new leader; empty unless probes write each key once", func(r *Row) float64 { return optional(r.WritesLost) }).metric(Less, Whole, "lost writes"),
-	numberColumn("reads_missed", "probe reads that did not find a write that had already been acknowledged; empty unless probes write each key once", func(r *Row) float64 { return optional(r.ReadsMissed) }).metric(Less, Whole, "reads that missed a write"),
-	numberColumn("stale_reads", "workload reads that returned a value which an acknowledged write had already replaced; empty if the system declares linearizable reads", func(r *Row) float64 { return optional(r.StaleReads) }).metric(Less, Whole, "stale reads"),
-	numberColumn("stale_p50_ms", "median time for which the value of a stale read had been out of date when the read was sent", func(r *Row) float64 { return r.StaleP50 }).metric(Less, "ms", "median staleness"),
-	numberColumn("stale_max_ms", "longest time for which the value of a stale read had been out of date when the read was sent", func(r *Row) float64 { return r.StaleMax }).metric(Less, "ms", "max staleness"),
+	metricColumn("writes_lost", func(r *Row) float64 { return optional(r.WritesLost) }),
+	metricColumn("reads_missed", func(r *Row) float64 { return optional(r.ReadsMissed) }),
+	metricColumn("stale_reads", func(r *Row) float64 { return optional(r.StaleReads) }),
+	metricColumn("stale_p50_ms", func(r *Row) float64 { return r.StaleP50 }),
+	metricColumn("stale_max_ms", func(r *Row) float64 { return r.StaleMax }),
 	textColumn("invalid_metrics", "the columns that a failed validity check could have changed by more than 10%, separated by semicolons; empty if the trial is valid", func(r *Row) string { return strings.Join(r.InvalidMetrics, "; ") }),
 	numberColumn("gap_total_upper_ms", "upper bound of gap_total_ms, which includes unobserved time and the pauses below the floor; inf if an outage is censored", func(r *Row) float64 { return r.GapTotalUpper }),
 	numberColumn("gap_max_upper_ms", "upper bound of gap_max_ms", func(r *Row) float64 { return r.GapMaxUpper }),
@@ -162,15 +157,11 @@ var columns = []csvColumn{
 }
 
 // A csvColumn defines one column of summary.csv, whose cells come from either its text or its number
-// function. It is a metric (a [Figure]) if its wish says that lower or higher is better.
+// function.
 type csvColumn struct {
 	name, doc string
 	text      func(*Row) string
 	number    func(*Row) float64
-
-	wish        Wish
-	unit, label string
-	quantile    float64
 }
 
 func textColumn(name, doc string, cell func(*Row) string) csvColumn {
@@ -181,14 +172,15 @@ func numberColumn(name, doc string, cell func(*Row) float64) csvColumn {
 	return csvColumn{name: name, doc: doc, number: cell}
 }
 
-func (c csvColumn) metric(better Wish, unit, label string) csvColumn {
-	c.wish, c.unit, c.label = better, unit, label
+// metricColumn is a column that one of the [Figures] defines.
+func metricColumn(name string, cell func(*Row) float64) csvColumn {
+	c := csvColumn{name: name, number: cell}
+	for _, f := range figures {
+		if f.Name == name {
+			c.doc = f.Doc
+		}
+	}
 	return c
-}
-
-func (c csvColumn) responseTime(quantile float64, label string) csvColumn {
-	c.quantile = quantile
-	return c.metric(Less, "ms", label)
 }
 
 // optional converts a count to a float. A negative count means "not measured" and becomes NaN.
@@ -241,16 +233,8 @@ const (
 	More
 )
 
-// Figures lists the metrics of summary.csv, in its order.
-func Figures() []Figure {
-	var out []Figure
-	for _, c := range columns {
-		if c.wish != Neither {
-			out = append(out, Figure{c.name, c.unit, c.wish, c.doc, c.quantile, c.label})
-		}
-	}
-	return out
-}
+// Figures lists the metrics that have a field in [Row], in the order of summary.csv.
+func Figures() []Figure { return slices.Clone(figures) }
 
 // Columns documents the columns of summary.csv that a [Row] has.
 func Columns() []Column {

@@ -31,28 +31,39 @@ func BySystem(r Run, against string) (Comparison, error) {
 // with them.
 type Chosen []Metric
 
-// Usual returns the default metrics: throughput, p50 and p99 response time, success ratio, total time
-// outside the SLO, and CPU time per operation.
+// Usual returns the default metrics, which are those of a run's summary. Each pair is tested only in those that its
+// own summary shows: with faults, for example, in the latency before and during them, but not over whole trials.
 func Usual() Chosen {
 	var out Chosen
-	for _, m := range Metrics() {
-		switch m.short {
-		case "throughput", "response_p50", "response_p99", "success_ratio", "slo_outage_total", "cpu_per_op":
-			out = append(out, m)
-		}
+	for _, id := range metric.Summary() {
+		m := metricOf(id.Metric())
+		m.usual = true
+		out = append(out, m)
 	}
 	return out
 }
 
+// of returns the metrics in which two sides are tested.
+func (m Chosen) of(a, b *Side) Chosen {
+	var both []analysis.Summary
+	for _, s := range slices.Concat(a.all, b.all) {
+		both = append(both, *s)
+	}
+	shown := view.Of(both).SummaryMetrics()
+	return slices.DeleteFunc(slices.Clone(m), func(m Metric) bool { return m.usual && !slices.Contains(shown, metric.ID(m.Name)) })
+}
+
 // Usual reports whether the comparison tests exactly the default metrics, such as throughput and p99
-// response time, rather than a custom selection.
+// latency, rather than a custom selection.
 func (c *Comparison) Usual() bool {
 	return slices.EqualFunc(c.chosen, Usual(), func(a, b Metric) bool { return a.Name == b.Name })
 }
 
 // With returns the set with a metric added, unless the set already has it.
 func (m Chosen) With(more Metric) Chosen {
-	if m.has(more.Name) {
+	if at := slices.IndexFunc(m, func(m Metric) bool { return m.Name == more.Name }); at >= 0 {
+		m = slices.Clone(m)
+		m[at].usual = m[at].usual && more.usual
 		return m
 	}
 	return append(slices.Clip(m), more)
@@ -198,8 +209,9 @@ func (c *Comparison) pair(name string, a, b Side) {
 		if p.Spared = describeMissedFaults(&a, &b); p.Spared != "" {
 			c.note(name, "not compared, because %s.", p.Spared)
 		}
+		chosen := c.chosen.of(&a, &b)
 		for _, m := range Metrics() {
-			if r, ok := c.row(&m, &a, &b); ok {
+			if r, ok := c.row(&m, &a, &b, chosen); ok {
 				if p.Spared != "" {
 					r.clearComparison()
 				} else if view.LeadersDiffer(a.Summaries(), b.Summaries(), metric.ID(m.Name).Metric()) {

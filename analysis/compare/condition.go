@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"nines/analysis/internal/criterion"
-	"nines/results"
 )
 
 // A Condition bounds how much worse a metric may get. For example, "response_p99 +10%" is breached by an
@@ -27,11 +26,7 @@ func ParseCondition(text string) (Condition, error) {
 	if err != nil {
 		return Condition{}, fmt.Errorf("condition %q: %w", text, err)
 	}
-	own := &c.Left.Metric
-	m, err := FindMetric(string(own.ID))
-	if err != nil { // the metric is not a column of summary.csv
-		m = metricOf(results.Figure{Name: string(own.ID), Unit: string(own.Unit), Wish: own.Better})
-	}
+	m := metricOf(c.Left.Metric)
 	return Condition{Metric: m, Rise: c.Op == criterion.AtMost, Amount: math.Abs(c.Amount), Percent: c.Percent}, nil
 }
 

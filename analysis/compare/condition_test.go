@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
-// Every column of summary.csv is either a comparable metric, or is known not to be one.
+// The comparable metrics begin with the columns of a results.Row, in their released order.
 func TestMetricsAreTheColumns(t *testing.T) {
 	others := []string{"trial", "system", "repeat", "nodes", "host", "valid", "invalid_reasons", "verdict", "due",
 		"resolution_ms", "adapter", "reads", "durability", "why_verdict", "time", "success_lo", "success_hi", "warnings",
@@ -28,13 +29,13 @@ func TestMetricsAreTheColumns(t *testing.T) {
 	}
 	for _, m := range Metrics() {
 		metrics = append(metrics, m.Name)
-		for _, name := range []string{m.Name, m.short} {
+		for _, name := range []string{m.Name, metric.ID(m.Name).Short()} {
 			if found, err := FindMetric(name); err != nil || found.Name != m.Name {
 				t.Errorf("%s finds %s, %v", name, found.Name, err)
 			}
 		}
 	}
-	if !slices.Equal(columns, metrics) {
+	if !slices.Equal(columns, metrics[:len(columns)]) {
 		t.Errorf("columns %q\nmetrics %q", columns, metrics)
 	}
 }

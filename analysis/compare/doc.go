@@ -56,7 +56,7 @@ type Pair struct {
 	Name string `json:"name"` // the system's name, or "B against A" if the systems differ
 	A    Side   `json:"a"`
 	B    Side   `json:"b"`
-	Rows []Row  `json:"rows"` // the metrics that either side has, in the order of summary.csv
+	Rows []Row  `json:"rows"` // the metrics that either side has, in the order of [Metrics]
 
 	// Spared names the faults that only one side experienced, if any. The metrics cover the whole
 	// measured period, so none of them is compared in that case.
@@ -76,7 +76,7 @@ type Side struct {
 type Row struct {
 	Metric string `json:"metric"`
 	Chosen bool   `json:"chosen"` // only chosen metrics are tested for significance
-	A      Number `json:"a"`      // median over trials; response percentiles cover all requests together
+	A      Number `json:"a"`      // as in the summary; response percentiles cover all requests together
 	B      Number `json:"b"`
 	// CensoredA and CensoredB are set if A or B is only a lower bound.
 	CensoredA bool `json:"a_censored,omitempty"`

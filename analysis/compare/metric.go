@@ -2,21 +2,20 @@ package compare
 
 import (
 	"nines/analysis/internal/metric"
-	"nines/bench"
 	"nines/results"
 )
 
-// A Metric is a column of summary.csv that can be compared.
+// A Metric is a quantity that can be compared.
 type Metric struct {
-	Name string // the column name
+	Name string // as in nines list metrics
 	Unit string // ms, op/s, µs, B, or empty
 	Wish Wish
 	// Quantile is q for a response time percentile, 1 for the maximum response time, and 0 for any other
 	// metric.
 	Quantile float64
-	Ratio    bool   // a fraction of 1, shown as a percentage
-	Count    bool   // an integer
-	short    string // Name without the unit suffix
+	Ratio    bool // a fraction of 1, shown as a percentage
+	Count    bool // an integer
+	usual    bool // it is tested only if the summary of the compared trials shows it
 }
 
 // Wish says whether lower or higher values of a metric are better.
@@ -29,19 +28,24 @@ const (
 	More    = results.More
 )
 
-// Metrics returns all metrics that can be compared, in the order of summary.csv. Testing all of them
+// Metrics returns all metrics that can be compared, starting with the columns of summary.csv. Testing all of them
 // reduces statistical power; see [Chosen].
 func Metrics() []Metric {
 	var out []Metric
-	for _, f := range results.Figures() {
-		out = append(out, metricOf(f))
+	for _, m := range metric.All() {
+		out = append(out, metricOf(m))
 	}
 	return out
 }
 
-func metricOf(f results.Figure) Metric {
-	m := Metric{Name: f.Name, Unit: f.Unit, Wish: f.Wish, Quantile: f.Quantile, short: metric.ID(f.Name).Short()}
-	switch f.Unit {
+func metricOf(declared metric.Metric) Metric {
+	m := Metric{
+		Name:     string(declared.ID),
+		Unit:     string(declared.Unit),
+		Wish:     declared.Better,
+		Quantile: declared.ResponseQuantile(),
+	}
+	switch m.Unit {
 	case results.Share:
 		m.Unit, m.Ratio = "", true
 	case results.Whole:
@@ -50,15 +54,11 @@ func metricOf(f results.Figure) Metric {
 	return m
 }
 
-// FindMetric looks up a metric by its column name, with or without the unit suffix. The error for an
-// unknown name lists the valid names and suggests the closest.
+// FindMetric looks up a metric by its name, with or without the unit suffix. The error for an
+// unknown name suggests the closest.
 func FindMetric(name string) (Metric, error) {
-	var names []string
-	for _, m := range Metrics() {
-		if name == m.Name || name == m.short {
-			return m, nil
-		}
-		names = append(names, m.short)
+	if m, ok := metric.Find(name); ok {
+		return metricOf(m), nil
 	}
-	return Metric{}, bench.UnknownName("metric", name, names)
+	return Metric{}, metric.Unknown(name)
 }

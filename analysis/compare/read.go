@@ -27,8 +27,6 @@ type Trial struct {
 	// Settings holds the trial's effective scenario fields, including defaults. It is nil if they are
 	// unknown.
 	Settings []results.Variable
-
-	row results.Row
 }
 
 // Read loads the complete trials in the results directory dir from the output of their analysis:
@@ -69,7 +67,7 @@ func readTrial(dir string) (Trial, error) {
 
 // NewTrial makes a Trial from its summary and its response times, which may be nil.
 func NewTrial(s analysis.Summary, responses *results.Responses) Trial {
-	return Trial{Summary: s, Responses: responses, row: analysis.Row(&s)}
+	return Trial{Summary: s, Responses: responses}
 }
 
 // Summaries returns the summary of each trial.

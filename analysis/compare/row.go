@@ -14,14 +14,17 @@ import (
 )
 
 // row compares one metric. It returns false if neither side has the metric.
-func (c *Comparison) row(m *Metric, a, b *Side) (Row, bool) {
+func (c *Comparison) row(m *Metric, a, b *Side, chosen Chosen) (Row, bool) {
 	x, y := a.values(m), b.values(m)
 	if len(x)+len(y) == 0 {
 		return Row{}, false
 	}
-	r := Row{Metric: m.Name, Chosen: c.chosen.has(m.Name), NA: len(x), NB: len(y), metric: m, Says: Nothing}
+	r := Row{Metric: m.Name, Chosen: chosen.has(m.Name), NA: len(x), NB: len(y), metric: m, Says: Nothing}
 	declared := metric.ID(m.Name).Metric()
 	before, after := view.NewSystem("", a.all).Value(declared), view.NewSystem("", b.all).Value(declared)
+	if r.Chosen && (before.AtMost() || after.AtMost()) {
+		c.note("", "Where downtime is only a lower bound, %s may be lower than shown.", m.Name)
+	}
 	r.A, r.CensoredA = c.sideValue(m, a, before)
 	r.B, r.CensoredB = c.sideValue(m, b, after)
 	change := func(scale bounded.Scale) Change {
@@ -64,12 +67,12 @@ func (s *Side) values(m *Metric) []float64 { return slices.DeleteFunc(s.trialVal
 func (s *Side) trialValues(m *Metric) []float64 {
 	var out []float64
 	for _, t := range s.trials {
-		out = append(out, t.row.Value(m.Name))
+		out = append(out, view.ObserveTrial(metric.ID(m.Name).Metric(), &t.Summary).Estimate)
 	}
 	return out
 }
 
-// sideValue returns the value that represents a side. Normally this is the median over its trials. A
+// sideValue returns the value that represents a side. Normally this is the value of its summary. A
 // response time percentile or maximum is instead taken over the requests of all trials together.
 func (c *Comparison) sideValue(m *Metric, s *Side, v view.Value) (value Number, censored bool) {
 	switch {
@@ -77,6 +80,8 @@ func (c *Comparison) sideValue(m *Metric, s *Side, v view.Value) (value Number, 
 		return Number(v.Max().Estimate), false
 	case m.Quantile > 0 && s.Trials > 1 && !s.allShared():
 		return Number(c.mergedQuantile(m.Quantile, s)), false
+	case m.Wish != Neither && metric.ID(m.Name).Metric().Aggregate != metric.Median:
+		return Number(v.Estimate), v.Censored
 	}
 	median := v.Evidence.Median()
 	return Number(median.Estimate), median.Censored

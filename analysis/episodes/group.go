@@ -18,14 +18,14 @@ type Set struct {
 	Groups []Group `json:"groups"`
 }
 
-// A Group summarizes the episodes that have the same key. Its metrics cover the effective injections of
-// trusted trials: see [analysis.Stands]. If there are none, they cover the effective injections of the
-// other trials, and Trusted is false.
+// A Group summarizes the episodes that have the same key. Each metric covers its valid values, from the effective
+// injections of trials without a consistency violation or an inconclusive check. If there are none, or if they alone
+// would flatter the system, it covers the invalid values too. The other fields describe the episodes behind Out.
 type Group struct {
 	Key
 	Trusted  bool             `json:"trusted"`
 	Verdict  analysis.Verdict `json:"verdict"` // the worst verdict of the included trials
-	Valid    bool             `json:"valid"`   // all included trials passed their validity checks
+	Valid    bool             `json:"valid"`   // no failed validity check affects an included downtime
 	Trials   int              `json:"trials"`
 	Episodes int              `json:"episodes"` // number of episodes included in the metrics
 	LeftOut  int              `json:"left_out"` // number of episodes excluded from the metrics
@@ -62,13 +62,13 @@ func group(k Key, list []Observation) Group {
 	sortObservations(list)
 	g := Group{Key: k, Observations: list, Valid: true, Verdict: analysis.VerdictNA, Resolution: analysis.MS(math.NaN())}
 	used := g.Used()
-	g.Trusted = len(used) > 0 && used[0].trusted()
+	g.Trusted = len(used) > 0 && !slices.ContainsFunc(used, func(o Observation) bool { return !o.trusted(downtime()) })
 	g.Episodes, g.LeftOut = len(used), len(list)-len(used)
 	trials := map[[2]string]bool{}
 	for i := range used {
 		o := &used[i]
 		trials[[2]string{o.Trial, o.Started.String()}] = true
-		g.Valid = g.Valid && o.Valid
+		g.Valid = g.Valid && o.valid(downtime())
 		g.Verdict = worse(g.Verdict, o.Verdict)
 		if o.Unready {
 			g.Unready++
@@ -78,32 +78,18 @@ func group(k Key, list []Observation) Group {
 		}
 	}
 	g.Trials, g.Outcomes = len(trials), outcomes(used)
-	for i, d := range g.Figures.all() {
-		values := make([]Bound, len(used))
-		for j := range used {
-			values[j] = *used[j].Figures.all()[i]
+	for _, m := range measures {
+		var values []Bound
+		for _, o := range g.usedFor(m) {
+			values = append(values, m.Of(&o))
 		}
-		*d = distribution(values)
+		*g.Figures.all()[m.index] = distribution(values)
 	}
 	return g
 }
 
-// Used returns the observations that are included in the metrics.
-func (g *Group) Used() []Observation {
-	var bit, ok []Observation
-	for _, o := range g.Observations {
-		if o.Bit {
-			bit = append(bit, o)
-			if o.trusted() {
-				ok = append(ok, o)
-			}
-		}
-	}
-	if len(ok) == 0 {
-		return bit
-	}
-	return ok
-}
+// Used returns the observations that are included in the downtime, Out.
+func (g *Group) Used() []Observation { return g.usedFor(downtime()) }
 
 // worse returns the worse of two verdicts.
 func worse(a, b analysis.Verdict) analysis.Verdict {

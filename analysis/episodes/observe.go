@@ -36,6 +36,9 @@ type Observation struct {
 	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
 	// Routed is set if one sender sent all probes, instead of one for each node.
 	Routed bool `json:"routed,omitempty"`
+	// ValidMetrics names the metrics of an invalid trial that no failed check could have changed, separated by
+	// semicolons.
+	ValidMetrics string `json:"valid_metrics,omitempty"`
 	Figures[Bound]
 }
 
@@ -52,9 +55,6 @@ func (o *Observation) UnmarshalJSON(data []byte) error {
 	*o = Observation(p)
 	return nil
 }
-
-// trusted reports whether the observation's trial counts as evidence.
-func (o *Observation) trusted() bool { return analysis.Stands(o.Valid, o.Verdict) }
 
 // Keyed is an observation with the key of its group.
 type Keyed struct {
@@ -75,6 +75,7 @@ func Observe(summaries []analysis.Summary) []Keyed {
 			if e := &s.Episodes[j]; e.NA == "" {
 				o := observe(s, e)
 				o.Unready = o.Unready || s.Beside(j) != ""
+				o.ValidMetrics = validMetrics(s, e, &o)
 				out = append(out, Keyed{keyOf(s, e), o})
 			}
 		}

@@ -66,7 +66,8 @@ func TestComparisonWithFailedPercentile(t *testing.T) {
 		s.Response.P99 = analysis.MS(math.Inf(1))
 		failing.Trials[i] = compare.NewTrial(s, nil)
 	}
-	got := comparisonSummary(t, compare.Usual(), syntheticRun("a", 6, 1), failing)
+	p99, _ := compare.FindMetric("response_p99")
+	got := comparisonSummary(t, compare.Usual().With(p99), syntheticRun("a", 6, 1), failing)
 	mustSay(t, got, "response_p99 n/a n/a n/a worse")
 	mustNotSay(t, got, "∞")
 }

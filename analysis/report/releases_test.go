@@ -13,10 +13,12 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"nines/analysis"
 	"nines/analysis/compare"
+	"nines/analysis/internal/metric"
 	"nines/results"
 )
 
@@ -226,6 +228,11 @@ func readJSON(t *testing.T, dir, file string) (value any) {
 	return value
 }
 
+func isUnreleasedColumn(name string) bool {
+	const released = 3 // the metrics of transactions
+	return slices.ContainsFunc(metric.Appended()[released:], func(m metric.Metric) bool { return string(m.ID) == name })
+}
+
 // readCSV reads summary.csv as a list of rows, whose cells are keyed by column number and name.
 func readCSV(t *testing.T, dir string) (rows []any) {
 	t.Helper()
@@ -243,6 +250,9 @@ func readCSV(t *testing.T, dir string) (rows []any) {
 		for i, cell := range record {
 			if slices.Contains(proseFields, records[0][i]) {
 				continue
+			}
+			if column := records[0][i]; column == "invalid_metrics" || column == "weak_percentiles" {
+				cell = strings.Join(slices.DeleteFunc(strings.Split(cell, "; "), isUnreleasedColumn), "; ")
 			}
 			key := fmt.Sprint(i, " ", records[0][i])
 			if x, err := strconv.ParseFloat(cell, 64); err == nil {

@@ -1,12 +1,14 @@
 package report
 
 import (
-	"cmp"
 	"io"
 	"slices"
+	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 	"nines/internal/base/table"
 	"nines/results"
 )
@@ -15,8 +17,11 @@ import (
 // field in [results.Row].
 func SummaryColumns() []results.Column {
 	columns := results.Columns()
-	for _, m := range declaredColumns() {
+	for _, m := range metric.Appended() {
 		columns = append(columns, results.Column{Name: string(m.ID), Doc: m.Definition})
+		if bound, ok := worstBound(m); ok {
+			columns = append(columns, bound)
+		}
 	}
 	return columns
 }
@@ -34,23 +39,36 @@ func SummaryCSV(w io.Writer, summaries []analysis.Summary) error {
 	return table.Write(w, lines)
 }
 
-func declaredColumns() []metric.Metric {
-	all := slices.DeleteFunc(metric.All(), func(m metric.Metric) bool { return m.Column == 0 })
-	slices.SortFunc(all, func(a, b metric.Metric) int { return cmp.Compare(a.Column, b.Column) })
-	return all
+// worstBound returns the column that follows a metric whose true value may be worse than its estimate.
+func worstBound(m metric.Metric) (c results.Column, ok bool) {
+	side := "upper"
+	if m.Better == results.More {
+		side = "lower"
+	}
+	unit := strings.TrimPrefix(string(m.ID), m.ID.Short())
+	c = results.Column{Name: m.ID.Short() + "_" + side + unit, Doc: side + " bound of " + string(m.ID)}
+	others := []metric.ID{metric.LostWrites, metric.PartialOutage, metric.ErrorRate, metric.FailedRequests}
+	return c, slices.Contains(impact.OutageGroups(), m.Group) || slices.Contains(others, m.ID.ForKeys())
 }
 
 func summaryCells(s *analysis.Summary) []string {
 	row := analysis.Row(s)
 	row.InvalidMetrics = slices.Clone(row.InvalidMetrics)
-	failed := func(g *analysis.Gate) bool { return !g.Pass }
-	var declared []string
-	for _, m := range declaredColumns() {
-		sample := m.Trial(s)
-		declared = append(declared, table.Number(sample.Estimate))
-		if sample.Present() && slices.ContainsFunc(m.ChecksAffecting(s, nil, sample.Estimate), failed) {
+	var appended []string
+	for _, m := range metric.Appended() {
+		o := view.ObserveTrial(m, s)
+		appended = append(appended, table.Number(o.Estimate))
+		if _, ok := worstBound(m); ok && m.Better == results.More {
+			appended = append(appended, table.Number(o.Lower))
+		} else if ok {
+			appended = append(appended, table.Number(o.Upper))
+		}
+		if o.Present() && !s.Valid && o.Status() >= view.Invalid {
 			row.InvalidMetrics = append(row.InvalidMetrics, string(m.ID))
 		}
+		if o.Present() && o.Weak {
+			row.Weak = append(row.Weak, string(m.ID))
+		}
 	}
-	return append(row.Cells(), declared...)
+	return append(row.Cells(), appended...)
 }

@@ -42,7 +42,7 @@ func TestSummaryCSVHasDeclaredMetrics(t *testing.T) {
 		"commits_ops_s":   {"14", ""},
 		"abort_rate":      {"0.25", ""},
 		"txn_error_rate":  {"0.05", ""},
-		"invalid_metrics": {"rejected; abort_rate; txn_error_rate", "rejected"},
+		"invalid_metrics": {"rejected; abort_rate; txn_error_rate; error_rate; failed_requests", "rejected; error_rate; failed_requests"},
 	} {
 		at := slices.Index(lines[0], column)
 		if at < 0 {

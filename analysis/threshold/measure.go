@@ -18,12 +18,6 @@ func Measure(id string, trials []analysis.Summary) (value float64, censored bool
 	if !ok || len(trials) == 0 {
 		return math.NaN(), false
 	}
-	system := view.NewSystem(trials[0].Facts.System, criterion.Pointers(trials))
-	var v view.Value
-	if injections := system.Select(func(*analysis.Episode) bool { return true }); m.Episode != nil && !m.TrialFirst && injections.Scheduled() {
-		v = injections.Value(m)
-	} else {
-		v = system.Value(m)
-	}
+	v := view.NewSystem("", criterion.Pointers(trials)).Measure(m)
 	return v.Estimate, v.Censored
 }

@@ -48,7 +48,7 @@ func TestFailureInLaterRepetition(t *testing.T) {
 	if err == nil {
 		t.Error("the benchmark passed")
 	}
-	for _, want := range []string{"p99-sec\n", "seed 2", "the node is broken"} {
+	for _, want := range []string{"p90-sec\t", "seed 2", "the node is broken"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("no %q in:\n%s", want, out)
 		}

@@ -109,7 +109,7 @@ func TestCompareRuns(t *testing.T) {
 	if pair := c.Pairs[0]; pair.A.Trials != 7 || pair.B.Trials != 7 {
 		t.Errorf("%+v against %+v, want 7 trials each", pair.B, pair.A)
 	}
-	if worse, better := c.metrics(compare.Worse), c.metrics(compare.Better); !slices.Contains(worse, "response_p50_ms") || better != nil {
+	if worse, better := c.metrics(compare.Worse), c.metrics(compare.Better); !slices.Contains(worse, "latency_p50_ms") || better != nil {
 		t.Errorf("the slower run is worse in %q and better in %q", worse, better)
 	}
 	out, _ := exitsWith(t, exit.OK, "compare", old, slow)
@@ -155,9 +155,9 @@ func TestCompareMetrics(t *testing.T) {
 		args       []string
 		has, lacks string
 	}{
-		{nil, "response_p99_ms", "gap_max_ms"},
+		{nil, "latency_p99_ms", "gap_max_ms"},
 		{[]string{"--fail-on", "gap_max +10%"}, "gap_max_ms", "gaps"},
-		{[]string{"--metric", "gaps,gap_max"}, "gap_max_ms", "response_p99_ms"},
+		{[]string{"--metric", "gaps,gap_max"}, "gap_max_ms", "latency_p99_ms"},
 		{[]string{"--metric", "all"}, "worst_1s_ratio", "lag_p50"},
 	} {
 		out, errs, _ := nines(t, append([]string{"compare", old, slow, "--tables"}, c.args...)...)

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/perf/benchfmt"
 
 	"nines/analysis"
+	"nines/analysis/report"
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
@@ -65,7 +66,8 @@ func realRun(t *testing.T, system string, duration time.Duration, args ...string
 	noise.Only(t, &s)
 	wantCode, benchmarks := exit.OK, 1
 	if !s.Valid {
-		wantCode, benchmarks = exit.Invalid, 0
+		wantCode = exit.Invalid
+		benchmarks = len(report.BenchLines([]analysis.Summary{s})) // the noise may have spared some values
 	}
 	if code != wantCode || !strings.Contains(out, filepath.Join(dir, results.ReportFile)) {
 		t.Errorf("exit code %d, want %d and the path of the report:\n%s%s", code, wantCode, errs, out)

@@ -1,6 +1,7 @@
 package criterion
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -192,7 +193,7 @@ func (c *Criterion) CheckBaseline(trials []PlannedTrial, baseline []*analysis.Su
 func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 	id, f := t.Metric.ID, &p.Facts
 	name := id.Short()
-	among := func(ids ...metric.ID) bool { return slices.Contains(ids, id.ForKeys()) }
+	among := func(ids ...metric.ID) bool { return slices.Contains(ids, cmp.Or(t.Metric.Without, id).ForKeys()) }
 	readBack := among(metric.LostWrites, metric.MissedReads, "writes_lost", "reads_missed")
 	writes := readBack || among(metric.WriteDowntime, metric.FirstWrite, "out_writes_ms")
 	probed := writes || among(metric.ReadDowntime, metric.Outages, metric.TotalDowntime, metric.LongestOutage, metric.TotalSLOOutage,
@@ -200,7 +201,7 @@ func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
 	switch {
 	case t.Metric.WithheldIn(f):
 		return fmt.Errorf("%s is not reported for trials that share the machine: use --jobs 1", name)
-	case id.OfMessages() && !trialkind.Of(f).UsesBroker():
+	case cmp.Or(t.Metric.Without, id).OfMessages() && !trialkind.Of(f).UsesBroker():
 		return fmt.Errorf("%s is measured only by the workload messages", name)
 	case writes && p.ReadOnly:
 		command := "run"

@@ -206,22 +206,15 @@ func findMetric(name string) (metric.Metric, error) {
 	if err := asHeading(name); err != nil {
 		return metric.Metric{}, err
 	}
-	names := []string{string(verdict), string(outcome)}
-	for _, m := range metric.All() {
-		names = append(names, m.ID.Short())
-	}
-	if near := bench.Nearest(name, names); near != "" {
-		return metric.Metric{}, fmt.Errorf("unknown metric %q: did you mean %q? (see: nines list metrics)", name, near)
-	}
-	return metric.Metric{}, fmt.Errorf("unknown metric %q: common ones are write_downtime, error_rate, lost_writes, latency_p99 and throughput (see: nines list metrics)", name)
+	return metric.Metric{}, metric.Unknown(name, string(verdict), string(outcome))
 }
 
 // asHeading returns an error that names the metrics behind a heading of the summary, such as "longest outage".
 // It returns nil if the text is no heading.
 func asHeading(text string) error {
 	heading := strings.ToLower(strings.Join(strings.Fields(strings.ReplaceAll(text, "_", " ")), " "))
-	if slices.Contains([]string{"availability", "write availability", "publish availability", "request availability"}, heading) {
-		return fmt.Errorf("unknown metric %q: for availability by time use write_downtime, and by requests success_ratio (see: nines list metrics)", text)
+	if heading == "request availability" {
+		return fmt.Errorf("unknown metric %q: for availability by time use write_availability, and by requests success_ratio (see: nines list metrics)", text)
 	}
 	var names []string
 	for _, m := range metric.All() {

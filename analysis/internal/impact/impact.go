@@ -28,6 +28,9 @@ type Impact struct {
 // Tolerance is the relative error above which a metric counts as affected.
 const Tolerance = 0.1
 
+// Exceeds reports whether a is higher than b by more than the [Tolerance].
+func Exceeds(a, b float64) bool { return a > (1+Tolerance)*b }
+
 // Changes reports whether the error is large enough to matter for a value.
 func Changes(i *Impact, value float64) bool {
 	switch {

@@ -6,6 +6,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/number"
 	"nines/bench"
 	"nines/internal/trialkind"
 	"nines/results"
@@ -15,17 +18,9 @@ import (
 const (
 	Requests           ID = "requests"
 	ErrorRate          ID = "error_rate"
-	LatencyP50         ID = "latency_p50_ms"
-	LatencyP90         ID = "latency_p90_ms"
-	LatencyP99         ID = "latency_p99_ms"
-	LatencyP999        ID = "latency_p999_ms"
-	LatencyMax         ID = "latency_max_ms"
 	BaselineRequests   ID = "baseline_requests"
 	BaselineErrorRate  ID = "baseline_error_rate"
 	BaselineThroughput ID = "baseline_throughput_ops_s"
-	BaselineP50        ID = "baseline_latency_p50_ms"
-	BaselineP99        ID = "baseline_latency_p99_ms"
-	BaselineMax        ID = "baseline_latency_max_ms"
 	WriteDowntime      ID = "write_downtime_ms"
 	ReadDowntime       ID = "read_downtime_ms"
 	ConnectDowntime    ID = "connect_downtime_ms"
@@ -40,67 +35,50 @@ const (
 )
 
 const (
-	ofSuccessful = " of the successful requests, measured from the scheduled send time so that queueing counts"
 	beforeFaults = ", in the steady state before the first fault"
 	whileActive  = "; for a fault, while it was active"
 	untilNext    = "; for a fault, from its injection to the next fault or the end of the trial"
 )
 
-// derived declares the metrics that every workload has, other than those of stored.go.
+// derived declares the metrics that every workload has, other than latencies and the fields of released types.
 func derived() []Metric {
 	type summary = analysis.Summary
-	whole := func(s *summary) *analysis.Quantiles { return &s.Response }
-	baseline := func(s *summary) *analysis.Quantiles { return &s.Steady.Response }
-	latency := func(id ID, label string, q float64, period func(*summary) *analysis.Quantiles, definition string) Metric {
-		omits := ErrorRate
-		if id.OfBaseline() {
-			omits = BaselineErrorRate
-		}
-		m := Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: label, Definition: definition, Missing: TooFewSamples,
-			Omits: omits, Tail: 1 - q,
-			Trial: func(s *summary) Sample {
-				x := Latency(period(s), q)
-				x.Weak = period(s) == &s.Response && s.Response.Successful == nil && s.Weak("response", q)
-				return x
-			}}
-		if id.OfBaseline() {
-			return m
-		}
-		return m.alsoDuringFaults(func(e *Episode) Sample { return latencyDuring(e, q) })
-	}
 	return []Metric{
 		{ID: Requests, Unit: Count, Label: "requests", Aggregate: Sum,
+			Group:      impact.Record,
 			Definition: "workload requests scheduled in the measured period",
 			Trial:      func(s *summary) Sample { return Of(s.Counts.Due) }},
 		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled, Tables: SpeedTable,
+			Group:      impact.Errors,
+			GoBench:    GoUnits{NoFaults: "failed-%"},
 			Definition: "fraction of the scheduled requests that were rejected, timed out or could not be sent" + whileActive,
 			Trial:      func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
-			Episode:    func(e *Episode) Sample { return ifLogged(e.Trial, errorsOfService(e.Trial, e.Requests)) }},
-		latency(LatencyP50, "p50 latency", 0.5, whole, "median latency"+ofSuccessful).in(SpeedTable),
-		latency(LatencyP90, "p90 latency", 0.9, whole, "90th percentile latency"+ofSuccessful),
-		latency(LatencyP99, "p99 latency", 0.99, whole, "99th percentile latency"+ofSuccessful).in(SpeedTable),
-		latency(LatencyP999, "p99.9 latency", 0.999, whole, "99.9th percentile latency"+ofSuccessful).in(SpeedTable),
-		latency(LatencyMax, "max latency", 1, whole, "highest latency"+ofSuccessful).in(SpeedTable),
+			Episode:    errorsDuring},
 
 		{ID: BaselineRequests, Unit: Count, Label: "requests", Aggregate: Sum,
+			Group:      impact.Record,
 			Definition: "workload requests scheduled" + beforeFaults,
 			Trial:      func(s *summary) Sample { return Of(s.Steady.Response.N) }},
 		{ID: BaselineErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled,
+			Group:      impact.Errors,
+			GoBench:    GoUnits{Faults: "baseline-failed-%"},
 			Definition: "fraction of the scheduled requests that failed" + beforeFaults,
 			Trial:      func(s *summary) Sample { return ifLogged(s, Failures(&s.Steady.Response)) }},
 		{ID: BaselineThroughput, Unit: PerSecond, Better: results.More, Label: "throughput",
+			Group:      impact.Throughput,
+			Details:    []string{"baseline_ops_s"},
+			GoBench:    GoUnits{Faults: "baseline-ops/s"},
 			Definition: "successful requests per second" + beforeFaults,
 			Trial:      func(s *summary) Sample { return Of(s.Steady.Rate.Mean) }},
-		latency(BaselineP50, "p50 latency", 0.5, baseline, "median latency"+ofSuccessful+beforeFaults),
-		latency(BaselineP99, "p99 latency", 0.99, baseline, "99th percentile latency"+ofSuccessful+beforeFaults),
-		latency(BaselineMax, "max latency", 1, baseline, "highest latency"+ofSuccessful+beforeFaults),
 
 		writeDowntime(),
 		readDowntime(),
 		{ID: ConnectDowntime, Unit: Milliseconds, Better: results.Less, Label: "new connections down",
+			Group:      impact.Downtime,
 			Definition: "total time in which no node of an existing service served a new connection, in the periods that began while established connections worked",
 			Trial:      connectDowntime},
 		{ID: PartialOutage, Unit: Milliseconds, Better: results.Less, Label: "partial outage",
+			Group:      impact.SLO,
 			Definition: "time outside full, write and read outages in which at least 10% of the requests failed or missed the deadline; 0 if it totals less than 0.5 s" + untilNext,
 			Trial: func(s *summary) Sample {
 				return partialOutage(s, 0, math.Inf(1)).length().WithUnobserved(s, 0, math.Inf(1))
@@ -110,18 +88,21 @@ func derived() []Metric {
 				return partialOutage(e.Trial, from, to).length().WithUnobserved(e.Trial, from, to)
 			}},
 		{ID: PartialOutageShare, Unit: Ratio, Better: results.Less, Label: "requests affected", Aggregate: Pooled, Missing: NotApplicable,
+			Group:      impact.SLO,
 			Definition: "fraction of the requests that failed or missed the deadline during a partial outage",
 			Trial:      func(s *summary) Sample { return partialOutage(s, 0, math.Inf(1)).share() },
 			Episode:    func(e *Episode) Sample { return partialOutage(e.Trial, float64(e.Start), float64(e.Until)).share() }},
-		lostWrites(),
 
 		{ID: EquivalentDowntime, Unit: Milliseconds, Better: results.Less, Label: "equivalent downtime", Tables: WindowTable,
+			Group:      impact.SLO,
 			Definition: "(1 - success ratio) × the measured period: the full outage that would have cost as many requests",
 			Trial:      func(s *summary) Sample { return Of(s.Downtime) }},
 		{ID: Worst60s, Unit: Ratio, Better: results.More, Label: "worst 60 s", Missing: TooFewSamples,
+			Group:      impact.SLO,
 			Definition: "the lowest success ratio of any 60 s window",
 			Trial:      func(s *summary) Sample { return Of(analysis.Row(s).Worst60s) }},
 		{ID: LagP50, Unit: Milliseconds, Better: results.Less, Label: "p50 send lag",
+			Group:      impact.Record,
 			Definition: "median of how late the load generator sent an operation",
 			Trial: func(s *summary) Sample {
 				if s.Facts.Virtual || !trialkind.Of(&s.Facts).HasScheduledTimes() {
@@ -129,7 +110,22 @@ func derived() []Metric {
 				}
 				return Of(s.Lag.P50)
 			}},
+		{ID: "service_p999_ms", Unit: Milliseconds, Better: results.Less, Label: "p99.9 service time", Missing: TooFewSamples,
+			Group: impact.Tail, Quantile: 0.999, Bench: "p999-service-ms",
+			Definition: "99.9th percentile of the time " + serviceTime,
+			Trial: func(s *summary) Sample {
+				return Sample{Value: bounded.Exact(float64(s.Service.P999)), Weak: s.Weak("service", 0.999)}
+			}},
+		{ID: "unobserved_ms", Unit: Milliseconds, Better: results.Less, Label: "unobserved time",
+			Group: impact.Record, Bench: "unobserved-ms", Details: []string{"gap_floor_ms"},
+			Definition: "further downtime that the time in which the service was not observed may hide",
+			Trial:      func(s *summary) Sample { return ifProbed(s, Of(downtime.UnobservedIn(&s.Gaps, 0, number.Inf()))) }},
+		{ID: "unfinished_outages", Unit: Count, Better: results.Less, Label: "unfinished outages",
+			Group: impact.Record, Bench: "unfinished-outages",
+			Definition: "full outages that had not ended when the measurement did",
+			Trial:      func(s *summary) Sample { return ifProbed(s, Of(downtime.Unfinished(&s.Gaps))) }},
 		{ID: InDoubtTotal, Unit: Milliseconds, Better: results.Less, Label: "total time in doubt", Missing: NotApplicable, Tables: InDoubtTable,
+			Bench:      "in-doubt-total-ms",
 			Definition: "time in doubt, summed over all participants and transactions",
 			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Total, s.InDoubt.Censored) }},
 		{ID: LockedKeys, Unit: KeySeconds, Better: results.Less, Label: "locks held in doubt", Missing: NotApplicable, Tables: InDoubtTable,
@@ -139,16 +135,11 @@ func derived() []Metric {
 	}
 }
 
-// Latency is a percentile of the successful requests: q is 0.5, 0.9, 0.99, 0.999 or 1.
-func Latency(all *analysis.Quantiles, q float64) Sample {
-	if all.Successful != nil {
-		all = all.Successful
-	}
-	value, ok := map[float64]analysis.MS{0.5: all.P50, 0.9: all.P90, 0.99: all.P99, 0.999: all.P999, 1: all.Max}[q]
-	if !ok || all.N == 0 || math.IsInf(float64(value), 1) { // infinite only in a summary.json that predates Successful
+func ifProbed(s *analysis.Summary, x Sample) Sample {
+	if !s.Gaps.Measured {
 		return None()
 	}
-	return Of(value)
+	return x
 }
 
 // Failures returns the error rate of the requests from which the response time quantiles were computed.
@@ -227,6 +218,8 @@ func connectDowntime(s *analysis.Summary) Sample {
 // summary from an earlier release, so the full downtime is a lower bound.
 func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stretches) Metric {
 	return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: kind.String() + " downtime",
+		Group:      impact.Downtime,
+		Details:    []string{kind.String() + "_gap_total_ms", kind.String() + "_gap_total_upper_ms"},
 		Definition: "total time in which no " + kind.String() + " succeeded on any node" + untilNext,
 		Trial: func(s *analysis.Summary) Sample {
 			return OutageTime(OutagesOfKind(s, kind)).AtLeast(OutageTime(&s.Gaps))
@@ -243,7 +236,9 @@ func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stre
 }
 
 func writeDowntime() Metric {
-	return kindDowntime(WriteDowntime, bench.Write, func(e *Episode) analysis.Stretches { return e.OutWrites })
+	m := kindDowntime(WriteDowntime, bench.Write, func(e *Episode) analysis.Stretches { return e.OutWrites })
+	m.GoBench.Faults = "write-downtime-sec"
+	return m
 }
 
 func readDowntime() Metric {
@@ -253,6 +248,8 @@ func readDowntime() Metric {
 func lostWrites() Metric {
 	return Metric{
 		ID: LostWrites, Unit: Count, Better: results.Less, Label: "lost writes", Aggregate: Sum,
+		Group:      impact.Record,
+		GoBench:    GoUnits{Faults: "lost-writes/op"},
 		Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once",
 		Trial:      func(s *analysis.Summary) Sample { return lost(s.Writes) },
 		Episode:    func(e *Episode) Sample { return lost(e.Writes) },

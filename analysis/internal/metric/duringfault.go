@@ -1,6 +1,30 @@
 package metric
 
-import "nines/analysis/internal/speed"
+import (
+	"nines/analysis/internal/impact"
+	"nines/results"
+)
+
+// The metrics that cover only the requests which were scheduled while a fault was active, besides latencies.
+const (
+	FaultSuccessRatio ID = "fault_success_ratio"
+	FaultErrorRate    ID = "fault_error_rate"
+)
+
+func duringFaults() []Metric {
+	return []Metric{
+		{ID: FaultSuccessRatio, Unit: Ratio, Better: results.More, Group: impact.SLO, Label: "good requests",
+			Aggregate: Pooled, NeedsOpenLoop: true, GoBench: GoUnits{Faults: "good-%"},
+			Definition: "fraction of the requests scheduled while a fault was active that succeeded within the deadline",
+			Episode:    goodDuring},
+		{ID: FaultErrorRate, Unit: Ratio, Better: results.Less, Group: impact.Errors, Label: "error rate",
+			Aggregate: Pooled, GoBench: GoUnits{Faults: "failed-%"},
+			Definition: "fraction of the requests scheduled while a fault was active that failed",
+			Episode:    errorsDuring},
+	}
+}
+
+func errorsDuring(e *Episode) Sample { return ifLogged(e.Trial, errorsOfService(e.Trial, e.Requests)) }
 
 // alsoDuringFaults returns a copy of a trial's metric that also covers the requests which were scheduled while a
 // fault was active.
@@ -9,15 +33,6 @@ func (m Metric) alsoDuringFaults(read func(*Episode) Sample) Metric {
 	m.TrialFirst = true
 	m.Definition += whileActive
 	return m
-}
-
-func latencyDuring(e *Episode, q float64) Sample {
-	if e.Latency == nil {
-		return None()
-	}
-	x := Latency(e.Latency, q)
-	x.Weak = q < 1 && !speed.Supported(q, int(e.Latency.N))
-	return x
 }
 
 func goodDuring(e *Episode) Sample {

@@ -2,6 +2,7 @@ package metric
 
 import (
 	"nines/analysis"
+	"nines/analysis/internal/impact"
 	"nines/results"
 )
 
@@ -54,6 +55,8 @@ func messages() []Metric {
 	renamed := func(m Metric, id ID, label, definition string) Metric {
 		trial, episode := m.Trial, m.Episode
 		m.ID, m.Label, m.Definition = id, label, definition
+		m.Details = nil
+		m.GoBench = GoUnits{}
 		m.Trial = func(s *analysis.Summary) Sample {
 			if s.Messages == nil {
 				return None()
@@ -82,11 +85,12 @@ func messages() []Metric {
 	}
 	count := func(id ID, label, definition string, read func(*analysis.Messages) int) Metric {
 		declared := Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
+		declared.Group = impact.Record
 		return of(declared, func(m *analysis.Messages) Sample { return Of(read(m)) })
 	}
 	endToEnd := func(id ID, label string, q float64, which string) Metric {
 		m := of(Metric{
-			ID: id, Unit: Milliseconds, Label: label, Missing: TooFewSamples,
+			ID: id, Unit: Milliseconds, Label: label, Missing: TooFewSamples, Group: groupOfQuantile(q),
 			Definition: which + " time from the scheduled publish of a message until its first delivery, over the whole measured period",
 		}, func(m *analysis.Messages) Sample {
 			if m.EndToEnd == nil {
@@ -108,7 +112,7 @@ func messages() []Metric {
 		endToEnd(EndToEndP99, "p99 end to end", 0.99, "99th percentile of the"),
 		endToEnd(EndToEndMax, "max end to end", 1, "longest"),
 		of(Metric{
-			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Tables: MessageFaultTable,
+			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: impact.Duration, Tables: MessageFaultTable,
 			Definition: "time from the end of the delivery outage, or from the start of the fault if there was none, until every earlier message had been delivered",
 		}, func(m *analysis.Messages) Sample { return Of(m.Backlog) }),
 	}

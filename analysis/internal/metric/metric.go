@@ -1,14 +1,15 @@
 // Package metric declares what nines measures: the ID, unit, direction, label and definition of
 // each metric, and how to read it from a trial or from one fault injection.
 //
-// A new metric is one entry in derived.go, or in the file of its subject. Thresholds, nines list metrics, the JSON
-// of nines analyze, the reference, the report's table and glossary, and the column of summary.csv all follow from
-// it. The metrics that have a field in a released type are described there instead, by [results.Figures] and
-// [episodes.Measures], and stored.go converts them.
+// This is the only catalogue of metrics. A new one is an entry in derived.go, or in the file of its subject. Tables,
+// charts, JSON, summary.csv, bench.txt, Go benchmarks, comparisons, thresholds and the reference follow from it.
+// Released functions in the packages that this one imports, such as [results.Figures], return what
+// TestGeneratedTables generates from it.
 package metric
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/validity"
+	"nines/bench"
 	"nines/results"
 )
 
@@ -34,13 +36,18 @@ type Metric struct {
 	Aggregate  Aggregate
 	Missing    Absence // what a sample without a value means
 
-	Group  impact.MetricGroup // decides which validity checks can affect it; by default, that of [impact.GroupOf]
+	Group  impact.MetricGroup // decides which validity checks can affect it; by default, all
 	Tables Table              // the tables of the report that show it
 
-	// Column is the place in summary.csv after the columns of [results.Row], from 1, or 0 for none. A new column
-	// takes the next number, so that the others keep their places. A cell has only the estimate, so the metric's
-	// samples must never be bounds.
-	Column int
+	Details []string // columns of [results.Row] that qualify the metric, and share its validity
+	Bench   string   // its unit in bench.txt, if [analysis.BenchLines] has it too
+	GoBench GoUnits
+
+	Quantile float64 // for a percentile of all requests, including the failed ones; 1 for their maximum
+	Without  ID      // for an availability, the downtime that it is the rest of
+
+	// NeedsOpenLoop is set if the value flatters a system whose outages leave few requests in the record.
+	NeedsOpenLoop bool
 
 	// For a percentile of the successful requests, Omits is the error rate of the requests that it leaves
 	// out, and Tail is the fraction of the others that are above it.
@@ -69,6 +76,7 @@ type Sample struct {
 	Floor      float64 // smaller values are measured as 0
 	Weak       bool    // a percentile that rests on few independent operations
 	Doubt      string  // the [analysis.Outage].Reason of the longest uncounted gap in Upper, if there is one
+	AtMost     bool    // the estimate is only an upper bound: an availability whose downtime is censored
 	Unprobed   bool    // it is censored because the probes did not cover every shard
 }
 
@@ -156,9 +164,14 @@ func (m Metric) impactsIn(s *analysis.Summary, episode *analysis.Episode) []impa
 
 // withholding returns a copy of the metric that has no sample where the trial withholds it.
 func (m Metric) withholding() Metric {
+	return m.unless(func(s *analysis.Summary) bool { return m.WithheldIn(&s.Facts) })
+}
+
+// unless returns a copy of the metric that has no sample in some trials.
+func (m Metric) unless(absent func(*analysis.Summary) bool) Metric {
 	if read := m.Trial; read != nil {
 		m.Trial = func(s *analysis.Summary) Sample {
-			if m.WithheldIn(&s.Facts) {
+			if absent(s) {
 				return None()
 			}
 			return read(s)
@@ -166,7 +179,7 @@ func (m Metric) withholding() Metric {
 	}
 	if read := m.Episode; read != nil {
 		m.Episode = func(e *Episode) Sample {
-			if m.WithheldIn(&e.Trial.Facts) {
+			if absent(e.Trial) {
 				return None()
 			}
 			return read(e)
@@ -176,22 +189,12 @@ func (m Metric) withholding() Metric {
 }
 
 var catalog = sync.OnceValue(func() []Metric {
-	all := slices.Concat(derived(), messages(), transactions(), operations())
-	for _, m := range slices.Concat(columns(), measures()) {
-		switch at := slices.IndexFunc(all, func(o Metric) bool { return o.ID == m.ID }); {
-		case at < 0:
-			all = append(all, m)
-		case all[at].Episode == nil: // trials and episodes both have a metric of this name, so merge the two
-			all[at].Episode = m.Episode
-		}
-	}
+	all := slices.Concat(columns(), derived(), latencies(), duringFaults(), messages(), transactions(), operations(), measures())
 	for i, m := range all {
-		if m.Group == "" {
-			m.Group, _ = impact.GroupOf(string(m.ID))
-		}
+		m.Group = cmp.Or(m.Group, impact.All)
 		all[i] = m.overShards().overOperations().withholding()
 	}
-	return all
+	return append(all, availabilities(all)...)
 })
 
 // All lists every metric.
@@ -207,6 +210,17 @@ func Find(name string) (Metric, bool) {
 		return Metric{}, false
 	}
 	return catalog()[at], true
+}
+
+// Unknown returns the error for a name that is neither a metric nor one of some other names.
+func Unknown(name string, names ...string) error {
+	for _, m := range catalog() {
+		names = append(names, m.ID.Short())
+	}
+	if near := bench.Nearest(name, names); near != "" {
+		return fmt.Errorf("unknown metric %q: did you mean %q? (see: nines list metrics)", name, near)
+	}
+	return fmt.Errorf("unknown metric %q: common ones are write_downtime, error_rate, lost_writes, latency_p99 and throughput (see: nines list metrics)", name)
 }
 
 // Metric returns the declaration. It panics on an undeclared ID; use [Find] for user input.

@@ -14,7 +14,6 @@ import (
 
 func TestEveryMetricIsDeclaredOnce(t *testing.T) {
 	seen := map[string]bool{}
-	columns := map[int]bool{}
 	for _, m := range All() {
 		if seen[m.ID.Short()] {
 			t.Errorf("two metrics are called %s", m.ID.Short())
@@ -23,10 +22,6 @@ func TestEveryMetricIsDeclaredOnce(t *testing.T) {
 		if m.Label == "" || m.Definition == "" || strings.HasSuffix(m.Definition, ".") || m.Trial == nil && m.Episode == nil {
 			t.Errorf("%s is incomplete: %+v", m.ID, m)
 		}
-		if m.Column > 0 && (m.Trial == nil || columns[m.Column]) {
-			t.Errorf("%s is column %d of summary.csv, but trials do not have it, or that place is taken", m.ID, m.Column)
-		}
-		columns[m.Column] = true
 		for _, name := range []string{string(m.ID), m.ID.Short()} {
 			if found, ok := Find(name); !ok || found.ID != m.ID {
 				t.Errorf("Find(%q) = %s, %v", name, found.ID, ok)

@@ -67,30 +67,21 @@ const (
 	MissedReads         ID = "missed_reads"
 )
 
-// columns are the metrics of summary.csv.
+// columns are the [rowFields], with the functions that read them.
 func columns() (all []Metric) {
-	for _, f := range results.Figures() {
-		m := Metric{ID: ID(f.Name), Unit: Unit(f.Unit), Better: f.Wish, Label: f.Label, Definition: f.Doc}
-		if f.Quantile > 0 || slices.Contains([]ID{ServiceP50, ServiceP99, Worst100ms, Worst1s, Worst10s}, m.ID) {
-			m.Missing = TooFewSamples
-		}
-		if m.ID == InDoubtMax || m.ID == InDoubtTxns {
-			m.Missing = NotApplicable
-		}
-		if m.ID == LeaderChanges {
-			m.Episode = leaderChanges
-		}
+	for _, m := range rowFields() {
+		name := string(m.ID)
 		if m.ID == SuccessRatio {
 			m = m.alsoDuringFaults(goodDuring)
 		}
 		m.Trial = func(s *analysis.Summary) Sample {
 			row := analysis.Row(s)
-			x := Sample{Value: bounded.Exact(row.Value(f.Name)), Weak: slices.Contains(row.Weak, f.Name)}
+			x := Sample{Value: bounded.Exact(row.Value(name)), Weak: slices.Contains(row.Weak, name)}
 			if o := outagesBehind(m.ID, s); o != nil && o.Measured {
 				x.Value = x.CensoredIf(unfinished(o))
 				x.Resolution = float64(o.Resolution)
 				x.Floor = floorOf(o)
-				if strings.HasSuffix(f.Name, "_max_ms") {
+				if strings.HasSuffix(name, "_max_ms") {
 					return x.AsLongestOf(o)
 				}
 				return x.AsTotalOf(o, 0, math.Inf(1))
@@ -98,6 +89,8 @@ func columns() (all []Metric) {
 			switch m.ID {
 			case Outages:
 				return x.AsCountOf(&s.Gaps)
+			case SuccessRatio:
+				x.Base = float64(max(1, s.Counts.Due))
 			case writesLost:
 				return lost(s.Writes)
 			case InDoubtMax, InDoubtTxns:
@@ -140,18 +133,15 @@ func OutageTime(o *analysis.Outages) Sample {
 	return x.AsTotalOf(o, 0, math.Inf(1))
 }
 
-// measures are the metrics of episodes.json.
+// measures are the [episodeFields], with the functions that read them.
 func measures() (all []Metric) {
-	for _, e := range episodes.Measures() {
-		m := Metric{ID: ID(e.Full()), Unit: Unit(e.Unit), Better: results.Less, Label: e.Label, Definition: e.Doc}
-		switch m.ID {
-		case NewLeader, LeaderLossDetected, OutageAfterHealing, NodesDownAfter, Recovery, RecoveryAfterHeal, LastingLoss:
-			m.Missing = NotObserved
-		case FaultyNodeDowntime, OtherNodesDowntime, InDoubt, ApplicationDowntime:
-			m.Missing = NotApplicable
-		case MissedReads:
-			m.Aggregate = Sum
+	for _, m := range episodeFields() {
+		if m.Episode != nil {
+			all = append(all, m)
+			continue
 		}
+		m.Better = results.Less
+		e, _ := episodes.FindMeasure(string(m.ID))
 		m.Episode = func(x *Episode) Sample {
 			b := e.Of(x.Observed)
 			s := Observed(b.Value, b.Censored)
@@ -206,4 +196,12 @@ func precision(id ID, e *Episode) (resolution, floor float64) {
 		return period, 0
 	}
 	return 0, 0
+}
+
+// ResponseQuantile is the quantile of a response time, whose histograms can be merged over trials, and otherwise 0.
+func (m Metric) ResponseQuantile() float64 {
+	if strings.HasPrefix(string(m.ID), "response_") {
+		return m.Quantile
+	}
+	return 0
 }

@@ -5,14 +5,18 @@ type Table int
 
 // The tables that take their columns from the declarations.
 const (
-	SpeedTable        Table = 1 << iota // Throughput and latency, including faults
-	AvailabilityTable                   // Availability
-	WindowTable                         // Good requests in the worst window
-	CostTable                           // Cost per successful request, and load generator lag
-	InDoubtTable                        // Transactions in doubt
-	TransactionTable                    // Transactions over the whole run
-	RecoveryTable                       // Recovery, which has a row for each fault
-	MessageFaultTable                   // Messages by fault
+	SpeedTable          Table = 1 << iota // Throughput and latency, including faults
+	AvailabilityTable                     // Availability
+	WindowTable                           // Good requests in the worst window
+	CostTable                             // Cost per successful request, and load generator lag
+	InDoubtTable                          // Transactions in doubt
+	TransactionTable                      // Transactions over the whole run
+	RecoveryTable                         // Recovery, which has a row for each fault
+	MessageFaultTable                     // Messages by fault
+	AccessTable                           // Latency of reads and writes
+	BaselineAccessTable                   // the same before the first fault
+	FaultAccessTable                      // the same during each fault
+	FaultLatencyTable                     // Latency during each fault
 )
 
 // Metrics returns the columns of a table: the metrics that it begins with, and then those that declare the table,

@@ -22,7 +22,7 @@ func Transactional(f *results.Facts) bool {
 }
 
 func transactions() []Metric {
-	fraction := func(id ID, column int, label, definition string, part func(*analysis.Counts) uint64) Metric {
+	fraction := func(id ID, label, definition string, part func(*analysis.Counts) uint64) Metric {
 		read := func(s *analysis.Summary, c *analysis.Counts) Sample {
 			if !Transactional(&s.Facts) || c == nil || c.Due == 0 || c.Aborted+c.Refused < c.Rejected {
 				return None()
@@ -37,7 +37,6 @@ func transactions() []Metric {
 			Aggregate:  Pooled,
 			Group:      impact.Errors,
 			Tables:     TransactionTable,
-			Column:     column,
 			Definition: "fraction of the scheduled transactions that " + definition + "; for a fault, while it was active",
 			Trial:      func(s *analysis.Summary) Sample { return read(s, &s.Counts) },
 			Episode:    func(e *Episode) Sample { return read(e.Trial, e.Requests) },
@@ -45,9 +44,9 @@ func transactions() []Metric {
 	}
 	return []Metric{
 		commits(),
-		fraction(AbortRate, 2, "aborts", "the system rolled back, such as for a conflict, an overdraft or a missing vote",
+		fraction(AbortRate, "aborts", "the system rolled back, such as for a conflict, an overdraft or a missing vote",
 			func(c *analysis.Counts) uint64 { return c.Aborted }),
-		fraction(TxnErrorRate, 3, "other errors", "failed without an abort, such as on a refused connection or a timeout",
+		fraction(TxnErrorRate, "other errors", "failed without an abort, such as on a refused connection or a timeout",
 			func(c *analysis.Counts) uint64 { return c.Due - c.OK - c.Aborted }),
 	}
 }
@@ -60,7 +59,6 @@ func commits() Metric {
 		Label:      "commits",
 		Group:      impact.Throughput,
 		Tables:     TransactionTable,
-		Column:     1,
 		Definition: "committed transactions per second over the measured period, including those that only read",
 		Trial: func(s *analysis.Summary) Sample {
 			if !Transactional(&s.Facts) {

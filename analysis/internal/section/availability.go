@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
@@ -24,25 +23,17 @@ type availabilityMeasure struct {
 
 // availabilityOf measures availability by time, from the same downtime as the table of faults.
 func availabilityOf(run *view.Run) availabilityMeasure {
-	byTime := func(heading string, downtime metric.ID, meaning string) availabilityMeasure {
+	if slices.ContainsFunc(run.Trials, func(t *analysis.Summary) bool { return t.Gaps.Measured }) {
+		m := run.AvailabilityMetric()
 		return availabilityMeasure{
-			column:  numberColumn(heading).defined(Availability.Term()),
-			meaning: meaning,
+			column:  numberColumn(m.Label).defined(Availability.Term()),
+			meaning: "Availability is the " + m.Definition + ".",
 			cell: func(s *view.System) Cell {
-				c := value(s.FractionOfTime(downtime.Metric()))
+				c := value(s.Value(m).Unavailability())
 				c.Complement = true
 				return c
 			},
 		}
-	}
-	probed := slices.ContainsFunc(run.Trials, func(t *analysis.Summary) bool { return t.Gaps.Measured })
-	switch {
-	case probed && run.DowntimeMetric() != metric.WriteDowntime:
-		return byTime("availability", metric.TotalDowntime, "Availability is the time without a full outage.")
-	case probed && hasMessages(run):
-		return byTime("publish availability", metric.PublishDowntime, "Availability is the time without a publish outage.")
-	case probed:
-		return byTime("write availability", metric.WriteDowntime, "Availability is the time without a write outage.")
 	}
 	return availabilityMeasure{
 		column: numberColumn("availability").defined(Availability.Term()),
@@ -55,32 +46,7 @@ func availabilityOf(run *view.Run) availabilityMeasure {
 	}
 }
 
-// goodRequests is the success ratio of all trials or injections together. A closed loop has none, because it sends few
-// requests during an outage. Nor has a log that omits its failures.
-func goodRequests() metric.Metric {
-	m := metric.SuccessRatio.Metric()
-	m.Aggregate = metric.Pooled
-	ofTrial := m.Trial
-	ofEpisode := m.Episode
-	undercounts := func(t *analysis.Summary) bool {
-		return t.Facts.Arrivals == record.ClosedLoop && !trialkind.Of(&t.Facts).IsImported() || t.Facts.OmitsFailures()
-	}
-	m.Trial = func(t *analysis.Summary) metric.Sample {
-		if undercounts(t) {
-			return metric.None()
-		}
-		x := ofTrial(t)
-		x.Base = float64(t.Counts.Due)
-		return x
-	}
-	m.Episode = func(e *metric.Episode) metric.Sample {
-		if undercounts(e.Trial) {
-			return metric.None()
-		}
-		return ofEpisode(e)
-	}
-	return m
-}
+func goodRequests() metric.Metric { return metric.SuccessRatio.Metric().Summarized() }
 
 // goodRequestsNote defines the column of [goodRequests].
 func goodRequestsNote(run *view.Run) string {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
@@ -92,7 +93,9 @@ func (p requestSubset) metric(id metric.ID, read func(*analysis.Share) metric.Sa
 func (p requestSubset) totals() []metric.Metric {
 	return []metric.Metric{
 		p.metric(metric.Requests, func(x *analysis.Share) metric.Sample { return metric.Of(x.Due) }),
-		p.metric(metric.SuccessRatio, func(x *analysis.Share) metric.Sample { return metric.Of(x.Ratio) }),
+		p.metric(metric.SuccessRatio, func(x *analysis.Share) metric.Sample {
+			return metric.Sample{Value: bounded.Exact(float64(x.Ratio)), Base: float64(x.Due)}
+		}),
 	}
 }
 

@@ -51,6 +51,7 @@ func Changes(p *compare.Pair) (all []Change) {
 		}
 		all = append(all, c)
 	}
+	slices.SortStableFunc(all, func(a, b Change) int { return a.Metric.ID.Rank() - b.Metric.ID.Rank() })
 	return all
 }
 
@@ -120,7 +121,7 @@ func ComparisonMethod(c *compare.Comparison) []string {
 	}
 	interval, significant := compare.TrialsFor(c.Varying)
 	return []string{
-		fmt.Sprintf("A is %s, and B is %s. Values are medians over trials, except that the response_ percentiles cover the requests of all trials together.", c.A, c.B),
+		fmt.Sprintf("A is %s, and B is %s. Values are medians over trials. Availability, good requests, error rates, losses and the response_ percentiles cover all trials together.", c.A, c.B),
 		"The change is the median of all pairwise differences between trials (Hodges-Lehmann). Its confidence interval is not adjusted for multiple comparisons.",
 		fmt.Sprintf("p comes from a Mann-Whitney test, adjusted for all tests here (Westfall-Young). A difference is significant if p is at most %v, or if a threshold proves it.", compare.Alpha),
 		fmt.Sprintf("A confidence interval needs %d trials per side. With %d, a consistent difference is always significant; fewer may suffice if several metrics change together.", interval, significant),
@@ -136,7 +137,7 @@ func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summar
 			t, result, significant = downtime, m, differ
 		}
 	}
-	t.keepFirst(summaryFaultRows)
+	t.keepFirst(2 * summaryFaultRows)
 	t.note(unclearNote)
 	s.Tables = nonEmpty(t)
 	if !contradicts(result, len(t.Rows) > 0, judged) {
@@ -213,6 +214,11 @@ func changedMetrics(c *compare.Comparison) (t Table, result Message, significant
 	for i := range c.Pairs {
 		if p := &c.Pairs[i]; p.Spared == "" { // a pair with different faults is not compared, and a note says why
 			for _, x := range Changes(p) {
+				if x.Metric.Unit == metric.PerSecond { // with its unit, the table would not fit 80 columns
+					x.A.Unit = metric.Plain
+					x.B.Unit = metric.Plain
+					t.note("Throughput is in ops/s.")
+				}
 				t.add(text(pairTitle(p)), text(x.Metric.ID.Short()), value(x.A), value(x.B), x.difference(), x.Verdict())
 				results = append(results, x.Result)
 				n[x.Result]++

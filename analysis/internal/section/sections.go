@@ -55,6 +55,7 @@ var sections = []struct {
 	{"speed", Details, everywhere, measurement, tables(speed)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
 	{"responses", Details, everywhere, measurement, tables(errorTable, noOpTable)},
+	{"latency", Details, everywhere, measurement, several(latencyDetails)},
 	{"availability", Details, everywhere, measurement, tables(availability, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"distribution", Details, everywhere, measurement, tables(downtimeDistribution)},

@@ -30,7 +30,7 @@ func bySystem(r *Report, title string, shown []metric.Metric) Table {
 func (t *Table) noteTotals(run *view.Run) {
 	for _, s := range run.Cells {
 		if len(s.Trials) > 1 {
-			t.note("Values are medians over trials; error rates are pooled.")
+			t.note("Values are medians over trials; error rates and good requests are pooled.")
 		}
 		if faults := analysis.Spared(s.Trials, run.Trials); len(faults) > 0 {
 			t.note(fmt.Sprintf("%s did not experience %s, so do not compare its values here with the others.", s.Base(), humanize.Either(faults)))
@@ -176,7 +176,7 @@ func latencyBreakdown(s *analysis.Summary) Table {
 		return Table{}
 	}
 	t := newTable("Latency by operation, node and phase in "+TrialName(s), 1, nameColumn("requests"), numberColumn("n"))
-	t.addColumns(EstimateOnly, metrics(metric.ErrorRate, metric.LatencyP50, metric.LatencyP90, metric.LatencyP99, metric.LatencyP999, metric.LatencyMax))
+	t.addColumns(EstimateOnly, metrics(metric.ErrorRate, metric.LatencyP50, metric.LatencyP90, metric.LatencyP95, metric.LatencyP99, metric.LatencyP999, metric.LatencyMax))
 	service := numberColumn("").defined(ResponseTime.Term())
 	t.Columns = append(t.Columns, service.headed("p50 service time"), service.headed("p99 service time"))
 	for _, l := range append([]analysis.Latency{{Response: s.Response, Service: s.Service}}, s.Latency...) {
@@ -195,7 +195,7 @@ func latencyBreakdown(s *analysis.Summary) Table {
 			return value(v).with(view.StatusOf(s))
 		}
 		cells := []Cell{text(name), count(int(l.Response.N)), cell(metric.Ratio, metric.Failures(&l.Response))}
-		for _, q := range []float64{0.5, 0.9, 0.99, 0.999, 1} {
+		for _, q := range []float64{0.5, 0.9, 0.95, 0.99, 0.999, 1} {
 			cells = append(cells, cell(metric.Milliseconds, metric.Latency(&l.Response, q)))
 		}
 		t.add(append(cells, cell(metric.Milliseconds, metric.Latency(&l.Service, 0.5)), cell(metric.Milliseconds, metric.Latency(&l.Service, 0.99)))...)

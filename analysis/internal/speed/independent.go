@@ -65,8 +65,12 @@ func (t *trial) effective(ops []*bench.Sample, took []time.Duration, bound, from
 }
 
 // Weak reports whether there are too few independent operations for a confidence interval of the
-// q-quantile. of is "response" or "service".
+// q-quantile. of is "response" or "service". A quantile without a sample size of its own, such as the p95, takes
+// that of the next higher one.
 func Weak(all []Independent, of string, q float64) bool {
-	i := slices.IndexFunc(all, func(i Independent) bool { return i.Of == of && i.Q == q })
-	return i >= 0 && all[i].N < float64(all[i].Need)
+	i := slices.IndexFunc(all, func(i Independent) bool { return i.Of == of && i.Q >= q })
+	if i >= 0 && !slices.Contains(ShownQuantiles, q) {
+		return !Supported(q, int(all[i].N))
+	}
+	return i >= 0 && all[i].Q == q && all[i].N < float64(all[i].Need)
 }

@@ -18,6 +18,7 @@ type Quantiles struct {
 	Mean  number.MS `json:"mean_ms"` // over the successful operations
 	P50   number.MS `json:"p50_ms"`
 	P90   number.MS `json:"p90_ms"`
+	P95   number.MS `json:"p95_ms"`
 	P99   number.MS `json:"p99_ms"`
 	P999  number.MS `json:"p999_ms"`
 	P9999 number.MS `json:"p9999_ms"`
@@ -27,6 +28,11 @@ type Quantiles struct {
 	// Successful is the same statistics over the operations that succeeded, without the curve.
 	// It is nil if every operation succeeded.
 	Successful *Quantiles `json:"successful,omitempty"`
+
+	// Reads and Writes cover the successful reads, and the successful writes and swaps. They are nil if there were
+	// none, and are set only for the response times of a trial, of its baseline and of an episode.
+	Reads  *Quantiles `json:"reads,omitempty"`
+	Writes *Quantiles `json:"writes,omitempty"`
 }
 
 // Point is one point of a percentile curve.
@@ -70,7 +76,29 @@ func QuantilesOf(values []time.Duration) Quantiles {
 func LatencyOf(ops []*bench.Sample) Quantiles {
 	values := slices.DeleteFunc(responses(ops), func(d time.Duration) bool { return d == bench.Never })
 	radixsort.Times(values)
-	return percentiles(values, func(_ float64, n int) bool { return n > 0 })
+	always := func(_ float64, n int) bool { return n > 0 }
+	q := percentiles(values, always)
+	q.splitByAccess(ops, always)
+	return q
+}
+
+// splitByAccess sets Reads and Writes. A transaction is neither.
+func (q *Quantiles) splitByAccess(ops []*bench.Sample, reported func(q float64, n int) bool) {
+	of := func(kinds ...bench.Kind) *Quantiles {
+		var values []time.Duration
+		for _, s := range ops {
+			if s.Outcome == bench.OK && slices.Contains(kinds, s.Kind) {
+				values = append(values, s.Response())
+			}
+		}
+		if values == nil {
+			return nil
+		}
+		radixsort.Times(values)
+		return new(percentiles(values, reported))
+	}
+	q.Reads = of(bench.Read)
+	q.Writes = of(bench.Write, bench.CAS)
 }
 
 // percentiles summarises sorted values.
@@ -84,7 +112,7 @@ func percentiles(values []time.Duration, reported func(q float64, n int) bool) Q
 	}
 	out := Quantiles{
 		N: uint64(n), Mean: mean(values), Max: number.NaN(),
-		P50: at(0.5), P90: at(0.9), P99: at(0.99), P999: at(0.999), P9999: at(0.9999),
+		P50: at(0.5), P90: at(0.9), P95: at(0.95), P99: at(0.99), P999: at(0.999), P9999: at(0.9999),
 	}
 	if n > 0 {
 		out.Max = number.Millis(values[n-1])
@@ -164,6 +192,7 @@ func (t *trial) overall() (response, service, lag Quantiles, rests []Independent
 		return q
 	}
 	response = of("response", t.Requests, responses(t.Requests))
+	response.splitByAccess(t.Requests, Supported)
 	sent := t.Where(func(s *bench.Sample) bool { return s.Outcome != bench.Dropped })
 	service = of("service", sent, services(sent))
 	return response, service, QuantilesOf(Lags(sent)), rests

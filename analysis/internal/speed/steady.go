@@ -72,6 +72,7 @@ func (t *trial) steady() Steady {
 	sorted := slices.Clone(took)
 	out.Response = QuantilesOf(sorted)
 	out.Response.Curve = nil
+	out.Response.splitByAccess(ops, Supported)
 	rangeOf := func(q float64) number.Range {
 		return t.quantileRange(ops, took, sorted, q, number.Duration(out.From), until)
 	}

@@ -35,7 +35,7 @@ func aggregate(m metric.Metric, all []Observation) Value {
 // sample. That can be a selection effect, because a check rarely casts doubt on a fault that did no harm. Speed is
 // exempt: a stalled load generator always makes it look worse than it is.
 func flatters(m metric.Metric, part, all Value) bool {
-	worse := func(a, b float64) bool { return a > (1+impact.Tolerance)*b }
+	worse := impact.Exceeds
 	switch {
 	case slices.Contains(impact.SpeedGroups(), m.Group):
 		return false

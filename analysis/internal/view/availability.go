@@ -1,34 +1,39 @@
 package view
 
 import (
+	"math"
+	"slices"
+
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 )
 
-// FractionOfTime is a total time, such as the write downtime, as a fraction of the measured period. It is
-// pooled over the system's trials, so a rare outage does not vanish in a median. Its upper bound includes the
-// time that was not observed.
-func (s *System) FractionOfTime(total metric.Metric) Value {
-	var all []Observation
-	var floors, periods float64
-	for _, t := range s.Trials {
-		x := total.Trial(t)
-		period := 1000 * t.Facts.Duration.Seconds()
-		if !x.Present() || period <= 0 {
-			continue
-		}
-		o := Observe(total, x, t, nil) // validity checks bound the error of the time, not of the fraction
-		fraction := x.Map(func(ms float64) float64 { return min(1, ms/period) })
-		o.Sample = metric.Sample{Value: fraction.CensoredIf(x.Censored), Base: period, Unprobed: x.Unprobed}
-		all = append(all, o)
-		floors += min(max(x.Floor, x.Upper), period)
-		periods += period
+// AvailabilityMetric is the availability that a summary shows. It goes by the same downtime as the table of faults.
+func (r *Run) AvailabilityMetric() metric.Metric {
+	switch {
+	case r.DowntimeMetric() != metric.WriteDowntime:
+		return metric.Availability.Metric()
+	case slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return t.Messages != nil }):
+		return metric.PublishAvailability.Metric()
 	}
-	v := aggregate(metric.Metric{Unit: metric.Ratio, Aggregate: metric.Pooled, Better: total.Better}, all)
+	return metric.WriteAvailability.Metric()
+}
+
+// Unavailability is 1 minus an availability, with the censoring and the floor of a downtime.
+func (v Value) Unavailability() Value {
+	// Rounding removes the error of subtracting twice, which would show in a bound that is rounded up.
+	rest := func(x float64) float64 { return math.Round((1-x)*1e12) / 1e12 }
+	v.Value = bounded.Value{Estimate: rest(v.Estimate), Lower: rest(v.Upper), Upper: rest(v.Lower)}.CensoredIf(v.AtMost())
 	if v.Estimate == 0 {
-		v.Floor = floors / periods
+		v.Floor = min(1, v.Upper)
 	}
 	return v
+}
+
+// AtMost reports whether the estimate is only an upper bound.
+func (v Value) AtMost() bool {
+	return slices.ContainsFunc(v.Samples, func(s metric.Sample) bool { return s.AtMost })
 }
 
 // Completed returns how many requests succeeded, and how many were due, in the period whose speed the

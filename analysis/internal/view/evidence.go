@@ -25,6 +25,11 @@ type Observation struct {
 
 // Observe returns a sample of a trial or, if episode is not nil, of one of its injections.
 func Observe(m metric.Metric, x metric.Sample, trial *analysis.Summary, episode *analysis.Episode) Observation {
+	if m.Without != "" { // validity checks bound the error of the time, not of the fraction
+		o := ObserveTrial(m.Without.Metric(), trial)
+		o.Sample = o.AsAvailability(trial)
+		return o
+	}
 	o := Observation{Sample: x, Against: CountsAgainst(trial), validity: validityOf(m, x, trial, episode)}
 	if o.Status() == Invalid && !o.Against {
 		o.Noise = m.NoiseIn(trial, episode, x.Estimate)
@@ -43,7 +48,7 @@ func (o Observation) Status() Status { return o.validity.Status }
 // counts reports whether an estimate includes the sample. Leaving one out must not hide damage, so lost
 // writes and the like always count, and so does an outage from which the system did not recover.
 func (o Observation) counts(m metric.Metric) bool {
-	return o.Present() && (o.Status() == Valid || m.CountsDamage() || o.Status() == Unverified && o.Censored)
+	return o.Present() && (o.Status() == Valid || m.CountsDamage() || o.Status() == Unverified && (o.Censored || o.AtMost))
 }
 
 // Evidence is what some observations show about a system. Thresholds, comparisons and rankings take their

@@ -225,10 +225,7 @@ func (s *System) Value(m metric.Metric) Value {
 	}
 	seen := map[origin]bool{}
 	for _, t := range s.Trials {
-		if m.Trial == nil {
-			break
-		}
-		o := Observe(m, m.Trial(t), t, nil)
+		o := ObserveTrial(m, t)
 		// In virtual time, trials with the same seed are identical up to the first fault.
 		from := origin{seed: t.Facts.Seed}
 		if !m.ID.OfBaseline() {

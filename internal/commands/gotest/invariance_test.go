@@ -28,8 +28,13 @@ func simulate(t *testing.T, system string, seed int, fields string, args ...any)
 	return s
 }
 
+const (
+	writeDowntime = "write_downtime_ms"
+	goodRequests  = "fault_success_ratio"
+)
+
 func valueOf(id string, s analysis.Summary) float64 {
-	value, _ := measure(id, []analysis.Summary{s})
+	value, _ := threshold.Measure(id, []analysis.Summary{s})
 	return value
 }
 

@@ -39,7 +39,6 @@ var errElsewhere = errors.New("a Go test runs the nodes and the load in its own 
 type benchCase struct {
 	name    string
 	systems setup.Systems
-	sharded bool
 	first   setup.Trial
 	done    int // the number of trials so far, over all repetitions of -count
 }
@@ -111,11 +110,9 @@ func (u Suite) newCase(t setup.Trial, axes []scenario.Axis) (*benchCase, error) 
 		}
 		c.name += "/" + v.Name + "=" + strings.NewReplacer(", ", ",", "/", "_").Replace(v.Value)
 	}
-	x, err := u.Systems.Specify(t)
-	if err != nil {
+	if _, err := u.Systems.Specify(t); err != nil {
 		return nil, err
 	}
-	c.sharded = x.Ready.Guarantees.Partitioned
 	return c, nil
 }
 

@@ -39,9 +39,7 @@ func (c *Request) Run(t console.Terminal) error {
 		}
 	}
 	for _, condition := range conditions {
-		if m, err := compare.FindMetric(condition.Metric.Name); err == nil { // other metrics have no row
-			chosen = chosen.With(m)
-		}
+		chosen = chosen.With(condition.Metric)
 	}
 	result, sides, err := c.compare(chosen)
 	if err != nil {

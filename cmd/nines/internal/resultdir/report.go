@@ -2,6 +2,7 @@ package resultdir
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -43,7 +44,7 @@ func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) (
 		return nil, err
 	}
 	m := run.Manifest()
-	if err := results.WriteBench(run.Path(results.BenchFile), m.Machine, analysis.BenchLines(all)); err != nil {
+	if err := results.WriteBench(run.Path(results.BenchFile), m.Machine, report.BenchLines(all)); err != nil {
 		return nil, err
 	}
 	if m.Search != nil {
@@ -71,9 +72,10 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 		}
 		return console.WriteJSON(w, struct {
 			Dir      string             `json:"dir"`
+			Systems  json.Marshaler     `json:"systems"`
 			Trials   []analysis.Summary `json:"trials"`
 			Warnings []string           `json:"warnings,omitempty"`
-		}{run.Dir(), all, m.Warnings()})
+		}{run.Dir(), report.SystemsJSON(all), all, m.Warnings()})
 	}
 	if o.Quiet {
 		return nil

@@ -1,0 +1,58 @@
+package metric
+
+import (
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/bounded"
+	"nines/results"
+)
+
+// The availabilities by time.
+const (
+	Availability        ID = "availability"
+	WriteAvailability   ID = "write_availability"
+	PublishAvailability ID = "publish_availability"
+)
+
+// availabilities declares the metrics that restate one of the downtimes among the others.
+func availabilities(others []Metric) []Metric {
+	of := func(id, without ID, label, outage string) Metric {
+		downtime := others[slices.IndexFunc(others, func(m Metric) bool { return m.ID == without })]
+		return Metric{
+			ID:         id,
+			Unit:       Ratio,
+			Better:     results.More,
+			Label:      label,
+			Group:      downtime.Group,
+			Aggregate:  Pooled, // a rare outage must not vanish in a median
+			Without:    without,
+			Definition: "share of the time without a " + outage + " outage",
+			Trial:      func(s *analysis.Summary) Sample { return downtime.Trial(s).AsAvailability(s) },
+		}
+	}
+	const unit = "write-availability-%"
+	return []Metric{
+		of(WriteAvailability, WriteDowntime, "write availability", "write").benchmarked(GoUnits{NoFaults: unit, Faults: unit}),
+		of(PublishAvailability, PublishDowntime, "publish availability", "publish"),
+		of(Availability, TotalDowntime, "availability", "full"),
+	}
+}
+
+// AsAvailability converts the total downtime of a trial to the remaining fraction of its measured period.
+func (x Sample) AsAvailability(s *analysis.Summary) Sample {
+	period := 1000 * s.Facts.Duration.Seconds()
+	if !x.Present() || period <= 0 {
+		return None()
+	}
+	if x.Estimate == 0 {
+		x.Upper = max(x.Upper, x.Floor)
+	}
+	rest := func(ms float64) float64 { return max(0, 1-ms/period) }
+	return Sample{
+		Value:    bounded.Value{Estimate: rest(x.Estimate), Lower: rest(x.Upper), Upper: rest(x.Lower)},
+		Base:     period,
+		AtMost:   x.Censored,
+		Unprobed: x.Unprobed,
+	}
+}

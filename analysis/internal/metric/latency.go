@@ -1,0 +1,160 @@
+package metric
+
+import (
+	"math"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/speed"
+	"nines/results"
+)
+
+// The latencies that code refers to. All are named [baseline_|fault_][read_|write_]latency_PERCENTILE_ms.
+const (
+	LatencyP50  ID = "latency_p50_ms"
+	LatencyP90  ID = "latency_p90_ms"
+	LatencyP95  ID = "latency_p95_ms"
+	LatencyP99  ID = "latency_p99_ms"
+	LatencyP999 ID = "latency_p999_ms"
+	LatencyMax  ID = "latency_max_ms"
+	BaselineP50 ID = "baseline_latency_p50_ms"
+	BaselineP99 ID = "baseline_latency_p99_ms"
+	BaselineMax ID = "baseline_latency_max_ms"
+	FaultP99    ID = "fault_latency_p99_ms"
+)
+
+// A percentile is one statistic of the latency of all requests, or of only the reads or the writes.
+type percentile struct {
+	q      float64
+	label  string
+	words  string
+	access string // read, write, or empty for all requests
+}
+
+func latencies() []Metric {
+	p50 := percentile{q: 0.5, label: "p50", words: "median"}
+	p90 := percentile{q: 0.9, label: "p90", words: "90th percentile"}
+	p95 := percentile{q: 0.95, label: "p95", words: "95th percentile"}
+	p99 := percentile{q: 0.99, label: "p99", words: "99th percentile"}
+	p999 := percentile{q: 0.999, label: "p99.9", words: "99.9th percentile"}
+	highest := percentile{q: 1, label: "max", words: "highest"}
+	all := []Metric{
+		p50.overall().in(SpeedTable).benchmarked(GoUnits{NoFaults: "p50-sec"}),
+		p90.overall().benchmarked(GoUnits{NoFaults: "p90-sec"}),
+		p95.overall().in(SpeedTable),
+		p99.overall().in(SpeedTable).benchmarked(GoUnits{NoFaults: "p99-sec", Faults: "p99-sec"}),
+		p999.overall().in(SpeedTable),
+		highest.overall().in(SpeedTable),
+		p50.baseline().benchmarked(GoUnits{Faults: "baseline-p50-sec"}),
+		p95.baseline(),
+		p99.baseline().benchmarked(GoUnits{Faults: "baseline-p99-sec"}),
+		highest.baseline(),
+		p50.underFault().in(FaultLatencyTable),
+		p95.underFault().in(FaultLatencyTable),
+		p99.underFault().in(FaultLatencyTable).benchmarked(GoUnits{Faults: "fault-p99-sec"}),
+	}
+	for _, access := range []string{"read", "write"} {
+		for _, p := range []percentile{p50, p95, p99} {
+			p.access = access
+			all = append(all, p.overall().in(AccessTable), p.baseline().in(BaselineAccessTable), p.underFault().in(FaultAccessTable))
+		}
+	}
+	return all
+}
+
+// declare returns what the periods have in common.
+func (p percentile) declare(prefix string) Metric {
+	label := p.label + " latency"
+	requests := "requests"
+	if p.access != "" {
+		prefix += p.access + "_"
+		label = p.access + " " + p.label
+		requests = p.access + "s"
+	}
+	return Metric{
+		ID:      ID(prefix + "latency_" + strings.ReplaceAll(p.label, ".", "") + "_ms"),
+		Unit:    Milliseconds,
+		Better:  results.Less,
+		Label:   label,
+		Group:   groupOfQuantile(p.q),
+		Missing: TooFewSamples,
+		Omits:   ErrorRate,
+		Tail:    1 - p.q,
+		Definition: p.words + " latency of the successful " + requests +
+			", measured from the scheduled send time so that queueing counts",
+	}
+}
+
+func (p percentile) overall() Metric {
+	m := p.declare("")
+	m.Trial = func(s *analysis.Summary) Sample {
+		x := Latency(p.among(&s.Response), p.q)
+		x.Weak = s.Response.Successful == nil && s.Weak("response", p.q)
+		return x
+	}
+	return m.alsoDuringFaults(p.during)
+}
+
+func (p percentile) baseline() Metric {
+	m := p.declare("baseline_")
+	m.Omits = BaselineErrorRate
+	m.Definition += beforeFaults
+	m.Trial = func(s *analysis.Summary) Sample { return Latency(p.among(&s.Steady.Response), p.q) }
+	return m
+}
+
+func (p percentile) underFault() Metric {
+	m := p.declare("fault_")
+	m.Definition += ", while a fault was active"
+	m.Episode = p.during
+	return m
+}
+
+func (p percentile) during(e *Episode) Sample {
+	requests := p.among(e.Latency)
+	x := Latency(requests, p.q)
+	x.Weak = x.Present() && p.q < 1 && !speed.Supported(p.q, int(requests.N))
+	return x
+}
+
+// among returns the percentiles of the requests that p covers, or nil.
+func (p percentile) among(all *analysis.Quantiles) *analysis.Quantiles {
+	switch {
+	case all == nil || p.access == "":
+		return all
+	case p.access == "read":
+		return all.Reads
+	}
+	return all.Writes
+}
+
+// groupOfQuantile returns the group of the nearest percentile that is at least as sensitive.
+func groupOfQuantile(q float64) impact.MetricGroup {
+	switch {
+	case q <= 0.5:
+		return impact.P50
+	case q <= 0.9:
+		return impact.P90
+	case q <= 0.99:
+		return impact.P99
+	}
+	return impact.Tail
+}
+
+// Latency is a percentile of the successful requests: q is 0.5, 0.9, 0.95, 0.99, 0.999 or 1.
+func Latency(all *analysis.Quantiles, q float64) Sample {
+	if all == nil {
+		return None()
+	}
+	all = speed.OfSuccessful(all)
+	known := map[float64]analysis.MS{0.5: all.P50, 0.9: all.P90, 0.99: all.P99, 0.999: all.P999, 1: all.Max}
+	if all.P95 >= max(all.P50, all.P90) { // an older summary.json has no p95, which then reads as 0
+		known[0.95] = all.P95
+	}
+	value, ok := known[q]
+	if !ok || all.N == 0 || math.IsInf(float64(value), 1) { // infinite only in a summary.json that predates Successful
+		return None()
+	}
+	return Of(value)
+}

@@ -1,0 +1,58 @@
+package metric
+
+import (
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/record"
+	"nines/internal/trialkind"
+)
+
+// Summary lists the metrics that a summary leads with, in its order. A given run shows some of them.
+func Summary() []ID {
+	return []ID{
+		Throughput, ErrorRate, LatencyP50, LatencyP99,
+		BaselineThroughput, BaselineErrorRate, BaselineP50, BaselineP99,
+		WriteAvailability, PublishAvailability, Availability, SuccessRatio,
+		WriteDowntime, PublishDowntime, DeliveryDowntime, TotalDowntime,
+		FaultSuccessRatio, FaultP99, FaultErrorRate, LostWrites, LostMessages,
+		Commits, AbortRate, EndToEndP50, EndToEndP99,
+	}
+}
+
+// Rank orders the metrics of the [Summary] as it does, and before all others.
+func (id ID) Rank() int { return slices.Index(append(Summary(), id), id) }
+
+// Appended returns the metrics that summary.csv and bench.txt have after those of the released types. A new one
+// goes last, so that the columns keep their places.
+func Appended() []Metric {
+	return Table(0).Metrics(
+		Commits, AbortRate, TxnErrorRate,
+		ErrorRate, LatencyP50, LatencyP95, LatencyP99, LatencyMax,
+		BaselineThroughput, BaselineErrorRate, BaselineP50, BaselineP99, BaselineMax,
+		WriteAvailability, PublishAvailability, Availability,
+		WriteDowntime, ReadDowntime, PublishDowntime, DeliveryDowntime, PartialOutage,
+		FaultSuccessRatio, FaultP99, FaultErrorRate, LostWrites, LostMessages, EndToEndP50, EndToEndP99,
+		DuplicatedMessages, ReorderedMessages, UnexpectedMessages, BacklogTime,
+		NewLeader, FirstWrite, ConnectDowntime, FailedRequests, OperationDuration, FullRedundancy,
+		"read_latency_p50_ms", "read_latency_p99_ms", "write_latency_p50_ms", "write_latency_p99_ms",
+	)
+}
+
+// GoUnits are a metric's units in go test -bench, for scenarios without faults and with them. A benchmark does not
+// report the metric if its unit is empty.
+type GoUnits struct{ NoFaults, Faults string }
+
+func (m Metric) benchmarked(units GoUnits) Metric {
+	m.GoBench = units
+	return m
+}
+
+// Summarized returns the metric as it is shown to those who did not ask for it by name. If it needs an open loop, a
+// closed loop has no value, because it sends few requests during an outage. Nor has a log that omits its failures.
+func (m Metric) Summarized() Metric {
+	return m.unless(func(s *analysis.Summary) bool {
+		closed := s.Facts.Arrivals == record.ClosedLoop && !trialkind.Of(&s.Facts).IsImported()
+		return m.NeedsOpenLoop && (closed || s.Facts.OmitsFailures())
+	})
+}

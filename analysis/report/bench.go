@@ -1,0 +1,100 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/results"
+)
+
+// BenchLines returns the lines of bench.txt, one for each trial. Repeats of a cell have the same name.
+//
+// The format cannot mark a value, so a line lacks the invalid ones. A metric that is infinite, only a bound or a weak
+// percentile in one repeat is omitted from all of them.
+func BenchLines(summaries []analysis.Summary) []results.BenchLine {
+	lines := make([]results.BenchLine, len(summaries))
+	cells := map[string][]int{}
+	for i := range summaries {
+		if s := &summaries[i]; s.Facts.Expect == "" { // a negative control is no benchmark
+			lines[i].Name = analysis.BenchName(s)
+			name := fmt.Sprint(lines[i].Name)
+			cells[name] = append(cells[name], i)
+		}
+	}
+	for _, repeats := range cells {
+		var trials []*analysis.Summary
+		for _, i := range repeats {
+			trials = append(trials, &summaries[i])
+		}
+		for _, m := range benchMetrics(trials[0]) {
+			unit := cmp.Or(m.Bench, strings.NewReplacer("ops_s", "ops/s", "_", "-").Replace(string(m.ID)))
+			for k, x := range view.NewSystem("", trials).Unmarked(m) {
+				if line := &lines[repeats[k]]; !math.IsNaN(x) {
+					line.Values = append(line.Values, results.Measured{Value: x, Unit: unit})
+				}
+			}
+		}
+	}
+	return slices.DeleteFunc(lines, func(l results.BenchLine) bool { return l.Values == nil })
+}
+
+// benchMetrics returns the metrics of bench.txt for the repeats of a trial.
+func benchMetrics(s *analysis.Summary) []metric.Metric {
+	all := slices.DeleteFunc(metric.All(), func(m metric.Metric) bool { return m.Bench == "" })
+	for _, m := range metric.Appended() {
+		all = append(all, m.Summarized())
+	}
+	return slices.DeleteFunc(all, func(m metric.Metric) bool {
+		simulated := s.Facts.Virtual && m.Group == impact.Throughput // it says nothing about capacity
+		return simulated || m.ID.OfBaseline() && len(s.Episodes) == 0
+	})
+}
+
+// A GoMetric is a metric as go test -bench reports it.
+type GoMetric struct {
+	Unit   string // such as p99-sec
+	Better results.Wish
+
+	id metric.ID
+}
+
+// GoMetrics lists what a Go benchmark reports for a scenario with faults, or for one without.
+func GoMetrics(faults bool) (all []GoMetric) {
+	for _, m := range metric.All() {
+		unit := m.GoBench.NoFaults
+		if faults {
+			unit = m.GoBench.Faults
+		}
+		if unit != "" {
+			all = append(all, GoMetric{Unit: unit, Better: m.Better, id: m.ID})
+		}
+	}
+	return all
+}
+
+// Of returns the value over at least one trial of a system, as in the summary of a run, and the worst that it may be.
+// A count is per trial. The value is NaN if there is none, and is itself only a bound if censored is set.
+func (g GoMetric) Of(trials []analysis.Summary) (value, worst float64, censored bool) {
+	m := g.id.Metric().Summarized()
+	v := view.NewSystem("", view.Of(trials).Trials).Measure(m)
+	scale := 1.0
+	switch {
+	case m.Unit == metric.Milliseconds:
+		scale = 1e-3
+	case m.Unit == metric.Ratio:
+		scale = 100
+	case m.Aggregate == metric.Sum:
+		scale /= float64(len(trials))
+	}
+	if m.Better == results.More {
+		return scale * v.Estimate, scale * v.Lower, v.AtMost()
+	}
+	return scale * v.Estimate, scale * v.Upper, v.Censored
+}

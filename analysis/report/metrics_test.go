@@ -1,0 +1,114 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/compare"
+	"nines/analysis/episodes"
+	"nines/analysis/internal/impact"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
+	"nines/analysis/internal/section"
+	"nines/analysis/threshold"
+	"nines/results"
+)
+
+func TestLatencyOfReadsAndWrites(t *testing.T) {
+	trial := mixedTrial(time.Second)
+	tables := map[string]map[string]float64{}
+	for _, table := range tablesOf(section.NewReport(results.Manifest{}, []analysis.Summary{trial}).Parts(section.Markdown)) {
+		tables[table.Title] = numbersOf(table)
+	}
+	for _, c := range []struct {
+		table, heading, term string
+		ms                   float64
+	}{
+		{"Latency of reads and writes before the first fault", "read p50", "baseline_read_latency_p50", 1.5},
+		{"Latency of reads and writes before the first fault", "write p95", "baseline_write_latency_p95", 20.95},
+		{"Latency of reads and writes during each fault", "write p50", "write_latency_p50(fault=stall)", 50.5},
+		{"Latency of reads and writes during each fault", "read p95", "fault_read_latency_p95", 1.95},
+		{"Latency during each fault", "p95 latency", "latency_p95(fault=stall)", 50.75},
+		{"Throughput and latency, including faults", "p95 latency", "latency_p95", 50.25},
+	} {
+		if got := tables[c.table][c.heading]; math.Abs(got-c.ms) > 0.03 {
+			t.Errorf("%s in %q is %v, want %v", c.heading, c.table, got, c.ms)
+		}
+		for bound, want := range map[float64]threshold.Status{c.ms + 0.03: threshold.Pass, c.ms - 0.03: threshold.Fail} {
+			if text := fmt.Sprintf("%s < %.2fms", c.term, bound); statusOfThreshold(t, text, trial) != want {
+				t.Errorf("%s: want %v", text, want)
+			}
+		}
+	}
+	trial.Response.Successful.P95 = 0 // as in a summary.json of an earlier release
+	if statusOfThreshold(t, "latency_p95 < 1s", trial) != threshold.Inconclusive {
+		t.Error("a p95 that was not recorded decided a threshold")
+	}
+}
+
+func TestUnfinishedOutageLeavesAvailabilityOpen(t *testing.T) {
+	ended, open := mixedTrial(time.Second), mixedTrial(time.Second)
+	open.Gaps.List[0].Censored = true
+	if statusOfThreshold(t, "write_availability > 50%", open) == threshold.Pass || statusOfThreshold(t, "write_availability > 95%", open) != threshold.Fail {
+		t.Error("an upper bound must fail a threshold above it, and pass none")
+	}
+	numbers := benchNumbers(BenchLines([]analysis.Summary{ended, open})[0])
+	if numbers[metric.WriteAvailability] != 0 || numbers[metric.TotalDowntime] != 0 || numbers[metric.SuccessRatio] == 0 {
+		t.Errorf("bench.txt has %v", numbers)
+	}
+}
+
+// spoiled returns a trial with a failed check that affects one group of metrics.
+func spoiled(s analysis.Summary, group impact.MetricGroup) analysis.Summary {
+	s.Valid = false
+	s.Gates = append(s.Gates, analysis.Gate{Name: "flaw", Scoped: true})
+	s.Impacts = []analysis.Impact{{Checks: []string{"flaw"}, Metrics: group}}
+	s.Episodes[0].Impacts = s.Impacts
+	return s
+}
+
+func TestFilesLeaveOutOnlyAffectedValues(t *testing.T) {
+	valid := mixedTrial(time.Second)
+	for name, c := range map[string]struct {
+		other               analysis.Summary
+		inBench, inEpisodes int // downtimes
+	}{
+		"latency is affected":       {spoiled(mixedTrial(time.Second), impact.P50), 2, 2},
+		"downtime is affected":      {spoiled(mixedTrial(time.Second), impact.Downtime), 1, 1},
+		"the rest would flatter it": {spoiled(mixedTrial(2*time.Second), impact.Downtime), 0, 2},
+	} {
+		trials := []analysis.Summary{valid, c.other}
+		lines := BenchLines(trials)
+		without := func(l results.BenchLine) bool { return benchNumbers(l)[metric.WriteDowntime] == 0 }
+		if n := len(slices.DeleteFunc(slices.Clone(lines), without)); len(lines) != 2 || n != c.inBench {
+			t.Errorf("%s: %d of %d lines have a downtime, want %d of 2", name, n, len(lines), c.inBench)
+		}
+		if g := episodes.Of(trials).Groups[0]; g.Out.N != c.inEpisodes || g.Detect.N != 2 || g.Trusted != (c.inBench > 0) {
+			t.Errorf("%s: episodes.json has %d downtimes and %d elections, trusted: %v", name, g.Out.N, g.Detect.N, g.Trusted)
+		}
+	}
+}
+
+func TestBenchLinesKeepTheReleasedValues(t *testing.T) {
+	trials := []analysis.Summary{mixedTrial(0)}
+	line := BenchLines(trials)[0]
+	for _, v := range analysis.BenchLines(trials)[0].Values {
+		if !math.IsNaN(v.Value) && !slices.Contains(line.Values, v) {
+			t.Errorf("%v is not among %v", v, line.Values)
+		}
+	}
+}
+
+func TestClosedLoopHasNoGoodRequests(t *testing.T) {
+	trials := []analysis.Summary{mixedTrial(time.Second)}
+	trials[0].Facts.Arrivals = record.ClosedLoop
+	for _, numbers := range []map[metric.ID]float64{goNumbers(trials), jsonNumbers(t, trials), comparedRows(t, compare.Usual(), trials)} {
+		if numbers[metric.SuccessRatio] > 0 || numbers[metric.FaultSuccessRatio] > 0 {
+			t.Errorf("got %v", numbers)
+		}
+	}
+}
