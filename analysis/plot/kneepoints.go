@@ -8,7 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/saturation"
-	"nines/analysis/stats"
 )
 
 // A kneeCurve holds one system's latency against its achieved throughput.
@@ -115,5 +114,5 @@ func medianOf(trials []saturation.Open, f func(saturation.Open) float64) float64
 	for _, t := range trials {
 		v = append(v, f(t))
 	}
-	return stats.Median(v)
+	return tableMedian(v)
 }
