@@ -14,6 +14,13 @@ const Fewest = 4
 // confidence is the level of the interval of a ratio.
 const confidence = 0.95
 
+// A difference needs at least leastLevel. That is enough, however many systems there are, if it shows that the
+// difference exceeds clearRatio. Otherwise a few rounds of many systems would call half the throughput a tie.
+const (
+	leastLevel = 0.99
+	clearRatio = 1.05
+)
+
 // A Ratio is one throughput divided by another. Low and High are 0 if it has no confidence interval.
 type Ratio struct {
 	Value float64 `json:"value"`
@@ -59,11 +66,16 @@ func ratioOf(logs []float64) Ratio {
 // Student's t predicts. No pair gets more than 1%, because users repeat comparisons too.
 func levelFor(systems int) float64 {
 	pairs := max(1, systems*(systems-1)/2)
-	return max(0.99, 1-(1-confidence)/float64(2*pairs))
+	return max(leastLevel, 1-(1-confidence)/float64(2*pairs))
 }
 
 func resultOf(logs []float64, level float64) Result {
-	switch mean, margin := trimmedMean(logs, level); {
+	mean, margin := trimmedMean(logs, level)
+	if math.Abs(mean) > math.Log(clearRatio) {
+		_, least := trimmedMean(logs, leastLevel)
+		margin = min(margin, least+math.Log(clearRatio))
+	}
+	switch {
 	case math.IsNaN(margin):
 		return Unknown
 	case mean > margin:

@@ -169,3 +169,10 @@ func TestUnplacedLeaderIsNotRanked(t *testing.T) {
 		}
 	}
 }
+
+func TestLargeDifferenceAmongManySystems(t *testing.T) {
+	logs := []float64{math.Log(0.45), math.Log(0.51), math.Log(0.57), math.Log(0.63)}
+	if got := resultOf(logs, levelFor(6)); got != Slower {
+		t.Errorf("half the throughput in every round is a %s", got)
+	}
+}
