@@ -16,7 +16,7 @@ func TestLeavingOutSamplesNeverFlatters(t *testing.T) {
 		"only the outages are invalid": {metric.WriteDowntime, []float64{0}, []float64{2000, 2000, 2000}, 2000, 0},
 		"the only outage is invalid":   {metric.WriteDowntime, []float64{0, 0, 0}, []float64{2000}, 0, 0},
 		"a typical outage is invalid":  {metric.WriteDowntime, []float64{1900, 2000, 2100}, []float64{2050}, 2000, 1},
-		"the worst ratios are invalid": {metric.SuccessRatio, []float64{1}, []float64{0.95, 0.95}, 0.95, 0},
+		"the worst ratios are invalid": {metric.UserUptime, []float64{1}, []float64{0.95, 0.95}, 0.95, 0},
 		"a stall inflated a latency":   {metric.LatencyP99, []float64{2}, []float64{80}, 2, 1},
 	} {
 		var all []Observation
