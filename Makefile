@@ -42,7 +42,7 @@ SUMMARIZED := check test test-all accuracy lint $(LINT) unit race integration be
 check: ## lint and test only the packages that your changes can affect; select the changes with BASE=COMMIT
 test: ## run the tests that need only Go, except the random searches
 test-all: ## make lint, make test with many seeds and the random searches, the race detector, the integration tests, the benchmarks and the other modules
-accuracy: ## run the checks of timing accuracy, before results are published (15 minutes on an idle machine)
+accuracy: ## run the checks of timing accuracy, before results are published (35 minutes on an idle machine)
 lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
 race: ## run the concurrent packages' tests with the race detector
 integration: ## run the tests that need real servers, namespaces, SSH, a browser or the git history
@@ -151,7 +151,7 @@ step-servers-and-rest:
 
 # Nothing runs beside a measurement, not even the compiler.
 step-accuracy:
-	@NINES_ACCURACY=1 $(STEP) accuracy $(GOTEST) -count 1 -p 1 -parallel 1 -run '^TestAccuracy' $(call packages-with,^func TestAccuracy)
+	@NINES_ACCURACY=1 $(STEP) accuracy $(GOTEST) -count 1 -p 1 -parallel 1 -timeout 50m -run '^TestAccuracy' $(call packages-with,^func TestAccuracy)
 
 # With -short, the large benchmarks shrink their input.
 step-bench-once:

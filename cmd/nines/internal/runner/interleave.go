@@ -21,6 +21,7 @@ import (
 // Limits of the rounds.
 const (
 	roundsShare   = 0.55 // they end within this part of the time limit, which leaves the rest for the knees
+	tieShare      = 0.75 // the same, while a tie could hide a large difference
 	mostRounds    = 100
 	baselineEvery = 4 // the baseline is not ranked, so it needs fewer trials
 )
@@ -138,12 +139,13 @@ func (s *systemSearch) throughputAt(sessions int) float64 {
 // needsRound reports whether a round should run.
 func (v *interleaving) needsRound(round int) bool {
 	systems := v.compared()
+	soFar := rounds.OfSearch(v.trials())
 	switch {
 	case len(systems) < 2: // there is only a cost to measure
 		return round == 1
 	case round <= rounds.Fewest || round%2 == 0: // the order is balanced after an even round
 		return true
-	case round > mostRounds || rounds.OfSearch(v.trials()).Precise():
+	case round > mostRounds || soFar.Precise():
 		return false
 	}
 	var needed, limit time.Duration
@@ -153,6 +155,9 @@ func (v *interleaving) needsRound(round int) bool {
 		}
 		needed += 2 * s.took[len(s.took)-1]
 		limit += s.in.params.TimeLimit
+	}
+	if soFar.HasWideTie() {
+		return needed.Seconds() <= tieShare*limit.Seconds()
 	}
 	return needed.Seconds() <= roundsShare*limit.Seconds()
 }

@@ -42,14 +42,14 @@ func TestAccuracyOfRounds(t *testing.T) {
 	}
 }
 
-// compareWithCopies runs only the rounds of a search, for about a minute.
+// compareWithCopies runs only the rounds of a search, for about two minutes.
 func compareWithCopies(t *testing.T, seed int) *rounds.Comparison {
 	h, _ := searchOf(t, fmt.Sprintf(`{seed: %d, warmup: 200ms, duration: 1s, probes: {rate: 0},
   systems: [paxos, {system: paxos, label: copy}, {system: paxos, label: handicapped}],
   disk: {kind: memory, sync: 1ms}, load: {policy: leader},
   workload: {name: ycsb-a, reads: 0, keys: 1000, distribution: uniform}}`, seed))
-	h.params.TimeLimit = 40 * time.Second
-	for _, s := range h.systems { // in place of the trials that choose the number of sessions
+	h.params.TimeLimit = 55 * time.Second // about as many rounds as in a scorecard
+	for _, s := range h.systems {         // in place of the trials that choose the number of sessions
 		point := results.Variable{Name: saturation.Sessions, Value: "4096"}
 		facts := results.Facts{System: h.entry(s.found.Name, point).System, Variant: []results.Variable{point}}
 		s.trials = []analysis.Summary{{Facts: facts, Throughput: 1}}
