@@ -10,7 +10,7 @@ import (
 
 var (
 	errFinished    = fmt.Errorf("it was over before it was prepared: %w", bench.ErrAborted)
-	errVoteTimeout = fmt.Errorf("not all participants have voted in time: %w", bench.ErrAborted)
+	errVoteTimeout = fmt.Errorf("timed out waiting for votes: %w", bench.ErrAborted)
 	errTerminated  = fmt.Errorf("the participants have agreed to abort it: %w", bench.ErrAborted)
 )
 

@@ -112,7 +112,7 @@ func (m *rules) abort(o *commit.Open, err error) {
 	m.decide(o)
 }
 
-var errVoteTimeout = errors.New("not all participants have voted in time")
+var errVoteTimeout = errors.New("timed out waiting for votes")
 
 // Tick implements [commit.Protocol].
 func (m *rules) Tick() {

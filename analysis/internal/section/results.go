@@ -215,7 +215,7 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 	switch {
 	case run.External(): // saturating a service that has other users would harm them
 	case virtual:
-		note += " For the maximum, run nines saturate in real time."
+		note += " Try nines saturate in real time."
 	default:
 		note += " For the maximum, run nines saturate."
 	}
