@@ -20,7 +20,7 @@ import (
 type scorecardCmd struct {
 	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the built-in consensus and commit protocols."`
 	MaxRate   *float64 `placeholder:"OPS" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
-	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or 75s for in-process systems."`
+	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or 80s for in-process systems."`
 	Seed      *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
 	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override a scenario field in the steps that it applies to, such as nodes=5. May be repeated."`
 	DryRun    bool     `group:"Safety:" help:"Print the steps, the faults and everything that would be started. Change nothing."`
@@ -153,8 +153,8 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string) 
 	if p.Search.Scenario, err = search.effective(); err != nil {
 		return p, err
 	}
-	if s := p.Search.Scenario; inProcess && c.TimeLimit == nil { // a shorter search than usual, so that nine fit in 15 minutes
-		search.TimeLimit = new((30 * (s.Warmup + s.Duration)).String())
+	if s := p.Search.Scenario; inProcess && c.TimeLimit == nil { // a shorter search than usual, so that nine take about 15 minutes
+		search.TimeLimit = new((32 * (s.Warmup + s.Duration)).String())
 	}
 	p.Params = search.search(p.Search.Scenario)
 	if p.Params.TimeLimit, err = search.timeLimit(p.Search.Scenario); err != nil {

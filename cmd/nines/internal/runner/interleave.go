@@ -21,7 +21,7 @@ import (
 // Limits of the rounds.
 const (
 	roundsShare   = 0.55 // they end within this part of the time limit, which leaves the rest for the knees
-	tieShare      = 0.75 // the same, while a tie could hide a large difference
+	tieShare      = 0.7  // the same, while a tie could hide a large difference
 	mostRounds    = 100
 	baselineEvery = 4 // the baseline is not ranked, so it needs fewer trials
 )
@@ -176,7 +176,9 @@ func (v *interleaving) measureBaseline(ctx context.Context, point results.Variab
 		return
 	}
 	v.roundsLeft++
-	v.measure(ctx, &systemSearch{in: h, found: saturation.New(rounds.BaselineSystem)}, point)
+	baseline := &systemSearch{in: h, found: saturation.New(rounds.BaselineSystem)}
+	v.measure(ctx, baseline, point)
+	systems[i].took = append(baseline.took, systems[i].took...) // it counts towards that system's time limit
 	v.roundsLeft--
 }
 

@@ -48,11 +48,11 @@ func TestInterleavedDirectories(t *testing.T) {
 			t.Errorf("after %v: %v, %+v", took, h.err, found)
 		}
 	}
-	if order[rounds.Variable] != "prrprpprprrprppr" || !strings.HasPrefix(order[saturation.Rate], "prrprppr") {
+	if order[rounds.Variable] != "prrprpprprrprpprprrp" || !strings.HasPrefix(order[saturation.Rate], "prrprppr") {
 		t.Errorf("the order is %v", order)
 	}
 	c := rounds.OfSearch(slices.Concat(searches[1].all, searches[2].all))
-	if c.Reference != "paxos" || c.Systems[1].Result != rounds.Tie || c.Baseline == nil || order[rounds.BaselineVariable] != "ss" {
+	if c.Reference != "paxos" || c.Systems[1].Result != rounds.Tie || c.Baseline == nil || order[rounds.BaselineVariable] != "sss" {
 		t.Errorf("%+v after %v", c, order)
 	}
 }
