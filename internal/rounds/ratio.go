@@ -14,11 +14,11 @@ const Fewest = 4
 // confidence is the level of the interval of a ratio.
 const confidence = 0.95
 
-// A difference needs at least leastLevel. That is enough, however many systems there are, if it shows that the
-// difference exceeds clearRatio. Otherwise a few rounds of many systems would call half the throughput a tie.
+// A small difference needs at least leastLevel. One beyond largeRatio needs only the confidence of the reported
+// interval. Noise rarely puts equal systems that far apart, and eight noisy rounds would often call it a tie.
 const (
 	leastLevel = 0.99
-	clearRatio = 1.05
+	largeRatio = 1.15
 )
 
 // A Ratio is one throughput divided by another. Low and High are 0 if it has no confidence interval.
@@ -71,9 +71,8 @@ func levelFor(systems int) float64 {
 
 func resultOf(logs []float64, level float64) Result {
 	mean, margin := trimmedMean(logs, level)
-	if math.Abs(mean) > math.Log(clearRatio) {
-		_, least := trimmedMean(logs, leastLevel)
-		margin = min(margin, least+math.Log(clearRatio))
+	if math.Abs(mean) > math.Log(largeRatio) {
+		_, margin = trimmedMean(logs, confidence)
 	}
 	switch {
 	case math.IsNaN(margin):
