@@ -49,7 +49,7 @@ func compareWithCopies(t *testing.T, seed int) *rounds.Comparison {
   disk: {kind: memory, sync: 1ms}, load: {policy: leader},
   workload: {name: ycsb-a, reads: 0, keys: 1000, distribution: uniform}}`, seed))
 	h.params.TimeLimit = time.Minute // about as many rounds as in a scorecard
-	for _, s := range h.systems {         // in place of the trials that choose the number of sessions
+	for _, s := range h.systems {    // in place of the trials that choose the number of sessions
 		point := results.Variable{Name: saturation.Sessions, Value: "4096"}
 		facts := results.Facts{System: h.entry(s.found.Name, point).System, Variant: []results.Variable{point}}
 		s.trials = []analysis.Summary{{Facts: facts, Throughput: 1}}
