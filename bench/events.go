@@ -68,10 +68,12 @@ type Event struct {
 	// Unanswered means that polls failed or timed out during Within, so At may be when they resumed.
 	Unanswered bool `json:"unanswered,omitempty"`
 
-	// Txn, Took and Locks are set only for EventInDoubt.
+	// The remaining fields are set only for EventInDoubt.
 	Txn   uint64        `json:"txn,omitempty"`     // transaction ID
 	Took  time.Duration `json:"took_ns,omitempty"` // time in doubt, ending at At
 	Locks int           `json:"locks,omitempty"`   // number of keys that the transaction kept locked
+	// Coordinator is the shard that coordinated the transaction, if shards are groups of nodes and it is known.
+	Coordinator string `json:"coordinator,omitempty"`
 }
 
 // EventKind is the type of an [Event].

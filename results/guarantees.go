@@ -35,6 +35,9 @@ type Guarantees struct {
 	LinearizableWrites bool `json:"linearizable_writes,omitempty"`
 	// CommittedReads means that a value which was read is never rolled back, even if reads may be stale.
 	CommittedReads bool `json:"committed_reads,omitempty"`
+	// ReportsOutcomes means that replicated shards report how each transaction that was in doubt ended, so that
+	// atomicity can be checked.
+	ReportsOutcomes bool `json:"reports_outcomes,omitempty"`
 	// Source is the page of the product's documentation that states the guarantees.
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.

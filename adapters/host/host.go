@@ -18,6 +18,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/shard"
 )
 
 // A World is the configuration that all systems of a scenario share.
@@ -30,6 +31,8 @@ type World struct {
 	Server replica.ServerConfig
 	Seed   uint64
 	Points []string // the system's protocol points (failpoints)
+	// Shards is the map of an in-process system whose shards are groups of nodes, and otherwise nil.
+	Shards *shard.Map
 	// Queued runs in-process nodes on a single event loop in virtual time, instead of on goroutines.
 	Queued bool
 	// Idle is synctest.Wait, or nil. With it, a Queued cluster applies faults that are due at the same
