@@ -97,6 +97,14 @@ func OnePerNode(nodes []string) []results.Shard {
 	return shards
 }
 
+// Consecutive divides the nodes, in their order, into shards of the given size.
+func Consecutive(nodes []string, size int) (shards []results.Shard) {
+	for group := range slices.Chunk(nodes, size) {
+		shards = append(shards, results.Shard{Name: Name(len(shards)), Nodes: group})
+	}
+	return shards
+}
+
 // ReplicaSets returns the groups of nodes that share a log, and a leader unless the system is leaderless: the
 // shards that have several nodes, or all nodes of a system that is not sharded.
 func ReplicaSets(f *results.Facts) (sets [][]string) {
