@@ -6,8 +6,6 @@ import (
 	"math"
 	"sync/atomic"
 	"time"
-
-	"nines/internal/base/rejection"
 )
 
 // A session is one connection to one node. Checkers treat its ID as one sequential process. Only the
@@ -78,7 +76,7 @@ func (p *slot) ensureSession(op *Op, due, sent time.Duration, s *Sample) bool {
 		s.Due, s.Sent, s.Done = due, sent, p.run.now()
 		p.fill(s, op, id, Rejected)
 		if op.Txn != nil {
-			s.Result = rejection.Refused
+			s.Result = txnRefused
 			p.recordTxn(op, Reply{}, ErrRejected)
 		}
 		p.reportError(s, err)
@@ -135,9 +133,9 @@ func (p *slot) reportError(s *Sample, err error) {
 // reasonOf returns why a transaction was rejected.
 func reasonOf(err error) uint64 {
 	if errors.Is(err, ErrAborted) {
-		return rejection.Aborted
+		return txnAborted
 	}
-	return rejection.Refused
+	return txnRefused
 }
 
 // recordTxn records a transaction and its reply.

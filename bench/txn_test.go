@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/rejection"
+	"nines/internal/base/recorded"
 	"nines/internal/test/golden"
 )
 
@@ -78,7 +78,7 @@ func TestTxnRecords(t *testing.T) {
 			1: bench.Rejected, 2: bench.Rejected, 3: bench.Unknown, 4: bench.Unknown, 5: bench.Dropped, 6: bench.Dropped,
 			7: bench.OK, 8: bench.OK, 9: bench.OK, 10: bench.OK,
 		}
-		reasons := map[uint64]uint64{1: rejection.Refused, 2: rejection.Aborted}
+		reasons := map[uint64]uint64{1: recorded.TxnRefused, 2: recorded.TxnAborted}
 		for _, s := range samples {
 			rec, found := records.all[s.Arg]
 			switch {

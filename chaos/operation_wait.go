@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 )
 
 // A serverCluster has real servers whose processes nines starts. It tells the phases of a node's start apart.
@@ -90,7 +90,7 @@ func (o *operation) awaitReady(node string) bool {
 		}
 		return nil
 	}
-	return o.step(maintenance.Ready, []string{node}, func() error { return o.await(ready) })
+	return o.step(recorded.StepReady, []string{node}, func() error { return o.await(ready) })
 }
 
 // awaitCatchUp waits until a node has applied what was committed when the wait began.
@@ -119,7 +119,7 @@ func (o *operation) awaitCatchUp(node string) bool {
 		}
 		return nil
 	}
-	return o.step(maintenance.CatchUp, []string{node}, func() error { return o.await(caughtUp) })
+	return o.step(recorded.StepCatchUp, []string{node}, func() error { return o.await(caughtUp) })
 }
 
 // committed returns the end of the log that a node follows: that of its leader or, if real servers have no leader,

@@ -11,7 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 )
 
 // An upgrader is a cluster whose nodes may have a second release: another binary or configuration.
@@ -72,7 +72,7 @@ func (r *restart) run() {
 
 // restart stops some nodes and starts them again.
 func (r *restart) restart(nodes []string) bool {
-	if !r.step(maintenance.Stop, nodes, func() error { return r.stop(nodes) }) {
+	if !r.step(recorded.StepStop, nodes, func() error { return r.stop(nodes) }) {
 		return false
 	}
 	r.markInjected()
@@ -81,11 +81,11 @@ func (r *restart) restart(nodes []string) bool {
 		return nil
 	}
 	if r.fault.amount.d > 0 {
-		r.step(maintenance.Down, nodes, stayDown)
+		r.step(recorded.StepDown, nodes, stayDown)
 	} else {
 		awaitRank(r.ctx)
 	}
-	return r.step(maintenance.Start, nodes, r.launch)
+	return r.step(recorded.StepStart, nodes, r.launch)
 }
 
 func (r *restart) stop(nodes []string) error {
@@ -218,9 +218,9 @@ func (r *restart) longestAbsence() (longest time.Duration) {
 	for _, s := range r.steps {
 		for _, n := range s.nodes {
 			switch {
-			case s.action == maintenance.Stop:
+			case s.action == recorded.StepStop:
 				stopped[n] = s.start
-			case s.action == maintenance.CatchUp && !s.abandoned:
+			case s.action == recorded.StepCatchUp && !s.abandoned:
 				longest = max(longest, s.end.Sub(stopped[n]))
 			}
 		}

@@ -53,7 +53,6 @@ func TestImportRules(t *testing.T) {
 		"adapters/internal/wire/new/a.go -> nines/adapters/server/redis":  "",
 
 		// Between the sides.
-		"cmd/nines/internal/prober/a.go -> nines/analysis":       "the recording side does not import the analysis side",
 		"internal/run/assembly/a.go -> nines/analysis/threshold": "the recording side does not import the analysis side",
 		"bench/trial/a.go -> nines/analysis/stats":               "the recording side does not import the analysis side",
 		"adapters/new/a.go -> nines/analysis/linear":             "the recording side does not import the analysis side",
@@ -61,17 +60,16 @@ func TestImportRules(t *testing.T) {
 		"analysis/report/a.go -> nines/bench/scenario":           "the analysis side does not import the recording side",
 
 		// Upwards.
-		"bench/a.go -> nines/results":                                     `layer "results" is above layer "types"`,
-		"results/a.go -> nines/analysis":                                  "is above",
-		"internal/outage/a.go -> nines/chaos":                             "is above",
-		"chaos/a.go -> nines/adapters/host":                               "is above",
-		"adapters/replica/a.go -> nines/adapters/link":                    "is above",
-		"adapters/host/inproc/a.go -> nines/adapters/raft":                "is above",
-		"adapters/server/a.go -> nines/bench/trial":                       "is above",
-		"bench/scenario/a.go -> nines/adapters":                           "is above",
-		"internal/run/assembly/a.go -> nines/internal/commands/preflight": "is above",
-		"analysis/internal/view/a.go -> nines/analysis/plot":              "is above",
-		"cmd/nines/internal/prober/a.go -> nines/cmd/nines/x":             "is above",
+		"bench/a.go -> nines/results":                                   `layer "results" is above layer "types"`,
+		"results/a.go -> nines/analysis":                                "is above",
+		"internal/outage/a.go -> nines/chaos":                           "is above",
+		"chaos/a.go -> nines/adapters/host":                             "is above",
+		"adapters/replica/a.go -> nines/adapters/link":                  "is above",
+		"adapters/host/inproc/a.go -> nines/adapters/raft":              "is above",
+		"adapters/server/a.go -> nines/bench/trial":                     "is above",
+		"bench/scenario/a.go -> nines/adapters":                         "is above",
+		"internal/run/assembly/a.go -> nines/internal/commands/explore": "is above",
+		"analysis/internal/view/a.go -> nines/analysis/plot":            "is above",
 
 		// Trials, systems and hosts.
 		"bench/trial/a.go -> nines/adapters/raft":                         "from its caller",

@@ -43,7 +43,7 @@ var layers = []layer{
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored " +
 		"bench/servicetest/internal/..."},
 	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror docs/example/raftkv"},
-	{trialsLayer, recording, "bench/scenario bench/trial cmd/nines/internal/prober"},
+	{trialsLayer, recording, "bench/scenario bench/trial"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 
 	{"analysis", analyzing, "analysis/... internal/rounds internal/scorecard"},

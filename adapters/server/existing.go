@@ -12,7 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 	"nines/internal/base/sleep"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
@@ -172,7 +172,7 @@ func (*Running) Caps() chaos.Caps { return chaos.CanRun }
 // Excuse implements [chaos.Excuser].
 func (*Running) Excuse(lacks chaos.Caps) error {
 	if lacks&chaos.CanMember != 0 {
-		return maintenance.ErrExisting
+		return recorded.ErrExistingCluster
 	}
 	return nil
 }

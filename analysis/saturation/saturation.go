@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"nines/analysis"
-	"nines/analysis/internal/cpunoise"
+	"nines/analysis/internal/validity"
 	"nines/analysis/stats"
 	"nines/internal/rounds"
 	"nines/results"
@@ -164,7 +164,7 @@ func noiseOf(f *results.Facts) float64 {
 		return 0
 	}
 	m := f.Usage.Machine
-	return min(1, max(0, cpunoise.Share(m, m.Others+m.Steal, f.Duration)))
+	return min(1, max(0, validity.CPUShare(m, m.Others+m.Steal, f.Duration)))
 }
 
 func peak(points []Closed) (x float64, sessions int) {

@@ -10,10 +10,10 @@ import (
 	"nines/adapters"
 	"nines/adapters/host/endpoints"
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/prober"
-	"nines/internal/commands/preflight"
 	"nines/internal/outage"
 	"nines/internal/run/assembly"
 	"nines/internal/shard"
@@ -28,7 +28,7 @@ func wholeCluster(ctx context.Context, from scenarioSource, sets []scenario.Set)
 	}
 	// The faults may name nodes that are not known yet.
 	sets = append(slices.Clone(sets), scenario.Set{Path: "faults"}, scenario.Set{Path: "thresholds"})
-	given, err := scenario.Parse(from.file, from.data, preflight.Catalog(), sets...)
+	given, err := scenario.Parse(from.file, from.data, ci.Catalog(), sets...)
 	if err != nil || len(given.Systems) != 1 || len(given.Matrix) > 0 {
 		return nil
 	}
@@ -39,7 +39,7 @@ func wholeCluster(ctx context.Context, from scenarioSource, sets []scenario.Set)
 	}
 	nodes := len(site.Places())
 	found := []scenario.Set{{Path: "systems[0].endpoints", Value: all}, {Path: "nodes", Value: strconv.Itoa(nodes)}}
-	whole, err := scenario.Parse(from.file, from.data, preflight.Catalog(), slices.Concat(sets, found)...)
+	whole, err := scenario.Parse(from.file, from.data, ci.Catalog(), slices.Concat(sets, found)...)
 	if err != nil || shards == nil {
 		return found
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/commands/preflight"
+	"nines/cmd/nines/internal/ci"
 )
 
 // scaledFaults returns overrides that scale the fault schedule of a built-in scenario down to
@@ -20,7 +20,7 @@ func (c *runCmd) scaledFaults() []scenario.Set {
 	if err != nil || file == name { // readScenario reports a scenario that cannot be opened
 		return nil
 	}
-	s, err := scenario.Parse(file, data, preflight.Catalog())
+	s, err := scenario.Parse(file, data, ci.Catalog())
 	length, wrong := time.ParseDuration(*c.Duration)
 	if err != nil || wrong != nil || length <= 0 || len(s.Matrix) > 0 {
 		return nil

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/redact"
-	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
 )
 
@@ -162,7 +162,7 @@ func (from scenarioSource) read(secrets *redact.Secrets, sets []scenario.Set, na
 		return nil, append(problems, "nines: "+from.err.Error())
 	}
 	secrets.Learn(string(from.data)) // parse errors may quote the file
-	s, err := scenario.Parse(from.file, from.data, preflight.Catalog(), sets...)
+	s, err := scenario.Parse(from.file, from.data, ci.Catalog(), sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):

@@ -63,14 +63,6 @@ func (v Verdict) String() string {
 	return [...]string{"down", "unobserved", "ordinary", "idle", "short"}[v]
 }
 
-// A Series holds the outages that were found in one stream of probes.
-type Series struct {
-	Kind       string        // the kind of operation, such as read or write; empty for all probes together
-	Measured   bool          // the stream had probes
-	Resolution time.Duration // the error bound of each outage's length
-	Outages    []Gap
-}
-
 // A Rule says which pauses of a stream are outages.
 type Rule struct {
 	Cadence

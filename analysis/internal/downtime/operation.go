@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 )
 
 // An Operation is planned maintenance within an [Episode], such as a rolling restart. Its cost is the sum over
@@ -92,20 +92,20 @@ func (t *trial) operations(f *bench.Interval) (all []Operation) {
 	return all
 }
 
-func (t *trial) operation(f *bench.Interval, recorded *bench.Operation) Operation {
-	steps := recorded.Steps
+func (t *trial) operation(f *bench.Interval, op *bench.Operation) Operation {
+	steps := op.Steps
 	from, to := steps[0].Start, steps[len(steps)-1].End
 	unknown := OperationCost{Downtime: number.NaN()}
 	o := Operation{
-		Fault:         recorded.Fault,
-		Nodes:         recorded.Nodes,
-		Reason:        recorded.Unfinished,
+		Fault:         op.Fault,
+		Nodes:         op.Nodes,
+		Reason:        op.Unfinished,
 		Duration:      number.Millis(to - from),
-		Redundancy:    untilFullRedundancy(recorded),
+		Redundancy:    untilFullRedundancy(op),
 		Changes:       t.LeaderChanges(from, t.nextOperation(f, from)),
 		OperationCost: unknown,
 	}
-	o.Status, o.StoppedAt = t.statusOf(f, recorded)
+	o.Status, o.StoppedAt = t.statusOf(f, op)
 	for i, s := range steps {
 		step := OperationStep{
 			Action:        s.Action,
@@ -116,7 +116,7 @@ func (t *trial) operation(f *bench.Interval, recorded *bench.Operation) Operatio
 			Duration:      number.Millis(s.End - s.Start),
 			OperationCost: unknown,
 		}
-		if fault := recorded.Triggered; fault != nil && fault.Step == i {
+		if fault := op.Triggered; fault != nil && fault.Step == i {
 			step.Triggered = fault.Fault
 		}
 		o.Steps = append(o.Steps, step)
@@ -162,7 +162,7 @@ func (t *trial) includesLeader(nodes []string, at time.Duration) bool {
 // a node that a triggered fault disabled is back. It is NaN if the operation replaced no node.
 func untilFullRedundancy(o *bench.Operation) number.MS {
 	first := slices.IndexFunc(o.Steps, func(s bench.OperationStep) bool {
-		return s.Action == maintenance.Remove || s.Action == maintenance.Join
+		return s.Action == recorded.StepRemove || s.Action == recorded.StepJoin
 	})
 	if first < 0 {
 		return number.NaN()

@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 )
 
 // An account is a period to which costs are charged: a step, the rest of a triggered fault, or the rest of the
@@ -25,7 +25,7 @@ type ledger []account
 
 func newLedger(e *Episode, f record.Span) ledger {
 	var steps ledger
-	recorded := slices.DeleteFunc(slices.Clone(f.Operations), func(o bench.Operation) bool { return len(o.Steps) == 0 })
+	begun := slices.DeleteFunc(slices.Clone(f.Operations), func(o bench.Operation) bool { return len(o.Steps) == 0 })
 	for i := range e.Operations {
 		o := &e.Operations[i]
 		for k := range o.Steps {
@@ -35,10 +35,10 @@ func newLedger(e *Episode, f record.Span) ledger {
 				a.to = o.Steps[k+1].Start
 			}
 			if s.Triggered != "" { // the step begins only when the fault has been injected
-				a.from = min(a.from, number.Millis(recorded[i].Triggered.Start))
+				a.from = min(a.from, number.Millis(begun[i].Triggered.Start))
 				a.disruptive = true
 				// The fault may outlast the operation, and then remains the cause.
-				rest := account{from: o.Steps[0].Start + o.Duration, to: number.Millis(recorded[i].Triggered.End), cost: a.cost, operation: o}
+				rest := account{from: o.Steps[0].Start + o.Duration, to: number.Millis(begun[i].Triggered.End), cost: a.cost, operation: o}
 				steps = append(steps, rest)
 			}
 			steps = append(steps, a)
@@ -49,7 +49,7 @@ func newLedger(e *Episode, f record.Span) ledger {
 }
 
 func disrupts(action string) bool {
-	return slices.Contains([]string{maintenance.Switchover, maintenance.Stop, maintenance.Remove, maintenance.Join, maintenance.Promote}, action)
+	return slices.Contains([]string{recorded.StepSwitchover, recorded.StepStop, recorded.StepRemove, recorded.StepJoin, recorded.StepPromote}, action)
 }
 
 // at returns the index of the account for a time.

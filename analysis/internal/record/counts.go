@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/rejection"
+	"nines/internal/base/recorded"
 )
 
 // Counts counts operations by outcome. Due is the total. Good is the part of OK that met the deadline.
@@ -27,9 +27,9 @@ func (c *Counts) countReason(s *bench.Sample) {
 		return
 	}
 	switch s.Result {
-	case rejection.Aborted:
+	case recorded.TxnAborted:
 		c.Aborted++
-	case rejection.Refused:
+	case recorded.TxnRefused:
 		c.Refused++
 	}
 }

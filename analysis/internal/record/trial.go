@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/mismatch"
+	"nines/internal/base/recorded"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -87,7 +87,7 @@ func UsesTraffic(f *results.Facts) bool {
 
 // FoundValue reports whether s is a read or a compare-and-swap that returned the value of its key.
 func FoundValue(s *bench.Sample) bool {
-	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !mismatch.Is(s)
+	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !recorded.IsMismatch(s)
 }
 
 // MayHaveWritten reports whether s is a write or a compare-and-swap that took effect, or may have.

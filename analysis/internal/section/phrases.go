@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"nines/analysis"
-	"nines/analysis/internal/probeload"
+	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/txn"
@@ -85,7 +85,7 @@ func appendNew[T comparable](list []T, x T) []T {
 func plusProbes(trials ...*analysis.Summary) string {
 	least, most, only := math.Inf(1), 0.0, true
 	for _, t := range trials {
-		rate := probeload.Rate(&t.Facts)
+		rate := validity.ProbeRate(&t.Facts)
 		least, most, only = min(least, rate), max(most, rate), only && t.Facts.Probing
 	}
 	switch {

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
 	"nines/internal/base/humanize"
@@ -166,7 +166,7 @@ func (t *Table) noteCPU(c *rounds.Comparison) {
 	if c.CPUs > 0 {
 		machine = " This machine has " + humanize.Count(c.CPUs, "CPU") + "."
 	}
-	if c.Taken > cpunoise.MaxOthers*float64(c.CPUs) {
+	if c.Taken > validity.MaxOthersCPU*float64(c.CPUs) {
 		machine += fmt.Sprintf(" Other processes and the hypervisor took %.1f.", c.Taken)
 	}
 	for _, y := range c.Systems {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
@@ -50,7 +50,7 @@ func SearchSummary(r saturation.Report, run *view.Run) Summary {
 			remedies = appendNew(remedies, remedy)
 		}
 	}
-	if noise := medianNoise(r); noise > cpunoise.MaxOthers {
+	if noise := medianNoise(r); noise > validity.MaxOthersCPU {
 		remedies = append(remedies, fmt.Sprintf("Other processes and the hypervisor took %.0f%% of the CPU time, which widens the ranges. "+
 			"An idle machine can have higher knees.", 100*noise))
 	}

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/probeload"
 	"nines/analysis/internal/significance"
+	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
@@ -168,8 +168,8 @@ func overloadNote(run *view.Run) []Message {
 		return len(t.Episodes) > 0 || 10*t.Counts.Good >= 9*t.Counts.Due
 	})
 	advice := ""
-	if slices.ContainsFunc(slow, func(t *analysis.Summary) bool { return probeload.Dominate(&t.Facts) }) {
-		advice = " If that is an overload, lower " + probeload.Field + "."
+	if slices.ContainsFunc(slow, func(t *analysis.Summary) bool { return validity.ProbesDominate(&t.Facts) }) {
+		advice = " If that is an overload, lower " + validity.ProbeRateField + "."
 	}
 	late := func(t *analysis.Summary) bool {
 		return trialkind.Of(&t.Facts).HasScenario() && 10*t.Counts.Good < 9*t.Counts.OK

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"nines/analysis/internal/impact"
-	"nines/analysis/internal/probeload"
 )
 
 // The validity checks of an existing service. nines did not start it, so a change in its latency is a
@@ -60,10 +59,10 @@ func watchBaseline(g Gate) (Gate, scope) {
 // blameProbes names probes.rate in the remedies for an overload, if a lower rate of the workload would
 // barely help.
 func (t *trial) blameProbes(gates []Gate) {
-	if !probeload.Dominate(&t.Facts) {
+	if !ProbesDominate(&t.Facts) {
 		return
 	}
-	advice := strings.NewReplacer("lower the rate", "lower "+probeload.Field, "Lower the rate", "Lower "+probeload.Field)
+	advice := strings.NewReplacer("lower the rate", "lower "+ProbeRateField, "Lower the rate", "Lower "+ProbeRateField)
 	for i := range gates {
 		if g := &gates[i]; g.Name != GateAgents { // load agents send no probes
 			g.Do = advice.Replace(g.Do)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -28,7 +27,7 @@ const (
 	// it, arrivals queue up.
 	busyShare = 0.8
 	// Thresholds for CPU pressure, steal time and other processes, as fractions of the machine's time.
-	stalledShare, stealShare, othersShare = 0.25, 0.02, cpunoise.MaxOthers
+	stalledShare, stealShare = 0.25, 0.02
 	// The index of dispersion of arrivals may deviate by this much, plus twice the width that chance
 	// explains at 95% confidence.
 	dispersionSlack = 0.25

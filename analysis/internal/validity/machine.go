@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"nines/analysis/internal/cpunoise"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -40,21 +39,21 @@ func (t *trial) collector(u *results.Usage) Gate {
 // both. Other processes can also delay the nodes alone, which only their latency shows.
 func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, scope) {
 	stalled := m.Stalled.Seconds() / t.End.Seconds()
-	steal := cpunoise.Share(m, m.Steal, t.End)
-	others := cpunoise.Share(m, m.Others, t.End)
+	steal := CPUShare(m, m.Steal, t.End)
+	others := CPUShare(m, m.Others, t.End)
 	saw := fmt.Sprintf("Other processes used %.1f%% of the CPU time (threshold %.0f%%), the hypervisor took %.1f%% (threshold %.0f%%), and a thread was waiting for a CPU %.1f%% of the time (threshold %.0f%%).",
-		100*others, 100*othersShare, 100*steal, 100*stealShare, 100*stalled, 100*stalledShare)
+		100*others, 100*MaxOthersCPU, 100*steal, 100*stealShare, 100*stalled, 100*stalledShare)
 	do := relieveMachine
 	switch {
 	case t.Facts.Shared != nil && steal <= stealShare:
 		saw, do = saw+" The other trials of this run count as other processes.", "Lower --jobs."
-	case others > othersShare:
+	case others > MaxOthersCPU:
 	case steal > stealShare:
 		saw, do = saw+" The host of this virtual machine is busy.", "Repeat the trial, or use dedicated CPU cores."
 	case stalled > stalledShare:
 		saw, do = saw+" The trial's own threads competed for the CPU.", "Lower the rate, or use more CPU cores."
 	}
-	g := gate(GateNoise, others <= othersShare && steal <= stealShare && stalled <= stalledShare, saw, do)
+	g := gate(GateNoise, others <= MaxOthersCPU && steal <= stealShare && stalled <= stalledShare, saw, do)
 	if punctual {
 		g = warned(g)
 	}
@@ -63,7 +62,7 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 		if t.Facts.Arrivals == record.ClosedLoop { // closed-loop throughput depends on the available CPU time
 			out = append(out, impact.ByFraction(steal+others, impact.Throughput)...)
 		}
-		if others > othersShare {
+		if others > MaxOthersCPU {
 			baseline := speed.OfSuccessful(&late.measured.Steady.Response)
 			delay := baseline.P99
 			if math.IsNaN(float64(delay)) {
@@ -73,4 +72,12 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 		}
 		return out
 	}
+}
+
+// MaxOthersCPU is the fraction of the CPU time that other processes may use before it is reported.
+const MaxOthersCPU = 0.1
+
+// CPUShare returns used as a fraction of the CPU time that all cores of the machine have in a period.
+func CPUShare(m *results.Noise, used, period time.Duration) float64 {
+	return used.Seconds() / (period.Seconds() * float64(max(1, m.Cores)))
 }

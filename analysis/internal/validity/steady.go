@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
-	"nines/analysis/internal/probeload"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/internal/base/humanize"
@@ -21,7 +20,7 @@ func remedy(s *speed.Steady, f *results.Facts) string {
 	if s.To < number.Millis(f.Duration) { // a fault ended the baseline
 		steps = append(steps, "schedule the first fault later")
 	}
-	if probeload.Dominate(f) { // an overload does not settle either, and the user may not suspect one at a low rate
+	if ProbesDominate(f) { // an overload does not settle either, and the user may not suspect one at a low rate
 		steps = append(steps, "lower the rate")
 	}
 	switch {

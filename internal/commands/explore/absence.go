@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 )
 
 // An absence is the time from an operation stopping a node until that node counts as healthy again.
@@ -29,15 +29,15 @@ func absences(f *bench.Interval, o *bench.Operation) (all []absence) {
 	}
 	for _, s := range o.Steps {
 		for _, node := range s.Nodes {
-			a, last := absence{node: node, from: s.Start, to: bench.Never}, maintenance.CatchUp
+			a, last := absence{node: node, from: s.Start, to: bench.Never}, recorded.StepCatchUp
 			switch {
 			case slices.ContainsFunc(all, func(a absence) bool { return a.node == node }):
 				continue
-			case s.Action == maintenance.Remove:
-				a.wiped, last = true, maintenance.Promote
-			case s.Action == maintenance.Stop:
+			case s.Action == recorded.StepRemove:
+				a.wiped, last = true, recorded.StepPromote
+			case s.Action == recorded.StepStop:
 				a.to = f.End
-			case s.Action != maintenance.Join:
+			case s.Action != recorded.StepJoin:
 				continue
 			}
 			for _, done := range completed {

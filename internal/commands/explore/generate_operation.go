@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/internal/base/faultkind"
-	"nines/internal/base/maintenance"
+	"nines/internal/base/recorded"
 )
 
 // operationChance returns the probability that a trial is built around planned maintenance.
@@ -87,16 +87,16 @@ func (g *generator) operation(kind, target string) operation {
 	switch {
 	case kind == replace && g.traits.Server:
 		o.name, o.perNode = replace, 20*time.Second // a server may refuse a change of membership for seconds after the last
-		o.steps = []string{maintenance.Remove, maintenance.Join, maintenance.Ready, maintenance.CatchUp, maintenance.Promote}
+		o.steps = []string{recorded.StepRemove, recorded.StepJoin, recorded.StepReady, recorded.StepCatchUp, recorded.StepPromote}
 	case kind == replace:
 		o.name, o.perNode = replace, 3*g.Unit
-		o.steps = []string{maintenance.Join, maintenance.Ready, maintenance.CatchUp}
+		o.steps = []string{recorded.StepJoin, recorded.StepReady, recorded.StepCatchUp}
 	default:
 		o.perNode = 3 * g.Unit
 		if g.traits.Server {
 			o.perNode = 8 * time.Second
 		}
-		o.steps = []string{maintenance.Stop, maintenance.Start, maintenance.Ready, maintenance.CatchUp}
+		o.steps = []string{recorded.StepStop, recorded.StepStart, recorded.StepReady, recorded.StepCatchUp}
 		if kind != rollingRestart || !g.has(restart) || g.Chance(0.7) { // without graceful, the nodes lose power
 			o.args = append(o.args, graceful)
 		}

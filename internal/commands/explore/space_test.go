@@ -13,7 +13,7 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/commands/preflight"
+	"nines/internal/commands/thresholds"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 )
@@ -21,7 +21,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func newSpace(text string, change func(*Options)) (*Space, error) {
-	o, err := ParseOptions(text, nil, Registry{Catalog: preflight.Catalog(), TraitsOf: assembly.TraitsOf})
+	o, err := ParseOptions(text, nil, Registry{Catalog: thresholds.Checking(assembly.Catalog(), assembly.List), TraitsOf: assembly.TraitsOf})
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func spaceOf(t testing.TB, system string, lines ...string) *Space {
 	return s
 }
 
-var catalog = sync.OnceValue(func() scenario.Catalog { return preflight.Catalog() })
+var catalog = sync.OnceValue(func() scenario.Catalog { return thresholds.Checking(assembly.Catalog(), assembly.List) })
 
 func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {
 	t.Helper()

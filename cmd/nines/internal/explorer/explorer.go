@@ -22,7 +22,6 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/commands/explore"
-	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -102,7 +101,7 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		space, err := explore.NewSpace(explore.Options{
 			Scenario: s.Scenario, System: y, Given: o.Given, Only: o.Only, Include: o.Include, Exclude: o.Exclude,
 			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain, TimeScale: o.TimeScale,
-			Registry: explore.Registry{Catalog: preflight.Catalog(), TraitsOf: assembly.TraitsOf},
+			Registry: explore.Registry{Catalog: ci.Catalog(), TraitsOf: assembly.TraitsOf},
 		})
 		if err != nil {
 			return exit.BadInput(err)
@@ -133,7 +132,7 @@ func (s *session) reopen(ctx context.Context) (err error) {
 	if s.record, err = readRecord(s.dir); err != nil {
 		return err
 	}
-	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), preflight.Catalog()); err != nil {
+	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), ci.Catalog()); err != nil {
 		return err
 	}
 	if len(s.Scenario.Systems) != len(s.record.Searches) {

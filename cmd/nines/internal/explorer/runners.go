@@ -10,12 +10,12 @@ import (
 
 	"nines/analysis"
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/commands/explore"
-	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
 )
 
@@ -41,7 +41,7 @@ func newRunner(ctx context.Context, space *explore.Space, jobs runner.Jobs, dir 
 }
 
 func parse(text string) (*scenario.Scenario, error) {
-	return scenario.Parse("scenario", []byte(text), preflight.Catalog())
+	return scenario.Parse("scenario", []byte(text), ci.Catalog())
 }
 
 // workers runs trials in virtual time, in processes that it starts on demand and reuses.

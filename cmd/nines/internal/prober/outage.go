@@ -3,10 +3,12 @@ package prober
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/outage"
@@ -143,45 +145,49 @@ func (o *Outage) describeParts() string {
 // Outages returns the outages of an analysed watch, sorted by time: the periods in which reads, writes
 // or new connections were down. They match Result.Outages, but have no causes or leaders. They differ
 // if acknowledged writes were lost, which the analysis counts as downtime.
-//
-// found has an entry for each shard, or one if the service is not sharded. Its first series holds the outages of
-// all probes together, and each other series those of one kind.
-func Outages(facts *results.Facts, found [][]outage.Series) (all []Outage) {
-	for n, series := range found {
-		var name string
-		if len(found) == len(facts.Shards) {
-			name = facts.Shards[n].Name
-		}
-		parts := probeOutages(facts, name, series[0], series[1:])
-		for _, i := range facts.Incidents {
+func Outages(s *analysis.Summary) (all []Outage) {
+	add := func(shard string, full *analysis.Outages, byKind []analysis.KindOut) {
+		parts := probeOutages(&s.Facts, shard, full, byKind)
+		for _, i := range s.Facts.Incidents {
 			if refusesAll(i) {
-				parts = append(parts, connectionOutage(i, name))
+				parts = append(parts, connectionOutage(i, shard))
 			}
 		}
 		all = append(all, merge(parts)...)
+	}
+	if len(s.Facts.Shards) == 0 {
+		add("", &s.Gaps, s.ByKind)
+	}
+	for i := range min(len(s.Facts.Shards), len(s.ByShard)) {
+		o := &s.ByShard[i]
+		add(s.Facts.Shards[i].Name, &o.Gaps, []analysis.KindOut{
+			{Kind: bench.Read.String(), Gaps: o.Reads},
+			{Kind: bench.Write.String(), Gaps: o.Writes},
+		})
 	}
 	slices.SortStableFunc(all, func(a, b Outage) int { return cmp.Compare(a.From, b.From) })
 	return all
 }
 
 // probeOutages returns the full outages of a shard, and the read or write outages that outlast them.
-func probeOutages(facts *results.Facts, shard string, full outage.Series, byKind []outage.Series) []Outage {
-	convert := func(what string, s outage.Series) (list []Outage) {
-		for _, o := range s.Outages {
-			list = append(list, Outage{Gap: o, Resolution: s.Resolution, What: what, Shard: shard, Ongoing: o.Censored && o.To == facts.Duration})
+func probeOutages(facts *results.Facts, shard string, full *analysis.Outages, byKind []analysis.KindOut) []Outage {
+	convert := func(what string, s *analysis.Outages) (list []Outage) {
+		for i := range s.List {
+			o := gapOf(&s.List[i])
+			list = append(list, Outage{Gap: o, Resolution: durationOf(s.Resolution), What: what, Shard: shard, Ongoing: o.Censored && o.To == facts.Duration})
 		}
 		return list
 	}
-	if !slices.ContainsFunc(byKind, func(s outage.Series) bool { return s.Kind == bench.Write.String() && s.Measured }) {
+	if !slices.ContainsFunc(byKind, func(s analysis.KindOut) bool { return s.Kind == bench.Write.String() && s.Gaps.Measured }) {
 		return convert(subject(facts.Nodes, false, len(facts.Shards) > 0), full)
 	}
 	all := convert(ReadsAndWrites, full)
 	var periods []outage.Outage
-	for _, o := range full.Outages {
+	for _, o := range all {
 		periods = append(periods, o.Outage)
 	}
 	for _, s := range byKind {
-		for _, o := range convert(s.Kind+"s", s) {
+		for _, o := range convert(s.Kind+"s", &s.Gaps) {
 			if o.Exceeds(periods, o.Resolution) {
 				all = append(all, o)
 			}
@@ -189,6 +195,14 @@ func probeOutages(facts *results.Facts, shard string, full outage.Series, byKind
 	}
 	return all
 }
+
+func gapOf(o *analysis.Outage) outage.Gap {
+	from := durationOf(o.Start)
+	period := outage.Outage{From: from, To: from + durationOf(o.Length), Censored: o.Censored}
+	return outage.Gap{Outage: period, Lower: durationOf(o.Lower), Upper: durationOf(o.Upper)}
+}
+
+func durationOf(ms analysis.MS) time.Duration { return time.Duration(math.Round(float64(ms) * 1e6)) }
 
 // Longest returns the length of the longest outage.
 func Longest(all []Outage) (longest time.Duration) {

@@ -15,7 +15,6 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/nines/internal/analyzed"
 	"nines/internal/outage"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
@@ -312,7 +311,7 @@ func (r *recording) analyze(s *scenario, marks ...bench.Interval) analysis.Summa
 
 // analyzed returns the outages that the report of a watch has.
 func (*recording) analyzed(sum *analysis.Summary) []Outage {
-	return Outages(&sum.Facts, analyzed.Outages(sum))
+	return Outages(sum)
 }
 
 // measured returns what both the live output and the analysis know about each outage.

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/compare"
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
@@ -17,7 +18,6 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
-	"nines/internal/commands/preflight"
 	"nines/results"
 )
 
@@ -67,7 +67,7 @@ func ReadClaims(secrets *redact.Secrets, file string) (*claims.File, error) {
 		name = file
 		secrets.Learn(string(data)) // parse errors may quote the file
 	}
-	all, err := claims.Parse(name, data, preflight.Catalog())
+	all, err := claims.Parse(name, data, ci.Catalog())
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func claimsExit(r *claims.Report) error {
 // checkLimits rejects thresholds whose selectors match no trial of the scenario.
 func checkLimits(limits []compare.Limit, s *scenario.Scenario) error {
 	var planned []results.Facts
-	for _, p := range preflight.Planned(s) {
+	for _, p := range ci.Planned(s) {
 		planned = append(planned, p.Facts)
 	}
 	var errs []error

@@ -13,7 +13,7 @@ import (
 	"nines/chaos"
 	"nines/cmd/nines/internal/trialproc"
 	"nines/internal/base/humanize"
-	"nines/internal/base/nodeflag"
+	"nines/internal/base/recorded"
 	"nines/internal/run/assembly"
 )
 
@@ -97,7 +97,7 @@ func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string)
 // fileEffect says what a trial of a system file runs.
 func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) string {
 	binary, err := sys.FindCommands(set, p.Scenario.Nodes, assembly.HostFor(p).Listed)
-	command, isNode := nodeflag.Command(p.System.Name)
+	command, isNode := recorded.MaelstromCommand(p.System.Name)
 	switch {
 	case err != nil:
 		return fmt.Sprintf("%s%v.", cannotRun, err)

@@ -15,7 +15,6 @@ import (
 	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/humanize"
-	"nines/internal/commands/preflight"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -93,7 +92,7 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 // thresholdPlans describes the runs for their thresholds, with all trials, finished or not.
 func (c *Request) thresholdPlans(runs []pending) (all []ci.Plan) {
 	for i, r := range runs {
-		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: preflight.Planned(r.scenario)}
+		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: ci.Planned(r.scenario)}
 		if r.scenario.IsRegression() { // they are part of its result
 			p.Thresholds = nil
 		}

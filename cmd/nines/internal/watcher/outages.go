@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/nines/internal/analyzed"
 	"nines/cmd/nines/internal/prober"
 	"nines/internal/base/table"
 	"nines/results"
@@ -28,7 +27,7 @@ const Unmarked = "outage"
 // finalOutages returns the outages of the analysed trial, with the leaders that were seen live.
 // It prints those that differ from the live lines, which happens only if writes were lost.
 func (v *session) finalOutages(s *analysis.Summary, live []prober.Outage) []prober.Outage {
-	all := prober.Outages(&s.Facts, analyzed.Outages(s))
+	all := prober.Outages(s)
 	for i := range all {
 		o, printed := &all[i], false
 		for j := range live {

@@ -16,7 +16,6 @@ import (
 	"nines/analysis/report"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/cmd/nines/internal/analyzed"
 	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/console"
@@ -71,7 +70,7 @@ type Request struct {
 
 // Outages summarises the outages that a watch reports, for --fail-on. Each value is that of the worst shard.
 func Outages(s *analysis.Summary) (count int, longest, total time.Duration) {
-	for _, all := range prober.ByShard(prober.Outages(&s.Facts, analyzed.Outages(s))) {
+	for _, all := range prober.ByShard(prober.Outages(s)) {
 		count = max(count, len(all))
 		longest = max(longest, prober.Longest(all))
 		total = max(total, prober.Total(all))

@@ -1,5 +1,4 @@
-// Package preflight checks scenarios of any system before they run, including their thresholds.
-package preflight
+package ci
 
 import (
 	"nines/analysis/threshold"
