@@ -60,6 +60,7 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 		reads, txns = "local", "serializable"
 	}
 	g := results.Guarantees{Reads: reads, Txns: txns, Replicated: true, Source: "https://etcd.io/docs/v3.5/learning/api_guarantees/"}
+	g.Design.ScenarioTiming = true
 	g.LinearizableWrites = true
 	g.CommittedReads = true // a serializable read sees only applied entries
 	return Prepared{

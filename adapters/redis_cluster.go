@@ -59,6 +59,7 @@ func asCluster(s System, title, dataLossURL string) System {
 		}
 		p.Guarantees.Replicated = false
 		p.Guarantees.Partitioned = true
+		p.Guarantees.Design.PrimaryAlone = c.Wait == 0 && c.MinReplicas == 0
 		return Prepared{Guarantees: p.Guarantees, Fits: fitsCluster, Shards: c.Shards, Notices: c.NodeTimeout}, nil
 	}
 	s.driver.format = native.RedisCluster(product)

@@ -49,7 +49,7 @@ func Analyze(in Input, opts Options) Summary {
 
 	s := Summary{
 		Schema:    results.Schema,
-		Facts:     withoutNames(in.Facts),
+		Facts:     withoutNames(trial.Facts),
 		Counts:    load.Counts(),
 		Responses: load.Responses(),
 		BinMS:     number.Millis(load.TimelineBin),

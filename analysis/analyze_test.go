@@ -15,6 +15,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/results"
 )
 
@@ -215,16 +216,24 @@ func TestBaselineStartsWhenSettled(t *testing.T) {
 }
 
 func TestAFailedClientIsNotAnOutage(t *testing.T) {
-	for failure, measured := range map[string]bool{
-		"faults: n1 did not restart":                                    true,
-		"load: " + bench.ErrFatal.Error() + ": the driver for n1 hangs": false,
+	type ending struct {
+		kind recorded.Failure
+		text string
+	}
+	const older = "load: the client has failed: the driver for n1 hangs"
+	for failure, measured := range map[ending]bool{
+		{"", "faults: n1 did not restart"}:           true,
+		{"", older}:                                  false,
+		{recorded.ClientFailed, "any text"}:          false,
+		{recorded.NotHealed, "a log says: " + older}: true,
 	} {
 		in := recordtest.WithOutages(nil, recordtest.Sec(4, 20))
 		for _, op := range in.Samples { // add a workload that fares like the probes
 			op.Class = bench.Main
 			in.Samples = append(in.Samples, op)
 		}
-		in.Facts.Failure = failure
+		in.Facts.Failure = failure.text
+		in.Facts.FailureKind = failure.kind
 		s := Analyze(in, Options{})
 		e := s.Episodes[0]
 		for name, value := range map[string]float64{

@@ -24,6 +24,8 @@ type Interval struct {
 	// Failed is set if the system did not complete what the fault asked of it, such as a leadership
 	// transfer. Unlike Error, that is a result, which Evidence describes.
 	Failed bool `json:"failed,omitempty"`
+	// Unnoticed is set if the fault only changed clocks that no node read.
+	Unnoticed bool `json:"unnoticed,omitempty"`
 
 	// Recovered is when the cluster was observed to be healthy again. It is 0 if the cluster did not
 	// recover or was not checked.
@@ -67,6 +69,8 @@ type Event struct {
 	Within time.Duration `json:"within_ns,omitempty"`
 	// Unanswered means that polls failed or timed out during Within, so At may be when they resumed.
 	Unanswered bool `json:"unanswered,omitempty"`
+	// WillRestart is set for an EventFailed if a restart policy starts the process again.
+	WillRestart bool `json:"will_restart,omitempty"`
 
 	// The remaining fields are set only for EventInDoubt.
 	Txn   uint64        `json:"txn,omitempty"`     // transaction ID

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/failuretext"
 	"nines/internal/base/humanize"
 )
 
@@ -126,12 +125,24 @@ func (b *clockFaults) Evidence() string {
 		case h.Readings > 0:
 			all = append(all, b.describe(n, h))
 		case b.confirmed:
-			all = append(all, fmt.Sprintf("the clock of %s was wrong (%v), and %s %s", n, b.spec, n, failuretext.ClockNotRead))
+			all = append(all, fmt.Sprintf("the clock of %s was wrong (%v), and %s did not read it", n, b.spec, n))
 		default:
 			return ""
 		}
 	}
 	return strings.Join(all, "; ")
+}
+
+// onlyUnreadClocks reports whether a healed fault did nothing but change clocks that no node read.
+func onlyUnreadClocks(in Injected) bool {
+	leaves := leavesOf(in)
+	for _, leaf := range leaves {
+		b, ok := leaf.(*clockFaults)
+		if !ok || !b.healed || slices.ContainsFunc(b.total, func(h ClockHarm) bool { return h.Readings > 0 }) {
+			return false
+		}
+	}
+	return len(leaves) > 0
 }
 
 func (b *clockFaults) describe(node string, h ClockHarm) string {

@@ -23,7 +23,7 @@ var networkKinds = []kind{
 		},
 		clients: true,
 		check:   checkHasLinks(linksTouching), inject: injectLinks(linksTouching, cut),
-		class:  class{Disables: true},
+		class:  class{Disables: true, Cuts: true},
 		search: search{Weight: 6, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
 	},
 	{
@@ -34,6 +34,7 @@ var networkKinds = []kind{
 		shape:   sides,
 		clients: true,
 		check:   checkDisjoint, inject: injectLinks(linksBetween, cut),
+		class: class{Cuts: true},
 		search: search{
 			Weight: 4, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent,
 			Args: func(r *draw) string {
@@ -49,6 +50,7 @@ var networkKinds = []kind{
 		shape:   arrow,
 		clients: true,
 		check:   checkHasLinks(linksFromTo), inject: injectLinks(linksFromTo, cut),
+		class:  class{Cuts: true},
 		search: search{Weight: 3, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Arrow},
 	},
 	{
@@ -58,6 +60,7 @@ var networkKinds = []kind{
 		},
 		shape: meshes,
 		check: checkHasLinks(linksOutsideGroups), inject: injectPattern(meshPattern),
+		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Mesh},
 	},
 	{
@@ -66,6 +69,7 @@ var networkKinds = []kind{
 			Does: "Split the cluster into two random halves that only T connects",
 		},
 		check: checkBridge, inject: injectPattern(bridgePattern),
+		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
 	},
 	{
@@ -75,6 +79,7 @@ var networkKinds = []kind{
 		},
 		shape: noTarget,
 		check: checkMinNodes(4, "to cut a link and leave each a majority"), inject: injectPattern(ringPattern),
+		class: class{Cuts: true},
 		search: search{
 			Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent,
 			Args: func(*draw) string { return "" },
@@ -88,6 +93,7 @@ var networkKinds = []kind{
 		},
 		implied: []selector{{role: leader}},
 		check:   checkHub, inject: injectPattern(starPattern),
+		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
 	},
 	{
@@ -101,6 +107,7 @@ var networkKinds = []kind{
 		implied: []selector{{role: leader}}, measure: duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHub, inject: injectPhases(constrainedPhases),
+		class: class{Cuts: true},
 		search: search{
 			Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent,
 			Args: func(r *draw) string { return faultkind.Join("follower", min(r.Length/2, r.Around(0.1, 2))) },
@@ -114,6 +121,7 @@ var networkKinds = []kind{
 		},
 		implied: []selector{{role: leader}},
 		check:   checkChain, inject: injectPattern(chainPattern),
+		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
 	},
 	{

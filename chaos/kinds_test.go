@@ -20,7 +20,7 @@ func TestClasses(t *testing.T) {
 	text.WriteString("package faultkind\n\nvar classes = map[string]Class{\n")
 	for _, k := range Kinds() {
 		if c := k.Traits().Class; c != (class{}) {
-			fmt.Fprintf(&text, "%q: {Restart: %q, Disables: %t},\n", k.Name, c.Restart, c.Disables)
+			fmt.Fprintf(&text, "%q: {Restart: %q, Disables: %t, Cuts: %t},\n", k.Name, c.Restart, c.Disables, c.Cuts)
 		}
 	}
 	text.WriteString("}\n")

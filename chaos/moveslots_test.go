@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/base/failuretext"
+	"nines/internal/base/recorded"
 	"nines/internal/shard"
 	"nines/internal/test/golden"
 )
@@ -107,7 +107,7 @@ func TestSlotThatStaysOpenIsNotHealed(t *testing.T) {
 		c.migration.stuck = true
 		steps := []Step{{For: s, Fault: must(t, "move-slots()")}}
 		_, err := Run(t.Context(), Config{Cluster: c, Base: c.base, Steps: steps, Duration: 60 * s})
-		if err == nil || !strings.Contains(err.Error(), failuretext.NotHealed) {
+		if !errors.Is(err, recorded.NotHealed) {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/failuretext"
+	"nines/internal/base/recorded"
 	"nines/internal/shard"
 )
 
@@ -281,6 +281,7 @@ func (r *runner) heal(ctx context.Context, e *episode) {
 	v.End = r.now()
 	v.Nodes, v.Picked, v.Evidence = e.in.Nodes(), chosenFaults(e.in), e.in.Evidence()
 	v.Failed, v.Operations = failed(e.in), recordOperations(e.in, r.Base)
+	v.Unnoticed = onlyUnreadClocks(e.in)
 	if err != nil {
 		v.Error = "healing: " + err.Error()
 		return
@@ -312,7 +313,7 @@ func (r *runner) finish(ctx context.Context) ([]bench.Interval, error) {
 	for _, e := range slices.Backward(r.episodes) {
 		if e.in != nil {
 			if err := r.healOnce(ctx, e.in); err != nil {
-				errs = append(errs, fmt.Errorf("%s %s: %w", e.Fault, failuretext.NotHealed, err))
+				errs = append(errs, fmt.Errorf("%s could not be healed: %w", e.Fault, err))
 			} else {
 				r.markHealed(e)
 			}
@@ -323,14 +324,14 @@ func (r *runner) finish(ctx context.Context) ([]bench.Interval, error) {
 	for _, e := range r.episodes {
 		for _, finish := range e.unfinished {
 			if err := r.withHealTimeout(ctx, finish); err != nil {
-				errs = append(errs, fmt.Errorf("%s %s: %w", e.Fault, failuretext.NotHealed, err))
+				errs = append(errs, fmt.Errorf("%s could not be healed: %w", e.Fault, err))
 			}
 		}
 		if e.begun {
 			list = append(list, e.interval)
 		}
 	}
-	return list, errors.Join(errs...)
+	return list, recorded.NotHealed.Mark(errors.Join(errs...))
 }
 
 // now returns the time since the base instant.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recorded"
 )
 
 // Schema is the format version of the files in a results directory. Readers reject other versions.
@@ -100,6 +101,10 @@ type Facts struct {
 	Failure string            `json:"failure,omitempty"` // why the trial ended early; goroutine stacks are in stacks.txt
 	Cut     bool              `json:"cut,omitempty"`     // with Failure: operations are missing, so the history cannot be checked; with Elsewhere: they may explain a violation
 	Notes   map[string]string `json:"notes,omitempty"`   // such as how long convergence took
+
+	// FailureKind classifies Failure: unavailable, unsupported, client, not-healed, node or load. It is empty for any
+	// other failure, and in older files.
+	FailureKind recorded.Failure `json:"failure_kind,omitempty"`
 
 	Interrupted *Interrupted `json:"interrupted,omitempty"` // set if the user interrupted the measured period
 

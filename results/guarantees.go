@@ -1,6 +1,10 @@
 package results
 
-import "slices"
+import (
+	"slices"
+
+	"nines/internal/base/recorded"
+)
 
 // Guarantees are the properties that a system declares, given its settings. They decide the verdict.
 // Anomalies are reported whether or not they are guaranteed to be absent.
@@ -42,6 +46,8 @@ type Guarantees struct {
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.
 	Declared Declared `json:"declared,omitzero"`
+	// Design has what the reports need to know about a built-in system. It is empty in older files.
+	Design recorded.Design `json:"design,omitzero"`
 }
 
 // NotGuaranteed is the value of [Guarantees].Reads and Txns if the scenario turns the guarantee off.

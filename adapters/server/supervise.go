@@ -7,7 +7,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/base/failuretext"
 )
 
 // A process with [host.Process.RestartOnFailure] is restarted after restartDelay, unless it has failed
@@ -42,9 +41,10 @@ func (n *node) supervise(l *processGroup, index int, p host.Process, at launch, 
 		if !expected {
 			how := "exited"
 			if restart {
-				how = failuretext.WillRestart
+				how = "exited, and will be restarted"
 			}
-			n.report(bench.Event{Kind: bench.EventFailed, Detail: fmt.Sprintf("%s %s: %v%s", cmp.Or(p.Name, p.Argv[0]), how, err, at.log.tail())})
+			detail := fmt.Sprintf("%s %s: %v%s", cmp.Or(p.Name, p.Argv[0]), how, err, at.log.tail())
+			n.report(bench.Event{Kind: bench.EventFailed, Detail: detail, WillRestart: restart})
 		}
 		if !restart {
 			return

@@ -105,6 +105,7 @@ type Result struct {
 	Subject string // the system, with its matrix values and perhaps a fault
 	Status  Status
 	Detail  string // the measured value, or why there is none; its wording may change
+	Safety  bool   // the metric measures wrong results, such as lost writes, and not speed or availability
 }
 
 // Status is the outcome of a threshold.
@@ -120,7 +121,7 @@ const (
 // Evaluate returns at least one result. The baseline may be nil unless the threshold uses it.
 func (t Threshold) Evaluate(trials, baseline []analysis.Summary) (all []Result) {
 	for _, r := range t.criterion.Evaluate(criterion.Pointers(trials), criterion.Pointers(baseline)) {
-		all = append(all, Result{r.Subject, Status(r.Status), r.Detail})
+		all = append(all, Result{r.Subject, Status(r.Status), r.Detail, t.criterion.Left.Metric.Safety})
 	}
 	return all
 }

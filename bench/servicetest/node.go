@@ -16,7 +16,6 @@ import (
 
 	"nines/bench"
 	"nines/bench/servicetest/internal/memnet"
-	"nines/internal/base/failuretext"
 	"nines/internal/base/sleep"
 )
 
@@ -101,7 +100,7 @@ func (c *cluster) restartAfter(ctx context.Context, n *node, p *process, failure
 		return
 	}
 	fmt.Fprintln(p, failure)
-	c.report(n, bench.Event{Kind: bench.EventFailed, Detail: failuretext.WillRestart + ": " + failure.Error()})
+	c.report(n, bench.Event{Kind: bench.EventFailed, Detail: "exited, and will be restarted: " + failure.Error(), WillRestart: true})
 	err := c.detach(n, p)
 	c.mu.Lock()
 	n.startErr = errors.Join(failure, err)

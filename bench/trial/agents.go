@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/results"
 )
 
@@ -39,7 +40,7 @@ func (t *trial) startAgents(ctx context.Context) (err error) {
 		return nil
 	}
 	if t.crew, err = t.Load.Crew(ctx); err != nil {
-		return fmt.Errorf("load: %w", err)
+		return recorded.LoadFailed.Mark(fmt.Errorf("load: %w", err))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/base/sleep"
 	"nines/internal/load/readback"
 	"nines/internal/shard"
@@ -79,7 +80,7 @@ func (t *trial) readBack(ctx context.Context) error {
 		}
 		f.Statuses = t.statuses(in)
 	}
-	return errors.Join(err, unhealed)
+	return errors.Join(recorded.LoadFailed.Mark(err), unhealed)
 }
 
 // statuses returns the status of every node.

@@ -1,6 +1,7 @@
 package jsonlines
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"sync"
 
 	"nines/bench"
+	"nines/internal/base/recorded"
 )
 
 // Calls matches responses with requests. Message IDs are unique across all pipes that share it, so a
@@ -108,7 +110,7 @@ func (c *Calls) Fail(err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.failure == nil {
-		c.failure = &fatalError{text: err.Error()}
+		c.failure = fatal(err, false)
 		close(c.failed)
 	}
 	return c.failure
@@ -123,7 +125,14 @@ func (c *Calls) Err() error {
 
 // Unsupported returns the error of an operation that a process does not implement. It matches
 // [errors.ErrUnsupported] and [bench.ErrFatal]: the load stops, but other operations still work.
-func Unsupported(err error) error { return &fatalError{err.Error(), true} }
+func Unsupported(err error) error { return fatal(err, true) }
+
+// fatal keeps only the text and the kind of an error, so that its cause cannot pass for the outcome of an operation.
+// The failure is the node's unless err says otherwise, as a driver's does by wrapping [bench.ErrFatal].
+func fatal(err error, unsupported bool) error {
+	kind := cmp.Or(recorded.FailureOf(err), recorded.NodeFailed)
+	return kind.Mark(&fatalError{err.Error(), unsupported})
+}
 
 type fatalError struct {
 	text        string

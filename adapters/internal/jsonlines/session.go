@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/failuretext"
+	"nines/internal/base/recorded"
 )
 
 // A Codec converts keys and value IDs to JSON and back.
@@ -89,8 +89,9 @@ func (s *Session) Send(ctx context.Context, kind string, fields []byte) (*Respon
 	case err != nil:
 		return nil, err
 	case r.Is(NotSupported):
-		return nil, Unsupported(fmt.Errorf("%w: %s does not support %s requests (%.300v), %s: choose another workload",
-			bench.ErrFatal, s.Dest, kind, r.Text, failuretext.UnsupportedRequest))
+		err := fmt.Errorf("%w: %s does not support %s requests (%.300v), which this workload sends: choose another workload",
+			bench.ErrFatal, s.Dest, kind, r.Text)
+		return nil, Unsupported(recorded.Unsupported.Mark(err))
 	case r.Type != "error" && r.Type != kind+"_ok":
 		return nil, s.Fail(fmt.Errorf("responded to a %s request with the type %s: want %s_ok or error", kind, Excerpt([]byte(r.Type)), kind))
 	}

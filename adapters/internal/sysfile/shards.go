@@ -27,7 +27,7 @@ func (e existing) Members(ctx context.Context, seeds []host.Place) ([]host.Place
 // awaitLeaders waits until the cluster, or each of its shards, has a leader. The clients that find shards by
 // themselves do so in their setup, which therefore comes first if several nodes claim to lead.
 func (s *Server) awaitLeaders(ctx context.Context, all []host.Place) error {
-	findsShards := s.config.Protocol == "redis" || s.config.Protocol == "mongodb"
+	findsShards := protocolOf(s.config.Protocol).findsShards
 	return retry(ctx, 0, func(ctx context.Context) error {
 		_, err := s.currentLeaders()
 		if err != nil && findsShards && s.ShardMap() == nil && s.leaders.claimants() > 1 && s.Ready(ctx) == nil {

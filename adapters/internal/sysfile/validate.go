@@ -200,7 +200,7 @@ func (f *File) Supports(settings map[string]string) (kinds []bench.Kind, err err
 // names. Only the clients of databases with a primary choose the node themselves.
 func (f *File) ReadsFromLeader(settings map[string]string) bool {
 	config, err := f.ClientConfig(settings, "")
-	return err == nil && f.Leader != nil && config.Options["reads"] != "any" && slices.Contains([]string{"mongodb", "mysql", "postgres"}, config.Protocol)
+	return err == nil && f.Leader != nil && config.Options["reads"] != "any" && protocolOf(config.Protocol).readsFromLeader
 }
 
 // ProcessNames returns the names of the processes, each once.

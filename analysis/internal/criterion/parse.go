@@ -195,7 +195,7 @@ func perInjection(t *Term, d Dialect) bool {
 
 func findMetric(name string) (metric.Metric, error) {
 	if id := metric.ID(name); id == verdict || id == outcome {
-		return metric.Metric{ID: id}, nil
+		return metric.Metric{ID: id, Safety: id == verdict}, nil
 	}
 	if m, ok := metric.Find(name); ok {
 		return m, nil

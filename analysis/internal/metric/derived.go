@@ -247,7 +247,7 @@ func readDowntime() Metric {
 
 func lostWrites() Metric {
 	return Metric{
-		ID: LostWrites, Unit: Count, Better: results.Less, Label: "lost writes", Aggregate: Sum,
+		ID: LostWrites, Unit: Count, Better: results.Less, Label: "lost writes", Aggregate: Sum, Safety: true,
 		Group:      impact.Record,
 		GoBench:    GoUnits{Faults: "lost-writes/op"},
 		Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once",

@@ -69,6 +69,7 @@ func episodeFields() []Metric {
 			Definition: "time from healing until probes succeeded on every node again"},
 		lostWrites(),
 		{ID: MissedReads, Unit: Count, Group: impact.Record, Label: "reads that missed a write",
+			Safety:     true,
 			Aggregate:  Sum,
 			Definition: "probe reads that did not find a write that had already been acknowledged"},
 	}

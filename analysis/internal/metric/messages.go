@@ -86,6 +86,7 @@ func messages() []Metric {
 	count := func(id ID, label, definition string, read func(*analysis.Messages) int) Metric {
 		declared := Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
 		declared.Group = impact.Record
+		declared.Safety = true
 		return of(declared, func(m *analysis.Messages) Sample { return Of(read(m)) })
 	}
 	endToEnd := func(id ID, label string, q float64, which string) Metric {

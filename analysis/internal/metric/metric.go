@@ -46,6 +46,10 @@ type Metric struct {
 	Quantile float64 // for a percentile of all requests, including the failed ones; 1 for their maximum
 	Without  ID      // for an availability, the downtime that it is the rest of
 
+	// Safety is set if the metric measures wrong results, such as lost writes or stale reads. Unlike slow or failed
+	// requests, those are not explained by the lack of a majority.
+	Safety bool
+
 	// NeedsOpenLoop is set if the value flatters a system whose outages leave few requests in the record.
 	NeedsOpenLoop bool
 

@@ -119,18 +119,23 @@ func rowFields() []Metric {
 			Definition: "the longest period in which no workload operation succeeded, if clients reach " +
 				"the service through a route"},
 		{ID: writesLost, Unit: Count, Better: results.Less, Group: impact.Record, Label: "lost writes",
+			Safety:  true,
 			Details: []string{"writes_lost_upper", "writes_kept"},
 			Definition: "acknowledged writes that were missing at the end or on a new leader; empty unless " +
 				"probes write each key once"},
 		{ID: "reads_missed", Unit: Count, Better: results.Less, Group: impact.Record, Label: "reads that missed a write",
+			Safety: true,
 			Definition: "probe reads that did not find a write that had already been acknowledged; empty unless " +
 				"probes write each key once"},
 		{ID: "stale_reads", Unit: Count, Better: results.Less, Group: impact.Record, Label: "stale reads",
+			Safety: true,
 			Definition: "workload reads that returned a value which an acknowledged write had already replaced; " +
 				"empty if the system declares linearizable reads"},
 		{ID: "stale_p50_ms", Unit: Milliseconds, Better: results.Less, Group: impact.Duration, Label: "median staleness",
+			Safety:     true,
 			Definition: "median time for which the value of a stale read had been out of date when the read was sent"},
 		{ID: "stale_max_ms", Unit: Milliseconds, Better: results.Less, Group: impact.Duration, Label: "max staleness",
+			Safety:     true,
 			Definition: "longest time for which the value of a stale read had been out of date when the read was sent"},
 	}
 }

@@ -2,6 +2,7 @@ package record
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"nines/bench"
@@ -41,6 +42,20 @@ func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
 		}
 	}
 	return classes
+}
+
+// HasClass reports whether the class of any call in a fault passes a test.
+func HasClass(fault string, test func(faultkind.Class) bool) bool {
+	return slices.ContainsFunc(FaultClasses(&bench.Interval{Fault: fault}), test)
+}
+
+// HasCall reports whether a fault has a call of one of these faults or targets. The text of an annotation or a command
+// does not count.
+func HasCall(fault string, names ...string) bool {
+	return slices.ContainsFunc(faultToken.FindAllString(fault, -1), func(token string) bool {
+		name, call := strings.CutSuffix(token, "(")
+		return call && slices.Contains(names, name)
+	})
 }
 
 // DurabilityNeeded returns the durability that it takes to survive an injected fault.

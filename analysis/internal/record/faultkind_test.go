@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/base/faultkind"
 	"nines/results"
 )
 
@@ -34,5 +35,17 @@ func TestDurabilityNeeded(t *testing.T) {
 func TestGracefulRestartDoesNotDisableItsNodes(t *testing.T) {
 	if got := FaultClasses(&bench.Interval{Fault: "restart(rolling, graceful)"}); len(got) != 1 || got[0].Disables {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestQuotedTextIsNoCall(t *testing.T) {
+	cuts := func(c faultkind.Class) bool { return c.Cuts }
+	for fault, want := range map[string]bool{
+		"kill(n1) + one-way(leader -> rest)": true,
+		`mark("one-way(leader -> rest)")`:    false,
+	} {
+		if HasCall(fault, "one-way") != want || HasClass(fault, cuts) != want {
+			t.Errorf("%s: want %t", fault, want)
+		}
 	}
 }

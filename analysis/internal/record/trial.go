@@ -6,7 +6,6 @@ package record
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"nines/bench"
@@ -27,6 +26,7 @@ type Trial struct {
 
 // New indexes the faults and events of an input. It leaves the caller's data as it is.
 func New(in Input) *Trial {
+	completeOlderFacts(&in.Facts)
 	in = markReadOnly(in)
 	in.Faults = countFailedOperations(in.Faults)
 	in.Events = mergeLateTerms(in.Events, in.Facts.Shards)
@@ -52,8 +52,10 @@ func wasAway(f *results.Facts, at time.Duration) bool {
 
 // ClientFailed reports whether the trial ended because its client failed, as when a driver hangs. Failed
 // requests then say nothing about the system, so the trial has no downtime, availability or recovery
-// metrics. The failure is recognized by its text, which is all that a load agent reports.
-func (t *Trial) ClientFailed() bool { return strings.Contains(t.Facts.Failure, bench.ErrFatal.Error()) }
+// metrics.
+func (t *Trial) ClientFailed() bool {
+	return t.Facts.FailureKind == recorded.ClientFailed || t.Facts.FailureKind == recorded.Unsupported
+}
 
 // ClosedLoop is the value of Facts.Arrivals for a closed loop.
 const ClosedLoop = "closed"

@@ -7,7 +7,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
+	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 	"nines/results"
 )
@@ -91,7 +93,8 @@ func durabilityLevel(g results.Guarantees) string {
 
 // keepsUnsyncedData reports whether a fault looks like the failure of a machine, but spares its page cache.
 func keepsUnsyncedData(fault string) bool {
-	return strings.Contains(fault, "host-down(") && !strings.Contains(fault, "kill(")
+	losesPower := func(c faultkind.Class) bool { return c.Restart == faultkind.AfterPowerLoss }
+	return record.HasCall(fault, "host-down") && !record.HasClass(fault, losesPower)
 }
 
 // lossesByFault says under which faults a system lost how many writes.

@@ -184,7 +184,7 @@ func scoreViolation(s *view.Score) Message {
 	m.Text += "."
 	if s.ViolationExpected() {
 		m.Label = "Expected violation"
-		m.Text += " 3PC is not safe in a network partition."
+		m.Text += " Its protocol is not safe in a network partition."
 	}
 	return m
 }

@@ -103,7 +103,7 @@ func faultCondition(s *scorecard.Steps) string {
 		Select(func(e *analysis.Episode) bool { return e.Fault == scorecard.Crash })
 	f := &s.Faults.Trials[0].Facts
 	timeouts := "election timeout " + duration(f.Election)
-	if f.Host != "inproc" && f.Adapter != "etcd" { // the other servers ignore the scenario's timing
+	if f.Host != "inproc" && !f.Guarantees.Design.ScenarioTiming {
 		timeouts = "the product's own timeouts"
 	}
 	length := "until the other nodes serve again"

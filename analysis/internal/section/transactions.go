@@ -3,9 +3,9 @@ package section
 import (
 	"slices"
 
+	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/results"
 )
 
 // transactionOverview is the answer for a transactional workload. If short is set, it has the systems of the
@@ -56,8 +56,9 @@ func transactions(run *view.Run, systems []*view.System) Table {
 			t.note(s.Name + " was still in doubt when a trial ended, so its time is a lower bound.")
 		}
 	}
-	if run.Any(func(f *results.Facts) bool { return f.Adapter == "3pc" }) && len(run.Faults) > 0 {
-		t.note("3PC can violate atomicity in a partition, as nines run atomic-commit shows.")
+	synchronous := func(trial *analysis.Summary) bool { return trial.Facts.Guarantees.Design.Synchronous }
+	if i := slices.IndexFunc(run.Trials, synchronous); i >= 0 && len(run.Faults) > 0 {
+		t.note(run.Trials[i].Facts.Adapter + " can violate atomicity in a partition, as nines run atomic-commit shows.")
 	}
 	return t.pruned()
 }

@@ -46,9 +46,9 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 		return gate(name, false, saw, "The load generator did not schedule the arrivals that the scenario asks for. Report this as a bug."), nil, true
 	}
 	if off(sent) && !punctual {
-		return gate(name, false, saw, relieveMachine), late.all, true
+		return gate(name, false, saw, t.relieveMachine()), late.all, true
 	}
-	return warning(name, !off(sent), saw, relieveMachine), late.all, true
+	return warning(name, !off(sent), saw, t.relieveMachine()), late.all, true
 }
 
 // arrivalBins are the bins in which arrivals are counted.

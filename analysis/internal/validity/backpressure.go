@@ -29,7 +29,7 @@ func (t *trial) backpressure() (g Gate, ok bool) {
 	if n := countExpired(t.Requests); n > 0 {
 		saw += fmt.Sprintf(" %s%% were dropped after half of their timeout.", percent(int(n)))
 	}
-	return warning("backpressure", longest <= t.Facts.Deadline, saw, "Lower the rate, unless you want to measure overload."), true
+	return warning("backpressure", longest <= t.Facts.Deadline, saw, "Lower "+rateToLower(&t.Facts)+", unless you want to measure overload."), true
 }
 
 // expired reports whether a request was dropped while it waited for its node.

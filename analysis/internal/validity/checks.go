@@ -78,7 +78,9 @@ func (t *trial) accounted(s *Measured) Gate {
 }
 
 // relieveMachine is the remedy for every symptom of too little CPU time, so that a summary can merge them.
-const relieveMachine = "Stop other work on the machine, or lower the rate."
+func (t *trial) relieveMachine() string {
+	return "Stop other work on the machine, or lower " + rateToLower(&t.Facts) + "."
+}
 
 // notLate is the text of the send lag checks in virtual time, where no request is ever late.
 const notLate = "Nothing is sent late in virtual time."
@@ -93,10 +95,10 @@ func (t *trial) generator(s *Measured) Gate {
 		p99 = s.Lag.Max
 	}
 	if warming := t.warmupLag(); warming > bound {
-		return gate(GateLag, false, fmt.Sprintf("Half of the warm-up requests were sent at least %s late, so the backlog reached the measured period. The threshold is %s.", humanize.Millis(warming), humanize.Millis(bound)), relieveMachine)
+		return gate(GateLag, false, fmt.Sprintf("Half of the warm-up requests were sent at least %s late, so the backlog reached the measured period. The threshold is %s.", humanize.Millis(warming), humanize.Millis(bound)), t.relieveMachine())
 	}
 	return gate(GateLag, p99 <= bound,
-		fmt.Sprintf("The load generator sent requests up to %s late (p99). The threshold is %s, %.0f%% of the deadline.", humanize.Millis(p99), humanize.Millis(bound), 100*lagShare), relieveMachine)
+		fmt.Sprintf("The load generator sent requests up to %s late (p99). The threshold is %s, %.0f%% of the deadline.", humanize.Millis(p99), humanize.Millis(bound), 100*lagShare), t.relieveMachine())
 }
 
 // warmupLag returns the median send lag during the warm-up, or NaN without one. It ignores the tail,
@@ -129,9 +131,9 @@ func (t *trial) prober(s *Measured) Gate {
 		saw += fmt.Sprintf(" During the longest outage (%s), a probe was sent %s late, so the outage may be a stall of nines itself.", humanize.Millis(worst.Length), humanize.Millis(worst.Lag))
 	}
 	if t.Kind().HasFixedMinOutage() && p99 <= number.Millis(t.Facts.MinOutage) && !own { // a watch does not count outages that its own send lag causes
-		return warning(GateProbes, p99 <= s.Gaps.Resolution, saw, relieveMachine)
+		return warning(GateProbes, p99 <= s.Gaps.Resolution, saw, t.relieveMachine())
 	}
-	return gate(GateProbes, p99 <= s.Gaps.Resolution && !own, saw, relieveMachine)
+	return gate(GateProbes, p99 <= s.Gaps.Resolution && !own, saw, t.relieveMachine())
 }
 
 // enough checks that the trial has enough operations for a p99.
@@ -152,7 +154,7 @@ func (t *trial) sensitivity(s *Measured) (Gate, scope) {
 	bound := 3 * max(number.Millis(t.Facts.Deadline), 3*s.Gaps.Resolution)
 	g := warning(GateThreshold, floor <= bound,
 		fmt.Sprintf("Outages shorter than %s cannot be told from the ordinary pauses. The threshold is %s.", humanize.Millis(floor), humanize.Millis(bound)),
-		relieveMachine)
+		t.relieveMachine())
 	return g, func(p *metricPeriod) []impact.Impact {
 		if p.kind == beforeFaults {
 			return impact.Unbounded(impact.P99, impact.Tail)

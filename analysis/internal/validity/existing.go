@@ -1,10 +1,6 @@
 package validity
 
-import (
-	"strings"
-
-	"nines/analysis/internal/impact"
-)
+import "nines/analysis/internal/impact"
 
 // The validity checks of an existing service. nines did not start it, so a change in its latency is a
 // result. A watch also has no warm-up, fault schedule or scenario.
@@ -53,19 +49,5 @@ func watchBaseline(g Gate) (Gate, scope) {
 			return nil
 		}
 		return impact.Unbounded(impact.Recovery)
-	}
-}
-
-// blameProbes names probes.rate in the remedies for an overload, if a lower rate of the workload would
-// barely help.
-func (t *trial) blameProbes(gates []Gate) {
-	if !ProbesDominate(&t.Facts) {
-		return
-	}
-	advice := strings.NewReplacer("lower the rate", "lower "+ProbeRateField, "Lower the rate", "Lower "+ProbeRateField)
-	for i := range gates {
-		if g := &gates[i]; g.Name != GateAgents { // load agents send no probes
-			g.Do = advice.Replace(g.Do)
-		}
 	}
 }

@@ -54,7 +54,7 @@ func (t *trial) usableDeadline(before []*bench.Sample, s *Measured) time.Duratio
 func (t *trial) shortDeadline(before []*bench.Sample, usable time.Duration) Gate {
 	c := record.CountsOf(before, t.Facts.Deadline)
 	saw := fmt.Sprintf("Before the first fault, only %d of %d requests succeeded within the deadline of %v.", c.Good, c.Due, t.Facts.Deadline)
-	do := "Requests miss the deadline even without a fault. Raise load.deadline, or lower the rate if the system is overloaded."
+	do := "Requests miss the deadline even without a fault. Raise load.deadline, or lower " + rateToLower(&t.Facts) + " if the system is overloaded."
 	return warning("deadline", false, fmt.Sprintf("%s A deadline of %v would suit this system.", saw, usable), do)
 }
 
@@ -64,14 +64,14 @@ func (t *trial) baselineHealth(deadline time.Duration) (Gate, scope) {
 	before := withoutInFlight(t.baseline(), until, deadline)
 	c := record.CountsOf(before, deadline)
 	healthy, long := mostlyGood(c), until >= healthyTime
-	do := "Stop other work on the machine, lower the rate, lengthen the warm-up, or raise load.deadline."
+	do := "Stop other work on the machine, lower " + rateToLower(&t.Facts) + ", lengthen the warm-up, or raise load.deadline."
 	switch {
 	case !long:
 		do = "Schedule the first fault later."
 	case t.Facts.Virtual:
-		do = "Lower the rate, lengthen the warm-up, or raise load.deadline or timing.election."
+		do = "Lower " + rateToLower(&t.Facts) + ", lengthen the warm-up, or raise load.deadline or timing.election."
 	case t.Kind().OnExistingCluster():
-		do = "Check the cluster's health and the network to it, lower the rate, or raise --deadline."
+		do = "Check the cluster's health and the network to it, lower " + rateToLower(&t.Facts) + ", or raise --deadline."
 	}
 	first := "fault"
 	if t.Kind().IsWatch() {

@@ -65,7 +65,7 @@ func (t *trial) lagInLatency(c *checklist) (g Gate, affects scope, ok bool) {
 			}
 		}
 	}
-	return warning(GateLagInLatency, false, saw, relieveMachine), func(p *metricPeriod) []impact.Impact { return impacts[p.kind] }, saw != ""
+	return warning(GateLagInLatency, false, saw, t.relieveMachine()), func(p *metricPeriod) []impact.Impact { return impacts[p.kind] }, saw != ""
 }
 
 // checkLagInLatency adds the checks that compare the send lag with the latency that includes it. If the

@@ -47,5 +47,5 @@ func linkOverflowGate(f *results.Facts) (g Gate, ok bool) {
 	}
 	return gate(GateQueues, false,
 		fmt.Sprintf("%d of %d messages were dropped because the queue of a simulated link was full.", f.Cost.Overflow, f.Cost.Messages),
-		"Neither a fault nor the system caused this loss. Lower the rate or the delay of the links."), true
+		"Neither a fault nor the system caused this loss. Lower "+rateToLower(f)+" or the delay of the links."), true
 }

@@ -86,7 +86,7 @@ func (t *trial) sent(s *Measured) (Gate, scope) {
 	unsent := s.Counts.Dropped - countExpired(t.Requests)
 	saw := fmt.Sprintf("%d of %d requests were never sent because no client session was free. Before the first fault, it was %d of %d.",
 		unsent, s.Counts.Due, before.Dropped, before.Due)
-	do := "Raise load.max_in_flight, or lower the rate."
+	do := "Raise load.max_in_flight, or lower " + rateToLower(&t.Facts) + "."
 	if float64(before.Dropped) > unsentShare*float64(before.Due) {
 		return gate(GateSent, false, fmt.Sprintf("%s The threshold is %.0f%%.", saw, 100*unsentShare), do), always(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
 	}

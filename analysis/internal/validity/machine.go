@@ -19,7 +19,7 @@ func (t *trial) busy(u *results.Usage) Gate {
 	return gate(GateBusy, share <= busyShare,
 		fmt.Sprintf("The load generator was busy for %.1f%% of the time. The threshold is %.0f%%. Together with the nodes, it used %.0f%% of %d cores.",
 			100*share, 100*busyShare, 100*number.Ratio(t.Facts.CPU.Seconds(), t.End.Seconds()*float64(u.Cores)), u.Cores),
-		"The load generator is at its limit. Lower the rate, or use load agents.")
+		"The load generator is at its limit. Lower "+rateToLower(&t.Facts)+", or use load agents.")
 }
 
 // collector checks the garbage collector's pauses. They stop the load generator and in-process nodes
@@ -28,7 +28,7 @@ func (t *trial) collector(u *results.Usage) Gate {
 	bound := time.Duration(lagShare * float64(t.Facts.Deadline))
 	return gate(GatePauses, u.PauseMax <= bound,
 		fmt.Sprintf("The garbage collector paused nines %d times, for %v in total and at most %v at once. The threshold is %v.", u.Pauses, u.PauseTotal.Round(time.Microsecond), u.PauseMax.Round(time.Microsecond), bound),
-		relieveMachine)
+		t.relieveMachine())
 }
 
 // noise checks competition for CPU time. It fails the trial if the load was late too, and otherwise
@@ -43,7 +43,7 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 	others := CPUShare(m, m.Others, t.End)
 	saw := fmt.Sprintf("Other processes used %.1f%% of the CPU time (threshold %.0f%%), the hypervisor took %.1f%% (threshold %.0f%%), and a thread was waiting for a CPU %.1f%% of the time (threshold %.0f%%).",
 		100*others, 100*MaxOthersCPU, 100*steal, 100*stealShare, 100*stalled, 100*stalledShare)
-	do := relieveMachine
+	do := t.relieveMachine()
 	switch {
 	case t.Facts.Shared != nil && steal <= stealShare:
 		saw, do = saw+" The other trials of this run count as other processes.", "Lower --jobs."
@@ -51,7 +51,7 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 	case steal > stealShare:
 		saw, do = saw+" The host of this virtual machine is busy.", "Repeat the trial, or use dedicated CPU cores."
 	case stalled > stalledShare:
-		saw, do = saw+" The trial's own threads competed for the CPU.", "Lower the rate, or use more CPU cores."
+		saw, do = saw+" The trial's own threads competed for the CPU.", "Lower "+rateToLower(&t.Facts)+", or use more CPU cores."
 	}
 	g := gate(GateNoise, others <= MaxOthersCPU && steal <= stealShare && stalled <= stalledShare, saw, do)
 	if punctual {

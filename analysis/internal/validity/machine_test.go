@@ -56,7 +56,7 @@ func TestUsageGates(t *testing.T) {
 	wants(t, "late", g, fails)
 	recordtest.WantNumbers(t, g.Saw, "25.0")
 	messages.Check(t, "late", g.Saw)
-	if g.Do != relieveMachine {
+	if !strings.HasPrefix(g.Do, "Stop other work") {
 		t.Errorf("the remedy is %q", g.Do)
 	}
 	if g := gateOf(t, analyze(recordtest.Sharing(in)).Gates, "machine noise"); !strings.Contains(g.Do, "--jobs") {

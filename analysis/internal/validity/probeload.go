@@ -29,3 +29,12 @@ func ProbesDominate(f *results.Facts) bool {
 	}
 	return ProbeRate(f) > workload
 }
+
+// rateToLower names the rate in the remedies for an overload. That is probes.rate if a lower rate of the workload would
+// barely help.
+func rateToLower(f *results.Facts) string {
+	if ProbesDominate(f) {
+		return ProbeRateField
+	}
+	return "the rate"
+}

@@ -21,7 +21,7 @@ func remedy(s *speed.Steady, f *results.Facts) string {
 		steps = append(steps, "schedule the first fault later")
 	}
 	if ProbesDominate(f) { // an overload does not settle either, and the user may not suspect one at a low rate
-		steps = append(steps, "lower the rate")
+		steps = append(steps, "lower "+ProbeRateField)
 	}
 	switch {
 	case trialkind.Of(f).OnExistingCluster():

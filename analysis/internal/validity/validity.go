@@ -103,5 +103,4 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	t.checkInjections(c)
 	c.add(correct(s), nil)
 	t.adaptRemedies(c.Gates)
-	t.blameProbes(c.Gates)
 }

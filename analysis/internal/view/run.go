@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -148,7 +149,7 @@ func purposeOf(trials []*analysis.Summary) Purpose {
 		for _, v := range t.Tolerance {
 			switch {
 			case v.Fault == "": // the time before the first fault
-			case strings.Contains(v.Fault, "with-leader(") || strings.Contains(v.Fault, "without-leader("):
+			case record.HasCall(v.Fault, "with-leader", "without-leader"):
 				counted[v.Fault] = true
 			default:
 				return Measurement

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/saturation"
+	"nines/internal/base/faultkind"
 	"nines/internal/scorecard"
 )
 
@@ -152,13 +153,13 @@ func (s *Score) Incomplete() bool {
 }
 
 // ViolationExpected reports whether the system had violations, and all of them are of the kind for which
-// its protocol is known: 3PC assumes that the network does not partition (Skeen, 1981).
+// its protocol is known: a synchronous protocol assumes that the network does not partition.
 func (s *Score) ViolationExpected() bool {
 	partitions := func(e analysis.Episode) bool {
-		return strings.Contains(e.Fault, "partition(") || strings.Contains(e.Fault, "isolate(")
+		return record.HasClass(e.Fault, func(c faultkind.Class) bool { return c.Cuts })
 	}
 	return len(s.Violations) > 0 && !slices.ContainsFunc(s.Violations, func(t *analysis.Summary) bool {
-		return t.Facts.Adapter != "3pc" || !slices.ContainsFunc(t.Episodes, partitions)
+		return !t.Facts.Guarantees.Design.Synchronous || !slices.ContainsFunc(t.Episodes, partitions)
 	})
 }
 

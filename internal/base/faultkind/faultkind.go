@@ -19,6 +19,7 @@ type Traits struct {
 type Class struct {
 	Restart  Restart
 	Disables bool // its targets cannot complete a write until it is healed
+	Cuts     bool // it cuts links between nodes
 }
 
 // A Restart is the most severe way in which a fault may restart a process, or "" if it restarts none. Each

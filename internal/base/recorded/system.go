@@ -2,6 +2,17 @@ package recorded
 
 import "strings"
 
+// Design is what a system declares about how it works, so that nothing has to be inferred from its name.
+type Design struct {
+	// Synchronous means that it is correct only if messages arrive in time, and so not in a network partition.
+	Synchronous bool `json:"synchronous,omitempty"`
+	// PrimaryAlone means that a shard's primary accepts writes without any replica, and that a majority of the
+	// primaries elects its successor.
+	PrimaryAlone bool `json:"primary_alone,omitempty"`
+	// ScenarioTiming means that a real server takes its election timeout from the scenario.
+	ScenarioTiming bool `json:"scenario_timing,omitempty"`
+}
+
 const maelstromPrefix = "--maelstrom "
 
 // MaelstromSystem returns the name of the system that the flag --maelstrom defines with a command. Such a system has

@@ -3,12 +3,10 @@ package explore
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/failuretext"
 )
 
 // Coverage counts what trials exercised.
@@ -34,7 +32,7 @@ func coverageOf(in *analysis.Input) Coverage {
 		Nodes: map[string]int{strconv.Itoa(len(in.Facts.Nodes)): 1}, Workloads: map[string]int{in.Facts.Workload: 1},
 	}
 	for i := range in.Faults {
-		if f := in.Faults[i]; tookEffect(&f) {
+		if f := in.Faults[i]; f.Evidence != "" && !f.Unnoticed {
 			if len(f.Operations) > 0 && f.Operations[0].Triggered == nil {
 				f.Fault = withoutTrigger(f.Fault)
 			}
@@ -70,12 +68,6 @@ func coverageOf(in *analysis.Input) Coverage {
 		c.Unserved = map[string]int{in.Facts.Workload: 1}
 	}
 	return c
-}
-
-// tookEffect reports whether a fault was injected, and is not only a wrong clock that no node read.
-func tookEffect(f *bench.Interval) bool {
-	unread := strings.Count(f.Evidence, failuretext.ClockNotRead)
-	return f.Evidence != "" && (unread == 0 || unread < len(f.Nodes) || len(kindsOf(f)) > 1)
 }
 
 // unserved returns the workloads that the system did not serve in most of their trials. Checks of consistency pass

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/analysis"
 	"nines/bench"
@@ -28,12 +29,11 @@ func TestUnservedWorkloadIsInconclusive(t *testing.T) {
 }
 
 func TestUnreadClockIsNotCovered(t *testing.T) {
-	c := coverageOf(&analysis.Input{Faults: []bench.Interval{
-		{Fault: "skew(n1, 1s)", Nodes: []string{"n1"}, Evidence: "the clock of n1 was wrong (1s), and n1 did not read it"},
-		{Fault: "drift(n1, 20%)", Nodes: []string{"n1"}, Evidence: "the clock of n1 gained 1 s"},
-	}})
-	if c.Faults["skew"] != 0 || c.Faults["drift"] != 1 {
-		t.Errorf("covered: %v", c.Faults)
+	for system, want := range map[string]int{"{system: paxos, reads: lease}": 1, "etcdraft": 0} {
+		_, o := kindsUnder(t, system, 3, Fault{At: time.Second, For: time.Second, Parts: []string{"skew(leader, 1ms)"}})
+		if o.Coverage.Faults["skew"] != want {
+			t.Errorf("%s: covered %v, want %d", system, o.Coverage.Faults, want)
+		}
 	}
 }
 

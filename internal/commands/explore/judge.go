@@ -12,8 +12,8 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/failuretext"
 	"nines/internal/base/faultkind"
+	"nines/internal/base/recorded"
 	"nines/results"
 )
 
@@ -39,6 +39,8 @@ type Symptom struct {
 	Leaders string `json:"leaders,omitempty"`
 	// Allowed is the reason if the class is Allowed.
 	Allowed string `json:"allowed,omitempty"`
+
+	wrongResults bool // the breached threshold is about safety
 }
 
 // Explanation returns what happened, in sentences.
@@ -75,8 +77,8 @@ const defaultProgressTimeout = 30 * time.Second
 // Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
 func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Outcome {
 	f, timeout := &in.Facts, cmp.Or(rules.ProgressTimeout, defaultProgressTimeout)
-	if f.Failure != "" && len(in.Faults) == 0 && (len(in.Samples) == 0 && !f.Cut || strings.HasPrefix(f.Failure, failuretext.NotAvailable)) ||
-		strings.Contains(f.Failure, failuretext.UnsupportedRequest) {
+	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut
+	if neverLoaded || f.FailureKind == recorded.Unavailable || f.FailureKind == recorded.Unsupported {
 		return Outcome{NotRun: f.Failure}
 	}
 	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults), Failovers: failovers(&in)}
@@ -96,7 +98,7 @@ func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Ou
 	}
 	steps := byStep(in)
 	if f.Failure != "" {
-		o.Symptoms = append(o.Symptoms, failure(f.Failure))
+		o.Symptoms = append(o.Symptoms, failure(f.FailureKind, f.Failure))
 	} else if s, tested := stall(steps, timeout); tested {
 		if o.Coverage.Liveness = 1; s != nil {
 			o.Symptoms = append(o.Symptoms, *s)
@@ -200,12 +202,12 @@ func notHealed(why string) Symptom {
 	return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: why}
 }
 
-func failure(text string) Symptom {
+func failure(kind recorded.Failure, text string) Symptom {
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
-	switch {
-	case strings.Contains(text, failuretext.NotHealed):
+	switch kind {
+	case recorded.NotHealed:
 		return notHealed(text)
-	case strings.HasPrefix(text, "load: ") || strings.HasPrefix(text, "read back: ") || strings.HasPrefix(text, "stop the cluster: "):
+	case recorded.ClientFailed, recorded.NodeFailed, recorded.LoadFailed:
 		return Symptom{Class: Liveness, Kind: protocolKind, Title: "a node or its client broke the protocol", Why: text}
 	}
 	return crashed(text)
@@ -223,7 +225,7 @@ func exit(in *analysis.Input) (s Symptom, found bool) {
 		}
 		detail, _, _ := strings.Cut(e.Detail, "\n")
 		why := fmt.Sprintf("%s stopped by itself at %.3f s: %s", e.Node, e.At.Seconds(), detail)
-		if !strings.Contains(detail, failuretext.WillRestart) {
+		if !e.WillRestart {
 			return Symptom{Class: Liveness, Kind: "exit", Title: "a node exited", Why: why}, true
 		}
 		if !found {
@@ -242,7 +244,10 @@ func breaches(s analysis.Summary, thresholds []string) (all []Symptom) {
 		}
 		for _, r := range t.Evaluate([]analysis.Summary{s}, nil) {
 			if r.Status == threshold.Fail {
-				all = append(all, Symptom{Class: Threshold, Kind: fmt.Sprint("threshold-", i+1), Title: "breach of " + text, Why: r.Subject + ": " + r.Detail})
+				all = append(all, Symptom{
+					Class: Threshold, Kind: fmt.Sprint("threshold-", i+1), Title: "breach of " + text,
+					Why: r.Subject + ": " + r.Detail, wrongResults: r.Safety,
+				})
 				break
 			}
 		}
@@ -275,17 +280,14 @@ func rolesOf(f *bench.Interval) (roles faultkind.Role) {
 	return roles
 }
 
-// followers returns the nodes that the target follower stood for, where the record shows that.
+// followers returns the node that the target follower first stood for in each step.
 func followers(faults []bench.Interval) map[int]string {
 	found := make(map[int]string)
 	for _, f := range faults {
-		_, args, _ := strings.Cut(f.Fault, "(")
-		switch _, seen := found[f.Step]; {
-		case seen || len(f.Nodes) == 0:
-		case strings.HasPrefix(args, "follower"):
-			found[f.Step] = f.Nodes[0]
-		case strings.HasPrefix(args, "leader") && strings.Contains(args, "follower") && len(f.Nodes) == 2:
-			found[f.Step] = f.Nodes[1]
+		for _, t := range f.Targets {
+			if t.Name == "follower" && found[f.Step] == "" {
+				found[f.Step] = t.Nodes[0]
+			}
 		}
 	}
 	return found

@@ -101,7 +101,7 @@ func (o *Outcome) excuse(a absence) {
 		case s.Class == Allowed, s.Kind == crashKind, s.Kind == protocolKind:
 		case a.wiped:
 			s.allow(fmt.Sprintf("no majority was available while %s was being replaced by an empty node", a.node))
-		case s.Class == Threshold && !strings.Contains(s.Title, "lost_"):
+		case s.Class == Threshold && !s.wrongResults:
 			s.allow(fmt.Sprintf("no majority was available during the maintenance of %s", a.node))
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/base/failuretext"
+	"nines/internal/base/recorded"
 	"nines/internal/run/protocols"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -63,7 +63,7 @@ func TestLiveness(t *testing.T) {
 }
 
 func TestExitWithRestartPolicy(t *testing.T) {
-	in := &analysis.Input{Events: []bench.Event{{Node: "n1", Kind: bench.EventFailed, Detail: "patroni " + failuretext.WillRestart + ": exit status 1"}}}
+	in := &analysis.Input{Events: []bench.Event{{Node: "n1", Kind: bench.EventFailed, WillRestart: true}}}
 	if s, _ := exit(in); s.Class != Allowed {
 		t.Errorf("with a restart: %+v", s)
 	}
@@ -102,7 +102,8 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 			in.Facts.Statuses = []results.Final{{Node: "n1", Status: bench.Status{Up: true, Applied: 2}}, {Node: "n2", Status: bench.Status{Up: true, Applied: 1}}}
 		}},
 		"no-healing": {true, func(in *analysis.Input) {
-			in.Facts.Failure = "kill(n1) " + failuretext.NotHealed + ": not ready within 30s"
+			in.Facts.Failure = "kill(n1) could not be healed: not ready within 30s"
+			in.Facts.FailureKind = recorded.NotHealed
 		}},
 		"exit":         {false, func(in *analysis.Input) { in.Events = []bench.Event{{Node: "n1", Kind: bench.EventFailed}} }},
 		"linearizable": {false, func(in *analysis.Input) { in.Samples[1].Result = 8 }},
@@ -146,13 +147,14 @@ func TestSlowEndIsNoFinding(t *testing.T) {
 }
 
 func TestFailures(t *testing.T) {
-	for text, want := range map[string]string{
-		"faults: kill(n1) " + failuretext.NotHealed + ": exit status 1": "no-healing",
-		"load: node n1 printed a line that is not a message":            "protocol",
-		"the process of the trial ended with exit status 2: x":          "crash",
+	for kind, want := range map[recorded.Failure]string{
+		recorded.NotHealed:    "no-healing",
+		recorded.NodeFailed:   "protocol",
+		recorded.ClientFailed: "protocol",
+		"":                    "crash",
 	} {
-		if got := failure(text); got.Kind != want || got.Class != Liveness {
-			t.Errorf("%s: got %+v, want %s", text, got, want)
+		if got := failure(kind, "load: a log says that it could not be healed"); got.Kind != want || got.Class != Liveness {
+			t.Errorf("%s: got %+v, want %s", kind, got, want)
 		}
 	}
 }

@@ -19,8 +19,8 @@ import (
 
 func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
 
-// recorded returns a fault from 1 s to 100 s whose steps, such as "join n2", take a second each.
-func recorded(fault string, steps ...string) bench.Interval {
+// operationOf returns a fault from 1 s to 100 s whose steps, such as "join n2", take a second each.
+func operationOf(fault string, steps ...string) bench.Interval {
 	f := during(fault, seconds(1), seconds(100))
 	o := bench.Operation{Fault: fault}
 	for i, step := range steps {
@@ -78,7 +78,7 @@ func TestWrongReadCountsOnlyWithinTheFaultModel(t *testing.T) {
 			}
 		}
 		steps = append(steps, deferred...)
-		faults := []bench.Interval{recorded(fault, steps...)}
+		faults := []bench.Interval{operationOf(fault, steps...)}
 		var killed [40][]string // by second
 		for i := range r.IntN(4) {
 			node, from := fmt.Sprint("n", 1+r.IntN(nodes)), 1+r.IntN(len(steps)+3)
@@ -151,9 +151,9 @@ func TestUnfinishedOperations(t *testing.T) {
 		"join has no majority":        {steps: joined[:2], lasted: 98, expired: true, down: true, other: []bench.Interval{killed}, inconclusive: true},
 		"crashes without a majority":  {steps: joined, lasted: 1, exits: true, other: []bench.Interval{killed}},
 	} {
-		f := recorded("restart(rolling)", c.steps...)
+		f := operationOf("restart(rolling)", c.steps...)
 		if c.steps[0] == joined[0] {
-			f = recorded("replace(n1)", c.steps...)
+			f = operationOf("replace(n1)", c.steps...)
 		}
 		op := &f.Operations[0]
 		last := &op.Steps[len(op.Steps)-1]
@@ -176,7 +176,7 @@ func TestUnfinishedOperations(t *testing.T) {
 // No write is acknowledged while a node is replaced and the leader stays down. Only five nodes must tolerate that.
 func TestProgressDuringReplacement(t *testing.T) {
 	for nodes, want := range map[int][]string{3: nil, 5: {noProgress}} {
-		f := recorded("replace(n1) + at(catch-up, kill(leader))", "remove n1", "join n1", "ready n1", "catch-up n1", "promote n1")
+		f := operationOf("replace(n1) + at(catch-up, kill(leader))", "remove n1", "join n1", "ready n1", "catch-up n1", "promote n1")
 		op := &f.Operations[0]
 		op.Steps[3].End, op.Steps[4].Start, op.Steps[4].End = seconds(100), seconds(100), seconds(100)
 		op.Triggered = &bench.TriggeredFault{Fault: "kill(leader)", Nodes: []string{"n2"}, Start: seconds(4), End: seconds(100)}
@@ -204,6 +204,44 @@ func TestThresholdsDuringOperations(t *testing.T) {
 		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: s.Scenario(p)})
 		if err != nil || o.NotRun != "" || len(violations(o)) != want {
 			t.Errorf("%s: %v: %+v", fault, err, o)
+		}
+	}
+}
+
+// The lack of a majority explains slow and failed requests, but no wrong result, whatever its metric is called.
+func TestLostMajorityExcusesNoWrongResults(t *testing.T) {
+	restart := operationOf("restart(rolling)", "stop n1", "start n1", "ready n1", "catch-up n1")
+	kill := during("kill(n2)", seconds(1), seconds(50), "n2")
+	restart.Evidence = "n1 restarted"
+	kill.Evidence = "n2 was killed"
+	in := trialWith(3, restart, kill)
+	in.Facts.Guarantees = results.Guarantees{Reads: "local", Replicated: true, Survives: results.DurableNever}
+	in.Facts.Deadline = time.Second
+	in.Facts.Probe = time.Second
+	in.Facts.Once = true
+	add := func(at int, s bench.Sample) {
+		s.Due = seconds(at)
+		s.Sent = s.Due
+		s.Done = s.Due + time.Millisecond
+		s.Outcome = bench.OK
+		in.Samples = append(in.Samples, s)
+	}
+	add(60, bench.Sample{Kind: bench.Write, Arg: 8})
+	add(61, bench.Sample{Kind: bench.Read, Result: 7})
+	add(62, bench.Sample{Kind: bench.Write, Class: bench.Probe, Key: 9, Arg: 9})
+	add(63, bench.Sample{Kind: bench.Read, Class: bench.Probe, Key: 9})
+	add(101, bench.Sample{Kind: bench.Read, Class: bench.Final, Key: 9})
+	for text, want := range map[string]Class{
+		"lost_writes = 0":   Threshold,
+		"writes_lost = 0":   Threshold,
+		"stale_reads = 0":   Threshold,
+		"reads_missed = 0":  Threshold,
+		"stale_max < 100ms": Threshold,
+		"throughput > 100":  Allowed,
+	} {
+		o := Judge(in, scenario.Regression{}, []string{text})
+		if !slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return strings.HasSuffix(s.Kind, "threshold-1") && s.Class == want }) {
+			t.Errorf("%s: got %+v, want a breach of class %s", text, o.Symptoms, want)
 		}
 	}
 }

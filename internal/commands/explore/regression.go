@@ -28,12 +28,8 @@ func RecordRegression(dir string, s *scenario.Scenario) error {
 	if y := o.Violation(); y != nil {
 		result = &results.Regression{Finding: y.Title + ": " + y.Explanation()}
 	}
-	trial, err := results.ReadTrial(dir) // the facts as they are in the file
-	if err != nil {
-		return err
-	}
-	trial.Facts.Regression = result
-	return results.WriteJSON(filepath.Join(dir, results.FactsFile), &trial.Facts)
+	in.Facts.Regression = result
+	return results.WriteJSON(filepath.Join(dir, results.FactsFile), &in.Facts)
 }
 
 // Regressions returns the result of each system whose trials are a regression test. A finding in any trial fails it.

@@ -48,7 +48,7 @@ func (c *stablePeriod) servesAllShards(in *analysis.Input, set nodeSet) bool {
 		leads := leaderAt(in, nodes, c.to)&set != 0
 		switch {
 		case 2*bits.OnesCount64(uint64(set&nodes)) > len(s.Nodes):
-		case !servesWithoutReplicas(f.Settings) || set&nodes == 0:
+		case !f.Guarantees.Design.PrimaryAlone || set&nodes == 0:
 			return false
 		case !leads && c.disturbedEarlier(in, nodes): // a replica that may lack its primary's data does not take over
 			return false
@@ -60,12 +60,6 @@ func (c *stablePeriod) servesAllShards(in *analysis.Input, set nodeSet) bool {
 		}
 	}
 	return set&others == others && (failovers == 0 || 2*leaders > len(f.Shards))
-}
-
-// servesWithoutReplicas reports whether these are the settings of a Redis Cluster in which one node of a shard is
-// enough. A majority of the primaries elects a replica there.
-func servesWithoutReplicas(settings map[string]string) bool {
-	return settings["wait"] == "0" && settings["min-replicas"] == "0"
 }
 
 // leaderAt returns the last of some nodes to become a leader before a time, or 0.

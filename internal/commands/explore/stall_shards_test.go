@@ -17,8 +17,8 @@ import (
 func shardedTrial(faults ...bench.Interval) *analysis.Input {
 	in := &analysis.Input{Faults: faults, Facts: results.Facts{
 		Nodes: setup.NodeNames(6), Duration: time.Minute, Routed: true,
-		Settings: map[string]string{"wait": "0", "min-replicas": "0"},
 	}}
+	in.Facts.Guarantees.Design.PrimaryAlone = true
 	keys := shard.NewProbeKeys(0, func() *shard.Map {
 		return &shard.Map{Shards: make([]results.Shard, 3), Owner: shard.OfProbe}
 	})
@@ -54,7 +54,7 @@ func TestShardStall(t *testing.T) {
 		"two primaries":           {faults: []bench.Interval{lasting("crash({n1, n3})", "n1", "n3")}},
 		"another shard":           {faults: []bench.Interval{lasting("crash(shard(s3))", "n5", "n6")}},
 		"a restarted replica":     {faults: []bench.Interval{earlier, lasting("crash(n3)", "n3")}},
-		"a replica with WAIT":     {faults: []bench.Interval{lasting("crash(n4)", "n4")}, change: func(f *results.Facts) { f.Settings["wait"] = "1" }},
+		"a replica with WAIT":     {faults: []bench.Interval{lasting("crash(n4)", "n4")}, change: func(f *results.Facts) { f.Guarantees.Design.PrimaryAlone = false }},
 		"a node of a system file": {faults: []bench.Interval{lasting("crash(n4)", "n4")}, change: func(f *results.Facts) { f.Routed = false }},
 		"a router":                {faults: []bench.Interval{lasting("crash(n7)", "n7")}, change: func(f *results.Facts) { f.Nodes = setup.NodeNames(7) }},
 	} {

@@ -24,7 +24,12 @@ type Error struct {
 	Fix   string // "" if Cause includes it
 	// Privilege is true if the login succeeded, and the user may not do what was requested.
 	Privilege bool
+	// Creating is true if what was refused is the creation of the table or collection.
+	Creating bool
 }
+
+// ErrCreate is wrapped by the error of a client that could not create its table or collection.
+var ErrCreate = errors.New("create")
 
 func (e *Error) Error() string {
 	text := "the target refused nines: " + e.Node + ": " + e.Cause
@@ -119,7 +124,7 @@ func (e Endpoint) Match(ctx context.Context, err error) *Error {
 		for _, r := range rules {
 			if r.pattern.MatchString(line) {
 				cause := strings.TrimRight(reconnect.Reason(ctx, errors.New(line)), ".")
-				return &Error{Node: e.Node, Cause: cause, Fix: e.fill(r.fix), Privilege: r.privilege}
+				return &Error{Node: e.Node, Cause: cause, Fix: e.fill(r.fix), Privilege: r.privilege, Creating: errors.Is(err, ErrCreate)}
 			}
 		}
 	}

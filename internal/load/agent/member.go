@@ -145,7 +145,7 @@ func (m *member) handle(a *response, now time.Duration) (last bool, err error) {
 		m.clock.discardBest() // the final reading must follow the last sample
 		m.requestTime(2*probesPerSync, true)
 	case verbError:
-		return true, fmt.Errorf("%s: %s", m.name, a.Why)
+		return true, a.Failure.Mark(fmt.Errorf("%s: %s", m.name, a.Why))
 	}
 	return false, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/base/spill"
 )
 
@@ -66,7 +67,7 @@ type server struct {
 func (s *server) work(ctx context.Context, task []byte, prepare func(context.Context, []byte) (Work, error)) {
 	do, err := prepare(ctx, task)
 	if err != nil {
-		s.send(response{Verb: verbError, Why: err.Error()})
+		s.send(response{Verb: verbError, Why: err.Error(), Failure: recorded.FailureOf(err)})
 		return
 	}
 	s.send(response{Verb: verbReady, At: time.Duration(s.epoch.UnixNano())})
@@ -74,7 +75,7 @@ func (s *server) work(ctx context.Context, task []byte, prepare func(context.Con
 	case at := <-s.begin:
 		report, err := do(ctx, Session{Base: s.epoch.Add(at), Ends: s.ends, Samples: s.responseWriter, Txns: s.responseWriter})
 		if err != nil {
-			s.send(response{Verb: verbError, Why: err.Error()})
+			s.send(response{Verb: verbError, Why: err.Error(), Failure: recorded.FailureOf(err)})
 			return
 		}
 		s.send(response{Verb: verbDone, Report: report})

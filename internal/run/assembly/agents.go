@@ -27,14 +27,14 @@ func checkAgentsCanDrive(sys *adapters.System, settings map[string]string) error
 	if sys.Program != nil {
 		return nil
 	}
-	if ready, err := sys.Prepare(set); err == nil && !storesWrites(&ready) {
+	if ready, err := sys.Prepare(set); err == nil && !StoresWrites(&ready) {
 		return nil
 	}
 	return errors.New("its nodes run inside the trial's process, where load agents cannot reach them: want a real server, or null")
 }
 
-// storesWrites reports whether a system stores writes. If it does not, each agent can run its own instance.
-func storesWrites(p *adapters.Prepared) bool { return p.Guarantees.Durability != noGuarantee }
+// StoresWrites reports whether a system stores writes. If it does not, each agent can run its own instance.
+func StoresWrites(p *adapters.Prepared) bool { return p.Guarantees.Durability != noGuarantee }
 
 // noGuarantee is the guarantee of a system that stores nothing.
 const noGuarantee = "none"
@@ -43,7 +43,7 @@ const noGuarantee = "none"
 // are none if each load agent runs its own instance.
 func (x *Spec) guarantees() results.Guarantees {
 	g := x.WithDeclared(x.productGuarantees())
-	if x.Scenario.Load.Agents > 0 && !storesWrites(&x.Ready) {
+	if x.Scenario.Load.Agents > 0 && !StoresWrites(&x.Ready) {
 		g.Reads = noGuarantee
 	}
 	return g

@@ -75,6 +75,7 @@ func weaker(a, b results.Guarantees) results.Guarantees {
 		g.LinearizableWrites = a.LinearizableWrites && b.LinearizableWrites
 		g.CommittedReads = a.CommittedReads && b.CommittedReads
 	}
+	g.Design.PrimaryAlone = a.Design.PrimaryAlone && b.Design.PrimaryAlone
 	if b.Declared.Convergence == noGuarantee {
 		g.Declared.Convergence = noGuarantee
 	}

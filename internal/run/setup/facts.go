@@ -59,6 +59,7 @@ func (x *Spec) WithDeclared(g results.Guarantees) results.Guarantees {
 	if x.Ready.OfPower && !x.NeedsAny(chaos.CanKill) {
 		g.Forgets = ""
 	}
+	g.Design.Synchronous = x.Ready.Synchronous
 	declared := results.Declared(x.System.Guarantees)
 	// A system file's "eventual" is what every built-in server guarantees. Only a scenario's also demands
 	// the repair of damaged files.

@@ -246,7 +246,7 @@ func (s *Existing) create(ctx context.Context, on Pool, table string, again bool
 		return errClosed
 	}
 	if err := on.Create(ctx, table); err != nil {
-		return fmt.Errorf("create a %s for the keys of this run: %w", s.Noun, err)
+		return fmt.Errorf("%w a %s for the keys of this run: %w", refusal.ErrCreate, s.Noun, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

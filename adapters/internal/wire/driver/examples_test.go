@@ -14,6 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/test/testenv"
 )
 
@@ -85,7 +86,8 @@ func testExample(t *testing.T, argv ...string) {
 	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.Write, Arg: 1}); bench.OutcomeOf(err) != bench.Unknown || errors.Is(err, bench.ErrFatal) {
 		t.Errorf("a write while the system is down: %v, want an unknown outcome", err)
 	}
-	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.CAS, Arg: 1}); !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), "cas") {
+	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.CAS, Arg: 1}); !errors.Is(err, bench.ErrFatal) ||
+		recorded.FailureOf(err) != recorded.Unsupported || !strings.Contains(err.Error(), "cas") {
 		t.Errorf("a cas: %v, want a fatal error", err)
 	}
 }

@@ -183,7 +183,7 @@ func (p *process) Call(ctx context.Context, r jsonlines.Request) (*jsonlines.Res
 	return response, err
 }
 
-// Fail implements [jsonlines.Peer]. The error has the text of [bench.ErrFatal], by which the analysis
+// Fail implements [jsonlines.Peer]. The error wraps [bench.ErrFatal], by which the analysis
 // knows not to report downtime.
 func (p *process) Fail(err error) error {
 	output := "it wrote nothing to standard error"

@@ -185,10 +185,14 @@ func valueSize(s *scenario.Scenario) float64 {
 // replicas returns how many nodes store each value.
 func replicas(p assembly.Trial) float64 {
 	sys, err := assembly.SystemOf(p.System)
-	if err != nil || sys.Name == "null" { // null stores no values
+	if err != nil {
 		return 0
 	}
-	if ready, err := sys.Prepare(sys.Effective(p.System.Settings)); err == nil && ready.Guarantees.Replicated {
+	switch ready, err := sys.Prepare(sys.Effective(p.System.Settings)); {
+	case err != nil:
+	case !assembly.StoresWrites(&ready):
+		return 0
+	case ready.Guarantees.Replicated:
 		return float64(assembly.NodesOf(p.Scenario, p.System))
 	}
 	return 1

@@ -174,7 +174,7 @@ func (t *Target) Leave(err error) error {
 	}
 	var r *refusal.Error
 	created := errors.As(err, &r) && t.Writes && t.endpoint(0).Protocol.Container &&
-		(len(t.responded) > 0 || r.Privilege && !strings.HasPrefix(r.Cause, "create a "))
+		(len(t.responded) > 0 || r.Privilege && !r.Creating)
 	if c, ok := t.Cluster.(interface{ Leave() error }); ok && !created {
 		return c.Leave()
 	}

@@ -26,7 +26,7 @@ var (
 	errLoading  = errors.New("read: Error 1053 (08S01): Server shutdown in progress")
 	errPassword = errors.New("log in: Error 1045 (28000): Access denied")
 	errInsert   = errors.New("write: Error 1142 (42000): INSERT command denied")
-	errCreate   = errors.New("create a table for the keys of this run: Error 1142 (42000): CREATE command denied")
+	errCreate   = fmt.Errorf("%w a table for the keys of this run: Error 1142 (42000): CREATE command denied", refusal.ErrCreate)
 )
 
 func always(err error) node { return func(*bench.Op, time.Duration) error { return err } }

@@ -53,60 +53,83 @@ func effectsOf(p assembly.Trial) ([]string, error) {
 	return effects, err
 }
 
-// binaryEffects says which server binaries a trial uses, and which it would have to build first.
+// binaryEffects is [findBinaries] with the reason why a trial cannot run as one of its effects.
 func binaryEffects(x *assembly.Spec) []string {
-	original := binaryEffect(x.Trial, &x.Adapter, x.Settings)
-	if x.Upgrade == nil {
-		return []string{original}
+	effects, err := findBinaries(x)
+	if err != nil {
+		return append(effects, fmt.Sprintf("Cannot run: %v.", err))
 	}
-	onHosts, err := trialproc.CheckUpgrade(x.Trial, &x.Adapter, x.Upgrade)
-	effect := binaryEffect(x.Trial, &x.Adapter, x.Upgrade.Settings)
-	switch why, missing := strings.CutPrefix(effect, cannotRun); {
-	case missing:
-		effect = cannotRun + assembly.UpgradeTo + ": " + why
+	return effects
+}
+
+// findBinaries says which server binaries a trial uses, and which it would have to build first.
+func findBinaries(x *assembly.Spec) ([]string, error) {
+	original, err := binaryEffect(x.Trial, &x.Adapter, x.Settings)
+	if err != nil {
+		return nil, err
+	}
+	if x.Upgrade == nil {
+		return []string{original}, nil
+	}
+	effect, missing := binaryEffect(x.Trial, &x.Adapter, x.Upgrade.Settings)
+	onHosts, unusable := trialproc.CheckUpgrade(x.Trial, &x.Adapter, x.Upgrade)
+	switch err := cmp.Or(missing, unusable); {
 	case err != nil:
-		effect = fmt.Sprintf("%s%s: %v.", cannotRun, assembly.UpgradeTo, err)
+		return []string{original}, fmt.Errorf("%s: %w", assembly.UpgradeTo, err)
 	case onHosts != "":
 		effect = fmt.Sprintf("Upgrades to the %s that is installed on each machine.", onHosts)
 	case effect == original:
 		effect = "Upgrades to a new configuration of the same binary."
 	}
-	return []string{original, effect}
+	return []string{original, effect}, nil
+}
+
+// checkBinaries returns an error if a trial starts servers whose binaries are missing.
+func checkBinaries(p assembly.Trial) error {
+	if on := assembly.HostFor(p); !on.Listed && !on.Boxed {
+		return nil
+	}
+	x, err := assembly.Specify(p)
+	if err != nil {
+		return err
+	}
+	_, err = findBinaries(x)
+	return err
 }
 
 // binaryEffect says which binary the settings select.
-func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string) string {
+func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
 	if sys.FileText() != nil {
 		return fileEffect(p, sys, set)
 	}
 	if trialproc.InstalledOnHosts(p, sys, set) {
-		return fmt.Sprintf("Uses the %s that is installed on each machine.", sys.Program.Name)
+		return fmt.Sprintf("Uses the %s that is installed on each machine.", sys.Program.Name), nil
 	}
 	path, err := sys.Program.Find(set["binary"], set["version"])
 	switch {
 	case errors.Is(err, os.ErrNotExist) && set["binary"] == "":
-		return fmt.Sprintf("Downloads and builds %s %s into the user's cache directory.", sys.Name, cmp.Or(set["version"], sys.Program.Usual))
+		return fmt.Sprintf("Downloads and builds %s %s into the user's cache directory.", sys.Name, cmp.Or(set["version"], sys.Program.Usual)), nil
 	case err != nil:
-		return fmt.Sprintf("%s%v.", cannotRun, err)
+		return "", err
 	case assembly.HostFor(p).Listed:
-		return fmt.Sprintf("Copies %s to each machine.", path)
+		return fmt.Sprintf("Copies %s to each machine.", path), nil
 	}
-	return fmt.Sprintf("Uses %s.", path)
+	return fmt.Sprintf("Uses %s.", path), nil
 }
 
 // fileEffect says what a trial of a system file runs.
-func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) string {
+func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
 	binary, err := sys.FindCommands(set, p.Scenario.Nodes, assembly.HostFor(p).Listed)
 	command, isNode := recorded.MaelstromCommand(p.System.Name)
 	switch {
 	case err != nil:
-		return fmt.Sprintf("%s%v.", cannotRun, err)
+		return "", err
 	case isNode:
-		return fmt.Sprintf("Runs the command %s for each node, with %s.", command, binary)
+		return fmt.Sprintf("Runs the command %s for each node, with %s.", command, binary), nil
 	case assembly.HostFor(p).Listed:
-		return fmt.Sprintf("Runs the commands of the system file %s on each machine, with the %s there.", p.System.Name, binary)
+		return fmt.Sprintf("Runs the commands of the system file %s on each machine, with the %s there.", p.System.Name, binary), nil
 	}
-	return fmt.Sprintf("Runs the commands of the system file %s, with %s.", p.System.Name, binary)
+	return fmt.Sprintf("Runs the commands of the system file %s, with %s.", p.System.Name, binary), nil
 }
 
 const writesKeys = "Writes and reads keys of its own there, under a new prefix below nines/."
@@ -174,6 +197,3 @@ func podEffects(x *assembly.Spec) ([]string, error) {
 	}
 	return effects, nil
 }
-
-// cannotRun starts the effect of a system whose binary is missing.
-const cannotRun = "Cannot run: "

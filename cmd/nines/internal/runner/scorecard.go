@@ -7,7 +7,6 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
@@ -76,14 +75,11 @@ func (o Options) reviewScorecard(ctx context.Context, t console.Terminal, plans 
 		search := pending{scenario: p.Search.Scenario, trials: assembly.List(p.Search.Scenario), search: &p.Params}
 		load.Scenario.Name = scorecard.LoadStep
 		steps = append(steps, pendingOf(p.Faults)[0], search, pendingOf(load)[0])
-		effects, err := effectsOf(search.trials[0])
-		if err != nil {
+		if _, err := effectsOf(search.trials[0]); err != nil {
 			return exit.BadInput(err)
 		}
-		for _, e := range effects {
-			if why, cannot := strings.CutPrefix(e, cannotRun); cannot && !o.DryRun {
-				return exit.BadInput(fmt.Errorf("system %s: %s", p.System, why))
-			}
+		if err := checkBinaries(search.trials[0]); err != nil && !o.DryRun {
+			return exit.BadInput(fmt.Errorf("system %s: %w", p.System, err))
 		}
 	}
 	target, err := o.preflight(ctx, t, steps)

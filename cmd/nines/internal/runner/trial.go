@@ -12,7 +12,6 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/trialproc"
-	"nines/internal/base/failuretext"
 	"nines/internal/commands/explore"
 	"nines/internal/run/assembly"
 )
@@ -68,7 +67,7 @@ func (h *lockedRun) runChild(ctx context.Context, j *job) error {
 		if alone := len(p.Scenario.Systems) == 1; alone || ctx.Err() != nil {
 			return err
 		}
-		f := trialproc.FailedTrial{Trial: p, Cause: &trialproc.ExitError{NotStarted: failuretext.NotAvailable + ": " + err.Error()}, Began: began}
+		f := trialproc.FailedTrial{Trial: p, Cause: &trialproc.ExitError{NotStarted: "n/a here: " + err.Error()}, Began: began}
 		return f.Record(dir)
 	}
 	err := c.Run(ctx, dir, p.Name)

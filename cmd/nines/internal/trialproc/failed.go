@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/recorded"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -54,6 +55,9 @@ func (f *FailedTrial) Record(dir string) error {
 	facts := x.Facts()
 	facts.Started = f.Began
 	facts.Failure, facts.Cut = f.Cause.Error(), true
+	if f.Cause.NotStarted != "" {
+		facts.FailureKind = recorded.Unavailable
+	}
 	facts.Episodes = RemainingEpisodes(facts.Episodes, f.Episode)
 	if saved {
 		err = os.Rename(aside, filepath.Join(files.Dir(), results.NodesDir))

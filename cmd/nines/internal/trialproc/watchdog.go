@@ -100,6 +100,7 @@ func (w *watchdog) guard(ctx context.Context, cfg trial.Config) (trial.Result, e
 	cancel()
 	if within(ended, w.grace) {
 		result.Facts.Failure = failure
+		result.Facts.FailureKind = "" // the trial saw only its cancellation
 		return result, nil
 	}
 	p.close()
