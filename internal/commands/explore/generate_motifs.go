@@ -13,8 +13,8 @@ import (
 
 // A design is a schedule of motifs.
 type design struct {
+	cast   *cast
 	stages []Stage
-	delay  time.Duration // of all links, or 0
 	style  loadStyle
 }
 
@@ -112,7 +112,7 @@ func (g *generator) combineMotifs(p *Plan) {
 	if g.has(delay) && g.Chance(0.6) {
 		c.delay = g.linkDelay()
 	}
-	d := design{delay: c.delay, style: g.randomStyle(0.7)}
+	d := design{cast: c, style: g.randomStyle(0.7)}
 	d.style.busy, d.style.burst = g.Chance(0.5), g.Chance(0.4)
 	for range g.Between(1, 3) {
 		switch node, roll := g.Node(), g.Float64(); {
@@ -146,8 +146,8 @@ func (g *generator) build(p *Plan, d design) {
 	}
 	g.window = f.end()
 	p.Duration = g.window + g.tail()
-	if d.delay > 0 {
-		g.slowLinks(p, d.delay)
+	if d.cast.delay > 0 {
+		g.slowLinks(p, d.cast.delay)
 	}
 	g.add(p, f)
 	g.load(p, d.style)
@@ -167,7 +167,7 @@ func (g *generator) classic(n uint64) design {
 		c.kinds = stopping
 	}
 	node, short, long := g.Node(), c.brief(0.1, 0.3), c.brief(1, 2)
-	d := design{style: loadStyle{keys: someKeys, busy: true}}
+	d := design{cast: c, style: loadStyle{keys: someKeys, busy: true}}
 	switch n {
 	case 1: // the deposed leader gets reads
 		d.stages, d.style.keys = []Stage{c.readFromDeposed()}, fewKeys
@@ -188,7 +188,7 @@ func (g *generator) classic(n uint64) design {
 		d.stages, d.style.burst = append(c.fallBehind(node, c.leader), c.depose(long)), true
 	default: // leaders change within a few round trips
 		c.delay = g.linkDelay()
-		d.stages, d.delay = c.chain(5), c.delay
+		d.stages = c.chain(5)
 	}
 	return d
 }

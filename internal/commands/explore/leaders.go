@@ -2,7 +2,6 @@ package explore
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"nines/analysis"
@@ -67,22 +66,4 @@ func inTurn(leaders []string) string {
 		return fmt.Sprintf("%s at first. After %d other changes, it was %s", leaders[0], omitted, strings.Join(leaders[1+omitted:], ", then "))
 	}
 	return strings.Join(leaders, ", then ")
-}
-
-// withTargets returns the text of a fault, and the nodes behind the targets that do not name them.
-func withTargets(f *bench.Interval) string {
-	var roles []string
-	for _, t := range f.Targets {
-		role := t.Name + " was " + humanize.All(t.Nodes)
-		if t.Name != "rest" && t.Name != "all" && !strings.Contains(t.Name, t.Nodes[0]) && !slices.Contains(roles, role) {
-			roles = append(roles, role)
-		}
-	}
-	switch {
-	case roles != nil:
-		return f.Fault + ", where " + humanize.All(roles)
-	case f.Targets == nil:
-		return f.Fault + " on " + humanize.All(f.Nodes)
-	}
-	return f.Fault
 }
