@@ -79,6 +79,7 @@ func commitRow(name string, knee float64, inDoubt analysis.MS) scorecard.Row {
 
 func withViolation(r scorecard.Row, fault string) scorecard.Row {
 	s := injections(r.System, fault, 0)
+	s.Facts.Guarantees.Design.Synchronous = r.System == "3pc"
 	s.Verdict = analysis.VerdictIllegal
 	s.Checks = append(s.Checks, analysis.Check{Name: "atomic", Verdict: analysis.VerdictIllegal})
 	r.Steps.Faults.Trials = append(r.Steps.Faults.Trials, s)

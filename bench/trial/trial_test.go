@@ -13,6 +13,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/base/recorded"
 	"nines/internal/test/golden"
 	"nines/results"
 	"nines/workloads"
@@ -119,6 +120,7 @@ func TestFailures(t *testing.T) {
 		want  []string // causes that Facts.Failure must name
 		none  bool     // there is no cluster to close
 		early bool     // the trial ends as soon as it fails
+		kind  recorded.Failure
 	}{
 		{
 			name: "it does not start",
@@ -147,7 +149,17 @@ func TestFailures(t *testing.T) {
 				}
 				return bench.Reply{}, nil
 			}},
-			want: []string{"index out of range", "fakeClient"}, early: true,
+			want: []string{"index out of range", "fakeClient"}, early: true, kind: recorded.LoadFailed,
+		},
+		{
+			name: "the client fails",
+			fake: fake{do: func(_ context.Context, _ string, op *bench.Op) (bench.Reply, error) {
+				if op.Key == workloads.ProbeKey(1) {
+					return bench.Reply{}, bench.ErrFatal
+				}
+				return bench.Reply{}, nil
+			}},
+			early: true, kind: recorded.ClientFailed,
 		},
 		{
 			name: "the preload does not succeed",
@@ -165,14 +177,14 @@ func TestFailures(t *testing.T) {
 			spoil: func(t *testing.T, c *trial.Config) {
 				c.Faults = []chaos.Step{step(t, "kill(node 2)", 500*time.Millisecond, 200*time.Millisecond)}
 			},
-			want: []string{"kill(n2)", "the disk is damaged"},
+			want: []string{"kill(n2)", "the disk is damaged"}, kind: recorded.NotHealed,
 		},
 		{
 			name: "the picker fails",
 			spoil: func(_ *testing.T, c *trial.Config) {
 				c.Load.Balance = func(bench.Cluster, func() uint64) (trial.Balancer, error) { return nil, errors.New("no such node") }
 			},
-			want: []string{"no such node"}, early: true,
+			want: []string{"no such node"}, early: true, kind: recorded.LoadFailed,
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -193,6 +205,9 @@ func TestFailures(t *testing.T) {
 				}
 				if r.Facts.Failure == "" {
 					t.Error("the trial did not fail")
+				}
+				if r.Facts.FailureKind != tc.kind {
+					t.Errorf("the kind is %q, want %q", r.Facts.FailureKind, tc.kind)
 				}
 				firstLine, _, _ := strings.Cut(r.Facts.Failure, "\n") // a stack trace may follow
 				messages.Check(t, tc.name, firstLine)

@@ -15,6 +15,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 	"nines/internal/test/testenv"
@@ -291,4 +292,18 @@ func TestLostAgent(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFailureKeepsItsKind(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fails := quick(func(context.Context, func() time.Duration, Session) error { return bench.ErrFatal })
+		c, err := startPool(t, []fakeAgent{fails})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = c.Work(t.Context(), time.Now(), &record{}, &record{})
+		if got := recorded.FailureOf(err); got != recorded.ClientFailed {
+			t.Errorf("%v has the kind %q", err, got)
+		}
+	})
 }
