@@ -1,13 +1,13 @@
 package raft
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/protocol/raftcore"
 )
 
 // Reads selects how a node serves reads.
@@ -56,30 +56,25 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// timeouts returns the bounds of the election timeout in ticks. The lower bound must exceed the
-// heartbeat interval, or followers would depose every leader.
-func (c Config) timeouts(env step.Config) (least, most uint64, err error) {
-	if c.Election == (Range{}) {
-		least = uint64(env.ElectionTicks)
-		return least, cmp.Or(uint64(env.ElectionMaxTicks), 2*least), nil
+func (c Config) core() raftcore.Config {
+	return raftcore.Config{
+		LocalReads: c.Reads == ReadLocal, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
+		MinElection: c.Election.Least, MaxElection: c.Election.Most,
 	}
-	least, most = uint64(c.Election.Least/env.Tick), uint64(c.Election.Most/env.Tick)
-	if beat := uint64(env.HeartbeatTicks); least <= beat {
-		return 0, 0, fmt.Errorf("election: %v: want more than the heartbeat interval of %v", c.Election, time.Duration(beat)*env.Tick)
-	}
-	return least, most, nil
 }
 
 // PointElected is the protocol point that a new leader reaches before its first heartbeat.
-const PointElected = "elected"
+const PointElected = raftcore.PointElected
 
 // Points returns the protocol points at which faults can be injected.
 func Points() []string { return []string{PointElected} }
 
 // New returns a constructor for the machines of a cluster.
-func New(cfg Config) step.New {
-	return func(env step.Config) (step.Machine, error) { return newNode(cfg, env) }
-}
+func New(cfg Config) step.New { return raftcore.New(cfg.core()) }
+
+// CommitsOldTerms returns machines with a deliberate bug, to calibrate the checkers: a leader commits
+// entries of earlier terms as soon as a majority has them.
+func CommitsOldTerms(cfg Config) step.New { return raftcore.CommitsOldTerms(cfg.core()) }
 
 // tick is the resolution of a machine's clock.
 const tick = 10 * time.Microsecond
@@ -90,6 +85,5 @@ func Open(cfg Config) (replica.Open, error) {
 		return nil, fmt.Errorf("raft: %w", err)
 	}
 	local := func(c *replica.Call) bool { return cfg.Reads == ReadLocal && c.Op.Kind == bench.Read }
-	transfer := func(to int) any { return &transferLeader{to} }
-	return step.Open(New(cfg), step.Serves(local), step.Transfers(transfer), step.Tick(tick)), nil
+	return step.Open(New(cfg), step.Serves(local), step.Transfers(raftcore.TransferRequest), step.Tick(tick)), nil
 }

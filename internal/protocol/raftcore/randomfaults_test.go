@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"context"
@@ -160,11 +160,11 @@ func TestRandomFaults(t *testing.T) {
 		nodes int
 		cfg   Config
 	}{
-		{"three", 3, DefaultConfig()},
-		{"five", 5, DefaultConfig()},
-		{"prevote", 3, Config{Reads: ReadIndex, PreVote: true}},
-		{"checkquorum", 3, Config{Reads: ReadIndex, CheckQuorum: true}},
-		{"both", 5, Config{Reads: ReadIndex, PreVote: true, CheckQuorum: true}},
+		{"three", 3, Config{}},
+		{"five", 5, Config{}},
+		{"prevote", 3, Config{PreVote: true}},
+		{"checkquorum", 3, Config{CheckQuorum: true}},
+		{"both", 5, Config{PreVote: true, CheckQuorum: true}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
@@ -197,10 +197,10 @@ func TestCommittingOldTermsIsDetected(t *testing.T) {
 			}
 			return cfg
 		}
-		if err := runAndCheck(isolatedLeaders, New(DefaultConfig())); err != nil {
+		if err := runAndCheck(isolatedLeaders, New(Config{})); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if err := runAndCheck(isolatedLeaders, CommitsOldTerms(DefaultConfig())); err != nil {
+		if err := runAndCheck(isolatedLeaders, CommitsOldTerms(Config{})); err != nil {
 			t.Logf("seed %d: %v", seed, err)
 			found++
 		}

@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import "nines/adapters/replica"
 
@@ -34,7 +34,7 @@ func (n *node) answerReads() {
 		return
 	}
 	for i := range r.batch {
-		n.reply(r.batch[i], n.kv.Read(r.batch[i].Op.Key), nil)
+		n.reply(r.batch[i], n.read(r.batch[i].Op.Key), nil)
 	}
 	clear(r.batch)
 	r.batch = r.batch[:0]

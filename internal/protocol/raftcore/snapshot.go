@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"fmt"
@@ -29,7 +29,7 @@ func (n *node) restore(index uint64, state []byte) error {
 	if len(state) < snapshotHeader {
 		return fmt.Errorf("raft: snapshot %d has %d bytes", index, len(state))
 	}
-	if err := n.kv.Restore(state[snapshotHeader:]); err != nil {
+	if err := n.machine.Restore(state[snapshotHeader:]); err != nil {
 		return fmt.Errorf("raft: restore snapshot %d: %w", index, err)
 	}
 	n.committed = index
@@ -39,11 +39,11 @@ func (n *node) restore(index uint64, state []byte) error {
 
 // maybeSnapshot saves a snapshot if one is due.
 func (n *node) maybeSnapshot() {
-	every, at := n.env.Batch.SnapshotEvery, n.kv.Applied()
+	every, at := n.env.Batch.SnapshotEvery, n.machine.Applied()
 	if every == 0 || n.snaps.saving != nil || at < n.snaps.index+every {
 		return
 	}
-	n.save(at, slices.Concat(order.AppendUint64(nil, n.log.term(at)), n.kv.Snapshot()))
+	n.save(at, slices.Concat(order.AppendUint64(nil, n.log.term(at)), n.machine.Snapshot()))
 }
 
 func (n *node) save(index uint64, state []byte) {

@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"fmt"
@@ -17,8 +17,8 @@ func (n *node) handleCalls(calls []replica.Call) {
 	for i := range calls {
 		c := &calls[i]
 		switch {
-		case c.Op.Kind == bench.Read && n.cfg.Reads == ReadLocal:
-			n.reply(*c, n.kv.Read(c.Op.Key), nil)
+		case c.Op.Kind == bench.Read && n.cfg.LocalReads:
+			n.reply(*c, n.read(c.Op.Key), nil)
 		case !n.isLeader():
 			n.reply(*c, bench.Reply{}, n.env.NotLeader(n.leader))
 		case c.Op.Kind == bench.Read:
@@ -48,17 +48,17 @@ func (n *node) propose(c *replica.Call, buf []byte) []byte {
 
 // apply applies committed entries to the state machine, and replies to the calls waiting for them.
 func (n *node) apply() {
-	for index := n.kv.Applied() + 1; index <= n.committed; index++ {
+	for index := n.machine.Applied() + 1; index <= n.committed; index++ {
 		e := n.log.at(index)
 		if e == nil { // reached only by a deliberately broken variant
 			n.out.Failed = fmt.Errorf("raft: entry %d is committed, but the log ends at %d", index, n.log.last())
 			return
 		}
 		if len(commandOf(e)) == 0 {
-			n.kv.Advance(index)
+			n.machine.Advance(index)
 			continue
 		}
-		_, reply, err := n.kv.Apply(index, commandOf(e))
+		reply, err := n.machine.Apply(index, commandOf(e))
 		if c, ok := n.lead.waiting.Pop(index); ok {
 			n.reply(c, reply, err)
 		}

@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"fmt"
@@ -36,7 +36,7 @@ func TestScripts(t *testing.T) {
 }
 
 func startCluster(t *testing.T, d *datadriven.TestData) *sim.Cluster {
-	cfg := DefaultConfig()
+	cfg := Config{}
 	cfg.PreVote, cfg.CheckQuorum = d.HasArg("prevote"), d.HasArg("checkquorum")
 	batch := replica.Batch{MaxEntries: 4}
 	if d.HasArg("snapshots") {

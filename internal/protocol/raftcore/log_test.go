@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"math/rand/v2"
@@ -25,7 +25,7 @@ func snapshotOf(index, term uint64) step.Stable {
 
 func recoverNode(t *testing.T, s step.Stable) (*node, error) {
 	t.Helper()
-	n, err := newNode(DefaultConfig(), step.Config{Members: []string{"n1", "n2", "n3"}, HeartbeatTicks: 1, ElectionTicks: 10, Rand: rand.New(rand.NewPCG(1, 1))})
+	n, err := newNode(Config{}, step.Config{Members: []string{"n1", "n2", "n3"}, HeartbeatTicks: 1, ElectionTicks: 10, Rand: rand.New(rand.NewPCG(1, 1))})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"nines/adapters/replica"

@@ -1,4 +1,4 @@
-package raft
+package raftcore
 
 import (
 	"fmt"
@@ -26,7 +26,8 @@ type node struct {
 	vote int // candidate voted for in this term, or none
 	log  entries
 
-	kv        *kv.State
+	machine   StateMachine
+	read      func(key uint64) bench.Reply // serves the reads of clients; nil in a Log
 	committed uint64
 
 	// Follower state.
@@ -41,10 +42,28 @@ type node struct {
 	snaps    snapshots
 }
 
+// keyValueStore is the state machine of a node that serves clients itself.
+type keyValueStore struct{ *kv.State }
+
+func (s keyValueStore) Apply(index uint64, command []byte) (bench.Reply, error) {
+	_, reply, err := s.State.Apply(index, command)
+	return reply, err
+}
+
 func newNode(cfg Config, env step.Config) (*node, error) {
+	store := keyValueStore{kv.New()}
+	n, err := newNodeWith(cfg, env, store)
+	if err != nil {
+		return nil, err
+	}
+	n.read = store.Read
+	return n, nil
+}
+
+func newNodeWith(cfg Config, env step.Config, machine StateMachine) (*node, error) {
 	n := &node{
 		cfg: cfg, env: env, n: len(env.Members), self: env.Self,
-		kv: kv.New(), vote: none, leader: none, ackTo: none,
+		machine: machine, vote: none, leader: none, ackTo: none,
 	}
 	var err error
 	if n.minTimeout, n.maxTimeout, err = cfg.timeouts(env); err != nil {
@@ -58,7 +77,7 @@ func newNode(cfg Config, env step.Config) (*node, error) {
 
 // Status implements [step.Machine].
 func (n *node) Status() bench.Status {
-	s := bench.Status{Up: true, Term: n.term, Committed: n.committed, Applied: n.kv.Applied(), Digest: n.kv.Digest()}
+	s := bench.Status{Up: true, Term: n.term, Committed: n.committed, Applied: n.machine.Applied(), Digest: n.machine.Digest()}
 	if n.leader != none {
 		s.Leader = n.env.Members[n.leader]
 	}
@@ -67,6 +86,13 @@ func (n *node) Status() bench.Status {
 
 // Step implements [step.Machine].
 func (n *node) Step(in step.Input, out *step.Output) {
+	n.beginStep(in, out)
+	n.handleCalls(in.Calls)
+	n.endStep()
+}
+
+// beginStep handles the messages and the timers, and applies the entries that are then committed.
+func (n *node) beginStep(in step.Input, out *step.Output) {
 	n.out = out
 	n.now += uint64(in.Ticks) // advance time first, so that messages are handled at the current time
 	for i := range in.Messages {
@@ -78,7 +104,10 @@ func (n *node) Step(in step.Input, out *step.Output) {
 	n.tick()
 	n.commit()
 	n.apply()
-	n.handleCalls(in.Calls)
+}
+
+// endStep sends out what has been proposed.
+func (n *node) endStep() {
 	n.transfer()
 	n.replicate()
 	n.serveReads()
