@@ -107,7 +107,7 @@ step-unit:
 # goroutine leaks. -short omits what would be too slow. All protocols run on the same goroutines,
 # so paxos and twopc stand for the others. Package analysis only writes a file concurrently, and
 # package verdict is concurrent only in TestParts. The searches of the example raftkv would take too long.
-NOT_RACED := adapters/(raft|omnipaxos|threepc|paxoscommit)|docs/example/raftkv|analysis|analysis/internal/verdict|conventions|bench/peers|testbed/.*
+NOT_RACED := adapters/(raft|omnipaxos|threepc|paxoscommit)|internal/protocol/.*|docs/example/raftkv|analysis|analysis/internal/verdict|conventions|bench/peers|testbed/.*
 step-race:
 	@export NINES_INTEGRATION=off CGO_ENABLED=1; failed=0; \
 	$(STEP) 'race detector' $(GOTEST) $(RACE) -short $(AT_ONCE) ./cmd/nines $$(grep -vxE './($(NOT_RACED))' <<<"$(call packages-with,goleak\.)") || failed=1; \

@@ -106,6 +106,7 @@ func (r importRules) implementationOf(dir string) implementation {
 		{"wire client", "adapters/internal/wire/", "database"},
 		{protocolKind, "adapters/", "host internal link replica server"},
 		{protocolKind, "docs/example/", ""},
+		{protocolKind, "internal/protocol/", ""},
 	} {
 		rest, ok := strings.CutPrefix(dir, family.parent)
 		if name, _, _ := strings.Cut(rest, "/"); ok && !covers(family.common, name) {

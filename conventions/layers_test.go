@@ -39,10 +39,11 @@ var layers = []layer{
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},
-	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/..."},
+	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... " +
+		"internal/protocol/raftcore internal/protocol/twophase"},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored " +
 		"bench/servicetest/internal/..."},
-	{systemsLayer, recording, "adapters/... docs/example/driver docs/example/mirror docs/example/raftkv"},
+	{systemsLayer, recording, "adapters/... internal/protocol/twopcraft docs/example/driver docs/example/mirror docs/example/raftkv"},
 	{trialsLayer, recording, "bench/scenario bench/trial"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 

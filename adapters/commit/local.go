@@ -203,9 +203,14 @@ func (n *Node) reportInDoubt(l *Local, kind byte) {
 	if kind == recordAborted {
 		detail = "aborted"
 	}
-	n.out.Events = append(n.out.Events, bench.Event{
-		Kind: bench.EventInDoubt, Txn: l.Txn.Label, Term: l.Txn.ID.Seq, Took: time.Duration(n.now-l.since) * n.cfg.Tick, Locks: len(l.keys), Detail: detail,
-	})
+	e := bench.Event{
+		Kind: bench.EventInDoubt, Txn: l.Txn.Label, Term: l.Txn.ID.Seq,
+		Took: time.Duration(n.now-l.since) * n.cfg.Tick, Locks: len(l.keys), Detail: detail,
+	}
+	if n.replicated {
+		e.Coordinator = n.cfg.Members[l.Txn.ID.Node]
+	}
+	n.out.Events = append(n.out.Events, e)
 }
 
 func without(ls []*Local, l *Local) []*Local {

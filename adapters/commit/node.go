@@ -20,6 +20,8 @@ type Node struct {
 	durable  []any        // messages to self, delivered after the next fsync
 	fresh    bool         // the current epoch number has not been written to the log yet
 	ready    bool         // the epoch is durable, so IDs may be assigned
+	// replicated means that the node leads a replicated shard; see [Replica.Lead].
+	replicated bool
 
 	// The node's state as a coordinator.
 	epoch   uint64 // incremented at every start
@@ -130,6 +132,8 @@ func (n *Node) receive(from int, body any) {
 	case onceDurable:
 		n.free(m.l, true)
 		n.answer(m.l, nil)
+	case readConfirmed:
+		n.answer(m.l, m.err)
 	case *Prepare:
 		if len(m.Txn.Participants) == 1 {
 			n.Prepare(m)

@@ -14,6 +14,10 @@ func (n *Node) commitAlone(l *Local) {
 	if err != nil || len(writes) == 0 {
 		l.Found = found
 		n.drop(l, err == nil)
+		if n.replicated {
+			n.WhenDurable(readConfirmed{l, err})
+			return
+		}
 		n.answer(l, err)
 		return
 	}
@@ -27,6 +31,12 @@ func (n *Node) commitAlone(l *Local) {
 
 // onceDurable is a message to self, delivered once l's writes are durable.
 type onceDurable struct{ l *Local }
+
+// readConfirmed is a message to self, delivered once it is certain that the node led its shard when l read its keys.
+type readConfirmed struct {
+	l   *Local
+	err error
+}
 
 // execute is like [kv.Execute], except that a standalone CAS that fails returns the current value
 // instead of aborting.

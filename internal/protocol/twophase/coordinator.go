@@ -1,4 +1,4 @@
-package twopc
+package twophase
 
 import (
 	"errors"
@@ -13,7 +13,7 @@ var errFinished = fmt.Errorf("it was over before it was prepared: %w", bench.Err
 // rules implements two-phase commit on one node.
 type rules struct {
 	*commit.Node
-	presume Presume
+	cfg     Config
 	self    int
 	members []string
 }
@@ -29,6 +29,8 @@ type coordination struct {
 	logged  bool   // the decision has a log record
 	durable bool   // the decision may be announced
 	sent    int    // tick of the last send or retransmission
+
+	recovering bool // a predecessor began this parallel commit, and may have acknowledged it
 }
 
 type outcome byte
@@ -41,11 +43,15 @@ const (
 
 func coordinationOf(o *commit.Open) *coordination { return o.Protocol.(*coordination) }
 
+func (m *rules) newCoordination(t *commit.Txn) *coordination {
+	n := len(t.Participants)
+	marks := make([]bool, 3*n)
+	return &coordination{asked: marks[:n:n], voted: marks[n : 2*n : 2*n], awaited: marks[2*n:], sent: m.Now()}
+}
+
 // Begin implements [commit.Protocol].
 func (m *rules) Begin(o *commit.Open) {
-	n := len(o.Parts)
-	marks := make([]bool, 3*n)
-	c := &coordination{asked: marks[:n:n], voted: marks[n : 2*n : 2*n], awaited: marks[2*n:], sent: m.Now()}
+	c := m.newCoordination(o.Txn)
 	o.Protocol = c
 	// The coordinator prepares its own part first: if that is refused, no other node need be contacted.
 	if i := o.Index(m.self); i >= 0 {
@@ -56,7 +62,7 @@ func (m *rules) Begin(o *commit.Open) {
 	}
 }
 
-// sendPrepares sends a prepare request to each participant that has not voted.
+// sendPrepares asks each participant for its vote, unless that has arrived.
 func (m *rules) sendPrepares(o *commit.Open) {
 	c := coordinationOf(o)
 	c.sent = m.Now()
@@ -66,6 +72,10 @@ func (m *rules) sendPrepares(o *commit.Open) {
 			continue
 		}
 		c.asked[i] = true
+		if c.recovering {
+			m.Send(node, voteQuery{o.Txn.ID}, commit.AboutSize)
+			continue
+		}
 		p := &commit.Prepare{Part: o.Parts[i], Low: low}
 		m.Send(node, p, p.WireSize())
 	}
@@ -86,7 +96,7 @@ func (m *rules) vote(from int, v *commit.Vote) {
 	if err := v.Err(); err != nil {
 		c.asked[i] = false // the participant voted no, so it needs no abort message
 		c.retry = v.GaveWay
-		m.abort(o, fmt.Errorf("at node %s: %w", m.members[from], err))
+		m.abort(o, fmt.Errorf("at %s: %w", m.describe(from), err))
 		return
 	}
 	o.Found[i] = v.Found
@@ -97,6 +107,9 @@ func (m *rules) vote(from int, v *commit.Vote) {
 	}
 	m.Reached(Voted, o.Txn)
 	c.outcome = committed
+	if m.cfg.Parallel {
+		m.Answer(o, nil)
+	}
 	m.decide(o)
 }
 
@@ -107,7 +120,7 @@ func (m *rules) abort(o *commit.Open, err error) {
 	for i := range c.awaited {
 		// A participant whose vote has not arrived may still have prepared, so under presumed nothing it
 		// must acknowledge the abort too.
-		c.awaited[i] = c.asked[i] && (c.retry || m.presume == Nothing && (!c.voted[i] || c.awaited[i]))
+		c.awaited[i] = c.asked[i] && (c.retry || !m.cfg.PresumeAbort && (!c.voted[i] || c.awaited[i]))
 	}
 	m.decide(o)
 }
@@ -120,7 +133,7 @@ func (m *rules) Tick() {
 	for o := range m.AllOpen {
 		c := coordinationOf(o)
 		switch {
-		case c.outcome == undecided && m.Now()-o.Began >= election:
+		case c.outcome == undecided && !c.recovering && m.Now()-o.Began >= election:
 			m.abort(o, fmt.Errorf("%w: %w", errVoteTimeout, bench.ErrAborted))
 		case c.retry && m.Now()-o.Began >= heartbeat: // a participant is unreachable
 			c.retry = false
@@ -142,8 +155,14 @@ func (m *rules) Message(from int, body any) {
 	case *commit.Prepare:
 		m.prepare(b)
 	case *commit.Vote:
-		if b.ID.Node == m.self {
+		if b.ID.Node == m.self && !m.isRecovering(b.ID) {
 			m.vote(from, b)
+		}
+	case voteQuery:
+		m.reportVote(b.ID)
+	case finalVote:
+		if m.isRecovering(b.ID) {
+			m.vote(from, b.Vote)
 		}
 	case decision:
 		m.learn(b)

@@ -1,4 +1,4 @@
-package twopc
+package twophase
 
 import "nines/adapters/commit"
 
@@ -16,12 +16,18 @@ func (m *rules) decide(o *commit.Open) {
 		}
 		needed = needed || c.awaited[i] && !c.retry
 	}
-	if !needed {
+	switch {
+	case needed:
+		c.logged = true
+		m.Append(recordDecided, appendDecided(nil, o))
+	case c.outcome == aborted && m.isStaged(o.Txn.ID):
+		m.settle(o.Txn.ID, false) // until this record is durable, a successor may still commit
+	case c.outcome == committed && m.cfg.Replicated && !m.cfg.Parallel:
+		// The transaction only reads, but a successor would have released its locks.
+	default:
 		m.announce(o)
 		return
 	}
-	c.logged = true
-	m.Append(recordDecided, appendDecided(nil, o))
 	m.WhenDurable(decidedDurable{o})
 }
 
@@ -96,6 +102,10 @@ func (m *rules) finish(o *commit.Open) {
 // acknowledged by all writers, so "aborted" is always a safe answer.
 func (m *rules) inquireCoordinator(from int, id commit.ID) {
 	o := m.Opened(id.Seq)
+	if o == nil && m.cfg.Replicated { // it may be a transaction of a successor
+		m.SendWhenDurable(from, decision{ID: id}, commit.AboutSize)
+		return
+	}
 	if o == nil {
 		m.Send(from, decision{ID: id}, commit.AboutSize)
 		return

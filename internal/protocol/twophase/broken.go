@@ -1,4 +1,4 @@
-package twopc
+package twophase
 
 import (
 	"slices"
@@ -73,3 +73,26 @@ func (m forgetful) Step(in step.Input, out *step.Output) {
 	out.Records = slices.DeleteFunc(out.Records, func(r disk.Record) bool { return r.Kind == recordDecided })
 	out.Snapshot = nil
 }
+
+// AbortsFromMemory is like [Config.Rules], with a deliberate bug: a coordinator answers "aborted" for a transaction
+// that it does not know, without confirming that it is still the leader of its shard.
+func (c Config) AbortsFromMemory(n *commit.Node) commit.Rules { return abortsFromMemory{c.newRules(n)} }
+
+type abortsFromMemory struct{ *rules }
+
+// Message implements [commit.Protocol].
+func (m abortsFromMemory) Message(from int, body any) {
+	if q, ok := body.(inquiry); ok && m.Opened(q.ID.Seq) == nil {
+		m.Send(from, decision{ID: q.ID}, commit.AboutSize)
+		return
+	}
+	m.rules.Message(from, body)
+}
+
+// VotesEarly is like [Config.Rules], with a deliberate bug: a participant votes before its prepare record is durable.
+func (c Config) VotesEarly(n *commit.Node) commit.Rules { return votesEarly{c.newRules(n)} }
+
+type votesEarly struct{ *rules }
+
+// Granted implements [commit.Protocol].
+func (m votesEarly) Granted(l *commit.Local) { m.prepared(l) }

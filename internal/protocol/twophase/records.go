@@ -1,4 +1,4 @@
-package twopc
+package twophase
 
 import (
 	"encoding/binary"
@@ -85,7 +85,8 @@ func (m *rules) Restore(b []byte) error {
 	return r.Err()
 }
 
-// Recovered implements [commit.Keeper]. It resends logged decisions and aborts undecided transactions.
+// Recovered implements [commit.Keeper]. It resends logged decisions and aborts undecided transactions,
+// except for parallel commits.
 func (m *rules) Recovered() {
 	for o := range m.AllOpen {
 		m.settle(o.Txn.ID, coordinationOf(o).outcome == committed)
@@ -94,6 +95,10 @@ func (m *rules) Recovered() {
 	}
 	for l := range m.InDoubt {
 		if l.Txn.ID.Node != m.self {
+			continue
+		}
+		if m.cfg.Parallel {
+			m.recoverStaged(l)
 			continue
 		}
 		m.Abort(l)

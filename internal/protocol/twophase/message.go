@@ -1,4 +1,4 @@
-package twopc
+package twophase
 
 import (
 	"fmt"
@@ -20,6 +20,12 @@ type (
 	// inquiry asks the coordinator, and later also the other participants, for a transaction's outcome.
 	inquiry struct{ ID commit.ID }
 )
+
+// IsInquiry reports whether a message asks for the outcome of a transaction.
+func IsInquiry(message any) bool {
+	_, is := message.(inquiry)
+	return is
+}
 
 func (d decision) String() string {
 	if d.Commit {

@@ -1,11 +1,11 @@
-package twopc
+package twophase
 
 import "nines/adapters/commit"
 
 // Granted implements [commit.Protocol]. The coordinator's own part needs no fsync, because the decision
-// record follows it in the same log.
+// record follows it in the same log, unless the commit is parallel.
 func (m *rules) Granted(l *commit.Local) {
-	if l.Txn.ID.Node != m.self {
+	if l.Txn.ID.Node != m.self || m.cfg.Parallel {
 		m.WhenDurable(preparedDurable{l})
 		return
 	}
@@ -32,7 +32,9 @@ func (m *rules) prepared(l *commit.Local) {
 		return // the transaction was aborted during the fsync
 	}
 	l.Protocol = voted
-	m.Reached(Prepared, l.Txn)
+	if l.Txn.ID.Node != m.self {
+		m.Reached(Prepared, l.Txn)
+	}
 	m.sendVote(l.Txn.ID, l.Vote())
 }
 
@@ -80,13 +82,14 @@ func (m *rules) acknowledge(d decision, readOnly bool) {
 	case d.ID.Node == m.self:
 	case d.Retry:
 		m.Send(d.ID.Node, ack{d.ID}, commit.AboutSize)
-	case !readOnly && (d.Commit || m.presume == Nothing):
+	case !readOnly && (d.Commit || !m.cfg.PresumeAbort):
 		m.SendWhenDurable(d.ID.Node, ack{d.ID}, commit.AboutSize)
 	}
 }
 
 // sendInquiries asks for the outcome of in-doubt parts. It polls the coordinator every heartbeat
-// interval, and after an election timeout also the other participants (cooperative termination).
+// interval, and after an election timeout also the other participants (cooperative termination). A replicated
+// coordinator does not need their help.
 func (m *rules) sendInquiries() {
 	heartbeat, election := m.Config().HeartbeatTicks, m.Config().ElectionTicks
 	for l := range m.InDoubt {
@@ -96,7 +99,7 @@ func (m *rules) sendInquiries() {
 		l.Asked = m.Now()
 		ask := inquiry{l.Txn.ID}
 		m.Send(l.Txn.ID.Node, ask, commit.AboutSize)
-		if m.Now()-l.Since() < election {
+		if m.cfg.Replicated || m.Now()-l.Since() < election {
 			continue
 		}
 		for _, p := range l.Txn.Participants {

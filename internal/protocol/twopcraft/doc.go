@@ -1,0 +1,28 @@
+// Package twopcraft implements two-phase commit over shards that are Raft groups, as in Spanner (Corbett and others,
+// OSDI 2012, section 4.2.1). It only connects the rules of package twophase, the locks and records of package commit,
+// and the log of package raftcore.
+//
+// # Replication
+//
+// The leader of each shard runs a [commit.Node] with presumed abort, whose members are the shards and whose disk is
+// the Raft log. Where that Node waits for an fsync, it now waits until its records are committed and a majority has
+// confirmed its leadership. Every node applies the committed records to a [commit.Replica], and takes its snapshots
+// from that. A new leader starts from its Replica, so to the commit protocol an election is a restart.
+//
+// A leader may have been deposed without knowing it. It therefore confirms its leadership before it returns what it
+// has read, and before it answers "aborted" for a transaction that it does not know. There are no leases.
+//
+// # Routing
+//
+// Each leader announces itself to all nodes once per heartbeat interval. Any node accepts a client's request, and
+// sends it to the leader of a participant, which coordinates it. That is the node's own shard if possible, and
+// otherwise the shard of the first key. A write is executed at most once: if that leader is replaced before it
+// responds, the outcome is unknown.
+//
+// # Parallel commits
+//
+// As in CockroachDB (Taft and others, SIGMOD 2020, section 3.1.1), the coordinator replicates a staging record while the
+// participants replicate their votes, and replies as soon as all are durable. It then replicates the decision and
+// announces it, so locks are held for as long as without this setting. A successor that finds a staging record
+// collects the votes again.
+package twopcraft

@@ -1,0 +1,61 @@
+package twopcraft
+
+import (
+	"nines/adapters/kv"
+	"nines/adapters/replica/step"
+	"nines/bench"
+)
+
+// The messages of Raft are sent as they are. These are the others.
+type (
+	// announcement says that its sender leads its shard and accepts requests.
+	announcement struct{ Term uint64 }
+	// shardMessage carries a message of the commit protocol to the leader of a term, or with anyTerm to any leader.
+	shardMessage struct {
+		Term uint64
+		Body any
+	}
+	// request asks the leader of a term to coordinate an operation.
+	request struct {
+		requestID
+		Low uint64 // the router no longer waits for requests to this shard with a lower Seq
+		Op  bench.Op
+	}
+	// response answers a request.
+	response struct {
+		requestID
+		Reply bench.Reply
+		Err   error
+		// Resend means that the term is over, and that the request had no effect.
+		Resend bool
+	}
+	// transferRequest is a local message that starts a leadership transfer.
+	transferRequest struct{ To int }
+)
+
+const anyTerm = 0
+
+type requestID struct {
+	Router uint64 // differs for each start of a node
+	Seq    uint64 // counts the router's requests to one shard
+	Term   uint64
+}
+
+func (r *request) size() int {
+	const fixed = step.KindSize + 8*step.NumberSize
+	switch r.Op.Kind {
+	case bench.Read:
+		return fixed
+	case bench.Transact:
+		return fixed + kv.MicrosSize(r.Op.Txn.Micros, r.Op.Size)
+	}
+	return fixed + int(r.Op.Size)
+}
+
+func (r *response) size() int {
+	size := step.Numbers(5)
+	if r.Reply.Txn != nil {
+		size += kv.FoundSize(r.Reply.Txn.Found)
+	}
+	return size
+}

@@ -1,0 +1,172 @@
+package twopcraft
+
+import (
+	"cmp"
+	"fmt"
+
+	"nines/adapters/commit"
+	"nines/adapters/replica/step"
+	"nines/bench"
+	"nines/internal/protocol/raftcore"
+)
+
+// node is one replica of one shard. It implements [step.Machine].
+type node struct {
+	env      step.Config
+	replicas int
+	shards   []string // their names
+	shard    int      // the one that this node belongs to
+	now      int      // ticks since the start
+
+	log    *raftcore.Log
+	state  *shardState
+	router router
+	leader *leader // nil unless the node leads its shard
+	served *served // the requests of the last term that the node has led
+
+	out    *step.Output   // output of the current Step
+	toRaft []step.Message // its messages for Raft
+	others []step.Message // and the rest
+	outbox []step.Message // what it sends, except for Raft
+}
+
+func newNode(cfg Config, env step.Config, rules func(*commit.Node) commit.Rules) (*node, error) {
+	err := cfg.Validate(len(env.Members))
+	if err != nil {
+		return nil, err
+	}
+	n := &node{env: env, replicas: cfg.Replicas, shard: env.Self / cfg.Replicas}
+	for i := range len(env.Members) / cfg.Replicas {
+		n.shards = append(n.shards, fmt.Sprintf("s%d", i+1))
+	}
+	n.router = router{node: n, id: env.Rand.Uint64(), routes: make([]route, len(n.shards))}
+
+	amongShards := env
+	amongShards.Self = n.shard
+	amongShards.Members = n.shards
+	n.state = &shardState{
+		open: func(snapshot []byte) (*commit.Replica, error) {
+			return commit.NewReplica(amongShards, rules, snapshot, n.now)
+		},
+		now:      func() int { return n.now },
+		received: make(map[uint64]int),
+	}
+	if n.state.replica, err = n.state.open(nil); err != nil {
+		return nil, err
+	}
+
+	inGroup := env
+	inGroup.Self = env.Self % n.replicas
+	inGroup.Members = env.Members[n.firstOf(n.shard):n.firstOf(n.shard+1)]
+	n.log, err = raftcore.NewLog(cfg.Raft, inGroup, n.state)
+	return n, err
+}
+
+func (n *node) firstOf(shard int) (member int) { return shard * n.replicas }
+func (n *node) shardOf(member int) (shard int) { return member / n.replicas }
+
+// Recover implements [step.Machine].
+func (n *node) Recover(s step.Stable) error { return n.log.Recover(s) }
+
+// Status implements [step.Machine].
+func (n *node) Status() bench.Status {
+	s := n.log.Status()
+	committed := n.state.replica.Status()
+	s.InDoubt = committed.InDoubt
+	s.Locks = committed.Locks
+	return s
+}
+
+// Step implements [step.Machine].
+func (n *node) Step(in step.Input, out *step.Output) {
+	n.out = out
+	n.now += in.Ticks
+	n.separate(in.Messages)
+	n.log.BeginStep(step.Input{Ticks: in.Ticks, Messages: n.toRaft, Saved: in.Saved}, out)
+	n.followTerm()
+	for _, m := range n.others {
+		n.receive(m.Peer, m.Body)
+	}
+	for i := range in.Calls {
+		n.router.add(&in.Calls[i])
+	}
+	if in.Ticks > 0 {
+		n.router.tick()
+	}
+	if n.leader != nil {
+		n.leader.step()
+	}
+	n.log.EndStep()
+
+	n.state.noteReceived(out.Records, n.now)
+	n.renumber(out.Send)
+	n.renumber(out.After)
+	out.Send = append(out.Send, n.outbox...)
+	out.Failed = cmp.Or(out.Failed, n.state.err)
+	n.outbox = n.outbox[:0]
+	n.out = nil
+}
+
+// separate fills toRaft and others. Raft numbers the nodes within the shard.
+func (n *node) separate(messages []step.Message) {
+	n.toRaft = n.toRaft[:0]
+	n.others = n.others[:0]
+	for _, m := range messages {
+		switch m.Body.(type) {
+		case announcement, *shardMessage, *request, *response, transferRequest:
+			n.others = append(n.others, m)
+		default:
+			m.Peer -= n.firstOf(n.shard)
+			n.toRaft = append(n.toRaft, m)
+		}
+	}
+}
+
+// renumber addresses the messages of Raft to members of the whole cluster.
+func (n *node) renumber(messages []step.Message) {
+	for i := range messages {
+		messages[i].Peer += n.firstOf(n.shard)
+	}
+}
+
+// followTerm starts and stops the commit protocol as the node gains and loses the leadership.
+func (n *node) followTerm() {
+	term := n.log.LeaderTerm()
+	if n.leader != nil && n.leader.term != term {
+		n.leader = nil
+		n.served.end()
+	}
+	if n.leader != nil || term == 0 {
+		return
+	}
+	protocol, err := n.state.replica.Lead(n.now)
+	if err != nil {
+		n.out.Failed = fmt.Errorf("lead term %d: %w", term, err)
+		return
+	}
+	n.leader = &leader{node: n, term: term, protocol: protocol}
+	n.served = &served{node: n, term: term, byRouter: make(map[uint64]*routerRequests)}
+}
+
+func (n *node) receive(from int, body any) {
+	switch m := body.(type) {
+	case announcement:
+		n.router.onAnnouncement(from, m.Term)
+	case *response:
+		n.router.onResponse(from, m)
+	case *request:
+		if n.served != nil && n.served.term == m.Term {
+			n.served.onRequest(from, m)
+		}
+	case *shardMessage:
+		if l := n.leader; l != nil && (m.Term == l.term || m.Term == anyTerm) {
+			l.inbox = append(l.inbox, step.Message{Peer: n.shardOf(from), Body: m.Body})
+		}
+	case transferRequest:
+		n.onTransferRequest(m.To)
+	}
+}
+
+func (n *node) send(to int, body any, size int) {
+	n.outbox = append(n.outbox, step.Message{Peer: to, Body: body, Size: size})
+}
