@@ -46,6 +46,7 @@ func mongodbShardedServer(servers []System) System {
 		g := p.Guarantees
 		g.Partitioned = true
 		g.Replicated = false
+		g.ReportsOutcomes = true
 		return Prepared{
 			Guarantees: g, Fits: mongosharded.Fits, Shards: mongosharded.Shards,
 			Owner:   func(key uint64, _ int) int { return mongosharded.Owner(key) },

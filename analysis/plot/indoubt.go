@@ -48,7 +48,7 @@ func DoubtCurves(all []analysis.Summary) []DoubtCurve {
 			}
 		}
 		down, err := time.ParseDuration(length)
-		if err != nil || !f.Guarantees.Partitioned || record.HasShardGroups(f) {
+		if err != nil || !f.Guarantees.Partitioned || record.HasShardGroups(f) && !namesCoordinators(s.Trials[0]) {
 			continue
 		}
 		name := analysis.LabelWithout(f, faultLengthAxis)
@@ -61,6 +61,10 @@ func DoubtCurves(all []analysis.Summary) []DoubtCurve {
 		return nil
 	}
 	return curves
+}
+
+func namesCoordinators(t *analysis.Summary) bool {
+	return slices.ContainsFunc(t.Episodes, func(e analysis.Episode) bool { return e.Orphaned.Txns > 0 })
 }
 
 func doubtPoint(down time.Duration, trials []*analysis.Summary) DoubtPoint {

@@ -5,7 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"hash/crc32"
+	"hash/fnv"
 	"maps"
 	"slices"
 	"sync"
@@ -24,7 +24,9 @@ type prepared struct {
 
 // id is the same on all participants of the transaction.
 func (p prepared) id() uint64 {
-	return uint64(crc32.ChecksumIEEE(fmt.Append(nil, string(p.Session), p.Number)))
+	h := fnv.New64a()
+	fmt.Fprint(h, string(p.Session), p.Number)
+	return h.Sum64()
 }
 
 // A batch is the response to find.
@@ -55,6 +57,28 @@ func (a admin) writes(ctx context.Context, p prepared) (n int, ok bool) {
 	return found.Cursor.Documents[0].Writes, true
 }
 
+// outcome returns the Detail of [bench.EventInDoubt] from the oplog entry that follows a prepare entry. It is empty if
+// that cannot be read, or if the prepare entry was rolled back.
+func (a admin) outcome(ctx context.Context, prepare opTime) string {
+	var found batch[struct {
+		Command struct {
+			Commit int `json:"commitTransaction"`
+			Abort  int `json:"abortTransaction"`
+		} `json:"o"`
+	}]
+	at := fmt.Sprintf(`{"$timestamp": {"t": %d, "i": %d}}`, prepare.Timestamp.Value.Seconds, prepare.Timestamp.Value.Increment)
+	err := a.run(ctx, &found, `{"find": "oplog.rs", "filter": {"ts": {"$gt": %s}, "prevOpTime.ts": %s, "prevOpTime.t": %d},
+		"limit": 1, "projection": {"o": 1}, "singleBatch": true, "$db": "local"}`, at, at, prepare.Term)
+	switch entries := found.Cursor.Documents; {
+	case err != nil || len(entries) == 0:
+	case entries[0].Command.Commit != 0:
+		return "committed"
+	case entries[0].Command.Abort != 0:
+		return "aborted"
+	}
+	return ""
+}
+
 // pollDoubts asks the primary of a shard for its prepared transactions, and reports those that have been resolved.
 func (s *Server) pollDoubts(ctx context.Context, primary *member, term uint64) {
 	asked := time.Now()
@@ -69,6 +93,7 @@ func (s *Server) pollDoubts(ctx context.Context, primary *member, term uint64) {
 			end := r.end(asked)
 			s.world.Events(end, bench.Event{
 				Node: primary.Name, Kind: bench.EventInDoubt, Txn: r.txn, Took: end.Sub(r.first), Locks: r.locks,
+				Detail: primary.outcome(ctx, r.entry),
 			})
 		}
 	}
@@ -82,6 +107,7 @@ func (s *Server) pollDoubts(ctx context.Context, primary *member, term uint64) {
 // A doubt is a transaction that a shard has prepared.
 type doubt struct {
 	txn         uint64
+	entry       opTime
 	first, last time.Time // the polls that found it
 	locks       int
 	counted     bool // locks is known
@@ -119,6 +145,7 @@ func (d *doubts) update(term uint64, all []prepared, now time.Time) (resolved []
 			uncounted = append(uncounted, p)
 		}
 		known.last = now
+		known.entry = p.Entry
 		still[id] = known
 		delete(d.open, id)
 	}

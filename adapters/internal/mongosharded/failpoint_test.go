@@ -57,6 +57,8 @@ func (f *fakeMember) Query(_ context.Context, query string) (string, error) {
 		return fmt.Sprintf(`{"count": %d}`, f.entered), nil
 	case has("getParameter"):
 		return fmt.Sprintf(`{"failpoint.hangBeforeWritingDecision": {"timesEntered": %d}}`, f.entered), nil
+	case has("prevOpTime"):
+		return `{"cursor": {"firstBatch": [{"o": {"commitTransaction": 1}}]}}`, nil
 	case has("oplog.rs"):
 		return `{"cursor": {"firstBatch": [{"writes": 2}]}}`, nil
 	case f.prepared:
@@ -188,8 +190,8 @@ func TestTimeInDoubt(t *testing.T) {
 			successor.prepared = false
 			old.down = false // it has not noticed its successor
 			c.poll(t, 5)
-			if len(c.events) != 1 || c.events[0].Took != want || c.events[0].Locks != 2 {
-				t.Errorf("the events are %+v, want one of %v with 2 locks", c.events, want)
+			if len(c.events) != 1 || c.events[0].Took != want || c.events[0].Locks != 2 || c.events[0].Detail != "committed" {
+				t.Errorf("the events are %+v, want one commit after %v with 2 locks", c.events, want)
 			}
 		})
 	}

@@ -1,12 +1,14 @@
 package downtime
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -31,13 +33,13 @@ type doubt struct {
 	from, to    time.Duration
 	txn         uint64
 	locks       int
-	coordinator string // empty if unknown
+	coordinator string // a shard, which may be named after its only node; empty if unknown
 }
 
 // doubts returns the in-doubt periods that ended. The check "settled" reports those that did not.
 func (t *trial) doubts() []doubt {
 	coordinator := map[uint64]string{}
-	if t.knowsCoordinators() {
+	if t.receiverCoordinates() {
 		for i := range t.Samples {
 			if s := &t.Samples[i]; s.Kind == bench.Transact && int(s.Node) < len(t.Facts.Nodes) {
 				coordinator[s.Arg] = t.Facts.Nodes[s.Node] // the node that receives a transaction coordinates it
@@ -47,25 +49,32 @@ func (t *trial) doubts() []doubt {
 	var out []doubt
 	for _, e := range t.Events {
 		if e.Kind == bench.EventInDoubt {
-			out = append(out, doubt{e.At - e.Took, e.At, e.Txn, e.Locks, coordinator[e.Txn]})
+			out = append(out, doubt{e.At - e.Took, e.At, e.Txn, e.Locks, cmp.Or(e.Coordinator, coordinator[e.Txn])})
 		}
 	}
 	return out
 }
 
-// knowsCoordinators reports whether each transaction is coordinated by the node that it was sent to. Among groups
+// receiverCoordinates reports whether each transaction is coordinated by the node that it was sent to. Among groups
 // of nodes, a router chooses the coordinator.
-func (t *trial) knowsCoordinators() bool {
+func (t *trial) receiverCoordinates() bool {
 	return t.Facts.Guarantees.Partitioned && !record.HasShardGroups(&t.Facts)
 }
 
 // orphaned summarizes the in-doubt periods whose coordinator the fault hit. In the others, the coordinator
 // was waiting for the vote of a participant that was down.
 func (t *trial) orphaned(doubts []doubt, hit []string) InDoubt {
-	if !t.knowsCoordinators() {
+	if !t.receiverCoordinates() && !slices.ContainsFunc(t.Events, func(e bench.Event) bool { return e.Coordinator != "" }) {
 		return noDoubt
 	}
-	spared := func(d doubt) bool { return !slices.Contains(hit, d.coordinator) }
+	shards := shard.Of(&t.Facts)
+	hitShards := map[string]bool{}
+	for _, node := range hit {
+		if i := shard.OfNode(shards, node); i >= 0 {
+			hitShards[shards[i].Name] = true
+		}
+	}
+	spared := func(d doubt) bool { return !hitShards[d.coordinator] }
 	return t.inDoubt(slices.DeleteFunc(slices.Clone(doubts), spared))
 }
 

@@ -86,7 +86,7 @@ func (t *trial) checkers() []checker {
 	if t.Facts.Bank != nil {
 		all = append(all, checker{"bank", of(txns.bank), isolation})
 	}
-	if g.Partitioned && !record.HasShardGroups(&t.Facts) { // polls of a shard do not show which outcome it learned
+	if record.ReportsDoubt(&t.Facts) && (g.ReportsOutcomes || !record.HasShardGroups(&t.Facts)) {
 		all = append(all, checker{"atomic", of(t.atomic), loss})
 	}
 	if record.ReportsDoubt(&t.Facts) {

@@ -129,12 +129,29 @@ func agreement(facts results.Facts) Check {
 		c.Verdict, c.Anomaly, c.Why = compareData(facts.Replicas, facts.Statuses)
 	case trialkind.Of(&facts).OnExistingCluster():
 		c.Why = "other clients also write to this cluster, so its nodes' final states cannot be compared"
+	case facts.Guarantees.Partitioned && slices.ContainsFunc(facts.Statuses, hasDigest):
+		c.Verdict, c.Anomaly, c.Why = compareShardDigests(facts.Shards, facts.Statuses)
 	case facts.Guarantees.Partitioned:
 		c.Why = "the replicas of the shards cannot be read one by one"
 	default:
 		c.Verdict, c.Anomaly, c.Why = compareDigests(facts.Nodes, facts.Statuses)
 	}
 	return c
+}
+
+func hasDigest(s results.Final) bool { return s.Digest != 0 }
+
+// compareShardDigests returns the worst result of [compareDigests] among the shards.
+func compareShardDigests(shards []results.Shard, statuses []results.Final) (v Verdict, anomaly, why string) {
+	for _, bad := range []Verdict{VerdictIllegal, VerdictUnknown} {
+		for _, s := range shards {
+			elsewhere := func(f results.Final) bool { return !slices.Contains(s.Nodes, f.Node) }
+			if v, anomaly, why = compareDigests(s.Nodes, slices.DeleteFunc(slices.Clone(statuses), elsewhere)); v == bad {
+				return v, anomaly, "shard " + s.Name + ": " + why
+			}
+		}
+	}
+	return VerdictOK, "", "the replicas of each shard agree"
 }
 
 // compareDigests compares nodes by the digests that they report.
@@ -160,7 +177,7 @@ func compareDigests(nodes []string, statuses []results.Final) (v Verdict, anomal
 		return VerdictUnknown, AnomalyNotConverged, "still down after the last fault was healed: " + strings.Join(down, ", ")
 	case len(first) > 1:
 		return VerdictUnknown, AnomalyNotConverged, "the nodes did not converge within the settle time: " + strings.Join(applied, ", ")
-	case !slices.ContainsFunc(statuses, func(s results.Final) bool { return s.Digest != 0 }):
+	case !slices.ContainsFunc(statuses, hasDigest):
 		return VerdictNA, "", "the nodes do not report a digest of their state"
 	}
 	return VerdictOK, "", fmt.Sprintf("%d nodes agree at index %d", len(statuses), statuses[0].Applied)
