@@ -57,6 +57,7 @@ func All(summaries []analysis.Summary) []Chart {
 	if c, ok := Doubt(summaries); ok {
 		charts = append(charts, c)
 	}
+	charts = append(charts, Contention(summaries)...)
 	if few {
 		for _, s := range Systems(summaries) {
 			charts = append(charts, OverTime(s, steps)...)

@@ -177,15 +177,9 @@ func (c TimeoutCurve) plot(of func(TimeoutPoint) float64) plotter {
 	return func(canvas draw.Canvas, x, y func(float64) vg.Length) {
 		var pts []xy
 		for _, p := range c.Points {
-			if v := of(p); finite(v) {
-				pts = append(pts, xy{millisOf(p.Election), v})
-			}
+			pts = append(pts, xy{millisOf(p.Election), of(p)})
 		}
-		line(pts, stroke(c.tint(), 1, 1.7))(canvas, x, y)
-		glyph := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.8, Shape: c.glyph()}
-		for _, p := range pts {
-			canvas.DrawGlyphNoClip(glyph, vg.Point{X: x(p.X), Y: y(p.Y)})
-		}
+		c.markedLine(pts)(canvas, x, y)
 		if i := c.Edge(); i >= 0 && finite(of(c.Points[i])) {
 			ring(canvas, vg.Point{X: x(millisOf(c.Points[i].Election)), Y: y(of(c.Points[i]))}, c.tint())
 		}

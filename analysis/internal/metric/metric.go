@@ -152,7 +152,11 @@ func (m Metric) WithheldIn(f *results.Facts) bool { return validity.Withholds(f,
 
 // ChecksAffecting is like [analysis.Summary.ChecksAffecting], but goes by the declared group.
 func (m Metric) ChecksAffecting(s *analysis.Summary, episode *analysis.Episode, value float64) []*analysis.Gate {
-	return validity.Affecting(&s.Facts, s.Gates, m.impactsIn(s, episode), cmp.Or(m.Group, impact.All), value)
+	checks := validity.Affecting(&s.Facts, s.Gates, m.impactsIn(s, episode), cmp.Or(m.Group, impact.All), value)
+	if m.ID == AbortRate { // aborts distort the other rates of errors, but not their own
+		return slices.DeleteFunc(checks, func(g *analysis.Gate) bool { return g.Name == validity.AbortsCheck })
+	}
+	return checks
 }
 
 // impactsIn returns the impacts on the period that a sample covers.

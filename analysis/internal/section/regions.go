@@ -15,20 +15,25 @@ const unrankedLeaders = "Systems whose leaders were in different locations are n
 
 // leaderLocations says where the first leaders were, if the links are unequal or the scenario chose one.
 func leaderLocations(run *view.Run) []Message {
-	var places []string
+	var places, bases []string
 	systems := map[string][]string{}
 	for _, s := range run.Systems {
 		if where := firstLeaderOf(s); where != "" {
 			places = appendNew(places, where)
 			systems[where] = append(systems[where], s.Name)
+			bases = appendNew(bases, view.BaseName(s.Facts()))
 		}
 	}
 	if places == nil {
 		return nil
 	}
 	for i, where := range places {
+		names := systems[where]
+		if len(places) == 1 { // no matrix cells need to be told apart
+			names = bases
+		}
 		if len(systems[where]) < len(run.Systems) {
-			places[i] += " for " + humanize.Some(systems[where], summarySystems)
+			places[i] += " for " + humanize.Some(names, summarySystems)
 		}
 	}
 	return []Message{{Label: "First leader", Text: strings.Join(places, "; ")}}

@@ -31,6 +31,7 @@ var sections = []struct {
 	{"controls", Lead, everywhere | Live, nil, tables(controls)},
 	{"commit-cost", Lead, everywhere | Live, nil, tables(commitCost)},
 	{"blocking", Lead, everywhere | Live, nil, tables(blocking)},
+	{"contention", Lead, everywhere | Live, nil, several(contention)},
 	{"policies", Lead, everywhere | Live, nil, several(policies)},
 	{"published", Lead, everywhere | Live, nil, tables(published)},
 	{"timeouts", Lead, everywhere | Live, nil, tables(timeouts)},

@@ -51,6 +51,9 @@ func shardCount(s *view.System) string {
 // shardOverview shows the downtime of the shards that are groups of nodes.
 func shardOverview(run *view.Run, systems []*view.System, short bool) Table {
 	ungrouped := func(s *view.System) bool { return !record.HasShardGroups(s.Facts()) }
+	if short && slices.ContainsFunc(systems, ungrouped) { // it would not help to compare them
+		return Table{}
+	}
 	return downtimeByShard(run, slices.DeleteFunc(slices.Clone(systems), ungrouped), short)
 }
 

@@ -71,7 +71,8 @@ func (r *Report) Summary() Summary {
 // answers returns the summary tables of a special-purpose run, such as a sweep of election timeouts or
 // of load-balancing policies.
 func (r *Report) answers() []Table {
-	all := nonEmpty(slices.Concat(commitCostAnswer(r), blockingAnswer(r), policyAnswer(r), timeoutAnswer(r), snapshotAnswer(r), redundancyAnswer(r), toleranceAnswer(r))...)
+	all := nonEmpty(slices.Concat(commitCostAnswer(r), blockingAnswer(r), contention(r), policyAnswer(r),
+		timeoutAnswer(r), snapshotAnswer(r), redundancyAnswer(r), toleranceAnswer(r))...)
 	for i := range all {
 		all[i].keepFirst(summarySystems)
 	}

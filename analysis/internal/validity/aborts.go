@@ -11,6 +11,9 @@ import (
 // Databases abort transactions that conflict, and nines does not retry them. They count as failed
 // requests, but they do not show that a system is unhealthy.
 
+// AbortsCheck is the name of the warning about them.
+const AbortsCheck = "aborted transactions"
+
 // isAbort reports whether a request that no fault affected is an aborted transaction.
 func isAbort(s *bench.Sample) bool { return s.Kind == bench.Transact && s.Outcome == bench.Rejected }
 
@@ -30,7 +33,7 @@ func (t *trial) checkAborts(c *checklist) {
 	if float64(aborted) <= (1-healthyRatio)*float64(len(before)) {
 		return
 	}
-	c.add(warning("aborted transactions", false,
+	c.add(warning(AbortsCheck, false,
 		fmt.Sprintf("With no fault active, %d of %d requests were aborted transactions. They count as failed in error rates and partial outages.", aborted, len(before)),
 		"Transactions abort when they conflict. That helps to test isolation. To measure availability, use more keys or a lower rate."),
 		always(impact.Errors, impact.SLO, impact.Recovery))
