@@ -74,8 +74,8 @@ func Broken() []System { return inProcess(protocols.Broken()) }
 func inProcess(systems []setup.System) (rows []System) {
 	for _, s := range systems {
 		rows = append(rows, System{
-			Name: s.Name, About: s.About, Nodes: s.Nodes, Caps: s.Caps, Latest: s.Latest, Points: s.Points,
-			Settings: s.Settings, Prepare: s.Prepare,
+			Name: s.Name, About: s.About, Nodes: s.Nodes, Resizable: s.Resizable, Caps: s.Caps, Latest: s.Latest,
+			Points: s.Points, Settings: s.Settings, Prepare: s.Prepare,
 		})
 	}
 	return rows

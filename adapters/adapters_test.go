@@ -15,6 +15,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 )
 
@@ -42,10 +43,7 @@ func TestEverySystemStarts(t *testing.T) {
 }
 
 func starts(t *testing.T, s adapters.System, p adapters.Prepared) {
-	nodes := []string{"n1", "n2", "n3"}
-	if s.Nodes > 0 {
-		nodes = nodes[:s.Nodes]
-	}
+	nodes := setup.NodeNames(cmp.Or(s.Nodes, 3))
 	c, err := p.Start(inproc.Config{
 		Nodes: nodes, Timing: replica.Timing{Heartbeat: 50 * time.Millisecond, Election: 500 * time.Millisecond},
 	})
@@ -160,6 +158,9 @@ func TestSettings(t *testing.T) {
 		{"omnipaxos", "reads", "lease", false},
 		{"2pc", "presume", "abort", true},
 		{"2pc", "presume", "commit", false},
+		{"2pc-raft", "parallel", "on", true},
+		{"2pc-raft", "replicas", "0", false},
+		{"2pc-raft", "replicas", "2", false},
 		{"paxoscommit", "f", "0", true},
 		{"paxoscommit", "f", "2", false},
 		{"paxoscommit", "f", "-1", false},

@@ -7,6 +7,8 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/protocol/twopcraft"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -31,6 +33,8 @@ type Control struct {
 	Serves func(*replica.Call) bool
 	// Owner maps a key to its node in a sharded system, and is otherwise nil.
 	Owner func(key uint64, nodes int) int
+	// Replicas is the size of each shard if the shards are Raft groups, and otherwise 0.
+	Replicas int
 
 	schedule schedule
 	// brokenOnly, if not nil, changes the simulation of the broken system only. It is used when the
@@ -48,7 +52,9 @@ func (c *Control) Config(planted bool, seed uint64) sim.Config {
 		return c.schedule(seed, c.Right)
 	}
 	cfg := c.schedule(seed, c.Broken)
-	cfg.Serves = c.Serves
+	if c.Serves != nil {
+		cfg.Serves = c.Serves
+	}
 	if c.brokenOnly != nil {
 		c.brokenOnly(&cfg)
 	}
@@ -58,17 +64,19 @@ func (c *Control) Config(planted bool, seed uint64) sim.Config {
 // Open returns a function that opens nodes on a host: of the broken system if planted is true, and
 // otherwise of the correct one.
 func (c *Control) Open(planted bool) replica.Open {
+	machines := c.Right
+	if planted {
+		machines = c.Broken
+	}
 	switch {
-	case c.Guarantees.Partitioned && planted:
-		return step.Open(c.Broken, step.Partitioned())
+	case c.Replicas > 0:
+		return twopcraft.Open(machines)
 	case c.Guarantees.Partitioned:
-		return step.Open(c.Right, step.Partitioned())
-	case !planted:
-		return step.Open(c.Right)
-	case c.Serves != nil:
-		return step.Open(c.Broken, step.Serves(c.Serves))
+		return step.Open(machines, step.Partitioned())
+	case planted && c.Serves != nil:
+		return step.Open(machines, step.Serves(c.Serves))
 	default:
-		return step.Open(c.Broken)
+		return step.Open(machines)
 	}
 }
 
@@ -85,6 +93,9 @@ func (c *Control) Run(planted bool) (results.Facts, sim.History, error) {
 	}
 	if !planted {
 		f.Planted = ""
+	}
+	if c.Replicas > 0 {
+		f.Shards = shard.Consecutive(h.Nodes, c.Replicas)
 	}
 	if c.Object == bench.Locks {
 		f.Lease = lease

@@ -65,6 +65,8 @@ var failingCheck = map[string]string{
 	"broken-timeout":       "atomic",
 	"broken-decision":      "atomic",
 	"broken-partition":     "atomic",
+	"broken-deposed-abort": "atomic",
+	"broken-early-vote":    "isolated",
 }
 
 // illegal returns the checks that found a violation.

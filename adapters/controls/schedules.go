@@ -7,6 +7,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/adapters/twopc"
+	"nines/internal/protocol/twopcraft"
 )
 
 const ms = time.Millisecond
@@ -65,5 +66,18 @@ func coordinatorCrash(seed uint64, machine step.New) sim.Config {
 func crashes(seed uint64, machine step.New) sim.Config {
 	cfg := partitioned(seed, machine)
 	cfg.Storm = sim.Storm{Kill: 40 * ms, For: 50 * ms}
+	return cfg
+}
+
+// splitShards partitions three shards of three replicas at random. The links are slow enough for participants to ask
+// for outcomes.
+func splitShards(seed uint64, machine step.New) sim.Config {
+	cfg := partitioned(seed, machine)
+	cfg.Nodes = 9
+	cfg.Serves = twopcraft.Serves
+	cfg.Duration = 2 * time.Second
+	cfg.Abandon = 100 * ms
+	cfg.Network = sim.Network{Delay: 2 * ms, Jitter: 2 * ms}
+	cfg.Storm = sim.Storm{Split: 200 * ms, Isolate: 100 * ms, For: 150 * ms}
 	return cfg
 }

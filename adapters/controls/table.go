@@ -14,6 +14,7 @@ import (
 	"nines/adapters/threepc"
 	"nines/adapters/twopc"
 	"nines/bench"
+	"nines/internal/protocol/twopcraft"
 	"nines/results"
 	"nines/workloads"
 )
@@ -42,6 +43,10 @@ func All() []Control {
 	three := threepc.New(threepc.DefaultConfig())
 	leaderless := replicatedGuarantees
 	leaderless.Leaderless = true
+	groups := twopcraft.DefaultConfig()
+	groups.Raft.CheckQuorum = false // with it, a leader usually steps down before it is replaced
+	groupGuarantees := shardedGuarantees
+	groupGuarantees.ReportsOutcomes = true
 	return []Control{
 		{
 			Name: "broken-promise", Of: "paxos-classic", Seed: 6,
@@ -129,6 +134,19 @@ func All() []Control {
 			// Three-phase commit tolerates the crash of a coordinator, but not its isolation.
 			Right: three, Broken: three, schedule: coordinatorCrash,
 			brokenOnly: func(cfg *sim.Config) { cfg.Faults[0].Do, cfg.Faults[0].For = sim.Isolate, 200*ms },
+		},
+		{
+			Name: "broken-deposed-abort", Of: "2pc-raft", Seed: 19, Txns: true, Replicas: groups.Replicas,
+			Planted:  `a deposed coordinator answers "aborted" from memory`,
+			Workload: appendsText, Guarantees: groupGuarantees, Points: twopcraft.Points(), Owner: commit.Owner,
+			Right: twopcraft.New(groups), Broken: twopcraft.AbortsFromMemory(groups), schedule: splitShards,
+		},
+		{
+			Name: "broken-early-vote", Of: "2pc-raft", Seed: 1, Txns: true, Replicas: groups.Replicas,
+			Planted:  "a participant sends its vote before it is replicated",
+			Workload: appendsText, Guarantees: groupGuarantees, Points: twopcraft.Points(), Owner: commit.Owner,
+			Right: twopcraft.New(twopcraft.DefaultConfig()), Broken: twopcraft.VotesEarly(twopcraft.DefaultConfig()),
+			schedule: splitShards,
 		},
 	}
 }

@@ -46,8 +46,11 @@ func ProfileNames() []string {
 	return names
 }
 
-// ParseProfile returns the profile of that name.
+// ParseProfile returns the profile of that name. A duration such as 10ms is the round-trip time of every link.
 func ParseProfile(name string) (Profile, error) {
+	if rtt, err := time.ParseDuration(name); err == nil && rtt >= 0 {
+		return Profile{name: name, roundRobin: true, rtt: [][]time.Duration{{rtt}}}, nil
+	}
 	for _, p := range profiles() {
 		if p.name == name {
 			return p, nil
@@ -97,9 +100,10 @@ func (p Profile) Region(i int) string {
 	return p.regions[i%len(p.regions)]
 }
 
-// Delays returns the one-way delay from node i to node j of a cluster of n.
+// Delays returns the one-way delay from node i to node j of a cluster of n. If n is a multiple of the size
+// of a table, its rows are sites that take the nodes in turn.
 func (p Profile) Delays(n int) ([][]time.Duration, error) {
-	if p.rtt != nil && !p.roundRobin && len(p.rtt) != n {
+	if p.rtt != nil && !p.roundRobin && n%len(p.rtt) != 0 {
 		return nil, fmt.Errorf("link table: it has %d rows, want %d, one for each node", len(p.rtt), n)
 	}
 	delays := make([][]time.Duration, n)

@@ -40,7 +40,8 @@ var fieldDocs = map[string]fieldDoc{
 	"timing.election": {text: "Minimum election timeout, at least twice the heartbeat interval. A range such as `150ms..300ms` also sets the maximum, on " +
 		"systems that allow it. Other durations can refer to the minimum as `T`."},
 
-	"links": {text: "Network latency between nodes: a profile, or a matrix of round-trip times with one row per node.", fallback: "`lan`, or `none` if all systems are real servers"},
+	"links": {text: "Network latency between nodes: a profile, one round-trip time for all links, or a matrix of round-trip times with one row per node. " +
+		"A system with more nodes by default, such as `2pc-raft`, assigns them to the rows in turn.", fallback: "`lan`, or `none` if all systems are real servers"},
 	"leader": {
 		text:     "The first leader: a node such as `n2`, `central` for the node with the lowest mean round-trip time, or `elected` to leave it to the system. Ignored on an existing cluster.",
 		fallback: "`central` if the links are unequal, otherwise `elected`",

@@ -197,7 +197,7 @@ func setting(y *System, name string) codec {
 	}, func() *yaml.Node { return textNode(y.Settings[name]) })
 }
 
-// links is the codec for a profile name or a table of round-trip times.
+// links is the codec for a profile name, a round-trip time or a table of them.
 func links(l *Links, cat *Catalog) codec {
 	profile := oneOf(&l.Profile, "link profile", cat.Links...)
 	table := listOf(&l.RTT, func(row *[]time.Duration) codec {
@@ -212,6 +212,11 @@ func links(l *Links, cat *Catalog) codec {
 			case yaml.MappingNode:
 				d.failf(path, "found a mapping: want the name of a profile, or a table of round-trip times such as [[0ms, 1ms], [1ms, 0ms]]")
 			default:
+				if rtt, err := time.ParseDuration(n.Value); err == nil {
+					duration(&rtt, 0).read(d, path, n)
+					l.Profile = rtt.String()
+					return
+				}
 				profile.read(d, path, n)
 			}
 		},
@@ -227,7 +232,8 @@ func links(l *Links, cat *Catalog) codec {
 		},
 		shape: func() shape {
 			named, row := profile.shape(), keywords{"type": "array", "items": durationSchema()}
-			return shape{name: named.name + ", or a matrix", schema: anyOf(named.schema, keywords{"type": "array", "items": row})}
+			matrix := keywords{"type": "array", "items": row}
+			return shape{name: named.name + ", a duration, or a matrix", schema: anyOf(named.schema, durationSchema(), matrix)}
 		},
 	}
 }

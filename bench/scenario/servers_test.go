@@ -24,7 +24,7 @@ func builtinCatalog() Catalog {
 		}
 	}
 	var broken []string
-	for _, fault := range []string{"promise", "phase1b", "quorum", "reads", "vote", "commit", "timeout", "decision", "partition",
+	for _, fault := range []string{"promise", "phase1b", "quorum", "reads", "vote", "commit", "timeout", "decision", "partition", "deposed-abort", "early-vote",
 		"phase1b-queue", "phase1b-lock", "quorum-scan", "reads-counter"} {
 		broken = append(broken, "broken-"+fault)
 		cat.Systems = append(cat.Systems, SystemEntry{Name: "broken-" + fault, Settings: []string{"planted"}})

@@ -16,7 +16,10 @@ func txnCatalog() Catalog {
 	const caps = chaos.CanKill | chaos.CanLink | chaos.CanPoint | chaos.CanAppend
 	cat := fakeCatalog()
 	cat.Hosts[0].Caps |= chaos.CanPoint | chaos.CanAppend
-	for _, y := range []SystemEntry{{Name: "2pc", Settings: []string{"presume"}}, {Name: "3pc"}, {Name: "paxoscommit", Settings: []string{"f"}}} {
+	for _, y := range []SystemEntry{
+		{Name: "2pc", Settings: []string{"presume"}}, {Name: "3pc"}, {Name: "paxoscommit", Settings: []string{"f"}},
+		{Name: "2pc-raft", Settings: []string{"parallel"}},
+	} {
 		y.Caps, y.Points, y.Txns, y.Partitioned = caps, []string{"prepared", "voted", "decided"}, true, true
 		cat.Systems = append(cat.Systems, y)
 	}

@@ -1,5 +1,5 @@
 description: A shard is killed, either at any time or while it coordinates a transaction that has all its votes.
-systems: [2pc, 3pc, paxoscommit]
+systems: [2pc, 3pc, paxoscommit, 2pc-raft]
 time: virtual
 warmup: 1s
 duration: 25s

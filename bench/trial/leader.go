@@ -9,6 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/shard"
 )
 
 // placeLeader makes the node of Facts.Placement the leader of a cluster that is ready. If the system does not allow
@@ -22,7 +23,7 @@ func (t *trial) placeLeader(ctx context.Context) error {
 	f.Placement = &own
 	// Nothing has been written yet, so this change of leader must not count as a failover that excuses a lost write.
 	defer t.events.forgetEarlierRoles()
-	err := t.moveLeader(ctx, own.Leader)
+	err := t.moveLeaders(ctx, own.Leader)
 	if err == nil {
 		return nil
 	}
@@ -34,11 +35,33 @@ func (t *trial) placeLeader(ctx context.Context) error {
 	return nil
 }
 
+// moveLeaders makes a node the leader. Every other shard gets a leader in the same region, if it has a node there.
+func (t *trial) moveLeaders(ctx context.Context, to string) error {
+	if err := t.moveLeader(ctx, to); err != nil {
+		return err
+	}
+	f := &t.result.Facts
+	regions := f.Placement.Regions
+	nearby := func(node string) bool {
+		return regions != nil && regions[slices.Index(f.Nodes, node)] == regions[slices.Index(f.Nodes, to)]
+	}
+	for _, s := range f.Shards {
+		i := slices.IndexFunc(s.Nodes, nearby)
+		if i < 0 || slices.Contains(s.Nodes, to) {
+			continue
+		}
+		if err := t.moveLeader(ctx, s.Nodes[i]); err != nil {
+			return fmt.Errorf("shard %s: %w", s.Name, err)
+		}
+	}
+	return nil
+}
+
 func (t *trial) moveLeader(ctx context.Context, to string) error {
 	f := &t.result.Facts
 	in, ok := t.cluster.(bench.Inspector)
 	switch {
-	case !ok || !f.Guarantees.Led():
+	case !ok, f.Guarantees.Leaderless, f.Guarantees.Partitioned && shard.OfNode(f.Shards, to) < 0:
 		return errors.New("it has no single leader")
 	case !slices.Contains(f.Nodes, to):
 		return errors.New("it has no such node")

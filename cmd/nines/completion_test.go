@@ -14,7 +14,7 @@ func TestCompletion(t *testing.T) {
 		"nines sat":                     "saturate",
 		"nines run quick":               "quickstart quickstart-txn",
 		"nines run --systems etcd":      "etcd etcdraft",
-		"nines run --systems paxos,2":   "paxos,2pc",
+		"nines run --systems paxos,2":   "paxos,2pc paxos,2pc-raft",
 		"nines run --time v":            "virtual",
 		"nines watch e":                 "etcd",
 		"nines run quickstart --durati": "--duration",

@@ -45,7 +45,7 @@ func (c *Cluster) TransferLeader(ctx context.Context, to string) error {
 	if _, err := c.node(to); err != nil {
 		return err
 	}
-	return c.onLeader(ctx, func(r replica.Replica) error {
+	return c.onLeader(ctx, c.peersOf(to), func(r replica.Replica) error {
 		t, ok := r.(replica.Transferrer)
 		if !ok {
 			return errors.New("the system cannot transfer leadership")
@@ -125,7 +125,7 @@ func (c *Cluster) retire(n *node) error {
 }
 
 func (c *Cluster) reconfigure(ctx context.Context, change replica.Change) (members []string, err error) {
-	err = c.onLeader(ctx, func(r replica.Replica) error {
+	err = c.onLeader(ctx, slices.Concat(c.cfg.Nodes, c.spares), func(r replica.Replica) error {
 		rc, ok := r.(replica.Reconfigurer)
 		if !ok {
 			return errors.New("the system does not support membership changes")
@@ -140,11 +140,11 @@ func (c *Cluster) reconfigure(ctx context.Context, change replica.Change) (membe
 	return members, err
 }
 
-// onLeader applies call to the current leader, and retries if there is none or the leader changes.
-func (c *Cluster) onLeader(ctx context.Context, call func(replica.Replica) error) error {
+// onLeader applies call to the leader of some nodes, and retries if there is none or the leader changes.
+func (c *Cluster) onLeader(ctx context.Context, names []string, call func(replica.Replica) error) error {
 	last := errors.New("there is no leader")
 	for {
-		if s := c.leader(); s != nil {
+		if s := c.leader(names); s != nil {
 			err := call(s.Replica())
 			var notLeader *bench.NotLeaderError
 			if !errors.As(err, &notLeader) && !errors.Is(err, replica.ErrLost) {
@@ -159,8 +159,7 @@ func (c *Cluster) onLeader(ctx context.Context, call func(replica.Replica) error
 }
 
 // leader returns the leader's replica, or nil.
-func (c *Cluster) leader() *replica.Server {
-	names := slices.Concat(c.cfg.Nodes, c.spares)
+func (c *Cluster) leader(names []string) *replica.Server {
 	if i := bench.Leads(c, names); i >= 0 {
 		return c.nodes[names[i]].server.Load() // nil if it has just been killed
 	}

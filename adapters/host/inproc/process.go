@@ -58,11 +58,12 @@ func (n *node) closeStore() error {
 
 func (c *Cluster) transferBeforeStop(ctx context.Context, n *node, s *replica.Server) {
 	t, can := s.Replica().(replica.Transferrer)
-	successor := slices.IndexFunc(c.cfg.Nodes, func(o string) bool { return o != n.name && c.nodes[o].server.Load() != nil })
+	peers := c.peersOf(n.name)
+	successor := slices.IndexFunc(peers, func(o string) bool { return o != n.name && c.nodes[o].server.Load() != nil })
 	if !can || successor < 0 {
 		return
 	}
-	if err := t.TransferLeader(c.cfg.Nodes[successor]); err != nil {
+	if err := t.TransferLeader(peers[successor]); err != nil {
 		c.cfg.Log(n.name).Info("leadership transfer failed", "error", err)
 		return
 	}

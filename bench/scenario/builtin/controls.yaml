@@ -21,6 +21,10 @@ systems:
   - {system: broken-decision, planted: false, label: decision-right-2pc}
   - broken-partition
   - {system: broken-partition, planted: false, label: partition-right-3pc}
+  - broken-deposed-abort
+  - {system: broken-deposed-abort, planted: false, label: abort-right-2pc-raft}
+  - broken-early-vote
+  - {system: broken-early-vote, planted: false, label: vote-right-2pc-raft}
   - broken-phase1b-queue
   - {system: broken-phase1b-queue, planted: false, label: queue-right-paxos}
   - broken-phase1b-lock

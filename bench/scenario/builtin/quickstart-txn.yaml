@@ -1,16 +1,18 @@
 name: quickstart-txn
-description: Bank transfers under 2PC, 3PC and Paxos Commit. The coordinator is killed for 5 s between the votes and the decision. 2PC stays in doubt until it returns. The others decide without it, and pay for that with latency. Takes about a minute.
-systems: [2pc, 3pc, paxoscommit]
-nodes: 3
+description: Bank transfers under five commit protocols. The coordinator is killed for 4 s between the votes and the decision. 2PC stays in doubt until it returns, 3PC and Paxos Commit decide without it, and only replicated shards stay available. Each pays with latency. Takes about a minute.
+systems:
+  - 2pc
+  - 3pc
+  - paxoscommit
+  - 2pc-raft
+  - {system: 2pc-raft, parallel: true, label: 2pc-raft-par}
 # With these links and disks, latency shows a protocol's message delays instead of the speed of this machine.
-links:
-  - [0ms, 10ms, 10ms]
-  - [10ms, 0ms, 10ms]
-  - [10ms, 10ms, 0ms]
+links: 10ms
 disk: {kind: memory, sync: 500us}
-duration: 16s
-load: {arrivals: poisson, rate: 150}
-# Every transaction writes on all three nodes, so it does not matter which one the fault hits.
+warmup: 1s
+duration: 10s
+load: {arrivals: poisson, rate: 150, policy: owner}
+# Every transaction writes on all three shards, so it does not matter which one the fault hits.
 workload: {name: bank, accounts: 3000, reads: 0, span: 3}
 faults:
-  - {at: 6s, for: 5s, fault: "at(voted, kill(coordinator))"}
+  - {at: 2s, for: 4s, fault: "at(voted, kill(coordinator))"}

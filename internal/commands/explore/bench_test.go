@@ -11,7 +11,7 @@ import (
 // BenchmarkTrial measures one worker: generating a trial, running it and checking its history.
 func BenchmarkTrial(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // like a worker
-	for _, system := range []string{"raft", "paxos", "omnipaxos", "etcdraft", "2pc", "paxoscommit"} {
+	for _, system := range []string{"raft", "paxos", "omnipaxos", "etcdraft", "2pc", "paxoscommit", "2pc-raft"} {
 		b.Run("system="+system, func(b *testing.B) {
 			s, m := spaceOf(b, system), NewMemory(protocols.All(), nil)
 			var simulated time.Duration

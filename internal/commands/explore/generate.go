@@ -50,6 +50,8 @@ func (s *Space) Plan(seed, n uint64) Plan {
 		g.plain(&p)
 	case s.hasMotifs() && g.Nodes > 2 && g.Chance(0.5):
 		g.combineMotifs(&p)
+	case g.commitsAcrossGroups() && g.Chance(0.4):
+		g.deposeParticipants(&p)
 	default:
 		g.enableKinds()
 		g.schedule(&p)

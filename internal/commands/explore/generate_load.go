@@ -23,12 +23,13 @@ func (g *generator) maxRate() int {
 
 // A loadStyle is what a schedule asks of its load.
 type loadStyle struct {
-	keys    int  // the number of registers, or 0 for any workload
-	busy    bool // the rate is near the highest
-	patient bool // clients wait for a response until the faults are over
-	burst   bool // the load bursts during the last step, and then pauses or resumes
-	varies  bool // it pauses, resumes and bursts at random
-	stops   bool // it ends early
+	keys     int  // the number of registers, or 0 for any workload
+	multiKey bool // the workload has transactions over several keys
+	busy     bool // the rate is near the highest
+	patient  bool // clients wait for a response until the faults are over
+	burst    bool // the load bursts during the last step, and then pauses or resumes
+	varies   bool // it pauses, resumes and bursts at random
+	stops    bool // it ends early
 }
 
 // randomStyle draws a style. registers is the least probability of that workload, whose checks are the sharpest.
@@ -50,7 +51,7 @@ func (g *generator) load(p *Plan, style loadStyle) {
 		timeout = faultkind.Round(g.window + g.tail())
 	}
 	timeout = max(timeout, g.options.Scenario.Load.Deadline)
-	p.Required = append(append(p.Required, g.workload(style.keys)...), scenario.Set{Path: "load.abandon", Value: timeout.String()})
+	p.Required = append(append(p.Required, g.workload(style)...), scenario.Set{Path: "load.abandon", Value: timeout.String()})
 	most := g.maxRate()
 	if p.Rate = g.Between(max(2, most/20), most); style.busy {
 		busy := min(most, max(30, int(400*time.Second/g.Unit))) // the trials of a slow system are long, and must share the CPUs
@@ -76,10 +77,13 @@ func (g *generator) load(p *Plan, style loadStyle) {
 	}
 }
 
-// workload picks one with a number of registers, or any if there is none.
-func (g *generator) workload(keys int) []scenario.Set {
-	wanted := []scenario.Set{{Path: "workload.name", Value: registers}, {Path: "workload.keys", Value: strconv.Itoa(keys)}}
+// workload picks one that fits the style, or any if there is none.
+func (g *generator) workload(style loadStyle) []scenario.Set {
+	wanted := []scenario.Set{{Path: "workload.name", Value: registers}, {Path: "workload.keys", Value: strconv.Itoa(style.keys)}}
 	choices := slices.DeleteFunc(slices.Clone(g.workloads), func(w []scenario.Set) bool { return len(w) < 2 || !slices.Equal(w[:2], wanted) })
+	if style.multiKey {
+		choices = g.multiKeyWorkloads()
+	}
 	if len(choices) == 0 {
 		choices = g.workloads
 	}

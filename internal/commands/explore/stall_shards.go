@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/faultkind"
+	"nines/internal/run/setup"
 	"nines/internal/shard"
 )
 
@@ -37,7 +38,7 @@ func shardStall(in *analysis.Input, timeout time.Duration) (found *Symptom, test
 func (c *stablePeriod) servesAllShards(in *analysis.Input, set nodeSet) bool {
 	f := &in.Facts
 	all := setOf(f.Nodes, f.Nodes...)
-	if set == all || !f.Routed { // a system file does not say which failures its shards survive
+	if set == all || !f.Routed && f.Host != setup.Host { // a system file does not say which failures its shards survive
 		return set == all
 	}
 	others := all

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/adapters"
+	"nines/adapters/twopc"
 	"nines/bench"
 	"nines/bench/balance"
 	"nines/bench/scenario"
@@ -155,6 +156,10 @@ func TestSameSeedRepeats(t *testing.T) {
 	for i, sys := range loopSystems(t) {
 		t.Run(sys.Name, func(t *testing.T) {
 			t.Parallel()
+			nodes := 5
+			if sys.Resizable {
+				nodes = 6 // two shards
+			}
 			for j, example := range exampleFaults(sys) {
 				if !*allLoads && (i+j)%3 >= thirds {
 					continue
@@ -167,7 +172,8 @@ func TestSameSeedRepeats(t *testing.T) {
 						load = loads[1]
 					}
 					t.Run(fmt.Sprint(example, "/", k), func(t *testing.T) {
-						r := recordRepeatedly(t, 2, sys.Name, fmt.Sprintf("nodes: 5\nduration: 2s\n%sfaults: [{at: 500ms, for: 1s, fault: %q}]", load, example))
+						const format = "nodes: %d\nduration: 2s\n%sfaults: [{at: 500ms, for: 1s, fault: %q}]"
+						r := recordRepeatedly(t, 2, sys.Name, fmt.Sprintf(format, nodes, load, example))
 						if v := r.Faults[0]; v.NA != "" || v.Error != "" {
 							t.Errorf("not injected: %s%s", v.NA, v.Error)
 						}
@@ -201,7 +207,7 @@ func TestFailpointsRepeat(t *testing.T) {
 			t.Run(sys.Name+"/"+point, func(t *testing.T) {
 				t.Parallel()
 				workload, election := "bank", ""
-				if sys.Caps&chaos.CanLead != 0 {
+				if sys.Caps&chaos.CanLead != 0 && !slices.Contains(twopc.Points(), point) {
 					workload, election = "ycsb-a", ", {at: 500ms, for: 1s, fault: isolate(leader)}"
 				}
 				r := recordRepeatedly(t, 2, sys.Name, fmt.Sprintf("duration: 3s\nload: {rate: 50}\nworkload: {name: %s}\nfaults: [{at: 500ms, for: 1s, fault: 'at(%s, kill(coordinator))'}%s]",
@@ -251,7 +257,7 @@ faults:
   - {at: 1s, every: 1700ms, jitter: 500ms, for: 500ms, fault: "one-of(kill(any), kill(majority))"}
   - {at: 1s, every: 1300ms, for: 900ms, fault: "one-of(isolate(any), loss(all, 20%), drift(any, +20%))"}
 `
-	for _, system := range []string{"raft", "omnipaxos", "paxos", "paxoscommit", "etcdraft"} {
+	for _, system := range []string{"raft", "omnipaxos", "paxos", "paxoscommit", "etcdraft", "2pc-raft"} {
 		t.Run(system, func(t *testing.T) {
 			t.Parallel()
 			if slices.Equal(recordRepeatedly(t, 3, system, fields+"seed: 1").samples, record(t, system, fields+"seed: 2").samples) {

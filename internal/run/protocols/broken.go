@@ -6,6 +6,7 @@ import (
 	"nines/adapters/controls"
 	"nines/adapters/replica/sim"
 	"nines/chaos"
+	"nines/internal/protocol/twopcraft"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -17,6 +18,8 @@ func Broken() []setup.System {
 	for _, c := range controls.All() {
 		caps := staticClusterCaps
 		switch {
+		case c.Replicas > 0:
+			caps = replicatedShardCaps
 		case c.Guarantees.Partitioned:
 			caps = shardedCaps
 		case c.Guarantees.Leaderless:
@@ -28,6 +31,7 @@ func Broken() []setup.System {
 		all = append(all, setup.System{
 			Name:   c.Name,
 			About:  fmt.Sprintf("%s: %s", c.Of, c.Planted),
+			Nodes:  twopcraft.DefaultShards * c.Replicas,
 			Caps:   caps,
 			Points: c.Points,
 			Settings: []setup.Setting{
@@ -46,6 +50,9 @@ func prepareBroken(c *controls.Control, s map[string]string) (setup.Prepared, er
 	}
 	p := stepMachines(c.Open(planted), c.Points, c.Guarantees)
 	p.Owner = c.Owner
+	if c.Replicas > 0 {
+		p = replicatedShards(c.Open(planted), c.Replicas, c.Guarantees)
+	}
 	p.Simulate = func() (results.Facts, sim.History, error) { return c.Run(planted) }
 	return p, nil
 }

@@ -35,11 +35,15 @@ func inProcessWithout(lacks chaos.Caps, open replica.Open, points []string, g re
 	}
 	return setup.Prepared{Guarantees: g, Start: func(cfg inproc.Config) (bench.Cluster, error) {
 		cfg.Points, cfg.Lacks = points, lacks
-		if cfg.Queued {
-			return inproc.Queue(cfg, open)
-		}
-		return inproc.Start(cfg, open)
+		return startCluster(cfg, open)
 	}}
+}
+
+func startCluster(cfg inproc.Config, open replica.Open) (bench.Cluster, error) {
+	if cfg.Queued {
+		return inproc.Queue(cfg, open)
+	}
+	return inproc.Start(cfg, open)
 }
 
 // stepMachines is [inProcess] for step machines, which can run on a single event loop.

@@ -134,5 +134,6 @@ func Correct() []setup.System {
 			Settings: paxosCommitSettings(),
 			Prepare:  preparePaxosCommit,
 		},
+		twopcRaft(),
 	}
 }

@@ -2,6 +2,7 @@ package setup
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"nines/bench"
@@ -62,9 +63,7 @@ func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balance
 	if err != nil {
 		return nil, err
 	}
-	if owner, n := x.Ready.Owner, len(x.Nodes); owner != nil && x.Shards() == nil {
-		p = p.Owned(func(key uint64) int { return owner(key, n) })
-	}
+	p = p.Owned(x.ownerNode(c))
 	var to bench.Dialer = c
 	front, ok := c.(interface{ Front() bench.Dialer })
 	if ok && front.Front() != nil {
@@ -79,6 +78,34 @@ func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balance
 		return b, err
 	}
 	return routed{b, to}, nil
+}
+
+// ownerNode returns a function that finds the node which owns a key, or nil if clients cannot address that node. In a
+// replicated shard it is the leader, and during an election any of the replicas.
+func (x *Spec) ownerNode(c bench.Cluster) func(key uint64) int {
+	m := shard.MapOf(c)
+	in, inspectable := c.(bench.Inspector)
+	switch {
+	case x.Ready.Owner == nil:
+		return nil
+	case x.Shards() == nil:
+		return func(key uint64) int { return x.Ready.Owner(key, len(x.Nodes)) }
+	case m == nil || m.Routed || !inspectable:
+		return nil
+	}
+	var leaders []func() int
+	for _, s := range m.Shards {
+		leaders = append(leaders, balance.Leader(in, s.Nodes))
+	}
+	return func(key uint64) int {
+		owner := m.Owner(key)
+		replicas := m.Shards[owner].Nodes
+		i := leaders[owner]()
+		if i < 0 {
+			i = int(key % uint64(len(replicas)))
+		}
+		return slices.Index(x.Nodes, replicas[i])
+	}
 }
 
 // routed is a balancer whose load reaches the nodes through an application's client or a proxy.

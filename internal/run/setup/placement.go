@@ -24,6 +24,9 @@ func (x *Spec) placement() *results.Placement {
 	var p results.Placement
 	if all := slices.Concat(trips...); slices.Min(all) != slices.Max(all) {
 		for i, node := range x.Nodes {
+			if rows := len(s.Links.RTT); rows > 0 { // several shards can share a row
+				node = x.Nodes[i%rows]
+			}
 			p.Regions = append(p.Regions, cmp.Or(profile.Region(i), node))
 		}
 	}
