@@ -16,6 +16,7 @@ import (
 	"nines/internal/base/sleep"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
+	"nines/internal/optional"
 )
 
 // A Cleaner is a [Server] that can delete all keys with a given prefix, and no others.
@@ -25,17 +26,11 @@ type Cleaner interface {
 	Clean(ctx context.Context, at host.Place, keys string) (left []string, err error)
 }
 
-// A keyNamer is a [Server] that may store a trial's keys under a different prefix than the trial uses.
-type keyNamer interface {
-	// KeyPrefix returns the prefix as stored on the server, and whether "nines cleanup" can find those
-	// keys.
-	KeyPrefix(keys string) (prefix string, listed bool)
-}
-
 // Running is an existing cluster, which runs before and after the trial. nines sends requests to its
 // nodes but does not control them.
 type Running struct {
 	server  Server
+	funcs   optional.Funcs // of the server
 	world   host.World
 	every   time.Duration
 	hurry   atomic.Int64 // until this Unix time in nanoseconds, nodes are polled at pollInterval
@@ -65,8 +60,8 @@ func Join(s Server, every time.Duration) func(host.World) (bench.Cluster, error)
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Running{server: s, world: w, every: every, last: make(map[string]statusReply), faults: make(map[string]nodeFault)}
-		if err := attach(s, &c.world); err != nil {
+		c := &Running{server: s, funcs: optional.Of(s), world: w, every: every, last: make(map[string]statusReply), faults: make(map[string]nodeFault)}
+		if err := attach(c.funcs, &c.world); err != nil {
 			return nil, errors.Join(err, s.Close())
 		}
 		c.release = footprint.Claim(w.Keys)
@@ -219,21 +214,13 @@ const (
 	requestTimeout = cleanupTimeout / 4
 )
 
-// A preparer is a [Server] that reports a leader only once a container for the keys exists, such as a
-// NATS bucket.
-type preparer interface {
-	// Prepare creates the container through a node.
-	Prepare(ctx context.Context, at host.Place, keys string) error
-}
-
 // Prepare creates what the cluster needs before it can report a leader. Otherwise the first operation
 // creates it.
 func (c *Running) Prepare(ctx context.Context) error {
-	s, ok := c.server.(preparer)
-	if !ok {
+	if c.funcs.Prepare == nil {
 		return nil
 	}
-	return c.throughAnyNode(ctx, func(ctx context.Context, at host.Place) error { return s.Prepare(ctx, at, c.world.Keys) })
+	return c.throughAnyNode(ctx, func(ctx context.Context, at host.Place) error { return c.funcs.Prepare(ctx, at, c.world.Keys) })
 }
 
 // throughAnyNode calls try for each node in turn, until it succeeds or [cleanupTimeout] has passed. It
@@ -300,22 +287,18 @@ func (c *Running) Leave() error {
 
 // clean tries to delete the trial's keys through each node in turn, until one succeeds.
 func (c *Running) clean() error {
-	s, ok := c.server.(Cleaner)
-	if !ok {
+	if c.funcs.Clean == nil {
 		return nil
 	}
 	return c.throughAnyNode(context.Background(), func(ctx context.Context, at host.Place) error {
-		left, err := s.Clean(ctx, at, c.world.Keys)
+		left, err := c.funcs.Clean(ctx, at, c.world.Keys)
 		if err == nil && len(left) == 0 {
 			return nil
 		}
 		if err == nil {
 			err = errors.New("they reappeared after being deleted")
 		}
-		prefix, listed := c.world.Keys, true
-		if s, ok := c.server.(keyNamer); ok {
-			prefix, listed = s.KeyPrefix(prefix)
-		}
-		return &LeftError{Keys: prefix, Some: left, Why: err, unlisted: !listed}
+		unlisted := c.funcs.Stored == nil && c.funcs.StoredAmong == nil
+		return &LeftError{Keys: c.funcs.PrefixOnServer(c.world.Keys), Some: left, Why: err, unlisted: unlisted}
 	})
 }

@@ -1,20 +1,12 @@
 package server
 
-import (
-	"nines/adapters/host"
-	"nines/internal/existing/footprint"
-)
-
-// A metered server may have a storage quota. Meter returns nil if it has none.
-type metered interface {
-	Meter(at host.Place) footprint.Meter
-}
+import "nines/internal/existing/footprint"
 
 // Meters implements [footprint.Metered].
 func (c *Running) Meters() (meters []footprint.Meter) {
-	if s, ok := c.server.(metered); ok {
+	if c.funcs.Meter != nil {
 		for _, p := range c.world.Site.Places() {
-			if m := s.Meter(p); m != nil {
+			if m := c.funcs.Meter(p); m != nil {
 				meters = append(meters, m)
 			}
 		}
@@ -24,8 +16,8 @@ func (c *Running) Meters() (meters []footprint.Meter) {
 
 // Reserved implements [footprint.Reserver].
 func (c *Running) Reserved() int64 {
-	if s, ok := c.server.(footprint.Reserver); ok {
-		return s.Reserved()
+	if c.funcs.Reserved != nil {
+		return c.funcs.Reserved()
 	}
 	return 0
 }

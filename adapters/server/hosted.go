@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/load/sitefault"
+	"nines/internal/optional"
 )
 
 // An orchestrator is a site that keeps its nodes running by itself. A node that is crashed or stopped
@@ -24,6 +25,7 @@ type orchestrator interface {
 type Hosted struct {
 	siteFaults
 	server       Server
+	funcs        optional.Funcs // of the server
 	orchestrator orchestrator
 	world        host.World
 	front        bench.Dialer // nil if each session uses one node
@@ -57,7 +59,7 @@ func Host(s Server) func(host.World) (bench.Cluster, error) {
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, orchestrator: k, world: w, nodes: make(map[string]*hostedNode)}
+		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: optional.Of(s), orchestrator: k, world: w, nodes: make(map[string]*hostedNode)}
 		var ctx context.Context
 		ctx, c.cancel = context.WithCancel(context.Background())
 		for _, p := range w.Site.Places() {
@@ -81,8 +83,8 @@ func (c *Hosted) waitUntilFormed(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if o, ok := c.server.(Opener); ok {
-		c.front, err = o.Open(ctx, c.world.Site.Places(), &c.world)
+	if c.funcs.Open != nil {
+		c.front, err = c.funcs.Open(ctx, c.world.Site.Places(), &c.world)
 	}
 	return err
 }

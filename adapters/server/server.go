@@ -22,6 +22,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/load/sitefault"
+	"nines/internal/optional"
 )
 
 // A Server adapts a product, such as etcd, for measurement.
@@ -95,7 +96,8 @@ const OfMachines = chaos.CanHostDown | chaos.CanClientLink | chaos.CanCrashProce
 type Cluster struct {
 	chaos.Linker
 	server   Server
-	upgrade  *Upgrade // nil if there is none
+	funcs    optional.Funcs // of the server
+	upgrade  *Upgrade       // nil if there is none
 	site     host.Shell
 	signal   signaller
 	disks    faultyDisks
@@ -156,7 +158,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	if w.Log == nil {
 		w.Log = func(string) *slog.Logger { return slog.New(slog.DiscardHandler) }
 	}
-	c := &Cluster{server: s, world: w, nodes: make(map[string]*node)}
+	c := &Cluster{server: s, funcs: optional.Of(s), world: w, nodes: make(map[string]*node)}
 	var shell, signals, links bool
 	c.site, shell = w.Site.(host.Shell)
 	c.signal, signals = w.Site.(signaller)
@@ -164,7 +166,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	if !shell || !signals || !links {
 		return nil, errors.New("start a server: the host cannot start processes and inject faults")
 	}
-	if err := attach(s, &c.world); err != nil {
+	if err := attach(c.funcs, &c.world); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	c.disks, _ = w.Site.(faultyDisks)
@@ -210,10 +212,13 @@ func (c *Cluster) Caps() chaos.Caps {
 // an implementation detail of nines.
 func (c *Cluster) FaultSite() any { return c.site }
 
-// lacksOf returns the faults that a server does not support, although its methods or its site may suggest
-// so. A server declares them with a method Lacks.
+// A limitedServer is a [Server] that does not support some faults, although its methods or its site suggest so.
+type limitedServer interface {
+	Lacks() chaos.Caps
+}
+
 func lacksOf(s Server) chaos.Caps {
-	if l, ok := s.(interface{ Lacks() chaos.Caps }); ok {
+	if l, ok := s.(limitedServer); ok {
 		return l.Lacks()
 	}
 	return 0

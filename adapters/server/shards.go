@@ -3,10 +3,10 @@ package server
 import "nines/internal/shard"
 
 // ShardMap returns the shards of a sharded server, or nil. It is an implementation detail of nines.
-func (c *Cluster) ShardMap() *shard.Map { return shard.MapOf(c.server) }
+func (c *Cluster) ShardMap() *shard.Map { return c.funcs.Shards() }
 
 // ShardMap is like [Cluster.ShardMap].
-func (c *Hosted) ShardMap() *shard.Map { return shard.MapOf(c.server) }
+func (c *Hosted) ShardMap() *shard.Map { return c.funcs.Shards() }
 
 // ShardMap is like [Cluster.ShardMap].
-func (c *Running) ShardMap() *shard.Map { return shard.MapOf(c.server) }
+func (c *Running) ShardMap() *shard.Map { return c.funcs.Shards() }

@@ -47,18 +47,28 @@ func (o siteFaults) Refuses(kind string) error {
 	return nil
 }
 
+// A podNamer is a site whose nodes are pods.
+type podNamer interface {
+	PodName(node string) string
+}
+
 // PodName returns the name of a node's pod, or the node's own name if it has no pod.
 func (o siteFaults) PodName(node string) string {
-	if pods, ok := o.site.(interface{ PodName(node string) string }); ok {
+	if pods, ok := o.site.(podNamer); ok {
 		return pods.PodName(node)
 	}
 	return node
 }
 
+// A delayedInjector is a site whose faults take effect some time after they are requested.
+type delayedInjector interface {
+	Onset(since time.Time) time.Time
+}
+
 // Onset returns the last time at which none of the network and disk faults that were requested since the
 // given time was in effect. It returns the zero time if the site injects them at once.
 func (o siteFaults) Onset(since time.Time) time.Time {
-	if site, ok := o.site.(interface{ Onset(time.Time) time.Time }); ok {
+	if site, ok := o.site.(delayedInjector); ok {
 		return site.Onset(since)
 	}
 	return time.Time{}

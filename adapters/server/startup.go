@@ -11,16 +11,12 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/internal/optional"
 )
 
-// An attacher is a [Server] that needs to know all nodes before any other method is called.
-type attacher interface {
-	Attach(w *host.World) error
-}
-
-func attach(s Server, w *host.World) error {
-	if a, ok := s.(attacher); ok {
-		return a.Attach(w)
+func attach(f optional.Funcs, w *host.World) error {
+	if f.Attach != nil {
+		return f.Attach(w)
 	}
 	return nil
 }
@@ -76,14 +72,13 @@ func (c *Cluster) form() (err error) {
 			return err
 		}
 	}
-	o, ok := c.server.(Opener)
-	if !ok {
+	if c.funcs.Open == nil {
 		return nil
 	}
 	if isCustom {
-		return c.openCustom(ctx, o)
+		return c.openCustom(ctx)
 	}
-	if c.front, err = o.Open(ctx, c.world.Site.Places(), &c.world); err != nil {
+	if c.front, err = c.funcs.Open(ctx, c.world.Site.Places(), &c.world); err != nil {
 		return fmt.Errorf("%w; the nodes' output is in nodes/*.log in the trial's directory", err)
 	}
 	return nil
@@ -129,7 +124,7 @@ func (c *Cluster) launchNodes(ctx context.Context, names []string) (first error)
 }
 
 // openCustom calls [Opener.Open], and cancels it as soon as a node's process exits.
-func (c *Cluster) openCustom(ctx context.Context, o Opener) (err error) {
+func (c *Cluster) openCustom(ctx context.Context) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	watched := make(chan struct{})
 	go func() {
@@ -139,7 +134,7 @@ func (c *Cluster) openCustom(ctx context.Context, o Opener) (err error) {
 			time.Sleep(pollInterval)
 		}
 	}()
-	c.front, err = o.Open(ctx, c.world.Site.Places(), &c.world)
+	c.front, err = c.funcs.Open(ctx, c.world.Site.Places(), &c.world)
 	timeout := context.Cause(ctx)
 	cancel()
 	<-watched

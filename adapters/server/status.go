@@ -6,6 +6,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/internal/optional"
 )
 
 const (
@@ -23,11 +24,6 @@ type statusReply struct {
 	grace time.Duration // how much longer than [Age] the status is valid, because the server is slow to poll
 }
 
-// A slowStatus is a [Server] whose status is polled less often, or takes longer, than that of others.
-type slowStatus interface {
-	StatusTiming() (interval, timeout time.Duration)
-}
-
 // since returns the status if it was requested after the given time and is at most [Age] old. Otherwise
 // it returns the status of a node that is down.
 func (a statusReply) since(validAfter time.Time) bench.Status {
@@ -42,8 +38,8 @@ func (a statusReply) since(validAfter time.Time) bench.Status {
 // reported again after a restart. The failed callback receives the error of each failed request.
 func pollStatus(ctx context.Context, s Server, at host.Place, every time.Duration, take func(statusReply) (run any, valid bool), failed func(error), report func(bench.Event)) {
 	interval, timeout, grace := pollInterval, Age, time.Duration(0)
-	if slow, ok := s.(slowStatus); ok {
-		interval, timeout = slow.StatusTiming()
+	if timing := optional.Of(s).StatusTiming; timing != nil {
+		interval, timeout = timing()
 		grace = interval + 2*timeout // this request and the next may each take a full timeout
 	}
 	tick := time.NewTicker(max(interval, every))

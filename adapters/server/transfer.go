@@ -21,10 +21,15 @@ func (c *Cluster) TransferLeader(ctx context.Context, to string) error {
 	return transferLeadership(ctx, c.server, c, c.world.Site.Places(), n.place)
 }
 
+// A switcher is a [Transferrer] that describes its transfers; see [Cluster.Switchover].
+type switcher interface {
+	Switchover() (timeout time.Duration, choosesSuccessor bool)
+}
+
 // Switchover returns the timeout of a leadership transfer, or 0 for the default, and whether the server
 // chooses the new leader itself. A [Transferrer] declares both with a method of the same signature.
 func (c *Cluster) Switchover() (timeout time.Duration, choosesSuccessor bool) {
-	if s, ok := c.server.(interface{ Switchover() (time.Duration, bool) }); ok {
+	if s, ok := c.server.(switcher); ok {
 		return s.Switchover()
 	}
 	return 0, false
@@ -36,7 +41,7 @@ func transferLeadership(ctx context.Context, s Server, c bench.Inspector, all []
 	if !ok {
 		return errors.New("this server does not support leadership transfer")
 	}
-	if m := shard.MapOf(s); m != nil { // only a node of the same shard can be the leader
+	if m := shard.MapOf(c); m != nil { // only a node of the same shard can be the leader
 		if own := shard.OfNode(m.Shards, to.Name); own >= 0 {
 			all = slices.DeleteFunc(slices.Clone(all), func(p host.Place) bool { return shard.OfNode(m.Shards, p.Name) != own })
 		}

@@ -1,22 +1,19 @@
 package server
 
-import "nines/bench"
+import (
+	"nines/bench"
+	"nines/internal/optional"
+)
 
-// A wireNamer is a [Server] whose requests pass through a process of the user, which may log them.
-type wireNamer interface {
-	// WireNames returns how keys and values are written, or nil. keys is the prefix of all keys.
-	WireNames(keys string) *bench.WireNames
-}
-
-func wireNames(s Server, keys string) *bench.WireNames {
-	if n, ok := s.(wireNamer); ok {
-		return n.WireNames(keys)
+func wireNames(f optional.Funcs, keys string) *bench.WireNames {
+	if f.WireNames != nil {
+		return f.WireNames(keys)
 	}
 	return nil
 }
 
 // WireNames returns how keys and values are written for a driver, or nil if there is none.
-func (c *Cluster) WireNames() *bench.WireNames { return wireNames(c.server, c.world.Keys) }
+func (c *Cluster) WireNames() *bench.WireNames { return wireNames(c.funcs, c.world.Keys) }
 
 // WireNames returns how keys and values are written for a driver, or nil if there is none.
-func (c *Running) WireNames() *bench.WireNames { return wireNames(c.server, c.world.Keys) }
+func (c *Running) WireNames() *bench.WireNames { return wireNames(c.funcs, c.world.Keys) }

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/watcher"
 	"nines/internal/existing/footprint"
+	"nines/internal/optional"
 )
 
 type cleanupCmd struct {
@@ -54,11 +55,13 @@ func (c *cleanupCmd) Run(ctx context.Context, t console.Terminal) error {
 		return exit.BadInput(err)
 	}
 	defer client.Close()
-	store, err := c.store(client)
-	if err != nil {
+	funcs := optional.Of(client)
+	if err := c.checkListing(funcs); err != nil {
 		return exit.BadInput(err)
 	}
-	r := cleanup.Request{Store: store, Nodes: site.Places(), Idle: time.Duration(c.Idle), DryRun: c.DryRun, Force: c.Force}
+	r := cleanup.Request{
+		Client: funcs, Queues: c.Queue, Nodes: site.Places(), Idle: time.Duration(c.Idle), DryRun: c.DryRun, Force: c.Force,
+	}
 	return r.Run(ctx, t.Out, t.Err)
 }
 
@@ -87,21 +90,21 @@ func (c *cleanupCmd) join(addresses string, get func(string) string) (server.Ser
 	return client, site, err
 }
 
-// store returns what lists the data through a client.
-func (c *cleanupCmd) store(client any) (cleanup.Store, error) {
+// checkListing returns an error unless the client can list its data as the flags ask.
+func (c *cleanupCmd) checkListing(client optional.Funcs) error {
 	for _, name := range c.Queue {
 		if _, ok := footprint.PrefixOf(name); !ok {
-			return nil, fmt.Errorf("--queue %q: want the name of a queue of nines, which is nines_ and 12 capital letters or digits", name)
+			return fmt.Errorf("--queue %q: want the name of a queue of nines, which is nines_ and 12 capital letters or digits", name)
 		}
 	}
-	if f, ok := client.(cleanup.Finder); ok {
-		return cleanup.Among(f, c.Queue), nil
+	if client.StoredAmong != nil {
+		return nil
 	}
 	if len(c.Queue) > 0 {
-		return nil, fmt.Errorf("--queue is for rabbitmq: remove it for %s", c.System)
+		return fmt.Errorf("--queue is for rabbitmq: remove it for %s", c.System)
 	}
-	if store, ok := client.(cleanup.Store); ok {
-		return store, nil
+	if client.Stored != nil {
+		return nil
 	}
-	return nil, fmt.Errorf("the client for %s cannot list its data: name the built-in server that has its protocol, or use the system's own tools", c.System)
+	return fmt.Errorf("the client for %s cannot list its data: name the built-in server that has its protocol, or use the system's own tools", c.System)
 }

@@ -14,6 +14,7 @@ import (
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/prober"
+	"nines/internal/optional"
 	"nines/internal/outage"
 	"nines/internal/run/assembly"
 	"nines/internal/shard"
@@ -75,5 +76,5 @@ func discoverEndpoints(ctx context.Context, y scenario.System, s *scenario.Scena
 	ctx, cancel := context.WithTimeout(ctx, contact.RetryTime)
 	defer cancel()
 	all := contact.Discover(ctx, client, given)
-	return all, shard.MapOf(client)
+	return all, optional.Of(client).Shards()
 }

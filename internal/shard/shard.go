@@ -37,7 +37,7 @@ type Mapper interface {
 	ShardMap() *Map
 }
 
-// MapOf returns the latest map of a value that is a [Mapper], and otherwise nil.
+// MapOf returns the latest map of a cluster that is a [Mapper], and otherwise nil. For a client, use package optional.
 func MapOf(v any) *Map {
 	if m, ok := v.(Mapper); ok {
 		return m.ShardMap()

@@ -19,6 +19,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/bench"
+	"nines/internal/optional"
 )
 
 // keys is the prefix of all keys.
@@ -65,20 +66,19 @@ func hasMessages(t *testing.T) bool { return strings.Contains(t.Name(), "-messag
 func open(t *testing.T, a adapter, at host.Place, application bool) outcometest.Instance {
 	t.Helper()
 	i, all, w := instance{adapter: a, at: at}, []host.Place{at}, world(t, at)
+	funcs := optional.Of(a)
 	livetest.Await(t, "the client's setup", func() (err error) {
-		if s, ok := a.(interface{ Attach(*host.World) error }); ok {
-			err = s.Attach(w)
+		if funcs.Attach != nil {
+			err = funcs.Attach(w)
 		}
 		if s, ok := a.(wire.Client); ok && err == nil {
 			err = s.Setup(t.Context(), all)
 		}
-		if s, ok := a.(interface {
-			Prepare(context.Context, host.Place, string) error
-		}); ok && err == nil {
-			err = s.Prepare(t.Context(), at, keys)
+		if funcs.Prepare != nil && err == nil {
+			err = funcs.Prepare(t.Context(), at, keys)
 		}
-		if s, ok := a.(server.Opener); ok && err == nil {
-			i.front, err = s.Open(t.Context(), all, w)
+		if funcs.Open != nil && err == nil {
+			i.front, err = funcs.Open(t.Context(), all, w)
 		}
 		return err
 	})

@@ -16,9 +16,8 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
+	"nines/internal/optional"
 )
 
 // Join returns the client of an existing cluster. It uses only the client section and the leader check,
@@ -38,25 +37,16 @@ func (f *File) Join(settings map[string]string, access wire.Existing) (server.Se
 			return nil, errors.Join(err, s.Close())
 		}
 	}
-	if c, ok := s.client.(finder); ok {
-		return existingWithFinder{existing{s}, c}, nil
-	}
-	return existing{s}, nil
+	funcs := optional.Of(s)
+	funcs.Open = nil // it would run the setup steps
+	return existing{funcs, s}, nil
 }
 
-// A finder is a client with which nines cleanup can look up data by name.
-type finder interface {
-	StoredAmong(ctx context.Context, at host.Place, names []string) ([]footprint.Data, error)
+// existing is the client of an existing cluster. It has none of the server's methods that start or change a cluster.
+type existing struct {
+	optional.Funcs // of the server
+	server         *Server
 }
-
-type existingWithFinder struct {
-	existing
-	finder
-}
-
-// existing is the client of an existing cluster. It offers the optional methods of package server that
-// apply to one, and none of those that start or change a cluster.
-type existing struct{ server *Server }
 
 // Attach drops a leader check with a whole URL if nodes share a host, because it would send every
 // node's request to the same port.
@@ -104,51 +94,17 @@ func (e existing) Status(ctx context.Context, at host.Place) (bench.Status, erro
 	return e.server.Status(ctx, at)
 }
 
-func (e existing) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	return e.server.ScanReplica(ctx, at, keys, visit)
-}
-
 func (e existing) Close() error { return e.server.Close() }
-
-// Prepare creates the client's table, if it has one.
-func (e existing) Prepare(ctx context.Context, at host.Place, keys string) error {
-	if c, ok := e.server.client.(interface {
-		Prepare(context.Context, host.Place, string) error
-	}); ok {
-		return c.Prepare(ctx, at, keys)
-	}
-	return nil
-}
 
 // Clean implements [server.Cleaner].
 func (e existing) Clean(ctx context.Context, at host.Place, keys string) (left []string, err error) {
-	if c, ok := e.server.client.(server.Cleaner); ok {
-		return c.Clean(ctx, at, keys)
+	if e.Funcs.Clean != nil {
+		return e.Funcs.Clean(ctx, at, keys)
 	}
 	if e.server.config.Existing.ReadOnly {
 		return nil, nil
 	}
 	return nil, fmt.Errorf("the client cannot delete keys: %w", errors.ErrUnsupported)
-}
-
-// KeyPrefix returns the form that a key prefix has on the server, and whether nines cleanup can find the
-// keys there.
-func (e existing) KeyPrefix(keys string) (prefix string, listed bool) {
-	if c, ok := e.server.client.(interface{ KeyPrefix(string) string }); ok {
-		_, listed = e.server.client.(finder)
-		return c.KeyPrefix(keys), listed
-	}
-	return keys, !e.server.file.Client.Driver.IsSet()
-}
-
-// NewConn returns a client for a node that shares no connection with the sessions.
-func (e existing) NewConn(ctx context.Context, at host.Place, keys string) (reconnect.Conn, error) {
-	if c, ok := e.server.client.(interface {
-		NewConn(context.Context, host.Place, string) (reconnect.Conn, error)
-	}); ok {
-		return c.NewConn(ctx, at, keys)
-	}
-	return nil, errors.ErrUnsupported
 }
 
 // Describe says how the client reaches a node, so that a refusal can be explained.
@@ -165,29 +121,9 @@ func (e existing) Describe(at host.Place, to *refusal.Endpoint) {
 		}
 	}
 	to.Address = c.Address(at, port)
-	if d, ok := e.server.client.(interface {
-		Describe(host.Place, *refusal.Endpoint)
-	}); ok {
-		d.Describe(at, to)
+	if e.Funcs.Describe != nil {
+		e.Funcs.Describe(at, to)
 	}
-}
-
-// MaxInFlight returns how many requests the sessions can have in flight together, or 0 for no limit.
-func (e existing) MaxInFlight() int {
-	if c, ok := e.server.client.(interface{ MaxInFlight() int }); ok {
-		return c.MaxInFlight()
-	}
-	return 0
-}
-
-// Meter returns the meter of a node's storage quota, or nil if the protocol has none.
-func (e existing) Meter(at host.Place) footprint.Meter {
-	if c, ok := e.server.client.(interface {
-		Meter(host.Place) footprint.Meter
-	}); ok {
-		return c.Meter(at)
-	}
-	return nil
 }
 
 // LeavesKeys reports whether the file lacks the request that deletes keys from an existing cluster.

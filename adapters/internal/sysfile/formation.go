@@ -91,8 +91,8 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	} else if err != nil {
 		return nil, &server.NodeError{Node: all[0].Name, Err: fmt.Errorf("the client cannot set up its data: %w", err)}
 	}
-	if o, ok := s.client.(server.Opener); ok {
-		return o.Open(ctx, all, w)
+	if s.Funcs.Open != nil {
+		return s.Funcs.Open(ctx, all, w)
 	}
 	return nil, nil
 }

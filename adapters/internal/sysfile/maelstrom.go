@@ -19,11 +19,3 @@ func (s *Server) WrapStart(w host.World, start func(host.World) (bench.Cluster, 
 	}
 	return start(w)
 }
-
-// WireNames returns how keys and values are written for a driver, or nil for other clients.
-func (s *Server) WireNames(keys string) *bench.WireNames {
-	if c, ok := s.client.(interface{ WireNames(string) *bench.WireNames }); ok {
-		return c.WireNames(keys)
-	}
-	return nil
-}

@@ -14,11 +14,14 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/optional"
 )
 
 // A Server is the system that a file describes, for one cluster. It implements [server.Server] and its
 // optional interfaces.
 type Server struct {
+	optional.Funcs // of the client
+
 	file      *File
 	settings  map[string]string
 	secret    string
@@ -69,7 +72,8 @@ func (f *File) NewServer(settings map[string]string, secret string, existing *wi
 		return nil, err
 	}
 	return &Server{
-		file: f, settings: settings, secret: secret, config: config, client: client, vars: make(map[string]string),
+		Funcs: optional.Of(client),
+		file:  f, settings: settings, secret: secret, config: config, client: client, vars: make(map[string]string),
 		// The certificates of a cluster that nines starts are self-signed.
 		transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: existing == nil}},
 	}, nil
@@ -105,8 +109,8 @@ func (s *Server) Attach(w *host.World) (err error) {
 			return err
 		}
 	}
-	if c, ok := s.client.(interface{ Attach(*host.World) error }); ok {
-		return c.Attach(w)
+	if s.Funcs.Attach != nil {
+		return s.Funcs.Attach(w)
 	}
 	return nil
 }
@@ -159,26 +163,6 @@ func (s *Server) Processes(self int, _ []host.Place, _ *host.World) []host.Proce
 // Dial implements [server.Server].
 func (s *Server) Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error) {
 	return s.client.Dial(ctx, at, keys, session)
-}
-
-// ScanReplica reads the data of one node, if the client can.
-func (s *Server) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	if c, ok := s.client.(interface {
-		ScanReplica(context.Context, host.Place, string, func(string, []byte)) error
-	}); ok {
-		return c.ScanReplica(ctx, at, keys, visit)
-	}
-	return errors.ErrUnsupported
-}
-
-// DialLeader opens a session whose reads only the leader serves, if the client can.
-func (s *Server) DialLeader(ctx context.Context, at host.Place, keys string) (bench.Client, error) {
-	if c, ok := s.client.(interface {
-		DialLeader(context.Context, host.Place, string) (bench.Client, error)
-	}); ok {
-		return c.DialLeader(ctx, at, keys)
-	}
-	return nil, errors.ErrUnsupported
 }
 
 // Lacks returns the faults of real servers that the file does not support.

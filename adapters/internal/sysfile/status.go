@@ -24,6 +24,9 @@ func (s *Server) StatusTiming() (interval, timeout time.Duration) {
 	leader, leaderTimeout := s.file.Leader.timing()
 	timeout = healthTimeout + leaderTimeout
 	interval = max(health, leader)
+	if s.config.Existing != nil { // neither the check of the log nor a setup step runs there
+		return interval, timeout
+	}
 	if s.file.Log != nil {
 		position, positionTimeout := s.file.Log.timing()
 		interval = max(interval, position)

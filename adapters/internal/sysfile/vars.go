@@ -50,8 +50,8 @@ func isAddress(value string, hosts []string) bool {
 
 // applyVars gives the captured values to the client, and to the checks that are polled.
 func (s *Server) applyVars() error {
-	if c, ok := s.client.(wire.VarsUser); ok {
-		c.SetVars(maps.Clone(s.vars))
+	if s.SetVars != nil {
+		s.SetVars(maps.Clone(s.vars))
 	}
 	for _, n := range s.order {
 		if err := errors.Join(s.prepareCheck(s.file.Health, n, &n.health), s.prepareCheck(s.file.Leader, n, &n.leader)); err != nil {

@@ -36,7 +36,7 @@ type Config struct {
 	Settings map[string]string
 	// Secret is the value of .Secret in requests.
 	Secret string
-	// Vars has a sample for each value of .Vars that the setup steps will capture; see [VarsUser].
+	// Vars has a sample for each value of .Vars that the setup steps will capture. The client gets them through SetVars.
 	Vars map[string]string
 	// Existing is nil unless the nodes belong to a cluster that nines did not start.
 	Existing *Existing
@@ -109,23 +109,9 @@ type Operation struct {
 	Vars       map[string]string // what the setup steps have captured
 }
 
-// A VarsUser is a [Client] whose requests can use the values that the setup steps capture.
-type VarsUser interface {
-	// SetVars is called before Setup and Dial. The map is not modified afterwards.
-	SetVars(vars map[string]string)
-}
-
-// A KeyNamer is a [Client] that can put text before each key that depends on the key. Other clients get that text as
-// a part of the prefix, so all keys of a session have the same.
-type KeyNamer interface {
-	// NameKeys is called before any other method. start returns the text before a key's prefix.
-	NameKeys(start func(key uint64) string)
-}
-
 // A Client accesses the nodes of one cluster. It is safe for concurrent use.
 //
-// It may also implement the optional methods of the built-in servers: Open ([server.Opener], called
-// after Setup), ScanReplica and DialLeader.
+// It may also have the functions of [nines/internal/optional.Funcs]. Open is called after Setup.
 type Client interface {
 	// Supports reports whether sessions can perform a kind of operation. For transactions it is asked
 	// about [bench.Transact], and about each kind of micro-operation other than reads and writes.

@@ -46,11 +46,3 @@ func Leftovers(ctx context.Context, list func(context.Context) ([]Data, error), 
 	}
 	return left, inUse, nil
 }
-
-// A Leaver is a client that refuses to create what the user may not delete, unless it is told otherwise.
-type Leaver interface {
-	// AllowLeftovers lifts that refusal. It is called before the first request.
-	AllowLeftovers()
-	// LeavesData reports whether the first requests have shown that the user may not delete.
-	LeavesData() bool
-}

@@ -1,6 +1,6 @@
 package database
 
-// NameKeys implements wire.KeyNamer. The name of the table does not change.
+// NameKeys sets the text before each key. The name of the table does not change.
 func (s *nodes) NameKeys(start func(key uint64) string) { s.keyStart = start }
 
 // start returns the text before the prefix of a key.

@@ -66,7 +66,7 @@ func (codec) ParseValue(value json.RawMessage) (uint64, error) {
 	return 0, fmt.Errorf("responded with the value %s, which nines did not write: want the string that was written, unchanged", jsonlines.Excerpt(value))
 }
 
-// NameKeys implements wire.KeyNamer.
+// NameKeys sets the text before each key.
 func (c *Client) NameKeys(start func(key uint64) string) { c.keyStart = start }
 
 // WireNames returns how keys and values are written.

@@ -14,14 +14,15 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
+	"nines/internal/optional"
 )
 
 const defaultPort = 2379
 
 // Client implements [wire.Client].
 type Client struct {
+	optional.Funcs // of etcd
+
 	config wire.Config
 	etcd   *etcdclient.Server
 }
@@ -52,7 +53,9 @@ func New(c wire.Config) (*Client, error) {
 	if s.Access.User == "" {
 		s.Access.User, s.Access.Password = c.User, c.Password
 	}
-	return &Client{c, s}, nil
+	client := &Client{config: c, etcd: s}
+	client.Funcs = optional.Of(s).MapPlaces(client.place)
+	return client, nil
 }
 
 // place returns a node with the port at which it serves clients.
@@ -69,12 +72,10 @@ func (*Client) Setup(context.Context, []host.Place) error { return nil }
 
 // Open returns the application's client if the route option is "hosts", and otherwise nil.
 func (c *Client) Open(ctx context.Context, nodes []host.Place, w *host.World) (bench.Dialer, error) {
-	var all []host.Place
 	for _, at := range nodes {
-		all = append(all, c.place(at))
 		_ = c.Ping(ctx, at) // this only learns the node's member ID, by which responses are attributed to it
 	}
-	return c.etcd.Open(ctx, all, w)
+	return c.Funcs.Open(ctx, nodes, w)
 }
 
 // Dial implements [wire.Client].
@@ -100,24 +101,6 @@ func (c *Client) Query(ctx context.Context, at host.Place, query string) (string
 	}
 	return fmt.Sprintf("leader=%s term=%d", s.Leader, s.Term), nil
 }
-
-// ScanReplica reads the keys that one member stores.
-func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	return c.etcd.ScanReplica(ctx, c.place(at), keys, visit)
-}
-
-// Clean deletes the keys with the prefix keys from an existing cluster.
-func (c *Client) Clean(ctx context.Context, at host.Place, keys string) (left []string, err error) {
-	return c.etcd.Clean(ctx, c.place(at), keys)
-}
-
-// NewConn returns a client for a node that shares no connection with the sessions.
-func (c *Client) NewConn(ctx context.Context, at host.Place, keys string) (reconnect.Conn, error) {
-	return c.etcd.NewConn(ctx, c.place(at), keys)
-}
-
-// Meter returns a meter for a node's storage quota.
-func (c *Client) Meter(at host.Place) footprint.Meter { return c.etcd.Meter(c.place(at)) }
 
 // Close implements [wire.Client].
 func (c *Client) Close() error { return c.etcd.Close() }

@@ -116,7 +116,7 @@ func (c *Client) route(at host.Place) route {
 	return route{address, c.pools[address]}
 }
 
-// SetVars implements [wire.VarsUser].
+// SetVars takes the values that the setup steps have captured.
 func (c *Client) SetVars(vars map[string]string) { c.vars.Store(&vars) }
 
 // Supports implements [wire.Client].

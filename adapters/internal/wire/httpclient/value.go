@@ -24,7 +24,7 @@ func (*Client) KeyPrefix(keys string) string {
 	}, keys)
 }
 
-// NameKeys implements [wire.KeyNamer].
+// NameKeys sets the text before each key.
 func (c *Client) NameKeys(start func(key uint64) string) { c.keyStart = start }
 
 // prefixOf returns the text before the digits of a key.

@@ -20,14 +20,15 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
 	"nines/internal/base/command"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
+	"nines/internal/optional"
 )
 
 const defaultPort = 6379
 
 // Client implements [wire.Client].
 type Client struct {
+	optional.Funcs // of the cluster
+
 	config  wire.Config
 	cluster *redisclient.There
 	roles   *wire.Poller
@@ -60,12 +61,16 @@ func New(c wire.Config) (*Client, error) {
 		cluster.ReadOnly, cluster.Timeout = c.Existing.ReadOnly, c.Existing.Timeout
 	}
 	client := &Client{config: c, cluster: cluster}
+	client.Funcs = optional.Of(cluster).MapPlaces(client.place)
 	client.roles = wire.NewPoller(client.status)
 	return client, nil
 }
 
 // place returns a node with its port, and with the file's database unless the endpoint is a URL.
 func (c *Client) place(at host.Place) host.Place {
+	if at.Client == "" { // a replica that a Sentinel has listed
+		return at
+	}
 	at.Client = c.config.Address(at, defaultPort)
 	at.ConnString = cmp.Or(at.ConnString, "redis://"+at.Client+"/"+cmp.Or(c.config.Database, "0"))
 	return at
@@ -137,27 +142,6 @@ func lines(reply any) (all []string) {
 	}
 	return []string{strings.TrimSpace(strings.ReplaceAll(fmt.Sprint(reply), "\r\n", "\n"))}
 }
-
-// ScanReplica reads the keys that one server stores.
-func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	return c.cluster.ScanReplica(ctx, c.place(at), keys, visit)
-}
-
-// Clean deletes the keys that were written to an existing cluster.
-func (c *Client) Clean(ctx context.Context, at host.Place, keys string) (left []string, err error) {
-	return c.cluster.Clean(ctx, c.place(at), keys)
-}
-
-// NewConn returns a client for a node that shares no connection with the sessions.
-func (c *Client) NewConn(ctx context.Context, at host.Place, keys string) (reconnect.Conn, error) {
-	return c.cluster.NewConn(ctx, c.place(at), keys)
-}
-
-// MaxInFlight returns how many requests a master's pool can have in flight.
-func (c *Client) MaxInFlight() int { return c.cluster.MaxInFlight() }
-
-// Meter returns a meter for a node's memory.
-func (c *Client) Meter(at host.Place) footprint.Meter { return c.cluster.Meter(c.place(at)) }
 
 // Close implements [wire.Client].
 func (c *Client) Close() error {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"nines/adapters/host"
-	"nines/internal/shard"
 )
 
 // A site is a site whose places have the port and the database of the system file.
@@ -33,9 +32,6 @@ func (c *Client) Attach(w *host.World) error {
 	}
 	return c.cluster.Attach(c.world)
 }
-
-// ShardMap implements [shard.Mapper]. It is nil unless the nodes belong to a Redis Cluster.
-func (c *Client) ShardMap() *shard.Map { return c.cluster.ShardMap() }
 
 // Members returns all nodes of the Redis Cluster that the seeds belong to, or nil if they belong to none.
 func (c *Client) Members(ctx context.Context, seeds []host.Place) ([]host.Place, error) {

@@ -35,7 +35,10 @@ type Layout struct {
 // Owner returns the index of the shard that owns a key.
 func Owner(key uint64, shards int) int { return commit.Owner(key, shards) }
 
-// A Client implements [wire.Client] and shard.Mapper. It must be attached before it is used, except for Supports.
+// A Client implements [wire.Client]. It must be attached before it is used, except for Supports.
+//
+// It has many clients, so it combines their optional functions instead of passing them on. A test of package sysfile
+// lists those that do not apply to declared shards, and fails if any other is missing.
 type Client struct {
 	layout Layout
 	open   func() (wire.Client, error)
@@ -63,14 +66,14 @@ func New(layout Layout, open func() (wire.Client, error)) (*Client, error) {
 		}
 		c.serving = append(c.serving, g)
 	}
-	if _, names := c.serving[0].client.(wire.KeyNamer); !names || layout.IsRouter == nil {
+	if c.serving[0].funcs.NameKeys == nil || layout.IsRouter == nil {
 		return c, nil
 	}
 	g, err := c.addGroup(Shard{})
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
-	g.client.(wire.KeyNamer).NameKeys(func(key uint64) string { return layout.Shards[c.owner(key)].KeyStart })
+	g.funcs.NameKeys(func(key uint64) string { return layout.Shards[c.owner(key)].KeyStart })
 	c.spanning = g
 	return c, nil
 }
@@ -176,11 +179,11 @@ func (c *Client) Supports(kind bench.Kind) bool {
 	return c.spanning != nil && c.spanning.client.Supports(kind)
 }
 
-// SetVars implements [wire.VarsUser].
+// SetVars passes the values that the setup steps have captured to the client of each group.
 func (c *Client) SetVars(vars map[string]string) {
 	for _, g := range c.all {
-		if user, ok := g.client.(wire.VarsUser); ok {
-			user.SetVars(vars)
+		if g.funcs.SetVars != nil {
+			g.funcs.SetVars(vars)
 		}
 	}
 }
@@ -230,19 +233,16 @@ func (c *Client) Observe(node string, status bench.Status) {
 // ScanReplica reads the keys of its own shard that a node stores.
 func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(string, []byte)) error {
 	g := c.groupOf(at.Name)
-	scanner, ok := g.client.(interface {
-		ScanReplica(context.Context, host.Place, string, func(string, []byte)) error
-	})
-	if !ok || !slices.Contains(g.shard.Nodes, at.Name) {
+	if g.funcs.ScanReplica == nil || !slices.Contains(g.shard.Nodes, at.Name) {
 		return errors.ErrUnsupported
 	}
-	return scanner.ScanReplica(ctx, at, g.keys(keys), visit)
+	return g.funcs.ScanReplica(ctx, at, g.keys(keys), visit)
 }
 
 // WireNames returns how keys and values are written for a driver, apart from the text that a shard puts before a key.
 func (c *Client) WireNames(keys string) *bench.WireNames {
-	if n, ok := c.serving[0].client.(interface{ WireNames(string) *bench.WireNames }); ok {
-		return n.WireNames(keys)
+	if f := c.serving[0].funcs; f.WireNames != nil {
+		return f.WireNames(keys)
 	}
 	return nil
 }

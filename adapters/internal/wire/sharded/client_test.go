@@ -69,7 +69,7 @@ func (c *fakeClient) Dial(_ context.Context, at host.Place, keys string, _ uint6
 	return fakeSession{c, at.Name, keys}, nil
 }
 
-// A namingClient is a [wire.KeyNamer].
+// A namingClient puts the text of a shard before each key itself.
 type namingClient struct{ *fakeClient }
 
 func (c namingClient) NameKeys(start func(uint64) string) { c.start = start }

@@ -25,13 +25,10 @@ func (c *Client) counterpart(g *group, at host.Place) host.Place {
 // Prepare creates the table of each shard, if the protocol has tables.
 func (c *Client) Prepare(ctx context.Context, at host.Place, keys string) error {
 	for _, g := range c.withData() {
-		p, ok := g.client.(interface {
-			Prepare(context.Context, host.Place, string) error
-		})
-		if !ok || g.prepared.Load() {
+		if g.funcs.Prepare == nil || g.prepared.Load() {
 			continue
 		}
-		if err := p.Prepare(ctx, c.counterpart(g, at), g.keys(keys)); err != nil {
+		if err := g.funcs.Prepare(ctx, c.counterpart(g, at), g.keys(keys)); err != nil {
 			return g.explain(err)
 		}
 		g.prepared.Store(true)
@@ -53,25 +50,20 @@ func (c *Client) Clean(ctx context.Context, at host.Place, keys string) (left []
 }
 
 func (g *group) clean(ctx context.Context, at host.Place, keys string) (left []string, err error) {
-	cleaner, ok := g.client.(interface {
-		Clean(context.Context, host.Place, string) ([]string, error)
-	})
-	if !ok {
+	if g.funcs.Clean == nil {
 		return nil, fmt.Errorf("the client cannot delete keys: %w", errors.ErrUnsupported)
 	}
 	if g.cleaned.Load() {
 		return nil, nil
 	}
-	left, err = cleaner.Clean(ctx, at, g.keys(keys))
+	left, err = g.funcs.Clean(ctx, at, g.keys(keys))
 	g.cleaned.Store(err == nil && len(left) == 0)
 	return left, g.explain(err)
 }
 
 // KeyPrefix returns the forms that a key prefix has on the server, for messages.
 func (c *Client) KeyPrefix(keys string) string {
-	if namer, ok := c.serving[0].client.(interface{ KeyPrefix(string) string }); ok {
-		keys = namer.KeyPrefix(keys)
-	}
+	keys = c.serving[0].funcs.PrefixOnServer(keys)
 	var prefixes []string
 	for _, s := range c.layout.Shards {
 		if !slices.Contains(prefixes, s.KeyStart+keys) {
@@ -85,13 +77,10 @@ func (c *Client) KeyPrefix(keys string) string {
 func (c *Client) NewConn(ctx context.Context, at host.Place, keys string) (reconnect.Conn, error) {
 	var all conns
 	for _, g := range c.serving {
-		r, ok := g.client.(interface {
-			NewConn(context.Context, host.Place, string) (reconnect.Conn, error)
-		})
-		if !ok || g.member(at.Name) == nil {
+		if g.funcs.NewConn == nil || g.member(at.Name) == nil {
 			continue
 		}
-		conn, err := r.NewConn(ctx, at, g.keys(keys))
+		conn, err := g.funcs.NewConn(ctx, at, g.keys(keys))
 		if err != nil {
 			all.Close()
 			return nil, err
@@ -130,18 +119,16 @@ func (c conns) Close() {
 
 // Describe adds what the client knows about a node's connection to e.
 func (c *Client) Describe(at host.Place, e *refusal.Endpoint) {
-	if d, ok := c.serving[0].client.(interface {
-		Describe(host.Place, *refusal.Endpoint)
-	}); ok {
-		d.Describe(at, e)
+	if f := c.serving[0].funcs; f.Describe != nil {
+		f.Describe(at, e)
 	}
 }
 
 // MaxInFlight returns how many requests the sessions can have in flight together, or 0 for no limit.
 func (c *Client) MaxInFlight() (sum int) {
 	for _, g := range c.serving {
-		if limited, ok := g.client.(interface{ MaxInFlight() int }); ok {
-			sum += limited.MaxInFlight()
+		if g.funcs.MaxInFlight != nil {
+			sum += g.funcs.MaxInFlight()
 		}
 	}
 	return sum
@@ -149,10 +136,8 @@ func (c *Client) MaxInFlight() (sum int) {
 
 // Meter returns the meter of a node's storage quota, or nil if it has none.
 func (c *Client) Meter(at host.Place) footprint.Meter {
-	if m, ok := c.groupOf(at.Name).client.(interface {
-		Meter(host.Place) footprint.Meter
-	}); ok {
-		return m.Meter(at)
+	if f := c.groupOf(at.Name).funcs; f.Meter != nil {
+		return f.Meter(at)
 	}
 	return nil
 }

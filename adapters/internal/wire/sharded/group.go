@@ -11,13 +11,15 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/optional"
 )
 
 // A group is a client of the file's protocol, and the nodes that it connects to.
 type group struct {
 	shard  Shard // the zero value if the group is not about one shard
 	client wire.Client
-	nodes  []*member // fixed once the client is attached
+	funcs  optional.Funcs // of the client
+	nodes  []*member      // fixed once the client is attached
 
 	prepared, cleaned atomic.Bool // on an existing cluster
 
@@ -35,15 +37,16 @@ type member struct {
 }
 
 func newGroup(s Shard, client wire.Client) *group {
-	if namer, ok := client.(wire.KeyNamer); ok {
-		namer.NameKeys(func(uint64) string { return s.KeyStart })
+	funcs := optional.Of(client)
+	if funcs.NameKeys != nil {
+		funcs.NameKeys(func(uint64) string { return s.KeyStart })
 	}
-	return &group{shard: s, client: client}
+	return &group{shard: s, client: client, funcs: funcs}
 }
 
 // keys returns the key prefix to pass to the client.
 func (g *group) keys(prefix string) string {
-	if _, ok := g.client.(wire.KeyNamer); ok {
+	if g.funcs.NameKeys != nil {
 		return prefix
 	}
 	return g.shard.KeyStart + prefix
@@ -70,11 +73,10 @@ func (g *group) places() (all []host.Place) {
 
 // attach shows the client a cluster that consists of the group's nodes.
 func (g *group) attach(w *host.World) error {
-	if c, ok := g.client.(interface{ AllowRedirects([]host.Place) }); ok {
-		c.AllowRedirects(w.Site.Places())
+	if g.funcs.AllowRedirects != nil {
+		g.funcs.AllowRedirects(w.Site.Places())
 	}
-	c, ok := g.client.(interface{ Attach(*host.World) error })
-	if !ok {
+	if g.funcs.Attach == nil {
 		return nil
 	}
 	part := *w
@@ -84,7 +86,7 @@ func (g *group) attach(w *host.World) error {
 	for _, m := range g.nodes {
 		part.Nodes = append(part.Nodes, m.Name)
 	}
-	return c.Attach(&part)
+	return g.funcs.Attach(&part)
 }
 
 // A site is a [host.Site] that only has addresses.

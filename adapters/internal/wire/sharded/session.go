@@ -37,10 +37,8 @@ func (c *Client) DialLeader(ctx context.Context, at host.Place, keys string) (be
 		return cmp.Or(g.member(at.Name), g.leader())
 	}
 	return c.newSession(pin, func(g *group, at host.Place) (bench.Client, error) {
-		if d, ok := g.client.(interface {
-			DialLeader(context.Context, host.Place, string) (bench.Client, error)
-		}); ok {
-			if s, err := d.DialLeader(ctx, at, g.keys(keys)); !errors.Is(err, errors.ErrUnsupported) {
+		if g.funcs.DialLeader != nil {
+			if s, err := g.funcs.DialLeader(ctx, at, g.keys(keys)); !errors.Is(err, errors.ErrUnsupported) {
 				return s, err
 			}
 		}

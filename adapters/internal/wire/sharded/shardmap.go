@@ -27,7 +27,7 @@ func (c *Client) ShardMap() *shard.Map {
 		next.PartialView = before.PartialView
 	}
 	for _, g := range c.serving {
-		found := shard.MapOf(g.client)
+		found := g.funcs.Shards()
 		next.Shards = append(next.Shards, g.shard.Shard)
 		next.detected = append(next.detected, found)
 		next.Routed = next.Routed || found != nil && found.Routed
@@ -41,7 +41,7 @@ func (c *Client) ShardMap() *shard.Map {
 
 func (c *Client) isCurrent(m *checkedMap) bool {
 	for i, g := range c.serving {
-		if shard.MapOf(g.client) != m.detected[i] {
+		if g.funcs.Shards() != m.detected[i] {
 			return false
 		}
 	}

@@ -66,10 +66,10 @@ func (s *There) plan(ctx context.Context, p *nodeConn) error {
 	})
 }
 
-// AllowLeftovers implements [footprint.Leaver].
+// AllowLeftovers lets the client create a stream or a bucket that the user may not delete.
 func (s *There) AllowLeftovers() { s.mayLeave = true }
 
-// LeavesData implements [footprint.Leaver].
+// LeavesData reports whether the first requests have shown that the user may not delete.
 func (s *There) LeavesData() bool { return s.undeletable.Load() }
 
 // deleteStream also succeeds if there is no such stream.

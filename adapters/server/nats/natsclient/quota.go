@@ -16,7 +16,7 @@ import (
 // NATS takes a stream's max_bytes from the limits of the account and of the server at once, and clients cannot
 // see the server's. So nines sets max_bytes only if the account requires it.
 
-// Expect implements [footprint.Sizer].
+// Expect tells the client what will be written, before the first request.
 func (s *There) Expect(v footprint.Volume) { s.volume = v }
 
 // Reserved implements [footprint.Reserver].

@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/reconnect"
+	"nines/internal/optional"
 	"nines/internal/shard"
 )
 
@@ -27,7 +28,11 @@ type There struct {
 	Timeout  time.Duration // raises the connect timeout to this value, if it is longer than the default of 10 s
 
 	cluster func() *database.Existing
+	wrapper
 }
+
+// A wrapper passes on the optional functions of the cluster, without adding names to the API of [There].
+type wrapper interface{ optional.Wrapper }
 
 // NewThere returns an adapter for an existing PostgreSQL cluster. It uses only the client settings of c.
 // get looks up libpq's environment variables, such as PGPASSFILE.
@@ -38,6 +43,7 @@ func NewThere(c patroni.Config, get func(name string) string) *There {
 			Getenv: get, LoginTimeout: s.Timeout, Isolation: s.Isolation, ReadOnly: s.ReadOnly, ReplicaReads: s.Reads == patroni.OfAny,
 		})
 	})
+	s.wrapper = optional.Lazy(func() optional.Funcs { return optional.Of(s.cluster()) })
 	return s
 }
 

@@ -15,51 +15,13 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/humanize"
 	"nines/internal/existing/footprint"
+	"nines/internal/optional"
 )
-
-// A Store is the client of a cluster.
-type Store interface {
-	// Stored lists the data of nines through one node. It fails if that node could not remove it.
-	Stored(ctx context.Context, at host.Place) ([]footprint.Data, error)
-}
-
-// A Finder is the client of a broker whose protocol cannot list queues.
-type Finder interface {
-	// StoredAmong is like [Store.Stored], for the queues with the given names and those that were created from
-	// this machine.
-	StoredAmong(ctx context.Context, at host.Place, names []string) ([]footprint.Data, error)
-}
-
-// Among returns the store that has the queues that f finds.
-func Among(f Finder, names []string) Store { return among{f, names} }
-
-type among struct {
-	finder Finder
-	names  []string
-}
-
-// Stored implements [Store].
-func (a among) Stored(ctx context.Context, at host.Place) ([]footprint.Data, error) {
-	return a.finder.StoredAmong(ctx, at, a.names)
-}
-
-// explain says what the search has not covered, and which names it has not found.
-func (a among) explain(out io.Writer, found []footprint.Data) {
-	if len(a.names) == 0 {
-		fmt.Fprintln(out, "AMQP cannot list queues, so nines looked only for those that you created from this machine; "+
-			"find others with rabbitmqctl list_queues, and name them with --queue")
-	}
-	for _, name := range a.names {
-		prefix, _ := footprint.PrefixOf(name)
-		if !slices.ContainsFunc(found, func(d footprint.Data) bool { return d.Prefix == prefix }) {
-			fmt.Fprintf(out, "skipped %s: the virtual host has no such queue with the arguments that nines gives it\n", name)
-		}
-	}
-}
 
 // Request holds the arguments of nines cleanup.
 type Request struct {
-	Store  Store
+	Client optional.Funcs // must have Stored or StoredAmong
+	Queues []string       // the names for StoredAmong
 	Nodes  []host.Place
 	Idle   time.Duration // how long data must go without a write to count as left behind
 	DryRun bool
@@ -87,8 +49,8 @@ func (r *Request) Run(ctx context.Context, out, progress io.Writer) error {
 	case len(left)+len(inUse) == 0:
 		fmt.Fprintln(out, "nothing to remove")
 	}
-	if a, ok := r.Store.(among); ok {
-		a.explain(progress, slices.Concat(left, inUse))
+	if r.Client.StoredAmong != nil {
+		r.explainQueues(progress, slices.Concat(left, inUse))
 	}
 	for _, d := range inUse {
 		fmt.Fprintf(out, "kept %s: a watch or run is still using it\n", describe(d))
@@ -132,7 +94,7 @@ func (r *Request) list(ctx context.Context) ([]footprint.Data, error) {
 		var failed []error
 		for _, node := range r.Nodes {
 			within, cancel := context.WithTimeout(ctx, requestTimeout)
-			all, err := r.Store.Stored(within, node)
+			all, err := r.stored(within, node)
 			cancel()
 			if err == nil {
 				slices.SortFunc(all, func(a, b footprint.Data) int { return cmp.Compare(a.Name, b.Name) })
@@ -142,6 +104,28 @@ func (r *Request) list(ctx context.Context) ([]footprint.Data, error) {
 		}
 		if ctx.Err() != nil || time.Now().After(end) {
 			return nil, fmt.Errorf("no endpoint could list the data: %w", errors.Join(failed...))
+		}
+	}
+}
+
+// stored lists the data of nines through one node.
+func (r *Request) stored(ctx context.Context, at host.Place) ([]footprint.Data, error) {
+	if r.Client.StoredAmong != nil {
+		return r.Client.StoredAmong(ctx, at, r.Queues)
+	}
+	return r.Client.Stored(ctx, at)
+}
+
+// explainQueues says what the search has not covered, and which names it has not found.
+func (r *Request) explainQueues(out io.Writer, found []footprint.Data) {
+	if len(r.Queues) == 0 {
+		fmt.Fprintln(out, "AMQP cannot list queues, so nines looked only for those that you created from this machine; "+
+			"find others with rabbitmqctl list_queues, and name them with --queue")
+	}
+	for _, name := range r.Queues {
+		prefix, _ := footprint.PrefixOf(name)
+		if !slices.ContainsFunc(found, func(d footprint.Data) bool { return d.Prefix == prefix }) {
+			fmt.Fprintf(out, "skipped %s: the virtual host has no such queue with the arguments that nines gives it\n", name)
 		}
 	}
 }

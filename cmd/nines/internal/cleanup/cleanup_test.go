@@ -11,6 +11,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/internal/existing/footprint"
+	"nines/internal/optional"
 	"nines/internal/test/golden"
 )
 
@@ -51,7 +52,7 @@ func TestRun(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			store := &fakeStore{watches: c.watches}
-			c.Store, c.Nodes, c.Idle = store, []host.Place{{Name: "n1"}}, 10*time.Second
+			c.Client, c.Nodes, c.Idle = optional.Of(store), []host.Place{{Name: "n1"}}, 10*time.Second
 			var out strings.Builder
 			if err := c.Run(t.Context(), &out, &out); err != nil || !slices.Equal(store.removed, c.removed) {
 				t.Errorf("%s: removed %q, want %q: %v", name, store.removed, c.removed, err)
@@ -74,7 +75,7 @@ func (fakeFinder) StoredAmong(context.Context, host.Place, []string) ([]footprin
 func TestQueues(t *testing.T) {
 	messages := golden.Open(t)
 	for name, queues := range map[string][]string{"noted": nil, "named": {"nines_BBBBBBBBBBBB", "nines_CCCCCCCCCCCC"}} {
-		r := Request{Store: Among(fakeFinder{}, queues), Nodes: []host.Place{{Name: "n1"}}, Idle: time.Millisecond, DryRun: true}
+		r := Request{Client: optional.Of(fakeFinder{}), Queues: queues, Nodes: []host.Place{{Name: "n1"}}, Idle: time.Millisecond, DryRun: true}
 		var out strings.Builder
 		if err := r.Run(t.Context(), &out, &out); err != nil || strings.Count(out.String(), "would remove") != 1 {
 			t.Errorf("%s: want one queue to be removed: %v\n%s", name, err, &out)

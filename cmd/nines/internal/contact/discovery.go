@@ -13,25 +13,20 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
+	"nines/internal/optional"
 	"nines/results"
 )
-
-// A discoverer is a client that can find all nodes of a cluster from some of them.
-type discoverer interface {
-	// Members returns nil if the seeds are not part of such a cluster.
-	Members(ctx context.Context, seeds []host.Place) ([]host.Place, error)
-}
 
 // Discover returns the endpoints of the whole cluster that the given endpoints are part of. Its nodes are reached in
 // the same way as the given ones. It returns "" if there is no such cluster, or if no endpoint has said so. The first
 // requests of a [Target] then explain why.
 func Discover(ctx context.Context, client any, given string) string {
-	d, ok := client.(discoverer)
+	find := optional.Of(client).Members
 	seeds, err := endpoints.Parse(given)
-	if !ok || err != nil {
+	if find == nil || err != nil {
 		return ""
 	}
-	members, err := d.Members(ctx, seeds.Places())
+	members, err := find(ctx, seeds.Places())
 	if err != nil || len(members) == 0 {
 		return ""
 	}

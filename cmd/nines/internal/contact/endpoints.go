@@ -6,21 +6,16 @@ import (
 	"net"
 	"net/url"
 
-	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
 	"nines/internal/existing/refusal"
+	"nines/internal/optional"
 )
-
-// A describer is a client that knows more about its endpoints than the name of its system tells.
-type describer interface {
-	// Describe corrects e, which holds what the system's name implies.
-	Describe(at host.Place, e *refusal.Endpoint)
-}
 
 // Endpoints returns how the client of a system reaches each node of a site. get looks up the credentials,
 // which the client has validated.
 func Endpoints(system string, client server.Server, site *endpoints.Site, get func(string) string) (all []refusal.Endpoint) {
+	describe := optional.Of(client).Describe
 	for _, at := range site.Places() {
 		e := refusal.Endpoint{Node: at.Name, Protocol: refusal.Lookup(system)}
 		if p := e.Protocol; p != nil {
@@ -28,8 +23,8 @@ func Endpoints(system string, client server.Server, site *endpoints.Site, get fu
 				e.TLS, _ = endpoints.TLS(p.Prefix, get)
 			}
 		}
-		if d, ok := client.(describer); ok {
-			d.Describe(at, &e)
+		if describe != nil {
+			describe(at, &e)
 		}
 		all = append(all, e)
 	}

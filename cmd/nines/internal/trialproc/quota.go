@@ -10,6 +10,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/internal/existing/footprint"
+	"nines/internal/optional"
 	"nines/internal/run/assembly"
 )
 
@@ -18,7 +19,9 @@ func existingClient(x *assembly.Spec, e adapters.Existing) (server.Server, error
 	s, err := x.Adapter.Join(e)
 	if err == nil {
 		volume, _ := x.WriteVolume()
-		footprint.Expect(s, volume)
+		if expect := optional.Of(s).Expect; expect != nil {
+			expect(volume)
+		}
 	}
 	return s, err
 }

@@ -12,7 +12,6 @@ import (
 	"nines/cmd/nines/internal/prober"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/service"
-	"nines/internal/shard"
 )
 
 // connect starts the cluster and waits for its first response. If it returns an error, it has closed the cluster.
@@ -27,7 +26,7 @@ func (v *session) connect(ctx context.Context) (err error) {
 	if err := v.awaitResponse(ctx); err != nil {
 		return errors.Join(err, v.contact.Leave(err))
 	}
-	if _, ok := v.on.client.(shard.Mapper); ok && v.contact.Responded() {
+	if v.on.funcs.ShardMap != nil && v.contact.Responded() {
 		v.contact.AwaitStatus(ctx)
 	}
 	if changed, err := v.rediscover(ctx); err != nil || !changed {

@@ -85,11 +85,7 @@ func (v *session) describe(w *prober.Prober) string {
 	if v.on.consumers != nil {
 		text += " in total, using only the queue " + messaging.QueueName(v.keys) + " (writes are publishes, and reads are deliveries)"
 	} else if v.on.load != nil {
-		prefix := v.keys
-		if v.on.prefix != nil {
-			prefix, _ = v.on.prefix.KeyPrefix(prefix)
-		}
-		text += " in total, writing only keys below " + prefix
+		text += " in total, writing only keys below " + v.on.funcs.PrefixOnServer(v.keys)
 	}
 	full, oneKind := w.Shortest()
 	text += "; outages of " + humanize.Took(full) + " or more are reported"

@@ -53,7 +53,7 @@ func (v *session) describeWrites() string {
 	if v.on.leavesKeys {
 		text += "; the keys will remain, because the client of this system file cannot delete"
 	}
-	if l, ok := v.on.client.(footprint.Leaver); ok && l.LeavesData() {
+	if leaves := v.on.funcs.LeavesData; leaves != nil && leaves() {
 		text += "; this user may not delete the data, so it will remain until you run nines cleanup as one who may"
 	}
 	if reserved := footprint.Reservation(v.cluster); reserved != "" {

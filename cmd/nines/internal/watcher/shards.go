@@ -32,7 +32,7 @@ func (c *Request) discover(ctx context.Context, on *target) (*target, error) {
 	}
 	found.timeout = on.timeout
 	found.discovered = true
-	found.plan(shard.MapOf(on.client), c.Rate)
+	found.plan(on.funcs.Shards(), c.Rate)
 	return found, nil
 }
 

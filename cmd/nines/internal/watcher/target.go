@@ -24,6 +24,7 @@ import (
 	"nines/internal/existing/refusal"
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
+	"nines/internal/optional"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
 	"nines/internal/shard"
@@ -63,11 +64,11 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 		on.rate = min(on.rate, on.highestRate)
 	}
 	on.client = s
-	if l, ok := s.(footprint.Leaver); ok { // unlike a trial, a watch does not fail if its data remains
-		l.AllowLeftovers()
+	on.funcs = optional.Of(s)
+	if on.funcs.AllowLeftovers != nil { // unlike a trial, a watch does not fail if its data remains
+		on.funcs.AllowLeftovers()
 	}
 	on.places = site.Places()
-	on.prefix, _ = s.(keyNamer)
 	on.endpoints = contact.Endpoints(sys.Name, s, site, get)
 	world := host.World{Nodes: site.Names(), Site: site, Messages: c.Messages || assembly.OnlyMessages(&sys, set)}
 	switch {
@@ -98,7 +99,9 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	on.limit(c.Rate, serverDemand(!sys.HasDriver(), c.Load == 0 && !on.volume().Negligible()))
 	on.start = func(keys string, onEvent func(time.Time, bench.Event)) (bench.Cluster, error) {
 		world.Keys, world.Events = keys, onEvent
-		footprint.Expect(s, on.volume())
+		if on.funcs.Expect != nil {
+			on.funcs.Expect(on.volume())
+		}
 		return server.Join(s, max(trialproc.StatusInterval, on.budget.status))(world)
 	}
 	return on, nil
@@ -130,17 +133,12 @@ type target struct {
 
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool
-	prefix     keyNamer           // nil if the keys have their usual prefix
+	funcs      optional.Funcs     // of the client
 	endpoints  []refusal.Endpoint // nil for --tcp and --exec
 	urls       []*service.HTTP    // the probers of --http, in the order of the nodes
 	command    string             // the executable of --exec
 	// start connects to the target. Node events are passed to onEvent.
 	start func(keys string, told func(time.Time, bench.Event)) (bench.Cluster, error)
-}
-
-// A keyNamer is a client whose keys may have another prefix on the server.
-type keyNamer interface {
-	KeyPrefix(keys string) (prefix string, listed bool)
 }
 
 // volume returns what the watch writes at its current rate.
