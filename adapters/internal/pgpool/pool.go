@@ -42,7 +42,7 @@ func Join(o Options) *database.Existing {
 		cfg.ConnConfig.DialFunc, cfg.ConnConfig.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnConfig.ConnectTimeout, o.LoginTimeout)
 		cfg.ShouldPing = closedWhileIdle
 		conns, err := pgxpool.NewWithConfig(context.Background(), cfg)
-		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation, view}, err
+		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation, view, false}, err
 	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: view})
 }
 
@@ -52,12 +52,18 @@ func closedWhileIdle(_ context.Context, p pgxpool.ShouldPingParams) bool {
 	return tcpstate.Of(p.Conn.PgConn().Conn()).ClosedByPeer
 }
 
+// Plain returns a pool over connections that the caller has configured. It does not look for shards.
+func Plain(conns *pgxpool.Pool, isolation patroni.Isolation) database.Pool {
+	return &pool{conns: conns, isolation: isolation, plain: true}
+}
+
 // A pool implements [database.Pool].
 type pool struct {
 	conns     *pgxpool.Pool
 	address   string
 	isolation patroni.Isolation
 	view      *database.PartialView
+	plain     bool // see [Plain]
 }
 
 // acquire returns the first connection that becomes available. Acquire alone opens a connection if none is
@@ -65,6 +71,9 @@ type pool struct {
 // login continues in the background. The pool must not ping a working connection, because interrupting a
 // ping closes it.
 func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
+	if p.plain { // it may ping
+		return p.conns.Acquire(ctx)
+	}
 	for {
 		attempt, cancel := context.WithCancel(ctx)
 		go func() {
@@ -110,7 +119,7 @@ func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 	err = p.with(ctx, func(c *pgxpool.Conn) error {
 		return c.QueryRow(ctx, `select not pg_is_in_recovery(), current_setting('transaction_read_only')::bool`).Scan(&role.Writable, &role.ReadOnlySession)
 	})
-	if err == nil {
+	if err == nil && !p.plain {
 		p.view.Inspect(ctx, p)
 	}
 	if role.Writable {

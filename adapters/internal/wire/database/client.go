@@ -59,30 +59,20 @@ func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, vi
 
 // Dial implements wire.Client.
 func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
-	n, p, err := c.node(at)
-	if err != nil {
-		return nil, err
-	}
-	t := Table{ClientTable, keys, c.replicaReads, c.keyStart}
-	return session(func(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-		to, err := c.route(ctx, n, p.requests, op.Kind)
+	return c.dial(at, Table{ClientTable, keys, c.replicaReads, c.keyStart}, c)
+}
+
+func (c *Client) readsAnywhere() bool { return c.replicaReads }
+
+func (c *Client) send(ctx context.Context, to Pool, t Table, op *bench.Op, _ bool) (bench.Reply, error) {
+	if op.Kind != bench.Read {
+		release, err := c.awaitWriteSlot(ctx, to)
 		if err != nil {
-			return bench.Reply{}, Rejected(err)
+			return bench.Reply{}, err
 		}
-		to = laneOf(to, t, op)
-		if op.Kind != bench.Read {
-			release, err := c.awaitWriteSlot(ctx, to)
-			if err != nil {
-				return bench.Reply{}, err
-			}
-			defer release()
-		}
-		r, err := to.Do(ctx, t, op)
-		if errors.Is(err, reconnect.ErrReadOnly) {
-			c.distrust(n)
-		}
-		return r, err
-	}), nil
+		defer release()
+	}
+	return to.Do(ctx, t, op)
 }
 
 // awaitWriteSlot waits, for as long as the request may take, until a pool has room for another write.
@@ -94,15 +84,10 @@ func (c *Client) awaitWriteSlot(ctx context.Context, p Pool) (release func(), er
 	}
 }
 
-// route returns the pool for an operation of a session at node n.
-func (c *Client) route(ctx context.Context, n *node, home Pool, kind bench.Kind) (Pool, error) {
-	if c.replicaReads && kind == bench.Read {
-		return home, nil
-	}
-	role, err := c.role(ctx, n, home)
+func (c *Client) primaryFor(n *node, home Pool, role Role) (Pool, error) {
 	switch {
-	case err != nil || role.Writable:
-		return home, err
+	case role.Writable:
+		return home, nil
 	case role.Primary != "":
 		return c.onward(n, role.Primary)
 	case role.NamesPrimary:
@@ -113,10 +98,3 @@ func (c *Client) route(ctx context.Context, n *node, home Pool, kind bench.Kind)
 	}
 	return nil, fmt.Errorf("%w, and no other node accepts writes", reconnect.ErrReadOnly)
 }
-
-// A session is a [bench.Client] without connections of its own.
-type session func(ctx context.Context, op *bench.Op) (bench.Reply, error)
-
-func (s session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) { return s(ctx, op) }
-
-func (session) Close() error { return nil }

@@ -119,35 +119,17 @@ func (l *nominalLeader) update(node string, eligible bool) (leader string, term 
 
 // Dial implements server.Server.
 func (s *Existing) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
-	n, p, err := s.node(at)
-	if err != nil {
-		return nil, err
-	}
-	t := Table{tableOf(keys), keys, s.ReplicaReads, s.keyStart}
-	return session(func(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-		r, err := s.do(ctx, n, p.requests, t, op)
-		if errors.Is(err, reconnect.ErrReadOnly) {
-			s.distrust(n)
-		}
-		return r, err
-	}), nil
+	return s.dial(at, Table{tableOf(keys), keys, s.ReplicaReads, s.keyStart}, s)
 }
+
+// readsAnywhere is also true for a read-only watch that has never seen a primary, as behind a reader endpoint.
+func (s *Existing) readsAnywhere() bool { return s.ReplicaReads || s.ReadOnly && !s.reigns.HadLeader() }
 
 func (s *Existing) errReplica() error {
 	return reconnect.Mark(fmt.Errorf("it is a %s or read-only, and no other endpoint is the primary", s.Replica), reconnect.ErrReadOnly)
 }
 
-// do performs an operation of a session at node n, whose pool is home.
-func (s *Existing) do(ctx context.Context, n *node, home Pool, t Table, op *bench.Op) (r bench.Reply, err error) {
-	// A read-only watch reads from any node if it has never seen a primary, as behind a reader endpoint.
-	anyNode := op.Kind == bench.Read && (s.ReplicaReads || s.ReadOnly && !s.reigns.HadLeader())
-	to := home
-	if !anyNode {
-		if to, err = s.route(ctx, n, home); err != nil {
-			return r, Rejected(err)
-		}
-	}
-	to = laneOf(to, t, op)
+func (s *Existing) send(ctx context.Context, to Pool, t Table, op *bench.Op, anyNode bool) (r bench.Reply, err error) {
 	release, err := s.limiter.Acquire(ctx, to, op.Kind, Connections/2)
 	if err != nil {
 		return r, err
@@ -185,12 +167,7 @@ func (s *Existing) do(ctx context.Context, n *node, home Pool, t Table, op *benc
 	return to.Do(ctx, t, op)
 }
 
-// route returns the pool of the primary for a session at node n.
-func (s *Existing) route(ctx context.Context, n *node, home Pool) (Pool, error) {
-	role, err := s.role(ctx, n, home)
-	if err != nil {
-		return nil, err
-	}
+func (s *Existing) primaryFor(_ *node, home Pool, role Role) (Pool, error) {
 	primary, found := s.primary()
 	switch {
 	case role.Writable && (!found || role.ServerID == "" || role.ServerID == primary.role.ServerID):
@@ -207,7 +184,7 @@ func (s *Existing) Prepare(ctx context.Context, at host.Place, keys string) erro
 	if err != nil || s.ReadOnly {
 		return err
 	}
-	primary, err := s.route(ctx, n, p.requests)
+	primary, err := s.route(ctx, n, p.requests, s)
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/pgpool"
+	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/route"
@@ -26,7 +27,8 @@ import (
 // Server is the adapter for PostgreSQL with Patroni. It implements [server.Server] and [server.Opener].
 type Server struct {
 	patroni.Config
-	dcs *etcdclient.Server
+	dcs      *etcdclient.Server
+	sessions func() *database.Client // created on first use, because the settings may change until then
 
 	mu      sync.Mutex
 	nodes   map[string]*node
@@ -50,19 +52,19 @@ func (s *Server) own(p *pgxpool.Pool) error {
 
 // New returns an adapter with the given settings.
 func New(c patroni.Config) *Server {
-	return &Server{Config: c, dcs: newDCS(), nodes: make(map[string]*node)}
+	s := &Server{Config: c, dcs: newDCS(), nodes: make(map[string]*node)}
+	s.sessions = sync.OnceValue(func() *database.Client { return database.NewClient(s.openPool, s.Reads == patroni.OfAny) })
+	return s
 }
 
-// node holds the connections to a node, and the connections that its co-located sessions use.
+// node holds the connections for the status of a node.
 type node struct {
 	host.Place
 	status *pgxpool.Pool // separate, so that status requests never wait for sessions
 	store  *store
 
-	mu      sync.Mutex
-	primary bool                     // the node was the primary at the last status request
-	leader  string                   // the leader according to the node's Patroni at the last status request
-	to      map[string]*pgxpool.Pool // connections from this node, by destination
+	mu     sync.Mutex
+	leader string // the leader according to the node's Patroni at the last status request
 }
 
 // The pool size and connect timeout of co-located sessions. They serve probes, which must notice a
@@ -78,7 +80,7 @@ func (s *Server) node(at host.Place) (*node, error) {
 	if n := s.nodes[at.Name]; n != nil {
 		return n, nil
 	}
-	n := &node{Place: at, store: newStore(at), to: make(map[string]*pgxpool.Pool)}
+	n := &node{Place: at, store: newStore(at)}
 	var err error
 	if n.status, err = pool(connURL(nodeTimeout, at.ClientAt(patroni.Port)), 2, nil, nil); err != nil {
 		return nil, fmt.Errorf("client of node %s: %w", at.Name, err)
@@ -88,26 +90,6 @@ func (s *Server) node(at host.Place) (*node, error) {
 	}
 	s.nodes[at.Name] = n
 	return n, nil
-}
-
-// poolBetween returns the pool that connects from one node to another, or to itself.
-func (s *Server) poolBetween(from, to *node) (*pgxpool.Pool, error) {
-	from.mu.Lock()
-	defer from.mu.Unlock()
-	if p := from.to[to.Name]; p != nil {
-		return p, nil
-	}
-	p, err := pool(connURL(nodeTimeout, to.ClientAt(patroni.Port)), nodePoolSize, from.Dial, nil)
-	if err != nil {
-		return nil, fmt.Errorf("client at node %s of %s: %w", from.Name, to.Name, err)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.own(p); err != nil {
-		return nil, err
-	}
-	from.to[to.Name] = p
-	return p, nil
 }
 
 // connURL returns a URL that connects to the first of the hosts that accepts the connection.

@@ -48,7 +48,7 @@ func (s *Server) NodeCaughtUp(ctx context.Context, at host.Place, all []host.Pla
 	if err != nil {
 		return err
 	}
-	name, _ := n.lastStatus()
+	name := n.lastLeader()
 	leader := s.named(name)
 	if leader == nil {
 		return errors.New(at.Name + " knows no leader")

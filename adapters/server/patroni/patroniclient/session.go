@@ -2,8 +2,8 @@ package patroniclient
 
 import (
 	"context"
-	"errors"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
@@ -13,71 +13,49 @@ import (
 	"nines/bench"
 )
 
-// A nodeSession is a session that is co-located with one node. If that node is a standby, the session
-// follows it to the holder of Patroni's leader lock. Its requests therefore succeed while it can reach a
-// leader, and fail while its node is down or knows no leader.
-type nodeSession struct {
-	server *Server
-	node   *node
-	table  database.Table
-}
-
-// Dial implements [nines/adapters/server.Server].
-func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
-	n, err := s.node(at)
-	if err != nil {
+// Dial implements [nines/adapters/server.Server]. The session is co-located with the node. If that is a standby,
+// the session follows it to the holder of Patroni's leader lock. Its requests therefore succeed while it can
+// reach a leader, and fail while its node is down or knows no leader.
+func (s *Server) Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error) {
+	if _, err := s.node(at); err != nil {
 		return nil, err
 	}
-	return &nodeSession{s, n, database.Table{Name: patroni.Table, Prefix: keys, ReplicaReads: s.Reads == patroni.OfAny}}, nil
-}
-
-// Close implements [bench.Client]. The shared connections stay open.
-func (*nodeSession) Close() error { return nil }
-
-// Do implements [bench.Client].
-func (v *nodeSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-	p, err := v.route(ctx, op.Kind)
-	if err != nil {
-		return bench.Reply{}, database.Rejected(err)
-	}
-	c, err := p.Acquire(ctx)
-	if err != nil {
-		return bench.Reply{}, database.Rejected(err) // without a connection, the request was never sent
-	}
-	defer c.Release()
-	return pgpool.Do(ctx, c, v.table, v.server.Isolation, op)
-}
-
-// route returns the pool for an operation.
-func (v *nodeSession) route(ctx context.Context, kind bench.Kind) (*pgxpool.Pool, error) {
-	home, err := v.server.poolBetween(v.node, v.node)
-	if _, primary := v.node.lastStatus(); err != nil || primary || v.table.ReplicaReads && kind == bench.Read {
-		return home, err
-	}
-	// The node may have been promoted since its last status. Query its role before sending the
-	// operation, because a standby would log each write that it rejects.
-	var standby bool
-	if err := home.QueryRow(ctx, `select pg_is_in_recovery()`).Scan(&standby); err != nil || !standby {
-		return home, err
-	}
-	leader, _ := v.node.lastStatus()
-	if to := v.server.named(leader); to != nil {
-		return v.server.poolBetween(v.node, to)
-	}
-	return nil, errors.New("this node is a standby")
+	return s.sessions().Dial(ctx, at, keys, session)
 }
 
 // ScanReplica reads a digest of each row that one node stores, whether it is the primary or a standby.
 func (s *Server) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	n, err := s.node(at)
-	if err != nil {
-		return err
+	return s.sessions().ScanReplica(ctx, at, keys, visit)
+}
+
+// A nodePool is the connections of co-located sessions to a node.
+type nodePool struct {
+	database.Pool
+	conns  *pgxpool.Pool
+	server *Server
+	node   string
+}
+
+// openPool is a [database.Opener]. [Server.Close] closes the pool.
+func (s *Server) openPool(at host.Place, dial database.DialFunc, _ int) (database.Pool, error) {
+	if at.Dial != nil { // a session reaches its own node from that node's network too
+		dial = at.Dial
 	}
-	p, err := s.poolBetween(n, n)
+	conns, err := pool(connURL(nodeTimeout, at.ClientAt(patroni.Port)), nodePoolSize, pgconn.DialFunc(dial), nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return p.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
-		return pgpool.Rows(ctx, c, patroni.Table, database.Digests(keys, visit))
-	})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return &nodePool{pgpool.Plain(conns, s.Isolation), conns, s, at.Name}, s.own(conns)
+}
+
+// Role implements [database.Pool]. The primary is the leader according to the node's Patroni.
+func (p *nodePool) Role(ctx context.Context) (database.Role, error) {
+	role := database.Role{NamesPrimary: true}
+	err := p.conns.QueryRow(ctx, `select not pg_is_in_recovery()`).Scan(&role.Writable)
+	if leader := p.server.named(p.server.named(p.node).lastLeader()); leader != nil {
+		role.Primary = leader.ClientAt(patroni.Port)
+	}
+	return role, err
 }

@@ -39,7 +39,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 		return bench.Status{}, err
 	}
 	n.mu.Lock()
-	n.primary, n.leader = !standby, lock.value
+	n.leader = lock.value
 	n.mu.Unlock()
 	st := bench.Status{Up: true, Leader: lock.value, Term: lock.since, Applied: uint64(applied)}
 	if !standby {
@@ -48,11 +48,11 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	return st, nil
 }
 
-// lastStatus returns the result of the last status request.
-func (n *node) lastStatus() (leader string, primary bool) {
+// lastLeader returns the leader according to the last status request.
+func (n *node) lastLeader() string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.leader, n.primary
+	return n.leader
 }
 
 func (s *Server) named(name string) *node {
