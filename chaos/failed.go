@@ -2,6 +2,11 @@ package chaos
 
 import "slices"
 
+// A fallibleFault is an injected fault that asks the system to do something.
+type fallibleFault interface {
+	failed() bool
+}
+
 // failed reports whether the system did not complete what a fault, or one of its parts, asked of it,
 // such as a leadership transfer. The fault still took place, so this is a result and not an error.
 func failed(in Injected) bool {
@@ -14,7 +19,7 @@ func failed(in Injected) bool {
 		return failed(x.Injected)
 	case *injectedAtPoint:
 		return failed(x.Injected)
-	case interface{ failed() bool }:
+	case fallibleFault:
 		return x.failed()
 	}
 	return false

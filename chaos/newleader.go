@@ -45,8 +45,13 @@ func leadersOf(c bench.Cluster) (all []leadership) {
 	return all
 }
 
+// A leaderlessReporter is a cluster that knows whether any node ever reports a leader.
+type leaderlessReporter interface {
+	Leaderless() bool
+}
+
 func isLeaderless(c bench.Cluster) bool {
-	l, ok := c.(interface{ Leaderless() bool })
+	l, ok := c.(leaderlessReporter)
 	return ok && l.Leaderless()
 }
 

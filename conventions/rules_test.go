@@ -4,11 +4,14 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"nines/internal/optional"
 )
 
 // TestRulesDetectViolations runs each rule on code that follows it and on code that breaks it, to show
 // that the rule can fail.
 func TestRulesDetectViolations(t *testing.T) {
+	const withMeter = "package a\n\ntype Funcs struct{ Meter func(at host.Place) int }\nfunc (c) Meter(host.Place) (n int) {}\n"
 	for _, c := range []struct {
 		name string
 		rule func([]*pkg) []string
@@ -40,6 +43,14 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"goroutine", goroutinesGuarded, "a/a.go", "package a\n\nfunc f() { go f() }", "a/a.go:3: starts a goroutine"},
 		{"goroutine of a group", goroutinesGuarded, "a/a.go", "package a\n\nfunc f() { wg.Go(f) }", "starts a goroutine"},
 		{"goroutine of a test", goroutinesGuarded, "a/a_test.go", "package a\n\nfunc f() { go f() }", ""},
+
+		{"named interface", unnamedAssertions, "a/a.go", "package a\n\nvar c = x.(io.Closer)", ""},
+		{"unnamed interface", unnamedAssertions, "a/a.go", "package a\n\nvar c = x.(interface{ F() })", "a/a.go:3: an assertion"},
+		{"unnamed case", unnamedAssertions, "a/a.go", "package a\n\nfunc f() { switch x.(type) { case interface{ F() }: } }", "an assertion"},
+		{"optional method", optionalFuncs, optionalFile, withMeter, ""},
+		{"optional method that differs", optionalFuncs, optionalFile, withMeter + "func (d) Meter(host.Place) {}", "signature"},
+		{"optional function without a method", optionalFuncs, optionalFile, "package a\n\ntype Funcs struct{ F func() }", "no client"},
+		{"asserted optional method", optionalFuncs, optionalFile, withMeter + "type m interface{ Meter(host.Place) int }\nvar v = x.(m)", "optional.Of"},
 
 		{"guess of a watch", kindGuesses, "a/a.go", "package a\n\nvar w = t.Facts.MinOutage > 0", "a/a.go:3: MinOutage"},
 		{"minimum as a length", kindGuesses, "a/a.go", "package a\n\nvar short = gap < f.MinOutage", ""},

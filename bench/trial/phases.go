@@ -139,12 +139,22 @@ func (t *trial) sweepTimeout(class bench.Class) time.Duration {
 	return timeout
 }
 
+// A wireNamer is a cluster whose requests pass through a process of the user, which may log them.
+type wireNamer interface {
+	WireNames() *bench.WireNames
+}
+
+// A responseChecker is a cluster that knows of responses which its client could not use.
+type responseChecker interface {
+	UnusableResponses() error
+}
+
 // close records what only the client knows, and stops the cluster.
 func (t *trial) close() error {
-	if c, ok := t.cluster.(interface{ WireNames() *bench.WireNames }); ok {
+	if c, ok := t.cluster.(wireNamer); ok {
 		t.result.Facts.Wire = c.WireNames()
 	}
-	if c, ok := t.cluster.(interface{ UnusableResponses() error }); ok {
+	if c, ok := t.cluster.(responseChecker); ok {
 		if err := c.UnusableResponses(); err != nil {
 			t.note(results.NoteUnusableResponses, err.Error())
 		}

@@ -50,9 +50,14 @@ func (t *trial) allUp(in bench.Inspector) bool {
 	return t.all(in, func(s bench.Status) bool { return s.Up })
 }
 
+// A readyChecker is a cluster with its own check of whether it can lose a node.
+type readyChecker interface {
+	Ready() error
+}
+
 // ownCheck polls the cluster's own readiness check, if it has one.
 func (t *trial) ownCheck() error {
-	if c, ok := t.cluster.(interface{ Ready() error }); ok {
+	if c, ok := t.cluster.(readyChecker); ok {
 		return c.Ready()
 	}
 	return nil

@@ -55,6 +55,11 @@ func parseIn(dir, file string, data []byte) (*File, error) {
 	return f, nil
 }
 
+// A joinedErrors is the result of [errors.Join].
+type joinedErrors interface {
+	Unwrap() []error
+}
+
 // inFileOrder puts the errors of a reader on one line each and sorts them by position, because fields are not read in file order.
 func inFileOrder(file string, err error) error {
 	lineOf := func(message string) int {
@@ -65,7 +70,7 @@ func inFileOrder(file string, err error) error {
 		return math.MaxInt
 	}
 	var messages []string
-	for _, one := range err.(interface{ Unwrap() []error }).Unwrap() { // the reader joins its errors
+	for _, one := range err.(joinedErrors).Unwrap() { // the reader joins its errors
 		messages = append(messages, strings.ReplaceAll(one.Error(), "\n", " "))
 	}
 	slices.SortStableFunc(messages, func(a, b string) int { return cmp.Compare(lineOf(a), lineOf(b)) })

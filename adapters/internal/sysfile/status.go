@@ -24,7 +24,7 @@ func (s *Server) StatusTiming() (interval, timeout time.Duration) {
 	leader, leaderTimeout := s.file.Leader.timing()
 	timeout = healthTimeout + leaderTimeout
 	interval = max(health, leader)
-	if s.config.Existing != nil { // neither the check of the log nor a setup step runs there
+	if s.config.Existing != nil { // the other checks do not run there
 		return interval, timeout
 	}
 	if s.file.Log != nil {

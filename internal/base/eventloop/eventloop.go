@@ -42,9 +42,14 @@ type Loop struct {
 // the loop does.
 func New(idle func()) *Loop { return &Loop{start: time.Now(), order: sequencer{idle: idle}} }
 
+// An owner is a cluster that runs on a loop.
+type owner interface {
+	EventLoop() *Loop
+}
+
 // Of returns the loop on which a cluster runs, or nil if it runs on goroutines.
 func Of(cluster any) *Loop {
-	if c, ok := cluster.(interface{ EventLoop() *Loop }); ok {
+	if c, ok := cluster.(owner); ok {
 		return c.EventLoop()
 	}
 	return nil

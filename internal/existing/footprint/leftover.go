@@ -2,6 +2,7 @@ package footprint
 
 import (
 	"context"
+	"io"
 	"slices"
 	"time"
 
@@ -45,4 +46,17 @@ func Leftovers(ctx context.Context, list func(context.Context) ([]Data, error), 
 		}
 	}
 	return left, inUse, nil
+}
+
+// A leaver is an existing cluster, whose Close deletes the keys.
+type leaver interface {
+	Leave() error
+}
+
+// Leave closes a cluster without deleting any keys.
+func Leave(cluster io.Closer) error {
+	if c, ok := cluster.(leaver); ok {
+		return c.Leave()
+	}
+	return cluster.Close()
 }

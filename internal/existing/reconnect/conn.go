@@ -22,6 +22,19 @@ type Target interface {
 	NewConn(ctx context.Context, node string) (Conn, error)
 }
 
+// A pooledCluster is a cluster whose sessions may share a limited number of connections.
+type pooledCluster interface {
+	MaxInFlight() int
+}
+
+// MaxInFlight returns how many requests the sessions of a cluster can have in flight together, or 0 for no limit.
+func MaxInFlight(c bench.Cluster) int {
+	if pooled, ok := c.(pooledCluster); ok {
+		return pooled.MaxInFlight()
+	}
+	return 0
+}
+
 // A Conn is a client library's connection, or pool of connections, to one node.
 type Conn interface {
 	// Probe connects and logs in if necessary, and sends one request. It returns promptly when ctx

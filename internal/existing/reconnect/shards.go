@@ -28,8 +28,8 @@ func (m *Monitor) followShards() {
 	for _, n := range m.nodes {
 		n.shards = len(m.shards)
 	}
-	if limited, ok := m.Cluster.(interface{ MaxInFlight() int }); ok && !current.SeparatePools {
-		m.sharedLimit = limited.MaxInFlight() / 2 // reads and writes have half each
+	if !current.SeparatePools {
+		m.sharedLimit = MaxInFlight(m.Cluster) / 2 // reads and writes have half each
 	}
 }
 

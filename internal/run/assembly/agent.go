@@ -10,6 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/existing/footprint"
 	"nines/internal/load/agent"
 	"nines/internal/run/setup"
 	"nines/internal/run/usage"
@@ -43,7 +44,7 @@ func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) fu
 		}
 		return func(ctx context.Context, s agent.Session) ([]byte, error) {
 			d, err := x.work(ctx, c, s)
-			if err = errors.Join(err, disconnect(c)); err != nil {
+			if err = errors.Join(err, footprint.Leave(c)); err != nil {
 				return nil, err
 			}
 			return json.Marshal(d)
@@ -72,14 +73,6 @@ func (x *Spec) work(ctx context.Context, c bench.Cluster, s agent.Session) (agen
 		d.Due += s.Warmup.Due + s.Measured.Due
 	}
 	return d, err
-}
-
-// disconnect disconnects from a cluster without removing keys that the trial still needs.
-func disconnect(c bench.Cluster) error {
-	if r, ok := c.(interface{ Leave() error }); ok {
-		return r.Leave()
-	}
-	return c.Close()
 }
 
 // addressSite is a site that has only the nodes' addresses.

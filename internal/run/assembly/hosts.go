@@ -136,14 +136,17 @@ func openSandbox(w host.World) (host.Site, error) {
 
 func openSSH(w host.World) (host.Site, error) { return ssh.Open(w) }
 
+// A usageReporter is a site that knows the resource usage of a node's processes.
+type usageReporter interface {
+	Usage(node string) (host.Usage, error)
+}
+
 // usageOf returns a function that sums the resource usage of the nodes' processes, using the last known
 // value for a node that cannot be queried. It returns nil if the site does not report usage.
 func usageOf(site host.Site, nodes []string) func() host.Usage {
 	var mu sync.Mutex
 	last := make(map[string]host.Usage)
-	s, knows := site.(interface {
-		Usage(node string) (host.Usage, error)
-	})
+	s, knows := site.(usageReporter)
 	if !knows {
 		return nil
 	}

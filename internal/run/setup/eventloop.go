@@ -26,9 +26,14 @@ type loadClock struct{ loop *eventloop.Loop }
 
 func (c *loadClock) now() time.Time { return c.loop.Now() }
 
+// An insider is a cluster on an event loop. Inside returns it as the code on that loop sees it.
+type insider interface {
+	Inside() bench.Cluster
+}
+
 // follow makes the clock use the time of the cluster's event loop, if the cluster has one.
 func (c *loadClock) follow(cluster bench.Cluster) {
-	if q, ok := cluster.(interface{ Inside() bench.Cluster }); ok {
+	if q, ok := cluster.(insider); ok {
 		c.loop = eventloop.Of(q.Inside())
 	}
 }

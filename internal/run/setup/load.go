@@ -58,6 +58,11 @@ func (x *Spec) Load() trial.Load {
 	return out
 }
 
+// A frontedCluster is a cluster that may have an application's client for several nodes.
+type frontedCluster interface {
+	Front() bench.Dialer
+}
+
 func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balancer, error) {
 	p, err := balance.Parse(x.Scenario.Load.Policy)
 	if err != nil {
@@ -65,7 +70,7 @@ func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balance
 	}
 	p = p.Owned(x.ownerNode(c))
 	var to bench.Dialer = c
-	front, ok := c.(interface{ Front() bench.Dialer })
+	front, ok := c.(frontedCluster)
 	if ok && front.Front() != nil {
 		to = front.Front()
 	}

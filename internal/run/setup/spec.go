@@ -177,9 +177,14 @@ func (x *Spec) NeedsAny(any chaos.Caps) bool {
 // DisksDir is the subdirectory of a running trial that holds the nodes' disks.
 const DisksDir = "disks"
 
+// A scheduledCluster is a cluster whose behavior follows a schedule from the base instant.
+type scheduledCluster interface {
+	Start(time.Time)
+}
+
 // TellBase passes the start of the measured period to a cluster that has a Start method.
 func TellBase(c bench.Cluster, base time.Time) {
-	if s, ok := c.(interface{ Start(time.Time) }); ok {
+	if s, ok := c.(scheduledCluster); ok {
 		s.Start(base)
 	}
 }

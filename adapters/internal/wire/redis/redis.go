@@ -68,9 +68,6 @@ func New(c wire.Config) (*Client, error) {
 
 // place returns a node with its port, and with the file's database unless the endpoint is a URL.
 func (c *Client) place(at host.Place) host.Place {
-	if at.Client == "" { // a replica that a Sentinel has listed
-		return at
-	}
 	at.Client = c.config.Address(at, defaultPort)
 	at.ConnString = cmp.Or(at.ConnString, "redis://"+at.Client+"/"+cmp.Or(c.config.Database, "0"))
 	return at

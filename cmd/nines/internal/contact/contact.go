@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/existing/footprint"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
 	"nines/internal/load/messaging"
@@ -175,8 +176,8 @@ func (t *Target) Leave(err error) error {
 	var r *refusal.Error
 	created := errors.As(err, &r) && t.Writes && t.endpoint(0).Protocol.Container &&
 		(len(t.responded) > 0 || r.Privilege && !r.Creating)
-	if c, ok := t.Cluster.(interface{ Leave() error }); ok && !created {
-		return c.Leave()
+	if !created {
+		return footprint.Leave(t.Cluster)
 	}
 	return t.Cluster.Close()
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 	"nines/internal/outage"
 )
 
@@ -33,11 +34,11 @@ func (p *Prober) load() bench.Config {
 // maxLatency returns the latency up to which the probes occupy at most three quarters of the cluster's
 // connections.
 func maxLatency(c bench.Cluster, rate float64) time.Duration {
-	limited, ok := c.(interface{ MaxInFlight() int })
-	if !ok || limited.MaxInFlight() == 0 {
+	limit := reconnect.MaxInFlight(c)
+	if limit == 0 {
 		return bench.Never
 	}
-	return time.Duration(0.75 * float64(limited.MaxInFlight()) / rate * float64(time.Second))
+	return time.Duration(0.75 * float64(limit) / rate * float64(time.Second))
 }
 
 // SustainableRate returns rate, or a lower one if a service with the given latency would need too many

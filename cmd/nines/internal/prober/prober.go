@@ -204,6 +204,11 @@ func (p *Prober) result() Result {
 // reportInterval is how often the prober looks for outages to report.
 const reportInterval = 50 * time.Millisecond
 
+// A hurrier is a cluster that can poll the status of its nodes more often for a short time.
+type hurrier interface {
+	Hurry()
+}
+
 func (p *Prober) reportLoop(ctx context.Context) {
 	tick := time.NewTicker(reportInterval)
 	defer tick.Stop()
@@ -215,7 +220,7 @@ func (p *Prober) reportLoop(ctx context.Context) {
 		}
 		p.report(false)
 		// Poll for the leader more often while a failover may be in progress.
-		if c, ok := p.Cluster.(interface{ Hurry() }); ok && (!p.SteadyStatus || p.routedByStatus()) && p.tracker.suspicious() {
+		if c, ok := p.Cluster.(hurrier); ok && (!p.SteadyStatus || p.routedByStatus()) && p.tracker.suspicious() {
 			c.Hurry()
 		}
 	}

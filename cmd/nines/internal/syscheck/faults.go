@@ -129,10 +129,15 @@ func (c *Check) restart(ctx context.Context) (string, error) {
 	}
 }
 
+// A readyChecker is a cluster with its own check of whether it can lose a node.
+type readyChecker interface {
+	Ready() error
+}
+
 // ready returns nil if all nodes are up, the crashed node agrees with its peers on the leader, and the
 // system's own ready check passes.
 func (c *Check) ready() error {
-	if r, ok := c.cluster.(interface{ Ready() error }); ok {
+	if r, ok := c.cluster.(readyChecker); ok {
 		err := r.Ready()
 		if at, ok := errors.AsType[*server.NodeError](err); ok {
 			return &nodeError{at.Node, at.Err}

@@ -23,12 +23,17 @@ type atEndpoints struct {
 
 func (c *atEndpoints) reachedAt() []refusal.Endpoint { return c.endpoints }
 
+// An endpointLister is an [atEndpoints], or a cluster that embeds one.
+type endpointLister interface {
+	reachedAt() []refusal.Endpoint
+}
+
 // stopIfRefused cancels the trial if a node of an existing cluster refuses nines. A trial needs all nodes,
 // and would otherwise wait for that one until it fails.
 func stopIfRefused(x *assembly.Spec, begin startFunc, cancel context.CancelCauseFunc) startFunc {
 	return func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
 		c, err := begin(ctx, report)
-		existing, ok := c.(interface{ reachedAt() []refusal.Endpoint })
+		existing, ok := c.(endpointLister)
 		if err != nil || !ok || existing.reachedAt()[0].Protocol == nil {
 			return c, err
 		}

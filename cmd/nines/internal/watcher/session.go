@@ -72,12 +72,7 @@ func (c *Request) begin(ctx context.Context, t console.Terminal, on *target, sho
 }
 
 // leave closes a cluster to which nothing was written.
-func (v *session) leave() error {
-	if c, ok := v.cluster.(interface{ Leave() error }); ok {
-		return c.Leave()
-	}
-	return v.cluster.Close()
-}
+func (v *session) leave() error { return footprint.Leave(v.cluster) }
 
 // create creates the results directory.
 func (v *session) create() error {

@@ -90,9 +90,14 @@ func (v *session) rediscover(ctx context.Context) (changed bool, err error) {
 	return true, nil
 }
 
+// A preparer is a cluster that can create the container of the keys before the first write.
+type preparer interface {
+	Prepare(context.Context) error
+}
+
 // prepareShards creates the container of the keys in a sharded cluster, which decides what shards they can reach.
 func (v *session) prepareShards(ctx context.Context) {
-	c, ok := v.cluster.(interface{ Prepare(context.Context) error })
+	c, ok := v.cluster.(preparer)
 	if ok && shard.MapOf(v.cluster) != nil {
 		_ = c.Prepare(ctx) // the map says which shards cannot be probed, and the first write shows a refusal
 	}
