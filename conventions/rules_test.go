@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"nines/internal/optional"
 )
 
 // TestRulesDetectViolations runs each rule on code that follows it and on code that breaks it, to show
