@@ -26,7 +26,7 @@ type prepared struct {
 func (p prepared) id() uint64 {
 	h := fnv.New64a()
 	fmt.Fprint(h, string(p.Session), p.Number)
-	return h.Sum64()
+	return h.Sum64() >> 11 // every reader of JSON can represent 53 bits
 }
 
 // A batch is the response to find.
