@@ -36,7 +36,7 @@ type doubt struct {
 	coordinator string // a shard, which may be named after its only node; empty if unknown
 }
 
-// doubts returns the in-doubt periods that ended. The check "settled" reports those that did not.
+// doubts returns the in-doubt periods that ended after the warm-up. The check "settled" reports those that never ended.
 func (t *trial) doubts() []doubt {
 	coordinator := map[uint64]string{}
 	if t.receiverCoordinates() {
@@ -48,7 +48,7 @@ func (t *trial) doubts() []doubt {
 	}
 	var out []doubt
 	for _, e := range t.Events {
-		if e.Kind == bench.EventInDoubt {
+		if e.Kind == bench.EventInDoubt && e.At >= 0 {
 			out = append(out, doubt{e.At - e.Took, e.At, e.Txn, e.Locks, cmp.Or(e.Coordinator, coordinator[e.Txn])})
 		}
 	}

@@ -32,3 +32,12 @@ func TestOrphaned(t *testing.T) {
 		t.Errorf("in the first %+v, in the second %+v", e[0].InDoubt, e[1].InDoubt)
 	}
 }
+
+func TestDoubtDuringThePreloadDoesNotCount(t *testing.T) {
+	in := recordtest.StallTrial()
+	in.Facts.Guarantees.Partitioned = true
+	in.Events = append(in.Events, bench.Event{At: -time.Second, Node: "n2", Kind: bench.EventInDoubt, Txn: 1, Took: time.Second})
+	if got := analyze(in).InDoubt; got != (InDoubt{}) {
+		t.Errorf("in doubt: %+v", got)
+	}
+}
