@@ -10,7 +10,7 @@ import (
 	"nines/internal/protocol/twophase"
 )
 
-// DefaultShards is the number of shards unless a scenario gives the number of nodes.
+// DefaultShards is the number of shards in a cluster of the default size.
 const DefaultShards = 3
 
 // Config holds the protocol's settings.

@@ -10,6 +10,8 @@ import (
 
 var errFinished = fmt.Errorf("it was over before it was prepared: %w", bench.ErrAborted)
 
+var errResultsLost = fmt.Errorf("the leader changed before it had voted: %w", bench.ErrAborted)
+
 // rules implements two-phase commit on one node.
 type rules struct {
 	*commit.Node

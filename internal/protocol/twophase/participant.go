@@ -42,8 +42,11 @@ func (m *rules) prepared(l *commit.Local) {
 func (m *rules) prepare(p *commit.Prepare) {
 	id := p.Txn.ID
 	if l := m.Local(id); l != nil {
-		if l.Protocol == voted && !l.Recovered { // a restart loses the part's results
+		switch {
+		case l.Protocol == voted && !l.Recovered: // a restart loses the part's results
 			m.sendVote(id, l.Vote())
+		case l.Recovered && m.cfg.Replicated: // a leadership transfer is much shorter than the coordinator's timeout
+			m.sendVote(id, commit.Refusal(id, errResultsLost))
 		}
 		return
 	}

@@ -122,3 +122,16 @@ func TestFinalNoSurvivesAnElection(t *testing.T) {
 	s.receive(late)
 	s.want(commit.Refusal(late.Txn.ID, errFinished).String(), 0)
 }
+
+// It stays in doubt, because the coordinator may still get its predecessor's yes.
+func TestSuccessorWithoutTheResultsVotesNo(t *testing.T) {
+	p := newShard(t, 0, false).begin(bench.Micro{Kind: bench.Write, Arg: 1})
+	s := newShard(t, 1, false)
+	s.receive(p)
+	s.elect()
+	s.receive(p)
+	s.want(commit.Refusal(p.Txn.ID, errResultsLost).String(), 0)
+	if got := s.leader.Status(); got.InDoubt != 1 {
+		t.Errorf("%+v, want it in doubt", got)
+	}
+}
