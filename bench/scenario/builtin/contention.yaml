@@ -8,8 +8,10 @@ systems:
   - {system: 2pc-raft, parallel: true, label: 2pc-raft-par}
 time: virtual
 disk: {kind: memory, sync: 1ms}
-warmup: 2s
-duration: 3s
+# A coordinator retries only attempts that took less than a heartbeat interval, so it must exceed two round trips.
+timing: {heartbeat: 300ms}
+warmup: 3s
+duration: 5s
 matrix:
   links: [lan, 3-region]
   workload.accounts: [6, 20, 60, 400, 4000]
