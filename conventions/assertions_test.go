@@ -49,7 +49,7 @@ func optionalFuncs(ps []*pkg) []string {
 	}
 	offered := make(map[string]bool)
 	bypasses := make(map[string]bool) // the interfaces that have such a method, as package.Name
-	out := inspect(ps, func(_ *pkg, f *file, n ast.Node) string {
+	out := inspect(ps, func(p *pkg, f *file, n ast.Node) string {
 		switch n := n.(type) {
 		case *ast.TypeSpec:
 			if in, ok := n.Type.(*ast.InterfaceType); ok {
@@ -60,7 +60,7 @@ func optionalFuncs(ps []*pkg) []string {
 			}
 		case *ast.FuncDecl:
 			switch name := n.Name.Name; {
-			case n.Recv == nil:
+			case n.Recv == nil, covers("adapters/host/...", p.dir): // a host is no client
 			case signatureOf(n.Type) == want[name]:
 				offered[name] = offered[name] || !f.test
 			case ofClient(name, n.Type):
