@@ -29,10 +29,11 @@ func TestUnservedWorkloadIsInconclusive(t *testing.T) {
 }
 
 func TestUnreadClockIsNotCovered(t *testing.T) {
-	for system, want := range map[string]int{"{system: paxos, reads: lease}": 1, "etcdraft": 0} {
-		_, o := kindsUnder(t, system, 3, Fault{At: time.Second, For: time.Second, Parts: []string{"skew(leader, 1ms)"}})
+	for length, want := range map[time.Duration]int{time.Second: 1, time.Millisecond: 0} {
+		skew := Fault{At: 1003 * time.Millisecond, For: length, Parts: []string{"skew(follower, 1ms)"}}
+		_, o := kindsUnder(t, "paxos", 3, skew)
 		if o.Coverage.Faults["skew"] != want {
-			t.Errorf("%s: covered %v, want %d", system, o.Coverage.Faults, want)
+			t.Errorf("for %v: covered %v, want %d", length, o.Coverage.Faults, want)
 		}
 	}
 }

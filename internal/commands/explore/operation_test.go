@@ -219,6 +219,7 @@ func TestLostMajorityExcusesNoWrongResults(t *testing.T) {
 	in.Facts.Deadline = time.Second
 	in.Facts.Probe = time.Second
 	in.Facts.Once = true
+	in.Facts.Offered = 2
 	add := func(at int, s bench.Sample) {
 		s.Due = seconds(at)
 		s.Sent = s.Due
@@ -226,18 +227,17 @@ func TestLostMajorityExcusesNoWrongResults(t *testing.T) {
 		s.Outcome = bench.OK
 		in.Samples = append(in.Samples, s)
 	}
-	add(60, bench.Sample{Kind: bench.Write, Arg: 8})
-	add(61, bench.Sample{Kind: bench.Read, Result: 7})
+	add(60, bench.Sample{Kind: bench.Write, Class: bench.Main, Arg: 8})
+	add(61, bench.Sample{Kind: bench.Read, Class: bench.Main, Result: 7})
 	add(62, bench.Sample{Kind: bench.Write, Class: bench.Probe, Key: 9, Arg: 9})
 	add(63, bench.Sample{Kind: bench.Read, Class: bench.Probe, Key: 9})
 	add(101, bench.Sample{Kind: bench.Read, Class: bench.Final, Key: 9})
 	for text, want := range map[string]Class{
-		"lost_writes = 0":   Threshold,
-		"writes_lost = 0":   Threshold,
-		"stale_reads = 0":   Threshold,
-		"reads_missed = 0":  Threshold,
-		"stale_max < 100ms": Threshold,
-		"throughput > 100":  Allowed,
+		"lost_writes = 0":  Threshold,
+		"writes_lost = 0":  Threshold,
+		"stale_reads = 0":  Threshold,
+		"reads_missed = 0": Threshold,
+		"requests > 100":   Allowed,
 	} {
 		o := Judge(in, scenario.Regression{}, []string{text})
 		if !slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return strings.HasSuffix(s.Kind, "threshold-1") && s.Class == want }) {
