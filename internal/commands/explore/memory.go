@@ -136,21 +136,14 @@ func (h *history) RecordTxn(r bench.TxnRecord) error {
 
 // save writes the trial as the only one of a new results directory.
 func (h *history) save(dir string, x *setup.Spec, r trial.Result, logs *setup.Logs) error {
-	files, err := x.BeginAlone(dir, Command()...)
-	if err != nil {
-		return err
+	begun := false
+	_, err := x.WriteAlone(dir, Command(), func(files *results.Trial) (trial.Result, error) {
+		begun = true
+		nodes := filepath.Join(files.Dir(), results.NodesDir)
+		return r, errors.Join(files.Samples.Record(h.samples), setup.WriteTxns(files, h.txns), logs.Save(nodes))
+	})
+	if err != nil && begun { // otherwise the directory may hold other results
+		return errors.Join(err, os.RemoveAll(dir))
 	}
-	err = errors.Join(files.Samples.Record(h.samples), logs.Save(filepath.Join(files.Dir(), results.NodesDir)))
-	if r.Facts.Txns && err == nil {
-		var txns bench.TxnRecorder
-		txns, err = files.Txns()
-		for i := 0; i < len(h.txns) && err == nil; i++ {
-			err = txns.RecordTxn(h.txns[i])
-		}
-	}
-	if err != nil {
-		return errors.Join(err, files.Discard(err.Error()), os.RemoveAll(dir))
-	}
-	_, err = files.Finish(r.Facts, r.Faults, r.Events)
 	return err
 }

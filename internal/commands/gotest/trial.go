@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -106,36 +105,17 @@ func scheduleOf(x *setup.Spec) string {
 
 // recordAndAnalyze runs a trial as the only one of a new results directory.
 func recordAndAnalyze(ctx context.Context, x *setup.Spec, dir string) (analysis.Summary, error) {
-	files, err := x.BeginAlone(dir)
-	if err != nil {
-		return analysis.Summary{}, err
-	}
-	result, err := record(ctx, x, files)
-	if err != nil {
-		return analysis.Summary{}, errors.Join(err, files.Discard(err.Error()))
-	}
-	finished, err := files.Finish(result.Facts, result.Faults, result.Events)
+	finished, err := x.WriteAlone(dir, nil, func(files *results.Trial) (trial.Result, error) {
+		return setup.RunInto(files, x, func(cfg trial.Config) (trial.Result, error) { return runTrial(ctx, x, cfg) })
+	})
 	if err != nil {
 		return analysis.Summary{}, err
 	}
 	return analysis.Trial(finished, analysis.Options{})
 }
 
-// record runs the cluster under its load and faults, and writes the history to files.
-func record(ctx context.Context, x *setup.Spec, files *results.Trial) (result trial.Result, err error) {
-	cfg, logs, err := x.Config(files.Dir())
-	if err != nil {
-		return result, err
-	}
-	defer func() {
-		err = errors.Join(err, logs.Close(), os.RemoveAll(filepath.Join(files.Dir(), setup.DisksDir)))
-	}()
-	cfg.Recorder = files.Samples
-	if cfg.Facts.Txns {
-		if cfg.Txns, err = files.Txns(); err != nil {
-			return result, err
-		}
-	}
+// runTrial runs the cluster under its load and faults, in real or in virtual time.
+func runTrial(ctx context.Context, x *setup.Spec, cfg trial.Config) (trial.Result, error) {
 	if !x.Virtual() {
 		return trial.Run(ctx, cfg)
 	}

@@ -7,9 +7,11 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/report"
+	"nines/bench/trial"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/redact"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -40,7 +42,10 @@ func (c *AnalyzeRequest) report(in source) (run *results.Run, sum analysis.Summa
 			_ = os.Remove(c.Out)
 		}
 	}()
-	dir, err := writeTrial(run, in)
+	dir, err := setup.WriteTrial(run, m.Trials[0], nil, func(files *results.Trial) (trial.Result, error) {
+		err := errors.Join(in.each(files.Samples.Record), setup.WriteTxns(files, in.Txns))
+		return trial.Result{Facts: *f, Faults: in.Faults, Events: in.Events}, err
+	})
 	if err != nil {
 		return run, sum, err
 	}
@@ -54,33 +59,4 @@ func (c *AnalyzeRequest) report(in source) (run *results.Run, sum analysis.Summa
 	c.Checks.Record(run.Dir(), true)
 	_, err = resultdir.WriteReport(run, []analysis.Summary{sum}, report.Other{})
 	return run, sum, err
-}
-
-// writeTrial writes the files of a trial.
-func writeTrial(run *results.Run, in source) (dir string, err error) {
-	f := &in.Facts
-	files, err := run.Begin(f.Trial, f.System, f.Repeat)
-	if err != nil {
-		return "", err
-	}
-	if err := record(files, in); err != nil {
-		return "", errors.Join(err, files.Discard(err.Error()))
-	}
-	return files.Finish(*f, in.Faults, in.Events)
-}
-
-func record(files *results.Trial, in source) error {
-	if err := in.each(files.Samples.Record); err != nil || !in.Facts.Txns {
-		return err
-	}
-	txns, err := files.Txns()
-	if err != nil {
-		return err
-	}
-	for _, r := range in.Txns {
-		if err := txns.RecordTxn(r); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -7,9 +7,11 @@ import (
 	"path/filepath"
 	"time"
 
+	"nines/bench/trial"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/recorded"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -46,12 +48,8 @@ func (f *FailedTrial) Record(dir string) error {
 		return err
 	}
 	logs, aside := filepath.Join(f.PartialDir, results.NodesDir), filepath.Join(dir, "."+results.NodesDir+"-"+f.Name)
-	saved := f.PartialDir != "" && os.Rename(logs, aside) == nil // move the logs aside, or run.Begin would delete them
+	saved := f.PartialDir != "" && os.Rename(logs, aside) == nil // move the logs aside, or WriteTrial would delete them
 	defer os.RemoveAll(aside)
-	files, err := run.Begin(f.Name, f.Label, f.Repeat)
-	if err != nil {
-		return err
-	}
 	facts := x.Facts()
 	facts.Started = f.Began
 	facts.Failure, facts.Cut = f.Cause.Error(), true
@@ -59,21 +57,18 @@ func (f *FailedTrial) Record(dir string) error {
 		facts.FailureKind = recorded.Unavailable
 	}
 	facts.Episodes = RemainingEpisodes(facts.Episodes, f.Episode)
-	if saved {
-		err = os.Rename(aside, filepath.Join(files.Dir(), results.NodesDir))
-	}
-	if f.Cause.Stderr != "" {
-		facts.Failure += " (see " + results.StacksFile + ")"
-		err = errors.Join(err, writeStacks(files.Dir(), []byte(f.Cause.Stderr)))
-	}
-	if facts.Txns { // readers expect a transaction file, even an empty one
-		_, failed := files.Txns()
-		err = errors.Join(err, failed)
-	}
-	if err != nil {
-		err = fmt.Errorf("keep trial %s, which failed: %w", f.Name, err)
-		return errors.Join(err, files.Discard(err.Error()))
-	}
-	_, err = files.Finish(facts, nil, nil)
+	_, err = setup.WriteTrial(run, x.Entry(), x.Secrets, func(files *results.Trial) (_ trial.Result, err error) {
+		if saved {
+			err = os.Rename(aside, filepath.Join(files.Dir(), results.NodesDir))
+		}
+		if f.Cause.Stderr != "" {
+			facts.Failure += " (see " + results.StacksFile + ")"
+			err = errors.Join(err, writeStacks(files.Dir(), []byte(f.Cause.Stderr)))
+		}
+		if err != nil {
+			err = fmt.Errorf("keep trial %s, which failed: %w", f.Name, err)
+		}
+		return trial.Result{Facts: facts}, err
+	})
 	return err
 }

@@ -1,7 +1,6 @@
 package trialproc
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -9,12 +8,13 @@ import (
 	"nines/bench/trial"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
 // simulate runs a negative control in the simulator and records it like any trial. The control has its
 // own load, faults and seed.
-func simulate(_ context.Context, x *assembly.Spec, files *results.Trial, _ *progressReporter, _ timeMode) (trial.Result, error) {
+func simulate(x *assembly.Spec, files *results.Trial) (trial.Result, error) {
 	if x.Ready.Simulate == nil {
 		return trial.Result{}, exit.BadInput(fmt.Errorf("system %s: host %s runs only negative controls", x.Label, x.Scenario.Host))
 	}
@@ -25,15 +25,6 @@ func simulate(_ context.Context, x *assembly.Spec, files *results.Trial, _ *prog
 	if failed != nil { // the history is incomplete
 		facts.Failure = failed.Error()
 	}
-	err := files.Samples.Record(h.Samples)
-	if facts.Txns {
-		txns, failed := files.Txns()
-		if failed != nil {
-			return trial.Result{}, failed
-		}
-		for _, r := range h.Txns {
-			err = errors.Join(err, txns.RecordTxn(r))
-		}
-	}
+	err := errors.Join(files.Samples.Record(h.Samples), setup.WriteTxns(files, h.Txns))
 	return trial.Result{Facts: facts, Faults: h.Faults, Events: h.Events}, err
 }

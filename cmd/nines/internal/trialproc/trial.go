@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -110,31 +109,29 @@ func stopIfUnwritable(tell *progressReporter, err error) error {
 
 // record runs the trial and writes its directory. If it returns an error, it leaves nothing behind.
 func record(ctx context.Context, in *results.Run, x *assembly.Spec, tell *progressReporter, by timeMode) error {
-	files, err := in.Begin(x.Name, x.Label, x.Repeat)
-	if err != nil {
-		return err
-	}
-	tell.dir(files.Dir())
-	run := runCluster
-	if x.Host().Simulated {
-		run = simulate
-	}
-	profiled, err := profile(files.Dir())
-	if err != nil {
-		return errors.Join(err, files.Discard(err.Error()))
-	}
-	result, err := run(ctx, x, files, tell, by)
-	credentials.MaskRecord(x.Secrets, &result.Facts, result.Faults, result.Events)
-	if err = cmp.Or(err, profiled()); err == nil {
-		err = moveStackToFile(&result.Facts, files.Dir())
-	}
-	if err != nil {
-		return errors.Join(err, files.Discard(x.Secrets.Message(err.Error())))
-	}
-	if f := &result.Facts; f.Failure != "" && !faultUnsupported(result.Faults) {
-		f.Episodes = RemainingEpisodes(f.Episodes, tell.at())
-	}
-	_, err = files.Finish(result.Facts, result.Faults, result.Events)
+	_, err := setup.WriteTrial(in, x.Entry(), x.Secrets, func(files *results.Trial) (result trial.Result, err error) {
+		tell.dir(files.Dir())
+		profiled, err := profile(files.Dir())
+		if err != nil {
+			return result, err
+		}
+		if x.Host().Simulated {
+			result, err = simulate(x, files)
+		} else {
+			run := func(cfg trial.Config) (trial.Result, error) { return runCluster(ctx, x, cfg, files, tell, by) }
+			result, err = setup.RunInto(files, x, run)
+		}
+		if err := cmp.Or(err, profiled()); err != nil {
+			return result, err
+		}
+		f := &result.Facts
+		credentials.MaskRecord(x.Secrets, f, result.Faults, result.Events)
+		if f.Failure != "" && !faultUnsupported(result.Faults) {
+			f.Episodes = RemainingEpisodes(f.Episodes, tell.at())
+		}
+		err = moveStackToFile(f, files.Dir())
+		return result, err
+	})
 	return err
 }
 
@@ -148,21 +145,11 @@ func faultUnsupported(faults []bench.Interval) bool {
 // no CPU time from the system. A longer trial could need gigabytes until then, and minutes to stop.
 const longestDeferral = time.Minute
 
-// runCluster runs the trial with the nodes' disks and logs in its directory. It removes the disks
-// afterwards.
-func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tell *progressReporter, by timeMode) (trial.Result, error) {
-	cfg, logs, err := x.Config(files.Dir())
-	if err != nil {
-		return trial.Result{}, err
-	}
+// runCluster runs the trial with its safeguards, and reports its progress.
+func runCluster(ctx context.Context, x *assembly.Spec, cfg trial.Config, files *results.Trial, tell *progressReporter, by timeMode) (trial.Result, error) {
 	if f := &cfg.Facts; !f.Virtual && f.Duration <= longestDeferral {
 		if err := files.Samples.DeferCompression(); err != nil {
-			return trial.Result{}, errors.Join(err, logs.Close())
-		}
-	}
-	if cfg.Facts.Txns {
-		if cfg.Txns, err = files.Txns(); err != nil {
-			return trial.Result{}, errors.Join(err, logs.Close())
+			return trial.Result{}, err
 		}
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -173,7 +160,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tel
 		cfg.Start = stopAtQuota(ctx, cfg.Start, volume, cancel)
 	}
 	cfg.Start = announceReservation(stopIfRefused(x, cfg.Start, cancel), tell.print)
-	cfg.Recorder = bench.Tee(files.Samples, &tell.live)
+	cfg.Recorder = bench.Tee(cfg.Recorder, &tell.live)
 	cfg.Progress, cfg.Episode = tell.phase, tell.episode
 	reportOutages(ctx, x, &cfg, func(line string) { tell.print(x.Secrets.Message(line)) })
 	if tell.watched {
@@ -186,10 +173,6 @@ func runCluster(ctx context.Context, x *assembly.Spec, files *results.Trial, tel
 	result, err := by.run(ctx, cfg, files)
 	if result.Facts.Started.IsZero() { // the watchdog abandoned the trial
 		result.Facts.Started = tell.started()
-	}
-	disks := os.RemoveAll(filepath.Join(files.Dir(), setup.DisksDir))
-	if result.Facts.Failure == "" { // after a failure, goroutines may still be using these files
-		err = errors.Join(err, disks, logs.Close())
 	}
 	return result, err
 }

@@ -2,7 +2,6 @@ package watcher
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,7 +10,9 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/trial"
 	"nines/cmd/nines/internal/runner"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -61,22 +62,18 @@ func (c *checkpoint) rebuild(run *results.Run) error {
 	f.Duration = max(f.Duration-f.Probe-recordingLag, f.Duration/2) // drop the end, where unrecorded successes would look like an outage
 	f.Interrupted = &results.Interrupted{Planned: c.For, Why: "the process was killed or could not write its results"}
 	f.Cut = c.Keys != "" // the history is incomplete: a read may have seen an unrecorded write
-	files, err := run.Begin(f.Trial, f.System, 1)
-	if err != nil {
-		return err
-	}
-	err = readSampleLog(log, func(batch []bench.Sample) error {
-		batch = slices.DeleteFunc(batch, func(s bench.Sample) bool { return s.Due >= f.Duration })
-		for i := range batch {
-			if batch[i].Class == bench.Main {
-				f.Offered++
+	entry := results.Entry{Trial: f.Trial, System: f.System, Repeat: 1}
+	_, err = setup.WriteTrial(run, entry, nil, func(files *results.Trial) (trial.Result, error) {
+		err := readSampleLog(log, func(batch []bench.Sample) error {
+			batch = slices.DeleteFunc(batch, func(s bench.Sample) bool { return s.Due >= f.Duration })
+			for i := range batch {
+				if batch[i].Class == bench.Main {
+					f.Offered++
+				}
 			}
-		}
-		return files.Samples.Record(batch)
+			return files.Samples.Record(batch)
+		})
+		return trial.Result{Facts: f, Faults: c.Faults, Events: c.Events}, err
 	})
-	if err != nil {
-		return errors.Join(err, files.Discard(err.Error()))
-	}
-	_, err = files.Finish(f, c.Faults, c.Events)
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"nines/adapters/server"
 	"nines/analysis/report"
 	"nines/bench"
+	"nines/bench/trial"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
@@ -24,6 +25,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/redact"
 	"nines/internal/existing/footprint"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -113,15 +115,27 @@ func dirName(target string) string {
 	return results.TrialName(strings.Trim(name[:min(len(name), maxLength)], ".-"))
 }
 
-// watch probes the service until ctx ends or a stop condition is met, and writes a complete trial.
-func (v *session) watch(ctx context.Context) (prober.Result, error) {
-	files, err := v.run.Begin(v.trial, v.on.name, 1)
-	if err != nil {
-		return prober.Result{}, errors.Join(err, v.cluster.Close())
+// watch writes a complete trial, and closes the cluster. After an error, nines report can still recover the watch
+// from its checkpoint.
+func (v *session) watch(ctx context.Context) (got prober.Result, err error) {
+	entry := results.Entry{Trial: v.trial, System: v.on.name, Repeat: 1}
+	_, err = setup.WriteTrial(v.run, entry, v.secrets, func(files *results.Trial) (r trial.Result, err error) {
+		got, r.Facts, err = v.record(ctx, files)
+		r.Faults, r.Events = v.journal.relativeTo(v.base)
+		credentials.MaskRecord(v.secrets, &r.Facts, r.Faults, r.Events)
+		return r, err
+	})
+	if v.prober == nil { // the probes did not begin
+		err = errors.Join(err, v.cluster.Close())
 	}
+	return got, err
+}
+
+// record probes the service until ctx ends or a stop condition is met, and then reads back and deletes its keys.
+func (v *session) record(ctx context.Context, files *results.Trial) (prober.Result, results.Facts, error) {
 	saver, err := v.newCheckpointer()
 	if err != nil {
-		return prober.Result{}, errors.Join(err, files.Discard(err.Error()), v.cluster.Close())
+		return prober.Result{}, results.Facts{}, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -167,14 +181,7 @@ func (v *session) watch(ctx context.Context) (prober.Result, error) {
 		err = cmp.Or(err, v.on.consumers.Stop())
 	}
 	v.clean(&f)
-	if err != nil {
-		_ = files.Discard(err.Error()) // nines report can still recover the watch from its checkpoint
-		return got, err
-	}
-	faults, events := v.journal.relativeTo(w.Base)
-	credentials.MaskRecord(v.secrets, &f, faults, events)
-	_, err = files.Finish(f, faults, events)
-	return got, err
+	return got, f, err
 }
 
 // clean closes the cluster, and reports any keys that could not be deleted.
