@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"nines/adapters/host"
@@ -16,6 +15,7 @@ import (
 	"nines/internal/base/sleep"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
+	"nines/internal/load/readback"
 	"nines/internal/optional"
 )
 
@@ -29,29 +29,21 @@ type Cleaner interface {
 // Running is an existing cluster, which runs before and after the trial. nines sends requests to its
 // nodes but does not control them.
 type Running struct {
+	refresher
 	server  Server
 	funcs   optional.Funcs // of the server
 	world   host.World
-	every   time.Duration
-	hurry   atomic.Int64 // until this Unix time in nanoseconds, nodes are polled at pollInterval
+	nodes   map[string]*poller
 	cancel  context.CancelFunc
 	pollers sync.WaitGroup
 	release func() // ends the claim that protects the keys from nines cleanup
-
-	mu     sync.Mutex // held only briefly
-	last   map[string]statusReply
-	faults map[string]nodeFault // the latest fault on each node
 }
 
-// A nodeFault records a fault that nines injected into a node of an existing cluster.
-type nodeFault struct {
-	at    time.Time // responses to earlier status requests are ignored
-	ended bool      // this fault or an earlier one terminated the server
-	back  time.Time // when the server responded again; zero until then
-}
+// A refresher lets the read-back request a node's status, without adding a method to the API of this package.
+type refresher interface{ readback.Polled }
 
 // Join returns a function that attaches to the existing cluster at the places of the world's site. It
-// polls the status of each node at the interval every.
+// polls the status of each node at the interval every, unless the server asks for a longer one.
 func Join(s Server, every time.Duration) func(host.World) (bench.Cluster, error) {
 	return func(w host.World) (bench.Cluster, error) {
 		if w.Keys == "" {
@@ -60,105 +52,34 @@ func Join(s Server, every time.Duration) func(host.World) (bench.Cluster, error)
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Running{server: s, funcs: optional.Of(s), world: w, every: every, last: make(map[string]statusReply), faults: make(map[string]nodeFault)}
+		c := &Running{server: s, funcs: optional.Of(s), world: w, nodes: make(map[string]*poller)}
 		if err := attach(c.funcs, &c.world); err != nil {
 			return nil, errors.Join(err, s.Close())
 		}
 		c.release = footprint.Claim(w.Keys)
 		var ctx context.Context
 		ctx, c.cancel = context.WithCancel(context.Background())
-		for _, p := range w.Site.Places() {
-			c.pollers.Go(func() { c.poll(ctx, p) })
+		for _, at := range w.Site.Places() {
+			p := newPoller(s, &w, at, every)
+			p.existing = true
+			p.maxAge += every
+			c.nodes[at.Name] = p
+			c.pollers.Go(func() { p.run(ctx) })
 		}
+		c.refresher = readback.Refresh(func(ctx context.Context, node string) { c.nodes[node].refresh(ctx) })
 		return c, nil
 	}
 }
 
-// poll polls the status of a node until ctx is done, and reports changes as events.
-func (c *Running) poll(ctx context.Context, at host.Place) {
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-	var role bench.Role
-	var window pollWindow
-	answered := time.Now() // when the latest request was sent that got a response
-	for {
-		asked := time.Now()
-		requestCtx, cancel := context.WithTimeout(ctx, Age)
-		s, err := c.server.Status(requestCtx, at)
-		cancel()
-		window.unanswered = window.unanswered || err != nil
-		switch {
-		case ctx.Err() != nil:
-			return
-		case err == nil:
-			answered = asked
-			role = c.recordStatus(at.Name, role, &window, statusReply{asked: asked, Status: s})
-		case !role.Down && !c.Status(at.Name).Up:
-			if !c.expectedDown(at.Name) {
-				e := bench.Event{Node: at.Name, Kind: bench.EventFailed, Detail: "no response to status requests", Within: time.Since(answered)}
-				c.world.Events(time.Now(), e)
-			}
-			role = bench.Role{Down: true}
-		}
-		for next := asked.Add(c.every); ctx.Err() == nil; {
-			<-tick.C
-			if now := time.Now(); now.After(next) || c.hurried(now, asked) {
-				break
-			}
-		}
-	}
-}
-
-// hurried reports whether a node is due because of [Running.Hurry]. All shards together get as many of those polls as
-// a cluster that has one.
-func (c *Running) hurried(now, lastAsked time.Time) bool {
-	shards := 1
-	if m := c.ShardMap(); m != nil {
-		shards = len(m.Shards)
-	}
-	return now.UnixNano() < c.hurry.Load() && now.Sub(lastAsked) >= time.Duration(shards-1)*pollInterval
-}
-
 // Hurry polls the nodes more often for a short time, so that a change of leader is detected quickly.
-func (c *Running) Hurry() { c.hurry.Store(time.Now().Add(Age).UnixNano()) }
-
-func (c *Running) recordStatus(node string, role bench.Role, window *pollWindow, a statusReply) bench.Role {
-	// A node's log position is meaningless for the trial, because other clients write too.
-	a.Committed, a.Applied, a.Digest = 0, 0, 0
-	c.mu.Lock()
-	fault := c.faults[node]
-	valid := a.asked.After(fault.at)
-	back := valid && fault.ended && fault.back.IsZero()
-	if valid {
-		c.last[node] = a
+func (c *Running) Hurry() {
+	interval := pollInterval
+	if m := c.ShardMap(); m != nil { // all shards together get about as many polls as a cluster that has one
+		interval *= time.Duration(max(1, len(m.Shards)-1))
 	}
-	if back {
-		fault.back = time.Now()
-		c.faults[node] = fault
+	for _, p := range c.nodes {
+		p.hurry(interval)
 	}
-	c.mu.Unlock()
-	if !valid {
-		return role
-	}
-	if role.Down || back {
-		c.world.Events(time.Now(), bench.Event{Node: node, Kind: bench.EventRestarted})
-		role = bench.Role{}
-	}
-	if back { // a server that was not running cannot have led, unlike one that only did not respond
-		*window = pollWindow{}
-	}
-	if e, ok := window.change(node, role, a); ok {
-		c.world.Events(time.Now(), e)
-	}
-	return bench.Role{Leader: a.Leader, Term: a.Term}
-}
-
-// expectedDown reports whether nines terminated the node's server and it has not responded since.
-func (c *Running) expectedDown(node string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	fault := c.faults[node]
-	return fault.ended && fault.back.IsZero()
 }
 
 // Caps implements [chaos.Declarer]. The only faults are the user's own commands.
@@ -174,10 +95,8 @@ func (*Running) Excuse(lacks chaos.Caps) error {
 
 // Address implements [chaos.Addresser].
 func (c *Running) Address(node string) string {
-	for _, p := range c.world.Site.Places() {
-		if p.Name == node {
-			return p.Client
-		}
+	if p := c.nodes[node]; p != nil {
+		return p.place.Client
 	}
 	return ""
 }
@@ -187,24 +106,15 @@ func (c *Running) Nodes() []string { return c.world.Nodes }
 
 // Dial implements [bench.Cluster].
 func (c *Running) Dial(ctx context.Context, name string, session uint64) (bench.Client, error) {
-	for _, p := range c.world.Site.Places() {
-		if p.Name == name {
-			return dial(ctx, c.server, &c.world, p, session)
-		}
+	at, err := placeOf(&c.world, name)
+	if err != nil {
+		return nil, err
 	}
-	return nil, fmt.Errorf("unknown node %q; the nodes are %v", name, c.world.Nodes)
+	return dial(ctx, c.server, &c.world, at, session)
 }
 
-// Status implements [bench.Inspector]. It returns the node's latest status, which is at most [Age] plus
-// one polling interval old.
-func (c *Running) Status(name string) bench.Status {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if a := c.last[name]; time.Since(a.asked) <= Age+c.every {
-		return a.Status
-	}
-	return bench.Status{}
-}
+// Status implements [bench.Inspector], like [Cluster.Status].
+func (c *Running) Status(name string) bench.Status { return c.nodes[name].status() }
 
 const (
 	// cleanupTimeout limits the deletion of the trial's keys, and the creation of their container. It

@@ -92,19 +92,22 @@ func (v *Visited) Stop(ctx context.Context, node string) error {
 
 func (v *Visited) end(node, how string, do func() error) error {
 	at := time.Now()
-	if err := do(); err != nil {
-		return fmt.Errorf("node %s: %w", node, err)
+	if err := v.inject(node, do, (*poller).expectRestart); err != nil {
+		return err
 	}
-	v.recordFault(node, true)
 	v.world.Events(at, bench.Event{Node: node, Kind: bench.EventKilled, Detail: how})
 	return nil
 }
 
 // Revived implements [chaos.Reviver].
 func (v *Visited) Revived(node string) time.Time {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.faults[node].back
+	p := v.nodes[node]
+	if p == nil {
+		return time.Time{}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.back
 }
 
 // Restart implements [chaos.Crasher] and [chaos.Stopper]. It only waits until the node responds again.
@@ -116,29 +119,22 @@ func (v *Visited) Restart(ctx context.Context, node string) error {
 
 // Pause implements [chaos.Pauser].
 func (v *Visited) Pause(node string) error {
-	if err := v.site.Pause(node); err != nil {
-		return fmt.Errorf("node %s: %w", node, err)
-	}
-	v.recordFault(node, false)
-	return nil
+	return v.inject(node, func() error { return v.site.Pause(node) }, (*poller).invalidate)
 }
 
 // Resume implements [chaos.Pauser].
 func (v *Visited) Resume(node string) error { return v.site.Resume(node) }
 
-// recordFault records a fault on a node and invalidates the node's last status. `ended` says that the
-// fault terminated the server; if it is false, an earlier termination stays on record.
-func (v *Visited) recordFault(node string, ended bool) {
-	v.mu.Lock()
-	fault := v.faults[node]
-	fault.at = time.Now()
-	if ended {
-		fault.ended, fault.back = true, time.Time{}
+// inject injects a fault, and tells the node's poller.
+func (v *Visited) inject(node string, do func() error, tell func(*poller)) error {
+	if err := do(); err != nil {
+		return fmt.Errorf("node %s: %w", node, err)
 	}
-	v.faults[node] = fault
-	delete(v.last, node)
-	v.mu.Unlock()
+	if p := v.nodes[node]; p != nil {
+		tell(p)
+	}
 	v.Hurry()
+	return nil
 }
 
 // TransferLeader implements [chaos.Leaderer].

@@ -31,17 +31,7 @@ type Hosted struct {
 	front        bench.Dialer // nil if each session uses one node
 	cancel       context.CancelFunc
 	pollers      sync.WaitGroup
-
-	mu    sync.Mutex // held only briefly
-	nodes map[string]*hostedNode
-}
-
-// hostedNode is the observed state of a node.
-type hostedNode struct {
-	place      host.Place
-	last       statusReply
-	validAfter time.Time // responses to earlier status requests are ignored
-	down       bool      // the node is being kept down
+	nodes        map[string]*poller
 }
 
 // OfHosted is the set of faults that every [Hosted] cluster supports. Its site may also implement
@@ -59,13 +49,13 @@ func Host(s Server) func(host.World) (bench.Cluster, error) {
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: optional.Of(s), orchestrator: k, world: w, nodes: make(map[string]*hostedNode)}
+		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: optional.Of(s), orchestrator: k, world: w, nodes: make(map[string]*poller)}
 		var ctx context.Context
 		ctx, c.cancel = context.WithCancel(context.Background())
 		for _, p := range w.Site.Places() {
-			g := &hostedNode{place: p}
+			g := newPoller(s, &w, p, w.Poll)
 			c.nodes[p.Name] = g
-			c.pollers.Go(func() { c.poll(ctx, g) })
+			c.pollers.Go(func() { g.run(ctx) })
 		}
 		if err := c.waitUntilFormed(ctx); err != nil {
 			return nil, errors.Join(err, c.Close())
@@ -92,19 +82,6 @@ func (c *Hosted) waitUntilFormed(ctx context.Context) (err error) {
 // Front returns the dialer of an application that connects to several nodes, or nil if each session uses
 // one node.
 func (c *Hosted) Front() bench.Dialer { return c.front }
-
-// poll polls the status of a node until ctx is done.
-func (c *Hosted) poll(ctx context.Context, g *hostedNode) {
-	pollStatus(ctx, c.server, g.place, c.world.Poll, func(a statusReply) (any, bool) {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		valid := !g.down && a.asked.After(g.validAfter)
-		if valid {
-			g.last = a
-		}
-		return g.validAfter, valid
-	}, func(error) {}, func(e bench.Event) { c.world.Events(time.Now(), e) })
-}
 
 // waitUntilUp waits until a node responds to a status request.
 func waitUntilUp(ctx context.Context, c bench.Inspector, name string) error {
@@ -151,20 +128,9 @@ func (c *Hosted) Dial(ctx context.Context, name string, session uint64) (bench.C
 }
 
 // Status implements [bench.Inspector], like [Cluster.Status].
-func (c *Hosted) Status(name string) bench.Status {
-	g, err := c.node(name)
-	if err != nil {
-		return bench.Status{}
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if g.down {
-		return bench.Status{}
-	}
-	return g.last.since(g.validAfter)
-}
+func (c *Hosted) Status(name string) bench.Status { return c.nodes[name].status() }
 
-func (c *Hosted) node(name string) (*hostedNode, error) {
+func (c *Hosted) node(name string) (*poller, error) {
 	if g := c.nodes[name]; g != nil {
 		return g, nil
 	}

@@ -36,9 +36,8 @@ func (c *Hosted) change(name string, do func(node string) error, down bool) erro
 	if err := do(name); err != nil {
 		return fmt.Errorf("node %s: %w", name, err)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	g.validAfter, g.down = time.Now(), down
+	g.expectRestart()
+	g.keepDown(down)
 	return nil
 }
 
@@ -58,9 +57,10 @@ func (c *Hosted) Restart(ctx context.Context, name string) error {
 
 // runs reports whether a node is not being kept down.
 func (c *Hosted) runs(name string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return !c.nodes[name].down
+	p := c.nodes[name]
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return !p.keptDown
 }
 
 // Pause implements [chaos.Pauser].

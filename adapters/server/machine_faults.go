@@ -65,7 +65,7 @@ func (c *Cluster) CrashProcess(name, process string) (restart func() error, err 
 	if err := c.machines.CrashProcess(name, process); err != nil {
 		return nil, err
 	}
-	n.invalidateStatus()
+	n.poller.invalidate()
 	if slices.ContainsFunc(c.layout, func(p host.Process) bool { return p.Child == process }) {
 		return nil, nil
 	}

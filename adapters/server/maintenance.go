@@ -67,7 +67,7 @@ func (c *Cluster) Exited(name string) error {
 // CheckReady returns why a node is not ready, or nil. It is an implementation detail of nines.
 func (c *Cluster) CheckReady(ctx context.Context, name string) error {
 	n := c.nodes[name]
-	if !n.status().Up {
+	if !n.poller.status().Up {
 		return errors.New(name + " does not respond" + n.details())
 	}
 	switch s := c.server.(type) {

@@ -19,6 +19,7 @@ type node struct {
 	cluster  *Cluster
 	place    host.Place
 	releases releases
+	poller   *poller
 	watching sync.WaitGroup
 	started  bool       // the node has been started at least once
 	ending   sync.Mutex // orders the restart of a failed process with a request to exit
@@ -28,12 +29,8 @@ type node struct {
 	joining         []host.Process // what a replaced node runs instead until it is promoted; otherwise nil
 	current         *processGroup  // nil while the node is down
 	persistent      *processGroup  // the processes that survive a graceful stop; nil if not started
-	starts          int            // how many processes have been started; it identifies a run of the node
 	launches        map[int]launch // the latest start of each process, by index
-	last            statusReply
-	statusErr       error     // why the last status request failed
-	validAfter      time.Time // responses to earlier status requests are ignored
-	restartTimedOut bool      // the last Restart timed out waiting for a response
+	restartTimedOut bool           // the last Restart timed out waiting for a response
 }
 
 // A processGroup is a set of a node's processes from their start until they exit.
@@ -87,11 +84,12 @@ func (n *node) startOn(ctx context.Context, empty bool) error {
 		return err
 	}
 	n.mu.Lock()
-	n.current, n.validAfter = l, time.Now()
+	n.current = l
+	n.poller.keepDown(false)
 	n.mu.Unlock()
 	if !n.started {
 		n.started = true
-		n.watching.Go(n.watch)
+		n.watching.Go(func() { n.poller.run(n.cluster.ctx) })
 	}
 	return nil
 }
@@ -161,7 +159,7 @@ func (n *node) launch(l *processGroup, index int, p host.Process) (launch, host.
 	l.log, n.launches[index] = at.log, at
 	if err == nil && !p.Once {
 		l.alive.Add(1)
-		n.starts++
+		n.poller.expectRestart()
 	}
 	return at, r, err
 }
@@ -170,7 +168,7 @@ func (n *node) launch(l *processGroup, index int, p host.Process) (launch, host.
 func (n *node) waitUntilUp(ctx context.Context) error {
 	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
-	for !n.status().Up {
+	for !n.poller.status().Up {
 		if err := cmp.Or(n.clientFailure(), n.exitError()); err != nil {
 			return err
 		}
@@ -185,10 +183,8 @@ func (n *node) waitUntilUp(ctx context.Context) error {
 
 // clientFailure returns the error of the last status request if waiting cannot help.
 func (n *node) clientFailure() error {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if errors.Is(n.statusErr, bench.ErrFatal) {
-		return n.statusErr
+	if err := n.poller.lastError(); errors.Is(err, bench.ErrFatal) {
+		return err
 	}
 	return nil
 }
@@ -283,7 +279,9 @@ func (n *node) endGroups(how func() error, all bool) error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.current, n.persistent, n.validAfter = nil, stays, time.Now()
+	n.current = nil
+	n.persistent = stays
+	n.poller.keepDown(true)
 	return nil
 }
 
@@ -333,7 +331,4 @@ func (l *processGroup) allExited() bool {
 	return true
 }
 
-func (n *node) report(e bench.Event) {
-	e.Node = n.place.Name
-	n.cluster.world.Events(time.Now(), e)
-}
+func (n *node) report(e bench.Event) { n.poller.report(e) }

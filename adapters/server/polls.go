@@ -42,3 +42,18 @@ func (w *pollWindow) change(node string, role bench.Role, a statusReply) (bench.
 	e.Within, e.Unanswered = w.advance(a, time.Now())
 	return e, changed
 }
+
+// leaderEvent returns the event for a node's status, and whether the leader or term has changed since
+// the given role.
+func leaderEvent(node string, role bench.Role, s bench.Status) (e bench.Event, ok bool) {
+	e = bench.Event{Node: node, Term: s.Term}
+	switch s.Leader {
+	case "":
+		e.Kind = bench.EventNoLeader
+	case node:
+		e.Kind = bench.EventLeader
+	default:
+		e.Kind, e.Detail = bench.EventFollows, s.Leader
+	}
+	return e, role.Leader != s.Leader || role.Term != s.Term
+}

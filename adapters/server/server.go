@@ -175,6 +175,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	places := w.Site.Places()
 	for i, p := range places {
 		n := &node{cluster: c, place: p, processes: s.Processes(i, places, &c.world), launches: make(map[int]launch)}
+		n.poller = newPoller(s, &c.world, p, w.Poll)
 		n.releases.original = n.processes
 		c.nodes[p.Name], c.layout = n, append(c.layout, n.processes...)
 	}
@@ -257,7 +258,7 @@ func dial(ctx context.Context, s Server, w *host.World, at host.Place, session u
 // that has not responded since it was killed or paused counts as down.
 func (c *Cluster) Status(name string) bench.Status {
 	if n := c.nodes[name]; n != nil {
-		return n.status()
+		return n.poller.status()
 	}
 	return bench.Status{}
 }

@@ -102,7 +102,7 @@ func (c *Cluster) Pause(name string) error {
 	if err := c.signal.Pause(name); err != nil {
 		return err
 	}
-	n.invalidateStatus()
+	n.poller.invalidate()
 	return nil
 }
 

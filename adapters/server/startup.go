@@ -194,8 +194,8 @@ func (n *node) unresponsive(timeout error) error {
 	if n.current != nil {
 		log = n.current.log
 	}
-	check := n.statusErr
 	n.mu.Unlock()
+	check := n.poller.lastError()
 	if !n.cluster.isCustom() {
 		return fmt.Errorf("node %s does not respond (%w)%s", n.place.Name, timeout, log.tail()+n.logHint())
 	}

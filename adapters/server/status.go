@@ -2,10 +2,12 @@ package server
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/optional"
 )
 
@@ -21,136 +23,255 @@ const (
 type statusReply struct {
 	asked time.Time
 	bench.Status
-	grace time.Duration // how much longer than [Age] the status is valid, because the server is slow to poll
 }
 
-// since returns the status if it was requested after the given time and is at most [Age] old. Otherwise
-// it returns the status of a node that is down.
-func (a statusReply) since(validAfter time.Time) bench.Status {
-	if !a.asked.After(validAfter) || time.Since(a.asked) > Age+a.grace {
-		return bench.Status{}
+// A poller polls the status of one node, keeps the latest, and reports its changes as events. Every kind of
+// cluster has one for each node.
+type poller struct {
+	server            Server
+	place             host.Place
+	events            func(time.Time, bench.Event)
+	existing          bool // nines did not start the node, so only the polls show when it fails and returns
+	interval, timeout time.Duration
+	maxAge            time.Duration // of a valid status
+	grace             time.Duration // is added to maxAge until a request fails, because the server is slow to poll
+	wake              chan struct{} // the next request may have become due
+
+	// Only the polling goroutine uses these.
+	role     bench.Role // as last reported
+	window   pollWindow
+	answered time.Time // when the latest request was sent that got a valid response
+
+	mu              sync.Mutex // held only briefly
+	last            statusReply
+	err             error     // why the last failed request failed
+	validAfter      time.Time // responses to earlier requests are ignored
+	keptDown        bool      // all responses are ignored
+	restarting      bool      // the next valid response comes from a new process
+	back            time.Time // when that response arrived; zero until then
+	sent, finished  int       // numbers of requests
+	wanted          int       // requests up to this number are due at once
+	hurriedUntil    time.Time
+	hurriedInterval time.Duration
+}
+
+// newPoller returns a poller whose requests are at least every apart.
+func newPoller(s Server, w *host.World, at host.Place, every time.Duration) *poller {
+	p := &poller{
+		server: s, place: at, events: w.Events,
+		interval: pollInterval, timeout: Age, maxAge: Age, wake: make(chan struct{}, 1),
 	}
-	return a.Status
-}
-
-// pollStatus polls a node until ctx is done, and reports changes of leader or term. The take callback
-// says whether a reply is valid, and which incarnation (run) of the node sent it, so that the leader is
-// reported again after a restart. The failed callback receives the error of each failed request.
-func pollStatus(ctx context.Context, s Server, at host.Place, every time.Duration, take func(statusReply) (run any, valid bool), failed func(error), report func(bench.Event)) {
-	interval, timeout, grace := pollInterval, Age, time.Duration(0)
 	if timing := optional.Of(s).StatusTiming; timing != nil {
-		interval, timeout = timing()
-		grace = interval + 2*timeout // this request and the next may each take a full timeout
+		p.interval, p.timeout = timing()
+		p.grace = p.interval + 2*p.timeout // this request and the next may each take a full timeout
 	}
-	tick := time.NewTicker(max(interval, every))
-	defer tick.Stop()
-	var (
-		lastRun any
-		role    bench.Role
-		last    time.Time // when the last successful request of this run was sent
-		window  pollWindow
-	)
-	for {
+	p.interval = max(p.interval, every)
+	return p
+}
+
+// run polls the node until ctx is done.
+func (p *poller) run(ctx context.Context) {
+	p.answered = time.Now()
+	var asked time.Time
+	if !p.existing { // the node has only just been started
+		asked = time.Now()
+	}
+	for p.awaitTurn(ctx, asked) {
+		asked = time.Now()
+		requestCtx, cancel := context.WithTimeout(ctx, p.timeout)
+		status, err := p.server.Status(requestCtx, p.place)
+		cancel()
+		switch {
+		case ctx.Err() != nil:
+		case err != nil:
+			p.failed(statusReply{asked, status}, err)
+		default:
+			p.responded(statusReply{asked, status})
+		}
+	}
+}
+
+// awaitTurn waits until the next request is due, and counts it. It returns false if ctx ends first.
+func (p *poller) awaitTurn(ctx context.Context, previous time.Time) bool {
+	for ctx.Err() == nil {
+		p.mu.Lock()
+		p.finished = p.sent
+		interval := p.interval
+		if time.Now().Before(p.hurriedUntil) {
+			interval = min(interval, p.hurriedInterval)
+		}
+		wait := time.Until(previous.Add(interval))
+		if wait <= 0 || p.sent < p.wanted {
+			p.sent++
+			p.mu.Unlock()
+			return true
+		}
+		p.mu.Unlock()
 		select {
 		case <-ctx.Done():
-			return
-		case <-tick.C:
+		case <-p.wake:
+		case <-time.After(wait):
 		}
-		asked := time.Now()
-		requestCtx, cancel := context.WithTimeout(ctx, timeout)
-		status, err := s.Status(requestCtx, at)
-		cancel()
-		if err != nil {
-			window.fail(role, statusReply{asked: asked, Status: status})
-			if failed(err); time.Since(last) > Age { // the grace period is only for a node that still responds
-				take(statusReply{asked: asked})
-			}
-			continue
-		}
-		reply := statusReply{asked, status, grace}
-		run, valid := take(reply)
-		if !valid {
-			continue
-		}
-		if run != lastRun {
-			lastRun, role = run, bench.Role{}
-			window = pollWindow{}
-		}
-		if e, ok := window.change(at.Name, role, reply); ok {
-			report(e)
-			role = bench.Role{Leader: status.Leader, Term: status.Term}
-		}
-		last = asked
+	}
+	return false
+}
+
+func (p *poller) failed(a statusReply, err error) {
+	p.window.fail(p.role, a)
+	p.mu.Lock()
+	p.err = err
+	if p.accepts(a) && (!p.last.Up || time.Since(p.answered) > p.maxAge) {
+		p.last = statusReply{asked: a.asked}
+	}
+	expected := p.restarting
+	p.mu.Unlock()
+	if !p.existing || p.role.Down || p.status().Up {
+		return
+	}
+	p.role = bench.Role{Down: true}
+	if !expected {
+		const detail = "no response to status requests"
+		p.report(bench.Event{Kind: bench.EventFailed, Detail: detail, Within: time.Since(p.answered)})
 	}
 }
 
-// watch polls the node until the cluster is closed.
-func (n *node) watch() {
-	pollStatus(n.cluster.ctx, n.cluster.server, n.place, n.cluster.world.Poll, func(a statusReply) (any, bool) {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		valid := n.current != nil && a.asked.After(n.validAfter)
-		if valid {
-			n.last = a
-		}
-		return n.starts, valid
-	}, func(err error) {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		n.statusErr = err
-	}, n.report)
-}
-
-// leaderEvent returns the event for a node's status, and whether the leader or term has changed since
-// the given role.
-func leaderEvent(node string, role bench.Role, s bench.Status) (e bench.Event, ok bool) {
-	e = bench.Event{Node: node, Term: s.Term}
-	switch s.Leader {
-	case "":
-		e.Kind = bench.EventNoLeader
-	case node:
-		e.Kind = bench.EventLeader
-	default:
-		e.Kind, e.Detail = bench.EventFollows, s.Leader
+func (p *poller) responded(a statusReply) {
+	if p.existing { // a log position is meaningless for the trial, because other clients write too
+		a.Committed, a.Applied, a.Digest = 0, 0, 0
 	}
-	return e, role.Leader != s.Leader || role.Term != s.Term
+	valid, restarted := p.keep(a)
+	if !valid {
+		return
+	}
+	p.answered = a.asked
+	if p.existing && (restarted || p.role.Down) {
+		p.report(bench.Event{Kind: bench.EventRestarted})
+	}
+	if restarted { // a server that was not running cannot have led, unlike one that only did not respond
+		p.role = bench.Role{}
+		p.window = pollWindow{}
+	}
+	if e, changed := p.window.change(p.place.Name, p.role, a); changed {
+		p.report(e)
+	}
+	p.role = bench.Role{Leader: a.Leader, Term: a.Term}
 }
 
-// status returns the node's latest status if it is still valid.
-func (n *node) status() bench.Status {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.current == nil {
+// keep makes a response the latest status if it is valid. restarted means that it is the first of a new process.
+func (p *poller) keep(a statusReply) (valid, restarted bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.accepts(a) {
+		return false, false
+	}
+	p.last = a
+	if !p.restarting {
+		return true, false
+	}
+	p.restarting = false
+	p.back = time.Now()
+	return true, true
+}
+
+// accepts reports whether a reply describes the node since its last fault. The caller holds p.mu.
+func (p *poller) accepts(a statusReply) bool { return !p.keptDown && a.asked.After(p.validAfter) }
+
+func (p *poller) report(e bench.Event) {
+	e.Node = p.place.Name
+	p.events(time.Now(), e)
+}
+
+// status returns the latest status if it is still valid, and otherwise the status of a node that is down. p is nil
+// for an unknown node.
+func (p *poller) status() bench.Status {
+	if p == nil {
 		return bench.Status{}
 	}
-	return n.last.since(n.validAfter)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.accepts(p.last) || time.Since(p.last.asked) > p.maxAge+p.grace {
+		return bench.Status{}
+	}
+	return p.last.Status
+}
+
+func (p *poller) statusTime() time.Time {
+	if p == nil {
+		return time.Time{}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.last.asked
+}
+
+func (p *poller) lastError() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.err
+}
+
+// invalidate discards the responses to all requests sent so far.
+func (p *poller) invalidate() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.validAfter = time.Now()
+}
+
+// keepDown is like invalidate. If down is true, it also discards later responses, until it is called again.
+func (p *poller) keepDown(down bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.validAfter = time.Now()
+	p.keptDown = down
+}
+
+// expectRestart is like invalidate, and has the node's leader reported again when the node next responds.
+func (p *poller) expectRestart() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.validAfter = time.Now()
+	p.restarting = true
+	p.back = time.Time{}
+}
+
+// hurry shortens the interval for the time [Age].
+func (p *poller) hurry(interval time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.hurriedUntil = time.Now().Add(Age)
+	p.hurriedInterval = interval
+	p.reschedule()
+}
+
+// refresh has one more request sent at once, and waits for its outcome.
+func (p *poller) refresh(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 2*p.timeout) // another request may be in flight
+	defer cancel()
+	p.mu.Lock()
+	p.wanted = p.sent + 1
+	p.mu.Unlock()
+	p.reschedule()
+	for done := false; !done && sleep.For(ctx, pollInterval); {
+		p.mu.Lock()
+		done = p.finished >= p.wanted
+		p.mu.Unlock()
+	}
+}
+
+func (p *poller) reschedule() {
+	select {
+	case p.wake <- struct{}{}:
+	default:
+	}
 }
 
 // StatusTime returns when the node's latest status was requested. That status may lack any later write.
 func (c *Cluster) StatusTime(name string) time.Time {
-	n := c.nodes[name]
-	if n == nil {
-		return time.Time{}
+	if n := c.nodes[name]; n != nil {
+		return n.poller.statusTime()
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.last.asked
+	return time.Time{}
 }
 
 // StatusTime is like [Cluster.StatusTime].
-func (c *Hosted) StatusTime(name string) time.Time {
-	g := c.nodes[name]
-	if g == nil {
-		return time.Time{}
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return g.last.asked
-}
-
-// invalidateStatus discards the responses to all status requests sent so far.
-func (n *node) invalidateStatus() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.validAfter = time.Now()
-}
+func (c *Hosted) StatusTime(name string) time.Time { return c.nodes[name].statusTime() }

@@ -30,7 +30,7 @@ func (n *node) supervise(l *processGroup, index int, p host.Process, at launch, 
 		n.mu.Lock()
 		expected := l.expected
 		if n.current == l {
-			n.validAfter = time.Now()
+			n.poller.invalidate()
 		}
 		restart := p.RestartOnFailure && !expected && err != nil && failures < maxQuickFailures
 		failed := failedProcess{at, index, err}

@@ -9,6 +9,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/humanize"
+	"nines/internal/load/readback"
 	"nines/results"
 )
 
@@ -26,12 +27,19 @@ func (t *trial) preload(ctx context.Context) ([]bench.Sample, error) {
 	var errs errorLog
 	dialer := errs.dialer(t.loadTarget)
 	if _, real := t.cluster.(serverCluster); real {
-		dialer = loggingDialer{dialFunc(t.dialLoader), &errs}
+		dialer = loggingDialer{readback.DialFunc(t.dialLoader), &errs}
 	}
 	if c, ok := t.cluster.(serverFinder); ok {
-		dialer = loggingDialer{dialFunc(c.DialAny), &errs}
+		dialer = loggingDialer{readback.DialFunc(c.DialAny), &errs}
 	}
-	err := t.sweep(ctx, bench.Preload, t.Sources.Preload, t.started, &kept, t.everyNode, dialer)
+	_, err := bench.Run(ctx, bench.Config{
+		Cluster: t.loadTarget, Base: t.started, Abandon: t.sweepTimeout(bench.Preload),
+		Recorder: &kept, Txns: t.Txns, Sessions: &t.sessions,
+		Closed: []bench.Closed{{
+			Class: bench.Preload, Sessions: loaders, Until: bench.Never, Source: t.Sources.Preload(loaders),
+			Picker: t.everyNode, Dialer: dialer,
+		}},
+	})
 	if err != nil {
 		return nil, fmt.Errorf("preload: %w", err)
 	}
@@ -115,18 +123,6 @@ func (t *trial) note(key, text string) {
 
 // everyNode spreads sessions over all nodes.
 func (t *trial) everyNode(i int) bench.Picker { return bench.Pinned(i % len(t.cluster.Nodes())) }
-
-// sweep performs every operation of the sources, on the nodes that pick selects.
-func (t *trial) sweep(ctx context.Context, class bench.Class, sources func(n int) func(i int) bench.Source, base time.Time, rec bench.Recorder, pick func(i int) bench.Picker, dialer bench.Dialer) error {
-	_, err := bench.Run(ctx, bench.Config{
-		Cluster: t.loadTarget, Base: base, Abandon: t.sweepTimeout(class), Recorder: rec, Txns: t.Txns, Sessions: &t.sessions,
-		Closed: []bench.Closed{{
-			Class: class, Sessions: loaders, Until: bench.Never, Source: sources(loaders),
-			Picker: pick, Dialer: dialer,
-		}},
-	})
-	return err
-}
 
 // sweepTimeout returns the client timeout of the preload or the final reads.
 func (t *trial) sweepTimeout(class bench.Class) time.Duration {

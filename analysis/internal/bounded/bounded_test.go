@@ -73,3 +73,16 @@ func TestBoundsContainTheStatisticOfTheTrueValues(t *testing.T) {
 		check("end of the median's interval", i.Lo, trueInterval.Hi, i.Hi)
 	}
 }
+
+func TestWidenedMovesBothBounds(t *testing.T) {
+	for _, c := range []struct{ from, want Value }{
+		{Exact(10), Value{Estimate: 10, Lower: 8, Upper: 13}},
+		{Exact(1), Value{Estimate: 1, Lower: 0, Upper: 4}},
+		{Value{Estimate: 10, Lower: 9, Upper: 11}, Value{Estimate: 10, Lower: 7, Upper: 14}},
+		{Observed(10, true), Value{Estimate: 10, Lower: 8, Upper: math.Inf(1), Censored: true}},
+	} {
+		if got := c.from.Widened(2, 3); got != c.want {
+			t.Errorf("%+v, widened by 2 and 3: got %+v, want %+v", c.from, got, c.want)
+		}
+	}
+}

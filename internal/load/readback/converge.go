@@ -61,7 +61,7 @@ func (r *Reader) converge(ctx context.Context) (nodes []int) {
 
 // scan reads the nodes concurrently.
 func (r *Reader) scan(ctx context.Context, nodes []string, seed maphash.Seed) []Scan {
-	ctx, cancel := context.WithTimeout(ctx, r.Limit*time.Duration(len(nodes)))
+	ctx, cancel := context.WithTimeout(ctx, r.longest()*time.Duration(len(nodes)))
 	defer cancel()
 	scans := make([]Scan, len(nodes))
 	var all sync.WaitGroup
@@ -107,7 +107,7 @@ func (r *Reader) readAll(ctx context.Context, node string, source bench.Source, 
 	if !source.Next(&op) {
 		return nil
 	}
-	session, err := r.Dialer.Dial(ctx, node, r.Sessions.Add(1))
+	session, err := r.dialer(func() {}).Dial(ctx, node, r.Sessions.Add(1))
 	if err != nil {
 		return err
 	}

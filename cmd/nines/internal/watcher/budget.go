@@ -1,12 +1,6 @@
 package watcher
 
-import (
-	"context"
-	"time"
-
-	"nines/bench"
-	"nines/cmd/nines/internal/contact"
-)
+import "time"
 
 // A budget divides --rate between the probes and the other requests of a watch. Its intervals are the least
 // time between two requests of one kind to the same node. They are 0 if there is no limit.
@@ -66,32 +60,4 @@ func (on *target) limit(rate float64, d demand) {
 		on.budget = divide(rate, len(on.facts.Nodes), d)
 		on.rate = on.budget.probes
 	}
-}
-
-// A pacedCluster is a cluster whose sessions wait for a pacer before each request.
-type pacedCluster struct {
-	bench.Cluster
-	pacer *contact.Pacer
-}
-
-// Dial implements [bench.Cluster].
-func (c pacedCluster) Dial(ctx context.Context, node string, id uint64) (bench.Client, error) {
-	s, err := c.Cluster.Dial(ctx, node, id)
-	if err != nil {
-		return nil, err
-	}
-	return pacedClient{s, c.pacer}, nil
-}
-
-type pacedClient struct {
-	bench.Client
-	pacer *contact.Pacer
-}
-
-// Do implements [bench.Client].
-func (c pacedClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-	if err := c.pacer.Wait(ctx); err != nil {
-		return bench.Reply{}, err
-	}
-	return c.Client.Do(ctx, op)
 }
