@@ -98,3 +98,7 @@ func (c *Client) primaryFor(n *node, home Pool, role Role) (Pool, error) {
 	}
 	return nil, fmt.Errorf("%w, and no other node accepts writes", reconnect.ErrReadOnly)
 }
+
+func (c *Client) checkRole(ctx context.Context, n *node, home Pool, _ bench.Kind) (Role, error) {
+	return c.askRole(ctx, n, home)
+}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"nines/adapters/host"
 	"nines/bench"
@@ -125,6 +126,27 @@ func (s *Existing) Dial(_ context.Context, at host.Place, keys string, _ uint64)
 // readsAnywhere is also true for a read-only watch that has never seen a primary, as behind a reader endpoint.
 func (s *Existing) readsAnywhere() bool { return s.ReplicaReads || s.ReadOnly && !s.reigns.HadLeader() }
 
+// checkRole keeps the role of a primary that is only slow and has no rival. Each operation would otherwise pass twice
+// through the queue of the server or its pooler, which would look like a further outage.
+//
+// A request for the role counts against the limit of the operations. Without that, a stall would leave a backlog in
+// our own pool, behind which operations time out long after the server has recovered.
+func (s *Existing) checkRole(ctx context.Context, n *node, home Pool, kind bench.Kind) (Role, error) {
+	s.mu.Lock()
+	role := n.role
+	slow := time.Since(n.overdue) < roleAge
+	s.mu.Unlock()
+	if _, rival := s.primary(); role.Writable && slow && !rival {
+		return role, nil
+	}
+	release, err := s.limiter.Acquire(ctx, home, kind, Connections/2)
+	if err != nil {
+		return Role{}, err
+	}
+	defer release()
+	return s.askRole(ctx, n, home)
+}
+
 func (s *Existing) errReplica() error {
 	return reconnect.Mark(fmt.Errorf("it is a %s or read-only, and no other endpoint is the primary", s.Replica), reconnect.ErrReadOnly)
 }
@@ -184,7 +206,7 @@ func (s *Existing) Prepare(ctx context.Context, at host.Place, keys string) erro
 	if err != nil || s.ReadOnly {
 		return err
 	}
-	primary, err := s.route(ctx, n, p.requests, s)
+	primary, err := s.route(ctx, n, p.requests, bench.Write, s)
 	if err != nil {
 		return err
 	}

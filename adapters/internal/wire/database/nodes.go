@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/route"
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 )
 
 // nodes holds the pools and the latest role of each node.
@@ -32,6 +34,7 @@ type node struct {
 	role      Role
 	term      uint64    // orders the claims to be the primary; higher is more recent
 	confirmed time.Time // when the node last reported its role; zero if the latest request failed
+	overdue   time.Time // when a request for the role timed out, if nothing else has put it in doubt; otherwise zero
 }
 
 // pools are the connections to a node.
@@ -104,8 +107,13 @@ func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
 	switch {
 	case p != n.requests && p != n.status: // the pool has been replaced, and may lead to another server
 	case err != nil:
-		n.confirmed = time.Time{}
+		trusted := !n.confirmed.IsZero() || !n.overdue.IsZero()
+		n.forgetRole()
+		if trusted && ctx.Err() != nil {
+			n.overdue = time.Now()
+		}
 	default:
+		n.overdue = time.Time{}
 		n.role, n.confirmed = role, time.Now()
 		_, n.term = s.reigns.Says(n.Name, role.Writable)
 	}
@@ -115,23 +123,33 @@ func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
 // roleAge is how long a primary's report of its role is trusted, unless it refuses a request.
 const roleAge = time.Second
 
+// forgetRole makes the next request ask for the node's role. The caller holds nodes.mu.
+func (n *node) forgetRole() {
+	n.confirmed = time.Time{}
+	n.overdue = time.Time{}
+}
+
 // role returns a node's role. It asks every time unless the node is a primary, because a replica may just
 // have been promoted, and because the sessions of a node must fail while that node is down.
-func (s *nodes) role(ctx context.Context, n *node, p Pool) (Role, error) {
+func (s *nodes) role(ctx context.Context, n *node, p Pool, kind bench.Kind, via sender) (Role, error) {
 	s.mu.Lock()
 	role, confirmed := n.role, n.confirmed
 	s.mu.Unlock()
 	if role.Writable && time.Since(confirmed) < roleAge {
 		return role, nil
 	}
-	return s.askRole(ctx, n, p)
+	return via.checkRole(ctx, n, p, kind)
 }
 
-// distrust makes the next request ask for the node's role.
-func (s *nodes) distrust(n *node) {
+// learn takes the outcome of an operation of a session at node n, which was sent to a pool.
+func (s *nodes) learn(n *node, to Pool, kind bench.Kind, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	n.confirmed = time.Time{}
+	if errors.Is(err, reconnect.ErrReadOnly) {
+		n.forgetRole()
+	} else if err == nil && kind == bench.Write && to == n.requests && !n.overdue.IsZero() { // a slow primary
+		n.confirmed = time.Now()
+	}
 }
 
 // primary returns a copy of the responsive node that most recently became writable.

@@ -2,7 +2,9 @@ package database_test
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 )
 
 // A blockedPool is a primary whose writes never complete. Each request occupies one of its connections.
@@ -58,4 +61,64 @@ func TestBlockedWritesDoNotBlockReads(t *testing.T) {
 		}
 		writes.Wait()
 	})
+}
+
+// A pausedPool is a primary whose requests hang once it is paused.
+type pausedPool struct {
+	database.Pool
+	paused            atomic.Bool
+	roles, operations atomic.Int64 // how many are hanging
+}
+
+func (p *pausedPool) wait(ctx context.Context, hanging *atomic.Int64) error {
+	if p.paused.Load() {
+		hanging.Add(1)
+		defer hanging.Add(-1)
+		<-ctx.Done()
+	}
+	return ctx.Err()
+}
+
+func (p *pausedPool) Role(ctx context.Context) (database.Role, error) {
+	return database.Role{Writable: true}, p.wait(ctx, &p.roles)
+}
+
+func (p *pausedPool) Do(ctx context.Context, _ database.Table, _ *bench.Op) (bench.Reply, error) {
+	return bench.Reply{}, p.wait(ctx, &p.operations)
+}
+
+func (*pausedPool) Create(context.Context, string) error { return nil }
+func (*pausedPool) Close()                               {}
+
+// A pooler serves its queue in order. A backlog of ours, or two requests for one probe, would outlast its pause.
+func TestProbesDoNotPileUpDuringAPause(t *testing.T) {
+	for _, polled := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			p := new(pausedPool)
+			c := database.NewExisting(func(host.Place, database.DialFunc, int) (database.Pool, error) { return p, nil }, database.Access{})
+			defer c.Close()
+			at := host.Place{Name: "n1"}
+			s, err := c.Dial(t.Context(), at, "nines/x/", 1)
+			if err := errors.Join(err, c.Prepare(t.Context(), at, "nines/x/")); err != nil {
+				t.Fatal(err)
+			}
+			p.paused.Store(true)
+			time.Sleep(2 * time.Second)
+			if polled {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				_, _ = c.Status(ctx, at)
+				cancel()
+			}
+			for range 150 {
+				for _, kind := range []bench.Kind{bench.Read, bench.Write} {
+					go func() { _, _ = s.Do(reconnect.WithoutWaiting(t.Context()), &bench.Op{Kind: kind}) }()
+				}
+			}
+			synctest.Wait()
+			roles := p.roles.Load()
+			if all := roles + p.operations.Load(); all != database.Connections || (roles == 0) != polled {
+				t.Errorf("polled %t: %d requests are waiting, %d of them for the role", polled, all, roles)
+			}
+		})
+	}
 }

@@ -3,7 +3,6 @@ package database
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"nines/adapters/host"
 	"nines/internal/existing/reconnect"
@@ -38,7 +37,7 @@ func (c *spareConn) Swap() {
 	defer c.server.mu.Unlock()
 	if n := c.server.byName[c.node]; n != nil {
 		n.pools, c.pools = c.pools, n.pools
-		n.confirmed = time.Time{}
+		n.forgetRole()
 	}
 }
 

@@ -2,11 +2,9 @@ package database
 
 import (
 	"context"
-	"errors"
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A session is a [bench.Client] without connections of its own.
@@ -20,6 +18,8 @@ func (session) Close() error { return nil }
 type sender interface {
 	// readsAnywhere reports whether a replica may serve a read.
 	readsAnywhere() bool
+	// checkRole returns the role of node n before an operation, if the node has not recently reported that it is a primary.
+	checkRole(ctx context.Context, n *node, home Pool, kind bench.Kind) (Role, error)
 	// primaryFor returns the pool of the primary for a session at node n, which has the pool home and this role.
 	primaryFor(n *node, home Pool, role Role) (Pool, error)
 	// send performs an operation on a pool. Unless anyNode is set, the pool was chosen as the primary's.
@@ -36,21 +36,19 @@ func (s *nodes) dial(at host.Place, t Table, via sender) (bench.Client, error) {
 		to := p.requests
 		anyNode := op.Kind == bench.Read && via.readsAnywhere()
 		if !anyNode {
-			if to, err = s.route(ctx, n, to, via); err != nil {
+			if to, err = s.route(ctx, n, to, op.Kind, via); err != nil {
 				return r, Rejected(err)
 			}
 		}
 		r, err = via.send(ctx, laneOf(to, t, op), t, op, anyNode)
-		if errors.Is(err, reconnect.ErrReadOnly) {
-			s.distrust(n)
-		}
+		s.learn(n, to, op.Kind, err)
 		return r, err
 	}), nil
 }
 
 // route returns the pool of the primary for a session at node n. It fails while that node is down.
-func (s *nodes) route(ctx context.Context, n *node, home Pool, via sender) (Pool, error) {
-	role, err := s.role(ctx, n, home)
+func (s *nodes) route(ctx context.Context, n *node, home Pool, kind bench.Kind, via sender) (Pool, error) {
+	role, err := s.role(ctx, n, home, kind, via)
 	if err != nil {
 		return nil, err
 	}
