@@ -163,7 +163,7 @@ func judgeStore(t *testing.T, flaws storeFlaws, command ...string) storeVerdicts
 	out, errs, code := nines(t, append(command, file, "--endpoints", endpoints, "--threshold", "lost_writes = 0", "--out", dir)...)
 	t.Log(out, errs)
 	if code != exit.Breached {
-		clitest.WantCompleted(t, dir, code, errs)
+		clitest.WantCompleted(t, dir, code, errs, "enough operations")
 	}
 	r := readWatch(t, dir)
 	return storeVerdicts{r.Verdict, r.Writes.Lost, r.Writes.Unread, code == exit.Breached}
