@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"sync"
-
-	"nines/bench"
 )
 
 // errTimedOut replaces the error of an operation that its session canceled.
@@ -18,16 +16,11 @@ type errorLog struct {
 	byKey map[uint64]error
 }
 
-// dialer returns a dialer whose sessions report to the log. It returns nil for a cluster on an event
-// loop, whose clients cannot be wrapped.
-func (l *errorLog) dialer(c bench.Cluster) bench.Dialer {
-	if _, queued := c.(bench.Timed); queued {
-		return nil
+// add records the error of an operation on a key. It is safe for concurrent use.
+func (l *errorLog) add(key uint64, err error) {
+	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+		err = errTimedOut
 	}
-	return loggingDialer{c, l}
-}
-
-func (l *errorLog) add(err error, keys ...uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.first == nil {
@@ -36,10 +29,8 @@ func (l *errorLog) add(err error, keys ...uint64) {
 		l.first = err
 	}
 	const limit = 1000 // maximum number of keys whose errors are kept; only the first failure is reported anyway
-	for _, key := range keys {
-		if len(l.byKey) < limit {
-			l.byKey[key] = err
-		}
+	if len(l.byKey) < limit {
+		l.byKey[key] = err
 	}
 }
 
@@ -54,45 +45,4 @@ func (l *errorLog) of(key uint64) string {
 		return ""
 	}
 	return ": " + err.Error()
-}
-
-type loggingDialer struct {
-	bench.Dialer
-	log *errorLog
-}
-
-func (d loggingDialer) Dial(ctx context.Context, node string, session uint64) (bench.Client, error) {
-	c, err := d.Dialer.Dial(ctx, node, session)
-	if err != nil {
-		d.log.add(err)
-		return nil, err
-	}
-	logging := loggingClient{c, d.log}
-	if r, ok := c.(bench.Router); ok {
-		return loggingRouter{logging, r}, nil
-	}
-	return logging, nil
-}
-
-type loggingRouter struct {
-	loggingClient
-	router bench.Router
-}
-
-// Route implements [bench.Router].
-func (c loggingRouter) Route() bench.Route { return c.router.Route() }
-
-type loggingClient struct {
-	bench.Client
-	log *errorLog
-}
-
-func (c loggingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
-	reply, err := c.Client.Do(ctx, op)
-	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
-		c.log.add(errTimedOut, op.Key)
-	} else if err != nil {
-		c.log.add(err, op.Key)
-	}
-	return reply, err
 }

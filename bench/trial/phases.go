@@ -25,16 +25,17 @@ func (t *trial) preload(ctx context.Context) ([]bench.Sample, error) {
 	t.Progress(Preloading)
 	kept := bufferRecorder{notify: t.Alive}
 	var errs errorLog
-	dialer := errs.dialer(t.loadTarget)
+	var dialer bench.Dialer = t.loadTarget
 	if _, real := t.cluster.(serverCluster); real {
-		dialer = loggingDialer{readback.DialFunc(t.dialLoader), &errs}
+		dialer = readback.DialFunc(t.dialLoader)
 	}
 	if c, ok := t.cluster.(serverFinder); ok {
-		dialer = loggingDialer{readback.DialFunc(c.DialAny), &errs}
+		dialer = readback.DialFunc(c.DialAny)
 	}
 	_, err := bench.Run(ctx, bench.Config{
 		Cluster: t.loadTarget, Base: t.started, Abandon: t.sweepTimeout(bench.Preload),
 		Recorder: &kept, Txns: t.Txns, Sessions: &t.sessions,
+		OnError: func(s bench.Sample, err error) { errs.add(s.Key, err) },
 		Closed: []bench.Closed{{
 			Class: bench.Preload, Sessions: loaders, Until: bench.Never, Source: t.Sources.Preload(loaders),
 			Picker: t.everyNode, Dialer: dialer,

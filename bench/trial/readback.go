@@ -108,7 +108,7 @@ func (t *trial) readEveryKey(ctx context.Context, converged bool) error {
 	f := &t.result.Facts
 	var errs errorLog
 	r := readback.Reader{
-		Facts: f, Cluster: t.loadTarget, Dialer: t.finalDialer(&errs), Converged: converged,
+		Facts: f, Cluster: t.loadTarget, Dialer: t.finalDialer(), OnError: errs.add, Converged: converged,
 		Base: t.base, Recorder: t.Recorder, Txns: t.Txns, Sessions: &t.sessions, Sources: t.Sources.Final,
 		Clients: loaders, Timeout: t.sweepTimeout(bench.Final), Limit: t.Settle + f.Abandon, Settle: t.Settle, Alive: t.Alive,
 	}
@@ -124,12 +124,12 @@ func (t *trial) readEveryKey(ctx context.Context, converged bool) error {
 }
 
 // finalDialer returns the dialer of the final reads.
-func (t *trial) finalDialer(errs *errorLog) bench.Dialer {
+func (t *trial) finalDialer() bench.Dialer {
 	if c, ok := t.cluster.(serverFinder); ok {
-		return loggingDialer{readback.DialFunc(c.DialAny), errs}
+		return readback.DialFunc(c.DialAny)
 	}
 	if servers, real := t.cluster.(serverCluster); real {
-		return loggingDialer{readback.DialFunc(servers.DialLeader), errs}
+		return readback.DialFunc(servers.DialLeader)
 	}
-	return errs.dialer(t.loadTarget)
+	return t.loadTarget
 }

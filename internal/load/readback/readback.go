@@ -41,6 +41,7 @@ type Reader struct {
 	Settle  time.Duration                        // how long replicas may take to converge
 	Pace    func(context.Context) error          // waits until a server may get another request; nil unless Retry is set
 	Alive   func()                               // is called while a long wait makes progress; may be nil
+	OnError func(key uint64, err error)          // is called concurrently for each failed read or attempt; may be nil
 }
 
 // Polled is a cluster whose statuses may be seconds old. It implements this by embedding a [Refresh].

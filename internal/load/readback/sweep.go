@@ -28,6 +28,7 @@ func (r *Reader) readAt(ctx context.Context, nodes []int) error {
 	sweep := func(sources func(n int) func(i int) bench.Source) error {
 		_, err := bench.Run(bounded, bench.Config{
 			Cluster: r.Cluster, Base: r.Base, Abandon: r.Timeout, Recorder: unread, Txns: r.Txns, Sessions: r.Sessions,
+			OnError: func(s bench.Sample, err error) { r.reportError(s.Key, err) },
 			Closed: []bench.Closed{{
 				Class: bench.Final, Sessions: r.Clients, Until: bench.Never, Source: sources(r.Clients), Dialer: dialer,
 				Picker: func(i int) bench.Picker { return bench.Pinned(nodes[i%len(nodes)]) },
@@ -55,6 +56,12 @@ func (r *Reader) readAt(ctx context.Context, nodes []int) error {
 	took := min(time.Since(began).Round(time.Millisecond), r.longest())
 	r.Facts.Notes["read back"] = fmt.Sprintf("not every key was read within %v", took)
 	return nil
+}
+
+func (r *Reader) reportError(key uint64, err error) {
+	if r.OnError != nil {
+		r.OnError(key, err)
+	}
 }
 
 // longest returns how long reading every key may take while the reads succeed. An existing cluster may be slow or
@@ -147,6 +154,7 @@ func (c *retryingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, err
 		if err == nil || errors.Is(err, bench.ErrFatal) {
 			return reply, err
 		}
+		c.reader.reportError(op.Key, err)
 		_ = c.Close() // a session must not be used after an unknown outcome
 		if !sleep.For(ctx, pause) {
 			c.timedOut()
