@@ -55,25 +55,13 @@ func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
 	for _, l := range links {
 		last = append(last, l.Name+": "+l.Path)
 	}
-	firstBelowTables := len(blocks)
+	messages := len(blocks)
 	blocks = append(blocks, slices.Concat(t.messages(s.Context), warnings), last)
-	if !t.Verbose {
-		blocks = fitScreen(blocks, firstBelowTables)
+	if !t.Verbose && height(blocks) == screenHeight+1 { // give up a blank line to keep the first line on the screen
+		blocks[messages-1] = append(blocks[messages-1], blocks[messages]...)
+		blocks[messages] = nil
 	}
 	return writeBlocks(w, blocks, "")
-}
-
-// fitScreen gives up as few blank lines as it takes to keep the first line on the screen, from the one above
-// blocks[from] downwards. If that is not enough, the text scrolls anyway and keeps them all.
-func fitScreen(blocks [][]string, from int) [][]string {
-	for end := from; end <= len(blocks); end++ {
-		joined := slices.Concat(blocks[from-1 : end]...)
-		compact := slices.Replace(slices.Clone(blocks), from-1, end, joined)
-		if height(compact) <= screenHeight {
-			return compact
-		}
-	}
-	return blocks
 }
 
 // height is the number of lines that [writeBlocks] writes.
