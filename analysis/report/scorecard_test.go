@@ -146,6 +146,7 @@ func TestScorecardWithGaps(t *testing.T) {
 	for i := range server.Steps.Faults.Trials {
 		f := &server.Steps.Faults.Trials[i].Facts
 		f.Host = "sandbox"
+		f.Guarantees.Design.ScenarioTiming = true
 		f.Virtual = false
 	}
 	server.Steps.Found.Knee.High = 0
