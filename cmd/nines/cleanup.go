@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"nines/adapters"
-	"nines/adapters/host/endpoints"
-	"nines/adapters/server"
 	"nines/cmd/nines/internal/cleanup"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/contact"
@@ -50,44 +48,24 @@ func (c *cleanupCmd) Run(ctx context.Context, t console.Terminal) error {
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	client, site, err := c.joinWhole(ctx, get)
+	sys, err := watcher.LookupServer(c.System, c.Endpoints)
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	defer client.Close()
-	funcs := optional.Of(client)
+	settings := sys.Effective(map[string]string{"endpoints": c.Endpoints})
+	client, err := contact.OpenWhole(ctx, &sys, adapters.Existing{Settings: settings, Getenv: get})
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	defer client.Server.Close()
+	funcs := optional.Of(client.Server)
 	if err := c.checkListing(funcs); err != nil {
 		return exit.BadInput(err)
 	}
 	r := cleanup.Request{
-		Client: funcs, Queues: c.Queue, Nodes: site.Places(), Idle: time.Duration(c.Idle), DryRun: c.DryRun, Force: c.Force,
+		Client: funcs, Queues: c.Queue, Nodes: client.Site.Places(), Idle: time.Duration(c.Idle), DryRun: c.DryRun, Force: c.Force,
 	}
 	return r.Run(ctx, t.Out, t.Err)
-}
-
-// joinWhole returns a client for the cluster, and all of its nodes that the endpoints lead to.
-func (c *cleanupCmd) joinWhole(ctx context.Context, get func(string) string) (server.Server, *endpoints.Site, error) {
-	client, site, err := c.join(c.Endpoints, get)
-	if err != nil {
-		return nil, nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, contact.RetryTime)
-	defer cancel()
-	all := contact.Discover(ctx, client, c.Endpoints)
-	if all == "" {
-		return client, site, nil
-	}
-	_ = client.Close() // it has only read
-	return c.join(all, get)
-}
-
-func (c *cleanupCmd) join(addresses string, get func(string) string) (server.Server, *endpoints.Site, error) {
-	sys, site, err := watcher.LookupServer(c.System, addresses)
-	if err != nil {
-		return nil, nil, err
-	}
-	client, err := sys.Join(adapters.Existing{Settings: sys.Effective(map[string]string{"endpoints": addresses}), TLS: site.TLS, Getenv: get})
-	return client, site, err
 }
 
 // checkListing returns an error unless the client can list its data as the flags ask.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"context"
 	"cmp"
 	"errors"
 	"regexp"
@@ -10,6 +12,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/ci"
+	"nines/cmd/nines/internal/contact"
+	"nines/adapters"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/redact"
@@ -96,6 +100,39 @@ func (c *runCmd) effective() (*scenario.Scenario, error) {
 		return nil, c.hintAtEndpoints(err)
 	}
 	return s, c.checkUsed(s)
+}
+
+// wholeCluster returns the overrides that extend the endpoints of a scenario to all nodes of their cluster, if it has
+// more. It ignores errors, which reading the scenario or starting the trial explains. sets are the other overrides.
+func wholeCluster(ctx context.Context, from scenarioSource, sets []scenario.Set) []scenario.Set {
+	if from.err != nil {
+		return nil
+	}
+	// The faults may name nodes that are not known yet.
+	sets = append(slices.Clone(sets), scenario.Set{Path: "faults"}, scenario.Set{Path: "thresholds"})
+	s, err := scenario.Parse(from.file, from.data, assembly.Catalog(), sets...)
+	if err != nil || len(s.Systems) != 1 || len(s.Matrix) > 0 || s.Systems[0].Settings["endpoints"] == "" {
+		return nil
+	}
+	sys, err := assembly.SystemOf(s.Systems[0])
+	if err != nil {
+		return nil
+	}
+	get, err := credentials.Lookup(os.Getenv(credentials.FileVar))
+	if err != nil {
+		return nil
+	}
+	given := sys.Effective(s.Systems[0].Settings)
+	whole, err := contact.OpenWhole(ctx, &sys, adapters.Existing{Settings: given, Getenv: get, Timeout: s.Load.Abandon})
+	if err != nil {
+		return nil
+	}
+	defer whole.Server.Close()
+	all := whole.Access.Settings["endpoints"]
+	if all == given["endpoints"] {
+		return nil
+	}
+	return []scenario.Set{{Path: "systems[0].endpoints", Value: all}, {Path: "nodes", Value: strconv.Itoa(len(whole.Site.Places()))}}
 }
 
 // allSets returns the valid overrides from all flags.

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
+	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
+	"nines/adapters/server"
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
@@ -17,10 +20,68 @@ import (
 	"nines/results"
 )
 
-// Discover returns the endpoints of the whole cluster that the given endpoints are part of. Its nodes are reached in
-// the same way as the given ones. It returns "" if there is no such cluster, or if no endpoint has said so. The first
-// requests of a [Target] then explain why.
-func Discover(ctx context.Context, client any, given string) string {
+// A Client is the client of a system, and the endpoints of an existing cluster that it is for.
+type Client struct {
+	Server server.Server
+	Site *endpoints.Site
+	System *adapters.System
+	Access adapters.Existing // its setting endpoints is the text of Site
+
+	discovered bool // the cluster itself has named the nodes
+}
+
+// Open returns a client for the setting endpoints, which also decides on TLS.
+func Open(sys *adapters.System, access adapters.Existing) (*Client, error) {
+	site, err := endpoints.Parse(access.Settings["endpoints"])
+	if err != nil {
+		return nil, err
+	}
+	access.TLS = site.TLS
+	s, err := sys.Join(access)
+	if err != nil {
+		return nil, err
+	}
+	return &Client{Server: s, Site: site, System: sys, Access: access}, nil
+}
+
+// OpenWhole is [Open] followed by [Client.Discover].
+func OpenWhole(ctx context.Context, sys *adapters.System, access adapters.Existing) (*Client, error) {
+	given, err := Open(sys, access)
+	if err != nil {
+		return nil, err
+	}
+	whole, err := given.Discover(ctx)
+	if whole != given {
+		_ = given.Server.Close() // it has only read
+	}
+	return whole, err
+}
+
+// Discover returns a new client for the whole cluster that the endpoints are part of. It returns c itself if there is
+// no such cluster, or if no endpoint has said so in time. The first requests of a [Target] then explain why.
+func (c *Client) Discover(ctx context.Context) (*Client, error) {
+	if c.discovered {
+		return c, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, RetryTime)
+	defer cancel()
+	all := allEndpoints(ctx, c.Server, c.Access.Settings["endpoints"])
+	if all == "" {
+		return c, nil
+	}
+	access := c.Access
+	access.Settings = maps.Clone(access.Settings)
+	access.Settings["endpoints"] = all
+	whole, err := Open(c.System, access)
+	if err != nil {
+		return nil, err
+	}
+	whole.discovered = true
+	return whole, nil
+}
+
+// allEndpoints returns the endpoints of all members, which are reached in the same way as the given ones, or "".
+func allEndpoints(ctx context.Context, client any, given string) string {
 	find := optional.Of(client).Members
 	seeds, err := endpoints.Parse(given)
 	if find == nil || err != nil {
@@ -39,23 +100,45 @@ func Discover(ctx context.Context, client any, given string) string {
 	return strings.Join(items, ",")
 }
 
-// seedsFirst returns the seeds, followed by the other members. Those are named after their position, because the
-// target n4 of a fault is the fourth node.
-func seedsFirst(members, seeds []host.Place) []host.Place {
-	all := slices.Clone(seeds)
-	isSeed := func(name string) bool {
-		return slices.ContainsFunc(seeds, func(at host.Place) bool { return at.Name == name })
-	}
+// seedsFirst keeps the seeds in their positions, and names the other members after theirs, because the target n4 of a
+// fault is the fourth node. A seed that is no member, such as a load balancer, yields its position if that moves no
+// other seed.
+func seedsFirst(members, seeds []host.Place) (all []host.Place) {
+	var given, found []host.Place
 	for _, at := range members {
-		if isSeed(at.Name) {
-			continue
+		if indexOf(seeds, at.Name) >= 0 {
+			given = append(given, at)
+		} else {
+			found = append(found, at)
 		}
-		for at.Name = fmt.Sprint("n", len(all)+1); isSeed(at.Name); {
-			at.Name += "x"
+	}
+	for left := len(members); left > 0; {
+		var at host.Place
+		if len(all) < len(seeds) {
+			at = seeds[len(all)]
+		}
+		switch i := indexOf(given, at.Name); {
+		case i >= 0:
+			at = given[i]
+			left--
+		case len(found) > 0:
+			at = found[0]
+			found = found[1:]
+			left--
+			at.Name = fmt.Sprint("n", len(all)+1)
+			for !slices.Contains([]int{-1, len(all)}, indexOf(seeds, at.Name)) {
+				at.Name += "x"
+			}
+		default:
+			at.ConnString = members[0].ConnString // all endpoints must have the same scheme
 		}
 		all = append(all, at)
 	}
 	return all
+}
+
+func indexOf(places []host.Place, name string) int {
+	return slices.IndexFunc(places, func(at host.Place) bool { return at.Name == name })
 }
 
 var urlScheme = regexp.MustCompile(`[a-z]+://`)
@@ -84,12 +167,10 @@ func DescribeShards(shards []results.Shard, nodes []host.Place) string {
 		for i, node := range s.Nodes {
 			members[i] = fmt.Sprintf("%s (%s)", node, address[node])
 		}
-		if len(members) > 0 {
-			lines = append(lines, "  "+s.Name+": "+strings.Join(members, ", "))
-		}
+		lines = append(lines, "  "+s.Name+": "+cmp.Or(strings.Join(members, ", "), "no known node"))
 	}
 	found := "found " + humanize.Count(len(shards), "shard")
-	if len(lines) == 0 {
+	if !slices.ContainsFunc(shards, func(s results.Shard) bool { return len(s.Nodes) > 0 }) {
 		return found + ": " + strings.Join(names, ", ")
 	}
 	return found + " on " + humanize.Count(len(nodes), "node") + ":\n" + strings.Join(lines, "\n")

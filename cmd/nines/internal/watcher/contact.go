@@ -29,9 +29,23 @@ func (v *session) connect(ctx context.Context) (err error) {
 	if v.on.funcs.ShardMap != nil && v.contact.Responded() {
 		v.contact.AwaitStatus(ctx)
 	}
-	if changed, err := v.rediscover(ctx); err != nil || !changed {
-		return err
+	if v.on.funcs.Shards() == nil {
+		return nil
 	}
+	whole, err := v.on.client.Discover(ctx) // the endpoints may have responded only now
+	if whole == v.on.client {
+		return nil
+	}
+	if err := errors.Join(err, v.leave()); err != nil {
+		return exit.BadInput(err)
+	}
+	timeout := v.on.timeout
+	if v.on, err = v.serverAt(whole); err != nil {
+		return exit.BadInput(err)
+	}
+	v.on.timeout = timeout
+	v.journal.events = nil
+	v.journal.eventTimes = nil
 	return v.connect(ctx)
 }
 

@@ -2,6 +2,7 @@ package watcher
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"path"
@@ -33,21 +34,39 @@ import (
 )
 
 // server returns the target for a supported server at --endpoints.
-func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*target, error) {
-	sys, site, err := LookupServer(c.System, c.Endpoints)
+func (c *Request) server(ctx context.Context, get func(string) string) (*target, error) {
+	sys, err := LookupServer(c.System, c.Endpoints)
 	if err != nil {
 		return nil, err
 	}
-	secrets.Learn(string(sys.FileText()))
+	redact.FromContext(ctx).Learn(string(sys.FileText()))
 	set := sys.Effective(map[string]string{"endpoints": c.Endpoints})
 	if c.ReadOnly {
 		set[adapters.ReadOnly] = "true"
 	}
-	ready, err := sys.Prepare(set)
+	if _, err := sys.Prepare(set); err != nil {
+		return nil, err
+	}
+	access := adapters.Existing{Settings: set, Getenv: get, Timeout: max(c.Timeout, c.Deadline)}
+	var client *contact.Client
+	if c.ValidateOnly || c.Wait { // endpoints that hang must not delay the watch, so connect finds the other nodes
+		client, err = contact.Open(&sys, access)
+	} else {
+		client, err = contact.OpenWhole(ctx, &sys, access)
+	}
 	if err != nil {
 		return nil, err
 	}
-	s, err := sys.Join(adapters.Existing{Settings: set, TLS: site.TLS, Getenv: get, Timeout: max(c.Timeout, c.Deadline)})
+	return c.serverAt(client)
+}
+
+// serverAt returns the target for the endpoints of a client.
+func (c *Request) serverAt(client *contact.Client) (*target, error) {
+	sys := client.System
+	set := client.Access.Settings
+	site := client.Site
+	s := client.Server
+	ready, err := sys.Prepare(set)
 	if err != nil {
 		return nil, err
 	}
@@ -63,14 +82,13 @@ func (c *Request) server(get func(string) string, secrets *redact.Secrets) (*tar
 	if c.Rate == 0 {
 		on.rate = min(on.rate, on.highestRate)
 	}
-	on.client = s
+	on.client = client
 	on.funcs = optional.Of(s)
 	if on.funcs.AllowLeftovers != nil { // unlike a trial, a watch does not fail if its data remains
 		on.funcs.AllowLeftovers()
 	}
-	on.places = site.Places()
-	on.endpoints = contact.Endpoints(sys.Name, s, site, get)
-	world := host.World{Nodes: site.Names(), Site: site, Messages: c.Messages || assembly.OnlyMessages(&sys, set)}
+	on.endpoints = contact.Endpoints(sys.Name, s, site, client.Access.Getenv)
+	world := host.World{Nodes: site.Names(), Site: site, Messages: c.Messages || assembly.OnlyMessages(sys, set)}
 	switch {
 	case c.Messages && !sys.IsBroker() && !sys.HasDriver():
 		return nil, fmt.Errorf("--messages needs a broker or a driver, and %s is neither", on.name)
@@ -125,10 +143,7 @@ type target struct {
 	// highestRate is how far the default rate may be raised for a cluster with many shards.
 	highestRate float64
 
-	client     server.Server // nil for --http, --tcp and --exec
-	places     []host.Place
-	discovered bool              // the cluster itself has named the nodes
-	expected   *shard.Map        // the map from which the rate was planned, if any
+	client *contact.Client // nil for --http, --tcp and --exec
 	shards     func() *shard.Map // nil unless the probes follow shards
 
 	// leavesKeys is true if the client cannot delete what it writes.
@@ -178,7 +193,7 @@ func (on *target) probeSource(node int) bench.Source {
 }
 
 // target validates the flags and returns the target that they select.
-func (c *Request) target(secrets *redact.Secrets) (*target, error) {
+func (c *Request) target(ctx context.Context) (*target, error) {
 	get, err := credentials.Lookup(c.Credentials)
 	if err != nil {
 		return nil, err
@@ -211,27 +226,27 @@ func (c *Request) target(secrets *redact.Secrets) (*target, error) {
 	case !(c.Rate >= 0 && c.Rate <= maxRate && c.Load >= 0): // also rejects NaN
 		return nil, fmt.Errorf("--rate and --load must be positive, and --rate must be at most %d per second", maxRate)
 	case c.System != "":
-		return c.server(get, secrets)
+		return c.server(ctx, get)
 	}
 	return c.service(get)
 }
 
-// LookupServer looks up a server, or reads a system file, and parses its endpoints.
-func LookupServer(name, addresses string) (sys adapters.System, site *endpoints.Site, err error) {
+// LookupServer looks up a server, or reads a system file, and checks its endpoints.
+func LookupServer(name, addresses string) (sys adapters.System, err error) {
 	lookup := adapters.Lookup
 	if all := Servers(); scenario.IsSystemFile(name) {
 		lookup = readSystemFile
 	} else if !slices.Contains(all, name) {
-		return sys, nil, fmt.Errorf("%w; for other services, use nines watch with a system file, --http, --tcp or --exec", bench.UnknownName("server", name, all))
+		return sys, fmt.Errorf("%w; for other services, use nines watch with a system file, --http, --tcp or --exec", bench.UnknownName("server", name, all))
 	}
 	if addresses == "" {
-		return sys, nil, fmt.Errorf("%s needs the addresses of its nodes: add --endpoints HOST:PORT,HOST:PORT,…", name)
+		return sys, fmt.Errorf("%s needs the addresses of its nodes: add --endpoints HOST:PORT,HOST:PORT,…", name)
 	}
 	if sys, err = lookup(name); err != nil {
-		return sys, nil, err
+		return sys, err
 	}
-	site, err = endpoints.Parse(addresses)
-	return sys, site, err
+	_, err = endpoints.Parse(addresses)
+	return sys, err
 }
 
 func readSystemFile(path string) (adapters.System, error) {

@@ -88,15 +88,12 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if err := c.readRequestFiles(redact.FromContext(ctx)); err != nil {
 		return exit.BadInput(err)
 	}
-	on, err := c.target(redact.FromContext(ctx))
+	on, err := c.target(ctx)
 	if err != nil {
 		return exit.BadInput(err)
 	}
 	if on.timeout = cmp.Or(c.Timeout, max(on.timeout, c.Deadline)); c.Deadline > on.timeout {
 		return exit.BadInput(fmt.Errorf("--deadline %v is longer than --timeout %v, after which a probe fails: lower it, or raise --timeout", c.Deadline, on.timeout))
-	}
-	if on, err = c.wholeCluster(ctx, on); err != nil {
-		return err
 	}
 	length := c.For
 	if c.UntilOutage { // --for is then only a timeout
