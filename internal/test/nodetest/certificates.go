@@ -19,8 +19,8 @@ import (
 // for both a server and a client.
 type Certificates struct{ CA, Cert, Key string }
 
-// NewCertificates creates certificates for a server at an IP address and a client with the given common
-// name.
+// NewCertificates creates certificates for a server at an IP address or a host name, and a client with the given
+// common name.
 func NewCertificates(t testing.TB, address, name string) Certificates {
 	t.Helper()
 	dir := t.TempDir()
@@ -33,6 +33,10 @@ func NewCertificates(t testing.TB, address, name string) Certificates {
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: name}, NotBefore: ca.NotBefore, NotAfter: ca.NotAfter,
 		IPAddresses: []net.IP{net.ParseIP(address)}, KeyUsage: x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	}
+	if own.IPAddresses[0] == nil {
+		own.IPAddresses = nil
+		own.DNSNames = []string{address}
 	}
 	caKey, ownKey := newKey(t), newKey(t)
 	write(t, c.CA, "CERTIFICATE", func() ([]byte, error) { return x509.CreateCertificate(rand.Reader, ca, ca, caKey.Public(), caKey) })

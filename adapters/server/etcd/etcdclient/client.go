@@ -44,6 +44,7 @@ type Server struct {
 	logins       map[string]*authenticator   // by node name
 	closed       bool
 	names        map[uint64]string // node name by member ID
+	memberAt     map[string]uint64 // by node name, the member that responded last
 	leaderByTerm map[uint64]uint64 // by term, the first member that claimed to lead in it
 }
 
@@ -58,7 +59,10 @@ var silenceLibrary = sync.OnceFunc(func() {
 // New returns an adapter with the given settings.
 func New(c etcd.Config) *Server {
 	silenceLibrary()
-	return &Server{Config: c, Access: etcd.Access{TLS: c.ClientTLS()}, clients: make(map[string]*clientv3.Client), names: make(map[uint64]string), leaderByTerm: make(map[uint64]uint64)}
+	return &Server{
+		Config: c, Access: etcd.Access{TLS: c.ClientTLS()}, clients: make(map[string]*clientv3.Client),
+		names: make(map[uint64]string), memberAt: make(map[string]uint64), leaderByTerm: make(map[uint64]uint64),
+	}
 }
 
 // redial is the reconnect backoff. The library's default grows to minutes, which would be measured as
@@ -145,7 +149,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.names[r.Header.MemberId] = at.Name
+	s.nameMembers(at.Name, r.Header.MemberId, r.Leader)
 	leader := r.Leader
 	if leader == r.Header.MemberId { // a new leader reports itself shortly before it reports its new term
 		if first := s.leaderByTerm[r.RaftTerm]; first == 0 {
@@ -157,6 +161,24 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	return bench.Status{
 		Up: true, Leader: s.names[leader], Term: r.RaftTerm, Committed: r.RaftIndex, Applied: r.RaftAppliedIndex,
 	}, nil
+}
+
+// nameMembers names the member that has responded at an endpoint, and its leader. Load balancers may lead several
+// endpoints to one member, and none to the leader. The caller holds s.mu.
+func (s *Server) nameMembers(node string, member, leader uint64) {
+	before := s.memberAt[node]
+	s.memberAt[node] = member
+	other, isEndpoint := s.memberAt[s.names[member]]
+	switch {
+	case before == member:
+		if leader != 0 && s.names[leader] == "" && len(s.memberAt) == len(s.clients) {
+			s.names[leader] = fmt.Sprintf("member %x", leader)
+		}
+	case other == member: // it keeps the name of the endpoint that reached it first
+	case before != 0 && member == leader && s.names[member] != "" && !isEndpoint: // a new name would look like an election
+	default:
+		s.names[member] = node
+	}
 }
 
 // Close implements [server.Server].

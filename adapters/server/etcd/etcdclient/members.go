@@ -56,6 +56,7 @@ func (s *Server) AddMember(ctx context.Context, at host.Place, all []host.Place,
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.names, func(_ uint64, name string) bool { return name == at.Name }) // the node has a new member ID
+	delete(s.memberAt, at.Name)
 	return joinExisting(usual), nil
 }
 

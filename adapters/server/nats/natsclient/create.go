@@ -3,6 +3,7 @@ package natsclient
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -13,14 +14,64 @@ import (
 // description marks the streams and buckets that nines has created in an existing cluster.
 const description = "Temporary data of nines. If no watch or run is using it, nines cleanup removes it."
 
+// usualReplicas is the number of replicas behind a load balancer. With one, the results would only show whether a
+// fault has hit the server that NATS happened to choose.
+const usualReplicas = 3
+
+func (s *There) replicas() int {
+	if s.balanced.Load() {
+		return usualReplicas
+	}
+	return s.listed
+}
+
+// isBalancer reports whether new connections to an endpoint lead to another server.
+func (s *There) isBalancer(ctx context.Context, p *nodeConn) bool {
+	const samples = 8
+	ctx, cancel := context.WithTimeout(ctx, time.Second/2)
+	defer cancel()
+	for i := 0; i < samples && ctx.Err() == nil; i++ {
+		spare, err := s.NewConn(ctx, p.at, "")
+		if err != nil {
+			return false
+		}
+		id := spare.(*spareConn).conn.conn.ConnectedServerId()
+		spare.Close()
+		if id != "" && id != p.conn.ConnectedServerId() {
+			return true
+		}
+	}
+	return false
+}
+
 // createContainer creates the bucket or the stream, or finds it. The caller holds s.creating.
-func (s *There) createContainer(ctx context.Context, p *nodeConn, name string) (b jetstream.KeyValue, err error) {
+func (s *There) createContainer(ctx context.Context, p *nodeConn, name string) (jetstream.KeyValue, error) {
 	if !s.touched {
+		s.balanced.Store(s.listed < usualReplicas && p.conn.ConnectedClusterName() != "" && s.isBalancer(ctx, p))
 		if err := s.plan(ctx, p); err != nil {
 			return nil, err
 		}
 		s.touched = true
 	}
+	b, err := s.openContainer(ctx, p, name)
+	if !lacksReplicas(err) || !s.balanced.Swap(false) {
+		return b, err
+	}
+	s.promised.Store(nil) // it was read for another tier
+	if err := s.plan(ctx, p); err != nil {
+		return nil, err
+	}
+	return s.openContainer(ctx, p, name)
+}
+
+// lacksReplicas reports whether the cluster or the account does not allow a stream's number of replicas.
+func lacksReplicas(err error) bool {
+	const noPeers, noResources, noTier = 10005, 10023, 10120
+	refused, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && (refused.ErrorCode == noPeers || refused.ErrorCode == noResources || refused.ErrorCode == noTier)
+}
+
+func (s *There) openContainer(ctx context.Context, p *nodeConn, name string) (b jetstream.KeyValue, err error) {
 	if s.messages {
 		return nil, s.createWorkQueue(ctx, p, name)
 	}
@@ -36,7 +87,7 @@ func (s *There) createContainer(ctx context.Context, p *nodeConn, name string) (
 func (s *There) openBucket(ctx context.Context, p *nodeConn, name string) (jetstream.KeyValue, error) {
 	b, err := p.js.KeyValue(ctx, name)
 	if errors.Is(err, jetstream.ErrBucketNotFound) {
-		c := jetstream.KeyValueConfig{Bucket: name, Description: description, Replicas: s.replicas, MaxBytes: s.size.bytes}
+		c := jetstream.KeyValueConfig{Bucket: name, Description: description, Replicas: s.replicas(), MaxBytes: s.size.bytes}
 		return create(ctx, p.js, c, s.Reads)
 	}
 	if err != nil || s.Reads == nats.OfAny {

@@ -26,7 +26,8 @@ type There struct {
 	ReadOnly bool // create no bucket; must be set before the first session
 
 	access      nats.Access
-	replicas    int
+	listed      int           // the replicas that the endpoints call for
+	balanced    atomic.Bool   // an endpoint leads to several servers
 	messages    bool          // a stream takes the place of the bucket
 	creating    chan struct{} // a semaphore, held while the bucket is created or deleted
 	touched     bool          // the bucket may exist; guarded by creating
@@ -51,9 +52,11 @@ type There struct {
 
 // nodeConn is the connection that all sessions with a node share.
 type nodeConn struct {
+	at      host.Place
 	conn    *natsgo.Conn
 	js      jetstream.JetStream
 	bucket  jetstream.KeyValue // nil until the bucket has been looked up
+	server  string             // the name of the server at the last status request
 	denials denials
 }
 
@@ -61,7 +64,7 @@ type nodeConn struct {
 // bucket gets the given number of replicas, up to [nats.Replicas].
 func NewThere(c nats.Config, a nats.Access, replicas int) *There {
 	return &There{
-		Config: c, access: a, replicas: min(replicas, nats.Replicas), creating: make(chan struct{}, 1),
+		Config: c, access: a, listed: min(replicas, nats.Replicas), creating: make(chan struct{}, 1),
 		conns: make(map[string]*nodeConn), names: make(map[string]string),
 	}
 }
@@ -117,7 +120,7 @@ func (s *There) newConn(at host.Place, more ...natsgo.Option) (*nodeConn, error)
 	if err != nil {
 		return nil, err
 	}
-	p := new(nodeConn)
+	p := &nodeConn{at: at}
 	if p.conn, err = connect(at, append(append(o, natsgo.ErrorHandler(p.denials.report)), more...)...); err == nil {
 		p.js, err = newJetStream(p.conn)
 	}
@@ -188,7 +191,7 @@ func (s *There) find(ctx context.Context, p *nodeConn, name string) (jetstream.K
 	}
 	b, err := s.createContainer(ctx, p, name)
 	if err != nil {
-		return nil, fmt.Errorf("create a %s for the data of this run, with %d replicas: %w", s.container(), s.replicas, err)
+		return nil, fmt.Errorf("create a %s for the data of this run, with %d replicas: %w", s.container(), s.replicas(), err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -226,7 +229,11 @@ func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error)
 		return bench.Status{}, err
 	}
 	s.mu.Lock()
-	s.names[p.conn.ConnectedServerName()] = at.Name
+	server := p.conn.ConnectedServerName()
+	if other := s.conns[s.names[server]]; other == nil || other.server != server { // load balancers may lead several endpoints there
+		s.names[server] = at.Name
+	}
+	p.server = server
 	name := s.bucket
 	s.mu.Unlock()
 	if name == "" {

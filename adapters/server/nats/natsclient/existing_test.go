@@ -116,11 +116,20 @@ func TestExistingCluster(t *testing.T) {
 func TestExistingClusterThroughOneEndpoint(t *testing.T) {
 	t.Parallel()
 	places, _ := startAt(t, nats.Config{Sync: nats.Default, Reads: nats.OfLeader})
-	site, err := endpoints.Parse("entry=" + places.Places()[0].ClientAt(nats.Port))
+	var all []string
+	for _, at := range places.Places() {
+		all = append(all, at.ClientAt(nats.Port))
+	}
+	t.Run("a node", func(t *testing.T) { wantThreeReplicas(t, all[0], 3) })
+	t.Run("a load balancer", func(t *testing.T) { wantThreeReplicas(t, nodetest.Balancer(t, all...), 1) })
+}
+
+func wantThreeReplicas(t *testing.T, address string, asked int) {
+	site, err := endpoints.Parse("entry=" + address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	joined, err := server.Join(natsclient.NewThere(nats.Config{}, nats.Access{}, 3), 50*time.Millisecond)(host.World{Nodes: site.Names(), Site: site, Keys: "nines/test/"})
+	joined, err := server.Join(natsclient.NewThere(nats.Config{}, nats.Access{}, asked), 50*time.Millisecond)(host.World{Nodes: site.Names(), Site: site, Keys: "nines/test/"})
 	if err != nil {
 		t.Fatal(err)
 	}

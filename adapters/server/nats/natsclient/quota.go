@@ -107,7 +107,7 @@ func (s *There) account(ctx context.Context, p *nodeConn) (a account, promised i
 	if err != nil {
 		return a, 0, err
 	}
-	a = accountOf(info, s.replicas, p.conn.ConnectedServerVersion())
+	a = accountOf(info, s.replicas(), p.conn.ConnectedServerVersion())
 	if known := s.promised.Load(); known != nil {
 		return a, *known, nil
 	}

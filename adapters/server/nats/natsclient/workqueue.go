@@ -60,7 +60,7 @@ func (p *nodeConn) remainingSubjects(ctx context.Context, name string) (subjects
 func (s *There) createWithSubject(ctx context.Context, p *nodeConn, name, subject string) error {
 	err := p.denials.during(ctx, name, func(ctx context.Context) error {
 		c, err := createStream(ctx, p.js, jetstream.StreamConfig{
-			Name: name, Subjects: []string{subject}, Description: description, Replicas: s.replicas,
+			Name: name, Subjects: []string{subject}, Description: description, Replicas: s.replicas(),
 			Retention: jetstream.WorkQueuePolicy, Discard: jetstream.DiscardNew, MaxMsgs: s.size.messages, MaxBytes: s.size.bytes,
 		})
 		if err == nil {

@@ -30,8 +30,10 @@ type Server struct {
 	calls   sync.WaitGroup // calls in flight, including abandoned ones
 	removed atomic.Bool    // Clean was called, so the parent znode must not be recreated
 
-	mu    sync.Mutex
-	conns map[string]*conn // by node name; nil after Close
+	mu     sync.Mutex
+	conns  map[string]*conn // by node name; nil after Close
+	leader string           // the endpoint at which the leader of epoch was seen first; "" once it has failed to respond
+	epoch  uint64
 
 	reigns route.Reigns
 }

@@ -22,6 +22,11 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	}
 	text, err := s.srvr(ctx, at.ClientAt(zookeeper.Port))
 	if err != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.leader == at.Name {
+			s.leader = ""
+		}
 		return bench.Status{}, err
 	}
 	mode, id := "", uint64(0)
@@ -42,8 +47,28 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 		return out, nil
 	}
 	out.Applied, out.Committed = id, id
-	out.Leader, out.Term = s.reigns.Says(at.Name, mode == "leader" || mode == "standalone")
+	out.Leader, out.Term = s.leaderAccordingTo(at.Name, mode, id>>32)
 	return out, nil
+}
+
+// leaderAccordingTo returns the leader and the term after a response of a node that serves. Behind a load balancer,
+// each response may come from another server. An epoch has only one leader, so within it no mode means an election.
+func (s *Server) leaderAccordingTo(node, mode string, epoch uint64) (leader string, term uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case mode == "standalone":
+		return s.reigns.Says(node, true)
+	case epoch <= s.epoch && mode != "leader" && node == s.leader && s.reigns.Leads(node):
+		// Until the first write of an epoch, a follower has the Zxid of an earlier one.
+		return s.reigns.Says(node, true)
+	case epoch == s.epoch && s.reigns.Leads(s.leader):
+		return s.reigns.Says(node, node == s.leader)
+	case mode == "leader" && (epoch > s.epoch || !s.reigns.Leads(s.leader)):
+		s.leader = node
+		s.epoch = epoch
+	}
+	return s.reigns.Says(node, mode == "leader")
 }
 
 // srvr sends the four-letter command srvr and reads the response until the server closes the connection.

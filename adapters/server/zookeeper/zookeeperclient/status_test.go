@@ -52,3 +52,32 @@ func TestReelectedLeaderStartsNewTerm(t *testing.T) {
 		}
 	}
 }
+
+// Load balancers send each status request to another server. Only a new epoch is an election.
+func TestLeaderBehindBalancers(t *testing.T) {
+	var text atomic.Value
+	text.Store("")
+	s := zookeeperclient.New(zookeeper.Config{})
+	defer s.Close()
+	address := serveText(t, &text)
+	for i, c := range []struct {
+		node, mode string
+		epoch      int
+		want       string
+	}{
+		{"n1", "leader", 2, "n1 1"},
+		{"n1", "follower", 1, "n1 1"},
+		{"n1", "follower", 2, "n1 1"},
+		{"n2", "leader", 2, "n1 1"},
+		{"n1", "leader", 2, "n1 1"},
+		{"n2", "leader", 3, "n2 2"},
+		{"n1", "leader", 2, "n1 1"}, // it has not noticed that it was deposed
+		{"n1", "follower", 2, "n2 2"},
+	} {
+		text.Store(fmt.Sprintf("Zxid: 0x%d00000001\nMode: %s\n", c.epoch, c.mode))
+		got, err := s.Status(t.Context(), host.Place{Name: c.node, Client: address})
+		if err != nil || fmt.Sprint(got.Leader, " ", got.Term) != c.want {
+			t.Errorf("step %d: %+v, %v; want %s", i, got, err, c.want)
+		}
+	}
+}
