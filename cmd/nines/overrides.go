@@ -1,19 +1,19 @@
 package main
 
 import (
-	"os"
-	"context"
 	"cmp"
+	"context"
 	"errors"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/ci"
 	"nines/cmd/nines/internal/contact"
-	"nines/adapters"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/redact"

@@ -1,5 +1,7 @@
 package shard
 
+import "slices"
+
 // A probe key is outside the key range of every workload. Bits 0 to 15 hold the node whose probes use it, and bits
 // 16 to 31 the shard. The system decides which shard owns a key, so the bits from 32 up are counted up until the key
 // maps to the right one.
@@ -46,19 +48,18 @@ func NewProbeKeys(node int, current func() *Map) *ProbeKeys {
 // Len returns the number of keys.
 func (k *ProbeKeys) Len() int { return len(k.keys) }
 
-// Key returns the i-th key. It stays the same while its shard owns it, or owns no keys at all.
+// Key returns the i-th key. It stays the same while it covers its shard, or no key does.
 func (k *ProbeKeys) Key(i int) uint64 {
 	if k.Covers(k.keys[i]) {
 		return k.keys[i]
 	}
 	m := k.current()
-	if m == k.empty[i] {
+	if m == k.empty[i] || slices.Contains(m.Vacant, OfProbe(k.keys[i])) {
 		return k.keys[i]
 	}
-	shard := OfProbe(k.keys[i])
 	key := k.keys[i]
 	for range maxTries {
-		if key += keyStep; m.Owner(key) == shard {
+		if key += keyStep; m.covers(key) {
 			k.keys[i] = key
 			return key
 		}
@@ -73,7 +74,9 @@ func (k *ProbeKeys) NewKey(i int) uint64 {
 	return k.Key(i)
 }
 
-// Covers reports whether a probe key belongs to the shard that it stands for.
-func (k *ProbeKeys) Covers(key uint64) bool {
-	return k.current == nil || k.current().Owner(key) == OfProbe(key)
+// Covers reports whether a probe key belongs to the shard that it stands for, and would show its outages.
+func (k *ProbeKeys) Covers(key uint64) bool { return k.current == nil || k.current().covers(key) }
+
+func (m *Map) covers(key uint64) bool {
+	return m.Owner(key) == OfProbe(key) && (m.Spared == nil || !m.Spared(key))
 }

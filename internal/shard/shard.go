@@ -20,6 +20,11 @@ type Map struct {
 	Shards []results.Shard
 	// Owner returns the index of the shard that owns a key, or -1 if none of them does.
 	Owner func(key uint64) int
+	// Spared reports whether a key is still served although other keys of its shard are not. Probes avoid such a
+	// key, because it would hide that outage. Spared may be nil.
+	Spared func(key uint64) bool
+	// Vacant lists shards that are known to own no keys. A futile search for one would delay the probes.
+	Vacant []int
 	// Routed means that requests take the same way to a shard whichever node a session was opened with, as with
 	// the client of a Redis Cluster. Probes then say nothing about single nodes.
 	Routed bool

@@ -17,6 +17,7 @@ type Redis struct {
 	User       string
 	DB         int
 	SkipVerify bool
+	ServerName string // a further host name for which the certificate may be valid
 	Master     string // the name of the master, if the address is a Sentinel's
 }
 
@@ -35,7 +36,8 @@ func ParseRedis(text string) (Redis, error) {
 	if _, has := u.User.Password(); has || query.Has("password") {
 		return Redis{}, passwordError("REDISCLI_AUTH")
 	}
-	r := Redis{Master: query.Get("master_name"), User: query.Get("username")}
+	r := Redis{Master: query.Get("master_name"), User: query.Get("username"), ServerName: query.Get("server_name")}
+	query.Del("server_name")
 	query.Del("master_name")
 	query.Del("username")
 	u.Scheme, u.RawQuery = strings.Replace(u.Scheme, "valkey", "redis", 1), query.Encode()
@@ -48,4 +50,17 @@ func ParseRedis(text string) (Redis, error) {
 	}
 	r.Address, r.User, r.DB, r.SkipVerify = o.Addr, cmp.Or(r.User, o.Username), o.DB, o.TLSConfig != nil && o.TLSConfig.InsecureSkipVerify
 	return r, nil
+}
+
+// WithServerName returns a Redis URL with TLS and a [Redis.ServerName]. One that it already has stays.
+func WithServerName(text, name string) string {
+	u, err := url.Parse(text)
+	if err != nil {
+		return text
+	}
+	query := u.Query()
+	query.Set("server_name", cmp.Or(query.Get("server_name"), name))
+	u.Scheme = "rediss"
+	u.RawQuery = query.Encode()
+	return u.String()
 }

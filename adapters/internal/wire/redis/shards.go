@@ -37,10 +37,12 @@ func (c *Client) Attach(w *host.World) error {
 func (c *Client) Members(ctx context.Context, seeds []host.Place) ([]host.Place, error) {
 	members, err := c.cluster.Members(ctx, c.places(seeds))
 	for i, m := range members {
-		if j := slices.IndexFunc(seeds, func(seed host.Place) bool { return seed.Name == m.Name }); j >= 0 {
+		if seeds[0].ConnString == "" && m.ConnString == c.place(host.Place{Client: m.Client}).ConnString {
+			members[i].ConnString = "" // the user gave no URL
+		}
+		same := func(seed host.Place) bool { return c.place(seed).ConnString == m.ConnString }
+		if j := slices.IndexFunc(seeds, same); j >= 0 {
 			members[i] = seeds[j]
-		} else if seeds[0].ConnString == "" {
-			members[i].ConnString = ""
 		}
 	}
 	return members, err

@@ -2,6 +2,9 @@ package redisclient
 
 import (
 	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"net"
 
 	goredis "github.com/redis/go-redis/v9"
 
@@ -26,7 +29,42 @@ func (s *There) configure(o *goredis.Options, at host.Place) {
 		o.TLSConfig = o.TLSConfig.Clone()
 		o.TLSConfig.InsecureSkipVerify = true
 	}
+	if c := s.cluster.Load(); c != nil {
+		// The nodes often announce IP addresses, and have certificates for their host names or the one that the user gave.
+		address := o.Addr
+		seed, _, _ := net.SplitHostPort(c.seed)
+		o.TLSConfig = acceptAlso(o.TLSConfig, address, func() []string { return []string{url.ServerName, seed, c.hostname(address)} })
+	} else if url.ServerName != "" && s.sentinels.Load() == nil {
+		o.TLSConfig = acceptAlso(o.TLSConfig, o.Addr, func() []string { return []string{url.ServerName} })
+	}
 	if t := s.sentinels.Load(); t != nil {
 		o.Dialer = t.dialer(at.Name, goredis.NewDialer(o))
 	}
+}
+
+// acceptAlso returns a configuration that accepts a certificate for the host of an address, or for one of the names.
+func acceptAlso(config *tls.Config, address string, names func() []string) *tls.Config {
+	own, _, _ := net.SplitHostPort(address)
+	if config == nil || config.InsecureSkipVerify || config.ServerName != "" || own == "" {
+		return config
+	}
+	config = config.Clone()
+	config.InsecureSkipVerify = true // VerifyConnection replaces the check, which takes only one name
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		leaf := state.PeerCertificates[0]
+		o := x509.VerifyOptions{DNSName: own, Roots: config.RootCAs, Intermediates: x509.NewCertPool()}
+		for _, name := range names() {
+			if name != "" && leaf.VerifyHostname(name) == nil {
+				o.DNSName = name
+			}
+		}
+		for _, c := range state.PeerCertificates[1:] {
+			o.Intermediates.AddCert(c)
+		}
+		if _, err := leaf.Verify(o); err != nil {
+			return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
+		}
+		return nil
+	}
+	return config
 }

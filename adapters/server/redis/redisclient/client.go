@@ -63,8 +63,9 @@ type node struct {
 // that they notice a new master quickly.
 const nodeTimeout = time.Second
 
-// sessionConnections limits the connections from one node to another, for reads and for writes each. Opening
-// one takes as much CPU time as dozens of requests, so a backlog must wait for those that are open.
+// sessionConnections limits the connections from a client to a node that nines has started, for reads and for writes
+// each. Opening one takes as much CPU time as dozens of requests, so a backlog must wait for those that are open. Both
+// kinds together about fill the listen queue of a paused server.
 const sessionConnections = 256
 
 // Processes implements [nines/adapters/server.Server].

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"math"
-	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,7 +28,8 @@ const clusterMode = "cluster"
 // ones. [nodeHook] turns its retries off.
 type cluster struct {
 	options func(address string) *goredis.Options
-	limit   int // the requests of each kind that may be in flight on one node
+	seed    string // the first address that responded
+	limit   int    // the requests of each kind that may be in flight on one node
 	router  *goredis.ClusterClient
 	limiter reconnect.Limiter
 
@@ -61,7 +62,7 @@ type peer struct {
 
 // newCluster returns a client that starts at the address entry. It connects on demand.
 func newCluster(entry string, limit int, options func(address string) *goredis.Options) *cluster {
-	c := &cluster{options: options, limit: limit, entry: entry, peers: make(map[string]*peer)}
+	c := &cluster{options: options, limit: limit, seed: entry, entry: entry, peers: make(map[string]*peer)}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.router = goredis.NewClusterClient(&goredis.ClusterOptions{
 		ClusterSlots: c.slots, NewClient: c.newNodeClient, DisableRoutingPolicies: true,
@@ -167,30 +168,10 @@ func (c *cluster) query(ctx context.Context, node *goredis.Client) (topology.Vie
 		return nil, err
 	}
 	v, err := topology.Parse(text)
-	if err == nil && !typed && v.Self().Hostname != "" {
-		err = c.findEndpointType(ctx, node)
+	if err == nil && !typed && slices.ContainsFunc(v, func(n topology.Node) bool { return n.Hostname != "" }) {
+		err = c.findEndpointType(ctx, node, v)
 	}
 	return v, err
-}
-
-// findEndpointType finds out whether the cluster directs its clients to the host names that the nodes announce.
-// Only CLUSTER SLOTS shows that.
-func (c *cluster) findEndpointType(ctx context.Context, node *goredis.Client) error {
-	//lint:ignore SA1019 servers before Redis 7.0 have no CLUSTER SHARDS
-	slots, err := node.ClusterSlots(ctx).Result()
-	if err != nil && !isUnavailable(err) {
-		return err
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.typed = err != nil || len(slots) > 0
-	for _, s := range slots {
-		for _, n := range s.Nodes {
-			host, _, _ := net.SplitHostPort(n.Addr)
-			c.topology.Hostnames = c.topology.Hostnames || host != "" && host != "?" && net.ParseIP(host) == nil
-		}
-	}
-	return nil
 }
 
 // record takes the result of a poll, and reports whether the routes have changed.

@@ -55,6 +55,7 @@ func (c *cluster) forEachKey(ctx context.Context, command string, keys []string)
 }
 
 func (c *cluster) forEachKeyAt(ctx context.Context, address, command string, keys []string, done func(string, any)) error {
+	var refused error // a slot without an owner must not hold up the keys of the others
 	for page := range slices.Chunk(keys, scanPageSize) {
 		pipe, commands := c.node(address).Pipeline(), make([]*goredis.Cmd, len(page))
 		for i, key := range page {
@@ -68,13 +69,17 @@ func (c *cluster) forEachKeyAt(ctx context.Context, address, command string, key
 			if isRedirection(err) {
 				err = c.send(ctx, page[i], &request{command: sent, kind: bench.Write})
 			}
-			if err != nil && !errors.Is(err, goredis.Nil) {
+			switch {
+			case err == nil || errors.Is(err, goredis.Nil):
+				done(page[i], sent.Val())
+			case isErrorReply(err) || errors.Is(err, errNoAddress):
+				refused = err
+			default:
 				return err
 			}
-			done(page[i], sent.Val())
 		}
 	}
-	return nil
+	return refused
 }
 
 // list returns the keys with a prefix on all primaries.
@@ -101,8 +106,8 @@ func (c *cluster) list(ctx context.Context, prefix string) (keys []string, err e
 
 // readOwn visits those of the keys that one node stores for its shard, whether it is the primary or a replica.
 func (c *cluster) readOwn(ctx context.Context, at host.Place, keys []string, visit func(string, []byte)) error {
-	address := at.ClientAt(redis.Port)
 	c.mu.Lock()
+	address := c.topology.Direct(at.ClientAt(redis.Port))
 	listed := c.topology.InShard(address)
 	c.mu.Unlock()
 	if !listed { // it would be compared with the replicas of other keys

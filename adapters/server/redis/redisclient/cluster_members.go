@@ -33,6 +33,7 @@ func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	if err := checkSameCluster(places, views); err != nil {
 		return err
 	}
+	c.bypassBalancers(ctx, endpointsOf(ctx, places))
 	c.mu.Lock()
 	others := slices.DeleteFunc(c.topology.Addresses(), func(a string) bool { return slices.Contains(seeds, a) })
 	c.mu.Unlock()
@@ -54,15 +55,20 @@ func (c *cluster) pollAll(ctx context.Context, addresses []string) ([]topology.V
 	return views, errs
 }
 
-// checkSameCluster returns an error if two of the views have no node in common.
+// checkSameCluster returns an error if two of the views have no node in common. A node that has lost its files
+// belongs to no cluster.
 func checkSameCluster(places []host.Place, views []topology.View) error {
-	first := slices.IndexFunc(views, func(v topology.View) bool { return v != nil })
+	inCluster := func(v topology.View) bool { return v != nil && !v.Alone() }
+	first := slices.IndexFunc(views, inCluster)
 	for i, v := range views {
+		if !inCluster(v) {
+			continue
+		}
 		shared := slices.ContainsFunc(v, func(n topology.Node) bool {
 			_, ok := views[first].Find(n.ID)
 			return ok
 		})
-		if v != nil && !shared {
+		if !shared {
 			return fmt.Errorf("%s and %s belong to different Redis Clusters: list the nodes of only one",
 				places[first].Name, places[i].Name)
 		}
@@ -102,8 +108,8 @@ func (c *cluster) fix(endpoints []topology.Endpoint, keys string, surveyed bool)
 // status polls a node, and returns the leader and the term of its shard. A node that is in no shard, or has migrated
 // to another one, reports only that it is up.
 func (c *cluster) status(ctx context.Context, at host.Place, onView func()) (bench.Status, error) {
-	address := at.ClientAt(redis.Port)
 	c.mu.Lock()
+	address := c.topology.Direct(at.ClientAt(redis.Port))
 	c.topology.Prefer(address)
 	c.mu.Unlock()
 	v, err := c.poll(ctx, address)

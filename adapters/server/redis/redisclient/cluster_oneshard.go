@@ -67,11 +67,13 @@ func hasOneShard(ctx context.Context, node *goredis.Client) bool {
 	return len(owners) == 1
 }
 
+func unwrittenKey(i int) string { return "nines/slot/" + strconv.Itoa(i) }
+
 // keyOfEachSlot returns keys that nothing writes, in no order of their slots.
 func keyOfEachSlot() (keys []string) {
 	var covered [topology.Slots]bool
 	for i := 0; len(keys) < topology.Slots; i++ {
-		key := "nines/slot/" + strconv.Itoa(i)
+		key := unwrittenKey(i)
 		if slot := topology.Slot(key); !covered[slot] {
 			covered[slot] = true
 			keys = append(keys, key)

@@ -39,23 +39,33 @@ func (c *cluster) send(ctx context.Context, key string, r *request) error {
 		c.refresh(slot)
 		c.router.ReloadState(ctx) // a reload of the router's own may have overwritten a newer map
 	}
-	if goredis.IsClusterDownError(r.err) && c.hasNoSlots() {
-		r.err = fmt.Errorf("%w: %w", errNoSlots, bench.ErrRejected)
-	}
+	r.err = c.explain(slot, r.err)
 	r.command.SetErr(r.err)
 	return r.err
 }
 
-// hasNoSlots reports whether the nodes have been listed, and none of them ever had a slot.
-func (c *cluster) hasNoSlots() bool {
+// explain adds the reason to an error if that is the lack of a node for the slot.
+func (c *cluster) explain(slot int, err error) error {
+	down := goredis.IsClusterDownError(err)
+	if !down && !isRedirection(err) {
+		return err
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.topology.Addresses()) > 0 && len(c.topology.Routes()) == 0
+	switch {
+	case c.topology.Owner(slot) != "" || len(c.topology.Addresses()) == 0:
+	case !down:
+		return errNoAddress
+	case c.topology.Empty():
+		return fmt.Errorf("%w: %w", errNoSlots, bench.ErrRejected)
+	}
+	return err
 }
 
 var (
-	errNoSlots = refusal.Unsuitable(errors.New("this Redis Cluster has no slots; create it with redis-cli --cluster create"))
-	errNotSent = errors.New("the request was not sent")
+	errNoSlots   = refusal.Unsuitable(errors.New("this Redis Cluster has no slots; create it with redis-cli --cluster create"))
+	errNoAddress = fmt.Errorf("the cluster has no address for the owner of these slots (noaddr): %w", bench.ErrRejected)
+	errNotSent   = errors.New("the request was not sent")
 	// errFinal hides the error of an attempt from the router, which would retry many of them.
 	errFinal = errors.New("the request has failed")
 )

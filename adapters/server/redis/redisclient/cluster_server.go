@@ -38,10 +38,9 @@ func NewCluster(c redis.Cluster) server.Server {
 
 // Attach tells the adapter the nodes, before any other method is called.
 func (s *clusterServer) Attach(w *host.World) error {
-	const limit = 256 // both kinds together about fill the listen queue of a paused server
 	s.all = w.Site.Places()
 	s.keys = w.Keys
-	s.client = newCluster(s.all[0].ClientAt(redis.Port), limit, func(address string) *goredis.Options {
+	s.client = newCluster(s.all[0].ClientAt(redis.Port), sessionConnections, func(address string) *goredis.Options {
 		o := options(address, 1)
 		o.ReadTimeout = responseTimeout
 		o.Password = s.Password

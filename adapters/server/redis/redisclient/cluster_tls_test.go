@@ -32,7 +32,7 @@ func TestCertificateOfADiscoveredNode(t *testing.T) {
 		"for neither":          {other, "192.0.2.3", trusted, false},
 		"of another authority": {named, other, x509.NewCertPool(), false},
 	} {
-		config := acceptEither(&tls.Config{RootCAs: c.roots}, c.node+":6379", c.seed+":6379")
+		config := acceptAlso(&tls.Config{RootCAs: c.roots}, c.node+":6379", func() []string { return []string{"", c.seed} })
 		if err := config.VerifyConnection(tls.ConnectionState{PeerCertificates: []*x509.Certificate{pair.Leaf}}); (err == nil) != c.accepted {
 			t.Errorf("a certificate %s: %v", name, err)
 		}

@@ -50,13 +50,13 @@ type There struct {
 	mu      sync.Mutex
 	clients map[string]*goredis.Client // by node name
 	modes   map[string]string          // the mode of each node that has been identified
-	wrote   map[string]bool            // keys that may exist
+	wrote   map[string]int             // the keys that may exist, and how many writes may have created each
 }
 
 // NewThere returns an adapter for an existing Redis. It uses only the client settings of c.
 func NewThere(c redis.Config, a redis.Access) *There {
 	silenceLibrary()
-	return &There{Config: c, access: a, clients: make(map[string]*goredis.Client), modes: make(map[string]string), wrote: make(map[string]bool)}
+	return &There{Config: c, access: a, clients: make(map[string]*goredis.Client), modes: make(map[string]string), wrote: make(map[string]int)}
 }
 
 // connections limits the connections per node, to leave enough for other clients.
@@ -82,11 +82,14 @@ func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (b
 	}, nil
 }
 
-// recordWrite records a key that is about to be written.
-func (s *There) recordWrite(key string) {
+// recordWrite counts the writes of a key that may have an effect.
+func (s *There) recordWrite(key string, n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.wrote[key] = true
+	s.wrote[key] += n
+	if s.wrote[key] <= 0 {
+		delete(s.wrote, key)
+	}
 }
 
 // clientFor returns the client that serves the sessions of a node.

@@ -1,9 +1,8 @@
 package redisclient
 
 import (
+	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -14,7 +13,9 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/connstring"
 	"nines/adapters/server/redis"
+	"nines/adapters/server/redis/internal/topology"
 	"nines/internal/shard"
 )
 
@@ -31,36 +32,8 @@ func (s *There) useCluster(seed host.Place) {
 		o := options(address, connections)
 		o.ReadTimeout = max(responseTimeout, s.Timeout)
 		s.configure(o, seed)
-		o.TLSConfig = acceptEither(o.TLSConfig, address, entry)
 		return o
 	}))
-}
-
-// acceptEither returns a configuration that accepts a certificate for the host of either address. The nodes of a
-// cluster often announce IP addresses, and share a certificate for the name that the user gave.
-func acceptEither(config *tls.Config, address, seed string) *tls.Config {
-	own, _, _ := net.SplitHostPort(address)
-	given, _, _ := net.SplitHostPort(seed)
-	if config == nil || config.InsecureSkipVerify || config.ServerName != "" || own == given {
-		return config
-	}
-	config = config.Clone()
-	config.InsecureSkipVerify = true // VerifyConnection replaces the check, which takes only one name
-	config.VerifyConnection = func(state tls.ConnectionState) error {
-		leaf := state.PeerCertificates[0]
-		o := x509.VerifyOptions{DNSName: own, Roots: config.RootCAs, Intermediates: x509.NewCertPool()}
-		if leaf.VerifyHostname(given) == nil {
-			o.DNSName = given
-		}
-		for _, c := range state.PeerCertificates[1:] {
-			o.Intermediates.AddCert(c)
-		}
-		if _, err := leaf.Verify(o); err != nil {
-			return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
-		}
-		return nil
-	}
-	return config
 }
 
 // findCluster returns the client of the Redis Cluster that the nodes belong to. It returns nil if they belong to
@@ -109,7 +82,9 @@ func (s *There) Attach(w *host.World) error {
 // fixLate fixes the shards of a cluster that did not respond to Attach.
 func (s *There) fixLate(ctx context.Context, c *cluster) {
 	if w := s.world.Load(); w != nil && c.shardMap() == nil {
-		c.fix(endpointsOf(ctx, w.Site.Places()), w.Keys, false)
+		endpoints := endpointsOf(ctx, w.Site.Places())
+		c.bypassBalancers(ctx, endpoints)
+		c.fix(endpoints, w.Keys, false)
 	}
 }
 
@@ -123,7 +98,8 @@ func (s *There) ShardMap() *shard.Map {
 
 // Members returns all nodes of the Redis Cluster that the seeds belong to, grouped by shard. The seeds keep their
 // names, and the others get the first free ones of n1, n2 and so on. It returns nil if the seeds are no Redis Cluster,
-// or do not respond.
+// or do not respond. A seed that is not the address of a node, such as a load balancer, may be left out or get another
+// address.
 func (s *There) Members(ctx context.Context, seeds []host.Place) ([]host.Place, error) {
 	c := s.findCluster(ctx, seeds)
 	if c == nil {
@@ -134,17 +110,34 @@ func (s *There) Members(ctx context.Context, seeds []host.Place) ([]host.Place, 
 	}
 	endpoints := endpointsOf(ctx, seeds)
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	members := c.topology.Members(endpoints)
-	c.mu.Unlock()
 	if len(members) == 0 {
 		return nil, nil
 	}
-	return placesOf(members, seeds), nil
+	all := placesOf(&c.topology, members, seeds)
+	if s.access.TLS != nil && c.topology.Bypassed(c.seed) { // the certificates may have no other name
+		name, _, _ := net.SplitHostPort(c.seed)
+		for i, at := range all {
+			all[i].ConnString = connstring.WithServerName(cmp.Or(at.ConnString, "rediss://"+at.Client), name)
+		}
+	}
+	return all, nil
 }
 
-// placesOf names the members. Seeds that are not among them come last.
-func placesOf(members []string, seeds []host.Place) (all []host.Place) {
-	rest := slices.Clone(seeds)
+// placesOf names the members. Seeds that are not among them come last, unless they are bypassed.
+func placesOf(t *topology.Topology, members []string, seeds []host.Place) (all []host.Place) {
+	var rest []host.Place
+	for _, at := range seeds {
+		given := at.ClientAt(redis.Port)
+		if direct := t.Direct(given); direct != given {
+			at.Client = direct
+			at.ConnString = withAddress(at.ConnString, direct)
+		} else if t.Bypassed(given) {
+			continue
+		}
+		rest = append(rest, at)
+	}
 	number := 0
 	for _, address := range members {
 		has := func(at host.Place) bool { return at.ClientAt(redis.Port) == address }

@@ -24,7 +24,7 @@ type session struct {
 	wait    int             // replicas that must have a write
 	keys    string
 	client  func(context.Context) (*goredis.Client, error) // returns the client to use for a request
-	onWrite func(key string)                               // if not nil, called with each key before it is written
+	onWrite func(key string, n int)                        // if not nil, called with 1 before a write, and with -1 if it had no effect
 	limiter *reconnect.Limiter                             // if not nil, divides each connection pool between reads and writes
 	limit   int                                            // the connections that limiter allows each of the two
 	cluster func() *cluster                                // if it is set and returns a client, that takes the place of client and limiter
@@ -92,7 +92,12 @@ func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", p
 func (s *session) performWith(ctx context.Context, send sender, op *bench.Op) (r bench.Reply, err error) {
 	key := keyName(s.keys, op.Key)
 	if op.Kind != bench.Read && s.onWrite != nil {
-		s.onWrite(key)
+		s.onWrite(key, 1)
+		defer func() {
+			if errors.Is(err, bench.ErrRejected) {
+				s.onWrite(key, -1)
+			}
+		}()
 	}
 	switch op.Kind {
 	case bench.Read:

@@ -23,7 +23,7 @@ import (
 // A Client is the client of a system, and the endpoints of an existing cluster that it is for.
 type Client struct {
 	Server server.Server
-	Site *endpoints.Site
+	Site   *endpoints.Site
 	System *adapters.System
 	Access adapters.Existing // its setting endpoints is the text of Site
 

@@ -46,12 +46,12 @@ func (c fixedMembers) Members(context.Context, []host.Place) ([]host.Place, erro
 func TestBalancerMovesNoOtherSeed(t *testing.T) {
 	for given, c := range map[string]struct {
 		members fixedMembers
-		want string
+		want    string
 	}{
-		"lb=lb:1": {fixedMembers{{Name: "n1", Client: "a:1"}, {Name: "n2", Client: "b:1"}}, "n1=a:1,n2=b:1"},
-		"lb:1,a:1": {fixedMembers{{Name: "n2", Client: "a:1"}, {Name: "n3", Client: "b:1"}}, "n1=b:1,n2=a:1"},
-		"a:1,lb:1": {fixedMembers{{Name: "n1", Client: "a:1"}}, "n1=a:1"},
-		"lb:1,b:1": {fixedMembers{{Name: "n2", Client: "b:1"}}, "n1=lb:1,n2=b:1"},
+		"lb=lb:1":    {fixedMembers{{Name: "n1", Client: "a:1"}, {Name: "n2", Client: "b:1"}}, "n1=a:1,n2=b:1"},
+		"lb:1,a:1":   {fixedMembers{{Name: "n2", Client: "a:1"}, {Name: "n3", Client: "b:1"}}, "n1=b:1,n2=a:1"},
+		"a:1,lb:1":   {fixedMembers{{Name: "n1", Client: "a:1"}}, "n1=a:1"},
+		"lb:1,b:1":   {fixedMembers{{Name: "n2", Client: "b:1"}}, "n1=lb:1,n2=b:1"},
 		"b=tunnel:1": {fixedMembers{{Name: "n1", Client: "a:1"}, {Name: "b", Client: "b:1"}}, "b=b:1,n2=a:1"},
 	} {
 		if got := allEndpoints(t.Context(), c.members, given); got != c.want {

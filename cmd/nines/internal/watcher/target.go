@@ -143,8 +143,8 @@ type target struct {
 	// highestRate is how far the default rate may be raised for a cluster with many shards.
 	highestRate float64
 
-	client *contact.Client // nil for --http, --tcp and --exec
-	shards     func() *shard.Map // nil unless the probes follow shards
+	client *contact.Client   // nil for --http, --tcp and --exec
+	shards func() *shard.Map // nil unless the probes follow shards
 
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool

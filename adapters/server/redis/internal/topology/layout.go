@@ -18,50 +18,37 @@ type layout struct {
 	key     func(uint64) string
 	partial string
 	current *shard.Map
-	owners  [Slots]int16 // the shard of each slot in current
-	stale   bool         // a slot has a new owner since current was made
+	slots   [Slots]slotState // as in current
+	stale   bool             // a slot may have changed since current was made
 }
 
-// An Endpoint is a node that the user has named.
-type Endpoint struct {
-	Name, Address string
-	// Aliases are the address with its host resolved. They identify a node that has not responded.
-	Aliases []string
+// A slotState is what a map says about a slot.
+type slotState struct {
+	shard   int16
+	dropped bool // its last owner says that it has none
 }
+
+// unassigned is the name of the shard of the slots that had no owner at the start.
+const unassigned = "unassigned"
 
 // Members returns the addresses of all nodes, ordered by shard and then by address. Those in no shard come last.
-func (t *Topology) Members(endpoints []Endpoint) (addresses []string) {
+func (t *Topology) Members(endpoints []Endpoint) []string {
 	t.identify(endpoints)
 	groups, others := t.groups()
-	for _, m := range append(slices.Concat(groups...), others...) {
-		addresses = append(addresses, m.address())
-	}
-	return addresses
-}
-
-// identify finds the nodes at the endpoints that have not responded.
-func (t *Topology) identify(endpoints []Endpoint) {
-	for _, e := range endpoints {
-		for _, m := range t.members {
-			matches := m.announced == e.Address || slices.Contains(e.Aliases, m.announced)
-			if matches && t.endpoints[e.Address] == nil && m.endpoint == "" {
-				t.Prefer(e.Address)
-				t.endpoints[e.Address] = m
-				m.endpoint = e.Address
-			}
-		}
-	}
+	return addresses(append(slices.Concat(groups...), others...), anyMember)
 }
 
 // groups returns each primary with its replicas, ordered by their lowest slot. A primary without slots that is down
-// is among the others: it has usually been replaced, and will rejoin the shard of its successor.
+// is among the others: it has usually been replaced, and will rejoin the shard of its successor. So is one that is
+// not part of the cluster.
 func (t *Topology) groups() (groups [][]*member, others []*member) {
 	sorted := slices.SortedStableFunc(slices.Values(t.members), byAddress)
 	first := make(map[*member]int)
 	var primaries []*member
 	for _, m := range sorted {
 		first[m] = t.firstSlot(m)
-		if first[m] < Slots || m.Primary == "" && !m.Suspect && len(m.Slots) == 0 {
+		outside := m.alone && !t.Empty()
+		if first[m] < Slots || m.Primary == "" && !m.Suspect && !outside && len(m.Slots) == 0 {
 			primaries = append(primaries, m)
 		}
 	}
@@ -123,13 +110,21 @@ func (t *Topology) Fix(endpoints []Endpoint, key func(uint64) string, surveyed b
 		}
 	}
 	for _, e := range endpoints {
-		l.nameOf[e.Address] = e.Name
-		if m := t.endpoints[e.Address]; m != nil && m.shard != noShard {
+		address := t.Direct(e.Address)
+		l.nameOf[address] = e.Name
+		if m := t.endpoints[address]; m != nil && m.shard != noShard {
 			l.shards[m.shard].Nodes = append(l.shards[m.shard].Nodes, e.Name)
 		}
 	}
+	rest := noShard
+	if !t.Empty() && slices.ContainsFunc(t.slots[:], func(b binding) bool { return b.owner == nil }) {
+		rest = len(l.shards)
+		l.shards = append(l.shards, results.Shard{Name: unassigned})
+	}
 	for i := range t.slots {
-		if b := &t.slots[i]; b.owner != nil {
+		b := &t.slots[i]
+		b.shard = rest
+		if b.owner != nil {
 			b.shard = b.owner.shard
 		}
 	}
@@ -143,7 +138,7 @@ func (t *Topology) Conceal(why string) {
 	}
 }
 
-// Map returns the current map, or nil before Fix. It returns the same pointer until a slot changes its shard.
+// Map returns the current map, or nil before Fix. It returns the same pointer until a slot changes its state.
 func (t *Topology) Map() *shard.Map {
 	l := t.layout
 	if l == nil {
@@ -152,20 +147,32 @@ func (t *Topology) Map() *shard.Map {
 	if !l.stale {
 		return l.current
 	}
-	var owners [Slots]int16
+	var slots [Slots]slotState
+	incomplete := make(map[int16]bool) // the shards with dropped slots
 	for i, b := range t.slots {
-		owners[i] = noShard
-		if b.owner == nil {
-			continue
+		slots[i] = slotState{int16(b.shard), b.owner != nil && contains(b.owner.gaps, i)}
+		if slots[i].dropped {
+			incomplete[slots[i].shard] = true
 		}
-		owners[i] = int16(b.shard)
 	}
 	l.stale = false
-	if l.current == nil || owners != l.owners || l.partial != l.current.PartialView {
-		l.owners = owners
-		l.current = &shard.Map{
-			Shards: l.shards, Routed: true, PartialView: l.partial,
-			Owner: func(key uint64) int { return int(owners[Slot(l.key(key))]) },
+	if l.current != nil && slots == l.slots && l.partial == l.current.PartialView {
+		return l.current
+	}
+	l.slots = slots
+	l.current = &shard.Map{
+		Shards: l.shards, Routed: true, PartialView: l.partial,
+		Owner: func(key uint64) int { return int(slots[Slot(l.key(key))].shard) },
+	}
+	for i := range l.shards {
+		if !slices.ContainsFunc(slots[:], func(s slotState) bool { return int(s.shard) == i }) {
+			l.current.Vacant = append(l.current.Vacant, i)
+		}
+	}
+	if len(incomplete) > 0 {
+		l.current.Spared = func(key uint64) bool {
+			s := slots[Slot(l.key(key))]
+			return incomplete[s.shard] && !s.dropped
 		}
 	}
 	return l.current
@@ -190,7 +197,7 @@ func (t *Topology) Leader(v View) (name string, term uint64) {
 	}
 	m := t.byID[n.ID]
 	term = cmp.Or(m.term, n.Epoch)
-	if n.Failed || n.Primary != "" {
+	if n.Failed || n.Primary != "" || n.IP == "" && !n.Self {
 		return "", term
 	}
 	if t.layout == nil {

@@ -14,7 +14,8 @@ import (
 // A Node is one line of CLUSTER NODES.
 type Node struct {
 	ID string
-	// IP is empty if the node has not learned its own address yet, and Hostname if it announces none.
+	// IP is empty if the sender does not know it, as after another node has taken that address. Hostname is empty if
+	// the node announces none.
 	IP, Hostname, Port string
 	Primary            string // the ID of the node that it replicates, or "" if it is a primary
 	Epoch              uint64 // its config epoch
@@ -27,6 +28,13 @@ type Node struct {
 
 // A Range is the slots from First to Last, inclusive.
 type Range struct{ First, Last int }
+
+func contains(ranges []Range, slot int) bool {
+	return slices.ContainsFunc(ranges, func(r Range) bool { return r.First <= slot && slot <= r.Last })
+}
+
+// Owns reports whether the node claims a slot.
+func (n Node) Owns(slot int) bool { return contains(n.Slots, slot) }
 
 // A View is what one node knows of the cluster.
 type View []Node
@@ -44,7 +52,28 @@ func (v View) Find(id string) (n Node, ok bool) {
 	return n, false
 }
 
-// Parse parses the reply to CLUSTER NODES. It omits the nodes that are still joining, or that have no address.
+// Alone reports whether the node has no slots and knows no other node, as after a restart without its files.
+func (v View) Alone() bool { return len(v) == 1 && len(v[0].Slots) == 0 }
+
+// gaps returns the slots that have no owner.
+func (v View) gaps() (gaps []Range) {
+	owned := []Range{{Slots, Slots}}
+	for _, n := range v {
+		owned = append(owned, n.Slots...)
+	}
+	slices.SortFunc(owned, func(a, b Range) int { return a.First - b.First })
+	next := 0
+	for _, r := range owned {
+		if r.First > next {
+			gaps = append(gaps, Range{next, r.First - 1})
+		}
+		next = max(next, r.Last+1)
+	}
+	return gaps
+}
+
+// Parse parses the reply to CLUSTER NODES. It omits the nodes that are still joining, or that have neither an address
+// nor slots.
 func Parse(text string) (View, error) {
 	var v View
 	for line := range strings.Lines(text) {
@@ -88,7 +117,7 @@ func parseNode(fields []string) (n Node, member bool, err error) {
 	n.Self = slices.Contains(flags, "myself")
 	n.Failed = slices.Contains(flags, "fail")
 	n.Suspect = n.Failed || slices.Contains(flags, "fail?") || fields[linkField] != "connected"
-	if !n.Self && (slices.Contains(flags, "handshake") || slices.Contains(flags, "noaddr")) {
+	if !n.Self && slices.Contains(flags, "handshake") {
 		return n, false, nil
 	}
 	if fields[primaryField] != "-" {
@@ -100,6 +129,10 @@ func parseNode(fields []string) (n Node, member bool, err error) {
 	if err := n.parseAddress(fields[addressField]); err != nil {
 		return n, false, err
 	}
+	if !n.Self && (n.IP == "" || slices.Contains(flags, "noaddr")) {
+		n.IP = ""
+		n.Suspect = true
+	}
 	for _, text := range fields[firstSlotField:] {
 		if strings.HasPrefix(text, "[") { // a slot that is being moved, which its owner lists too
 			continue
@@ -110,7 +143,7 @@ func parseNode(fields []string) (n Node, member bool, err error) {
 		}
 		n.Slots = append(n.Slots, r)
 	}
-	return n, n.Self || n.IP != "", nil
+	return n, n.Self || n.IP != "" || len(n.Slots) > 0, nil
 }
 
 // parseAddress parses IP:PORT@BUS,HOSTNAME. An IPv6 address has no brackets there.

@@ -15,16 +15,20 @@ type Topology struct {
 	members   []*member // in the order in which they became known
 	byID      map[string]*member
 	endpoints map[string]*member // the node that last responded at each of the user's addresses; nil until one has
+	bypassed  map[string]string  // the user's addresses that get no requests, and the address that each stands for, or ""
 	slots     [Slots]binding
 	layout    *layout // nil until Fix is called
 }
 
 // A member is what is known of a node.
 type member struct {
-	Node             // its own latest report, or else another node's
-	announced string // the address that the cluster gives its clients
-	endpoint  string // the user's address for it, or ""
-	reported  bool   // it has sent a view itself
+	Node              // its own latest report, or else another node's
+	announced string  // the address that the cluster gives its clients, or "" if it has lost it
+	endpoint  string  // the user's address for it, or ""
+	reported  bool    // it has sent a view itself
+	suspects  []Node  // the owners of slots that its latest view considers down
+	gaps      []Range // the slots that have no owner in that view
+	alone     bool    // that view is [View.Alone]
 
 	shard int    // its current shard, or noShard
 	term  uint64 // the config epoch with which it became the primary, or 0. Importing a slot raises only Epoch.
@@ -36,17 +40,7 @@ const noShard = -1
 type binding struct {
 	owner *member // nil if no view has named one
 	epoch uint64  // of the owner's claim; 0 once it has given the slot up
-	shard int     // the owner's shard when it got the slot
-}
-
-// Prefer makes clients use an address for whichever node responds there, instead of the one that it announces.
-func (t *Topology) Prefer(address string) {
-	if t.endpoints == nil {
-		t.endpoints = make(map[string]*member)
-	}
-	if _, ok := t.endpoints[address]; !ok {
-		t.endpoints[address] = nil
-	}
+	shard int     // the owner's shard when it got the slot, or else the shard of the unassigned slots
 }
 
 // Merge adds the view of the node at an address. It reports whether [Topology.Routes] has changed.
@@ -64,6 +58,7 @@ func (t *Topology) Merge(origin string, v View) (changed bool) {
 		changed = true
 	}
 	t.release(self)
+	t.remember(self, v)
 	for _, n := range v {
 		t.follow(n)
 	}
@@ -73,6 +68,28 @@ func (t *Topology) Merge(origin string, v View) (changed bool) {
 		}
 	}
 	return changed
+}
+
+// remember keeps what matters of a node's view, and acts on the differences from its previous one.
+func (t *Topology) remember(self *member, v View) {
+	// A dead node cannot give up its slots, and an operator may assign them to a node with a lower epoch.
+	for _, before := range self.suspects {
+		if now, _ := v.Find(before.ID); !slices.Equal(now.Slots, before.Slots) {
+			t.release(t.byID[before.ID])
+		}
+	}
+	self.suspects = nil
+	for _, n := range v {
+		if n.Suspect && len(n.Slots) > 0 {
+			self.suspects = append(self.suspects, n)
+		}
+	}
+	gaps := v.gaps()
+	if t.layout != nil && !slices.Equal(gaps, self.gaps) {
+		t.layout.stale = true
+	}
+	self.gaps = gaps
+	self.alone = v.Alone()
 }
 
 // update records a line of a view, and reports whether the node's address has changed.
@@ -94,6 +111,9 @@ func (t *Topology) update(origin string, n Node) (changed bool) {
 	}
 	m.reported = m.reported || n.Self
 	if n.Suspect && m.announced != "" { // the sender may not know the node's new address
+		return false
+	}
+	if n.IP == "" && (!n.Self || t.Bypassed(origin)) {
 		return false
 	}
 	host := n.IP
@@ -133,6 +153,9 @@ func (t *Topology) follow(n Node) {
 // claim applies a primary's claim of its slots, and reports whether one of them has a new owner.
 func (t *Topology) claim(n Node) (changed bool) {
 	m := t.byID[n.ID]
+	if m.shard == noShard && t.layout != nil {
+		m.shard = t.inherited(n)
+	}
 	for _, r := range n.Slots {
 		for i := r.First; i <= r.Last; i++ {
 			b := &t.slots[i]
@@ -157,6 +180,37 @@ func (t *Topology) claim(n Node) (changed bool) {
 	return changed
 }
 
+// inherited returns the shard whose slots are exactly those that a node claims, or noShard.
+func (t *Topology) inherited(n Node) int {
+	if len(n.Slots) == 0 {
+		return noShard
+	}
+	index := t.slots[n.Slots[0].First].shard
+	for i, b := range t.slots {
+		if n.Owns(i) != (b.shard == index) {
+			return noShard
+		}
+	}
+	return index
+}
+
+// Empty reports whether no slot has ever had an owner.
+func (t *Topology) Empty() bool {
+	return !slices.ContainsFunc(t.slots[:], func(b binding) bool { return b.owner != nil })
+}
+
+// addresses returns the addresses of the members that have one and are wanted.
+func addresses(members []*member, wanted func(*member) bool) (all []string) {
+	for _, m := range members {
+		if m.address() != "" && wanted(m) {
+			all = append(all, m.address())
+		}
+	}
+	return all
+}
+
+func anyMember(*member) bool { return true }
+
 func (m *member) address() string { return cmp.Or(m.endpoint, m.announced) }
 
 // A Route says where the requests for some slots go.
@@ -165,11 +219,11 @@ type Route struct {
 	Address string
 }
 
-// Routes returns the routes of all slots that have an owner, in order.
+// Routes returns the routes of all slots whose owner has an address, in order.
 func (t *Topology) Routes() (routes []Route) {
 	for i, b := range t.slots {
 		switch {
-		case b.owner == nil:
+		case b.owner == nil || b.owner.address() == "":
 		case i > 0 && t.slots[i-1].owner == b.owner:
 			routes[len(routes)-1].Last = i
 		default:
@@ -188,32 +242,19 @@ func (t *Topology) Owner(slot int) string {
 }
 
 // Addresses returns the address of every known node.
-func (t *Topology) Addresses() (all []string) {
-	for _, m := range t.members {
-		all = append(all, m.address())
-	}
-	return all
-}
+func (t *Topology) Addresses() []string { return addresses(t.members, anyMember) }
 
 // Successors returns the addresses of the nodes that could take over a slot in a failover.
-func (t *Topology) Successors(slot int) (all []string) {
+func (t *Topology) Successors(slot int) []string {
 	owner := t.slots[slot].owner
-	for _, m := range t.members {
-		if owner != nil && m != owner && (m.Primary == owner.ID || m.shard != noShard && m.shard == owner.shard) {
-			all = append(all, m.address())
-		}
-	}
-	return all
+	return addresses(t.members, func(m *member) bool {
+		return owner != nil && m != owner && (m.Primary == owner.ID || m.shard != noShard && m.shard == owner.shard)
+	})
 }
 
 // Primaries returns the addresses of the nodes that may store keys of their own.
-func (t *Topology) Primaries() (all []string) {
-	for _, m := range t.members {
-		if t.firstSlot(m) < Slots || m.reported && m.Primary == "" {
-			all = append(all, m.address())
-		}
-	}
-	return all
+func (t *Topology) Primaries() []string {
+	return addresses(t.members, func(m *member) bool { return t.firstSlot(m) < Slots || m.reported && m.Primary == "" })
 }
 
 // firstSlot returns the lowest slot of a node, or Slots if it has none.
