@@ -12,6 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server/redis"
+	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
 	"nines/internal/test/nodetest"
 )
@@ -75,6 +76,21 @@ func TestClusterBehindBalancers(t *testing.T) {
 				t.Errorf("sent %s: %v", sent, err)
 			}
 		})
+	}
+}
+
+// Every other connection fails, starting with the first.
+func TestBalancerWithADeadBackend(t *testing.T) {
+	f := newFakeCluster(t, nil, func(int, string) string { return "" })
+	dead := nodetest.Free(t)
+	seeds := []host.Place{{Name: "n1", Client: nodetest.Balancer(t, dead, f.addresses[0], dead, f.addresses[2])}}
+	s := redisclient.NewThere(redis.Config{}, redis.Access{})
+	defer s.Close()
+	if err := s.DetectSentinels(seeds); err != nil {
+		t.Fatal(err)
+	}
+	if members, err := s.Members(t.Context(), seeds); err != nil || len(members) != len(f.addresses) {
+		t.Errorf("got the members %v, %v", members, err)
 	}
 }
 

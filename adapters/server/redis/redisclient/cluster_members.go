@@ -16,8 +16,8 @@ import (
 	"nines/bench"
 )
 
-// survey polls the given nodes, and then every other node that they know. It fails if none of the given nodes
-// responds, or if they belong to different clusters.
+// survey polls the given nodes, and then every other node that they know. It fails if no node is known
+// afterwards, or if the given ones belong to different clusters.
 func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	var seeds []string
 	c.mu.Lock()
@@ -27,17 +27,17 @@ func (c *cluster) survey(ctx context.Context, places []host.Place) error {
 	}
 	c.mu.Unlock()
 	views, errs := c.pollAll(ctx, seeds)
-	if !slices.Contains(errs, nil) {
-		return fmt.Errorf("%w: %w", errNoResponse, errs[0])
-	}
 	if err := checkSameCluster(places, views); err != nil {
 		return err
 	}
 	c.bypassBalancers(ctx, endpointsOf(ctx, places))
 	c.mu.Lock()
-	others := slices.DeleteFunc(c.topology.Addresses(), func(a string) bool { return slices.Contains(seeds, a) })
+	known := c.topology.Addresses()
 	c.mu.Unlock()
-	c.pollAll(ctx, others)
+	if len(known) == 0 && !slices.Contains(errs, nil) { // a load balancer may have failed only the first connection
+		return fmt.Errorf("%w: %w", errNoResponse, errs[0])
+	}
+	c.pollAll(ctx, slices.DeleteFunc(known, func(a string) bool { return slices.Contains(seeds, a) }))
 	return nil
 }
 

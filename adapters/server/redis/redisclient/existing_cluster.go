@@ -101,6 +101,11 @@ func (s *There) ShardMap() *shard.Map {
 // or do not respond. A seed that is not the address of a node, such as a load balancer, may be left out or get another
 // address.
 func (s *There) Members(ctx context.Context, seeds []host.Place) ([]host.Place, error) {
+	s.detecting.Lock()
+	if s.unidentified != nil { // a load balancer may have chosen a dead node
+		s.inspected = false
+	}
+	s.detecting.Unlock()
 	c := s.findCluster(ctx, seeds)
 	if c == nil {
 		return nil, nil
