@@ -4,8 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"nines/internal/base/redact"
 )
 
 func TestSystemFileLowersDefaultRate(t *testing.T) {
@@ -15,7 +13,7 @@ func TestSystemFileLowersDefaultRate(t *testing.T) {
 	}
 	for flag, want := range map[float64]float64{0: 10, 48: 32} {
 		c := Request{System: file, Endpoints: "127.0.0.1:1,127.0.0.1:2", Rate: flag}
-		on, err := c.server(func(string) string { return "" }, new(redact.Secrets))
+		on, err := c.server(t.Context(), func(string) string { return "" })
 		if err != nil {
 			t.Fatal(err)
 		}
