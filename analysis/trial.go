@@ -11,26 +11,36 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/base/longjson"
 	"nines/results"
 )
 
 // Trial analyzes the trial in dir, and writes summary.json and latency.hlog there. It is idempotent: the
 // same input files give the same bytes.
 func Trial(dir string, opts Options) (Summary, error) {
-	in, err := record.ReadThinned(dir, Thinning{}, nil)
+	in, err := record.ReadPacked(dir, Thinning{}, nil, record.PackAbove)
 	if err != nil {
 		return Summary{}, err
 	}
 	written := make(chan error, 1)
-	go func() { // overlap the disk write with the analysis
+	writeLatency := func() {
 		written <- results.WriteLatency(filepath.Join(dir, results.LatencyFile), in.Facts.Started, byKind(in))
-	}()
+	}
+	if record.IsPacked(&in) { // each needs much memory
+		writeLatency()
+	} else {
+		go writeLatency()
+	}
 	s := Analyze(in, opts)
 	s.By = opts.By
 	if err := <-written; err != nil {
 		return Summary{}, err
 	}
-	return s, results.WriteJSON(filepath.Join(dir, results.TrialSummaryFile), &s) // the summary is written last, so that [Known] finds it only if all files are complete
+	// The summary is written last, so that [Known] finds it only if all files are complete.
+	err = results.WriteFile(filepath.Join(dir, results.TrialSummaryFile), func(w io.Writer) error {
+		return longjson.Write(w, &s, "timeline", 1, &s.Timeline)
+	})
+	return s, err
 }
 
 // Known returns the summary that [Trial] wrote, if it is up to date: the binary that the argument by
@@ -80,13 +90,11 @@ func upToDate(dir string) bool {
 // byKind returns the workload's operations by kind, for the histograms.
 func byKind(in Input) []results.Tagged {
 	var out []results.Tagged
+	load := record.Select(&in, func(s *bench.Sample) bool { return s.Class == bench.Main }).DueIn(0, in.Facts.Duration)
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
-		tagged := results.Tagged{Tag: kind.String()}
-		for i := range in.Samples {
-			s := &in.Samples[i]
-			if s.Class != bench.Main || s.Kind != kind || s.Due < 0 || s.Due >= in.Facts.Duration {
-				continue
-			}
+		ops := load.Where(func(s *bench.Sample) bool { return s.Kind == kind })
+		tagged := results.Tagged{Tag: kind.String(), OK: make([]results.Timed, 0, ops.Len())}
+		for s := range ops.All {
 			if s.Outcome == bench.OK {
 				tagged.OK = append(tagged.OK, results.Timed{Due: s.Due, Response: s.Response()})
 			} else {

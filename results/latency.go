@@ -2,6 +2,7 @@ package results
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -71,8 +72,11 @@ func writeHead(log *hdrhistogram.HistogramLogWriter, startMS int64) error {
 func writeKinds(log *hdrhistogram.HistogramLogWriter, intervals *hdrLog, kinds []Tagged, startMS int64) error {
 	all := make([]unwritten, len(kinds))
 	for i, k := range kinds {
-		all[i] = unwritten{tag: k.Tag, ops: slices.Clone(k.OK)}
-		radixsort.By(all[i].ops, func(op Timed) time.Duration { return op.Due })
+		all[i] = unwritten{tag: k.Tag, ops: k.OK}
+		if !slices.IsSortedFunc(k.OK, func(a, b Timed) int { return cmp.Compare(a.Due, b.Due) }) {
+			all[i].ops = slices.Clone(k.OK)
+			radixsort.By(all[i].ops, func(op Timed) time.Duration { return op.Due })
+		}
 	}
 	var values []int64
 	for next := earliest(all); next != nil; next = earliest(all) {

@@ -29,7 +29,7 @@ func outageTrial(target float64) record.Input {
 
 func alertsOf(in record.Input) []Alert {
 	t := newTrial(in)
-	return t.alerts(t.requestSums(t.Grid(), nil))
+	return t.alerts(t.requestSums(t.Grid(), t.Requests))
 }
 
 // An alert starts when the error rate in the long window reaches rate × (1 - target), and ends when the

@@ -66,7 +66,7 @@ func Of(load *record.Load, probed map[bench.Kind]downtime.Stream, cutoff time.Du
 func (t *trial) totals() (ops sums, withinSLO float64) {
 	exact := t.Exact()
 	if exact == nil {
-		return t.requestSums(t.Grid(), nil), t.intervalAvailability(t.Requests)
+		return t.requestSums(t.Grid(), t.Requests), t.intervalAvailability(t.Requests)
 	}
 	good := make([]int64, len(exact.Grid)+1)
 	total := make([]int64, len(exact.Grid)+1)

@@ -1,8 +1,8 @@
 package availability
 
 import (
+	"iter"
 	"math"
-	"slices"
 	"time"
 
 	"nines/analysis/internal/number"
@@ -14,13 +14,13 @@ import (
 
 // intervalAvailability returns the fraction of bins of width Facts.SLOBin in which the fraction of good
 // operations reaches Facts.SLOTarget. Empty bins are ignored.
-func (t *trial) intervalAvailability(ops []*bench.Sample) float64 {
+func (t *trial) intervalAvailability(ops record.Ops) float64 {
 	if t.Facts.SLOBin <= 0 {
 		return math.NaN()
 	}
 	var buckets []record.Tally
 	last := time.Duration(-1)
-	for _, s := range ops { // sorted by due time
+	for s := range ops.All { // sorted by due time
 		if at := s.Due / t.Facts.SLOBin; at != last {
 			buckets = append(buckets, record.Tally{})
 			last = at
@@ -54,35 +54,45 @@ type userStretch struct {
 
 // stretches returns the stretches of all users, ordered by their ends. Those longer than the cutoff are
 // inactivity and are left out. A cutoff of 0 selects their 99th percentile (nearest rank).
-func (t *trial) stretches(ops []*bench.Sample, cutoff time.Duration) []userStretch {
+func (t *trial) stretches(ops record.Ops, cutoff time.Duration) iter.Seq[userStretch] {
 	type asked struct {
 		due  time.Duration
 		good bool
 	}
-	out := make([]userStretch, 0, len(ops)) // every operation but a user's last starts a stretch
-	last := map[uint32]asked{}
-	for _, s := range ops { // sorted by due time
-		if l, ok := last[s.User]; ok {
-			out = append(out, userStretch{l.due, s.Due, l.good})
+	upTo := func(longest time.Duration) iter.Seq[userStretch] {
+		return func(yield func(userStretch) bool) {
+			last := map[uint32]*asked{}
+			for s := range ops.All {
+				l := last[s.User]
+				if l == nil {
+					l = new(asked)
+					last[s.User] = l
+				} else if s.Due-l.due <= longest && !yield(userStretch{l.due, s.Due, l.good}) {
+					return
+				}
+				*l = asked{s.Due, s.Good(t.Facts.Deadline)}
+			}
 		}
-		last[s.User] = asked{s.Due, s.Good(t.Facts.Deadline)}
 	}
-	if cutoff == 0 && len(out) > 0 {
-		lengths := make([]time.Duration, len(out))
-		for i, s := range out {
-			lengths[i] = s.to - s.from
-		}
+	if cutoff != 0 {
+		return upTo(cutoff)
+	}
+	lengths := make([]time.Duration, 0, ops.Len())
+	for s := range upTo(bench.Never) {
+		lengths = append(lengths, s.to-s.from)
+	}
+	if len(lengths) > 0 {
 		radixsort.Times(lengths)
 		cutoff = lengths[stats.Rank(0.99, len(lengths))-1]
 	}
-	return slices.DeleteFunc(out, func(s userStretch) bool { return s.to-s.from > cutoff })
+	return upTo(cutoff)
 }
 
 // userUptime returns up / (up + down), as defined by Hauer et al., "Meaningful availability", NSDI 2020,
 // section 4. It is NaN if no user sent two requests.
-func userUptime(stretches []userStretch) float64 {
+func userUptime(stretches iter.Seq[userStretch]) float64 {
 	var up, all float64
-	for _, s := range stretches {
+	for s := range stretches {
 		all += (s.to - s.from).Seconds()
 		if s.up {
 			up += (s.to - s.from).Seconds()
@@ -99,7 +109,7 @@ func userUptime(stretches []userStretch) float64 {
 func (t *trial) successInterval() (r number.Range, by string) {
 	b := t.Grid()
 	b.Bin = max(b.Bin, t.TimelineBin)
-	ops := t.requestSums(b, nil)
+	ops := t.requestSums(b, t.Requests)
 	n := ops.Count()
 	if n == 0 || ops.total[n] == 0 {
 		return number.NoRange, ""

@@ -2,6 +2,7 @@ package availability
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -117,14 +118,11 @@ func (s sums) curve(lengths []time.Duration) []Worst {
 	return out
 }
 
-// requestSums counts the workload operations that member selects, by due time.
-func (t *trial) requestSums(b record.Grid, member func(i int) bool) sums {
+// requestSums counts operations by due time.
+func (t *trial) requestSums(b record.Grid, ops record.Ops) sums {
 	n := b.Count() + 1
 	good, total := make([]int64, n), make([]int64, n)
-	for i, s := range t.Requests {
-		if member != nil && !member(i) {
-			continue
-		}
+	for s := range ops.All {
 		bin := s.Due / b.Bin
 		total[bin]++
 		if s.Good(t.Facts.Deadline) {
@@ -136,10 +134,10 @@ func (t *trial) requestSums(b record.Grid, member func(i int) bool) sums {
 
 // userTimeSums counts the users' up and total time in nanoseconds, spreading each stretch over the bins
 // that it overlaps.
-func userTimeSums(b record.Grid, stretches []userStretch) sums {
+func userTimeSums(b record.Grid, stretches iter.Seq[userStretch]) sums {
 	n := b.Count() + 1
 	up, all := newBinSpreader(n), newBinSpreader(n)
-	for _, s := range stretches {
+	for s := range stretches {
 		all.add(s.from, s.to, b.Bin)
 		if s.up {
 			up.add(s.from, s.to, b.Bin)
@@ -183,37 +181,29 @@ func (d binSpreader) bins(bin time.Duration) []int64 {
 func (t *trial) shares() []Share {
 	b := t.Grid()
 	var out []Share
-	add := func(s Share, from, to int, member func(i int) bool) {
-		for i := from; i < to; i++ {
-			if !member(i) {
-				continue
-			}
-			s.Due++
-			if t.Requests[i].Good(t.Facts.Deadline) {
-				s.Good++
-			}
-		}
+	add := func(s Share, ops record.Ops) {
+		counts := record.CountsOf(ops, t.Facts.Deadline)
+		s.Due = counts.Due
+		s.Good = counts.Good
 		if s.Due == 0 {
 			return
 		}
 		s.Ratio = float64(s.Good) / float64(s.Due)
 		if s.Phase == "" {
-			s.Worst = t.requestSums(b, member).curve(tableLengths)
+			s.Worst = t.requestSums(b, ops).curve(tableLengths)
 		}
 		out = append(out, s)
 	}
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
-		add(Share{Kind: kind.String()}, 0, len(t.Requests), func(i int) bool { return t.Requests[i].Kind == kind })
+		add(Share{Kind: kind.String()}, t.Requests.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
 	}
 	for n, node := range t.AddressedNodes() {
-		add(Share{Node: node}, 0, len(t.Requests), func(i int) bool { return int(t.Requests[i].Node) == n })
+		add(Share{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return int(s.Node) == n }))
 	}
 	for _, f := range t.Spans {
-		from, _ := slices.BinarySearch(t.Due, f.Start)
-		to, _ := slices.BinarySearch(t.Due, f.End)
 		phase := fmt.Sprintf("during %d %s", f.Index+1, f.Fault)
 		for n, node := range t.AddressedNodes() {
-			add(Share{Node: node, Phase: phase}, from, to, func(i int) bool { return int(t.Requests[i].Node) == n })
+			add(Share{Node: node, Phase: phase}, t.DueIn(f.Start, f.End).Where(func(s *bench.Sample) bool { return int(s.Node) == n }))
 		}
 	}
 	return out

@@ -134,7 +134,7 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 		in := history(t)
 		tr := newTrial(in)
 		b := tr.Grid()
-		ops := tr.requestSums(b, nil)
+		ops := tr.requestSums(b, tr.Requests)
 		n := rapid.IntRange(1, 10).Draw(t, "bins")
 		ratio, at, ok := ops.worst(n)
 		wantRatio, wantAt, wantOK := counted(tr, n)
@@ -152,8 +152,8 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 			t.Fatalf("users' whole period %+v, user-uptime %v", users, up)
 		}
 		// Summing reads and writes separately and merging them equals summing all operations.
-		reads := tr.requestSums(b, func(i int) bool { return tr.Requests[i].Kind == bench.Read })
-		writes := tr.requestSums(b, func(i int) bool { return tr.Requests[i].Kind != bench.Read })
+		reads := tr.requestSums(b, tr.Requests.Where(func(s *bench.Sample) bool { return s.Kind == bench.Read }))
+		writes := tr.requestSums(b, tr.Requests.Where(func(s *bench.Sample) bool { return s.Kind != bench.Read }))
 		for i := range ops.total {
 			if reads.total[i]+writes.total[i] != ops.total[i] || reads.good[i]+writes.good[i] != ops.good[i] {
 				t.Fatalf("edge %d: reads and writes do not add up", i)
@@ -175,7 +175,7 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 func counted(tr *trial, n int) (ratio float64, at int, ok bool) {
 	for i := 0; time.Duration(i+n)*windowBin <= tr.End; i++ {
 		good, due := 0, 0
-		for _, s := range tr.Requests {
+		for s := range tr.Requests.All {
 			if s.Due >= time.Duration(i)*windowBin && s.Due < time.Duration(i+n)*windowBin {
 				due++
 				if s.Good(tr.Facts.Deadline) {

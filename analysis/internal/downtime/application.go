@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
-	"nines/analysis/internal/record"
+	"nines/bench"
 	"nines/internal/outage"
 )
 
@@ -24,16 +24,13 @@ const minResponses = 20
 func (t *trial) application() outages {
 	out := outages{gaps: notMeasured, slo: notMeasured}
 	healthy := t.HealthyUntil()
-	n := record.CountBetween(t.Done, 0, healthy)
+	n := t.Done.Count(0, healthy)
 	if t.Facts.Route == "" || t.Thinned != nil || n < minResponses || t.ClientFailed() {
 		return out
 	}
 	mean := healthy / time.Duration(n)
-	st := probeStream{Cadence: outage.Cadence{Period: mean, Step: mean}}
-	for _, s := range t.Requests {
-		st.add(s, t.Facts.Deadline, false)
-	}
-	out = t.replay(&st, t.ruleOfRun(st.Cadence), t.blind, nil)
+	st := t.newStream(outage.Cadence{Period: mean, Step: mean}, t.Requests, func(*bench.Sample) bool { return false })
+	out = t.replay(st, t.ruleOfRun(st.Cadence), t.blind, nil)
 	out.slo = notMeasured
 	out.gapSlack = max(out.gapSlack, number.Duration(out.gaps.Floor))
 	return out

@@ -87,7 +87,7 @@ func (st *probeStream) addPauses(to *Outages, pauses []outage.Outage, end time.D
 	for _, pause := range pauses {
 		gap := outage.Gap{Outage: pause, Upper: pause.Length()}
 		to.Unobserved = append(to.Unobserved, st.summarize(outage.Clip([]outage.Gap{{Outage: pause}}, end), 0).List...)
-		if gap.Verdict = outage.Unobserved; pause.From == 0 && pause.To <= st.probes[0].due {
+		if gap.Verdict = outage.Unobserved; pause.From == 0 && st.probes.DueIn(-bench.Never, pause.To).Len() == 0 {
 			to.Uncounted = append(st.summarize([]outage.Gap{gap}, 0).Uncounted, to.Uncounted...)
 		}
 	}

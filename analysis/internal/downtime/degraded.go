@@ -36,15 +36,15 @@ func (t *trial) late(s *bench.Sample) bool {
 
 // moreFrequent reports whether a property is more frequent in the second sample than in the first, by over three
 // standard errors. If the first sample never has it, one occurrence is enough.
-func moreFrequent(has func(*bench.Sample) bool, first, second []*bench.Sample) bool {
-	fraction := func(all []*bench.Sample) (fraction, size float64) {
+func moreFrequent(has func(*bench.Sample) bool, first, second record.Ops) bool {
+	fraction := func(all record.Ops) (fraction, size float64) {
 		var n float64
-		for _, s := range all {
+		for s := range all.All {
 			if has(s) {
 				n++
 			}
 		}
-		size = float64(max(1, len(all)))
+		size = float64(max(1, all.Len()))
 		return n / size, size
 	}
 	p, n := fraction(first)

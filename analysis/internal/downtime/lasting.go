@@ -60,9 +60,9 @@ func (t *trial) demandIn(from time.Duration, base baseline, n int) (s demand) {
 	for i := range n {
 		a := from + time.Duration(i)*base.bin
 		b := a + base.bin
-		asked, served := float64(record.CountBetween(t.Due, a, b)), float64(record.CountBetween(t.Served, a, b))
+		asked, served := float64(t.Due.Count(a, b)), float64(t.Served.Count(a, b))
 		if t.Facts.Arrivals == record.ClosedLoop {
-			asked, served = base.rate*base.bin.Seconds(), float64(record.CountBetween(t.Good, a, b))
+			asked, served = base.rate*base.bin.Seconds(), float64(t.Good.Count(a, b))
 		}
 		if asked == 0 {
 			continue

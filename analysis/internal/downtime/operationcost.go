@@ -89,7 +89,7 @@ func (t *trial) chargeOperations(e *Episode, f record.Span, p Probes) {
 	e.OutsideSteps = &OperationCost{Downtime: number.NaN()}
 	l := newLedger(e, f)
 	charges := l.chargeDowntime(f, p)
-	for _, s := range t.DueIn(f.Start, min(f.End, t.End)) {
+	for s := range t.DueIn(f.Start, min(f.End, t.End)).All {
 		if s.Outcome == bench.OK {
 			continue
 		}

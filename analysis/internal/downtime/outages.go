@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/bench"
 	"nines/internal/outage"
 )
 
@@ -15,7 +16,7 @@ var notMeasured = Outages{Total: number.NaN(), Max: number.NaN(), Resolution: nu
 // outages measures the outages of a probe stream over the measured period. If the stream is one kind of
 // operation, whole holds the gaps of all probes.
 func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
-	if st.Period <= 0 || len(st.probes) == 0 || t.ClientFailed() {
+	if st.Period <= 0 || st.probes.Len() == 0 || t.ClientFailed() {
 		return outages{gaps: notMeasured, slo: notMeasured}
 	}
 	blind, pauses := t.blind, t.probePauses(st)
@@ -110,16 +111,17 @@ func (st *probeStream) sloOutages(end time.Duration) []outage.Outage {
 		}
 		down = false
 	}
-	for i := 0; i < len(st.probes) && st.probes[i].due < end; {
-		due, good := st.probes[i].due, false
-		for ; i < len(st.probes) && st.probes[i].due == due; i++ {
-			good = good || st.probes[i].good
-		}
+	lastGood := -bench.Never // of probes that were due at the same time, one good one is enough
+	for p := range st.dueIn(-bench.Never, end) {
 		switch {
-		case good && down:
-			upAgain(due)
-		case !good && !down:
-			from, down = due, true
+		case p.good:
+			lastGood = p.due
+			if down {
+				upAgain(p.due)
+			}
+		case !down && p.due > lastGood:
+			from = p.due
+			down = true
 		}
 	}
 	if down {
@@ -176,10 +178,8 @@ func reason(v outage.Verdict) string {
 
 // maxLag is the largest send lag of the probes that were due during an outage.
 func (st *probeStream) maxLag(o outage.Outage) time.Duration {
-	lo, _ := slices.BinarySearchFunc(st.probes, o.From, byDue)
-	hi, _ := slices.BinarySearchFunc(st.probes, o.To, byDue)
 	var worst time.Duration
-	for _, p := range st.probes[lo:hi] {
+	for p := range st.dueIn(o.From, o.To) {
 		worst = max(worst, p.lag)
 	}
 	return worst

@@ -18,7 +18,14 @@ import (
 // operation. In a sharded system each shard has its own streams.
 type probeStream struct {
 	outage.Cadence
-	probes []probeResult // sorted by due time
+	probes   record.Ops
+	deadline time.Duration
+	// A discounted probe is no success whatever its outcome: the write was later lost, or its shard was isolated.
+	discounted func(*bench.Sample) bool
+}
+
+func (t *trial) newStream(c outage.Cadence, probes record.Ops, discounted func(*bench.Sample) bool) *probeStream {
+	return &probeStream{Cadence: c, probes: probes, deadline: t.Facts.Deadline, discounted: discounted}
 }
 
 // A probeResult is the result of one probe.
@@ -96,53 +103,50 @@ type streamSet struct {
 // measure returns the outages by group and shard. It includes the probes of the warm-up, because
 // an outage may have started before the measured period.
 func (t *trial) measure(set streamSet) [][]outages {
-	streams := make([]probeStream, set.groups*set.shards)
-	for i := range t.Samples {
-		s := &t.Samples[i]
-		if !t.IsProbe(s) {
-			continue
-		}
-		group, owner := set.groupOf(s), 0
-		if set.shards > 1 {
-			owner = shard.OfProbe(s.Key)
-		}
-		if group < set.groups && owner < set.shards {
-			streams[group*set.shards+owner].add(s, t.Facts.Deadline, t.lost(s) || set.isolated.cover(owner, s))
-		}
-	}
 	out := make([][]outages, set.groups)
-	for i := range streams {
-		st := &streams[i]
-		st.Cadence = set.cadence
-		radixsort.By(st.probes, func(p probeResult) time.Duration { return p.due })
-		var whole []outage.Gap
-		if set.whole != nil {
-			whole = set.whole[i%set.shards].found
+	for group := range out {
+		ofGroup := t.Probes.Where(func(s *bench.Sample) bool { return set.groupOf(s) == group })
+		for owner := range set.shards {
+			probes := ofGroup
+			if set.shards > 1 {
+				probes = ofGroup.Where(func(s *bench.Sample) bool { return shard.OfProbe(s.Key) == owner })
+			}
+			st := t.newStream(set.cadence, probes, func(s *bench.Sample) bool { return t.lost(s) || set.isolated.cover(owner, s) })
+			var whole []outage.Gap
+			if set.whole != nil {
+				whole = set.whole[owner].found
+			}
+			out[group] = append(out[group], t.outages(st, whole))
 		}
-		out[i/set.shards] = append(out[i/set.shards], t.outages(st, whole))
 	}
 	return out
 }
 
-// add records a probe. If discounted is set, it is no success whatever its outcome: the write was later lost, or
-// its shard was isolated.
-func (st *probeStream) add(s *bench.Sample, deadline time.Duration, discounted bool) {
-	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: outage.Failed, good: s.Good(deadline) && !discounted}
+// dueIn yields the results of the probes that were due in [from, to), in that order.
+func (st *probeStream) dueIn(from, to time.Duration) iter.Seq[probeResult] {
+	return func(yield func(probeResult) bool) {
+		st.probes.DueIn(from, to).All(func(s *bench.Sample) bool { return yield(st.resultOf(s)) })
+	}
+}
+
+func (st *probeStream) resultOf(s *bench.Sample) probeResult {
+	discounted := st.discounted(s)
+	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: outage.Failed, good: s.Good(st.deadline) && !discounted}
 	switch {
 	case s.Sent == bench.Never:
 		p.lag, p.done, p.outcome = 0, s.Due, outage.Unsent
 	case s.Outcome == bench.OK && !discounted:
 		p.outcome = outage.Succeeded
 	}
-	st.probes = append(st.probes, p)
+	return p
 }
 
 // latencySpread is how much the latency of the good probes varied in [0, until), from the lowest to the p99.
 // A fault also stops the probes in flight, so an outage can appear to start this much earlier than its cause.
 func (st *probeStream) latencySpread(until time.Duration) time.Duration {
-	var latencies []time.Duration
-	for _, p := range st.probes {
-		if p.good && p.due >= 0 && p.done < until {
+	latencies := make([]time.Duration, 0, st.probes.Len())
+	for p := range st.dueIn(0, until) {
+		if p.good && p.done < until {
 			latencies = append(latencies, p.done-p.due-p.lag)
 		}
 	}
@@ -156,26 +160,47 @@ func (st *probeStream) latencySpread(until time.Duration) time.Duration {
 // firstResponse returns the first successful response after a time to a probe that was due at or after another.
 func (st *probeStream) firstResponse(dueFrom, after time.Duration) time.Duration {
 	first := bench.Never
-	i, _ := slices.BinarySearchFunc(st.probes, dueFrom, byDue)
-	for ; i < len(st.probes) && st.probes[i].due < first; i++ {
-		if p := &st.probes[i]; p.outcome == outage.Succeeded && p.done > after {
+	for p := range st.dueIn(dueFrom, bench.Never) {
+		if p.due >= first {
+			break
+		}
+		if p.outcome == outage.Succeeded && p.done > after {
 			first = min(first, p.done)
 		}
 	}
 	return first
 }
 
-func byDue(p probeResult, t time.Duration) int { return cmp.Compare(p.due, t) }
-
 // inSendOrder returns the probes as they were known at end. Nines may have canceled those in flight then.
 func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
-	all := make([]outage.Probe, len(st.probes))
-	for i, p := range st.probes {
-		all[i] = outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome}
-		if p.done > end && p.done != bench.Never {
-			all[i].Outcome = outage.InFlight
-		}
+	var leastLag time.Duration
+	for p := range st.dueIn(-bench.Never, bench.Never) {
+		leastLag = min(leastLag, p.lag)
 	}
-	radixsort.By(all, func(p outage.Probe) time.Duration { return p.Sent })
-	return slices.Values(all)
+	return func(yield func(outage.Probe) bool) {
+		// They are sorted in batches. No later probe was sent before the current one was due, apart from leastLag.
+		batch := make([]outage.Probe, 0, 256)
+		flush := func(until time.Duration) bool {
+			slices.SortStableFunc(batch, func(a, b outage.Probe) int { return cmp.Compare(a.Sent, b.Sent) })
+			n := 0
+			for ; n < len(batch) && batch[n].Sent <= until; n++ {
+				if !yield(batch[n]) {
+					return false
+				}
+			}
+			batch = slices.Delete(batch, 0, n)
+			batch = slices.Grow(batch, len(batch))
+			return true
+		}
+		for p := range st.dueIn(-bench.Never, bench.Never) {
+			if len(batch) == cap(batch) && !flush(p.due+leastLag) {
+				return
+			}
+			if p.done > end && p.done != bench.Never {
+				p.outcome = outage.InFlight
+			}
+			batch = append(batch, outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome})
+		}
+		flush(bench.Never)
+	}
 }

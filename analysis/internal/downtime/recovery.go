@@ -37,10 +37,10 @@ type baseline struct {
 
 func (t *trial) baseline() baseline {
 	from, until := t.settledAt, t.HealthyUntil()
-	good := float64(record.CountBetween(t.Good, from, until))
+	good := float64(t.Good.Count(from, until))
 	b := baseline{
 		rate:  number.Ratio(good, (until - from).Seconds()),
-		share: number.Ratio(good, float64(record.CountBetween(t.Due, from, until))),
+		share: number.Ratio(good, float64(t.Due.Count(from, until))),
 		bin:   t.TimelineBin,
 	}
 	if wide := minPerBin / b.rate; wide > b.bin.Seconds() && !math.IsInf(wide, 1) {
@@ -137,9 +137,9 @@ func (c throughputCurve) lost(from time.Duration, n int) (sum float64) {
 // bin returns the good completions in a bin, and the expected number.
 func (c throughputCurve) bin(from time.Duration, i int) (served, expected float64) {
 	a, b := c.at(from, i), c.at(from, i+1)
-	served = float64(record.CountBetween(c.Good, a, b))
+	served = float64(c.Good.Count(a, b))
 	if c.Facts.Arrivals == record.ClosedLoop {
 		return served, c.base.rate * c.base.bin.Seconds()
 	}
-	return served, c.base.share * float64(record.CountBetween(c.Due, a, b))
+	return served, c.base.share * float64(c.Due.Count(a, b))
 }

@@ -41,7 +41,7 @@ func (f Failover) worstShard() int {
 // acknowledgment. A deposed primary may acknowledge writes after the failover, too. The failovers must be sorted
 // and disjoint.
 func (t *Fates) ByFailover(failovers []Failover) (all []FailoverLoss) {
-	if t.fates == nil || !t.Kind().OnExistingCluster() || len(failovers) == 0 {
+	if t.once == nil || !t.Kind().OnExistingCluster() || len(failovers) == 0 {
 		return nil
 	}
 	var periods []outage.Outage

@@ -11,14 +11,15 @@ import (
 type Fates struct {
 	*record.Trial
 	Messages     *MessageHistory // nil unless the workload is messages
-	fates        map[uint64]fate // by key, if probes write each key once
-	workloadLost []fate          // the lost writes that are not in fates
+	once         []onceWritten   // sorted by key; nil unless probes write each key once
+	onceLost     map[uint64]fate // by key, those of them that were lost
+	workloadLost []fate          // the lost writes that are not in once
 }
 
 // Of compares a trial's final reads with its probes, or its deliveries with its publishes.
 func Of(trial *record.Trial) *Fates {
 	t := &Fates{Trial: trial}
-	t.fates = t.writtenOnce()
+	t.compareFinalReads()
 	t.Messages = t.compareMessages()
 	return t
 }

@@ -42,11 +42,10 @@ type MessageHistory struct {
 // messageSamples returns all samples, with the deliveries in order. A long trial is read from its file, whose
 // error is stored in failure.
 func (t *Fates) messageSamples(failure *error) iter.Seq[*bench.Sample] {
-	if t.Thinned != nil {
+	if file, long := t.File(); long {
 		return func(yield func(*bench.Sample) bool) {
-			path, _ := t.SamplesFile()
 			stopped := errors.New("stopped")
-			err := results.EachSamples(path, func(group []bench.Sample) error {
+			err := results.EachSamples(file.Path, func(group []bench.Sample) error {
 				for i := range group {
 					if !yield(&group[i]) {
 						return stopped

@@ -1,6 +1,7 @@
 package loss
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -20,7 +21,7 @@ type Write struct {
 func (t *Fates) AddProven(losses []Write) {
 	for i := range losses {
 		w := &losses[i].Write
-		if _, once := t.fates[w.Key]; once && w.Kind != bench.Transact {
+		if t.writeOf(w.Key) != nil && w.Kind != bench.Transact {
 			continue
 		}
 		f := fate{acknowledged: w.Done, end: unread, write: w, ofWorkload: true}
@@ -83,7 +84,14 @@ type fate struct {
 
 // allFates yields the fates of the probe writes and of the workload's lost writes.
 func (t *Fates) allFates(yield func(fate) bool) {
-	for _, f := range t.fates {
+	for _, w := range t.once {
+		f, lost := t.onceLost[w.key]
+		if !lost {
+			f = fate{acknowledged: w.acknowledged, end: w.end}
+		}
+		if f.end == unread { // only its shard is of interest
+			f.write = &bench.Sample{Key: w.key, Node: w.node, Kind: bench.Write, Class: t.Facts.ProbeClass()}
+		}
 		if !yield(f) {
 			return
 		}
@@ -99,39 +107,56 @@ const (
 	missing
 )
 
-// writtenOnce returns the fate of each key that probes wrote, or nil if they overwrote keys.
-func (t *Fates) writtenOnce() map[uint64]fate {
-	if !t.Facts.Once || t.Kind().UsesBroker() {
+// An onceWritten is the part of a [fate] that is kept for each of the millions of keys that probes may write.
+type onceWritten struct {
+	key          uint64
+	acknowledged time.Duration
+	node         uint16
+	end          finalState
+}
+
+// writeOf returns the probe that wrote a key once, or nil.
+func (t *Fates) writeOf(key uint64) *onceWritten {
+	i, found := slices.BinarySearchFunc(t.once, key, func(w onceWritten, key uint64) int { return cmp.Compare(w.key, key) })
+	if !found {
 		return nil
 	}
-	all := make(map[uint64]fate)
-	for i := range t.Samples {
-		if s := &t.Samples[i]; t.IsProbe(s) && s.Kind == bench.Write {
-			f := fate{acknowledged: bench.Never, write: s}
-			if s.Outcome == bench.OK {
-				f.acknowledged = s.Done
-			}
-			all[s.Key] = f
+	return &t.once[i]
+}
+
+// compareFinalReads finds the fate of each key that probes wrote, unless they overwrote keys.
+func (t *Fates) compareFinalReads() {
+	if !t.Facts.Once || t.Kind().UsesBroker() {
+		return
+	}
+	writes := record.Select(&t.Input, func(s *bench.Sample) bool { return t.IsProbe(s) && s.Kind == bench.Write })
+	t.once = make([]onceWritten, 0, writes.Len())
+	for s := range writes.All {
+		w := onceWritten{key: s.Key, acknowledged: bench.Never, node: s.Node}
+		if s.Outcome == bench.OK {
+			w.acknowledged = s.Done
+		}
+		t.once = append(t.once, w)
+	}
+	slices.SortFunc(t.once, func(a, b onceWritten) int { return cmp.Compare(a.key, b.key) })
+	for s := range t.Each {
+		if s.Class != bench.Final || s.Outcome != bench.OK {
+			continue
+		}
+		switch w := t.writeOf(s.Key); {
+		case w == nil:
+		case s.Result != bench.IdleValue:
+			w.end = present
+		case !t.FinalReadsMayLag():
+			w.end = missing
 		}
 	}
-	for i := range t.Samples {
-		s := &t.Samples[i]
-		if f, ok := all[s.Key]; ok && s.Class == bench.Final && s.Outcome == bench.OK {
-			if s.Result != bench.IdleValue {
-				f.end = present
-			} else if !t.FinalReadsMayLag() {
-				f.end = missing
-			}
-			all[s.Key] = f
+	t.onceLost = make(map[uint64]fate)
+	for s := range writes.All {
+		if s.Outcome == bench.OK && t.writeOf(s.Key).end == missing {
+			t.onceLost[s.Key] = fate{acknowledged: s.Done, end: missing, write: new(*s), lostTo: Cause(t.Trial, s)}
 		}
 	}
-	for key, f := range all {
-		if f.end == missing && f.acknowledged != bench.Never {
-			f.lostTo = Cause(t.Trial, f.write)
-			all[key] = f
-		}
-	}
-	return all
 }
 
 // LostAfterFault reports whether a probe is a write that was acknowledged after the start of the fault that lost it.
@@ -143,7 +168,7 @@ func (t *Fates) LostAfterFault(s *bench.Sample) bool {
 	if t.Messages != nil {
 		return t.Messages.lostAfter[s.Arg]
 	}
-	f := t.fates[s.Key].lostTo
+	f := t.onceLost[s.Key].lostTo
 	return f != nil && s.Done >= f.Start
 }
 
@@ -170,16 +195,15 @@ func (t *Fates) writesIn(from, until time.Duration) *Writes {
 	if t.Messages != nil {
 		return t.messagesIn(from, until)
 	}
-	if t.fates == nil {
+	if t.once == nil {
 		return nil
 	}
 	w := t.countFates(t.allFates, from, until)
-	for i := range t.Samples {
-		s := &t.Samples[i]
+	for s := range t.Each {
 		if !t.IsProbe(s) || s.Kind != bench.Read || s.Outcome != bench.OK || s.Sent < from || s.Sent >= until {
 			continue
 		}
-		if f, ok := t.fates[s.Key]; ok && f.acknowledged < s.Sent {
+		if f := t.writeOf(s.Key); f != nil && f.acknowledged < s.Sent {
 			w.Reads++
 			if s.Result == bench.IdleValue {
 				w.Missed++

@@ -35,9 +35,9 @@ func (c *Counts) countReason(s *bench.Sample) {
 }
 
 // CountsOf counts operations by outcome.
-func CountsOf(ops []*bench.Sample, deadline time.Duration) Counts {
+func CountsOf(ops Ops, deadline time.Duration) Counts {
 	var c Counts
-	for _, s := range ops {
+	for s := range ops.All {
 		c.count(s, s.Good(deadline))
 	}
 	return c

@@ -16,6 +16,8 @@ type Input struct {
 	Events  []bench.Event
 
 	Thinned *Thinned // set if Samples are a sample of a long trial
+
+	packed *packed // if set, it takes the place of Samples
 }
 
 // Read reads the files of a trial.

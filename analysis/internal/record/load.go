@@ -5,18 +5,18 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/radixsort"
 )
 
 // Load is a [Trial] with the requests of its workload, which have the class Main, sorted by time.
 type Load struct {
 	*Trial
 	TimelineBin time.Duration   // width of a bin of the timeline
-	Requests    []*bench.Sample // those that were due in the measured period, sorted by due time
-	Due         []time.Duration // the due times of Requests
-	Served      []time.Duration // the subset of Due whose requests were good
-	Done        []time.Duration // completion times of the successful requests, whenever they were due
-	Good        []time.Duration // the subset of Done that met the deadline
+	Requests    Ops             // those that were due in the measured period
+	Probes      Ops             // all probes, including those of the warm-up
+	Due         Times           // the due times of Requests
+	Served      Times           // the subset of Due whose requests were good
+	Done        Times           // completion times of the successful requests, whenever they were due
+	Good        Times           // the subset of Done that met the deadline
 	Unobserved  uint64          // requests that were due while the prober was suspended, offline or out of connections
 	Unsent      []time.Duration // when those of them were due that the prober had no connection for
 }
@@ -24,71 +24,36 @@ type Load struct {
 // NewLoad indexes the requests of a trial.
 func NewLoad(trial *Trial) *Load {
 	operations := int64(len(trial.Samples))
-	if trial.Thinned != nil {
-		operations = trial.Thinned.Operations
+	if file, long := trial.File(); long {
+		operations = file.Operations
 	}
 	t := &Load{Trial: trial, TimelineBin: timelineBinOf(trial.End, operations)}
-	t.allocate()
-	for i := range t.Samples {
-		if s := &t.Samples[i]; s.Class == bench.Main {
-			t.add(s)
-		}
+	t.Probes = Select(&t.Input, trial.IsProbe)
+	all := Select(&t.Input, func(s *bench.Sample) bool { return s.Class == bench.Main })
+	succeeded := all.Where(func(s *bench.Sample) bool { return s.Outcome == bench.OK })
+	t.Done, t.Good = t.timesOf(succeeded, func(s *bench.Sample) time.Duration { return s.Done })
+	t.Requests = all.DueIn(0, t.End)
+	if len(t.Facts.Away) > 0 {
+		t.remove(func(s *bench.Sample) bool { return wasAway(&t.Facts, s.Due) })
 	}
-	radixsort.Times(t.Done)
-	radixsort.Times(t.Good)
-	radixsort.By(t.Requests, func(s *bench.Sample) time.Duration { return s.Due })
 	t.indexDueTimes()
 	return t
 }
 
-// allocate sizes the indexes in advance, because growing them would briefly double their memory.
-func (t *Load) allocate() {
-	var all, succeeded int
-	for i := range t.Samples {
-		if s := &t.Samples[i]; s.Class == bench.Main {
-			all++
-			if s.Outcome == bench.OK {
-				succeeded++
-			}
-		}
-	}
-	t.Requests = make([]*bench.Sample, 0, all)
-	t.Due = make([]time.Duration, 0, all)
-	t.Served = make([]time.Duration, 0, succeeded)
-	t.Done = make([]time.Duration, 0, succeeded)
-	t.Good = make([]time.Duration, 0, succeeded)
-}
-
-func (t *Load) add(s *bench.Sample) {
-	if s.Outcome == bench.OK {
-		t.Done = append(t.Done, s.Done)
-	}
-	if s.Good(t.Facts.Deadline) {
-		t.Good = append(t.Good, s.Done)
-	}
-	switch {
-	case s.Due < 0 || s.Due >= t.End:
-	case wasAway(&t.Facts, s.Due):
-		t.Unobserved++
-	default:
-		t.Requests = append(t.Requests, s)
-	}
+// remove removes requests, and counts them as unobserved.
+func (t *Load) remove(unobserved func(*bench.Sample) bool) {
+	before := t.Requests.Len()
+	t.Requests = t.Requests.Where(func(s *bench.Sample) bool { return !unobserved(s) })
+	t.Unobserved += uint64(before - t.Requests.Len())
 }
 
 func (t *Load) indexDueTimes() {
-	t.Due = t.Due[:0]
-	t.Served = t.Served[:0]
-	for _, s := range t.Requests {
-		t.Due = append(t.Due, s.Due)
-		if s.Good(t.Facts.Deadline) {
-			t.Served = append(t.Served, s.Due)
-		}
-	}
+	t.Due, t.Served = t.timesOf(t.Requests, func(s *bench.Sample) time.Duration { return s.Due })
 }
 
 // Forget removes the requests that the prober had no connection for, and counts them as unobserved.
 func (t *Load) Forget(unsent func(*bench.Sample) bool) {
-	for _, s := range t.Requests {
+	for s := range t.Requests.All {
 		if unsent(s) {
 			t.Unsent = append(t.Unsent, s.Due)
 		}
@@ -96,13 +61,12 @@ func (t *Load) Forget(unsent func(*bench.Sample) bool) {
 	if len(t.Unsent) == 0 {
 		return
 	}
-	t.Unobserved += uint64(len(t.Unsent))
-	t.Requests = slices.DeleteFunc(t.Requests, unsent)
+	t.remove(unsent)
 	t.indexDueTimes()
 	if t.Thinned != nil { // it has all samples, because the load is the probes
 		t.Thinned.exact = newExactCounts(&t.Facts, t.Thinned.Operations)
-		for i := range t.Samples {
-			if s := &t.Samples[i]; !unsent(s) {
+		for s := range t.Each {
+			if !unsent(s) {
 				t.Thinned.exact.add(s)
 			}
 		}
@@ -125,13 +89,12 @@ const TimelineBin = 100 * time.Millisecond
 // the period after that time. With cross-region latencies, they could otherwise make up the slowest 1%
 // of the period before it.
 func (t *Load) UnaffectedUntil(at time.Duration) time.Duration {
-	first := at
-	for i := CountBetween(t.Due, 0, at) - 1; i >= 0 && at-t.Due[i] < t.Facts.Deadline; i-- {
-		if t.Requests[i].Done > at {
-			first = t.Due[i]
+	for s := range t.DueIn(at-t.Facts.Deadline+1, at).All {
+		if s.Done > at {
+			return s.Due
 		}
 	}
-	return first
+	return at
 }
 
 // CountBetween counts the values of a sorted list that lie in [from, to).
@@ -158,26 +121,7 @@ func timelineBinOf(period time.Duration, operations int64) time.Duration {
 }
 
 // DueIn returns the workload requests that were due in [from, to).
-func (t *Load) DueIn(from, to time.Duration) []*bench.Sample {
-	return t.Requests[CountBetween(t.Due, 0, max(0, from)):CountBetween(t.Due, 0, max(0, from, to))]
-}
-
-// Where returns the requests that member selects.
-func (t *Load) Where(member func(*bench.Sample) bool) []*bench.Sample {
-	n := 0
-	for _, s := range t.Requests {
-		if member(s) {
-			n++
-		}
-	}
-	ops := make([]*bench.Sample, 0, n)
-	for _, s := range t.Requests {
-		if member(s) {
-			ops = append(ops, s)
-		}
-	}
-	return ops
-}
+func (t *Load) DueIn(from, to time.Duration) Ops { return t.Requests.DueIn(from, to) }
 
 // A Period is the time range [from, to).
 type Period struct{ From, To time.Duration }

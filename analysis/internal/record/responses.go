@@ -73,7 +73,7 @@ func (t *Load) Responses() (r Responses) {
 	if exact := t.Exact(); exact != nil {
 		r = exact.responses
 	} else {
-		for _, s := range t.Requests {
+		for s := range t.Requests.All {
 			r.add(s)
 		}
 	}

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -30,6 +31,9 @@ const (
 	DefaultChecks = 400_000
 )
 
+// packedChecks takes the place of DefaultChecks in a packed trial, whose memory would otherwise grow with the CPUs.
+const packedChecks = 40_000
+
 // Thinned describes how a long trial was sampled.
 type Thinned struct {
 	Operations int64   `json:"operations"`  // total recorded
@@ -37,8 +41,7 @@ type Thinned struct {
 	CheckShare float64 `json:"check_share"` // fraction of the operations that were checked: 1, unless no check applied or one could not run
 	Checked    int     `json:"checked"`     // the number of those operations
 
-	path     string // path of the samples file
-	part     int    // operations checked at a time
+	file     File
 	exact    ExactCounts
 	requests []Request // all requests of a request log
 }
@@ -47,6 +50,15 @@ type Thinned struct {
 // trial fully, because its transactions are in another file, and an imported history other than a
 // request log, which has already fit in memory. adjust, if not nil, modifies the facts before anything is counted.
 func ReadThinned(dir string, opts Thinning, adjust func(*results.Facts)) (Input, error) {
+	return ReadPacked(dir, opts, adjust, math.MaxInt64)
+}
+
+// PackAbove is the number of operations above which a watch is packed, which costs CPU time.
+const PackAbove = 400_000
+
+// ReadPacked is like [ReadThinned], but it packs the samples of a watch with more than packAbove operations, and
+// leaves Samples empty.
+func ReadPacked(dir string, opts Thinning, adjust func(*results.Facts), packAbove int64) (Input, error) {
 	path := filepath.Join(dir, results.SamplesFile)
 	n, err := results.CountSamples(path)
 	if err != nil {
@@ -63,7 +75,8 @@ func ReadThinned(dir string, opts Thinning, adjust func(*results.Facts)) (Input,
 	if trialkind.Of(&r.Facts).IsImported() && opts.Whole == 0 {
 		whole = wholeLog
 	}
-	if e := r.Facts.Elsewhere; r.Facts.Txns || e != nil && e.Log == nil || n <= whole {
+	pack := n > packAbove && trialkind.Of(&r.Facts).OnlyObserves() && r.Facts.Elsewhere == nil
+	if e := r.Facts.Elsewhere; r.Facts.Txns || e != nil && e.Log == nil || n <= whole && !pack {
 		in, err := Read(dir)
 		if adjust != nil {
 			adjust(&in.Facts)
@@ -74,9 +87,16 @@ func ReadThinned(dir string, opts Thinning, adjust func(*results.Facts)) (Input,
 		adjust(&r.Facts)
 	}
 	in := Input{Facts: r.Facts, Faults: r.Faults, Events: r.Events}
-	err = in.thin(n, func(do func([]bench.Sample) error) error { return results.EachSamples(path, do) }, opts)
-	if err == nil {
-		in.Thinned.path = path
+	file := File{Path: path, Operations: n, PartSize: cmp.Or(opts.Checks, DefaultChecks)}
+	if pack {
+		file.PartSize = cmp.Or(opts.Checks, packedChecks)
+		in.packed = &packed{file: file}
+	}
+	each := func(do func([]bench.Sample) error) error { return results.EachSamples(path, do) }
+	if n <= whole {
+		err = in.keep(each, func(*bench.Sample) bool { return true })
+	} else if err = in.thin(n, each, opts); err == nil {
+		in.Thinned.file = file
 	}
 	return in, err
 }
@@ -106,43 +126,53 @@ func ReadLog(facts results.Facts, faults []bench.Interval, n int64, each func(fu
 
 // thin streams the samples, counts all of them and keeps some.
 func (in *Input) thin(n int64, each func(func([]bench.Sample) error) error, opts Thinning) error {
-	load, part := opts.Load, opts.Checks
-	if load == 0 {
-		load = DefaultLoad
-	}
-	if part == 0 {
-		part = DefaultChecks
-	}
+	load := cmp.Or(opts.Load, DefaultLoad)
 	if f := &in.Facts; f.SLOBin > 0 && f.Duration/f.SLOBin > maxSLOBins {
 		return fmt.Errorf("time buckets of %v would divide the measured period of %v into %d, but the limit is %d: want wider buckets", f.SLOBin, f.Duration, int64(f.Duration/f.SLOBin), maxSLOBins)
 	}
-	th := &Thinned{Operations: n, LoadShare: min(1, float64(load)/float64(n)), part: part, exact: newExactCounts(&in.Facts, n)}
+	th := &Thinned{Operations: n, LoadShare: min(1, float64(load)/float64(n)), file: File{Operations: n, PartSize: DefaultChecks}, exact: newExactCounts(&in.Facts, n)}
 	if in.Facts.Probing { // the load also measures outages, so keep all of it
 		th.LoadShare = 1
 	}
 	keep := uint64(th.LoadShare * math.MaxUint64)
-	// Preallocate, because growing the slice would briefly double its memory.
-	in.Samples = make([]bench.Sample, 0, int64(float64(load)*1.01)+min(n, probesOf(&in.Facts)))
+	if in.packed == nil { // preallocate, because growing the slice would briefly double its memory
+		in.Samples = make([]bench.Sample, 0, int64(float64(load)*1.01)+min(n, probesOf(&in.Facts)))
+	}
 	at := uint64(0)
 	traffic := UsesTraffic(&in.Facts)
 	if traffic {
 		th.requests = make([]Request, 0, n)
 	}
-	err := each(func(group []bench.Sample) error {
+	in.Thinned = th
+	return in.keep(each, func(s *bench.Sample) bool {
+		th.exact.add(s)
+		if traffic {
+			th.requests = appendRequest(th.requests, s, in.Facts.Elsewhere)
+		}
+		at++
+		return s.Class != bench.Delivery && (s.Class != bench.Main || in.Facts.Probing || Mix(at) <= keep)
+	})
+}
+
+// keep streams the samples, and stores those that are wanted.
+func (in *Input) keep(each func(func([]bench.Sample) error) error, wanted func(*bench.Sample) bool) error {
+	var kept []*bench.Sample
+	return each(func(group []bench.Sample) error {
+		kept = kept[:0]
 		for i := range group {
-			s := &group[i]
-			th.exact.add(s)
-			if traffic {
-				th.requests = appendRequest(th.requests, s, in.Facts.Elsewhere)
+			if wanted(&group[i]) {
+				kept = append(kept, &group[i])
 			}
-			if at++; s.Class != bench.Delivery && (s.Class != bench.Main || in.Facts.Probing || Mix(at) <= keep) {
-				in.Samples = append(in.Samples, *s)
-			}
+		}
+		if in.packed != nil {
+			in.packed.add(kept)
+			return nil
+		}
+		for _, s := range kept {
+			in.Samples = append(in.Samples, *s)
 		}
 		return nil
 	})
-	in.Thinned = th
-	return err
 }
 
 // probesOf slightly underestimates the number of probes in a trial.
@@ -178,5 +208,23 @@ func (t *Trial) Scale() float64 {
 	return 1 / t.Thinned.LoadShare
 }
 
-// SamplesFile returns the file that has all operations of a long trial, and how many of them to check at a time.
-func (t *Trial) SamplesFile() (path string, partSize int) { return t.Thinned.path, t.Thinned.part }
+// A File has all operations of a long trial.
+type File struct {
+	Path       string
+	Operations int64
+	PartSize   int // how many of them to check at a time
+}
+
+// File returns the file of a long trial. long is false if Samples has all operations.
+func (t *Trial) File() (file File, long bool) {
+	switch {
+	case t.packed != nil:
+		return t.packed.file, true
+	case t.Thinned != nil:
+		return t.Thinned.file, true
+	}
+	return File{}, false
+}
+
+// IsPacked reports whether [ReadPacked] has packed an input.
+func IsPacked(in *Input) bool { return in.packed != nil }

@@ -60,17 +60,6 @@ func (t *Trial) ClientFailed() bool {
 // ClosedLoop is the value of Facts.Arrivals for a closed loop.
 const ClosedLoop = "closed"
 
-// ProbesIn returns the probes that were due in [from, to).
-func (t *Trial) ProbesIn(from, to time.Duration) []*bench.Sample {
-	var out []*bench.Sample
-	for i := range t.Samples {
-		if s := &t.Samples[i]; t.IsProbe(s) && s.Due >= from && s.Due < to {
-			out = append(out, s)
-		}
-	}
-	return out
-}
-
 // FinalReadsMayLag reports whether a write that a final read did not find may still exist on another node.
 func (t *Trial) FinalReadsMayLag() bool {
 	return t.Facts.MayLag && !t.Facts.Guarantees.Linearizable()

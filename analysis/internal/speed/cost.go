@@ -51,8 +51,8 @@ func (t *trial) succeeded() (n int) {
 	if t.Thinned != nil {
 		return int(t.Exact().Succeeded)
 	}
-	for i := range t.Samples {
-		if s := &t.Samples[i]; s.Outcome == bench.OK && s.Class != bench.Delivery && s.Done >= 0 && s.Done < t.End {
+	for s := range t.Each {
+		if s.Outcome == bench.OK && s.Class != bench.Delivery && s.Done >= 0 && s.Done < t.End {
 			n++
 		}
 	}

@@ -33,12 +33,12 @@ const (
 
 // heat returns the heat map of the measured period. It is empty if nothing was due.
 func (t *trial) heat() Heat {
-	if len(t.Requests) == 0 {
+	if t.Requests.Len() == 0 {
 		return Heat{}
 	}
 	width := heatWidth(t.End)
 	h := Heat{BinMS: number.Millis(width), PerDecade: heatPerDecade, Columns: make([]HeatColumn, (t.End+width-1)/width)}
-	for _, s := range t.Requests {
+	for s := range t.Requests.All {
 		h.Columns[s.Due/width].add(s.Response())
 	}
 	return h

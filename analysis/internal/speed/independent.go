@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
 )
@@ -21,9 +22,12 @@ type Independent struct {
 // ShownQuantiles are the quantiles in reports.
 var ShownQuantiles = []float64{0.5, 0.9, 0.99, 0.999, 0.9999}
 
+// A latencyOf returns the response time or the service time of an operation.
+type latencyOf func(*bench.Sample) time.Duration
+
 // independent returns the effective sample size of each percentile that has enough operations to be
 // reported.
-func (t *trial) independent(of string, ops []*bench.Sample, took, sorted []time.Duration) (out []Independent) {
+func (t *trial) independent(of string, ops record.Ops, took latencyOf, sorted []time.Duration) (out []Independent) {
 	for _, q := range ShownQuantiles {
 		if !Supported(q, len(sorted)) {
 			continue
@@ -39,17 +43,17 @@ func (t *trial) independent(of string, ops []*bench.Sample, took, sorted []time.
 // information after the first. The result is their number, scaled by the ratio of the variance under
 // independence to the observed variance between bins, allowing for autocorrelation
 // ([stats.EffectiveSize]). It never exceeds the number of operations.
-func (t *trial) effective(ops []*bench.Sample, took []time.Duration, bound, from, until time.Duration) float64 {
+func (t *trial) effective(ops record.Ops, took latencyOf, bound, from, until time.Duration) float64 {
 	bins := int((until - from + t.TimelineBin - 1) / t.TimelineBin)
 	slow, due, all := make([]float64, bins), make([]float64, bins), 0.0
-	for i, s := range ops {
+	for s := range ops.All {
 		due[(s.Due-from)/t.TimelineBin]++
-		if took[i] >= bound {
+		if took(s) >= bound {
 			slow[(s.Due-from)/t.TimelineBin]++
 			all++
 		}
 	}
-	n := float64(len(ops))
+	n := float64(ops.Len())
 	share := all / n
 	squares := 0.0
 	for i := range slow {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/internal/base/radixsort"
@@ -73,7 +74,7 @@ func QuantilesOf(values []time.Duration) Quantiles {
 
 // LatencyOf summarises the operations that succeeded, without the curve. It includes the percentiles that are not
 // [Supported], because the worst faults leave the fewest successes.
-func LatencyOf(ops []*bench.Sample) Quantiles {
+func LatencyOf(ops record.Ops) Quantiles {
 	values := slices.DeleteFunc(responses(ops), func(d time.Duration) bool { return d == bench.Never })
 	radixsort.Times(values)
 	always := func(_ float64, n int) bool { return n > 0 }
@@ -83,15 +84,16 @@ func LatencyOf(ops []*bench.Sample) Quantiles {
 }
 
 // splitByAccess sets Reads and Writes. A transaction is neither.
-func (q *Quantiles) splitByAccess(ops []*bench.Sample, reported func(q float64, n int) bool) {
+func (q *Quantiles) splitByAccess(ops record.Ops, reported func(q float64, n int) bool) {
+	values := make([]time.Duration, 0, ops.Len())
 	of := func(kinds ...bench.Kind) *Quantiles {
-		var values []time.Duration
-		for _, s := range ops {
+		values = values[:0]
+		for s := range ops.All {
 			if s.Outcome == bench.OK && slices.Contains(kinds, s.Kind) {
 				values = append(values, s.Response())
 			}
 		}
-		if values == nil {
+		if len(values) == 0 {
 			return nil
 		}
 		radixsort.Times(values)
@@ -152,18 +154,18 @@ func curve(values []time.Duration) []Point {
 }
 
 // responses returns the response times of all operations. Dropped operations count as never succeeding.
-func responses(ops []*bench.Sample) []time.Duration {
-	out := make([]time.Duration, len(ops))
-	for i, s := range ops {
-		out[i] = s.Response()
+func responses(ops record.Ops) []time.Duration {
+	out := make([]time.Duration, 0, ops.Len())
+	for s := range ops.All {
+		out = append(out, s.Response())
 	}
 	return out
 }
 
 // services returns the service times of the operations that were sent.
-func services(ops []*bench.Sample) []time.Duration {
-	out := make([]time.Duration, 0, len(ops))
-	for _, s := range ops {
+func services(ops record.Ops) []time.Duration {
+	out := make([]time.Duration, 0, ops.Len())
+	for s := range ops.All {
 		if s.Outcome != bench.Dropped {
 			out = append(out, s.Service())
 		}
@@ -172,9 +174,9 @@ func services(ops []*bench.Sample) []time.Duration {
 }
 
 // Lags returns the send lags of the operations that were sent.
-func Lags(ops []*bench.Sample) []time.Duration {
-	out := make([]time.Duration, 0, len(ops))
-	for _, s := range ops {
+func Lags(ops record.Ops) []time.Duration {
+	out := make([]time.Duration, 0, ops.Len())
+	for s := range ops.All {
 		if s.Outcome != bench.Dropped {
 			out = append(out, s.Lag())
 		}
@@ -185,15 +187,14 @@ func Lags(ops []*bench.Sample) []time.Duration {
 // overall returns the latencies of the whole load, and the effective sample sizes of the response and
 // service percentiles.
 func (t *trial) overall() (response, service, lag Quantiles, rests []Independent) {
-	of := func(name string, ops []*bench.Sample, took []time.Duration) Quantiles {
-		sorted := slices.Clone(took)
-		q := QuantilesOf(sorted)
-		rests = append(rests, t.independent(name, ops, took, sorted)...)
+	of := func(name string, ops record.Ops, took latencyOf, values []time.Duration) Quantiles {
+		q := QuantilesOf(values)
+		rests = append(rests, t.independent(name, ops, took, values)...)
 		return q
 	}
-	response = of("response", t.Requests, responses(t.Requests))
+	response = of("response", t.Requests, (*bench.Sample).Response, responses(t.Requests))
 	response.splitByAccess(t.Requests, Supported)
-	sent := t.Where(func(s *bench.Sample) bool { return s.Outcome != bench.Dropped })
-	service = of("service", sent, services(sent))
+	sent := t.Requests.Where(func(s *bench.Sample) bool { return s.Outcome != bench.Dropped })
+	service = of("service", sent, (*bench.Sample).Service, services(sent))
 	return response, service, QuantilesOf(Lags(sent)), rests
 }

@@ -51,7 +51,7 @@ func (t *trial) perFaultService() []Under {
 func (t *trial) servedIn(from, to time.Duration, hit []string) Under {
 	ops := t.DueIn(from, to)
 	u := Under{Seconds: max(0, to-from).Seconds(), Counts: record.CountsOf(ops, t.Facts.Deadline), P99: QuantilesOf(responses(ops)).P99}
-	for _, s := range ops {
+	for s := range ops.All {
 		kind := &u.Others
 		if record.AvailabilityKind(s) == bench.Read {
 			kind = &u.Reads

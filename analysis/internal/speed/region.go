@@ -26,8 +26,8 @@ func (t *trial) byRegion(steady *Steady) (out []RegionLatency) {
 			continue
 		}
 		here := func(s *bench.Sample) bool { return int(s.Node) < len(p.Regions) && p.Regions[s.Node] == region }
-		if all := t.Where(here); len(all) > 0 {
-			early := slices.DeleteFunc(slices.Clone(healthy), func(s *bench.Sample) bool { return !here(s) })
+		if all := t.Requests.Where(here); all.Len() > 0 {
+			early := healthy.Where(here)
 			out = append(out, RegionLatency{region, QuantilesOf(responses(early)), QuantilesOf(responses(all))})
 		}
 	}

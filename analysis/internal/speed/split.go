@@ -2,6 +2,7 @@ package speed
 
 import (
 	"fmt"
+	"sort"
 
 	"nines/analysis/internal/record"
 	"nines/bench"
@@ -19,17 +20,17 @@ type Latency struct {
 // splits returns the latencies of the load by kind, by node and by phase. Empty groups are omitted.
 func (t *trial) splits() []Latency {
 	var out []Latency
-	add := func(l Latency, ops []*bench.Sample) {
-		if len(ops) > 0 {
+	add := func(l Latency, ops record.Ops) {
+		if ops.Len() > 0 {
 			l.Response, l.Service = QuantilesOf(responses(ops)), QuantilesOf(services(ops))
 			out = append(out, l)
 		}
 	}
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
-		add(Latency{Kind: kind.String()}, t.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
+		add(Latency{Kind: kind.String()}, t.Requests.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
 	}
 	for i, node := range t.AddressedNodes() {
-		add(Latency{Node: node}, t.Where(func(s *bench.Sample) bool { return int(s.Node) == i }))
+		add(Latency{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return int(s.Node) == i }))
 	}
 	for _, p := range t.phases() {
 		add(Latency{Phase: p.name}, p.of(t))
@@ -44,12 +45,14 @@ type phase struct {
 }
 
 // of returns the workload operations that were due in the phase.
-func (p phase) of(t *trial) []*bench.Sample {
-	var ops []*bench.Sample
-	for _, r := range p.ranges {
-		ops = append(ops, t.DueIn(r.From, r.To)...)
+func (p phase) of(t *trial) record.Ops {
+	if len(p.ranges) == 0 {
+		return record.Ops{}
 	}
-	return ops
+	return t.DueIn(p.ranges[0].From, p.ranges[len(p.ranges)-1].To).Where(func(s *bench.Sample) bool {
+		i := sort.Search(len(p.ranges), func(i int) bool { return p.ranges[i].To > s.Due })
+		return p.ranges[i].From <= s.Due
+	})
 }
 
 // phases returns "before" (the first fault), "during" (any fault) and "after" (the rest), which

@@ -68,15 +68,14 @@ func (t *trial) steady() Steady {
 	}
 	out.Rate = t.meanRate(number.Duration(out.From), until)
 	ops := t.DueIn(number.Duration(out.From), t.UnaffectedUntil(until))
-	took := responses(ops)
-	sorted := slices.Clone(took)
+	sorted := responses(ops)
 	out.Response = QuantilesOf(sorted)
 	out.Response.Curve = nil
-	out.Response.splitByAccess(ops, Supported)
 	rangeOf := func(q float64) number.Range {
-		return t.quantileRange(ops, took, sorted, q, number.Duration(out.From), until)
+		return t.quantileRange(ops, sorted, q, number.Duration(out.From), until)
 	}
 	out.P50, out.P99 = rangeOf(0.5), rangeOf(0.99)
+	out.Response.splitByAccess(ops, Supported)
 	return out
 }
 
@@ -92,7 +91,7 @@ func (t *trial) halvesDiffer(until time.Duration) bool {
 func Differences(t *record.Load, period, reference record.Period) (groups []impact.MetricGroup) {
 	measure := func(s record.Period) (Quantiles, float64) {
 		ops := t.DueIn(s.From, t.UnaffectedUntil(s.To))
-		return QuantilesOf(responses(ops)), number.Ratio(float64(record.CountBetween(t.Done, s.From, s.To)), (s.To - s.From).Seconds())
+		return QuantilesOf(responses(ops)), number.Ratio(float64(t.Done.Count(s.From, s.To)), (s.To - s.From).Seconds())
 	}
 	compare := func(g impact.MetricGroup, got, want float64) {
 		if (got > want*(1+impact.Tolerance) || got < want*(1-impact.Tolerance)) && !slices.Contains(groups, g) {
@@ -116,12 +115,12 @@ func Differences(t *record.Load, period, reference record.Period) (groups []impa
 
 // quantileRange returns a latency quantile of the operations due in [from, until). Its confidence
 // interval uses the order statistics of an evenly spaced subsample of the effective sample size.
-func (t *trial) quantileRange(ops []*bench.Sample, took, sorted []time.Duration, q float64, from, until time.Duration) number.Range {
+func (t *trial) quantileRange(ops record.Ops, sorted []time.Duration, q float64, from, until time.Duration) number.Range {
 	if !Supported(q, len(sorted)) {
 		return number.NoRange
 	}
 	value := sorted[stats.Rank(q, len(sorted))-1]
-	n := int(t.effective(ops, took, value, from, until))
+	n := int(t.effective(ops, (*bench.Sample).Response, value, from, until))
 	some := make([]float64, n)
 	for i := range some {
 		some[i] = float64(number.Millis(sorted[(2*i+1)*len(sorted)/(2*n)]))
@@ -144,7 +143,7 @@ type settling struct {
 // succeeded counts as taking the client timeout. An empty bin repeats the latency of the previous one.
 func (t *trial) settling(from, until time.Duration) settling {
 	width := steadyBin
-	if n := record.CountBetween(t.Done, from, until); n > 0 {
+	if n := t.Done.Count(from, until); n > 0 {
 		width = max(width, (until-from)*perSteadyBin/time.Duration(n))
 	}
 	width = max(width, (until-from)/maxSteadyBins).Truncate(time.Millisecond)
@@ -153,8 +152,7 @@ func (t *trial) settling(from, until time.Duration) settling {
 	s := settling{width, make([]float64, n), make([]float64, n)}
 	due := make([]float64, n)
 	asked := t.UnaffectedUntil(until) // later operations are affected by the fault
-	for i := range t.Samples {
-		x := &t.Samples[i]
+	for x := range t.Each {
 		if x.Class != bench.Main || x.Due < from || x.Due >= asked {
 			continue
 		}
@@ -165,7 +163,7 @@ func (t *trial) settling(from, until time.Duration) settling {
 	}
 	for i := range n {
 		at := from + time.Duration(i)*width
-		s.throughput[i] = float64(record.CountBetween(t.Done, at, at+width))
+		s.throughput[i] = float64(t.Done.Count(at, at+width))
 		switch {
 		case due[i] > 0:
 			s.logResponse[i] /= due[i]
@@ -182,9 +180,9 @@ func (t *trial) meanRate(from, until time.Duration) number.Range {
 	rates := make([]float64, max(0, n))
 	for i := range rates {
 		at := from + time.Duration(i)*t.TimelineBin
-		rates[i] = float64(record.CountBetween(t.Done, at, at+t.TimelineBin)) / t.TimelineBin.Seconds()
+		rates[i] = float64(t.Done.Count(at, at+t.TimelineBin)) / t.TimelineBin.Seconds()
 	}
 	_, i, _ := stats.BatchMeans(rates, number.Confidence)
-	mean := number.Ratio(float64(record.CountBetween(t.Done, from, until)), (until - from).Seconds())
+	mean := number.Ratio(float64(t.Done.Count(from, until)), (until - from).Seconds())
 	return number.Range{Mean: mean, Lo: i.Lo, Hi: i.Hi}
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
-	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
 )
@@ -24,41 +23,46 @@ type Bin struct {
 // rates returns the successful and the good completions per second in the measured period.
 func (t *trial) rates() (throughput, goodput float64) {
 	seconds := t.End.Seconds()
-	return number.Ratio(float64(record.CountBetween(t.Done, 0, t.End)), seconds), number.Ratio(float64(record.CountBetween(t.Good, 0, t.End)), seconds)
+	return number.Ratio(float64(t.Done.Count(0, t.End)), seconds), number.Ratio(float64(t.Good.Count(0, t.End)), seconds)
 }
 
 // timeline divides the measured period into bins. Their percentiles are meant for plotting, and are
 // computed even for very few operations.
 func (t *trial) timeline() []Bin {
 	bins := make([]Bin, (t.End+t.TimelineBin-1)/t.TimelineBin)
-	rest := t.Requests
+	var took []time.Duration // of the operations in the current bin
+	var current *Bin
 	for i := range bins {
 		from := time.Duration(i) * t.TimelineBin
-		to := min(from+t.TimelineBin, t.End)
-		n := record.CountBetween(t.Due, from, to)
-		bins[i] = t.bin(rest[:n])
-		bins[i].Done = uint32(record.CountBetween(t.Done, from, to))
-		rest = rest[n:]
+		done := t.Done.Count(from, min(from+t.TimelineBin, t.End))
+		bins[i] = Bin{Done: uint32(done), P50: number.NaN(), P99: number.NaN(), Max: number.NaN()}
 	}
+	for s := range t.Requests.All {
+		if b := &bins[s.Due/t.TimelineBin]; b != current {
+			current.setPercentiles(took)
+			current = b
+			took = took[:0]
+		}
+		took = append(took, s.Response())
+		current.Due++
+		if s.Good(t.Facts.Deadline) {
+			current.Good++
+		} else if s.Outcome == bench.OK {
+			current.Late++
+		}
+	}
+	current.setPercentiles(took)
 	return bins
 }
 
-// bin summarises the operations that were due in one bin.
-func (t *trial) bin(ops []*bench.Sample) Bin {
-	b := Bin{Due: uint32(len(ops)), P50: number.NaN(), P99: number.NaN(), Max: number.NaN()}
-	if len(ops) == 0 {
-		return b
+// setPercentiles summarises the response times of a bin, if there are any.
+func (b *Bin) setPercentiles(took []time.Duration) {
+	n := len(took)
+	if n == 0 {
+		return
 	}
-	for _, s := range ops {
-		if s.Good(t.Facts.Deadline) {
-			b.Good++
-		} else if s.Outcome == bench.OK {
-			b.Late++
-		}
-	}
-	v := responses(ops)
-	slices.Sort(v)
-	n := len(v)
-	b.P50, b.P99, b.Max = number.Millis(v[stats.Rank(0.5, n)-1]), number.Millis(v[stats.Rank(0.99, n)-1]), number.Millis(v[n-1])
-	return b
+	slices.Sort(took)
+	b.P50 = number.Millis(took[stats.Rank(0.5, n)-1])
+	b.P99 = number.Millis(took[stats.Rank(0.99, n)-1])
+	b.Max = number.Millis(took[n-1])
 }

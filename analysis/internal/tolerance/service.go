@@ -25,8 +25,7 @@ type share struct{ due, good int }
 
 func (t *trial) tally(from, to time.Duration) tally {
 	got := make(tally)
-	for i := range t.Samples {
-		s := &t.Samples[i]
+	for s := range t.Each {
 		if !t.IsProbe(s) || s.Due < from || s.Due >= to {
 			continue
 		}

@@ -2,9 +2,9 @@ package validity
 
 import (
 	"fmt"
-	"slices"
 
 	"nines/analysis/internal/impact"
+	"nines/analysis/internal/record"
 	"nines/bench"
 )
 
@@ -18,23 +18,20 @@ const AbortsCheck = "aborted transactions"
 func isAbort(s *bench.Sample) bool { return s.Kind == bench.Transact && s.Outcome == bench.Rejected }
 
 // withoutAborts returns the requests other than aborted transactions.
-func withoutAborts(ops []*bench.Sample) []*bench.Sample {
-	if !slices.ContainsFunc(ops, isAbort) {
-		return ops
-	}
-	return slices.DeleteFunc(slices.Clone(ops), isAbort)
+func withoutAborts(ops record.Ops) record.Ops {
+	return ops.Where(func(s *bench.Sample) bool { return !isAbort(s) })
 }
 
 // checkAborts warns if so many transactions abort without a fault that they distort the metrics which
 // count failed requests.
 func (t *trial) checkAborts(c *checklist) {
 	before := t.DueIn(0, t.UnaffectedUntil(t.HealthyUntil()))
-	aborted := len(before) - len(withoutAborts(before))
-	if float64(aborted) <= (1-healthyRatio)*float64(len(before)) {
+	aborted := before.Len() - withoutAborts(before).Len()
+	if float64(aborted) <= (1-healthyRatio)*float64(before.Len()) {
 		return
 	}
 	c.add(warning(AbortsCheck, false,
-		fmt.Sprintf("With no fault active, %d of %d requests were aborted transactions. They count as failed in error rates and partial outages.", aborted, len(before)),
+		fmt.Sprintf("With no fault active, %d of %d requests were aborted transactions. They count as failed in error rates and partial outages.", aborted, before.Len()),
 		"Transactions abort when they conflict. That helps to test isolation. To measure availability, use more keys or a lower rate."),
 		always(impact.Errors, impact.SLO, impact.Recovery))
 }

@@ -65,14 +65,9 @@ func some(wrong []string) string { return humanize.Some(wrong, 4) }
 
 // agentLags returns each agent's p99 send lag, or the maximum if it has too few samples for a p99.
 func (t *trial) agentLags() []number.MS {
-	of := make([][]*bench.Sample, len(t.Facts.Agents))
-	for _, s := range t.Requests {
-		if i := int(s.Agent) - 1; i >= 0 && i < len(of) {
-			of[i] = append(of[i], s)
-		}
-	}
-	out := make([]number.MS, len(of))
-	for i, samples := range of {
+	out := make([]number.MS, len(t.Facts.Agents))
+	for i := range out {
+		samples := t.Requests.Where(func(s *bench.Sample) bool { return int(s.Agent) == i+1 })
 		q := speed.QuantilesOf(speed.Lags(samples))
 		if out[i] = q.P99; math.IsNaN(float64(q.P99)) {
 			out[i] = q.Max

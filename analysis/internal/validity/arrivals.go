@@ -15,8 +15,8 @@ import (
 // are too few arrivals.
 func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, ok bool) {
 	want, known := map[string]float64{"poisson": 1, "constant": 0}[t.Facts.Arrivals]
-	stopped := t.Facts.Interrupted != nil && t.Facts.Interrupted.Why != ""                                     // a killed watch lacks the probes that were in flight
-	if !known || len(t.Requests) == 0 || t.Facts.Cut || stopped || t.Thinned != nil || len(t.Facts.Away) > 0 { // thinned arrivals look random whatever the arrival process
+	stopped := t.Facts.Interrupted != nil && t.Facts.Interrupted.Why != ""                                      // a killed watch lacks the probes that were in flight
+	if !known || t.Requests.Len() == 0 || t.Facts.Cut || stopped || t.Thinned != nil || len(t.Facts.Away) > 0 { // thinned arrivals look random whatever the arrival process
 		return Gate{}, nil, false
 	}
 	b := t.arrivalBins()
@@ -36,8 +36,8 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 	miscounted := false
 	if b.expected > 0 {
 		bound := 2 + 4*math.Sqrt(want*b.expected)
-		miscounted = math.Abs(float64(len(t.Requests))-b.expected) > bound
-		saw += fmt.Sprintf(" The load had %d requests, and should have %.0f ± %.0f.", len(t.Requests), b.expected, bound)
+		miscounted = math.Abs(float64(t.Requests.Len())-b.expected) > bound
+		saw += fmt.Sprintf(" The load had %d requests, and should have %.0f ± %.0f.", t.Requests.Len(), b.expected, bound)
 	}
 	if off(due) || miscounted {
 		if !t.Kind().HasScenario() { // a watch skips probes while the service is slow
@@ -63,7 +63,7 @@ type arrivalBins struct {
 // time scale of the cumulative rate, the intended process has rate 1 (Cox and Lewis, The Statistical
 // Analysis of Series of Events, 1966, §2.3), so these bins have the dispersion of a steady process.
 func (t *trial) arrivalBins() arrivalBins {
-	width := max(arrivalBin, t.End*perArrivalBin/time.Duration(len(t.Requests)))
+	width := max(arrivalBin, t.End*perArrivalBin/time.Duration(t.Requests.Len()))
 	p := t.Facts.Profile
 	if p == nil {
 		return arrivalBins{n: int(t.End / width), of: func(at time.Duration) int { return int(at / width) }, width: width.Round(time.Millisecond).String()}
@@ -84,7 +84,7 @@ func (t *trial) arrivalBins() arrivalBins {
 // process. at selects each operation's time, which may be [bench.Never].
 func (t *trial) dispersion(b arrivalBins, at func(*bench.Sample) time.Duration) (float64, stats.Interval) {
 	counts := make([]int, b.n)
-	for _, s := range t.Requests {
+	for s := range t.Requests.All {
 		if x := at(s); x >= 0 && x < t.End {
 			if i := b.of(x); i < len(counts) {
 				counts[i]++

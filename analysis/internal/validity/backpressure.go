@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
 )
@@ -14,13 +15,13 @@ import (
 func (t *trial) backpressure() (g Gate, ok bool) {
 	waited := 0
 	var longest time.Duration
-	for _, s := range t.Requests {
+	for s := range t.Requests.All {
 		if s.Queued > 0 {
 			waited++
 			longest = max(longest, s.Queued)
 		}
 	}
-	percent := func(n int) string { return humanize.Digits(100 * float64(n) / float64(len(t.Requests))) }
+	percent := func(n int) string { return humanize.Digits(100 * float64(n) / float64(t.Requests.Len())) }
 	if waited == 0 {
 		return Gate{}, false
 	}
@@ -35,8 +36,8 @@ func (t *trial) backpressure() (g Gate, ok bool) {
 // expired reports whether a request was dropped while it waited for its node.
 func expired(s *bench.Sample) bool { return s.Outcome == bench.Dropped && s.Queued > 0 }
 
-func countExpired(ops []*bench.Sample) (n uint64) {
-	for _, s := range ops {
+func countExpired(ops record.Ops) (n uint64) {
+	for s := range ops.All {
 		if expired(s) {
 			n++
 		}

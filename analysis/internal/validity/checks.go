@@ -104,12 +104,7 @@ func (t *trial) generator(s *Measured) Gate {
 // warmupLag returns the median send lag during the warm-up, or NaN without one. It ignores the tail,
 // because a cold start is expected to delay some operations.
 func (t *trial) warmupLag() number.MS {
-	var ops []*bench.Sample
-	for i := range t.Samples {
-		if s := &t.Samples[i]; s.Class == bench.Main && s.Due < 0 {
-			ops = append(ops, s)
-		}
-	}
+	ops := record.Select(&t.Input, func(s *bench.Sample) bool { return s.Class == bench.Main && s.Due < 0 })
 	return speed.QuantilesOf(speed.Lags(ops)).P50
 }
 
@@ -119,7 +114,7 @@ func (t *trial) prober(s *Measured) Gate {
 	if t.Facts.Virtual {
 		return gate(GateProbes, true, notLate, "")
 	}
-	q := speed.QuantilesOf(speed.Lags(t.ProbesIn(0, t.End)))
+	q := speed.QuantilesOf(speed.Lags(t.Probes.DueIn(0, t.End)))
 	p99 := q.P99
 	if math.IsNaN(float64(p99)) {
 		p99 = q.Max

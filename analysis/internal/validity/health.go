@@ -28,21 +28,21 @@ func (t *trial) checkHealth(c *checklist) {
 }
 
 // baseline returns the requests that show the health before the first fault.
-func (t *trial) baseline() []*bench.Sample {
+func (t *trial) baseline() record.Ops {
 	return withoutAborts(t.DueIn(0, t.UnaffectedUntil(t.HealthyUntil())))
 }
 
 // usableDeadline returns the latency up to which a request shows that the system is healthy. That is the trial's
 // deadline, unless the system missed it before the first fault without having an outage. To be slow is a result, and
 // not a flaw of the measurement.
-func (t *trial) usableDeadline(before []*bench.Sample, s *Measured) time.Duration {
+func (t *trial) usableDeadline(before record.Ops, s *Measured) time.Duration {
 	until := t.HealthyUntil()
 	endedEarly := func(o downtime.Outage) bool { return o.Start+o.Length <= number.Millis(until) }
 	if !t.Kind().KnowsFaults() || slices.ContainsFunc(s.Gaps.List, endedEarly) {
 		return t.Facts.Deadline
 	}
 	// The requests in flight at the first fault belong to that fault.
-	finished := slices.DeleteFunc(slices.Clone(before), func(s *bench.Sample) bool { return s.Done > until })
+	finished := before.Where(func(s *bench.Sample) bool { return s.Done <= until })
 	latency := speed.LatencyOf(finished)
 	if !(latency.P99 > number.Millis(t.Facts.Deadline)) {
 		return t.Facts.Deadline
@@ -51,7 +51,7 @@ func (t *trial) usableDeadline(before []*bench.Sample, s *Measured) time.Duratio
 }
 
 // shortDeadline warns that the healthy system misses the deadline.
-func (t *trial) shortDeadline(before []*bench.Sample, usable time.Duration) Gate {
+func (t *trial) shortDeadline(before record.Ops, usable time.Duration) Gate {
 	c := record.CountsOf(before, t.Facts.Deadline)
 	saw := fmt.Sprintf("Before the first fault, only %d of %d requests succeeded within the deadline of %v.", c.Good, c.Due, t.Facts.Deadline)
 	do := "Requests miss the deadline even without a fault. Raise load.deadline, or lower " + rateToLower(&t.Facts) + " if the system is overloaded."
@@ -114,8 +114,8 @@ func (t *trial) checkHealthBefore(c *checklist, deadline time.Duration) {
 		start := f.Begins() // stage faults are meant to degrade the cluster
 		from, to := max(0, start-healthyTime), min(start, t.End)
 		what, ops := "requests", withoutAborts(t.DueIn(from, to))
-		if len(ops) == 0 {
-			what, ops = "probes", t.ProbesIn(from, to)
+		if ops.Len() == 0 {
+			what, ops = "probes", t.Probes.DueIn(from, to)
 		}
 		ops = withoutInFlight(ops, start, deadline)
 		n := record.CountsOf(ops, deadline)
@@ -139,9 +139,9 @@ func (t *trial) checkHealthBefore(c *checklist, deadline time.Duration) {
 }
 
 // withoutInFlight leaves out the requests that a fault may have hit in flight.
-func withoutInFlight(ops []*bench.Sample, fault, deadline time.Duration) []*bench.Sample {
-	return slices.DeleteFunc(slices.Clone(ops), func(s *bench.Sample) bool {
-		return !s.Good(deadline) && s.Done >= fault && s.Due+deadline >= fault
+func withoutInFlight(ops record.Ops, fault, deadline time.Duration) record.Ops {
+	return ops.Where(func(s *bench.Sample) bool {
+		return s.Good(deadline) || s.Done < fault || s.Due+deadline < fault
 	})
 }
 
@@ -151,7 +151,7 @@ func HealthGate(episode int) string { return fmt.Sprintf("health before fault %d
 
 // unhealthy estimates how failures that began before a period affect it. It assumes that they continued
 // at the rate seen in the given requests.
-func (t *trial) unhealthy(before []*bench.Sample, deadline time.Duration, p *metricPeriod) []impact.Impact {
+func (t *trial) unhealthy(before record.Ops, deadline time.Duration, p *metricPeriod) []impact.Impact {
 	was := record.CountsOf(before, deadline)
 	failedBefore := float64(was.Due - was.OK)
 	notGoodBefore := float64(was.Due - was.Good)

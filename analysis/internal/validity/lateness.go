@@ -3,7 +3,6 @@ package validity
 import (
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"nines/analysis/internal/downtime"
@@ -12,7 +11,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/base/radixsort"
 )
 
 // pacerPrecision is the send lag that the load generator has on an idle machine. It is part of every
@@ -25,16 +23,11 @@ const pacerPrecision = number.MS(0.25)
 type lateness struct {
 	*trial
 	measured *Measured
-	probes   func() []*bench.Sample // returns the probes, sorted by due time
 	cache    map[*metricPeriod][]impact.Impact
 }
 
 func (t *trial) lateness(s *Measured) *lateness {
-	return &lateness{trial: t, measured: s, cache: map[*metricPeriod][]impact.Impact{}, probes: sync.OnceValue(func() []*bench.Sample {
-		probes := t.ProbesIn(0, t.End)
-		radixsort.By(probes, func(s *bench.Sample) time.Duration { return s.Due })
-		return probes
-	})}
+	return &lateness{trial: t, measured: s, cache: map[*metricPeriod][]impact.Impact{}}
 }
 
 // all returns every impact of stalls on a period. It is the scope of a check that found stalls.
@@ -45,13 +38,8 @@ func (l *lateness) all(p *metricPeriod) []impact.Impact {
 	return l.cache[p]
 }
 
-func (l *lateness) probesDue(p *metricPeriod) []*bench.Sample {
-	probes := l.probes()
-	at := func(t time.Duration) int {
-		i, _ := slices.BinarySearchFunc(probes, t, func(s *bench.Sample, t time.Duration) int { return int(min(1, max(-1, s.Due-t))) })
-		return i
-	}
-	return probes[at(p.from):at(max(p.from, p.to))]
+func (l *lateness) probesDue(p *metricPeriod) record.Ops {
+	return l.Probes.DueIn(0, l.End).DueIn(p.from, p.to)
 }
 
 // lag is the send lag in a period. A closed loop has no schedule to be late for, so there the probes
@@ -70,7 +58,7 @@ func (l *lateness) workload(p *metricPeriod) []impact.Impact {
 		return impact.Unbounded(impact.WorkloadGroups()...)
 	}
 	var failedLate, missedByLag float64
-	for _, s := range p.load {
+	for s := range p.load.All {
 		switch {
 		case s.Outcome == bench.Dropped:
 		case s.Outcome != bench.OK:
@@ -151,7 +139,7 @@ func (l *lateness) outages(p *metricPeriod) []impact.Impact {
 		}
 	}
 	stalled := l.probesDue(p)
-	if len(stalled) == 0 {
+	if stalled.Len() == 0 {
 		stalled = p.load
 	}
 	return slices.Concat(
@@ -160,6 +148,12 @@ func (l *lateness) outages(p *metricPeriod) []impact.Impact {
 		impact.ByFraction(number.Ratio(spurious, float64(s.Gaps.Count)), impact.OutageCount))
 }
 
-func worstLag(ops []*bench.Sample) number.MS {
-	return number.Millis(slices.Max(append(speed.Lags(ops), 0)))
+func worstLag(ops record.Ops) number.MS {
+	var worst time.Duration
+	for s := range ops.All {
+		if s.Outcome != bench.Dropped {
+			worst = max(worst, s.Lag())
+		}
+	}
+	return number.Millis(worst)
 }

@@ -98,17 +98,12 @@ func (t *trial) stalledRequests() (all []stall) {
 		}
 		return class{kind: s.Kind}
 	}
-	var slow []*bench.Sample
-	for _, s := range t.Requests {
-		if s.Done != bench.Never && s.Done-s.Due > t.Facts.Deadline {
-			slow = append(slow, s)
-		}
-	}
-	if slow == nil {
+	slow := t.Requests.Where(func(s *bench.Sample) bool { return s.Done != bench.Never && s.Done-s.Due > t.Facts.Deadline })
+	if slow.Len() == 0 {
 		return nil
 	}
 	latencies := map[class][]time.Duration{}
-	for _, s := range t.Requests {
+	for s := range t.Requests.All {
 		if s.Outcome == bench.OK {
 			latencies[classOf(s)] = append(latencies[classOf(s)], s.Response())
 		}
@@ -116,7 +111,7 @@ func (t *trial) stalledRequests() (all []stall) {
 	for _, own := range latencies {
 		slices.Sort(own)
 	}
-	for _, s := range slow {
+	for s := range slow.All {
 		own := latencies[classOf(s)]
 		if wait := s.Done - s.Due; own == nil || wait/stallFactor > own[len(own)/2] {
 			all = append(all, stall{Period: record.Period{From: s.Due, To: s.Done}, wait: wait})
@@ -143,9 +138,9 @@ func (t *trial) withOmissions(stalls []stall) (found []stall) {
 		length := s.To - s.From
 		due := t.DueIn(s.From, s.To)
 		expected := calm.rateAround(starts[i], max(length, healthyTime)) * length.Seconds()
-		s.omitted = expected - float64(len(due))
+		s.omitted = expected - float64(due.Len())
 		if s.omitted > max(impact.Tolerance*expected, omissionDeviations*math.Sqrt(expected)) {
-			for _, r := range due {
+			for r := range due.All {
 				if r.Outcome != bench.OK {
 					s.failed = true
 				} else {
@@ -164,8 +159,8 @@ type calmTime struct {
 	length time.Duration
 }
 
-func (c *calmTime) add(requests []*bench.Sample, from, to time.Duration) {
-	for _, s := range requests {
+func (c *calmTime) add(requests record.Ops, from, to time.Duration) {
+	for s := range requests.All {
 		c.dues = append(c.dues, c.length+s.Due-from)
 	}
 	c.length += to - from
@@ -221,7 +216,7 @@ func (t *trial) omissionImpacts(stalls []stall, p *metricPeriod) (out []impact.I
 		}
 	}
 	var latencies []time.Duration
-	for _, s := range load {
+	for s := range load.All {
 		if s.Outcome == bench.OK {
 			latencies = append(latencies, s.Response())
 		}

@@ -7,7 +7,6 @@ import (
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
-	"nines/bench"
 )
 
 // A metricPeriod is the part of a trial that a metric is measured over.
@@ -15,7 +14,7 @@ type metricPeriod struct {
 	kind     periodKind
 	from, to time.Duration
 	episode  int              // index in the faults of the trial, for duringEpisode
-	load     []*bench.Sample  // the workload requests that were due in the period
+	load     record.Ops       // the workload requests that were due in the period
 	impacts  *[]impact.Impact // points into the result
 }
 
@@ -95,7 +94,7 @@ func always(groups ...impact.MetricGroup) scope {
 }
 
 // outcomes counts requests by outcome.
-func (t *trial) outcomes(ops []*bench.Sample) (c record.Counts, failed, notGood float64) {
+func (t *trial) outcomes(ops record.Ops) (c record.Counts, failed, notGood float64) {
 	c = record.CountsOf(ops, t.Facts.Deadline)
 	return c, float64(c.Due - c.OK), float64(c.Due - c.Good)
 }

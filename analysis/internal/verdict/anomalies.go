@@ -31,8 +31,8 @@ type ReadAnomalies struct {
 	Rejected int `json:"rejected,omitempty"`
 }
 
-// eachPart calls do with all operations, in parts that each have all operations on their keys. The calls
-// may be concurrent.
+// eachPart calls do with all operations, in parts that each have all operations on their keys, or on some
+// of their values: see [parts.split]. The calls may be concurrent.
 func (t *trial) eachPart(ops []bench.Sample, do func(ops []bench.Sample)) error {
 	if t.parts == nil {
 		do(ops)

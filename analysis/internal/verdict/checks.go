@@ -20,7 +20,7 @@ func (t *trial) checks() []Check {
 	if t.Facts.Cut && !t.Kind().IsImported() {
 		return t.inconclusive("the trial ended abruptly, and operations are missing from its history")
 	}
-	if t.Facts.Failure != "" && len(t.Samples) == 0 {
+	if t.Facts.Failure != "" && len(t.Samples) == 0 && t.parts == nil {
 		return t.inconclusive("the trial ended before any request was sent")
 	}
 	r, err := t.registers()

@@ -20,8 +20,8 @@ import (
 func (t *trial) neverCameBack() (c Check, ok bool) {
 	f := &t.Facts
 	reads, answered, last := 0, 0, -bench.Never
-	for i := range t.Samples {
-		if s := &t.Samples[i]; s.Class == bench.Final && s.Outcome != bench.Dropped {
+	for s := range t.Each {
+		if s.Class == bench.Final && s.Outcome != bench.Dropped {
 			reads, last = reads+1, max(last, s.Sent)
 			if s.Done != bench.Never {
 				last = max(last, s.Done)

@@ -33,37 +33,55 @@ type parts struct {
 	record  string // path of samples.parquet
 	size    int    // target number of operations per part
 	maxOps  int    // larger parts are not loaded
-	n       int
+	list    []part
 	agents  []results.Agent // the load agents, whose clock errors widen the operations
 	file    *spill.File     // nil until divide is called
 	err     error           // the error from divide
 	checked int             // operations that the last check examined
 }
 
-func newParts(record string, operations int64, size int) *parts {
-	return &parts{record: record, size: size, maxOps: maxOpsPerPart, n: int(operations/int64(size)) + 1}
+// A part is some operations that are checked together.
+type part struct {
+	index int  // in the file
+	moved bool // it has values that [parts.split] moved out of another part, which stands for their keys
 }
+
+func newParts(record string, operations int64, size int) *parts {
+	p := &parts{record: record, size: size, maxOps: maxOpsPerPart}
+	for i := range int(operations/int64(size)) + 1 {
+		p.list = append(p.list, part{index: i})
+	}
+	return p
+}
+
+// length returns the number of operations in a part.
+func (p *parts) length(i int) int { return p.file.Len(p.list[i].index) }
 
 // divide partitions the samples into a temporary file, once.
 func (p *parts) divide() error {
 	if p.file != nil || p.err != nil {
 		return p.err
 	}
-	p.file, p.err = spill.Create(filepath.Dir(p.record), p.n)
+	p.file, p.err = spill.Create(filepath.Dir(p.record), len(p.list))
 	if p.err != nil { // the trial's directory may be read-only
-		p.file, p.err = spill.Create("", p.n)
+		p.file, p.err = spill.Create("", len(p.list))
 	}
 	if p.err != nil {
 		return p.err
 	}
 	p.err = results.EachSamples(p.record, func(group []bench.Sample) error {
 		for i := range group {
-			if err := p.file.Add(int(record.Mix(group[i].Key)%uint64(p.n)), &group[i]); err != nil {
+			if err := p.file.Add(int(record.Mix(group[i].Key)%uint64(len(p.list))), &group[i]); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
+	for i := range len(p.list) {
+		if p.err == nil && p.length(i) > hotFactor*p.size {
+			p.err = p.split(i)
+		}
+	}
 	return p.err
 }
 
@@ -78,18 +96,18 @@ func (p *parts) close() {
 // memory allow. It returns one error, or nil, per part.
 func (p *parts) each(do func(part int, ops []bench.Sample)) []error {
 	if err := p.divide(); err != nil {
-		return slices.Repeat([]error{err}, p.n)
+		return slices.Repeat([]error{err}, len(p.list))
 	}
-	order := make([]int, p.n)
+	order := make([]int, len(p.list))
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p.file.Len(b), p.file.Len(a)) })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p.length(b), p.length(a)) })
 	workers, room := make(chan struct{}, runtime.GOMAXPROCS(0)), make(chan struct{}, maxPartsInMemory)
-	errs := make([]error, p.n)
+	errs := make([]error, len(p.list))
 	var all sync.WaitGroup
 	for _, i := range order {
-		takes := min(maxPartsInMemory, 1+p.file.Len(i)/p.size)
+		takes := min(maxPartsInMemory, 1+p.length(i)/p.size)
 		workers <- struct{}{}
 		for range takes {
 			room <- struct{}{}
@@ -115,10 +133,10 @@ func (p *parts) each(do func(part int, ops []bench.Sample)) []error {
 }
 
 func (p *parts) read(i int) ([]bench.Sample, error) {
-	if n := p.file.Len(i); n > p.maxOps {
+	if n := p.length(i); n > p.maxOps {
 		return nil, fmt.Errorf("%d operations are on one key or a few keys, but at most %d can be checked in memory", n, p.maxOps)
 	}
-	ops, err := p.file.Read(i)
+	ops, err := p.file.Read(p.list[i].index)
 	widenByClockError(ops, p.agents)
 	return ops, err
 }
@@ -126,9 +144,13 @@ func (p *parts) read(i int) ([]bench.Sample, error) {
 // check runs a per-key check on every part and joins the results. It also returns the operations of the
 // witness, which the result's Bad indexes.
 func (p *parts) check(check func(ops []bench.Sample) linear.Result) (linear.Result, []bench.Sample) {
-	says, shown := make([]linear.Result, p.n), make([][]bench.Sample, p.n)
+	_ = p.divide() // it determines the number of parts, and each returns its error
+	says, shown := make([]linear.Result, len(p.list)), make([][]bench.Sample, len(p.list))
 	one := func(i int, ops []bench.Sample) {
 		says[i] = check(ops)
+		if p.list[i].moved && says[i].Verdict != linear.Illegal { // another part has its keys and their final reads
+			says[i] = linear.Tally{Ops: says[i].Ops, Says: linear.Words{Legal: "%d operations on %d further keys"}}.Result()
+		}
 		shown[i] = pick(ops, says[i].Bad)
 	}
 	p.checked = 0
@@ -137,7 +159,7 @@ func (p *parts) check(check func(ops []bench.Sample) linear.Result) (linear.Resu
 			says[i] = linear.Tally{Open: 1, Why: "not all keys could be checked: " + err.Error()}.Result()
 			continue
 		}
-		p.checked += p.file.Len(i)
+		p.checked += p.length(i)
 	}
 	whole, first := linear.Join(says)
 	if others := p.writersOf(unwritten(shown[first])); len(others) > 0 {

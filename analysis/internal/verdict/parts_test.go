@@ -168,6 +168,8 @@ func TestPartsFail(t *testing.T) {
 	in := record.Input{Facts: recordtest.Facts(time.Second)}
 	recordtest.Play(10_000, 100, false, func(r *rand.Rand) uint64 { return r.Uint64N(100) * r.Uint64N(2) }, func(s bench.Sample) { in.Samples = append(in.Samples, s) })
 	stale(in.Samples, 17)
+	swap := bench.Sample{Class: bench.Main, Kind: bench.CAS, Outcome: bench.Rejected}
+	in.Samples = append(in.Samples, swap) // keeps the hot key from being split
 	dir := recordtest.Store(t, in)
 	path := filepath.Join(dir, results.SamplesFile)
 	before := filesOf(t, dir)

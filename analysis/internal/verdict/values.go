@@ -143,8 +143,7 @@ func (t *trial) firstWritesOfLeaders() map[record.LeaderTerm]time.Duration {
 		return nil
 	}
 	first := map[record.LeaderTerm]time.Duration{}
-	for i := range t.Samples {
-		s := &t.Samples[i]
+	for s := range t.Each {
 		if s.Outcome != bench.OK || !record.MayHaveWritten(s) {
 			continue
 		}

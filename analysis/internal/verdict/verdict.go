@@ -35,9 +35,8 @@ func newTrial(recorded *record.Trial, messages *loss.MessageHistory) *trial {
 // Of checks a trial. messages is nil unless its workload is messages.
 func Of(recorded *record.Trial, messages *loss.MessageHistory) Result {
 	t := newTrial(recorded, messages)
-	if t.Thinned != nil {
-		path, size := t.SamplesFile()
-		t.parts = newParts(path, t.Thinned.Operations, size)
+	if file, long := t.File(); long {
+		t.parts = newParts(file.Path, file.Operations, file.PartSize)
 		t.parts.agents = t.Facts.Agents
 		defer t.parts.close()
 	}
@@ -58,7 +57,7 @@ func Checks(recorded *record.Trial, messages *loss.MessageHistory) []Check {
 // checked returns how many operations of a long trial the checks have examined.
 func (t *trial) checked() int {
 	switch {
-	case t.parts == nil:
+	case t.Thinned == nil:
 		return 0
 	case t.messages != nil && t.messages.Unreadable == nil:
 		return int(t.Thinned.Operations)

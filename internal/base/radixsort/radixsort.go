@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	digitBits   = 11  // bits per digit
-	minRadixLen = 200 // shorter slices are faster with a comparison sort
+	digitBits   = 11      // bits per digit
+	minRadixLen = 200     // shorter slices are faster with a comparison sort
+	maxRadixLen = 1 << 20 // longer ones are first divided in place, because a radix sort needs two copies
 )
 
 // keyed is a value with its offset from the minimum. The value comes first, because a zero-size field at
@@ -28,6 +29,12 @@ func Times(v []time.Duration) {
 		slices.Sort(v)
 		return
 	}
+	if len(v) > maxRadixLen {
+		below, above := partition(v)
+		Times(below)
+		Times(above)
+		return
+	}
 	first, last := bounds(len(v), func(i int) time.Duration { return v[i] })
 	highest := sortKey(math.MaxInt64, first, last)
 	if highest <= math.MaxUint32 { // for a range under four seconds, 32-bit keys halve the bytes to move
@@ -35,6 +42,31 @@ func Times(v []time.Duration) {
 	} else {
 		byKeys[uint64](v, first, last, highest)
 	}
+}
+
+// partition is one step of quicksort, around the median of a sample.
+func partition(v []time.Duration) (below, above []time.Duration) {
+	var sample [101]time.Duration
+	for i := range sample {
+		sample[i] = v[len(v)/len(sample)*i]
+	}
+	slices.Sort(sample[:])
+	pivot := sample[len(sample)/2]
+	low := 0
+	high := len(v) - 1
+	for low <= high {
+		switch {
+		case v[low] < pivot:
+			low++
+		case v[high] > pivot:
+			high--
+		default:
+			v[low], v[high] = v[high], v[low]
+			low++
+			high--
+		}
+	}
+	return v[:high+1], v[low:]
 }
 
 // byKeys sorts durations by their offsets from the minimum. It counts all digits in one pass.

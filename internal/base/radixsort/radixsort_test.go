@@ -42,6 +42,22 @@ func TestTimes(t *testing.T) {
 	}
 }
 
+func TestTimesOfLongList(t *testing.T) {
+	const n = 1<<20 + 1
+	for _, repeats := range []int{1, n / 3, n} {
+		v := make([]time.Duration, n)
+		for i := range v {
+			v[i] = time.Duration(i * 1009 % n / repeats)
+		}
+		radixsort.Times(v)
+		for i := range v {
+			if v[i] != time.Duration(i/repeats) {
+				t.Fatalf("with %d repeats, value %d is %d", repeats, i, v[i])
+			}
+		}
+	}
+}
+
 // TestBy also checks that the sort is stable.
 func TestBy(t *testing.T) {
 	type event struct {

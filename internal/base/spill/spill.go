@@ -46,6 +46,12 @@ func Create(dir string, parts int) (*File, error) {
 	return &File{file: file, named: named, parts: make([]part, parts)}, nil
 }
 
+// AddPart adds an empty partition, and returns its index.
+func (f *File) AddPart() int {
+	f.parts = append(f.parts, part{})
+	return len(f.parts) - 1
+}
+
 // Add appends a sample to a partition.
 func (f *File) Add(to int, s *bench.Sample) error {
 	p := &f.parts[to]

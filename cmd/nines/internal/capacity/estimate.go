@@ -16,6 +16,7 @@ import (
 const (
 	sampleMemory  = 100 // one recorded operation
 	probeMemory   = 200 // a probe during the analysis, which holds all of them
+	watchMemory   = 40  // a probe of a long watch, which the analysis packs
 	txnMemory     = 400 // a transaction during the analysis, which also holds all of them
 	microMemory   = 20  // each key that a transaction reads or writes
 	sessionMemory = 8e3 // an operation in flight, with its goroutine
@@ -103,7 +104,7 @@ func (m Machine) Parallel(trials []assembly.Trial) int {
 // are per second, and length is 0 if it is unknown.
 func (m Machine) CheckWatch(probes, load float64, timeout, length time.Duration) error {
 	var d demands
-	d.add(probes*length.Seconds()*probeMemory, "analyzing %s probes (--rate, --for)", formatCount(probes*length.Seconds()))
+	d.add(probes*length.Seconds()*watchMemory, "analyzing %s probes (--rate, --for)", formatCount(probes*length.Seconds()))
 	d.add(m.backlog(load, 1, timeout)*sessionMemory, "the backlog of a load that %s cannot generate (--load)", humanize.Count(m.CPUs, "CPU"))
 	return d.check("the watch", "memory", m.Memory, m.MemoryLimit)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"nines/analysis"
@@ -17,6 +18,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/humanize"
+	"nines/internal/base/longjson"
 	"nines/results"
 )
 
@@ -70,12 +72,17 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 				saturation.Report
 			}{run.Dir(), saturation.Of(all, *search)})
 		}
-		return console.WriteJSON(w, struct {
+		trials := slices.Clone(all) // the live report may be reading the originals
+		var timelines []*[]analysis.Bin
+		for i := range trials {
+			timelines = append(timelines, &trials[i].Timeline)
+		}
+		return longjson.Write(w, struct {
 			Dir      string             `json:"dir"`
 			Systems  json.Marshaler     `json:"systems"`
 			Trials   []analysis.Summary `json:"trials"`
 			Warnings []string           `json:"warnings,omitempty"`
-		}{run.Dir(), report.SystemsJSON(all), all, m.Warnings()})
+		}{run.Dir(), report.SystemsJSON(all), trials, m.Warnings()}, "timeline", 3, timelines...)
 	}
 	if o.Quiet {
 		return nil
