@@ -41,11 +41,15 @@ func (m *Meter) hopeless() time.Duration {
 // untilResponses returns how long after the start of a stream its responses reach their usual rate, as far as a
 // pause is concerned. The first requests are also slow if the stream begins in an outage, which must not excuse
 // that outage.
-func (l *latencies) untilResponses(p pause) time.Duration {
-	if p.initial {
-		return l.settled
+func (m *Meter) untilResponses(p pause) time.Duration {
+	first := median(m.latencies.first)
+	switch {
+	case p.initial:
+		return m.latencies.settled
+	case m.Watch: // it has connected before, so only the service can have made the first requests slower
+		return min(first, m.latencies.settled)
 	}
-	return median(l.first)
+	return first
 }
 
 // median returns the middle value, the lower of the two middle values, or 0 if there is none.

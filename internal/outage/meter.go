@@ -45,6 +45,7 @@ type Meter struct {
 	start        time.Duration // when the first probe was sent
 	latencies    latencies
 	delayedUntil time.Duration // the end of the span of the latest long pause between send times
+	lastSilence  pause         // the latest long pause between responses
 	judged       []Gap         // those that may still turn out to be part of a larger incident
 	undecided    []Gap         // the pauses that the last call of Take could not judge
 	taken        time.Duration // the end of the last incident that Take returned
@@ -98,11 +99,19 @@ func (m *Meter) Done(id int, p Probe) {
 // responded adds a success to the view of the responses.
 func (m *Meter) responded(id int, p Probe) {
 	if p.Done-m.responses.last > m.Noticeable() {
-		m.responses.pauses = append(m.responses.pauses, m.silence(id, p))
+		silence := m.silence(id, p)
+		m.responses.pauses = append(m.responses.pauses, silence)
+		if m.mayBeOutage(silence) {
+			m.lastSilence = silence
+		}
 	}
 	m.latencies.add(p.latency())
 	settling := !m.responses.enough()
-	m.advance(&m.responses, p.Done, p)
+	latency := p.latency()
+	if m.Watch && m.lastSilence.latency > 0 { // a watch may end just after an outage
+		latency = m.usualLatency(p)
+	}
+	m.advance(&m.responses, p.Done, latency)
 	if settling && m.responses.enough() {
 		m.latencies.settled = m.responses.latencies.median()
 	}
@@ -122,7 +131,7 @@ func (m *Meter) dequeue() {
 			continue
 		}
 		m.endFailures(p)
-		m.advance(&m.sends, p.Sent, p)
+		m.advance(&m.sends, p.Sent, p.latency())
 	}
 	m.base += n
 	if n == len(m.queue) {
@@ -133,8 +142,8 @@ func (m *Meter) dequeue() {
 }
 
 // advance moves a view to its next success.
-func (m *Meter) advance(v *view, to time.Duration, p Probe) {
-	v.latencies.add(p.latency())
+func (m *Meter) advance(v *view, to, latency time.Duration) {
+	v.latencies.add(latency)
 	pause := to - v.last
 	if pause > m.Noticeable() { // the stalls of nines are not the service's pauses
 		pause -= Overlap(m.blind.Stalls, Outage{From: v.last, To: to})
@@ -171,13 +180,18 @@ func (m *Meter) date(v *view) {
 	ordinary := m.ordinary(v)
 	floor := m.Rule.floor(ordinary)
 	provisional := !m.ended && len(v.longest) < fewStretches
-	for ; v.dated < len(v.pauses); v.dated++ {
+	for v.dated < len(v.pauses) {
 		p := &v.pauses[v.dated]
 		excused := m.mayBeOutage(*p) && p.Length()-m.Step <= floor
 		if excused && provisional {
 			return
 		}
 		p.ordinary = ordinary
+		if m.Watch && p.Length() < min(floor, m.MinLength) { // it can give no gap, and a day of jitter has millions
+			v.pauses = slices.Delete(v.pauses, v.dated, v.dated+1)
+		} else {
+			v.dated++
+		}
 	}
 	m.floor = max(m.floor, floor)
 }

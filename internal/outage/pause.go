@@ -80,8 +80,7 @@ func (m *Meter) endFailures(next Probe) {
 		if p.unsent > 0 {
 			p.idle = max(p.idle, p.Length()/time.Duration(p.sent+p.unsent)*time.Duration(p.unsent))
 		}
-		// The probes before it may be slow only because they waited for the end of this same outage.
-		p.delay = min(p.latency, next.latency())
+		p.delay = min(p.latency, m.usualLatency(next))
 		p.delay = max(p.delay, m.delayedUntil-p.From)
 		if m.mayBeOutage(p) { // outages must not overlap
 			m.delayedUntil = p.To + p.delay
@@ -89,6 +88,15 @@ func (m *Meter) endFailures(next Probe) {
 		m.sends.pauses = append(m.sends.pauses, p)
 	}
 	m.failures = attempts{}
+}
+
+// usualLatency returns the latency of a success, or the usual one before the silence that it had to wait for. A wait
+// for the end of an outage must not move a part of that outage into the time after it.
+func (m *Meter) usualLatency(p Probe) time.Duration {
+	if end := m.lastSilence.To; p.Sent < end && end <= p.Done {
+		return min(p.latency(), m.lastSilence.latency)
+	}
+	return p.latency()
 }
 
 // silence returns the pause in the responses that next ends. Only probes that were sent after the latest
@@ -178,7 +186,7 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 	whole := Gap{Outage: p.Outage, BySendTime: p.bySendTime, span: p.span(), delay: p.delay}
 	whole.From += m.Step
 	if !p.bySendTime {
-		whole.From = max(whole.From, m.start+m.latencies.untilResponses(p))
+		whole.From = max(whole.From, m.start+m.untilResponses(p))
 	}
 	margin := max(m.Period, 2*p.ordinary-m.Period) // an ordinary pause may adjoin each end
 	floor := m.Rule.floor(p.ordinary)
