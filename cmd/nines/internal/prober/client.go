@@ -44,6 +44,11 @@ func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	}
 	t := c.prober.tracker
 	p := t.sent(c.node, op)
+	sample := bench.Sample{
+		Due: p.Sent, Sent: p.Sent, Done: bench.Never, Outcome: bench.Unknown, Session: c.id, Node: uint16(c.node), Tries: 1,
+		Kind: op.Kind, Key: op.Key, Arg: op.Arg, User: op.User, Size: op.Size,
+	}
+	c.prober.pending.set(sample)
 	r, err := c.do(ctx, op)
 	switch c.sent = p.Sent; {
 	case err == nil:
@@ -51,9 +56,15 @@ func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	case errors.Is(err, reconnect.ErrBusy):
 		t.done(p, outage.Unsent, "")
 		c.sent, c.done = bench.Never, bench.Never
+		c.prober.pending.remove(sample)
+		return r, err
 	default:
 		c.done = t.done(p, outage.Failed, reconnect.Reason(ctx, err))
 	}
+	sample.Done = c.done
+	sample.Outcome = bench.OutcomeOf(err)
+	sample.Result = r.Value
+	c.prober.pending.set(sample)
 	return r, err
 }
 

@@ -71,12 +71,18 @@ func (c *controlState) during(o outage.Outage) (outage.Outage, bool) {
 
 // excludeByControl marks an outage of the cluster as unobserved if the control was down too, and reports
 // whether it did. Only the cluster's outages qualify: while any probe succeeds, this machine has a network.
-// The unobserved period starts at the last success, so it overlaps no outage that was already reported.
 func (t *tracker) excludeByControl(o *Outage) bool {
-	down, ok := t.control.during(o.Outage)
+	away, ok := t.withoutControl(o.Outage)
 	if ok {
-		o.Excluded = "the control was unreachable too"
-		t.unobserved(results.Away{From: max(0, o.From-t.cluster.Step), To: max(o.To, down.To), Why: o.Excluded})
+		o.Excluded = away.Why
+		t.unobserved(away)
 	}
 	return ok
+}
+
+// withoutControl returns the unobserved period of an outage during which the control was down. It starts at the last
+// success, so it overlaps no outage that was already reported.
+func (t *tracker) withoutControl(o outage.Outage) (results.Away, bool) {
+	down, ok := t.control.during(o)
+	return results.Away{From: max(0, o.From-t.cluster.Step), To: max(o.To, down.To), Why: "the control was unreachable too"}, ok
 }

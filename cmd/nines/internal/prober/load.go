@@ -9,13 +9,11 @@ import (
 	"nines/internal/outage"
 )
 
-// load returns the engine's configuration: one stream of probes per sender, evenly staggered. The
-// probes are the main load unless there is another.
+// load returns the engine's configuration: one stream of probes per sender, evenly staggered.
 func (p *Prober) load() bench.Config {
-	cfg := bench.Config{Cluster: p.monitor, Base: p.Base, Abandon: p.Timeout, Recorder: p.Recorder, Pacer: bench.Sleeping(p.Base), Sessions: p.Sessions}
-	class := bench.Main
+	cfg := bench.Config{Cluster: p.monitor, Base: p.Base, Abandon: p.Timeout, Recorder: p.pending, Pacer: bench.Sleeping(p.Base), Sessions: p.Sessions}
 	for _, s := range p.Load {
-		class, s.Source = bench.Probe, &source{p.tracker, s.Source}
+		s.Source = &source{p.tracker, s.Source}
 		cfg.Open = append(cfg.Open, s)
 	}
 	senders, period := p.schedule().Senders()
@@ -24,7 +22,7 @@ func (p *Prober) load() bench.Config {
 		probes := &probeSource{source: source{p.tracker, p.Source(i)}, node: i, period: period, due: offset - period, stride: 1}
 		probes.maxLatency = maxLatency(p.Cluster, p.Rate)
 		cfg.Open = append(cfg.Open, bench.Open{
-			Class: class, Arrivals: probes.advance, Source: probes, Picker: bench.Pinned(i), Dialer: &dialer{prober: p, cluster: p.reportingResults(i), node: i},
+			Class: p.pending.class, Arrivals: probes.advance, Source: probes, Picker: bench.Pinned(i), Dialer: &dialer{prober: p, cluster: p.reportingResults(i), node: i},
 			MaxInFlight: bench.MaxInFlight(1/period.Seconds(), p.Timeout),
 		})
 	}

@@ -19,6 +19,7 @@ type Observer struct {
 // Observe starts an observer of the probes to c.Cluster. The fields of c that concern sending and
 // recording are not used. The caller must call [Observer.End].
 func Observe(ctx context.Context, c Config) *Observer {
+	c.Recorder = nil
 	p := New(c)
 	p.incidents, _ = c.Cluster.(incidentSource)
 	return &Observer{p, p.startReporting(ctx)}

@@ -102,6 +102,7 @@ func (r *Result) Record(f *results.Facts) {
 type Prober struct {
 	Config
 	tracker   *tracker
+	pending   *pendingProbes
 	monitor   *reconnect.Monitor
 	tally     reconnect.Tally
 	incidents incidentSource // nil if the connections are not monitored
@@ -118,7 +119,11 @@ type incidentSource interface {
 // New returns a prober that is ready to run.
 func New(c Config) *Prober {
 	c.SharesConnections = c.SharesConnections || len(c.Load) > 0
-	return &Prober{Config: c, tracker: newTracker(&c)}
+	pending := &pendingProbes{next: c.Recorder, class: bench.Main, probes: make(map[probeID]bench.Sample)}
+	if len(c.Load) > 0 { // the probes are the main load unless there is another
+		pending.class = bench.Probe
+	}
+	return &Prober{Config: c, pending: pending, tracker: newTracker(&c)}
 }
 
 // Event passes on an event of a node. It may be called before Run.

@@ -73,8 +73,9 @@ type service struct {
 	nodes, connections int
 	readOnly           bool
 	sharding
-	rate   float64
-	length time.Duration
+	rate     float64
+	length   time.Duration
+	killedAt time.Duration // if set, the results are those of a snapshot at that time
 
 	latency, jitter time.Duration // a request takes latency, and a uniformly distributed part of jitter
 	cacheHits       float64       // the fraction of the requests that take 3 ms
@@ -275,6 +276,7 @@ func (s *service) watch(t *testing.T, seed uint64) (*recording, analysis.Summary
 		c.Rate, c.Writes, c.Latency, c.Sessions = s.rate, !s.readOnly, s.latency, new(atomic.Uint64)
 		p := New(s.followShards(t, c))
 		s.sendEvents(p)
+		defer s.kill(p, r)()
 		ctx, cancel := context.WithTimeout(t.Context(), s.length)
 		defer cancel()
 		var err error

@@ -78,7 +78,7 @@ func readSampleLog(r io.Reader, do func([]bench.Sample) error) error {
 	}
 }
 
-// A checkpoint is everything about a running watch except its samples.
+// A checkpoint is everything about a running watch except the samples in its log.
 type checkpoint struct {
 	Schema  int              `json:"schema"`
 	Facts   results.Facts    `json:"facts"`
@@ -88,24 +88,41 @@ type checkpoint struct {
 	Outages []prober.Outage  `json:"outages"`
 	For     time.Duration    `json:"for_ns"`
 	Keys    string           `json:"keys,omitempty"` // the prefix of the keys that may remain in the cluster
+
+	Unrecorded prober.Unrecorded `json:"unrecorded,omitempty"`
 }
 
 // A checkpointer saves the state of a running watch.
 type checkpointer struct {
 	session *session
 	samples *sampleLog
-	listed  int // how many outages and marks are in [OutagesFile], or -1 before it is written
+	listed  int           // how many outages and marks are in [OutagesFile], or -1 before it is written
+	urgent  chan struct{} // asks for a checkpoint before the next regular one
 }
 
 func (v *session) newCheckpointer() (*checkpointer, error) {
 	samples, err := createSampleLog(v.run.Path(sampleLogFile))
-	return &checkpointer{session: v, samples: samples, listed: -1}, err
+	return &checkpointer{session: v, samples: samples, listed: -1, urgent: make(chan struct{}, 1)}, err
+}
+
+// attach logs the samples of a prober, and asks for a checkpoint whenever it announces an outage.
+func (k *checkpointer) attach(c *prober.Config) {
+	c.Recorder = bench.Tee(k.samples, c.Recorder)
+	announce := c.OnBegin
+	c.OnBegin = func(o prober.Outage) {
+		select {
+		case k.urgent <- struct{}{}:
+		default:
+		}
+		announce(o)
+	}
 }
 
 // save writes a checkpoint, after the samples that it covers, and keeps [OutagesFile] current.
 func (k *checkpointer) save(w *prober.Prober) error {
-	v, got := k.session, w.Snapshot()
-	c := checkpoint{Schema: results.Schema, Facts: v.facts(w, got), Outages: got.Outages, For: v.For}
+	v := k.session
+	got, unrecorded := w.Snapshot()
+	c := checkpoint{Schema: results.Schema, Facts: v.facts(w, got), Outages: got.Outages, For: v.For, Unrecorded: unrecorded}
 	c.Facts.Trial = v.trial
 	c.Faults, c.Events = v.journal.relativeTo(w.Base)
 	c.Marks = v.journal.marks()[:len(c.Faults)]

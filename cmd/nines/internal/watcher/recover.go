@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"nines/bench"
 	"nines/bench/trial"
@@ -48,8 +47,14 @@ func Recover(ctx context.Context, dir string, notes io.Writer) error {
 	return err
 }
 
-// recordingLag, plus the probe period, is how long the load engine may hold a sample before it records it.
-const recordingLag = 200 * time.Millisecond
+// samples passes the samples in a log to do, and then those that the log did not have at the checkpoint.
+func (c *checkpoint) samples(log io.Reader, do func([]bench.Sample) error) error {
+	err := readSampleLog(log, func(batch []bench.Sample) error { return do(slices.DeleteFunc(batch, c.Unrecorded.Has)) })
+	if err != nil {
+		return err
+	}
+	return do(slices.Clone(c.Unrecorded))
+}
 
 // rebuild writes the trial from the checkpoint and the sample log.
 func (c *checkpoint) rebuild(run *results.Run) error {
@@ -59,12 +64,11 @@ func (c *checkpoint) rebuild(run *results.Run) error {
 	}
 	defer log.Close()
 	f := c.Facts
-	f.Duration = max(f.Duration-f.Probe-recordingLag, f.Duration/2) // drop the end, where unrecorded successes would look like an outage
 	f.Interrupted = &results.Interrupted{Planned: c.For, Why: "the process was killed or could not write its results"}
 	f.Cut = c.Keys != "" // the history is incomplete: a read may have seen an unrecorded write
 	entry := results.Entry{Trial: f.Trial, System: f.System, Repeat: 1}
 	_, err = setup.WriteTrial(run, entry, nil, func(files *results.Trial) (trial.Result, error) {
-		err := readSampleLog(log, func(batch []bench.Sample) error {
+		err := c.samples(log, func(batch []bench.Sample) error {
 			batch = slices.DeleteFunc(batch, func(s bench.Sample) bool { return s.Due >= f.Duration })
 			for i := range batch {
 				if batch[i].Class == bench.Main {

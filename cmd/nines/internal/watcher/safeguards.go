@@ -85,6 +85,11 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 			stop()
 		}
 	}
+	save := func() {
+		if err := saver.save(w); err != nil {
+			fail(fmt.Errorf("its results could not be saved: %w", err))
+		}
+	}
 	var all sync.WaitGroup
 	all.Go(func() { fail(v.guard.Wait(ctx)) })
 	all.Go(func() {
@@ -96,9 +101,9 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 			case <-overBudget:
 				fail(fmt.Errorf("its keys took about %s in the cluster", footprint.Bytes(footprint.Budget)))
 			case <-tick.C:
-				if err := saver.save(w); err != nil {
-					fail(fmt.Errorf("its results could not be saved: %w", err))
-				}
+				save()
+			case <-saver.urgent:
+				save()
 			}
 		}
 	})

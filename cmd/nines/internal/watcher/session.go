@@ -145,7 +145,7 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	}
 	v.lines = stopOnWriteError(v.lines, cancel)
 	cfg := v.config(files, cancel)
-	cfg.Recorder = bench.Tee(saver.samples, cfg.Recorder)
+	saver.attach(&cfg)
 	shown := v.publish(&cfg)
 	if c := v.on.consumers; c != nil { // they outlive ctx, to drain the queue
 		cfg.Recorder = c.Start(context.WithoutCancel(ctx), v.cluster, cfg.Base, cfg.Sessions, cfg.Recorder)
