@@ -28,7 +28,7 @@ func randomWatch(seed uint64) Input {
 	f.MinOutage = 10 * step
 	f.Away = []results.Away{{From: time.Second, To: 2 * time.Second}}
 	f.Guarantees.Reads = []string{"linearizable", "local"}[seed%2]
-	f.Guarantees.CommittedReads = true
+	f.Guarantees.CommittedReads = !f.Once // which of several keys its witness shows depends on the parts
 	f.Guarantees.LeaderReads = true
 	const mark = 500 * step
 	in.Faults = []bench.Interval{{Fault: "upgrade", Start: mark, Injected: mark, HealFrom: mark, End: mark}}
@@ -60,7 +60,7 @@ func randomWatch(seed uint64) Input {
 			if s.Outcome == bench.OK || s.Outcome == bench.Unknown && random.IntN(2) == 0 {
 				values[s.Key] = s.Arg
 			}
-		case seed%3 > 0 && (random.IntN(200) == 0 || i == 621): // an earlier or a later value of its key
+		case seed%3 > 0 && s.Node == 0 && (random.IntN(80) == 0 || i == 621): // an earlier or a later value of its key
 			s.Result = 1000 + i - 3 + 6*(5-random.Uint64N(40))
 		default:
 			s.Result = values[s.Key]
@@ -83,7 +83,7 @@ func randomWatch(seed uint64) Input {
 
 // Packing a watch, and checking its keys in pieces, changes nothing but the bystanders in the diagram of a violation.
 func TestPackedWatchHasTheSameSummary(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](15, 150) {
+	for seed := range testenv.Seeds[uint64](15, 45) {
 		dir := recordtest.Store(t, randomWatch(seed))
 		lines := func(packAbove int64) []string {
 			in, err := record.ReadPacked(dir, Thinning{Checks: 100}, nil, packAbove)

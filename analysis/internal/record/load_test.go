@@ -36,14 +36,21 @@ func TestLoad(t *testing.T) {
 		op(10, 20, bench.OK),
 		{Due: 50, Sent: 50, Done: 51, Outcome: bench.OK, Class: bench.Probe},
 	}}))
-	for name, c := range map[string]struct{ got, want []time.Duration }{
+	for name, c := range map[string]struct {
+		times Times
+		want  []time.Duration
+	}{
 		"due":    {load.Due, []time.Duration{10, 20, 30, 99}},
 		"served": {load.Served, []time.Duration{10, 99}},
 		"done":   {load.Done, []time.Duration{1, 20, 31, 101, 102}},
 		"good":   {load.Good, []time.Duration{1, 20, 101, 102}},
 	} {
-		if !slices.Equal(c.got, c.want) {
-			t.Errorf("%s: %v, want %v", name, c.got, c.want)
+		var got []time.Duration
+		for at := time.Duration(-10); at < 110; at++ {
+			got = append(got, slices.Repeat([]time.Duration{at}, c.times.Count(at, at+1))...)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}
 	if got, want := load.Counts(), (Counts{Due: 4, OK: 3, Good: 2, Rejected: 1}); got != want {

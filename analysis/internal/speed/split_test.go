@@ -67,7 +67,7 @@ func TestPhasesPartition(t *testing.T) {
 		tr := newTrial(in)
 		seen := map[*bench.Sample]string{}
 		for _, p := range tr.phases()[:3] {
-			for _, s := range p.of(tr) {
+			for s := range p.of(tr).All {
 				if seen[s] != "" {
 					t.Fatalf("%d ns is both %s and %s", s.Due, seen[s], p.name)
 				}
