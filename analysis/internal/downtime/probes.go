@@ -20,12 +20,13 @@ type probeStream struct {
 	outage.Cadence
 	probes   record.Ops
 	deadline time.Duration
+	leastLag time.Duration
 	// A discounted probe is no success whatever its outcome: the write was later lost, or its shard was isolated.
 	discounted func(*bench.Sample) bool
 }
 
 func (t *trial) newStream(c outage.Cadence, probes record.Ops, discounted func(*bench.Sample) bool) *probeStream {
-	return &probeStream{Cadence: c, probes: probes, deadline: t.Facts.Deadline, discounted: discounted}
+	return &probeStream{Cadence: c, probes: probes, deadline: t.Facts.Deadline, leastLag: t.LeastLag, discounted: discounted}
 }
 
 // A probeResult is the result of one probe.
@@ -173,12 +174,8 @@ func (st *probeStream) firstResponse(dueFrom, after time.Duration) time.Duration
 
 // inSendOrder returns the probes as they were known at end. Nines may have canceled those in flight then.
 func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
-	var leastLag time.Duration
-	for p := range st.dueIn(-bench.Never, bench.Never) {
-		leastLag = min(leastLag, p.lag)
-	}
 	return func(yield func(outage.Probe) bool) {
-		// They are sorted in batches. No later probe was sent before the current one was due, apart from leastLag.
+		// They are sorted in batches. No later probe was sent before the current one was due, apart from st.leastLag.
 		batch := make([]outage.Probe, 0, 256)
 		flush := func(until time.Duration) bool {
 			slices.SortStableFunc(batch, func(a, b outage.Probe) int { return cmp.Compare(a.Sent, b.Sent) })
@@ -193,7 +190,7 @@ func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
 			return true
 		}
 		for p := range st.dueIn(-bench.Never, bench.Never) {
-			if len(batch) == cap(batch) && !flush(p.due+leastLag) {
+			if len(batch) == cap(batch) && !flush(p.due+st.leastLag) {
 				return
 			}
 			if p.done > end && p.done != bench.Never {

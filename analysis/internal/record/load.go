@@ -17,6 +17,7 @@ type Load struct {
 	Served      Times           // the subset of Due whose requests were good
 	Done        Times           // completion times of the successful requests, whenever they were due
 	Good        Times           // the subset of Done that met the deadline
+	LeastLag    time.Duration   // negative if an operation was sent before it was due, and otherwise 0
 	Unobserved  uint64          // requests that were due while the prober was suspended, offline or out of connections
 	Unsent      []time.Duration // when those of them were due that the prober had no connection for
 }
@@ -28,6 +29,11 @@ func NewLoad(trial *Trial) *Load {
 		operations = file.Operations
 	}
 	t := &Load{Trial: trial, TimelineBin: timelineBinOf(trial.End, operations)}
+	for s := range t.Each {
+		if s.Sent < s.Due {
+			t.LeastLag = min(t.LeastLag, s.Sent-s.Due)
+		}
+	}
 	t.Probes = Select(&t.Input, trial.IsProbe)
 	all := Select(&t.Input, func(s *bench.Sample) bool { return s.Class == bench.Main })
 	succeeded := all.Where(func(s *bench.Sample) bool { return s.Outcome == bench.OK })
@@ -63,14 +69,6 @@ func (t *Load) Forget(unsent func(*bench.Sample) bool) {
 	}
 	t.remove(unsent)
 	t.indexDueTimes()
-	if t.Thinned != nil { // it has all samples, because the load is the probes
-		t.Thinned.exact = newExactCounts(&t.Facts, t.Thinned.Operations)
-		for s := range t.Each {
-			if !unsent(s) {
-				t.Thinned.exact.add(s)
-			}
-		}
-	}
 }
 
 // Counts counts the requests of the measured period, including those that a long trial does not keep.

@@ -109,8 +109,11 @@ func (o Ops) Where(member func(*bench.Sample) bool) Ops {
 		return Ops{list: filter(o.All, member)}
 	}
 	selected := o.packed.selection(o.period, func(s *bench.Sample) bool { return o.member(s) && member(s) })
-	if selected.Len() == 0 { // it then needs no further passes
+	switch selected.Len() { // these cases save time in later passes
+	case 0:
 		return Ops{}
+	case o.Len():
+		return o
 	}
 	return selected
 }

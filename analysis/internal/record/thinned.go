@@ -42,8 +42,8 @@ type Thinned struct {
 	Checked    int     `json:"checked"`     // the number of those operations
 
 	file     File
-	exact    ExactCounts
-	requests []Request // all requests of a request log
+	exact    *ExactCounts // nil if the whole load is kept
+	requests []Request    // all requests of a request log
 }
 
 // ReadThinned is like [Read], but keeps only a sample of a long trial. It always loads a transactional
@@ -130,9 +130,11 @@ func (in *Input) thin(n int64, each func(func([]bench.Sample) error) error, opts
 	if f := &in.Facts; f.SLOBin > 0 && f.Duration/f.SLOBin > maxSLOBins {
 		return fmt.Errorf("time buckets of %v would divide the measured period of %v into %d, but the limit is %d: want wider buckets", f.SLOBin, f.Duration, int64(f.Duration/f.SLOBin), maxSLOBins)
 	}
-	th := &Thinned{Operations: n, LoadShare: min(1, float64(load)/float64(n)), file: File{Operations: n, PartSize: DefaultChecks}, exact: newExactCounts(&in.Facts, n)}
+	th := &Thinned{Operations: n, LoadShare: min(1, float64(load)/float64(n)), file: File{Operations: n, PartSize: DefaultChecks}}
 	if in.Facts.Probing { // the load also measures outages, so keep all of it
 		th.LoadShare = 1
+	} else {
+		th.exact = new(newExactCounts(&in.Facts, n))
 	}
 	keep := uint64(th.LoadShare * math.MaxUint64)
 	if in.packed == nil { // preallocate, because growing the slice would briefly double its memory
@@ -145,7 +147,9 @@ func (in *Input) thin(n int64, each func(func([]bench.Sample) error) error, opts
 	}
 	in.Thinned = th
 	return in.keep(each, func(s *bench.Sample) bool {
-		th.exact.add(s)
+		if th.exact != nil {
+			th.exact.add(s)
+		}
 		if traffic {
 			th.requests = appendRequest(th.requests, s, in.Facts.Elsewhere)
 		}
@@ -192,12 +196,12 @@ func Mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// Exact returns the counts of all operations of a long trial, or nil if Samples has them all.
+// Exact returns the counts of all operations of a long trial, or nil if its whole load is in memory.
 func (t *Trial) Exact() *ExactCounts {
 	if t.Thinned == nil {
 		return nil
 	}
-	return &t.Thinned.exact
+	return t.Thinned.exact
 }
 
 // Scale is the factor from a number of requests in Samples to their number in the trial.

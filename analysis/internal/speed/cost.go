@@ -48,8 +48,8 @@ func (t *trial) perOp() PerOp {
 
 // succeeded counts the operations that succeeded in the measured period, including probes.
 func (t *trial) succeeded() (n int) {
-	if t.Thinned != nil {
-		return int(t.Exact().Succeeded)
+	if exact := t.Exact(); exact != nil {
+		return int(exact.Succeeded)
 	}
 	for s := range t.Each {
 		if s.Outcome == bench.OK && s.Class != bench.Delivery && s.Done >= 0 && s.Done < t.End {

@@ -31,17 +31,17 @@ type trial struct{ *record.Load }
 func Of(load *record.Load) Result {
 	t := &trial{load}
 	r := Result{
-		Latency:  t.splits(),
-		Timeline: t.timeline(),
-		Heat:     t.heat(),
-		Steady:   t.steady(),
-		Under:    t.perFaultService(),
-		PerOp:    t.perOp(),
-		Servers:  t.servers(),
+		Latency: t.splits(),
+		Heat:    t.heat(),
+		Steady:  t.steady(),
+		Under:   t.perFaultService(),
+		PerOp:   t.perOp(),
+		Servers: t.servers(),
 	}
 	r.ByRegion = t.byRegion(&r.Steady)
 	r.Throughput, r.Goodput = t.rates()
 	r.Response, r.Service, r.Lag, r.Independent = t.overall()
+	r.Timeline = t.timeline() // last, so that it does not add to the memory of the percentiles
 	if exact := t.Exact(); exact != nil {
 		t.correct(&r, exact)
 	}

@@ -3,6 +3,7 @@ package speed
 import (
 	"math"
 	"slices"
+	"sort"
 	"time"
 
 	"nines/analysis/internal/impact"
@@ -121,13 +122,11 @@ func (t *trial) quantileRange(ops record.Ops, sorted []time.Duration, q float64,
 	}
 	value := sorted[stats.Rank(q, len(sorted))-1]
 	n := int(t.effective(ops, (*bench.Sample).Response, value, from, until))
-	some := make([]float64, n)
-	for i := range some {
-		some[i] = float64(number.Millis(sorted[(2*i+1)*len(sorted)/(2*n)]))
-	}
+	at := func(i int) float64 { return float64(number.Millis(sorted[(2*i+1)*len(sorted)/(2*n)])) }
 	out := number.NoRange
-	if i, ok := stats.QuantileInterval(some, q, number.Confidence); ok {
-		out.Lo, out.Hi = i.Lo, i.Hi
+	if Supported(q, n) { // the ranks of [stats.QuantileInterval], which would need a copy of the subsample
+		out.Lo = at(sort.Search(n, func(k int) bool { return stats.Proportion(k, n, number.Confidence).Hi > q }) - 1)
+		out.Hi = at(sort.Search(n, func(k int) bool { return stats.Proportion(k+1, n, number.Confidence).Lo >= q }))
 	}
 	out.Mean = float64(number.Millis(value))
 	return out
