@@ -196,7 +196,7 @@ func (m episodeGrid) panels(s systemEpisodes) []panel {
 		p := &out[i]
 		p.system, p.occurrence = s.System, &s.episodes[i]
 		p.fill()
-		p.bins = slices.DeleteFunc(p.bins, func(b view.TimePoint) bool { return b.At < m.from || b.At > m.to })
+		p.addBins(m.from, m.to)
 	}
 	return out
 }

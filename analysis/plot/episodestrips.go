@@ -84,16 +84,28 @@ func newStrips(all []analysis.Summary, step Step) strips {
 	}
 	e.to = math.Ceil(e.to)
 	e.from = -max(1, math.Round((e.to)/8))
+	const margin = 3600 // seconds around the view, whose load also sets its scale
+	for i := range e.panels {
+		if p := &e.panels[i]; p.na == "" {
+			p.addBins(e.from-margin, e.to+margin)
+		}
+	}
 	return e
 }
 
-func (p *panel) fill() {
+// addBins adds the timeline of a period, in seconds since the fault. That of a whole day would take 80 MB.
+func (p *panel) addBins(from, to float64) {
 	t, start := p.occurrence.Trial, float64(p.occurrence.Episode.Start)/1000
 	width := float64(t.BinMS) / 1000
 	for i, b := range t.Timeline {
-		s := view.MergeBins([]analysis.Bin{b}, (float64(i)+0.5)*width-start, float64(t.BinMS))
-		p.bins = append(p.bins, s)
+		if at := (float64(i)+0.5)*width - start; from <= at && at <= to {
+			p.bins = append(p.bins, view.MergeBins([]analysis.Bin{b}, at, float64(t.BinMS)))
+		}
 	}
+}
+
+func (p *panel) fill() {
+	t := p.occurrence.Trial
 	p.lanes = shardLanes(t, p.occurrence.Episode)
 	if t.Gaps.Measured && p.lanes == nil {
 		p.lanes = append(p.lanes, outageLane{"cluster", true, t.Gaps.List})
