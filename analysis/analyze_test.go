@@ -241,14 +241,14 @@ func TestAFailedClientIsNotAnOutage(t *testing.T) {
 			"all nodes serve": float64(e.Failover.All.After), "recovery": float64(e.Back95), "success ratio": s.SuccessRatio,
 		} {
 			if math.IsNaN(value) == measured {
-				t.Errorf("%s: %s is %v", failure, name, value)
+				t.Errorf("%v: %s is %v", failure, name, value)
 			}
 		}
 		if s.Valid || s.Gaps.Measured != measured || (e.Outcome.Ending != "") != measured {
-			t.Errorf("%s: valid %v, gaps %+v, outcome %v", failure, s.Valid, s.Gaps, e.Outcome)
+			t.Errorf("%v: valid %v, gaps %+v, outcome %v", failure, s.Valid, s.Gaps, e.Outcome)
 		}
 		if _, err := json.Marshal(&s); err != nil {
-			t.Errorf("%s: %v", failure, err)
+			t.Errorf("%v: %v", failure, err)
 		}
 	}
 }

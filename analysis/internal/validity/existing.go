@@ -11,7 +11,6 @@ var (
 		GateBusy:        "nines is at its limit. Lower --rate or --load.",
 		GateIndependent: "Slow requests came in clusters, as in an outage. Watch for longer to make these percentiles more precise.",
 		GateInterrupted: "The results cover only that time. Start another watch for the rest.",
-		"whole record":  "The watch has more operations than the analysis holds in memory. If every request must count, use several shorter watches.",
 	}
 	existingRemedies = map[string]string{
 		GateFinished:  "Look for the cause in the trial's directory, and repeat the trial.",

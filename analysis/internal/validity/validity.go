@@ -96,7 +96,7 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	if s.Gaps.Measured && len(t.Spans) > 0 && derivesThreshold {
 		c.add(t.sensitivity(s))
 	}
-	if t.Thinned != nil {
+	if t.Thinned != nil && t.Thinned.LoadShare < 1 { // a watch keeps all its requests
 		sampled := append(impact.LatencyGroups(), impact.Errors, impact.SLO, impact.Recovery)
 		c.add(samplingGate(t.Thinned), always(sampled...))
 	}
