@@ -72,10 +72,11 @@ func ReadPacked(dir string, opts Thinning, adjust func(*results.Facts), packAbov
 	if err != nil {
 		return Input{}, err
 	}
-	if trialkind.Of(&r.Facts).IsImported() && opts.Whole == 0 {
+	kind := trialkind.Of(&r.Facts)
+	if kind.IsImported() && opts.Whole == 0 {
 		whole = wholeLog
 	}
-	pack := n > packAbove && trialkind.Of(&r.Facts).OnlyObserves() && r.Facts.Elsewhere == nil
+	pack := n > packAbove && kind.OnlyObserves() && !kind.IsImported()
 	if e := r.Facts.Elsewhere; r.Facts.Txns || e != nil && e.Log == nil || n <= whole && !pack {
 		in, err := Read(dir)
 		if adjust != nil {

@@ -207,12 +207,23 @@ func (p *parts) writersOf(values map[uint64]bool) (out []bench.Sample) {
 		for i := range ops {
 			if s := &ops[i]; s.Kind == bench.Write && values[s.Arg] && (s.Outcome == bench.OK || s.Outcome == bench.Unknown) {
 				mu.Lock()
-				out = append(out, *s)
+				out = append(out, withProof(s, ops)...)
 				mu.Unlock()
 			}
 		}
 	})
 	return out
+}
+
+// withProof returns a write and, if it was not answered, the first read which shows that it took effect.
+func withProof(write *bench.Sample, ops []bench.Sample) []bench.Sample {
+	at := slices.IndexFunc(ops, func(s bench.Sample) bool {
+		return s.Kind == bench.Read && s.Outcome == bench.OK && s.Key == write.Key && s.Result == write.Arg && s.Done >= write.Sent
+	})
+	if write.Outcome == bench.OK || at < 0 {
+		return []bench.Sample{*write}
+	}
+	return []bench.Sample{*write, ops[at]}
 }
 
 // checkPerKey runs a per-key check, in parts for a long trial. The result's indices refer to the
