@@ -81,8 +81,9 @@ func (t *trial) addOrdinaryPauses(to *Outages, st *probeStream, gaps []outage.Ga
 	var until time.Duration
 	for _, o := range ordinary {
 		o.From = max(o.From, until) // both views may have the same pause
-		length := o.Length() - outage.Overlap(down, o)
-		if o.Length() <= 0 || length <= 0 {
+		counted := outage.Overlap(down, o)
+		length := o.Length() - counted
+		if length <= 0 || counted > 0 && length <= st.Period { // the two views of an outage end up to a period apart
 			continue
 		}
 		until = o.To
