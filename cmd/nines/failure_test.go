@@ -31,6 +31,7 @@ import (
 func TestSystemPanics(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
+	began := time.Now()
 	out, errs, code := nines(t, shortRunArgs(dir, "--set", "systems=[{system: null, label: dies, panics: 300ms}, {system: null, label: lives}]")...)
 	if code != exit.Invalid {
 		t.Errorf("exit code %d, want %d:\n%s", code, exit.Invalid, errs)
@@ -44,7 +45,7 @@ func TestSystemPanics(t *testing.T) {
 	if err != nil || !strings.HasPrefix(reason, "panic: null") || !strings.Contains(string(stacks), "goroutine ") {
 		t.Fatalf("stacks: %v, %.200s", err, stacks)
 	}
-	if !strings.Contains(f.Failure, reason) || !f.Cut || len(f.Nodes) != 3 || time.Since(f.Started).Abs() > time.Minute {
+	if !strings.Contains(f.Failure, reason) || !f.Cut || len(f.Nodes) != 3 || f.Started.Before(began) || f.Started.After(time.Now()) {
 		t.Errorf("%+v", f)
 	}
 	golden.Open(t).Check(t, "failure", f.Failure)
