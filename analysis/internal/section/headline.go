@@ -164,6 +164,9 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 			clause := fmt.Sprintf(format, checks)
 			if len(trials) > len(view.Group(trials, view.BaseName)) {
 				clause += fmt.Sprintf(" in %d of %d trials", k, len(trials))
+				if severity == view.Good && k < len(trials) {
+					clause += ", and failed in none"
+				}
 			}
 			clauses = append(clauses, strings.TrimSuffix(clause, ","))
 			m.Severity = max(m.Severity, severity)
