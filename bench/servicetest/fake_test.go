@@ -53,7 +53,11 @@ func (f *Files) Put(pair [2]string, _ *bool) error {
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(f.node.Dir, pair[0]), []byte(pair[1]), 0o600)
+	next := filepath.Join(f.node.Dir, "next")
+	if err := os.WriteFile(next, []byte(pair[1]), 0o600); err != nil {
+		return err
+	}
+	return os.Rename(next, filepath.Join(f.node.Dir, pair[0]))
 }
 
 func (f *Files) Close() error {
