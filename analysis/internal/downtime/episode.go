@@ -177,7 +177,7 @@ func (e *Episode) censor() {
 	}
 	for i := range e.ByShard {
 		s := &e.ByShard[i]
-		out = append(out, &s.Out, &s.OutSLO, &s.OutReads, &s.OutWrites)
+		out = append(out, &s.Out, &s.OutSLO, &s.OutReads, &s.OutWrites, &s.OutWritesSLO)
 	}
 	for _, x := range out {
 		x.Censored = true

@@ -22,6 +22,8 @@ type ShardOut struct {
 	SLO    Outages  `json:"slo"`
 	Reads  Outages  `json:"reads"`
 	Writes Outages  `json:"writes"`
+
+	WritesSLO Outages `json:"writes_slo"` // not Measured in older files
 }
 
 // EpShard is the downtime of one shard in an episode.
@@ -31,6 +33,8 @@ type EpShard struct {
 	OutSLO    Stretches `json:"out_slo"`
 	OutReads  Stretches `json:"out_reads"`
 	OutWrites Stretches `json:"out_writes"`
+
+	OutWritesSLO Stretches `json:"out_writes_slo"`
 }
 
 // shards returns the shards that have streams of their own.
@@ -44,12 +48,13 @@ func (p Probes) shards() []results.Shard {
 func (p Probes) byShard() (all []ShardOut) {
 	for i, s := range p.shards() {
 		all = append(all, ShardOut{
-			Name:   s.Name,
-			Nodes:  s.Nodes,
-			Gaps:   p.cluster[i].gaps,
-			SLO:    p.cluster[i].slo,
-			Reads:  p.reads[i].gaps,
-			Writes: p.writes[i].gaps,
+			Name:      s.Name,
+			Nodes:     s.Nodes,
+			Gaps:      p.cluster[i].gaps,
+			SLO:       p.cluster[i].slo,
+			Reads:     p.reads[i].gaps,
+			Writes:    p.writes[i].gaps,
+			WritesSLO: p.writes[i].slo,
 		})
 	}
 	return all
@@ -60,7 +65,7 @@ func (p Probes) byShardDuring(f record.Span) (all []EpShard) {
 		e := EpShard{Name: s.Name}
 		e.Out, e.OutSLO, _ = downtimeOf(p.cluster[i:i+1], f)
 		e.OutReads, _, _ = downtimeOf(p.reads[i:i+1], f)
-		e.OutWrites, _, _ = downtimeOf(p.writes[i:i+1], f)
+		e.OutWrites, e.OutWritesSLO, _ = downtimeOf(p.writes[i:i+1], f)
 		all = append(all, e)
 	}
 	return all

@@ -73,6 +73,7 @@ func derived() []Metric {
 
 		writeDowntime(),
 		readDowntime(),
+		writeSLOOutage(),
 		{ID: ConnectDowntime, Unit: Milliseconds, Better: results.Less, Label: "new connections down",
 			Group:      impact.Downtime,
 			Definition: "total time in which no node of an existing service served a new connection, in the periods that began while established connections worked",

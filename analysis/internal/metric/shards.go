@@ -16,7 +16,7 @@ import (
 func (id ID) OfEachShard() bool {
 	switch id.ForKeys() {
 	case Outages, TotalDowntime, LongestOutage, TotalSLOOutage, "slo_outage_max_ms", WriteDowntime, ReadDowntime,
-		Downtime, SLOOutage, "out_reads_ms", "out_writes_ms":
+		Downtime, SLOOutage, WriteSLOOutage, "out_reads_ms", "out_writes_ms":
 		return true
 	}
 	return false
@@ -58,6 +58,7 @@ func trialOfShard(s *analysis.Summary, i int) *analysis.Summary {
 			kind.Gaps = shard.Reads
 		case bench.Write.String():
 			kind.Gaps = shard.Writes
+			kind.SLO = shard.WritesSLO
 		}
 	}
 	return &own
@@ -86,6 +87,12 @@ func (e *Episode) ofShard(i int) *Episode {
 	episode.OutSLO = shard.OutSLO
 	episode.OutReads = shard.OutReads
 	episode.OutWrites = shard.OutWrites
+	episode.ByKind = slices.Clone(e.ByKind)
+	for k := range episode.ByKind {
+		if kind := &episode.ByKind[k]; kind.Kind == bench.Write.String() {
+			kind.OutSLO = shard.OutWritesSLO
+		}
+	}
 	own := &Episode{Episode: &episode, Trial: trialOfShard(e.Trial, i)}
 	if e.Observed == nil {
 		return own

@@ -58,6 +58,11 @@ func HasCall(fault string, names ...string) bool {
 	})
 }
 
+// IsAnnotation reports whether a fault only annotates the report.
+func IsAnnotation(fault string) bool {
+	return HasCall(fault, "mark") && len(FaultClasses(&bench.Interval{Fault: fault})) == 1
+}
+
 // DurabilityNeeded returns the durability that it takes to survive an injected fault.
 func DurabilityNeeded(f *bench.Interval) results.DurabilityLevel {
 	needed := results.DurableUntilRestart

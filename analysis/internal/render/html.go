@@ -122,6 +122,7 @@ type htmlTable struct {
 	Headings []htmlHeading
 	Rows     []htmlRow
 	Notes    []string
+	HeatMap  bool
 
 	bars bool // a column has bars
 }
@@ -138,6 +139,7 @@ type htmlCell struct {
 	Text, Class string
 	Value       string // the value by which the column is sorted
 	Bar         *cellBar
+	Heat        *htmlHeat
 }
 
 // A cellBar shows the value of a cell as a percentage of the highest value in its column.
@@ -165,7 +167,7 @@ func (d *document) addBars(h *htmlTable, t *section.Table, column int) {
 }
 
 // Long reports whether the table is collapsed until the reader expands it.
-func (t htmlTable) Long() bool { return len(t.Rows) > 40 }
+func (t htmlTable) Long() bool { return len(t.Rows) > 40 && !t.HeatMap }
 
 func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 	kinds := [...]string{section.Name: "word", section.Number: "figure", section.Prose: "prose"}
@@ -174,14 +176,14 @@ func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 			continue
 		}
 		g := Format(&t)
-		h := htmlTable{Title: oneLine(t.Title), Notes: slices.Concat(t.Notes, g.Legend)}
+		h := htmlTable{Title: oneLine(t.Title), Notes: slices.Concat(t.Notes, g.Legend), HeatMap: t.HeatMap}
 		for i, c := range t.Columns {
 			h.Headings = append(h.Headings, htmlHeading{g.Headings[i], kinds[c.Kind], d.term(c.Term)})
 		}
 		for r, cells := range t.Rows {
 			var row htmlRow
 			for i, c := range cells {
-				cell := htmlCell{Key: i < t.Keys, Text: g.Rows[r][i].String()}
+				cell := htmlCell{Key: i < t.Keys, Text: g.Rows[r][i].String(), Heat: heatOf(c.Heat, g.Headings[i])}
 				var classes []string
 				if kind := t.Columns[i].Kind; cell.Key && kind != section.Name || !cell.Key && kind != section.Number { // Name keys and Number values need no class
 					classes = append(classes, kinds[kind])

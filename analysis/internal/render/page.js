@@ -181,7 +181,7 @@ function keep() {
   if (hash || location.hash.includes('=')) history.replaceState(null, '', '#' + hash);
 }
 function recall() {
-  if (!location.hash.includes('=')) return reveal(location.hash.slice(1));
+  if (!location.hash.includes('=')) return visit(location.hash.slice(1));
   const p = new URLSearchParams(location.hash.slice(1));
   view.without = new Set(p.getAll('without'));
   view.open = new Set(p.getAll('open'));
@@ -190,6 +190,15 @@ function recall() {
   const [from, to] = (p.get('time') || '').split('-').map(Number);
   zoom(from || 0, to || seconds);
   ask(p.has('at') ? +p.get('at') : null);
+}
+function visit(id) {
+  reveal(id);
+  const e = id && document.getElementById(id);
+  if (e && e.matches('.anchor')) {
+    wake();
+    near(e, 2);
+    e.scrollIntoView({ behavior: 'instant' });
+  }
 }
 function reveal(id) {
   for (let e = id && document.getElementById(id); e; e = e.parentElement) if (e.tagName === 'DETAILS') e.open = true;

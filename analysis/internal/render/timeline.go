@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
@@ -20,7 +21,8 @@ type trialView struct {
 	System, Tint string
 	Trial        string // the name by which charts refer to the trial
 	Status       section.Message
-	Longest      *span // the trial's longest outage
+	Longest      *span    // the trial's longest outage
+	Anchors      []anchor // the targets of the links in a table of faults by systems
 	Bands        []plot.TrackBand
 	Tracks       []plot.Track
 	Logs         trialLogs
@@ -30,6 +32,12 @@ type trialView struct {
 
 // A span is a period in seconds.
 type span struct{ From, To float64 }
+
+// An anchor is a place on a timeline that a link can lead to.
+type anchor struct {
+	ID string
+	span
+}
 
 // A trialGroup holds the collapsed trials of a system.
 type trialGroup struct {
@@ -91,6 +99,10 @@ func (g *trialGroup) title(further bool) string {
 func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, scales plot.Scales) trialView {
 	v := trialView{ID: fmt.Sprint("trial-", n), Title: section.TrialName(t), System: oneLine(plot.BaseName(t)), Tint: tint, Trial: oneLine(t.Facts.Trial),
 		Bands: plot.TrackBands(t, steps, scales), Tracks: plot.Tracks(t, steps, scales), trial: t}
+	for _, e := range view.TypicalInjections(t) {
+		id := faultgrid.Anchor(t, view.Fault{Spec: e.Fault, For: e.For})
+		v.Anchors = append(v.Anchors, anchor{id, span{float64(e.Start) / 1000, float64(min(e.End, e.Until)) / 1000}})
+	}
 	if t.Facts.Shared != nil {
 		v.Title += ", on a shared machine"
 	}

@@ -97,6 +97,8 @@ var marks = map[view.Status]plot.Mark{view.Unverified: plot.MarkUnverified, view
 
 func statusOf(c section.Cell) view.Status {
 	switch {
+	case c.Heat != nil:
+		return c.Heat.Status()
 	case c.Value == nil:
 		return c.Status
 	case c.Value.Present():
@@ -106,6 +108,9 @@ func statusOf(c section.Cell) view.Status {
 }
 
 func (f *formatter) cell(c section.Cell) Text {
+	if c.Heat != nil {
+		return heatText(c.Heat)
+	}
 	t := Text{Main: oneLine(c.Text), Tail: string(marks[statusOf(c)]), Severity: c.Severity}
 	if statusOf(c) >= view.Invalid {
 		t.Severity = view.Failure
@@ -120,9 +125,7 @@ func (f *formatter) cell(c section.Cell) Text {
 	if t.Main = f.estimate(v, c.Signed); !v.Present() {
 		return t
 	}
-	if v.Excluded > 0 {
-		t.Tail += fmt.Sprintf(" [%d/%d]", v.Included, v.Included+v.Excluded)
-	}
+	t.Tail += coverage(v)
 	if c.Complement {
 		main, bound := complement(v)
 		t.Main = main
@@ -140,6 +143,14 @@ func (f *formatter) cell(c section.Cell) Text {
 		t.Tail += " (" + s + ")"
 	}
 	return t
+}
+
+// coverage says how many samples a value includes, unless it includes all.
+func coverage(v view.Value) string {
+	if v.Excluded == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" [%d/%d]", v.Included, v.Included+v.Excluded)
 }
 
 // shownEstimate is the number that a cell with a value shows.

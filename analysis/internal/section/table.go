@@ -20,6 +20,7 @@ type Table struct {
 	Keys    int  // leading columns that identify a row
 	Grouped bool // the first column may be shown as a heading above the rows that share it
 	Inline  bool // each value carries its unit; otherwise the column heading does
+	HeatMap bool // every cell but the key has a [Heat]
 
 	definitions []string // the notes that a brief summary omits
 	detail      bool     // a brief summary omits the table
@@ -66,6 +67,7 @@ type Cell struct {
 	Best   bool        // the value is significantly the best
 	// Complement shows 1 minus the value, and turns its bounds around: a fraction of downtime as availability.
 	Complement bool
+	Heat       *Heat // set in the table of faults by systems
 
 	Text     string
 	Status   view.Status // status of the results that the text describes

@@ -27,7 +27,8 @@ type Run struct {
 	Faults  []Fault // in schedule order
 	Purpose Purpose
 
-	winners func() []Winner
+	winners    func() []Winner
+	faultTable func() *FaultTable
 }
 
 // Purpose is what a run was made for.
@@ -59,6 +60,7 @@ func Of(summaries []analysis.Summary) *Run {
 	r.Cells = Group(r.Trials, func(f *results.Facts) string { return f.System })
 	r.Faults, r.Purpose = faultsOf(r.Trials), purposeOf(r.Trials)
 	r.winners = sync.OnceValue(r.rank)
+	r.faultTable = sync.OnceValue(r.newFaultTable)
 	return r
 }
 

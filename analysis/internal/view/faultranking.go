@@ -1,0 +1,122 @@
+package view
+
+import (
+	"slices"
+
+	"nines/analysis/internal/significance"
+	"nines/results"
+)
+
+// A cellPair is two cells of one row, with a before b.
+type cellPair struct{ row, a, b int }
+
+// rank finds the significant differences. A reader asks which systems differ under a fault, and under which faults
+// two systems differ. A difference must hold after adjusting for the comparisons of each question, so a system
+// ties with its copy in the whole table at the usual confidence. The bounds of the medians must not overlap either.
+func (t *FaultTable) rank() {
+	byRow := map[int][]cellPair{}
+	bySystems := map[[2]int][]cellPair{}
+	var all []cellPair
+	tests := 0
+	for r := range t.Rows {
+		compared := t.compared(r)
+		for i, b := range compared {
+			for _, a := range compared[:i] {
+				p := cellPair{r, a, b}
+				systems := [2]int{a, b}
+				all = append(all, p)
+				byRow[r] = append(byRow[r], p)
+				bySystems[systems] = append(bySystems[systems], p)
+				tests = max(tests, len(byRow[r]), len(bySystems[systems]))
+			}
+		}
+	}
+	t.Needed = significance.SamplesFor(tests)
+	differ := map[cellPair]bool{}
+	for _, p := range all {
+		better, worse := t.ordered(p)
+		cells := t.Rows[p.row].Cells
+		differ[p] = max(cells[better].Outage.Upper, cells[better].Outage.Under()) < cells[worse].Outage.Lower
+	}
+	for _, family := range byRow {
+		t.confirm(differ, family)
+	}
+	for _, family := range bySystems {
+		t.confirm(differ, family)
+	}
+	for _, p := range all {
+		if better, worse := t.ordered(p); differ[p] {
+			c := &t.Rows[p.row].Cells[worse]
+			c.WorseThan = append(c.WorseThan, better)
+		}
+	}
+	for r, row := range t.Rows {
+		group(row.Cells, t.compared(r))
+	}
+}
+
+// compared returns the columns that compete in a row, by the rules of a [Winner]. A single node does compete.
+func (t *FaultTable) compared(row int) (columns []int) {
+	var field []Winner
+	for i, c := range t.Rows[row].Cells {
+		if c.Outage.Present() && c.Status() == Valid && !(c.Lost.Estimate > 0) {
+			columns = append(columns, i)
+			field = append(field, Winner{System: NewSystem("", c.trials), Metric: t.Metric})
+		}
+	}
+	if leadersDiffer(field) {
+		return nil
+	}
+	return columns
+}
+
+func (t *FaultTable) ordered(p cellPair) (better, worse int) {
+	if cells := t.Rows[p.row].Cells; cells[p.a].Outage.Estimate > cells[p.b].Outage.Estimate {
+		return p.b, p.a
+	}
+	return p.a, p.b
+}
+
+// confirm withdraws the differences that are not significant within a family of comparisons.
+func (t *FaultTable) confirm(differ map[cellPair]bool, family []cellPair) {
+	if !slices.ContainsFunc(family, func(p cellPair) bool { return differ[p] }) {
+		return
+	}
+	var values [][2]Value
+	for _, p := range family {
+		cells := t.Rows[p.row].Cells
+		values = append(values, [2]Value{cells[p.a].Outage, cells[p.b].Outage})
+	}
+	for i, significant := range Differ(values) {
+		differ[family[i]] = differ[family[i]] && significant
+	}
+}
+
+// group sets the Groups of the compared cells of a row, which make a compact letter display. Each pair that neither
+// differs nor shares a group yet starts one, which then takes in every cell that differs from none of its members.
+func group(cells []FaultCell, compared []int) {
+	if !slices.ContainsFunc(cells, func(c FaultCell) bool { return c.WorseThan != nil }) {
+		return
+	}
+	slices.SortStableFunc(compared, func(a, b int) int { return compareValues(cells[a].Outage, cells[b].Outage, results.Less) })
+	differ := func(a, b int) bool {
+		return slices.Contains(cells[a].WorseThan, b) || slices.Contains(cells[b].WorseThan, a)
+	}
+	groups := 0
+	for i, a := range compared {
+		for _, b := range compared[i:] {
+			shared := slices.ContainsFunc(cells[a].Groups, func(g int) bool { return slices.Contains(cells[b].Groups, g) })
+			if shared || differ(a, b) {
+				continue
+			}
+			members := []int{a, b}
+			for _, c := range compared {
+				if !slices.ContainsFunc(members, func(m int) bool { return differ(m, c) }) {
+					members = append(members, c)
+					cells[c].Groups = append(cells[c].Groups, groups)
+				}
+			}
+			groups++
+		}
+	}
+}
