@@ -82,6 +82,8 @@ func descending(x []float64) []float64 {
 // is never less than the episode's measured outage, because the repair time is only an assumption.
 type worstCase struct {
 	costs []float64
+	// evident is like costs, but an outage lasts until the repair only if some episode suggests that it does.
+	evident []float64
 	// until is the chance of each episode's outage to last until the repair.
 	until []float64
 	// unseen is the cost of a fault that is unlike any episode.
@@ -117,6 +119,7 @@ func newWorstCase(repair Repair, counted, excluded []Episode) worstCase {
 			cost += r.Mean()
 		}
 		w.costs, w.until = append(w.costs, cost), append(w.until, until)
+		w.evident = append(w.evident, long.evidentCost(s, cost))
 		w.unseen = max(w.unseen, cost)
 	}
 	return w
@@ -173,6 +176,19 @@ func (l *longFaults) untilRepair(s *observation) stats.Interval {
 		l.bounds[slower] = stats.Proportion(l.lasted, l.lasted+slower, Level)
 	}
 	return l.bounds[slower]
+}
+
+// evidentCost lowers the most that an observation may cost, if no episode suggests that it lasts until the repair.
+func (l *longFaults) evidentCost(s *observation, most float64) float64 {
+	switch {
+	case !s.censored || s.unrecovered:
+		return most
+	case s.length == 0: // only the fault's duration is missing, so the outage counts as it was recorded
+		return s.at + s.rest
+	case l.lasted == 0 && l.untilRepair(s).Hi < 1: // in longer faults, all such outages ended with a failover
+		return min(most, l.slowest+s.rest)
+	}
+	return most
 }
 
 // bestCase returns the least that each sorted observation may cost, and 1 in until for each one that

@@ -14,12 +14,15 @@ type classDraws struct {
 	rates  [3]float64
 	means  [3]float64 // mean cost of a fault, for a computed class
 	lo, hi []float64  // Monte Carlo draws of the lower and upper bound of a fault's mean cost, for a measured class
+
+	faults     []string
+	confidence *confidence
 }
 
 func drawsOf(terms []term) (out []classDraws) {
 	for i := range terms {
 		t := &terms[i]
-		c := classDraws{name: t.class.Name, lo: t.lo, hi: t.hi}
+		c := classDraws{name: t.class.Name, lo: t.lo, hi: t.hi, faults: t.faults, confidence: t.confidence}
 		for s := range t.byScenario {
 			c.rates[s], c.means[s] = t.byScenario[s].rate, t.byScenario[s].mean
 		}

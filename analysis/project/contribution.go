@@ -38,6 +38,9 @@ type term struct {
 	// computed rather than measured.
 	lo, hi []float64
 	until  stats.Interval // of the fraction of faults whose outage lasts until the repair
+	// confidence is nil if the class is computed, or has too few episodes to show their spread. Then lo and hi
+	// stand in for it.
+	confidence *confidence
 	// initial is the mean measured length of the initial outages, and shortened their mean if the repair
 	// ends them.
 	initial, shortened float64
@@ -65,7 +68,7 @@ func (s *System) terms(episodes []Episode, t Table, classes []Class, seed uint64
 		}
 		names := faultsOf(own)
 		slices.Sort(names)
-		terms = append(terms, newTerm(c, own, excluded, names, randFor(seed, s.Name+"\n"+strings.Join(names, "\n"))))
+		terms = append(terms, newTerm(c, own, excluded, names, s.Resolution, randFor(seed, s.Name+"\n"+strings.Join(names, "\n"))))
 	}
 	if err := checkDisjoint(t, terms); err != nil {
 		return nil, nil, err
@@ -109,7 +112,7 @@ func checkDisjoint(t Table, terms []term) error {
 
 const noRepair = "the rates give no repair time: the worst case assumes ten times the longest measured fault"
 
-func newTerm(c Class, episodes, excluded []Episode, names []string, rng *rand.Rand) term {
+func newTerm(c Class, episodes, excluded []Episode, names []string, resolution float64, rng *rand.Rand) term {
 	f := NewFit(episodes)
 	t := term{class: c, fit: &f, faults: names}
 	if c.Repair == nil {
@@ -127,7 +130,12 @@ func newTerm(c Class, episodes, excluded []Episode, names []string, rng *rand.Ra
 		t.byScenario[s].rate = c.Rate.at(Scenario(s))
 	}
 	t.best.rate, t.worst.rate = c.Rate.Mid, c.Rate.Mid
-	t.setBounds(optimistic, r.usual, newWorstCase(c.Repair, episodes, excluded), rng)
+	w, worst := newWeights(len(episodes), rng), newWorstCase(c.Repair, episodes, excluded)
+	t.setBounds(optimistic, r.usual, worst, w)
+	if len(episodes) >= minEpisodes {
+		least, _ := bestCase(optimistic, r.usual)
+		t.confidence = newConfidence(w, least, worst.evident, resolution, worst.unseen)
+	}
 	if len(excluded) > 0 {
 		t.omitted += max(0, t.ceiling.mean-stat.Mean(newWorstCase(c.Repair, episodes, nil).costs, nil))
 	}
@@ -136,9 +144,8 @@ func newTerm(c Class, episodes, excluded []Episode, names []string, rng *rand.Ra
 
 // setBounds draws the bounds of a fault's mean cost, and notes what separates the measured outages from
 // the estimate.
-func (t *term) setBounds(obs []observation, r Repair, worst worstCase, rng *rand.Rand) {
+func (t *term) setBounds(obs []observation, r Repair, worst worstCase, w weights) {
 	least, lasted := bestCase(obs, r)
-	w := newWeights(len(obs), rng)
 	t.lo = w.means(least, 0)
 	t.hi = w.means(worst.costs, worst.unseen)
 	t.until = stats.Interval{Lo: low(w.means(lasted, 0)), Hi: high(w.means(worst.until, 1)), Level: Level}
@@ -227,11 +234,12 @@ func (s *System) overlap(t Table) (term, bool) {
 func (t *term) cost(all float64) Cost {
 	least, most := t.year(Mid)
 	yearly := func(s Scenario) Figure { return distinct(t.byScenario[s].total()) }
+	estimate := estimateOf([]term{*t})
 	c := Cost{
 		Class: t.class.Name, Faults: t.faults, Rate: rates(t.class.Rate), How: t.class.How, Note: t.note, Planned: t.class.Planned,
 		Mean: Figure(t.byScenario[Mid].mean), Low: yearly(Low), Expected: yearly(Mid), High: yearly(High),
 		From: distinct(least), To: distinct(most), Undetermined: !negligible(t.unknown(), t.best.total()),
-		Source: t.class.Source, Assumption: t.class.Assumption,
+		Lo: estimate.Lo, Hi: estimate.Hi, Source: t.class.Source, Assumption: t.class.Assumption,
 	}
 	if all > 0 {
 		c.Share = Figure(t.byScenario[Mid].total() / all)

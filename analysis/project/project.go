@@ -51,6 +51,7 @@ func Project(s System, t Table, o Options) (*Projection, error) {
 	p.setWarnings(&s, classes, terms)
 	p.setRange()
 	p.setEstimate(terms)
+	p.setExpected(terms)
 	p.setWidestClass(terms)
 	p.Next = advice(p, terms)
 	p.draws = drawsOf(terms)

@@ -29,6 +29,9 @@ type Projection struct {
 	// Resolution is the probe period, which limits the precision of the outages. It is 0 if unknown.
 	Resolution Figure `json:"resolution_s"`
 
+	// Expected is the expected yearly downtime with its confidence interval, by which [Compare] ranks systems.
+	Expected Expectation `json:"expected"`
+
 	// From and To are the range of the expected yearly downtime: from the best case at low rates to the
 	// worst case at high rates, including unmeasured classes.
 	From Figure `json:"from_s"`
@@ -83,7 +86,7 @@ type Projection struct {
 	LeftOut    []string     `json:"left_out,omitempty"`
 	Next       []Advice     `json:"next"` // what to measure next, the most useful first
 
-	draws []classDraws // per-class Monte Carlo draws, which [Longer] compares
+	draws []classDraws // per-class Monte Carlo draws, for [Compare] and [Longer]
 	open  bool         // some measured outages are beyond the range, so To is no upper bound
 }
 
@@ -171,6 +174,9 @@ type Cost struct {
 	High     Figure   `json:"high_s"`
 	From     Figure   `json:"from_s"` // From and To are the 95% range of Expected
 	To       Figure   `json:"to_s"`
+	// Lo and Hi are the confidence interval of Expected, as in an [Estimate].
+	Lo Figure `json:"ci_lo_s"`
+	Hi Figure `json:"ci_hi_s"`
 	// Undetermined means that Expected rests mostly on assumptions, so only the range From to To is
 	// meaningful.
 	Undetermined bool `json:"undetermined"`

@@ -29,8 +29,10 @@ func (p *Projection) setWarnings(s *System, classes []Class, terms []term) {
 			"Add a rate with --rates, or a rate of 0 for a fault that never happens.", humanize.All(unrated))
 	}
 	p.open = len(unfinished)+len(unrated) > 0
+	p.Expected.AtLeast = len(unfinished) > 0
 	if s.unprovoked > float64(1-p.SLO)*s.measured {
 		p.open = true
+		p.Expected.AtLeast = true
 		p.warn("The service was down for %s of %s before any fault was injected, which is more than the SLO allows. "+
 			"The range omits those outages, so it cannot show that the SLO is met. Find their cause.", Duration(s.unprovoked), Duration(s.measured))
 	}
