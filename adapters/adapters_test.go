@@ -137,6 +137,10 @@ func TestSettings(t *testing.T) {
 		{"hashiraft", "reads", "local", true},
 		{"hashiraft", "reads", "lease", false},
 		{"hashiraft", "prevote", "", false},
+		{"hashiraft", "leader-lease", "1s", true},
+		{"hashiraft", "leader-lease", "0s", false},
+		{"hashiraft", "pipeline", "0", false},
+		{"etcdraft", "async", "maybe", false},
 		{"single", "reads", "local", false},
 		{"paxos", "reads", "lease", true},
 		{"paxos-classic", "reads", "lease", false},
@@ -274,7 +278,7 @@ func TestEffective(t *testing.T) {
 	}
 	given := map[string]string{"prevote": "false"}
 	got := s.Effective(given)
-	if got["prevote"] != "false" || got["reads"] != "linearizable" || got["checkquorum"] != "true" || len(got) != 3 {
+	if got["prevote"] != "false" || got["reads"] != "linearizable" || got["checkquorum"] != "true" || len(got) != 4 {
 		t.Errorf("%v", got)
 	}
 	if len(given) != 1 {

@@ -35,6 +35,9 @@ type Facts struct {
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
+	// Departures are the options in which an in-process library ran with other values than its defaults.
+	Departures []recorded.Departure `json:"departures,omitempty"`
+
 	// Placement is set if the links are unequal, or if the scenario chooses the first leader.
 	Placement *Placement `json:"placement,omitempty"`
 

@@ -1,7 +1,7 @@
 // Package etcdraft runs etcd's Raft library (go.etcd.io/raft/v3) as a system under test.
 //
-// The library does no I/O, so this package drives it much as the etcd server does. One goroutine owns
-// the RawNode and applies committed entries. Another writes the log with group commit, using the
+// The library does no I/O, so this package drives it. One goroutine owns the RawNode and applies
+// committed entries. Another writes the log with group commit, by default using the
 // library's asynchronous storage writes. Snapshots are saved in the background. By default, reads are
 // linearizable through ReadIndex (Ongaro's thesis, section 6.4).
 //
@@ -37,9 +37,12 @@ type Config struct {
 	PreVote bool
 	// CheckQuorum makes a leader step down if it has not heard from a quorum for an election timeout.
 	CheckQuorum bool
+	// SyncWrites turns the library's AsyncStorageWrites off, as in the etcd server. A node then sends nothing
+	// while it waits for an fsync, so a leader whose disk stalls is replaced.
+	SyncWrites bool
 }
 
-// DefaultConfig returns the options that etcd itself uses.
+// DefaultConfig returns the options that etcd itself uses, except that storage writes are asynchronous.
 func DefaultConfig() Config {
 	return Config{Reads: ReadIndex, PreVote: true, CheckQuorum: true}
 }

@@ -68,7 +68,7 @@ func (n *node) iterate(ticks int, msgs []*pb.Message, calls []replica.Call) erro
 	n.reconfigure()
 	for more := true; more; more = n.reads.next(n) {
 		for n.rn.HasReady() {
-			if err := n.handle(n.rn.Ready()); err != nil {
+			if err := n.handleNext(); err != nil {
 				return err
 			}
 		}

@@ -46,6 +46,7 @@ type raftMachine struct {
 	hard          hardState
 	compacted     uint64               // pending compaction index for the on-disk log
 	installMarker *pb.SnapshotMetadata // snapshot whose install record has yet to be written
+	writing       *pendingWrite        // the synchronous write in progress, or nil
 	enc           encoder
 }
 
@@ -119,6 +120,9 @@ func (m *raftMachine) clock() tickTimeouts {
 }
 
 func (m *raftMachine) step(in step.Input, out *step.Output) error {
+	if m.writing != nil {
+		return m.stepWhileWriting(in, out)
+	}
 	clock := m.clock()
 	m.ticks += in.Ticks
 	m.electionElapsed += in.Ticks
@@ -137,8 +141,8 @@ func (m *raftMachine) step(in step.Input, out *step.Output) error {
 		}
 	}
 	for more := true; more; more = m.nextReads() {
-		for m.rn.HasReady() {
-			if err := m.handle(m.rn.Ready(), out); err != nil {
+		for m.writing == nil && m.rn.HasReady() {
+			if err := m.handleNext(out); err != nil {
 				return err
 			}
 		}

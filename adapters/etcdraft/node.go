@@ -35,6 +35,7 @@ type node struct {
 
 	wakeWriter chan struct{} // wakes the writer goroutine
 	writes     *replica.Inbox[*pb.Message]
+	written    chan struct{} // capacity 1; signals the end of a synchronous write
 	compacts   *replica.Inbox[*snapshot]
 	saved      chan uint64 // capacity 1; holds the on-disk snapshot's index, and is empty during a save
 	saving     atomic.Bool // a local snapshot is being saved
@@ -77,6 +78,7 @@ func open(env replica.Env, cfg Config) (*node, error) {
 		timeouts:   tickTimeouts{heartbeat: max(1, int(env.Timing.Heartbeat/tick)), election: max(2, int((env.Timing.Election+tick-1)/tick))},
 		wake:       make(chan struct{}, 1),
 		wakeWriter: make(chan struct{}, 1),
+		written:    make(chan struct{}, 1),
 		saved:      make(chan uint64, 1),
 	}
 	n.msgs, n.calls = replica.NewInbox[*pb.Message](n.wake), replica.NewInbox[replica.Call](n.wake)
@@ -167,11 +169,14 @@ func (n *node) receive(_ string, payload any) {
 // deliver sends a Raft message to its recipient. Messages are immutable from here on, so nodes in one
 // process may share them.
 func (n *node) deliver(m *pb.Message) {
-	if m.GetTo() == n.id {
+	switch {
+	case m.GetTo() != n.id:
+		n.env.Link.Send(n.name(m.GetTo()), envelope{m}, wireSize(m))
+	case n.cfg.SyncWrites && m.GetType() == pb.MsgStorageAppendResp:
+		n.written <- struct{}{}
+	default:
 		n.msgs.Put(m)
-		return
 	}
-	n.env.Link.Send(n.name(m.GetTo()), envelope{m}, wireSize(m))
 }
 
 // logger forwards the library's log to slog, and demotes Info to Debug.

@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/replica"
+	"nines/internal/base/recorded"
 )
 
 // This file holds the code that node and raftMachine share.
@@ -29,7 +30,7 @@ func (c Config) raftConfig(id uint64, clock tickTimeouts, log *memoryLog, applie
 		HeartbeatTick:             clock.heartbeat,
 		Storage:                   log,
 		Applied:                   applied,
-		AsyncStorageWrites:        true,
+		AsyncStorageWrites:        !c.SyncWrites,
 		MaxSizePerMsg:             maxBytes,
 		MaxInflightMsgs:           256,
 		PreVote:                   c.PreVote,
@@ -39,6 +40,13 @@ func (c Config) raftConfig(id uint64, clock tickTimeouts, log *memoryLog, applie
 		DisableProposalForwarding: true, // package replica forwards requests for all systems
 		Logger:                    logger{to},
 	}
+}
+
+// Departures returns the options in which a node differs from the library's zero Config. It omits those for which
+// the library demands a value.
+func (c Config) Departures(_ replica.Timing, batch replica.Batch) []recorded.Departure {
+	conf := c.raftConfig(raft.None, tickTimeouts{}, nil, 0, batch, nil)
+	return recorded.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
 }
 
 // proposal returns one MsgProp with an entry for each call.

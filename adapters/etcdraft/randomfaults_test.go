@@ -35,6 +35,13 @@ func TestRandomFaults(t *testing.T) {
 	}
 }
 
+// Synchronous writes have code of their own in both the goroutines and the step machine.
+func TestConformanceWithSyncWrites(t *testing.T) {
+	efforttest.Variant(t)
+	syncWrites := func(c *etcdraft.Config) { c.SyncWrites = true }
+	adaptertest.Run(t, adaptertest.System{Open: open(t, syncWrites), Nodes: 3, Queues: true})
+}
+
 // The conformance suite passes with every configuration.
 func TestConformanceOfVariants(t *testing.T) {
 	if testing.Short() {

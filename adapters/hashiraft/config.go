@@ -21,12 +21,14 @@ package hashiraft
 
 import (
 	"fmt"
+	"log/slog"
 	"math"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/replica"
+	"nines/internal/base/recorded"
 )
 
 // Reads selects how a node serves reads.
@@ -129,6 +131,17 @@ func (c Config) raftConfig(env replica.Env) *raft.Config {
 	conf.NoLegacyTelemetry = true
 	conf.Logger = newLogger(env.Log)
 	return conf
+}
+
+// Departures returns the options in which a node differs from the defaults of the library and its network transport.
+func (c Config) Departures(timing replica.Timing, batch replica.Batch) []recorded.Departure {
+	conf := c.raftConfig(replica.Env{Timing: timing, Batch: batch, Log: slog.New(slog.DiscardHandler)})
+	conf.LocalID, conf.Logger = "", nil
+	ofTransport := recorded.Departures(
+		raft.NetworkTransportConfig{MaxRPCsInFlight: c.Pipeline},
+		raft.NetworkTransportConfig{MaxRPCsInFlight: raft.DefaultMaxRPCsInFlight},
+	)
+	return append(recorded.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
 }
 
 // Open returns a function that opens nodes with this configuration.

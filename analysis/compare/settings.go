@@ -98,7 +98,9 @@ func scenarioSettings(t *Trial) (out settingList) {
 // systemSettings returns the settings of the system under test.
 func systemSettings(f *results.Facts) (out settingList) {
 	for _, name := range slices.Sorted(maps.Keys(f.Settings)) {
-		out = append(out, setting{f.Adapter + "." + name, []string{f.Settings[name]}})
+		if f.Settings[name] != "" { // an empty setting may be absent from older trials
+			out = append(out, setting{f.Adapter + "." + name, []string{f.Settings[name]}})
+		}
 	}
 	return out
 }

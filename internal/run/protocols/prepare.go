@@ -62,18 +62,22 @@ func etcdSettings() []setup.Setting {
 		{Name: "reads", Default: "linearizable", About: "Read mode: linearizable (ReadIndex), lease (an isolated node may serve stale reads for one election timeout) or local (may be stale)"},
 		{Name: "prevote", Default: "true", About: "Run a pre-vote round before each election"},
 		{Name: "checkquorum", Default: "true", About: "Make a leader step down when it loses contact with a quorum"},
+		{Name: "async", Default: "", About: "Use the library's AsyncStorageWrites, which is true if unset. With false, as in the etcd server, a node sends nothing during an fsync, so a leader whose disk stalls is replaced"},
 	}
 }
 
 func prepareEtcd(s map[string]string) (setup.Prepared, error) {
 	cfg := etcdraft.DefaultConfig()
 	cfg.Reads = etcdraft.Reads(s["reads"])
+	async := true
 	if err := errors.Join(
+		parseOptional(s, "async", &async, parseBool),
 		setup.ParseSetting(s, "prevote", &cfg.PreVote, parseBool),
 		setup.ParseSetting(s, "checkquorum", &cfg.CheckQuorum, parseBool),
 	); err != nil {
 		return setup.Prepared{}, err
 	}
+	cfg.SyncWrites = !async
 	open, err := etcdraft.Open(cfg)
 	if err != nil {
 		return setup.Prepared{}, err
@@ -84,6 +88,7 @@ func prepareEtcd(s map[string]string) (setup.Prepared, error) {
 	}
 	p := stepMachines(open, nil, results.Guarantees{Reads: reads, Durability: majorityDurability, Replicated: true, Txns: StrictSerializable})
 	p.Tolerate = MajorityTolerance(RaftSource, cfg.Reads == etcdraft.ReadLocal)
+	p.Departures = cfg.Departures
 	return p, nil
 }
 
@@ -91,13 +96,19 @@ func hashiSettings() []setup.Setting {
 	return []setup.Setting{
 		{Name: "reads", Default: "linearizable", About: "Read mode: linearizable (VerifyLeader) or local (may be stale)"},
 		{Name: "prevote", Default: "true", About: "Run a pre-vote round before each election"},
+		{Name: "leader-lease", Default: "", About: "How long a leader stays in office without hearing from a quorum, such as 1s. It is at most the election timeout, and by default half of it"},
+		{Name: "pipeline", Default: "", About: "Maximum number of appends in flight to one follower, by default 2"},
 	}
 }
 
 func prepareHashi(s map[string]string) (setup.Prepared, error) {
 	cfg := hashiraft.DefaultConfig()
 	cfg.Reads = hashiraft.Reads(s["reads"])
-	if err := setup.ParseSetting(s, "prevote", &cfg.PreVote, parseBool); err != nil {
+	if err := errors.Join(
+		setup.ParseSetting(s, "prevote", &cfg.PreVote, parseBool),
+		parseOptional(s, "leader-lease", &cfg.LeaderLease, parseLease),
+		parseOptional(s, "pipeline", &cfg.Pipeline, parseCount),
+	); err != nil {
 		return setup.Prepared{}, err
 	}
 	open, err := hashiraft.Open(cfg)
@@ -106,7 +117,25 @@ func prepareHashi(s map[string]string) (setup.Prepared, error) {
 	}
 	p := inProcessWithout(clockCaps, open, nil, results.Guarantees{Reads: string(cfg.Reads), Durability: majorityDurability, Replicated: true, Txns: StrictSerializable})
 	p.Tolerate = MajorityTolerance(RaftSource, cfg.Reads == hashiraft.ReadLocal)
+	p.Departures = cfg.Departures
 	return p, nil
+}
+
+// parseOptional parses a setting unless it is empty. A setting whose default is empty keeps trials comparable with
+// those that were recorded before it existed.
+func parseOptional[T any](s map[string]string, name string, into *T, parse func(string) (T, error)) error {
+	if s[name] == "" {
+		return nil
+	}
+	return setup.ParseSetting(s, name, into, parse)
+}
+
+func parseLease(text string) (time.Duration, error) {
+	lease, err := time.ParseDuration(text)
+	if err != nil || lease <= 0 {
+		return 0, fmt.Errorf("%q: want a positive duration, such as 1s", text)
+	}
+	return lease, nil
 }
 
 func nullSettings() []setup.Setting {

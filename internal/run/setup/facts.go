@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"nines/adapters/replica"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/results"
@@ -36,6 +37,9 @@ func (x *Spec) Facts() results.Facts {
 	}
 	f.Expected, f.Tolerance, f.NonDefault = x.expected(), x.tolerance(), x.nonDefault()
 	x.timing(&f)
+	if x.Ready.Departures != nil {
+		f.Departures = x.Ready.Departures(replica.Timing(s.Timing), batchOf(s))
+	}
 	f.Shards = x.Shards()
 	f.Placement = x.placement()
 	f.Reported = s.ReportedOf(x.System)

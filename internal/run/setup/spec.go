@@ -146,10 +146,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 		Links:  link.Config{Profile: profile, Precise: s.Time == scenario.Real},
 		Disk:   d,
 		Timing: replica.Timing(s.Timing),
-		Batch: replica.Batch{
-			MaxBytes: s.Batch.MaxBytes, MaxEntries: s.Batch.MaxEntries,
-			SnapshotEvery: s.Batch.SnapshotEvery, Trailing: s.Batch.Trailing,
-		},
+		Batch:  batchOf(s),
 		Server: replica.ServerConfig{Reject: !s.Load.Forward},
 		Seed:   x.Seed,
 		Queued: x.engine() == results.EventLoop,
@@ -167,6 +164,13 @@ func (x *Spec) World(dir string) (host.World, error) {
 		w.CASKeys = x.Workload.Config().Keys
 	}
 	return w, nil
+}
+
+func batchOf(s *scenario.Scenario) replica.Batch {
+	return replica.Batch{
+		MaxBytes: s.Batch.MaxBytes, MaxEntries: s.Batch.MaxEntries,
+		SnapshotEvery: s.Batch.SnapshotEvery, Trailing: s.Batch.Trailing,
+	}
 }
 
 // NeedsAny reports whether any fault of the scenario needs one of these capabilities.

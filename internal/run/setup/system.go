@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"nines/adapters/host/inproc"
+	"nines/adapters/replica"
 	"nines/adapters/replica/sim"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/recorded"
 	"nines/results"
 )
 
@@ -58,6 +60,8 @@ type Prepared struct {
 	// Tolerate returns the failures that a cluster of n nodes should survive. It is nil if that is
 	// unknown.
 	Tolerate func(n int) results.Tolerance
+	// Departures returns the options that differ from the library's defaults. It is nil unless the system wraps a library.
+	Departures func(replica.Timing, replica.Batch) []recorded.Departure
 	// Notices is the system's failure detection timeout for its leader, if that is not the scenario's
 	// election timeout.
 	Notices time.Duration
