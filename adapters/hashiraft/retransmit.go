@@ -9,45 +9,53 @@ import (
 	"nines/adapters/replica"
 )
 
-// remind periodically sends reminders for requests that are slower than usual and older than a heartbeat
-// interval, which is when the other protocols retransmit. The peer resends its response, reports the
-// request as missing so that it is retransmitted, or stays silent because it is still working on it. So
-// slow requests are simply awaited, and a large request is sent again only if it was lost.
+// packetSize is the payload of one TCP segment on Ethernet, in bytes.
+const packetSize = 1460
+
+// remind sends a reminder for each request that is slower than usual and older than a heartbeat interval,
+// which is when the other protocols retransmit. The peer resends its response, or stays silent because it
+// is still working on the request.
+//
+// A reminder includes a request that fits in one packet, so that a loss is repaired in one round trip, as
+// in the other protocols. A larger request is sent again only if the peer reports it as missing.
 func (t *transport) remind() {
-	tick := time.NewTicker(t.minReminderDelay)
-	defer tick.Stop()
+	timer := time.NewTimer(t.minReminderDelay)
+	defer timer.Stop()
 	for {
 		select {
 		case <-t.stop:
 			return
-		case now := <-tick.C:
-			overdue := t.overdue(now)
-			for _, to := range slices.Sorted(maps.Keys(overdue)) {
-				ids := overdue[to]
-				slices.Sort(ids)
-				t.port.Send(to, &reminder{ids}, idsSize(ids))
+		case <-timer.C:
+			overdue, next := t.overdue(time.Now())
+			for _, c := range overdue {
+				m, size := &reminder{id: c.id}, idSize
+				if whole := c.size(t.id); whole <= packetSize {
+					m.request, size = c.request, whole
+				}
+				t.port.Send(c.node, m, size)
 			}
+			timer.Reset(next)
 		}
 	}
 }
 
-// overdue returns the IDs of the requests that need a reminder, by node.
-func (t *transport) overdue(now time.Time) map[string][]uint64 {
+// overdue returns the calls that need a reminder, oldest first, and the time until another may need one.
+func (t *transport) overdue(now time.Time) (all []call, next time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var all map[string][]uint64
-	for id, c := range t.calls {
-		if now.Sub(c.lastReminded) < t.paceOf(c.node).Patience(t.minReminderDelay, t.minReminderDelay) {
+	next = t.minReminderDelay
+	for _, id := range slices.Sorted(maps.Keys(t.calls)) {
+		c := t.calls[id]
+		timeout := t.paceOf(c.node).Patience(t.minReminderDelay, t.minReminderDelay)
+		if left := timeout - now.Sub(c.lastReminded); left > 0 {
+			next = min(next, left)
 			continue
 		}
 		c.lastReminded = now
 		t.calls[id] = c
-		if all == nil {
-			all = make(map[string][]uint64)
-		}
-		all[c.node] = append(all[c.node], id)
+		all = append(all, c)
 	}
-	return all
+	return all, next
 }
 
 // paceOf returns the response time estimate for node. t.mu must be held.
@@ -60,37 +68,32 @@ func (t *transport) paceOf(node string) *replica.Pace {
 	return p
 }
 
-// handleReminder resends cached responses and reports requests that never arrived.
-func (t *transport) handleReminder(from string, ids []uint64) {
-	var never []uint64
-	for _, id := range ids {
-		switch m, came := t.responses.lookup(id); {
-		case !came:
-			never = append(never, id)
-		case m != nil:
-			again := *m
-			again.resent = true
-			t.port.Send(from, &again, m.size(t.id))
-		}
-	}
-	if never != nil {
-		t.port.Send(from, &missing{never}, idsSize(never))
+// handleReminder resends a cached response, or recovers a request that never arrived.
+func (t *transport) handleReminder(from string, r *reminder) {
+	switch m, came := t.responses.lookup(r.id); {
+	case m != nil:
+		again := *m
+		again.resent = true
+		t.port.Send(from, &again, m.size(t.id))
+	case came: // the library is still working on it
+	case r.request != nil:
+		again := *r.request
+		again.resent = true
+		t.receive(from, &again)
+	default:
+		t.port.Send(from, &missing{r.id}, idSize)
 	}
 }
 
-// retransmit resends the requests that a peer reported as missing.
-func (t *transport) retransmit(ids []uint64) {
-	for _, id := range ids {
-		t.mu.Lock()
-		c, ok := t.calls[id]
-		if ok {
-			c.sent = time.Time{}
-			t.calls[id] = c
-		}
-		t.mu.Unlock()
-		if ok {
-			t.transmit(c.node, c.request)
-		}
+// retransmit resends a request that a peer reported as missing.
+func (t *transport) retransmit(id uint64) {
+	t.mu.Lock()
+	c, ok := t.calls[id]
+	t.mu.Unlock()
+	if ok {
+		again := *c.request
+		again.resent = true
+		t.transmit(c.node, &again)
 	}
 }
 

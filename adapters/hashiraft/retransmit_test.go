@@ -124,7 +124,31 @@ func TestLostMessagesAreRepeated(t *testing.T) {
 	}
 }
 
-// A slow request is sent only once, and reminders become rarer as the response time estimate adapts.
+// A lost request costs one heartbeat interval, as in the other protocols, and a large one another round trip.
+// Neither counts as a slow response, which would delay the next repair.
+func TestCostOfALostRequest(t *testing.T) {
+	for size, roundTrips := range map[int]time.Duration{100: 1, packetSize: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPair(t)
+			p.lose = func(payload any) bool {
+				r, is := payload.(*request)
+				return is && !r.resent
+			}
+			args := &raft.AppendEntriesRequest{Term: 1, Entries: []*raft.Log{{Data: make([]byte, size)}}}
+			for range 3 {
+				began := time.Now()
+				if err := p.n1.AppendEntries("n2", "n2", args, new(raft.AppendEntriesResponse)); err != nil {
+					t.Fatal(err)
+				}
+				if took, want := time.Since(began), testTimeout/10+roundTrips*2*p.late; took != want {
+					t.Errorf("an entry of %d bytes took %v, want %v", size, took, want)
+				}
+			}
+		})
+	}
+}
+
+// A slow request reaches the library only once, and reminders become rarer as the response time estimate adapts.
 func TestSlowResponsesAreAwaited(t *testing.T) {
 	isRequest := func(m any) bool { _, is := m.(*request); return is }
 	isReminder := func(m any) bool { _, is := m.(*reminder); return is }

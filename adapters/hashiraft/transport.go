@@ -61,7 +61,7 @@ type transport struct {
 type call struct {
 	*request
 	node         string
-	sent         time.Time // when the request was sent; zero after a retransmission
+	sent         time.Time // when the request was first sent
 	lastReminded time.Time // time of the last reminder; initially the send time
 	reply        chan *response
 	pipe         *pipeline
@@ -200,16 +200,16 @@ func (t *transport) receive(from string, payload any) {
 	case *request:
 		switch {
 		case m.to != t.member:
-			t.respond(pendingRPC{from: from, id: m.id}, raft.RPCResponse{Error: errWrongMember})
+			t.respond(pendingRPC{from: from, request: m}, raft.RPCResponse{Error: errWrongMember})
 		case t.responses.begin(m.id):
 			t.handleRequest(from, m)
 		}
 	case *response:
 		t.handleResponse(m)
 	case *reminder:
-		t.handleReminder(from, m.ids)
+		t.handleReminder(from, m)
 	case *missing:
-		t.retransmit(m.ids)
+		t.retransmit(m.id)
 	}
 }
 
@@ -218,7 +218,7 @@ func (t *transport) handleResponse(m *response) {
 	t.mu.Lock()
 	c, ok := t.calls[m.id]
 	delete(t.calls, m.id)
-	if ok && !m.resent && !c.sent.IsZero() { // the round-trip time of a retransmission is ambiguous
+	if ok && !m.resent { // the round-trip time of a retransmission is ambiguous
 		t.paceOf(c.node).Took(time.Since(c.sent))
 	}
 	if r, appended := m.body.(*raft.AppendEntriesResponse); ok && appended && r.Success {

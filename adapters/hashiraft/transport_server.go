@@ -9,7 +9,7 @@ import (
 // A pendingRPC is an incoming request that awaits the library's response.
 type pendingRPC struct {
 	from string
-	id   uint64
+	*request
 	done chan raft.RPCResponse
 }
 
@@ -25,21 +25,21 @@ func (t *transport) handleRequest(from string, m *request) {
 	switch c := m.call.(type) {
 	case *raft.AppendEntriesRequest:
 		if isHeartbeat(c) && t.isFollowerIn(c.Term) {
-			t.handleHeartbeat(from, m.id, rpc, done)
+			t.handleHeartbeat(from, m, rpc, done)
 			return
 		}
 		t.newest(ack{c.Term, m.id})
 	case *raft.InstallSnapshotRequest:
 		if !t.newest(ack{c.Term, m.id}) {
-			t.respond(pendingRPC{from: from, id: m.id}, raft.RPCResponse{Error: errStaleRequest})
+			t.respond(pendingRPC{from: from, request: m}, raft.RPCResponse{Error: errStaleRequest})
 			return
 		}
 		rpc.Reader = bytes.NewReader(m.state)
 	}
 	select {
-	case t.pending <- pendingRPC{from, m.id, done}:
+	case t.pending <- pendingRPC{from, m, done}:
 	default:
-		t.respond(pendingRPC{from: from, id: m.id}, raft.RPCResponse{Error: errOverload})
+		t.respond(pendingRPC{from: from, request: m}, raft.RPCResponse{Error: errOverload})
 		return
 	}
 	select {
@@ -72,11 +72,11 @@ func isHeartbeat(r *raft.AppendEntriesRequest) bool {
 // waits for the disk. The library's network transport does this for every heartbeat. Here only
 // heartbeats of the current term take the fast path: one with a new term would write to disk, and could
 // overwrite a higher term that another goroutine is storing.
-func (t *transport) handleHeartbeat(from string, id uint64, rpc raft.RPC, done <-chan raft.RPCResponse) {
+func (t *transport) handleHeartbeat(from string, m *request, rpc raft.RPC, done <-chan raft.RPCResponse) {
 	t.heartbeat(rpc)
 	select {
 	case r := <-done:
-		t.respond(pendingRPC{from: from, id: id}, r)
+		t.respond(pendingRPC{from: from, request: m}, r)
 	default: // the library has stopped
 	}
 }
@@ -102,7 +102,7 @@ func (t *transport) respond(a pendingRPC, r raft.RPCResponse) {
 	if t.stopped() {
 		return
 	}
-	m := &response{id: a.id, body: r.Response}
+	m := &response{id: a.id, body: r.Response, resent: a.resent}
 	if r.Error != nil {
 		m.err = r.Error.Error()
 	}

@@ -8,6 +8,8 @@ type request struct {
 	id    uint64 // increases with each request from a node
 	call  any    // a pointer to one of the library's requests
 	state []byte // snapshot data, for InstallSnapshot
+
+	resent bool // sent again after a loss
 }
 
 // OverConnection implements link.Connected. Without it, a delayed snapshot could reach a restarted node,
@@ -31,17 +33,26 @@ type response struct {
 	body any // a pointer to one of the library's responses
 	err  string
 
-	resent bool // sent again after a reminder
+	resent bool // it or its request was sent again
 }
 
-// A reminder asks for overdue responses.
-type reminder struct{ ids []uint64 }
+// A reminder asks for an overdue response.
+type reminder struct {
+	id      uint64
+	request *request // nil if it is too large to send again unasked
+}
 
-// missing replies to a reminder with the requests that never arrived.
-type missing struct{ ids []uint64 }
+// OverConnection implements link.Connected, as the request does.
+func (*reminder) OverConnection() {}
 
-// idsSize is the encoded size of a reminder or missing message, which stand in for TCP's retransmission.
-func idsSize(ids []uint64) int { return 1 + 8*len(ids) }
+// Appends implements link.Appender.
+func (r *reminder) Appends() bool { return r.request != nil && r.request.Appends() }
+
+// missing replies to a reminder whose request never arrived.
+type missing struct{ id uint64 }
+
+// idSize is the encoded size of a reminder or missing message, which stand in for TCP's retransmission.
+const idSize = 1 + 8
 
 // Encoded sizes in bytes, as sent by the library's own network transport, which uses MessagePack with
 // field names. The sender's name occurs as ID and as address, and in some requests also as leader or
