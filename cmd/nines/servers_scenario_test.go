@@ -31,7 +31,7 @@ var shortTimeouts = map[string]struct {
 	"galera":    {"config: max_connections=120", "max_connections=120", 20 * time.Second},
 	"nats":      {"config: {max_payload: 2MB}", `"max_payload": 2097152`, 40 * time.Second},
 	"patroni":   {"route: haproxy, connect_timeout: 2s, config: {ttl: 20, loop_wait: 1, retry_timeout: 3, failsafe_mode: true}", `"failsafe_mode": true`, 40 * time.Second},
-	"zookeeper": {"session: 4s, config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20 * time.Second},
+	"zookeeper": {"session: 10s, config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20 * time.Second},
 }
 
 // TestServersScenario runs the built-in scenario servers, with one fault, for every server that has a
