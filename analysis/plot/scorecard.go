@@ -51,6 +51,18 @@ func Scorecard(scores []view.Score) (charts []Chart) {
 	return charts
 }
 
+// ScorecardFaults returns the heat maps of nines scorecard.
+func ScorecardFaults(scores []view.Score) (charts []Chart) {
+	for _, t := range view.FaultTables(scores) {
+		if len(t.Rows) > 0 {
+			c := FaultTable(t.FaultTable)
+			c.Name = "faults-" + slug(t.Class.String())
+			charts = append(charts, c)
+		}
+	}
+	return charts
+}
+
 // A scoreCurve is a system's p99 in ms against the offered rate.
 type scoreCurve struct {
 	System

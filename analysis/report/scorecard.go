@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
+	"nines/analysis/project"
 	"nines/internal/scorecard"
 	"nines/results"
 )
@@ -36,6 +37,7 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	if err != nil {
 		return fmt.Errorf("make the page of the scorecard: %w", err)
 	}
+	charts = append(charts, plot.ScorecardFaults(scores)...) // the page has these as tables
 	chartsDir := filepath.Join(dir, results.ChartsDir)
 	if err := os.MkdirAll(chartsDir, 0o755); err != nil {
 		return fmt.Errorf("create the directory for charts: %w", err)
@@ -49,7 +51,7 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	if err != nil {
 		return err
 	}
-	return v.print(w, section.ScorecardForTerminal(c, scores))
+	return v.print(w, s)
 }
 
 func fillRow(r *scorecard.Row, s *view.Score) {
@@ -60,6 +62,11 @@ func fillRow(r *scorecard.Row, s *view.Score) {
 	r.P99 = storedValue(s.P99)
 	r.Messages = storedValue(s.Messages)
 	r.Syncs = storedValue(s.Syncs)
+	r.LowRateP50 = storedValue(s.LowRateP50)
+	r.RegionP50 = storedValue(s.RegionP50)
+	r.AllNodesP99 = storedValue(s.AllNodesP99)
+	r.AllNodesGood = storedValue(s.AllNodesGood)
+	r.Faults = storedFaults(s)
 	r.Crash = storedValue(s.Crash)
 	r.Partition = storedValue(s.Partition)
 	if s.Commit {
@@ -67,12 +74,39 @@ func fillRow(r *scorecard.Row, s *view.Score) {
 		r.InDoubt = storedValue(s.InDoubt)
 	}
 	r.Nines = scorecard.Value{Missing: "not measured"}
+	r.Downtime = r.Nines
 	if p := s.Steps.Year; p != nil {
+		r.Downtime = storedYear(p.Expected)
 		r.Nines = scorecard.Value{Low: ifFinite(float64(p.LeastNines)), High: ifFinite(float64(p.MostNines))}
 	}
 	r.Verdict = s.Verdict
 	r.Expected = s.ViolationExpected()
 	r.Incomplete = s.Incomplete()
+}
+
+func storedYear(e project.Expectation) scorecard.Value {
+	v := scorecard.Value{Value: ifFinite(float64(e.Value)), Low: ifFinite(float64(e.Lo))}
+	if !e.AtLeast {
+		v.High = ifFinite(float64(e.Hi))
+	}
+	return v
+}
+
+func storedFaults(s *view.Score) (all []scorecard.Fault) {
+	for row, c := range s.FaultCells() {
+		f := scorecard.Fault{
+			Fault:      s.Faults.Rows[row].Fault.Spec,
+			Outage:     storedValue(c.Outage),
+			Good:       storedValue(c.Good),
+			Injections: c.Injections,
+			Recovered:  c.Recovered,
+		}
+		for _, column := range c.WorseThan {
+			f.WorseThan = append(f.WorseThan, s.Faults.Columns[column].Name)
+		}
+		all = append(all, f)
+	}
+	return all
 }
 
 func storedValue(v view.Value) scorecard.Value {

@@ -53,12 +53,13 @@ func scoredRow(name string, knee, gap float64) scorecard.Row {
 		"load.policy": "leader",
 	}
 	faults := []analysis.Summary{injections(name, scorecard.Crash, gap), injections(name, scorecard.Partition, 0.9*gap)}
+	expected := project.Estimate{Value: project.Figure(2 * gap), Lo: project.Figure(gap), Hi: project.Figure(3 * gap)}
 	return scorecard.Row{System: name, Steps: scorecard.Steps{
 		Faults: scorecard.Step{Trials: faults},
 		Search: scorecard.Step{Trials: []analysis.Summary{load}, Settings: fields},
 		Load:   scorecard.Step{Trials: []analysis.Summary{load}, Settings: fields},
 		Found:  found,
-		Year: &project.Projection{LeastNines: 4.56, MostNines: 7.04, Classes: []project.Cost{
+		Year: &project.Projection{Expected: project.Expectation{Estimate: expected, Single: expected}, To: 870, LeastNines: 4.56, MostNines: 7.04, Classes: []project.Cost{
 			{Class: "crash of a node: leader", Faults: []string{scorecard.Crash}, Rate: project.Rates{Mid: 2}},
 			{Class: "crash of a node: follower", Faults: []string{"crash(follower)"}, Rate: project.Rates{Mid: 4}},
 		}},
@@ -179,5 +180,44 @@ func TestScorecardExpectsOnlyTheKnownViolation(t *testing.T) {
 		if r.Verdict != analysis.VerdictIllegal || r.Expected {
 			t.Errorf("%s: verdict %s, expected: %t", r.System, r.Verdict, r.Expected)
 		}
+	}
+}
+
+func TestScorecardAtFixedRates(t *testing.T) {
+	step := func(rate, median, messages float64) scorecard.Step {
+		s := plottest.Trial(plottest.Service{Name: "paxos", Median: median, Spread: 0.01}, plottest.Config{Seconds: 12, Rate: rate, Seed: 1})
+		s.PerOp.Messages = messages
+		s.PerOp.Syncs = 3
+		return scorecard.Step{Trials: []analysis.Summary{s}}
+	}
+	r := scoredRow("paxos", 3000, 1.2)
+	r.Planned = []string{scorecard.FaultStep, scorecard.CostStep, scorecard.RegionStep, scorecard.ProposerStep, scorecard.SearchStep, scorecard.LoadStep}
+	r.Steps.Cost = step(100, 1, 4.4)
+	r.Steps.Regions = step(100, 30, 6)
+	r.Steps.Proposers = step(500, 400, 7)
+	c, _, summary := writeScorecard(t, r)
+	mustSay(t, summary, "At 100 writes/s", "All nodes: 500 writes/s")
+	got := c.Rows[0]
+	for name, v := range map[string]struct{ got, want float64 }{
+		"messages":                   {*got.Messages.Value, 4.4},
+		"p50 at the low rate":        {*got.LowRateP50.Value, 1},
+		"p50 in three regions":       {*got.RegionP50.Value, 30},
+		"p99 at all nodes":           {*got.AllNodesP99.Value, 400},
+		"good requests at all nodes": {*got.AllNodesGood.Value, 0},
+		"downtime per year":          {*got.Downtime.Value, 2.4},
+	} {
+		if math.Abs(v.got-v.want) > 0.2*v.want {
+			t.Errorf("%s: %v, want about %v", name, v.got, v.want)
+		}
+	}
+	if got.Incomplete {
+		t.Error("the row is incomplete, although every step ran")
+	}
+
+	r.Steps.Regions.Trials[0].Verdict = analysis.VerdictIllegal
+	r.Planned = append(r.Planned, scorecard.MoreFaultsStep)
+	c, _, _ = writeScorecard(t, r)
+	if got := c.Rows[0]; got.Verdict != analysis.VerdictIllegal || !got.Incomplete {
+		t.Errorf("with a violation in one step and another missing: verdict %s, incomplete: %t", got.Verdict, got.Incomplete)
 	}
 }

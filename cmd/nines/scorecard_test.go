@@ -7,6 +7,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/internal/base/redact"
+	"nines/internal/scorecard"
 )
 
 func TestScorecardPlans(t *testing.T) {
@@ -24,11 +25,11 @@ func TestScorecardPlans(t *testing.T) {
 		time   scenario.Time
 	}{{"paxos", false, scenario.Virtual}, {"2pc", true, scenario.Virtual}, {"etcd", false, scenario.Real}, {"other", false, scenario.Virtual}} {
 		p := plans[i]
-		half, err := p.HalfLoad(3000)
+		half, err := p.Speed.HalfLoad(3000)
 		if err != nil {
 			t.Fatal(err)
 		}
-		faults, search, load := p.Faults.Scenario, p.Search.Scenario, half.Scenario
+		faults, search, load := p.Runs[0].Plan.Scenario, p.Speed.Search.Scenario, half.Scenario
 		if p.System != want.label || p.Commit != want.commit || faults.Time != want.time {
 			t.Errorf("%s: commit protocol %t, faults in %s time, want %+v", p.System, p.Commit, faults.Time, want)
 		}
@@ -51,7 +52,7 @@ func TestScorecardWithRealFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if search, faults := plans[0].Search.Scenario.Disk.Kind, plans[0].Faults.Scenario.Disk.Kind; search != "files" || faults != "memory" {
+	if search, faults := plans[0].Speed.Search.Scenario.Disk.Kind, plans[0].Runs[0].Plan.Scenario.Disk.Kind; search != "files" || faults != "memory" {
 		t.Errorf("the search has the disk %s, and the faults have %s", search, faults)
 	}
 }
@@ -64,5 +65,67 @@ func TestScorecardRefusesExistingClusters(t *testing.T) {
 	}
 	if _, err := c.plans(); err == nil || !strings.Contains(err.Error(), "existing clusters") {
 		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
+func TestScorecardSteps(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		cmd     scorecardCmd
+		want    map[string]string // the steps of some systems
+		omitted string
+	}{
+		{"default", scorecardCmd{}, map[string]string{
+			"paxos":         "faults more-faults low-rate regions all-nodes saturate",
+			"paxos-classic": "faults low-rate regions all-nodes saturate",
+			"2pc-raft":      "faults low-rate regions saturate",
+			"2pc-raft-par":  "faults low-rate regions saturate",
+		}, "paxos-classic/more-faults"},
+		{"quick", scorecardCmd{Quick: true}, map[string]string{"paxos": "faults more-faults", "2pc-raft": "faults"}, ""},
+		{"five nodes", scorecardCmd{Quick: true, Set: []string{"nodes=5"}}, map[string]string{"2pc": "faults", "2pc-raft": ""}, "Skipping 2pc-raft"},
+		{"links for three nodes", scorecardCmd{Quick: true, Systems: []string{"raft"}, Set: []string{"links=[[0s, 2ms, 4ms], [2ms, 0s, 2ms], [4ms, 2ms, 0s]]"}},
+			map[string]string{"raft": "faults"}, "raft/more-faults"},
+		{"a server", scorecardCmd{Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults low-rate regions saturate"}, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.cmd.secrets = new(redact.Secrets)
+			plans, err := c.cmd.plans()
+			if err != nil {
+				t.Fatal(err)
+			}
+			steps := map[string][]string{}
+			for _, p := range plans {
+				for _, run := range p.Runs {
+					steps[p.System] = append(steps[p.System], run.Name)
+				}
+				if p.Speed != nil {
+					steps[p.System] = append(steps[p.System], scorecard.SearchStep)
+				}
+			}
+			for system, want := range c.want {
+				if got := strings.Join(steps[system], " "); got != want {
+					t.Errorf("%s has the steps %q, want %q", system, got, want)
+				}
+			}
+			if said := strings.Join(c.cmd.omitted, "\n"); !strings.Contains(said, c.omitted) {
+				t.Errorf("got %q, want a message about %s", said, c.omitted)
+			}
+		})
+	}
+}
+
+func TestScorecardUsesTheStorageOfEtcd(t *testing.T) {
+	c := scorecardCmd{
+		Systems: []string{"etcdraft", "etcdraft"}, Quick: true, secrets: new(redact.Secrets),
+		Set: []string{"systems[1].label=async", "systems[1].async=true"},
+	}
+	plans, err := c.plans()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"false", "true"} {
+		if got := plans[i].Runs[0].Plan.Scenario.Systems[0].Settings["async"]; got != want {
+			t.Errorf("%s has async: %q, want %s", plans[i].System, got, want)
+		}
 	}
 }

@@ -3,6 +3,7 @@
 package scorecard
 
 import (
+	"slices"
 	"time"
 
 	"nines/analysis"
@@ -22,9 +23,13 @@ const (
 
 // The steps, each of which is a results directory below the directory of its system.
 const (
-	FaultStep  = "faults"
-	SearchStep = "saturate"
-	LoadStep   = "half-load"
+	FaultStep      = "faults"
+	MoreFaultsStep = "more-faults" // those that need another cluster or another schedule
+	CostStep       = "low-rate"
+	RegionStep     = "regions"
+	ProposerStep   = "all-nodes"
+	SearchStep     = "saturate"
+	LoadStep       = "half-load"
 )
 
 // The faults behind the columns, as the built-in scenarios spell them.
@@ -34,7 +39,7 @@ const (
 	CoordinatorCrash = "at(voted, kill(coordinator))"
 )
 
-// A Card is the content of scorecard.json. Before the first step, its rows have only their names and kinds.
+// A Card is the content of scorecard.json. Before the first step, its rows have only their names, kinds and steps.
 type Card struct {
 	Schema   int              `json:"schema"`
 	Command  []string         `json:"command"`
@@ -52,21 +57,41 @@ type Class struct {
 	InProcess bool
 }
 
+// String names the class, as a heading does.
+func (c Class) String() string {
+	switch {
+	case c.InProcess && c.Commit:
+		return "Commit protocols"
+	case c.InProcess:
+		return "Consensus protocols"
+	case c.Commit:
+		return "Sharded servers"
+	}
+	return "Servers"
+}
+
 // A Row is one system.
 type Row struct {
-	System string `json:"system"` // also the name of its directory
-	Commit bool   `json:"commit_protocol"`
+	System  string   `json:"system"` // also the name of its directory
+	Commit  bool     `json:"commit_protocol"`
+	Planned []string `json:"steps,omitempty"` // see [Row.Plans]
 
 	Throughput      Value            `json:"max_throughput_ops_s"`
 	P50             Value            `json:"half_load_p50_ms"`
 	P99             Value            `json:"half_load_p99_ms"`
 	Messages        Value            `json:"messages_per_write"`
 	Syncs           Value            `json:"fsyncs_per_write"`
+	LowRateP50      Value            `json:"low_rate_p50_ms,omitzero"`
+	RegionP50       Value            `json:"three_regions_p50_ms,omitzero"`
+	AllNodesP99     Value            `json:"all_nodes_p99_ms,omitzero"`
+	AllNodesGood    Value            `json:"all_nodes_success_ratio,omitzero"`
 	Crash           Value            `json:"crash_write_downtime_ms"`
 	Partition       Value            `json:"partition_write_downtime_ms"`
 	PartitionErrors Value            `json:"partition_error_rate,omitzero"`
 	InDoubt         Value            `json:"coordinator_crash_in_doubt_ms,omitzero"`
 	Nines           Value            `json:"nines_per_year"`
+	Downtime        Value            `json:"expected_downtime_s_per_year"`
+	Faults          []Fault          `json:"faults,omitempty"`
 	Verdict         analysis.Verdict `json:"verdict"`
 	Expected        bool             `json:"violation_expected,omitempty"` // the protocol is known to be unsafe under that fault
 
@@ -74,6 +99,24 @@ type Row struct {
 	// values of a trial with a violation are left to the verdict.
 	Incomplete bool  `json:"-"`
 	Steps      Steps `json:"-"`
+}
+
+// Plans reports whether a step is meant to run for the system. Earlier releases listed no steps, and had three.
+func (r *Row) Plans(step string) bool {
+	if r.Planned == nil {
+		return step == FaultStep || step == SearchStep || step == LoadStep
+	}
+	return slices.Contains(r.Planned, step)
+}
+
+// A Fault is a system's cell in the table of faults.
+type Fault struct {
+	Fault      string   `json:"fault"`
+	Outage     Value    `json:"slo_outage_ms"`
+	Good       Value    `json:"success_ratio"`
+	Injections int      `json:"injections"`
+	Recovered  int      `json:"recovered"`            // the injections from which it recovered before the fault ended
+	WorseThan  []string `json:"worse_than,omitempty"` // the systems whose outage is significantly shorter
 }
 
 // A Value is a cell of the scorecard.
@@ -89,9 +132,20 @@ type Value struct {
 
 // Steps are the results from which a row is computed. A step that did not run has no trials.
 type Steps struct {
-	Faults, Search, Load Step
-	Found                saturation.System
-	Year                 *project.Projection // nil if there is none
+	Faults, MoreFaults       Step
+	Cost, Regions, Proposers Step
+	Search, Load             Step
+	Found                    saturation.System
+	Year                     *project.Projection // nil if there is none
+}
+
+// ByName returns each step under the name of its directory.
+func (s *Steps) ByName() map[string]*Step {
+	return map[string]*Step{
+		FaultStep: &s.Faults, MoreFaultsStep: &s.MoreFaults,
+		CostStep: &s.Cost, RegionStep: &s.Regions, ProposerStep: &s.Proposers,
+		SearchStep: &s.Search, LoadStep: &s.Load,
+	}
 }
 
 // A Step is the trials of one results directory.

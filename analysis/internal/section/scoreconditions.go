@@ -23,16 +23,39 @@ func scoreConditions(c *scorecard.Card, scores []view.Score) (all []Message) {
 		{"SLO", sloCondition},
 		{"Cluster", clusterCondition},
 		{"Faults", faultCondition},
-		{"Nines assume", rateCondition},
+		{"Fault rates", rateCondition},
 	} {
 		if stated := perSystem(scores, condition.of); stated != "" {
 			all = append(all, Message{Label: condition.label, Text: stated})
 		}
 	}
+	if worst := worstYearSentence(projectionsOf(scores)); worst != "" {
+		all = append(all, Message{Text: worst})
+	}
+	if changed := departures(scores); changed != "" {
+		all = append(all, Message{Label: "Library settings", Text: changed})
+	}
 	m := c.Machine
 	machine := fmt.Sprintf("%s of %s, shared by the load and all local nodes; nines %s.",
 		humanize.Count(m.Cores, "core"), m.CPU, Version(c.Versions))
 	return append(all, Message{Label: "Machine", Text: machine})
+}
+
+// departures lists the options in which adapters depart from the defaults of their libraries.
+func departures(scores []view.Score) string {
+	var sentences []string
+	for i := range scores {
+		trials := scores[i].Steps.Faults.Trials
+		if len(trials) == 0 || len(trials[0].Facts.Departures) == 0 {
+			continue
+		}
+		var options []string
+		for _, d := range trials[0].Facts.Departures {
+			options = append(options, fmt.Sprintf("%s %s (default %s)", d.Option, d.Value, d.Default))
+		}
+		sentences = append(sentences, scores[i].Name+" has "+humanize.All(options)+".")
+	}
+	return strings.Join(sentences, " ")
 }
 
 // perSystem states a condition of the first system, and then names the systems for which it differs.
@@ -80,13 +103,17 @@ func sloCondition(s *scorecard.Steps) string {
 }
 
 func clusterCondition(s *scorecard.Steps) string {
-	if len(s.Search.Trials) == 0 {
+	step := s.Search
+	if len(step.Trials) == 0 {
+		step = s.Faults
+	}
+	if len(step.Trials) == 0 {
 		return ""
 	}
-	f := &s.Search.Trials[0].Facts
+	f := &step.Trials[0].Facts
 	disk := "real files and fsyncs"
-	if s.Search.Settings["disk.kind"] == "memory" {
-		disk = "disks in memory with fsyncs of " + s.Search.Settings["disk.sync"]
+	if step.Settings["disk.kind"] == "memory" {
+		disk = "disks in memory with fsyncs of " + step.Settings["disk.sync"]
 	}
 	links := "no added latency"
 	if f.RoundTrip > 0 {

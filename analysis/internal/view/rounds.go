@@ -56,7 +56,7 @@ func Comparisons(c *scorecard.Card) (all []*rounds.Comparison) {
 		if len(search) == 0 {
 			continue
 		}
-		class := scorecard.Class{Commit: c.Rows[i].Commit, InProcess: search[0].Facts.Host == "inproc"}
+		class := classOf(&c.Rows[i], &search[0])
 		if trials[class] == nil {
 			classes = append(classes, class)
 		}

@@ -19,12 +19,21 @@ type Score struct {
 	Commit bool // a commit protocol, whose operations are transactions
 	Steps  scorecard.Steps
 
+	Timed bool // its speed was to be measured
+
 	Throughput                Value // its bounds are the range of the knee
-	P50, P99, Messages, Syncs Value // at half of the throughput
+	P50, P99                  Value // at half of the throughput
+	Messages, Syncs           Value // at the common low rate, unless CostAtHalfLoad
+	CostAtHalfLoad            bool  // as earlier releases measured it
+	LowRateP50, RegionP50     Value
+	AllNodesP99, AllNodesGood Value // with writes at every node
 	Crash, Partition          Value // write downtime
 	PartitionErrors, InDoubt  Value
+	Faults                    *ScoreFaults // the table of its class; nil if its faults did not run
 	Verdict                   analysis.Verdict
 	Violations                []*analysis.Summary
+
+	skipped bool // see [skippedSteps]
 }
 
 // Scores computes the rows of a scorecard from its steps.
@@ -32,35 +41,57 @@ func Scores(c *scorecard.Card) (all []Score) {
 	for i := range c.Rows {
 		all = append(all, scoreOf(&c.Rows[i]))
 	}
+	tabulateFaults(c, all)
 	return all
 }
 
 func scoreOf(r *scorecard.Row) Score {
-	load := systemOf(r.Steps.Load.Trials)
+	in := func(step string, id metric.ID) Value {
+		if !r.Plans(step) {
+			return Absent(metric.NotApplicable)
+		}
+		return systemOf(r.Steps.ByName()[step].Trials).scored(id)
+	}
+	cost := scorecard.CostStep
+	if r.Planned == nil {
+		cost = scorecard.LoadStep
+	}
 	faults := systemOf(r.Steps.Faults.Trials)
 	downtime := censoredIf(metric.WriteDowntime, endedByHealing)
 	s := Score{
 		Name:            r.System,
 		Commit:          r.Commit,
 		Steps:           r.Steps,
+		Timed:           r.Plans(scorecard.SearchStep),
 		Throughput:      KneeValue(r.Steps.Found.Knee),
-		P50:             load.scored(metric.ResponseP50),
-		P99:             load.scored(metric.ResponseP99),
-		Messages:        load.scored(metric.MessagesPerOp),
-		Syncs:           load.scored(metric.SyncsPerOp),
+		P50:             in(scorecard.LoadStep, metric.ResponseP50),
+		P99:             in(scorecard.LoadStep, metric.ResponseP99),
+		Messages:        in(cost, metric.MessagesPerOp),
+		Syncs:           in(cost, metric.SyncsPerOp),
+		CostAtHalfLoad:  cost == scorecard.LoadStep,
+		LowRateP50:      in(scorecard.CostStep, metric.ResponseP50),
+		RegionP50:       in(scorecard.RegionStep, metric.ResponseP50),
+		AllNodesP99:     in(scorecard.ProposerStep, metric.ResponseP99),
+		AllNodesGood:    in(scorecard.ProposerStep, metric.SuccessRatio),
+		skipped:         skippedSteps(r),
 		Crash:           faults.scoredUnder(scorecard.Crash, downtime),
 		Partition:       faults.scoredUnder(scorecard.Partition, downtime),
 		PartitionErrors: faults.scoredUnder(scorecard.Partition, metric.ErrorRate.Metric()),
 		InDoubt:         faults.scoredUnder(scorecard.CoordinatorCrash, censoredIf(metric.InDoubt, outlastsFault)),
 	}
-	if len(r.Steps.Search.Trials) == 0 {
+	if !s.Timed {
+		s.Throughput = Absent(metric.NotApplicable)
+	} else if len(r.Steps.Search.Trials) == 0 {
 		s.Throughput = Absent(metric.NotMeasured)
 	}
 	if len(faults.Trials) > 0 && !faults.Facts().Virtual && s.InDoubt.Missing == metric.NotInjected {
 		s.InDoubt = Absent(metric.NotApplicable) // real servers have no failpoints
 	}
 	// A search overloads the system on purpose, so an inconclusive check there marks only the throughput.
-	judged := slices.Concat(faults.Trials, load.Trials)
+	var judged []*analysis.Summary
+	for _, step := range []scorecard.Step{r.Steps.Faults, r.Steps.MoreFaults, r.Steps.Cost, r.Steps.Regions, r.Steps.Proposers, r.Steps.Load} {
+		judged = append(judged, systemOf(step.Trials).Trials...)
+	}
 	for _, t := range slices.Concat(judged, systemOf(r.Steps.Search.Trials).Trials) {
 		if t.Verdict == analysis.VerdictIllegal {
 			s.Violations = append(s.Violations, t)
@@ -138,17 +169,32 @@ func outlastsFault(e *metric.Episode, x metric.Sample) bool {
 	return x.Estimate >= float64(e.HealFrom-e.Start)
 }
 
+// skippedSteps reports whether a step that was planned has no results.
+func skippedSteps(r *scorecard.Row) bool {
+	for name, step := range r.Steps.ByName() {
+		if r.Plans(name) && len(step.Trials) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Incomplete returns the value of [scorecard.Row.Incomplete].
 func (s *Score) Incomplete() bool {
-	all := []Value{s.Throughput, s.P50, s.P99, s.Messages, s.Syncs, s.Crash, s.Partition}
+	finite := []Value{s.Throughput, s.P50, s.P99, s.Messages, s.Syncs, s.Crash, s.Partition}
 	if s.Commit {
-		all = append(all, s.PartitionErrors, s.InDoubt)
+		finite = append(finite, s.PartitionErrors, s.InDoubt)
 	}
-	return s.Steps.Year == nil || slices.ContainsFunc(all, func(v Value) bool {
+	if s.skipped || s.Steps.Year == nil || slices.ContainsFunc(finite, func(v Value) bool { return math.IsInf(v.Estimate, 0) }) {
+		return true
+	}
+	// A rate that all systems get may overload one, whose infinite latency is then a result.
+	all := slices.Concat(finite, []Value{s.LowRateP50, s.RegionP50, s.AllNodesP99, s.AllNodesGood}, s.Outages())
+	return slices.ContainsFunc(all, func(v Value) bool {
 		if !v.Present() {
 			return v.Missing != metric.NotApplicable
 		}
-		return math.IsInf(v.Estimate, 0) || v.Validity.Status == Unverified || v.Validity.Status == Invalid
+		return v.Validity.Status == Unverified || v.Validity.Status == Invalid
 	})
 }
 

@@ -1,12 +1,23 @@
 name: scorecard-faults
-description: The faults of nines scorecard for consensus protocols. The leader or a follower is crashed or isolated. Runs in virtual time.
+description: The faults of nines scorecard for consensus protocols. They are crashes, partitions, and slow or unreliable links and disks. Runs in virtual time.
 systems: [etcdraft, hashiraft, paxos]
 time: virtual
 matrix:
-  faults[0].fault: [crash(leader), isolate(leader), crash(follower), isolate(follower)]
+  faults[0].fault:
+    - crash(leader)
+    - crash(follower)
+    - stop(leader)
+    - isolate(leader)
+    - isolate(follower)
+    - one-way(rest -> leader)
+    - one-way(rest -> follower)
+    - flaky(follower, 2s ± 1s)
+    - loss(leader, 30%)
+    - delay(leader, 200ms)
+    - slow-sync(leader, 200ms)
+    - stall(leader)
 load: {arrivals: poisson, rate: 10}
 workload: {name: ycsb-a, keys: 100}
-probes: {rate: 20} # faster probes would make the proposers of leaderless Paxos duel
+probes: {rate: 10}
 faults:
-  # Many injections narrow the projection, which must allow for a rare one that does not fail over.
-  - {at: 5s, for: 30s, fault: crash(leader), episodes: 100, hold: 3s, recover: 20s, rest: 2s}
+  - {at: 5s, for: 10s, fault: crash(leader), episodes: 24, recover: 20s, rest: 2s}

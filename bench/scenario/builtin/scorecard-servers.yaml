@@ -1,11 +1,11 @@
 name: scorecard-servers
-description: The faults of nines scorecard for real servers. The leader or a follower is crashed or isolated. It has 24 trials per system, so use --jobs auto.
+description: The faults of nines scorecard for real servers. The leader or a follower is crashed, stopped or partitioned. It has 36 trials per system, so use --jobs auto.
 # As in failover-table, every injection gets a fresh cluster, and is healed 2 s after the other nodes accept
 # writes again. Six are the fewest that give a 95% confidence interval.
 systems: [etcd]
 repeat: 6
 matrix:
-  faults[0].fault: [crash(leader), isolate(leader), crash(follower), isolate(follower)]
+  faults[0].fault: [crash(leader), crash(follower), stop(leader), isolate(leader), isolate(follower), one-way(rest -> leader)]
 links: none # no added latency, so packets bypass the relay in nines
 load: {arrivals: constant, rate: 40, deadline: 500ms}
 workload: {name: ycsb-a, keys: 20}

@@ -122,9 +122,7 @@ func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
 }
 
 func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
-	for name, step := range map[string]*scorecard.Step{
-		scorecard.FaultStep: &s.Faults, scorecard.SearchStep: &s.Search, scorecard.LoadStep: &s.Load,
-	} {
+	for name, step := range s.ByName() {
 		if _, err := os.Stat(filepath.Join(dir, name, results.ManifestFile)); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}

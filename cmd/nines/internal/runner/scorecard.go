@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
-	"slices"
 
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
@@ -21,22 +19,43 @@ type ScorePlan struct {
 	System string
 	scorecard.Class
 
-	Faults   Plan
-	Jobs     Jobs // for the faults
+	Runs  []ScoreStep // the steps that need no knee, beginning with the faults
+	Speed *ScoreSpeed // nil in a quick scorecard
+}
+
+// A ScoreStep is a run in the directory Name below that of its system.
+type ScoreStep struct {
+	Name string
+	Plan Plan
+	Jobs Jobs
+}
+
+// ScoreSpeed is the search for a system's maximum throughput, and the run at half of that.
+type ScoreSpeed struct {
 	Search   Plan
 	Params   results.Search
 	HalfLoad func(knee float64) (Plan, error)
 }
 
-// Scorecard measures one class of systems after the other, and reports them side by side. If a step fails, the other
-// systems are still measured.
+func (p *ScorePlan) row() scorecard.Row {
+	r := scorecard.Row{System: p.System, Commit: p.Commit}
+	for _, step := range p.Runs {
+		r.Planned = append(r.Planned, step.Name)
+	}
+	if p.Speed != nil {
+		r.Planned = append(r.Planned, scorecard.SearchStep, scorecard.LoadStep)
+	}
+	return r
+}
+
+// Scorecard measures the systems, and reports them side by side. If a step fails, the other systems are still measured.
 func Scorecard(ctx context.Context, t console.Terminal, o Options, plans []ScorePlan, command []string) error {
 	if err := o.reviewScorecard(ctx, t, plans); err != nil {
 		return err
 	}
 	card := scorecard.Card{Command: command}
 	for _, p := range plans {
-		card.Rows = append(card.Rows, scorecard.Row{System: p.System, Commit: p.Commit})
+		card.Rows = append(card.Rows, p.row())
 	}
 	dir, err := resultdir.CreateScorecard(o.Out, &card)
 	if err != nil {
@@ -44,9 +63,7 @@ func Scorecard(ctx context.Context, t console.Terminal, o Options, plans []Score
 	}
 	r := scoreRun{dir: dir, terminal: t, output: console.Mode{Quiet: o.Output.Quiet}}
 	r.terminal.Out = io.Discard
-	for _, class := range byClass(plans) {
-		r.measure(ctx, class)
-	}
+	r.measure(ctx, plans)
 	failed := r.failed
 	if ctx.Err() != nil {
 		failed = fmt.Errorf("%w (what was recorded is kept in %s)", exit.ErrInterrupted, dir)
@@ -68,17 +85,16 @@ func isStatus(err error) bool { return errors.As(err, new(exit.Status)) }
 func (o Options) reviewScorecard(ctx context.Context, t console.Terminal, plans []ScorePlan) error {
 	var steps []pending
 	for _, p := range plans {
-		load, err := p.HalfLoad(2 * p.Params.MinRate) // a stand-in, because the knee is not known yet
+		own, err := p.pending()
 		if err != nil {
 			return err
 		}
-		search := pending{scenario: p.Search.Scenario, trials: assembly.List(p.Search.Scenario), search: &p.Params}
-		load.Scenario.Name = scorecard.LoadStep
-		steps = append(steps, pendingOf(p.Faults)[0], search, pendingOf(load)[0])
-		if _, err := effectsOf(search.trials[0]); err != nil {
+		steps = append(steps, own...)
+		first := own[0].trials[0]
+		if _, err := effectsOf(first); err != nil {
 			return exit.BadInput(err)
 		}
-		if err := checkBinaries(search.trials[0]); err != nil && !o.DryRun {
+		if err := checkBinaries(first); err != nil && !o.DryRun {
 			return exit.BadInput(fmt.Errorf("system %s: %w", p.System, err))
 		}
 	}
@@ -87,87 +103,20 @@ func (o Options) reviewScorecard(ctx context.Context, t console.Terminal, plans 
 	return err
 }
 
-func byClass(plans []ScorePlan) (classes [][]ScorePlan) {
-	for _, p := range plans {
-		i := slices.IndexFunc(classes, func(class []ScorePlan) bool { return class[0].Class == p.Class })
-		if i < 0 {
-			i = len(classes)
-			classes = append(classes, nil)
-		}
-		classes[i] = append(classes[i], p)
+// pending lists all trials of the system, as far as they are known.
+func (p *ScorePlan) pending() (steps []pending, err error) {
+	for _, step := range p.Runs {
+		steps = append(steps, pendingOf(step.Plan)...)
 	}
-	return classes
-}
-
-// A scoreRun executes the steps of a scorecard.
-type scoreRun struct {
-	dir      string
-	terminal console.Terminal
-	output   console.Mode
-	failed   error // of all steps so far
-}
-
-// measure runs the steps of the systems of one class. The faults come first, so that no verdict rests on a healthy
-// cluster alone.
-func (r *scoreRun) measure(ctx context.Context, plans []ScorePlan) {
-	var passed []ScorePlan
-	for _, p := range plans {
-		if r.step(ctx, p.System, scorecard.FaultStep, p.Faults, p.Jobs) {
-			passed = append(passed, p)
-		}
+	if p.Speed == nil {
+		return steps, nil
 	}
-	knees := r.search(ctx, passed)
-	for _, p := range passed {
-		if knees[p.System] == 0 {
-			continue // the scorecard says why
-		}
-		if load, err := p.HalfLoad(knees[p.System]); r.completed(p.System, err) {
-			r.step(ctx, p.System, scorecard.LoadStep, load, 0)
-		}
+	load, err := p.Speed.HalfLoad(2 * p.Speed.Params.MinRate) // a stand-in, because the knee is not known yet
+	if err != nil {
+		return nil, err
 	}
-}
-
-// step runs a scenario, and reports whether it was completed.
-func (r *scoreRun) step(ctx context.Context, system, name string, plan Plan, jobs Jobs) bool {
-	o := Options{Out: filepath.Join(r.dir, system, name), Output: r.output}
-	return !r.stopped(ctx) && r.completed(system, Run(ctx, r.terminal, Request{Options: o, Plans: []Plan{plan}, Jobs: jobs}))
-}
-
-// search interleaves the searches of the systems, and returns the knees that they found.
-func (r *scoreRun) search(ctx context.Context, plans []ScorePlan) map[string]float64 {
-	if r.stopped(ctx) {
-		return nil
-	}
-	show := console.NewDisplay(r.terminal.Err, r.output.Quiet)
-	var searches []*saturationSearch
-	for _, p := range plans {
-		h, err := beginSearch(ctx, filepath.Join(r.dir, p.System, scorecard.SearchStep), p.Search, p.Params, nil, show)
-		if r.completed(p.System, err) {
-			searches = append(searches, h)
-		}
-	}
-	interleave(ctx, show, searches...)
-	show.Close()
-	knees := map[string]float64{}
-	for _, h := range searches {
-		y := h.systems[0].found
-		if r.completed(y.Name, h.conclude(ctx, r.terminal, r.output)) && y.Knee.Found() {
-			knees[y.Name] = y.Knee.Rate
-		}
-		h.Release()
-	}
-	return knees
-}
-
-// completed records the error of a step. It drops an exit status, because the scorecard judges all steps together.
-func (r *scoreRun) completed(system string, err error) bool {
-	if err == nil || isStatus(err) {
-		return true
-	}
-	r.failed = errors.Join(r.failed, fmt.Errorf("%s: %w", system, err))
-	return false
-}
-
-func (r *scoreRun) stopped(ctx context.Context) bool {
-	return ctx.Err() != nil || exit.IsUnwritable(r.failed)
+	load.Scenario.Name = scorecard.LoadStep
+	search := p.Speed.Search.Scenario
+	steps = append(steps, pending{scenario: search, trials: assembly.List(search), search: &p.Speed.Params})
+	return append(steps, pendingOf(load)...), nil
 }

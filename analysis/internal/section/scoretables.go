@@ -1,0 +1,148 @@
+package section
+
+import (
+	"fmt"
+	"net/url"
+	"path"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
+	"nines/analysis/project"
+	"nines/analysis/saturation"
+	"nines/internal/base/humanize"
+	"nines/internal/scorecard"
+	"nines/results"
+)
+
+// A scoreKind is either the commit protocols of a scorecard, or its other systems.
+type scoreKind struct {
+	scores    []view.Score
+	commit    bool
+	operation string
+}
+
+func scoresOfKind(scores []view.Score, commit bool) scoreKind {
+	k := scoreKind{commit: commit, operation: "write"}
+	if commit {
+		k.operation = "transaction"
+	}
+	k.scores = slices.DeleteFunc(slices.Clone(scores), func(s view.Score) bool { return s.Commit != commit })
+	return k
+}
+
+// faults returns the tables of faults by systems, whose cells link to the reports of the steps.
+func (k scoreKind) faults() (all []Table) {
+	for _, from := range view.FaultTables(k.scores) {
+		t := FaultTable(from.FaultTable, func(trial *analysis.Summary) string {
+			dir := from.Dirs[trial]
+			return (&url.URL{Path: path.Join(dir.System, dir.Step, results.ReportFile)}).String()
+		})
+		t.Title = from.Class.String() + ": " + t.Title
+		if names := leaderless(from); names != nil {
+			t.note("In " + humanize.All(names) + ", no node leads, so both leader and follower mean a random node.")
+		}
+		all = append(all, t)
+	}
+	return nonEmpty(all...)
+}
+
+func leaderless(t *view.ScoreFaults) (names []string) {
+	for _, c := range t.Columns {
+		if g := c.Trials[0].Facts.Guarantees; g.Leaderless || g.Partitioned && !g.Replicated {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// year has the expected downtime and the verdict.
+func (k scoreKind) year() Table {
+	t := newTable("Availability and consistency of "+k.operation+"s", 1,
+		nameColumn("system"), numberColumn(expectedYearHeading), numberColumn("nines"))
+	t.Inline = true
+	if k.commit {
+		t.Columns = append(t.Columns, numberColumn("in doubt"))
+		t.note("In doubt: how long locks are held if the coordinator is killed after the votes.")
+	}
+	t.Columns = append(t.Columns, nameColumn("verdict"))
+	for i := range k.scores {
+		s := &k.scores[i]
+		row := []Cell{text(s.Name), absent(metric.NotMeasured), absent(metric.NotMeasured)}
+		if p := s.Steps.Year; p != nil {
+			row = []Cell{text(s.Name), expectedYearCell(p), text(ninesDown(p.Expected.Value))}
+		}
+		if k.commit {
+			row = append(row, value(s.InDoubt))
+		}
+		t.add(append(row, verdictCell(s.Verdict))...)
+	}
+	t.Notes = append(t.Notes, expectedYearNotes(projectionsOf(k.scores))...)
+	return t
+}
+
+func projectionsOf(scores []view.Score) (all []*project.Projection) {
+	for i := range scores {
+		if p := scores[i].Steps.Year; p != nil {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// cost has what was measured at rates that all systems share.
+func (k scoreKind) cost() Table {
+	t := newTable("Cost and latency per "+k.operation, 1, nameColumn("system"), numberColumn("messages"), numberColumn("fsyncs"),
+		numberColumn("p50"), numberColumn("p50 in 3 regions"), numberColumn("all nodes: p99"), numberColumn("all nodes: good"))
+	t.Inline = true
+	for i := range k.scores {
+		s := &k.scores[i]
+		t.add(text(s.Name), value(s.Messages), value(s.Syncs), value(s.LowRateP50), value(s.RegionP50), value(s.AllNodesP99), value(s.AllNodesGood))
+		if s.CostAtHalfLoad {
+			t.note("Measured at half the max throughput, where batching lowers the cost.")
+		}
+		if trials := s.Steps.Cost.Trials; len(trials) > 0 {
+			t.note(fmt.Sprintf("At %s %ss/s. Messages and fsyncs are summed over the nodes, with heartbeats.", humanize.Three(trials[0].Facts.Rate), k.operation))
+		}
+		if len(s.Steps.Regions.Trials) > 0 {
+			t.note("3 regions: the same rate, from clients in every region.")
+		}
+		if trials := s.Steps.Proposers.Trials; len(trials) > 0 {
+			f := &trials[0].Facts
+			t.note(fmt.Sprintf("All nodes: %s writes/s spread over all nodes, which compete if there is no leader. Good: succeeded within %s.",
+				humanize.Three(f.Rate), duration(f.Deadline)))
+		}
+	}
+	return t.pruned()
+}
+
+// speed has the results of the searches.
+func (k scoreKind) speed() Table {
+	t := newTable("Maximum throughput of "+k.operation+"s, and latency at half of it", 1,
+		nameColumn("system"), numberColumn("max throughput"), numberColumn("p50"), numberColumn("p99"))
+	for i := range k.scores {
+		if s := &k.scores[i]; s.Timed {
+			t.add(text(s.Name), Cell{Value: &s.Throughput, Bounds: true}, value(s.P50), value(s.P99))
+		}
+	}
+	return t
+}
+
+// scoreRounds returns the comparisons of either the commit protocols or the other systems.
+func scoreRounds(c *scorecard.Card, commit bool) (all []Table) {
+	var names []string
+	var found []saturation.System
+	for i := range c.Rows {
+		if r := &c.Rows[i]; r.Commit == commit {
+			names = append(names, r.System)
+			found = append(found, r.Steps.Found)
+		}
+	}
+	for _, compared := range c.Comparisons {
+		if slices.Contains(names, compared.Systems[0].Name) {
+			all = append(all, searchRounds(compared, found))
+		}
+	}
+	return nonEmpty(all...)
+}

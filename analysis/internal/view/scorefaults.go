@@ -1,0 +1,101 @@
+package view
+
+import (
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/metric"
+	"nines/internal/scorecard"
+)
+
+// ScoreFaults is a scorecard's table of faults for one class of systems. Classes differ in their faults and deadlines.
+type ScoreFaults struct {
+	scorecard.Class
+	*FaultTable
+	Dirs map[*analysis.Summary]StepDir // where each trial is
+}
+
+// A StepDir names a results directory within a scorecard.
+type StepDir struct{ System, Step string }
+
+func classOf(r *scorecard.Row, trial *analysis.Summary) scorecard.Class {
+	return scorecard.Class{Commit: r.Commit, InProcess: trial.Facts.Host == "inproc"}
+}
+
+// tabulateFaults sets the Faults of the scores.
+func tabulateFaults(c *scorecard.Card, scores []Score) {
+	classes := map[scorecard.Class][]*scorecard.Row{}
+	for i := range c.Rows {
+		if r := &c.Rows[i]; len(r.Steps.Faults.Trials) > 0 {
+			class := classOf(r, &r.Steps.Faults.Trials[0])
+			classes[class] = append(classes[class], r)
+		}
+	}
+	for class, rows := range classes {
+		t := newScoreFaults(class, rows)
+		for i := range scores {
+			if slices.Contains(rows, &c.Rows[i]) {
+				scores[i].Faults = t
+			}
+		}
+	}
+}
+
+func newScoreFaults(class scorecard.Class, systems []*scorecard.Row) *ScoreFaults {
+	t := &ScoreFaults{Class: class, Dirs: map[*analysis.Summary]StepDir{}}
+	var columns []FaultColumn
+	for _, r := range systems {
+		column := FaultColumn{Name: r.System}
+		for _, step := range []string{scorecard.FaultStep, scorecard.MoreFaultsStep} {
+			for _, trial := range systemOf(r.Steps.ByName()[step].Trials).Trials {
+				column.Trials = append(column.Trials, trial)
+				t.Dirs[trial] = StepDir{r.System, step}
+			}
+		}
+		columns = append(columns, column)
+	}
+	t.FaultTable = NewFaultTable(columns)
+	for _, row := range t.Rows {
+		optional := slices.ContainsFunc(row.Cells, func(c FaultCell) bool { return t.Dirs[c.Trial].Step == scorecard.MoreFaultsStep })
+		for i, r := range systems {
+			if cell := &row.Cells[i]; optional && cell.Trial == nil && !r.Plans(scorecard.MoreFaultsStep) {
+				cell.Outage = Absent(metric.NotApplicable)
+				cell.Good = cell.Outage
+				cell.Unsupported = "the system or its settings do not support this fault"
+			}
+		}
+	}
+	return t
+}
+
+// FaultTables returns the distinct tables of the scores.
+func FaultTables(scores []Score) (all []*ScoreFaults) {
+	for i := range scores {
+		if t := scores[i].Faults; t != nil && !slices.Contains(all, t) {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// FaultCells returns the system's cell in each row of its table.
+func (s *Score) FaultCells() (cells []FaultCell) {
+	if s.Faults == nil {
+		return nil
+	}
+	column := slices.IndexFunc(s.Faults.Columns, func(c FaultColumn) bool { return c.Name == s.Name })
+	for _, row := range s.Faults.Rows {
+		cells = append(cells, row.Cells[column])
+	}
+	return cells
+}
+
+// Outages returns the values of those of its cells whose fault was injected.
+func (s *Score) Outages() (all []Value) {
+	for _, c := range s.FaultCells() {
+		if c.Trial != nil {
+			all = append(all, c.Outage)
+		}
+	}
+	return all
+}

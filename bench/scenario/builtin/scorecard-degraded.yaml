@@ -1,0 +1,19 @@
+name: scorecard-degraded
+description: The faults of nines scorecard that leave a real server's nodes running, with slow or unreliable links and disks. It has 7 trials of 3 minutes per system, so use --jobs auto.
+# A server may react to these faults late, so they have a fixed length.
+systems: [etcd]
+matrix:
+  faults[0].fault:
+    - partition(leader | follower)
+    - one-way(rest -> follower)
+    - flaky(follower, 2s ± 1s)
+    - loss(leader, 30%)
+    - delay(leader, 300ms)
+    - slow-sync(leader, 600ms)
+    - stall(leader)
+links: none
+load: {arrivals: constant, rate: 40, deadline: 500ms}
+workload: {name: ycsb-a, keys: 20}
+probes: {rate: 10, once: on}
+faults:
+  - {at: 8s, for: 20s, fault: stall(leader), episodes: 6, recover: 60s, rest: 4s}
