@@ -139,7 +139,6 @@ func TestSettings(t *testing.T) {
 		{"hashiraft", "prevote", "", false},
 		{"hashiraft", "leader-lease", "1s", true},
 		{"hashiraft", "leader-lease", "0s", false},
-		{"hashiraft", "pipeline", "0", false},
 		{"etcdraft", "async", "maybe", false},
 		{"single", "reads", "local", false},
 		{"paxos", "reads", "lease", true},

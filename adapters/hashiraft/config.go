@@ -10,6 +10,8 @@
 //   - A leader fsyncs entries before it replicates them.
 //   - Heartbeats are sent at random intervals of 10% to 20% of the election timeout, so
 //     replica.Timing.Heartbeat only caps CommitTimeout.
+//   - A follower checks for its leader's silence only every one to two election timeouts, and refuses
+//     votes until then.
 //   - A follower learns the commit index from the next append, or after CommitTimeout.
 //   - Appends are limited by entry count, not by size.
 //   - Timeouts are drawn from the global source of math/rand.

@@ -97,7 +97,6 @@ func hashiSettings() []setup.Setting {
 		{Name: "reads", Default: "linearizable", About: "Read mode: linearizable (VerifyLeader) or local (may be stale)"},
 		{Name: "prevote", Default: "true", About: "Run a pre-vote round before each election"},
 		{Name: "leader-lease", Default: "", About: "How long a leader stays in office without hearing from a quorum, such as 1s. It is at most the election timeout, and by default half of it"},
-		{Name: "pipeline", Default: "", About: "Maximum number of appends in flight to one follower, by default 2"},
 	}
 }
 
@@ -107,7 +106,6 @@ func prepareHashi(s map[string]string) (setup.Prepared, error) {
 	if err := errors.Join(
 		setup.ParseSetting(s, "prevote", &cfg.PreVote, parseBool),
 		parseOptional(s, "leader-lease", &cfg.LeaderLease, parseLease),
-		parseOptional(s, "pipeline", &cfg.Pipeline, parseCount),
 	); err != nil {
 		return setup.Prepared{}, err
 	}
@@ -117,6 +115,7 @@ func prepareHashi(s map[string]string) (setup.Prepared, error) {
 	}
 	p := inProcessWithout(clockCaps, open, nil, results.Guarantees{Reads: string(cfg.Reads), Durability: majorityDurability, Replicated: true, Txns: StrictSerializable})
 	p.Tolerate = MajorityTolerance(RaftSource, cfg.Reads == hashiraft.ReadLocal)
+	p.FitsTiming = func(t replica.Timing) error { return checkLease(cfg.LeaderLease, t.Election) }
 	p.Departures = cfg.Departures
 	return p, nil
 }
@@ -136,6 +135,15 @@ func parseLease(text string) (time.Duration, error) {
 		return 0, fmt.Errorf("%q: want a positive duration, such as 1s", text)
 	}
 	return lease, nil
+}
+
+// checkLease applies the library's limits to a leader lease that was set.
+func checkLease(lease, election time.Duration) error {
+	const shortest = 5 * time.Millisecond
+	if lease != 0 && (lease < shortest || lease > election) {
+		return fmt.Errorf("leader-lease: %v: want at least %v, and at most the election timeout of %v", lease, shortest, election)
+	}
+	return nil
 }
 
 func nullSettings() []setup.Setting {

@@ -49,6 +49,8 @@ type Prepared struct {
 	OfPower bool
 	// Fits returns an error if the system cannot run on that many nodes. It is nil if any number works.
 	Fits func(nodes int) error
+	// FitsTiming returns an error if the settings conflict with these timeouts. It may be nil.
+	FitsTiming func(replica.Timing) error
 	// Owner returns the node that owns a key, from 0 to nodes-1, or with Shards the shard. It is nil unless the
 	// system is sharded and its keys have fixed owners.
 	Owner func(key uint64, nodes int) int
