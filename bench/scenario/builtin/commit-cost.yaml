@@ -23,4 +23,4 @@ disk: {kind: memory, sync: 0s}
 timing: {heartbeat: 20s, election: 100s}
 batch: {snapshot_every: 1000000, trailing: 1000}
 probes: {rate: 0}
-settle: 120s
+settle: 10m # replicated shards first elect their leaders, which takes up to 200 s per attempt
