@@ -21,11 +21,13 @@ func FaultTable(t *view.FaultTable) Chart {
 	return Chart{
 		Name:    "fault-table",
 		Title:   faultgrid.Title(t),
-		Caption: m.caption(),
+		Caption: "Darker is longer. Below each time is the percentage of good requests during the fault.",
 		Basis:   faultgrid.Basis(t),
 		Alt:     m.alt(),
-		height:  func(f Format) vg.Length { return m.blockHeight(f) * vg.Length(len(m.blocks(f))) },
-		body:    m.draw,
+		height: func(f Format) vg.Length {
+			return m.blockHeight(f)*vg.Length(len(m.blocks(f))) + f.length(faultMapNote*float64(1+len(m.noteLines(f))))
+		},
+		body: m.draw,
 	}
 }
 
@@ -35,11 +37,17 @@ type faultMap struct {
 	shade  func(view.FaultCell) float64
 }
 
-// The height of a row, the least width of a column and the width of the labels, in multiples of the text size.
-const faultMapRow, faultMapColumn, faultMapLabels = 2.8, 5.2, 16.0
+// Sizes, in multiples of the text size.
+const (
+	faultMapRow    = 2.8  // height of a row
+	faultMapNote   = 1.35 // height of a line of the notes
+	faultMapColumn = 5.1  // least width of a column
+	faultMapLabels = 18.0 // width of the names of the faults
+)
 
-func (m faultMap) caption() string {
-	notes := append([]string{"Below each time: good requests during the fault."}, faultgrid.Legend(m.FaultTable)...)
+// noteLines explains the marks, below the map.
+func (m faultMap) noteLines(f Format) (lines []string) {
+	notes := faultgrid.Legend(m.FaultTable)
 	for _, c := range faultgrid.Cells(m.FaultTable) {
 		for _, mark := range []Mark{markOf(c.Status()), markOf(c.Good.Validity.Status)} {
 			if note := string(mark) + " " + mark.Note() + "."; mark != MarkNone && !slices.Contains(notes, note) {
@@ -47,7 +55,11 @@ func (m faultMap) caption() string {
 			}
 		}
 	}
-	return strings.Join(notes, " ")
+	fits := func(line string) bool { return faultTextStyle(f).Width(line) <= f.Width-2*f.margin() }
+	for _, note := range notes {
+		lines = append(lines, humanize.WrapWords(strings.Fields(note), "", fits)...)
+	}
+	return lines
 }
 
 func (m faultMap) labelWidth(f Format) vg.Length { return min(f.length(faultMapLabels), 0.4*f.Width) }
@@ -71,6 +83,10 @@ func (m faultMap) draw(dc draw.Canvas, f Format) {
 	left := dc.Min.X + m.labelWidth(f)
 	height := f.length(faultMapRow)
 	heading := aligned(textStyle(ink, 0.95*f.Text, font.WeightBold), text.XCenter)
+	notes := m.noteLines(f)
+	for i, line := range notes {
+		drawText(dc, faultTextStyle(f), dc.Min.Add(vg.Point{Y: f.length(faultMapNote * (float64(len(notes)-i) - 0.5))}), line)
+	}
 	blocks := m.blocks(f)
 	for b, columns := range blocks {
 		width := (dc.Max.X - left) / vg.Length(len(blocks[0]))

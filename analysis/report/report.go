@@ -157,6 +157,9 @@ func writeCharts(dir string, r *section.Report) error {
 	if r.Search != nil {
 		charts = append(charts, plot.Saturation(*r.Search))
 	}
+	if r.Run.ComparesFaults() {
+		charts = append(charts, plot.FaultTable(r.Run.FaultTable()))
+	}
 	if r.Run.Purpose != view.NegativeControl {
 		charts = append(charts, plot.All(r.Summaries)...)
 	}

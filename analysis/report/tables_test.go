@@ -134,7 +134,7 @@ func TestMarksFollowValues(t *testing.T) {
 						if c.Value == nil || c.Value.N == 0 {
 							continue
 						}
-						if has := strings.Contains(g.Rows[r][i].Tail, mark); has != ours {
+						if has := strings.Contains(g.Rows[r][i].Tail, mark); has != (ours || table.HeatMap && g.Headings[i] == suspect) {
 							t.Errorf("%s, %s, %s: %v", name, table.Title, g.Headings[i], g.Rows[r])
 						} else if has {
 							marked++

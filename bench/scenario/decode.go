@@ -26,6 +26,7 @@ type decoder struct {
 	inT    []Set   // fields that use the unit T, as written
 
 	unsupported Errors // faults that no system supports
+	cell        bool   // the scenario is one cell of a matrix
 	checked     bool   // the scenario was validated before, so unsupported faults are accepted; see [Recall]
 	builtin     bool   // the scenario is built in, so only its overrides are the user's choice
 }

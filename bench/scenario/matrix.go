@@ -178,6 +178,7 @@ func (s *Scenario) expandMatrix(from origin, cat Catalog, sets []Set) Errors {
 		}
 		values = next
 	}
+	from.cell = true
 	var errs, unsupported Errors
 	worth := false // whether some cell has no faults, or a fault that a system supports
 	for _, v := range values {

@@ -106,6 +106,7 @@ func TestUnsupportedFaults(t *testing.T) {
 			"matrix: {'faults[0].fault': [io-error(all), io-error(leader)]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]",
 			true,
 		},
+		{"matrix: {'faults[0].fault': [isolate(leader), ring()]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]", false},
 		{"matrix: {'faults[0].fault': [isolate(leader), isolate(n9)]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]", true},
 	} {
 		s, err := Parse("f.yaml", []byte("systems: etcdraft\nhost: process\nnodes: 3\n"+c.faults), fakeCatalog())

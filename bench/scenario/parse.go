@@ -32,6 +32,7 @@ func ParseNode(file string, n *yaml.Node, cat Catalog, sets ...Set) (*Scenario, 
 type origin struct {
 	file    string
 	read    func() (*yaml.Node, Errors) // returns a tree that the caller may modify
+	cell    bool                        // it is one cell of a matrix
 	checked bool                        // the scenario was validated before, so unsupported faults are accepted; see [Recall]
 	builtin bool                        // the scenario is built in, so only its overrides are the user's choice
 	whole   *Scenario                   // if set, the result of an earlier pass, whose thresholds are to be checked
@@ -64,7 +65,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 		return nil, nil, errs
 	}
 	d := &decoder{
-		file: from.file, cat: cat, checked: from.checked, builtin: from.builtin,
+		file: from.file, cat: cat, checked: from.checked, builtin: from.builtin, cell: from.cell,
 		sets: make(map[*yaml.Node]string),
 		at:   make(map[string]*yaml.Node),
 		bad:  make(map[string]bool),

@@ -179,7 +179,7 @@ func (s safeguards) options(out string, k kubeFlags, m metricsFlags, o output) r
 type output struct {
 	Quiet   bool `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
 	JSON    bool `xor:"print,tables,histogram" group:"Output:" help:"Print the results as JSON instead of the summary."`
-	Tables  bool `xor:"tables" group:"Output:" help:"Print all tables before the summary. They are also in tables.md."`
+	Tables  bool `xor:"tables" group:"Output:" help:"Print all tables before the summary. They are also in report.html."`
 	Verbose bool `group:"Output:" help:"Add the evidence for each warning and the definitions of the columns to the summary."`
 
 	Histogram bool `xor:"histogram" group:"Output:" help:"Print the latency histogram of each system before the summary."`

@@ -13,7 +13,7 @@ import (
 
 const (
 	neverRecovered  = "!"
-	partlyRecovered = "?"
+	partlyRecovered = "~"
 	lostWrites      = "^"
 	unsupported     = "n/a"
 	unmeasured      = "n/m"

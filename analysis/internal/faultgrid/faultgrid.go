@@ -4,6 +4,7 @@ package faultgrid
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -22,7 +23,7 @@ func Title(t *view.FaultTable) string {
 	}
 	title := "Seconds without a good " + what
 	if length := usualLength(t); length > 0 {
-		return title + ", in a fault of " + span(length)
+		return title + ", per fault of " + span(length)
 	}
 	return title + ", by fault"
 }
@@ -41,7 +42,12 @@ func usualLength(t *view.FaultTable) analysis.MS {
 	return 0
 }
 
-func span(ms analysis.MS) string { return humanize.Trim(humanize.Millis(ms)) }
+func span(ms analysis.MS) string {
+	if ms < 1000 {
+		return humanize.Digits(float64(ms)) + " ms"
+	}
+	return humanize.Digits(float64(ms)/1000) + " s"
+}
 
 // Labels names the rows. Rows whose words would be the same also get their expressions.
 func Labels(t *view.FaultTable) []string {
@@ -104,14 +110,14 @@ func Basis(t *view.FaultTable) string {
 	if slices.Min(deadlines) == slices.Max(deadlines) {
 		deadline = span(analysis.MS(1000 * deadlines[0].Seconds()))
 	}
-	return basis + ". Good: succeeded within " + deadline + "."
+	return basis + ", including outages after healing. Good: within " + deadline + "."
 }
 
-// Legend explains the symbols that only this table has, if they occur.
+// Legend explains the symbols that only this table has, if they occur, and states its accuracy.
 func Legend(t *view.FaultTable) (notes []string) {
 	cells := Cells(t)
 	for _, m := range []struct{ mark, meaning string }{
-		{neverRecovered, "Did not recover before the fault ended."},
+		{neverRecovered, "Did not recover before the fault ended: still down, or down again and again."},
 		{partlyRecovered, "Recovered before the fault ended in only some injections."},
 		{lostWrites, "Lost acknowledged writes, so it is not ranked."},
 	} {
@@ -127,7 +133,14 @@ func Legend(t *view.FaultTable) (notes []string) {
 			notes = append(notes, a.text+": "+a.meaning)
 		}
 	}
-	return append(notes, ranking(t)...)
+	overlapping := 0
+	for _, c := range cells {
+		overlapping += c.Unready
+	}
+	if overlapping > 0 {
+		notes = append(notes, humanize.Count(overlapping, "injection")+" began before the cluster had recovered from an earlier fault.")
+	}
+	return slices.Concat(notes, ranking(t), accuracy(t))
 }
 
 func ranking(t *view.FaultTable) (notes []string) {
@@ -136,8 +149,8 @@ func ranking(t *view.FaultTable) (notes []string) {
 	switch {
 	case len(t.Columns) < 2:
 		return nil
-	case slices.ContainsFunc(cells, func(c view.FaultCell) bool { return c.Groups != nil }):
-		notes = []string{"Letters rank a row, from a (best). Two lettered cells differ significantly (95% confidence) if they share no letter."}
+	case t.Differs():
+		notes = []string{"Letters rank each row, from a (best). Cells with no letter in common differ significantly (95% confidence). Cells without letters show no difference."}
 	case !few:
 		return []string{"No difference within a row is significant (95% confidence)."}
 	}
@@ -145,4 +158,37 @@ func ranking(t *view.FaultTable) (notes []string) {
 		notes = append(notes, fmt.Sprintf("It can take %d injections per cell to show a significant difference.", t.Needed))
 	}
 	return notes
+}
+
+// accuracy says how far the medians may be from the truth. The errors of many short outages add up, so such cells are
+// stated apart.
+func accuracy(t *view.FaultTable) []string {
+	const fewOutages = 4
+	var usual, worst float64
+	rough := 0
+	for _, c := range Cells(t) {
+		v := c.Outage
+		if !v.Present() || v.Under() > 0 { // such a cell shows its bound
+			continue
+		}
+		off := max(v.Resolution, v.Estimate-v.Lower)
+		if !math.IsInf(v.Upper, 1) {
+			off = max(off, v.Upper-v.Estimate)
+		}
+		worst = max(worst, off)
+		if off > fewOutages*v.Resolution {
+			rough++
+		} else {
+			usual = max(usual, off)
+		}
+	}
+	within := func(ms float64) string { return "within " + span(analysis.MS(humanize.RoundUp(ms, 2))) }
+	switch {
+	case worst == 0:
+		return nil
+	case usual == 0 || usual == worst:
+		return []string{"Outage times are accurate to " + within(worst) + "."}
+	}
+	return []string{fmt.Sprintf("Outage times are accurate to %s, or to %s in %s with many outages or unobserved time.",
+		within(usual), within(worst), humanize.Count(rough, "cell"))}
 }

@@ -35,6 +35,7 @@ var templates = map[string]string{
 	"duplicate($A, $1)":       "$A: $1 of messages duplicated",
 	"reorder($A, $1, $2)":     "$A: $1 of messages reordered",
 	"rate($A, $1)":            "$A's links limited to $1",
+	"rate($A -> rest, $1)":    "$A sends at most $1",
 	"flaky($A, $1)":           "$A's links flap",
 	"swizzle($A, $1)":         "$A clogs and unclogs",
 	"reset($A)":               "$A's connections reset",
@@ -44,6 +45,8 @@ var templates = map[string]string{
 	"stall($A)":         "$A's disk stalls",
 	"io-error($A)":      "$A's disk fails",
 	"disk-full($A)":     "$A's disk is full",
+	"disk-full($A, $1)": "$A's disk is full",
+	"corrupt($A, $1)":   "$A's data is corrupted ($1)",
 	"torn-write($A)":    "$A has a torn write",
 	"corrupt($A)":       "$A's data is corrupted",
 

@@ -66,6 +66,7 @@ var metrics = []Metric{
 	{"read_downtime_ms", "downtime", false, 0, ""},
 	{"read_gap_total_ms", "downtime", false, 0, ""},
 	{"read_gap_total_upper_ms", "downtime", false, 0, ""},
+	{"write_slo_outage_ms", "downtime", false, 0, ""},
 	{"connect_downtime_ms", "downtime", false, 0, ""},
 	{"partial_outage_ms", "slo", false, 0, ""},
 	{"partial_outage_share", "slo", false, 0, ""},

@@ -45,7 +45,7 @@ func accuracy(cells []section.Cell) string {
 	}
 	for _, c := range cells {
 		v := c.Value
-		if v == nil || !v.Present() || v.Resolution == 0 {
+		if v == nil || !v.Present() || v.Resolution == 0 || c.Heat != nil { // a heat map has its own note
 			continue
 		}
 		resolution = max(resolution, v.Resolution)

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/analysis/internal/faultgrid"
@@ -32,6 +33,7 @@ func heatMarks(h *section.Heat) string {
 // An htmlHeat is a cell of a heat map.
 type htmlHeat struct {
 	*section.Heat
+	System                      string
 	Text, Letters, GoodRequests string
 	Description                 string // all that is known about the cell, in sentences
 }
@@ -41,6 +43,7 @@ func heatOf(h *section.Heat, system string) *htmlHeat {
 		return nil
 	}
 	out := &htmlHeat{
+		System:      system,
 		Heat:        h,
 		Text:        faultgrid.Seconds(h.FaultCell) + heatMarks(h),
 		Letters:     faultgrid.Letters(h.FaultCell),
@@ -52,12 +55,29 @@ func heatOf(h *section.Heat, system string) *htmlHeat {
 	return out
 }
 
+// withGoodMarks adds the notes for the marks of the good requests, which only a page shows.
+func withGoodMarks(notes []string, t *section.Table) []string {
+	var good []section.Cell
+	for _, c := range slices.Concat(t.Rows...) {
+		if c.Heat != nil {
+			good = append(good, section.Cell{Status: c.Heat.Good.Validity.Status})
+		}
+	}
+	return append(notes, slices.DeleteFunc(legend(good), func(n string) bool { return slices.Contains(notes, n) })...)
+}
+
 func describeHeat(h *section.Heat) string {
 	if h.Unsupported != "" {
 		return h.Unsupported
 	}
 	f := formatter{inline: true, spread: section.IntervalOrRange}
 	sentences := []string{f.cell(section.Cell{Value: &h.Outage}).String()}
+	if f.intervals {
+		sentences[0] += " at 95% confidence"
+	}
+	if h.Outage.Estimate > 0 {
+		sentences = append(sentences, "With its measurement error: "+f.cell(section.Cell{Value: &h.Outage, Bounds: true}).String())
+	}
 	if h.Injections > 0 {
 		sentences = append(sentences, fmt.Sprintf("Recovered before the fault ended in %d of %s", h.Recovered, humanize.Count(h.Injections, "injection")))
 	}

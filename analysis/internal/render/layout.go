@@ -19,6 +19,8 @@ type layoutColumn struct {
 	cells      []Text
 	main, tail int // the greatest widths of its cells' Main and Tail
 	width      int
+	gutter     int  // spaces before it
+	hyphens    bool // the heading may break after a hyphen
 }
 
 // minimum is the width below which the column shrinks only as a last resort. Numbers are never wrapped.
@@ -31,7 +33,7 @@ func (c *layoutColumn) minimum() int {
 
 // unbreakable is the width of the column's longest word or number.
 func (c *layoutColumn) unbreakable() (n int) {
-	all := words(c.heading)
+	all := c.headingLines(0)
 	if c.kind == section.Number {
 		n = c.main + c.tail
 	} else {
@@ -75,6 +77,9 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 		groups, columns, keys, indent = columns[0].cells, columns[1:], keys-1, "  "
 	}
 	room := t.width() - len(indent)
+	if table.HeatMap {
+		tighten(columns, room)
+	}
 	for i, block := range fold(columns, keys, room) {
 		if i > 0 {
 			lines = append(lines, "")
@@ -131,6 +136,7 @@ func layoutColumns(table *section.Table, g Grid) []layoutColumn {
 	for i := range columns {
 		c := &columns[i]
 		c.kind, c.heading = table.Columns[i].Kind, g.Headings[i]
+		c.gutter = gutter
 		for _, row := range g.Rows {
 			c.cells, c.main, c.tail = append(c.cells, row[i]), max(c.main, length(row[i].Main)), max(c.tail, length(row[i].Tail))
 		}
@@ -138,30 +144,55 @@ func layoutColumns(table *section.Table, g Grid) []layoutColumn {
 	return columns
 }
 
+// tighten moves the columns of a heat map closer together if they exceed the room, and breaks the names of
+// systems at a hyphen. The marks after each number still keep the columns apart.
+func tighten(columns []layoutColumn, room int) {
+	needed := -gutter
+	for _, c := range columns {
+		needed += max(c.main+c.tail, length(c.heading)) + gutter
+	}
+	if needed <= room {
+		return
+	}
+	for i := range columns {
+		c := &columns[i]
+		c.gutter = 1
+		c.hyphens = c.kind == section.Number
+	}
+}
+
+// headingLines wraps the heading to a width.
+func (c *layoutColumn) headingLines(width int) []string {
+	if c.hyphens && length(c.heading) > width {
+		return wrapCell(strings.Replace(c.heading, "-", "- ", 1), width)
+	}
+	return wrapCell(c.heading, width)
+}
+
 // fold splits the columns into as few blocks as the width allows. Each block starts with the key
 // columns.
 func fold(columns []layoutColumn, keys, room int) (blocks [][]layoutColumn) {
-	left := room + gutter
+	left := room + columns[0].gutter
 	for i := range keys {
-		left -= columns[i].minimum() + gutter
+		left -= columns[i].minimum() + columns[i].gutter
 	}
 	free := 0
 	for _, c := range columns[keys:] {
-		if len(blocks) == 0 || c.minimum()+gutter > free {
+		if len(blocks) == 0 || c.minimum()+c.gutter > free {
 			blocks, free = append(blocks, slices.Clone(columns[:keys])), left
 		}
-		blocks[len(blocks)-1], free = append(blocks[len(blocks)-1], c), free-c.minimum()-gutter
+		blocks[len(blocks)-1], free = append(blocks[len(blocks)-1], c), free-c.minimum()-c.gutter
 	}
 	return blocks
 }
 
 // shrink sets the widths of a block's columns so that it fits the room.
 func shrink(block []layoutColumn, room int) {
-	excess := -room - gutter
+	excess := -room - block[0].gutter
 	for i := range block {
 		c := &block[i]
 		c.width = max(c.main+c.tail, length(c.heading))
-		excess += c.width + gutter
+		excess += c.width + c.gutter
 	}
 	for _, floor := range []func(*layoutColumn) int{
 		func(c *layoutColumn) int { return max(c.minimum(), c.main+c.tail) },
@@ -184,7 +215,7 @@ func shrink(block []layoutColumn, room int) {
 	for i := range block { // a column with a wrapped heading may need less width than it was given
 		c := &block[i]
 		needed := min(c.width, c.main+c.tail)
-		for _, line := range wrapCell(c.heading, c.width) {
+		for _, line := range c.headingLines(c.width) {
 			needed = max(needed, length(line))
 		}
 		c.width = needed
@@ -204,7 +235,7 @@ func (c *layoutColumn) padded(s string, visible int) string {
 func headings(block []layoutColumn, indent string) []string {
 	parts, height := make([][]string, len(block)), 0
 	for i := range block {
-		parts[i] = wrapCell(block[i].heading, block[i].width)
+		parts[i] = block[i].headingLines(block[i].width)
 		height = max(height, len(parts[i]))
 	}
 	for i := range block {
@@ -240,7 +271,7 @@ func joinColumns(block []layoutColumn, parts [][]string, indent string) (lines [
 				cells[i] = p[l]
 			}
 		}
-		lines = append(lines, indent+strings.Join(cells, strings.Repeat(" ", gutter)))
+		lines = append(lines, indent+strings.Join(cells, strings.Repeat(" ", block[0].gutter)))
 	}
 	return lines
 }

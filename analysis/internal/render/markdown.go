@@ -14,6 +14,7 @@ import (
 
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
+	"nines/results"
 )
 
 // Markdown builds a Markdown document. All text that it is given is escaped.
@@ -116,12 +117,19 @@ func (m *Markdown) table(level int, t *section.Table) {
 func RunMarkdown(r *section.Report) ([]byte, error) {
 	m := NewMarkdown(r.Title())
 	s, thresholds := r.Summary().WithThresholds(r.Thresholds)
-	opening, rest := section.Opening(r.Parts(section.Markdown))
+	output := section.Markdown
+	if r.LeadsWithFaultTable() {
+		output = section.ShortMarkdown
+	}
+	opening, rest := section.Opening(r.Parts(output))
 	m.Messages(s.Headline...)
 	m.Parts(section.Part{Tables: thresholds})
 	m.Parts(opening...)
 	m.Messages(slices.Concat(s.Context, s.Warnings, r.YearMessages())...)
 	m.Parts(rest...)
+	if output == section.ShortMarkdown {
+		m.Messages(section.Message{Text: "The details of each fault, system and injection are in " + results.ReportFile + "."})
+	}
 	if len(r.Manifest.Command) > 0 {
 		m.heading(2, "To repeat this run")
 		fmt.Fprintf(&m.out, "```\n%s\n```\n", strings.ReplaceAll(oneLine(r.Manifest.CommandLine()), "```", "'''"))

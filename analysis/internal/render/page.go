@@ -99,7 +99,7 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	// would obscure the main result.
 	if r.Run.Purpose == view.Measurement && r.Search == nil && len(plot.TimeoutCurves(r.Summaries)) == 0 {
 		p.Board = boardOf(r.Run, r.Summaries)
-		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() })
+		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() }) || r.LeadsWithFaultTable()
 	}
 	return p
 }

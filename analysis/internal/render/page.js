@@ -191,14 +191,14 @@ function recall() {
   zoom(from || 0, to || seconds);
   ask(p.has('at') ? +p.get('at') : null);
 }
+// visit follows a link. One from a heat map also zooms to its injection.
 function visit(id) {
   reveal(id);
-  const e = id && document.getElementById(id);
-  if (e && e.matches('.anchor')) {
-    wake();
-    near(e, 2);
-    e.scrollIntoView({ behavior: 'instant' });
-  }
+  const e = document.getElementById(id);
+  if (!e?.matches('.anchor')) return;
+  wake();
+  near(e, 2);
+  e.scrollIntoView({ behavior: 'instant' });
 }
 function reveal(id) {
   for (let e = id && document.getElementById(id); e; e = e.parentElement) if (e.tagName === 'DETAILS') e.open = true;
@@ -301,7 +301,7 @@ function start() {
   const systems = new Map(), faults = new Set();
   for (const e of all('[data-system]')) {
     const style = e.getAttribute('style');
-    if (style && !systems.has(e.dataset.system)) systems.set(e.dataset.system, style);
+    if (style?.includes('--tint') && !systems.has(e.dataset.system)) systems.set(e.dataset.system, style);
   }
   for (const e of all('[data-fault]')) if (e.dataset.fault) faults.add(e.dataset.fault);
   tools(systems, faults);

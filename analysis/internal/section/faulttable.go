@@ -1,8 +1,12 @@
 package section
 
 import (
+	"slices"
+	"strings"
+
 	"nines/analysis"
 	"nines/analysis/internal/faultgrid"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
 
@@ -43,3 +47,53 @@ func FaultTable(from *view.FaultTable, page func(*analysis.Summary) string) Tabl
 	t.Notes = append([]string{faultgrid.Basis(from)}, faultgrid.Legend(from)...)
 	return t
 }
+
+// faultTable is the table of faults by systems, if the run has several of both.
+func faultTable(r *Report) Table {
+	if !r.Run.ComparesFaults() {
+		return Table{}
+	}
+	t := FaultTable(r.Run.FaultTable(), func(*analysis.Summary) string { return "" })
+	t.detail = !r.LeadsWithFaultTable()
+	return t
+}
+
+// LeadsWithFaultTable reports whether the table of faults by systems is the run's main result. It is not for a first
+// look, in which a few systems have one trial each with two injections: that summary must fit on a screen, and has
+// every fault anyway.
+func (r *Report) LeadsWithFaultTable() bool {
+	run := r.Run
+	longer := func(t *analysis.Summary) bool { return len(t.Episodes) > 2 }
+	return run.ComparesFaults() && (len(run.Trials) > min(len(byBase(run)), summarySystems) || slices.ContainsFunc(run.Trials, longer))
+}
+
+// faultCells has a row for each cell of [faultTable].
+func faultCells(r *Report) Table {
+	if !r.LeadsWithFaultTable() {
+		return Table{}
+	}
+	grid := faultTable(r)
+	outage := metricColumn(r.Run.FaultTable().Metric.Metric())
+	t := newTable("Cells of the table of faults by systems", 2, nameColumn("fault"), nameColumn("system"), nameColumn("expression"),
+		outage.spread(IntervalOrRange), outage.headed("worst seen"), numberColumn("recovered before the fault ended"),
+		metricColumn(metric.FaultSuccessRatio.Metric()), proseColumn("significantly worse than"))
+	t.Inline = true
+	for _, row := range grid.Rows {
+		for i, c := range row[1:] {
+			h := c.Heat
+			if !h.Outage.Present() {
+				continue
+			}
+			system := grid.Columns[1+i].Heading
+			recovered := count(h.Recovered)
+			recovered.Value.Base = float64(h.Injections)
+			recovered.OfBase = true
+			t.add(row[0], Cell{Text: system, System: system}, text(h.Fault), value(h.Outage), value(h.Outage.Max()), recovered,
+				value(h.Good), text(strings.Join(h.Shorter, ", ")))
+		}
+	}
+	return t
+}
+
+// differsByFault reports whether the table of faults by systems has a significant difference.
+func differsByFault(run *view.Run) bool { return run.ComparesFaults() && run.FaultTable().Differs() }

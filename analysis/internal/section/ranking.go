@@ -68,6 +68,8 @@ func Ranking(run *view.Run) (sentences []string) {
 	switch {
 	case len(sentences) > 0:
 		return sentences
+	case differsByFault(run):
+		return []string{"The table of faults by systems shows which systems differ significantly."}
 	case run.LeadersDiffer():
 		return []string{unrankedLeaders}
 	case run.CanDiffer():

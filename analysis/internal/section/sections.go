@@ -41,6 +41,7 @@ var sections = []struct {
 	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
 		return append(r.results(false, false), r.transactionOverview(false)...)
 	})},
+	{"fault-table", Lead, everywhere, measurement, tables(faultTable)},
 	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},
 	{"failover-table", Lead, files, measurement, tables(failoverTable, productVersions)},
 	{"overview", Lead, files | Live, measurement, overviewParts},
@@ -51,8 +52,9 @@ var sections = []struct {
 	{"failed-checks", Problems, everywhere | Live, nil, tables(failedConsistency, failedValidity)},
 	{"violations", Problems, Markdown, nil, several(violationTables)}, // the HTML page draws violations as diagrams instead
 
-	{"failover-table", Details, files, measurement, tables(failoverCells)},
-	{"search-points", Details, files, nil, tables(searchPoints)},
+	{"fault-table", Details, Page, measurement, tables(faultCells)},
+	{"failover-table", Details, files | ShortMarkdown, measurement, tables(failoverCells)},
+	{"search-points", Details, files | ShortMarkdown, nil, tables(searchPoints)},
 	{"speed", Details, everywhere, measurement, tables(speed)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
 	{"responses", Details, everywhere, measurement, tables(errorTable, noOpTable)},
@@ -60,12 +62,12 @@ var sections = []struct {
 	{"availability", Details, everywhere, measurement, tables(availability, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"distribution", Details, everywhere, measurement, tables(downtimeDistribution)},
-	{"versions", Details, everywhere, measurement, tables(versionsOverTime)},
+	{"versions", Details, everywhere | ShortMarkdown, measurement, tables(versionsOverTime)},
 	{"by-shard", Details, files, measurement, tables(downtimeOfNodeShards, downtimeByFaultAndShard)},
 	{"by-node", Details, files, measurement, tables(downtimeByNode)},
-	{"incidents", Details, everywhere, measurement, tables(incidents)},
+	{"incidents", Details, everywhere | ShortMarkdown, measurement, tables(incidents)},
 	{"lost-writes", Details, everywhere, measurement, tables(lostWrites, messagesByFault)},
-	{"simulated", Details, everywhere, measurement, tables(realAgainstVirtual)},
+	{"simulated", Details, everywhere | ShortMarkdown, measurement, tables(realAgainstVirtual)},
 	{"breakdown", Details, files, measurement, tables(userWindows, byKind, byKindAndNode, byNodeDuringFaults)},
 	{"steady-state", Details, files, measurement, tables(steadyState)},
 	{"alerts", Details, files, measurement, tables(burnRateAlerts)},
@@ -73,7 +75,7 @@ var sections = []struct {
 	{"cost", Details, everywhere, measurement, tables(cost)},
 	{"configuration", Details, files, []view.Purpose{view.Measurement, view.ToleranceMap}, tables(configuration)},
 	{"warnings", Details, files, nil, tables(validityWarnings)},
-	{"trials", Details, files, nil, tables(everyTrial)},
+	{"trials", Details, files | ShortMarkdown, nil, tables(everyTrial)},
 
 	{"faults", Faults, files, measurement, faultParts},
 	{"systems", Systems, Page, measurement, systemParts},
@@ -106,6 +108,9 @@ const (
 	Markdown
 	Page
 	Live // the page of a run in progress
+	// ShortMarkdown is the Markdown of a run that [Report.LeadsWithFaultTable]. Its details would take thousands of
+	// lines, so it has only those that name it.
+	ShortMarkdown
 
 	files      = Markdown | Page
 	everywhere = Terminal | files
@@ -164,6 +169,9 @@ func NewReport(m results.Manifest, summaries []analysis.Summary) *Report {
 // Parts builds the sections that a renderer shows, in order, without empty tables.
 func (r *Report) Parts(output Output) (all []Part) {
 	for _, s := range sections {
+		if s.place < Details && s.outputs&Markdown != 0 {
+			s.outputs |= ShortMarkdown
+		}
 		if s.outputs&output == 0 || s.purposes != nil && !slices.Contains(s.purposes, r.Run.Purpose) {
 			continue
 		}

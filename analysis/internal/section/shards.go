@@ -147,7 +147,7 @@ func (t *Table) foldShards(rows [][]Cell) [][]Cell {
 	for column := t.Keys; column < len(t.Columns); column++ {
 		last = append(last, slices.MaxFunc(others, by(column))[column])
 	}
-	t.note("These are the shards with the most downtime; the full tables have all of them.")
+	t.note("These are the shards with the most downtime; the report has all of them.")
 	return append(rows[:kept], last)
 }
 

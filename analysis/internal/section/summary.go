@@ -55,6 +55,7 @@ func (r *Report) Summary() Summary {
 	general := len(s.Tables) == 0
 	if general || r.Run.Purpose == view.Measurement {
 		s.Tables = append(s.Tables, r.results(true, general)...)
+		s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
 	}
 	if general {
 		s.Tables = slices.Concat(s.Tables, roundsOverview(r), r.transactionOverview(true), r.overview(true))
@@ -112,6 +113,8 @@ func (r *Report) overview(short bool) []Table {
 	case len(unplanned) == 0:
 	case short && len(run.Systems)*len(unplanned) > summaryFaultRows && run.Tabulated():
 		faults = failoverTable(r) // it is compact enough to show every fault
+	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run):
+		// That table has every fault, but nothing about the deliveries of a broker.
 	case short && len(unplanned) > most:
 		faults = faultOverview(run, systems, longestFaults(run, unplanned, most), short)
 		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))

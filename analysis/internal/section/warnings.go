@@ -188,6 +188,9 @@ func overloadNote(run *view.Run) []Message {
 // samplingNote says that there are too few samples to tell, or else that no system is the best. Different
 // faults are not samples of the same thing, so it counts injections per fault if the run has faults.
 func samplingNote(run *view.Run) []Message {
+	if differsByFault(run) {
+		return nil
+	}
 	most, noun, per := 0, "trial", "per system"
 	for _, s := range run.Systems {
 		if len(run.Faults) == 0 {

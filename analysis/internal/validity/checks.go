@@ -3,6 +3,7 @@ package validity
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"nines/analysis/internal/downtime"
@@ -140,6 +141,15 @@ func enough(s *Measured) Gate {
 	return gate(GateEnough, s.Counts.Due >= uint64(need),
 		fmt.Sprintf("The trial scheduled %d requests. A p99 needs at least %d.", s.Counts.Due, need),
 		"Run for longer, or at a higher rate.")
+}
+
+// enoughUnlessSpared only warns if the system supports none of the trial's faults. The trial then ends without the
+// episodes that would have made it long enough, which must not fail a matrix of faults.
+func (t *trial) enoughUnlessSpared(s *Measured) Gate {
+	if len(t.Faults) > 0 && !slices.ContainsFunc(t.Faults, func(f bench.Interval) bool { return f.NA == "" }) {
+		return warned(enough(s))
+	}
+	return enough(s)
 }
 
 // sensitivity warns if the ordinary pause between probe responses is longer than what a client would call an

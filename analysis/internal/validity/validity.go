@@ -85,7 +85,7 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	}
 	derivesThreshold := !t.Kind().HasFixedMinOutage() // a watch measures outages however few requests it sends
 	if derivesThreshold {
-		c.add(enough(s), always(impact.P99, impact.Tail))
+		c.add(t.enoughUnlessSpared(s), always(impact.P99, impact.Tail))
 	}
 	c.add(independents(s))
 	c.add(settled(&s.Steady, &t.Facts), func(p *metricPeriod) []impact.Impact { return t.unsettled(&s.Steady, p) })

@@ -95,7 +95,7 @@ func (t *FaultTable) confirm(differ map[cellPair]bool, family []cellPair) {
 // group sets the Groups of the compared cells of a row, which make a compact letter display. Each pair that neither
 // differs nor shares a group yet starts one, which then takes in every cell that differs from none of its members.
 func group(cells []FaultCell, compared []int) {
-	if !slices.ContainsFunc(cells, func(c FaultCell) bool { return c.WorseThan != nil }) {
+	if !anyWorse(cells) {
 		return
 	}
 	slices.SortStableFunc(compared, func(a, b int) int { return compareValues(cells[a].Outage, cells[b].Outage, results.Less) })
@@ -119,4 +119,13 @@ func group(cells []FaultCell, compared []int) {
 			groups++
 		}
 	}
+}
+
+// Differs reports whether some row has a significant difference.
+func (t *FaultTable) Differs() bool {
+	return slices.ContainsFunc(t.Rows, func(r FaultRow) bool { return anyWorse(r.Cells) })
+}
+
+func anyWorse(cells []FaultCell) bool {
+	return slices.ContainsFunc(cells, func(c FaultCell) bool { return c.WorseThan != nil })
 }

@@ -51,6 +51,7 @@ type FaultCell struct {
 
 	Injections  int    // those behind Outage
 	Recovered   int    // those of them from which the system recovered before the fault ended
+	Unready     int    // those of them that began before the system had recovered from an earlier fault
 	Violated    bool   // some trial had a consistency violation, even if Outage leaves it out
 	Unsupported string // why the fault cannot be injected, if so
 
@@ -199,6 +200,9 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 	used := in.ascending(outage)
 	c.Injections = len(used)
 	for _, e := range used {
+		if e.Observed.Unready {
+			c.Unready++
+		}
 		if !e.Unrecovered() {
 			c.Recovered++
 		}

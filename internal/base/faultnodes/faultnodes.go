@@ -47,6 +47,9 @@ func On(v *bench.Interval) string {
 	return " on " + Describe(v)
 }
 
+// Named reports whether a fault selects a node or a shard by its name.
+func Named(fault string) bool { return anyName.MatchString(fault) }
+
 const (
 	names  = `n\d+|\{n\d+(?:, n\d+)*\}`
 	target = `(?:` + names + `|[a-z-]+(?:\(\d+\))?)`
@@ -54,6 +57,7 @@ const (
 
 var (
 	byName      = regexp.MustCompile(`^(?:` + names + `)$`)
+	anyName     = regexp.MustCompile(`\b[ns]\d+\b`)
 	atFailpoint = regexp.MustCompile(`^at\([a-z-]+, (.*)\)$`)
 	// single matches one fault that is not composed of others, and captures its targets.
 	single    = regexp.MustCompile(`^[a-z-]+\((` + target + `(?:(?: \| | -> )` + target + `)*)(?:, [^()]*)?\)$`)
