@@ -147,7 +147,11 @@ func (t *explainer) describe(op int32) string {
 		return "that " + b.String()
 	}
 	t.described[op] = true
-	fmt.Fprintf(&b, " (%s, %s)", t.names.Who(s.Session, t.node(s.Node)), Span(s, t.names))
+	node := s.Node
+	if t.names != nil {
+		node = t.names.Wire.NodeOf(s)
+	}
+	fmt.Fprintf(&b, " (%s, %s)", t.names.Who(s.Session, t.node(node)), Span(s, t.names))
 	return b.String()
 }
 

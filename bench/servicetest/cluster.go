@@ -3,7 +3,6 @@ package servicetest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -21,13 +20,15 @@ import (
 // A cluster runs the nodes of a service. The network provides its link faults.
 type cluster struct {
 	*memnet.Network
+	*answers
 	service *Service
 	world   host.World
 	dir     string
 
-	ctx     context.Context // ends when the cluster is closed
-	cancel  context.CancelFunc
-	running sync.WaitGroup // the goroutines that call the service's code
+	ctx      context.Context // ends when the cluster is closed
+	cancel   context.CancelFunc
+	canceled <-chan struct{} // closed if the trial is canceled
+	running  sync.WaitGroup  // the goroutines that call the service's code
 	// copying is held while a directory is copied. It is a channel, because waiting for a mutex stops virtual time.
 	copying chan struct{}
 
@@ -47,6 +48,7 @@ func startCluster(s *Service, w host.World) (bench.Cluster, error) {
 	}
 	c := &cluster{
 		Network: memnet.New(append(slices.Clone(w.Nodes), chaos.Clients), delays, w.Seed),
+		answers: &answers{origin: time.Now(), base: time.Now()},
 		service: s, world: w, dir: dir, copying: make(chan struct{}, 1), nodes: make(map[string]*node),
 	}
 	for i, name := range w.Nodes {
@@ -61,9 +63,6 @@ func startCluster(s *Service, w host.World) (bench.Cluster, error) {
 	defer c.mu.Unlock()
 	for _, name := range w.Nodes {
 		c.launch(c.nodes[name])
-	}
-	if s.Leader != nil {
-		c.running.Go(c.pollLeaders)
 	}
 	return c, nil
 }
@@ -103,21 +102,14 @@ func (c *cluster) Status(name string) bench.Status {
 // pollInterval is how often Service.Leader is called for each node.
 const pollInterval = 20 * time.Millisecond
 
-func (c *cluster) pollLeaders() {
-	for sleep.For(c.ctx, pollInterval) {
-		for _, name := range c.world.Nodes {
-			c.pollLeader(c.nodes[name])
-		}
+// watchLeadership runs for each process, so that one whose lock is busy does not hide the election of another.
+func (c *cluster) watchLeadership(ctx context.Context, n *node, p *process) {
+	for sleep.For(ctx, pollInterval) {
+		c.pollLeader(n, p)
 	}
 }
 
-func (c *cluster) pollLeader(n *node) {
-	c.mu.Lock()
-	p, up := n.current, n.isUp()
-	c.mu.Unlock()
-	if !up {
-		return
-	}
+func (c *cluster) pollLeader(n *node, p *process) {
 	leads := c.service.Leader(p.server)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -138,58 +130,42 @@ func (c *cluster) report(n *node, e bench.Event) {
 	c.world.Events(time.Now(), e)
 }
 
-// startTimeout is how long a new cluster may take to serve its first requests.
-const startTimeout = time.Minute
-
-// Prepare waits until a write and a read succeed through every node. A service that serves nothing would otherwise
-// pass every check of consistency.
-func (c *cluster) Prepare(ctx context.Context) error {
-	const pause = 100 * time.Millisecond
-	deadline := time.Now().Add(startTimeout)
-	for _, name := range c.world.Nodes {
-		for err := c.checkServes(ctx, name); err != nil; err = c.checkServes(ctx, name) {
-			if time.Now().After(deadline) || !sleep.For(ctx, pause) {
-				return fmt.Errorf("node %s is not ready after %v: %w", name, startTimeout, err)
-			}
-		}
-	}
-	return nil
-}
-
-func (c *cluster) checkServes(ctx context.Context, name string) error {
-	const timeout = 5 * time.Second
-	const key = "nines-ready"
-	if err := c.whyDown(name); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	s := c.newSession(name)
-	defer s.Close()
-	if _, err := s.send(ctx, request{key: key, value: name}); err != nil {
-		return fmt.Errorf("a Put failed: %w\n%s", err, adviceOn(err))
-	}
-	if _, err := s.send(ctx, request{key: key}); err != nil {
-		return fmt.Errorf("a Get failed: %w", err)
-	}
-	return nil
-}
-
 // closeTimeout is how long a node may take to shut down.
 const closeTimeout = 30 * time.Second
 
-// Close implements [bench.Cluster]. It does not wait for ever, because the code of a node cannot be forced to end.
+// Close implements [bench.Cluster]. In virtual time the bubble completes it, and a deadlock would have stopped the clock.
 func (c *cluster) Close() error {
+	if c.world.Idle != nil {
+		c.disconnect()
+		return nil
+	}
+	err := findDeadlock(c.mutexWaiters, c.canceled)
+	c.disconnect()
+	if err == nil {
+		c.AwaitExit()
+	}
+	c.RemoveFiles()
+	return err
+}
+
+// disconnect takes the network and the log from every process, and starts to close it.
+func (c *cluster) disconnect() {
 	c.cancel()
 	c.mu.Lock()
 	for _, n := range c.nodes {
 		if p := n.current; p != nil {
 			n.current = nil
+			p.detached.Store(true)
 			p.endpoint.Close()
 		}
 	}
 	c.mu.Unlock()
 	c.Network.Close()
+}
+
+// AwaitExit implements [nines/internal/run/virtualtime.Lingerer]. It does not wait for ever, because the code of a node cannot
+// be forced to end.
+func (c *cluster) AwaitExit() {
 	ended := make(chan struct{})
 	go func() {
 		c.running.Wait()
@@ -202,6 +178,9 @@ func (c *cluster) Close() error {
 	if c.world.Idle != nil { // virtual time stops with the trial, and a goroutine that still sleeps then would remain
 		time.Sleep(closeTimeout)
 	}
+}
+
+// RemoveFiles implements [nines/internal/run/virtualtime.Lingerer].
+func (c *cluster) RemoveFiles() {
 	_ = os.RemoveAll(c.dir) // a goroutine that remains may still be creating files
-	return nil
 }

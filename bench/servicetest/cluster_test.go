@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -26,6 +27,8 @@ func withCluster(t *testing.T, s Service, nodes []string, test func(*testing.T, 
 		if err != nil {
 			t.Fatal(err)
 		}
+		defer c.(*cluster).RemoveFiles()
+		defer c.(*cluster).AwaitExit()
 		defer c.Close()
 		time.Sleep(100 * time.Millisecond)
 		test(t, c.(*cluster))
@@ -124,6 +127,33 @@ func TestFailedStartIsRepeated(t *testing.T) {
 			t.Errorf("%v after %d starts", err, starts.Load())
 		}
 	})
+}
+
+func TestReadyOnlyAsOneCluster(t *testing.T) {
+	join := func(f *Files) {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.node.Dir = filepath.Join(f.node.Dir, "..", "n1")
+	}
+	for name, c := range map[string]struct {
+		second func(*Files)
+		ready  bool
+	}{
+		"never joins":     {func(*Files) {}, false},
+		"joins late":      {func(f *Files) { time.AfterFunc(20*time.Second, func() { join(f) }) }, true},
+		"serves no reads": {func(f *Files) { f.listener.Close() }, true},
+	} {
+		s := files(hooks{started: func(f *Files) {
+			if f.node.Name == "n2" {
+				c.second(f)
+			}
+		}})
+		withCluster(t, s, []string{"n1", "n2"}, func(t *testing.T, nodes *cluster) {
+			if err := nodes.Prepare(t.Context()); (err == nil) != c.ready || err != nil && !strings.Contains(err.Error(), "n2 is not ready") {
+				t.Errorf("n2 %s: %v", name, err)
+			}
+		})
+	}
 }
 
 func TestValues(t *testing.T) {

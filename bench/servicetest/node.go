@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"os"
+	"runtime/pprof"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -67,7 +68,7 @@ func (c *cluster) launch(n *node) {
 		defer close(p.exited)
 		defer stop()
 		if sleep.For(ctx, delay) {
-			c.run(ctx, n, p)
+			pprof.Do(ctx, pprof.Labels(processLabel, p.dir), func(ctx context.Context) { c.run(ctx, n, p) })
 		}
 	})
 }
@@ -87,6 +88,9 @@ func (c *cluster) run(ctx context.Context, n *node, p *process) {
 	c.mu.Lock()
 	p.server, n.startErr = server, nil
 	c.mu.Unlock()
+	if c.service.Leader != nil {
+		c.running.Go(func() { c.watchLeadership(ctx, n, p) })
+	}
 	<-ctx.Done()
 	if err := server.Close(); err != nil {
 		fmt.Fprintln(p, "Close:", err)
@@ -121,7 +125,7 @@ func (c *cluster) whyDown(name string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if n := c.nodes[name]; !n.isUp() {
-		return cmp.Or(n.startErr, errors.New("its Start function has not returned"))
+		return notReady(name, cmp.Or(n.startErr, errors.New("its Start function has not returned")))
 	}
 	return nil
 }

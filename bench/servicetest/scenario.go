@@ -62,7 +62,7 @@ func (s *Service) suite() (gotest.Suite, error) {
 	if s.Start == nil || s.Client == nil {
 		return gotest.Suite{}, errors.New("the Service needs both a Start and a Client function")
 	}
-	u := gotest.Suite{Systems: setup.Systems{s.system()}, Scenario: cmp.Or(s.Scenario, "{}")}
+	u := gotest.Suite{Systems: setup.Systems{s.system()}, Scenario: cmp.Or(s.Scenario, "{}"), EitherClock: true}
 	s.setDefault(&u, "systems", "["+systemName+"]")
 	return u, nil
 }

@@ -2,6 +2,7 @@
 //
 // The nodes run in the test's process, in virtual time, on an in-memory network that behaves like TCP. The service
 // keeps its own transport and API. It only has to listen and dial with the functions of its [Node].
+// If virtual time sticks, as it does on a mutex that is held across a wait, the test goes on in real time.
 // docs/guides/go-services.md is the guide.
 //
 // Two environment variables apply. NINES_SET overrides fields of the scenario, as in NINES_SET='nodes=5; time=real'.
@@ -39,7 +40,7 @@ type Service struct {
 	// Scenario has further fields of a scenario file in YAML, such as "nodes: 5" or "time: real". The name of the
 	// system there is service.
 	Scenario string
-	// SearchFor bounds [Explore]. The default is one minute, and shrinking a finding takes more.
+	// SearchFor bounds [Explore]. The default is one minute, and finishing the last trial or shrinking a finding takes more.
 	SearchFor time.Duration
 }
 
@@ -78,7 +79,8 @@ var ErrRejected = bench.ErrRejected
 // and isolate(leader). Without [Service.Leader], their target is n1.
 //
 // One iteration is one trial, in which the fault lasts 10 s. The metrics are write-downtime-sec, good-%, failed-%,
-// lost-writes/op and p99-sec. A consistency violation or an invalid trial fails the benchmark. With
+// lost-writes/op and p99-sec, and the unit virtual-time or real-time names the clock.
+// A consistency violation or an invalid trial fails the benchmark. With
 // go test -artifacts, every trial leaves its report.
 func Benchmark(b *testing.B, s Service, faults ...string) {
 	b.Helper()

@@ -17,9 +17,27 @@ const childVar = "NINES_TEST_SERVICE"
 
 func childService() Service {
 	var starts atomic.Int64
+	issued := time.Now()
 	s := files(map[string]hooks{
 		"rejects": {put: func(*Files) error { return errors.New("read-only") }},
-		"forgets": {started: func(f *Files) { _ = errors.Join(os.RemoveAll(f.node.Dir), os.Mkdir(f.node.Dir, 0o700)) }},
+		"forgets": {started: forget},
+		"only n3 serves, and forgets": {started: func(f *Files) {
+			if f.node.Name != "n3" {
+				f.listener.Close()
+				return
+			}
+			time.AfterFunc(10*time.Second, func() { forget(f) })
+		}},
+		"dials with a mutex": {started: dialWithMutex},
+		"fills a buffer":     {started: fillBuffer},
+		"deadlocks":          {started: func(f *Files) { go deadlock(f) }},
+		"hangs in Close":     {closing: deadlock},
+		"has a certificate": {put: func(*Files) error {
+			if age := time.Now().Unix() - issued.Unix(); age < 0 || age > 3600 {
+				return errors.New("the certificate is not valid")
+			}
+			return nil
+		}},
 		"sleeps with a mutex": {put: func(*Files) error {
 			time.Sleep(time.Millisecond)
 			return nil
@@ -34,6 +52,8 @@ func childService() Service {
 	s.SearchFor = time.Minute
 	return s
 }
+
+func forget(f *Files) { _ = errors.Join(os.RemoveAll(f.node.Dir), os.Mkdir(f.node.Dir, 0o700)) }
 
 func BenchmarkChild(b *testing.B) { Benchmark(b, childService(), "crash(n1)") }
 
@@ -67,6 +87,14 @@ var (
 // run checks whether a test passes, and that its output has some phrases.
 func (g *goTest) run(service string, args []string, passes bool, phrases ...string) {
 	g.Helper()
+	if out, err := g.output(service, args, phrases...); (err == nil) != passes {
+		g.Errorf("%s: %v, want that it passes: %t\n%s", service, err, passes, out)
+	}
+}
+
+// output runs a test, and checks that its output has some phrases.
+func (g *goTest) output(service string, args []string, phrases ...string) (string, error) {
+	g.Helper()
 	binary, err := os.Executable()
 	if err != nil {
 		g.Fatal(err)
@@ -74,14 +102,12 @@ func (g *goTest) run(service string, args []string, passes bool, phrases ...stri
 	cmd := exec.CommandContext(g.Context(), binary, args...)
 	cmd.Dir, cmd.Env = g.dir, append(g.env, childVar+"="+service)
 	out, err := cmd.CombinedOutput()
-	if (err == nil) != passes {
-		g.Errorf("%s: %v, want that it passes: %t\n%s", service, err, passes, out)
-	}
 	for _, want := range phrases {
 		if !strings.Contains(string(out), want) {
 			g.Errorf("%s: no %q in:\n%s", service, want, out)
 		}
 	}
+	return string(out), err
 }
 
 func (g *goTest) wantFile(pattern string) {
@@ -106,22 +132,26 @@ func TestRejectingEverythingFails(t *testing.T) {
 	g.run("rejects", benchmark, false, "n1 is not ready", "read-only")
 }
 
-func TestStuckClockShowsTheStack(t *testing.T) {
+func TestSavedFindingFollowsTheGuarantees(t *testing.T) {
 	g := newGoTest(t)
-	g.run("sleeps with a mutex", search, false, "virtual time is stuck", "waits for a mutex", "(*Files).Put", "NINES_SET=time=real", "seed: ")
-	g.wantFile("testdata/nines/TestFiles/service/hang-*.yaml")
-	g.run("sleeps with a mutex", benchmark, false, "(*Files).Put", "seed: 1", "crash(n1)")
+	saved := filepath.Join(g.dir, "testdata/nines/TestFiles/service")
+	const finding = "systems: [service]\nnodes: 1\ntime: virtual\nrepeat: 1\nduration: 5s\nload: {rate: 50}\nworkload: {keys: 20}\n" +
+		"faults: [{at: 1s, for: 1s, fault: crash(n1)}]\n"
+	must(t, os.MkdirAll(saved, 0o700), os.WriteFile(filepath.Join(saved, "a.yaml"), []byte(finding), 0o600))
+	g.env = append(g.env, "NINES_SEARCH=0")
+	g.run("forgets", search, false, "Linearizability is violated")
+	g.env = append(g.env, "NINES_SET=nodes=3; systems[0].guarantees={reads: none, writes: none, durability: none}")
+	g.run("forgets", search, true, ".yaml: passed")
 }
 
-func TestRealTime(t *testing.T) {
+func TestFindingIsExact(t *testing.T) {
 	g := newGoTest(t)
-	g.env = append(g.env, "NINES_SET=time=real; warmup=0s; duration=4s; faults[0].at=2s; faults[0].jitter=0s; faults[0].for=500ms; workload.keys=3")
-	binary, _ := os.Executable()
-	cmd := exec.CommandContext(t.Context(), binary, benchmark...)
-	cmd.Env = append(g.env, childVar+"=sleeps with a mutex")
-	out, _ := cmd.CombinedOutput() // a busy machine can make the trial invalid, which it is only once it has run
-	if !strings.Contains(string(out), " write-downtime-sec\n") && !strings.Contains(string(out), "the trial is invalid") {
-		t.Errorf("the trial did not run to its end:\n%s", out)
+	g.env = append(g.env, "NINES_SET=nodes=3; systems[0].guarantees={reads: none, writes: none}")
+	out, _ := g.output("only n3 serves, and forgets", benchmark, "consistency violation: durable illegal", ", n3, ")
+	g.env = append(g.env, "NINES_SET=nodes=3")
+	more, _ := g.output("only n3 serves, and forgets", benchmark, "consistency violation: linearizable illegal", ", n3, ")
+	if out += more; strings.Contains(out, ", n1, ") || strings.Contains(out, ", n2, ") {
+		t.Errorf("a node that answers nothing is named:\n%s", out)
 	}
 }
 

@@ -17,9 +17,6 @@ import (
 // keyPrefix precedes the 16 hexadecimal digits of a key.
 const keyPrefix = "key-"
 
-// WireNames lets the explanation of a violation show keys and values as the service got them.
-func (*cluster) WireNames() *bench.WireNames { return &bench.WireNames{KeyPrefix: keyPrefix} }
-
 // A value is the hexadecimal digits of its ID, and padding.
 const idDigits = 16
 
@@ -49,6 +46,7 @@ type session struct {
 	cluster *cluster
 	nodes   []string // its own node, and then the others, the last that served first
 	clients map[string]*connection
+	last    string // the node that got its latest request
 }
 
 // A connection is one client of the service, in a process of its own.
@@ -75,6 +73,10 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		r.value = encodeValue(op.Arg, op.Size)
 	}
 	value, err := s.send(ctx, r)
+	if !errors.Is(err, ErrRejected) {
+		index := func(node string) uint16 { return uint16(slices.Index(s.cluster.world.Nodes, node)) }
+		s.cluster.note(bench.Redirect{Node: index(s.nodes[0]), Writes: op.Kind == bench.Write, To: index(s.last)})
+	}
 	return bench.Reply{Value: decodeValue(value)}, err
 }
 
@@ -82,6 +84,7 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 func (s *session) send(ctx context.Context, r request) (value string, err error) {
 	var first error
 	for i, name := range s.nodes {
+		s.last = name
 		value, err = s.sendTo(ctx, name, r)
 		switch {
 		case err == nil:

@@ -30,7 +30,7 @@ func possibleLeaders(t *record.Trial, write *bench.Sample) []*record.Leadership 
 
 // deposingFaultIn is [deposingFault] for a write to the shard with the given leaders.
 func deposingFaultIn(t *record.Trial, l *record.Leadership, write *bench.Sample) *record.Span {
-	node := t.NodeName(write.Node)
+	node := t.AnsweredBy(write)
 	leader := l.RoleAt(node, write.Sent).Leader
 	routed := record.HasShardGroups(&t.Facts) // by the client, or by the node that the write names
 	if routed {

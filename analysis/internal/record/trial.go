@@ -92,6 +92,9 @@ func MayHaveWritten(s *bench.Sample) bool {
 	return false
 }
 
+// AnsweredBy returns the name of the node that answered an operation.
+func (t *Trial) AnsweredBy(s *bench.Sample) string { return t.NodeName(t.Facts.Wire.NodeOf(s)) }
+
 // NodeName returns the name of the node in a sample.
 func (t *Trial) NodeName(n uint16) string {
 	if t.Facts.Routed {

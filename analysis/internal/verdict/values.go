@@ -125,7 +125,7 @@ func (t *trial) leaderOf(s *bench.Sample) (leader record.LeaderTerm, ok bool) {
 		return leader, false
 	}
 	if t.isPinned(s) {
-		return leader, l.RoleAt(t.NodeName(s.Node), s.Sent).Leader == leader.Node
+		return leader, l.RoleAt(t.AnsweredBy(s), s.Sent).Leader == leader.Node
 	}
 	return leader, !slices.ContainsFunc(l.Nodes, func(n string) bool { return n != leader.Node && l.RoleAt(n, s.Sent).Leads })
 }
@@ -162,7 +162,7 @@ func (t *trial) predates(v *valueHistory, leader record.LeaderTerm) bool {
 	if v.write == nil || !t.isPinned(v.write) {
 		return false
 	}
-	followed := t.LeadersOf(v.write).RoleAt(t.NodeName(v.write.Node), v.write.Done).Leader
+	followed := t.LeadersOf(v.write).RoleAt(t.AnsweredBy(v.write), v.write.Done).Leader
 	return followed != "" && followed != leader.Node
 }
 

@@ -21,7 +21,7 @@ import (
 // unknown.
 func (t *trial) describeRole(s *bench.Sample) string {
 	l := t.LeadersOf(s)
-	role, newest := l.RoleAt(t.NodeName(s.Node), s.Sent), l.LeaderAt(s.Sent)
+	role, newest := l.RoleAt(t.AnsweredBy(s), s.Sent), l.LeaderAt(s.Sent)
 	replaced := role.Leader != newest.Node
 	switch {
 	case newest.Node == "" || role.Down || record.HasShardGroups(&t.Facts):
@@ -106,7 +106,7 @@ func (t *trial) addContext(c *Check, samples []int) {
 func (t *trial) witness(i int) Witness {
 	s := &t.Samples[i]
 	w := Witness{
-		What: t.describeOp(s), Node: t.NodeName(s.Node), Session: s.Session, Class: s.Class.String(), Outcome: s.Outcome.String(),
+		What: t.describeOp(s), Node: t.AnsweredBy(s), Session: s.Session, Class: s.Class.String(), Outcome: s.Outcome.String(),
 		Sent: number.Millis(s.Sent), Done: number.Millis(s.Done), Under: t.activeFaults(s.Sent, s.Done, faultLabel), Role: t.describeRole(s),
 	}
 	if s.Outcome == bench.Unknown {

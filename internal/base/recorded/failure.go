@@ -16,6 +16,7 @@ const (
 	ClientFailed Failure = "client"      // see [bench.ErrFatal]; failed requests then say nothing about the system
 	NotHealed    Failure = "not-healed"  // a fault could not be ended
 	NodeFailed   Failure = "node"        // a Maelstrom node broke the protocol, which stops the load as a failed client does
+	Deadlocked   Failure = "deadlock"    // a node of a Go service waits for a mutex for ever
 	LoadFailed   Failure = "load"        // any other error of the load, the read-back or the shutdown
 )
 
@@ -44,7 +45,7 @@ func FailureOf(err error) Failure {
 	if errors.Is(err, bench.ErrFatal) && !errors.Is(err, NodeFailed) {
 		err = ClientFailed.Mark(err)
 	}
-	for _, kind := range []Failure{Unavailable, Unsupported, ClientFailed, NotHealed, NodeFailed, LoadFailed} {
+	for _, kind := range []Failure{Unavailable, Unsupported, Deadlocked, ClientFailed, NotHealed, NodeFailed, LoadFailed} {
 		if errors.Is(err, kind) {
 			return kind
 		}

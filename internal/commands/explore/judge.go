@@ -77,7 +77,7 @@ const defaultProgressTimeout = 30 * time.Second
 // Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
 func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Outcome {
 	f, timeout := &in.Facts, cmp.Or(rules.ProgressTimeout, defaultProgressTimeout)
-	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut
+	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut && f.FailureKind != recorded.Deadlocked
 	if neverLoaded || f.FailureKind == recorded.Unavailable || f.FailureKind == recorded.Unsupported {
 		return Outcome{NotRun: f.Failure}
 	}
@@ -97,7 +97,9 @@ func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Ou
 		}
 	}
 	steps := byStep(in)
-	if f.Failure != "" {
+	if f.FailureKind == recorded.Deadlocked {
+		o.Symptoms = slices.Insert(o.Symptoms, 0, failure(f.FailureKind, f.Failure)) // it is why the cluster did not recover
+	} else if f.Failure != "" {
 		o.Symptoms = append(o.Symptoms, failure(f.FailureKind, f.Failure))
 	} else if s, tested := stall(steps, timeout); tested {
 		if o.Coverage.Liveness = 1; s != nil {
@@ -184,6 +186,7 @@ func Crashed(cause string, rules scenario.Regression) Outcome {
 
 const (
 	crashKind     = "crash"
+	deadlockKind  = "deadlock"
 	noConvergence = "no-convergence"
 	noHealing     = "no-healing"
 	protocolKind  = "protocol"
@@ -203,6 +206,9 @@ func notHealed(why string) Symptom {
 }
 
 func failure(kind recorded.Failure, text string) Symptom {
+	if kind == recorded.Deadlocked { // its stacks are the explanation
+		return Symptom{Class: Liveness, Kind: deadlockKind, Title: "a node is deadlocked", Why: text}
+	}
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
 	switch kind {
 	case recorded.NotHealed:

@@ -78,10 +78,24 @@ func (*Memory) Parallel() int { return 1 }
 const HangTimeout = 15 * time.Second
 
 // Run implements [Runner].
-func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) {
+func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) { return m.Rerun(ctx, j, Changes{}) }
+
+// Changes are how a trial differs from its scenario.
+type Changes struct {
+	// Current, if set, has the guarantees that count, whatever the system declared when the scenario was written.
+	Current *Space
+	// Until, if not 0, ends the load and the faults of a trial in real time early.
+	Until time.Duration
+}
+
+// Rerun is like Run, for a scenario that has run before.
+func (m *Memory) Rerun(ctx context.Context, j Job, changes Changes) (Outcome, error) {
 	s, err := scenario.Parse("scenario", []byte(j.Scenario), m.catalog)
 	if err != nil {
 		return Outcome{NotRun: err.Error()}, nil
+	}
+	if changes.Current != nil {
+		changes.Current.declare(s)
 	}
 	x, err := m.systems.Specify(setup.List(s)[0])
 	if err != nil {
@@ -95,10 +109,10 @@ func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) {
 	cfg.Recorder, cfg.Txns = h, h
 	var r trial.Result
 	if x.Virtual() {
-		bubble := virtualtime.Bubble{Timeout: HangTimeout, FullTimeout: !x.IsService(), Stuck: m.stuck}
+		bubble := virtualtime.Bubble{Timeout: HangTimeout, FullTimeout: !x.IsService(), Today: x.IsService(), Stuck: m.stuck}
 		r, err = bubble.Run(cfg)
 	} else {
-		r, err = trial.Run(ctx, cfg)
+		r, err = runUntil(ctx, cfg, changes.Until)
 	}
 	if err != nil {
 		return Outcome{}, err
@@ -110,6 +124,28 @@ func (m *Memory) Run(ctx context.Context, j Job) (Outcome, error) {
 		}
 	}
 	return o, nil
+}
+
+func runUntil(ctx context.Context, cfg trial.Config, until time.Duration) (trial.Result, error) {
+	if until > 0 {
+		enough := make(chan struct{})
+		cfg.Enough = enough
+		cfg.Began = func(c bench.Cluster, base time.Time) {
+			setup.TellBase(c, base)
+			time.AfterFunc(time.Until(base)+until, func() { close(enough) })
+		}
+	}
+	return trial.Run(ctx, cfg)
+}
+
+// declare gives a scenario the guarantees of the space's system, including those of progress.
+func (s *Space) declare(in *scenario.Scenario) {
+	now := s.options.Scenario.Regression
+	in.Systems[0].Guarantees = s.options.System.Guarantees
+	in.Regression.SafetyOnly = now.SafetyOnly
+	if s.isGiven("regression.progress_timeout") {
+		in.Regression.ProgressTimeout = s.ProgressTimeout
+	}
 }
 
 // A history records a trial in memory.

@@ -34,24 +34,26 @@ func (u Suite) Explore(t testing.TB, limits Search) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spaces, seed, err := u.spaces(os.Getenv(overridesVar), limits)
+	overrides := os.Getenv(overridesVar)
+	spaces, seed, err := u.spaces(overrides, limits)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, space := range spaces {
+	for i, space := range spaces {
 		s := searcher{
 			space: space, memory: explore.NewMemory(u.Systems, nil), artifacts: artifactDir(t),
 			saved: filepath.Join("testdata", "nines", fileName(t.Name()), fileName(space.Label)),
+			start: explore.State{Seed: seed}, eitherClock: u.mayLeaveVirtualTime(overrides),
 		}
-		lines, failed, err := s.replayAll(t.Context())
-		switch {
-		case err != nil || failed:
-		case budget == 0:
-			lines = append(lines, space.Label+": no search, because "+searchVar+" is 0.")
-		default:
-			var found []string
-			found, failed, err = s.search(t.Context(), seed, budget, limits.Trials)
-			lines = append(lines, found...)
+		lines, failed, err := s.run(t.Context(), budget, limits.Trials)
+		if stuck, ok := errors.AsType[*virtualtime.StuckError](err); ok && s.eitherClock {
+			warnOfRealTime(t.Name(), stuck)
+			inRealTime, _, refused := u.inRealTime().spaces(overrides, limits)
+			if refused != nil {
+				t.Fatal(refused)
+			}
+			s.space = inRealTime[i]
+			lines, failed, err = s.run(t.Context(), budget, limits.Trials)
 		}
 		if err != nil {
 			lines = append(lines, fmt.Sprintf("%s: %v", space.Label, err))
@@ -110,10 +112,30 @@ type searcher struct {
 	memory    *explore.Memory
 	saved     string // the directory of its findings
 	artifacts string // where to keep results; "" for the temporary directory
+
+	start       explore.State // the seed, and the time scale once it is known
+	eitherClock bool          // a trial whose virtual time sticks is no finding yet
+	suspect     *suspect      // set when that has happened
+}
+
+// run runs the suspect and the saved findings and, if they pass, the search.
+func (s *searcher) run(ctx context.Context, budget time.Duration, trials uint64) (lines []string, failed bool, err error) {
+	if lines, err := s.checkSuspect(ctx); lines != nil || err != nil {
+		return lines, true, err
+	}
+	lines, failed, err = s.replayAll(ctx)
+	switch {
+	case err != nil || failed:
+		return lines, failed, err
+	case budget == 0:
+		return append(lines, s.space.Label+": no search, because "+searchVar+" is 0."), false, nil
+	}
+	found, failed, err := s.search(ctx, budget, trials)
+	return append(lines, found...), failed, err
 }
 
 // search looks for one finding, saves it, and describes the result.
-func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration, trials uint64) (lines []string, failed bool, err error) {
+func (s *searcher) search(ctx context.Context, budget time.Duration, trials uint64) (lines []string, failed bool, err error) {
 	crashes, err := watchForCrash(s.saved)
 	if err != nil {
 		return nil, false, err
@@ -125,11 +147,16 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	}
 	runner := &watchedRunner{Memory: s.memory, crashes: crashes}
 	search := explore.Search{
-		Space: s.space, Runner: runner, Dir: dir, State: explore.State{Seed: seed},
+		Space: s.space, Runner: runner, Dir: dir, State: s.start,
 		Budget: budget, ShrinkBudget: max(budget, time.Minute), Trials: trials, First: true,
 	}
-	err = search.Run(ctx)
 	state := &search.State
+	runner.state, runner.test = state, ctx
+	err = search.Run(ctx)
+	if err == nil && state.Started == 0 && runner.stuck == nil { // measuring the failover took all the time
+		search.Budget += state.Spent
+		err = search.Run(ctx)
+	}
 	if unserved := s.space.OmitUnserved(&state.Coverage); unserved != nil {
 		Warn(fmt.Sprintf("%s served no request of %s, which the search therefore does not cover.", s.space.Label, humanize.Either(unserved)))
 	}
@@ -143,6 +170,15 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 		lines = append(lines, describe(f.Symptom), f.History(), text, saved, reportLine(filepath.Join(dir, f.Dir, explore.RunDir), nil))
 	}
 	switch {
+	case runner.stuck != nil && s.eitherClock && len(findings) > 0:
+		err = nil
+		lines = append(lines, "Shrinking ended early, because the virtual clock of a trial stopped.")
+	case runner.stuck != nil && s.eitherClock:
+		err = runner.stuck
+		if state.Started > 0 {
+			s.start.TimeScale, s.start.Failover = state.TimeScale, state.Failover
+			s.suspect = &suspect{scenario: runner.last, stuckAt: runner.stuck.At}
+		}
 	case runner.stuck != nil: // err is the same, or is lost if the search ran out of time
 		err = nil
 		lines = append(lines, runner.stuck.Error(), "", runner.last, s.save("hang", runner.last))
@@ -155,16 +191,15 @@ func (s *searcher) search(ctx context.Context, seed uint64, budget time.Duration
 	return lines, runner.stuck != nil || !state.Conclusive(), errors.Join(err, os.RemoveAll(dir))
 }
 
-func describe(s explore.Symptom) string {
-	return fmt.Sprintf("%s (%s): %s", s.Title, s.Class, s.Explanation())
-}
-
 // A watchedRunner notes each trial before it runs, and runs none after one has hung.
 type watchedRunner struct {
 	*explore.Memory
 	crashes *crashWatch
 	last    string // the scenario of the last trial
-	stuck   error
+	stuck   *virtualtime.StuckError
+
+	state *explore.State
+	test  context.Context
 }
 
 // Run implements [explore.Runner].
@@ -176,9 +211,11 @@ func (r *watchedRunner) Run(ctx context.Context, j explore.Job) (explore.Outcome
 	if err := r.crashes.note(j.Scenario); err != nil {
 		return explore.Outcome{}, err
 	}
-	o, err := r.Memory.Run(ctx, j)
-	if errors.Is(err, virtualtime.ErrStuck) {
-		r.stuck = err
+	// A trial of the search outlasts the budget. Otherwise none might finish in real time, least of all one that hangs.
+	if r.state.Started > 0 && j.Want == "" {
+		ctx = r.test
 	}
+	o, err := r.Memory.Run(ctx, j)
+	r.stuck, _ = errors.AsType[*virtualtime.StuckError](err)
 	return o, err
 }

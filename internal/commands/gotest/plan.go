@@ -21,6 +21,8 @@ type Suite struct {
 	Systems  setup.Systems
 	Scenario string         // the text of a scenario file
 	Sets     []scenario.Set // fields that are added to it, before those of NINES_SET
+	// EitherClock lets a test go on in real time if its virtual time sticks, unless the user has set the field time.
+	EitherClock bool
 	// Check, if set, can refuse the scenario of a sub-benchmark.
 	Check func(*scenario.Scenario) error
 }

@@ -10,9 +10,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"time"
 
 	"nines/internal/base/humanize"
 	"nines/internal/commands/explore"
+	"nines/internal/run/virtualtime"
 )
 
 // repeatLine says how often a saved scenario runs.
@@ -84,7 +86,10 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 	job := explore.Job{Scenario: text, Keep: filepath.Join(dir, explore.RunDir)}
 	var state explore.State
 	for run := 1; run <= runs; run++ {
-		o, err := s.memory.Run(ctx, job)
+		o, err := s.memory.Rerun(ctx, job, explore.Changes{Current: s.space})
+		if stuck, ok := errors.AsType[*virtualtime.StuckError](err); ok {
+			s.suspect = &suspect{scenario: text, stuckAt: stuck.At, path: path}
+		}
 		switch {
 		case err != nil:
 			return "", false, err
@@ -105,4 +110,46 @@ func (s *searcher) replay(ctx context.Context, path string, crashes *crashWatch)
 		return "too few runs reached a verdict. In the last: " + state.Inconclusive, true, nil
 	}
 	return "passed " + humanize.Count(runs, "run") + ".", false, nil
+}
+
+// A suspect is a trial whose virtual time stuck. Only real time tells a deadlock from a mutex whose holder sleeps.
+type suspect struct {
+	scenario string
+	stuckAt  time.Duration
+	path     string // its file, if it is a saved finding
+}
+
+// checkSuspect repeats the suspect in real time, and saves and describes its finding, if it has one. The trial ends soon after
+// the point at which it stuck, because a later crash would end a deadlock.
+func (s *searcher) checkSuspect(ctx context.Context) (lines []string, err error) {
+	const margin = 2 * time.Second
+	if s.suspect == nil {
+		return nil, nil
+	}
+	crashes, err := watchForCrash(s.saved)
+	if err != nil {
+		return nil, err
+	}
+	defer crashes.close()
+	text := s.suspect.scenario
+	if err := crashes.note(text); err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp(s.artifacts, "nines-explore-")
+	if err != nil {
+		return nil, err
+	}
+	job := explore.Job{Scenario: virtualLine.ReplaceAllString(text, "time: real"), Keep: filepath.Join(dir, explore.RunDir)}
+	o, err := s.memory.Rerun(ctx, job, explore.Changes{Current: s.space, Until: s.suspect.stuckAt + margin})
+	if found := o.Violation(); found != nil {
+		saved := "This is the regression test " + s.suspect.path + "."
+		if s.suspect.path == "" {
+			saved = s.save(found.Kind, text)
+		}
+		return []string{describe(*found), text, saved, reportLine(job.Keep, nil)}, err
+	}
+	if o.NotRun != "" {
+		err = fmt.Errorf("%w: %s", explore.ErrNotRunning, o.NotRun)
+	}
+	return nil, errors.Join(err, os.RemoveAll(dir))
 }

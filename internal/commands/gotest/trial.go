@@ -6,58 +6,14 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"testing"
 
 	"nines/analysis"
-	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/internal/commands/explore"
 	"nines/internal/run/setup"
 	"nines/internal/run/virtualtime"
 	"nines/results"
 )
-
-// Benchmark runs each system in each cell of the matrix as a sub-benchmark. See [nines/bench/benchtest.Run].
-func (u Suite) Benchmark(b *testing.B) {
-	b.Helper()
-	cases, err := u.plan(os.Getenv(overridesVar))
-	if err != nil {
-		b.Fatal(err)
-	}
-	crashes, err := watchForCrash("")
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer crashes.close()
-	fmt.Print(unitMetadata(cases)) // b.Log would indent these lines, and benchstat would then ignore them
-	for _, c := range cases {
-		if c.first.Scenario.Load.Arrivals == scenario.Closed {
-			Warn(c.name + " runs a closed loop, so its latency and its ratios of requests understate stalls (coordinated omission).")
-		}
-	}
-	artifacts := artifactDir(b)
-	if artifacts != "" {
-		fmt.Printf("The reports of %s are in %s\n", b.Name(), artifacts)
-	}
-	for _, c := range cases {
-		b.Run(c.name, func(sub *testing.B) {
-			defer func() {
-				if sub.Failed() { // package testing propagates a sub-benchmark's failure only in the first repetition of -count
-					b.Fail()
-				}
-			}()
-			var trials []analysis.Summary
-			for sub.Loop() {
-				summary, err := c.runNext(sub.Context(), crashes, artifacts)
-				if err != nil {
-					sub.Fatal(err)
-				}
-				trials = append(trials, summary)
-			}
-			report(sub, c.metrics(), trials)
-		})
-	}
-}
 
 // Warn prints a warning. Package testing shows the log of a passing test, or of a parent benchmark, only with -v.
 func Warn(text string) { fmt.Println("Warning:", text) }
@@ -121,7 +77,7 @@ func runTrial(ctx context.Context, x *setup.Spec, cfg trial.Config) (trial.Resul
 	}
 	bubble := virtualtime.Bubble{Timeout: virtualtime.DefaultTimeout, FullTimeout: true}
 	if x.IsService() { // it was not written for virtual time, so a hang is likely
-		bubble = virtualtime.Bubble{Timeout: explore.HangTimeout}
+		bubble = virtualtime.Bubble{Timeout: explore.HangTimeout, Today: true}
 	}
 	return bubble.Run(cfg)
 }
@@ -130,7 +86,7 @@ func runTrial(ctx context.Context, x *setup.Spec, cfg trial.Config) (trial.Resul
 func whyExcluded(s *analysis.Summary) string {
 	switch row := analysis.Row(s); {
 	case s.Verdict == analysis.VerdictIllegal:
-		return "consistency violation: " + row.WhyVerdict
+		return describeViolations(s.Checks)
 	case s.Facts.Failure != "":
 		return "the trial failed: " + s.Facts.Failure
 	case !s.Valid:

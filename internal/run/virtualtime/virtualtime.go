@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -17,6 +16,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/base/stacks"
 	"nines/internal/run/setup"
 	"nines/internal/run/usage"
 	"nines/results"
@@ -25,8 +25,25 @@ import (
 // DefaultTimeout is a [Bubble.Timeout] that no healthy trial reaches.
 const DefaultTimeout = time.Minute
 
-// ErrStuck is wrapped by the error of a trial whose clock has stopped.
-var ErrStuck = errors.New("virtual time is stuck")
+// A StuckError is the error of a trial whose clock has stopped.
+type StuckError struct {
+	At     time.Duration // roughly how far the measured period got
+	Cause  string        // the stacks and the remedies, unless [Bubble.Stuck] is set
+	lasted time.Duration
+}
+
+// Error implements the error interface.
+func (e *StuckError) Error() string {
+	return strings.TrimSpace(fmt.Sprintf("virtual time is stuck: no progress for %v of real time, at %v\n%s", e.lasted, e.At, e.Cause))
+}
+
+// A Lingerer is a cluster whose nodes may stop the clock while they shut down, so its Close does not wait for them.
+type Lingerer interface {
+	// AwaitExit is called in the bubble, when the result of the trial is safe.
+	AwaitExit()
+	// RemoveFiles is called outside the bubble, even if that is stuck.
+	RemoveFiles()
+}
 
 // A Bubble runs trials in virtual time.
 type Bubble struct {
@@ -36,6 +53,8 @@ type Bubble struct {
 	Timeout time.Duration
 	// FullTimeout waits for Timeout even if every goroutine is blocked. One may wait for work outside the bubble.
 	FullTimeout bool
+	// Today starts the clock at the real time, and not in the year 2000, so that current certificates are valid.
+	Today bool
 	// Stuck is called when a trial has made no progress for Timeout. It must end the process, because a
 	// stuck bubble cannot be cancelled.
 	//
@@ -50,7 +69,7 @@ type Bubble struct {
 // which is faster on one CPU.
 func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	began := time.Now()
-	clock := &bubbleClock{to: cfg.Recorder}
+	clock := &bubbleClock{to: cfg.Recorder, finished: make(chan struct{})}
 	cfg.Recorder = clock
 	cfg.Pacer = bench.Sleeping
 	cfg.CPU, cfg.Usage = nil, nil
@@ -58,43 +77,72 @@ func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	if b.Follow != nil {
 		b.Follow(clock.now)
 	}
+	lingerer := catchLingerer(&cfg)
 	var result trial.Result
 	var err error
-	stuck := b.enter(clock, &result.Facts, func(ctx context.Context) {
+	stuck := b.enter(clock, func(ctx context.Context) {
+		if b.Today {
+			time.Sleep(time.Until(began.Truncate(time.Second).Add(time.Second)))
+		}
 		cfg.Began = func(c bench.Cluster, base time.Time) {
 			setup.TellBase(c, base)
+			clock.passed.Store(int64(time.Since(base)))
 			go clock.pass(ctx, cfg.Facts.Duration+cfg.Settle)
 		}
 		result, err = trial.Run(ctx, cfg)
+		if l := lingerer.Load(); l != nil {
+			close(clock.finished)
+			(*l).AwaitExit()
+		}
 	})
+	if l := lingerer.Load(); l != nil {
+		(*l).RemoveFiles()
+	}
 	if stuck != nil {
 		return trial.Result{}, stuck
+	}
+	if clock.leaked.Load() {
+		noteLeak(&result.Facts)
 	}
 	result.Facts.Started = began
 	return result, err
 }
 
+// catchLingerer returns where the trial's cluster will be, if it is a [Lingerer].
+func catchLingerer(cfg *trial.Config) *atomic.Pointer[Lingerer] {
+	caught := new(atomic.Pointer[Lingerer])
+	start := cfg.Start
+	cfg.Start = func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
+		c, err := start(ctx, report)
+		if l, ok := c.(Lingerer); ok {
+			caught.Store(&l)
+		}
+		return c, err
+	}
+	return caught
+}
+
 // Do is like Run for a task that is not a trial. The whole task must end within Timeout.
 func (b *Bubble) Do(task func() error) error {
 	var err error
-	if stuck := b.enter(new(bubbleClock), new(results.Facts), func(context.Context) { err = task() }); stuck != nil {
+	if stuck := b.enter(new(bubbleClock), func(context.Context) { err = task() }); stuck != nil {
 		return stuck
 	}
 	return err
 }
 
-// enter runs a task in a new bubble, and returns an error if that gets stuck. It notes leaked goroutines in facts.
-func (b *Bubble) enter(clock *bubbleClock, facts *results.Facts, task func(context.Context)) error {
+// enter runs a task in a new bubble, and returns an error if that gets stuck.
+func (b *Bubble) enter(clock *bubbleClock, task func(context.Context)) error {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
 		if b.Stuck == nil {
-			defer tolerateLeak(facts)
+			defer tolerateLeak(&clock.leaked)
 		}
 		// Package synctest uses only the name and the output of a test, which may be empty.
 		synctest.Test(cmp.Or(b.T, new(testing.T)), func(t *testing.T) {
-			clock.bubble.Store(new(currentBubble()))
+			clock.bubble.Store(new(stacks.Current().Bubble))
 			task(t.Context())
 		})
 	}()
@@ -103,7 +151,7 @@ func (b *Bubble) enter(clock *bubbleClock, facts *results.Facts, task func(conte
 
 // tolerateLeak recovers from the panic with which package synctest reports goroutines that remain. Their clock has
 // stopped, so they never run again.
-func tolerateLeak(f *results.Facts) {
+func tolerateLeak(leaked *atomic.Bool) {
 	p := recover()
 	if p == nil {
 		return
@@ -111,21 +159,30 @@ func tolerateLeak(f *results.Facts) {
 	if !strings.Contains(fmt.Sprint(p), "blocked goroutines remain") {
 		panic(p)
 	}
+	leaked.Store(true)
+}
+
+func noteLeak(f *results.Facts) {
 	if f.Notes == nil {
 		f.Notes = make(map[string]string)
 	}
 	f.Notes["goroutines left"] = "some goroutines of the system did not end when its nodes and clients were closed"
 }
 
+// enoughLooks is how often a bubble must be seen blocked. A lock that is held outside it may be released meanwhile.
+const enoughLooks = 3
+
 // await waits until the bubble has ended, or has made no progress for too long.
 func (b *Bubble) await(c *bubbleClock, ended <-chan struct{}) error {
-	const enoughLooks = 3 // a lock that is held outside the bubble may be released meanwhile
 	tick := time.NewTicker(min(time.Second, b.Timeout))
 	defer tick.Stop()
 	began, spent, blocked := time.Now(), usage.CPU(), 0
 	for last := c.beats.Load(); ; {
 		select {
 		case <-ended:
+			return nil
+		case <-c.finished:
+			b.awaitShutdown(c, ended)
 			return nil
 		case <-tick.C:
 		}
@@ -136,22 +193,39 @@ func (b *Bubble) await(c *bubbleClock, ended <-chan struct{}) error {
 		hangs := idleCheck{time.Since(began), usage.CPU() - spent}.hangs(b.Timeout)
 		if b.Stuck != nil {
 			if hangs {
-				b.Stuck(c.stuckError(b.Timeout))
+				b.Stuck(c.stuckError(b.Timeout, ""))
 			}
 			continue
 		}
-		holders := clockHolders(allStacks(), c.bubble.Load())
-		if blocked++; len(holders) == 0 || slices.ContainsFunc(holders, goroutine.runs) {
+		all := c.goroutines()
+		if blocked++; !isBlocked(all) {
 			blocked = 0
 		}
 		if hangs || !b.FullTimeout && blocked >= enoughLooks {
-			return fmt.Errorf("%w\n%s", c.stuckError(time.Since(began).Round(time.Second)), explain(holders))
+			c.abandoned.Store(true)
+			return c.stuckError(time.Since(began).Round(time.Second), explain(all))
 		}
 	}
 }
 
-func (c *bubbleClock) stuckError(lasted time.Duration) error {
-	return fmt.Errorf("%w: no progress for %v of real time, at %v", ErrStuck, lasted, c.now())
+// awaitShutdown abandons a blocked bubble much sooner than await, because no result depends on it.
+func (b *Bubble) awaitShutdown(c *bubbleClock, ended <-chan struct{}) {
+	const pause = 50 * time.Millisecond
+	for began, blocked := time.Now(), 0; blocked < enoughLooks && time.Since(began) < b.Timeout; {
+		select {
+		case <-ended:
+			return
+		case <-time.After(pause):
+		}
+		if blocked++; !isBlocked(c.goroutines()) {
+			blocked = 0
+		}
+	}
+	c.leaked.Store(true)
+}
+
+func (c *bubbleClock) stuckError(lasted time.Duration, cause string) error {
+	return &StuckError{At: max(c.now(), time.Duration(c.passed.Load())), Cause: cause, lasted: lasted}
 }
 
 // An idleCheck is a period without progress in the bubble, and the CPU time used during it.
@@ -169,17 +243,25 @@ type bubbleClock struct {
 	to     bench.Recorder
 	at     atomic.Int64 // nanoseconds into the measured period, as of the latest sample
 	beats  atomic.Uint64
-	bubble atomic.Pointer[string] // see [currentBubble]
+	bubble atomic.Pointer[string] // see [stacks.Goroutine.Bubble]
+
+	passed    atomic.Int64  // nanoseconds into the measured period, to within a second; samples can lag far behind
+	finished  chan struct{} // closed when only the shutdown of a [Lingerer] remains
+	leaked    atomic.Bool   // goroutines outlive the trial
+	abandoned atomic.Bool   // the recorder is gone
 }
 
 // Record implements [bench.Recorder].
 func (c *bubbleClock) Record(batch []bench.Sample) error {
+	if c.abandoned.Load() {
+		return errors.New("the trial was abandoned")
+	}
+	defer c.beat()
 	for i := range batch {
 		if done := batch[i].Done; done != bench.Never {
 			c.at.Store(int64(max(done, c.now())))
 		}
 	}
-	c.beat()
 	return c.to.Record(batch)
 }
 
@@ -194,6 +276,7 @@ func (c *bubbleClock) pass(ctx context.Context, lasts time.Duration) {
 	for ; lasts > 0; lasts -= time.Second {
 		select {
 		case <-second.C:
+			c.passed.Add(int64(time.Second))
 			c.beat()
 		case <-ctx.Done():
 			return

@@ -1,0 +1,98 @@
+package servicetest
+
+import (
+	"fmt"
+	"runtime"
+	"runtime/pprof"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"nines/internal/base/recorded"
+	"nines/internal/base/stacks"
+)
+
+// processLabel is the profiler label that the goroutines of a process inherit. Its value is the process's directory.
+const processLabel = "nines-process"
+
+// A look returns all goroutines, and those of them that wait for a mutex where a running node does.
+type look func() (all, waiters []stacks.Goroutine)
+
+// mutexWaiters is a [look]. It ignores crashed processes, which may well wait for ever.
+func (c *cluster) mutexWaiters() (all, waiters []stacks.Goroutine) {
+	var profile, live strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // a Builder does not fail
+	for entry := range strings.SplitSeq(profile.String(), "\n\n") {
+		if strings.Contains(entry, "sync.runtime_Semacquire") && c.isOfRunningNode(entry) {
+			fmt.Fprintln(&live, entry)
+		}
+	}
+	all = stacks.All()
+	for _, g := range stacks.InBubble(all, "") {
+		if g.WaitsForMutex() && strings.Contains(live.String(), g.Site()+"\n") {
+			waiters = append(waiters, g)
+		}
+	}
+	return all, waiters
+}
+
+func (c *cluster) isOfRunningNode(profileEntry string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, n := range c.nodes {
+		if p := n.current; p != nil && !p.detached.Load() && strings.Contains(profileEntry, strconv.Quote(p.dir)) {
+			return true
+		}
+	}
+	return false
+}
+
+// findDeadlock watches a cluster that has no more faults or load. It returns as soon as each goroutine that waits for a mutex
+// has been seen to go on, and returns an error if one does not run for a minute.
+func findDeadlock(look look, canceled <-chan struct{}) error {
+	const pause, limit = 50 * time.Millisecond, time.Minute + time.Second
+	runtime.GC() // see [stacks.Goroutine.Stalled]
+	all, suspects := look()
+	if err := checkNotAbandoned(all, suspects); err != nil {
+		return err
+	}
+	for began, over := time.Now(), false; len(suspects) > 0 && !over; {
+		select {
+		case <-canceled:
+			return nil
+		case <-time.After(pause):
+		}
+		over = time.Since(began) > limit
+		earlier := suspects
+		all, suspects = look()
+		suspects = slices.DeleteFunc(suspects, func(g stacks.Goroutine) bool {
+			return !slices.ContainsFunc(earlier, func(e stacks.Goroutine) bool { return e.ID == g.ID })
+		})
+	}
+	for _, g := range suspects {
+		if g.Stalled {
+			const format = "deadlock: a goroutine of a node has waited for a mutex for a minute, without faults or load\n\n%s"
+			return recorded.Deadlocked.Mark(fmt.Errorf(format, stacks.WithHolders(g, stacks.InBubble(all, ""))))
+		}
+	}
+	return nil
+}
+
+// checkNotAbandoned returns an error if a mutex is locked only because an earlier trial stopped with its virtual clock.
+func checkNotAbandoned(all, waiters []stacks.Goroutine) error {
+	abandoned := make(map[string]bool)
+	for _, g := range all {
+		if g.Bubble != "" && g.Mutex() != "" {
+			abandoned[g.Mutex()] = true
+		}
+	}
+	for _, g := range waiters {
+		if abandoned[g.Mutex()] {
+			const format = "the mutex at %s is shared with a trial whose virtual time stuck, and which still holds it: " +
+				"create the mutex in Start, or add `time: real` to the scenario"
+			return recorded.Unavailable.Mark(fmt.Errorf(format, g.Site()))
+		}
+	}
+	return nil
+}
