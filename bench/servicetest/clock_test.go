@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	shortBenchmark = "warmup=0s; duration=4s; faults[0].at=2s; faults[0].jitter=0s; faults[0].for=500ms; workload.keys=3"
+	shortBenchmark = "warmup=0s; load.rate=120; duration=4s; faults[0].at=2s; faults[0].jitter=0s; faults[0].for=500ms; workload.keys=3"
+	noFault        = `matrix={"faults[0].fault": ['mark("nothing")']}`
 	fallback       = "goes on in real time"
 )
 
@@ -95,7 +96,7 @@ func TestChosenVirtualTimeIsKept(t *testing.T) {
 
 func TestTrialCountsIfCloseHangs(t *testing.T) {
 	g := newGoTest(t)
-	g.env = append(g.env, "TMPDIR="+g.dir, `NINES_SET=matrix={"faults[0].fault": ['mark("nothing")']}`)
+	g.env = append(g.env, "TMPDIR="+g.dir, "NINES_SET="+noFault)
 	g.run("hangs in Close", benchmark, true, " virtual-time")
 	if left, _ := filepath.Glob(filepath.Join(g.dir, "*")); left != nil {
 		t.Errorf("left behind: %v", left)

@@ -79,6 +79,9 @@ func (*cluster) Refuses(kind string) error { return refuses(kind) }
 // Leaderless makes the target leader stand for each node in turn, if the leader is not known.
 func (c *cluster) Leaderless() bool { return c.service.Leader == nil }
 
+// Opaque makes the final reads wait for nodes that may serve stale data.
+func (*cluster) Opaque() {}
+
 // Status implements [bench.Inspector]. A node that does not lead is taken to follow the newest leader.
 func (c *cluster) Status(name string) bench.Status {
 	c.mu.Lock()

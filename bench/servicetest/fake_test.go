@@ -103,5 +103,9 @@ func (c rpcClient) Get(_ context.Context, key string) (value string, err error) 
 }
 
 func (c rpcClient) Put(_ context.Context, key, value string) error {
-	return c.Call("Files.Put", [2]string{key, value}, new(bool))
+	err := c.Call("Files.Put", [2]string{key, value}, new(bool))
+	if err == rpc.ServerError(ErrRejected.Error()) {
+		return ErrRejected
+	}
+	return err
 }

@@ -28,6 +28,12 @@ func childService() Service {
 			}
 			time.AfterFunc(10*time.Second, func() { forget(f) })
 		}},
+		"lags": {started: func(f *Files) { go followSlowly(f) }, put: func(f *Files) error {
+			if f.node.Name != "n1" {
+				return ErrRejected
+			}
+			return nil
+		}},
 		"dials with a mutex": {started: dialWithMutex},
 		"fills a buffer":     {started: fillBuffer},
 		"deadlocks":          {started: func(f *Files) { go deadlock(f) }},
@@ -54,6 +60,15 @@ func childService() Service {
 }
 
 func forget(f *Files) { _ = errors.Join(os.RemoveAll(f.node.Dir), os.Mkdir(f.node.Dir, 0o700)) }
+
+// followSlowly gives a node the files of n1 every few seconds.
+func followSlowly(f *Files) {
+	for own := f.node.Dir; f.node.Name != "n1"; time.Sleep(3 * time.Second) {
+		f.mu.Lock()
+		f.node.Dir, _ = snapshot(filepath.Join(own, "..", "n1"), own, "")
+		f.mu.Unlock()
+	}
+}
 
 func BenchmarkChild(b *testing.B) { Benchmark(b, childService(), "crash(n1)") }
 
@@ -153,6 +168,12 @@ func TestFindingIsExact(t *testing.T) {
 	if out += more; strings.Contains(out, ", n1, ") || strings.Contains(out, ", n2, ") {
 		t.Errorf("a node that answers nothing is named:\n%s", out)
 	}
+}
+
+func TestLaggingNodeLosesNoWrites(t *testing.T) {
+	g := newGoTest(t)
+	g.env = append(g.env, "NINES_SET=nodes=2; systems[0].guarantees.reads=none; probes.rate=5; "+noFault+"; "+shortBenchmark)
+	g.run("lags", benchmark, true)
 }
 
 func TestPanicKeepsTheSchedule(t *testing.T) {

@@ -23,6 +23,11 @@ type serverCluster interface {
 	DialLeader(ctx context.Context, node string, session uint64) (bench.Client, error)
 }
 
+// An opaqueCluster runs in this process, but its nodes report no log position.
+type opaqueCluster interface {
+	Opaque()
+}
+
 // A polledCluster reports the status of its nodes from periodic requests, so a status describes the past.
 type polledCluster interface {
 	// StatusTime returns when the node's latest status was requested.
@@ -114,6 +119,7 @@ func (t *trial) readEveryKey(ctx context.Context, converged bool) error {
 	}
 	r.Status, _ = t.cluster.(bench.Inspector)
 	_, r.Servers = t.cluster.(serverCluster)
+	_, r.Opaque = t.cluster.(opaqueCluster)
 	_, retriesItself := t.cluster.(serverFinder)
 	r.Retry = r.Servers && !retriesItself
 	err := r.Read(ctx)

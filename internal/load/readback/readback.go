@@ -26,6 +26,7 @@ type Reader struct {
 	Dialer    bench.Dialer    // of the final reads; nil means Cluster, unless Retry is set
 	Retry     bool            // repeat a failed read until Timeout
 	Servers   bool            // the nodes are real servers
+	Opaque    bool            // the nodes are no real servers, but only reads show whether they have caught up
 	Converged bool            // the nodes look healthy, and report the same log if they report any
 
 	// These are as in [bench.Config].
@@ -58,6 +59,9 @@ func (f Refresh) refresh(ctx context.Context, node string) { f(ctx, node) }
 // that differ, it also sets Facts.Replicas, unless the caller has compared them.
 func (r *Reader) Read(ctx context.Context) error {
 	f := r.Facts
+	if r.Opaque && len(f.Nodes) > 1 && !f.Guarantees.Linearizable() {
+		return r.readAt(ctx, r.caughtUp(ctx))
+	}
 	if !r.Servers || r.Status == nil || !shard.Replicates(f) && !r.existing() {
 		return r.readAt(ctx, r.byLogPosition())
 	}
@@ -86,6 +90,17 @@ func (r *Reader) Read(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// caughtUp waits for opaque nodes whose reads may be stale, and returns those that serve the final reads. Even a
+// leader may be too new to have applied its log.
+func (r *Reader) caughtUp(ctx context.Context) []int {
+	nodes := r.converge(ctx)
+	if !r.Facts.Guarantees.Led() {
+		return nodes
+	}
+	r.Facts.Replicas = nil // without a log position, a follower that lags looks like one that has diverged
+	return r.byLogPosition()
 }
 
 // refresh brings the statuses of a [Polled] cluster up to date.
