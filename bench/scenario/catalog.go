@@ -67,6 +67,8 @@ type SystemEntry struct {
 	// Check, if set, validates the system's settings for a number of nodes. It is called only if all
 	// setting names are known.
 	Check func(settings map[string]string, nodes int) error
+	// CheckTiming, if set, returns an error if valid settings conflict with the scenario's timeouts.
+	CheckTiming func(settings map[string]string, t Timing) error
 	// CheckUpgrade, if set, validates the upgrade-to of an otherwise valid system.
 	CheckUpgrade func(y System, nodes int) error
 	// Workload, if set, returns an error if the system cannot run a workload. It replaces the check of Txns.

@@ -105,6 +105,12 @@ func (d *decoder) checkTiming(s *Scenario) {
 		if e == nil {
 			continue
 		}
+		if e.CheckTiming != nil {
+			if err := e.CheckTiming(y.Settings, *t); err != nil {
+				d.failf("systems", "%s: %w", y.Label, err)
+				return
+			}
+		}
 		if own := d.ownTimeout(s, &y, e); own != "" {
 			for _, f := range d.inT {
 				d.failf(f.Path, "%q is relative to the scenario's election timeout, but %s: want a duration such as 10s", f.Value, own)

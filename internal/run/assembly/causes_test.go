@@ -69,14 +69,9 @@ func TestSyncWritesRepeatExactly(t *testing.T) {
 	recordRepeatedly(t, 2, "{system: etcdraft, async: false}", "duration: 3s\nload: {rate: 50}\nfaults: [{at: 500ms, for: 2s, fault: stall(leader)}]")
 }
 
-// specWithDefaults returns the trial of a scenario that only names a system.
-func specWithDefaults(t *testing.T, system string) (*Spec, error) {
-	t.Helper()
-	s, err := scenario.Parse("defaults.yaml", []byte("systems: ["+system+"]"), sharedCatalog())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return Specify(List(s)[0])
+// parseWithDefaults parses a scenario that only names a system.
+func parseWithDefaults(system string) (*scenario.Scenario, error) {
+	return scenario.Parse("defaults.yaml", []byte("systems: ["+system+"]"), sharedCatalog())
 }
 
 func TestDeparturesAreDocumented(t *testing.T) {
@@ -92,7 +87,11 @@ func TestDeparturesAreDocumented(t *testing.T) {
 		for _, cells := range row.FindAllStringSubmatch(section, -1) {
 			documented = append(documented, recorded.Departure{Option: cells[1], Value: cells[2], Default: cells[3]})
 		}
-		x, err := specWithDefaults(t, system)
+		s, err := parseWithDefaults(system)
+		if err != nil {
+			t.Fatal(err)
+		}
+		x, err := Specify(List(s)[0])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -117,7 +116,7 @@ func TestDeparturesFollowTheScenario(t *testing.T) {
 
 func TestLeaderLeaseMustFitTheElectionTimeout(t *testing.T) {
 	for lease, valid := range map[string]bool{"1ms": false, "1s": true, "2s": false} {
-		if _, err := specWithDefaults(t, "{system: hashiraft, leader-lease: "+lease+"}"); (err == nil) != valid {
+		if _, err := parseWithDefaults("{system: hashiraft, leader-lease: " + lease + "}"); (err == nil) != valid {
 			t.Errorf("a lease of %s: error %v, want valid %t", lease, err, valid)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/adapters/link"
+	"nines/adapters/replica"
 	"nines/bench"
 	"nines/bench/balance"
 	"nines/bench/scenario"
@@ -52,6 +53,13 @@ func (s System) Entry() scenario.SystemEntry {
 			return 0
 		}
 		return p.Notices
+	}
+	e.CheckTiming = func(settings map[string]string, t scenario.Timing) error {
+		p, err := s.prepare(settings)
+		if err != nil || p.FitsTiming == nil {
+			return nil
+		}
+		return p.FitsTiming(replica.Timing(t))
 	}
 	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {
 		if err := s.refusal(chaos.KindsOf(f)...); err != nil {

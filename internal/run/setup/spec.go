@@ -56,11 +56,7 @@ func Prepare(p Trial, sys System) (_ *Spec, err error) {
 	if !s.IsRegression() {
 		x.Seed += uint64(p.Repeat) - 1
 	}
-	x.Ready, err = sys.Prepare(x.Settings)
-	if err == nil && x.Ready.FitsTiming != nil {
-		err = x.Ready.FitsTiming(replica.Timing(s.Timing))
-	}
-	if err != nil {
+	if x.Ready, err = sys.Prepare(x.Settings); err != nil {
 		return nil, fmt.Errorf("system %s: %w", p.Label, err)
 	}
 	return x, nil
