@@ -87,7 +87,8 @@ func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Ou
 		checks = analysis.Checks(in)
 	} else {
 		s := analysis.Analyze(in, analysis.Options{})
-		checks, o.Symptoms = s.Checks, breaches(s, thresholds)
+		checks = s.Checks
+		o.judgeThresholds(s, thresholds)
 	}
 	for _, c := range checks {
 		if s, ok := symptomOf(&c); ok {
@@ -241,8 +242,33 @@ func exit(in *analysis.Input) (s Symptom, found bool) {
 	return s, found
 }
 
-func breaches(s analysis.Summary, thresholds []string) (all []Symptom) {
-	s.Valid, s.InvalidMetrics = true, nil // a short trial with overlapping faults never has a valid baseline
+// judgeThresholds adds the breaches of a trial. A short trial with overlapping faults is never valid, so of its failed
+// validity checks only those on the measurement itself count. A breach that they may explain is inconclusive.
+func (o *Outcome) judgeThresholds(s analysis.Summary, thresholds []string) {
+	kept := slices.DeleteFunc(slices.Clone(s.Gates), func(g analysis.Gate) bool { return !g.Pass && !checksMeasurement(g.Name) })
+	certain := breaches(s, kept, thresholds)
+	o.Symptoms = append(o.Symptoms, certain...)
+	for _, b := range breaches(s, nil, thresholds) {
+		if !slices.ContainsFunc(certain, func(c Symptom) bool { return c.Kind == b.Kind }) {
+			o.inconclusive("the measurement was disturbed, which may explain the " + b.Title)
+		}
+	}
+}
+
+// checksMeasurement reports whether a validity check is about nines or its machine, rather than the schedule or the system.
+func checksMeasurement(gate string) bool {
+	switch gate {
+	case analysis.GateAccounting, analysis.GateAgents, analysis.GateQueues,
+		analysis.GateLag, analysis.GateProbes, analysis.GateBusy, analysis.GatePauses, analysis.GateNoise:
+		return true
+	}
+	return false
+}
+
+// breaches returns the thresholds that a trial fails if it has only the given validity checks.
+func breaches(s analysis.Summary, gates []analysis.Gate, thresholds []string) (all []Symptom) {
+	s.Gates = gates
+	s.Valid = !slices.ContainsFunc(gates, func(g analysis.Gate) bool { return !g.Pass })
 	for i, text := range thresholds {
 		t, err := threshold.Parse(text)
 		if err != nil { // the scenario parser has checked it

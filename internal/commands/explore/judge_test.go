@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/plot/plottest"
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/base/recorded"
@@ -59,6 +60,40 @@ func TestLiveness(t *testing.T) {
 		if !slices.Equal(got, c.want) || (o.Coverage.Liveness == 1) != c.tested {
 			t.Errorf("%s under %s: got %+v, and progress was checked %d times; want %v and %t", c.system, c.fault, o.Symptoms, o.Coverage.Liveness, c.want, c.tested)
 		}
+	}
+}
+
+// A breach counts although the trial is too short to be valid, and has no time before its fault.
+func TestBreachInInvalidTrial(t *testing.T) {
+	const text = `
+systems: [paxos]
+time: virtual
+duration: 6s
+load: {rate: 20}
+probes: {rate: 20}
+faults: [{at: 0s, for: 3s, fault: kill(leader)}]
+thresholds: ["write_downtime < 1m", "write_downtime < 10ms", "latency_p50 < 1us", "success_ratio > 99.9%"]
+`
+	o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: text})
+	if err != nil || o.NotRun != "" {
+		t.Fatal(err, o.NotRun)
+	}
+	var kinds []string
+	for _, s := range o.Symptoms {
+		kinds = append(kinds, s.Kind)
+	}
+	if want := []string{"threshold-2", "threshold-3", "threshold-4"}; !slices.Equal(kinds, want) {
+		t.Errorf("got %q, want %q (inconclusive: %q)", kinds, want, o.Inconclusive)
+	}
+}
+
+func TestBreachInDisturbedTrialIsInconclusive(t *testing.T) {
+	s := plottest.Quickstart()[0]
+	s.Gates = append(slices.Clone(s.Gates), analysis.Gate{Name: analysis.GateQueues})
+	var o Outcome
+	o.judgeThresholds(s, []string{"latency_p50 < 1us"})
+	if o.Symptoms != nil || o.Inconclusive == "" {
+		t.Errorf("got %+v", o)
 	}
 }
 
