@@ -36,6 +36,8 @@ type Observation struct {
 	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
 	// Routed is set if one sender sent all probes, instead of one for each node.
 	Routed bool `json:"routed,omitempty"`
+	// Layout is set if the shards are groups of nodes.
+	Layout *shard.Layout `json:"shard_layout,omitempty"`
 	// ValidMetrics names the metrics of an invalid trial that no failed check could have changed, separated by
 	// semicolons.
 	ValidMetrics string `json:"valid_metrics,omitempty"`
@@ -87,7 +89,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 	o := Observation{
 		Trial: s.Facts.Trial, Label: s.Facts.System, Started: s.Facts.Started, Step: e.Step, At: e.Start,
 		Valid: s.Valid, Verdict: s.Verdict, Bit: e.Error == "" && e.Evidence != "", Unready: e.Unready || len(e.Behind) > 0,
-		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved, Routed: s.Facts.Routed,
+		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved, Routed: s.Facts.Routed, Layout: shard.LayoutOf(&s.Facts),
 	}
 	if s.Gaps.Measured {
 		o.Resolution = s.Gaps.Resolution

@@ -3,7 +3,6 @@ package plot
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"golang.org/x/image/font"
@@ -15,7 +14,7 @@ import (
 	"nines/internal/base/humanize"
 )
 
-// Downtime charts the projected range of yearly downtime of each system, on an axis of nines.
+// Downtime charts the expected yearly downtime of each system and its worst case, on an axis of nines.
 func Downtime(ps []*project.Projection) Chart {
 	var virtual []string
 	for _, p := range ps {
@@ -26,16 +25,12 @@ func Downtime(ps []*project.Projection) Chart {
 	return Chart{
 		Name: "downtime", Title: "Projected downtime and nines per year",
 		Caption: virtualNote(virtual, len(ps)) +
-			"The dark bar is the 95% confidence interval of the expected downtime from the injected faults, at mid fault rates. " +
-			"The light bar adds low to high fault rates, and the worst case of the unmeasured faults.",
-		Basis: basis(downtimeEpisodes(ps), fmt.Sprintf("%g %% range", 100*project.Level), downtimeResolution(ps)),
+			"The line is the expected downtime from the injected faults at mid fault rates, and the bar is its 95% confidence interval. " +
+			"The worst case assumes high fault rates, and that outages which the tests could have missed last until the repair.",
+		Basis: basis(downtimeEpisodes(ps), fmt.Sprintf("%g %% confidence interval", 100*project.Level), downtimeResolution(ps)),
 		Alt:   downtimeAlt(ps),
 		keys: func(f Format) []legendEntry {
-			keys := []legendEntry{areaKey("measured faults", palette[0], 0.85), areaKey("all rates, with unmeasured faults", palette[0], 0.3)}
-			if slices.ContainsFunc(ps, func(p *project.Projection) bool { return !p.Undetermined }) {
-				keys = append(keys, lineKey("estimate", stroke(ink, 1, 1.6)))
-			}
-			return keys
+			return []legendEntry{lineKey("expected", stroke(ink, 1, 1.6)), areaKey("95% CI", palette[0], 0.85), areaKey("worst case", palette[1], 0.6)}
 		},
 		height: func(f Format) vg.Length { return f.length(downtimeRow(f))*vg.Length(len(ps)) + f.length(2.6) },
 		body:   func(dc draw.Canvas, f Format) { drawDowntime(dc, f, ps) },
@@ -107,10 +102,10 @@ func drawDowntime(dc draw.Canvas, f Format, ps []*project.Projection) {
 func yearAxis(ps []*project.Projection) (lo, hi float64) {
 	lo, hi = project.Year/1e5, project.Year/1e3
 	for _, p := range ps {
-		for hi < min(project.Year, float64(max(p.To, p.Mid.Hi, p.Mid.Expected))) {
+		for hi < min(project.Year, float64(max(p.To, p.Expectation().Hi))) {
 			hi *= 10
 		}
-		for from := float64(min(p.From, p.Mid.Expected)); lo > project.Year/1e9 && lo > from; {
+		for from := float64(p.Expectation().Lo); lo > project.Year/1e9 && lo > from; {
 			lo /= 10
 		}
 	}
@@ -136,7 +131,14 @@ func ninesTicks(f Format) tickFunc {
 }
 
 func yearText(p *project.Projection) string {
-	return yearTime(p.From) + " to " + yearTime(p.To)
+	e := p.Expectation()
+	switch {
+	case e.AtLeast:
+		return "at least " + yearTime(e.Lo)
+	case e.Single.Hi == 0:
+		return yearTime(e.Value) + " (no outage seen)"
+	}
+	return fmt.Sprintf("%s (%s to %s)", yearTime(e.Value), yearTime(e.Lo), yearTime(e.Hi))
 }
 
 // yearTime formats a yearly downtime with two significant digits.
@@ -145,39 +147,38 @@ func yearTime(f project.Figure) string {
 	return strings.TrimSpace(number + " " + unit)
 }
 
-// drawYear draws one system's name and the bar for its range of yearly downtime. In the narrow format,
+// drawYear draws one system's name, expected downtime and worst case. In the narrow format,
 // the name is above the bar.
 func drawYear(c draw.Canvas, f Format, p *project.Projection, left, top vg.Length, x func(float64) vg.Length) {
 	style := textStyle(ink, f.Text, font.WeightNormal)
 	middle := top - f.length(1.4)
 	if f.Narrow {
-		drawText(c, style, vg.Point{X: c.Min.X, Y: top - f.length(1)}, truncate(sanitize(p.System)+": "+yearText(p), style, f.Width-f.length(1.5)))
-		middle = top - f.length(2.3)
+		drawText(c, style, vg.Point{X: c.Min.X, Y: top - f.length(1)}, truncate(sanitize(p.System), style, f.Width-f.length(1.5)))
+		drawText(c, textStyle(muted, f.Text*0.95, font.WeightNormal), vg.Point{X: c.Min.X, Y: top - f.length(2.2)}, yearText(p))
+		middle = top - f.length(3.4)
 	} else {
 		drawText(c, style, vg.Point{X: c.Min.X - left, Y: middle - f.length(0.35)}, truncate(sanitize(p.System), style, left-f.length(0.6)))
 		drawText(c, textStyle(muted, f.Text*0.95, font.WeightNormal), vg.Point{X: c.Max.X + f.length(0.6), Y: middle - f.length(0.33)}, yearText(p))
 	}
 	half := f.length(0.6)
-	for _, part := range []struct {
-		lo, hi project.Figure
-		alpha  float64
-	}{{p.From, p.To, 0.3}, {p.Mid.Lo, p.Mid.Hi, 0.85}} {
-		c.SetColor(palette[0].alpha(part.alpha))
-		c.Fill(box(x(float64(part.lo)), middle-half, x(float64(part.hi)), middle+half))
+	worst := x(float64(p.To))
+	c.SetColor(palette[1].alpha(0.6))
+	c.Fill(box(worst-half/2, middle-half/2, worst+half/2, middle+half/2))
+	hi := float64(p.Expectation().Hi)
+	if p.Expectation().AtLeast {
+		hi = project.Year
 	}
-	if at := float64(p.Mid.Expected); at > 0 && !p.Undetermined {
+	c.SetColor(palette[0].alpha(0.85))
+	c.Fill(box(x(float64(p.Expectation().Lo)), middle-half, x(hi), middle+half))
+	if at := float64(p.Expectation().Value); at > 0 {
 		c.StrokeLine2(stroke(ink, 1, 1.6), x(at), middle-1.4*half, x(at), middle+1.4*half)
 	}
 }
 
 func downtimeAlt(ps []*project.Projection) string {
-	alt := "Projected downtime per year."
+	alt := "Expected downtime per year, with its 95% confidence interval."
 	for _, p := range ps {
-		alt += fmt.Sprintf(" %s: %s; of the faults that were injected, at mid rates, %s to %s", sanitize(p.System), yearText(p), yearTime(p.Mid.Lo), yearTime(p.Mid.Hi))
-		if !p.Undetermined {
-			alt += ", estimated at " + yearTime(p.Mid.Expected)
-		}
-		alt += "."
+		alt += fmt.Sprintf(" %s: %s; worst case %s.", sanitize(p.System), yearText(p), yearTime(p.To))
 	}
 	return alt
 }

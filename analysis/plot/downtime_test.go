@@ -15,10 +15,11 @@ func TestDowntime(t *testing.T) {
 	outlook := func(lo, mid, hi project.Figure) project.Outlook {
 		return project.Outlook{Lo: lo, Expected: mid, Hi: hi}
 	}
+	measured := project.Estimate{Value: 90, Lo: 80, Hi: 120}
 	for name, ps := range map[string][]*project.Projection{
 		"two": {
-			{System: "raft (3 nodes)", From: 30, To: 18_000, Mid: outlook(60, 90, 1200)},
-			{System: "paxos (3 nodes)", From: 20, To: 2400, Mid: outlook(20, 20, 2400)},
+			{System: "raft (3 nodes)", From: 30, To: 18_000, Mid: outlook(60, 90, 1200), Expected: project.Expectation{Estimate: measured, Single: measured}},
+			{System: "paxos (3 nodes)", From: 20, To: 2400, Mid: outlook(20, 20, 2400)}, // from an earlier release
 		},
 		"no downtime": {{System: "calm"}},
 		"hostile":     {{System: "<b>\x00|" + strings.Repeat("long ", 60), From: 1e-9, To: 1e9, Mid: outlook(0, 1e9, 1e9)}},
@@ -42,9 +43,9 @@ func TestDowntime(t *testing.T) {
 		if name != "two" {
 			continue
 		}
-		wantValues(t, c.Alt, "raft", "30 s", "5 h", "60 s", "20 min", "1.5 min", "paxos", "20 s", "40 min", "20 s", "40 min", "20 s")
+		wantValues(t, c.Alt, "raft", "1.5 min", "80 s", "2 min", "5 h", "paxos", "20 s", "20 s", "40 min", "40 min")
 		drawn := labelText(svg(t, c, plot.Wide))
-		wantValues(t, drawn, "30 s", "5 h", "20 s", "40 min")
+		wantValues(t, drawn, "1.5 min", "80 s", "2 min", "20 s", "40 min")
 		messages.Check(t, "alt", c.Alt)
 		messages.Check(t, "labels", drawn)
 	}

@@ -57,7 +57,7 @@ func advice(p *Projection, terms []term) []Advice {
 			add(class, Hidden, most-least, "was unavailable until healed in %s: inject %s for longer, such as %s, to see whether the service recovers by itself. It costs %s to %s",
 				humanize.Count(t.fit.Lasted, "episode"), faults, Duration(t.longerFault()), Duration(float64(least)), atWorst(most))
 		case most-then > minGain*most:
-			add(class, Tighter, most-then, "%d more episodes of %s would lower its upper bound from %s to %s", extraEpisodes, faults, Duration(float64(most)), atWorst(then))
+			add(class, Tighter, most-then, "%d more episodes of %s would lower its worst case from %s to %s", extraEpisodes, faults, Duration(float64(most)), atWorst(then))
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Advice) int { return cmp.Compare(b.Less, a.Less) })

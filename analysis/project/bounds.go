@@ -119,7 +119,7 @@ func newWorstCase(repair Repair, counted, excluded []Episode) worstCase {
 			cost += r.Mean()
 		}
 		w.costs, w.until = append(w.costs, cost), append(w.until, until)
-		w.evident = append(w.evident, long.evidentCost(s, cost))
+		w.evident = append(w.evident, long.evidentCost(s, cost)+s.margin*meanExcess(r, s.length))
 		w.unseen = max(w.unseen, cost)
 	}
 	return w

@@ -13,6 +13,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/shard"
 )
 
 // Outage selects the definition of an outage.
@@ -76,7 +77,7 @@ func Name(s *analysis.Summary) string {
 
 func system(s *analysis.Summary) System {
 	f := &s.Facts
-	return System{Name: Name(s), Nodes: len(f.Nodes), Quorum: f.Guarantees.Replicated, Modelled: f.Virtual}
+	return System{Name: Name(s), Nodes: len(f.Nodes), Quorum: f.Guarantees.Replicated, Modelled: f.Virtual, layout: shard.LayoutOf(f)}
 }
 
 // label returns the system's label without the matrix axes that vary fault durations.
@@ -153,10 +154,10 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 // unprovoked returns the seconds of downtime before the first fault, which belong to no episode. In a sharded system,
 // they are those of the worst shard.
 func unprovoked(t *analysis.Summary, which Outage) (most float64) {
-	for _, shard := range metric.Shards(t) {
-		outages := shard.SLO.List
+	for _, own := range metric.Shards(t) {
+		outages := own.SLO.List
 		if which == Gap {
-			outages = shard.Gaps.List
+			outages = own.Gaps.List
 		}
 		most = max(most, beforeFaults(t, outages))
 	}

@@ -2,7 +2,6 @@ package project
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -133,8 +132,7 @@ func newTerm(c Class, episodes, excluded []Episode, names []string, resolution f
 	w, worst := newWeights(len(episodes), rng), newWorstCase(c.Repair, episodes, excluded)
 	t.setBounds(optimistic, r.usual, worst, w)
 	if len(episodes) >= minEpisodes {
-		least, _ := bestCase(optimistic, r.usual)
-		t.confidence = newConfidence(w, least, worst.evident, resolution, worst.unseen)
+		t.confidence = newConfidence(w, leastCosts(optimistic, r.usual), worst.evident, resolution, worst.unseen)
 	}
 	if len(excluded) > 0 {
 		t.omitted += max(0, t.ceiling.mean-stat.Mean(newWorstCase(c.Repair, episodes, nil).costs, nil))
@@ -191,42 +189,6 @@ func (t *term) year(s Scenario) (least, most float64) {
 		return l.total(), l.total()
 	}
 	return l.rate * min(l.mean, low(t.lo)), l.rate * max(l.mean, high(t.hi))
-}
-
-// overlap returns the class of simultaneous crashes. A cluster of one or two nodes has none, because any
-// crash loses its quorum and is measured directly.
-func (s *System) overlap(t Table) (term, bool) {
-	if !s.Quorum || s.Nodes < 3 {
-		return term{}, false
-	}
-	c := Class{Name: "overlapping crashes", Source: "computed: docs/projection.md, Overlapping crashes",
-		Assumption: "nodes fail independently; correlated failures would cause more downtime"}
-	out := term{class: c, note: "computed from rates and repair times, not measured"}
-	for i := range out.byScenario {
-		rate, mean := t.nodeDownRate(s.Nodes, Scenario(i))
-		if rate == 0 || mean == 0 {
-			if Scenario(i) == Mid {
-				return term{}, false
-			}
-			continue
-		}
-		o := NewOverlap(s.Nodes, rate, mean)
-		d := o.Outage()
-		if o.Share > 0 { // quorum losses cannot overlap each other, so undo the overlap correction that distinct applies later
-			d *= -math.Log1p(-min(o.Share, 1-1e-12)) / o.Share
-		}
-		out.byScenario[i] = costModel{rate: o.Losses, mean: d, square: 2 * d * d, pOutage: 1,
-			draw: func(r *rand.Rand) float64 { return r.ExpFloat64() * d }}
-		if Scenario(i) == Mid {
-			out.class.How = fmt.Sprintf("%s crashes per node per year, with a mean repair time of %s; %d of %d nodes down at once",
-				Digits(rate), Duration(mean), (s.Nodes+1)/2, s.Nodes)
-		}
-	}
-	out.class.Rate = Range{out.byScenario[Low].rate, out.byScenario[Mid].rate, out.byScenario[High].rate}
-	out.best = out.byScenario[Mid]
-	out.worst = out.best
-	out.ceiling = out.best
-	return out, true
 }
 
 // cost converts the term to its exported form. all is the sum of a year's outages over all fault

@@ -51,11 +51,23 @@ func Compare(p, q *Projection) Difference {
 		return d
 	}
 	d.Saved = saved(shared, Mid)
-	d.Less = covered && !p.Expected.AtLeast
+	d.Less = covered && !p.Expected.AtLeast && d.Saved.Lo > 0
 	for _, s := range []Scenario{Low, Mid, High} {
 		d.Less = d.Less && saved(slices.Concat(shared, own), s).Lo > 0
 	}
 	return d
+}
+
+// Rank compares each projection with the others, and sets its LessThan.
+func Rank(all []*Projection) {
+	for _, p := range all {
+		p.LessThan = nil
+		for _, q := range all {
+			if p != q && Compare(p, q).Less {
+				p.LessThan = append(p.LessThan, q.System)
+			}
+		}
+	}
 }
 
 // pairClasses returns each class of either system, as both have it. A system that lacks the class has nil.

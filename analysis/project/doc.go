@@ -15,9 +15,10 @@
 //	nines  = -log₁₀(1 - A)
 //
 // The same fault may end in a failover one time and last until its repair another. An outage that
-// lasted until its fault was healed is censored: it could have been either. The result is therefore a
-// range, from the best to the worst case that the episodes allow; see [Fit]. Package cmd/nines/internal/knownyear
-// validates the range against synthetic systems with known downtime.
+// lasted until its fault was healed is censored: it could have been either. The SLO is therefore judged by a
+// range, from the best to the worst case that the episodes allow; see [Fit]. Systems are compared by an
+// [Estimate], whose interval covers only the kinds of outage that were seen. Package cmd/nines/internal/knownyear
+// validates both against synthetic systems with known downtime.
 //
 // Overlapping crashes that lose the quorum are a separate class: see [Overlap] and docs/projection.md.
 // All times are in seconds, and a year has 365 days.

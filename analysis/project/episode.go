@@ -3,6 +3,8 @@ package project
 import (
 	"encoding/json"
 	"math"
+
+	"nines/internal/shard"
 )
 
 // An Episode is one injected fault and the outage that it caused.
@@ -44,6 +46,8 @@ type System struct {
 	// episodes, with the reasons.
 	NA, LeftOut []string
 
+	// layout is set if the shards are groups of nodes. Each then has its own leader and quorum.
+	layout *shard.Layout
 	// excluded are the episodes of LeftOut. They can raise the worst case, but never lower it.
 	excluded []Episode
 	// unprovoked is the downtime before the first fault of the trials, and measured is the length of the

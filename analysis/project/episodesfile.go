@@ -30,6 +30,7 @@ func Published(dir string, set episodes.Set, which Outage) []System {
 		s := &out[at]
 		for j := range g.Observations {
 			o := &g.Observations[j]
+			s.layout = o.Layout
 			e := published(g, o, which)
 			if why := whyLeftOut(o, &e); why != "" {
 				s.exclude(e)

@@ -31,6 +31,16 @@ type Expectation struct {
 	AtLeast bool `json:"at_least"`
 }
 
+// Expectation returns p.Expected. If p lacks it, as when it was decoded from an earlier release's JSON, the range at
+// mid rates stands in for the interval.
+func (p *Projection) Expectation() Expectation {
+	if p.Expected != (Expectation{}) || p.Mid.Expected == 0 {
+		return p.Expected
+	}
+	e := Estimate{Value: p.Mid.Expected, Lo: p.Mid.Lo, Hi: p.Mid.Hi}
+	return Expectation{Estimate: e, Single: e, Extrapolated: p.Undetermined, AtLeast: p.LowerBound}
+}
+
 // A sampledMean holds draws of a fault's mean cost, from one bound of each episode's cost. It is a Bayesian
 // bootstrap (Rubin 1981) with one more episode, which stands for what the sample missed.
 type sampledMean struct {
@@ -69,6 +79,16 @@ func newConfidence(w weights, least, most []float64, resolution, limit float64) 
 	return &confidence{newSampledMean(w, least, max(0, cheapest)), newSampledMean(w, most, min(limit, costliest))}
 }
 
+// leastCosts is like [bestCase], but also allows for the error of a recurrence that comes from longer faults.
+func leastCosts(obs []observation, r Repair) []float64 {
+	obs = slices.Clone(obs)
+	for i := range obs {
+		obs[i].recurrence = max(0, obs[i].recurrence-obs[i].margin)
+	}
+	costs, _ := bestCase(obs, r)
+	return costs
+}
+
 // shifted adds an error of measurement to the cost of each episode that had an outage.
 func shifted(costs []float64, by float64) []float64 {
 	out := make([]float64, len(costs))
@@ -88,7 +108,7 @@ func predicted(costs []float64) (lo, hi float64) {
 	return min(mean-half, slices.Min(costs)), max(mean+half, slices.Max(costs))
 }
 
-// estimateOf returns the expected downtime from some classes. Its interval stays within the best and the worst case.
+// estimateOf returns the expected downtime from some classes. Its interval never exceeds the worst case.
 func estimateOf(terms []term) Estimate {
 	narrowed := slices.Clone(terms)
 	for i := range narrowed {
@@ -97,8 +117,8 @@ func estimateOf(terms []term) Estimate {
 			narrowed[i].hi = c.hi.draws(c.hi.extra)
 		}
 	}
-	o, outer := outlook(narrowed, Mid), outlook(terms, Mid)
-	return Estimate{Value: o.Expected, Lo: max(o.Lo, outer.Lo), Hi: min(o.Hi, outer.Hi)}
+	o := outlook(narrowed, Mid)
+	return Estimate{Value: o.Expected, Lo: o.Lo, Hi: min(o.Hi, outlook(terms, Mid).Hi)}
 }
 
 func (p *Projection) setExpected(terms []term) {

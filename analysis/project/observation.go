@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"nines/analysis/stats"
 )
 
 // An Ending is what ended a fault's initial outage.
@@ -34,6 +36,7 @@ type observation struct {
 	rest        float64 // the episode's downtime outside its initial outage, in seconds
 	unrecovered bool    // service was still down when last seen
 	recurrence  float64 // recurring outage per additional second of the fault
+	margin      float64 // the margin of error of recurrence, if that is the mean of longer faults
 	length      float64 // the fault's duration; 0 if unknown
 	excluded    bool    // the episode counts only against the system
 }
@@ -65,16 +68,22 @@ func observations(episodes []Episode, optimistic bool) []observation {
 		out[i] = episodes[i].observe(optimistic, failovers)
 	}
 	sortObservations(out)
-	longest, again, n := longestFault(out), 0.0, 0.0
+	longest := longestFault(out)
+	var recurrences []float64
 	for i := range out {
 		if out[i].length >= longest/distinctRatio {
-			again += out[i].recurrence
-			n++
+			recurrences = append(recurrences, out[i].recurrence)
 		}
+	}
+	mean, interval := stats.Mean(recurrences, Level)
+	margin := mean // a single long fault shows no spread
+	if interval.Exists() {
+		margin = interval.Hi - mean
 	}
 	for i := range out {
 		if out[i].length < longest/distinctRatio && !out[i].censored {
-			out[i].recurrence = again / n
+			out[i].recurrence = mean
+			out[i].margin = margin
 		}
 	}
 	return out

@@ -1,6 +1,13 @@
 package project
 
-import "math"
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+
+	"nines/internal/base/humanize"
+)
 
 // Overlap models the downtime caused by independent failures that take down a majority of the nodes at
 // once.
@@ -29,11 +36,18 @@ type Overlap struct {
 }
 
 // NewOverlap computes the overlap for n nodes.
-func NewOverlap(n int, rate, mean float64) Overlap {
+func NewOverlap(n int, rate, mean float64) Overlap { return majorityOf(n).overlap(rate, mean) }
+
+// A quorumGroup is some nodes that are unavailable while at least fatal of them are down.
+type quorumGroup struct{ nodes, fatal int }
+
+func majorityOf(nodes int) quorumGroup { return quorumGroup{nodes, (nodes + 1) / 2} }
+
+func (g quorumGroup) overlap(rate, mean float64) Overlap {
+	n, k := g.nodes, g.fatal
 	o := Overlap{Rate: rate, Mean: mean, N: n}
 	load := rate * mean / Year
 	u := load / (1 + load)
-	k := (n + 1) / 2
 	for j := k; j <= n; j++ {
 		o.Share += binomial(n, j) * math.Pow(u, float64(j)) * math.Pow(1-u, float64(n-j))
 	}
@@ -55,6 +69,72 @@ func binomial(n, k int) float64 {
 		c *= float64(n-k+i) / float64(i)
 	}
 	return c
+}
+
+// quorumGroups returns the cluster or its shards. It omits those that one crash takes down, because that is measured
+// directly.
+func (s *System) quorumGroups() (groups []quorumGroup) {
+	switch {
+	case s.layout != nil:
+		for _, size := range s.layout.Sizes {
+			g := majorityOf(size)
+			if s.layout.PrimaryAlone {
+				g.fatal = size
+			}
+			groups = append(groups, g)
+		}
+	case s.Quorum:
+		groups = append(groups, majorityOf(s.Nodes))
+	}
+	return slices.DeleteFunc(groups, func(g quorumGroup) bool { return g.fatal < 2 })
+}
+
+// overlap returns the class of simultaneous crashes, if the system has one.
+func (s *System) overlap(t Table) (term, bool) {
+	groups := s.quorumGroups()
+	rate, mean := t.nodeDownRate(s.Nodes, Mid)
+	if len(groups) == 0 || rate == 0 || mean == 0 {
+		return term{}, false
+	}
+	var fatal []string
+	for _, g := range slices.Compact(slices.Clone(groups)) {
+		fatal = append(fatal, fmt.Sprintf("%d of %d", g.fatal, g.nodes))
+	}
+	c := Class{
+		Name: "overlapping crashes", Source: "computed: docs/projection.md, Overlapping crashes",
+		Assumption: "nodes fail independently; correlated failures would cause more downtime",
+		How: fmt.Sprintf("%s crashes per node per year, with a mean repair time of %s; %s nodes down at once",
+			Digits(rate), Duration(mean), humanize.Either(fatal)),
+	}
+	if len(groups) > 1 {
+		c.How += fmt.Sprintf(", in any of %d shards", len(groups))
+	}
+	out := term{class: c, note: "computed from rates and repair times, not measured"}
+	for i := range out.byScenario {
+		rate, mean := t.nodeDownRate(s.Nodes, Scenario(i))
+		out.byScenario[i] = quorumLosses(groups, rate, mean)
+	}
+	out.class.Rate = Range{out.byScenario[Low].rate, out.byScenario[Mid].rate, out.byScenario[High].rate}
+	out.best = out.byScenario[Mid]
+	out.worst = out.best
+	out.ceiling = out.best
+	return out, true
+}
+
+// quorumLosses models the losses of any group's quorum, given the failure rate of a node and its mean repair time.
+func quorumLosses(groups []quorumGroup, rate, mean float64) costModel {
+	var losses, sum float64
+	for _, g := range groups {
+		o := g.overlap(rate, mean)
+		losses += o.Losses
+		// The losses of one group cannot overlap each other, so undo the correction that distinct applies later.
+		sum -= Year * math.Log1p(-min(o.Share, 1-1e-12))
+	}
+	if losses == 0 {
+		return costModel{}
+	}
+	d := sum / losses
+	return costModel{rate: losses, mean: d, square: 2 * d * d, pOutage: 1, draw: func(r *rand.Rand) float64 { return r.ExpFloat64() * d }}
 }
 
 // nodeDownRate returns the total per-node rate and the mean repair time of the entries that take a node

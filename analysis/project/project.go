@@ -32,7 +32,7 @@ func Project(s System, t Table, o Options) (*Projection, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	classes, err := t.Classes(s.Nodes)
+	classes, err := t.classes(s.Nodes, s.layout)
 	if err != nil {
 		return nil, fmt.Errorf("project %s: %w", s.Name, err)
 	}

@@ -31,6 +31,8 @@ type Projection struct {
 
 	// Expected is the expected yearly downtime with its confidence interval, by which [Compare] ranks systems.
 	Expected Expectation `json:"expected"`
+	// LessThan names the systems that have significantly more downtime. [Rank] sets it.
+	LessThan []string `json:"less_downtime_than,omitempty"`
 
 	// From and To are the range of the expected yearly downtime: from the best case at low rates to the
 	// worst case at high rates, including unmeasured classes.

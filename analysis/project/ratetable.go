@@ -2,10 +2,12 @@ package project
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"nines/analysis/stats"
+	"nines/internal/shard"
 )
 
 // Range is an uncertain rate, in faults per year.
@@ -81,7 +83,13 @@ type Class struct {
 //
 // A crash rate of λ per node gives nλ crashes per year in the cluster. Crashes are assumed to be
 // independent of role, so λ of them hit the leader and (n-1)λ a follower.
-func (t Table) Classes(n int) ([]Class, error) {
+func (t Table) Classes(n int) ([]Class, error) { return t.classes(n, nil) }
+
+// classes is like Classes for a cluster that may be sharded.
+func (t Table) classes(n int, layout *shard.Layout) ([]Class, error) {
+	if layout == nil {
+		layout = &shard.Layout{Sizes: []int{n}}
+	}
 	var out []Class
 	for _, e := range t.Entries {
 		roles := len(e.Leader)+len(e.Follower) > 0
@@ -102,25 +110,54 @@ func (t Table) Classes(n int) ([]Class, error) {
 			c.Rate, c.How = e.Rate.times(nodes), fmt.Sprintf("%s per node × %d", Digits(e.Rate.Mid), n)
 			out = append(out, c)
 		default:
-			out = append(out, split(e, c, nodes)...)
+			out = append(out, split(e, c, nodes, layout)...)
 		}
 	}
 	return out, nil
 }
 
-func split(e Entry, c Class, n float64) []Class {
+// split divides the faults of an entry among the leaders of the shards, their followers, and each node in no shard.
+func split(e Entry, c Class, n float64, layout *shard.Layout) []Class {
 	all := e.Rate
 	if e.PerNode {
 		all = e.Rate.times(n)
 	}
-	leader, follower := c, c
-	leader.Name, leader.Faults, leader.Rate = c.Name+": leader", e.Leader, all.times(1/n)
-	leader.How = fmt.Sprintf("%s in the cluster × 1/%s chance that it is the leader", Digits(all.Mid), Digits(n))
-	follower.Name, follower.Faults, follower.Rate = c.Name+": follower", e.Follower, all.times((n-1)/n)
-	follower.How = fmt.Sprintf("%s in the cluster × %s/%s", Digits(all.Mid), Digits(n-1), Digits(n))
-	out := []Class{leader}
-	if n > 1 {
-		out = append(out, follower)
+	part := func(role string, faults []string, nodes float64) Class {
+		own := c
+		own.Name = c.Name + ": " + role
+		own.Faults = faults
+		own.Rate = all.times(nodes / n)
+		own.How = fmt.Sprintf("%s in the cluster × %s/%s", Digits(all.Mid), Digits(nodes), Digits(n))
+		return own
+	}
+	leaders := float64(len(layout.Sizes))
+	out := []Class{part("leader", e.Leader, leaders)}
+	if leaders == 1 {
+		out[0].How += " chance that it is the leader"
+	} else {
+		out[0].How += " chance that it leads a shard"
+	}
+	followers := n - leaders
+	for _, node := range layout.Others {
+		if faults := aimedAt(node, e.Follower); faults != nil {
+			out = append(out, part(node, faults, 1))
+			followers--
+		}
+	}
+	if followers > 0 {
+		out = append(out, part("follower", e.Follower, followers))
+	}
+	return out
+}
+
+var followerTarget = regexp.MustCompile(`\bfollower\b(\([^()]*\))?`)
+
+// aimedAt returns the faults that have the target follower, with a node in its place.
+func aimedAt(node string, faults []string) (out []string) {
+	for _, fault := range faults {
+		if followerTarget.MatchString(fault) {
+			out = append(out, followerTarget.ReplaceAllLiteralString(fault, node))
+		}
 	}
 	return out
 }

@@ -21,11 +21,11 @@ func (p *Projection) setWarnings(s *System, classes []Class, terms []term) {
 	}
 	unfinished, unrated, ignored := s.outside(classes)
 	if len(unfinished) > 0 {
-		p.warn("Some outages of %s had not ended when last seen. The range assumes that one more repair ends them, "+
+		p.warn("Some outages of %s had not ended when last seen. The worst case assumes that one more repair ends them, "+
 			"so it cannot show that the SLO is met. Measure until the service is back.", humanize.All(unfinished))
 	}
 	if len(unrated) > 0 {
-		p.warn("The range omits the outages of %s, for which there is no fault rate, so it cannot show that the SLO is met. "+
+		p.warn("The projection omits the outages of %s, for which there is no fault rate, so it cannot show that the SLO is met. "+
 			"Add a rate with --rates, or a rate of 0 for a fault that never happens.", humanize.All(unrated))
 	}
 	p.open = len(unfinished)+len(unrated) > 0
@@ -34,7 +34,7 @@ func (p *Projection) setWarnings(s *System, classes []Class, terms []term) {
 		p.open = true
 		p.Expected.AtLeast = true
 		p.warn("The service was down for %s of %s before any fault was injected, which is more than the SLO allows. "+
-			"The range omits those outages, so it cannot show that the SLO is met. Find their cause.", Duration(s.unprovoked), Duration(s.measured))
+			"The projection omits those outages, so it cannot show that the SLO is met. Find their cause.", Duration(s.unprovoked), Duration(s.measured))
 	}
 	if len(ignored) > 0 {
 		p.warn("The outages of %s do not count, because the fault rate is 0.", humanize.All(ignored))
@@ -52,7 +52,7 @@ func (p *Projection) setWarnings(s *System, classes []Class, terms []term) {
 			t.class.Name, Duration(t.initial), t.class.Repair, counts)
 	}
 	if len(s.LeftOut) > 0 {
-		p.warn("The estimate omits %d of the trials or episodes. Their outages can only raise the worst case. The full tables give the reasons.", len(s.LeftOut))
+		p.warn("The estimate omits %d of the trials or episodes. Their outages can only raise the upper bounds. The full tables give the reasons.", len(s.LeftOut))
 	}
 }
 

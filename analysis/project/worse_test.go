@@ -95,6 +95,12 @@ func wantNoBetter(t *testing.T, what string, table Table, better, worse System, 
 	if all && (q.From < rounding*p.From || q.Mid.Expected < rounding*p.Mid.Expected) {
 		t.Errorf("%s: the lower bound goes from %v to %v s, and the estimate from %v to %v s", what, p.From, q.From, p.Mid.Expected, q.Mid.Expected)
 	}
+	if d := Compare(q, p); d.Less {
+		t.Errorf("%s: it has significantly less expected downtime: %+v", what, d)
+	}
+	if e := q.Expected; !(0 <= e.Lo && e.Lo <= e.Value && e.Value <= e.Hi && e.Hi <= q.To) {
+		t.Errorf("%s: the expected downtime is %+v, and the worst case %v s", what, e, q.To)
+	}
 	if d, ok := Longer(p, q); ok && d.Hi < 0 {
 		t.Errorf("%s: it has significantly less downtime: %+v", what, d)
 	}

@@ -170,8 +170,10 @@ func TestProjection(t *testing.T) {
 	mustSay(t, page, `id="system-4"`, "a paper, section 2", "99.99%", "not valid (finished)", `class="narrow"`)
 	// The page has the messages and tables of projection.md, whose golden file has their wording.
 	shown := withoutMarkup(page)
-	for _, m := range section.ProjectionMessages(ps[:3]) {
-		mustSay(t, shown, m.Text)
+	for _, m := range section.ProjectionMessages(ps) {
+		if !strings.Contains(m.Text, "<") { // the fourth system has hostile names
+			mustSay(t, shown, m.Text)
+		}
 	}
 	for _, part := range section.ProjectionParts(ps[:3]) {
 		for _, table := range part.Tables {
@@ -182,13 +184,15 @@ func TestProjection(t *testing.T) {
 	}
 }
 
-// The nines are rounded outwards. If read and write downtime differ, the headline says which it shows.
+// The nines are rounded down. If read and write downtime differ, the headline says which it shows.
 func TestProjectionHeadline(t *testing.T) {
 	messages := golden.Open(t)
-	p := &project.Projection{System: "x", From: 5.3, To: 1260, LeastNines: 4.3986, MostNines: 6.7745, Of: project.Writes,
+	e := project.Estimate{Value: 64, Lo: 53, Hi: 75}
+	p := &project.Projection{System: "x", To: 1260, Expected: project.Expectation{Estimate: e, Single: e}, Of: project.Writes,
 		Kinds: []project.KindYear{{Of: project.Reads}, {Of: project.Writes, Expected: 60}}, Decides: "crash"}
 	headline := func() string { return section.ProjectionHeadlines([]*project.Projection{p})[0].Text }
-	mustSay(t, headline(), "4.3", "6.8", "5.3 s", "21 min", string(project.Writes))
+	mustSay(t, headline(), "64 s", "53 to 75 s", "5.6", string(project.Writes))
+	mustSay(t, section.ProjectionHeadlines([]*project.Projection{p})[1].Text, "21 min", "4.3")
 	messages.Check(t, "only writes are down", headline())
 	p.Kinds[0].Expected = 58
 	mustNotSay(t, headline(), string(project.Writes))
@@ -210,7 +214,7 @@ func TestProjectionAdviceAndOmissions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mustSay(t, text(section.ProjectionParts([]*project.Projection{p})[0].Tables[0]), "| unknown | 1.7 h |")
+	mustSay(t, text(section.ProjectionParts([]*project.Projection{p})[0].Tables[1]), "| 1.7 h |")
 }
 
 func TestProjectionNamesAWinnerOnlyIfSignificant(t *testing.T) {
@@ -242,10 +246,11 @@ func TestProjectionNamesAWinnerOnlyIfSignificant(t *testing.T) {
 		{"good and bad", true, []*project.Projection{bad, good}},
 		{"real and virtual time", false, []*project.Projection{bad, &virtual}},
 		{"two are alike", false, []*project.Projection{bad, good, same}},
+		{"a copy", false, []*project.Projection{good, same}},
 		{"one system", false, []*project.Projection{good}},
 	} {
 		got := section.ProjectionSummary(c.ps).Headline[0].Text
-		if len(c.ps) > 1 && strings.Contains(got, good.System) != c.winner {
+		if len(c.ps) > 1 && strings.HasPrefix(got, good.System) != c.winner {
 			t.Errorf("%s: want a winner: %t, got %s", c.name, c.winner, got)
 		}
 		messages.Check(t, c.name, got)

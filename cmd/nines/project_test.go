@@ -155,7 +155,7 @@ func TestProjectSummary(t *testing.T) {
 	}{
 		{"1.5,600", "{per_year: 4, repair: 5 min}", "99.95%", "met", []string{"99.95%", "4.4 h", " 6 s"}},
 		{"1.5,600", "{per_year: 4, repair: 5 min}", "99.99999999", "missed", []string{"99.99999999%", "3.2 ms"}},
-		{"21,20", "{per_year: 6, repair: 3m}", "0.99999", "inconclusive", []string{" 1.7 ", " 18 min"}},
+		{"21,20", "{per_year: 6, repair: 3m}", "0.99999", "inconclusive", []string{"2.1 to 18 min"}},
 		{"1.5,600", "{per_year: 9000000, repair: 1d}", "99", "missed", []string{" 365 d"}},
 	} {
 		write(t, "o.csv", "class,outage_s,duration_s\n"+strings.Repeat("a,"+c.row+"\n", 20))

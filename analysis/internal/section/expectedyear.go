@@ -13,28 +13,86 @@ import (
 // expectedYearHeading heads a column of [expectedYearCell].
 const expectedYearHeading = "expected downtime per year (95% CI)"
 
-// extrapolatedMark precedes an estimate that assumes how outages would have ended.
-const extrapolatedMark = "≈"
+// extrapolatedNote explains [extrapolatedMark].
+const extrapolatedNote = extrapolatedMark + " Assumes that an outage which lasted until its fault was healed lasts until the repair. The interval also covers that it was about to end."
+
+// singleFaultsHeading heads a column of [singleFaultsCell].
+const singleFaultsHeading = "without overlapping crashes"
+
+// extrapolatedMark follows an estimate that assumes how outages would have ended.
+const extrapolatedMark = "¶"
 
 // expectedYearCell shows the expected yearly downtime with its confidence interval. Its table needs
 // [expectedYearNotes].
-func expectedYearCell(p *project.Projection) Cell { return text(expectedText(p, p.Expected.Estimate)) }
+func expectedYearCell(p *project.Projection) Cell {
+	return text(expectedText(p, p.Expectation().Estimate))
+}
 
 // singleFaultsCell is like [expectedYearCell], without the overlapping crashes.
-func singleFaultsCell(p *project.Projection) Cell { return text(expectedText(p, p.Expected.Single)) }
+func singleFaultsCell(p *project.Projection) Cell {
+	return text(expectedText(p, p.Expectation().Single))
+}
 
 func expectedText(p *project.Projection, e project.Estimate) string {
-	value := yearly(e.Value)
-	if p.Expected.Extrapolated {
-		value = extrapolatedMark + " " + value
-	}
+	value := estimateText(e.Value, p.Expectation().Extrapolated)
 	switch {
-	case p.Expected.AtLeast:
+	case p.Expectation().AtLeast:
 		return fmt.Sprintf("%s (≥ %s)", value, yearly(e.Lo))
-	case p.Expected.Single.Hi == 0:
+	case p.Expectation().Single.Hi == 0:
 		return value + " (no outage seen)"
 	}
 	return fmt.Sprintf("%s (%s)", value, yearlyInterval(e))
+}
+
+func estimateText(downtime project.Figure, extrapolated bool) string {
+	if extrapolated {
+		return yearly(downtime) + extrapolatedMark
+	}
+	return yearly(downtime)
+}
+
+// mostlyOverlap reports whether overlapping crashes outweigh the measured outages, and so may hide their differences.
+func mostlyOverlap(p *project.Projection) bool {
+	return p.Expectation().Overlap > p.Expectation().Single.Value
+}
+
+// expectedNinesCell shows the expected downtime as nines. Without any outage or upper bound, their number is unknown.
+func expectedNinesCell(p *project.Projection) Cell {
+	e := p.Expectation()
+	if e.Value == 0 || e.AtLeast {
+		return text("unknown")
+	}
+	if e.Extrapolated {
+		return text(ninesDown(e.Value) + extrapolatedMark)
+	}
+	return text(ninesDown(e.Value))
+}
+
+// expectedSentence states the expected downtime of one system.
+func expectedSentence(p *project.Projection) string {
+	e := p.Expectation()
+	if e.Value == 0 && !e.AtLeast {
+		return "No downtime was measured for the faults that have a rate."
+	}
+	subject := "Expected downtime"
+	if kindsDiffer(p) {
+		subject += " for " + p.Of
+	}
+	interval := "95% CI " + yearlyInterval(e.Estimate)
+	switch {
+	case e.AtLeast:
+		interval = "at least " + yearly(e.Lo) + ", with no upper bound"
+	case e.Single.Hi == 0:
+		interval = "all from overlapping crashes"
+	}
+	sentence := fmt.Sprintf("%s is %s per year (%s)", subject, yearly(e.Value), interval)
+	if !e.AtLeast {
+		sentence += ", or " + ninesDown(e.Value) + " nines"
+	}
+	if e.Extrapolated {
+		sentence += ", if outages that lasted until healing last until the repair"
+	}
+	return sentence + "."
 }
 
 // yearlyInterval formats a confidence interval. It shows both ends even if they are equal.
@@ -50,11 +108,11 @@ func yearlyInterval(e project.Estimate) string {
 func expectedYearNotes(ps []*project.Projection) (notes []string) {
 	var overlaps []project.Figure
 	for _, p := range ps {
-		if p.Expected.Extrapolated {
-			notes = appendNew(notes, extrapolatedMark+" Assumes that an outage which lasted until its fault was healed lasts until the repair. The interval also covers that it was about to end.")
+		if p.Expectation().Extrapolated {
+			notes = appendNew(notes, extrapolatedNote)
 		}
-		if p.Expected.Overlap > 0 {
-			overlaps = append(overlaps, p.Expected.Overlap)
+		if p.Expectation().Overlap > 0 {
+			overlaps = append(overlaps, p.Expectation().Overlap)
 		}
 	}
 	if len(overlaps) == 0 {
@@ -79,7 +137,7 @@ func worstYearSentence(ps []*project.Projection) string {
 	if yearly(least.To) != yearly(most.To) {
 		amount = yearlyRange(least.To, most.To) + " per year, depending on the system"
 	}
-	if slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expected.AtLeast }) {
+	if slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expectation().AtLeast }) {
 		amount = "at least " + amount
 	}
 	rates := ""

@@ -88,35 +88,33 @@ func unmeasured(p *project.Projection) (n int) {
 	return n
 }
 
-// ProjectionHeadlines states each system's projected availability in nines, and which fault class is the
-// most uncertain.
+// ProjectionHeadlines states each system's expected downtime, and then the worst case of all.
 func ProjectionHeadlines(ps []*project.Projection) (all []Message) {
 	for _, p := range ps {
-		m := Message{Severity: view.Good, Label: p.System, Text: fmt.Sprintf("%s nines, or %s of downtime per year", ninesRange(p.LeastNines, p.MostNines), yearlyRange(p.From, p.To))}
-		if kindsDiffer(p) {
-			m.Text += " for " + p.Of
-		}
-		if p.Estimate > 0 {
-			m.Text += ", estimated at " + yearly(p.Estimate)
-		}
-		if p.Decides != "" {
-			m.Text += ". The largest uncertainty is " + p.Decides
-			if slices.ContainsFunc(p.Unmeasured, func(u project.Unmeasured) bool { return u.Class == p.Decides }) {
-				m.Text += ", which was not measured"
-			}
-		}
-		if m.Text += "."; p.Modelled || p.To > 10*p.From {
+		m := Message{Severity: view.Good, Label: p.System, Text: expectedSentence(p)}
+		if e := p.Expectation(); p.Modelled || e.AtLeast || e.Extrapolated || e.Hi > 10*e.Lo || unmeasured(p) > 0 {
 			m.Severity = view.Warning
 		}
 		all = append(all, m)
 	}
-	return all
+	return append(all, worstYearMessages(ps)...)
 }
 
-// ProjectionMessages begins the report of nines project: the headlines, the answer on the SLO, and the
-// warnings.
+func worstYearMessages(ps []*project.Projection) []Message {
+	if len(ps) == 0 {
+		return nil
+	}
+	return []Message{{Text: worstYearSentence(ps)}}
+}
+
+// ProjectionMessages begins the report of nines project: the comparison, the headlines, the answer on the SLO, and
+// the warnings.
 func ProjectionMessages(ps []*project.Projection) []Message {
-	return slices.Concat(ProjectionHeadlines(ps), sloAnswer(ps), projectionWarnings(ps))
+	var result []Message
+	if len(ps) > 1 {
+		result = append(result, Message{Text: projectionResult(ps)})
+	}
+	return slices.Concat(result, ProjectionHeadlines(ps), sloAnswer(ps), projectionWarnings(ps))
 }
 
 // YearMessages introduces and lists the projections in the report of a run, if it has any.
@@ -125,7 +123,7 @@ func (r *Report) YearMessages() []Message {
 		return nil
 	}
 	intro := Message{Text: "Projected availability per year, with fault rates from the literature. To use your own rates, run nines project --rates."}
-	return slices.Concat([]Message{intro}, ProjectionHeadlines(r.Years), assumptionWarnings(r.Years))
+	return slices.Concat([]Message{intro}, ProjectionHeadlines(r.Years), unmeasuredWarnings(r.Years), assumptionWarnings(r.Years))
 }
 
 // builtinRates is the name of the table of fault rates that ships with nines.
@@ -135,23 +133,19 @@ const yearlyLossNote = "Lost writes are given as the time in which that many wri
 
 // ProjectionSummary is the summary of nines project.
 func ProjectionSummary(ps []*project.Projection) Summary {
-	s := Summary{Headline: append([]Message{{Text: projectionResult(ps)}}, sloAnswer(ps)...), Warnings: projectionWarnings(ps)}
-	t := newTable("", 1, nameColumn("system"), numberColumn("nines"), numberColumn("downtime per year"), numberColumn("estimate"), numberColumn("lost writes per year"))
-	largest := newTable("", 1, nameColumn("largest uncertainty"), numberColumn("width of its range"))
-	var classes []string
-	by, mostUnmeasured := map[string]project.Figure{}, 0
+	s := Summary{Headline: slices.Concat([]Message{{Text: projectionResult(ps)}}, worstYearMessages(ps), sloAnswer(ps)), Warnings: projectionWarnings(ps)}
+	t := newTable("", 1, nameColumn("system"), numberColumn(expectedYearHeading), numberColumn("nines"), numberColumn(singleFaultsHeading), numberColumn("lost writes per year"))
+	for _, note := range expectedYearNotes(ps) {
+		t.note(note)
+	}
 	note := func(text string) {
 		s.Warnings = appendNew(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: text})
 	}
 	for _, p := range ps {
-		t.add(text(p.System), text(ninesRange(p.LeastNines, p.MostNines)), text(yearlyRange(p.From, p.To)), estimate(p.Estimate, !(p.Estimate > 0)), text(yearlyLoss(p.Lost)))
-		if p.Decides != "" {
-			classes, by[p.Decides] = appendNew(classes, p.Decides), max(by[p.Decides], p.By)
-		}
+		t.add(text(p.System), expectedYearCell(p), expectedNinesCell(p), singleFaultsCell(p), text(yearlyLoss(p.Lost)))
 		if text := decidingAssumptions(p); text != "" {
 			note(text)
 		}
-		mostUnmeasured = max(mostUnmeasured, unmeasured(p))
 		if kindsDiffer(p) {
 			note(fmt.Sprintf("The downtime of %s is that of %s, which are down for longer.", p.System, p.Of))
 		}
@@ -167,26 +161,20 @@ func ProjectionSummary(ps []*project.Projection) Summary {
 	} else {
 		t.drop(4)
 	}
-	if !slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Estimate > 0 }) {
+	if !slices.ContainsFunc(ps, mostlyOverlap) {
 		t.drop(3)
-	}
-	for _, class := range classes {
-		largest.add(text(class), text(yearly(by[class])))
-	}
-	if mostUnmeasured > 0 {
-		s.Warnings = slices.Insert(s.Warnings, 0, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf("The range assumes the worst for up to %s of fault that no run measured. Inject those faults to narrow it.", humanize.Count(mostUnmeasured, "class"))})
 	}
 	if len(ps) > 0 && len(ps[0].Next) > 0 {
 		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Measure next", Text: ps[0].Next[0].Class + ": " + withFullStop(ps[0].Next[0].What)})
 	}
-	s.Tables = nonEmpty(t, largest)
+	s.Tables = nonEmpty(t)
 	return s
 }
 
 // decidingAssumptions states the rate and the repair time of the class with the largest uncertainty.
 func decidingAssumptions(p *project.Projection) string {
 	describe := func(rate project.Rates, repair, assumption string) string {
-		text := fmt.Sprintf("Assumed for %s: %s faults per year; repair time: %s", p.Decides, rate, cmp.Or(repair, "not given"))
+		text := fmt.Sprintf("The worst case depends most on %s. Assumed: %s faults per year; repair time: %s", p.Decides, rate, cmp.Or(repair, "not given"))
 		if p.Rates != builtinRates && assumption != "" { // the report has the long assumptions of the built-in rates
 			text += "; " + assumption
 		}
@@ -203,14 +191,6 @@ func decidingAssumptions(p *project.Projection) string {
 		}
 	}
 	return ""
-}
-
-// estimate formats a central estimate, unless the episodes leave it undetermined.
-func estimate(f project.Figure, undetermined bool) Cell {
-	if undetermined {
-		return text("unknown")
-	}
-	return text(yearly(f))
 }
 
 // sloAnswer says whether the systems meet the SLO.
@@ -259,20 +239,26 @@ const maxActive = 0.5
 // projectionWarnings returns the warnings of the projections. It adds the fault classes whose injections
 // were too short to determine the downtime, and those with implausible rates.
 func projectionWarnings(ps []*project.Projection) []Message {
-	out := assumptionWarnings(ps)
+	out := slices.Concat(unmeasuredWarnings(ps), unlikeWarnings(ps), assumptionWarnings(ps))
 	warn := func(format string, args ...any) {
 		out = appendNew(out, Message{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(format, args...)})
 	}
 	for _, p := range ps {
-		var short []string
+		var short, undated []string
 		for _, c := range p.Classes {
 			if c.Undetermined && c.Until > 0 && !c.Presumed {
 				short = append(short, c.Class)
+			}
+			if c.Presumed && c.Outages > 0 && c.Repair != "" {
+				undated = append(undated, c.Class)
 			}
 			if c.Active > maxActive && c.Episodes > 0 {
 				warn("%s: at %s faults per year, an average of %s are active at once. Check the rate and the repair time. "+
 					"Overlapping outages count once, but only single faults were measured.", c.Class, humanize.Digits(float64(c.Rate.Mid)), humanize.Digits(float64(c.Active)))
 			}
+		}
+		if len(undated) > 0 {
+			warn("The durations of some faults are unknown (%s). The expected downtime assumes that longer faults cause no longer outages.", strings.Join(undated, ", "))
 		}
 		if len(short) > 0 {
 			warn("%s: some outages ended only when the fault was healed (%s). A failover may have been moments away, "+
@@ -280,6 +266,19 @@ func projectionWarnings(ps []*project.Projection) []Message {
 		}
 	}
 	return out
+}
+
+// unmeasuredWarnings says that some classes of fault have a rate, but no episodes.
+func unmeasuredWarnings(ps []*project.Projection) []Message {
+	most := 0
+	for _, p := range ps {
+		most = max(most, unmeasured(p))
+	}
+	if most == 0 {
+		return nil
+	}
+	return []Message{{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf(
+		"The expected downtime omits up to %s of fault that no run measured. Only the worst case includes them. Inject those faults too.", humanize.Count(most, "class"))}}
 }
 
 // assumptionWarnings returns each warning of the projections once. It names the system unless all share it.
@@ -305,29 +304,4 @@ func yearlyLoss(l *project.Loss) string {
 		return "none seen"
 	}
 	return yearlyRange(l.Low, l.High)
-}
-
-// projectionResult names a best system only if the 95% interval of its difference from every other
-// system excludes zero.
-func projectionResult(ps []*project.Projection) string {
-	if len(ps) == 1 {
-		causes := "these faults"
-		if ps[0].Planned.To > 0 {
-			causes += " and planned maintenance"
-		}
-		return fmt.Sprintf("With %s, availability is %s nines.", causes, ninesRange(ps[0].LeastNines, ps[0].MostNines))
-	}
-	for _, p := range ps {
-		if slices.ContainsFunc(ps, func(q *project.Projection) bool {
-			d, ok := project.Longer(p, q)
-			return p != q && !(ok && d.Lo > 0 && p.Modelled == q.Modelled)
-		}) {
-			continue
-		}
-		if unmeasured(p) > 0 {
-			return p.System + " has significantly less downtime than the others under the faults that were measured."
-		}
-		return p.System + " has significantly less downtime than the others."
-	}
-	return "No system has significantly less downtime than all the others."
 }

@@ -13,7 +13,7 @@ import (
 // ProjectionParts returns the full tables of nines project: a part that compares all systems, a part for
 // each system, and the sources of the fault rates.
 func ProjectionParts(ps []*project.Projection) []Part {
-	parts := []Part{{Place: Lead, Tables: nonEmpty(expectedDowntime(ps), downtimeDifferences(ps), yearToYear(ps), notProjected(ps), projectionExclusions(ps))}}
+	parts := []Part{{Place: Lead, Tables: nonEmpty(expectedDowntime(ps), downtimeDifferences(ps), bestAndWorstCase(ps), yearToYear(ps), notProjected(ps), projectionExclusions(ps))}}
 	for _, p := range ps {
 		parts = append(parts, Part{Place: Systems, Title: p.System, Tables: nonEmpty(downtimeByClass(p), classEvidence(p), measureNext(p))})
 	}
@@ -36,50 +36,49 @@ func outlooks(p *project.Projection) []outlook {
 }
 
 func expectedDowntime(ps []*project.Projection) Table {
-	t := newTable("Downtime per year", 2, nameColumn("system"), nameColumn("fault rates"), numberColumn("measured faults (95% CI)"), numberColumn("estimate"), numberColumn("worst case"), numberColumn("nines"))
-	t.note("Measured faults: the expected downtime from the faults that were injected. The estimate is unknown if there are too few episodes, or if it depends on outages that ended only when the fault was healed. " +
-		"The worst case adds every unmeasured fault as an outage for as long as it lasts. The nines run from the worst case to the best.")
+	t := newTable("Downtime per year", 1, nameColumn("system"), numberColumn(expectedYearHeading), numberColumn("nines"), numberColumn(singleFaultsHeading))
+	t.note("The expected downtime is from the faults that were injected, at mid fault rates. Its interval covers the kinds of outage that were seen.")
+	for _, note := range expectedYearNotes(ps) {
+		t.note(note)
+	}
 	for _, p := range ps {
-		for _, o := range outlooks(p) {
-			worst := o.Worst
-			if math.IsNaN(float64(worst)) {
-				worst = project.Year
-			}
-			t.add(text(p.System), text(o.rates), text(yearlyRange(o.Lo, o.Hi)), estimate(o.Expected, p.Undetermined), text(yearly(worst)), text(ninesRange(ninesOf(worst), ninesOf(o.Lo))))
-		}
+		t.add(text(p.System), expectedYearCell(p), expectedNinesCell(p), singleFaultsCell(p))
 		if kindsDiffer(p) {
-			t.note(fmt.Sprintf("%s: the downtime is that of %s. Reads are down for %s per year, and writes for %s.", p.System, p.Of, yearlyRange(p.Kinds[0].From, p.Kinds[0].To), yearlyRange(p.Kinds[1].From, p.Kinds[1].To)))
+			t.note(fmt.Sprintf("%s: the downtime is that of %s. Reads are down for %s per year, and writes for %s.", p.System, p.Of, yearly(p.Kinds[0].Expected), yearly(p.Kinds[1].Expected)))
 		}
 		if p.Lost != nil {
 			t.note(fmt.Sprintf("%s: acknowledged writes lost per year: %s.", p.System, yearlyLoss(p.Lost)))
 			t.note(yearlyLossNote)
 		}
 		if p.Planned.To > 0 {
-			t.note(fmt.Sprintf("%s: planned maintenance accounts for %s.", p.System, yearlyRange(p.Planned.From, p.Planned.To)))
+			t.note(fmt.Sprintf("%s: planned maintenance accounts for %s.", p.System, yearly(p.Planned.Expected)))
 		}
 		if p.Modelled {
 			t.note("Modelled outages were simulated in virtual time, in which CPU time is free.")
 		}
 	}
+	if !slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expectation().Overlap > 0 }) {
+		t.drop(3)
+	}
 	return t
 }
 
-func downtimeDifferences(ps []*project.Projection) Table {
-	t := newTable("Differences between systems", 2, nameColumn("system"), nameColumn("compared with"), numberColumn("downtime saved per year (95% CI)"), nameColumn("significant"))
-	for i, b := range ps {
-		for _, a := range ps[:i] {
-			d, significant := project.Longer(a, b)
-			if a.Modelled != b.Modelled || !d.Exists() {
-				continue
+func bestAndWorstCase(ps []*project.Projection) Table {
+	t := newTable("Best and worst case", 2, nameColumn("system"), nameColumn("fault rates"), numberColumn("estimate"), numberColumn("measured faults"), numberColumn("worst case"), numberColumn("nines"))
+	t.note("These ranges decide the SLO. That of the measured faults allows for outages that the injections happened to miss, so it depends on their number. " +
+		"The worst case adds every unmeasured fault as an outage for as long as it lasts. The nines run from the worst case to the best.")
+	for _, p := range ps {
+		if p.Expectation().Extrapolated {
+			t.note(extrapolatedNote)
+		}
+		for _, o := range outlooks(p) {
+			worst := o.Worst
+			if math.IsNaN(float64(worst)) {
+				worst = project.Year
 			}
-			first, second := a, b
-			if d.Lo+d.Hi < 0 {
-				first, second, d.Lo, d.Hi = b, a, -d.Hi, -d.Lo
-			}
-			t.add(text(first.System), text(second.System), text(yearlyRange(project.Figure(d.Lo), project.Figure(d.Hi))), text(map[bool]string{true: "yes", false: "no"}[significant]))
+			t.add(text(p.System), text(o.rates), text(estimateText(o.Expected, p.Expectation().Extrapolated)), text(yearlyRange(o.Lo, o.Hi)), text(yearly(worst)), text(ninesRange(ninesOf(worst), ninesOf(o.Lo))))
 		}
 	}
-	t.note("A difference is significant if its interval excludes 0 at low, mid and high fault rates, and the same faults were measured for both systems.")
 	return t
 }
 
@@ -94,8 +93,8 @@ func yearToYear(ps []*project.Projection) Table {
 			y := &o.Years
 			t.add(text(p.System), text(o.rates), text(yearly(o.SD)), text(yearly(y.Median)), text(yearly(y.P95)), text(probability(o.NoOutage)), text(probabilityRange(y.AtWorst, y.AtBest)))
 		}
-		if p.Undetermined {
-			t.note("Where the estimate is unknown, the standard deviation and the percentiles assume that an outage which lasted until its fault was healed lasts until the repair.")
+		if p.Expectation().Extrapolated {
+			t.note("The standard deviation and the percentiles assume that an outage which lasted until its fault was healed lasts until the repair.")
 		}
 		if n := unmeasured(p); n > 0 {
 			worst := "Their worst case is unknown, so nothing follows for the SLO."
@@ -111,9 +110,20 @@ func yearToYear(ps []*project.Projection) Table {
 }
 
 func downtimeByClass(p *project.Projection) Table {
-	t := newTable(p.System+": downtime by class of fault", 1, nameColumn("class"), numberColumn("downtime per year"), numberColumn("estimate"), numberColumn("faults per year"), numberColumn("downtime per fault"), nameColumn("planned"))
+	t := newTable(p.System+": downtime by class of fault", 1, nameColumn("class"), numberColumn(expectedYearHeading), numberColumn("worst case"), numberColumn("faults per year"), numberColumn("downtime per fault"), nameColumn("planned"))
 	for _, c := range p.Classes {
-		t.add(text(c.Class), text(yearlyRange(c.From, c.To)), estimate(c.Expected, c.Undetermined), text(humanize.Digits(float64(c.Rate.Mid))), estimate(c.Mean, c.Undetermined), text(map[bool]string{true: "yes", false: "no"}[c.Planned]))
+		extrapolated := c.Undetermined && c.Until > 0
+		if extrapolated {
+			t.note(extrapolatedNote)
+		}
+		expected := estimateText(c.Expected, extrapolated)
+		switch {
+		case c.Censored > 0:
+			expected += " (≥ " + yearly(c.Lo) + ")"
+		case c.Episodes > 0 && c.Hi > 0:
+			expected += " (" + yearlyInterval(project.Estimate{Lo: c.Lo, Hi: c.Hi}) + ")"
+		}
+		t.add(text(c.Class), text(expected), text(yearly(c.To)), text(humanize.Digits(float64(c.Rate.Mid))), text(estimateText(c.Mean, extrapolated)), text(map[bool]string{true: "yes", false: "no"}[c.Planned]))
 	}
 	if p.Planned.To == 0 {
 		t.drop(5)

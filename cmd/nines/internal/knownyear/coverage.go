@@ -2,6 +2,7 @@ package knownyear
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 
@@ -21,6 +22,11 @@ type Result struct {
 	// beyond the longest injected fault, for the outages that outlast that fault.
 	Unobservable float64
 	OracleHeld   int
+	// Representative counts the campaigns whose longest faults showed an outage that lasts until the repair, or whose
+	// system has none. Covered counts those of them whose confidence interval contained the true value.
+	Representative, Covered int
+	// Beaten counts the campaigns that differed significantly from the previous one, although the system is the same.
+	Beaten int
 }
 
 // Share returns the fraction of campaigns whose range contained the true value.
@@ -44,19 +50,33 @@ func Hold(s System, campaigns int, seed uint64) (Result, error) {
 		{Name: "crash", Rate: project.Range{Low: s.Rate, Mid: s.Rate, High: s.Rate}, Faults: []string{fault}, Repair: s.Repair},
 	}}
 	var widths, oracles []float64
+	truth := project.Figure(-project.Year * math.Expm1(-r.Downtime/project.Year)) // overlapping outages count once
+	var previous *project.Projection
 	for range campaigns {
 		seen := project.System{Name: s.Name}
 		var stuck []bool
+		representative := s.Stuck == 0
 		for _, length := range s.Lengths {
 			for range episodesPerCampaign / len(s.Lengths) {
 				e, until := s.episode(rng, length)
 				seen.Episodes, stuck = append(seen.Episodes, e), append(stuck, until)
+				representative = representative || until && length == slices.Max(s.Lengths)
 			}
 		}
 		p, err := project.Project(seen, table, project.Options{SLO: 0.9999, Years: 1, Seed: rng.Uint64()})
 		if err != nil {
 			return r, fmt.Errorf("check the projection of %s: %w", s.Name, err)
 		}
+		if representative {
+			r.Representative++
+			if p.Expected.Lo <= truth && truth <= p.Expected.Hi {
+				r.Covered++
+			}
+		}
+		if previous != nil && (project.Compare(p, previous).Less || project.Compare(previous, p).Less) {
+			r.Beaten++
+		}
+		previous = p
 		lo, hi := float64(p.Mid.Lo), float64(p.Mid.Hi)
 		if lo <= r.Downtime && r.Downtime <= hi {
 			r.Held++

@@ -23,6 +23,8 @@ type System struct {
 	Lengths []float64
 	// Watch is how long after healing a campaign waits for service to return.
 	Watch float64
+	// LongTail means that much of the mean failover comes from failovers too rare for a campaign to see.
+	LongTail bool
 }
 
 // outage draws the total outage of a fault of the given length, and the part of it after healing.

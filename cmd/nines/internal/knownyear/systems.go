@@ -20,6 +20,7 @@ func Systems() []System {
 
 	tail := of("failovers with a long tail", 0)
 	tail.Failover = lognormal(1.5, 1.5)
+	tail.LongTail = true
 	two := of("bimodal: a second election in 1 of 4", 0.1)
 	two.Failover = either(0.25, lognormal(25, 0.4), usual)
 	slow := of("failovers longer than short faults", 0.1)

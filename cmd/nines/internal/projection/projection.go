@@ -276,6 +276,7 @@ func (c *Request) present(t console.Terminal, all []*project.Projection) error {
 	}
 	switch {
 	case c.JSON:
+		project.Rank(all)
 		return console.WriteJSON(t.Out, all)
 	case c.Quiet:
 		return nil
