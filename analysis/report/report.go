@@ -61,6 +61,8 @@ func (v View) print(w io.Writer, s section.Summary) error {
 type Beside struct {
 	Years   []*project.Projection // projections for the run's systems, with the built-in fault rates
 	Against Other                 // the run with which real-time and virtual-time downtime are compared
+
+	NoChartFiles bool // [Write] omits charts/, which takes most of its time; the page keeps its charts
 }
 
 // Other is another run. The zero value means that there is none.
@@ -132,7 +134,9 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 	if err == nil {
 		err = errors.Join(write(filepath.Join(dir, results.TablesFile), tables), episodes.Of(summaries).Write(filepath.Join(dir, results.EpisodesFile)))
 	}
-	err = errors.Join(err, writeCharts(filepath.Join(dir, results.ChartsDir), r))
+	if !b.NoChartFiles {
+		err = errors.Join(err, writeCharts(filepath.Join(dir, results.ChartsDir), r))
+	}
 	if page.Wait(); pageErr != nil {
 		err = errors.Join(err, fmt.Errorf("make the page: %w", pageErr))
 	}

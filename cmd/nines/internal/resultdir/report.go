@@ -19,6 +19,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/humanize"
 	"nines/internal/base/longjson"
+	"nines/internal/scorecard"
 	"nines/results"
 )
 
@@ -58,7 +59,18 @@ func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) (
 	if err != nil {
 		return nil, err
 	}
-	return ps, report.Write(run.Dir(), m, all, report.Beside{Years: ps, Against: other})
+	return ps, report.Write(run.Dir(), m, all, report.Beside{Years: ps, Against: other, NoChartFiles: inQuickScorecard(run.Dir())})
+}
+
+// inQuickScorecard reports whether a run is a step of a scorecard that has no saturation search.
+func inQuickScorecard(dir string) bool {
+	var card scorecard.Card
+	if err := results.ReadJSON(filepath.Join(dir, "..", "..", scorecard.File), "nines scorecard", &card); err != nil {
+		return false
+	}
+	return slices.ContainsFunc(card.Rows, func(r scorecard.Row) bool {
+		return r.System == filepath.Base(filepath.Dir(dir)) && !r.Plans(scorecard.SearchStep)
+	})
 }
 
 // Print prints the results of a run in the requested mode.
