@@ -110,7 +110,7 @@ func (m faultMap) draw(dc draw.Canvas, f Format) {
 	}
 }
 
-// drawTwoLines centres text vertically. It wraps once if necessary, and truncates what still does not fit.
+// drawTwoLines centres text vertically. It wraps once and shrinks if necessary, and truncates what still does not fit.
 func drawTwoLines(dc draw.Canvas, style text.Style, at vg.Point, s string, room vg.Length) {
 	fits := func(line string) bool { return style.Width(line) <= room }
 	s = sanitize(s)
@@ -120,6 +120,9 @@ func drawTwoLines(dc draw.Canvas, style text.Style, at vg.Point, s string, room 
 	lines := humanize.WrapWords(strings.Fields(s), "", fits)
 	if len(lines) > 1 {
 		lines = []string{lines[0], strings.Join(lines[1:], " ")}
+	}
+	if slices.ContainsFunc(lines, func(line string) bool { return !fits(line) }) {
+		style.Font.Size *= 0.8
 	}
 	leading := 1.15 * style.Font.Size
 	at.Y += leading*vg.Length(len(lines)-1)/2 - 0.35*style.Font.Size

@@ -14,6 +14,7 @@ import (
 const (
 	neverRecovered  = "!"
 	partlyRecovered = "~"
+	degraded        = "#"
 	lostWrites      = "^"
 	unsupported     = "n/a"
 	unmeasured      = "n/m"
@@ -41,7 +42,7 @@ func Seconds(c view.FaultCell) string {
 	return text
 }
 
-// Marks says whether the system failed to recover, and whether it lost writes.
+// Marks says whether the system failed to recover, served few requests although it was up, or lost writes.
 func Marks(c view.FaultCell) (marks string) {
 	switch c.Recovered {
 	case c.Injections:
@@ -49,6 +50,9 @@ func Marks(c view.FaultCell) (marks string) {
 		marks = neverRecovered
 	default:
 		marks = partlyRecovered
+	}
+	if c.Degraded {
+		marks += degraded
 	}
 	if c.Lost.Estimate > 0 {
 		marks += lostWrites

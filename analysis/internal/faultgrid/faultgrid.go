@@ -119,6 +119,7 @@ func Legend(t *view.FaultTable) (notes []string) {
 	for _, m := range []struct{ mark, meaning string }{
 		{neverRecovered, "Did not recover before the fault ended: still down, or down again and again."},
 		{partlyRecovered, "Recovered before the fault ended in only some injections."},
+		{degraded, "Most requests failed or were late even outside the outages."},
 		{lostWrites, "Lost acknowledged writes, so it is not ranked."},
 	} {
 		if slices.ContainsFunc(cells, func(c view.FaultCell) bool { return strings.Contains(Marks(c), m.mark) }) {

@@ -55,6 +55,10 @@ type FaultCell struct {
 	Violated    bool   // some trial had a consistency violation, even if Outage leaves it out
 	Unsupported string // why the fault cannot be injected, if so
 
+	// Degraded is set if the system was up for most of the fault, and yet most requests of that time were not good. One
+	// good probe ends an outage, such as that of a client on the node which owns the key.
+	Degraded bool
+
 	WorseThan []int // the columns whose outage is significantly shorter
 	// Groups numbers the sets of cells in the row that do not differ, from the best. Two cells differ significantly if
 	// they share no group. It is nil if the row has no difference, or if the cell was not compared.
@@ -208,7 +212,10 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 		}
 	}
 	if len(used) > 0 {
-		c.Trial = used[len(used)/2].Trial
+		median := used[len(used)/2]
+		c.Trial = median.Trial
+		up := 1 - c.Outage.Estimate/float64(min(median.End, median.Until)-median.Start)
+		c.Degraded = up > 0.5 && c.Good.Estimate < up/2
 	}
 	for _, e := range in.Episodes {
 		if !slices.Contains(c.trials, e.Trial) {

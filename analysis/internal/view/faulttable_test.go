@@ -26,7 +26,7 @@ func lateWrites(fault string, nodes int, lengths ...analysis.MS) *analysis.Summa
 	for i, length := range lengths {
 		at := analysis.MS(20000 * i)
 		writes.SLO.List = append(writes.SLO.List, analysis.Outage{Start: at, Length: length, Lower: length - 20, Upper: length + 20})
-		s.Episodes = append(s.Episodes, analysis.Episode{Fault: fault, Evidence: "seen", For: 10000, Start: at, HealFrom: at + 10000, Until: at + 20000,
+		s.Episodes = append(s.Episodes, analysis.Episode{Fault: fault, Evidence: "seen", For: 10000, Start: at, HealFrom: at + 10000, End: at + 10000, Until: at + 20000,
 			ByKind: []analysis.EpKind{{Kind: "write", OutSLO: analysis.Stretches{Total: length}}}})
 	}
 	return s
@@ -58,6 +58,20 @@ func TestFaultCell(t *testing.T) {
 	}
 	if c[2].Outage.Missing != metric.NotApplicable || c[3].Outage.Missing != metric.NotInjected {
 		t.Errorf("missing because of %v and %v", c[2].Outage.Missing, c[3].Outage.Missing)
+	}
+}
+
+func TestShortOutageDoesNotHideFailedRequests(t *testing.T) {
+	for _, c := range []struct {
+		outage analysis.MS
+		good   uint64
+		want   bool
+	}{{100, 3, true}, {1000, 60, false}, {9900, 0, false}} {
+		s := lateWrites("delay(leader, 200ms)", 3, c.outage)
+		s.Episodes[0].Requests = &analysis.Counts{Due: 100, Good: c.good}
+		if got := NewFaultTable([]FaultColumn{columnOf(s)}).Rows[0].Cells[0].Degraded; got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
 	}
 }
 
