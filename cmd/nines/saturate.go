@@ -147,7 +147,10 @@ func (c *saturateCmd) search(s *scenario.Scenario) results.Search {
 	isServer := func(y scenario.System) bool { return !assembly.HostOf(s.Host, y.Name).Virtual }
 	if !slices.ContainsFunc(s.Systems, isServer) {
 		// These sessions need no connections. At 3 ms per write, 512 of them could not exceed 170,000 op/s.
-		p.MaxSessions = 4096
+		// With transfers, more sessions would lock so many accounts that they measure conflicts.
+		if s.Workload.Accounts == 0 {
+			p.MaxSessions = 4096
+		}
 		p.MaxRate = 2_000_000
 	}
 	if c.MaxRate != nil {

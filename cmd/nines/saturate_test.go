@@ -64,3 +64,14 @@ func TestSaturateLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestSaturateLimitsSessionsOfTransfers(t *testing.T) {
+	c := saturateCmd{Scenario: "saturate", Systems: []string{"2pc"}, Set: []string{"workload.name=bank"}}
+	s, err := c.effective()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p := c.search(s); p.MaxSessions != 512 {
+		t.Errorf("%+v", p)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"nines/analysis/saturation"
 	"nines/internal/base/humanize"
 	"nines/internal/scorecard"
+	"nines/internal/shard"
 	"nines/results"
 )
 
@@ -50,7 +51,7 @@ func (k scoreKind) faults() (all []Table) {
 
 func leaderless(t *view.ScoreFaults) (names []string) {
 	for _, c := range t.Columns {
-		if g := c.Trials[0].Facts.Guarantees; g.Leaderless || g.Partitioned && !g.Replicated {
+		if f := &c.Trials[0].Facts; f.Guarantees.Leaderless || len(shard.ReplicaSets(f)) == 0 {
 			names = append(names, c.Name)
 		}
 	}
