@@ -23,6 +23,7 @@ func scoreConditions(c *scorecard.Card, scores []view.Score) (all []Message) {
 		{"SLO", sloCondition},
 		{"Cluster", clusterCondition},
 		{"Faults", faultCondition},
+		{"Load under faults", faultLoadCondition},
 		{"Fault rates", rateCondition},
 	} {
 		if stated := perSystem(scores, condition.of); stated != "" {
@@ -30,7 +31,7 @@ func scoreConditions(c *scorecard.Card, scores []view.Score) (all []Message) {
 		}
 	}
 	if worst := worstYearSentence(projectionsOf(scores)); worst != "" {
-		all = append(all, Message{Text: worst})
+		all = append(all, Message{Label: "Downtime", Text: worst})
 	}
 	if changed := departures(scores); changed != "" {
 		all = append(all, Message{Label: "Library settings", Text: changed})
@@ -138,6 +139,20 @@ func faultCondition(s *scorecard.Steps) string {
 		length = "for " + millis(crashes.Episodes[0].For)
 	}
 	return fmt.Sprintf("%s of each, %s; %s", humanize.Count(len(crashes.Episodes), "injection"), length, timeouts)
+}
+
+// faultLoadCondition explains the good requests of the table of faults.
+func faultLoadCondition(s *scorecard.Steps) string {
+	set := s.Faults.Settings
+	if set == nil {
+		return ""
+	}
+	reads, _ := strconv.ParseFloat(set["workload.reads"], 64)
+	nodes := "with the policy " + set["load.policy"]
+	if set["load.policy"] == "round-robin" {
+		nodes = "to each node in turn, even if it has failed"
+	}
+	return fmt.Sprintf("%s requests/s (%.3g%% reads) %s", set["load.rate"], 100*reads, nodes)
 }
 
 // rateCondition lists the causes of a projection, each with the sum of its rates for leader and followers.

@@ -79,6 +79,7 @@ func (k scoreKind) year() Table {
 		}
 		t.add(append(row, verdictCell(s.Verdict))...)
 	}
+	t.note("The year has only the faults that have a rate in " + scorecard.RatesFile + ".")
 	t.Notes = append(t.Notes, expectedYearNotes(projectionsOf(k.scores))...)
 	return t
 }
