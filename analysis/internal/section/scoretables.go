@@ -80,8 +80,31 @@ func (k scoreKind) year() Table {
 		t.add(append(row, verdictCell(s.Verdict))...)
 	}
 	t.note("The year has only the faults that have a rate in " + scorecard.RatesFile + ".")
-	t.Notes = append(t.Notes, expectedYearNotes(projectionsOf(k.scores))...)
+	t.Notes = slices.Concat(t.Notes, k.yearDifferences(), expectedYearNotes(projectionsOf(k.scores)))
 	return t
+}
+
+// yearDifferences names the significant differences within each class. Systems that lose to the same others share a sentence.
+func (k scoreKind) yearDifferences() (notes []string) {
+	var winners []string
+	losers := map[string][]string{}
+	projected := slices.DeleteFunc(slices.Clone(k.scores), func(s view.Score) bool { return s.Steps.Year == nil })
+	for _, s := range projected {
+		var better []string
+		for _, other := range projected {
+			if other.Name != s.Name && other.Faults == s.Faults && other.Violations == nil && project.Compare(other.Steps.Year, s.Steps.Year).Less {
+				better = append(better, other.Name)
+			}
+		}
+		if names := humanize.All(better); names != "" {
+			winners = appendNew(winners, names)
+			losers[names] = append(losers[names], s.Name)
+		}
+	}
+	for _, names := range winners {
+		notes = append(notes, fmt.Sprintf("Downtime is significantly longer for %s than for %s.", humanize.All(losers[names]), names))
+	}
+	return notes
 }
 
 func projectionsOf(scores []view.Score) (all []*project.Projection) {

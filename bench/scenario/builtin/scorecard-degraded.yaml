@@ -1,5 +1,5 @@
 name: scorecard-degraded
-description: The faults of nines scorecard that leave a real server's nodes running, with slow or unreliable links and disks. It has 7 trials of 3 minutes per system, so use --jobs auto.
+description: More faults of nines scorecard for real servers. Their links and disks are slow or unreliable. It has 7 trials of 3 minutes per system, so use --jobs auto.
 # A server may react to these faults late, so they have a fixed length.
 systems: [etcd]
 matrix:
