@@ -72,7 +72,7 @@ func (k scoreKind) year() Table {
 		s := &k.scores[i]
 		row := []Cell{text(s.Name), absent(metric.NotMeasured), absent(metric.NotMeasured)}
 		if p := s.Steps.Year; p != nil {
-			row = []Cell{text(s.Name), expectedYearCell(p), text(ninesDown(p.Expected.Value))}
+			row = []Cell{text(s.Name), expectedYearCell(p), expectedNinesCell(p)}
 		}
 		if k.commit {
 			row = append(row, value(s.InDoubt))
