@@ -35,7 +35,7 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	}
 	out.slo = st.summarize(slo, st.Period)
 	out.slo.Uncounted = Unobserved(&out.gaps)
-	out.sloSlack = t.Facts.Deadline
+	out.sloSlack = t.Facts.Deadline + st.Period - st.Step
 	return out
 }
 

@@ -100,3 +100,22 @@ func TestFaultOutlastsEpisode(t *testing.T) {
 		}
 	}
 }
+
+// The failed probes of an isolated node can precede an outage that its return causes. That must not make it an
+// outage of the fault, which a projection would extend until the repair.
+func TestOutageOnHealingBesideFailedNode(t *testing.T) {
+	for failed := range uint16(3) {
+		in := recordtest.WithOutages(nil)
+		in.Facts.Deadline = 2 * msec
+		for i := range in.Samples {
+			s := &in.Samples[i]
+			isolated := s.Node == failed && s.Due >= 4*time.Second
+			if (isolated || s.Due >= 8*time.Second) && s.Due < 9*time.Second {
+				s.Outcome = bench.Rejected
+			}
+		}
+		if e := analyze(in).Episodes[0]; e.Inject.SLO.Length != 0 || e.Heal.SLO.Length < 990 {
+			t.Errorf("node %d: %+v during the fault, and %+v after healing", failed, e.Inject.SLO, e.Heal.SLO)
+		}
+	}
+}

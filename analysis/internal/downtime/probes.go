@@ -43,7 +43,7 @@ type outages struct {
 	stream    *probeStream // nil if the requests of an imported history stand in for probes
 	// How long before its cause an outage may appear to start. A gap starts near the last
 	// success, or earlier if a fault stops probes that are in flight. A probe that missed the
-	// deadline may have been due a whole deadline earlier.
+	// deadline may have been due a whole deadline earlier, and after the probes of nodes that were already down.
 	gapSlack, sloSlack time.Duration
 }
 
