@@ -2,6 +2,7 @@ package servicetest
 
 import (
 	"context"
+	"net"
 	"net/rpc"
 	"path/filepath"
 	"strings"
@@ -35,6 +36,12 @@ func fillBuffer(f *Files) {
 	client := rpc.NewClient(conn)
 	for range 3 {
 		go client.Call("Peer.Take", make([]byte, 2<<20), new(int))
+	}
+}
+
+func listenOnLoopback(*Files) {
+	if l, err := net.Listen("tcp", "127.0.0.1:0"); err == nil {
+		go l.Accept()
 	}
 }
 
@@ -77,6 +84,13 @@ func TestStuckSearchGoesOnInRealTime(t *testing.T) {
 	g := newGoTest(t)
 	g.env = append(g.env, "NINES_SEARCH=1s", "NINES_SET=timing.election=250ms; regression.safety_only=true")
 	_, _ = g.output("dials with a mutex", search, fallback, "dialWithMutex(", "no finding in 1 trial")
+}
+
+// No partition would cut such a service, so a result in real time would mislead.
+func TestRealSocketEndsTheTest(t *testing.T) {
+	g := newGoTest(t)
+	g.run("uses a socket", benchmark, false, "virtual time is stuck", "real socket")
+	g.run("uses a socket", search, false, "virtual time is stuck", "real socket")
 }
 
 func TestDeadlockIsAFinding(t *testing.T) {

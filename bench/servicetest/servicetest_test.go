@@ -36,10 +36,11 @@ func childService() Service {
 		}},
 		"dials with a mutex": {started: dialWithMutex},
 		"fills a buffer":     {started: fillBuffer},
+		"uses a socket":      {started: listenOnLoopback},
 		"deadlocks":          {started: func(f *Files) { go deadlock(f) }},
 		"hangs in Close":     {closing: deadlock},
 		"has a certificate": {put: func(*Files) error {
-			if age := time.Now().Unix() - issued.Unix(); age < 0 || age > 3600 {
+			if age := time.Now().Unix() - issued.Unix(); age < 0 || age > 2*3600 || time.Now().UTC().Minute() > 5 {
 				return errors.New("the certificate is not valid")
 			}
 			return nil

@@ -64,7 +64,8 @@ func (r *benchmark) measure(b *testing.B, c *benchCase) {
 		for wanted++; len(trials) < wanted; {
 			summary, err := c.runNext(b.Context(), r.crashes, r.artifacts)
 			trials = append(trials, summary)
-			if r.suite.mayLeaveVirtualTime(r.overrides) && errors.As(err, &r.unsaid) {
+			if stuck, ok := errors.AsType[*virtualtime.StuckError](err); ok && !stuck.RealIO && r.suite.mayLeaveVirtualTime(r.overrides) {
+				r.unsaid = stuck
 				trials, c.done = nil, earlier
 				err = r.leaveVirtualTime()
 			}

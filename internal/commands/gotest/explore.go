@@ -46,7 +46,7 @@ func (u Suite) Explore(t testing.TB, limits Search) {
 			start: explore.State{Seed: seed}, eitherClock: u.mayLeaveVirtualTime(overrides),
 		}
 		lines, failed, err := s.run(t.Context(), budget, limits.Trials)
-		if stuck, ok := errors.AsType[*virtualtime.StuckError](err); ok && s.eitherClock {
+		if stuck, ok := errors.AsType[*virtualtime.StuckError](err); ok && s.eitherClock && !stuck.RealIO {
 			warnOfRealTime(t.Name(), stuck)
 			inRealTime, _, refused := u.inRealTime().spaces(overrides, limits)
 			if refused != nil {

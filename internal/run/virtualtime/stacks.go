@@ -33,6 +33,8 @@ func runs(g stacks.Goroutine) bool {
 	return !slices.ContainsFunc(blocked, func(state string) bool { return strings.HasPrefix(g.State, state) })
 }
 
+func waitsForIO(g stacks.Goroutine) bool { return g.State == "IO wait" }
+
 // cause says why a goroutine stops the clock, and what would avoid that.
 func cause(g stacks.Goroutine) string {
 	switch {
@@ -41,7 +43,7 @@ func cause(g stacks.Goroutine) string {
 	case g.WaitsForMutex():
 		return "A goroutine waits for a mutex, whose holder sleeps, waits for the network or is deadlocked. " +
 			"Release the mutex before waiting, or replace it with a channel."
-	case g.State == "IO wait":
+	case waitsForIO(g):
 		return "A goroutine waits for a real socket or pipe, which no fault affects. Use only the listener and the dialer that the node was given."
 	}
 	return "A goroutine waits for a channel or a WaitGroup from outside the trial. Create it when the node starts."

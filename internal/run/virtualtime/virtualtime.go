@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -29,6 +30,7 @@ const DefaultTimeout = time.Minute
 type StuckError struct {
 	At     time.Duration // roughly how far the measured period got
 	Cause  string        // the stacks and the remedies, unless [Bubble.Stuck] is set
+	RealIO bool          // a goroutine waits for a real socket or pipe, which faults would not affect in real time either
 	lasted time.Duration
 }
 
@@ -53,7 +55,8 @@ type Bubble struct {
 	Timeout time.Duration
 	// FullTimeout waits for Timeout even if every goroutine is blocked. One may wait for work outside the bubble.
 	FullTimeout bool
-	// Today starts the clock at the real time, and not in the year 2000, so that current certificates are valid.
+	// Today starts the clock at the next full hour, and not in the year 2000, so that current certificates are valid.
+	// Work that is aligned to the clock, such as a task every minute, still falls on the same time in each trial.
 	Today bool
 	// Stuck is called when a trial has made no progress for Timeout. It must end the process, because a
 	// stuck bubble cannot be cancelled.
@@ -82,7 +85,7 @@ func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	var err error
 	stuck := b.enter(clock, func(ctx context.Context) {
 		if b.Today {
-			time.Sleep(time.Until(began.Truncate(time.Second).Add(time.Second)))
+			time.Sleep(time.Until(began.Truncate(time.Hour).Add(time.Hour)))
 		}
 		cfg.Began = func(c bench.Cluster, base time.Time) {
 			setup.TellBase(c, base)
@@ -203,7 +206,9 @@ func (b *Bubble) await(c *bubbleClock, ended <-chan struct{}) error {
 		}
 		if hangs || !b.FullTimeout && blocked >= enoughLooks {
 			c.abandoned.Store(true)
-			return c.stuckError(time.Since(began).Round(time.Second), explain(all))
+			err := c.stuckError(time.Since(began).Round(time.Second), explain(all))
+			err.RealIO = slices.ContainsFunc(all, waitsForIO)
+			return err
 		}
 	}
 }
@@ -224,7 +229,7 @@ func (b *Bubble) awaitShutdown(c *bubbleClock, ended <-chan struct{}) {
 	c.leaked.Store(true)
 }
 
-func (c *bubbleClock) stuckError(lasted time.Duration, cause string) error {
+func (c *bubbleClock) stuckError(lasted time.Duration, cause string) *StuckError {
 	return &StuckError{At: max(c.now(), time.Duration(c.passed.Load())), Cause: cause, lasted: lasted}
 }
 
