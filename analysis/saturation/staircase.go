@@ -22,6 +22,7 @@ const (
 // How a search keeps to its time limit.
 const (
 	closedLoopShare = 0.2  // no closed-loop trial starts that would end after this part of the limit
+	peakShare       = 0.3  // the same for the trial with the most sessions, which may find the peak
 	trialsShare     = 0.95 // the rest of the limit is for writing the report
 	minOpenTrials   = 4    // these run even if the system is so slow to start that they exceed the limit
 )
@@ -76,7 +77,11 @@ func (y *System) remaining(p results.Search, took []time.Duration) (closed []int
 	if p.TimeLimit == 0 || len(took) == 0 {
 		return closed, open
 	}
-	closed = closed[:min(len(closed), trialsWithin(closedLoopShare*p.TimeLimit.Seconds(), took))]
+	allowed := trialsWithin(closedLoopShare*p.TimeLimit.Seconds(), took)
+	if slices.Contains(closed, p.MaxSessions) && trialsWithin(peakShare*p.TimeLimit.Seconds(), took) > 0 {
+		allowed = max(allowed, 1)
+	}
+	closed = closed[:min(len(closed), allowed)]
 	fitting := trialsWithin(trialsShare*p.TimeLimit.Seconds(), took) - len(closed)
 	return closed, min(open, max(0, fitting, minOpenTrials-len(y.Open)))
 }

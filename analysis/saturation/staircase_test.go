@@ -177,6 +177,11 @@ func TestStaircaseKeepsTimeLimit(t *testing.T) {
 			t.Errorf("trials of %v: %+v after %v", each, y.Knee, took)
 		}
 	}
+	short := newMachine(1)
+	short.each = staircase.TimeLimit / 8
+	if y, _ := short.search(t, staircase); len(y.Closed) != 2 {
+		t.Errorf("a search of eight trials must try the most sessions: %+v", y.Closed)
+	}
 	slow := newMachine(1)
 	slow.each = 5 * time.Minute
 	if y, _ := slow.search(t, staircase); len(y.Closed) != 1 || len(y.Open) != 4 || !y.Knee.Found() {
