@@ -87,9 +87,11 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string, 
 	if err := p.addFaults(); err != nil || c.Quick {
 		return p.ScorePlan, err
 	}
+	if err := p.addSpeed(count); err != nil {
+		return p.ScorePlan, err
+	}
 	p.addFixedRates()
-	err := p.addSpeed(count)
-	return p.ScorePlan, err
+	return p.ScorePlan, nil
 }
 
 func (p *scorePlanner) run(scenarioName string, sets []string) *runCmd {
@@ -111,22 +113,32 @@ func (p *scorePlanner) addOptional(step string, run *runCmd) {
 	}
 }
 
-// runSets returns the user's --set arguments for a step of Runs, without those of the given fields.
-func (p *scorePlanner) runSets(except ...string) []string {
-	if p.InProcess { // virtual time has no real files
-		except = append(except, "disk")
-	}
-	return withoutFields(p.sets, except...)
-}
-
-func (p *scorePlanner) addFaults() error {
+// faultRun returns the command of the step faults.
+func (p *scorePlanner) faultRun() (*runCmd, error) {
 	sets := p.recipe.faultSets
 	if p.cmd.Quick {
 		sets = slices.Concat(sets, p.recipe.quickSets)
 	}
-	run := p.run(p.recipe.faults, slices.Concat(sets, p.runSets("duration", "warmup", "workload")))
+	own := withoutFields(p.sets, "duration", "warmup", "workload")
 	if !p.InProcess {
+		run := p.run(p.recipe.faults, slices.Concat(sets, own))
 		run.Jobs = runner.AutoJobs
+		return run, nil
+	}
+	own = withoutFields(own, "disk") // virtual time has no real files
+	run := p.run(p.recipe.faults, slices.Concat(sets, own))
+	s, err := run.effective()
+	if err == nil && s.Timing.Election > time.Second { // a fault must outlast the slowest failover
+		longer := []string{"faults[0].for=" + (10 * s.Timing.Election).String(), "faults[0].recover=" + (20 * s.Timing.Election).String()}
+		run.Set = slices.Concat(sets, longer, own)
+	}
+	return run, err
+}
+
+func (p *scorePlanner) addFaults() error {
+	run, err := p.faultRun()
+	if err != nil {
+		return err
 	}
 	if err := p.add(scorecard.FaultStep, run); err != nil {
 		return err
@@ -141,7 +153,10 @@ func (p *scorePlanner) addFaults() error {
 
 // addFixedRates adds the steps in which all systems get the same rate.
 func (p *scorePlanner) addFixedRates() {
-	own := p.runSets("faults", "probes", "repeat", "time", "load.rate", "duration")
+	own := withoutFields(p.sets, "faults", "probes", "repeat", "time", "load.rate", "duration")
+	if p.InProcess && p.Speed.Search.Scenario.Disk.Kind == scenario.Files {
+		own = withoutFields(own, "disk")
+	}
 	common := slices.Concat(p.recipe.speedSets, own)
 	if !p.InProcess {
 		common = append(common, "time=real")
@@ -184,10 +199,14 @@ func (p *scorePlanner) addSpeed(count int) (err error) {
 		return err
 	}
 	p.Speed = &runner.ScoreSpeed{Search: runner.Plan{Scenario: s, Command: search.command()}, Params: params}
+	least := s.Duration
+	if p.InProcess && !slices.ContainsFunc(own, func(set string) bool { return setsField(set, "duration") }) {
+		least = time.Second // which holds thousands of requests
+	}
 	p.Speed.HalfLoad = func(knee float64) (runner.Plan, error) {
 		enough := time.Duration(math.Ceil(minOperations/(knee/2))) * time.Second
 		half := []string{
-			"repeat=3", "duration=" + max(enough, s.Duration).String(),
+			"repeat=3", "duration=" + max(enough, least).String(),
 			"load.rate=50% of knee", fmt.Sprintf("load.knee={%q: %.0f}", p.System, knee),
 		}
 		return p.run("saturate", slices.Concat(sets, half)).plan()

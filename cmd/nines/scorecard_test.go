@@ -129,3 +129,20 @@ func TestScorecardUsesTheStorageOfEtcd(t *testing.T) {
 		}
 	}
 }
+
+func TestScorecardFollowsTimeoutAndDisk(t *testing.T) {
+	c := scorecardCmd{Systems: []string{"paxos"}, Set: []string{"timing.election=5s", "disk.sync=10ms"}, secrets: new(redact.Secrets)}
+	plans, err := c.plans()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, run := range plans[0].Runs {
+		s := run.Plan.Scenario
+		if len(s.Faults) > 0 && s.Faults[0].For != 50*time.Second {
+			t.Errorf("%s: faults of %v, want ten election timeouts", run.Name, s.Faults[0].For)
+		}
+		if len(s.Faults) == 0 && s.Disk.Sync != 10*time.Millisecond {
+			t.Errorf("%s: fsyncs of %v", run.Name, s.Disk.Sync)
+		}
+	}
+}

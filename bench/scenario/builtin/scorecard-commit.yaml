@@ -1,6 +1,6 @@
 name: scorecard-commit
 description: The faults of nines scorecard for commit protocols. A node fails at random times, or between a coordinator's votes and its decision. 3PC violates atomicity. Runs in virtual time.
-systems: [2pc, 3pc, paxoscommit, 2pc-raft]
+systems: [2pc, 3pc, paxoscommit]
 time: virtual
 matrix:
   # Where shards are not replicated, both roles are random nodes. The fault rates of nines project need both.

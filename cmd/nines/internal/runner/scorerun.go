@@ -64,6 +64,11 @@ func (r *scoreRun) runVirtual(ctx context.Context, plans []ScorePlan) (passed []
 			break
 		}
 		show.Line("[%d/%d] %s: trials in virtual time; results: %s", i+1, len(plans), p.System, filepath.Join(r.dir, p.System))
+		for _, step := range p.Runs {
+			for _, line := range notices(step.Plan.Scenario) {
+				show.LineOnce("%s", line)
+			}
+		}
 		running.Go(func() {
 			passed[i] = r.runSteps(ctx, p, console.Mode{Quiet: true})
 			<-slots
