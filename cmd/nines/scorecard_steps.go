@@ -151,9 +151,14 @@ func (p *scorePlanner) addFaults() error {
 	return nil
 }
 
+// faultlessSets returns the user's --set arguments that apply to the steps without faults.
+func (p *scorePlanner) faultlessSets() []string {
+	return withoutFields(p.sets, "faults", "probes", "repeat", "time", "load.rate")
+}
+
 // addFixedRates adds the steps in which all systems get the same rate.
 func (p *scorePlanner) addFixedRates() {
-	own := withoutFields(p.sets, "faults", "probes", "repeat", "time", "load.rate", "duration")
+	own := withoutFields(p.faultlessSets(), "duration")
 	if p.InProcess && p.Speed.Search.Scenario.Disk.Kind == scenario.Files {
 		own = withoutFields(own, "disk")
 	}
@@ -181,7 +186,7 @@ const (
 
 func (p *scorePlanner) addSpeed(count int) (err error) {
 	c := p.cmd
-	own := withoutFields(p.sets, "faults", "probes", "repeat", "time", "load.rate")
+	own := p.faultlessSets()
 	sets := slices.Concat(p.recipe.speedSets, []string{"duration=2s"}, own)
 	search := saturateCmd{Scenario: "saturate", Systems: []string{p.name}, Seed: c.Seed, Set: sets, secrets: c.secrets}
 	search.MaxRate = c.MaxRate
