@@ -126,10 +126,16 @@ func (p *scorePlanner) faultRun() (*runCmd, error) {
 		return run, nil
 	}
 	own = withoutFields(own, "disk") // virtual time has no real files
+	length := 10 * time.Second       // as in the scenarios
+	if slices.ContainsFunc(own, func(set string) bool { return setsField(set, "faults[0].hold") }) {
+		length = 30 * time.Second // it is then only a limit, which must exceed the hold
+		sets = slices.Concat(sets, []string{"faults[0].for=" + length.String()})
+	}
 	run := p.run(p.recipe.faults, slices.Concat(sets, own))
 	s, err := run.effective()
 	if err == nil && s.Timing.Election > time.Second { // a fault must outlast the slowest failover
-		longer := []string{"faults[0].for=" + (10 * s.Timing.Election).String(), "faults[0].recover=" + (20 * s.Timing.Election).String()}
+		length = max(length, 10*s.Timing.Election)
+		longer := []string{"faults[0].for=" + length.String(), "faults[0].recover=" + (20 * s.Timing.Election).String()}
 		run.Set = slices.Concat(sets, longer, own)
 	}
 	return run, err

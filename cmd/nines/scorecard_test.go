@@ -146,3 +146,13 @@ func TestScorecardFollowsTimeoutAndDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestScorecardAcceptsLongHold(t *testing.T) {
+	for _, election := range []string{"1s", "2s"} {
+		sets := []string{"faults[0].hold=25s", "timing.election=" + election}
+		c := scorecardCmd{Systems: []string{"paxos", "2pc"}, Quick: true, Set: sets, secrets: new(redact.Secrets)}
+		if _, err := c.plans(); err != nil {
+			t.Errorf("%v: %v", sets, err)
+		}
+	}
+}
