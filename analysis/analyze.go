@@ -8,8 +8,8 @@
 // An operation is due at its scheduled send time, and is good if it succeeds within the deadline from
 // then. Times are relative to the base instant, at which the measured period starts.
 //
-// The internal packages do the work, one for each question. Most types here are aliases of theirs, so
-// go doc nines/analysis/internal/downtime.Episode lists the fields of an [Episode].
+// Most types here are aliases. The comments of the central ones list their main fields. To see all fields,
+// look up the target of the alias, as in go doc nines/analysis/internal/downtime.Episode.
 package analysis
 
 import (

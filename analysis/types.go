@@ -16,7 +16,8 @@ import (
 
 // Numbers with missing values.
 type (
-	// MS is a time in milliseconds.
+	// MS is a time in milliseconds, as a float64. It is +Inf for an operation that never succeeded, and NaN for a
+	// missing value.
 	MS = number.MS
 	// A Range is an estimate with its 95% confidence interval.
 	Range = number.Range
@@ -24,9 +25,18 @@ type (
 
 // The recorded data of a trial.
 type (
-	// Counts counts operations by outcome.
+	// Counts counts operations by outcome. Its main fields are:
+	//   - Due: all scheduled operations.
+	//   - OK, Good: those that succeeded, and those that did so within the deadline.
+	//   - Rejected, Unknown: those that failed without effect, and those that may have taken effect.
+	//   - Dropped: those that were never sent.
 	Counts = record.Counts
-	// Input is the recorded data of one trial.
+	// Input is the recorded data of one trial. Its main fields are:
+	//   - Facts: the [nines/results.Facts] of the trial. Set at least Nodes, Rate, Duration and Deadline.
+	//   - Samples: one [nines/bench.Sample] for each operation, in any order.
+	//   - Txns: one [nines/bench.TxnRecord] for each transaction.
+	//   - Faults: one [nines/bench.Interval] for each injected fault.
+	//   - Events: each [nines/bench.Event] of the nodes, such as a change of leader.
 	Input = record.Input
 	// Thinning controls how much of a long trial is kept in memory.
 	Thinning = record.Thinning
@@ -54,7 +64,11 @@ type (
 	HeatColumn = speed.HeatColumn
 	// Independent is the effective number of independent operations behind a percentile.
 	Independent = speed.Independent
-	// Quantiles holds the exact latency percentiles of N operations.
+	// Quantiles holds the exact latency percentiles of N operations. Its main fields are:
+	//   - N: the number of operations.
+	//   - P50, P90, P95, P99, P999, P9999, Max: the percentiles, as [MS]. A failed operation counts as +Inf.
+	//   - Mean: the mean over the successful operations.
+	//   - Successful: the Quantiles of the successful operations alone, or nil if all succeeded.
 	Quantiles = speed.Quantiles
 	// Point is one point of a percentile curve.
 	Point = speed.Point
@@ -91,7 +105,15 @@ type (
 
 // Outages, and the episode of each fault.
 type (
-	// An Episode describes one fault from injection to recovery.
+	// An Episode describes one fault from injection to recovery. Its main fields are:
+	//   - Fault, Nodes: the fault as the scenario wrote it, and the nodes that it hit.
+	//   - NA, Error: why the fault is not supported, or why its injection or healing failed.
+	//   - Start, HealFrom, End: when the injection began, and when the healing began and ended, as [MS].
+	//   - Out, OutWrites, OutReads: the [Stretches] in which no probe, no write or no read succeeded.
+	//   - Detect: the time until a new leader was elected.
+	//   - Censored: whether the episode ended before the system had recovered.
+	//   - Requests, Latency: the [Counts] and [Quantiles] of the load during the fault, or nil.
+	//   - Writes: the lost [Writes], or nil unless the probes wrote each key once.
 	Episode = downtime.Episode
 	// A Window holds the longest gap and the longest SLO outage that started in one part of an episode, before or
 	// after healing.
@@ -113,9 +135,16 @@ type (
 	LabelOut = downtime.LabelOut
 	// Lasting measures a fault's lasting effect.
 	Lasting = downtime.Lasting
-	// Outages summarizes the periods without service.
+	// Outages summarizes the periods without service. Its main fields are:
+	//   - Measured: whether outages could be measured, which usually takes probes. Check it first.
+	//   - Count, Total, Max: the number of outages, and their total and greatest length as [MS].
+	//   - Resolution: the precision of a length, which is usually one probe period.
+	//   - List: each [Outage].
 	Outages = downtime.Outages
-	// An Outage is one period without service.
+	// An Outage is one period without service. Its main fields are:
+	//   - Start, Length: when it began and how long it lasted, as [MS].
+	//   - Censored: whether it was only partly observed, so that Length is a lower bound.
+	//   - Lower, Upper: the bounds of the true length, unless it is censored. Both are 0 if unknown.
 	Outage = downtime.Outage
 	// An Ending classifies how a service came through a fault.
 	Ending = downtime.Ending
@@ -125,7 +154,9 @@ type (
 	NodeOut = downtime.NodeOut
 	// ShardOut holds the outages of one shard.
 	ShardOut = downtime.ShardOut
-	// Stretches summarizes the outages of one kind in an episode.
+	// Stretches summarizes the outages of one kind in an episode. Its main fields are:
+	//   - Count, Total: the number of outages, and their total length as [MS].
+	//   - Censored: whether Total is only a lower bound.
 	Stretches = downtime.Stretches
 	// Reach separates full from partial outages, among those that started either before or after healing.
 	Reach = downtime.Reach
@@ -205,7 +236,10 @@ type (
 	FailoverLoss = loss.FailoverLoss
 	// Messages describes the deliveries of a trial or an episode.
 	Messages = loss.Messages
-	// Writes counts lost writes.
+	// Writes counts lost writes. Its main fields are:
+	//   - Acknowledged: the writes that succeeded.
+	//   - Lost: those of them that were proven to be missing afterwards.
+	//   - Unread: those whose fate is unknown. If there are any, Lost is only a lower bound.
 	Writes = loss.Writes
 )
 
@@ -215,7 +249,11 @@ type (
 	ReadAnomalies = verdict.ReadAnomalies
 	// A Verdict is the result of a consistency check.
 	Verdict = verdict.Verdict
-	// A Check is the result of one consistency check of the history.
+	// A Check is the result of one consistency check of the history. Its main fields are:
+	//   - Name: the property, such as linearizable, durable or agreement.
+	//   - Verdict, Why: the [Verdict] and its reason.
+	//   - Anomaly, Witness: the name of a violation, and each [Witness] that proves it.
+	//   - Waiver, Observed: why the system does not guarantee the property, and what the check found anyway.
 	Check = verdict.Check
 	// Picture shows how the operations of a witness contradict each other.
 	Picture = verdict.Picture
@@ -245,7 +283,10 @@ const (
 	AnomalyUnexpectedMessage = verdict.AnomalyUnexpectedMessage
 )
 
-// A Gate is one validity check: a test of the measurement, not of the system.
+// A Gate is one validity check: a test of the measurement, not of the system. Its main fields are:
+//   - Name: the check, such as [GateLag].
+//   - Pass, Warn: whether it passed, and whether it did so with a warning.
+//   - Saw, Do: what was observed, and the remedy.
 type Gate = validity.Gate
 
 // The names of validity checks.

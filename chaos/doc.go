@@ -29,6 +29,7 @@
 // If several faults keep a node down, such as a kill and a disk failure, the node restarts when the last
 // of them is healed.
 //
-// A cluster supports faults by implementing interfaces such as [Killer], [Linker], [Disker], [Clocker]
-// and [Pointer]. It reports the active faults through [Sufferer].
+// A cluster implements only the interfaces of the faults that it supports. [Caps] maps the faults to those
+// interfaces: kill, for example, needs [CanKill], which a cluster provides through [Killer]. A cluster
+// reports its active faults through [Sufferer].
 package chaos

@@ -11,7 +11,7 @@
 //
 // A system with transactions ([System.Txns]) also runs the transaction tests.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// Describe your adapter in a [System], and call [Run] from a test. [LinkFaults] adds partial partitions.
 package adaptertest
 
 import (

@@ -9,7 +9,7 @@
 // The medium is either a directory of real files, or memory with a simulated fsync latency and a
 // bandwidth that the log and snapshots share. An I/O error stops only the store that encounters it.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// An adapter gets its Store from [nines/adapters/replica.Env], and recovers with [Store.Replay].
 package disk
 
 import (

@@ -10,7 +10,7 @@
 //
 // Sharded systems that lock keys instead of replicating one log use [Execute] directly.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// An adapter creates a [State] with [New], and applies each committed entry of its log to it.
 package kv
 
 import (

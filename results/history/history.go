@@ -68,7 +68,7 @@ type Options struct {
 	MoreFiles []string
 }
 
-// A Problem is one error in a file, with its position.
+// A Problem is one error in a file. Text describes it, and File, Line and Col give its position.
 type Problem = table.Problem
 
 // Problems is a non-empty list of errors in a file.
