@@ -60,6 +60,8 @@ func (g *generator) sendAll(resumed bool) (kept *worker) {
 		switch {
 		case s.next > now:
 			now = g.pacer.Wait(g.until)
+		case s.cfg.Skip != nil && s.cfg.Skip():
+			s.advance()
 		case s.cfg.Source.Next(&s.op):
 			if w := s.assign(s.next, now); g.planner != nil {
 				kept = w

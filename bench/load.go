@@ -112,6 +112,8 @@ type Open struct {
 	// dropped once half of their timeout has passed. Set it in real time, where the sessions for a large
 	// backlog would take the CPU time that the system needs. It has no effect on a [Timed] cluster.
 	Backpressure bool
+	// Skip, if not nil, is called when an arrival is due. If it returns true, that arrival has no operation.
+	Skip func() bool
 }
 
 // MaxInFlight returns the number of operations in flight during a full outage, when they arrive at the

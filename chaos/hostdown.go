@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"nines/internal/base/faultkind"
 )
 
 // A Silencer makes a node's address unresponsive, as that of a failed machine is.
@@ -74,6 +76,9 @@ func (d *downHosts) Evidence() string {
 func injectionOrder(parts []*fault) []int {
 	order := identityPerm(len(parts))
 	priority := func(i int) int {
+		if faultkind.AddsRequests(parts[i].kind.Name) { // last, so that the requests meet the other parts
+			return -2
+		}
 		return slices.Index([]string{hostDownName, readsOnlyName, moveSlotsName}, parts[i].kind.Name)
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return priority(b) - priority(a) })

@@ -80,7 +80,7 @@ var kinds = withSiteFaults(slices.Concat(
 	inGroup("Clock faults", clockKinds),
 	inGroup("Membership and leadership", memberKinds, shardKinds),
 	inGroup("Kubernetes faults", podKinds),
-	inGroup("Load, commands and annotations", loadKinds, scriptKinds),
+	inGroup("Load, commands and annotations", loadKinds, requestKinds, scriptKinds),
 ))
 
 // inGroup returns the kinds of the lists with a heading.

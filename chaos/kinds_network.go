@@ -199,6 +199,26 @@ var networkKinds = []kind{
 	},
 	{
 		Kind: Kind{
+			Name: "hold-back", Needs: CanLink, Usage: []string{"hold-back(T, 5s)", "hold-back(A -> B, 5s ± 2s)"}, Example: "hold-back(follower -> leader, 2s ± 1s)",
+			Does: "Deliver messages long after they were sent. Unlike with delay, the messages that are sent after healing overtake them. " +
+				"A message is lost if its link is cut when it is due. TCP retransmits after healing, and discards the late packets",
+			Params: []Param{
+				{"5s", "how long each message is held back", "more than 0s"},
+				{"± 2s", "uniform jitter", "at most that time"},
+			},
+		},
+		shape: targetOrArrow, measure: durationWithJitter,
+		check: checkHasLinks(linksAsWritten),
+		inject: injectLinks(linksAsWritten, func(a amount) LinkFault {
+			return LinkFault{Delay: a.d, Jitter: a.jitter, Reorder: 1, Late: time.Nanosecond}
+		}),
+		search: search{
+			Weight: 1, MinNodes: 2,
+			Args: func(r *draw) string { return faultkind.Join(r.Arrow(), r.Around(1, 4)) },
+		},
+	},
+	{
+		Kind: Kind{
 			Name: "rate", Needs: CanLink, Usage: []string{"rate(T, 1MB/s)", "rate(A -> B, 1MB/s)"}, Example: "rate(leader -> rest, 1MB/s)",
 			Does:   "Limit network bandwidth. A message that would queue for more than " + Backlog.String() + " is dropped",
 			Params: []Param{{"1MB/s", "bandwidth per link and direction", "at least 1B/s; kB, MB and GB are powers of 1000"}},

@@ -43,10 +43,12 @@ type Steerer interface {
 // NeedsSteerer reports whether a step has a fault that needs [Config.Load].
 func NeedsSteerer(steps []Step) (needs bool) {
 	for _, s := range steps {
-		needs = needs || slices.ContainsFunc(s.requiredFaults(s.Fault), func(f Fault) bool { return slices.Contains(KindsOf(f), readsOnlyName) })
+		needs = needs || slices.ContainsFunc(s.requiredFaults(s.Fault), func(f Fault) bool { return slices.ContainsFunc(KindsOf(f), changesLoad) })
 	}
 	return needs
 }
+
+func changesLoad(kind string) bool { return kind == readsOnlyName || faultkind.AddsRequests(kind) }
 
 // KindsOf returns the names of the kinds that a fault is composed of, in order and with repetitions.
 func KindsOf(f Fault) (names []string) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/faultkind"
 	"nines/internal/base/recorded"
 	"nines/internal/shard"
 )
@@ -27,7 +28,7 @@ type Config struct {
 	// Serves reports whether all nodes except those in hit have served their clients for a short period
 	// that lies entirely after since. Steps with [Step.Hold] or [Step.Stage] require it.
 	Serves func(since time.Duration, hit []string) bool
-	// Load carries out the fault reads-only, which is not supported if it is nil.
+	// Load carries out the faults that change the load, which are not supported if it is nil.
 	Load Steerer
 	// Episode, if set, is called when an episode starts. Episodes are numbered from 0.
 	Episode func(n int)
@@ -216,6 +217,9 @@ func (r *runner) checkSupport(f Fault) error {
 		if m := shard.MapOf(r.Cluster); r.Load == nil || m != nil && m.Routed {
 			return errNoSteerer
 		}
+	}
+	if _, ok := r.Load.(requester); !ok && slices.ContainsFunc(KindsOf(f), faultkind.AddsRequests) {
+		return errNoRequester
 	}
 	return checkSupport(r.Cluster, f)
 }

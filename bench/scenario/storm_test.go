@@ -29,7 +29,7 @@ func TestStormHasEveryFault(t *testing.T) {
 		}
 	}
 	for _, name := range chaos.Names() {
-		if want := !slices.Contains([]string{"host-down", "corrupt", "at", "pause", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "reads-only", "move-slots"}, name); slices.Contains(has, name) != want {
+		if want := !slices.Contains([]string{"host-down", "corrupt", "at", "pause", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "reads-only", "requests", "read-keys", "hold-back", "move-slots"}, name); slices.Contains(has, name) != want {
 			t.Errorf("%s: in the storm %t, want %t", name, !want, want)
 		}
 	}

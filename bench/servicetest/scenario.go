@@ -51,7 +51,7 @@ func refuses(kind string) error {
 	switch kind {
 	case "kill":
 		return errors.New("a Go service uses real files, from which a power loss cannot be simulated: use crash or host-down")
-	case "reorder", "rate":
+	case "reorder", "hold-back", "rate":
 		return errors.New("the in-memory network models neither packets nor bandwidth: use delay or loss")
 	}
 	return nil

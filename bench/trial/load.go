@@ -42,6 +42,9 @@ func (t *trial) load() (bench.Config, error) {
 	}
 	if t.steering != nil {
 		t.steering.apply(&cfg, nodes)
+		if x := t.steering.extra; x != nil {
+			cfg.Open = append(cfg.Open, x.stream(f.Duration))
+		}
 	}
 	return cfg, nil
 }

@@ -63,6 +63,9 @@ func (p *period) stop(s *bench.Open) {
 		return last, ok
 	}
 	s.Source = p.bound(s.Source, func() time.Duration { return last })
+	if skip := s.Skip; skip != nil {
+		s.Skip = func() bool { return last < p.length() && skip() }
+	}
 }
 
 // stopClosed makes a closed-loop stream end with the period. Its operations are due when they are

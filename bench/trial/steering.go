@@ -28,6 +28,7 @@ type serverFinder interface {
 type steering struct {
 	finder  serverFinder // nil if all nodes serve
 	sharded bool
+	extra   *extraRequests // nil unless a fault adds requests
 
 	mu         sync.Mutex
 	nodes      []steeredNode
@@ -45,6 +46,7 @@ type steeredNode struct {
 func (t *trial) newSteering() *steering {
 	f := &t.result.Facts
 	s := &steering{sharded: f.Guarantees.Partitioned, nodes: make([]steeredNode, len(f.Nodes))}
+	s.extra = t.newExtraRequests()
 	if f.Serving != nil {
 		s.finder = t.cluster.(serverFinder)
 	} else if !chaos.NeedsSteerer(t.Faults) {
@@ -58,7 +60,16 @@ func (t *trial) steerer() chaos.Steerer {
 	if f := &t.result.Facts; t.steering == nil || t.crew != nil || f.Route != "" || strings.Contains(f.Policy, "retry") {
 		return nil
 	}
+	if t.steering.extra != nil {
+		return requestingSteerer{t.steering, t.steering.extra}
+	}
 	return t.steering
+}
+
+// A requestingSteerer also carries out the faults that add requests.
+type requestingSteerer struct {
+	*steering
+	*extraRequests
 }
 
 // ReadsOnly implements [chaos.Steerer].
@@ -182,6 +193,9 @@ type steeredPicker struct {
 // Pick implements [bench.Picker].
 func (p steeredPicker) Pick(op *bench.Op) int {
 	s, node, write := p.steering, p.picker.Pick(op), writes(op)
+	if s.extra != nil {
+		s.extra.note(op)
+	}
 	if s.finder != nil {
 		node = s.finder.Server(write, node)
 	}

@@ -33,7 +33,7 @@ func (s *Site) Excuse(lacks chaos.Caps) error {
 
 // Refuses implements [chaos.Refuser].
 func (s *Site) Refuses(kind string) error {
-	if slices.Contains([]string{"reorder", "swizzle", "reset", "stall", "disk-full"}, kind) {
+	if slices.Contains([]string{"reorder", "hold-back", "swizzle", "reset", "stall", "disk-full"}, kind) {
 		return s.withPrivilegedHint("Chaos Mesh has no equivalent of " + kind)
 	}
 	return nil

@@ -44,7 +44,7 @@ func TestEveryKindHasWords(t *testing.T) {
 	for _, k := range chaos.Kinds() {
 		expression := recorded(t, k.Example)
 		got := Of(expression)
-		literal := map[string]bool{"links": true, "add": true, "move-slots": true, "reads-only": true, "run": true, "mark": true}[k.Name]
+		literal := map[string]bool{"links": true, "add": true, "move-slots": true, "reads-only": true, "requests": true, "read-keys": true, "run": true, "mark": true}[k.Name]
 		if (got == expression) != literal || strings.Contains(got, "$") {
 			t.Errorf("%s: %q", expression, got)
 		}

@@ -33,6 +33,7 @@ var templates = map[string]string{
 	"loss($A -> $B, $1)":      "$1 packet loss from $A to $B",
 	"append-loss($A)":         "$A receives no log entries",
 	"duplicate($A, $1)":       "$A: $1 of messages duplicated",
+	"hold-back($A, $1)":       "$A: messages held back for $1",
 	"reorder($A, $1, $2)":     "$A: $1 of messages reordered",
 	"rate($A, $1)":            "$A's links limited to $1",
 	"rate($A -> rest, $1)":    "$A sends at most $1",

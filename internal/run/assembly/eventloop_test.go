@@ -19,6 +19,7 @@ import (
 	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/base/faultkind"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -168,7 +169,7 @@ func TestSameSeedRepeats(t *testing.T) {
 					if !*allLoads && k != (i+j)%len(loads) || sys.Nodes == 1 && k/2 == 2 { // loads 4 and 5 need more than one node
 						continue
 					}
-					if strings.HasPrefix(example, "reads-only") && strings.Contains(load, "retry") { // retries choose their own nodes
+					if kind, _, _ := strings.Cut(example, "("); (kind == "reads-only" || faultkind.AddsRequests(kind)) && strings.Contains(load, "retry") { // retries choose their own nodes
 						load = loads[1]
 					}
 					t.Run(fmt.Sprint(example, "/", k), func(t *testing.T) {
