@@ -107,6 +107,12 @@ func (c *cluster) Status(name string) bench.Status {
 		return c.Cluster.Status(name)
 	}
 	up := slices.DeleteFunc(slices.Clone(c.net.names), func(other string) bool { return other != name && !c.net.nodes[other].up() })
+	if leader, term := c.net.appender.leader(); leader != "" && 2*len(up) > len(c.net.names) {
+		if !slices.Contains(up, leader) {
+			leader = ""
+		}
+		return bench.Status{Up: true, Leader: leader, Term: term}
+	}
 	return bench.Status{Up: true, Leader: c.estimateLeader(up), Term: c.net.traffic.highestTerm()}
 }
 

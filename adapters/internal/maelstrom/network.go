@@ -20,6 +20,7 @@ type network struct {
 	calls    *jsonlines.Calls
 	services map[string]*service
 	traffic  *traffic
+	appender appender
 	ignored  ignored
 	lastID   atomic.Uint64 // of a message
 	running  sync.WaitGroup
@@ -56,6 +57,7 @@ func (net *network) route(from *node, line []byte) error {
 		return err
 	case net.nodes[m.Dest] != nil:
 		net.traffic.send(from.name)
+		net.appender.send(from.name, line)
 		from.port.Send(m.Dest, net.envelope(m.Src, m.Dest, *m.Body), len(line))
 	case net.services[m.Dest] != nil:
 		return net.callService(from, m, line)

@@ -56,14 +56,19 @@ func (t *traffic) arrive(from, to string, line []byte) {
 	t.weights[to].received++
 }
 
-// termOf returns the first field named term in a message, as most Raft nodes have one, or 0.
+// termOf returns the highest value of a field named term in a message, or 0. Most Raft nodes have one, and the log entries
+// in the message may have lower ones.
 func termOf(line []byte) (term uint64) {
-	_, rest, _ := bytes.Cut(line, []byte(`"term":`))
-	rest = bytes.TrimLeft(rest, " ")
-	if end := bytes.IndexAny(rest, ",}"); end > 0 {
-		term, _ = strconv.ParseUint(string(rest[:end]), 10, 64) // another type of value is no term
+	for {
+		var found bool
+		if _, line, found = bytes.Cut(line, []byte(`"term":`)); !found {
+			return term
+		}
+		if end := bytes.IndexAny(line, ",}"); end > 0 {
+			n, _ := strconv.ParseUint(string(bytes.TrimSpace(line[:end])), 10, 64) // another type of value is no term
+			term = max(term, n)
+		}
 	}
-	return term
 }
 
 // highestTerm tells an election from a deposed leader that returns and is busy for a moment.
