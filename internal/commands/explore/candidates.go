@@ -127,7 +127,10 @@ func shorterTrial(p Plan) (all []Plan) {
 			for i := range p.Phases {
 				p.Phases[i].At -= shift
 			}
-			p.Duration, p.Quiet = p.Duration-shift, max(0, p.Quiet-shift)
+			p.Duration -= shift
+			if p.Quiet > 0 {
+				p.Quiet = max(time.Millisecond, p.Quiet-shift)
+			}
 		}))
 	}
 	return all

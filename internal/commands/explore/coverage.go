@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/base/faultkind"
 )
 
 // Coverage counts what trials exercised.
@@ -36,7 +37,7 @@ func coverageOf(in *analysis.Input) Coverage {
 			if len(f.Operations) > 0 && f.Operations[0].Triggered == nil {
 				f.Fault = withoutTrigger(f.Fault)
 			}
-			for _, kind := range kindsOf(&f) {
+			for _, kind := range slices.DeleteFunc(kindsOf(&f), faultkind.AddsRequests) {
 				c.Faults[kind]++
 			}
 		}

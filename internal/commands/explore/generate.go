@@ -26,9 +26,17 @@ type generator struct {
 func (s *Space) Plan(seed, n uint64) Plan {
 	g := &generator{Draw: faultkind.Draw{Rand: rand.New(rand.NewPCG(seed, n)), Unit: s.unit}, Space: s}
 	g.Nodes = s.sizes[max(0, g.IntN(len(s.sizes)+1)-1)] // small clusters are faster
-	classic := s.hasMotifs() && s.sizes[0] > 2 && 0 < n && n <= classicTrials
+	var classics uint64
+	if s.hasMotifs() && s.sizes[0] > 2 {
+		classics = classicTrials
+	}
+	classic := 0 < n && n <= classics
+	var surveyed []string
 	if classic {
 		g.Nodes = s.sizes[0]
+	} else if survey := s.survey(seed); classics < n && n-classics <= uint64(len(survey)) {
+		surveyed = survey[n-classics-1]
+		g.Nodes = s.sizeFor(surveyed[len(surveyed)-1])
 	}
 	for _, shard := range s.shardsOf(g.Nodes) {
 		if len(shard.Nodes) > 0 {
@@ -41,13 +49,15 @@ func (s *Space) Plan(seed, n uint64) Plan {
 	p := Plan{Seed: 1 + g.Uint64N(1e6), Nodes: g.Nodes, Required: s.constants()}
 	switch own := rand.New(rand.NewPCG(^seed, n)); { // the other trials are the same whether or not operations are included
 	case classic:
-		g.build(&p, g.classic(n))
+		g.classic(&p, n)
+	case surveyed != nil:
+		g.injectInTurn(&p, surveyed)
 	case own.Float64() < s.operationChance():
-		g.maintain(&p)
-		g.vary(&p, g.randomStyle(0.3))
-		p.Probes = max(p.Probes, 1) // for the check of progress
+		g.maintain(&p, g.Pick(g.operations()...), g.Chance(0.7))
 	case s.options.Plain:
 		g.plain(&p)
+	case g.hasRounds() && g.Chance(0.4):
+		g.randomRounds().plan(&p)
 	case s.hasMotifs() && g.Nodes > 2 && g.Chance(0.5):
 		g.combineMotifs(&p)
 	case g.commitsAcrossGroups() && g.Chance(0.4):

@@ -30,6 +30,9 @@ type loadStyle struct {
 	burst    bool // the load bursts during the last step, and then pauses or resumes
 	varies   bool // it pauses, resumes and bursts at random
 	stops    bool // it ends early
+	idle     bool // only the faults send requests
+
+	timeout time.Duration // of the clients, if the schedule needs a particular one
 }
 
 // randomStyle draws a style. registers is the least probability of that workload, whose checks are the sharpest.
@@ -50,14 +53,14 @@ func (g *generator) load(p *Plan, style loadStyle) {
 	if style.patient {
 		timeout = faultkind.Round(g.window + g.tail())
 	}
-	timeout = max(timeout, g.options.Scenario.Load.Deadline)
+	timeout = max(timeout, style.timeout, g.options.Scenario.Load.Deadline)
 	p.Required = append(append(p.Required, g.workload(style)...), scenario.Set{Path: "load.abandon", Value: timeout.String()})
 	most := g.maxRate()
 	if p.Rate = g.Between(max(2, most/20), most); style.busy {
 		busy := min(most, max(30, int(400*time.Second/g.Unit))) // the trials of a slow system are long, and must share the CPUs
 		p.Rate = g.Between(busy/3, busy)
 	}
-	if style.patient && g.traits.Server && !g.traits.Scripted {
+	if (style.patient || style.timeout > 0) && g.traits.Server && !g.traits.Scripted {
 		const connections = 300 // each waiting request may hold one
 		p.Rate = min(p.Rate, max(2, int(connections/timeout.Seconds())))
 	}
@@ -71,6 +74,9 @@ func (g *generator) load(p *Plan, style loadStyle) {
 	}
 	if style.stops { // later writes can repair or hide the damage
 		p.Quiet, p.Probes, p.Optional = max(time.Millisecond, g.within(g.window)), 0, nil
+	}
+	if style.idle {
+		p.Quiet, p.Probes, p.Optional = time.Millisecond, 0, nil
 	}
 	if thresholds { // outages are measured by the probes
 		p.Probes = max(p.Probes, 5)

@@ -85,18 +85,6 @@ func (c *cast) catchUp(node string) []Stage {
 	return []Stage{{Fault: fmt.Sprintf("%s(%s, %v)", delay, node, c.brief(0.01, 0.1)), For: c.brief(0.05, 2)}}
 }
 
-// fallBehind keeps a node away for long, and then takes a node away while the first catches up.
-func (c *cast) fallBehind(node, then string) []Stage {
-	stages := []Stage{{Fault: c.outage(node), For: c.brief(3, 10)}}
-	if c.Chance(0.7) {
-		stages = append(stages, c.catchUp(node)...)
-	}
-	if then == c.leader {
-		return append(stages, c.depose(c.tenure()))
-	}
-	return append(stages, Stage{Fault: c.outage(then), For: c.brief(0.2, 3)})
-}
-
 // readFromDeposed sends only reads to a leader that has been replaced without its knowledge.
 func (c *cast) readFromDeposed() Stage {
 	s := c.depose(c.brief(1, 3))
@@ -106,7 +94,7 @@ func (c *cast) readFromDeposed() Stage {
 	return s
 }
 
-// combineMotifs draws a trial of one to three motifs, and perhaps other faults during them.
+// combineMotifs draws a trial of one or two motifs, and perhaps other faults during them.
 func (g *generator) combineMotifs(p *Plan) {
 	c := g.newCast()
 	if g.has(delay) && g.Chance(0.6) {
@@ -114,15 +102,13 @@ func (g *generator) combineMotifs(p *Plan) {
 	}
 	d := design{cast: c, style: g.randomStyle(0.7)}
 	d.style.busy, d.style.burst = g.Chance(0.5), g.Chance(0.4)
-	for range g.Between(1, 3) {
-		switch node, roll := g.Node(), g.Float64(); {
-		case roll < 0.6:
-			d.stages = append(d.stages, c.chain(2+g.IntN(4))...)
-		case roll < 0.9:
-			d.stages = append(d.stages, c.fallBehind(node, g.Pick(node, c.leader, g.Node()))...)
-		default:
-			d.stages = append(d.stages, c.readFromDeposed())
-		}
+	if g.Chance(0.3) {
+		d = c.fallBehind()
+	} else {
+		d.stages = c.chain(2 + g.IntN(7))
+	}
+	if g.Chance(0.15) {
+		d.stages = append(d.stages, c.readFromDeposed())
 	}
 	g.build(p, d)
 	if t := g.weighted(func(t *template) bool { return t.Role&faultkind.Sustained != 0 }); t != nil && g.Chance(0.4) {
@@ -144,6 +130,11 @@ func (g *generator) build(p *Plan, d design) {
 	for len(f.Stages) > 1 && f.For > longest {
 		f = sequenceOf(f.At, f.Stages[:len(f.Stages)-1])
 	}
+	g.assemble(p, f, d)
+}
+
+// assemble puts a sequence into a plan, with the load and the links of its design.
+func (g *generator) assemble(p *Plan, f Fault, d design) {
 	g.window = f.end()
 	p.Duration = g.window + g.tail()
 	if d.cast.delay > 0 {
@@ -157,8 +148,8 @@ func (g *generator) build(p *Plan, d design) {
 // classicTrials is the number of trials with which a search begins.
 const classicTrials = 8
 
-// classic returns the design of trial n. These are the schedules that a person would try first.
-func (g *generator) classic(n uint64) design {
+// classic draws trial n. These are the schedules that a person would try first.
+func (g *generator) classic(p *Plan, n uint64) {
 	c := g.newCast()
 	stopping := slices.DeleteFunc(g.outages(), func(name string) bool { return name == isolate })
 	if stopsNodes := n >= 4 && n <= 6; g.has(isolate) && (!stopsNodes || len(stopping) == 0) {
@@ -166,7 +157,7 @@ func (g *generator) classic(n uint64) design {
 	} else {
 		c.kinds = stopping
 	}
-	node, short, long := g.Node(), c.brief(0.1, 0.3), c.brief(1, 2)
+	short, long := c.brief(0.1, 0.3), c.brief(1, 2)
 	d := design{cast: c, style: loadStyle{keys: someKeys, busy: true}}
 	switch n {
 	case 1: // the deposed leader gets reads
@@ -180,15 +171,19 @@ func (g *generator) classic(n uint64) design {
 			d.stages = []Stage{{Fault: c.outage("all"), For: long}}
 		}
 		d.stages = append(d.stages, c.depose(long))
-	case 5: // a node falls behind, fails while it catches up, and may then lead
-		d.stages, d.style.keys, d.style.burst = append(c.fallBehind(node, node), c.depose(long), c.depose(long)), manyKeys, true
+	case 5:
+		d = c.fallBehind()
 	case 6: // each leader stops in turn
 		d.stages = []Stage{c.depose(long), c.depose(short), c.depose(long)}
-	case 7: // a node falls behind, and the leader fails when it returns
-		d.stages, d.style.burst = append(c.fallBehind(node, c.leader), c.depose(long)), true
-	default: // leaders change within a few round trips
-		c.delay = g.linkDelay()
+	default: // each leader has writes of its own, and replicates all of its log or, in the last trial, a part
+		if n == classicTrials {
+			c.delay = g.roundDelay()
+		}
+		if g.hasRounds() {
+			rounds{cast: c, reaches: []reach{nobody}, large: c.delay > 0}.plan(p)
+			return
+		}
 		d.stages = c.chain(5)
 	}
-	return d
+	g.build(p, d)
 }

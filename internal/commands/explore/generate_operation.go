@@ -28,9 +28,10 @@ func (s *Space) operationChance() float64 {
 	return 0.2
 }
 
-// maintain draws one operation, or an upgrade and its rollback, and up to two faults that overlap it.
-func (g *generator) maintain(p *Plan) {
-	kind, target := g.Pick(g.operations()...), "rolling"
+// maintain draws one operation, or an upgrade and its rollback, and up to two faults that overlap it. With trigger, one of
+// its steps triggers a further fault.
+func (g *generator) maintain(p *Plan, kind string, trigger bool) {
+	target := "rolling"
 	switch {
 	case kind == replace:
 		target = g.replaced()
@@ -46,7 +47,7 @@ func (g *generator) maintain(p *Plan) {
 	for i, step := range steps {
 		o := g.operation(step, target)
 		f := Fault{At: g.window, For: g.timeFor(o), Parts: []string{o.String()}}
-		if i == triggering && g.has(failpoint) && g.Chance(0.7) {
+		if i == triggering && g.has(failpoint) && trigger {
 			f = g.withTrigger(f, o)
 		}
 		g.window = f.end()
@@ -54,6 +55,8 @@ func (g *generator) maintain(p *Plan) {
 	}
 	p.Duration = g.window + g.tail()
 	g.overlap(p)
+	g.vary(p, g.randomStyle(0.3))
+	p.Probes = max(p.Probes, 1) // for the check of progress
 }
 
 // An operation is a restart or a replacement that is being drawn.

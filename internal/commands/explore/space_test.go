@@ -80,7 +80,7 @@ func TestPlansAreOrdinaryScenarios(t *testing.T) {
 
 // A new kind of fault must declare how a search generates it, or be listed here.
 func TestEveryKindHasATemplate(t *testing.T) {
-	notSearched := []string{"delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark"}
+	notSearched := []string{"delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "requests", "read-keys"}
 	for _, k := range chaos.Kinds() {
 		if (templateOf(k.Name) == nil) != slices.Contains(notSearched, k.Name) {
 			t.Errorf("the kind %s", k.Name)

@@ -26,6 +26,10 @@ const (
 	failpoint = "at" // it also times a fault by a step of an operation
 	isolate   = "isolate"
 	delay     = "delay"
+	oneWay    = "one-way"
+	reorder   = "reorder"
+	holdBack  = "hold-back"
+	slowSync  = "slow-sync"
 	restart   = "restart"
 	replace   = "replace"
 

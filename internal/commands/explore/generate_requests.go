@@ -1,0 +1,34 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/bench/scenario"
+	"nines/chaos"
+	"nines/internal/base/faultkind"
+	"nines/internal/run/setup"
+)
+
+// canRequest reports whether a stage can send requests of its own. Otherwise a motif relies on the steady load.
+func (s *Space) canRequest() bool {
+	load := &s.options.Scenario.Load
+	choosesNodes := s.traits.Facts.Route == "" && s.traits.Ready.Shards == nil && load.Agents == 0 && !strings.Contains(load.Policy, "retry")
+	onlyMessages := !slices.ContainsFunc(s.workloads, func(w []scenario.Set) bool { return w[0].Value != setup.MessagesWorkload })
+	return choosesNodes && !onlyMessages && s.traits.Supports(&chaos.Kind{Name: faultkind.Requests, Needs: chaos.CanLink})
+}
+
+// withRequests returns a stage in which each of a number of nodes gets n requests. It lasts until they have been sent.
+func (g *generator) withRequests(fault, target string, nodes, n int) Stage {
+	if g.canRequest() {
+		fault += fmt.Sprintf(" + %s(%s, %d)", faultkind.Requests, target, n)
+	}
+	return Stage{Fault: fault, For: timeToSend(nodes * n)}
+}
+
+// timeToSend has a margin for the load generator to notice the requests, and for a node to read them.
+func timeToSend(requests int) time.Duration {
+	return faultkind.Round(40*time.Millisecond + time.Duration(requests)*time.Second/faultkind.RequestRate)
+}

@@ -1,0 +1,237 @@
+package explore
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/bench/scenario"
+	"nines/internal/base/faultkind"
+)
+
+// rounds is the motif that makes nodes lead in turn, each with entries that the others lack. In each round the leader gets
+// requests that it can hardly replicate, and then a bare majority elects the next. The fields hold for a whole trial, because
+// a defect often needs the same to happen in several rounds.
+type rounds struct {
+	*cast
+	reaches []reach
+	large   bool // a leader gets more requests than fit into a typical message
+	late    bool // messages are held back for several rounds
+	named   bool // the majorities are chosen in advance, which works without knowing the leader
+	loaded  bool // the workload and the probes run throughout
+}
+
+// A reach is what a leader is connected to while it gets requests.
+type reach int
+
+const (
+	nobody    reach = iota
+	outgoing        // one node gets its messages, and cannot respond
+	incoming        // it gets the messages of one node
+	majority        // it can commit
+	reordered       // it can commit, and its messages overtake each other
+	reachCount
+)
+
+func (g *generator) hasRounds() bool {
+	return g.hasMotifs() && g.has(isolate) && g.Nodes > 2 && g.Shards == nil
+}
+
+func (g *generator) randomRounds() rounds {
+	r := rounds{cast: g.newCast(), reaches: []reach{nobody}}
+	if g.Chance(0.5) {
+		for range 1 + g.IntN(3) {
+			r.reaches = append(r.reaches, reach(g.IntN(int(reachCount))))
+		}
+	}
+	if g.Chance(0.65) {
+		r.delay = g.roundDelay()
+	}
+	r.large = g.Chance(0.2) || r.delay > 0 && g.Chance(0.6) // only with a delay can a round end between two messages
+	r.late = g.Chance(0.25)
+	r.named = r.delay == 0 && g.Chance(0.4)
+	r.loaded = g.Chance(0.2)
+	return r
+}
+
+// roundDelay draws a latency in which a new leader can be cut off before its first message arrives.
+func (g *generator) roundDelay() time.Duration { return g.brief(0.05, 0.1) }
+
+// plan draws as many rounds as fit into a trial.
+func (r rounds) plan(p *Plan) {
+	r.named = r.named || !r.traits.Facts.Guarantees.Led() && !r.traits.Scripted
+	r.late = r.late && r.has(holdBack)
+	r.loaded = r.loaded || !r.canRequest() || len(r.options.Scenario.Thresholds) > 0
+	var stages []Stage
+	var minority string
+	for range r.affordable(6+r.IntN(4), 4) {
+		stages = append(stages, r.requests())
+		minority = r.nextMinority(minority)
+		stages = append(stages, r.election(minority)...)
+	}
+	electing := sequenceOf(0, stages).For
+	style := loadStyle{keys: someKeys, timeout: faultkind.Round(electing / 2), idle: !r.loaded}
+	if r.large {
+		style.keys = manyKeys
+	}
+	f := sequenceOf(r.brief(0.5, 1), append(stages, r.finalReads(style.keys)...))
+	r.assemble(p, f, design{cast: r.cast, style: style})
+}
+
+// affordable returns how many of the wanted elections a part of a trial has time for.
+func (r rounds) affordable(wanted, least int) int {
+	if r.Virtual {
+		return wanted
+	}
+	return min(wanted, max(least, int(time.Duration(least)*10*time.Second/r.electionTime())))
+}
+
+// electionTime allows for a failed election.
+func (c *cast) electionTime() time.Duration { return 2*c.Unit + min(3*c.Unit/2, 2*time.Second) }
+
+func (r rounds) minoritySize() int { return (r.Nodes - 1) / 2 }
+
+// nextMinority returns the nodes that are left out of the next election.
+func (r rounds) nextMinority(last string) string {
+	switch {
+	case r.named:
+		return r.Pick(slices.DeleteFunc(r.minorities(), func(m string) bool { return m == last })...)
+	case r.minoritySize() == 1:
+		return r.leader
+	}
+	return fmt.Sprintf("with-leader(%d)", r.minoritySize())
+}
+
+// minorities returns the largest minorities in random order. In a large cluster, it returns only some.
+func (r rounds) minorities() (all []string) {
+	const mostNodes = 5
+	if r.Nodes > mostNodes {
+		for len(all) < r.Nodes {
+			if m := r.Minority(); !slices.Contains(all, m) {
+				all = append(all, m)
+			}
+		}
+		return all
+	}
+	for _, set := range r.Perm(1 << r.Nodes) {
+		if bits.OnesCount(uint(set)) != r.minoritySize() {
+			continue
+		}
+		var names []string
+		for i := range r.Nodes {
+			if set>>i&1 == 1 {
+				names = append(names, fmt.Sprint("n", i+1))
+			}
+		}
+		all = append(all, "{"+strings.Join(names, ", ")+"}")
+	}
+	return all
+}
+
+// election returns the stages in which the other nodes elect a leader.
+func (r rounds) election(minority string) (stages []Stage) {
+	if r.late && r.Chance(0.3) { // the votes of a first attempt arrive in a later round
+		fault := fmt.Sprintf("%s(%s) + %s", isolate, minority, r.held(r.Node()+" -> rest"))
+		stages = append(stages, Stage{Fault: fault, For: r.Around(1.5, 2.5)})
+	}
+	return append(stages, Stage{Fault: r.cut(isolate, minority), Election: r.electionTime(), For: r.tenure()})
+}
+
+// tenure draws how long a new leader keeps its majority: no time, for a part of its log, or for all of it.
+func (r rounds) tenure() time.Duration {
+	trip := 2 * r.delay
+	switch roll := r.Float64(); {
+	case r.delay == 0 || roll < 0.1:
+		return r.brief(0.6, 1.2)
+	case roll < 0.55:
+		return 0
+	}
+	return r.within(6 * trip)
+}
+
+// requests returns the stage in which the leader gets requests.
+func (r rounds) requests() Stage {
+	n := r.Between(2, 6)
+	if r.large {
+		n = r.Between(40, 150)
+	}
+	if r.traits.Server && !r.traits.Scripted { // each waiting request may hold a connection
+		n = min(n, 30)
+	}
+	reach := r.reaches[r.IntN(len(r.reaches))]
+	var s Stage
+	if r.named {
+		s = r.withRequests(r.namedLinks(reach), "all", r.Nodes, max(2, n/r.Nodes))
+	} else {
+		s = r.withRequests(r.leaderLinks(reach), r.leader, 1, n)
+	}
+	if reach != nobody || !r.canRequest() {
+		s.For += r.PickTime(r.within(4*r.delay), r.brief(0.1, 0.6))
+	}
+	return s
+}
+
+func (r rounds) leaderLinks(to reach) string {
+	allButOne := fmt.Sprintf("%s(without-leader(%d)) + ", isolate, r.Nodes-2)
+	minority := fmt.Sprintf("%s(without-leader(%d))", isolate, r.minoritySize())
+	switch {
+	case to == outgoing && r.has(oneWay):
+		return allButOne + r.cut(oneWay, "rest -> leader")
+	case to == incoming && r.has(oneWay):
+		return allButOne + r.cut(oneWay, "leader -> rest")
+	case to == reordered && r.has(reorder):
+		return fmt.Sprintf("%s + %s(leader -> rest, 20%%, %v)", minority, reorder, r.brief(0.05, 0.3))
+	case to >= majority:
+		return minority
+	}
+	return r.cut(isolate, "all")
+}
+
+// namedLinks is like leaderLinks with a random node in place of the leader.
+func (r rounds) namedLinks(to reach) string {
+	switch {
+	case to >= majority:
+		return r.cut(isolate, r.Minority())
+	case to == nobody || !r.has(oneWay):
+		return r.cut(isolate, "all")
+	}
+	var names []string
+	for _, i := range r.Perm(r.Nodes) {
+		names = append(names, fmt.Sprint("n", i+1))
+	}
+	return fmt.Sprintf("%s({%s}) + %s", isolate, strings.Join(names[2:], ", "), r.cut(oneWay, names[0]+" -> "+names[1]))
+}
+
+// cut returns a fault under which no message arrives on the links. A held message would be lost in a later cut, so
+// a trial with late messages has few cuts.
+func (r rounds) cut(kind, links string) string {
+	if r.late && r.Chance(0.7) {
+		return r.held(links)
+	}
+	return kind + "(" + links + ")"
+}
+
+// held returns a fault whose messages arrive one to several rounds later.
+func (r rounds) held(links string) string {
+	by := r.Around(3, 9)
+	return fmt.Sprintf("%s(%s, %v ± %v)", holdBack, links, by, faultkind.Round(by/3))
+}
+
+// finalReads returns the stages in which each majority in turn elects a leader if it has none, and serves reads.
+func (r rounds) finalReads(keys int) (stages []Stage) {
+	hasRegisters := slices.ContainsFunc(r.workloads, func(w []scenario.Set) bool { return w[0].Value == registers })
+	minorities := r.minorities()
+	readers := r.Nodes - r.minoritySize()
+	for _, minority := range minorities[:r.affordable(len(minorities), 3)] {
+		fault := isolate + "(" + minority + ")"
+		reads := r.withRequests(fault, "rest", readers, someKeys)
+		if r.canRequest() && hasRegisters {
+			reads = Stage{Fault: fault + " + " + faultkind.ReadKeys + "(rest)", For: timeToSend(keys * readers)}
+		}
+		reads.For += r.brief(0.5, 1)
+		stages = append(stages, Stage{Fault: fault, For: faultkind.Round(3 * r.electionTime() / 4)}, reads)
+	}
+	return stages
+}
