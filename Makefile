@@ -31,6 +31,7 @@ help: ## list the targets
 	@grep -E '^[a-z-]+:.*## ' Makefile | while IFS= read -r line; do printf 'make %-12s %s\n' "$${line%%:*}" "$${line#*## }"; done
 
 # Each of these targets is a list of steps. All its steps run even if one fails, and a summary follows.
+# A new step of test-all also needs a job in .github/workflows/ci.yml.
 LINT := format vet staticcheck tidy
 test:        STEPS = unit
 test-all:    STEPS = $(LINT) unit race servers-and-rest
@@ -40,7 +41,7 @@ integration: STEPS = unit servers tools
 SUMMARIZED := check test test-all accuracy lint $(LINT) unit race integration bench-once submodules
 .PHONY: $(SUMMARIZED)
 check: ## lint and test only the packages that your changes can affect; select the changes with BASE=COMMIT
-test: ## run the tests that need only Go, except the random searches
+test: ## run the tests that need only Go, except the random searches for planted bugs
 test-all: ## make lint, make test with many seeds and the random searches, the race detector, the integration tests, the benchmarks and the other modules
 accuracy: ## run the checks of timing accuracy, before results are published (35 minutes on an idle machine)
 lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
