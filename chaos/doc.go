@@ -33,3 +33,15 @@
 // interfaces: kill, for example, needs [CanKill], which a cluster provides through [Killer]. A cluster
 // reports its active faults through [Sufferer].
 package chaos
+
+// To add a fault:
+//
+//  1. Declare it like pause in signals.go. kinds.go explains the fields. The parser, nines list, the reference, the
+//     JSON schema, the support checks and nines explore follow from the declaration. Arguments need Params and a
+//     measure. Set class if the fault restarts a process or stops a node from serving, because verdicts depend on it.
+//     A fault that does more than act on each node and undo that, such as corrupt, has inject instead of onSite, and
+//     names capabilities of caps.go in Needs.
+//  2. Implement its interface for each host below adapters/host that supports it: in local.Nodes for the sandbox and
+//     the host agent, in remote.Site for SSH and privileged pods, and in kubernetes.Site. It is n/a on the others.
+//     The fake cluster of this package's tests needs it too.
+//  3. Run make golden, which regenerates the reference and the table of classes in package faultkind.

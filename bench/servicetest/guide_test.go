@@ -18,6 +18,8 @@ import (
 	"nines/bench/servicetest"
 )
 
+// joinOnce joins the first node, unless an earlier start did. Call it in Start. After an error, close the node and
+// return the error, and Start is called again.
 func joinOnce(n servicetest.Node, join func(first string) error) error {
 	joined := filepath.Join(n.Dir, "joined")
 	if _, err := os.Stat(joined); err == nil || n.Name == n.Peers[0] {
@@ -29,6 +31,8 @@ func joinOnce(n servicetest.Node, join func(first string) error) error {
 	return os.WriteFile(joined, nil, 0o600)
 }
 
+// dialHTTP is rpc.DialHTTP with a dialer. On the server, replace the global rpc.HandleHTTP with
+// mux.Handle(rpc.DefaultRPCPath, server).
 func dialHTTP(dial func(context.Context, string, string) (net.Conn, error), address string) (*rpc.Client, error) {
 	conn, err := dial(context.Background(), "tcp", address)
 	if err != nil {
@@ -41,6 +45,7 @@ func dialHTTP(dial func(context.Context, string, string) (net.Conn, error), addr
 	return rpc.NewClient(conn), nil
 }
 
+// A mutex replaces sync.Mutex without stopping virtual time. Create it with make(mutex, 1) when the node starts.
 type mutex chan struct{}
 
 func (m mutex) Lock()   { m <- struct{}{} }

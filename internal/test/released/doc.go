@@ -2,5 +2,11 @@
 // release's guides and examples, with the exit codes and the values that it gave.
 //
 // The files in testdata are frozen. If one fails, fix the product. Only a corrected wrong result justifies an
-// edit, with the reason beside it.
+// edit, with the reason beside it and a note in docs/upgrading.md.
+//
+// For a new release, add its commit to conventions/api_test.go, a directory of scripts here, and an archive of its
+// results to analysis/report/testdata/releases. Never regenerate those archives: they prove that old results keep
+// their values. Confirm the scripts with a checkout of the release:
+//
+//	NINES_INTEGRATION=on go test ./internal/test/released -run Uses/RELEASE -tree /path/to/checkout
 package released
