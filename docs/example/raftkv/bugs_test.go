@@ -1,7 +1,6 @@
 package raftkv_test
 
 import (
-	"flag"
 	"fmt"
 	"io"
 	"strings"
@@ -15,18 +14,7 @@ import (
 	"nines/internal/test/testenv"
 )
 
-// TestFaults is a random search too. Users copy its file, so it cannot call [testenv.Search]. Without many
-// seeds, it runs only if -run selects it.
-func TestMain(m *testing.M) {
-	flag.Parse()
-	skip := flag.Lookup("test.skip").Value
-	if !testenv.ManySeeds() && skip.String() == "" && flag.Lookup("test.run").Value.String() == "" {
-		if err := skip.Set("^TestFaults$"); err != nil {
-			panic(err)
-		}
-	}
-	goleak.VerifyTestMain(m)
-}
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // A recorder keeps the failures of a test.
 type recorder struct {

@@ -246,7 +246,7 @@ func TestAddedTrial(t *testing.T) {
 		}
 	}
 	if testing.Short() {
-		return
+		t.Skip("the rest is too slow for -short: runs a trial")
 	}
 	const name = "null,sessions=2-1"
 	p, err := resultdir.Recall(run, name, new(redact.Secrets))
