@@ -203,6 +203,13 @@ bench-jobs: ## compare valid episodes per hour of Redis and Patroni, one trial a
 peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragonboat (5 minutes)
 	@cd bench/peers && $(GO) run .
 
+.PHONY: reference tables
+reference: ## measure and publish results/reference again (90 minutes on an idle machine); select with PARTS='balance peers'
+	@$(GO) run ./internal/test/publish -revision '$(or $(REV),HEAD)' -accept '$(or $(ACCEPT),0)' -flags '$(RUNFLAGS)' $(PARTS)
+
+tables: ## regenerate the tables in the docs from results/reference
+	@$(GO) run ./internal/test/publish -tables
+
 # The cluster runs in its own namespaces, and is removed at the end.
 .PHONY: kubernetes
 kubernetes: ## test on temporary local Kubernetes clusters, with reports in OUT (needs root, 15 minutes; PARTS=etcd, failover or job)

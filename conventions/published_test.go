@@ -67,17 +67,14 @@ func TestPublishedResults(t *testing.T) {
 }
 
 // checkRevision returns an error unless a run came from a build with a clean revision. A series has one
-// manifest for each of its runs, and a calibration or a scorecard records the build in its own file.
+// manifest for each of its runs, and a scorecard records the build in its own file.
 func checkRevision(dir string) error {
 	files, err := fs.Glob(os.DirFS(dir), "*"+results.ManifestFile)
 	if err != nil {
 		return err
 	}
 	if len(files) == 0 {
-		files = []string{"calibration.json"}
-		if _, err := os.Stat(filepath.Join(dir, "scorecard.json")); err == nil {
-			files = []string{"scorecard.json"}
-		}
+		files = []string{"scorecard.json"}
 	}
 	for _, name := range files {
 		data, err := os.ReadFile(filepath.Join(dir, name))
@@ -89,7 +86,7 @@ func checkRevision(dir string) error {
 			return err
 		}
 		if m.Versions.Revision == "" || m.Versions.Modified {
-			return errors.New("the build has no revision, or had uncommitted changes: run make install in a clean checkout, and repeat the run")
+			return errors.New("the build has no revision, or had uncommitted changes: publish the run with make reference")
 		}
 	}
 	return nil

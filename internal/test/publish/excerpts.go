@@ -1,0 +1,91 @@
+package main
+
+import (
+	"slices"
+	"strings"
+)
+
+const peersTitle = "Compared with other tools"
+
+// An excerpt is a generated block of a page.
+type excerpt struct {
+	page   string
+	part   string
+	tables []func(*report) table
+}
+
+func excerpts() []excerpt {
+	type tables = []func(*report) table
+	return []excerpt{
+		{"README.md", "scorecard", tables{consensus, commit}},
+		{"docs/failover-table.md", "failover-table", tables{failover, anomalies}},
+		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
+		{"docs/performance.md", "peers", tables{peers}},
+		{"docs/protocols.md", "balance", tables{balance}},
+		{"docs/protocols.md", "literature", tables{literature}},
+	}
+}
+
+func consensus(r *report) table {
+	t := r.table("Cost and latency per write", "system", "messages", "fsyncs", "p50 in 3 regions")
+	r.join(&t, "throughput (ops/s)", "closed-loop writes/s")
+	r.join(&t, "expected downtime per year", "downtime per year (95% CI)")
+	return t
+}
+
+func commit(r *report) table {
+	t := r.table("Cost and latency per transaction", "system", "messages", "fsyncs")
+	r.join(&t, "in doubt", "in doubt if the coordinator dies")
+	r.join(&t, "throughput (ops/s)", "closed-loop transactions/s")
+	r.join(&t, "expected downtime per year", "downtime per year (95% CI)")
+	return t
+}
+
+func failover(r *report) table { return r.table("Median write downtime by system and fault") }
+
+// anomalies omits the rows without any. The lost writes are in the failover table.
+func anomalies(r *report) table {
+	t := r.table("Worst case, lost writes and anomalies", "system", "fault", "other anomalies")
+	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return cells["other anomalies"] == "none seen" })
+	t.notes = nil
+	return t
+}
+
+func powerLoss(r *report) table { return r.table("Faults", "system", "write downtime", "lost writes") }
+
+func peers(r *report) table { return r.table(peersTitle, "what", "ours", "theirs", "ratio") }
+
+// balance has the good requests, with a row for each policy and a column for each fault.
+func balance(r *report) table {
+	long := r.table("Load-balancing policies under each fault: paxos", "fault", "policy", "good requests")
+	t := table{columns: []column{{heading: "policy"}}, notes: long.notes}
+	policies := map[string]row{}
+	for _, cells := range long.rows {
+		fault := column{heading: cells["fault"], right: true}
+		if fault.heading != "no fault" && !slices.Contains(t.columns, fault) {
+			t.columns = append(t.columns, fault)
+		}
+		policy := cells["policy"]
+		if policies[policy] == nil {
+			policies[policy] = row{"policy": "`" + policy + "`"}
+			t.rows = append(t.rows, policies[policy])
+		}
+		policies[policy][fault.name()] = cells["good requests"]
+	}
+	return t
+}
+
+// literature has the values for which the report's next row gives a published one.
+func literature(r *report) table {
+	t := r.table("Outcomes", "run and fault", "result", "value")
+	all := t.rows
+	t.rows = nil
+	t.columns = append(t.columns, column{heading: "published", right: true})
+	for i := 1; i < len(all); i++ {
+		if strings.HasSuffix(all[i]["result"], "as published") {
+			all[i-1]["published"] = all[i]["value"]
+			t.rows = append(t.rows, all[i-1])
+		}
+	}
+	return t
+}
