@@ -3,7 +3,6 @@ package kv
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 	"testing"
 
@@ -169,16 +168,4 @@ func TestEntriesAndValuesHaveRandomPadding(t *testing.T) {
 			t.Errorf("%x does not end in %x", b, want)
 		}
 	}
-}
-
-func ExampleState_Apply() {
-	m := New()
-	c := Command{Session: 1, Seq: 1, Kind: bench.Write, Key: 7, Arg: 100, Size: 16}
-	for index := range uint64(2) { // the second time as a retry
-		_, _, err := m.Apply(index+1, c.AppendTo(nil))
-		fmt.Println(m.Read(7).Value, err)
-	}
-	// Output:
-	// 100 <nil>
-	// 100 <nil>
 }

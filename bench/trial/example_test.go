@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"sync/atomic"
 	"time"
 
 	"nines/bench"
@@ -13,8 +12,13 @@ import (
 	"nines/workloads"
 )
 
-// This example runs 100 operations per second for 200 ms against a fake cluster. pinned is a
-// [trial.Balancer] that always picks one node, and samples is a [bench.Recorder].
+// firstNode is a [trial.Balancer] that sends every operation to the first node.
+type firstNode struct{}
+
+func (firstNode) Picker(int) bench.Picker { return bench.Pinned(0) }
+func (firstNode) Dialer() bench.Dialer    { return nil }
+
+// This example runs 100 operations per second for 200 ms against a cluster that does nothing.
 func ExampleRun() {
 	workload, err := workloads.New("ycsb-a", workloads.Config{Keys: 10, Seed: 1})
 	if err != nil {
@@ -23,23 +27,23 @@ func ExampleRun() {
 	result, err := trial.Run(context.Background(), trial.Config{
 		Facts: results.Facts{Duration: 200 * time.Millisecond, Abandon: 10 * time.Second},
 		Start: func(context.Context, func(time.Time, bench.Event)) (bench.Cluster, error) {
-			return &fake{closed: new(atomic.Int32)}, nil
+			return bench.Func(func(context.Context, *bench.Op) (bench.Reply, error) { return bench.Reply{}, nil }), nil
 		},
 		Load: trial.Load{
 			Arrivals:    func(from, until time.Duration) bench.Arrivals { return bench.Constant(100, from, until) },
 			MaxInFlight: 100,
-			Balance:     func(bench.Cluster, func() uint64) (trial.Balancer, error) { return pinned(0), nil },
+			Balance:     func(bench.Cluster, func() uint64) (trial.Balancer, error) { return firstNode{}, nil },
 		},
 		Sources: trial.Sources{
 			Main:  func(int) bench.Source { return workload.Source() },
-			Final: func(n int) func(int) bench.Source { return workload.Final(n, 3) },
+			Final: func(n int) func(int) bench.Source { return workload.Final(n, 1) },
 		},
 		Settle:   time.Second,
-		Recorder: new(samples),
+		Recorder: new(bench.History),
 	})
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Printf("%d operations on %v, failure: %q\n", result.Facts.Offered, result.Facts.Nodes, result.Facts.Failure)
-	// Output: 20 operations on [n1 n2 n3], failure: ""
+	fmt.Printf("%d operations, failure: %q\n", result.Facts.Offered, result.Facts.Failure)
+	// Output: 20 operations, failure: ""
 }
