@@ -7,7 +7,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,7 +16,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/cmd/nines/internal/clitest"
-	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/prober"
 	"nines/cmd/nines/internal/watcher"
 	"nines/internal/test/noise"
@@ -58,38 +56,28 @@ func (s *flakyServer) outage(hold time.Duration) knownFault {
 	return knownFault{name: "status 503", hold: hold, begin: func() { s.down.Store(true) }, end: func() { s.down.Store(false) }}
 }
 
+// The thresholds of a watch are tested on recorded samples, in package watcher.
 func TestWatchHTTP(t *testing.T) {
 	t.Parallel()
-	watchHTTP(t, "gaps 1000", "gap_max < 10m")
+	watchHTTP(t)
 }
 
 func TestAccuracyWatchHTTP(t *testing.T) {
 	testenv.Accuracy(t)
-	r := watchHTTP(t, "gaps 5", "gap_max < 5s")
+	r := watchHTTP(t, "--fail-on", "gaps 5", "--threshold", "gap_max < 5s")
 	if got := r.outages(t); r.Gaps.Max > 1000 || got[0].length() < 600*time.Millisecond {
 		t.Errorf("outages %v, want the first and the longest to last 600 to 1000 ms for a fault of 700 ms", got)
 	}
 }
 
-// watchHTTP checks that an outage appears in the output, the CSV file and the report, and breaches the
-// thresholds below its length. The two given thresholds must hold.
-func watchHTTP(t *testing.T, maxGaps, maxLength string) *watchRecord {
+// watchHTTP checks that an outage appears in the output, the CSV file and the report.
+func watchHTTP(t *testing.T, flags ...string) *watchRecord {
 	s := newFlakyServer(t, nil)
-	p := startWatch(t, "--http", s.URL, "--fail-on", "longest gap 500ms", "--fail-on", maxGaps, "--fail-on", maxLength, "--threshold", "gap_max < 500ms")
+	p := startWatch(t, append([]string{"--http", s.URL}, flags...)...)
 	s.awaitRequests(t, 100)
 	f := p.inject(t, s.outage(700*time.Millisecond))
 	s.awaitRequests(t, 100)
-	if code := p.interrupt(t); code != exit.Breached {
-		t.Errorf("exit code %d, want %d", code, exit.Breached)
-	}
-	listed := unwrapped(p.err.String())
-	for _, want := range []string{ // the gap_max thresholds are inconclusive if a busy machine affects that metric
-		`FAIL --fail-on 'longest gap 500ms'`, `PASS --fail-on '` + maxGaps + `'`, `(PASS|INCONCLUSIVE) --fail-on '` + maxLength + `'`, `(FAIL|INCONCLUSIVE) gap_max < 500ms`,
-	} {
-		if !regexp.MustCompile(want).MatchString(listed) {
-			t.Errorf("the verdicts of the thresholds lack %s", want)
-		}
-	}
+	clitest.WantCompleted(t, p.dir, p.interrupt(t), p.output())
 	if !slices.ContainsFunc(p.lines(), func(l outageLine) bool {
 		return l.counted && l.what == s.URL && l.within > 0 && strings.Contains(l.text, "503")
 	}) {
@@ -279,7 +267,7 @@ func (c imperfectService) wantReported(t *testing.T, r *watchRecord, out string)
 func TestShortWatchIsValid(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "run")
-	out, errs, code := nines(t, "watch", "--exec", "true", "--rate", "2", "--for", "1s", "--fail-on", "longest gap 5s", "--out", dir)
+	out, errs, code := nines(t, "watch", "--exec", "true", "--rate", "2", "--for", "1s", "--out", dir)
 	clitest.WantCompleted(t, dir, code, out+errs)
 	if r := readWatch(t, dir); r.Facts.Duration < 900*time.Millisecond || r.Counts.Due == 0 {
 		t.Errorf("%d probes in %v, want at least one in about a second or more", r.Counts.Due, r.Facts.Duration)
