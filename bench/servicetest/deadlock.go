@@ -2,6 +2,7 @@ package servicetest
 
 import (
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/pprof"
 	"slices"
@@ -21,20 +22,62 @@ type look func() (all, waiters []stacks.Goroutine)
 
 // mutexWaiters is a [look]. It ignores crashed processes, which may well wait for ever.
 func (c *cluster) mutexWaiters() (all, waiters []stacks.Goroutine) {
-	var profile, live strings.Builder
+	var profile strings.Builder
 	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // a Builder does not fail
-	for entry := range strings.SplitSeq(profile.String(), "\n\n") {
-		if strings.Contains(entry, "sync.runtime_Semacquire") && c.isOfRunningNode(entry) {
-			fmt.Fprintln(&live, entry)
+	all = stacks.All()
+	return all, c.runningWaiters(profile.String(), all)
+}
+
+// runningWaiters selects the goroutines that wait for a mutex at a line where a running node does.
+//
+// Only the profile has labels, and only the stacks say who is stalled, so the two are matched by line. A waiter
+// remains stalled only if more are stalled at its line than the goroutines outside the running nodes can account for.
+// Requiring that all are stalled would miss a deadlock behind which new requests keep queuing.
+func (c *cluster) runningWaiters(profile string, all []stacks.Goroutine) (waiters []stacks.Goroutine) {
+	running, others := c.countWaiters(profile)
+	stalled := make(map[string]int)
+	for _, g := range all {
+		if g.WaitsForMutex() && g.Stalled {
+			stalled[g.Site()]++
 		}
 	}
-	all = stacks.All()
 	for _, g := range stacks.InBubble(all, "") {
-		if g.WaitsForMutex() && strings.Contains(live.String(), g.Site()+"\n") {
+		if !g.WaitsForMutex() {
+			continue
+		}
+		if site := g.Site(); running[site] > 0 {
+			g.Stalled = g.Stalled && stalled[site] > others[site]
 			waiters = append(waiters, g)
 		}
 	}
-	return all, waiters
+	return waiters
+}
+
+// The number of goroutines in an entry of a goroutine profile, and the file and line of each of their calls.
+var (
+	profileCount = regexp.MustCompile(`(?m)^(\d+) @`)
+	profileSite  = regexp.MustCompile(`(?m)\t([^\t\n]+:\d+)$`)
+)
+
+// countWaiters returns how many goroutines of running nodes, and how many others, wait at each line.
+func (c *cluster) countWaiters(profile string) (running, others map[string]int) {
+	running = make(map[string]int)
+	others = make(map[string]int)
+	for entry := range strings.SplitSeq(profile, "\n\n") {
+		count := profileCount.FindStringSubmatch(entry)
+		if count == nil || !strings.Contains(entry, "sync.runtime_Semacquire") {
+			continue
+		}
+		n, _ := strconv.Atoi(count[1]) // the pattern matches only digits
+		bySite := others
+		if c.isOfRunningNode(entry) {
+			bySite = running
+		}
+		for _, site := range profileSite.FindAllStringSubmatch(entry, -1) {
+			bySite[site[1]] += n
+		}
+	}
+	return running, others
 }
 
 func (c *cluster) isOfRunningNode(profileEntry string) bool {

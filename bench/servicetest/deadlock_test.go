@@ -2,8 +2,10 @@ package servicetest
 
 import (
 	"context"
+	"fmt"
 	"runtime"
 	"runtime/pprof"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -57,5 +59,24 @@ func TestCrashedProcessCannotDeadlock(t *testing.T) {
 	n.current = &process{dir: "n1-2"}
 	if _, waiters := c.mutexWaiters(); len(waiters) > 0 {
 		t.Errorf("after a restart: %v", waiters)
+	}
+}
+
+// Two goroutines of a crashed process wait for ever, at the line where three of its successor wait too.
+func TestContentionBesideACrashedProcess(t *testing.T) {
+	const entry = "%d @ 0x1 0x2\n# labels: {%q:%q}\n" +
+		"#\t0x1\tinternal/sync.runtime_SemacquireMutex+0x24\t/go/sema.go:95\n#\t0x2\tkv.put+0x1\t\t/kv.go:7\n\n"
+	profile := "goroutine profile: total 5\n" +
+		fmt.Sprintf(entry, 3, processLabel, "n1-2") + fmt.Sprintf(entry, 2, processLabel, "n1")
+	c := &cluster{nodes: map[string]*node{"n1": {current: &process{dir: "n1-2"}}}}
+	for stalled, want := range map[int]bool{2: false, 3: true, 5: true} {
+		var all []stacks.Goroutine
+		for i := range 5 {
+			all = append(all, stacks.Goroutine{State: "sync.Mutex.Lock", Text: "kv.put()\n\t/kv.go:7", Stalled: i < stalled})
+		}
+		got := slices.ContainsFunc(c.runningWaiters(profile, all), func(g stacks.Goroutine) bool { return g.Stalled })
+		if got != want {
+			t.Errorf("%d of 5 waiters are stalled: deadlock %t, want %t", stalled, got, want)
+		}
 	}
 }
