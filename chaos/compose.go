@@ -38,6 +38,10 @@ func Compositions() []Composition {
 			"isolate(leader) until 100ms after new-leader, crash(leader)",
 		},
 		{
+			"F until ack, G", "Heal F when a write is acknowledged, and then inject G. It waits like until new-leader, and has the limits of reads-only",
+			"isolate(leader) until ack, crash(leader)",
+		},
+		{
 			"one-of(F, G)", "Inject one of them, chosen at random each time. All systems get the same choice, except that a system that does not support it gets another",
 			"one-of(kill(leader), isolate(leader))",
 		},
@@ -53,23 +57,23 @@ func Compositions() []Composition {
 	}
 }
 
-// A sequence is stages that are injected one after another. It has two or more, or one that waits for a new leader.
+// A sequence is stages that are injected one after another. It has two or more, or one that waits for an event.
 type sequence []stage
 
 // A stage is one fault in a sequence.
 type stage struct {
 	fault Fault         // a *fault, together or oneOf
 	lasts time.Duration // 0 means an equal share of the remaining time
-	// untilLeader means that lasts counts from the election of a new leader, for which the stage waits at most its share.
-	untilLeader bool
+	// until, if not "", names the event from which lasts counts. The stage waits for it for at most its share.
+	until string
 }
 
 func (s stage) String() string {
 	switch {
-	case s.untilLeader && s.lasts == 0:
-		return fmt.Sprintf("%s until %s", s.fault, newLeaderWord)
-	case s.untilLeader:
-		return fmt.Sprintf("%s until %v after %s", s.fault, s.lasts, newLeaderWord)
+	case s.until != "" && s.lasts == 0:
+		return fmt.Sprintf("%s until %s", s.fault, s.until)
+	case s.until != "":
+		return fmt.Sprintf("%s until %v after %s", s.fault, s.lasts, s.until)
 	case s.lasts == 0:
 		return s.fault.String()
 	}
@@ -77,7 +81,7 @@ func (s stage) String() string {
 }
 
 // shares reports whether the stage gets a share of the time that the explicit durations leave.
-func (s stage) shares() bool { return s.lasts == 0 || s.untilLeader }
+func (s stage) shares() bool { return s.lasts == 0 || s.until != "" }
 
 // A oneOf is two or more alternatives, of which the seed picks one.
 type oneOf []Fault
@@ -175,7 +179,7 @@ func (q *activeSequence) next(ctx context.Context) error {
 	i := len(q.healed)
 	t := q.target
 	t.Rand = q.rands[i]
-	if begin := t.begin; q.stages[i].untilLeader {
+	if begin := t.begin; q.stages[i].until == newLeaderWord {
 		t.begin = func() { // the injection may first have waited for a leader
 			if q.leaders = leadersOf(t.Cluster); begin != nil {
 				begin()

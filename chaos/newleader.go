@@ -1,16 +1,6 @@
 package chaos
 
-import (
-	"context"
-	"time"
-
-	"nines/bench"
-)
-
-const (
-	newLeaderWord = "new-leader"
-	untilUsage    = "F until new-leader, G or F until 100ms after new-leader, G"
-)
+import "nines/bench"
 
 // A leadership is the leader of a group and its term. node is "" if the group has no leader.
 type leadership struct {
@@ -64,19 +54,12 @@ func leaderNames(c bench.Cluster) (names []string) {
 	return names
 }
 
-// awaitNewLeader polls until some group has another leader than before, for at most the timeout. It returns how long it
-// has waited.
-func awaitNewLeader(ctx context.Context, c bench.Cluster, before []leadership, timeout time.Duration) time.Duration {
-	const polls = 200 // limits the cost of a long wait in virtual time
-	for began := time.Now(); ; {
-		left := timeout - time.Since(began)
-		if left <= 0 || !sleep(ctx, min(left, max(leaderPoll, timeout/polls))) {
-			return timeout
-		}
-		for i, now := range leadersOf(c) {
-			if i < len(before) && now.succeeds(before[i]) {
-				return min(timeout, time.Since(began))
-			}
+// hasNewLeader reports whether some group has another leader than before.
+func hasNewLeader(c bench.Cluster, before []leadership) bool {
+	for i, now := range leadersOf(c) {
+		if i < len(before) && now.succeeds(before[i]) {
+			return true
 		}
 	}
+	return false
 }

@@ -2,7 +2,7 @@ package chaos
 
 import "time"
 
-// sequence parses comma-separated stages. A single stage is returned as its fault, unless it waits for a new leader.
+// sequence parses comma-separated stages. A single stage is returned as its fault, unless it waits for an event.
 func (p *parser) sequence() (Fault, error) {
 	var s sequence
 	for {
@@ -16,7 +16,7 @@ func (p *parser) sequence() (Fault, error) {
 			continue
 		}
 		switch {
-		case len(s) > 1, st.untilLeader:
+		case len(s) > 1, st.until != "":
 			return s, nil
 		case st.lasts > 0:
 			return nil, p.fail(at, "\"for\" applies only within a sequence, and %s is a single fault: use the step's for field", st.fault)
@@ -37,8 +37,8 @@ func (p *parser) stage() (s stage, err error) {
 	if err != nil {
 		return s, err
 	}
-	if s.untilLeader = p.acceptWord("until"); s.untilLeader {
-		s.lasts, err = p.afterNewLeader()
+	if p.acceptWord("until") {
+		s.until, s.lasts, err = p.afterEvent()
 		return s, err
 	}
 	s.lasts, err = p.lasts(&kind{Kind: Kind{Usage: []string{Compositions()[1].Usage}}})
@@ -58,20 +58,32 @@ func (p *parser) lasts(k *kind) (time.Duration, error) {
 	return d, err
 }
 
-// afterNewLeader parses "new-leader" or "100ms after new-leader".
-func (p *parser) afterNewLeader() (d time.Duration, err error) {
-	const want = "want until new-leader, or until 100ms after new-leader"
-	if p.acceptWord(newLeaderWord) {
-		return 0, nil
+// afterEvent parses text such as "new-leader" or "100ms after ack".
+func (p *parser) afterEvent() (event string, d time.Duration, err error) {
+	const want = "want until new-leader, until ack, or until 100ms after new-leader"
+	if event = p.acceptEvent(); event != "" {
+		return event, 0, nil
 	}
 	first := p.tok
 	if d, err = p.duration(&kind{Kind: Kind{Usage: []string{untilUsage}}}); err != nil || d <= 0 {
-		return 0, p.fail(first.pos, "found %s after until: %s", first, want)
+		return "", 0, p.fail(first.pos, "found %s after until: %s", first, want)
 	}
-	if !p.acceptWord("after") || !p.acceptWord(newLeaderWord) {
-		return 0, p.fail(p.tok.pos, "found %s: %s", p.tok, want)
+	if p.acceptWord("after") {
+		event = p.acceptEvent()
 	}
-	return d, nil
+	if event == "" {
+		return "", 0, p.fail(p.tok.pos, "found %s: %s", p.tok, want)
+	}
+	return event, d, nil
+}
+
+func (p *parser) acceptEvent() string {
+	for _, event := range []string{newLeaderWord, ackWord} {
+		if p.acceptWord(event) {
+			return event
+		}
+	}
+	return ""
 }
 
 func (p *parser) acceptWord(text string) bool {

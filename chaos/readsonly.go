@@ -43,12 +43,15 @@ type Steerer interface {
 // NeedsSteerer reports whether a step has a fault that needs [Config.Load].
 func NeedsSteerer(steps []Step) (needs bool) {
 	for _, s := range steps {
-		needs = needs || slices.ContainsFunc(s.requiredFaults(s.Fault), func(f Fault) bool { return slices.ContainsFunc(KindsOf(f), changesLoad) })
+		needs = needs || slices.ContainsFunc(s.requiredFaults(s.Fault), needsLoad)
 	}
 	return needs
 }
 
-func changesLoad(kind string) bool { return kind == readsOnlyName || faultkind.AddsRequests(kind) }
+func needsLoad(f Fault) bool {
+	kinds := KindsOf(f)
+	return waitsForAck(f) || slices.Contains(kinds, readsOnlyName) || slices.ContainsFunc(kinds, faultkind.AddsRequests)
+}
 
 // KindsOf returns the names of the kinds that a fault is composed of, in order and with repetitions.
 func KindsOf(f Fault) (names []string) {

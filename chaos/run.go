@@ -192,8 +192,8 @@ func (r *runner) keepActive(ctx context.Context, e *episode) {
 			}
 		}
 		d := q.stages[i:].durations(left)[0]
-		if st.untilLeader {
-			waited := awaitNewLeader(ctx, r.Cluster, q.leaders, d-st.lasts)
+		if st.until != "" {
+			waited := r.awaitEvent(ctx, q, st.until, d-st.lasts)
 			d, left = st.lasts, left-waited
 		}
 		if left -= d; !sleep(ctx, d) {
@@ -205,6 +205,9 @@ func (r *runner) keepActive(ctx context.Context, e *episode) {
 // unsupported returns the reason why the cluster cannot support one of the faults, or "".
 func (r *runner) unsupported(faults ...Fault) string {
 	for _, f := range faults {
+		if _, counts := r.Load.(ackCounter); !counts && waitsForAck(f) {
+			return errNoAckCounter.Error()
+		}
 		if err := Suffers(f, r.checkSupport); err != nil {
 			return err.Error()
 		}

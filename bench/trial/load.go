@@ -43,7 +43,9 @@ func (t *trial) load() (bench.Config, error) {
 	if t.steering != nil {
 		t.steering.apply(&cfg, nodes)
 		if x := t.steering.extra; x != nil {
-			cfg.Open = append(cfg.Open, x.stream(f.Duration))
+			extra := x.stream(f.Duration)
+			extra.Source = steeredSource{t.steering, extra.Source, -1}
+			cfg.Open = append(cfg.Open, extra)
 		}
 	}
 	return cfg, nil

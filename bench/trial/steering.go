@@ -30,9 +30,10 @@ type steering struct {
 	sharded bool
 	extra   *extraRequests // nil unless a fault adds requests
 
-	mu         sync.Mutex
-	nodes      []steeredNode
-	writtenKey uint64 // the key of the last probe write that was acknowledged; 0 if there is none
+	mu           sync.Mutex
+	nodes        []steeredNode
+	acknowledged uint64 // writes
+	writtenKey   uint64 // the key of the last probe write that was acknowledged; 0 if there is none
 }
 
 type steeredNode struct {
@@ -92,6 +93,13 @@ func (s *steering) WriteInFlight() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.ContainsFunc(s.nodes, func(n steeredNode) bool { return n.lastWrite != 0 && !n.failing })
+}
+
+// Acknowledged returns the number of writes that have succeeded.
+func (s *steering) Acknowledged() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.acknowledged
 }
 
 // apply makes the streams of a load follow the steering. The last streams are the probes of the nodes.
@@ -167,6 +175,7 @@ func (p steeredSource) Observe(op *bench.Op, reply bench.Reply) {
 	s := p.steering
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.acknowledged++
 	if p.probed >= 0 {
 		s.writtenKey = op.Key
 	}

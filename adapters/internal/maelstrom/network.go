@@ -35,6 +35,7 @@ func newNetwork(w *host.World) (*network, error) {
 	}
 	net := &network{names: w.Nodes, nodes: make(map[string]*node), fabric: fabric, calls: jsonlines.NewCalls(), services: newServices(w.Seed)}
 	net.traffic = newTraffic(w.Nodes)
+	net.appender.nodes = len(w.Nodes)
 	for _, name := range w.Nodes {
 		n := &node{name: name, net: net}
 		if n.port, err = fabric.Attach(name); err != nil {

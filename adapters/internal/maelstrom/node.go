@@ -62,6 +62,7 @@ func (n *node) connect(stdin io.WriteCloser, stdout io.ReadCloser, log io.Writer
 	p := n.current.Load()
 	if p.connected {
 		p = n.newProcess()
+		n.net.appender.restart(n.name)
 	}
 	p.connected = true
 	n.current.Store(p)

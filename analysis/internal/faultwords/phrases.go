@@ -34,6 +34,7 @@ var templates = map[string]string{
 	"append-loss($A)":         "$A receives no log entries",
 	"duplicate($A, $1)":       "$A: $1 of messages duplicated",
 	"hold-back($A, $1)":       "$A: messages held back for $1",
+	"hold-back($A -> $B, $1)": "messages from $A to $B held back for $1",
 	"reorder($A, $1, $2)":     "$A: $1 of messages reordered",
 	"rate($A, $1)":            "$A's links limited to $1",
 	"rate($A -> rest, $1)":    "$A sends at most $1",

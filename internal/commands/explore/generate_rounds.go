@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
+	"nines/chaos"
 	"nines/internal/base/faultkind"
 )
 
@@ -61,7 +62,7 @@ func (g *generator) roundDelay() time.Duration { return g.brief(0.05, 0.1) }
 
 // plan draws as many rounds as fit into a trial.
 func (r rounds) plan(p *Plan) {
-	r.named = r.named || !r.traits.Facts.Guarantees.Led() && !r.traits.Scripted
+	r.named = r.named || !r.traits.Supports(&chaos.Kind{Needs: chaos.CanLead})
 	r.late = r.late && r.has(holdBack)
 	r.loaded = r.loaded || !r.canRequest() || len(r.options.Scenario.Thresholds) > 0
 	var stages []Stage
@@ -136,19 +137,16 @@ func (r rounds) election(minority string) (stages []Stage) {
 		fault := fmt.Sprintf("%s(%s) + %s", isolate, minority, r.held(r.Node()+" -> rest"))
 		stages = append(stages, Stage{Fault: fault, For: r.Around(1.5, 2.5)})
 	}
-	return append(stages, Stage{Fault: r.cut(isolate, minority), Election: r.electionTime(), For: r.tenure()})
-}
-
-// tenure draws how long a new leader keeps its majority: no time, for a part of its log, or for all of it.
-func (r rounds) tenure() time.Duration {
-	trip := 2 * r.delay
-	switch roll := r.Float64(); {
-	case r.delay == 0 || roll < 0.1:
-		return r.brief(0.6, 1.2)
-	case roll < 0.55:
-		return 0
+	s := Stage{Fault: r.cut(isolate, minority), Election: r.electionTime()}
+	switch roll := r.Float64(); { // how long the new leader keeps its majority
+	case r.delay == 0 || roll < 0.15: // until it has replicated its log
+		s.For = r.brief(0.6, 1.2)
+	case roll < 0.5 && r.canRequest(): // until it has committed a write, of which the others have yet to learn
+		s.UntilAck = true
+	case roll < 0.6: // for a few round trips
+		s.For = r.within(12 * r.delay)
 	}
-	return r.within(6 * trip)
+	return append(stages, s)
 }
 
 // requests returns the stage in which the leader gets requests.

@@ -53,6 +53,8 @@ type Stage struct {
 	For   time.Duration `json:"for_ns"`
 	// Election, if not 0, is the time allowed for the election of a new leader, after which For begins.
 	Election time.Duration `json:"election_ns,omitempty"`
+	// UntilAck makes the stage wait for an acknowledged write instead of the election.
+	UntilAck bool `json:"until_ack,omitempty"`
 }
 
 // sequenceOf returns the step that injects the stages in turn.
@@ -64,13 +66,17 @@ func sequenceOf(at time.Duration, stages []Stage) Fault {
 	var texts []string
 	for _, s := range stages {
 		f.For += s.Election + s.For
+		event := "new-leader"
+		if s.UntilAck {
+			event = "ack"
+		}
 		switch {
 		case s.Election == 0:
 			texts = append(texts, fmt.Sprintf("%s for %v", s.Fault, s.For))
 		case s.For == 0:
-			texts = append(texts, s.Fault+" until new-leader")
+			texts = append(texts, s.Fault+" until "+event)
 		default:
-			texts = append(texts, fmt.Sprintf("%s until %v after new-leader", s.Fault, s.For))
+			texts = append(texts, fmt.Sprintf("%s until %v after %s", s.Fault, s.For, event))
 		}
 	}
 	f.Parts = []string{strings.Join(texts, ", ")}
