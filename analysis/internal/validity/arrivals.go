@@ -3,10 +3,13 @@ package validity
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
+	"nines/internal/base/faultkind"
 )
 
 // arrivals checks that the scheduled and the actual send times are as regular or as random as the
@@ -17,6 +20,9 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 	want, known := map[string]float64{"poisson": 1, "constant": 0}[t.Facts.Arrivals]
 	stopped := t.Facts.Interrupted != nil && t.Facts.Interrupted.Why != ""                                      // a killed watch lacks the probes that were in flight
 	if !known || t.Requests.Len() == 0 || t.Facts.Cut || stopped || t.Thinned != nil || len(t.Facts.Away) > 0 { // thinned arrivals look random whatever the arrival process
+		return Gate{}, nil, false
+	}
+	if slices.ContainsFunc(t.Faults, addsRequests) {
 		return Gate{}, nil, false
 	}
 	b := t.arrivalBins()
@@ -49,6 +55,11 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 		return gate(name, false, saw, t.relieveMachine()), late.all, true
 	}
 	return warning(name, !off(sent), saw, t.relieveMachine()), late.all, true
+}
+
+// addsRequests reports whether a fault sends requests outside the arrival process.
+func addsRequests(f bench.Interval) bool {
+	return record.HasCall(f.Fault, faultkind.Requests, faultkind.ReadKeys)
 }
 
 // arrivalBins are the bins in which arrivals are counted.

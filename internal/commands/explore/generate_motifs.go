@@ -180,7 +180,9 @@ func (g *generator) classic(p *Plan, n uint64) {
 			c.delay = g.roundDelay()
 		}
 		if g.hasRounds() {
-			rounds{cast: c, reaches: []reach{nobody}, large: c.delay > 0}.plan(p)
+			r := c.simpleRounds()
+			r.large = c.delay > 0
+			r.plan(p)
 			return
 		}
 		d.stages = c.chain(5)

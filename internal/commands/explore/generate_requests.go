@@ -16,8 +16,12 @@ import (
 func (s *Space) canRequest() bool {
 	load := &s.options.Scenario.Load
 	choosesNodes := s.traits.Facts.Route == "" && s.traits.Ready.Shards == nil && load.Agents == 0 && !strings.Contains(load.Policy, "retry")
-	onlyMessages := !slices.ContainsFunc(s.workloads, func(w []scenario.Set) bool { return w[0].Value != setup.MessagesWorkload })
-	return choosesNodes && !onlyMessages && s.traits.Supports(&chaos.Kind{Name: faultkind.Requests, Needs: chaos.CanLink})
+	hasMessages := slices.ContainsFunc(s.workloads, func(w []scenario.Set) bool { return w[0].Value == setup.MessagesWorkload })
+	return choosesNodes && (!hasMessages || s.hasRegisters()) && s.traits.Supports(&chaos.Kind{Name: faultkind.Requests, Needs: chaos.CanLink})
+}
+
+func (s *Space) hasRegisters() bool {
+	return slices.ContainsFunc(s.workloads, func(w []scenario.Set) bool { return w[0].Value == registers })
 }
 
 // withRequests returns a stage in which each of a number of nodes gets n requests. It lasts until they have been sent.

@@ -2,12 +2,10 @@ package explore
 
 import (
 	"fmt"
-	"math/bits"
 	"slices"
 	"strings"
 	"time"
 
-	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/base/faultkind"
 )
@@ -17,11 +15,12 @@ import (
 // a defect often needs the same to happen in several rounds.
 type rounds struct {
 	*cast
-	reaches []reach
-	large   bool // a leader gets more requests than fit into a typical message
-	late    bool // messages are held back for several rounds
-	named   bool // the majorities are chosen in advance, which works without knowing the leader
-	loaded  bool // the workload and the probes run throughout
+	reaches []reach  // each round has a random one
+	tenures []tenure // the rounds cycle through them
+	large   bool     // a leader gets more requests than fit into a typical message
+	late    bool     // messages are held back for several rounds
+	named   bool     // the majorities are chosen in advance, which works without knowing the leader
+	loaded  bool     // the workload and the probes run throughout
 }
 
 // A reach is what a leader is connected to while it gets requests.
@@ -36,18 +35,32 @@ const (
 	reachCount
 )
 
+// A tenure is how long a new leader keeps its majority. Only links with a delay leave the time to end it early.
+type tenure int
+
+const (
+	untilElected    tenure = iota // none of its messages arrives
+	untilCommitted                // it has replicated a part of its log, and the others have yet to learn of a commit
+	untilReplicated               // the majority has all of its log
+)
+
 func (g *generator) hasRounds() bool {
 	return g.hasMotifs() && g.has(isolate) && g.Nodes > 2 && g.Shards == nil
 }
 
+func (c *cast) simpleRounds() rounds {
+	return rounds{cast: c, reaches: []reach{nobody}, tenures: []tenure{untilElected, untilCommitted, untilReplicated}}
+}
+
 func (g *generator) randomRounds() rounds {
-	r := rounds{cast: g.newCast(), reaches: []reach{nobody}}
+	r := g.newCast().simpleRounds()
+	g.Shuffle(len(r.tenures), func(i, j int) { r.tenures[i], r.tenures[j] = r.tenures[j], r.tenures[i] })
 	if g.Chance(0.5) {
 		for range 1 + g.IntN(3) {
 			r.reaches = append(r.reaches, reach(g.IntN(int(reachCount))))
 		}
 	}
-	if g.Chance(0.65) {
+	if g.has(delay) && g.Chance(0.65) {
 		r.delay = g.roundDelay()
 	}
 	r.large = g.Chance(0.2) || r.delay > 0 && g.Chance(0.6) // only with a delay can a round end between two messages
@@ -58,7 +71,7 @@ func (g *generator) randomRounds() rounds {
 }
 
 // roundDelay draws a latency in which a new leader can be cut off before its first message arrives.
-func (g *generator) roundDelay() time.Duration { return g.brief(0.05, 0.1) }
+func (g *generator) roundDelay() time.Duration { return g.brief(0.06, 0.12) }
 
 // plan draws as many rounds as fit into a trial.
 func (r rounds) plan(p *Plan) {
@@ -67,10 +80,10 @@ func (r rounds) plan(p *Plan) {
 	r.loaded = r.loaded || !r.canRequest() || len(r.options.Scenario.Thresholds) > 0
 	var stages []Stage
 	var minority string
-	for range r.affordable(6+r.IntN(4), 4) {
+	for i := range r.affordable(6+r.IntN(4), 4) {
 		stages = append(stages, r.requests())
 		minority = r.nextMinority(minority)
-		stages = append(stages, r.election(minority)...)
+		stages = append(stages, r.election(minority, r.tenures[i%len(r.tenures)])...)
 	}
 	electing := sequenceOf(0, stages).For
 	style := loadStyle{keys: someKeys, timeout: faultkind.Round(electing / 2), idle: !r.loaded}
@@ -107,43 +120,32 @@ func (r rounds) nextMinority(last string) string {
 
 // minorities returns the largest minorities in random order. In a large cluster, it returns only some.
 func (r rounds) minorities() (all []string) {
-	const mostNodes = 5
-	if r.Nodes > mostNodes {
-		for len(all) < r.Nodes {
-			if m := r.Minority(); !slices.Contains(all, m) {
-				all = append(all, m)
-			}
-		}
-		return all
+	count := 10 // all those of five nodes
+	if r.minoritySize() == 1 {
+		count = r.Nodes
 	}
-	for _, set := range r.Perm(1 << r.Nodes) {
-		if bits.OnesCount(uint(set)) != r.minoritySize() {
-			continue
+	for len(all) < count {
+		if m := r.Minority(); !slices.Contains(all, m) {
+			all = append(all, m)
 		}
-		var names []string
-		for i := range r.Nodes {
-			if set>>i&1 == 1 {
-				names = append(names, fmt.Sprint("n", i+1))
-			}
-		}
-		all = append(all, "{"+strings.Join(names, ", ")+"}")
 	}
 	return all
 }
 
 // election returns the stages in which the other nodes elect a leader.
-func (r rounds) election(minority string) (stages []Stage) {
-	if r.late && r.Chance(0.3) { // the votes of a first attempt arrive in a later round
+func (r rounds) election(minority string, keeps tenure) (stages []Stage) {
+	if r.late && r.Chance(0.5) { // the votes of a first attempt arrive in a later round
 		fault := fmt.Sprintf("%s(%s) + %s", isolate, minority, r.held(r.Node()+" -> rest"))
 		stages = append(stages, Stage{Fault: fault, For: r.Around(1.5, 2.5)})
 	}
 	s := Stage{Fault: r.cut(isolate, minority), Election: r.electionTime()}
-	switch roll := r.Float64(); { // how long the new leader keeps its majority
-	case r.delay == 0 || roll < 0.15: // until it has replicated its log
-		s.For = r.brief(0.6, 1.2)
-	case roll < 0.5 && r.canRequest(): // until it has committed a write, of which the others have yet to learn
+	switch {
+	case r.delay == 0 || keeps == untilReplicated:
+		s.For = r.brief(0.8, 1.4)
+	case keeps == untilElected:
+	case r.canRequest() && r.Chance(0.9):
 		s.UntilAck = true
-	case roll < 0.6: // for a few round trips
+	default:
 		s.For = r.within(12 * r.delay)
 	}
 	return append(stages, s)
@@ -153,7 +155,7 @@ func (r rounds) election(minority string) (stages []Stage) {
 func (r rounds) requests() Stage {
 	n := r.Between(2, 6)
 	if r.large {
-		n = r.Between(40, 150)
+		n = r.Between(30, 120)
 	}
 	if r.traits.Server && !r.traits.Scripted { // each waiting request may hold a connection
 		n = min(n, 30)
@@ -219,13 +221,12 @@ func (r rounds) held(links string) string {
 
 // finalReads returns the stages in which each majority in turn elects a leader if it has none, and serves reads.
 func (r rounds) finalReads(keys int) (stages []Stage) {
-	hasRegisters := slices.ContainsFunc(r.workloads, func(w []scenario.Set) bool { return w[0].Value == registers })
 	minorities := r.minorities()
 	readers := r.Nodes - r.minoritySize()
 	for _, minority := range minorities[:r.affordable(len(minorities), 3)] {
 		fault := isolate + "(" + minority + ")"
 		reads := r.withRequests(fault, "rest", readers, someKeys)
-		if r.canRequest() && hasRegisters {
+		if r.canRequest() && r.hasRegisters() {
 			reads = Stage{Fault: fault + " + " + faultkind.ReadKeys + "(rest)", For: timeToSend(keys * readers)}
 		}
 		reads.For += r.brief(0.5, 1)
