@@ -20,6 +20,7 @@ var (
 	durationWithJitter = &measure{parse: (*parser).durationWithJitter}               // such as 50ms ± 10ms
 	offsetAndPeriod    = &measure{parse: (*parser).offsetAndPeriod}                  // such as 200ms, 50ms
 	percentAndDelay    = &measure{parse: (*parser).percentAndDelay}                  // such as 20%, 10ms
+	requestCount       = &measure{parse: (*parser).requestCount}                     // such as 20
 
 	// percentage is a percentage, such as 20%.
 	percentage = &measure{parse: func(p *parser, f *fault) (err error) {

@@ -307,6 +307,8 @@ func genPart(targets []string) *rapid.Generator[string] {
 		case driftRate:
 			x := rapid.SampledFrom([]float64{rapid.Float64Range(-90, -1e-9).Draw(t, "slower"), rapid.Float64Range(1e-9, 900).Draw(t, "faster")}).Draw(t, "drift")
 			where += ", " + amount{drift: x}.String()
+		case requestCount:
+			where += ", " + amount{n: rapid.IntRange(1, maxRequests).Draw(t, "requests")}.String()
 		case freeSpace:
 			where += ", " + amount{size: rapid.Int64Range(1, math.MaxInt64).Draw(t, "size")}.String()
 		case percentAndDelay:

@@ -26,7 +26,7 @@ var requestKinds = []kind{
 				"It is not supported with load agents, a retry policy, a route other than nodes, or the workload messages",
 			Params: []Param{{"20", "requests for each node", "1 to " + thousands(maxRequests)}},
 		},
-		measure: &measure{parse: (*parser).requestCount}, inject: sendRequests,
+		measure: requestCount, inject: sendRequests,
 	},
 	{
 		Kind: Kind{

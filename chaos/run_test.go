@@ -282,6 +282,8 @@ func TestOrder(t *testing.T) {
 type idleLoad struct{}
 
 func (idleLoad) ReadsOnly([]int) func() uint64 { return func() uint64 { return 1 } }
+func (idleLoad) Request([]int, int) func() int { return func() int { return 1 } }
+func (idleLoad) ReadKeys([]int) func() int     { return func() int { return 1 } }
 func (idleLoad) WriteInFlight() bool           { return false }
 
 // TestHealTwice: healing again does nothing.

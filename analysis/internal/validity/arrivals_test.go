@@ -63,7 +63,10 @@ func TestArrivalsGate(t *testing.T) {
 	}
 	g, _, _ := newTrial(dropped).arrivals(true, nil)
 	wants(t, "dropped", g, warns)
+	extra := sent("poisson", paired, 0)
+	extra.Faults = []bench.Interval{{Fault: "isolate(all) + requests(leader, 20)"}}
 	for name, in := range map[string]record.Input{
+		"extra":   extra,
 		"closed":  sent(record.ClosedLoop, even, 0),
 		"nothing": sent("poisson", nil, 0),
 		"few":     sent("poisson", random[:20], 0),

@@ -57,6 +57,21 @@ type Stage struct {
 	UntilAck bool `json:"until_ack,omitempty"`
 }
 
+// String returns the stage in the fault language.
+func (s Stage) String() string {
+	event := "new-leader"
+	if s.UntilAck {
+		event = "ack"
+	}
+	switch {
+	case s.Election == 0:
+		return fmt.Sprintf("%s for %v", s.Fault, s.For)
+	case s.For == 0:
+		return s.Fault + " until " + event
+	}
+	return fmt.Sprintf("%s until %v after %s", s.Fault, s.For, event)
+}
+
 // sequenceOf returns the step that injects the stages in turn.
 func sequenceOf(at time.Duration, stages []Stage) Fault {
 	if len(stages) == 1 && stages[0].Election == 0 {
@@ -66,18 +81,7 @@ func sequenceOf(at time.Duration, stages []Stage) Fault {
 	var texts []string
 	for _, s := range stages {
 		f.For += s.Election + s.For
-		event := "new-leader"
-		if s.UntilAck {
-			event = "ack"
-		}
-		switch {
-		case s.Election == 0:
-			texts = append(texts, fmt.Sprintf("%s for %v", s.Fault, s.For))
-		case s.For == 0:
-			texts = append(texts, s.Fault+" until "+event)
-		default:
-			texts = append(texts, fmt.Sprintf("%s until %v after %s", s.Fault, s.For, event))
-		}
+		texts = append(texts, s.String())
 	}
 	f.Parts = []string{strings.Join(texts, ", ")}
 	return f
@@ -86,7 +90,7 @@ func sequenceOf(at time.Duration, stages []Stage) Fault {
 // Text returns the fault in the fault language.
 func (f Fault) Text() string { return strings.Join(f.Parts, " + ") }
 
-// String returns the step as it is written in a scenario.
+// String returns the step as it is written in a scenario. Each stage of a sequence has its own line.
 func (f Fault) String() string {
 	every, text := "", f.Text()
 	if f.Every > 0 {
@@ -94,6 +98,14 @@ func (f Fault) String() string {
 	}
 	if strings.ContainsAny(text, ",{") {
 		text = strconv.Quote(text)
+	}
+	if len(f.Stages) > 1 {
+		const newLine = "\n         "
+		var lines []string
+		for _, s := range f.Stages {
+			lines = append(lines, s.String())
+		}
+		return fmt.Sprintf(`{at: %v,%s for: %v, fault:%s"%s"}`, f.At, every, f.For, newLine, strings.Join(lines, ","+newLine+" "))
 	}
 	return fmt.Sprintf("{at: %v,%s for: %v, fault: %s}", f.At, every, f.For, text)
 }

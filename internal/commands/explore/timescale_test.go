@@ -48,7 +48,11 @@ func TestTrialsFollowTheTimeScale(t *testing.T) {
 	fast.setTimeScale(leastTimeScale)
 	for n := uint64(1); n <= classicTrials; n++ {
 		a, b := fast.Plan(1, n), slow.Plan(1, n)
-		if a.Duration > 10*time.Second || a.Duration > b.Duration/2 || a.Seed != b.Seed || !strings.Contains(fast.Scenario(a), "new-leader") {
+		longest := 10 * time.Second
+		if strings.Contains(fast.Scenario(a), "read-keys") { // rounds have up to twelve elections
+			longest *= 2
+		}
+		if a.Duration > longest || a.Duration > b.Duration/2 || a.Seed != b.Seed || !strings.Contains(fast.Scenario(a), "new-leader") {
 			t.Errorf("trial %d:\n%s\n%s", n, fast.Scenario(a), slow.Scenario(b))
 		}
 	}
