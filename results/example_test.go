@@ -9,10 +9,10 @@ import (
 
 // Open reads a results directory, here one of the published reference runs.
 func ExampleOpen() {
-	run, err := results.Open("reference/failover")
+	run, err := results.Open("reference/power-loss")
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(run.Manifest().Name)
-	// Output: failover
+	// Output: power-loss
 }
