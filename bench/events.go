@@ -95,6 +95,10 @@ const (
 	EventSnapshot  EventKind = "snapshot"  // the node took a snapshot at log index Detail
 	EventInstalled EventKind = "installed" // the node installed a snapshot from another node
 	EventFailed    EventKind = "failed"    // the node stopped on its own; Detail is the reason
+	// EventInstalling means that the node began to install a snapshot from another node. Unless the node stops first,
+	// EventInstalled follows when the snapshot is durable and in use, or EventInstallAborted if the node gives it up.
+	EventInstalling     EventKind = "installing"
+	EventInstallAborted EventKind = "install-aborted"
 	// EventVersion means that the node runs the release Detail from now on. Only nodes that can be upgraded report it.
 	EventVersion EventKind = "version"
 	// EventInDoubt means that a participant learned the outcome of a transaction that it had prepared at

@@ -25,7 +25,7 @@ type cluster struct {
 	s        System
 	sessions uint64
 	targets  int                  // counter with which the method target cycles through the nodes
-	installs chan string          // nodes that have installed a snapshot
+	installs chan string          // nodes that have received a snapshot
 	tune     func(*inproc.Config) // adjusts the configuration; may be nil
 
 	dismissed atomic.Bool // ends the clients before their period is over
@@ -71,7 +71,7 @@ func (c *cluster) boot(server replica.ServerConfig) host {
 		Seed:   1,
 		Events: func(_ time.Time, e bench.Event) {
 			switch e.Kind {
-			case bench.EventInstalled:
+			case bench.EventInstalling, bench.EventInstalled: // a node may use a snapshot before it is durable
 				c.installs <- e.Node
 			case bench.EventFailed:
 				c.t.Logf("node %s failed: %s", e.Node, e.Detail)

@@ -117,6 +117,7 @@ func (m *raftMachine) flushWrites(out *step.Output) error {
 				if m.snaps.saving {
 					return nil
 				}
+				out.Events = append(out.Events, bench.Event{Kind: bench.EventInstalling, Detail: fmt.Sprint(meta.GetIndex())})
 				return m.save(received(s), out)
 			}
 			if err := m.log.restart(s); err != nil && !errors.Is(err, raft.ErrSnapOutOfDate) {

@@ -83,6 +83,7 @@ func (n *node) persist(enc *encoder, msgs []*pb.Message) error {
 // saveInstalled saves a snapshot received from the leader and restarts the log after it.
 func (n *node) saveInstalled(s *pb.Snapshot) error {
 	meta := s.GetMetadata()
+	n.env.Events(bench.Event{Kind: bench.EventInstalling, Detail: fmt.Sprint(meta.GetIndex())})
 	if err := n.save(received(s)); err != nil {
 		return err
 	}

@@ -235,7 +235,7 @@ func TestEvents(t *testing.T) {
 				snapshots++
 			case bench.EventKilled:
 				killed = true
-			case bench.EventFailed, bench.EventInstalled:
+			case bench.EventFailed, bench.EventInstalling, bench.EventInstalled:
 				t.Errorf("%+v", e)
 			}
 			if killed && e.Node == first.env.ID && e.Kind != bench.EventKilled {

@@ -167,6 +167,9 @@ type fsmSnapshot struct {
 
 // Persist implements [raft.FSMSnapshot].
 func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
+	if to, ok := sink.(*snapshotSink); ok {
+		to.own = true
+	}
 	if _, err := sink.Write(s.state); err != nil {
 		return fmt.Errorf("write a snapshot: %w", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/adapters/disk"
+	"nines/bench"
 )
 
 // stores is a node's stores on a disk that survives crashes.
@@ -38,7 +39,7 @@ func (s *stores) open() {
 		s.t.Fatal(err)
 	}
 	s.log = newLogStore(store, func(err error) { s.t.Errorf("the disk failed: %v", err) })
-	s.snaps = newSnapshotStore(store, s.log, func(uint64, raft.Configuration) {})
+	s.snaps = newSnapshotStore(store, s.log, func(uint64, raft.Configuration) {}, func(bench.Event) {})
 	meta, _, err := s.snaps.load()
 	if err != nil {
 		s.t.Fatal(err)

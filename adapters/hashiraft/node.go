@@ -62,7 +62,7 @@ func open(env replica.Env, cfg Config) (*node, error) {
 
 // start reads the disk and starts the library on it.
 func (n *node) start() error {
-	snaps := newSnapshotStore(n.env.Disk, n.log, n.fsm.setConfiguration)
+	snaps := newSnapshotStore(n.env.Disk, n.log, n.fsm.setConfiguration, n.report)
 	meta, _, err := snaps.load()
 	if err != nil {
 		return fmt.Errorf("load the snapshot: %w", err)

@@ -9,19 +9,21 @@ import (
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/disk"
+	"nines/bench"
 )
 
 // snapshotStore implements [raft.SnapshotStore]. It keeps one snapshot on the node's disk.
 type snapshotStore struct {
-	disk  *disk.Store
-	log   *logStore // tracks the latest snapshot
-	token chan struct{}
+	disk   *disk.Store
+	log    *logStore // tracks the latest snapshot
+	token  chan struct{}
+	events func(bench.Event)
 	// onConfiguration is called with the configuration of each saved snapshot, and its index.
 	onConfiguration func(uint64, raft.Configuration)
 }
 
-func newSnapshotStore(d *disk.Store, l *logStore, learn func(uint64, raft.Configuration)) *snapshotStore {
-	s := &snapshotStore{disk: d, log: l, token: make(chan struct{}, 1), onConfiguration: learn}
+func newSnapshotStore(d *disk.Store, l *logStore, learn func(uint64, raft.Configuration), events func(bench.Event)) *snapshotStore {
+	s := &snapshotStore{disk: d, log: l, token: make(chan struct{}, 1), events: events, onConfiguration: learn}
 	s.token <- struct{}{}
 	return s
 }
@@ -128,6 +130,7 @@ type snapshotSink struct {
 	store  *snapshotStore
 	meta   raft.SnapshotMeta
 	state  bytes.Buffer
+	own    bool // the node took the snapshot itself
 	closed bool
 }
 
@@ -141,7 +144,18 @@ func (s *snapshotSink) Close() error {
 		return nil
 	}
 	s.closed = true
-	return s.store.save(&s.meta, s.state.Bytes())
+	s.reportIfReceived(bench.EventInstalling)
+	err := s.store.save(&s.meta, s.state.Bytes())
+	if err != nil {
+		s.reportIfReceived(bench.EventInstallAborted)
+	}
+	return err
+}
+
+func (s *snapshotSink) reportIfReceived(kind bench.EventKind) {
+	if !s.own {
+		s.store.events(bench.Event{Kind: kind, Detail: fmt.Sprint(s.meta.Index)})
+	}
 }
 
 // Cancel drops what was written.

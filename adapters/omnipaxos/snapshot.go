@@ -28,6 +28,7 @@ type snapshots struct {
 	state []byte
 
 	saving    *step.Snapshot // snapshot being saved, or nil
+	received  bool           // saving came from another server
 	next      *step.Snapshot // received snapshot waiting to be saved
 	compactTo uint64         // index up to which the on-disk log must be compacted, or 0
 }
@@ -38,8 +39,10 @@ func (n *node) maybeSnapshot() {
 	if s.saving != nil {
 		return
 	}
-	if s.next != nil && s.next.Index > n.decided {
+	s.received = s.next != nil && s.next.Index > n.decided
+	if s.received {
 		s.saving = s.next
+		n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalling, Detail: fmt.Sprint(s.saving.Index)})
 	} else if every := n.env.Batch.SnapshotEvery; every > 0 && n.kv.Applied() >= s.index+every {
 		s.saving = &step.Snapshot{Index: n.kv.Applied(), State: n.snapshot()}
 	}
@@ -59,6 +62,9 @@ func (n *node) snapshotSaved(index uint64) {
 		n.installed()
 	} else {
 		n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventSnapshot, Detail: fmt.Sprint(index)})
+		if s.received { // the log has overtaken it
+			n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstallAborted, Detail: fmt.Sprint(index)})
+		}
 	}
 	if t := n.env.Batch.Trailing; index > t {
 		n.log.compact(min(index-t, n.kv.Applied()))

@@ -48,11 +48,15 @@ func (n *node) snapshotSaved(index uint64) {
 		n.out.Failed = fmt.Errorf("paxos: snapshot %d was reported as saved, but was not requested", index)
 		return
 	}
+	wasInstalling := s.installing()
 	if index > s.index {
 		s.index, s.state = index, s.saving.State
 	}
 	s.disk, s.saving = index, nil
 	n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventSnapshot, Detail: fmt.Sprint(index)})
+	if wasInstalling && !s.installing() {
+		n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalled, Detail: fmt.Sprint(index)})
+	}
 	if t := n.env.Batch.Trailing; index > t {
 		n.log.compact(min(index-t, n.kv.Applied()))
 	}
@@ -100,5 +104,5 @@ func (n *node) installState(index uint64, state []byte) {
 	s := &n.snaps
 	s.index, s.state = index, state
 	s.next = &step.Snapshot{Index: index, State: state}
-	n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalled, Detail: fmt.Sprint(index)})
+	n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalling, Detail: fmt.Sprint(index)})
 }

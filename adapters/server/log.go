@@ -12,8 +12,8 @@ import (
 
 // An outputLog logs the output of a process line by line and remembers the last lines.
 type outputLog struct {
-	to      *slog.Logger
-	observe func(line string) // nil unless the server reads its nodes' logs
+	to        *slog.Logger
+	observers []func(line string)
 
 	mu   sync.Mutex
 	rest []byte // an incomplete line
@@ -68,8 +68,8 @@ func (l *outputLog) Write(b []byte) (int, error) {
 			continue
 		}
 		l.to.Info(line)
-		if l.observe != nil {
-			l.observe(line)
+		for _, observe := range l.observers {
+			observe(line)
 		}
 		l.remember(line)
 	}

@@ -37,7 +37,7 @@ func newNetwork(w *host.World) (*network, error) {
 	net.traffic = newTraffic(w.Nodes)
 	net.appender.nodes = len(w.Nodes)
 	for _, name := range w.Nodes {
-		n := &node{name: name, net: net}
+		n := &node{name: name, net: net, events: w.Events}
 		if n.port, err = fabric.Attach(name); err != nil {
 			fabric.Close()
 			return nil, err

@@ -20,6 +20,7 @@ type node struct {
 	name        string
 	net         *network
 	port        *link.Endpoint
+	events      func(time.Time, bench.Event) // may be nil
 	current     atomic.Pointer[process]
 	paused      atomic.Bool
 	silent      atomic.Int32 // the number of active host-down faults
@@ -34,6 +35,7 @@ type process struct {
 	exited       chan struct{}
 	connected    bool
 	initialized  atomic.Bool
+	gotSnapshot  atomic.Bool
 }
 
 // newProcess queues init, so that it precedes all other messages. The first process of each node is
@@ -104,6 +106,7 @@ func (n *node) up() bool {
 func (n *node) receive(from string, line any) {
 	if n.current.Load().pipe.Send(line.([]byte)) && from != n.name && !n.paused.Load() {
 		n.net.traffic.arrive(from, n.name, line.([]byte))
+		n.reportSnapshot(line.([]byte))
 	}
 }
 

@@ -25,12 +25,15 @@ type Coverage struct {
 	Events    map[string]int `json:"events"`    // such as elections, by the kind of event
 	// Unserved counts, by workload, the trials in which the probes were served and no request of the workload was.
 	Unserved map[string]int `json:"unserved,omitempty"`
+
+	Snapshots SnapshotCoverage `json:"snapshots"`
 }
 
 func coverageOf(in *analysis.Input) Coverage {
 	c := Coverage{
 		Trials: 1, Time: in.Facts.Duration, Faults: make(map[string]int), Events: make(map[string]int),
 		Nodes: map[string]int{strconv.Itoa(len(in.Facts.Nodes)): 1}, Workloads: map[string]int{in.Facts.Workload: 1},
+		Snapshots: snapshotCoverageOf(in.Events),
 	}
 	for i := range in.Faults {
 		if f := in.Faults[i]; f.Evidence != "" && !f.Unnoticed {
@@ -91,6 +94,7 @@ func (c *Coverage) add(o Coverage) {
 	addCounts(&c.Workloads, o.Workloads)
 	addCounts(&c.Events, o.Events)
 	addCounts(&c.Unserved, o.Unserved)
+	c.Snapshots.add(o.Snapshots)
 }
 
 func addCounts(to *map[string]int, counts map[string]int) {

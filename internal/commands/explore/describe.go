@@ -92,7 +92,7 @@ func (s *Space) Covered(state *State) (paragraphs []string) {
 		for _, e := range []struct {
 			kind bench.EventKind
 			noun string
-		}{{bench.EventLeader, "election"}, {bench.EventRestarted, "restart"}, {bench.EventInstalled, "snapshot transfer"}} {
+		}{{bench.EventLeader, "election"}, {bench.EventRestarted, "restart"}} {
 			if n := c.Events[string(e.kind)]; n > 0 {
 				counts = append(counts, humanize.Count(n, e.noun))
 			}
@@ -103,6 +103,9 @@ func (s *Space) Covered(state *State) (paragraphs []string) {
 		}
 		paragraphs = append(paragraphs, fmt.Sprintf("Covered: %s, on clusters of %s with %s. Progress was checked in %s.",
 			humanize.All(counts), sizes, humanize.Count(len(c.Workloads), "workload"), humanize.Count(c.Liveness, "trial")))
+	}
+	if c.Snapshots.Trials > 0 && s.traits.Facts.Guarantees.Replicated {
+		paragraphs = append(paragraphs, s.describeSnapshots(c))
 	}
 	if state.Failover > 0 {
 		paragraphs = append(paragraphs, state.DescribeTimeScale())

@@ -251,7 +251,9 @@ func (s *Search) record(n uint64) error {
 	delete(s.finished, n)
 	st.Pending = slices.DeleteFunc(st.Pending, func(other uint64) bool { return other == n })
 	st.Inconclusive = cmp.Or(o.Inconclusive, st.Inconclusive)
-	if st.Coverage.add(o.Coverage); o.NotRun != "" {
+	st.Coverage.add(o.Coverage)
+	st.Coverage.Snapshots.Visible = s.Space.snapshotVisibility(&st.Coverage)
+	if o.NotRun != "" {
 		st.Coverage.NotRun, st.NotRun = st.Coverage.NotRun+1, o.NotRun
 		if kept := filepath.Join(s.Dir, notStartedDir); os.RemoveAll(kept) == nil && os.Rename(j.Keep, kept) == nil { // a trial in memory has no files
 			st.NotRun += " (see " + kept + ")"

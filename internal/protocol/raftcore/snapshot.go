@@ -62,6 +62,7 @@ func (n *node) snapshotSaved(index uint64) {
 	n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventSnapshot, Detail: fmt.Sprint(index)})
 	if s.installing {
 		s.installing = false
+		n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalled, Detail: fmt.Sprint(index)})
 		n.matched, n.ackTo = max(n.matched, index), n.leader
 	} else if t := n.env.Batch.Trailing; index > t {
 		n.log.compact(index - t)
@@ -94,7 +95,7 @@ func (n *node) onInstall(from int, m *installSnapshot) {
 	}
 	n.snaps.installing = true
 	n.save(m.Index, m.State)
-	n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalled, Detail: fmt.Sprint(m.Index)})
+	n.out.Events = append(n.out.Events, bench.Event{Kind: bench.EventInstalling, Detail: fmt.Sprint(m.Index)})
 }
 
 // sendSnapshot sends the snapshot to a follower that needs compacted entries. Installing it can be slow,

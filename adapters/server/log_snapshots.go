@@ -1,0 +1,42 @@
+package server
+
+import (
+	"strings"
+
+	"nines/bench"
+)
+
+// installPhrases has what servers log while they install a snapshot from another node. Their status does not show it,
+// or too briefly for a poll. The phrases apply to every process, because a system file may run the same products.
+var installPhrases = []struct {
+	text string
+	kind bench.EventKind
+}{
+	// etcd
+	{`"msg":"applying snapshot"`, bench.EventInstalling},
+	{`"msg":"applied snapshot"`, bench.EventInstalled},
+	// ZooKeeper
+	{"Getting a snapshot from leader", bench.EventInstalling},
+	{"Learner received UPTODATE message", bench.EventInstalled},
+	{"Exception when following the leader", bench.EventInstallAborted},
+	// Redis and Valkey
+	{"<-> REPLICA sync: Loading DB in memory", bench.EventInstalling},
+	{"<-> REPLICA sync: Finished with success", bench.EventInstalled},
+	{"<-> REPLICA sync started", bench.EventInstallAborted},
+}
+
+// installReporter returns a function that reads the lines of one process, and reports its installations of snapshots.
+// A phrase that ends an installation means nothing unless one has begun.
+func installReporter(report func(bench.Event)) func(line string) {
+	installing := false
+	return func(line string) {
+		for _, p := range installPhrases {
+			begins := p.kind == bench.EventInstalling
+			if (begins || installing) && strings.Contains(line, p.text) {
+				installing = begins
+				report(bench.Event{Kind: p.kind})
+				return
+			}
+		}
+	}
+}
