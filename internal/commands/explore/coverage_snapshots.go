@@ -62,7 +62,7 @@ func (c *SnapshotCoverage) add(o SnapshotCoverage) {
 
 // snapshotVisibility goes by the events so far. Without any, it goes by the kind of system.
 func (s *Space) snapshotVisibility(c *Coverage) Visibility {
-	_, logged := snapshotConfigs[s.options.System.Name] // package server reads the logs of the same products
+	_, logged := snapshotRecipes[s.options.System.Name] // package server reads the logs of the same products
 	switch {
 	case c.Events[string(bench.EventInstalling)] > 0:
 		return showsInstallations

@@ -103,14 +103,14 @@ func (g *generator) combineMotifs(p *Plan) {
 	d := design{cast: c, style: g.randomStyle(0.7)}
 	d.style.busy, d.style.burst = g.Chance(0.5), g.Chance(0.4)
 	if g.Chance(0.3) {
-		d = c.fallBehind()
+		c.fallBehind(p)
 	} else {
 		d.stages = c.chain(2 + g.IntN(7))
+		if g.Chance(0.15) {
+			d.stages = append(d.stages, c.readFromDeposed())
+		}
+		g.build(p, d)
 	}
-	if g.Chance(0.15) {
-		d.stages = append(d.stages, c.readFromDeposed())
-	}
-	g.build(p, d)
 	if t := g.weighted(func(t *template) bool { return t.Role&faultkind.Sustained != 0 }); t != nil && g.Chance(0.4) {
 		g.Length = g.window
 		g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
@@ -172,7 +172,8 @@ func (g *generator) classic(p *Plan, n uint64) {
 		}
 		d.stages = append(d.stages, c.depose(long))
 	case 5:
-		d = c.fallBehind()
+		c.fallBehind(p)
+		return
 	case 6: // each leader stops in turn
 		d.stages = []Stage{c.depose(long), c.depose(short), c.depose(long)}
 	default: // each leader has writes of its own, and replicates all of its log or, in the last trial, a part

@@ -79,24 +79,13 @@ func givenFields(s *scenario.Scenario, paths []string) (given []scenario.Set, sy
 	return given, system, err
 }
 
-// snapshotConfigs has the lines of configuration that bring a server's snapshots into a short trial.
-var snapshotConfigs = map[string][]string{
-	"etcd":      {"snapshot-count: 10", "snapshot-count: 100"},
-	"zookeeper": {"snapCount=10", "snapCount=100"},
-	"redis":     {"repl-backlog-size 16kb"},
-	"valkey":    {"repl-backlog-size 16kb"},
-
-	"redis-cluster":  {"repl-backlog-size 16kb"},
-	"valkey-cluster": {"repl-backlog-size 16kb"},
-}
-
 // chooseSnapshots leaves a server alone whose configuration the user has given.
 func (s *Space) chooseSnapshots(one scenario.Scenario) error {
 	y := one.Systems[0]
 	if len(y.Overrides) > 0 || y.Definition != "" {
 		return nil
 	}
-	for _, config := range snapshotConfigs[y.Name] {
+	for _, config := range snapshotRecipes[y.Name].configs {
 		y.Overrides = map[string]scenario.Override{"": {Config: config + "\n"}}
 		one.Systems = []scenario.System{y}
 		_, system, err := givenFields(&one, nil)

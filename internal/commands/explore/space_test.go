@@ -106,7 +106,7 @@ func TestServersGetFrequentSnapshots(t *testing.T) {
 	for system, want := range map[string][]string{
 		"{system: etcd, version: v3.5.5}":    {"", "snapshot-count: 10", "snapshot-count: 100"},
 		"zookeeper":                          {"", "snapCount=10", "snapCount=100"},
-		"redis":                              {"", "repl-backlog-size 16kb"},
+		"redis":                              {"", "repl-backlog-size 16kb", "repl-backlog-size 16kb\nrepl-timeout 2\nrepl-ping-replica-period 1"},
 		"{system: etcd, args: [--pre-vote]}": {""},
 	} {
 		s, configs := spaceOf(t, system), make(map[string]bool)
