@@ -14,8 +14,10 @@ func TestInstallationsAreReadFromTheLog(t *testing.T) {
 		line string
 		want bench.EventKind
 	}{
+		{"raft INFO: log [committed=2] starts to restore snapshot [index: 40, term: 2]", ""},
+		{`{"level":"info","msg":"starting etcd server"}`, ""},
 		{`{"level":"info","msg":"saved snapshot","snapshot-index":11}`, ""},
-		{`{"level":"info","msg":"applying snapshot","current-snapshot-index":11}`, bench.EventInstalling},
+		{`{"level":"info","msg":"log [committed=11] starts to restore snapshot [index: 6011, term: 2]"}`, bench.EventInstalling},
 		{`{"level":"info","msg":"applied snapshot","current-snapshot-index":6011}`, bench.EventInstalled},
 
 		{"Learner - Getting a diff from the leader 0x100000007", ""},

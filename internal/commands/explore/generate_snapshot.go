@@ -26,8 +26,9 @@ var redisSnapshots = snapshotRecipe{
 
 var snapshotRecipes = map[string]snapshotRecipe{
 	// etcd keeps 5,000 entries behind a snapshot, and may have sent the node 512 further messages.
-	"etcd":      {configs: []string{"snapshot-count: 10", "snapshot-count: 100"}, kept: 5600, fsyncs: [2]float64{5, 8}},
-	"zookeeper": {configs: []string{"snapCount=10", "snapCount=100"}, kept: 600, fsyncs: [2]float64{2.5, 4}},
+	"etcd": {configs: []string{"snapshot-count: 10", "snapshot-count: 100"}, kept: 5600, fsyncs: [2]float64{4, 9}},
+	// ZooKeeper keeps 500 proposals in memory, and the negative factor stops it from reading older ones from its log.
+	"zookeeper": {configs: []string{"snapCount=10", "snapCount=100", "snapshotSizeFactor=-1"}, kept: 600, fsyncs: [2]float64{3.6, 4.3}},
 
 	"redis": redisSnapshots, "redis-cluster": redisSnapshots,
 	"valkey": redisSnapshots, "valkey-cluster": redisSnapshots,
@@ -84,7 +85,7 @@ func (c *cast) failWhileInstalling(node string, recipe snapshotRecipe) (stages [
 	fsync := c.brief(0.3, 1)
 	if c.traits.Server && !c.traits.Scripted {
 		attempts = 1
-		fsync = time.Second // longer than it takes to reconnect, whatever the timeouts are
+		fsync = min(max(c.Unit/4, time.Second), 2500*time.Millisecond) // longer than it takes to reconnect
 	}
 	for range attempts {
 		if c.has(slowSync) {

@@ -105,12 +105,12 @@ func TestServersGetFrequentSnapshots(t *testing.T) {
 	t.Parallel()
 	for system, want := range map[string][]string{
 		"{system: etcd, version: v3.5.5}":    {"", "snapshot-count: 10", "snapshot-count: 100"},
-		"zookeeper":                          {"", "snapCount=10", "snapCount=100"},
+		"zookeeper":                          {"", "snapCount=10", "snapCount=100", "snapshotSizeFactor=-1"},
 		"redis":                              {"", "repl-backlog-size 16kb", "repl-backlog-size 16kb\nrepl-timeout 2\nrepl-ping-replica-period 1"},
 		"{system: etcd, args: [--pre-vote]}": {""},
 	} {
 		s, configs := spaceOf(t, system), make(map[string]bool)
-		for n := range uint64(30) {
+		for n := range uint64(60) {
 			got := parsePlan(t, s, s.Plan(1, n)).Systems[0]
 			configs[strings.TrimSpace(got.Overrides[""].Config)] = true
 			if got.Settings["version"] != s.options.System.Settings["version"] {
