@@ -42,7 +42,9 @@ func (s *Store) load() error {
 				return err
 			}
 		}
-		return nil
+		// A process that crashed may have renamed a snapshot without syncing the directory. The node is about to
+		// rely on that snapshot, so a later power loss must not bring back the one before.
+		return s.d.vol.sync()
 	})
 }
 
