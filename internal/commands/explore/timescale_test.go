@@ -48,6 +48,11 @@ func TestTrialsFollowTheTimeScale(t *testing.T) {
 	fast.setTimeScale(leastTimeScale)
 	for n := uint64(1); n <= classicTrials; n++ {
 		a, b := fast.Plan(1, n), slow.Plan(1, n)
+		if n == snapshotTrial { // the missed writes and the slow fsyncs take as long at any time scale
+			fixed := a.Faults[1].For + a.Faults[0].Stages[1].For
+			a.Duration -= fixed
+			b.Duration -= fixed
+		}
 		longest := 10 * time.Second
 		if strings.Contains(fast.Scenario(a), "read-keys") { // rounds have up to twelve elections
 			longest *= 2
