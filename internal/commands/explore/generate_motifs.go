@@ -115,8 +115,19 @@ func (g *generator) combineMotifs(p *Plan) {
 		g.Length = g.window
 		g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
 	}
+	if c.delay > 0 && g.Chance(0.5) {
+		g.restartVoter(p, c.delay)
+	}
 	if g.Chance(0.15) && !g.options.Scenario.Regression.SafetyOnly {
 		g.addLivenessPhase(p)
+	}
+}
+
+// restartVoter restarts a minority throughout a trial, so often that it does between the messages of one election.
+func (g *generator) restartVoter(p *Plan, delay time.Duration) {
+	uptime := faultkind.Round(delay/2 + g.within(2*delay))
+	if g.has(crashLoop) && g.Virtual { // a real process takes longer than that to start
+		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("%s(%s, %v)", crashLoop, g.Minority(), uptime)}})
 	}
 }
 

@@ -30,6 +30,7 @@ const (
 	reorder   = "reorder"
 	holdBack  = "hold-back"
 	slowSync  = "slow-sync"
+	crashLoop = "crash-loop"
 	restart   = "restart"
 	replace   = "replace"
 
