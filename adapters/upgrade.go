@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
+	"nines/internal/base/quantity"
 )
 
 // upgradeTo is the setting that names a second release of a server.
@@ -123,8 +123,8 @@ func (s *System) restartApplies(settings map[string]string, name, value string, 
 
 // sameValue reports whether two values of a setting are equal, such as 30s and 30000ms.
 func sameValue(a, b string) bool {
-	x, errA := time.ParseDuration(a)
-	y, errB := time.ParseDuration(b)
+	x, errA := quantity.Duration(a)
+	y, errB := quantity.Duration(b)
 	return a == b || errA == nil && errB == nil && x == y
 }
 

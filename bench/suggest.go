@@ -3,13 +3,15 @@ package bench
 import (
 	"fmt"
 	"strings"
+
+	"nines/internal/base/suggest"
 )
 
 // UnknownName returns the error for a name that is not in known. The error lists the known names and
-// suggests a close match if there is one. what is a noun such as "workload".
+// suggests the one that was meant, if that is clear. what is a noun such as "workload".
 func UnknownName(what, name string, known []string) error {
 	list := strings.Join(known, ", ")
-	if near := Nearest(name, known); near != "" {
+	if near := suggest.Name(name, known); near != "" {
 		return fmt.Errorf("unknown %s %q: did you mean %q? There are %s", what, name, near, list)
 	}
 	return fmt.Errorf("unknown %s %q: there are %s", what, name, list)

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"nines/internal/base/quantity"
 )
 
 // A Timeout is a trial's minimum election timeout. It defines the unit T, so that 20T is twenty election
@@ -24,7 +26,7 @@ func (t Timeout) Time(text string) (time.Duration, error) {
 	text = strings.ToLower(strings.Join(strings.Fields(text), ""))
 	parts := timeoutUnitsPattern.FindStringSubmatch(text)
 	if parts == nil || t == 0 {
-		return time.ParseDuration(text)
+		return quantity.Duration(text)
 	}
 	times, err1 := strconv.ParseFloat(cmp.Or(parts[1], "1"), 64)
 	divisor, err2 := strconv.ParseFloat(cmp.Or(parts[2], "1"), 64)

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"nines/internal/base/quantity"
 )
 
 // A measure is the syntax of a kind's arguments other than targets. A kind may declare its own.
@@ -122,14 +124,21 @@ func (p *parser) offset(k *kind) (time.Duration, error) {
 	return d, err
 }
 
-func (p *parser) duration(k *kind) (time.Duration, error) {
+// withUnit consumes a number and its unit. It accepts a space between them, as in "20 ms".
+func (p *parser) withUnit() string {
 	t := p.tok
-	text := t.text
-	if p.advance(); t.kind == number && strings.Trim(text, "+-.0123456789") == "" && p.tok.kind == word { // accept a space between the number and its unit, as in "20 ms"
-		text += p.tok.text
+	if p.advance(); t.kind == number && lacksUnit(t.text) && p.tok.kind == word {
+		t.text += p.tok.text
 		p.advance()
 	}
-	d, err := p.timeout.Time(text)
+	return t.text
+}
+
+func lacksUnit(text string) bool { return strings.Trim(text, "+-.0123456789") == "" }
+
+func (p *parser) duration(k *kind) (time.Duration, error) {
+	t := p.tok
+	d, err := p.timeout.Time(p.withUnit())
 	if err != nil {
 		return 0, p.fail(t.pos, "found %s instead of a duration such as 20ms, 1.5s or 0.5T: want %s", t, k.usage())
 	}
@@ -206,20 +215,12 @@ var sizes = [...]struct {
 // size parses a number of bytes.
 func (p *parser) size(k *kind) (int64, error) {
 	t := p.tok
-	for _, u := range sizes {
-		digits, ok := strings.CutSuffix(t.text, u.unit)
-		if !ok || t.kind != number {
-			continue
+	text := p.withUnit()
+	if n, err := quantity.Size(text); err == nil && !lacksUnit(text) {
+		if n < 1 {
+			return 0, p.fail(t.pos, "%s is out of range: want 1B or more, or omit the size for a disk with no free space", text)
 		}
-		n, err := strconv.ParseInt(digits, 10, 64)
-		if err != nil {
-			break
-		}
-		if n < 1 || n > math.MaxInt64/u.bytes {
-			return 0, p.fail(t.pos, "%s is out of range: want 1B or more, or omit the size for a disk with no free space", t.text)
-		}
-		p.advance()
-		return n * u.bytes, nil
+		return n, nil
 	}
 	return 0, p.fail(t.pos, "found %s instead of a size such as 64KiB, 10MiB or 500B: want %s", t, k.usage())
 }

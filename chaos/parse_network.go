@@ -3,8 +3,8 @@ package chaos
 import (
 	"fmt"
 	"math"
-	"strconv"
-	"strings"
+
+	"nines/internal/base/quantity"
 )
 
 // percentAndDelay parses a percentage followed by a duration, such as "20%, 10ms".
@@ -40,20 +40,11 @@ const maxRate = 1e15
 // rate parses a number of bytes per second, such as 1.5MB/s.
 func (p *parser) rate(k *kind) (int64, error) {
 	t := p.tok
-	for _, u := range rateUnits {
-		digits, ok := strings.CutSuffix(t.text, u.name)
-		if !ok || t.kind != number {
-			continue
-		}
-		x, err := strconv.ParseFloat(digits, 64)
-		if err != nil {
-			break
-		}
-		bytes := math.Round(x * float64(u.bytes))
+	if x, err := quantity.Bandwidth(p.withUnit()); err == nil {
+		bytes := math.Round(x)
 		if bytes < 1 || bytes > maxRate {
 			return 0, p.fail(t.pos, "%s is out of range: want from 1B/s to %s", t.text, rateText(maxRate))
 		}
-		p.advance()
 		return int64(bytes), nil
 	}
 	return 0, p.fail(t.pos, "found %s instead of a rate in B/s, kB/s, MB/s or GB/s, such as 1MB/s: want %s", t, k.usage())

@@ -44,12 +44,11 @@ func (p *parser) option(f *fault) error {
 		}
 		return p.addCommandTargets(f, s.heal, at.pos)
 	case name.text == "timeout" && s.timeout == 0:
-		d, err := p.timeout.Time(at.text)
+		d, err := p.timeout.Time(p.withUnit())
 		if err != nil || d <= 0 {
 			return p.fail(at.pos, "%s is not a valid timeout: want a duration such as 30s", at)
 		}
 		s.timeout = d
-		p.advance()
 		return nil
 	}
 	return p.fail(name.pos, "option %s is unknown or repeated: want %s", name, f.kind.usage())

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"nines/internal/base/shellword"
 )
 
 // Manifest is the content of manifest.json: what a run was and how to repeat it. It is written when the
@@ -46,13 +48,7 @@ type Kernel struct {
 
 // CommandLine returns Command as a shell command line, quoted where necessary.
 func (m *Manifest) CommandLine() string {
-	quoted := slices.Clone(m.Command)
-	for i, w := range quoted {
-		if w == "" || strings.ContainsAny(w, " \t\n'\"\\$`|&;()<>*?[]{}!#~") {
-			quoted[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(quoted, " ")
+	return shellword.Join(m.Command...)
 }
 
 func (m *Manifest) kernel() string {

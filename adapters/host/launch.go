@@ -7,13 +7,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"nines/internal/base/environ"
+	"nines/internal/base/shellword"
 )
 
 // Launch implements [Shell.Start] for a node on this machine whose directory is dir. cmd is the command
@@ -89,13 +88,7 @@ func Await(ctx context.Context, r Running) error {
 
 // QuoteArgs formats a command line, with quotes around the words that need them.
 func QuoteArgs(argv []string) string {
-	words := slices.Clone(argv)
-	for i, w := range words {
-		if w == "" || strings.ContainsAny(w, " \t\n\"'") {
-			words[i] = strconv.Quote(w)
-		}
-	}
-	return strings.Join(words, " ")
+	return shellword.Join(argv...)
 }
 
 // launchConnected starts a process that has a Connect function.

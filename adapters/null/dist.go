@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/quantity"
 )
 
 // A Dist is a distribution of service times. Its text form is one of
@@ -103,7 +104,7 @@ func ParseDist(text string) (Dist, error) {
 func parseDist(text string) (d Dist, err error) {
 	name, list, ok := strings.Cut(strings.TrimSpace(text), "(")
 	if !ok {
-		d.a, err = time.ParseDuration(name)
+		d.a, err = quantity.Duration(name)
 		return d, err
 	}
 	list, ok = strings.CutSuffix(list, ")")
@@ -126,7 +127,7 @@ func parseDist(text string) (d Dist, err error) {
 		return d, fmt.Errorf("%s takes %s, not %d", strings.TrimSpace(name), [...]string{1: "one duration", 2: "two durations"}[want], len(args))
 	}
 	for i, at := range []*time.Duration{&d.a, &d.b}[:want] {
-		if *at, err = time.ParseDuration(strings.TrimSpace(args[i])); err != nil {
+		if *at, err = quantity.Duration(strings.TrimSpace(args[i])); err != nil {
 			return d, err
 		}
 	}

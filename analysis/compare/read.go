@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -40,7 +41,7 @@ func Read(dir string) (Run, error) {
 	for _, d := range run.TrialDirs() {
 		t, err := readTrial(d)
 		if errors.Is(err, fs.ErrNotExist) {
-			return Run{}, fmt.Errorf("%s has not been analyzed (nines report %s does it): %w", filepath.Base(d), dir, err)
+			return Run{}, fmt.Errorf("%s has not been analyzed (nines report %s does it): %w", filepath.Base(d), shellword.Quote(dir), err)
 		}
 		if err != nil {
 			return Run{}, err

@@ -12,6 +12,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
+	"nines/internal/base/quantity"
 )
 
 // faultLengthAxis is the name of the matrix axis that varies the length of a fault.
@@ -47,7 +48,7 @@ func DoubtCurves(all []analysis.Summary) []DoubtCurve {
 				length = v.Value
 			}
 		}
-		down, err := time.ParseDuration(length)
+		down, err := quantity.Duration(length)
 		if err != nil || !f.Guarantees.Partitioned || record.HasShardGroups(f) && !namesCoordinators(s.Trials[0]) {
 			continue
 		}

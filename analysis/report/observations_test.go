@@ -58,4 +58,9 @@ func TestViolationIsExplainedInTheSummary(t *testing.T) {
 	mustSay(t, got, "bad #1", analysis.AnomalyStaleRead, "7.2000 7.2010 n1 (deposed leader) key 0 was 1",
 		"fault 5 one-way(leader -> rest)", "n1 (term 2)", "version=v3.5.2", "nines run stale.yaml")
 	golden.Open(t).Check(t, "summary", got)
+
+	path := strings.Repeat("my runs/", 20) + "stale (1).yaml"
+	if got := summaryOf(t, all, View{Command: []string{"nines", "run", path}}); !strings.Contains(got, "nines run '"+path+"'\n") {
+		t.Errorf("the command cannot be pasted:\n%s", got)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/quantity"
 )
 
 // A setting is one name=value pair of a policy modifier, such as tries=3 in retry(tries=3).
@@ -142,7 +143,7 @@ func positiveDurationCodec(p *time.Duration) codec {
 }
 
 func parseDuration(s string) (time.Duration, error) {
-	d, err := time.ParseDuration(s)
+	d, err := quantity.Duration(s)
 	if err != nil || d < 0 || d > maxDuration {
 		return 0, fmt.Errorf("want a duration from 0s to %v, such as 5ms, not %q", maxDuration, s)
 	}

@@ -7,7 +7,6 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/bench"
 	"nines/internal/base/tree"
 )
 
@@ -30,6 +29,10 @@ type field struct {
 func section(fields ...field) codec {
 	return codec{
 		read: func(d *decoder, path string, n *yaml.Node) {
+			if forms := d.mappingHint(path, n); forms != "" {
+				d.failf(path, "found a value: want a mapping, such as %s", forms)
+				return
+			}
 			if n.Kind != yaml.MappingNode {
 				d.failf(path, "found a %s: want a mapping with any of %s", kindName(n), strings.Join(fieldNames(fields), ", "))
 				return
@@ -55,11 +58,7 @@ func (d *decoder) fields(path string, n *yaml.Node, fields []field) {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		name := tree.Resolve(n.Content[i]).Value
 		if _, ok := given[name]; ok && !known(fields, name) {
-			what := "field"
-			if path != "" {
-				what = "field of " + path
-			}
-			d.failAt(n.Content[i], "%w", bench.UnknownName(what, name, fieldNames(fields)))
+			d.failAt(n.Content[i], "%w", d.unknownField(path, name, fieldNames(fields)))
 			delete(given, name)
 		}
 	}

@@ -74,7 +74,7 @@ const ofKnee = "% of knee"
 func rate(r *Rate) codec { return rateIn(&r.PerSecond, &r.OfKnee) }
 
 func rateIn(perSecond, share *float64) codec {
-	fixed := number(perSecond, bounds{0, maxRate})
+	fixed := frequency(perSecond, bounds{0, maxRate})
 	return codec{
 		read: func(d *decoder, path string, n *yaml.Node) {
 			percent, is := strings.CutSuffix(n.Value, ofKnee)
@@ -95,7 +95,7 @@ func rateIn(perSecond, share *float64) codec {
 			}
 			return textNode(decimal(math.Round(*share*1e8)/1e6) + ofKnee)
 		},
-	}.describedAs("rate", anyOf(bounds{0, maxRate}.schema("number"), matching(`^([0-9]+(_[0-9]+)+|`+decimalPattern+` *`+ofKnee+`)$`)))
+	}.describedAs("rate", anyOf(fixed.shape().schema, matching(`^`+decimalPattern+` *`+ofKnee+`$`)))
 }
 
 // knees is the codec for a mapping from systems to rates.
@@ -110,7 +110,7 @@ func knees(list *[]Knee) codec {
 			rates := make([]Knee, 0, len(n.Content)/2)
 			for name := range d.split(path, n) {
 				rates = append(rates, Knee{System: name})
-				fields = append(fields, field{name, number(&rates[len(rates)-1].Rate, bounds{1, maxRate})})
+				fields = append(fields, field{name, frequency(&rates[len(rates)-1].Rate, bounds{1, maxRate})})
 			}
 			d.fields(path, n, fields)
 			*list = inOrder(rates, n)

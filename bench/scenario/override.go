@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/internal/base/command"
 	"nines/internal/base/humanize"
+	"nines/internal/base/quantity"
 	"nines/internal/base/tree"
 )
 
@@ -305,11 +305,11 @@ func (d *decoder) imply(path string, y *System) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(implied)) {
 		value := implied[name]
-		if t, err := time.ParseDuration(value); err == nil && t > 0 {
+		if t, err := quantity.Duration(value); err == nil && t > 0 {
 			value = t.String()
 		}
 		given, ok := y.Settings[name]
-		if t, err := time.ParseDuration(given); err == nil && t > 0 {
+		if t, err := quantity.Duration(given); err == nil && t > 0 {
 			given = t.String()
 		}
 		if !ok {

@@ -81,6 +81,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 	if d.ok("") {
 		d.complete(s)
 		d.check(s)
+		d.noteZeros(s)
 	}
 	if from.whole != nil {
 		d.checkThresholds(from.whole)
@@ -113,6 +114,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 // returns an equal scenario.
 func (s *Scenario) YAML() ([]byte, error) {
 	tree := schema(s, &Catalog{}).write()
+	s.restoreZeros(tree)
 	if len(s.Matrix) > 0 { // omit derived fields, so that each cell derives its own
 		for _, path := range s.derived {
 			remove(tree, strings.Split(path, "."))

@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/humanize"
+	"nines/internal/base/quantity"
 )
 
 // value is the codec for a scalar. parse validates and stores a text, and print writes it back.
@@ -93,11 +94,18 @@ func (b bounds) check(written string, x float64) error {
 func decimal(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }
 
 // number is the codec for a number within the bounds.
-func number(p *float64, b bounds) codec {
+func number(p *float64, b bounds) codec { return numberFrom(quantity.Number, p, b) }
+
+// frequency is the codec for a number of events per second within the bounds.
+func frequency(p *float64, b bounds) codec {
+	return numberFrom(quantity.Rate, p, b).describedAs("number per second", anyOf(b.schema("number"), matching(ratePattern)))
+}
+
+func numberFrom(parse func(string) (float64, error), p *float64, b bounds) codec {
 	return value("a number", func(s string) error {
-		x, err := strconv.ParseFloat(strings.ReplaceAll(s, "_", ""), 64)
-		if err != nil || math.IsInf(x, 0) || math.IsNaN(x) {
-			return fmt.Errorf("%q is not a number: want one such as 2000 or 0.99", s)
+		x, err := parse(s)
+		if err != nil {
+			return err
 		}
 		if err := b.check(s, x); err != nil {
 			return err
@@ -148,10 +156,10 @@ func whole[T int | uint64](s string) (x T, err error) {
 		*p, err = strconv.ParseUint(digits, 10, 64)
 	}
 	const exact = 1 << 53 // float64 represents every integer up to this
-	switch big, notEven := strconv.ParseFloat(digits, 64); {
+	switch big, notEven := quantity.Number(digits); {
 	case err == nil:
 		return x, nil
-	case notEven == nil && big == math.Trunc(big) && big >= 0 && big <= exact: // accept an integer in floating-point notation, such as 3.0 or 1e3
+	case notEven == nil && big == math.Trunc(big) && big >= 0 && big <= exact: // accept an integer such as 3.0, 1e3 or 10k
 		return T(big), nil
 	case notEven == nil && big == math.Trunc(big) && big < 0:
 		return 0, fmt.Errorf("%s: want 0 or more", s)
@@ -207,36 +215,44 @@ func onOff(p *bool) codec {
 	}).describedAs("on or off", keywords{"enum": []any{"on", "off", true, false, "yes", "no"}})
 }
 
-// units are the units of size: binary and then decimal, each largest first.
+// units are the units in which sizes are written, largest first.
 var units = [...]struct {
 	name  string
 	bytes int
 }{
 	{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10},
-	{"GB", 1e9}, {"MB", 1e6}, {"kB", 1e3}, {"B", 1},
 }
 
 // size is the codec for a number of bytes within the bounds.
-func size(p *int, b bounds) codec {
+func size(p *int, b bounds) codec { return sizeFrom(quantity.Size, p, b) }
+
+// bandwidth is the codec for bytes per second. A size stands for that size per second.
+func bandwidth(p *int) codec {
+	return sizeFrom(func(s string) (int64, error) {
+		if n, err := quantity.Size(s); err == nil {
+			return n, nil
+		}
+		x, err := quantity.Bandwidth(s)
+		if err != nil {
+			return 0, err
+		}
+		return quantity.Size(decimal(math.Ceil(x)))
+	}, p, atLeast(0)).describedAs("bandwidth", anyOf(sizeSchema(atLeast(0)), matching(bandwidthPattern)))
+}
+
+func sizeFrom(parse func(string) (int64, error), p *int, b bounds) codec {
 	return value("a size such as 100 or 1MiB", func(s string) error {
-		digits, unit := s, 1
-		for _, u := range units {
-			if before, ok := strings.CutSuffix(s, u.name); ok {
-				digits, unit = strings.TrimSpace(before), u.bytes
-				break
-			}
+		n, err := parse(s)
+		if err != nil {
+			return err
 		}
-		n, err := whole[int](digits)
-		if err != nil || n > math.MaxInt/unit || n < math.MinInt/unit {
-			return fmt.Errorf("%q is not a size: want a number of bytes, or a number with a unit such as 64KiB or 1MiB", s)
-		}
-		if err := b.check(s, float64(n*unit)); err != nil {
+		if err := b.check(s, float64(n)); err != nil {
 			return fmt.Errorf("%w bytes", err)
 		}
-		*p = n * unit
+		*p = int(n)
 		return nil
 	}, func() *yaml.Node {
-		for _, u := range units[:3] {
+		for _, u := range units {
 			if *p >= u.bytes && *p%u.bytes == 0 {
 				return plainNode(strconv.Itoa(*p/u.bytes) + u.name)
 			}

@@ -10,6 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/quantity"
 )
 
 // maxRate exceeds what any load generator can do.
@@ -34,7 +35,7 @@ func schema(s *Scenario, cat *Catalog) codec {
 		field{"disk", section(
 			field{"kind", oneOf(&s.Disk.Kind, "kind of disk", Files, Memory)},
 			field{"sync", duration(&s.Disk.Sync, any)},
-			field{"bandwidth", unlessZero(&s.Disk.Bandwidth, size(&s.Disk.Bandwidth, atLeast(0)))},
+			field{"bandwidth", unlessZero(&s.Disk.Bandwidth, bandwidth(&s.Disk.Bandwidth))},
 		)},
 		field{"batch", section(
 			field{"max_bytes", size(&s.Batch.MaxBytes, atLeast(1))},
@@ -50,7 +51,7 @@ func schema(s *Scenario, cat *Catalog) codec {
 		field{"load", load(&s.Load)},
 		field{"workload", workload(&s.Workload, cat)},
 		field{"probes", section(
-			field{"rate", number(&s.Probes.Rate, bounds{0, maxRate})},
+			field{"rate", frequency(&s.Probes.Rate, bounds{0, maxRate})},
 			field{"once", unlessZero(&s.Probes.Once, onOff(&s.Probes.Once))},
 		)},
 		field{"faults", listOf(&s.Faults, step)},
@@ -78,7 +79,7 @@ func load(l *Load) codec {
 	return section(append(fields,
 		field{"knee", knees(&l.Knee)},
 		field{"sessions", count(&l.Sessions, atLeast(0))},
-		field{"max_in_flight", count(&l.MaxInFlight, atLeast(0))},
+		field{"max_in_flight", unless(func() bool { return l.MaxInFlight == 0 && l.ofKnee() }, count(&l.MaxInFlight, atLeast(0)))},
 		field{"deadline", duration(&l.Deadline, time.Microsecond)},
 		field{"abandon", duration(&l.Abandon, time.Microsecond)},
 		field{"policy", text(&l.Policy)},
@@ -210,11 +211,16 @@ func links(l *Links, cat *Catalog) codec {
 				l.Profile = ""
 				table.read(d, path, n)
 			case yaml.MappingNode:
-				d.failf(path, "found a mapping: want the name of a profile, or a table of round-trip times such as [[0ms, 1ms], [1ms, 0ms]]")
+				d.failf(path, "found a mapping: want a round-trip time such as 20ms, the name of a profile, or a table such as [[0ms, 1ms], [1ms, 0ms]]; "+
+					"for jitter, packet loss and bandwidth, inject the faults delay, loss and rate")
 			default:
-				if rtt, err := time.ParseDuration(n.Value); err == nil {
+				if rtt, err := quantity.Duration(n.Value); err == nil {
 					duration(&rtt, 0).read(d, path, n)
 					l.Profile = rtt.String()
+					return
+				}
+				if _, err := quantity.Number(n.Value); err == nil {
+					d.failf(path, "%s has no unit: want a round-trip time such as %[1]sms", n.Value)
 					return
 				}
 				profile.read(d, path, n)

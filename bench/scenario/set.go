@@ -21,7 +21,7 @@ type Set struct{ Path, Value string }
 func ParseSet(text string) (Set, error) {
 	path, value, ok := strings.Cut(text, "=")
 	if !ok || strings.TrimSpace(path) == "" {
-		return Set{}, fmt.Errorf("--set %s: want path=value, such as load.rate=500 or faults[0].for=2s", text)
+		return Set{}, fmt.Errorf("--set %s: want path=value, such as load.rate=500 or 'faults[0].for=2s'", text)
 	}
 	return Set{strings.TrimSpace(path), value}, nil
 }

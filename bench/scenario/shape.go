@@ -40,8 +40,11 @@ func (c codec) requiring(names ...string) codec {
 // Patterns for values that are written as text. They catch typical mistakes and leave the exact
 // syntax and ranges to the parser.
 const (
-	decimalPattern  = `[0-9]*\.?[0-9]+`
-	durationPattern = `^([+-]?([0-9.]+ *([nuµm]?s|m|h) *)+|[+-]?[0-9.]* *[Tt]( */ *[0-9.]+)?|0)$`
+	decimalPattern   = `[0-9]*\.?[0-9]+`
+	durationPattern  = `^([+-]?([0-9.]+ *([nuµm]?s|m|h|d|([um]?sec|(micro|milli)?second|min|minute|hr|hour|day)s?) *)+|[+-]?[0-9.]* *[Tt]( */ *[0-9.]+)?|0)$`
+	ratePattern      = `^[0-9_.]+[kKM]? *([rqt]ps|[RQT]PS|Hz|(ops?|reqs?|requests?)?( *(/|per ) *[0-9.]*[a-z]+)?)$`
+	scaledPattern    = `^[0-9_.]+ *([kKmMgG]i?)?`
+	bandwidthPattern = scaledPattern + `(B/s|[Bb]ps|bit(/s)?)$`
 )
 
 func anyOf(choices ...keywords) keywords { return keywords{"anyOf": choices} }
@@ -61,17 +64,13 @@ func (b bounds) schema(typ string) keywords {
 	return k
 }
 
-// integerSchema also accepts digit separators, as in 10_000, which YAML 1.2 reads as a string.
+// integerSchema also accepts 10_000 and 10k, which YAML 1.2 reads as strings.
 func integerSchema(b bounds) keywords {
-	return anyOf(b.schema("integer"), matching(`^[0-9]+(_[0-9]+)+$`))
+	return anyOf(b.schema("integer"), matching(`^([0-9]+(_[0-9]+)+|[0-9.]+[kKM])$`))
 }
 
 func sizeSchema(b bounds) keywords {
-	var names []string
-	for _, u := range units {
-		names = append(names, u.name)
-	}
-	return anyOf(b.schema("integer"), matching(`^[0-9_.]+ *(`+strings.Join(names, "|")+`)$`))
+	return anyOf(b.schema("integer"), matching(scaledPattern+`([bB]|bytes?)?$`))
 }
 
 // faultSchema checks the name of the first fault, and offers an example of each for completion.

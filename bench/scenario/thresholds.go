@@ -1,9 +1,15 @@
 package scenario
 
-import "fmt"
+import (
+	"fmt"
+)
 
 func thresholds(list *[]string) codec {
-	return unless(func() bool { return len(*list) == 0 }, listOf(list, text))
+	return unless(func() bool { return len(*list) == 0 }, listOf(list, threshold))
+}
+
+func threshold(p *string) codec {
+	return value("a condition such as 'latency_p99 < 100ms'", func(s string) error { *p = s; return nil }, text(p).write)
 }
 
 // checkThresholds reports the thresholds that cannot be applied to the scenario. Its matrix must already

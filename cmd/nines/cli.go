@@ -73,6 +73,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(t),
+		withUnits(),
 	}
 	if !completing {
 		options = append(options, onlyCommand(args[0]))
@@ -94,6 +95,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	case err != nil:
 		return exit.Report(usage(err), errs)
 	}
+	warnOfZeros(errs, k)
 	c.Run.secrets, c.Saturate.secrets, c.Scorecard.secrets = secrets, secrets, secrets
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
 	return exit.Report(k.Run(), errs)
@@ -164,6 +166,7 @@ func usage(err error) error {
 	var parse *kong.ParseError
 	if errors.As(err, &parse) && parse.Context != nil && parse.Context.Selected() != nil {
 		help = "nines " + parse.Context.Selected().Path() + " --help"
+		err = unknownFlag(parse)
 	}
 	return exit.BadInput(fmt.Errorf("%w (see: %s)", err, help))
 }

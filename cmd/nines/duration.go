@@ -6,6 +6,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/ci"
+	"nines/internal/base/quantity"
 )
 
 // scaledFaults returns overrides that scale the fault schedule of a built-in scenario down to
@@ -21,7 +22,7 @@ func (c *runCmd) scaledFaults() []scenario.Set {
 		return nil
 	}
 	s, err := scenario.Parse(file, data, ci.Catalog())
-	length, wrong := time.ParseDuration(*c.Duration)
+	length, wrong := quantity.Duration(*c.Duration)
 	if err != nil || wrong != nil || length <= 0 || len(s.Matrix) > 0 {
 		return nil
 	}

@@ -172,7 +172,7 @@ type safeguards struct {
 
 // options collects the flags shared by all commands that run trials.
 func (s safeguards) options(out string, k kubeFlags, m metricsFlags, o output) runner.Options {
-	return runner.Options{Out: out, Metrics: m.Metrics, Kubernetes: runner.KubeSelection(k), DryRun: s.DryRun, Yes: s.Yes, Output: console.Mode(o)}
+	return runner.Options{Out: out, Metrics: m.Metrics, Kubernetes: runner.KubeSelection(k), DryRun: s.DryRun, Yes: s.Yes, Output: o.mode()}
 }
 
 // output selects how a command prints its results.
@@ -183,6 +183,10 @@ type output struct {
 	Verbose bool `group:"Output:" help:"Add the evidence for each warning and the definitions of the columns to the summary."`
 
 	Histogram bool `xor:"histogram" group:"Output:" help:"Print the latency histogram of each system before the summary."`
+}
+
+func (o output) mode() console.Mode {
+	return console.Mode{Quiet: o.Quiet, JSON: o.JSON, Tables: o.Tables, Verbose: o.Verbose, Histogram: o.Histogram}
 }
 
 // metricsFlags enable the Prometheus endpoint.

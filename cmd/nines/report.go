@@ -34,5 +34,5 @@ func (c *reportCmd) Run(ctx context.Context, t console.Terminal) error {
 	if err := watcher.Recover(ctx, c.Dir, t.Err); err != nil {
 		return err
 	}
-	return runner.Report(ctx, t, runner.ReportRequest{Dir: c.Dir, Against: c.Against, Output: console.Mode(c.output)})
+	return runner.Report(ctx, t, runner.ReportRequest{Dir: c.Dir, Against: c.Against, Output: c.output.mode()})
 }

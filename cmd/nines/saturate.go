@@ -13,6 +13,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/base/humanize"
+	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -164,7 +165,7 @@ func (c *saturateCmd) timeLimit(s *scenario.Scenario) (time.Duration, error) {
 	if c.TimeLimit == nil {
 		return max(2*time.Minute, 30*(s.Warmup+s.Duration)), nil // enough, unless the system is slow to start
 	}
-	limit, err := time.ParseDuration(*c.TimeLimit)
+	limit, err := quantity.Duration(*c.TimeLimit)
 	if err != nil || limit <= 0 {
 		return 0, exit.BadInput(fmt.Errorf("--time-limit %q: want a positive duration, such as 90s or 10m", *c.TimeLimit))
 	}

@@ -9,6 +9,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/watcher"
+	"nines/internal/base/quantity"
 )
 
 type watchCmd struct {
@@ -26,7 +27,7 @@ type watchCmd struct {
 
 	Rate     float64  `placeholder:"N" group:"Probes:" help:"Limit on the requests per second, summed over all nodes, including those over new connections and for the status. Default: 100 probes per second and those on top, less for a slow service, or 5 with --exec."`
 	Wait     bool     `group:"Probes:" help:"Start even if the target is down, and measure the rest of that outage. Wrong credentials are still refused."`
-	Load     float64  `placeholder:"OPS" group:"Probes:" help:"Additional load on the cluster, in operations per second. Default: none."`
+	Load     float64  `default:"0" placeholder:"OPS" group:"Probes:" help:"Additional load on the cluster, in operations per second. Default: none."`
 	Lost     bool     `group:"Probes:" help:"Count acknowledged writes that are missing at the end. Each write then creates a new key, about 180,000 per hour at the default rate."`
 	Messages bool     `group:"Probes:" help:"Publish and consume messages on a queue of the watch's own, instead of writing keys. It is for nats and drivers, and implied for rabbitmq. Lost messages are always counted."`
 	ReadOnly bool     `group:"Probes:" help:"Send only reads, and create nothing in the cluster. Outages that affect only writes are not detected."`
@@ -76,7 +77,7 @@ func (c *watchCmd) Run(ctx context.Context, t console.Terminal) error {
 		Method: c.Method, Headers: c.Header, Data: c.Data, ReadOnly: c.ReadOnly, Messages: c.Messages,
 		Rate: c.Rate, Load: c.Load, Lost: c.Lost, Least: time.Duration(c.Least), For: time.Duration(c.For), UntilOutage: c.UntilOutage, Wait: c.Wait,
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline),
-		Control: c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: console.Mode(c.output),
+		Control: c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: c.output.mode(),
 	}
 	o := ci.Options{
 		Command: "nines watch", Thresholds: c.Threshold, FailOn: c.FailOn, Outages: watcher.Outages, JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet,
@@ -93,7 +94,7 @@ type duration time.Duration
 
 // UnmarshalText parses a duration such as 2h.
 func (d *duration) UnmarshalText(text []byte) error {
-	v, err := time.ParseDuration(string(text))
+	v, err := quantity.Duration(string(text))
 	if err != nil || v <= 0 {
 		return fmt.Errorf("%q: want a time such as 30s or 2h", text)
 	}

@@ -19,6 +19,7 @@ import (
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/remote"
 	"nines/internal/base/environ"
+	"nines/internal/base/shellword"
 )
 
 // options make ssh non-interactive and give it a dedicated connection, which no other session can close
@@ -114,7 +115,7 @@ func (c *client) expect(marker string) (string, error) {
 		}
 		switch {
 		case late.Load() && !c.loggedIn():
-			return "", fmt.Errorf("no response within %v: the login hangs, or "+startupFiles, stepTimeout, c.to)
+			return "", fmt.Errorf("no response within %v: the login hangs, or "+startupFiles, stepTimeout, shellword.Quote(c.to))
 		case late.Load():
 			return "", fmt.Errorf("no response within %v", stepTimeout)
 		case err != nil:

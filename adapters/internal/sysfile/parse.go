@@ -15,6 +15,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
+	"nines/internal/base/quantity"
 	"nines/internal/base/table"
 	"nines/internal/base/tree"
 )
@@ -182,7 +183,7 @@ func (r *reader) probeRate(into *float64) func(*yaml.Node) {
 	const least, most = 0.1, 10_000
 	return func(n *yaml.Node) {
 		var err error
-		if *into, err = strconv.ParseFloat(n.Value, 64); err != nil || !(*into >= least && *into <= most) { // also rejects NaN
+		if *into, err = quantity.Rate(n.Value); err != nil || *into < least || *into > most {
 			r.Failf(n, "probes: rate %q: want the probes per second for each node, from %v to %v", n.Value, least, most)
 		}
 	}

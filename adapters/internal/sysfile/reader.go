@@ -10,6 +10,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/bench"
+	"nines/internal/base/quantity"
 	"nines/internal/base/tree"
 )
 
@@ -19,6 +20,9 @@ type reader struct {
 	settings []string        // the names of the settings in templates
 	used     map[string]bool // the values that the templates read so far refer to
 	left     int             // how many more mappings and lists may be read; aliases can repeat them exponentially
+
+	survey   *survey             // if set, the reader lists the fields of the format instead of reading a file
+	sections map[string][]string // the result of a survey, once an error has needed it
 }
 
 // A field is a key of a mapping, with the function that reads its value.
@@ -53,6 +57,10 @@ func (r *reader) entries(n *yaml.Node, of string, each func(key, value *yaml.Nod
 // fields reads a mapping in the order of known, and returns the names of the fields that it has. A field
 // without a value counts as absent.
 func (r *reader) fields(n *yaml.Node, of string, known ...field) (given []string) {
+	if r.survey != nil {
+		r.survey.visit(known)
+		return nil
+	}
 	var names []string
 	for _, f := range known {
 		names = append(names, f.name)
@@ -60,7 +68,7 @@ func (r *reader) fields(n *yaml.Node, of string, known ...field) (given []string
 	values := make(map[string]*yaml.Node)
 	r.entries(n, of, func(key, value *yaml.Node) {
 		if !slices.Contains(names, key.Value) {
-			r.Failf(key, "%s: %w", of, bench.UnknownName("field", key.Value, names))
+			r.Failf(key, "%s: %w", of, r.unknownField(key.Value, names))
 		} else if !isNull(value) {
 			values[key.Value] = value
 		}
@@ -126,7 +134,7 @@ func (r *reader) number(n *yaml.Node, what string, least, most int) int {
 func (r *reader) duration(into *time.Duration, least, most time.Duration) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		var err error
-		if *into, err = time.ParseDuration(n.Value); err != nil || *into < least || *into > most {
+		if *into, err = quantity.Duration(n.Value); err != nil || *into < least || *into > most {
 			r.Failf(n, "%q: want a duration with its unit, from %v to %v", n.Value, least, most)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
+	"nines/internal/base/quantity"
 )
 
 // Config holds the settings of etcd.
@@ -40,7 +41,7 @@ func Parse(settings map[string]string) (Config, error) {
 		if text == "" {
 			continue
 		}
-		d, err := time.ParseDuration(text)
+		d, err := quantity.Duration(text)
 		if err != nil || d < time.Millisecond || d%time.Millisecond != 0 {
 			return c, fmt.Errorf("%s: %q: want whole milliseconds, such as 100ms", name, text)
 		}

@@ -13,6 +13,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/route"
+	"nines/internal/base/quantity"
 )
 
 // Config holds the settings of PostgreSQL, Patroni and the application's connections.
@@ -69,7 +70,7 @@ func Parse(settings map[string]string) (c Config, err error) {
 		{"retry_timeout", &c.Retry, 3 * time.Second}, {"connect_timeout", &c.Dial, 0},
 		{"pool_timeout", &c.Wait, 0},
 	} {
-		v, err := time.ParseDuration(settings[d.name])
+		v, err := quantity.Duration(settings[d.name])
 		if err != nil || v < d.least || v%time.Second != 0 {
 			return c, fmt.Errorf("%s: %q: want whole seconds, %v or more", d.name, settings[d.name], d.least)
 		}

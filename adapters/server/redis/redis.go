@@ -16,6 +16,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
+	"nines/internal/base/quantity"
 )
 
 // Config holds the settings of Redis.
@@ -66,7 +67,7 @@ func parseServer(settings map[string]string) (c Config, err error) {
 }
 
 func parseMilliseconds(settings map[string]string, name string) (time.Duration, error) {
-	d, err := time.ParseDuration(settings[name])
+	d, err := quantity.Duration(settings[name])
 	if err != nil || d < time.Millisecond || d%time.Millisecond != 0 {
 		return 0, fmt.Errorf("%s: %q: want whole milliseconds, such as 5s", name, settings[name])
 	}

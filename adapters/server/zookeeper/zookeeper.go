@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/internal/base/quantity"
 )
 
 // Config holds the settings of ZooKeeper.
@@ -31,7 +32,7 @@ const (
 // Parse parses the settings. The caller resolves the binary.
 func Parse(settings map[string]string) (c Config, err error) {
 	for name, into := range map[string]*time.Duration{"tick": &c.Tick, "session": &c.Session} {
-		*into, err = time.ParseDuration(settings[name])
+		*into, err = quantity.Duration(settings[name])
 		if err != nil || *into < time.Millisecond || *into%time.Millisecond != 0 {
 			return c, fmt.Errorf("%s: %q: want whole milliseconds, such as 2s", name, settings[name])
 		}

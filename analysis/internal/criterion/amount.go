@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"math"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"nines/analysis/internal/metric"
+	"nines/internal/base/quantity"
 )
 
 // points is the unit of a difference between two percentages.
@@ -57,7 +57,7 @@ func (a amount) in(m *metric.Metric, d Dialect) (float64, error) {
 		if a.unit == string(m.Unit) {
 			return a.value, nil
 		}
-		length, err := time.ParseDuration(a.number + a.unit)
+		length, err := quantity.Duration(a.number + a.unit)
 		if err != nil {
 			return 0, fmt.Errorf("%s is a time and needs a unit (us, ms, s, m or h), such as %sms or %[2]ss", name, a.number)
 		}
@@ -67,8 +67,12 @@ func (a amount) in(m *metric.Metric, d Dialect) (float64, error) {
 			return 0, fmt.Errorf("%s has no unit: want a plain number", name)
 		}
 		return a.value, nil
-	case a.unit == string(m.Unit), m.Unit == metric.PerSecond && slices.Contains([]string{"", "/s", "ops/s"}, a.unit):
+	case a.unit == string(m.Unit):
 		return a.value, nil
+	case m.Unit == metric.PerSecond:
+		if rate, err := quantity.Rate(a.number + a.unit); err == nil {
+			return rate, nil
+		}
 	}
 	return 0, fmt.Errorf("%s is in %s: write %s%[2]s", name, m.Unit, a.number)
 }

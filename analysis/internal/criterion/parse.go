@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/shellword"
 )
 
 // baseline is the keyword for the left side's value in the baseline run.
@@ -71,7 +72,7 @@ func HasOperator(text string) bool { return indexOutside(text, "<>=") >= 0 }
 func missingOperator(text string) error {
 	hint := "such as 'write_downtime < 5s' or 'error_rate < 0.1%'"
 	if same := changeAsThreshold(text); same != "" {
-		hint = fmt.Sprintf("such as --threshold '%s'", same)
+		hint = "such as --threshold " + shellword.Quote(same)
 	} else if c, err := ParseWatch(text, nil); err == nil {
 		hint = fmt.Sprintf("such as --threshold '%s <= %s'", c.Left.Format(Threshold), formatAmount(c.Amount, c.Left.Metric.Unit))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -21,7 +22,7 @@ func Warnings(text string, failOn bool, trials []PlannedTrial) (all []string) {
 	same := c
 	same.Dialect = Threshold
 	if meant := c.Inverse(); meant != "" {
-		all = append(all, fmt.Sprintf("states what must HOLD: the command passes if it is true, and fails if it is false. To fail when it is true, use: --threshold '%s'", meant))
+		all = append(all, fmt.Sprintf("states what must HOLD: the command passes if it is true, and fails if it is false. To fail when it is true, use: --threshold %s", shellword.Quote(meant)))
 	}
 	if strict != "" {
 		t, err := Parse(strict, Threshold)

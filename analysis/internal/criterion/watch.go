@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/bench"
+	"nines/internal/base/quantity"
 )
 
 // Outages summarises the outages that a watch reported. Unlike the metrics gaps, gap_max and
@@ -25,7 +26,7 @@ func ParseWatch(text string, outages Outages) (Criterion, error) {
 		return Criterion{}, errors.New(forms)
 	}
 	c, bound := Criterion{Dialect: Watch, Op: AtMost}, words[len(words)-1]
-	length, err := time.ParseDuration(bound)
+	length, err := quantity.Duration(bound)
 	c.Amount = milliseconds(length)
 	var id metric.ID
 	switch strings.Join(words[:len(words)-1], " ") {

@@ -19,7 +19,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/validity"
-	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -225,7 +225,7 @@ func Unknown(name string, names ...string) error {
 	for _, m := range catalog() {
 		names = append(names, m.ID.Short())
 	}
-	if near := bench.Nearest(name, names); near != "" {
+	if near := suggest.Name(name, names); near != "" {
 		return fmt.Errorf("unknown metric %q: did you mean %q? (see: nines list metrics)", name, near)
 	}
 	return fmt.Errorf("unknown metric %q: common ones are write_downtime, error_rate, lost_writes, latency_p99 and throughput (see: nines list metrics)", name)

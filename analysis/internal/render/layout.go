@@ -99,6 +99,10 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 		}
 	}
 	for _, n := range notes {
+		if n == table.CommandNote {
+			lines = append(lines, oneLine(n))
+			continue
+		}
 		lines = append(lines, t.paragraph(n)...)
 	}
 	return lines

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
+	"nines/internal/base/quantity"
 	"nines/results"
 )
 
@@ -66,7 +67,7 @@ func blocking(r *Report) Table {
 	for _, c := range plot.DoubtCurves(r.Summaries) {
 		for _, p := range c.Points {
 			validity := pointValidity(c.System, metric.InDoubt, func(f *results.Facts) bool {
-				down, _ := time.ParseDuration(setting(f, "for")) // a curve has only trials for which this succeeds
+				down, _ := quantity.Duration(setting(f, "for")) // a curve has only trials for which this succeeds
 				return float64(down)/float64(time.Millisecond) == p.Down
 			})
 			keySeconds := func(keyMS []float64) Cell {

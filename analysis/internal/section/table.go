@@ -22,6 +22,8 @@ type Table struct {
 	Inline  bool // each value carries its unit; otherwise the column heading does
 	HeatMap bool // every cell but the key has a [Heat]
 
+	CommandNote string // the one of Notes that ends in a command, which a line break would cut short
+
 	definitions []string // the notes that a brief summary omits
 	detail      bool     // a brief summary omits the table
 }

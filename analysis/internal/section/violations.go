@@ -22,6 +22,8 @@ type Violation struct {
 	// Context is what a bug report needs besides the operations, such as the version and the command.
 	Context []string
 	*analysis.Check
+
+	commandNote string // the line of Context that has the command
 }
 
 // maxViolations bounds how many a report explains: a broken system often fails in every repeat.
@@ -98,6 +100,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	}
 	if len(r.Manifest.Command) > 0 {
 		add("Repeat with", r.Manifest.CommandLine())
+		v.commandNote = v.Context[len(v.Context)-1]
 	}
 	return v
 }
@@ -138,6 +141,7 @@ func (r *Report) firstViolations() (tables []Table) {
 			t.note(fmt.Sprintf("These are the last %d of %d rows; the full tables have all of them.", mostOperations, all))
 		}
 		t.Notes = append(t.Notes, first.Context...)
+		t.CommandNote = first.commandNote
 		tables = append(tables, t)
 	}
 	return tables
@@ -174,6 +178,7 @@ func (v Violation) Operations() Table {
 	}
 	t.note(withFullStop(explanation(v.Check)))
 	t.Notes = append(t.Notes, v.Context...)
+	t.CommandNote = v.commandNote
 	return t
 }
 

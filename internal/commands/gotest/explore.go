@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/internal/base/humanize"
+	"nines/internal/base/quantity"
 	"nines/internal/commands/explore"
 	"nines/internal/run/virtualtime"
 )
@@ -70,7 +71,7 @@ func budgetOf(limits Search, override string) (time.Duration, error) {
 	if override == "" {
 		return cmp.Or(limits.For, time.Minute), nil
 	}
-	d, err := time.ParseDuration(override)
+	d, err := quantity.Duration(override)
 	if err != nil || d < 0 {
 		return 0, fmt.Errorf("%s: %q: want a duration such as 5m, or 0 to run only the saved findings", searchVar, override)
 	}

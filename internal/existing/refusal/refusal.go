@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"nines/internal/base/redact"
+	"nines/internal/base/shellword"
 	"nines/internal/existing/reconnect"
 )
 
@@ -138,16 +139,7 @@ func (e Endpoint) Busy(err error) bool {
 
 // fill puts the user and the scope into a fix, as words of a shell command.
 func (e Endpoint) fill(fix string) string {
-	return strings.NewReplacer("{user}", shellWord(cmp.Or(e.User, "USER")), "{scope}", shellWord(cmp.Or(e.Scope, "VHOST"))).Replace(fix)
-}
-
-var plainWord = regexp.MustCompile(`^[\w/.@-]+$`)
-
-func shellWord(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return strings.NewReplacer("{user}", shellword.Quote(cmp.Or(e.User, "USER")), "{scope}", shellword.Quote(cmp.Or(e.Scope, "VHOST"))).Replace(fix)
 }
 
 // fellBack reports whether a later attempt went to the address with which a line begins.

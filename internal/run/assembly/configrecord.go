@@ -12,6 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/internal/base/redact"
+	"nines/internal/base/shellword"
 )
 
 // recorder returns the function that records the effective configuration of a node below the
@@ -45,5 +46,11 @@ func (x *Spec) recorder(trialDir string) func(node string, processes []host.Proc
 
 // commandLine formats the environment variables and arguments of a process on one line.
 func commandLine(p host.Process, secrets *redact.Secrets) string {
-	return host.QuoteArgs(slices.Concat(secrets.Args(p.Env), secrets.Args(slices.Concat(p.Wrapper, p.Argv, p.Bootstrap))))
+	var words []string
+	for _, variable := range secrets.Args(p.Env) {
+		name, value, _ := strings.Cut(variable, "=")
+		words = append(words, name+"="+shellword.Quote(value)) // a shell takes a quoted name for a command
+	}
+	command := shellword.Join(secrets.Args(slices.Concat(p.Wrapper, p.Argv, p.Bootstrap))...)
+	return strings.Join(append(words, command), " ")
 }

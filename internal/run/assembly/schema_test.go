@@ -59,6 +59,8 @@ func TestSchemaAcceptsBuiltins(t *testing.T) {
 		t.Fatal(err)
 	}
 	texts := map[string]string{
+		"units": "systems: paxos\nduration: 5 minutes\nlinks: 20 ms\nload: {rate: 2k ops/s}\nprobes: {rate: 600/min}\n" +
+			"workload: {value_size: 1KB, keys: 10k}\ndisk: {kind: memory, bandwidth: 1Gbit/s}",
 		"template": string(scenario.Template()),
 		"short forms": "x-step: &step {at: 2T, for: 1s}\nsystems: paxos\nprobes:\nbatch: {snapshot_every: 10_000}\nwarmup: 0\n" +
 			"load: {rate: 60% of knee, knee: {paxos: 900}, forward: false}\nfaults: {<<: *step, fault: kill(n1)}",
@@ -146,9 +148,9 @@ func TestSchemaRejectsMistakes(t *testing.T) {
 		"systems: [{system: hashiraft, checkquorum: false}]", "systems: [{system: paxos, args: [--x]}]", "systems: [{system: etcd, env: [A]}]",
 	}
 	for _, mistake := range []string{
-		"duraton: 5s", "duration: 20", "duration: 5 minutes", "nodes: 0", "nodes: three", "nodes: 2.5", "name: my run", "time: simulated",
-		"host: docker", "links: wan", "load: 500", "load: {rte: 5}", "load: {rate: -1}", "load: {rate: 5/s}", "load: {arrivals: ramp}",
-		"load: {forward: maybe}", "load: {burst: {times: 4}}", "workload: {name: ycsb-z}", "workload: {reads: 95}", "workload: {value_size: 1K}",
+		"duraton: 5s", "duration: 20", "duration: 5 weeks", "nodes: 0", "nodes: three", "nodes: 2.5", "name: my run", "time: simulated",
+		"host: docker", "links: wan", "load: 500", "load: {rte: 5}", "load: {rate: -1}", "load: {rate: 5s}", "load: {arrivals: ramp}",
+		"load: {forward: maybe}", "load: {burst: {times: 4}}", "workload: {name: ycsb-z}", "workload: {reads: 95}", "workload: {value_size: 1Kbit}",
 		"timing: {election: 1000}", "faults: [kill(leader)]", "faults: [{at: 5s, fault: kill(leader)}]", "faults: [{at: 5s, for: 1s, fault: kil(leader)}]",
 		"faults: [{at: 5s, for: 1s, fault: delay(n1, 5ms)}]", "matrix: {nodes: 3}", "matrix: {node: [3, 5]}", "matrix: {load.rate: [fast]}", "matrix: {seed: [1, 2]}",
 	} {

@@ -22,6 +22,7 @@ func Warnings(s *scenario.Scenario) []string {
 	all.idleUpgrades(s)
 	all.equalCells(s)
 	for _, c := range s.Cells() {
+		all.zeros(c.Scenario)
 		all.load(c.Scenario)
 		all.policy(c.Scenario)
 		all.faults(c.Scenario)

@@ -3,6 +3,7 @@ package assembly
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +16,14 @@ import (
 	"nines/internal/run/setup"
 	"nines/workloads"
 )
+
+// zeros warns of the zeros that select a default.
+func (w *warnings) zeros(s *scenario.Scenario) {
+	instead := s.ReplacedZeros()
+	for _, field := range slices.Sorted(maps.Keys(instead)) {
+		w.inCell(field, "0 selects the default, so %s", instead[field])
+	}
+}
 
 // load warns of a load that does not take its shape within the measured period.
 func (w *warnings) load(s *scenario.Scenario) {
@@ -147,12 +156,7 @@ func (w *warnings) fractions(s *scenario.Scenario) {
 	if k.Distribution != string(workloads.Hotspot) {
 		return
 	}
-	switch {
-	case k.HotKeys == 0:
-		w.inCell("workload.hot_keys", "0 selects the default, and not a load without hot keys: want more than 0, or distribution: uniform")
-	case k.HotOps == 0:
-		w.inCell("workload.hot_ops", "0 selects the default, and not a load without hot keys: want more than 0, or distribution: uniform")
-	case k.HotOps <= k.HotKeys:
+	if k.HotOps > 0 && k.HotOps <= k.HotKeys {
 		w.inCell("workload.hot_ops", "%.6g%% of the operations on %.6g%% of the keys makes them no hotter than the others: want more than hot_keys",
 			k.HotOps/percent, k.HotKeys/percent)
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"nines/adapters/commit"
 	"nines/adapters/omnipaxos"
@@ -15,6 +14,7 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/threepc"
 	"nines/adapters/twopc"
+	"nines/internal/base/quantity"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -115,8 +115,8 @@ func parseTimeouts(text string) (raft.Range, error) {
 		return raft.Range{}, nil
 	}
 	low, high, ok := strings.Cut(text, "..")
-	least, err1 := time.ParseDuration(strings.TrimSpace(low))
-	most, err2 := time.ParseDuration(strings.TrimSpace(high))
+	least, err1 := quantity.Duration(strings.TrimSpace(low))
+	most, err2 := quantity.Duration(strings.TrimSpace(high))
 	if !ok || err1 != nil || err2 != nil || least <= 0 || most < least {
 		return raft.Range{}, fmt.Errorf("%q: want the minimum and maximum timeout, such as 150ms..300ms", text)
 	}

@@ -15,6 +15,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/quantity"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -130,7 +131,7 @@ func parseOptional[T any](s map[string]string, name string, into *T, parse func(
 }
 
 func parseLease(text string) (time.Duration, error) {
-	lease, err := time.ParseDuration(text)
+	lease, err := quantity.Duration(text)
 	if err != nil || lease <= 0 {
 		return 0, fmt.Errorf("%q: want a positive duration, such as 1s", text)
 	}
@@ -194,8 +195,8 @@ func parseStalls(text string) ([]null.Stall, error) {
 		}
 		times, node, one := strings.Cut(item, "@")
 		at, length, ok := strings.Cut(times, "+")
-		from, err1 := time.ParseDuration(strings.TrimSpace(at))
-		long, err2 := time.ParseDuration(strings.TrimSpace(length))
+		from, err1 := quantity.Duration(strings.TrimSpace(at))
+		long, err2 := quantity.Duration(strings.TrimSpace(length))
 		if !ok || err1 != nil || err2 != nil || one && node == "" {
 			return nil, fmt.Errorf("%q: want a start time and a duration, as in 5s+80ms, or 5s+80ms@n2 to stall only one node", item)
 		}
@@ -222,7 +223,7 @@ func parseOffset(text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
 	}
-	at, err := time.ParseDuration(text)
+	at, err := quantity.Duration(text)
 	if err != nil || at <= 0 {
 		return 0, fmt.Errorf("%q: want a positive time from the start, such as 3s", text)
 	}

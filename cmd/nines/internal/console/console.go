@@ -49,7 +49,8 @@ type Mode struct {
 	Tables  bool // all tables before the summary
 	Verbose bool // evidence and definitions in the summary
 
-	Histogram bool // the latency histograms before the summary
+	Histogram    bool // the latency histograms before the summary
+	NoChartFiles bool // the charts are only in the page, and not also in files of their own
 }
 
 // Width returns the width of the terminal, or 100 if w is not one.

@@ -10,6 +10,7 @@ import (
 
 	"nines/adapters"
 	"nines/adapters/server/route"
+	"nines/internal/base/shellword"
 )
 
 // versionTimeout limits how long a server may take to print its version. That of RabbitMQ starts two
@@ -62,7 +63,7 @@ func server(ctx context.Context, s *adapters.System) Check {
 		return c
 	case p.Check(version) != nil:
 		c.Detail = fmt.Sprintf("%s (%s) is older than %s", version, path, p.Oldest)
-		c.Fix = fmt.Sprintf("nines run servers --systems %s --set 'systems[0].version=%s'", s.Name, p.Usual)
+		c.Fix = shellword.Join("nines", "run", "servers", "--systems", s.Name, "--set", "systems[0].version="+p.Usual)
 		return c
 	}
 	if s.Lacks != nil {

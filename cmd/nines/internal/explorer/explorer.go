@@ -21,6 +21,7 @@ import (
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
+	"nines/internal/base/shellword"
 	"nines/internal/commands/explore"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -297,7 +298,7 @@ func writeReport(run *results.Run, f *explore.Finding) error {
 func (s *session) conclusion(ctx context.Context, failed error) error {
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("%w; to continue, run: nines explore --resume %s", exit.ErrInterrupted, s.dir)
+		return fmt.Errorf("%w; to continue, run: nines explore --resume %s", exit.ErrInterrupted, shellword.Quote(s.dir))
 	case failed != nil:
 		return failed
 	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return len(s.Violations()) > 0 }):

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"nines/analysis"
@@ -13,6 +12,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/base/shellword"
 	"nines/internal/base/text"
 	"nines/results"
 	"nines/results/history"
@@ -62,7 +62,7 @@ func (c *ExportRequest) Run(t console.Terminal) error {
 	if left != "" {
 		fmt.Fprintf(t.Err, "left out: %s\n", left)
 	}
-	fmt.Fprintf(t.Err, "to analyse it: nines analyze %s\n", strings.Join(c.analyzeArgs(dir, &in), " "))
+	fmt.Fprintf(t.Err, "to analyse it: nines analyze %s\n", shellword.Join(c.analyzeArgs(dir, &in)...))
 	if c.Format == history.EDN && h.Keyed() {
 		fmt.Fprintf(t.Err, "for jepsen.independent, which leaves vectors unchecked, make tuples of them first:\n%s\n", history.ToTuples)
 	}

@@ -27,10 +27,13 @@ func scenarioPage() (string, error) {
 	p.code("sh", "nines init > my.yaml\nnines schema > nines.schema.json")
 	p.heading(2, "Types")
 	p.table([]string{"Type", "Values"}, [][]string{
-		{"duration", "A number with a unit, such as `250ms`, `5s` or `1m30s`, or a multiple of the election timeout, such as `20T`, `0.5T` or `T/2`."},
+		{"duration", "A number with a unit, such as `250ms`, `5s`, `1m30s` or `2 min`, or a multiple of the election timeout, such as `20T`, `0.5T` or `T/2`."},
 		{"fraction", "A number from 0 to 1, or a percentage such as `95%`."},
-		{"size", "Bytes, optionally with a unit: `B`, `kB`, `MB`, `GB`, `KiB`, `MiB` or `GiB`."},
-		{"rate", "Operations per second, or a percentage of the system's knee, such as `60% of knee`."},
+		{"size", "Bytes, optionally with a unit. `KB`, `MB` and `GB` are powers of 1000, and `KiB`, `MiB` and `GiB` are powers of 1024."},
+		{"bandwidth", "Bytes per second, or a number with a unit, such as `100MB/s` or `1Gbit/s`."},
+		{"integer", "A whole number, such as `3`, `10_000`, `10k` or `1M`."},
+		{"number per second", "A number, optionally with a unit, such as `100`, `100/s`, `2k ops/s` or `600/min`."},
+		{"rate", "A number per second, or a percentage of the system's knee, such as `60% of knee`."},
 		{"name", "Up to 100 letters, digits, dots, underscores and hyphens, starting with a letter or digit."},
 		{"on or off", "`on`, `true` or `yes`; `off`, `false` or `no`."},
 		{"fault", "See [Faults](faults.md)."},

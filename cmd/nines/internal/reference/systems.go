@@ -14,7 +14,7 @@ import (
 func systemsPage() string {
 	p := newPage("Systems")
 	p.paragraph("Select systems with `--systems` or in a scenario. Settings go next to the name, or on the command line as " +
-		"`--set systems[0].prevote=false`. `nines doctor` shows which real servers are installed.")
+		"`--set 'systems[0].prevote=false'`. `nines doctor` shows which real servers are installed.")
 	p.code("yaml", "systems:\n  - etcdraft\n  - {system: etcdraft, label: no-prevote, prevote: false}")
 	p.support()
 	for _, g := range listing.Systems().Groups {

@@ -19,7 +19,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/humanize"
 	"nines/internal/base/longjson"
-	"nines/internal/scorecard"
+	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -42,6 +42,10 @@ func ReadEpisodes(dir string) (report.Other, error) {
 // WriteReport writes all files that derive from the summaries, and returns the yearly projections. If
 // other is set, the report compares the measured run with the simulated one.
 func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) ([]*project.Projection, error) {
+	return writeReport(run, all, report.Beside{Against: other})
+}
+
+func writeReport(run *results.Run, all []analysis.Summary, beside report.Beside) ([]*project.Projection, error) {
 	summary := func(w io.Writer) error { return report.SummaryCSV(w, all) }
 	if err := results.WriteFile(run.Path(results.SummaryFile), summary); err != nil {
 		return nil, err
@@ -59,18 +63,8 @@ func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) (
 	if err != nil {
 		return nil, err
 	}
-	return ps, report.Write(run.Dir(), m, all, report.Beside{Years: ps, Against: other, NoChartFiles: inQuickScorecard(run.Dir())})
-}
-
-// inQuickScorecard reports whether a run is a step of a scorecard that has no saturation search.
-func inQuickScorecard(dir string) bool {
-	var card scorecard.Card
-	if err := results.ReadJSON(filepath.Join(dir, "..", "..", scorecard.File), "nines scorecard", &card); err != nil {
-		return false
-	}
-	return slices.ContainsFunc(card.Rows, func(r scorecard.Row) bool {
-		return r.System == filepath.Base(filepath.Dir(dir)) && !r.Plans(scorecard.SearchStep)
-	})
+	beside.Years = ps
+	return ps, report.Write(run.Dir(), m, all, beside)
 }
 
 // Print prints the results of a run in the requested mode.
@@ -136,7 +130,7 @@ func Conclude(ctx context.Context, t console.Terminal, o console.Mode, run *resu
 	case exit.IsUnwritable(failed) || len(all) == 0: // skip the report: the disk is unwritable or no trial finished
 		return fmt.Errorf("%w (what was recorded is kept; fix that; %s)", failed, ResumeHint(run))
 	}
-	run, years, err := Finish(run, all, failed == nil)
+	run, years, err := finish(run, all, failed == nil, report.Beside{NoChartFiles: o.NoChartFiles})
 	if err != nil {
 		return errors.Join(failed, err)
 	}
@@ -156,6 +150,10 @@ func Conclude(ctx context.Context, t console.Terminal, o console.Mode, run *resu
 
 // Finish marks the run as ended if over is set, and writes the report of the finished trials.
 func Finish(run *results.Run, all []analysis.Summary, over bool) (*results.Run, []*project.Projection, error) {
+	return finish(run, all, over, report.Beside{})
+}
+
+func finish(run *results.Run, all []analysis.Summary, over bool, beside report.Beside) (*results.Run, []*project.Projection, error) {
 	run, err := results.Open(run.Dir()) // reread, because trial processes have updated the manifest
 	if err != nil {
 		return nil, nil, err
@@ -165,12 +163,12 @@ func Finish(run *results.Run, all []analysis.Summary, over bool) (*results.Run, 
 	}
 	var years []*project.Projection
 	if err == nil {
-		if years, err = WriteReport(run, all, report.Other{}); err != nil {
+		if years, err = writeReport(run, all, beside); err != nil {
 			RemoveReport(run)
 		}
 	}
 	if err != nil {
-		err = fmt.Errorf("%w (the trials are kept; fix that, then run: nines report %s)", err, run.Dir())
+		err = fmt.Errorf("%w (the trials are kept; fix that, then run: nines report %s)", err, shellword.Quote(run.Dir()))
 	}
 	return run, years, err
 }
@@ -191,5 +189,5 @@ func ResumeHint(run *results.Run) string {
 	if m := run.Manifest(); m.Search != nil || Interrupted(run) {
 		return "to start again: " + m.CommandLine()
 	}
-	return "to resume: nines run --resume " + run.Dir()
+	return "to resume: nines run --resume " + shellword.Quote(run.Dir())
 }

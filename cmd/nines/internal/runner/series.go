@@ -21,6 +21,7 @@ import (
 	"nines/cmd/nines/internal/kubetarget"
 	"nines/cmd/nines/internal/resultdir"
 	"nines/internal/base/humanize"
+	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -149,7 +150,7 @@ func (s *series) one(ctx context.Context, m member, which string, show *console.
 // conclude writes and prints the combined results of the series. It returns the given exit status
 // (code), unless the series failed or tests claims.
 func (s *series) conclude(o console.Mode, t console.Terminal, failed, code error) error {
-	switch goOn := "nines run --resume " + s.dir; {
+	switch goOn := "nines run --resume " + shellword.Quote(s.dir); {
 	case len(s.parts) == 0 && s.undo():
 		return fmt.Errorf("%w (nothing was kept)", failed)
 	case len(s.parts) == 0:

@@ -25,6 +25,7 @@ import (
 	"nines/cmd/nines/internal/resultdir"
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/base/redact"
+	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -145,7 +146,7 @@ func (v *session) recoverable(err error) error {
 	if _, missing := os.Stat(v.run.Path(checkpointFile)); missing != nil && len(v.run.TrialDirs()) == 0 {
 		return err
 	}
-	return fmt.Errorf("%w (the recorded data is kept; fix the problem, then run: nines report %s)", err, v.run.Dir())
+	return fmt.Errorf("%w (the recorded data is kept; fix the problem, then run: nines report %s)", err, shellword.Quote(v.run.Dir()))
 }
 
 // complete analyses the finished trial, writes its outages, and marks the run as ended. live are the

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/shellword"
 	"nines/internal/base/table"
 )
 
@@ -94,7 +95,7 @@ func (r *csvReader) timestamp(c *column, cell []byte) time.Duration {
 	if table.IsRounded(cell) {
 		r.errorf(c, "%s is not a valid time: %s", table.Quote(cell), table.TimeAdvice(cell, c.unit))
 	} else {
-		r.errorf(c, "%s is not a valid time: want a Unix time, a timestamp such as 2026-01-31T12:00:00.123Z, or a number whose unit --columns gives, as in start=%s:ms", table.Quote(cell), c.name)
+		r.errorf(c, "%s is not a valid time: want a Unix time, a timestamp such as 2026-01-31T12:00:00.123Z, or a number whose unit --columns gives, as in start=%s:ms", table.Quote(cell), shellword.Quote(c.name))
 	}
 	return 0
 }
@@ -106,7 +107,7 @@ func (r *csvReader) duration(c *column, cell []byte) time.Duration {
 	}
 	d, err := time.ParseDuration(strings.ReplaceAll(string(cell), " ", ""))
 	if err != nil {
-		r.errorf(c, "%s is not a valid latency: want a number whose unit --columns gives, as in latency=%s:ms", table.Quote(cell), c.name)
+		r.errorf(c, "%s is not a valid latency: want a number whose unit --columns gives, as in latency=%s:ms", table.Quote(cell), shellword.Quote(c.name))
 	}
 	return d
 }
@@ -155,7 +156,7 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 		l.note(noMethods)
 	}
 	if m.has(roleStatus) && l.successes == 0 {
-		l.note("no request has an HTTP status from 200 to 399: if another value means success, pass --columns with ok=%s:VALUE", m[roleStatus].name)
+		l.note("no request has an HTTP status from 200 to 399: if another value means success, pass --columns with ok=%s:VALUE", shellword.Quote(m[roleStatus].name))
 	}
 	return err
 }
@@ -163,7 +164,7 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 // checkUnit notes if a timestamp that the user declared as milliseconds looks like a Unix time in seconds.
 func (r *csvReader) checkUnit(c *column, cell []byte) {
 	if c.unit == time.Millisecond && !c.unitDoubtful && table.UnixUnit(cell) == "s" {
-		r.note("the timestamp %s is read as milliseconds, but looks like a Unix time in seconds: if it is, pass --columns with %s:s", table.Quote(cell), c.name)
+		r.note("the timestamp %s is read as milliseconds, but looks like a Unix time in seconds: if it is, pass --columns with %s:s", table.Quote(cell), shellword.Quote(c.name))
 	}
 }
 
@@ -280,7 +281,7 @@ func (r *mappedReader) succeeded() bool {
 	default:
 		success, err := strconv.ParseBool(word)
 		if err != nil {
-			r.errorf(c, "%s is not true or false: name the value that means success in --columns, as in ok=%s:done", table.Quote(cell), c.name)
+			r.errorf(c, "%s is not true or false: name the value that means success in --columns, as in ok=%s:done", table.Quote(cell), shellword.Quote(c.name))
 		}
 		return ok && success
 	}

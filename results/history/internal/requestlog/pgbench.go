@@ -10,6 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/shellword"
 	"nines/internal/base/table"
 	"nines/results"
 )
@@ -141,7 +142,7 @@ func (p *pgbenchReader) parse() (r request, number int64, err error) {
 // read, and their successes would hide a write outage.
 func (l *Log) settleKinds() {
 	if l.allReads = len(l.labels.selected) > 1; l.allReads {
-		l.note("the log does not say which scripts write, so all transactions are listed as reads: for the write downtime, select a script that writes, as in --label %q", l.labels.selected[0].name)
+		l.note("the log does not say which scripts write, so all transactions are listed as reads: for the write downtime, select a script that writes, as in --label %s", shellword.Quote(l.labels.selected[0].name))
 	} else {
 		l.note("the log does not say whether the script writes: all transactions are listed as writes, as in pgbench's default script")
 	}
