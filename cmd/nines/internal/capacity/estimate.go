@@ -91,10 +91,12 @@ const freeSpace = "the free space for the results directory"
 // Parallel returns how many of the trials fit in memory at once, which is at least 1.
 func (m Machine) Parallel(trials []assembly.Trial) int {
 	const garbage = 4 // a trial's heap grows to several times its live data
-	most, seen := 1.0, map[string]bool{}
+	most := 1.0
+	seen := map[[2]string]bool{}
 	for _, p := range trials {
-		if !seen[p.Label] {
-			most, seen[p.Label] = max(most, garbage*m.memoryOf(p).total()), true
+		if key := [2]string{p.Scenario.Name, p.Label}; !seen[key] {
+			seen[key] = true
+			most = max(most, garbage*m.memoryOf(p).total())
 		}
 	}
 	return int(max(1, min(m.Memory/most, float64(len(trials)))))

@@ -9,8 +9,10 @@ import (
 	"sync"
 
 	"nines/bench/scenario"
+	"nines/cmd/nines/internal/capacity"
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/run/assembly"
 	"nines/internal/scorecard"
 )
 
@@ -46,14 +48,43 @@ func (p *ScorePlan) virtual() bool {
 	return !slices.ContainsFunc(p.Runs, func(s ScoreStep) bool { return s.Plan.Scenario.Time != scenario.Virtual })
 }
 
-// runVirtual calls runSteps for the systems in virtual time, and returns its results by the index of the plan. It takes
-// two systems at once, because a step leaves CPUs idle during its last trial and its report.
+// shareMemory returns how many systems in virtual time run at once, and how many trials of each then fit in memory.
+// It takes two systems if it can, because a step leaves CPUs idle during its last trial and its report.
+func shareMemory(m capacity.Machine, plans []ScorePlan) (systems, trials int) {
+	var all []assembly.Trial
+	for _, p := range plans {
+		if !p.virtual() {
+			continue
+		}
+		systems++
+		for _, step := range p.Runs {
+			all = append(all, assembly.List(step.Plan.Scenario)...)
+		}
+	}
+	fit := m.Parallel(all)
+	systems = max(1, min(2, systems, fit))
+	return systems, fit / systems
+}
+
+// limitedTo returns a plan in virtual time whose steps run at most this many trials at once.
+func (p ScorePlan) limitedTo(trials int) ScorePlan {
+	p.Runs = slices.Clone(p.Runs)
+	for i, step := range p.Runs {
+		if step.Jobs.limit(assembly.List(step.Plan.Scenario), false) > trials {
+			p.Runs[i].Jobs = Jobs(trials)
+		}
+	}
+	return p
+}
+
+// runVirtual calls runSteps for the systems in virtual time, and returns its results by the index of the plan.
 func (r *scoreRun) runVirtual(ctx context.Context, plans []ScorePlan) (passed []bool) {
 	show := console.NewDisplay(r.terminal.Err, r.output.Quiet)
 	defer show.Close()
 	defer console.AnnounceInterrupt(ctx, show)()
 	passed = make([]bool, len(plans))
-	slots := make(chan struct{}, 2)
+	systems, trials := shareMemory(capacity.Here(r.dir), plans)
+	slots := make(chan struct{}, systems)
 	var running sync.WaitGroup
 	for i, p := range plans {
 		if !p.virtual() {
@@ -70,7 +101,7 @@ func (r *scoreRun) runVirtual(ctx context.Context, plans []ScorePlan) (passed []
 			}
 		}
 		running.Go(func() {
-			passed[i] = r.runSteps(ctx, p, console.Mode{Quiet: true})
+			passed[i] = r.runSteps(ctx, p.limitedTo(trials), console.Mode{Quiet: true})
 			<-slots
 		})
 	}
@@ -80,6 +111,7 @@ func (r *scoreRun) runVirtual(ctx context.Context, plans []ScorePlan) (passed []
 
 // runSteps runs p.Runs, and reports whether the first was completed. If it was not, the others are skipped.
 func (r *scoreRun) runSteps(ctx context.Context, p ScorePlan, output console.Mode) bool {
+	output.NoChartFiles = p.Speed == nil // they would take much of the time of a quick scorecard
 	if !r.step(ctx, p.System, p.Runs[0], output) {
 		return false
 	}
