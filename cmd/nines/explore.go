@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/explorer"
 	"nines/cmd/nines/internal/runner"
+	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
 	"nines/internal/commands/explore"
 	"nines/internal/run/assembly"
@@ -129,18 +130,18 @@ func (c *exploreCmd) request(secrets *redact.Secrets) (r explorer.Request, err e
 
 func (c *exploreCmd) parseTimes(r *explorer.Request) (err error) {
 	if c.For != nil {
-		if r.More, err = time.ParseDuration(*c.For); err != nil || r.More <= 0 {
+		if r.More, err = quantity.Duration(*c.For); err != nil || r.More <= 0 {
 			return fmt.Errorf("--for %q: want a positive duration, such as 90s or 10m", *c.For)
 		}
 	}
 	if c.Shrink != nil {
-		d, err := time.ParseDuration(*c.Shrink)
+		d, err := quantity.Duration(*c.Shrink)
 		if r.Shrink = &d; err != nil || d < 0 {
 			return fmt.Errorf("--shrink %q: want a duration such as 30m, or 0 for no shrinking", *c.Shrink)
 		}
 	}
 	if c.TimeScale != nil {
-		if r.TimeScale, err = time.ParseDuration(*c.TimeScale); err != nil || r.TimeScale < 50*time.Millisecond || r.TimeScale > 10*time.Minute {
+		if r.TimeScale, err = quantity.Duration(*c.TimeScale); err != nil || r.TimeScale < 50*time.Millisecond || r.TimeScale > 10*time.Minute {
 			return fmt.Errorf("--time-scale %q: want a duration from 50ms to 10m, such as the system's election timeout", *c.TimeScale)
 		}
 	}
