@@ -127,7 +127,7 @@ func (g *generator) combineMotifs(p *Plan) {
 func (g *generator) restartVoter(p *Plan, delay time.Duration) {
 	uptime := faultkind.Round(delay/2 + g.within(2*delay))
 	if g.has(crashLoop) && g.Virtual { // a real process takes longer than that to start
-		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("%s(%s, %v)", crashLoop, g.Minority(), uptime)}})
+		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("%s(%s, %v)", crashLoop, g.Pick(g.Minority(), g.Minority(), "follower"), uptime)}})
 	}
 }
 

@@ -15,13 +15,12 @@ import (
 // a defect often needs the same to happen in several rounds.
 type rounds struct {
 	*cast
-	reaches  []reach  // each round has a random one
-	tenures  []tenure // the rounds cycle through them
-	large    bool     // a leader gets more requests than fit into a typical message
-	late     bool     // messages are held back for several rounds
-	named    bool     // the majorities are chosen in advance, which works without knowing the leader
-	restarts bool     // a minority keeps restarting
-	loaded   bool     // the workload and the probes run throughout
+	reaches []reach  // each round has a random one
+	tenures []tenure // the rounds cycle through them
+	large   bool     // a leader gets more requests than fit into a typical message
+	late    bool     // messages are held back for several rounds
+	named   bool     // the majorities are chosen in advance, which works without knowing the leader
+	loaded  bool     // the workload and the probes run throughout
 }
 
 // A reach is what a leader is connected to while it gets requests.
@@ -68,7 +67,6 @@ func (g *generator) randomRounds() rounds {
 	r.late = g.Chance(0.25)
 	r.named = r.delay == 0 && g.Chance(0.4)
 	r.loaded = g.Chance(0.2)
-	r.restarts = r.delay > 0 && g.Chance(0.25)
 	return r
 }
 
@@ -94,9 +92,6 @@ func (r rounds) plan(p *Plan) {
 	}
 	f := sequenceOf(r.brief(0.5, 1), append(stages, r.finalReads(style.keys)...))
 	r.assemble(p, f, design{cast: r.cast, style: style})
-	if r.restarts {
-		r.restartVoter(p, r.delay)
-	}
 }
 
 // affordable returns how many of the wanted elections a part of a trial has time for.
