@@ -38,7 +38,8 @@ func Compositions() []Composition {
 			"isolate(leader) until 100ms after new-leader, crash(leader)",
 		},
 		{
-			"F until ack, G", "Heal F when a write is acknowledged, and then inject G. It waits like until new-leader, and has the limits of reads-only",
+			"F until ack, G", "Heal F when a write is acknowledged, and then inject G. A write that was sent earlier counts too. " +
+				"It waits like until new-leader, and has the limits of reads-only",
 			"isolate(leader) until ack, crash(leader)",
 		},
 		{
@@ -246,7 +247,7 @@ func (o oneOf) Inject(ctx context.Context, t Target) (Injected, error) {
 	t.Rand = forkRand(t.Rand)
 	var cannot error
 	for _, i := range order {
-		if err := Suffers(o[i], func(f Fault) error { return checkSupport(t.Cluster, f) }); err != nil {
+		if err := Suffers(o[i], t.checkSupport); err != nil {
 			cannot = cmp.Or(cannot, fmt.Errorf("%s: %w", o[i], err))
 			continue
 		}

@@ -15,15 +15,14 @@ import (
 // maxRequests keeps the count far from overflowing.
 const maxRequests = 1_000_000
 
-// requestKinds send requests at a stage of a sequence, whose time is not known in advance. They need CanLink, which keeps
-// them away from the clusters of users.
+// requestKinds send requests at a stage of a sequence, whose time is not known in advance.
 var requestKinds = []kind{
 	{
 		Kind: Kind{
 			Name: faultkind.Requests, Needs: CanLink, Usage: []string{"requests(T, 20)"}, Example: "requests(leader, 20)",
 			Does: "Send nodes extra requests of the workload. Use it with a network fault, as in isolate(leader) + requests(leader, 20). " +
 				fmt.Sprintf("They are sent at up to %d per second, until the fault is healed. ", faultkind.RequestRate) +
-				"It is not supported with load agents, a retry policy, a route other than nodes, or the workload messages",
+				"It is not supported on an existing cluster, or with load agents, a retry policy, a route other than nodes, or the workload messages",
 			Params: []Param{{"20", "requests for each node", "1 to " + thousands(maxRequests)}},
 		},
 		measure: requestCount, inject: sendRequests,
@@ -45,7 +44,8 @@ type requester interface {
 	ReadKeys(nodes []int) (end func() (sent int))
 }
 
-var errNoRequester = errors.New("requests and read-keys need a workload other than messages, no load agents, no retry policy, and the route nodes")
+var errNoRequester = errors.New("requests and read-keys need a cluster that nines starts, a workload other than messages, " +
+	"no load agents, no retry policy, and the route nodes")
 
 func (p *parser) requestCount(f *fault) error {
 	t := p.tok

@@ -208,23 +208,24 @@ func (r *runner) unsupported(faults ...Fault) string {
 		if _, counts := r.Load.(ackCounter); !counts && waitsForAck(f) {
 			return errNoAckCounter.Error()
 		}
-		if err := Suffers(f, r.checkSupport); err != nil {
+		if err := Suffers(f, Target{Cluster: r.Cluster, load: r.Load}.checkSupport); err != nil {
 			return err.Error()
 		}
 	}
 	return ""
 }
 
-func (r *runner) checkSupport(f Fault) error {
+// checkSupport is like the function, but also considers the load.
+func (t Target) checkSupport(f Fault) error {
 	if slices.Contains(KindsOf(f), readsOnlyName) {
-		if m := shard.MapOf(r.Cluster); r.Load == nil || m != nil && m.Routed {
+		if m := shard.MapOf(t.Cluster); t.load == nil || m != nil && m.Routed {
 			return errNoSteerer
 		}
 	}
-	if _, ok := r.Load.(requester); !ok && slices.ContainsFunc(KindsOf(f), faultkind.AddsRequests) {
+	if _, ok := t.load.(requester); !ok && slices.ContainsFunc(KindsOf(f), faultkind.AddsRequests) {
 		return errNoRequester
 	}
-	return checkSupport(r.Cluster, f)
+	return checkSupport(t.Cluster, f)
 }
 
 // awaitEarlier preserves the order of the schedule. It waits until earlier faults that should have ended

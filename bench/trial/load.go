@@ -45,6 +45,7 @@ func (t *trial) load() (bench.Config, error) {
 		if x := t.steering.extra; x != nil {
 			extra := x.stream(f.Duration)
 			extra.Source = steeredSource{t.steering, extra.Source, -1}
+			extra.Picker = addressedPicker{t.steering, extra.Picker}
 			cfg.Open = append(cfg.Open, extra)
 		}
 	}

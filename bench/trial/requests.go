@@ -8,6 +8,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/faultkind"
+	"nines/internal/trialkind"
 )
 
 const (
@@ -46,7 +47,7 @@ type extraRequest struct {
 func (t *trial) newExtraRequests() *extraRequests {
 	adds := func(f chaos.Fault) bool { return slices.ContainsFunc(chaos.KindsOf(f), faultkind.AddsRequests) }
 	needed := slices.ContainsFunc(t.Faults, func(s chaos.Step) bool { return adds(s.Fault) || slices.ContainsFunc(s.Stage, adds) })
-	if !needed || t.result.Facts.Probing || t.Consumers != nil {
+	if !needed || t.result.Facts.Probing || trialkind.Of(&t.result.Facts).OnExistingCluster() || t.Consumers != nil {
 		return nil
 	}
 	return &extraRequests{workload: t.Sources.Main(t.Load.Sessions + 1), isWritten: make(map[uint64]bool)}
@@ -129,11 +130,7 @@ func (x *extraRequests) Next(op *bench.Op) bool {
 		*op = bench.Op{Kind: bench.Read, Key: b.keys[x.current.n/len(b.nodes)]}
 		return true
 	}
-	if !x.workload.Next(op) {
-		return false
-	}
-	x.note(op)
-	return true
+	return x.workload.Next(op)
 }
 
 // Observe implements [bench.Observer].

@@ -82,3 +82,12 @@ func TestHeldMessagesAreOvertaken(t *testing.T) {
 		t.Errorf("%d requests under %+v", len(requests), fault)
 	}
 }
+
+func TestRequestsRespectReadsOnly(t *testing.T) {
+	t.Parallel()
+	_, requests := runIdle(t, "reads-only(n1) + requests(n1, 20)")
+	misdirected := func(s bench.Sample) bool { return (s.Node == 0) != (s.Kind == bench.Read) }
+	if len(requests) != 20 || slices.ContainsFunc(requests, misdirected) {
+		t.Errorf("want the reads at n1 and the writes elsewhere: %+v", requests)
+	}
+}

@@ -202,12 +202,24 @@ type steeredPicker struct {
 // Pick implements [bench.Picker].
 func (p steeredPicker) Pick(op *bench.Op) int {
 	s, node, write := p.steering, p.picker.Pick(op), writes(op)
-	if s.extra != nil {
-		s.extra.note(op)
-	}
 	if s.finder != nil {
 		node = s.finder.Server(write, node)
 	}
+	return s.send(op, node)
+}
+
+// An addressedPicker keeps its choice even if another node is more likely to serve.
+type addressedPicker steeredPicker
+
+// Pick implements [bench.Picker].
+func (p addressedPicker) Pick(op *bench.Op) int { return p.steering.send(op, p.picker.Pick(op)) }
+
+// send records an operation and returns its node. A write for a node that gets only reads goes to the next.
+func (s *steering) send(op *bench.Op, node int) int {
+	if s.extra != nil {
+		s.extra.note(op)
+	}
+	write := writes(op)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for tries := len(s.nodes); write && tries > 0 && s.nodes[node].readsOnly > 0; tries-- {

@@ -16,6 +16,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes/internal/api"
 	"nines/chaos"
+	"nines/internal/base/faultkind"
 )
 
 // A Guest is a [Site] of existing pods that nines did not create. Kubernetes restarts a server that
@@ -121,6 +122,9 @@ func (g *Guest) Excuse(lacks chaos.Caps) error {
 func (g *Guest) Refuses(kind string) error {
 	if kind == "rollout" && len(g.others) > 0 {
 		return fmt.Errorf("a rollout of StatefulSet %s would also restart %s, which the selector leaves out", g.set, strings.Join(g.others, ", "))
+	}
+	if faultkind.AddsRequests(kind) {
+		return fmt.Errorf("%s would exceed the load that was planned for this existing cluster", kind)
 	}
 	return g.Site.Refuses(kind)
 }

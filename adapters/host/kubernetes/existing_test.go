@@ -195,6 +195,9 @@ func TestRolloutStaysWithinSelector(t *testing.T) {
 	}
 	defer g.Close()
 	golden.Open(t).Error(t, "rollout", g.Refuses("rollout"))
+	if g.Refuses("requests") == nil || g.Refuses("read-keys") == nil {
+		t.Error("an existing cluster may get extra requests")
+	}
 	if err := g.Refuses("delete-pod"); err != nil || g.PodName("n1") != "e-0" {
 		t.Errorf("delete-pod of %q: %v", g.PodName("n1"), err)
 	}
