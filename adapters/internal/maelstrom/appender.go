@@ -15,9 +15,9 @@ type appender struct {
 	term uint64
 	// ambiguous is set once two nodes have sent entries in one term. Other messages then have that field too.
 	ambiguous bool
-	// The highest term, and the number of its messages so far.
-	latestTerm     uint64
-	latestMessages int
+	later     map[uint64]int // the number of messages of each term after that
+	// replaced is set if one of those terms has more messages than an election takes. Its leader's heartbeats omit the field.
+	replaced bool
 }
 
 // send records a message that may or may not arrive.
@@ -26,20 +26,23 @@ func (a *appender) send(from string, line []byte) {
 	appends := term > 0 && bytes.Contains(line, []byte(`"entries":`))
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if term > a.latestTerm {
-		a.latestTerm = term
-		a.latestMessages = 0
-	}
-	if term == a.latestTerm {
-		a.latestMessages++
-	}
 	switch {
 	case appends && term > a.term:
-		a.node = from
-		a.term = term
+		a.elect(from, term)
 	case appends && term == a.term && from != a.node:
 		a.ambiguous = true
+	case term > a.term && a.node != "" && !a.replaced:
+		a.later[term]++
+		a.replaced = a.later[term] > 2*a.nodes*(a.nodes-1)
 	}
+}
+
+// elect records a leader. The caller holds a.mu.
+func (a *appender) elect(node string, term uint64) {
+	a.node = node
+	a.term = term
+	a.later = make(map[uint64]int)
+	a.replaced = false
 }
 
 // restart forgets a leader that has restarted, because its cluster may have lost its term.
@@ -47,19 +50,15 @@ func (a *appender) restart(node string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if node == a.node {
-		a.node = ""
-		a.term = 0
-		a.latestTerm = 0
+		a.elect("", 0)
 	}
 }
 
-// leader returns the node that sent entries in the highest term, or "" if the messages do not show one. A later term with more
-// messages than an election takes has a leader whose heartbeats omit the field.
+// leader returns the node that sent entries in the highest term, or "" if the messages do not show one.
 func (a *appender) leader() (node string, term uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	election := 2 * a.nodes * (a.nodes - 1)
-	if a.ambiguous || a.latestTerm > a.term && a.latestMessages > election {
+	if a.ambiguous || a.replaced {
 		return "", 0
 	}
 	return a.node, a.term

@@ -16,7 +16,7 @@ func TestAppender(t *testing.T) {
 		"its first append":              {[]string{first, `n2 {"term":2,"entries":null}`, first}, "n2"},
 		"entries before the term":       {[]string{first, `n2 {"entries":[{"term":1}],"term":2}`}, "n2"},
 		"every message has the field":   {[]string{first, `n2 {"term":1,"entries":null}`, `n3 {"term":2,"entries":null}`}, ""},
-		"heartbeats omit the field":     {append([]string{first}, slices.Repeat([]string{`n2 {"term":2}`}, 13)...), ""},
+		"heartbeats omit the field":     {append([]string{first, `n1 {"term":7}`}, slices.Repeat([]string{`n2 {"term":2}`}, 13)...), ""},
 		"no terms":                      {[]string{`n1 {"ballot":1,"entries":[]}`}, ""},
 		"the cluster has lost its term": {[]string{`n2 {"term":9,"entries":[]}`, "n2 restarts", first}, "n1"},
 	} {
