@@ -229,7 +229,7 @@ func size(p *int, b bounds) codec { return sizeFrom(quantity.Size, p, b) }
 // bandwidth is the codec for bytes per second. A size stands for that size per second.
 func bandwidth(p *int) codec {
 	return sizeFrom(func(s string) (int64, error) {
-		if n, err := quantity.Size(s); err == nil {
+		if n, err := quantity.Size(s); err == nil && !strings.HasSuffix(s, "b") { // 100Mb may mean bits
 			return n, nil
 		}
 		x, err := quantity.Bandwidth(s)
