@@ -32,7 +32,7 @@ func (b build) measure(ctx context.Context, p part, accept int) (string, error) 
 		fmt.Printf("== %s: measuring in %s\n", p.name, dir)
 		code, err := b.complete(p, dir)
 		if ctx.Err() != nil {
-			return "", errors.New("interrupted: repeat the command to continue")
+			return "", fmt.Errorf("interrupted: to continue, run make reference PARTS=%s REV=%.8s", p.name, b.commit)
 		}
 		if err != nil {
 			return "", err
@@ -46,8 +46,8 @@ func (b build) measure(ctx context.Context, p part, accept int) (string, error) 
 		return "", err
 	}
 	if code != 0 && code != accept {
-		return "", fmt.Errorf("the run had exit code %d: read its report in %s, and then either add ACCEPT=%d to "+
-			"publish it, or remove that directory to measure again", code, dir, code)
+		return "", fmt.Errorf("the run had exit code %d: read its report in %s, and then either add REV=%.8s ACCEPT=%d to "+
+			"publish it, or remove that directory to measure again", code, dir, b.commit, code)
 	}
 	return dir, nil
 }
@@ -59,8 +59,10 @@ func (b build) complete(p part, dir string) (code int, err error) {
 	}
 	begun := exists(filepath.Join(dir, results.ManifestFile)) || exists(filepath.Join(dir, results.SeriesFile))
 	resume := begun && p.kind == runKind
-	if !resume {
-		if err := os.RemoveAll(dir); err != nil {
+	if !resume && exists(dir) {
+		kept := dir + ".unfinished"
+		fmt.Printf("== %s cannot be resumed, and starts over. The last attempt is in %s\n", p.name, kept)
+		if err := errors.Join(os.RemoveAll(kept), os.Rename(dir, kept)); err != nil {
 			return 0, err
 		}
 	}
