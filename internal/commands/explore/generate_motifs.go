@@ -69,6 +69,10 @@ func (c *cast) tenure() time.Duration {
 
 // chain deposes several leaders in turn. Each returns when its successor is taken away, and may be elected again.
 func (c *cast) chain(leaders int) (stages []Stage) {
+	if c.restartsQuickly() && c.has("bridge") && c.Chance(0.5) { // first, two sides compete for a voter that keeps restarting
+		fault := fmt.Sprintf("bridge(follower) + %s(follower, %v)", crashLoop, c.Around(0.05, 0.5))
+		stages = append(stages, Stage{Fault: fault, For: c.Around(3, 8)})
+	}
 	for range leaders {
 		if stages = append(stages, c.depose(c.tenure())); c.Chance(0.15) {
 			stages = append(stages, c.catchUp(c.leader)...)
@@ -123,10 +127,13 @@ func (g *generator) combineMotifs(p *Plan) {
 	}
 }
 
+// restartsQuickly reports whether a node can restart within a round trip, which a real process cannot.
+func (g *generator) restartsQuickly() bool { return g.has(crashLoop) && g.Virtual }
+
 // restartVoter restarts a minority throughout a trial, so often that it does between the messages of one election.
 func (g *generator) restartVoter(p *Plan, delay time.Duration) {
 	uptime := faultkind.Round(delay/2 + g.within(2*delay))
-	if g.has(crashLoop) && g.Virtual { // a real process takes longer than that to start
+	if g.restartsQuickly() {
 		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("%s(%s, %v)", crashLoop, g.Pick(g.Minority(), g.Minority(), "follower"), uptime)}})
 	}
 }
