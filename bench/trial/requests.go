@@ -60,7 +60,7 @@ func (x *extraRequests) Request(nodes []int, each int) (end func() int) {
 	return x.add(&requestBatch{nodes: nodes, total: each * len(nodes)})
 }
 
-// ReadKeys sends each node a read of every key that has been written.
+// ReadKeys sends each node a read of every key that has been written, beginning with the newest.
 func (x *extraRequests) ReadKeys(nodes []int) (end func() int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -127,7 +127,7 @@ func (x *extraRequests) take() extraRequest {
 // Next implements [bench.Source].
 func (x *extraRequests) Next(op *bench.Op) bool {
 	if b := x.current.batch; b.keys != nil {
-		*op = bench.Op{Kind: bench.Read, Key: b.keys[x.current.n/len(b.nodes)]}
+		*op = bench.Op{Kind: bench.Read, Key: b.keys[len(b.keys)-1-x.current.n/len(b.nodes)]}
 		return true
 	}
 	return x.workload.Next(op)

@@ -32,6 +32,7 @@ const (
 	incoming        // it gets the messages of one node
 	majority        // it can commit
 	reordered       // it can commit, and its messages overtake each other
+	handover        // it can commit one write, which its successor must serve at once
 	reachCount
 )
 
@@ -57,7 +58,7 @@ func (g *generator) randomRounds() rounds {
 	g.Shuffle(len(r.tenures), func(i, j int) { r.tenures[i], r.tenures[j] = r.tenures[j], r.tenures[i] })
 	if g.Chance(0.5) {
 		for range 1 + g.IntN(3) {
-			r.reaches = append(r.reaches, reach(g.IntN(int(reachCount))))
+			r.reaches = append(r.reaches, 1+reach(g.IntN(int(reachCount)-1)))
 		}
 	}
 	if g.has(delay) && g.Chance(0.65) {
@@ -81,8 +82,13 @@ func (r rounds) plan(p *Plan) {
 	var stages []Stage
 	var minority string
 	for i := range r.affordable(6+r.IntN(4), 4) {
-		stages = append(stages, r.requests())
 		minority = r.nextMinority(minority)
+		reach := r.reaches[r.IntN(len(r.reaches))]
+		if reach == handover && !r.named && r.canRequest() {
+			stages = append(stages, r.handOver(minority)...)
+			continue
+		}
+		stages = append(stages, r.requests(reach))
 		stages = append(stages, r.election(minority, r.tenures[i%len(r.tenures)])...)
 	}
 	electing := sequenceOf(0, stages).For
@@ -152,7 +158,7 @@ func (r rounds) election(minority string, keeps tenure) (stages []Stage) {
 }
 
 // requests returns the stage in which the leader gets requests.
-func (r rounds) requests() Stage {
+func (r rounds) requests(reach reach) Stage {
 	n := r.Between(2, 6)
 	if r.large {
 		n = r.Between(30, 120)
@@ -160,7 +166,6 @@ func (r rounds) requests() Stage {
 	if r.traits.Server && !r.traits.Scripted { // each waiting request may hold a connection
 		n = min(n, 30)
 	}
-	reach := r.reaches[r.IntN(len(r.reaches))]
 	var s Stage
 	if r.named {
 		s = r.withRequests(r.namedLinks(reach), "all", r.Nodes, max(2, n/r.Nodes))
@@ -170,6 +175,26 @@ func (r rounds) requests() Stage {
 	if reach != nobody || !r.canRequest() {
 		s.For += r.PickTime(r.within(4*r.delay), r.brief(0.1, 0.6))
 	}
+	return s
+}
+
+// handOver returns a round in which the leader is cut off at its first acknowledged write. Its successor gets reads before
+// it has replicated anything.
+func (r rounds) handOver(minority string) []Stage {
+	links := r.leaderLinks(majority)
+	write := r.withRequests(links, r.leader, 1, r.Between(4, 8))
+	write = Stage{Fault: write.Fault, Election: r.Unit, UntilAck: true}
+	read := r.withReads(links, r.leader, 1, someKeys)
+	return slices.Concat([]Stage{write}, r.election(minority, untilElected), []Stage{read})
+}
+
+// withReads returns a stage in which each of a number of nodes is asked for the written keys, and has time to respond.
+func (r rounds) withReads(fault, target string, nodes, keys int) Stage {
+	s := r.withRequests(fault, target, nodes, someKeys)
+	if r.canRequest() && r.hasRegisters() {
+		s = Stage{Fault: fmt.Sprintf("%s + %s(%s)", fault, faultkind.ReadKeys, target), For: timeToSend(keys * nodes)}
+	}
+	s.For += r.brief(0.5, 1)
 	return s
 }
 
@@ -225,11 +250,7 @@ func (r rounds) finalReads(keys int) (stages []Stage) {
 	readers := r.Nodes - r.minoritySize()
 	for _, minority := range minorities[:r.affordable(len(minorities), 3)] {
 		fault := isolate + "(" + minority + ")"
-		reads := r.withRequests(fault, "rest", readers, someKeys)
-		if r.canRequest() && r.hasRegisters() {
-			reads = Stage{Fault: fault + " + " + faultkind.ReadKeys + "(rest)", For: timeToSend(keys * readers)}
-		}
-		reads.For += r.brief(0.5, 1)
+		reads := r.withReads(fault, "rest", readers, keys)
 		stages = append(stages, Stage{Fault: fault, For: faultkind.Round(3 * r.electionTime() / 4)}, reads)
 	}
 	return stages

@@ -38,7 +38,7 @@ func TestRoundsEndWithReadsByEachMajority(t *testing.T) {
 		readers := map[string]bool{}
 		for _, f := range p.Faults {
 			for _, stage := range f.Stages {
-				if strings.Contains(stage.Fault, "read-keys") {
+				if strings.Contains(stage.Fault, "read-keys(rest)") {
 					readers[stage.Fault] = true
 				}
 			}
