@@ -108,3 +108,27 @@ func crashAfter(t *testing.T, n int, keepsAll bool) bool {
 	do(t, d.Close())
 	return died
 }
+
+// A node relies on the snapshot that it finds after a crash of its process, so a later power loss must keep that.
+func TestRecoveredSnapshotIsDurable(t *testing.T) {
+	snapshotOf := func(d *Disk) uint64 {
+		index, _, err := open(t, d).Snapshot()
+		do(t, err)
+		return index
+	}
+	for n := 0; ; n++ {
+		memory := newMemory()
+		vol := &failingVolume{volume: memory, left: neverFails, err: fmt.Errorf("died after %d operations", n)}
+		s := open(t, newDisk(Config{}, vol))
+		vol.left = n
+		if s.SaveSnapshot(8, []byte("state")) == nil {
+			return
+		}
+		restarted := newDisk(Config{}, memory)
+		recovered := snapshotOf(restarted)
+		do(t, restarted.Crash())
+		if kept := snapshotOf(restarted); kept != recovered {
+			t.Errorf("died after %d operations: recovered snapshot %d, but a power loss left %d", n, recovered, kept)
+		}
+	}
+}
