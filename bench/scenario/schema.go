@@ -135,7 +135,7 @@ func system(y *System, cat *Catalog) codec {
 			all, v := slices.Clone(fields), given["system"]
 			var e *SystemEntry
 			switch {
-			case v == nil:
+			case v == nil || isNull(v):
 				d.failf(path, "the system's name is missing: want {system: …} with one of %s", strings.Join(cat.systemNames(), ", "))
 			case v.Kind == yaml.ScalarNode && IsSystemFile(v.Value) && cat.File != nil:
 				e = d.systemFile(path, y, v, given["definition"])

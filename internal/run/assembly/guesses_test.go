@@ -30,6 +30,7 @@ func TestGuessesGetHints(t *testing.T) {
 		"systems=multipaxos": `mean "paxos"`, "rate=200": "load.rate", "timeout=1s": "load.abandon", "replicas=5": `"nodes"`,
 		"load.clients=8": `"sessions"`, "probe_rate=5": "probes.rate", "prevote=off": "system: etcdraft", "links=20": "20ms",
 		"load=100/s": "{rate: 100/s}", "workload=bank": "{name: bank}", "disk=memory": "{kind: memory}",
+		"systems[0].system=":             "name is missing",
 		"systems[0].election_timeout=1s": "timing.election", "faults[0].duration=1s": `"for"`,
 	} {
 		path, value, _ := strings.Cut(guess, "=")
@@ -44,10 +45,11 @@ func TestGuessesGetHints(t *testing.T) {
 func TestMisplacedFields(t *testing.T) {
 	cat := Catalog()
 	fields := configuringFields(t)
+	singular := func(path string) string { return strings.TrimSuffix(path, "s") }
 	for _, f := range fields {
 		name := f.Path[strings.LastIndex(f.Path, ".")+1:]
 		for _, section := range []string{"", "load.", "workload.", "timing.", "probes."} {
-			if slices.ContainsFunc(fields, func(o scenario.Field) bool { return o.Path == section+name || o.Path == section+name+"s" }) {
+			if slices.ContainsFunc(fields, func(o scenario.Field) bool { return singular(o.Path) == singular(section+name) }) {
 				continue
 			}
 			_, err := parseWith(cat, "systems: etcdraft", section+name, "1")
