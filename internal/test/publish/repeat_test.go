@@ -38,6 +38,8 @@ func TestPublishedValuesRepeat(t *testing.T) {
 		args []string
 	}{
 		{"balance", "summary.csv", []string{"balance", "--systems=paxos", "--time=virtual"}},
+		{"literature", "perseus-2018.summary.csv", []string{"perseus-2018",
+			"--set=systems=[{system: etcdraft, label: etcd-3.3, prevote: false}]"}},
 		{"scorecard", "etcdraft.faults.summary.csv", []string{"scorecard-faults", "--systems=etcdraft", synchronous, faults}},
 		{"scorecard", "raft.faults.summary.csv", []string{"scorecard-faults", "--systems=raft", faults}},
 		{"scorecard", "omnipaxos.faults.summary.csv", []string{"scorecard-faults", "--systems=omnipaxos", faults}},
