@@ -49,6 +49,9 @@ func printed(t *testing.T, s section.Summary, v View) string {
 func checkLayout(t *testing.T, name, got string, width int) {
 	t.Helper()
 	for line := range strings.Lines(got) {
+		if strings.HasPrefix(line, "Repeat with: ") { // a wrapped command could not be pasted
+			continue
+		}
 		if n := utf8.RuneCountInString(strings.TrimRight(line, "\n")); n > width {
 			t.Errorf("%s has a line of %d characters: %s", name, n, line)
 		}
