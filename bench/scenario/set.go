@@ -14,7 +14,8 @@ import (
 
 // A Set overrides one field of a scenario file. Path is a path such as load.rate, faults[0].for or
 // systems[1].prevote. The index one past the end of a list appends an item. Value is YAML, such as
-// [single, etcdraft], and an empty value restores the default.
+// [single, etcdraft], and an empty value restores the default. In a new value for systems, the label
+// of one of the file's systems selects that system with its settings.
 type Set struct{ Path, Value string }
 
 // ParseSet reads path=value.
@@ -68,7 +69,11 @@ func (d *decoder) descend(n *yaml.Node, steps []string, s Set) error {
 		return err
 	}
 	if len(steps) == 1 {
-		*slot = d.markOverride(s, valueOf(s.Value))
+		value := d.markOverride(s, valueOf(s.Value))
+		if s.Path == "systems" {
+			value = d.selectByLabel(*slot, value)
+		}
+		*slot = value
 		return nil
 	}
 	d.prepare(slot, steps, s)

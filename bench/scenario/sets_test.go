@@ -51,3 +51,25 @@ func TestSetWithoutBrackets(t *testing.T) {
 	_, err = Parse("f.yaml", []byte("systems: single"), fakeCatalog(), Set{"systems", "etcdraft, single"})
 	messagetest.Error(t, messages, "a list", err, "systems[0]")
 }
+
+func TestSetSelectsSystemsByLabel(t *testing.T) {
+	const tuned = "{system: etcdraft, label: tuned, prevote: false}"
+	for _, c := range []struct{ file, set, want string }{
+		{"[single, " + tuned + "]", "[tuned]", tuned},
+		{"[single, " + tuned + "]", "[tuned, etcdraft]", "[" + tuned + ", etcdraft]"},
+		{tuned, "tuned", tuned},
+		{"[{system: etcdraft, label: single}]", "[single]", "single"},
+	} {
+		got, err := Parse("f.yaml", []byte("systems: "+c.file), fakeCatalog(), Set{"systems", c.set})
+		if err != nil {
+			t.Fatalf("%s of %s: %v", c.set, c.file, err)
+		}
+		want, err := Parse("f.yaml", []byte("systems: "+c.want), fakeCatalog())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !reflect.DeepEqual(got.Systems, want.Systems) {
+			t.Errorf("%s of %s: %+v, want %+v", c.set, c.file, got.Systems, want.Systems)
+		}
+	}
+}
