@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/analysis/stats"
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/results"
@@ -30,17 +29,10 @@ func reproductions(in view.Injections, r *bench.Reported) (all []reproduction) {
 	}{{metric.NewLeader, r.NewLeader}, {metric.OutageBeforeHealing, r.Out}, {metric.OutageAfterHealing, r.OnHealing}} {
 		m := f.id.Metric()
 		median := in.Value(m)
-		mean := median
-		if median.Present() {
-			var numbers []float64
-			for _, s := range median.Samples {
-				numbers = append(numbers, s.Estimate)
-			}
-			var i stats.Interval
-			mean.Estimate, i = stats.Mean(numbers, view.Level)
-			mean.Lo, mean.Hi, mean.Censored = i.Lo, i.Hi, median.Max().Censored
-		}
-		all = append(all, reproduction{m.Label + " (median)", f.published.Median, median}, reproduction{m.Label + " (mean)", f.published.Mean, mean}, reproduction{m.Label + " (max)", f.published.Max, median.Max()})
+		all = append(all,
+			reproduction{m.Label + " (median)", f.published.Median, median},
+			reproduction{m.Label + " (mean)", f.published.Mean, median.Mean()},
+			reproduction{m.Label + " (max)", f.published.Max, median.Max()})
 	}
 	return slices.DeleteFunc(all, func(x reproduction) bool { return x.published <= 0 })
 }

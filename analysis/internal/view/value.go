@@ -96,6 +96,23 @@ func (v Value) Max() Value {
 	return v
 }
 
+// Mean is the mean of samples that cannot be negative, such as times. Its t interval is therefore cut off at 0.
+func (v Value) Mean() Value {
+	if !v.Present() {
+		return v
+	}
+	var numbers []float64
+	for _, s := range v.Samples {
+		numbers = append(numbers, s.Estimate)
+	}
+	mean, i := stats.Mean(numbers, Level)
+	v.Censored = v.Max().Censored
+	v.Estimate = mean
+	v.Lo = max(i.Lo, 0)
+	v.Hi = i.Hi
+	return v
+}
+
 // Quantile is another quantile of the samples. It is absent if they are too few for an interval.
 func (v Value) Quantile(q float64) Value {
 	if !v.Present() {
