@@ -69,6 +69,15 @@ func TestOutcome(t *testing.T) {
 				Response: analysis.Quantiles{P50: 1.5}, Gaps: analysis.Outages{Measured: true, Count: 1, Max: 1234.6}},
 			[]string{"ok", "12 ", "1.5", "1235"},
 		},
+		"only writes fail": {
+			analysis.Summary{Facts: facts, Verdict: analysis.VerdictOK, Response: analysis.Quantiles{P50: nan},
+				Gaps: analysis.Outages{Measured: true, Count: 1, Total: 500, Max: 500},
+				ByKind: []analysis.KindOut{
+					{Kind: "read", Gaps: analysis.Outages{Measured: true, Count: 1, Total: 600, Max: 600, Threshold: 400}},
+					{Kind: "write", Gaps: analysis.Outages{Measured: true, Count: 1, Total: 7000, Max: 7000, Threshold: 400}},
+				}},
+			[]string{"500", "write", "7000"},
+		},
 		"invalid": {
 			analysis.Summary{Facts: facts, Verdict: analysis.VerdictIllegal, Response: analysis.Quantiles{P50: nan},
 				Gates: []analysis.Gate{{Name: "lag"}, {Name: "bite", Pass: true}, {Name: "load"}}},

@@ -207,12 +207,22 @@ func describeOutcome(s *analysis.Summary) string {
 		text += ", p50 " + humanize.Millis(p50)
 	}
 	if s.Gaps.Measured {
-		text += ", " + humanize.Count(s.Gaps.Count, "full outage")
-		if s.Gaps.Count > 0 {
-			text += " (longest " + humanize.Millis(float64(s.Gaps.Max)) + ")"
+		text += ", " + describeOutages(&s.Gaps, "full")
+	}
+	for _, k := range s.ByKind { // a system that serves local reads has no full outage without its leader
+		if k.Gaps.Total-s.Gaps.Total > k.Gaps.Threshold {
+			text += ", " + describeOutages(&k.Gaps, k.Kind)
 		}
 	}
 	return text + failedChecks(s)
+}
+
+func describeOutages(o *analysis.Outages, kind string) string {
+	text := humanize.Count(o.Count, kind+" outage")
+	if o.Count > 0 {
+		text += " (longest " + humanize.Millis(float64(o.Max)) + ")"
+	}
+	return text
 }
 
 // failedChecks names the validity checks that a trial failed, as a suffix for a line, or returns "".
