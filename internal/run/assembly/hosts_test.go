@@ -44,3 +44,29 @@ func TestMembershipFaultsByHost(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckApplicable(t *testing.T) {
+	for _, c := range []struct{ system, fault, why string }{
+		{"etcdraft", "add(1)", ""},
+		{"raft", "add(1)", "raft does not support"},
+		{"raft", "pause(leader)", "host inproc"},
+		{"raft", "one-of(pause(leader), crash(leader))", ""},
+		{"raft", "at(prepared, kill(coordinator))", "no failpoint prepared"},
+		{"2pc", "at(prepared, kill(coordinator))", ""},
+		{"etcd", "replace(follower)", ""},
+		{"pg2pc", "replace(follower)", "pg2pc does not support"},
+	} {
+		s, err := scenario.Parse("test.yaml", []byte("systems: "+c.system), assembly.Catalog())
+		if err != nil {
+			t.Fatal(err)
+		}
+		f, err := chaos.Parse(c.fault)
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = assembly.CheckApplicable(assembly.List(s)[0], f)
+		if (err == nil) != (c.why == "") || !strings.Contains(fmt.Sprint(err), c.why) {
+			t.Errorf("%s on %s: %v, want %q", c.fault, c.system, err, c.why)
+		}
+	}
+}

@@ -76,14 +76,13 @@ func (s *dryScenario) add(p assembly.Trial) error {
 }
 
 func faultsOf(p assembly.Trial) (lines []string) {
-	host := assembly.HostFor(p)
 	for _, f := range p.Scenario.Faults {
 		for _, before := range f.Stage {
 			lines = append(lines, before.String()+" before each episode")
 		}
 		line := describeStep(f)
-		if !host.Injects(f.Fault) {
-			line += " (n/a: host " + host.Name + " cannot inject it)"
+		if why := assembly.CheckApplicable(p, f.Fault); why != nil {
+			line += " (n/a: " + why.Error() + ")"
 		}
 		lines = append(lines, line)
 	}
