@@ -13,7 +13,7 @@ var memberKinds = []kind{
 	{
 		Kind: Kind{
 			Name: transferName, Needs: CanTransfer, Usage: []string{"transfer-leader(T)"}, Example: "transfer-leader(follower)",
-			Does: "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
+			Does: "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS, MongoDB and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
 		},
 		check: checkTransferTarget, inject: transferLeader,
 		search: search{Weight: 1, MinNodes: 2, Args: (*draw).Follower},

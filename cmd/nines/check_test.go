@@ -35,6 +35,15 @@ func starterFile(t *testing.T, from string, replacements ...string) string {
 	return file
 }
 
+func TestInitHelpNamesEverySystemFile(t *testing.T) {
+	help, _, _ := nines(t, "init", "--help")
+	for _, name := range starter.Names() {
+		if !strings.Contains(help, name) {
+			t.Errorf("the help omits --from %s", name)
+		}
+	}
+}
+
 func TestInitSystem(t *testing.T) {
 	clitest.Slow(t)
 	for _, name := range append(starter.Names(), "") {

@@ -11,7 +11,7 @@ import (
 
 type initCmd struct {
 	What string `arg:"" optional:"" enum:"scenario,system" default:"scenario" help:"scenario or system. Default: scenario."`
-	From string `predictor:"starter" placeholder:"NAME" help:"With system: print a working file instead of the template: consul, etcd, galera or mongodb."`
+	From string `predictor:"starter" placeholder:"NAME" help:"With system: print a working file instead of the template: consul, etcd, galera, mongodb or rabbitmq."`
 }
 
 // Help returns the details for nines init --help.

@@ -178,8 +178,8 @@ func (r rounds) requests(reach reach) Stage {
 	return s
 }
 
-// handOver returns a round in which the leader is cut off at its first acknowledged write. Its successor gets reads before
-// it has replicated anything.
+// handOver returns a round in which the leader is cut off at its first acknowledged write. If the links have a delay,
+// its successor gets reads before it has replicated anything. Otherwise it has time to replicate first.
 func (r rounds) handOver(minority string) []Stage {
 	links := r.leaderLinks(majority)
 	write := r.withRequests(links, r.leader, 1, r.Between(4, 8))

@@ -60,9 +60,9 @@ func Hosts() (all []Host) {
 // builtinHosts describes the hosts, whatever this machine lacks. It is built once, because every trial looks up
 // its host several times. Callers must not change the result.
 var builtinHosts = sync.OnceValue(func() []Host {
-	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMember | chaos.CanMoveSlots
+	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMember
 	onServers := new(server.Cluster).Refuses
-	sandboxCaps := onMachines | chaos.CanPoint | sitefault.Of((*sandbox.Site)(nil))
+	sandboxCaps := onMachines | chaos.CanMoveSlots | chaos.CanPoint | sitefault.Of((*sandbox.Site)(nil))
 	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
 		{Name: setup.Host, Caps: setup.HostCaps, Virtual: true},

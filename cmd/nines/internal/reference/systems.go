@@ -64,6 +64,7 @@ func (p *page) support() {
 	})
 	p.paragraph("Some faults have further requirements. For real servers, `kill`, `restart`, `crash-loop` and the disk faults need FUSE. " +
 		"On Kubernetes, network and disk faults need Chaos Mesh or the setting `privileged: true`, and faults that replace pods need a `volume`. " +
+		"The pods behind `endpoints` can be deleted and evicted, but `drain` and `rollout` are skipped there. " +
 		"See [SSH](../hosts.md#the-ssh-host) and [Kubernetes](../kubernetes.md).")
 
 	p.heading(2, "Supported workloads")
