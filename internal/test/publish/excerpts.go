@@ -41,7 +41,14 @@ func commit(r *report) table {
 	return t
 }
 
-func failover(r *report) table { return r.table("Median write downtime by system and fault") }
+// failover omits the guarantees, which another page has. It also omits the good requests, which cannot be compared
+// between products because the length of a fault depends on the failover.
+func failover(r *report) table {
+	t := r.table("Median write downtime by system and fault")
+	t.columns = slices.DeleteFunc(t.columns, func(c column) bool { return c.heading == "writes survive" })
+	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", good requests") })
+	return t
+}
 
 // anomalies omits the rows without any. The lost writes are in the failover table.
 func anomalies(r *report) table {
