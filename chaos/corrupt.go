@@ -46,12 +46,12 @@ func corruptNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected
 
 // corruptedNodes is an active corrupt fault. The nodes are down until it is healed.
 type corruptedNodes struct {
-	cluster  Corrupter
-	holds    *nodeHolds
-	nodes    []string
-	damage   []string // one entry per node
-	evidence []string // one entry per released node
-	refused  bool     // a node failed to restart with its damaged file
+	cluster Corrupter
+	holds   *nodeHolds
+	nodes   []string
+	damage  []string        // one entry per node
+	ends    []releaseResult // one entry per released node
+	refused bool            // a node failed to restart with its damaged file
 }
 
 func (c *corruptedNodes) Nodes() []string { return c.nodes }
@@ -59,28 +59,55 @@ func (c *corruptedNodes) Nodes() []string { return c.nodes }
 // Heal restarts the nodes and leaves the damage. A server may rightly refuse to start on a damaged file,
 // so a failed start is a result and not an error.
 func (c *corruptedNodes) Heal(ctx context.Context) error {
-	for i := len(c.evidence); i < len(c.nodes); i++ {
+	for _, node := range c.nodes[len(c.ends):] {
+		var starting *startingNode
 		var startErr error
-		start := starterFunc(func(_ context.Context, node string) error {
-			startErr = c.cluster.Restart(ctx, node)
+		start := starterFunc(func(context.Context, string) error {
+			starting, startErr = c.holds.start(ctx, c.cluster, node)
 			return nil
 		})
 		// Ignore the healing timeout, so that one node's slow start does not keep the next node from
 		// starting.
-		end, err := c.holds.release(context.WithoutCancel(ctx), start, c.nodes[i], false)
+		end, err := c.holds.release(context.WithoutCancel(ctx), start, node, false)
 		if err != nil {
 			return err
 		}
+		end.starting = starting
 		if startErr != nil {
-			reason, _, _ := strings.Cut(startErr.Error(), "\n")
-			c.refused, end.text = true, "and it did not come back: "+strings.TrimSuffix(reason, "; before that:")
+			end = c.refusal(startErr)
 		}
-		c.evidence = append(c.evidence, fmt.Sprintf("%s on %s while it was down, %s", c.damage[i], c.nodes[i], end.text))
+		c.ends = append(c.ends, end)
 	}
 	return nil
 }
 
-func (c *corruptedNodes) Evidence() string { return strings.Join(c.evidence, "; ") }
+func (c *corruptedNodes) awaitNodes(ctx context.Context) error {
+	for i, end := range c.ends {
+		if end.starting == nil {
+			continue
+		}
+		c.ends[i].starting = nil
+		if err := end.starting.await(ctx); err != nil {
+			c.ends[i] = c.refusal(err)
+		}
+	}
+	return nil
+}
+
+// refusal records that a node failed to restart.
+func (c *corruptedNodes) refusal(err error) releaseResult {
+	c.refused = true
+	reason, _, _ := strings.Cut(err.Error(), "\n")
+	return releaseResult{text: "and it did not come back: " + strings.TrimSuffix(reason, "; before that:")}
+}
+
+func (c *corruptedNodes) Evidence() string {
+	var all []string
+	for i, end := range c.ends {
+		all = append(all, fmt.Sprintf("%s on %s while it was down, %s", c.damage[i], c.nodes[i], end.text))
+	}
+	return strings.Join(all, "; ")
+}
 
 func (c *corruptedNodes) failed() bool { return c.refused }
 

@@ -71,6 +71,7 @@ func crashProcesses(ctx context.Context, t Target, f *fault, on [][]int) (Inject
 
 // crashedProcesses is an active crash of one process on each of some nodes.
 type crashedProcesses struct {
+	startingNodes
 	cluster  ProcessCrasher
 	holds    *nodeHolds
 	process  string
@@ -104,9 +105,11 @@ func (c *crashedProcesses) Heal(ctx context.Context) error {
 			}
 			p.restart = nil
 		}
-		if _, err := c.holds.release(ctx, c.cluster, p.node, false); err != nil {
+		end, err := c.holds.release(ctx, c.cluster, p.node, false)
+		if err != nil {
 			return err
 		}
+		c.track(end)
 		c.evidence = append(c.evidence, text)
 	}
 	return nil

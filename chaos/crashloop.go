@@ -38,6 +38,9 @@ func (l *crashLoops) Nodes() []string {
 }
 
 func (l *crashLoops) Heal(ctx context.Context) error {
+	for _, c := range l.nodes { // no node may keep crashing while another one starts
+		c.worker.stop()
+	}
 	var errs []error
 	for _, c := range slices.Backward(l.nodes) {
 		errs = append(errs, c.heal(ctx))
@@ -73,6 +76,7 @@ type crashLooper struct {
 	lasted time.Duration
 
 	// These fields are owned by the worker until it has stopped.
+	startingNodes
 	held    bool // the node is stopped
 	crashes int  // kills by this fault
 	failed  int  // failed restarts and kills
@@ -91,15 +95,17 @@ func (c *crashLooper) crash(ctx context.Context) error {
 	return nil
 }
 
+// start restarts the node, and waits until it responds.
 func (c *crashLooper) start(ctx context.Context) error {
-	if !c.held {
-		return nil
+	if c.held {
+		end, err := c.holds.release(ctx, c.killer, c.node, false)
+		if err != nil {
+			return err
+		}
+		c.held = false
+		c.track(end)
 	}
-	if _, err := c.holds.release(ctx, c.killer, c.node, false); err != nil {
-		return err
-	}
-	c.held = false
-	return nil
+	return c.awaitNodes(ctx)
 }
 
 // firstRestartDelay lets faults that are injected together with this one always take effect before the
@@ -119,7 +125,7 @@ func (c *crashLooper) run(ctx, stopping context.Context) {
 		if !sleep(stopping, c.uptime) {
 			return
 		}
-		if c.held {
+		if c.held || len(c.starting) > 0 {
 			continue
 		}
 		if err := c.crash(ctx); err != nil {

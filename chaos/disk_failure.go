@@ -22,7 +22,7 @@ func injectDiskFailure(spec func(Target, amount) DiskFault) func(context.Context
 		b := &failedDisks{kind: f.kind.Name, killer: killer, holds: t.holds}
 		if f.kind.Name == diskFullName {
 			b.supervisor, _ = t.Cluster.(supervisor)
-			if _, ok := t.Cluster.(Crasher); ok { // crash the node instead of cutting its power, because a full disk loses no unsynced writes
+			if _, ok := t.Cluster.(Crasher); ok && b.supervisor == nil { // crash the node instead of cutting its power, because a full disk loses no unsynced writes
 				b.killer = t.crasher()
 			}
 		}
@@ -52,6 +52,7 @@ type supervisor interface {
 
 // failedDisks is an active disk failure on one or more nodes.
 type failedDisks struct {
+	startingNodes
 	kind   string
 	killer Killer
 	holds  *nodeHolds
@@ -116,6 +117,7 @@ func (b *failedDisks) release(ctx context.Context, d *failedDisk) error {
 		d.survived = !d.restarted
 	}
 	end, err := b.holds.release(ctx, b.killer, d.node, b.died(d))
+	b.track(end)
 	d.released, d.restarted = err == nil, d.restarted || end.started
 	return err
 }
@@ -127,7 +129,7 @@ func (b *failedDisks) Evidence() string {
 	affected := false
 	for _, d := range b.disks {
 		did := d.describe()
-		if !d.released {
+		if !d.released || len(b.starting) > 0 {
 			return ""
 		}
 		if did == "" {

@@ -299,8 +299,7 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	return done, nil
 }
 
-// injectedParts are faults that were injected together. They are healed in reverse order, except
-// that the clients' links come first.
+// injectedParts are faults that were injected together.
 type injectedParts []Injected
 
 func (ps injectedParts) Nodes() []string {
@@ -315,16 +314,41 @@ func (ps injectedParts) Nodes() []string {
 	return nodes
 }
 
+// Heal waits for restarted nodes as late as it can, so that all parts end at the same time.
 func (ps injectedParts) Heal(ctx context.Context) error {
 	var errs []error
-	for _, clientLinks := range []bool{true, false} { // heal the clients' links first, because a restart waits for the node to respond on them
-		for _, p := range slices.Backward(ps) {
-			if h, ok := p.(*networkFault); (ok && slices.Contains(h.names, Clients)) == clientLinks {
-				errs = append(errs, p.Heal(ctx))
-			}
+	var pending []nodeAwaiter
+	await := func() {
+		for _, p := range pending {
+			errs = append(errs, p.awaitNodes(ctx))
+		}
+		pending = nil
+	}
+	for _, p := range ps.healingOrder() {
+		if needsResponses(p) {
+			await()
+		}
+		errs = append(errs, p.Heal(ctx))
+		if a, ok := p.(nodeAwaiter); ok {
+			pending = append(pending, a)
 		}
 	}
+	await()
 	return errors.Join(errs...)
+}
+
+// healingOrder returns the parts in reverse order, except that the clients' links come first, because a restart waits
+// for the node to respond on them.
+func (ps injectedParts) healingOrder() []Injected {
+	var clientLinks, others []Injected
+	for _, p := range slices.Backward(ps) {
+		if h, ok := p.(*networkFault); ok && slices.Contains(h.names, Clients) {
+			clientLinks = append(clientLinks, p)
+		} else {
+			others = append(others, p)
+		}
+	}
+	return append(clientLinks, others...)
 }
 
 func (ps injectedParts) Evidence() string {

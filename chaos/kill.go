@@ -29,6 +29,7 @@ func downNodes(ctx context.Context, t Target, f *fault, by Killer, on []int) (In
 
 // killedNodes is an active fault that keeps nodes down.
 type killedNodes struct {
+	startingNodes
 	cluster bench.Cluster
 	by      Killer
 	holds   *nodeHolds
@@ -81,6 +82,7 @@ func (k *killedNodes) Heal(ctx context.Context) error {
 			continue
 		}
 		c.released = true
+		k.track(end)
 		if itself, revived := k.revived(c); revived {
 			down, end.text = itself, "then restarted by its supervisor"
 		}
@@ -101,6 +103,9 @@ func (k *killedNodes) revived(c *killedNode) (down time.Duration, ok bool) {
 }
 
 func (k *killedNodes) Evidence() string {
+	if len(k.starting) > 0 {
+		return ""
+	}
 	var ends []string
 	for _, c := range k.nodes {
 		if c.alive || c.end == "" {

@@ -131,8 +131,9 @@ type starter interface {
 // A releaseResult says what happened to a node when a fault released it. The zero value means that
 // nothing did.
 type releaseResult struct {
-	started bool
-	text    string // such as "then restarted"
+	started  bool
+	text     string        // such as "then restarted"
+	starting *startingNode // not nil if the node was launched, and may not respond yet
 }
 
 // release undoes a preventStart, hold or leave, and brings the node back if no other fault holds it. If
@@ -158,13 +159,14 @@ func (d *nodeHolds) release(ctx context.Context, c starter, node string, died bo
 			return releaseResult{}, fmt.Errorf("replace %s with an empty node: %w", node, err)
 		}
 		h.removed, h.down = false, false
-		end = releaseResult{true, fmt.Sprintf("then rejoined as an empty node (members: %s)", strings.Join(members, " "))}
+		end = releaseResult{started: true, text: fmt.Sprintf("then rejoined as an empty node (members: %s)", strings.Join(members, " "))}
 	case h.down:
-		if err := c.Restart(ctx, node); err != nil {
+		starting, err := d.start(ctx, c, node)
+		if err != nil {
 			return releaseResult{}, fmt.Errorf("restart %s: %w", node, err)
 		}
 		h.down = false
-		end = releaseResult{true, "then restarted"}
+		end = releaseResult{started: true, text: "then restarted", starting: starting}
 	}
 	h.faults--
 	return end, nil

@@ -14,10 +14,7 @@ import (
 
 // A serverCluster has real servers whose processes nines starts. It tells the phases of a node's start apart.
 type serverCluster interface {
-	// Launch starts the processes of a stopped node, and does not wait for it to respond.
-	Launch(node string) error
-	// AwaitResponse waits for a launched node as Restart would.
-	AwaitResponse(ctx context.Context, node string) error
+	launcher
 	// Exited returns an error, with the end of the log, if a process of the node has exited by itself.
 	Exited(node string) error
 	// CheckReady returns why a node does not pass the product's readiness check, or nil.

@@ -52,7 +52,8 @@ func restartNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected
 // A restart is an active restart fault.
 type restart struct {
 	*operation
-	held []string // the nodes that are stopped; owned by the worker until it has stopped
+	held     []string // the nodes that are stopped; owned by the worker until it has stopped
+	launched startingNodes
 }
 
 func (r *restart) run() {
@@ -116,32 +117,27 @@ func (r *restart) killer() Killer {
 	return r.Cluster.(Killer)
 }
 
-// launch starts the stopped nodes, without waiting for real servers to respond.
+// launch starts the stopped nodes. The later steps wait for the servers of a serverCluster.
 func (r *restart) launch() error {
-	s, ok := r.Cluster.(serverCluster)
-	if !ok {
-		return r.start(r.ctx, r.Cluster.(starter))
+	err := r.start(r.ctx)
+	if _, ok := r.Cluster.(serverCluster); !ok {
+		return errors.Join(err, r.launched.awaitNodes(r.ctx))
 	}
-	err := r.start(r.ctx, launcher{s})
-	r.held = nil // a server that cannot start is a result, so healing does not try again
+	r.held, r.launched = nil, startingNodes{} // a server that cannot start is a result, so healing does not try again
 	return err
 }
 
-// launcher adapts a serverCluster to [starter].
-type launcher struct{ serverCluster }
-
-func (l launcher) Restart(_ context.Context, node string) error { return l.Launch(node) }
-
-// start restarts the stopped nodes.
-func (r *restart) start(ctx context.Context, c starter) error {
+// start launches the stopped nodes.
+func (r *restart) start(ctx context.Context) error {
 	var errs []error
 	for _, n := range slices.Clone(r.held) {
-		end, err := r.holds.release(ctx, c, n, false)
+		end, err := r.holds.release(ctx, r.Cluster.(starter), n, false)
 		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
 		r.held = slices.DeleteFunc(r.held, func(h string) bool { return h == n })
+		r.launched.track(end)
 		if end.started {
 			r.cover(n)
 		}
@@ -161,7 +157,7 @@ func (r *restart) Heal(ctx context.Context) error {
 		if err := r.worker.end(ctx); err != nil {
 			return fmt.Errorf("restart: %w", err)
 		}
-		if err := r.start(ctx, r.Cluster.(starter)); err != nil {
+		if err := errors.Join(r.start(ctx), r.launched.awaitNodes(ctx)); err != nil {
 			return err
 		}
 		if !errors.Is(r.unfinished, errExpired) {

@@ -43,10 +43,23 @@ func (c *Hosted) change(name string, do func(node string) error, down bool) erro
 
 // Restart implements [chaos.Crasher] and [chaos.Stopper], like [Cluster.Restart].
 func (c *Hosted) Restart(ctx context.Context, name string) error {
+	if err := c.Launch(name); err != nil {
+		return err
+	}
+	return c.AwaitResponse(ctx, name)
+}
+
+// Launch is like [Cluster.Launch].
+func (c *Hosted) Launch(name string) error {
 	if err := c.change(name, c.orchestrator.Start, false); err != nil {
 		return err
 	}
 	c.world.Events(time.Now(), bench.Event{Node: name, Kind: bench.EventRestarted})
+	return nil
+}
+
+// AwaitResponse is like [Cluster.AwaitResponse].
+func (c *Hosted) AwaitResponse(ctx context.Context, name string) error {
 	if !hasQuorum(c, name, c.runs) {
 		return nil
 	}
