@@ -48,7 +48,7 @@ func TestMain(m *testing.M) {
 }
 
 // mountTwo mounts the disks of two nodes.
-func mountTwo(t *testing.T) (d *Disks, a, b string) {
+func mountTwo(t testing.TB) (d *Disks, a, b string) {
 	t.Helper()
 	testenv.Require(t, CheckFUSE())
 	dir := t.TempDir()
@@ -97,7 +97,7 @@ func listFiles(dir string) string {
 	return strings.Join(all, " ")
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

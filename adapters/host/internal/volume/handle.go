@@ -77,8 +77,8 @@ func (h *handle) Getattr(_ context.Context, out *fuse.AttrOut) syscall.Errno {
 	return 0
 }
 
-// Flush implements [fs.FileFlusher]. Closing a file does not make it durable.
-func (*handle) Flush(context.Context) syscall.Errno { return 0 }
+// Flush implements [fs.FileFlusher]. Closing a file does not make it durable, and ENOSYS stops the kernel from asking again.
+func (*handle) Flush(context.Context) syscall.Errno { return syscall.ENOSYS }
 
 // Release implements [fs.FileReleaser].
 func (h *handle) Release(context.Context) syscall.Errno { return errno(syscall.Close(h.fd)) }

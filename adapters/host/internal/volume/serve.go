@@ -142,7 +142,7 @@ func (v *Volumes) Force(node string, _ *struct{}) error {
 func (v *Volumes) Begin(node string, _ *struct{}) error {
 	one, err := v.find(node)
 	if err == nil {
-		one.begin()
+		err = one.begin()
 	}
 	return err
 }
@@ -151,7 +151,7 @@ func (v *Volumes) Begin(node string, _ *struct{}) error {
 func (v *Volumes) Lose(node string, _ *struct{}) error {
 	one, err := v.find(node)
 	if err == nil {
-		err = one.lose()
+		err = errors.Join(one.lose(), invalidateCache(one.root))
 	}
 	return err
 }

@@ -23,6 +23,7 @@ type volume struct {
 	*journal
 	faults diskfault.Faults
 	server *fuse.Server
+	root   *fs.Inode
 
 	state  sync.Mutex
 	off    bool          // the power was cut: all changes fail until the node has exited
@@ -46,8 +47,9 @@ func mount(at, live, removed string) (*volume, error) {
 	root := &fs.LoopbackRoot{Path: live, Dev: uint64(st.Dev)}
 	top := &node{&fs.LoopbackNode{RootData: root}, v}
 	root.RootNode = top
-	// The kernel must not cache directory entries, because a power loss can revert them.
-	v.server, err = fs.Mount(at, top, &fs.Options{MountOptions: fuse.MountOptions{
+	v.root = top.EmbeddedInode()
+	timeout := cacheTimeout
+	v.server, err = fs.Mount(at, top, &fs.Options{EntryTimeout: &timeout, AttrTimeout: &timeout, MountOptions: fuse.MountOptions{
 		FsName: "nines", Name: "nines", DirectMountStrict: true, AllowOther: true, MaxWrite: 1 << 20, DisableXAttrs: true,
 	}})
 	if err != nil {
@@ -122,10 +124,15 @@ func (v *volume) end() {
 }
 
 // begin re-enables the volume for the node's next start.
-func (v *volume) begin() {
+func (v *volume) begin() error {
 	v.state.Lock()
-	defer v.state.Unlock()
+	wasOff := v.off
 	v.off, v.killed = false, make(chan struct{})
+	v.state.Unlock()
+	if wasOff { // the power was cut during an fsync, which cannot invalidate the cache
+		return invalidateCache(v.root)
+	}
+	return nil
 }
 
 // errno converts an error to the errno for the kernel.
@@ -176,20 +183,23 @@ func (n *node) changeEntry(name string, do func() syscall.Errno, undo func(strin
 
 // Create implements [fs.NodeCreater].
 func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut) (in *fs.Inode, h fs.FileHandle, _ uint32, e syscall.Errno) {
-	var st syscall.Stat_t
 	e = n.changeEntry(name, func() syscall.Errno {
 		fd, err := syscall.Open(n.path(name), backingFlags(flags)|syscall.O_CREAT, mode)
 		if err != nil {
 			return errno(err)
 		}
+		if e = errno(chownTo(n.path(name), caller(ctx))); e == 0 {
+			// With an identity that differs from that of later lookups, the kernel would keep two inodes for the file.
+			in, e = n.Lookup(ctx, name, out)
+		}
+		if e != 0 {
+			_ = syscall.Close(fd) // nothing was written
+			return e
+		}
 		h = &handle{v: n.v, fd: fd}
-		return errno(errors.Join(chownTo(n.path(name), caller(ctx)), syscall.Fstat(fd, &st)))
+		return 0
 	}, syscall.Unlink)
-	if e != 0 {
-		return nil, nil, 0, e
-	}
-	out.FromStat(&st)
-	return n.NewInode(ctx, &fs.LoopbackNode{RootData: n.RootData}, fs.StableAttr{Mode: st.Mode, Ino: st.Ino, Gen: 1}), h, 0, 0
+	return in, h, 0, e
 }
 
 // caller is the user who made a request.

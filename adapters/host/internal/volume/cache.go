@@ -1,0 +1,38 @@
+//go:build linux
+
+package volume
+
+import (
+	"fmt"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+)
+
+// cacheTimeout is how long the kernel may cache directory entries and attributes. Without the cache, each component of
+// a path costs a request, which slows a server's recovery. Any long time is correct, because the kernel sees every
+// change except for a power loss, which invalidates the cache.
+const cacheTimeout = time.Hour
+
+// invalidateCache makes the kernel discard what it has cached about a tree. It takes the kernel's locks, so the handler
+// of a FUSE request must not call it.
+func invalidateCache(n *fs.Inode) error {
+	for name, child := range n.Children() {
+		n.RmChild(name) // go-fuse derives backing paths from its own copy of the tree
+		if err := invalidateCache(child); err != nil {
+			return err
+		}
+		if err := notifyError(n.NotifyEntry(name)); err != nil {
+			return err
+		}
+	}
+	return notifyError(n.NotifyContent(0, 0))
+}
+
+func notifyError(e syscall.Errno) error {
+	if e == 0 || e == syscall.ENOENT { // ENOENT: nothing was cached
+		return nil
+	}
+	return fmt.Errorf("invalidate the kernel's cache: %w", e)
+}
