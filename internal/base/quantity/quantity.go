@@ -90,6 +90,9 @@ var byteUnit = regexp.MustCompile(`(?i)^(b|bytes?)?$`)
 // Size parses a number of bytes, such as 100, 1KB, 1.5MiB or 64Ki. A prefix is decimal unless it ends in i.
 // A fraction of a larger unit is rounded to whole bytes.
 func Size(text string) (int64, error) {
+	if n, err := strconv.ParseInt(strings.TrimSuffix(text, "B"), 10, 64); err == nil { // a float64 would round a large number
+		return n, nil
+	}
 	x, unit, ok := scaled(text)
 	whole := x == math.Trunc(x) || x >= 1 && strings.ContainsAny(text, "kKmMgG")
 	if !ok || !whole || !byteUnit.MatchString(unit) || math.Abs(x) >= math.MaxInt64 {

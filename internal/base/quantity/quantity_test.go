@@ -37,7 +37,7 @@ func TestRate(t *testing.T) {
 
 func TestSize(t *testing.T) {
 	check(t, Size, map[string]int64{
-		"100": 100, "1KB": 1000, "1 kb": 1000, "1.5KiB": 1536, "1Mi": 1 << 20, "8 bytes": 8, "1e3": 1000,
+		"100": 100, "1KB": 1000, "1 kb": 1000, "1.5KiB": 1536, "1Mi": 1 << 20, "8 bytes": 8, "1e3": 1000, "9223372036854775807B": 1<<63 - 1,
 	}, "1.5", "1Mbit", "1MB/s", "1e18GB")
 }
 
