@@ -16,6 +16,8 @@ GO ?= go
 # nines is linked statically, because it copies itself to SSH hosts and into pods. The tests and the
 # linters use the same setting, so that they share the compiled packages with make install.
 export CGO_ENABLED = 0
+# The seed of the property tests. With RAPID_SEED=0, each run tries other cases.
+export RAPID_SEED ?= 1
 # A timeout for commands that have none of their own.
 LIMIT := $(shell command -v timeout >/dev/null && echo timeout 900)
 
