@@ -97,13 +97,24 @@ func (d *decoder) slot(n *yaml.Node, step string, s Set) (**yaml.Node, error) {
 	if n.Kind != yaml.MappingNode {
 		return nil, fmt.Errorf("field %s is applied to a value that is not a mapping", step)
 	}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		if tree.Resolve(n.Content[i]).Value == step {
-			return &n.Content[i+1], nil
-		}
+	if slot := fieldSlot(n, step); slot != nil {
+		return slot, nil
 	}
 	n.Content = append(n.Content, d.markOverride(s, textNode(step)), d.markOverride(s, nullNode()))
 	return &n.Content[len(n.Content)-1], nil
+}
+
+// fieldSlot returns where a mapping stores the value of a field, or nil if n is no mapping or lacks the field.
+func fieldSlot(n *yaml.Node, field string) **yaml.Node {
+	if n.Kind != yaml.MappingNode {
+		return nil
+	}
+	for i := 0; i+1 < len(n.Content); i += 2 {
+		if tree.Resolve(n.Content[i]).Value == field {
+			return &n.Content[i+1]
+		}
+	}
+	return nil
 }
 
 // lists are the list fields whose single item may be written without brackets and still be indexed.

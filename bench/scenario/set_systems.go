@@ -31,13 +31,6 @@ func (d *decoder) selectByLabel(old, override *yaml.Node) *yaml.Node {
 }
 
 func hasLabel(entry *yaml.Node, label string) bool {
-	if entry.Kind != yaml.MappingNode {
-		return false
-	}
-	for i := 0; i+1 < len(entry.Content); i += 2 {
-		if tree.Resolve(entry.Content[i]).Value == "label" {
-			return tree.Resolve(entry.Content[i+1]).Value == label
-		}
-	}
-	return false
+	slot := fieldSlot(entry, "label")
+	return slot != nil && tree.Resolve(*slot).Value == label
 }
