@@ -10,7 +10,8 @@ systems:
   - {system: redis, label: redis-everysec, append-only: everysec}
   - {system: redis, label: redis-always, append-only: always}
   - zookeeper
-  - patroni
+  # Each client is pinned to one node, as for the other systems. On the default route, new connections would slow the recovery.
+  - {system: patroni, label: patroni-pinned, route: nodes}
 nodes: 3
 warmup: 8s # ZooKeeper stalls while its JVM warms up
 links: none # no added latency, so packets bypass the relay in nines

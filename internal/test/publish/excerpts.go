@@ -58,12 +58,7 @@ func anomalies(r *report) table {
 	return t
 }
 
-// powerLoss omits the downtime, which varies too much between trials for one to represent it.
-func powerLoss(r *report) table {
-	t := r.table("Faults", "system", "lost writes")
-	t.notes = slices.DeleteFunc(t.notes, func(note string) bool { return strings.Contains(strings.ToLower(note), "outage times") })
-	return t
-}
+func powerLoss(r *report) table { return r.table("Faults", "system", "write downtime", "lost writes") }
 
 func peers(r *report) table { return r.table(peersTitle, "what", "ours", "theirs", "ratio") }
 
