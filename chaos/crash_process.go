@@ -115,4 +115,9 @@ func (c *crashedProcesses) Heal(ctx context.Context) error {
 	return nil
 }
 
-func (c *crashedProcesses) Evidence() string { return strings.Join(c.evidence, "; ") }
+func (c *crashedProcesses) Evidence() string {
+	if len(c.starting) > 0 {
+		return ""
+	}
+	return strings.Join(c.evidence, "; ")
+}

@@ -90,7 +90,7 @@ func (b *failedDisks) Heal(ctx context.Context) error {
 			continue
 		}
 		d.harm, d.lasted, d.healed = d.heal(), time.Since(d.since), true
-		if b.died(d) && len(b.disks) > 1 { // a restart waits for its node if a majority seems to be running
+		if b.died(d) && len(b.disks) > 1 { // a restart may wait for its node if a majority seems to be running
 			_ = b.holds.stop(ctx, b.killer, d.node) // release tries again, and reports the error
 		}
 	}

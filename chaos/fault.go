@@ -314,7 +314,8 @@ func (ps injectedParts) Nodes() []string {
 	return nodes
 }
 
-// Heal waits for restarted nodes as late as it can, so that all parts end at the same time.
+// Heal waits for restarted nodes as late as it can, so that their start does not prolong the other parts. Only restart and
+// crash-loop wait in their own Heal, because a start may be in progress.
 func (ps injectedParts) Heal(ctx context.Context) error {
 	var errs []error
 	var pending []nodeAwaiter
@@ -337,7 +338,7 @@ func (ps injectedParts) Heal(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// healingOrder returns the parts in reverse order, except that the clients' links come first, because a restart waits
+// healingOrder returns the parts in reverse order, except that the clients' links come first, because a restart may wait
 // for the node to respond on them.
 func (ps injectedParts) healingOrder() []Injected {
 	var clientLinks, others []Injected

@@ -48,7 +48,7 @@ type downHosts struct {
 	powerLoss bool // the same fault also kills some of the nodes
 }
 
-// Heal reconnects all nodes before it restarts any, because a restart waits for the node to respond.
+// Heal reconnects all nodes before it restarts any, because a restart may wait for the node to respond.
 func (d *downHosts) Heal(ctx context.Context) error {
 	for _, heal := range d.reconnect {
 		heal()

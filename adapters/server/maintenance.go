@@ -38,7 +38,7 @@ func (c *Cluster) Launch(name string) error {
 	return nil
 }
 
-// AwaitResponse waits until a running node responds, unless a majority is down, because the node may need a
+// AwaitResponse waits until a running node responds, unless a majority is down or exits, because the node may need a
 // quorum to respond. It is an implementation detail of nines.
 func (c *Cluster) AwaitResponse(ctx context.Context, name string) error {
 	if !c.runs(name) || !hasQuorum(c, name, c.runs) {
@@ -46,7 +46,8 @@ func (c *Cluster) AwaitResponse(ctx context.Context, name string) error {
 	}
 	ctx, cancel := withRestartTimeout(ctx)
 	defer cancel()
-	return c.nodes[name].waitUntilUp(ctx)
+	alive := func(node string) bool { return c.runs(node) && len(c.nodes[node].failedProcesses()) == 0 }
+	return c.nodes[name].waitUntilUp(ctx, func() bool { return hasQuorum(c, name, alive) })
 }
 
 // Exited returns an error if a process of a running node has exited by itself. It is an implementation detail of

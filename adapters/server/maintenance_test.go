@@ -3,6 +3,8 @@ package server_test
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -59,4 +61,17 @@ func TestLaunch(t *testing.T) {
 	if !events.has("n2", bench.EventRestarted, "") {
 		t.Error("the start was not reported")
 	}
+}
+
+// A node need not respond if its peers refuse to start. Their exits are the errors.
+func TestAwaitResponseWithoutQuorum(t *testing.T) {
+	c, events := startThree(t, shell{"[ -e damaged ] && exit 1; [ -e intact ] && exec sleep 1000; " + beating})
+	for node, state := range map[string]string{"n1": "intact", "n2": "damaged", "n3": "damaged"} {
+		succeed(t, c.Crash(node))
+		succeed(t, os.RemoveAll(filepath.Join(events.dir(node), "beat")))
+		succeed(t, os.WriteFile(filepath.Join(events.dir(node), state), nil, 0o600))
+		succeed(t, c.Launch(node))
+	}
+	succeed(t, c.AwaitResponse(t.Context(), "n1"))
+	wantError(t, c.AwaitResponse(t.Context(), "n2"), "n2 did not start")
 }

@@ -168,12 +168,16 @@ func (n *node) launch(l *processGroup, index int, p host.Process) (launch, host.
 }
 
 // waitUntilUp waits until the node responds to a status request.
-func (n *node) waitUntilUp(ctx context.Context) error {
+// If it is not nil, canRespond ends the wait without an error by returning false.
+func (n *node) waitUntilUp(ctx context.Context, canRespond func() bool) error {
 	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
 	for !n.poller.status().Up {
 		if err := cmp.Or(n.clientFailure(), n.exitError()); err != nil {
 			return err
+		}
+		if canRespond != nil && !canRespond() {
+			return nil
 		}
 		select {
 		case <-ctx.Done():

@@ -91,7 +91,7 @@ func (c *Cluster) startNodes(ctx context.Context, names []string) error {
 	}
 	for _, name := range names {
 		c.world.BeginStep("health of " + name)
-		if err := c.nodes[name].waitUntilUp(ctx); err != nil {
+		if err := c.nodes[name].waitUntilUp(ctx, nil); err != nil {
 			return cmp.Or(c.exitedNode(), err) // a node may be waiting for one that has exited
 		}
 	}

@@ -11,9 +11,9 @@ import (
 )
 
 // cacheTimeout is how long the kernel may cache directory entries and attributes. Without the cache, each component of
-// a path costs a request, which slows a server's recovery. Any long time is correct, because the kernel sees every
-// change except for a power loss, which invalidates the cache.
-const cacheTimeout = time.Hour
+// a path costs a request, which slows a server's recovery. A power loss invalidates the cache. The only other change that
+// the kernel does not see is a link count, which falls when the journal deletes its backup of a hard link.
+const cacheTimeout = time.Second
 
 // invalidateCache makes the kernel discard what it has cached about a tree. It takes the kernel's locks, so the handler
 // of a FUSE request must not call it.

@@ -77,7 +77,7 @@ func (h *handle) Getattr(_ context.Context, out *fuse.AttrOut) syscall.Errno {
 	return 0
 }
 
-// Flush implements [fs.FileFlusher]. Closing a file does not make it durable, and ENOSYS stops the kernel from asking again.
+// Flush implements [fs.FileFlusher]. Closing a file does not make it durable, and ENOSYS stops the kernel from sending further flushes.
 func (*handle) Flush(context.Context) syscall.Errno { return syscall.ENOSYS }
 
 // Release implements [fs.FileReleaser].

@@ -189,7 +189,7 @@ func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out 
 			return errno(err)
 		}
 		if e = errno(chownTo(n.path(name), caller(ctx))); e == 0 {
-			// With an identity that differs from that of later lookups, the kernel would keep two inodes for the file.
+			// Later lookups must give the same identity, or the kernel keeps two inodes for the file.
 			in, e = n.Lookup(ctx, name, out)
 		}
 		if e != 0 {
