@@ -178,8 +178,9 @@ docs: ## regenerate docs/reference, the deterministic samples in the docs, and t
 
 # One page at a time, because a live sample measures in real time.
 .PHONY: samples
+samples: export NINES_INTEGRATION = required
 samples: DOCS_FLAGS = -live -parallel 1
-samples: docs ## make docs, plus the live samples and the screenshot (needs etcd, Redis, curl, Chromium and an idle machine)
+samples: docs ## make docs, plus the live samples and the screenshot (needs etcd, Redis, NATS, RabbitMQ, curl, Chromium and an idle machine)
 
 .PHONY: fuzz
 fuzz: ## run each fuzz target for FUZZTIME (default 10s)
