@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"nines/chaos"
@@ -219,12 +220,34 @@ func (h *HostEntry) unsupported(system chaos.Caps, f chaos.Fault) error {
 // offers reports whether the host can inject a fault into a system that supports it.
 func (h *HostEntry) offers(f chaos.Fault) bool { return h.unsupported(h.Caps, f) == nil }
 
-// hostsWith lists the hosts that can inject every part of a fault.
-func (c *Catalog) hostsWith(f chaos.Fault) (names []string) {
+// hostAdvice names the hosts that can inject every part of a fault. It suggests only those that run a system of the scenario.
+func (c *Catalog) hostAdvice(s *Scenario, f chaos.Fault) string {
+	var usable, others []string
 	for _, h := range c.Hosts {
-		if h.Caps.Lacks(f.Needs()) == 0 && h.refusal(f) == nil {
-			names = append(names, h.Name)
+		switch {
+		case h.Caps.Lacks(f.Needs()) != 0 || h.refusal(f) != nil:
+		case c.runsAny(&h, s):
+			usable = append(usable, h.Name)
+		default:
+			others = append(others, h.Name)
 		}
 	}
-	return names
+	switch {
+	case len(usable) > 0:
+		return "use host " + strings.Join(usable, " or ")
+	case len(others) > 0:
+		return "choose another fault, or a system that runs on host " + strings.Join(others, " or ")
+	}
+	return "no host supports it"
+}
+
+// runsAny reports whether a host runs any system of a scenario.
+func (c *Catalog) runsAny(h *HostEntry, s *Scenario) bool {
+	for _, y := range s.Cast() {
+		own := c.hostOf(h.Name, c.system(y.Name))
+		if own != nil && own.Name == h.Name && (h.Systems == nil || slices.Contains(h.Systems, y.Name)) {
+			return true
+		}
+	}
+	return false
 }

@@ -316,10 +316,7 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 		if why := hosts[0].refusal(f); why != nil {
 			return fmt.Errorf("host %s does not support %s: %w", hosts[0].Name, f, why)
 		}
-		who := "no host supports it"
-		if others := d.cat.hostsWith(f); len(others) > 0 {
-			who = "use host " + strings.Join(others, " or ")
-		}
+		who := d.cat.hostAdvice(s, f)
 		if why := hosts[0].Lacks; why != nil {
 			who = why.Error()
 		}
