@@ -235,11 +235,42 @@ func (r *watchRecord) wantCovered(t *testing.T, got []reportedOutage, f knownFau
 			}
 		}
 	}
-	if missed := down.outside(known); missed > spacing {
+	if missed := r.uncovered(down, known); missed > spacing {
 		t.Errorf("%s: the service was certainly down from %v, but the reported outages leave out %v of that, want at most %v: %v",
 			f.name, down, missed.Round(time.Millisecond), spacing, got)
 	}
 	return covering
+}
+
+// uncovered returns how much of a fault is in none of the known periods. An outage that is measured between send times
+// is early by as long as the probes took to reach the service. So the fault may be moved back, with its whole length, by up
+// to the age of a successful probe that was in flight at its end.
+func (r *watchRecord) uncovered(down period, known []period) time.Duration {
+	var age time.Duration
+	for _, s := range r.samples {
+		if succeeded(s) && r.between(s.Sent, s.Done).contains(down.to) {
+			age = max(age, down.to.Sub(r.at(s.Sent)))
+		}
+	}
+	missed := down.outside(known)
+	early := min(age, missed)
+	moved := period{down.from.Add(-early), down.to.Add(-early)}
+	return min(missed, moved.outside(known))
+}
+
+func TestUncoveredPartOfFault(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct{ sent, from, to, want time.Duration }{
+		"early because of a slow probe": {900 * ms, 150 * ms, 900 * ms, 0},
+		"early without a slow probe":    {955 * ms, 150 * ms, 900 * ms, 50 * ms},
+		"too short":                     {900 * ms, 200 * ms, 900 * ms, 50 * ms},
+		"a part of a hang":              {200 * ms, 200 * ms, 500 * ms, 450 * ms},
+	} {
+		r := &watchRecord{samples: []bench.Sample{{Sent: c.sent, Done: 960 * ms, Outcome: bench.OK}}}
+		if got := r.uncovered(r.between(200*ms, 950*ms), []period{r.between(c.from, c.to)}); got != c.want {
+			t.Errorf("%s: %v is uncovered, want %v", name, got, c.want)
+		}
+	}
 }
 
 // gapsOfKind returns the gaps of one kind of probe, or of all probes if kind is 0.
