@@ -11,6 +11,12 @@ import (
 
 // Every server has a client, also for existing clusters if it supports them.
 func TestEveryServerHasAClient(t *testing.T) {
+	t.Run("on this machine", checkClients)
+	t.Setenv("PATH", t.TempDir())
+	t.Run("with no server installed", checkClients)
+}
+
+func checkClients(t *testing.T) {
 	none := func(string) string { return "" }
 	for _, s := range adapters.Servers() {
 		set := s.Effective(nil)

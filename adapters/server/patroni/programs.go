@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -71,10 +72,19 @@ func (c Config) Find() (p Programs, err error) {
 	}
 	onPath("unshare", "util-linux") // see [host.AsUser]
 	if len(missing) > 0 {
-		err = errors.Join(err, fmt.Errorf("this machine lacks %s (Debian: apt-get install %s)", strings.Join(missing, ", "), strings.Join(packages, " ")))
+		err = errors.Join(err, &missingError{missing, packages})
 	}
 	return p, err
 }
+
+// A missingError names binaries that are not installed. It matches [fs.ErrNotExist], like the error for a wrong path.
+type missingError struct{ binaries, packages []string }
+
+func (e *missingError) Error() string {
+	return fmt.Sprintf("this machine lacks %s (Debian: apt-get install %s)", strings.Join(e.binaries, ", "), strings.Join(e.packages, " "))
+}
+
+func (*missingError) Is(target error) bool { return target == fs.ErrNotExist }
 
 // postgres returns a directory with all of PostgreSQL's binaries, or "" if there is none. It uses the
 // configured directory if there is one. Otherwise it tries the PATH and then the packages from newest to
