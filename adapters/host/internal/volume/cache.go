@@ -8,12 +8,18 @@ import (
 	"time"
 
 	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
 // cacheTimeout is how long the kernel may cache directory entries and attributes. Without the cache, each component of
 // a path costs a request, which slows a server's recovery. A power loss invalidates the cache. The only other change that
 // the kernel does not see is a link count, which falls when the journal deletes its backup of a hard link.
 const cacheTimeout = time.Second
+
+// keepCache is the flag for every opened file. Together with the mount option ExplicitDataCacheControl, it stops the kernel
+// from discarding cached pages at an open or when the modification time changes. If it discarded a page during a write, a
+// concurrent read could cache the old contents, and later reads would miss the completed write.
+const keepCache = fuse.FOPEN_KEEP_CACHE
 
 // invalidateCache makes the kernel discard what it has cached about a tree. It takes the kernel's locks, so the handler
 // of a FUSE request must not call it.

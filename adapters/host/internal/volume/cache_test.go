@@ -3,17 +3,22 @@
 package volume
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
+	"nines/adapters/internal/livetest"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 // describePaths returns what each path holds. It lists no directory, because that would refresh the kernel's cache.
@@ -111,6 +116,69 @@ func TestCreatedFileHasOneInode(t *testing.T) {
 		}
 		_, err = created.WriteString("x")
 		must(t, err)
+	}
+}
+
+// mountHere serves a volume from this process, so that a test can hold its locks.
+func mountHere(t *testing.T) (v *volume, at, backing string) {
+	t.Helper()
+	testenv.Require(t, CheckFUSE())
+	at, backing = t.TempDir(), t.TempDir()
+	v, err := mount(at, backing, t.TempDir())
+	must(t, err)
+	t.Cleanup(func() { must(t, v.server.Unmount()) })
+	return v, at, backing
+}
+
+// A read sees a completed write, whatever other readers did during that write. PostgreSQL's replication reads its log in this way.
+func TestReadSeesCompletedWrite(t *testing.T) {
+	for name, during := range map[string]func(t *testing.T, path, backing string){
+		"open": func(t *testing.T, path, _ string) {
+			f, err := os.Open(path)
+			must(t, err)
+			must(t, f.Close())
+		},
+		"new modification time": func(t *testing.T, path, backing string) {
+			must(t, os.Chtimes(backing, time.Time{}, time.Unix(1, 0)))
+			must(t, unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_FORCE_SYNC, unix.STATX_MTIME, new(unix.Statx_t)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v, at, below := mountHere(t)
+			path, backing := at+"/log", below+"/log"
+			must(t, put(path, strings.Repeat("0", os.Getpagesize()), true))
+			log, err := os.OpenFile(path, os.O_RDWR, 0)
+			must(t, err)
+			defer log.Close()
+			readNew := func() error {
+				text := make([]byte, 1)
+				if _, err := log.ReadAt(text, 0); err != nil || text[0] != '1' {
+					return fmt.Errorf("read %q (%v), want the new contents", text, err)
+				}
+				return nil
+			}
+			_ = readNew() // caches the old page and its modification time
+
+			v.journal.mu.Lock() // the write reaches the kernel's cache, but not the backing file
+			unlock := sync.OnceFunc(v.journal.mu.Unlock)
+			defer unlock()
+			written := make(chan error, 1)
+			go func() {
+				_, err := log.WriteAt(bytes.Repeat([]byte("1"), os.Getpagesize()), 0)
+				written <- err
+			}()
+			livetest.Await(t, "the write to begin", readNew)
+			during(t, path, backing)
+			_ = readNew() // caches the old contents if the page was discarded
+			seen, err := os.Stat(backing)
+			must(t, err)
+			unlock()
+			must(t, <-written)
+
+			// A write sets the modification time before it copies the data, so the kernel may have seen that time already.
+			must(t, os.Chtimes(backing, time.Time{}, seen.ModTime()))
+			must(t, readNew())
+		})
 	}
 }
 
