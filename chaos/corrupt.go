@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 )
@@ -38,7 +37,7 @@ func corruptNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected
 			c.damage = append(c.damage, damage)
 		}
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("corrupt %s: %w", n, err), c.Heal(context.WithoutCancel(ctx)))
+			return c, fmt.Errorf("corrupt %s: %w", n, err)
 		}
 	}
 	return c, nil

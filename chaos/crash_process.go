@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,7 +62,7 @@ func crashProcesses(ctx context.Context, t Target, f *fault, on [][]int) (Inject
 			p.supervised = p.restart == nil
 		}
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("crash %s on %s: %w", c.process, n, err), c.Heal(context.WithoutCancel(ctx)))
+			return c, fmt.Errorf("crash %s on %s: %w", c.process, n, err)
 		}
 	}
 	return c, nil

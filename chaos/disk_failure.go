@@ -29,14 +29,14 @@ func injectDiskFailure(spec func(Target, amount) DiskFault) func(context.Context
 		for _, n := range nodeNamesOf(t.Cluster.Nodes(), on)[0] {
 			err := t.holds.preventStart(ctx, n)
 			if err != nil {
-				return nil, errors.Join(fmt.Errorf("%s %s: %w", b.kind, n, err), b.Heal(context.WithoutCancel(ctx)))
+				return b, fmt.Errorf("%s %s: %w", b.kind, n, err)
 			}
 			d := &failedDisk{node: n, since: time.Now()}
 			b.disks = append(b.disks, d)
 			d.heal, err = t.Cluster.(Disker).HurtDisk(n, spec(t, f.amount))
 			if err != nil {
 				d.heal = func() DiskHarm { return DiskHarm{} }
-				return nil, errors.Join(fmt.Errorf("%s %s: %w", b.kind, n, err), b.Heal(context.WithoutCancel(ctx)))
+				return b, fmt.Errorf("%s %s: %w", b.kind, n, err)
 			}
 		}
 		return b, nil

@@ -286,6 +286,9 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 			if len(done) > 0 {
 				err = partlyInjected{err}
 			}
+			if in != nil { // its nodes may respond only after the other parts are healed too
+				done = append(done, in)
+			}
 			return nil, errors.Join(err, done.Heal(context.WithoutCancel(ctx)))
 		}
 		done = append(done, in)

@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,7 +23,7 @@ func hostDown(ctx context.Context, t Target, f *fault, on [][]int) (Injected, er
 	nodes := nodeNamesOf(t.Cluster.Nodes(), on)[0]
 	d.powerLoss = slices.ContainsFunc(on[0], func(n int) bool { return slices.Contains(t.powerLoss, n) })
 	fail := func(node string, err error) (Injected, error) {
-		return nil, errors.Join(fmt.Errorf("%s %s: %w", f.kind.Name, node, err), d.Heal(context.WithoutCancel(ctx)))
+		return d, fmt.Errorf("%s %s: %w", f.kind.Name, node, err)
 	}
 	for _, n := range nodes {
 		heal, err := t.Cluster.(Silencer).Silence(n)

@@ -21,7 +21,7 @@ func downNodes(ctx context.Context, t Target, f *fault, by Killer, on []int) (In
 	k := &killedNodes{cluster: t.Cluster, by: by, holds: t.holds}
 	for _, i := range on {
 		if err := k.kill(ctx, nodes[i]); err != nil {
-			return nil, errors.Join(fmt.Errorf("%s %s: %w", f.kind.Name, nodes[i], err), k.Heal(context.WithoutCancel(ctx)))
+			return k, fmt.Errorf("%s %s: %w", f.kind.Name, nodes[i], err)
 		}
 	}
 	return k, nil

@@ -43,7 +43,8 @@ type kind struct {
 	minDuration func(amount) time.Duration
 	// check returns an error if the fault cannot be injected at these nodes of a cluster of n. It may
 	// be nil.
-	check  func(f *fault, on [][]int, n int) error
+	check func(f *fault, on [][]int, n int) error
+	// inject may return what it has injected so far together with an error. The caller then heals that.
 	inject func(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error)
 	// onSite replaces inject for a fault that acts on each node through one interface. Such a kind gets a
 	// capability of its own if it names none in Needs.

@@ -3,6 +3,7 @@ package chaos
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -116,4 +117,34 @@ func TestLaunchedNodeIsStoppedAgain(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+// The next fault must not find nodes that are still starting after a failed injection.
+func TestRollbackAwaitsNodes(t *testing.T) {
+	for fault, failing := range map[string]string{
+		"kill(all)": "kill", "crash(all)": "crash", "host-down(all)": "crash", "corrupt(all, bitflip)": "bitflip",
+		"partition(n1 | rest) + crash(all)": "crash",
+	} {
+		t.Run(fault, func(t *testing.T) {
+			bubble(t, 3, func(t *testing.T, f *fake) {
+				refused := errors.New("refused")
+				f.fail = func(what, node string, _ int) error {
+					if what == failing && node == "n3" {
+						return refused
+					}
+					return nil
+				}
+				f.at(s, func() {
+					if left := f.activeFaults(); slices.ContainsFunc(left, func(x string) bool { return !strings.Contains(x, "down") }) {
+						t.Errorf("%q is still active while the nodes start", left)
+					}
+				})
+				target := Target{Cluster: newSlowMachines(f), Rand: stream(1, 2, 3), holds: newNodeHolds()}
+				_, err := must(t, fault).Inject(t.Context(), target)
+				if took := time.Since(f.base); !errors.Is(err, refused) || took != 5*s {
+					t.Errorf("%v after %v; want the refusal after 5s, when the nodes respond", err, took)
+				}
+			})
+		})
+	}
 }
