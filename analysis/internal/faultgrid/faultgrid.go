@@ -139,7 +139,7 @@ func Legend(t *view.FaultTable) (notes []string) {
 		overlapping += c.Unready
 	}
 	if overlapping > 0 {
-		notes = append(notes, humanize.Count(overlapping, "injection")+" began before the cluster had recovered from an earlier fault.")
+		notes = append(notes, humanize.Count(overlapping, "injection")+" began during another fault, an outage or replication lag.")
 	}
 	return slices.Concat(notes, ranking(t), accuracy(t))
 }

@@ -52,7 +52,7 @@ func byFault(title string, systems []*view.System, faults []view.Fault, shown []
 		t.note(fmt.Sprintf("Not counted: %s that failed or had no effect.", humanize.Count(idle, "injection")))
 	}
 	if overlapping > 0 {
-		t.note(fmt.Sprintf("%s began before the cluster had recovered from an earlier fault.", humanize.Count(overlapping, "injection")))
+		t.note(fmt.Sprintf("%s began during another fault, an outage or replication lag.", humanize.Count(overlapping, "injection")))
 	}
 	return t
 }
