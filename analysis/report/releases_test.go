@@ -182,6 +182,7 @@ func diff(path string, released, today any, within func(path string) float64) (d
 		if byName := named(was); byName != nil {
 			return diff(path, byName, named(now), within)
 		}
+		now = slices.DeleteFunc(now, isUnreleasedImpact)
 		if len(was) != len(now) {
 			return []string{fmt.Sprintf("%s: %d elements, was %d", path, len(now), len(was))}
 		}
@@ -198,6 +199,13 @@ func diff(path string, released, today any, within func(path string) float64) (d
 		return []string{fmt.Sprintf("%s: %v, was %v", path, today, released)}
 	}
 	return nil
+}
+
+// isUnreleasedImpact reports whether an element of a list is the impact of a validity check that no release had.
+func isUnreleasedImpact(element any) bool {
+	fields, _ := element.(map[string]any)
+	checks, _ := fields["checks"].([]any)
+	return len(checks) == 1 && checks[0] == "server CPU"
 }
 
 // named indexes a list of checks by name; it returns nil for any other list.

@@ -13,6 +13,7 @@ import (
 type Kind struct {
 	watch       bool // nines watch recorded it
 	existing    bool // it ran on the endpoints host, as every recorded watch does
+	sandboxed   bool // it ran on the sandbox host
 	imported    bool // it is a history or a request log that another tool recorded
 	untimed     bool // the imported file has no timestamps
 	unscheduled bool // the imported file has no scheduled send times
@@ -28,6 +29,7 @@ func Of(f *results.Facts) Kind {
 	k := Kind{
 		watch:      f.MinOutage > 0,
 		existing:   f.Host == results.Endpoints,
+		sandboxed:  f.Host == "sandbox",
 		probes:     f.Probe != 0,
 		onlyProbes: f.Probing,
 		broker:     f.Object == bench.Messages,
@@ -55,6 +57,10 @@ func (k Kind) OnExistingCluster() bool { return k.existing }
 // StartedCluster reports whether nines started the nodes, and so knows all of them and how they are configured.
 // It does not for an existing cluster or an imported history.
 func (k Kind) StartedCluster() bool { return !k.existing && !k.imported }
+
+// HasLocalServers reports whether the nodes were processes that nines started on its own machine. They run at a lower
+// priority than the load generator, so the send lag does not show whether they waited for a CPU.
+func (k Kind) HasLocalServers() bool { return k.sandboxed }
 
 // HasScenario reports whether a scenario chose the load and the probes, and the load engine kept to its schedule.
 // A watch skips probes while the service is slow, and another tool chose the load of an imported history.

@@ -37,6 +37,7 @@ func TestAnswers(t *testing.T) {
 	}{
 		{"empty facts", results.Facts{}, run + "StartedCluster"},
 		{"run", results.Facts{Host: "inproc", Probe: time.Second}, run + "StartedCluster"},
+		{"run in the sandbox", results.Facts{Host: "sandbox"}, run + "StartedCluster HasLocalServers"},
 		{"run of probes", results.Facts{Host: "inproc", Probe: time.Second, Probing: true}, run + "StartedCluster"},
 		{"broker before the drain", results.Facts{Object: bench.Messages}, run + "StartedCluster UsesBroker"},
 		{"existing cluster", results.Facts{Host: results.Endpoints}, run + "OnExistingCluster"},

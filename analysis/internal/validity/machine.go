@@ -74,6 +74,26 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 	}
 }
 
+const gateServerCPU = "server CPU"
+
+// checkServerCPU warns if servers had to recover from a fault on saturated CPUs. It never fails the trial, because an
+// outage that consists of a timeout is as long on any machine. checkShared covers concurrent trials.
+func (t *trial) checkServerCPU(c *checklist) {
+	if !t.Kind().HasLocalServers() || t.Facts.Shared != nil || len(t.Spans) == 0 || !t.Facts.SaturatedCPUs() {
+		return
+	}
+	m := t.Facts.Usage.Machine
+	stalled := min(1, m.Stalled.Seconds()/t.End.Seconds())
+	saw := fmt.Sprintf("A thread was waiting for a CPU %.0f%% of the time, so the servers may have recovered more slowly than on dedicated machines.", 100*stalled)
+	do := "Lower " + rateToLower(&t.Facts) + ", use more CPU cores, or run the nodes on other machines with --hosts."
+	c.add(warning(gateServerCPU, false, saw, do), func(p *metricPeriod) []impact.Impact {
+		if p.kind == beforeFaults {
+			return nil
+		}
+		return impact.ByFraction(stalled, impact.Downtime, impact.Duration, impact.Recovery)
+	})
+}
+
 // MaxOthersCPU is the fraction of the CPU time that other processes may use before it is reported.
 const MaxOthersCPU = 0.1
 

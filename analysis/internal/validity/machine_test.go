@@ -1,10 +1,12 @@
 package validity
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
@@ -73,6 +75,32 @@ func TestUsageUnknown(t *testing.T) {
 			if g.Name == "generator CPU" || g.Name == "GC pauses" || g.Name == "machine noise" {
 				t.Errorf("%s: %+v", name, g)
 			}
+		}
+	}
+}
+
+// Saturated CPUs qualify the downtime of local servers, and leave the trial valid.
+func TestServerCPU(t *testing.T) {
+	for _, c := range []struct {
+		host     string
+		stalled  time.Duration // in percent
+		downtime float64
+		want     bool
+	}{
+		{"sandbox", 90, 3000, true},
+		{"sandbox", 90, 0, false},
+		{"sandbox", 40, 3000, false},
+		{"ssh", 90, 3000, false},
+		{"inproc", 90, 3000, false},
+	} {
+		in := recordtest.FailoverTrial(3 * time.Second)
+		in.Facts.Host = c.host
+		in.Facts.Usage = &results.Usage{Cores: 2, Machine: &results.Noise{Cores: 2, Stalled: in.Facts.Duration * c.stalled / 100}}
+		s := analyze(in)
+		checks := Affecting(&in.Facts, s.Gates, s.ByFault[0], impact.Downtime, c.downtime)
+		warned := slices.ContainsFunc(checks, func(g *Gate) bool { return g.Name == gateServerCPU && !Invalidates(g, &in.Facts) })
+		if warned != c.want || !s.Valid() {
+			t.Errorf("%+v: warned %t, valid %t", c, warned, s.Valid())
 		}
 	}
 }

@@ -70,6 +70,7 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 		t.checkOmission(c)
 	}
 	t.checkShared(c)
+	t.checkServerCPU(c)
 	if s.Gaps.Measured {
 		c.add(t.prober(s), late.probeLag)
 	}
