@@ -12,16 +12,11 @@ import (
 // scaledFaults returns overrides that scale the fault schedule of a built-in scenario down to
 // --duration, if it would not fit otherwise. Scenario files, repeated faults and scenarios with a matrix
 // are never scaled.
-func (c *runCmd) scaledFaults() []scenario.Set {
-	if c.Duration == nil {
+func (c *runCmd) scaledFaults(from scenarioSource) []scenario.Set {
+	if c.Duration == nil || !from.builtin {
 		return nil
 	}
-	name := c.scenario()
-	file, data, err := scenario.Open(name)
-	if err != nil || file == name { // readScenario reports a scenario that cannot be opened
-		return nil
-	}
-	s, err := scenario.Parse(file, data, ci.Catalog())
+	s, err := scenario.Parse(from.file, from.data, ci.Catalog())
 	length, wrong := quantity.Duration(*c.Duration)
 	if err != nil || wrong != nil || length <= 0 || len(s.Matrix) > 0 {
 		return nil

@@ -88,14 +88,18 @@ func yamlList(names []string) string {
 
 // effective returns the scenario with all overrides applied.
 func (c *runCmd) effective() (*scenario.Scenario, error) {
-	from, sets := openScenario(c.scenario()), c.Set
+	return c.effectiveFrom(openScenario(c.scenario()))
+}
+
+func (c *runCmd) effectiveFrom(from scenarioSource) (*scenario.Scenario, error) {
+	sets := c.Set
 	if c.discover != nil {
 		sets = slices.Clone(sets)
 		for _, found := range c.discover(from, c.allSets()) {
 			sets = append(sets, found.Path+"="+found.Value)
 		}
 	}
-	s, err := from.read(c.secrets, c.scaledFaults(), c.changes(), sets)
+	s, err := from.read(c.secrets, c.scaledFaults(from), c.changes(), sets)
 	if err != nil {
 		return nil, c.hintAtEndpoints(err)
 	}
@@ -136,11 +140,13 @@ func wholeCluster(ctx context.Context, from scenarioSource, sets []scenario.Set)
 }
 
 // allSets returns the valid overrides from all flags.
-func (c *runCmd) allSets() (sets []scenario.Set) {
-	for _, ch := range c.changes() {
+func (c *runCmd) allSets() []scenario.Set { return validSets(c.changes(), c.Set) }
+
+func validSets(named []change, texts []string) (sets []scenario.Set) {
+	for _, ch := range named {
 		sets = append(sets, ch.Set)
 	}
-	for _, text := range c.Set {
+	for _, text := range texts {
 		if set, err := scenario.ParseSet(text); err == nil {
 			sets = append(sets, set)
 		}

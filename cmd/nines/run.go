@@ -143,7 +143,8 @@ func (c *runCmd) plans(names []string) (plans []runner.Plan, err error) {
 	for _, name := range names {
 		one := *c
 		one.Scenario, one.More = name, nil
-		s, err := one.effective()
+		from := openScenario(name)
+		s, err := one.effectiveFrom(from)
 		if err != nil {
 			return nil, err
 		}
@@ -151,7 +152,8 @@ func (c *runCmd) plans(names []string) (plans []runner.Plan, err error) {
 		for n := 2; slices.ContainsFunc(plans, func(p runner.Plan) bool { return p.Name == subdir }); n++ {
 			subdir = fmt.Sprintf("%s-%d", s.Name, n)
 		}
-		plans = append(plans, runner.Plan{Name: subdir, Scenario: s, Command: one.command()})
+		warnings := from.droppedSettings(c.Systems, one.allSets(), s)
+		plans = append(plans, runner.Plan{Name: subdir, Scenario: s, Command: one.command(), Warnings: warnings})
 	}
 	return plans, nil
 }

@@ -61,7 +61,8 @@ func (*saturateCmd) Help() string {
 }
 
 func (c *saturateCmd) Run(ctx context.Context, t console.Terminal) error {
-	s, err := c.effective()
+	from := openScenario(c.Scenario)
+	s, err := c.effectiveFrom(from)
 	if err != nil {
 		return err
 	}
@@ -74,7 +75,9 @@ func (c *saturateCmd) Run(ctx context.Context, t console.Terminal) error {
 	}
 	search := c.search(s)
 	search.TimeLimit = limit
-	return runner.Saturate(ctx, t, c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), s, search, c.command())
+	warnings := from.droppedSettings(c.Systems, validSets(c.changes(), c.Set), s)
+	plan := runner.Plan{Scenario: s, Command: c.command(), Warnings: warnings}
+	return runner.Saturate(ctx, t, c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), plan, search)
 }
 
 // changes returns the overrides from all flags except --set.
@@ -99,13 +102,17 @@ var searchDefaults = []scenario.Set{
 // timeout, because requests that wait far beyond the SLO on an overloaded system only burden the
 // machine.
 func (c *saturateCmd) effective() (*scenario.Scenario, error) {
-	s, err := readScenario(c.secrets, c.Scenario, searchDefaults, c.changes(), c.Set)
+	return c.effectiveFrom(openScenario(c.Scenario))
+}
+
+func (c *saturateCmd) effectiveFrom(from scenarioSource) (*scenario.Scenario, error) {
+	s, err := from.read(c.secrets, searchDefaults, c.changes(), c.Set)
 	if err != nil {
 		return nil, err
 	}
 	if soon := max(time.Second, 10*s.Load.Deadline); soon < s.Load.Abandon {
 		sets := append(searchDefaults[:len(searchDefaults):len(searchDefaults)], scenario.Set{Path: "load.abandon", Value: soon.String()})
-		if s, err = readScenario(c.secrets, c.Scenario, sets, c.changes(), c.Set); err != nil {
+		if s, err = from.read(c.secrets, sets, c.changes(), c.Set); err != nil {
 			return nil, err
 		}
 	}

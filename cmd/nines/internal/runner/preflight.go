@@ -37,11 +37,12 @@ type pending struct {
 	trials   []assembly.Trial
 	resumed  *results.Run    // nil for a new run
 	search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
+	warnings []string        // see [Plan.Warnings]
 }
 
 func pendingOf(plans ...Plan) (all []pending) {
 	for _, p := range plans {
-		all = append(all, pending{scenario: p.Scenario, trials: assembly.Plan(p.Scenario)})
+		all = append(all, pending{scenario: p.Scenario, trials: assembly.Plan(p.Scenario), warnings: p.Warnings})
 	}
 	return all
 }
@@ -61,6 +62,7 @@ type Options struct {
 // consent and, for a resumed run, its secrets. The caller closes the target, which may be nil.
 func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pending) (*kubetarget.Target, error) {
 	for _, r := range runs {
+		f.warn(t, r.warnings)
 		dir := cmp.Or(f.Out, "results")
 		if r.resumed != nil {
 			dir = r.resumed.Dir()
@@ -86,6 +88,15 @@ func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pendi
 		return nil, fmt.Errorf("%w before the first trial", exit.ErrInterrupted)
 	}
 	return nil, err
+}
+
+func (f Options) warn(t console.Terminal, warnings []string) {
+	if f.Output.Quiet {
+		return
+	}
+	for _, text := range warnings {
+		fmt.Fprintln(t.Err, "warning:", text)
+	}
 }
 
 // errDryRun ends a command successfully after its dry run was printed.

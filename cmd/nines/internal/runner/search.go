@@ -147,8 +147,9 @@ func (s *systemSearch) printResult(head string, sum *analysis.Summary) {
 }
 
 // Saturate searches for the highest rate that each system of a scenario sustains.
-func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Scenario, p results.Search, command []string) error {
-	target, err := c.preflight(ctx, t, []pending{{scenario: s, trials: assembly.List(s), search: &p}})
+func Saturate(ctx context.Context, t console.Terminal, c Options, plan Plan, p results.Search) error {
+	s := plan.Scenario
+	target, err := c.preflight(ctx, t, []pending{{scenario: s, trials: assembly.List(s), search: &p, warnings: plan.Warnings}})
 	if err != nil {
 		return err
 	}
@@ -160,7 +161,7 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, s *scenario.Sc
 		return err
 	}
 	defer unwatch()
-	h, err := beginSearch(ctx, c.Out, Plan{Scenario: s, Command: command}, p, target, show)
+	h, err := beginSearch(ctx, c.Out, plan, p, target, show)
 	if err != nil {
 		return err
 	}

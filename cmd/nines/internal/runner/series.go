@@ -48,6 +48,7 @@ type Plan struct {
 	Name     string // its subdirectory in a series
 	Scenario *scenario.Scenario
 	Command  []string
+	Warnings []string // about the flags; those about the scenario follow from its values
 }
 
 // newSeries creates the directories of all runs up front, so that each can be resumed from its own
