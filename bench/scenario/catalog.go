@@ -241,11 +241,15 @@ func (c *Catalog) hostAdvice(s *Scenario, f chaos.Fault) string {
 	return "no host supports it"
 }
 
+func (h *HostEntry) runs(system string) bool {
+	return h.Systems == nil || slices.Contains(h.Systems, system)
+}
+
 // runsAny reports whether a host runs any system of a scenario.
 func (c *Catalog) runsAny(h *HostEntry, s *Scenario) bool {
 	for _, y := range s.Cast() {
 		own := c.hostOf(h.Name, c.system(y.Name))
-		if own != nil && own.Name == h.Name && (h.Systems == nil || slices.Contains(h.Systems, y.Name)) {
+		if own != nil && own.Name == h.Name && h.runs(y.Name) {
 			return true
 		}
 	}

@@ -127,7 +127,7 @@ func (d *decoder) checkSystems(s *Scenario) {
 			d.failf(path, "duplicate label %q: give this system its own, as in {system: %s, label: …}", y.Label, y.Name)
 		}
 		seen[y.Label] = true
-		if h := d.cat.host(s.Host); h != nil && h.Systems != nil && y.Name != "" && !d.anyBad(path) && !slices.Contains(h.Systems, y.Name) {
+		if h := d.cat.host(s.Host); h != nil && y.Name != "" && !d.anyBad(path) && !h.runs(y.Name) {
 			d.failf(path, "host %s does not run %s: want one of %s", h.Name, y.Name, strings.Join(h.Systems, ", "))
 		}
 		e := d.cat.system(y.Name)
