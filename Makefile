@@ -234,7 +234,7 @@ TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 # Git must ignore dist, or Go marks the version as modified.
 .PHONY: release
-release: ## build static binaries for TARGETS, with checksums, in dist
+release: ## build static binaries for TARGETS, with checksums, in dist (each first build takes minutes)
 	@rm -rf dist; mkdir dist; echo '*' >dist/.gitignore; \
 	vcs=false version=$$(grep -o '^[0-9a-f]\{7\}' results/archived.txt || echo unknown); \
 	if [ -e .git ]; then vcs=true version=$$(git describe --tags --always --dirty); fi; \
