@@ -5,7 +5,7 @@
 // before it starts any work. The environment variable NINES_INTEGRATION decides what happens then:
 //
 //	unset, off  the test is skipped, whatever is installed (go test, make test)
-//	on          the test runs if the machine has what it needs, and is skipped if not (make test-all)
+//	on          the test runs if the machine has what it needs, and is skipped if not (make ci, make test-all)
 //	required    the test fails if the machine lacks what it needs (.ci/run)
 //
 // No test may depend on an idle machine, except those that call [Accuracy].
@@ -18,12 +18,13 @@ import (
 	"testing"
 )
 
-// Variable is the name of the environment variable.
-const Variable = "NINES_INTEGRATION"
-
+// The environment variables that select tests and seeds.
 const (
-	accuracyVariable = "NINES_ACCURACY"
-	seedsVariable    = "NINES_SEEDS"
+	Variable          = "NINES_INTEGRATION"
+	SlowVariable      = "NINES_SLOW"
+	AccuracyVariable  = "NINES_ACCURACY"
+	SeedsVariable     = "NINES_SEEDS"
+	FirstSeedVariable = "NINES_FIRST_SEED"
 )
 
 // Prefixes of the skip messages, which the test report matches.
@@ -32,13 +33,14 @@ const (
 	Unavailable      = "not available on this machine: "
 	NeedsIdleMachine = "needs an idle machine, left to make accuracy"
 	RandomSearch     = "random search, which runs with NINES_SEEDS=many"
+	TooSlow          = "slow test, which runs with NINES_SLOW=on"
 )
 
 // GoOnly reports whether integration tests are off. It is for a TestMain that would enter a namespace.
 func GoOnly() bool {
 	mode := os.Getenv(Variable)
 	if mode == "" {
-		return os.Getenv(accuracyVariable) == "" // most accuracy tests need a server
+		return os.Getenv(AccuracyVariable) == "" // most accuracy tests need a server
 	}
 	return mode == "off"
 }
@@ -81,29 +83,18 @@ func Accuracy(t testing.TB) {
 	switch {
 	case !strings.HasPrefix(t.Name(), "TestAccuracy"):
 		t.Fatalf("make accuracy would not find %s: begin its name with TestAccuracy", t.Name())
-	case os.Getenv(accuracyVariable) == "":
+	case os.Getenv(AccuracyVariable) == "":
 		t.Skip(NeedsIdleMachine)
 	}
 }
 
-// ManySeeds reports whether NINES_SEEDS=many is set.
-func ManySeeds() bool { return os.Getenv(seedsVariable) == "many" }
-
-// Search marks a test that runs random trials until it finds a bug. It runs only with [ManySeeds].
-func Search(t testing.TB) {
+// Slow marks a test that needs only Go, but so much CPU time that make test leaves it out. It runs with
+// NINES_SLOW=on, which make check, make golden and CI set.
+func Slow(t testing.TB) {
 	t.Helper()
-	if !ManySeeds() {
-		t.Skip(RandomSearch)
+	if os.Getenv(SlowVariable) != "on" {
+		t.Skip(TooSlow)
 	}
-}
-
-// Seeds returns how many seeds or generated cases a test runs: many with NINES_SEEDS=many, which make test-all
-// and CI set, and few otherwise. With -short, as under the race detector, it is always few.
-func Seeds[T ~int | ~uint64](few, many T) T {
-	if ManySeeds() && !testing.Short() {
-		return many
-	}
-	return few
 }
 
 // Size returns the size of a benchmark's input: full, or a fiftieth of that with -short, which CI uses to
