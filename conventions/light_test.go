@@ -8,13 +8,13 @@ import (
 )
 
 // heavy matches the registry of real servers, their hosts, and the libraries of their clients.
-var heavy = regexp.MustCompile(`^nines/(adapters$|adapters/server|adapters/host/(kubernetes|ssh|sandbox|endpoints)|internal/kube)|` +
+var heavy = regexp.MustCompile(`^` + module + `/(adapters$|adapters/server|adapters/host/(kubernetes|ssh|sandbox|endpoints)|internal/kube)|` +
 	`k8s\.io|go\.etcd\.io/etcd|grpc|pgx|redis|mysql|mongo|nats|amqp|zookeeper`)
 
 // A user of these packages downloads and compiles everything that they import.
 func TestGoTestPackagesAreLight(t *testing.T) {
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "nines/bench/servicetest", "nines/bench/benchtest").Output()
-	if err != nil || !strings.Contains(string(out), "nines/bench/trial\n") {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"/bench/servicetest", module+"/bench/benchtest").Output()
+	if err != nil || !strings.Contains(string(out), module+"/bench/trial\n") {
 		t.Fatalf("go list: %v\n%s", err, out)
 	}
 	for name := range strings.FieldsSeq(string(out)) {

@@ -1,4 +1,4 @@
-package main
+package affected
 
 import (
 	"os"
@@ -53,12 +53,9 @@ func TestPlan(t *testing.T) {
 		"nested/go.mod":        {"", "cmd/x conventions", "nested"},
 		"nested/sub/a_test.go": {"", "conventions", "nested"},
 	} {
-		dirs := map[string]string{}
-		for _, line := range plan(packages, []string{file}) {
-			action, dir, _ := strings.Cut(line, " ")
-			dirs[action] = strings.TrimSpace(dirs[action] + " " + strings.TrimPrefix(dir, "./"))
-		}
-		if got := (selection{dirs["lint"], dirs["test"], dirs["module"]}); got != want {
+		s := plan(packages, []string{file})
+		dirs := func(list []string) string { return strings.ReplaceAll(strings.Join(list, " "), "./", "") }
+		if got := (selection{dirs(s.Lint), dirs(s.Test), dirs(s.Modules)}); got != want {
 			t.Errorf("%s: got %q, want %q", file, got, want)
 		}
 	}

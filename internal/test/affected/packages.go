@@ -1,4 +1,4 @@
-package main
+package affected
 
 import (
 	"errors"
@@ -47,7 +47,7 @@ func readPackages(tree fs.FS) (map[string]*pkg, error) {
 		switch {
 		case err != nil:
 			return err
-		case e.IsDir() && name != "." && ignored(name):
+		case e.IsDir() && name != "." && Ignored(name):
 			return fs.SkipDir
 		case e.IsDir() || !isSource(name):
 			return nil
@@ -63,14 +63,14 @@ func readPackages(tree fs.FS) (map[string]*pkg, error) {
 	})
 }
 
-// ignored reports whether the go command ignores a path.
-func ignored(name string) bool {
+// Ignored reports whether the go command ignores a path.
+func Ignored(name string) bool {
 	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool {
 		return part == "testdata" || strings.HasPrefix(part, ".") || strings.HasPrefix(part, "_")
 	})
 }
 
-func isSource(name string) bool { return path.Ext(name) == ".go" && !ignored(name) }
+func isSource(name string) bool { return path.Ext(name) == ".go" && !Ignored(name) }
 
 func isTest(name string) bool { return strings.HasSuffix(name, "_test.go") }
 

@@ -1,4 +1,4 @@
-package main
+package affected
 
 import (
 	"path"
@@ -8,8 +8,8 @@ import (
 // conventions is the package whose tests check every file of the repository.
 const conventions = "conventions"
 
-// plan returns the sorted lines of the output for some changed files.
-func plan(packages map[string]*pkg, files []string) (lines []string) {
+// plan returns what must be checked after some files have changed.
+func plan(packages map[string]*pkg, files []string) (s Selection) {
 	rebuilt := rebuiltBy(packages, files)
 	for dir, p := range packages {
 		isOwnSource := func(file string) bool { return isSource(file) && path.Dir(file) == dir }
@@ -18,15 +18,19 @@ func plan(packages map[string]*pkg, files []string) (lines []string) {
 		test := lint || dir == conventions || slices.ContainsFunc(files, isRead)
 		switch {
 		case test && p.module != ".":
-			lines = append(lines, "module "+p.module)
+			s.Modules = append(s.Modules, p.module)
 		case lint:
-			lines = append(lines, "lint ./"+dir, "test ./"+dir)
+			s.Lint = append(s.Lint, "./"+dir)
+			s.Test = append(s.Test, "./"+dir)
 		case test:
-			lines = append(lines, "test ./"+dir)
+			s.Test = append(s.Test, "./"+dir)
 		}
 	}
-	slices.Sort(lines)
-	return slices.Compact(lines)
+	slices.Sort(s.Lint)
+	slices.Sort(s.Test)
+	slices.Sort(s.Modules)
+	s.Modules = slices.Compact(s.Modules)
+	return s
 }
 
 // rebuiltBy returns the directories whose code depends on the files. The imports of tests do not count, because
@@ -60,7 +64,7 @@ func (in inputs) changed(rebuilt map[string]bool, files []string) bool {
 
 // mayRead reports whether the tests name a file. Those that name the root look for docs or product code there.
 func (p *pkg) mayRead(file string) bool {
-	return covers(p.reads, file) || slices.Contains(p.reads, ".") && !isTest(file) && !ignored(file)
+	return covers(p.reads, file) || slices.Contains(p.reads, ".") && !isTest(file) && !Ignored(file)
 }
 
 // ownerOf returns the directory of the nearest package that contains a file.

@@ -1,4 +1,4 @@
-package main
+package report
 
 import (
 	"bytes"
@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"nines/internal/test/testenv"
 )
@@ -16,8 +15,7 @@ import (
 // An event is a line of go test -json.
 type event struct {
 	Action, Package, Test, Output string
-	Elapsed                       float64 // seconds
-	ImportPath, FailedBuild       string  // the package of build output, and the package that did not compile
+	ImportPath, FailedBuild       string // the package of build output, and the package that did not compile
 }
 
 // A testID names a test or a subtest. The name is empty for the package itself.
@@ -33,7 +31,6 @@ type eventReader struct {
 	running  map[testID]*strings.Builder // the output of the tests that have not ended
 	tests    map[testID]*test            // the top-level tests
 	failures []failure
-	deferred []string
 }
 
 func newEventReader(out io.Writer) *eventReader {
@@ -86,7 +83,6 @@ func (r *eventReader) readLine(line []byte) {
 func (r *eventReader) endTest(e event, output string) {
 	name, _, isSubtest := strings.Cut(e.Test, "/")
 	t := r.topLevel(e.Package, name)
-	t.Took = max(t.Took, time.Duration(e.Elapsed*float64(time.Second)))
 	if !isSubtest {
 		t.Action = e.Action
 	}
@@ -102,16 +98,13 @@ func (r *eventReader) endTest(e event, output string) {
 		if messages := explain(output); !isSubtest && len(messages) > 0 {
 			t.Skip = messages[len(messages)-1][0]
 		}
-		for _, reason := range []string{testenv.Deferred, testenv.RandomSearch, testenv.NeedsIdleMachine, testenv.Unavailable} {
+		for _, reason := range []string{testenv.TooSlow, testenv.Deferred, testenv.RandomSearch, testenv.NeedsIdleMachine, testenv.Unavailable} {
 			if _, detail, found := strings.Cut(output, reason); found {
 				detail, _, _ = strings.Cut(detail, "\n")
 				if !slices.Contains(t.NotRun, reason+detail) {
 					t.NotRun = append(t.NotRun, reason+detail)
 				}
 			}
-		}
-		if line := e.Package + " " + name + "\n"; slices.Contains(t.NotRun, testenv.Deferred) && !slices.Contains(r.deferred, line) {
-			r.deferred = append(r.deferred, line)
 		}
 	}
 }

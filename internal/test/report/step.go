@@ -1,7 +1,7 @@
-package main
+package report
 
 import (
-	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,15 +9,38 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"slices"
+	"sync"
 	"time"
+
+	"nines/internal/test/testenv"
 )
 
 // Files in the directory of a run.
 const (
-	stepsFile    = "steps"    // one step per line, as JSON
-	deferredFile = "deferred" // the integration tests that were turned off
+	usageFile  = "cpu-times.json" // one usage per line
+	notRunFile = "not-run.txt"
 )
+
+// A Run records steps. Its steps can run concurrently.
+type Run struct {
+	dir    string
+	module Module
+
+	mu    sync.Mutex
+	steps []step // in the order in which they ended
+}
+
+// A Module is the main module. The summary names packages by their directories in it.
+type Module struct{ Path, Dir string }
+
+// A Command is what a step runs.
+type Command struct {
+	Name string
+	Args []string // the binary and its arguments
+	Dir  string
+	Env  []string // added to the environment
+}
 
 // A step is the record of one command.
 type step struct {
@@ -32,10 +55,9 @@ type step struct {
 // A test is the result of a top-level test.
 type test struct {
 	Package, Name string
-	Action        string        // pass, fail or skip
-	Took          time.Duration // the longest of the test and its subtests, because go test does not add parallel subtests to their parent
-	Skip          string        // the message of a test that was skipped as a whole
-	NotRun        []string      // why the test or its subtests were left to another target, or what the machine lacks for them
+	Action        string   // pass, fail or skip
+	Skip          string   // the message of a test that was skipped as a whole
+	NotRun        []string // why the test or its subtests were left to another target, or what the machine lacks for them
 }
 
 // A failure is a failed test, or a package or a command that failed outside any test.
@@ -44,58 +66,62 @@ type failure struct {
 	Messages      [][]string // the lines of each message that may explain the failure, in order
 }
 
-// run runs a command, prints its output, and appends its record to dir.
-func run(dir, name string, argv []string, out io.Writer) (passed bool, err error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return false, err
-	}
-	fmt.Fprintf(out, "\n== %s\n", name)
-	began := time.Now()
-	r := newEventReader(out)
-	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Stdout, cmd.Stderr = r, r
-	cmd.WaitDelay = 10 * time.Second // a process that a test left behind can hold the pipe open
-	exit := cmd.Run()
-	s := r.finish(exit)
-	s.Name = name
-	s.Began = began
-	s.Took = time.Since(began)
-	if p := cmd.ProcessState; p != nil {
-		s.CPU = p.UserTime() + p.SystemTime()
-	}
-	record, err := json.Marshal(s)
+// NewRun begins a run that keeps its files in dir, and removes those of the previous run.
+func NewRun(dir string, module Module) (*Run, error) {
+	dir, err := filepath.Abs(dir)
 	if err != nil {
-		return false, err
-	}
-	return len(s.Failures) == 0, errors.Join(
-		appendTo(filepath.Join(dir, stepsFile), string(record)+"\n"),
-		appendTo(filepath.Join(dir, deferredFile), strings.Join(r.deferred, "")))
-}
-
-func appendTo(path, text string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	return errors.Join(err, f.Close())
-}
-
-// readSteps returns the steps that were recorded in dir, in the order in which they ended.
-func readSteps(dir string) (steps []step, err error) {
-	f, err := os.Open(filepath.Join(dir, stepsFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, errors.New("no step was run")
-	} else if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	for d := json.NewDecoder(f); d.More(); {
-		var s step
-		if err := d.Decode(&s); err != nil {
-			return nil, fmt.Errorf("%s: %w", f.Name(), err)
+	r := &Run{dir: dir, module: module}
+	for _, name := range []string{usageFile, notRunFile} {
+		if err := os.Remove(r.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
 		}
-		steps = append(steps, s)
 	}
-	return steps, nil
+	return r, os.MkdirAll(dir, 0o755)
+}
+
+func (r *Run) path(name string) string { return filepath.Join(r.dir, name) }
+
+// Step runs a command, prints its output, and records its result.
+func (r *Run) Step(ctx context.Context, out io.Writer, c Command) {
+	fmt.Fprintf(out, "\n== %s\n", c.Name)
+	began := time.Now()
+	events := newEventReader(out)
+	cmd := exec.CommandContext(ctx, c.Args[0], c.Args[1:]...)
+	cmd.Dir = c.Dir
+	cmd.Env = append(cmd.Environ(), c.Env...)
+	cmd.Stdout = events
+	cmd.Stderr = events
+	cmd.WaitDelay = 10 * time.Second // a process that a test left behind can hold the pipe open
+	exit := cmd.Run()
+	s := events.finish(errors.Join(exit, ctx.Err()))
+	s.Name = c.Name
+	s.Began = began
+	s.Took = time.Since(began)
+	s.CPU = cpuTime(cmd)
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.steps = append(r.steps, s)
+}
+
+func (r *Run) ended() []step {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.steps)
+}
+
+// A TestName identifies a top-level test.
+type TestName struct{ Package, Test string }
+
+// IntegrationTests returns the integration tests that the steps so far have turned off, so that a later step
+// can run exactly those.
+func (r *Run) IntegrationTests() (names []TestName) {
+	for _, t := range resultsByTest(r.ended()) {
+		if slices.Contains(t.NotRun, testenv.Deferred) {
+			names = append(names, TestName{t.Package, t.Name})
+		}
+	}
+	return names
 }

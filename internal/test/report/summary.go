@@ -1,34 +1,39 @@
-package main
+package report
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"time"
-
-	"nines/internal/test/testenv"
 )
 
 const (
-	slowestShown = 10
 	// The failures share screenLines lines, but each gets at least its name and one line.
 	screenLines = 40
 	lineWidth   = 240
 )
 
-// summarize prints the steps that were recorded in dir. The failures come last, so that they are on the
-// screen at the end, and in the tail of a CI log.
-func summarize(dir string, out io.Writer) (passed bool, err error) {
-	steps, err := readSteps(dir)
+// Summarize prints where the time went, what did not run, and each failed test with its assertion. leftOut
+// describes the checks for which there was no step. The failures come last, so that they are on the screen
+// at the end, and in the tail of a CI log.
+func (r *Run) Summarize(out io.Writer, leftOut []string) (passed bool, err error) {
+	steps := r.ended()
+	if len(steps) == 0 {
+		return false, errors.New("no step was run")
+	}
+	usages, err := readUsages(r.path(usageFile))
 	if err != nil {
 		return false, err
 	}
-	printSlowest(out, steps)
+	printUsage(out, usageByPackage(usages, r.module))
 	printSteps(out, steps)
 	results := resultsByTest(steps)
-	printNotRun(out, results)
+	if err := r.printNotRun(out, results, leftOut); err != nil {
+		return false, err
+	}
 	failures := printFailures(out, steps)
 	count := map[string]int{}
 	for _, t := range results {
@@ -38,27 +43,6 @@ func summarize(dir string, out io.Writer) (passed bool, err error) {
 		fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped\n", count["pass"], failures, count["skip"])
 	}
 	return failures == 0, nil
-}
-
-func printSlowest(out io.Writer, steps []step) {
-	type timed struct {
-		test
-		step string
-	}
-	var all []timed
-	for _, s := range steps {
-		for _, t := range s.Tests {
-			all = append(all, timed{t, s.Name})
-		}
-	}
-	if len(all) == 0 {
-		return
-	}
-	slices.SortStableFunc(all, func(a, b timed) int { return cmp.Compare(b.Took, a.Took) })
-	fmt.Fprint(out, "\nSlowest tests\n")
-	for _, t := range all[:min(len(all), slowestShown)] {
-		fmt.Fprintf(out, "%6.0f s  %s %s (%s)\n", t.Took.Seconds(), t.Package, t.Name, t.step)
-	}
 }
 
 func printSteps(out io.Writer, steps []step) {
@@ -79,9 +63,6 @@ func printSteps(out io.Writer, steps []step) {
 
 // elapsed returns the time from the start of the first step to the end of the last. Steps can overlap.
 func elapsed(steps []step) (total time.Duration) {
-	if len(steps) == 0 {
-		return 0
-	}
 	first := slices.MinFunc(steps, func(a, b step) int { return a.Began.Compare(b.Began) })
 	for _, s := range steps {
 		total = max(total, s.Began.Sub(first.Began)+s.Took)
@@ -112,34 +93,6 @@ func resultsByTest(steps []step) (results []test) {
 		}
 	}
 	return results
-}
-
-func printNotRun(out io.Writer, results []test) {
-	count := map[string]int{}
-	var notes []string
-	for _, t := range results {
-		if t.Action == "skip" && len(t.NotRun) == 0 {
-			notes = append(notes, fmt.Sprintf("%s %s: %s", t.Package, t.Name, t.Skip))
-		}
-		for _, reason := range t.NotRun {
-			count[reason]++
-			if missing, ok := strings.CutPrefix(reason, testenv.Unavailable); ok {
-				notes = append(notes, fmt.Sprintf("%s %s: %s", t.Package, t.Name, missing))
-			}
-		}
-	}
-	if n := count[testenv.Deferred]; n > 0 {
-		notes = append(notes, fmt.Sprintf("integration tests, which make test-all runs: %d", n))
-	}
-	if n := count[testenv.RandomSearch]; n > 0 {
-		notes = append(notes, fmt.Sprintf("random searches, which make test-all runs: %d", n))
-	}
-	if n := count[testenv.NeedsIdleMachine]; n > 0 {
-		notes = append(notes, fmt.Sprintf("tests that need an idle machine, which make accuracy runs: %d", n))
-	}
-	if len(notes) > 0 {
-		fmt.Fprintf(out, "\nNot run\n  %s\n", strings.Join(notes, "\n  "))
-	}
 }
 
 // printFailures prints one entry for each top-level test that failed, and returns their number.

@@ -3,19 +3,13 @@ package passes
 import (
 	"errors"
 	"testing"
-	"time"
 
 	"nines/internal/test/testenv"
 )
 
 func TestQuiet(t *testing.T) { t.Log("only of interest after a failure") }
 
-func TestSlow(t *testing.T) {
-	t.Run("parallel", func(t *testing.T) {
-		t.Parallel()
-		time.Sleep(time.Second)
-	})
-}
+func TestSlow(t *testing.T) { testenv.Slow(t) }
 
 func TestServer(t *testing.T) {
 	t.Run("a", func(t *testing.T) { testenv.Integration(t) })
