@@ -49,7 +49,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	if namespace.Confined() {
+	if namespace.Confined() || testenv.GoOnly() {
 		goleak.VerifyTestMain(m)
 	}
 	var door Door

@@ -207,6 +207,7 @@ func TestServerPriority(t *testing.T) {
 // A node's directory has the same path for the node's processes, even if the results directory is
 // relative.
 func TestDirectories(t *testing.T) {
+	needsSandbox(t)
 	t.Chdir(t.TempDir())
 	w := host.World{Nodes: []string{"n1"}}
 	w.Disk.Dir = "disks"
