@@ -1,34 +1,36 @@
-# The jobs together run what .ci/run does without an argument. To repeat one of them, run .ci/run TARGET.
+# Every change gets .ci/run, and make test on a machine that has only Go. Every night, make test-all runs with new seeds.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      target:
+        description: The make target
+        type: choice
+        options: [ci, test-all]
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
+env:
+  GOCACHE: /cache/build
+  GOMODCACHE: /cache/modules
+
 jobs:
-  make:
-    name: ${{ matrix.name }}
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - {name: lint, target: lint}
-          - {name: unit, target: test}
-          - {name: race, target: race}
-          - {name: servers, target: integration, servers: true}
-          - {name: benchmarks, target: bench-once, servers: true}
-          - {name: other modules, target: submodules, servers: true}
+  check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
+    env:
+      TARGET: ${{ inputs.target || (github.event_name == 'schedule' && 'test-all') || 'ci' }}
     # .ci/run needs root and the packages of Debian 12. The image also has git, make and a C compiler.
     #   --privileged  allows namespaces, mounts, FUSE and TUN devices
     #   --init        reaps orphans, which the tests would otherwise take for leaked processes
@@ -36,7 +38,7 @@ jobs:
     #   --volume      keeps the servers' data off the container's overlay file system
     container:
       image: golang:1.26-bookworm
-      options: --init --shm-size 2g --volume /tmp ${{ matrix.servers && '--privileged' || '' }}
+      options: --privileged --init --shm-size 2g --volume /tmp
     steps:
       - uses: actions/checkout@v5
         with:
@@ -49,12 +51,49 @@ jobs:
 
       # Ubuntu's restriction applies inside the container too, and some tests run nines as an ordinary user.
       - name: Allow unprivileged user namespaces
-        if: matrix.servers
         run: sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
 
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.servers
         with:
           init-shell: none
 
-      - run: .ci/run ${{ matrix.target }}
+      # A cache cannot be updated, so a new one is saved when the libraries or the version of Go change.
+      - name: Read the version of Go
+        id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        with:
+          path: /cache
+          key: ${{ env.TARGET }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', 'Makefile') }}
+          restore-keys: ${{ env.TARGET }}-${{ steps.go.outputs.version }}-
+
+      - run: .ci/run "$TARGET"
+
+  # This container has no servers and forbids namespaces, and the tests run as an ordinary user.
+  only-go:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: golang:1.26-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - name: Read the version of Go
+        id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        with:
+          path: /cache
+          key: only-go-${{ steps.go.outputs.version }}-${{ hashFiles('go.sum', 'Makefile') }}
+          restore-keys: only-go-${{ steps.go.outputs.version }}-
+
+      - name: Create the user
+        run: |
+          useradd --create-home newcomer
+          mkdir -p /cache
+          chown -R newcomer . /cache
+
+      - run: runuser -u newcomer -- env PATH="$PATH" make test TESTFLAGS=-count=1
