@@ -83,7 +83,8 @@ func goCommand(t *testing.T, dir string, args ...string) string {
 
 // goVariables lets the go command of a script, which has no home directory, use this machine's caches.
 func goVariables(t *testing.T) []string {
-	all := []string{"GOGC=" + os.Getenv("GOGC"), "GOFLAGS=-buildvcs=false -vet=off", "GOPROXY=off"}
+	flags := goCommand(t, ".", "env", "GOFLAGS") // with other compiler flags, every package would be compiled again
+	all := []string{"GOGC=" + os.Getenv("GOGC"), "GOFLAGS=" + flags + " -buildvcs=false -vet=off", "GOPROXY=off"}
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "CGO_ENABLED"} {
 		all = append(all, name+"="+goCommand(t, ".", "env", name))
 	}
