@@ -50,6 +50,7 @@ func TestBuiltins(t *testing.T) {
 // The built-in scenarios that take seconds in virtual time start with their answer, and their own load and
 // schedule cause no warning.
 func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
+	testenv.Slow(t)
 	clitest.Slow(t)
 	messages := golden.Open(t)
 	for _, name := range []string{"quickstart", "quickstart-txn", "3-region", "replication-cost", "raft-liveness"} {

@@ -19,6 +19,7 @@ import (
 	"nines/cmd/nines/internal/watcher"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
+	"nines/internal/test/testenv"
 )
 
 // An example is a command line that a reader may copy.
@@ -36,6 +37,7 @@ var (
 // For other commands, only the flags and the scenario are parsed. A command may reach any result, but
 // must not reject its input.
 func TestExamples(t *testing.T) {
+	testenv.Slow(t)
 	if testing.Short() {
 		t.Skip("too slow for -short: runs the commands in the docs")
 	}

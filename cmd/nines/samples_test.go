@@ -24,6 +24,7 @@ var directive = regexp.MustCompile("(?ms)^<!-- (file|sample|live sample|screensh
 
 // TestSamples runs the commands of the sample blocks in the docs, and compares their output with the page.
 func TestSamples(t *testing.T) {
+	testenv.Slow(t)
 	t.Parallel()
 	if testing.Short() || runtime.GOOS == "windows" {
 		t.Skip("runs trials through a POSIX shell")

@@ -35,6 +35,16 @@ func TestRequire(t *testing.T) {
 	}
 }
 
+func TestSlow(t *testing.T) {
+	for setting, want := range map[string]string{"": "deferred", "on": "run"} {
+		t.Setenv(testenv.SlowVariable, setting)
+		r := &recorder{t, "run"}
+		if testenv.Slow(r); r.outcome != want {
+			t.Errorf("%s=%s: %s, want %s", testenv.SlowVariable, setting, r.outcome, want)
+		}
+	}
+}
+
 func TestSeeds(t *testing.T) {
 	for setting, want := range map[string]int{"": 3, "many": 100} {
 		t.Setenv("NINES_SEEDS", setting)
