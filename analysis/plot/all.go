@@ -3,6 +3,7 @@ package plot
 import (
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"nines/analysis"
+	"nines/internal/base/environ"
 )
 
 // ManySystems is the largest number of systems that get a curve or a chart each. Every matrix cell
@@ -127,10 +129,15 @@ func WriteAll(charts []Chart, write func(name string, data []byte) error) error 
 }
 
 func (c Chart) write(write func(name string, data []byte) error) error {
-	for _, file := range []struct {
+	type chartFile struct {
 		ending string
 		draw   func(Format) ([]byte, error)
-	}{{".svg", c.SVG}, {".png", c.PNG}} {
+	}
+	files := []chartFile{{".svg", c.SVG}}
+	if os.Getenv(environ.NoPNG) == "" {
+		files = append(files, chartFile{".png", c.PNG})
+	}
+	for _, file := range files {
 		data, err := file.draw(Page)
 		if err != nil {
 			return err

@@ -19,6 +19,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
+	"nines/internal/base/environ"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -263,6 +264,7 @@ func TestDeterministic(t *testing.T) {
 }
 
 func TestWrite(t *testing.T) {
+	t.Setenv(environ.NoPNG, "")
 	dir := t.TempDir()
 	if err := Write(dir, manifest(), runs["one"](), Beside{}); err != nil {
 		t.Fatal(err)

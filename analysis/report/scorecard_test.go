@@ -15,6 +15,7 @@ import (
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
+	"nines/internal/base/environ"
 	"nines/internal/scorecard"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -107,6 +108,7 @@ func writeScorecard(t *testing.T, rows ...scorecard.Row) (c *scorecard.Card, dir
 }
 
 func TestScorecard(t *testing.T) {
+	t.Setenv(environ.NoPNG, "")
 	c, dir, summary := writeScorecard(t,
 		scoredRow("etcdraft", 14000, 1.25), scoredRow("hashiraft", 9000, 2), scoredRow("raft", 14500, 1.2),
 		scoredRow("paxos", 15000, 1.22), scoredRow("omnipaxos", 14200, 1.1), scoredRow("paxos-classic", 400, 0),
@@ -129,6 +131,9 @@ func TestScorecard(t *testing.T) {
 	}
 	if i := slices.IndexFunc(c.Rows, func(r scorecard.Row) bool { return r.Incomplete }); i >= 0 {
 		t.Errorf("%s is incomplete", c.Rows[i].System)
+	}
+	if _, err := os.Stat(filepath.Join(dir, "charts/latency-throughput.png")); err != nil {
+		t.Error(err)
 	}
 	for _, name := range []string{scorecard.TablesFile, scorecard.PageFile, scorecard.File, "charts/latency-throughput.svg", "charts/throughput-downtime.svg"} {
 		text, err := os.ReadFile(filepath.Join(dir, name))

@@ -286,6 +286,7 @@ func TestFileSizeLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 200 && exec "$0" "$@"`, program}, args...)...) // ulimit -f counts 512-byte blocks
+	p.Env = append(p.Environ(), withPNG)
 	out, err := p.CombinedOutput()
 	if text := string(out); p.ProcessState.ExitCode() != exit.Usage || !strings.Contains(text, "samples.parquet") ||
 		!strings.Contains(text, syscall.EFBIG.Error()) || !strings.Contains(text, "nines report "+dir) {

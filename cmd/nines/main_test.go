@@ -18,7 +18,9 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/base/environ"
 	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 	"nines/results"
 )
 
@@ -37,8 +39,12 @@ func TestMain(m *testing.M) {
 	if signal.Ignored(syscall.SIGHUP) {
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
+	testenv.OmitPNG()
 	goleak.VerifyTestMain(m)
 }
+
+// withPNG is the environment entry with which a child process draws the PNG files of a report.
+const withPNG = environ.NoPNG + "="
 
 // nines runs a command line in this process.
 func nines(t *testing.T, args ...string) (out, err string, code int) {

@@ -56,7 +56,7 @@ func TestAccuracyOfRealRun(t *testing.T) {
 func realRun(t *testing.T, system string, duration time.Duration, args ...string) (s analysis.Summary) {
 	const rate = 300
 	dir := filepath.Join(t.TempDir(), "run")
-	out, errs, code := nines(t, append([]string{
+	out, errs, code := ninesWithEnv(t, []string{withPNG}, append([]string{
 		"run", "quickstart", "--systems", system, "--duration", duration.String(), "--rate", fmt.Sprint(rate), "--seed", "7", "--out", dir,
 		"--set", "load.deadline=800ms", "--set", "probes.rate=10", "--set", "faults=[{at: 2s, for: 1500ms, fault: kill(leader)}]",
 	}, args...)...)

@@ -15,6 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/environ"
 	"nines/internal/test/golden"
 )
 
@@ -46,6 +47,7 @@ func TestScript(t *testing.T) {
 		Setup: func(env *testscript.Env) error {
 			t := env.T().(testing.TB)
 			env.Setenv("TESTDATA", testdata)
+			env.Setenv(environ.NoPNG, os.Getenv(environ.NoPNG))
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Values[scriptKey{}] = &script{
 				t:        t,
