@@ -1,4 +1,4 @@
-package bench
+package bench_test
 
 import (
 	"errors"
@@ -8,18 +8,20 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"nines/bench"
 )
 
 func TestProgress(t *testing.T) {
-	var p Progress
-	sample := func(class Class, o Outcome, response time.Duration) Sample {
-		return Sample{Class: class, Outcome: o, Due: time.Second, Done: time.Second + response}
+	var p bench.Progress
+	sample := func(class bench.Class, o bench.Outcome, response time.Duration) bench.Sample {
+		return bench.Sample{Class: class, Outcome: o, Due: time.Second, Done: time.Second + response}
 	}
-	var batch []Sample
+	var batch []bench.Sample
 	for i := range 100 {
-		batch = append(batch, sample(Main, OK, time.Duration(i+1)*time.Millisecond))
+		batch = append(batch, sample(bench.Main, bench.OK, time.Duration(i+1)*time.Millisecond))
 	}
-	batch = append(batch, sample(Probe, OK, time.Hour), sample(Main, Rejected, 0), sample(Main, Unknown, 0), sample(Main, Dropped, 0))
+	batch = append(batch, sample(bench.Probe, bench.OK, time.Hour), sample(bench.Main, bench.Rejected, 0), sample(bench.Main, bench.Unknown, 0), sample(bench.Main, bench.Dropped, 0))
 	if err := p.Record(batch); err != nil {
 		t.Fatal(err)
 	}
@@ -38,32 +40,35 @@ func TestProgress(t *testing.T) {
 
 // The midpoint of a latency's bucket is within 1/16 of the latency.
 func TestBuckets(t *testing.T) {
+	midpoint := func(d time.Duration) time.Duration { // the median of one sample
+		var p bench.Progress
+		if err := p.Record([]bench.Sample{{Class: bench.Main, Outcome: bench.OK, Done: d}}); err != nil {
+			panic(err)
+		}
+		return p.Now().P50
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		d := time.Duration(rapid.Int64Range(0, math.MaxInt64).Draw(t, "ns") >> rapid.IntRange(0, 62).Draw(t, "shift"))
-		if m := bucketMidpoint(bucket(d)); math.Abs(float64(m-d)) > float64(d)/16+0.5 {
-			t.Fatalf("%d ns is in bucket %d, whose middle is %d ns", d, bucket(d), m)
+		if m := midpoint(d); math.Abs(float64(m-d)) > float64(d)/16+0.5 {
+			t.Fatalf("%d ns is in a bucket whose midpoint is %d ns", d, m)
 		}
 	})
-	if bucket(math.MaxInt64) >= len(Progress{}.latency) || bucket(-1) != 0 {
-		t.Errorf("out of range: %d and %d", bucket(math.MaxInt64), bucket(-1))
+	if last, first := midpoint(math.MaxInt64), midpoint(-1); last < math.MaxInt64-math.MaxInt64/16 || first != 0 {
+		t.Errorf("the longest latency counts as %d ns, and a negative one as %d ns", last, first)
 	}
 }
-
-type recorder func([]Sample) error
-
-func (r recorder) Record(b []Sample) error { return r(b) }
 
 func TestTee(t *testing.T) {
 	var got []string
 	fails := errors.New("fails")
-	to := func(name string, err error) Recorder {
-		return recorder(func([]Sample) error { got = append(got, name); return err })
+	to := func(name string, err error) bench.Recorder {
+		return recorderFunc(func([]bench.Sample) error { got = append(got, name); return err })
 	}
-	if err := Tee(to("a", nil), to("b", nil)).Record(nil); err != nil || strings.Join(got, "") != "ab" {
+	if err := bench.Tee(to("a", nil), to("b", nil)).Record(nil); err != nil || strings.Join(got, "") != "ab" {
 		t.Errorf("%v, %v", got, err)
 	}
 	got = nil
-	if err := Tee(to("a", fails), to("b", nil)).Record(nil); err != fails || strings.Join(got, "") != "a" {
+	if err := bench.Tee(to("a", fails), to("b", nil)).Record(nil); err != fails || strings.Join(got, "") != "a" {
 		t.Errorf("%v, %v", got, err)
 	}
 }
@@ -74,14 +79,8 @@ func TestNearest(t *testing.T) {
 		"ycsb-c": "ycsb-a", "YCSB-B": "ycsb-b", "regsiter": "register", "roundrobin": "round-robin",
 		"": "", "x": "", "tpcc": "", "registers": "register",
 	} {
-		if got := Nearest(name, known); got != want {
+		if got := bench.Nearest(name, known); got != want {
 			t.Errorf("nearest to %q is %q, want %q", name, got, want)
 		}
-	}
-	if d := editDistance("kitten", "sitting"); d != 3 {
-		t.Errorf("kitten to sitting: %d edits, want 3", d)
-	}
-	if d := editDistance("", "abc") + editDistance("abc", ""); d != 6 {
-		t.Errorf("%d edits, want 6", d)
 	}
 }

@@ -22,30 +22,9 @@ func UnknownName(what, name string, known []string) error {
 func Nearest(name string, known []string) string {
 	best, fewest := "", len(name)/3+2
 	for _, k := range known {
-		if d := editDistance(strings.ToLower(name), strings.ToLower(k)); d < fewest {
+		if d := suggest.EditDistance(strings.ToLower(name), strings.ToLower(k)); d < fewest {
 			best, fewest = k, d
 		}
 	}
 	return best
-}
-
-// editDistance computes the Levenshtein distance row by row.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			substituted := diagonal
-			if a[i] != b[j] {
-				substituted++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(substituted, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

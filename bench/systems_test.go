@@ -2,15 +2,17 @@ package bench_test
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host/inproc"
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
+	"nines/internal/run/protocols"
+	"nines/internal/run/setup"
 	"nines/workloads"
 )
 
@@ -20,11 +22,9 @@ var sessionCounts = []int{1, 64, 1024}
 // BenchmarkBare… and BenchmarkEngine, it separates the costs of the library, the adapter and the
 // engine.
 func BenchmarkAdapter(b *testing.B) {
+	systems := protocols.All()
 	for _, name := range []string{"single", "etcdraft", "hashiraft", "paxos"} {
-		sys, err := adapters.Lookup(name)
-		if err != nil {
-			b.Fatal(err)
-		}
+		sys := systems[slices.Index(systems.Names(), name)]
 		for _, sessions := range sessionCounts {
 			b.Run(fmt.Sprintf("system=%s/sessions=%d/value=16", name, sessions), func(b *testing.B) {
 				c := startSystem(b, sys)
@@ -52,12 +52,11 @@ func BenchmarkAdapter(b *testing.B) {
 type leaderCluster struct {
 	bench.Cluster
 	leader string
-	index  int // the leader's index in the cluster's nodes
 }
 
-func startSystem(b *testing.B, sys adapters.System) leaderCluster {
+func startSystem(b *testing.B, sys setup.System) leaderCluster {
 	b.Helper()
-	ready, err := sys.Prepare(sys.Effective(nil))
+	ready, err := sys.Prepare(setup.WithDefaults(sys.Settings, nil))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -91,7 +90,7 @@ func (l *leaderCluster) findLeader(b *testing.B) {
 	in, ok := l.Cluster.(bench.Inspector)
 	for deadline := time.Now().Add(20 * time.Second); ok; time.Sleep(time.Millisecond) {
 		if i := bench.Leads(in, l.Nodes()); i >= 0 {
-			l.leader, l.index = l.Nodes()[i], i
+			l.leader = l.Nodes()[i]
 			return
 		}
 		if time.Now().After(deadline) {

@@ -106,7 +106,7 @@ var libraries = map[string]library{
 	"sigs.k8s.io":                  {code: "internal/kube/podtemplate cmd/nines/internal/k8sjob"},
 
 	// Files. The packages that import YAML parse the files that users write.
-	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench"},
+	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench adapters"},
 	"github.com/parquet-go/parquet-go":        {code: "results"},
 	"github.com/klauspost/compress":           {code: "results analysis/plot"},
 	"go.yaml.in/yaml/v4": {"internal/base/redact internal/base/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +

@@ -1,8 +1,11 @@
-package bench_test
+//go:build unix
+
+package adapters_test
 
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -30,14 +33,15 @@ func BenchmarkServer(b *testing.B) {
 		}
 		b.Run("system="+sys.Name, func(b *testing.B) {
 			c := startServer(b, sys)
-			for _, sessions := range sessionCounts {
-				b.Run(fmt.Sprintf("sessions=%d/value=100", sessions), func(b *testing.B) { throughEngine(b, c, sessions, 100) })
+			leader := slices.Index(c.Nodes(), servertest.Leader(b, c.(bench.Inspector), c.Nodes(), ""))
+			for _, sessions := range []int{1, 64, 1024} {
+				b.Run(fmt.Sprintf("sessions=%d/value=100", sessions), func(b *testing.B) { throughEngine(b, c, leader, sessions, 100) })
 			}
 		})
 	}
 }
 
-func startServer(b *testing.B, sys adapters.System) leaderCluster {
+func startServer(b *testing.B, sys adapters.System) bench.Cluster {
 	b.Helper()
 	path, err := sys.Program.Find("", "")
 	if err != nil {
@@ -61,32 +65,24 @@ func startServer(b *testing.B, sys adapters.System) leaderCluster {
 			b.Error(err)
 		}
 	})
-	l := leaderCluster{Cluster: c}
-	l.findLeader(b)
-	return l
+	return c
 }
 
-// throughEngine runs b.N writes and reports client-side metrics.
-func throughEngine(b *testing.B, c leaderCluster, sessions int, value uint32) {
-	w := workload(b, "ycsb-a", workloads.Config{Reads: new(float64), ValueSize: value})
+// throughEngine sends b.N writes to the node with the index leader, and reports client-side metrics.
+func throughEngine(b *testing.B, c bench.Cluster, leader, sessions int, value uint32) {
+	w, err := workloads.New("ycsb-a", workloads.Config{Reads: new(float64), ValueSize: value})
+	if err != nil {
+		b.Fatal(err)
+	}
 	response := hdrhistogram.New(1, int64(time.Minute), 3)
 	cfg := bench.Config{
-		Cluster: c,
-		Base:    time.Now(),
-		Recorder: recorderFunc(func(batch []bench.Sample) error {
-			for i := range batch {
-				if s := &batch[i]; s.Outcome != bench.OK {
-					return fmt.Errorf("an operation ended %v", s.Outcome)
-				} else if err := response.RecordValue(int64(s.Response())); err != nil {
-					return err
-				}
-			}
-			return nil
-		}),
+		Cluster:  c,
+		Base:     time.Now(),
+		Recorder: responseTimes{response},
 		Closed: []bench.Closed{{
 			Class: bench.Main, Sessions: sessions, Until: bench.Never,
 			Source: func(i int) bench.Source { return &limited{w.Source(), (b.N + i) / sessions} },
-			Picker: func(int) bench.Picker { return bench.Pinned(c.index) },
+			Picker: func(int) bench.Picker { return bench.Pinned(leader) },
 		}},
 	}
 	b.ReportAllocs()
@@ -98,4 +94,29 @@ func throughEngine(b *testing.B, c leaderCluster, sessions int, value uint32) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "ops/s")
 	b.ReportMetric(float64(response.ValueAtQuantile(50))/1e3, "p50-us")
 	b.ReportMetric(float64(response.ValueAtQuantile(99))/1e3, "p99-us")
+}
+
+// responseTimes records the response times, and fails if an operation has not succeeded.
+type responseTimes struct{ *hdrhistogram.Histogram }
+
+func (r responseTimes) Record(batch []bench.Sample) error {
+	for i := range batch {
+		if s := &batch[i]; s.Outcome != bench.OK {
+			return fmt.Errorf("an operation ended %v", s.Outcome)
+		} else if err := r.RecordValue(int64(s.Response())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// limited ends a source after a number of operations.
+type limited struct {
+	bench.Source
+	left int
+}
+
+func (l *limited) Next(op *bench.Op) bool {
+	l.left--
+	return l.left >= 0 && l.Source.Next(op)
 }
