@@ -1,8 +1,10 @@
-package adapters
+package adapters_test
 
 import (
 	"fmt"
 	"testing"
+
+	"nines/adapters"
 )
 
 // TestTolerate checks the quorum sizes for serving, electing and reading, and the number of tolerated
@@ -36,7 +38,7 @@ func TestTolerate(t *testing.T) {
 		{"3pc", nil, 5, "1 1 1 0"},
 		{"paxoscommit", nil, 5, "1 1 1 0"},
 	} {
-		s, err := Lookup(c.system)
+		s, err := adapters.Lookup(c.system)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +58,7 @@ func TestTolerate(t *testing.T) {
 
 // Every system except null declares its fault tolerance.
 func TestEverySystemDeclaresTolerance(t *testing.T) {
-	for _, s := range Systems() {
+	for _, s := range adapters.Systems() {
 		p, err := s.Prepare(s.Effective(nil))
 		if err != nil {
 			t.Fatal(err)

@@ -1,8 +1,10 @@
-package database
+package database_test
 
 import (
 	"errors"
 	"testing"
+
+	"nines/adapters/internal/wire/database"
 )
 
 func TestDetectionEndsWithAnAnswerOrAFewFailures(t *testing.T) {
@@ -11,7 +13,7 @@ func TestDetectionEndsWithAnAnswerOrAFewFailures(t *testing.T) {
 		partial           bool
 	}{{0, 1, true}, {2, 3, true}, {100, 5, false}} {
 		queries := 0
-		v := &PartialView{Detect: func(Query) (string, error) {
+		v := &database.PartialView{Detect: func(database.Query) (string, error) {
 			if queries++; queries <= c.failures {
 				return "", errors.New("no")
 			}

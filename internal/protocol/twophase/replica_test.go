@@ -1,4 +1,4 @@
-package commit_test
+package twophase_test
 
 import (
 	"testing"
