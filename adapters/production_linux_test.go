@@ -77,13 +77,21 @@ func TestNoServerContactsProduction(t *testing.T) {
 			_, err = sandbox.Find(t.Context())
 			testenv.Require(t, err)
 			t.Parallel()
-			var out strings.Builder
-			only := "-test.run=^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$"
-			code, _, err := nodetest.Enter([]string{os.Args[0], "-test.v", only, inSandbox}, &out, &out)
-			if code != 0 || err != nil || !strings.Contains(out.String(), "--- PASS: "+t.Name()) {
-				t.Errorf("exit code %d, %v:\n%s", code, err, &out)
-			}
+			rerunInSandbox(t)
 		})
+	}
+}
+
+// rerunInSandbox runs the current test again, in a process inside a sandbox that has the argument inSandbox.
+func rerunInSandbox(t *testing.T) {
+	t.Helper()
+	var out strings.Builder
+	only := "-test.run=^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$"
+	code, _, err := nodetest.Enter([]string{os.Args[0], "-test.v", only, inSandbox}, &out, &out)
+	if code != 0 || err != nil || !strings.Contains(out.String(), "--- PASS: "+t.Name()) {
+		t.Errorf("exit code %d, %v:\n%s", code, err, &out)
+	} else {
+		t.Log(&out)
 	}
 }
 

@@ -14,7 +14,7 @@ package server
 //     the product has a quota.
 //  4. Register the server with a row in adapters.Servers, like that in adapters/etcd.go. Commands, lists and
 //     completions follow from the row, and make docs adds it to the reference.
-//  5. Test it with servertest.New: every operation on every node while the leader crashes, and the error of a server
+//  5. Test it with nodetest.New: every operation on every node while the leader crashes, and the error of a server
 //     that does not start. List its client library in conventions/layers_test.go, add its clients to the conformance
 //     test in adapters/internal/outcometest, and install its package in .ci/run.
 //

@@ -16,10 +16,13 @@ import (
 	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/maelstrom"
 	"nines/adapters/server"
-	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/bench"
+	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/run/protocols"
+	"nines/internal/run/setup"
+	"nines/internal/test/localtrial"
 	"nines/internal/test/nodetest"
 	"nines/internal/test/noise"
 )
@@ -83,9 +86,24 @@ func do(t *testing.T, c cluster, node string, timeout time.Duration, op bench.Op
 // long is the timeout of a request that must get a response, and short of one that must not.
 const long, short = livetest.Timeout, 500 * time.Millisecond
 
+// specify returns the first trial of a scenario.
+func specify(t *testing.T, text string) *setup.Spec {
+	t.Helper()
+	systems := protocols.All()
+	s, err := scenario.Parse("of the test", []byte(text), systems.Catalog())
+	if err != nil {
+		t.Fatal(err)
+	}
+	x, err := systems.Specify(setup.List(s)[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return x
+}
+
 func TestTheCheckerFindsStaleReads(t *testing.T) {
 	t.Parallel()
-	const scenario = `
+	const text = `
 systems: [paxos-classic] # only for its guarantees: linearizable and leaderless
 duration: 2s
 warmup: 0s
@@ -97,7 +115,8 @@ faults: [{at: 1s, for: 700ms, fault: isolate(leader)}]
 	for mode, want := range map[string]analysis.Verdict{"correct": analysis.VerdictOK, "stale reads": analysis.VerdictIllegal} {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
-			s := servertest.Trial(t, scenario, start(mode))
+			x := specify(t, text)
+			s := localtrial.Run(t, x, x.Nodes, start(mode))
 			noise.Only(t, &s, analysis.GateEnough, analysis.GateCorrect) // too short for a p99; the verdict is checked below
 			if s.Verdict != want || s.Facts.Failure != "" || s.Facts.Cost.Messages == 0 {
 				t.Errorf("verdict %s, failure %q, %d messages; want %s", s.Verdict, s.Facts.Failure, s.Facts.Cost.Messages, want)

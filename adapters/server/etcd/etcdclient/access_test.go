@@ -13,8 +13,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
 
@@ -22,9 +22,9 @@ import (
 func TestCertificates(t *testing.T) {
 	t.Parallel()
 	path := testenv.Program(t, "etcd")
-	at, peer := servertest.Free(t), servertest.Free(t)
-	c := servertest.NewCertificates(t, "127.0.0.1", "nines")
-	servertest.Serve(t, at, path, "--name", "n1", "--data-dir", "data", "--client-cert-auth", "--trusted-ca-file", c.CA, "--cert-file", c.Cert, "--key-file", c.Key,
+	at, peer := nodetest.Free(t), nodetest.Free(t)
+	c := nodetest.NewCertificates(t, "127.0.0.1", "nines")
+	nodetest.Serve(t, at, path, "--name", "n1", "--data-dir", "data", "--client-cert-auth", "--trusted-ca-file", c.CA, "--cert-file", c.Cert, "--key-file", c.Key,
 		"--listen-client-urls", "https://"+at, "--advertise-client-urls", "https://"+at, "--listen-peer-urls", "http://"+peer,
 		"--initial-advertise-peer-urls", "http://"+peer, "--initial-cluster", "n1=http://"+peer)
 	for names, want := range map[string]string{
@@ -52,7 +52,7 @@ func TestCertificates(t *testing.T) {
 // invalidated its token. A missing or wrong password is reported.
 func TestPassword(t *testing.T) {
 	t.Parallel()
-	site := servertest.New(t, "n1")
+	site := nodetest.New(t, "n1")
 	at := site.Places()[0].ClientAt(etcd.ClientPort)
 	root := etcd.Access{User: "root", Password: "secret"}
 	c := startFor(t, site, root, time.Second)
@@ -62,7 +62,7 @@ func TestPassword(t *testing.T) {
 	}
 	write := func(when string) {
 		t.Helper()
-		servertest.Leader(t, c, c.Nodes(), "")
+		nodetest.Leader(t, c, c.Nodes(), "")
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if _, err := session.Do(ctx, &bench.Op{Kind: bench.Write, Key: 1, Arg: 1, Size: 8}); err != nil {

@@ -14,22 +14,22 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/route"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // places returns a site for an etcd of three nodes.
-func places(t testing.TB) *servertest.Local { return servertest.New(t, "n1", "n2", "n3") }
+func places(t testing.TB) *nodetest.Local { return nodetest.New(t, "n1", "n2", "n3") }
 
-func startAt(t testing.TB, site *servertest.Local) *server.Cluster {
+func startAt(t testing.TB, site *nodetest.Local) *server.Cluster {
 	t.Helper()
 	return startFor(t, site, etcd.Access{}, time.Second)
 }
 
-func startFor(t testing.TB, site *servertest.Local, a etcd.Access, election time.Duration) *server.Cluster {
+func startFor(t testing.TB, site *nodetest.Local, a etcd.Access, election time.Duration) *server.Cluster {
 	t.Helper()
 	path := testenv.Program(t, "etcd")
 	s := etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable, Route: route.Hosts})
@@ -59,7 +59,7 @@ func TestOperations(t *testing.T) {
 	t.Parallel()
 	// An election would leave the outcome of a transaction unknown, so the timeout exceeds any likely stall.
 	c := startFor(t, places(t), etcd.Access{}, 5*time.Second)
-	app, err := c.Front().Dial(t.Context(), servertest.Leader(t, c, c.Nodes(), ""), 1)
+	app, err := c.Front().Dial(t.Context(), nodetest.Leader(t, c, c.Nodes(), ""), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,14 +69,14 @@ func TestOperations(t *testing.T) {
 			t.Fatalf("a read through %s: %v", n, err)
 		}
 	}
-	servertest.Transactions(t, c.Nodes(), byNode)
-	servertest.Registers(t, c.Nodes(), byNode, byApp)
+	nodetest.Transactions(t, c.Nodes(), byNode)
+	nodetest.Registers(t, c.Nodes(), byNode, byApp)
 	old, term := livetest.Leader(t, c, c.Nodes())
 	if err := c.Crash(old); err != nil {
 		t.Fatal(err)
 	}
 	livetest.AwaitRejection(t, livetest.Once(t, c), old)
-	livetest.AwaitLaterTerm(t, c, servertest.Leader(t, c, c.Nodes(), old), term)
+	livetest.AwaitLaterTerm(t, c, nodetest.Leader(t, c, c.Nodes(), old), term)
 	if _, err := byApp("", bench.Op{Kind: bench.Write, Key: 7, Arg: 9}); err != nil {
 		t.Errorf("a write of an application that knows all nodes: %v", err)
 	}
@@ -94,7 +94,7 @@ func TestWrongFlag(t *testing.T) {
 	path := testenv.Program(t, "etcd")
 	s := etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable})
 	_, err := server.Start(s)(host.World{
-		Nodes: []string{"n1"}, Site: servertest.New(t, "n1"),
+		Nodes: []string{"n1"}, Site: nodetest.New(t, "n1"),
 		Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: 200 * time.Millisecond},
 	})
 	if err == nil || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "election-timeout") {

@@ -12,8 +12,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
 
@@ -52,7 +52,7 @@ func TestReplaceThroughLearner(t *testing.T) {
 		}
 	}
 
-	node := servertest.Leader(t, c, c.Nodes(), "")
+	node := nodetest.Leader(t, c, c.Nodes(), "")
 	if _, err := c.Leave(ctx, node); err != nil {
 		t.Fatal(err)
 	}

@@ -16,8 +16,8 @@ import (
 
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/test/nodetest"
 )
 
 // etcdBenchmark is etcd's own load generator.
@@ -38,7 +38,7 @@ const (
 func BenchmarkBesidePut(b *testing.B) {
 	site := places(b)
 	c := startAt(b, site)
-	servertest.Leader(b, c, c.Nodes(), "")
+	nodetest.Leader(b, c, c.Nodes(), "")
 	if testing.Short() { // etcd's tool takes minutes to download and build
 		b.ReportMetric(byNines(b, c, 64), "nines-writes/s")
 		return

@@ -16,8 +16,8 @@ import (
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
 
@@ -25,7 +25,7 @@ import (
 var forbidden error
 
 func TestMain(m *testing.M) {
-	code, inside, err := servertest.Enter(os.Args, os.Stdout, os.Stderr)
+	code, inside, err := nodetest.Enter(os.Args, os.Stdout, os.Stderr)
 	if forbidden = err; err == nil && !inside {
 		os.Exit(code)
 	}
@@ -47,7 +47,7 @@ func config(t *testing.T, r route.Route) patroni.Config {
 // start starts a cluster of three nodes.
 func start(t *testing.T, c patroni.Config) *server.Cluster {
 	t.Helper()
-	return startAt(t, servertest.Sandbox(t, "n1", "n2", "n3"), c)
+	return startAt(t, nodetest.Sandbox(t, "n1", "n2", "n3"), c)
 }
 
 func startAt(t *testing.T, site host.Site, c patroni.Config) *server.Cluster {
@@ -72,14 +72,14 @@ func startAt(t *testing.T, site host.Site, c patroni.Config) *server.Cluster {
 // new primary after a graceful stop.
 func TestOperations(t *testing.T) {
 	c := start(t, config(t, route.PgBouncer))
-	leader := servertest.Leader(t, c, c.Nodes(), "")
+	leader := nodetest.Leader(t, c, c.Nodes(), "")
 	byNode := livetest.Definite(t, livetest.Once(t, c))
-	servertest.Registers(t, c.Nodes(), byNode, livetest.Definite(t, livetest.Once(t, c.Front())))
-	servertest.Transactions(t, c.Nodes(), byNode)
+	nodetest.Registers(t, c.Nodes(), byNode, livetest.Definite(t, livetest.Once(t, c.Front())))
+	nodetest.Transactions(t, c.Nodes(), byNode)
 	if err := c.Stop(t.Context(), leader); err != nil {
 		t.Fatal(err)
 	}
-	wantApplicationServed(t, c, servertest.Leader(t, c, c.Nodes(), leader), servertest.Last)
+	wantApplicationServed(t, c, nodetest.Leader(t, c, c.Nodes(), leader), nodetest.Last)
 	livetest.AwaitRejection(t, livetest.Once(t, c), leader)
 	if err := c.Restart(t.Context(), leader); err != nil {
 		t.Error(err)

@@ -18,8 +18,8 @@ import (
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/internal/test/nodetest"
 )
 
 // dump returns the output of pg_dump, without the tokens that differ on every run.
@@ -39,11 +39,11 @@ func dump(t *testing.T, programs, address string) string {
 func TestExistingCluster(t *testing.T) {
 	cfg := config(t, route.Hosts)
 	cfg.Replication = patroni.Asynchronous
-	places := servertest.Sandbox(t, "n1", "n2", "n3")
+	places := nodetest.Sandbox(t, "n1", "n2", "n3")
 	theirs := startAt(t, places, cfg)
 	wantStandbysStreaming(t, places) // otherwise an early crash would lose all writes
-	old := servertest.Leader(t, theirs, theirs.Nodes(), "")
-	site := servertest.There(t, places, patroni.Port)
+	old := nodetest.Leader(t, theirs, theirs.Nodes(), "")
+	site := nodetest.There(t, places, patroni.Port)
 	at := func(node string) string { return places.Places()[slices.Index(theirs.Nodes(), node)].Client }
 	if _, err := livetest.Definite(t, livetest.Once(t, theirs.Front()))(old, bench.Op{Kind: bench.Write, Key: 7, Arg: 70}); err != nil {
 		t.Fatalf("a write of the application: %v", err)
@@ -61,13 +61,13 @@ func TestExistingCluster(t *testing.T) {
 	once := livetest.Once(t, joined)
 	ask := livetest.Definite(t, once)
 	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
-	servertest.Transactions(t, site.Names(), ask) // creates the table
-	servertest.Registers(t, site.Names(), ask)
-	servertest.Replicas(t, joined.(*server.Running), site.Names(), 3, 5)
+	nodetest.Transactions(t, site.Names(), ask) // creates the table
+	nodetest.Registers(t, site.Names(), ask)
+	nodetest.Replicas(t, joined.(*server.Running), site.Names(), 3, 5)
 	if err := theirs.Stop(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	next := servertest.Leader(t, joined.(bench.Inspector), site.Names(), old)
+	next := nodetest.Leader(t, joined.(bench.Inspector), site.Names(), old)
 	livetest.AwaitRejection(t, once, old)
 	for _, n := range site.Names() {
 		if n == old {
@@ -91,17 +91,17 @@ func TestExistingCluster(t *testing.T) {
 
 // startSecured starts a PostgreSQL that requires TLS and a password, with a user who may create tables
 // only in one schema.
-func startSecured(t *testing.T) (at string, c servertest.Certificates) {
+func startSecured(t *testing.T) (at string, c nodetest.Certificates) {
 	t.Helper()
 	bin := config(t, route.Nodes).Postgres
-	at, c = servertest.Free(t), servertest.NewCertificates(t, "127.0.0.1", "nines")
+	at, c = nodetest.Free(t), nodetest.NewCertificates(t, "127.0.0.1", "nines")
 	_, port, _ := strings.Cut(at, ":")
 	script := fmt.Sprintf(`set -e; cd %[1]s; echo secret > pw
 %[2]s/initdb -D data -U postgres -A scram-sha-256 --pwfile=pw -E UTF8 --locale=C -N
 echo "hostssl all all all scram-sha-256" > data/pg_hba.conf
 printf "create role poor login password 'secret'\ncreate schema own authorization poor\n" | %[2]s/postgres --single -D data postgres
 exec %[2]s/postgres -D data -h 127.0.0.1 -p %[3]s -k '' -c ssl=on -c ssl_cert_file=%[4]s -c ssl_key_file=%[5]s`, t.TempDir(), bin, port, c.Cert, c.Key)
-	servertest.Serve(t, at, host.AsUser("sh", "-c", script)...)
+	nodetest.Serve(t, at, host.AsUser("sh", "-c", script)...)
 	return at, c
 }
 

@@ -1,6 +1,6 @@
 //go:build linux
 
-package mongosharded_test
+package outcometest_test
 
 import (
 	"context"
@@ -25,7 +25,8 @@ import (
 	"nines/internal/test/testenv"
 )
 
-// The cluster takes long to start, so one serves the clients of a watch and then a trial.
+// TestShardedMongoDB tests package mongosharded with real servers. It is here because it needs the registry, which this
+// test binary links anyway. The cluster takes long to start, so one serves the clients of a watch and then a trial.
 func TestShardedMongoDB(t *testing.T) {
 	mongod := testenv.Program(t, "mongod")
 	testenv.Program(t, "mongos")
@@ -80,12 +81,12 @@ func testZones(t *testing.T, router string) {
 }
 
 const (
-	prefix = "nines/ABCDEFGHIJKL/"
-	table  = "nines_abcdefghijkl"
+	watchPrefix = "nines/ABCDEFGHIJKL/"
+	watchTable  = "nines_abcdefghijkl"
 )
 
-// join returns a client that has had its first contact.
-func join(t *testing.T, address string, readOnly bool) (*database.Existing, host.Place) {
+// joinMongoDB returns a client that has had its first contact.
+func joinMongoDB(t *testing.T, address string, readOnly bool) (*database.Existing, host.Place) {
 	t.Helper()
 	site, err := endpoints.Parse(address)
 	if err != nil {
@@ -97,7 +98,7 @@ func join(t *testing.T, address string, readOnly bool) (*database.Existing, host
 	}
 	t.Cleanup(func() { _ = s.Close() })
 	at := site.Places()[0]
-	if err := s.Attach(&host.World{Keys: prefix, Nodes: site.Names()}); err != nil {
+	if err := s.Attach(&host.World{Keys: watchPrefix, Nodes: site.Names()}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Status(t.Context(), at); err != nil {
@@ -117,20 +118,20 @@ func testWatch(t *testing.T, router string) {
 		return text
 	}
 	before := metadata()
-	s, at := join(t, "mongodb://"+router+"/shop", false)
-	if err := s.Prepare(ctx, at, prefix); err != nil {
+	s, at := joinMongoDB(t, "mongodb://"+router+"/shop", false)
+	if err := s.Prepare(ctx, at, watchPrefix); err != nil {
 		t.Fatal(err)
 	}
 	first := s.ShardMap()
 	if len(first.Shards) != 2 || first.PartialView != "" || strings.Contains(metadata(), "shop") {
 		t.Fatalf("the map is %+v, and the metadata %s", first, metadata())
 	}
-	wantOwners(t, q, table, database.Table{Name: table, Prefix: prefix}, first.Owner)
+	wantOwners(t, q, watchTable, database.Table{Name: watchTable, Prefix: watchPrefix}, first.Owner)
 
 	// The new owner of key 0 then has both chunks.
 	to := 1 - first.Owner(0)
-	q.Must(t, fmt.Sprintf(`{"moveChunk": "%s.%[1]s", "find": {"_id": "%s%016x"}, "to": %q}`, table, prefix, 0, shard.Name(to)))
-	session, err := s.Dial(ctx, at, prefix, 0)
+	q.Must(t, fmt.Sprintf(`{"moveChunk": "%s.%[1]s", "find": {"_id": "%s%016x"}, "to": %q}`, watchTable, watchPrefix, 0, shard.Name(to)))
+	session, err := s.Dial(ctx, at, watchPrefix, 0)
 	for written := false; err == nil && (!written || s.ShardMap().Owner(0) != to); written = true {
 		_, err = session.Do(ctx, &bench.Op{Kind: bench.Write, Arg: 1})
 	}
@@ -138,22 +139,22 @@ func testWatch(t *testing.T, router string) {
 		t.Fatal(err)
 	}
 
-	cleaner, _ := join(t, router, false)
+	cleaner, _ := joinMongoDB(t, router, false)
 	stored, err := cleaner.Stored(ctx, at)
-	if err != nil || len(stored) != 1 || stored[0].Prefix != prefix {
+	if err != nil || len(stored) != 1 || stored[0].Prefix != watchPrefix {
 		t.Fatalf("cleanup finds %+v: %v", stored, err)
 	}
 	if err := stored[0].Remove(ctx); err != nil || metadata() != before {
 		t.Errorf("after cleanup, the metadata is %s, want %s: %v", metadata(), before, err)
 	}
-	if left, err := s.Clean(ctx, at, prefix); len(left) > 0 || err != nil {
+	if left, err := s.Clean(ctx, at, watchPrefix); len(left) > 0 || err != nil {
 		t.Errorf("%v is left: %v", left, err)
 	}
 }
 
 func testPartialViews(t *testing.T, router, member string) {
 	for address, want := range map[string]string{router: "--read-only", member: "shard s1"} {
-		s, _ := join(t, address, address == router)
+		s, _ := joinMongoDB(t, address, address == router)
 		if m := s.ShardMap(); m == nil || !strings.Contains(m.PartialView, want) {
 			t.Errorf("%s: the map is %+v, want a partial view because of %s", address, m, want)
 		}

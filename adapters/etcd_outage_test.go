@@ -1,4 +1,6 @@
-package etcdclient_test
+//go:build unix
+
+package adapters_test
 
 import (
 	"fmt"
@@ -18,9 +20,9 @@ import (
 	"nines/internal/test/testenv"
 )
 
-// runWithFault runs a trial of a real etcd with one fault. It calls beside with the nodes' places once
+// etcdWithFault runs a trial of a real etcd with one fault. It calls beside with the nodes' places once
 // they respond.
-func runWithFault(t *testing.T, duration, fault string, beside func([]host.Place)) analysis.Summary {
+func etcdWithFault(t *testing.T, duration, fault string, beside func([]host.Place)) analysis.Summary {
 	t.Helper()
 	path := testenv.Program(t, "etcd")
 	text := fmt.Sprintf("{systems: [etcd], duration: %s, load: {rate: 50}, workload: {name: ycsb-a, keys: 20}, faults: [%s]}", duration, fault)
@@ -46,27 +48,27 @@ func TestAccuracyOutageAsCurlSeesIt(t *testing.T) {
 	for _, fault := range []string{"crash(leader)", restart, "replace(leader)"} {
 		t.Run(fault, func(t *testing.T) {
 			var script *servertest.Outsider
-			s := runWithFault(t, "13s", "{at: 3s, for: 8s, fault: '"+fault+"'}", func(all []host.Place) {
+			s := etcdWithFault(t, "13s", "{at: 3s, for: 8s, fault: '"+fault+"'}", func(all []host.Place) {
 				args := []string{"18"} // the script runs for 18 s, which covers the whole load
 				for _, p := range all {
 					args = append(args, p.ClientAt(etcd.ClientPort))
 				}
-				script = servertest.Time(t, "../outage.sh", args...)
+				script = servertest.Time(t, "server/etcd/outage.sh", args...)
 			})
 			script.Agrees(t, s, 0)
 		})
 	}
 }
 
-// runWithPauses runs a trial that pauses all nodes together, n times at the given interval.
-func runWithPauses(t *testing.T, n int, every, length time.Duration) analysis.Summary {
+// etcdWithPauses runs a trial that pauses all nodes together, n times at the given interval.
+func etcdWithPauses(t *testing.T, n int, every, length time.Duration) analysis.Summary {
 	t.Helper()
 	var faults []string
 	for i := range n {
 		faults = append(faults, fmt.Sprintf("{at: %v, for: %v, fault: pause(all)}", every*time.Duration(i+1), length))
 	}
 	duration := every*time.Duration(n+1) + length
-	s := runWithFault(t, duration.String(), strings.Join(faults, ", "), func([]host.Place) {})
+	s := etcdWithFault(t, duration.String(), strings.Join(faults, ", "), func([]host.Place) {})
 	if s.Facts.Failure != "" || len(s.Episodes) != n {
 		t.Fatalf("the trial has %d episodes and the failure %q, want %d episodes and no failure", len(s.Episodes), s.Facts.Failure, n)
 	}
@@ -86,7 +88,7 @@ func TestAccuracyPausedTogether(t *testing.T) {
 	testenv.Accuracy(t)
 	const pauses = 9
 	const every = 4 * time.Second // pauses in most seconds of a trial would be ordinary, and only be bounded
-	s := runWithPauses(t, pauses, every, 400*time.Millisecond)
+	s := etcdWithPauses(t, pauses, every, 400*time.Millisecond)
 	var shorter, longer []analysis.MS
 	for _, e := range s.Episodes {
 		shorter = append(shorter, e.For-e.Out.Total)

@@ -1,11 +1,16 @@
-package patroniclient_test
+package adapters_test
 
 import (
 	"fmt"
+	"os"
+	"slices"
 	"testing"
+	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/host/sandbox"
 	"nines/adapters/server"
+	"nines/adapters/server/patroni"
 	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/adapters/server/servertest"
@@ -18,16 +23,28 @@ import (
 // An independent measurement with psql agrees with the trial's, within the resolution of both.
 func TestAccuracyOutageAsPsqlSeesIt(t *testing.T) {
 	testenv.Accuracy(t)
-	t.Run("stop", func(t *testing.T) { compareWithPsql(t, "stop(leader)", 10) })
+	programs, err := patroni.Config{Route: route.Hosts}.Find()
+	testenv.Require(t, err)
+	if !slices.Contains(os.Args, inSandbox) {
+		_, err = sandbox.Find(t.Context())
+		testenv.Require(t, err)
+		rerunInSandbox(t)
+		return
+	}
+	// The timeouts are long, so that a busy machine demotes no primary. They do not delay a switchover.
+	cfg := patroni.Config{
+		Programs: programs, Replication: patroni.Synchronous, TTL: 2 * time.Minute, LoopWait: time.Second, Retry: 30 * time.Second,
+		Reads: patroni.OfPrimary, Route: route.Hosts, Pool: 4, Dial: 10 * time.Second,
+	}
+	t.Run("stop", func(t *testing.T) { compareWithPsql(t, cfg, "stop(leader)", 10) })
 	t.Run("restart", func(t *testing.T) {
-		compareWithPsql(t, "restart(rolling, graceful, order=followers-first, switchover)", 45)
+		compareWithPsql(t, cfg, "restart(rolling, graceful, order=followers-first, switchover)", 45)
 	})
-	t.Run("replace", func(t *testing.T) { compareWithPsql(t, "replace(leader)", 45) })
+	t.Run("replace", func(t *testing.T) { compareWithPsql(t, cfg, "replace(leader)", 45) })
 }
 
 // compareWithPsql runs a trial with a fault that lasts for the given number of seconds.
-func compareWithPsql(t *testing.T, fault string, seconds int) {
-	cfg := config(t, route.Hosts)
+func compareWithPsql(t *testing.T, cfg patroni.Config, fault string, seconds int) {
 	var script *servertest.Outsider
 	text := fmt.Sprintf("{systems: [patroni], duration: %ds, load: {rate: 20}, probes: {rate: 20}, workload: {name: ycsb-a, keys: 20}, "+
 		"faults: [{at: 4s, for: %ds, fault: '%s'}]}", seconds+10, seconds, fault)
@@ -41,7 +58,7 @@ func compareWithPsql(t *testing.T, fault string, seconds int) {
 		for _, p := range w.Site.Places() {
 			args = append(args, p.Client)
 		}
-		script = servertest.Time(t, "../outage.sh", args...)
+		script = servertest.Time(t, "server/patroni/outage.sh", args...)
 		return c, nil
 	})
 	noise.Only(t, &s, analysis.GateEnough) // the load is too light for a p99
