@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/disk"
 	"nines/adapters/host/inproc"
 	"nines/adapters/link"
@@ -59,14 +58,7 @@ func TestBacklogOnSlowDisks(t *testing.T) {
 // onSlowDisks starts a system whose nodes fsync 2 MB per second.
 func onSlowDisks(t *testing.T, system string, seed uint64) func(context.Context, func(time.Time, bench.Event)) (bench.Cluster, error) {
 	t.Helper()
-	sys, err := adapters.Lookup(system)
-	if err != nil {
-		t.Fatal(err)
-	}
-	prepared, err := sys.Prepare(sys.Effective(nil))
-	if err != nil {
-		t.Fatal(err)
-	}
+	prepared := prepareSystem(t, system, nil)
 	lan, err := link.ParseProfile("lan")
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,6 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/adapters"
 	"nines/adapters/disk"
 	"nines/adapters/host/inproc"
 	"nines/adapters/link"
@@ -22,6 +21,8 @@ import (
 	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/run/protocols"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 	"nines/results"
 	"nines/workloads"
@@ -42,6 +43,21 @@ func (s *samples) Record(batch []bench.Sample) error {
 	return nil
 }
 
+// prepareSystem applies settings to an in-process system.
+func prepareSystem(t *testing.T, name string, settings map[string]string) setup.Prepared {
+	t.Helper()
+	all := protocols.All()
+	i := slices.Index(all.Names(), name)
+	if i < 0 {
+		t.Fatal(bench.UnknownName("system", name, all.Names()))
+	}
+	prepared, err := all[i].Prepare(setup.WithDefaults(all[i].Settings, settings))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return prepared
+}
+
 // ready configures a trial of a built-in system: YCSB-A at 200 op/s and 100 probes/s per node, on the
 // in-process host with a LAN and memory disks.
 func ready(t *testing.T, system string, nodes []string, settings map[string]string, steps ...chaos.Step) trial.Config {
@@ -52,14 +68,7 @@ func ready(t *testing.T, system string, nodes []string, settings map[string]stri
 // readyOn is like ready, with a modified host configuration.
 func readyOn(t *testing.T, tune func(*inproc.Config), system string, nodes []string, settings map[string]string, steps ...chaos.Step) trial.Config {
 	t.Helper()
-	sys, err := adapters.Lookup(system)
-	if err != nil {
-		t.Fatal(err)
-	}
-	prepared, err := sys.Prepare(sys.Effective(settings))
-	if err != nil {
-		t.Fatal(err)
-	}
+	prepared := prepareSystem(t, system, settings)
 	lan, err := link.ParseProfile("lan")
 	if err != nil {
 		t.Fatal(err)

@@ -129,7 +129,7 @@ func (c runCmd) planJob(ctx context.Context, job *k8sjob.Job) error {
 		trials = append(trials, assembly.Plan(p.Scenario)...)
 		job.Files = append(job.Files, c.localFiles(names[i])...)
 	}
-	if err := job.AddTrials(trials); err != nil {
+	if err := addTrialsToJob(job, trials); err != nil {
 		return exit.BadInput(err)
 	}
 	return nil

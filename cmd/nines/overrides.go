@@ -218,7 +218,7 @@ func (from scenarioSource) read(secrets *redact.Secrets, sets []scenario.Set, na
 	if problems != nil {
 		return nil, problems
 	}
-	return credentials.HideInScenario(secrets, s)
+	return credentials.HideInScenario(secrets, s, assembly.Catalog())
 }
 
 // systemIndexPrefix matches the start of an error about one element of systems.

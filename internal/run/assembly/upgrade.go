@@ -8,11 +8,12 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
 // UpgradeTo is the setting that names the second release of a real server.
-const UpgradeTo = "upgrade-to"
+const UpgradeTo = setup.UpgradeTo
 
 // UpgradeOf returns the release to which a system is upgraded, or nil if it has none.
 func UpgradeOf(sys *adapters.System, y scenario.System, nodes int) (*adapters.Release, error) {

@@ -18,6 +18,9 @@ const (
 	HostCaps = inproc.Caps | chaos.CanHostDown
 )
 
+// UpgradeTo is the setting that names the second release of a real server.
+const UpgradeTo = "upgrade-to"
+
 // ServerNames returns the names of the built-in real servers, for packages that must not import them.
 func ServerNames() []string {
 	return []string{

@@ -12,9 +12,10 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/cmd/nines/internal/clitest"
-	"nines/internal/run/assembly"
+	"nines/internal/run/protocols"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -94,12 +95,22 @@ func TestOutcome(t *testing.T) {
 	}
 }
 
+// trialsOf returns the trials of a scenario of in-process systems.
+func trialsOf(t *testing.T, text string) []setup.Trial {
+	t.Helper()
+	s, err := scenario.Parse("test.yaml", []byte(text), protocols.All().Catalog())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return setup.List(s)
+}
+
 // TestPlainLines checks the progress output when there is no terminal.
 func TestPlainLines(t *testing.T) {
-	s := clitest.Scenario(t, "{systems: [null], repeat: 2, duration: 20s}")
+	trials := trialsOf(t, "{systems: [null], repeat: 2, duration: 20s}")
 	var out bytes.Buffer
 	d := NewDisplay(&out, false)
-	for i, p := range assembly.Plan(s) {
+	for i, p := range trials {
 		p.Part = i + 1
 		g := d.Begin(Position{Index: i + 1, Total: 2}, p)
 		g.Update(TrialStatus{Phase: trial.Measuring, At: time.Second})
@@ -128,7 +139,7 @@ func TestPlainLines(t *testing.T) {
 
 // The estimate of the remaining time counts down during a trial.
 func TestTimeLeft(t *testing.T) {
-	p := assembly.Plan(clitest.Scenario(t, "{systems: [null], repeat: 2, duration: 60s}"))[0]
+	p := trialsOf(t, "{systems: [null], repeat: 2, duration: 60s}")[0]
 	messages := golden.Open(t)
 	for _, c := range []struct {
 		at   Position

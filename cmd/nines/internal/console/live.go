@@ -14,7 +14,7 @@ import (
 	"nines/analysis/report"
 	"nines/bench"
 	"nines/bench/watch"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -93,7 +93,7 @@ func (l *LivePage) serve(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(html) // the client may have disconnected
 }
 
-func (l *LivePage) begin(p assembly.Trial) {
+func (l *LivePage) begin(p setup.Trial) {
 	l.Start(results.Facts{Trial: p.Name, System: p.Label, Variant: p.Variant, Repeat: p.Repeat, Duration: p.Scenario.Duration})
 }
 

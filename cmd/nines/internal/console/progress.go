@@ -16,7 +16,7 @@ import (
 	"nines/bench/watch"
 	"nines/chaos"
 	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 )
 
 // A TrialProgress shows the progress of one trial on a [Display]. The caller closes it.
@@ -36,7 +36,7 @@ type TrialProgress struct {
 }
 
 // Begin announces a trial.
-func (d *Display) Begin(at Position, p assembly.Trial) *TrialProgress {
+func (d *Display) Begin(at Position, p setup.Trial) *TrialProgress {
 	s := p.Scenario
 	g := &TrialProgress{Display: d, Title: fmt.Sprintf("[%d/%d] %s", at.Index, at.Total, p.Label), warmup: s.Warmup, total: s.Warmup + s.Duration, Position: at, began: time.Now()}
 	if s.Repeat > 1 {

@@ -9,7 +9,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -17,8 +17,9 @@ import (
 // names, prints and records only that redacted scenario. The process of a trial receives the values on
 // its standard input, restores the scenario, and masks the values again in whatever it records.
 
-// HideInScenario returns the scenario with placeholders for its secrets.
-func HideInScenario(secrets *redact.Secrets, s *scenario.Scenario) (*scenario.Scenario, error) {
+// HideInScenario returns the scenario with placeholders for its secrets. It parses the redacted text
+// with cat.
+func HideInScenario(secrets *redact.Secrets, s *scenario.Scenario, cat scenario.Catalog) (*scenario.Scenario, error) {
 	text, err := s.YAML()
 	if err != nil {
 		return nil, fmt.Errorf("write the effective scenario: %w", err)
@@ -42,7 +43,7 @@ func HideInScenario(secrets *redact.Secrets, s *scenario.Scenario) (*scenario.Sc
 	if hidden == nil {
 		return s, err
 	}
-	if s, err = scenario.Recall(s.Name, hidden, assembly.Catalog()); err != nil {
+	if s, err = scenario.Recall(s.Name, hidden, cat); err != nil {
 		return nil, fmt.Errorf("redact the scenario: %w", err)
 	}
 	return s, nil
@@ -65,7 +66,7 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 		facts.Notes[name] = secrets.Message(note)
 	}
 	for name, value := range facts.Settings {
-		own := strings.TrimPrefix(name, assembly.UpgradeTo+".")
+		own := strings.TrimPrefix(name, setup.UpgradeTo+".")
 		if field, _, _ := strings.Cut(own, "."); field == "args" || field == "env" {
 			facts.Settings[name] = secrets.Text(value)
 		} else if assignment := own + "="; redact.Text(assignment+"value") != assignment+"value" { // a secret among the settings of a system file

@@ -146,7 +146,7 @@ func (s *session) reopen(ctx context.Context) (err error) {
 			s.record.Budget = max(s.record.Budget, state.Searched()+s.More/time.Duration(len(s.record.Searches)))
 		}
 	}
-	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario)
+	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario, assembly.Catalog())
 	return err
 }
 

@@ -38,8 +38,8 @@ type Job struct {
 	SecretKeys  map[string]string // variable name -> Secret key that holds its value
 	SecretFiles map[string]string // variable name -> Secret key whose mounted path is its value
 
-	createsObjects bool // some trial runs on the Kubernetes host
-	privileged     bool // some trial creates privileged pods
+	CreatesObjects bool // some trial runs on the Kubernetes host
+	Privileged     bool // some trial creates privileged pods
 }
 
 // Check validates the names and the text of the arguments.

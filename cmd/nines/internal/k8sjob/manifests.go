@@ -74,9 +74,9 @@ func (j *Job) instructions() string {
 		text += "# Do not delete these objects all at once while the Job runs: its pod needs the Role to clean up.\n"
 	}
 	switch {
-	case j.privileged:
+	case j.Privileged:
 		text += "# The Job creates PRIVILEGED pods, which are not listed here (see: nines k8s manifests).\n"
-	case j.createsObjects:
+	case j.CreatesObjects:
 		text += "# The Job creates further objects, which are not listed here (see: nines k8s manifests).\n"
 	}
 	return text

@@ -18,6 +18,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 
@@ -72,7 +73,7 @@ func ReadClaims(secrets *redact.Secrets, file string) (*claims.File, error) {
 		return nil, err
 	}
 	for i, e := range all.Experiments {
-		if all.Experiments[i].Scenario, err = credentials.HideInScenario(secrets, e.Scenario); err != nil {
+		if all.Experiments[i].Scenario, err = credentials.HideInScenario(secrets, e.Scenario, assembly.Catalog()); err != nil {
 			return nil, err
 		}
 	}

@@ -1,21 +1,22 @@
-package k8sjob
+package main
 
 import (
 	"fmt"
 
+	"nines/cmd/nines/internal/k8sjob"
 	"nines/internal/run/assembly"
 )
 
-// AddTrials gives the Job the permissions that the trials of a run need. It rejects trials that cannot
+// addTrialsToJob gives a Job the permissions that the trials of a run need. It rejects trials that cannot
 // run in an unprivileged pod.
-func (j *Job) AddTrials(trials []assembly.Trial) error {
+func addTrialsToJob(j *k8sjob.Job, trials []assembly.Trial) error {
 	for _, p := range trials {
 		if h := assembly.HostFor(p); h.Boxed || h.Listed {
 			return fmt.Errorf("a Job cannot run %s on host %s: add --endpoints for an existing cluster, or --host kubernetes", p.Label, h.Name)
 		}
 		x, err := assembly.Specify(p)
 		if err == nil && assembly.HostFor(p).Name == assembly.Kubernetes {
-			err = j.addPods(x)
+			err = addPodsToJob(j, x)
 		}
 		if err != nil {
 			return err
@@ -26,9 +27,9 @@ func (j *Job) AddTrials(trials []assembly.Trial) error {
 	return nil
 }
 
-// addPods notes the objects that a trial on the Kubernetes host creates.
-func (j *Job) addPods(x *assembly.Spec) error {
+// addPodsToJob notes the objects that a trial on the Kubernetes host creates.
+func addPodsToJob(j *k8sjob.Job, x *assembly.Spec) error {
 	what, err := x.Pods()
-	j.createsObjects, j.privileged = true, j.privileged || what.Privileged
+	j.CreatesObjects, j.Privileged = true, j.Privileged || what.Privileged
 	return err
 }
