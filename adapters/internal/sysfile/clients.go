@@ -29,7 +29,7 @@ func protocols() []protocol {
 		{name: "postgres", newClient: asClient(postgres.New), readsFromLeader: true},
 		{name: "mysql", newClient: asClient(mysqlclient.New), readsFromLeader: true},
 		{name: "mongodb", newClient: asClient(mongoclient.New), readsFromLeader: true, findsShards: true},
-		{name: "redis", newClient: asClient(redis.New), findsShards: true},
+		{name: "redis", newClient: redis.New, findsShards: true},
 		{name: "etcd", newClient: asClient(etcd.New)},
 		{name: "amqp", newClient: asClient(amqpclient.New)},
 		{name: maelstromProtocol, newClient: asClient(maelstrom.New)},

@@ -35,8 +35,11 @@ type Client struct {
 	world   *host.World // set by Attach; its places have their ports
 }
 
-// New returns a client. Its only option is wait, the number of replicas that must acknowledge each write.
-func New(c wire.Config) (*Client, error) {
+// New returns a [*Client]. Its only option is wait, the number of replicas that must acknowledge each write.
+//
+// The result is an interface, because a package that can reach the types of go-redis compiles wrappers
+// for all their methods, which takes seconds.
+func New(c wire.Config) (wire.Client, error) {
 	for name := range c.Options {
 		if name != "wait" {
 			return nil, bench.UnknownName("option", name, []string{"wait"})

@@ -56,10 +56,11 @@ func start(t *testing.T, config wire.Config, args func() []string) *cluster {
 		argv := []string{testenv.Program(t, "redis-server"), "--bind", "127.0.0.1", "--port", port(c.nodes[name].Client), "--save", ""}
 		nodetest.Serve(t, c.nodes[name].Client, append(argv, args()...)...)
 	}
-	var err error
-	if c.Client, err = redis.New(config); err != nil {
+	client, err := redis.New(config)
+	if err != nil {
 		t.Fatal(err)
 	}
+	c.Client = client.(*redis.Client)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
@@ -200,7 +201,7 @@ func TestOnlyKnownErrorRepliesAreRejections(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := cluster{client, t, map[string]host.Place{"n1": {Name: "n1", Client: l.Addr().String()}}}
+		c := cluster{client.(*redis.Client), t, map[string]host.Place{"n1": {Name: "n1", Client: l.Addr().String()}}}
 		_, err = c.ask("n1", bench.Op{Kind: bench.Write, Key: 1, Arg: 1})
 		if err == nil || !strings.Contains(err.Error(), reply) || errors.Is(err, bench.ErrRejected) != rejected {
 			t.Errorf("%s: %v, want rejected to be %t", reply, err, rejected)
