@@ -1,7 +1,10 @@
 package testenv
 
 import (
+	"fmt"
+	"iter"
 	"os"
+	"strconv"
 	"testing"
 )
 
@@ -23,4 +26,39 @@ func Seeds[T ~int | ~uint64](few, many T) T {
 		return many
 	}
 	return few
+}
+
+// maxFirstSeed leaves room for the seeds that follow it in an int of 32 bits.
+const maxFirstSeed = 1_000_000_000
+
+// FirstSeed returns the value of NINES_FIRST_SEED, which make test-all draws at random, or 0 if it is unset. It
+// panics if the value is malformed.
+//
+// Only a test whose assertions hold for every seed may start from it. A test of a rate or a count that chance
+// can miss keeps fixed seeds, so that every failure means a bug.
+func FirstSeed() uint64 {
+	text := os.Getenv(FirstSeedVariable)
+	if text == "" {
+		return 0
+	}
+	seed, err := strconv.ParseUint(text, 10, 64)
+	if err != nil || seed > maxFirstSeed {
+		panic(fmt.Sprintf("%s=%s: want an integer from 0 to %d", FirstSeedVariable, text, maxFirstSeed))
+	}
+	return seed
+}
+
+// SeedRange yields consecutive seeds from [FirstSeed], as many as [Seeds] chooses. A failure must name its seed.
+func SeedRange(few, many int) iter.Seq[uint64] { return ConsecutiveSeeds(Seeds(few, many)) }
+
+// ConsecutiveSeeds yields n seeds from [FirstSeed]. It is [SeedRange] for a test that also needs their number.
+func ConsecutiveSeeds[T ~int | ~uint64](n T) iter.Seq[uint64] {
+	first := FirstSeed()
+	return func(yield func(uint64) bool) {
+		for i := range uint64(n) {
+			if !yield(first + i) {
+				return
+			}
+		}
+	}
 }
