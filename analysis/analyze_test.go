@@ -16,6 +16,7 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
 	"nines/internal/base/recorded"
+	"nines/internal/test/property"
 	"nines/results"
 )
 
@@ -116,7 +117,7 @@ func TestOrderDoesNotMatter(t *testing.T) {
 
 // A history that runs k times slower has outages k times as long, and the same ratios.
 func TestTimeScales(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		from := time.Duration(rapid.IntRange(1, 500).Draw(t, "from")) * msec
 		stall := record.Period{From: from, To: from + time.Duration(rapid.IntRange(1, 400).Draw(t, "length"))*msec}
 		in := recordtest.Probed(rapid.SampledFrom([]int{1, 2, 4}).Draw(t, "nodes"), time.Second, msec, stall) // these node counts divide the probe period evenly

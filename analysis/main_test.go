@@ -5,10 +5,10 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/test/testenv"
+	"nines/internal/test/property"
 )
 
 func TestMain(m *testing.M) {
-	testenv.RapidChecks(25, 100)
+	property.SetChecks(25, 100)
 	goleak.VerifyTestMain(m)
 }

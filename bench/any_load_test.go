@@ -13,13 +13,14 @@ import (
 
 	"nines/adapters/null"
 	"nines/bench"
+	"nines/internal/test/property"
 	"nines/workloads"
 )
 
 // For any load and any system behavior, the counts add up and sessions are sequential. The load helper
 // checks both.
 func TestAnyLoad(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		draw := func(name string, lo, hi int) int { return rapid.IntRange(lo, hi).Draw(rt, name) }
 		nodes, warmup, until := draw("nodes", 1, 3), time.Duration(draw("warmup", 0, 200))*ms, 500*ms
 		system := null.Config{

@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 )
 
 // profiles has every profile shape, with analytically derived expectations.
@@ -163,7 +164,7 @@ func TestConstantProfile(t *testing.T) {
 // For any profile, the cumulative rate never decreases, its slope does not exceed the peak rate, and the
 // number of evenly spaced arrivals matches it.
 func TestAnyProfile(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		p, until := anyProfile(t), time.Duration(rapid.Int64Range(1, 20_000).Draw(t, "until ms"))*ms
 		expected, peak := p.Expected(until), p.Peak(until)
 		last := 0.0

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 func TestProgress(t *testing.T) {
@@ -47,7 +48,7 @@ func TestBuckets(t *testing.T) {
 		}
 		return p.Now().P50
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		d := time.Duration(rapid.Int64Range(0, math.MaxInt64).Draw(t, "ns") >> rapid.IntRange(0, 62).Draw(t, "shift"))
 		if m := midpoint(d); math.Abs(float64(m-d)) > float64(d)/16+0.5 {
 			t.Fatalf("%d ns is in a bucket whose midpoint is %d ns", d, m)

@@ -11,6 +11,7 @@ import (
 
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 )
 
 func TestCheck(t *testing.T) {
@@ -162,7 +163,7 @@ func TestChoose(t *testing.T) {
 // TestChooseProperties checks that a possible fault resolves to existing nodes under every permutation,
 // that partitions have disjoint sides, and that the seed determines the result.
 func TestChooseProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		f := genFault().Draw(t, "fault")
 		if partsOf(f) == nil {
 			t.Skip("the parts of this fault resolve their targets separately")

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/internal/test/golden"
+	"nines/internal/test/property"
 )
 
 func TestParseCanonical(t *testing.T) {
@@ -328,7 +329,7 @@ func genPart(targets []string) *rapid.Generator[string] {
 }
 
 func TestParseRoundTrip(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		f := genFault().Draw(t, "fault")
 		again, err := Parse(f.String())
 		if err != nil {

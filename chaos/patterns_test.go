@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // reach returns the nodes that each node reaches, including itself, when the given links are cut.
@@ -37,7 +39,7 @@ func checkSymmetric(t *rapid.T, cut []link) {
 // Each node reaches a different majority. It is the smallest majority, or one node more where that is
 // impossible.
 func TestRing(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(4, 15).Draw(t, "nodes")
 		cut, _ := ringPattern(rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0)), nil, nodeNames(n))
 		checkSymmetric(t, cut)
@@ -74,7 +76,7 @@ func TestLinks(t *testing.T) {
 
 // TestBridge: the halves do not reach each other, and the bridge reaches all.
 func TestBridge(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(3, 9).Draw(t, "nodes")
 		bridge := rapid.IntRange(0, n-1).Draw(t, "bridge")
 		cut, _ := bridgePattern(rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0)), [][]int{{bridge}}, nodeNames(n))

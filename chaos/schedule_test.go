@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/internal/test/golden"
+	"nines/internal/test/property"
 )
 
 const s = time.Second
@@ -70,7 +71,7 @@ func TestExpandProperties(t *testing.T) {
 		}
 		return st
 	})
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		steps := rapid.SliceOfN(step, 1, 4).Draw(t, "steps")
 		const period = 20 * s
 		list := Expand(steps, 7, period)

@@ -14,6 +14,7 @@ import (
 
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 )
 
 const (
@@ -69,7 +70,7 @@ func TestTimetables(t *testing.T) {
 // In each round, all nodes are clogged one by one and unclogged in another order. A link is clogged
 // exactly while one of its ends is.
 func TestSwizzlePhases(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(2, 6).Draw(t, "nodes")
 		k := rapid.IntRange(1, n).Draw(t, "hit")
 		f := mustSimple(t, "swizzle(all, 1s)")
@@ -129,7 +130,7 @@ func mustSimple(t *rapid.T, text string) *fault {
 
 // Each link starts down, and keeps each state for a time within the jitter.
 func TestFlakyPhases(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(2, 5).Draw(t, "nodes")
 		f := mustSimple(t, rapid.SampledFrom([]string{"flaky(n1, 50ms ± 50ms)", "flaky(n1 -> rest, 50ms ± 20ms)", "flaky(n1, 50ms)"}).Draw(t, "fault"))
 		on := [][]int{{0}, identityPerm(n)[1:]}[:len(f.on)]

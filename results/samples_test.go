@@ -18,6 +18,7 @@ import (
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 )
 
 // some returns samples of every kind, outcome and class, with extreme values.
@@ -156,7 +157,7 @@ func TestSamplesWithoutTries(t *testing.T) {
 
 func TestSamplesRoundTripAny(t *testing.T) {
 	dir := t.TempDir()
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		want := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) bench.Sample {
 			instant := rapid.Int64()
 			return bench.Sample{

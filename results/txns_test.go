@@ -19,6 +19,7 @@ import (
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 )
 
 // someTxns are transactions of 1 to 8 micro-operations of every kind; every
@@ -140,7 +141,7 @@ func TestLongLists(t *testing.T) {
 
 func TestTxnsRoundTripAny(t *testing.T) {
 	dir := t.TempDir()
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var want []bench.TxnRecord
 		for range rapid.IntRange(0, 8).Draw(t, "txns") {
 			r := bench.TxnRecord{ID: rapid.Uint64().Draw(t, "id"), Txn: &bench.Txn{}}

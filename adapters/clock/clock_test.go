@@ -10,6 +10,7 @@ import (
 
 	"nines/chaos"
 	"nines/internal/base/eventloop"
+	"nines/internal/test/property"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -124,7 +125,7 @@ func TestTicker(t *testing.T) {
 // However faults overlap, the clock goes back only when it is stepped, and runs at normal speed after
 // healing.
 func TestOverlap(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		rates := rapid.SliceOfN(rapid.Float64Range(-0.9, 9), 1, 5).Draw(rt, "rates")
 		order := rapid.Permutation(rates).Draw(rt, "order")
 		var c Clock

@@ -15,6 +15,7 @@ import (
 	"nines/adapters/replica/step"
 	"nines/bench"
 	"nines/internal/test/golden"
+	"nines/internal/test/property"
 )
 
 // idle is a protocol that does nothing.
@@ -87,7 +88,7 @@ func TestKeysAreSpreadOverShards(t *testing.T) {
 
 // Each part has only its participant's keys, and merge restores the order of the micro-operations.
 func TestSplitAndMerge(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		nodes := rapid.IntRange(1, 5).Draw(t, "nodes")
 		op := bench.Op{Kind: bench.Transact, Arg: 1, Txn: &bench.Txn{}}
 		for _, key := range rapid.SliceOfN(rapid.Uint64Range(0, 20), 1, 10).Draw(t, "keys") {
@@ -124,7 +125,7 @@ func TestLockKeys(t *testing.T) {
 // Finished transactions stay finished, including those of the coordinator's earlier epochs. Those below
 // its low-water mark are forgotten.
 func TestSeen(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var s seen
 		over, low := make(map[uint64]bool), uint64(0)
 		seqs := rapid.Custom(func(t *rapid.T) uint64 {
@@ -164,7 +165,7 @@ func TestSeen(t *testing.T) {
 // Recovery from the log, or from a snapshot and the rest of the log, restores the same values, outcomes,
 // locks and in-doubt parts.
 func TestRecover(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		n, p := newNode(0, 2)
 		if err := n.Recover(step.Stable{}); err != nil {
 			rt.Fatal(err)

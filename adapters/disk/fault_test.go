@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
+	"nines/internal/test/property"
 )
 
 // media returns a configuration for each medium. Both must behave the same.
@@ -135,7 +136,7 @@ func tear(t *rapid.T, cfg Config, synced, tail []Record, seed uint64, killed boo
 func TestTorn(t *testing.T) {
 	n := 0
 	fewer, some := 0, 0
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		draw := rapid.Custom(func(t *rapid.T) Record {
 			fill := rapid.SampledFrom([]byte{0, 0xa5}).Draw(t, "fill")
 			return Record{Kind: 1, Index: 7, Data: bytes.Repeat([]byte{fill}, rapid.SampledFrom([]int{0, 1, 30, 600, 1500}).Draw(t, "size"))}

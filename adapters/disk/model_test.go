@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // model is a simple reference implementation of a disk: segments of records, of which a durable prefix
@@ -80,10 +82,12 @@ func (w *model) all() []Record {
 // Crashes at random points lose exactly what was not synced, and compaction
 // drops exactly the segments that it may.
 func TestAgainstModel(t *testing.T) {
-	t.Run("memory", rapid.MakeCheck(func(t *rapid.T) { checkAgainstModel(t, "", 60) }))
+	t.Run("memory", func(t *testing.T) {
+		property.Check(t, func(t *rapid.T) { checkAgainstModel(t, "", 60) })
+	})
 	t.Run("files", func(t *testing.T) {
 		n := 0
-		rapid.Check(t, func(rt *rapid.T) {
+		property.Check(t, func(rt *rapid.T) {
 			n++
 			checkAgainstModel(rt, fmt.Sprintf("%s/%d", t.TempDir(), n), 12)
 		})

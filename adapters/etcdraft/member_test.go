@@ -9,13 +9,14 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/adapters/replica"
+	"nines/internal/test/property"
 )
 
 // Member IDs are unique and map back to their members.
 func TestMemberIDs(t *testing.T) {
 	env := replica.Env{Members: []string{"a", "b", "c"}, Spares: []string{"d"}}
 	seen := make(map[uint64]replica.Member)
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		m := replica.Member{
 			Node: rapid.SampledFrom([]string{"a", "b", "c", "d"}).Draw(t, "node"),
 			Life: rapid.Uint64Range(0, 1<<40).Draw(t, "life"),

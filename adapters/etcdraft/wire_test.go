@@ -6,6 +6,8 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // TestWireSize compares wireSize with proto.Size.
@@ -19,7 +21,7 @@ func TestWireSize(t *testing.T) {
 		}
 		return e
 	})
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		m := &pb.Message{
 			Type: pb.MsgApp.Enum(), To: number.Draw(t, "to"), From: number.Draw(t, "from"),
 			Term: number.Draw(t, "term"), LogTerm: number.Draw(t, "log term"), Index: number.Draw(t, "index"),

@@ -5,11 +5,13 @@ import (
 
 	"github.com/hashicorp/raft"
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // TestEntries compares entries with a map.
 func TestEntries(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var s entries
 		model := map[uint64]uint64{} // term by index
 		var first, next uint64

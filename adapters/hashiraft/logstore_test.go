@@ -13,6 +13,7 @@ import (
 
 	"nines/adapters/disk"
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // stores is a node's stores on a disk that survives crashes.
@@ -93,7 +94,7 @@ func (m *model) cut(first, next uint64) {
 // TestLogStore performs the library's store operations with random crashes, and compares the result with
 // the model. Everything acknowledged must survive.
 func TestLogStore(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		s := newStores(t)
 		m := &model{entries: map[uint64]string{}, first: 1, next: 1, stable: map[string]uint64{}}
 		for term := uint64(1); term <= uint64(rapid.IntRange(1, 40).Draw(rt, "steps")); term++ {

@@ -11,6 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
+	"nines/internal/test/property"
 )
 
 func drawCommand(t *rapid.T) Command {
@@ -30,7 +31,7 @@ func drawCommand(t *rapid.T) Command {
 }
 
 func TestCommandRoundTrip(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		c := drawCommand(t)
 		b := c.AppendTo([]byte("before"))
 		if want := len("before") + c.Len(); len(b) != want {

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // micro generates a valid micro-operation.
@@ -25,7 +26,7 @@ var micro = rapid.Custom(func(t *rapid.T) bench.Micro {
 // rejected.
 func TestEncodings(t *testing.T) {
 	rest := []byte("rest")
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		check := func(b []byte, size int, decode func([]byte) (any, []byte, error), want any) {
 			t.Helper()
 			if len(b) != size {

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // model is a simple reference implementation of State.
@@ -157,7 +158,7 @@ var modelCommand = rapid.Custom(func(t *rapid.T) Command {
 // occasionally restored from a snapshot.
 func TestAgainstModel(t *testing.T) {
 	var aborted int
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		const capacity = 3
 		w := &model{capacity: capacity, keys: make(map[uint64]modelKey)}
 		m, moved := newState(capacity), newState(capacity)

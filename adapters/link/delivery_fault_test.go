@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
+	"nines/internal/test/property"
 )
 
 // spaced returns a two-node profile with the given one-way delay.
@@ -251,7 +252,7 @@ func TestReset(t *testing.T) {
 func TestNoSpuriousMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		noDeadline := struct{ testing.TB }{t} // the deadline is in real time
-		rapid.Check(noDeadline, func(t *rapid.T) {
+		property.Check(noDeadline, func(t *rapid.T) {
 			f, err := New(Config{Nodes: []string{"a", "b"}, Seed: rapid.Uint64().Draw(t, "seed")})
 			if err != nil {
 				t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
+	"nines/internal/test/property"
 )
 
 var _ chaos.Linker = (*Fabric)(nil)
@@ -191,7 +192,7 @@ func TestJitter(t *testing.T) {
 func TestOrderIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		noDeadline := struct{ testing.TB }{t} // the deadline is in real time
-		rapid.Check(noDeadline, func(t *rapid.T) {
+		property.Check(noDeadline, func(t *rapid.T) {
 			f, err := New(Config{Nodes: []string{"a", "b"}, Seed: rapid.Uint64().Draw(t, "seed")})
 			if err != nil {
 				t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"nines/chaos"
 	"nines/internal/test/golden"
+	"nines/internal/test/property"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -147,7 +148,7 @@ func TestArrivalTimes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := []string{"a", "b", "c"}
 		noDeadline := struct{ testing.TB }{t} // the deadline is in real time
-		rapid.Check(noDeadline, func(t *rapid.T) {
+		property.Check(noDeadline, func(t *rapid.T) {
 			rtt := make([][]time.Duration, len(nodes))
 			for i := range nodes {
 				rtt[i] = make([]time.Duration, len(nodes))

@@ -9,11 +9,12 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // To a single client, the store behaves like a map.
 func TestStoreIsAMap(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var s store
 		want := map[uint64]uint64{}
 		keys := []uint64{0, 1, pageSize - 1, pageSize, pages*pageSize - 1, pages * pageSize, 1<<62 | 1, math.MaxUint64}

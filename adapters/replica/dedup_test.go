@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // TestCallers compares callers with an unbounded model. A call is submitted for each request that is
@@ -22,7 +23,7 @@ func TestCallers(t *testing.T) {
 		call     *caller
 		requests requests // the requests in flight
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var a callers
 		all := make(map[int]*known)
 		for range rapid.IntRange(1, 50).Draw(t, "requests") {

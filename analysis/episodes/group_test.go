@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/analysis"
+	"nines/internal/test/property"
 	"nines/results"
 )
 
@@ -44,7 +45,7 @@ func encoded(t interface{ Fatal(...any) }, v any) string {
 }
 
 func TestOrderDoesNotMatter(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		list := randomEpisodes(t, 1)
 		want := encoded(t, Analyze(list))
 		if got := encoded(t, Analyze(rapid.Permutation(list).Draw(t, "order"))); got != want {
@@ -55,7 +56,7 @@ func TestOrderDoesNotMatter(t *testing.T) {
 
 // Writing, reading and merging sets gives the same result as a single run.
 func TestMerge(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		a, b := randomEpisodes(t, 1), randomEpisodes(t, 2)
 		want := encoded(t, Analyze(slices.Concat(a, b)))
 		var sets []Set
@@ -74,7 +75,7 @@ func TestMerge(t *testing.T) {
 
 // Doubling all times doubles the quantiles and bounds, and keeps the probabilities.
 func TestScale(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var once, twice []Bound
 		for range rapid.IntRange(0, 60).Draw(t, "n") {
 			b := Bound{float64(rapid.IntRange(0, 50).Draw(t, "value")), rapid.IntRange(0, 4).Draw(t, "censored") == 0}

@@ -3,10 +3,10 @@ package episodes
 import (
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/test/property"
 )
 
 func TestMain(m *testing.M) {
-	testenv.RapidChecks(25, 100)
+	property.SetChecks(25, 100)
 	m.Run()
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // The bounds for k = 0 and k = n have a closed form; the others solve
@@ -32,7 +34,7 @@ func TestProportion(t *testing.T) {
 }
 
 func TestProportionSolvesItsEquations(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 300).Draw(t, "n")
 		k := rapid.IntRange(0, n).Draw(t, "k")
 		i := Proportion(k, n, 0.95)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 var (
@@ -140,7 +142,7 @@ func slowAtMost(k, n int, p float64) float64 {
 
 // The ranks are the narrowest that exclude no more than allowed at each end.
 func TestQuantileRanksAreTight(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 400).Draw(t, "n")
 		q := rapid.Float64Range(0.01, 0.99).Draw(t, "q")
 		level := rapid.SampledFrom([]float64{0.5, 0.8, 0.9, 0.95, 0.99}).Draw(t, "level")

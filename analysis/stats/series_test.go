@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 func randomness(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 9)) }
@@ -96,7 +98,7 @@ func TestEffectiveSize(t *testing.T) {
 }
 
 func TestEffectiveSizeIsAtMostAll(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		x := rapid.SliceOfN(rapid.Float64Range(-100, 100), 4, 60).Draw(t, "x")
 		if got := EffectiveSize(x); got <= 0 || got > float64(len(x)) {
 			t.Fatalf("%v of %d", got, len(x))
@@ -133,7 +135,7 @@ func TestMSER5(t *testing.T) {
 }
 
 func TestSquaredErrors(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		x := rapid.SliceOfN(rapid.Float64Range(-100, 100), 1, 30).Draw(t, "x")
 		for d, got := range squaredErrors(x) {
 			rest, sum := x[d:], 0.0

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // sixMP and placebo return leukaemia remission times in weeks, under 6-mercaptopurine and under a
@@ -188,7 +190,7 @@ func TestSurvivalOfFewOrStrangeValues(t *testing.T) {
 // Without censoring, the curve is the fraction of larger values and its quantiles are nearest ranks.
 // Censoring never shortens the estimated durations.
 func TestSurvivalProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		x := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) float64 { return float64(rapid.IntRange(0, 20).Draw(t, "v")) }), 1, 40).Draw(t, "x")
 		q := rapid.Float64Range(0.01, 0.99).Draw(t, "q")
 		plain := KaplanMeier(seen(x...))

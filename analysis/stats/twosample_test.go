@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // placentas returns the permeability of placentas at term and earlier (Hollander, Wolfe and Chicken
@@ -74,7 +76,7 @@ func slowMannWhitney(a, b []float64) float64 {
 }
 
 func TestMannWhitneyIsExact(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		side := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) float64 {
 			return rapid.SampledFrom([]float64{1, 2, 3, 5, 8, 13, math.Inf(1)}).Draw(t, "v")
 		}), 1, 5)
@@ -159,7 +161,7 @@ func TestShift(t *testing.T) {
 
 // The interval holds exactly the shifts that the test would not reject, including its ends.
 func TestShiftAgreesWithMannWhitney(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		side := rapid.SliceOfN(rapid.Float64Range(0, 100), 4, 9)
 		a, b := side.Draw(t, "a"), side.Draw(t, "b")
 		diff, i, ok := Shift(a, b, 0.95)
@@ -218,7 +220,7 @@ func TestHolm(t *testing.T) {
 }
 
 func TestHolmProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		p := rapid.SliceOf(rapid.Float64Range(0, 1)).Draw(t, "p")
 		got := Holm(p)
 		for i := range p {

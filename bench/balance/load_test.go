@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // mix makes reads and writes of one key.
@@ -59,7 +60,7 @@ func flaky(rng *rand.Rand, service time.Duration, fails float64) func(int, *benc
 // their limits and budgets; and no request or session is left at the end. The fake checks that sessions
 // are sequential and are not reused after an unknown outcome.
 func TestAnyPolicy(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		base := rapid.SampledFrom([]string{"round-robin", "random", "two-choices", "least-loaded", "pinned(n1)", "leader"}).Draw(rt, "policy")
 		budget := rapid.IntRange(1, 100).Draw(rt, "budget")
 		tries := rapid.IntRange(2, 6).Draw(rt, "tries")

@@ -18,6 +18,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
+	"nines/internal/test/property"
 )
 
 // An exposed is a parsed scrape: values by series, and types by family.
@@ -59,7 +60,7 @@ var released = map[string]string{
 
 // Every family is served, whatever bytes the names from the user contain.
 func TestExpositionParses(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		name := rapid.Custom(func(t *rapid.T) string {
 			return string(rapid.SliceOf(rapid.Byte()).Draw(t, "bytes")) + rapid.String().Draw(t, "text")
 		})

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // samples draws operations of all classes and outcomes.
@@ -29,7 +30,7 @@ func samples(t *rapid.T) []bench.Sample {
 // For any samples and batch sizes, the tally matches a naive count.
 func TestTallyCountsWhatIsRecorded(t *testing.T) {
 	const deadline = 100 * time.Millisecond
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		all := samples(t)
 		tally := NewTally(deadline, nil, nil)
 		for left := all; len(left) > 0; {

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 const ms = time.Millisecond
@@ -19,7 +21,7 @@ func TestRemoveIgnoresOrder(t *testing.T) {
 		from := time.Duration(rapid.IntRange(0, 1000).Draw(t, "from"))
 		return period(from, from+time.Duration(rapid.IntRange(1, 300).Draw(t, "length")))
 	})
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		cuts := rapid.SliceOfN(somePeriod, 0, 5).Draw(t, "cuts")
 		a := (&BlindSpots{Unobserved: cuts}).Remove(period(100, 900), 30*ms)
 		b := (&BlindSpots{Unobserved: rapid.Permutation(cuts).Draw(t, "order")}).Remove(period(100, 900), 30*ms)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"nines/internal/test/property"
 )
 
 // observations adds the periods of the outages.
@@ -92,7 +94,7 @@ func TestTrafficHangsUntilTheEnd(t *testing.T) {
 // TestTrafficResolution checks that the true length of an outage is within the stated resolution, for open
 // and closed loops, and for a service that refuses, delays or drops requests.
 func TestTrafficResolution(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		draw := func(name string, least, most int) time.Duration {
 			return time.Duration(rapid.IntRange(least, most).Draw(t, name)) * time.Millisecond
 		}

@@ -14,6 +14,7 @@ import (
 	"nines/internal/base/text"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 	"nines/results"
 )
 
@@ -218,7 +219,7 @@ func TestParseTime(t *testing.T) {
 			t.Errorf("%q is %v", text, got)
 		}
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		want := time.Duration(rapid.Int64Range(-9e15, 9e15).Draw(t, "ns"))
 		if got, ok := table.ParseTime(appendMillis(nil, want), time.Millisecond, false); !ok || got != want {
 			t.Fatalf("%d is written %s and read %d", want, appendMillis(nil, want), got)

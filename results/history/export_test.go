@@ -17,6 +17,7 @@ import (
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
+	"nines/internal/test/property"
 	"nines/results"
 )
 
@@ -157,7 +158,7 @@ func (h *History) transact(t *rapid.T, s *bench.Sample, next func() uint64) {
 
 // A history survives a round trip through CSV.
 func TestRoundTripCSV(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		h := anyHistory(t)
 		var text bytes.Buffer
 		if err := WriteCSV(&text, h); err != nil {
@@ -216,7 +217,7 @@ func metricsOf(h *History) string {
 // A history survives a round trip through EDN, except for dropped operations and for plain operations
 // among Elle's transactions. An unanswered read of a queue may come back as failed.
 func TestRoundTripEDN(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		h := anyHistory(t)
 		h.Samples = slices.DeleteFunc(h.Samples, func(s bench.Sample) bool {
 			unanswered := s.Outcome == bench.Unknown && s.Kind == bench.Transact && h.Facts.Object == bench.Queues

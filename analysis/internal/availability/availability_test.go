@@ -7,13 +7,13 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/test/property"
 )
 
 const msec = time.Millisecond
 
 func TestMain(m *testing.M) {
-	testenv.RapidChecks(25, 100)
+	property.SetChecks(25, 100)
 	m.Run()
 }
 

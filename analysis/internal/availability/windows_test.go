@@ -13,6 +13,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // sumsOf puts counts on a grid of bins of 10 ms.
@@ -130,7 +131,7 @@ func history(t *rapid.T) record.Input {
 // TestWindowsOfAnyHistory compares the prefix sums with direct counting, the whole period with the plain
 // ratios, and the parts with the whole.
 func TestWindowsOfAnyHistory(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		in := history(t)
 		tr := newTrial(in)
 		b := tr.Grid()
@@ -192,7 +193,7 @@ func counted(tr *trial, n int) (ratio float64, at int, ok bool) {
 
 // TestBinSpreader compares each bin's total with the overlap of the stretches.
 func TestBinSpreader(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		const bin, n = 10, 12
 		d, want := newBinSpreader(n+1), make([]int64, n+1)
 		for range rapid.IntRange(0, 8).Draw(t, "stretches") {

@@ -12,13 +12,13 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
 	"nines/internal/outage"
-	"nines/internal/test/testenv"
+	"nines/internal/test/property"
 )
 
 const msec = time.Millisecond
 
 func TestMain(m *testing.M) {
-	testenv.RapidChecks(25, 100)
+	property.SetChecks(25, 100)
 	m.Run()
 }
 
@@ -37,7 +37,7 @@ func analyze(in record.Input) Result {
 // An outage of only writes, or only reads, is measured to within one period of that kind, for any number
 // of nodes and any phase. It affects neither the other kind nor the gaps of all probes together.
 func TestOutageOfOneKind(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 5).Draw(t, "nodes")
 		length := time.Duration(rapid.Int64Range(int64(outage.ShortSilence), int64(3*time.Second)).Draw(t, "length"))
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(2*time.Second)).Draw(t, "from"))

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/test/property"
 	"nines/results"
 )
 
@@ -66,7 +67,7 @@ func sameOutages(t *testing.T, what string, got Outages, want []Outage) {
 
 // Stalls of any length and phase, on any number of nodes, are measured to within one probe period.
 func TestStallsAreFound(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 5).Draw(t, "nodes")
 		length := time.Duration(rapid.Int64Range(1, int64(3*time.Second)).Draw(t, "length"))
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(2*time.Second)).Draw(t, "from"))
@@ -116,7 +117,7 @@ func found(t *rapid.T, what string, o Outages, stall record.Period, length time.
 // Two of three nodes never respond. A stall of the third is then a full outage, and is measured to
 // within one probe period.
 func TestGapOfLastAvailableNode(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		length := time.Duration(rapid.Int64Range(int64(4*recordtest.ProbePeriod), int64(time.Second)).Draw(t, "length"))
 		from := time.Duration(rapid.Int64Range(int64(msec), int64(time.Second)).Draw(t, "from"))
 		in := recordtest.Probed(3, 3*time.Second, msec, record.Period{From: from, To: from + length})

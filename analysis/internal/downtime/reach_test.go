@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // withOutages returns a 10 s trial of two nodes, probed every 10 ms, with faults at 4 s and 8 s. Both
@@ -174,7 +175,7 @@ func TestReachWithoutProbes(t *testing.T) {
 
 // From the first fault on, all downtime belongs to exactly one episode.
 func TestNoTimeIsLost(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var list []Outage
 		var total float64
 		for at := 0; at < 9000; {

@@ -9,12 +9,13 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // Every workload operation is counted once: in the column of its due time, and either in the row of its
 // response time or as failed.
 func TestHeatCountsEveryOperation(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		end := time.Duration(rapid.Int64Range(1, int64(40*time.Minute)).Draw(t, "end"))
 		in := record.Input{Facts: recordtest.Facts(end)}
 		for range rapid.IntRange(1, 60).Draw(t, "n") {

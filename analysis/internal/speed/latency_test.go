@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 // oneTo returns 1 ms, 2 ms, … n ms, with the last never values replaced by [bench.Never].
@@ -68,7 +69,7 @@ func TestMinimumSampleSizes(t *testing.T) {
 // The curve rises from the minimum to the maximum, and each point q is the smallest value that covers a
 // fraction q.
 func TestCurve(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 5000).Draw(t, "n")
 		values := oneTo(n, rapid.IntRange(0, n-1).Draw(t, "never"))
 		c := QuantilesOf(values).Curve

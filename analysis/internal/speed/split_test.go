@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/test/property"
 )
 
 func TestSplits(t *testing.T) {
@@ -51,7 +52,7 @@ func TestSplits(t *testing.T) {
 
 // The phases before, during and after partition the measured period, even if faults overlap.
 func TestPhasesPartition(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		const end = 100
 		instant := rapid.IntRange(0, end+20)
 		var faults []bench.Interval

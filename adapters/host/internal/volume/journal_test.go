@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"nines/chaos"
+	"nines/internal/test/property"
 
 	"pgregory.net/rapid"
 )
@@ -96,7 +97,7 @@ func (w *model) with(t testing.TB, name string, do func(fd int) error) {
 // file, and the contents of each file as of its own last fsync or of the rename by which it replaced
 // another.
 func TestSyncedDataSurvivesPowerLoss(t *testing.T) {
-	rapid.Check(t, func(r *rapid.T) {
+	property.Check(t, func(r *rapid.T) {
 		w := newModel(t)
 		names := make(map[string]uint64) // the durable directory entries
 		name := rapid.SampledFrom([]string{"a", "b", "c"})
