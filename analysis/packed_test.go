@@ -83,12 +83,12 @@ func randomWatch(seed uint64) Input {
 
 // Packing a watch, and checking its keys in pieces, changes nothing but the bystanders in the diagram of a violation.
 func TestPackedWatchHasTheSameSummary(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](15, 45) {
+	for seed := range testenv.SeedRange(15, 45) {
 		dir := recordtest.Store(t, randomWatch(seed))
 		lines := func(packAbove int64) []string {
 			in, err := record.ReadPacked(dir, Thinning{Checks: 100}, nil, packAbove)
 			if err != nil || record.IsPacked(&in) != (packAbove == 0) {
-				t.Fatalf("packed: %t, error: %v", record.IsPacked(&in), err)
+				t.Fatalf("seed %d: packed: %t, error: %v", seed, record.IsPacked(&in), err)
 			}
 			s := Analyze(in, Options{})
 			for i := range s.Checks {

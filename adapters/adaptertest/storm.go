@@ -11,6 +11,7 @@ import (
 
 	"nines/adapters/disk"
 	"nines/adapters/host/inproc"
+	"nines/adapters/internal/efforttest"
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
@@ -24,6 +25,7 @@ import (
 // frequent, and logs are short. Afterwards the nodes must converge, and the history with final reads
 // must be linearizable.
 func Storms(t *testing.T, s System, n uint64) {
+	s.effort = efforttest.Of(t)
 	s.effort.Storms = n
 	storms(t, s, n, registers)
 }
@@ -33,13 +35,14 @@ func Storms(t *testing.T, s System, n uint64) {
 // successful operations.
 type load func(c *cluster, period time.Duration) (wait func(), judge func() (ok int))
 
-// storms runs the seeds from 1 to n. With less than the full effort, it stops as soon as enough operations have
-// succeeded.
+// storms runs the seeds from 1 to n, plus the effort's offset. With less than the full effort, it stops as soon
+// as enough operations have succeeded.
 func storms(t *testing.T, s System, n uint64, l load) {
 	s.effort.Thinning = 1 // few operations succeed in a storm even at the full request rate
 	ok := 0
 	enough := 3 * s.Nodes * int(n)
-	for seed := uint64(1); seed <= n && (seed <= s.effort.Storms || ok < enough); seed++ {
+	for i := uint64(1); i <= n && (i <= s.effort.Storms || ok < enough); i++ {
+		seed := s.effort.SeedOffset + i
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				rnd := rand.New(rand.NewPCG(seed, 0))

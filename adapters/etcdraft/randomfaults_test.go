@@ -30,6 +30,7 @@ func TestRandomFaults(t *testing.T) {
 	for _, nodes := range []int{3, 5} {
 		t.Run(fmt.Sprintf("%d nodes", nodes), func(t *testing.T) {
 			t.Parallel()
+			efforttest.Primary(t)
 			adaptertest.Storms(t, adaptertest.System{Open: open(t, nil), Nodes: nodes}, storms)
 		})
 	}

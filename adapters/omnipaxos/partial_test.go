@@ -131,7 +131,7 @@ func (c *testCluster) quorumConnected() (n int) {
 func TestOneQuorumConnectedServerSuffices(t *testing.T) {
 	seeds := testenv.Seeds(30, 300)
 	worst, single := 0, 0
-	for seed := range uint64(seeds) {
+	for seed := range testenv.ConsecutiveSeeds(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		c := newTestCluster(t, 3+rng.IntN(5), seed, replica.Batch{MaxEntries: 4, SnapshotEvery: 10, Trailing: 3})
 		for change := range 12 {

@@ -154,7 +154,7 @@ func TestRandomFaults(t *testing.T) {
 		t.Run(fmt.Sprintf("%d nodes", nodes), func(t *testing.T) {
 			t.Parallel()
 			var decided uint64
-			for seed := range seeds {
+			for seed := range testenv.ConsecutiveSeeds(seeds) {
 				d, err := runAndCheck(seed, nodes, nil)
 				if err != nil {
 					t.Fatalf("seed %d: %v", seed, err)

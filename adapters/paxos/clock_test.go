@@ -20,6 +20,7 @@ import (
 // leader, and counts the reads that the old leader serves afterwards.
 func staleReads(t *testing.T, seed uint64, leaders, others chaos.ClockFault) (reads int) {
 	synctest.Test(t, func(t *testing.T) {
+		t.Logf("seed %d", seed)
 		open, err := paxos.Open(paxos.Config{Reads: paxos.ReadLease})
 		if err != nil {
 			t.Fatal(err)
@@ -121,12 +122,20 @@ func TestLeaseAndClocks(t *testing.T) {
 		{"the others' set forward", chaos.ClockFault{}, chaos.ClockFault{Offset: time.Second}, true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
+			if !tc.stale {
+				for seed := range testenv.SeedRange(3, 20) {
+					if reads := staleReads(t, seed, tc.leaders, tc.others); reads > 0 {
+						t.Errorf("seed %d: %d reads were stale", seed, reads)
+					}
+				}
+				return
+			}
 			reads := 0
-			for seed := range testenv.Seeds[uint64](3, 20) {
+			for seed := range testenv.Seeds[uint64](3, 20) { // fixed, because only some seeds have a stale read
 				reads += staleReads(t, seed, tc.leaders, tc.others)
 			}
-			if (reads > 0) != tc.stale {
-				t.Errorf("%d reads were stale", reads)
+			if reads == 0 {
+				t.Error("no read was stale")
 			}
 		})
 	}

@@ -318,7 +318,6 @@ func storm(cfg Config, nodes int, seed uint64) error {
 // In short runs with crashes and lost, duplicated and reordered messages, all nodes agree on a proposed
 // value in every slot, replies are linearizable, and the nodes converge once the faults end.
 func TestRandomFaults(t *testing.T) {
-	seeds := testenv.Seeds[uint64](20, 200)
 	for _, tc := range []struct {
 		name  string
 		nodes int
@@ -332,7 +331,7 @@ func TestRandomFaults(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			for seed := range seeds {
+			for seed := range testenv.SeedRange(20, 200) {
 				if err := storm(tc.cfg, tc.nodes, seed); err != nil {
 					t.Fatalf("seed %d: %v", seed, err)
 				}

@@ -127,8 +127,9 @@ func TestOracles(t *testing.T) {
 			var wg sync.WaitGroup
 			for w := range workers {
 				wg.Go(func() {
-					for seed := w; seed < n && !t.Failed(); seed += workers {
-						r := rand.New(rand.NewPCG(uint64(seed), uint64(k.n)))
+					for i := w; i < n && !t.Failed(); i += workers {
+						seed := testenv.FirstSeed() + uint64(i)
+						r := rand.New(rand.NewPCG(seed, uint64(k.n)))
 						samples := random(r, k.shape)
 						if agree(t, fmt.Sprintf("%s %d", k.name, seed), samples, !k.shape.repeats) {
 							legal[w]++

@@ -13,7 +13,8 @@ import (
 // With adds that have no results, a legal history is never rejected, and a read above the sum of all
 // adds always is.
 func TestBoundsAcceptLegalCounters(t *testing.T) {
-	r := rand.New(rand.NewPCG(7, 1))
+	seed := testenv.FirstSeed() + 7
+	r := rand.New(rand.NewPCG(seed, 1))
 	for range testenv.Seeds(2000, 20_000) {
 		type moment struct {
 			event
@@ -56,11 +57,11 @@ func TestBoundsAcceptLegalCounters(t *testing.T) {
 				append(records, bench.TxnRecord{ID: 5, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: bench.Add, Key: 1, Arg: 2}}}}), linear.Options{})
 		}
 		if got := check(); got.Verdict != linear.OK {
-			t.Fatalf("%+v: %+v", events, got)
+			t.Fatalf("seed %d: %+v: %+v", seed, events, got)
 		}
 		events = append(events, counted(50, 51, bench.Read, added+1))
 		if got := check(); got.Verdict != linear.Illegal {
-			t.Fatalf("%+v: %+v", events, got)
+			t.Fatalf("seed %d: %+v: %+v", seed, events, got)
 		}
 	}
 }

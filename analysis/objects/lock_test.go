@@ -58,7 +58,7 @@ func TestLocksAgainstDefinition(t *testing.T) {
 	const lease = 8
 	n := testenv.Seeds(2000, 20_000)
 	legal := 0
-	for seed := range uint64(n) {
+	for seed := range testenv.ConsecutiveSeeds(n) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		var samples []bench.Sample
 		token, at := uint64(0), 0
@@ -82,7 +82,7 @@ func TestLocksAgainstDefinition(t *testing.T) {
 			legal++
 		}
 		if got := Locks(samples, lease, linear.Options{}); got.Verdict != want {
-			t.Fatalf("history %d: %+v, want %s: %+v", seed, got, want, samples)
+			t.Fatalf("seed %d: %+v, want %s: %+v", seed, got, want, samples)
 		}
 	}
 	if legal < n/5 || legal > n*4/5 {

@@ -108,8 +108,8 @@ func wantNoBetter(t *testing.T, what string, table Table, better, worse System, 
 
 // Each case makes the trials of a run worse, one change after the other.
 func TestWorseRunIsNeverBetter(t *testing.T) {
-	for seed := range testenv.Seeds(4, 50) {
-		rng := rand.New(rand.NewPCG(uint64(seed), 1))
+	for seed := range testenv.SeedRange(4, 50) {
+		rng := rand.New(rand.NewPCG(seed, 1))
 		table := anyTable(rng)
 		long := 1 + anySeconds(rng)
 		lengths := []float64{long, long / 10}[:1+rng.IntN(2)]
@@ -154,8 +154,8 @@ func TestWorseRunIsNeverBetter(t *testing.T) {
 
 // The rows of a CSV file do not say how an outage ended, and may lack the length of the fault.
 func TestWorseOutagesAreNeverBetter(t *testing.T) {
-	for seed := range testenv.Seeds(4, 50) {
-		rng := rand.New(rand.NewPCG(uint64(seed), 2))
+	for seed := range testenv.SeedRange(4, 50) {
+		rng := rand.New(rand.NewPCG(seed, 2))
 		table := anyTable(rng)
 		table.Entries = table.Entries[:1]
 		length := 1 + anySeconds(rng)

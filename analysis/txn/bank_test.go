@@ -75,7 +75,7 @@ func TestBank(t *testing.T) {
 func TestBankProperty(t *testing.T) {
 	caught := 0
 	rounds := testenv.Seeds(300, 3000)
-	for seed := range uint64(rounds) {
+	for seed := range testenv.ConsecutiveSeeds(rounds) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		st := randomBank(r)
 		if got := Bank(st.samples, st.records, Accounts{4, 400}, Options{}); got.Verdict != OK {
@@ -144,7 +144,7 @@ func TestPartialTransfer(t *testing.T) {
 	const accounts = 6
 	rounds := testenv.Seeds(200, 2000)
 	named := 0
-	for seed := range uint64(rounds) {
+	for seed := range testenv.ConsecutiveSeeds(rounds) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		balance := make([]int64, accounts)
 		everything := func() (all []micro) {

@@ -195,7 +195,7 @@ func wantLosses(t *testing.T, f *finished, lost int, provable bool) {
 }
 
 func TestLostWritesNeedEvidence(t *testing.T) {
-	for seed := range uint64(testenv.Seeds(40, 150)) {
+	for seed := range testenv.SeedRange(40, 150) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -223,7 +223,7 @@ func TestLostWritesNeedEvidence(t *testing.T) {
 }
 
 func TestLostMessagesNeedEvidence(t *testing.T) {
-	for seed := range uint64(testenv.Seeds(12, 40)) {
+	for seed := range testenv.SeedRange(12, 40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))

@@ -170,7 +170,7 @@ func TestHealthyLogs(t *testing.T) {
 // TestUpperBoundsCoverEveryPause: a service that pauses all the time has a high floor, but a threshold must
 // still see every pause.
 func TestUpperBoundsCoverEveryPause(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](20, 100) {
+	for seed := range testenv.SeedRange(20, 100) {
 		probes := overloaded(rand.New(rand.NewPCG(seed, 0))).probe()
 		gaps := NewMeter(every10ms, new(BlindSpots)).Replay(slices.Values(probes), length)
 		var done []time.Duration

@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -90,7 +91,7 @@ func generateHistory(seed uint64, forget bool) (lines []string, errors uint64) {
 	return lines, errors
 }
 
-func generatedHistories() uint64 { return testenv.Seeds[uint64](20, 200) }
+func generatedHistories() iter.Seq[uint64] { return testenv.SeedRange(20, 200) }
 
 func TestGeneratedHistoriesGetTheirVerdict(t *testing.T) {
 	for seed := range generatedHistories() {

@@ -127,7 +127,7 @@ func Lives(t *testing.T, world func(seed uint64, a *commit.Audit) sim.Config) {
 	t.Helper()
 	runs := testenv.Seeds[uint64](300, 3_000)
 	committed, steps := 0, 0
-	for seed := range runs {
+	for seed := range testenv.ConsecutiveSeeds(runs) {
 		var a commit.Audit
 		h, err := sim.Run(world(seed, &a))
 		if err == nil {

@@ -1,6 +1,6 @@
 // Package efforttest sets how much work the conformance suite does in the tests of this repository, which run
 // it some forty times. A test that calls neither [Primary] nor [Variant], such as that of a user's own adapter,
-// gets the full suite.
+// gets the full suite, always with the same seeds.
 package efforttest
 
 import (
@@ -15,6 +15,8 @@ type Effort struct {
 	// Storms is the least number of seeds for each kind of storm. More follow, up to [MostStorms], while too few
 	// operations have succeeded.
 	Storms uint64
+	// SeedOffset is added to the seed of each storm.
+	SeedOffset uint64
 	// Thinning divides the request rate outside storms, and so the length of the histories.
 	Thinning int
 	// EveryFault selects all faults, instead of a sample.
@@ -57,6 +59,7 @@ func Inherit(t, parent *testing.T) {
 }
 
 func set(t *testing.T, e Effort) {
+	e.SeedOffset = testenv.FirstSeed()
 	efforts.Store(t, e)
 	t.Cleanup(func() { efforts.Delete(t) })
 }

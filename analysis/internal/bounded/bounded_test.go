@@ -51,8 +51,8 @@ func measure(r *rand.Rand) (truth []float64, measured []Value) {
 }
 
 func TestBoundsContainTheStatisticOfTheTrueValues(t *testing.T) {
-	for seed := range testenv.Seeds(200, 5000) {
-		r := rand.New(rand.NewPCG(uint64(seed), 1))
+	for seed := range testenv.SeedRange(200, 5000) {
+		r := rand.New(rand.NewPCG(seed, 1))
 		trueA, a := measure(r)
 		trueB, b := measure(r)
 		check := func(name string, lower, x, upper float64) {

@@ -126,7 +126,7 @@ func randomStalls(r *rand.Rand) (all []record.Period) {
 }
 
 func TestNoiseWidensBounds(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](12, 100) {
+	for seed := range testenv.SeedRange(12, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
 			v := randomService(r)
@@ -202,7 +202,7 @@ func TestCoordinatedOmissionDoesNotPass(t *testing.T) {
 }
 
 func TestNoiseNeverMakesAThresholdPass(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](10, 100) {
+	for seed := range testenv.SeedRange(10, 100) {
 		r := rand.New(rand.NewPCG(seed, 4))
 		v := randomService(r)
 		quiet := v.measure(false, nil, asRun)

@@ -67,7 +67,7 @@ func simulatedFailovers(s *recordtest.Script, r *rand.Rand, maxLag int) (lost ma
 // Only writes that were really lost are counted, also when stale reads of a deposed leader look similar.
 func TestLossesOfSimulatedFailovers(t *testing.T) {
 	found, all := 0, 0
-	for seed := range testenv.Seeds[uint64](12, 120) {
+	for seed := range testenv.SeedRange(12, 120) {
 		s := recordtest.NewScript(results.Guarantees{Reads: "primary", LeaderReads: true, Survives: results.DurableOnPowerLoss, AsyncReplication: true})
 		if seed%3 == 0 {
 			s.Facts.Route = "hosts"

@@ -131,8 +131,8 @@ func weakTrial(g results.Guarantees, ops []bench.Sample) (*trial, registers) {
 
 func TestWeakerChecksAgreeWithBruteForce(t *testing.T) {
 	verdicts := map[string]map[Verdict]int{"writes": {}, "ordered reads": {}, "reads": {}}
-	for seed := range testenv.Seeds(3000, 100_000) {
-		r := rand.New(rand.NewPCG(uint64(seed), 1))
+	for seed := range testenv.SeedRange(3000, 100_000) {
+		r := rand.New(rand.NewPCG(seed, 1))
 		ops := staleStore(r, 1+r.IntN(7))
 		for range r.IntN(4) {
 			damage(r, ops)
@@ -160,8 +160,8 @@ func TestWeakerChecksAgreeWithBruteForce(t *testing.T) {
 func TestStaleReadsAreNotAccused(t *testing.T) {
 	stale := 0
 	seeds := testenv.Seeds(100, 3000)
-	for seed := range seeds {
-		ops := staleStore(rand.New(rand.NewPCG(uint64(seed), 2)), 300)
+	for seed := range testenv.ConsecutiveSeeds(seeds) {
+		ops := staleStore(rand.New(rand.NewPCG(seed, 2)), 300)
 		for _, ordered := range []bool{false, true} {
 			x, history := weakTrial(results.Guarantees{LinearizableWrites: ordered}, ops)
 			for _, c := range []Check{x.linearizableWrites(history), x.committedReads(history)} {

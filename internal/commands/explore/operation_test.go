@@ -60,7 +60,7 @@ func violations(o Outcome) (kinds []string) {
 // Each case is played second by second, which tells whether a majority was ever down while a node was empty.
 func TestWrongReadCountsOnlyWithinTheFaultModel(t *testing.T) {
 	counts := make(map[bool]int)
-	for seed := range uint64(testenv.Seeds(400, 10000)) {
+	for seed := range testenv.SeedRange(400, 10000) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		nodes, wipes, careless := 3+2*r.IntN(2), r.IntN(4) > 0, r.IntN(2) == 0
 		fault, change, await := "restart(rolling)", []string{"stop", "start"}, []string{"ready", "catch-up"}
@@ -274,12 +274,13 @@ func TestDrawnOperationsFinish(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.options.Scenario.Thresholds = []string{"lost_writes == 0"} // adds the probes that the threshold needs
+	seed := testenv.FirstSeed() + 1
 	for n := range uint64(testenv.Seeds(10, 100)) {
-		p := s.Plan(1, n)
+		p := s.Plan(seed, n)
 		text := s.Scenario(p) + `thresholds: ["lost_writes == 0"]`
 		o, err := NewMemory(protocols.All(), nil).Run(t.Context(), Job{Scenario: text})
 		if err != nil || o.NotRun != "" || len(o.Symptoms) > 0 || o.Inconclusive != "" {
-			t.Errorf("%v: %+v in:\n%s", err, o, text)
+			t.Errorf("seed %d, trial %d: %v: %+v in:\n%s", seed, n, err, o, text)
 		}
 	}
 }

@@ -154,7 +154,6 @@ func runAndCheck(schedule func(step.New) sim.Config, machines step.New) error {
 // Under random faults, the paper's safety properties hold, the history is linearizable, and the cluster
 // converges once the faults end.
 func TestRandomFaults(t *testing.T) {
-	seeds := testenv.Seeds[uint64](10, 100)
 	for _, tc := range []struct {
 		name  string
 		nodes int
@@ -168,7 +167,7 @@ func TestRandomFaults(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			for seed := range seeds {
+			for seed := range testenv.SeedRange(10, 100) {
 				schedule := func(machines step.New) sim.Config { return sim.Rough(seed, tc.nodes, machines) }
 				if err := runAndCheck(schedule, New(tc.cfg)); err != nil {
 					t.Fatalf("seed %d: %v", seed, err)

@@ -95,8 +95,8 @@ func TestRandomFaults(t *testing.T) {
 			t.Parallel()
 			seeds := testenv.Seeds(60, 400)
 			total := 0
-			for seed := range seeds {
-				voted, err := check(t, randomWorld(uint64(seed), parallel))
+			for seed := range testenv.ConsecutiveSeeds(seeds) {
+				voted, err := check(t, randomWorld(seed, parallel))
 				if err != nil {
 					t.Errorf("seed %d: %v", seed, err)
 				}

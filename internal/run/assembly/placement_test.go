@@ -24,7 +24,7 @@ func summaryOf(t *testing.T, system, fields string) analysis.Summary {
 
 func TestEveryProtocolStartsWithTheChosenLeader(t *testing.T) {
 	for _, system := range []string{"etcdraft", "hashiraft", "raft", "paxos", "omnipaxos"} {
-		for seed := range testenv.Seeds(3, 15) {
+		for seed := range testenv.SeedRange(3, 15) {
 			nodes := 3 + 2*(seed%2)
 			leader := seed % nodes
 			s := summaryOf(t, system, fmt.Sprintf("seed: %d\nnodes: %d\nleader: n%d", seed, nodes, leader+1))

@@ -165,14 +165,15 @@ func TestConnections(t *testing.T) {
 // TestConnectionErrorBound: the true length of an outage is within the reported error, although new
 // connections are rarer than probes.
 func TestConnectionErrorBound(t *testing.T) {
-	random := rand.New(rand.NewPCG(3, 4))
+	seed := testenv.FirstSeed() + 3
+	random := rand.New(rand.NewPCG(seed, 4))
 	for i := range testenv.Seeds(3, 30) {
 		from := 8*time.Second + time.Duration(random.Int64N(int64(time.Second)))
 		fault := outage.Outage{From: from, To: from + time.Second + time.Duration(random.Int64N(int64(3*time.Second)))}
 		g := &gateway{refusal: fmt.Errorf("too many clients: %w", bench.ErrRejected)}
 		*[]*outage.Outage{&g.silent, &g.demoted, &g.refusing}[i%3] = fault
 		if r := g.run(t); len(r.Outages) != 1 || (r.Outages[0].Length()-fault.Length()).Abs() > r.Outages[0].ErrorBound() {
-			t.Errorf("fault %d of %v: reported as\n%s", i%3, fault.Length(), r.text())
+			t.Errorf("seed %d, fault %d of %v: reported as\n%s", seed, i%3, fault.Length(), r.text())
 		}
 	}
 }

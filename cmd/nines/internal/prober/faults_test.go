@@ -28,7 +28,7 @@ func wantTruth(t *testing.T, seed uint64, r *recording, faults []outage.Outage) 
 // TestOutagesAreTheInjectedFaults: failures of all nodes are outages. The failures of one node and the
 // stalls of the prober between them are not.
 func TestOutagesAreTheInjectedFaults(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](6, 40) {
+	for seed := range testenv.SeedRange(6, 40) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		const rest = 2500 * ms // a service that pauses in most seconds has a high floor
 		now := rest
@@ -61,7 +61,7 @@ func TestOutagesAreTheInjectedFaults(t *testing.T) {
 // demotion, silence and refused connections are one outage each. So is the pause with which a slowdown
 // begins. Partial failures are none.
 func TestFaultsOfAProxy(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](3, 20) {
+	for seed := range testenv.SeedRange(3, 20) {
 		random := rand.New(rand.NewPCG(seed, 2))
 		now := 2 * time.Second
 		next := func(length time.Duration) outage.Outage {

@@ -67,8 +67,8 @@ func wantOnly(t *testing.T, seed uint64, s *service, i incident, sum *analysis.S
 
 func TestAnyOutageIsObserved(t *testing.T) {
 	t.Parallel()
-	for seed := range testenv.Seeds[uint64](12, 200) {
-		s, i := oneOutage(rand.New(rand.NewPCG(*firstSeed+seed, 1)))
+	for seed := range testenv.SeedRange(12, 200) {
+		s, i := oneOutage(rand.New(rand.NewPCG(seed, 1)))
 		r, sum := s.watch(t, seed)
 		wantOnly(t, seed, s, i, &sum)
 		if len(r.Outages) != 1 || slices.ContainsFunc(r.lines, func(o Outage) bool { return o.Verdict != outage.Down }) {
@@ -79,8 +79,8 @@ func TestAnyOutageIsObserved(t *testing.T) {
 
 func TestSnapshotHasTheOpenOutage(t *testing.T) {
 	t.Parallel()
-	for seed := range testenv.Seeds[uint64](8, 100) {
-		s, i := oneOutage(rand.New(rand.NewPCG(*firstSeed+seed, 2)))
+	for seed := range testenv.SeedRange(8, 100) {
+		s, i := oneOutage(rand.New(rand.NewPCG(seed, 2)))
 		s.incidents[0].To = time.Hour
 		s.length = i.To + ms
 		s.killedAt = i.To

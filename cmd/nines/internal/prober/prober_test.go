@@ -254,14 +254,15 @@ func TestOngoing(t *testing.T) {
 
 // TestErrorBound: the true length of an outage is within the reported error.
 func TestErrorBound(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
+	seed := testenv.FirstSeed() + 1
+	random := rand.New(rand.NewPCG(seed, 2))
 	for i := range testenv.Seeds(15, 100) {
 		f := failure{hangs: i%2 == 0, kind: []bench.Kind{0, 0, 0, bench.Write, bench.Read}[i%5]}
 		f.From = time.Second + time.Duration(random.Int64N(int64(time.Second)))
 		f.To = f.From + 300*ms + time.Duration(random.Int64N(int64(3*time.Second)))
 		r := (&scenario{nodes: 1 + i%3, length: 6 * time.Second, failures: []failure{f}}).run(t)
 		if len(r.lines) != 1 || (r.lines[0].Length()-f.Length()).Abs() > r.lines[0].Resolution {
-			t.Errorf("%d nodes, %+v: reported as\n%s", 1+i%3, f, r.text())
+			t.Errorf("seed %d, %d nodes, %+v: reported as\n%s", seed, 1+i%3, f, r.text())
 		}
 	}
 }

@@ -20,8 +20,8 @@ import (
 // Each shard's outage is reported once, live and in the report, and nothing else is.
 func TestSimulatedShards(t *testing.T) {
 	const tolerance = 150 * ms
-	for seed := range testenv.Seeds[uint64](12, 300) {
-		s := randomShardedService(rand.New(rand.NewPCG(*firstSeed+seed, 0)))
+	for seed := range testenv.SeedRange(12, 300) {
+		s := randomShardedService(rand.New(rand.NewPCG(seed, 0)))
 		r, sum := s.watch(t, seed)
 		lines := 0
 		for _, o := range r.lines {
@@ -40,7 +40,7 @@ func TestSimulatedShards(t *testing.T) {
 			})
 		}
 		if !right {
-			t.Errorf("seed %d: %d shards, routed %t, %v\n%s\nthe report has %q", *firstSeed+seed, len(s.layout.Shards), s.routed, s, strings.Join(r.values, "\n"), measured(reported))
+			t.Errorf("seed %d: %d shards, routed %t, %v\n%s\nthe report has %q", seed, len(s.layout.Shards), s.routed, s, strings.Join(r.values, "\n"), measured(reported))
 		}
 	}
 }

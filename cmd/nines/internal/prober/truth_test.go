@@ -17,7 +17,8 @@ import (
 	"nines/internal/test/testenv"
 )
 
-var firstSeed = flag.Uint64("seed", 0, "the seed of the first simulated service")
+// TestSimulatedServices asserts rates that chance can miss, so it ignores [testenv.FirstSeed].
+var firstSeed = flag.Uint64("seed", 0, "the first seed of TestSimulatedServices")
 
 // A score counts how often a property was checked, and lists the cases in which it did not hold.
 type score struct {
