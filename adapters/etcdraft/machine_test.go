@@ -81,7 +81,7 @@ func TestMachineStorms(t *testing.T) {
 	}
 	for _, nodes := range []int{1, 3, 5} {
 		var ok, steps, faults, installed int
-		for seed := range testenv.SeedRange(3, 20) {
+		for seed := range testenv.Seeds[uint64](3, 20) {
 			cfg := storm(seed, newMachine(t, nil), nodes)
 			cfg.Network.Late, cfg.Network.Ghosts = 0.05, 0.5
 			o := simulate(t, cfg)

@@ -171,8 +171,7 @@ func TestRandomFaults(t *testing.T) {
 	var ok, unknown, rejected, faults, doubts, failures int
 	for range runtime.GOMAXPROCS(0) {
 		wg.Go(func() {
-			for i := next.Add(1); i <= seeds; i = next.Add(1) {
-				seed := testenv.FirstSeed() + i
+			for seed := next.Add(1); seed <= seeds; seed = next.Add(1) {
 				world := randomFaults
 				if seed%6 == 0 {
 					world = crashLoops

@@ -185,7 +185,7 @@ func (g gate) passes(t *testing.T, baseline, current Run) (bool, string) {
 
 func TestWorseIsNeverBetter(t *testing.T) {
 	passed, refused := 0, 0
-	for seed := range testenv.SeedRange(22, 110) {
+	for seed := range testenv.Seeds[uint64](22, 110) {
 		r, known := rand.New(rand.NewPCG(seed, 69)), recorder{}
 		kinds, trials := worsenings(r), 4+r.IntN(5)
 		baseline := known.run("baseline", generate(r, trials))

@@ -197,8 +197,8 @@ func porcupineVerdict(o *object, events []event) bool {
 func compareWithOracle(t *testing.T, o *object, n, most int) {
 	n = testenv.Seeds(n/20, n)
 	legal := 0
-	for seed := range testenv.ConsecutiveSeeds(n) {
-		events := random(rand.New(rand.NewPCG(seed, uint64(most))), o, most)
+	for seed := range n {
+		events := random(rand.New(rand.NewPCG(uint64(seed), uint64(most))), o, most)
 		for i := range events {
 			if o.unordered {
 				events[i].found.List = slices.Sorted(slices.Values(events[i].found.List))
@@ -220,10 +220,10 @@ func compareWithOracle(t *testing.T, o *object, n, most int) {
 		}
 		got, why, bad := o.check(samples, recs)
 		if got != want {
-			t.Fatalf("seed %d: %s (%s), want %s:\n%s", seed, got, why, want, listing(events))
+			t.Fatalf("history %d: %s (%s), want %s:\n%s", seed, got, why, want, listing(events))
 		}
 		if (got == linear.Illegal) != (len(bad) > 0) {
-			t.Fatalf("seed %d: %s, with the witness %v", seed, got, bad)
+			t.Fatalf("history %d: %s, with the witness %v", seed, got, bad)
 		}
 	}
 	share := float64(legal) / float64(n)

@@ -50,7 +50,7 @@ func TestLevels(t *testing.T) {
 // final reads.
 func TestLongSnapshotHistories(t *testing.T) {
 	for name, kinds := range map[string][2]bench.Kind{"lists": {bench.List, bench.Append}, "registers": {bench.Read, bench.Write}} {
-		for seed := range testenv.SeedRange(1, 5) {
+		for seed := range testenv.Seeds[uint64](1, 5) {
 			r := rand.New(rand.NewPCG(seed, 2))
 			var st testHistory
 			for i := range 1000 {

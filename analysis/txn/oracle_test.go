@@ -113,10 +113,9 @@ func TestOracle(t *testing.T) {
 			const workers = 2
 			for w := range workers {
 				wg.Go(func() {
-					for i := w; i < n && !t.Failed(); i += workers {
-						seed := testenv.FirstSeed() + uint64(i)
-						st := random(rand.New(rand.NewPCG(seed, uint64(k.n))), k.shape).shared()
-						ok, got := compareWithOracle(t, seed, st)
+					for seed := w; seed < n && !t.Failed(); seed += workers {
+						st := random(rand.New(rand.NewPCG(uint64(seed), uint64(k.n))), k.shape).shared()
+						ok, got := compareWithOracle(t, st)
 						mu.Lock()
 						if ok {
 							legal++
@@ -156,30 +155,30 @@ func (st testHistory) shared() testHistory {
 }
 
 // compareWithOracle checks one history at both levels, and each witness by itself.
-func compareWithOracle(t *testing.T, seed uint64, st testHistory) (legal bool, got Result) {
+func compareWithOracle(t *testing.T, st testHistory) (legal bool, got Result) {
 	strict := serializable(st, true)
 	got = Check(context.Background(), st.samples, st.records, Options{})
 	if got.Verdict == Unknown {
-		t.Errorf("seed %d: no verdict: %s\n%v", seed, got.Why, st)
+		t.Errorf("no verdict: %s\n%v", got.Why, st)
 	}
 	if strict && got.Verdict != OK {
-		t.Errorf("seed %d: a legal history is %s: %s\n%v", seed, got.Verdict, got.Why, st)
+		t.Errorf("a legal history is %s: %s\n%v", got.Verdict, got.Why, st)
 	}
 	if !strict && got.Verdict == OK {
-		t.Errorf("seed %d: an illegal history is %s: %s\n%v", seed, got.Verdict, got.Why, st)
+		t.Errorf("an illegal history is %s: %s\n%v", got.Verdict, got.Why, st)
 	}
 	weak := Check(context.Background(), st.samples, st.records, Options{Level: Serializable})
 	if weak.Verdict == Illegal {
 		if got.Verdict != Illegal {
-			t.Errorf("seed %d: not serializable, but strict-serializable: %s\n%v", seed, weak.Why, st)
+			t.Errorf("not serializable, but strict-serializable: %s\n%v", weak.Why, st)
 		}
 		if strict || serializable(st, false) {
-			t.Errorf("seed %d: a serializable history is %s: %s\n%v", seed, weak.Verdict, weak.Why, st)
+			t.Errorf("a serializable history is %s: %s\n%v", weak.Verdict, weak.Why, st)
 		}
 	}
 	for _, a := range got.Anomalies {
 		if len(a.Bad) == 0 || len(a.Bad) != len(a.Picture.Nodes) || a.Why == "" {
-			t.Errorf("seed %d: anomaly %+v\n%v", seed, a, st)
+			t.Errorf("anomaly %+v\n%v", a, st)
 		}
 	}
 	return strict, got
@@ -189,11 +188,11 @@ func compareWithOracle(t *testing.T, seed uint64, st testHistory) (legal bool, g
 // directly.
 func TestBacktrackAgreesWithOracle(t *testing.T) {
 	seen := map[bool]int{}
-	for seed := range testenv.SeedRange(1500, 5000) {
+	for seed := range testenv.Seeds[uint64](1500, 5000) {
 		st := random(rand.New(rand.NewPCG(seed, 3)), shape{txns: 8, micros: 3, registers: 1, mutation: 0.9})
 		h, why := newHistory(st.samples, st.records, Options{})
 		if why != "" {
-			t.Fatalf("seed %d: %s", seed, why)
+			t.Fatal(why)
 		}
 		h.readRegisters()
 		h.link()

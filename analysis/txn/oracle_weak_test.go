@@ -174,9 +174,8 @@ func TestWeakOracle(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			strongest := map[Level]int{}
-			for i := 0; i < n && !t.Failed(); i++ {
-				seed := testenv.FirstSeed() + uint64(i)
-				st := randomWeak(rand.New(rand.NewPCG(seed, 1)), sh)
+			for seed := 0; seed < n && !t.Failed(); seed++ {
+				st := randomWeak(rand.New(rand.NewPCG(uint64(seed), 1)), sh)
 				best := Level("none")
 				for _, level := range []Level{ReadCommitted, SnapshotIsolation} {
 					legal := satisfies(commitLog{states: []store{{}}}, attemptsOf(st), level)

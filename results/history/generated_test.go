@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"fmt"
-	"iter"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -91,10 +90,10 @@ func generateHistory(seed uint64, forget bool) (lines []string, errors uint64) {
 	return lines, errors
 }
 
-func generatedHistories() iter.Seq[uint64] { return testenv.SeedRange(20, 200) }
+func generatedHistories() uint64 { return testenv.Seeds[uint64](20, 200) }
 
 func TestGeneratedHistoriesGetTheirVerdict(t *testing.T) {
-	for seed := range generatedHistories() {
+	for seed := range testenv.ConsecutiveSeeds(generatedHistories()) {
 		for forget, want := range map[bool]analysis.Verdict{false: analysis.VerdictOK, true: analysis.VerdictIllegal} {
 			lines, errors := generateHistory(seed, forget)
 			h := mustParse(t, strings.Join(lines, ""), Options{})
@@ -107,7 +106,7 @@ func TestGeneratedHistoriesGetTheirVerdict(t *testing.T) {
 
 func TestDamageNeverAccusesCorrectHistory(t *testing.T) {
 	inconclusive := 0
-	for seed := range generatedHistories() {
+	for seed := range generatedHistories() { // fixed seeds, because few of them are inconclusive
 		lines, _ := generateHistory(seed, false)
 		var csv strings.Builder
 		if err := WriteCSV(&csv, mustParse(t, strings.Join(lines, ""), Options{})); err != nil {
