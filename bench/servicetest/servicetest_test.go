@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"nines/internal/test/testenv"
 )
 
 // childVar names the service that the child process of a test runs.
@@ -134,6 +136,7 @@ func (g *goTest) wantFile(pattern string) {
 }
 
 func TestFindingBecomesARegressionTest(t *testing.T) {
+	testenv.Slow(t)
 	g := newGoTest(t)
 	g.run("forgets", search, false, "(safety)", "report.html")
 	g.wantFile("testdata/nines/TestFiles/service/*.yaml")
@@ -178,6 +181,7 @@ func TestLaggingNodeLosesNoWrites(t *testing.T) {
 }
 
 func TestPanicKeepsTheSchedule(t *testing.T) {
+	testenv.Slow(t)
 	g := newGoTest(t)
 	g.run("panics", benchmark, false, "the node is broken", "The process ended during this trial", "seed: 1", "crash(n1)")
 	g.run("panics", search, false, "the node is broken", "The process ended during this trial", "seed: ", "faults:")

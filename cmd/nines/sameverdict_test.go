@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/clitest"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/sleep"
+	"nines/internal/test/testenv"
 )
 
 // storeFlaws say how a [flawedStore] behaves.
@@ -116,6 +117,7 @@ func startFlawedStore(t *testing.T, flaws storeFlaws) (file, endpoints string) {
 }
 
 func TestRunAndWatchGiveTheSameVerdicts(t *testing.T) {
+	testenv.Slow(t)
 	clitest.Slow(t)
 	const slow = 700 * time.Millisecond
 	for name, flaws := range map[string]storeFlaws{

@@ -17,6 +17,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/environ"
 	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 // TestScript runs the scripts in testdata/script, each in an empty directory. $TESTDATA is the directory
@@ -29,6 +30,7 @@ import (
 //	golden FILE [NAME] compares stdout, stderr or a file with the script's golden file, under the name of
 //	                   the last command line
 //	words FILE [NAME]  is golden for output with measured values, which it masks
+//	slow               skips the script as [testenv.Slow] does
 func TestScript(t *testing.T) {
 	if testing.Short() {
 		t.Skip("too slow for -short: starts many processes")
@@ -63,6 +65,7 @@ func TestScript(t *testing.T) {
 			"refuses": scriptCommand((*script).refuses),
 			"golden":  scriptCommand((*script).golden),
 			"words":   scriptCommand((*script).words),
+			"slow":    func(ts *testscript.TestScript, _ bool, _ []string) { testenv.Slow(ts.Value(scriptKey{}).(*script).t) },
 		},
 	})
 }

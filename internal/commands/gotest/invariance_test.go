@@ -53,6 +53,7 @@ func eachProtocol(t *testing.T, test func(t *testing.T, system string, seed int)
 }
 
 func TestIdleTimeAndProbeRateDoNotMatter(t *testing.T) {
+	testenv.Slow(t)
 	eachProtocol(t, func(t *testing.T, system string, seed int) {
 		for _, fault := range []string{"crash(leader)", "slow-sync(all, 30ms)", "slow-sync(all, 110ms)", "slow-sync(all, 300ms)", "delay(leader, 200ms)", "loss(leader, 20%)"} {
 			run := func(lasts, idle, probes int) analysis.Summary {

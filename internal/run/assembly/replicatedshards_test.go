@@ -68,6 +68,7 @@ func TestCommitLatencyIsItsDelaysAndFsyncs(t *testing.T) {
 }
 
 func TestReplicatedShardsAreDownForOneElection(t *testing.T) {
+	testenv.Slow(t)
 	faults := []string{"at(voted, kill(coordinator))", "at(decided, kill(coordinator))", "at(prepared, kill(participant))"}
 	for node := range testenv.Seeds(3, 9) {
 		faults = append(faults, fmt.Sprintf("kill(n%d)", node+1))

@@ -60,6 +60,7 @@ func judged(t *testing.T, p calibrationPlan, name string, change func(scenario s
 // Calibration must fail if the harness runs something other than the plan. The trials use virtual time,
 // so the results are the same on every machine.
 func TestCalibrationFindsABrokenHarness(t *testing.T) {
+	testenv.Slow(t)
 	clitest.Slow(t)
 	p := littlePlan()
 	for _, c := range []struct {
@@ -109,6 +110,7 @@ func TestCalibrationFindsABrokenHarness(t *testing.T) {
 
 // A calibration can be added to a run's results directory without changing the run.
 func TestCalibrate(t *testing.T) {
+	testenv.Slow(t)
 	clitest.Slow(t)
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, results.ManifestFile), []byte("{}"), 0o644); err != nil {
