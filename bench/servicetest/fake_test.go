@@ -11,12 +11,15 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
 	if os.Getenv(childVar) != "" {
 		os.Exit(m.Run())
 	}
+	testenv.OmitPNG()
 	goleak.VerifyTestMain(m)
 }
 

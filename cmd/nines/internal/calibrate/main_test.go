@@ -6,9 +6,11 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/cmd/nines/internal/trialproc/trialtest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
 	trialtest.Serve()
+	testenv.OmitPNG()
 	goleak.VerifyTestMain(m)
 }
