@@ -183,6 +183,8 @@ func (g gate) passes(t *testing.T, baseline, current Run) (bool, string) {
 	return got.Status == threshold.Pass, got.Detail
 }
 
+// The seeds are fixed, because the property has a known exception. An outage that lasts until the end of its trial
+// has no upper bound, but the same period has one if it was not observed at all. Seed 987654333 shows that.
 func TestWorseIsNeverBetter(t *testing.T) {
 	passed, refused := 0, 0
 	for seed := range testenv.Seeds[uint64](22, 110) {
