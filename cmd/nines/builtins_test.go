@@ -6,6 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"nines/adapters/host/sandbox"
 	"nines/analysis"
 	"nines/analysis/report"
 	"nines/bench/scenario"
@@ -24,26 +25,39 @@ func TestBuiltins(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, info := range list {
-		c := runCmd{Scenario: info.Name}
-		if info.Name == "pod-failover" { // this scenario starts no cluster, so it needs the address of an existing one
-			c.Endpoints, c.Selector = "db:5432", "app=db"
-		}
-		s, err := c.effective()
-		if err != nil {
+		t.Run(info.Name, func(t *testing.T) { checkBuiltin(t, info.Name) })
+	}
+}
+
+func checkBuiltin(t *testing.T, name string) {
+	c := runCmd{Scenario: name}
+	if name == "pod-failover" { // this scenario starts no cluster, so it needs the address of an existing one
+		c.Endpoints, c.Selector = "db:5432", "app=db"
+	}
+	s, err := c.effective()
+	if err != nil {
+		requireFUSEFor(t, err.Error())
+		t.Fatal(err)
+	}
+	if s.Name != name || s.Description == "" {
+		t.Errorf("calls itself %q: %q", s.Name, s.Description)
+	}
+	if warned := append(runner.TimeoutWarnings(s), assembly.Warnings(s)...); warned != nil {
+		t.Error(warned)
+	}
+	for _, p := range assembly.Plan(s) {
+		if _, err := assembly.Specify(p); err != nil {
 			t.Error(err)
-			continue
 		}
-		if s.Name != info.Name || s.Description == "" {
-			t.Errorf("%s: calls itself %q: %q", info.Name, s.Name, s.Description)
-		}
-		if warned := append(runner.TimeoutWarnings(s), assembly.Warnings(s)...); warned != nil {
-			t.Errorf("%s: %s", info.Name, warned)
-		}
-		for _, p := range assembly.Plan(s) {
-			if _, err := assembly.Specify(p); err != nil {
-				t.Errorf("%s: %v", info.Name, err)
-			}
-		}
+	}
+}
+
+// requireFUSEFor makes a test an integration test if nines has refused one of its faults with this message, and
+// this machine lacks FUSE, which the disk faults of servers need.
+func requireFUSEFor(t *testing.T, refusal string) {
+	t.Helper()
+	if missing := sandbox.Disks(); missing != nil && strings.Contains(joinWords(refusal), "does not support") {
+		testenv.Require(t, missing)
 	}
 }
 

@@ -108,6 +108,7 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	case "explore":
 		if c.Explore.Resume == "" {
 			if _, errs, code := nines(t, append(args, "--dry-run")...); code != exit.OK {
+				requireFUSEFor(t, errs)
 				t.Errorf("exit code %d: %s", code, errs)
 			}
 		}
@@ -127,6 +128,7 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 		}
 	}
 	if err != nil {
+		requireFUSEFor(t, err.Error())
 		t.Error(err)
 	}
 }

@@ -10,23 +10,41 @@ import (
 
 	"go.uber.org/goleak"
 
+	"nines/adapters/server"
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/commands/thresholds"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/internal/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func newSpace(text string, change func(*Options)) (*Space, error) {
-	o, err := ParseOptions(text, nil, Registry{Catalog: thresholds.Checking(assembly.Catalog(), assembly.List), TraitsOf: assembly.TraitsOf})
+	o, err := ParseOptions(text, nil, Registry{Catalog: catalog(), TraitsOf: traitsOnAnyMachine})
 	if err != nil {
 		return nil, err
 	}
 	change(&o)
 	return NewSpace(o)
+}
+
+// traitsOnAnyMachine returns the traits that a system has on a machine with FUSE, which the disk faults of servers need.
+func traitsOnAnyMachine(p assembly.Trial) (setup.Traits, error) {
+	traits, err := assembly.TraitsOf(p)
+	if err != nil || !traits.Server {
+		return traits, err
+	}
+	system, err := assembly.SystemOf(p.System)
+	supportsHere := traits.Supports
+	traits.Supports = func(k *chaos.Kind) bool {
+		withoutDisks := *k
+		withoutDisks.Needs &^= server.OfDisks
+		return system.Caps.Lacks(k.Needs) == 0 && supportsHere(&withoutDisks)
+	}
+	return traits, err
 }
 
 // spaceOf returns the space of a system, with further lines of a scenario.
@@ -39,7 +57,9 @@ func spaceOf(t testing.TB, system string, lines ...string) *Space {
 	return s
 }
 
-var catalog = sync.OnceValue(func() scenario.Catalog { return thresholds.Checking(assembly.Catalog(), assembly.List) })
+var catalog = sync.OnceValue(func() scenario.Catalog {
+	return thresholds.Checking(assembly.CatalogOfAnyMachine(), assembly.List)
+})
 
 func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {
 	t.Helper()

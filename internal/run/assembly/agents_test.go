@@ -17,7 +17,7 @@ func TestDurabilityWithoutPowerLoss(t *testing.T) {
 		"{systems: [redis], faults: [{at: 1s, for: 4s, fault: isolate(leader)}]}":                                     true,
 		"{systems: [{system: patroni, replication: synchronous}], faults: [{at: 1s, for: 4s, fault: pause(leader)}]}": false,
 	} {
-		s, err := scenario.Parse("test.yaml", []byte(text), Catalog())
+		s, err := scenario.Parse("test.yaml", []byte(text), CatalogOfAnyMachine())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,10 +13,16 @@ import (
 
 // Catalog returns the systems, hosts, workloads and other names that a scenario can use, with their
 // validation functions. It does not check thresholds; the catalog of package preflight does.
-func Catalog() scenario.Catalog {
+func Catalog() scenario.Catalog { return catalogWith(Hosts()) }
+
+// CatalogOfAnyMachine is [Catalog] with all faults of each host, even if this machine cannot inject them. It is
+// for scenarios that are checked but not run.
+func CatalogOfAnyMachine() scenario.Catalog { return catalogWith(builtinHosts()) }
+
+func catalogWith(hosts []Host) scenario.Catalog {
 	cat := setup.CommonCatalog()
 	cat.File = fileEntry
-	for _, h := range Hosts() {
+	for _, h := range hosts {
 		cat.Hosts = append(cat.Hosts, scenario.HostEntry{
 			Name: h.Name, Caps: h.Caps, Refuses: h.Refuses, Lacks: h.Lacks,
 			Systems: h.Systems, RealTime: !h.Virtual, Shared: h.Shared, Listed: h.Listed,

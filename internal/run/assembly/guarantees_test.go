@@ -131,7 +131,7 @@ func TestKnownDefectScenariosAreValid(t *testing.T) {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err == nil {
-			_, err = scenario.Parse(file, text, Catalog())
+			_, err = scenario.Parse(file, text, CatalogOfAnyMachine())
 		}
 		if err != nil {
 			t.Error(err)

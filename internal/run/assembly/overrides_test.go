@@ -15,7 +15,7 @@ import (
 // recorded. With few seeds, each scenario gets a different quarter of the overrides.
 func TestOverrides(t *testing.T) {
 	t.Parallel()
-	catalog := assembly.Catalog()
+	catalog := assembly.CatalogOfAnyMachine()
 	var sets []scenario.Set
 	for nodes := 1; nodes <= 7; nodes++ {
 		sets = append(sets, scenario.Set{Path: "nodes", Value: fmt.Sprint(nodes)})

@@ -73,7 +73,7 @@ func TestSchemaAcceptsBuiltins(t *testing.T) {
 		texts[info.Name] = string(data)
 	}
 	for name, text := range texts {
-		s, err := scenario.Parse(name, []byte(text), assembly.Catalog())
+		s, err := scenario.Parse(name, []byte(text), assembly.CatalogOfAnyMachine())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ const upgradeFault = "restart(rolling, graceful, upgrade)"
 
 func parseUpgrade(system, fault string) (*scenario.Scenario, error) {
 	text := fmt.Sprintf("systems: [{%s}]\nfaults: [{at: 1s, for: 5s, fault: %q}]", system, fault)
-	return scenario.Parse(filepath.Join("dir", "s.yaml"), []byte(text), assembly.Catalog())
+	return scenario.Parse(filepath.Join("dir", "s.yaml"), []byte(text), assembly.CatalogOfAnyMachine())
 }
 
 // specifyUpgrade returns the trial of a system, as its process reads it from the recorded scenario.

@@ -2,7 +2,6 @@ package listing
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -84,12 +83,7 @@ func TestDetails(t *testing.T) {
 
 // TestSupportAgreesWithParser compares the support tables with the scenarios that are accepted.
 func TestSupportAgreesWithParser(t *testing.T) {
-	cat, hosts := assembly.Catalog(), Hosts()
-	for i := range cat.Hosts { // give each host the capabilities that it has on a machine with FUSE
-		if j := slices.IndexFunc(hosts, func(h assembly.Host) bool { return h.Name == cat.Hosts[i].Name }); j >= 0 {
-			cat.Hosts[i].Caps, cat.Hosts[i].Lacks = hosts[j].Caps, nil
-		}
-	}
+	cat, hosts := assembly.CatalogOfAnyMachine(), Hosts()
 	check := func(want bool, format string, args ...any) {
 		text := fmt.Sprintf(format, args...)
 		if _, err := scenario.Parse("test.yaml", []byte(text), cat); (err == nil) != want {
