@@ -2,6 +2,7 @@ package commit
 
 import (
 	"fmt"
+	"slices"
 
 	"nines/adapters/disk"
 	"nines/adapters/replica/step"
@@ -11,26 +12,25 @@ import (
 // participant committed and another aborted. It is meant for tests and simulations. The zero value is
 // ready to use. It is not safe for concurrent use.
 type Audit struct {
-	outcomes  map[ID]outcome
-	conflicts []ID
+	outcomes map[ID]*outcome
+	order    []ID // the keys of outcomes
 }
 
-// outcome is the first outcome that any participant logged for a transaction.
+// outcome is what the participants have logged for a transaction.
 type outcome struct {
 	committed bool
-	node      int
+	abortedBy []int // nodes
 }
 
 // Watch returns a constructor whose machines are audited.
 func (a *Audit) Watch(machine step.New) step.New {
 	return func(cfg step.Config) (step.Machine, error) {
 		m, err := machine(cfg)
-		return &audited{m, a, cfg}, err
+		return &audited{Machine: m, audit: a, cfg: cfg}, err
 	}
 }
 
-// Committed returns the number of multi-participant transactions whose first logged outcome was a
-// commit.
+// Committed returns the number of multi-participant transactions that a participant has committed.
 func (a *Audit) Committed() (n int) {
 	for _, f := range a.outcomes {
 		if f.committed {
@@ -42,23 +42,44 @@ func (a *Audit) Committed() (n int) {
 
 // Err returns an error that lists the transactions with conflicting outcomes, or nil.
 func (a *Audit) Err() error {
-	if len(a.conflicts) == 0 {
+	var conflicts []ID
+	for _, id := range a.order {
+		if o := a.outcomes[id]; o.committed && len(o.abortedBy) > 0 {
+			conflicts = append(conflicts, id)
+		}
+	}
+	if len(conflicts) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d transactions were committed by one participant and aborted by another: %v", len(a.conflicts), a.conflicts)
+	return fmt.Errorf("%d transactions were committed by one participant and aborted by another: %v", len(conflicts), conflicts)
 }
 
 type audited struct {
 	step.Machine
-	audit *Audit
-	cfg   step.Config
+	audit   *Audit
+	cfg     step.Config
+	started bool
 }
 
 // Step implements [step.Machine].
 func (m *audited) Step(in step.Input, out *step.Output) {
+	if n, ok := m.Machine.(*Node); ok && !m.started { // it has just replayed its log
+		m.audit.forgetLostAborts(n)
+	}
+	m.started = true
 	m.Machine.Step(in, out)
 	for _, r := range out.Records {
 		m.audit.record(m.cfg, r)
+	}
+}
+
+// forgetLostAborts forgets a restarted node's aborts of the transactions that are in doubt there again. Their
+// records were not durable, so the node may still commit them. A lost commit counts, because it made writes visible.
+func (a *Audit) forgetLostAborts(n *Node) {
+	for l := range n.InDoubt {
+		if o := a.outcomes[l.Txn.ID]; o != nil {
+			o.abortedBy = slices.DeleteFunc(o.abortedBy, func(node int) bool { return node == n.cfg.Self })
+		}
 	}
 }
 
@@ -71,14 +92,18 @@ func (a *Audit) record(cfg step.Config, r disk.Record) {
 	if read.Byte() != 0 {
 		return // a read-only participant is only released, and may be given either outcome
 	}
-	f, known := a.outcomes[id]
-	switch {
-	case !known:
-		if a.outcomes == nil {
-			a.outcomes = make(map[ID]outcome)
-		}
-		a.outcomes[id] = outcome{r.Kind == recordCommitted, cfg.Self}
-	case f.committed != (r.Kind == recordCommitted):
-		a.conflicts = append(a.conflicts, id)
+	if a.outcomes == nil {
+		a.outcomes = make(map[ID]*outcome)
+	}
+	o := a.outcomes[id]
+	if o == nil {
+		o = new(outcome)
+		a.outcomes[id] = o
+		a.order = append(a.order, id)
+	}
+	if r.Kind == recordCommitted {
+		o.committed = true
+	} else {
+		o.abortedBy = append(o.abortedBy, cfg.Self)
 	}
 }

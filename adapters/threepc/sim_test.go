@@ -30,3 +30,16 @@ func TestCrashes(t *testing.T) {
 		return stormy(committest.World(seed, a.Watch(threepc.New(threepc.DefaultConfig()))))
 	})
 }
+
+// With this seed, a termination leader decides to abort, and crashes before the record is durable. A late precommit
+// then reaches the other participant, and both commit. No client or node has learned of the abort.
+func TestLostAbortIsNoViolation(t *testing.T) {
+	var a commit.Audit
+	h, err := sim.Run(stormy(committest.World(919866128, a.Watch(threepc.New(threepc.DefaultConfig())))))
+	if err == nil {
+		err = committest.Judge(&a, &h, true)
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
