@@ -228,7 +228,7 @@ func unprivileged(t *testing.T, m *sshtest.Machines, s *ssh.Site) {
 	run("65534 65534", "sh", "-c", "id -u; id -G")
 	run("CapEff: 0000000000000000", "/bin/sh", "-c", "grep CapEff /proc/self/status") // /bin/sh is copied
 	run("65534 65534 65534", "sh", "-c", `cd "$HOME" && mkdir data && echo x >data/log && echo x >>server.conf && test -w data/log && stat -c %u data data/log server.conf`)
-	run("", "sh", "-c", `touch "$TMPDIR/a" /tmp/b /dev/shm/c && ! test -w `+public)
+	run("", "sh", "-c", `touch "$TMPDIR/a" "$(mktemp -p /tmp)" /dev/shm/c && ! test -w `+public)
 	run("", "sh", "-c", "echo $SSH_CONNECTION")
 	run("1000", host.AsUser("id", "-u")...)
 	if s.Caps()&chaos.CanKill == 0 {
