@@ -44,23 +44,23 @@ func MaxIdle(spacing time.Duration) time.Duration { return max(5*spacing, spacin
 
 // Observe finds the gaps. ok is false if there are too few requests.
 func (t Traffic) Observe() (o Observations, ok bool) {
-	var sends stretches
-	var lastSent time.Duration
+	var sends sendPauses
+	var last Probe
 	n := 0
 	for r := range t.Requests {
 		if n++; n > 1 {
-			sends.add(r.Sent - lastSent)
+			sends.addBetween(last, r)
 		}
-		lastSent = r.Sent
+		last = r
 	}
 	if n < minRequests {
 		return o, false
 	}
-	spacing := max(spacingOf(&sends), t.Precision, 1)
+	spacing := max(sends.spacing(), t.Precision, 1)
 	rule := Rule{Cadence: Cadence{Period: spacing}, MinLength: t.Deadline, Precision: t.Precision, Faults: t.Faults}
 	var blind BlindSpots
 	m := NewMeter(rule, &blind)
-	o.Gaps = m.Replay(t.withPauses(spacing, &blind), t.end(lastSent))
+	o.Gaps = m.Replay(t.withPauses(spacing, &blind), t.end(last.Sent))
 	o.Unobserved = blind.Unobserved
 	o.Resolution = spacing
 	o.Shortest = rule.Shortest()
@@ -80,13 +80,31 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 	return o, true
 }
 
-// spacingOf returns the ordinary pause between send times. A closed loop sends nothing during an outage, which
-// must not make the resolution coarser even if it is in most of a few stretches.
-func spacingOf(sends *stretches) time.Duration {
-	if sends.enough() && len(sends.longest) < fewStretches {
-		return slices.Min(sends.longest)
+// sendPauses collects the pauses between send times.
+type sendPauses struct {
+	stretches
+	served     []time.Duration // the longest pause of each complete stretch that has a success
+	hasSuccess bool            // of the current stretch
+}
+
+func (s *sendPauses) addBetween(previous, next Probe) {
+	s.hasSuccess = s.hasSuccess || previous.Outcome == Succeeded
+	if complete := s.add(next.Sent - previous.Sent); complete && s.hasSuccess {
+		s.served = append(s.served, s.longest[len(s.longest)-1])
+		s.hasSuccess = false
 	}
-	return cmp.Or(sends.ordinary(fewStretches), median(sends.first))
+}
+
+// spacing returns the ordinary pause. A closed loop sends nothing while it hangs, which must not make the resolution
+// coarser even if that is in most of a few stretches. It sends faster while it is refused, which must not make it finer.
+func (s *sendPauses) spacing() time.Duration {
+	switch {
+	case !s.enough() || len(s.longest) >= fewStretches:
+		return cmp.Or(s.ordinary(fewStretches), median(s.first))
+	case len(s.served) == 0:
+		return slices.Min(s.longest)
+	}
+	return min(slices.Min(s.served), median(s.longest)) // the only stretch with a success may also have a hang
 }
 
 // withPauses returns the requests, and adds their pauses to blind. If the log omits failures, a failed request

@@ -132,6 +132,21 @@ func TestTrafficResolution(t *testing.T) {
 	})
 }
 
+// One client waits 150 ms between requests. A success takes 200 ms, and a refusal 1 ms.
+func TestRefusalsDoNotRefineTheResolution(t *testing.T) {
+	var all []Probe
+	for at := time.Duration(0); at < 50*time.Second; at = all[len(all)-1].Done + 150*ms {
+		if at > 20*time.Second && at < 27*time.Second {
+			all = append(all, request(at, at+ms, true))
+		} else {
+			all = append(all, request(at, at+200*ms, false))
+		}
+	}
+	if o := observe(t, all); o.Resolution != 350*ms || len(o.Gaps) != 1 {
+		t.Errorf("got a resolution of %v and %d gaps, want 350ms and 1", o.Resolution, len(o.Gaps))
+	}
+}
+
 // TestScatteredFailures checks that random arrivals with random failures are rarely taken for an outage,
 // and do not hide a real one.
 func TestScatteredFailures(t *testing.T) {
