@@ -154,6 +154,13 @@ func TestNoiseWidensBounds(t *testing.T) {
 	}
 }
 
+// The service refuses 21.5% of the requests, but a stall delays half of those until after the outage.
+func TestStallHidesTheEndOfAnOutage(t *testing.T) {
+	v := service{latency: ms, down: recordtest.Sec(4, 5.72), refuses: true}
+	s := v.measure(false, []record.Period{recordtest.Sec(4.845, 5.745)}, asWatch)
+	wantStatuses(t, of(s), map[string]Status{"error_rate < 21%": Inconclusive, "error_rate < 25%": Pass})
+}
+
 func TestNoisyFailover(t *testing.T) {
 	stalls := []record.Period{recordtest.Sec(1, 1.1), recordtest.Sec(4.4, 4.5), recordtest.Sec(6, 6.1)}
 	measure := func(outage float64) *analysis.Summary {

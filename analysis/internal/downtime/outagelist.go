@@ -100,6 +100,24 @@ func ErrorIn(o *Outages, from, to number.MS) (shorter, longer number.MS) {
 	return shorter, longer
 }
 
+// UnprobedIn returns for how much of the counted outages of a period it is unknown how a punctual request would have ended.
+func UnprobedIn(o *Outages, from, to number.MS) (total number.MS) {
+	for _, g := range o.List {
+		if !g.overlaps(from, to) {
+			continue
+		}
+		lower, upper := g.bounds()
+		unknown := upper - lower
+		// A request that is in flight during a stall narrows the bounds, but the requests that were due then are
+		// still sent late, perhaps after the outage.
+		if g.Lag > unknown {
+			unknown = g.Lag
+		}
+		total += unknown
+	}
+	return total
+}
+
 // LongestBounds returns the bounds of the longest outage, apart from the ordinary pauses. why is set if the upper
 // bound is that of an uncounted gap.
 func LongestBounds(o *Outages) (lowest, highest number.MS, why string) {

@@ -75,8 +75,7 @@ func (m Metric) unseenIn(s *analysis.Summary, episode *analysis.Episode) float64
 	if !s.Gaps.Measured {
 		return float64(to - from)
 	}
-	shorter, longer := downtime.ErrorIn(&s.Gaps, from, to) // a stall within an outage lowers its lower bound
-	return float64(shorter + longer + downtime.UnobservedIn(&s.Gaps, from, to))
+	return float64(downtime.UnprobedIn(&s.Gaps, from, to) + downtime.UnobservedIn(&s.Gaps, from, to))
 }
 
 // Widen returns the bounds of the value that a sample of a metric would have had without the noise.
