@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -24,53 +23,6 @@ func Runs(a, b Run) (Comparison, error) { return Chosen(Metrics()).Runs(a, b) }
 // BySystem calls [Chosen.BySystem] with all metrics.
 func BySystem(r Run, against string) (Comparison, error) {
 	return Chosen(Metrics()).BySystem(r, against)
-}
-
-// Chosen is the set of metrics that a comparison tests for significance. The p-values are adjusted for
-// all tests, so each additional metric reduces the power of the others, though less if it is correlated
-// with them.
-type Chosen []Metric
-
-// Usual returns the default metrics, which are those of a run's summary. Each pair is tested only in those that its
-// own summary shows: with faults, for example, in the latency before and during them, but not over whole trials.
-func Usual() Chosen {
-	var out Chosen
-	for _, id := range metric.Summary() {
-		m := metricOf(id.Metric())
-		m.usual = true
-		out = append(out, m)
-	}
-	return out
-}
-
-// of returns the metrics in which two sides are tested.
-func (m Chosen) of(a, b *Side) Chosen {
-	var both []analysis.Summary
-	for _, s := range slices.Concat(a.all, b.all) {
-		both = append(both, *s)
-	}
-	shown := view.Of(both).SummaryMetrics()
-	return slices.DeleteFunc(slices.Clone(m), func(m Metric) bool { return m.usual && !slices.Contains(shown, metric.ID(m.Name)) })
-}
-
-// Usual reports whether the comparison tests exactly the default metrics, such as throughput and p99
-// latency, rather than a custom selection.
-func (c *Comparison) Usual() bool {
-	return slices.EqualFunc(c.chosen, Usual(), func(a, b Metric) bool { return a.Name == b.Name })
-}
-
-// With returns the set with a metric added, unless the set already has it.
-func (m Chosen) With(more Metric) Chosen {
-	if at := slices.IndexFunc(m, func(m Metric) bool { return m.Name == more.Name }); at >= 0 {
-		m = slices.Clone(m)
-		m[at].usual = m[at].usual && more.usual
-		return m
-	}
-	return append(slices.Clip(m), more)
-}
-
-func (m Chosen) has(name string) bool {
-	return slices.ContainsFunc(m, func(m Metric) bool { return m.Name == name })
 }
 
 // Runs compares run b with the baseline run a, system by system and, in a matrix, cell by cell. Systems
@@ -209,9 +161,9 @@ func (c *Comparison) pair(name string, a, b Side) {
 		if p.Spared = describeMissedFaults(&a, &b); p.Spared != "" {
 			c.note(name, "not compared, because %s.", p.Spared)
 		}
-		chosen := c.chosen.of(&a, &b)
+		sets := c.chosen.setsFor(&a, &b)
 		for _, m := range Metrics() {
-			if r, ok := c.row(&m, &a, &b, chosen); ok {
+			if r, ok := c.row(&m, &a, &b, sets[m.Name]); ok {
 				if p.Spared != "" {
 					r.clearComparison()
 				} else if view.LeadersDiffer(a.Summaries(), b.Summaries(), metric.ID(m.Name).Metric()) {
@@ -258,9 +210,28 @@ func (s *Side) Summaries() (out []*analysis.Summary) {
 	return out
 }
 
-// finish adjusts the p-values for all tests of all pairs, and classifies each tested row.
+// finish counts the rows, and tests those that are chosen.
 func (c *Comparison) finish() {
 	c.formatNotes()
+	for _, p := range c.Pairs {
+		for _, r := range p.Rows {
+			c.Rows++
+			if r.sets&summarySet != 0 && r.varies {
+				c.Varying++
+			}
+			if r.testedIn(summarySet) {
+				c.Tests++
+			}
+		}
+	}
+	c.test(summarySet)
+	if c.chosen.hasDefaults() { // otherwise the sets are equal
+		c.test(wholeTrialSet)
+	}
+}
+
+// test adjusts the p-values for all tests of a set in all pairs, and classifies each tested row.
+func (c *Comparison) test(set testSet) {
 	var rows [][]*Row // the tested rows of each pair
 	var families []stats.Family
 	for i := range c.Pairs {
@@ -268,13 +239,7 @@ func (c *Comparison) finish() {
 		var tested []*Row
 		family := stats.Family{N: p.A.Trials}
 		for j := range p.Rows {
-			r := &p.Rows[j]
-			c.Rows++
-			if r.Chosen && r.varies {
-				c.Varying++
-			}
-			if !math.IsNaN(float64(r.P)) {
-				c.Tests++
+			if r := &p.Rows[j]; r.testedIn(set) {
 				tested = append(tested, r)
 				family.Figures = append(family.Figures, slices.Concat(p.A.trialValues(r.metric), p.B.trialValues(r.metric)))
 			}

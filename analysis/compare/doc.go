@@ -34,8 +34,8 @@ type Comparison struct {
 	B         string    `json:"b"`
 	Pairs     []Pair    `json:"pairs"`
 	Rows      int       `json:"rows"`           // total over all pairs
-	Varying   int       `json:"rows_that_vary"` // chosen rows whose value is not the same in all trials
-	Tests     int       `json:"tests"`          // rows with a p-value; Row.Adjusted corrects for them
+	Varying   int       `json:"rows_that_vary"` // chosen rows whose value differs between trials, except supplementary ones
+	Tests     int       `json:"tests"`          // rows with a p-value, except supplementary ones
 	LeftOut   []LeftOut `json:"left_out"`
 	Unmatched []string  `json:"unmatched"` // describes the systems that only one side has
 	Notes     []string  `json:"notes"`     // differences in the setup, and data that is missing
@@ -81,15 +81,18 @@ type Row struct {
 	// CensoredA and CensoredB are set if A or B is only a lower bound.
 	CensoredA bool `json:"a_censored,omitempty"`
 	CensoredB bool `json:"b_censored,omitempty"`
+	// Supplementary is set if the metric is tested by default, although the summary does not show it; see [Usual].
+	Supplementary bool `json:"supplementary,omitempty"`
 
 	Change    Change `json:"change"`     // B minus A, in the metric's unit
 	Percent   Change `json:"percent"`    // the change relative to A, in percent
 	P         Number `json:"p"`          // Mann-Whitney p-value; NaN if not chosen, too few trials, or all equal
-	Adjusted  Number `json:"p_adjusted"` // P adjusted for all tests; see stats.FamilyWise
+	Adjusted  Number `json:"p_adjusted"` // P adjusted for all tests of its set; see Usual and stats.FamilyWise
 	Says      Says   `json:"says"`       // the conclusion drawn from Adjusted, or by Comparison.Adopt
 	NA        int    `json:"trials_a"`   // number of trials that have the metric
 	NB        int    `json:"trials_b"`
 	metric    *Metric
+	sets      testSet
 	varies    bool
 	direction Says // what Says becomes if the difference is significant
 }

@@ -12,10 +12,10 @@ type Metric struct {
 	Wish Wish
 	// Quantile is q for a response time percentile, 1 for the maximum response time, and 0 for any other
 	// metric.
-	Quantile float64
-	Ratio    bool // a fraction of 1, shown as a percentage
-	Count    bool // an integer
-	usual    bool // it is tested only if the summary of the compared trials shows it
+	Quantile  float64
+	Ratio     bool    // a fraction of 1, shown as a percentage
+	Count     bool    // an integer
+	defaultIn testSet // the sets that have it by default; 0 if it was chosen by name
 }
 
 // Wish says whether lower or higher values of a metric are better.

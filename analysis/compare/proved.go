@@ -20,6 +20,7 @@ func (c *Comparison) Adopt(threshold string) bool {
 				// The result may concern one fault, and the whole trial may have changed the other way.
 				if r := &p.Rows[j]; r.Metric == string(gate.Left.Metric.ID) && result.Proved*float64(r.Change.Value) > 0 {
 					r.Chosen = true
+					r.Supplementary = false
 					r.Says = r.metric.direction(Change{Value: r.Change.Value}, false)
 				}
 			}

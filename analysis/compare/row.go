@@ -14,15 +14,17 @@ import (
 )
 
 // row compares one metric. It returns false if neither side has the metric.
-func (c *Comparison) row(m *Metric, a, b *Side, chosen Chosen) (Row, bool) {
+func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 	x, y := a.values(m), b.values(m)
 	if len(x)+len(y) == 0 {
 		return Row{}, false
 	}
-	r := Row{Metric: m.Name, Chosen: chosen.has(m.Name), NA: len(x), NB: len(y), metric: m, Says: Nothing}
+	r := Row{Metric: m.Name, NA: len(x), NB: len(y), metric: m, sets: sets, Says: Nothing}
+	r.Chosen = sets != 0
+	r.Supplementary = sets == wholeTrialSet
 	declared := metric.ID(m.Name).Metric()
 	before, after := view.NewSystem("", a.all).Value(declared), view.NewSystem("", b.all).Value(declared)
-	if r.Chosen && (before.AtMost() || after.AtMost()) {
+	if sets&summarySet != 0 && (before.AtMost() || after.AtMost()) {
 		c.note("", "Where downtime is only a lower bound, %s may be lower than shown.", m.Name)
 	}
 	r.A, r.CensoredA = c.sideValue(m, a, before)
@@ -117,8 +119,14 @@ func (c *Comparison) mergedQuantile(q float64, s *Side) float64 {
 	return float64(d) / 1e6
 }
 
-// conclude records the adjusted p-value and, if it is significant, the direction of the change.
+func (r *Row) testedIn(set testSet) bool { return r.sets&set != 0 && !math.IsNaN(float64(r.P)) }
+
+// conclude records the adjusted p-value and, if it is significant, the direction of the change. A row in several
+// sets keeps its smallest p-value.
 func (r *Row) conclude(p float64) {
+	if r.Adjusted < Number(p) {
+		return
+	}
 	r.Adjusted = Number(p)
 	if r.Adjusted <= Alpha {
 		r.Says = r.direction

@@ -119,7 +119,7 @@ func comparedRows(t *testing.T, chosen compare.Chosen, trials []analysis.Summary
 	}
 	all := map[metric.ID]float64{}
 	for _, r := range c.Pairs[0].Rows {
-		if r.Chosen {
+		if r.Chosen && !r.Supplementary {
 			all[metric.ID(r.Metric)] = float64(r.B)
 		}
 	}

@@ -20,6 +20,11 @@ func Summary() []ID {
 	}
 }
 
+// AlwaysCompared lists the metrics that a comparison tests by default, whatever the summary shows. Scripts read their rows.
+func AlwaysCompared() []ID {
+	return []ID{Throughput, ResponseP50, ResponseP99, SuccessRatio, TotalSLOOutage, CPUPerOp}
+}
+
 // Rank orders the metrics of the [Summary] as it does, and before all others.
 func (id ID) Rank() int { return slices.Index(append(Summary(), id), id) }
 

@@ -22,6 +22,7 @@ type Change struct {
 	Absolute, Relative view.Value // B minus A, and the same as a fraction of A
 	P                  view.Value // the p-value, adjusted for all tests
 	Result             compare.Says
+	Supplementary      bool // the summary leaves it out
 }
 
 // Changes returns the change in each metric of a pair that was chosen for significance testing.
@@ -45,7 +46,7 @@ func Changes(p *compare.Pair) (all []Change) {
 			x := bounded.Observed(scale*float64(c.Value), r.CensoredB && !r.CensoredA)
 			return view.Estimated(unit, x, scale*float64(c.Lo), scale*float64(c.Hi), metric.NotApplicable)
 		}
-		c := Change{m, side(r.A, r.CensoredA), side(r.B, r.CensoredB), estimate(m.Unit, 1, r.Change), estimate(metric.Ratio, 0.01, r.Percent), view.Exact(metric.Probability, float64(r.Adjusted)), r.Says}
+		c := Change{m, side(r.A, r.CensoredA), side(r.B, r.CensoredB), estimate(m.Unit, 1, r.Change), estimate(metric.Ratio, 0.01, r.Percent), view.Exact(metric.Probability, float64(r.Adjusted)), r.Says, r.Supplementary}
 		if c.P.Missing = metric.NotApplicable; m.Unit == metric.Ratio {
 			c.Absolute = estimate(metric.Points, 100, r.Change)
 		}
@@ -120,12 +121,22 @@ func ComparisonMethod(c *compare.Comparison) []string {
 		return nil
 	}
 	interval, significant := compare.TrialsFor(c.Varying)
+	tests := "all tests here"
+	if hasSupplementaryRows(c) {
+		tests = "the metrics of the summary, and separately for the default metrics of whole trials"
+	}
 	return []string{
 		fmt.Sprintf("A is %s, and B is %s. Values are medians over trials. Availability, good requests, error rates, losses and the response_ percentiles cover all trials together.", c.A, c.B),
 		"The change is the median of all pairwise differences between trials (Hodges-Lehmann). Its confidence interval is not adjusted for multiple comparisons.",
-		fmt.Sprintf("p comes from a Mann-Whitney test, adjusted for all tests here (Westfall-Young). A difference is significant if p is at most %v, or if a threshold proves it.", compare.Alpha),
+		fmt.Sprintf("p comes from a Mann-Whitney test, adjusted for %s (Westfall-Young). A difference is significant if p is at most %v, or if a threshold proves it.", tests, compare.Alpha),
 		fmt.Sprintf("A confidence interval needs %d trials per side. With %d, a consistent difference is always significant; fewer may suffice if several metrics change together.", interval, significant),
 	}
+}
+
+func hasSupplementaryRows(c *compare.Comparison) bool {
+	return slices.ContainsFunc(c.Pairs, func(p compare.Pair) bool {
+		return slices.ContainsFunc(p.Rows, func(r compare.Row) bool { return r.Supplementary })
+	})
 }
 
 // ComparisonSummary says which metrics differ significantly.
@@ -214,6 +225,9 @@ func changedMetrics(c *compare.Comparison) (t Table, result Message, significant
 	for i := range c.Pairs {
 		if p := &c.Pairs[i]; p.Spared == "" { // a pair with different faults is not compared, and a note says why
 			for _, x := range Changes(p) {
+				if x.Supplementary {
+					continue
+				}
 				if x.Metric.Unit == metric.PerSecond { // with its unit, the table would not fit 80 columns
 					x.A.Unit = metric.Plain
 					x.B.Unit = metric.Plain

@@ -12,7 +12,7 @@ import (
 // Metrics returns the topic for nines list metrics, and for its older name nines list figures.
 func Metrics() Topic {
 	const both, trial, injection = "Per trial and per fault injection", "Per trial", "Per fault injection"
-	const summary = "In the summary, and compared by default"
+	const summary = "Compared by default"
 	t := Topic{
 		Name: "metrics", Groups: []Group{{Title: summary}, {Title: both}, {Title: trial}, {Title: injection}},
 		Note: "Use a metric in a threshold, as in `--threshold 'write_downtime < 5s'`. The unit suffix is optional. " +
