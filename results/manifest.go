@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"nines/internal/base/buildid"
 	"nines/internal/base/shellword"
 )
 
@@ -30,6 +31,8 @@ type Manifest struct {
 
 	Resumed []time.Time `json:"resumed,omitempty"` // when the run was resumed after an interruption
 	Kernels []Kernel    `json:"kernels,omitempty"` // kernel changes found when resuming
+	// OtherBuilds has the times at which a binary resumed the run that is not known to be the same version.
+	OtherBuilds []time.Time `json:"other_builds,omitempty"`
 
 	// ScenarioWarnings describe the fields of the scenario that cannot mean what they say.
 	ScenarioWarnings []string `json:"scenario_warnings,omitempty"`
@@ -59,14 +62,18 @@ func (m *Manifest) kernel() string {
 }
 
 // Warnings returns one line for each warning about the run as a whole: those about its scenario, and
-// that its trials ran on different kernels.
+// that its trials ran on different kernels or builds.
 func (m *Manifest) Warnings() (lines []string) {
+	const timestamp = "2006-01-02 15:04:05 UTC"
 	lines = slices.Clone(m.ScenarioWarnings)
 	was := m.Machine.Kernel
 	for _, k := range m.Kernels {
 		lines = append(lines, fmt.Sprintf("the machine was rebooted during the run: trials before %s ran on kernel %s, and later ones on %s",
-			k.Since.UTC().Format("2006-01-02 15:04:05 UTC"), cmp.Or(was, "unknown"), k.Release))
+			k.Since.UTC().Format(timestamp), cmp.Or(was, "unknown"), k.Release))
 		was = k.Release
+	}
+	for _, at := range m.OtherBuilds {
+		lines = append(lines, fmt.Sprintf("another build of nines resumed the run at %s, so its trials may not be comparable", at.UTC().Format(timestamp)))
 	}
 	return lines
 }
@@ -77,7 +84,7 @@ type Versions struct {
 	Revision string            `json:"revision,omitempty"`
 	Modified bool              `json:"modified,omitempty"` // the work tree had uncommitted changes
 	Go       string            `json:"go"`
-	Modules  map[string]string `json:"modules"` // the versions of its dependencies
+	Modules  map[string]string `json:"modules"` // the versions of its dependencies, and its own ID if Revision does not identify it
 }
 
 // Entry is one trial of a run.
@@ -145,6 +152,9 @@ func BuildVersions() Versions {
 			dep = dep.Replace
 		}
 		v.Modules[dep.Path] = dep.Version
+	}
+	if v.Revision == "" || v.Modified {
+		v.Modules[buildid.Module] = buildid.Self()
 	}
 	return v
 }

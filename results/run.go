@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"nines/internal/base/buildid"
 )
 
 // The names of the files in a results directory and in each trial's directory.
@@ -181,6 +183,9 @@ func (r *Run) Resume(at time.Time, kernel string) error {
 		}
 		if m.Ended == nil && kernel != "" && kernel != m.kernel() {
 			m.Kernels = append(m.Kernels, Kernel{Since: at, Release: kernel})
+		}
+		if m.Ended == nil && buildid.Differs(m.Versions.Modules) {
+			m.OtherBuilds = append(m.OtherBuilds, at)
 		}
 		return nil
 	})

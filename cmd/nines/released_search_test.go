@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"nines/cmd/nines/internal/clitest"
@@ -34,6 +35,9 @@ func TestReleasedSearch(t *testing.T) {
 	resumed, errs, code := nines(t, "explore", "--resume", search, "--json")
 	if code != exit.Violation {
 		t.Fatalf("exit code %d, want %d:\n%s", code, exit.Violation, errs)
+	}
+	if !strings.Contains(errs, "another build of nines") {
+		t.Errorf("no warning about the other release:\n%s", errs)
 	}
 	if !containsJSON(searchRecord(t, []byte(resumed)), searchRecord(t, released)) {
 		t.Errorf("the record lost or changed a value:\n%s", resumed)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"time"
 
@@ -59,6 +60,9 @@ func Run(ctx context.Context, t console.Terminal, r Request) error {
 	defer s.unlock()
 	if err := s.prepare(ctx); err != nil {
 		return err
+	}
+	if !reflect.DeepEqual(s.record.Versions, results.BuildVersions()) { // each finding stands alone, so the search can go on
+		fmt.Fprintf(t.Err, "warning: %s was started by another build of nines, which may have generated and judged its trials differently\n", s.dir)
 	}
 	if s.DryRun {
 		for _, space := range s.spaces {

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/kubetarget"
+	"nines/internal/base/buildid"
 	"nines/internal/base/environ"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -66,6 +67,7 @@ func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pendi
 		dir := cmp.Or(f.Out, "results")
 		if r.resumed != nil {
 			dir = r.resumed.Dir()
+			r.warnOfOtherBuild(t)
 		}
 		if err := capacity.Here(dir).Check(r.trials); err != nil {
 			return nil, exit.BadInput(err)
@@ -88,6 +90,14 @@ func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pendi
 		return nil, fmt.Errorf("%w before the first trial", exit.ErrInterrupted)
 	}
 	return nil, err
+}
+
+// warnOfOtherBuild warns even with --quiet, because the user can still stop before the trials are mixed.
+func (r pending) warnOfOtherBuild(t console.Terminal) {
+	if m := r.resumed.Manifest(); len(r.trials) > 0 && buildid.Differs(m.Versions.Modules) {
+		fmt.Fprintf(t.Err, "warning: %s was started by another build of nines, so the trials may not be comparable; to start again, run: %s\n",
+			r.resumed.Dir(), m.CommandLine())
+	}
 }
 
 func (f Options) warn(t console.Terminal, warnings []string) {

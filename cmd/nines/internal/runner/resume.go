@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/trialproc"
+	"nines/internal/base/buildid"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -37,6 +38,7 @@ func reopen(ctx context.Context, dir string, show *console.Display) (*lockedRun,
 	}
 	m := h.run.Manifest()
 	m.ScenarioWarnings = nil // the outline of the run shows them
+	m.OtherBuilds = nil      // the preflight has warned, and the report lists them
 	for _, line := range m.Warnings() {
 		show.Line("warning: %s", line)
 	}
@@ -79,7 +81,8 @@ func resumableScenario(run *results.Run, here results.Machine) (*scenario.Scenar
 	return s, nil
 }
 
-// otherVersion describes the first difference between two builds of nines, or returns "".
+// otherVersion describes the first difference between two builds of nines, or returns "". Different build IDs
+// are no such difference, because the same sources get another ID with other compiler flags.
 func otherVersion(was, is results.Versions) string {
 	if text := differs([]pair{
 		{"nines", was.Nines, is.Nines},
@@ -90,9 +93,12 @@ func otherVersion(was, is results.Versions) string {
 		return text
 	}
 	for _, module := range slices.Sorted(maps.Keys(was.Modules)) {
-		if is.Modules[module] != was.Modules[module] {
+		if module != buildid.Module && is.Modules[module] != was.Modules[module] {
 			return fmt.Sprintf("%s %s, and this is %s", module, was.Modules[module], cmp.Or(is.Modules[module], "without"))
 		}
+	}
+	if was.Modules[buildid.Module] == "" && is.Modules[buildid.Module] != "" {
+		return "an earlier release, which did not identify its binary"
 	}
 	return ""
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/nines/internal/console"
+	"nines/internal/base/buildid"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -47,5 +49,48 @@ func TestOnlyTheSameBuildAndMachineResume(t *testing.T) {
 			t.Fatalf("resumed in spite of the %s", name)
 		}
 		messages.Check(t, name, strings.ReplaceAll(err.Error(), build.Go, "VERSION"))
+	}
+}
+
+// A test binary records no revision, so only its ID tells it from another release.
+func TestResumeWithoutARevision(t *testing.T) {
+	for name, c := range map[string]struct {
+		id              string
+		refused, warned bool
+	}{
+		"the same binary":       {id: buildid.Self()},
+		"another binary":        {id: "0123456789abcdef", warned: true},
+		"a release without IDs": {refused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			m := results.Manifest{Scenario: "systems: [single]", Versions: results.BuildVersions(), Machine: results.ThisMachine(dir)}
+			m.Versions.Modules[buildid.Module] = c.id
+			if _, err := results.Create(dir, m); err != nil {
+				t.Fatal(err)
+			}
+			runs, err := pendingIn(dir)
+			if (err != nil) != c.refused {
+				t.Fatalf("error: %v", err)
+			}
+			if c.refused {
+				return
+			}
+			var printed strings.Builder
+			quiet := Options{Output: console.Mode{Quiet: true}, Yes: true}
+			if _, err := quiet.preflight(t.Context(), console.Terminal{Err: &printed}, runs); err != nil {
+				t.Fatal(err)
+			}
+			var held lockedRun
+			if _, err := held.open(dir); err != nil {
+				t.Fatal(err)
+			}
+			m = held.run.Manifest()
+			for where, text := range map[string]string{"printed": printed.String(), "recorded": strings.Join(m.Warnings(), "\n")} {
+				if strings.Contains(text, "another build") != c.warned {
+					t.Errorf("%s: %q", where, text)
+				}
+			}
+		})
 	}
 }
