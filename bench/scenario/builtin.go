@@ -17,7 +17,7 @@ import (
 	source "nines/internal/base/text"
 )
 
-//go:embed builtin/*.yaml
+//go:embed builtin/*.yaml builtin/released/*.yaml
 var builtin embed.FS
 
 //go:embed template.yaml
@@ -70,17 +70,18 @@ func Family(name string) (members []string, err error) {
 
 // isBuiltin reports whether a file name and its text are what [Open] returns for a built-in scenario.
 func isBuiltin(file string, data []byte) bool {
-	text, err := builtin.ReadFile("builtin/" + file)
-	return err == nil && bytes.Equal(text, data)
+	name, isYAML := strings.CutSuffix(file, ".yaml")
+	text, _ := readBuiltin(name) // an unknown release has no text
+	return isYAML && text != nil && bytes.Equal(text, data)
 }
 
 // Open reads a built-in scenario by name, or a file by path, and returns the arguments for [Parse]. An
-// argument that contains a slash or a dot is always a path.
+// argument that contains a slash or a dot is always a path. NAME@RELEASE is a built-in scenario as a release
+// defined it.
 func Open(arg string) (file string, data []byte, err error) {
-	if !strings.ContainsAny(arg, `/\.`) {
-		if data, err := builtin.ReadFile("builtin/" + arg + ".yaml"); err == nil {
-			return arg + ".yaml", data, nil
-		}
+	data, unknownRelease := readBuiltin(arg)
+	if data != nil {
+		return arg + ".yaml", data, nil
 	}
 	data, err = source.ReadFile(arg, source.MostYAML)
 	switch {
@@ -92,6 +93,8 @@ func Open(arg string) (file string, data []byte, err error) {
 		return "", nil, fmt.Errorf("%s is a directory: want a scenario file, or the name of a built-in scenario", arg)
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", nil, fmt.Errorf("read the scenario: %w", err)
+	case unknownRelease != nil:
+		return "", nil, unknownRelease
 	}
 	list, err := List()
 	if err != nil {

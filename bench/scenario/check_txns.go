@@ -94,7 +94,7 @@ func (d *decoder) checkMessages(s *Scenario, e *WorkloadEntry) {
 		if sys := d.cat.system(y.Name); sys != nil && sys.Workload == nil && !sys.Broker && y.takesPart(s.Nodes) {
 			d.failf(fmt.Sprintf("systems[%d]", i), "%s is not a message broker, which the workload %s needs: want one of %s, or a system file", sys.Name, e.Name, strings.Join(brokers, ", "))
 		}
-		if !s.Workload.Consume && d.shared(s, &y) && d.ok("workload.consume") {
+		if !s.Workload.Consume && d.cat.shared(s, &y) && d.ok("workload.consume") {
 			d.failf("workload.consume", "without consumers, the messages would pile up in a cluster that has other users: want on")
 		}
 	}

@@ -13,8 +13,11 @@ import (
 
 // Parse parses and validates a scenario. The file name appears in errors, and is the default name of the
 // scenario. Overrides are applied in order, before validation. The error is of type [Errors].
+//
+// Overrides that a release accepted for a built-in scenario keep working. If they are invalid today, Parse leaves
+// out the systems that were added since, or else uses that release's definition, and says so in Scenario.Notes.
 func Parse(file string, data []byte, cat Catalog, sets ...Set) (*Scenario, error) {
-	return parseAll(origin{file: file, read: func() (*yaml.Node, Errors) { return parseTree(file, data) }, builtin: isBuiltin(file, data)}, cat, sets)
+	return Use{}.Parse(file, data, cat, sets...)
 }
 
 // Recall is like [Parse] for the output of [Scenario.YAML], which has been validated before. It accepts

@@ -44,6 +44,9 @@ type Scenario struct {
 
 	Regression Regression
 
+	// Notes say why a built-in scenario departs from its definition; see [Parse]. They are not a field of the file.
+	Notes []string
+
 	cells   []Cell
 	derived []string // paths of fields that were derived from others
 	inT     []Set    // fields that use the unit T, if T differs between cells

@@ -7,15 +7,19 @@ import "slices"
 const sharedProbes = 100
 
 // shared reports whether the system is an existing cluster that may have other users.
-func (d *decoder) shared(s *Scenario, y *System) bool {
-	e, h := d.cat.system(y.Name), d.cat.host(s.Host)
+func (c *Catalog) shared(s *Scenario, y *System) bool {
+	e, h := c.system(y.Name), c.host(s.Host)
 	return h != nil && h.Shared || e != nil && e.Runs != nil && e.Runs(y.Settings)
+}
+
+func (c *Catalog) usesExistingCluster(s *Scenario) bool {
+	return slices.ContainsFunc(s.Systems, func(y System) bool { return c.shared(s, &y) })
 }
 
 // completeShared sets the defaults for a cluster that has other users. It gets only probes, unless the
 // scenario asks for more.
 func (d *decoder) completeShared(s *Scenario) {
-	if !slices.ContainsFunc(s.Systems, func(y System) bool { return d.shared(s, &y) }) {
+	if !d.cat.usesExistingCluster(s) {
 		return
 	}
 	if !d.given("probes.rate") && s.Nodes > 0 {
@@ -42,7 +46,7 @@ func (d *decoder) completeShared(s *Scenario) {
 // probesOnly reports whether probes are the only load, which is allowed only for a cluster that has
 // other users.
 func (d *decoder) probesOnly(s *Scenario) bool {
-	return slices.ContainsFunc(s.Systems, func(y System) bool { return d.shared(s, &y) }) && s.Load.None() && s.Probes.Rate > 0
+	return d.cat.usesExistingCluster(s) && s.Load.None() && s.Probes.Rate > 0
 }
 
 // None reports whether the load never offers any operation.

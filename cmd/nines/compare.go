@@ -14,7 +14,7 @@ type compareCmd struct {
 	B       string   `arg:"" optional:"" predictor:"directory" help:"Results directory of the run to compare with the baseline."`
 	By      string   `enum:",system" default:"" placeholder:"system" group:"Comparison:" help:"Compare the systems of one run with each other."`
 	Against string   `placeholder:"SYSTEM" group:"Comparison:" help:"With --by system: the baseline system. Default: the first that supported every fault."`
-	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics to compare (see: nines list metrics), or all. Default: those in the summary of a run, and any in --fail-on."`
+	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics to compare (see: nines list metrics), or all. Default: those that the list shows first, and any in --fail-on."`
 	ciFlags
 	FailOn []string `placeholder:"CONDITION" sep:"none" group:"Thresholds and CI:" help:"Older form of --threshold. Exit with code 1 if a metric got worse by more than 'response_p99 +10%' or 'throughput -200', or unless the median of the second run meets a limit such as 'write_downtime < 5s'. May be repeated."`
 	JSON   bool     `xor:"print" group:"Output:" help:"Print the comparison as JSON instead of the summary."`

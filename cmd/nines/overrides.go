@@ -16,6 +16,7 @@ import (
 	"nines/cmd/nines/internal/contact"
 	"nines/cmd/nines/internal/credentials"
 	"nines/cmd/nines/internal/exit"
+	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
 )
@@ -99,7 +100,10 @@ func (c *runCmd) effectiveFrom(from scenarioSource) (*scenario.Scenario, error) 
 			sets = append(sets, found.Path+"="+found.Value)
 		}
 	}
-	s, err := from.read(c.secrets, c.scaledFaults(from), c.changes(), sets)
+	if c.Duration != nil {
+		from.use.Duration, _ = quantity.Duration(*c.Duration) // reading the scenario reports an invalid value
+	}
+	s, err := from.read(c.secrets, nil, c.changes(), sets)
 	if err != nil {
 		return nil, c.hintAtEndpoints(err)
 	}
@@ -178,11 +182,12 @@ type scenarioSource struct {
 	data    []byte
 	builtin bool
 	err     error
+	use     scenario.Use
 }
 
 func openScenario(name string) scenarioSource {
 	file, data, err := scenario.Open(name)
-	return scenarioSource{file, data, err == nil && file == name+".yaml", err}
+	return scenarioSource{file: file, data: data, builtin: err == nil && file == name+".yaml", err: err}
 }
 
 // read implements [readScenario].
@@ -205,7 +210,7 @@ func (from scenarioSource) read(secrets *redact.Secrets, sets []scenario.Set, na
 		return nil, append(problems, "nines: "+from.err.Error())
 	}
 	secrets.Learn(string(from.data)) // parse errors may quote the file
-	s, err := scenario.Parse(from.file, from.data, ci.Catalog(), sets...)
+	s, err := from.use.Parse(from.file, from.data, ci.Catalog(), sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):

@@ -16,7 +16,7 @@ import (
 )
 
 type runCmd struct {
-	Scenario string   `arg:"" optional:"" predictor:"scenario" help:"A built-in scenario or family (see: nines list scenarios), or a YAML file (see: nines init). Default: quickstart."`
+	Scenario string   `arg:"" optional:"" predictor:"scenario" help:"A built-in scenario or family (see: nines list scenarios), or a YAML file (see: nines init). NAME@RELEASE is a built-in scenario as that release defined it. Default: quickstart."`
 	More     []string `arg:"" optional:"" predictor:"scenario" help:"Further scenarios to run, with a combined table at the end."`
 	Systems  []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to run instead of the scenario's (see: nines list systems). A name selects a system with its default settings. A label from the scenario selects it with the scenario's settings."`
 	Duration *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period, such as 20s."`
@@ -46,6 +46,7 @@ type runCmd struct {
 	output
 
 	secrets      *redact.Secrets
+	checks       *ci.Checks
 	validateOnly bool
 	// discover is [wholeCluster], or nil if nothing may be contacted.
 	discover func(scenarioSource, []scenario.Set) []scenario.Set
@@ -87,6 +88,7 @@ func (c *runCmd) run(ctx context.Context, t console.Terminal, checks *ci.Checks)
 		return exit.BadInput(err)
 	}
 	r := runner.Request{Options: c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), Resume: c.Resume, Live: c.Live, Jobs: c.Jobs, Checks: checks}
+	c.checks = checks
 	r.ValidateOnly = c.validateOnly
 	if !c.validateOnly {
 		c.discover = func(from scenarioSource, sets []scenario.Set) []scenario.Set { return wholeCluster(ctx, from, sets) }
@@ -144,6 +146,7 @@ func (c *runCmd) plans(names []string) (plans []runner.Plan, err error) {
 		one := *c
 		one.Scenario, one.More = name, nil
 		from := openScenario(name)
+		from.use.Checks = c.checks.Requirements(len(names) > 1)
 		s, err := one.effectiveFrom(from)
 		if err != nil {
 			return nil, err

@@ -37,7 +37,9 @@ func recipeOf(class scorecard.Class) scoreRecipe {
 	switch {
 	case class.InProcess && class.Commit:
 		return scoreRecipe{
-			faults:    "scorecard-commit",
+			faults: "scorecard-commit",
+			// A scorecard shows none of the metrics that need the scenario's long pauses.
+			faultSets: []string{"faults[0].at=5s", "faults[0].rest=2s"},
 			quickSets: []string{fewInjections},
 			speedSets: []string{transfers, simulatedDisk, shortWarmup, "load.policy=owner"},
 		}

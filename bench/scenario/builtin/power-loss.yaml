@@ -1,5 +1,5 @@
 name: power-loss
-description: Lost writes and downtime when every node of a server loses power. Takes about 5 minutes.
+description: Lost writes and downtime when every node of a server loses power. Takes about 6 minutes.
 # The machines go silent, and writes that were not fsynced are dropped. A process crash would do neither.
 # Servers that are not installed are skipped.
 systems:
@@ -11,6 +11,8 @@ systems:
   - {system: redis, label: redis-always, append-only: always}
   - zookeeper
   # Each client is pinned to one node, as for the other systems. On the default route, new connections would slow the recovery.
+  # Scripts read the results under either label.
+  - {system: patroni, route: nodes}
   - {system: patroni, label: patroni-pinned, route: nodes}
 nodes: 3
 warmup: 8s # ZooKeeper stalls while its JVM warms up

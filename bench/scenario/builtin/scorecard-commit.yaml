@@ -16,4 +16,5 @@ load: {arrivals: poisson, rate: 20}
 workload: {name: bank, accounts: 1000, reads: 0, initial: 1000000}
 probes: {rate: 25}
 faults:
-  - {at: 5s, for: 10s, fault: crash(leader), episodes: 12, recover: 20s, rest: 2s}
+  # At this rate, the p99 without faults and the recovery times need 10 s before each injection.
+  - {at: 10s, for: 10s, fault: crash(leader), episodes: 12, recover: 20s, rest: 10s}

@@ -11,10 +11,10 @@ import (
 
 // Warnings returns a line for each field of a valid scenario that cannot mean what it says: the run ends
 // before it takes effect, nothing in the run uses it, or its unit is probably wrong. It looks only at the
-// values, so a recorded scenario gets the same warnings as its file.
+// values, so a recorded scenario gets the same warnings as its file. The notes of a built-in scenario come first.
 func Warnings(s *scenario.Scenario) []string {
 	if HostOf(s.Host, "").Simulated { // each control has its own load and faults
-		return nil
+		return s.Notes
 	}
 	var all warnings
 	all.unusedFields(s)
@@ -28,7 +28,7 @@ func Warnings(s *scenario.Scenario) []string {
 		all.faults(c.Scenario)
 		all.fractions(c.Scenario)
 	}
-	return all.lines(len(s.Cells()))
+	return slices.Concat(s.Notes, all.lines(len(s.Cells())))
 }
 
 // A warning says what is wrong with a field, and what would be right.

@@ -43,10 +43,14 @@ func HideInScenario(secrets *redact.Secrets, s *scenario.Scenario, cat scenario.
 	if hidden == nil {
 		return s, err
 	}
-	if s, err = scenario.Recall(s.Name, hidden, cat); err != nil {
+	redacted, err := scenario.Recall(s.Name, hidden, cat)
+	if err != nil {
 		return nil, fmt.Errorf("redact the scenario: %w", err)
 	}
-	return s, nil
+	for _, note := range s.Notes {
+		redacted.Notes = append(redacted.Notes, secrets.Hide(note))
+	}
+	return redacted, nil
 }
 
 // RefusePlaceholders rejects input that was copied from results without its secrets.

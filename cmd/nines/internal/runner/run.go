@@ -43,8 +43,14 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	} else if c.Live && len(c.Plans) > 1 {
 		return errLiveOne
 	}
-	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil || c.ValidateOnly {
+	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil {
+		for _, r := range runs { // a threshold may name a system that is n/a
+			c.warn(t, r.scenario.Notes)
+		}
 		return err
+	}
+	if c.ValidateOnly {
+		return nil
 	}
 	target, err := c.preflight(ctx, t, runs)
 	if err != nil {
