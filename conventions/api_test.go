@@ -16,7 +16,7 @@ import (
 )
 
 // apiReleases are the commits whose exported Go API must keep working.
-var apiReleases = []string{"f96929b", "ccfdddda", "67eee934", "e8fe484f"}
+var apiReleases = []string{"f96929b", "ccfdddda", "67eee934", "e8fe484f", "cb5e9d9f"}
 
 const (
 	// apidiff is not a tool in go.mod, because that would raise the version of golang.org/x/exp

@@ -31,6 +31,7 @@ var releasedRuns = map[string][]string{
 	"ccfdddda": {"system-file", "watch", "request-log"},
 	"67eee934": {"broker", "watch", "search/broken-quorum/linearizable/run", "search/broken-vote/allowed-no-progress/run"},
 	"e8fe484f": {"maintenance", "shards", "search/broken-decision/durable/run", "scorecard/paxos/faults", "scorecard/paxos/half-load"},
+	"cb5e9d9f": {"transactions", "fault-table", "search/broken-decision/bank/run", "scorecard/2pc/faults"},
 }
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
@@ -182,7 +183,9 @@ func diff(path string, released, today any, within func(path string) float64) (d
 		if byName := named(was); byName != nil {
 			return diff(path, byName, named(now), within)
 		}
-		now = slices.DeleteFunc(now, isUnreleasedImpact)
+		if !slices.ContainsFunc(was, isLaterImpact) {
+			now = slices.DeleteFunc(now, isLaterImpact)
+		}
 		if len(was) != len(now) {
 			return []string{fmt.Sprintf("%s: %d elements, was %d", path, len(now), len(was))}
 		}
@@ -201,8 +204,8 @@ func diff(path string, released, today any, within func(path string) float64) (d
 	return nil
 }
 
-// isUnreleasedImpact reports whether an element of a list is the impact of a validity check that no release had.
-func isUnreleasedImpact(element any) bool {
+// isLaterImpact reports whether an element of a list is the impact of a validity check that releases before cb5e9d9f lacked.
+func isLaterImpact(element any) bool {
 	fields, _ := element.(map[string]any)
 	checks, _ := fields["checks"].([]any)
 	return len(checks) == 1 && checks[0] == "server CPU"

@@ -4,9 +4,13 @@
 // The files in testdata are frozen. If one fails, fix the product. Only a corrected wrong result justifies an
 // edit, with the reason beside it and a note in docs/upgrading.md.
 //
-// For a new release, add its commit to conventions/api_test.go, a directory of scripts here, and an archive of its
-// results to analysis/report/testdata/releases. Never regenerate those archives: they prove that old results keep
-// their values. Confirm the scripts with a checkout of the release:
+// For a new release, add its commit to conventions/api_test.go and bench/scenario/released.go, a directory of scripts
+// here, and an archive of its results to analysis/report/testdata/releases. Never regenerate those archives: they prove
+// that old results keep their values. Record its built-in scenarios before any of them changes:
+//
+//	NINES_SLOW=on go test ./cmd/nines -run TestReleasedScenarios -record RELEASE
+//
+// Confirm the scripts with a checkout of the release:
 //
 //	NINES_INTEGRATION=on go test ./internal/test/released -run Uses/RELEASE -tree /path/to/checkout
 package released
