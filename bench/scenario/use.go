@@ -101,14 +101,8 @@ func (c candidate) origin() origin {
 
 // note says how the candidate departs from today's definition, and why.
 func (c candidate) note(today definition, why error, sets []Set) string {
-	reason := why.Error()
-	if errs, ok := errors.AsType[Errors](why); ok { // a position in a built-in file is of no use
-		reason = errs[0].Text
-	}
+	reason := firstProblem(why)
 	if c.release == "" {
-		if path, rest, ok := strings.Cut(reason, ": "); ok && strings.HasPrefix(path, "systems[") {
-			reason = rest
-		}
 		return fmt.Sprintf("%s cannot run with these settings (n/a): %s", humanize.All(c.without), reason)
 	}
 	text := "this run uses the earlier definition " + c.name
@@ -117,6 +111,21 @@ func (c candidate) note(today definition, why error, sets []Set) string {
 		text += fmt.Sprintf(" (n/a: %s)", humanize.All(missing))
 	}
 	return text + ", because the current one does not suit the command: " + reason
+}
+
+// firstProblem describes an error without positions in a built-in file, which the user cannot see.
+func firstProblem(err error) string {
+	e, ok := errors.AsType[*Error](err)
+	switch {
+	case !ok:
+		return err.Error()
+	case e.Set != "":
+		return e.Error()
+	}
+	if path, problem, ok := strings.Cut(e.Text, ": "); ok && strings.HasPrefix(path, "systems[") {
+		return problem
+	}
+	return e.Text
 }
 
 // An attempt is the result of applying a command line to a candidate.
