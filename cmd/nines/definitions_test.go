@@ -98,3 +98,10 @@ func TestPowerLossHasBothLabels(t *testing.T) {
 		t.Errorf("the labels are %s", labels)
 	}
 }
+
+func TestQuietRunNamesAnEarlierDefinition(t *testing.T) {
+	_, errs, code := nines(t, "run", "quickstart-txn", "--set", "links[0][1]=20ms", "--dry-run", "--quiet")
+	if code != 0 || !strings.Contains(errs, "quickstart-txn@e8fe484f") {
+		t.Errorf("exit code %d, with the warnings %q", code, errs)
+	}
+}

@@ -63,7 +63,11 @@ type Options struct {
 // consent and, for a resumed run, its secrets. The caller closes the target, which may be nil.
 func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pending) (*kubetarget.Target, error) {
 	for _, r := range runs {
-		f.warn(t, r.warnings)
+		if f.Output.Quiet { // the outline is hidden, but a threshold must not pass for other trials without a warning
+			warn(t, r.scenario.Notes)
+		} else {
+			warn(t, r.warnings)
+		}
 		dir := cmp.Or(f.Out, "results")
 		if r.resumed != nil {
 			dir = r.resumed.Dir()
@@ -100,10 +104,7 @@ func (r pending) warnOfOtherBuild(t console.Terminal) {
 	}
 }
 
-func (f Options) warn(t console.Terminal, warnings []string) {
-	if f.Output.Quiet {
-		return
-	}
+func warn(t console.Terminal, warnings []string) {
 	for _, text := range warnings {
 		fmt.Fprintln(t.Err, "warning:", text)
 	}

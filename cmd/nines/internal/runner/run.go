@@ -45,7 +45,7 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	}
 	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil {
 		for _, r := range runs { // a threshold may name a system that is n/a
-			c.warn(t, r.scenario.Notes)
+			warn(t, r.scenario.Notes)
 		}
 		return err
 	}
