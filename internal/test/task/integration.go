@@ -50,10 +50,13 @@ type integrationStep struct {
 	race  bool
 }
 
-// serverTests never runs the tests of commands with the race detector, because they render reports.
-func (r *runner) serverTests(ctx context.Context, all integrationTests) {
+func (r *runner) adapterTests(ctx context.Context, all integrationTests) {
 	// With -short, the tests of servers omit the kinds of transaction that use the same requests as another.
 	r.runGroup(ctx, integrationStep{name: "integration tests of adapters", tests: all.adapters, flags: []string{"-short"}, race: r.raceAll})
+}
+
+// commandTests never uses the race detector, because the tests render reports.
+func (r *runner) commandTests(ctx context.Context, all integrationTests) {
 	// Eight clusters at once can starve each other.
 	r.runGroup(ctx, integrationStep{name: "integration tests of commands", tests: all.commands, flags: []string{"-parallel=4"}})
 }

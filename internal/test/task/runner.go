@@ -133,11 +133,17 @@ func (r *runner) runSteps(ctx context.Context) {
 		r.untimedSteps(ctx)
 		return
 	}
+	if r.raceAll { // the race detector and the background steps together leave the servers too little CPU time
+		r.adapterTests(ctx, integration)
+	}
 	wait := r.inBackground(func(background *runner) {
 		background.toolTests(ctx, integration)
 		background.untimedSteps(ctx)
 	})
-	r.serverTests(ctx, integration)
+	if !r.raceAll {
+		r.adapterTests(ctx, integration)
+	}
+	r.commandTests(ctx, integration)
 	wait()
 	r.largeClusterTests(ctx, integration)
 }
