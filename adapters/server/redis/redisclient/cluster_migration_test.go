@@ -83,7 +83,14 @@ func TestMigrationSurvivesFailovers(t *testing.T) {
 			moved += keys
 			return err
 		})
-		livetest.Await(t, "the cluster", c.Ready)
+		// The client learns the new owner from the polls of Ready, whose last result may predate the migration.
+		livetest.Await(t, "the cluster", func() error {
+			err := c.Ready()
+			if owner := c.ShardMap().Owner(key); owner != move.to {
+				return fmt.Errorf("the client has the key in shard %d, want %d", owner, move.to)
+			}
+			return err
+		})
 		got, err := do("n1", bench.Op{Kind: bench.Read, Key: key})
 		if owner := c.ShardMap().Owner(key); err != nil || got.Value != value || owner != move.to || moved != 1 {
 			t.Fatalf("%+v: moved %d keys; shard %d has %+v, want %d: %v", move, moved, owner, got, value, err)
