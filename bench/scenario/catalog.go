@@ -20,6 +20,8 @@ type Catalog struct {
 	Policy func(policy string, nodes int) error
 	// Threshold, if set, validates a threshold of an otherwise valid scenario.
 	Threshold func(text string, s *Scenario) error
+	// IgnoredDefaults, if set, returns a note for each field that is stated with its default value, and has no effect.
+	IgnoredDefaults func(s *Scenario, stated func(field string) bool) []string
 	// File, if set, returns the system that the text of a system file describes. Each line of its error
 	// starts with a position in the file.
 	File func(path string, text []byte) (SystemEntry, error)

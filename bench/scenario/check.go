@@ -23,6 +23,7 @@ func (d *decoder) complete(s *Scenario) {
 			y.Label = y.Name
 		}
 	}
+	d.completeSizes(s)
 	if s.Time == Virtual && !d.given("disk.kind") && !d.given("disk.sync") {
 		s.Disk = Disk{Kind: Memory, Sync: modelledSync, Bandwidth: s.Disk.Bandwidth}
 		s.derived = append(s.derived, "disk")
@@ -161,15 +162,6 @@ func (d *decoder) checkRealServer(s *Scenario, e *SystemEntry) {
 	if s.Batch != defaults().Batch && !d.anyBad("batch") {
 		d.failf("batch", "%s has its own batch limits: remove it", e.Name)
 	}
-}
-
-// SizeOf returns the cluster size of a system in this scenario. It is an implementation detail of nines.
-func (s *Scenario) SizeOf(e *SystemEntry) int {
-	existing := slices.ContainsFunc(s.Systems, func(y System) bool { return y.Settings["endpoints"] != "" })
-	if e.Nodes == 0 || e.Resizable && (existing || s.Nodes != defaults().Nodes) {
-		return s.Nodes
-	}
-	return e.Nodes
 }
 
 // anyBad reports whether there is an error at the path or within it.

@@ -29,6 +29,7 @@ type decoder struct {
 	cell        bool   // the scenario is one cell of a matrix
 	checked     bool   // the scenario was validated before, so unsupported faults are accepted; see [Recall]
 	builtin     bool   // the scenario is built in, so only its overrides are the user's choice
+	ownSizes    bool   // systems keep their default size although the file states that of a scenario; see parseAll
 }
 
 // failf reports an error at the field with this path or, if that is not given, at its nearest given
@@ -93,6 +94,12 @@ func (d *decoder) ok(paths ...string) bool {
 
 // given reports whether the field is set in the file or by an override.
 func (d *decoder) given(path string) bool { return d.at[path] != nil }
+
+// stated reports whether the user has chosen the field's value. A built-in or recorded scenario has values that
+// nobody chose.
+func (d *decoder) stated(path string) bool {
+	return d.wasSet(path) || d.given(path) && !d.builtin && !d.checked
+}
 
 // isNull reports whether a value is empty, in which case its field counts as not given. The word null is
 // not empty, because a system has that name.

@@ -28,7 +28,7 @@ var fieldDocs = map[string]fieldDoc{
 	"systems[].config": {text: "Real servers: configuration in the product's own format, as a file path, inline text or a mapping. For a node with several " +
 		"processes, a mapping from process name to configuration."},
 
-	"nodes": {text: "Number of nodes in each cluster."},
+	"nodes": {text: "Number of nodes in each cluster. If it is not stated, a sharded system has its own default size."},
 	"host":  {text: "Where the nodes run. With `inproc`, real servers run in `sandbox`."},
 	"hosts": {text: "For the `ssh` host: one machine per node, as you would pass it to ssh."},
 	"sudo":  {text: "For the `ssh` host: become root with passwordless sudo after the login, as network faults require.", fallback: "`off`"},

@@ -33,15 +33,16 @@ func ParseNode(file string, n *yaml.Node, cat Catalog, sets ...Set) (*Scenario, 
 
 // An origin is the source of a scenario. It is read once for each matrix cell.
 type origin struct {
-	file    string
-	read    func() (*yaml.Node, Errors) // returns a tree that the caller may modify
-	cell    bool                        // it is one cell of a matrix
-	checked bool                        // the scenario was validated before, so unsupported faults are accepted; see [Recall]
-	builtin bool                        // the scenario is built in, so only its overrides are the user's choice
-	whole   *Scenario                   // if set, the result of an earlier pass, whose thresholds are to be checked
+	file     string
+	read     func() (*yaml.Node, Errors) // returns a tree that the caller may modify
+	cell     bool                        // it is one cell of a matrix
+	checked  bool                        // the scenario was validated before, so unsupported faults are accepted; see [Recall]
+	builtin  bool                        // the scenario is built in, so only its overrides are the user's choice
+	ownSizes bool                        // systems keep their default size although the file states that of a scenario; see parseAll
+	whole    *Scenario                   // if set, the result of an earlier pass, which is to be checked with all its cells
 }
 
-func parseAll(from origin, cat Catalog, sets []Set) (*Scenario, error) {
+func parseCells(from origin, cat Catalog, sets []Set) (*Scenario, error) {
 	s, unsupported, errs := parse(from, cat, sets)
 	switch {
 	case errs != nil:
@@ -50,7 +51,7 @@ func parseAll(from origin, cat Catalog, sets []Set) (*Scenario, error) {
 	default:
 		errs = unsupported
 	}
-	if errs == nil && len(s.Thresholds) > 0 && cat.Threshold != nil && !from.checked {
+	if errs == nil && !from.checked && cat.checksWhole(s) {
 		from.whole = s // a second pass finds the line and column of each error
 		_, _, errs = parse(from, cat, sets)
 	}
@@ -68,7 +69,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 		return nil, nil, errs
 	}
 	d := &decoder{
-		file: from.file, cat: cat, checked: from.checked, builtin: from.builtin, cell: from.cell,
+		file: from.file, cat: cat, checked: from.checked, builtin: from.builtin, cell: from.cell, ownSizes: from.ownSizes,
 		sets: make(map[*yaml.Node]string),
 		at:   make(map[string]*yaml.Node),
 		bad:  make(map[string]bool),
@@ -87,7 +88,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 		d.noteZeros(s)
 	}
 	if from.whole != nil {
-		d.checkThresholds(from.whole)
+		d.checkWhole(from.whole)
 	}
 	if len(s.Matrix) == 0 {
 		s.derived = nil
@@ -118,6 +119,9 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 func (s *Scenario) YAML() ([]byte, error) {
 	tree := schema(s, &Catalog{}).write()
 	s.restoreZeros(tree)
+	if s.sizing == ownSize { // as a file, the text would state a size
+		remove(tree, []string{"nodes"})
+	}
 	if len(s.Matrix) > 0 { // omit derived fields, so that each cell derives its own
 		for _, path := range s.derived {
 			remove(tree, strings.Split(path, "."))

@@ -44,9 +44,10 @@ type Scenario struct {
 
 	Regression Regression
 
-	// Notes say why a built-in scenario departs from its definition; see [Parse]. They are not a field of the file.
+	// Notes say where the run departs from the file or the overrides; see [Parse]. They are not a field of the file.
 	Notes []string
 
+	sizing  sizing
 	cells   []Cell
 	derived []string // paths of fields that were derived from others
 	inT     []Set    // fields that use the unit T, if T differs between cells

@@ -12,6 +12,20 @@ func threshold(p *string) codec {
 	return value("a condition such as 'latency_p99 < 100ms'", func(s string) error { *p = s; return nil }, text(p).write)
 }
 
+// checksWhole reports whether the catalog has a check that needs all cells of a scenario.
+func (c *Catalog) checksWhole(s *Scenario) bool {
+	return c.IgnoredDefaults != nil || c.Threshold != nil && len(s.Thresholds) > 0
+}
+
+func (d *decoder) checkWhole(s *Scenario) {
+	if d.cat.Threshold != nil {
+		d.checkThresholds(s)
+	}
+	if d.cat.IgnoredDefaults != nil {
+		s.Notes = append(s.Notes, d.cat.IgnoredDefaults(s, d.stated)...)
+	}
+}
+
 // checkThresholds reports the thresholds that cannot be applied to the scenario. Its matrix must already
 // be expanded.
 func (d *decoder) checkThresholds(s *Scenario) {

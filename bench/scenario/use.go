@@ -38,7 +38,7 @@ func (u Use) Parse(file string, data []byte, cat Catalog, sets ...Set) (*Scenari
 			break
 		}
 		if next := u.try(c, cat, sets); next.passed > best.passed {
-			next.scenario.Notes = []string{c.note(named, best.err, sets)}
+			next.scenario.Notes = slices.Insert(next.scenario.Notes, 0, c.note(named, best.err, sets))
 			best = next
 		}
 	}
@@ -53,7 +53,7 @@ func (u Use) Parse(file string, data []byte, cat Catalog, sets ...Set) (*Scenari
 	if errs, ok := errors.AsType[Errors](first.err); ok {
 		return nil, append(errs, &Error{File: file, Text: hint})
 	}
-	first.scenario.Notes = []string{hint}
+	first.scenario.Notes = append(first.scenario.Notes, hint)
 	return first.scenario, nil
 }
 
@@ -73,7 +73,9 @@ func fallbacks(name string) []candidate {
 	var reduced, earlier []candidate
 	for _, d := range all[1:] {
 		earlier = append(earlier, candidate{definition: d})
-		if added := missingLabels(all[0], d); len(added) > 0 {
+		added := missingLabels(all[0], d)
+		isListed := slices.ContainsFunc(reduced, func(c candidate) bool { return slices.Equal(c.without, added) })
+		if len(added) > 0 && !isListed {
 			reduced = append(reduced, candidate{all[0], added})
 		}
 	}

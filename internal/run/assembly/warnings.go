@@ -19,6 +19,7 @@ func Warnings(s *scenario.Scenario) []string {
 	var all warnings
 	all.unusedFields(s)
 	all.idleSystems(s)
+	all.fixedSizes(s)
 	all.idleUpgrades(s)
 	all.equalCells(s)
 	for _, c := range s.Cells() {
@@ -77,6 +78,21 @@ func (w *warnings) idleSystems(s *scenario.Scenario) {
 	for i, y := range s.Systems {
 		if path := fmt.Sprintf("systems[%d].nodes", i); !running[path] {
 			w.inRun(path, "%s never runs, because it is limited to the cluster sizes %v: want one of them in nodes or in the matrix", y.Label, y.Sizes)
+		}
+	}
+}
+
+// fixedSizes warns of the systems whose size is not that of their matrix cell, unless the scenario lists their cells.
+func (w *warnings) fixedSizes(s *scenario.Scenario) {
+	if !slices.ContainsFunc(s.Matrix, func(a scenario.Axis) bool { return a.Path == "nodes" }) {
+		return
+	}
+	for _, c := range s.Cells() {
+		for i, y := range c.Systems {
+			if size := NodesOf(c.Scenario, y); y.Sizes == nil && size != c.Nodes {
+				w.inCell(fmt.Sprintf("systems[%d]", i), "%s always has %s, whatever the label of its cell says: give it nodes: %d, and list that size in the matrix",
+					y.Label, humanize.Count(size, "node"), size)
+			}
 		}
 	}
 }

@@ -18,13 +18,36 @@ type use struct {
 	set     bool
 	ignored bool
 	why     string // why the field is ignored, and what would be right
+
+	// replaced means that the trial runs with another value if the field is ignored, so even a stated default misleads.
+	replaced bool
 }
 
 // unusedFields warns of the fields that some cell sets, and every cell ignores.
 func (w *warnings) unusedFields(s *scenario.Scenario) {
+	for _, u := range usesOf(s) {
+		if u.set && u.ignored {
+			w.inRun(u.field, "it has no effect%s", u.why)
+		}
+	}
+}
+
+// IgnoredDefaults implements [scenario.Catalog].IgnoredDefaults. [Warnings] finds the fields with any other value.
+func IgnoredDefaults(s *scenario.Scenario, stated func(field string) bool) []string {
+	var w warnings
+	for _, u := range usesOf(s) {
+		if u.ignored && u.replaced && !u.set && stated(u.field) {
+			w.inRun(u.field, "it has no effect%s", u.why)
+		}
+	}
+	return w.lines(len(s.Cells()))
+}
+
+// usesOf combines the uses of all cells.
+func usesOf(s *scenario.Scenario) []use {
 	defaults, err := scenario.Parse("defaults", []byte("systems: single"), Catalog())
 	if err != nil { // this scenario is always valid
-		return
+		return nil
 	}
 	var all []use
 	for _, c := range s.Cells() {
@@ -37,11 +60,7 @@ func (w *warnings) unusedFields(s *scenario.Scenario) {
 			all[i].ignored = all[i].ignored && u.ignored
 		}
 	}
-	for _, u := range all {
-		if u.set && u.ignored {
-			w.inRun(u.field, "it has no effect%s", u.why)
-		}
-	}
+	return all
 }
 
 func workloadUses(s, defaults *scenario.Scenario) []use {
@@ -82,7 +101,7 @@ func workloadUses(s, defaults *scenario.Scenario) []use {
 }
 
 func clusterUses(s, defaults *scenario.Scenario) []use {
-	var ownElection, ownHeartbeat []string
+	var ownElection, ownHeartbeat, servers []string
 	fixedSize, existing, elsewhere := true, true, true
 	for _, y := range s.Cast() {
 		sys, err := SystemOf(y)
@@ -97,36 +116,43 @@ func clusterUses(s, defaults *scenario.Scenario) []use {
 		if shared || hasOwnTimeout(&sys, nil) { // a setting for the timeout alone leaves the heartbeat to the scenario
 			ownHeartbeat = append(ownHeartbeat, y.Label)
 		}
-		fixedSize = fixedSize && sys.Nodes > 0 && y.Sizes == nil
+		if sys.Program != nil {
+			servers = append(servers, y.Label)
+		}
+		fixedSize = fixedSize && sys.Nodes > 0 && !sys.Resizable && y.Sizes == nil
 		existing = existing && shared
 		elsewhere = elsewhere && (shared || host.Listed || host.Name == Kubernetes)
 	}
 	const ownTiming = ": remove it, or use the system's own settings (see: nines list systems NAME)"
 	return []use{{
-		field:   "timing.election",
-		set:     s.Timing.Election != defaults.Timing.Election,
-		ignored: len(ownElection) > 0,
-		why:     " on " + humanize.All(ownElection) + ownTiming,
+		field:    "timing.election",
+		set:      s.Timing.Election != defaults.Timing.Election,
+		ignored:  len(ownElection) > 0,
+		replaced: true,
+		why:      " on " + humanize.All(ownElection) + ownTiming,
 	}, {
-		field:   "timing.heartbeat",
-		set:     s.Timing.Heartbeat != defaults.Timing.Heartbeat,
-		ignored: len(ownHeartbeat) > 0,
-		why:     " on " + humanize.All(ownHeartbeat) + ownTiming,
+		field:    "timing.heartbeat",
+		set:      s.Timing.Heartbeat != defaults.Timing.Heartbeat,
+		ignored:  len(ownHeartbeat) > 0,
+		replaced: true,
+		why:      " on " + humanize.All(ownHeartbeat) + ownTiming,
 	}, {
-		field:   "nodes",
-		set:     s.Nodes != defaults.Nodes && s.Nodes != NodesOf(s, s.Systems[0]),
-		ignored: fixedSize,
-		why:     ", because every system has a fixed size: remove it, or add a replicated system",
+		field:    "nodes",
+		set:      s.Nodes != defaults.Nodes && s.Nodes != NodesOf(s, s.Systems[0]),
+		ignored:  fixedSize,
+		replaced: s.Nodes != NodesOf(s, s.Systems[0]),
+		why:      ", because every system has a fixed size: remove it, or add a replicated system",
 	}, {
 		field:   "hosts",
 		set:     len(s.Hosts) > 0,
 		ignored: len(s.Hosts) > s.Nodes,
 		why:     fmt.Sprintf(" beyond the first %d of its %d machines: want nodes: %[2]d, or fewer machines", s.Nodes, len(s.Hosts)),
 	}, {
-		field:   "links",
-		set:     setup.RoundTrip(s, s.Nodes) > 0 && s.Links.Profile != defaults.Links.Profile,
-		ignored: existing,
-		why:     " on an existing cluster, which has its own network: remove it",
+		field:    "links",
+		set:      setup.RoundTrip(s, s.Nodes) > 0 && s.Links.Profile != defaults.Links.Profile,
+		ignored:  existing,
+		replaced: setup.RoundTrip(s, s.Nodes) > 0,
+		why:      " on an existing cluster, which has its own network: remove it",
 	}, {
 		field:   "leader",
 		set:     s.Leader != "" && s.Leader != scenario.ElectedLeader,
@@ -137,6 +163,11 @@ func clusterUses(s, defaults *scenario.Scenario) []use {
 		set:     s.Disk.Kind != defaults.Disk.Kind,
 		ignored: elsewhere,
 		why:     " on host " + s.Host + ", whose servers use their own disks: remove it",
+	}, {
+		field:    "batch", // the parser refuses any other value for a server
+		ignored:  len(servers) > 0,
+		replaced: true,
+		why:      " on " + humanize.All(servers) + ", because a server has its own batch limits: remove it",
 	}}
 }
 
