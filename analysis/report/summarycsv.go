@@ -47,8 +47,7 @@ func worstBound(m metric.Metric) (c results.Column, ok bool) {
 	}
 	unit := strings.TrimPrefix(string(m.ID), m.ID.Short())
 	c = results.Column{Name: m.ID.Short() + "_" + side + unit, Doc: side + " bound of " + string(m.ID)}
-	others := []metric.ID{metric.LostWrites, metric.PartialOutage, metric.ErrorRate, metric.FailedRequests}
-	return c, slices.Contains(impact.OutageGroups(), m.Group) || slices.Contains(others, m.ID.ForKeys())
+	return c, slices.Contains(impact.OutageGroups(), m.Group) || m.HasBoundColumn
 }
 
 func summaryCells(s *analysis.Summary) []string {

@@ -64,12 +64,15 @@ func Warnings(text string, failOn bool, trials []PlannedTrial) []string {
 }
 
 // A PlannedTrial is what is known about a trial before it runs.
+// If its Facts have an Adapter, they must also have Host, Virtual, Guarantees, Shards, Route and Txns.
 type PlannedTrial struct {
 	Facts      results.Facts // System, Variant, Duration, Probe, Once, Object, and Rate if it is constant
 	Faults     []string      // as written in the schedule
 	Injections int           // upper bound on the number of injections
 	Marks      bool          // faults are named while the trial runs, as in a watch
 	ReadOnly   bool          // the trial's probes only read
+	NoReads    bool          // the workload has no reads outside transactions
+	NoWrites   bool          // the workload has no writes outside transactions
 }
 
 // ErrNoMatch is wrapped by the error of [Threshold.Check] if the threshold selects a system, a fault

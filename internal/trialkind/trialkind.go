@@ -14,6 +14,7 @@ type Kind struct {
 	watch       bool // nines watch recorded it
 	existing    bool // it ran on the endpoints host, as every recorded watch does
 	sandboxed   bool // it ran on the sandbox host
+	inProcess   bool // it ran on the inproc host
 	imported    bool // it is a history or a request log that another tool recorded
 	untimed     bool // the imported file has no timestamps
 	unscheduled bool // the imported file has no scheduled send times
@@ -30,6 +31,7 @@ func Of(f *results.Facts) Kind {
 		watch:      f.MinOutage > 0,
 		existing:   f.Host == results.Endpoints,
 		sandboxed:  f.Host == "sandbox",
+		inProcess:  f.Host == "inproc",
 		probes:     f.Probe != 0,
 		onlyProbes: f.Probing,
 		broker:     f.Object == bench.Messages,
@@ -61,6 +63,9 @@ func (k Kind) StartedCluster() bool { return !k.existing && !k.imported }
 // HasLocalServers reports whether the nodes were processes that nines started on its own machine. They run at a lower
 // priority than the load generator, so the send lag does not show whether they waited for a CPU.
 func (k Kind) HasLocalServers() bool { return k.sandboxed }
+
+// InProcess reports whether the nodes ran inside the process of the trial, and so have no CPU time or memory of their own.
+func (k Kind) InProcess() bool { return k.inProcess }
 
 // HasScenario reports whether a scenario chose the load and the probes, and the load engine kept to its schedule.
 // A watch skips probes while the service is slow, and another tool chose the load of an imported history.

@@ -1,7 +1,6 @@
 package criterion
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -11,22 +10,19 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/bench"
-	"nines/internal/trialkind"
 	"nines/results"
 )
 
 // A PlannedTrial is what is known about a trial before it runs.
+// If its Facts have an Adapter, they must also have Host, Virtual, Guarantees, Shards, Route and Txns.
 type PlannedTrial struct {
-	Facts      results.Facts // has only System, Variant, Duration, Probe, Once, Object, Shared and, if it is constant, Rate
+	Facts      results.Facts // System, Variant, Duration, Probe, Once, Object, Shared and, if it is constant, Rate
 	Faults     []string      // as written in the schedule
 	Injections int           // upper bound on the number of injections
 	Marks      bool          // faults are named while the trial runs, as in a watch
 	ReadOnly   bool          // the trial's probes do not write
-}
-
-// schedules reports whether one of the trial's faults contains a call.
-func (p *PlannedTrial) schedules(call string) bool {
-	return slices.ContainsFunc(p.Faults, func(f string) bool { return strings.Contains(withoutSpaces(f), call) })
+	NoReads    bool          // the workload has no reads outside transactions
+	NoWrites   bool          // the workload has no writes outside transactions
 }
 
 // ErrNoMatch is wrapped by the error for selectors that match no trial.
@@ -151,6 +147,9 @@ func (c *Criterion) checkSamples(trials []PlannedTrial) error {
 	for _, t := range c.terms() {
 		samples := map[string]int{}
 		selected := c.selected(t, trials)
+		if t == c.Right {
+			selected = c.withCounterparts(selected, c.selected(&c.Left, trials))
+		}
 		for _, p := range selected {
 			if err := c.checkMeasured(t, &p); err != nil {
 				return err
@@ -170,6 +169,14 @@ func (c *Criterion) checkSamples(trials []PlannedTrial) error {
 	return nil
 }
 
+// withCounterparts keeps the trials of the right side that a trial of the left side is compared with.
+func (c *Criterion) withCounterparts(right, left []PlannedTrial) []PlannedTrial {
+	return slices.DeleteFunc(right, func(r PlannedTrial) bool {
+		theirs := labelsOf(&r.Facts)
+		return !slices.ContainsFunc(left, func(l PlannedTrial) bool { return c.counterparts(labelsOf(&l.Facts), theirs) })
+	})
+}
+
 // CheckBaseline refuses a baseline that has too few valid samples of a system that is planned.
 func (c *Criterion) CheckBaseline(trials []PlannedTrial, baseline []*analysis.Summary) error {
 	c = c.scopedTo(trials)
@@ -184,49 +191,6 @@ func (c *Criterion) CheckBaseline(trials []PlannedTrial, baseline []*analysis.Su
 		if most < MinSamples() {
 			return fmt.Errorf("a comparison needs %d valid samples of %s in the baseline, which has %d: record it with the same scenario and --repeat %[1]d or more",
 				MinSamples(), system, most)
-		}
-	}
-	return nil
-}
-
-// checkMeasured returns an error if the planned trial will not measure the term's metric.
-func (c *Criterion) checkMeasured(t *Term, p *PlannedTrial) error {
-	id, f := t.Metric.ID, &p.Facts
-	name := id.Short()
-	among := func(ids ...metric.ID) bool { return slices.Contains(ids, cmp.Or(t.Metric.Without, id).ForKeys()) }
-	readBack := among(metric.LostWrites, metric.MissedReads, "writes_lost", "reads_missed")
-	writes := readBack || among(metric.WriteDowntime, metric.FirstWrite, "out_writes_ms")
-	probed := writes || among(metric.ReadDowntime, metric.Outages, metric.TotalDowntime, metric.LongestOutage, metric.TotalSLOOutage,
-		"slo_outage_max_ms", metric.Downtime, metric.SLOOutage, "out_reads_ms", outcome)
-	switch {
-	case t.Metric.WithheldIn(f):
-		return fmt.Errorf("%s is not reported for trials that share the machine: use --jobs 1", name)
-	case cmp.Or(t.Metric.Without, id).OfMessages() && !trialkind.Of(f).UsesBroker():
-		return fmt.Errorf("%s is measured only by the workload messages", name)
-	case writes && p.ReadOnly:
-		command := "run"
-		if p.Marks {
-			command = "watch"
-		}
-		return fmt.Errorf("%s is not measured, because this %s sends no writes: use gap_max for the longest outage, or gap_total for all outages", name, command)
-	case readBack && trialkind.Of(f).UsesBroker(): // every message is counted
-	case probed && f.Probe == 0 && !trialkind.Of(f).OutagesFromWorkload():
-		return fmt.Errorf("%s is measured by probes, which are off: set probes.rate above 0", name)
-	case readBack && !f.Once && p.Marks:
-		return fmt.Errorf("%s is measured only if each key is written once: add --lost", name)
-	case readBack && !f.Once:
-		return fmt.Errorf("%s is measured only if probes write each key once: set probes.once to true (--set probes.once=true)", name)
-	case t.PerInjection && t.Metric.Trial == nil && len(p.Faults) == 0 && !p.Marks:
-		return fmt.Errorf("%s is measured per fault injection, and %s has no faults", name, f.System)
-	case id == metric.OperationDuration && !p.schedules("restart(") && !p.schedules("replace("):
-		return fmt.Errorf("%s is measured only for a rolling restart or a replacement, and %s has neither", name, f.System)
-	case id == metric.FullRedundancy && !p.schedules("replace("):
-		return fmt.Errorf("%s is measured only for the fault replace, and %s does not have it: select a fault, such as %[1]s(fault=replace(follower))", name, f.System)
-	}
-	if among(metric.Throughput, metric.Goodput, metric.BaselineThroughput) && c.constant() && f.Rate > 0 && f.Duration > 0 {
-		// Random arrivals exceed their rate by chance, but not by five standard deviations.
-		if most := 1.05*f.Rate + 5*math.Sqrt(f.Rate/f.Duration.Seconds()); !c.Op.upper() && c.Amount > most {
-			return fmt.Errorf("it can never hold, because only %s operations per second are offered: raise --rate, or lower the bound", digits(f.Rate))
 		}
 	}
 	return nil

@@ -3,7 +3,8 @@
 //
 //	criterion = term operator (amount | reference) | term "=" words
 //	term      = metric ["(" selectors ")"] | "median(" term ")"
-//	reference = (term | "baseline") [("+" | "-") amount] | percent "of" (term | "baseline")
+//	reference = (term | "baseline") [("+" | "-") margin] | percent "of" (term | "baseline")
+//	margin    = amount | "max(" percent "," amount ")"
 //
 // docs/thresholds.md defines what each form means.
 package criterion
@@ -34,6 +35,8 @@ type Criterion struct {
 	// percent of the other side if Percent is set.
 	Amount  float64
 	Percent bool
+	// MinMargin, in the metric's unit, replaces a margin in percent that would be smaller.
+	MinMargin float64
 }
 
 // A Dialect is a syntax. It affects how a criterion is read and written, which mistakes are refused,
@@ -192,13 +195,13 @@ func (c Criterion) String() string {
 		return text + formatAmount(c.Amount, unit)
 	case c.Amount == 0:
 		return text + other
+	case c.MinMargin > 0:
+		return text + other + sign + "max(" + digits(size) + "%, " + formatMargin(c.MinMargin, unit) + ")"
 	case c.Percent && (c.Dialect == Limit || unit == metric.Ratio):
 		return text + digits(100+c.Amount) + "% of " + other
 	case c.Percent:
 		return text + other + sign + digits(size) + "%"
-	case unit == metric.Ratio:
-		return text + other + sign + digits(100*size) + points
 	default:
-		return text + other + sign + formatAmount(size, unit)
+		return text + other + sign + formatMargin(size, unit)
 	}
 }

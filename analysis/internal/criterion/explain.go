@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
@@ -79,7 +80,7 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return "the next fault began before the operation had finished"
 	case id == metric.FailedRequests && s.trial.Thinned != nil:
 		return "the trial is so long that only a sample of its requests is counted for each fault"
-	case t.isErrorRate(), id == metric.FailedRequests:
+	case t.countsFailures():
 		return omittedFailures
 	case id == metric.LostWrites && s.trial.Writes == nil:
 		return "all lost writes are counted only if probes write each key once (probes.once)"
@@ -167,9 +168,7 @@ func (t *Term) needsEveryShard() bool {
 	return t.Metric.NeedsEveryShard() || !t.Numeric() && t.Metric.ID != verdict
 }
 
-func (t *Term) isErrorRate() bool {
-	return t.Metric.ID == metric.ErrorRate || t.Metric.ID == metric.BaselineErrorRate
-}
+func (t *Term) countsFailures() bool { return t.Metric.Group == impact.Errors }
 
 // whyMissing says why a group has no usable sample.
 func whyMissing(g *group, t *Term) string {
@@ -185,7 +184,7 @@ func whyMissing(g *group, t *Term) string {
 		return "no injection had an effect"
 	case empty && g.unsupported != nil:
 		return "the system does not support " + humanize.Either(g.unsupported)
-	case t.isErrorRate() && slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return t.Facts.OmitsFailures() }):
+	case t.countsFailures() && slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return t.Facts.OmitsFailures() }):
 		return name + " is unknown, because " + omittedFailures
 	case t.Metric.Missing == metric.TooFewSamples:
 		return "there were too few requests for " + name

@@ -226,3 +226,10 @@ func TestNoiseNeverMakesAThresholdPass(t *testing.T) {
 		}
 	}
 }
+
+// Requests that were due before the fault are sent during the outage, and wait for its end.
+func TestStallCarriesTheBaselineIntoAFault(t *testing.T) {
+	r := rand.New(rand.NewPCG(111222362, 1))
+	s := randomService(r).measure(false, randomStalls(r), asRun)
+	wantStatuses(t, of(s), map[string]Status{"baseline_latency_p99 < 5ms": Inconclusive})
+}

@@ -127,37 +127,6 @@ func (c *Criterion) parseReference(text string) error {
 	return nil
 }
 
-func (c *Criterion) parseMargin(sign byte, text string) error {
-	a, err := parseAmount(text)
-	if err != nil {
-		return err
-	}
-	m := &c.Left.Metric
-	switch {
-	case m.Unit == metric.Ratio && a.unit == points:
-		c.Amount, c.Percent = a.value/100, false
-	case m.Unit == metric.Ratio && a.value != 0:
-		factor := 100 + a.value
-		if sign == '-' {
-			factor = 100 - a.value
-		}
-		return fmt.Errorf("%s is itself a percentage, so %c %s is ambiguous: write '%[2]c %[4]spp' for percentage points, or '%s%% of' the other side",
-			m.ID.Short(), sign, text, a.number, digits(factor))
-	case a.unit == "%":
-		c.Amount = a.value
-	default:
-		c.Percent = false
-		c.Amount, err = a.in(m, c.Dialect)
-	}
-	if sign == '-' && c.Amount != 0 {
-		c.Amount = -c.Amount
-	}
-	if c.Percent && rounded(c.Amount) <= -100 {
-		return fmt.Errorf("nothing is left after - %s: want less than 100%%", text)
-	}
-	return err
-}
-
 func parseTerm(text string, d Dialect) (t Term, err error) {
 	text = strings.TrimSpace(text)
 	parts := termSyntax.FindStringSubmatch(text)
@@ -195,11 +164,14 @@ func perInjection(t *Term, d Dialect) bool {
 }
 
 func findMetric(name string) (metric.Metric, error) {
-	if id := metric.ID(name); id == verdict || id == outcome {
-		return metric.Metric{ID: id, Safety: id == verdict}, nil
+	switch id := metric.ID(name); id {
+	case verdict:
+		return metric.Metric{ID: id, Safety: true}, nil
+	case outcome:
+		return metric.Metric{ID: id, Requires: metric.Probes}, nil
 	}
 	if m, ok := metric.Find(name); ok {
-		return m, nil
+		return m.ForThresholds(), nil
 	}
 	if slices.Contains([]string{"max", "min", "avg", "mean", "sum", "p50", "p90", "p95", "p99"}, name) {
 		return metric.Metric{}, fmt.Errorf("unknown metric %q: a bound applies to every trial or injection, or to their median(METRIC); latency percentiles are named like latency_p99", name)

@@ -159,6 +159,7 @@ func FuzzParse(f *testing.F) {
 	for _, seed := range []string{
 		"write_downtime < 5s", "median(out(a, fault=kill(leader))) >= 1m1s", "verdict = ok", "outcome(a)=livelock or unharmed", "gaps 3",
 		"gaps(a) < 50% of gaps(nodes=5)", "error_rate <= baseline + 0.1pp", "error_rate < 110% of baseline", "throughput > baseline - 5%", "gaps({) < 1",
+		"out < baseline + max(10%, 1ms)", "error_rate < baseline - max(1pp, 5%)",
 	} {
 		f.Add(seed)
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
+	"nines/internal/base/humanize"
 )
 
 // againstBaseline pairs groups by their labels. A group that only one run has does not pass.
@@ -39,7 +40,7 @@ func (c *Criterion) againstRight(left, right groups) (all []Result) {
 	for _, g := range left {
 		paired := false
 		for _, other := range right {
-			if !c.counterparts(g.labels, other.labels) {
+			if !c.counterparts(c.labelsToMatch(g, other), other.labels) {
 				continue
 			}
 			paired = true
@@ -52,6 +53,21 @@ func (c *Criterion) againstRight(left, right groups) (all []Result) {
 		}
 	}
 	return all
+}
+
+// comparesPeriods reports whether injections are compared with whole trials, or with the time before their faults.
+func (c *Criterion) comparesPeriods() bool {
+	return c.Right != nil && c.Left.PerInjection != c.Right.PerInjection
+}
+
+// labelsToMatch returns the labels of a group that its counterpart must have too. A trial is the counterpart of any
+// fault that was injected in it. Only a matrix of faults has trials without that fault.
+func (c *Criterion) labelsToMatch(g, other *group) labels {
+	namesFault := len(other.labels.withoutFault()) < len(other.labels)
+	if c.comparesPeriods() && (!namesFault || slices.Contains(other.trials, g.trials[0])) {
+		return g.labels.withoutFault()
+	}
+	return g.labels
 }
 
 // Compare evaluates a criterion on one system's trials against the baseline trials, even if their labels
@@ -87,6 +103,7 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 		return inconclusive("the systems are not comparable, because their leaders were in different locations")
 	}
 	ours, theirs := g.evidence(&c.Left), other.evidence(otherTerm)
+	c = c.withMarginFor(theirs.Median().Estimate)
 	x, y := ours.ForComparison(), theirs.ForComparison()
 	shift, i := view.Change(c.scale(), theirs, ours)
 	medians := c.showValue(ours.Median()) + " against " + c.showValue(theirs.Median())
@@ -96,6 +113,9 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	}
 	noun := g.samples[0].noun()
 	of := fmt.Sprintf("%d and %d %ss", g.usable(), other.usable(), noun)
+	if otherNoun := other.samples[0].noun(); otherNoun != noun {
+		of = humanize.Count(g.usable(), noun) + " and " + humanize.Count(other.usable(), otherNoun)
+	}
 	if min(g.usable(), other.usable()) < MinSamples() {
 		return inconclusive("%s (%s; a comparison needs at least %s on each side)", text, of, repeatsFor(float64(MinSamples()), g, other))
 	}

@@ -47,7 +47,8 @@ func (c *Criterion) omission(g *group) string {
 // omittedRequests states the error rate if a percentile leaves out more failed requests than it has above it.
 func (c *Criterion) omittedRequests(g *group) string {
 	m := &c.Left.Metric
-	if m.Omits == "" || !c.constant() {
+	// In a comparison of equal periods, hiddenByMedian has looked at the failed requests of both sides.
+	if m.Omits == "" || c.compares() && !c.comparesPeriods() {
 		return ""
 	}
 	failed := g.value(m.Omits).Estimate
@@ -96,6 +97,9 @@ func mayHaveWritten(t *analysis.Summary) bool {
 // uncounted describes the outages of only writes, only reads or only new connections, which a metric of
 // full outages leaves out.
 func (c *Criterion) uncounted(g *group) string {
+	if c.Left.Metric.Stream.HasOneKind() {
+		return ""
+	}
 	var parts []string
 	for _, part := range []struct {
 		what    string
@@ -109,7 +113,7 @@ func (c *Criterion) uncounted(g *group) string {
 		var worst metric.Sample
 		var where string
 		for _, t := range g.trials {
-			if counted := countedBy(c.Left.Metric.ID, t); counted != nil {
+			if counted := c.Left.Metric.Stream.In(t); counted.Measured {
 				if x := timeOutside(c.underFault(g, t, part.outages(t)), counted.List); x.Estimate > worst.Estimate {
 					worst, where = x, t.Facts.Trial
 				}
@@ -131,21 +135,6 @@ func (c *Criterion) uncounted(g *group) string {
 		return ""
 	}
 	return fmt.Sprintf("; %s does not count that %s", c.Left.Metric.ID.Short(), strings.Join(parts, ", or that "))
-}
-
-// countedBy returns the outages behind a metric that any successful request ends, whether it is a read or
-// a write. It returns nil for other metrics.
-func countedBy(id metric.ID, t *analysis.Summary) *analysis.Outages {
-	switch id {
-	case metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.Downtime, metric.OutageBeforeHealing, metric.OutageAfterHealing,
-		metric.FaultyNodeDowntime, metric.OtherNodesDowntime:
-		return &t.Gaps
-	case metric.TotalSLOOutage, "slo_outage_max_ms", metric.SLOOutage:
-		return &t.SLO
-	case metric.TotalAppDowntime, "app_gap_max_ms", metric.ApplicationDowntime:
-		return t.Application
-	}
-	return nil
 }
 
 func outagesOfKind(kind bench.Kind) func(*analysis.Summary) analysis.Outages {

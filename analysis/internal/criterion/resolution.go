@@ -38,9 +38,11 @@ func (s *sample) lowestBound() float64 { return lowestBound(s.Floor, &s.trial.Fa
 // checkResolution returns an error for a watch if the bound is shorter than the outages that the watch
 // can detect.
 func (c *Criterion) checkResolution(trials []PlannedTrial) error {
-	id := c.Left.Metric.ID
-	oneKind := c.Dialect == Watch && id != metric.Outages || id.ForKeys() == metric.WriteDowntime || id.ForKeys() == metric.ReadDowntime
-	if !c.constant() || !c.Op.upper() || c.Amount == 0 || !oneKind && id != metric.LongestOutage && id != metric.TotalDowntime && id != metric.Downtime {
+	m := &c.Left.Metric
+	oneKind := c.Dialect == Watch || m.Stream.HasOneKind()
+	isLength := m.Statistic == metric.TotalLength || m.Statistic == metric.LongestLength
+	setsMaximum := c.constant() && c.Op.upper() && c.Amount > 0
+	if !setsMaximum || !isLength || m.Stream.BothKinds() != metric.AllProbes {
 		return nil
 	}
 	for i := range trials {

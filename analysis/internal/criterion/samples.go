@@ -7,7 +7,6 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/bench"
 )
 
 // A sample is a term's value in one trial or fault injection.
@@ -143,32 +142,28 @@ func (c *Criterion) addInjections(all *groups, t *Term, trial *analysis.Summary)
 	}
 }
 
-// ofInjection returns a metric's sample. If read or write downtime lasted into the next fault, or the next
-// mark of a watch, the rest of the trial limits it.
+// ofInjection returns a metric's sample. If an outage lasted into the next fault, or the next mark of a watch, the
+// rest of the trial limits it.
 func ofInjection(m *metric.Metric, e *metric.Episode) metric.Sample {
 	x := m.Episode(e)
-	kind, ok := kindOf(m)
-	if !ok || !x.Censored || m.Trial(e.Trial).Censored {
+	if m.Statistic != metric.TotalLength || !x.Censored {
+		return x
+	}
+	whole := m.WholeTrial(e.Trial)
+	if whole.Censored || !whole.Present() {
 		return x
 	}
 	if e.Partial() { // any number of the operation's outages may be in later episodes
-		x.Upper = m.Trial(e.Trial).Upper
+		x.Upper = whole.Upper
 		return x
 	}
 	seen := metric.Highest(e.Shards(), func(shard *metric.Episode) metric.Sample {
-		outages := metric.OutagesOfKind(shard.Trial, kind)
-		return metric.Of(m.Episode(shard).Estimate).AsTotalOf(outages, float64(e.Start), float64(e.Until))
+		return metric.Of(m.Episode(shard).Estimate).AsTotalOf(m.Stream.In(shard.Trial), float64(e.Start), float64(e.Until))
 	})
-	if longest := unattributed(m, e.Trial); longest.Present() {
-		x.Upper = min(m.Trial(e.Trial).Upper, seen.Upper+longest.Upper)
+	if longest := m.LongestOutage(e.Trial); longest.Present() {
+		x.Upper = min(whole.Upper, seen.Upper+longest.Upper)
 	}
 	return x
-}
-
-// kindOf returns the kind of operation whose downtime a metric is.
-func kindOf(m *metric.Metric) (kind bench.Kind, ok bool) {
-	kind, ok = map[metric.ID]bench.Kind{metric.WriteDowntime: bench.Write, metric.ReadDowntime: bench.Read}[m.ID.ForKeys()]
-	return kind, ok
 }
 
 // mergeFaults merges each system's per-fault groups into one group with all its injections.
@@ -178,15 +173,15 @@ func (c *Criterion) mergeFaults(byFault groups, t *Term) (all groups) {
 		to.samples, to.unsupported = append(to.samples, g.samples...), append(to.unsupported, g.unsupported...)
 		to.ineffective += g.ineffective
 	}
-	if t.Metric.Trial == nil || t.selects(faultName) || !c.Op.upper() && c.Amount > 0 {
+	if t.selects(faultName) || !c.Op.upper() && c.Amount > 0 {
 		return all
 	}
 	for _, g := range all {
 		for _, trial := range g.trials {
-			if x := unattributed(&t.Metric, trial); len(trial.Episodes) > 0 && x.Present() {
-				s := ofTrial(t, trial)
-				s.Sample, s.extra = x, true
-				s.origin += ", not within one injection"
+			if x := g.unattributed(&t.Metric, trial); x.Present() {
+				s := sample{trial: trial, origin: "trial " + trial.Facts.Trial + ", not within one injection", extra: true}
+				s.Observation = view.Observe(t.Metric, t.Metric.WholeTrial(trial), trial, nil)
+				s.Sample = x
 				g.samples = append(g.samples, s)
 			}
 		}
@@ -195,38 +190,36 @@ func (c *Criterion) mergeFaults(byFault groups, t *Term) (all groups) {
 }
 
 // unattributed is downtime that the samples of injections can miss: an outage before the first
-// fault, or one that lasts into the next. It is the longest single outage of the trial.
-func unattributed(m *metric.Metric, trial *analysis.Summary) metric.Sample {
+// fault, or one that lasts into the next. A metric that only injections have can miss only the second.
+func (g *group) unattributed(m *metric.Metric, trial *analysis.Summary) metric.Sample {
+	cutShort := g.count(func(s *sample) bool { return s.trial == trial && s.Censored }) > 0
+	switch {
+	case len(trial.Episodes) == 0:
+	case m.Statistic == metric.TotalLength && (m.Trial != nil || cutShort):
+		return m.LongestOutage(trial)
+	case m.Trial != nil:
+		return remainder(m, trial)
+	}
+	return metric.None()
+}
+
+// remainder is the part of a trial's total that its injections do not account for.
+func remainder(m *metric.Metric, trial *analysis.Summary) metric.Sample {
+	var parts []bounded.Value
+	for i := range trial.Episodes {
+		if e := &trial.Episodes[i]; e.NA == "" && e.Error == "" && e.Evidence != "" {
+			parts = append(parts, m.Episode(&metric.Episode{Episode: e, Trial: trial}).Value)
+		}
+	}
 	whole := m.Trial(trial)
-	kind, ok := kindOf(m)
-	if ok && len(trial.ByShard) > 0 {
-		return metric.Highest(metric.Shards(trial), func(shard *analysis.Summary) metric.Sample { return unattributed(m, shard) })
+	covered := bounded.Sum(parts)
+	rest := bounded.Observed(max(0, whole.Estimate-covered.Estimate), whole.Censored)
+	rest.Lower = min(rest.Lower, max(0, whole.Lower-covered.Lower))
+	if !covered.Censored {
+		rest.Upper = max(rest.Upper, whole.Upper-covered.Upper)
 	}
-	if !ok { // the metric has no list of outages, so use the remainder of the trial's total
-		var parts []bounded.Value
-		for i := range trial.Episodes {
-			if e := &trial.Episodes[i]; e.NA == "" && e.Error == "" && e.Evidence != "" {
-				parts = append(parts, m.Episode(&metric.Episode{Episode: e, Trial: trial}).Value)
-			}
-		}
-		covered := bounded.Sum(parts)
-		rest := bounded.Observed(max(0, whole.Estimate-covered.Estimate), whole.Censored)
-		rest.Lower = min(rest.Lower, max(0, whole.Lower-covered.Lower))
-		if !covered.Censored {
-			rest.Upper = max(rest.Upper, whole.Upper-covered.Upper)
-		}
-		whole.Value = rest
-		return whole
-	}
-	ofKind := metric.OutagesOfKind(trial, kind)
-	if len(trial.Gaps.List)+len(trial.Gaps.Uncounted)+len(ofKind.List)+len(ofKind.Uncounted) == 0 || !whole.Present() {
-		return metric.None()
-	}
-	whole.Estimate = 0
-	for _, o := range slices.Concat(trial.Gaps.List, ofKind.List) {
-		whole.Estimate = max(whole.Estimate, float64(o.Length))
-	}
-	return whole.AsLongestOf(&trial.Gaps, ofKind)
+	whole.Value = rest
+	return whole
 }
 
 // count returns how many samples of trials or injections meet a condition.

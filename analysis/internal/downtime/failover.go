@@ -42,7 +42,7 @@ type Phase struct {
 func (t *trial) failover(f record.Span, p Probes) (out *Failover, elected number.MS) {
 	out = &Failover{Noticed: number.NaN(), Write: t.firstWrite(f, p.writes), All: p.allServed(f)}
 	l, write := t.failedOverShard(f, p)
-	if l == nil {
+	if l == nil || t.Facts.Guarantees.Leaderless { // without a leader, any proposer reports that it leads
 		return out, number.NaN()
 	}
 	replaced := t.replacedBy(f, l, write)

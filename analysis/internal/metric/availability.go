@@ -21,6 +21,7 @@ func availabilities(others []Metric) []Metric {
 		downtime := others[slices.IndexFunc(others, func(m Metric) bool { return m.ID == without })]
 		return Metric{
 			ID:         id,
+			Requires:   downtime.needs(),
 			Unit:       Ratio,
 			Better:     results.More,
 			Label:      label,

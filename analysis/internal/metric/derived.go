@@ -3,6 +3,7 @@ package metric
 import (
 	"math"
 	"strings"
+	"time"
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
@@ -49,11 +50,12 @@ func derived() []Metric {
 			Definition: "workload requests scheduled in the measured period",
 			Trial:      func(s *summary) Sample { return Of(s.Counts.Due) }},
 		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled, Tables: SpeedTable,
-			Group:      impact.Errors,
-			GoBench:    GoUnits{NoFaults: "failed-%"},
-			Definition: "fraction of the scheduled requests that were rejected, timed out or could not be sent" + whileActive,
-			Trial:      func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
-			Episode:    errorsDuring},
+			HasBoundColumn: true,
+			Group:          impact.Errors,
+			GoBench:        GoUnits{NoFaults: "failed-%"},
+			Definition:     "fraction of the scheduled requests that were rejected, timed out or could not be sent" + whileActive,
+			Trial:          func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
+			Episode:        errorsDuring},
 
 		{ID: BaselineRequests, Unit: Count, Label: "requests", Aggregate: Sum,
 			Group:      impact.Record,
@@ -75,10 +77,12 @@ func derived() []Metric {
 		readDowntime(),
 		writeSLOOutage(),
 		{ID: ConnectDowntime, Unit: Milliseconds, Better: results.Less, Label: "new connections down",
+			Requires:   ExistingCluster,
 			Group:      impact.Downtime,
 			Definition: "total time in which no node of an existing service served a new connection, in the periods that began while established connections worked",
 			Trial:      connectDowntime},
 		{ID: PartialOutage, Unit: Milliseconds, Better: results.Less, Label: "partial outage",
+			Accumulates: true, HasBoundColumn: true,
 			Group:      impact.SLO,
 			Definition: "time outside full, write and read outages in which at least 10% of the requests failed or missed the deadline; 0 if it totals less than 0.5 s" + untilNext,
 			Trial: func(s *summary) Sample {
@@ -89,6 +93,7 @@ func derived() []Metric {
 				return partialOutage(e.Trial, from, to).length().WithUnobserved(e.Trial, from, to)
 			}},
 		{ID: PartialOutageShare, Unit: Ratio, Better: results.Less, Label: "requests affected", Aggregate: Pooled, Missing: NotApplicable,
+			During:     PartialOutage,
 			Group:      impact.SLO,
 			Definition: "fraction of the requests that failed or missed the deadline during a partial outage",
 			Trial:      func(s *summary) Sample { return partialOutage(s, 0, math.Inf(1)).share() },
@@ -99,10 +104,12 @@ func derived() []Metric {
 			Definition: "(1 - success ratio) × the measured period: the full outage that would have cost as many requests",
 			Trial:      func(s *summary) Sample { return Of(s.Downtime) }},
 		{ID: Worst60s, Unit: Ratio, Better: results.More, Label: "worst 60 s", Missing: TooFewSamples,
+			Window:     time.Minute,
 			Group:      impact.SLO,
 			Definition: "the lowest success ratio of any 60 s window",
 			Trial:      func(s *summary) Sample { return Of(analysis.Row(s).Worst60s) }},
 		{ID: LagP50, Unit: Milliseconds, Better: results.Less, Label: "p50 send lag",
+			Requires:   RealTime,
 			Group:      impact.Record,
 			Definition: "median of how late the load generator sent an operation",
 			Trial: func(s *summary) Sample {
@@ -112,24 +119,29 @@ func derived() []Metric {
 				return Of(s.Lag.P50)
 			}},
 		{ID: "service_p999_ms", Unit: Milliseconds, Better: results.Less, Label: "p99.9 service time", Missing: TooFewSamples,
-			Group: impact.Tail, Quantile: 0.999, Bench: "p999-service-ms",
+			IgnoresOmitted: true,
+			Group:          impact.Tail, Quantile: 0.999, Bench: "p999-service-ms",
 			Definition: "99.9th percentile of the time " + serviceTime,
 			Trial: func(s *summary) Sample {
 				return Sample{Value: bounded.Exact(float64(s.Service.P999)), Weak: s.Weak("service", 0.999)}
 			}},
 		{ID: "unobserved_ms", Unit: Milliseconds, Better: results.Less, Label: "unobserved time",
-			Group: impact.Record, Bench: "unobserved-ms", Details: []string{"gap_floor_ms"},
+			Requires: Probes,
+			Group:    impact.Record, Bench: "unobserved-ms", Details: []string{"gap_floor_ms"},
 			Definition: "further downtime that the time in which the service was not observed may hide",
 			Trial:      func(s *summary) Sample { return ifProbed(s, Of(downtime.UnobservedIn(&s.Gaps, 0, number.Inf()))) }},
 		{ID: "unfinished_outages", Unit: Count, Better: results.Less, Label: "unfinished outages",
-			Group: impact.Record, Bench: "unfinished-outages",
+			Requires: Probes,
+			Group:    impact.Record, Bench: "unfinished-outages",
 			Definition: "full outages that had not ended when the measurement did",
 			Trial:      func(s *summary) Sample { return ifProbed(s, Of(downtime.Unfinished(&s.Gaps))) }},
 		{ID: InDoubtTotal, Unit: Milliseconds, Better: results.Less, Label: "total time in doubt", Missing: NotApplicable, Tables: InDoubtTable,
+			Requires:   AtomicCommit,
 			Bench:      "in-doubt-total-ms",
 			Definition: "time in doubt, summed over all participants and transactions",
 			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Total, s.InDoubt.Censored) }},
 		{ID: LockedKeys, Unit: KeySeconds, Better: results.Less, Label: "locks held in doubt", Missing: NotApplicable, Tables: InDoubtTable,
+			Requires:   AtomicCommit,
 			Definition: "keys locked by transactions in doubt, multiplied by how long they stayed locked",
 			Trial:      func(s *summary) Sample { return Observed(s.InDoubt.Locks/1000, s.InDoubt.Censored) },
 			Episode:    func(e *Episode) Sample { return Observed(e.InDoubt.Locks/1000, e.InDoubt.Censored) }},
@@ -217,16 +229,17 @@ func connectDowntime(s *analysis.Summary) Sample {
 
 // kindDowntime declares the downtime of reads or of writes. Their outages include the full outages, but not in a
 // summary from an earlier release, so the full downtime is a lower bound.
-func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stretches) Metric {
+func kindDowntime(id ID, kind bench.Kind, stream Stream, ofEpisode func(*Episode) analysis.Stretches) Metric {
 	return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: kind.String() + " downtime",
+		Stream: stream, Statistic: TotalLength,
 		Group:      impact.Downtime,
 		Details:    []string{kind.String() + "_gap_total_ms", kind.String() + "_gap_total_upper_ms"},
 		Definition: "total time in which no " + kind.String() + " succeeded on any node" + untilNext,
 		Trial: func(s *analysis.Summary) Sample {
-			return OutageTime(OutagesOfKind(s, kind)).AtLeast(OutageTime(&s.Gaps))
+			return OutageTime(stream.In(s)).AtLeast(OutageTime(&s.Gaps))
 		},
 		Episode: func(e *Episode) Sample {
-			gaps, from, to := OutagesOfKind(e.Trial, kind), float64(e.Start), float64(e.Until)
+			gaps, from, to := stream.In(e.Trial), float64(e.Start), float64(e.Until)
 			x, out := OutageTime(gaps), ofEpisode(e)
 			if !x.Present() {
 				return x
@@ -237,18 +250,19 @@ func kindDowntime(id ID, kind bench.Kind, ofEpisode func(*Episode) analysis.Stre
 }
 
 func writeDowntime() Metric {
-	m := kindDowntime(WriteDowntime, bench.Write, func(e *Episode) analysis.Stretches { return e.OutWrites })
+	m := kindDowntime(WriteDowntime, bench.Write, WriteProbes, func(e *Episode) analysis.Stretches { return e.OutWrites })
 	m.GoBench.Faults = "write-downtime-sec"
 	return m
 }
 
 func readDowntime() Metric {
-	return kindDowntime(ReadDowntime, bench.Read, func(e *Episode) analysis.Stretches { return e.OutReads })
+	return kindDowntime(ReadDowntime, bench.Read, ReadProbes, func(e *Episode) analysis.Stretches { return e.OutReads })
 }
 
 func lostWrites() Metric {
 	return Metric{
 		ID: LostWrites, Unit: Count, Better: results.Less, Label: "lost writes", Aggregate: Sum, Safety: true,
+		Requires: UniqueWrites, HasBoundColumn: true,
 		Group:      impact.Record,
 		GoBench:    GoUnits{Faults: "lost-writes/op"},
 		Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once",

@@ -26,10 +26,11 @@ const (
 
 // A percentile is one statistic of the latency of all requests, or of only the reads or the writes.
 type percentile struct {
-	q      float64
-	label  string
-	words  string
-	access string // read, write, or empty for all requests
+	q        float64
+	label    string
+	words    string
+	access   string // read, write, or empty for all requests
+	requires Need
 }
 
 func latencies() []Metric {
@@ -54,9 +55,10 @@ func latencies() []Metric {
 		p95.underFault().in(FaultLatencyTable),
 		p99.underFault().in(FaultLatencyTable).benchmarked(GoUnits{Faults: "fault-p99-sec"}),
 	}
-	for _, access := range []string{"read", "write"} {
+	for _, only := range []percentile{{access: "read", requires: WorkloadReads}, {access: "write", requires: WorkloadWrites}} {
 		for _, p := range []percentile{p50, p95, p99} {
-			p.access = access
+			p.access = only.access
+			p.requires = only.requires
 			all = append(all, p.overall().in(AccessTable), p.baseline().in(BaselineAccessTable), p.underFault().in(FaultAccessTable))
 		}
 	}
@@ -73,14 +75,15 @@ func (p percentile) declare(prefix string) Metric {
 		requests = p.access + "s"
 	}
 	return Metric{
-		ID:      ID(prefix + "latency_" + strings.ReplaceAll(p.label, ".", "") + "_ms"),
-		Unit:    Milliseconds,
-		Better:  results.Less,
-		Label:   label,
-		Group:   groupOfQuantile(p.q),
-		Missing: TooFewSamples,
-		Omits:   ErrorRate,
-		Tail:    1 - p.q,
+		ID:       ID(prefix + "latency_" + strings.ReplaceAll(p.label, ".", "") + "_ms"),
+		Unit:     Milliseconds,
+		Better:   results.Less,
+		Label:    label,
+		Group:    groupOfQuantile(p.q),
+		Missing:  TooFewSamples,
+		Requires: p.requires,
+		Omits:    ErrorRate,
+		Tail:     1 - p.q,
 		Definition: p.words + " latency of the successful " + requests +
 			", measured from the scheduled send time so that queueing counts",
 	}

@@ -41,20 +41,11 @@ func (id ID) ForMessages() ID {
 	return id
 }
 
-// OfMessages reports whether only the workload messages has the metric.
-func (id ID) OfMessages() bool {
-	for _, m := range messages() {
-		if m.ID == id {
-			return true
-		}
-	}
-	return false
-}
-
 func messages() []Metric {
 	renamed := func(m Metric, id ID, label, definition string) Metric {
 		trial, episode := m.Trial, m.Episode
 		m.ID, m.Label, m.Definition = id, label, definition
+		m.Requires |= Broker
 		m.Details = nil
 		m.GoBench = GoUnits{}
 		m.Trial = func(s *analysis.Summary) Sample {
@@ -79,6 +70,7 @@ func messages() []Metric {
 			return read(all)
 		}
 		m.Better = results.Less
+		m.Requires = Broker
 		m.Trial = func(s *analysis.Summary) Sample { return orNone(s.Messages) }
 		m.Episode = func(e *Episode) Sample { return orNone(e.Messages) }
 		return m

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"nines/analysis"
 	"nines/analysis/episodes"
@@ -36,6 +37,13 @@ type Metric struct {
 	Aggregate  Aggregate
 	Missing    Absence // what a sample without a value means
 
+	Requires Need          // besides what Stream needs; see [Metric.Needs]
+	Window   time.Duration // the shortest measured period that has a value
+
+	// Stream and Statistic are set if the metric is computed from a list of outages.
+	Stream    Stream
+	Statistic Statistic
+
 	Group  impact.MetricGroup // decides which validity checks can affect it; by default, all
 	Tables Table              // the tables of the report that show it
 
@@ -45,6 +53,7 @@ type Metric struct {
 
 	Quantile float64 // for a percentile of all requests, including the failed ones; 1 for their maximum
 	Without  ID      // for an availability, the downtime that it is the rest of
+	During   ID      // for a fraction of the requests in some periods, the total length of those periods
 
 	// Safety is set if the metric measures wrong results, such as lost writes or stale reads. Unlike slow or failed
 	// requests, those are not explained by the lack of a majority.
@@ -52,6 +61,16 @@ type Metric struct {
 
 	// NeedsOpenLoop is set if the value flatters a system whose outages leave few requests in the record.
 	NeedsOpenLoop bool
+
+	// IgnoresOmitted is set if the requests that a closed loop did not send cannot change the value, because it is
+	// meant to leave out queueing, or is weighted by time.
+	IgnoresOmitted bool
+
+	// Accumulates is set if the value can only grow while a fault goes on. Downtime and damage always do.
+	Accumulates bool
+
+	// HasBoundColumn is set if summary.csv also has the worst value that may be true. Metrics of outages always do.
+	HasBoundColumn bool
 
 	// For a percentile of the successful requests, Omits is the error rate of the requests that it leaves
 	// out, and Tail is the fraction of the others that are above it.

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/impact"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/validity"
 	"nines/results"
 )
@@ -57,9 +58,22 @@ func (m Metric) NoiseIn(s *analysis.Summary, episode *analysis.Episode, value fl
 		n.fraction = 1 // a few late requests can be all of a worst window or of a recovery time
 	case slices.Contains(impact.LatencyGroups(), n.group) && s.Lag.Max > 0:
 		n.time += float64(s.Lag.Max) // punctual requests queue behind the late ones
+		if m.ID.OfBaseline() {
+			n.time += outagesAfterBaseline(s)
+		}
 	}
 	n.unseen = m.unseenIn(s, episode)
 	return &n
+}
+
+// outagesAfterBaseline returns for how long outages can have held a request of the baseline that was sent late, in ms.
+func outagesAfterBaseline(s *analysis.Summary) (length float64) {
+	for _, o := range s.SLO.List {
+		if o.Start <= s.Steady.To+s.Lag.Max && o.Start+o.Length > s.Steady.To {
+			length += float64(o.Length + s.SLO.Resolution + number.Millis(s.Facts.Deadline))
+		}
+	}
+	return length
 }
 
 // unseenIn returns for how long the service can have been down unseen in the period of a sample, in ms.
@@ -104,7 +118,7 @@ func (n *Noise) hiddenIn(m Metric, x Sample) float64 {
 	switch {
 	case n.group == impact.All, n.group == impact.OutageCount, slices.Contains(impact.LatencyGroups(), n.group):
 		return 0 // a latency counts from the due time, and a count of outages includes the unobserved gaps
-	case m.ID == TotalSLOOutage, m.ID == SLOOutage, m.ID == "slo_outage_max_ms":
+	case m.Stream.BothKinds() == AllProbesInSLO:
 		return n.unseen // a probe that a stall delayed until after an outage can still meet a long deadline
 	case slices.Contains(impact.OutageGroups(), n.group) && x.Lower < x.Upper:
 		return 0 // the bounds already reach from one observed success to the next
@@ -149,8 +163,8 @@ func (m Metric) WithOmitted(x Sample, s *analysis.Summary, episode *analysis.Epi
 		}
 		share := i.Omitted / (i.Omitted + cmp.Or(x.Base, float64(s.Counts.Due)))
 		switch {
-		case m.ID == ServiceP50, m.ID == ServiceP99, m.ID == UserUptime, m.ID == IntervalAvailability:
-			continue // they are meant to leave out queueing, or are weighted by time
+		case m.IgnoresOmitted:
+			continue
 		case i.Error > 0 && x.Estimate >= float64(s.Response.Max) && !s.Facts.OmitsFailures():
 			continue // no omitted request would have waited longer than the slowest one that was sent
 		case i.Error > 0:

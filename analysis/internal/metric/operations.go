@@ -2,7 +2,6 @@ package metric
 
 import (
 	"math"
-	"slices"
 
 	"nines/analysis"
 	"nines/analysis/internal/impact"
@@ -21,13 +20,15 @@ const (
 func operations() []Metric {
 	return []Metric{
 		{
-			ID:         FailedRequests,
-			Unit:       Count,
-			Better:     results.Less,
-			Label:      "failed requests",
-			Group:      impact.Errors,
-			Definition: "scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
-			Trial:      func(s *analysis.Summary) Sample { return failedRequests(s, &s.Counts) },
+			ID:             FailedRequests,
+			Accumulates:    true,
+			HasBoundColumn: true,
+			Unit:           Count,
+			Better:         results.Less,
+			Label:          "failed requests",
+			Group:          impact.Errors,
+			Definition:     "scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
+			Trial:          func(s *analysis.Summary) Sample { return failedRequests(s, &s.Counts) },
 			Episode: func(e *Episode) Sample {
 				x := failedRequests(e.Trial, e.Requests)
 				x.Value = x.CensoredIf(x.Present() && e.Trial.Thinned != nil) // it counts only the sampled requests
@@ -36,6 +37,7 @@ func operations() []Metric {
 		},
 		{
 			ID:         OperationDuration,
+			Requires:   Operation,
 			Unit:       Milliseconds,
 			Better:     results.Less,
 			Label:      "operation duration",
@@ -46,6 +48,7 @@ func operations() []Metric {
 		},
 		{
 			ID:         FullRedundancy,
+			Requires:   Replacement,
 			Unit:       Milliseconds,
 			Better:     results.Less,
 			Label:      "full redundancy after",
@@ -106,8 +109,7 @@ func fullRedundancy(e *Episode) Sample {
 // operation, and the remaining steps could have raised it.
 func (m Metric) overOperations() Metric {
 	read := m.Episode
-	accumulates := m.Group == impact.Downtime || m.CountsDamage() ||
-		slices.Contains([]ID{FailedRequests, LeaderChanges, PartialOutage, GoodputShortfall, OutageBeforeHealing}, m.ID)
+	accumulates := m.Group == impact.Downtime || m.CountsDamage() || m.Accumulates
 	if read == nil || !accumulates {
 		return m
 	}

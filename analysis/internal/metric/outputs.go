@@ -61,3 +61,24 @@ func (m Metric) Summarized() Metric {
 		return m.NeedsOpenLoop && (closed || s.Facts.OmitsFailures())
 	})
 }
+
+// ForThresholds returns the metric as a bound applies to it. If the periods that it describes certainly did not
+// occur, a table has no value, but no request was affected.
+func (m Metric) ForThresholds() Metric {
+	if m.During == "" {
+		return m
+	}
+	length := m.During.Metric()
+	m.Trial = zeroWithout(m.Trial, length.Trial)
+	m.Episode = zeroWithout(m.Episode, length.Episode)
+	return m
+}
+
+func zeroWithout[T any](read, length func(T) Sample) func(T) Sample {
+	return func(in T) Sample {
+		if length(in).Upper == 0 {
+			return Of(0)
+		}
+		return read(in)
+	}
+}

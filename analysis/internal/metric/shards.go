@@ -12,24 +12,14 @@ import (
 	"nines/internal/shard"
 )
 
-// OfEachShard reports whether each shard has a value of the metric. The system's value is the highest of them.
-func (id ID) OfEachShard() bool {
-	switch id.ForKeys() {
-	case Outages, TotalDowntime, LongestOutage, TotalSLOOutage, "slo_outage_max_ms", WriteDowntime, ReadDowntime,
-		Downtime, SLOOutage, WriteSLOOutage, "out_reads_ms", "out_writes_ms":
-		return true
-	}
-	return false
-}
+// ofEachShard reports whether each shard has a value of the metric. The system's value is the highest of them.
+func (m Metric) ofEachShard() bool { return m.Statistic != Indirect && m.Needs(Probes) }
 
 // NeedsEveryShard reports whether the metric describes downtime, which may be longer on a shard that was not probed.
 // The other metrics describe the requests that were sent, or the endpoints.
 func (m Metric) NeedsEveryShard() bool {
-	switch m.ID {
-	case ConnectDowntime, "stale_p50_ms", "stale_max_ms":
-		return false
-	}
-	return slices.Contains(impact.OutageGroups(), m.Group)
+	describesEndpoints := m.Needs(ExistingCluster)
+	return slices.Contains(impact.OutageGroups(), m.Group) && !m.Safety && !describesEndpoints
 }
 
 // Shards returns a summary for each shard of a trial, in which the outages are those of that shard alone. A system
@@ -120,7 +110,7 @@ func (m Metric) overShards() Metric {
 	if read := m.Trial; read != nil {
 		m.Trial = func(s *analysis.Summary) Sample {
 			x := read(s)
-			if len(s.ByShard) > 0 && m.ID.OfEachShard() {
+			if len(s.ByShard) > 0 && m.ofEachShard() {
 				x = x.withBoundsOf(Highest(Shards(s), read))
 			}
 			return x.unprobedIf(open && shard.DowntimeInDoubt(&s.Facts))
@@ -129,7 +119,7 @@ func (m Metric) overShards() Metric {
 	if read := m.Episode; read != nil {
 		m.Episode = func(e *Episode) Sample {
 			x := read(e)
-			if e.hasShards() && m.ID.OfEachShard() {
+			if e.hasShards() && m.ofEachShard() {
 				x = x.withBoundsOf(Highest(e.Shards(), read))
 			}
 			return x.unprobedIf(open && shard.DowntimeInDoubt(&e.Trial.Facts))

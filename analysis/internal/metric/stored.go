@@ -8,7 +8,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
-	"nines/bench"
 	"nines/results"
 )
 
@@ -70,50 +69,26 @@ const (
 // columns are the [rowFields], with the functions that read them.
 func columns() (all []Metric) {
 	for _, m := range rowFields() {
-		name := string(m.ID)
 		if m.ID == SuccessRatio {
 			m = m.alsoDuringFaults(goodDuring)
 		}
-		m.Trial = func(s *analysis.Summary) Sample {
-			row := analysis.Row(s)
-			x := Sample{Value: bounded.Exact(row.Value(name)), Weak: slices.Contains(row.Weak, name)}
-			if o := outagesBehind(m.ID, s); o != nil && o.Measured {
-				x.Value = x.CensoredIf(unfinished(o))
-				x.Resolution = float64(o.Resolution)
-				x.Floor = floorOf(o)
-				if strings.HasSuffix(name, "_max_ms") {
-					return x.AsLongestOf(o)
-				}
-				return x.AsTotalOf(o, 0, math.Inf(1))
-			}
-			switch m.ID {
-			case Outages:
-				return x.AsCountOf(&s.Gaps)
-			case SuccessRatio:
-				x.Base = float64(max(1, s.Counts.Due))
-			case writesLost:
-				return lost(s.Writes)
-			case InDoubtMax, InDoubtTxns:
-				x.Value = x.CensoredIf(s.InDoubt.Censored)
-			}
-			return x
+		if m.Trial == nil {
+			m.Trial = m.readColumn
 		}
 		all = append(all, m)
 	}
 	return all
 }
 
-// outagesBehind returns the outages whose length a column holds, or nil.
-func outagesBehind(id ID, s *analysis.Summary) *analysis.Outages {
-	switch id {
-	case TotalDowntime, LongestOutage:
-		return &s.Gaps
-	case TotalSLOOutage, "slo_outage_max_ms":
-		return &s.SLO
-	case TotalAppDowntime, "app_gap_max_ms":
-		return s.Application
+func (m Metric) readColumn(s *analysis.Summary) Sample {
+	name := string(m.ID)
+	row := analysis.Row(s)
+	x := Sample{Value: bounded.Exact(row.Value(name)), Weak: slices.Contains(row.Weak, name)}
+	if m.Aggregate == Pooled {
+		x.Base = float64(max(1, s.Counts.Due))
 	}
-	return nil
+	x.Value = x.CensoredIf(m.Needs(AtomicCommit) && s.InDoubt.Censored)
+	return m.withOutageBounds(x, s)
 }
 
 // unfinished reports whether an outage was still going on when the trial ended.
@@ -145,57 +120,39 @@ func measures() (all []Metric) {
 		m.Episode = func(x *Episode) Sample {
 			b := e.Of(x.Observed)
 			s := Observed(b.Value, b.Censored)
-			s.Resolution, s.Floor = precision(m.ID, x)
-			o := outagesOfEpisode(m.ID, x.worstShard())
-			if o == nil {
+			s.Resolution, s.Floor = m.precision(x)
+			if m.Stream == NoStream {
 				return s
 			}
 			until := float64(x.Until)
 			if m.ID == FirstWrite && s.Estimate > 0 { // later outages cannot change it
 				until = float64(x.Start) + s.Estimate
 			}
-			return s.AsTotalOf(o, float64(x.Start), until)
+			return s.AsTotalOf(m.Stream.In(x.worstShard()), float64(x.Start), until)
 		}
 		all = append(all, m)
 	}
 	return all
 }
 
-// outagesOfEpisode returns the outages from which an episode metric is derived, or nil.
-func outagesOfEpisode(id ID, s *analysis.Summary) *analysis.Outages {
-	switch id {
-	case Downtime, OutageBeforeHealing, OutageAfterHealing, FaultyNodeDowntime, OtherNodesDowntime, AllNodesAvailable:
-		return &s.Gaps
-	case SLOOutage:
-		return &s.SLO
-	case ApplicationDowntime:
-		return s.Application
-	case FirstWrite:
-		return OutagesOfKind(s, bench.Write)
-	}
-	return nil
-}
-
 // precision returns the resolution and the floor of an episode metric.
-func precision(id ID, e *Episode) (resolution, floor float64) {
+func (m Metric) precision(e *Episode) (resolution, floor float64) {
+	outages := m.Stream.In(e.Trial)
+	if m.Statistic == TotalLength {
+		floor = floorOf(outages)
+	}
 	period := float64(e.Observed.Resolution)
 	switch {
-	case id == NewLeader || id == LeaderLossDetected:
+	case m.Needs(Leader):
 		return float64(e.Observed.Asked), 0
-	case id == ApplicationDowntime && e.Trial.Application != nil:
-		return float64(e.Trial.Application.Resolution), floorOf(e.Trial.Application)
-	case math.IsNaN(period):
+	case m.Stream == RoutedRequests:
+		return float64(outages.Resolution), floor
+	case math.IsNaN(period), !m.Needs(Probes):
 		return 0, 0
+	case m.Stream.HasOneKind():
+		return 2 * period, floor // reads and writes alternate
 	}
-	switch id {
-	case Downtime:
-		return period, floorOf(&e.Trial.Gaps)
-	case FirstWrite:
-		return 2 * period, 0 // every second probe is a write
-	case SLOOutage, FaultyNodeDowntime, OtherNodesDowntime, OutageBeforeHealing, OutageAfterHealing, NodesDownBefore, NodesDownAfter, AllNodesAvailable:
-		return period, 0
-	}
-	return 0, 0
+	return period, floor
 }
 
 // ResponseQuantile is the quantile of a response time, whose histograms can be merged over trials, and otherwise 0.

@@ -31,6 +31,7 @@ func transactions() []Metric {
 		}
 		return Metric{
 			ID:         id,
+			Requires:   Transactions,
 			Unit:       Ratio,
 			Better:     results.Less,
 			Label:      label,
@@ -54,6 +55,7 @@ func transactions() []Metric {
 func commits() Metric {
 	return Metric{
 		ID:         Commits,
+		Requires:   Transactions,
 		Unit:       PerSecond,
 		Better:     results.More,
 		Label:      "commits",

@@ -16,6 +16,8 @@ const WriteSLOOutage ID = "write_slo_outage_ms"
 func writeSLOOutage() Metric {
 	return Metric{
 		ID:         WriteSLOOutage,
+		Stream:     WriteProbesInSLO,
+		Statistic:  TotalLength,
 		Unit:       Milliseconds,
 		Better:     results.Less,
 		Label:      "write SLO outage",

@@ -19,7 +19,7 @@ type Registry struct {
 
 // InProcess returns the registry of systems that run in this process.
 func InProcess(systems setup.Systems) Registry {
-	return Registry{Catalog: thresholds.Checking(systems.Catalog(), setup.List), TraitsOf: systems.TraitsOf}
+	return Registry{Catalog: thresholds.Checking(systems.Catalog(), setup.List, setup.Trial.Outline), TraitsOf: systems.TraitsOf}
 }
 
 // Options say what to search.

@@ -58,7 +58,7 @@ func spaceOf(t testing.TB, system string, lines ...string) *Space {
 }
 
 var catalog = sync.OnceValue(func() scenario.Catalog {
-	return thresholds.Checking(assembly.CatalogOfAnyMachine(), assembly.List)
+	return thresholds.Checking(assembly.CatalogOfAnyMachine(), assembly.List, assembly.OutlineOf)
 })
 
 func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {

@@ -6,36 +6,35 @@ import (
 	"math"
 
 	"nines/analysis/threshold"
-	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/run/setup"
-	"nines/results"
 )
 
 // Checking returns a catalog that also checks thresholds. list returns the trials of a scenario.
-func Checking(cat scenario.Catalog, list func(*scenario.Scenario) []setup.Trial) scenario.Catalog {
+func Checking(cat scenario.Catalog, list func(*scenario.Scenario) []setup.Trial, outline func(setup.Trial) setup.Outline) scenario.Catalog {
 	cat.Threshold = func(text string, s *scenario.Scenario) error {
 		t, err := threshold.Parse(text)
 		if err != nil {
 			return err
 		}
-		return t.Check(Planned(list(s)))
+		return t.Check(Planned(list(s), outline))
 	}
 	return cat
 }
 
 // Planned describes trials, so that thresholds can be checked before they run.
-func Planned(trials []setup.Trial) (all []threshold.PlannedTrial) {
+func Planned(trials []setup.Trial, outline func(setup.Trial) setup.Outline) (all []threshold.PlannedTrial) {
+	outlines := map[string]setup.Outline{}
 	for _, t := range trials {
-		cell, load := t.Scenario, &t.Scenario.Load
-		p := threshold.PlannedTrial{Facts: results.Facts{
-			System: t.Label, Variant: t.Variant, Duration: cell.Duration, Probe: cell.Probes.Period(), Once: cell.Probes.Once,
-		}, ReadOnly: t.System.Settings[setup.ReadOnly] == "true"}
-		if setup.HasMessages(cell) {
-			p.Facts.Object = bench.Messages
+		cell := t.Scenario
+		o, isRepeat := outlines[t.Label]
+		if !isRepeat {
+			o = outline(t)
+			outlines[t.Label] = o
 		}
-		if load.Ramp == nil && load.Burst == nil && load.Diurnal == nil && load.Schedule == nil {
-			p.Facts.Rate = load.Rate
+		p := threshold.PlannedTrial{
+			Facts: o.Facts, NoReads: o.NoReads, NoWrites: o.NoWrites,
+			ReadOnly: t.System.Settings[setup.ReadOnly] == "true",
 		}
 		counts := map[string]int{}
 		for _, step := range cell.Faults {

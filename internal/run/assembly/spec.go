@@ -11,7 +11,6 @@ import (
 	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/server"
-	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
@@ -40,8 +39,8 @@ type Spec struct {
 	Hire func(context.Context) (io.ReadWriteCloser, error)
 }
 
-// Specify selects the implementations for a planned trial.
-func Specify(p Trial) (*Spec, error) {
+// prepare applies a trial's settings and overrides to its system.
+func prepare(p Trial) (*Spec, error) {
 	sys, err := SystemOf(p.System)
 	if err != nil {
 		return nil, err
@@ -54,6 +53,16 @@ func Specify(p Trial) (*Spec, error) {
 	if err := x.customize(); err != nil {
 		return nil, fmt.Errorf("system %s: %w", p.Label, err)
 	}
+	return x, nil
+}
+
+// Specify selects the implementations for a planned trial.
+func Specify(p Trial) (*Spec, error) {
+	x, err := prepare(p)
+	if err != nil {
+		return nil, err
+	}
+	sys := &x.Adapter
 	site, err := x.Endpoints()
 	if err != nil {
 		return nil, fmt.Errorf("system %s: %w", p.Label, err)
@@ -164,9 +173,7 @@ func (x *Spec) Facts() results.Facts {
 	f := x.Spec.Facts()
 	f.Host, f.Guarantees = x.Host().Name, x.guarantees()
 	f.NonDefault = append(f.NonDefault, x.overridden()...)
-	if r := x.Settings["route"]; r != string(route.Nodes) {
-		f.Route = r
-	}
+	f.Route = x.route()
 	if x.shared() { // the timing of an existing cluster is unknown
 		f.Election, f.ElectionMax, f.Heartbeat, f.RoundTrip = 0, 0, 0, 0
 	}

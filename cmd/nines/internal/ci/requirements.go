@@ -27,9 +27,13 @@ type requirements struct {
 }
 
 func (r requirements) thresholdsApply(s *scenario.Scenario) error {
+	if len(r.flags) == 0 {
+		return nil
+	}
+	trials := Planned(s)
 	for _, f := range r.flags {
-		err := f.Check(Planned(s))
-		isForAnotherScenario := r.inSeries && errors.Is(err, threshold.ErrNoMatch)
+		err := f.Check(trials)
+		isForAnotherScenario := r.inSeries && (f.failOn || errors.Is(err, threshold.ErrNoMatch)) // as in [Checks.assign]
 		if err != nil && !isForAnotherScenario {
 			return err
 		}
