@@ -6,7 +6,7 @@ matrix:
   faults[0].fault:
     - restart(rolling, graceful, order=leader-first, wait=process)
     - restart(rolling, graceful, order=followers-first, switchover=auto)
-timing: {heartbeat: 100ms, election: 1s} # etcd's defaults; the other systems ignore timing
+# The default timing is also etcd's default. The other systems have their own.
 warmup: 2s
 links: none
 load: {arrivals: constant, rate: 40, deadline: 500ms}
