@@ -56,7 +56,7 @@ const (
 type (
 	// Servers is the resource usage of all nodes' processes.
 	Servers = speed.Servers
-	// PerOp is the cost of one successful operation, probes included.
+	// PerOp is the cost of one successful request of the workload.
 	PerOp = speed.PerOp
 	// Heat is a heat map of a trial's operations by due time and response time.
 	Heat = speed.Heat

@@ -93,6 +93,8 @@ type Facts struct {
 	CPU     time.Duration `json:"cpu_ns"`          // CPU time of the whole process in the measured period
 	Usage   *Usage        `json:"usage,omitempty"` // resource usage; nil in virtual time and in older files
 	Cost    bench.Cost    `json:"cost"`            // the cluster's cost in the measured period
+	// WorkloadCost is set if the cost of the workload is measured apart, because CPU and Cost include probes or faults.
+	WorkloadCost *recorded.WorkloadCost `json:"workload_cost,omitempty"`
 	// Uncounted means that Cost was not measured: it is unknown, not zero.
 	Uncounted bool    `json:"uncounted,omitempty"`
 	Statuses  []Final `json:"statuses,omitempty"`

@@ -10,16 +10,27 @@ import (
 
 // events collects the events that nodes report, such as leader changes.
 type events struct {
-	mu   sync.Mutex
-	list []bench.Event
-	at   []time.Time
+	mu    sync.Mutex
+	list  []bench.Event
+	at    []time.Time
+	ended bool
 }
 
 func (e *events) add(at time.Time, ev bench.Event) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	if e.ended {
+		return
+	}
 	e.list = append(e.list, ev)
 	e.at = append(e.at, at)
+}
+
+// end discards all further events.
+func (e *events) end() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.ended = true
 }
 
 // forgetEarlierRoles keeps only the last of the events in which a node reported its leader.

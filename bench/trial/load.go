@@ -12,13 +12,7 @@ import (
 // interval.
 func (t *trial) load() (bench.Config, error) {
 	f := &t.result.Facts
-	cfg := bench.Config{
-		Cluster: t.loadTarget, Base: t.base, Abandon: f.Abandon,
-		Recorder: t.Recorder, Txns: t.Txns, Sessions: &t.sessions,
-	}
-	if t.Pacer != nil {
-		cfg.Pacer = t.Pacer(t.base)
-	}
+	cfg := t.emptyLoad()
 	if !f.Probing && t.crew == nil {
 		if err := t.mainLoad(&cfg); err != nil {
 			return bench.Config{}, err
@@ -50,6 +44,18 @@ func (t *trial) load() (bench.Config, error) {
 		}
 	}
 	return cfg, nil
+}
+
+// emptyLoad configures a load that has no streams yet.
+func (t *trial) emptyLoad() bench.Config {
+	cfg := bench.Config{
+		Cluster: t.loadTarget, Base: t.base, Abandon: t.result.Facts.Abandon,
+		Recorder: t.Recorder, Txns: t.Txns, Sessions: &t.sessions,
+	}
+	if t.Pacer != nil {
+		cfg.Pacer = t.Pacer(t.base)
+	}
+	return cfg
 }
 
 // mainLoad adds the scenario's workload.

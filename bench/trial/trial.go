@@ -9,8 +9,9 @@
 //     is executed.
 //   - After all faults are healed, the cluster gets time to converge.
 //   - Every key is read back, and the nodes' states are compared.
+//   - If Facts.WorkloadCost is set, the workload runs briefly without probes or faults. Only its cost is recorded.
 //
-// The samples of all phases go to one recorder. Everything else is returned in a [Result].
+// The samples of the other phases go to one recorder. Everything else is returned in a [Result].
 package trial
 
 import (
@@ -31,7 +32,7 @@ import (
 // Config configures a trial.
 type Config struct {
 	// Facts describes the trial, and Run adds its findings to it. The fields Duration, Warmup, Abandon,
-	// Probe, Seed and Placement are also inputs that control the trial.
+	// Probe, Seed, Placement and WorkloadCost are also inputs that control the trial.
 	Facts results.Facts
 	// Start starts the cluster. Nodes may call report from any goroutine.
 	Start func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error)
@@ -173,6 +174,9 @@ func newTrial(cfg Config) *trial {
 	if t.CPU == nil {
 		t.CPU = func() time.Duration { return 0 }
 	}
+	if !t.separatesCost() {
+		t.result.Facts.WorkloadCost = nil
+	}
 	return t
 }
 
@@ -235,7 +239,11 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if err := t.measure(ctx, preloaded); err != nil {
 		return err
 	}
-	return t.readBack(ctx)
+	if err := t.readBack(ctx); err != nil {
+		return err
+	}
+	t.measureWorkloadCost(ctx)
+	return nil
 }
 
 // A preparer is an existing cluster in which something must be created before it has a leader.
@@ -334,37 +342,4 @@ func (t *trial) runFaults(ctx context.Context) (err error) {
 	over := max(time.Since(t.base), t.Faults[0].At) // an unsupported fault returns at once; still measure the time before it
 	t.period.end(over + t.Faults[0].Rest)
 	return err
-}
-
-// measureCost records the resource usage of the measured period.
-func (t *trial) measureCost(ctx context.Context) {
-	f := &t.result.Facts
-	if !t.sleepUntil(ctx, 0) {
-		return
-	}
-	cpu, cost := t.CPU(), t.cost()
-	usage := func() *results.Usage { return nil }
-	if t.Usage != nil {
-		usage = t.Usage()
-	}
-	select {
-	case <-t.period.known:
-	case <-ctx.Done():
-		return
-	}
-	if !t.sleepUntil(ctx, t.period.length()) {
-		return
-	}
-	f.CPU = t.CPU() - cpu
-	f.Usage = usage()
-	f.Cost = t.cost().Less(cost)
-	_, counts := t.cluster.(bench.Coster)
-	f.Uncounted = !counts
-}
-
-func (t *trial) cost() bench.Cost {
-	if c, ok := t.cluster.(bench.Coster); ok {
-		return c.Cost()
-	}
-	return bench.Cost{}
 }

@@ -91,6 +91,12 @@ func cost(r *Report) Table {
 		metric.ServerCPUPerOp, metric.ServerMemory, metric.LagP50, metric.LagP99, metric.Dropped)
 	t := bySystem(r, "Cost per successful request, and load generator lag", shown)
 	t.note("CPU time includes the load generator. Send lag is how late it sent a request; dropped requests were never sent.")
+	if r.Run.Any(func(f *results.Facts) bool { return f.WorkloadCost != nil }) {
+		t.note("Costs are those of the workload alone, without probes or faults. They were measured at the end of the trial.")
+	}
+	if r.Run.Any(func(f *results.Facts) bool { return record.CostIncludesProbes(f) && trialkind.Of(f).StartedCluster() }) {
+		t.note("These costs count probes as requests. For those of the workload alone, set probes.rate to 0.")
+	}
 	return t.pruned()
 }
 

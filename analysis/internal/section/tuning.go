@@ -89,7 +89,7 @@ func snapshots(r *Report) Table {
 			t.Rows[last] = append(t.Rows[last], count(restart.N), value(restart), value(restart.Max()))
 		}
 	}
-	t.note("Throughput, latency and fsyncs per request cover whole trials. The restart time runs from starting a node until it answers a probe; by then it has read its snapshot and log, but may not have caught up.")
+	t.note("Throughput and latency cover whole trials. The restart time runs from starting a node until it answers a probe; by then it has read its snapshot and log, but may not have caught up.")
 	return t
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
+	"nines/internal/base/recorded"
 )
 
 // Servers is the resource usage of all nodes' processes.
@@ -15,7 +16,7 @@ type Servers struct {
 	Memory float64 `json:"memory_mb"`     // memory in use at the end of the measured period
 }
 
-// PerOp is the cost of one successful operation, probes included.
+// PerOp is the cost of one successful request of the workload.
 type PerOp struct {
 	CPU      float64 `json:"cpu_us"`
 	Messages float64 `json:"messages"`
@@ -23,15 +24,28 @@ type PerOp struct {
 	Syncs    float64 `json:"syncs"`
 }
 
-// perOp divides the cost of the measured period by its successful operations. These include the probes,
-// which also contribute to the cost.
+// spent returns the resources that the workload used alone or, if that was not measured apart, those of the
+// measured period.
+func (t *trial) spent() recorded.WorkloadCost {
+	f := &t.Facts
+	if f.WorkloadCost != nil {
+		return *f.WorkloadCost
+	}
+	spent := recorded.WorkloadCost{Requests: t.succeeded(), CPU: f.CPU, Cost: f.Cost}
+	if f.Usage != nil && f.Usage.Servers != nil {
+		spent.ServerCPU = f.Usage.Servers.CPU
+	}
+	return spent
+}
+
+// perOp divides the resources by the successful requests.
 func (t *trial) perOp() PerOp {
 	if !t.Kind().HasNodeStates() {
 		return PerOp{math.NaN(), math.NaN(), math.NaN(), math.NaN()}
 	}
-	n := float64(t.succeeded())
-	per := func(total float64) float64 { return number.Ratio(total, n) }
-	cpu := per(float64(t.Facts.CPU) / float64(time.Microsecond))
+	spent := t.spent()
+	per := func(total float64) float64 { return number.Ratio(total, float64(spent.Requests)) }
+	cpu := per(float64(spent.CPU) / float64(time.Microsecond))
 	if t.Facts.Virtual || t.Facts.Unmetered() { // CPU time was not modeled or not measured
 		cpu = math.NaN()
 	}
@@ -40,9 +54,9 @@ func (t *trial) perOp() PerOp {
 	}
 	return PerOp{
 		CPU:      cpu,
-		Messages: per(float64(t.Facts.Cost.Messages)),
-		Bytes:    per(float64(t.Facts.Cost.Bytes)),
-		Syncs:    per(float64(t.Facts.Cost.Syncs)),
+		Messages: per(float64(spent.Cost.Messages)),
+		Bytes:    per(float64(spent.Cost.Bytes)),
+		Syncs:    per(float64(spent.Cost.Syncs)),
 	}
 }
 
@@ -62,14 +76,31 @@ func (t *trial) succeeded() (n int) {
 // servers returns the servers' resource usage, or nil if the nodes are not separate processes.
 func (t *trial) servers() *Servers {
 	u := t.Facts.Usage
-	if u == nil || u.Servers == nil {
+	if u == nil || u.Servers == nil || t.succeeded() == 0 {
 		return nil
 	}
-	n := t.succeeded()
-	if n == 0 {
-		return nil
-	}
-	return &Servers{CPU: float64(u.Servers.CPU) / float64(time.Microsecond) / float64(n), Memory: float64(u.Servers.Memory) / 1e6}
+	spent := t.spent()
+	cpu := number.Ratio(float64(spent.ServerCPU)/float64(time.Microsecond), float64(spent.Requests))
+	return &Servers{CPU: cpu, Memory: float64(u.Servers.Memory) / 1e6}
+}
+
+// serversJSON is the JSON form of [Servers].
+type serversJSON struct {
+	CPU    number.MS `json:"cpu_us_per_op"`
+	Memory float64   `json:"memory_mb"`
+}
+
+// MarshalJSON writes a missing value as null.
+func (s Servers) MarshalJSON() ([]byte, error) {
+	return json.Marshal(serversJSON{number.MS(s.CPU), s.Memory})
+}
+
+// UnmarshalJSON reads what MarshalJSON writes.
+func (s *Servers) UnmarshalJSON(b []byte) error {
+	var v serversJSON
+	err := json.Unmarshal(b, &v)
+	*s = Servers{CPU: float64(v.CPU), Memory: v.Memory}
+	return err
 }
 
 // perOpJSON is the JSON form of [PerOp].

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"nines/internal/test/testenv"
@@ -57,7 +58,9 @@ func TestPublishedValuesRepeat(t *testing.T) {
 			published := readSummary(t, filepath.Join(root, publishedDir, c.part, c.file))
 			for trial, now := range readSummary(t, filepath.Join(dir, "summary.csv")) {
 				for _, name := range repeatedColumns {
-					if was, ok := published[trial][name]; !ok || !sameValue(was, now[name]) {
+					was, ok := published[trial][name]
+					unpublishedCost := was == "" && strings.HasSuffix(name, "_per_op")
+					if !ok || !unpublishedCost && !sameValue(was, now[name]) {
 						t.Errorf("%s: %s is %q, but %q is published: if that is intended, run make reference PARTS=%s",
 							trial, name, now[name], was, c.part)
 					}

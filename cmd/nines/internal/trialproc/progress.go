@@ -121,7 +121,14 @@ func (t *progressReporter) watch(cfg *trial.Config) {
 	seen := watch.NewTally(cfg.Facts.Deadline, cfg.Facts.Nodes, faults)
 	cfg.Recorder = bench.Tee(cfg.Recorder, seen)
 	if arrivals := cfg.Load.Arrivals; arrivals != nil {
-		cfg.Load.Arrivals = func(from, until time.Duration) bench.Arrivals { return seen.Arrivals(arrivals(from, until)) }
+		counted := false
+		cfg.Load.Arrivals = func(from, until time.Duration) bench.Arrivals {
+			if counted { // a later load only measures the cost, and is not recorded
+				return arrivals(from, until)
+			}
+			counted = true
+			return seen.Arrivals(arrivals(from, until))
+		}
 	}
 	start := cfg.Start
 	cfg.Start = func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
