@@ -40,6 +40,9 @@ func Analyze(in Input, opts Options) Summary {
 	fates := loss.Of(trial)
 	checked := verdict.Of(trial, fates.Messages)
 	fates.AddProven(checked.Lost)
+	if ran, conclusive := checked.Durability(); ran && trial.Kind().IsImported() {
+		fates.CountHistory(checked.Lost, conclusive)
+	}
 
 	load := record.NewLoad(trial)
 	probes := downtime.Measure(load, fates.LostAfterFault)

@@ -83,8 +83,11 @@ func Row(s *Summary) results.Row {
 		r.ServerCPU, r.ServerMemory = s.Servers.CPU, s.Servers.Memory
 	}
 	if w := s.Writes; w != nil {
-		r.WritesKept, r.WritesLost, r.ReadsMissed = w.Acknowledged-w.Lost-w.Unread, w.Lost, w.Missed
+		r.WritesKept, r.WritesLost = w.Acknowledged-w.Lost-w.Unread, w.Lost
 		r.WritesLostUpper = w.Lost + w.Unread
+		if !trialkind.Of(&s.Facts).IsImported() { // only probes count these
+			r.ReadsMissed = w.Missed
+		}
 	}
 	if s.Changes != nil {
 		r.LeaderChanges = *s.Changes

@@ -141,7 +141,7 @@ var columns = []csvColumn{
 	metricColumn("server_memory_mb", func(r *Row) float64 { return r.ServerMemory }),
 	metricColumn("app_gap_total_ms", func(r *Row) float64 { return r.AppGapTotal }),
 	metricColumn("app_gap_max_ms", func(r *Row) float64 { return r.AppGapMax }),
-	numberColumn("writes_kept", "acknowledged probe writes that were present at the end; empty unless probes write each key once", func(r *Row) float64 { return optional(r.WritesKept) }),
+	numberColumn("writes_kept", "acknowledged writes of the probes, or of an imported history, that were not lost; empty if writes_lost is", func(r *Row) float64 { return optional(r.WritesKept) }),
 	metricColumn("writes_lost", func(r *Row) float64 { return optional(r.WritesLost) }),
 	metricColumn("reads_missed", func(r *Row) float64 { return optional(r.ReadsMissed) }),
 	metricColumn("stale_reads", func(r *Row) float64 { return optional(r.StaleReads) }),

@@ -38,7 +38,7 @@ var figures = []Figure{
 	{"server_memory_mb", "MB", Less, "memory of all server processes at the end of the measured period", 0, "server memory"},
 	{"app_gap_total_ms", "ms", Less, "total time in which no workload operation succeeded, if clients reach the service through a route such as a proxy", 0, "application downtime"},
 	{"app_gap_max_ms", "ms", Less, "the longest period in which no workload operation succeeded, if clients reach the service through a route", 0, "longest application outage"},
-	{"writes_lost", "whole", Less, "acknowledged writes that were missing at the end or on a new leader; empty unless probes write each key once", 0, "lost writes"},
+	{"writes_lost", "whole", Less, "acknowledged writes that were missing at the end or on a new leader; empty unless probes write each key once, or an imported history has final reads", 0, "lost writes"},
 	{"reads_missed", "whole", Less, "probe reads that did not find a write that had already been acknowledged; empty unless probes write each key once", 0, "reads that missed a write"},
 	{"stale_reads", "whole", Less, "workload reads that returned a value which an acknowledged write had already replaced; empty if the system declares linearizable reads", 0, "stale reads"},
 	{"stale_p50_ms", "ms", Less, "median time for which the value of a stale read had been out of date when the read was sent", 0, "median staleness"},

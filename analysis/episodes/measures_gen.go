@@ -24,6 +24,6 @@ var measures = []Measure{
 	{"noticed", "ms", "time from injection until a node that the fault did not hit stopped following the leader", "leader loss detected after", 18},
 	{"first_write", "ms", "time from injection until a write succeeded again; 0 if writes never stopped", "first write after", 19},
 	{"all_serve", "ms", "time from healing until probes succeeded on every node again", "all nodes available after healing", 20},
-	{"lost_writes", "whole", "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once", "lost writes", 21},
+	{"lost_writes", "whole", "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once, or an imported history has final reads", "lost writes", 21},
 	{"missed_reads", "whole", "probe reads that did not find a write that had already been acknowledged", "reads that missed a write", 22},
 }

@@ -14,6 +14,7 @@ type Fates struct {
 	once         []onceWritten   // sorted by key; nil unless probes write each key once
 	onceLost     map[uint64]fate // by key, those of them that were lost
 	workloadLost []fate          // the lost writes that are not in once
+	imported     *Writes         // nil unless an imported history has final reads
 }
 
 // Of compares a trial's final reads with its probes, or its deliveries with its publishes.
@@ -25,4 +26,9 @@ func Of(trial *record.Trial) *Fates {
 }
 
 // Total counts the writes of the whole trial. It returns nil if their fates are unknown.
-func (t *Fates) Total() *Writes { return t.writesIn(-bench.Never, bench.Never) }
+func (t *Fates) Total() *Writes {
+	if t.imported != nil {
+		return t.imported
+	}
+	return t.writesIn(-bench.Never, bench.Never)
+}

@@ -35,7 +35,8 @@ func (t *Fates) AddProven(losses []Write) {
 
 // Writes counts lost writes. It applies when probes write each key once, so that the final read of a key
 // shows whether its write survived. Other writes are counted only if they are shown to be lost, because
-// most are overwritten before anything shows whether they survived.
+// most are overwritten before anything shows whether they survived. In an imported history with final reads, it
+// counts all writes.
 type Writes struct {
 	Acknowledged int `json:"acknowledged"`
 	Lost         int `json:"lost"` // acknowledged, and proven to be missing afterwards

@@ -265,7 +265,7 @@ func lostWrites() Metric {
 		Requires: UniqueWrites, HasBoundColumn: true,
 		Group:      impact.Record,
 		GoBench:    GoUnits{Faults: "lost-writes/op"},
-		Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once",
+		Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once, or an imported history has final reads",
 		Trial:      func(s *analysis.Summary) Sample { return lost(s.Writes) },
 		Episode:    func(e *Episode) Sample { return lost(e.Writes) },
 	}

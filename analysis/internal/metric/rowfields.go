@@ -149,7 +149,7 @@ func rowFields() []Metric {
 			Safety:  true,
 			Details: []string{"writes_lost_upper", "writes_kept"},
 			Definition: "acknowledged writes that were missing at the end or on a new leader; empty unless " +
-				"probes write each key once"},
+				"probes write each key once, or an imported history has final reads"},
 		{ID: "reads_missed", Unit: Count, Better: results.Less, Group: impact.Record, Label: "reads that missed a write",
 			Requires: UniqueWrites,
 			Safety:   true,

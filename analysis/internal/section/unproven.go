@@ -56,6 +56,8 @@ func missingEvidence(f *results.Facts) (why, until string) {
 	down := downAtEnd(f)
 	const downText = "%s did not respond at the end, and may have them"
 	switch m := f.Messages; {
+	case trialkind.Of(f).IsImported():
+		return "the final reads of the history do not account for all of them", ""
 	case trialkind.Of(f).UsesBroker() && (m == nil || !m.Drained && m.DrainError == ""):
 		return "the queue was not drained", ""
 	case m != nil && !m.Drained:

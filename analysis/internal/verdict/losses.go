@@ -121,3 +121,19 @@ func (t *trial) overwrittenLoss(all []loss.Write) Check {
 	}
 	return c
 }
+
+// Durability reports whether the final reads were checked for lost writes, and whether that check passed or
+// identified the lost writes.
+func (r *Result) Durability() (ran, conclusive bool) {
+	for _, c := range r.Checks {
+		if c.Name != "durable" {
+			continue
+		}
+		if c.result() == VerdictIllegal {
+			identified := len(r.Lost) >= max(1, c.Keys)
+			return identified, identified
+		}
+		return c.result() != VerdictNA, c.result() == VerdictOK
+	}
+	return false, false
+}
