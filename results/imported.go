@@ -41,6 +41,9 @@ type RequestLog struct {
 	DefaultDeadline bool `json:"default_deadline,omitempty"`
 	// DefaultPeriod means that the user named no measured period, so that it ends where the log does.
 	DefaultPeriod bool `json:"default_period,omitempty"`
+	// Guessed names the methods or labels of which it is not known whether they read or write. "" stands for the
+	// requests that have neither. The Expect of a sample is its position in this list, from 1, or 0.
+	Guessed []string `json:"guessed,omitempty"`
 }
 
 // OmitsFailures reports whether the history is a request log from which failed requests are missing.

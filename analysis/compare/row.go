@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/significance"
 	"nines/analysis/internal/view"
@@ -41,6 +42,10 @@ func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 	r.P, r.Adjusted = Number(math.NaN()), Number(math.NaN())
 	if r.varies = !allEqual(x, y); r.Chosen && r.varies && significance.Testable(len(x), len(y)) {
 		r.P = Number(stats.MannWhitney(x, y))
+	}
+	if criterion.MixesCosts(declared, slices.Concat(a.all, b.all)) {
+		c.note("", "Costs per request are not compared: %s.", criterion.MixedCosts)
+		r.clearComparison()
 	}
 	return r, true
 }

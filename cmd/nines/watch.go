@@ -54,12 +54,13 @@ func (*watchCmd) Help() string {
 		"input becomes an annotation in the report. Ctrl-C stops the watch and writes the report.\n\n" +
 		"Watch injects no faults. It writes only its own keys, stops well before the cluster's quota, and deletes the keys at the end. " +
 		"If it is killed, nines report recovers its results and nines cleanup removes its keys.\n\n" +
-		"For a threshold on downtime, use write_downtime. If the watch sends no writes, use gap_max, which counts only full outages." +
+		"For a threshold on downtime, use write_downtime, or gap_total if the watch sends no writes. " +
+		"Add one on partial_outage, because neither counts the time in which only some requests fail, as in a bad rolling restart." +
 		examples(
 			"nines watch etcd --endpoints http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379",
 			"nines watch redis --endpoints 127.0.0.1:6379,127.0.0.2:6379,127.0.0.3:6379 --threshold 'write_downtime < 5s'",
 			"nines watch postgresql --endpoints postgresql://app@127.0.0.1,127.0.0.2/shop --read-only",
-			"nines watch --http http://127.0.0.1:8080/health --for 2h --threshold 'gap_max < 5s'",
+			"nines watch --http http://127.0.0.1:8080/health --threshold 'gap_total < 5s' --threshold 'partial_outage < 1s'",
 			`nines watch --exec 'psql -c "select 1"'`,
 		) +
 		exitCodes(codes{

@@ -93,11 +93,14 @@ func (b *builder) build() (*History, error) {
 	b.inferInitialZero()
 	b.serveNegatives()
 	b.numberNodes()
-	first := bench.Never
+	first, last := bench.Never, -bench.Never
 	for i := range b.samples {
 		first = min(first, b.samples[i].Due)
+		last = max(last, b.samples[i].Due)
 	}
-	b.shiftTo(first)
+	if err := b.setWindow(first, last); err != nil {
+		return nil, err
+	}
 	if !b.hasDue {
 		b.note("scheduled send times are not recorded: each operation is timed from when it was sent, so response time equals service time")
 	}
@@ -120,7 +123,7 @@ func (b *builder) build() (*History, error) {
 	if err == nil {
 		err = b.finish(&facts)
 	}
-	return &History{Facts: facts, Samples: b.samples, Txns: b.txns, Faults: b.faults}, err
+	return &History{Facts: facts, Samples: b.samples, Txns: b.txns, Faults: b.faultsInWindow()}, err
 }
 
 // finish checks the times of the faults, and adds all notes to the facts.
@@ -271,37 +274,6 @@ func (b *builder) eachMicro(do func(*bench.Micro, *bench.Found)) {
 
 // maxPeriod limits the measured period. A longer one usually means that times are in the wrong unit.
 const maxPeriod = 7 * 24 * time.Hour
-
-// maxInitialIdle is how long after the file's time zero the first operation may be scheduled before
-// times are shifted.
-const maxInitialIdle = time.Second
-
-// shiftTo makes times relative to the base instant. That is the file's time zero or, if the first
-// operation comes long after it (as with Unix timestamps), the start of that operation's time bucket.
-func (b *builder) shiftTo(first time.Duration) {
-	if first < maxInitialIdle {
-		return
-	}
-	base := first.Truncate(DefaultBin)
-	b.clock.Base = base
-	b.note("times are relative to %s in the file", (&bench.Names{Clock: b.clock}).At(0))
-	for i := range b.samples {
-		s := &b.samples[i]
-		for _, at := range []*time.Duration{&s.Due, &s.Sent, &s.Done} {
-			if *at != bench.Never {
-				*at -= base
-			}
-		}
-	}
-	for i := range b.faults {
-		f := &b.faults[i]
-		for _, at := range []*time.Duration{&f.Start, &f.Injected, &f.HealFrom, &f.End} {
-			if *at != bench.Never {
-				*at -= base
-			}
-		}
-	}
-}
 
 // millis formats a time in milliseconds, with nanosecond precision.
 func millis(d time.Duration) string {

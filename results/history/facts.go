@@ -49,6 +49,9 @@ func (b *builder) facts() (results.Facts, error) {
 	}
 	err := b.setPeriod(&f, last, of)
 	f.Warmup, f.Offered, f.Probe = -first, countOffered(b.samples, f.Duration), b.probePeriod()
+	if b.opts.From != "" { // the steady state could otherwise begin in the warm-up
+		f.Warmup = 0
+	}
 	if f.Probe == 0 && !b.untimed {
 		b.note("there are no probes: outages are derived from the operations, whose spacing sets the resolution")
 	}
@@ -59,7 +62,7 @@ func (b *builder) facts() (results.Facts, error) {
 // after the last operation, which was scheduled at time last.
 func (b *builder) setPeriod(f *results.Facts, last time.Duration, kind string) error {
 	if f.Duration = b.opts.Period; f.Duration > maxPeriod {
-		return fmt.Errorf("--period: %v is too long: want at most %.0f days", f.Duration, maxPeriod.Hours()/24)
+		return fmt.Errorf("%s: %v is too long: want at most %.0f days", b.endFlag(), f.Duration, maxPeriod.Hours()/24)
 	}
 	if f.Duration == 0 {
 		f.Duration = last.Truncate(DefaultBin) + DefaultBin

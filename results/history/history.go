@@ -66,6 +66,13 @@ type Options struct {
 	Run                   int
 	// MoreFiles are further files of the same request log, such as those of pgbench's other threads.
 	MoreFiles []string
+	// Reads and Writes are the methods or labels of a request log that read and that write, in which * stands for
+	// any text. If both match a request, the longer name decides.
+	Reads, Writes []string
+
+	// From and To are the ends of the measured period, instead of Period. Each is a time since the start of the
+	// file, such as "30s", or a timestamp with a time zone.
+	From, To string
 }
 
 // A Problem is one error in a file. Text describes it, and File, Line and Col give its position.
@@ -155,6 +162,9 @@ func isParquet(path string) bool {
 
 // stream builds a history that is held in memory.
 func (b *builder) stream() (*Stream, error) {
+	if b.opts.Reads != nil || b.opts.Writes != nil {
+		return nil, &Problem{File: b.path, Text: "this is a history, which says which operations write: remove --reads and --writes"}
+	}
 	h, err := b.build()
 	if err != nil {
 		return nil, err

@@ -135,3 +135,19 @@ data_received,1800000009000,0,,
 		}
 	})
 }
+
+// FuzzLogOptions checks that any window and any names of reads and writes are either refused or can be analyzed.
+func FuzzLogOptions(f *testing.F) {
+	f.Add("1s", "2027-01-15T08:00:03Z", "*", "p?t")
+	f.Add("1ms", "", "peek", "P*")
+	f.Fuzz(func(t *testing.T, from, to, reads, writes string) {
+		const log = "1800000000000,3,PUT\n1800000001500,3,Peek\n1800000002500,3,\n"
+		h, err := parseString(log, Options{Columns: "start=1,latency=2:ms,method=3", From: from, To: to, Reads: strings.Fields(reads), Writes: strings.Fields(writes)})
+		if err != nil {
+			return
+		}
+		if s := analysis.Analyze(analysis.Input{Facts: h.Facts, Samples: h.Samples}, analysis.Options{}); s.Counts.Due != h.Facts.Offered {
+			t.Errorf("%d of %d requests are counted", s.Counts.Due, h.Facts.Offered)
+		}
+	})
+}

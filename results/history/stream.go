@@ -18,6 +18,7 @@ type Stream struct {
 	log      *requestlog.Log // nil if the operations are in Samples
 	base     time.Duration   // the log's timestamp at time 0
 	requests int64
+	warmup   warmup // nil if the measured period starts where the log does
 }
 
 // Len returns the number of operations.
@@ -28,7 +29,10 @@ func (s *Stream) Each(do func([]bench.Sample) error) error {
 	if s.log == nil {
 		return do(s.Samples)
 	}
-	return s.log.Each(s.base, do)
+	if s.warmup == nil {
+		return s.log.Each(s.base, do)
+	}
+	return s.log.Each(s.base, func(batch []bench.Sample) error { return do(slices.DeleteFunc(batch, s.warmup.excludes)) })
 }
 
 // Close removes the temporary file that holds a request log.
@@ -69,8 +73,8 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 	if o := &b.opts; o.Check != "" && o.Check != Nothing || o.Initial != "" || o.Lease != 0 {
 		return nil, &Problem{File: b.path, Text: "this is a request log, which has no keys or values, so its consistency cannot be checked: remove --check, --initial and --lease"}
 	}
-	selection := requestlog.Selection{Labels: b.opts.Labels, ExcludeLabels: b.opts.ExcludeLabels, Run: b.opts.Run}
-	if b.opts.Period == 0 {
+	selection := requestlog.Selection{Labels: b.opts.Labels, ExcludeLabels: b.opts.ExcludeLabels, Run: b.opts.Run, Reads: b.opts.Reads, Writes: b.opts.Writes}
+	if b.opts.Period == 0 && b.opts.To == "" {
 		selection.MaxPeriod = maxPeriod
 	}
 	log, err := b.readLogFiles(requestlog.File{Path: b.path, Format: format, In: in}, selection)
@@ -87,12 +91,12 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 
 func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	log.DefaultDeadline = b.opts.Deadline == 0
-	log.DefaultPeriod = b.opts.Period == 0
+	log.DefaultPeriod = b.opts.Period == 0 && b.opts.To == ""
 	if log.DefaultDeadline {
 		b.note("no latency SLO was named: goodput, availability and SLO outages use the default of %v, which --deadline replaces", DefaultDeadline)
 	}
 	if log.DefaultPeriod && log.OmitsFailures {
-		b.note("an outage at the end of the test leaves no rows, so it cannot be seen: pass the length of the test with --period")
+		b.note("an outage at the end of the test leaves no rows, so it cannot be seen: pass the length of the test with %s", b.endFlag())
 	}
 	s := &Stream{log: log}
 	first, last := bench.Never, -bench.Never
@@ -113,8 +117,10 @@ func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 		b.clock.Unit = bench.Dates
 	}
 	b.faults, b.nodes.list, b.noNodes = slices.Clone(b.opts.Faults), []string{"all"}, true
-	b.shiftTo(first)
-	s.base, s.Faults, s.Facts = b.clock.Base, b.faults, b.baseFacts()
+	if err := b.setWindow(first, max(last, log.Until)); err != nil {
+		return nil, err
+	}
+	s.base, s.Facts = b.clock.Base, b.baseFacts()
 	f := &s.Facts
 	if f.Elsewhere.Log, f.Elsewhere.Labels = &log.RequestLog, log.Labels; b.clock.Unit == bench.Dates {
 		f.Started = time.Unix(0, int64(s.base)).UTC()
@@ -126,12 +132,21 @@ func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	if err := b.setPeriod(f, last-s.base, ending); err != nil {
 		return nil, err
 	}
+	if b.opts.From != "" {
+		if s.warmup, err = warmupOf(s); err != nil {
+			return nil, err
+		}
+	}
+	s.requests = 0
 	err = s.Each(func(batch []bench.Sample) error {
+		s.requests += int64(len(batch))
 		f.Offered += countOffered(batch, f.Duration)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return s, b.finish(f)
+	err = b.finish(f)
+	s.Faults = b.faultsInWindow()
+	return s, err
 }

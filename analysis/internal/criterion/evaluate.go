@@ -126,6 +126,8 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 			}
 		}
 	}
+	c.doubtGuesses(&r, from)
+	c.doubtMixedCosts(&r, from)
 	r.Detail += c.remark(r.Status, from[0])
 	if r.Status == Pass {
 		r.Detail += c.omission(from[0])

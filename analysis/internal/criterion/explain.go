@@ -186,6 +186,8 @@ func whyMissing(g *group, t *Term) string {
 		return "the system does not support " + humanize.Either(g.unsupported)
 	case t.countsFailures() && slices.ContainsFunc(g.trials, func(t *analysis.Summary) bool { return t.Facts.OmitsFailures() }):
 		return name + " is unknown, because " + omittedFailures
+	case t.Metric.ID == metric.LostWrites && isOneImport(g.trials):
+		return name + " needs a history whose final reads show which writes survived: mark them with :final? true, or with the class final"
 	case t.Metric.Missing == metric.TooFewSamples:
 		return "there were too few requests for " + name
 	case t.Metric.Missing == metric.NotObserved:

@@ -84,7 +84,7 @@ func (p *PlannedTrial) loadRequirements() []requirement {
 	return []requirement{
 		{metric.Broker, kind.UsesBroker(), "measured only by the workload messages"},
 		{metric.Writes | metric.UniqueWrites | metric.WorkloadWrites, !p.ReadOnly,
-			"not measured, because this " + command + " sends no writes: use gap_max for the longest outage, or gap_total for all outages"},
+			"not measured, because this " + command + " sends no writes: " + adviceWithoutWrites},
 		{metric.WorkloadReads, !p.NoReads, "not measured, because the workload has no reads outside transactions: use latency_p99 or the like"},
 		{metric.WorkloadWrites, !p.NoWrites, "not measured, because the workload has no writes outside transactions: use latency_p99 or the like"},
 		{metric.Probes, probed, noProbes},

@@ -21,9 +21,9 @@ import (
 func (c *Criterion) remark(status Status, g *group) string {
 	switch {
 	case status == Pass && c.Dialect != Watch && (c.Op.upper() || c.Op == Equal): // the Watch dialect counts every outage
-		return c.uncounted(g) + c.labelsBeyondBound(g) + c.omittedRequests(g)
+		return c.uncounted(g) + c.partialBeyondBound(g) + c.labelsBeyondBound(g) + c.omittedRequests(g)
 	case status == Inconclusive && c.Left.Metric.ID == metric.WriteDowntime && len(g.trials) > 0 && !slices.ContainsFunc(g.trials, mayHaveWritten):
-		return "; there were no writes, so use gap_max or gap_total"
+		return "; without writes, " + adviceWithoutWrites
 	case status == Inconclusive && slices.ContainsFunc(g.trials, c.includesLag):
 		return "; the value includes the send lag of nines itself"
 	case status == Inconclusive:

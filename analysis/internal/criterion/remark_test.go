@@ -67,5 +67,5 @@ func TestPassSaysWhichOutagesItLeavesOut(t *testing.T) {
 
 func TestWriteDowntimeWithoutWrites(t *testing.T) {
 	readOnly := with(trial("a", 1), func(s *analysis.Summary) { s.ByKind[0].Kind = "read" })
-	expecting(t)("write_downtime < 5s", of(readOnly), nil, "inconclusive a: gap_max ... gap_total")
+	expecting(t)("write_downtime < 5s", of(readOnly), nil, "inconclusive a: gap_total ... partial_outage")
 }

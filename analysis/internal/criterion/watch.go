@@ -20,7 +20,7 @@ type Outages = func(*analysis.Summary) (count int, longest, total time.Duration)
 
 // ParseWatch translates the forms of watch --fail-on: 'longest gap 5s', 'total gap 1m' and 'gaps 3'.
 func ParseWatch(text string, outages Outages) (Criterion, error) {
-	const forms = "want 'longest gap 5s', 'total gap 1m', 'gaps 3', or a condition such as 'gap_max < 5s'"
+	const forms = "want 'longest gap 5s', 'total gap 1m', 'gaps 3', or a condition such as 'error_rate < 1%'"
 	words := strings.Fields(text)
 	if len(words) < 2 {
 		return Criterion{}, errors.New(forms)

@@ -40,6 +40,9 @@ func (t *trial) byLabel(all []record.Request, names []string, whole Outages) (ou
 			if own[i].Sent >= t.End+rounding {
 				break
 			}
+			if own[i].Sent < -rounding/2 {
+				continue
+			}
 			if l.Requests++; own[i].Failed {
 				l.Failed++
 			}

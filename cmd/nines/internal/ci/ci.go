@@ -50,6 +50,8 @@ type Checks struct {
 	results  []Result
 	searches []testCase // the results of nines explore
 	notes    []string   // how a run differs from its baseline
+
+	alternatives []Alternative
 }
 
 type check struct {
@@ -223,7 +225,7 @@ func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 		if t.failOn {
 			text = "--fail-on '" + text + "'"
 		}
-		for _, result := range t.Evaluate(trials, baseline) {
+		for _, result := range c.decide(t.Threshold, trials, baseline) {
 			c.results = append(c.results, Result{Result: result, Threshold: text, Run: r.name})
 		}
 	}

@@ -29,6 +29,8 @@ type AnalyzeRequest struct {
 	Lease                           time.Duration
 	Name, Out                       string
 	Labels, ExcludeLabels           []string
+	Reads, Writes                   []string
+	From, To                        string
 	LogRun                          int
 	JSON, Verbose, Histogram        bool
 	Checks                          *ci.Checks
@@ -56,6 +58,7 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 	if src.Thinned != nil || src.log != nil {
 		defer debug.SetGCPercent(debug.SetGCPercent(resultdir.LongTrialGCPercent))
 	}
+	c.Checks.SetAlternatives(src.alternatives(ctx, analysis.Options{Cutoff: c.Cutoff}))
 	var sum analysis.Summary
 	switch {
 	case ctx.Err() != nil:

@@ -58,6 +58,7 @@ func (c *AnalyzeRequest) open() (in source, err error) {
 	opts := history.Options{
 		Name: c.Name, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Initial: c.Initial, Check: history.Check(c.Check), Lease: c.Lease,
 		Columns: c.Columns, Nemesis: c.Nemesis, Labels: c.Labels, ExcludeLabels: c.ExcludeLabels, Run: c.LogRun, MoreFiles: c.MoreFiles,
+		Reads: c.Reads, Writes: c.Writes, From: c.From, To: c.To,
 	}
 	if c.Faults == text.Stdin && (c.History == text.Stdin || slices.Contains(c.MoreFiles, text.Stdin)) {
 		return in, exit.BadInput(errors.New("--faults: the history is read from standard input: name a file of faults"))
@@ -110,6 +111,10 @@ func (c *AnalyzeRequest) refuseFileFlags() error {
 		{"exclude-label", "it is not a request log", c.ExcludeLabels != nil},
 		{"label", "it is not a request log", c.Labels != nil},
 		{"run", "it is not a request log", c.LogRun != 0},
+		{"reads", "it records which requests write", c.Reads != nil},
+		{"writes", "it records which requests write", c.Writes != nil},
+		{"from", "it records its warm-up", c.From != ""},
+		{"to", "it records its measured period, which --period shortens", c.To != ""},
 		{"initial", "its keys have no initial value", c.Initial != ""},
 		{"lease", "its scenario sets the lease of its locks", c.Lease != 0},
 		{"name", "its system already has a name", c.Name != ""},

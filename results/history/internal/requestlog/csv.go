@@ -152,9 +152,6 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 	if m.has(roleMessage) {
 		jmeter.finish()
 	}
-	if !m.has(roleMethod) {
-		l.note(noMethods)
-	}
 	if m.has(roleStatus) && l.successes == 0 {
 		l.note("no request has an HTTP status from 200 to 399: if another value means success, pass --columns with ok=%s:VALUE", shellword.Quote(m[roleStatus].name))
 	}
@@ -224,7 +221,7 @@ func (r *mappedReader) request() request {
 			method = []byte(r.measurement.operation)
 		}
 	}
-	q := request{outcome: outcomeOf(r.succeeded() && !r.measurement.failed), kind: kindOf(string(method))}
+	q := request{outcome: outcomeOf(r.succeeded() && !r.measurement.failed), method: string(method)}
 	stamp, other := roleStart, roleLatency
 	if !r.has(roleStart) {
 		stamp = roleEnd

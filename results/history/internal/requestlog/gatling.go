@@ -60,7 +60,6 @@ func (l *Log) readGatling(in *bufio.Reader) error {
 	if endRun(); cutShort > 0 {
 		l.note("the run ended before %s did: Gatling logs no request that is still waiting then, so an outage at the end may be missing", humanize.Count(cutShort, "user"))
 	}
-	l.note(noMethods)
 	return err
 }
 
@@ -87,7 +86,7 @@ func gatlingRequest(fields [][]byte) (name []byte, r request, ok bool) {
 			}
 			r.stamp = start
 		}
-		r.latency, r.outcome, r.kind = end-r.stamp, outcomeOf(word == "OK"), bench.Read
+		r.latency, r.outcome = end-r.stamp, outcomeOf(word == "OK")
 		return fields[at-1], r, at < status-1
 	}
 	return nil, r, false

@@ -27,7 +27,6 @@ func (l *Log) readJMeterXML(in *bufio.Reader) error {
 				l.noteTruncated(source.line)
 			}
 			j.finish()
-			l.note(noMethods)
 			return nil
 		case err != nil:
 			l.book.Add(source.line, 0, "", "the XML is not well-formed")
@@ -75,7 +74,7 @@ func (l *Log) xmlSample(line int, e xml.StartElement) (s *jmeterSample, ok bool)
 		name: get("lb"), message: get("rm"), noMessage: get("rm") == nil, idle: milliseconds(get("it")),
 		traffic: e.Name.Local == "httpSample" || isPositive(get("lt")) || isPositive(get("ct")),
 	}
-	s.request = request{outcome: outcomeOf(success == "true"), kind: kindOf(""), user: l.user(get("tn")), label: l.labels.of(nil, s.name)}
+	s.request = request{outcome: outcomeOf(success == "true"), user: l.user(get("tn")), label: l.labels.of(nil, s.name)}
 	var validStamp, validLatency bool
 	s.stamp, validStamp = table.ParseTime(stamp, time.Millisecond, false)
 	s.latency, validLatency = table.ParseTime(get("t"), time.Millisecond, false)

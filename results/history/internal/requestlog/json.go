@@ -65,7 +65,7 @@ type vegetaResult struct {
 func (l *Log) readVegetaJSON(in *bufio.Reader) error {
 	return eachObject(l, in, func([]byte) bool { return true }, func(line int, r *vegetaResult) error {
 		_, err := l.add(line, request{
-			stamp: sinceEpoch(r.Timestamp), latency: r.Latency, outcome: outcomeOf(r.Error == ""), kind: kindOf(r.Method),
+			stamp: sinceEpoch(r.Timestamp), latency: r.Latency, outcome: outcomeOf(r.Error == ""), method: r.Method,
 			label: l.labels.of([]byte(r.Method), []byte(r.URL)),
 		})
 		return err

@@ -159,7 +159,7 @@ func (k *k6Requests) begin(line int, p k6Point, s *k6Scenario) {
 	ok := strings.EqualFold(p.Expected, "true") || p.Expected == "" && isSuccessStatus([]byte(p.Status))
 	k.pending = k6Request{
 		request: request{
-			stamp: p.stamp, latency: p.value, outcome: outcomeOf(ok), kind: kindOf(p.Method),
+			stamp: p.stamp, latency: p.value, outcome: outcomeOf(ok), method: p.Method,
 			label: k.labels.of([]byte(p.Method), []byte(cmp.Or(p.Name, p.URL))),
 		},
 		line: line, scenario: s, context: p.Scenario + p.Group,

@@ -77,7 +77,7 @@ func (k *k6Requests) scenario(name string) *k6Scenario {
 		return k.scenarios[0]
 	}
 	if k.byName[name] == nil {
-		k.byName[name] = &k6Scenario{last: request{kind: bench.Read}, checks: k6Checks{byName: map[string]*k6Check{}}}
+		k.byName[name] = &k6Scenario{last: request{method: "GET"}, checks: k6Checks{byName: map[string]*k6Check{}}}
 		k.scenarios = append(k.scenarios, k.byName[name])
 	}
 	return k.byName[name]
@@ -85,7 +85,7 @@ func (k *k6Requests) scenario(name string) *k6Scenario {
 
 // unlogged returns the request that stands for one of a scenario that has no row.
 func (k *k6Requests) unlogged(s *k6Scenario, stamp time.Duration, outcome bench.Outcome) request {
-	r := request{stamp: stamp, outcome: outcome, kind: s.last.kind, label: s.last.label}
+	r := request{stamp: stamp, outcome: outcome, method: s.last.method, label: s.last.label}
 	if s.mixed || r.label == nil {
 		r.label = k.labels.of(nil, []byte(unknownLabel))
 	}

@@ -50,14 +50,15 @@ type pattern struct {
 	matched bool
 }
 
-func newLabels(s Selection) labels {
-	compile := func(texts []string) (all []pattern) {
-		for _, text := range texts {
-			quoted := regexp.QuoteMeta(strings.ToValidUTF8(text, "?"))
-			all = append(all, pattern{text: text, regexp: regexp.MustCompile("^" + strings.ReplaceAll(quoted, `\*`, ".*") + "$")})
-		}
-		return all
+func compile(texts []string) (all []pattern) {
+	for _, text := range texts {
+		quoted := regexp.QuoteMeta(strings.ToValidUTF8(text, "?"))
+		all = append(all, pattern{text: text, regexp: regexp.MustCompile("^" + strings.ReplaceAll(quoted, `\*`, ".*") + "$")})
 	}
+	return all
+}
+
+func newLabels(s Selection) labels {
 	return labels{include: compile(s.Labels), exclude: compile(s.ExcludeLabels), cache: map[string]*label{}}
 }
 

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"nines/bench"
@@ -35,6 +34,7 @@ const (
 // A Selection chooses the requests of a log. The zero value selects all.
 type Selection struct {
 	Labels, ExcludeLabels []string      // names, in which * stands for any text
+	Reads, Writes         []string      // methods or labels, in the same form
 	Run                   int           // one of the runs that were appended to the file, from 1
 	MaxPeriod             time.Duration // if not 0, runs that span more time cannot be analyzed together
 }
@@ -66,8 +66,7 @@ type Log struct {
 
 	sinceDue []time.Duration // by row: the latency from the intended start, if another row gave it
 
-	unknownKinds bool // the requests were stored as writes, but some labels may only read
-	allReads     bool // all requests are listed as reads
+	kinds kinds
 }
 
 // A request is one row of a log.
@@ -76,7 +75,7 @@ type request struct {
 	connecting time.Duration // the wait for a connection and for earlier hops, if the format separates it from the latency
 	latency    time.Duration
 	outcome    bench.Outcome
-	kind       bench.Kind
+	method     string
 	user       uint32
 	label      *label
 }
@@ -96,7 +95,7 @@ func New(f *Format, s Selection) (*Log, error) {
 	}
 	return &Log{
 		RequestLog: f.facts, Notes: slices.Clone(f.notes), format: f, selection: s,
-		book: &table.Book{SkipsRows: true}, file: file, users: map[string]uint32{}, labels: newLabels(s),
+		book: &table.Book{SkipsRows: true}, file: file, users: map[string]uint32{}, labels: newLabels(s), kinds: newKinds(s),
 		timeline: timeline{periods: map[periodKey]*period{}, omitsFailures: f.facts.OmitsFailures},
 	}, nil
 }
@@ -146,8 +145,8 @@ func (l *Log) Finish() error {
 	}
 	l.Labels = l.labels.names()
 	l.noteOmitted()
-	if l.unknownKinds {
-		l.settleKinds()
+	if err := l.settleKinds(); err != nil {
+		return err
 	}
 	if !l.fractions {
 		l.Precision = time.Second
@@ -226,7 +225,8 @@ func (l *Log) add(line int, r request) (row, error) {
 		l.omit(unselected)
 		return added, nil
 	}
-	s := bench.Sample{Due: start, Sent: bench.Never, Done: bench.Never, Key: r.label.key, Kind: r.kind, Outcome: r.outcome, Class: bench.Main, User: r.user}
+	s := bench.Sample{Due: start, Sent: bench.Never, Done: bench.Never, Key: r.label.key, Outcome: r.outcome, Class: bench.Main, User: r.user}
+	s.Expect = l.kinds.indexOf(r) // Each replaces it
 	if r.outcome != bench.Dropped {
 		s.Sent, s.Done, s.Session, s.Tries = start+r.connecting, end, uint64(l.rows+1), 1
 	}
@@ -247,9 +247,9 @@ func (l *Log) Each(base time.Duration, do func([]bench.Sample) error) error {
 			if l.failed.has(index) {
 				rows[i].Outcome = outcomeOf(false)
 			}
-			if l.allReads {
-				rows[i].Kind = bench.Read
-			}
+			op := &l.kinds.operations[rows[i].Expect]
+			rows[i].Kind = op.kind
+			rows[i].Expect = op.guess
 			if !l.isRequest(index, &rows[i]) {
 				continue
 			}
@@ -298,17 +298,6 @@ func shift(s *bench.Sample, by time.Duration) {
 	if s.Due += by; s.Outcome != bench.Dropped {
 		s.Sent, s.Done = s.Sent+by, s.Done+by
 	}
-}
-
-const noMethods = "the log has no request methods: all requests are listed as reads"
-
-// kindOf treats the safe HTTP methods, the usual names of a database's reads, and a missing method as reads.
-func kindOf(method string) bench.Kind {
-	switch strings.ToUpper(method) {
-	case "", "GET", "HEAD", "OPTIONS", "TRACE", "QUERY", "SEARCH", "READ", "BATCH_READ", "SCAN", "SELECT":
-		return bench.Read
-	}
-	return bench.Write
 }
 
 // outcomeOf gives a failed request an unknown outcome, because it may have had an effect.

@@ -10,7 +10,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/shellword"
 	"nines/internal/base/table"
 	"nines/results"
 )
@@ -66,7 +65,6 @@ type pgbenchReader struct {
 
 func (l *Log) readPgbench(in *bufio.Reader) error {
 	p := pgbenchReader{Log: l, numbers: map[uint32]int64{}}
-	l.unknownKinds = true
 	err := l.eachLine(in, p.readLine)
 	if p.jumps > l.book.Skipped() {
 		l.note("the transaction numbers have gaps, as with --sampling-rate: the request count and the throughput cover only the logged transactions")
@@ -115,7 +113,7 @@ func (p *pgbenchReader) parse() (r request, number int64, err error) {
 	if n := len(p.fields); n <= pgbenchMicros || n > pgbenchRetries+1 {
 		return r, 0, fmt.Errorf("the line has %s: %s", humanize.Count(n, "field"), want)
 	}
-	r = request{outcome: bench.OK, kind: bench.Write}
+	r = request{outcome: bench.OK}
 	var values [pgbenchRetries + 1]int64
 	for i, field := range p.fields {
 		if outcome, ok := pgbenchOutcome(field); ok && i == pgbenchLatency {
@@ -136,14 +134,4 @@ func (p *pgbenchReader) parse() (r request, number int64, err error) {
 	r.connecting = min(micros(pgbenchLag), micros(pgbenchLatency))
 	r.latency = micros(pgbenchLatency) - r.connecting
 	return r, values[pgbenchNumber], nil
-}
-
-// settleKinds decides whether the transactions of pgbench count as writes. Of several scripts, some may only
-// read, and their successes would hide a write outage.
-func (l *Log) settleKinds() {
-	if l.allReads = len(l.labels.selected) > 1; l.allReads {
-		l.note("the log does not say which scripts write, so all transactions are listed as reads: for the write downtime, select a script that writes, as in --label %s", shellword.Quote(l.labels.selected[0].name))
-	} else {
-		l.note("the log does not say whether the script writes: all transactions are listed as writes, as in pgbench's default script")
-	}
 }

@@ -70,7 +70,7 @@ func (l *Log) removeHops(h hop) {
 // continuing returns the request that began with first and ended with r.
 func (l *Log) continuing(r, first request) request {
 	r.connecting += max(0, l.start(r)-l.start(first))
-	if r.label, r.kind = first.label, first.kind; !l.StampsEnd {
+	if r.label, r.method = first.label, first.method; !l.StampsEnd {
 		r.stamp = min(r.stamp, first.stamp)
 	}
 	return r

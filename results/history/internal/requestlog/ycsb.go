@@ -147,8 +147,8 @@ func (y *ycsbReader) readRow(line int, unterminated bool) error {
 	}
 	r.outcome = outcomeOf(!y.block.failed)
 	r.label = y.labels.of(nil, []byte(y.block.operation))
-	if r.kind = bench.Read; isCoreOperation(y.block.operation) {
-		r.kind = kindOf(y.block.operation)
+	if isCoreOperation(y.block.operation) {
+		r.method = y.block.operation
 	}
 	added, err := y.add(line, r)
 	if added.stored && y.names[y.name] {
@@ -210,11 +210,7 @@ func (y *ycsbReader) beginBlock(name string, stamp time.Duration) {
 	if len(y.names) < maxLabels {
 		y.names[name] = true
 	}
-	switch {
-	case y.block.auxiliary:
-	case !isCoreOperation(y.block.operation):
-		y.note("operations other than YCSB's standard ones are listed as reads, so that they hide no write outage")
-	case y.block.failed && y.block.operation == "INSERT" && y.StampsEnd:
+	if !y.block.auxiliary && y.block.failed && y.block.operation == "INSERT" && y.StampsEnd {
 		y.note("in YCSB's load phase, a thread stops at its first failed insert, and the log then ends before the outage does: set core_workload_insertion_retry_limit")
 	}
 }
