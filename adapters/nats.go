@@ -8,6 +8,7 @@ import (
 	"nines/adapters/server/nats"
 	"nines/adapters/server/nats/natsclient"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
 	"nines/results"
 )
@@ -58,6 +59,7 @@ func prepareNATS(s map[string]string) (Prepared, error) {
 		g = ofExistingCluster(g)
 		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
 	}
+	g.Design.Quorum = quorum.Majority()
 	return Prepared{Guarantees: g, OfPower: true, Fits: nats.Fits, Notices: nats.Notices}, nil
 }
 

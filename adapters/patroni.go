@@ -7,6 +7,7 @@ import (
 	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
 	"nines/results"
 )
@@ -72,6 +73,7 @@ func preparePatroni(s map[string]string) (Prepared, error) {
 		g = ofExistingCluster(g)
 		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
 	}
+	g.Design.Quorum = quorum.Majority() // that of the etcd cluster which has the leader lock
 	return Prepared{Guarantees: g, Notices: c.TTL}, nil
 }
 

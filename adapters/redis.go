@@ -11,6 +11,7 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
 	"nines/results"
 )
@@ -117,5 +118,6 @@ func prepareRedis(s map[string]string, persistenceURL, dataLossURL, waitURL stri
 		g = ofExistingCluster(g)
 		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
 	}
+	g.Design.Quorum = quorum.ElectedPrimary(max(c.Wait, c.MinReplicas))
 	return Prepared{Guarantees: g, Fits: redis.Fits, Notices: c.DownAfter}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/redisclient"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 )
 
 // redisClusterServer describes Redis Cluster, with its default settings.
@@ -60,6 +61,7 @@ func asCluster(s System, title, dataLossURL string) System {
 		p.Guarantees.Replicated = false
 		p.Guarantees.Partitioned = true
 		p.Guarantees.Design.PrimaryAlone = c.Wait == 0 && c.MinReplicas == 0
+		p.Guarantees.Design.Quorum = quorum.Of(quorum.Size(1 + max(c.Wait, c.MinReplicas)))
 		return Prepared{Guarantees: p.Guarantees, Fits: fitsCluster, Shards: c.Shards, Notices: c.NodeTimeout}, nil
 	}
 	s.driver.format = native.RedisCluster(product)

@@ -165,6 +165,9 @@ func prepareFile(f *sysfile.File, settings map[string]string) (Prepared, error) 
 		return Prepared{}, err
 	}
 	g := results.Guarantees{Reads: results.NotGuaranteed, Replicated: true, Leaderless: f.Leader == nil, LeaderReads: f.ReadsFromLeader(settings)}
+	if g.Design.Quorum, err = f.DeclaredQuorum(settings); err != nil {
+		return Prepared{}, err
+	}
 	if slices.Contains(kinds, bench.Transact) {
 		g.Txns = results.NotGuaranteed
 	}
@@ -172,7 +175,7 @@ func prepareFile(f *sysfile.File, settings map[string]string) (Prepared, error) 
 	p := Prepared{
 		Guarantees: g.WithDurability(results.DurableNever, false).With(declared),
 		OwnTiming:  !f.Uses("ElectionMS"),
-		Fits:       func(nodes int) error { return f.Validate(settings, nodes) },
+		Fits:       func(nodes int) error { return cmp.Or(f.Validate(settings, nodes), f.CheckQuorum(settings, nodes)) },
 	}
 	if shards := f.DeclaredShards(); shards != nil {
 		p.Guarantees.Partitioned = true

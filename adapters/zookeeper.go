@@ -6,6 +6,7 @@ import (
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
 	"nines/results"
 )
@@ -45,6 +46,7 @@ func prepareZooKeeper(s map[string]string) (Prepared, error) {
 		g.Durability = asConfigured
 		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
 	}
+	g.Design.Quorum = quorum.Majority()
 	return Prepared{Guarantees: g, Notices: c.Notices()}, nil
 }
 

@@ -108,6 +108,8 @@ replace: {init: mkdir data}
 
 client: {protocol: mysql, user: nines}
 
+quorum: majority
+
 guarantees:
   reads: '{{if eq .Settings.wsrep_sync_wait "1" "3" "5" "7" "9" "11" "13" "15"}}linearizable{{end}}'
   durability: power-loss # with innodb_flush_log_at_trx_commit=1, the default

@@ -94,6 +94,8 @@ client:
     readConcernLevel: "{{.Settings.read_concern}}"
     reads: "{{.Settings.reads}}"
 
+quorum: majority
+
 # A failover rolls back the writes that have not reached a majority:
 # https://www.mongodb.com/docs/manual/core/replica-set-rollbacks/
 guarantees:

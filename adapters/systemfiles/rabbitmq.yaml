@@ -86,6 +86,8 @@ leader:
 
 client: {protocol: amqp, user: nines, password: "{{.Secret}}"}
 
+quorum: majority
+
 # A quorum queue confirms a message when a majority of its replicas has written it to disk:
 # https://www.rabbitmq.com/docs/quorum-queues#data-safety
 guarantees: {durability: power-loss}

@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/record"
+	"nines/internal/base/quorum"
+	"nines/internal/faulteffect"
 	"nines/internal/shard"
 )
 
@@ -38,6 +41,9 @@ type Observation struct {
 	Routed bool `json:"routed,omitempty"`
 	// Layout is set if the shards are groups of nodes.
 	Layout *shard.Layout `json:"shard_layout,omitempty"`
+	// Quorum is the system's quorum, if known, and Effect is that of the [analysis.Episode].
+	Quorum quorum.Rule         `json:"quorum,omitzero"`
+	Effect *faulteffect.Effect `json:"effect,omitempty"`
 	// ValidMetrics names the metrics of an invalid trial that no failed check could have changed, separated by
 	// semicolons.
 	ValidMetrics string `json:"valid_metrics,omitempty"`
@@ -90,6 +96,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 		Trial: s.Facts.Trial, Label: s.Facts.System, Started: s.Facts.Started, Step: e.Step, At: e.Start,
 		Valid: s.Valid, Verdict: s.Verdict, Bit: e.Error == "" && e.Evidence != "", Unready: e.Unready || len(e.Behind) > 0,
 		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved, Routed: s.Facts.Routed, Layout: shard.LayoutOf(&s.Facts),
+		Quorum: record.QuorumOf(&s.Facts), Effect: e.Effect,
 	}
 	if s.Gaps.Measured {
 		o.Resolution = s.Gaps.Resolution

@@ -49,13 +49,16 @@ func advice(p *Projection, terms []term) []Advice {
 		}
 		t, class, faults := same[0], strings.Join(names, ", "), humanize.Either(same[0].faults)
 		least, most, then := distinct(sumLeast), distinct(sumMost), distinct(sumThen)
+		mayRecover := t.fit.B > 0 && t.longest > 0 && t.fit.Lasted > t.fit.noQuorum
 		switch {
 		case t.fit.Presumed && t.fit.Some > 0 && t.class.Repair != nil:
 			add(class, Hidden, most-distinct(sumExpected), "has outages that may have lasted until the fault was healed: give the duration of %s. At worst it costs %s",
 				faults, atWorst(most))
-		case t.fit.B > 0 && t.longest > 0 && (!negligible(sumUnresolved, sumBest) || sumUnresolved > sumMost-sumThen):
+		case t.fit.noQuorum > 0 && t.class.Repair == nil:
+			add(class, Hidden, most-least, "leaves no quorum until its repair: give its repair time in the rates")
+		case mayRecover && (!negligible(sumUnresolved, sumBest) || sumUnresolved > sumMost-sumThen):
 			add(class, Hidden, most-least, "was unavailable until healed in %s: inject %s for longer, such as %s, to see whether the service recovers by itself. It costs %s to %s",
-				humanize.Count(t.fit.Lasted, "episode"), faults, Duration(t.longerFault()), Duration(float64(least)), atWorst(most))
+				humanize.Count(t.fit.Lasted-t.fit.noQuorum, "episode"), faults, Duration(t.longerFault()), Duration(float64(least)), atWorst(most))
 		case most-then > minGain*most:
 			add(class, Tighter, most-then, "%d more episodes of %s would lower its worst case from %s to %s", extraEpisodes, faults, Duration(float64(most)), atWorst(then))
 		}

@@ -112,7 +112,9 @@ func newWorstCase(repair Repair, counted, excluded []Episode) worstCase {
 		cost, until := s.mostIfEnded(r, recovery), 0.0
 		if s.censored {
 			until = long.untilRepair(s).Hi
-			cost = max(cost, until*r.Mean()+(1-until)*long.slowest)
+			// Healing ended this outage, so the repair would too. A failover can only make it shorter.
+			ifFailover := min(long.slowest, r.Mean())
+			cost = max(cost, until*r.Mean()+(1-until)*ifFailover)
 		}
 		cost += s.rest
 		if s.unrecovered { // the repair may not end the outage, so it may need a second one
@@ -142,7 +144,7 @@ type longFaults struct {
 	length    float64                // the least duration of a long fault
 	lasted    int                    // the outages that lasted until healing
 	failovers []float64              // the sorted lengths of the others
-	slowest   float64                // the highest cost of such a failover
+	slowest   float64                // the highest cost of a failover that takes as long as any of these outages
 	soonest   float64                // the length of the shortest outage that lasted until healing
 	bounds    map[int]stats.Interval // the results of untilRepair, by the number of slower failovers
 }
@@ -150,16 +152,17 @@ type longFaults struct {
 func newLongFaults(obs []observation, r Repair, recovery float64) longFaults {
 	l := longFaults{length: longestFault(obs) / distinctRatio, bounds: map[int]stats.Interval{}}
 	for i := range obs {
-		switch s := &obs[i]; {
-		case s.length < l.length:
+		s := &obs[i]
+		if s.length < l.length || s.noQuorum {
+			continue
+		}
+		l.slowest = max(l.slowest, s.mostIfEnded(r, recovery))
+		switch {
 		case s.censored:
 			l.lasted++
 			l.soonest = cmp.Or(l.soonest, s.at)
-		default:
-			l.slowest = max(l.slowest, s.mostIfEnded(r, recovery))
-			if !s.excluded {
-				l.failovers = append(l.failovers, s.at)
-			}
+		case !s.excluded:
+			l.failovers = append(l.failovers, s.at)
 		}
 	}
 	return l
@@ -168,6 +171,9 @@ func newLongFaults(obs []observation, r Repair, recovery float64) longFaults {
 // untilRepair returns the chance that a censored outage would outlast a long fault. Only longer faults than
 // its own say anything about that, and only those whose outages were at least as long.
 func (l *longFaults) untilRepair(s *observation) stats.Interval {
+	if s.noQuorum {
+		return stats.Interval{Lo: 1, Hi: 1}
+	}
 	slower := len(l.failovers) - sort.SearchFloat64s(l.failovers, s.at)
 	if s.length == 0 || s.length >= l.length || l.lasted+slower == 0 {
 		return stats.Interval{Lo: 0, Hi: 1}
@@ -181,7 +187,7 @@ func (l *longFaults) untilRepair(s *observation) stats.Interval {
 // evidentCost lowers the most that an observation may cost, if no episode suggests that it lasts until the repair.
 func (l *longFaults) evidentCost(s *observation, most float64) float64 {
 	switch {
-	case !s.censored || s.unrecovered:
+	case !s.censored || s.unrecovered || s.noQuorum:
 		return most
 	case s.length == 0: // only the fault's duration is missing, so the outage counts as it was recorded
 		return s.at + s.rest
@@ -196,16 +202,19 @@ func (l *longFaults) evidentCost(s *observation, most float64) float64 {
 func bestCase(obs []observation, r Repair) (costs, until []float64) {
 	limit := extrapolationFactor * longestFault(obs)
 	long := newLongFaults(obs, r, 0)
+	until = make([]float64, len(obs))
 	for i := range obs {
 		s := &obs[i]
 		recurring := s.recurrence * (meanExcess(r, s.length) - meanExcessBeyond(r, s.length, limit))
 		cost := s.shortened(r)
-		if s.censored {
+		if s.noQuorum {
+			cost = max(cost, r.Mean())
+			until[i] = 1
+		} else if s.censored {
 			cost += long.untilRepair(s).Lo * max(0, meanCapped(r, long.soonest)-cost)
 		}
 		costs = append(costs, cost+s.rest+recurring)
 	}
-	until = make([]float64, len(obs))
 	for i := len(obs) - 1; i >= 0 && obs[i].censored; i-- {
 		until[i] = 1
 	}

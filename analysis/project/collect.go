@@ -11,6 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/shard"
@@ -40,8 +41,8 @@ type Run struct {
 // An episode's outage is all the time without service from its injection to the next fault or the end of
 // the measured period, where it is censored. An episode injected during an outage, or before the system
 // had recovered, would include part of an earlier fault's outage. Such episodes are excluded and listed
-// in LeftOut, as are invalid trials. They can still raise the worst case. A valid trial whose service never
-// came back counts in full.
+// in LeftOut, as are those whose downtime a failed validity check could have changed. They can still raise the
+// worst case. A valid trial whose service never came back counts in full.
 func Collect(runs []Run, which Outage) []System {
 	var out []System
 	at := map[string]int{}
@@ -77,7 +78,10 @@ func Name(s *analysis.Summary) string {
 
 func system(s *analysis.Summary) System {
 	f := &s.Facts
-	return System{Name: Name(s), Nodes: len(f.Nodes), Quorum: f.Guarantees.Replicated, Modelled: f.Virtual, layout: shard.LayoutOf(f)}
+	return System{
+		Name: Name(s), Nodes: len(f.Nodes), Modelled: f.Virtual,
+		Quorum: f.Guarantees.Replicated, Rule: new(record.QuorumOf(f)), layout: shard.LayoutOf(f),
+	}
 }
 
 // label returns the system's label without the matrix axes that vary fault durations.
@@ -102,14 +106,8 @@ func key(s *analysis.Summary) string {
 func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 	name := dir + ": " + t.Facts.Trial
 	stuck := slices.ContainsFunc(t.Checks, func(c analysis.Check) bool { return c.Anomaly == analysis.AnomalyNeverCameBack })
-	why := t.NoEvidence()
-	if stuck && t.Valid && t.Verdict == analysis.VerdictUnknown && t.Facts.Expect == "" {
-		why = ""
-	}
+	why := whyNoEvidence(t, which, stuck)
 	partial := t.Facts.PartialView != ""
-	if why == "" && partial {
-		why = "the probes did not cover every shard: " + t.Facts.PartialView
-	}
 	if why != "" {
 		s.LeftOut = append(s.LeftOut, name+": "+why)
 	}
@@ -177,7 +175,7 @@ func beforeFaults(t *analysis.Summary, outages []analysis.Outage) (sum float64) 
 // exclude keeps an episode for the worst case alone.
 func (s *System) exclude(e Episode) {
 	if math.IsNaN(e.Outage) { // without probes, it is known only whether the service came back
-		e = Episode{Fault: e.Fault, Duration: e.Duration, Censored: e.Censored}
+		e = Episode{Fault: e.Fault, Duration: e.Duration, Censored: e.Censored, effect: e.effect}
 	}
 	s.excluded = append(s.excluded, e)
 }
@@ -206,6 +204,9 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 		return out, errors.New("an earlier fault had already made the service unavailable")
 	case t.Beside(i) != "":
 		return out, fmt.Errorf("%s was still active, so the outage cannot be attributed to one fault", t.Beside(i))
+	}
+	if checks := downtimeFlaws(t, e, which); checks != nil {
+		return out, fmt.Errorf("not valid: %s", strings.Join(checks, ", "))
 	}
 	for _, g := range t.Gates {
 		if g.Name == analysis.HealthGate(i) && (g.Warn || !g.Pass) {
@@ -260,7 +261,7 @@ func episodeOf(t *analysis.Summary, e *analysis.Episode, all analysis.Stretches,
 	out := Episode{
 		Fault: e.Fault, Duration: float64(e.HealFrom-e.Start) / 1000, Outage: inSeconds(all.Total),
 		Later: inSeconds(max(0, all.Total-first.Length)), Again: inSeconds(max(0, all.Total-first.Length-second.Length)),
-		Censored: all.Censored, Ended: ByItself, Gone: goneIn(t, e), hidden: inSeconds(e.Unobserved),
+		Censored: all.Censored, Ended: ByItself, Gone: goneIn(t, e), hidden: inSeconds(e.Unobserved), effect: e.Effect,
 	}
 	if first.Length > 0 && float64(first.Start+first.Length) >= float64(e.HealFrom)-1000*slack.Seconds()-2*float64(t.Gaps.Resolution) {
 		out.Ended = ByHealing

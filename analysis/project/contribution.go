@@ -8,6 +8,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 )
 
@@ -61,6 +62,8 @@ func (s *System) terms(episodes []Episode, t Table, classes []Class, seed uint64
 			excluded = append(excluded, matching(own, func(fault string) bool { return !isHostDown(fault) })...)
 			own = hostDown
 		}
+		s.markQuorumLosses(c, own)
+		s.markQuorumLosses(c, excluded)
 		if len(own) == 0 {
 			missing = append(missing, newUnmeasured(c, excluded))
 			continue
@@ -78,7 +81,7 @@ func (s *System) terms(episodes []Episode, t Table, classes []Class, seed uint64
 	return terms, missing, nil
 }
 
-func isHostDown(fault string) bool { return strings.HasPrefix(fault, "host-down(") }
+func isHostDown(fault string) bool { return record.HasCall(fault, "host-down") }
 
 // matching returns the episodes of the faults that match.
 func matching(episodes []Episode, match func(fault string) bool) (out []Episode) {
@@ -120,10 +123,15 @@ func newTerm(c Class, episodes, excluded []Episode, names []string, resolution f
 	r := newRepairTimes(c.Repair, episodes)
 	optimistic := observations(episodes, true)
 	pessimistic := observations(episodes, c.Repair == nil)
-	t.best, t.worst = newCostModel(kaplanMeier(optimistic, truncated), r.usual), newCostModel(kaplanMeier(pessimistic, withUnseen), r.worst)
+	t.best, t.worst = newCostModel(outcomesOf(optimistic, truncated), r.usual), newCostModel(outcomesOf(pessimistic, withUnseen), r.worst)
 	t.longest = longestFault(optimistic)
-	t.unresolved = newCostModel(kaplanMeier(pessimistic, extrapolated), r.worst).mean - newCostModel(kaplanMeier(optimistic, truncated), r.worst).mean
-	l := newCostModel(kaplanMeier(optimistic, extrapolated), r.usual)
+	t.unresolved = newCostModel(outcomesOf(pessimistic, extrapolated), r.worst).mean - newCostModel(outcomesOf(optimistic, truncated), r.worst).mean
+	for _, s := range optimistic {
+		if s.noQuorum { // its length is in doubt only if the repair time is
+			t.unresolved += (r.worst.Mean() - r.usual.Mean()) / float64(len(optimistic))
+		}
+	}
+	l := newCostModel(outcomesOf(optimistic, extrapolated), r.usual)
 	for s := range t.byScenario {
 		t.byScenario[s] = l
 		t.byScenario[s].rate = c.Rate.at(Scenario(s))
@@ -144,9 +152,13 @@ func newTerm(c Class, episodes, excluded []Episode, names []string, resolution f
 // the estimate.
 func (t *term) setBounds(obs []observation, r Repair, worst worstCase, w weights) {
 	least, lasted := bestCase(obs, r)
-	t.lo = w.means(least, 0)
+	unseenLasts := 1.0 // even a fault that is unlike any episode lasts until the repair, if it cannot leave a quorum
+	if slices.ContainsFunc(obs, func(s observation) bool { return !s.inevitable }) {
+		unseenLasts = 0
+	}
+	t.lo = w.means(least, unseenLasts*r.Mean())
 	t.hi = w.means(worst.costs, worst.unseen)
-	t.until = stats.Interval{Lo: low(w.means(lasted, 0)), Hi: high(w.means(worst.until, 1)), Level: Level}
+	t.until = stats.Interval{Lo: low(w.means(lasted, unseenLasts)), Hi: high(w.means(worst.until, 1)), Level: Level}
 	t.ceiling = newCostModel([]outcome{{untilRepair: true, cumulative: 1}}, Empirical(descending(worst.costs)[:len(obs)]))
 	t.omitted = max(0, stat.Mean(least, nil)-t.byScenario[Mid].mean)
 	for i := range obs {

@@ -17,17 +17,20 @@ const (
 	colOutage
 	colDuration
 	colCensored
+	colNodesDown
 )
 
 // columns are the columns of an outage file. Others are ignored.
 var columns = []table.Column{
 	colClass: {Name: "class"}, colOutage: {Name: "outage_s", Instant: true},
 	colDuration: {Name: "duration_s", Optional: true, Instant: true}, colCensored: {Name: "censored", Optional: true},
+	colNodesDown: {Name: "nodes_down", Optional: true},
 }
 
 // ReadCSV reads outages that were measured by other means, one per row, below a header row. The columns
-// are class and outage_s (or outage_ms, and so on), and optionally duration_s, the fault's duration, and
-// censored, which is true if the outage is only a lower bound. Errors give the file and line.
+// are class and outage_s (or outage_ms, and so on), and optionally duration_s, the fault's duration,
+// censored, which is true if the outage is only a lower bound, and nodes_down, the number of stopped voters.
+// Errors give the file and line.
 func ReadCSV(name string, r io.Reader) ([]Episode, error) {
 	out, _, err := ReadCSVNoted(name, r)
 	return out, err
@@ -119,6 +122,12 @@ func (o *outageRow) episode() Episode {
 	case "", "false", "no", "0":
 	default:
 		o.errorf(colCensored, "%q: want true or false", text)
+	}
+	if text := o.cell(colNodesDown); text != "" {
+		var err error
+		if e.stopped, err = strconv.Atoi(text); err != nil || e.stopped < 0 {
+			o.errorf(colNodesDown, "%q: want the number of voting nodes that the fault stopped, such as 2", text)
+		}
 	}
 	return e
 }

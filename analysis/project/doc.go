@@ -20,6 +20,7 @@
 // [Estimate], whose interval covers only the kinds of outage that were seen. Package cmd/nines/internal/knownyear
 // validates both against synthetic systems with known downtime.
 //
+// If a fault leaves no quorum by the system's rule, its outage lasts until the repair even in the best case.
 // Overlapping crashes that lose the quorum are a separate class: see [Overlap] and docs/projection.md.
 // All times are in seconds, and a year has 365 days.
 //

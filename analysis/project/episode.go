@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"math"
 
+	"nines/internal/base/quorum"
+	"nines/internal/faulteffect"
 	"nines/internal/shard"
 )
 
@@ -27,13 +29,18 @@ type Episode struct {
 
 	hidden   float64 // further downtime that time in which the service was not observed may hide
 	excluded bool    // the episode counts only against the system
+
+	effect  *faulteffect.Effect // nil if it was not recorded
+	stopped int                 // the number of stopped voters in an imported record; 0 if unknown
+	// noQuorum means that only the repair can end the outage, and inevitable that this holds for every such fault.
+	noQuorum, inevitable bool
 }
 
 // A System holds the episodes of one system, pooled over all runs.
 type System struct {
 	Name     string
 	Nodes    int  // 0 if unknown
-	Quorum   bool // it is available exactly while a majority of its nodes is up
+	Quorum   bool // it is available exactly while a majority of its nodes is up, unless Rule is set
 	Modelled bool // measured in virtual time
 	Episodes []Episode
 	// Reads and Writes are the same episodes as seen by reads and by writes alone. They are nil if the
@@ -45,6 +52,8 @@ type System struct {
 	// NA lists the faults that do not apply to the system. LeftOut describes the excluded trials and
 	// episodes, with the reasons.
 	NA, LeftOut []string
+	// Rule is the quorum of the cluster or of each shard. Its zero value means that the quorum is unknown.
+	Rule *quorum.Rule
 
 	// layout is set if the shards are groups of nodes. Each then has its own leader and quorum.
 	layout *shard.Layout

@@ -4,11 +4,15 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
+	"nines/internal/base/quorum"
 	"nines/internal/outage"
+	"nines/results"
 )
 
 // Published returns the systems in a run's episodes.json, which is available even if its trials were
@@ -25,14 +29,15 @@ func Published(dir string, set episodes.Set, which Outage) []System {
 		at := slices.IndexFunc(out, func(s System) bool { return s.Name == name })
 		if at < 0 {
 			at = len(out)
-			out = append(out, System{Name: name, Nodes: g.Nodes, Quorum: g.Nodes > 2, Modelled: g.Virtual})
+			out = append(out, System{Name: name, Nodes: g.Nodes, Quorum: g.Nodes > 1, Modelled: g.Virtual})
 		}
 		s := &out[at]
 		for j := range g.Observations {
 			o := &g.Observations[j]
 			s.layout = o.Layout
+			s.Rule = new(publishedRule(g, o))
 			e := published(g, o, which)
-			if why := whyLeftOut(o, &e); why != "" {
+			if why := whyLeftOut(o, &e, which); why != "" {
 				s.exclude(e)
 				s.LeftOut = append(s.LeftOut, fmt.Sprintf("%s: %s: %s at %s: %s", dir, o.Trial, g.Fault, Duration(float64(o.At)/1000), why))
 				continue
@@ -44,12 +49,29 @@ func Published(dir string, set episodes.Set, which Outage) []System {
 	return out
 }
 
+// publishedRule returns the quorum of an observation. A file that records no effects is from a release that
+// recorded no quorums either.
+func publishedRule(g *episodes.Group, o *episodes.Observation) quorum.Rule {
+	if o.Quorum.Declared() || o.Effect != nil {
+		return o.Quorum
+	}
+	f := results.Facts{Adapter: g.Adapter}
+	f.Guarantees.Design.PrimaryAlone = o.Layout != nil && o.Layout.PrimaryAlone
+	return record.QuorumOf(&f)
+}
+
+// validIn reports whether no failed validity check could have changed a metric of the observation.
+func validIn(o *episodes.Observation, metric string) bool {
+	return o.Valid || slices.Contains(strings.Split(o.ValidMetrics, "; "), metric)
+}
+
 // whyLeftOut returns the reason to exclude an episode, or "". A valid trial has no verdict if its service
 // never came back, and the outage that did not end then counts.
-func whyLeftOut(o *episodes.Observation, e *Episode) string {
-	stuck := o.Valid && o.Verdict == analysis.VerdictUnknown && e.Censored
+func whyLeftOut(o *episodes.Observation, e *Episode, which Outage) string {
+	valid := validIn(o, which.metric())
+	stuck := valid && o.Verdict == analysis.VerdictUnknown && e.Censored
 	switch {
-	case !analysis.Stands(o.Valid, o.Verdict) && !stuck:
+	case !analysis.Stands(valid, o.Verdict) && !stuck:
 		return "its trial is invalid, or did not pass the consistency check"
 	case !o.Bit:
 		return "the injection had no observable effect"
@@ -71,11 +93,12 @@ func published(g *episodes.Group, o *episodes.Observation, which Outage) Episode
 	if math.IsNaN(again) { // the effect of healing was not observed
 		again = 0
 	}
+	moreLost := o.LostWrites.Censored || !validIn(o, lostWritesMetric)
 	e := Episode{
 		Fault: g.Fault, Duration: float64(g.For) / 1000, Outage: inSeconds(analysis.MS(all.Value)), Censored: all.Censored,
 		Later: inSeconds(analysis.MS(all.Value - first)), Again: inSeconds(analysis.MS(max(0, all.Value-first-again))),
-		Gone:   goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), o.LostWrites.Censored, o.Resolution, senders),
-		hidden: inSeconds(o.Unobserved),
+		Gone:   goneOf(o.LostWrites.Value-float64(o.LostWorkloadWrites), moreLost, o.Resolution, senders),
+		hidden: inSeconds(o.Unobserved), effect: o.Effect,
 	}
 	if !(e.Duration > 0) {
 		e.Duration = math.NaN()

@@ -29,6 +29,8 @@ type Fit struct {
 	Why               string
 	A, B              float64
 	LowerBound        bool // some outages had not ended when observation stopped
+
+	noQuorum int // episodes that left no quorum
 }
 
 // NewFit fits the episodes of one class. There must be at least one.
@@ -36,7 +38,11 @@ func NewFit(episodes []Episode) Fit {
 	f := Fit{N: len(episodes), Bound: FailoverBound}
 	var ended, lasted []float64
 	for i := range episodes {
-		f.Presumed = f.Presumed || math.IsNaN(episodes[i].Duration)
+		if episodes[i].noQuorum {
+			f.noQuorum++
+		} else if math.IsNaN(episodes[i].Duration) {
+			f.Presumed = true
+		}
 		if episodes[i].Censored {
 			f.Censored++
 		}
@@ -53,7 +59,7 @@ func NewFit(episodes []Episode) Fit {
 	f.Some = len(lasted) + len(ended)
 	f.Lasted, f.LowerBound = len(lasted), f.Censored > 0
 	before := 0.0
-	for _, o := range kaplanMeier(obs, extrapolated) {
+	for _, o := range outcomesOf(obs, extrapolated) {
 		w := o.cumulative - before
 		before = o.cumulative
 		f.A += w * o.rest
@@ -88,6 +94,9 @@ func (f *Fit) why(ended, lasted []float64) string {
 		return text
 	case text != "":
 		text += "; "
+	}
+	if f.noQuorum == len(lasted) {
+		return text + fmt.Sprintf("%d left no quorum, which only the repair restores", f.noQuorum)
 	}
 	return text + fmt.Sprintf("%d lasted until the fault was healed, for up to %s", len(lasted), Duration(slices.Max(lasted)))
 }

@@ -29,7 +29,8 @@ func goneIn(t *analysis.Summary, e *analysis.Episode) *Gone {
 		return nil
 	}
 	senders, _ := shard.Schedule(&t.Facts).Senders()
-	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), e.Writes.Unread > 0, t.Gaps.Resolution, senders)
+	more := e.Writes.Unread > 0 || flaws(t, e, lostWritesMetric, float64(e.Writes.Lost)) != nil
+	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), more, t.Gaps.Resolution, senders)
 }
 
 // Loss is the acknowledged writes lost per year, in seconds' worth of writes, assuming that faults last

@@ -39,17 +39,22 @@ type observation struct {
 	margin      float64 // the margin of error of recurrence, if that is the mean of longer faults
 	length      float64 // the fault's duration; 0 if unknown
 	excluded    bool    // the episode counts only against the system
+
+	noQuorum, inevitable bool // as in [Episode]
 }
 
 // observe converts an episode to an observation. If the fault's duration is unknown, optimistic says
 // whether to assume that the outage ended by itself. failovers are as for [Episode.untilHealed].
 func (e *Episode) observe(optimistic bool, failovers []float64) observation {
 	s := observation{at: e.initialOutage(), rest: e.Later, unrecovered: e.Censored, excluded: e.excluded}
+	s.noQuorum = e.noQuorum
+	s.inevitable = e.inevitable
 	switch {
 	case math.IsNaN(e.Duration):
-		s.censored = e.Censored || !optimistic && e.Outage > 0
+		mayLast := !optimistic && e.Outage > 0
+		s.censored = e.Censored || e.noQuorum || mayLast
 		return s
-	case e.untilHealed(failovers):
+	case e.noQuorum || e.untilHealed(failovers):
 		s.censored = true
 		s.at = min(s.at, e.Duration)
 		s.rest = e.Outage - s.at

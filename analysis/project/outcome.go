@@ -3,6 +3,7 @@ package project
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"sort"
 )
 
@@ -26,6 +27,26 @@ const (
 	// for outcomes that were not observed.
 	withUnseen
 )
+
+// outcomesOf returns the outcomes of sorted observations. The faults that left no quorum keep their own weight,
+// because they and the others say nothing about each other.
+func outcomesOf(obs []observation, t tail) (out []outcome) {
+	others := slices.DeleteFunc(slices.Clone(obs), func(s observation) bool { return s.noQuorum })
+	covered := len(others)
+	if covered > 0 {
+		out = kaplanMeier(others, t)
+	}
+	for i := range out {
+		out[i].cumulative *= float64(covered) / float64(len(obs))
+	}
+	for _, s := range obs {
+		if s.noQuorum {
+			covered++
+			out = append(out, outcome{observation: s, untilRepair: true, cumulative: float64(covered) / float64(len(obs))})
+		}
+	}
+	return out
+}
 
 // kaplanMeier gives each sorted observation its Kaplan-Meier weight, and the remainder to the censored
 // ones.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/internal/base/humanize"
+	"nines/internal/base/quorum"
 )
 
 // Overlap models the downtime caused by independent failures that take down a majority of the nodes at
@@ -36,23 +37,59 @@ type Overlap struct {
 }
 
 // NewOverlap computes the overlap for n nodes.
-func NewOverlap(n int, rate, mean float64) Overlap { return majorityOf(n).overlap(rate, mean) }
+func NewOverlap(n int, rate, mean float64) Overlap {
+	return overlapOf(quorum.Majority().For(n), rate, mean)
+}
 
-// A quorumGroup is some nodes that are unavailable while at least fatal of them are down.
-type quorumGroup struct{ nodes, fatal int }
-
-func majorityOf(nodes int) quorumGroup { return quorumGroup{nodes, (nodes + 1) / 2} }
-
-func (g quorumGroup) overlap(rate, mean float64) Overlap {
-	n, k := g.nodes, g.fatal
+// overlapOf generalizes [Overlap] to any quorum. The service is also down while it has no leader and too few voters
+// to elect one.
+func overlapOf(q quorum.Sizes, rate, mean float64) Overlap {
+	n := q.Voters
 	o := Overlap{Rate: rate, Mean: mean, N: n}
 	load := rate * mean / Year
 	u := load / (1 + load)
-	for j := k; j <= n; j++ {
-		o.Share += binomial(n, j) * math.Pow(u, float64(j)) * math.Pow(1-u, float64(n-j))
+	down := make([]float64, n+1) // the probability that exactly k voters are down
+	for k := range down {
+		down[k] = binomial(n, k) * math.Pow(u, float64(k)) * math.Pow(1-u, float64(n-k))
 	}
-	o.Losses = float64(n) * rate / (1 + load) * binomial(n-1, k-1) * math.Pow(u, float64(k-1)) * math.Pow(1-u, float64(n-k))
+	for k, unled := range leaderless(down, q.Elect, load) {
+		up := n - k
+		if up < q.Serve {
+			o.Share += down[k]
+			continue
+		}
+		o.Share += unled
+		switch {
+		case up == q.Serve: // any further failure loses the quorum
+			o.Losses += (down[k] - unled) * rate * float64(up)
+		case up <= q.Elect: // only the leader's does
+			o.Losses += (down[k] - unled) * rate
+		}
+	}
 	return o
+}
+
+// leaderless returns the probability x[k] that k voters are down and there is no leader. That depends on the order
+// of the failures, so it assumes exponential repairs. With ρ = load, the balance of each state in which fewer than
+// elect voters are up is
+//
+//	x[k]·((n-k)ρ + k) = down[k-1]·ρ + x[k-1]·(n-k)ρ + x[k+1]·(k+1)
+//
+// These equations are tridiagonal, and are solved by elimination.
+func leaderless(down []float64, elect int, load float64) []float64 {
+	n := len(down) - 1
+	x := make([]float64, n+1)
+	ofNext := make([]float64, n+1) // the factor of x[k+1] in x[k]
+	for k := max(1, n-elect+1); k <= n; k++ {
+		failing := float64(n-k) * load
+		pivot := failing*(1-ofNext[k-1]) + float64(k)
+		x[k] = (down[k-1]*load + x[k-1]*failing) / pivot
+		ofNext[k] = float64(k+1) / pivot
+	}
+	for k := n - 1; k >= 0; k-- {
+		x[k] += ofNext[k] * x[k+1]
+	}
+	return x
 }
 
 // Outage returns the mean length of a quorum loss in seconds, or 0 if there are none.
@@ -71,22 +108,32 @@ func binomial(n, k int) float64 {
 	return c
 }
 
-// quorumGroups returns the cluster or its shards. It omits those that one crash takes down, because that is measured
-// directly.
-func (s *System) quorumGroups() (groups []quorumGroup) {
-	switch {
-	case s.layout != nil:
-		for _, size := range s.layout.Sizes {
-			g := majorityOf(size)
-			if s.layout.PrimaryAlone {
-				g.fatal = size
-			}
-			groups = append(groups, g)
+// quorumGroups returns the quorum of the cluster or of each shard. It omits the losses that one crash causes, because
+// those are measured directly.
+func (s *System) quorumGroups() (groups []quorum.Sizes) {
+	rule, sizes := s.rule()
+	for _, nodes := range sizes {
+		q := rule.For(nodes)
+		if q.Elect == q.Voters {
+			q.Elect = q.Serve
 		}
-	case s.Quorum:
-		groups = append(groups, majorityOf(s.Nodes))
+		if q.Serve < q.Voters {
+			groups = append(groups, q)
+		}
 	}
-	return slices.DeleteFunc(groups, func(g quorumGroup) bool { return g.fatal < 2 })
+	return groups
+}
+
+// describeLosses says how many nodes must be down for a group to lose its quorum.
+func describeLosses(groups []quorum.Sizes) string {
+	var fatal []string
+	for _, q := range slices.Compact(slices.Clone(groups)) {
+		if q.Elect > q.Serve {
+			fatal = append(fatal, fmt.Sprintf("the leader and %d more", q.Voters-q.Elect))
+		}
+		fatal = append(fatal, fmt.Sprintf("%d of %d", q.Voters-q.Serve+1, q.Voters))
+	}
+	return humanize.Either(fatal) + " nodes down at once"
 }
 
 // overlap returns the class of simultaneous crashes, if the system has one.
@@ -96,15 +143,11 @@ func (s *System) overlap(t Table) (term, bool) {
 	if len(groups) == 0 || rate == 0 || mean == 0 {
 		return term{}, false
 	}
-	var fatal []string
-	for _, g := range slices.Compact(slices.Clone(groups)) {
-		fatal = append(fatal, fmt.Sprintf("%d of %d", g.fatal, g.nodes))
-	}
 	c := Class{
 		Name: "overlapping crashes", Source: "computed: docs/projection.md, Overlapping crashes",
 		Assumption: "nodes fail independently; correlated failures would cause more downtime",
-		How: fmt.Sprintf("%s crashes per node per year, with a mean repair time of %s; %s nodes down at once",
-			Digits(rate), Duration(mean), humanize.Either(fatal)),
+		How: fmt.Sprintf("%s crashes per node per year, with a mean repair time of %s; %s",
+			Digits(rate), Duration(mean), describeLosses(groups)),
 	}
 	if len(groups) > 1 {
 		c.How += fmt.Sprintf(", in any of %d shards", len(groups))
@@ -122,10 +165,10 @@ func (s *System) overlap(t Table) (term, bool) {
 }
 
 // quorumLosses models the losses of any group's quorum, given the failure rate of a node and its mean repair time.
-func quorumLosses(groups []quorumGroup, rate, mean float64) costModel {
+func quorumLosses(groups []quorum.Sizes, rate, mean float64) costModel {
 	var losses, sum float64
 	for _, g := range groups {
-		o := g.overlap(rate, mean)
+		o := overlapOf(g, rate, mean)
 		losses += o.Losses
 		// The losses of one group cannot overlap each other, so undo the correction that distinct applies later.
 		sum -= Year * math.Log1p(-min(o.Share, 1-1e-12))

@@ -33,9 +33,10 @@ func Project(s System, t Table, o Options) (*Projection, error) {
 		return nil, err
 	}
 	classes, err := t.classes(s.Nodes, s.layout)
-	if err != nil {
+	if err := cmp.Or(err, s.checkRule()); err != nil {
 		return nil, fmt.Errorf("project %s: %w", s.Name, err)
 	}
+	s.respell(classes)
 	p := &Projection{System: s.Name, Nodes: s.Nodes, Modelled: s.Modelled, Resolution: Figure(s.Resolution), SLO: Figure(o.SLO), Rates: t.Name, LeftOut: s.LeftOut}
 	terms, err := p.setKinds(&s, t, classes, o.Seed)
 	if err != nil {
@@ -49,6 +50,7 @@ func Project(s System, t Table, o Options) (*Projection, error) {
 	p.setClasses(terms)
 	p.setUnmeasured(&s, classes)
 	p.setWarnings(&s, classes, terms)
+	p.warnOfAssumedRule(&s, terms)
 	p.setRange()
 	p.setEstimate(terms)
 	p.setExpected(terms)
@@ -87,8 +89,7 @@ func (p *Projection) setKinds(s *System, t Table, classes []Class, seed uint64) 
 			return nil, err
 		}
 		if !slices.ContainsFunc(terms, func(t term) bool { return t.fit != nil }) {
-			return nil, fmt.Errorf("none of its %s is of a fault that has a rate in %s (measured: %s; with a rate: %s)",
-				humanize.Count(len(s.Episodes), "episode"), t.Name, listed(s.faults()), listed(t.faults()))
+			return nil, s.nothingToProject(t)
 		}
 		year := outlook(terms, Mid)
 		if of != "" {
@@ -108,6 +109,15 @@ func (p *Projection) setKinds(s *System, t Table, classes []Class, seed uint64) 
 		}
 	}
 	return worse, nil
+}
+
+// nothingToProject explains why no class of the table was measured.
+func (s *System) nothingToProject(t Table) error {
+	if len(s.Episodes) == 0 && len(s.LeftOut) > 0 {
+		return fmt.Errorf("no episode can be used, so remove the cause and measure again: %s", s.LeftOut[0])
+	}
+	return fmt.Errorf("none of its %s is of a fault that has a rate in %s (measured: %s; with a rate: %s)",
+		humanize.Count(len(s.Episodes), "episode"), t.Name, listed(s.faults()), listed(t.faults()))
 }
 
 func outlook(terms []term, s Scenario) Outlook {

@@ -2,10 +2,10 @@ package project
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/internal/shard"
 )
@@ -77,6 +77,8 @@ type Class struct {
 	Repair             Repair
 	Planned            bool
 	Source, Assumption string
+
+	nodeDown bool // as in [Entry]
 }
 
 // Classes returns the table's classes for a cluster of n nodes.
@@ -101,6 +103,7 @@ func (t Table) classes(n int, layout *shard.Layout) ([]Class, error) {
 			return nil, fmt.Errorf("%s: the rate of %q is %s, but the number of nodes is unknown: pass --nodes", t.Name, e.Name, what)
 		}
 		c := Class{Name: e.Name, Rate: e.Rate, Faults: e.Faults, Repair: e.Repair, Planned: e.Planned, Source: e.Source, Assumption: e.Assumption}
+		c.nodeDown = e.NodeDown
 		nodes := float64(n)
 		switch {
 		case !roles && !e.PerNode:
@@ -150,13 +153,11 @@ func split(e Entry, c Class, n float64, layout *shard.Layout) []Class {
 	return out
 }
 
-var followerTarget = regexp.MustCompile(`\bfollower\b(\([^()]*\))?`)
-
 // aimedAt returns the faults that have the target follower, with a node in its place.
 func aimedAt(node string, faults []string) (out []string) {
 	for _, fault := range faults {
-		if followerTarget.MatchString(fault) {
-			out = append(out, followerTarget.ReplaceAllLiteralString(fault, node))
+		if aimed := record.Retarget(fault, map[string]string{"follower": node}); aimed != fault {
+			out = append(out, aimed)
 		}
 	}
 	return out

@@ -41,6 +41,12 @@ func (p *Projection) setWarnings(s *System, classes []Class, terms []term) {
 	}
 	for i := range terms {
 		t := &terms[i]
+		losesQuorum := t.fit != nil && t.fit.noQuorum > 0
+		if losesQuorum && t.class.Repair == nil && t.class.Rate.High > 0 {
+			p.open = true
+			p.Expected.AtLeast = true
+			p.warn("The service is down until the repair of %s, whose time the rates do not give, so the downtime has no upper bound.", t.class.Name)
+		}
 		if t.class.Rate.High == 0 || negligible(t.initial-t.shortened, t.shortened) {
 			continue
 		}

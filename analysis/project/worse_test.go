@@ -106,10 +106,10 @@ func wantNoBetter(t *testing.T, what string, table Table, better, worse System, 
 	}
 }
 
-// Each case makes the trials of a run worse, one change after the other. The seeds are fixed, because the property
-// has a known exception: with seed 919864439, a consistency violation lowers the upper bound by 0.02%.
+// Each case makes the trials of a run worse, one change after the other.
 func TestWorseRunIsNeverBetter(t *testing.T) {
-	for seed := range testenv.Seeds[uint64](4, 50) {
+	const failoverOutlastsRepair = 919864439
+	for _, seed := range slices.AppendSeq([]uint64{failoverOutlastsRepair}, testenv.SeedRange(4, 50)) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		table := anyTable(rng)
 		long := 1 + anySeconds(rng)
@@ -126,12 +126,17 @@ func TestWorseRunIsNeverBetter(t *testing.T) {
 			change := []string{"longer", "longer", "unfinished", "stuck", "unobserved", "invalid", "unready", "inconsistent"}[rng.IntN(8)]
 			switch change {
 			case "longer":
+				mostlyUnobserved := j.unobserved > min(j.reads, j.writes)
 				outage := []*float64{&j.reads, &j.writes}[rng.IntN(2)]
 				*outage += anySeconds(rng)
 				// A slow failover in a long fault is evidence that the outages which short faults censored
 				// end by themselves too. It rightly narrows the range.
 				if len(lengths) > 1 && j.length == long {
 					*outage = max(*outage, long)
+				}
+				// If most of the outage were now observed, the episode would count, and a larger sample narrows the range.
+				if mostlyUnobserved && j.unobserved <= min(j.reads, j.writes) {
+					j.unobserved += min(j.reads, j.writes)
 				}
 			case "unfinished":
 				j.unfinished = true
@@ -151,6 +156,17 @@ func TestWorseRunIsNeverBetter(t *testing.T) {
 			wantNoBetter(t, fmt.Sprintf("seed %d, step %d: %s", seed, step, change), table, before, after, whole)
 		}
 	}
+}
+
+// The slowest failover bounds the outages that short faults censored, also once it no longer ends in time.
+func TestCensoringTheSlowestFailoverIsNoBetter(t *testing.T) {
+	entry := yearly("a", 1)
+	entry.Repair = Constant(100)
+	others := slices.Repeat([]injection{{fault: "a", length: 10, writes: 10}, {fault: "a", length: 100, writes: 11}}, 50)
+	with := func(outage float64) System {
+		return collected(append(others, injection{fault: "a", length: 100, writes: outage}))
+	}
+	wantNoBetter(t, "censored", Table{Entries: []Entry{entry}}, with(80), with(100), false)
 }
 
 // The rows of a CSV file do not say how an outage ended, and may lack the length of the fault.

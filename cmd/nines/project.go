@@ -14,6 +14,7 @@ type projectCmd struct {
 	SLO      string   `default:"99.99" placeholder:"PERCENT" group:"Model:" help:"Yearly availability target, as a percentage or a fraction. Default: 99.99."`
 	Outage   string   `default:"slo" enum:"slo,gap" placeholder:"KIND" group:"Model:" help:"What counts as downtime: slo (no request met the deadline) or gap (no request succeeded). Default: slo."`
 	Nodes    int      `placeholder:"N" group:"Model:" help:"Cluster size, for outages from CSV files."`
+	Quorum   string   `placeholder:"RULE" group:"Model:" help:"Nodes that the cluster or each shard needs: majority, all, a number (1 for a primary with standbys), ELECT/SERVE such as 4/2, or a rule with its voters, such as 'majority of 3'. Default: what the system declares."`
 	Years    int      `default:"100000" placeholder:"N" group:"Model:" help:"Number of years to simulate. Default: 100000."`
 	Seed     uint64   `default:"1" placeholder:"N" group:"Model:" help:"Random seed of the simulation. Default: 1."`
 	Out      string   `placeholder:"DIR" group:"Output:" help:"Directory for projection.html. Default: the first results directory."`

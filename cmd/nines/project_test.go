@@ -178,3 +178,29 @@ func TestProjectSummary(t *testing.T) {
 		}
 	}
 }
+
+func TestProjectWithStatedQuorum(t *testing.T) {
+	dir := t.TempDir()
+	csv, rates := filepath.Join(dir, "db.csv"), filepath.Join(dir, "rates.yaml")
+	write(t, csv, "class,outage_s,duration_s,nodes_down\nzone,8,8,2\n")
+	write(t, rates, "zone: {per_year: 0.5, repair: 4h}\n")
+	args := func(flags string) []string {
+		return append([]string{"project", csv, "--rates", rates, "--years", "10", "--json"}, strings.Fields(flags)...)
+	}
+	for flags, want := range map[string]project.SLOResult{
+		"--nodes 3 --quorum majority": project.SLOMissed,
+		"--nodes 3 --quorum 1":        project.SLOInconclusive,
+		"--nodes 2":                   project.SLOMissed,
+	} {
+		out, _ := exitsWith(t, exit.OK, args(flags)...)
+		var got []struct {
+			Result project.SLOResult `json:"slo_result"`
+		}
+		if err := json.Unmarshal([]byte(out), &got); err != nil || got[0].Result != want {
+			t.Errorf("%s: got %v (%v), want %s", flags, got, err, want)
+		}
+	}
+	for _, flags := range []string{"--quorum 1", "--nodes 3 --quorum most", "--nodes 3 --quorum 4"} {
+		exitsWith(t, exit.Usage, args(flags)...)
+	}
+}

@@ -89,6 +89,27 @@ partition(with-leader(2) | rest): 2 nodes 2/2 1 nodes 1/1`,
 	messages.Check(t, "with a false guarantee", golden.Words(checkFalseGuarantee(t, dir)))
 }
 
+// The projection takes the quorum for lost exactly if the run measured that writes were down until healing.
+func TestQuorumAgreesWithTolerance(t *testing.T) {
+	clitest.Slow(t)
+	for system, nodes := range map[string]int{"raft": 4, "paxos, quorums: 4/2": 5, "paxos, quorums: 2/4": 5, "2pc": 3, "2pc-raft": 6} {
+		dir := filepath.Join(t.TempDir(), "run")
+		sizes := fmt.Sprintf("matrix={nodes: [%d]}", nodes)
+		systems := fmt.Sprintf("systems=[{label: x, nodes: %d, system: %s}]", nodes, system)
+		exitsWith(t, exit.OK, append(toleranceArgs(dir), "--set", sizes, "--set", systems)...)
+		s := recordedSummary(t, dir, fmt.Sprintf("x,nodes=%d-1", nodes))
+		for _, e := range s.Episodes {
+			if e.NA != "" {
+				continue
+			}
+			down := e.OutWrites.Total > 0.9*e.For
+			if lost := e.Effect.LosesQuorum(s.Facts.Guarantees.Design.Quorum); lost != down {
+				t.Errorf("%s: %s: writes were down for %v ms, but the quorum is lost: %v", system, e.Fault, e.OutWrites.Total, lost)
+			}
+		}
+	}
+}
+
 // refutingFaults returns the faults under which the availability differed from the guarantee.
 func refutingFaults(s *analysis.Summary) (faults []string) {
 	differs := func(side analysis.Side) bool { return !side.Reads.Agrees || !side.Writes.Agrees }

@@ -46,6 +46,7 @@ type File struct {
 
 	Client     Client
 	Guarantees map[string]Template // by field name, as in scenarios
+	Quorum     Template
 
 	used map[string]bool // the values that its templates refer to
 }

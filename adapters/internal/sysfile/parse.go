@@ -136,6 +136,7 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		field{"caught_up", func(n *yaml.Node) { f.CaughtUp = r.caughtUp(f, n) }},
 		field{"replace", func(n *yaml.Node) { f.Replace = r.replace(f, n) }},
 		field{"guarantees", func(n *yaml.Node) { r.guarantees(f, n) }},
+		field{"quorum", r.template(&f.Quorum, []string{"Settings"})},
 		field{"probes", func(n *yaml.Node) { r.fields(n, "probes", field{"rate", r.probeRate(&f.ProbeRate)}) }},
 	)
 	if r.Wrong() > 0 { // do not also report a field as missing, since it may just be misspelled

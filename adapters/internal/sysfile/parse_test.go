@@ -25,6 +25,7 @@ var mistakes = []struct{ name, text, at string }{
 	{"a name with a slash", "format: 1\nname: a/b\n", "2:7"},
 	{"a misspelled field", minimal + "proceses: [db]\n", "4:1"},
 	{"a misspelled inner field", minimal + "processes:\n  - comand: db\n", "5:5"},
+	{"an unknown quorum", minimal + "quorum: most\n", "4:9"},
 	{"a repeated field", minimal + "name: other\n", "4:1"},
 	{"a tab", minimal + "processes:\n\t- db\n", "5:1"},
 	{"an unquoted template", minimal + "env:\n  A: {{.Host}}\n", ""},
@@ -148,6 +149,16 @@ func TestCommandWords(t *testing.T) {
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q (%v), want %q", c.command, got, err, c.want)
 		}
+	}
+}
+
+func TestQuorumFollowsSettings(t *testing.T) {
+	f := mustParse(t, minimal+"settings: {acks: 1}\nquorum: majority/{{.Settings.acks}} of 5\n")
+	if r, err := f.DeclaredQuorum(map[string]string{"acks": "2"}); err != nil || r.String() != "majority/2 of 5" {
+		t.Errorf("got %q, %v", r, err)
+	}
+	if f.CheckQuorum(nil, 4) == nil || f.CheckQuorum(nil, 5) != nil {
+		t.Error("five voters must fit five nodes, and no fewer")
 	}
 }
 

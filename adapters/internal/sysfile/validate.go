@@ -52,7 +52,8 @@ func (f *File) Validate(settings map[string]string, nodes int) error {
 	}
 	_, guarantees := f.Declared(settings)
 	_, client := f.Supports(settings)
-	errs := []error{guarantees, client}
+	_, quorum := f.DeclaredQuorum(settings)
+	errs := []error{guarantees, quorum, client}
 	for _, v := range f.sampleValues(settings, nodes) {
 		if err := f.validateNode(v); err != nil {
 			return errors.Join(append(errs, err)...) // the other nodes would repeat the errors

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
+	"nines/internal/faulteffect"
 )
 
 // An Episode describes one fault from injection to recovery. Times are measured from the start of the
@@ -85,6 +86,9 @@ type Episode struct {
 	// episode's write downtime and failed requests.
 	Operations   []Operation    `json:"operations,omitempty"`
 	OutsideSteps *OperationCost `json:"outside_steps,omitempty"`
+
+	// Effect is what the fault did to the nodes. It is nil if nothing was injected, and in older files.
+	Effect *faulteffect.Effect `json:"effect,omitempty"`
 }
 
 // A Window holds the longest gap and the longest SLO outage that started in one part of an episode,

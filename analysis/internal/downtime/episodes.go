@@ -2,12 +2,14 @@ package downtime
 
 import (
 	"math"
+	"slices"
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
 	"nines/internal/base/faultnodes"
+	"nines/internal/faulteffect"
 )
 
 // episodes returns one episode for each fault interval, in the same order.
@@ -70,6 +72,7 @@ func (t *trial) unmeasuredEpisode(f *bench.Interval) Episode {
 		For:      plannedDuration(*f),
 
 		Operations: t.operations(f),
+		Effect:     t.effectOf(*f),
 
 		Until:       number.NaN(),
 		Detect:      number.NaN(),
@@ -114,4 +117,10 @@ func (t *trial) addOutages(e *Episode, f record.Span, p Probes) {
 	e.ByKind = []EpKind{epKind(bench.Read, p.reads, f), epKind(bench.Write, p.writes, f)}
 	e.OutReads, _, _ = downtimeOf(p.reads, f)
 	e.OutWrites, _, _ = downtimeOf(p.writes, f)
+}
+
+// effectOf counts a paused node as stopped, because it is as absent from a quorum.
+func (t *trial) effectOf(f bench.Interval) *faulteffect.Effect {
+	f.Down = slices.Concat(f.Down, record.PausedNodes(&f))
+	return faulteffect.Of(&t.Facts, &f)
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,4 +74,106 @@ func DurabilityNeeded(f *bench.Interval) results.DurabilityLevel {
 		}
 	}
 	return needed
+}
+
+// PausedNodes returns the nodes that a fault kept frozen. They are not among those that it records as down.
+func PausedNodes(f *bench.Interval) (nodes []string) {
+	for _, c := range simultaneousCalls(cmp.Or(f.Picked, f.Fault)) {
+		for _, t := range f.Targets {
+			if c.kind == "pause" && t.Name == c.targets[0] {
+				nodes = append(nodes, t.Nodes...)
+			}
+		}
+	}
+	return nodes
+}
+
+// A call is one fault that is not composed of others.
+type call struct {
+	kind    string
+	targets []string
+	arrow   bool   // the targets are a source and a destination, and not the sides of a partition
+	options string // the text after the targets, from its comma
+}
+
+const targetSyntax = `(?:\{[^{}]*\}|[\w*]+(?:-\w+)*(?:\([\w*]+\))?)`
+
+var (
+	targetToken = regexp.MustCompile(targetSyntax)
+	plainCall   = regexp.MustCompile(`^\s*([a-z*-]+)\(\s*(` + targetSyntax + `(?:\s*(?:\||->)\s*` + targetSyntax + `)*)\s*(,[^()"]*)?\)\s*$`)
+)
+
+// simultaneousCalls returns the calls of a fault, or nil if it is more than plain calls joined by +.
+func simultaneousCalls(fault string) (calls []call) {
+	for part := range strings.SplitSeq(fault, " + ") {
+		m := plainCall.FindStringSubmatch(part)
+		if m == nil {
+			return nil
+		}
+		calls = append(calls, call{kind: m[1], targets: targetToken.FindAllString(m[2], -1), arrow: strings.Contains(m[2], "->"), options: m[3]})
+	}
+	return calls
+}
+
+func (c call) String() string {
+	separator := " | "
+	if c.arrow {
+		separator = " -> "
+	}
+	return c.kind + "(" + strings.Join(c.targets, separator) + c.options + ")"
+}
+
+// Retarget replaces the targets of a fault, or of a pattern for faults, that are keys of to. The key follower
+// also stands for follower(s1), and so on. A sequence, a choice or a fault at a failpoint is returned as it is.
+func Retarget(fault string, to map[string]string) string {
+	var parts []string
+	changed := false
+	for _, c := range simultaneousCalls(fault) {
+		for i, target := range c.targets {
+			name, _, _ := strings.Cut(target, "(")
+			c.targets[i] = cmp.Or(to[target], to[name], target)
+			changed = changed || c.targets[i] != target
+		}
+		parts = append(parts, c.String())
+	}
+	if !changed {
+		return fault
+	}
+	return strings.Join(parts, " + ")
+}
+
+// Normalize returns the same text for faults that differ only in the order of their calls, sides or listed nodes,
+// or in whether one call or several disable the same nodes. The calls are in the order of their kinds in like.
+func Normalize(fault, like string) string {
+	var parts []string
+	for _, c := range simultaneousCalls(fault) {
+		var members []string
+		for i, target := range c.targets {
+			members = strings.FieldsFunc(target, func(r rune) bool { return strings.ContainsRune("{, }", r) })
+			slices.Sort(members)
+			c.targets[i] = strings.Join(members, ", ")
+			if len(members) != 1 {
+				c.targets[i] = "{" + c.targets[i] + "}"
+			}
+		}
+		if !c.arrow {
+			slices.Sort(c.targets)
+		}
+		if len(c.targets) > 1 || !faultkind.ClassOf(c.kind).Disables {
+			parts = append(parts, c.String())
+			continue
+		}
+		for _, node := range members {
+			c.targets[0] = node
+			parts = append(parts, c.String())
+		}
+	}
+	place := func(part string) int { return strings.Index(like, part[:strings.Index(part, "(")+1]) }
+	slices.SortFunc(parts, func(a, b string) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a, b)) })
+	return cmp.Or(strings.Join(parts, " + "), fault)
+}
+
+// SameKinds reports whether two faults are simultaneous calls of the same kinds in the same order.
+func SameKinds(a, b string) bool {
+	return slices.EqualFunc(simultaneousCalls(a), simultaneousCalls(b), func(x, y call) bool { return x.kind == y.kind })
 }

@@ -122,8 +122,12 @@ func expectedYearNotes(ps []*project.Projection) (notes []string) {
 	if len(overlaps) < len(ps) {
 		whose = " of a replicated system"
 	}
-	return append(notes, fmt.Sprintf("The expected downtime%s includes %s from overlapping crashes that leave no quorum, whatever the protocol.",
-		whose, yearlyRange(slices.Min(overlaps), slices.Max(overlaps))))
+	alike := ""
+	if slices.Min(overlaps) == slices.Max(overlaps) { // otherwise the quorums differ
+		alike = ", whatever the protocol"
+	}
+	return append(notes, fmt.Sprintf("The expected downtime%s includes %s from overlapping crashes that leave no quorum%s.",
+		whose, yearlyRange(slices.Min(overlaps), slices.Max(overlaps)), alike))
 }
 
 // worstYearSentence states the worst case of the projections, or is "" if there are none.

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/base/quorum"
 	"nines/internal/shard"
 )
 
@@ -74,24 +76,19 @@ func (t *trial) service(got tally, side *Side, kind bench.Kind) Service {
 	return s
 }
 
-// expected reports whether the protocol guarantees service to the clients of a side. The current leader
-// needs Serve nodes to continue, and a new leader also needs Elect nodes.
+// expected reports whether the protocol guarantees service to the clients of a side.
 func (t *trial) expected(side *Side, kind bench.Kind, part int) bool {
 	theory := t.Facts.Tolerance
 	if side.Dead || theory == nil {
 		return false
 	}
-	if shards := shard.Of(&t.Facts); len(shards) > 0 { // a shard needs a majority of its nodes
-		nodes := shards[part].Nodes
-		cutOff := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return slices.Contains(side.Nodes, n) })
-		return 2*len(cutOff) < len(nodes)
+	group := t.Facts.Nodes
+	if shards := shard.Of(&t.Facts); len(shards) > 0 {
+		group = shards[part].Nodes
 	}
-	need := theory.Serve
-	if !side.Leads {
-		need = max(need, theory.Elect)
-	}
+	rule := record.QuorumOf(&t.Facts)
 	if kind == bench.Read && theory.Reads < theory.Serve {
-		need = theory.Reads
+		rule = quorum.Of(quorum.Size(theory.Reads))
 	}
-	return len(side.Nodes) >= need
+	return rule.Serves(group, side.Nodes, side.Leads)
 }

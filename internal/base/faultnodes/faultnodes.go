@@ -50,6 +50,15 @@ func On(v *bench.Interval) string {
 // Named reports whether a fault selects a node or a shard by its name.
 func Named(fault string) bool { return anyName.MatchString(fault) }
 
+// IsFixed reports whether a target stands for the same nodes in every injection.
+func IsFixed(t bench.Target) bool { return t.Name == "all" || byName.MatchString(t.Name) }
+
+// IsRole reports whether a target stays within one shard, and either always or never includes its leader.
+func IsRole(t bench.Target) bool {
+	name, _, _ := strings.Cut(t.Name, "(")
+	return slices.Contains([]string{"leader", "follower", "with-leader", "without-leader", "shard"}, name)
+}
+
 const (
 	names  = `n\d+|\{n\d+(?:, n\d+)*\}`
 	target = `(?:` + names + `|[a-z-]+(?:\(\d+\))?)`

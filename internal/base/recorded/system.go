@@ -1,6 +1,10 @@
 package recorded
 
-import "strings"
+import (
+	"strings"
+
+	"nines/internal/base/quorum"
+)
 
 // Design is what a system declares about how it works, so that nothing has to be inferred from its name.
 type Design struct {
@@ -11,6 +15,8 @@ type Design struct {
 	PrimaryAlone bool `json:"primary_alone,omitempty"`
 	// ScenarioTiming means that a real server takes its election timeout from the scenario.
 	ScenarioTiming bool `json:"scenario_timing,omitempty"`
+	// Quorum says which nodes of the cluster, or of each shard, it needs to accept writes.
+	Quorum quorum.Rule `json:"quorum,omitzero"`
 }
 
 const maelstromPrefix = "--maelstrom "

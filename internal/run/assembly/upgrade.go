@@ -8,6 +8,7 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -77,6 +78,9 @@ func weaker(a, b results.Guarantees) results.Guarantees {
 		g.CommittedReads = a.CommittedReads && b.CommittedReads
 	}
 	g.Design.PrimaryAlone = a.Design.PrimaryAlone && b.Design.PrimaryAlone
+	if a.Design.Quorum != b.Design.Quorum {
+		g.Design.Quorum = quorum.Rule{}
+	}
 	if b.Declared.Convergence == noGuarantee {
 		g.Declared.Convergence = noGuarantee
 	}

@@ -64,6 +64,7 @@ func (x *Spec) WithDeclared(g results.Guarantees) results.Guarantees {
 		g.Forgets = ""
 	}
 	g.Design.Synchronous = x.Ready.Synchronous
+	g.Design.Quorum = cmp.Or(g.Design.Quorum, x.toleratedQuorum())
 	declared := results.Declared(x.System.Guarantees)
 	// A system file's "eventual" is what every built-in server guarantees. Only a scenario's also demands
 	// the repair of damaged files.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/results"
 )
 
@@ -16,4 +17,16 @@ func (x *Spec) tolerance() *results.Tolerance {
 	}
 	t := x.Ready.Tolerate(len(x.Nodes))
 	return &t
+}
+
+// toleratedQuorum returns the quorum that follows from the system's fault tolerance, if it declares that.
+func (x *Spec) toleratedQuorum() quorum.Rule {
+	switch {
+	case x.Ready.Tolerate == nil:
+		return quorum.Rule{}
+	case x.Ready.Guarantees.Partitioned && x.Ready.Shards == nil: // each node is a shard
+		return quorum.All()
+	}
+	t := x.Ready.Tolerate(len(x.Nodes))
+	return quorum.Rule{Elect: quorum.Size(t.Elect), Serve: quorum.Size(t.Serve)}
 }

@@ -22,7 +22,9 @@ import (
 	"nines/cmd/nines/internal/console"
 	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/resultdir"
+	"nines/internal/base/quorum"
 	"nines/internal/base/text"
+	"nines/internal/faulteffect"
 	"nines/results"
 )
 
@@ -32,7 +34,9 @@ type Request struct {
 	Rates                         string
 	SLO                           string
 	Outage                        string
-	Nodes, Years                  int
+	Nodes                         int
+	Quorum                        string
+	Years                         int
 	Seed                          uint64
 	Out                           string
 	Markdown, JSON, Tables, Quiet bool
@@ -47,6 +51,10 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if c.Nodes < 0 || c.Nodes > maxNodes {
 		return exit.BadInput(fmt.Errorf("--nodes: %d: want a cluster size from 1 to %d", c.Nodes, maxNodes))
 	}
+	var stated quorum.Rule
+	if err := stated.UnmarshalText([]byte(c.Quorum)); err != nil {
+		return exit.BadInput(fmt.Errorf("--quorum: %w", err))
+	}
 	table, err := c.table()
 	if err != nil {
 		return err
@@ -59,6 +67,9 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	var all []*project.Projection
 	var unfit []error
 	for _, s := range systems {
+		if stated.Declared() {
+			s.Rule = &stated
+		}
 		p, err := project.Project(s, table, project.Options{SLO: slo, Years: c.Years, Seed: c.Seed})
 		if err != nil {
 			unfit = append(unfit, err)
@@ -217,6 +228,10 @@ func (c *Request) published(dir string, run *results.Run) ([]project.System, err
 // outages reads a CSV file of outages as one system.
 func (c *Request) outages(name string, notes io.Writer) (project.System, error) {
 	s := project.System{Name: strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), Nodes: c.Nodes, Quorum: c.Nodes > 0}
+	s.Rule = new(quorum.Rule) // the file declares none
+	if c.Quorum != "" && c.Nodes == 0 {
+		return s, fmt.Errorf("--quorum needs the cluster size of %s: pass --nodes", name)
+	}
 	f, err := text.Open(name)
 	if err != nil {
 		return s, fmt.Errorf("read outages: %w", err)
@@ -245,9 +260,29 @@ func readRun(dir string, run *results.Run) (project.Run, error) {
 		case err != nil:
 			return out, err
 		}
+		if err := addEffects(trial, &s); err != nil {
+			return out, err
+		}
 		out.Summaries = append(out.Summaries, s)
 	}
 	return out, nil
+}
+
+// addEffects completes the summary of an earlier release from the trial's record of faults, if that was kept.
+func addEffects(trial string, s *analysis.Summary) error {
+	if slices.ContainsFunc(s.Episodes, func(e analysis.Episode) bool { return e.Effect != nil }) {
+		return nil
+	}
+	faults, err := results.ReadFaults(filepath.Join(trial, results.FaultsFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for i := range min(len(faults), len(s.Episodes)) {
+		if e := &s.Episodes[i]; e.Step == faults[i].Step && e.Fault == faults[i].Fault {
+			e.Effect = faulteffect.Of(&s.Facts, &faults[i])
+		}
+	}
+	return nil
 }
 
 // measuredWith are the scenario fields that affect the length of outages. Runs must agree on them to be

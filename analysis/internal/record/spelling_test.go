@@ -1,0 +1,45 @@
+package record
+
+import (
+	"slices"
+	"testing"
+
+	"nines/bench"
+)
+
+func TestNormalize(t *testing.T) {
+	for pair, same := range map[[2]string]bool{
+		{"crash({n1, n2})", "crash(n2) + crash(n1)"}:                         true,
+		{"partition({n1, n2} | rest)", "partition(rest|{n2,n1})"}:            true,
+		{"kill(leader) + delay(all, 5ms)", "delay(all, 5ms) + kill(leader)"}: true,
+		{"one-way(leader -> rest)", "one-way(rest -> leader)"}:               false,
+		{"crash(n1), crash(n2)", "crash(n2), crash(n1)"}:                     false,
+		{"crash(n1, etcd)", "crash(n1)"}:                                     false,
+		{`mark("a(b) + c(d)")`, `mark("c(d) + a(b)")`}:                       false,
+	} {
+		if a, b := Normalize(pair[0], ""), Normalize(pair[1], ""); (a == b) != same {
+			t.Errorf("%q become %q and %q", pair, a, b)
+		}
+	}
+}
+
+func FuzzNormalize(f *testing.F) {
+	f.Add("crash({n2, n1}) + delay(leader(s1) -> rest, 5ms)")
+	f.Fuzz(func(t *testing.T, fault string) {
+		if Retarget(fault, nil) != fault || fault != "" && Normalize(fault, fault) == "" {
+			t.Errorf("%q is lost", fault)
+		}
+	})
+}
+
+func TestPausedNodes(t *testing.T) {
+	targets := []bench.Target{{Name: "leader", Nodes: []string{"n1"}}, {Name: "rest", Nodes: []string{"n2", "n3"}}}
+	for fault, want := range map[string][]string{
+		"delay(leader, 5ms) + pause(rest)": {"n2", "n3"},
+		"pause(leader), pause(rest)":       nil,
+	} {
+		if got := PausedNodes(&bench.Interval{Fault: fault, Targets: targets}); !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", fault, got, want)
+		}
+	}
+}

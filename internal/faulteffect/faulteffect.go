@@ -1,0 +1,150 @@
+// Package faulteffect derives from the record of an injection which nodes it left running and connected, and
+// whether they are a quorum.
+package faulteffect
+
+import (
+	"slices"
+	"strconv"
+
+	"nines/bench"
+	"nines/internal/base/quorum"
+	"nines/internal/shard"
+	"nines/results"
+)
+
+// An Effect is what an injection did to the nodes for as long as it lasted.
+type Effect struct {
+	Groups    []Group           `json:"groups,omitempty"` // those that lost a node or were split
+	Roles     map[string]string `json:"roles,omitempty"`  // what the targets stood for, unless their names say so
+	Picked    string            `json:"picked,omitempty"` // as in [bench.Interval]
+	Selection Selection         `json:"selection,omitempty"`
+}
+
+// A Group is a cluster, a shard, or the nodes that are in no shard.
+type Group struct {
+	Nodes   []string   `json:"nodes"`
+	Leader  string     `json:"leader,omitempty"`  // at the injection, if known
+	Sides   [][]string `json:"sides,omitempty"`   // the sets of running nodes that reach each other
+	Routers bool       `json:"routers,omitempty"` // the nodes are in no shard, and one of them may be enough
+}
+
+// Of returns the effect of an injection, or nil if nothing was injected.
+func Of(f *results.Facts, v *bench.Interval) *Effect {
+	if v.NA != "" || v.Error != "" {
+		return nil
+	}
+	groups := groupsOf(f, v.Leaders)
+	e := &Effect{Roles: rolesOf(f, v, groups), Picked: v.Picked, Selection: selectionOf(f, v)}
+	sides := sidesOf(f.Nodes, v)
+	for _, g := range groups {
+		for _, side := range sides {
+			own := slices.DeleteFunc(slices.Clone(side), func(n string) bool { return !slices.Contains(g.Nodes, n) })
+			// An unreplicated shard that reaches no other node is as unavailable to them as a stopped one.
+			cutOff := len(g.Nodes) == 1 && len(side) == 1 && len(sides) > 1
+			if len(own) > 0 && !cutOff {
+				g.Sides = append(g.Sides, own)
+			}
+		}
+		if len(g.Sides) != 1 || len(g.Sides[0]) < len(g.Nodes) {
+			e.Groups = append(e.Groups, g)
+		}
+	}
+	return e
+}
+
+// Stopping returns the effect of a fault of which only the number of stopped voters is known.
+func Stopping(voters, nodes int) *Effect {
+	var g Group
+	for i := range nodes {
+		g.Nodes = append(g.Nodes, strconv.Itoa(i))
+	}
+	g.Sides = [][]string{g.Nodes[min(voters, nodes):]}
+	return &Effect{Groups: []Group{g}, Selection: ByName}
+}
+
+func groupsOf(f *results.Facts, leaders []string) (groups []Group) {
+	for _, s := range shard.Of(f) {
+		if len(s.Nodes) > 0 {
+			groups = append(groups, Group{Nodes: s.Nodes})
+		}
+	}
+	if groups == nil && len(f.Nodes) > 0 {
+		groups = []Group{{Nodes: f.Nodes}}
+	}
+	for i, g := range groups {
+		at := slices.IndexFunc(leaders, func(n string) bool { return slices.Contains(g.Nodes, n) })
+		if at >= 0 && shard.Replicates(f) && !f.Guarantees.Leaderless {
+			groups[i].Leader = leaders[at]
+		}
+	}
+	if layout := shard.LayoutOf(f); layout != nil && layout.Others != nil {
+		groups = append(groups, Group{Nodes: layout.Others, Routers: true})
+	}
+	return groups
+}
+
+// sidesOf divides the running nodes into sets within which messages can get from any node to any other, if need be
+// through a third one. No protocol can form a quorum across those sets.
+func sidesOf(nodes []string, v *bench.Interval) (sides [][]string) {
+	cut := map[[2]string]bool{}
+	for _, c := range v.Cuts {
+		if c.From <= v.Injected && c.To >= v.HealFrom {
+			for _, link := range c.Links {
+				cut[link] = true
+			}
+		}
+	}
+	left := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return slices.Contains(v.Down, n) })
+	for len(left) > 0 {
+		reached := reachable(left, func(a, b string) bool { return !cut[[2]string{a, b}] })
+		side := reachable(reached, func(a, b string) bool { return !cut[[2]string{b, a}] })
+		sides = append(sides, side)
+		left = slices.DeleteFunc(left, func(n string) bool { return slices.Contains(side, n) })
+	}
+	return sides
+}
+
+// reachable returns the first node, and those to which there is a path from it.
+func reachable(nodes []string, linked func(from, to string) bool) []string {
+	found := []string{nodes[0]}
+	for i := 0; i < len(found) && len(found) < len(nodes); i++ {
+		for _, n := range nodes {
+			if linked(found[i], n) && !slices.Contains(found, n) {
+				found = append(found, n)
+			}
+		}
+	}
+	return found
+}
+
+// LosesQuorum reports whether some group cannot accept writes until the fault is healed. What is not known counts
+// for the system: without a declared rule one node is enough, and an unknown leader may be on any side.
+func (e *Effect) LosesQuorum(r quorum.Rule) bool {
+	return slices.ContainsFunc(e.Groups, func(g Group) bool { return !g.serves(r) })
+}
+
+func (g Group) serves(r quorum.Rule) bool {
+	if g.Routers || !r.Declared() {
+		r = quorum.Of(1)
+	}
+	return slices.ContainsFunc(g.Sides, func(side []string) bool {
+		return r.Serves(g.Nodes, side, g.Leader == "" || slices.Contains(side, g.Leader))
+	})
+}
+
+// AlwaysLosesQuorum reports whether every injection of the same fault loses the quorum too, whichever nodes it
+// then selects.
+func (e *Effect) AlwaysLosesQuorum(r quorum.Rule) bool {
+	whoeverLeads := r
+	whoeverLeads.Elect = r.Serve
+	allVote := r.Voters == 0
+	switch e.Selection {
+	case ByName:
+		return e.LosesQuorum(whoeverLeads)
+	case ByRole:
+		return allVote && e.LosesQuorum(r)
+	case ByCount:
+		return allVote && e.LosesQuorum(whoeverLeads)
+	}
+	return false
+}
