@@ -61,6 +61,8 @@ func Analyze(in Input, opts Options) Summary {
 		Versions:  roles.Versions(trial),
 		Tolerance: tolerance.Of(trial),
 		Thinned:   in.Thinned,
+
+		UnnecessaryElections: trial.UnnecessaryElections(),
 	}
 	s.setVerdict(checked)
 	s.setSpeed(speed.Of(load))

@@ -71,6 +71,9 @@ func TestImportRules(t *testing.T) {
 		"internal/run/assembly/a.go -> nines/internal/commands/explore": "is above",
 		"analysis/internal/view/a.go -> nines/analysis/plot":            "is above",
 
+		// Within the reports.
+		"analysis/internal/section/a.go -> nines/analysis/plot": "from package view",
+
 		// Trials, systems and hosts.
 		"bench/trial/a.go -> nines/adapters/raft":                         "from its caller",
 		"bench/scenario/a.go -> nines/workloads":                          "from its caller",

@@ -73,6 +73,8 @@ func (r importRules) forbids(from, to string) string {
 		return fmt.Sprintf("the %s side does not import the %s side", importer.side, imported.side)
 	case j > i:
 		return fmt.Sprintf("layer %q is above layer %q", imported.name, importer.name)
+	case from == "analysis/internal/section" && to == "analysis/plot":
+		return "tables take their values from package view, and not from charts"
 	case importer.name == trialsLayer && (covers("adapters/... workloads", to) || imported.name == systemsLayer):
 		return "a trial receives its system, host and workload from its caller"
 	case own.kind == protocolKind && own != other && imported.name != typesLayer && imported.name != nodesLayer:

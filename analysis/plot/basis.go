@@ -33,16 +33,16 @@ func trialCountText(trials int) string {
 	return fmt.Sprintf("1 of %d trials", trials)
 }
 
-// trialsEach describes the number of trusted trials per system.
+// trialsEach describes the number of trials per system.
 func trialsEach(systems []System) string {
-	return countRange(systems, "trial", func(s System) int { return len(s.Trusted()) })
+	return countRange(systems, "trial", func(s System) int { return len(s.Trials) })
 }
 
-// operationsEach describes the number of scheduled requests per system, over its trusted trials.
+// operationsEach describes the number of scheduled requests per system, over its trials.
 func operationsEach(systems []System) string {
 	return countRange(systems, "request", func(s System) int {
 		n := 0
-		for _, t := range s.Trusted() {
+		for _, t := range s.Trials {
 			n += int(t.Counts.Due)
 		}
 		return n

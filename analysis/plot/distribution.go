@@ -13,6 +13,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/view"
 )
 
 // minEpisodes is the number of episodes that a system needs for a distribution curve. Smaller samples
@@ -66,7 +67,9 @@ func outageClasses(all []analysis.Summary, set episodes.Set) []outageClass {
 			case g.Out.N < minEpisodes:
 				few++
 			default:
-				lines = append(lines, outageCurve{GroupSystem(all, set, g), g})
+				s := GroupSystem(all, set, g)
+				_, status := s.model().Under(view.Fault{Spec: g.Fault, For: g.For}).Used()
+				lines = append(lines, outageCurve{s.marked(status), g})
 			}
 		}
 		slices.SortStableFunc(lines, func(a, b outageCurve) int { return a.Index - b.Index })

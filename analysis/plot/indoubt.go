@@ -3,96 +3,42 @@ package plot
 import (
 	"fmt"
 	"math"
-	"slices"
-	"time"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
-	"nines/analysis/internal/record"
+	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/base/quantity"
 )
 
-// faultLengthAxis is the name of the matrix axis that varies the length of a fault.
-const faultLengthAxis = "for"
-
-// A DoubtCurve holds the in-doubt times of one atomic commit system, across the matrix cells that differ
-// only in the length of the fault.
-type DoubtCurve struct {
-	System // the system's name omits the fault length
-	Points []DoubtPoint
+// A doubtLine is one system in the chart of times in doubt.
+type doubtLine struct {
+	System
+	points []view.DoubtPoint
 }
 
-// A DoubtPoint holds the episodes of one fault length. Each slice has one value per episode. An in-doubt
-// transaction is orphaned if the fault hit its coordinator.
-type DoubtPoint struct {
-	Down    float64   // length of the fault, in ms
-	Longest []float64 // longest time in doubt of an orphaned transaction, in ms; ascending
-	Locks   []float64 // key-milliseconds locked by orphaned transactions
-	Waited  []float64 // key-milliseconds locked by all other in-doubt transactions
-	Txns    []float64 // number of in-doubt transactions that were not orphaned
-}
-
-// DoubtCurves returns a curve for each sharded system, with points sorted by fault length. It returns
-// nil unless the run varies that length.
-func DoubtCurves(all []analysis.Summary) []DoubtCurve {
-	var curves []DoubtCurve
-	most := 0
-	for _, s := range Systems(all) {
-		f := &s.Trials[0].Facts
-		length := ""
-		for _, v := range f.Variant {
-			if v.Name == faultLengthAxis {
-				length = v.Value
-			}
-		}
-		down, err := quantity.Duration(length)
-		if err != nil || !f.Guarantees.Partitioned || record.HasShardGroups(f) && !namesCoordinators(s.Trials[0]) {
-			continue
-		}
-		name := analysis.LabelWithout(f, faultLengthAxis)
-		c := mergeCell(&curves, s, name, func(c *DoubtCurve) *System { return &c.System })
-		c.Points = append(c.Points, doubtPoint(down, s.Trusted()))
-		slices.SortFunc(c.Points, func(a, b DoubtPoint) int { return int(a.Down - b.Down) })
-		most = max(most, len(c.Points))
+func doubtLines(all []analysis.Summary, sweeps []view.DoubtSweep) (lines []doubtLine) {
+	for i, w := range sweeps {
+		lines = append(lines, doubtLine{sweepSystem(all, i, w.Sweep, w.Status()), w.Points})
 	}
-	if most < 2 {
-		return nil
-	}
-	return curves
-}
-
-func namesCoordinators(t *analysis.Summary) bool {
-	return slices.ContainsFunc(t.Episodes, func(e analysis.Episode) bool { return e.Orphaned.Txns > 0 })
-}
-
-func doubtPoint(down time.Duration, trials []*analysis.Summary) DoubtPoint {
-	p := DoubtPoint{Down: float64(down) / float64(time.Millisecond)}
-	for _, t := range trials {
-		for i := range t.Episodes {
-			if e := &t.Episodes[i]; e.NA == "" && e.Error == "" {
-				p.Longest = append(p.Longest, float64(e.Orphaned.Max))
-				p.Locks = append(p.Locks, float64(e.Orphaned.Locks))
-				p.Waited = append(p.Waited, float64(e.InDoubt.Locks-e.Orphaned.Locks))
-				p.Txns = append(p.Txns, float64(e.InDoubt.Txns-e.Orphaned.Txns))
-			}
-		}
-	}
-	slices.Sort(p.Longest)
-	return p
+	return lines
 }
 
 // Doubt charts the time that participants were in doubt against the length of the fault. ok is false if
 // [DoubtCurves] returns nothing.
 func Doubt(all []analysis.Summary) (c Chart, ok bool) {
-	curves := DoubtCurves(all)
+	sweeps := view.Of(all).DoubtSweeps()
+	curves := doubtLines(all, sweeps)
 	if len(curves) == 0 {
 		return Chart{}, false
 	}
+	title := "Time in doubt against the length of the fault"
+	if view.CoordinatorsWereDown(sweeps) {
+		title = "Time in doubt against coordinator downtime"
+	}
 	return Chart{
-		Name: "in-doubt", Title: "Time in doubt against coordinator downtime",
+		Name: "in-doubt", Title: title,
 		Caption: "The longest time for which a participant was in doubt in an episode: the median over episodes, with a line from the shortest to the longest. " +
 			"The dashed line is the length of the fault.",
 		Basis: basis(doubtEpisodes(curves)+" per point", noInterval+": the line is the range of episodes", "one heartbeat interval"),
@@ -106,11 +52,11 @@ func Doubt(all []analysis.Summary) (c Chart, ok bool) {
 }
 
 // doubtEpisodes describes the number of episodes per point.
-func doubtEpisodes(curves []DoubtCurve) string {
+func doubtEpisodes(curves []doubtLine) string {
 	least, most := math.MaxInt, 0
 	for _, c := range curves {
-		for _, p := range c.Points {
-			least, most = min(least, len(p.Longest)), max(most, len(p.Longest))
+		for _, p := range c.points {
+			least, most = min(least, p.Longest.N), max(most, p.Longest.N)
 		}
 	}
 	return humanize.Counts(least, most, "episode")
@@ -118,14 +64,14 @@ func doubtEpisodes(curves []DoubtCurve) string {
 
 var faultLengthStyle = stroke(muted, 1, 1.1, 4, 2.5)
 
-func drawDoubt(dc draw.Canvas, f Format, curves []DoubtCurve) {
+func drawDoubt(dc draw.Canvas, f Format, curves []doubtLine) {
 	p := newPlot(f)
 	far, top := 0.0, 0.0
 	for _, c := range curves {
-		for _, pt := range c.Points {
-			far = max(far, pt.Down)
-			for _, v := range pt.Longest {
-				top = max(top, v)
+		for _, pt := range c.points {
+			far = max(far, float64(pt.Length))
+			for _, v := range pt.Longest.Samples {
+				top = max(top, v.Estimate)
 			}
 		}
 	}
@@ -143,19 +89,20 @@ func drawDoubt(dc draw.Canvas, f Format, curves []DoubtCurve) {
 	for i, c := range curves {
 		// Offset each system horizontally, so that their ranges do not overlap.
 		aside := f.length(0.45) * vg.Length(2*i-len(curves)+1)
-		p.Add(doubtLine(c, aside))
+		p.Add(c.plot(aside))
 	}
 	p.Draw(dc)
 }
 
-func doubtLine(c DoubtCurve, aside vg.Length) plotter {
+func (c doubtLine) plot(aside vg.Length) plotter {
 	return func(canvas draw.Canvas, x, y func(float64) vg.Length) {
 		beside := func(v float64) vg.Length { return x(v) + aside }
 		var medians []xy
-		for _, p := range c.Points {
-			if len(p.Longest) > 0 {
-				medians = append(medians, xy{p.Down, tableMedian(p.Longest)})
-				line([]xy{{p.Down, p.Longest[0]}, {p.Down, p.Longest[len(p.Longest)-1]}}, stroke(c.tint(), 0.55, 3))(canvas, beside, y)
+		for _, p := range c.points {
+			if p.Longest.N > 0 {
+				length := float64(p.Length)
+				medians = append(medians, xy{length, p.Longest.Estimate})
+				line([]xy{{length, p.Longest.Samples[0].Estimate}, {length, p.Longest.Max().Estimate}}, stroke(c.tint(), 0.55, 3))(canvas, beside, y)
 			}
 		}
 		line(medians, stroke(c.tint(), 1, 1.7))(canvas, beside, y)
@@ -166,19 +113,19 @@ func doubtLine(c DoubtCurve, aside vg.Length) plotter {
 	}
 }
 
-func doubtAlt(curves []DoubtCurve) string {
+func doubtAlt(curves []doubtLine) string {
 	alt := "Longest time in doubt in an episode, for each length of the fault."
 	for _, c := range curves {
 		alt += " " + c.label() + ":"
-		for i, p := range c.Points {
+		for i, p := range c.points {
 			if i > 0 {
 				alt += ","
 			}
-			if len(p.Longest) == 0 {
-				alt += fmt.Sprintf(" for %s no episode", formatMS(p.Down))
+			if p.Longest.N == 0 {
+				alt += fmt.Sprintf(" for %s no episode", formatMS(float64(p.Length)))
 				continue
 			}
-			alt += fmt.Sprintf(" for %s median %s, at most %s", formatMS(p.Down), formatMS(tableMedian(p.Longest)), formatMS(p.Longest[len(p.Longest)-1]))
+			alt += fmt.Sprintf(" for %s median %s, at most %s", formatMS(float64(p.Length)), formatMS(p.Longest.Estimate), formatMS(p.Longest.Max().Estimate))
 		}
 		alt += "."
 	}

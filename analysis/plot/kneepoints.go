@@ -1,12 +1,11 @@
 package plot
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"nines/analysis"
+	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
 )
 
@@ -27,7 +26,7 @@ type kneePoint struct {
 
 // PointMark returns the footnote symbol that flags a problem with one trial of a saturation search.
 func PointMark(s saturation.Standing) Mark {
-	return MarkOf(&analysis.Summary{Valid: len(s.Gates) == 0, Verdict: s.Verdict})
+	return markOf(view.StatusOfPoint(s))
 }
 
 func kneeCurves(r saturation.Report) []kneeCurve {
@@ -78,41 +77,9 @@ func kneeMarks(r saturation.Report) string {
 	return b.String()
 }
 
-// openPoints returns a point for each offered rate. It holds the medians of the usable trials at that
-// rate, or of all of them if none is usable.
-func openPoints(trials []saturation.Open) []kneePoint {
-	var out []kneePoint
-	for _, o := range trials {
-		if slices.ContainsFunc(out, func(p kneePoint) bool { return p.load == o.Rate }) {
-			continue
-		}
-		var same []saturation.Open
-		for _, p := range trials {
-			if p.Rate == o.Rate {
-				same = append(same, p)
-			}
-		}
-		fit := slices.DeleteFunc(slices.Clone(same), func(p saturation.Open) bool { return p.Outcome == saturation.Unfit })
-		p := kneePoint{load: o.Rate, invalid: len(fit) == 0}
-		if !p.invalid {
-			same = fit
-		}
-		p.x = medianOf(same, func(o saturation.Open) float64 { return o.Throughput })
-		p.p50 = medianOf(same, func(o saturation.Open) float64 { return float64(o.P50) })
-		p.p99 = medianOf(same, func(o saturation.Open) float64 { return float64(o.P99) })
-		for _, o := range same {
-			p.mark = Worse(p.mark, PointMark(o.Standing))
-		}
-		out = append(out, p)
+func openPoints(trials []saturation.Open) (points []kneePoint) {
+	for _, p := range view.RatePoints(trials) {
+		points = append(points, kneePoint{load: p.Rate, x: p.Throughput, p50: p.P50, p99: p.P99, invalid: p.Unusable, mark: markOf(p.Status)})
 	}
-	slices.SortFunc(out, func(a, b kneePoint) int { return cmp.Compare(a.load, b.load) })
-	return out
-}
-
-func medianOf(trials []saturation.Open, f func(saturation.Open) float64) float64 {
-	var v []float64
-	for _, t := range trials {
-		v = append(v, f(t))
-	}
-	return tableMedian(v)
+	return points
 }

@@ -72,8 +72,8 @@ func loadCurves(all []analysis.Summary) []loadCurve {
 		if name == s.Name || f.Rate <= 0 { // the matrix does not vary the rate
 			continue
 		}
-		p50, p50Status := latencyOrFailed(s, median)
-		p99, p99Status := latencyOrFailed(s, tail)
+		p50, p50Status := s.model().LatencyOrFailed(median)
+		p99, p99Status := s.model().LatencyOrFailed(tail)
 		p := loadPoint{rate: f.Rate, p50: p50, p99: p99}
 		cell := s.behind(median).marked(max(p50Status, p99Status))
 		c := mergeCell(&curves, cell, name, func(c *loadCurve) *System { return &c.System })
@@ -81,16 +81,6 @@ func loadCurves(all []analysis.Summary) []loadCurve {
 		slices.SortFunc(c.points, func(a, b loadPoint) int { return int(a.rate - b.rate) })
 	}
 	return curves
-}
-
-// latencyOrFailed returns a percentile of the successful requests, or +Inf if more requests failed than lie above it.
-func latencyOrFailed(s System, id metric.ID) (float64, view.Status) {
-	m := id.Metric()
-	if failed := s.model().Value(m.Omits.Metric()); failed.Estimate > m.Tail {
-		return math.Inf(1), failed.Validity.Status
-	}
-	v := s.model().Value(m)
-	return v.Estimate, v.Validity.Status
 }
 
 func drawLoad(dc draw.Canvas, f Format, curves []loadCurve) {

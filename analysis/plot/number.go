@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"nines/analysis"
+	"nines/analysis/internal/number"
 	"nines/internal/base/humanize"
 )
 
@@ -14,23 +15,7 @@ func Three(x float64) string { return humanize.Three(x) }
 
 // Time formats a time in a suitable unit: 412 µs, 1.30 ms, 4.12 s. NaN becomes a dash. Infinity becomes
 // ∞, so callers that know a lower bound should print that instead.
-func Time(ms analysis.MS) string {
-	f := float64(ms)
-	switch a := math.Abs(f); {
-	case math.IsNaN(f):
-		return "—"
-	case math.IsInf(f, 0):
-		return "∞"
-	case f == 0:
-		return "0"
-	case a < 0.9995:
-		return Three(f*1000) + " µs"
-	case a < 999.5:
-		return Three(f) + " ms"
-	default:
-		return Three(f/1000) + " s"
-	}
-}
+func Time(ms analysis.MS) string { return number.Text(ms) }
 
 // formatMS is like [Time], but drops trailing zeros: 0.1 becomes 100 µs, and 1000 becomes 1 s.
 func formatMS(ms float64) string { return humanize.Trim(Time(analysis.MS(ms))) }

@@ -1,10 +1,8 @@
 package plot
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"slices"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
@@ -28,7 +26,7 @@ func (s System) Occurrences(step Step) []Occurrence {
 // under returns [System.Occurrences], and the system with their mark.
 func (s System) under(step Step) (System, []Occurrence) {
 	var out []Occurrence
-	used, status := s.model().Select(step.Is).Behind(metric.Downtime.Metric())
+	used, status := s.model().Select(step.Is).Used()
 	for _, e := range used {
 		out = append(out, Occurrence{e.Trial, e.Episode})
 	}
@@ -44,9 +42,6 @@ func (s System) under(step Step) (System, []Occurrence) {
 	}
 	return s, out
 }
-
-// ineffective reports whether an injection failed or had no effect. Its trial may still be valid.
-func ineffective(e *analysis.Episode) bool { return e.NA == "" && (e.Error != "" || e.Evidence == "") }
 
 // Without returns the reason why a system has no occurrence of a step: "invalid" if the fault was
 // injected but no injection can be trusted, and otherwise "n/a".
@@ -100,18 +95,7 @@ func OnHeal(e *analysis.Episode) analysis.Window { return e.Heal }
 // censored outage counts with its observed length, so the median is a lower bound if a censored outage
 // could raise it.
 func GapSpread(all []Occurrence, side Side) Spread {
-	var gaps []metric.Sample
-	for _, o := range all {
-		if o.Episode.NA != "" || !o.Trial.Gaps.Measured {
-			continue
-		}
-		g := side(o.Episode).Gap
-		x := metric.Observed(g.Length, g.Censored)
-		x.Resolution = float64(o.Trial.Gaps.Resolution)
-		x.Floor = float64(max(o.Trial.Gaps.Threshold, o.Trial.Gaps.NoiseFloor, o.Episode.Unobserved))
-		gaps = append(gaps, x)
-	}
-	return spreadOf(view.MedianOfSamples(metric.Milliseconds, gaps, view.Validity{}))
+	return spreadOf(view.LongestOutages(injected(all), side))
 }
 
 // spreadOf converts a value of the tables.
@@ -128,11 +112,6 @@ func outageSpread(in view.Injections, id metric.ID) (Spread, view.Status) {
 	v := in.Value(id.Metric())
 	v.Floor = max(v.Floor, in.Value(metric.Downtime.Metric()).Floor)
 	return spreadOf(v), v.Validity.Status
-}
-
-// tableMedian returns the median of numbers that no metric declares, as the tables compute it.
-func tableMedian(ms []float64) float64 {
-	return view.MedianOf(metric.Milliseconds, ms, view.Validity{}).Estimate
 }
 
 // Highest returns the longest outage, or 0 if there is none.
@@ -169,12 +148,19 @@ func (s Spread) Text() string {
 // TypicalOccurrence returns the episode with the median outage after injection, or the lower of the two
 // middle ones. It returns nil if the fault was never injected.
 func TypicalOccurrence(all []Occurrence) *Occurrence {
-	injected := slices.DeleteFunc(slices.Clone(all), func(o Occurrence) bool { return o.Episode.NA != "" })
-	if len(injected) == 0 {
+	episodes := injected(all)
+	if len(episodes) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(injected, func(a, b Occurrence) int {
-		return cmp.Compare(a.Episode.Inject.Gap.Length, b.Episode.Inject.Gap.Length)
-	})
-	return &injected[(len(injected)-1)/2]
+	e := view.TypicalEpisode(episodes)
+	return &Occurrence{e.Trial, e.Episode}
+}
+
+func injected(all []Occurrence) (episodes []metric.Episode) {
+	for _, o := range all {
+		if o.Episode.NA == "" {
+			episodes = append(episodes, metric.Episode{Episode: o.Episode, Trial: o.Trial})
+		}
+	}
+	return episodes
 }

@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 )
 
 // Percentiles charts the systems' latency distributions on a logarithmic axis of 1/(1-q), which gives
@@ -39,7 +40,7 @@ func Percentiles(all []analysis.Summary) Chart {
 // percentileInterval describes how the chart shows the variation between trials.
 func percentileInterval(systems []System) string {
 	for _, s := range systems {
-		if len(s.Trusted()) > 1 {
+		if len(s.Trials) > 1 {
 			return noInterval + ": each trial is a thin line"
 		}
 	}
@@ -59,19 +60,19 @@ type curve struct {
 	system  System
 	service bool
 	thin    bool // the curve is one of several trials, and is drawn thin
-	pts     []xy
+	pts     []view.Point
 }
 
 func systemCurves(s System) []curve {
 	var out []curve
 	for _, service := range []bool{true, false} {
-		var each [][]xy
-		for _, t := range s.Trusted() {
+		var each [][]view.Point
+		for _, t := range s.Trials {
 			q := t.Response
 			if service {
 				q = t.Service
 			}
-			if pts := curvePoints(q); len(pts) > 0 {
+			if pts := view.PercentileCurve(q, minLogMS); len(pts) > 0 {
 				each = append(each, pts)
 			}
 		}
@@ -81,71 +82,10 @@ func systemCurves(s System) []curve {
 			}
 		}
 		if len(each) > 0 {
-			out = append(out, curve{s, service, false, medianCurve(each)})
+			out = append(out, curve{s, service, false, view.MedianCurve(each)})
 		}
 	}
 	return out
-}
-
-// curvePoints converts quantiles to points. The maximum, q = 1, is placed at 1/(1-q) = N, because N
-// samples say nothing about rarer events.
-func curvePoints(q analysis.Quantiles) []xy {
-	n := max(float64(q.N), 1)
-	var pts []xy
-	for _, p := range q.Curve {
-		if math.IsNaN(float64(p.MS)) || math.IsNaN(p.Q) || p.Q < 0 {
-			continue
-		}
-		x := n
-		if p.Q < 1 {
-			x = min(1/(1-p.Q), n)
-		}
-		if len(pts) > 0 && x <= pts[len(pts)-1].X {
-			pts[len(pts)-1].Y = max(pts[len(pts)-1].Y, float64(p.MS))
-			continue
-		}
-		pts = append(pts, xy{x, max(float64(p.MS), minLogMS)})
-	}
-	return pts
-}
-
-// medianCurve returns the median of several curves at each X of the first, wherever at least half of
-// them have a value.
-func medianCurve(each [][]xy) []xy {
-	if len(each) == 1 {
-		return each[0]
-	}
-	var out []xy
-	for _, p := range each[0] {
-		var at []float64
-		for _, c := range each {
-			if v := interpolate(c, p.X); !math.IsNaN(v) {
-				at = append(at, v)
-			}
-		}
-		if 2*len(at) >= len(each) {
-			out = append(out, xy{p.X, tableMedian(at)})
-		}
-	}
-	return out
-}
-
-// interpolate returns a curve's value at x, interpolated on log-log axes, or NaN outside its range.
-func interpolate(c []xy, x float64) float64 {
-	for i, p := range c {
-		if p.X == x {
-			return p.Y
-		}
-		if p.X > x {
-			if i == 0 {
-				return math.NaN()
-			}
-			o := c[i-1]
-			w := math.Log(x/o.X) / math.Log(p.X/o.X)
-			return math.Exp(math.Log(o.Y)*(1-w) + math.Log(p.Y)*w)
-		}
-	}
-	return math.NaN()
 }
 
 var percentileTicks = []float64{0, 0.5, 0.9, 0.99, 0.999, 0.9999, 0.99999, 0.999999, 0.9999999}
@@ -206,13 +146,13 @@ func (l curve) draw(top failureLane) plotter {
 		style = stroke(l.system.tint(), 0.3, 0.6)
 	}
 	return func(c draw.Canvas, x, y func(float64) vg.Length) {
-		line(l.pts, style)(c, x, y)
+		line(toXY(l.pts), style)(c, x, y)
 		if l.thin {
 			return
 		}
 		glyph := draw.GlyphStyle{Color: style.Color, Radius: 3, Shape: l.system.glyph()}
 		for _, q := range percentileTicks[1:] {
-			if v := interpolate(l.pts, 1/(1-q)); !l.service && finite(v) {
+			if v := view.Interpolate(l.pts, 1/(1-q)); !l.service && finite(v) {
 				c.DrawGlyphNoClip(glyph, vg.Point{X: x(1 / (1 - q)), Y: y(v)})
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"nines/analysis/internal/view"
 )
 
 // plotter draws into the data area of a plot. It has no data range of its own:
@@ -116,3 +118,10 @@ func gridLines(vertical, horizontal []gonum.Tick) plotter {
 
 // ticksOf returns the ticks of an axis.
 func ticksOf(a gonum.Axis) []gonum.Tick { return a.Tick.Marker.Ticks(a.Min, a.Max) }
+
+func toXY(curve []view.Point) (points []xy) {
+	for _, p := range curve {
+		points = append(points, xy(p))
+	}
+	return points
+}

@@ -1,7 +1,6 @@
 package plot
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,7 +19,7 @@ type System struct {
 
 	hue    int  // palette index, shared by all matrix cells of the same system
 	merged Mark // the most severe mark of the matrix cells that were merged into the system
-	judged bool // [System.behind] chose the trials, and merged is their mark
+	judged bool // merged is the mark of the values that are drawn, and overrides those of the trials
 }
 
 // mergeCell adds the trials of a matrix cell to the list element with the given name, creating the
@@ -38,6 +37,12 @@ func mergeCell[T any](list *[]T, cell System, name string, of func(*T) *System) 
 	of(t).judged = cell.judged
 	of(t).merged = Worse(of(t).merged, cell.Mark())
 	return t
+}
+
+// sweepSystem returns the System under which the ith sweep of a run is drawn.
+func sweepSystem(all []analysis.Summary, i int, w view.Sweep, status view.Status) System {
+	trials := w.Trials()
+	return System{Name: w.Name, Index: i, Trials: trials, hue: hueOf(all, trials[0])}.marked(status)
 }
 
 // BaseName returns a trial's system label without the values that a matrix added.
@@ -124,9 +129,6 @@ func (s System) marked(status view.Status) System {
 
 // Trusted returns the trials whose results can be relied on, or all trials if there are none.
 func (s System) Trusted() []*analysis.Summary {
-	if s.judged {
-		return s.Trials
-	}
 	var ok []*analysis.Summary
 	for _, t := range s.Trials {
 		if MarkOf(t).Trusted() {
@@ -139,18 +141,9 @@ func (s System) Trusted() []*analysis.Summary {
 	return ok
 }
 
-// Typical returns the trusted trial whose longest full outage is the median, or the lower of the two
-// middle ones. Ties, as between trials without probes, are broken by p99 response time.
-func (s System) Typical() *analysis.Summary {
-	trials := slices.Clone(s.Trusted())
-	slices.SortStableFunc(trials, func(a, b *analysis.Summary) int {
-		if c := cmp.Compare(a.Gaps.Max, b.Gaps.Max); c != 0 {
-			return c
-		}
-		return cmp.Compare(a.Response.P99, b.Response.P99)
-	})
-	return trials[(len(trials)-1)/2]
-}
+// Typical returns the trial whose longest full outage is the median of those that the tables use, or the lower of
+// the two middle ones. Ties, as between trials without probes, are broken by p99 response time.
+func (s System) Typical() *analysis.Summary { return s.model().Typical() }
 
 // A Mark is a footnote symbol that flags a problem with a trial's results.
 type Mark string

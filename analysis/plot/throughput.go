@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
 
@@ -27,7 +28,7 @@ func Throughput(s System, steps []Step) Chart {
 	}
 	note += lanes.note()
 	var others [][]xy
-	for _, o := range s.Trusted() {
+	for _, o := range s.behind(metric.Throughput).Trials {
 		if o != t {
 			b, _ := timeline(o)
 			others = append(others, points(b, func(b view.TimePoint) float64 { return b.Done }))

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // Tolerance charts the fault tolerance maps, for killed nodes and for network partitions. It returns nil
@@ -28,6 +29,7 @@ func Tolerance(all []analysis.Summary) []Chart {
 		charts = append(charts, split)
 	}
 	for i, c := range charts {
+		c.Basis = basis(toleranceTrials(all)+" per cluster size", noInterval+": each cell is one observation", "whether requests succeeded, not for how long")
 		charts[i] = c.of(Systems(all)...)
 	}
 	return charts
@@ -36,28 +38,20 @@ func Tolerance(all []analysis.Summary) []Chart {
 func toleranceChart(name, title, caption string, maps []ToleranceMap, g panelGrid) Chart {
 	return Chart{
 		Name: name, Title: title, Caption: caption, Alt: g.alt(title, maps),
-		Basis:  basis(toleranceTrials(maps)+" per cluster size", noInterval+": each cell is one observation", "whether requests succeeded, not for how long"),
 		keys:   func(Format) []legendEntry { return standingKeys(maps) },
 		height: func(f Format) vg.Length { return g.layout(f, maps, nil) },
 		body:   func(dc draw.Canvas, f Format) { g.layout(f, maps, &dc) },
 	}
 }
 
-func toleranceTrials(maps []ToleranceMap) string {
-	var systems []System
-	for _, m := range maps {
-		systems = append(systems, m.bySize()...)
+func toleranceTrials(all []analysis.Summary) string {
+	var sizes []System
+	for _, m := range view.Of(all).ToleranceSweeps() {
+		for _, s := range m.Used {
+			sizes = append(sizes, System{Trials: s.Trials})
+		}
 	}
-	return trialsEach(systems)
-}
-
-// bySize groups the map's trials into one System per cluster size.
-func (m ToleranceMap) bySize() []System {
-	var all []analysis.Summary
-	for _, t := range m.Trials {
-		all = append(all, *t)
-	}
-	return Systems(all)
+	return trialsEach(sizes)
 }
 
 // A panelGrid selects which cells of each row are drawn, and the number of the first column.
@@ -130,7 +124,7 @@ func (g panelGrid) panel(dc draw.Canvas, f Format, m ToleranceMap, at vg.Point) 
 		top := corner.Y - side*vg.Length(i)
 		drawText(dc, aligned(quiet, draw.XRight), vg.Point{X: corner.X - f.length(0.5), Y: top - side/2 - f.length(0.3)}, fmt.Sprint(r.Nodes))
 		for k, p := range g.pairs(r) {
-			p.draw(dc, f, vg.Point{X: corner.X + side*vg.Length(k), Y: top}, side)
+			drawPair(dc, f, p, vg.Point{X: corner.X + side*vg.Length(k), Y: top}, side)
 		}
 	}
 	if g.staircase {
@@ -147,19 +141,11 @@ func (g panelGrid) panel(dc draw.Canvas, f Format, m ToleranceMap, at vg.Point) 
 // both reads and writes.
 func guaranteedCells(pairs []Pair, half int) int {
 	for k, p := range pairs {
-		if s := p.half(half); s != nil && s.Theory != BothServed && s.Theory != NotJudged {
+		if s := view.Half(p, half); s != nil && s.Theory != BothServed && s.Theory != NotJudged {
 			return k
 		}
 	}
 	return len(pairs)
-}
-
-// half returns the result in half i of a map cell, or the result in the other half if half i has none.
-func (p Pair) half(i int) *Standing {
-	if p[i] == nil {
-		return p[1-i]
-	}
-	return p[i]
 }
 
 // drawStaircase draws a stepped line down the rows, at the column that end returns for each half row.
@@ -180,7 +166,7 @@ func drawStaircase(dc draw.Canvas, side vg.Length, corner vg.Point, rows []Toler
 func drawGuaranteeChanges(dc draw.Canvas, side vg.Length, corner vg.Point, pairs []Pair) {
 	for k := 1; k < len(pairs); k++ {
 		for half := range 2 {
-			a, b := pairs[k-1].half(half), pairs[k].half(half)
+			a, b := view.Half(pairs[k-1], half), view.Half(pairs[k], half)
 			if a != nil && b != nil && (a.Theory == BothServed) != (b.Theory == BothServed) {
 				x, y := corner.X+side*vg.Length(k), corner.Y-side*vg.Length(half)/2
 				dc.StrokeLine2(stroke(ink, 1, 1.8), x, y, x, y-side/2)
@@ -189,19 +175,19 @@ func drawGuaranteeChanges(dc draw.Canvas, side vg.Length, corner vg.Point, pairs
 	}
 }
 
-// draw draws the cell with its upper left corner at the given point. The cell is undivided if its halves
+// drawPair draws the cell with its upper left corner at the given point. The cell is undivided if its halves
 // are equal or one is nil.
-func (p Pair) draw(dc draw.Canvas, f Format, at vg.Point, side vg.Length) {
+func drawPair(dc draw.Canvas, f Format, p Pair, at vg.Point, side vg.Length) {
 	whole := p[0] == nil || p[1] == nil || *p[0] == *p[1]
 	switch {
 	case p[0] == nil && p[1] == nil:
 		return
 	case whole:
-		p.half(0).draw(dc, vg.Rectangle{Min: vg.Point{X: at.X, Y: at.Y - side}, Max: vg.Point{X: at.X + side, Y: at.Y}}, f.Text*0.9)
+		drawStanding(dc, view.Half(p, 0), vg.Rectangle{Min: vg.Point{X: at.X, Y: at.Y - side}, Max: vg.Point{X: at.X + side, Y: at.Y}}, f.Text*0.9)
 	default:
 		for i, s := range p {
 			y := at.Y - side/2*vg.Length(i)
-			s.draw(dc, vg.Rectangle{Min: vg.Point{X: at.X, Y: y - side/2}, Max: vg.Point{X: at.X + side, Y: y}}, f.Text*0.8)
+			drawStanding(dc, s, vg.Rectangle{Min: vg.Point{X: at.X, Y: y - side/2}, Max: vg.Point{X: at.X + side, Y: y}}, f.Text*0.8)
 		}
 	}
 }
@@ -223,23 +209,4 @@ func (g panelGrid) alt(title string, maps []ToleranceMap) string {
 		}
 	}
 	return strings.TrimSuffix(b.String(), ";") + "."
-}
-
-// String returns the cell's code, such as RW, or RW/– if the halves differ. A ! follows a result that
-// differs from the guarantee. It returns "" if both halves are nil.
-func (p Pair) String() string {
-	word := func(s *Standing) string {
-		if s.differs() {
-			return s.Says + "!"
-		}
-		return s.Says
-	}
-	switch a, b := p.half(0), p.half(1); {
-	case a == nil:
-		return ""
-	case word(a) == word(b):
-		return word(a)
-	default:
-		return word(a) + "/" + word(b)
-	}
 }

@@ -4,11 +4,13 @@ import (
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"nines/analysis/internal/view"
 )
 
-// draw draws which requests succeeded under a fault, as a cell or half a cell of a fault tolerance map.
-func (s *Standing) draw(dc draw.Canvas, area vg.Rectangle, size vg.Length) {
-	fill, alpha, on := s.colors()
+// drawStanding draws which requests succeeded under a fault, as a cell or half a cell of a fault tolerance map.
+func drawStanding(dc draw.Canvas, s *Standing, area vg.Rectangle, size vg.Length) {
+	fill, alpha, on := standingColors(s)
 	if alpha > 0 {
 		dc.SetColor(fill.alpha(alpha))
 		dc.Fill(area.Path())
@@ -16,7 +18,7 @@ func (s *Standing) draw(dc draw.Canvas, area vg.Rectangle, size vg.Length) {
 	dc.SetLineStyle(stroke(axis, 1, 0.5))
 	dc.Stroke(area.Path())
 	text := s.Says
-	if s.differs() {
+	if view.Deviates(s) {
 		const in = 1.2
 		dc.SetLineStyle(stroke(alarm, 1, 2))
 		dc.Stroke(box(area.Min.X+in, area.Min.Y+in, area.Max.X-in, area.Max.Y-in))
@@ -26,12 +28,9 @@ func (s *Standing) draw(dc draw.Canvas, area vg.Rectangle, size vg.Length) {
 	drawText(dc, aligned(textStyle(on, size, font.WeightNormal), draw.XCenter), middle, text)
 }
 
-// differs reports whether the measured result differs from the protocol's guarantee.
-func (s *Standing) differs() bool { return !s.Agrees && s.Says != NotJudged }
-
-// colors returns the fill and text colours of a cell. Full availability is dark, partial availability is
+// standingColors returns the fill and text colours of a cell. Full availability is dark, partial availability is
 // lighter and none is blank, so the map is also readable in greyscale.
-func (s *Standing) colors() (fill tint, alpha float64, on tint) {
+func standingColors(s *Standing) (fill tint, alpha float64, on tint) {
 	switch s.Says {
 	case BothServed:
 		return palette[0], 1, paper
@@ -53,7 +52,7 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 			for _, p := range append(append([]Pair(nil), r.Killed...), r.Split...) {
 				for _, s := range p {
 					if s != nil {
-						seen[s.class()] = true
+						seen[standingClass(s)] = true
 					}
 				}
 			}
@@ -73,7 +72,7 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 				s := Standing{Says: says, Agrees: true}
 				area := c.Rectangle
 				area.Min.Y, area.Max.Y = area.Min.Y-1, area.Max.Y+1
-				s.draw(c, area, (c.Max.Y-c.Min.Y)*0.95)
+				drawStanding(c, &s, area, (c.Max.Y-c.Min.Y)*0.95)
 			}})
 		}
 	}
@@ -83,7 +82,7 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 // partServed is the legend class of all cells that show a percentage.
 const partServed = "%"
 
-func (s *Standing) class() string {
+func standingClass(s *Standing) string {
 	switch s.Says {
 	case BothServed, ReadsServed, WritesServed, NoneServed, MixedServed, NotJudged:
 		return s.Says

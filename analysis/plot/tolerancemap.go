@@ -1,11 +1,8 @@
 package plot
 
 import (
-	"cmp"
-	"slices"
-	"strconv"
-
 	"nines/analysis"
+	"nines/analysis/internal/view"
 )
 
 // A ToleranceMap shows the availability of one system at several cluster sizes, for each number of
@@ -15,135 +12,33 @@ type ToleranceMap struct {
 	Rows   []ToleranceRow
 }
 
-// A ToleranceRow holds the results for one cluster size.
-type ToleranceRow struct {
-	Nodes  int
-	Killed []Pair // indexed by killed nodes; the halves are leader alive, and leader killed
-	Split  []Pair // indexed by nodes on the leader's side, minus 1; the halves are that side, and the other
-	// Theory is the number of arbitrary node failures that the protocol tolerates, and Formula is the
-	// expression that gives it.
-	Theory  int
-	Formula string
-}
+// A ToleranceRow holds the results for one number of Nodes. Killed has a [Pair] for each number of killed nodes, and
+// Split one for each size of the leader's side, from 1. Theory and Formula say how many failures the protocol tolerates.
+type ToleranceRow = view.ToleranceRow
 
-// A Pair holds the two halves of a map cell. Either may be nil. For a leaderless system, the second half
-// of each Killed cell is nil.
-type Pair [2]*Standing
+// A Pair holds the two halves of a map cell, each a [Standing] or nil: leader alive and leader killed, or the leader's
+// side and the other.
+type Pair = view.Pair
 
-// A Standing says which requests succeeded under a fault, as a code short enough for a map cell.
-type Standing struct {
-	Says   string // one of the constants below, or the percentage of keys served, such as 67
-	Theory string // the code that the protocol's guarantee predicts
-	Agrees bool   // the result matches the prediction, including which keys were served
-	Why    string // the reason, if Says is NotJudged
-}
+// A Standing says which requests succeeded under a fault. Says is one of the codes below, or the percentage of keys
+// served. Theory is the code that the protocol's guarantee predicts, and Agrees is set if the result matches it.
+type Standing = view.Standing
 
 // The codes in a [Standing].
 const (
-	BothServed   = "RW" // both reads and writes succeeded
-	ReadsServed  = "R"
-	WritesServed = "W"
-	NoneServed   = "–"
-	MixedServed  = "~" // varied between nodes or over time, or reads and writes served different keys
-	NotJudged    = "?"
+	BothServed   = view.BothServed // both reads and writes succeeded
+	ReadsServed  = view.ReadsServed
+	WritesServed = view.WritesServed
+	NoneServed   = view.NoneServed
+	MixedServed  = view.MixedServed // varied between nodes or over time, or reads and writes served different keys
+	NotJudged    = view.NotJudged
 )
 
 // ToleranceMaps returns a map for each system that has fault tolerance results, in order of first
 // appearance.
-func ToleranceMaps(all []analysis.Summary) []ToleranceMap {
-	var maps []ToleranceMap
-	for _, s := range Systems(all) {
-		if len(s.Trials[0].Tolerance) == 0 {
-			continue
-		}
-		name := analysis.LabelWithout(&s.Trials[0].Facts, "nodes")
-		m := mergeCell(&maps, s, name, func(m *ToleranceMap) *System { return &m.System })
-		row := toleranceRow(s.Trusted())
-		at, _ := slices.BinarySearchFunc(m.Rows, row.Nodes, func(r ToleranceRow, n int) int { return cmp.Compare(r.Nodes, n) })
-		m.Rows = slices.Insert(m.Rows, at, row)
+func ToleranceMaps(all []analysis.Summary) (maps []ToleranceMap) {
+	for i, m := range view.Of(all).ToleranceSweeps() {
+		maps = append(maps, ToleranceMap{sweepSystem(all, i, m.Sweep, m.Status), m.Rows})
 	}
 	return maps
-}
-
-func toleranceRow(trials []*analysis.Summary) ToleranceRow {
-	f := &trials[0].Facts
-	n := len(f.Nodes)
-	row := ToleranceRow{Nodes: n, Killed: make([]Pair, n+1), Split: make([]Pair, max(0, n-1))}
-	if f.Tolerance != nil {
-		row.Theory, row.Formula = f.Tolerance.Killed, f.Tolerance.Formula
-	}
-	for _, t := range trials {
-		for i := range t.Tolerance {
-			row.add(&t.Tolerance[i])
-		}
-	}
-	return row
-}
-
-// add merges a result into its cell. A fault that both kills nodes and partitions the network has no
-// cell, and is ignored.
-func (r *ToleranceRow) add(v *analysis.Survival) {
-	living := 0
-	for _, s := range v.Sides {
-		if !s.Dead {
-			living++
-		}
-	}
-	switch {
-	case v.Split && len(v.Down) == 0 && living == 2:
-		first := 0
-		if v.Leader != "" && v.Sides[1].Leads {
-			first = 1
-		}
-		at := len(v.Sides[first].Nodes) - 1
-		if at < len(r.Split) {
-			r.Split[at][0] = mergeStandings(r.Split[at][0], standing(v, v.Sides[first]))
-			r.Split[at][1] = mergeStandings(r.Split[at][1], standing(v, v.Sides[1-first]))
-		}
-	case !v.Split && len(v.Down) < len(r.Killed) && len(v.Sides) > 0: // without a partition, Sides[0] holds the results of the surviving nodes
-		half := 0
-		if v.Leader != "" && slices.Contains(v.Down, v.Leader) {
-			half = 1
-		}
-		r.Killed[len(v.Down)][half] = mergeStandings(r.Killed[len(v.Down)][half], standing(v, v.Sides[0]))
-	}
-}
-
-func standing(v *analysis.Survival, s analysis.Side) *Standing {
-	if v.Unjudged != "" {
-		return &Standing{Says: NotJudged, Theory: NotJudged, Why: v.Unjudged}
-	}
-	says := MixedServed
-	if s.Reads.Partly+s.Writes.Partly == 0 {
-		says = servedCode(s.Reads.Served, s.Writes.Served, s.Reads.Keys)
-	}
-	return &Standing{Says: says, Theory: servedCode(s.Reads.Theory, s.Writes.Theory, s.Reads.Keys), Agrees: s.Reads.Agrees && s.Writes.Agrees}
-}
-
-// servedCode returns the code for the given numbers of readable and writable shards, out of keys.
-func servedCode(reads, writes, keys int) string {
-	switch {
-	case reads == keys && writes == keys:
-		return BothServed
-	case reads == keys && writes == 0:
-		return ReadsServed
-	case reads == 0 && writes == keys:
-		return WritesServed
-	case reads == 0 && writes == 0:
-		return NoneServed
-	case reads == writes:
-		return strconv.Itoa((200*reads + keys) / (2 * keys))
-	}
-	return MixedServed
-}
-
-// mergeStandings combines two results for the same cell. If they disagree, the cell is MixedServed.
-func mergeStandings(a, b *Standing) *Standing {
-	switch {
-	case a == nil || a.Says == NotJudged:
-		return b
-	case b.Says == NotJudged || *a == *b:
-		return a
-	}
-	return &Standing{Says: MixedServed, Theory: a.Theory, Agrees: a.Agrees && b.Agrees}
 }

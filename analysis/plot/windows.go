@@ -3,7 +3,6 @@ package plot
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -22,7 +21,7 @@ func Windows(all []analysis.Summary) (c Chart, ok bool) {
 	for i, s := range systems {
 		systems[i] = s.behind(metric.Worst1s)
 		for _, users := range []bool{true, false} {
-			if pts := windowCurve(s, users); len(pts) > 0 {
+			if pts := toXY(s.model().WindowCurve(users)); len(pts) > 0 {
 				lines = append(lines, windowLine{systems[i], users, pts})
 			}
 		}
@@ -48,37 +47,6 @@ type windowLine struct {
 	system System
 	users  bool
 	pts    []xy
-}
-
-func windowsOf(t *analysis.Summary, users bool) []analysis.Worst {
-	if users {
-		return t.Windows.Users
-	}
-	return t.Windows.Ops
-}
-
-// windowCurve returns the system's value at each window length that all the trials behind it have.
-func windowCurve(s System, users bool) (out []xy) {
-	like := metric.Worst1s
-	if users {
-		like = metric.UserUptime
-	}
-	trials := s.behind(like).Trials
-	for _, w := range windowsOf(trials[0], users) {
-		read := func(t *analysis.Summary) metric.Sample {
-			for _, other := range windowsOf(t, users) {
-				if other.Length == w.Length {
-					return metric.Of(other.Ratio)
-				}
-			}
-			return metric.None()
-		}
-		lacks := func(t *analysis.Summary) bool { return !read(t).Present() }
-		if v := s.model().Value(like.Metric().FromTrial(read)); v.Present() && !slices.ContainsFunc(trials, lacks) {
-			out = append(out, xy{float64(w.Length), v.Estimate})
-		}
-	}
-	return out
 }
 
 func drawWindows(dc draw.Canvas, f Format, lines []windowLine) {
@@ -129,7 +97,7 @@ func windowGrid(all []analysis.Summary) string {
 func windowTrials(systems []System) string {
 	least, most := math.MaxInt, 0
 	for _, s := range systems {
-		n := len(s.Trusted())
+		n := len(s.Trials)
 		least, most = min(least, n), max(most, n)
 	}
 	switch {

@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/impact"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
+	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
 	"nines/internal/test/golden"
@@ -20,13 +22,53 @@ func TestInvalidPointOfASweep(t *testing.T) {
 	for _, name := range []string{"timeouts", "blocking", "checkpoint"} {
 		t.Run(name, func(t *testing.T) {
 			all := slices.Clone(runs[name]())
-			all[0].Valid, all[0].Gates = false, []analysis.Gate{{Name: analysis.GateLag, Scoped: true}}
+			all[0] = withFlawIn(all[0], impact.OutageGroups())
 			got := summaryOf(t, all, View{})
 			messages.Check(t, name, got)
 			if n := strings.Count(got, "s†"); n != 1 {
 				t.Errorf("%d times are marked, want only that of the invalid trial:\n%s", n, got)
 			}
 		})
+	}
+}
+
+// withFlawIn returns a copy of a trial with a failed check that affects only some metrics.
+func withFlawIn(s analysis.Summary, groups []impact.MetricGroup) analysis.Summary {
+	s.Valid = false
+	s.Gates = []analysis.Gate{{Name: analysis.GateLag, Scoped: true}}
+	s.Impacts = nil
+	for _, group := range groups {
+		s.Impacts = append(s.Impacts, analysis.Impact{Checks: []string{analysis.GateLag}, Metrics: group})
+	}
+	s.Episodes = slices.Clone(s.Episodes)
+	for i := range s.Episodes {
+		s.Episodes[i].Impacts = s.Impacts
+	}
+	return s
+}
+
+func TestChartsKeepATrialWithAFlawInAnotherMetric(t *testing.T) {
+	for prefix, run := range map[string][]analysis.Summary{
+		"timeouts":  electionTimeoutRun(),
+		"in-doubt":  plottest.Blocking(),
+		"outage-":   plottest.Blocking(),
+		"tolerance": plottest.Tolerance(),
+	} {
+		describe := func(all []analysis.Summary) (text string) {
+			for _, c := range plot.All(all) {
+				if strings.HasPrefix(c.Name, prefix) {
+					text += c.Basis + " " + c.Alt + "\n"
+				}
+			}
+			return text
+		}
+		for _, all := range [][]analysis.Summary{slices.Clone(run), slices.Concat(run, run)} {
+			want := describe(all)
+			all[0] = withFlawIn(all[0], impact.LatencyGroups())
+			if got := describe(all); got != want || got == "" {
+				t.Errorf("%s: got\n%swant\n%s", prefix, got, want)
+			}
+		}
 	}
 }
 

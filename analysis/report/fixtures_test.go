@@ -136,11 +136,13 @@ func electionTimeoutRun() (all []analysis.Summary) {
 		}
 		changes, one, none := []int{2, 7, 2}[i], 1, 0
 		s.Changes = &changes
+		s.UnnecessaryElections = changes - 2
 		s.Episodes = nil
 		for _, fault := range []string{"kill(leader)", "isolate(leader)", "kill(leader)"} {
 			e := analysis.Episode{Fault: fault, Evidence: "injected", Outcome: analysis.Outcome{Changes: &none}}
 			if strings.HasPrefix(fault, "kill") {
 				e.Outcome.Changes = &one
+				e.LeaderDown = true
 				e.Out.Total = analysis.MS(election / time.Millisecond)
 			}
 			s.Episodes = append(s.Episodes, e)

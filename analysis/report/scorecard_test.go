@@ -81,6 +81,9 @@ func commitRow(name string, knee float64, inDoubt analysis.MS) scorecard.Row {
 
 func withViolation(r scorecard.Row, fault string) scorecard.Row {
 	s := injections(r.System, fault, 0)
+	if strings.HasPrefix(fault, "crash") {
+		s.Roles = nil // the synthetic trial records cut links for this fault too
+	}
 	s.Facts.Guarantees.Design.Synchronous = r.System == "3pc"
 	s.Verdict = analysis.VerdictIllegal
 	s.Checks = append(s.Checks, analysis.Check{Name: "atomic", Verdict: analysis.VerdictIllegal})

@@ -82,6 +82,10 @@ type Episode struct {
 	// older files.
 	Targets string `json:"targets,omitempty"`
 
+	// LeaderDown is set if the fault stopped a node that was a leader at the time, or any node of a system without
+	// leaders. It is false in older files.
+	LeaderDown bool `json:"leader_down,omitempty"`
+
 	// Operations is the planned maintenance that the fault consisted of. Its costs and OutsideSteps add up to the
 	// episode's write downtime and failed requests.
 	Operations   []Operation    `json:"operations,omitempty"`

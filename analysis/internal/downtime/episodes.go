@@ -26,6 +26,7 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 		if !t.Overlapped(f) {
 			e.Behind = f.Behind
 		}
+		e.LeaderDown = t.StoppedLeader(f)
 		e.InDoubt = t.inDoubt(doubts[k])
 		e.Orphaned = t.orphaned(doubts[k], f.Nodes)
 		requests := t.DueIn(f.Start, min(f.End, t.End))

@@ -1,17 +1,18 @@
 // Package faultwords names a fault in plain words: one-way(rest -> leader) is "Leader receives nothing".
-//
-// It reads the expression as package chaos records it, because the analysis may not import that package.
 package faultwords
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"nines/analysis/internal/record"
 )
 
 // Of returns the words for a fault. It returns the expression itself unless it has words for every part.
 func Of(expression string) string {
-	words, ok := together(expression)
+	words, ok := together(record.Parts(expression))
 	if !ok {
 		return expression
 	}
@@ -19,48 +20,41 @@ func Of(expression string) string {
 }
 
 var (
-	callForm = regexp.MustCompile(`^([a-z-]+)\((.*)\)$`)
 	nodeName = regexp.MustCompile(`^n\d+$`)
 	duration = regexp.MustCompile(`(^| |-)([\d.]+)(µs|ms|s|T)\b`)
 )
 
 // together describes faults that are joined by +.
-func together(expression string) (string, bool) {
+func together(calls []record.Part) (string, bool) {
 	var all []string
-	for _, part := range split(expression, " + ") {
-		words, ok := single(part)
+	for _, call := range calls {
+		words, ok := single(call)
 		if !ok {
 			return "", false
 		}
 		all = append(all, words)
 	}
-	return strings.Join(all, " and "), true
+	return strings.Join(all, " and "), len(all) > 0
 }
 
-func single(expression string) (string, bool) {
-	call := callForm.FindStringSubmatch(expression)
-	if call == nil || len(split(expression, " ")) > 1 { // a sequence has text between its calls
-		return "", false
-	}
-	if words, ok := wholeFaults[expression]; ok {
+func single(call record.Part) (string, bool) {
+	if words, ok := wholeFaults[call.Text]; ok {
 		return words, true
 	}
-	name := call[1]
-	args := split(call[2], ", ")
-	if name == "at" && len(args) == 2 {
-		words, ok := together(args[1])
-		when, known := failpoints[args[0]]
+	if call.Failpoint != "" {
+		words, ok := together(call.Inner)
+		when, known := failpoints[call.Failpoint]
 		return words + " " + when, ok && known
 	}
-	form, values := formOf(args)
-	template, ok := templates[name+"("+form+")"]
+	form, values := formOf(call)
+	template, ok := templates[call.Name+"("+form+")"]
 	return strings.NewReplacer(values...).Replace(template), ok
 }
 
 // formOf replaces the targets of a call by $A and $B, and its amounts by $1 and $2. It also returns each placeholder
 // followed by its words. A target without words, such as rest, stays as it is.
-func formOf(args []string) (form string, values []string) {
-	targets := split(args[0], " ")
+func formOf(call record.Part) (form string, values []string) {
+	targets := slices.Clone(call.Targets)
 	next := 'A'
 	for i, target := range targets {
 		words := nounOf(target)
@@ -72,7 +66,7 @@ func formOf(args []string) (form string, values []string) {
 		next++
 	}
 	form = strings.Join(targets, " ")
-	for i, amount := range args[1:] {
+	for i, amount := range call.Amounts {
 		placeholder := "$" + strconv.Itoa(i+1)
 		form += ", " + placeholder
 		values = append(values, placeholder, duration.ReplaceAllString(amount, "$1$2 $3"))
@@ -96,21 +90,4 @@ func nounOf(target string) string {
 		return "node " + target
 	}
 	return ""
-}
-
-// split divides text at the separators that are outside of all brackets.
-func split(text, separator string) (parts []string) {
-	var depth, start int
-	for i, r := range text {
-		switch {
-		case r == '(' || r == '{':
-			depth++
-		case r == ')' || r == '}':
-			depth--
-		case depth == 0 && i >= start && strings.HasPrefix(text[i:], separator):
-			parts = append(parts, text[start:i])
-			start = i + len(separator)
-		}
-	}
-	return append(parts, text[start:])
 }

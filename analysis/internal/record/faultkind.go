@@ -11,6 +11,9 @@ import (
 	"nines/results"
 )
 
+// This is the only file of the analysis that parses the text of a fault. Where a trial records what a fault did, such
+// as the nodes that it stopped, decide by that instead.
+
 // faultToken matches the parts of a fault's text that show its structure: a quoted string, the start of a
 // call, the option graceful, and a closing parenthesis.
 var faultToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[a-z-]*\(|graceful|\)`)
@@ -18,6 +21,17 @@ var faultToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[a-z-]*\(|graceful|\)`)
 // FaultClasses returns the class of each call in an injected fault. Of a random choice, only the fault that
 // was picked counts.
 func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
+	_, classes = injectedCalls(f)
+	return classes
+}
+
+// transfers counts the leadership transfers in an injected fault. No event tells a transfer from an election.
+func transfers(f *bench.Interval) int {
+	names, _ := injectedCalls(f)
+	return len(slices.DeleteFunc(names, func(name string) bool { return name != "transfer-leader" }))
+}
+
+func injectedCalls(f *bench.Interval) (names []string, classes []faultkind.Class) {
 	depth, skipBelow := 0, -1
 	restart := -1 // the index of the latest restart
 	for _, token := range faultToken.FindAllString(f.Fault+" "+f.Picked, -1) {
@@ -33,6 +47,7 @@ func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
 			if name == "restart" {
 				restart = len(classes)
 			}
+			names = append(names, name)
 			classes = append(classes, faultkind.ClassOf(name))
 		case token == ")":
 			if depth--; depth == skipBelow {
@@ -42,7 +57,7 @@ func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
 			classes[restart].Restart = faultkind.ClassOf("stop").Restart
 		}
 	}
-	return classes
+	return names, classes
 }
 
 // HasClass reports whether the class of any call in a fault passes a test.
@@ -176,4 +191,55 @@ func Normalize(fault, like string) string {
 // SameKinds reports whether two faults are simultaneous calls of the same kinds in the same order.
 func SameKinds(a, b string) bool {
 	return slices.EqualFunc(simultaneousCalls(a), simultaneousCalls(b), func(x, y call) bool { return x.kind == y.kind })
+}
+
+// A Part is one of the faults that an expression injects at the same time.
+type Part struct {
+	Text    string
+	Name    string
+	Targets []string // the words of the first argument, including the separators | and ->
+	Amounts []string // the other arguments
+
+	Failpoint string // for a call of at, which has neither targets nor amounts
+	Inner     []Part // what it injects there
+}
+
+var callForm = regexp.MustCompile(`^([a-z-]+)\((.*)\)$`)
+
+// Parts returns the parts of a fault that are joined by +. It returns nil for a sequence, and for text that is not
+// a fault as package chaos records it.
+func Parts(fault string) (parts []Part) {
+	for _, part := range split(fault, " + ") {
+		match := callForm.FindStringSubmatch(part)
+		if match == nil || len(split(part, " ")) > 1 { // a sequence has text between its calls
+			return nil
+		}
+		c := Part{Text: part, Name: match[1]}
+		if args := split(match[2], ", "); c.Name == "at" && len(args) == 2 {
+			c.Failpoint = args[0]
+			c.Inner = Parts(args[1])
+		} else {
+			c.Targets = split(args[0], " ")
+			c.Amounts = args[1:]
+		}
+		parts = append(parts, c)
+	}
+	return parts
+}
+
+// split divides text at the separators that are outside of all brackets.
+func split(text, separator string) (parts []string) {
+	var depth, start int
+	for i, r := range text {
+		switch {
+		case r == '(' || r == '{':
+			depth++
+		case r == ')' || r == '}':
+			depth--
+		case depth == 0 && i >= start && strings.HasPrefix(text[i:], separator):
+			parts = append(parts, text[start:i])
+			start = i + len(separator)
+		}
+	}
+	return append(parts, text[start:])
 }

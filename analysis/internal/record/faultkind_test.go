@@ -1,6 +1,7 @@
 package record
 
 import (
+	"strings"
 	"testing"
 
 	"nines/bench"
@@ -48,4 +49,19 @@ func TestQuotedTextIsNoCall(t *testing.T) {
 			t.Errorf("%s: want %t", fault, want)
 		}
 	}
+}
+
+func FuzzParts(f *testing.F) {
+	for _, fault := range []string{"kill(n1) + delay({n2, n3} -> rest, 1ms)", "at(voted, kill(coordinator))", "a(), b()", "a()) + (", ""} {
+		f.Add(fault)
+	}
+	f.Fuzz(func(t *testing.T, fault string) {
+		var parts []string
+		for _, c := range Parts(fault) {
+			parts = append(parts, c.Text)
+		}
+		if parts != nil && strings.Join(parts, " + ") != fault {
+			t.Errorf("%q has the parts %q", fault, parts)
+		}
+	})
 }

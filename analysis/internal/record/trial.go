@@ -22,6 +22,8 @@ type Trial struct {
 	// Leaders has one entry for each shard of Facts.Shards, or one for all nodes of a system that is not sharded. It
 	// is empty if each node is a shard.
 	Leaders []*Leadership
+
+	stops []stop
 }
 
 // New indexes the faults and events of an input. It leaves the caller's data as it is.
@@ -36,6 +38,7 @@ func New(in Input) *Trial {
 		Spans: spans(in.Faults, in.Facts.Duration),
 	}
 	t.Leaders = t.leaderships()
+	t.stops = t.findStops()
 	return t
 }
 

@@ -97,7 +97,7 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	}
 	// Omit the bar chart for a saturation search or a sweep of election timeouts, where its many bars
 	// would obscure the main result.
-	if r.Run.Purpose == view.Measurement && r.Search == nil && len(plot.TimeoutCurves(r.Summaries)) == 0 {
+	if r.Run.Purpose == view.Measurement && r.Search == nil && len(r.Run.TimeoutSweeps()) == 0 {
 		p.Board = boardOf(r.Run, r.Summaries)
 		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() }) || r.LeadsWithFaultTable()
 	}

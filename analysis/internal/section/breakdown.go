@@ -167,7 +167,7 @@ func burnRateAlerts(r *Report) Table {
 	t := newTable("Burn-rate alerts", 3, nameColumn("system"), nameColumn("SLO"), nameColumn("alert").defined(term), nameColumn("long / short window"),
 		numberColumn("times fired").defined(term), numberColumn("time firing").defined(term), numberColumn("faults detected").defined(term), numberColumn("median time to fire").defined(term))
 	for _, s := range r.Run.Cells {
-		trial := typical(s)
+		trial := s.TypicalFor(metric.SuccessRatio)
 		status, injected := view.StatusOf(trial), 0
 		for _, e := range trial.Episodes {
 			if e.NA == "" {

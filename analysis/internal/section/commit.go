@@ -5,14 +5,10 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"time"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
-	"nines/internal/base/quantity"
-	"nines/results"
 )
 
 // commitCost compares the measured cost of a transaction with the protocol's formula and with its
@@ -56,40 +52,55 @@ func commitCostAnswer(r *Report) []Table {
 	return []Table{t.pivot("Messages per transaction, by number of participants", 0, 2), t.pivot("Forced writes per transaction, by number of participants", 0, 5)}
 }
 
-// blocking shows how long participants stay in doubt for each length of coordinator downtime. It
-// is shown if a matrix varies the length of the fault.
-func blocking(r *Report) Table {
-	term := InDoubt.Term()
-	t := newTable("Time in doubt while the coordinator is down", 2, nameColumn("system"), nameColumn("coordinator down for"), numberColumn("n").defined(Episode.Term()))
-	for _, heading := range []string{"median", "max", "locks held", "other transactions waiting", "their locks held"} {
-		t.Columns = append(t.Columns, numberColumn("time in doubt").headed(heading).defined(term))
-	}
-	for _, c := range plot.DoubtCurves(r.Summaries) {
-		for _, p := range c.Points {
-			validity := pointValidity(c.System, metric.InDoubt, func(f *results.Facts) bool {
-				down, _ := quantity.Duration(setting(f, "for")) // a curve has only trials for which this succeeds
-				return float64(down)/float64(time.Millisecond) == p.Down
-			})
-			keySeconds := func(keyMS []float64) Cell {
-				v := view.MedianOf(metric.KeySeconds, keyMS, validity)
-				v.Estimate /= 1000
-				return value(v)
-			}
-			longest := view.MedianOf(metric.Milliseconds, p.Longest, validity)
-			t.add(text(c.Name), text(millis(p.Down)), count(len(p.Longest)), value(longest), value(longest.Max()),
-				keySeconds(p.Locks), value(view.MedianOf(metric.Count, p.Txns, validity)), keySeconds(p.Waited))
+// doubtWords are the parts of the tables of times in doubt that depend on what the fault did.
+type doubtWords struct{ title, length, byLength, coordinator, others string }
+
+func doubtWordsFor(sweeps []view.DoubtSweep) doubtWords {
+	if view.CoordinatorsWereDown(sweeps) {
+		return doubtWords{
+			title:       "Time in doubt while the coordinator is down",
+			length:      "coordinator down for",
+			byLength:    "by how long the coordinator was down",
+			coordinator: "coordinator was down",
+			others: "Other transactions have a live coordinator but need the dead node, and wait for its vote until a timeout aborts them. " +
+				"That happens with every protocol.",
 		}
 	}
-	t.note("Each episode contributes the longest time for which a participant was in doubt about a transaction whose coordinator was down. Locks held are keys multiplied by time, in the median episode.")
-	t.note("Other transactions have a live coordinator but need the dead node, and wait for its vote until a timeout aborts them. That happens with every protocol.")
+	return doubtWords{
+		title:       "Time in doubt by length of the fault",
+		length:      "fault length",
+		byLength:    "by length of the fault",
+		coordinator: "coordinator was a target of the fault",
+		others:      "Other transactions were in doubt although their coordinator was not a target.",
+	}
+}
+
+// blocking shows how long participants stay in doubt, if a matrix varies the length of a fault.
+func blocking(r *Report) Table {
+	sweeps := r.Run.DoubtSweeps()
+	words := doubtWordsFor(sweeps)
+	t := newTable(words.title, 2, nameColumn("system"), nameColumn(words.length), numberColumn("n").defined(Episode.Term()))
+	for _, heading := range []string{"median", "max", "locks held", "other transactions waiting", "their locks held"} {
+		t.Columns = append(t.Columns, numberColumn("time in doubt").headed(heading).defined(InDoubt.Term()))
+	}
+	for _, w := range sweeps {
+		for _, p := range w.Points {
+			t.add(text(w.Name), text(millis(p.Length)), count(p.Longest.N), value(p.Longest), value(p.Longest.Max()),
+				value(p.Locks), value(p.Others), value(p.OtherLocks))
+		}
+	}
+	t.note("Each episode contributes the longest time for which a participant was in doubt about a transaction whose " + words.coordinator +
+		". Locks held are keys multiplied by time, in the median episode.")
+	t.note(words.others)
 	return t
 }
 
 func blockingAnswer(r *Report) []Table {
-	byDowntime := blocking(r).pivot("Longest time in doubt, by how long the coordinator was down", 0, 4)
-	if len(byDowntime.Rows) == 0 {
+	words := doubtWordsFor(r.Run.DoubtSweeps())
+	byLength := blocking(r).pivot("Longest time in doubt, "+words.byLength, 0, 4)
+	if len(byLength.Rows) == 0 {
 		return nil
 	}
-	byDowntime.note("This counts only the transactions whose own coordinator was down.")
-	return []Table{transactions(r.Run, r.Run.Systems), byDowntime}
+	byLength.note("This counts only the transactions whose own " + words.coordinator + ".")
+	return []Table{transactions(r.Run, r.Run.Systems), byLength}
 }

@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
 	"nines/results"
@@ -180,7 +179,7 @@ const listedEpisodes = 50
 // faultParts returns one part of the report for each step of the fault schedule, with tables of its
 // outcomes and its individual injections.
 func faultParts(r *Report) (parts []Part) {
-	for _, step := range plot.Steps(r.Summaries) {
+	for _, step := range r.Run.Steps() {
 		tables := slices.Concat(
 			[]Table{outcomes(r.Run, step)},
 			operationSteps(r.Run, step),
@@ -191,7 +190,7 @@ func faultParts(r *Report) (parts []Part) {
 	return parts
 }
 
-func outcomes(run *view.Run, step plot.Step) Table {
+func outcomes(run *view.Run, step view.Step) Table {
 	t := newTable("Outcome", 1, nameColumn("system"), proseColumn("outcome"))
 	for _, s := range run.Cells {
 		in := s.Select(step.Is)
@@ -221,7 +220,7 @@ func outcomeCell(in view.Injections, leaderChanges bool) Cell {
 
 // eachListed calls visit for up to [listedEpisodes] injections of a fault step per system, and adds a
 // note on how many were omitted.
-func (t *Table) eachListed(run *view.Run, step plot.Step, visit func(*metric.Episode)) {
+func (t *Table) eachListed(run *view.Run, step view.Step, visit func(*metric.Episode)) {
 	unlisted := 0
 	for _, s := range run.Cells {
 		all := s.Select(step.Is).Episodes
@@ -235,7 +234,7 @@ func (t *Table) eachListed(run *view.Run, step plot.Step, visit func(*metric.Epi
 	}
 }
 
-func everyEpisode(run *view.Run, step plot.Step) Table {
+func everyEpisode(run *view.Run, step view.Step) Table {
 	shown := metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.SuccessRatio, metric.LatencyP99, metric.ErrorRate, metric.Recovery)
 	if run.Any(record.ReportsDoubt) {
 		shown = append(shown, metrics(metric.InDoubt, metric.LockedKeys)...)
@@ -260,7 +259,7 @@ func everyEpisode(run *view.Run, step plot.Step) Table {
 	return t.pruned()
 }
 
-func evidence(run *view.Run, step plot.Step) Table {
+func evidence(run *view.Run, step view.Step) Table {
 	t := newTable("Evidence that the fault took effect", 2, nameColumn("trial"), numberColumn("injected at"), proseColumn("evidence"))
 	t.eachListed(run, step, func(e *metric.Episode) {
 		seen := text(e.Evidence)
@@ -272,20 +271,20 @@ func evidence(run *view.Run, step plot.Step) Table {
 	return t
 }
 
-func typicalEpisodeByNode(run *view.Run, step plot.Step) Table {
+func typicalEpisodeByNode(run *view.Run, step view.Step) Table {
 	outage, slo := numberColumn("").defined(Outage.Term()), metricColumn(metric.SLOOutage.Metric())
 	t := newTable("Longest outage of each node in the median episode", 2, nameColumn("system"), nameColumn("node"),
 		outage.headed("before healing"), outage.headed("after healing"), slo.headed("SLO outage before healing"), slo.headed("SLO outage after healing"))
 	for _, s := range run.Cells {
-		o := plot.TypicalOccurrence(plot.System{Trials: s.Trials}.Occurrences(step))
-		if o == nil {
+		used, status := s.Select(step.Is).Used()
+		if len(used) == 0 {
 			continue
 		}
-		for _, n := range o.Episode.ByNode {
+		for _, n := range view.TypicalEpisode(used).ByNode {
 			cells := []Cell{systemCell(s), text(n.Node)}
 			for _, g := range []analysis.Outage{n.Inject.Gap, n.Heal.Gap, n.Inject.SLO, n.Heal.SLO} {
 				v := view.Single(metric.Milliseconds, metric.Observed(g.Length, g.Censored))
-				cells = append(cells, value(v).with(view.StatusOf(o.Trial)))
+				cells = append(cells, value(v).with(status))
 			}
 			t.add(cells...)
 		}

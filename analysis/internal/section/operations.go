@@ -10,7 +10,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 )
 
 func hasOperations(e metric.Episode) bool { return len(e.Operations) > 0 }
@@ -145,7 +144,7 @@ func costCells(e *metric.Episode, c *analysis.OperationCost, partial bool) []Cel
 }
 
 // everyOperation lists the operations of a fault step.
-func everyOperation(run *view.Run, step plot.Step) Table {
+func everyOperation(run *view.Run, step view.Step) Table {
 	t := newTable("Every operation", 2, nameColumn("trial"), numberColumn("began at"), proseColumn("status"))
 	t.Columns = append(t.Columns, costColumns(run)...)
 	t.addColumns(EstimateOnly, metrics(metric.LeaderChanges, metric.OperationDuration, metric.FullRedundancy))
@@ -179,7 +178,7 @@ func everyOperation(run *view.Run, step plot.Step) Table {
 
 // operationSteps has a table for each system with the steps of one injection: the first that did not finish, or
 // else the median one.
-func operationSteps(run *view.Run, step plot.Step) (all []Table) {
+func operationSteps(run *view.Run, step view.Step) (all []Table) {
 	downtime := run.DowntimeMetric().Metric()
 	for _, s := range run.Cells {
 		episodes := slices.DeleteFunc(s.Select(step.Is).Episodes, func(e metric.Episode) bool { return !hasOperations(e) })

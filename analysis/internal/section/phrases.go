@@ -10,9 +10,9 @@ import (
 	"unicode/utf8"
 
 	"nines/analysis"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/analysis/txn"
 	"nines/internal/base/humanize"
 	"nines/results"
@@ -39,7 +39,7 @@ func withFullStop(s string) string { return strings.TrimSuffix(s, ".") + "." }
 // duration formats a configured time: 100 ms, 1.5 s.
 func duration(d time.Duration) string { return millis(float64(d) / float64(time.Millisecond)) }
 
-func millis[T ~float64](ms T) string { return humanize.Trim(plot.Time(analysis.MS(ms))) }
+func millis[T ~float64](ms T) string { return humanize.Trim(number.Text(analysis.MS(ms))) }
 
 // FaultName is a fault with its scheduled length: kill(leader) for 3 s.
 func FaultName(f view.Fault) string {
@@ -54,14 +54,16 @@ func TrialName(s *analysis.Summary) string {
 	return fmt.Sprintf("%s #%d", s.Facts.System, s.Facts.Repeat)
 }
 
-func trialCell(s *analysis.Summary) Cell { return Cell{Text: TrialName(s), System: plot.BaseName(s)} }
+func trialCell(s *analysis.Summary) Cell {
+	return Cell{Text: TrialName(s), System: view.BaseName(&s.Facts)}
+}
 
 // systemsOf names the systems of some trials, or counts them if there are many.
 func systemsOf(trials []*analysis.Summary) string {
 	const most = 6
 	var names []string
 	for _, t := range trials {
-		names = appendNew(names, plot.BaseName(t))
+		names = appendNew(names, view.BaseName(&t.Facts))
 	}
 	if len(names) > most {
 		return humanize.Count(len(names), "system")
@@ -155,27 +157,13 @@ func verdictCell(v analysis.Verdict) Cell {
 	return Cell{Text: "inconclusive", Severity: view.Warning}
 }
 
-// setting returns a trial's value on the matrix axis that has any of the given names, or "" if there is
-// no such axis.
-func setting(f *results.Facts, axis ...string) string {
-	for _, v := range f.Variant {
-		if slices.Contains(axis, v.Name) {
-			return v.Value
-		}
-	}
-	return ""
-}
-
 // varies reports whether the trials differ on a matrix axis.
 func (r *Report) varies(axis ...string) bool {
 	var seen []string
 	for _, t := range r.Run.Trials {
-		if v := setting(&t.Facts, axis...); v != "" {
+		if v := view.Setting(&t.Facts, axis...); v != "" {
 			seen = appendNew(seen, v)
 		}
 	}
 	return len(seen) > 1
 }
-
-// typical returns the trial that represents a system where only one can be shown.
-func typical(s *view.System) *analysis.Summary { return plot.System{Trials: s.Trials}.Typical() }

@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/analysis/saturation"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
@@ -171,31 +170,31 @@ func kneeTable(r saturation.Report) Table {
 	t.note(fmt.Sprintf("The knee is the highest request rate at which the p99 response time stayed within %s and the backlog did not grow. Its range allows for noise. Response times are medians of the trials at the knee.", duration(r.Search.SLO)))
 	for _, y := range r.Systems {
 		k, u := y.Knee, y.USL
-		var latency, peak, fit plot.Mark
+		var latency, peak, fit view.Status
 		for _, o := range y.AtKnee() {
-			latency = plot.Worse(latency, plot.PointMark(o.Standing))
+			latency = max(latency, view.StatusOfPoint(o.Standing))
 		}
 		for _, c := range y.Closed {
 			if c.Failure == "" {
-				fit = plot.Worse(fit, plot.PointMark(c.Standing))
+				fit = max(fit, view.StatusOfPoint(c.Standing))
 			}
 			if c.Sessions == y.PeakAt {
-				peak = plot.PointMark(c.Standing)
+				peak = view.StatusOfPoint(c.Standing)
 			}
 		}
-		found := func(unit metric.Unit, x float64, ok bool, mark plot.Mark) Cell {
+		found := func(unit metric.Unit, x float64, ok bool, status view.Status) Cell {
 			if !ok || math.IsNaN(x) {
 				return absent(metric.NotObserved)
 			}
-			return exact(unit, x).with(statusOf(mark))
+			return exact(unit, x).with(status)
 		}
 		confirming := count(k.Held)
 		confirming.Value.Base, confirming.OfBase = float64(k.Tried), true
 		peaks := u.PeakN > 0 && !math.IsInf(u.PeakN, 0)
 		t.add(text(y.Name), kneeCell(y),
 			found(metric.Milliseconds, float64(y.P50), k.Rate > 0, latency), found(metric.Milliseconds, float64(y.P99), k.Rate > 0, latency),
-			found(metric.PerSecond, k.Above, k.Above > 0 && k.Limit != saturation.ByGenerator, ""), confirming,
-			found(metric.PerSecond, y.Peak, y.Peak > 0, peak), found(metric.Count, float64(y.PeakAt), y.Peak > 0, ""),
+			found(metric.PerSecond, k.Above, k.Above > 0 && k.Limit != saturation.ByGenerator, view.Valid), confirming,
+			found(metric.PerSecond, y.Peak, y.Peak > 0, peak), found(metric.Count, float64(y.PeakAt), y.Peak > 0, view.Valid),
 			found(metric.Plain, u.Sigma, u.Lambda != 0, fit), found(metric.Plain, u.Kappa, u.Lambda != 0, fit),
 			found(metric.PerSecond, u.PeakX, peaks, fit), found(metric.Count, math.Round(u.PeakN), peaks, fit))
 		if u.Doubt != "" {
@@ -214,7 +213,7 @@ func searchPoints(r *Report) Table {
 	t.addColumns(EstimateOnly, metrics(metric.Throughput, metric.ResponseP50, metric.ResponseP99))
 	t.Columns = append(t.Columns, numberColumn("backlog growth").defined(Knee.Term()), numberColumn("CPU time of others"), proseColumn("outcome"))
 	add := func(system, point string, standing saturation.Standing, throughput float64, p50, p99 analysis.MS, growth, noise Cell, outcome string) {
-		status := statusOf(plot.PointMark(standing))
+		status := view.StatusOfPoint(standing)
 		t.add(text(system), text(point), exact(metric.PerSecond, throughput).with(status), exact(metric.Milliseconds, p50).with(status), exact(metric.Milliseconds, p99).with(status), growth.with(status), noise, text(outcome))
 	}
 	for _, y := range r.Search.Systems {

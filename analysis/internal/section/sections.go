@@ -11,7 +11,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/results"
@@ -121,7 +120,7 @@ type Part struct {
 	Section string
 	Place   Place
 	Title   string       // the name of the part's fault or system, if it has one
-	Step    *plot.Step   // if the part is about one fault step
+	Step    *view.Step   // if the part is about one fault step
 	System  *view.System // if the part is about one system
 	Tables  []Table
 }

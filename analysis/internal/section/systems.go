@@ -171,7 +171,7 @@ func everyTrial(r *Report) Table {
 func systemParts(r *Report) (parts []Part) {
 	for _, s := range r.Run.Cells {
 		parts = append(parts, Part{Title: s.Name + ": latency breakdown and checks", System: s, Tables: []Table{
-			latencyBreakdown(typical(s)), consistencyChecks(s), validityChecks(s),
+			latencyBreakdown(s.TypicalFor(metric.ResponseP99)), consistencyChecks(s), validityChecks(s),
 		}})
 	}
 	return parts

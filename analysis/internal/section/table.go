@@ -4,11 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
-	"nines/results"
 )
 
 // A Table is a grid of typed cells under a title.
@@ -142,17 +139,6 @@ func (c Cell) with(status view.Status) Cell {
 	v.Validity.Status = status
 	c.Value = &v
 	return c
-}
-
-// statusOf converts a chart's validity mark to the equivalent status of a table cell.
-func statusOf(m plot.Mark) view.Status {
-	return map[plot.Mark]view.Status{plot.MarkUnverified: view.Unverified, plot.MarkInvalid: view.Invalid, plot.MarkIllegal: view.Violated}[m]
-}
-
-// pointValidity is the validity of one point of a curve, which consists of the trials that match.
-func pointValidity(curve plot.System, similar metric.ID, match func(*results.Facts) bool) view.Validity {
-	trials := slices.DeleteFunc(slices.Clone(curve.Trials), func(t *analysis.Summary) bool { return !match(&t.Facts) })
-	return view.Validity{Status: statusOf(plot.System{Trials: trials}.Mark()), Reasons: view.NewSystem(curve.Name, trials).ReasonsLike(similar)}
 }
 
 func nameColumn(heading string) Column { return Column{Heading: heading, Kind: Name} }

@@ -9,33 +9,32 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/internal/base/humanize"
 )
 
 // tolerance shows how many nodes may be killed, which side of a network partition stays
 // available, and whether both agree with the protocol's guarantees.
 func tolerance(r *Report) []Table {
-	maps := plot.ToleranceMaps(r.Summaries)
+	maps := r.Run.ToleranceSweeps()
 	if len(maps) == 0 {
 		return nil
 	}
-	killed := toleranceGrid("Operations available, by number of killed nodes", maps, 0, func(r plot.ToleranceRow) []plot.Pair { return r.Killed })
-	killed.note("RW: reads and writes. R or W: only those. A number: percentage of the keys. " + plot.NoneServed + ": nothing. " + plot.MixedServed + ": inconsistent. " +
-		plot.NotJudged + ": not evaluated. !: differs from the guarantee. Two entries mean that the leader survived / that it was killed.")
+	killed := toleranceGrid("Operations available, by number of killed nodes", maps, 0, func(r view.ToleranceRow) []view.Pair { return r.Killed })
+	killed.note("RW: reads and writes. R or W: only those. A number: percentage of the keys. " + view.NoneServed + ": nothing. " + view.MixedServed + ": inconsistent. " +
+		view.NotJudged + ": not evaluated. !: differs from the guarantee. Two entries mean that the leader survived / that it was killed.")
 	killed.note("Tolerated failures: how many nodes, whichever they are, may fail with every key still readable and writable, according to the protocol.")
 	for _, m := range maps {
-		if t := m.Trials[0].Facts.Tolerance; t != nil {
+		if t := m.Cells[0].Facts().Tolerance; t != nil {
 			killed.note(m.Name + ": " + t.Formula + " (" + t.Source + ").")
 		}
 	}
-	split := toleranceGrid("Operations available in a network partition, by nodes on the leader's side", maps, 1, func(r plot.ToleranceRow) []plot.Pair { return r.Split })
+	split := toleranceGrid("Operations available in a network partition, by nodes on the leader's side", maps, 1, func(r view.ToleranceRow) []view.Pair { return r.Split })
 	split.drop(2)
 	split.note("Each entry is the leader's side / the other side. In a sharded system it is the first side / the other side.")
 	return []Table{killed, split, deviations(r.Run), notEvaluated(r.Run)}
 }
 
-func toleranceGrid(title string, maps []plot.ToleranceMap, first int, pairs func(plot.ToleranceRow) []plot.Pair) Table {
+func toleranceGrid(title string, maps []view.ToleranceSweep, first int, pairs func(view.ToleranceRow) []view.Pair) Table {
 	t := newTable(title, 2, nameColumn("system"), nameColumn("nodes"), numberColumn("tolerated failures").defined(FaultTolerance.Term()))
 	widest := 0
 	for _, m := range maps {
@@ -49,7 +48,7 @@ func toleranceGrid(title string, maps []plot.ToleranceMap, first int, pairs func
 	for _, m := range maps {
 		for _, r := range m.Rows {
 			cells := make([]Cell, len(t.Columns))
-			cells[0], cells[1], cells[2] = text(m.Name).with(statusOf(m.Mark())), text(strconv.Itoa(r.Nodes)), count(r.Theory)
+			cells[0], cells[1], cells[2] = text(m.Name).with(m.Status), text(strconv.Itoa(r.Nodes)), count(r.Theory)
 			for i, p := range pairs(r) {
 				cells[3+i] = text(p.String())
 			}

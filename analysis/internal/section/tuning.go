@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/internal/base/humanize"
 	"nines/results"
 )
@@ -16,33 +16,25 @@ import (
 // timeouts shows the trade-off of the election timeout, if a matrix varies it.
 func timeouts(r *Report) Table {
 	downtime := metricColumn(metric.Downtime.Metric())
+	term := Term{ID: "unnecessary-election", Name: "Unnecessary election", Definition: unnecessaryElections}
 	t := newTable("Election timeouts", 2, nameColumn("system"), nameColumn("election timeout"), nameColumn("heartbeat"), numberColumn("leader crashes"),
-		downtime.headed("median downtime"), downtime.headed("max downtime"), numberColumn("unnecessary elections per hour"))
-	for _, c := range plot.TimeoutCurves(r.Summaries) {
-		for _, p := range c.Points {
-			validity := pointValidity(c.System, metric.Downtime, func(f *results.Facts) bool {
-				return f.Election == p.Election && f.ElectionMax == p.ElectionMax && f.Heartbeat == p.Heartbeat
-			})
-			var outages []metric.Sample
-			for _, ms := range p.Out {
-				outages = append(outages, metric.Observed(ms, p.Censored))
-			}
-			out, hourly := view.MedianOfSamples(metric.Milliseconds, outages, validity), view.Exact(metric.Plain, p.Hourly())
-			hourly.Validity = validity
-			hourly.Floor = 3 / p.Hours // the rule of three
-			t.add(text(c.Name), text(humanize.Range(p.Election, p.ElectionMax)), text(humanize.Span(p.Heartbeat)), count(len(p.Out)), value(out), value(out.Max()), value(hourly))
+		downtime.headed("median downtime"), downtime.headed("max downtime"), numberColumn("unnecessary elections per hour").defined(term))
+	for _, w := range r.Run.TimeoutSweeps() {
+		for _, p := range w.Points {
+			t.add(text(w.Name), text(timeoutOf(p)), text(humanize.Span(p.Heartbeat)),
+				count(p.Downtime.N), value(p.Downtime), value(p.Downtime.Max()), value(p.Elections))
 		}
 	}
 	t.note(unnecessaryElections)
 	for _, s := range r.Run.Cells {
-		if f := s.Facts(); setting(f, "timing") != "" {
+		if f := s.Facts(); view.Setting(f, "timing") != "" {
 			t.note(fmt.Sprintf("In the other tables, %s has an election timeout of %s.", s.Name, humanize.Range(f.Election, f.ElectionMax)))
 		}
 	}
 	return t
 }
 
-const unnecessaryElections = "An election is unnecessary if no node had stopped. If none was seen, the rate is a 95% upper bound."
+const unnecessaryElections = "An election is unnecessary if the leader and a majority were running, and no transfer was requested. If none was seen, the rate is a 95% upper bound."
 
 func timeoutAnswer(r *Report) []Table {
 	t := timeouts(r)
@@ -51,23 +43,47 @@ func timeoutAnswer(r *Report) []Table {
 	return []Table{t.pivot("Median downtime after a leader crash, by election timeout", 0, 4), elections}
 }
 
-// timeoutAdvice names the shortest safe election timeout of each system whose trials are valid.
+func timeoutOf(p view.TimeoutPoint) string { return humanize.Range(p.Election, p.ElectionMax) }
+
+// timeoutAdvice names the shortest stable election timeout of each system, or says why the run shows none. Systems
+// with the same result share a message.
 func timeoutAdvice(r *Report) (all []Message) {
-	for _, c := range plot.TimeoutCurves(r.Summaries) {
-		if !c.Mark().Trusted() || len(c.Points) == 0 {
-			continue
+	names := map[string][]string{} // by text
+	for _, w := range r.Run.TimeoutSweeps() {
+		m := stabilityOf(w)
+		if m.Text != "" {
+			all = appendNew(all, m)
+			names[m.Text] = append(names[m.Text], w.Name)
 		}
-		m := Message{Severity: view.Warning, Label: c.Name, Text: "on this network, even the longest election timeout tested caused unnecessary elections."}
-		if at := c.Edge(); at >= 0 {
-			timeout := humanize.Range(c.Points[at].Election, c.Points[at].ElectionMax)
-			m.Severity, m.Text = view.Info, "on this network, "+timeout+" is the shortest election timeout tested that caused no unnecessary election."
-			if at == 0 {
-				m.Text = "on this network, even the shortest election timeout tested, " + timeout + ", caused no unnecessary election."
-			}
-		}
-		all = append(all, m)
+	}
+	for i, m := range all {
+		all[i].Label = humanize.All(names[m.Text])
 	}
 	return all
+}
+
+func stabilityOf(w view.TimeoutSweep) Message {
+	shortest := w.Points[0]
+	longest := w.Points[len(w.Points)-1]
+	m := Message{Severity: view.Info}
+	switch stability, at := w.Stability(); {
+	case stability == view.StableFromPoint:
+		m.Text = "on this network, " + timeoutOf(w.Points[at]) + " is the shortest election timeout tested that caused no unnecessary election."
+	case stability == view.NeverUnstable && shortest.Stall > 0:
+		m.Text = fmt.Sprintf("stalls of up to %s caused no unnecessary election, even at a timeout of %s. To find the limit, try shorter timeouts.",
+			millis(shortest.Stall), timeoutOf(shortest))
+	case stability == view.NeverUnstable:
+		m.Text = "this run does not show which election timeout is too short, because nothing in it caused an unnecessary election. " +
+			"Add your network's stalls as faults (for an example: nines run timeouts), or try shorter timeouts."
+	case stability == view.NeverStable && number.Duration(longest.Stall) > longest.Election:
+		m.Severity = view.Warning
+		m.Text = fmt.Sprintf("the leader was isolated for up to %s, which is longer than every election timeout tested, and was replaced. "+
+			"If it should survive such stalls, try longer timeouts.", millis(longest.Stall))
+	case stability == view.NeverStable:
+		m.Severity = view.Warning
+		m.Text = "on this network, even the longest election timeout tested caused unnecessary elections."
+	}
+	return m
 }
 
 const snapshotAxis = "snapshot_every"
@@ -83,27 +99,14 @@ func snapshots(r *Report) Table {
 	t.addColumns(EstimateOnly, shown)
 	t.Columns = append(t.Columns, numberColumn("restarts"), numberColumn("median restart time"), numberColumn("max restart time"))
 	for _, system := range view.Group(r.Run.Trials, func(f *results.Facts) string { return analysis.LabelWithout(f, snapshotAxis) }) {
-		for _, s := range view.Group(system.Trials, func(f *results.Facts) string { return setting(f, snapshotAxis) }) {
+		for _, s := range view.Group(system.Trials, func(f *results.Facts) string { return view.Setting(f, snapshotAxis) }) {
 			t.addValues(s, shown, text(system.Name), text(s.Name))
-			restart, last := restartTime(s), len(t.Rows)-1
+			restart, last := s.RestartTime(), len(t.Rows)-1
 			t.Rows[last] = append(t.Rows[last], count(restart.N), value(restart), value(restart.Max()))
 		}
 	}
 	t.note("Throughput and latency cover whole trials. The restart time runs from starting a node until it answers a probe; by then it has read its snapshot and log, but may not have caught up.")
 	return t
-}
-
-func restartTime(s *view.System) view.Value {
-	used, status := s.Select(func(*analysis.Episode) bool { return true }).Used()
-	var times []float64
-	for _, e := range used {
-		for _, n := range e.ByNode {
-			if gap := n.Inject.Gap; slices.Contains(e.Nodes, n.Node) && !gap.Censored && gap.Start+gap.Length > e.HealFrom {
-				times = append(times, float64(gap.Start+gap.Length-e.HealFrom))
-			}
-		}
-	}
-	return view.MedianOf(metric.Milliseconds, times, view.Validity{Status: status, Reasons: s.ReasonsLike(metric.FaultyNodeDowntime)})
 }
 
 func snapshotAnswer(r *Report) []Table {
@@ -117,7 +120,7 @@ func redundancy(r *Report) []Table {
 	var loads []string
 	rate := ""
 	for _, t := range r.Run.Trials {
-		if loads = appendNew(loads, setting(&t.Facts, "load")); t.Facts.Rate > 0 {
+		if loads = appendNew(loads, view.Setting(&t.Facts, "load")); t.Facts.Rate > 0 {
 			rate = load(&t.Facts)
 		}
 	}
@@ -131,7 +134,11 @@ func redundancy(r *Report) []Table {
 	price := newTable("Cost of replication, before the first fault", 1, nameColumn("cluster"))
 	price.addColumns(EstimateOnly, append([]metric.Metric{throughput}, latency...))
 	price.note("Throughput is that of a closed loop. Latency is that of successful requests at " + rate + ".")
-	benefit := newTable("Downtime by cluster size, at "+rate, 2, nameColumn("cluster"), nameColumn("fault"), metricColumn(downtime).spread(Interval), numberColumn("recovered before the restart"))
+	recovered := "recovered before healing"
+	if r.Run.StoppedNodes() {
+		recovered = "recovered before the restart"
+	}
+	benefit := newTable("Downtime by cluster size, at "+rate, 2, nameColumn("cluster"), nameColumn("fault"), metricColumn(downtime).spread(Interval), numberColumn(recovered))
 	for _, system := range view.Group(r.Run.Trials, family) {
 		sizes := view.Group(system.Trials, func(f *results.Facts) string { return system.Name + ", " + humanize.Count(len(f.Nodes), "node") })
 		slices.SortStableFunc(sizes, func(a, b *view.System) int { return cmp.Compare(len(a.Facts().Nodes), len(b.Facts().Nodes)) })

@@ -274,18 +274,9 @@ func (s *System) Select(match func(*analysis.Episode) bool) (in Injections) {
 // Scheduled reports whether any trial of the system reached the fault.
 func (in Injections) Scheduled() bool { return len(in.Episodes) > 0 || in.Unsupported != "" }
 
-// Used returns the injections that a text description is based on, and their worst status. These are the
-// injections that took effect in valid trials or, if there are none, in any trial.
-func (in Injections) Used() (used []metric.Episode, status Status) {
-	used = slices.DeleteFunc(slices.Clone(in.Episodes), func(e metric.Episode) bool { return !e.Observed.Bit })
-	if valid := slices.DeleteFunc(slices.Clone(used), func(e metric.Episode) bool { return StatusOf(e.Trial) != Valid }); len(valid) > 0 {
-		return valid, Valid
-	}
-	for _, e := range used {
-		status = max(status, StatusOf(e.Trial))
-	}
-	return used, status
-}
+// Used returns the injections that a description of their outages is based on, and their worst status. These are
+// the injections behind the downtime.
+func (in Injections) Used() ([]metric.Episode, Status) { return in.Behind(metric.Downtime.Metric()) }
 
 // Value aggregates a metric over the injections that took effect.
 func (in Injections) Value(m metric.Metric) Value {

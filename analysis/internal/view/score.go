@@ -7,9 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/record"
 	"nines/analysis/saturation"
-	"nines/internal/base/faultkind"
 	"nines/internal/scorecard"
 )
 
@@ -201,11 +199,9 @@ func (s *Score) Incomplete() bool {
 // ViolationExpected reports whether the system had violations, and all of them are of the kind for which
 // its protocol is known: a synchronous protocol assumes that the network does not partition.
 func (s *Score) ViolationExpected() bool {
-	partitions := func(e analysis.Episode) bool {
-		return record.HasClass(e.Fault, func(c faultkind.Class) bool { return c.Cuts })
-	}
+	wasCutOff := func(n analysis.NodeRoles) bool { return len(n.Cut) > 0 }
 	return len(s.Violations) > 0 && !slices.ContainsFunc(s.Violations, func(t *analysis.Summary) bool {
-		return !t.Facts.Guarantees.Design.Synchronous || !slices.ContainsFunc(t.Episodes, partitions)
+		return !t.Facts.Guarantees.Design.Synchronous || !slices.ContainsFunc(t.Roles, wasCutOff)
 	})
 }
 

@@ -35,7 +35,7 @@ type Reason struct {
 
 // validityOf decides how far one sample of a metric can be relied on. The episode is nil for a
 // sample of the whole trial. The marks in tables and the validity warnings in the summary come from this
-// function, or from [System.ReasonsLike] for a value that no metric declares.
+// function.
 //
 // A sample is invalid only if a check could have changed it, so a trial that is not valid as a whole may
 // still have valid samples. A few warnings invalidate single samples of a valid trial.
@@ -57,21 +57,6 @@ func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, 
 		}
 	}
 	return v
-}
-
-// ReasonsLike returns the checks that could have changed a value which no metric declares. Such a value
-// uses or leaves out whole trials, so every failed check counts. A warning counts if it affects a similar
-// metric of the injections.
-func (s *System) ReasonsLike(similar metric.ID) []Reason {
-	v := s.Select(func(*analysis.Episode) bool { return true }).Value(similar.Metric()).Validity
-	for _, t := range s.Trials {
-		for i := range t.Gates {
-			if g := &t.Gates[i]; !g.Pass && g.Name != analysis.GateCorrect {
-				v.addReasons([]Reason{{t, g}})
-			}
-		}
-	}
-	return v.Reasons
 }
 
 // StatusOf is the status of a trial as a whole, as the valid and verdict columns have it.

@@ -31,6 +31,7 @@ func Blocking() []analysis.Summary {
 				}
 				ms := analysis.MS(longest.Milliseconds() + int64(i%3))
 				e := &s.Episodes[i]
+				e.LeaderDown = true
 				e.Orphaned = analysis.InDoubt{Txns: 1, Max: ms, Total: ms, Locks: ms}
 				e.InDoubt = analysis.InDoubt{Txns: 11, Max: ms, Total: 5 * ms, Locks: 6 * ms}
 			}
