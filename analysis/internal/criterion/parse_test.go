@@ -2,6 +2,7 @@ package criterion
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -181,4 +182,13 @@ func FuzzParse(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestHintForAHeadingHidesNoOutage(t *testing.T) {
+	for _, heading := range []string{"downtime", "total downtime", "longest outage"} {
+		_, err := Parse(heading+" < 5s", Threshold)
+		if err == nil || !strings.Contains(err.Error(), "write_downtime") || !strings.Contains(err.Error(), "partial_outage") {
+			t.Errorf("%s: %v, want the metrics that see write outages and partial ones", heading, err)
+		}
+	}
 }
