@@ -22,7 +22,7 @@ func (x *Spec) tolerance() *results.Tolerance {
 // toleratedQuorum returns the quorum that follows from the system's fault tolerance, if it declares that.
 func (x *Spec) toleratedQuorum() quorum.Rule {
 	switch {
-	case x.Ready.Tolerate == nil:
+	case x.Ready.Tolerate == nil, x.Settings["endpoints"] != "": // the endpoints may be only some of the voters
 		return quorum.Rule{}
 	case x.Ready.Guarantees.Partitioned && x.Ready.Shards == nil: // each node is a shard
 		return quorum.All()
