@@ -19,11 +19,15 @@ func stoppedBy(e metric.Episode, node string) bool {
 	})
 }
 
+func stoppedAny(e metric.Episode) bool {
+	return slices.ContainsFunc(e.Nodes, func(node string) bool { return stoppedBy(e, node) })
+}
+
 // StoppedNodes reports whether some injection stopped a node.
 func (r *Run) StoppedNodes() bool {
 	for _, s := range r.Cells {
 		for _, e := range s.episodes() {
-			if slices.ContainsFunc(e.Nodes, func(node string) bool { return stoppedBy(e, node) }) {
+			if stoppedAny(e) {
 				return true
 			}
 		}

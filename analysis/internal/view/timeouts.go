@@ -60,9 +60,13 @@ func (p TimeoutPoint) unstable() bool { return p.Elections.Estimate > 0 }
 
 func (s *System) timeoutPoint() TimeoutPoint {
 	f := s.Facts()
+	crashes := map[*analysis.Episode]bool{}
+	for _, e := range s.episodes() {
+		crashes[e.Episode] = stoppedLeader(e)
+	}
 	p := TimeoutPoint{
 		Election: f.Election, ElectionMax: f.ElectionMax, Heartbeat: f.Heartbeat,
-		Downtime:  s.Select(func(e *analysis.Episode) bool { return e.LeaderDown }).Value(worstDowntime()),
+		Downtime:  s.Select(func(e *analysis.Episode) bool { return crashes[e] }).Value(worstDowntime()),
 		Elections: s.Value(unnecessaryElections()),
 	}
 	trials, _ := s.Behind(unnecessaryElections())
@@ -103,7 +107,7 @@ func unnecessaryElections() metric.Metric {
 			if t.Changes == nil || hours <= 0 {
 				return metric.None()
 			}
-			x := metric.Of(float64(t.UnnecessaryElections) / hours)
+			x := metric.Of(float64(countUnnecessary(t)) / hours)
 			x.Base = hours
 			return x
 		},
