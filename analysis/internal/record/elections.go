@@ -6,7 +6,7 @@ import (
 )
 
 // UnnecessaryElections counts the leader changes of the measured period that a longer election timeout might have
-// avoided: the leader and a majority were running, and no fault asked for the change.
+// avoided: the leader and a quorum were running, and no fault asked for the change.
 func (t *Trial) UnnecessaryElections() (n int) {
 	for _, l := range t.Leaders {
 		necessary := false
@@ -14,7 +14,7 @@ func (t *Trial) UnnecessaryElections() (n int) {
 			old := l.LeaderAt(at - 1)
 			// Several candidates may win in turn before one prevails. No timeout can have expired on such a leader.
 			sameFailover := necessary && at-old.From < t.Facts.Election
-			necessary = sameFailover || t.stopped(old, at) || t.lostMajority(l, old, at) || t.transferred(l, at)
+			necessary = sameFailover || t.stopped(old, at) || t.lostQuorum(l, old, at) || t.transferred(l, at)
 			if !necessary && at >= 0 {
 				n++
 			}
@@ -30,8 +30,8 @@ func (t *Trial) stopped(leader LeaderTerm, replaced time.Duration) bool {
 	})
 }
 
-// lostMajority reports whether too few nodes were running during the election timeout before a leader stepped down.
-func (t *Trial) lostMajority(l *Leadership, leader LeaderTerm, replaced time.Duration) bool {
+// lostQuorum reports whether too few nodes were running during the election timeout before a leader stepped down.
+func (t *Trial) lostQuorum(l *Leadership, leader LeaderTerm, replaced time.Duration) bool {
 	steppedDown := replaced
 	for _, c := range l.roles[leader.Node] {
 		if c.at > leader.From && !c.Leads {
@@ -47,13 +47,13 @@ func (t *Trial) lostMajority(l *Leadership, leader LeaderTerm, replaced time.Dur
 		}
 	}
 	return slices.ContainsFunc(recent, func(last stop) bool {
-		down := map[string]bool{}
+		running := slices.Clone(l.Nodes)
 		for _, s := range recent {
 			if s.from <= last.from && last.from < s.to {
-				down[s.node] = true
+				running = slices.DeleteFunc(running, func(node string) bool { return node == s.node })
 			}
 		}
-		return 2*len(down) >= len(l.Nodes)
+		return !QuorumOf(&t.Facts).Serves(l.Nodes, running, true)
 	})
 }
 

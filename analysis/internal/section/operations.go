@@ -133,14 +133,16 @@ func costColumns(run *view.Run) []Column {
 
 // costCells shows a cost, as lower bounds if partial is set.
 func costCells(e *metric.Episode, c *analysis.OperationCost, partial bool) []Cell {
-	cell := func(unit metric.Unit, x float64) Cell {
-		return value(view.Single(unit, metric.Observed(x, partial))).with(view.StatusOf(e.Trial))
+	cell := func(id metric.ID, x float64) Cell {
+		m := id.Metric()
+		sample := metric.Observed(x, partial)
+		return value(view.Single(m.Unit, sample)).with(view.Observe(m, sample, e.Trial, e.Episode).Status())
 	}
 	otherShards := absent(metric.NotApplicable)
 	if len(e.ByShard) > 1 {
-		otherShards = cell(metric.Milliseconds, float64(c.OtherShards))
+		otherShards = cell(metric.WriteDowntime, float64(c.OtherShards))
 	}
-	return []Cell{cell(metric.Milliseconds, float64(c.Downtime)), otherShards, cell(metric.Count, float64(c.FailedRequests))}
+	return []Cell{cell(metric.WriteDowntime, float64(c.Downtime)), otherShards, cell(metric.FailedRequests, float64(c.FailedRequests))}
 }
 
 // everyOperation lists the operations of a fault step.

@@ -87,7 +87,6 @@ func policyTable(system *view.System) Table {
 			t.note("A delay affects the links between nodes, so a request that a node answers alone, such as a local read, is not slowed.")
 		}
 	}
-	t.note("A node that rejects requests at once has few in flight, so the least-loaded policy prefers it. Compare least-loaded with round-robin when a node is down.")
 	return t
 }
 

@@ -182,7 +182,8 @@ func latencyBreakdown(s *analysis.Summary) Table {
 		return Table{}
 	}
 	t := newTable("Latency by operation, node and phase in "+TrialName(s), 1, nameColumn("requests"), numberColumn("n"))
-	t.addColumns(EstimateOnly, metrics(metric.ErrorRate, metric.LatencyP50, metric.LatencyP90, metric.LatencyP95, metric.LatencyP99, metric.LatencyP999, metric.LatencyMax))
+	latencies := metrics(metric.LatencyP50, metric.LatencyP90, metric.LatencyP95, metric.LatencyP99, metric.LatencyP999, metric.LatencyMax)
+	t.addColumns(EstimateOnly, append(metrics(metric.ErrorRate), latencies...))
 	service := numberColumn("").defined(ResponseTime.Term())
 	t.Columns = append(t.Columns, service.headed("p50 service time"), service.headed("p99 service time"))
 	for _, l := range append([]analysis.Latency{{Response: s.Response, Service: s.Service}}, s.Latency...) {
@@ -195,16 +196,19 @@ func latencyBreakdown(s *analysis.Summary) Table {
 		case l.Phase != "":
 			name = l.Phase
 		}
-		cell := func(unit metric.Unit, x metric.Sample) Cell {
-			v := view.Single(unit, x)
+		cell := func(m metric.Metric, x metric.Sample) Cell {
+			v := view.Single(m.Unit, x)
 			v.Missing = metric.TooFewSamples
-			return value(v).with(view.StatusOf(s))
+			return value(v).with(view.Observe(m, x, s, nil).Status())
 		}
-		cells := []Cell{text(name), count(int(l.Response.N)), cell(metric.Ratio, metric.Failures(&l.Response))}
-		for _, q := range []float64{0.5, 0.9, 0.95, 0.99, 0.999, 1} {
-			cells = append(cells, cell(metric.Milliseconds, metric.Latency(&l.Response, q)))
+		cells := []Cell{text(name), count(int(l.Response.N)), cell(metric.ErrorRate.Metric(), metric.Failures(&l.Response))}
+		for _, m := range latencies {
+			cells = append(cells, cell(m, metric.Latency(&l.Response, 1-m.Tail)))
 		}
-		t.add(append(cells, cell(metric.Milliseconds, metric.Latency(&l.Service, 0.5)), cell(metric.Milliseconds, metric.Latency(&l.Service, 0.99)))...)
+		for _, m := range metrics(metric.ServiceP50, metric.ServiceP99) {
+			cells = append(cells, cell(m, metric.Latency(&l.Service, m.Quantile)))
+		}
+		t.add(cells...)
 	}
 	t.note("Times count successful requests only. Latency runs from the scheduled send time, and service time from the actual one.")
 	return t.pruned()
