@@ -45,7 +45,7 @@ func (*analyzeCmd) Help() string {
 		"with the columns of summary.csv and the other metrics as keys. See docs/histories.md for the formats." +
 		examples(
 			"nines analyze k6.json.gz --threshold 'write_downtime < 5s' --threshold 'partial_outage < 1s' --out report",
-			"nines analyze results.jtl --from 30s --writes 'Order*' --reads '*'",
+			"nines analyze results.jtl --from 2s --writes 'Order*' --reads '*'",
 			"nines analyze pgbench_log.4711 pgbench_log.4711.1 --period 60s",
 			"nines analyze requests.csv --columns start=time,latency=took:ms,status=code",
 			"nines analyze history.csv --deadline 50ms --faults faults.csv",

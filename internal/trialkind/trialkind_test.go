@@ -36,9 +36,9 @@ func TestAnswers(t *testing.T) {
 		want  string
 	}{
 		{"empty facts", results.Facts{}, run + "StartedCluster"},
-		{"run", results.Facts{Host: "inproc", Probe: time.Second}, run + "StartedCluster"},
+		{"run", results.Facts{Host: "inproc", Probe: time.Second}, run + "StartedCluster InProcess"},
 		{"run in the sandbox", results.Facts{Host: "sandbox"}, run + "StartedCluster HasLocalServers"},
-		{"run of probes", results.Facts{Host: "inproc", Probe: time.Second, Probing: true}, run + "StartedCluster"},
+		{"run of probes", results.Facts{Host: "inproc", Probe: time.Second, Probing: true}, run + "StartedCluster InProcess"},
 		{"broker before the drain", results.Facts{Object: bench.Messages}, run + "StartedCluster UsesBroker"},
 		{"existing cluster", results.Facts{Host: results.Endpoints}, run + "OnExistingCluster"},
 		{"probes of an existing cluster", results.Facts{Host: results.Endpoints, Probing: true},
