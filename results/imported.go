@@ -23,6 +23,9 @@ type Elsewhere struct {
 	// Labels are the names under which a request log groups its requests, such as URLs. The Key of a sample is
 	// the position of its label, from 1. A request without a label has the name "".
 	Labels []string `json:"labels,omitempty"`
+	// Guessed names the methods or labels of which it is not known whether they read or write. "" stands for the
+	// requests that have neither. The Expect of a sample is its position in this list, from 1, or 0.
+	Guessed []string `json:"guessed,omitempty"`
 }
 
 // RequestLog describes the log of a load testing tool, which has no keys or values.
@@ -41,9 +44,6 @@ type RequestLog struct {
 	DefaultDeadline bool `json:"default_deadline,omitempty"`
 	// DefaultPeriod means that the user named no measured period, so that it ends where the log does.
 	DefaultPeriod bool `json:"default_period,omitempty"`
-	// Guessed names the methods or labels of which it is not known whether they read or write. "" stands for the
-	// requests that have neither. The Expect of a sample is its position in this list, from 1, or 0.
-	Guessed []string `json:"guessed,omitempty"`
 }
 
 // OmitsFailures reports whether the history is a request log from which failed requests are missing.

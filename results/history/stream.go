@@ -122,7 +122,10 @@ func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	}
 	s.base, s.Facts = b.clock.Base, b.baseFacts()
 	f := &s.Facts
-	if f.Elsewhere.Log, f.Elsewhere.Labels = &log.RequestLog, log.Labels; b.clock.Unit == bench.Dates {
+	f.Elsewhere.Log = &log.RequestLog
+	f.Elsewhere.Labels = log.Labels
+	f.Elsewhere.Guessed = log.Guessed
+	if b.clock.Unit == bench.Dates {
 		f.Started = time.Unix(0, int64(s.base)).UTC()
 	}
 	ending := "request"

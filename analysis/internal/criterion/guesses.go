@@ -44,17 +44,17 @@ func (t *Term) dependsOnKinds(trial *analysis.Summary) bool {
 func guessIn(t *analysis.Summary) string {
 	const listed = 3
 	e := t.Facts.Elsewhere
-	if e == nil || e.Log == nil || e.Log.Guessed == nil {
+	if e == nil || e.Guessed == nil {
 		return ""
 	}
 	// If a log has only one operation, such as a script of pgbench, a threshold on writes can mean no other.
-	if slices.Equal(e.Log.Guessed, e.Labels) && len(e.Labels) == 1 && mayHaveWritten(t) {
+	if slices.Equal(e.Guessed, e.Labels) && len(e.Labels) == 1 && mayHaveWritten(t) {
 		return ""
 	}
 	which := "which requests write"
-	if !slices.Contains(e.Log.Guessed, "") {
+	if !slices.Contains(e.Guessed, "") {
 		var names []string
-		for _, name := range e.Log.Guessed {
+		for _, name := range e.Guessed {
 			names = append(names, strconv.Quote(name))
 		}
 		which = "whether the requests " + humanize.Some(names, listed) + " write"

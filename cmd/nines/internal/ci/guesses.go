@@ -53,7 +53,7 @@ func (c *Checks) contradiction(t threshold.Threshold, r threshold.Result) string
 			return err.Error()
 		}
 		for _, other := range t.Evaluate(trusting(summary), nil) {
-			// Whoever sets a threshold on writes says that there are some, and likewise for reads.
+			// A threshold on writes implies that the log has some, and likewise for reads.
 			lacksKind := other.Status == threshold.Inconclusive && len(summary.ByKind) == 1
 			differs := (other.Status == threshold.Pass) != (r.Status == threshold.Pass)
 			if other.Subject == r.Subject && differs && !lacksKind {
@@ -67,8 +67,7 @@ func (c *Checks) contradiction(t threshold.Threshold, r threshold.Result) string
 // trusting returns a copy of a request log's summary in which the guesses count as facts.
 func trusting(s analysis.Summary) []analysis.Summary {
 	file := *s.Facts.Elsewhere
-	file.Log = new(*file.Log)
-	file.Log.Guessed = nil
+	file.Guessed = nil
 	s.Facts.Elsewhere = &file
 	return []analysis.Summary{s}
 }

@@ -22,10 +22,10 @@ const maxReanalyzed = 100_000_000
 // among these: all guessed names have the same kind, or all but one do.
 func (s *source) alternatives(ctx context.Context, opts analysis.Options) (all []ci.Alternative) {
 	e := s.Facts.Elsewhere
-	if e == nil || e.Log == nil || e.Log.Guessed == nil || s.Thinned != nil {
+	if e == nil || e.Guessed == nil || s.Thinned != nil {
 		return nil
 	}
-	names := e.Log.Guessed
+	names := e.Guessed
 	failures := sync.OnceValues(func() (failureTimes, error) { return s.failuresOf(uint64(slices.Index(names, "") + 1)) })
 	for _, kind := range []bench.Kind{bench.Read, bench.Write} {
 		add := func(assumption string, hasKind func(*bench.Sample, failureTimes) bool) {

@@ -41,7 +41,7 @@ type operationKey struct {
 type operation struct {
 	operationKey
 	kind  bench.Kind
-	guess uint64 // its position in [results.RequestLog].Guessed, from 1, or 0 if its kind is known
+	guess uint64 // its position in [Log].Guessed, from 1, or 0 if its kind is known
 }
 
 // name returns the method or else the label. It returns "" if the requests may have nothing in common.

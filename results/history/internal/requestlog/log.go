@@ -42,9 +42,10 @@ type Selection struct {
 // A Log is a request log. The caller must close it.
 type Log struct {
 	results.RequestLog
-	Labels []string      // the names of the labels by key, from 1, or nil if the log has none
-	Notes  []string      // what the format does not record, and what was assumed
-	Until  time.Duration // if not 0, requests without a row may have been waiting until then
+	Labels  []string      // the names of the labels by key, from 1, or nil if the log has none
+	Guessed []string      // as in [results.Elsewhere]
+	Notes   []string      // what the format does not record, and what was assumed
+	Until   time.Duration // if not 0, requests without a row may have been waiting until then
 
 	format    *Format
 	selection Selection
