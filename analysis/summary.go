@@ -77,7 +77,7 @@ type Summary struct {
 	Under     []Under     `json:"under,omitempty"`     // service before the first fault and during each fault; empty if there are many faults
 	Thinned   *Thinned    `json:"thinned,omitempty"`   // set if the trial was too long to load fully
 
-	// UnnecessaryElections counts those of Changes that replaced a running leader which had a running majority, and
+	// UnnecessaryElections counts those of Changes that replaced a running leader which had a running quorum, and
 	// that no fault asked for. It is 0 in older files.
 	UnnecessaryElections int `json:"unnecessary_elections,omitempty"`
 

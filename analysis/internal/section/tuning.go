@@ -34,7 +34,7 @@ func timeouts(r *Report) Table {
 	return t
 }
 
-const unnecessaryElections = "An election is unnecessary if the leader and a majority were running, and no transfer was requested. If none was seen, the rate is a 95% upper bound."
+const unnecessaryElections = "An election is unnecessary if the leader and a quorum were running, and no transfer was requested. If none was seen, the rate is a 95% upper bound."
 
 func timeoutAnswer(r *Report) []Table {
 	t := timeouts(r)
