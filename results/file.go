@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 )
@@ -23,7 +24,7 @@ func (e *FormatError) Error() string { return e.Path + ": " + e.Why }
 // WriteFile writes a file atomically: it writes a temporary file in the same directory, fsyncs it, and
 // renames it to path. A failed write leaves the previous file, if any, and no temporary file.
 func WriteFile(path string, write func(io.Writer) error) error {
-	f, err := createAtomic(path)
+	f, err := createUnlisted(path)
 	if err != nil {
 		return err
 	}
@@ -102,6 +103,19 @@ func checkSchema(path, what string, got *int) error {
 type atomicFile struct {
 	path string
 	tmp  *os.File // nil once committed or aborted
+	name string   // of the temporary file
+
+	link func(name string) error // gives tmp its name; nil if it already has it
+}
+
+// createUnlisted is [createAtomic] with a temporary file that has no name before its commit, if possible.
+func createUnlisted(path string) (*atomicFile, error) {
+	tmp, link := createUnnamed(path)
+	if tmp == nil {
+		return createAtomic(path)
+	}
+	name := fmt.Sprintf(".%s.%d.tmp", filepath.Base(path), rand.Uint32())
+	return &atomicFile{path: path, tmp: tmp, name: filepath.Join(filepath.Dir(path), name), link: link}, nil
 }
 
 func createAtomic(path string) (*atomicFile, error) {
@@ -109,7 +123,7 @@ func createAtomic(path string) (*atomicFile, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create %s: %w", path, err)
 	}
-	return &atomicFile{path: path, tmp: tmp}, nil
+	return &atomicFile{path: path, tmp: tmp, name: tmp.Name()}, nil
 }
 
 func (f *atomicFile) commit() error {
@@ -118,12 +132,16 @@ func (f *atomicFile) commit() error {
 		return errors.New("commit " + f.path + ": the file was already closed")
 	}
 	f.tmp = nil
-	err := errors.Join(tmp.Chmod(0o644), tmp.Sync(), tmp.Close())
+	err := errors.Join(tmp.Chmod(0o644), tmp.Sync())
+	if err == nil && f.link != nil {
+		err = f.link(f.name)
+	}
+	err = errors.Join(err, tmp.Close())
 	if err == nil {
-		err = os.Rename(tmp.Name(), f.path)
+		err = os.Rename(f.name, f.path)
 	}
 	if err != nil {
-		os.Remove(tmp.Name())
+		os.Remove(f.name)
 		return fmt.Errorf("write %s: %w", f.path, err)
 	}
 	return syncDir(filepath.Dir(f.path))
@@ -133,7 +151,7 @@ func (f *atomicFile) commit() error {
 func (f *atomicFile) abort() {
 	if f.tmp != nil {
 		f.tmp.Close()
-		os.Remove(f.tmp.Name())
+		os.Remove(f.name)
 		f.tmp = nil
 	}
 }
