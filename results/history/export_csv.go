@@ -255,9 +255,9 @@ func appendMillis(b []byte, at time.Duration) []byte {
 	return b
 }
 
-// quoted returns a CSV cell, with a formula escaped, and quoted if necessary.
+// quoted returns an escaped CSV cell, quoted if necessary.
 func quoted(text string) string {
-	if text = table.EscapeFormula(text); !strings.ContainsAny(text, ",\"\r\n") {
+	if text = table.EscapeCell(text); !strings.ContainsAny(text, ",\"\r\n") {
 		return text
 	}
 	return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`

@@ -6,10 +6,16 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"nines/internal/base/printable"
 )
 
-// EscapeFormula prefixes an apostrophe to text that a spreadsheet would evaluate as a formula. Every CSV
-// cell that can hold a user's text must pass through it. A [Reader] removes the apostrophe again.
+// EscapeCell escapes formulas and control characters. Every CSV cell that can hold the text of a user or
+// a server must pass through it.
+func EscapeCell(text string) string { return EscapeFormula(printable.Escape(text)) }
+
+// EscapeFormula prefixes an apostrophe to text that a spreadsheet would evaluate as a formula. A [Reader]
+// removes the apostrophe again.
 func EscapeFormula(text string) string {
 	if isFormula(text) {
 		return "'" + text
@@ -36,12 +42,12 @@ func isFormula(text string) bool {
 	return err != nil
 }
 
-// Write writes rows in CSV format, with formulas escaped.
+// Write writes rows in CSV format, with each cell escaped.
 func Write(w io.Writer, rows [][]string) error {
 	escaped := make([][]string, len(rows))
 	for i, row := range rows {
 		for _, cell := range row {
-			escaped[i] = append(escaped[i], EscapeFormula(cell))
+			escaped[i] = append(escaped[i], EscapeCell(cell))
 		}
 	}
 	return csv.NewWriter(w).WriteAll(escaped)

@@ -37,3 +37,10 @@ func FuzzWriteRead(f *testing.F) {
 		}
 	})
 }
+
+func TestWriteEscapesControlCharacters(t *testing.T) {
+	var got strings.Builder
+	if err := Write(&got, [][]string{{"ERR \x1b[2J", "=\a"}}); err != nil || got.String() != `ERR \u001b[2J,'=\u0007`+"\n" {
+		t.Errorf("wrote %q: %v", got.String(), err)
+	}
+}
