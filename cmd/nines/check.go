@@ -33,7 +33,7 @@ func (*checkCmd) Help() string {
 }
 
 func (c *checkCmd) Run(ctx context.Context, t console.Terminal) error {
-	s, err := c.scenario(redact.FromContext(ctx))
+	s, err := exit.InterruptibleValue(ctx, func() (*scenario.Scenario, error) { return c.scenario(redact.FromContext(ctx)) })
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 
 type cleanupCmd struct {
 	System      string   `arg:"" predictor:"watched" help:"Type of cluster at --endpoints: etcd, redis, valkey, nats, rabbitmq, zookeeper, mysql, mongodb or postgresql."`
-	Endpoints   string   `required:"" placeholder:"URLS" help:"The cluster's addresses or connection string, as for nines watch."`
+	Endpoints   string   `required:"" type:"endpoints" placeholder:"URLS" help:"The cluster's addresses or connection string, as for nines watch."`
 	Credentials string   `env:"NINES_CREDENTIALS" placeholder:"FILE" help:"File of NAME=VALUE lines, read like environment variables, such as ETCDCTL_USER, REDISCLI_AUTH or PGPASSWORD."`
 	Queue       []string `placeholder:"NAME" help:"For rabbitmq: also look for this queue, such as that of a watch on another machine. Can be repeated."`
 	Idle        duration `default:"10s" placeholder:"TIME" help:"How long data must go without a write to count as left behind. Default: 10s."`

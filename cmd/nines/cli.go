@@ -61,7 +61,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	secrets.LearnArgs(os.Environ())
 	secrets.LearnArgs(args)
 	ctx = redact.NewContext(ctx, secrets)
-	errs := secrets.Writer(t.Err)
+	errs := secrets.Writer(t.Escaped().Err)
 	args = normalizeArgs(args)
 	_, completing := os.LookupEnv("COMP_LINE") // set by shell completion
 	code := -1
@@ -72,8 +72,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		kong.Exit(func(c int) { code = c }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.BindTo(ctx, (*context.Context)(nil)),
-		kong.Bind(t),
-		withUnits(),
+		withValueTypes(),
 	}
 	if !completing {
 		options = append(options, onlyCommand(args[0]))
@@ -96,9 +95,13 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		return exit.Report(usage(err), errs)
 	}
 	warnOfZeros(errs, k)
+	warnOfRepetitions(errs, k)
 	c.Run.secrets, c.Saturate.secrets, c.Scorecard.secrets = secrets, secrets, secrets
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
-	return exit.Report(k.Run(), errs)
+	if !k.Selected().Hidden { // the output of a hidden command is for another process
+		t = t.Escaped()
+	}
+	return exit.Report(k.Run(t), errs)
 }
 
 // onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer

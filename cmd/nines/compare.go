@@ -31,14 +31,15 @@ func (*compareCmd) Help() string {
 			"nines compare results/quickstart-20260101-120000 --by system",
 		) +
 		exitCodes(codes{
-			exit.Breached: "A breached threshold.",
-			exit.Invalid:  "Nothing to compare, or an inconclusive threshold.",
+			exit.Breached:    "A breached threshold.",
+			exit.Invalid:     "Nothing to compare, or an inconclusive threshold.",
+			exit.Interrupted: interrupted,
 		})
 }
 
 func (c *compareCmd) Run(ctx context.Context, t console.Terminal) error {
 	o := ci.Options{Command: "nines compare", Thresholds: c.Threshold, JUnit: c.JUnit, Lenient: true, AcceptPartialView: c.AcceptPartialView}
-	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
+	return ci.RunInterruptible(ctx, t.Err, o, func(checks *ci.Checks) error {
 		r := comparison.Request{
 			A: c.A, B: c.B, By: c.By, Against: c.Against, Metric: c.Metric, FailOn: c.FailOn,
 			JSON: c.JSON, Tables: c.Tables, Out: c.Out, Checks: checks,

@@ -19,7 +19,7 @@ func chosenScenario(t *testing.T, name, flags string) (s *scenario.Scenario, err
 	}
 	err = ci.Run(t.Context(), io.Discard, ci.Options{Thresholds: c.Threshold, Baseline: c.Baseline}, func(checks *ci.Checks) error {
 		c.checks = checks
-		plans, _, err := c.scenarios()
+		plans, _, err := c.scenarios(t.Context())
 		if err == nil {
 			s = plans[0].Scenario
 		}

@@ -63,7 +63,7 @@ func TestExamples(t *testing.T) {
 // tryExample runs a command line, or only parses it.
 func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	var c cli
-	parser, err := kong.New(&c, kong.Name("nines"), kong.Writers(io.Discard, io.Discard), kong.Exit(func(int) { t.SkipNow() })) // the example prints help
+	parser, err := kong.New(&c, withValueTypes(), kong.Name("nines"), kong.Writers(io.Discard, io.Discard), kong.Exit(func(int) { t.SkipNow() })) // the example prints help
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +168,7 @@ func TestDocumentedScenariosGetNoWarning(t *testing.T) {
 
 // TestFlagsInDocs checks that every flag in the README and the docs exists in some command.
 func TestFlagsInDocs(t *testing.T) {
-	parser, err := kong.New(&cli{}, kong.Name("nines"))
+	parser, err := kong.New(&cli{}, withValueTypes(), kong.Name("nines"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -241,7 +241,7 @@ func pages(t *testing.T, repository string) map[string]string {
 
 // helpExamples returns the examples in the help texts.
 func helpExamples(t *testing.T) (all []example) {
-	parser, err := kong.New(&cli{}, kong.Name("nines"))
+	parser, err := kong.New(&cli{}, withValueTypes(), kong.Name("nines"))
 	if err != nil {
 		t.Fatal(err)
 	}

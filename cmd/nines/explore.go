@@ -71,7 +71,7 @@ func (*exploreCmd) Help() string {
 func (c *exploreCmd) Run(ctx context.Context, t console.Terminal) error {
 	o := ci.Options{Command: "nines explore", JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun}
 	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
-		r, err := c.request(redact.FromContext(ctx))
+		r, err := exit.InterruptibleValue(ctx, func() (explorer.Request, error) { return c.request(redact.FromContext(ctx)) })
 		if err != nil {
 			return err
 		}

@@ -1,7 +1,10 @@
 package main
 
 import (
+	"context"
+
 	"nines/cmd/nines/internal/console"
+	"nines/cmd/nines/internal/exit"
 	"nines/cmd/nines/internal/histories"
 )
 
@@ -19,9 +22,9 @@ func (*exportCmd) Help() string {
 			"nines export results/quickstart-20260101-120000 --trial etcdraft-1",
 			"nines export results/txn/trials/2pc-1 --format edn --out history.edn",
 		) +
-		exitCodes(nil)
+		exitCodes(codes{exit.Interrupted: interrupted})
 }
 
-func (c *exportCmd) Run(t console.Terminal) error {
-	return (*histories.ExportRequest)(c).Run(t)
+func (c *exportCmd) Run(ctx context.Context, t console.Terminal) error {
+	return exit.Interruptible(ctx, func() error { return (*histories.ExportRequest)(c).Run(t) })
 }

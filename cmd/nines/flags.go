@@ -64,7 +64,7 @@ func (c *hostFlags) changes() (all []change) {
 
 // endpointFlags select an existing cluster as the system under test.
 type endpointFlags struct {
-	Endpoints   string `placeholder:"URLS" group:"Existing cluster:" help:"Comma-separated addresses or a connection string of an existing cluster to measure. Faults are limited to your own commands, run(\"…\"), and pod faults with --selector. The cluster gets probes, and no other load unless you request it."`
+	Endpoints   string `type:"endpoints" placeholder:"URLS" group:"Existing cluster:" help:"Comma-separated addresses or a connection string of an existing cluster to measure. Faults are limited to your own commands, run(\"…\"), and pod faults with --selector. The cluster gets probes, and no other load unless you request it. May be repeated."`
 	ReadOnly    bool   `group:"Existing cluster:" help:"With --endpoints: send only read probes, and create nothing in the cluster."`
 	Credentials string `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Existing cluster:" help:"File of NAME=VALUE lines for --endpoints or --selector, read like environment variables, such as ETCDCTL_USER=USER:PASSWORD."`
 }
@@ -116,7 +116,7 @@ func (c *endpointFlags) changes(name string, loaded bool) []change {
 // withoutLoad turns off the load of a built-in scenario unless the user requested load, because an
 // existing cluster may be serving real traffic.
 func withoutLoad(flag, name string, loaded bool) []change {
-	if file, _, err := scenario.Open(name); err == nil && file != name && !loaded {
+	if !loaded && isBuiltin(name) {
 		return []change{{flag: flag, Set: scenario.Set{Path: "load.rate", Value: "0"}, implied: true}}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"reflect"
@@ -13,13 +14,15 @@ import (
 	"nines/internal/base/suggest"
 )
 
-// withUnits lets flags take the units of scenario files. Every flag of type float64 is a rate.
-func withUnits() kong.Option {
+// withValueTypes lets flags take lists, and the units of scenario files. Every flag of type float64 is a rate.
+func withValueTypes() kong.Option {
 	return kong.OptionFunc(func(k *kong.Kong) error {
-		if err := parsedBy(quantity.Duration).Apply(k); err != nil {
-			return err
-		}
-		return parsedBy(quantity.Rate).Apply(k)
+		return errors.Join(
+			parsedBy(quantity.Duration).Apply(k),
+			parsedBy(quantity.Rate).Apply(k),
+			joinedBy("list", joinItems).Apply(k),
+			joinedBy("endpoints", joinEndpoints).Apply(k),
+		)
 	})
 }
 
@@ -36,8 +39,8 @@ func parsedBy[T any](parse func(string) (T, error)) kong.Option {
 	}))
 }
 
-// warnOfZeros warns of each flag that was set to 0, if its command cannot tell that from a missing flag. A flag for
-// which 0 is a value of its own is a pointer, or declares its default.
+// warnOfZeros warns of each flag that was set to 0 or to nothing, if its command cannot tell that from a missing flag.
+// A flag for which 0 is a value of its own is a pointer, or declares its default.
 func warnOfZeros(w io.Writer, k *kong.Context) {
 	for _, step := range k.Path {
 		f := step.Flag
@@ -46,6 +49,9 @@ func warnOfZeros(w io.Writer, k *kong.Context) {
 		}
 		if f.Target.CanInt() || f.Target.CanUint() || f.Target.CanFloat() {
 			fmt.Fprintf(w, "warning: --%s 0 has the same effect as leaving the flag out (see: nines %s --help)\n", f.Name, k.Selected().Path())
+		}
+		if f.Target.Kind() == reflect.String && len(f.Envs) == 0 { // an empty value overrides an environment variable
+			fmt.Fprintf(w, "warning: --%s is empty, which has the same effect as leaving the flag out\n", f.Name)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 func TestFlagValues(t *testing.T) {
 	var c cli
-	parser := kong.Must(&c, withUnits())
+	parser := kong.Must(&c, withValueTypes())
 	for line, holds := range map[string]func(said string) bool{
 		"watch --rate 600/min --for 2min": func(string) bool { return c.Watch.Rate == 10 && c.Watch.For == duration(2*time.Minute) },
 		"saturate --max-rate 5k/s":        func(string) bool { return *c.Saturate.MaxRate == 5000 },

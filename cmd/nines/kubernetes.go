@@ -37,7 +37,7 @@ func (*manifestsCmd) Help() string {
 }
 
 func (c *manifestsCmd) Run(ctx context.Context, t console.Terminal) error {
-	s, err := c.scenario(redact.FromContext(ctx))
+	s, err := exit.InterruptibleValue(ctx, func() (*scenario.Scenario, error) { return c.scenario(redact.FromContext(ctx)) })
 	if err != nil {
 		return err
 	}

@@ -53,7 +53,7 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
 	}
 	var inner cli
 	help := false
-	parser, err := kong.New(&inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), withUnits(), onlyCommand(job.Args[0]))
+	parser, err := kong.New(&inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), withValueTypes(), onlyCommand(job.Args[0]))
 	if err != nil {
 		return err
 	}

@@ -86,3 +86,16 @@ func TestExecuteIsCancelled(t *testing.T) {
 func (c *runCmd) create(s *scenario.Scenario) (run *results.Run, undo func() bool, err error) {
 	return resultdir.CreatePlanned(c.Out, s, c.command(), nil)
 }
+
+func TestControlCharactersAreEscaped(t *testing.T) {
+	if _, errs, _ := nines(t, "analyze", "\x1b[2J.csv"); !strings.Contains(errs, `\u001b[2J.csv`) {
+		t.Errorf("the error is %q", errs)
+	}
+	dir := t.TempDir()
+	log := filepath.Join(dir, "log.csv")
+	write(t, log, "start,end,status\n0,1,200\n10,11,200\n")
+	out, errs, _ := nines(t, "analyze", log, "--columns", "start=start:ms,end=end:ms", "--columns", "status=status", "--out", dir+"/\x1b[2J")
+	if !strings.Contains(errs, `\u001b[2J/`+results.ReportFile) {
+		t.Errorf("the notes are %q: %s", errs, out)
+	}
+}

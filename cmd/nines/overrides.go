@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
+	"nines/internal/base/text"
 	"nines/internal/run/assembly"
 )
 
@@ -188,6 +190,25 @@ type scenarioSource struct {
 func openScenario(name string) scenarioSource {
 	file, data, err := scenario.Open(name)
 	return scenarioSource{file: file, data: data, builtin: err == nil && file == name+".yaml", err: err}
+}
+
+// isBuiltin reports whether name selects a built-in scenario. It consumes no input that can be read only once.
+func isBuiltin(name string) bool {
+	info, err := os.Stat(name)
+	isStream := err == nil && !info.Mode().IsRegular() && !info.IsDir()
+	return name != text.Stdin && !isStream && openScenario(name).builtin
+}
+
+// overriddenFlags returns a warning for each flag whose field is also given with --set, which takes precedence.
+func overriddenFlags(named []change, texts []string) (warnings []string) {
+	sets := validSets(nil, texts)
+	for _, ch := range named {
+		replaces := func(s scenario.Set) bool { return s.Path == ch.Path && s.Value != ch.Value }
+		if !ch.implied && slices.ContainsFunc(sets, replaces) {
+			warnings = append(warnings, fmt.Sprintf("%s has no effect, because --set %s takes precedence", ch.flag, ch.Path))
+		}
+	}
+	return warnings
 }
 
 // read implements [readScenario].

@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -17,7 +19,7 @@ import (
 func flags(t *testing.T, args ...string) *runCmd {
 	t.Helper()
 	var c runCmd
-	parser, err := kong.New(&c)
+	parser, err := kong.New(&c, withValueTypes())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,6 +99,28 @@ func TestInitWithEachFlag(t *testing.T) {
 	} {
 		if _, err := flags(t, append([]string{file}, args...)...).effective(); err != nil {
 			t.Errorf("%v: %v", args, err)
+		}
+	}
+}
+
+// Only a built-in scenario loses its load on an existing cluster.
+func TestLoadWithEndpoints(t *testing.T) {
+	const own = "{name: own, systems: [etcd], load: {rate: 70}}"
+	pipe := func() *os.File {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { r.Close() })
+		fmt.Fprint(w, own)
+		w.Close()
+		return r
+	}
+	defer func(in *os.File) { os.Stdin = in }(os.Stdin)
+	os.Stdin = pipe()
+	for name, want := range map[string]float64{"steady": 0, "-": 70, fmt.Sprint("/dev/fd/", pipe().Fd()): 70} {
+		if s := effective(t, flags(t, name, "--systems", "etcd", "--endpoints", "127.0.0.1:1")); s.Load.Rate != want {
+			t.Errorf("%s: the rate is %v, want %v", name, s.Load.Rate, want)
 		}
 	}
 }

@@ -24,9 +24,14 @@ import (
 // shortRunArgs returns the arguments for trials of about a second, with just enough requests for a p99. A
 // busy machine can make them invalid.
 func shortRunArgs(dir string, args ...string) []string {
-	return append([]string{"run", "steady", "--duration", "600ms", "--rate", "900", "--set", "warmup=0s",
-		"--set", "load.abandon=1s", "--set", "settle=5s", "--set", "disk.kind=memory", "--set", "workload.keys=50",
-		"--out", dir}, args...)
+	all := []string{"run", "steady", "--set", "warmup=0s", "--set", "load.abandon=1s", "--set", "settle=5s",
+		"--set", "disk.kind=memory", "--set", "workload.keys=50", "--out", dir}
+	for _, flag := range [][]string{{"--duration", "600ms"}, {"--rate", "900"}} {
+		if !slices.Contains(args, flag[0]) {
+			all = append(all, flag...)
+		}
+	}
+	return append(all, args...)
 }
 
 // plannedRun creates the results directory for [shortRunArgs], and returns it with its trials, which have

@@ -41,5 +41,5 @@ func (*projectCmd) Help() string {
 }
 
 func (c *projectCmd) Run(ctx context.Context, t console.Terminal) error {
-	return (*projection.Request)(c).Run(ctx, t)
+	return exit.Interruptible(ctx, func() error { return (*projection.Request)(c).Run(ctx, t) })
 }

@@ -48,7 +48,7 @@ func TestEveryCommandIsDocumented(t *testing.T) {
 
 // commands describes the visible commands from the parser's model.
 func commands(t *testing.T) (all []reference.Command) {
-	parser, err := kong.New(&cli{}, kong.Name("nines"))
+	parser, err := kong.New(&cli{}, withValueTypes(), kong.Name("nines"))
 	if err != nil {
 		t.Fatal(err)
 	}

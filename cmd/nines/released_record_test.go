@@ -51,7 +51,7 @@ func builtinCommand(name, flags string) (*runCmd, error) {
 		args = append(args, "--"+flag)
 	}
 	var c runCmd
-	parser, err := kong.New(&c)
+	parser, err := kong.New(&c, withValueTypes())
 	if err == nil {
 		_, err = parser.Parse(args)
 	}

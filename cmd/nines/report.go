@@ -31,8 +31,10 @@ func (*reportCmd) Help() string {
 }
 
 func (c *reportCmd) Run(ctx context.Context, t console.Terminal) error {
-	if err := watcher.Recover(ctx, c.Dir, t.Err); err != nil {
-		return err
-	}
-	return runner.Report(ctx, t, runner.ReportRequest{Dir: c.Dir, Against: c.Against, Output: c.output.mode()})
+	return exit.Interruptible(ctx, func() error {
+		if err := watcher.Recover(ctx, c.Dir, t.Err); err != nil {
+			return err
+		}
+		return runner.Report(ctx, t, runner.ReportRequest{Dir: c.Dir, Against: c.Against, Output: c.output.mode()})
+	})
 }

@@ -96,7 +96,7 @@ func (c *runCmd) run(ctx context.Context, t console.Terminal, checks *ci.Checks)
 	if c.Resume != "" {
 		err = c.checkResume()
 	} else {
-		r.Plans, r.Name, err = c.scenarios()
+		r.Plans, r.Name, err = c.scenarios(ctx)
 		r.Command = c.command()
 	}
 	if err != nil {
@@ -131,12 +131,12 @@ func (c *runCmd) scenarioFlags() (flags []string) {
 }
 
 // scenarios reads the scenarios that the arguments name, and also returns a name for the whole set.
-func (c *runCmd) scenarios() (plans []runner.Plan, together string, err error) {
+func (c *runCmd) scenarios(ctx context.Context) (plans []runner.Plan, together string, err error) {
 	names, together, err := c.names()
 	if err != nil {
 		return nil, "", err
 	}
-	plans, err = c.plans(names)
+	plans, err = exit.InterruptibleValue(ctx, func() ([]runner.Plan, error) { return c.plans(names) })
 	return plans, together, err
 }
 
@@ -156,6 +156,7 @@ func (c *runCmd) plans(names []string) (plans []runner.Plan, err error) {
 			subdir = fmt.Sprintf("%s-%d", s.Name, n)
 		}
 		warnings := from.droppedSettings(c.Systems, one.allSets(), s)
+		warnings = append(warnings, overriddenFlags(one.changes(), c.Set)...)
 		plans = append(plans, runner.Plan{Name: subdir, Scenario: s, Command: one.command(), Warnings: warnings})
 	}
 	return plans, nil

@@ -61,7 +61,10 @@ func (*saturateCmd) Help() string {
 }
 
 func (c *saturateCmd) Run(ctx context.Context, t console.Terminal) error {
-	from := openScenario(c.Scenario)
+	from, err := exit.InterruptibleValue(ctx, func() (scenarioSource, error) { return openScenario(c.Scenario), nil })
+	if err != nil {
+		return err
+	}
 	s, err := c.effectiveFrom(from)
 	if err != nil {
 		return err
@@ -76,6 +79,7 @@ func (c *saturateCmd) Run(ctx context.Context, t console.Terminal) error {
 	search := c.search(s)
 	search.TimeLimit = limit
 	warnings := from.droppedSettings(c.Systems, validSets(c.changes(), c.Set), s)
+	warnings = append(warnings, overriddenFlags(c.changes(), c.Set)...)
 	plan := runner.Plan{Scenario: s, Command: c.command(), Warnings: warnings}
 	return runner.Saturate(ctx, t, c.options(c.Out, c.kubeFlags, c.metricsFlags, c.output), plan, search)
 }

@@ -54,7 +54,7 @@ func (*scorecardCmd) Help() string {
 }
 
 func (c *scorecardCmd) Run(ctx context.Context, t console.Terminal) error {
-	plans, err := c.plans()
+	plans, err := exit.InterruptibleValue(ctx, c.plans)
 	if err != nil {
 		return err
 	}

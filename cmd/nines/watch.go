@@ -14,7 +14,7 @@ import (
 
 type watchCmd struct {
 	System      string   `arg:"" optional:"" predictor:"watched" help:"Type of cluster at --endpoints: etcd, redis, valkey, nats, zookeeper, mysql, mongodb or postgresql (with or without Patroni). Or the path of a system file."`
-	Endpoints   string   `placeholder:"URLS" group:"Target:" help:"Comma-separated addresses of the cluster's nodes, each a URL or NAME=URL. Also takes a libpq connection string, or the addresses of Redis Sentinels."`
+	Endpoints   string   `type:"endpoints" placeholder:"URLS" group:"Target:" help:"Comma-separated addresses of the cluster's nodes, each a URL or NAME=URL. Also takes a libpq connection string, or the addresses of Redis Sentinels. May be repeated."`
 	HTTP        []string `name:"http" sep:"none" xor:"what" placeholder:"URL" group:"Target:" help:"Probe a service with HTTP requests. Repeat it for each instance of the service."`
 	TCP         []string `name:"tcp" sep:"none" xor:"what" placeholder:"HOST:PORT" group:"Target:" help:"Probe a service by opening TCP connections. Repeat it for each instance of the service."`
 	Exec        []string `sep:"none" xor:"what" placeholder:"COMMAND" group:"Target:" help:"Probe a service with a command, where exit code 0 means available. It runs without a shell."`

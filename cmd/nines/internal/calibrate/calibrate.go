@@ -195,5 +195,5 @@ func (c *Request) present(t console.Terminal, dir string, r *calibration.Report)
 		}
 		fmt.Fprintln(t.Out)
 	}
-	return report.EndingCalibration(t.Out, r, console.ReportView(t.Out, report.Place{Name: "Tables", Path: filepath.Join(dir, results.CalibrationTables)}))
+	return report.EndingCalibration(console.Styled(t.Out), r, console.ReportView(t.Out, report.Place{Name: "Tables", Path: filepath.Join(dir, results.CalibrationTables)}))
 }

@@ -116,6 +116,12 @@ func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) erro
 	return err
 }
 
+// RunInterruptible is [Run] for a command that is [exit.Interruptible] as a whole. The JUnit file of such a
+// command fails until it has finished.
+func RunInterruptible(ctx context.Context, w io.Writer, o Options, command func(*Checks) error) error {
+	return exit.Interruptible(ctx, func() error { return Run(ctx, w, o, command) })
+}
+
 func statusError(s threshold.Status) error {
 	switch s {
 	case threshold.Fail:

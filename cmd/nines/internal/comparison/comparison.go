@@ -212,11 +212,11 @@ func printJSON(w io.Writer, result *compare.Comparison, judged []compare.Judgeme
 // present prints the summary, preceded by all metrics if --tables was given.
 func (c *Request) present(w io.Writer, result *compare.Comparison, judged []compare.Judgement) error {
 	if !c.Tables {
-		return report.EndingComparison(w, result, judged, console.ReportView(w, report.Place{Name: "All metrics", Path: "--tables"}))
+		return report.EndingComparison(console.Styled(w), result, judged, console.ReportView(w, report.Place{Name: "All metrics", Path: "--tables"}))
 	}
 	if err := report.Comparison(w, result, judged, console.Width(w)); err != nil {
 		return err
 	}
 	fmt.Fprintln(w)
-	return report.EndingComparison(w, result, judged, console.ReportView(w))
+	return report.EndingComparison(console.Styled(w), result, judged, console.ReportView(w))
 }

@@ -27,7 +27,7 @@ func (t Terminal) Interactive() bool {
 
 // IsTerminal reports whether w is a terminal.
 func IsTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
+	f, ok := Styled(w).(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
@@ -55,7 +55,7 @@ type Mode struct {
 
 // Width returns the width of the terminal, or 100 if w is not one.
 func Width(w io.Writer) int {
-	if f, ok := w.(*os.File); ok {
+	if f, ok := Styled(w).(*os.File); ok {
 		if n, _, err := term.GetSize(int(f.Fd())); err == nil && n > 0 {
 			return n
 		}

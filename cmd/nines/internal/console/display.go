@@ -13,6 +13,7 @@ import (
 	"nines/bench/watch"
 	"nines/cmd/nines/internal/exit"
 	"nines/internal/base/humanize"
+	"nines/internal/base/printable"
 )
 
 // A Display shows the progress of a run. On a terminal it draws a bar for each running trial, below a
@@ -39,7 +40,7 @@ func NewDisplay(out io.Writer, quiet bool) *Display {
 	}
 	d := &Display{out: out, width: Width(out)}
 	if IsTerminal(out) {
-		d.bars = mpb.New(mpb.WithOutput(out), mpb.WithWidth(barWidth))
+		d.bars = mpb.New(mpb.WithOutput(Styled(out)), mpb.WithWidth(barWidth))
 	}
 	return d
 }
@@ -52,7 +53,7 @@ const barWidth = 24
 // Line prints a line above any progress bars, wrapped to the width.
 func (d *Display) Line(format string, args ...any) {
 	const indent = "\n  "
-	head, details, indented := strings.Cut(fmt.Sprintf(format, args...), indent)
+	head, details, indented := strings.Cut(printable.Escape(fmt.Sprintf(format, args...)), indent)
 	lines := humanize.Wrap(head, d.width-2)
 	if indented { // indented details, such as a command's output, are not wrapped
 		lines = append(lines, details)

@@ -16,6 +16,7 @@ import (
 	"nines/bench/watch"
 	"nines/chaos"
 	"nines/internal/base/humanize"
+	"nines/internal/base/printable"
 	"nines/internal/run/setup"
 )
 
@@ -62,7 +63,7 @@ func (d *Display) Begin(at Position, p setup.Trial) *TrialProgress {
 	}
 	g.bar = d.bars.AddBar(int64(g.total), mpb.BarRemoveOnComplete(),
 		mpb.PrependDecorators(decor.Any(head)),
-		mpb.AppendDecorators(decor.Any(func(decor.Statistics) string { return " " + g.get() })),
+		mpb.AppendDecorators(decor.Any(func(decor.Statistics) string { return " " + printable.Escape(g.get()) })),
 	)
 	return g
 }

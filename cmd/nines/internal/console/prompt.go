@@ -51,7 +51,7 @@ func ReadSecret(ctx context.Context, t Terminal, prompt string) (string, error) 
 		line, err := term.NewTerminal(struct {
 			io.Reader
 			io.Writer
-		}{in, t.Err}, "").ReadPassword("")
+		}{in, Styled(t.Err)}, "").ReadPassword("")
 		done <- response{line, err}
 	}()
 	select {

@@ -34,6 +34,7 @@ type AnalyzeRequest struct {
 	LogRun                          int
 	JSON, Verbose, Histogram        bool
 	Checks                          *ci.Checks
+	Unfinished                      *UnfinishedOutput // may be nil
 }
 
 // Run analyses the history and prints the result: as a summary on a terminal, and otherwise as JSON.
@@ -100,7 +101,7 @@ func (c *AnalyzeRequest) Run(ctx context.Context, t console.Terminal) error {
 		v := console.ReportView(screen)
 		v.Verbose = c.Verbose
 		explain(screen, &sum)
-		if err := report.Ending(screen, []analysis.Summary{sum}, v); err != nil {
+		if err := report.Ending(console.Styled(screen), []analysis.Summary{sum}, v); err != nil {
 			return err
 		}
 		if len(notes) > 0 {

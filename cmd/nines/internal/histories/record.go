@@ -1,8 +1,10 @@
 package histories
 
 import (
+	"cmp"
 	"errors"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"nines/analysis"
@@ -14,6 +16,16 @@ import (
 	"nines/internal/run/setup"
 	"nines/results"
 )
+
+// UnfinishedOutput is the results directory of an analysis while it is being written.
+type UnfinishedOutput struct{ remove atomic.Pointer[func()] }
+
+// Remove deletes what was written, unless it is complete. An interrupted analysis may still be running.
+func (u *UnfinishedOutput) Remove() {
+	if remove := u.remove.Load(); remove != nil {
+		(*remove)()
+	}
+}
 
 // report writes a results directory with the history as its only trial, and leaves nothing behind if it
 // fails.
@@ -30,10 +42,8 @@ func (c *AnalyzeRequest) report(in source) (run *results.Run, sum analysis.Summa
 	if run, err = results.Create(c.Out, m); err != nil {
 		return nil, sum, exit.BadInput(err)
 	}
-	defer func() {
-		if err == nil {
-			return
-		}
+	unfinished := cmp.Or(c.Unfinished, new(UnfinishedOutput))
+	unfinished.remove.Store(new(func() {
 		_ = os.RemoveAll(run.Path(results.TrialsDir))
 		_ = os.Remove(run.Path(results.ManifestFile))
 		_ = os.Remove(run.Path(results.ThresholdsFile))
@@ -41,6 +51,12 @@ func (c *AnalyzeRequest) report(in source) (run *results.Run, sum analysis.Summa
 		if missing != nil {
 			_ = os.Remove(c.Out)
 		}
+	}))
+	defer func() {
+		if err != nil {
+			unfinished.Remove()
+		}
+		unfinished.remove.Store(nil)
 	}()
 	dir, err := setup.WriteTrial(run, m.Trials[0], nil, func(files *results.Trial) (trial.Result, error) {
 		err := errors.Join(in.each(files.Samples.Record), setup.WriteTxns(files, in.Txns))

@@ -328,7 +328,7 @@ func (c *Request) present(t console.Terminal, all []*project.Projection) error {
 	if page != "" {
 		rest = report.Place{Name: "Report", Path: page}
 	}
-	return report.ProjectionEnding(t.Out, all, console.ReportView(t.Out, rest))
+	return report.ProjectionEnding(console.Styled(t.Out), all, console.ReportView(t.Out, rest))
 }
 
 // page writes projection.html and returns its path. With only CSV files and no --out it writes nothing.

@@ -107,10 +107,10 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	v.Verbose = o.Verbose
 	v.Warnings = m.Warnings()
 	if search != nil {
-		return report.EndingKnees(w, saturation.Of(all, *search), all, v)
+		return report.EndingKnees(console.Styled(w), saturation.Of(all, *search), all, v)
 	}
 	v.Command = m.Command
-	return report.Ending(w, all, v)
+	return report.Ending(console.Styled(w), all, v)
 }
 
 func allTables(w io.Writer, run *results.Run, all []analysis.Summary, years []*project.Projection) error {

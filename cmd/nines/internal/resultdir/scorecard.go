@@ -84,7 +84,7 @@ func ReportScorecard(ctx context.Context, t console.Terminal, o console.Mode, di
 		w = io.Discard
 	}
 	v := console.ReportView(w, report.Place{Name: "Report", Path: filepath.Join(dir, scorecard.PageFile)})
-	if err := report.Scorecard(w, dir, c, v); err != nil {
+	if err := report.Scorecard(console.Styled(w), dir, c, v); err != nil {
 		return err
 	}
 	if o.JSON {

@@ -21,8 +21,17 @@ import (
 // default, garbage would be half of the heap, and an hour at 20,000 op/s must fit into 2 GB.
 const LongTrialGCPercent = 25
 
-// Summarize is [analysis.Trial], trading time for memory if the trial is long.
-func Summarize(dir string) (analysis.Summary, error) {
+// Summarize analyses a trial, unless ctx ends meanwhile. If ctx has already ended, the user has stopped the
+// measurement to get its results, so the analysis is completed.
+func Summarize(ctx context.Context, dir string) (analysis.Summary, error) {
+	if ctx.Err() != nil {
+		return summarize(dir)
+	}
+	return exit.InterruptibleValue(ctx, func() (analysis.Summary, error) { return summarize(dir) })
+}
+
+// summarize is [analysis.Trial], trading time for memory if the trial is long.
+func summarize(dir string) (analysis.Summary, error) {
 	if isLong(dir) {
 		defer debug.SetGCPercent(debug.SetGCPercent(LongTrialGCPercent))
 	}
@@ -78,7 +87,9 @@ func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error
 			alone.Lock()
 			defer alone.Unlock()
 		}
-		all[i], errs[i] = Summarize(dirs[i])
+		if ctx.Err() == nil {
+			all[i], errs[i] = Summarize(ctx, dirs[i])
+		}
 	}
 	for range min(max(2, runtime.NumCPU()/2), len(dirs)) {
 		working.Go(func() {

@@ -31,7 +31,7 @@ type claimsRun struct {
 // Claims runs the scenarios of the claims in a file, or of the built-in claims if file is empty.
 func Claims(ctx context.Context, t console.Terminal, o Options, file string, acceptPartialView bool) error {
 	c := &claimsRun{o, file, acceptPartialView}
-	all, err := ReadClaims(redact.FromContext(ctx), file)
+	all, err := exit.InterruptibleValue(ctx, func() (*claims.File, error) { return ReadClaims(redact.FromContext(ctx), file) })
 	if err != nil {
 		return exit.BadInput(err)
 	}

@@ -43,7 +43,7 @@ func (k KubeSelection) pin(ctx context.Context, t console.Terminal, runs []pendi
 	if t.Interactive() {
 		keyboard = t.In
 	}
-	target, err := kubetarget.Pin(config, keyboard, t.Err)
+	target, err := kubetarget.Pin(config, keyboard, console.Styled(t.Err))
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}

@@ -82,7 +82,7 @@ func (c *scheduler) readComplete(ctx context.Context, complete []assembly.Trial)
 			return fmt.Errorf("%w while the trials that had finished were read", exit.ErrInterrupted)
 		}
 		c.show.Progress(fmt.Sprintf("reading finished trials: %d of %d", i+1, len(complete)), "")
-		sum, err := analyse(c.run.Dir(), p)
+		sum, err := analyse(ctx, c.run.Dir(), p)
 		if err != nil {
 			return err
 		}

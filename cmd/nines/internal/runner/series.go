@@ -195,7 +195,7 @@ func (s *series) present(o console.Mode, w io.Writer) error {
 			}
 		}
 	}
-	return report.EndingSeries(w, s.parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.TablesFile)}))
+	return report.EndingSeries(console.Styled(w), s.parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.TablesFile)}))
 }
 
 func (s *series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) error {
@@ -208,7 +208,7 @@ func (s *series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 	case o.Quiet:
 		return nil
 	}
-	return report.EndingClaims(w, r, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.ClaimsTables)}))
+	return report.EndingClaims(console.Styled(w), r, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.ClaimsTables)}))
 }
 
 // claims returns the tested claims with their verdicts, or nil if the series tests none.

@@ -22,7 +22,7 @@ func (h *lockedRun) runTrial(ctx context.Context, j *job) (analysis.Summary, err
 		return analysis.Summary{}, err
 	}
 	j.stage.Analysing()
-	sum, err := analyse(h.run.Dir(), j.Trial)
+	sum, err := analyse(ctx, h.run.Dir(), j.Trial)
 	if left := sum.Facts.Notes["keys left"]; left != "" {
 		j.stage.Display.Line("%s", left)
 	}
@@ -35,13 +35,13 @@ func (h *lockedRun) runAlone(ctx context.Context, _ string, p assembly.Trial, sh
 }
 
 // analyse returns the summary of a completed trial.
-func analyse(dir string, p assembly.Trial) (sum analysis.Summary, err error) {
+func analyse(ctx context.Context, dir string, p assembly.Trial) (sum analysis.Summary, err error) {
 	trial := resultdir.TrialPath(dir, p.Name)
 	if p.Scenario.IsRegression() {
 		err = explore.RecordRegression(trial, p.Scenario)
 	}
 	if err == nil {
-		sum, err = resultdir.Summarize(trial)
+		sum, err = resultdir.Summarize(ctx, trial)
 	}
 	if err != nil {
 		return sum, fmt.Errorf("analyse trial %s: %w", p.Name, err)

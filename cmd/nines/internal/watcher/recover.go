@@ -43,7 +43,7 @@ func Recover(ctx context.Context, dir string, notes io.Writer) error {
 			fmt.Fprintf(notes, "The watch may have left its keys below %s in the cluster. nines cleanup removes them.\n", c.Keys)
 		}
 	}
-	_, _, err = c.session(run).complete(c.Outages, c.Facts.Started.Add(c.Facts.Duration))
+	_, _, err = c.session(run).complete(ctx, c.Outages, c.Facts.Started.Add(c.Facts.Duration))
 	return err
 }
 

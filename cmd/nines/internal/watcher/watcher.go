@@ -86,7 +86,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	}
 	show := console.NewDisplay(t.Err, c.Quiet)
 	defer show.Close()
-	if err := c.readRequestFiles(redact.FromContext(ctx)); err != nil {
+	if err := exit.Interruptible(ctx, func() error { return c.readRequestFiles(redact.FromContext(ctx)) }); err != nil {
 		return exit.BadInput(err)
 	}
 	on, err := c.target(ctx)
@@ -138,7 +138,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 		return v.recoverable(err)
 	}
 	show.Close()
-	return c.conclude(t, v, got)
+	return c.conclude(ctx, t, v, got)
 }
 
 // recoverable appends to err the advice to run nines report, if any recorded data was kept.
@@ -146,13 +146,17 @@ func (v *session) recoverable(err error) error {
 	if _, missing := os.Stat(v.run.Path(checkpointFile)); missing != nil && len(v.run.TrialDirs()) == 0 {
 		return err
 	}
-	return fmt.Errorf("%w (the recorded data is kept; fix the problem, then run: nines report %s)", err, shellword.Quote(v.run.Dir()))
+	advice := "fix the problem, then run"
+	if errors.Is(err, exit.ErrInterrupted) {
+		advice = "for the report, run"
+	}
+	return fmt.Errorf("%w (the recorded data is kept; %s: nines report %s)", err, advice, shellword.Quote(v.run.Dir()))
 }
 
 // complete analyses the finished trial, writes its outages, and marks the run as ended. live are the
 // outages that were printed.
-func (v *session) complete(live []prober.Outage, ended time.Time) (*results.Run, analysis.Summary, error) {
-	sum, err := resultdir.Summarize(resultdir.TrialPath(v.run.Dir(), v.trial))
+func (v *session) complete(ctx context.Context, live []prober.Outage, ended time.Time) (*results.Run, analysis.Summary, error) {
+	sum, err := resultdir.Summarize(ctx, resultdir.TrialPath(v.run.Dir(), v.trial))
 	if err != nil {
 		return nil, sum, err
 	}
@@ -167,8 +171,8 @@ func (v *session) complete(live []prober.Outage, ended time.Time) (*results.Run,
 }
 
 // conclude writes the report and evaluates the thresholds.
-func (c *Request) conclude(t console.Terminal, v *session, got prober.Result) error {
-	run, sum, err := v.complete(got.Outages, time.Now())
+func (c *Request) conclude(ctx context.Context, t console.Terminal, v *session, got prober.Result) error {
+	run, sum, err := v.complete(ctx, got.Outages, time.Now())
 	if err != nil {
 		return v.recoverable(err)
 	}
