@@ -26,9 +26,9 @@ func TestFilterKeepsConfigurationsWorking(t *testing.T) {
 	}{
 		"libraries and text": {
 			system: "pg2pc",
-			config: "dynamic_library_path = '/missing:$libdir'\nshared_preload_libraries = 'a,DIR/own'\nlog_line_prefix = '10.0.0.1 /db '\n" +
+			config: "dynamic_library_path = '/missing:$libdir'\nshared_preload_libraries = 'plpgsql,DIR/own'\nlog_line_prefix = '10.0.0.1 /db '\n" +
 				"own.list = 'DIR/words'\nown.logfile = 'DIR/words'\nown.spool = 'DIR'\nsession_preload_libraries = '/missing/own'",
-			kept:    "/missing:$libdir a,DIR/own 10.0.0.1/db own.list",
+			kept:    "/missing:$libdir plpgsql,DIR/own 10.0.0.1/db own.list",
 			ignored: "own.logfile, own.spool, session_preload_libraries",
 		},
 		"the output of show-config": {

@@ -49,8 +49,14 @@ func patroniServer() System {
 			return err
 		},
 		Program: &server.Program{Name: "patroni", Debian: "patroni postgresql etcd-server haproxy pgbouncer"},
-		driver:  driver{format: native.Patroni(), weaken: weakenPostgreSQL, launch: launchPatroni, join: joinPatroni},
+		driver:  driver{format: native.Patroni(postgresOfPatroni), weaken: weakenPostgreSQL, launch: launchPatroni, join: joinPatroni},
 	}
+}
+
+// postgresOfPatroni implements [native.FindPostgres].
+func postgresOfPatroni(settings map[string]string) string {
+	found, _ := patroni.Config{PostgreSQL: settings["postgresql"]}.Find() // missing binaries are reported before the run
+	return found.Postgres
 }
 
 // patroniDataLossURL documents the writes that a Patroni failover may lose.

@@ -18,6 +18,12 @@ import (
 // pg2pcServer describes sharded PostgreSQL. It uses PostgreSQL's defaults, except that it enables
 // prepared transactions.
 func pg2pcServer() System {
+	program := &server.Program{Name: "postgres", Off: "/usr/lib/postgresql/*/bin/postgres", Debian: "postgresql"}
+	find := func(settings map[string]string) string {
+		path, _ := program.Find(settings["binary"], "") // a missing binary is reported before the run
+		dir, _ := filepath.Split(path)
+		return dir
+	}
 	return System{
 		Name:  "pg2pc",
 		About: "Two-phase commit across PostgreSQL shards. Each node runs an independent PostgreSQL server and a nines coordinator with a durable log",
@@ -34,8 +40,8 @@ func pg2pcServer() System {
 				Owner: commit.Owner, Tolerate: protocols.ShardedTolerance,
 			}, nil
 		},
-		Program: &server.Program{Name: "postgres", Off: "/usr/lib/postgresql/*/bin/postgres", Debian: "postgresql"},
-		driver:  driver{format: native.PostgreSQL(), weaken: weakenPostgreSQL, launch: launchPG2PC},
+		Program: program,
+		driver:  driver{format: native.PostgreSQL(find), weaken: weakenPostgreSQL, launch: launchPG2PC},
 	}
 }
 

@@ -81,13 +81,13 @@ func TestResolve(t *testing.T) {
 			settings: values{"tick": "500ms"}, ignored: "dataLogDir server.1",
 		},
 		"postgresql": {
-			format:  native.PostgreSQL(),
+			format:  native.PostgreSQL(noPostgres),
 			in:      overrides{"postgresql": {Config: "work_mem = 8MB # more\napplication_name 'it''s#1'\narchive_command = 'cp %p /a'\n", Args: words("-c fsync=off --data-directory=/x")}},
 			want:    overrides{"postgresql": {Args: words("-c work_mem=8MB -c application_name=it's#1 -c fsync=off")}},
 			ignored: "archive_command data_directory",
 		},
 		"patroni": {
-			format: native.Patroni(),
+			format: native.Patroni(noPostgres),
 			in: overrides{
 				"patroni": {
 					Config: "failsafe_mode: on\nwatchdog: {mode: required}\netcd3: {host: prod}\nbootstrap: {dcs: {ttl: 40, synchronous_mode: quorum}}\n" +
@@ -134,9 +134,9 @@ func TestErrors(t *testing.T) {
 		in     host.Override
 	}{
 		"etcd: no dashes":       {native.Etcd(), host.Override{Args: words("pre-vote")}},
-		"patroni: no YAML":      {native.Patroni(), host.Override{Config: "ttl=30\n"}},
+		"patroni: no YAML":      {native.Patroni(noPostgres), host.Override{Config: "ttl=30\n"}},
 		"nats: a wrong bracket": {native.NATS(), host.Override{Config: "jetstream {\n a: [1 }\n"}},
-		"postgresql: -D":        {native.PostgreSQL(), host.Override{Args: words("-D /var/lib/postgresql")}},
+		"postgresql: -D":        {native.PostgreSQL(noPostgres), host.Override{Args: words("-D /var/lib/postgresql")}},
 		"redis: a nested value": {native.Redis("redis", "m"), host.Override{Config: "{save: {a: b}}"}},
 	} {
 		_, err := c.format.Resolve(nil, overrides{c.format.Processes[0]: c.in})
@@ -160,7 +160,7 @@ func FuzzResolve(f *testing.F) {
 	f.Add(`{save: "1\ndir /x"}`, "--save 1\n\"dir\" /x")
 	f.Fuzz(func(t *testing.T, config, args string) {
 		redis := native.Redis("redis", "m")
-		for _, format := range []*native.Format{native.Etcd(), redis, native.NATS(), native.ZooKeeper(), native.PostgreSQL(), native.Patroni()} {
+		for _, format := range []*native.Format{native.Etcd(), redis, native.NATS(), native.ZooKeeper(), native.PostgreSQL(noPostgres), native.Patroni(noPostgres)} {
 			in := make(overrides)
 			for _, p := range format.Processes {
 				in[p] = host.Override{Config: config, Args: strings.Split(args, " ")}

@@ -33,8 +33,8 @@ const patroniLocal patterns = `bootstrap postgresql log tags thread_*`
 // Patroni returns the configuration format of Patroni with its PostgreSQL and etcd. Patroni starts
 // PostgreSQL, so the PostgreSQL overrides are moved to the patroni process. Pass its resolved
 // configuration to [Merge].
-func Patroni() *Format {
-	return &Format{Processes: []string{"patroni", "postgresql", "etcd"}, resolve: func(r *Result, _ map[string]string) error {
+func Patroni(find FindPostgres) *Format {
+	return &Format{Processes: []string{"patroni", "postgresql", "etcd"}, resolve: func(r *Result, given map[string]string) error {
 		if _, err := r.etcd(); err != nil {
 			return err
 		}
@@ -57,13 +57,14 @@ func Patroni() *Format {
 		}
 		r.dropForeignStandbys(section(dcs, "postgresql", "parameters"))
 		r.dropForeignStandbys(section(fields, "postgresql", "parameters"))
+		env := make(map[string]string)
+		maps.Copy(env, o.Env)
+		maps.Copy(env, r.Overrides["postgresql"].Env)
+		r.keepInstalledFields(newInstallation(find, given, env), fields)
 		r.patroniSettings(dcs)
 		for name, value := range section(dcs, "postgresql", "parameters") {
 			r.recordParameters(option{name: name, value: scalar(value, ",")})
 		}
-		env := make(map[string]string)
-		maps.Copy(env, o.Env)
-		maps.Copy(env, r.Overrides["postgresql"].Env)
 		config, err := JSON(fields)
 		r.Overrides["patroni"] = host.Override{Env: r.keepEnv(patroniControlledEnv, env), Config: config}
 		delete(r.Overrides, "postgresql")

@@ -22,10 +22,11 @@ const standbyNames = "synchronous_standby_names"
 
 // PostgreSQL returns the configuration format of a PostgreSQL server that nines starts itself. The
 // resolved overrides hold only arguments and environment variables.
-func PostgreSQL() *Format {
-	return &Format{Processes: []string{"postgresql"}, resolve: func(r *Result, _ map[string]string) error {
+func PostgreSQL(find FindPostgres) *Format {
+	return &Format{Processes: []string{"postgresql"}, resolve: func(r *Result, given map[string]string) error {
 		parameters, err := r.parameters()
 		parameters = slices.DeleteFunc(parameters, func(p option) bool { return r.ignore(standbyNames, p.name, "") })
+		parameters = r.keepInstalledParameters(newInstallation(find, given, r.Overrides["postgresql"].Env), parameters)
 		r.recordParameters(parameters...)
 		o := host.Override{Env: r.keepEnv(postgresControlledEnv, r.Overrides["postgresql"].Env)}
 		for _, p := range parameters {
