@@ -23,8 +23,9 @@ var (
 	libpqURL = regexp.MustCompile(`^postgres(?:ql)?://(?:([^/@]*)@)?[^/?]*(?:/([^?]*))?(?:\?(.*))?$`)
 	// A single keyword=value pair could also be an endpoint of the form NAME=ADDRESS. It counts as a
 	// connection string only if its value does not look like an address.
-	libpqPairs = regexp.MustCompile(`^\s*(?:\w+\s*=.*[^,\s]\s+\w+\s*=|(?:service|dbname)=[^.:,]+$|host=/)`)
-	libpqPair  = regexp.MustCompile(`(\w+)\s*=\s*(?:'(?:[^'\\]|\\.)*'|(?:[^\s\\]|\\.)*)`)
+	libpqPairs  = regexp.MustCompile(`^\s*(?:\w+\s*=.*[^,\s]\s+\w+\s*=|(?:service|dbname)=[^.:,]+$|host=/)`)
+	libpqPair   = regexp.MustCompile(`(?s)(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s\\]|\\.)*))`)
+	libpqEscape = regexp.MustCompile(`(?s)\\(.)`)
 )
 
 // IsURL reports whether the string is a URL.
@@ -33,16 +34,40 @@ func (s Libpq) IsURL() bool { return libpqURL.MatchString(string(s)) }
 // IsPairs reports whether the string consists of keyword=value pairs.
 func (s Libpq) IsPairs() bool { return libpqPairs.MatchString(string(s)) }
 
-// Has reports whether the string itself sets a keyword. pgx only returns the result of merging it with
-// the environment.
+// Has reports whether the string itself sets a keyword.
 func (s Libpq) Has(keyword string) bool {
+	_, ok := s.Parameters()[keyword]
+	return ok
+}
+
+// Parameters returns what the string itself sets, except for the hosts and ports before a URL's path. pgx only returns
+// the result of merging it with the environment. Syntax errors are left to pgx.
+func (s Libpq) Parameters() map[string]string {
+	all := make(map[string]string)
 	m := libpqURL.FindStringSubmatch(string(s))
 	if m == nil {
-		return slices.ContainsFunc(libpqPair.FindAllStringSubmatch(string(s), -1), func(pair []string) bool { return pair[1] == keyword })
+		for _, pair := range libpqPair.FindAllStringSubmatch(string(s), -1) {
+			all[pair[1]] = libpqEscape.ReplaceAllString(pair[2]+pair[3], "$1")
+		}
+		return all
 	}
 	user, password, _ := strings.Cut(m[1], ":")
-	query, _ := url.ParseQuery(strings.ReplaceAll(m[3], ";", "%3B")) // ignore syntax errors here, because pgx reports them
-	return query.Has(keyword) || map[string]string{"user": user, "password": password, "dbname": m[2]}[keyword] != ""
+	for keyword, value := range map[string]string{"user": user, "password": password, "dbname": m[2]} {
+		if value != "" {
+			all[keyword] = percentDecode(value)
+		}
+	}
+	for pair := range strings.SplitSeq(m[3], "&") {
+		if keyword, value, _ := strings.Cut(pair, "="); keyword != "" {
+			all[percentDecode(keyword)] = percentDecode(value)
+		}
+	}
+	return all
+}
+
+func percentDecode(text string) string {
+	decoded, _ := url.PathUnescape(strings.Trim(text, " "))
+	return decoded
 }
 
 var pairEscaper = strings.NewReplacer(`\`, `\\`, `'`, `\'`)
@@ -50,6 +75,11 @@ var pairEscaper = strings.NewReplacer(`\`, `\\`, `'`, `\'`)
 // With returns the string with further parameters, which take precedence over its own.
 func (s Libpq) With(parameters map[string]string) Libpq {
 	text, isURL := string(s), s.IsURL()
+	if pairs := libpqPair.FindAllStringSubmatch(text, -1); !isURL && len(pairs) > 0 {
+		if last := pairs[len(pairs)-1]; last[3] == "" && !strings.HasSuffix(last[0], "'") {
+			text += "''" // the next pair would become the value of the last keyword
+		}
+	}
 	for _, keyword := range slices.Sorted(maps.Keys(parameters)) {
 		if !isURL {
 			text += fmt.Sprintf(" %s='%s'", keyword, pairEscaper.Replace(parameters[keyword]))
@@ -67,26 +97,39 @@ func (s Libpq) With(parameters map[string]string) Libpq {
 // Hosts returns the host:port of each server that the string names. The host of a Unix socket is its
 // directory.
 func (s Libpq) Hosts() ([]string, error) {
-	if s.Has("password") || s.Has("sslpassword") {
+	if s.Has("password") {
 		return nil, passwordError("PGPASSWORD or ~/.pgpass")
+	}
+	if s.Has("sslpassword") {
+		return nil, passwordError("sslpassword in a service file")
+	}
+	for _, secret := range []string{"oauth_client_secret", "scram_client_key", "scram_server_key"} {
+		if s.Has(secret) { // refused here, before the string is saved
+			return nil, fmt.Errorf("%s is not supported: remove it", secret)
+		}
 	}
 	if s.Has("hostaddr") {
 		return nil, errors.New("hostaddr is not supported: use host")
 	}
 	cfg, err := pgconn.ParseConfig(string(s))
 	if err != nil {
-		const end = "`: " // ends the connection string that pgx quotes in its error
-		text := err.Error()
-		if i := strings.LastIndex(text, end); i >= 0 {
-			text = text[i+len(end):]
-		}
-		return nil, fmt.Errorf("invalid libpq connection string: %s", text)
+		return nil, fmt.Errorf("invalid libpq connection string: %w", LibpqError(err))
 	}
 	var hosts []string
 	for _, f := range append([]*pgconn.FallbackConfig{{Host: cfg.Host, Port: cfg.Port}}, cfg.Fallbacks...) {
 		hosts = append(hosts, net.JoinHostPort(f.Host, strconv.Itoa(int(f.Port))))
 	}
 	return slices.Compact(hosts), nil // sslmode=prefer lists each host twice
+}
+
+// LibpqError returns an error of pgx's parser without the connection string that it quotes.
+func LibpqError(err error) error {
+	const end = "`: "
+	text := err.Error()
+	if i := strings.LastIndex(text, end); i >= 0 {
+		text = text[i+len(end):]
+	}
+	return errors.New(text)
 }
 
 func passwordError(instead string) error {

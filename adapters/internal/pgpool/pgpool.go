@@ -14,25 +14,13 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/connstring"
+	"nines/internal/existing/refusal"
 )
-
-// envKeywords maps libpq's environment variables to connection string keywords. The password is left
-// out, so that no error can contain it.
-var envKeywords = map[string]string{
-	"PGUSER": "user", "PGDATABASE": "dbname", "PGPASSFILE": "passfile", "PGSERVICE": "service", "PGSERVICEFILE": "servicefile",
-	"PGSSLMODE": "sslmode", "PGSSLROOTCERT": "sslrootcert", "PGSSLCERT": "sslcert", "PGSSLKEY": "sslkey", "PGOPTIONS": "options",
-}
 
 const (
 	loginTimeout = 10 * time.Second // limits the whole login
 	closeTimeout = time.Second
 )
-
-// ignoredKeywords are client options of libpq that pgx lacks, and would send to the server as settings.
-var ignoredKeywords = []string{
-	"keepalives", "keepalives_idle", "keepalives_interval", "keepalives_count", "tcp_user_timeout",
-	"load_balance_hosts", "fallback_application_name", "sslcompression",
-}
 
 // Config returns the configuration for a node's address. It takes the other parameters from the
 // node's connection string, or else through get, as psql reads them from the environment.
@@ -48,23 +36,25 @@ func Config(at host.Place, get func(name string) string) (*pgxpool.Config, error
 			ours[word] = v
 		}
 	}
+	p := resolve(given.With(ours))
+	if err := p.checkSupported(); err != nil {
+		return nil, refusal.Unsuitable(err)
+	}
+	if p.requiresSSL(get("PGREQUIRESSL")) {
+		ours["sslmode"] = "require"
+	}
 	cfg, err := pgxpool.ParseConfig(string(given.With(ours)))
 	if err != nil {
-		return nil, err
+		return nil, refusal.Unsuitable(connstring.LibpqError(err))
 	}
 	c := cfg.ConnConfig
 	if v := get("PGPASSWORD"); v != os.Getenv("PGPASSWORD") {
 		c.Password = v
 	}
-	for _, word := range ignoredKeywords {
-		delete(c.RuntimeParams, word)
+	if err := p.applyTLS(&c.Config); err != nil {
+		return nil, refusal.Unsuitable(err)
 	}
-	if c.RuntimeParams["gssencmode"] != "require" { // pgx lacks GSSAPI encryption; "require" is kept so that the server rejects the connection
-		delete(c.RuntimeParams, "gssencmode")
-	}
-	if c.RuntimeParams["application_name"] == "" {
-		c.RuntimeParams["application_name"] = "nines"
-	}
+	p.correctSettings(c.RuntimeParams)
 	c.DefaultQueryExecMode = pgx.QueryExecModeExec // a pooler in between may not support prepared statements
 	return cfg, nil
 }
