@@ -86,6 +86,7 @@ func joinEtcd(e Existing) (server.Server, error) {
 	}
 	s := etcdclient.New(c)
 	s.Dialer = e.Dial
+	s.BypassLearners = e.Dial == nil || Lodged(e.Settings)
 	s.Access, err = etcd.ParseAccess(e.Getenv, e.TLS)
 	return s, err
 }

@@ -30,6 +30,7 @@ type Cleaner interface {
 // nodes but does not control them.
 type Running struct {
 	refresher
+	denialReporter
 	server  Server
 	funcs   optional.Funcs // of the server
 	world   host.World
@@ -67,6 +68,7 @@ func Join(s Server, every time.Duration) func(host.World) (bench.Cluster, error)
 			c.pollers.Go(func() { p.run(ctx) })
 		}
 		c.refresher = readback.Refresh(func(ctx context.Context, node string) { c.nodes[node].refresh(ctx) })
+		c.denialReporter = refusal.StatusFunc(c.firstDenial)
 		return c, nil
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/internal/base/sleep"
+	"nines/internal/existing/refusal"
 	"nines/internal/optional"
 )
 
@@ -40,11 +41,13 @@ type poller struct {
 	// Only the polling goroutine uses these.
 	role     bench.Role // as last reported
 	window   pollWindow
+	backoff  refusal.Backoff
 	answered time.Time // when the latest request was sent that got a valid response
 
 	mu              sync.Mutex // held only briefly
 	last            statusReply
 	err             error     // why the last failed request failed
+	denial          error     // the error of the latest request, if the user may not send it
 	validAfter      time.Time // responses to earlier requests are ignored
 	keptDown        bool      // all responses are ignored
 	restarting      bool      // the next valid response comes from a new process
@@ -79,7 +82,7 @@ func (p *poller) run(ctx context.Context) {
 	for p.awaitTurn(ctx, asked) {
 		asked = time.Now()
 		requestCtx, cancel := context.WithTimeout(ctx, p.timeout)
-		status, err := p.server.Status(requestCtx, p.place)
+		status, err := p.request(requestCtx)
 		cancel()
 		switch {
 		case ctx.Err() != nil:

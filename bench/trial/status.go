@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/existing/refusal"
 	"nines/internal/shard"
+	"nines/results"
 )
 
 // await polls until the condition holds, for at most the settle time.
@@ -65,6 +67,9 @@ func (t *trial) ownCheck() error {
 
 // notReadyReason says what the cluster is missing if it is not ready.
 func (t *trial) notReadyReason() string {
+	if err := refusal.DeniedStatus(t.cluster); err != nil && !t.result.Facts.Guarantees.Leaderless {
+		return err.Error() + ", so the leader is unknown"
+	}
 	if in, ok := t.cluster.(bench.Inspector); ok && t.formed(in) {
 		if err := t.ownCheck(); err != nil {
 			return err.Error()
@@ -76,6 +81,11 @@ func (t *trial) notReadyReason() string {
 	}
 	if !f.Guarantees.Led() {
 		return "not all nodes are up"
+	}
+	var seen results.Facts
+	shard.Record(&seen, shard.MapOf(t.cluster))
+	if seen.PartialView != "" { // what hides the shards, such as a denied request, may hide their leaders too
+		return "the nodes name no common leader (" + seen.PartialView + ")"
 	}
 	return "the nodes do not agree on a leader"
 }

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 )
 
 // The default intervals and the timeouts of checks. A command takes far longer to start than a request.
@@ -201,6 +203,9 @@ func (s *Server) request(ctx context.Context, p *probe, at host.Place) (string, 
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxOutput))
 	if passes := slices.Contains(p.Status, resp.StatusCode) || p.Status == nil && resp.StatusCode/100 == 2; err == nil && !passes {
 		err = errors.New("status " + resp.Status)
+		if resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden {
+			err = reconnect.Mark(err, refusal.ErrDenied)
+		}
 	}
 	return string(body), err
 }

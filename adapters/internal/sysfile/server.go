@@ -14,6 +14,7 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/existing/refusal"
 	"nines/internal/optional"
 )
 
@@ -29,6 +30,8 @@ type Server struct {
 	client    wire.Client
 	transport *http.Transport // for checks
 	leaders   leaders
+
+	leaderCheckPassed atomic.Bool // on any node
 
 	// Set by Attach.
 	shell   host.Shell // nil if commands cannot run on the nodes
@@ -53,6 +56,7 @@ type node struct {
 	logged         atomic.Pointer[logLine] // the latest line that the leader check selects; nil if there is none
 	restarted      atomic.Bool             // the node has been down since the cluster formed, and has not repeated its setup yet
 	up             atomic.Bool             // according to its latest status
+	leaderBackoff  refusal.Backoff
 
 	joining  atomic.Bool       // the node has been replaced, and has not passed the step join yet
 	captured map[string]string // .Vars of the node's latest replacement, whose steps run one at a time

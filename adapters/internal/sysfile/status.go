@@ -60,7 +60,8 @@ func (s *Server) askStatus(ctx context.Context, at host.Place) (bench.Status, er
 			s.leaders.record(at.Name, view{err: err})
 			n.restarted.Store(s.formed.Load())
 		} else if check := n.leader.Load(); check != nil && check.Line != nil { // its log can still be read
-			return s.leaderStatus(context.WithoutCancel(ctx), check, n), err
+			status, _ := s.leaderStatus(context.WithoutCancel(ctx), check, n)
+			return status, err
 		}
 		return bench.Status{}, err
 	}
@@ -71,16 +72,17 @@ func (s *Server) askStatus(ctx context.Context, at host.Place) (bench.Status, er
 		return bench.Status{Up: true}, nil
 	}
 	var status bench.Status
+	var denial error
 	if check := n.leader.Load(); check != nil {
-		status = s.leaderStatus(ctx, check, n)
+		status, denial = s.leaderStatus(ctx, check, n)
 	}
 	status.Up = true
 	status.Applied = s.logPosition(ctx, n)
-	return status, nil
+	return status, denial
 }
 
-// leaderStatus returns the leader and the term as a node sees them.
-func (s *Server) leaderStatus(ctx context.Context, check *probe, n *node) bench.Status {
+// leaderStatus returns the leader and the term as a node sees them. Its only error is a denial of the check.
+func (s *Server) leaderStatus(ctx context.Context, check *probe, n *node) (bench.Status, error) {
 	v := s.checkLeader(ctx, check, n)
 	if !errors.Is(v.err, context.DeadlineExceeded) {
 		s.leaders.record(n.place.Name, v)
@@ -88,7 +90,7 @@ func (s *Server) leaderStatus(ctx context.Context, check *probe, n *node) bench.
 		s.leaders.recordTimeout(n.place.Name, v.err)
 	}
 	leader, term := s.leaders.accordingTo(n.place.Name, check.Address == nil)
-	return bench.Status{Leader: leader, Term: term, LeaderUnanswered: v.unanswered}
+	return bench.Status{Leader: leader, Term: term, LeaderUnanswered: v.unanswered}, s.denial(check, v.err)
 }
 
 func (s *Server) checkHealth(ctx context.Context, n *node) error {
@@ -115,7 +117,7 @@ func (s *Server) checkLeader(ctx context.Context, check *probe, n *node) (v view
 	_, timeout := check.timing()
 	ctx, cancel := withTimeout(ctx, "the leader check's timeout", timeout)
 	defer cancel()
-	output, err := s.run(ctx, check, n.place)
+	output, err := s.runLeaderCheck(ctx, check, n)
 	if err != nil {
 		return view{err: err, unanswered: !check.deniesLeading(err)}
 	}

@@ -20,6 +20,8 @@ type Protocol struct {
 	greeting string
 	busy     *regexp.Regexp // if not nil, the transient errors that may come with a refusal of a fallback
 	rules    []rule
+
+	tlsVersions string // the versions that the client offers, if the user can choose them
 }
 
 // Lookup returns the protocol of a built-in system, or the one that a system file names. It returns nil
@@ -80,6 +82,8 @@ var etcd = &Protocol{
 	},
 }
 
+const sentinelRules = "give the Sentinel's user the ACL rules +sentinel|masters +sentinel|master +sentinel|get-master-addr-by-name +sentinel|replicas"
+
 func redis(password string) *Protocol {
 	return &Protocol{
 		Prefix: "NINES_REDIS_", Port: "6379", ca: "NINES_REDIS_CACERT", scheme: "rediss://", greeting: "PING\r\n",
@@ -89,6 +93,7 @@ func redis(password string) *Protocol {
 			when(`without any password configured|but no password is set`, "unset "+password),
 			when(`DENIED \w+ is running in protected mode`, "give the server a password, and set "+password+" to it"),
 			when(`DB index is out of range`, "name an existing database in the URL"),
+			{regexp.MustCompile(`\bNOPERM\b.*'sentinel\b`), sentinelRules, true},
 			denied(`\bNOPERM\b`, "allow the user in NINES_REDIS_USER to run GET, SET, DEL and EXISTS on nines/*"),
 		},
 	}
@@ -96,7 +101,8 @@ func redis(password string) *Protocol {
 
 var postgres = &Protocol{
 	Port: "5432", Container: true, ca: "PGSSLROOTCERT",
-	busy: regexp.MustCompile(`SQLSTATE (53300|57P03)`), // too_many_connections, cannot_connect_now
+	tlsVersions: "a TLS version from ssl_min_protocol_version (1.2 by default) to ssl_max_protocol_version",
+	busy:        regexp.MustCompile(`SQLSTATE (53300|57P03)`), // too_many_connections, cannot_connect_now
 	rules: []rule{
 		when(`requires a valid client certificate|certificate authentication failed`, new(Protocol).setClientCert()),
 		when(`pg_hba\.conf.*(no encryption|SSL off)|FATAL: SSL required`, "set PGSSLMODE=require if the server requires TLS, or allow this host, PGUSER and PGDATABASE in pg_hba.conf"),
@@ -104,6 +110,9 @@ var postgres = &Protocol{
 		when(`SQLSTATE 28(P01|000)|FATAL: (\w+ authentication failed|no such user)`, "set PGUSER and PGPASSWORD to a valid user and password"),
 		when(`SQLSTATE 3D000|FATAL: no such database`, "set PGDATABASE to an existing database, or name one in the connection string"),
 		when(`permission denied for database`, "grant PGUSER the CONNECT privilege, or set PGDATABASE to another database"),
+		when(`(sslcertmode|require_auth) check failed|channel[ _]binding.* require`, "change the server's authentication, or relax that parameter"),
+		when(`verify certificate: sslcrl`, "replace the server's certificate, or update the revocation lists in sslcrl, sslcrldir or ~/.postgresql/root.crl"),
+		when(`FATAL: (unrecognized configuration|invalid value for|unsupported startup) parameter`, "correct it in the connection string, the service file or PGOPTIONS"),
 		denied(`SQLSTATE 42501`, "grant PGUSER that privilege"),
 	},
 }

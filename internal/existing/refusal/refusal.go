@@ -90,7 +90,7 @@ func (e Endpoint) tlsRules() []rule {
 		{pattern: wrongHost, fix: "use a host name or IP address that the server's certificate lists"},
 		{pattern: badServerCert, fix: "replace the server's certificate, or check " + p.ca + " and this machine's clock"},
 		{pattern: badClientCert, fix: first + p.setClientCert()},
-		{pattern: failedHandshake, fix: "check that the server supports TLS 1.2 or later, and if it requires one, " + p.setClientCert()},
+		{pattern: failedHandshake, fix: "check that the server supports " + cmp.Or(p.tlsVersions, "TLS 1.2 or later") + ", and if it requires one, " + p.setClientCert()},
 		{pattern: noTLS, fix: p.usePlainText()},
 	}
 }
@@ -150,6 +150,12 @@ func fellBack(line string, later []string) bool {
 
 // LacksPrivilege reports whether err says that the user of a database may not do what was requested.
 func LacksPrivilege(err error) bool {
+	if err == nil {
+		return false
+	}
+	if errors.Is(err, ErrDenied) {
+		return true
+	}
 	for _, p := range protocols {
 		if p != HTTP && slices.ContainsFunc(p.rules, func(r rule) bool { return r.privilege && r.pattern.MatchString(err.Error()) }) {
 			return true

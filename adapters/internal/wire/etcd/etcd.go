@@ -46,6 +46,7 @@ func New(c wire.Config) (*Client, error) {
 	}
 	s := etcdclient.New(settings)
 	if c.Existing != nil {
+		s.BypassLearners = true
 		if s.Access, err = etcd.ParseAccess(c.Existing.Getenv, c.Existing.TLS); err != nil {
 			return nil, err
 		}

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"nines/adapters/host"
 	"nines/adapters/server/etcd"
 	"nines/internal/existing/reconnect"
 )
@@ -29,17 +30,24 @@ type authenticator struct {
 	token    atomic.Pointer[string] // "" until the node has required one
 	renewing chan struct{}          // a semaphore, held while requesting a token
 	renewAt  atomic.Int64           // when to replace a token that will expire, in Unix nanoseconds; otherwise 0
+
+	loginAtVoter func(context.Context) (token string, err error) // may be nil
 }
 
 // authenticator returns the authenticator that all clients of a node share. The caller holds s.mu.
-func (s *Server) authenticator(node string) *authenticator {
+func (s *Server) authenticator(at host.Place) *authenticator {
 	if s.logins == nil {
 		s.logins = make(map[string]*authenticator)
 	}
-	if s.logins[node] == nil {
-		s.logins[node] = newAuthenticator(s.Access)
+	if p := s.logins[at.Name]; p != nil {
+		return p
 	}
-	return s.logins[node]
+	p := newAuthenticator(s.Access)
+	if s.BypassLearners {
+		p.loginAtVoter = func(ctx context.Context) (string, error) { return s.loginAtVoter(ctx, at) }
+	}
+	s.logins[at.Name] = p
+	return p
 }
 
 func newAuthenticator(a etcd.Access) *authenticator {
@@ -54,6 +62,9 @@ func (p *authenticator) intercept(ctx context.Context, method string, req, reply
 	login := func(ctx context.Context) (string, error) {
 		var got pb.AuthenticateResponse
 		err := call(ctx, pb.Auth_Authenticate_FullMethodName, &pb.AuthenticateRequest{Name: p.access.User, Password: p.access.Password}, &got, cc, opts...)
+		if rejectedByLearner(err) && p.loginAtVoter != nil {
+			return p.loginAtVoter(ctx)
+		}
 		return got.Token, err
 	}
 	token := p.token.Load()

@@ -14,7 +14,6 @@ import (
 	"sync"
 	"time"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -38,14 +37,19 @@ type Server struct {
 	Dialer func(ctx context.Context, address string) (net.Conn, error)
 	// JoinAsVoter adds a replaced node as a voting member at once, instead of as a learner.
 	JoinAsVoter bool
+	// BypassLearners sends the requests that a learner would reject to a node that is a voting member.
+	BypassLearners bool
+
+	router router
 
 	mu           sync.Mutex
 	clients      map[string]*clientv3.Client // by node name
 	logins       map[string]*authenticator   // by node name
 	closed       bool
-	names        map[uint64]string // node name by member ID
-	memberAt     map[string]uint64 // by node name, the member that responded last
-	leaderByTerm map[uint64]uint64 // by term, the first member that claimed to lead in it
+	names        map[uint64]string      // node name by member ID
+	memberAt     map[string]uint64      // by node name, the member that responded last
+	leaderByTerm map[uint64]uint64      // by term, the first member that claimed to lead in it
+	scraped      map[string]scrapedRole // by node name, for the nodes that deny Status
 }
 
 // silenceLibrary keeps gRPC from logging errors to standard error, unless the user has asked for its log.
@@ -62,6 +66,7 @@ func New(c etcd.Config) *Server {
 	return &Server{
 		Config: c, Access: etcd.Access{TLS: c.ClientTLS()}, clients: make(map[string]*clientv3.Client),
 		names: make(map[uint64]string), memberAt: make(map[string]uint64), leaderByTerm: make(map[uint64]uint64),
+		scraped: make(map[string]scrapedRole),
 	}
 }
 
@@ -97,7 +102,7 @@ func (s *Server) client(at host.Place) (*clientv3.Client, error) {
 func (s *Server) config(at host.Place) clientv3.Config {
 	interceptors := []grpc.UnaryClientInterceptor{failFast}
 	if s.Access.User != "" {
-		interceptors = append(interceptors, s.authenticator(at.Name).intercept)
+		interceptors = append(interceptors, s.authenticator(at).intercept)
 	}
 	return clientv3.Config{
 		Endpoints:       []string{s.url(at)},
@@ -134,18 +139,19 @@ func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 	if err != nil {
 		return nil, err
 	}
-	return &session{client: c, keys: keys, stale: s.Reads == etcd.Serializable}, nil
+	pinned := &session{client: c, keys: keys, stale: s.Reads == etcd.Serializable}
+	if s.BypassLearners {
+		return routedSession{pinned, s, at}, nil
+	}
+	return pinned, nil
 }
 
 // Status implements [server.Server].
 func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error) {
-	c, err := s.client(at)
+	r, err := s.requestStatus(ctx, at)
+	s.router.setLearner(at, r.GetIsLearner())
 	if err != nil {
 		return bench.Status{}, err
-	}
-	r, err := pb.NewMaintenanceClient(c.ActiveConnection()).Status(ctx, new(pb.StatusRequest)) // use the existing connection; c.Status would open a new one
-	if err != nil {
-		return bench.Status{}, clientv3.ContextError(ctx, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -286,8 +292,7 @@ func classify(err error) error {
 			return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 		}
 	}
-	// A learner rejects a request before it handles it. The status code differs between releases.
-	if strings.Contains(err.Error(), rpctypes.ErrorDesc(rpctypes.ErrGRPCNotSupportedForLearner)) {
+	if rejectedByLearner(err) {
 		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	if strings.Contains(err.Error(), "Error while dialing") { // never sent; gRPC has no status code for this

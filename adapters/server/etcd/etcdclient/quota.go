@@ -1,13 +1,10 @@
 package etcdclient
 
 import (
-	"bufio"
 	"context"
 	"errors"
-	"fmt"
-	"io"
-	"strconv"
-	"strings"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"nines/adapters/host"
 	"nines/internal/existing/footprint"
@@ -60,6 +57,9 @@ func (db dbSize) usage() footprint.Usage {
 }
 
 func (s *Server) sizeFromStatus(ctx context.Context, at host.Place) (dbSize, error) {
+	if s.deniesStatus(at) {
+		return dbSize{}, rpctypes.ErrPermissionDenied
+	}
 	c, err := s.client(at)
 	if err != nil {
 		return dbSize{}, err
@@ -72,26 +72,17 @@ func (s *Server) sizeFromStatus(ctx context.Context, at host.Place) (dbSize, err
 }
 
 func (s *Server) sizeFromMetrics(ctx context.Context, at host.Place) (db dbSize, err error) {
-	r, err := s.httpGet(ctx, at, "/metrics")
+	metrics, err := s.metrics(ctx, at)
 	if err != nil {
 		return db, err
 	}
-	defer r.Body.Close()
-	gauges := map[string]*int64{
-		"etcd_mvcc_db_total_size_in_bytes": &db.file, "etcd_mvcc_db_total_size_in_use_in_bytes": &db.inUse, "etcd_server_quota_backend_bytes": &db.quota,
-	}
-	lines := bufio.NewScanner(io.LimitReader(r.Body, 16<<20))
-	for lines.Scan() {
-		if name, value, _ := strings.Cut(lines.Text(), " "); gauges[name] != nil {
-			v, err := strconv.ParseFloat(value, 64)
-			if err != nil {
-				return db, fmt.Errorf("metric %s: %w", name, err)
-			}
-			*gauges[name] = int64(v)
-		}
+	db = dbSize{
+		file:  metrics["etcd_mvcc_db_total_size_in_bytes"],
+		inUse: metrics["etcd_mvcc_db_total_size_in_use_in_bytes"],
+		quota: metrics["etcd_server_quota_backend_bytes"],
 	}
 	if db.file == 0 {
-		return db, errors.Join(errors.New("the metrics do not include the size of the database"), lines.Err())
+		return db, errors.New("the metrics do not include the size of the database")
 	}
-	return db, lines.Err()
+	return db, nil
 }

@@ -9,14 +9,18 @@ import (
 	"sync"
 
 	natsgo "github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 )
 
 // denials ends the requests that the server denies. NATS reports a missing permission to the connection
 // instead of the request, which would wait for its timeout.
 type denials struct {
+	status refusal.Backoff
+
 	mu      sync.Mutex
 	waiting map[*waiter]bool
 }
@@ -63,6 +67,16 @@ func (d *denials) during(ctx context.Context, subject string, do func(context.Co
 		return cause
 	}
 	return err
+}
+
+// streamStatus requests the state of a stream, unless the server has recently denied that.
+func (p *nodeConn) streamStatus(ctx context.Context, name string) (stream jetstream.Stream, err error) {
+	request := func(ctx context.Context) (err error) {
+		stream, err = p.js.Stream(ctx, name)
+		return err
+	}
+	err = p.denials.status.Do(func() error { return p.denials.during(ctx, "STREAM.INFO."+name, request) })
+	return stream, err
 }
 
 // A deniableSession is a session whose operations end as soon as the server denies them.

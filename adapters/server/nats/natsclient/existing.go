@@ -16,6 +16,7 @@ import (
 	"nines/adapters/server/nats"
 	"nines/bench"
 	"nines/internal/existing/footprint"
+	"nines/internal/existing/refusal"
 )
 
 // There is the adapter for an existing NATS cluster. The trial's keys are in a bucket of their own,
@@ -243,7 +244,10 @@ func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error)
 	within, cancel := context.WithTimeout(ctx, streamTimeout)
 	defer cancel()
 	asked := time.Now()
-	stream, err := p.js.Stream(within, streamFor(name, s.messages))
+	stream, err := p.streamStatus(within, streamFor(name, s.messages))
+	if refusal.LacksPrivilege(err) {
+		return bench.Status{Up: true}, err
+	}
 	if err != nil {
 		return bench.Status{Up: true}, nil
 	}

@@ -62,6 +62,8 @@ type Config struct {
 	OnSuspension      func(results.Away)
 	// OnPartialView, if not nil, is called once, when it turns out that the probes do not cover every shard.
 	OnPartialView func(warning string)
+	// OnDenial, if not nil, is called once, when a node denies status requests.
+	OnDenial func(warning string)
 	// OnResult, if not nil, is called with the error of each probe, or nil. These calls may overlap.
 	OnResult func(node int, kind bench.Kind, err error)
 }
@@ -107,6 +109,7 @@ type Prober struct {
 	tally     reconnect.Tally
 	incidents incidentSource // nil if the connections are not monitored
 	warned    bool           // OnPartialView has been called
+	denied    bool           // OnDenial has been called
 	taken     int            // how many ended incidents were passed to the tracker
 }
 
@@ -244,6 +247,7 @@ func (p *Prober) routedByStatus() bool {
 
 func (p *Prober) report(final bool) {
 	p.warnOfPartialView()
+	p.warnOfDenial()
 	if p.incidents != nil {
 		ongoing := p.incidents.Ongoing() // read before the ended incidents, so that one that ends in between is not missed
 		ended := p.incidents.Incidents(p.taken)

@@ -36,6 +36,7 @@ func reportOutages(ctx context.Context, x *assembly.Spec, cfg *trial.Config, pri
 			OnNotice:      func(n prober.Notice) { printAt(n.From, n.String()) },
 			OnSuspension:  func(a results.Away) { printAt(a.From, a.Why) },
 			OnPartialView: print,
+			OnDenial:      print,
 		})
 		if site, _ := x.Endpoints(); site != nil && len(layout.Shards) > 0 { // the trial has parsed the endpoints before
 			print(contact.DescribeShards(layout.Shards, site.Places()))

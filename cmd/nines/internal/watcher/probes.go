@@ -40,6 +40,7 @@ func (v *session) config(files *results.Trial, end func()) prober.Config {
 				end()
 			}
 		},
+		OnDenial:      func(warning string) { v.display.Line("%s", v.secrets.Message(warning)) },
 		OnPartialView: func(warning string) { v.display.Line("%s", v.secrets.Message(warning)) },
 		OnSuspension:  func(a results.Away) { v.printAt(a.From, a.Why+"; this period is not counted") },
 	}
