@@ -85,9 +85,10 @@ var libraries = map[string]library{
 	"github.com/hashicorp/go-msgpack/v2": {tests: "adapters/hashiraft"},
 
 	// Clients of real servers.
-	"go.etcd.io/etcd":        {code: "adapters/server/etcd/etcdclient"},
-	"google.golang.org/grpc": {code: "adapters/server/etcd/etcdclient"},
-	"go.uber.org/zap":        {code: "adapters/server/etcd/etcdclient"},
+	"go.etcd.io/etcd":                {code: "adapters/server/etcd/etcdclient"},
+	"google.golang.org/grpc":         {code: "adapters/server/etcd/etcdclient"},
+	"go.uber.org/zap":                {code: "adapters/server/etcd/etcdclient"},
+	"github.com/jackc/pgservicefile": {code: "adapters/internal/pgpool"},
 	"github.com/jackc/pgx": {code: "adapters/server/patroni/patroniclient adapters/server/pg2pc/pg2pcclient " +
 		"adapters/internal/connstring adapters/internal/pgpool"},
 	"github.com/redis/go-redis/v9":           {code: "adapters/server/redis/redisclient adapters/internal/connstring adapters/internal/wire/redis"},
