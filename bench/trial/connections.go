@@ -7,6 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 	"nines/internal/trialkind"
 	"nines/results"
 )
@@ -23,6 +24,7 @@ type ProbeObserver interface {
 type monitored struct {
 	*reconnect.Monitor
 	bench.Inspector
+	refusal.StatusReporter
 }
 
 // monitorConnections sends the load on an existing cluster through a [reconnect.Monitor]. The function that
@@ -38,7 +40,8 @@ func (t *trial) monitorConnections(ctx context.Context) (end func()) {
 	m := reconnect.Start(ctx, direct, reconnect.Config{
 		Base: t.base, Period: cmp.Or(f.Probe, withoutProbes), Timeout: cmp.Or(f.Abandon, bench.DefaultAbandon), Tally: tally,
 	})
-	t.loadTarget = monitored{m, inspector}
+	denial := refusal.StatusFunc(func() error { return refusal.DeniedStatus(t.cluster) })
+	t.loadTarget = monitored{m, inspector, &denial} // the pointer keeps the target comparable
 	if t.ObserveProbes != nil && f.Probe > 0 {
 		t.observer = t.ObserveProbes(t.loadTarget, t.base)
 	}
