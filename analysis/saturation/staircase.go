@@ -21,8 +21,7 @@ const (
 
 // How a search keeps to its time limit.
 const (
-	closedLoopShare = 0.2  // no closed-loop trial starts that would end after this part of the limit
-	peakShare       = 0.3  // the same for the trial with the most sessions, which may find the peak
+	closedLoopShare = 0.2  // no optional closed-loop trial starts that would end after this part of the limit
 	trialsShare     = 0.95 // the rest of the limit is for writing the report
 	minOpenTrials   = 4    // these run even if the system is so slow to start that they exceed the limit
 )
@@ -78,12 +77,13 @@ func (y *System) remaining(p results.Search, took []time.Duration) (closed []int
 		return closed, open
 	}
 	allowed := trialsWithin(closedLoopShare*p.TimeLimit.Seconds(), took)
-	if slices.Contains(closed, p.MaxSessions) && trialsWithin(peakShare*p.TimeLimit.Seconds(), took) > 0 {
+	fitting := trialsWithin(trialsShare*p.TimeLimit.Seconds(), took)
+	// The most sessions may find the peak, so only the essential open-loop trials take precedence over them.
+	if slices.Contains(closed, p.MaxSessions) && fitting > minOpenTrials {
 		allowed = max(allowed, 1)
 	}
 	closed = closed[:min(len(closed), allowed)]
-	fitting := trialsWithin(trialsShare*p.TimeLimit.Seconds(), took) - len(closed)
-	return closed, min(open, max(0, fitting, minOpenTrials-len(y.Open)))
+	return closed, min(open, max(0, fitting-len(closed), minOpenTrials-len(y.Open)))
 }
 
 // trialsWithin returns how many more trials end within a time, if each takes as long as the longest so far.

@@ -10,6 +10,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/nines/internal/runner"
 	"nines/internal/run/assembly"
+	"nines/internal/run/protocols"
 	"nines/internal/scorecard"
 )
 
@@ -76,10 +77,7 @@ type scorePlanner struct {
 
 // plan returns the steps of one of count systems.
 func (c *scorecardCmd) plan(name string, system scenario.System, sets []string, count int) (runner.ScorePlan, error) {
-	p := scorePlanner{cmd: c, name: name, sets: sets}
-	if system.Name == "etcdraft" { // the library's default, which the etcd server uses too
-		p.sets = append([]string{"systems[0].async=false"}, sets...)
-	}
+	p := scorePlanner{cmd: c, name: name, sets: append(libraryDefaults(system), sets...)}
 	p.System = system.Label
 	p.Commit = slices.ContainsFunc(assembly.Catalog().Systems, func(e scenario.SystemEntry) bool {
 		return e.Name == system.Name && e.Partitioned
@@ -94,6 +92,19 @@ func (c *scorecardCmd) plan(name string, system scenario.System, sets []string, 
 	}
 	p.addFixedRates()
 	return p.ScorePlan, nil
+}
+
+// libraryDefaults returns the --set arguments for the defaults that a system declares for its library.
+func libraryDefaults(system scenario.System) (sets []string) {
+	for _, declared := range protocols.All() {
+		if declared.Name != system.Name {
+			continue
+		}
+		for _, setting := range declared.LibraryDefaults {
+			sets = append(sets, "systems[0]."+setting)
+		}
+	}
+	return sets
 }
 
 func (p *scorePlanner) run(scenarioName string, sets []string) *runCmd {

@@ -65,6 +65,8 @@ func Correct() []setup.System {
 			Latest:   2,
 			Settings: etcdSettings(),
 			Prepare:  prepareEtcd,
+
+			LibraryDefaults: []string{"async=false"}, // as in the etcd server
 		},
 		{
 			Name:     "hashiraft",

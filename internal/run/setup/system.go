@@ -26,6 +26,9 @@ type System struct {
 	Settings    []Setting
 	Prepare     func(settings map[string]string) (Prepared, error)
 
+	// LibraryDefaults are the settings, as NAME=VALUE, with which the system behaves as its library does by default.
+	// A scorecard applies them.
+	LibraryDefaults []string
 	// Refuses returns why a kind of fault is not injected, whatever Caps says, or nil. It may be nil.
 	Refuses func(kind string) error
 	// Operations are the only kinds of operation that its client has. Nil stands for all.
