@@ -80,7 +80,20 @@ func durationFor(p Trial, episodes int) time.Duration {
 		busy := min(operationsIn(p, d).Total()/virtualRate, longest.Seconds())
 		d = max(d/virtualSpeedup, time.Duration(busy)*time.Second)
 	}
-	return d + trialOverhead
+	return d + costTime(p) + trialOverhead
+}
+
+// costTime estimates how long the workload runs alone at the end of a trial, to measure its cost.
+func costTime(p Trial) time.Duration {
+	const typical = 2 * time.Second
+	s := p.Scenario
+	mixed := s.Probes.Rate > 0 || len(s.Faults) > 0
+	loaded := s.Load.Rate > 0 || s.Load.Arrivals == scenario.Closed
+	separate := mixed && loaded && !HostFor(p).Shared
+	if !separate || p.Virtual() {
+		return 0
+	}
+	return min(typical, s.Duration)
 }
 
 // loadTime estimates the length of the warm-up and the measured period, with at most this many episodes.

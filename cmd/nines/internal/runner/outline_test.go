@@ -36,7 +36,7 @@ func TestOutline(t *testing.T) {
 			"faults",
 			"systems: [single, etcdraft, hashiraft]\nload: {rate: 500}\nduration: 3m\n" +
 				"faults: [{at: 5s, for: 4s, fault: kill(leader)}, {at: 2m, every: 10s, for: 500ms, fault: isolate(any)}]",
-			2, []string{" 100 ", " 300 ", " 9m12s"},
+			2, []string{" 100 ", " 300 ", " 9m18s"},
 		},
 		{
 			"closed loop",
@@ -46,12 +46,12 @@ func TestOutline(t *testing.T) {
 		{
 			"matrix",
 			"{systems: paxos, duration: 8s, matrix: {together: [{nodes: 3, load.rate: 100}, {nodes: 5, load.rate: 400}]}}",
-			3, []string{" 300 ", " 500 ", " 24s"},
+			3, []string{" 300 ", " 500 ", " 28s"},
 		},
 		{
 			"one warning for several cells",
 			"{systems: paxos, duration: 5s, links: 3-region, timing: {heartbeat: 10ms}, matrix: {timing.election: [300ms, 339ms], probes.rate: [10, 20]}}",
-			5, []string{" 30 ", " 60 ", " 36s", " 113ms", " 1.13s"},
+			5, []string{" 30 ", " 60 ", " 44s", " 113ms", " 1.13s"},
 		},
 	} {
 		lines := outline(clitest.Scenario(t, c.scenario))
