@@ -39,8 +39,8 @@ func TestSystemFilesDropNothing(t *testing.T) {
 	notForShards := []string{
 		"NameKeys", "AllowRedirects", // the client of the shards calls them itself
 		"Members", "ListReplicas", // the file lists the nodes of each shard
-		"Open",   // a file cannot have both shards and a route
-		"Stored", // it would miss the keys that have a shard's text before them
+		"Open",                    // a file cannot have both shards and a route
+		"Stored", "StoresPerNode", // they would miss the keys that have a shard's text before them
 	}
 	builtin := map[string]string{
 		"postgres": "postgresql", "mysql": "mysql", "mongodb": "mongodb", "redis": "redis", "etcd": "etcd", "amqp": "rabbitmq",

@@ -85,6 +85,8 @@ type Funcs struct {
 	// StoredAmong replaces Stored if the protocol cannot list queues. It looks for the queues with the given names, and
 	// for those that were created from this machine.
 	StoredAmong func(ctx context.Context, at host.Place, names []string) ([]footprint.Data, error)
+	// StoresPerNode reports whether Stored has shown that other nodes may list different data.
+	StoresPerNode func() bool
 }
 
 // Shards returns the client's latest shard map, or nil if it has none.

@@ -29,7 +29,7 @@ type Options struct {
 
 // Join returns the client of a primary and its standbys, with any failover mechanism.
 func Join(o Options) *database.Existing {
-	view := &database.PartialView{Detect: detectShards}
+	products := &database.Products{Detect: detectProduct}
 	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		if o.Place != nil {
 			at = o.Place(at)
@@ -42,8 +42,8 @@ func Join(o Options) *database.Existing {
 		cfg.ConnConfig.DialFunc, cfg.ConnConfig.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnConfig.ConnectTimeout, o.LoginTimeout)
 		cfg.ShouldPing = closedWhileIdle
 		conns, err := pgxpool.NewWithConfig(context.Background(), cfg)
-		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation, view, false}, err
-	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: view})
+		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation, products, false}, err
+	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: products})
 }
 
 // closedWhileIdle has the pool ping only a connection that the server has closed. The ping fails, and the
@@ -62,7 +62,7 @@ type pool struct {
 	conns     *pgxpool.Pool
 	address   string
 	isolation patroni.Isolation
-	view      *database.PartialView
+	products  *database.Products
 	plain     bool // see [Plain]
 }
 
@@ -115,14 +115,17 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (bench.Re
 }
 
 // Role implements [database.Pool]. A primary names itself, because it is meant to be the only one.
+// In CockroachDB, pg_is_in_recovery is always false (pkg/sql/sem/builtins/pg_builtins.go in cockroachdb/cockroach).
 func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 	err = p.with(ctx, func(c *pgxpool.Conn) error {
 		return c.QueryRow(ctx, `select not pg_is_in_recovery(), current_setting('transaction_read_only')::bool`).Scan(&role.Writable, &role.ReadOnlySession)
 	})
 	if err == nil && !p.plain {
-		p.view.Inspect(ctx, p)
+		var product database.Product
+		product, err = p.products.Inspect(ctx, p.address, p)
+		role.Peer, role.Group = product.Peer, product.Group
 	}
-	if role.Writable {
+	if role.Writable && !role.Peer {
 		role.Primary = p.address
 	}
 	return role, err

@@ -57,26 +57,45 @@ func (p *pool) Drop(ctx context.Context, table string) error {
 	return err
 }
 
-// ownTables selects the tables in the search path that the user may drop, and that have the name and the
-// columns of those that nines creates.
+// ownTables selects the tables in the search path that have the name and the columns of those
+// that nines creates.
 const ownTables = `select relname::text from pg_class c
-	where relkind = 'r' and relname ~ '^nines_[a-z2-7]{12}$' and pg_table_is_visible(oid) and pg_has_role(relowner, 'usage')
+	where relkind = 'r' and relname ~ '^nines_[a-z2-7]{12}$' and pg_table_is_visible(oid)
 	and (select string_agg(attname || ' ' || format_type(atttypid, null), ', ' order by attnum) from pg_attribute
 		where attrelid = c.oid and attnum > 0) = 'key text, id bigint, padding bytea'`
 
-// Tables implements [database.Pool].
+// Tables implements [database.Pool]. It lists only those that the user may drop.
 func (p *pool) Tables(ctx context.Context) ([]string, error) {
-	rows, _ := p.conns.Query(ctx, ownTables) // CollectRows returns the error
+	names, err := p.tablesWhere(ctx, "pg_has_role(relowner, 'usage')")
+	if HasCode(err, UndefinedFunction) { // CockroachDB 19.2 lacks it
+		return p.tablesWhere(ctx, "has_table_privilege(oid, 'insert')")
+	}
+	return names, err
+}
+
+func (p *pool) tablesWhere(ctx context.Context, condition string) ([]string, error) {
+	rows, _ := p.conns.Query(ctx, ownTables+" and "+condition) // CollectRows returns the error
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
 var _ database.Summarizer = (*pool)(nil)
 
-// Summarize implements [database.Summarizer].
+// Summarize implements [database.Summarizer]. It needs the system column xmin, which CockroachDB and YugabyteDB
+// lack (https://github.com/yugabyte/yugabyte-db/issues/24843), as may other servers that speak the protocol.
 func (p *pool) Summarize(ctx context.Context, t database.Table, d *footprint.Data) (ours bool, err error) {
+	role, err := p.Role(ctx)
+	if err != nil {
+		return false, err
+	}
+	if role.Peer {
+		return false, errors.ErrUnsupported
+	}
 	query := `select count(*), coalesce(sum(xmin::text::bigint), 0)::text, coalesce(bool_and(key ~ $1), true) from ` + quote(t.Name)
 	if err = p.conns.QueryRow(ctx, query, "^"+t.Prefix+"[0-9a-f]{16}$").Scan(&d.Keys, &d.Version, &ours); HasCode(err, UndefinedTable) {
 		return false, nil // the table's owner has just dropped it
+	}
+	if HasCode(err, UndefinedColumn, FeatureNotSupported) {
+		return false, errors.ErrUnsupported
 	}
 	return ours, err
 }

@@ -122,6 +122,7 @@ func TestMySQL(t *testing.T) {
 	}
 	run("replicas are not written", func(t *testing.T) { testMySQLReplicas(t, at.Client, admin) }) // it needs a database without tables
 	run("credentials", func(t *testing.T) { testMySQLCredentials(t, at.Client, admin, c) })
+	run("privileges", func(t *testing.T) { testMySQLPrivileges(t, at.Client, admin) })
 	run("operations", func(t *testing.T) { testMySQLOperations(t, at, admin) })
 	run("abandoned writes are bounded", func(t *testing.T) { testMySQLAbandonedWrites(t, at.Client, admin) }) // it blocks all later writes
 }

@@ -52,7 +52,17 @@ type Role struct {
 	Primary string
 	// NamesPrimary is true if a replica reports Primary whenever it knows one.
 	NamesPrimary bool
+	// Peer is true for a node of a distributed database, in which all nodes accept writes and see the same tables.
+	// It has no ServerID and names no Primary.
+	Peer bool
+	// Group identifies a primary and its replicas in a cluster of several such groups, each with tables of its own,
+	// as in Citus. Otherwise it is "".
+	Group string
+
+	remotePrimary bool // the node is the primary of a group that does not store the table
 }
+
+func (r Role) isDistributed() bool { return r.Peer || r.Group != "" }
 
 // isOneOfMany reports whether the node accepts writes without being the only primary, as Galera nodes and
 // mongos routers do.

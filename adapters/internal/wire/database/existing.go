@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"nines/adapters/host"
@@ -28,7 +27,8 @@ type Existing struct {
 
 	// Guarded by nodes.mu.
 	table   tableState
-	touched bool // the table may exist
+	touched bool  // the table may exist
+	refused error // why the endpoints cannot be used together
 	nominal nominalLeader
 }
 
@@ -237,15 +237,16 @@ func (s *Existing) create(ctx context.Context, on Pool, table string, again bool
 			return err
 		}
 	}
-	s.mu.Lock()
-	removed := s.table == tableRemoved
-	s.touched = s.touched || !removed
-	s.mu.Unlock()
-	if removed {
-		return errClosed
+	if err := s.admitCreation(on, again); err != nil {
+		return err
 	}
 	if err := on.Create(ctx, table); err != nil {
 		return fmt.Errorf("%w a %s for the keys of this run: %w", refusal.ErrCreate, s.Noun, err)
+	}
+	if !again {
+		if err := s.checkSharedTable(ctx, table); err != nil {
+			return s.refuse(ctx, on, table, err)
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -253,48 +254,23 @@ func (s *Existing) create(ctx context.Context, on Pool, table string, again bool
 	return nil
 }
 
-// created reports whether the creation of the table can be skipped. The error is errClosed if the table
+// created reports whether the creation of the table can be skipped. It returns an error if the table
 // has already been removed.
 func (s *Existing) created(again bool) (bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.refused != nil {
+		return true, s.refused
+	}
 	if s.table == tableRemoved {
 		return true, errClosed
 	}
 	return s.table == tableCreated && !again, nil
 }
 
-// checkOnePrimary returns an error if different servers accept writes. One of them may be a replica, and a
-// row that nines writes there can stop its replication.
-func (s *Existing) checkOnePrimary(ctx context.Context) error {
-	if primary, _ := s.primary(); primary.role.ServerID == "" {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, 2*dialTimeout)
-	defer cancel()
-	places := s.places()
-	roles := make([]Role, len(places))
-	var all sync.WaitGroup
-	for i, at := range places {
-		if n, p, err := s.node(at); err == nil {
-			all.Go(func() { roles[i], _ = s.askRole(ctx, n, p.requests) }) // a node that is down gets no writes
-		}
-	}
-	all.Wait()
-	for i, a := range roles {
-		for j, b := range roles {
-			if a.Writable && b.Writable && a.ServerID != b.ServerID && places[i].Name < places[j].Name {
-				return fmt.Errorf("%s and %s both accept writes, and writing to a replica can stop its replication: "+
-					"set read_only on the replicas, list only the primary, or use --read-only", places[i].Name, places[j].Name)
-			}
-		}
-	}
-	return nil
-}
-
 // ScanReplica visits a digest of each row that one node stores.
 func (s *Existing) ScanReplica(ctx context.Context, at host.Place, keys string, visit func(key string, value []byte)) error {
-	if s.ReadOnly {
+	if s.ReadOnly || s.anyRole(s.isRemote) {
 		return errors.ErrUnsupported
 	}
 	return s.scan(ctx, at, Table{Name: tableOf(keys), Prefix: keys}, visit)

@@ -14,6 +14,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
+	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
@@ -125,6 +126,26 @@ func testMySQLAbandonedWrites(t *testing.T, address string, admin dbtest.Query) 
 	}
 	if _, err := do(t.Context(), s, at[0], bench.Op{Kind: bench.Read, Key: 1}); err != nil {
 		t.Errorf("a read while writes are blocked: %v", err)
+	}
+}
+
+// With the documented privileges, the server denies nothing.
+func testMySQLPrivileges(t *testing.T, address string, admin dbtest.Query) {
+	admin.Must(t, "create database own; create user least; grant create, drop, select, insert, update on own.* to least")
+	const denials = "show global status like 'Access_denied_errors'"
+	before := admin.Must(t, denials)
+	s, at := join(t, "mysql://least@"+address+"/own", nil)
+	ask := livetest.Definite(t, func(_ string, op bench.Op) (bench.Reply, error) { return do(t.Context(), s, at[0], op) })
+	nodetest.Registers(t, []string{"n1", "n1"}, ask)
+	nodetest.Transactions(t, []string{"n1", "n1"}, ask)
+	if found, err := s.Stored(t.Context(), at[0]); len(found) != 1 {
+		t.Errorf("found %v: %v", found, err)
+	}
+	if _, err := s.Clean(t.Context(), at[0], prefix); err != nil {
+		t.Error(err)
+	}
+	if after := admin.Must(t, denials); after != before {
+		t.Errorf("%s became %s", before, after)
 	}
 }
 

@@ -21,8 +21,10 @@ type nodes struct {
 	reigns   route.Reigns
 	keyStart func(key uint64) string // see [Table]
 
-	mu     sync.Mutex
-	byName map[string]*node // nil once closed
+	mu        sync.Mutex
+	byName    map[string]*node // nil once closed
+	creator   *node            // the node through which the table was first created, or nil
+	homeGroup string           // the [Role.Group] that stores the table, or ""
 }
 
 // A node is guarded by nodes.mu, except for its place.
@@ -35,6 +37,7 @@ type node struct {
 	term      uint64    // orders the claims to be the primary; higher is more recent
 	confirmed time.Time // when the node last reported its role; zero if the latest request failed
 	overdue   time.Time // when a request for the role timed out, if nothing else has put it in doubt; otherwise zero
+	foreign   bool      // the node lacked the table of its supposed peers
 }
 
 // pools are the connections to a node.
@@ -104,6 +107,8 @@ func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
 	role, err := p.Role(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.chooseHomeGroup(role)
+	role = s.inHomeGroup(role)
 	switch {
 	case p != n.requests && p != n.status: // the pool has been replaced, and may lead to another server
 	case err != nil:
@@ -157,7 +162,7 @@ func (s *nodes) primary() (newest node, found bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range s.byName {
-		if n.role.Writable && !n.confirmed.IsZero() && n.term > newest.term {
+		if n.role.Writable && !n.confirmed.IsZero() && !n.foreign && n.term > newest.term {
 			newest, found = *n, true
 		}
 	}

@@ -26,6 +26,9 @@ type spareConn struct {
 
 func (c *spareConn) Probe(ctx context.Context) error {
 	role, err := c.pools.requests.Role(ctx)
+	c.server.mu.Lock()
+	role = c.server.inHomeGroup(role)
+	c.server.mu.Unlock()
 	if err == nil && (!role.Writable || role.ReadOnlySession && !c.server.ReadOnly) {
 		return reconnect.Mark(fmt.Errorf("it is a %s, or read-only", c.server.Replica), reconnect.ErrReadOnly)
 	}

@@ -34,7 +34,7 @@ func (s *nodes) dial(at host.Place, t Table, via sender) (bench.Client, error) {
 	}
 	return session(func(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
 		to := p.requests
-		anyNode := op.Kind == bench.Read && via.readsAnywhere()
+		anyNode := op.Kind == bench.Read && via.readsAnywhere() && s.storesTable(n)
 		if !anyNode {
 			if to, err = s.route(ctx, n, to, op.Kind, via); err != nil {
 				return r, Rejected(err)

@@ -20,7 +20,10 @@ func (s *Existing) Clean(ctx context.Context, at host.Place, keys string) (left 
 	if !touched {
 		return nil, nil
 	}
-	p, err := s.writable(ctx, at)
+	p, role, err := s.writable(ctx, at)
+	if role.remotePrimary {
+		err = errNotPrimary
+	}
 	if err == nil {
 		err = p.Drop(ctx, tableOf(keys))
 	}
@@ -30,26 +33,32 @@ func (s *Existing) Clean(ctx context.Context, at host.Place, keys string) (left 
 	return nil, nil
 }
 
-// writable returns the pool of a node if it is the primary. A replica may not refuse a privileged user.
-func (s *Existing) writable(ctx context.Context, at host.Place) (Pool, error) {
+// writable returns the pool and the role of a node if it is a primary. A replica may not refuse a privileged user.
+func (s *Existing) writable(ctx context.Context, at host.Place) (Pool, Role, error) {
 	n, p, err := s.node(at)
 	if err != nil {
-		return nil, err
+		return nil, Role{}, err
 	}
 	role, err := s.askRole(ctx, n, p.requests)
 	if err != nil {
-		return nil, err
+		return nil, role, err
 	}
-	if primary, _ := s.primary(); !role.Writable || role.ServerID != primary.role.ServerID {
-		return nil, errors.New("it is not the primary")
+	primary, _ := s.primary()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	isPrimary := role.Writable && role.ServerID == primary.role.ServerID && !n.foreign
+	if !isPrimary && !role.remotePrimary {
+		return nil, role, errNotPrimary
 	}
-	return p.requests, nil
+	return p.requests, role, nil
 }
+
+var errNotPrimary = errors.New("it is not the primary")
 
 // Stored lists the tables that any watch or trial has in the database. It leaves out a table with a key
 // that nines cannot have written.
 func (s *Existing) Stored(ctx context.Context, at host.Place) (all []footprint.Data, err error) {
-	p, err := s.writable(ctx, at)
+	p, _, err := s.writable(ctx, at)
 	if err != nil {
 		return nil, err
 	}
@@ -74,15 +83,23 @@ func (s *Existing) Stored(ctx context.Context, at host.Place) (all []footprint.D
 	return all, nil
 }
 
+// StoresPerNode reports whether the nodes that have responded belong to groups with tables of their own.
+func (s *Existing) StoresPerNode() bool {
+	return s.anyRole(func(r Role) bool { return r.Group != "" })
+}
+
 // A Summarizer is a [Pool] that can describe a table without transferring its rows.
 type Summarizer interface {
 	// Summarize sets the Keys and the Version of d, and reports whether nines can have written all keys.
+	// It returns [errors.ErrUnsupported] if the server cannot.
 	Summarize(ctx context.Context, t Table, d *footprint.Data) (ours bool, err error)
 }
 
 func summarize(ctx context.Context, p Pool, t Table, d *footprint.Data) (ours bool, err error) {
 	if s, ok := p.(Summarizer); ok {
-		return s.Summarize(ctx, t, d)
+		if ours, err = s.Summarize(ctx, t, d); !errors.Is(err, errors.ErrUnsupported) {
+			return ours, err
+		}
 	}
 	var sum uint64 // of checksums, because a transfer between two rows keeps the sum of their numbers
 	ours = true
@@ -90,7 +107,7 @@ func summarize(ctx context.Context, p Pool, t Table, d *footprint.Data) (ours bo
 		rest, found := strings.CutPrefix(key, t.Prefix)
 		ours = found && footprint.AreKeys([]string{rest})
 		d.Keys++
-		sum += uint64(crc32.ChecksumIEEE(fmt.Append(nil, key, r.ID, len(r.Data))))
+		sum += uint64(crc32.ChecksumIEEE(append(fmt.Append(nil, key, r.ID), r.Data...)))
 		return ours
 	})
 	d.Version = fmt.Sprint(sum)

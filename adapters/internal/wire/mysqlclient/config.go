@@ -36,11 +36,11 @@ func New(c wire.Config) (wire.Client, error) {
 	cfg.User, cfg.Passwd = cmp.Or(c.User, "root"), c.Password
 	// The connections select no database, because it may not exist before the setup.
 	schema := cmp.Or(c.Database, "nines")
-	view := &database.PartialView{Detect: detectShards}
+	products := &database.Products{Detect: detectProduct}
 	started := database.NewClient(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
-		return newPool(cfg, c.Address(at, connstring.MySQLPort), dial, size, &pool{schema: schema, view: view})
+		return newPool(cfg, c.Address(at, connstring.MySQLPort), dial, size, &pool{schema: schema, node: at.Name, products: products})
 	}, replicaReads)
-	return client{started, view}, nil
+	return client{started, products}, nil
 }
 
 // parse parses a connection string, which may be empty, and adds the options of c that it lacks.
@@ -80,7 +80,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 	}
 	secure := c.Existing.TLS || certificates.RootCAs != nil || certificates.Certificates != nil
 	guard := new(guard)
-	view := &database.PartialView{Detect: detectShards}
+	products := &database.Products{Detect: detectProduct}
 	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		cfg, err := parse(at.ConnString, c)
 		if err != nil {
@@ -96,12 +96,13 @@ func Join(c wire.Config) (*database.Existing, error) {
 			return nil, err
 		}
 		// Limit lock waits, because a waiting statement keeps its server thread after the client has
-		// timed out.
+		// timed out. TiDB (pkg/sessionctx/variable) and Vitess (go/vt/sysvars/sysvars.go) accept both variables, and
+		// autocommit, but ignore lock_wait_timeout.
 		for _, name := range []string{"lock_wait_timeout", "innodb_lock_wait_timeout"} {
 			setDefault(cfg, name, "10")
 		}
-		return newPool(cfg, address, dial, size, &pool{guard: guard, view: view})
-	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table", Sharding: view}), nil
+		return newPool(cfg, address, dial, size, &pool{guard: guard, node: at.Name, products: products})
+	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table", Sharding: products}), nil
 }
 
 // setTLS applies the certificates to cfg. Without a tls parameter the server is verified if secure is set,

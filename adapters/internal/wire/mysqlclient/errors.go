@@ -28,6 +28,9 @@ const (
 	errReadOnlyOption  = 1290 // ER_OPTION_PREVENTS_STATEMENT
 	errReadOnlyTxn     = 1792 // ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION
 	errReadOnlyMode    = 1836 // ER_READ_ONLY_MODE
+
+	// TiDB's own, from error-codes.md in pingcap/docs. Its timeouts, 9001 to 9005, leave the outcome unknown.
+	errWriteConflict = 9007
 )
 
 // hasNumber reports whether err is a server error with one of the numbers.
@@ -53,7 +56,7 @@ func classify(err error) error {
 		return database.Rejected(reconnect.Mark(err, reconnect.ErrReadOnly))
 	case hasNumber(err, errNoTable):
 		return database.Rejected(reconnect.Mark(err, database.ErrNoTable))
-	case hasNumber(err, errNotReady, errTableFull, errTableDenied, errLockWaitTimeout, errDeadlock),
+	case hasNumber(err, errNotReady, errTableFull, errTableDenied, errLockWaitTimeout, errDeadlock, errWriteConflict),
 		errors.Is(err, driver.ErrBadConn): // the library returns this only if it sent nothing
 		return database.Rejected(err)
 	}

@@ -77,7 +77,8 @@ func (g *guard) checkWritable(ctx context.Context, c *sql.Conn) error {
 }
 
 // admit returns an error if a write to the table must not be sent. A commit that waits for a replica keeps
-// its thread after the client has disconnected, so further writes would use up max_connections.
+// its thread after the client has disconnected, so further writes would use up max_connections. Users see
+// their own threads without any privilege, also in TiDB (information-schema-processlist.md in pingcap/docs).
 func (g *guard) admit(ctx context.Context, c *sql.Conn, table string) error {
 	if g != nil && g.abandoned.Load() {
 		var waiting int

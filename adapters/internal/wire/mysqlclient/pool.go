@@ -16,10 +16,12 @@ import (
 
 // A pool implements [database.Pool].
 type pool struct {
-	db     *sql.DB
-	schema string // the database of the tables, if the connections select none
-	guard  *guard // set for an existing cluster
-	view   *database.PartialView
+	db       *sql.DB
+	schema   string // the database of the tables, if the connections select none
+	guard    *guard // set for an existing cluster
+	node     string
+	selected string // the database that the connections select
+	products *database.Products
 }
 
 // newPool sets up p to connect to an address. It overrides the user's timeouts and error handling,
@@ -34,6 +36,7 @@ func newPool(base *mysql.Config, address string, dial database.DialFunc, size in
 	if _, err := mysql.NewConnector(cfg); err != nil {
 		return nil, err
 	}
+	p.selected = cfg.DBName
 	p.db = sql.OpenDB(connector{cfg, dial})
 	p.db.SetMaxOpenConns(size)
 	p.db.SetMaxIdleConns(size)
@@ -106,17 +109,26 @@ func (p *pool) with(ctx context.Context, use func(*sql.Conn) error) error {
 // Role implements [database.Pool].
 func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 	err = p.with(ctx, func(c *sql.Conn) error {
-		if role, err = queryRole(ctx, c); err != nil || p.guard == nil {
-			return err
-		}
-		multiPrimary, err := p.guard.multiPrimary(ctx, c)
-		if multiPrimary {
-			role.ServerID = ""
-		}
+		role, err = queryRole(ctx, c)
 		return err
 	})
-	if err == nil {
-		p.view.Inspect(ctx, p)
+	if err != nil {
+		return role, err
+	}
+	product, err := p.products.Inspect(ctx, p.node, p)
+	if err != nil || p.guard == nil {
+		return role, err
+	}
+	role.Peer = product.Peer
+	multiPrimary := product.Peer
+	if !product.Peer && p.guard.replication.Load() != singlePrimary {
+		err = p.with(ctx, func(c *sql.Conn) error {
+			multiPrimary, err = p.guard.multiPrimary(ctx, c)
+			return err
+		})
+	}
+	if multiPrimary {
+		role.ServerID = ""
 	}
 	return role, err
 }
@@ -129,7 +141,8 @@ func queryRole(ctx context.Context, c *sql.Conn) (role database.Role, err error)
 	return role, err
 }
 
-// readOnlyColumns selects the [readOnlyFlags]. Aurora's readers set only innodb_read_only.
+// readOnlyColumns selects the [readOnlyFlags]. Aurora's readers set only innodb_read_only. TiDB has both
+// variables and server_id, without any effect (pkg/sessionctx/variable/noop.go in pingcap/tidb).
 const readOnlyColumns = "@@read_only, @@innodb_read_only"
 
 type readOnlyFlags struct{ server, engine string }

@@ -1,6 +1,7 @@
 package mysqlclient
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -40,6 +41,13 @@ func (p *pool) define(ctx context.Context, statement string) error {
 
 // Create implements [database.Pool].
 func (p *pool) Create(ctx context.Context, table string) error {
+	product, err := p.products.Inspect(ctx, p.node, p)
+	if err != nil {
+		return err
+	}
+	if err := checkRoutable(product, cmp.Or(p.schema, p.selected)); err != nil {
+		return err
+	}
 	if p.schema != "" {
 		if err := p.define(ctx, "create database if not exists "+quote(p.schema)); err != nil {
 			return err
@@ -217,7 +225,7 @@ func (s statements) transact(ctx context.Context, op *bench.Op) (r bench.Reply, 
 	if _, failed := s.conn.ExecContext(ctx, "rollback"); failed != nil {
 		_ = s.conn.Raw(func(any) error { return driver.ErrBadConn }) // closes the connection, so that no other request joins the transaction
 	}
-	if hasNumber(err, errDeadlock, errLockWaitTimeout, errRecordChanged) {
+	if hasNumber(err, errDeadlock, errLockWaitTimeout, errRecordChanged, errWriteConflict) {
 		err = fmt.Errorf("%w: %w", err, bench.ErrAborted)
 	}
 	return bench.Reply{}, err

@@ -88,24 +88,40 @@ func remove(ctx context.Context, d footprint.Data) error {
 // connectTime is how long list keeps trying, because some clients connect in the background.
 const connectTime = 3 * time.Second
 
-// list lists the data through the first node that can, sorted by name.
+// list lists the data, sorted by name.
 func (r *Request) list(ctx context.Context) ([]footprint.Data, error) {
 	for end := time.Now().Add(connectTime); ; time.Sleep(200 * time.Millisecond) {
-		var failed []error
-		for _, node := range r.Nodes {
-			within, cancel := context.WithTimeout(ctx, requestTimeout)
-			all, err := r.stored(within, node)
-			cancel()
-			if err == nil {
-				slices.SortFunc(all, func(a, b footprint.Data) int { return cmp.Compare(a.Name, b.Name) })
-				return all, nil
-			}
-			failed = append(failed, fmt.Errorf("%s: %w", node.Name, err))
+		all, err := r.listOnce(ctx)
+		if err == nil {
+			slices.SortFunc(all, func(a, b footprint.Data) int { return cmp.Compare(a.Name, b.Name) })
+			return all, nil
 		}
 		if ctx.Err() != nil || time.Now().After(end) {
-			return nil, fmt.Errorf("no endpoint could list the data: %w", errors.Join(failed...))
+			return nil, fmt.Errorf("no endpoint could list the data: %w", err)
 		}
 	}
+}
+
+// listOnce lists the data through the first node that can, or through all of them if each has its own.
+func (r *Request) listOnce(ctx context.Context) (all []footprint.Data, err error) {
+	var failed []error
+	for _, node := range r.Nodes {
+		within, cancel := context.WithTimeout(ctx, requestTimeout)
+		found, err := r.stored(within, node)
+		cancel()
+		if err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", node.Name, err))
+			continue
+		}
+		all = append(all, found...)
+		if r.Client.StoresPerNode == nil || !r.Client.StoresPerNode() {
+			break
+		}
+	}
+	if len(failed) < len(r.Nodes) {
+		return all, nil
+	}
+	return nil, errors.Join(failed...)
 }
 
 // stored lists the data of nines through one node.

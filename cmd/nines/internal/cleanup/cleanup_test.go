@@ -83,3 +83,15 @@ func TestQueues(t *testing.T) {
 		messages.Check(t, name, out.String())
 	}
 }
+
+func TestNodesWithTheirOwnDataAreAllListed(t *testing.T) {
+	for perNode, want := range map[bool]int{false: 1, true: 2} {
+		store := &fakeStore{watches: []string{"KILLED"}}
+		r := Request{Client: optional.Of(store), Nodes: []host.Place{{Name: "n1"}, {Name: "n2"}}, Force: true}
+		r.Client.StoresPerNode = func() bool { return perNode }
+		var out strings.Builder
+		if err := r.Run(t.Context(), &out, &out); err != nil || len(store.removed) != want {
+			t.Errorf("per node %t: removed %q, want %d: %v", perNode, store.removed, want, err)
+		}
+	}
+}
