@@ -9,6 +9,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 )
@@ -128,4 +129,11 @@ func TestScansIntoProbes(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	messagetest.Check(t, messages, "explanation", got.Why, "5")
+}
+
+func TestScanIntoAnUntrackedWrite(t *testing.T) {
+	s, r := records([]event{inserted(1, 2, 5, 50), scanned(5, 6, 1, 2, 50, recorded.UntrackedValue)})
+	if got := Scans(s, r, txn.Options{}); got.Verdict != txn.OK {
+		t.Errorf("%+v", got)
+	}
 }

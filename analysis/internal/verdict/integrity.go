@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recorded"
 	"nines/results"
 )
 
@@ -140,6 +141,9 @@ func (v sentValues) invented(m bench.Micro, found bench.Found, by time.Duration)
 	unsent := func(value uint64) bool {
 		key := m.Key
 		if m.Kind == bench.Scan {
+			if value == recorded.UntrackedValue {
+				return false
+			}
 			key = max(key, v.highest[value])
 		}
 		at, ok := v.at[[2]uint64{key, value}]

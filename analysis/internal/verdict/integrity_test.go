@@ -6,6 +6,7 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -50,6 +51,10 @@ func TestIntegrity(t *testing.T) {
 		{"stale", func(s *recordtest.Script) { s.Read(5, 1, 7, bench.IdleValue) }, ""},
 		{"of a rejected write", func(s *recordtest.Script) { s.Write(3, 1, 7, 71).Outcome = bench.Rejected; s.Read(5, 1, 7, 71) }, ""},
 		{"a correct scan", scan(6), ""},
+		{"a scan that reaches the test of the write privilege", func(s *recordtest.Script) {
+			s.Facts.Object = bench.Ranges
+			s.Transact(5, 1, one(bench.Scan, 6, 5), bench.Found{List: []uint64{70, 80, recorded.UntrackedValue}})
+		}, ""},
 		{"a counter", func(s *recordtest.Script) {
 			s.Transact(3, 1, one(bench.Add, 9, 1))
 			s.Transact(4, 1, one(bench.Add, 9, 1), bench.Found{Value: 1})

@@ -14,12 +14,13 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recorded"
 	"nines/internal/base/sleep"
 )
 
 // Untracked is the ID of the messages that only test a connection. No workload uses it, and consumers do not
 // record it.
-const Untracked uint64 = 1<<40 - 1
+const Untracked = recorded.UntrackedValue
 
 // Poll is how long a client waits for a message in one [bench.Receive].
 const Poll = 250 * time.Millisecond
