@@ -107,6 +107,7 @@ var postgres = &Protocol{
 		when(`requires a valid client certificate|certificate authentication failed`, new(Protocol).setClientCert()),
 		when(`pg_hba\.conf.*(no encryption|SSL off)|FATAL: SSL required`, "set PGSSLMODE=require if the server requires TLS, or allow this host, PGUSER and PGDATABASE in pg_hba.conf"),
 		when(`pg_hba\.conf`, "allow this host, PGUSER and PGDATABASE in pg_hba.conf"),
+		{regexp.MustCompile(`permission denied for function`), "grant PGUSER the EXECUTE privilege on it", true}, // a read-only watch needs it too
 		when(`SQLSTATE 28(P01|000)|FATAL: (\w+ authentication failed|no such user)`, "set PGUSER and PGPASSWORD to a valid user and password"),
 		when(`SQLSTATE 3D000|FATAL: no such database`, "set PGDATABASE to an existing database, or name one in the connection string"),
 		when(`permission denied for database`, "grant PGUSER the CONNECT privilege, or set PGDATABASE to another database"),
