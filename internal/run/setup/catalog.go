@@ -77,7 +77,11 @@ func (s System) Entry() scenario.SystemEntry {
 			return CheckOperations(s.Operations, false, WorkloadOf(w.Name), w.CAS)
 		}
 	}
-	if p, err := s.prepare(nil); err == nil {
+	p, err := s.prepare(nil)
+	if err != nil { // nines may have only a client for the system
+		p, err = s.prepare(map[string]string{"endpoints": "127.0.0.1"})
+	}
+	if err == nil {
 		e.Txns, e.Partitioned = p.Guarantees.Txns != "", p.Guarantees.Partitioned
 	}
 	return e
