@@ -46,8 +46,8 @@ func Analyze(in Input, opts Options) Summary {
 
 	load := record.NewLoad(trial)
 	probes := downtime.Measure(load, fates.LostAfterFault)
-	if trial.Kind().OnlyProbesService() {
-		load.Forget(probes.Skipped)
+	if trial.Kind().OnExistingCluster() {
+		load.SettleUnfinished(probes.InOutage)
 	}
 
 	s := Summary{

@@ -6,6 +6,8 @@ import (
 	"math"
 	"sync/atomic"
 	"time"
+
+	"nines/internal/base/abandoned"
 )
 
 // A session is one connection to one node. Checkers treat its ID as one sequential process. Only the
@@ -115,12 +117,20 @@ func (p *slot) complete(op *Op, due, sent time.Duration, s *Sample, reply Reply,
 	if op.Txn != nil && outcome == Rejected {
 		s.Result = reasonOf(err)
 	}
+	if err != nil && outcome != Dropped && c.endedByUs(err) {
+		s.Result = abandoned.Result
+	}
 	if err != nil {
 		p.reportError(s, err)
 	}
 	if gaveUp || outcome == Unknown {
 		p.retire()
 	}
+}
+
+// endedByUs reports whether an operation failed neither by the system's doing nor by its timeout.
+func (c *session) endedByUs(err error) bool {
+	return errors.Is(err, abandoned.Err) || errors.Is(context.Cause(c.ctx), abandoned.Err)
 }
 
 // reportError passes a failed operation to [Config.OnError].

@@ -9,8 +9,10 @@ import (
 	"sync"
 
 	"nines/bench"
+	"nines/internal/base/abandoned"
 	"nines/internal/base/errorcount"
 	"nines/internal/existing/reconnect"
+	"nines/internal/trialkind"
 )
 
 // maxCachedReasons bounds the cache of an [errorTally].
@@ -81,7 +83,11 @@ func (t *trial) countErrors(ctx context.Context, load *bench.Config) (record fun
 	f := &t.result.Facts
 	var requests, probes errorTally
 	probeClass := f.ProbeClass()
+	existing := trialkind.Of(f).OnExistingCluster()
 	load.OnError = func(s bench.Sample, err error) {
+		if existing && s.Result == abandoned.Result {
+			return
+		}
 		if s.Class == probeClass {
 			probes.observe(ctx, s, err)
 		} else {

@@ -112,6 +112,8 @@ func becauseOf(samples []sample) string {
 	switch doubt {
 	case metric.Omitted:
 		return ", because " + omittedLoad + "; no number of repeats would decide it, so use an open loop or a threshold on downtime"
+	case metric.Unfinished:
+		return ", because nines skipped or abandoned requests that may have failed; it needs a lower rate or a shorter timeout"
 	case outage.Unobserved.String():
 		return ", because the service was not observed all the time; it needs a repeat without such gaps, or a wider margin"
 	case outage.Ordinary.String():

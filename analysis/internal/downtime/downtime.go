@@ -75,21 +75,20 @@ func (p Probes) ByKind() map[bench.Kind]Stream {
 	}
 }
 
-// Skipped reports whether a probe was never sent, although no outage explains that. In an existing service, nines
-// then had no free connection, which is not an error of the service. A probe that was due during an outage lowers the
-// availability.
-func (p Probes) Skipped(s *bench.Sample) bool {
-	if s.Outcome != bench.Dropped || int(s.Node) >= len(p.trial.Facts.Nodes) {
-		return false
+// InOutage reports whether a request was due during an outage of its node, its shard or its kind, or whether that
+// cannot be ruled out.
+func (p Probes) InOutage(s *bench.Sample) bool {
+	if int(s.Node) >= len(p.trial.Facts.Nodes) {
+		return true
 	}
 	i, known := p.trial.ShardOf(s)
 	if !known || i >= len(p.cluster) {
-		return false
+		return true
 	}
 	kind := p.writes
 	if s.Kind == bench.Read {
 		kind = p.reads
 	}
 	nodeDown := p.nodes != nil && p.nodes[s.Node][0].gaps.covers(s.Due)
-	return !p.cluster[i].gaps.covers(s.Due) && !kind[i].gaps.covers(s.Due) && !nodeDown
+	return p.cluster[i].gaps.covers(s.Due) || kind[i].gaps.covers(s.Due) || nodeDown
 }

@@ -31,6 +31,7 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 		e.Orphaned = t.orphaned(doubts[k], f.Nodes)
 		requests := t.DueIn(f.Start, min(f.End, t.End))
 		e.Requests = new(record.CountsOf(requests, t.Facts.Deadline))
+		e.Requests.Unfinished = t.UnfinishedIn(f.Start, min(f.End, t.End))
 		e.Latency = new(speed.LatencyOf(requests))
 		t.addOutages(e, f, p)
 		t.chargeOperations(e, f, p)

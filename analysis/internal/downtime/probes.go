@@ -21,12 +21,13 @@ type probeStream struct {
 	probes   record.Ops
 	deadline time.Duration
 	leastLag time.Duration
+	existing bool // the probes went to an existing cluster
 	// A discounted probe is no success whatever its outcome: the write was later lost, or its shard was isolated.
 	discounted func(*bench.Sample) bool
 }
 
 func (t *trial) newStream(c outage.Cadence, probes record.Ops, discounted func(*bench.Sample) bool) *probeStream {
-	return &probeStream{Cadence: c, probes: probes, deadline: t.Facts.Deadline, leastLag: t.LeastLag, discounted: discounted}
+	return &probeStream{Cadence: c, probes: probes, deadline: t.Facts.Deadline, leastLag: t.LeastLag, existing: t.Kind().OnExistingCluster(), discounted: discounted}
 }
 
 // A probeResult is the result of one probe.
@@ -138,6 +139,8 @@ func (st *probeStream) resultOf(s *bench.Sample) probeResult {
 		p.lag, p.done, p.outcome = 0, s.Due, outage.Unsent
 	case s.Outcome == bench.OK && !discounted:
 		p.outcome = outage.Succeeded
+	case st.existing && record.IsAbandoned(s):
+		p.outcome = outage.Abandoned
 	}
 	return p
 }

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/trialkind"
 	"nines/results"
@@ -174,13 +175,38 @@ func Errors(c *analysis.Counts) Sample {
 	return share(c.Due-c.OK, c.Due)
 }
 
-// errorsOfService is like [Errors], but leaves out the probes of an existing service for which nines had no
-// connection.
+// errorsOfService is like [Errors], but leaves out the requests to an existing service that nines did not finish. The
+// bounds cover what may have become of them.
 func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
-	if c != nil && trialkind.Of(&s.Facts).OnlyProbesService() {
-		c = &analysis.Counts{Due: c.Due - c.Dropped, OK: c.OK}
+	if c == nil || c.Due == excused(s, c) {
+		return None()
 	}
-	return Errors(c)
+	requests := c.Due - excused(s, c)
+	failed := requests - c.OK
+	x := share(failed, requests)
+	x.Lower = float64(failed-c.Unfinished.Inferred) / float64(requests+c.Unfinished.Doubtful)
+	x.Upper = float64(failed+c.Unfinished.Doubtful) / float64(requests+c.Unfinished.Doubtful)
+	x.Doubt = doubtOf(c)
+	return x
+}
+
+// Unfinished is the Doubt of errors whose bounds cover requests that nines did not finish.
+const Unfinished = "unfinished"
+
+func doubtOf(c *analysis.Counts) string {
+	if c.Unfinished.Inferred+c.Unfinished.Doubtful > 0 {
+		return Unfinished
+	}
+	return ""
+}
+
+// excused returns how many of the scheduled requests neither succeeded nor are errors.
+func excused(s *analysis.Summary, c *analysis.Counts) uint64 {
+	settled := c.Unfinished != record.Unfinished{} // not in the summaries of earlier releases
+	if !settled && trialkind.Of(&s.Facts).OnlyProbesService() {
+		return c.Dropped
+	}
+	return c.Unfinished.Excused
 }
 
 // ifLogged adds the bounds of a request log to an error rate. If the log omits some failures, the rate is a lower

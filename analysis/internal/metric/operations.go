@@ -5,7 +5,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/impact"
-	"nines/internal/trialkind"
 	"nines/results"
 )
 
@@ -73,11 +72,10 @@ func failedRequests(s *analysis.Summary, c *analysis.Counts) Sample {
 	if !ifLogged(s, errorsOfService(s, c)).Present() {
 		return None()
 	}
-	failed := c.Due - c.OK
-	if trialkind.Of(&s.Facts).OnlyProbesService() {
-		failed -= c.Dropped
-	}
-	x := Observed(failed, s.Facts.OmitsFailures())
+	x := Observed(c.Due-c.OK-excused(s, c), s.Facts.OmitsFailures())
+	x.Lower -= float64(c.Unfinished.Inferred)
+	x.Upper += float64(c.Unfinished.Doubtful)
+	x.Doubt = doubtOf(c)
 	if e := s.Facts.Elsewhere; e != nil && e.Log != nil {
 		x.Upper += float64(e.Log.Missing + e.Log.FailedChecks)
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/abandoned"
 	"nines/internal/base/recorded"
 )
 
@@ -19,6 +20,8 @@ type Counts struct {
 	// Rejected transactions by their reason. Imported histories and earlier releases did not record it.
 	Aborted uint64 `json:"aborted,omitempty"` // rolled back by the system
 	Refused uint64 `json:"refused,omitempty"` // any other error without effect
+
+	Unfinished Unfinished `json:"unfinished,omitzero"`
 }
 
 // countReason counts a rejected transaction under the reason that its sample records.
@@ -29,7 +32,7 @@ func (c *Counts) countReason(s *bench.Sample) {
 	switch s.Result {
 	case recorded.TxnAborted:
 		c.Aborted++
-	case recorded.TxnRefused:
+	case recorded.TxnRefused, abandoned.Result:
 		c.Refused++
 	}
 }

@@ -19,7 +19,9 @@ type Load struct {
 	Good        Times           // the subset of Done that met the deadline
 	LeastLag    time.Duration   // negative if an operation was sent before it was due, and otherwise 0
 	Unobserved  uint64          // requests that were due while the prober was suspended, offline or out of connections
-	Unsent      []time.Duration // when those of them were due that the prober had no connection for
+	Forgotten   []time.Duration // when those of them were due that nines did not send, or ended early
+
+	unfinished unfinishedTimes
 }
 
 // NewLoad indexes the requests of a trial.
@@ -57,26 +59,14 @@ func (t *Load) indexDueTimes() {
 	t.Due, t.Served = t.timesOf(t.Requests, func(s *bench.Sample) time.Duration { return s.Due })
 }
 
-// Forget removes the requests that the prober had no connection for, and counts them as unobserved.
-func (t *Load) Forget(unsent func(*bench.Sample) bool) {
-	for s := range t.Requests.All {
-		if unsent(s) {
-			t.Unsent = append(t.Unsent, s.Due)
-		}
-	}
-	if len(t.Unsent) == 0 {
-		return
-	}
-	t.remove(unsent)
-	t.indexDueTimes()
-}
-
 // Counts counts the requests of the measured period, including those that a long trial does not keep.
 func (t *Load) Counts() Counts {
 	if exact := t.Exact(); exact != nil {
 		return exact.counts
 	}
-	return CountsOf(t.Requests, t.Facts.Deadline)
+	c := CountsOf(t.Requests, t.Facts.Deadline)
+	c.Unfinished = t.UnfinishedIn(0, t.End)
+	return c
 }
 
 // TimelineBin is the usual width of a bin of the timeline. A long or sparse trial has wider bins.

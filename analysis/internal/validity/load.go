@@ -41,8 +41,8 @@ const (
 func (t *trial) checkLoad(c *checklist, late *lateness) {
 	s := c.measured
 	lag := t.generator(s)
-	if t.Kind().OnlyProbesService() {
-		c.add(t.skippedProbes())
+	if t.Kind().OnlyProbesService() || len(t.Forgotten) > 0 {
+		c.add(t.skippedRequests())
 	} else {
 		c.add(t.sent(s))
 	}
@@ -100,18 +100,22 @@ func (t *trial) sent(s *Measured) (Gate, scope) {
 	}
 }
 
-// skippedProbes warns of probes that had no free connection outside an outage. They were due while the
+// skippedRequests warns of the requests that nines did not finish outside an outage. They were due while the
 // service was slow, so they count against the slowest requests. A single gap that they leave is covered by
-// the bounds of the outages.
-func (t *trial) skippedProbes() (Gate, scope) {
-	saw := fmt.Sprintf("Outside the outages, nines skipped %s because all its connections were waiting for responses. That does not count as an error.", humanize.Count(len(t.Unsent), "probe"))
-	return warning(GateSent, len(t.Unsent) == 0, saw, "Probe less often, or lower --timeout if requests hang."), func(p *metricPeriod) []impact.Impact {
-		c, failed, notGood := t.outcomes(p.load)
-		skipped := float64(record.CountBetween(t.Unsent, p.from, p.to))
+// the bounds of the outages, and the errors have bounds too.
+func (t *trial) skippedRequests() (Gate, scope) {
+	saw := fmt.Sprintf("Outside the outages, nines skipped or abandoned %s because all its connections were waiting for responses, or the time was up. That does not count as an error.",
+		humanize.Count(len(t.Forgotten), "request"))
+	inferred := t.UnfinishedIn(0, t.End).Inferred
+	if inferred > 0 {
+		saw += fmt.Sprintf(" It abandoned another %d among equally slow requests that failed. They are in the estimated error rate, but cannot breach a threshold on it.", inferred)
+	}
+	return warning(GateSent, len(t.Forgotten) == 0 && inferred == 0, saw, "Lower the rate, or lower --timeout if requests hang."), func(p *metricPeriod) []impact.Impact {
+		c, _, notGood := t.outcomes(p.load)
+		skipped := float64(record.CountBetween(t.Forgotten, p.from, p.to))
 		share := number.Ratio(skipped, skipped+float64(c.Due))
 		tolerated := (1 - healthyRatio) * float64(c.Due) // even a healthy service may have as many that are not good
 		return slices.Concat(
-			impact.ByFraction(number.Ratio(skipped, skipped+failed), impact.Errors),
 			impact.ByFraction(number.Ratio(skipped, max(tolerated, skipped+notGood)), impact.SLO, impact.Recovery),
 			impact.ByFraction(share/(1-0.5), impact.P50), impact.ByFraction(share/(1-0.9), impact.P90),
 			impact.ByFraction(share/(1-0.99), impact.P99), impact.ByFraction(share/(1-0.999), impact.Tail),

@@ -166,6 +166,10 @@ func (m *Monitor) attempted(n *node, a *attempt, err error, canceled bool) (curr
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	a.end, a.canceled = m.now(), canceled || a.overtaken
+	if len(n.overtaken) > 0 && n.overtaken[0] == a {
+		n.loginsHang = IsTimeout(err)
+		m.settleDisplaced(n)
+	}
 	n.attempts = slices.DeleteFunc(n.attempts, func(other *attempt) bool { return other == a })
 	n.overtaken = slices.DeleteFunc(n.overtaken, func(other *attempt) bool { return other == a })
 	if m.ctx.Err() != nil || err != nil && canceled {

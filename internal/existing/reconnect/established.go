@@ -21,7 +21,7 @@ type node struct {
 	progress
 	reads, writes sharedPool
 	current       *generation
-	retired       *generation   // the previous generation, which may still be open
+	retired       *generation   // an earlier generation, which may still be open
 	unsent        int           // the unanswered requests for which no connection was free
 	readOnly      bool          // writes were refused as read-only, so successful reads do not count
 	backingOff    bool          // the latest failure was [ErrBackingOff]
@@ -34,6 +34,8 @@ type node struct {
 	// State of the probes over new connections.
 	attempts    []*attempt // in flight, oldest first
 	overtaken   []*attempt // in flight only for the tally, oldest first
+	displaced   []*attempt // overtaken ones that were ended while the oldest one is in flight
+	loginsHang  bool       // the last such oldest one has timed out
 	unwitnessed *attempt   // began while established connections worked, and they have had no result since
 	lastTurn    time.Duration
 	recent      []*attempt // in flight or not, oldest first
@@ -118,9 +120,16 @@ type session struct {
 func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
 	g, sent := s.monitor.sending(s.node), time.Now()
 	defer g.inFlight.Add(-1)
-	ctx, cancel := context.WithCancel(context.WithValue(ctx, sessionKey{}, s))
-	defer cancel()
-	defer context.AfterFunc(g.ctx, cancel)()
+	ctx, cancel := context.WithCancelCause(context.WithValue(ctx, sessionKey{}, s))
+	defer cancel(nil)
+	interrupt := func() {
+		if time.Since(sent) < s.monitor.cfg.Timeout {
+			cancel(ErrCanceled)
+		} else {
+			cancel(context.DeadlineExceeded)
+		}
+	}
+	defer context.AfterFunc(g.ctx, interrupt)()
 	if s.dialed != g {
 		_ = s.Close() // the connections are shared and stay open, so an error does not matter
 		if s.client, err = s.monitor.Cluster.Dial(ctx, s.node.name, s.id); err != nil {
@@ -132,8 +141,11 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err erro
 	if err == nil {
 		r, err = s.client.Do(ctx, op)
 	}
+	if g.ctx.Err() != nil { // its connection may have been closed before the context ended
+		interrupt()
+	}
 	s.monitor.completed(s.node, g, op.Kind, time.Since(sent), err)
-	return r, err
+	return r, markIfAbandoned(ctx, err)
 }
 
 // Close implements [bench.Client].
@@ -218,14 +230,13 @@ func (m *Monitor) completed(n *node, g *generation, kind bench.Kind, latency tim
 // swap makes conn the node's established connection. conn then holds the returned generation. The caller
 // holds the lock.
 func (m *Monitor) swap(n *node, conn Conn) (old *generation) {
-	if n.retired != nil { // so that at most two generations are open
-		n.retired.cancel()
-	}
+	old = n.current
 	conn.Swap()
+	n.retire()
 	n.unwitnessed = nil
-	n.retired, n.current = n.current, newGeneration()
+	n.current = newGeneration()
 	n.unanswered, n.unsent, n.readOnly, n.backingOff, n.lastError = 0, 0, false, false, ""
-	return n.retired
+	return old
 }
 
 // replace switches the node's sessions to the connection of a successful attempt, if the established
@@ -254,7 +265,7 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 	n.swapAfter = now + n.backoff
 	m.mu.Unlock()
 
-	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Timeout)
+	ctx, cancel := context.WithTimeout(m.requests, m.cfg.Timeout)
 	defer cancel()
 	defer old.cancel()
 	defer context.AfterFunc(old.ctx, cancel)()
@@ -271,6 +282,9 @@ func (m *Monitor) replace(n *node, a *attempt, conn Conn, readOnly bool) {
 // awaitRecovery probes connections that were replaced, to learn how long an application that kept them
 // would be down. It reports whether they recovered before ctx ended.
 func (m *Monitor) awaitRecovery(ctx context.Context, n *node, conn Conn, readOnly bool) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(m.ctx, cancel)()
 	for m.awaitTurn(ctx, n) {
 		if err := conn.Probe(ctx); err == nil || readOnly && errors.Is(err, ErrReadOnly) {
 			return true

@@ -41,6 +41,8 @@ type Monitor struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	tasks  sync.WaitGroup
+	// requests outlasts Stop, so that the requests on replaced connections can finish.
+	requests context.Context
 	// routed means that the client has connections to each shard's leader. It replaces them by itself.
 	routed bool
 	// sharedLimit is how many requests of one kind all shards together can have in flight to a node, or 0.
@@ -57,7 +59,7 @@ type Monitor struct {
 
 // Start starts monitoring a cluster. If it is not a [Target], the monitor only passes requests on.
 func Start(ctx context.Context, c bench.Cluster, cfg Config) *Monitor {
-	m := &Monitor{Cluster: c, cfg: cfg}
+	m := &Monitor{Cluster: c, cfg: cfg, requests: ctx}
 	m.ctx, m.cancel = context.WithCancel(ctx)
 	if m.target, _ = c.(Target); m.target == nil {
 		return m
@@ -75,8 +77,8 @@ func Start(ctx context.Context, c bench.Cluster, cfg Config) *Monitor {
 	return m
 }
 
-// Stop closes the monitor's own connections, and ends the incidents that are in progress. It does not
-// close the cluster.
+// Stop closes the monitor's own connections, and ends the incidents that are in progress. It waits for the
+// requests on replaced connections, unless the context of [Start] has ended. It does not close the cluster.
 func (m *Monitor) Stop() {
 	m.mu.Lock()
 	if m.ctx.Err() == nil {
@@ -85,6 +87,7 @@ func (m *Monitor) Stop() {
 			for len(n.overtaken) > 0 {
 				m.abandon(n, m.now())
 			}
+			m.settleDisplaced(n)
 		}
 	}
 	m.cancel()

@@ -18,7 +18,7 @@ type sharedPool struct {
 
 type request struct {
 	shard  *shardState
-	cancel context.CancelFunc
+	cancel context.CancelCauseFunc
 }
 
 // admit records a request to a shard, and returns the function that takes its result.
@@ -36,11 +36,11 @@ func (m *Monitor) admit(ctx context.Context, n *node, s *shardState, kind bench.
 	if m.sharedLimit > 0 && ctx.Value(noWaitKey{}) != nil && !m.makeRoom(pool, s) {
 		return nil, nil, ErrBusy
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
 	r := &request{s, cancel}
 	pool.requests = append(pool.requests, r)
 	return ctx, func(latency time.Duration, err error) {
-		cancel()
+		cancel(nil)
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		pool.remove(r)
@@ -70,7 +70,7 @@ func (m *Monitor) makeRoom(pool *sharedPool, s *shardState) bool {
 	}
 	pool.displaced[s] = now
 	old := own[min(1, len(own)-1)]
-	old.cancel()
+	old.cancel(ErrCanceled)
 	pool.remove(old)
 	return true
 }

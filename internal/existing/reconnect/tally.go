@@ -80,14 +80,26 @@ func (n *node) overtake(success *attempt) {
 	})
 }
 
-// abandon ends the oldest overtaken attempt. It has failed if it waited much longer than any login has taken.
+// abandon ends an overtaken attempt, but the oldest one last. If it waited much longer than any login has taken, the
+// oldest one will tell whether it hung.
 func (m *Monitor) abandon(n *node, now time.Duration) {
-	a := n.overtaken[0]
-	n.overtaken = n.overtaken[1:]
+	i := min(1, len(n.overtaken)-1)
+	a := n.overtaken[i]
+	n.overtaken = slices.Delete(n.overtaken, i, i+1)
 	if now-a.start >= max(m.slowLogin(a.usual), 2*n.longestLogin) {
-		m.count(a, noResponse)
+		n.displaced = append(n.displaced, a)
 	}
 	a.cancel()
+}
+
+// settleDisplaced counts the displaced attempts as failed if logins hang. Otherwise they have no result.
+func (m *Monitor) settleDisplaced(n *node) {
+	if n.loginsHang {
+		for _, a := range n.displaced {
+			m.count(a, noResponse)
+		}
+	}
+	n.displaced = nil
 }
 
 // slowLogin returns how long a login may take that is only slow, given its usual duration.

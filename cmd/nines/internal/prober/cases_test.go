@@ -93,7 +93,7 @@ func TestHangingBackend(t *testing.T) {
 		if got := float64(incidents[0].Failed) / float64(incidents[0].Probes); got < share*0.8 || got > share*1.2 {
 			t.Errorf("%v hang: %v of the probes failed", share, got)
 		}
-		if c := sum.Counts; len(r.samples) == int(c.Due) || c.Due-c.OK != uint64(incidents[0].Failed) {
+		if c := sum.Counts; len(r.samples) == int(c.Due) || c.Due-c.OK-c.Unfinished.Inferred != uint64(incidents[0].Failed) {
 			t.Errorf("%v hang: %d probes give the counts %+v, want some left out and %d errors", share, len(r.samples), c, incidents[0].Failed)
 		}
 	}

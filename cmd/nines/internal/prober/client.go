@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/abandoned"
 	"nines/internal/existing/reconnect"
 	"nines/internal/outage"
 )
@@ -58,6 +59,9 @@ func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		c.sent, c.done = bench.Never, bench.Never
 		c.prober.pending.remove(sample)
 		return r, err
+	case errors.Is(err, abandoned.Err), errors.Is(context.Cause(ctx), abandoned.Err):
+		c.done = t.done(p, outage.Abandoned, "")
+		r.Value = abandoned.Result
 	default:
 		c.done = t.done(p, outage.Failed, reconnect.Reason(ctx, err))
 	}

@@ -25,6 +25,10 @@ type degradation struct {
 	period    *results.Incident
 	good      int // probes since the last bad one
 	announced bool
+
+	// Since the last bad probe:
+	abandoned                   time.Duration // when the latest abandoned probe was sent
+	longestWait, longestLatency time.Duration // of the abandoned probes, and of the good ones
 }
 
 // takeDegraded returns the degraded periods that have begun or ended since the last call. The caller
@@ -37,10 +41,14 @@ func (t *tracker) takeDegraded(final bool) (changed []Notice) {
 		if !final && !known {
 			break
 		}
-		if d.period != nil && p.Sent-d.period.To > max(degradedPause, 10*t.cluster.Period) {
+		if d.period != nil && p.Sent-max(d.period.To, d.abandoned) > max(degradedPause, 10*t.cluster.Period) {
 			changed = append(changed, d.end(false)...)
 		}
-		if p.Done != bench.Never && p.Outcome != outage.Unsent && !down {
+		switch {
+		case p.Done == bench.Never, p.Outcome == outage.Unsent, down:
+		case p.Outcome == outage.Abandoned:
+			d.skip(p)
+		default:
 			changed = append(changed, d.add(p, p.Done-p.Sent > t.deadline, t.cluster.Period)...)
 		}
 	}
@@ -73,13 +81,24 @@ func (t *tracker) inOutage(p *probe, now time.Duration) (down, known bool) {
 	return false, known
 }
 
+// skip keeps a degraded period open over a probe that was abandoned. The good probes before it are left out too, because
+// to count only the quick ones would understate the failures.
+func (d *degradation) skip(p *probe) {
+	d.abandoned = p.Sent
+	d.longestWait = max(d.longestWait, p.Done-p.Sent)
+	d.good = 0
+}
+
 // add counts a probe toward the degraded period. It returns a notice when the period becomes long enough
 // to report.
 func (d *degradation) add(p *probe, late bool, resolution time.Duration) []Notice {
 	if p.reason == "" && !late {
 		d.good++
+		d.longestLatency = max(d.longestLatency, p.Done-p.Sent)
 		return nil
 	}
+	d.longestWait = 0
+	d.longestLatency = 0
 	if d.period == nil {
 		d.period, d.good = &results.Incident{Kind: results.Degraded, From: p.Sent, Within: resolution, Ongoing: true}, 0
 	}
@@ -99,6 +118,9 @@ func (d *degradation) add(p *probe, late bool, resolution time.Duration) []Notic
 
 // end closes the degraded period, and returns a notice if the period was long enough to report.
 func (d *degradation) end(ongoing bool) (ended []Notice) {
+	if d.longestWait > d.longestLatency { // no probe as slow as the abandoned ones has been good
+		d.period.To = d.abandoned
+	}
 	if d.period.Ongoing = ongoing; d.announced {
 		ended = append(ended, Notice{Incident: *d.period})
 	}

@@ -48,6 +48,9 @@ type Config struct {
 	ConnectionSpacing time.Duration
 	SteadyStatus      bool
 
+	// Interrupted, if not nil, is closed when the user will not wait for slow probes after the planned end.
+	Interrupted <-chan struct{}
+
 	Recorder bench.Recorder
 	Sessions *atomic.Uint64 // as in [bench.Config]
 	// Control, if not nil, probes something that is reachable whenever this machine's network works.
@@ -153,17 +156,32 @@ func (p *Prober) drainTimeout() time.Duration {
 	return timeout
 }
 
+// awaitSlowProbes gives the probes in flight the default timeout to finish, because only their results tell a slow
+// service from one that hangs. The context ends when they have finished.
+func (p *Prober) awaitSlowProbes(probing context.Context) {
+	select {
+	case <-probing.Done():
+	case <-p.Interrupted:
+	case <-time.After(bench.DefaultAbandon):
+	}
+}
+
 // Run probes until ctx ends, which is not an error.
 func (p *Prober) Run(ctx context.Context) (Result, error) {
-	probing, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	defer cancel()
+	probing, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer cancel(nil)
 	p.monitor = reconnect.Start(probing, p.Cluster, reconnect.Config{
 		Base: p.Base, Period: p.period(), Timeout: p.Timeout, Spacing: p.ConnectionSpacing, Tally: &p.tally,
 	})
 	p.incidents = p.monitor
 	defer context.AfterFunc(ctx, func() {
 		p.tracker.end()
-		time.AfterFunc(p.drainTimeout(), cancel)
+		time.AfterFunc(p.drainTimeout(), func() {
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) { // at the planned end, nobody is in a hurry
+				p.awaitSlowProbes(probing)
+			}
+			cancel(reconnect.ErrCanceled)
+		})
 		p.monitor.Stop()
 	})()
 

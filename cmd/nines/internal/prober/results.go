@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"nines/bench"
-	"nines/internal/existing/reconnect"
+	"nines/internal/base/abandoned"
 )
 
 // reportingResults returns the dialer of a node's probes, whose sessions call Config.OnResult.
@@ -38,7 +38,7 @@ type reportingClient struct {
 // Do implements [bench.Client].
 func (c reportingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	r, err := c.Client.Do(ctx, op)
-	if !errors.Is(err, reconnect.ErrBusy) { // such a probe was not sent
+	if !errors.Is(err, abandoned.Err) { // such a probe has no result
 		c.report(op.Kind, err)
 	}
 	return r, err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/abandoned"
 	"nines/results"
 )
 
@@ -27,6 +28,7 @@ func (p *Prober) Snapshot() (r Result, unrecorded Unrecorded) {
 			continue
 		}
 		s.Done = max(now, s.Sent) + 1
+		s.Result = abandoned.Result
 		if !down && now-s.Sent < patience { // the end of a run would wait for it, so it must not count as an error
 			r.length = min(r.length, max(s.Sent, now/2))
 		}

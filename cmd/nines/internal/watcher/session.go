@@ -137,6 +137,7 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	if err != nil {
 		return prober.Result{}, results.Facts{}, err
 	}
+	interrupted := ctx.Done()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if v.For > 0 {
@@ -145,6 +146,7 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	}
 	v.lines = stopOnWriteError(v.lines, cancel)
 	cfg := v.config(files, cancel)
+	cfg.Interrupted = interrupted
 	saver.attach(&cfg)
 	shown := v.publish(&cfg)
 	if c := v.on.consumers; c != nil { // they outlive ctx, to drain the queue

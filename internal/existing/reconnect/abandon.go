@@ -1,0 +1,39 @@
+package reconnect
+
+import (
+	"context"
+	"errors"
+
+	"nines/internal/base/abandoned"
+)
+
+// The monitor bounds its connections by ending requests before their timeout. It keeps the oldest ones where it can,
+// because their results tell a slow service from one that hangs.
+
+// ErrCanceled is the cause with which nines cancels the context of a request before its timeout.
+var ErrCanceled = Mark(context.Canceled, abandoned.Err)
+
+// markIfAbandoned marks the error of a request whose context was canceled with [ErrCanceled]. Client libraries report
+// that in many ways.
+func markIfAbandoned(ctx context.Context, err error) error {
+	if err != nil && errors.Is(context.Cause(ctx), abandoned.Err) {
+		return Mark(err, abandoned.Err)
+	}
+	return err
+}
+
+// retire takes the current generation out of use. It ends that or the one before it, so that at most two are open.
+func (n *node) retire() {
+	// Connections that have served a request while an earlier one waits are not dead, so they need not be kept to
+	// time their recovery.
+	working := n.current.inFlight.Load() > int64(n.unanswered-n.unsent)
+	switch {
+	case n.retired == nil:
+	case working && n.retired.inFlight.Load() > 0:
+		n.current.cancel()
+		return
+	default:
+		n.retired.cancel()
+	}
+	n.retired = n.current
+}
