@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -137,10 +138,13 @@ func leastUseful(attempts []*attempt, now time.Duration) (least int) {
 	return least
 }
 
+// longAgo precedes every event. Zero does not, because the times of the warm-up are negative.
+const longAgo = time.Duration(math.MinInt64)
+
 // lastDown returns when the node was last known to be down before an attempt succeeded: the start of the
 // previous attempt that ran to its end, or that waited longer without a response than the successful one took.
 func (n *node) lastDown(success *attempt) time.Duration {
-	var waited time.Duration
+	waited := longAgo
 	if success.took() > 2*success.usual+hurriedInterval { // the node was down while this attempt itself waited
 		waited = success.end - success.usual
 	}

@@ -66,7 +66,7 @@ func Start(ctx context.Context, c bench.Cluster, cfg Config) *Monitor {
 	}
 	names := c.Nodes()
 	for i, name := range names {
-		n := &node{name: name, current: newGeneration(), newest: new(attempt), refusals: refusals{node: name}}
+		n := &node{lastRefused: longAgo, name: name, current: newGeneration(), newest: new(attempt), refusals: refusals{node: name}}
 		n.lastAttempt = m.now() - m.steady()*time.Duration(len(names)-i)/time.Duration(len(names))
 		m.nodes = append(m.nodes, n)
 	}
