@@ -96,8 +96,9 @@ func (f failing) run(_ context.Context, cfg trial.Config, _ *results.Trial) (tri
 }
 
 // TestDurationEstimatesOfParts checks the duration estimates. There are 10 episodes of 4.5 s: 1 s of fault, 2 s to
-// recover and 1.5 s of rest. They begin at 2 s, after 2 s of warm-up and 2 s of startup. A part with 3
-// episodes takes 2 + 2 + 3 × 4.5 + 4 = 21.5 s, and the remainder 53 - 3 × 4.5 = 39.5 s.
+// recover and 1.5 s of rest. They begin at 2 s, after 2 s of warm-up and 2 s of startup, and the cost
+// takes 2 s to measure. A part with 3 episodes takes 2 + 2 + 3 × 4.5 + 4 = 21.5 s,
+// and the remainder 53 - 3 × 4.5 = 39.5 s.
 func TestDurationEstimatesOfParts(t *testing.T) {
 	p := assembly.Plan(clitest.Scenario(t, tenEpisodes))[0]
 	e := &results.Episodes{Planned: 10, Part: 1, Left: 7}
