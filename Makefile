@@ -100,7 +100,7 @@ kubernetes: task ## test on temporary local Kubernetes clusters, with reports in
 golden: task ## rewrite the golden files, including those of make docs; select with PKG=./analysis/...
 	@$(TASK) golden $(PKG)
 
-REWRITE_DOCS := NINES_SLOW=on $(GO) test -vet=off ./cmd/nines -run '^(TestReferencePages|TestHelp|TestSamples)$$' -rewrite
+REWRITE_DOCS := NINES_SLOW=on $(GO) test -vet=off ./cmd -run '^(TestReferencePages|TestHelp|TestSamples)$$' -rewrite
 
 .PHONY: docs
 docs: ## regenerate docs/reference, the deterministic samples in the docs, and the expected help texts
@@ -124,7 +124,7 @@ bench: ## run the benchmarks COUNT times (default 6); select with BENCH=regexp a
 
 .PHONY: bench-jobs
 bench-jobs: ## compare valid episodes per hour of Redis and Patroni, one trial at a time and with --jobs auto
-	@NINES_BENCH_JOBS=$(COUNT) $(GO) test -run '^$$' -bench '^BenchmarkJobs$$' -benchtime 1x -timeout 120m ./cmd/nines
+	@NINES_BENCH_JOBS=$(COUNT) $(GO) test -run '^$$' -bench '^BenchmarkJobs$$' -benchtime 1x -timeout 120m ./cmd
 
 .PHONY: peers
 peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragonboat (5 minutes)

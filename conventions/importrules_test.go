@@ -42,8 +42,8 @@ func TestImportRules(t *testing.T) {
 		"bench/trial/a.go -> nines/results":                               "",
 		"analysis/new/a.go -> nines/bench":                                "",
 		"analysis/report/a.go -> nines/analysis/new":                      "",
-		"cmd/nines/internal/new/a.go -> nines/analysis":                   "",
-		"cmd/nines/internal/new/a.go -> nines/adapters":                   "",
+		"cmd/internal/new/a.go -> nines/analysis":                         "",
+		"cmd/internal/new/a.go -> nines/adapters":                         "",
 		"adapters/a.go -> nines/adapters/new":                             "",
 		"adapters/new/a.go -> nines/adapters/replica/step":                "",
 		"adapters/new/a.go -> nines/adapters/new/internal/log":            "",
@@ -100,7 +100,7 @@ func TestImportRules(t *testing.T) {
 		"internal/test/noise/a.go -> nines/analysis":               "",
 		"adapters/server/a.go -> nines/adapters/server/servertest": "only tests may import",
 		"cmd/nines/a.go -> nines/internal/test/testenv":            "only tests may import",
-		"cmd/nines/internal/ci/a.go -> nines/internal/test/more":   "only tests may import",
+		"cmd/internal/ci/a.go -> nines/internal/test/more":         "only tests may import",
 
 		// No layer.
 		"internal/new/a.go -> fmt": "belongs to no layer",

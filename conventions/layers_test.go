@@ -103,15 +103,15 @@ var libraries = map[string]library{
 	"github.com/cespare/xxhash/v2": {code: "adapters/kv"},
 	"github.com/hanwen/go-fuse/v2": {code: "adapters/host/internal/volume"},
 	"github.com/vishvananda":       {code: "adapters/host/..."},
-	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube/kubeconfig cmd/nines/internal/kubetarget internal/kube/podtemplate cmd/nines/internal/k8sjob"},
-	"sigs.k8s.io":                  {code: "internal/kube/podtemplate cmd/nines/internal/k8sjob"},
+	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube/kubeconfig cmd/internal/kubetarget internal/kube/podtemplate cmd/internal/k8sjob"},
+	"sigs.k8s.io":                  {code: "internal/kube/podtemplate cmd/internal/k8sjob"},
 
 	// Files. The packages that import YAML parse the files that users write.
 	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench adapters"},
 	"github.com/parquet-go/parquet-go":        {code: "results"},
 	"github.com/klauspost/compress":           {code: "results analysis/plot"},
 	"go.yaml.in/yaml/v4": {"internal/base/redact internal/base/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +
-		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd/nines internal/run/assembly"},
+		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd internal/run/assembly"},
 
 	// Analysis and output.
 	"gonum.org/v1":                      {code: "analysis/..."},
@@ -119,11 +119,11 @@ var libraries = map[string]library{
 	"github.com/anishathalye/porcupine": {"analysis/linear", "analysis/objects"},
 	"github.com/olekukonko/tablewriter": {code: "analysis/internal/render"},
 	"github.com/prometheus":             {code: "bench/watch"},
-	"github.com/alecthomas/kong":        {code: "cmd/nines"},
-	"github.com/jotaen/kong-completion": {code: "cmd/nines"},
-	"github.com/posener/complete":       {code: "cmd/nines"},
-	"github.com/vbauerster/mpb/v8":      {code: "cmd/nines/internal/console"},
-	"golang.org/x/term":                 {code: "cmd/nines/..."},
+	"github.com/alecthomas/kong":        {code: "cmd"},
+	"github.com/jotaen/kong-completion": {code: "cmd"},
+	"github.com/posener/complete":       {code: "cmd"},
+	"github.com/vbauerster/mpb/v8":      {code: "cmd/internal/console"},
+	"golang.org/x/term":                 {code: "cmd/..."},
 	"golang.org/x/text":                 {code: "internal/base/text"},
 
 	// Extensions of the standard library.

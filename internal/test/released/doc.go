@@ -8,7 +8,7 @@
 // here, and an archive of its results to analysis/report/testdata/releases. Never regenerate those archives: they prove
 // that old results keep their values. Record its built-in scenarios before any of them changes:
 //
-//	NINES_SLOW=on go test ./cmd/nines -run TestReleasedScenarios -record RELEASE
+//	NINES_SLOW=on go test ./cmd -run TestReleasedScenarios -record RELEASE
 //
 // Confirm the scripts with a checkout of the release:
 //

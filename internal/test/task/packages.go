@@ -23,7 +23,7 @@ func everything() affected.Selection {
 // slowestFirst puts the package with the longest tests first, so that it does not run alone at the end. The go
 // command tests a package once, even if two arguments select it.
 func slowestFirst(packages []string) []string {
-	const slowest = "./cmd/nines"
+	const slowest = "./cmd"
 	if slices.Contains(packages, slowest) || slices.Contains(packages, "./...") {
 		return append([]string{slowest}, packages...)
 	}

@@ -106,15 +106,15 @@ func TestGroupsOfIntegrationTests(t *testing.T) {
 		{Package: "m/adapters/host/ssh", Test: "TestCrash"},
 		{Package: "m/adapters/host/ssh", Test: "TestRedis"},
 		{Package: "m/adapters", Test: "TestShardedMongoDB"},
-		{Package: "m/cmd/nines", Test: "TestWatch"},
-		{Package: "m/cmd/nines", Test: "TestBrokersScenario"},
+		{Package: "m/cmd", Test: "TestWatch"},
+		{Package: "m/cmd", Test: "TestBrokersScenario"},
 		{Package: "m/conventions", Test: "TestModule"},
 	})
 	for want, group := range map[string][]report.TestName{
 		"^(TestCrash|TestRedis)$ m/adapters m/adapters/host/ssh": groups.adapters,
 		"^(TestShardedMongoDB)$ m/adapters":                      groups.shardedMongoDB,
-		"^(TestWatch)$ m/cmd/nines":                              groups.commands,
-		"^(TestBrokersScenario)$ m/cmd/nines":                    groups.brokers,
+		"^(TestWatch)$ m/cmd":                                    groups.commands,
+		"^(TestBrokersScenario)$ m/cmd":                          groups.brokers,
 		"^(TestModule)$ m/conventions":                           groups.tools,
 	} {
 		filter, packages := selectTests(group)

@@ -1,0 +1,43 @@
+package cmd
+
+import (
+	"context"
+
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/runner"
+)
+
+type claimsCmd struct {
+	File  string `arg:"" optional:"" predictor:"file" help:"YAML file of claims. Default: the built-in claims (see: nines list claims)."`
+	Out   string `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/claims-TIME."`
+	Quiet bool   `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
+	JSON  bool   `group:"Output:" help:"Print the verdicts as JSON instead of the summary."`
+	partialViewFlag
+	kubeFlags
+	safeguards
+}
+
+// Help returns the details for nines claims --help.
+func (*claimsCmd) Help() string {
+	return "A claim is a statement with a scenario and a condition, such as 'write_downtime < 5s'. It is supported if the whole 95% confidence " +
+		"interval meets the condition, refuted if none of it does, and inconclusive otherwise. Scenarios are repeated as often as an " +
+		"interval requires. The built-in claims run in virtual time and take about a minute." +
+		examples(
+			"nines claims",
+			"nines list claims > my-claims.yaml",
+			"nines claims my-claims.yaml",
+			"nines run --resume results/claims-20260101-120000",
+		) +
+		exitCodes(codes{
+			exit.OK:          "Every claim in the file is supported. For the built-in claims: each is supported or refuted.",
+			exit.Breached:    "A claim in the file is refuted, fully or in part.",
+			exit.Invalid:     "A claim is inconclusive.",
+			exit.Interrupted: interrupted,
+		})
+}
+
+// Run implements the command.
+func (c *claimsCmd) Run(ctx context.Context, t console.Terminal) error {
+	return runner.Claims(ctx, t, c.options(c.Out, c.kubeFlags, metricsFlags{}, output{Quiet: c.Quiet, JSON: c.JSON}), c.File, c.AcceptPartialView)
+}

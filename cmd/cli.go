@@ -1,0 +1,175 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"nines/bench"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/credentials"
+	"nines/cmd/internal/exit"
+	"nines/internal/base/redact"
+)
+
+type cli struct {
+	Run       runCmd       `cmd:"" group:"Measure:" help:"Run a scenario: generate load, inject faults and report."`
+	Watch     watchCmd     `cmd:"" group:"Measure:" help:"Measure the downtime of an existing cluster or service."`
+	Explore   exploreCmd   `cmd:"" group:"Measure:" help:"Search for the faults that break a system, and shrink them."`
+	Saturate  saturateCmd  `cmd:"" group:"Measure:" help:"Find the maximum sustainable throughput of each system."`
+	Scorecard scorecardCmd `cmd:"" group:"Measure:" help:"Compare throughput, latency and availability in one table."`
+	Claims    claimsCmd    `cmd:"" group:"Measure:" help:"Test claims about systems against measurements."`
+
+	Report  reportCmd  `cmd:"" group:"Analyze results:" help:"Regenerate the report of a results directory."`
+	Compare compareCmd `cmd:"" group:"Analyze results:" help:"Compare two runs, or the systems in one run."`
+	Project projectCmd `cmd:"" group:"Analyze results:" help:"Project yearly availability from downtime and fault rates."`
+	Analyze analyzeCmd `cmd:"" group:"Analyze results:" help:"Analyze a request log or a history from another tool."`
+	Export  exportCmd  `cmd:"" group:"Analyze results:" help:"Export a trial's history as CSV, or as EDN for Elle."`
+
+	Init   initCmd   `cmd:"" group:"Write scenarios:" help:"Print a commented scenario or system file to start from."`
+	Check  checkCmd  `cmd:"" group:"Write scenarios:" help:"Test a system file: start, each operation, crash and restart."`
+	List   listCmd   `cmd:"" group:"Write scenarios:" help:"List systems, faults, workloads, scenarios, metrics and more."`
+	Schema schemaCmd `cmd:"" group:"Write scenarios:" help:"Print the JSON Schema of scenario files, for editors."`
+
+	Doctor     doctorCmd     `cmd:"" group:"Setup:" help:"Check what this machine supports, and how to add what is missing."`
+	Cleanup    cleanupCmd    `cmd:"" group:"Setup:" help:"Remove the keys that a killed watch or run left in a cluster."`
+	Calibrate  calibrateCmd  `cmd:"" group:"Setup:" help:"Check the accuracy of nines against known results."`
+	K8s        k8sCmd        `cmd:"" name:"k8s" group:"Setup:" help:"Print Kubernetes manifests, such as a Job that runs nines."`
+	Completion completionCmd `cmd:"" group:"Setup:" help:"Set up tab completion for bash, zsh or fish."`
+	Version    versionCmd    `cmd:"" group:"Setup:" help:"Print the versions of nines and its dependencies."`
+
+	Trial  trialCmd  `cmd:"" hidden:"" help:"Run one trial of a results directory. Started by nines run."`
+	Agent  agentCmd  `cmd:"" hidden:"" help:"Generate part of a trial's load. Started by the trial."`
+	Worker workerCmd `cmd:"" hidden:"" help:"Run trials in virtual time. Started by nines explore."`
+}
+
+const about = `Measure the latency, availability and consistency of replicated systems under faults.
+
+To get started: nines run
+`
+
+// execute runs one command line and returns the exit code.
+func execute(ctx context.Context, args []string, t console.Terminal) int {
+	var c cli
+	secrets := new(redact.Secrets)
+	secrets.LearnArgs(os.Environ())
+	secrets.LearnArgs(args)
+	ctx = redact.NewContext(ctx, secrets)
+	errs := secrets.Writer(t.Escaped().Err)
+	args = normalizeArgs(args)
+	_, completing := os.LookupEnv("COMP_LINE") // set by shell completion
+	code := -1
+	options := []kong.Option{
+		kong.Name("nines"),
+		kong.Description(about),
+		kong.Writers(t.Out, t.Err),
+		kong.Exit(func(c int) { code = c }),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
+		kong.BindTo(ctx, (*context.Context)(nil)),
+		withValueTypes(),
+	}
+	if !completing {
+		options = append(options, onlyCommand(args[0]))
+	}
+	parser, err := kong.New(&c, options...)
+	if err != nil {
+		return exit.Report(fmt.Errorf("build the command-line parser: %w", err), errs)
+	}
+	if completing {
+		return exit.Report(completions(parser), errs)
+	}
+	if err := checkCommand(parser, args); err != nil {
+		return exit.Report(err, errs)
+	}
+	k, err := parser.Parse(args)
+	switch {
+	case code >= 0: // help was printed
+		return code
+	case err != nil:
+		return exit.Report(usage(err), errs)
+	}
+	warnOfZeros(errs, k)
+	warnOfRepetitions(errs, k)
+	c.Run.secrets, c.Saturate.secrets, c.Scorecard.secrets = secrets, secrets, secrets
+	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
+	if !k.Selected().Hidden { // the output of a hidden command is for another process
+		t = t.Escaped()
+	}
+	return exit.Report(k.Run(t), errs)
+}
+
+// onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer
+// than many commands do. It leaves out none if there is no command of that name.
+func onlyCommand(name string) kong.Option {
+	var others []string
+	commands := reflect.TypeFor[cli]()
+	for field := range commands.Fields() {
+		if strings.ToLower(field.Name) != name {
+			others = append(others, field.Name)
+		}
+	}
+	if len(others) == commands.NumField() {
+		return kong.IgnoreFields()
+	}
+	return kong.IgnoreFields(`^cli\.(` + strings.Join(others, "|") + `)$`)
+}
+
+// normalizeArgs accepts the usual spellings of help and version.
+func normalizeArgs(args []string) []string {
+	switch {
+	case len(args) == 0:
+		return []string{"--help"}
+	case args[0] == "--version":
+		return []string{"version"}
+	case args[0] == "help":
+		return append(slices.Clone(args[1:]), "--help")
+	}
+	return joinNegativeValues(args)
+}
+
+// joinNegativeValues turns --rate -5 into --rate=-5, so that the error is about the value and not
+// about an unknown flag.
+func joinNegativeValues(args []string) (all []string) {
+	for i, a := range args {
+		if i > 0 && len(a) > 1 && a[0] == '-' && '0' <= a[1] && a[1] <= '9' && strings.HasPrefix(args[i-1], "--") && !strings.Contains(args[i-1], "=") {
+			all[len(all)-1] += "=" + a
+			continue
+		}
+		all = append(all, a)
+	}
+	return all
+}
+
+// checkCommand reports an unknown command, with a suggestion.
+func checkCommand(parser *kong.Kong, args []string) error {
+	if strings.HasPrefix(args[0], "-") {
+		return nil
+	}
+	var names []string
+	for _, c := range parser.Model.Children {
+		if c.Name == args[0] {
+			return nil
+		}
+		if !c.Hidden {
+			names = append(names, c.Name)
+		}
+	}
+	return exit.BadInput(bench.UnknownName("command", args[0], names))
+}
+
+// usage adds a pointer to the relevant help to a parse error.
+func usage(err error) error {
+	help := "nines --help"
+	var parse *kong.ParseError
+	if errors.As(err, &parse) && parse.Context != nil && parse.Context.Selected() != nil {
+		help = "nines " + parse.Context.Selected().Path() + " --help"
+		err = unknownFlag(parse)
+	}
+	return exit.BadInput(fmt.Errorf("%w (see: %s)", err, help))
+}

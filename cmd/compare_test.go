@@ -1,0 +1,237 @@
+package cmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/compare"
+	"nines/analysis/plot/plottest"
+	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/exit"
+	"nines/internal/test/golden"
+	"nines/results"
+)
+
+// toyRun creates the results directory of a synthetic service. Each system gets one trial for each
+// slowdown factor.
+func toyRun(t *testing.T, systems []string, slower ...float64) string {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "run")
+	run, err := results.Create(dir, results.Manifest{Name: "toy", Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, factor := range slower {
+		for k, system := range systems {
+			toyTrial(t, run, plottest.Service{Name: system, Median: 2 * factor * float64(k+1), Spread: 0.3}, i+1)
+		}
+	}
+	return dir
+}
+
+// toyTrial adds a trial that has already been analyzed.
+func toyTrial(t *testing.T, run *results.Run, service plottest.Service, repeat int) {
+	t.Helper()
+	s := plottest.Trial(service, plottest.Config{Seconds: 2, Rate: 400, Repeat: repeat, Seed: uint64(repeat)})
+	begun, err := run.Begin(fmt.Sprintf("%s-%d", service.Name, repeat), service.Name, repeat)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, err := begun.Finish(s.Facts, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Facts.Trial = filepath.Base(dir)
+	ok := results.Tagged{Tag: "read", Fail: int(s.Counts.Due - s.Counts.OK)}
+	for range s.Counts.OK {
+		ok.OK = append(ok.OK, results.Timed{Response: time.Duration(service.Median * float64(time.Millisecond))})
+	}
+	if err := results.WriteLatency(filepath.Join(dir, results.LatencyFile), time.Unix(1767323045, 0), []results.Tagged{ok}); err != nil {
+		t.Fatal(err)
+	}
+	if err := results.WriteJSON(filepath.Join(dir, results.TrialSummaryFile), &s); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// comparisonJSON is a part of the output of nines compare --json.
+type comparisonJSON struct {
+	Pairs []struct {
+		Name string
+		A, B struct {
+			Name   string
+			Trials int
+		}
+		Rows []struct {
+			Metric string
+			Says   compare.Says
+		}
+	}
+	LeftOut    []compare.LeftOut `json:"left_out"`
+	Conditions []struct{ Outcome string }
+}
+
+// compared runs nines compare --json, and checks its exit code.
+func compared(t *testing.T, want int, args ...string) (c comparisonJSON) {
+	t.Helper()
+	out, _ := exitsWith(t, want, append([]string{"compare", "--json"}, args...)...)
+	if err := json.Unmarshal([]byte(out), &c); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return c
+}
+
+// metrics returns the metrics with this conclusion.
+func (c *comparisonJSON) metrics(says compare.Says) (names []string) {
+	for _, pair := range c.Pairs {
+		for _, row := range pair.Rows {
+			if row.Says == says {
+				names = append(names, row.Metric)
+			}
+		}
+	}
+	return names
+}
+
+func TestCompareRuns(t *testing.T) {
+	clitest.Slow(t)
+	messages := golden.Open(t)
+	toy := []string{"toy"}
+	old, slow := toyRun(t, toy, 1, 1.01, 1.02, 1.03, 1.04, 1.05, 1.06), toyRun(t, toy, 1.5, 1.51, 1.52, 1.53, 1.54, 1.55, 1.56)
+	c := compared(t, exit.OK, old, slow)
+	if pair := c.Pairs[0]; pair.A.Trials != 7 || pair.B.Trials != 7 {
+		t.Errorf("%+v against %+v, want 7 trials each", pair.B, pair.A)
+	}
+	if worse, better := c.metrics(compare.Worse), c.metrics(compare.Better); !slices.Contains(worse, "latency_p50_ms") || better != nil {
+		t.Errorf("the slower run is worse in %q and better in %q", worse, better)
+	}
+	out, _ := exitsWith(t, exit.OK, "compare", old, slow)
+	messages.Check(t, "summary", golden.Words(out))
+	summary := out[:strings.LastIndex(out, "\n\n")+1] // without the pointer to --tables
+	if all, _ := exitsWith(t, exit.OK, "compare", old, slow, "--tables"); len(all) <= len(out) || !strings.HasSuffix(all, summary) {
+		t.Errorf("with --tables, want all metrics before the same summary:\n%s", all)
+	}
+}
+
+func TestCompareFailOn(t *testing.T) {
+	clitest.Slow(t)
+	messages := golden.Open(t)
+	toy := []string{"toy"}
+	old, slow := toyRun(t, toy, 1, 1.01, 1.02, 1.03, 1.04, 1.05), toyRun(t, toy, 1.5, 1.51, 1.52, 1.53, 1.54, 1.55)
+	for _, c := range []struct {
+		conditions []string
+		code       int
+	}{
+		{[]string{"response_p50_ms +0.5 ms", "throughput -50%"}, exit.Breached},
+		{[]string{"response_p50 +100%", "throughput -50%", "response_p50(toy) < 1h"}, exit.OK},
+		{[]string{"response_p50 < 10us"}, exit.Breached},
+		{[]string{"in_doubt_txns +1"}, exit.Invalid},
+		{[]string{"in_doubt_txns +1", "response_p50 +10%"}, exit.Breached},
+	} {
+		args := []string{"compare", old, slow, "--metric", "response_p50"}
+		for _, condition := range c.conditions {
+			args = append(args, "--fail-on", condition)
+		}
+		out, errs := exitsWith(t, c.code, args...)
+		if errs != "" {
+			t.Errorf("%q: %s", c.conditions, errs)
+		}
+		messages.Check(t, strings.Join(c.conditions, ", "), golden.Words(out))
+	}
+	exitsWith(t, exit.OK, "compare", slow, old, "--fail-on", "response_p50 +10%")
+}
+
+// The comparison covers the requested metrics and those that conditions refer to.
+func TestCompareMetrics(t *testing.T) {
+	old, slow := toyRun(t, []string{"toy"}, 1), toyRun(t, []string{"toy"}, 1.5)
+	for _, c := range []struct {
+		args       []string
+		has, lacks string
+	}{
+		{nil, "latency_p99_ms", "gap_max_ms"},
+		{[]string{"--fail-on", "gap_max +10%"}, "gap_max_ms", "gaps"},
+		{[]string{"--metric", "gaps,gap_max"}, "gap_max_ms", "latency_p99_ms"},
+		{[]string{"--metric", "all"}, "worst_1s_ratio", "lag_p50"},
+	} {
+		out, errs, _ := nines(t, append([]string{"compare", old, slow, "--tables"}, c.args...)...)
+		if !strings.Contains(out, "\n"+c.has) || strings.Contains(out, "\n"+c.lacks+" ") {
+			t.Errorf("%q: want %s and not %s:\n%s%s", c.args, c.has, c.lacks, out, errs)
+		}
+	}
+	wantUsageError(t, golden.Open(t), "compare", old, slow, "--metric", "respnse_p99,gaps")
+}
+
+func TestCompareSingleTrials(t *testing.T) {
+	old, slow := toyRun(t, []string{"toy"}, 1), toyRun(t, []string{"toy"}, 1.5)
+	if c := compared(t, exit.OK, old, slow); c.metrics(compare.Worse) != nil {
+		t.Errorf("one trial on each side shows a difference: %+v", c)
+	}
+	out, _ := exitsWith(t, exit.Invalid, "compare", old, slow, "--fail-on", "response_p50 +10%")
+	golden.Open(t).Check(t, "summary", golden.Words(out))
+}
+
+func TestCompareBySystem(t *testing.T) {
+	clitest.Slow(t)
+	dir := toyRun(t, []string{"fast", "slow"}, 1, 1.1, 1.2, 1.3)
+	got := compared(t, exit.Breached, dir, "--by", "system", "--fail-on", "response_p50 +50%")
+	if len(got.Pairs) != 1 || got.Pairs[0].A.Name != "fast" || len(got.Pairs[0].Rows) < 20 || len(got.Conditions) != 1 || got.Conditions[0].Outcome != "broken" {
+		t.Errorf("%+v", got)
+	}
+	pair := compared(t, exit.OK, dir, "--by", "system", "--against", "slow").Pairs[0]
+	if pair.A.Name != "slow" || pair.B.Name != "fast" || pair.A.Trials != 4 || pair.B.Trials != 4 {
+		t.Errorf("%+v against %+v", pair.B, pair.A)
+	}
+	golden.Open(t).Check(t, "name of the pair", pair.Name)
+}
+
+// Invalid trials are left out and named. Without valid trials there is nothing to compare.
+func TestCompareLeavesOut(t *testing.T) {
+	old, slow := toyRun(t, []string{"toy"}, 1), toyRun(t, []string{"toy"}, 1.5)
+	path := filepath.Join(slow, results.TrialsDir, "toy-1")
+	var s analysis.Summary
+	if err := results.ReadTrialSummary(path, &s); err != nil {
+		t.Fatal(err)
+	}
+	s.Verdict = analysis.VerdictIllegal
+	if err := results.WriteJSON(filepath.Join(path, results.TrialSummaryFile), &s); err != nil {
+		t.Fatal(err)
+	}
+	if left := compared(t, exit.Invalid, old, slow).LeftOut; len(left) != 1 || left[0].Side != "B" || left[0].Trial != "toy-1" {
+		t.Errorf("left out %+v", left)
+	}
+	out, _ := exitsWith(t, exit.Invalid, "compare", old, slow)
+	golden.Open(t).Check(t, "summary", golden.Words(out))
+}
+
+func TestCompareRefuses(t *testing.T) {
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	for name, dir := range map[string]string{"old": toyRun(t, []string{"toy"}, 1), "other": toyRun(t, []string{"another"}, 1), "empty": toyRun(t, nil)} {
+		if err := os.Rename(dir, name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, args := range [][]string{
+		nil,
+		{"old"},
+		{"old", "other", "--by", "system"},
+		{"old", "other", "--against", "x"},
+		{"old", "--by", "phase"},
+		{"old", "--by", "system"},
+		{"old", "old/nosuch"},
+		{"old", "empty"},
+		{"old", "other"},
+		{"old", "old"},
+		{"old", "other", "--fail-on", "respnse_p99 +10%"},
+		{"old", "other", "--fail-on", "response_p99"},
+	} {
+		wantUsageError(t, messages, append([]string{"compare"}, args...)...)
+	}
+}

@@ -1,0 +1,193 @@
+package resultdir
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/episodes"
+	"nines/analysis/project"
+	"nines/analysis/report"
+	"nines/analysis/saturation"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/internal/base/humanize"
+	"nines/internal/base/longjson"
+	"nines/internal/base/shellword"
+	"nines/results"
+)
+
+// ReadEpisodes reads the episodes of another run, for --against.
+func ReadEpisodes(dir string) (report.Other, error) {
+	run, err := results.Open(dir)
+	if err != nil {
+		return report.Other{}, err
+	}
+	set, err := episodes.Read(run.Path(results.EpisodesFile))
+	if err != nil {
+		return report.Other{}, err
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return report.Other{}, fmt.Errorf("name the other run: %w", err)
+	}
+	return report.Other{Run: filepath.Base(dir), Set: set}, nil
+}
+
+// WriteReport writes all files that derive from the summaries, and returns the yearly projections. If
+// other is set, the report compares the measured run with the simulated one.
+func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) ([]*project.Projection, error) {
+	return writeReport(run, all, report.Beside{Against: other})
+}
+
+func writeReport(run *results.Run, all []analysis.Summary, beside report.Beside) ([]*project.Projection, error) {
+	summary := func(w io.Writer) error { return report.SummaryCSV(w, all) }
+	if err := results.WriteFile(run.Path(results.SummaryFile), summary); err != nil {
+		return nil, err
+	}
+	m := run.Manifest()
+	if err := results.WriteBench(run.Path(results.BenchFile), m.Machine, report.BenchLines(all)); err != nil {
+		return nil, err
+	}
+	if m.Search != nil {
+		if err := writeKnees(run, saturation.Of(all, *m.Search)); err != nil {
+			return nil, err
+		}
+	}
+	ps, err := projectYears(run.Dir(), all)
+	if err != nil {
+		return nil, err
+	}
+	beside.Years = ps
+	return ps, report.Write(run.Dir(), m, all, beside)
+}
+
+// Print prints the results of a run in the requested mode.
+func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary, years []*project.Projection) error {
+	m := run.Manifest()
+	search := m.Search
+	if o.JSON {
+		if search != nil {
+			return console.WriteJSON(w, struct {
+				Dir string `json:"dir"`
+				saturation.Report
+			}{run.Dir(), saturation.Of(all, *search)})
+		}
+		trials := slices.Clone(all) // the live report may be reading the originals
+		var timelines []*[]analysis.Bin
+		for i := range trials {
+			timelines = append(timelines, &trials[i].Timeline)
+		}
+		return longjson.Write(w, struct {
+			Dir      string             `json:"dir"`
+			Systems  json.Marshaler     `json:"systems"`
+			Trials   []analysis.Summary `json:"trials"`
+			Warnings []string           `json:"warnings,omitempty"`
+		}{run.Dir(), report.SystemsJSON(all), trials, m.Warnings()}, "timeline", 3, timelines...)
+	}
+	if o.Quiet {
+		return nil
+	}
+	if o.Tables {
+		if err := allTables(w, run, all, years); err != nil {
+			return err
+		}
+	}
+	if o.Histogram {
+		if err := report.Histograms(w, m, all, console.Width(w)); err != nil {
+			return err
+		}
+	}
+	v := console.ReportView(w, report.Place{Name: "Report", Path: run.Path(results.ReportFile)}, report.Place{Name: "Tables", Path: run.Path(results.TablesFile)})
+	v.Verbose = o.Verbose
+	v.Warnings = m.Warnings()
+	if search != nil {
+		return report.EndingKnees(console.Styled(w), saturation.Of(all, *search), all, v)
+	}
+	v.Command = m.Command
+	return report.Ending(console.Styled(w), all, v)
+}
+
+func allTables(w io.Writer, run *results.Run, all []analysis.Summary, years []*project.Projection) error {
+	if search := run.Manifest().Search; search != nil {
+		return report.TerminalKnees(w, saturation.Of(all, *search), all, console.Width(w))
+	}
+	return report.Terminal(w, all, report.Beside{Years: years}, console.Width(w))
+}
+
+// Conclude writes and prints the report of the trials that finished. If the run ended with an error
+// (failed), it returns that error with advice on how to continue. Otherwise it returns the exit status
+// of the results.
+func Conclude(ctx context.Context, t console.Terminal, o console.Mode, run *results.Run, all []analysis.Summary, failed error) error {
+	switch {
+	case errors.Is(failed, exit.ErrInterrupted) && len(all) == 0:
+		return fmt.Errorf("%w (what was recorded is kept; %s)", failed, ResumeHint(run))
+	case exit.IsUnwritable(failed) || len(all) == 0: // skip the report: the disk is unwritable or no trial finished
+		return fmt.Errorf("%w (what was recorded is kept; fix that; %s)", failed, ResumeHint(run))
+	}
+	run, years, err := finish(run, all, failed == nil, report.Beside{NoChartFiles: o.NoChartFiles})
+	if err != nil {
+		return errors.Join(failed, err)
+	}
+	if err := Print(t.Out, o, run, all, years); err != nil {
+		return errors.Join(failed, err)
+	}
+	switch {
+	case failed != nil:
+		return fmt.Errorf("%w (kept and reported: %s; %s)", failed, humanize.Count(len(all), "trial"), ResumeHint(run))
+	case Interrupted(run):
+		return fmt.Errorf("%w (what was measured until then is reported; %s)", exit.ErrInterrupted, ResumeHint(run))
+	case ctx.Err() != nil:
+		return fmt.Errorf("%w, when all trials had finished: %s", exit.ErrInterrupted, run.Dir())
+	}
+	return exit.OfRun(run, all)
+}
+
+// Finish marks the run as ended if over is set, and writes the report of the finished trials.
+func Finish(run *results.Run, all []analysis.Summary, over bool) (*results.Run, []*project.Projection, error) {
+	return finish(run, all, over, report.Beside{})
+}
+
+func finish(run *results.Run, all []analysis.Summary, over bool, beside report.Beside) (*results.Run, []*project.Projection, error) {
+	run, err := results.Open(run.Dir()) // reread, because trial processes have updated the manifest
+	if err != nil {
+		return nil, nil, err
+	}
+	if over && !Interrupted(run) {
+		err = run.End(time.Now())
+	}
+	var years []*project.Projection
+	if err == nil {
+		if years, err = writeReport(run, all, beside); err != nil {
+			RemoveReport(run)
+		}
+	}
+	if err != nil {
+		err = fmt.Errorf("%w (the trials are kept; fix that, then run: nines report %s)", err, shellword.Quote(run.Dir()))
+	}
+	return run, years, err
+}
+
+// Interrupted reports whether the run consists of one trial that was interrupted and kept.
+func Interrupted(run *results.Run) bool {
+	dirs := run.TrialDirs()
+	if len(dirs) != 1 {
+		return false
+	}
+	r, err := results.ReadTrial(dirs[0])
+	return err == nil && r.Facts.Interrupted != nil
+}
+
+// ResumeHint tells the user how to continue an interrupted run. A saturation search cannot be resumed,
+// because its earlier measurements would be from a different time, and neither can a single trial.
+func ResumeHint(run *results.Run) string {
+	if m := run.Manifest(); m.Search != nil || Interrupted(run) {
+		return "to start again: " + m.CommandLine()
+	}
+	return "to resume: nines run --resume " + shellword.Quote(run.Dir())
+}

@@ -1,0 +1,23 @@
+// Package resultdirtest creates results directories for tests.
+package resultdirtest
+
+import (
+	"path/filepath"
+	"testing"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/resultdir"
+	"nines/results"
+)
+
+// NewRun creates the results directory of a scenario, with all trials planned.
+func NewRun(t *testing.T, text string) (run *results.Run, s *scenario.Scenario, undo func() bool) {
+	t.Helper()
+	s = clitest.Scenario(t, text)
+	run, undo, err := resultdir.CreatePlanned(filepath.Join(t.TempDir(), "run"), s, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run, s, undo
+}

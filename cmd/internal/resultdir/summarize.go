@@ -1,0 +1,115 @@
+package resultdir
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"nines/analysis"
+	"nines/cmd/internal/exit"
+	"nines/results"
+)
+
+// LongTrialGCPercent is the GOGC for analysing a trial that is too long to hold in memory. With the
+// default, garbage would be half of the heap, and an hour at 20,000 op/s must fit into 2 GB.
+const LongTrialGCPercent = 25
+
+// Summarize analyses a trial, unless ctx ends meanwhile. If ctx has already ended, the user has stopped the
+// measurement to get its results, so the analysis is completed.
+func Summarize(ctx context.Context, dir string) (analysis.Summary, error) {
+	if ctx.Err() != nil {
+		return summarize(dir)
+	}
+	return exit.InterruptibleValue(ctx, func() (analysis.Summary, error) { return summarize(dir) })
+}
+
+// summarize is [analysis.Trial], trading time for memory if the trial is long.
+func summarize(dir string) (analysis.Summary, error) {
+	if isLong(dir) {
+		defer debug.SetGCPercent(debug.SetGCPercent(LongTrialGCPercent))
+	}
+	return analysis.Trial(dir, analysis.Options{By: binaryID()})
+}
+
+// isLong reports whether a trial needs so much memory that it should be analysed alone.
+func isLong(dir string) bool { return hasMore(dir, analysis.DefaultWhole) }
+
+// isLarge reports whether a trial would need hundreds of megabytes at [GCPercent].
+func isLarge(dir string) bool { return hasMore(dir, 200_000) }
+
+func hasMore(dir string, samples int64) bool {
+	n, err := results.CountSamples(filepath.Join(dir, results.SamplesFile))
+	return err == nil && n > samples // an unreadable file counts as small, and fails later in the analysis
+}
+
+// binaryID identifies this build of nines by the size and modification time of its file. It is "" if
+// they are unknown.
+func binaryID() string {
+	exe, err := os.Executable()
+	if err != nil {
+		return ""
+	}
+	f, err := os.Stat(exe)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("%d bytes of %s", f.Size(), f.ModTime().UTC().Format(time.RFC3339Nano))
+}
+
+// SummarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for
+// every two CPUs, because each analysis is itself concurrent and holds its trial in memory. Long trials,
+// which take gigabytes, are analysed one at a time.
+func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error) {
+	all, errs := make([]analysis.Summary, len(dirs)), make([]error, len(dirs))
+	var (
+		working sync.WaitGroup
+		next    atomic.Int64
+		alone   sync.Mutex
+	)
+	if !slices.ContainsFunc(dirs, isLarge) {
+		defer debug.SetGCPercent(debug.SetGCPercent(GCPercent))
+	}
+	by := binaryID()
+	one := func(i int64) {
+		known, ok := analysis.Known(dirs[i], by)
+		if ok {
+			all[i] = known
+			return
+		}
+		if isLong(dirs[i]) {
+			alone.Lock()
+			defer alone.Unlock()
+		}
+		if ctx.Err() == nil {
+			all[i], errs[i] = Summarize(ctx, dirs[i])
+		}
+	}
+	for range min(max(2, runtime.NumCPU()/2), len(dirs)) {
+		working.Go(func() {
+			for i := next.Add(1) - 1; i < int64(len(dirs)) && ctx.Err() == nil; i = next.Add(1) - 1 {
+				one(i)
+			}
+		})
+	}
+	working.Wait()
+	if ctx.Err() != nil {
+		return nil, exit.ErrInterrupted
+	}
+	for _, err := range errs {
+		if err != nil {
+			return nil, exit.BadInput(err)
+		}
+	}
+	return all, nil
+}
+
+// GCPercent is the GOGC of trial processes, so that garbage collection takes less CPU time from the
+// systems under test. The analysis of small trials uses it too.
+const GCPercent = 400

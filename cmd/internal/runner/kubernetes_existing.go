@@ -1,0 +1,137 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"nines/adapters"
+	"nines/chaos"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/kubetarget"
+	"nines/cmd/internal/trialproc"
+	"nines/internal/run/assembly"
+)
+
+// A podGroup is the existing pods that one selector matches, and the faults planned for them.
+type podGroup struct {
+	Selector string   `json:"selector"`
+	Pods     []string `json:"pods"`
+	Faults   []string `json:"faults,omitempty"`
+	Leader   string   `json:"leader,omitempty"` // the pod that has the leader label now
+	// WithoutVolume are the pods that a fault may replace although they have no PersistentVolumeClaim.
+	WithoutVolume []string `json:"without_volume,omitempty"`
+}
+
+type podGroups []podGroup
+
+// existingPods lists the pods that the runs would use and did not create. It only reads.
+func existingPods(ctx context.Context, target *kubetarget.Target, runs []pending) (groups podGroups, err error) {
+	for _, r := range runs {
+		for _, p := range r.trials {
+			if !assembly.SelectsPods(p) && (assembly.HostFor(p).Name != assembly.Kubernetes || !adapters.Lodged(p.System.Settings)) {
+				continue
+			}
+			selector := p.System.Settings["selector"]
+			i := slices.IndexFunc(groups, func(g podGroup) bool { return g.Selector == selector })
+			if i < 0 || assembly.SelectsPods(p) && p.Repeat == 1 { // check every matrix cell once, because their faults differ
+				g, err := selectedPods(ctx, target, p)
+				if err != nil {
+					return nil, exit.BadInput(err)
+				}
+				if i < 0 {
+					i, groups = len(groups), append(groups, g)
+				}
+			}
+			for _, f := range p.Faults() {
+				if !slices.Contains(groups[i].Faults, f.String()) {
+					groups[i].Faults = append(groups[i].Faults, f.String())
+				}
+			}
+		}
+	}
+	return groups, nil
+}
+
+// selectedPods returns the existing pods of a trial, without faults.
+func selectedPods(ctx context.Context, target *kubetarget.Target, p assembly.Trial) (g podGroup, err error) {
+	g.Selector = p.System.Settings["selector"]
+	if !assembly.SelectsPods(p) {
+		g.Pods, err = nodePods(ctx, target, p)
+		return g, err
+	}
+	pods, err := trialproc.SelectPods(ctx, target.Selection(), p)
+	if err != nil {
+		return g, err
+	}
+	g.Pods, g.Leader, g.WithoutVolume = pods.Describe()
+	if !slices.ContainsFunc(p.Faults(), func(f chaos.Fault) bool { return f.Needs()&chaos.CanReplace != 0 }) {
+		g.WithoutVolume = nil
+	}
+	return g, target.ExpectPods(g.Selector, len(g.Pods))
+}
+
+// nodePods returns the existing pods that become the nodes of a trial.
+func nodePods(ctx context.Context, target *kubetarget.Target, p assembly.Trial) ([]string, error) {
+	x, err := assembly.Specify(p)
+	if err != nil {
+		return nil, err
+	}
+	what, err := x.Pods()
+	if err != nil {
+		return nil, err
+	}
+	on, err := trialproc.ConnectKubernetes(target.Selection())
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := trialproc.WithAPITimeout(ctx)
+	defer cancel()
+	return on.Selected(ctx, len(x.Nodes), what.Theirs)
+}
+
+// checkPermissions returns an error that lists the RBAC permissions that the runs need and the user lacks.
+func checkPermissions(ctx context.Context, target *kubetarget.Target, runs []pending) error {
+	var trials []assembly.Trial
+	for _, r := range runs {
+		trials = append(trials, r.trials...)
+	}
+	rules := assembly.KubernetesRules(trials...)
+	if len(rules) == 0 {
+		return nil
+	}
+	on, err := trialproc.ConnectKubernetes(target.Selection())
+	if err == nil {
+		ctx, cancel := trialproc.WithAPITimeout(ctx)
+		defer cancel()
+		err = on.CheckPermissions(ctx, rules)
+	}
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	return nil
+}
+
+// faulted reports whether any of the pods would get a fault.
+func (groups podGroups) faulted() bool {
+	return slices.ContainsFunc(groups, func(g podGroup) bool { return len(g.Faults) > 0 })
+}
+
+func (groups podGroups) print(w io.Writer) {
+	for _, g := range groups {
+		faults := "none"
+		if len(g.Faults) > 0 {
+			faults = strings.Join(g.Faults, ", ")
+		}
+		pods := slices.Clone(g.Pods)
+		if i := slices.Index(pods, g.Leader); i >= 0 {
+			pods[i] += " (leader)"
+		}
+		fmt.Fprintf(w, "Existing pods with %s: %s\nFaults for these pods: %s\n", g.Selector, strings.Join(pods, ", "), faults)
+		if len(g.WithoutVolume) > 0 {
+			fmt.Fprintf(w, "Warning: these pods have no PersistentVolumeClaim, and lose their local data when they are replaced: %s\n", strings.Join(g.WithoutVolume, ", "))
+		}
+	}
+}

@@ -1,0 +1,46 @@
+package runner
+
+import (
+	"cmp"
+	"os"
+	"slices"
+
+	"nines/analysis"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
+	"nines/results"
+)
+
+// sortSummaries sorts summaries in the order of list, with the continuations of each trial by number.
+func sortSummaries(all []analysis.Summary, list []assembly.Trial) {
+	at := make(map[string]int)
+	for i, p := range list {
+		at[p.Name] = i
+	}
+	slices.SortStableFunc(all, func(a, b analysis.Summary) int {
+		ofA, partA := setup.PartOf(&a.Facts)
+		ofB, partB := setup.PartOf(&b.Facts)
+		return cmp.Or(cmp.Compare(at[ofA], at[ofB]), cmp.Compare(partA, partB))
+	})
+}
+
+// splitComplete divides a plan, including continuations, into the trials that are complete in dir and
+// those that are still to run.
+func splitComplete(dir string, todo []assembly.Trial) (complete, missing []assembly.Trial, err error) {
+	for _, p := range todo {
+		for more := true; more; {
+			if _, absent := os.Stat(resultdir.TrialPath(dir, p.Name)); absent != nil {
+				missing = append(missing, p)
+				break
+			}
+			complete = append(complete, p)
+			r, err := results.ReadTrial(resultdir.TrialPath(dir, p.Name))
+			if err != nil {
+				return nil, nil, err
+			}
+			p, more = p.Rest(&r.Facts)
+		}
+	}
+	return complete, missing, nil
+}

@@ -1,0 +1,153 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/trialproc"
+	"nines/internal/base/buildid"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// reopen locks and opens a results directory in order to resume its run.
+func reopen(ctx context.Context, dir string, show *console.Display) (*lockedRun, *scenario.Scenario, error) {
+	lock, err := LockDir(ctx, dir, 3*trialproc.GracePeriod, func() { show.Line("waiting for the last trial of the run to end") })
+	if errors.Is(err, fs.ErrNotExist) {
+		err = exit.BadInput(err)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	h := &lockedRun{lock: lock, undo: func() bool { return false }}
+	s, err := h.open(dir)
+	if err != nil {
+		h.Release()
+		return nil, nil, err
+	}
+	m := h.run.Manifest()
+	m.ScenarioWarnings = nil // the outline of the run shows them
+	m.OtherBuilds = nil      // the preflight has warned, and the report lists them
+	for _, line := range m.Warnings() {
+		show.Line("warning: %s", line)
+	}
+	return h, s, nil
+}
+
+// open reads the manifest. The directory must be locked first, because another process may have been
+// writing to it.
+func (h *lockedRun) open(dir string) (s *scenario.Scenario, err error) {
+	if h.run, err = results.Open(dir); err != nil {
+		return nil, exit.BadInput(err)
+	}
+	now := results.ThisMachine(dir)
+	if s, err = resumableScenario(h.run, now); err != nil {
+		return nil, err
+	}
+	return s, h.run.Resume(time.Now(), now.Kernel)
+}
+
+// resumableScenario returns the scenario of a run, or an error if this version on this machine cannot
+// resume it.
+func resumableScenario(run *results.Run, here results.Machine) (*scenario.Scenario, error) {
+	m := run.Manifest()
+	if m.Search != nil {
+		return nil, exit.BadInput(fmt.Errorf("%s is a saturation search, which cannot be resumed; start again with: %s", run.Dir(), m.CommandLine()))
+	}
+	if how := otherVersion(m.Versions, results.BuildVersions()); how != "" {
+		return nil, exit.BadInput(fmt.Errorf("%s was started by another version (%s), so the trials would not be comparable; resume with that version, or start again with: %s",
+			run.Dir(), how, m.CommandLine()))
+	}
+	if how := otherMachine(m.Machine, here); how != "" {
+		return nil, exit.BadInput(fmt.Errorf("%s was started on another machine (%s), so the trials would not be comparable; resume on that machine, or start again with: %s",
+			run.Dir(), how, m.CommandLine()))
+	}
+	path := run.Path(results.ManifestFile)
+	s, err := scenario.Recall(path, []byte(m.Scenario), assembly.Catalog())
+	if err != nil {
+		return nil, fmt.Errorf("the scenario in %s: %w", path, err)
+	}
+	return s, nil
+}
+
+// otherVersion describes the first difference between two builds of nines, or returns "". Different build IDs
+// are no such difference, because the same sources get another ID with other compiler flags.
+func otherVersion(was, is results.Versions) string {
+	if text := differs([]pair{
+		{"nines", was.Nines, is.Nines},
+		{"revision", was.Revision, is.Revision},
+		{"uncommitted changes", fmt.Sprint(was.Modified), fmt.Sprint(is.Modified)},
+		{"Go", was.Go, is.Go},
+	}); text != "" {
+		return text
+	}
+	for _, module := range slices.Sorted(maps.Keys(was.Modules)) {
+		if module != buildid.Module && is.Modules[module] != was.Modules[module] {
+			return fmt.Sprintf("%s %s, and this is %s", module, was.Modules[module], cmp.Or(is.Modules[module], "without"))
+		}
+	}
+	if was.Modules[buildid.Module] == "" && is.Modules[buildid.Module] != "" {
+		return "an earlier release, which did not identify its binary"
+	}
+	return ""
+}
+
+// otherMachine describes the first relevant difference between two machines, or returns "". A kernel
+// update does not stop a run that lasts for days. It is recorded and shown in the report instead.
+func otherMachine(was, is results.Machine) string {
+	return differs([]pair{
+		{"CPU", was.CPU, is.CPU},
+		{"cores", strconv.Itoa(was.Cores), strconv.Itoa(is.Cores)},
+	})
+}
+
+// pair is a property with its recorded and its current value.
+type pair struct{ what, was, is string }
+
+// differs describes the first property that has changed, or returns "".
+func differs(pairs []pair) string {
+	for _, p := range pairs {
+		if p.was != p.is {
+			return fmt.Sprintf("%s %s, and this is %s", p.what, cmp.Or(p.was, "unknown"), cmp.Or(p.is, "unknown"))
+		}
+	}
+	return ""
+}
+
+// pendingIn reads what remains of the run, or the series of runs, in dir. It changes nothing there.
+func pendingIn(dir string) (all []pending, err error) {
+	dirs := []string{dir}
+	if head, err := results.OpenSeries(dir); err == nil {
+		dirs = nil
+		for _, name := range head.Runs {
+			dirs = append(dirs, filepath.Join(dir, name))
+		}
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, exit.BadInput(err)
+	}
+	for _, dir := range dirs {
+		r := pending{}
+		if r.resumed, err = results.Open(dir); err != nil {
+			return nil, exit.BadInput(err)
+		}
+		if r.scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir)); err != nil {
+			return nil, err
+		}
+		if _, r.trials, err = splitComplete(dir, assembly.Plan(r.scenario)); err != nil {
+			return nil, err
+		}
+		all = append(all, r)
+	}
+	return all, nil
+}

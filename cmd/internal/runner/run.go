@@ -1,0 +1,172 @@
+// Package runner plans and runs the trials of nines run, saturate and claims: the checks before the
+// first trial, scheduling, resuming, and series of runs.
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/ci"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/kubetarget"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// A Request is the scenarios to run, or the run to resume.
+type Request struct {
+	Options
+	Plans   []Plan
+	Name    string   // name of the series, if there are several plans
+	Command []string // the command line that repeats the series
+	Resume  string   // the results directory to continue, instead of Plans
+	Live    bool     // serve the live report during the run
+	Jobs    Jobs
+	Checks  *ci.Checks
+
+	ValidateOnly bool // return before anything is contacted or created
+}
+
+// Run runs the trials of a request and reports them.
+func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
+	runs := pendingOf(c.Plans...)
+	if c.Resume != "" {
+		if runs, err = pendingIn(c.Resume); err != nil {
+			return err
+		}
+	} else if c.Live && len(c.Plans) > 1 {
+		return errLiveOne
+	}
+	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil {
+		for _, r := range runs { // a threshold may name a system that is n/a
+			warn(t, r.scenario.Notes)
+		}
+		return err
+	}
+	if c.ValidateOnly {
+		return nil
+	}
+	target, err := c.preflight(ctx, t, runs)
+	if err != nil {
+		return err
+	}
+	defer target.Close()
+	show := console.NewDisplay(t.Err, c.Output.Quiet)
+	defer show.Close()
+	unwatch, err := show.ServeMetrics(c.Metrics)
+	if err != nil {
+		return err
+	}
+	defer unwatch()
+	if several, err := c.series(target, show); err != nil {
+		return err
+	} else if several != nil {
+		return c.together(ctx, t, several, show)
+	}
+	held, s, err := c.begin(ctx, target, show)
+	if err != nil {
+		return err
+	}
+	defer held.Release()
+	held.target, held.jobs = target, c.Jobs
+	if c.Live {
+		if show.Live, err = console.ListenLive(held.run.Manifest()); err != nil {
+			return err
+		}
+		defer show.Live.Close()
+		show.Line("live: %s", show.Live.URL())
+	}
+	for _, line := range append(outline(s), "results: "+held.run.Dir()) {
+		show.Line("%s", line)
+	}
+	all, err := (&scheduler{lockedRun: held, show: show, last: true}).runMissing(ctx, s)
+	show.Close()
+	if len(all) == 0 && held.undo() {
+		return fmt.Errorf("%w (nothing was kept)", err)
+	}
+	c.Checks.Evaluate(held.run.Dir(), all)
+	c.Checks.Record(held.run.Dir(), err == nil && ctx.Err() == nil && !resultdir.Interrupted(held.run))
+	return resultdir.Conclude(ctx, t, c.Output, held.run, all, err)
+}
+
+// thresholdPlans describes the runs for their thresholds, with all trials, finished or not.
+func (c *Request) thresholdPlans(runs []pending) (all []ci.Plan) {
+	for i, r := range runs {
+		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: ci.Planned(r.scenario)}
+		if r.scenario.IsRegression() { // they are part of its result
+			p.Thresholds = nil
+		}
+		for k, t := range assembly.List(r.scenario) {
+			if len(r.trials) > 1 && !c.Live && c.Metrics == "" && c.Jobs.orAsStarted(r.resumed).shares(t) {
+				p.Trials[k].Facts.Shared = new(results.Sharing)
+			}
+		}
+		switch {
+		case len(runs) == 1:
+		case r.resumed != nil:
+			p.Name = filepath.Base(r.resumed.Dir())
+		default:
+			p.Name = c.Plans[i].Name
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+// begin creates and locks a new results directory for the scenario, or reopens the one to resume.
+func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *console.Display) (*lockedRun, *scenario.Scenario, error) {
+	if c.Resume != "" {
+		if run, err := results.Open(c.Resume); err == nil && resultdir.Interrupted(run) {
+			return nil, nil, exit.BadInput(fmt.Errorf("the only trial in %s was interrupted, and was kept as a shorter trial, which cannot be resumed; %s", c.Resume, resultdir.ResumeHint(run)))
+		}
+		return reopen(ctx, c.Resume, show)
+	}
+	s := c.Plans[0].Scenario
+	run, undo, err := resultdir.CreatePlanned(c.Out, s, c.Plans[0].Command, target)
+	if err != nil {
+		return nil, nil, err
+	}
+	h, err := LockRun(ctx, run, undo)
+	return h, s, err
+}
+
+// series creates or reopens the series for a request with several runs: several scenarios, a family, or
+// the directory of a series to resume. It returns nil for a single run.
+func (c *Request) series(target *kubetarget.Target, show *console.Display) (*series, error) {
+	if c.Resume != "" {
+		s, err := openSeries(c.Resume, show)
+		if s == nil {
+			return nil, err
+		}
+		if s.target = target; c.Live {
+			err = errLiveOne
+		}
+		return s, err
+	}
+	if len(c.Plans) == 1 {
+		return nil, nil
+	}
+	return newSeries(c.Out, c.Name, c.Command, c.Plans, target)
+}
+
+var errLiveOne = exit.BadInput(errors.New("--live shows one run: name one scenario, or the directory of one run"))
+
+// together executes the runs of a series, evaluates their thresholds, and prints the combined results.
+func (c *Request) together(ctx context.Context, t console.Terminal, s *series, show *console.Display) error {
+	show.Line("%s; results: %s", humanize.Count(len(s.members), "run"), s.dir)
+	s.jobs = c.Jobs
+	s.checks = c.Checks
+	err := s.run(ctx, show)
+	show.Close()
+	var code error
+	for _, p := range s.parts {
+		code = exit.Worse(code, exit.OfTrials(p.Summaries))
+	}
+	return s.conclude(c.Output, t, err, code)
+}

@@ -1,0 +1,257 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/claims"
+	"nines/analysis/report"
+	"nines/bench/scenario"
+	"nines/cmd/internal/ci"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/kubetarget"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/base/humanize"
+	"nines/internal/base/shellword"
+	"nines/results"
+)
+
+// A series is several runs that execute in sequence, each in its own subdirectory. It ends with one
+// combined table, or with the verdicts on the claims that it tests.
+type series struct {
+	dir     string
+	target  *kubetarget.Target // nil if no run uses a Kubernetes cluster
+	jobs    Jobs
+	checks  *ci.Checks
+	members []member
+	parts   []report.Part // the runs that have at least one trial
+	undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
+}
+
+// A member is a run of a series that has not been started or resumed yet.
+type member struct {
+	name  string // its subdirectory
+	enter func(context.Context) (*lockedRun, *scenario.Scenario, error)
+}
+
+// A Plan is a scenario to run, with the command line that repeats it alone.
+type Plan struct {
+	Name     string // its subdirectory in a series
+	Scenario *scenario.Scenario
+	Command  []string
+	Warnings []string // about the flags; those about the scenario follow from its values
+}
+
+// newSeries creates the directories of all runs up front, so that each can be resumed from its own
+// manifest.
+func newSeries(dir, name string, command []string, plans []Plan, target *kubetarget.Target) (*series, error) {
+	if dir == "" {
+		dir = resultdir.UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")))
+	}
+	head := results.Series{Name: name, Command: command}
+	for _, p := range plans {
+		head.Runs = append(head.Runs, p.Name)
+	}
+	if err := results.CreateSeries(dir, head); err != nil {
+		return nil, exit.BadInput(err)
+	}
+	var undone []func() bool
+	s := &series{dir: dir, target: target, undo: func() bool {
+		empty := true
+		for _, undo := range undone {
+			empty = undo() && empty
+		}
+		if !empty {
+			return false
+		}
+		for _, file := range []string{results.SeriesFile, results.ClaimsFile} {
+			_ = os.Remove(filepath.Join(dir, file))
+		}
+		return syscall.Rmdir(dir) == nil
+	}}
+	for _, p := range plans {
+		run, undo, err := resultdir.CreatePlanned(filepath.Join(dir, p.Name), p.Scenario, p.Command, target)
+		if err != nil {
+			s.undo()
+			return nil, err
+		}
+		undone = append(undone, undo)
+		s.members = append(s.members, member{p.Name, func(ctx context.Context) (*lockedRun, *scenario.Scenario, error) {
+			h, err := LockRun(ctx, run, undo)
+			return h, p.Scenario, err
+		}})
+	}
+	return s, nil
+}
+
+// openSeries opens the series in dir, or returns nil if dir is not a series.
+func openSeries(dir string, show *console.Display) (*series, error) {
+	head, err := results.OpenSeries(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, exit.BadInput(err)
+	}
+	s := &series{dir: dir, undo: func() bool { return false }}
+	for _, name := range head.Runs {
+		s.members = append(s.members, member{name, func(ctx context.Context) (*lockedRun, *scenario.Scenario, error) {
+			return reopen(ctx, filepath.Join(dir, name), show)
+		}})
+	}
+	return s, nil
+}
+
+// run runs the missing trials and writes the report of each run.
+func (s *series) run(ctx context.Context, show *console.Display) error {
+	for i, m := range s.members {
+		if ctx.Err() != nil {
+			return fmt.Errorf("%w after %d of %s", exit.ErrInterrupted, i, humanize.Count(len(s.members), "run"))
+		}
+		if err := s.one(ctx, m, fmt.Sprintf("%d of %d: ", i+1, len(s.members)), show); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *series) one(ctx context.Context, m member, which string, show *console.Display) error {
+	h, of, err := m.enter(ctx)
+	if err != nil {
+		return err
+	}
+	defer h.Release()
+	h.target, h.jobs = s.target, s.jobs
+	for i, line := range outline(of) {
+		if i == 0 {
+			line = which + line
+		}
+		show.Line("%s", line)
+	}
+	all, err := RunTrials(ctx, h, of, show)
+	if len(all) > 0 {
+		s.checks.Evaluate(h.run.Dir(), all)
+		s.checks.Record(h.run.Dir(), err == nil)
+		if _, _, failed := resultdir.Finish(h.run, all, err == nil); failed != nil {
+			return errors.Join(err, failed)
+		}
+		s.parts = append(s.parts, report.Part{Run: m.name, Summaries: all})
+	}
+	return err
+}
+
+// conclude writes and prints the combined results of the series. It returns the given exit status
+// (code), unless the series failed or tests claims.
+func (s *series) conclude(o console.Mode, t console.Terminal, failed, code error) error {
+	switch goOn := "nines run --resume " + shellword.Quote(s.dir); {
+	case len(s.parts) == 0 && s.undo():
+		return fmt.Errorf("%w (nothing was kept)", failed)
+	case len(s.parts) == 0:
+		return fmt.Errorf("%w (to resume: %s)", failed, goOn)
+	case failed != nil:
+		failed = fmt.Errorf("%w (kept and reported: %s; to resume: %s)", failed, humanize.Count(len(s.parts), "run"), goOn)
+	}
+	tested, err := s.claims()
+	if err != nil {
+		return errors.Join(failed, err)
+	}
+	if tested != nil {
+		err, code = s.presentClaims(o, t.Out, tested), claimsExit(tested)
+	} else {
+		err = s.present(o, t.Out)
+	}
+	if err = errors.Join(failed, err); err != nil {
+		return err
+	}
+	return code
+}
+
+func (s *series) present(o console.Mode, w io.Writer) error {
+	if err := report.WriteSeries(s.dir, filepath.Base(s.dir), s.parts); err != nil {
+		return err
+	}
+	switch {
+	case o.JSON:
+		return console.WriteJSON(w, struct {
+			Dir  string        `json:"dir"`
+			Runs []report.Part `json:"runs"`
+		}{s.dir, s.parts})
+	case o.Quiet:
+		return nil
+	}
+	if o.Histogram {
+		for _, p := range s.parts {
+			fmt.Fprintf(w, "Run %s\n\n", p.Run)
+			if err := report.Histograms(w, results.Manifest{}, p.Summaries, console.Width(w)); err != nil {
+				return err
+			}
+		}
+	}
+	return report.EndingSeries(console.Styled(w), s.parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.TablesFile)}))
+}
+
+func (s *series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) error {
+	if err := report.WriteClaims(s.dir, r); err != nil {
+		return err
+	}
+	switch {
+	case o.JSON:
+		return console.WriteJSON(w, r)
+	case o.Quiet:
+		return nil
+	}
+	return report.EndingClaims(console.Styled(w), r, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.ClaimsTables)}))
+}
+
+// claims returns the tested claims with their verdicts, or nil if the series tests none.
+func (s *series) claims() (*claims.Report, error) {
+	var r claims.Report
+	err := results.ReadJSON(filepath.Join(s.dir, results.ClaimsFile), "nines claims", &r)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	runs := map[string][]analysis.Summary{}
+	for _, p := range s.parts {
+		runs[p.Run] = p.Summaries
+		if r.AcceptPartialView {
+			runs[p.Run] = ci.AcceptingPartialViews(p.Summaries)
+		}
+	}
+	claims.Judge(r.Claims, runs)
+	return &r, nil
+}
+
+// reportAgain rebuilds the report of each run from its files.
+func (s *series) reportAgain(ctx context.Context) error {
+	for _, m := range s.members {
+		run, err := results.Open(filepath.Join(s.dir, m.name))
+		if err != nil {
+			return exit.BadInput(err)
+		}
+		all, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+		if err != nil {
+			return err
+		}
+		if len(all) == 0 {
+			continue
+		}
+		if _, err := resultdir.WriteReport(run, all, report.Other{}); err != nil {
+			return err
+		}
+		s.parts = append(s.parts, report.Part{Run: m.name, Summaries: all})
+	}
+	if len(s.parts) == 0 {
+		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", s.dir))
+	}
+	return nil
+}

@@ -1,0 +1,44 @@
+// Package cmd is the command line of nines. A program whose main function calls [Main] has all its commands.
+//
+// Each command is in the directory of its name below internal.
+package cmd
+
+import (
+	"context"
+	"io"
+	"log"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"nines/adapters/host/sandbox"
+	"nines/adapters/host/ssh"
+	"nines/adapters/server/pg2pc/pg2pcclient"
+	"nines/cmd/internal/capacity"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/kubetarget"
+)
+
+// Main runs the command in [os.Args], and exits the process. Call it first in main, because nines starts its
+// own binary again for each trial, and communicates with it over the standard streams.
+func Main() {
+	log.SetOutput(io.Discard) // only libraries use this logger, such as net/http when a server violates the protocol
+	if code, mine := kubetarget.Main(os.Args, os.Stdout, os.Stderr); mine {
+		os.Exit(code)
+	}
+	for _, other := range []func([]string, io.Writer) (int, bool){sandbox.Main, ssh.Main, pg2pcclient.Main} {
+		if code, mine := other(os.Args, os.Stderr); mine {
+			os.Exit(code)
+		}
+	}
+	capacity.Here(".").LimitHeap()
+	ctx, cancel := context.WithCancel(context.Background())
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	if !signal.Ignored(syscall.SIGHUP) { // nohup starts the process with SIGHUP ignored
+		signal.Notify(signals, syscall.SIGHUP)
+	}
+	go handleSignals(signals, cancel, func() { os.Exit(exit.Interrupted) })
+	os.Exit(execute(ctx, os.Args[1:], console.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
+}

@@ -1,0 +1,40 @@
+package cmd
+
+import (
+	"fmt"
+	"math"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"nines/analysis"
+	"nines/cmd/internal/clitest"
+	"nines/internal/test/testenv"
+)
+
+// The manual's script must agree with the report, to within the resolution of each outage.
+func TestRecountScript(t *testing.T) {
+	python := testenv.Program(t, "python3")
+	clitest.Slow(t)
+	for _, fault := range []string{"kill(leader)", "isolate(leader)", "slow-sync(leader, 30ms)", "slow-sync(leader, 300ms)", "delay(leader, 200ms)"} {
+		text := "{systems: [etcdraft], time: virtual, duration: 18s, load: {rate: 50}, faults: [{at: 3s, for: 12s, fault: '" + fault + "'}]}"
+		s, dir, _, _, _ := runScenario(t, text, "etcdraft-1")
+		history, _, _ := nines(t, "export", dir)
+		script := exec.CommandContext(t.Context(), python, "../docs/example/recount.py")
+		script.Stdin = strings.NewReader(history)
+		out, err := script.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		var downtime float64
+		var good, due uint64
+		if _, err := fmt.Sscanf(string(out), "write downtime: %f ms\ngood requests: %d of %d", &downtime, &good, &due); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		row := analysis.Row(&s)
+		within := 2 * float64(s.Gaps.Resolution) * float64(s.Episodes[0].OutWrites.Count)
+		if math.Abs(downtime-row.WriteGapTotal) > within || good != s.Counts.Good || due != s.Counts.Due {
+			t.Errorf("%s: the report has %.0f ms and %d of %d, but the script prints\n%s", fault, row.WriteGapTotal, s.Counts.Good, s.Counts.Due, out)
+		}
+	}
+}

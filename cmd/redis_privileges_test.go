@@ -1,0 +1,137 @@
+//go:build unix
+
+package cmd
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/exit"
+	"nines/internal/test/nodetest"
+)
+
+// documentedRules returns the ACL rules that the manual lists for some purposes.
+func documentedRules(t *testing.T, purposes ...string) (rules []string) {
+	t.Helper()
+	manual, err := os.ReadFile("../docs/endpoints.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, purpose := range purposes {
+		row := regexp.MustCompile(regexp.QuoteMeta("| "+purpose+" | `") + "(.*)`").FindSubmatch(manual)
+		if row == nil {
+			t.Fatalf("the manual has no rules for %q", purpose)
+		}
+		rules = append(rules, strings.Fields(strings.ReplaceAll(string(row[1]), `\|`, "|"))...)
+	}
+	return rules
+}
+
+func (s *standalone) allow(t *testing.T, rules []string) {
+	t.Helper()
+	if reply := s.do(t, append([]string{"acl", "setuser", "app", "on", ">madeup"}, rules...)...); reply != "OK" {
+		t.Fatal(reply)
+	}
+}
+
+// wantServed runs a watch and a run as the user app, and checks that no request is refused. It returns their output.
+func wantServed(t *testing.T, endpoints, credentials string) (outputs []string) {
+	t.Helper()
+	for trial, command := range map[string]string{
+		"redis":   "watch redis --for 1s",
+		"redis-1": "run steady --systems redis --duration 1s --rate 20 --repeat 1 --set warmup=0s --set workload.keys=5",
+	} {
+		p := startNines(t, append(strings.Fields(command), "--endpoints", endpoints, "--credentials", credentials)...)
+		code := p.wait(t)
+		s := completedTrial(t, p.dir, trial, code, p.output(), tooShortForP99)
+		if s.Counts.OK == 0 || s.Facts.PartialView != "" || regexp.MustCompile(`NOPERM|MOVED|x509|remain`).MatchString(p.output()) {
+			t.Errorf("%s: the outcomes %+v", command, s.Counts)
+		}
+		for reason := range s.Facts.ConnectionErrors {
+			if strings.Contains(reason, "certificate") {
+				t.Errorf("%s: a new connection failed: %s", command, reason)
+			}
+		}
+		outputs = append(outputs, p.output())
+	}
+	return outputs
+}
+
+// The certificates name only localhost, and the one endpoint is a load balancer.
+func TestDocumentedPrivilegesOfRedisCluster(t *testing.T) {
+	clitest.Slow(t)
+	rules := documentedRules(t, "A watch or a run", "A Redis Cluster")
+	if released := "~nines/* +get +set +del +exists +cluster|nodes +asking"; strings.Join(rules, " ") != released {
+		t.Errorf("the manual asks for %q, but the users of a release have only %s", rules, released)
+	}
+	for announced, options := range map[string]string{
+		"localhost": "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname",
+		"127.0.0.1": "",
+	} {
+		t.Run(announced, func(t *testing.T) {
+			t.Parallel()
+			certificates := nodetest.NewCertificates(t, "localhost", "cache")
+			nodes, addresses := redisClusterWithTLS(t, certificates, strings.Fields(options))
+			for _, s := range nodes {
+				s.allow(t, rules)
+			}
+			endpoints := "rediss://app@" + strings.Replace(nodetest.Balancer(t, addresses...), "127.0.0.1", "localhost", 1)
+			credentials := credentialsFile(t, "REDISCLI_AUTH=madeup", "NINES_REDIS_CACERT="+certificates.CA)
+			for _, out := range wantServed(t, endpoints, credentials) {
+				for i, address := range addresses {
+					if want := fmt.Sprintf("s%d: n%[1]d (%s)\n", i+1, strings.Replace(address, "127.0.0.1", announced, 1)); !strings.Contains(out, want) {
+						t.Errorf("want %q", want)
+					}
+				}
+			}
+			for _, s := range nodes {
+				s.allow(t, documentedRules(t, "`nines cleanup`"))
+			}
+			if _, errs, code := nines(t, "cleanup", "redis", "--endpoints", endpoints, "--credentials", credentials); code != exit.OK {
+				t.Errorf("cleanup: exit code %d: %s", code, errs)
+			}
+		})
+	}
+}
+
+// redisClusterWithTLS starts two primaries, and also returns their addresses for TLS.
+func redisClusterWithTLS(t *testing.T, c nodetest.Certificates, options []string) (nodes []*standalone, addresses []string) {
+	for i, slots := range [][]string{{"0", "8191"}, {"8192", "16383"}} {
+		secure := newStandalone(t, "redis")
+		bus := newStandalone(t, "redis")
+		s := standaloneRedis(t, slices.Concat(options, []string{
+			"--cluster-enabled", "yes", "--cluster-port", bus.port, "--tls-cluster", "yes", "--tls-port", secure.port,
+			"--tls-cert-file", c.Cert, "--tls-key-file", c.Key, "--tls-ca-cert-file", c.CA, "--tls-auth-clients", "no",
+		})...)
+		s.do(t, "cluster", "addslotsrange", slots[0], slots[1])
+		if i > 0 {
+			nodes[0].do(t, "cluster", "meet", "127.0.0.1", secure.port, bus.port)
+		}
+		nodes = append(nodes, s)
+		addresses = append(addresses, secure.address)
+	}
+	for _, s := range nodes {
+		s.await(t, "cluster_state:ok", "cluster", "info")
+	}
+	return nodes, addresses
+}
+
+func TestDocumentedPrivilegesOfSentinel(t *testing.T) {
+	clitest.Slow(t)
+	master := standaloneRedis(t)
+	master.allow(t, documentedRules(t, "A watch or a run", "A database other than 0"))
+	config := filepath.Join(t.TempDir(), "sentinel.conf")
+	write(t, config, "sentinel monitor main 127.0.0.1 "+master.port+" 1\n")
+	sentinel := standaloneRedis(t, config, "--sentinel")
+	sentinel.allow(t, documentedRules(t, "The user of a Sentinel"))
+	wantServed(t, "redis://app@"+sentinel.address+"/2", credentialsFile(t, "REDISCLI_AUTH=madeup"))
+	if denied := sentinel.do(t, "acl", "log"); strings.Contains(denied, "sentinel|") {
+		t.Errorf("the Sentinel has denied commands:\n%s", denied)
+	}
+}

@@ -1,0 +1,88 @@
+package cmd
+
+import (
+	"archive/zip"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explorer"
+)
+
+// TestReleasedSearch resumes a finished search of release 67eee934, and reproduces its finding.
+func TestReleasedSearch(t *testing.T) {
+	clitest.Slow(t)
+	archive, err := zip.OpenReader("../analysis/report/testdata/releases/67eee934.zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer archive.Close()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, archive); err != nil {
+		t.Fatal(err)
+	}
+	search := filepath.Join(dir, "search")
+	released, err := os.ReadFile(filepath.Join(search, explorer.RecordFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	resumed, errs, code := nines(t, "explore", "--resume", search, "--json")
+	if code != exit.Violation {
+		t.Fatalf("exit code %d, want %d:\n%s", code, exit.Violation, errs)
+	}
+	if !strings.Contains(errs, "another build of nines") {
+		t.Errorf("no warning about the other release:\n%s", errs)
+	}
+	if !containsJSON(searchRecord(t, []byte(resumed)), searchRecord(t, released)) {
+		t.Errorf("the record lost or changed a value:\n%s", resumed)
+	}
+
+	finding := filepath.Join(search, "broken-quorum", "linearizable", "scenario.yaml")
+	if _, errs, code := nines(t, "run", finding, "--out", filepath.Join(dir, "again")); code != exit.Violation {
+		t.Errorf("the finding's scenario: exit code %d, want %d:\n%s", code, exit.Violation, errs)
+	}
+}
+
+// searchRecord decodes explore.json, without the time spent, which grows with each resumption.
+func searchRecord(t *testing.T, text []byte) (record map[string]any) {
+	t.Helper()
+	if err := json.Unmarshal(text, &record); err != nil {
+		t.Fatal(err)
+	}
+	for _, search := range record["searches"].([]any) {
+		delete(search.(map[string]any), "spent_ns")
+	}
+	return record
+}
+
+// containsJSON reports whether a decoded value equals part, apart from additional fields.
+func containsJSON(whole, part any) bool {
+	switch part := part.(type) {
+	case map[string]any:
+		fields, _ := whole.(map[string]any)
+		for name, value := range part {
+			if !containsJSON(fields[name], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		elements, _ := whole.([]any)
+		if len(elements) != len(part) {
+			return false
+		}
+		for i, value := range part {
+			if !containsJSON(elements[i], value) {
+				return false
+			}
+		}
+		return true
+	}
+	return reflect.DeepEqual(whole, part)
+}

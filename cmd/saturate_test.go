@@ -1,0 +1,77 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"nines/internal/test/golden"
+)
+
+func TestSaturateRefuses(t *testing.T) {
+	messages := golden.Open(t)
+	t.Chdir(t.TempDir())
+	for _, args := range []string{
+		"--set time=virtual",
+		"paxos-vs-raft",
+		"controls --set probes.rate=",
+		"--set repeat=2",
+		"--duration 500ms",
+		"--max-rate 100",
+		"--time-limit soon",
+		"--slo-p99 soon",
+		"--systems paxso",
+		"--set load.deadline=2h --set x=1",
+		"--set faults=[{at:1s,for:1s,fault:x}]",
+	} {
+		wantUsageError(t, messages, strings.Fields("saturate "+args)...)
+		wantOnlyFiles(t, ".")
+	}
+}
+
+// A search shortens the client timeout, unless the user sets it.
+func TestSaturateAbandon(t *testing.T) {
+	for set, want := range map[string]time.Duration{
+		"":                    time.Second,
+		"load.deadline=1s":    10 * time.Second,
+		"load.deadline=500ms": 5 * time.Second,
+		"load.abandon=7s":     7 * time.Second,
+	} {
+		c := saturateCmd{Scenario: "steady"}
+		if set != "" {
+			c.Set = []string{set}
+		}
+		s, err := c.effective()
+		if err != nil || s.Load.Abandon != want || s.Duration != 3*time.Second || s.Probes.Rate != 0 {
+			t.Errorf("%q: %v, %+v", set, err, s)
+		}
+	}
+}
+
+// Only in-process systems get the higher limits.
+func TestSaturateLimits(t *testing.T) {
+	for systems, want := range map[string]struct {
+		sessions int
+		rate     float64
+	}{"paxos raft": {4096, 2e6}, "paxos etcd": {512, 2e5}} {
+		c := saturateCmd{Scenario: "saturate", Systems: strings.Fields(systems)}
+		s, err := c.effective()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p := c.search(s); p.MaxSessions != want.sessions || p.MaxRate != want.rate {
+			t.Errorf("%s: %+v", systems, p)
+		}
+	}
+}
+
+func TestSaturateLimitsSessionsOfTransfers(t *testing.T) {
+	c := saturateCmd{Scenario: "saturate", Systems: []string{"2pc"}, Set: []string{"workload.name=bank"}}
+	s, err := c.effective()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p := c.search(s); p.MaxSessions != 512 {
+		t.Errorf("%+v", p)
+	}
+}
