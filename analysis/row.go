@@ -13,8 +13,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
-	"nines/internal/shard"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/shard"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -14,7 +14,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 const moveSlotsName = "move-slots"

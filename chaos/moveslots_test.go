@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/internal/base/recorded"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 )
 

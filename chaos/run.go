@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/faultkind"
 	"nines/internal/base/recorded"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Config configures [Run].

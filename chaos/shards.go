@@ -8,7 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultnodes"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 	"nines/results"

@@ -18,7 +18,7 @@ import (
 	"nines/cmd/internal/runner"
 	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/assembly"
 )
 

@@ -8,7 +8,7 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/test/testenv"
 )
 

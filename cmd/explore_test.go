@@ -14,7 +14,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explorer"
 	"nines/cmd/internal/runner"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 	"nines/results"

@@ -9,7 +9,7 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // untilServed is the timing of a fault that is healed a second after the other nodes serve requests,

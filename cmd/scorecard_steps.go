@@ -9,9 +9,9 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/internal/runner"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
 	"nines/internal/run/protocols"
-	"nines/internal/scorecard"
 )
 
 // A scoreRecipe is the scenarios of one class of systems, and the --set arguments that adapt them.

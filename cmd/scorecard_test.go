@@ -7,7 +7,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/internal/base/redact"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 func TestScorecardPlans(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 func writeSystemFile(t *testing.T, text []byte) string {

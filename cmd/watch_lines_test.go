@@ -9,7 +9,7 @@ import (
 
 	"nines/cmd/internal/prober"
 	"nines/internal/base/humanize"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

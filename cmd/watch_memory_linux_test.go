@@ -12,7 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

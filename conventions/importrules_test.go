@@ -60,16 +60,16 @@ func TestImportRules(t *testing.T) {
 		"analysis/report/a.go -> nines/bench/scenario":           "the analysis side does not import the recording side",
 
 		// Upwards.
-		"bench/a.go -> nines/results":                                   `layer "results" is above layer "types"`,
-		"results/a.go -> nines/analysis":                                "is above",
-		"internal/outage/a.go -> nines/chaos":                           "is above",
-		"chaos/a.go -> nines/adapters/host":                             "is above",
-		"adapters/replica/a.go -> nines/adapters/link":                  "is above",
-		"adapters/host/inproc/a.go -> nines/adapters/raft":              "is above",
-		"adapters/server/a.go -> nines/bench/trial":                     "is above",
-		"bench/scenario/a.go -> nines/adapters":                         "is above",
-		"internal/run/assembly/a.go -> nines/internal/commands/explore": "is above",
-		"analysis/internal/view/a.go -> nines/analysis/plot":            "is above",
+		"bench/a.go -> nines/results":                          `layer "results" is above layer "types"`,
+		"results/a.go -> nines/analysis":                       "is above",
+		"internal/measurement/outage/a.go -> nines/chaos":      "is above",
+		"chaos/a.go -> nines/adapters/host":                    "is above",
+		"adapters/replica/a.go -> nines/adapters/link":         "is above",
+		"adapters/host/inproc/a.go -> nines/adapters/raft":     "is above",
+		"adapters/server/a.go -> nines/bench/trial":            "is above",
+		"bench/scenario/a.go -> nines/adapters":                "is above",
+		"internal/run/assembly/a.go -> nines/internal/explore": "is above",
+		"analysis/internal/view/a.go -> nines/analysis/plot":   "is above",
 
 		// Within the reports.
 		"analysis/internal/section/a.go -> nines/analysis/plot": "from package view",

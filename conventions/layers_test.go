@@ -34,8 +34,8 @@ var rules = importRules{layers: layers, exceptions: exceptions, libraries: libra
 // layers are ordered from the lowest up. A package may import its own layer and the layers below it,
 // except those of the opposite side. If an import fails, move the code that needs it to a higher layer.
 var layers = []layer{
-	{typesLayer, shared, "bench internal/base/... internal/outage"},
-	{"results", shared, "results/... internal/trialkind internal/shard internal/faulteffect"},
+	{typesLayer, shared, "bench internal/base/... internal/measurement/outage"},
+	{"results", shared, "results/... internal/measurement/trialkind internal/measurement/shard internal/measurement/faulteffect"},
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},
@@ -47,10 +47,10 @@ var layers = []layer{
 	{trialsLayer, recording, "bench/scenario bench/trial"},
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 
-	{"analysis", analyzing, "analysis/... internal/rounds internal/scorecard"},
+	{"analysis", analyzing, "analysis/... internal/comparison/rounds internal/comparison/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
 
-	{"commands", commands, "cmd/... internal/commands/... docs/example/measure"},
+	{"commands", commands, "cmd/... internal/explore internal/gotest internal/run/thresholds docs/example/measure"},
 }
 
 // sharedPackages are the only exported packages that the recording side and the analysis side share.

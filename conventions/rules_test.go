@@ -55,7 +55,7 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"guess of an existing cluster", kindGuesses, "a/a.go", "package a\n\nvar e = f.Host != results.Endpoints", "Host"},
 		{"guess of an import", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil }", "Elsewhere"},
 		{"guard of a field", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil && f.Elsewhere.Final }", ""},
-		{"decision of the kind", kindGuesses, "internal/trialkind/a.go", "package a\n\nvar w = f.MinOutage > 0", ""},
+		{"decision of the kind", kindGuesses, "internal/measurement/trialkind/a.go", "package a\n\nvar w = f.MinOutage > 0", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ps, err := parse(fstest.MapFS{c.file: {Data: []byte(c.src)}})

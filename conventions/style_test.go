@@ -67,7 +67,7 @@ func noOutputInLibraries(ps []*pkg) []string {
 		if p.main() || f.test || strings.HasPrefix(p.dir, "cmd/internal/") { // the packages below cmd implement the commands, so they may print
 			return ""
 		}
-		if p.dir == "internal/commands/gotest" { // package testing can neither print unit metadata or a crash, nor tell if -artifacts is set
+		if p.dir == "internal/gotest" { // package testing can neither print unit metadata or a crash, nor tell if -artifacts is set
 			return ""
 		}
 		if spec, ok := n.(*ast.ImportSpec); ok && spec.Path.Value == `"flag"` && !covers("internal/test/...", p.dir) {

@@ -32,7 +32,7 @@ var linkRegistry = []string{
 	"cmd/internal/runner",
 	"cmd/internal/trialproc",
 	"cmd/internal/watcher",
-	"internal/commands/explore",
+	"internal/explore",
 	"internal/run/assembly",
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -7,8 +7,8 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/measurement/shard"
 	"nines/internal/protocol/twopcraft"
-	"nines/internal/shard"
 	"nines/results"
 )
 

@@ -18,7 +18,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A World is the configuration that all systems of a scenario share.

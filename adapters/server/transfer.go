@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // TransferLeader implements [chaos.Leaderer].

@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // Runs calls [Chosen.Runs] with all metrics.

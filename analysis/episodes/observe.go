@@ -10,8 +10,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/record"
 	"nines/internal/base/quorum"
-	"nines/internal/faulteffect"
-	"nines/internal/shard"
+	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/shard"
 )
 
 // An Observation holds the results of one episode.

@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Outage selects the definition of an outage.

@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"nines/internal/base/quorum"
-	"nines/internal/faulteffect"
-	"nines/internal/shard"
+	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/shard"
 )
 
 // An Episode is one injected fault and the outage that it caused.

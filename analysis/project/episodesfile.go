@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
 	"nines/internal/base/quorum"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Gone is the acknowledged writes that a fault lost, in seconds' worth of writes, which is independent

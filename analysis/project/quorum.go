@@ -7,7 +7,7 @@ import (
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/quorum"
-	"nines/internal/faulteffect"
+	"nines/internal/measurement/faulteffect"
 )
 
 // rule returns the system's quorum, and the size of each group of nodes to which it applies.

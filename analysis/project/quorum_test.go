@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/impact"
 	"nines/bench"
 	"nines/internal/base/quorum"
-	"nines/internal/faulteffect"
+	"nines/internal/measurement/faulteffect"
 	"nines/internal/test/testenv"
 )
 

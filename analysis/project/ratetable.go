@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Range is an uncertain rate, in faults per year.

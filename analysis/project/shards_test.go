@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Each shard has its own leader and its own quorum, also in a run without its trials.

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

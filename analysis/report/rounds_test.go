@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot/plottest"
-	"nines/internal/rounds"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/rounds"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/test/golden"
 	"nines/results"
 )

@@ -16,7 +16,7 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/internal/base/environ"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/test/golden"
 	"nines/results"
 )

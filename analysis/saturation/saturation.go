@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/validity"
 	"nines/analysis/stats"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/commands/gotest"
+	"nines/internal/gotest"
 	"nines/internal/run/dedup"
 	"nines/internal/run/protocols"
 	"nines/internal/run/setup"

@@ -8,7 +8,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/chaos"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // fault is the codec for a fault in the grammar of package chaos. Where possible, its errors point to

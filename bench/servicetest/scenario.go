@@ -12,8 +12,8 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/commands/explore"
-	"nines/internal/commands/gotest"
+	"nines/internal/explore"
+	"nines/internal/gotest"
 	"nines/internal/run/setup"
 	"nines/results"
 )

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/commands/gotest"
+	"nines/internal/gotest"
 )
 
 // A Service says how to start a node of a key-value service, and how to send it requests. By default it is expected

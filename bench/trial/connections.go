@@ -8,7 +8,7 @@ import (
 	"nines/bench"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

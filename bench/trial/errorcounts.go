@@ -12,7 +12,7 @@ import (
 	"nines/internal/base/abandoned"
 	"nines/internal/base/errorcount"
 	"nines/internal/existing/reconnect"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // maxCachedReasons bounds the cache of an [errorTally].

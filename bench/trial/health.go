@@ -8,7 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

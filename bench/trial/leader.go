@@ -9,7 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // placeLeader makes the node of Facts.Placement the leader of a cluster that is ready. If the system does not allow

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // load configures the main load and the probes. The nodes' probes are staggered evenly over the probe

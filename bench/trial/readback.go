@@ -10,7 +10,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/recorded"
 	"nines/internal/load/readback"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

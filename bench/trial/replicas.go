@@ -13,7 +13,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/sleep"
 	"nines/internal/load/readback"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/faultkind"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 const (

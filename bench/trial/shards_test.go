@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 	"nines/workloads"
 )

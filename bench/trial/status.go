@@ -9,7 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/refusal"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -25,7 +25,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/recorded"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -14,7 +14,7 @@ import (
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Funcs are the optional functions of a client. Each is nil if the client lacks it. keys is always the prefix of all

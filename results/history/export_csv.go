@@ -12,7 +12,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/recorded"
 	"nines/internal/base/table"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -3,7 +3,7 @@ package inproc
 import (
 	"slices"
 
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // ShardMap implements [shard.Mapper].

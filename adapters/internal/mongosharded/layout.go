@@ -11,7 +11,7 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Server is the adapter of one cluster. It implements [nines/adapters/server.Server].

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/bench"
 	"nines/internal/base/sleep"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Open implements [nines/adapters/server.Opener]. It forms the replica sets, and divides the keys between the shards.

@@ -20,7 +20,7 @@ import (
 	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/dbtest"
 	"nines/internal/test/testenv"
 )

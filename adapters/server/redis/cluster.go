@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

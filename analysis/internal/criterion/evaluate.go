@@ -12,8 +12,8 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/shard"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

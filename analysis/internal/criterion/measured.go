@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // checkMeasured returns an error if the planned trial will not measure the term's metric.

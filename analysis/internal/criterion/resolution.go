@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/outage"
-	"nines/internal/shard"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/outage"
+	"nines/internal/measurement/shard"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/bench"
 	"nines/internal/base/radixsort"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

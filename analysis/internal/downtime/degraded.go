@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // degraded reports whether more requests were late, or more failed, during a fault than the time before the first

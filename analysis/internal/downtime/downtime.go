@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // Result holds the metrics of one trial. The fields are those of the same name in analysis.Summary.

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/property"
 )
 

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/faulteffect"
+	"nines/internal/measurement/faulteffect"
 )
 
 // An Episode describes one fault from injection to recovery. Times are measured from the start of the

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/speed"
 	"nines/bench"
 	"nines/internal/base/faultnodes"
-	"nines/internal/faulteffect"
+	"nines/internal/measurement/faulteffect"
 )
 
 // episodes returns one episode for each fault interval, in the same order.

@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/outage"
-	"nines/internal/shard"
+	"nines/internal/measurement/outage"
+	"nines/internal/measurement/shard"
 )
 
 // A Failover lists the phases of a failover: a node lost the leader, a new leader was elected

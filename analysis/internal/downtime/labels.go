@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // LabelOut is the availability of one label of a request log, such as a URL. One label can be down while the

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/number"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // Outages summarizes the periods without service.

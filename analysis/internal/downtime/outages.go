@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // notMeasured is the result for a stream without probes.

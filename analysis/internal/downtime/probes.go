@@ -10,8 +10,8 @@ import (
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/internal/base/radixsort"
-	"nines/internal/outage"
-	"nines/internal/shard"
+	"nines/internal/measurement/outage"
+	"nines/internal/measurement/shard"
 )
 
 // A probeStream is the probes that measure one thing: the cluster, one node, or one kind of

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/record"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

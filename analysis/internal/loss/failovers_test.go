@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 func TestNearestFailover(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/record"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // Summary lists the metrics that a summary leads with, in its order. A given run shows some of them.

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/impact"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // ofEachShard reports whether each shard has a value of the metric. The system's value is the highest of them.

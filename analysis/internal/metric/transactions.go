@@ -4,7 +4,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/impact"
 	"nines/bench"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/recorded"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // ChangesNothing reports whether an operation counts as a read for availability: it only reads, or its

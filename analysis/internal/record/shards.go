@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

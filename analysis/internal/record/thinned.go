@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"nines/bench"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/recorded"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // NodeRoles is the timeline of a node's role over the measured period, from its events and the fault

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

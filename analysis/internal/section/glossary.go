@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

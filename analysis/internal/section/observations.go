@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // unrecovered reports the systems whose service never came back, or whose replicas did not end with the

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/internal/base/errorcount"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // How many different errors the summary names, and how many the table lists for each system.

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
 	"nines/internal/base/humanize"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 )
 
 func roundsOfSearch(r *Report) Table {

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 // ScorecardSummary is a scorecard: the tables of each kind of protocol, the conditions, and the caveats.

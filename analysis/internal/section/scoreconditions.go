@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
 	"nines/internal/base/humanize"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 // scoreConditions states under which conditions a scorecard was measured.

@@ -12,8 +12,8 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/internal/base/humanize"
-	"nines/internal/scorecard"
-	"nines/internal/shard"
+	"nines/internal/comparison/scorecard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

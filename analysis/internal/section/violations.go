@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 	"nines/analysis/stats"
 	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // warnings formats the findings that concern the values in the tables.

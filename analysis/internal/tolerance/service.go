@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/quorum"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // servedFraction is the fraction of probes that must be good for a shard to count as served. It counts

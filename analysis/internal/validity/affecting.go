@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/impact"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

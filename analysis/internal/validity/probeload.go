@@ -1,7 +1,7 @@
 package validity
 
 import (
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

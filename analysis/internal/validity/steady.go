@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/internal/base/humanize"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

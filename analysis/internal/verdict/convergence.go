@@ -9,8 +9,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/shard"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/faultwords"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

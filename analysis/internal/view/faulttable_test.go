@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/testenv"
 	"nines/results"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 )
 
 // FirstWrite returns the time from the fault to the first successful write. ok is true if that adds to what

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/impact"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/number"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

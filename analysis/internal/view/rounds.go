@@ -5,8 +5,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/rounds"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/rounds"
+	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 

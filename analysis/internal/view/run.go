@@ -12,7 +12,7 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/saturation"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 // A Score is a system's row of a scorecard.

@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 // ScoreFaults is a scorecard's table of faults for one class of systems. Classes differ in their faults and deadlines.

@@ -3,8 +3,8 @@ package ci
 import (
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
-	"nines/internal/commands/thresholds"
 	"nines/internal/run/assembly"
+	"nines/internal/run/thresholds"
 )
 
 // Catalog returns [assembly.Catalog] with checks of the thresholds and of ignored fields. Use it to parse the

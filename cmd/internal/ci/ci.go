@@ -18,7 +18,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/redact"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 )
 
 // Options are the flags of a command that concern thresholds.

@@ -17,7 +17,7 @@ import (
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
 	"nines/internal/load/messaging"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // RetryTime is how long a target that returns transient errors is tried again.

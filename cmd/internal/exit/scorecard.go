@@ -2,7 +2,7 @@ package exit
 
 import (
 	"nines/analysis"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 // OfScorecard returns the exit status of a scorecard. A violation for which its protocol is known is a

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 )
 
 func TestOfScorecard(t *testing.T) {

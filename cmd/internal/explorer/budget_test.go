@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 )
 
 func TestShrinkingIsInProportionToFor(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/base/shellword"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/assembly"
 	"nines/results"
 )

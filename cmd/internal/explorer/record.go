@@ -12,7 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/results"
 )
 

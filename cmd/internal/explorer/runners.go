@@ -15,7 +15,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/assembly"
 )
 

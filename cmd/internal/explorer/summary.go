@@ -9,7 +9,7 @@ import (
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/shellword"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/results"
 )
 

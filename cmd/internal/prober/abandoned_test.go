@@ -11,7 +11,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/testenv"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/threshold"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/golden"
 	"nines/results"
 )

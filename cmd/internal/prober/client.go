@@ -9,7 +9,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/abandoned"
 	"nines/internal/existing/reconnect"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // A dialer opens sessions that pass each result to the tracker at once. The engine delivers

@@ -12,7 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 )

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/testenv"
 	"nines/results"
 )

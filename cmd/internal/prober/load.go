@@ -6,7 +6,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 )
 
 // load returns the engine's configuration: one stream of probes per sender, evenly staggered.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

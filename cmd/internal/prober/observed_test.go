@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/testenv"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/golden"
 	"nines/results"
 )

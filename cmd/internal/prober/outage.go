@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

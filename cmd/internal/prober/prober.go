@@ -16,7 +16,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 	"nines/results"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/outage"
-	"nines/internal/shard"
+	"nines/internal/measurement/outage"
+	"nines/internal/measurement/shard"
 	"nines/results"
 	"nines/workloads"
 )

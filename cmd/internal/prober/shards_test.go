@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/outage"
-	"nines/internal/shard"
+	"nines/internal/measurement/outage"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 	"nines/results"

@@ -16,8 +16,8 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/outage"
-	"nines/internal/shard"
+	"nines/internal/measurement/outage"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

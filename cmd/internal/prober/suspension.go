@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/internal/base/humanize"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/errorcount"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/testenv"
 )
 

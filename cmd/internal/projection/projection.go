@@ -24,7 +24,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/quorum"
 	"nines/internal/base/text"
-	"nines/internal/faulteffect"
+	"nines/internal/measurement/faulteffect"
 	"nines/results"
 )
 

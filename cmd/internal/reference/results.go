@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/explorer"
 	"nines/cmd/internal/watcher"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 

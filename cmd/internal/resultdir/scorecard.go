@@ -20,7 +20,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/text"
-	"nines/internal/scorecard"
+	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 

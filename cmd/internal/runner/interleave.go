@@ -14,7 +14,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/humanize"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/saturation"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
 	"nines/results"

@@ -12,7 +12,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/cmd/internal/clitest"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/internal/run/assembly"
 )
 

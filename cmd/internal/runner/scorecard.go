@@ -9,8 +9,8 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
-	"nines/internal/scorecard"
 	"nines/results"
 )
 

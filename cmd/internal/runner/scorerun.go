@@ -12,8 +12,8 @@ import (
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
-	"nines/internal/scorecard"
 )
 
 // A scoreRun executes the steps of a scorecard.

@@ -16,7 +16,7 @@ import (
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/humanize"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/internal/run/assembly"
 	"nines/results"
 )

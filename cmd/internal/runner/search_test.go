@@ -27,7 +27,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/redact"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 	"nines/results"

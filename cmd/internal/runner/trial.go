@@ -12,7 +12,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/assembly"
 )
 

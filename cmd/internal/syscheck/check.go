@@ -13,7 +13,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A Check tests one system.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -10,8 +10,8 @@ import (
 	"nines/bench/trial"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/prober"
+	"nines/internal/measurement/shard"
 	"nines/internal/run/assembly"
-	"nines/internal/shard"
 	"nines/results"
 )
 

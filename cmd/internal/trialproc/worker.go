@@ -12,7 +12,7 @@ import (
 	"runtime/debug"
 
 	"nines/cmd/internal/capacity"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/protocols"
 )
 

@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/cmd/internal/prober"
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/internal/test/golden"
 	"nines/results"
 )

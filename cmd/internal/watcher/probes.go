@@ -11,7 +11,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

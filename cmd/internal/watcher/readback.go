@@ -9,7 +9,7 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/prober"
 	"nines/internal/load/readback"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/prober"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

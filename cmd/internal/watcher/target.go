@@ -25,10 +25,10 @@ import (
 	"nines/internal/existing/refusal"
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
+	"nines/internal/measurement/shard"
 	"nines/internal/optional"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
-	"nines/internal/shard"
 	"nines/results"
 	"nines/workloads"
 )

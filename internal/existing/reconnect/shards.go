@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // ShardMap implements [shard.Mapper].

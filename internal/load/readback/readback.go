@@ -13,8 +13,8 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/sleep"
-	"nines/internal/shard"
-	"nines/internal/trialkind"
+	"nines/internal/measurement/shard"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 

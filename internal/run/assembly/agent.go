@@ -12,9 +12,9 @@ import (
 	"nines/bench/trial"
 	"nines/internal/existing/footprint"
 	"nines/internal/load/agent"
+	"nines/internal/measurement/shard"
 	"nines/internal/run/setup"
 	"nines/internal/run/usage"
-	"nines/internal/shard"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
-	"nines/internal/commands/thresholds"
+	"nines/internal/run/thresholds"
 	"nines/workloads"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
-	"nines/internal/commands/thresholds"
 	"nines/internal/run/assembly"
+	"nines/internal/run/thresholds"
 	"nines/internal/test/golden"
 )
 

@@ -8,9 +8,9 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/measurement/shard"
 	"nines/internal/protocol/twopcraft"
 	"nines/internal/run/setup"
-	"nines/internal/shard"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/bench/balance"
 	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // Sources returns the generators of the operations. shards returns the current shards, or nil.

@@ -22,8 +22,8 @@ import (
 	"nines/bench/trial"
 	"nines/chaos"
 	"nines/internal/base/redact"
+	"nines/internal/measurement/shard"
 	"nines/internal/run/usage"
-	"nines/internal/shard"
 	"nines/results"
 	"nines/workloads"
 )

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"nines/adapters/host"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A Query runs a statement as [Pool.Query] does.

@@ -6,7 +6,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A Sharding is what the pools of a cluster find out about its shards.

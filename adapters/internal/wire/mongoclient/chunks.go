@@ -19,7 +19,7 @@ import (
 
 	"nines/adapters/internal/wire/database"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

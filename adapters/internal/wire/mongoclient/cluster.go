@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A kind says what part the nodes have in a sharded cluster.

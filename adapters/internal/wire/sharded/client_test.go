@@ -17,7 +17,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 	"nines/results"
 )

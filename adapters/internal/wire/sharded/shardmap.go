@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/internal/base/humanize"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A checkedMap is the declared map, and what it was checked against.

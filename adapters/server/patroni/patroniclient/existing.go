@@ -12,8 +12,8 @@ import (
 	"nines/bench"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/reconnect"
+	"nines/internal/measurement/shard"
 	"nines/internal/optional"
-	"nines/internal/shard"
 )
 
 // There is the adapter for an existing PostgreSQL primary and its standbys, with any failover mechanism.

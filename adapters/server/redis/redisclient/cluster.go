@@ -14,7 +14,7 @@ import (
 
 	"nines/adapters/server/redis/internal/topology"
 	"nines/internal/existing/reconnect"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // clusterMode is the mode that the nodes of a Redis Cluster report.

@@ -12,7 +12,7 @@ import (
 	"nines/adapters/server/redis/internal/topology"
 	"nines/bench"
 	"nines/internal/base/sleep"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // NodeReady returns nil once a node has loaded its data.

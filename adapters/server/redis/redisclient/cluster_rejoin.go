@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/internal/base/sleep"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // rejoinInterval is well below the 5 s after which the cluster gives a primary without replicas one of another's.

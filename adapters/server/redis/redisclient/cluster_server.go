@@ -12,7 +12,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // A clusterServer is the adapter for a Redis Cluster that nines starts. Its sessions share one client, which is

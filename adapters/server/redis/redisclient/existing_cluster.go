@@ -16,7 +16,7 @@ import (
 	"nines/adapters/internal/connstring"
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/internal/topology"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 // useCluster switches to the client of a Redis Cluster, of which a node is a member. That node's URL gives the user

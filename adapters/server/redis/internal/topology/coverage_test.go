@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 func TestEverySlotIsInAShard(t *testing.T) {

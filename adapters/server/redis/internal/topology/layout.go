@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/quantity"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/virtualtime"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/bench/scenario"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/virtualtime"
 )
 

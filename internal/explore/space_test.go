@@ -14,9 +14,9 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/commands/thresholds"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
+	"nines/internal/run/thresholds"
 	"nines/internal/test/golden"
 )
 
@@ -145,7 +145,7 @@ func TestServersGetFrequentSnapshots(t *testing.T) {
 
 func TestDriverGetsOnlyReadsAndWrites(t *testing.T) {
 	t.Parallel()
-	s := spaceOf(t, "../../../docs/example/driver/etcd.yaml")
+	s := spaceOf(t, "../../docs/example/driver/etcd.yaml")
 	for n := range uint64(40) {
 		if w := parsePlan(t, s, s.Plan(1, n)).Workload; w.CAS > 0 || !slices.Contains([]string{"register", "ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d"}, w.Name) {
 			t.Fatalf("trial %d has the workload %+v", n, w)

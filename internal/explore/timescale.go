@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 )
 
 const (

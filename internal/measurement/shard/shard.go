@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"nines/internal/outage"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"nines/bench/scenario"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/setup"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/internal/base/tree"
-	"nines/internal/commands/thresholds"
 	"nines/internal/run/setup"
+	"nines/internal/run/thresholds"
 )
 
 // A Registry resolves the names in the scenarios of a search.

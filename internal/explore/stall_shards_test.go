@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/measurement/shard"
 	"nines/internal/run/setup"
-	"nines/internal/shard"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultnodes"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

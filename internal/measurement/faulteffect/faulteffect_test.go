@@ -7,7 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/quorum"
-	"nines/internal/shard"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 )
 
 // guaranteeOf names the guarantee that a consistency check tests.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"nines/internal/base/humanize"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/virtualtime"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
-	"nines/internal/rounds"
+	"nines/internal/comparison/rounds"
 	"nines/results"
 )
 

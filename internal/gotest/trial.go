@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench/trial"
-	"nines/internal/commands/explore"
+	"nines/internal/explore"
 	"nines/internal/run/setup"
 	"nines/internal/run/virtualtime"
 	"nines/results"

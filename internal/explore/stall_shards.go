@@ -8,8 +8,8 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/faultkind"
+	"nines/internal/measurement/shard"
 	"nines/internal/run/setup"
-	"nines/internal/shard"
 )
 
 // shardStall is [stall] for shards that are groups of nodes. Each shard must acknowledge writes, but only while
