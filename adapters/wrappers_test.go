@@ -13,7 +13,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/patroni/patroniclient"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
 func noVariables(string) string { return "" }
@@ -21,8 +21,8 @@ func noVariables(string) string { return "" }
 // wantFuncsOf checks that a wrapper has each optional function of a client, apart from those that it must withhold.
 func wantFuncsOf(t *testing.T, client, wrapper any, withheld ...string) {
 	t.Helper()
-	outer := reflect.ValueOf(optional.Of(wrapper))
-	for field, inner := range reflect.ValueOf(optional.Of(client)).Fields() {
+	outer := reflect.ValueOf(clientfuncs.Of(wrapper))
+	for field, inner := range reflect.ValueOf(clientfuncs.Of(client)).Fields() {
 		got := !outer.FieldByIndex(field.Index).IsNil()
 		if want := !slices.Contains(withheld, field.Name); !inner.IsNil() && got != want {
 			t.Errorf("%T has %s of %T: %t, want %t", wrapper, field.Name, client, got, want)

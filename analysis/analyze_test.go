@@ -15,7 +15,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/test/property"
 	"nines/results"
 )
@@ -218,15 +218,15 @@ func TestBaselineStartsWhenSettled(t *testing.T) {
 
 func TestAFailedClientIsNotAnOutage(t *testing.T) {
 	type ending struct {
-		kind recorded.Failure
+		kind recordvalues.Failure
 		text string
 	}
 	const older = "load: the client has failed: the driver for n1 hangs"
 	for failure, measured := range map[ending]bool{
-		{"", "faults: n1 did not restart"}:           true,
-		{"", older}:                                  false,
-		{recorded.ClientFailed, "any text"}:          false,
-		{recorded.NotHealed, "a log says: " + older}: true,
+		{"", "faults: n1 did not restart"}:               true,
+		{"", older}:                                      false,
+		{recordvalues.ClientFailed, "any text"}:          false,
+		{recordvalues.NotHealed, "a log says: " + older}: true,
 	} {
 		in := recordtest.WithOutages(nil, recordtest.Sec(4, 20))
 		for _, op := range in.Samples { // add a workload that fares like the probes

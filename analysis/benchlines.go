@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/results"
@@ -55,7 +55,7 @@ func unboundedUnits(s *Summary) (units []string) {
 	}
 	partial := s.Facts.PartialView != ""
 	row := Row(s)
-	for _, m := range impact.Metrics() {
+	for _, m := range flaws.Metrics() {
 		unbounded := s.NoEvidence() == "" && (isWeak(s, m) || math.IsInf(benchValue(s, &row, m.ID), 1))
 		switch {
 		case strings.HasPrefix(m.ID, "gap_"):
@@ -73,8 +73,8 @@ func unboundedUnits(s *Summary) (units []string) {
 func benchLine(s *Summary) results.BenchLine {
 	line := results.BenchLine{Name: BenchName(s)}
 	row := Row(s)
-	for _, m := range impact.Metrics() {
-		simulated := s.Facts.Virtual && m.Group == impact.Throughput // it says nothing about capacity
+	for _, m := range flaws.Metrics() {
+		simulated := s.Facts.Virtual && m.Group == flaws.Throughput // it says nothing about capacity
 		if m.Bench != "" && !simulated && !s.Withholds(m.ID) {
 			line.Values = append(line.Values, results.Measured{Value: benchValue(s, &row, m.ID), Unit: m.Bench})
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/validity"
 	"nines/results"
@@ -14,14 +14,14 @@ import (
 // Voids reports whether the check left out an episode because its injection had no effect.
 func (s *Summary) Voids(g *Gate) bool {
 	return slices.ContainsFunc(s.Episodes, func(e Episode) bool {
-		return slices.ContainsFunc(e.Impacts, func(i Impact) bool { return i.Metrics == impact.All && slices.Contains(i.Checks, g.Name) })
+		return slices.ContainsFunc(e.Impacts, func(i Impact) bool { return i.Metrics == flaws.All && slices.Contains(i.Checks, g.Name) })
 	})
 }
 
 // Withholds reports whether a metric must not be shown or compared, because it is a latency and the
 // trial shared the machine with others. The metric is named as in [Summary.ChecksAffecting].
 func (s *Summary) Withholds(metric string) bool {
-	group, _ := impact.GroupOf(metric)
+	group, _ := flaws.GroupOf(metric)
 	return validity.Withholds(&s.Facts, group)
 }
 
@@ -49,7 +49,7 @@ func (s *Summary) FailedFromContention() (checks []string) {
 // of a metric by more than 10%. The value is invalid if one of them failed. The metric is named as
 // in summary.csv or episodes.json, and episode is nil for a value of the whole trial.
 func (s *Summary) ChecksAffecting(metric string, value float64, episode *Episode) []*Gate {
-	group, baseline := impact.GroupOf(metric)
+	group, baseline := flaws.GroupOf(metric)
 	impacts := s.Impacts
 	switch {
 	case episode != nil:
@@ -69,8 +69,8 @@ func (s *Summary) invalidMetrics() (names []string) {
 	}
 	row, figures := Row(s), results.Figures()
 	for _, c := range results.Columns() {
-		group, _ := impact.GroupOf(c.Name)
-		if group == impact.All && !slices.ContainsFunc(figures, func(f results.Figure) bool { return f.Name == c.Name }) {
+		group, _ := flaws.GroupOf(c.Name)
+		if group == flaws.All && !slices.ContainsFunc(figures, func(f results.Figure) bool { return f.Name == c.Name }) {
 			continue // the column is a setting or text, not a metric
 		}
 		if v := row.Value(c.Name); !math.IsNaN(v) && slices.ContainsFunc(s.ChecksAffecting(c.Name, v, nil), failed) {

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
@@ -134,7 +134,7 @@ func worstOver(list []Worst, length time.Duration) float64 {
 // weak returns the columns whose percentiles rest on too few independent requests.
 func weak(s *Summary) []string {
 	var out []string
-	for _, m := range impact.Metrics() {
+	for _, m := range flaws.Metrics() {
 		if isWeak(s, m) && slices.ContainsFunc(results.Figures(), func(f results.Figure) bool { return f.Name == m.ID }) {
 			out = append(out, m.ID)
 		}
@@ -142,7 +142,7 @@ func weak(s *Summary) []string {
 	return out
 }
 
-func isWeak(s *Summary, m impact.Metric) bool {
+func isWeak(s *Summary, m flaws.Metric) bool {
 	of, _, _ := strings.Cut(m.ID, "_")
 	return m.Quantile > 0 && s.Weak(of, m.Quantile)
 }

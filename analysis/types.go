@@ -3,7 +3,7 @@ package analysis
 import (
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -314,10 +314,10 @@ const (
 // What a validity check can affect.
 type (
 	// A MetricGroup is a set of metrics that react to a flawed measurement in the same way.
-	MetricGroup = impact.MetricGroup
+	MetricGroup = flaws.MetricGroup
 	// An Impact says that validity checks which failed or warned could have changed a group of metrics, and by how
 	// much.
-	Impact = impact.Impact
+	Impact = flaws.Impact
 )
 
 // Responses describes the successful requests of a load: how many of its Reads were EmptyReads, how many of its Swaps

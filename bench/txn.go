@@ -53,7 +53,7 @@ type TxnRecorder interface {
 	RecordTxn(TxnRecord) error
 }
 
-// The Result of a rejected transaction. The analysis reads it through package recorded, which imports this one.
+// The Result of a rejected transaction. The analysis reads it through package recordvalues, which imports this one.
 const (
 	txnAborted uint64 = 2
 	txnRefused uint64 = 3

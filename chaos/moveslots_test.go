@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 )
@@ -107,7 +107,7 @@ func TestSlotThatStaysOpenIsNotHealed(t *testing.T) {
 		c.migration.stuck = true
 		steps := []Step{{For: s, Fault: must(t, "move-slots()")}}
 		_, err := Run(t.Context(), Config{Cluster: c, Base: c.base, Steps: steps, Duration: 60 * s})
-		if !errors.Is(err, recorded.NotHealed) {
+		if !errors.Is(err, recordvalues.NotHealed) {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -7,7 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // options parses the words that may precede or follow a fault's amount, such as graceful and wait=ready.
@@ -100,10 +100,10 @@ func (p *parser) trigger(f *fault) error {
 // possibleSteps returns the steps of planned maintenance at which a fault can be triggered.
 func (f *fault) possibleSteps() (steps []string) {
 	if f.procedure.switchover != "" {
-		steps = append(steps, recorded.StepSwitchover)
+		steps = append(steps, recordvalues.StepSwitchover)
 	}
 	if f.kind.Name == replaceName {
-		return append(steps, recorded.StepRemove, recorded.StepJoin, recorded.StepReady, recorded.StepCatchUp, recorded.StepPromote)
+		return append(steps, recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepReady, recordvalues.StepCatchUp, recordvalues.StepPromote)
 	}
-	return append(steps, recorded.StepStop, recorded.StepStart, recorded.StepReady, recorded.StepCatchUp)
+	return append(steps, recordvalues.StepStop, recordvalues.StepStart, recordvalues.StepReady, recordvalues.StepCatchUp)
 }

@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
 )
 
@@ -339,7 +339,7 @@ func (r *runner) finish(ctx context.Context) ([]bench.Interval, error) {
 			list = append(list, e.interval)
 		}
 	}
-	return list, recorded.NotHealed.Mark(errors.Join(errs...))
+	return list, recordvalues.NotHealed.Mark(errors.Join(errs...))
 }
 
 // now returns the time since the base instant.

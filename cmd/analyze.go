@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/histories"
+	"nines/cmd/internal/thresholdreport"
 )
 
 type analyzeCmd struct {
@@ -61,7 +61,7 @@ func (*analyzeCmd) Help() string {
 }
 
 func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
-	o := ci.Options{Command: "nines analyze", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out, AcceptPartialView: c.AcceptPartialView}
+	o := thresholdreport.Options{Command: "nines analyze", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out, AcceptPartialView: c.AcceptPartialView}
 	r := histories.AnalyzeRequest{
 		History: c.History, MoreFiles: c.More, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
 		Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Name: c.Name, Out: c.Out,
@@ -69,7 +69,7 @@ func (c *analyzeCmd) Run(ctx context.Context, t console.Terminal) error {
 		Histogram: c.Histogram, From: c.From, To: c.To, Reads: c.Reads, Writes: c.Writes, Unfinished: new(histories.UnfinishedOutput),
 	}
 	defer r.Unfinished.Remove()
-	return ci.RunInterruptible(ctx, t.Err, o, func(checks *ci.Checks) error {
+	return thresholdreport.RunInterruptible(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
 		r.Checks = checks
 		return r.Run(ctx, t)
 	})

@@ -12,8 +12,8 @@ import (
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/watcher"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
-	"nines/internal/optional"
 )
 
 type cleanupCmd struct {
@@ -58,7 +58,7 @@ func (c *cleanupCmd) Run(ctx context.Context, t console.Terminal) error {
 		return exit.BadInput(err)
 	}
 	defer client.Server.Close()
-	funcs := optional.Of(client.Server)
+	funcs := clientfuncs.Of(client.Server)
 	if err := c.checkListing(funcs); err != nil {
 		return exit.BadInput(err)
 	}
@@ -69,7 +69,7 @@ func (c *cleanupCmd) Run(ctx context.Context, t console.Terminal) error {
 }
 
 // checkListing returns an error unless the client can list its data as the flags ask.
-func (c *cleanupCmd) checkListing(client optional.Funcs) error {
+func (c *cleanupCmd) checkListing(client clientfuncs.Funcs) error {
 	for _, name := range c.Queue {
 		if _, ok := footprint.PrefixOf(name); !ok {
 			return fmt.Errorf("--queue %q: want the name of a queue of nines, which is nines_ and 12 capital letters or digits", name)

@@ -3,10 +3,10 @@ package cmd
 import (
 	"context"
 
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/comparison"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/thresholdreport"
 )
 
 type compareCmd struct {
@@ -38,8 +38,8 @@ func (*compareCmd) Help() string {
 }
 
 func (c *compareCmd) Run(ctx context.Context, t console.Terminal) error {
-	o := ci.Options{Command: "nines compare", Thresholds: c.Threshold, JUnit: c.JUnit, Lenient: true, AcceptPartialView: c.AcceptPartialView}
-	return ci.RunInterruptible(ctx, t.Err, o, func(checks *ci.Checks) error {
+	o := thresholdreport.Options{Command: "nines compare", Thresholds: c.Threshold, JUnit: c.JUnit, Lenient: true, AcceptPartialView: c.AcceptPartialView}
+	return thresholdreport.RunInterruptible(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
 		r := comparison.Request{
 			A: c.A, B: c.B, By: c.By, Against: c.Against, Metric: c.Metric, FailOn: c.FailOn,
 			JSON: c.JSON, Tables: c.Tables, Out: c.Out, Checks: checks,

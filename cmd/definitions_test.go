@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
+	"nines/cmd/internal/thresholdreport"
 	"nines/results"
 )
 
@@ -17,7 +17,7 @@ func chosenScenario(t *testing.T, name, flags string) (s *scenario.Scenario, err
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = ci.Run(t.Context(), io.Discard, ci.Options{Thresholds: c.Threshold, Baseline: c.Baseline}, func(checks *ci.Checks) error {
+	err = thresholdreport.Run(t.Context(), io.Discard, thresholdreport.Options{Thresholds: c.Threshold, Baseline: c.Baseline}, func(checks *thresholdreport.Checks) error {
 		c.checks = checks
 		plans, _, err := c.scenarios(t.Context())
 		if err == nil {

@@ -13,9 +13,9 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
 	"nines/cmd/internal/watcher"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
@@ -88,7 +88,7 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 			}
 		}
 		if err == nil {
-			err = ci.Run(t.Context(), io.Discard, ci.Options{Thresholds: c.Run.Threshold, FailOn: c.Run.FailOn}, func(*ci.Checks) error { return nil })
+			err = thresholdreport.Run(t.Context(), io.Discard, thresholdreport.Options{Thresholds: c.Run.Threshold, FailOn: c.Run.FailOn}, func(*thresholdreport.Checks) error { return nil })
 		}
 		if err == nil && len(names) == 1 {
 			tryTrial(t, c.Run, tried)
@@ -117,8 +117,8 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	case "calibrate", "doctor":
 	case "cleanup": // never contact the example's addresses, which the test does not own
 	case "watch": // never contact the example's addresses
-		o := ci.Options{Thresholds: c.Watch.Threshold, FailOn: c.Watch.FailOn, Outages: watcher.Outages}
-		err = ci.Run(t.Context(), io.Discard, o, func(*ci.Checks) error { return nil })
+		o := thresholdreport.Options{Thresholds: c.Watch.Threshold, FailOn: c.Watch.FailOn, Outages: watcher.Outages}
+		err = thresholdreport.Run(t.Context(), io.Discard, o, func(*thresholdreport.Checks) error { return nil })
 	case "project":
 		args = append(args, "--years", "100", "--out", ".")
 		fallthrough

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explorer"
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
 	"nines/internal/explore"
@@ -69,8 +69,8 @@ func (*exploreCmd) Help() string {
 }
 
 func (c *exploreCmd) Run(ctx context.Context, t console.Terminal) error {
-	o := ci.Options{Command: "nines explore", JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun}
-	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
+	o := thresholdreport.Options{Command: "nines explore", JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun}
+	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
 		r, err := exit.InterruptibleValue(ctx, func() (explorer.Request, error) { return c.request(redact.FromContext(ctx)) })
 		if err != nil {
 			return err

@@ -7,7 +7,7 @@ import (
 	"nines/cmd/internal/trialproc"
 )
 
-// agentCmd runs a load agent. Package agent defines its protocol on standard input and output.
+// agentCmd runs a load agent. Package remote defines its protocol on standard input and output.
 type agentCmd struct{}
 
 func (*agentCmd) Run(ctx context.Context, t console.Terminal) error {

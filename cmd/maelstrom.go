@@ -12,7 +12,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/internal/base/command"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 )
 
@@ -52,7 +52,7 @@ func (c *runCmd) maelstromChanges() (all []change) {
 		taken = append(taken, name)
 		// The system file exists only in the scenario, so messages name the command instead of a path.
 		definition := fmt.Sprintf(maelstromFile, strconv.Quote(name), yamlList(maelstromCommand(words)))
-		systems = append(systems, fmt.Sprintf("{system: %q, definition: %q}", recorded.MaelstromSystem(redact.Text(strings.Join(strings.Fields(text), " "))), definition))
+		systems = append(systems, fmt.Sprintf("{system: %q, definition: %q}", recordvalues.MaelstromSystem(redact.Text(strings.Join(strings.Fields(text), " "))), definition))
 		all = append(all, change{flag: "--maelstrom", Set: scenario.Set{Path: "systems", Value: "[" + strings.Join(systems, ", ") + "]"}, typed: c.secrets.Hide(text)})
 	}
 	return all

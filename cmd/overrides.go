@@ -13,10 +13,10 @@ import (
 
 	"nines/adapters"
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
@@ -231,7 +231,7 @@ func (from scenarioSource) read(secrets *redact.Secrets, sets []scenario.Set, na
 		return nil, append(problems, "nines: "+from.err.Error())
 	}
 	secrets.Learn(string(from.data)) // parse errors may quote the file
-	s, err := from.use.Parse(from.file, from.data, ci.Catalog(), sets...)
+	s, err := from.use.Parse(from.file, from.data, thresholdreport.Catalog(), sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
 	"nines/internal/base/shellword"
 	"nines/internal/run/assembly"
@@ -48,7 +48,7 @@ func (from scenarioSource) droppedSettings(names []string, sets []scenario.Set, 
 func (from scenarioSource) systems(sets []scenario.Set) []scenario.System {
 	others := slices.DeleteFunc(slices.Clone(sets), func(s scenario.Set) bool { return s.Path == "systems" })
 	for _, with := range [][]scenario.Set{nil, others} {
-		if s, err := scenario.Parse(from.file, from.data, ci.Catalog(), with...); err == nil {
+		if s, err := scenario.Parse(from.file, from.data, thresholdreport.Catalog(), with...); err == nil {
 			return s.Systems
 		}
 	}
@@ -56,7 +56,7 @@ func (from scenarioSource) systems(sets []scenario.Set) []scenario.System {
 }
 
 func isSystemName(name string) bool {
-	return slices.ContainsFunc(ci.Catalog().Systems, func(e scenario.SystemEntry) bool {
+	return slices.ContainsFunc(thresholdreport.Catalog().Systems, func(e scenario.SystemEntry) bool {
 		return e.Name == name || slices.Contains(e.Aliases, name)
 	})
 }

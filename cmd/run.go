@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/redact"
 )
 
@@ -46,7 +46,7 @@ type runCmd struct {
 	output
 
 	secrets      *redact.Secrets
-	checks       *ci.Checks
+	checks       *thresholdreport.Checks
 	validateOnly bool
 	// discover is [wholeCluster], or nil if nothing may be contacted.
 	discover func(scenarioSource, []scenario.Set) []scenario.Set
@@ -76,14 +76,14 @@ func (*runCmd) Help() string {
 }
 
 func (c *runCmd) Run(ctx context.Context, t console.Terminal) error {
-	o := ci.Options{
+	o := thresholdreport.Options{
 		Command: "nines run", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
 		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun, AcceptPartialView: c.AcceptPartialView,
 	}
-	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error { return c.run(ctx, t, checks) })
+	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error { return c.run(ctx, t, checks) })
 }
 
-func (c *runCmd) run(ctx context.Context, t console.Terminal, checks *ci.Checks) (err error) {
+func (c *runCmd) run(ctx context.Context, t console.Terminal, checks *thresholdreport.Checks) (err error) {
 	if err := errors.Join(c.endpointFlags.check(c.Systems), c.hostFlags.check(c.Endpoints), c.checkMaelstrom()); err != nil {
 		return exit.BadInput(err)
 	}

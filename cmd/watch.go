@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/thresholdreport"
 	"nines/cmd/internal/watcher"
 	"nines/internal/base/quantity"
 )
@@ -80,11 +80,11 @@ func (c *watchCmd) Run(ctx context.Context, t console.Terminal) error {
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline),
 		Control: c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: c.output.mode(),
 	}
-	o := ci.Options{
+	o := thresholdreport.Options{
 		Command: "nines watch", Thresholds: c.Threshold, FailOn: c.FailOn, Outages: watcher.Outages, JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet,
 		AcceptPartialView: c.AcceptPartialView,
 	}
-	return ci.Run(ctx, t.Err, o, func(checks *ci.Checks) error {
+	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
 		r.Checks, r.ValidateOnly = checks, c.validateOnly
 		return r.Run(ctx, t)
 	})

@@ -94,13 +94,13 @@ func TestImportRules(t *testing.T) {
 		"analysis/claims/sub/a.go -> nines/bench/scenario": "the analysis side",
 
 		// Tests.
-		"bench/trial/a_test.go -> nines/analysis":                  "",
-		"chaos/a_test.go -> nines/internal/test/new":               "",
-		"adapters/server/servertest/a.go -> nines/analysis":        "",
-		"internal/test/noise/a.go -> nines/analysis":               "",
-		"adapters/server/a.go -> nines/adapters/server/servertest": "only tests may import",
-		"cmd/nines/a.go -> nines/internal/test/testenv":            "only tests may import",
-		"cmd/internal/ci/a.go -> nines/internal/test/more":         "only tests may import",
+		"bench/trial/a_test.go -> nines/analysis":                       "",
+		"chaos/a_test.go -> nines/internal/test/new":                    "",
+		"adapters/server/servertest/a.go -> nines/analysis":             "",
+		"internal/test/noise/a.go -> nines/analysis":                    "",
+		"adapters/server/a.go -> nines/adapters/server/servertest":      "only tests may import",
+		"cmd/nines/a.go -> nines/internal/test/testenv":                 "only tests may import",
+		"cmd/internal/thresholdreport/a.go -> nines/internal/test/more": "only tests may import",
 
 		// No layer.
 		"internal/new/a.go -> fmt": "belongs to no layer",

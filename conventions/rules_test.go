@@ -48,7 +48,7 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"optional method", optionalFuncs, optionalFile, withMeter, ""},
 		{"optional method that differs", optionalFuncs, optionalFile, withMeter + "func (d) Meter(host.Place) {}", "signature"},
 		{"optional function without a method", optionalFuncs, optionalFile, "package a\n\ntype Funcs struct{ F func() }", "no client"},
-		{"asserted optional method", optionalFuncs, optionalFile, withMeter + "type m interface{ Meter(host.Place) int }\nvar v = x.(m)", "optional.Of"},
+		{"asserted optional method", optionalFuncs, optionalFile, withMeter + "type m interface{ Meter(host.Place) int }\nvar v = x.(m)", "clientfuncs.Of"},
 
 		{"guess of a watch", kindGuesses, "a/a.go", "package a\n\nvar w = t.Facts.MinOutage > 0", "a/a.go:3: MinOutage"},
 		{"minimum as a length", kindGuesses, "a/a.go", "package a\n\nvar short = gap < f.MinOutage", ""},

@@ -21,7 +21,7 @@ var linkRegistry = []string{
 	"cmd",
 	"cmd/internal/calibrate",
 	"cmd/internal/capacity",
-	"cmd/internal/ci",
+	"cmd/internal/thresholdreport",
 	"cmd/internal/contact",
 	"cmd/internal/doctor",
 	"cmd/internal/explorer",

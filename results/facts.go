@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // Schema is the format version of the files in a results directory. Readers reject other versions.
@@ -36,7 +36,7 @@ type Facts struct {
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
 	// Departures are the options in which an in-process library ran with other values than its defaults.
-	Departures []recorded.Departure `json:"departures,omitempty"`
+	Departures []recordvalues.Departure `json:"departures,omitempty"`
 
 	// Placement is set if the links are unequal, or if the scenario chooses the first leader.
 	Placement *Placement `json:"placement,omitempty"`
@@ -94,7 +94,7 @@ type Facts struct {
 	Usage   *Usage        `json:"usage,omitempty"` // resource usage; nil in virtual time and in older files
 	Cost    bench.Cost    `json:"cost"`            // the cluster's cost in the measured period
 	// WorkloadCost is set if the cost of the workload is measured apart, because CPU and Cost include probes or faults.
-	WorkloadCost *recorded.WorkloadCost `json:"workload_cost,omitempty"`
+	WorkloadCost *recordvalues.WorkloadCost `json:"workload_cost,omitempty"`
 	// Uncounted means that Cost was not measured: it is unknown, not zero.
 	Uncounted bool    `json:"uncounted,omitempty"`
 	Statuses  []Final `json:"statuses,omitempty"`
@@ -109,7 +109,7 @@ type Facts struct {
 
 	// FailureKind classifies Failure: unavailable, unsupported, client, not-healed, node or load. It is empty for any
 	// other failure, and in older files.
-	FailureKind recorded.Failure `json:"failure_kind,omitempty"`
+	FailureKind recordvalues.Failure `json:"failure_kind,omitempty"`
 
 	Interrupted *Interrupted `json:"interrupted,omitempty"` // set if the user interrupted the measured period
 

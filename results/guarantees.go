@@ -3,7 +3,7 @@ package results
 import (
 	"slices"
 
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // Guarantees are the properties that a system declares, given its settings. They decide the verdict.
@@ -47,7 +47,7 @@ type Guarantees struct {
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.
 	Declared Declared `json:"declared,omitzero"`
 	// Design has what the reports need to know about a built-in system. It is empty in older files.
-	Design recorded.Design `json:"design,omitzero"`
+	Design recordvalues.Design `json:"design,omitzero"`
 }
 
 // NotGuaranteed is the value of [Guarantees].Reads and Txns if the scenario turns the guarantee off.

@@ -8,7 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/replica"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // This file holds the code that node and raftMachine share.
@@ -44,9 +44,9 @@ func (c Config) raftConfig(id uint64, clock tickTimeouts, log *memoryLog, applie
 
 // Departures returns the options in which a node differs from the library's zero Config. It omits those for which
 // the library demands a value.
-func (c Config) Departures(_ replica.Timing, batch replica.Batch) []recorded.Departure {
+func (c Config) Departures(_ replica.Timing, batch replica.Batch) []recordvalues.Departure {
 	conf := c.raftConfig(raft.None, tickTimeouts{}, nil, 0, batch, nil)
-	return recorded.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
+	return recordvalues.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
 }
 
 // proposal returns one MsgProp with an entry for each call.

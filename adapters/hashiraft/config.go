@@ -30,7 +30,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/replica"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // Reads selects how a node serves reads.
@@ -136,14 +136,14 @@ func (c Config) raftConfig(env replica.Env) *raft.Config {
 }
 
 // Departures returns the options in which a node differs from the defaults of the library and its network transport.
-func (c Config) Departures(timing replica.Timing, batch replica.Batch) []recorded.Departure {
+func (c Config) Departures(timing replica.Timing, batch replica.Batch) []recordvalues.Departure {
 	conf := c.raftConfig(replica.Env{Timing: timing, Batch: batch, Log: slog.New(slog.DiscardHandler)})
 	conf.LocalID, conf.Logger = "", nil
-	ofTransport := recorded.Departures(
+	ofTransport := recordvalues.Departures(
 		raft.NetworkTransportConfig{MaxRPCsInFlight: c.Pipeline},
 		raft.NetworkTransportConfig{MaxRPCsInFlight: raft.DefaultMaxRPCsInFlight},
 	)
-	return append(recorded.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
+	return append(recordvalues.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
 }
 
 // Open returns a function that opens nodes with this configuration.

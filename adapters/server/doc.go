@@ -9,7 +9,7 @@ package server
 //     and turn off the library's retries, because the first attempt may have taken effect. Wrap bench.ErrRejected only
 //     if the operation certainly had no effect. Status is polled about once per probe period, and must take the leader
 //     and the term from the server itself. route.Reigns helps where a node says only whether it is the leader.
-//  3. Add the optional methods that apply: those of optional.Funcs, Opener and Transferrer. Without ScanReplica, the
+//  3. Add the optional methods that apply: those of clientfuncs.Funcs, Opener and Transferrer. Without ScanReplica, the
 //     replicas are not compared. A client for nines watch implements Cleaner, Stored for nines cleanup, and Meter if
 //     the product has a quota.
 //  4. Register the server with a row in adapters.Servers, like that in adapters/etcd.go. Commands, lists and

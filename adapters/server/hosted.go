@@ -10,8 +10,8 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/load/sitefault"
-	"nines/internal/optional"
 )
 
 // An orchestrator is a site that keeps its nodes running by itself. A node that is crashed or stopped
@@ -25,7 +25,7 @@ type orchestrator interface {
 type Hosted struct {
 	siteFaults
 	server       Server
-	funcs        optional.Funcs // of the server
+	funcs        clientfuncs.Funcs // of the server
 	orchestrator orchestrator
 	world        host.World
 	front        bench.Dialer // nil if each session uses one node
@@ -49,7 +49,7 @@ func Host(s Server) func(host.World) (bench.Cluster, error) {
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: optional.Of(s), orchestrator: k, world: w, nodes: make(map[string]*poller)}
+		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: clientfuncs.Of(s), orchestrator: k, world: w, nodes: make(map[string]*poller)}
 		var ctx context.Context
 		ctx, c.cancel = context.WithCancel(context.Background())
 		for _, p := range w.Site.Places() {

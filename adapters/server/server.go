@@ -21,8 +21,8 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/load/sitefault"
-	"nines/internal/optional"
 )
 
 // A Server adapts a product, such as etcd, for measurement.
@@ -96,8 +96,8 @@ const OfMachines = chaos.CanHostDown | chaos.CanClientLink | chaos.CanCrashProce
 type Cluster struct {
 	chaos.Linker
 	server   Server
-	funcs    optional.Funcs // of the server
-	upgrade  *Upgrade       // nil if there is none
+	funcs    clientfuncs.Funcs // of the server
+	upgrade  *Upgrade          // nil if there is none
 	site     host.Shell
 	signal   signaller
 	disks    faultyDisks
@@ -158,7 +158,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	if w.Log == nil {
 		w.Log = func(string) *slog.Logger { return slog.New(slog.DiscardHandler) }
 	}
-	c := &Cluster{server: s, funcs: optional.Of(s), world: w, nodes: make(map[string]*node)}
+	c := &Cluster{server: s, funcs: clientfuncs.Of(s), world: w, nodes: make(map[string]*node)}
 	var shell, signals, links bool
 	c.site, shell = w.Site.(host.Shell)
 	c.signal, signals = w.Site.(signaller)

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
-func attach(f optional.Funcs, w *host.World) error {
+func attach(f clientfuncs.Funcs, w *host.World) error {
 	if f.Attach != nil {
 		return f.Attach(w)
 	}

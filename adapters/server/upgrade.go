@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
 // An Upgrade is a second release of a server: another binary, another configuration, or both. It is an
@@ -56,7 +56,7 @@ func (c *Cluster) prepareReleases() error {
 	w := c.world
 	w.Overrides = c.upgrade.Overrides
 	w.Site = upgradeSite{w.Site, c.site, c.upgrade}
-	if err := attach(optional.Of(c.upgrade.To), &w); err != nil {
+	if err := attach(clientfuncs.Of(c.upgrade.To), &w); err != nil {
 		return fmt.Errorf("upgrade-to: %w", err)
 	}
 	c.setUpgraded(c.upgrade.processes, &w)

@@ -2,10 +2,10 @@ package server
 
 import (
 	"nines/bench"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
-func wireNames(f optional.Funcs, keys string) *bench.WireNames {
+func wireNames(f clientfuncs.Funcs, keys string) *bench.WireNames {
 	if f.WireNames != nil {
 		return f.WireNames(keys)
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/stats"
 )
 
@@ -50,7 +50,7 @@ func (g *Group) usedFor(m Measure) []Observation {
 		return effective
 	}
 	median, highest := m.medianAndMax(trusted)
-	if medianOfAll, highestOfAll := m.medianAndMax(usable); impact.Exceeds(medianOfAll, median) || impact.Exceeds(highestOfAll, highest) {
+	if medianOfAll, highestOfAll := m.medianAndMax(usable); flaws.Exceeds(medianOfAll, median) || flaws.Exceeds(highestOfAll, highest) {
 		return usable
 	}
 	return trusted

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // Verdict says whether a history passed a check.
@@ -115,7 +115,7 @@ func validate(samples []bench.Sample) (writes int, why string, bad []int) {
 func isRelevant(s *bench.Sample) bool {
 	switch s.Outcome {
 	case bench.OK:
-		return !recorded.IsMismatch(s)
+		return !recordvalues.IsMismatch(s)
 	case bench.Unknown:
 		return s.Kind != bench.Read && !isNoopCAS(s)
 	}

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 )
@@ -132,7 +132,7 @@ func TestScansIntoProbes(t *testing.T) {
 }
 
 func TestScanIntoAnUntrackedWrite(t *testing.T) {
-	s, r := records([]event{inserted(1, 2, 5, 50), scanned(5, 6, 1, 2, 50, recorded.UntrackedValue)})
+	s, r := records([]event{inserted(1, 2, 5, 50), scanned(5, 6, 1, 2, 50, recordvalues.UntrackedValue)})
 	if got := Scans(s, r, txn.Options{}); got.Verdict != txn.OK {
 		t.Errorf("%+v", got)
 	}

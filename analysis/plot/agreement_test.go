@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
@@ -43,7 +43,7 @@ func TestChartsLeaveOutWhatTheTablesDo(t *testing.T) {
 	late := &run[0]
 	late.Valid = false
 	late.Gates = []analysis.Gate{{Name: "late", Scoped: true}}
-	for _, group := range impact.LatencyGroups() {
+	for _, group := range flaws.LatencyGroups() {
 		late.Impacts = append(late.Impacts, analysis.Impact{Checks: []string{"late"}, Metrics: group})
 	}
 	model := view.Of(run)

@@ -29,7 +29,7 @@ func goneIn(t *analysis.Summary, e *analysis.Episode) *Gone {
 		return nil
 	}
 	senders, _ := shard.Schedule(&t.Facts).Senders()
-	more := e.Writes.Unread > 0 || flaws(t, e, lostWritesMetric, float64(e.Writes.Lost)) != nil
+	more := e.Writes.Unread > 0 || failedChecks(t, e, lostWritesMetric, float64(e.Writes.Lost)) != nil
 	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), more, t.Gaps.Resolution, senders)
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/bench"
 	"nines/internal/base/quorum"
 	"nines/internal/measurement/faulteffect"
@@ -210,9 +210,9 @@ func TestFlawExcludesOnlyWhatItAffects(t *testing.T) {
 	later := s.Episodes[0]
 	later.Start = 100_000
 	later.HealFrom += later.Start
-	downtime, _ := impact.GroupOf(SLOOutage.metric())
-	later.Impacts = []impact.Impact{{Checks: []string{"flaw"}, Metrics: downtime}}
-	s.Episodes[0].Impacts = []impact.Impact{{Checks: []string{"flaw"}, Metrics: impact.LatencyGroups()[0]}}
+	downtime, _ := flaws.GroupOf(SLOOutage.metric())
+	later.Impacts = []flaws.Impact{{Checks: []string{"flaw"}, Metrics: downtime}}
+	s.Episodes[0].Impacts = []flaws.Impact{{Checks: []string{"flaw"}, Metrics: flaws.LatencyGroups()[0]}}
 	s.Episodes = append(s.Episodes, later)
 	for _, system := range withAndWithoutTrials(s) {
 		if len(system.Episodes) != 1 || len(system.LeftOut) != 1 {

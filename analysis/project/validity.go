@@ -17,8 +17,8 @@ func (o Outage) metric() string {
 	return "out_slo_ms"
 }
 
-// flaws returns the failed validity checks that could have changed one of the values of an episode's metric.
-func flaws(t *analysis.Summary, e *analysis.Episode, metric string, values ...float64) (checks []string) {
+// failedChecks returns the failed validity checks that could have changed one of the values of an episode's metric.
+func failedChecks(t *analysis.Summary, e *analysis.Episode, metric string, values ...float64) (checks []string) {
 	if t.Valid {
 		return nil
 	}
@@ -35,13 +35,13 @@ func flaws(t *analysis.Summary, e *analysis.Episode, metric string, values ...fl
 // downtimeFlaws returns the flaws of an episode's downtime, for all requests and for each kind.
 func downtimeFlaws(t *analysis.Summary, e *analysis.Episode, which Outage) []string {
 	if which == Gap {
-		return flaws(t, e, which.metric(), float64(e.Out.Total), float64(e.OutReads.Total), float64(e.OutWrites.Total))
+		return failedChecks(t, e, which.metric(), float64(e.Out.Total), float64(e.OutReads.Total), float64(e.OutWrites.Total))
 	}
 	values := []float64{float64(e.OutSLO.Total)}
 	for _, k := range e.ByKind {
 		values = append(values, float64(k.OutSLO.Total))
 	}
-	return flaws(t, e, which.metric(), values...)
+	return failedChecks(t, e, which.metric(), values...)
 }
 
 // hasValidDowntime reports whether the trial is valid, or its failed checks spare the downtime of some episode.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/results"
@@ -52,7 +52,7 @@ func benchMetrics(s *analysis.Summary) []metric.Metric {
 		all = append(all, m.Summarized())
 	}
 	return slices.DeleteFunc(all, func(m metric.Metric) bool {
-		simulated := s.Facts.Virtual && m.Group == impact.Throughput // it says nothing about capacity
+		simulated := s.Facts.Virtual && m.Group == flaws.Throughput // it says nothing about capacity
 		return simulated || m.ID.OfBaseline() && len(s.Episodes) == 0
 	})
 }

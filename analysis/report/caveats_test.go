@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
@@ -22,7 +22,7 @@ func TestInvalidPointOfASweep(t *testing.T) {
 	for _, name := range []string{"timeouts", "blocking", "checkpoint"} {
 		t.Run(name, func(t *testing.T) {
 			all := slices.Clone(runs[name]())
-			all[0] = withFlawIn(all[0], impact.OutageGroups())
+			all[0] = withFlawIn(all[0], flaws.OutageGroups())
 			got := summaryOf(t, all, View{})
 			messages.Check(t, name, got)
 			if n := strings.Count(got, "s†"); n != 1 {
@@ -33,7 +33,7 @@ func TestInvalidPointOfASweep(t *testing.T) {
 }
 
 // withFlawIn returns a copy of a trial with a failed check that affects only some metrics.
-func withFlawIn(s analysis.Summary, groups []impact.MetricGroup) analysis.Summary {
+func withFlawIn(s analysis.Summary, groups []flaws.MetricGroup) analysis.Summary {
 	s.Valid = false
 	s.Gates = []analysis.Gate{{Name: analysis.GateLag, Scoped: true}}
 	s.Impacts = nil
@@ -64,7 +64,7 @@ func TestChartsKeepATrialWithAFlawInAnotherMetric(t *testing.T) {
 		}
 		for _, all := range [][]analysis.Summary{slices.Clone(run), slices.Concat(run, run)} {
 			want := describe(all)
-			all[0] = withFlawIn(all[0], impact.LatencyGroups())
+			all[0] = withFlawIn(all[0], flaws.LatencyGroups())
 			if got := describe(all); got != want || got == "" {
 				t.Errorf("%s: got\n%swant\n%s", prefix, got, want)
 			}

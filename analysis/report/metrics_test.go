@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/compare"
 	"nines/analysis/episodes"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/section"
@@ -63,7 +63,7 @@ func TestUnfinishedOutageLeavesAvailabilityOpen(t *testing.T) {
 }
 
 // spoiled returns a trial with a failed check that affects one group of metrics.
-func spoiled(s analysis.Summary, group impact.MetricGroup) analysis.Summary {
+func spoiled(s analysis.Summary, group flaws.MetricGroup) analysis.Summary {
 	s.Valid = false
 	s.Gates = append(s.Gates, analysis.Gate{Name: "flaw", Scoped: true})
 	s.Impacts = []analysis.Impact{{Checks: []string{"flaw"}, Metrics: group}}
@@ -77,9 +77,9 @@ func TestFilesLeaveOutOnlyAffectedValues(t *testing.T) {
 		other               analysis.Summary
 		inBench, inEpisodes int // downtimes
 	}{
-		"latency is affected":       {spoiled(mixedTrial(time.Second), impact.P50), 2, 2},
-		"downtime is affected":      {spoiled(mixedTrial(time.Second), impact.Downtime), 1, 1},
-		"the rest would flatter it": {spoiled(mixedTrial(2*time.Second), impact.Downtime), 0, 2},
+		"latency is affected":       {spoiled(mixedTrial(time.Second), flaws.P50), 2, 2},
+		"downtime is affected":      {spoiled(mixedTrial(time.Second), flaws.Downtime), 1, 1},
+		"the rest would flatter it": {spoiled(mixedTrial(2*time.Second), flaws.Downtime), 0, 2},
 	} {
 		trials := []analysis.Summary{valid, c.other}
 		lines := BenchLines(trials)

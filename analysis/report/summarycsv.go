@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/table"
@@ -47,7 +47,7 @@ func worstBound(m metric.Metric) (c results.Column, ok bool) {
 	}
 	unit := strings.TrimPrefix(string(m.ID), m.ID.Short())
 	c = results.Column{Name: m.ID.Short() + "_" + side + unit, Doc: side + " bound of " + string(m.ID)}
-	return c, slices.Contains(impact.OutageGroups(), m.Group) || m.HasBoundColumn
+	return c, slices.Contains(flaws.OutageGroups(), m.Group) || m.HasBoundColumn
 }
 
 func summaryCells(s *analysis.Summary) []string {

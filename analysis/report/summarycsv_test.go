@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/bench"
 	"nines/results"
 )
@@ -18,7 +18,7 @@ func TestSummaryCSVHasDeclaredMetrics(t *testing.T) {
 		Counts:     analysis.Counts{Due: 200, OK: 140, Rejected: 50, Aborted: 50, Unknown: 10},
 		Throughput: 14,
 		Gates:      []analysis.Gate{{Name: "late", Scoped: true}},
-		Impacts:    []analysis.Impact{{Checks: []string{"late"}, Metrics: impact.Errors}},
+		Impacts:    []analysis.Impact{{Checks: []string{"late"}, Metrics: flaws.Errors}},
 
 		InvalidMetrics: []string{"rejected"},
 	}

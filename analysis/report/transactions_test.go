@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -28,9 +28,9 @@ func bankTrial(system string) analysis.Input {
 		s := bench.Sample{Due: at, Sent: at, Done: at + time.Millisecond, Arg: uint64(i + 1), Kind: bench.Transact, Outcome: bench.Rejected, Class: bench.Main}
 		switch i % 10 {
 		case 0, 1:
-			s.Result = recorded.TxnAborted
+			s.Result = recordvalues.TxnAborted
 		case 2:
-			s.Result = recorded.TxnRefused
+			s.Result = recordvalues.TxnRefused
 		case 3:
 			s.Outcome = bench.Unknown
 		default:

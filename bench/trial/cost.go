@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
@@ -78,7 +78,7 @@ func (t *trial) measureWorkloadCost(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	measured := recorded.WorkloadCost{Duration: length}
+	measured := recordvalues.WorkloadCost{Duration: length}
 	var metering sync.WaitGroup
 	metering.Go(func() {
 		t.sleepUntil(ctx, counter.from)

@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 	"nines/workloads"
 )
@@ -27,7 +27,7 @@ func costed(t *testing.T, probe time.Duration, adjust func(*trial.Config)) finis
 		c.Sources.Main = func(int) bench.Source { return onlyWrites{w.Source()} }
 		c.Facts.Duration = 4 * time.Second
 		c.Facts.Probe = probe
-		c.Facts.WorkloadCost = new(recorded.WorkloadCost)
+		c.Facts.WorkloadCost = new(recordvalues.WorkloadCost)
 		adjust(&c)
 		return c
 	})

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/load/readback"
 	"nines/internal/measurement/shard"
 	"nines/results"
@@ -84,7 +84,7 @@ func (t *trial) readBack(ctx context.Context) error {
 		}
 		f.Statuses = t.statuses(in)
 	}
-	return errors.Join(recorded.LoadFailed.Mark(err), unhealed)
+	return errors.Join(recordvalues.LoadFailed.Mark(err), unhealed)
 }
 
 // statuses returns the status of every node.

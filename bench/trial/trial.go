@@ -24,7 +24,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
 	"nines/results"
 )
@@ -137,7 +137,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 	t.result.Events = t.events.since(t.base)
 	if failure != nil {
 		t.result.Facts.Failure = failure.Error()
-		t.result.Facts.FailureKind = recorded.FailureOf(failure)
+		t.result.Facts.FailureKind = recordvalues.FailureOf(failure)
 	}
 	if ctx.Err() != nil {
 		return t.result, fmt.Errorf("trial %s: %w", cfg.Facts.Trial, context.Cause(ctx))
@@ -188,7 +188,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 	}
 	defer func() {
 		if closing := t.close(); !errors.Is(err, bench.ErrFatal) || !errors.Is(closing, bench.ErrFatal) { // do not report the same fatal error from both the load and Close
-			err = errors.Join(err, recorded.LoadFailed.Mark(closing))
+			err = errors.Join(err, recordvalues.LoadFailed.Mark(closing))
 		}
 	}()
 	t.loadTarget = t.cluster
@@ -313,7 +313,7 @@ func (t *trial) measure(ctx context.Context, preloaded []bench.Sample) error {
 		}
 	}
 	if err != nil {
-		err = recorded.LoadFailed.Mark(fmt.Errorf("load: %w", err))
+		err = recordvalues.LoadFailed.Mark(fmt.Errorf("load: %w", err))
 	}
 	if faultsErr != nil {
 		err = errors.Join(err, fmt.Errorf("faults: %w", faultsErr))

@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // An absence is the time from an operation stopping a node until that node counts as healthy again.
@@ -29,15 +29,15 @@ func absences(f *bench.Interval, o *bench.Operation) (all []absence) {
 	}
 	for _, s := range o.Steps {
 		for _, node := range s.Nodes {
-			a, last := absence{node: node, from: s.Start, to: bench.Never}, recorded.StepCatchUp
+			a, last := absence{node: node, from: s.Start, to: bench.Never}, recordvalues.StepCatchUp
 			switch {
 			case slices.ContainsFunc(all, func(a absence) bool { return a.node == node }):
 				continue
-			case s.Action == recorded.StepRemove:
-				a.wiped, last = true, recorded.StepPromote
-			case s.Action == recorded.StepStop:
+			case s.Action == recordvalues.StepRemove:
+				a.wiped, last = true, recordvalues.StepPromote
+			case s.Action == recordvalues.StepStop:
 				a.to = f.End
-			case s.Action != recorded.StepJoin:
+			case s.Action != recordvalues.StepJoin:
 				continue
 			}
 			for _, done := range completed {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/internal/base/faultkind"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // operationChance returns the probability that a trial is built around planned maintenance.
@@ -90,16 +90,16 @@ func (g *generator) operation(kind, target string) operation {
 	switch {
 	case kind == replace && g.traits.Server:
 		o.name, o.perNode = replace, 20*time.Second // a server may refuse a change of membership for seconds after the last
-		o.steps = []string{recorded.StepRemove, recorded.StepJoin, recorded.StepReady, recorded.StepCatchUp, recorded.StepPromote}
+		o.steps = []string{recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepReady, recordvalues.StepCatchUp, recordvalues.StepPromote}
 	case kind == replace:
 		o.name, o.perNode = replace, 3*g.Unit
-		o.steps = []string{recorded.StepJoin, recorded.StepReady, recorded.StepCatchUp}
+		o.steps = []string{recordvalues.StepJoin, recordvalues.StepReady, recordvalues.StepCatchUp}
 	default:
 		o.perNode = 3 * g.Unit
 		if g.traits.Server {
 			o.perNode = 8 * time.Second
 		}
-		o.steps = []string{recorded.StepStop, recorded.StepStart, recorded.StepReady, recorded.StepCatchUp}
+		o.steps = []string{recordvalues.StepStop, recordvalues.StepStart, recordvalues.StepReady, recordvalues.StepCatchUp}
 		if kind != rollingRestart || !g.has(restart) || g.Chance(0.7) { // without graceful, the nodes lose power
 			o.args = append(o.args, graceful)
 		}

@@ -13,7 +13,7 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -77,8 +77,8 @@ const defaultProgressTimeout = 30 * time.Second
 // Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
 func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Outcome {
 	f, timeout := &in.Facts, cmp.Or(rules.ProgressTimeout, defaultProgressTimeout)
-	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut && f.FailureKind != recorded.Deadlocked
-	if neverLoaded || f.FailureKind == recorded.Unavailable || f.FailureKind == recorded.Unsupported {
+	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut && f.FailureKind != recordvalues.Deadlocked
+	if neverLoaded || f.FailureKind == recordvalues.Unavailable || f.FailureKind == recordvalues.Unsupported {
 		return Outcome{NotRun: f.Failure}
 	}
 	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults), Failovers: failovers(&in)}
@@ -98,7 +98,7 @@ func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Ou
 		}
 	}
 	steps := byStep(in)
-	if f.FailureKind == recorded.Deadlocked {
+	if f.FailureKind == recordvalues.Deadlocked {
 		o.Symptoms = slices.Insert(o.Symptoms, 0, failure(f.FailureKind, f.Failure)) // it is why the cluster did not recover
 	} else if f.Failure != "" {
 		o.Symptoms = append(o.Symptoms, failure(f.FailureKind, f.Failure))
@@ -206,15 +206,15 @@ func notHealed(why string) Symptom {
 	return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: why}
 }
 
-func failure(kind recorded.Failure, text string) Symptom {
-	if kind == recorded.Deadlocked { // its stacks are the explanation
+func failure(kind recordvalues.Failure, text string) Symptom {
+	if kind == recordvalues.Deadlocked { // its stacks are the explanation
 		return Symptom{Class: Liveness, Kind: deadlockKind, Title: "a node is deadlocked", Why: text}
 	}
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
 	switch kind {
-	case recorded.NotHealed:
+	case recordvalues.NotHealed:
 		return notHealed(text)
-	case recorded.ClientFailed, recorded.NodeFailed, recorded.LoadFailed:
+	case recordvalues.ClientFailed, recordvalues.NodeFailed, recordvalues.LoadFailed:
 		return Symptom{Class: Liveness, Kind: protocolKind, Title: "a node or its client broke the protocol", Why: text}
 	}
 	return crashed(text)

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // judgeOperations adds the symptoms of the operations that did not finish, and takes away those that the operations
@@ -30,7 +30,7 @@ func (o *Outcome) judgeUnfinished(steps *analysis.Input, f *bench.Interval, op *
 	reason, _, _ := strings.Cut(op.Unfinished, "\n")
 	why := fmt.Sprintf("%s stopped at step %d (%s %s): %s", op.Fault, len(op.Steps), last.Action, strings.Join(last.Nodes, " "), reason)
 	// If nines gives up a change of membership, it leaves a node outside the cluster.
-	outside := slices.Contains([]string{recorded.StepRemove, recorded.StepJoin, recorded.StepPromote}, last.Action)
+	outside := slices.Contains([]string{recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepPromote}, last.Action)
 	until := last.End
 	if until >= f.HealFrom { // healing waits for the nodes too
 		until = f.End
@@ -41,7 +41,7 @@ func (o *Outcome) judgeUnfinished(steps *analysis.Input, f *bench.Interval, op *
 	stuck := until-max(calm, last.Start) >= timeout
 	failed := stuck && outside || !op.Expired && (stuck || calm <= last.Start)
 	switch {
-	case last.Action == recorded.StepSwitchover && until < f.HealFrom: // it stopped no node, like a failed transfer-leader
+	case last.Action == recordvalues.StepSwitchover && until < f.HealFrom: // it stopped no node, like a failed transfer-leader
 	case failed && f.Error == "" && !explainedByExit(steps, op):
 		o.Symptoms = slices.Insert(o.Symptoms, 0, notHealed(why))
 	case outside:

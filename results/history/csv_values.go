@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
 )
 
@@ -78,7 +78,7 @@ func (r *row) parseCAS(s *bench.Sample, arg, result []byte) (ok bool) {
 	case len(result) == 0 || bytes.EqualFold(result, []byte("true")):
 		s.Result = s.Expect
 	case bytes.EqualFold(result, []byte("false")):
-		s.Result = recorded.Mismatch
+		s.Result = recordvalues.Mismatch
 	default:
 		s.Result = r.value(result)
 	}

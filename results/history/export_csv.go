@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
 	"nines/internal/measurement/shard"
 	"nines/results"
@@ -101,7 +101,7 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 		}
 	case colResult:
 		switch {
-		case recorded.IsMismatch(s):
+		case recordvalues.IsMismatch(s):
 			return append(b, "false"...)
 		case record != nil && answered:
 			return append(b, quoted(string(h.csvFormatter().micros(nil, record.Txn, record.Reply)))...)

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
@@ -41,7 +41,7 @@ func (h *History) records() (map[uint64]*bench.TxnRecord, error) {
 		switch {
 		case r == nil:
 			return nil, unwritable("transaction %d has no record of its micro-operations", s.Arg)
-		case recorded.IsMismatch(s) && isPoll(r.Txn): // it has no result
+		case recordvalues.IsMismatch(s) && isPoll(r.Txn): // it has no result
 		case s.Outcome == bench.OK && (r.Reply == nil || len(r.Reply.Found) != len(r.Txn.Micros)):
 			return nil, unwritable("the record of transaction %d does not have a result for each micro-operation", s.Arg)
 		}

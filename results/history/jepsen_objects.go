@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/results/history/edn"
 )
 
@@ -117,7 +117,7 @@ func (j *jepsen) parseStepResult(m *bench.Micro, v, found *edn.Value) (r *bench.
 // extraResult returns the :found field: a result that does not fit in the operation's :value. failed
 // means that the operation had no effect, or cannot have had one.
 func (e *ednWriter) extraResult(s *bench.Sample) (found []byte, failed bool) {
-	if recorded.IsMismatch(s) {
+	if recordvalues.IsMismatch(s) {
 		return nil, true
 	}
 	if s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect {

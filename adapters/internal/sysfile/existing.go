@@ -16,8 +16,8 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/refusal"
-	"nines/internal/optional"
 )
 
 // Join returns the client of an existing cluster. It uses only the client section and the leader check,
@@ -37,15 +37,15 @@ func (f *File) Join(settings map[string]string, access wire.Existing) (server.Se
 			return nil, errors.Join(err, s.Close())
 		}
 	}
-	funcs := optional.Of(s)
+	funcs := clientfuncs.Of(s)
 	funcs.Open = nil // it would run the setup steps
 	return existing{funcs, s}, nil
 }
 
 // existing is the client of an existing cluster. It has none of the server's methods that start or change a cluster.
 type existing struct {
-	optional.Funcs // of the server
-	server         *Server
+	clientfuncs.Funcs // of the server
+	server            *Server
 }
 
 // Attach drops a leader check with a whole URL if nodes share a host, because it would send every

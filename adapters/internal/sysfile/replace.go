@@ -10,7 +10,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/chaos"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/internal/base/sleep"
 )
@@ -23,7 +23,7 @@ func (s *Server) Excuse(lacks chaos.Caps) error {
 	if lacks&chaos.CanMember == 0 || s.file.Replace != nil {
 		return nil
 	}
-	return recorded.ErrNoReplaceSection
+	return recordvalues.ErrNoReplaceSection
 }
 
 // StopsBeforeRemoval reports whether a node is stopped before RemoveMember, and not after it.

@@ -14,14 +14,14 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/refusal"
-	"nines/internal/optional"
 )
 
 // A Server is the system that a file describes, for one cluster. It implements [server.Server] and its
 // optional interfaces.
 type Server struct {
-	optional.Funcs // of the client
+	clientfuncs.Funcs // of the client
 
 	file      *File
 	settings  map[string]string
@@ -76,7 +76,7 @@ func (f *File) NewServer(settings map[string]string, secret string, existing *wi
 		return nil, err
 	}
 	return &Server{
-		Funcs: optional.Of(client),
+		Funcs: clientfuncs.Of(client),
 		file:  f, settings: settings, secret: secret, config: config, client: client, vars: make(map[string]string),
 		// The certificates of a cluster that nines starts are self-signed.
 		transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: existing == nil}},

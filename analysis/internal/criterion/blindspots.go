@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 )
@@ -56,7 +56,7 @@ const MixedCosts = "only some of the trials include probes or faults in the cost
 
 // MixesCosts reports whether a metric is a cost per request, and only some of the trials include probes or faults in it.
 func MixesCosts(m metric.Metric, trials []*analysis.Summary) bool {
-	perRequest := m.Group == impact.Cost && m.ID != metric.ServerMemory
+	perRequest := m.Group == flaws.Cost && m.ID != metric.ServerMemory
 	diluted := func(t *analysis.Summary) bool {
 		return record.CostIncludesProbes(&t.Facts) || t.Facts.WorkloadCost == nil && len(t.Episodes) > 0
 	}

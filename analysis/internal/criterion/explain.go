@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
@@ -170,7 +170,7 @@ func (t *Term) needsEveryShard() bool {
 	return t.Metric.NeedsEveryShard() || !t.Numeric() && t.Metric.ID != verdict
 }
 
-func (t *Term) countsFailures() bool { return t.Metric.Group == impact.Errors }
+func (t *Term) countsFailures() bool { return t.Metric.Group == flaws.Errors }
 
 // whyMissing says why a group has no usable sample.
 func whyMissing(g *group, t *Term) string {

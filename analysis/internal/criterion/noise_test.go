@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
@@ -214,7 +214,7 @@ func TestNoiseNeverMakesAThresholdPass(t *testing.T) {
 		v := randomService(r)
 		quiet := v.measure(false, nil, asRun)
 		noisy := v.measure(false, randomStalls(r), asRun)
-		better := quiet.SuccessRatio + impact.Tolerance*(1-quiet.SuccessRatio) // a smaller error leaves a value valid
+		better := quiet.SuccessRatio + flaws.Tolerance*(1-quiet.SuccessRatio) // a smaller error leaves a value valid
 		length := v.down.To - v.down.From
 		for _, text := range []string{
 			fmt.Sprint("write_downtime < ", length), fmt.Sprint("gap_max < ", length), fmt.Sprint("latency_p50 < ", v.latency),

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -76,7 +76,7 @@ type Episode struct {
 	// transfer. That is a result: Evidence describes it, and the episode counts.
 	Failed bool `json:"failed,omitempty"`
 	// Impacts says which metrics of the episode the gates that failed or warned can affect.
-	Impacts []impact.Impact `json:"impacts,omitempty"`
+	Impacts []flaws.Impact `json:"impacts,omitempty"`
 
 	// Targets describes Nodes by the targets that selected them, such as "leader n3, rest n1 n2". It is empty in
 	// older files.

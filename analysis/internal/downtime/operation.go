@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/faultkind"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // An Operation is planned maintenance within an [Episode], such as a rolling restart. Its cost is the sum over
@@ -162,7 +162,7 @@ func (t *trial) includesLeader(nodes []string, at time.Duration) bool {
 // a node that a triggered fault disabled is back. It is NaN if the operation replaced no node.
 func untilFullRedundancy(o *bench.Operation) number.MS {
 	first := slices.IndexFunc(o.Steps, func(s bench.OperationStep) bool {
-		return s.Action == recorded.StepRemove || s.Action == recorded.StepJoin
+		return s.Action == recordvalues.StepRemove || s.Action == recordvalues.StepJoin
 	})
 	if first < 0 {
 		return number.NaN()

@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
@@ -47,28 +47,28 @@ func derived() []Metric {
 	type summary = analysis.Summary
 	return []Metric{
 		{ID: Requests, Unit: Count, Label: "requests", Aggregate: Sum,
-			Group:      impact.Record,
+			Group:      flaws.Record,
 			Definition: "workload requests scheduled in the measured period",
 			Trial:      func(s *summary) Sample { return Of(s.Counts.Due) }},
 		{ID: ErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled, Tables: SpeedTable,
 			HasBoundColumn: true,
-			Group:          impact.Errors,
+			Group:          flaws.Errors,
 			GoBench:        GoUnits{NoFaults: "failed-%"},
 			Definition:     "fraction of the scheduled requests that were rejected, timed out or could not be sent" + whileActive,
 			Trial:          func(s *summary) Sample { return ifLogged(s, errorsOfService(s, &s.Counts)) },
 			Episode:        errorsDuring},
 
 		{ID: BaselineRequests, Unit: Count, Label: "requests", Aggregate: Sum,
-			Group:      impact.Record,
+			Group:      flaws.Record,
 			Definition: "workload requests scheduled" + beforeFaults,
 			Trial:      func(s *summary) Sample { return Of(s.Steady.Response.N) }},
 		{ID: BaselineErrorRate, Unit: Ratio, Better: results.Less, Label: "error rate", Aggregate: Pooled,
-			Group:      impact.Errors,
+			Group:      flaws.Errors,
 			GoBench:    GoUnits{Faults: "baseline-failed-%"},
 			Definition: "fraction of the scheduled requests that failed" + beforeFaults,
 			Trial:      func(s *summary) Sample { return ifLogged(s, Failures(&s.Steady.Response)) }},
 		{ID: BaselineThroughput, Unit: PerSecond, Better: results.More, Label: "throughput",
-			Group:      impact.Throughput,
+			Group:      flaws.Throughput,
 			Details:    []string{"baseline_ops_s"},
 			GoBench:    GoUnits{Faults: "baseline-ops/s"},
 			Definition: "successful requests per second" + beforeFaults,
@@ -79,12 +79,12 @@ func derived() []Metric {
 		writeSLOOutage(),
 		{ID: ConnectDowntime, Unit: Milliseconds, Better: results.Less, Label: "new connections down",
 			Requires:   ExistingCluster,
-			Group:      impact.Downtime,
+			Group:      flaws.Downtime,
 			Definition: "total time in which no node of an existing service served a new connection, in the periods that began while established connections worked",
 			Trial:      connectDowntime},
 		{ID: PartialOutage, Unit: Milliseconds, Better: results.Less, Label: "partial outage",
 			Accumulates: true, HasBoundColumn: true,
-			Group:      impact.SLO,
+			Group:      flaws.SLO,
 			Definition: "time outside full, write and read outages in which at least 10% of the requests failed or missed the deadline; 0 if it totals less than 0.5 s" + untilNext,
 			Trial: func(s *summary) Sample {
 				return partialOutage(s, 0, math.Inf(1)).length().WithUnobserved(s, 0, math.Inf(1))
@@ -95,23 +95,23 @@ func derived() []Metric {
 			}},
 		{ID: PartialOutageShare, Unit: Ratio, Better: results.Less, Label: "requests affected", Aggregate: Pooled, Missing: NotApplicable,
 			During:     PartialOutage,
-			Group:      impact.SLO,
+			Group:      flaws.SLO,
 			Definition: "fraction of the requests that failed or missed the deadline during a partial outage",
 			Trial:      func(s *summary) Sample { return partialOutage(s, 0, math.Inf(1)).share() },
 			Episode:    func(e *Episode) Sample { return partialOutage(e.Trial, float64(e.Start), float64(e.Until)).share() }},
 
 		{ID: EquivalentDowntime, Unit: Milliseconds, Better: results.Less, Label: "equivalent downtime", Tables: WindowTable,
-			Group:      impact.SLO,
+			Group:      flaws.SLO,
 			Definition: "(1 - success ratio) × the measured period: the full outage that would have cost as many requests",
 			Trial:      func(s *summary) Sample { return Of(s.Downtime) }},
 		{ID: Worst60s, Unit: Ratio, Better: results.More, Label: "worst 60 s", Missing: TooFewSamples,
 			Window:     time.Minute,
-			Group:      impact.SLO,
+			Group:      flaws.SLO,
 			Definition: "the lowest success ratio of any 60 s window",
 			Trial:      func(s *summary) Sample { return Of(analysis.Row(s).Worst60s) }},
 		{ID: LagP50, Unit: Milliseconds, Better: results.Less, Label: "p50 send lag",
 			Requires:   RealTime,
-			Group:      impact.Record,
+			Group:      flaws.Record,
 			Definition: "median of how late the load generator sent an operation",
 			Trial: func(s *summary) Sample {
 				if s.Facts.Virtual || !trialkind.Of(&s.Facts).HasScheduledTimes() {
@@ -121,19 +121,19 @@ func derived() []Metric {
 			}},
 		{ID: "service_p999_ms", Unit: Milliseconds, Better: results.Less, Label: "p99.9 service time", Missing: TooFewSamples,
 			IgnoresOmitted: true,
-			Group:          impact.Tail, Quantile: 0.999, Bench: "p999-service-ms",
+			Group:          flaws.Tail, Quantile: 0.999, Bench: "p999-service-ms",
 			Definition: "99.9th percentile of the time " + serviceTime,
 			Trial: func(s *summary) Sample {
 				return Sample{Value: bounded.Exact(float64(s.Service.P999)), Weak: s.Weak("service", 0.999)}
 			}},
 		{ID: "unobserved_ms", Unit: Milliseconds, Better: results.Less, Label: "unobserved time",
 			Requires: Probes,
-			Group:    impact.Record, Bench: "unobserved-ms", Details: []string{"gap_floor_ms"},
+			Group:    flaws.Record, Bench: "unobserved-ms", Details: []string{"gap_floor_ms"},
 			Definition: "further downtime that the time in which the service was not observed may hide",
 			Trial:      func(s *summary) Sample { return ifProbed(s, Of(downtime.UnobservedIn(&s.Gaps, 0, number.Inf()))) }},
 		{ID: "unfinished_outages", Unit: Count, Better: results.Less, Label: "unfinished outages",
 			Requires: Probes,
-			Group:    impact.Record, Bench: "unfinished-outages",
+			Group:    flaws.Record, Bench: "unfinished-outages",
 			Definition: "full outages that had not ended when the measurement did",
 			Trial:      func(s *summary) Sample { return ifProbed(s, Of(downtime.Unfinished(&s.Gaps))) }},
 		{ID: InDoubtTotal, Unit: Milliseconds, Better: results.Less, Label: "total time in doubt", Missing: NotApplicable, Tables: InDoubtTable,
@@ -258,7 +258,7 @@ func connectDowntime(s *analysis.Summary) Sample {
 func kindDowntime(id ID, kind bench.Kind, stream Stream, ofEpisode func(*Episode) analysis.Stretches) Metric {
 	return Metric{ID: id, Unit: Milliseconds, Better: results.Less, Label: kind.String() + " downtime",
 		Stream: stream, Statistic: TotalLength,
-		Group:      impact.Downtime,
+		Group:      flaws.Downtime,
 		Details:    []string{kind.String() + "_gap_total_ms", kind.String() + "_gap_total_upper_ms"},
 		Definition: "total time in which no " + kind.String() + " succeeded on any node" + untilNext,
 		Trial: func(s *analysis.Summary) Sample {
@@ -289,7 +289,7 @@ func lostWrites() Metric {
 	return Metric{
 		ID: LostWrites, Unit: Count, Better: results.Less, Label: "lost writes", Aggregate: Sum, Safety: true,
 		Requires: UniqueWrites, HasBoundColumn: true,
-		Group:      impact.Record,
+		Group:      flaws.Record,
 		GoBench:    GoUnits{Faults: "lost-writes/op"},
 		Definition: "acknowledged writes that were missing at the end or on a new leader (data loss); counted only if probes write each key once, or an imported history has final reads",
 		Trial:      func(s *analysis.Summary) Sample { return lost(s.Writes) },

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/speed"
 	"nines/results"
 )
@@ -133,16 +133,16 @@ func (p percentile) among(all *analysis.Quantiles) *analysis.Quantiles {
 }
 
 // groupOfQuantile returns the group of the nearest percentile that is at least as sensitive.
-func groupOfQuantile(q float64) impact.MetricGroup {
+func groupOfQuantile(q float64) flaws.MetricGroup {
 	switch {
 	case q <= 0.5:
-		return impact.P50
+		return flaws.P50
 	case q <= 0.9:
-		return impact.P90
+		return flaws.P90
 	case q <= 0.99:
-		return impact.P99
+		return flaws.P99
 	}
-	return impact.Tail
+	return flaws.Tail
 }
 
 // Latency is a percentile of the successful requests: q is 0.5, 0.9, 0.95, 0.99, 0.999 or 1.

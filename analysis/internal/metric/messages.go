@@ -2,7 +2,7 @@ package metric
 
 import (
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/results"
 )
 
@@ -77,7 +77,7 @@ func messages() []Metric {
 	}
 	count := func(id ID, label, definition string, read func(*analysis.Messages) int) Metric {
 		declared := Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
-		declared.Group = impact.Record
+		declared.Group = flaws.Record
 		declared.Safety = true
 		return of(declared, func(m *analysis.Messages) Sample { return Of(read(m)) })
 	}
@@ -105,7 +105,7 @@ func messages() []Metric {
 		endToEnd(EndToEndP99, "p99 end to end", 0.99, "99th percentile of the"),
 		endToEnd(EndToEndMax, "max end to end", 1, "longest"),
 		of(Metric{
-			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: impact.Duration, Tables: MessageFaultTable,
+			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: flaws.Duration, Tables: MessageFaultTable,
 			Definition: "time from the end of the delivery outage, or from the start of the fault if there was none, until every earlier message had been delivered",
 		}, func(m *analysis.Messages) Sample { return Of(m.Backlog) }),
 	}

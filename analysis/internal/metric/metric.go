@@ -18,7 +18,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/validity"
 	"nines/internal/base/suggest"
 	"nines/results"
@@ -44,8 +44,8 @@ type Metric struct {
 	Stream    Stream
 	Statistic Statistic
 
-	Group  impact.MetricGroup // decides which validity checks can affect it; by default, all
-	Tables Table              // the tables of the report that show it
+	Group  flaws.MetricGroup // decides which validity checks can affect it; by default, all
+	Tables Table             // the tables of the report that show it
 
 	Details []string // columns of [results.Row] that qualify the metric, and share its validity
 	Bench   string   // its unit in bench.txt, if [analysis.BenchLines] has it too
@@ -171,7 +171,7 @@ func (m Metric) WithheldIn(f *results.Facts) bool { return validity.Withholds(f,
 
 // ChecksAffecting is like [analysis.Summary.ChecksAffecting], but goes by the declared group.
 func (m Metric) ChecksAffecting(s *analysis.Summary, episode *analysis.Episode, value float64) []*analysis.Gate {
-	checks := validity.Affecting(&s.Facts, s.Gates, m.impactsIn(s, episode), cmp.Or(m.Group, impact.All), value)
+	checks := validity.Affecting(&s.Facts, s.Gates, m.impactsIn(s, episode), cmp.Or(m.Group, flaws.All), value)
 	if m.ID == AbortRate { // aborts distort the other rates of errors, but not their own
 		return slices.DeleteFunc(checks, func(g *analysis.Gate) bool { return g.Name == validity.AbortsCheck })
 	}
@@ -179,7 +179,7 @@ func (m Metric) ChecksAffecting(s *analysis.Summary, episode *analysis.Episode, 
 }
 
 // impactsIn returns the impacts on the period that a sample covers.
-func (m Metric) impactsIn(s *analysis.Summary, episode *analysis.Episode) []impact.Impact {
+func (m Metric) impactsIn(s *analysis.Summary, episode *analysis.Episode) []flaws.Impact {
 	switch {
 	case episode != nil:
 		return episode.Impacts
@@ -218,7 +218,7 @@ func (m Metric) unless(absent func(*analysis.Summary) bool) Metric {
 var catalog = sync.OnceValue(func() []Metric {
 	all := slices.Concat(columns(), derived(), latencies(), duringFaults(), messages(), transactions(), operations(), measures())
 	for i, m := range all {
-		m.Group = cmp.Or(m.Group, impact.All)
+		m.Group = cmp.Or(m.Group, flaws.All)
 		all[i] = m.overShards().overOperations().withholding()
 	}
 	return append(all, availabilities(all)...)

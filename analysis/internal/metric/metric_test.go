@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/results"
 )
 
@@ -111,7 +111,7 @@ func TestPartialOutage(t *testing.T) {
 func TestDeclaredGroupDecidesWhichChecksAffectAMetric(t *testing.T) {
 	s := &analysis.Summary{
 		Gates:   []analysis.Gate{{Name: "late", Scoped: true}},
-		Impacts: []analysis.Impact{{Checks: []string{"late"}, Metrics: impact.Errors}},
+		Impacts: []analysis.Impact{{Checks: []string{"late"}, Metrics: flaws.Errors}},
 	}
 	for id, want := range map[ID]int{AbortRate: 1, ErrorRate: 1, Commits: 0, LatencyP99: 0, BaselineErrorRate: 0} {
 		if got := id.Metric().ChecksAffecting(s, nil, 0.5); len(got) != want {

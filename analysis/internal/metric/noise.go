@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/validity"
 	"nines/results"
@@ -19,7 +19,7 @@ import (
 type Noise struct {
 	Checks []string // the validity checks that found it
 
-	group    impact.MetricGroup
+	group    flaws.MetricGroup
 	time     float64 // by which the sample can look worse, in ms
 	fraction float64 // the same as a part of the sample; 1 if it is unknown
 	unseen   float64 // time in which the service may have been down without being seen, in ms
@@ -29,7 +29,7 @@ type Noise struct {
 
 // NoiseIn returns the noise for which a value is invalid. It returns nil if the value is valid, or has another flaw.
 func (m Metric) NoiseIn(s *analysis.Summary, episode *analysis.Episode, value float64) *Noise {
-	n := Noise{group: cmp.Or(m.Group, impact.All), period: 1000 * s.Facts.Duration.Seconds(), requests: float64(s.Counts.Due)}
+	n := Noise{group: cmp.Or(m.Group, flaws.All), period: 1000 * s.Facts.Duration.Seconds(), requests: float64(s.Counts.Due)}
 	for _, g := range m.ChecksAffecting(s, episode, value) {
 		if !validity.Invalidates(g, &s.Facts) {
 			continue
@@ -54,9 +54,9 @@ func (m Metric) NoiseIn(s *analysis.Summary, episode *analysis.Episode, value fl
 		}
 	}
 	switch {
-	case n.group == impact.All, n.group == impact.Recovery, n.group == impact.SLO && m.ID != SuccessRatio:
+	case n.group == flaws.All, n.group == flaws.Recovery, n.group == flaws.SLO && m.ID != SuccessRatio:
 		n.fraction = 1 // a few late requests can be all of a worst window or of a recovery time
-	case slices.Contains(impact.LatencyGroups(), n.group) && s.Lag.Max > 0:
+	case slices.Contains(flaws.LatencyGroups(), n.group) && s.Lag.Max > 0:
 		n.time += float64(s.Lag.Max) // punctual requests queue behind the late ones
 		if m.ID.OfBaseline() {
 			n.time += outagesAfterBaseline(s)
@@ -116,15 +116,15 @@ func (n *Noise) Widen(m Metric, x Sample) bounded.Value {
 // hiddenIn returns by how much the true value can be worse than the bounds of a sample.
 func (n *Noise) hiddenIn(m Metric, x Sample) float64 {
 	switch {
-	case n.group == impact.All, n.group == impact.OutageCount, slices.Contains(impact.LatencyGroups(), n.group):
+	case n.group == flaws.All, n.group == flaws.OutageCount, slices.Contains(flaws.LatencyGroups(), n.group):
 		return 0 // a latency counts from the due time, and a count of outages includes the unobserved gaps
 	case m.Stream.BothKinds() == AllProbesInSLO:
 		return n.unseen // a probe that a stall delayed until after an outage can still meet a long deadline
-	case slices.Contains(impact.OutageGroups(), n.group) && x.Lower < x.Upper:
+	case slices.Contains(flaws.OutageGroups(), n.group) && x.Lower < x.Upper:
 		return 0 // the bounds already reach from one observed success to the next
-	case n.group == impact.Cost && n.unseen >= n.period:
+	case n.group == flaws.Cost && n.unseen >= n.period:
 		return math.Inf(1)
-	case n.group == impact.Cost: // the requests of a burst may have shared their cost
+	case n.group == flaws.Cost: // the requests of a burst may have shared their cost
 		return x.Upper * n.unseen / (n.period - n.unseen)
 	}
 	return n.costOf(n.unseen, m.Unit, x)
@@ -137,7 +137,7 @@ func (n *Noise) costOf(ms float64, unit Unit, x Sample) float64 {
 	}
 	share := ms / n.period
 	switch {
-	case unit == Ratio && x.Base > 0 && slices.Contains(impact.WorkloadGroups(), n.group):
+	case unit == Ratio && x.Base > 0 && slices.Contains(flaws.WorkloadGroups(), n.group):
 		return share * n.requests / x.Base
 	case unit == Ratio:
 		return share
@@ -152,7 +152,7 @@ const Omitted = "omitted"
 
 // SuffersFromOmission reports whether the metric looks better if fewer requests are sent while the service stalls.
 func (m Metric) SuffersFromOmission() bool {
-	return m.Group == impact.Errors || m.Group == impact.SLO || slices.Contains(impact.LatencyGroups(), m.Group)
+	return m.Group == flaws.Errors || m.Group == flaws.SLO || slices.Contains(flaws.LatencyGroups(), m.Group)
 }
 
 // WithOmitted returns a sample whose bounds include the value that a steady load would have measured.

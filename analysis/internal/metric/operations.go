@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/results"
 )
 
@@ -25,7 +25,7 @@ func operations() []Metric {
 			Unit:           Count,
 			Better:         results.Less,
 			Label:          "failed requests",
-			Group:          impact.Errors,
+			Group:          flaws.Errors,
 			Definition:     "scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
 			Trial:          func(s *analysis.Summary) Sample { return failedRequests(s, &s.Counts) },
 			Episode: func(e *Episode) Sample {
@@ -40,7 +40,7 @@ func operations() []Metric {
 			Unit:       Milliseconds,
 			Better:     results.Less,
 			Label:      "operation duration",
-			Group:      impact.Duration,
+			Group:      flaws.Duration,
 			Missing:    NotApplicable,
 			Definition: "time from the first step of a rolling restart or a replacement to the end of its last step, summed if a fault has several",
 			Episode:    operationDuration,
@@ -51,7 +51,7 @@ func operations() []Metric {
 			Unit:       Milliseconds,
 			Better:     results.Less,
 			Label:      "full redundancy after",
-			Group:      impact.Duration,
+			Group:      flaws.Duration,
 			Missing:    NotApplicable,
 			Definition: "time from the removal of a node until its replacement had caught up and was a full member; the longest if a fault has several replacements",
 			Episode:    fullRedundancy,
@@ -107,7 +107,7 @@ func fullRedundancy(e *Episode) Sample {
 // operation, and the remaining steps could have raised it.
 func (m Metric) overOperations() Metric {
 	read := m.Episode
-	accumulates := m.Group == impact.Downtime || m.CountsDamage() || m.Accumulates
+	accumulates := m.Group == flaws.Downtime || m.CountsDamage() || m.Accumulates
 	if read == nil || !accumulates {
 		return m
 	}

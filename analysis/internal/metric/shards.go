@@ -7,7 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/bench"
 	"nines/internal/measurement/shard"
 )
@@ -19,7 +19,7 @@ func (m Metric) ofEachShard() bool { return m.Statistic != Indirect && m.Needs(P
 // The other metrics describe the requests that were sent, or the endpoints.
 func (m Metric) NeedsEveryShard() bool {
 	describesEndpoints := m.Needs(ExistingCluster)
-	return slices.Contains(impact.OutageGroups(), m.Group) && !m.Safety && !describesEndpoints
+	return slices.Contains(flaws.OutageGroups(), m.Group) && !m.Safety && !describesEndpoints
 }
 
 // Shards returns a summary for each shard of a trial, in which the outages are those of that shard alone. A system

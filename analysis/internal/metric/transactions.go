@@ -2,7 +2,7 @@ package metric
 
 import (
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/bench"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
@@ -36,7 +36,7 @@ func transactions() []Metric {
 			Better:     results.Less,
 			Label:      label,
 			Aggregate:  Pooled,
-			Group:      impact.Errors,
+			Group:      flaws.Errors,
 			Tables:     TransactionTable,
 			Definition: "fraction of the scheduled transactions that " + definition + "; for a fault, while it was active",
 			Trial:      func(s *analysis.Summary) Sample { return read(s, &s.Counts) },
@@ -59,7 +59,7 @@ func commits() Metric {
 		Unit:       PerSecond,
 		Better:     results.More,
 		Label:      "commits",
-		Group:      impact.Throughput,
+		Group:      flaws.Throughput,
 		Tables:     TransactionTable,
 		Definition: "committed transactions per second over the measured period, including those that only read",
 		Trial: func(s *analysis.Summary) Sample {

@@ -4,7 +4,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/bench"
 	"nines/results"
@@ -21,7 +21,7 @@ func writeSLOOutage() Metric {
 		Unit:       Milliseconds,
 		Better:     results.Less,
 		Label:      "write SLO outage",
-		Group:      impact.Downtime,
+		Group:      flaws.Downtime,
 		Definition: "total time in which no write probe succeeded within the deadline on any node" + untilNext,
 		Trial:      func(s *analysis.Summary) Sample { return OutageTime(writeSLOOutages(s)) },
 		Episode: func(e *Episode) Sample {

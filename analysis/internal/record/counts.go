@@ -5,7 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/abandoned"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // Counts counts operations by outcome. Due is the total. Good is the part of OK that met the deadline.
@@ -30,9 +30,9 @@ func (c *Counts) countReason(s *bench.Sample) {
 		return
 	}
 	switch s.Result {
-	case recorded.TxnAborted:
+	case recordvalues.TxnAborted:
 		c.Aborted++
-	case recorded.TxnRefused, abandoned.Result:
+	case recordvalues.TxnRefused, abandoned.Result:
 		c.Refused++
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/internal/base/quorum"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
@@ -15,9 +15,9 @@ import (
 // only place that infers them from a message or a name. The texts are those of the releases, so they must not change.
 func completeOlderFacts(f *results.Facts) {
 	if f.FailureKind == "" && strings.Contains(f.Failure, "the client has failed") {
-		f.FailureKind = recorded.ClientFailed
+		f.FailureKind = recordvalues.ClientFailed
 	}
-	if design := &f.Guarantees.Design; *design == (recorded.Design{}) {
+	if design := &f.Guarantees.Design; *design == (recordvalues.Design{}) {
 		design.Synchronous = f.Adapter == "3pc"
 		design.ScenarioTiming = f.Adapter == "etcd"
 	}

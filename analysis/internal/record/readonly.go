@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 )
 
@@ -18,7 +18,7 @@ func ChangesNothing(s *bench.Sample) bool {
 	case bench.CAS:
 		return s.Outcome == bench.OK && s.Result != s.Expect
 	case bench.Transact:
-		return s.Result == readOnlyResult || recorded.IsMismatch(s)
+		return s.Result == readOnlyResult || recordvalues.IsMismatch(s)
 	}
 	return s.Kind == bench.Read
 }
@@ -44,7 +44,7 @@ func markReadOnly(in Input) Input {
 	}
 	in.Samples = slices.Clone(in.Samples)
 	for i := range in.Samples {
-		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] && !recorded.IsMismatch(s) {
+		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] && !recordvalues.IsMismatch(s) {
 			s.Result = readOnlyResult
 		}
 	}

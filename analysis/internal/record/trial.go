@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
@@ -57,7 +57,7 @@ func wasAway(f *results.Facts, at time.Duration) bool {
 // requests then say nothing about the system, so the trial has no downtime, availability or recovery
 // metrics.
 func (t *Trial) ClientFailed() bool {
-	return t.Facts.FailureKind == recorded.ClientFailed || t.Facts.FailureKind == recorded.Unsupported
+	return t.Facts.FailureKind == recordvalues.ClientFailed || t.Facts.FailureKind == recordvalues.Unsupported
 }
 
 // ClosedLoop is the value of Facts.Arrivals for a closed loop.
@@ -81,7 +81,7 @@ func UsesTraffic(f *results.Facts) bool {
 
 // FoundValue reports whether s is a read or a compare-and-swap that returned the value of its key.
 func FoundValue(s *bench.Sample) bool {
-	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !recorded.IsMismatch(s)
+	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !recordvalues.IsMismatch(s)
 }
 
 // MayHaveWritten reports whether s is a write or a compare-and-swap that took effect, or may have.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/errorcount"
@@ -139,7 +139,7 @@ func noOpNotes(run *view.Run, systems []*view.System) (all []Message) {
 		var trials []*analysis.Summary
 		var names []string
 		for _, s := range systems {
-			if part, whole := n.in(s.Trials); float64(part) > impact.Tolerance*float64(whole) {
+			if part, whole := n.in(s.Trials); float64(part) > flaws.Tolerance*float64(whole) {
 				trials = append(trials, s.Trials...)
 				names = append(names, s.Name)
 			}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/measurement/trialkind"
@@ -187,7 +187,7 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 		}
 	}
 	afterDowntimes := 1
-	for afterDowntimes < len(shown) && shown[afterDowntimes].Group == impact.Downtime {
+	for afterDowntimes < len(shown) && shown[afterDowntimes].Group == flaws.Downtime {
 		afterDowntimes++
 	}
 	requests := []metric.Metric{goodRequests(), metric.LatencyP99.Metric()}

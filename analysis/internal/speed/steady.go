@@ -6,7 +6,7 @@ import (
 	"sort"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
@@ -35,7 +35,7 @@ type Steady struct {
 	P99 number.Range `json:"p99_ms"`
 
 	// Impacts says which baseline metrics the validity checks that failed or warned can affect.
-	Impacts []impact.Impact `json:"impacts,omitempty"`
+	Impacts []flaws.Impact `json:"impacts,omitempty"`
 }
 
 const (
@@ -84,31 +84,31 @@ func (t *trial) steady() Steady {
 func (t *trial) halvesDiffer(until time.Duration) bool {
 	first := record.Period{From: 0, To: until / 2}
 	second := record.Period{From: until / 2, To: until}
-	return slices.ContainsFunc(Differences(t.Load, first, second), func(g impact.MetricGroup) bool { return g != impact.Tail })
+	return slices.ContainsFunc(Differences(t.Load, first, second), func(g flaws.MetricGroup) bool { return g != flaws.Tail })
 }
 
 // Differences returns the groups of throughput and latency metrics whose values in one period differ from
-// those in a reference period by more than [impact.Tolerance].
-func Differences(t *record.Load, period, reference record.Period) (groups []impact.MetricGroup) {
+// those in a reference period by more than [flaws.Tolerance].
+func Differences(t *record.Load, period, reference record.Period) (groups []flaws.MetricGroup) {
 	measure := func(s record.Period) (Quantiles, float64) {
 		ops := t.DueIn(s.From, t.UnaffectedUntil(s.To))
 		return QuantilesOf(responses(ops)), number.Ratio(float64(t.Done.Count(s.From, s.To)), (s.To - s.From).Seconds())
 	}
-	compare := func(g impact.MetricGroup, got, want float64) {
-		if (got > want*(1+impact.Tolerance) || got < want*(1-impact.Tolerance)) && !slices.Contains(groups, g) {
+	compare := func(g flaws.MetricGroup, got, want float64) {
+		if (got > want*(1+flaws.Tolerance) || got < want*(1-flaws.Tolerance)) && !slices.Contains(groups, g) {
 			groups = append(groups, g)
 		}
 	}
 	compareLatency := func(got, want *Quantiles) {
-		compare(impact.P50, float64(got.P50), float64(want.P50))
-		compare(impact.P90, float64(got.P90), float64(want.P90))
-		compare(impact.P99, float64(got.P99), float64(want.P99))
-		compare(impact.Tail, float64(got.P999), float64(want.P999))
-		compare(impact.Tail, float64(got.Max), float64(want.Max))
+		compare(flaws.P50, float64(got.P50), float64(want.P50))
+		compare(flaws.P90, float64(got.P90), float64(want.P90))
+		compare(flaws.P99, float64(got.P99), float64(want.P99))
+		compare(flaws.Tail, float64(got.P999), float64(want.P999))
+		compare(flaws.Tail, float64(got.Max), float64(want.Max))
 	}
 	got, gotRate := measure(period)
 	want, wantRate := measure(reference)
-	compare(impact.Throughput, gotRate, wantRate)
+	compare(flaws.Throughput, gotRate, wantRate)
 	compareLatency(&got, &want)
 	compareLatency(OfSuccessful(&got), OfSuccessful(&want))
 	return groups

@@ -3,7 +3,7 @@ package validity
 import (
 	"fmt"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/bench"
 )
@@ -33,5 +33,5 @@ func (t *trial) checkAborts(c *checklist) {
 	c.add(warning(AbortsCheck, false,
 		fmt.Sprintf("With no fault active, %d of %d requests were aborted transactions. They count as failed in error rates and partial outages.", aborted, before.Len()),
 		"Transactions abort when they conflict. That helps to test isolation. To measure availability, use more keys or a lower rate."),
-		always(impact.Errors, impact.SLO, impact.Recovery))
+		always(flaws.Errors, flaws.SLO, flaws.Recovery))
 }

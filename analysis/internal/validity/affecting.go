@@ -3,20 +3,20 @@ package validity
 import (
 	"slices"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
 // Affecting returns the checks that failed or warned and could have changed one value of a metric in the given group.
 // impacts are those of the period that the value covers.
-func Affecting(f *results.Facts, gates []Gate, impacts []impact.Impact, group impact.MetricGroup, value float64) (checks []*Gate) {
+func Affecting(f *results.Facts, gates []Gate, impacts []flaws.Impact, group flaws.MetricGroup, value float64) (checks []*Gate) {
 	for i := range gates {
 		g := &gates[i]
 		// A metric without a group errs on the side of a warning, unless that warning would invalidate it.
-		ungrouped := group == impact.All && !(g.Warn && WarningInvalidates(g.Name, f))
-		affects := func(x impact.Impact) bool {
-			applies := x.Metrics == impact.All || ungrouped || x.Metrics == group && impact.Changes(&x, value)
+		ungrouped := group == flaws.All && !(g.Warn && WarningInvalidates(g.Name, f))
+		affects := func(x flaws.Impact) bool {
+			applies := x.Metrics == flaws.All || ungrouped || x.Metrics == group && flaws.Changes(&x, value)
 			return applies && slices.Contains(x.Checks, g.Name)
 		}
 		if failedOrWarned(g) && (!g.Scoped || slices.ContainsFunc(impacts, affects)) {
@@ -34,18 +34,18 @@ func WarningInvalidates(name string, f *results.Facts) bool {
 
 // Withholds reports whether the metrics of a group must not be shown or compared, because they are latencies and
 // the trial shared the machine with others.
-func Withholds(f *results.Facts, group impact.MetricGroup) bool {
-	return f.Shared != nil && slices.Contains(impact.LatencyGroups(), group)
+func Withholds(f *results.Facts, group flaws.MetricGroup) bool {
+	return f.Shared != nil && slices.Contains(flaws.LatencyGroups(), group)
 }
 
 // IsNoise reports whether a check found a disturbance whose effect on a group of metrics has bounds: a stall, a busy
 // machine, or requests that were already slow before the fault. After any other flaw, nothing is known of the true value.
-func IsNoise(g *Gate, group impact.MetricGroup) bool {
+func IsNoise(g *Gate, group flaws.MetricGroup) bool {
 	switch g.Name {
 	case GateLag, GateLagInLatency, GateProbes, GateBusy, GatePauses, GateNoise, GateArrivals:
 		return g.Scoped
 	case GateBaseline:
-		return g.Scoped && group != impact.Recovery // a poor baseline is too easy to recover to
+		return g.Scoped && group != flaws.Recovery // a poor baseline is too easy to recover to
 	}
 	return false
 }

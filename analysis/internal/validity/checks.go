@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -160,11 +160,11 @@ func (t *trial) sensitivity(s *Measured) (Gate, scope) {
 	g := warning(GateThreshold, floor <= bound,
 		fmt.Sprintf("Outages shorter than %s cannot be told from the ordinary pauses. The threshold is %s.", humanize.Millis(floor), humanize.Millis(bound)),
 		t.relieveMachine())
-	return g, func(p *metricPeriod) []impact.Impact {
+	return g, func(p *metricPeriod) []flaws.Impact {
 		if p.kind == beforeFaults {
-			return impact.Unbounded(impact.P99, impact.Tail)
+			return flaws.Unbounded(flaws.P99, flaws.Tail)
 		}
-		return append(impact.Hiding(impact.ByTime(floor, impact.Downtime, impact.Duration)), impact.Unbounded(impact.OutageCount)...)
+		return append(flaws.Hiding(flaws.ByTime(floor, flaws.Downtime, flaws.Duration)), flaws.Unbounded(flaws.OutageCount)...)
 	}
 }
 

@@ -1,6 +1,6 @@
 package validity
 
-import "nines/analysis/internal/impact"
+import "nines/analysis/internal/flaws"
 
 // The validity checks of an existing service. nines did not start it, so a change in its latency is a
 // result. A watch also has no warm-up, fault schedule or scenario.
@@ -43,10 +43,10 @@ func watchBaseline(g Gate) (Gate, scope) {
 	if g = warned(g); g.Warn {
 		g.Do = "Goodput recovery is measured against the time before the first annotation. To measure it, annotate after the service has been healthy for a second."
 	}
-	return g, func(p *metricPeriod) []impact.Impact {
+	return g, func(p *metricPeriod) []flaws.Impact {
 		if p.kind != duringEpisode {
 			return nil
 		}
-		return impact.Unbounded(impact.Recovery)
+		return flaws.Unbounded(flaws.Recovery)
 	}
 }

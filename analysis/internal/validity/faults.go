@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/bench"
 )
@@ -82,12 +82,12 @@ func (t *trial) injections(name string, own, peers []int) (Gate, scope) {
 	if missing <= 0.5 {
 		g = warned(g)
 	}
-	return g, func(p *metricPeriod) []impact.Impact {
+	return g, func(p *metricPeriod) []flaws.Impact {
 		switch {
 		case p.kind == wholeTrial: // the trial had fewer effective faults than the scenario specifies
-			return impact.Hiding(impact.ByFraction(missing, append(append(impact.WorkloadGroups(), impact.OutageGroups()...), impact.Record)...))
+			return flaws.Hiding(flaws.ByFraction(missing, append(append(flaws.WorkloadGroups(), flaws.OutageGroups()...), flaws.Record)...))
 		case p.kind == duringEpisode && slices.Contains(void, p.episode):
-			return impact.Unbounded(impact.All)
+			return flaws.Unbounded(flaws.All)
 		}
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -22,7 +22,7 @@ func (t *trial) checkHealth(c *checklist) {
 	deadline := t.usableDeadline(before, c.measured)
 	c.add(t.baselineHealth(deadline))
 	if deadline > t.Facts.Deadline {
-		c.add(t.shortDeadline(before, deadline), always(impact.SLO, impact.Recovery))
+		c.add(t.shortDeadline(before, deadline), always(flaws.SLO, flaws.Recovery))
 	}
 	t.checkHealthBefore(c, deadline)
 }
@@ -83,12 +83,12 @@ func (t *trial) baselineHealth(deadline time.Duration) (Gate, scope) {
 	if !t.Kind().KnowsFaults() {
 		return watchBaseline(g)
 	}
-	return g, func(p *metricPeriod) []impact.Impact {
+	return g, func(p *metricPeriod) []flaws.Impact {
 		switch {
 		case p.kind == beforeFaults:
-			return impact.Unbounded(impact.WorkloadGroups()...)
+			return flaws.Unbounded(flaws.WorkloadGroups()...)
 		case healthy:
-			return impact.Unbounded(impact.Recovery)
+			return flaws.Unbounded(flaws.Recovery)
 		}
 		return t.unhealthy(before, deadline, p)
 	}
@@ -126,12 +126,12 @@ func (t *trial) checkHealthBefore(c *checklist, deadline time.Duration) {
 			saw += " Replication to " + strings.Join(f.Behind, ", ") + " had not caught up."
 		}
 		g := warning(HealthGate(f.Index), !behind && (unmeasured || n.Due > 0 && float64(n.Good) >= healthyRatio*float64(n.Due)), saw, do)
-		c.add(g, func(p *metricPeriod) []impact.Impact {
+		c.add(g, func(p *metricPeriod) []flaws.Impact {
 			switch {
 			case p.kind != duringEpisode || p.episode != f.Index:
 				return nil
 			case behind:
-				return impact.Unbounded(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
+				return flaws.Unbounded(append(flaws.WorkloadGroups(), flaws.OutageGroups()...)...)
 			}
 			return t.unhealthy(ops, deadline, p)
 		})
@@ -151,12 +151,12 @@ func HealthGate(episode int) string { return fmt.Sprintf("health before fault %d
 
 // unhealthy estimates how failures that began before a period affect it. It assumes that they continued
 // at the rate seen in the given requests.
-func (t *trial) unhealthy(before record.Ops, deadline time.Duration, p *metricPeriod) []impact.Impact {
+func (t *trial) unhealthy(before record.Ops, deadline time.Duration, p *metricPeriod) []flaws.Impact {
 	was := record.CountsOf(before, deadline)
 	failedBefore := float64(was.Due - was.OK)
 	notGoodBefore := float64(was.Due - was.Good)
 	if was.Due == 0 {
-		return impact.Unbounded(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
+		return flaws.Unbounded(append(flaws.WorkloadGroups(), flaws.OutageGroups()...)...)
 	}
 	if notGoodBefore == 0 {
 		return nil
@@ -164,9 +164,9 @@ func (t *trial) unhealthy(before record.Ops, deadline time.Duration, p *metricPe
 	now, failed, notGood := t.outcomes(p.load)
 	scale, bad := float64(now.Due)/float64(was.Due), notGoodBefore/float64(was.Due)
 	return slices.Concat(
-		impact.Unbounded(impact.P90, impact.P99, impact.Tail, impact.Recovery, impact.OutageCount),
-		impact.ByFraction(bad, impact.P50, impact.Throughput, impact.Cost),
-		impact.ByFraction(number.Ratio(scale*failedBefore, failed), impact.Errors),
-		impact.ByFraction(number.Ratio(scale*notGoodBefore, notGood), impact.SLO),
-		impact.ByTime(number.MS(bad)*p.length(), impact.Downtime, impact.Duration))
+		flaws.Unbounded(flaws.P90, flaws.P99, flaws.Tail, flaws.Recovery, flaws.OutageCount),
+		flaws.ByFraction(bad, flaws.P50, flaws.Throughput, flaws.Cost),
+		flaws.ByFraction(number.Ratio(scale*failedBefore, failed), flaws.Errors),
+		flaws.ByFraction(number.Ratio(scale*notGoodBefore, notGood), flaws.SLO),
+		flaws.ByTime(number.MS(bad)*p.length(), flaws.Downtime, flaws.Duration))
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
 	"nines/results"
@@ -34,23 +34,23 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	}
 	switch {
 	case s.Gaps.Measured && record.UsesTraffic(&t.Facts):
-		c.add(t.observation(s), always(impact.OutageGroups()...))
+		c.add(t.observation(s), always(flaws.OutageGroups()...))
 	case s.Gaps.Measured:
 		c.add(warned(t.prober(s)), late.outages)
 		if len(s.Gaps.Unobserved) > 0 {
-			c.add(t.observation(s), always(impact.OutageGroups()...))
+			c.add(t.observation(s), always(flaws.OutageGroups()...))
 		}
 	}
 	if t.Facts.OmitsFailures() {
-		c.add(endOfLog(t.Facts.Elsewhere.Log), always(impact.OutageGroups()...))
+		c.add(endOfLog(t.Facts.Elsewhere.Log), always(flaws.OutageGroups()...))
 	}
 	if t.Kind().HasTimes() {
 		t.checkOmission(c)
 	}
 	if t.Thinned != nil {
-		c.add(samplingGate(t.Thinned), always(append(impact.LatencyGroups(), impact.Recovery)...))
+		c.add(samplingGate(t.Thinned), always(append(flaws.LatencyGroups(), flaws.Recovery)...))
 	}
-	c.add(warned(enough(s)), always(impact.P99, impact.Tail))
+	c.add(warned(enough(s)), always(flaws.P99, flaws.Tail))
 	c.add(independents(s))
 	if len(t.Spans) > 0 {
 		healthy, unhealthy := t.baselineHealth(t.Facts.Deadline)

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -30,7 +30,7 @@ func (t *trial) lagInLatency(c *checklist) (g Gate, affects scope, ok bool) {
 	if t.Facts.Virtual || t.Facts.Arrivals == record.ClosedLoop || t.Facts.Shared != nil { // no latency that includes lag is reported
 		return Gate{}, nil, false
 	}
-	impacts, saw := map[periodKind][]impact.Impact{}, ""
+	impacts, saw := map[periodKind][]flaws.Impact{}, ""
 	for i := range c.periods {
 		p := &c.periods[i]
 		latency, when := speed.OfSuccessful(&c.measured.Response), ""
@@ -47,25 +47,25 @@ func (t *trial) lagInLatency(c *checklist) (g Gate, affects scope, ok bool) {
 		}
 		for _, q := range []struct {
 			name                string
-			group               impact.MetricGroup
+			group               flaws.MetricGroup
 			lag, latency, least number.MS
 		}{
-			{"p99", impact.P99, lag.P99, latency.P99, materialLag},
-			{"p50", impact.P50, lag.P50, latency.P50, materialLag},
-			{"p90", impact.P90, lag.P90, latency.P90, materialLag},
-			{"maximum", impact.Tail, lag.Max, latency.Max, tailLeast},
+			{"p99", flaws.P99, lag.P99, latency.P99, materialLag},
+			{"p50", flaws.P50, lag.P50, latency.P50, materialLag},
+			{"p90", flaws.P90, lag.P90, latency.P90, materialLag},
+			{"maximum", flaws.Tail, lag.Max, latency.Max, tailLeast},
 		} {
-			if !(q.lag > q.least && q.lag > impact.Tolerance*q.latency) { // the negated form also catches a missing percentile
+			if !(q.lag > q.least && q.lag > flaws.Tolerance*q.latency) { // the negated form also catches a missing percentile
 				continue
 			}
-			impacts[p.kind] = slices.Concat(impacts[p.kind], impact.ByTime(q.lag, q.group))
+			impacts[p.kind] = slices.Concat(impacts[p.kind], flaws.ByTime(q.lag, q.group))
 			if saw == "" {
 				saw = fmt.Sprintf("The %s latency%s is %s, but it includes the delay with which nines itself sent the requests, whose %[1]s is %[4]s.",
 					q.name, when, humanize.Millis(q.latency), humanize.Millis(q.lag))
 			}
 		}
 	}
-	return warning(GateLagInLatency, false, saw, t.relieveMachine()), func(p *metricPeriod) []impact.Impact { return impacts[p.kind] }, saw != ""
+	return warning(GateLagInLatency, false, saw, t.relieveMachine()), func(p *metricPeriod) []flaws.Impact { return impacts[p.kind] }, saw != ""
 }
 
 // checkLagInLatency adds the checks that compare the send lag with the latency that includes it. If the
@@ -84,7 +84,7 @@ func (t *trial) checkLagInLatency(c *checklist, punctual bool, late *lateness) {
 
 // probeLag is the scope of the check "probe lag". In a watch, and wherever the probes are the load, their
 // lag is part of the latency too.
-func (l *lateness) probeLag(p *metricPeriod) []impact.Impact {
+func (l *lateness) probeLag(p *metricPeriod) []flaws.Impact {
 	if !l.Facts.Probing && !l.Kind().IsWatch() {
 		return l.outages(p)
 	}

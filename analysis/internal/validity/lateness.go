@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -23,15 +23,15 @@ const pacerPrecision = number.MS(0.25)
 type lateness struct {
 	*trial
 	measured *Measured
-	cache    map[*metricPeriod][]impact.Impact
+	cache    map[*metricPeriod][]flaws.Impact
 }
 
 func (t *trial) lateness(s *Measured) *lateness {
-	return &lateness{trial: t, measured: s, cache: map[*metricPeriod][]impact.Impact{}}
+	return &lateness{trial: t, measured: s, cache: map[*metricPeriod][]flaws.Impact{}}
 }
 
 // all returns every impact of stalls on a period. It is the scope of a check that found stalls.
-func (l *lateness) all(p *metricPeriod) []impact.Impact {
+func (l *lateness) all(p *metricPeriod) []flaws.Impact {
 	if _, ok := l.cache[p]; !ok {
 		l.cache[p] = slices.Concat(l.workload(p), l.outages(p))
 	}
@@ -52,10 +52,10 @@ func (l *lateness) lag(p *metricPeriod) speed.Quantiles {
 }
 
 // workload returns the impact of stalls on the metrics of the workload's requests.
-func (l *lateness) workload(p *metricPeriod) []impact.Impact {
+func (l *lateness) workload(p *metricPeriod) []flaws.Impact {
 	lag := l.lag(p)
-	if lag.N == 0 || lag.Max > impact.Tolerance*p.length() { // the lag is unknown, or so large that the load differed from the scenario's
-		return impact.Unbounded(impact.WorkloadGroups()...)
+	if lag.N == 0 || lag.Max > flaws.Tolerance*p.length() { // the lag is unknown, or so large that the load differed from the scenario's
+		return flaws.Unbounded(flaws.WorkloadGroups()...)
 	}
 	var failedLate, missedByLag float64
 	for s := range p.load.All {
@@ -72,25 +72,25 @@ func (l *lateness) workload(p *metricPeriod) []impact.Impact {
 	counts, failed, notGood := l.outcomes(p.load)
 	out := slices.Concat(
 		latencyImpacts(lag, pacerPrecision),
-		impact.ByFraction(number.Ratio(failedLate+missedByLag, float64(counts.Good)), impact.Throughput),
-		impact.ByFraction(number.Ratio(failedLate, failed), impact.Errors),
-		impact.ByFraction(number.Ratio(failedLate+missedByLag, notGood), impact.SLO, impact.Recovery),
-		impact.Unbounded(impact.Cost)) // bursts change how requests are batched
+		flaws.ByFraction(number.Ratio(failedLate+missedByLag, float64(counts.Good)), flaws.Throughput),
+		flaws.ByFraction(number.Ratio(failedLate, failed), flaws.Errors),
+		flaws.ByFraction(number.Ratio(failedLate+missedByLag, notGood), flaws.SLO, flaws.Recovery),
+		flaws.Unbounded(flaws.Cost)) // bursts change how requests are batched
 	if l.Facts.Arrivals == record.ClosedLoop { // sessions send nothing during a stall
 		stalls := slices.DeleteFunc(speed.Lags(l.probesDue(p)), func(d time.Duration) bool { return number.Millis(d) <= pacerPrecision })
-		out = append(out, impact.ByFraction(float64(len(stalls))/float64(lag.N), impact.Throughput)...)
+		out = append(out, flaws.ByFraction(float64(len(stalls))/float64(lag.N), flaws.Throughput)...)
 	}
 	return out
 }
 
 // latencyImpacts uses each percentile of the send lag as the error of the same percentile of latency.
-func latencyImpacts(lag speed.Quantiles, ignore number.MS) (out []impact.Impact) {
+func latencyImpacts(lag speed.Quantiles, ignore number.MS) (out []flaws.Impact) {
 	for i, size := range []number.MS{lag.P50, lag.P90, lag.P99, lag.Max} {
 		if math.IsNaN(float64(size)) { // too few requests for the percentile
 			size = lag.Max
 		}
 		if size > ignore {
-			out = append(out, impact.ByTime(size, impact.LatencyGroups()[i])...)
+			out = append(out, flaws.ByTime(size, flaws.LatencyGroups()[i])...)
 		}
 	}
 	return out
@@ -98,7 +98,7 @@ func latencyImpacts(lag speed.Quantiles, ignore number.MS) (out []impact.Impact)
 
 // outages is the impact on the metrics of outages. A stall can move each end of an outage by its own
 // length, or be the whole outage. Lag of up to one probe period is within the stated resolution.
-func (l *lateness) outages(p *metricPeriod) []impact.Impact {
+func (l *lateness) outages(p *metricPeriod) []flaws.Impact {
 	s := l.measured
 	streams := []*downtime.Outages{&s.Gaps, &s.SLO}
 	for i := range s.OtherOutages {
@@ -143,9 +143,9 @@ func (l *lateness) outages(p *metricPeriod) []impact.Impact {
 		stalled = p.load
 	}
 	return slices.Concat(
-		impact.ByTime(total, impact.Downtime), impact.Hiding(impact.ByTime(hidden, impact.Downtime)),
-		impact.ByTime(shift(worstLag(stalled)), impact.Duration), impact.Hiding(impact.ByTime(longestHidden, impact.Duration)),
-		impact.ByFraction(number.Ratio(spurious, float64(s.Gaps.Count)), impact.OutageCount))
+		flaws.ByTime(total, flaws.Downtime), flaws.Hiding(flaws.ByTime(hidden, flaws.Downtime)),
+		flaws.ByTime(shift(worstLag(stalled)), flaws.Duration), flaws.Hiding(flaws.ByTime(longestHidden, flaws.Duration)),
+		flaws.ByFraction(number.Ratio(spurious, float64(s.Gaps.Count)), flaws.OutageCount))
 }
 
 func worstLag(ops record.Ops) number.MS {

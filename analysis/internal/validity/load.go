@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -57,9 +57,9 @@ func (t *trial) checkLoad(c *checklist, late *lateness) {
 		c.add(g, affects)
 	}
 	if g, ok := t.agentsGate(); ok {
-		groups := impact.WorkloadGroups()
+		groups := flaws.WorkloadGroups()
 		if s.Application != nil { // the application's outages are measured from the agents' requests
-			groups = append(groups, impact.OutageGroups()...)
+			groups = append(groups, flaws.OutageGroups()...)
 		}
 		c.add(g, always(groups...))
 	}
@@ -68,8 +68,8 @@ func (t *trial) checkLoad(c *checklist, late *lateness) {
 		return
 	}
 	c.add(t.busy(u), late.all)
-	c.add(t.collector(u), func(p *metricPeriod) []impact.Impact {
-		return slices.Concat(late.all(p), impact.ByTime(number.Millis(u.PauseMax), impact.Tail))
+	c.add(t.collector(u), func(p *metricPeriod) []flaws.Impact {
+		return slices.Concat(late.all(p), flaws.ByTime(number.Millis(u.PauseMax), flaws.Tail))
 	})
 	if u.Machine != nil {
 		c.add(t.noise(u.Machine, lag.Pass, late))
@@ -88,15 +88,15 @@ func (t *trial) sent(s *Measured) (Gate, scope) {
 		unsent, s.Counts.Due, before.Dropped, before.Due)
 	do := "Raise load.max_in_flight, or lower " + rateToLower(&t.Facts) + "."
 	if float64(before.Dropped) > unsentShare*float64(before.Due) {
-		return gate(GateSent, false, fmt.Sprintf("%s The threshold is %.0f%%.", saw, 100*unsentShare), do), always(append(impact.WorkloadGroups(), impact.OutageGroups()...)...)
+		return gate(GateSent, false, fmt.Sprintf("%s The threshold is %.0f%%.", saw, 100*unsentShare), do), always(append(flaws.WorkloadGroups(), flaws.OutageGroups()...)...)
 	}
-	return warning(GateSent, unsent == 0, saw, do), func(p *metricPeriod) []impact.Impact {
+	return warning(GateSent, unsent == 0, saw, do), func(p *metricPeriod) []flaws.Impact {
 		c, failed, notGood := t.outcomes(p.load)
 		dropped := float64(c.Dropped - countExpired(p.load))
 		return slices.Concat(
-			impact.ByFraction(number.Ratio(dropped, failed), impact.Errors),
-			impact.ByFraction(number.Ratio(dropped, notGood), impact.SLO, impact.Recovery),
-			impact.ByFraction(number.Ratio(dropped, float64(c.Due)), impact.SpeedGroups()...))
+			flaws.ByFraction(number.Ratio(dropped, failed), flaws.Errors),
+			flaws.ByFraction(number.Ratio(dropped, notGood), flaws.SLO, flaws.Recovery),
+			flaws.ByFraction(number.Ratio(dropped, float64(c.Due)), flaws.SpeedGroups()...))
 	}
 }
 
@@ -110,16 +110,16 @@ func (t *trial) skippedRequests() (Gate, scope) {
 	if inferred > 0 {
 		saw += fmt.Sprintf(" It abandoned another %d among equally slow requests that failed. They are in the estimated error rate, but cannot breach a threshold on it.", inferred)
 	}
-	return warning(GateSent, len(t.Forgotten) == 0 && inferred == 0, saw, "Lower the rate, or lower --timeout if requests hang."), func(p *metricPeriod) []impact.Impact {
+	return warning(GateSent, len(t.Forgotten) == 0 && inferred == 0, saw, "Lower the rate, or lower --timeout if requests hang."), func(p *metricPeriod) []flaws.Impact {
 		c, _, notGood := t.outcomes(p.load)
 		skipped := float64(record.CountBetween(t.Forgotten, p.from, p.to))
 		share := number.Ratio(skipped, skipped+float64(c.Due))
 		tolerated := (1 - healthyRatio) * float64(c.Due) // even a healthy service may have as many that are not good
 		return slices.Concat(
-			impact.ByFraction(number.Ratio(skipped, max(tolerated, skipped+notGood)), impact.SLO, impact.Recovery),
-			impact.ByFraction(share/(1-0.5), impact.P50), impact.ByFraction(share/(1-0.9), impact.P90),
-			impact.ByFraction(share/(1-0.99), impact.P99), impact.ByFraction(share/(1-0.999), impact.Tail),
-			impact.Hiding(impact.ByFraction(share, append(impact.OutageGroups(), impact.Throughput, impact.Cost)...)))
+			flaws.ByFraction(number.Ratio(skipped, max(tolerated, skipped+notGood)), flaws.SLO, flaws.Recovery),
+			flaws.ByFraction(share/(1-0.5), flaws.P50), flaws.ByFraction(share/(1-0.9), flaws.P90),
+			flaws.ByFraction(share/(1-0.99), flaws.P99), flaws.ByFraction(share/(1-0.999), flaws.Tail),
+			flaws.Hiding(flaws.ByFraction(share, append(flaws.OutageGroups(), flaws.Throughput, flaws.Cost)...)))
 	}
 }
 
@@ -129,17 +129,17 @@ func lagging(s *Measured, late *lateness) (Gate, scope) {
 	saw := fmt.Sprintf("The p99 of the send lag is %s, and the p99 of the response time, which includes it, is %s.", humanize.Millis(s.Lag.P99), humanize.Millis(s.Response.P99))
 	ok := math.IsNaN(lag) || math.IsNaN(response) || lag <= lagOfResponse*response
 	return warning("lag against response", ok, saw, "Compare service times, which exclude the lag, or stop other work on the machine."),
-		func(p *metricPeriod) []impact.Impact { return latencyImpacts(late.lag(p), 0) }
+		func(p *metricPeriod) []flaws.Impact { return latencyImpacts(late.lag(p), 0) }
 }
 
 // independents checks that each percentile rests on enough independent requests.
 func independents(s *Measured) (Gate, scope) {
 	var weak []string
-	var groups []impact.MetricGroup
+	var groups []flaws.MetricGroup
 	for _, x := range s.Independent {
 		if speed.Weak(s.Independent, x.Of, x.Q) {
 			weak = append(weak, fmt.Sprintf("%s p%.6g has %.0f of %d", x.Of, 100*x.Q, x.N, x.Need))
-			groups = append(groups, impact.LatencyGroups()[min(3, slices.Index(speed.ShownQuantiles, x.Q))])
+			groups = append(groups, flaws.LatencyGroups()[min(3, slices.Index(speed.ShownQuantiles, x.Q))])
 		}
 	}
 	saw := "Every percentile has enough independent requests for a confidence interval."
@@ -147,10 +147,10 @@ func independents(s *Measured) (Gate, scope) {
 		saw = "Some percentiles have fewer independent requests than a 95% confidence interval needs: " + strings.Join(weak, ", ") + "."
 	}
 	g := warning(GateIndependent, len(weak) == 0, saw, "Slow requests came in clusters, as in an outage. Repeat the trial to see how much these percentiles vary.")
-	return g, func(p *metricPeriod) []impact.Impact {
+	return g, func(p *metricPeriod) []flaws.Impact {
 		if p.kind != wholeTrial {
 			return nil
 		}
-		return impact.Unbounded(groups...)
+		return flaws.Unbounded(groups...)
 	}
 }

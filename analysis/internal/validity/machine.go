@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -57,10 +57,10 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 	if punctual {
 		g = warned(g)
 	}
-	return g, func(p *metricPeriod) []impact.Impact {
-		out := slices.Concat(late.all(p), impact.ByFraction(steal, impact.LatencyGroups()...))
+	return g, func(p *metricPeriod) []flaws.Impact {
+		out := slices.Concat(late.all(p), flaws.ByFraction(steal, flaws.LatencyGroups()...))
 		if t.Facts.Arrivals == record.ClosedLoop { // closed-loop throughput depends on the available CPU time
-			out = append(out, impact.ByFraction(steal+others, impact.Throughput)...)
+			out = append(out, flaws.ByFraction(steal+others, flaws.Throughput)...)
 		}
 		if others > MaxOthersCPU {
 			baseline := speed.OfSuccessful(&late.measured.Steady.Response)
@@ -68,7 +68,7 @@ func (t *trial) noise(m *results.Noise, punctual bool, late *lateness) (Gate, sc
 			if math.IsNaN(float64(delay)) {
 				delay = baseline.Max
 			}
-			out = slices.Concat(out, impact.Unbounded(impact.LatencyGroups()...), impact.ByTime(2*min(delay, p.length()), impact.Downtime, impact.Duration))
+			out = slices.Concat(out, flaws.Unbounded(flaws.LatencyGroups()...), flaws.ByTime(2*min(delay, p.length()), flaws.Downtime, flaws.Duration))
 		}
 		return out
 	}
@@ -86,11 +86,11 @@ func (t *trial) checkServerCPU(c *checklist) {
 	stalled := min(1, m.Stalled.Seconds()/t.End.Seconds())
 	saw := fmt.Sprintf("A thread was waiting for a CPU %.0f%% of the time, so the servers may have recovered more slowly than on dedicated machines.", 100*stalled)
 	do := "Lower " + rateToLower(&t.Facts) + ", use more CPU cores, or run the nodes on other machines with --hosts."
-	c.add(warning(gateServerCPU, false, saw, do), func(p *metricPeriod) []impact.Impact {
+	c.add(warning(gateServerCPU, false, saw, do), func(p *metricPeriod) []flaws.Impact {
 		if p.kind == beforeFaults {
 			return nil
 		}
-		return impact.ByFraction(stalled, impact.Downtime, impact.Duration, impact.Recovery)
+		return flaws.ByFraction(stalled, flaws.Downtime, flaws.Duration, flaws.Recovery)
 	})
 }
 

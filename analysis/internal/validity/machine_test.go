@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
@@ -97,7 +97,7 @@ func TestServerCPU(t *testing.T) {
 		in.Facts.Host = c.host
 		in.Facts.Usage = &results.Usage{Cores: 2, Machine: &results.Noise{Cores: 2, Stalled: in.Facts.Duration * c.stalled / 100}}
 		s := analyze(in)
-		checks := Affecting(&in.Facts, s.Gates, s.ByFault[0], impact.Downtime, c.downtime)
+		checks := Affecting(&in.Facts, s.Gates, s.ByFault[0], flaws.Downtime, c.downtime)
 		warned := slices.ContainsFunc(checks, func(g *Gate) bool { return g.Name == gateServerCPU && !Invalidates(g, &in.Facts) })
 		if warned != c.want || !s.Valid() {
 			t.Errorf("%+v: warned %t, valid %t", c, warned, s.Valid())

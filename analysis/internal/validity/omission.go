@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
@@ -52,7 +52,7 @@ func (t *trial) checkOmission(c *checklist) {
 	}
 	saw := fmt.Sprintf("While the service stalled for %s, the load sent about %.0f fewer requests than at its usual rate. Percentiles and ratios of requests understate that time.",
 		humanize.Millis(number.Millis(length)), t.unthinned(omitted))
-	c.add(warning(gateOmission, false, saw, "Use an open loop, which keeps sending during a stall."), func(p *metricPeriod) []impact.Impact {
+	c.add(warning(gateOmission, false, saw, "Use an open loop, which keeps sending during a stall."), func(p *metricPeriod) []flaws.Impact {
 		return t.omissionImpacts(stalls, p)
 	})
 }
@@ -139,7 +139,7 @@ func (t *trial) withOmissions(stalls []stall) (found []stall) {
 		due := t.DueIn(s.From, s.To)
 		expected := calm.rateAround(starts[i], max(length, healthyTime)) * length.Seconds()
 		s.omitted = expected - float64(due.Len())
-		if s.omitted > max(impact.Tolerance*expected, omissionDeviations*math.Sqrt(expected)) {
+		if s.omitted > max(flaws.Tolerance*expected, omissionDeviations*math.Sqrt(expected)) {
 			for r := range due.All {
 				if r.Outcome != bench.OK {
 					s.failed = true
@@ -187,7 +187,7 @@ func (c *calmTime) rate(from, to time.Duration) float64 {
 }
 
 // omissionImpacts assumes that the omitted requests would have fared as badly as any that was sent in their stall.
-func (t *trial) omissionImpacts(stalls []stall, p *metricPeriod) (out []impact.Impact) {
+func (t *trial) omissionImpacts(stalls []stall, p *metricPeriod) (out []flaws.Impact) {
 	var omitted, failed float64
 	var wait time.Duration
 	for _, s := range stalls {
@@ -202,13 +202,13 @@ func (t *trial) omissionImpacts(stalls []stall, p *metricPeriod) (out []impact.I
 		}
 		wait = max(wait, s.wait)
 	}
-	add := func(group impact.MetricGroup, n float64, size number.MS) {
+	add := func(group flaws.MetricGroup, n float64, size number.MS) {
 		if n >= 1 {
-			out = append(out, impact.Impact{Metrics: group, Error: size, Hides: true, Omitted: t.unthinned(n)})
+			out = append(out, flaws.Impact{Metrics: group, Error: size, Hides: true, Omitted: t.unthinned(n)})
 		}
 	}
-	add(impact.SLO, omitted, 0)
-	add(impact.Errors, failed, 0)
+	add(flaws.SLO, omitted, 0)
+	add(flaws.Errors, failed, 0)
 	load := p.load
 	for _, f := range t.Spans {
 		if p.kind == duringEpisode && f.Index == p.episode { // its latency covers only the time until healing
@@ -231,7 +231,7 @@ func (t *trial) omissionImpacts(stalls []stall, p *metricPeriod) (out []impact.I
 			corrected = min(wait, latencies[rank-1])
 		}
 		if rise := corrected - latencies[stats.Rank(q, len(latencies))-1]; rise > 0 {
-			add(impact.LatencyGroups()[i], omitted, number.Millis(rise))
+			add(flaws.LatencyGroups()[i], omitted, number.Millis(rise))
 		}
 	}
 	return out

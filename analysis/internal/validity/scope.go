@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 )
@@ -13,9 +13,9 @@ import (
 type metricPeriod struct {
 	kind     periodKind
 	from, to time.Duration
-	episode  int              // index in the faults of the trial, for duringEpisode
-	load     record.Ops       // the workload requests that were due in the period
-	impacts  *[]impact.Impact // points into the result
+	episode  int             // index in the faults of the trial, for duringEpisode
+	load     record.Ops      // the workload requests that were due in the period
+	impacts  *[]flaws.Impact // points into the result
 }
 
 type periodKind int
@@ -30,7 +30,7 @@ func (p *metricPeriod) length() number.MS { return number.Millis(p.to - p.from) 
 
 // A scope says what a validity check that failed or warned can affect in a period. A nil scope
 // affects every metric of every period.
-type scope func(*metricPeriod) []impact.Impact
+type scope func(*metricPeriod) []flaws.Impact
 
 // A checklist collects the validity checks of a trial.
 type checklist struct {
@@ -41,7 +41,7 @@ type checklist struct {
 
 func (t *trial) checklist(s *Measured) *checklist {
 	c := &checklist{measured: s}
-	c.ByFault = make([][]impact.Impact, len(t.Faults))
+	c.ByFault = make([][]flaws.Impact, len(t.Faults))
 	add := func(p metricPeriod) {
 		p.load = t.DueIn(p.from, p.to)
 		c.periods = append(c.periods, p)
@@ -75,8 +75,8 @@ func (c *checklist) add(g Gate, affects scope) {
 }
 
 // record adds an impact, and merges it with an equal one of another check.
-func (p *metricPeriod) record(check string, found impact.Impact) {
-	at := slices.IndexFunc(*p.impacts, func(o impact.Impact) bool {
+func (p *metricPeriod) record(check string, found flaws.Impact) {
+	at := slices.IndexFunc(*p.impacts, func(o flaws.Impact) bool {
 		return o.Metrics == found.Metrics && o.Error == found.Error && o.Fraction == found.Fraction && o.Hides == found.Hides &&
 			o.Omitted == found.Omitted
 	})
@@ -89,8 +89,8 @@ func (p *metricPeriod) record(check string, found impact.Impact) {
 }
 
 // always returns a scope that affects the groups in every period, by an unknown amount.
-func always(groups ...impact.MetricGroup) scope {
-	return func(*metricPeriod) []impact.Impact { return impact.Unbounded(groups...) }
+func always(groups ...flaws.MetricGroup) scope {
+	return func(*metricPeriod) []flaws.Impact { return flaws.Unbounded(groups...) }
 }
 
 // outcomes counts requests by outcome.

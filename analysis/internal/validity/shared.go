@@ -3,7 +3,7 @@ package validity
 import (
 	"fmt"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/internal/base/humanize"
 )
 
@@ -27,5 +27,5 @@ func (t *trial) checkShared(c *checklist) {
 		c.add(gate(gateShared, false, saw, "Lower --jobs."), nil)
 		return
 	}
-	c.add(warning(gateShared, false, saw, "To measure latency or CPU cost, run without --jobs."), always(append(impact.LatencyGroups(), impact.Cost)...))
+	c.add(warning(gateShared, false, saw, "To measure latency or CPU cost, run without --jobs."), always(append(flaws.LatencyGroups(), flaws.Cost)...))
 }

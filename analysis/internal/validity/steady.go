@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -58,21 +58,21 @@ func settled(s *speed.Steady, f *results.Facts) Gate {
 
 // unsettled is the scope of settled. If the system settled late, the baseline and the episodes
 // already exclude the time before it settled, and that time affects only the metrics that it changes.
-func (t *trial) unsettled(s *speed.Steady, p *metricPeriod) []impact.Impact {
+func (t *trial) unsettled(s *speed.Steady, p *metricPeriod) []flaws.Impact {
 	switch {
 	case s.Refused && p.kind == duringEpisode:
-		return impact.Unbounded(append(impact.LatencyGroups(), impact.Recovery)...)
+		return flaws.Unbounded(append(flaws.LatencyGroups(), flaws.Recovery)...)
 	case s.Refused:
-		return impact.Unbounded(append(impact.SpeedGroups(), impact.SLO)...)
+		return flaws.Unbounded(append(flaws.SpeedGroups(), flaws.SLO)...)
 	case p.kind == wholeTrial:
 		whole := record.Period{From: 0, To: number.Duration(s.To)}
 		baseline := record.Period{From: number.Duration(s.From), To: whole.To}
 		groups := speed.Differences(t.Load, whole, baseline)
-		if !slices.ContainsFunc(groups, func(g impact.MetricGroup) bool { return g != impact.P99 && g != impact.Tail }) {
-			return impact.Unbounded(groups...)
+		if !slices.ContainsFunc(groups, func(g flaws.MetricGroup) bool { return g != flaws.P99 && g != flaws.Tail }) {
+			return flaws.Unbounded(groups...)
 		}
 		// Cost is not recorded over time. It is an average, so a few slow requests do not change it.
-		return append(impact.Unbounded(groups...), impact.ByFraction(float64(s.Cut/p.length()), impact.Cost)...)
+		return append(flaws.Unbounded(groups...), flaws.ByFraction(float64(s.Cut/p.length()), flaws.Cost)...)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/verdict"
@@ -32,9 +32,9 @@ type Measured struct {
 // Result lists all checks of a trial, passed or not, and what they can affect in each period.
 type Result struct {
 	Gates      []Gate
-	WholeTrial []impact.Impact
-	Baseline   []impact.Impact
-	ByFault    [][]impact.Impact // in the order of the trial's faults
+	WholeTrial []flaws.Impact
+	Baseline   []flaws.Impact
+	ByFault    [][]flaws.Impact // in the order of the trial's faults
 }
 
 // Valid reports whether no check failed.
@@ -86,10 +86,10 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	}
 	derivesThreshold := !t.Kind().HasFixedMinOutage() // a watch measures outages however few requests it sends
 	if derivesThreshold {
-		c.add(t.enoughUnlessSpared(s), always(impact.P99, impact.Tail))
+		c.add(t.enoughUnlessSpared(s), always(flaws.P99, flaws.Tail))
 	}
 	c.add(independents(s))
-	c.add(settled(&s.Steady, &t.Facts), func(p *metricPeriod) []impact.Impact { return t.unsettled(&s.Steady, p) })
+	c.add(settled(&s.Steady, &t.Facts), func(p *metricPeriod) []flaws.Impact { return t.unsettled(&s.Steady, p) })
 	t.checkAborts(c)
 	if len(t.Spans) > 0 {
 		t.checkHealth(c)
@@ -98,7 +98,7 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 		c.add(t.sensitivity(s))
 	}
 	if t.Thinned != nil && t.Thinned.LoadShare < 1 { // a watch keeps all its requests
-		sampled := append(impact.LatencyGroups(), impact.Errors, impact.SLO, impact.Recovery)
+		sampled := append(flaws.LatencyGroups(), flaws.Errors, flaws.SLO, flaws.Recovery)
 		c.add(samplingGate(t.Thinned), always(sampled...))
 	}
 	t.checkInjections(c)

@@ -14,7 +14,7 @@ import (
 	"nines/analysis/txn"
 	"nines/bench"
 	"nines/internal/base/faultnodes"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 // describeRole describes the role of the node that an operation was sent to, or returns "" if it is
@@ -131,7 +131,7 @@ func (t *trial) describeOp(s *bench.Sample) string {
 		return "read " + key
 	case s.Kind == bench.Write:
 		return fmt.Sprintf("write %s to %s", arg, key)
-	case recorded.IsMismatch(s) && s.Kind == bench.CAS:
+	case recordvalues.IsMismatch(s) && s.Kind == bench.CAS:
 		return fmt.Sprintf("swap %s for %s in %s, which had another value", names.Value(s.Expect), arg, key)
 	case s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect:
 		return fmt.Sprintf("swap %s for %s in %s, which was %s", names.Value(s.Expect), arg, key, names.Value(s.Result))

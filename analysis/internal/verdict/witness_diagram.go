@@ -10,7 +10,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 )
 
 const (
@@ -114,7 +114,7 @@ func bar(s *bench.Sample, instants []time.Duration) string {
 
 // describeOnKeys describes what s did to the given keys, and what it read there.
 func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records txnRecords) string {
-	if recorded.IsMismatch(s) && s.Kind == bench.CAS {
+	if recordvalues.IsMismatch(s) && s.Kind == bench.CAS {
 		return t.describeOp(s)
 	}
 	var found []bench.Found
@@ -148,7 +148,7 @@ func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records tx
 // outcomeWord returns a prefix with the outcome of s, or "" if it succeeded.
 func outcomeWord(s *bench.Sample) string {
 	switch {
-	case recorded.IsMismatch(s):
+	case recordvalues.IsMismatch(s):
 		return "no effect: "
 	case s.Outcome == bench.OK:
 		return ""

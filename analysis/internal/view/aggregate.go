@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/bounded"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/results"
 )
@@ -35,9 +35,9 @@ func aggregate(m metric.Metric, all []Observation) Value {
 // sample. That can be a selection effect, because a check rarely casts doubt on a fault that did no harm. Speed is
 // exempt: a stalled load generator always makes it look worse than it is.
 func flatters(m metric.Metric, part, all Value) bool {
-	worse := impact.Exceeds
+	worse := flaws.Exceeds
 	switch {
-	case slices.Contains(impact.SpeedGroups(), m.Group):
+	case slices.Contains(flaws.SpeedGroups(), m.Group):
 		return false
 	case m.Better == results.More && m.Unit == metric.Ratio:
 		return worse(1-all.Estimate, 1-part.Estimate)

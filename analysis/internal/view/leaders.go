@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/number"
 	"nines/internal/measurement/shard"
@@ -58,7 +58,7 @@ func leadersUntil(t *analysis.Summary, end analysis.MS) (leaders []string) {
 // LeadersDiffer reports whether two sets of trials on unequal links had their leaders in different regions, without
 // having been told to. A difference in the metric then says nothing about the systems.
 func LeadersDiffer(a, b []*analysis.Summary, m metric.Metric) bool {
-	if len(a) == 0 || len(b) == 0 || m.Group == impact.Record {
+	if len(a) == 0 || len(b) == 0 || m.Group == flaws.Record {
 		return false
 	}
 	f, g := &a[0].Facts, &b[0].Facts
@@ -93,8 +93,8 @@ func allPlaced(trials []*analysis.Summary) bool {
 
 // followsLaterLeaders reports whether a metric includes the speed under the leaders that were elected after faults.
 func followsLaterLeaders(m metric.Metric, f *results.Facts) bool {
-	latency := slices.Contains([]impact.MetricGroup{impact.P50, impact.P90, impact.P99, impact.Tail}, m.Group)
-	return !m.ID.OfBaseline() && (latency || m.Group == impact.Throughput && f.Arrivals == "closed")
+	latency := slices.Contains([]flaws.MetricGroup{flaws.P50, flaws.P90, flaws.P99, flaws.Tail}, m.Group)
+	return !m.ID.OfBaseline() && (latency || m.Group == flaws.Throughput && f.Arrivals == "closed")
 }
 
 // regionCounts counts the trials that had a leader, by its region.

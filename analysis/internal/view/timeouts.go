@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/internal/impact"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/results"
 )
@@ -101,7 +101,7 @@ func worstDowntime() metric.Metric {
 // unnecessaryElections is a rate per hour. Each election is a short outage, so the same flaws affect both counts.
 func unnecessaryElections() metric.Metric {
 	return metric.Metric{
-		Better: results.Less, Aggregate: metric.Pooled, Group: impact.OutageCount, Missing: metric.NotApplicable,
+		Better: results.Less, Aggregate: metric.Pooled, Group: flaws.OutageCount, Missing: metric.NotApplicable,
 		Trial: func(t *analysis.Summary) metric.Sample {
 			hours := t.Facts.Duration.Hours()
 			if t.Changes == nil || hours <= 0 {

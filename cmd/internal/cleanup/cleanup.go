@@ -14,14 +14,14 @@ import (
 	"nines/adapters/host"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
-	"nines/internal/optional"
 )
 
 // Request holds the arguments of nines cleanup.
 type Request struct {
-	Client optional.Funcs // must have Stored or StoredAmong
-	Queues []string       // the names for StoredAmong
+	Client clientfuncs.Funcs // must have Stored or StoredAmong
+	Queues []string          // the names for StoredAmong
 	Nodes  []host.Place
 	Idle   time.Duration // how long data must go without a write to count as left behind
 	DryRun bool

@@ -10,10 +10,10 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/report"
 	"nines/analysis/threshold"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/thresholdreport"
 	"nines/results"
 )
 
@@ -23,7 +23,7 @@ type Request struct {
 	Metric, FailOn    []string
 	JSON, Tables      bool
 	Out               string
-	Checks            *ci.Checks
+	Checks            *thresholdreport.Checks
 }
 
 // Run compares the runs, prints the result, and evaluates the thresholds.

@@ -16,7 +16,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 	"nines/results"
 )
 
@@ -82,7 +82,7 @@ func (c *Client) Discover(ctx context.Context) (*Client, error) {
 
 // allEndpoints returns the endpoints of all members, which are reached in the same way as the given ones, or "".
 func allEndpoints(ctx context.Context, client any, given string) string {
-	find := optional.Of(client).Members
+	find := clientfuncs.Of(client).Members
 	seeds, err := endpoints.Parse(given)
 	if find == nil || err != nil {
 		return ""

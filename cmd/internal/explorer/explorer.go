@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/base/shellword"
@@ -40,7 +40,7 @@ type Request struct {
 	Out                 string
 	Jobs                runner.Jobs
 	Quiet, JSON, DryRun bool
-	Checks              *ci.Checks
+	Checks              *thresholdreport.Checks
 }
 
 // A session is one invocation of the command.
@@ -106,7 +106,7 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		space, err := explore.NewSpace(explore.Options{
 			Scenario: s.Scenario, System: y, Given: o.Given, Only: o.Only, Include: o.Include, Exclude: o.Exclude,
 			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain, TimeScale: o.TimeScale,
-			Registry: explore.Registry{Catalog: ci.Catalog(), TraitsOf: assembly.TraitsOf},
+			Registry: explore.Registry{Catalog: thresholdreport.Catalog(), TraitsOf: assembly.TraitsOf},
 		})
 		if err != nil {
 			return exit.BadInput(err)
@@ -137,7 +137,7 @@ func (s *session) reopen(ctx context.Context) (err error) {
 	if s.record, err = readRecord(s.dir); err != nil {
 		return err
 	}
-	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), ci.Catalog()); err != nil {
+	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), thresholdreport.Catalog()); err != nil {
 		return err
 	}
 	if len(s.Scenario.Systems) != len(s.record.Searches) {

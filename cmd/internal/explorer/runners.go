@@ -10,10 +10,10 @@ import (
 
 	"nines/analysis"
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
 	"nines/cmd/internal/trialproc"
 	"nines/internal/explore"
 	"nines/internal/run/assembly"
@@ -41,7 +41,7 @@ func newRunner(ctx context.Context, space *explore.Space, jobs runner.Jobs, dir 
 }
 
 func parse(text string) (*scenario.Scenario, error) {
-	return scenario.Parse("scenario", []byte(text), ci.Catalog())
+	return scenario.Parse("scenario", []byte(text), thresholdreport.Catalog())
 }
 
 // workers runs trials in virtual time, in processes that it starts on demand and reuses.

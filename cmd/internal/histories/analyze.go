@@ -11,10 +11,10 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/report"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/thresholdreport"
 	"nines/results"
 	"nines/results/history"
 )
@@ -33,7 +33,7 @@ type AnalyzeRequest struct {
 	From, To                        string
 	LogRun                          int
 	JSON, Verbose, Histogram        bool
-	Checks                          *ci.Checks
+	Checks                          *thresholdreport.Checks
 	Unfinished                      *UnfinishedOutput // may be nil
 }
 

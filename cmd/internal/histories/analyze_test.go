@@ -10,16 +10,16 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/thresholdreport"
 )
 
 // execute runs a request with thresholds, as nines analyze does.
 func execute(t *testing.T, r AnalyzeRequest, thresholds ...string) (out, errs string, code int) {
 	t.Helper()
 	var stdout, stderr strings.Builder
-	err := ci.Run(t.Context(), &stderr, ci.Options{Thresholds: thresholds, Out: r.Out}, func(checks *ci.Checks) error {
+	err := thresholdreport.Run(t.Context(), &stderr, thresholdreport.Options{Thresholds: thresholds, Out: r.Out}, func(checks *thresholdreport.Checks) error {
 		r.Checks = checks
 		return r.Run(t.Context(), console.Terminal{Out: &stdout, Err: &stderr})
 	})

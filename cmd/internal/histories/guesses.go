@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/ci"
+	"nines/cmd/internal/thresholdreport"
 )
 
 // maxReanalyzed limits the requests in all alternatives of a log together, to about a minute of work.
@@ -20,7 +20,7 @@ const maxReanalyzed = 100_000_000
 //
 // The requests of one name hide the outages and dilute the latency of the others of their kind. So the extremes are
 // among these: all guessed names have the same kind, or all but one do.
-func (s *source) alternatives(ctx context.Context, opts analysis.Options) (all []ci.Alternative) {
+func (s *source) alternatives(ctx context.Context, opts analysis.Options) (all []thresholdreport.Alternative) {
 	e := s.Facts.Elsewhere
 	if e == nil || e.Guessed == nil || s.Thinned != nil {
 		return nil
@@ -40,7 +40,7 @@ func (s *source) alternatives(ctx context.Context, opts analysis.Options) (all [
 				}
 				return analysis.Analyze(in, opts), nil
 			}
-			all = append(all, ci.Alternative{Assumption: fmt.Sprintf("%s are %ss", assumption, kind), Analyze: sync.OnceValues(analyze)})
+			all = append(all, thresholdreport.Alternative{Assumption: fmt.Sprintf("%s are %ss", assumption, kind), Analyze: sync.OnceValues(analyze)})
 		}
 		add("those requests", func(*bench.Sample, failureTimes) bool { return true })
 		for i, name := range names {

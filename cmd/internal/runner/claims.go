@@ -10,11 +10,11 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/compare"
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
@@ -68,7 +68,7 @@ func ReadClaims(secrets *redact.Secrets, file string) (*claims.File, error) {
 		name = file
 		secrets.Learn(string(data)) // parse errors may quote the file
 	}
-	all, err := claims.Parse(name, data, ci.Catalog())
+	all, err := claims.Parse(name, data, thresholdreport.Catalog())
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +150,7 @@ func claimsExit(r *claims.Report) error {
 // checkLimits rejects thresholds whose selectors match no trial of the scenario.
 func checkLimits(limits []compare.Limit, s *scenario.Scenario) error {
 	var planned []results.Facts
-	for _, p := range ci.Planned(s) {
+	for _, p := range thresholdreport.Planned(s) {
 		planned = append(planned, p.Facts)
 	}
 	var errs []error

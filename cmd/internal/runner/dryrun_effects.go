@@ -13,7 +13,7 @@ import (
 	"nines/chaos"
 	"nines/cmd/internal/trialproc"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/run/assembly"
 )
 
@@ -120,7 +120,7 @@ func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string)
 // fileEffect says what a trial of a system file runs.
 func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
 	binary, err := sys.FindCommands(set, p.Scenario.Nodes, assembly.HostFor(p).Listed)
-	command, isNode := recorded.MaelstromCommand(p.System.Name)
+	command, isNode := recordvalues.MaelstromCommand(p.System.Name)
 	switch {
 	case err != nil:
 		return "", err

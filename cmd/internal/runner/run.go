@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -28,7 +28,7 @@ type Request struct {
 	Resume  string   // the results directory to continue, instead of Plans
 	Live    bool     // serve the live report during the run
 	Jobs    Jobs
-	Checks  *ci.Checks
+	Checks  *thresholdreport.Checks
 
 	ValidateOnly bool // return before anything is contacted or created
 }
@@ -96,9 +96,9 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 }
 
 // thresholdPlans describes the runs for their thresholds, with all trials, finished or not.
-func (c *Request) thresholdPlans(runs []pending) (all []ci.Plan) {
+func (c *Request) thresholdPlans(runs []pending) (all []thresholdreport.Plan) {
 	for i, r := range runs {
-		p := ci.Plan{Thresholds: r.scenario.Thresholds, Trials: ci.Planned(r.scenario)}
+		p := thresholdreport.Plan{Thresholds: r.scenario.Thresholds, Trials: thresholdreport.Planned(r.scenario)}
 		if r.scenario.IsRegression() { // they are part of its result
 			p.Thresholds = nil
 		}

@@ -15,11 +15,11 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/report"
 	"nines/bench/scenario"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
 	"nines/internal/base/shellword"
 	"nines/results"
@@ -31,7 +31,7 @@ type series struct {
 	dir     string
 	target  *kubetarget.Target // nil if no run uses a Kubernetes cluster
 	jobs    Jobs
-	checks  *ci.Checks
+	checks  *thresholdreport.Checks
 	members []member
 	parts   []report.Part // the runs that have at least one trial
 	undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
@@ -224,7 +224,7 @@ func (s *series) claims() (*claims.Report, error) {
 	for _, p := range s.parts {
 		runs[p.Run] = p.Summaries
 		if r.AcceptPartialView {
-			runs[p.Run] = ci.AcceptingPartialViews(p.Summaries)
+			runs[p.Run] = thresholdreport.AcceptingPartialViews(p.Summaries)
 		}
 	}
 	claims.Judge(r.Claims, runs)

@@ -18,7 +18,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/load/agent"
+	"nines/internal/load/remote"
 	"nines/internal/run/assembly"
 )
 
@@ -29,7 +29,7 @@ func ServeAgent(ctx context.Context, in io.Reader, out io.Writer) error {
 	if out == os.Stdout {
 		os.Stdout = os.Stderr // a library that prints must not corrupt the protocol
 	}
-	return agent.Serve(ctx, in, out, assembly.Agent(joinAsAgent))
+	return remote.Serve(ctx, in, out, assembly.Agent(joinAsAgent))
 }
 
 // startAgent starts a load agent on this machine, inside the trial's sandbox if it has one.

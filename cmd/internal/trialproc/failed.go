@@ -9,7 +9,7 @@ import (
 
 	"nines/bench/trial"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
 	"nines/results"
@@ -54,7 +54,7 @@ func (f *FailedTrial) Record(dir string) error {
 	facts.Started = f.Began
 	facts.Failure, facts.Cut = f.Cause.Error(), true
 	if f.Cause.NotStarted != "" {
-		facts.FailureKind = recorded.Unavailable
+		facts.FailureKind = recordvalues.Unavailable
 	}
 	facts.Episodes = RemainingEpisodes(facts.Episodes, f.Episode)
 	_, err = setup.WriteTrial(run, x.Entry(), x.Secrets, func(files *results.Trial) (_ trial.Result, err error) {

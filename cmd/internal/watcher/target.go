@@ -21,12 +21,12 @@ import (
 	"nines/internal/base/command"
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 	"nines/internal/existing/service"
 	"nines/internal/load/messaging"
 	"nines/internal/measurement/shard"
-	"nines/internal/optional"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
 	"nines/results"
@@ -83,7 +83,7 @@ func (c *Request) serverAt(client *contact.Client) (*target, error) {
 		on.rate = min(on.rate, on.highestRate)
 	}
 	on.client = client
-	on.funcs = optional.Of(s)
+	on.funcs = clientfuncs.Of(s)
 	if on.funcs.AllowLeftovers != nil { // unlike a trial, a watch does not fail if its data remains
 		on.funcs.AllowLeftovers()
 	}
@@ -148,7 +148,7 @@ type target struct {
 
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool
-	funcs      optional.Funcs     // of the client
+	funcs      clientfuncs.Funcs  // of the client
 	endpoints  []refusal.Endpoint // nil for --tcp and --exec
 	urls       []*service.HTTP    // the probers of --http, in the order of the nodes
 	command    string             // the executable of --exec

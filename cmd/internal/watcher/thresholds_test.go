@@ -9,8 +9,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/thresholdreport"
 	"nines/results"
 )
 
@@ -34,12 +34,12 @@ func recordedWatch(length, period, outage time.Duration) analysis.Summary {
 }
 
 // wantVerdict checks the line and the exit code that one threshold gives for a watch.
-func wantVerdict(t *testing.T, s analysis.Summary, o ci.Options, line string) {
+func wantVerdict(t *testing.T, s analysis.Summary, o thresholdreport.Options, line string) {
 	t.Helper()
 	var out strings.Builder
 	o.Outages = Outages
-	err := ci.Run(t.Context(), &out, o, func(checks *ci.Checks) error {
-		if err := checks.Prepare(ci.Plan{Trials: []threshold.PlannedTrial{{Facts: s.Facts, ReadOnly: true}}}); err != nil {
+	err := thresholdreport.Run(t.Context(), &out, o, func(checks *thresholdreport.Checks) error {
+		if err := checks.Prepare(thresholdreport.Plan{Trials: []threshold.PlannedTrial{{Facts: s.Facts, ReadOnly: true}}}); err != nil {
 			return err
 		}
 		all := []analysis.Summary{s}
@@ -84,10 +84,10 @@ func TestThresholdsOfARecordedWatch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for limit, verdict := range c.thresholds {
-				wantVerdict(t, c.watch, ci.Options{Thresholds: []string{limit}}, verdict+" "+limit)
+				wantVerdict(t, c.watch, thresholdreport.Options{Thresholds: []string{limit}}, verdict+" "+limit)
 			}
 			for limit, verdict := range c.failOn {
-				wantVerdict(t, c.watch, ci.Options{FailOn: []string{limit}}, verdict+" --fail-on '"+limit+"'")
+				wantVerdict(t, c.watch, thresholdreport.Options{FailOn: []string{limit}}, verdict+" --fail-on '"+limit+"'")
 			}
 		})
 	}

@@ -17,13 +17,13 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/cmd/internal/capacity"
-	"nines/cmd/internal/ci"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/prober"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/redact"
 	"nines/internal/base/shellword"
 	"nines/results"
@@ -64,7 +64,7 @@ type Request struct {
 	Out, Metrics         string
 	Live                 bool
 	console.Mode
-	Checks *ci.Checks
+	Checks *thresholdreport.Checks
 
 	ValidateOnly bool // return before anything is contacted or created
 }
@@ -104,7 +104,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 		return exit.BadInput(err)
 	}
 	planned := threshold.PlannedTrial{Facts: c.plannedFacts(on), Marks: true, ReadOnly: on.load == nil}
-	if err := cmp.Or(c.Checks.RefuseBaseline(), c.Checks.Prepare(ci.Plan{Trials: []threshold.PlannedTrial{planned}})); err != nil || c.ValidateOnly {
+	if err := cmp.Or(c.Checks.RefuseBaseline(), c.Checks.Prepare(thresholdreport.Plan{Trials: []threshold.PlannedTrial{planned}})); err != nil || c.ValidateOnly {
 		return err
 	}
 	if c.Load == 0 && (c.For == 0 || c.For > time.Minute) { // probes allocate little, so a small heap costs little CPU time

@@ -14,13 +14,13 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/sleep"
 )
 
 // Untracked is the ID of the messages that only test a connection. No workload uses it, and consumers do not
 // record it.
-const Untracked = recorded.UntrackedValue
+const Untracked = recordvalues.UntrackedValue
 
 // Poll is how long a client waits for a message in one [bench.Receive].
 const Poll = 250 * time.Millisecond

@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/internal/existing/footprint"
-	"nines/internal/load/agent"
+	"nines/internal/load/remote"
 	"nines/internal/measurement/shard"
 	"nines/internal/run/setup"
 	"nines/internal/run/usage"
@@ -20,8 +20,8 @@ import (
 
 // Agent returns the function with which a load agent prepares its task. join connects to the trial's
 // real server.
-func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) func(context.Context, []byte) (agent.Work, error) {
-	return func(_ context.Context, text []byte) (agent.Work, error) {
+func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) func(context.Context, []byte) (remote.Work, error) {
+	return func(_ context.Context, text []byte) (remote.Work, error) {
 		var t task
 		if err := json.Unmarshal(text, &t); err != nil {
 			return nil, fmt.Errorf("read the task: %w", err)
@@ -42,7 +42,7 @@ func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) fu
 		if err != nil {
 			return nil, fmt.Errorf("find the cluster: %w", err)
 		}
-		return func(ctx context.Context, s agent.Session) ([]byte, error) {
+		return func(ctx context.Context, s remote.Session) ([]byte, error) {
 			d, err := x.work(ctx, c, s)
 			if err = errors.Join(err, footprint.Leave(c)); err != nil {
 				return nil, err
@@ -57,7 +57,7 @@ func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) fu
 const sessionsPerAgent = 1_000_000_000
 
 // work generates the agent's share of the load.
-func (x *Spec) work(ctx context.Context, c bench.Cluster, s agent.Session) (agentReport, error) {
+func (x *Spec) work(ctx context.Context, c bench.Cluster, s remote.Session) (agentReport, error) {
 	setup.TellBase(c, s.Base)
 	var meter usage.Meter
 	late := max(0, time.Since(s.Base)+x.Scenario.Warmup)

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/load/agent"
+	"nines/internal/load/remote"
 	"nines/results"
 )
 
@@ -87,7 +87,7 @@ func (x *Spec) agentStarter(there *host.World) func(context.Context) (trial.Crew
 			}
 			streams = append(streams, s)
 		}
-		c, err := agent.Start(ctx, streams, func(i int) []byte { return tasks[i] })
+		c, err := remote.Start(ctx, streams, func(i int) []byte { return tasks[i] })
 		if err != nil {
 			return nil, err
 		}
@@ -130,9 +130,9 @@ func (x *Spec) tasks(there *host.World) (all [][]byte, err error) {
 	return all, nil
 }
 
-// agentGroup decodes the reports of an [agent.Pool]. It implements [trial.Crew].
+// agentGroup decodes the reports of an [remote.Pool]. It implements [trial.Crew].
 type agentGroup struct {
-	*agent.Pool
+	*remote.Pool
 	x      *Spec
 	errors map[string]int
 }

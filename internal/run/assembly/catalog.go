@@ -7,7 +7,7 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/run/setup"
 )
 
@@ -63,7 +63,7 @@ func systemEntry(s adapters.System) scenario.SystemEntry {
 	checkFault := e.CheckFault
 	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {
 		if s.FileText() != nil && s.Caps.Lacks(f.Needs())&chaos.CanMember != 0 {
-			return recorded.ErrNoReplaceSection
+			return recordvalues.ErrNoReplaceSection
 		}
 		return checkFault(settings, nodes, f)
 	}

@@ -15,7 +15,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/load/sitefault"
 	"nines/internal/run/setup"
 	"nines/results"
@@ -69,7 +69,7 @@ var builtinHosts = sync.OnceValue(func() []Host {
 		{Name: controls.Host, Systems: names(adapters.Broken()), Virtual: true, Simulated: true},
 		{Name: sandboxHost, Caps: sandboxCaps, Refuses: onServers, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
 		{
-			Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Refuses: fixedMembership(recorded.ErrExistingCluster),
+			Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Refuses: fixedMembership(recordvalues.ErrExistingCluster),
 			Systems: names(adapters.Joinable()), Shared: true,
 		},
 		{Name: "ssh", Caps: sshCaps, Refuses: onServers, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},

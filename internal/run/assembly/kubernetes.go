@@ -11,7 +11,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server"
 	"nines/chaos"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/kube/podtemplate"
 	"nines/internal/load/sitefault"
 	"nines/results"
@@ -23,7 +23,7 @@ const Kubernetes = results.Kubernetes
 func onKubernetes() Host {
 	caps := server.Caps | server.OfHosted | chaos.CanCrashProcess | chaos.CanCorrupt | chaos.CanTransfer | chaos.CanReplace
 	return Host{
-		Name: Kubernetes, Caps: caps | execCaps() | agentCaps(), Refuses: fixedMembership(recorded.ErrInPods),
+		Name: Kubernetes, Caps: caps | execCaps() | agentCaps(), Refuses: fixedMembership(recordvalues.ErrInPods),
 		Systems: serversThat((*adapters.System).RunsInPods),
 	}
 }

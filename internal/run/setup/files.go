@@ -8,7 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/results"
 )
@@ -82,7 +82,7 @@ func RunInto(files *results.Trial, x Configurer, run func(trial.Config) (trial.R
 		return trial.Result{}, err
 	}
 	cfg.Recorder = files.Samples
-	cfg.Facts.WorkloadCost = new(recorded.WorkloadCost)
+	cfg.Facts.WorkloadCost = new(recordvalues.WorkloadCost)
 	if cfg.Facts.Txns {
 		if cfg.Txns, err = files.Txns(); err != nil {
 			return trial.Result{}, errors.Join(err, logs.Close())

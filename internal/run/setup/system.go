@@ -11,7 +11,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -66,7 +66,7 @@ type Prepared struct {
 	// unknown.
 	Tolerate func(n int) results.Tolerance
 	// Departures returns the options that differ from the library's defaults. It is nil unless the system wraps a library.
-	Departures func(replica.Timing, replica.Batch) []recorded.Departure
+	Departures func(replica.Timing, replica.Batch) []recordvalues.Departure
 	// Notices is the system's failure detection timeout for its leader, if that is not the scenario's
 	// election timeout.
 	Notices time.Duration

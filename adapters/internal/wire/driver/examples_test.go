@@ -14,7 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/base/recorded"
+	"nines/internal/base/recordvalues"
 	"nines/internal/test/testenv"
 )
 
@@ -87,7 +87,7 @@ func testExample(t *testing.T, argv ...string) {
 		t.Errorf("a write while the system is down: %v, want an unknown outcome", err)
 	}
 	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.CAS, Arg: 1}); !errors.Is(err, bench.ErrFatal) ||
-		recorded.FailureOf(err) != recorded.Unsupported || !strings.Contains(err.Error(), "cas") {
+		recordvalues.FailureOf(err) != recordvalues.Unsupported || !strings.Contains(err.Error(), "cas") {
 		t.Errorf("a cas: %v, want a fatal error", err)
 	}
 }

@@ -14,14 +14,14 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/bench"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
 const defaultPort = 2379
 
 // Client implements [wire.Client].
 type Client struct {
-	optional.Funcs // of etcd
+	clientfuncs.Funcs // of etcd
 
 	config wire.Config
 	etcd   *etcdclient.Server
@@ -55,7 +55,7 @@ func New(c wire.Config) (*Client, error) {
 		s.Access.User, s.Access.Password = c.User, c.Password
 	}
 	client := &Client{config: c, etcd: s}
-	client.Funcs = optional.Of(s).MapPlaces(client.place)
+	client.Funcs = clientfuncs.Of(s).MapPlaces(client.place)
 	return client, nil
 }
 

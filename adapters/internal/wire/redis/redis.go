@@ -20,14 +20,14 @@ import (
 	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
 	"nines/internal/base/command"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
 const defaultPort = 6379
 
 // Client implements [wire.Client].
 type Client struct {
-	optional.Funcs // of the cluster
+	clientfuncs.Funcs // of the cluster
 
 	config  wire.Config
 	cluster *redisclient.There
@@ -64,7 +64,7 @@ func New(c wire.Config) (wire.Client, error) {
 		cluster.ReadOnly, cluster.Timeout = c.Existing.ReadOnly, c.Existing.Timeout
 	}
 	client := &Client{config: c, cluster: cluster}
-	client.Funcs = optional.Of(cluster).MapPlaces(client.place)
+	client.Funcs = clientfuncs.Of(cluster).MapPlaces(client.place)
 	client.roles = wire.NewPoller(client.status)
 	return client, nil
 }

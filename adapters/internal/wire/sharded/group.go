@@ -11,15 +11,15 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/optional"
+	"nines/internal/existing/clientfuncs"
 )
 
 // A group is a client of the file's protocol, and the nodes that it connects to.
 type group struct {
 	shard  Shard // the zero value if the group is not about one shard
 	client wire.Client
-	funcs  optional.Funcs // of the client
-	nodes  []*member      // fixed once the client is attached
+	funcs  clientfuncs.Funcs // of the client
+	nodes  []*member         // fixed once the client is attached
 
 	prepared, cleaned atomic.Bool // on an existing cluster
 
@@ -37,7 +37,7 @@ type member struct {
 }
 
 func newGroup(s Shard, client wire.Client) *group {
-	funcs := optional.Of(client)
+	funcs := clientfuncs.Of(client)
 	if funcs.NameKeys != nil {
 		funcs.NameKeys(func(uint64) string { return s.KeyStart })
 	}

@@ -10,10 +10,10 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
+	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/reconnect"
 	"nines/internal/measurement/shard"
-	"nines/internal/optional"
 )
 
 // There is the adapter for an existing PostgreSQL primary and its standbys, with any failover mechanism.
@@ -32,7 +32,7 @@ type There struct {
 }
 
 // A wrapper passes on the optional functions of the cluster, without adding names to the API of [There].
-type wrapper interface{ optional.Wrapper }
+type wrapper interface{ clientfuncs.Wrapper }
 
 // NewThere returns an adapter for an existing PostgreSQL cluster. It uses only the client settings of c.
 // get looks up libpq's environment variables, such as PGPASSFILE.
@@ -43,7 +43,7 @@ func NewThere(c patroni.Config, get func(name string) string) *There {
 			Getenv: get, LoginTimeout: s.Timeout, Isolation: s.Isolation, ReadOnly: s.ReadOnly, ReplicaReads: s.Reads == patroni.OfAny,
 		})
 	})
-	s.wrapper = optional.Lazy(func() optional.Funcs { return optional.Of(s.cluster()) })
+	s.wrapper = clientfuncs.Lazy(func() clientfuncs.Funcs { return clientfuncs.Of(s.cluster()) })
 	return s
 }
 

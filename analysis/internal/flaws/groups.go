@@ -1,0 +1,67 @@
+package flaws
+
+import (
+	"iter"
+	"slices"
+)
+
+// A MetricGroup is a set of metrics that react to a flawed measurement in the same way.
+// docs/validity.md lists the groups.
+type MetricGroup string
+
+// The groups.
+const (
+	All         MetricGroup = "all"
+	P50         MetricGroup = "latency_p50"
+	P90         MetricGroup = "latency_p90"
+	P99         MetricGroup = "latency_p99"
+	Tail        MetricGroup = "latency_tail"
+	Throughput  MetricGroup = "throughput"
+	Errors      MetricGroup = "errors"
+	SLO         MetricGroup = "slo"
+	Recovery    MetricGroup = "recovery"
+	Cost        MetricGroup = "cost"
+	Downtime    MetricGroup = "downtime" // sums of outages
+	Duration    MetricGroup = "duration" // length of one outage, or of one step of a failover
+	OutageCount MetricGroup = "outage_count"
+	Record      MetricGroup = "record" // counts that do not depend on timing
+)
+
+// LatencyGroups are the percentiles of latency, from the lowest up.
+func LatencyGroups() []MetricGroup { return []MetricGroup{P50, P90, P99, Tail} }
+
+// SpeedGroups describe how fast the system was.
+func SpeedGroups() []MetricGroup { return append(LatencyGroups(), Throughput, Cost) }
+
+// WorkloadGroups are computed from the workload's requests.
+func WorkloadGroups() []MetricGroup {
+	return append(SpeedGroups(), Errors, SLO, Recovery)
+}
+
+// OutageGroups are computed from the probes.
+func OutageGroups() []MetricGroup {
+	return []MetricGroup{Downtime, Duration, OutageCount}
+}
+
+// A Metric is what the packages below package metric know of one of its declarations.
+type Metric struct {
+	ID       string
+	Group    MetricGroup
+	Baseline bool    // it is measured before the first fault
+	Quantile float64 // for a percentile of all requests
+	Bench    string  // its released unit in bench.txt
+}
+
+// Metrics lists the metrics, and the columns of summary.csv that qualify them.
+func Metrics() iter.Seq2[int, Metric] { return slices.All(metrics) }
+
+// GroupOf returns a metric's group, or [All] if it has none, and whether the metric is measured
+// before the first fault.
+func GroupOf(metric string) (group MetricGroup, baseline bool) {
+	for _, m := range metrics {
+		if m.ID == metric {
+			return m.Group, m.Baseline
+		}
+	}
+	return All, false
+}

@@ -1,0 +1,118 @@
+package thresholdreport
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"nines/analysis/threshold"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+)
+
+// A Plan is a run that has not started yet.
+type Plan struct {
+	Name       string // the run's directory name, if the command has several runs
+	Thresholds []string
+	Trials     []threshold.PlannedTrial
+}
+
+// Prepare rejects thresholds that the planned runs cannot pass, and reads the baseline. With several
+// plans, a --threshold applies only to the plans that its selector matches.
+func (c *Checks) Prepare(plans ...Plan) error {
+	if c == nil {
+		return nil
+	}
+	var problems exit.Messages
+	for _, p := range plans {
+		r := &run{name: p.Name}
+		for _, text := range p.Thresholds { // the scenario parser has already checked that these match its trials
+			t, err := threshold.Parse(text)
+			if err != nil {
+				problems = append(problems, "nines: thresholds: "+err.Error())
+			}
+			r.checks = append(r.checks, check{Threshold: t})
+		}
+		c.runs = append(c.runs, r)
+	}
+	for _, f := range c.flags {
+		if err := c.assign(f, plans); err != nil {
+			problems = append(problems, fmt.Sprintf("nines: %s %v", f.flag(), err))
+		}
+	}
+	if problems != nil {
+		return problems
+	}
+	for i, r := range c.runs {
+		for _, t := range r.checks {
+			c.warn(t.String(), t.failOn, plans[i].Trials)
+		}
+	}
+	return c.readBaselines(plans)
+}
+
+func (c *Checks) assign(f check, plans []Plan) (unmatched error) {
+	matched := false
+	for i, p := range plans {
+		err := f.Check(p.Trials)
+		switch {
+		case err == nil, f.failOn && len(plans) > 1: // in a series, a --fail-on that matches nothing is inconclusive, not an error
+			c.runs[i].checks, matched = append(c.runs[i].checks, f), true
+		case errors.Is(err, threshold.ErrNoMatch):
+			unmatched = err
+		case p.Name != "":
+			return fmt.Errorf("%w (scenario %s)", err, p.Name)
+		default:
+			return err
+		}
+	}
+	if matched {
+		return nil
+	}
+	return unmatched
+}
+
+func (c *Checks) readBaselines(plans []Plan) error {
+	used := false
+	for i, r := range c.runs {
+		for _, t := range r.checks {
+			if !t.UsesBaseline() {
+				continue
+			}
+			if used = true; c.Baseline == "" {
+				return exit.BadInput(errNoBaseline(t.Threshold))
+			}
+			if r.baseline.Trials == nil {
+				var err error
+				if r.baseline, err = resultdir.ReadForComparison(filepath.Join(c.Baseline, r.name)); err != nil {
+					return exit.BadInput(fmt.Errorf("--baseline: %w", err))
+				}
+			}
+			if err := t.CheckBaseline(plans[i].Trials, r.baseline.Summaries()); err != nil {
+				return exit.BadInput(fmt.Errorf("--baseline %s: threshold %w", c.Baseline, err))
+			}
+		}
+	}
+	if c.Baseline != "" && !used {
+		return exit.BadInput(errors.New("--baseline: no threshold refers to it: add one such as --threshold 'latency_p99 < baseline + 10%'"))
+	}
+	return nil
+}
+
+func errNoBaseline(t threshold.Threshold) error {
+	return fmt.Errorf("threshold %q needs a baseline: use nines run --baseline DIR, or nines compare BASELINE DIR; "+
+		"to record the first baseline, leave the threshold out (--set thresholds= removes those of a scenario)", t)
+}
+
+// RefuseBaseline returns an error if a threshold refers to a baseline, for a command that has none.
+func (c *Checks) RefuseBaseline() error {
+	if c == nil {
+		return nil
+	}
+	if at := slices.IndexFunc(c.flags, func(f check) bool { return f.UsesBaseline() }); at >= 0 {
+		return exit.BadInput(fmt.Errorf("--threshold %q needs two runs: use nines compare BASELINE DIR; "+
+			"within one run, name the other system, as in 'latency_p99 < latency_p99(etcd) + 10%%'", c.flags[at].Threshold))
+	}
+	return nil
+}

@@ -1,0 +1,252 @@
+// Package thresholdreport applies thresholds to the results of a command, and reports them on the terminal, in
+// the exit code and as JUnit XML.
+package thresholdreport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/compare"
+	"nines/analysis/threshold"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/base/redact"
+	"nines/internal/explore"
+)
+
+// Options are the flags of a command that concern thresholds.
+type Options struct {
+	Command    string // such as "nines run"
+	Thresholds []string
+	FailOn     []string
+	Baseline   string // results directory of the baseline run
+	JUnit      string // path of the JUnit XML file
+	Out        string // the results directory that the command will create
+	Quiet      bool   // print only the thresholds that did not pass
+	DryRun     bool   // write no file
+	// Outages is set by nines watch, whose --fail-on accepts conditions on outages.
+	Outages func(*analysis.Summary) (count int, longest, total time.Duration)
+	// Lenient excludes invalid trials instead of failing the command.
+	Lenient bool
+	// AcceptPartialView lets thresholds on downtime pass for the shards that were probed.
+	AcceptPartialView bool
+}
+
+// Checks are the thresholds of one command, and their results so far. A nil *Checks has none.
+type Checks struct {
+	Options
+	warnings io.Writer
+	secrets  *redact.Secrets
+	flags    []check
+	runs     []*run
+	warned   []string // the warnings about thresholds so far
+	results  []Result
+	searches []testCase // the results of nines explore
+	notes    []string   // how a run differs from its baseline
+
+	alternatives []Alternative
+}
+
+type check struct {
+	threshold.Threshold
+	failOn bool
+}
+
+func (c check) flag() string {
+	if c.failOn {
+		return "--fail-on"
+	}
+	return "--threshold"
+}
+
+// A run is one of the scenarios of a command.
+type run struct {
+	name     string // empty if the command has only one run
+	checks   []check
+	trials   []analysis.Summary
+	baseline compare.Run
+}
+
+// A Result is the outcome of one threshold for one system.
+type Result struct {
+	threshold.Result
+	Threshold string
+	Run       string
+	shown     bool // the command has already printed it
+}
+
+// regressionTest takes the place of the threshold in the result of a regression test.
+const regressionTest = "regression test"
+
+// Run runs a command with its checks, reports them to w, and returns the error that decides the
+// exit code. The JUnit file is written however the command ends.
+func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) error) error {
+	secrets := redact.FromContext(ctx)
+	c := &Checks{Options: o, warnings: secrets.Writer(w), secrets: secrets}
+	if err := c.reserveJUnit(); err != nil {
+		return exit.BadInput(fmt.Errorf("--junit: %w", err))
+	}
+	err := c.parse()
+	if err == nil {
+		err = command(c)
+	}
+	finished := err == nil || errors.As(err, new(exit.Status))
+	if !finished {
+		c.withholdPasses(didNotFinish)
+	}
+	for _, r := range c.results {
+		if finished {
+			err = exit.Worse(err, statusError(r.Status))
+		}
+	}
+	c.print(w, secrets)
+	if failed := c.writeJUnit(err, secrets); failed != nil {
+		if failed = exit.BadInput(fmt.Errorf("--junit: %w", failed)); err == nil || !finished {
+			return errors.Join(err, failed)
+		}
+		fmt.Fprintf(w, "nines: %v\n", failed)
+	}
+	return err
+}
+
+// RunInterruptible is [Run] for a command that is [exit.Interruptible] as a whole. The JUnit file of such a
+// command fails until it has finished.
+func RunInterruptible(ctx context.Context, w io.Writer, o Options, command func(*Checks) error) error {
+	return exit.Interruptible(ctx, func() error { return Run(ctx, w, o, command) })
+}
+
+func statusError(s threshold.Status) error {
+	switch s {
+	case threshold.Fail:
+		return exit.Status(exit.Breached)
+	case threshold.Inconclusive:
+		return exit.Status(exit.Invalid)
+	}
+	return nil
+}
+
+func (c *Checks) parse() error {
+	var problems exit.Messages
+	for _, text := range c.Thresholds {
+		t, err := threshold.Parse(text)
+		if err != nil {
+			problems = append(problems, "nines: --threshold "+err.Error())
+		}
+		c.flags = append(c.flags, check{Threshold: t})
+		c.warn(t.String(), false, nil)
+	}
+	for _, text := range c.FailOn {
+		t, err := threshold.ParseFailOn(text, c.Outages)
+		if err != nil {
+			problems = append(problems, "nines: --fail-on "+err.Error())
+		} else {
+			c.WarnAboutFailOn(text)
+		}
+		c.flags = append(c.flags, check{t, true})
+	}
+	if problems != nil {
+		return problems
+	}
+	return nil
+}
+
+// WarnAboutFailOn points out the likely mistakes in an argument of --fail-on.
+func (c *Checks) WarnAboutFailOn(text string) {
+	c.warn(strings.Join(strings.Fields(text), " "), true, nil)
+}
+
+// Evaluate applies the thresholds to the trials of a prepared run, whose results are in dir.
+func (c *Checks) Evaluate(dir string, trials []analysis.Summary) {
+	if c == nil || len(trials) == 0 {
+		return
+	}
+	for _, r := range c.runs {
+		if r.name == filepath.Base(dir) || len(c.runs) == 1 {
+			c.evaluate(r, trials, r.baseline.Summaries())
+			c.noteDifferences(r, dir)
+		}
+	}
+}
+
+// noteDifferences records the settings and machines in which a run differs from its baseline, as
+// nines compare does: they may be the cause of a change.
+func (c *Checks) noteDifferences(r *run, dir string) {
+	if r.baseline.Trials == nil {
+		return
+	}
+	current, err := resultdir.ReadForComparison(dir)
+	var both compare.Comparison
+	if err == nil {
+		both, err = compare.Chosen{}.Runs(r.baseline, current)
+	}
+	if err != nil {
+		both.Notes = []string{err.Error()}
+	}
+	for _, note := range both.Notes {
+		c.notes = append(c.notes, fmt.Sprintf("Baseline %s (A) against this run (B): %s", r.baseline.Dir, note))
+	}
+}
+
+// EvaluateRecorded applies the thresholds to results that existed before the command, and returns
+// the outcomes, after those of [Checks.AddShown]. If incomplete says why trials are missing, no threshold passes.
+func (c *Checks) EvaluateRecorded(trials, baseline []analysis.Summary, incomplete string) []Result {
+	if c == nil {
+		return nil
+	}
+	c.runs = []*run{{checks: c.flags}}
+	c.evaluate(c.runs[0], trials, baseline)
+	if incomplete != "" {
+		c.withholdPasses(incomplete)
+	}
+	return c.results
+}
+
+// withholdPasses makes the thresholds that passed inconclusive, because trials are missing.
+func (c *Checks) withholdPasses(why string) {
+	for i := range c.results {
+		if r := &c.results[i]; r.Status == threshold.Pass {
+			r.Status, r.Detail = threshold.Inconclusive, r.Detail+"; "+why
+		}
+	}
+}
+
+func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
+	r.trials = trials
+	if c.AcceptPartialView {
+		trials = AcceptingPartialViews(trials)
+		baseline = AcceptingPartialViews(baseline)
+	}
+	for _, result := range explore.Regressions(trials) {
+		c.results = append(c.results, Result{Result: result, Threshold: regressionTest, Run: r.name})
+	}
+	for _, t := range r.checks {
+		text := t.String()
+		if t.failOn {
+			text = "--fail-on '" + text + "'"
+		}
+		for _, result := range c.decide(t.Threshold, trials, baseline) {
+			c.results = append(c.results, Result{Result: result, Threshold: text, Run: r.name})
+		}
+	}
+}
+
+// AcceptingPartialViews returns copies of the trials for thresholds alone, so that reports keep their bounds.
+func AcceptingPartialViews(trials []analysis.Summary) []analysis.Summary {
+	trials = slices.Clone(trials)
+	for i := range trials {
+		trials[i].Facts.PartialViewAccepted = true
+	}
+	return trials
+}
+
+// AddShown adds the outcome of a --fail-on that the command evaluated and printed itself.
+func (c *Checks) AddShown(condition string, r threshold.Result) {
+	c.results = append(c.results, Result{Result: r, Threshold: "--fail-on '" + condition + "'", shown: true})
+}

@@ -1,0 +1,26 @@
+// Package recordvalues defines the values that one side writes into a trial's record and the other side interprets,
+// and that are not part of the exported API. They are stored in result files, so they must not change.
+package recordvalues
+
+import "nines/bench"
+
+// The reasons why a transaction was rejected. The reason is the Result of its sample, which a transaction does not
+// otherwise use. It is 0 in imported histories and in the results of earlier releases.
+const (
+	TxnAborted uint64 = 2 // the system rolled the transaction back
+	TxnRefused uint64 = 3 // any other error without effect, such as a refused connection
+)
+
+// Mismatch is the Result of an operation of an imported history that was served, and declined because of a state
+// that the history does not record: a compare-and-swap that found another value, a poll that got no element, or a
+// transfer without sufficient funds. No imported value has this ID.
+//
+// Such an operation counts as a success in every metric. It had no effect and reveals nothing, so the consistency
+// checks ignore it. A transaction has no reply.
+const Mismatch uint64 = 1<<63 - 2
+
+// IsMismatch reports whether s is such an operation.
+func IsMismatch(s *bench.Sample) bool {
+	conditional := s.Kind == bench.CAS || s.Kind == bench.Transact
+	return conditional && s.Outcome == bench.OK && s.Result == Mismatch && s.Expect != Mismatch
+}
