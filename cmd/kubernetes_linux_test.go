@@ -16,7 +16,7 @@ import (
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 	"nines/internal/test/testenv"
 )
 
@@ -105,7 +105,7 @@ func TestCommandFollowsTarget(t *testing.T) {
 	out := filepath.Join(dir, "run")
 	_, errs, code := nines(t, c.run(out, fault, "--context", "lab", "--namespace", "lab", "--set", "faults[0].at=1100ms", "--rate", "300")...)
 	clitest.WantCompleted(t, out, code, errs)
-	got, err := kubeconfig.Load(kubeconfig.Selection{File: filepath.Join(dir, "etcd-0")}, os.Getenv)
+	got, err := kube.LoadConfig(kube.Selection{File: filepath.Join(dir, "etcd-0")}, os.Getenv)
 	if err != nil || got.Cluster.Server != c.lab.URL || got.Namespace != "lab" {
 		t.Errorf("the command's kubeconfig: %+v, %v\n%s", got, err, errs)
 	}

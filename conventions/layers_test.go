@@ -37,7 +37,7 @@ var layers = []layer{
 	{typesLayer, shared, "bench internal/base/... internal/measurement/outage"},
 	{"results", shared, "results/... internal/measurement/trialkind internal/measurement/shard internal/measurement/faulteffect"},
 
-	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
+	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube internal/load/... " +
 		"adapters/internal/diskfault"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... " +
 		"internal/protocol/raftcore internal/protocol/twophase"},
@@ -48,7 +48,7 @@ var layers = []layer{
 	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
 
 	{"analysis", analyzing, "analysis/... internal/comparison/rounds internal/comparison/scorecard"},
-	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/nodelog analysis/internal/render analysis/internal/section"},
+	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/render analysis/internal/section"},
 
 	{"commands", commands, "cmd/... internal/explore internal/gotest internal/run/thresholds docs/example/measure"},
 }
@@ -103,8 +103,8 @@ var libraries = map[string]library{
 	"github.com/cespare/xxhash/v2": {code: "adapters/kv"},
 	"github.com/hanwen/go-fuse/v2": {code: "adapters/host/internal/volume"},
 	"github.com/vishvananda":       {code: "adapters/host/..."},
-	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube/kubeconfig cmd/internal/kubetarget internal/kube/podtemplate cmd/internal/k8sjob"},
-	"sigs.k8s.io":                  {code: "internal/kube/podtemplate cmd/internal/k8sjob"},
+	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube cmd/internal/kubetarget cmd/internal/k8sjob"},
+	"sigs.k8s.io":                  {code: "internal/kube cmd/internal/k8sjob"},
 
 	// Files. The packages that import YAML parse the files that users write.
 	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench adapters"},

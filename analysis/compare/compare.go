@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/significance"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
@@ -246,7 +246,7 @@ func (c *Comparison) test(set testSet) {
 		}
 		rows, families = append(rows, tested), append(families, family)
 	}
-	for i, ps := range significance.AdjustedP(families) {
+	for i, ps := range bounded.AdjustedP(families) {
 		for j, p := range ps {
 			rows[i][j].conclude(p)
 		}
@@ -256,5 +256,5 @@ func (c *Comparison) test(set testSet) {
 // TrialsFor returns the minimum number of trials per side for a change to have a confidence interval,
 // and for a difference to be significant among the given number of independent tests.
 func TrialsFor(tests int) (interval, difference int) {
-	return stats.ShiftSizeFor(Level), significance.SamplesFor(tests)
+	return stats.ShiftSizeFor(Level), bounded.SamplesFor(tests)
 }

@@ -18,7 +18,7 @@ import (
 	"strconv"
 
 	"nines/analysis"
-	"nines/analysis/internal/significance"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/stats"
 )
 
@@ -26,7 +26,7 @@ import (
 const Level = 0.95
 
 // Alpha is the significance level: sides differ if the adjusted p-value is at most Alpha.
-const Alpha = significance.Alpha
+const Alpha = bounded.Alpha
 
 // A Comparison is the result of comparing two sides, with one [Pair] for each compared system.
 type Comparison struct {

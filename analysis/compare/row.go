@@ -7,7 +7,6 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/significance"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/bench"
@@ -40,7 +39,7 @@ func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 	r.Change, r.Percent = change(bounded.Absolute), change(bounded.Percent)
 	r.direction = m.direction(r.Change, after.Against)
 	r.P, r.Adjusted = Number(math.NaN()), Number(math.NaN())
-	if r.varies = !allEqual(x, y); r.Chosen && r.varies && significance.Testable(len(x), len(y)) {
+	if r.varies = !allEqual(x, y); r.Chosen && r.varies && bounded.Testable(len(x), len(y)) {
 		r.P = Number(stats.MannWhitney(x, y))
 	}
 	if criterion.MixesCosts(declared, slices.Concat(a.all, b.all)) {

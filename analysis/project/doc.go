@@ -17,7 +17,7 @@
 // The same fault may end in a failover one time and last until its repair another. An outage that
 // lasted until its fault was healed is censored: it could have been either. The SLO is therefore judged by a
 // range, from the best to the worst case that the episodes allow; see [Fit]. Systems are compared by an
-// [Estimate], whose interval covers only the kinds of outage that were seen. Package cmd/internal/knownyear
+// [Estimate], whose interval covers only the kinds of outage that were seen. Package cmd/internal/calibrate
 // validates both against synthetic systems with known downtime.
 //
 // If a fault leaves no quorum by the system's rule, its outage lasts until the repair even in the best case.

@@ -12,7 +12,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/kube/podtemplate"
+	"nines/internal/kube"
 )
 
 // A Workload describes what the pods of a cluster run.
@@ -79,7 +79,7 @@ const lease = 40 * time.Second
 // Manifests returns the YAML of the objects that run a workload on the given number of nodes. The
 // objects are named after name.
 func Manifests(name string, nodes int, w Workload) (string, error) {
-	t, err := template.New("manifests").Funcs(template.FuncMap{"json": toJSON, "indent": indent, "literal": podtemplate.Literal}).Parse(manifests)
+	t, err := template.New("manifests").Funcs(template.FuncMap{"json": toJSON, "indent": indent, "literal": kube.Literal}).Parse(manifests)
 	if err != nil {
 		return "", err
 	}
@@ -103,7 +103,7 @@ func Manifests(name string, nodes int, w Workload) (string, error) {
 }
 
 // withOverlay merges an overlay into the pod templates of a YAML stream.
-func withOverlay(text string, overlay podtemplate.Overlay) (string, error) {
+func withOverlay(text string, overlay kube.Overlay) (string, error) {
 	all, err := parseManifests(text)
 	if err != nil {
 		return "", err

@@ -7,18 +7,18 @@ import (
 	"strings"
 
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/kube/rbac"
+	"nines/internal/kube"
 )
 
 // CheckPermissions returns an error that lists every required permission that the user lacks. It checks
 // nothing if the server offers no access reviews.
-func (c *Cluster) CheckPermissions(ctx context.Context, rules []rbac.Rule) error {
+func (c *Cluster) CheckPermissions(ctx context.Context, rules []kube.Rule) error {
 	var missing []string
 	for _, r := range rules {
 		if r.Optional {
 			continue
 		}
-		lacks := rbac.Rule{Group: r.Group, Resource: r.Resource}
+		lacks := kube.Rule{Group: r.Group, Resource: r.Resource}
 		for _, verb := range r.Verbs {
 			switch denied, err := c.api.Denied(ctx, verb, r.Group, r.Resource); {
 			case api.HasStatus(err, http.StatusForbidden, http.StatusNotFound):

@@ -16,7 +16,7 @@ import (
 
 	"nines/adapters/host/kubernetes"
 	"nines/chaos"
-	"nines/internal/kube/rbac"
+	"nines/internal/kube"
 	"nines/internal/test/golden"
 )
 
@@ -294,7 +294,7 @@ func TestWatchLeader(t *testing.T) {
 }
 
 func TestMissingPermissions(t *testing.T) {
-	err := connectTo(t, &operated{}).CheckPermissions(t.Context(), []rbac.Rule{
+	err := connectTo(t, &operated{}).CheckPermissions(t.Context(), []kube.Rule{
 		{Resource: "events", Verbs: []string{"list"}, Optional: true},
 		{Resource: "pods", Verbs: []string{"delete", "list", "watch"}},
 		{Group: "policy", Resource: "poddisruptionbudgets", Verbs: []string{"list"}},

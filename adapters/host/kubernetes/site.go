@@ -22,7 +22,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes/internal/api"
-	"nines/internal/kube/podtemplate"
+	"nines/internal/kube"
 )
 
 // An Access selects a cluster and a namespace.
@@ -95,7 +95,7 @@ type Site struct {
 	mesh         []string          // the Chaos Mesh kinds that are available
 	owner        []api.Object      // the ownerReferences that name the Job
 	security     api.Object        // the security context of the pods that nines creates
-	overlay      podtemplate.Overlay
+	overlay      kube.Overlay
 	places       []host.Place
 	pods         map[string]string // pod name by node name
 	match        map[string]string // labels that select exactly these pods

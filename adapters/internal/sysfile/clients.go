@@ -7,11 +7,9 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/amqpclient"
 	"nines/adapters/internal/wire/driver"
-	"nines/adapters/internal/wire/etcd"
 	"nines/adapters/internal/wire/httpclient"
 	"nines/adapters/internal/wire/mongoclient"
 	"nines/adapters/internal/wire/mysqlclient"
-	"nines/adapters/internal/wire/postgres"
 	"nines/adapters/internal/wire/redis"
 )
 
@@ -26,11 +24,11 @@ type protocol struct {
 func protocols() []protocol {
 	return []protocol{
 		{name: "http", newClient: asClient(httpclient.New)},
-		{name: "postgres", newClient: asClient(postgres.New), readsFromLeader: true},
+		{name: "postgres", newClient: asClient(NewPostgresClient), readsFromLeader: true},
 		{name: "mysql", newClient: asClient(mysqlclient.New), readsFromLeader: true},
 		{name: "mongodb", newClient: asClient(mongoclient.New), readsFromLeader: true, findsShards: true},
 		{name: "redis", newClient: redis.New, findsShards: true},
-		{name: "etcd", newClient: asClient(etcd.New)},
+		{name: "etcd", newClient: asClient(NewEtcdClient)},
 		{name: "amqp", newClient: asClient(amqpclient.New)},
 		{name: maelstromProtocol, newClient: asClient(maelstrom.New)},
 	}

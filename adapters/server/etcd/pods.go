@@ -6,7 +6,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/internal/kube/podtemplate"
+	"nines/internal/kube"
 )
 
 // Official is the prefix of the official etcd images. The version follows it.
@@ -33,7 +33,7 @@ func (c Config) Pods(w *host.World) kubernetes.Workload {
 			"--initial-cluster", strings.Join(members, ","), "--initial-cluster-state", "new",
 		}
 		for _, arg := range append(c.commonArgs(w), w.Override("etcd").Args...) {
-			args = append(args, podtemplate.Literal(arg))
+			args = append(args, kube.Literal(arg))
 		}
 		return args
 	}}

@@ -8,7 +8,6 @@ import (
 	"sort"
 	"time"
 
-	"nines/analysis/internal/delivery"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
@@ -32,7 +31,7 @@ type Messages struct {
 
 // MessageHistory is the comparison of a trial's publishes with its deliveries.
 type MessageHistory struct {
-	delivery.Result
+	deliveryResult
 	Unreadable error           // the samples could not be read again
 	NotDrained string          // why a missing message may still be in the broker, or empty
 	lostAfter  map[uint64]bool // the lost messages that were confirmed after the start of the fault that lost them
@@ -72,7 +71,7 @@ func (t *Fates) compareMessages() *MessageHistory {
 		return nil
 	}
 	h := &MessageHistory{lostAfter: make(map[uint64]bool)}
-	h.Result = delivery.Check(t.messageSamples(&h.Unreadable))
+	h.deliveryResult = checkDelivery(t.messageSamples(&h.Unreadable))
 	slices.SortFunc(h.Missing, func(a, b bench.Sample) int { return cmp.Compare(a.Sent, b.Sent) })
 	h.NotDrained = t.whyNotDrained()
 	for i := range h.Missing {

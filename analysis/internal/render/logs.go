@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/internal/nodelog"
 	"nines/bench"
 	"nines/internal/base/faultnodes"
 	"nines/internal/base/humanize"
@@ -94,12 +93,12 @@ func readTrialLogs(dir string, t *analysis.Summary, outages []outage, lines int)
 		return l
 	}
 	slices.SortStableFunc(outages, func(a, b outage) int { return cmp.Compare(a.Start, b.Start) })
-	var periods []nodelog.Outage
+	var periods []loggedOutage
 	for _, o := range outages {
 		from := time.Duration(float64(o.Start) * float64(time.Millisecond))
-		periods = append(periods, nodelog.Outage{From: from, To: from + time.Duration(float64(o.Length)*float64(time.Millisecond))})
+		periods = append(periods, loggedOutage{From: from, To: from + time.Duration(float64(o.Length)*float64(time.Millisecond))})
 	}
-	excerpts, err := nodelog.Read(filepath.Join(dir, results.TrialsDir, t.Facts.Trial), t.Facts.Started, periods, lines)
+	excerpts, err := readNodeLogs(filepath.Join(dir, results.TrialsDir, t.Facts.Trial), t.Facts.Started, periods, lines)
 	if err != nil { // not fatal: the rest of the report does not need the logs
 		return trialLogs{Note: "The records and logs of this trial could not be read, so its outages have no timeline."}
 	}
@@ -121,15 +120,15 @@ func readTrialLogs(dir string, t *analysis.Summary, outages []outage, lines int)
 			o.Note = "In virtual time, the timeline has faults and leader changes only. The node logs are in " + logDirectory(t) + "."
 		case e.Omitted > 0:
 			o.Note = fmt.Sprintf("To keep this page small, %d entries are left out, mostly from bursts. The full logs are in %s.", e.Omitted, logDirectory(t))
-		case !slices.ContainsFunc(e.Entries, func(x nodelog.Entry) bool { return x.Fault == nil && x.Event == nil }):
-			o.Note = fmt.Sprintf("No node log has a line within %s of this outage.", humanize.Span(nodelog.Margin))
+		case !slices.ContainsFunc(e.Entries, func(x logEntry) bool { return x.Fault == nil && x.Event == nil }):
+			o.Note = fmt.Sprintf("No node log has a line within %s of this outage.", humanize.Span(logMargin))
 		}
 		l.Outages = append(l.Outages, o)
 	}
 	return l
 }
 
-func lineOf(e nodelog.Entry) logLine {
+func lineOf(e logEntry) logLine {
 	l := logLine{at: e.At, Source: e.Node, Text: e.Line}
 	switch {
 	case e.Fault != nil:
@@ -141,8 +140,8 @@ func lineOf(e nodelog.Entry) logLine {
 	case e.Event != nil:
 		l.Class, l.Text = "event", map[bench.EventKind]string{
 			bench.EventLeader: "became leader", bench.EventNoLeader: "knows no leader", bench.EventKilled: "stopped",
-			bench.EventRestarted: "restarted", bench.EventFailed: "failed: " + e.Event.Detail[:min(len(e.Event.Detail), nodelog.MaxLine)],
-			bench.EventVersion: "starts with version " + e.Event.Detail[:min(len(e.Event.Detail), nodelog.MaxLine)],
+			bench.EventRestarted: "restarted", bench.EventFailed: "failed: " + e.Event.Detail[:min(len(e.Event.Detail), maxLogLine)],
+			bench.EventVersion: "starts with version " + e.Event.Detail[:min(len(e.Event.Detail), maxLogLine)],
 		}[e.Event.Kind]
 		if e.Event.Kind == bench.EventLeader && e.Event.Term > 0 {
 			l.Text += fmt.Sprint(" in term ", e.Event.Term)

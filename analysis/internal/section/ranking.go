@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/analysis/internal/significance"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/results"
@@ -105,7 +105,7 @@ func tooFewTrials(run *view.Run) string {
 	switch {
 	case repeats == 1:
 		return "One trial cannot show a difference."
-	case run.ComparedSamples() < repeats && significance.Testable(repeats, repeats):
+	case run.ComparedSamples() < repeats && bounded.Testable(repeats, repeats):
 		return "Too few trials are valid and comparable to show a difference."
 	}
 	return fmt.Sprintf("%s trials per system cannot show a difference.", capitalized(inWords(repeats)))

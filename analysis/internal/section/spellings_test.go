@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/internal/faultwords"
+	"nines/analysis/internal/view"
 	"nines/internal/test/testenv"
 )
 
@@ -77,7 +77,7 @@ func content(r *Report) (lines []string) {
 	var names []string
 	for _, e := range r.Summaries[0].Episodes {
 		name := fmt.Sprintf("the fault at %.0f s", e.Start/1000)
-		names = append(names, e.Fault, name, faultwords.Of(e.Fault), name)
+		names = append(names, e.Fault, name, view.FaultWords(e.Fault), name)
 	}
 	replacer := strings.NewReplacer(names...)
 	add := func(parts ...any) {

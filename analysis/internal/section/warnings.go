@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
-	"nines/analysis/internal/significance"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
@@ -205,7 +205,7 @@ func samplingNote(run *view.Run) []Message {
 	switch enough := most >= stats.SampleSizeFor(0.5, view.Level); {
 	case undecided && most > 0 && !run.CanDiffer() && !run.External():
 		return []Message{{Label: "Note", Text: ranking[0] + moreTrials(run), Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}
-	case undecided && significance.Testable(most, most) && run.CanDiffer():
+	case undecided && bounded.Testable(most, most) && run.CanDiffer():
 		return []Message{{Severity: view.Info, Label: "Note", Text: ranking[0]}}
 	case enough || most == 0 || run.External():
 		return nil

@@ -3,7 +3,7 @@ package view
 import (
 	"slices"
 
-	"nines/analysis/internal/significance"
+	"nines/analysis/internal/bounded"
 	"nines/results"
 )
 
@@ -31,7 +31,7 @@ func (t *FaultTable) rank() {
 			}
 		}
 	}
-	t.Needed = significance.SamplesFor(tests)
+	t.Needed = bounded.SamplesFor(tests)
 	differ := map[cellPair]bool{}
 	for _, p := range all {
 		better, worse := t.ordered(p)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/faultwords"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/internal/measurement/shard"
@@ -93,7 +92,7 @@ func NewFaultTable(columns []FaultColumn) *FaultTable {
 			systems = append(systems, NewSystem(c.Name, within(c.Trials)))
 		}
 		for _, f := range tabulatedFaults(within(all)) {
-			row := FaultRow{Fault: f, Words: faultwords.Of(f.Spec), Setup: setup}
+			row := FaultRow{Fault: f, Words: FaultWords(f.Spec), Setup: setup}
 			for _, s := range systems {
 				row.Cells = append(row.Cells, newFaultCell(s, f, t.Metric.Metric()))
 			}

@@ -6,7 +6,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/significance"
 	"nines/analysis/stats"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
@@ -99,7 +98,7 @@ func (r *Run) CanDiffer() bool {
 		}
 	}
 	return slices.ContainsFunc(pairs, func(p [2]Value) bool {
-		return significance.Attainable(p[0].comparedSamples(), p[1].comparedSamples(), tests)
+		return bounded.Attainable(p[0].comparedSamples(), p[1].comparedSamples(), tests)
 	})
 }
 
@@ -203,14 +202,14 @@ func Differ(pairs [][2]Value) []bool {
 			continue
 		}
 		all := f.Figures[0]
-		promising = promising || stats.MannWhitney(all[:f.N], all[f.N:]) <= significance.Alpha
+		promising = promising || stats.MannWhitney(all[:f.N], all[f.N:]) <= bounded.Alpha
 		families = append(families, f)
 		tested = append(tested, i)
 	}
 	differ := make([]bool, len(pairs))
 	if promising { // skip the slow adjustment if no raw p-value is significant, since it only raises them
-		for i, p := range significance.AdjustedP(families) {
-			differ[tested[i]] = p[0] <= significance.Alpha
+		for i, p := range bounded.AdjustedP(families) {
+			differ[tested[i]] = p[0] <= bounded.Alpha
 		}
 	}
 	return differ
@@ -224,7 +223,7 @@ func familyOf(a, b Value) (f stats.Family, testable bool) {
 	lower := bounded.Uppers(a.Evidence.ForComparison())
 	upper := bounded.Lowers(b.Evidence.ForComparison())
 	all := slices.Concat(lower, upper)
-	if !significance.Testable(len(lower), len(upper)) || slices.Min(all) == slices.Max(all) || stats.Median(lower) > stats.Median(upper) {
+	if !bounded.Testable(len(lower), len(upper)) || slices.Min(all) == slices.Max(all) || stats.Median(lower) > stats.Median(upper) {
 		return stats.Family{}, false
 	}
 	return stats.Family{N: len(lower), Figures: [][]float64{all}}, true

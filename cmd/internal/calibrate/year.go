@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"nines/analysis/calibration"
-	"nines/cmd/internal/knownyear"
 )
 
 // The title and the pass criterion of the check of yearly projections.
@@ -19,8 +18,8 @@ const (
 // given number of simulated test runs for each.
 func (c *Request) projections(campaigns int) ([]calibration.Check, error) {
 	var out []calibration.Check
-	for i, s := range knownyear.Systems() {
-		r, err := knownyear.Hold(s, campaigns, c.Seed+uint64(i))
+	for i, s := range syntheticSystems() {
+		r, err := faultHold(s, campaigns, c.Seed+uint64(i))
 		if err != nil {
 			return nil, err
 		}

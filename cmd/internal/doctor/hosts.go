@@ -11,7 +11,7 @@ import (
 
 	"nines/adapters/host/sandbox"
 	"nines/internal/base/redact"
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 )
 
 // namespaces creates and removes a small sandbox, as a run does.
@@ -61,9 +61,9 @@ func sshClient() Check {
 // kubernetes reads the kubeconfig. It runs no credential plugin and sends no request.
 func kubernetes() Check {
 	c := Check{Name: "kubeconfig", Status: Missing, NeededFor: "--host kubernetes and --selector"}
-	config, err := kubeconfig.Load(kubeconfig.Selection{}, os.Getenv)
+	config, err := kube.LoadConfig(kube.Selection{}, os.Getenv)
 	switch {
-	case errors.Is(err, kubeconfig.ErrNone):
+	case errors.Is(err, kube.ErrNoConfig):
 		c.Detail, c.Fix = "no cluster in $KUBECONFIG or ~/.kube/config", "export KUBECONFIG=FILE"
 	case err != nil:
 		c.Detail, c.Fix = new(redact.Secrets).Message(err.Error()), "correct the file, or select a context: kubectl config use-context NAME"

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"nines/internal/base/redact"
-	"nines/internal/kube/rbac"
+	"nines/internal/kube"
 )
 
 // Paths in the pod.
@@ -31,7 +31,7 @@ type Job struct {
 	Args                   []string    // the command line, without the program
 	Files                  []string    // local files that the command reads
 	Overlay                string      // the path of the pod-template overlay, or ""
-	Rules                  []rbac.Rule // what the command does through the Kubernetes API
+	Rules                  []kube.Rule // what the command does through the Kubernetes API
 	Once                   bool        // the command injects faults, so only the first pod may run it
 
 	Secret      string

@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"nines/internal/kube/podtemplate"
+	"nines/internal/kube"
 )
 
 type object = map[string]any
@@ -22,7 +22,7 @@ const gracePeriod = 120
 // Manifests returns the Job and the objects that it needs, as a YAML stream. The Job is last, so that
 // the others exist when its pod starts.
 func (j *Job) Manifests() (string, error) {
-	overlay, err := podtemplate.Read(j.Overlay)
+	overlay, err := kube.ReadOverlay(j.Overlay)
 	if err != nil {
 		return "", fmt.Errorf("--overlay: %w", err)
 	}
@@ -126,7 +126,7 @@ func (j *Job) podTemplate(files []file) object {
 	}
 	args = append(args, "--")
 	for _, arg := range j.Args {
-		args = append(args, podtemplate.Literal(arg))
+		args = append(args, kube.Literal(arg))
 	}
 	measure := j.container("nines", args, mounts)
 	measure["env"] = j.env()
@@ -166,7 +166,7 @@ func (j *Job) env() []object {
 		{"name": podVar, "valueFrom": object{"fieldRef": object{"fieldPath": "metadata.name"}}},
 	}
 	if j.Overlay != "" {
-		env = append(env, object{"name": podtemplate.FileVar, "value": podtemplate.Literal(filepath.ToSlash(j.Overlay))})
+		env = append(env, object{"name": kube.OverlayFileVar, "value": kube.Literal(filepath.ToSlash(j.Overlay))})
 	}
 	for _, name := range slices.Sorted(maps.Keys(j.SecretKeys)) {
 		env = append(env, object{"name": name, "valueFrom": object{"secretKeyRef": object{"name": j.Secret, "key": j.SecretKeys[name]}}})

@@ -13,7 +13,7 @@ import (
 
 	authv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
 
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 )
 
 // A broker serves the user's credentials on a Unix socket in a private directory.
@@ -143,7 +143,7 @@ func obtain(socket, contextName, server string, stderr io.Writer) (*credential, 
 			return r.Credential, nil
 		}
 	}
-	c, err := kubeconfig.Load(kubeconfig.Selection{Context: contextName}, os.Getenv)
+	c, err := kube.LoadConfig(kube.Selection{Context: contextName}, os.Getenv)
 	if err != nil {
 		return nil, err
 	}

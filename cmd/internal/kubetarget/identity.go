@@ -17,13 +17,13 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 	"nines/results"
 )
 
 // describe returns a cluster's identity, as far as the kubeconfig gives it, and its CA certificates. It
 // sends no request.
-func describe(c *kubeconfig.Config) (record results.KubernetesTarget, ca []byte, err error) {
+func describe(c *kube.Config) (record results.KubernetesTarget, ca []byte, err error) {
 	server, _, err := rest.DefaultServerUrlFor(c.REST)
 	if err != nil {
 		return record, nil, fmt.Errorf("kubeconfig: %w", err)
@@ -44,10 +44,10 @@ func describe(c *kubeconfig.Config) (record results.KubernetesTarget, ca []byte,
 
 // Reload loads the configuration with which a run began, except for what flags select. If the
 // recorded files are gone it reads the default ones. The result must still pass [Target.Expect].
-func Reload(was *results.KubernetesTarget, flags kubeconfig.Selection, getenv func(string) string) (*kubeconfig.Config, error) {
+func Reload(was *results.KubernetesTarget, flags kube.Selection, getenv func(string) string) (*kube.Config, error) {
 	flags.Context, flags.Namespace = cmp.Or(flags.Context, was.Context), cmp.Or(flags.Namespace, was.Namespace)
 	exists := func(path string) bool { _, err := os.Stat(path); return err == nil }
-	return kubeconfig.Load(flags, func(name string) string {
+	return kube.LoadConfig(flags, func(name string) string {
 		if name == "KUBECONFIG" && slices.ContainsFunc(was.Kubeconfig, exists) {
 			return pathList(was.Kubeconfig...)
 		}
@@ -97,7 +97,7 @@ const requestTimeout = 20 * time.Second
 
 // namespaceUID returns "" and the HTTP status if the server responds without the namespace.
 func (t *Target) namespaceUID(ctx context.Context) (uid, status string, err error) {
-	c, err := kubeconfig.Load(t.Selection(), os.Getenv)
+	c, err := kube.LoadConfig(t.Selection(), os.Getenv)
 	if err != nil {
 		return "", "", err
 	}

@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 	"nines/results"
 )
 
@@ -49,7 +49,7 @@ const (
 
 // Pin makes a Target from a loaded configuration, and sends no request. A credential plugin writes its
 // prompts to prompts, and reads from terminal unless that is nil.
-func Pin(c *kubeconfig.Config, terminal io.Reader, prompts io.Writer) (*Target, error) {
+func Pin(c *kube.Config, terminal io.Reader, prompts io.Writer) (*Target, error) {
 	record, ca, err := describe(c)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func privateDir() (string, error) {
 // write writes the private kubeconfig. The context keeps its name, so that a command that names it gets
 // the pinned cluster too. The cluster and user entries get a new name, so that they do not shadow
 // entries in the user's kubeconfig.
-func (t *Target) write(c *kubeconfig.Config, ca []byte) error {
+func (t *Target) write(c *kube.Config, ca []byte) error {
 	const name = "pinned-by-nines"
 	cluster := c.Cluster.DeepCopy()
 	cluster.CertificateAuthority, cluster.CertificateAuthorityData, cluster.Extensions = "", ca, nil
@@ -139,8 +139,8 @@ func (t *Target) ExpectPods(selector string, pods int) error {
 }
 
 // Selection returns the path of the private kubeconfig, with the target's context and namespace.
-func (t *Target) Selection() kubeconfig.Selection {
-	return kubeconfig.Selection{File: filepath.Join(t.dir, configFile), Context: t.context, Namespace: t.record.Namespace}
+func (t *Target) Selection() kube.Selection {
+	return kube.Selection{File: filepath.Join(t.dir, configFile), Context: t.context, Namespace: t.record.Namespace}
 }
 
 // Env returns the variables that direct a trial, and kubectl in its commands, to the target. The user's
@@ -158,8 +158,8 @@ func (t *Target) Env() ([]string, error) {
 
 // Inherited returns the parent's [Target.Selection] in a process that was started with [Target.Env]. In
 // any other process, the result's File is empty.
-func Inherited(getenv func(string) string) kubeconfig.Selection {
-	return kubeconfig.Selection{File: getenv(configVar), Context: getenv(ContextVar), Namespace: getenv(NamespaceVar)}
+func Inherited(getenv func(string) string) kube.Selection {
+	return kube.Selection{File: getenv(configVar), Context: getenv(ContextVar), Namespace: getenv(NamespaceVar)}
 }
 
 // RemoveIfOrphaned removes the inherited kubeconfig if the process that pinned it was killed.

@@ -19,7 +19,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 	"nines/internal/test/golden"
 )
 
@@ -50,7 +50,7 @@ users: [{name: u, user: %s}]
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c, err := kubeconfig.Load(kubeconfig.Selection{File: file, Context: "lab", Namespace: "ns"}, os.Getenv)
+	c, err := kube.LoadConfig(kube.Selection{File: file, Context: "lab", Namespace: "ns"}, os.Getenv)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -176,12 +176,12 @@ func TestCommandsSeeTarget(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"", "lab"} {
-		c, err := kubeconfig.Load(kubeconfig.Selection{Context: name}, environment(t, target))
+		c, err := kube.LoadConfig(kube.Selection{Context: name}, environment(t, target))
 		if err != nil || c.REST.Host != target.Record().Server || c.Namespace != "ns" || c.REST.Impersonate.UserName != "viewer" {
 			t.Errorf("--context %q: %+v, %v", name, c, err)
 		}
 	}
-	if c, err := kubeconfig.Load(kubeconfig.Selection{Context: "prod"}, environment(t, target)); err != nil || c.REST.Host != "https://127.0.0.1:1" {
+	if c, err := kube.LoadConfig(kube.Selection{Context: "prod"}, environment(t, target)); err != nil || c.REST.Host != "https://127.0.0.1:1" {
 		t.Errorf("an explicit other context: %+v, %v", c, err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -66,8 +66,8 @@ func (k KubeSelection) pin(ctx context.Context, t console.Terminal, runs []pendi
 
 // load reads the kubeconfig. It returns nil, nil if there is no usable kubeconfig and only run("…")
 // commands might need one, because they can supply their own.
-func (k KubeSelection) load(use assembly.KubernetesUse, resumed []*results.Run) (config *kubeconfig.Config, err error) {
-	flags := kubeconfig.Selection{File: k.Kubeconfig, Context: k.Context, Namespace: k.Namespace}
+func (k KubeSelection) load(use assembly.KubernetesUse, resumed []*results.Run) (config *kube.Config, err error) {
+	flags := kube.Selection{File: k.Kubeconfig, Context: k.Context, Namespace: k.Namespace}
 	if len(resumed) > 0 && recordedTarget(resumed[0]) != nil {
 		was := recordedTarget(resumed[0])
 		if config, err = kubetarget.Reload(was, flags, os.Getenv); err != nil {
@@ -77,11 +77,11 @@ func (k KubeSelection) load(use assembly.KubernetesUse, resumed []*results.Run) 
 	}
 	flags.Context = cmp.Or(flags.Context, os.Getenv(kubetarget.ContextVar))
 	flags.Namespace = cmp.Or(flags.Namespace, os.Getenv(kubetarget.NamespaceVar))
-	config, err = kubeconfig.Load(flags, os.Getenv)
+	config, err = kube.LoadConfig(flags, os.Getenv)
 	switch {
 	case err == nil:
 		return config, nil
-	case use != assembly.InPods && flags == (kubeconfig.Selection{}):
+	case use != assembly.InPods && flags == (kube.Selection{}):
 		return nil, nil
 	case len(resumed) > 0:
 		return nil, unknownTarget(resumed[0])

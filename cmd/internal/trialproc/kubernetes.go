@@ -16,7 +16,7 @@ import (
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/kube/podtemplate"
+	"nines/internal/kube"
 	"nines/internal/run/assembly"
 )
 
@@ -64,7 +64,7 @@ func recordPods(w *host.World, what kubernetes.Workload) error {
 	}
 	argv := what.Args(hosts)
 	for i, arg := range argv {
-		argv[i] = podtemplate.Unescape(arg)
+		argv[i] = kube.Unescape(arg)
 	}
 	process := host.Process{Argv: argv}.With(host.Override{Env: what.Env})
 	for _, node := range w.Nodes {

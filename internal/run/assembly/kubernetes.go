@@ -12,7 +12,7 @@ import (
 	"nines/adapters/server"
 	"nines/chaos"
 	"nines/internal/base/recordvalues"
-	"nines/internal/kube/podtemplate"
+	"nines/internal/kube"
 	"nines/internal/load/sitefault"
 	"nines/results"
 )
@@ -50,7 +50,7 @@ func (x *Spec) Pods() (kubernetes.Workload, error) {
 	if err != nil {
 		return what, fmt.Errorf("system %s: %w", x.Label, err)
 	}
-	if what.Overlay, err = podtemplate.Read(cmp.Or(x.Settings["overlay"], os.Getenv(podtemplate.FileVar))); err != nil {
+	if what.Overlay, err = kube.ReadOverlay(cmp.Or(x.Settings["overlay"], os.Getenv(kube.OverlayFileVar))); err != nil {
 		return what, fmt.Errorf("system %s: overlay: %w", x.Label, err)
 	}
 	what.Load = x.Scenario.Load.Agents

@@ -6,34 +6,34 @@ import (
 
 	"nines/adapters"
 	"nines/chaos"
-	"nines/internal/kube/rbac"
+	"nines/internal/kube"
 )
 
 // KubernetesRules returns the permissions that trials need in their namespace. It does not cover the
 // user's own commands, and contacts no cluster.
-func KubernetesRules(trials ...Trial) []rbac.Rule {
-	var rules []rbac.Rule
+func KubernetesRules(trials ...Trial) []kube.Rule {
+	var rules []kube.Rule
 	for _, p := range trials {
 		if KubernetesUseOf(p) == InPods {
 			rules = slices.Concat(rules, podRules(p), replacementRules(p))
 		}
 	}
-	return rbac.Merge(rules)
+	return kube.MergeRules(rules)
 }
 
-func allow(group, resource string, verbs ...string) rbac.Rule {
-	return rbac.Rule{Group: group, Resource: resource, Verbs: verbs}
+func allow(group, resource string, verbs ...string) kube.Rule {
+	return kube.Rule{Group: group, Resource: resource, Verbs: verbs}
 }
 
-func optional(r rbac.Rule) rbac.Rule {
+func optional(r kube.Rule) kube.Rule {
 	r.Optional = true
 	return r
 }
 
 // podRules returns the permissions that a trial needs, except those for replacing pods.
-func podRules(p Trial) []rbac.Rule {
+func podRules(p Trial) []kube.Rule {
 	if SelectsPods(p) {
-		return []rbac.Rule{allow("", "pods", "list", "watch")}
+		return []kube.Rule{allow("", "pods", "list", "watch")}
 	}
 	var needs chaos.Caps
 	for _, f := range p.Faults() {
@@ -41,7 +41,7 @@ func podRules(p Trial) []rbac.Rule {
 	}
 	existing := adapters.Lodged(p.System.Settings)
 	privileged, _ := strconv.ParseBool(p.System.Settings["privileged"]) // Spec.Pods reports an invalid value
-	rules := []rbac.Rule{allow("batch", "jobs", "create", "patch", "delete"), allow("", "pods", "list", "watch"), optional(allow("", "events", "list"))}
+	rules := []kube.Rule{allow("batch", "jobs", "create", "patch", "delete"), allow("", "pods", "list", "watch"), optional(allow("", "events", "list"))}
 	if !existing {
 		rules = append(rules, allow("", "services", "create"), allow("apps", "statefulsets", "create"))
 	}
@@ -63,7 +63,7 @@ func podRules(p Trial) []rbac.Rule {
 }
 
 // replacementRules returns the permissions for the faults that replace pods.
-func replacementRules(p Trial) (rules []rbac.Rule) {
+func replacementRules(p Trial) (rules []kube.Rule) {
 	budgets := allow("policy", "poddisruptionbudgets", "list")
 	budgets.Optional = !SelectsPods(p)
 	for _, f := range p.Faults() {

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"nines/adapters/host/internal/local"
-	"nines/adapters/host/internal/reroute"
 	"nines/adapters/link"
 	"nines/chaos"
 )
@@ -23,7 +22,7 @@ type Agent struct {
 	node  string
 	at    map[string]netip.Addr // the addresses of all nodes
 	nodes *local.Nodes
-	links *reroute.Rerouter // nil if network faults are unavailable
+	links *rerouter // nil if network faults are unavailable
 
 	mu         sync.Mutex
 	running    map[int]*running
@@ -76,7 +75,7 @@ func (a *Agent) Open(o Config, g *Info) (err error) {
 	return nil
 }
 
-func (o *Config) newRerouter() (*reroute.Rerouter, error) {
+func (o *Config) newRerouter() (*rerouter, error) {
 	for name, at := range o.At {
 		if at == o.From {
 			return nil, fmt.Errorf("nines is running on the machine of node %s, so network faults would affect its control connections: run it from another machine", name)
@@ -89,7 +88,7 @@ func (o *Config) newRerouter() (*reroute.Rerouter, error) {
 			return nil, err
 		}
 	}
-	d, err := reroute.New(cfg, o.Node, o.At, o.Clients)
+	d, err := newRerouter(cfg, o.Node, o.At, o.Clients)
 	if errors.Is(err, syscall.EPERM) {
 		return nil, fmt.Errorf("network faults require root to change routes (%w): log in as root, or add --sudo", err)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"nines/internal/kube/kubeconfig"
+	"nines/internal/kube"
 )
 
 // An Access selects a cluster and a namespace. The zero Access is what kubectl uses without flags.
@@ -20,7 +20,7 @@ type Access struct {
 
 // Connect reads the kubeconfig and sends no request. get looks up environment variables.
 func (a Access) Connect(get func(name string) string) (*Client, error) {
-	loaded, err := kubeconfig.Load(kubeconfig.Selection(a), get)
+	loaded, err := kube.LoadConfig(kube.Selection(a), get)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package etcd_test
+package sysfile_test
 
 import (
 	"context"
@@ -11,20 +11,16 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"nines/adapters/host"
+	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
-	"nines/adapters/internal/wire/etcd"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-func TestInvalidConfig(t *testing.T) {
+func TestInvalidEtcdConfig(t *testing.T) {
 	messages := golden.Open(t)
 	for name, c := range map[string]wire.Config{
 		"an unknown option":    {Options: map[string]string{"read": "serializable"}},
@@ -32,19 +28,19 @@ func TestInvalidConfig(t *testing.T) {
 		"a database":           {Database: "db"},
 		"only a user":          {User: "root"},
 	} {
-		_, err := etcd.New(c)
+		_, err := sysfile.NewEtcdClient(c)
 		messages.Error(t, name, err)
 	}
 }
 
 // The client performs every operation on a server with a port of its own.
-func TestOperations(t *testing.T) {
+func TestEtcdOperations(t *testing.T) {
 	address := nodetest.Free(t)
 	nodetest.Serve(t, address, testenv.Program(t, "etcd"), "--listen-client-urls", "http://"+address,
 		"--advertise-client-urls", "http://"+address, "--listen-peer-urls", "http://127.0.0.1:0")
 	ip, text, _ := net.SplitHostPort(address)
 	port, _ := strconv.Atoi(text)
-	c, err := etcd.New(wire.Config{Port: port})
+	c, err := sysfile.NewEtcdClient(wire.Config{Port: port})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,14 +1,14 @@
 //go:build unix
 
-package postgres_test
+package sysfile_test
 
 import (
 	"testing"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
+	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
-	"nines/adapters/internal/wire/postgres"
 	"nines/bench"
 	"nines/internal/test/nodetest"
 )
@@ -16,9 +16,9 @@ import (
 // A plain server stands in for other products, through functions that hide those of pg_catalog. The user has only
 // the documented privileges.
 func TestOtherProducts(t *testing.T) {
-	at := serve(t, "n1", "initdb -D data -U postgres -A trust -E UTF8 --locale=C -N")
-	connect := func(user string) *postgres.Client {
-		c, err := postgres.New(wire.Config{User: user})
+	at := servePostgres(t, "n1", "initdb -D data -U postgres -A trust -E UTF8 --locale=C -N")
+	connect := func(user string) *sysfile.PostgresClient {
+		c, err := sysfile.NewPostgresClient(wire.Config{User: user})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func TestOtherProducts(t *testing.T) {
 }
 
 // checkLeftover checks that nines cleanup finds a table, notices an append to it, and removes it.
-func checkLeftover(t *testing.T, c *postgres.Client, at host.Place) {
+func checkLeftover(t *testing.T, c *sysfile.PostgresClient, at host.Place) {
 	t.Helper()
 	s, err := c.Dial(t.Context(), at, "nines/ABCDEFGHIJKL/", 1)
 	if err != nil {

@@ -1,4 +1,4 @@
-package podtemplate
+package kube
 
 import "strings"
 

@@ -1,4 +1,4 @@
-package faultwords
+package view
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ func recorded(t *testing.T, written string) string {
 	return f.String()
 }
 
-func TestOf(t *testing.T) {
+func TestFaultWords(t *testing.T) {
 	for written, want := range map[string]string{ // "" stands for the expression
 		"one-way(rest->leader)":                 "Leader receives nothing",
 		"one-way(leader -> rest)":               "Leader cannot send",
@@ -34,7 +34,7 @@ func TestOf(t *testing.T) {
 		`mark("a) + crash(leader")`:             "",
 	} {
 		expression := recorded(t, written)
-		if got := Of(expression); got != cmp.Or(want, expression) {
+		if got := FaultWords(expression); got != cmp.Or(want, expression) {
 			t.Errorf("%s: %q, want %q", expression, got, want)
 		}
 	}
@@ -43,7 +43,7 @@ func TestOf(t *testing.T) {
 func TestEveryKindHasWords(t *testing.T) {
 	for _, k := range chaos.Kinds() {
 		expression := recorded(t, k.Example)
-		got := Of(expression)
+		got := FaultWords(expression)
 		literal := map[string]bool{"links": true, "add": true, "move-slots": true, "reads-only": true, "requests": true, "read-keys": true, "run": true, "mark": true}[k.Name]
 		if (got == expression) != literal || strings.Contains(got, "$") {
 			t.Errorf("%s: %q", expression, got)

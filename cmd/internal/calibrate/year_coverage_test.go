@@ -1,4 +1,4 @@
-package knownyear
+package calibrate
 
 import (
 	"testing"
@@ -12,8 +12,8 @@ import (
 // system ties with its copy.
 func TestRangesCoverTrueDowntime(t *testing.T) {
 	campaigns := testenv.Seeds(15, 200)
-	for i, s := range Systems() {
-		r, err := Hold(s, campaigns, uint64(i+1))
+	for i, s := range syntheticSystems() {
+		r, err := faultHold(s, campaigns, uint64(i+1))
 		if err != nil {
 			t.Fatal(err)
 		}

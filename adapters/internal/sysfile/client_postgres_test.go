@@ -1,6 +1,6 @@
 //go:build unix
 
-package postgres_test
+package sysfile_test
 
 import (
 	"fmt"
@@ -9,30 +9,26 @@ import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"nines/adapters/host"
 	"nines/adapters/internal/livetest"
+	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
-	"nines/adapters/internal/wire/postgres"
 	"nines/adapters/server/patroni"
 	"nines/bench"
 	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-func TestInvalidOptions(t *testing.T) {
+func TestInvalidPostgresOptions(t *testing.T) {
 	for name, want := range map[string]string{"isolation": "repeatable-read", "reads": "primary", "sslmode": "verify-full", "isolaton": `"isolation"`} {
-		if _, err := postgres.New(wire.Config{Options: map[string]string{name: "x"}}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := sysfile.NewPostgresClient(wire.Config{Options: map[string]string{name: "x"}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want an error with %s", name, err, want)
 		}
 	}
 }
 
-// serve starts a PostgreSQL server after a shell command has created its directory, data.
-func serve(t *testing.T, name, create string) host.Place {
+// servePostgres starts a PostgreSQL server after a shell command has created its directory, data.
+func servePostgres(t *testing.T, name, create string) host.Place {
 	t.Helper()
 	settings, err := patroni.Config{}.Find()
 	testenv.Require(t, err)
@@ -50,14 +46,14 @@ func port(at host.Place) string { return at.Client[strings.LastIndex(at.Client, 
 func TestStreamingReplication(t *testing.T) {
 	t.Setenv("PGUSER", "another")
 	t.Setenv("PGPASSWORD", "wrong")
-	c, err := postgres.New(wire.Config{User: "app", Password: "secret"})
+	c, err := sysfile.NewPostgresClient(wire.Config{User: "app", Password: "secret"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	nodes := map[string]host.Place{"n1": serve(t, "n1", "echo secret > pw; initdb -D data -U app -A password --pwfile=pw -E UTF8 --locale=C -N")}
+	nodes := map[string]host.Place{"n1": servePostgres(t, "n1", "echo secret > pw; initdb -D data -U app -A password --pwfile=pw -E UTF8 --locale=C -N")}
 	defer c.Close()
 	livetest.Await(t, "the primary", func() error { return c.Ping(t.Context(), nodes["n1"]) })
-	nodes["n2"] = serve(t, "n2", "PGPASSWORD=secret pg_basebackup -D data -R -N -c fast -h 127.0.0.1 -U app -p "+port(nodes["n1"]))
+	nodes["n2"] = servePostgres(t, "n2", "PGPASSWORD=secret pg_basebackup -D data -R -N -c fast -h 127.0.0.1 -U app -p "+port(nodes["n1"]))
 	livetest.Await(t, "the standby", func() error { return c.Ping(t.Context(), nodes["n2"]) })
 	if err := c.Setup(t.Context(), []host.Place{nodes["n2"], nodes["n1"]}); err != nil {
 		t.Fatal(err)
@@ -91,7 +87,7 @@ func TestStreamingReplication(t *testing.T) {
 }
 
 // checkWholeValues checks that a large value takes its size on the server, and that every kind of read sees its end.
-func checkWholeValues(t *testing.T, c *postgres.Client, at host.Place, ask nodetest.Ask) {
+func checkWholeValues(t *testing.T, c *sysfile.PostgresClient, at host.Place, ask nodetest.Ask) {
 	query := func(sql string) string {
 		got, err := c.Query(t.Context(), at, sql)
 		if err != nil {
@@ -122,10 +118,10 @@ func checkWholeValues(t *testing.T, c *postgres.Client, at host.Place, ask nodet
 }
 
 // A plain server stands in for a Citus coordinator, and for the router of declared shards.
-func TestShards(t *testing.T) {
-	at := serve(t, "n1", "initdb -D data -U postgres -A trust -E UTF8 --locale=C -N")
-	connect := func() *postgres.Client {
-		c, err := postgres.New(wire.Config{})
+func TestPostgresShards(t *testing.T) {
+	at := servePostgres(t, "n1", "initdb -D data -U postgres -A trust -E UTF8 --locale=C -N")
+	connect := func() *sysfile.PostgresClient {
+		c, err := sysfile.NewPostgresClient(wire.Config{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package nodelog
+package render
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-func TestMessage(t *testing.T) {
+func TestLogMessage(t *testing.T) {
 	for line, want := range map[string]string{
 		`level=INFO msg="1:M 19:25:22.899 * Ready"`:                                             "1:M 19:25:22.899 * Ready",
 		`level=ERROR msg="node failed" node=n1 err="a \"b\""`:                                   `ERROR node failed node=n1 err="a \"b\""`,
@@ -18,18 +18,18 @@ func TestMessage(t *testing.T) {
 		`level=INFO msg="{\"level\":\"warn\",\"ts\":\"x\",\"msg\":\"lost leader\",\"term\":3}"`: "WARN lost leader term=3",
 		`level=INFO msg="cut off`:                                                               `msg="cut off`,
 	} {
-		if got := message(line); got != want {
+		if got := logMessage(line); got != want {
 			t.Errorf("%s: %q, want %q", line, got, want)
 		}
 	}
 }
 
-func FuzzLine(f *testing.F) {
+func FuzzLogLine(f *testing.F) {
 	f.Add(`time=2026-01-01T00:00:00Z level=INFO msg="{\"msg\":\"é\",\"a\":[1]}" k=v`)
-	f.Add("time=2026-01-01T00:00:00Z " + strings.Repeat("é", MaxLine))
+	f.Add("time=2026-01-01T00:00:00Z " + strings.Repeat("é", maxLogLine))
 	f.Fuzz(func(t *testing.T, line string) {
-		_, rest, _ := timestamp([]byte(line))
-		if got := message(string(rest)); len(got) > MaxLine+len("…") || !utf8.ValidString(got) {
+		_, rest, _ := logTimestamp([]byte(line))
+		if got := logMessage(string(rest)); len(got) > maxLogLine+len("…") || !utf8.ValidString(got) {
 			t.Errorf("%q gives %q", line, got)
 		}
 	})
@@ -56,11 +56,11 @@ func TestScanThinsOutBursts(t *testing.T) {
 	if err := os.WriteFile(path, []byte(log.String()), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	selections := []selection{{Outage: Outage{10 * time.Second, 20 * time.Second}, limit: 5}}
-	if err := scan(path, started, selections); err != nil {
+	selections := []logSelection{{loggedOutage: loggedOutage{10 * time.Second, 20 * time.Second}, limit: 5}}
+	if err := scanLog(path, started, selections); err != nil {
 		t.Fatal(err)
 	}
-	var e Excerpt
+	var e logExcerpt
 	e.merge(&selections[0])
 	var got []string
 	for _, entry := range e.Entries {

@@ -1,7 +1,7 @@
-package faultwords
+package view
 
-// templates has the words for each form of a fault: see [formOf].
-var templates = map[string]string{
+// faultTemplates has the words for each form of a fault: see [formOf].
+var faultTemplates = map[string]string{
 	"kill($A)":           "$A loses power",
 	"host-down($A)":      "$A's host goes down",
 	"restart($A)":        "$A restarts",

@@ -1,4 +1,4 @@
-package nodelog
+package render
 
 import (
 	"bytes"
@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// MaxLine is the length in bytes beyond which a log line is shortened.
-const MaxLine = 300
+// maxLogLine is the length in bytes beyond which a log line is shortened.
+const maxLogLine = 300
 
-// timestamp splits a line as slog's text handler writes it: time=T level=L msg="..." key=value.
+// logTimestamp splits a line as slog's text handler writes it: time=T level=L msg="..." key=value.
 // nines stamps each line when it receives it, so all nodes share one clock.
-func timestamp(line []byte) (at time.Time, rest []byte, ok bool) {
+func logTimestamp(line []byte) (at time.Time, rest []byte, ok bool) {
 	field, rest, _ := bytes.Cut(line, []byte(" "))
 	value, ok := bytes.CutPrefix(field, []byte("time="))
 	if !ok {
@@ -25,8 +25,8 @@ func timestamp(line []byte) (at time.Time, rest []byte, ok bool) {
 	return at, rest, err == nil
 }
 
-// message returns what the node wrote, without the quoting that slog added.
-func message(rest string) string {
+// logMessage returns what the node wrote, without the quoting that slog added.
+func logMessage(rest string) string {
 	rest = strings.TrimPrefix(rest, "level=INFO ")
 	level, msg, found := strings.Cut(rest, "msg=")
 	if quoted, err := strconv.QuotedPrefix(msg); found && err == nil {
@@ -34,8 +34,8 @@ func message(rest string) string {
 			rest = strings.TrimPrefix(level, "level=") + flattened(text) + msg[len(quoted):]
 		}
 	}
-	if len(rest) > MaxLine {
-		rest = rest[:MaxLine] + "…"
+	if len(rest) > maxLogLine {
+		rest = rest[:maxLogLine] + "…"
 	}
 	return strings.ToValidUTF8(rest, "")
 }

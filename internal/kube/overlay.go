@@ -1,6 +1,4 @@
-// Package podtemplate applies the user's overlay to the pods that nines defines: the pod of nines k8s
-// job, and the servers, load agents and guards of a trial.
-package podtemplate
+package kube
 
 import (
 	"encoding/json"
@@ -18,8 +16,11 @@ import (
 	"nines/internal/base/text"
 )
 
-// FileVar is the environment variable that names the default overlay file.
-const FileVar = "NINES_POD_OVERLAY"
+// This file applies the user's overlay to the pods that nines defines: the pod of nines k8s
+// job, and the servers, load agents and guards of a trial.
+
+// OverlayFileVar is the environment variable that names the default overlay file.
+const OverlayFileVar = "NINES_POD_OVERLAY"
 
 // An Overlay is a partial pod template, with the fields metadata and spec. The nil Overlay changes
 // nothing.
@@ -38,8 +39,8 @@ var reservedLabels = []string{"name", "instance", "part-of", "component", "manag
 // containerNames are the containers of all pods that nines defines.
 var containerNames = []string{"nines", "results", "server", "tools", "load", "guard"}
 
-// Read reads an overlay file. It returns nil if the path is empty.
-func Read(path string) (Overlay, error) {
+// ReadOverlay reads an overlay file. It returns nil if the path is empty.
+func ReadOverlay(path string) (Overlay, error) {
 	if path == "" {
 		return nil, nil
 	}
@@ -47,15 +48,15 @@ func Read(path string) (Overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := Parse(data)
+	o, err := ParseOverlay(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return o, nil
 }
 
-// Parse parses an overlay in YAML, and rejects fields that a pod template does not have.
-func Parse(data []byte) (o Overlay, err error) {
+// ParseOverlay parses an overlay in YAML, and rejects fields that a pod template does not have.
+func ParseOverlay(data []byte) (o Overlay, err error) {
 	if data, err = yaml.YAMLToJSONStrict(data); err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package delivery
+package loss
 
 import (
 	"iter"
@@ -85,10 +85,10 @@ func each(history []bench.Sample) iter.Seq[*bench.Sample] {
 	}
 }
 
-func TestGeneratedHistories(t *testing.T) {
+func TestGeneratedDeliveries(t *testing.T) {
 	for seed := range uint64(200) {
 		history, want := generate(rand.New(rand.NewPCG(seed, 0)), 2000, float64(seed%4)/10)
-		r := Check(each(history))
+		r := checkDelivery(each(history))
 		if got := (counts{r.Confirmed, len(r.Missing), len(r.Duplicated), len(r.Reordered), len(r.Unexpected)}); got != want {
 			t.Fatalf("seed %d: got %+v, want %+v", seed, got, want)
 		}
@@ -111,6 +111,6 @@ func BenchmarkMillionMessages(b *testing.B) {
 	history, _ := generate(rand.New(rand.NewPCG(1, 0)), testenv.Size(1_000_000), 0.001)
 	b.ReportAllocs()
 	for b.Loop() {
-		Check(each(history))
+		checkDelivery(each(history))
 	}
 }

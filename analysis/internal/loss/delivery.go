@@ -1,8 +1,4 @@
-// Package delivery compares the messages that a broker confirmed with those that it delivered.
-//
-// It makes two passes over a history, and a third if a message is missing. It keeps 16 bytes for each
-// message.
-package delivery
+package loss
 
 import (
 	"iter"
@@ -11,8 +7,13 @@ import (
 	"nines/bench"
 )
 
-// A Result is what became of the messages.
-type Result struct {
+// This file compares the messages that a broker confirmed with those that it delivered.
+//
+// It makes two passes over a history, and a third if a message is missing. It keeps 16 bytes for each
+// message.
+
+// A deliveryResult is what became of the messages.
+type deliveryResult struct {
 	Confirmed, Delivered int // each message counts once
 	// Missing are the confirmed publishes whose messages no consumer received.
 	Missing []bench.Sample
@@ -43,16 +44,16 @@ const (
 	flagBits  = iota
 )
 
-func (r *Result) find(id uint64) *message {
+func (r *deliveryResult) find(id uint64) *message {
 	if page := r.pages[id/pageSize]; page != nil {
 		return &page[id%pageSize]
 	}
 	return nil
 }
 
-// Check examines a history, in which the deliveries of each consumer must be in order.
-func Check(history iter.Seq[*bench.Sample]) Result {
-	r := Result{pages: make(map[uint64]*[pageSize]message)}
+// checkDelivery examines a history, in which the deliveries of each consumer must be in order.
+func checkDelivery(history iter.Seq[*bench.Sample]) deliveryResult {
+	r := deliveryResult{pages: make(map[uint64]*[pageSize]message)}
 	for s := range history {
 		if s.Kind == bench.Write && (s.Outcome == bench.OK || s.Outcome == bench.Unknown) {
 			r.publish(s)
@@ -68,7 +69,7 @@ func Check(history iter.Seq[*bench.Sample]) Result {
 	return r
 }
 
-func (r *Result) publish(s *bench.Sample) {
+func (r *deliveryResult) publish(s *bench.Sample) {
 	if r.find(s.Arg) == nil {
 		r.pages[s.Arg/pageSize] = new([pageSize]message)
 	}
@@ -81,7 +82,7 @@ func (r *Result) publish(s *bench.Sample) {
 }
 
 // receive returns the number of confirmed messages that were delivered.
-func (r *Result) receive(history iter.Seq[*bench.Sample]) (n int) {
+func (r *deliveryResult) receive(history iter.Seq[*bench.Sample]) (n int) {
 	type pair struct{ publisher, consumer uint32 }
 	latest := make(map[pair]uint64) // a session publishes its IDs in increasing order
 	for s := range history {
@@ -108,17 +109,17 @@ func (r *Result) receive(history iter.Seq[*bench.Sample]) (n int) {
 	return n
 }
 
-// An Arrival is the first delivery of a message.
-type Arrival struct {
+// An arrivalOf is the first delivery of a message.
+type arrivalOf struct {
 	Due, Latency time.Duration // when its publish was due, and the time from then
 	Confirmed    bool
 }
 
 // Arrivals yields one for each delivered message, in no particular order.
-func (r *Result) Arrivals(yield func(Arrival) bool) {
+func (r *deliveryResult) Arrivals(yield func(arrivalOf) bool) {
 	for _, page := range r.pages {
 		for i := range page {
-			if m := &page[i]; m.state&delivered != 0 && !yield(Arrival{m.due, time.Duration(m.latency), m.state&confirmed != 0}) {
+			if m := &page[i]; m.state&delivered != 0 && !yield(arrivalOf{m.due, time.Duration(m.latency), m.state&confirmed != 0}) {
 				return
 			}
 		}

@@ -1,9 +1,10 @@
-// Package significance holds the one rule by which nines calls two sets of samples different: a
-// two-sided Mann-Whitney test whose p-value, adjusted for all tests that are reported together, is
-// at most [Alpha].
-package significance
+package bounded
 
 import "nines/analysis/stats"
+
+// This file holds the one rule by which nines calls two sets of samples different: a
+// two-sided Mann-Whitney test whose p-value, adjusted for all tests that are reported together, is
+// at most [Alpha].
 
 // Alpha is the largest adjusted p-value that is significant.
 const Alpha = 0.05

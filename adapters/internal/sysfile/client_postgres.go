@@ -1,7 +1,4 @@
-// Package postgres is the client of system files for servers that speak PostgreSQL's protocol. Its sessions
-// are those of an existing PostgreSQL cluster: each uses its own node unless that is a standby, and the first
-// operation creates the table.
-package postgres
+package sysfile
 
 import (
 	"cmp"
@@ -21,17 +18,21 @@ import (
 	"nines/bench"
 )
 
-const defaultPort = 5432
+// This file is the client of system files for servers that speak PostgreSQL's protocol. Its sessions
+// are those of an existing PostgreSQL cluster: each uses its own node unless that is a standby, and the first
+// operation creates the table.
 
-// Client implements [wire.Client].
-type Client struct {
+const postgresPort = 5432
+
+// PostgresClient implements [wire.Client].
+type PostgresClient struct {
 	*database.Existing
 	roles *wire.Poller
 }
 
-// New returns a client. Its options are isolation, reads and sslmode.
-func New(c wire.Config) (*Client, error) {
-	o, err := parseOptions(c.Options)
+// NewPostgresClient returns a client. Its options are isolation, reads and sslmode.
+func NewPostgresClient(c wire.Config) (*PostgresClient, error) {
+	o, err := parsePostgresOptions(c.Options)
 	if err != nil {
 		return nil, err
 	}
@@ -54,16 +55,16 @@ func New(c wire.Config) (*Client, error) {
 	o.Place = func(at host.Place) host.Place { // an endpoint's own connection string overrides the file's keywords
 		given, missing := connstring.Libpq(at.ConnString), maps.Clone(keywords)
 		maps.DeleteFunc(missing, func(keyword, value string) bool { return value == "" || given.Has(keyword) })
-		at.Client, at.ConnString = c.Address(at, defaultPort), string(given.With(missing))
+		at.Client, at.ConnString = c.Address(at, postgresPort), string(given.With(missing))
 		return at
 	}
 	cluster := pgpool.Join(o)
-	return &Client{cluster, wire.NewPoller(cluster.Status)}, nil
+	return &PostgresClient{cluster, wire.NewPoller(cluster.Status)}, nil
 }
 
-// parseOptions returns the settings of the sessions. Transactions are serializable by default, so that no
+// parsePostgresOptions returns the settings of the sessions. Transactions are serializable by default, so that no
 // isolation level that the file guarantees is stronger than the one requested.
-func parseOptions(options map[string]string) (c pgpool.Options, err error) {
+func parsePostgresOptions(options map[string]string) (c pgpool.Options, err error) {
 	allowed := map[string][]string{
 		"isolation": nil,
 		"reads":     {patroni.OfPrimary, patroni.OfAny},
@@ -83,7 +84,7 @@ func parseOptions(options map[string]string) (c pgpool.Options, err error) {
 }
 
 // Setup implements [wire.Client]. It succeeds once a node accepts writes.
-func (c *Client) Setup(ctx context.Context, nodes []host.Place) error {
+func (c *PostgresClient) Setup(ctx context.Context, nodes []host.Place) error {
 	if c.ReadOnly {
 		return nil
 	}
@@ -91,13 +92,13 @@ func (c *Client) Setup(ctx context.Context, nodes []host.Place) error {
 }
 
 // Dial implements [wire.Client].
-func (c *Client) Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error) {
+func (c *PostgresClient) Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error) {
 	c.roles.Add(at)
 	return c.Existing.Dial(ctx, at, keys, session)
 }
 
 // Close implements [wire.Client].
-func (c *Client) Close() error {
+func (c *PostgresClient) Close() error {
 	c.roles.Stop()
 	return c.Existing.Close()
 }

@@ -1,4 +1,4 @@
-package knownyear
+package calibrate
 
 import (
 	"math"
@@ -7,8 +7,8 @@ import (
 	"nines/analysis/project"
 )
 
-// A System is a synthetic system with a known response to faults. Times are in seconds.
-type System struct {
+// A syntheticSystem is a synthetic system with a known response to faults. Times are in seconds.
+type syntheticSystem struct {
 	Name string
 	// Stuck is the fraction of faults that cause an outage until the repair, and None the fraction that
 	// cause none. The rest end in a failover, unless the repair comes first.
@@ -28,7 +28,7 @@ type System struct {
 }
 
 // outage draws the total outage of a fault of the given length, and the part of it after healing.
-func (s *System) outage(rng *rand.Rand, length float64) (all, after float64, stuck bool) {
+func (s *syntheticSystem) outage(rng *rand.Rand, length float64) (all, after float64, stuck bool) {
 	kind := rng.Float64()
 	if kind >= s.Stuck && kind < s.Stuck+s.None {
 		return 0, 0, false
@@ -44,7 +44,7 @@ func (s *System) outage(rng *rand.Rand, length float64) (all, after float64, stu
 
 // episode returns what a campaign observes of a fault, and whether its outage would have lasted until
 // any repair.
-func (s *System) episode(rng *rand.Rand, length float64) (project.Episode, bool) {
+func (s *syntheticSystem) episode(rng *rand.Rand, length float64) (project.Episode, bool) {
 	all, after, stuck := s.outage(rng, length)
 	e := project.Episode{Fault: fault, Duration: length, Outage: all}
 	if after > s.Watch {
@@ -58,7 +58,7 @@ const fault = "kill(leader)"
 // Downtime estimates the mean yearly downtime by simulating every fault in the given number of years. It
 // uses the repair time, whose mean is known, as a control variate. Otherwise the longest repairs would
 // dominate the error.
-func (s *System) Downtime(rng *rand.Rand, years int) float64 {
+func (s *syntheticSystem) Downtime(rng *rand.Rand, years int) float64 {
 	var faults, repairs, outages, squares, products float64
 	for range years {
 		for t := rng.ExpFloat64() / s.Rate; t < 1; t += rng.ExpFloat64() / s.Rate {

@@ -1,6 +1,6 @@
 //go:build linux
 
-package reroute
+package agent
 
 import (
 	"crypto/rand"
@@ -18,8 +18,18 @@ import (
 	"nines/chaos"
 )
 
-// A Rerouter diverts this machine's packets for other nodes through a relay.
-type Rerouter struct {
+// This file injects faults into the outgoing links of a real machine, using only netlink.
+//
+// To affect the link to another node, it adds a host route for that node's address through a veth pair.
+// The other end of the pair is in a network namespace in which a relay captures the packets (see package
+// relay). The relay writes the packets that it lets through to the real outgoing interface, addressed to
+// the next hop. Packets of other software take the same route, and the relay forwards them unchanged.
+//
+// Only this process holds the namespace open. When the process exits, for any reason, the kernel removes
+// the namespace, and with it the veth pair and the routes.
+
+// A rerouter diverts this machine's packets for other nodes through a relay.
+type rerouter struct {
 	*relay.Relay
 	hostNS    *relay.Namespace  // the machine's own network namespace
 	relayNS   *relay.Namespace  // holds the other end of the veth pair
@@ -30,19 +40,19 @@ type Rerouter struct {
 	tap       *relay.Tap
 }
 
-// New returns a Rerouter for the links from the node self to the nodes at the given addresses. It
+// newRerouter returns a Rerouter for the links from the node self to the nodes at the given addresses. It
 // diverts no link yet, unless cfg adds link delays, and no traffic is affected before
 // [relay.Relay.Affect] selects it. clients is the address from which clients connect, if that is known.
 // The caller must close the Rerouter.
-func New(cfg link.Config, self string, at map[string]netip.Addr, clients netip.Addr) (*Rerouter, error) {
-	d := &Rerouter{routes: make(map[string]*route), self: self}
+func newRerouter(cfg link.Config, self string, at map[string]netip.Addr, clients netip.Addr) (*rerouter, error) {
+	d := &rerouter{routes: make(map[string]*route), self: self}
 	if err := d.build(cfg, self, at, clients); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
 }
 
-func (d *Rerouter) build(cfg link.Config, self string, at map[string]netip.Addr, clients netip.Addr) (err error) {
+func (d *rerouter) build(cfg link.Config, self string, at map[string]netip.Addr, clients netip.Addr) (err error) {
 	if d.hostNS, err = relay.Current(); err != nil {
 		return fmt.Errorf("open the machine's network namespace: %w", err)
 	}
@@ -95,7 +105,7 @@ func (d *Rerouter) build(cfg link.Config, self string, at map[string]netip.Addr,
 
 // addVeth creates the relay's namespace and a veth pair from the machine into it. It returns the index
 // of the interface in that namespace.
-func (d *Rerouter) addVeth(mtu int) (inner int, err error) {
+func (d *rerouter) addVeth(mtu int) (inner int, err error) {
 	if d.relayNS, err = relay.NewNamespace(relay.NoIPv6); err != nil {
 		return 0, fmt.Errorf("create a network namespace: %w", err)
 	}
@@ -119,7 +129,7 @@ func (d *Rerouter) addVeth(mtu int) (inner int, err error) {
 
 // divert adds or removes the route that sends packets for another node to the relay. The route keeps the
 // source address, so established connections are not disturbed.
-func (d *Rerouter) divert(r *route, divert bool) error {
+func (d *rerouter) divert(r *route, divert bool) error {
 	way := &netlink.Route{
 		LinkIndex: d.veth, Dst: &net.IPNet{IP: r.to, Mask: net.CIDRMask(32, 32)}, Scope: netlink.SCOPE_LINK,
 		Src: r.from, MTU: r.mtu,
@@ -134,16 +144,16 @@ func (d *Rerouter) divert(r *route, divert bool) error {
 }
 
 // Disconnect resets the servers' connections from this machine to a node and returns their number.
-func (d *Rerouter) Disconnect(node string) (uint64, error) {
+func (d *rerouter) Disconnect(node string) (uint64, error) {
 	return d.hostNS.Disconnect(d.routes[node].to, d.Affected())
 }
 
-// CheckSilence returns the reason why [Rerouter.Silence] cannot work on this machine, or nil.
-func (d *Rerouter) CheckSilence() error { return d.noClients }
+// CheckSilence returns the reason why [rerouter.Silence] cannot work on this machine, or nil.
+func (d *rerouter) CheckSilence() error { return d.noClients }
 
 // Silence drops the servers' packets to the other nodes and to the clients until heal is called.
 // Incoming packets still arrive, but no response to them leaves.
-func (d *Rerouter) Silence() (heal func(), err error) {
+func (d *rerouter) Silence() (heal func(), err error) {
 	if d.noClients != nil {
 		return nil, d.noClients
 	}
@@ -157,7 +167,7 @@ func (d *Rerouter) Silence() (heal func(), err error) {
 }
 
 // Close removes everything that the Rerouter added to the machine.
-func (d *Rerouter) Close() error {
+func (d *rerouter) Close() error {
 	var errs []error
 	if d.veth != 0 {
 		errs = append(errs, d.hostNS.RemoveLink(d.veth)) // also removes its routes, while the relay still forwards

@@ -1,4 +1,4 @@
-package knownyear
+package calibrate
 
 import (
 	"fmt"
@@ -10,8 +10,16 @@ import (
 	"nines/analysis/stats"
 )
 
-// A Result is the accuracy of the projections of one system. Times are in seconds per year.
-type Result struct {
+// This file validates the yearly projections of package project against synthetic systems whose
+// true downtime is known. It simulates many years of each system, gives the projection only the few
+// episodes that a fault injection campaign would see, and counts how often the projected range contains
+// the true downtime.
+//
+// For comparison, an oracle sees the same episodes and also knows whether each one would have lasted
+// until the repair. The ratio of the two ranges' widths is the cost of not knowing that.
+
+// A yearCoverage is the accuracy of the projections of one system. Times are in seconds per year.
+type yearCoverage struct {
 	System      string
 	Downtime    float64 // the true yearly downtime
 	Campaigns   int
@@ -30,22 +38,22 @@ type Result struct {
 }
 
 // Share returns the fraction of campaigns whose range contained the true value.
-func (r *Result) Share() float64 { return float64(r.Held) / float64(r.Campaigns) }
+func (r *yearCoverage) Share() float64 { return float64(r.Held) / float64(r.Campaigns) }
 
 // Times returns how many times wider the projected range is than the oracle's range, not counting
-// [Result.Unobservable].
-func (r *Result) Times() float64 { return max(0, r.Width-r.Unobservable) / r.OracleWidth }
+// [yearCoverage.Unobservable].
+func (r *yearCoverage) Times() float64 { return max(0, r.Width-r.Unobservable) / r.OracleWidth }
 
 const (
 	episodesPerCampaign = 24
 	years               = 100_000 // simulated to find the true downtime
 )
 
-// Hold simulates campaigns on the system and evaluates their projections. It is deterministic for a
+// faultHold simulates campaigns on the system and evaluates their projections. It is deterministic for a
 // given seed.
-func Hold(s System, campaigns int, seed uint64) (Result, error) {
+func faultHold(s syntheticSystem, campaigns int, seed uint64) (yearCoverage, error) {
 	rng := rand.New(rand.NewPCG(seed, 11))
-	r := Result{System: s.Name, Downtime: s.Downtime(rng, years), Campaigns: campaigns, Unobservable: s.unobservable(rng)}
+	r := yearCoverage{System: s.Name, Downtime: s.Downtime(rng, years), Campaigns: campaigns, Unobservable: s.unobservable(rng)}
 	table := project.Table{Name: "known rates", Entries: []project.Entry{
 		{Name: "crash", Rate: project.Range{Low: s.Rate, Mid: s.Rate, High: s.Rate}, Faults: []string{fault}, Repair: s.Repair},
 	}}
@@ -94,7 +102,7 @@ func Hold(s System, campaigns int, seed uint64) (Result, error) {
 
 // oracle returns the textbook range, given which episodes last until the repair: the Clopper-Pearson
 // interval of their fraction times the mean repair time, plus the t interval of the remaining outage.
-func oracle(s *System, episodes []project.Episode, stuck []bool) (lo, hi float64) {
+func oracle(s *syntheticSystem, episodes []project.Episode, stuck []bool) (lo, hi float64) {
 	others, until := make([]float64, len(episodes)), 0
 	for i, e := range episodes {
 		others[i] = e.Outage
@@ -108,8 +116,8 @@ func oracle(s *System, episodes []project.Episode, stuck []bool) (lo, hi float64
 	return s.Rate * (share.Lo*s.Repair.Mean() + max(0, rest.Lo)), s.Rate * (share.Hi*s.Repair.Mean() + rest.Hi)
 }
 
-// unobservable estimates [Result.Unobservable].
-func (s *System) unobservable(rng *rand.Rand) float64 {
+// unobservable estimates [yearCoverage.Unobservable].
+func (s *syntheticSystem) unobservable(rng *rand.Rand) float64 {
 	const faults = 10_000
 	longest, censored := slices.Max(s.Lengths), 0.0
 	for range faults {

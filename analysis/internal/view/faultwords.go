@@ -1,5 +1,4 @@
-// Package faultwords names a fault in plain words: one-way(rest -> leader) is "Leader receives nothing".
-package faultwords
+package view
 
 import (
 	"regexp"
@@ -10,9 +9,11 @@ import (
 	"nines/analysis/internal/record"
 )
 
-// Of returns the words for a fault. It returns the expression itself unless it has words for every part.
-func Of(expression string) string {
-	words, ok := together(record.Parts(expression))
+// This file names a fault in plain words: one-way(rest -> leader) is "Leader receives nothing".
+
+// FaultWords returns the words for a fault. It returns the expression itself unless it has words for every part.
+func FaultWords(expression string) string {
+	words, ok := wordsOfParts(record.Parts(expression))
 	if !ok {
 		return expression
 	}
@@ -24,11 +25,11 @@ var (
 	duration = regexp.MustCompile(`(^| |-)([\d.]+)(µs|ms|s|T)\b`)
 )
 
-// together describes faults that are joined by +.
-func together(calls []record.Part) (string, bool) {
+// wordsOfParts describes faults that are joined by +.
+func wordsOfParts(calls []record.Part) (string, bool) {
 	var all []string
 	for _, call := range calls {
-		words, ok := single(call)
+		words, ok := wordsOfPart(call)
 		if !ok {
 			return "", false
 		}
@@ -37,17 +38,17 @@ func together(calls []record.Part) (string, bool) {
 	return strings.Join(all, " and "), len(all) > 0
 }
 
-func single(call record.Part) (string, bool) {
+func wordsOfPart(call record.Part) (string, bool) {
 	if words, ok := wholeFaults[call.Text]; ok {
 		return words, true
 	}
 	if call.Failpoint != "" {
-		words, ok := together(call.Inner)
+		words, ok := wordsOfParts(call.Inner)
 		when, known := failpoints[call.Failpoint]
 		return words + " " + when, ok && known
 	}
 	form, values := formOf(call)
-	template, ok := templates[call.Name+"("+form+")"]
+	template, ok := faultTemplates[call.Name+"("+form+")"]
 	return strings.NewReplacer(values...).Replace(template), ok
 }
 

@@ -1,6 +1,4 @@
-// Package etcd is the client of system files for servers that speak etcd's v3 gRPC API. Its sessions are
-// those of the built-in etcd.
-package etcd
+package sysfile
 
 import (
 	"cmp"
@@ -17,18 +15,21 @@ import (
 	"nines/internal/existing/clientfuncs"
 )
 
-const defaultPort = 2379
+// This file is the client of system files for servers that speak etcd's v3 gRPC API. Its sessions are
+// those of the built-in etcd.
 
-// Client implements [wire.Client].
-type Client struct {
+const etcdPort = 2379
+
+// EtcdClient implements [wire.Client].
+type EtcdClient struct {
 	clientfuncs.Funcs // of etcd
 
 	config wire.Config
 	etcd   *etcdclient.Server
 }
 
-// New returns a client. Its options are reads and route, as for the built-in etcd.
-func New(c wire.Config) (*Client, error) {
+// NewEtcdClient returns a client. Its options are reads and route, as for the built-in etcd.
+func NewEtcdClient(c wire.Config) (*EtcdClient, error) {
 	for name := range c.Options {
 		if name != "reads" && name != "route" {
 			return nil, bench.UnknownName("option", name, []string{"reads", "route"})
@@ -54,25 +55,25 @@ func New(c wire.Config) (*Client, error) {
 	if s.Access.User == "" {
 		s.Access.User, s.Access.Password = c.User, c.Password
 	}
-	client := &Client{config: c, etcd: s}
+	client := &EtcdClient{config: c, etcd: s}
 	client.Funcs = clientfuncs.Of(s).MapPlaces(client.place)
 	return client, nil
 }
 
 // place returns a node with the port at which it serves clients.
-func (c *Client) place(at host.Place) host.Place {
-	at.Client = c.config.Address(at, defaultPort)
+func (c *EtcdClient) place(at host.Place) host.Place {
+	at.Client = c.config.Address(at, etcdPort)
 	return at
 }
 
 // Supports implements [wire.Client].
-func (*Client) Supports(kind bench.Kind) bool { return kind != bench.Receive }
+func (*EtcdClient) Supports(kind bench.Kind) bool { return kind != bench.Receive }
 
 // Setup implements [wire.Client]. There is nothing to create.
-func (*Client) Setup(context.Context, []host.Place) error { return nil }
+func (*EtcdClient) Setup(context.Context, []host.Place) error { return nil }
 
 // Open returns the application's client if the route option is "hosts", and otherwise nil.
-func (c *Client) Open(ctx context.Context, nodes []host.Place, w *host.World) (bench.Dialer, error) {
+func (c *EtcdClient) Open(ctx context.Context, nodes []host.Place, w *host.World) (bench.Dialer, error) {
 	for _, at := range nodes {
 		_ = c.Ping(ctx, at) // this only learns the node's member ID, by which responses are attributed to it
 	}
@@ -80,19 +81,19 @@ func (c *Client) Open(ctx context.Context, nodes []host.Place, w *host.World) (b
 }
 
 // Dial implements [wire.Client].
-func (c *Client) Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error) {
+func (c *EtcdClient) Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error) {
 	return c.etcd.Dial(ctx, c.place(at), keys, session)
 }
 
 // Ping implements [wire.Client].
-func (c *Client) Ping(ctx context.Context, at host.Place) error {
+func (c *EtcdClient) Ping(ctx context.Context, at host.Place) error {
 	_, err := c.etcd.Status(ctx, c.place(at))
 	return err
 }
 
 // Query implements [wire.Client]. The only query is "status". Its result is a line such as
 // "leader=n2 term=5", where the name is empty if the node knows no leader.
-func (c *Client) Query(ctx context.Context, at host.Place, query string) (string, error) {
+func (c *EtcdClient) Query(ctx context.Context, at host.Place, query string) (string, error) {
 	if strings.TrimSpace(query) != "status" {
 		return "", fmt.Errorf("query %q: the etcd protocol has only the query status: %w", query, errors.ErrUnsupported)
 	}
@@ -104,4 +105,4 @@ func (c *Client) Query(ctx context.Context, at host.Place, query string) (string
 }
 
 // Close implements [wire.Client].
-func (c *Client) Close() error { return c.etcd.Close() }
+func (c *EtcdClient) Close() error { return c.etcd.Close() }

@@ -1,5 +1,6 @@
-// Package kubeconfig selects a Kubernetes cluster, user and namespace by kubectl's rules.
-package kubeconfig
+// Package kube has what all users of Kubernetes share: the choice of a cluster, user and namespace by
+// kubectl's rules, the overlay for pods, and permissions.
+package kube
 
 import (
 	"cmp"
@@ -32,11 +33,11 @@ type Config struct {
 	REST      *rest.Config
 }
 
-// ErrNone is returned when there is no kubeconfig and this process does not run in a pod.
-var ErrNone = errors.New("no kubeconfig names a cluster: want --kubeconfig FILE, the variable KUBECONFIG, or ~/.kube/config")
+// ErrNoConfig is returned when there is no kubeconfig and this process does not run in a pod.
+var ErrNoConfig = errors.New("no kubeconfig names a cluster: want --kubeconfig FILE, the variable KUBECONFIG, or ~/.kube/config")
 
-// Load reads the kubeconfig files and sends no request. getenv looks up environment variables.
-func Load(s Selection, getenv func(name string) string) (*Config, error) {
+// LoadConfig reads the kubeconfig files and sends no request. getenv looks up environment variables.
+func LoadConfig(s Selection, getenv func(name string) string) (*Config, error) {
 	c := &Config{Files: files(s.File, getenv)}
 	// Avoid client-go's default loading rules, which would also migrate files in the home directory.
 	rules := &clientcmd.ClientConfigLoadingRules{ExplicitPath: s.File, Precedence: c.Files}
@@ -54,7 +55,7 @@ func Load(s Selection, getenv func(name string) string) (*Config, error) {
 	case s.File == "" && c.Context == "" && getenv("KUBERNETES_SERVICE_HOST") != "":
 		all, selected = inCluster(getenv)
 	default:
-		return nil, ErrNone
+		return nil, ErrNoConfig
 	}
 	c.Namespace = cmp.Or(s.Namespace, selected.Namespace, "default")
 	if len(validation.IsDNS1123Label(c.Namespace)) > 0 {

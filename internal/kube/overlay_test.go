@@ -1,4 +1,4 @@
-package podtemplate
+package kube
 
 import (
 	"reflect"
@@ -27,7 +27,7 @@ spec:
 `
 
 func TestApply(t *testing.T) {
-	o, err := Parse([]byte(`
+	o, err := ParseOverlay([]byte(`
 metadata: {labels: {team: db}}
 spec:
   securityContext: {runAsUser: 1000680000, runAsNonRoot: null}
@@ -71,7 +71,7 @@ func TestParseErrors(t *testing.T) {
 		"spec: {containers: [{name: nine}]}",
 		"metadata: {labels: {app.kubernetes.io/part-of: shop}}",
 	} {
-		_, err := Parse([]byte(text))
+		_, err := ParseOverlay([]byte(text))
 		messages.Error(t, text, err)
 	}
 }
@@ -82,7 +82,7 @@ func FuzzParse(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if o, err := Parse([]byte(text)); err == nil {
+		if o, err := ParseOverlay([]byte(text)); err == nil {
 			if _, err := o.Apply(decode(t, pod)); err != nil {
 				t.Error(err)
 			}

@@ -1,11 +1,12 @@
-// Package rbac describes permissions in a Kubernetes namespace.
-package rbac
+package kube
 
 import (
 	"cmp"
 	"slices"
 	"strings"
 )
+
+// This file describes permissions in a Kubernetes namespace.
 
 // A Rule allows verbs on one resource. It corresponds to an entry in the rules of a Role.
 type Rule struct {
@@ -22,9 +23,9 @@ func (r Rule) String() string {
 	return strings.Join(r.Verbs, ", ") + " " + strings.TrimSuffix(r.Resource+"."+r.Group, ".")
 }
 
-// Merge returns the same permissions in sorted order, with one required and one optional rule for each
+// MergeRules returns the same permissions in sorted order, with one required and one optional rule for each
 // resource at most.
-func Merge(rules []Rule) (merged []Rule) {
+func MergeRules(rules []Rule) (merged []Rule) {
 	for _, optional := range []bool{false, true} {
 		for _, r := range rules {
 			if r.Optional != optional {

@@ -1,6 +1,6 @@
 //go:build linux
 
-package reroute
+package agent
 
 import (
 	"errors"
@@ -31,7 +31,7 @@ type route struct {
 }
 
 // lookUpRoute returns the current route to an address.
-func (d *Rerouter) lookUpRoute(at netip.Addr) (*route, error) {
+func (d *rerouter) lookUpRoute(at netip.Addr) (*route, error) {
 	if !at.Is4() {
 		return nil, fmt.Errorf("%v is not an IPv4 address: network faults require IPv4", at)
 	}
