@@ -2,11 +2,9 @@ package cmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -101,7 +99,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	if !k.Selected().Hidden { // the output of a hidden command is for another process
 		t = t.Escaped()
 	}
-	return exit.Report(k.Run(t), errs)
+	return exit.Report(k.Run(t, Executor(execute)), errs)
 }
 
 // onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer
@@ -120,32 +118,6 @@ func onlyCommand(name string) kong.Option {
 	return kong.IgnoreFields(`^cli\.(` + strings.Join(others, "|") + `)$`)
 }
 
-// normalizeArgs accepts the usual spellings of help and version.
-func normalizeArgs(args []string) []string {
-	switch {
-	case len(args) == 0:
-		return []string{"--help"}
-	case args[0] == "--version":
-		return []string{"version"}
-	case args[0] == "help":
-		return append(slices.Clone(args[1:]), "--help")
-	}
-	return joinNegativeValues(args)
-}
-
-// joinNegativeValues turns --rate -5 into --rate=-5, so that the error is about the value and not
-// about an unknown flag.
-func joinNegativeValues(args []string) (all []string) {
-	for i, a := range args {
-		if i > 0 && len(a) > 1 && a[0] == '-' && '0' <= a[1] && a[1] <= '9' && strings.HasPrefix(args[i-1], "--") && !strings.Contains(args[i-1], "=") {
-			all[len(all)-1] += "=" + a
-			continue
-		}
-		all = append(all, a)
-	}
-	return all
-}
-
 // checkCommand reports an unknown command, with a suggestion.
 func checkCommand(parser *kong.Kong, args []string) error {
 	if strings.HasPrefix(args[0], "-") {
@@ -161,15 +133,4 @@ func checkCommand(parser *kong.Kong, args []string) error {
 		}
 	}
 	return exit.BadInput(bench.UnknownName("command", args[0], names))
-}
-
-// usage adds a pointer to the relevant help to a parse error.
-func usage(err error) error {
-	help := "nines --help"
-	var parse *kong.ParseError
-	if errors.As(err, &parse) && parse.Context != nil && parse.Context.Selected() != nil {
-		help = "nines " + parse.Context.Selected().Path() + " --help"
-		err = unknownFlag(parse)
-	}
-	return exit.BadInput(fmt.Errorf("%w (see: %s)", err, help))
 }

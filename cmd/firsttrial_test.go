@@ -14,7 +14,7 @@ import (
 func firstTrial(t *testing.T, c *runCmd) (*assembly.Spec, *results.Trial) {
 	t.Helper()
 	s := effective(t, c)
-	run, _, err := c.create(s)
+	run, _, err := createRun(c, s)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 
@@ -72,4 +73,17 @@ func unknownFlag(err *kong.ParseError) error {
 		return fmt.Errorf("unknown flag --%s, did you mean %q?", name, "--"+meant)
 	}
 	return fmt.Errorf("unknown flag --%s", name)
+}
+
+// duration is a flag value that must be a positive duration.
+type duration time.Duration
+
+// UnmarshalText parses a duration such as 2h.
+func (d *duration) UnmarshalText(text []byte) error {
+	v, err := quantity.Duration(string(text))
+	if err != nil || v <= 0 {
+		return fmt.Errorf("%q: want a time such as 30s or 2h", text)
+	}
+	*d = duration(v)
+	return nil
 }

@@ -51,9 +51,9 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
 	if name := job.Args[0]; name != "run" && name != "watch" {
 		return exit.BadInput(fmt.Errorf("a Job cannot execute %q: want run or watch after --", name))
 	}
-	var inner cli
+	var inner jobCommands
 	help := false
-	parser, err := kong.New(&inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), withValueTypes(), onlyCommand(job.Args[0]))
+	parser, err := kong.New(&inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), withValueTypes())
 	if err != nil {
 		return err
 	}
@@ -74,9 +74,9 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
 	}
 	ctx = redact.NewContext(ctx, new(redact.Secrets)) // do not mask the value of --secret: it is only a Secret's name
 	if job.Args[0] == "run" {
-		err = inner.Run.planJob(ctx, job)
+		err = planRunJob(ctx, inner.Run, job)
 	} else {
-		err = inner.Watch.planJob(ctx, job)
+		err = planWatchJob(ctx, inner.Watch, job)
 	}
 	if err != nil {
 		return err
@@ -87,6 +87,12 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
 	}
 	_, err = fmt.Fprint(t.Out, text)
 	return err
+}
+
+// jobCommands are the commands that a Job can execute.
+type jobCommands struct {
+	Run   runCmd   `cmd:"" help:"Run a scenario: generate load, inject faults and report."`
+	Watch watchCmd `cmd:"" help:"Measure the downtime of an existing cluster or service."`
 }
 
 // notInJob has the flags of run and watch that cannot work in a pod, with the reason.
@@ -103,8 +109,8 @@ func discard() console.Terminal {
 	return console.Terminal{In: strings.NewReader(""), Out: io.Discard, Err: io.Discard}
 }
 
-// planJob validates the run without contacting anything, and adds what it needs to the job.
-func (c runCmd) planJob(ctx context.Context, job *k8sjob.Job) error {
+// planRunJob validates the run without contacting anything, and adds what it needs to the job.
+func planRunJob(ctx context.Context, c runCmd, job *k8sjob.Job) error {
 	if c.Namespace != "" && c.Namespace != job.Namespace {
 		return exit.BadInput(fmt.Errorf("the Job's Role is valid only in namespace %s: remove --namespace %s from the command", job.Namespace, c.Namespace))
 	}
@@ -127,7 +133,7 @@ func (c runCmd) planJob(ctx context.Context, job *k8sjob.Job) error {
 	var trials []assembly.Trial
 	for i, p := range plans {
 		trials = append(trials, assembly.Plan(p.Scenario)...)
-		job.Files = append(job.Files, c.localFiles(names[i])...)
+		job.Files = append(job.Files, localFiles(&c, names[i])...)
 	}
 	if err := addTrialsToJob(job, trials); err != nil {
 		return exit.BadInput(err)
@@ -136,7 +142,7 @@ func (c runCmd) planJob(ctx context.Context, job *k8sjob.Job) error {
 }
 
 // localFiles returns the files that a valid run of a scenario reads.
-func (c *runCmd) localFiles(name string) (files []string) {
+func localFiles(c *runCmd, name string) (files []string) {
 	if file, data, _ := scenario.Open(name); file == name {
 		files = append(k8sjob.Referenced("", data, filepath.Dir(file), "."), file)
 	}
@@ -148,8 +154,8 @@ func (c *runCmd) localFiles(name string) (files []string) {
 	return files
 }
 
-// planJob validates the watch without contacting anything, and adds its files to the job.
-func (c watchCmd) planJob(ctx context.Context, job *k8sjob.Job) error {
+// planWatchJob validates the watch without contacting anything, and adds its files to the job.
+func planWatchJob(ctx context.Context, c watchCmd, job *k8sjob.Job) error {
 	inSecret := func(value string) bool { return strings.HasPrefix(value, "@"+k8sjob.SecretDir+"/") }
 	if c.Header = slices.DeleteFunc(c.Header, inSecret); inSecret(c.Data) {
 		c.Data = "unknown"
@@ -171,7 +177,10 @@ type startCmd struct {
 	Claim   string   `placeholder:"JOB" help:"Execute the command only if no pod of this Job has done so."`
 }
 
-func (c *startCmd) Run(ctx context.Context, t console.Terminal) error {
+// An Executor runs a command line of nines, and returns its exit code.
+type Executor func(ctx context.Context, args []string, t console.Terminal) int
+
+func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor) error {
 	if err := k8sjob.Prepare(ctx, c.Claim); err != nil {
 		return exit.BadInput(err)
 	}

@@ -82,8 +82,8 @@ func TestExecuteIsCancelled(t *testing.T) {
 	}
 }
 
-// create makes the results directory of a run without running anything.
-func (c *runCmd) create(s *scenario.Scenario) (run *results.Run, undo func() bool, err error) {
+// createRun makes the results directory of a run without running anything.
+func createRun(c *runCmd, s *scenario.Scenario) (run *results.Run, undo func() bool, err error) {
 	return resultdir.CreatePlanned(c.Out, s, c.command(), nil)
 }
 

@@ -40,7 +40,7 @@ func plannedRun(t *testing.T, args ...string) (*results.Run, []assembly.Trial) {
 	t.Helper()
 	c := flags(t, shortRunArgs(filepath.Join(t.TempDir(), "run"), args...)[1:]...)
 	s := effective(t, c)
-	run, _, err := c.create(s)
+	run, _, err := createRun(c, s)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,9 +45,9 @@ type runCmd struct {
 	metricsFlags
 	output
 
-	secrets      *redact.Secrets
-	checks       *thresholdreport.Checks
-	validateOnly bool
+	secrets      *redact.Secrets         `kong:"-"`
+	checks       *thresholdreport.Checks `kong:"-"`
+	validateOnly bool                    `kong:"-"`
 	// discover is [wholeCluster], or nil if nothing may be contacted.
 	discover func(scenarioSource, []scenario.Set) []scenario.Set
 }

@@ -35,7 +35,7 @@ type saturateCmd struct {
 	metricsFlags
 	output
 
-	secrets *redact.Secrets
+	secrets *redact.Secrets `kong:"-"`
 }
 
 // Help returns the details for nines saturate --help.

@@ -4,30 +4,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"nines/internal/test/golden"
 )
-
-func TestSaturateRefuses(t *testing.T) {
-	messages := golden.Open(t)
-	t.Chdir(t.TempDir())
-	for _, args := range []string{
-		"--set time=virtual",
-		"paxos-vs-raft",
-		"controls --set probes.rate=",
-		"--set repeat=2",
-		"--duration 500ms",
-		"--max-rate 100",
-		"--time-limit soon",
-		"--slo-p99 soon",
-		"--systems paxso",
-		"--set load.deadline=2h --set x=1",
-		"--set faults=[{at:1s,for:1s,fault:x}]",
-	} {
-		wantUsageError(t, messages, strings.Fields("saturate "+args)...)
-		wantOnlyFiles(t, ".")
-	}
-}
 
 // A search shortens the client timeout, unless the user sets it.
 func TestSaturateAbandon(t *testing.T) {

@@ -26,8 +26,8 @@ type scorecardCmd struct {
 	Quiet     bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
 	JSON      bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
 
-	secrets *redact.Secrets
-	omitted []string // messages about what the plans leave out
+	secrets *redact.Secrets `kong:"-"`
+	omitted []string        // messages about what the plans leave out
 }
 
 // Help returns the details for nines scorecard --help.

@@ -243,12 +243,6 @@ func withoutFields(sets []string, fields ...string) []string {
 	return slices.DeleteFunc(slices.Clone(sets), func(set string) bool { return setsField(set, fields...) })
 }
 
-// plan returns the run of the command's only scenario.
-func (c *runCmd) plan() (runner.Plan, error) {
-	s, err := c.effective()
-	return runner.Plan{Scenario: s, Command: c.command()}, err
-}
-
 // setsField reports whether a --set argument changes one of the fields, or something within it.
 func setsField(set string, fields ...string) bool {
 	return slices.ContainsFunc(fields, func(field string) bool {

@@ -2,14 +2,12 @@ package cmd
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/thresholdreport"
 	"nines/cmd/internal/watcher"
-	"nines/internal/base/quantity"
 )
 
 type watchCmd struct {
@@ -45,7 +43,7 @@ type watchCmd struct {
 	metricsFlags
 	output
 
-	validateOnly bool
+	validateOnly bool `kong:"-"`
 }
 
 // Help returns the details for nines watch --help.
@@ -88,17 +86,4 @@ func (c *watchCmd) Run(ctx context.Context, t console.Terminal) error {
 		r.Checks, r.ValidateOnly = checks, c.validateOnly
 		return r.Run(ctx, t)
 	})
-}
-
-// duration is a flag value that must be a positive duration.
-type duration time.Duration
-
-// UnmarshalText parses a duration such as 2h.
-func (d *duration) UnmarshalText(text []byte) error {
-	v, err := quantity.Duration(string(text))
-	if err != nil || v <= 0 {
-		return fmt.Errorf("%q: want a time such as 30s or 2h", text)
-	}
-	*d = duration(v)
-	return nil
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/bench"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
@@ -96,24 +95,4 @@ func (c *ExportRequest) analyzeArgs(dir string, in *analysis.Input) []string {
 		args = append(args, "--check", string(check))
 	}
 	return args
-}
-
-// LeaseOf returns the lease of a trial's locks, or 0 if its workload has none.
-func LeaseOf(f *results.Facts) time.Duration {
-	if f.Object != bench.Locks {
-		return 0
-	}
-	return f.Lease
-}
-
-// checkOf returns the consistency check that applies to a trial's history. None applies if operations
-// are missing.
-func checkOf(f *results.Facts) history.Check {
-	switch level := history.Check(f.Guarantees.Txns); {
-	case f.Cut, !f.Guarantees.Linearizable():
-		return history.Nothing
-	case f.Txns && (level == history.Serializable || level == history.Snapshot || level == history.ReadCommitted):
-		return level
-	}
-	return history.Strict
 }

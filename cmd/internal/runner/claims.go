@@ -127,26 +127,6 @@ func (c *claimsRun) begin(all *claims.File, plans []Plan, target *kubetarget.Tar
 	return s, nil
 }
 
-// claimsExit returns the exit status for tested claims. A refuted claim is a failure only in the user's
-// own file.
-func claimsExit(r *claims.Report) error {
-	code := exit.OK
-	for _, c := range r.Claims {
-		for _, p := range c.Parts {
-			switch {
-			case p.Verdict == claims.Refuted && r.File != "":
-				return exit.Status(exit.Breached)
-			case p.Verdict == claims.Inconclusive:
-				code = exit.Invalid
-			}
-		}
-	}
-	if code != exit.OK {
-		return exit.Status(code)
-	}
-	return nil
-}
-
 // checkLimits rejects thresholds whose selectors match no trial of the scenario.
 func checkLimits(limits []compare.Limit, s *scenario.Scenario) error {
 	var planned []results.Facts

@@ -14,6 +14,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
+	"nines/results"
 )
 
 // outline returns the lines that describe a run before it starts.
@@ -207,4 +208,14 @@ func describeStep(f chaos.Step) string {
 func IsSteady(l *scenario.Load) bool {
 	p := l.Profile()
 	return p.Steady()
+}
+
+// searchOutline returns the lines that describe a search before it starts.
+func searchOutline(s *scenario.Scenario, p results.Search) []string {
+	limit := time.Duration(len(s.Systems)) * p.TimeLimit
+	return []string{
+		fmt.Sprintf("%s: %s; %s, no faults", s.Name, describeSystems(s), s.Workload.Name+plusProbes(s)),
+		fmt.Sprintf("SLO: p99 latency within %s; trials of %s after %s of warm-up; up to %s in all",
+			humanize.Span(p.SLO), humanize.Span(s.Duration), humanize.Span(s.Warmup), humanize.Span(limit)),
+	}
 }

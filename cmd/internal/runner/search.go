@@ -171,16 +171,6 @@ func Saturate(ctx context.Context, t console.Terminal, c Options, plan Plan, p r
 	return h.conclude(ctx, t, c.Output)
 }
 
-// searchOutline returns the lines that describe a search before it starts.
-func searchOutline(s *scenario.Scenario, p results.Search) []string {
-	limit := time.Duration(len(s.Systems)) * p.TimeLimit
-	return []string{
-		fmt.Sprintf("%s: %s; %s, no faults", s.Name, describeSystems(s), s.Workload.Name+plusProbes(s)),
-		fmt.Sprintf("SLO: p99 latency within %s; trials of %s after %s of warm-up; up to %s in all",
-			humanize.Span(p.SLO), humanize.Span(s.Duration), humanize.Span(s.Warmup), humanize.Span(limit)),
-	}
-}
-
 // pointSets returns the overrides that turn a scenario into the trial of one point. Fields that derive
 // from the load are reset, so that they are derived again.
 func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable {
