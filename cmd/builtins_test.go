@@ -12,6 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/run"
 	"nines/cmd/internal/runner"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
@@ -30,11 +31,11 @@ func TestBuiltins(t *testing.T) {
 }
 
 func checkBuiltin(t *testing.T, name string) {
-	c := runCmd{Scenario: name}
+	c := run.Command{Scenario: name}
 	if name == "pod-failover" { // this scenario starts no cluster, so it needs the address of an existing one
 		c.Endpoints, c.Selector = "db:5432", "app=db"
 	}
-	s, err := c.effective()
+	s, err := c.Effective()
 	if err != nil {
 		requireFUSEFor(t, err.Error())
 		t.Fatal(err)

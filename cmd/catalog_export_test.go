@@ -12,9 +12,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/histories"
 	"nines/internal/test/golden"
 	"nines/results"
 	"nines/results/history"
@@ -257,7 +257,7 @@ func checkCorrupted(t *testing.T, in analysis.Input, plant func(*analysis.Input)
 		if err := results.WriteFile(file, write); err != nil {
 			t.Fatal(err)
 		}
-		got, err := history.Read(file, history.Options{Period: in.Facts.Duration, Lease: histories.LeaseOf(&in.Facts)})
+		got, err := history.Read(file, history.Options{Period: in.Facts.Duration, Lease: analyze.LeaseOf(&in.Facts)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,8 +13,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/cmd/internal/check/syscheck"
 	"nines/cmd/internal/clitest"
-	"nines/cmd/internal/syscheck"
 	"nines/internal/test/testenv"
 )
 

@@ -17,8 +17,8 @@ import (
 	"nines/analysis"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	initcmd "nines/cmd/internal/init"
 	"nines/cmd/internal/resultdir"
-	"nines/cmd/internal/starter"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
 )
@@ -37,7 +37,7 @@ func starterFile(t *testing.T, from string, replacements ...string) string {
 
 func TestInitHelpNamesEverySystemFile(t *testing.T) {
 	help, _, _ := nines(t, "init", "--help")
-	for _, name := range starter.Names() {
+	for _, name := range initcmd.Names() {
 		if !strings.Contains(help, name) {
 			t.Errorf("the help omits --from %s", name)
 		}
@@ -46,7 +46,7 @@ func TestInitHelpNamesEverySystemFile(t *testing.T) {
 
 func TestInitSystem(t *testing.T) {
 	clitest.Slow(t)
-	for _, name := range append(starter.Names(), "") {
+	for _, name := range append(initcmd.Names(), "") {
 		scenario := "servers"
 		if name == "rabbitmq" {
 			scenario = "brokers"

@@ -10,41 +10,64 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/bench"
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/calibrate"
+	"nines/cmd/internal/check"
+	"nines/cmd/internal/claims"
+	"nines/cmd/internal/cleanup"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/compare"
+	"nines/cmd/internal/completion"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
+	"nines/cmd/internal/doctor"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explore"
+	"nines/cmd/internal/export"
+	initcmd "nines/cmd/internal/init"
+	"nines/cmd/internal/k8s"
+	"nines/cmd/internal/list"
+	"nines/cmd/internal/project"
+	"nines/cmd/internal/report"
+	"nines/cmd/internal/run"
+	"nines/cmd/internal/saturate"
+	"nines/cmd/internal/schema"
+	"nines/cmd/internal/scorecard"
+	"nines/cmd/internal/trialproc"
+	"nines/cmd/internal/version"
+	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
 )
 
 type cli struct {
-	Run       runCmd       `cmd:"" group:"Measure:" help:"Run a scenario: generate load, inject faults and report."`
-	Watch     watchCmd     `cmd:"" group:"Measure:" help:"Measure the downtime of an existing cluster or service."`
-	Explore   exploreCmd   `cmd:"" group:"Measure:" help:"Search for the faults that break a system, and shrink them."`
-	Saturate  saturateCmd  `cmd:"" group:"Measure:" help:"Find the maximum sustainable throughput of each system."`
-	Scorecard scorecardCmd `cmd:"" group:"Measure:" help:"Compare throughput, latency and availability in one table."`
-	Claims    claimsCmd    `cmd:"" group:"Measure:" help:"Test claims about systems against measurements."`
+	Run       run.Command       `cmd:"" group:"Measure:" help:"Run a scenario: generate load, inject faults and report."`
+	Watch     watch.Command     `cmd:"" group:"Measure:" help:"Measure the downtime of an existing cluster or service."`
+	Explore   explore.Command   `cmd:"" group:"Measure:" help:"Search for the faults that break a system, and shrink them."`
+	Saturate  saturate.Command  `cmd:"" group:"Measure:" help:"Find the maximum sustainable throughput of each system."`
+	Scorecard scorecard.Command `cmd:"" group:"Measure:" help:"Compare throughput, latency and availability in one table."`
+	Claims    claims.Command    `cmd:"" group:"Measure:" help:"Test claims about systems against measurements."`
 
-	Report  reportCmd  `cmd:"" group:"Analyze results:" help:"Regenerate the report of a results directory."`
-	Compare compareCmd `cmd:"" group:"Analyze results:" help:"Compare two runs, or the systems in one run."`
-	Project projectCmd `cmd:"" group:"Analyze results:" help:"Project yearly availability from downtime and fault rates."`
-	Analyze analyzeCmd `cmd:"" group:"Analyze results:" help:"Analyze a request log or a history from another tool."`
-	Export  exportCmd  `cmd:"" group:"Analyze results:" help:"Export a trial's history as CSV, or as EDN for Elle."`
+	Report  report.Command  `cmd:"" group:"Analyze results:" help:"Regenerate the report of a results directory."`
+	Compare compare.Command `cmd:"" group:"Analyze results:" help:"Compare two runs, or the systems in one run."`
+	Project project.Command `cmd:"" group:"Analyze results:" help:"Project yearly availability from downtime and fault rates."`
+	Analyze analyze.Command `cmd:"" group:"Analyze results:" help:"Analyze a request log or a history from another tool."`
+	Export  export.Command  `cmd:"" group:"Analyze results:" help:"Export a trial's history as CSV, or as EDN for Elle."`
 
-	Init   initCmd   `cmd:"" group:"Write scenarios:" help:"Print a commented scenario or system file to start from."`
-	Check  checkCmd  `cmd:"" group:"Write scenarios:" help:"Test a system file: start, each operation, crash and restart."`
-	List   listCmd   `cmd:"" group:"Write scenarios:" help:"List systems, faults, workloads, scenarios, metrics and more."`
-	Schema schemaCmd `cmd:"" group:"Write scenarios:" help:"Print the JSON Schema of scenario files, for editors."`
+	Init   initcmd.Command `cmd:"" group:"Write scenarios:" help:"Print a commented scenario or system file to start from."`
+	Check  check.Command   `cmd:"" group:"Write scenarios:" help:"Test a system file: start, each operation, crash and restart."`
+	List   list.Command    `cmd:"" group:"Write scenarios:" help:"List systems, faults, workloads, scenarios, metrics and more."`
+	Schema schema.Command  `cmd:"" group:"Write scenarios:" help:"Print the JSON Schema of scenario files, for editors."`
 
-	Doctor     doctorCmd     `cmd:"" group:"Setup:" help:"Check what this machine supports, and how to add what is missing."`
-	Cleanup    cleanupCmd    `cmd:"" group:"Setup:" help:"Remove the keys that a killed watch or run left in a cluster."`
-	Calibrate  calibrateCmd  `cmd:"" group:"Setup:" help:"Check the accuracy of nines against known results."`
-	K8s        k8sCmd        `cmd:"" name:"k8s" group:"Setup:" help:"Print Kubernetes manifests, such as a Job that runs nines."`
-	Completion completionCmd `cmd:"" group:"Setup:" help:"Set up tab completion for bash, zsh or fish."`
-	Version    versionCmd    `cmd:"" group:"Setup:" help:"Print the versions of nines and its dependencies."`
+	Doctor     doctor.Command     `cmd:"" group:"Setup:" help:"Check what this machine supports, and how to add what is missing."`
+	Cleanup    cleanup.Command    `cmd:"" group:"Setup:" help:"Remove the keys that a killed watch or run left in a cluster."`
+	Calibrate  calibrate.Command  `cmd:"" group:"Setup:" help:"Check the accuracy of nines against known results."`
+	K8s        k8s.Command        `cmd:"" name:"k8s" group:"Setup:" help:"Print Kubernetes manifests, such as a Job that runs nines."`
+	Completion completion.Command `cmd:"" group:"Setup:" help:"Set up tab completion for bash, zsh or fish."`
+	Version    version.Command    `cmd:"" group:"Setup:" help:"Print the versions of nines and its dependencies."`
 
-	Trial  trialCmd  `cmd:"" hidden:"" help:"Run one trial of a results directory. Started by nines run."`
-	Agent  agentCmd  `cmd:"" hidden:"" help:"Generate part of a trial's load. Started by the trial."`
-	Worker workerCmd `cmd:"" hidden:"" help:"Run trials in virtual time. Started by nines explore."`
+	Trial  trialproc.TrialCommand  `cmd:"" hidden:"" help:"Run one trial of a results directory. Started by nines run."`
+	Agent  trialproc.AgentCommand  `cmd:"" hidden:"" help:"Generate part of a trial's load. Started by the trial."`
+	Worker trialproc.WorkerCommand `cmd:"" hidden:"" help:"Run trials in virtual time. Started by nines explore."`
 }
 
 const about = `Measure the latency, availability and consistency of replicated systems under faults.
@@ -60,7 +83,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	secrets.LearnArgs(args)
 	ctx = redact.NewContext(ctx, secrets)
 	errs := secrets.Writer(t.Escaped().Err)
-	args = normalizeArgs(args)
+	args = cmdline.NormalizeArgs(args)
 	_, completing := os.LookupEnv("COMP_LINE") // set by shell completion
 	code := -1
 	options := []kong.Option{
@@ -70,7 +93,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		kong.Exit(func(c int) { code = c }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.BindTo(ctx, (*context.Context)(nil)),
-		withValueTypes(),
+		cmdline.WithValueTypes(),
 	}
 	if !completing {
 		options = append(options, onlyCommand(args[0]))
@@ -80,7 +103,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		return exit.Report(fmt.Errorf("build the command-line parser: %w", err), errs)
 	}
 	if completing {
-		return exit.Report(completions(parser), errs)
+		return exit.Report(completion.Complete(parser), errs)
 	}
 	if err := checkCommand(parser, args); err != nil {
 		return exit.Report(err, errs)
@@ -90,16 +113,16 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	case code >= 0: // help was printed
 		return code
 	case err != nil:
-		return exit.Report(usage(err), errs)
+		return exit.Report(cmdline.UsageError(err), errs)
 	}
-	warnOfZeros(errs, k)
-	warnOfRepetitions(errs, k)
-	c.Run.secrets, c.Saturate.secrets, c.Scorecard.secrets = secrets, secrets, secrets
+	cmdline.WarnOfZeros(errs, k)
+	cmdline.WarnOfRepetitions(errs, k)
+	c.Run.Secrets, c.Saturate.Secrets, c.Scorecard.Secrets = secrets, secrets, secrets
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
 	if !k.Selected().Hidden { // the output of a hidden command is for another process
 		t = t.Escaped()
 	}
-	return exit.Report(k.Run(t, Executor(execute)), errs)
+	return exit.Report(k.Run(t, k8s.Executor(execute)), errs)
 }
 
 // onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer

@@ -18,8 +18,8 @@ func chosenScenario(t *testing.T, name, flags string) (s *scenario.Scenario, err
 		t.Fatal(err)
 	}
 	err = thresholdreport.Run(t.Context(), io.Discard, thresholdreport.Options{Thresholds: c.Threshold, Baseline: c.Baseline}, func(checks *thresholdreport.Checks) error {
-		c.checks = checks
-		plans, _, err := c.scenarios(t.Context())
+		c.Checks = checks
+		plans, _, err := c.Scenarios(t.Context())
 		if err == nil {
 			s = plans[0].Scenario
 		}

@@ -13,10 +13,12 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/bench/scenario"
+	"nines/cmd/internal/claims"
+	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/cmd/internal/watcher"
+	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
@@ -63,7 +65,7 @@ func TestExamples(t *testing.T) {
 // tryExample runs a command line, or only parses it.
 func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	var c cli
-	parser, err := kong.New(&c, withValueTypes(), kong.Name("nines"), kong.Writers(io.Discard, io.Discard), kong.Exit(func(int) { t.SkipNow() })) // the example prints help
+	parser, err := kong.New(&c, cmdline.WithValueTypes(), kong.Name("nines"), kong.Writers(io.Discard, io.Discard), kong.Exit(func(int) { t.SkipNow() })) // the example prints help
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,11 +80,11 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	case "run":
 		var names []string
 		if c.Run.Resume == "" {
-			names, _, err = c.Run.names()
+			names, _, err = c.Run.Names()
 		}
 		if err == nil {
 			var plans []runner.Plan
-			plans, err = c.Run.plans(names)
+			plans, err = c.Run.Plans(names)
 			for _, p := range plans {
 				wantNoScenarioWarning(t, p.Scenario)
 			}
@@ -94,16 +96,16 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 			tryTrial(t, c.Run, tried)
 		}
 	case "claims":
-		_, err = runner.ReadClaims(nil, c.Claims.File)
+		_, err = claims.Read(nil, c.Claims.File)
 	case "saturate":
 		var s *scenario.Scenario
-		if s, err = c.Saturate.effective(); err == nil {
+		if s, err = c.Saturate.Effective(); err == nil {
 			wantNoScenarioWarning(t, s)
 		}
 	case "scorecard":
 		if !strings.Contains(strings.Join(args, " "), ".yaml") { // a system file of the reader's
-			c.Scorecard.secrets = new(redact.Secrets)
-			_, err = c.Scorecard.plans()
+			c.Scorecard.Secrets = new(redact.Secrets)
+			_, err = c.Scorecard.Plans()
 		}
 	case "explore":
 		if c.Explore.Resume == "" {
@@ -113,11 +115,11 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 			}
 		}
 	case "check":
-		_, err = c.Check.scenario(new(redact.Secrets))
+		_, err = c.Check.Scenario(new(redact.Secrets))
 	case "calibrate", "doctor":
 	case "cleanup": // never contact the example's addresses, which the test does not own
 	case "watch": // never contact the example's addresses
-		o := thresholdreport.Options{Thresholds: c.Watch.Threshold, FailOn: c.Watch.FailOn, Outages: watcher.Outages}
+		o := thresholdreport.Options{Thresholds: c.Watch.Threshold, FailOn: c.Watch.FailOn, Outages: watch.Outages}
 		err = thresholdreport.Run(t.Context(), io.Discard, o, func(*thresholdreport.Checks) error { return nil })
 	case "project":
 		args = append(args, "--years", "100", "--out", ".")
@@ -168,7 +170,7 @@ func TestDocumentedScenariosGetNoWarning(t *testing.T) {
 
 // TestFlagsInDocs checks that every flag in the README and the docs exists in some command.
 func TestFlagsInDocs(t *testing.T) {
-	parser, err := kong.New(&cli{}, withValueTypes(), kong.Name("nines"))
+	parser, err := kong.New(&cli{}, cmdline.WithValueTypes(), kong.Name("nines"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -241,7 +243,7 @@ func pages(t *testing.T, repository string) map[string]string {
 
 // helpExamples returns the examples in the help texts.
 func helpExamples(t *testing.T) (all []example) {
-	parser, err := kong.New(&cli{}, withValueTypes(), kong.Name("nines"))
+	parser, err := kong.New(&cli{}, cmdline.WithValueTypes(), kong.Name("nines"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -314,12 +316,12 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 	}
 	for name, target := range map[string]string{
 		"docs":        "docs",
-		"k6.json.gz":  "cmd/internal/histories/testdata/requestlogs/k6-one-of-three.json.gz",
-		"results.jtl": "cmd/internal/histories/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
-		"jepsen.edn":  "cmd/internal/histories/testdata/histories/nemesis-stop-then-start.edn",
+		"k6.json.gz":  "cmd/internal/analyze/testdata/requestlogs/k6-one-of-three.json.gz",
+		"results.jtl": "cmd/internal/analyze/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
+		"jepsen.edn":  "cmd/internal/analyze/testdata/histories/nemesis-stop-then-start.edn",
 
-		"pgbench_log.4711":   "cmd/internal/histories/testdata/requestlogs/pgbench-stall-thread-0.gz",
-		"pgbench_log.4711.1": "cmd/internal/histories/testdata/requestlogs/pgbench-stall-thread-1.gz",
+		"pgbench_log.4711":   "cmd/internal/analyze/testdata/requestlogs/pgbench-stall-thread-0.gz",
+		"pgbench_log.4711.1": "cmd/internal/analyze/testdata/requestlogs/pgbench-stall-thread-1.gz",
 	} {
 		if err := os.Symlink(filepath.Join(repository, target), name); err != nil {
 			t.Fatal(err)

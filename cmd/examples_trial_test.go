@@ -8,14 +8,15 @@ import (
 
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/cmd/internal/run"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
 )
 
 // tryTrial runs the first trial of a scenario in virtual time, with a low rate and fewer repetitions. It
 // leaves out scenarios that need real servers, and those in tried.
-func tryTrial(t *testing.T, c runCmd, tried map[string]bool) {
-	s, err := c.effective()
+func tryTrial(t *testing.T, c run.Command, tried map[string]bool) {
+	s, err := c.Effective()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +39,7 @@ func tryTrial(t *testing.T, c runCmd, tried map[string]bool) {
 	if s.Probes.Rate > 10 && !varies("probes") {
 		c.Set = append(c.Set, "probes.rate=10")
 	}
-	if s, err = c.effective(); err != nil {
+	if s, err = c.Effective(); err != nil {
 		t.Fatal(err)
 	}
 	first := assembly.Plan(s)[0]

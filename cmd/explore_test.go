@@ -12,7 +12,7 @@ import (
 
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/explorer"
+	explorecmd "nines/cmd/internal/explore"
 	"nines/cmd/internal/runner"
 	"nines/internal/explore"
 	"nines/internal/test/golden"
@@ -23,7 +23,7 @@ import (
 func searchIn(t *testing.T, dir string) explore.State {
 	t.Helper()
 	var record struct{ Searches []explore.State }
-	text, err := os.ReadFile(filepath.Join(dir, explorer.RecordFile))
+	text, err := os.ReadFile(filepath.Join(dir, explorecmd.RecordFile))
 	if err == nil {
 		err = json.Unmarshal(text, &record)
 	}

@@ -6,12 +6,13 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/cmd/internal/run"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
 
 // firstTrial creates the results directory for the flags, and begins the first trial.
-func firstTrial(t *testing.T, c *runCmd) (*assembly.Spec, *results.Trial) {
+func firstTrial(t *testing.T, c *run.Command) (*assembly.Spec, *results.Trial) {
 	t.Helper()
 	s := effective(t, c)
 	run, _, err := createRun(c, s)

@@ -7,12 +7,13 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/exit"
 )
 
 // Each flag of each command is given twice. A list keeps both values, and any other flag gets a warning.
 func TestNoFlagIsDroppedSilently(t *testing.T) {
-	parser := kong.Must(new(cli), withValueTypes())
+	parser := kong.Must(new(cli), cmdline.WithValueTypes())
 	for _, command := range parser.Model.Leaves(true) {
 		for _, f := range command.Flags {
 			if f.IsBool() {
@@ -20,7 +21,7 @@ func TestNoFlagIsDroppedSilently(t *testing.T) {
 			}
 			values, k := traceTwice(t, parser, command, f)
 			var warning strings.Builder
-			warnOfRepetitions(&warning, k)
+			cmdline.WarnOfRepetitions(&warning, k)
 			kept := fmt.Sprint(f.Target)
 			isList := f.IsCumulative() || strings.Contains(f.Help, "repeated") || strings.Contains(f.Help, "pairs") || f.PlaceHolder == "URLS"
 			keepsBoth := strings.Contains(kept, "11") && strings.Contains(kept, "22")
@@ -58,7 +59,7 @@ func TestJoinEndpoints(t *testing.T) {
 		{"host=a dbname=shop", "host=b dbname=shop"}:                                           false,
 		{"https://a:1", "http://b:1"}:                                                          false,
 	} {
-		if joined, err := joinEndpoints(values[0], values[1]); combines != (err == nil) {
+		if joined, err := cmdline.JoinEndpoints(values[0], values[1]); combines != (err == nil) {
 			t.Errorf("%q: got %q, %v", values, joined, err)
 		}
 	}

@@ -6,13 +6,15 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"nines/cmd/internal/cmdline"
 )
 
 func TestFlagValues(t *testing.T) {
 	var c cli
-	parser := kong.Must(&c, withValueTypes())
+	parser := kong.Must(&c, cmdline.WithValueTypes())
 	for line, holds := range map[string]func(said string) bool{
-		"watch --rate 600/min --for 2min": func(string) bool { return c.Watch.Rate == 10 && c.Watch.For == duration(2*time.Minute) },
+		"watch --rate 600/min --for 2min": func(string) bool { return c.Watch.Rate == 10 && c.Watch.For == cmdline.Duration(2*time.Minute) },
 		"saturate --max-rate 5k/s":        func(string) bool { return *c.Saturate.MaxRate == 5000 },
 		"analyze h.csv --period 1day":     func(string) bool { return c.Analyze.Period == 24*time.Hour },
 		"analyze h.csv --deadline 0s":     func(said string) bool { return strings.Contains(said, "--deadline 0") },
@@ -24,9 +26,9 @@ func TestFlagValues(t *testing.T) {
 	} {
 		var said strings.Builder
 		if k, err := parser.Parse(strings.Fields(line)); err != nil {
-			said.WriteString(usage(err).Error())
+			said.WriteString(cmdline.UsageError(err).Error())
 		} else {
-			warnOfZeros(&said, k)
+			cmdline.WarnOfZeros(&said, k)
 		}
 		if !holds(said.String()) {
 			t.Errorf("%s: wrong value or message: %q", line, said.String())

@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/cmd/internal/clitest"
-	"nines/cmd/internal/listing"
+	"nines/cmd/internal/list/listing"
 	"nines/internal/test/testenv"
 	"nines/workloads"
 )

@@ -8,6 +8,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/run"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 )
@@ -20,8 +21,8 @@ func TestSelector(t *testing.T) {
 	if code != exit.OK || strings.Count(out, "kind: ") != 1 || !strings.Contains(out, "kind: Job\n") {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
-	c := runCmd{Scenario: "servers", Systems: []string{"etcd"}, podFlags: podFlags{Selector: "app=mine"}}
-	s, err := c.effective()
+	c := run.Command{Scenario: "servers", Systems: []string{"etcd"}, PodFlags: run.PodFlags{Selector: "app=mine"}}
+	s, err := c.Effective()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +31,7 @@ func TestSelector(t *testing.T) {
 	}
 	rate := "50"
 	c.Rate = &rate
-	if s, err = c.effective(); err != nil || s.Load.Rate != 50 || s.Load.Arrivals != scenario.Poisson {
+	if s, err = c.Effective(); err != nil || s.Load.Rate != 50 || s.Load.Arrivals != scenario.Poisson {
 		t.Errorf("asked for 50 op/s it gets %+v, %v", s.Load, err)
 	}
 }
@@ -44,7 +45,7 @@ func TestExistingClusterGetsNoLoad(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := (&runCmd{Scenario: file}).effective()
+	s, err := (&run.Command{Scenario: file}).Effective()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +63,7 @@ func TestExistingClusterGetsNoLoad(t *testing.T) {
 	}
 	messages := golden.Open(t)
 	for _, shape := range []string{"ramp: {to: 500}", "burst: {times: 4, every: 2s, for: 1s}"} {
-		_, err := (&runCmd{Scenario: file, Set: []string{"load={" + shape + "}"}}).effective()
+		_, err := (&run.Command{Scenario: file, Set: []string{"load={" + shape + "}"}}).Effective()
 		if err == nil || !strings.Contains(err.Error(), "load.rate") {
 			t.Errorf("%s: %v", shape, err)
 		}

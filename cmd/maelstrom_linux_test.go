@@ -13,6 +13,7 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/analysis"
 	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/run"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -70,7 +71,7 @@ func TestNodesThatMaelstromAccepts(t *testing.T) {
 
 // The first fault of the default scenario finds a stale read that a write would hide.
 func TestMaskedStaleRead(t *testing.T) {
-	defaults, err := (&runCmd{Maelstrom: []string{"node"}}).effective()
+	defaults, err := (&run.Command{Maelstrom: []string{"node"}}).Effective()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/run"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 )
@@ -39,12 +40,12 @@ func TestMaelstromNamesOnlyTheCommand(t *testing.T) {
 		messages.Check(t, strings.TrimSpace(c.command+" "+c.flags), strings.Join(naming, "\n"))
 	}
 
-	if line := strings.Join((&runCmd{Maelstrom: []string{"./node.sh --password=hunter2hunter2"}}).command(), " "); strings.Contains(line, "hunter2") {
+	if line := strings.Join((&run.Command{Maelstrom: []string{"./node.sh --password=hunter2hunter2"}}).CommandLine(), " "); strings.Contains(line, "hunter2") {
 		t.Errorf("the recorded command has the password: %s", line)
 	}
 
 	// The report shows the recorded scenario, from which trials start.
-	s, err := (&runCmd{Maelstrom: []string{"./node.sh"}}).effective()
+	s, err := (&run.Command{Maelstrom: []string{"./node.sh"}}).Effective()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/overrides"
+	"nines/cmd/internal/run"
 )
 
 func TestMaelstromFlag(t *testing.T) {
@@ -14,8 +18,8 @@ func TestMaelstromFlag(t *testing.T) {
 	if err := os.WriteFile("Raft.py", nil, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	c := runCmd{Systems: []string{"etcdraft"}, Maelstrom: []string{"./Raft.py", `python3 Raft.py '{{.Name}} "x"'`}}
-	s, err := c.effective()
+	c := run.Command{Systems: []string{"etcdraft"}, Maelstrom: []string{"./Raft.py", `python3 Raft.py '{{.Name}} "x"'`}}
+	s, err := c.Effective()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,19 +30,19 @@ func TestMaelstromFlag(t *testing.T) {
 	if s.Name != "maelstrom" || !slices.Equal(labels, []string{"etcdraft", "raft-py", "raft-py-2"}) {
 		t.Fatalf("the scenario is %s, with the systems %v", s.Name, labels)
 	}
-	if want := yamlList([]string{"python3", filepath.Join(dir, "Raft.py"), `{{"{{"}}.Name}} "x"`}); !strings.Contains(s.Systems[2].Definition, want) {
+	if want := overrides.YAMLList([]string{"python3", filepath.Join(dir, "Raft.py"), `{{"{{"}}.Name}} "x"`}); !strings.Contains(s.Systems[2].Definition, want) {
 		t.Errorf("want the command %s in:\n%s", want, s.Systems[2].Definition)
 	}
-	if got := c.command(); !slices.Equal(got[2:7], []string{"maelstrom", "--systems", "etcdraft", "--maelstrom", "./Raft.py"}) {
+	if got := c.CommandLine(); !slices.Equal(got[2:7], []string{"maelstrom", "--systems", "etcdraft", "--maelstrom", "./Raft.py"}) {
 		t.Errorf("the recorded command is %q", got)
 	}
-	for name, wrong := range map[string]runCmd{
-		"ssh":         {hostFlags: hostFlags{Hosts: []string{"a", "b", "c"}}},
+	for name, wrong := range map[string]run.Command{
+		"ssh":         {HostFlags: cmdline.HostFlags{Hosts: []string{"a", "b", "c"}}},
 		"load agents": {Set: []string{"load.agents=2"}},
 		"bank":        {Set: []string{"workload={name: bank}"}},
 	} {
 		wrong.Maelstrom = c.Maelstrom[:1]
-		if _, err := wrong.effective(); err == nil {
+		if _, err := wrong.Effective(); err == nil {
 			t.Errorf("a Maelstrom node is accepted with %s", name)
 		}
 	}

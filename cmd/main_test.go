@@ -18,6 +18,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/run"
 	"nines/internal/base/environ"
 	"nines/internal/test/golden"
 	"nines/internal/test/testenv"
@@ -83,8 +84,8 @@ func TestExecuteIsCancelled(t *testing.T) {
 }
 
 // createRun makes the results directory of a run without running anything.
-func createRun(c *runCmd, s *scenario.Scenario) (run *results.Run, undo func() bool, err error) {
-	return resultdir.CreatePlanned(c.Out, s, c.command(), nil)
+func createRun(c *run.Command, s *scenario.Scenario) (run *results.Run, undo func() bool, err error) {
+	return resultdir.CreatePlanned(c.Out, s, c.CommandLine(), nil)
 }
 
 func TestControlCharactersAreEscaped(t *testing.T) {

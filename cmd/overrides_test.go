@@ -13,13 +13,15 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/bench/scenario"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/run"
 )
 
 // flags parses the flags of nines run.
-func flags(t *testing.T, args ...string) *runCmd {
+func flags(t *testing.T, args ...string) *run.Command {
 	t.Helper()
-	var c runCmd
-	parser, err := kong.New(&c, withValueTypes())
+	var c run.Command
+	parser, err := kong.New(&c, cmdline.WithValueTypes())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,9 +31,9 @@ func flags(t *testing.T, args ...string) *runCmd {
 	return &c
 }
 
-func effective(t *testing.T, c *runCmd) *scenario.Scenario {
+func effective(t *testing.T, c *run.Command) *scenario.Scenario {
 	t.Helper()
-	s, err := c.effective()
+	s, err := c.Effective()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,17 +70,17 @@ func TestCommand(t *testing.T) {
 		{"--set", "faults=[{at: 5s, for: 1s, fault: 'delay(leader -> rest, 5ms)'}]", "--set", "systems[0].label=a b", "--set=warmup="},
 	} {
 		c := flags(t, args...)
-		command := c.command()
+		command := c.CommandLine()
 		if !slices.Equal(command[:2], []string{"nines", "run"}) || slices.Contains(command, "--out") || slices.Contains(command, "somewhere") {
 			t.Errorf("%v: %v", args, command)
 		}
 		again := flags(t, command[2:]...)
-		if c.scenario() != again.scenario() || !reflect.DeepEqual(c.changes(), again.changes()) || !slices.Equal(c.Set, again.Set) {
+		if c.ScenarioName() != again.ScenarioName() || !reflect.DeepEqual(c.Changes(), again.Changes()) || !slices.Equal(c.Set, again.Set) {
 			t.Errorf("%v: %v is another run", args, command)
 		}
 	}
 	one, two := flags(t, "--rate", "70", "--nodes", "5"), flags(t, "--nodes", "5", "--rate", "70")
-	a, err := effective(t, flags(t, one.command()[2:]...)).YAML()
+	a, err := effective(t, flags(t, one.CommandLine()[2:]...)).YAML()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +99,7 @@ func TestInitWithEachFlag(t *testing.T) {
 		{"--duration", "9s"}, {"--duration", "10m"}, {"--rate", "7"}, {"--nodes", "1"}, {"--nodes", "2"}, {"--nodes", "7"}, {"--time", "virtual"}, {"--time", "real"},
 		{"--repeat", "2"}, {"--seed", "5"}, {"--systems", "paxos"}, {"--systems", "paxos,single", "--nodes", "5", "--duration", "9s"},
 	} {
-		if _, err := flags(t, append([]string{file}, args...)...).effective(); err != nil {
+		if _, err := flags(t, append([]string{file}, args...)...).Effective(); err != nil {
 			t.Errorf("%v: %v", args, err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/run"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
 )
@@ -76,11 +77,11 @@ func TestSystemFileLowersProbeRate(t *testing.T) {
 		{"saturate", "./slow.yaml", "", 0, false},
 	} {
 		args := []string{"run", c.scenario, "--dry-run", "--systems", strings.ReplaceAll(c.systems, " ", ",")}
-		run := runCmd{Scenario: c.scenario, Systems: strings.Fields(c.systems)}
+		run := run.Command{Scenario: c.scenario, Systems: strings.Fields(c.systems)}
 		if c.set != "" {
 			run.Set, args = []string{c.set}, append(args, "--set", c.set)
 		}
-		s, err := run.effective()
+		s, err := run.Effective()
 		if err != nil {
 			t.Fatalf("%v: %v", c, err)
 		}

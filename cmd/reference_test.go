@@ -8,6 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/reference"
 	"nines/internal/test/golden"
 )
@@ -33,7 +34,7 @@ func TestReferencePages(t *testing.T) {
 }
 
 func TestEveryCommandIsDocumented(t *testing.T) {
-	heading, _, _ := strings.Cut(strings.TrimSpace(exitCodes(nil)), "\n")
+	heading, _, _ := strings.Cut(strings.TrimSpace(cmdline.ExitCodes(nil)), "\n")
 	for _, c := range commands(t) {
 		if c.Group == "" || !strings.Contains(c.Detail, heading) {
 			t.Errorf("%s needs a group and exit codes", c.Name)
@@ -48,7 +49,7 @@ func TestEveryCommandIsDocumented(t *testing.T) {
 
 // commands describes the visible commands from the parser's model.
 func commands(t *testing.T) (all []reference.Command) {
-	parser, err := kong.New(&cli{}, withValueTypes(), kong.Name("nines"))
+	parser, err := kong.New(&cli{}, cmdline.WithValueTypes(), kong.Name("nines"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/bench/scenario"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/run"
 )
 
 // A scenarioRecord is what scripts can depend on in a built-in scenario of one release.
@@ -42,7 +44,7 @@ func recordScenarios() (all []scenarioRecord, err error) {
 }
 
 // builtinCommand parses nines run with a built-in scenario, and with flags of the form --NAME=VALUE.
-func builtinCommand(name, flags string) (*runCmd, error) {
+func builtinCommand(name, flags string) (*run.Command, error) {
 	args := []string{name}
 	if strings.HasPrefix(name, "pod-failover") { // it needs the address of a cluster, which is not contacted
 		args = append(args, "--endpoints=127.0.0.1:5432", "--selector=app=db")
@@ -50,8 +52,8 @@ func builtinCommand(name, flags string) (*runCmd, error) {
 	for _, flag := range strings.Split(" "+flags, " --")[1:] {
 		args = append(args, "--"+flag)
 	}
-	var c runCmd
-	parser, err := kong.New(&c, withValueTypes())
+	var c run.Command
+	parser, err := kong.New(&c, cmdline.WithValueTypes())
 	if err == nil {
 		_, err = parser.Parse(args)
 	}
@@ -63,7 +65,7 @@ func builtinWith(name, flags string) (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.effective()
+	return c.Effective()
 }
 
 func shapeOf(s *scenario.Scenario) scenarioRecord {

@@ -133,7 +133,7 @@ func selectingThresholds(s *scenario.Scenario) string {
 func wantAccepted(t *testing.T, name, flags string) {
 	c, err := builtinCommand(name, flags)
 	if err == nil {
-		c.validateOnly = true
+		c.ValidateOnly = true
 		err = c.Run(t.Context(), console.Terminal{Out: io.Discard, Err: io.Discard})
 	}
 	if err != nil {

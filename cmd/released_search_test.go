@@ -11,7 +11,7 @@ import (
 
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/explorer"
+	"nines/cmd/internal/explore"
 )
 
 // TestReleasedSearch resumes a finished search of release 67eee934, and reproduces its finding.
@@ -27,7 +27,7 @@ func TestReleasedSearch(t *testing.T) {
 		t.Fatal(err)
 	}
 	search := filepath.Join(dir, "search")
-	released, err := os.ReadFile(filepath.Join(search, explorer.RecordFile))
+	released, err := os.ReadFile(filepath.Join(search, explore.RecordFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/trialproc"
-	"nines/cmd/internal/watcher"
+	"nines/cmd/internal/watch"
 	"nines/internal/existing/footprint"
 	"nines/internal/test/golden"
 	"nines/internal/test/noise"
@@ -27,7 +27,7 @@ import (
 // awaitCheckpoint waits until a watch has saved its state for the first time.
 func awaitCheckpoint(t *testing.T, dir string) {
 	t.Helper()
-	clitest.Await(t, "the watch has saved a checkpoint", func() bool { return clitest.Exists(filepath.Join(dir, watcher.OutagesFile)) })
+	clitest.Await(t, "the watch has saved a checkpoint", func() bool { return clitest.Exists(filepath.Join(dir, watch.OutagesFile)) })
 }
 
 // wantRecovered runs nines report, and checks that the results say that the watch stopped early.
@@ -82,7 +82,7 @@ func TestAccuracyWatchKilled(t *testing.T) {
 func watchKilled(t *testing.T) []reportedOutage {
 	s := newFlakyServer(t, nil)
 	p := startWatch(t, "--http", s.URL, "--least", "500ms")
-	dir, outages := p.dir, filepath.Join(p.dir, watcher.OutagesFile)
+	dir, outages := p.dir, filepath.Join(p.dir, watch.OutagesFile)
 	s.awaitRequests(t, 120)
 	p.mark(t, "upgrade")
 	f := p.inject(t, s.outage(time.Second))

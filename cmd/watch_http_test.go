@@ -17,7 +17,7 @@ import (
 	"nines/analysis/project"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/prober"
-	"nines/cmd/internal/watcher"
+	"nines/cmd/internal/watch"
 	"nines/internal/test/noise"
 	"nines/internal/test/testenv"
 	"nines/results"
@@ -56,7 +56,7 @@ func (s *flakyServer) outage(hold time.Duration) knownFault {
 	return knownFault{name: "status 503", hold: hold, begin: func() { s.down.Store(true) }, end: func() { s.down.Store(false) }}
 }
 
-// The thresholds of a watch are tested on recorded samples, in package watcher.
+// The thresholds of a watch are tested on recorded samples, in package watch.
 func TestWatchHTTP(t *testing.T) {
 	t.Parallel()
 	watchHTTP(t)
@@ -92,18 +92,18 @@ func watchHTTP(t *testing.T, flags ...string) *watchRecord {
 		r.wantCovered(t, got, f)
 		r.wantOnlyRealOutages(t, got)
 	}
-	file, err := os.Open(filepath.Join(p.dir, watcher.OutagesFile))
+	file, err := os.Open(filepath.Join(p.dir, watch.OutagesFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	rows, err := project.ReadCSV(watcher.OutagesFile, file)
+	rows, err := project.ReadCSV(watch.OutagesFile, file)
 	found := false
 	for _, row := range rows {
-		found = found || row.Fault == watcher.Unmarked && row.Outage >= 0.6
+		found = found || row.Fault == watch.Unmarked && row.Outage >= 0.6
 	}
 	if err != nil || !found {
-		t.Fatalf("nines project reads %+v, %v; want an episode %q of at least 0.6 s", rows, err, watcher.Unmarked)
+		t.Fatalf("nines project reads %+v, %v; want an episode %q of at least 0.6 s", rows, err, watch.Unmarked)
 	}
 	return r
 }
@@ -133,7 +133,7 @@ func watchUntilOutage(t *testing.T) []reportedOutage {
 	clitest.WantCompleted(t, p.dir, p.wait(t), p.output())
 	r := readWatch(t, p.dir)
 	got := r.outages(t)
-	if censored := readCells(t, filepath.Join(p.dir, watcher.OutagesFile), "censored"); !slices.Contains(censored, "false") {
+	if censored := readCells(t, filepath.Join(p.dir, watch.OutagesFile), "censored"); !slices.Contains(censored, "false") {
 		t.Errorf("outages %v, censored: %v; want one that ended before the watch did", got, censored)
 	}
 	r.wantOnlyRealOutages(t, got)

@@ -15,7 +15,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/cmd/internal/clitest"
-	"nines/cmd/internal/watcher"
+	"nines/cmd/internal/watch"
 	"nines/internal/test/testenv"
 )
 
@@ -106,7 +106,7 @@ func (c *etcdCluster) partitionLeader(t *testing.T, p *watchProcess, hold time.D
 	covering := r.wantElection(t, p, election)
 	r.wantOnlyRealOutages(t, r.fullOutages())
 	var marked time.Duration
-	csv := filepath.Join(p.dir, watcher.OutagesFile)
+	csv := filepath.Join(p.dir, watch.OutagesFile)
 	if row := slices.Index(readCells(t, csv, "class"), mark); row < 0 {
 		t.Errorf("outages.csv has the classes %q, want %q", readCells(t, csv, "class"), mark)
 	} else if marked = r.outages(t)[row].length(); len(covering) > 0 && marked < covering[0].length()-clockError {

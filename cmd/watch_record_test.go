@@ -14,7 +14,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/cmd/internal/resultdir"
-	"nines/cmd/internal/watcher"
+	"nines/cmd/internal/watch"
 	"nines/results"
 )
 
@@ -143,7 +143,7 @@ func readColumn(t *testing.T, path, name string) (values []float64) {
 // outages returns the rows of outages.csv. Each is one outage, unless the watch has annotations.
 func (r *watchRecord) outages(t *testing.T) (all []reportedOutage) {
 	t.Helper()
-	path := filepath.Join(r.dir, watcher.OutagesFile)
+	path := filepath.Join(r.dir, watch.OutagesFile)
 	lengths, within, what := readCells(t, path, "outage_s"), readCells(t, path, "within_s"), readCells(t, path, "what")
 	for i, cell := range readCells(t, path, "at") {
 		at, err := time.Parse(time.RFC3339Nano, cell)

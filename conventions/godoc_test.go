@@ -57,8 +57,8 @@ func TestExportedPackagesAreCoreOrDetails(t *testing.T) {
 
 func TestCorePackagesHaveExamples(t *testing.T) {
 	for _, dir := range corePackages(t) {
-		// An example that runs a test suite ends the process, so go test can only compile it.
-		needsOutput := dir != "adapters/adaptertest"
+		// An example that runs a test suite or a command ends the process, so go test can only compile it.
+		needsOutput := dir != "adapters/adaptertest" && dir != "cmd"
 		found := false
 		for _, f := range packageAt(t, dir).tests() {
 			if path.Base(f.name) != "example_test.go" || slices.ContainsFunc(f.imports(), isInternal) {

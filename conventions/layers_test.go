@@ -103,8 +103,8 @@ var libraries = map[string]library{
 	"github.com/cespare/xxhash/v2": {code: "adapters/kv"},
 	"github.com/hanwen/go-fuse/v2": {code: "adapters/host/internal/volume"},
 	"github.com/vishvananda":       {code: "adapters/host/..."},
-	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube cmd/internal/kubetarget cmd/internal/k8sjob"},
-	"sigs.k8s.io":                  {code: "internal/kube cmd/internal/k8sjob"},
+	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube cmd/internal/kubetarget cmd/internal/k8s/k8sjob"},
+	"sigs.k8s.io":                  {code: "internal/kube cmd/internal/k8s/k8sjob"},
 
 	// Files. The packages that import YAML parse the files that users write.
 	"github.com/HdrHistogram/hdrhistogram-go": {"results", "bench adapters"},
@@ -119,9 +119,9 @@ var libraries = map[string]library{
 	"github.com/anishathalye/porcupine": {"analysis/linear", "analysis/objects"},
 	"github.com/olekukonko/tablewriter": {code: "analysis/internal/render"},
 	"github.com/prometheus":             {code: "bench/watch"},
-	"github.com/alecthomas/kong":        {code: "cmd"},
-	"github.com/jotaen/kong-completion": {code: "cmd"},
-	"github.com/posener/complete":       {code: "cmd"},
+	"github.com/alecthomas/kong":        {code: "cmd cmd/internal/cmdline cmd/internal/completion cmd/internal/k8s"},
+	"github.com/jotaen/kong-completion": {code: "cmd/internal/completion"},
+	"github.com/posener/complete":       {code: "cmd/internal/completion"},
 	"github.com/vbauerster/mpb/v8":      {code: "cmd/internal/console"},
 	"golang.org/x/term":                 {code: "cmd/..."},
 	"golang.org/x/text":                 {code: "internal/base/text"},

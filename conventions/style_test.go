@@ -64,7 +64,7 @@ func noOutputInLibraries(ps []*pkg) []string {
 	forbidden := []string{"fmt.Print", "fmt.Printf", "fmt.Println", "os.Exit", "os.Stdout", "os.Stderr", "os.Args",
 		"log.Print", "log.Printf", "log.Println", "log.Fatal", "log.Fatalf", "slog.Default", "slog.Info", "slog.Warn", "slog.Error"}
 	return inspect(ps, func(p *pkg, f *file, n ast.Node) string {
-		if p.main() || f.test || strings.HasPrefix(p.dir, "cmd/internal/") { // the packages below cmd implement the commands, so they may print
+		if p.main() || f.test || strings.HasPrefix(p.dir+"/", "cmd/") { // cmd and the packages below it implement the commands, so they may print
 			return ""
 		}
 		if p.dir == "internal/gotest" { // package testing can neither print unit metadata or a crash, nor tell if -artifacts is set

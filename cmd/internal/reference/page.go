@@ -1,5 +1,5 @@
 // Package reference generates the pages of docs/reference from the declarations in the code.
-// A test of package main compares them with the files, and make docs rewrites them.
+// A test of package cmd compares them with the files, and make docs rewrites them.
 package reference
 
 import (
@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/cmd/internal/listing"
+	"nines/cmd/internal/list/listing"
 	"nines/internal/base/humanize"
 )
 

@@ -9,8 +9,8 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/saturation"
 	"nines/bench"
-	"nines/cmd/internal/explorer"
-	"nines/cmd/internal/watcher"
+	"nines/cmd/internal/explore"
+	"nines/cmd/internal/watch"
 	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
@@ -56,8 +56,8 @@ func trialFiles() []resultFile {
 
 func commandFiles() []resultFile {
 	return []resultFile{
-		{watcher.OutagesFile, "`nines watch`: the outages, in the format that `nines project` reads.", func(w *fieldWriter) { w.csv(watcher.OutagesFile, watcher.OutageColumns()) }},
-		{explorer.RecordFile, "`nines explore`: its settings, progress and findings. [The guide](../guides/find-faults.md#files) describes it.", nil},
+		{watch.OutagesFile, "`nines watch`: the outages, in the format that `nines project` reads.", func(w *fieldWriter) { w.csv(watch.OutagesFile, watch.OutageColumns()) }},
+		{explore.RecordFile, "`nines explore`: its settings, progress and findings. [The guide](../guides/find-faults.md#files) describes it.", nil},
 		{results.FoundFile, "`nines saturate`: the knees and all trials of the search.", jsonOf[saturation.Report]},
 		{results.KneeFile, "`nines saturate`: the knees, as `load.knee` for a scenario.", nil},
 		{results.SeriesFile, "`nines run` with several scenarios, and `nines claims`: the directories of the runs.", jsonOf[results.Series]},

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/listing"
+	"nines/cmd/internal/list/listing"
 	"nines/internal/run/assembly"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"nines/adapters"
 	"nines/chaos"
-	"nines/cmd/internal/listing"
+	"nines/cmd/internal/list/listing"
 	"nines/internal/run/assembly"
 	"nines/workloads"
 )

@@ -1,6 +1,6 @@
 package reference
 
-import "nines/cmd/internal/listing"
+import "nines/cmd/internal/list/listing"
 
 // FaultsPage returns faults.md, which nines list faults --markdown also prints.
 func FaultsPage() string {

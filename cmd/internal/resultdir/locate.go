@@ -34,7 +34,7 @@ func LocateTrial(path, name string) (dir string, err error) {
 	}
 	run, err := results.Open(path)
 	if err != nil {
-		if theirs := filepath.Join(path, "history.edn"); isFile(theirs) {
+		if theirs := filepath.Join(path, "history.edn"); IsFile(theirs) {
 			return "", exit.BadInput(fmt.Errorf("%s is a Jepsen results directory: use %s", path, theirs))
 		}
 		return "", exit.BadInput(fmt.Errorf("%w; it is not a trial directory either, because it has no %s", err, results.FactsFile))
@@ -57,9 +57,10 @@ func LocateTrial(path, name string) (dir string, err error) {
 	return "", exit.BadInput(fmt.Errorf("%s has %d trials: name one, such as %s", path, len(names), run.TrialDirs()[0]))
 }
 
-func isTrial(dir string) bool { return isFile(filepath.Join(dir, results.FactsFile)) }
+func isTrial(dir string) bool { return IsFile(filepath.Join(dir, results.FactsFile)) }
 
-func isFile(path string) bool {
+// IsFile reports whether there is a file at path.
+func IsFile(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
 }

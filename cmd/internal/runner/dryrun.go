@@ -37,20 +37,20 @@ type dryGroup struct {
 	Effects []string `json:"effects"`
 }
 
-func newDryRun(cluster *results.KubernetesTarget, runs []pending, existing podGroups) (*DryRun, error) {
+func newDryRun(cluster *results.KubernetesTarget, runs []Pending, existing podGroups) (*DryRun, error) {
 	d := &DryRun{Kubernetes: cluster, ExistingPods: existing}
 	for _, r := range runs {
-		s := dryScenario{Name: r.scenario.Name, outline: outline(r.scenario)[0], search: r.search != nil}
-		s.Warnings = assembly.Warnings(r.scenario)
+		s := dryScenario{Name: r.Scenario.Name, outline: outline(r.Scenario)[0], search: r.Search != nil}
+		s.Warnings = assembly.Warnings(r.Scenario)
 		if s.search {
-			s.outline = strings.Join(searchOutline(r.scenario, *r.search), "\n")
+			s.outline = strings.Join(SearchOutline(r.Scenario, *r.Search), "\n")
 		} else if r.resumed != nil {
-			s.outline += fmt.Sprintf("\n%s left in %s", humanize.Count(len(r.trials), "trial"), r.resumed.Dir())
+			s.outline += fmt.Sprintf("\n%s left in %s", humanize.Count(len(r.Trials), "trial"), r.resumed.Dir())
 		}
-		for _, notice := range notices(r.scenario) {
+		for _, notice := range Notices(r.Scenario) {
 			s.outline += "\n" + notice
 		}
-		for _, p := range r.trials {
+		for _, p := range r.Trials {
 			if err := s.add(p); err != nil {
 				return nil, exit.BadInput(err)
 			}
@@ -63,7 +63,7 @@ func newDryRun(cluster *results.KubernetesTarget, runs []pending, existing podGr
 func (s *dryScenario) add(p assembly.Trial) error {
 	i := slices.IndexFunc(s.Groups, func(g dryGroup) bool { return g.System == p.Label })
 	if i < 0 {
-		effects, err := effectsOf(p)
+		effects, err := EffectsOf(p)
 		if err != nil {
 			return err
 		}

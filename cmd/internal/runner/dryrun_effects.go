@@ -17,8 +17,8 @@ import (
 	"nines/internal/run/assembly"
 )
 
-// effectsOf lists what a trial starts or touches, one sentence each. It reads only local files.
-func effectsOf(p assembly.Trial) ([]string, error) {
+// EffectsOf lists what a trial starts or touches, one sentence each. It reads only local files.
+func EffectsOf(p assembly.Trial) ([]string, error) {
 	if assembly.HostFor(p).Simulated {
 		return []string{"Simulates its nodes inside the nines process."}, nil
 	}
@@ -84,8 +84,8 @@ func findBinaries(x *assembly.Spec) ([]string, error) {
 	return []string{original, effect}, nil
 }
 
-// checkBinaries returns an error if a trial starts servers whose binaries are missing.
-func checkBinaries(p assembly.Trial) error {
+// CheckBinaries returns an error if a trial starts servers whose binaries are missing.
+func CheckBinaries(p assembly.Trial) error {
 	if on := assembly.HostFor(p); !on.Listed && !on.Boxed {
 		return nil
 	}

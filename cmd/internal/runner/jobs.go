@@ -79,10 +79,10 @@ func whyAlone(p assembly.Trial) string {
 // shares reports whether a trial in real time may run beside others.
 func (j Jobs) shares(p assembly.Trial) bool { return j.concurrent() && whyAlone(p) == "" }
 
-// limit returns how many of the trials may run at once. Trials in virtual time use one CPU each and are
+// Limit returns how many of the trials may run at once. Trials in virtual time use one CPU each and are
 // unaffected by other load, so by default they run on all CPUs. The live view and the metrics show one
 // trial at a time.
-func (j Jobs) limit(todo []assembly.Trial, watched bool) int {
+func (j Jobs) Limit(todo []assembly.Trial, watched bool) int {
 	most := int(j)
 	switch virtual := !slices.ContainsFunc(todo, func(p assembly.Trial) bool { return !p.Virtual() }); {
 	case watched, !virtual && !slices.ContainsFunc(todo, j.shares):
@@ -104,7 +104,7 @@ func (j Jobs) notes(todo []assembly.Trial, watched bool) (lines []string) {
 	if watched {
 		return []string{"--jobs is ignored, because --live and --metrics show one trial at a time."}
 	}
-	if limit := j.limit(todo, false); limit > 1 && slices.ContainsFunc(todo, j.shares) {
+	if limit := j.Limit(todo, false); limit > 1 && slices.ContainsFunc(todo, j.shares) {
 		when := ""
 		if j == AutoJobs {
 			when = ", while the CPUs and the disk have spare capacity"

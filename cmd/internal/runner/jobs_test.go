@@ -51,11 +51,11 @@ func TestOnlySandboxFaultTrialsShare(t *testing.T) {
 	} {
 		todo := assembly.Plan(clitest.Scenario(t, "{repeat: 5, "+text+"}"))
 		notes := Jobs(3).notes(todo, false)
-		if limit := Jobs(3).limit(todo, false); len(notes) != 1 || (limit == 3) != shared {
+		if limit := Jobs(3).Limit(todo, false); len(notes) != 1 || (limit == 3) != shared {
 			t.Errorf("%s: %d at once, with the notes %q", text, limit, notes)
 		}
 		messages.Check(t, text, strings.Join(notes, "\n"))
-		if Jobs(3).limit(todo, true) != 1 || Jobs(0).limit(todo, false) != 1 {
+		if Jobs(3).Limit(todo, true) != 1 || Jobs(0).Limit(todo, false) != 1 {
 			t.Errorf("%s: trials share the machine with --live, or without --jobs", text)
 		}
 	}
@@ -194,7 +194,7 @@ func TestContentionDoesNotCostASample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &scheduler{lockedRun: &lockedRun{run: run}, show: console.NewDisplay(nil, true), queue: dispatcher{admission: admission{jobs: 2}, limit: 2}}
+	c := &scheduler{LockedRun: &LockedRun{Run: run}, show: console.NewDisplay(nil, true), queue: dispatcher{admission: admission{jobs: 2}, limit: 2}}
 	c.queue.todo = []*job{c.newJob(plan[0]), c.newJob(plan[1])}
 	var attempts []string
 	for len(c.queue.todo) > 0 {

@@ -21,10 +21,10 @@ type KubeSelection struct{ Kubeconfig, Context, Namespace string }
 
 // pin resolves the cluster of the runs, once. It returns nil if they use none. A target that is
 // returned with an error must be closed too.
-func (k KubeSelection) pin(ctx context.Context, t console.Terminal, runs []pending) (*kubetarget.Target, error) {
+func (k KubeSelection) pin(ctx context.Context, t console.Terminal, runs []Pending) (*kubetarget.Target, error) {
 	use, resumed := assembly.NoKubernetes, []*results.Run(nil)
 	for _, r := range runs {
-		uses := assembly.KubernetesUseOf(r.trials...)
+		uses := assembly.KubernetesUseOf(r.Trials...)
 		if uses == assembly.AnyCommand && k == (KubeSelection{}) && recordedTarget(r.resumed) == nil {
 			continue
 		}

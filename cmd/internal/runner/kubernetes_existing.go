@@ -28,9 +28,9 @@ type podGroup struct {
 type podGroups []podGroup
 
 // existingPods lists the pods that the runs would use and did not create. It only reads.
-func existingPods(ctx context.Context, target *kubetarget.Target, runs []pending) (groups podGroups, err error) {
+func existingPods(ctx context.Context, target *kubetarget.Target, runs []Pending) (groups podGroups, err error) {
 	for _, r := range runs {
-		for _, p := range r.trials {
+		for _, p := range r.Trials {
 			if !assembly.SelectsPods(p) && (assembly.HostFor(p).Name != assembly.Kubernetes || !adapters.Lodged(p.System.Settings)) {
 				continue
 			}
@@ -93,10 +93,10 @@ func nodePods(ctx context.Context, target *kubetarget.Target, p assembly.Trial) 
 }
 
 // checkPermissions returns an error that lists the RBAC permissions that the runs need and the user lacks.
-func checkPermissions(ctx context.Context, target *kubetarget.Target, runs []pending) error {
+func checkPermissions(ctx context.Context, target *kubetarget.Target, runs []Pending) error {
 	var trials []assembly.Trial
 	for _, r := range runs {
-		trials = append(trials, r.trials...)
+		trials = append(trials, r.Trials...)
 	}
 	rules := assembly.KubernetesRules(trials...)
 	if len(rules) == 0 {

@@ -12,18 +12,18 @@ import (
 	"nines/results"
 )
 
-// A lockedRun is a results directory that this process has locked.
-type lockedRun struct {
-	run  *results.Run
+// A LockedRun is a results directory that this process has locked.
+type LockedRun struct {
+	Run  *results.Run
 	lock *os.File
-	undo func() bool // removes the directory if it holds no trial, and reports whether it did
+	Undo func() bool // removes the directory if it holds no trial, and reports whether it did
 
-	target *kubetarget.Target // nil if the run uses no Kubernetes cluster
+	Target *kubetarget.Target // nil if the run uses no Kubernetes cluster
 	jobs   Jobs
 }
 
 // LockRun locks a results directory that was just created. If that fails, it calls undo.
-func LockRun(ctx context.Context, run *results.Run, undo func() bool) (*lockedRun, error) {
+func LockRun(ctx context.Context, run *results.Run, undo func() bool) (*LockedRun, error) {
 	lock, err := LockDir(ctx, run.Dir(), 0, nil)
 	if err != nil {
 		if !errors.Is(err, errLocked) { // otherwise another run now owns the directory
@@ -31,10 +31,11 @@ func LockRun(ctx context.Context, run *results.Run, undo func() bool) (*lockedRu
 		}
 		return nil, err
 	}
-	return &lockedRun{run: run, lock: lock, undo: undo}, nil
+	return &LockedRun{Run: run, lock: lock, Undo: undo}, nil
 }
 
-func (h *lockedRun) Release() { _ = h.lock.Close() }
+// Release unlocks the directory.
+func (h *LockedRun) Release() { _ = h.lock.Close() }
 
 // errLocked means that another process holds the lock.
 var errLocked = errors.New("another nines process is running")

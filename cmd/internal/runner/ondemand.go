@@ -43,7 +43,7 @@ func NewOnDemand(ctx context.Context, jobs Jobs, typical assembly.Trial, show *c
 	}
 	cpus := runtime.GOMAXPROCS(0)
 	return &OnDemand{
-		limit: jobs.limit(slices.Repeat([]assembly.Trial{typical}, max(int(jobs), trialsPerCPU*cpus)), false),
+		limit: jobs.Limit(slices.Repeat([]assembly.Trial{typical}, max(int(jobs), trialsPerCPU*cpus)), false),
 		meter: usage.MeterMachine("", time.Now()), typical: &job{Trial: typical}, scripted: traits.Scripted, admission: admission{jobs: jobs, cpus: cpus},
 	}, nil
 }
@@ -65,7 +65,7 @@ func (o *OnDemand) Run(ctx context.Context, s *scenario.Scenario, dir string, co
 		return "", err
 	}
 	trial := resultdir.TrialPath(dir, j.Name)
-	if err := (&lockedRun{run: run}).runChild(ctx, j); err != nil {
+	if err := (&LockedRun{Run: run}).runChild(ctx, j); err != nil {
 		return "", err
 	}
 	if r, err := results.ReadTrial(trial); err == nil { // the caller reports a trial that cannot be read

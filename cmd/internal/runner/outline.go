@@ -22,7 +22,7 @@ func outline(s *scenario.Scenario) []string {
 	if assembly.HostOf(s.Host, "").Simulated {
 		return []string{fmt.Sprintf("%s: %s in the simulator; each control has its own load, faults and seed", s.Name, humanize.Count(len(assembly.Plan(s)), "trial"))}
 	}
-	all := estimateDuration(s)
+	all := EstimateDuration(s)
 	first := fmt.Sprintf("%s: %s; %s for %s each", s.Name, describeSystems(s), describeLoad(s), humanize.Span(s.Duration))
 	if e := chaos.EpisodesOf(s.Faults); e != nil {
 		var longest time.Duration
@@ -42,7 +42,7 @@ func outline(s *scenario.Scenario) []string {
 	for _, g := range scenario.Groups(s.Matrix) {
 		lines = append(lines, "each with "+describeAxes(g))
 	}
-	lines = append(lines, notices(s)...)
+	lines = append(lines, Notices(s)...)
 	if len(s.Faults) == 0 {
 		return append(lines, "no faults")
 	}
@@ -75,15 +75,15 @@ func describeAxes(group []scenario.Axis) string {
 	return strings.Join(all, ", or ")
 }
 
-// estimateDuration estimates how long a run of the scenario takes.
-func estimateDuration(s *scenario.Scenario) time.Duration {
+// EstimateDuration estimates how long a run of the scenario takes.
+func EstimateDuration(s *scenario.Scenario) time.Duration {
 	var fresh estimator
 	todo := assembly.Plan(s)
-	return fresh.left(todo) / time.Duration(Jobs(0).limit(todo, false))
+	return fresh.left(todo) / time.Duration(Jobs(0).Limit(todo, false))
 }
 
-// notices returns the warnings and notes to show before a run, a search or a dry run.
-func notices(s *scenario.Scenario) (lines []string) {
+// Notices returns the warnings and notes to show before a run, a search or a dry run.
+func Notices(s *scenario.Scenario) (lines []string) {
 	for _, text := range assembly.Warnings(s) {
 		lines = append(lines, "warning: "+text)
 	}
@@ -210,8 +210,8 @@ func IsSteady(l *scenario.Load) bool {
 	return p.Steady()
 }
 
-// searchOutline returns the lines that describe a search before it starts.
-func searchOutline(s *scenario.Scenario, p results.Search) []string {
+// SearchOutline returns the lines that describe a search before it starts.
+func SearchOutline(s *scenario.Scenario, p results.Search) []string {
 	limit := time.Duration(len(s.Systems)) * p.TimeLimit
 	return []string{
 		fmt.Sprintf("%s: %s; %s, no faults", s.Name, describeSystems(s), s.Workload.Name+plusProbes(s)),

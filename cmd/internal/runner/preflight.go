@@ -18,32 +18,33 @@ import (
 	"nines/results"
 )
 
-// startsServers reports whether a trial starts server processes in a sandbox or on machines.
-func startsServers(p assembly.Trial) bool {
+// StartsServers reports whether a trial starts server processes in a sandbox or on machines.
+func StartsServers(p assembly.Trial) bool {
 	return assembly.HostFor(p).Open != nil && !assembly.HostFor(p).Shared && assembly.HostFor(p).Name != assembly.Kubernetes
 }
 
-// noteIgnoredVariables names, once, the product variables that the servers of these trials do not inherit.
-func noteIgnoredVariables(d *console.Display, trials []assembly.Trial) {
+// NoteIgnoredVariables names, once, the product variables that the servers of these trials do not inherit.
+func NoteIgnoredVariables(d *console.Display, trials []assembly.Trial) {
 	names := environ.Ignored()
-	if len(names) == 0 || !slices.ContainsFunc(trials, startsServers) {
+	if len(names) == 0 || !slices.ContainsFunc(trials, StartsServers) {
 		return
 	}
 	d.LineOnce("Ignored environment variables: %s. To pass one to a server, set it in the system's env: field.", strings.Join(names, ", "))
 }
 
-// A pending run is what remains to be done of one scenario.
-type pending struct {
-	scenario *scenario.Scenario
-	trials   []assembly.Trial
+// A Pending run is what remains to be done of one scenario.
+type Pending struct {
+	Scenario *scenario.Scenario
+	Trials   []assembly.Trial
 	resumed  *results.Run    // nil for a new run
-	search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
-	warnings []string        // see [Plan.Warnings]
+	Search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
+	Warnings []string        // see [Plan.Warnings]
 }
 
-func pendingOf(plans ...Plan) (all []pending) {
+// PendingOf lists all trials of new runs.
+func PendingOf(plans ...Plan) (all []Pending) {
 	for _, p := range plans {
-		all = append(all, pending{scenario: p.Scenario, trials: assembly.Plan(p.Scenario), warnings: p.Warnings})
+		all = append(all, Pending{Scenario: p.Scenario, Trials: assembly.Plan(p.Scenario), Warnings: p.Warnings})
 	}
 	return all
 }
@@ -58,22 +59,22 @@ type Options struct {
 	Output     console.Mode
 }
 
-// preflight refuses runs that are too large for the machine, and pins the Kubernetes cluster if they use
+// Preflight refuses runs that are too large for the machine, and pins the Kubernetes cluster if they use
 // one. For a dry run, it then prints the plan and returns [errDryRun]. Otherwise it obtains the user's
 // consent and, for a resumed run, its secrets. The caller closes the target, which may be nil.
-func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pending) (*kubetarget.Target, error) {
+func (f Options) Preflight(ctx context.Context, t console.Terminal, runs []Pending) (*kubetarget.Target, error) {
 	for _, r := range runs {
 		if f.Output.Quiet { // the outline is hidden, but a threshold must not pass for other trials without a warning
-			warn(t, r.scenario.Notes)
+			warn(t, r.Scenario.Notes)
 		} else {
-			warn(t, r.warnings)
+			warn(t, r.Warnings)
 		}
 		dir := cmp.Or(f.Out, "results")
 		if r.resumed != nil {
 			dir = r.resumed.Dir()
 			r.warnOfOtherBuild(t)
 		}
-		if err := capacity.Here(dir).Check(r.trials); err != nil {
+		if err := capacity.Here(dir).Check(r.Trials); err != nil {
 			return nil, exit.BadInput(err)
 		}
 	}
@@ -82,7 +83,7 @@ func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pendi
 		err = f.review(ctx, t, target, runs)
 	}
 	for _, r := range runs {
-		if err == nil && r.resumed != nil && len(r.trials) > 0 {
+		if err == nil && r.resumed != nil && len(r.Trials) > 0 {
 			err = restoreSecrets(ctx, t, r.resumed)
 		}
 	}
@@ -97,8 +98,8 @@ func (f Options) preflight(ctx context.Context, t console.Terminal, runs []pendi
 }
 
 // warnOfOtherBuild warns even with --quiet, because the user can still stop before the trials are mixed.
-func (r pending) warnOfOtherBuild(t console.Terminal) {
-	if m := r.resumed.Manifest(); len(r.trials) > 0 && buildid.Differs(m.Versions.Modules) {
+func (r Pending) warnOfOtherBuild(t console.Terminal) {
+	if m := r.resumed.Manifest(); len(r.Trials) > 0 && buildid.Differs(m.Versions.Modules) {
 		fmt.Fprintf(t.Err, "warning: %s was started by another build of nines, so the trials may not be comparable; to start again, run: %s\n",
 			r.resumed.Dir(), m.CommandLine())
 	}
@@ -113,7 +114,7 @@ func warn(t console.Terminal, warnings []string) {
 // errDryRun ends a command successfully after its dry run was printed.
 const errDryRun = exit.Status(exit.OK)
 
-func (f Options) review(ctx context.Context, t console.Terminal, target *kubetarget.Target, runs []pending) error {
+func (f Options) review(ctx context.Context, t console.Terminal, target *kubetarget.Target, runs []Pending) error {
 	if err := checkPermissions(ctx, target, runs); err != nil {
 		return err
 	}
@@ -146,11 +147,11 @@ func (f Options) review(ctx context.Context, t console.Terminal, target *kubetar
 }
 
 // announceWrites prints what the runs will write to existing clusters.
-func announceWrites(t console.Terminal, runs []pending) {
+func announceWrites(t console.Terminal, runs []Pending) {
 	show := console.NewDisplay(t.Err, false)
 	defer show.Close()
 	for _, r := range runs {
-		for _, p := range r.trials {
+		for _, p := range r.Trials {
 			if !assembly.HostFor(p).Shared {
 				continue
 			}

@@ -23,14 +23,14 @@ func restartReasons(p assembly.Trial, s *analysis.Summary) (checks []string) {
 
 // runWithRestart runs a trial, and runs it once more if the scenario allows that and the trial was
 // invalid before its first fault.
-func (h *lockedRun) runWithRestart(ctx context.Context, j *job) (analysis.Summary, error) {
+func (h *LockedRun) runWithRestart(ctx context.Context, j *job) (analysis.Summary, error) {
 	sum, err := h.runTrial(ctx, j)
 	checks := restartReasons(j.Trial, &sum)
 	if err != nil || checks == nil || ctx.Err() != nil {
 		return sum, err
 	}
 	j.stage.Display.Line("%s: invalid before its first fault (%s); restarting it once", j.stage.Title, strings.Join(checks, ", "))
-	if err := h.run.Restart(j.Name, checks); err != nil {
+	if err := h.Run.Restart(j.Name, checks); err != nil {
 		return analysis.Summary{}, err
 	}
 	return h.runTrial(ctx, j)

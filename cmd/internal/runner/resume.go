@@ -22,7 +22,7 @@ import (
 )
 
 // reopen locks and opens a results directory in order to resume its run.
-func reopen(ctx context.Context, dir string, show *console.Display) (*lockedRun, *scenario.Scenario, error) {
+func reopen(ctx context.Context, dir string, show *console.Display) (*LockedRun, *scenario.Scenario, error) {
 	lock, err := LockDir(ctx, dir, 3*trialproc.GracePeriod, func() { show.Line("waiting for the last trial of the run to end") })
 	if errors.Is(err, fs.ErrNotExist) {
 		err = exit.BadInput(err)
@@ -30,13 +30,13 @@ func reopen(ctx context.Context, dir string, show *console.Display) (*lockedRun,
 	if err != nil {
 		return nil, nil, err
 	}
-	h := &lockedRun{lock: lock, undo: func() bool { return false }}
+	h := &LockedRun{lock: lock, Undo: func() bool { return false }}
 	s, err := h.open(dir)
 	if err != nil {
 		h.Release()
 		return nil, nil, err
 	}
-	m := h.run.Manifest()
+	m := h.Run.Manifest()
 	m.ScenarioWarnings = nil // the outline of the run shows them
 	m.OtherBuilds = nil      // the preflight has warned, and the report lists them
 	for _, line := range m.Warnings() {
@@ -47,15 +47,15 @@ func reopen(ctx context.Context, dir string, show *console.Display) (*lockedRun,
 
 // open reads the manifest. The directory must be locked first, because another process may have been
 // writing to it.
-func (h *lockedRun) open(dir string) (s *scenario.Scenario, err error) {
-	if h.run, err = results.Open(dir); err != nil {
+func (h *LockedRun) open(dir string) (s *scenario.Scenario, err error) {
+	if h.Run, err = results.Open(dir); err != nil {
 		return nil, exit.BadInput(err)
 	}
 	now := results.ThisMachine(dir)
-	if s, err = resumableScenario(h.run, now); err != nil {
+	if s, err = resumableScenario(h.Run, now); err != nil {
 		return nil, err
 	}
-	return s, h.run.Resume(time.Now(), now.Kernel)
+	return s, h.Run.Resume(time.Now(), now.Kernel)
 }
 
 // resumableScenario returns the scenario of a run, or an error if this version on this machine cannot
@@ -126,7 +126,7 @@ func differs(pairs []pair) string {
 }
 
 // pendingIn reads what remains of the run, or the series of runs, in dir. It changes nothing there.
-func pendingIn(dir string) (all []pending, err error) {
+func pendingIn(dir string) (all []Pending, err error) {
 	dirs := []string{dir}
 	if head, err := results.OpenSeries(dir); err == nil {
 		dirs = nil
@@ -137,14 +137,14 @@ func pendingIn(dir string) (all []pending, err error) {
 		return nil, exit.BadInput(err)
 	}
 	for _, dir := range dirs {
-		r := pending{}
+		r := Pending{}
 		if r.resumed, err = results.Open(dir); err != nil {
 			return nil, exit.BadInput(err)
 		}
-		if r.scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir)); err != nil {
+		if r.Scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir)); err != nil {
 			return nil, err
 		}
-		if _, r.trials, err = splitComplete(dir, assembly.Plan(r.scenario)); err != nil {
+		if _, r.Trials, err = splitComplete(dir, assembly.Plan(r.Scenario)); err != nil {
 			return nil, err
 		}
 		all = append(all, r)

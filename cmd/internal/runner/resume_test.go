@@ -78,14 +78,14 @@ func TestResumeWithoutARevision(t *testing.T) {
 			}
 			var printed strings.Builder
 			quiet := Options{Output: console.Mode{Quiet: true}, Yes: true}
-			if _, err := quiet.preflight(t.Context(), console.Terminal{Err: &printed}, runs); err != nil {
+			if _, err := quiet.Preflight(t.Context(), console.Terminal{Err: &printed}, runs); err != nil {
 				t.Fatal(err)
 			}
-			var held lockedRun
+			var held LockedRun
 			if _, err := held.open(dir); err != nil {
 				t.Fatal(err)
 			}
-			m = held.run.Manifest()
+			m = held.Run.Manifest()
 			for where, text := range map[string]string{"printed": printed.String(), "recorded": strings.Join(m.Warnings(), "\n")} {
 				if strings.Contains(text, "another build") != c.warned {
 					t.Errorf("%s: %q", where, text)

@@ -1,4 +1,4 @@
-// Package runner plans and runs the trials of nines run, saturate and claims: the checks before the
+// Package runner plans and runs the trials of all commands that measure: the checks before the
 // first trial, scheduling, resuming, and series of runs.
 package runner
 
@@ -35,7 +35,7 @@ type Request struct {
 
 // Run runs the trials of a request and reports them.
 func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
-	runs := pendingOf(c.Plans...)
+	runs := PendingOf(c.Plans...)
 	if c.Resume != "" {
 		if runs, err = pendingIn(c.Resume); err != nil {
 			return err
@@ -45,14 +45,14 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	}
 	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil {
 		for _, r := range runs { // a threshold may name a system that is n/a
-			warn(t, r.scenario.Notes)
+			warn(t, r.Scenario.Notes)
 		}
 		return err
 	}
 	if c.ValidateOnly {
 		return nil
 	}
-	target, err := c.preflight(ctx, t, runs)
+	target, err := c.Preflight(ctx, t, runs)
 	if err != nil {
 		return err
 	}
@@ -74,36 +74,36 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		return err
 	}
 	defer held.Release()
-	held.target, held.jobs = target, c.Jobs
+	held.Target, held.jobs = target, c.Jobs
 	if c.Live {
-		if show.Live, err = console.ListenLive(held.run.Manifest()); err != nil {
+		if show.Live, err = console.ListenLive(held.Run.Manifest()); err != nil {
 			return err
 		}
 		defer show.Live.Close()
 		show.Line("live: %s", show.Live.URL())
 	}
-	for _, line := range append(outline(s), "results: "+held.run.Dir()) {
+	for _, line := range append(outline(s), "results: "+held.Run.Dir()) {
 		show.Line("%s", line)
 	}
-	all, err := (&scheduler{lockedRun: held, show: show, last: true}).runMissing(ctx, s)
+	all, err := (&scheduler{LockedRun: held, show: show, last: true}).runMissing(ctx, s)
 	show.Close()
-	if len(all) == 0 && held.undo() {
+	if len(all) == 0 && held.Undo() {
 		return fmt.Errorf("%w (nothing was kept)", err)
 	}
-	c.Checks.Evaluate(held.run.Dir(), all)
-	c.Checks.Record(held.run.Dir(), err == nil && ctx.Err() == nil && !resultdir.Interrupted(held.run))
-	return resultdir.Conclude(ctx, t, c.Output, held.run, all, err)
+	c.Checks.Evaluate(held.Run.Dir(), all)
+	c.Checks.Record(held.Run.Dir(), err == nil && ctx.Err() == nil && !resultdir.Interrupted(held.Run))
+	return resultdir.Conclude(ctx, t, c.Output, held.Run, all, err)
 }
 
 // thresholdPlans describes the runs for their thresholds, with all trials, finished or not.
-func (c *Request) thresholdPlans(runs []pending) (all []thresholdreport.Plan) {
+func (c *Request) thresholdPlans(runs []Pending) (all []thresholdreport.Plan) {
 	for i, r := range runs {
-		p := thresholdreport.Plan{Thresholds: r.scenario.Thresholds, Trials: thresholdreport.Planned(r.scenario)}
-		if r.scenario.IsRegression() { // they are part of its result
+		p := thresholdreport.Plan{Thresholds: r.Scenario.Thresholds, Trials: thresholdreport.Planned(r.Scenario)}
+		if r.Scenario.IsRegression() { // they are part of its result
 			p.Thresholds = nil
 		}
-		for k, t := range assembly.List(r.scenario) {
-			if len(r.trials) > 1 && !c.Live && c.Metrics == "" && c.Jobs.orAsStarted(r.resumed).shares(t) {
+		for k, t := range assembly.List(r.Scenario) {
+			if len(r.Trials) > 1 && !c.Live && c.Metrics == "" && c.Jobs.orAsStarted(r.resumed).shares(t) {
 				p.Trials[k].Facts.Shared = new(results.Sharing)
 			}
 		}
@@ -120,7 +120,7 @@ func (c *Request) thresholdPlans(runs []pending) (all []thresholdreport.Plan) {
 }
 
 // begin creates and locks a new results directory for the scenario, or reopens the one to resume.
-func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *console.Display) (*lockedRun, *scenario.Scenario, error) {
+func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *console.Display) (*LockedRun, *scenario.Scenario, error) {
 	if c.Resume != "" {
 		if run, err := results.Open(c.Resume); err == nil && resultdir.Interrupted(run) {
 			return nil, nil, exit.BadInput(fmt.Errorf("the only trial in %s was interrupted, and was kept as a shorter trial, which cannot be resumed; %s", c.Resume, resultdir.ResumeHint(run)))
@@ -138,9 +138,9 @@ func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *co
 
 // series creates or reopens the series for a request with several runs: several scenarios, a family, or
 // the directory of a series to resume. It returns nil for a single run.
-func (c *Request) series(target *kubetarget.Target, show *console.Display) (*series, error) {
+func (c *Request) series(target *kubetarget.Target, show *console.Display) (*Series, error) {
 	if c.Resume != "" {
-		s, err := openSeries(c.Resume, show)
+		s, err := OpenSeries(c.Resume, show)
 		if s == nil {
 			return nil, err
 		}
@@ -152,21 +152,21 @@ func (c *Request) series(target *kubetarget.Target, show *console.Display) (*ser
 	if len(c.Plans) == 1 {
 		return nil, nil
 	}
-	return newSeries(c.Out, c.Name, c.Command, c.Plans, target)
+	return NewSeries(c.Out, c.Name, c.Command, c.Plans, target)
 }
 
 var errLiveOne = exit.BadInput(errors.New("--live shows one run: name one scenario, or the directory of one run"))
 
 // together executes the runs of a series, evaluates their thresholds, and prints the combined results.
-func (c *Request) together(ctx context.Context, t console.Terminal, s *series, show *console.Display) error {
-	show.Line("%s; results: %s", humanize.Count(len(s.members), "run"), s.dir)
+func (c *Request) together(ctx context.Context, t console.Terminal, s *Series, show *console.Display) error {
+	show.Line("%s; results: %s", humanize.Count(len(s.members), "run"), s.Dir)
 	s.jobs = c.Jobs
 	s.checks = c.Checks
-	err := s.run(ctx, show)
+	err := s.Run(ctx, show)
 	show.Close()
 	var code error
-	for _, p := range s.parts {
+	for _, p := range s.Parts {
 		code = exit.Worse(code, exit.OfTrials(p.Summaries))
 	}
-	return s.conclude(c.Output, t, err, code)
+	return s.Conclude(c.Output, t, err, code)
 }

@@ -20,7 +20,7 @@ import (
 
 // A scheduler runs the trials of one run, and collects their summaries.
 type scheduler struct {
-	*lockedRun
+	*LockedRun
 	show *console.Display
 	last bool // no other run follows
 
@@ -36,20 +36,20 @@ type scheduler struct {
 // all trials in the order of the scenario. A failed trial is recorded and the run continues. An error
 // means that the run could not continue. If it occurs before all earlier trials were read, no summaries
 // are returned, so that a partial report does not replace a fuller one.
-func RunTrials(ctx context.Context, held *lockedRun, s *scenario.Scenario, show *console.Display) ([]analysis.Summary, error) {
-	c := &scheduler{lockedRun: held, show: show}
+func RunTrials(ctx context.Context, held *LockedRun, s *scenario.Scenario, show *console.Display) ([]analysis.Summary, error) {
+	c := &scheduler{LockedRun: held, show: show}
 	return c.runMissing(ctx, s)
 }
 
 // runMissing implements [RunTrials].
 func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]analysis.Summary, error) {
 	defer console.AnnounceInterrupt(ctx, c.show)()
-	complete, missing, err := splitComplete(c.lockedRun.run.Dir(), assembly.Plan(s))
+	complete, missing, err := splitComplete(c.LockedRun.Run.Dir(), assembly.Plan(s))
 	if err != nil {
 		return nil, err
 	}
-	noteIgnoredVariables(c.show, missing)
-	jobs := c.jobs.orAsStarted(c.run)
+	NoteIgnoredVariables(c.show, missing)
+	jobs := c.jobs.orAsStarted(c.Run)
 	for _, line := range jobs.notes(missing, c.show.Watched()) {
 		c.show.LineOnce("%s", line)
 	}
@@ -60,7 +60,7 @@ func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]ana
 	c.began = time.Now()
 	c.queue = dispatcher{
 		admission: admission{jobs: jobs, cpus: runtime.GOMAXPROCS(0)},
-		limit:     jobs.limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),
+		limit:     jobs.Limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),
 		begin: c.begin, execute: c.execute, end: c.end,
 	}
 	for _, p := range missing {
@@ -82,7 +82,7 @@ func (c *scheduler) readComplete(ctx context.Context, complete []assembly.Trial)
 			return fmt.Errorf("%w while the trials that had finished were read", exit.ErrInterrupted)
 		}
 		c.show.Progress(fmt.Sprintf("reading finished trials: %d of %d", i+1, len(complete)), "")
-		sum, err := analyse(ctx, c.run.Dir(), p)
+		sum, err := analyse(ctx, c.Run.Dir(), p)
 		if err != nil {
 			return err
 		}
@@ -162,7 +162,7 @@ func (c *scheduler) requeue(j *job, checks []string) error {
 	}
 	c.show.Line("%s: invalid on a shared machine (%s); it will run %s", j.stage.Title, strings.Join(checks, ", "), how)
 	c.queue.todo = slices.Insert(c.queue.todo, at, again)
-	return c.run.Restart(j.Name, checks)
+	return c.Run.Restart(j.Name, checks)
 }
 
 // An estimator scales the expected duration of trials by how long the earlier ones really took.

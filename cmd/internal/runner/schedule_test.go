@@ -51,10 +51,10 @@ func TestJobs(t *testing.T) {
 		"{systems: [null], time: virtual}":               1,
 		"{systems: [null], time: virtual, repeat: 1000}": min(all, 1000),
 	} {
-		if got := Jobs(0).limit(assembly.Plan(clitest.Scenario(t, text)), false); got != want {
+		if got := Jobs(0).Limit(assembly.Plan(clitest.Scenario(t, text)), false); got != want {
 			t.Errorf("%s: %d at once, want %d", text, got, want)
 		}
-		if got := Jobs(0).limit(assembly.Plan(clitest.Scenario(t, text)), true); got != 1 {
+		if got := Jobs(0).Limit(assembly.Plan(clitest.Scenario(t, text)), true); got != 1 {
 			t.Errorf("%s: %d trials run at once during live observation", text, got)
 		}
 	}
@@ -69,7 +69,7 @@ func TestTrialsAreInOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	clitest.FinishAll(t, run, assembly.Plan(s))
-	all, err := RunTrials(t.Context(), &lockedRun{run: run}, s, console.NewDisplay(nil, true))
+	all, err := RunTrials(t.Context(), &LockedRun{Run: run}, s, console.NewDisplay(nil, true))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestProcessIsKilled(t *testing.T) {
 	dir := run.Dir()
 	ended := make(chan error)
 	go func() {
-		_, err := RunTrials(t.Context(), &lockedRun{run: run}, s, console.NewDisplay(nil, true))
+		_, err := RunTrials(t.Context(), &LockedRun{Run: run}, s, console.NewDisplay(nil, true))
 		ended <- err
 	}()
 	clitest.Await(t, "the trial runs", func() bool {

@@ -25,22 +25,22 @@ import (
 	"nines/results"
 )
 
-// A series is several runs that execute in sequence, each in its own subdirectory. It ends with one
+// A Series is several runs that execute in sequence, each in its own subdirectory. It ends with one
 // combined table, or with the verdicts on the claims that it tests.
-type series struct {
-	dir     string
+type Series struct {
+	Dir     string
 	target  *kubetarget.Target // nil if no run uses a Kubernetes cluster
 	jobs    Jobs
 	checks  *thresholdreport.Checks
 	members []member
-	parts   []report.Part // the runs that have at least one trial
-	undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
+	Parts   []report.Part // the runs that have at least one trial
+	Undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
 }
 
 // A member is a run of a series that has not been started or resumed yet.
 type member struct {
 	name  string // its subdirectory
-	enter func(context.Context) (*lockedRun, *scenario.Scenario, error)
+	enter func(context.Context) (*LockedRun, *scenario.Scenario, error)
 }
 
 // A Plan is a scenario to run, with the command line that repeats it alone.
@@ -51,9 +51,9 @@ type Plan struct {
 	Warnings []string // about the flags; those about the scenario follow from its values
 }
 
-// newSeries creates the directories of all runs up front, so that each can be resumed from its own
+// NewSeries creates the directories of all runs up front, so that each can be resumed from its own
 // manifest.
-func newSeries(dir, name string, command []string, plans []Plan, target *kubetarget.Target) (*series, error) {
+func NewSeries(dir, name string, command []string, plans []Plan, target *kubetarget.Target) (*Series, error) {
 	if dir == "" {
 		dir = resultdir.UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")))
 	}
@@ -65,7 +65,7 @@ func newSeries(dir, name string, command []string, plans []Plan, target *kubetar
 		return nil, exit.BadInput(err)
 	}
 	var undone []func() bool
-	s := &series{dir: dir, target: target, undo: func() bool {
+	s := &Series{Dir: dir, target: target, Undo: func() bool {
 		empty := true
 		for _, undo := range undone {
 			empty = undo() && empty
@@ -81,11 +81,11 @@ func newSeries(dir, name string, command []string, plans []Plan, target *kubetar
 	for _, p := range plans {
 		run, undo, err := resultdir.CreatePlanned(filepath.Join(dir, p.Name), p.Scenario, p.Command, target)
 		if err != nil {
-			s.undo()
+			s.Undo()
 			return nil, err
 		}
 		undone = append(undone, undo)
-		s.members = append(s.members, member{p.Name, func(ctx context.Context) (*lockedRun, *scenario.Scenario, error) {
+		s.members = append(s.members, member{p.Name, func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
 			h, err := LockRun(ctx, run, undo)
 			return h, p.Scenario, err
 		}})
@@ -93,25 +93,25 @@ func newSeries(dir, name string, command []string, plans []Plan, target *kubetar
 	return s, nil
 }
 
-// openSeries opens the series in dir, or returns nil if dir is not a series.
-func openSeries(dir string, show *console.Display) (*series, error) {
+// OpenSeries opens the series in dir, or returns nil if dir is not a series.
+func OpenSeries(dir string, show *console.Display) (*Series, error) {
 	head, err := results.OpenSeries(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	} else if err != nil {
 		return nil, exit.BadInput(err)
 	}
-	s := &series{dir: dir, undo: func() bool { return false }}
+	s := &Series{Dir: dir, Undo: func() bool { return false }}
 	for _, name := range head.Runs {
-		s.members = append(s.members, member{name, func(ctx context.Context) (*lockedRun, *scenario.Scenario, error) {
+		s.members = append(s.members, member{name, func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
 			return reopen(ctx, filepath.Join(dir, name), show)
 		}})
 	}
 	return s, nil
 }
 
-// run runs the missing trials and writes the report of each run.
-func (s *series) run(ctx context.Context, show *console.Display) error {
+// Run runs the missing trials and writes the report of each run.
+func (s *Series) Run(ctx context.Context, show *console.Display) error {
 	for i, m := range s.members {
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w after %d of %s", exit.ErrInterrupted, i, humanize.Count(len(s.members), "run"))
@@ -123,13 +123,13 @@ func (s *series) run(ctx context.Context, show *console.Display) error {
 	return nil
 }
 
-func (s *series) one(ctx context.Context, m member, which string, show *console.Display) error {
+func (s *Series) one(ctx context.Context, m member, which string, show *console.Display) error {
 	h, of, err := m.enter(ctx)
 	if err != nil {
 		return err
 	}
 	defer h.Release()
-	h.target, h.jobs = s.target, s.jobs
+	h.Target, h.jobs = s.target, s.jobs
 	for i, line := range outline(of) {
 		if i == 0 {
 			line = which + line
@@ -138,26 +138,26 @@ func (s *series) one(ctx context.Context, m member, which string, show *console.
 	}
 	all, err := RunTrials(ctx, h, of, show)
 	if len(all) > 0 {
-		s.checks.Evaluate(h.run.Dir(), all)
-		s.checks.Record(h.run.Dir(), err == nil)
-		if _, _, failed := resultdir.Finish(h.run, all, err == nil); failed != nil {
+		s.checks.Evaluate(h.Run.Dir(), all)
+		s.checks.Record(h.Run.Dir(), err == nil)
+		if _, _, failed := resultdir.Finish(h.Run, all, err == nil); failed != nil {
 			return errors.Join(err, failed)
 		}
-		s.parts = append(s.parts, report.Part{Run: m.name, Summaries: all})
+		s.Parts = append(s.Parts, report.Part{Run: m.name, Summaries: all})
 	}
 	return err
 }
 
-// conclude writes and prints the combined results of the series. It returns the given exit status
+// Conclude writes and prints the combined results of the series. It returns the given exit status
 // (code), unless the series failed or tests claims.
-func (s *series) conclude(o console.Mode, t console.Terminal, failed, code error) error {
-	switch goOn := "nines run --resume " + shellword.Quote(s.dir); {
-	case len(s.parts) == 0 && s.undo():
+func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error) error {
+	switch goOn := "nines run --resume " + shellword.Quote(s.Dir); {
+	case len(s.Parts) == 0 && s.Undo():
 		return fmt.Errorf("%w (nothing was kept)", failed)
-	case len(s.parts) == 0:
+	case len(s.Parts) == 0:
 		return fmt.Errorf("%w (to resume: %s)", failed, goOn)
 	case failed != nil:
-		failed = fmt.Errorf("%w (kept and reported: %s; to resume: %s)", failed, humanize.Count(len(s.parts), "run"), goOn)
+		failed = fmt.Errorf("%w (kept and reported: %s; to resume: %s)", failed, humanize.Count(len(s.Parts), "run"), goOn)
 	}
 	tested, err := s.claims()
 	if err != nil {
@@ -174,8 +174,8 @@ func (s *series) conclude(o console.Mode, t console.Terminal, failed, code error
 	return code
 }
 
-func (s *series) present(o console.Mode, w io.Writer) error {
-	if err := report.WriteSeries(s.dir, filepath.Base(s.dir), s.parts); err != nil {
+func (s *Series) present(o console.Mode, w io.Writer) error {
+	if err := report.WriteSeries(s.Dir, filepath.Base(s.Dir), s.Parts); err != nil {
 		return err
 	}
 	switch {
@@ -183,23 +183,23 @@ func (s *series) present(o console.Mode, w io.Writer) error {
 		return console.WriteJSON(w, struct {
 			Dir  string        `json:"dir"`
 			Runs []report.Part `json:"runs"`
-		}{s.dir, s.parts})
+		}{s.Dir, s.Parts})
 	case o.Quiet:
 		return nil
 	}
 	if o.Histogram {
-		for _, p := range s.parts {
+		for _, p := range s.Parts {
 			fmt.Fprintf(w, "Run %s\n\n", p.Run)
 			if err := report.Histograms(w, results.Manifest{}, p.Summaries, console.Width(w)); err != nil {
 				return err
 			}
 		}
 	}
-	return report.EndingSeries(console.Styled(w), s.parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.TablesFile)}))
+	return report.EndingSeries(console.Styled(w), s.Parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.TablesFile)}))
 }
 
-func (s *series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) error {
-	if err := report.WriteClaims(s.dir, r); err != nil {
+func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) error {
+	if err := report.WriteClaims(s.Dir, r); err != nil {
 		return err
 	}
 	switch {
@@ -208,20 +208,20 @@ func (s *series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 	case o.Quiet:
 		return nil
 	}
-	return report.EndingClaims(console.Styled(w), r, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.dir, results.ClaimsTables)}))
+	return report.EndingClaims(console.Styled(w), r, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.ClaimsTables)}))
 }
 
 // claims returns the tested claims with their verdicts, or nil if the series tests none.
-func (s *series) claims() (*claims.Report, error) {
+func (s *Series) claims() (*claims.Report, error) {
 	var r claims.Report
-	err := results.ReadJSON(filepath.Join(s.dir, results.ClaimsFile), "nines claims", &r)
+	err := results.ReadJSON(filepath.Join(s.Dir, results.ClaimsFile), "nines claims", &r)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
 	runs := map[string][]analysis.Summary{}
-	for _, p := range s.parts {
+	for _, p := range s.Parts {
 		runs[p.Run] = p.Summaries
 		if r.AcceptPartialView {
 			runs[p.Run] = thresholdreport.AcceptingPartialViews(p.Summaries)
@@ -231,10 +231,10 @@ func (s *series) claims() (*claims.Report, error) {
 	return &r, nil
 }
 
-// reportAgain rebuilds the report of each run from its files.
-func (s *series) reportAgain(ctx context.Context) error {
+// ReportAgain rebuilds the report of each run from its files.
+func (s *Series) ReportAgain(ctx context.Context) error {
 	for _, m := range s.members {
-		run, err := results.Open(filepath.Join(s.dir, m.name))
+		run, err := results.Open(filepath.Join(s.Dir, m.name))
 		if err != nil {
 			return exit.BadInput(err)
 		}
@@ -248,10 +248,10 @@ func (s *series) reportAgain(ctx context.Context) error {
 		if _, err := resultdir.WriteReport(run, all, report.Other{}); err != nil {
 			return err
 		}
-		s.parts = append(s.parts, report.Part{Run: m.name, Summaries: all})
+		s.Parts = append(s.Parts, report.Part{Run: m.name, Summaries: all})
 	}
-	if len(s.parts) == 0 {
-		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", s.dir))
+	if len(s.Parts) == 0 {
+		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", s.Dir))
 	}
 	return nil
 }

@@ -17,20 +17,20 @@ import (
 )
 
 // runTrial runs a trial in a child process and analyses it.
-func (h *lockedRun) runTrial(ctx context.Context, j *job) (analysis.Summary, error) {
+func (h *LockedRun) runTrial(ctx context.Context, j *job) (analysis.Summary, error) {
 	if err := h.runChild(ctx, j); err != nil {
 		return analysis.Summary{}, err
 	}
 	j.stage.Analysing()
-	sum, err := analyse(ctx, h.run.Dir(), j.Trial)
+	sum, err := analyse(ctx, h.Run.Dir(), j.Trial)
 	if left := sum.Facts.Notes["keys left"]; left != "" {
 		j.stage.Display.Line("%s", left)
 	}
 	return sum, err
 }
 
-// runAlone is runTrial for a trial that is not in a queue.
-func (h *lockedRun) runAlone(ctx context.Context, _ string, p assembly.Trial, show *console.TrialProgress) (analysis.Summary, error) {
+// RunAlone is runTrial for a trial that is not in a queue.
+func (h *LockedRun) RunAlone(ctx context.Context, _ string, p assembly.Trial, show *console.TrialProgress) (analysis.Summary, error) {
 	return h.runTrial(ctx, &job{Trial: p, stage: show})
 }
 
@@ -51,8 +51,8 @@ func analyse(ctx context.Context, dir string, p assembly.Trial) (sum analysis.Su
 
 // runChild runs a trial in a child process. Unless it returns an error, the trial's directory exists
 // afterwards, even if the child crashed.
-func (h *lockedRun) runChild(ctx context.Context, j *job) error {
-	dir, p, show := h.run.Dir(), j.Trial, j.stage
+func (h *LockedRun) runChild(ctx context.Context, j *job) error {
+	dir, p, show := h.Run.Dir(), j.Trial, j.stage
 	if p.Scenario.Disk.Kind == scenario.Files && !p.Virtual() && !j.shared {
 		// Flush what the compiler or the previous trial wrote, so that the first fsyncs of this trial do
 		// not wait for it. Beside other trials, that would delay their fsyncs instead.
@@ -60,7 +60,7 @@ func (h *lockedRun) runChild(ctx context.Context, j *job) error {
 	}
 	began := time.Now()
 	c := trialproc.Child{OnMessage: show.Update, Watch: show.Display.Watched(), Shared: j.shared, Lock: h.lock, KeepPartial: show.Position.Only && !p.Virtual()}
-	if err := pointAtCluster(ctx, &c, h.target, p, show.Display); err != nil {
+	if err := pointAtCluster(ctx, &c, h.Target, p, show.Display); err != nil {
 		return err
 	}
 	if err := c.Prepare(ctx, p, show.Display.Line); err != nil {

@@ -1,0 +1,41 @@
+package analyze
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/exit"
+)
+
+// Each history writes 1, 2 and 3, and then has a final read.
+func TestLostWritesOfHistories(t *testing.T) {
+	for _, c := range []struct {
+		name, write, read, intact, damaged string
+		writes                             int
+	}{
+		{"queue", ":enqueue :value N", ":drain :value R", "[1 2 3]", "[1]", 3},
+		{"set", ":add :value N", ":read :final? true :value R", "#{1 2 3}", "#{2}", 3},
+		{"counter", ":add :value 1", ":read :final? true :value R", "3", "1", 3},
+		{"register", ":write :value N", ":read :final? true :value R", "3", "1", 3},
+		{"list", ":txn :value [[:append 7 N] [:append 7 1N]]", ":txn :final? true :value [[:r 7 R]]", "[1 11 2 12 3 13]", "[1 11 2 12]", 6},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			history := func(outcome, found string) Request {
+				const pair = "{:time %d000000 :type :invoke :process 0 :f %s}\n{:time %[1]d500000 :type %[3]s :process 0 :f %s}\n"
+				var text string
+				for i := 1; i <= 3; i++ {
+					write := strings.ReplaceAll(c.write, "N", fmt.Sprint(i))
+					text += fmt.Sprintf(pair, i, write, ":ok", write)
+				}
+				return ofText(t, text+fmt.Sprintf(pair, 4, strings.ReplaceAll(c.read, "R", "nil"), outcome, strings.ReplaceAll(c.read, "R", found)))
+			}
+			analyzed(t, exit.OK, history(":ok", c.intact), "lost_writes = 0")
+			got := analyzed(t, exit.Violation, history(":ok", c.damaged))
+			if got["lost_writes"] != 2.0 || got["writes_kept"] != float64(c.writes-2) {
+				t.Errorf("%v lost and %v kept of %d, want 2 lost", got["lost_writes"], got["writes_kept"], c.writes)
+			}
+			wantInconclusive(t, summarized(t, history(":info", "nil")), "lost_writes = 0")
+		})
+	}
+}

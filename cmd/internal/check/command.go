@@ -1,0 +1,55 @@
+// Package check implements nines check, which tests a system file step by step.
+package check
+
+import (
+	"context"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/overrides"
+	"nines/internal/base/redact"
+)
+
+// Command is nines check, with its flags.
+type Command struct {
+	File  string   `arg:"" predictor:"file" help:"A system file (see: nines init system), or the name of a built-in server."`
+	Nodes *string  `placeholder:"N" help:"Number of nodes. Default: 3."`
+	Set   []string `sep:"none" placeholder:"PATH=VALUE" help:"Override a scenario field as in nines run, such as the setting systems[0].timeout=500. May be repeated."`
+	Hosts []string `placeholder:"HOST" help:"One machine per node, as you would pass it to ssh. Default: a sandbox on this machine."`
+}
+
+// Help returns the details for nines check --help.
+func (*Command) Help() string {
+	return "Starts a cluster, finds its leader, tries each operation, crashes and restarts a node, and reads the data back. " +
+		"After the restart, the cluster must be ready, and as many nodes as before must serve. It prints one line per step and stops at the first that fails.\n\n" +
+		"It measures nothing and writes no results. After a failure, it keeps the nodes' logs and configuration in a temporary directory. " +
+		"See docs/guides/test-your-own-system.md." +
+		cmdline.Examples("nines check mydb.yaml", "nines check mydb.yaml --nodes 5") +
+		cmdline.ExitCodes(cmdline.Codes{
+			exit.OK:          "No step failed.",
+			exit.Violation:   "A step failed.",
+			exit.Usage:       "A mistake in the file, or a missing binary.",
+			exit.Interrupted: cmdline.Interrupted,
+		})
+}
+
+// Run implements the command.
+func (c *Command) Run(ctx context.Context, t console.Terminal) error {
+	s, err := exit.InterruptibleValue(ctx, func() (*scenario.Scenario, error) { return c.Scenario(redact.FromContext(ctx)) })
+	if err != nil {
+		return err
+	}
+	return runSteps(ctx, t, s)
+}
+
+// Scenario returns the built-in scenario "servers", reduced to a 10 s trial of the system file without
+// faults.
+func (c *Command) Scenario(secrets *redact.Secrets) (*scenario.Scenario, error) {
+	system := overrides.ChangeSystems([]string{c.File})
+	system.Flag = "nines"
+	named := append(overrides.ChangesOf(nil, []overrides.Option{{Name: "--nodes", Path: "nodes", Value: c.Nodes}}), (&cmdline.HostFlags{Hosts: c.Hosts}).Changes()...)
+	sets := []scenario.Set{{Path: "matrix"}, {Path: "workload"}, {Path: "faults", Value: "[]"}, {Path: "duration", Value: "10s"}}
+	return overrides.ReadScenario(secrets, "servers", sets, append(named, system), c.Set)
+}

@@ -1,0 +1,142 @@
+package claims
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"nines/analysis/claims"
+	"nines/analysis/compare"
+	"nines/bench/scenario"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/credentials"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/kubetarget"
+	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
+	"nines/internal/base/humanize"
+	"nines/internal/base/redact"
+	"nines/internal/base/text"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+type claimsRun struct {
+	runner.Options
+	File              string
+	AcceptPartialView bool
+}
+
+// runClaims runs the scenarios of the claims in a file, or of the built-in claims if file is empty.
+func runClaims(ctx context.Context, t console.Terminal, o runner.Options, file string, acceptPartialView bool) error {
+	c := &claimsRun{o, file, acceptPartialView}
+	all, err := exit.InterruptibleValue(ctx, func() (*claims.File, error) { return Read(redact.FromContext(ctx), file) })
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	plans := c.plans(all)
+	target, err := c.Preflight(ctx, t, runner.PendingOf(plans...))
+	if err != nil {
+		return err
+	}
+	defer target.Close()
+	show := console.NewDisplay(t.Err, c.Output.Quiet)
+	defer show.Close()
+	s, err := c.begin(all, plans, target)
+	if err != nil {
+		return err
+	}
+	var about time.Duration
+	for _, e := range all.Experiments {
+		about += runner.EstimateDuration(e.Scenario)
+	}
+	show.Line("%s: %s, about %s in all; results: %s", humanize.Count(len(all.Claims), "claim"), humanize.Count(len(all.Experiments), "run"), humanize.Span(about.Round(time.Second)), s.Dir)
+	err = s.Run(ctx, show)
+	show.Close()
+	return s.Conclude(c.Output, t, err, nil)
+}
+
+// Read reads the claims, and the scenarios that test them.
+func Read(secrets *redact.Secrets, file string) (*claims.File, error) {
+	name, data := claims.BuiltinName, claims.BuiltinText()
+	if file != "" {
+		var err error
+		if data, err = text.ReadFile(file, text.MostYAML); err != nil {
+			return nil, fmt.Errorf("read the claims: %w", err)
+		}
+		name = file
+		secrets.Learn(string(data)) // parse errors may quote the file
+	}
+	all, err := claims.Parse(name, data, thresholdreport.Catalog())
+	if err != nil {
+		return nil, err
+	}
+	for i, e := range all.Experiments {
+		if all.Experiments[i].Scenario, err = credentials.HideInScenario(secrets, e.Scenario, assembly.Catalog()); err != nil {
+			return nil, err
+		}
+	}
+	return all, testable(all)
+}
+
+// testable checks that every claim refers only to systems and variants of its scenario.
+func testable(all *claims.File) error {
+	var errs []error
+	for _, c := range all.Claims {
+		for _, p := range c.Parts {
+			for _, e := range all.Experiments {
+				if e.Run != p.Run {
+					continue
+				}
+				if err := checkLimits(p.Holds, e.Scenario); err != nil {
+					errs = append(errs, fmt.Errorf("claim %q: %w", c.Claim, err))
+				}
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func (c *claimsRun) command() []string {
+	if c.File == "" {
+		return []string{"nines", "claims"}
+	}
+	return []string{"nines", "claims", c.File}
+}
+
+// plans returns the runs that test the claims.
+func (c *claimsRun) plans(all *claims.File) (plans []runner.Plan) {
+	for _, e := range all.Experiments {
+		plans = append(plans, runner.Plan{Name: e.Run, Scenario: e.Scenario, Command: c.command()})
+	}
+	return plans
+}
+
+// begin creates the directory of the runs and saves the claims in it.
+func (c *claimsRun) begin(all *claims.File, plans []runner.Plan, target *kubetarget.Target) (*runner.Series, error) {
+	s, err := runner.NewSeries(c.Out, "claims", c.command(), plans, target)
+	if err != nil {
+		return nil, err
+	}
+	r := claims.Report{Schema: results.Schema, File: c.File, Claims: all.Claims, AcceptPartialView: c.AcceptPartialView}
+	if err := results.WriteJSON(filepath.Join(s.Dir, results.ClaimsFile), &r); err != nil {
+		s.Undo()
+		return nil, err
+	}
+	return s, nil
+}
+
+// checkLimits rejects thresholds whose selectors match no trial of the scenario.
+func checkLimits(limits []compare.Limit, s *scenario.Scenario) error {
+	var planned []results.Facts
+	for _, p := range thresholdreport.Planned(s) {
+		planned = append(planned, p.Facts)
+	}
+	var errs []error
+	for _, l := range limits {
+		errs = append(errs, l.Fits(planned))
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,90 @@
+package cleanup
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"nines/adapters"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/contact"
+	"nines/cmd/internal/credentials"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/watch"
+	"nines/internal/existing/clientfuncs"
+	"nines/internal/existing/footprint"
+)
+
+// Command is nines cleanup, with its flags.
+type Command struct {
+	System      string           `arg:"" predictor:"watched" help:"Type of cluster at --endpoints: etcd, redis, valkey, nats, rabbitmq, zookeeper, mysql, mongodb or postgresql."`
+	Endpoints   string           `required:"" type:"endpoints" placeholder:"URLS" help:"The cluster's addresses or connection string, as for nines watch."`
+	Credentials string           `env:"NINES_CREDENTIALS" placeholder:"FILE" help:"File of NAME=VALUE lines, read like environment variables, such as ETCDCTL_USER, REDISCLI_AUTH or PGPASSWORD."`
+	Queue       []string         `placeholder:"NAME" help:"For rabbitmq: also look for this queue, such as that of a watch on another machine. Can be repeated."`
+	Idle        cmdline.Duration `default:"10s" placeholder:"TIME" help:"How long data must go without a write to count as left behind. Default: 10s."`
+	DryRun      bool             `help:"List what would be removed. Change nothing."`
+	Force       bool             `help:"Also remove the data of watches and runs that are still running. They may then report lost writes."`
+}
+
+// Help returns the details for nines cleanup --help.
+func (*Command) Help() string {
+	return "A watch or run deletes its own keys when it ends, unless it is killed or cannot reach the cluster. This command removes " +
+		"such leftovers.\n\nIt removes only keys, tables, collections, buckets, streams, queues and znodes whose names and contents have the form that nines gives " +
+		"them. It keeps those that are still being written, and those of a nines process on this machine.\n\n" +
+		"AMQP cannot list queues. For rabbitmq, it looks for the queues that you created from this machine, and for those of --queue." +
+		cmdline.Examples(
+			"nines cleanup etcd --endpoints http://127.0.0.1:2379",
+			"nines cleanup postgresql --endpoints postgresql://app@127.0.0.1/shop --dry-run",
+		) +
+		cmdline.ExitCodes(cmdline.Codes{
+			exit.OK:          "Success, also if there was nothing to remove or some data is in use.",
+			exit.Usage:       "Invalid input, or the cluster did not respond or refused a removal.",
+			exit.Interrupted: cmdline.Interrupted,
+		})
+}
+
+// Run implements the command.
+func (c *Command) Run(ctx context.Context, t console.Terminal) error {
+	get, err := credentials.Lookup(c.Credentials)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	sys, err := watch.LookupServer(c.System, c.Endpoints)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	settings := sys.Effective(map[string]string{"endpoints": c.Endpoints})
+	client, err := contact.OpenWhole(ctx, &sys, adapters.Existing{Settings: settings, Getenv: get})
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	defer client.Server.Close()
+	funcs := clientfuncs.Of(client.Server)
+	if err := c.checkListing(funcs); err != nil {
+		return exit.BadInput(err)
+	}
+	r := Request{
+		Client: funcs, Queues: c.Queue, Nodes: client.Site.Places(), Idle: time.Duration(c.Idle), DryRun: c.DryRun, Force: c.Force,
+	}
+	return r.Run(ctx, t.Out, t.Err)
+}
+
+// checkListing returns an error unless the client can list its data as the flags ask.
+func (c *Command) checkListing(client clientfuncs.Funcs) error {
+	for _, name := range c.Queue {
+		if _, ok := footprint.PrefixOf(name); !ok {
+			return fmt.Errorf("--queue %q: want the name of a queue of nines, which is nines_ and 12 capital letters or digits", name)
+		}
+	}
+	if client.StoredAmong != nil {
+		return nil
+	}
+	if len(c.Queue) > 0 {
+		return fmt.Errorf("--queue is for rabbitmq: remove it for %s", c.System)
+	}
+	if client.Stored != nil {
+		return nil
+	}
+	return fmt.Errorf("the client for %s cannot list its data: name the built-in server that has its protocol, or use the system's own tools", c.System)
+}

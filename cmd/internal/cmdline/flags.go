@@ -1,0 +1,106 @@
+// Package cmdline has what the command lines of several commands share: groups of flags, the types of their
+// values, and the layout of the help.
+package cmdline
+
+import (
+	"errors"
+	"strings"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/overrides"
+	"nines/cmd/internal/runner"
+	"nines/internal/run/assembly"
+)
+
+// ThresholdFlags turn the results of a command into a pass or a failure.
+type ThresholdFlags struct {
+	Threshold []string `sep:"none" placeholder:"EXPR" group:"Thresholds and CI:" help:"Exit with code 1 unless this holds in every trial and fault injection, such as 'write_downtime < 5s', 'error_rate < 1%' or 'lost_writes = 0' (see: nines list metrics). May be repeated."`
+	JUnit     string   `name:"junit" predictor:"file" placeholder:"FILE" group:"Thresholds and CI:" help:"Write thresholds, consistency verdicts and validity checks as JUnit XML, even if the command fails."`
+	PartialViewFlag
+}
+
+// PartialViewFlag belongs to every command in which a threshold can pass.
+type PartialViewFlag struct {
+	AcceptPartialView bool `group:"Thresholds and CI:" help:"Let a threshold on downtime pass although the probes did not reach every shard. Its result then covers only what they reached."`
+}
+
+// HostFlags select where the nodes run.
+type HostFlags struct {
+	Host  *string  `predictor:"host" placeholder:"NAME" group:"Where the nodes run:" help:"inproc, sandbox, ssh or kubernetes. Default: inproc, and sandbox for real servers."`
+	Hosts []string `placeholder:"HOST" group:"Where the nodes run:" help:"One machine per node, as you would pass it to ssh. Implies --host ssh. nines removes everything that it copied or started there when the run ends."`
+	Sudo  bool     `group:"Where the nodes run:" help:"With --hosts: become root with passwordless sudo after the login, as network faults require."`
+}
+
+// Check rejects a host together with the endpoints of an existing cluster.
+func (c *HostFlags) Check(endpoints string) error {
+	if endpoints != "" && (c.Host != nil || c.Hosts != nil) {
+		return errors.New("--endpoints cannot be combined with --host or --hosts: remove one")
+	}
+	return nil
+}
+
+// Changes returns the scenario overrides for --host and --hosts.
+func (c *HostFlags) Changes() (all []overrides.Change) {
+	host := overrides.Change{Flag: "--host", Set: scenario.Set{Path: "host", Value: "ssh"}, Implied: c.Host == nil}
+	if c.Host != nil {
+		host.Value = *c.Host
+	}
+	if c.Host != nil || c.Hosts != nil {
+		all = append(all, host)
+	}
+	if c.Hosts != nil {
+		all = append(all, overrides.Change{Flag: "--hosts", Set: scenario.Set{Path: "hosts", Value: overrides.YAMLList(c.Hosts)}, Typed: strings.Join(c.Hosts, ",")})
+	}
+	if c.Sudo {
+		all = append(all, overrides.Change{Flag: "--sudo", Set: scenario.Set{Path: "sudo", Value: "on"}, Bare: true})
+	}
+	return all
+}
+
+// KubeFlags select a Kubernetes cluster and namespace, for pods and for run("…") commands.
+type KubeFlags struct {
+	Kubeconfig string `placeholder:"FILE" group:"Kubernetes:" help:"Kubeconfig for pods, and for kubectl in run(\"…\") faults. Default: the one that kubectl uses."`
+	Context    string `placeholder:"NAME" group:"Kubernetes:" help:"Kubeconfig context. Default: the current context when the run starts."`
+	Namespace  string `placeholder:"NAME" group:"Kubernetes:" help:"The namespace of the pods. Default: the context's namespace."`
+}
+
+// CheckUsed rejects the flags if the scenario does not use Kubernetes.
+func (k KubeFlags) CheckUsed(s *scenario.Scenario) error {
+	if k != (KubeFlags{}) && assembly.KubernetesUseOf(assembly.List(s)...) == assembly.NoKubernetes {
+		return exit.BadInput(errors.New(`--kubeconfig, --context and --namespace are for pods and run("…") commands, and this scenario has neither: add --host kubernetes`))
+	}
+	return nil
+}
+
+// Safeguards are the flags of every command that injects faults or generates load.
+type Safeguards struct {
+	DryRun bool `group:"Safety:" help:"Print the target, the trials, the faults and everything that would be started or modified. Change nothing."`
+	Yes    bool `short:"y" group:"Safety:" help:"Skip the confirmation before injecting faults into existing pods. nines prompts only on a terminal."`
+}
+
+// Options collects the flags shared by all commands that run trials.
+func (s Safeguards) Options(out string, k KubeFlags, m MetricsFlags, o Output) runner.Options {
+	return runner.Options{Out: out, Metrics: m.Metrics, Kubernetes: runner.KubeSelection(k), DryRun: s.DryRun, Yes: s.Yes, Output: o.Mode()}
+}
+
+// Output selects how a command prints its results.
+type Output struct {
+	Quiet   bool `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
+	JSON    bool `xor:"print,tables,histogram" group:"Output:" help:"Print the results as JSON instead of the summary."`
+	Tables  bool `xor:"tables" group:"Output:" help:"Print all tables before the summary. They are also in report.html."`
+	Verbose bool `group:"Output:" help:"Add the evidence for each warning and the definitions of the columns to the summary."`
+
+	Histogram bool `xor:"histogram" group:"Output:" help:"Print the latency histogram of each system before the summary."`
+}
+
+// Mode returns how the command prints its results.
+func (o Output) Mode() console.Mode {
+	return console.Mode{Quiet: o.Quiet, JSON: o.JSON, Tables: o.Tables, Verbose: o.Verbose, Histogram: o.Histogram}
+}
+
+// MetricsFlags enable the Prometheus endpoint.
+type MetricsFlags struct {
+	Metrics string `placeholder:"ADDRESS" group:"Output:" help:"Serve Prometheus metrics at this address, such as 127.0.0.1:9464. Without a host, nines listens on loopback only."`
+}

@@ -1,0 +1,314 @@
+// Package explore implements nines explore. It runs the searches of internal/explore in child processes,
+// keeps their state in a directory, and reports their findings.
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/credentials"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/runner"
+	"nines/cmd/internal/thresholdreport"
+	"nines/internal/base/humanize"
+	"nines/internal/base/redact"
+	"nines/internal/base/shellword"
+	"nines/internal/explore"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// A Request is a search to start or to resume.
+type Request struct {
+	Scenario *scenario.Scenario
+	Settings
+	// Resume is the directory of a search to continue, instead of Scenario and Settings. More, if not 0,
+	// replaces what is left of its time.
+	Resume string
+	More   time.Duration
+
+	Out                 string
+	Jobs                runner.Jobs
+	Quiet, JSON, DryRun bool
+	Checks              *thresholdreport.Checks
+}
+
+// A session is one invocation of the command.
+type session struct {
+	Request
+	dir    string
+	lock   *os.File // on dir, once it exists
+	record *record
+	spaces []*explore.Space // one for each of record.Searches
+	show   *console.Display
+}
+
+// Run searches each system in turn, and prints the findings.
+func Run(ctx context.Context, t console.Terminal, r Request) error {
+	s := &session{Request: r, dir: r.Resume, show: console.NewDisplay(t.Err, r.Quiet)}
+	defer s.show.Close()
+	defer s.unlock()
+	if err := s.prepare(ctx); err != nil {
+		return err
+	}
+	if !reflect.DeepEqual(s.record.Versions, results.BuildVersions()) { // each finding stands alone, so the search can go on
+		fmt.Fprintf(t.Err, "warning: %s was started by another build of nines, which may have generated and judged its trials differently\n", s.dir)
+	}
+	if s.DryRun {
+		for _, space := range s.spaces {
+			printWrapped(t.Out, "", s.describe(space))
+		}
+		return nil
+	}
+	failed := s.searchAll(ctx)
+	if s.show.Close(); s.record.started() == 0 {
+		s.removeIfNew()
+		return cmp.Or(failed, exit.BadInput(errors.New("no trial was started: give the search more time")))
+	}
+	if errors.Is(failed, explore.ErrNotRunning) && len(s.spaces) == 1 {
+		return failed
+	}
+	if err := s.writeReports(); err != nil {
+		return errors.Join(failed, err)
+	}
+	s.addToJUnit()
+	var err error
+	if out := redact.FromContext(ctx).Writer(t.Out); s.JSON {
+		err = console.WriteJSON(out, s.record)
+	} else if !s.Quiet {
+		s.summarize(out)
+	}
+	return cmp.Or(err, s.conclusion(ctx, failed))
+}
+
+// prepare reads or creates the record, and finds out what each system supports.
+func (s *session) prepare(ctx context.Context) (err error) {
+	if s.Resume == "" {
+		s.record, err = newRecord(s.Scenario, s.Settings)
+	} else {
+		err = s.reopen(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	for _, y := range s.Scenario.Systems {
+		o := s.record.Settings
+		space, err := explore.NewSpace(explore.Options{
+			Scenario: s.Scenario, System: y, Given: o.Given, Only: o.Only, Include: o.Include, Exclude: o.Exclude,
+			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain, TimeScale: o.TimeScale,
+			Registry: explore.Registry{Catalog: thresholdreport.Catalog(), TraitsOf: assembly.TraitsOf},
+		})
+		if err != nil {
+			return exit.BadInput(err)
+		}
+		s.spaces = append(s.spaces, space)
+	}
+	if s.Resume != "" || s.DryRun {
+		return nil
+	}
+	if s.dir, err = create(s.Out); err == nil {
+		s.lock, err = runner.LockDir(ctx, s.dir, 0, nil)
+	}
+	return err
+}
+
+func (s *session) unlock() {
+	if s.lock != nil {
+		_ = s.lock.Close() // nothing was written to it
+	}
+}
+
+func (s *session) reopen(ctx context.Context) (err error) {
+	if _, missing := os.Stat(s.dir); missing == nil { // readRecord explains a missing directory
+		if s.lock, err = runner.LockDir(ctx, s.dir, 0, nil); err != nil {
+			return err
+		}
+	}
+	if s.record, err = readRecord(s.dir); err != nil {
+		return err
+	}
+	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), thresholdreport.Catalog()); err != nil {
+		return err
+	}
+	if len(s.Scenario.Systems) != len(s.record.Searches) {
+		return exit.BadInput(fmt.Errorf("--resume: %s does not have one search for each system", RecordFile))
+	}
+	s.record.Shrink = cmp.Or(s.Shrink, s.record.Shrink)
+	if s.More > 0 {
+		s.record.Budget, s.record.Trials, s.record.First = 0, 0, false
+		for _, state := range s.record.Searches {
+			s.record.Budget = max(s.record.Budget, state.Searched()+s.More/time.Duration(len(s.record.Searches)))
+		}
+	}
+	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario, assembly.Catalog())
+	return err
+}
+
+func (r *record) started() (trials uint64) {
+	for _, s := range r.Searches {
+		trials += s.Started
+	}
+	return trials
+}
+
+func (s *session) removeIfNew() {
+	if s.Resume == "" {
+		_ = os.Remove(filepath.Join(s.dir, RecordFile)) // the command's error matters more
+		for _, space := range s.spaces {
+			_ = os.Remove(s.dirOf(space))
+		}
+		if s.Out == "" {
+			_ = os.Remove(s.dir)
+		}
+	}
+}
+
+func (s *session) dirOf(space *explore.Space) string { return filepath.Join(s.dir, space.Label) }
+
+// searchAll goes on to the next system if one does not run.
+func (s *session) searchAll(ctx context.Context) (failed error) {
+	s.show.Line("results: %s", s.dir)
+	for i := range s.spaces {
+		err := s.search(ctx, s.spaces[i], &s.record.Searches[i])
+		if err = cmp.Or(err, s.record.write(s.dir)); errors.Is(err, explore.ErrNotRunning) {
+			failed = cmp.Or(failed, exit.BadInput(fmt.Errorf("%s: %w", s.spaces[i].Label, err)))
+		} else if err != nil {
+			return errors.Join(err, s.record.write(s.dir))
+		}
+	}
+	return failed
+}
+
+// saveInterval bounds the work that is repeated after nines was killed.
+const saveInterval = 5 * time.Second
+
+func (s *session) search(ctx context.Context, space *explore.Space, state *explore.State) error {
+	trials, err := newRunner(ctx, space, s.Jobs, s.dir, s.show)
+	if err != nil {
+		return err
+	}
+	defer trials.Close()
+	s.show.Line("%s", s.describe(space))
+	var saved time.Time
+	measuring := state.TimeScale == 0 && space.MeasuresTimeScale()
+	if measuring {
+		s.show.Progress(space.Label+": measuring the failover time", "")
+	}
+	search := explore.Search{
+		Space: space, Runner: trials, Dir: s.dirOf(space), State: *state,
+		Budget: s.record.Budget, ShrinkBudget: s.shrinkBudget(space), Trials: s.record.Trials, First: s.record.First,
+		Changed: func(now *explore.State, found, shrinking *explore.Finding) {
+			if measuring {
+				s.show.Line("%s: %s", now.System, now.DescribeTimeScale())
+				measuring = false
+			}
+			if found != nil || time.Since(saved) >= saveInterval {
+				*state, saved = *now, time.Now()
+				_ = s.record.write(s.dir) // the last write reports the error
+			}
+			s.progress(now, found, shrinking)
+		},
+	}
+	err = search.Run(ctx)
+	*state = search.State
+	return err
+}
+
+// shrinkBudget is how long the findings of a system may be shrunk in total, in addition to the time of the search.
+// A user who sets --for has a time limit, such as that of a CI job, so the default is then in proportion to it.
+func (s *session) shrinkBudget(space *explore.Space) time.Duration {
+	usual, limited := 15*time.Minute, s.record.Budget/2
+	if space.Virtual {
+		usual, limited = 2*time.Minute, min(time.Minute, s.record.Budget)
+	}
+	switch {
+	case s.record.Shrink != nil:
+		return *s.record.Shrink
+	case s.More > 0:
+		return min(usual, limited)
+	}
+	return usual
+}
+
+func (s *session) progress(now *explore.State, found, shrinking *explore.Finding) {
+	left := ""
+	if d := s.record.Budget - now.Searched(); d > 0 {
+		left = ", " + humanize.Span(d.Round(time.Second)) + " left"
+	}
+	switch {
+	case found != nil && found.Class == explore.Allowed:
+		s.show.Line("%s: trial %d has an anomaly that is not a violation: %s", now.System, found.Trial, found.Title)
+	case found != nil:
+		s.show.Line("%s: trial %d has a finding: %s, with %s.", now.System, found.Trial, found.Title, humanize.Count(found.OriginalFaults, "fault"))
+	case shrinking != nil && !shrinking.Confirmed:
+		s.show.Progress(now.System+": confirming the finding", left)
+	case shrinking != nil:
+		s.show.Progress(fmt.Sprintf("%s: shrinking, %s left", now.System, humanize.Count(shrinking.Plan.FaultCount(), "fault")), "")
+	default:
+		s.show.Progress(fmt.Sprintf("%s: %s started, %s", now.System, humanize.Count(int(now.Started), "trial"), humanize.Count(len(now.Violations()), "finding")), left)
+	}
+}
+
+// writeReports writes the report of each finding's trial.
+func (s *session) writeReports() error {
+	for i, state := range s.record.Searches {
+		for _, f := range state.Findings {
+			run, err := results.Open(filepath.Join(s.dirOf(s.spaces[i]), f.Dir, explore.RunDir))
+			if err != nil {
+				return err
+			}
+			if err := writeReport(run, f); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func writeReport(run *results.Run, f *explore.Finding) error {
+	for _, dir := range run.TrialDirs() {
+		trial, err := results.ReadTrial(dir)
+		if err != nil {
+			return err
+		}
+		if facts := &trial.Facts; f.Class != explore.Safety { // the checks of the report do not show it
+			if facts.Notes == nil {
+				facts.Notes = make(map[string]string)
+			}
+			facts.Notes[results.NoteFinding] = f.Title + ": " + f.Explanation()
+			if err := results.WriteJSON(filepath.Join(dir, results.FactsFile), facts); err != nil {
+				return err
+			}
+		}
+	}
+	all, err := resultdir.SummarizeAll(context.Background(), run.TrialDirs()) // also after an interruption
+	if err == nil {
+		_, _, err = resultdir.Finish(run, all, true)
+	}
+	return err
+}
+
+// conclusion returns the error that decides the exit code.
+func (s *session) conclusion(ctx context.Context, failed error) error {
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("%w; to continue, run: nines explore --resume %s", exit.ErrInterrupted, shellword.Quote(s.dir))
+	case failed != nil:
+		return failed
+	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return len(s.Violations()) > 0 }):
+		return exit.Status(exit.Violation)
+	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return !s.Conclusive() }):
+		return exit.Status(exit.Invalid)
+	}
+	return nil
+}

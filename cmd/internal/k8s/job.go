@@ -1,0 +1,201 @@
+package k8s
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/k8s/k8sjob"
+	"nines/cmd/internal/overrides"
+	"nines/cmd/internal/run"
+	"nines/cmd/internal/watch"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
+)
+
+type jobCmd struct {
+	Command    []string          `arg:"" help:"After --, the run or watch command to execute in the pod."`
+	Namespace  string            `required:"" short:"n" placeholder:"NAME" help:"Namespace of the Job, the Secret and the pods that get faults."`
+	Image      string            `required:"" placeholder:"IMAGE" help:"Image of nines, built from its Containerfile."`
+	Name       string            `default:"nines" placeholder:"NAME" help:"Name of the Job and the other objects: nines or nines-SUFFIX. Default: nines."`
+	Secret     string            `placeholder:"NAME" help:"Secret with the credentials, in keys such as username, password, dbname or redis-password."`
+	SecretKey  map[string]string `mapsep:"none" placeholder:"VARIABLE=KEY" help:"Set an environment variable to the value of a key in the Secret. May be repeated."`
+	SecretFile map[string]string `mapsep:"none" placeholder:"VARIABLE=KEY" help:"Set an environment variable to the path of a key in the Secret, such as PGSSLROOTCERT=ca.crt. May be repeated."`
+	Overlay    string            `predictor:"file" env:"NINES_POD_OVERLAY" placeholder:"FILE" help:"Partial pod template with resources, tolerations or pull secrets, for the Job's pod and the pods that it creates."`
+}
+
+// Help returns the details for nines k8s job --help.
+func (*jobCmd) Help() string {
+	return "Prints a Job, its ServiceAccount, the Role that the command needs, and a ConfigMap with the local files that it names. Pipe them to " +
+		"kubectl apply. This command does not contact a cluster.\n\n" +
+		"The first lines of the output show how to follow the Job, fetch its results and remove it." +
+		cmdline.Examples("nines k8s job -n db --image registry.example/nines --secret pg-app -- watch postgresql --endpoints pg-rw:5432 --for 10m") +
+		cmdline.ExitCodes(nil)
+}
+
+func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
+	job := &k8sjob.Job{
+		Name: c.Name, Namespace: c.Namespace, Image: c.Image, Args: c.Command, Overlay: c.Overlay,
+		Secret: c.Secret, SecretKeys: c.SecretKey, SecretFiles: c.SecretFile,
+	}
+	if err := job.Check(); err != nil {
+		return exit.BadInput(err)
+	}
+	if name := job.Args[0]; name != "run" && name != "watch" {
+		return exit.BadInput(fmt.Errorf("a Job cannot execute %q: want run or watch after --", name))
+	}
+	var inner jobCommands
+	help := false
+	parser, err := kong.New(&inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), cmdline.WithValueTypes())
+	if err != nil {
+		return err
+	}
+	k, err := parser.Parse(cmdline.NormalizeArgs(job.Args))
+	switch {
+	case help:
+		return nil
+	case err != nil:
+		return cmdline.UsageError(err)
+	}
+	for _, typed := range k.Path {
+		if typed.Flag != nil && notInJob[typed.Flag.Name] != "" {
+			return exit.BadInput(fmt.Errorf("--%s cannot be used in a Job: %s", typed.Flag.Name, notInJob[typed.Flag.Name]))
+		}
+	}
+	if err := errors.Join(k8sjob.CheckOutput("--out", inner.Run.Out+inner.Watch.Out), k8sjob.CheckOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
+		return exit.BadInput(err)
+	}
+	ctx = redact.NewContext(ctx, new(redact.Secrets)) // do not mask the value of --secret: it is only a Secret's name
+	if job.Args[0] == "run" {
+		err = planRunJob(ctx, inner.Run, job)
+	} else {
+		err = planWatchJob(ctx, inner.Watch, job)
+	}
+	if err != nil {
+		return err
+	}
+	text, err := job.Manifests()
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	_, err = fmt.Fprint(t.Out, text)
+	return err
+}
+
+// jobCommands are the commands that a Job can execute.
+type jobCommands struct {
+	Run   run.Command   `cmd:"" help:"Run a scenario: generate load, inject faults and report."`
+	Watch watch.Command `cmd:"" help:"Measure the downtime of an existing cluster or service."`
+}
+
+// notInJob has the flags of run and watch that cannot work in a pod, with the reason.
+var notInJob = map[string]string{
+	"credentials": "put the credentials in a Secret, and name that with --secret",
+	"kubeconfig":  "the pod uses its service account; pass the flag to kubectl apply",
+	"context":     "the pod uses its service account; pass the flag to kubectl apply",
+	"resume":      "the pod starts without results",
+	"baseline":    "fetch the results, and use nines compare",
+}
+
+// discard is the terminal of a command that is only validated.
+func discard() console.Terminal {
+	return console.Terminal{In: strings.NewReader(""), Out: io.Discard, Err: io.Discard}
+}
+
+// planRunJob validates the run without contacting anything, and adds what it needs to the job.
+func planRunJob(ctx context.Context, c run.Command, job *k8sjob.Job) error {
+	if c.Namespace != "" && c.Namespace != job.Namespace {
+		return exit.BadInput(fmt.Errorf("the Job's Role is valid only in namespace %s: remove --namespace %s from the command", job.Namespace, c.Namespace))
+	}
+	if slices.Contains(append(c.More, c.Scenario), "-") {
+		return exit.BadInput(errors.New("the pod has no standard input: put the scenario in a file"))
+	}
+	c.Endpoints = job.AddEndpoints(c.Endpoints)
+	c.Credentials, c.JUnit, c.Secrets, c.ValidateOnly = "", "", redact.FromContext(ctx), true
+	if err := c.Run(ctx, discard()); err != nil {
+		return err
+	}
+	names, _, err := c.Names()
+	if err != nil {
+		return err
+	}
+	plans, err := c.Plans(names)
+	if err != nil {
+		return err
+	}
+	var trials []assembly.Trial
+	for i, p := range plans {
+		trials = append(trials, assembly.Plan(p.Scenario)...)
+		job.Files = append(job.Files, localFiles(&c, names[i])...)
+	}
+	if err := addTrialsToJob(job, trials); err != nil {
+		return exit.BadInput(err)
+	}
+	return nil
+}
+
+// localFiles returns the files that a valid run of a scenario reads.
+func localFiles(c *run.Command, name string) (files []string) {
+	if file, data, _ := scenario.Open(name); file == name {
+		files = append(k8sjob.Referenced("", data, filepath.Dir(file), "."), file)
+	}
+	files = append(files, k8sjob.Referenced("systems", []byte(overrides.YAMLList(c.Systems)), ".")...)
+	for _, text := range c.Set {
+		set, _ := scenario.ParseSet(text)
+		files = append(files, k8sjob.Referenced(set.Path, []byte(set.Value), ".")...)
+	}
+	return files
+}
+
+// planWatchJob validates the watch without contacting anything, and adds its files to the job.
+func planWatchJob(ctx context.Context, c watch.Command, job *k8sjob.Job) error {
+	inSecret := func(value string) bool { return strings.HasPrefix(value, "@"+k8sjob.SecretDir+"/") }
+	if c.Header = slices.DeleteFunc(c.Header, inSecret); inSecret(c.Data) {
+		c.Data = "unknown"
+	}
+	for _, value := range append(c.Header, c.Data) {
+		if file, ok := strings.CutPrefix(value, "@"); ok {
+			job.Files = append(job.Files, file)
+		}
+	}
+	job.Files = append(job.Files, k8sjob.Referenced("systems", []byte(overrides.YAMLList([]string{c.System})), ".")...)
+	c.Endpoints = job.AddEndpoints(c.Endpoints)
+	c.Credentials, c.JUnit, c.ValidateOnly = "", "", true
+	return c.Run(ctx, discard())
+}
+
+// startCmd is the main container of a Job.
+type startCmd struct {
+	Command []string `arg:"" help:"The command to execute."`
+	Claim   string   `placeholder:"JOB" help:"Execute the command only if no pod of this Job has done so."`
+}
+
+// An Executor runs a command line of nines, and returns its exit code.
+type Executor func(ctx context.Context, args []string, t console.Terminal) int
+
+func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor) error {
+	if err := k8sjob.Prepare(ctx, c.Claim); err != nil {
+		return exit.BadInput(err)
+	}
+	t.Err = t.Out // a container's log keeps the order of lines only within one stream
+	return exit.Status(execute(ctx, c.Command, t))
+}
+
+// archiveCmd is the sidecar of a Job.
+type archiveCmd struct{}
+
+func (*archiveCmd) Run(ctx context.Context, t console.Terminal) error {
+	<-ctx.Done()
+	return k8sjob.WriteArchive(t.Out, os.DirFS(k8sjob.ResultsDir), k8sjob.MaxArchiveSize)
+}

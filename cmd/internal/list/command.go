@@ -1,0 +1,40 @@
+// Package list implements nines list, which describes what a scenario can use.
+package list
+
+import (
+	"errors"
+	"io"
+
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/list/listing"
+	"nines/cmd/internal/reference"
+)
+
+// Command is nines list, with its flags.
+type Command struct {
+	What     string `arg:"" optional:"" predictor:"listed" help:"systems, workloads, arrivals, policies, faults, scenarios, metrics, rates or claims."`
+	Name     string `arg:"" optional:"" predictor:"item" help:"Show the details of this item."`
+	Markdown bool   `help:"With faults: print the whole fault reference as Markdown."`
+}
+
+// Help returns the details for nines list --help.
+func (*Command) Help() string {
+	return "Prints one line per item. Add a name for its details, such as a system's settings or a scenario's YAML. " +
+		"rates and claims print YAML files that you can edit and pass to nines project and nines claims." +
+		cmdline.Examples("nines list systems", "nines list systems etcd", "nines list faults partition", "nines list rates > rates.yaml") +
+		cmdline.ExitCodes(nil)
+}
+
+// Run implements the command.
+func (c *Command) Run(t console.Terminal) error {
+	if !c.Markdown {
+		return listing.Print(t.Out, c.What, c.Name)
+	}
+	if c.What != "faults" || c.Name != "" {
+		return exit.BadInput(errors.New("--markdown is only for nines list faults, without a name"))
+	}
+	_, err := io.WriteString(t.Out, reference.FaultsPage())
+	return err
+}

@@ -1,0 +1,352 @@
+// Package project implements nines project, which estimates the downtime per year.
+package project
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/episodes"
+	"nines/analysis/project"
+	"nines/analysis/project/rates"
+	"nines/analysis/report"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/base/quorum"
+	"nines/internal/base/text"
+	"nines/internal/measurement/faulteffect"
+	"nines/results"
+)
+
+// Request holds the arguments of nines project, whose help describes them.
+type Request struct {
+	Results                       []string
+	Rates                         string
+	SLO                           string
+	Outage                        string
+	Nodes                         int
+	Quorum                        string
+	Years                         int
+	Seed                          uint64
+	Out                           string
+	Markdown, JSON, Tables, Quiet bool
+}
+
+// Run estimates the yearly downtime of each system and prints it.
+func (c *Request) Run(ctx context.Context, t console.Terminal) error {
+	slo, err := parseSLO(c.SLO)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	if c.Nodes < 0 || c.Nodes > maxNodes {
+		return exit.BadInput(fmt.Errorf("--nodes: %d: want a cluster size from 1 to %d", c.Nodes, maxNodes))
+	}
+	var stated quorum.Rule
+	if err := stated.UnmarshalText([]byte(c.Quorum)); err != nil {
+		return exit.BadInput(fmt.Errorf("--quorum: %w", err))
+	}
+	table, err := c.table()
+	if err != nil {
+		return err
+	}
+	systems, err := c.systems(ctx, t.Err)
+	if err != nil {
+		return err
+	}
+	warnings := append(c.unusedFlags(), swappedRoles(table)...)
+	var all []*project.Projection
+	var unfit []error
+	for _, s := range systems {
+		if stated.Declared() {
+			s.Rule = &stated
+		}
+		p, err := project.Project(s, table, project.Options{SLO: slo, Years: c.Years, Seed: c.Seed})
+		if err != nil {
+			unfit = append(unfit, err)
+			continue
+		}
+		p.Warnings = slices.Concat(warnings, p.Warnings)
+		all = append(all, p)
+	}
+	if len(all) == 0 {
+		return exit.BadInput(errors.Join(unfit...))
+	}
+	if !c.Quiet {
+		warnUnrated(t.Err, all)
+	}
+	for _, err := range unfit { // the other systems are still projected
+		fmt.Fprintf(t.Err, "nines: %v\n", err)
+	}
+	if err := c.present(t, all); err != nil {
+		return err
+	}
+	if len(unfit) > 0 {
+		return exit.Status(exit.Invalid)
+	}
+	return nil
+}
+
+// maxNodes keeps the binomial coefficients of overlapping crashes within the range of a float64.
+const maxNodes = 1000
+
+// parseSLO converts 99.95, 99.95% or 0.9995 to a fraction.
+func parseSLO(text string) (float64, error) {
+	number, percentSign := strings.CutSuffix(text, "%")
+	percent, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	if !percentSign && percent < 1 { // a fraction, since no target is below 1%
+		percent = math.Round(percent*1e12) / 1e10
+	}
+	if err != nil || !(percent > 1 && percent < 100) {
+		return 0, fmt.Errorf("--slo: %s: want a percentage of the year above 1 and below 100, such as 99.99, or a fraction, such as 0.9999", text)
+	}
+	return percent / 100, nil
+}
+
+// warnUnrated lists the faults that have no rate and are therefore ignored, which may be due to a typo.
+func warnUnrated(w io.Writer, all []*project.Projection) {
+	for _, p := range all {
+		var names []string
+		for _, u := range p.Unrated {
+			names = append(names, u.Fault)
+		}
+		if len(names) > 0 {
+			fmt.Fprintf(w, "%s: these faults are ignored, because no class in the rates matches them: %s (see: nines list rates)\n", p.System, strings.Join(names, ", "))
+		}
+	}
+}
+
+// table returns the user's fault rates, or the built-in ones.
+func (c *Request) table() (project.Table, error) {
+	if c.Rates == "" {
+		return rates.Builtin()
+	}
+	data, err := text.ReadFile(c.Rates, text.MostYAML)
+	if err != nil {
+		return project.Table{}, exit.BadInput(fmt.Errorf("read rates: %w", err))
+	}
+	table, err := rates.Parse(c.Rates, data)
+	if err != nil {
+		return table, exit.Messages(strings.Split(err.Error(), "\n"))
+	}
+	return rates.WithRepairs(table)
+}
+
+// systems reads the measured outages of each system, and writes remarks about the files to notes.
+func (c *Request) systems(ctx context.Context, notes io.Writer) ([]project.System, error) {
+	if err := refuseDuplicates(c.Results); err != nil {
+		return nil, exit.BadInput(err)
+	}
+	var runs []project.Run
+	var others []project.System
+	for _, name := range c.Results {
+		if ctx.Err() != nil {
+			return nil, exit.ErrInterrupted
+		}
+		if info, err := os.Stat(name); name == text.Stdin || err == nil && !info.IsDir() {
+			s, err := c.outages(name, notes)
+			if err != nil {
+				return nil, exit.BadInput(err)
+			}
+			others = append(others, s)
+			continue
+		}
+		run, err := results.Open(name)
+		if err != nil {
+			return nil, exit.BadInput(err)
+		}
+		if len(run.TrialDirs()) == 0 {
+			published, err := c.published(name, run)
+			if err != nil {
+				return nil, exit.BadInput(err)
+			}
+			fmt.Fprintf(notes, "%s has no trial directories, so outages of only reads or only writes are not counted\n", name)
+			others = append(others, published...)
+			continue
+		}
+		r, err := readRun(name, run)
+		if err != nil {
+			return nil, exit.BadInput(err)
+		}
+		runs = append(runs, r)
+	}
+	if err := project.Mergeable(runs); err != nil {
+		return nil, exit.BadInput(err)
+	}
+	return append(project.Collect(runs, project.Outage(c.Outage)), others...), nil
+}
+
+// refuseDuplicates rejects a file or directory that is given twice, even under different names.
+func refuseDuplicates(names []string) error {
+	var seen []os.FileInfo
+	for i, name := range names {
+		stat := func() (os.FileInfo, error) { return os.Stat(name) }
+		if name == text.Stdin {
+			stat = os.Stdin.Stat
+		}
+		info, err := stat()
+		if err != nil {
+			return fmt.Errorf("read outages: %w", err)
+		}
+		for j, other := range seen {
+			if os.SameFile(info, other) {
+				return fmt.Errorf("%s and %s are the same: give it once", names[j], names[i])
+			}
+		}
+		seen = append(seen, info)
+	}
+	return nil
+}
+
+// published reads episodes.json of a run that has no trial directories, such as a reference result.
+func (c *Request) published(dir string, run *results.Run) ([]project.System, error) {
+	set, err := episodes.Read(run.Path(results.EpisodesFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s has no complete trial and no %s: there is nothing to project", dir, results.EpisodesFile)
+	}
+	if err != nil {
+		return nil, err
+	}
+	out := project.Published(dir, set, project.Outage(c.Outage))
+	if len(c.Results) > 1 { // published runs are not merged, so prefix each name with its directory
+		for i := range out {
+			out[i].Name = filepath.Base(dir) + ": " + out[i].Name
+		}
+	}
+	return out, nil
+}
+
+// outages reads a CSV file of outages as one system.
+func (c *Request) outages(name string, notes io.Writer) (project.System, error) {
+	s := project.System{Name: strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), Nodes: c.Nodes, Quorum: c.Nodes > 0}
+	s.Rule = new(quorum.Rule) // the file declares none
+	if c.Quorum != "" && c.Nodes == 0 {
+		return s, fmt.Errorf("--quorum needs the cluster size of %s: pass --nodes", name)
+	}
+	f, err := text.Open(name)
+	if err != nil {
+		return s, fmt.Errorf("read outages: %w", err)
+	}
+	defer f.Close()
+	episodes, noted, err := project.ReadCSVNoted(name, f)
+	for _, note := range noted {
+		if !c.Quiet {
+			fmt.Fprintln(notes, note)
+		}
+	}
+	s.Episodes = episodes
+	return s, err
+}
+
+// readRun reads the stored summaries of a run.
+func readRun(dir string, run *results.Run) (project.Run, error) {
+	m := run.Manifest()
+	out := project.Run{Dir: dir, Settings: conditionsOf(&m)}
+	for _, trial := range run.TrialDirs() {
+		var s analysis.Summary
+		err := results.ReadTrialSummary(trial, &s)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return out, fmt.Errorf("%s has no %s: want a run that was analysed", trial, results.TrialSummaryFile)
+		case err != nil:
+			return out, err
+		}
+		if err := addEffects(trial, &s); err != nil {
+			return out, err
+		}
+		out.Summaries = append(out.Summaries, s)
+	}
+	return out, nil
+}
+
+// addEffects completes the summary of an earlier release from the trial's record of faults, if that was kept.
+func addEffects(trial string, s *analysis.Summary) error {
+	if slices.ContainsFunc(s.Episodes, func(e analysis.Episode) bool { return e.Effect != nil }) {
+		return nil
+	}
+	faults, err := results.ReadFaults(filepath.Join(trial, results.FaultsFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for i := range min(len(faults), len(s.Episodes)) {
+		if e := &s.Episodes[i]; e.Step == faults[i].Step && e.Fault == faults[i].Fault {
+			e.Effect = faulteffect.Of(&s.Facts, &faults[i])
+		}
+	}
+	return nil
+}
+
+// measuredWith are the scenario fields that affect the length of outages. Runs must agree on them to be
+// merged.
+var measuredWith = []string{"timing", "links", "disk", "batch", "load.rate", "load.forward", "workload", "probes"}
+
+// conditionsOf returns the measuredWith fields for each system label.
+func conditionsOf(m *results.Manifest) map[string]map[string]string {
+	out := map[string]map[string]string{}
+	for label, fields := range resultdir.EffectiveSettings(m) {
+		out[label] = map[string]string{}
+		for _, v := range fields {
+			if slices.ContainsFunc(measuredWith, func(name string) bool { return v.Name == name || strings.HasPrefix(v.Name, name+".") }) {
+				out[label][v.Name] = v.Value
+			}
+		}
+	}
+	return out
+}
+
+// present prints the projections and writes their page.
+func (c *Request) present(t console.Terminal, all []*project.Projection) error {
+	page, err := c.page(all)
+	if err != nil {
+		return err
+	}
+	switch {
+	case c.JSON:
+		project.Rank(all)
+		return console.WriteJSON(t.Out, all)
+	case c.Quiet:
+		return nil
+	case c.Markdown:
+		return report.ProjectionMarkdown(t.Out, all)
+	}
+	if c.Tables {
+		if err := report.ProjectionTerminal(t.Out, all, console.Width(t.Out)); err != nil {
+			return err
+		}
+		fmt.Fprintln(t.Out)
+	}
+	rest := report.Place{Name: "Tables", Path: "nines project --tables"}
+	if page != "" {
+		rest = report.Place{Name: "Report", Path: page}
+	}
+	return report.ProjectionEnding(console.Styled(t.Out), all, console.ReportView(t.Out, rest))
+}
+
+// page writes projection.html and returns its path. With only CSV files and no --out it writes nothing.
+func (c *Request) page(all []*project.Projection) (string, error) {
+	dir := c.Out
+	if dir == "" {
+		for _, name := range c.Results {
+			if isDir(name) {
+				dir = name
+				break
+			}
+		}
+	}
+	if dir == "" {
+		return "", nil
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", fmt.Errorf("create the directory for the page: %w", err)
+	}
+	return report.WriteProjection(dir, all)
+}

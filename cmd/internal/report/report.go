@@ -1,0 +1,83 @@
+package report
+
+import (
+	"context"
+	"fmt"
+
+	"nines/analysis/episodes"
+	"nines/analysis/report"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/runner"
+	"nines/cmd/internal/scorecard"
+	"nines/results"
+)
+
+// A request names the results to report again.
+type request struct {
+	Dir     string // the results directory of a run or a series
+	Against string // another run to compare with, or ""
+	Output  console.Mode
+}
+
+// rebuild rebuilds the report of a results directory from its files alone.
+func rebuild(ctx context.Context, t console.Terminal, c request) error {
+	if scorecard.IsDir(c.Dir) {
+		if c.Against != "" {
+			return exit.BadInput(fmt.Errorf("--against compares one run with another, and %s is a scorecard: name one of its steps", c.Dir))
+		}
+		return scorecard.Report(ctx, t, c.Output, c.Dir)
+	}
+	if several, err := runner.OpenSeries(c.Dir, nil); err != nil {
+		return err
+	} else if several != nil {
+		return c.together(ctx, t, several)
+	}
+	run, err := results.Open(c.Dir)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	dirs := run.TrialDirs()
+	if len(dirs) == 0 {
+		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", c.Dir))
+	}
+	var other report.Other
+	if c.Against != "" {
+		if other, err = resultdir.ReadEpisodes(c.Against); err != nil {
+			return exit.BadInput(err)
+		}
+	}
+	all, err := resultdir.SummarizeAll(ctx, dirs)
+	if err != nil {
+		return err
+	}
+	years, err := resultdir.WriteReport(run, all, other)
+	if err != nil {
+		return err
+	}
+	if err := resultdir.Print(t.Out, c.Output, run, all, years); err != nil {
+		return err
+	}
+	if c.Against != "" && !c.Output.Quiet {
+		if err := report.Agreement(t.Out, episodes.Merge(episodes.Of(all), other.Set), console.Width(t.Out)); err != nil {
+			return err
+		}
+	}
+	return exit.OfRun(run, all)
+}
+
+// together rebuilds the reports of a series of runs.
+func (c *request) together(ctx context.Context, t console.Terminal, s *runner.Series) error {
+	if c.Against != "" {
+		return exit.BadInput(fmt.Errorf("--against compares one run with another, and %s has several: name one of its subdirectories", c.Dir))
+	}
+	if err := s.ReportAgain(ctx); err != nil {
+		return err
+	}
+	var code error
+	for _, p := range s.Parts {
+		code = exit.Worse(code, exit.OfTrials(p.Summaries))
+	}
+	return s.Conclude(c.Output, t, nil, code)
+}

@@ -1,0 +1,105 @@
+package run
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+
+	"nines/adapters"
+	"nines/adapters/host/endpoints"
+	"nines/bench/scenario"
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/credentials"
+	"nines/cmd/internal/overrides"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// endpointFlags select an existing cluster as the system under test.
+type endpointFlags struct {
+	Endpoints   string `type:"endpoints" placeholder:"URLS" group:"Existing cluster:" help:"Comma-separated addresses or a connection string of an existing cluster to measure. Faults are limited to your own commands, run(\"…\"), and pod faults with --selector. The cluster gets probes, and no other load unless you request it. May be repeated."`
+	ReadOnly    bool   `group:"Existing cluster:" help:"With --endpoints: send only read probes, and create nothing in the cluster."`
+	Credentials string `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Existing cluster:" help:"File of NAME=VALUE lines for --endpoints or --selector, read like environment variables, such as ETCDCTL_USER=USER:PASSWORD."`
+}
+
+// check validates both flags, and passes the path of the credentials file to trial processes through the
+// environment.
+func (c *endpointFlags) check(systems []string) error {
+	if _, err := credentials.Lookup(c.Credentials); err != nil {
+		return err
+	}
+	if err := os.Setenv(credentials.FileVar, c.Credentials); err != nil {
+		return fmt.Errorf("--credentials: %w", err)
+	}
+	if c.Endpoints == "" && c.ReadOnly {
+		return errors.New("--read-only is for an existing cluster: add --endpoints, or set read-only: true for the system in the scenario")
+	}
+	if c.Endpoints == "" {
+		return nil
+	}
+	if len(systems) > 1 {
+		return errors.New("--endpoints describes one cluster: name only one system in --systems")
+	}
+	_, err := endpoints.Parse(c.Endpoints)
+	return err
+}
+
+// changes returns the scenario overrides for --endpoints.
+func (c *endpointFlags) changes(name string, loaded bool) []overrides.Change {
+	if c.Endpoints == "" {
+		return nil
+	}
+	const flag = "--endpoints"
+	nodes := "1"
+	if site, err := endpoints.Parse(c.Endpoints); err == nil { // endpointFlags.check reports a parse error
+		nodes = strconv.Itoa(len(site.Places()))
+	}
+	all := append([]overrides.Change{
+		{Flag: flag, Set: scenario.Set{Path: "systems[0].endpoints", Value: c.Endpoints}},
+		{Flag: flag, Set: scenario.Set{Path: "host", Value: results.Endpoints}, Implied: true},
+		{Flag: flag, Set: scenario.Set{Path: "nodes", Value: nodes}, Implied: true},
+	}, withoutLoad(flag, name, loaded)...)
+	if c.ReadOnly { // recorded as --set, because an override needs a value and --read-only takes none
+		const path = "systems[0]." + adapters.ReadOnly
+		all = append(all, overrides.Change{Flag: "--set", Set: scenario.Set{Path: path, Value: "true"}, Typed: path + "=true"})
+	}
+	return all
+}
+
+// withoutLoad turns off the load of a built-in scenario unless the user requested load, because an
+// existing cluster may be serving real traffic.
+func withoutLoad(flag, name string, loaded bool) []overrides.Change {
+	if !loaded && overrides.IsBuiltin(name) {
+		return []overrides.Change{{Flag: flag, Set: scenario.Set{Path: "load.rate", Value: "0"}, Implied: true}}
+	}
+	return nil
+}
+
+// setsLoad reports whether a --set argument changes the load.
+func setsLoad(set string) bool { return strings.HasPrefix(set, "load") }
+
+// PodFlags are the flags of a run whose nodes are pods.
+type PodFlags struct {
+	cmdline.KubeFlags
+	Selector     string `placeholder:"LABEL" group:"Existing cluster:" help:"Label selector for the existing pods that get the scenario's faults, such as app=db. Requests go to --endpoints or, for etcd, to the pods themselves. They get no load unless you request it."`
+	LeaderLabel  string `placeholder:"LABEL" group:"Existing cluster:" help:"With --selector and --endpoints: the label that only the leader's pod has, such as role=master. It is read before each fault."`
+	IgnoreBudget string `placeholder:"NAME" group:"Existing cluster:" help:"With --selector: a PodDisruptionBudget that delete-pod and force-delete-pod may violate. By default they respect all budgets."`
+}
+
+// changes returns the scenario overrides for the flags that select pods. With endpoints, which a leader label
+// requires, the pods are only the targets of faults.
+func (c *PodFlags) changes(name string, loaded, endpoints bool) (all []overrides.Change) {
+	for _, f := range [][2]string{{"selector", c.Selector}, {"leader-label", c.LeaderLabel}, {"ignore-budget", c.IgnoreBudget}} {
+		if f[1] != "" {
+			all = append(all, overrides.Change{Flag: "--" + f[0], Set: scenario.Set{Path: "systems[0]." + f[0], Value: f[1]}})
+		}
+	}
+	if c.Selector == "" || endpoints || c.LeaderLabel != "" {
+		return all
+	}
+	const flag = "--selector"
+	all = append(all, overrides.Change{Flag: flag, Set: scenario.Set{Path: "host", Value: assembly.Kubernetes}, Implied: true})
+	return append(all, withoutLoad(flag, name, loaded)...)
+}

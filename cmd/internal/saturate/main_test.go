@@ -1,0 +1,16 @@
+package saturate
+
+import (
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"nines/cmd/internal/trialproc/trialtest"
+	"nines/internal/test/testenv"
+)
+
+func TestMain(m *testing.M) {
+	trialtest.Serve()
+	testenv.OmitPNG()
+	goleak.VerifyTestMain(m)
+}

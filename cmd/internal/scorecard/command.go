@@ -1,0 +1,132 @@
+// Package scorecard implements nines scorecard, which plans and runs the steps that compare systems.
+package scorecard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/overrides"
+	"nines/cmd/internal/runner"
+	"nines/cmd/internal/saturate"
+	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
+)
+
+// Command is nines scorecard, with its flags.
+type Command struct {
+	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the built-in consensus and commit protocols."`
+	Quick     bool     `group:"Scenario:" help:"Run only the faults, with fewer injections. Measure no speed."`
+	MaxRate   *float64 `placeholder:"OPS" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
+	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or for in-process systems 80s, and less if there are over six."`
+	Seed      *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
+	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override a scenario field in the steps that it applies to, such as nodes=5. May be repeated."`
+	DryRun    bool     `group:"Safety:" help:"Print the steps, the faults and everything that would be started. Change nothing."`
+	Out       string   `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/scorecard-TIME."`
+	Quiet     bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
+	JSON      bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
+
+	Secrets *redact.Secrets `kong:"-"`
+	omitted []string        // messages about what the plans leave out
+}
+
+// Help returns the details for nines scorecard --help.
+func (*Command) Help() string {
+	return "The scorecard has a table of faults by systems, with the time without a good write. It adds each system's expected " +
+		"downtime per year, verdict, maximum throughput, latency, and messages and fsyncs per write. The built-in protocols take up to 15 " +
+		"minutes on an idle machine, or about a minute with --quick, which needs no idle machine. The faults of a real server run in real time, which takes much longer.\n\n" +
+		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
+		"per operation. Systems that cannot be told apart tie.\n\n" +
+		"The steps are ordinary results of nines run and nines saturate, in a directory for each system. Ctrl-C reports the " +
+		"completed steps, and nines report rebuilds the scorecard from them. See docs/guides/scorecard.md." +
+		cmdline.Examples(
+			"nines scorecard --quick",
+			"nines scorecard",
+			"nines scorecard --systems etcdraft,paxos,etcd",
+			"nines scorecard --set nodes=5 --dry-run",
+		) +
+		cmdline.ExitCodes(cmdline.Codes{
+			exit.OK:          "The scorecard is complete. 3PC's violation in a partition is expected, and does not count.",
+			exit.Violation:   "Any other consistency violation.",
+			exit.Invalid:     "A value is missing or invalid, or a verdict is inconclusive.",
+			exit.Interrupted: cmdline.Interrupted,
+		})
+}
+
+// Run implements the command.
+func (c *Command) Run(ctx context.Context, t console.Terminal) error {
+	plans, err := exit.InterruptibleValue(ctx, c.Plans)
+	if err != nil {
+		return err
+	}
+	unchanged := c.Systems == nil && c.Set == nil // the user then has nothing to correct
+	show := console.NewDisplay(t.Err, c.Quiet || unchanged)
+	for _, line := range c.omitted {
+		show.Line("%s", line)
+	}
+	show.Close()
+	o := runner.Options{Out: c.Out, DryRun: c.DryRun, Output: console.Mode{Quiet: c.Quiet, JSON: c.JSON}}
+	changes := overrides.ChangesOf(c.Systems, []overrides.Option{{Name: "--seed", Path: "seed", Value: c.Seed}})
+	command := overrides.CommandLine(c.Secrets, []string{"nines", "scorecard"}, changes, c.Set)
+	if c.Quick {
+		command = append(command, "--quick")
+	}
+	return runPlans(ctx, t, o, plans, append(command, saturate.LimitFlags(c.TimeLimit, c.MaxRate)...))
+}
+
+// Plans reads the scenarios of all steps, so that a mistake shows before the first trial.
+func (c *Command) Plans() ([]systemPlan, error) {
+	if c.Quick && (c.MaxRate != nil || c.TimeLimit != nil) {
+		return nil, exit.BadInput(errors.New("--quick measures no throughput, so --max-rate and --time-limit have no effect: remove them or --quick"))
+	}
+	if c.Systems != nil {
+		return c.plansOf(c.Systems, c.Set)
+	}
+	anySize := []string{"etcdraft", "hashiraft", "raft", "paxos", "omnipaxos", "paxos-classic", "2pc", "3pc", "paxoscommit"}
+	all := append(anySize, "2pc-raft", "2pc-raft")
+	last := fmt.Sprintf("systems[%d]", len(all)-1)
+	plans, err := c.plansOf(all, append([]string{last + ".parallel=true", last + ".label=2pc-raft-par"}, c.Set...))
+	if err == nil {
+		return plans, nil
+	}
+	// Replicated shards do not fit every cluster, such as one of five nodes.
+	c.omitted = nil
+	c.omit("2pc-raft", err)
+	return c.plansOf(anySize, c.Set)
+}
+
+// omit notes that a part of the scorecard cannot run.
+func (c *Command) omit(what string, why error) {
+	first, _, _ := strings.Cut(why.Error(), "\n")
+	c.omitted = append(c.omitted, fmt.Sprintf("Skipping %s: %s", what, first))
+}
+
+func (c *Command) plansOf(systems, sets []string) (plans []systemPlan, err error) {
+	// Reading all systems as one scenario finds unknown names, duplicate labels and indexes out of range.
+	cluster := slices.DeleteFunc(slices.Clone(sets), func(set string) bool { return !setsField(set, "systems", "nodes", "host", "hosts") })
+	all, err := overrides.ReadScenario(c.Secrets, "saturate", nil, []overrides.Change{overrides.ChangeSystems(systems)}, cluster)
+	if err != nil {
+		return nil, err
+	}
+	if assembly.HostOf(all.Host, "").Shared || assembly.KubernetesUseOf(assembly.List(all)...) != assembly.NoKubernetes {
+		return nil, exit.BadInput(errors.New("a scorecard overloads and crashes its systems, so it uses neither existing clusters nor Kubernetes: use nines run"))
+	}
+	for _, set := range sets {
+		if path, _, _ := strings.Cut(set, "="); path == "systems" || setsField(set, "matrix", "thresholds") {
+			return nil, exit.BadInput(fmt.Errorf("--set %s: a scorecard has one row for each of --systems, and no matrix or thresholds: remove it", path))
+		}
+	}
+	for i, name := range systems {
+		p, err := c.plan(name, all.Systems[i], ownSets(sets, i), len(systems))
+		if err != nil {
+			return nil, err
+		}
+		plans = append(plans, p)
+	}
+	return plans, nil
+}

@@ -1,0 +1,183 @@
+package scorecard
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/project"
+	"nines/analysis/project/rates"
+	"nines/analysis/report"
+	"nines/analysis/saturation"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/base/text"
+	"nines/internal/comparison/scorecard"
+	"nines/results"
+)
+
+// errNoStep means that a scorecard has nothing to report.
+var errNoStep = errors.New("no complete trial: there is nothing to report")
+
+// createDir creates the directory of a scorecard with its list of systems and its fault rates. An
+// empty dir selects a new directory below results.
+func createDir(dir string, c *scorecard.Card) (string, error) {
+	if dir == "" {
+		dir = resultdir.UnusedName(filepath.Join("results", "scorecard-"+time.Now().Format("20060102-150405")))
+	}
+	if names, _ := os.ReadDir(dir); len(names) > 0 {
+		return "", exit.BadInput(fmt.Errorf("create results directory: %s is not empty (it contains %s): choose a new directory", dir, names[0].Name()))
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", exit.BadInput(fmt.Errorf("create results directory: %w", err))
+	}
+	c.Schema = results.Schema
+	c.Started = time.Now()
+	c.Versions = results.BuildVersions()
+	c.Machine = results.ThisMachine(dir)
+	if err := os.WriteFile(filepath.Join(dir, scorecard.RatesFile), nodeFailureRates(), 0o644); err != nil {
+		return "", fmt.Errorf("write the fault rates: %w", err)
+	}
+	return dir, results.WriteJSON(filepath.Join(dir, scorecard.File), c)
+}
+
+// nodeFailureRates returns the comments of the built-in rates, and the two causes that a scorecard injects.
+// The worst case of the others would be the same for all systems, and would hide their differences.
+func nodeFailureRates() []byte {
+	const separator = "\n\n"
+	paragraphs := bytes.SplitAfter(rates.BuiltinText(), []byte(separator))
+	return bytes.Join(slices.DeleteFunc(paragraphs, func(p []byte) bool {
+		return !bytes.HasPrefix(p, []byte("#")) && !bytes.Contains(p, []byte("node_down: true"))
+	}), nil)
+}
+
+// IsDir reports whether dir is the directory of a scorecard.
+func IsDir(dir string) bool { return resultdir.IsFile(filepath.Join(dir, scorecard.File)) }
+
+// Report builds the scorecard in dir from the files of its steps, prints it, and returns its exit status.
+func Report(ctx context.Context, t console.Terminal, o console.Mode, dir string) error {
+	c, err := readScorecard(ctx, dir)
+	if err != nil {
+		return err
+	}
+	var years []*project.Projection
+	for _, r := range c.Rows {
+		if r.Steps.Year != nil {
+			years = append(years, r.Steps.Year)
+		}
+	}
+	if years != nil {
+		if _, err := report.WriteProjection(dir, years); err != nil {
+			return err
+		}
+	}
+	w := t.Out
+	if o.Quiet || o.JSON {
+		w = io.Discard
+	}
+	v := console.ReportView(w, report.Place{Name: "Report", Path: filepath.Join(dir, scorecard.PageFile)})
+	if err := report.Scorecard(console.Styled(w), dir, c, v); err != nil {
+		return err
+	}
+	if o.JSON {
+		err := console.WriteJSON(t.Out, struct {
+			Dir string `json:"dir"`
+			*scorecard.Card
+		}{dir, c})
+		if err != nil {
+			return err
+		}
+	}
+	return exitStatus(c)
+}
+
+func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
+	var c scorecard.Card
+	if err := results.ReadJSON(filepath.Join(dir, scorecard.File), "nines scorecard", &c); err != nil {
+		return nil, exit.BadInput(err)
+	}
+	trials := 0
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		if !filepath.IsLocal(r.System) {
+			return nil, exit.BadInput(fmt.Errorf("%s: the system %q is not a subdirectory", filepath.Join(dir, scorecard.File), r.System))
+		}
+		if err := readSteps(ctx, filepath.Join(dir, r.System), &r.Steps); err != nil {
+			return nil, err
+		}
+		trials += len(r.Steps.Faults.Trials) + len(r.Steps.Search.Trials)
+	}
+	if trials == 0 {
+		return nil, exit.BadInput(fmt.Errorf("%s has %w", dir, errNoStep))
+	}
+	return &c, projectScorecard(dir, &c)
+}
+
+func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
+	for name, step := range s.ByName() {
+		if _, err := os.Stat(filepath.Join(dir, name, results.ManifestFile)); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		run, err := results.Open(filepath.Join(dir, name))
+		if err != nil {
+			return exit.BadInput(err)
+		}
+		m := run.Manifest()
+		if m.Ended == nil || len(run.TrialDirs()) == 0 { // a part of the faults would give a verdict on too little
+			continue
+		}
+		if step.Trials, err = resultdir.SummarizeAll(ctx, run.TrialDirs()); err != nil {
+			return err
+		}
+		step.Settings = map[string]string{}
+		for _, field := range resultdir.EffectiveSettings(&m)[step.Trials[0].Facts.System] {
+			step.Settings[field.Name] = field.Value
+		}
+		if m.Search != nil {
+			for _, found := range saturation.Of(step.Trials, *m.Search).Systems {
+				s.Found = found
+			}
+		}
+	}
+	return nil
+}
+
+// projectScorecard projects each system as nines project does with the scorecard's rates.
+func projectScorecard(dir string, c *scorecard.Card) error {
+	path := filepath.Join(dir, scorecard.RatesFile)
+	data, err := text.ReadFile(path, text.MostYAML)
+	if err != nil {
+		return exit.BadInput(fmt.Errorf("read rates: %w", err))
+	}
+	table, err := rates.Parse(scorecard.RatesFile, data)
+	if err == nil {
+		table, err = rates.WithRepairs(table)
+	}
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		r.Steps.Year = projectStep(filepath.Join(r.System, scorecard.FaultStep), r.Steps.Faults.Trials, table)
+	}
+	return nil
+}
+
+// projectStep returns nil if the trials have no usable injection.
+func projectStep(dir string, trials []analysis.Summary, table project.Table) *project.Projection {
+	for _, s := range project.Collect([]project.Run{{Dir: dir, Summaries: trials}}, project.SLOOutage) {
+		if p, err := project.Project(s, table, project.Options{SLO: 0.9999, Years: 10_000, Seed: 1}); err == nil {
+			return p
+		}
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package scorecard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/runner"
+	"nines/internal/comparison/scorecard"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// A systemPlan is the steps that measure one system of a scorecard.
+type systemPlan struct {
+	System string
+	scorecard.Class
+
+	Runs  []plannedStep // the steps that need no knee, beginning with the faults
+	Speed *speedPlan    // nil in a quick scorecard
+}
+
+// A plannedStep is a run in the directory Name below that of its system.
+type plannedStep struct {
+	Name string
+	Plan runner.Plan
+	Jobs runner.Jobs
+}
+
+// speedPlan is the search for a system's maximum throughput, and the run at half of that.
+type speedPlan struct {
+	Search   runner.Plan
+	Params   results.Search
+	HalfLoad func(knee float64) (runner.Plan, error)
+}
+
+func (p *systemPlan) row() scorecard.Row {
+	r := scorecard.Row{System: p.System, Commit: p.Commit}
+	for _, step := range p.Runs {
+		r.Planned = append(r.Planned, step.Name)
+	}
+	if p.Speed != nil {
+		r.Planned = append(r.Planned, scorecard.SearchStep, scorecard.LoadStep)
+	}
+	return r
+}
+
+// runPlans measures the systems, and reports them side by side. If a step fails, the other systems are still measured.
+func runPlans(ctx context.Context, t console.Terminal, o runner.Options, plans []systemPlan, command []string) error {
+	if err := reviewScorecard(ctx, t, o, plans); err != nil {
+		return err
+	}
+	card := scorecard.Card{Command: command}
+	for _, p := range plans {
+		card.Rows = append(card.Rows, p.row())
+	}
+	dir, err := createDir(o.Out, &card)
+	if err != nil {
+		return err
+	}
+	r := scoreRun{dir: dir, terminal: t, output: console.Mode{Quiet: o.Output.Quiet}}
+	r.terminal.Out = io.Discard
+	r.measure(ctx, plans)
+	failed := r.failed
+	if ctx.Err() != nil {
+		failed = fmt.Errorf("%w (what was recorded is kept in %s)", exit.ErrInterrupted, dir)
+	}
+	status := Report(context.WithoutCancel(ctx), t, o.Output, dir)
+	switch {
+	case failed == nil:
+		return status
+	case status == nil || isStatus(status) || errors.Is(status, errNoStep):
+		return failed
+	}
+	return errors.Join(failed, status)
+}
+
+func isStatus(err error) bool { return errors.As(err, new(exit.Status)) }
+
+// reviewScorecard is the preflight of all steps, which prints the dry run. It also refuses a server that is
+// not installed, which its first trial would otherwise discover many minutes later.
+func reviewScorecard(ctx context.Context, t console.Terminal, o runner.Options, plans []systemPlan) error {
+	var steps []runner.Pending
+	for _, p := range plans {
+		own, err := p.pending()
+		if err != nil {
+			return err
+		}
+		steps = append(steps, own...)
+		first := own[0].Trials[0]
+		if _, err := runner.EffectsOf(first); err != nil {
+			return exit.BadInput(err)
+		}
+		if err := runner.CheckBinaries(first); err != nil && !o.DryRun {
+			return exit.BadInput(fmt.Errorf("system %s: %w", p.System, err))
+		}
+	}
+	target, err := o.Preflight(ctx, t, steps)
+	target.Close()
+	return err
+}
+
+// pending lists all trials of the system, as far as they are known.
+func (p *systemPlan) pending() (steps []runner.Pending, err error) {
+	for _, step := range p.Runs {
+		steps = append(steps, runner.PendingOf(step.Plan)...)
+	}
+	if p.Speed == nil {
+		return steps, nil
+	}
+	load, err := p.Speed.HalfLoad(2 * p.Speed.Params.MinRate) // a stand-in, because the knee is not known yet
+	if err != nil {
+		return nil, err
+	}
+	load.Scenario.Name = scorecard.LoadStep
+	search := p.Speed.Search.Scenario
+	steps = append(steps, runner.Pending{Scenario: search, Trials: assembly.List(search), Search: &p.Speed.Params})
+	return append(steps, runner.PendingOf(load)...), nil
+}

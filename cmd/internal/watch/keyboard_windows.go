@@ -1,0 +1,4 @@
+package watch
+
+// ignoreBackgroundRead does nothing, because Windows has no SIGTTIN.
+func ignoreBackgroundRead() {}

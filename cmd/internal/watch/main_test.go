@@ -1,0 +1,14 @@
+package watch
+
+import (
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"nines/internal/test/testenv"
+)
+
+func TestMain(m *testing.M) {
+	testenv.OmitPNG()
+	goleak.VerifyTestMain(m)
+}

@@ -1,4 +1,0 @@
-package watcher
-
-// ignoreBackgroundRead does nothing, because Windows has no SIGTTIN.
-func ignoreBackgroundRead() {}
