@@ -50,7 +50,7 @@ var layers = []layer{
 	{"analysis", analyzing, "analysis/... internal/comparison/rounds internal/comparison/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/render analysis/internal/section"},
 
-	{"commands", commands, "cmd/... internal/explore internal/gotest internal/run/thresholds docs/example/measure"},
+	{"commands", commands, "cmd/... internal/explore internal/gotest internal/thresholds docs/example/measure"},
 }
 
 // sharedPackages are the only exported packages that the recording side and the analysis side share.

@@ -8,7 +8,7 @@ import (
 	"nines/bench/scenario"
 	"nines/internal/base/tree"
 	"nines/internal/run/setup"
-	"nines/internal/run/thresholds"
+	"nines/internal/thresholds"
 )
 
 // A Registry resolves the names in the scenarios of a search.

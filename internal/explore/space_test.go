@@ -16,8 +16,8 @@ import (
 	"nines/chaos"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
-	"nines/internal/run/thresholds"
 	"nines/internal/test/golden"
+	"nines/internal/thresholds"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -4,7 +4,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
 	"nines/internal/run/assembly"
-	"nines/internal/run/thresholds"
+	"nines/internal/thresholds"
 )
 
 // Catalog returns [assembly.Catalog] with checks of the thresholds and of ignored fields. Use it to parse the

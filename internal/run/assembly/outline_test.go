@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
-	"nines/internal/run/thresholds"
+	"nines/internal/thresholds"
 	"nines/workloads"
 )
 

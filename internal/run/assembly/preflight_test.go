@@ -6,8 +6,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/internal/run/assembly"
-	"nines/internal/run/thresholds"
 	"nines/internal/test/golden"
+	"nines/internal/thresholds"
 )
 
 func TestCatalogChecksThresholds(t *testing.T) {
