@@ -57,7 +57,7 @@ type Summary struct {
 	Shares       []Share `json:"availability_by"`  // success ratio by kind, by node, and by node during each fault
 	Alerts       []Alert `json:"burn_alerts"`      // burn-rate alerts that an SLO would have raised
 
-	Gaps     Outages   `json:"gaps"`                     // periods in which no probe succeeded
+	Gaps     Outages   `json:"gaps"`                     // the full outages: periods in which no probe succeeded
 	SLO      Outages   `json:"slo"`                      // periods in which no probe met the deadline
 	ByNode   []NodeOut `json:"by_node"`                  // gaps and SLO outages for the probes of each node
 	ByKind   []KindOut `json:"by_kind"`                  // gaps and SLO outages for reads and writes separately

@@ -72,7 +72,7 @@ type (
 	Quantiles = speed.Quantiles
 	// Point is one point of a percentile curve.
 	Point = speed.Point
-	// Under describes how the load was served before the first fault, or during one fault from the start of its
+	// Under has the throughput, latency and errors under one fault, or before the first. A fault lasts from the start of its
 	// injection to the end of its healing.
 	Under = speed.Under
 	// Served counts the due and the good operations of one kind.
@@ -154,7 +154,7 @@ type (
 	NodeOut = downtime.NodeOut
 	// ShardOut holds the outages of one shard.
 	ShardOut = downtime.ShardOut
-	// Stretches summarizes the outages of one kind in an episode. Its main fields are:
+	// Stretches is the downtime of one kind in one fault injection. Its main fields are:
 	//   - Count, Total: the number of outages, and their total length as [MS].
 	//   - Censored: whether Total is only a lower bound.
 	Stretches = downtime.Stretches

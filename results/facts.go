@@ -209,7 +209,7 @@ type Interrupted struct {
 	Why     string        `json:"why,omitempty"`    // the reason, unless the user interrupted it
 }
 
-// An Away is a period in which the prober's machine was suspended, stalled or offline.
+// An Away is unobserved time in a watch, in which the machine of nines was suspended, stalled or offline.
 type Away struct {
 	From  time.Duration `json:"from_ns"`
 	To    time.Duration `json:"to_ns"`
