@@ -47,7 +47,7 @@ func TestCommandsReadEachOther(t *testing.T) {
 	for name, args := range map[string][]string{
 		"CSV": {csv, "--faults", faults},
 		"EDN": {edn},
-		"log": {"internal/histories/testdata/requestlogs/k6-open-stall.csv.gz"},
+		"log": {"internal/analyze/testdata/requestlogs/k6-open-stall.csv.gz"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "a")

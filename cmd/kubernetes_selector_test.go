@@ -30,7 +30,7 @@ func TestPodFailoverDryRun(t *testing.T) {
 		}
 		return out
 	}
-	for _, system := range append(assembly.HostOf(results.Endpoints, "").Systems, "./internal/starter/examples/consul.yaml") {
+	for _, system := range append(assembly.HostOf(results.Endpoints, "").Systems, "./internal/init/examples/consul.yaml") {
 		out := dryRun(system, "--json")
 		var d runner.DryRun
 		if err := json.Unmarshal([]byte(out), &d); err != nil || len(d.ExistingPods) != 1 {

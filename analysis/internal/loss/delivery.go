@@ -109,17 +109,17 @@ func (r *deliveryResult) receive(history iter.Seq[*bench.Sample]) (n int) {
 	return n
 }
 
-// An arrivalOf is the first delivery of a message.
-type arrivalOf struct {
+// A firstDelivery is the first delivery of a message.
+type firstDelivery struct {
 	Due, Latency time.Duration // when its publish was due, and the time from then
 	Confirmed    bool
 }
 
 // Arrivals yields one for each delivered message, in no particular order.
-func (r *deliveryResult) Arrivals(yield func(arrivalOf) bool) {
+func (r *deliveryResult) Arrivals(yield func(firstDelivery) bool) {
 	for _, page := range r.pages {
 		for i := range page {
-			if m := &page[i]; m.state&delivered != 0 && !yield(arrivalOf{m.due, time.Duration(m.latency), m.state&confirmed != 0}) {
+			if m := &page[i]; m.state&delivered != 0 && !yield(firstDelivery{m.due, time.Duration(m.latency), m.state&confirmed != 0}) {
 				return
 			}
 		}

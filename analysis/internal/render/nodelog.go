@@ -27,17 +27,17 @@ const logMargin = 2 * time.Second
 // maxEvents bounds the faults and events of an excerpt; an election storm has thousands.
 const maxEvents = 60
 
-// An loggedOutage is a period of a trial, in time since the start of the measured period.
+// A loggedOutage is a period of a trial, in time since the start of the measured period.
 type loggedOutage struct{ From, To time.Duration }
 
-// An logExcerpt is what happened around one outage, in time order.
+// A logExcerpt is what happened around one outage, in time order.
 type logExcerpt struct {
 	loggedOutage
 	Entries []logEntry
-	Omitted int // number of entries within Margin that were dropped to meet the size limit
+	Omitted int // number of entries within logMargin that were dropped to meet the size limit
 }
 
-// An logEntry is a log line, a fault or an event. Exactly one of Line, Fault and Event is set.
+// A logEntry is a log line, a fault or an event. Exactly one of Line, Fault and Event is set.
 type logEntry struct {
 	At     time.Duration
 	Node   string // empty for a fault

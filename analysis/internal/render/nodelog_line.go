@@ -41,7 +41,7 @@ func logMessage(rest string) string {
 }
 
 // flattened puts the message of a JSON log line first, and drops its timestamp and source location,
-// which would fill most of MaxLine.
+// which would fill most of maxLogLine.
 func flattened(text string) string {
 	var fields map[string]json.RawMessage
 	var line struct{ Level, Msg string }

@@ -19,7 +19,7 @@ const (
 func (c *Request) projections(campaigns int) ([]calibration.Check, error) {
 	var out []calibration.Check
 	for i, s := range syntheticSystems() {
-		r, err := faultHold(s, campaigns, c.Seed+uint64(i))
+		r, err := measureCoverage(s, campaigns, c.Seed+uint64(i))
 		if err != nil {
 			return nil, err
 		}

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/stats"
 )
 
-// This file validates the yearly projections of package project against synthetic systems whose
+// This file validates the yearly projections of analysis/project against synthetic systems whose
 // true downtime is known. It simulates many years of each system, gives the projection only the few
 // episodes that a fault injection campaign would see, and counts how often the projected range contains
 // the true downtime.
@@ -49,9 +49,9 @@ const (
 	years               = 100_000 // simulated to find the true downtime
 )
 
-// faultHold simulates campaigns on the system and evaluates their projections. It is deterministic for a
+// measureCoverage simulates campaigns on the system and evaluates their projections. It is deterministic for a
 // given seed.
-func faultHold(s syntheticSystem, campaigns int, seed uint64) (yearCoverage, error) {
+func measureCoverage(s syntheticSystem, campaigns int, seed uint64) (yearCoverage, error) {
 	rng := rand.New(rand.NewPCG(seed, 11))
 	r := yearCoverage{System: s.Name, Downtime: s.Downtime(rng, years), Campaigns: campaigns, Unobservable: s.unobservable(rng)}
 	table := project.Table{Name: "known rates", Entries: []project.Entry{

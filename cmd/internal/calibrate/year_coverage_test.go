@@ -13,7 +13,7 @@ import (
 func TestRangesCoverTrueDowntime(t *testing.T) {
 	campaigns := testenv.Seeds(15, 200)
 	for i, s := range syntheticSystems() {
-		r, err := faultHold(s, campaigns, uint64(i+1))
+		r, err := measureCoverage(s, campaigns, uint64(i+1))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,7 +7,7 @@ import (
 	"nines/analysis/project"
 )
 
-// A syntheticSystem is a synthetic system with a known response to faults. Times are in seconds.
+// A syntheticSystem has a known response to faults. Times are in seconds.
 type syntheticSystem struct {
 	Name string
 	// Stuck is the fraction of faults that cause an outage until the repair, and None the fraction that

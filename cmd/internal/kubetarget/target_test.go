@@ -167,7 +167,7 @@ func environment(t *testing.T, target *Target) func(string) string {
 }
 
 // The user's kubectl commands see the pinned target, even after the kubeconfig is edited. The test uses
-// kubeconfig.Load, which merges the files in KUBECONFIG with the same code as kubectl.
+// kube.LoadConfig, which merges the files in KUBECONFIG with the same code as kubectl.
 func TestCommandsSeeTarget(t *testing.T) {
 	target, file := pin(t, echoToken, "{token: t, as: viewer}", io.Discard)
 	edited := `{current-context: prod, clusters: [{name: lab, cluster: {server: "https://127.0.0.1:1"}}],

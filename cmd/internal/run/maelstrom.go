@@ -47,7 +47,7 @@ func (c *Command) maelstromChanges() (all []overrides.Change) {
 	for _, text := range c.Maelstrom {
 		words, err := command.Words(text)
 		if err != nil {
-			return nil // checkMaelstrom reports a malformed command
+			return nil // CheckMaelstrom reports a malformed command
 		}
 		name := maelstromName(words, taken)
 		taken = append(taken, name)

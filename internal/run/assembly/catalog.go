@@ -12,7 +12,7 @@ import (
 )
 
 // Catalog returns the systems, hosts, workloads and other names that a scenario can use, with their
-// validation functions. It does not check thresholds; the catalog of package preflight does.
+// validation functions. It does not check thresholds; the catalog of package thresholdreport does.
 func Catalog() scenario.Catalog { return catalogWith(Hosts()) }
 
 // CatalogOfAnyMachine is [Catalog] with all faults of each host, even if this machine cannot inject them. It is

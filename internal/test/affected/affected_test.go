@@ -24,7 +24,7 @@ func TestPlan(t *testing.T) {
 		"top/a_test.go":         `package a; var s = "../low/testdata/*.zip"`,
 		"helper/a.go":           `package a`,
 		"other/a_plan9.go":      `package a; import "m/low"`,
-		"cmd/x/a_test.go":       `package a; var root = "../.."`,
+		"cmd/a_test.go":         `package a; var root, _ = filepath.Abs("..")`,
 		"nested/go.mod":         "module m/nested\n",
 		"nested/sub/a.go":       `package a; import "m/low"`,
 	} {
@@ -35,8 +35,8 @@ func TestPlan(t *testing.T) {
 		t.Fatal(err)
 	}
 	type selection struct{ lint, test, module string }
-	importers := selection{"low mid top", "cmd/x conventions low mid top", "nested"}
-	const all = "cmd/x conventions helper low mid top"
+	importers := selection{"low mid top", "cmd conventions low mid top", "nested"}
+	const all = "cmd conventions helper low mid top"
 	for file, want := range map[string]selection{
 		"low/a.go":             importers,
 		"low/deleted.go":       importers,
@@ -46,11 +46,11 @@ func TestPlan(t *testing.T) {
 		"low/testdata/a.go":    {"", "conventions low", ""},
 		"low/testdata/go.mod":  {"", "conventions low", ""},
 		"low/testdata/a.zip":   {"", "conventions low top", ""},
-		"helper/a.go":          {"helper mid", "cmd/x conventions helper mid", ""},
-		"deleted/a.go":         {"top", "cmd/x conventions top", ""},
-		"docs/a.md":            {"", "cmd/x conventions mid", ""},
+		"helper/a.go":          {"helper mid", "cmd conventions helper mid", ""},
+		"deleted/a.go":         {"top", "cmd conventions top", ""},
+		"docs/a.md":            {"", "cmd conventions mid", ""},
 		"go.sum":               {all, all, "nested"},
-		"nested/go.mod":        {"", "cmd/x conventions", "nested"},
+		"nested/go.mod":        {"", "cmd conventions", "nested"},
 		"nested/sub/a_test.go": {"", "conventions", "nested"},
 	} {
 		s := plan(packages, []string{file})

@@ -133,6 +133,9 @@ func outsidePaths(file *ast.File) (all []string) {
 				}
 				name = path.Join(name, literal(arg))
 			}
+			if name == ".." { // elsewhere than in a call such as filepath.Abs, it is rarely a path that is read
+				name += "/"
+			}
 		}
 		if strings.HasPrefix(name, "../") {
 			all = append(all, name)

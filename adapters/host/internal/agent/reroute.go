@@ -40,10 +40,10 @@ type rerouter struct {
 	tap       *relay.Tap
 }
 
-// newRerouter returns a Rerouter for the links from the node self to the nodes at the given addresses. It
+// newRerouter returns a rerouter for the links from the node self to the nodes at the given addresses. It
 // diverts no link yet, unless cfg adds link delays, and no traffic is affected before
 // [relay.Relay.Affect] selects it. clients is the address from which clients connect, if that is known.
-// The caller must close the Rerouter.
+// The caller must close the rerouter.
 func newRerouter(cfg link.Config, self string, at map[string]netip.Addr, clients netip.Addr) (*rerouter, error) {
 	d := &rerouter{routes: make(map[string]*route), self: self}
 	if err := d.build(cfg, self, at, clients); err != nil {
@@ -166,7 +166,7 @@ func (d *rerouter) Silence() (heal func(), err error) {
 	})
 }
 
-// Close removes everything that the Rerouter added to the machine.
+// Close removes everything that the rerouter added to the machine.
 func (d *rerouter) Close() error {
 	var errs []error
 	if d.veth != 0 {
