@@ -37,7 +37,7 @@ func TestGeneratedTables(t *testing.T) {
 	for path, text := range map[string]string{
 		"../../../results/figures_gen.go": "package results\nvar figures = []Figure{\n" + figures.String(),
 		"../../episodes/measures_gen.go":  "package episodes\nvar measures = []Measure{\n" + measures.String(),
-		"../flaws/metrics_gen.go":        "package flaws\nvar metrics = []Metric{\n" + groups.String(),
+		"../flaws/metrics_gen.go":         "package flaws\nvar metrics = []Metric{\n" + groups.String(),
 	} {
 		source, err := format.Source([]byte(header + text + "}\n"))
 		if err != nil {
