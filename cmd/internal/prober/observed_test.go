@@ -77,6 +77,17 @@ func TestAnyOutageIsObserved(t *testing.T) {
 	}
 }
 
+// Writes hang before the first has succeeded, and the watch ends 250 ms after they resume. Most successes have then
+// waited for seconds, which is not the service's usual latency.
+func TestOutageOfNearlyTheWholeWatch(t *testing.T) {
+	i := incident{shape: freeze, kind: bench.Write}
+	i.From = 0
+	i.To = 26 * time.Second
+	s := &service{nodes: 3, connections: 64, rate: 100, latency: 30 * ms, incidents: []incident{i}, length: i.To + 250*ms}
+	_, sum := s.watch(t, 1)
+	wantOnly(t, 1, s, i, &sum)
+}
+
 func TestSnapshotHasTheOpenOutage(t *testing.T) {
 	t.Parallel()
 	for seed := range testenv.SeedRange(8, 100) {

@@ -33,6 +33,16 @@ func (l *latencies) add(d time.Duration) {
 	l.highest = max(l.highest, d)
 }
 
+// unsettledLatency returns the usual latency of a stream that has ended after only a few successes.
+func (m *Meter) unsettledLatency() time.Duration {
+	usual := m.responses.latencies.median()
+	beganInOutage := m.lastSilence.initial && m.lastSilence.failed > 0
+	if beganInOutage { // most successes may have waited for its end, and the latest has waited least
+		return min(usual, m.latest.latency())
+	}
+	return usual
+}
+
 // hopeless returns the time after which a probe in flight is taken for lost.
 func (m *Meter) hopeless() time.Duration {
 	return min(m.latencies.highest, factor*m.sends.latencies.median()+time.Second)

@@ -220,7 +220,7 @@ func (m *Meter) End(at time.Duration) {
 	m.dequeue()
 	m.endFailures(Probe{Sent: at, Done: at})
 	if !m.responses.enough() {
-		m.latencies.settled = m.responses.latencies.median()
+		m.latencies.settled = m.unsettledLatency()
 	}
 	m.end = at
 	m.ended = true
