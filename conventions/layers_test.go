@@ -80,7 +80,7 @@ var libraries = map[string]library{
 	// Protocol libraries. The benchmarks also run them without their adapters.
 	"go.etcd.io/raft/v3":                 {"adapters/etcdraft", "bench"},
 	"google.golang.org/protobuf":         {"adapters/etcdraft", "bench"},
-	"github.com/hashicorp/raft":          {"adapters/hashiraft docs/example/raftkv", "bench"},
+	"github.com/hashicorp/raft":          {"adapters/hashiraft docs/example/raftkv", "bench internal/test/fidelity/stockraft"},
 	"github.com/hashicorp/go-hclog":      {"adapters/hashiraft docs/example/raftkv", "bench"},
 	"github.com/hashicorp/go-msgpack/v2": {tests: "adapters/hashiraft"},
 
