@@ -51,7 +51,8 @@ type System struct {
 	// Program is the binary of a real server. It is nil for in-process systems.
 	Program *server.Program
 
-	driver driver // set only for real servers
+	driver    driver       // set only for real servers
+	inProcess setup.System // set only for the others
 }
 
 // A Setting is a configuration option of a system, with the fields Name, Default and About.
@@ -73,12 +74,28 @@ func Broken() []System { return inProcess(protocols.Broken()) }
 
 func inProcess(systems []setup.System) (rows []System) {
 	for _, s := range systems {
-		rows = append(rows, System{
-			Name: s.Name, About: s.About, Nodes: s.Nodes, Resizable: s.Resizable, Caps: s.Caps, Latest: s.Latest,
-			Points: s.Points, Settings: s.Settings, Prepare: s.Prepare,
-		})
+		rows = append(rows, InProcess(s))
 	}
 	return rows
+}
+
+// InProcess returns the row of a system whose nodes run in the trial's process.
+func InProcess(s setup.System) System {
+	return System{
+		Name: s.Name, About: s.About, Nodes: s.Nodes, Resizable: s.Resizable, Caps: s.Caps, Latest: s.Latest,
+		Points: s.Points, Settings: s.Settings, Prepare: s.Prepare, inProcess: s,
+	}
+}
+
+// Common returns the system without what only real servers have.
+func (s System) Common() setup.System {
+	if s.inProcess.Name != "" {
+		return s.inProcess
+	}
+	return setup.System{
+		Name: s.Name, About: s.About, Nodes: s.Nodes, Resizable: s.Resizable, Caps: s.Caps, Latest: s.Latest, Points: s.Points,
+		Settings: s.Settings, Prepare: s.Prepare,
+	}
 }
 
 // Lookup finds a system by its name.

@@ -12,9 +12,11 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
+	"nines/adapters/system"
 	"nines/chaos"
+	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
-	"nines/internal/run/protocols"
+	"nines/internal/run/declared"
 	"nines/results"
 )
 
@@ -55,7 +57,7 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	if err != nil {
 		return Prepared{}, err
 	}
-	reads, txns := "linearizable", protocols.StrictSerializable
+	reads, txns := "linearizable", declared.StrictSerializable
 	if c.Reads == etcd.Serializable {
 		reads, txns = "local", "serializable"
 	}
@@ -65,9 +67,11 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	g.CommittedReads = true // a serializable read sees only applied entries
 	return Prepared{
 		Guarantees: g.WithDurability(results.DurableOnPowerLoss, false),
-		Tolerate:   protocols.MajorityTolerance(protocols.RaftSource, c.Reads == etcd.Serializable),
-		Notices:    c.Election,
-		Fits:       func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) },
+		Tolerate: declared.Tolerance(&system.System{
+			Quorum: system.Quorum{Source: quorum.RaftSource}, Guarantees: system.Guarantees{Reads: system.Reads(reads)},
+		}),
+		Notices: c.Election,
+		Fits:    func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) },
 	}, nil
 }
 

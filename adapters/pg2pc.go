@@ -10,8 +10,9 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/pg2pc/pg2pcclient"
+	"nines/adapters/system"
 	"nines/chaos"
-	"nines/internal/run/protocols"
+	"nines/internal/run/declared"
 	"nines/results"
 )
 
@@ -34,10 +35,10 @@ func pg2pcServer() System {
 		Prepare: func(map[string]string) (Prepared, error) {
 			return Prepared{
 				Guarantees: results.Guarantees{
-					Reads: "linearizable", Partitioned: true, Txns: protocols.StrictSerializable,
+					Reads: "linearizable", Partitioned: true, Txns: declared.StrictSerializable,
 					Source: "https://www.postgresql.org/docs/current/sql-prepare-transaction.html",
 				}.WithDurability(results.DurableOnPowerLoss, false),
-				Owner: commit.Owner, Tolerate: protocols.ShardedTolerance,
+				Owner: commit.Owner, Tolerate: declared.Tolerance(&system.System{Sharded: true}),
 			}, nil
 		},
 		Program: program,

@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"nines/bench"
+	"nines/bench/scenario"
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/calibrate"
 	"nines/cmd/internal/check"
@@ -37,6 +38,7 @@ import (
 	"nines/cmd/internal/version"
 	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 )
 
 type cli struct {
@@ -76,7 +78,7 @@ To get started: nines run
 `
 
 // execute runs one command line and returns the exit code.
-func execute(ctx context.Context, args []string, t console.Terminal) int {
+func execute(ctx context.Context, args []string, t console.Terminal, outside ...scenario.SystemEntry) int {
 	var c cli
 	secrets := new(redact.Secrets)
 	secrets.LearnArgs(os.Environ())
@@ -87,7 +89,8 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	_, completing := os.LookupEnv("COMP_LINE") // set by shell completion
 	code := -1
 	options := []kong.Option{
-		kong.Name("nines"),
+		kong.Name(assembly.Outside(outside).Binary()),
+		kong.Bind(assembly.Outside(outside)),
 		kong.Description(about),
 		kong.Writers(t.Out, t.Err),
 		kong.Exit(func(c int) { code = c }),
@@ -103,7 +106,7 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 		return exit.Report(fmt.Errorf("build the command-line parser: %w", err), errs)
 	}
 	if completing {
-		return exit.Report(completion.Complete(parser), errs)
+		return exit.Report(completion.Complete(parser, outside), errs)
 	}
 	if err := checkCommand(parser, args); err != nil {
 		return exit.Report(err, errs)
@@ -118,11 +121,15 @@ func execute(ctx context.Context, args []string, t console.Terminal) int {
 	cmdline.WarnOfZeros(errs, k)
 	cmdline.WarnOfRepetitions(errs, k)
 	c.Run.Secrets, c.Saturate.Secrets, c.Scorecard.Secrets = secrets, secrets, secrets
+	c.Run.Outside, c.Saturate.Outside, c.Scorecard.Outside = outside, outside, outside
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
 	if !k.Selected().Hidden { // the output of a hidden command is for another process
 		t = t.Escaped()
 	}
-	return exit.Report(k.Run(t, k8s.Executor(execute)), errs)
+	again := func(ctx context.Context, args []string, t console.Terminal) int {
+		return execute(ctx, args, t, outside...)
+	}
+	return exit.Report(k.Run(t, k8s.Executor(again)), errs)
 }
 
 // onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer

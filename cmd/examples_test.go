@@ -96,7 +96,7 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 			tryTrial(t, c.Run, tried)
 		}
 	case "claims":
-		_, err = claims.Read(nil, c.Claims.File)
+		_, err = claims.Read(nil, c.Claims.File, nil)
 	case "saturate":
 		var s *scenario.Scenario
 		if s, err = c.Saturate.Effective(); err == nil {

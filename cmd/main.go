@@ -9,20 +9,26 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"path/filepath"
+	"strings"
 	"syscall"
 
 	"nines/adapters/host/sandbox"
 	"nines/adapters/host/ssh"
 	"nines/adapters/server/pg2pc/pg2pcclient"
+	"nines/adapters/system"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
+	"nines/internal/run/assembly"
 )
 
 // Main runs the command in [os.Args], and exits the process. Call it first in main, because nines starts its
 // own binary again for each trial, and communicates with it over the standard streams.
-func Main() {
+//
+// Every command can use the given systems beside the built-in ones. A wrong declaration exits with code 2.
+func Main(systems ...system.System) {
 	log.SetOutput(io.Discard) // only libraries use this logger, such as net/http when a server violates the protocol
 	if code, mine := kubetarget.Main(os.Args, os.Stdout, os.Stderr); mine {
 		os.Exit(code)
@@ -32,6 +38,10 @@ func Main() {
 			os.Exit(code)
 		}
 	}
+	outside, err := assembly.Declare(binaryName(), systems)
+	if err != nil {
+		os.Exit(exit.Report(exit.BadInput(err), os.Stderr))
+	}
 	capacity.Here(".").LimitHeap()
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
@@ -40,5 +50,7 @@ func Main() {
 		signal.Notify(signals, syscall.SIGHUP)
 	}
 	go handleSignals(signals, cancel, func() { os.Exit(exit.Interrupted) })
-	os.Exit(execute(ctx, os.Args[1:], console.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
+	os.Exit(execute(ctx, os.Args[1:], console.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}, outside...))
 }
+
+func binaryName() string { return strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") }

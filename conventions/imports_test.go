@@ -45,6 +45,7 @@ func (r importRules) violations(ps []*pkg) (out []string) {
 				switch to, ours := strings.CutPrefix(imported, module+"/"); {
 				case !ours:
 					why = r.forbidsLibrary(p.dir, imported, f.test || support)
+				case r.isProtocolDeclaration(p, f) && covers("chaos results", to): // it names faults and costs
 				case !f.test && !support && !r.excepts(p.dir, to):
 					why = r.forbids(p.dir, to)
 				}
@@ -55,6 +56,10 @@ func (r importRules) violations(ps []*pkg) (out []string) {
 		}
 	}
 	return out
+}
+
+func (r importRules) isProtocolDeclaration(p *pkg, f *file) bool {
+	return f.name == p.dir+"/system.go" && r.implementationOf(p.dir).kind == protocolKind
 }
 
 // forbids returns why product code in one package must not import another, or "" if it may.
@@ -75,6 +80,7 @@ func (r importRules) forbids(from, to string) string {
 		return fmt.Sprintf("layer %q is above layer %q", imported.name, importer.name)
 	case from == "analysis/internal/section" && to == "analysis/plot":
 		return "tables take their values from package view, and not from charts"
+	case from == "bench/scenario" && to == "adapters/system": // it passes on the declarations that its caller gave
 	case importer.name == trialsLayer && (covers("adapters/... workloads", to) || imported.name == systemsLayer):
 		return "a trial receives its system, host and workload from its caller"
 	case own.kind == protocolKind && own != other && imported.name != typesLayer && imported.name != nodesLayer:

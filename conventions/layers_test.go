@@ -39,7 +39,7 @@ var layers = []layer{
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube internal/load/... " +
 		"adapters/internal/diskfault"},
-	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... " +
+	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... adapters/system " +
 		"internal/protocol/raftcore internal/protocol/twophase"},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored " +
 		"bench/servicetest/internal/... internal/existing/clientfuncs"},

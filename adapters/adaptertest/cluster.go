@@ -3,6 +3,7 @@ package adaptertest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/measurement/shard"
 )
 
 // timing holds the protocol timeouts that every test of the suite uses.
@@ -56,7 +58,10 @@ func start(t *testing.T, s System, tune func(*inproc.Config)) *cluster {
 
 func (c *cluster) boot(server replica.ServerConfig) host {
 	c.t.Helper()
-	names := []string{"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"}[:c.s.Nodes]
+	var names []string
+	for i := range c.s.Nodes {
+		names = append(names, fmt.Sprintf("n%d", i+1))
+	}
 	lan, err := link.ParseProfile("lan")
 	if err != nil {
 		c.t.Fatal(err)
@@ -69,6 +74,7 @@ func (c *cluster) boot(server replica.ServerConfig) host {
 		Batch:  replica.Batch{MaxBytes: 1 << 20, MaxEntries: 64, SnapshotEvery: 100, Trailing: 20},
 		Server: server,
 		Seed:   1,
+		Lacks:  c.s.unsupported,
 		Events: func(_ time.Time, e bench.Event) {
 			switch e.Kind {
 			case bench.EventInstalling, bench.EventInstalled: // a node may use a snapshot before it is durable
@@ -77,6 +83,9 @@ func (c *cluster) boot(server replica.ServerConfig) host {
 				c.t.Logf("node %s failed: %s", e.Node, e.Detail)
 			}
 		},
+	}
+	if c.s.replicas > 0 {
+		cfg.Shards = shard.ConsecutiveMap(names, c.s.replicas, c.s.owner)
 	}
 	if c.tune != nil {
 		c.tune(&cfg)

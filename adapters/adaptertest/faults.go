@@ -37,7 +37,7 @@ func testNodeFaults(t *testing.T, s System) {
 
 // lacks returns the host's fault capabilities that the system does not support.
 func (s System) lacks() chaos.Caps {
-	lacks := (chaos.CanSkew | chaos.CanDrift) &^ s.Clock
+	lacks := s.unsupported | (chaos.CanSkew|chaos.CanDrift)&^s.Clock
 	if s.Partitioned || s.Leaderless {
 		lacks |= chaos.CanLead
 	}

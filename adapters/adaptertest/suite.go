@@ -11,7 +11,7 @@
 //
 // A system with transactions ([System.Txns]) also runs the transaction tests.
 //
-// Describe your adapter in a [System], and call [Run] from a test. [LinkFaults] adds partial partitions.
+// Pass your declaration to [Of], and the result to [Run]. [LinkFaults] adds partial partitions.
 package adaptertest
 
 import (
@@ -24,7 +24,7 @@ import (
 	"nines/chaos"
 )
 
-// System describes the system under test.
+// System describes the system under test. [Of] derives it from a declaration.
 type System struct {
 	Open replica.Open
 	// Nodes is the cluster size, which is 1 for an unreplicated system.
@@ -47,6 +47,11 @@ type System struct {
 	// Queues is true if the nodes can also run on a single event loop. The suite then runs a second time
 	// in that mode, without the faults that the mode does not support.
 	Queues bool
+
+	// Only [Of] sets these.
+	unsupported chaos.Caps
+	replicas    int
+	owner       func(key uint64, shards int) int
 
 	queued bool
 	effort efforttest.Effort

@@ -5,12 +5,10 @@ import (
 	"slices"
 
 	"nines/adapters/commit"
-	"nines/adapters/etcdraft"
 	"nines/adapters/paxos"
 	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/adapters/replica/sim"
-	"nines/adapters/replica/step"
 	"nines/adapters/threepc"
 	"nines/adapters/twopc"
 	"nines/bench"
@@ -47,7 +45,7 @@ func All() []Control {
 	groups.Raft.CheckQuorum = false // with it, a leader usually steps down before it is replaced
 	groupGuarantees := shardedGuarantees
 	groupGuarantees.ReportsOutcomes = true
-	return []Control{
+	return slices.Concat([]Control{
 		{
 			Name: "broken-promise", Of: "paxos-classic", Seed: 6,
 			Planted:  "an acceptor forgets its promises when it restarts",
@@ -103,12 +101,7 @@ func All() []Control {
 			Serves:   func(c *replica.Call) bool { return c.Op.Kind == bench.Read },
 			schedule: withWorkload("counter", workloads.Config{Keys: 3}, stormy),
 		},
-		{
-			Name: "broken-vote", Of: "etcdraft", Seed: 13,
-			Planted:  "a node does not fsync its vote, and forgets it when it restarts",
-			Workload: registersText, Guarantees: replicatedGuarantees,
-			Right: plainRaft(), Broken: etcdraft.NewUnsyncedVote(plainRaft()), schedule: twoVotes,
-		},
+	}, etcdControls(), []Control{
 		{
 			Name: "broken-commit", Of: "raft", Seed: 102,
 			Planted:  "the leader commits entries of earlier terms by counting replicas",
@@ -148,7 +141,7 @@ func All() []Control {
 			Right: twopcraft.New(twopcraft.DefaultConfig()), Broken: twopcraft.VotesEarly(twopcraft.DefaultConfig()),
 			schedule: splitShards,
 		},
-	}
+	})
 }
 
 func half() *float64 {
@@ -158,19 +151,6 @@ func half() *float64 {
 
 // inDoubtTicks is how many 5 ms ticks a broken participant stays in doubt before it commits.
 const inDoubtTicks = 6
-
-// plainRaft returns etcd's Raft without PreVote and CheckQuorum, as in the paper.
-func plainRaft() step.New {
-	cfg := etcdraft.DefaultConfig()
-	cfg.PreVote, cfg.CheckQuorum = false, false
-	return func(env step.Config) (step.Machine, error) {
-		machine, err := etcdraft.NewMachine(cfg)
-		if err != nil {
-			return nil, err
-		}
-		return machine(env)
-	}
-}
 
 // Lookup returns the control whose broken system has the given name.
 func Lookup(name string) (Control, error) {

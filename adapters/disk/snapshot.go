@@ -29,6 +29,7 @@ func (s *Store) SaveSnapshot(index uint64, data []byte) error {
 		return fmt.Errorf("disk: saving snapshot %d: %w", index, s.err)
 	}
 	s.snapshotting = true
+	s.snapshotted = true
 	s.mu.Unlock()
 
 	b := append(make([]byte, 0, snapshotHeader), snapshotMagic...)

@@ -26,6 +26,7 @@ type Store struct {
 	err          error               // if set, every later call fails with it
 	busy         bool                // a goroutine is writing to the log
 	snapshotting bool                // a goroutine is writing a snapshot
+	snapshotted  bool                // SaveSnapshot has been called
 	buf          []byte              // records that are appended but not yet written
 	spare        []byte              // the buffer that is not in use
 	maxIndex     uint64              // the highest index in buf
@@ -92,6 +93,13 @@ func (s *Store) Sync() error {
 		return fmt.Errorf("disk: syncing: %w", s.err)
 	}
 	return nil
+}
+
+// Used reports whether the node has written, and whether it has fsynced, any record or snapshot since Open.
+func (s *Store) Used() (wrote, synced bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.appended > 0 || s.snapshotted, s.synced > 0 || s.busy || s.snapshotted
 }
 
 // await blocks until the store's state may have changed. mu must be held.

@@ -17,5 +17,5 @@ func TestMain(m *testing.M) {
 
 func TestConformance(t *testing.T) {
 	efforttest.Primary(t)
-	adaptertest.Run(t, adaptertest.System{Open: single.Open, Nodes: 1, Txns: true, Queues: true})
+	adaptertest.Run(t, adaptertest.Of(t, single.System()))
 }

@@ -1,38 +1,23 @@
 // Package benchtest runs scenarios as Go benchmarks, so that benchstat can compare downtime and latency
 // between systems or between versions of one system.
 //
-// It runs in-process systems: the built-in protocols, and any implementation of [replica.Open]. For real
+// It runs in-process systems: the built-in protocols, and any that a [System] declares. For real
 // servers, use nines run, which writes the same format to bench.txt.
 package benchtest
 
 import (
-	"fmt"
-	"slices"
 	"testing"
 	"time"
 
-	"nines/adapters/host/inproc"
-	"nines/adapters/replica"
-	"nines/bench"
-	"nines/chaos"
+	"nines/adapters/system"
 	"nines/internal/gotest"
-	"nines/internal/run/dedup"
+	"nines/internal/run/declared"
 	"nines/internal/run/protocols"
 	"nines/internal/run/setup"
-	"nines/results"
 )
 
-// A System is a system that is not built into nines. It must have a leader, serve linearizable reads,
-// and keep every acknowledged write. docs/extending.md explains how to write one.
-type System struct {
-	Name string // the name that the scenario's list of systems uses
-	Open replica.Open
-	// Deduplicates declares that the system applies a command only once, however often it is submitted with the same
-	// session and sequence number, as [nines/adapters/kv.State] does. Only then is a write with an unknown outcome
-	// sent again. If it is false, nines finds out before the first trial: it opens a separate cluster, and repeats
-	// commands there.
-	Deduplicates bool
-}
+// A System declares a system that is not built into nines.
+type System = system.System
 
 // Run runs a scenario, which is the YAML text of a scenario file. The scenario can name built-in systems
 // and those in own. Each system and each cell of its matrix is a sub-benchmark, with a name such as
@@ -99,34 +84,11 @@ func Explore(t testing.TB, scenario string, search Search, own ...System) {
 // adapt returns the built-in systems and the caller's.
 func adapt(own []System) (setup.Systems, error) {
 	all := protocols.All()
+	if err := declared.Check(own, all.Names()); err != nil {
+		return nil, err
+	}
 	for _, s := range own {
-		switch {
-		case s.Name == "" || s.Open == nil:
-			return nil, fmt.Errorf("system %q needs both a Name and an Open function", s.Name)
-		case slices.Contains(all.Names(), s.Name):
-			return nil, fmt.Errorf("the name %q belongs to another system: choose a different one", s.Name)
-		}
-		prepared := setup.Prepared{
-			Guarantees: results.Guarantees{Reads: "linearizable", Durability: "the kill of every node at once", Replicated: true, Txns: protocols.StrictSerializable},
-			Start:      func(cfg inproc.Config) (bench.Cluster, error) { return inproc.Start(cfg, s.Open) },
-		}
-		all = append(all, setup.System{
-			Name:    s.Name,
-			Caps:    inproc.Caps &^ chaos.CanPoint,
-			Prepare: func(map[string]string) (setup.Prepared, error) { return prepared, nil },
-			Adjust:  s.detector(),
-		})
+		all = append(all, declared.Outside(s, gotest.Warn))
 	}
 	return all, nil
-}
-
-// detector returns the function that decides whether a trial resends writes, or nil if every trial does.
-func (s System) detector() func(*setup.Spec, *inproc.Config) {
-	if s.Deduplicates {
-		return nil
-	}
-	return dedup.Detector(s.Open, func(reason error) {
-		gotest.Warn(fmt.Sprintf("%s does not seem to remove duplicates: %v. A write with an unknown outcome is therefore not resent, "+
-			"and counts as failed. To resend it, set Deduplicates in benchtest.System.", s.Name, reason))
-	})
 }

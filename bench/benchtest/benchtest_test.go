@@ -16,7 +16,7 @@ func TestInvalidSystems(t *testing.T) {
 	for want, own := range map[string][]System{
 		`"raft" belongs to another system`: {{Name: "raft", Open: mirror.Open}},
 		`"mine" belongs to another system`: {mine, mine},
-		"an Open function":                 {{Name: "mine"}},
+		"System.Open is nil":               {{Name: "mine"}},
 	} {
 		if _, err := adapt(own); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"nines/adapters/system"
 	"nines/chaos"
 )
 
@@ -76,6 +77,10 @@ type SystemEntry struct {
 	CheckUpgrade func(y System, nodes int) error
 	// Workload, if set, returns an error if the system cannot run a workload. It replaces the check of Txns.
 	Workload func(settings map[string]string, w Workload) error
+
+	// Declaration and DeclaredBy become those of the [System].
+	Declaration *system.System
+	DeclaredBy  string
 
 	// Label and Hosts are set for a system from a system file: its default label, and the hosts that can
 	// run it.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"nines/adapters/system"
 	"nines/bench"
 	"nines/chaos"
 )
@@ -115,6 +116,10 @@ type System struct {
 	Guarantees Guarantees
 	// Definition is the text of the system file, or "" for a built-in system.
 	Definition string
+	// Declaration is set for an in-process system that is not built in. DeclaredBy is the name of the binary that has it,
+	// or "" in a Go test.
+	Declaration *system.System
+	DeclaredBy  string
 
 	implied []string // names of the settings derived from Overrides; they are omitted from the YAML output
 }

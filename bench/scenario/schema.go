@@ -23,7 +23,7 @@ func schema(s *Scenario, cat *Catalog) codec {
 		field{"name", label(&s.Name)},
 		field{"description", text(&s.Description)},
 		field{"family", unlessZero(&s.Family, label(&s.Family))},
-		field{"systems", listOf(&s.Systems, func(y *System) codec { return system(y, cat) })},
+		field{"systems", listOf(&s.Systems, func(y *System) codec { return systemCodec(y, cat) })},
 		field{"nodes", count(&s.Nodes, bounds{1, 100})},
 		field{"host", oneOf(&s.Host, "host", cat.hostNames()...)},
 		field{"hosts", unless(func() bool { return s.Hosts == nil }, listOf(&s.Hosts, machine))},
@@ -112,8 +112,8 @@ func workload(w *Workload, cat *Catalog) codec {
 	)
 }
 
-// system is the codec for a system's name, or a mapping of its name, label and settings.
-func system(y *System, cat *Catalog) codec {
+// systemCodec is the codec for a system's name, or a mapping of its name, label and settings.
+func systemCodec(y *System, cat *Catalog) codec {
 	names := cat.systemNames()
 	for _, e := range cat.Systems {
 		names = append(names, e.Aliases...)
@@ -141,10 +141,17 @@ func system(y *System, cat *Catalog) codec {
 				e = d.systemFile(path, y, v, given["definition"])
 				all[0].read = func(*decoder, string, *yaml.Node) {}
 				all = append(all, field{"definition", all[0].codec})
+			case given[declaredBy] != nil && given[declaredBy].Value != "":
+				e = d.outsideSystem(path, y, given)
+				all[0].read = func(*decoder, string, *yaml.Node) {}
+				all = append(all, declaredByField(y))
 			default:
 				e = cat.system(v.Value)
 			}
 			defer func() {
+				if e != nil {
+					y.Declaration, y.DeclaredBy = e.Declaration, cmp.Or(e.DeclaredBy, y.DeclaredBy)
+				}
 				if e != nil && e.Name != y.Name { // the system was named by an alias, which becomes its default label
 					y.Name, y.Label = e.Name, cmp.Or(y.Label, y.Name)
 				} else if e != nil {
@@ -165,7 +172,7 @@ func system(y *System, cat *Catalog) codec {
 		},
 		write: func() *yaml.Node {
 			definition := field{"definition", unlessZero(&y.Definition, verbatim(&y.Definition))}
-			return section(slices.Concat(fields, givenFields(y), []field{definition})...).write()
+			return section(slices.Concat(fields, givenFields(y), []field{definition, declaredByField(y)})...).write()
 		},
 		shape: func() shape {
 			return section(slices.Concat(fields, overrideFields(y, nil))...).requiring("system").shape()
@@ -177,7 +184,7 @@ func system(y *System, cat *Catalog) codec {
 func anySetting(y *System, given map[string]*yaml.Node) (fields []field) {
 	for name := range given {
 		switch name {
-		case "system", "label", "nodes", "guarantees":
+		case "system", "label", "nodes", "guarantees", declaredBy:
 		case "args", "env", "config", "definition", upgradeTo:
 			fields = append(fields, field{name, codec{read: func(*decoder, string, *yaml.Node) {}}})
 		default:

@@ -37,7 +37,10 @@ type Config struct {
 	// Start starts the cluster. Nodes may call report from any goroutine.
 	Start func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error)
 	// Began, if set, is called with the base instant before the load starts.
-	Began    func(c bench.Cluster, base time.Time)
+	Began func(c bench.Cluster, base time.Time)
+	// Review, if set, is called before the cluster is closed, with the reason why the trial failed, or nil. It may change
+	// the result, which has no events yet, and returns the reason to record.
+	Review   func(c bench.Cluster, r *Result, failure error) error
 	Load     Load
 	Sources  Sources
 	Faults   []chaos.Step
@@ -191,6 +194,9 @@ func (t *trial) run(ctx context.Context) (err error) {
 			err = errors.Join(err, recordvalues.LoadFailed.Mark(closing))
 		}
 	}()
+	if t.Review != nil {
+		defer func() { err = t.Review(t.cluster, &t.result, err) }()
+	}
 	t.loadTarget = t.cluster
 	if c, ok := t.cluster.(insider); ok {
 		t.loadTarget = c.Inside()

@@ -109,7 +109,8 @@ func (c *Cluster) startEmpty(n *node) error {
 // links, leadership transfer or membership changes, and not every system has protocol points, reads the
 // clock, or supports leadership transfer and membership changes.
 func (c *Cluster) Caps() chaos.Caps {
-	caps := Caps&^(chaos.CanTransfer|chaos.CanMember|c.cfg.Lacks) | c.optional | chaos.CanHostDown&^c.cfg.Lacks
+	caps := Caps&^(chaos.CanTransfer|chaos.CanMember) | c.optional | chaos.CanHostDown
+	caps &^= c.cfg.Lacks
 	if len(c.cfg.Nodes) == 1 {
 		caps &^= chaos.CanLink | chaos.CanLead | chaos.CanDouble | chaos.CanAppend | chaos.CanTransfer | chaos.CanMember
 	}

@@ -1,6 +1,7 @@
 package section
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
@@ -20,10 +22,12 @@ func servingNodes(run *view.Run) (all []Message) {
 			of = " of " + s.Name
 		}
 		var sets, malformed []string
+		var notResent string
 		for _, t := range s.Trials {
 			if f := &t.Facts; f.Serving != nil {
 				sets = appendNew(sets, humanize.All(f.Serving))
 			}
+			notResent = cmp.Or(notResent, t.Facts.Notes[recordvalues.NoteDuplicates])
 			if text := t.Facts.Notes[results.NoteUnusableResponses]; text != "" {
 				malformed = append(malformed, text)
 			}
@@ -32,6 +36,9 @@ func servingNodes(run *view.Run) (all []Message) {
 			slices.Sort(sets)
 			all = append(all, Message{Label: "Serving nodes" + of, Text: "only " + humanize.Either(sets) +
 				" at the start; the others refused or ignored requests, so the workload went to whichever node served"})
+		}
+		if notResent != "" {
+			all = append(all, Message{Severity: view.Warning, Label: "No retries" + of, Text: notResent})
 		}
 		if malformed != nil {
 			all = append(all, Message{Severity: view.Warning, Label: "Malformed responses" + of, Text: sentence(malformed[0])})

@@ -51,5 +51,5 @@ func (c *Command) Scenario(secrets *redact.Secrets) (*scenario.Scenario, error) 
 	system.Flag = "nines"
 	named := append(overrides.ChangesOf(nil, []overrides.Option{{Name: "--nodes", Path: "nodes", Value: c.Nodes}}), (&cmdline.HostFlags{Hosts: c.Hosts}).Changes()...)
 	sets := []scenario.Set{{Path: "matrix"}, {Path: "workload"}, {Path: "faults", Value: "[]"}, {Path: "duration", Value: "10s"}}
-	return overrides.ReadScenario(secrets, "servers", sets, append(named, system), c.Set)
+	return overrides.Open("servers", nil).Read(secrets, sets, append(named, system), c.Set)
 }

@@ -27,12 +27,12 @@ type claimsRun struct {
 	runner.Options
 	File              string
 	AcceptPartialView bool
+	Outside           assembly.Outside
 }
 
-// runClaims runs the scenarios of the claims in a file, or of the built-in claims if file is empty.
-func runClaims(ctx context.Context, t console.Terminal, o runner.Options, file string, acceptPartialView bool) error {
-	c := &claimsRun{o, file, acceptPartialView}
-	all, err := exit.InterruptibleValue(ctx, func() (*claims.File, error) { return Read(redact.FromContext(ctx), file) })
+// runClaims runs the scenarios of the claims in a file, or of the built-in claims if none is named.
+func runClaims(ctx context.Context, t console.Terminal, c *claimsRun) error {
+	all, err := exit.InterruptibleValue(ctx, func() (*claims.File, error) { return Read(redact.FromContext(ctx), c.File, c.Outside) })
 	if err != nil {
 		return exit.BadInput(err)
 	}
@@ -59,7 +59,7 @@ func runClaims(ctx context.Context, t console.Terminal, o runner.Options, file s
 }
 
 // Read reads the claims, and the scenarios that test them.
-func Read(secrets *redact.Secrets, file string) (*claims.File, error) {
+func Read(secrets *redact.Secrets, file string, outside assembly.Outside) (*claims.File, error) {
 	name, data := claims.BuiltinName, claims.BuiltinText()
 	if file != "" {
 		var err error
@@ -69,12 +69,12 @@ func Read(secrets *redact.Secrets, file string) (*claims.File, error) {
 		name = file
 		secrets.Learn(string(data)) // parse errors may quote the file
 	}
-	all, err := claims.Parse(name, data, thresholdreport.Catalog())
+	all, err := claims.Parse(name, data, thresholdreport.Catalog(outside...))
 	if err != nil {
 		return nil, err
 	}
 	for i, e := range all.Experiments {
-		if all.Experiments[i].Scenario, err = credentials.HideInScenario(secrets, e.Scenario, assembly.Catalog()); err != nil {
+		if all.Experiments[i].Scenario, err = credentials.HideInScenario(secrets, e.Scenario, assembly.Catalog(outside...)); err != nil {
 			return nil, err
 		}
 	}
@@ -103,7 +103,7 @@ func (c *claimsRun) command() []string {
 	if c.File == "" {
 		return []string{"nines", "claims"}
 	}
-	return []string{"nines", "claims", c.File}
+	return []string{c.Outside.Binary(), "claims", c.File}
 }
 
 // plans returns the runs that test the claims.

@@ -7,6 +7,7 @@ import (
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/internal/run/assembly"
 )
 
 // Command is nines claims, with its flags.
@@ -40,6 +41,7 @@ func (*Command) Help() string {
 }
 
 // Run implements the command.
-func (c *Command) Run(ctx context.Context, t console.Terminal) error {
-	return runClaims(ctx, t, c.Options(c.Out, c.KubeFlags, cmdline.MetricsFlags{}, cmdline.Output{Quiet: c.Quiet, JSON: c.JSON}), c.File, c.AcceptPartialView)
+func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
+	o := c.Options(c.Out, c.KubeFlags, cmdline.MetricsFlags{}, cmdline.Output{Quiet: c.Quiet, JSON: c.JSON})
+	return runClaims(ctx, t, &claimsRun{o, c.File, c.AcceptPartialView, outside})
 }

@@ -40,7 +40,7 @@ func (c *Command) Run(k *kong.Context) error {
 
 // Complete prints the candidates that a shell asked for, and exits. The predictor tag of an
 // argument selects them.
-func Complete(parser *kong.Kong) error {
+func Complete(parser *kong.Kong, outside assembly.Outside) error {
 	builtin, err := scenario.List()
 	if err != nil {
 		return fmt.Errorf("complete a command line: %w", err)
@@ -52,7 +52,7 @@ func Complete(parser *kong.Kong) error {
 			scenarios = append(scenarios, s.Family)
 		}
 	}
-	for _, s := range append(adapters.Systems(), adapters.Servers()...) {
+	for _, s := range slices.Concat(outside.Rows(), adapters.Systems(), adapters.Servers()) {
 		systems = append(systems, s.Name)
 	}
 	for _, h := range assembly.Hosts() {
@@ -70,14 +70,14 @@ func Complete(parser *kong.Kong) error {
 		kongcompletion.WithPredictor("directory", complete.PredictDirs("*")),
 		kongcompletion.WithPredictor("file", complete.PredictFiles("*")),
 		kongcompletion.WithPredictor("listed", complete.PredictSet(listing.Names()...)),
-		kongcompletion.WithPredictor("item", listedItems()))
+		kongcompletion.WithPredictor("item", listedItems(outside)))
 	return nil
 }
 
 // listedItems completes NAME in nines list WHAT NAME.
-func listedItems() complete.Predictor {
+func listedItems(outside assembly.Outside) complete.Predictor {
 	return complete.PredictFunc(func(a complete.Args) (names []string) {
-		topic, _ := listing.Lookup(a.LastCompleted) // an unknown list has no items
+		topic, _ := listing.Lookup(a.LastCompleted, outside.Rows()...) // an unknown list has no items
 		for _, g := range topic.Groups {
 			for _, item := range g.Items {
 				names = append(names, item.Name)

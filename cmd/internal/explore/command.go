@@ -72,10 +72,10 @@ func (*Command) Help() string {
 }
 
 // Run implements the command.
-func (c *Command) Run(ctx context.Context, t console.Terminal) error {
+func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
 	o := thresholdreport.Options{Command: "nines explore", JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun}
 	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
-		r, err := exit.InterruptibleValue(ctx, func() (Request, error) { return c.request(redact.FromContext(ctx)) })
+		r, err := exit.InterruptibleValue(ctx, func() (Request, error) { return c.request(redact.FromContext(ctx), outside) })
 		if err != nil {
 			return err
 		}
@@ -84,8 +84,8 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	})
 }
 
-func (c *Command) request(secrets *redact.Secrets) (r Request, err error) {
-	r = Request{Resume: c.Resume, Out: c.Out, Jobs: c.Jobs, Quiet: c.Quiet, JSON: c.JSON, DryRun: c.DryRun}
+func (c *Command) request(secrets *redact.Secrets, outside assembly.Outside) (r Request, err error) {
+	r = Request{Resume: c.Resume, Out: c.Out, Jobs: c.Jobs, Quiet: c.Quiet, JSON: c.JSON, DryRun: c.DryRun, Outside: outside}
 	if err := c.parseTimes(&r); err != nil {
 		return r, exit.BadInput(err)
 	}
@@ -116,7 +116,7 @@ func (c *Command) request(secrets *redact.Secrets) (r Request, err error) {
 	if err := explore.CheckGiven(r.Given); err != nil {
 		return r, exit.BadInput(err)
 	}
-	base := overrides.Source{File: "explore", Data: []byte("name: explore")}
+	base := overrides.Source{File: "explore", Data: []byte("name: explore"), Outside: outside}
 	if r.Scenario, err = base.Read(secrets, explore.Placeholders(r.Given), changes, c.Set); err != nil {
 		return r, err
 	}

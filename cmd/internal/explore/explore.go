@@ -31,6 +31,7 @@ import (
 // A Request is a search to start or to resume.
 type Request struct {
 	Scenario *scenario.Scenario
+	Outside  assembly.Outside
 	Settings
 	// Resume is the directory of a search to continue, instead of Scenario and Settings. More, if not 0,
 	// replaces what is left of its time.
@@ -106,7 +107,7 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		space, err := explore.NewSpace(explore.Options{
 			Scenario: s.Scenario, System: y, Given: o.Given, Only: o.Only, Include: o.Include, Exclude: o.Exclude,
 			Volatile: slices.Contains(o.Volatile, y.Label), Plain: o.Plain, TimeScale: o.TimeScale,
-			Registry: explore.Registry{Catalog: thresholdreport.Catalog(), TraitsOf: assembly.TraitsOf},
+			Registry: explore.Registry{Catalog: thresholdreport.Catalog(s.Outside...), TraitsOf: assembly.TraitsOf},
 		})
 		if err != nil {
 			return exit.BadInput(err)
@@ -137,8 +138,11 @@ func (s *session) reopen(ctx context.Context) (err error) {
 	if s.record, err = readRecord(s.dir); err != nil {
 		return err
 	}
-	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), thresholdreport.Catalog()); err != nil {
+	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), thresholdreport.Catalog(s.Outside...)); err != nil {
 		return err
+	}
+	if err := assembly.CheckDeclared(s.Scenario); err != nil {
+		return exit.BadInput(err)
 	}
 	if len(s.Scenario.Systems) != len(s.record.Searches) {
 		return exit.BadInput(fmt.Errorf("--resume: %s does not have one search for each system", RecordFile))
@@ -150,7 +154,7 @@ func (s *session) reopen(ctx context.Context) (err error) {
 			s.record.Budget = max(s.record.Budget, state.Searched()+s.More/time.Duration(len(s.record.Searches)))
 		}
 	}
-	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario, assembly.Catalog())
+	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario, assembly.Catalog(s.Outside...))
 	return err
 }
 
@@ -193,7 +197,7 @@ func (s *session) searchAll(ctx context.Context) (failed error) {
 const saveInterval = 5 * time.Second
 
 func (s *session) search(ctx context.Context, space *explore.Space, state *explore.State) error {
-	trials, err := newRunner(ctx, space, s.Jobs, s.dir, s.show)
+	trials, err := newRunner(ctx, s.Outside, space, s.Jobs, s.dir, s.show)
 	if err != nil {
 		return err
 	}
@@ -302,7 +306,7 @@ func writeReport(run *results.Run, f *explore.Finding) error {
 func (s *session) conclusion(ctx context.Context, failed error) error {
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("%w; to continue, run: nines explore --resume %s", exit.ErrInterrupted, shellword.Quote(s.dir))
+		return fmt.Errorf("%w; to continue, run: %s explore --resume %s", exit.ErrInterrupted, s.Outside.Binary(), shellword.Quote(s.dir))
 	case failed != nil:
 		return failed
 	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return len(s.Violations()) > 0 }):

@@ -24,30 +24,31 @@ type closingRunner interface {
 	Close()
 }
 
-func newRunner(ctx context.Context, space *explore.Space, jobs runner.Jobs, dir string, show *console.Display) (closingRunner, error) {
+func newRunner(ctx context.Context, outside assembly.Outside, space *explore.Space, jobs runner.Jobs, dir string, show *console.Display) (closingRunner, error) {
 	if space.Virtual {
 		n := runtime.GOMAXPROCS(0)
 		if jobs > 0 {
 			n = int(jobs)
 		}
-		return &workers{dir: dir, idle: make(chan *trialproc.Worker, n)}, nil
+		return &workers{dir: dir, outside: outside, idle: make(chan *trialproc.Worker, n)}, nil
 	}
-	typical, err := parse(space.Scenario(space.Typical()))
+	typical, err := parse(space.Scenario(space.Typical()), outside)
 	if err != nil {
 		return nil, err
 	}
 	trials, err := runner.NewOnDemand(ctx, cmp.Or(jobs, runner.AutoJobs), assembly.List(typical)[0], show)
-	return processes{trials}, err
+	return processes{trials, outside}, err
 }
 
-func parse(text string) (*scenario.Scenario, error) {
-	return scenario.Parse("scenario", []byte(text), thresholdreport.Catalog())
+func parse(text string, outside assembly.Outside) (*scenario.Scenario, error) {
+	return scenario.Parse("scenario", []byte(text), thresholdreport.Catalog(outside...))
 }
 
 // workers runs trials in virtual time, in processes that it starts on demand and reuses.
 type workers struct {
-	dir  string
-	idle chan *trialproc.Worker
+	dir     string
+	outside assembly.Outside
+	idle    chan *trialproc.Worker
 }
 
 // Parallel implements [explore.Runner].
@@ -72,7 +73,7 @@ func (p *workers) Run(ctx context.Context, j explore.Job) (o explore.Outcome, er
 	if !crashed {
 		return o, err
 	}
-	s, err := parse(j.Scenario)
+	s, err := parse(j.Scenario, p.outside)
 	if err != nil {
 		return o, err
 	}
@@ -96,7 +97,10 @@ func (p *workers) Close() {
 }
 
 // processes runs each trial in real time in its own process, as nines run does.
-type processes struct{ trials *runner.OnDemand }
+type processes struct {
+	trials  *runner.OnDemand
+	outside assembly.Outside
+}
 
 // Parallel implements [explore.Runner].
 func (p processes) Parallel() int { return p.trials.Limit() }
@@ -106,7 +110,7 @@ func (p processes) AwaitCapacity(ctx context.Context) error { return p.trials.Aw
 
 // Run implements [explore.Runner].
 func (p processes) Run(ctx context.Context, j explore.Job) (explore.Outcome, error) {
-	s, err := parse(j.Scenario)
+	s, err := parse(j.Scenario, p.outside)
 	if err != nil {
 		return explore.Outcome{NotRun: err.Error()}, nil
 	}

@@ -92,9 +92,9 @@ func (s *session) printFinding(w io.Writer, space *explore.Space, f *explore.Fin
 		fmt.Fprintf(w, "%s  - %v\n", indent, fault)
 	}
 	dir := filepath.Join(s.dirOf(space), f.Dir)
-	fmt.Fprintf(w, "%sReproduce: nines run %s\n", indent, shellword.Quote(filepath.Join(dir, explore.ScenarioFile)))
+	fmt.Fprintf(w, "%sReproduce: %s run %s\n", indent, s.Outside.Binary(), shellword.Quote(filepath.Join(dir, explore.ScenarioFile)))
 	if f.Confirmed && !f.Shrunk {
-		fmt.Fprintf(w, "%sShrink further: nines explore --resume %s --shrink 30m\n", indent, shellword.Quote(s.dir))
+		fmt.Fprintf(w, "%sShrink further: %s explore --resume %s --shrink 30m\n", indent, s.Outside.Binary(), shellword.Quote(s.dir))
 	}
 	fmt.Fprintf(w, "%sReport: %s\n", indent, filepath.Join(dir, explore.RunDir, results.ReportFile))
 }

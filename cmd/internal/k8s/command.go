@@ -73,7 +73,7 @@ func (c *manifestsCmd) Run(ctx context.Context, t console.Terminal) error {
 // scenario reads the scenario as nines run does. It adds --host kubernetes, unless the scenario already
 // uses pods or an existing cluster.
 func (c *manifestsCmd) scenario(secrets *redact.Secrets) (*scenario.Scenario, error) {
-	from, host := overrides.Open(c.Scenario), assembly.Kubernetes
+	from, host := overrides.Open(c.Scenario, nil), assembly.Kubernetes
 	run := run.Command{Systems: c.Systems, Nodes: c.Nodes}
 	if run.Systems == nil && from.Builtin && !runsInPods(from) {
 		run.Systems = []string{"etcd"}

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/list/listing"
 	"nines/cmd/internal/reference"
+	"nines/internal/run/assembly"
 )
 
 // Command is nines list, with its flags.
@@ -28,9 +29,9 @@ func (*Command) Help() string {
 }
 
 // Run implements the command.
-func (c *Command) Run(t console.Terminal) error {
+func (c *Command) Run(t console.Terminal, outside assembly.Outside) error {
 	if !c.Markdown {
-		return listing.Print(t.Out, c.What, c.Name)
+		return listing.Print(t.Out, c.What, c.Name, outside.Rows()...)
 	}
 	if c.What != "faults" || c.Name != "" {
 		return exit.BadInput(errors.New("--markdown is only for nines list faults, without a name"))

@@ -75,13 +75,6 @@ func ValidSets(named []Change, texts []string) (sets []scenario.Set) {
 	return sets
 }
 
-// ReadScenario reads a scenario and applies, in this order, the command's own overrides (sets), the
-// named flags, and the --set arguments (texts). It reports all errors at once. Secrets in the result are
-// replaced by placeholders.
-func ReadScenario(secrets *redact.Secrets, name string, sets []scenario.Set, named []Change, texts []string) (*scenario.Scenario, error) {
-	return Open(name).Read(secrets, sets, named, texts)
-}
-
 // A Source is the result of [scenario.Open]. Unlike standard input, it can be read more than once.
 type Source struct {
 	File    string
@@ -89,19 +82,20 @@ type Source struct {
 	Builtin bool
 	Err     error
 	Use     scenario.Use
+	Outside assembly.Outside // the systems that it may name beside the built-in ones
 }
 
 // Open reads a built-in scenario, a file or standard input. [Source.Read] reports its error.
-func Open(name string) Source {
+func Open(name string, outside assembly.Outside) Source {
 	file, data, err := scenario.Open(name)
-	return Source{File: file, Data: data, Builtin: err == nil && file == name+".yaml", Err: err}
+	return Source{File: file, Data: data, Builtin: err == nil && file == name+".yaml", Err: err, Outside: outside}
 }
 
 // IsBuiltin reports whether name selects a built-in scenario. It consumes no input that can be read only once.
 func IsBuiltin(name string) bool {
 	info, err := os.Stat(name)
 	isStream := err == nil && !info.Mode().IsRegular() && !info.IsDir()
-	return name != text.Stdin && !isStream && Open(name).Builtin
+	return name != text.Stdin && !isStream && Open(name, nil).Builtin
 }
 
 // OverriddenFlags returns a warning for each flag whose field is also given with --set, which takes precedence.
@@ -116,7 +110,9 @@ func OverriddenFlags(named []Change, texts []string) (warnings []string) {
 	return warnings
 }
 
-// Read implements [ReadScenario].
+// Read parses the scenario and applies, in this order, the command's own overrides (sets), the
+// named flags, and the --set arguments (texts). It reports all errors at once. Secrets in the result are
+// replaced by placeholders.
 func (from Source) Read(secrets *redact.Secrets, sets []scenario.Set, named []Change, texts []string) (*scenario.Scenario, error) {
 	var problems exit.Messages
 	sets = slices.Clone(sets)
@@ -136,7 +132,7 @@ func (from Source) Read(secrets *redact.Secrets, sets []scenario.Set, named []Ch
 		return nil, append(problems, "nines: "+from.Err.Error())
 	}
 	secrets.Learn(string(from.Data)) // parse errors may quote the file
-	s, err := from.Use.Parse(from.File, from.Data, thresholdreport.Catalog(), sets...)
+	s, err := from.Use.Parse(from.File, from.Data, thresholdreport.Catalog(from.Outside...), sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):
@@ -149,7 +145,7 @@ func (from Source) Read(secrets *redact.Secrets, sets []scenario.Set, named []Ch
 	if problems != nil {
 		return nil, problems
 	}
-	return credentials.HideInScenario(secrets, s, assembly.Catalog())
+	return credentials.HideInScenario(secrets, s, assembly.Catalog(from.Outside...))
 }
 
 // systemIndexPrefix matches the start of an error about one element of systems.

@@ -27,7 +27,7 @@ func (from Source) DroppedSettings(names []string, sets []scenario.Set, effectiv
 			}
 		}
 		entry, dropped := closestEntry(entries, selected)
-		selectable := entry.Label != selected.Label && !isSystemName(entry.Label)
+		selectable := entry.Label != selected.Label && !from.isSystemName(entry.Label)
 		if len(dropped) == 0 || selectable && slices.Contains(names, entry.Label) { // the user compares the two
 			continue
 		}
@@ -48,15 +48,15 @@ func (from Source) DroppedSettings(names []string, sets []scenario.Set, effectiv
 func (from Source) systems(sets []scenario.Set) []scenario.System {
 	others := slices.DeleteFunc(slices.Clone(sets), func(s scenario.Set) bool { return s.Path == "systems" })
 	for _, with := range [][]scenario.Set{nil, others} {
-		if s, err := scenario.Parse(from.File, from.Data, thresholdreport.Catalog(), with...); err == nil {
+		if s, err := scenario.Parse(from.File, from.Data, thresholdreport.Catalog(from.Outside...), with...); err == nil {
 			return s.Systems
 		}
 	}
 	return nil
 }
 
-func isSystemName(name string) bool {
-	return slices.ContainsFunc(thresholdreport.Catalog().Systems, func(e scenario.SystemEntry) bool {
+func (from Source) isSystemName(name string) bool {
+	return slices.ContainsFunc(thresholdreport.Catalog(from.Outside...).Systems, func(e scenario.SystemEntry) bool {
 		return e.Name == name || slices.Contains(e.Aliases, name)
 	})
 }

@@ -43,6 +43,9 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 		dir = UnusedName(filepath.Join("results", s.Name+"-"+time.Now().Format("20060102-150405")))
 	}
 	m.Name, m.Scenario, m.Seed = s.Name, string(text), s.Seed
+	if outside := assembly.OutsideOf(s); outside != nil && len(m.Command) > 0 {
+		m.Command = append([]string{outside.Binary()}, m.Command[1:]...)
+	}
 	m.ScenarioWarnings = assembly.Warnings(s)
 	m.Versions, m.Machine, m.Started = results.BuildVersions(), results.ThisMachine(filepath.Dir(dir)), time.Now()
 	_, missing := os.Lstat(dir)

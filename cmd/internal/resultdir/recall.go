@@ -15,7 +15,7 @@ import (
 // Recall rebuilds the plan of a trial from the manifest of its run. The trial is either planned by the
 // scenario or was added during the run, with its own overrides. Its scenario has the real secrets, while
 // its name, label and variant come from the redacted scenario.
-func Recall(run *results.Run, name string, secrets *redact.Secrets) (assembly.Trial, error) {
+func Recall(run *results.Run, name string, secrets *redact.Secrets, outside ...scenario.SystemEntry) (assembly.Trial, error) {
 	m := run.Manifest()
 	wrap := func(err error) error {
 		return fmt.Errorf("the scenario in %s: %w", run.Path(results.ManifestFile), err)
@@ -25,15 +25,15 @@ func Recall(run *results.Run, name string, secrets *redact.Secrets) (assembly.Tr
 		return assembly.Trial{}, exit.BadInput(wrap(err))
 	}
 	if i := slices.IndexFunc(m.Trials, func(e results.Entry) bool { return e.Trial == name && e.Set != nil }); i >= 0 {
-		return AddedTrial(string(revealed), m.Trials[i])
+		return AddedTrial(string(revealed), m.Trials[i], outside...)
 	}
-	s, err := scenario.Recall(results.ManifestFile, []byte(m.Scenario), assembly.Catalog())
+	s, err := scenario.Recall(results.ManifestFile, []byte(m.Scenario), assembly.Catalog(outside...))
 	if err != nil {
 		return assembly.Trial{}, wrap(err)
 	}
 	plan := assembly.Plan(s)
 	if string(revealed) != m.Scenario {
-		if s, err = scenario.Recall(results.ManifestFile, revealed, assembly.Catalog()); err != nil {
+		if s, err = scenario.Recall(results.ManifestFile, revealed, assembly.Catalog(outside...)); err != nil {
 			return assembly.Trial{}, wrap(err)
 		}
 		for i, p := range assembly.Plan(s) {
@@ -45,12 +45,12 @@ func Recall(run *results.Run, name string, secrets *redact.Secrets) (assembly.Tr
 
 // AddedTrial builds a trial that was added during a run, by applying the entry's overrides to the
 // scenario text.
-func AddedTrial(text string, e results.Entry) (assembly.Trial, error) {
+func AddedTrial(text string, e results.Entry, outside ...scenario.SystemEntry) (assembly.Trial, error) {
 	var sets []scenario.Set
 	for _, v := range e.Set {
 		sets = append(sets, scenario.Set{Path: v.Name, Value: v.Value})
 	}
-	s, err := scenario.Recall(results.ManifestFile, []byte(text), assembly.Catalog(), sets...)
+	s, err := scenario.Recall(results.ManifestFile, []byte(text), assembly.Catalog(outside...), sets...)
 	if err != nil {
 		return assembly.Trial{}, fmt.Errorf("the scenario of trial %s: %w", e.Trial, err)
 	}

@@ -189,5 +189,14 @@ func ResumeHint(run *results.Run) string {
 	if m := run.Manifest(); m.Search != nil || Interrupted(run) {
 		return "to start again: " + m.CommandLine()
 	}
-	return "to resume: nines run --resume " + shellword.Quote(run.Dir())
+	return "to resume: " + ResumeCommand(run.Manifest().Command, run.Dir())
+}
+
+// ResumeCommand returns the command that continues a run with the binary of the command that started it.
+func ResumeCommand(started []string, dir string) string {
+	binary := "nines"
+	if len(started) > 0 {
+		binary = started[0]
+	}
+	return shellword.Join(binary, "run", "--resume", dir)
 }

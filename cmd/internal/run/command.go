@@ -16,6 +16,7 @@ import (
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/redact"
+	"nines/internal/run/assembly"
 )
 
 // Command is nines run, with its flags.
@@ -50,6 +51,7 @@ type Command struct {
 	cmdline.Output
 
 	Secrets      *redact.Secrets         `kong:"-"`
+	Outside      assembly.Outside        `kong:"-"`
 	Checks       *thresholdreport.Checks `kong:"-"`
 	ValidateOnly bool                    `kong:"-"`
 	// discover is [wholeCluster], or nil if nothing may be contacted.
@@ -94,6 +96,7 @@ func (c *Command) run(ctx context.Context, t console.Terminal, checks *threshold
 	}
 	r := runner.Request{Options: c.Options(c.Out, c.KubeFlags, c.MetricsFlags, c.Output), Resume: c.Resume, Live: c.Live, Jobs: c.Jobs, Checks: checks}
 	c.Checks = checks
+	r.Outside = c.Outside
 	r.ValidateOnly = c.ValidateOnly
 	if !c.ValidateOnly {
 		c.discover = func(from overrides.Source, sets []scenario.Set) []scenario.Set { return wholeCluster(ctx, from, sets) }
@@ -150,7 +153,7 @@ func (c *Command) Plans(names []string) (plans []runner.Plan, err error) {
 	for _, name := range names {
 		one := *c
 		one.Scenario, one.More = name, nil
-		from := overrides.Open(name)
+		from := overrides.Open(name, c.Outside)
 		from.Use.Checks = c.Checks.Requirements(len(names) > 1)
 		s, err := one.effectiveFrom(from)
 		if err != nil {

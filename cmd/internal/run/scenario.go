@@ -47,7 +47,7 @@ func (c *Command) ScenarioName() string {
 
 // Effective returns the scenario with all overrides applied.
 func (c *Command) Effective() (*scenario.Scenario, error) {
-	return c.effectiveFrom(overrides.Open(c.ScenarioName()))
+	return c.effectiveFrom(overrides.Open(c.ScenarioName(), c.Outside))
 }
 
 func (c *Command) effectiveFrom(from overrides.Source) (*scenario.Scenario, error) {
@@ -84,7 +84,7 @@ func (c *Command) hintAtEndpoints(err error) error {
 
 // CommandLine returns the command line that repeats the run in a new results directory.
 func (c *Command) CommandLine() []string {
-	words := overrides.CommandLine(c.Secrets, append([]string{"nines", "run", c.ScenarioName()}, c.More...), c.Changes(), c.Set)
+	words := overrides.CommandLine(c.Secrets, append([]string{c.Outside.Binary(), "run", c.ScenarioName()}, c.More...), c.Changes(), c.Set)
 	return append(words, c.Jobs.Flag()...)
 }
 

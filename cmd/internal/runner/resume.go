@@ -22,7 +22,7 @@ import (
 )
 
 // reopen locks and opens a results directory in order to resume its run.
-func reopen(ctx context.Context, dir string, show *console.Display) (*LockedRun, *scenario.Scenario, error) {
+func reopen(ctx context.Context, dir string, show *console.Display, outside ...scenario.SystemEntry) (*LockedRun, *scenario.Scenario, error) {
 	lock, err := LockDir(ctx, dir, 3*trialproc.GracePeriod, func() { show.Line("waiting for the last trial of the run to end") })
 	if errors.Is(err, fs.ErrNotExist) {
 		err = exit.BadInput(err)
@@ -31,7 +31,7 @@ func reopen(ctx context.Context, dir string, show *console.Display) (*LockedRun,
 		return nil, nil, err
 	}
 	h := &LockedRun{lock: lock, Undo: func() bool { return false }}
-	s, err := h.open(dir)
+	s, err := h.open(dir, outside...)
 	if err != nil {
 		h.Release()
 		return nil, nil, err
@@ -47,12 +47,12 @@ func reopen(ctx context.Context, dir string, show *console.Display) (*LockedRun,
 
 // open reads the manifest. The directory must be locked first, because another process may have been
 // writing to it.
-func (h *LockedRun) open(dir string) (s *scenario.Scenario, err error) {
+func (h *LockedRun) open(dir string, outside ...scenario.SystemEntry) (s *scenario.Scenario, err error) {
 	if h.Run, err = results.Open(dir); err != nil {
 		return nil, exit.BadInput(err)
 	}
 	now := results.ThisMachine(dir)
-	if s, err = resumableScenario(h.Run, now); err != nil {
+	if s, err = resumableScenario(h.Run, now, outside...); err != nil {
 		return nil, err
 	}
 	return s, h.Run.Resume(time.Now(), now.Kernel)
@@ -60,10 +60,17 @@ func (h *LockedRun) open(dir string) (s *scenario.Scenario, err error) {
 
 // resumableScenario returns the scenario of a run, or an error if this version on this machine cannot
 // resume it.
-func resumableScenario(run *results.Run, here results.Machine) (*scenario.Scenario, error) {
+func resumableScenario(run *results.Run, here results.Machine, outside ...scenario.SystemEntry) (*scenario.Scenario, error) {
 	m := run.Manifest()
 	if m.Search != nil {
 		return nil, exit.BadInput(fmt.Errorf("%s is a saturation search, which cannot be resumed; start again with: %s", run.Dir(), m.CommandLine()))
+	}
+	path := run.Path(results.ManifestFile)
+	s, err := scenario.Recall(path, []byte(m.Scenario), assembly.Catalog(outside...))
+	if err == nil {
+		if missing := assembly.CheckDeclared(s); missing != nil {
+			return nil, exit.BadInput(fmt.Errorf("%s: %w", run.Dir(), missing))
+		}
 	}
 	if how := otherVersion(m.Versions, results.BuildVersions()); how != "" {
 		return nil, exit.BadInput(fmt.Errorf("%s was started by another version (%s), so the trials would not be comparable; resume with that version, or start again with: %s",
@@ -73,9 +80,7 @@ func resumableScenario(run *results.Run, here results.Machine) (*scenario.Scenar
 		return nil, exit.BadInput(fmt.Errorf("%s was started on another machine (%s), so the trials would not be comparable; resume on that machine, or start again with: %s",
 			run.Dir(), how, m.CommandLine()))
 	}
-	path := run.Path(results.ManifestFile)
-	s, err := scenario.Recall(path, []byte(m.Scenario), assembly.Catalog())
-	if err != nil {
+	if err != nil { // another version is the better explanation
 		return nil, fmt.Errorf("the scenario in %s: %w", path, err)
 	}
 	return s, nil
@@ -126,7 +131,7 @@ func differs(pairs []pair) string {
 }
 
 // pendingIn reads what remains of the run, or the series of runs, in dir. It changes nothing there.
-func pendingIn(dir string) (all []Pending, err error) {
+func pendingIn(dir string, outside ...scenario.SystemEntry) (all []Pending, err error) {
 	dirs := []string{dir}
 	if head, err := results.OpenSeries(dir); err == nil {
 		dirs = nil
@@ -141,7 +146,7 @@ func pendingIn(dir string) (all []Pending, err error) {
 		if r.resumed, err = results.Open(dir); err != nil {
 			return nil, exit.BadInput(err)
 		}
-		if r.Scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir)); err != nil {
+		if r.Scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir), outside...); err != nil {
 			return nil, err
 		}
 		if _, r.Trials, err = splitComplete(dir, assembly.Plan(r.Scenario)); err != nil {

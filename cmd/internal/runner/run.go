@@ -30,14 +30,15 @@ type Request struct {
 	Jobs    Jobs
 	Checks  *thresholdreport.Checks
 
-	ValidateOnly bool // return before anything is contacted or created
+	ValidateOnly bool             // return before anything is contacted or created
+	Outside      assembly.Outside // the systems that a resumed run may have
 }
 
 // Run runs the trials of a request and reports them.
 func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	runs := PendingOf(c.Plans...)
 	if c.Resume != "" {
-		if runs, err = pendingIn(c.Resume); err != nil {
+		if runs, err = pendingIn(c.Resume, c.Outside...); err != nil {
 			return err
 		}
 	} else if c.Live && len(c.Plans) > 1 {
@@ -125,7 +126,7 @@ func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *co
 		if run, err := results.Open(c.Resume); err == nil && resultdir.Interrupted(run) {
 			return nil, nil, exit.BadInput(fmt.Errorf("the only trial in %s was interrupted, and was kept as a shorter trial, which cannot be resumed; %s", c.Resume, resultdir.ResumeHint(run)))
 		}
-		return reopen(ctx, c.Resume, show)
+		return reopen(ctx, c.Resume, show, c.Outside...)
 	}
 	s := c.Plans[0].Scenario
 	run, undo, err := resultdir.CreatePlanned(c.Out, s, c.Plans[0].Command, target)
@@ -140,7 +141,7 @@ func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *co
 // the directory of a series to resume. It returns nil for a single run.
 func (c *Request) series(target *kubetarget.Target, show *console.Display) (*Series, error) {
 	if c.Resume != "" {
-		s, err := OpenSeries(c.Resume, show)
+		s, err := OpenSeries(c.Resume, show, c.Outside...)
 		if s == nil {
 			return nil, err
 		}

@@ -21,7 +21,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
-	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -94,7 +93,7 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 }
 
 // OpenSeries opens the series in dir, or returns nil if dir is not a series.
-func OpenSeries(dir string, show *console.Display) (*Series, error) {
+func OpenSeries(dir string, show *console.Display, outside ...scenario.SystemEntry) (*Series, error) {
 	head, err := results.OpenSeries(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -104,7 +103,7 @@ func OpenSeries(dir string, show *console.Display) (*Series, error) {
 	s := &Series{Dir: dir, Undo: func() bool { return false }}
 	for _, name := range head.Runs {
 		s.members = append(s.members, member{name, func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
-			return reopen(ctx, filepath.Join(dir, name), show)
+			return reopen(ctx, filepath.Join(dir, name), show, outside...)
 		}})
 	}
 	return s, nil
@@ -151,7 +150,8 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 // Conclude writes and prints the combined results of the series. It returns the given exit status
 // (code), unless the series failed or tests claims.
 func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error) error {
-	switch goOn := "nines run --resume " + shellword.Quote(s.Dir); {
+	head, _ := results.OpenSeries(s.Dir) // without it, the hint names the ordinary binary
+	switch goOn := resultdir.ResumeCommand(head.Command, s.Dir); {
 	case len(s.Parts) == 0 && s.Undo():
 		return fmt.Errorf("%w (nothing was kept)", failed)
 	case len(s.Parts) == 0:

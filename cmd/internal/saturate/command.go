@@ -39,7 +39,8 @@ type Command struct {
 	cmdline.MetricsFlags
 	cmdline.Output
 
-	Secrets *redact.Secrets `kong:"-"`
+	Secrets *redact.Secrets  `kong:"-"`
+	Outside assembly.Outside `kong:"-"`
 }
 
 // Help returns the details for nines saturate --help.
@@ -66,7 +67,7 @@ func (*Command) Help() string {
 
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, t console.Terminal) error {
-	from, err := exit.InterruptibleValue(ctx, func() (overrides.Source, error) { return overrides.Open(c.Scenario), nil })
+	from, err := exit.InterruptibleValue(ctx, func() (overrides.Source, error) { return overrides.Open(c.Scenario, c.Outside), nil })
 	if err != nil {
 		return err
 	}
@@ -111,7 +112,7 @@ var searchDefaults = []scenario.Set{
 // timeout, because requests that wait far beyond the SLO on an overloaded system only burden the
 // machine.
 func (c *Command) Effective() (*scenario.Scenario, error) {
-	return c.effectiveFrom(overrides.Open(c.Scenario))
+	return c.effectiveFrom(overrides.Open(c.Scenario, c.Outside))
 }
 
 func (c *Command) effectiveFrom(from overrides.Source) (*scenario.Scenario, error) {
@@ -191,7 +192,7 @@ func (c *Command) SearchTime(s *scenario.Scenario) (time.Duration, error) {
 
 // CommandLine returns the command line that repeats the search in a new results directory.
 func (c *Command) CommandLine() []string {
-	words := overrides.CommandLine(c.Secrets, []string{"nines", "saturate", c.Scenario}, c.changes(), c.Set)
+	words := overrides.CommandLine(c.Secrets, []string{c.Outside.Binary(), "saturate", c.Scenario}, c.changes(), c.Set)
 	return append(words, LimitFlags(c.TimeLimit, c.MaxRate)...)
 }
 

@@ -85,7 +85,7 @@ func (s *systemSearch) measure(ctx context.Context, point results.Variable, at c
 		return err
 	}
 	e := h.entry(s.Found.Name, point)
-	p, err := resultdir.AddedTrial(run.Manifest().Scenario, e)
+	p, err := resultdir.AddedTrial(run.Manifest().Scenario, e, assembly.OutsideOf(h.scenario)...)
 	if err != nil {
 		return err
 	}

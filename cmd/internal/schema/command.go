@@ -20,8 +20,8 @@ func (Command) Help() string {
 }
 
 // Run implements the command.
-func (Command) Run(t console.Terminal) error {
-	data, err := scenario.JSONSchema(assembly.Catalog())
+func (Command) Run(t console.Terminal, outside assembly.Outside) error {
+	data, err := scenario.JSONSchema(assembly.Catalog(outside...))
 	if err != nil {
 		return err
 	}

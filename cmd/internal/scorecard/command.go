@@ -20,7 +20,7 @@ import (
 
 // Command is nines scorecard, with its flags.
 type Command struct {
-	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the built-in consensus and commit protocols."`
+	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the consensus and commit protocols in this binary."`
 	Quick     bool     `group:"Scenario:" help:"Run only the faults, with fewer injections. Measure no speed."`
 	MaxRate   *float64 `placeholder:"OPS" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
 	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or for in-process systems 80s, and less if there are over six."`
@@ -31,8 +31,9 @@ type Command struct {
 	Quiet     bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
 	JSON      bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
 
-	Secrets *redact.Secrets `kong:"-"`
-	omitted []string        // messages about what the plans leave out
+	Secrets *redact.Secrets  `kong:"-"`
+	Outside assembly.Outside `kong:"-"`
+	omitted []string         // messages about what the plans leave out
 }
 
 // Help returns the details for nines scorecard --help.
@@ -72,7 +73,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	show.Close()
 	o := runner.Options{Out: c.Out, DryRun: c.DryRun, Output: console.Mode{Quiet: c.Quiet, JSON: c.JSON}}
 	changes := overrides.ChangesOf(c.Systems, []overrides.Option{{Name: "--seed", Path: "seed", Value: c.Seed}})
-	command := overrides.CommandLine(c.Secrets, []string{"nines", "scorecard"}, changes, c.Set)
+	command := overrides.CommandLine(c.Secrets, []string{c.Outside.Binary(), "scorecard"}, changes, c.Set)
 	if c.Quick {
 		command = append(command, "--quick")
 	}
@@ -88,6 +89,9 @@ func (c *Command) Plans() ([]systemPlan, error) {
 		return c.plansOf(c.Systems, c.Set)
 	}
 	anySize := []string{"etcdraft", "hashiraft", "raft", "paxos", "omnipaxos", "paxos-classic", "2pc", "3pc", "paxoscommit"}
+	linked := c.Outside.WithProtocols().Names() // a build tag can omit a library
+	anySize = slices.DeleteFunc(anySize, func(name string) bool { return !slices.Contains(linked, name) })
+	anySize = append(anySize, c.Outside.Names()...)
 	all := append(anySize, "2pc-raft", "2pc-raft")
 	last := fmt.Sprintf("systems[%d]", len(all)-1)
 	plans, err := c.plansOf(all, append([]string{last + ".parallel=true", last + ".label=2pc-raft-par"}, c.Set...))
@@ -109,7 +113,7 @@ func (c *Command) omit(what string, why error) {
 func (c *Command) plansOf(systems, sets []string) (plans []systemPlan, err error) {
 	// Reading all systems as one scenario finds unknown names, duplicate labels and indexes out of range.
 	cluster := slices.DeleteFunc(slices.Clone(sets), func(set string) bool { return !setsField(set, "systems", "nodes", "host", "hosts") })
-	all, err := overrides.ReadScenario(c.Secrets, "saturate", nil, []overrides.Change{overrides.ChangeSystems(systems)}, cluster)
+	all, err := overrides.Open("saturate", c.Outside).Read(c.Secrets, nil, []overrides.Change{overrides.ChangeSystems(systems)}, cluster)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,6 @@ import (
 	"nines/cmd/internal/saturate"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
-	"nines/internal/run/protocols"
 )
 
 // A scoreRecipe is the scenarios of one class of systems, and the --set arguments that adapt them.
@@ -79,9 +78,9 @@ type scorePlanner struct {
 
 // plan returns the steps of one of count systems.
 func (c *Command) plan(name string, system scenario.System, sets []string, count int) (systemPlan, error) {
-	p := scorePlanner{cmd: c, name: name, sets: append(libraryDefaults(system), sets...)}
+	p := scorePlanner{cmd: c, name: name, sets: append(c.libraryDefaults(system), sets...)}
 	p.System = system.Label
-	p.Commit = slices.ContainsFunc(assembly.Catalog().Systems, func(e scenario.SystemEntry) bool {
+	p.Commit = slices.ContainsFunc(assembly.Catalog(c.Outside...).Systems, func(e scenario.SystemEntry) bool {
 		return e.Name == system.Name && e.Partitioned
 	})
 	p.InProcess = system.Definition == "" && assembly.HostOf("inproc", system.Name).Virtual
@@ -97,8 +96,8 @@ func (c *Command) plan(name string, system scenario.System, sets []string, count
 }
 
 // libraryDefaults returns the --set arguments for the defaults that a system declares for its library.
-func libraryDefaults(system scenario.System) (sets []string) {
-	for _, declared := range protocols.All() {
+func (c *Command) libraryDefaults(system scenario.System) (sets []string) {
+	for _, declared := range c.Outside.WithProtocols() {
 		if declared.Name != system.Name {
 			continue
 		}
@@ -110,7 +109,7 @@ func libraryDefaults(system scenario.System) (sets []string) {
 }
 
 func (p *scorePlanner) run(scenarioName string, sets []string) *run.Command {
-	return &run.Command{Scenario: scenarioName, Systems: []string{p.name}, Seed: p.cmd.Seed, Set: sets, Secrets: p.cmd.Secrets}
+	return &run.Command{Scenario: scenarioName, Systems: []string{p.name}, Seed: p.cmd.Seed, Set: sets, Secrets: p.cmd.Secrets, Outside: p.cmd.Outside}
 }
 
 func (p *scorePlanner) add(step string, run *run.Command) error {
@@ -209,7 +208,7 @@ func (p *scorePlanner) addSpeed(count int) (err error) {
 	c := p.cmd
 	own := p.faultlessSets()
 	sets := slices.Concat(p.recipe.speedSets, []string{"duration=2s"}, own)
-	search := saturate.Command{Scenario: "saturate", Systems: []string{p.name}, Seed: c.Seed, Set: sets, Secrets: c.Secrets}
+	search := saturate.Command{Scenario: "saturate", Systems: []string{p.name}, Seed: c.Seed, Set: sets, Secrets: c.Secrets, Outside: c.Outside}
 	search.MaxRate = c.MaxRate
 	search.TimeLimit = c.TimeLimit
 	s, err := search.Effective()

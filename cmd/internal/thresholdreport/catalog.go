@@ -9,8 +9,8 @@ import (
 
 // Catalog returns [assembly.Catalog] with checks of the thresholds and of ignored fields. Use it to parse the
 // scenarios that users write.
-func Catalog() scenario.Catalog {
-	cat := thresholds.Checking(assembly.Catalog(), assembly.List, assembly.OutlineOf)
+func Catalog(outside ...scenario.SystemEntry) scenario.Catalog {
+	cat := thresholds.Checking(assembly.Catalog(outside...), assembly.List, assembly.OutlineOf)
 	cat.IgnoredDefaults = assembly.IgnoredDefaults
 	return cat
 }

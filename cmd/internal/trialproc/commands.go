@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"nines/cmd/internal/console"
+	"nines/internal/run/assembly"
 )
 
 // AgentCommand runs a load agent. Package remote defines its protocol on standard input and output.
@@ -18,8 +19,8 @@ func (*AgentCommand) Run(ctx context.Context, t console.Terminal) error {
 type WorkerCommand struct{}
 
 // Run implements the command.
-func (*WorkerCommand) Run(ctx context.Context, t console.Terminal) error {
-	return ServeWorker(ctx, t.In, t.Out)
+func (*WorkerCommand) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
+	return ServeWorker(ctx, t.In, t.Out, outside)
 }
 
 // TrialCommand runs one trial as a child process. Package trialproc defines its protocol.
@@ -34,6 +35,6 @@ type TrialCommand struct {
 }
 
 // Run implements the command.
-func (c *TrialCommand) Run(ctx context.Context, t console.Terminal) error {
-	return (*Request)(c).Run(ctx, t.In, t.Out, t.Err)
+func (c *TrialCommand) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
+	return (*Request)(c).Run(ctx, t.In, t.Out, t.Err, outside)
 }

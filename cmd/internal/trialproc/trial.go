@@ -41,7 +41,7 @@ type Request struct {
 }
 
 // Run runs the trial in this process.
-func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
+func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer, outside assembly.Outside) error {
 	debug.SetGCPercent(resultdir.GCPercent)
 	signal.Ignore(syscall.SIGPIPE) // clean up even if the parent is gone
 	defer kubetarget.RemoveIfOrphaned(os.Getenv)
@@ -66,7 +66,7 @@ func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	if err != nil {
 		return err
 	}
-	p, err := resultdir.Recall(run, c.Name, secrets)
+	p, err := resultdir.Recall(run, c.Name, secrets, outside...)
 	if err != nil {
 		return err
 	}

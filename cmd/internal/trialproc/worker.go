@@ -13,7 +13,7 @@ import (
 
 	"nines/cmd/internal/capacity"
 	"nines/internal/explore"
-	"nines/internal/run/protocols"
+	"nines/internal/run/assembly"
 )
 
 // A Worker is a process that runs many trials of a search in virtual time, one after another.
@@ -34,14 +34,14 @@ type workerResponse struct {
 }
 
 // ServeWorker is the worker's side.
-func ServeWorker(ctx context.Context, stdin io.Reader, stdout io.Writer) error {
+func ServeWorker(ctx context.Context, stdin io.Reader, stdout io.Writer, outside assembly.Outside) error {
 	runtime.GOMAXPROCS(1)
 	// Trials leave little behind, so the heap would be collected constantly if only its growth counted.
 	const heap = 128 << 20
 	ballast := make([]byte, heap) // never touched, so it takes no memory
 	defer runtime.KeepAlive(ballast)
 	debug.SetGCPercent(100)
-	trials := explore.NewMemory(protocols.All(), exitWithStacks)
+	trials := explore.NewMemory(outside.WithProtocols(), exitWithStacks)
 	for in, out := json.NewDecoder(stdin), json.NewEncoder(stdout); ; {
 		var j explore.Job
 		if err := in.Decode(&j); errors.Is(err, io.EOF) {

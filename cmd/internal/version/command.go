@@ -6,12 +6,12 @@ import (
 	"maps"
 	"runtime"
 	"slices"
-	"strings"
 
-	"nines/adapters"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/list/listing"
+	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -25,7 +25,7 @@ func (Command) Help() string {
 }
 
 // Run implements the command.
-func (Command) Run(t console.Terminal) error {
+func (Command) Run(t console.Terminal, outside assembly.Outside) error {
 	v := results.BuildVersions()
 	l := &listing.Writer{Width: console.Width(t.Out)}
 	revision := cmp.Or(v.Revision, "unknown: built by go run, outside a repository, or with -buildvcs=false")
@@ -36,8 +36,9 @@ func (Command) Run(t console.Terminal) error {
 	l.Row(0, 10, "revision", revision)
 	l.Row(0, 10, "go", v.Go+" "+runtime.GOOS+"/"+runtime.GOARCH)
 
+	systems := outside.WithProtocols()
 	measured := func(module string) bool {
-		return slices.ContainsFunc(adapters.Systems(), func(s adapters.System) bool { return strings.Contains(s.About, module) })
+		return slices.ContainsFunc(systems, func(s setup.System) bool { return s.Module == module })
 	}
 	names := slices.Sorted(maps.Keys(v.Modules))
 	for _, group := range []struct {

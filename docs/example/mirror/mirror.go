@@ -1,5 +1,5 @@
 // Package mirror is a small replicated system that shows how to add a system to nines. See
-// docs/extending.md for a walkthrough.
+// docs/guides/enter-the-comparison.md for a walkthrough.
 //
 // There are two nodes. The first is always the leader, and the second mirrors it. A command is
 // acknowledged once it is durable on both, and a read is served once every earlier command has been

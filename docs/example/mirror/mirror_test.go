@@ -6,6 +6,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
+	"nines/adapters/system"
 	"nines/docs/example/mirror"
 )
 
@@ -15,5 +16,5 @@ func TestMain(m *testing.M) {
 }
 
 func TestConformance(t *testing.T) {
-	adaptertest.Run(t, adaptertest.System{Open: mirror.Open, Nodes: 2, Txns: true})
+	adaptertest.Run(t, adaptertest.Of(t, system.System{Name: "mirror", Open: mirror.Open, Nodes: 2}))
 }

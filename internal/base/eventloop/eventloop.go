@@ -13,6 +13,7 @@ package eventloop
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,10 +29,11 @@ type Loop struct {
 	mu      sync.Mutex    // held while events run
 	now     time.Duration // simulated time since start
 	queue   queue
-	seq     uint64     // counts the timers set so far, to break ties
-	running *process   // the running process, or nil in a timer's function and between events
-	idle    []*process // finished processes that can be reused
-	busy    int        // processes that have not ended
+	seq     uint64        // counts the timers set so far, to break ties
+	timers  atomic.Uint64 // counts the timers created so far
+	running *process      // the running process, or nil in a timer's function and between events
+	idle    []*process    // finished processes that can be reused
+	busy    int           // processes that have not ended
 
 	changed chan struct{} // closed at the next change from outside; nil if no call of Do waits for that
 	watched []watchedChannel

@@ -11,7 +11,13 @@ type Timer struct {
 }
 
 // NewTimer returns a timer that is stopped. fn must not block.
-func (l *Loop) NewTimer(fn func()) *Timer { return &Timer{loop: l, fire: fn, index: -1} }
+func (l *Loop) NewTimer(fn func()) *Timer {
+	l.timers.Add(1)
+	return &Timer{loop: l, fire: fn, index: -1}
+}
+
+// Timers returns the number of timers that have been created.
+func (l *Loop) Timers() uint64 { return l.timers.Load() }
 
 // Reset sets the timer to fire after d, replacing any earlier setting.
 func (t *Timer) Reset(d time.Duration) {

@@ -164,3 +164,6 @@ func (r *Rule) UnmarshalText(text []byte) (err error) {
 	}
 	return err
 }
+
+// RaftSource is where the quorums of Raft are published.
+const RaftSource = "Ongaro and Ousterhout 2014, In Search of an Understandable Consensus Algorithm, section 5: a majority elects and commits"

@@ -29,3 +29,6 @@ func MaelstromSystem(command string) string { return maelstromPrefix + command }
 func MaelstromCommand(name string) (command string, ok bool) {
 	return strings.CutPrefix(name, maelstromPrefix)
 }
+
+// NoteDuplicates is the key of the note in which a trial says why it did not resend writes.
+const NoteDuplicates = "duplicates"

@@ -138,3 +138,9 @@ func OfNode(shards []results.Shard, node string) int {
 func Schedule(f *results.Facts) outage.Schedule {
 	return outage.Schedule{Period: f.Probe, Nodes: len(f.Nodes), Shards: len(Of(f)), Routed: f.Routed}
 }
+
+// ConsecutiveMap returns the map of the [Consecutive] shards, given the function that assigns a key to one of them.
+func ConsecutiveMap(nodes []string, size int, owner func(key uint64, shards int) int) *Map {
+	shards := Consecutive(nodes, size)
+	return &Map{Shards: shards, Owner: func(key uint64) int { return owner(key, len(shards)) }}
+}

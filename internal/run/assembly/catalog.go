@@ -13,7 +13,11 @@ import (
 
 // Catalog returns the systems, hosts, workloads and other names that a scenario can use, with their
 // validation functions. It does not check thresholds; the catalog of package thresholdreport does.
-func Catalog() scenario.Catalog { return catalogWith(Hosts()) }
+func Catalog(outside ...scenario.SystemEntry) scenario.Catalog {
+	cat := catalogWith(Hosts())
+	cat.Systems = slices.Concat(outside, cat.Systems)
+	return cat
+}
 
 // CatalogOfAnyMachine is [Catalog] with all faults of each host, even if this machine cannot inject them. It is
 // for scenarios that are checked but not run.
@@ -49,16 +53,8 @@ func systemEntries(systems []adapters.System) (entries []scenario.SystemEntry) {
 	return entries
 }
 
-// commonPart returns what a row of the registry has in common with every other system.
-func commonPart(s *adapters.System) setup.System {
-	return setup.System{
-		Name: s.Name, About: s.About, Nodes: s.Nodes, Resizable: s.Resizable, Caps: s.Caps, Latest: s.Latest, Points: s.Points,
-		Settings: s.Settings, Prepare: s.Prepare,
-	}
-}
-
 func systemEntry(s adapters.System) scenario.SystemEntry {
-	e := commonPart(&s).Entry()
+	e := s.Common().Entry()
 	e.Aliases, e.Check = s.Aliases, s.Check
 	checkFault := e.CheckFault
 	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {

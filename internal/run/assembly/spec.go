@@ -45,7 +45,7 @@ func prepare(p Trial) (*Spec, error) {
 	if err != nil {
 		return nil, err
 	}
-	common, err := setup.Prepare(p, commonPart(&sys))
+	common, err := setup.Prepare(p, sys.Common())
 	if err != nil {
 		return nil, err
 	}

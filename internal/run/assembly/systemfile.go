@@ -12,10 +12,16 @@ import (
 	"nines/workloads"
 )
 
-// SystemOf returns the implementation of a scenario's system: a built-in one, or that of its system file.
+// SystemOf returns the implementation of a scenario's system: a built-in one, an outside one, or that of its system file.
 func SystemOf(y scenario.System) (adapters.System, error) {
 	if y.Definition != "" {
 		return adapters.FromFile(y.Name, []byte(y.Definition))
+	}
+	if y.Declaration != nil {
+		return outsideRow(y.Declaration), nil
+	}
+	if err := y.CheckDeclared(); err != nil {
+		return adapters.System{}, err
 	}
 	return adapters.Lookup(y.Name)
 }

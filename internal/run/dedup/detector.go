@@ -1,6 +1,8 @@
 package dedup
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 
 	"nines/adapters/host"
@@ -11,23 +13,28 @@ import (
 	"nines/internal/run/virtualtime"
 )
 
-// Detector returns a [setup.System.Adjust] that turns resending off unless the system passes [Check]. Trials with the
-// same conditions share one check. warn gets the reason of the first check that fails.
-func Detector(open replica.Open, warn func(reason error)) func(*setup.Spec, *host.World) {
-	passed := make(map[Conditions]bool)
-	warned := false
-	return func(x *setup.Spec, w *host.World) {
-		under := conditionsOf(x, w)
-		if _, checked := passed[under]; !checked {
-			err := onClockOf(x, func() error { return Check(open, w.Timing, under) })
-			passed[under] = err == nil
-			if err != nil && !warned {
-				warned = true
-				warn(err)
-			}
-		}
-		w.Server.AtMostOnce = !passed[under]
+// A Detector checks one system before its trials. Trials with the same settings and conditions share one check. The zero
+// value is ready for use.
+type Detector struct{ doubts map[variant]error }
+
+type variant struct {
+	settings string
+	under    Conditions
+}
+
+// Check is like the function [Check], under the conditions of a trial.
+func (d *Detector) Check(open replica.Open, x *setup.Spec, w *host.World) error {
+	if !x.Ready.Guarantees.Led() {
+		return errors.New("it does not declare that, and only a system with one leader can be checked")
 	}
+	if d.doubts == nil {
+		d.doubts = make(map[variant]error)
+	}
+	v := variant{fmt.Sprint(x.Settings), conditionsOf(x, w)}
+	if _, checked := d.doubts[v]; !checked {
+		d.doubts[v] = onClockOf(x, func() error { return Check(open, w.Timing, v.under) })
+	}
+	return d.doubts[v]
 }
 
 func conditionsOf(x *setup.Spec, w *host.World) Conditions {

@@ -5,8 +5,12 @@ import (
 
 	"nines/adapters/controls"
 	"nines/adapters/replica/sim"
+	"nines/adapters/system"
 	"nines/chaos"
+	"nines/internal/base/quorum"
+	"nines/internal/base/setting"
 	"nines/internal/protocol/twopcraft"
+	"nines/internal/run/declared"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -16,43 +20,40 @@ import (
 func Broken() []setup.System {
 	var all []setup.System
 	for _, c := range controls.All() {
-		caps := staticClusterCaps
-		switch {
-		case c.Replicas > 0:
-			caps = replicatedShardCaps
-		case c.Guarantees.Partitioned:
-			caps = shardedCaps
-		case c.Guarantees.Leaderless:
-			caps = leaderlessCaps
+		row := declared.System(declareControl(&c, true))
+		row.Settings = []setup.Setting{
+			{Name: "planted", Default: "true", About: "On the sim host, false runs the correct implementation with the same fault schedule and seed"},
 		}
-		if len(c.Points) == 0 {
-			caps &^= chaos.CanPoint
-		}
-		all = append(all, setup.System{
-			Name:   c.Name,
-			About:  fmt.Sprintf("%s: %s", c.Of, c.Planted),
-			Nodes:  twopcraft.DefaultShards * c.Replicas,
-			Caps:   caps,
-			Points: c.Points,
-			Settings: []setup.Setting{
-				{Name: "planted", Default: "true", About: "On the sim host, false runs the correct implementation with the same fault schedule and seed"},
-			},
-			Prepare: func(s map[string]string) (setup.Prepared, error) { return prepareBroken(&c, s) },
-		})
+		row.Prepare = func(s map[string]string) (setup.Prepared, error) { return prepareControl(&c, s) }
+		all = append(all, row)
 	}
 	return all
 }
 
-func prepareBroken(c *controls.Control, s map[string]string) (setup.Prepared, error) {
+func declareControl(c *controls.Control, planted bool) system.System {
+	s := system.System{
+		Name: c.Name, About: fmt.Sprintf("%s: %s", c.Of, c.Planted), Open: c.Open(planted), EventLoop: true, Failpoints: c.Points,
+		Leaderless: c.Guarantees.Leaderless, Sharded: c.Guarantees.Partitioned, Replicas: c.Replicas, Owner: c.Owner,
+	}
+	if c.Replicas > 0 {
+		s.Nodes = twopcraft.DefaultShards * c.Replicas
+		s.Quorum.Source = quorum.RaftSource
+	} else {
+		s.Unsupported = chaos.CanTransfer | chaos.CanMember
+	}
+	return s
+}
+
+func prepareControl(c *controls.Control, settings map[string]string) (setup.Prepared, error) {
 	var planted bool
-	if err := setup.ParseSetting(s, "planted", &planted, parseBool); err != nil {
+	if err := setting.Parse(settings, "planted", &planted, setting.Bool); err != nil {
 		return setup.Prepared{}, err
 	}
-	p := stepMachines(c.Open(planted), c.Points, c.Guarantees)
-	p.Owner = c.Owner
-	if c.Replicas > 0 {
-		p = replicatedShards(c.Open(planted), c.Replicas, c.Guarantees)
+	p, err := declared.System(declareControl(c, planted)).Prepare(nil)
+	p.Guarantees = c.Guarantees
+	if c.Replicas == 0 { // its bug may be in its quorums
+		p.Tolerate = nil
 	}
 	p.Simulate = func() (results.Facts, sim.History, error) { return c.Run(planted) }
-	return p, nil
+	return p, err
 }

@@ -45,7 +45,7 @@ func CommonCatalog() scenario.Catalog {
 func (s System) Entry() scenario.SystemEntry {
 	e := scenario.SystemEntry{
 		Name: s.Name, Nodes: s.Nodes, Resizable: s.Resizable, Caps: s.Caps, Points: s.Points, Latest: s.Latest,
-		Settings: s.settingNames(), Check: s.Check,
+		Settings: s.settingNames(), Check: s.Check, Declaration: s.Declaration,
 	}
 	e.Notices = func(settings map[string]string) time.Duration {
 		p, err := s.prepare(settings)

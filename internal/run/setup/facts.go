@@ -40,6 +40,7 @@ func (x *Spec) Facts() results.Facts {
 	if x.Ready.Departures != nil {
 		f.Departures = x.Ready.Departures(replica.Timing(s.Timing), batchOf(s))
 	}
+	f.Notes = maps.Clone(x.Notes)
 	f.Shards = x.Shards()
 	f.Placement = x.placement()
 	f.Reported = s.ReportedOf(x.System)

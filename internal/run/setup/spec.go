@@ -39,6 +39,8 @@ type Spec struct {
 	Workload *workloads.Workload
 	// Secrets are masked in the files of the nodes. At first there are none.
 	Secrets *redact.Secrets
+	// Notes become those of the facts.
+	Notes map[string]string
 
 	system System
 	clock  *loadClock
@@ -92,9 +94,6 @@ func (x *Spec) Config(dir string) (trial.Config, *Logs, error) {
 	if err != nil {
 		return trial.Config{}, nil, err
 	}
-	if x.system.Adjust != nil {
-		x.system.Adjust(x, &world)
-	}
 	logs, err := x.OpenLogs(dir)
 	if err != nil {
 		return trial.Config{}, nil, err
@@ -104,6 +103,9 @@ func (x *Spec) Config(dir string) (trial.Config, *Logs, error) {
 
 // Assemble returns the configuration of a trial whose cluster is started by the given function.
 func (x *Spec) Assemble(world host.World, logs *Logs, meter *usage.Meter, start func(host.World) (bench.Cluster, error)) trial.Config {
+	if x.system.Adjust != nil {
+		x.system.Adjust(x, &world)
+	}
 	world.Log = logs.of
 	var cluster bench.Cluster
 	return trial.Config{
@@ -111,11 +113,15 @@ func (x *Spec) Assemble(world host.World, logs *Logs, meter *usage.Meter, start 
 		Start: func(_ context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
 			world.Events = report
 			c, err := start(world)
+			if err != nil {
+				return nil, err
+			}
 			x.clock.follow(c)
 			cluster = c
-			return c, err
+			return c, nil
 		},
 		Began:   TellBase,
+		Review:  x.Ready.Review,
 		Load:    x.Load(),
 		Sources: x.Sources(func() *shard.Map { return shard.MapOf(cluster) }),
 		Faults:  x.Scenario.Faults,

@@ -9,7 +9,9 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/adapters/replica"
 	"nines/adapters/replica/sim"
+	"nines/adapters/system"
 	"nines/bench"
+	"nines/bench/trial"
 	"nines/chaos"
 	"nines/internal/base/recordvalues"
 	"nines/results"
@@ -26,6 +28,12 @@ type System struct {
 	Settings    []Setting
 	Prepare     func(settings map[string]string) (Prepared, error)
 
+	// Declaration is set for a declared system that is not built in.
+	Declaration *system.System
+	// Reference marks an implementation that was written for nines.
+	Reference bool
+	// Module is the path of the library that the system wraps, or "".
+	Module string
 	// LibraryDefaults are the settings, as NAME=VALUE, with which the system behaves as its library does by default.
 	// A scorecard applies them.
 	LibraryDefaults []string
@@ -40,9 +48,7 @@ type System struct {
 }
 
 // A Setting is a configuration option of a system.
-type Setting struct {
-	Name, Default, About string
-}
+type Setting = system.Setting
 
 // Prepared is a system with its settings, ready to start.
 type Prepared struct {
@@ -78,6 +84,8 @@ type Prepared struct {
 	Queues bool
 	// Start starts a cluster.
 	Start func(inproc.Config) (bench.Cluster, error)
+	// Review is that of [trial.Config]. It may be nil.
+	Review func(bench.Cluster, *trial.Result, error) error
 	// Simulate runs a negative control in the simulator, with its own load and faults. It is nil for
 	// other systems.
 	Simulate func() (results.Facts, sim.History, error)
@@ -143,15 +151,5 @@ func (s *System) refusal(kinds ...string) error {
 			return err
 		}
 	}
-	return nil
-}
-
-// ParseSetting parses the named setting and stores its value through the given pointer.
-func ParseSetting[T any](settings map[string]string, name string, into *T, parse func(string) (T, error)) error {
-	v, err := parse(settings[name])
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	*into = v
 	return nil
 }

@@ -17,9 +17,9 @@ const (
 )
 
 // Faults returns the topic for nines list faults.
-func Faults() Topic {
+func Faults(outside ...adapters.System) Topic {
 	t := Topic{Name: "faults", Note: "A scenario step looks like this: {at: 5s, for: 4s, fault: kill(leader)}"}
-	hosts, systems := Hosts(), RealSystems()
+	hosts, systems := Hosts(), RealSystems(outside...)
 	for _, k := range chaos.Kinds() {
 		item := Item{Name: k.Name, Description: k.Does, Forms: k.Usage, Example: k.Example, Facts: []Fact{
 			list("Hosts", namesWhere(hosts, func(h *assembly.Host) (string, bool) { return h.Name, h.Supports(&k) })),

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"nines/adapters"
 	"nines/analysis/claims"
 	"nines/analysis/project/rates"
 	"nines/bench"
@@ -23,7 +24,7 @@ func Names() []string {
 }
 
 // Print prints a list, or the details of the item with that name.
-func Print(out io.Writer, what, name string) error {
+func Print(out io.Writer, what, name string, outside ...adapters.System) error {
 	if file := map[string][]byte{"rates": rates.BuiltinText(), "claims": claims.BuiltinText()}[what]; file != nil {
 		if name != "" {
 			return exit.BadInput(fmt.Errorf("nines list %s prints a YAML file and takes no name: remove %q", what, name))
@@ -31,7 +32,7 @@ func Print(out io.Writer, what, name string) error {
 		_, err := out.Write(file)
 		return err
 	}
-	topic, err := Lookup(what)
+	topic, err := Lookup(what, outside...)
 	if err != nil {
 		return err
 	}
@@ -46,18 +47,18 @@ func Print(out io.Writer, what, name string) error {
 }
 
 // Lookup returns the topic with that name. Rates and claims are files, not topics.
-func Lookup(what string) (Topic, error) {
+func Lookup(what string, outside ...adapters.System) (Topic, error) {
 	switch what {
 	case "systems":
-		return Systems(), nil
+		return Systems(outside...), nil
 	case "workloads":
-		return Workloads(), nil
+		return Workloads(outside...), nil
 	case "arrivals":
 		return Arrivals(), nil
 	case "policies":
 		return Policies(), nil
 	case "faults":
-		return Faults(), nil
+		return Faults(outside...), nil
 	case "scenarios":
 		return Scenarios()
 	case "metrics", "figures":

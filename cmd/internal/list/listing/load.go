@@ -11,10 +11,10 @@ import (
 )
 
 // Workloads returns the topic for nines list workloads.
-func Workloads() Topic {
+func Workloads(outside ...adapters.System) Topic {
 	t := Topic{Name: "workloads", Note: "Every workload also checks that acknowledged writes survive and that replicas agree. " +
 		"Key distributions: " + strings.Join(workloads.Distributions(), ", ") + "."}
-	systems := RealSystems()
+	systems := RealSystems(outside...)
 	for _, w := range workloads.Catalog() {
 		title := "Workloads for all systems"
 		if w.Txns() {

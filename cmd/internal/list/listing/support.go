@@ -23,7 +23,9 @@ func Hosts() []assembly.Host {
 }
 
 // RealSystems returns the in-process systems and the real servers, without the negative controls.
-func RealSystems() []adapters.System { return slices.Concat(adapters.Systems(), adapters.Servers()) }
+func RealSystems(outside ...adapters.System) []adapters.System {
+	return slices.Concat(outside, adapters.Systems(), adapters.Servers())
+}
 
 // RunsOn reports whether a host can run a system.
 func RunsOn(s *adapters.System, h *assembly.Host) bool {

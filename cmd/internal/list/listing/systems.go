@@ -11,10 +11,13 @@ import (
 const ControlsTitle = "Negative controls"
 
 // Systems returns the topic for nines list systems.
-func Systems() Topic {
+func Systems(outside ...adapters.System) Topic {
 	t := Topic{Name: "systems", Note: "Negative controls have planted bugs that the checkers must catch (nines run controls). " +
 		"nines doctor shows which servers are installed."}
 	hosts := Hosts()
+	for _, s := range outside {
+		t.add("Systems that this binary adds", system(&s, hosts))
+	}
 	for _, s := range adapters.Systems() {
 		t.add("In-process systems", system(&s, hosts))
 	}

@@ -1,0 +1,42 @@
+package adaptertest
+
+import (
+	"cmp"
+	"testing"
+
+	"nines/adapters/commit"
+	"nines/adapters/system"
+	"nines/chaos"
+)
+
+// Of returns what the suite needs to know about a declared system with its default settings. For other settings, pass
+// the result of [system.System.With]. Unless the declaration has a size, a cluster has three nodes or three shards.
+func Of(t testing.TB, declaration system.System) System {
+	t.Helper()
+	d, err := declaration.With(nil)
+	if err != nil {
+		t.Fatalf("the declaration of system %q: %v", declaration.Name, err)
+	}
+	g := d.Guarantees
+	s := System{
+		Open:        d.Open,
+		Nodes:       cmp.Or(d.Nodes, 3*max(d.Replicas, 1)),
+		Stale:       g.Reads == system.LocalReads || g.Reads == system.StaleLeaseReads,
+		Partitioned: d.Sharded,
+		Txns:        g.Isolation == "" || g.Isolation == "strict-serializable",
+		Leaderless:  d.Leaderless,
+		Synchronous: g.Synchronous,
+		Queues:      d.EventLoop,
+
+		unsupported: d.Unsupported,
+		replicas:    d.Replicas,
+		owner:       d.Owner,
+	}
+	if s.owner == nil {
+		s.owner = commit.Owner
+	}
+	if needsAccurateClocks := g.Synchronous || g.Reads == system.LeaseReads; !needsAccurateClocks {
+		s.Clock = chaos.CanSkew | chaos.CanDrift
+	}
+	return s
+}

@@ -1,0 +1,60 @@
+package paxoscommit
+
+import (
+	"fmt"
+
+	"nines/adapters/system"
+	"nines/internal/base/setting"
+	"nines/results"
+)
+
+// System declares the system paxoscommit.
+func System() system.System {
+	return system.System{
+		Name:         "paxoscommit",
+		About:        "Paxos Commit over sharded keys (Gray and Lamport, 2006). Each vote is replicated to 2f+1 acceptors",
+		Deduplicates: true,
+		EventLoop:    true,
+		Sharded:      true,
+		Guarantees:   system.Guarantees{Acknowledged: "the decision, and what every participant is to write, is on disk"},
+		Elections:    system.Elections{Ratio: 1},
+		Failpoints:   Points(),
+		Configure:    configure,
+		Settings: []system.Setting{
+			{Name: "f", Default: "1", About: "Number of acceptors that may fail without blocking a transaction. Needs at least 2f+1 nodes"},
+		},
+	}
+}
+
+func configure(s *system.System, values map[string]string) (err error) {
+	cfg := DefaultConfig()
+	if err := setting.Parse(values, "f", &cfg.F, setting.Count); err != nil {
+		return err
+	}
+	s.CheckNodes = cfg.Validate
+	s.CommitCost = expectedCost(cfg)
+	s.Open, err = Open(cfg)
+	return err
+}
+
+// expectedCost compares our cost with that in the paper, which also places the acceptors and the leader with participants.
+func expectedCost(cfg Config) func(n int) results.Expected {
+	return func(n int) results.Expected {
+		cost := cfg.Cost(n)
+		e := results.Expected{
+			Formula: results.TxnCost{Messages: float64(cost.Messages), Forced: float64(cost.Forced), Delays: float64(cost.Delays)},
+			Paper:   results.TxnCost{Messages: float64(n*(cfg.F+3) - 3), Forced: float64(n + cfg.F + 1), Delays: 4},
+			Source:  "Gray and Lamport 2006, Consensus on Transaction Commit, ACM TODS 31(1)",
+			Differs: "The paper counts message delays until all participants know the outcome; the client knows it one delay earlier. Neither formula includes the end-of-transaction notices, " +
+				"which nodes write and send in one batch per heartbeat. They explain why the measured cost exceeds the formula.",
+		}
+		switch {
+		case cfg.F == 0: // the paper treats this case as two-phase commit
+			e.Paper.Delays = 3
+		case cfg.F+1 > n:
+			e.Paper = results.TxnCost{Forced: e.Paper.Forced, Delays: e.Paper.Delays}
+			e.Differs += fmt.Sprintf(" With %d participants some of the %d acceptors are on other nodes, for which the paper gives no count of messages.", n, cfg.F+1)
+		}
+		return e
+	}
+}
