@@ -23,7 +23,8 @@ type System struct {
 	// Deduplicates declares that the system applies a command only once, however often it is submitted with the same
 	// session and sequence number, as [nines/adapters/kv.State] does. Only then is a write with an unknown outcome
 	// sent again. If it is false for a system with one leader, nines finds out before a trial: it opens a separate
-	// cluster, and repeats commands there.
+	// cluster, and repeats commands there. A system without a leader that never returns [replica.ErrLost] may set it too,
+	// because it gets no duplicates.
 	Deduplicates bool
 	About        string // one line for nines list
 

@@ -301,7 +301,7 @@ func (d *decoder) hosts(s *Scenario) (list []*HostEntry) {
 // the fault is not applicable to them, which is not an error.
 func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 	hosts := d.hosts(s)
-	if len(hosts) == 0 {
+	if len(hosts) == 0 || s.lacksSystem() {
 		return nil
 	}
 	if !slices.ContainsFunc(hosts, func(h *HostEntry) bool { return h.offers(f) }) {

@@ -16,6 +16,7 @@ var fieldDocs = map[string]fieldDoc{
 	"systems":                          {text: "The systems to test. Each item is a name, or a mapping with the name, a label and the system's settings."},
 	"systems[].system":                 {text: "Name of the system (see `nines list systems`), or the path of a system file, relative to the scenario."},
 	"systems[].label":                  {text: "Name of this entry in the results. Labels must be unique.", fallback: "the system's name"},
+	"systems[].declared-by":            {text: "The binary that has this system, if it is not built in. `nines` writes this field when it records a scenario.", fallback: "none"},
 	"systems[].nodes":                  {text: "The cluster sizes at which this system runs, in a matrix over `nodes`.", fallback: "all sizes"},
 	"systems[].guarantees":             {text: "The guarantees that decide the verdict, for your own cluster or configuration. With `none`, anomalies are still reported, but do not fail the run."},
 	"systems[].guarantees.reads":       {text: "Whether reads and writes of single keys must be linearizable. With `committed`, a read may be stale, but its value must never be rolled back.", fallback: "from the settings"},

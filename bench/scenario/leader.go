@@ -12,7 +12,7 @@ const (
 )
 
 func (d *decoder) checkLeader(s *Scenario) {
-	if s.Leader == "" || !d.ok("nodes") {
+	if s.Leader == "" || !d.ok("nodes") || s.lacksSystem() {
 		return
 	}
 	size := s.Nodes

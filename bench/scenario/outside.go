@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 
 	"go.yaml.in/yaml/v4"
 )
@@ -10,7 +11,7 @@ import (
 const declaredBy = "declared-by"
 
 func declaredByField(y *System) field {
-	return field{declaredBy, unlessZero(&y.DeclaredBy, verbatim(&y.DeclaredBy))}
+	return field{declaredBy, unlessZero(&y.DeclaredBy, verbatim(&y.DeclaredBy).describedAs("name", keywords{"type": "string"}))}
 }
 
 // CheckDeclared returns an error if another binary has declared the system, and this one has not. Only [Recall] returns
@@ -43,4 +44,9 @@ func (d *decoder) outsideSystem(path string, y *System, given map[string]*yaml.N
 	}
 	d.cat.Systems = append([]SystemEntry{e}, d.cat.Systems...)
 	return &e
+}
+
+// lacksSystem reports whether the size and the faults of a system are unknown. The binary that has it has checked them.
+func (s *Scenario) lacksSystem() bool {
+	return slices.ContainsFunc(s.Systems, func(y System) bool { return y.CheckDeclared() != nil })
 }

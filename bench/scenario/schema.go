@@ -175,7 +175,7 @@ func systemCodec(y *System, cat *Catalog) codec {
 			return section(slices.Concat(fields, givenFields(y), []field{definition, declaredByField(y)})...).write()
 		},
 		shape: func() shape {
-			return section(slices.Concat(fields, overrideFields(y, nil))...).requiring("system").shape()
+			return section(slices.Concat(fields, overrideFields(y, nil), []field{declaredByField(y)})...).requiring("system").shape()
 		},
 	}
 }

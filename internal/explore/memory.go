@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -173,7 +174,9 @@ func (h *history) RecordTxn(r bench.TxnRecord) error {
 // save writes the trial as the only one of a new results directory.
 func (h *history) save(dir string, x *setup.Spec, r trial.Result, logs *setup.Logs) error {
 	begun := false
-	_, err := x.WriteAlone(dir, Command(), func(files *results.Trial) (trial.Result, error) {
+	command := Command()
+	command[0] = cmp.Or(x.System.DeclaredBy, command[0])
+	_, err := x.WriteAlone(dir, command, func(files *results.Trial) (trial.Result, error) {
 		begun = true
 		nodes := filepath.Join(files.Dir(), results.NodesDir)
 		return r, errors.Join(files.Samples.Record(h.samples), setup.WriteTxns(files, h.txns), logs.Save(nodes))

@@ -7,6 +7,7 @@ import (
 	"nines/adapters/raft"
 	"nines/adapters/system"
 	"nines/bench/scenario"
+	"nines/internal/protocol/twopcraft"
 )
 
 func declareRaftAs(name string) (Outside, error) {
@@ -61,5 +62,43 @@ func TestRecordedOutsideSystem(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
+	}
+}
+
+// Reports take the conditions of a run from its scenario, so a binary that lacks the system must be able to read that.
+func TestScenariosAreRecalledWithoutTheirSystem(t *testing.T) {
+	builtin, err := scenario.List()
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := map[string][]byte{"ninth node": []byte("{leader: n9, faults: [{at: 1s, for: 1s, fault: kill(n9)}]}")}
+	for _, b := range builtin {
+		if _, texts[b.Name], err = scenario.Open(b.Name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	recalled := 0
+	for _, declaration := range []system.System{raft.System(), twopcraft.System()} {
+		declaration.Name = "mine"
+		outside, err := Declare("nines-mine", []system.System{declaration})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, text := range texts {
+			s, err := scenario.Parse("test", text, Catalog(outside...), scenario.Set{Path: "systems", Value: "[mine]"})
+			if err != nil { // it is for other systems
+				continue
+			}
+			recorded, err := s.YAML()
+			if err == nil {
+				_, err = scenario.Recall(name, recorded, Catalog())
+			}
+			if recalled++; err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	if recalled < len(texts) {
+		t.Errorf("only %d of twice %d scenarios suit the systems", recalled, len(texts))
 	}
 }

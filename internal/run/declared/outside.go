@@ -58,7 +58,7 @@ func Outside(s system.System, warn func(text string)) setup.System {
 			return
 		}
 		w.Server.AtMostOnce = true
-		note := fmt.Sprintf("%s does not seem to remove duplicates: %v. A write with an unknown outcome is therefore not resent, "+
+		note := fmt.Sprintf("%s is not known to remove duplicates: %v. A write with an unknown outcome is therefore not resent, "+
 			"and counts as failed. To resend it, set System.Deduplicates.", s.Name, reason)
 		x.Notes = map[string]string{recordvalues.NoteDuplicates: note}
 		if warn != nil {

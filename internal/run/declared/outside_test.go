@@ -183,7 +183,7 @@ func TestIneffectiveFaultIsNotApplicable(t *testing.T) {
 		"stall(leader) + isolate(leader)":           "",
 		"one-of(stall(n1), stall(n2))":              "Env.Disk",
 		"one-of(stall(n1), stall(n2)), isolate(n1)": "",
-		"torn-write(all)":                           "",
+		"torn-write(all)":                           "Env.Disk",
 	} {
 		fields := fmt.Sprintf("workload: {keys: 10}, faults: [{at: 1s, for: 2s, fault: %q}]", fault)
 		_, r, err := runOutside(t, ignoring, fields)

@@ -25,7 +25,7 @@ type variant struct {
 // Check is like the function [Check], under the conditions of a trial.
 func (d *Detector) Check(open replica.Open, x *setup.Spec, w *host.World) error {
 	if !x.Ready.Guarantees.Led() {
-		return errors.New("it does not declare that, and only a system with one leader can be checked")
+		return errors.New("nines can test that only in a system with one leader")
 	}
 	if d.doubts == nil {
 		d.doubts = make(map[variant]error)
