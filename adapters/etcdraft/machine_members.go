@@ -92,3 +92,6 @@ func (m *raftMachine) reconfigure() {
 func (m *raftMachine) membership() membership {
 	return membership{env: m.env, rn: m.rn, conf: m.conf, lead: m.lead, isLeader: m.isLeader}
 }
+
+// Reentrant tells package replica that the node only queues what it receives.
+func (loopNode) Reentrant() {}

@@ -71,7 +71,11 @@ func (m *response) size() int {
 // protocolPort is the Port that the replica sees. It filters out the messages between Servers.
 type protocolPort struct{ s *Server }
 
-func (p protocolPort) Send(to string, payload any, size int) { p.s.port.Send(to, payload, size) }
+func (p protocolPort) Send(to string, payload any, size int) {
+	p.s.gate.busy.Add(1)
+	p.s.port.Send(to, payload, size)
+	p.s.gate.busy.Add(-1)
+}
 
 func (p protocolPort) Handle(fn func(from string, payload any)) {
 	s := p.s
@@ -82,7 +86,7 @@ func (p protocolPort) Handle(fn func(from string, payload any)) {
 		case response:
 			s.onResponse(m)
 		default:
-			fn(from, payload)
+			s.deliver(fn, from, payload)
 		}
 	})
 }
@@ -97,7 +101,7 @@ func (s *Server) serve(from string, m request) {
 	case nil:
 	case c:
 		call := Call{Session: m.session, Seq: m.seq, Attempt: m.attempt, Op: m.op, Done: c}
-		if err := s.replica.Submit(call); err != nil {
+		if err := s.submit(call); err != nil {
 			c.Complete(m.attempt, bench.Reply{}, err)
 		}
 	default:

@@ -61,6 +61,6 @@ type Reconfigurer interface {
 // A Transferrer is a replica that supports leadership transfer.
 type Transferrer interface {
 	// TransferLeader starts a transfer and does not wait for it. A node that is not the leader returns a
-	// *bench.NotLeaderError.
+	// *bench.NotLeaderError. If the target is not a voter, the leader returns any other error at once.
 	TransferLeader(to string) error
 }

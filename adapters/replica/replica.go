@@ -21,7 +21,8 @@ import (
 // elected. Settings beyond Env are captured by the closure.
 type Open func(env Env) (Replica, error)
 
-// Env holds all resources that a node may use.
+// Env holds all resources that a node may use. Events, Points, Link.Send and [Call.Complete] never call back into
+// the node, so it may hold its lock while it calls them.
 type Env struct {
 	ID      string
 	Members []string // initial members, in a fixed order

@@ -91,7 +91,10 @@ func (s *Server) onResponse(m response) {
 		others = s.release(len(s.held))
 	}
 	s.mu.Unlock()
-	if ok {
+	switch {
+	case ok && next.to != "": // a redirect, possibly on the stack of the replica that responded
+		s.runLater([]task{next})
+	case ok:
 		s.do(&next)
 	}
 	s.run(others)

@@ -30,6 +30,9 @@ type Server struct {
 
 	callers callers // requests forwarded by other nodes
 
+	gate  messageGate
+	later callQueue // work that must not run on the stack of a replica
+
 	mu     sync.Mutex            // never held while sending a message or completing a call
 	leader string                // last known leader, or ""
 	rtt    Pace                  // round-trip time of forwarded calls
@@ -69,6 +72,8 @@ func Serve(env Env, open Open, cfg ServerConfig) (*Server, error) {
 		held:       make(map[uint64]Call),
 		stop:       make(chan struct{}),
 		loop:       env.Agenda,
+		gate:       messageGate{queue: callQueue{loop: env.Agenda}},
+		later:      callQueue{loop: env.Agenda},
 	}
 	events := env.Events
 	env.Events = func(e bench.Event) {
@@ -112,8 +117,10 @@ func (s *Server) Close() error {
 	s.mu.Unlock()
 	close(s.stop)
 	s.ticker.Stop()
+	s.gate.queue.wait()
 	err := s.replica.Close()
 	s.done.Wait()
+	s.later.wait()
 
 	s.mu.Lock()
 	remote, held := s.remote, s.held
@@ -156,7 +163,7 @@ func (s *Server) mayResend(c *Call) bool { return !s.atMostOnce || c.Op.Kind == 
 
 // start starts one attempt. An error means that it was not started.
 func (s *Server) start(c Call) error {
-	err := s.replica.Submit(c)
+	err := s.submit(c)
 	if err == nil {
 		return nil
 	}
@@ -230,7 +237,7 @@ func (s *Server) trackLeader(e bench.Event) {
 		}
 	}
 	s.mu.Unlock()
-	s.run(todo)
+	s.runLater(todo)
 }
 
 // sortedSessions returns the keys of a map in ascending order, so that messages are sent in a

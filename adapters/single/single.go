@@ -301,3 +301,6 @@ func (n *node) drain() {
 	}
 	n.status.Store(&bench.Status{})
 }
+
+// Reentrant tells package replica that the node only queues what it receives.
+func (*node) Reentrant() {}

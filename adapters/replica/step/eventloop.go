@@ -127,3 +127,6 @@ func (n *node) finishSync() {
 	n.deliver(n.log.syncing.after)
 	n.startSync()
 }
+
+// Reentrant tells package replica that the node only queues what it receives.
+func (*node) Reentrant() {}
