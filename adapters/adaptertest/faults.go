@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"nines/adapters/host/inproc"
@@ -57,7 +56,7 @@ func (s System) testFault(t *testing.T, text string, run func(*cluster, chaos.Fa
 		return
 	}
 	t.Run(text, func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, func(t *testing.T) {
 			c := start(t, s, func(cfg *inproc.Config) { cfg.Disk.SegmentBytes = 4 << 10 })
 			defer c.stop()
 			run(c, f)

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"nines/adapters/disk"
@@ -44,7 +43,7 @@ func storms(t *testing.T, s System, n uint64, l load) {
 	for i := uint64(1); i <= n && (i <= s.effort.Storms || ok < enough); i++ {
 		seed := s.effort.SeedOffset + i
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
 				rnd := rand.New(rand.NewPCG(seed, 0))
 				c := start(t, s, randomConfig(rnd))
 				defer c.stop()

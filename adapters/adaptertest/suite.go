@@ -17,7 +17,6 @@ package adaptertest
 import (
 	"runtime"
 	"testing"
-	"testing/synctest"
 
 	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica"
@@ -139,7 +138,7 @@ func runAll(t *testing.T, s System, tests []test) {
 			if why := test.need.skipReason(s); why != "" {
 				t.Skip(why)
 			}
-			synctest.Test(t, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
 				c := start(t, s, nil)
 				defer c.stop()
 				test.run(t, c)

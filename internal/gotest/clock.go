@@ -1,13 +1,19 @@
 package gotest
 
 import (
+	"context"
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 
 	"nines/bench/scenario"
+	"nines/bench/trial"
+	"nines/internal/base/stacks"
 	"nines/internal/explore"
+	"nines/internal/run/setup"
 	"nines/internal/run/virtualtime"
+	"nines/internal/run/watchdog"
 )
 
 // mayLeaveVirtualTime reports whether the test goes on in real time if its virtual time sticks.
@@ -28,4 +34,20 @@ func (u Suite) inRealTime() Suite {
 
 func warnOfRealTime(test string, stuck *virtualtime.StuckError) {
 	Warn(fmt.Sprintf("%s goes on in real time, which is much slower, because its virtual clock stopped at %v.\n%s", test, stuck.At, stuck.Cause))
+}
+
+// runInRealTime fails a trial that hangs, with its stacks. The timeout of go test does not apply to benchmarks.
+func runInRealTime(ctx context.Context, x *setup.Spec, cfg trial.Config) (trial.Result, error) {
+	if x.IsService() { // its cluster looks for deadlocks itself, which takes a minute without progress
+		return trial.Run(ctx, cfg)
+	}
+	const realServers = false
+	w := watchdog.Watchdog{
+		Timeout: watchdog.Timeouts(x, realServers),
+		Grace:   5 * time.Second,
+		Stacks: func() (string, error) {
+			return "these are all distinct stacks:\n\n" + stacks.Distinct(stacks.All()), nil
+		},
+	}
+	return w.Run(ctx, cfg)
 }

@@ -73,7 +73,7 @@ func recordAndAnalyze(ctx context.Context, x *setup.Spec, dir string) (analysis.
 // runTrial runs the cluster under its load and faults, in real or in virtual time.
 func runTrial(ctx context.Context, x *setup.Spec, cfg trial.Config) (trial.Result, error) {
 	if !x.Virtual() {
-		return trial.Run(ctx, cfg)
+		return runInRealTime(ctx, x, cfg)
 	}
 	bubble := virtualtime.Bubble{Timeout: virtualtime.DefaultTimeout, FullTimeout: true}
 	if x.IsService() { // it was not written for virtual time, so a hang is likely

@@ -94,7 +94,7 @@ func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 			return exit.Report(err, stderr)
 		})
 	}
-	return stopIfUnwritable(tell, record(ctx, run, x, tell, &watchdog{timeout: hangTimeout(x), grace: GracePeriod, stopEarly: enough, shared: c.Shared}))
+	return stopIfUnwritable(tell, record(ctx, run, x, tell, &realTime{timeout: hangTimeout(x), grace: GracePeriod, stopEarly: enough, shared: c.Shared}))
 }
 
 // stopIfUnwritable tells the parent to stop the run after an error that every trial would meet.

@@ -3,6 +3,7 @@ package trialproc
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"runtime/pprof"
 	"testing"
@@ -52,8 +53,13 @@ func (v *virtual) run(ctx context.Context, cfg trial.Config, files *results.Tria
 	return result, err
 }
 
-// exitWithStacks prints the goroutine stacks, which the parent saves, and ends the process.
+// exitWithStacks prints the relevant goroutine stacks and then all of them, and ends the process. The parent saves the
+// beginning and the end of that output, and shows its last line.
 func exitWithStacks(err error) {
+	if stuck, ok := errors.AsType[*virtualtime.StuckError](err); ok {
+		fmt.Fprintf(os.Stderr, "%s\n\nAll goroutines:\n", stuck.Cause)
+		stuck.Cause = ""
+	}
 	_ = pprof.Lookup("goroutine").WriteTo(os.Stderr, 2)
 	os.Exit(exit.Report(err, os.Stderr))
 }

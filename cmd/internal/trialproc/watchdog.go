@@ -3,24 +3,22 @@ package trialproc
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime/pprof"
-	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"nines/bench"
 	"nines/bench/trial"
+	"nines/internal/base/stacks"
+	"nines/internal/run/assembly"
+	"nines/internal/run/watchdog"
 	"nines/results"
 )
 
-// A watchdog ends a trial that hangs. It saves all goroutine stacks and cancels the trial. If the trial
-// does not return then, the watchdog abandons it and keeps what was recorded.
-type watchdog struct {
+// realTime runs a trial in real time, and saves the goroutine stacks if it hangs.
+type realTime struct {
 	timeout func(trial.Phase) time.Duration // how long a phase may make no progress
 	grace   time.Duration                   // how long a cancelled trial may take to return
 	dir     string                          // the trial's directory
@@ -30,7 +28,7 @@ type watchdog struct {
 }
 
 // run implements [timeMode] for real time.
-func (w *watchdog) run(ctx context.Context, cfg trial.Config, files *results.Trial) (trial.Result, error) {
+func (w *realTime) run(ctx context.Context, cfg trial.Config, files *results.Trial) (trial.Result, error) {
 	w.dir, cfg.Enough = files.Dir(), w.stopEarly
 	if w.shared {
 		defer noteConcurrent(files)()
@@ -44,8 +42,13 @@ func noteConcurrent(files *results.Trial) (end func()) {
 	var looking sync.WaitGroup
 	stop := make(chan struct{})
 	looking.Go(func() {
-		for over := false; !over; over = within(stop, time.Second) {
+		for over := false; !over; {
 			files.NoteConcurrent()
+			select {
+			case <-stop:
+				over = true
+			case <-time.After(time.Second):
+			}
 		}
 		files.NoteConcurrent()
 	})
@@ -55,106 +58,22 @@ func noteConcurrent(files *results.Trial) (end func()) {
 	}
 }
 
-// guard runs the trial. A hang is reported as a failure in the result. An error means that ctx ended, or
-// that there is nothing worth keeping.
-func (w *watchdog) guard(ctx context.Context, cfg trial.Config) (trial.Result, error) {
-	p := &activity{to: cfg.Recorder, began: time.Now()}
-	p.phase.Store(trial.Starting)
-	cfg.Recorder, cfg.Alive = p, p.touch
-	told := cfg.Progress
-	cfg.Progress = func(ph trial.Phase) {
-		p.phase.Store(ph)
-		p.touch()
-		if told != nil {
-			told(ph)
-		}
-	}
-	running, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var (
-		result trial.Result
-		err    error
-	)
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		result, err = trial.Run(running, cfg)
-	}()
-
-	switch w.wait(ctx, ended, p) {
-	case finished:
-		return result, err
-	case cancelled:
-		if within(ended, w.grace) {
-			return result, err
-		}
-		return trial.Result{}, fmt.Errorf("the trial did not end within %v of being cancelled: %w", w.grace, context.Cause(ctx))
-	}
-	// The trial is hung: save the goroutine stacks, then cancel it.
-	ph := p.at()
-	failure := fmt.Sprintf("the trial hung while %s: no progress for %v; the goroutine stacks are in %s",
-		ph, w.timeout(ph).Round(time.Millisecond), results.StacksFile)
-	if err := w.saveStacks(); err != nil {
-		return trial.Result{}, err
-	}
-	cancel()
-	if within(ended, w.grace) {
-		result.Facts.Failure = failure
-		result.Facts.FailureKind = "" // the trial saw only its cancellation
-		return result, nil
-	}
-	p.close()
-	left := trial.Result{Facts: cfg.Facts}
-	left.Facts.Failure, left.Facts.Cut = failure, true // samples that the sessions still hold are lost
-	return left, nil
+// hangTimeout returns how long a trial may make no progress in each phase.
+func hangTimeout(x *assembly.Spec) func(trial.Phase) time.Duration {
+	return watchdog.Timeouts(&x.Spec, !x.Host().Virtual)
 }
 
-// waitResult says why waiting for a trial ended.
-type waitResult int
-
-const (
-	finished  waitResult = iota
-	cancelled            // the context ended
-	hung
-)
-
-func (w *watchdog) wait(ctx context.Context, ended <-chan struct{}, p *activity) waitResult {
-	const look = time.Second // check at least this often, because the next phase may have a shorter timeout
-	timer := time.NewTimer(look)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ended:
-			return finished
-		case <-ctx.Done():
-			return cancelled
-		case <-timer.C:
-			left := w.timeout(p.at()) - p.idle()
-			if left <= 0 {
-				return hung
-			}
-			timer.Reset(min(left, look))
-		}
-	}
+// guard runs the trial under a watchdog.
+func (w *realTime) guard(ctx context.Context, cfg trial.Config) (trial.Result, error) {
+	return watchdog.Watchdog{Timeout: w.timeout, Grace: w.grace, Stacks: w.saveStacks}.Run(ctx, cfg)
 }
 
-func within(ended <-chan struct{}, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ended:
-		return true
-	case <-timer.C:
-		return false
+func (w *realTime) saveStacks() (where string, err error) {
+	dump := bytes.NewBufferString(stacks.Distinct(stacks.All()) + "\n\nAll goroutines:\n")
+	if err := pprof.Lookup("goroutine").WriteTo(dump, 2); err != nil {
+		return "", fmt.Errorf("dump the stacks of a trial that hangs: %w", err)
 	}
-}
-
-func (w *watchdog) saveStacks() error {
-	var stacks bytes.Buffer
-	if err := pprof.Lookup("goroutine").WriteTo(&stacks, 2); err != nil {
-		return fmt.Errorf("dump the stacks of a trial that hangs: %w", err)
-	}
-	return writeStacks(w.dir, stacks.Bytes())
+	return "the goroutine stacks are in " + results.StacksFile, writeStacks(w.dir, dump.Bytes())
 }
 
 // writeStacks saves goroutine stacks in a trial's directory.
@@ -163,43 +82,4 @@ func writeStacks(dir string, stacks []byte) error {
 		return fmt.Errorf("save the stacks of a trial that failed: %w", err)
 	}
 	return nil
-}
-
-// An activity tracks when a trial last made progress. It wraps the trial's recorder, so that it can also
-// stop an abandoned trial from recording.
-type activity struct {
-	began time.Time
-	last  atomic.Int64 // nanoseconds since began
-	phase atomic.Value // trial.Phase
-
-	mu     sync.Mutex // held only around calls of the recorder
-	to     bench.Recorder
-	closed bool
-}
-
-// Record implements [bench.Recorder]. Dropped operations are not progress, because they continue while
-// the system hangs.
-func (p *activity) Record(batch []bench.Sample) error {
-	if slices.ContainsFunc(batch, func(s bench.Sample) bool { return s.Outcome != bench.Dropped }) {
-		p.touch()
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.closed {
-		return errors.New("the trial is over")
-	}
-	return p.to.Record(batch)
-}
-
-func (p *activity) at() trial.Phase { return p.phase.Load().(trial.Phase) }
-
-func (p *activity) touch() { p.last.Store(int64(time.Since(p.began))) }
-
-// idle returns the time since the last progress.
-func (p *activity) idle() time.Duration { return time.Since(p.began) - time.Duration(p.last.Load()) }
-
-func (p *activity) close() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.closed = true
 }

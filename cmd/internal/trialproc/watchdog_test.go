@@ -21,7 +21,7 @@ import (
 
 // watched is a trial of the null system in virtual time, under a watchdog.
 type watched struct {
-	watchdog
+	realTime
 	cfg     trial.Config
 	samples clitest.Samples
 	cluster bench.Cluster
@@ -34,7 +34,7 @@ func guard(t *testing.T, settings string) *watched {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &watched{watchdog: watchdog{timeout: steadily(time.Minute), grace: 5 * time.Second, dir: t.TempDir()}}
+	w := &watched{realTime: realTime{timeout: steadily(time.Minute), grace: 5 * time.Second, dir: t.TempDir()}}
 	cfg, logs, err := x.Config(w.dir)
 	if err != nil {
 		t.Fatal(err)

@@ -30,7 +30,10 @@ var (
 func Current() Goroutine { return parse(dump(false, 4<<10))[0] }
 
 // All returns the goroutines of the process.
-func All() []Goroutine { return parse(dump(true, 1<<20)) }
+func All() []Goroutine {
+	const usualSize = 1 << 10 // of one stack; a buffer that is too small costs another whole dump
+	return parse(dump(true, max(1<<20, usualSize*runtime.NumGoroutine())))
+}
 
 func dump(all bool, size int) string {
 	for ; ; size *= 4 {

@@ -29,7 +29,7 @@ const DefaultTimeout = time.Minute
 // A StuckError is the error of a trial whose clock has stopped.
 type StuckError struct {
 	At     time.Duration // roughly how far the measured period got
-	Cause  string        // the stacks and the remedies, unless [Bubble.Stuck] is set
+	Cause  string        // the stacks and the remedies
 	RealIO bool          // a goroutine waits for a real socket or pipe, which faults would not affect in real time either
 	lasted time.Duration
 }
@@ -193,24 +193,37 @@ func (b *Bubble) await(c *bubbleClock, ended <-chan struct{}) error {
 			last, began, spent, blocked = now, time.Now(), usage.CPU(), 0
 			continue
 		}
-		hangs := idleCheck{time.Since(began), usage.CPU() - spent}.hangs(b.Timeout)
-		if b.Stuck != nil {
-			if hangs {
-				b.Stuck(c.stuckError(b.Timeout, ""))
-			}
+		idle := idleCheck{time.Since(began), usage.CPU() - spent}
+		waitsFully := b.FullTimeout || b.Stuck != nil
+		if waitsFully && idle.lasted < b.Timeout {
 			continue
 		}
+		beforeDump := usage.CPU()
 		all := c.goroutines()
-		if blocked++; !isBlocked(all) {
+		spent += usage.CPU() - beforeDump // a dump of many goroutines would pass for work of the trial
+		if blocked++; !stacks.IsBlocked(all) {
 			blocked = 0
 		}
-		if hangs || !b.FullTimeout && blocked >= enoughLooks {
-			c.abandoned.Store(true)
-			err := c.stuckError(time.Since(began).Round(time.Second), explain(all))
-			err.RealIO = slices.ContainsFunc(all, waitsForIO)
-			return err
+		if blocked >= enoughLooks || idle.hangs(b.Timeout) {
+			return b.abandon(c, all, idle.lasted)
 		}
 	}
+}
+
+// abandon reports a stuck bubble with the given goroutines.
+func (b *Bubble) abandon(c *bubbleClock, all []stacks.Goroutine, lasted time.Duration) error {
+	c.abandoned.Store(true)
+	err := &StuckError{
+		At:     max(c.now(), time.Duration(c.passed.Load())),
+		Cause:  stacks.Explain(all),
+		RealIO: slices.ContainsFunc(all, stacks.Goroutine.WaitsForIO),
+		lasted: min(lasted.Round(time.Second), b.Timeout),
+	}
+	if b.Stuck != nil {
+		b.Stuck(err)
+	}
+	err.Cause += "\n\nTo run in real time from the start, add `time: real` to the scenario, or set NINES_SET=time=real."
+	return err
 }
 
 // awaitShutdown abandons a blocked bubble much sooner than await, because no result depends on it.
@@ -222,15 +235,20 @@ func (b *Bubble) awaitShutdown(c *bubbleClock, ended <-chan struct{}) {
 			return
 		case <-time.After(pause):
 		}
-		if blocked++; !isBlocked(c.goroutines()) {
+		if blocked++; !stacks.IsBlocked(c.goroutines()) {
 			blocked = 0
 		}
 	}
 	c.leaked.Store(true)
 }
 
-func (c *bubbleClock) stuckError(lasted time.Duration, cause string) *StuckError {
-	return &StuckError{At: max(c.now(), time.Duration(c.passed.Load())), Cause: cause, lasted: lasted}
+// goroutines returns those of the bubble.
+func (c *bubbleClock) goroutines() []stacks.Goroutine {
+	bubble := c.bubble.Load()
+	if bubble == nil {
+		return nil
+	}
+	return stacks.InBubble(stacks.All(), *bubble)
 }
 
 // An idleCheck is a period without progress in the bubble, and the CPU time used during it.

@@ -3,6 +3,8 @@ package virtualtime
 import (
 	"context"
 	"errors"
+	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -58,5 +60,38 @@ func TestFullTimeoutWaitsForWorkOutsideTheBubble(t *testing.T) {
 	bubble := Bubble{Timeout: DefaultTimeout, FullTimeout: true}
 	if err := bubble.Do(func() error { return <-outside }); !errors.Is(err, done) {
 		t.Error(err)
+	}
+}
+
+func firstWaiter(mu *sync.Mutex) {
+	mu.Lock()
+	defer mu.Unlock()
+}
+
+func secondWaiter(mu *sync.Mutex) { firstWaiter(mu) }
+
+// The CPU time of the process says nothing about a bubble whose goroutines are all blocked.
+func TestDeadlockAmongManyGoroutines(t *testing.T) {
+	for name, bubble := range map[string]Bubble{"service": {}, "adapter": {FullTimeout: true}, "command": {Stuck: func(error) {}}} {
+		t.Run(name, func(t *testing.T) {
+			var mu sync.Mutex
+			mu.Lock()
+			defer mu.Unlock()
+			bubble.Timeout = 300 * time.Millisecond
+			err := bubble.Do(func() error {
+				idle := make(chan struct{})
+				defer close(idle)
+				for range 2000 {
+					go func() { <-idle }()
+					go secondWaiter(&mu)
+				}
+				firstWaiter(&mu)
+				return nil
+			})
+			stuck, ok := errors.AsType[*StuckError](err)
+			if !ok || !strings.Contains(stuck.Cause, "secondWaiter") || len(stuck.Cause) > 20_000 {
+				t.Errorf("want a short report of both waiters, got %.5000v", err)
+			}
+		})
 	}
 }

@@ -1,20 +1,20 @@
-package trialproc
+package watchdog
 
 import (
 	"time"
 
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 )
 
-// hangTimeout returns how long a trial may make no progress in each phase before the watchdog reports it
+// Timeouts returns how long a trial may make no progress in each phase before the watchdog reports it
 // as hung. Each timeout exceeds anything that the phase may legitimately wait for. Dropped operations
 // are not progress, because they mean that all sessions are blocked.
-func hangTimeout(x *assembly.Spec) func(trial.Phase) time.Duration {
+func Timeouts(x *setup.Spec, realServers bool) func(trial.Phase) time.Duration {
 	s := x.Scenario
 	heal := time.Minute // two attempts to heal a fault, or a 30 s stall of the machine
-	if !x.Host().Virtual {
+	if realServers {
 		heal = 2 * max(time.Minute, s.Settle)
 	}
 	// Real servers get three minutes to form a cluster, and may have to be copied to their hosts first.
@@ -39,7 +39,7 @@ func hangTimeout(x *assembly.Spec) func(trial.Phase) time.Duration {
 // longestSampleGap bounds the time between two recorded samples if every operation completes at once. A
 // sample may not be handed to the recorder until the next operation on the same node, so it can take one
 // arrival more than there are nodes.
-func longestSampleGap(x *assembly.Spec) (longest time.Duration) {
+func longestSampleGap(x *setup.Spec) (longest time.Duration) {
 	s := x.Scenario
 	arrivals := x.Load().Arrivals
 	switch {
