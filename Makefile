@@ -37,7 +37,7 @@ SUITES := test check ci test-all lint race integration bench-once submodules
 
 # The compiler, the linters and the tests are short processes with small heaps, which would spend much of their time
 # collecting garbage. The targets that measure keep Go's default.
-$(SUITES) install release golden: export GOGC = 600
+$(SUITES) install dragonboat release golden: export GOGC = 600
 
 TASK := .test/task -go '$(GO)'
 
@@ -56,6 +56,12 @@ install: ## install nines in Go's bin directory
 	@$(GO) install -ldflags '-s -w' ./cmd/nines
 	@$(GO) list -find -f '{{.Target}}' ./cmd/nines
 	@command -v nines >/dev/null || echo 'That directory is not on the PATH.'
+
+.PHONY: dragonboat
+dragonboat: ## install nines-dragonboat, a nines that also has the dragonboat Raft library
+	@$(GO) install -C contrib/dragonboat -ldflags '-s -w' ./cmd/nines-dragonboat
+	@$(GO) list -C contrib/dragonboat -find -f '{{.Target}}' ./cmd/nines-dragonboat
+	@command -v nines-dragonboat >/dev/null || echo 'That directory is not on the PATH.'
 
 .PHONY: quickstart
 quickstart: ## run the built-in quickstart scenario (1 minute)
@@ -79,7 +85,7 @@ lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
 race: ## run the concurrent packages' tests with the race detector
 integration: ## make test, and then the tests that need real servers, namespaces, SSH, a browser or the git history
 bench-once: ## run every benchmark once at a small size, to check that it works
-submodules: ## lint and test bench/peers and testbed/kubernetes
+submodules: ## lint and test bench/peers, contrib/dragonboat and testbed/kubernetes
 accuracy: ## run the checks of timing accuracy, before results are published (35 minutes on an idle machine)
 
 .PHONY: $(SUITES) accuracy

@@ -81,6 +81,7 @@ func TestModule(t *testing.T) {
 	runCommand(t, root, nil, "git", "clone", "-q", "--no-hardlinks", ".", fork)
 	runCommand(t, fork, nil, "git", "checkout", "-qB", "main")
 	runCommand(t, fork, nil, "make", "module", "PATH="+address)
+	runCommand(t, fork, nil, "go", "-C", "contrib/dragonboat", "list", "-deps", "./...")
 	runCommand(t, fork, nil, "git", "-c", "user.name=you", "-c", "user.email=you@example.org", "commit", "-qam", "An address")
 
 	dir := newExternalModule(t, "package main\n\nimport _ \""+address+"/bench\"\n\nfunc main() {}\n", "")

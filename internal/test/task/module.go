@@ -34,8 +34,12 @@ func renameModule(ctx context.Context, g goCommand, args []string) error {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return execute(command(ctx, g.args("-C", "bench/peers", "mod", "edit", "-module", path+"/bench/peers",
-		"-droprequire", old, "-dropreplace", old, "-require", path+"@v0.0.0", "-replace", path+"=../..")...))
+	requireFork := func(dir string, flags ...string) error {
+		edit := g.args("-C", dir, "mod", "edit", "-droprequire", old, "-dropreplace", old, "-require", path+"@v0.0.0", "-replace", path+"=../..")
+		return execute(command(ctx, append(edit, flags...)...))
+	}
+	// The dragonboat module keeps its path. One below the fork's would let it import internal packages.
+	return errors.Join(requireFork("bench/peers", "-module", path+"/bench/peers"), requireFork(dragonboatModule))
 }
 
 // withModulePath returns a Go file with another module path in its imports, and in a constant named module. Other

@@ -10,13 +10,16 @@ import (
 	"nines/internal/test/affected"
 )
 
+// dragonboatModule is the only nested module that users install. It proves that the exported API suffices for an adapter.
+const dragonboatModule = "contrib/dragonboat"
+
 // everything selects the whole repository. The nested modules are separate so that users of nines need not download
 // their dependencies.
 func everything() affected.Selection {
 	return affected.Selection{
 		Lint:    []string{"./..."},
 		Test:    []string{"./..."},
-		Modules: []string{"bench/peers", "testbed/kubernetes"},
+		Modules: []string{"bench/peers", dragonboatModule, "testbed/kubernetes"},
 	}
 }
 

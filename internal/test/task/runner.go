@@ -159,8 +159,11 @@ func (r *runner) untimedSteps(ctx context.Context) {
 		if r.lintModules {
 			r.runLinters(ctx, dir, []string{"./..."})
 		}
-		if r.testModules {
+		switch {
+		case r.testModules:
 			r.moduleTests(ctx, dir)
+		case r.testContrib && dir == dragonboatModule:
+			r.moduleTests(ctx, dir, "-short")
 		}
 	}
 }

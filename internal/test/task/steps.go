@@ -90,8 +90,8 @@ func (r *runner) benchmarksOnce(ctx context.Context) {
 	r.step(ctx, c)
 }
 
-func (r *runner) moduleTests(ctx context.Context, dir string) {
-	c := r.goTest("tests of "+dir, nil, []string{"./..."})
+func (r *runner) moduleTests(ctx context.Context, dir string, flags ...string) {
+	c := r.goTest("tests of "+dir, flags, []string{"./..."})
 	c.Dir = dir
 	c.Env = r.integrationEnv()
 	r.step(ctx, c)

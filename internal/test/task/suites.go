@@ -6,7 +6,8 @@ type suite struct {
 
 	lint        bool // gofmt, go mod tidy, go vet and staticcheck
 	lintModules bool // go vet and staticcheck on the nested modules
-	testModules bool // the tests of the nested modules
+	testContrib bool // the short tests of [dragonboatModule]
+	testModules bool // the tests of all nested modules
 
 	unit      bool // the tests that need only Go
 	slow      bool // the unit tests include those that call testenv.Slow
@@ -22,7 +23,7 @@ type suite struct {
 
 // suites returns the suite of each target.
 func suites() map[string]suite {
-	ci := suite{lint: true, lintModules: true, unit: true, slow: true, raceEngine: true, integration: true}
+	ci := suite{lint: true, lintModules: true, testContrib: true, unit: true, slow: true, raceEngine: true, integration: true}
 	all := ci
 	all.testModules = true
 	all.manySeeds = true
@@ -58,7 +59,8 @@ func (s suite) leftOut() (notes []string) {
 		{!s.raceAll, "the race detector on the other packages, which make test-all runs"},
 		{!s.manySeeds, "many and new seeds, which make test-all runs"},
 		{!s.benchmarks, "every benchmark once, which make test-all runs"},
-		{!s.testModules, "the tests of the nested modules, which make test-all runs"},
+		{!s.testContrib && !s.testModules, "the short tests of " + dragonboatModule + ", which make ci runs"},
+		{!s.testModules, "the other tests of the nested modules, which make test-all runs"},
 	} {
 		if check.isLeftOut {
 			notes = append(notes, check.note)
