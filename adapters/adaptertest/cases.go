@@ -82,29 +82,16 @@ func (c *cluster) leaderReplica() replica.Replica {
 	if c.s.queued {
 		c.t.Skip("a replica on an event loop cannot be called directly")
 	}
-	leader := c.leader()
-	var r replica.Replica
+	replicas := make(map[string]replica.Replica)
 	open := c.s.Open
 	c.stop()
 	c.s.Open = func(env replica.Env) (replica.Replica, error) {
 		opened, err := open(env)
-		if env.ID == leader {
-			r = opened
-		}
+		replicas[env.ID] = opened
 		return opened, err
 	}
 	c.host = c.boot(replica.ServerConfig{})
-	for range 100 { // retry until the node whose replica was captured is the leader
-		l := c.leader()
-		if l == leader {
-			break
-		}
-		c.kill(l)
-		time.Sleep(5 * time.Second)
-		c.restart(l)
-		time.Sleep(5 * time.Second)
-	}
-	return r
+	return replicas[c.leader()]
 }
 
 // submit makes one attempt at an operation.
