@@ -131,7 +131,7 @@ func (t *Table) noteRanking(c *rounds.Comparison, flag string) {
 			t.note(fmt.Sprintf("A result needs %d rounds.", rounds.Fewest))
 		}
 		if y.Result == rounds.Tie && (y.Ratio.Low > 1 || y.Ratio.High < 1) {
-			t.note("A small difference needs 99% confidence, so the interval of a tie can exclude 1.")
+			t.note("A difference needs at least 99% confidence, so the interval of a tie can exclude 1.")
 		}
 	}
 	if margin := c.Margin(); margin > 0.1 {

@@ -18,13 +18,8 @@ import (
 	"nines/results"
 )
 
-// Limits of the rounds.
-const (
-	roundsShare   = 0.55 // they end within this part of the time limit, which leaves the rest for the knees
-	tieShare      = 0.7  // the same, while a tie could hide a large difference
-	mostRounds    = 100
-	baselineEvery = 4 // the baseline is not ranked, so it needs fewer trials
-)
+// baselineEvery is the number of rounds for each trial of the baseline, which is not ranked.
+const baselineEvery = 4
 
 // An interleaving runs the searches of several systems by turns, so that drift in the machine's speed affects all
 // alike. The systems may record in different results directories. An error ends only the searches of its own
@@ -139,14 +134,8 @@ func (s *systemSearch) throughputAt(sessions int) float64 {
 // needsRound reports whether a round should run.
 func (v *interleaving) needsRound(round int) bool {
 	systems := v.compared()
-	soFar := rounds.OfSearch(v.trials())
-	switch {
-	case len(systems) < 2: // there is only a cost to measure
+	if round == 1 || len(systems) < 2 { // one system has only a cost to measure
 		return round == 1
-	case round <= rounds.Fewest || round%2 == 0: // the order is balanced after an even round
-		return true
-	case round > mostRounds || soFar.Precise():
-		return false
 	}
 	var needed, limit time.Duration
 	for _, s := range systems {
@@ -156,10 +145,7 @@ func (v *interleaving) needsRound(round int) bool {
 		needed += 2 * s.took[len(s.took)-1]
 		limit += s.in.params.TimeLimit
 	}
-	if soFar.HasWideTie() {
-		return needed.Seconds() <= tieShare*limit.Seconds()
-	}
-	return needed.Seconds() <= roundsShare*limit.Seconds()
+	return rounds.OfSearch(v.trials()).NeedsRound(needed.Seconds() / limit.Seconds())
 }
 
 // measureBaseline runs the baseline in the directory of the first in-process system, unless it is among the

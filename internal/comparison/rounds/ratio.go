@@ -14,12 +14,8 @@ const Fewest = 4
 // confidence is the level of the interval of a ratio.
 const confidence = 0.95
 
-// A small difference needs at least leastLevel. One beyond largeRatio needs only the confidence of the reported
-// interval. Noise rarely puts equal systems that far apart, and eight noisy rounds would often call it a tie.
-const (
-	leastLevel = 0.99
-	largeRatio = 1.15
-)
+// leastLevel is the confidence that every difference needs.
+const leastLevel = 0.99
 
 // A Ratio is one throughput divided by another. Low and High are 0 if it has no confidence interval.
 type Ratio struct {
@@ -61,19 +57,35 @@ func ratioOf(logs []float64) Ratio {
 	return Ratio{Value: math.Exp(mean), Low: math.Exp(mean - margin), High: math.Exp(mean + margin)}
 }
 
-// levelFor returns the confidence that a difference between two of the systems needs. All pairs share a risk of
-// 5% (Bonferroni). Only half of it is spent, because far in its tails a trimmed mean errs about twice as often as
-// Student's t predicts. No pair gets more than 1%, because users repeat comparisons too.
-func levelFor(systems int) float64 {
-	pairs := max(1, systems*(systems-1)/2)
-	return max(leastLevel, 1-(1-confidence)/float64(2*pairs))
+// levelFor returns the confidence that a difference needs if several pairs may be equal. They share a risk of
+// 5% (Bonferroni). Only a third of it is spent, because far in its tails a trimmed mean errs about twice as often as
+// Student's t predicts, and the stopping rule adds to that. No pair gets more than 1%, because users repeat
+// comparisons too.
+func levelFor(pairs int) float64 {
+	return max(leastLevel, 1-(1-confidence)/float64(3*max(1, pairs)))
+}
+
+// levelAmong returns the confidence that a difference between two of the systems needs. A pair that clearly differs
+// passes its share of the risk on to the others, which is Holm's step-down method.
+func levelAmong(systems []Series) float64 {
+	var pairs [][]float64
+	for i, a := range systems {
+		for _, b := range systems[:i] {
+			pairs = append(pairs, logRatios(a.usable(), b.usable()))
+		}
+	}
+	for {
+		before := len(pairs)
+		level := levelFor(before)
+		pairs = slices.DeleteFunc(pairs, func(logs []float64) bool { return resultOf(logs, level) != Tie })
+		if len(pairs) == before {
+			return level
+		}
+	}
 }
 
 func resultOf(logs []float64, level float64) Result {
 	mean, margin := trimmedMean(logs, level)
-	if math.Abs(mean) > math.Log(largeRatio) {
-		_, margin = trimmedMean(logs, confidence)
-	}
 	switch {
 	case math.IsNaN(margin):
 		return Unknown

@@ -77,16 +77,16 @@ func Compare(all []Series) *Comparison {
 	if len(ranked) > 0 {
 		c.Reference = ranked[0].Name
 	}
+	level := levelAmong(ranked)
 	for _, s := range all {
-		c.Systems = append(c.Systems, s.against(ranked))
+		c.Systems = append(c.Systems, s.against(ranked, level))
 	}
 	return c
 }
 
 // against compares a system with the ranked ones, of which the first is the reference.
-func (s Series) against(ranked []Series) System {
+func (s Series) against(ranked []Series, level float64) System {
 	y := s.medians()
-	level := levelFor(len(ranked))
 	for i, other := range ranked {
 		logs := logRatios(s.usable(), other.usable())
 		result := resultOf(logs, level)

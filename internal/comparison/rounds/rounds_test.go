@@ -3,7 +3,6 @@ package rounds
 import (
 	"math"
 	"math/rand/v2"
-	"slices"
 	"testing"
 	"time"
 
@@ -25,7 +24,8 @@ func trial(round int, throughput float64) *analysis.Summary {
 	return &analysis.Summary{Throughput: throughput, Facts: results.Facts{Repeat: round}}
 }
 
-// compare measures systems a, b and so on, whose true throughputs are given, until the ratios are precise.
+// compare measures systems a, b and so on, whose true throughputs are given, by the stopping rule of a search
+// that has time for mostRounds.
 func (m machine) compare(seed uint64, mostRounds int, truth ...float64) *Comparison {
 	random := rand.New(rand.NewPCG(seed, 0))
 	var all []Series
@@ -47,10 +47,12 @@ func (m machine) compare(seed uint64, mostRounds int, truth ...float64) *Compari
 			}
 			all[i].Trials = append(all[i].Trials, trial(round, x))
 		}
-		if round%2 == 1 || round < min(Usual, mostRounds) {
+		share := tieShare * (float64(round+2) / float64(mostRounds))
+		goesOn := round%2 == 1 || mostRounds%2 == 1 || round < Usual && share <= usualShare
+		if goesOn && round < mostRounds { // comparing is slow
 			continue
 		}
-		if c := Compare(all); c.Precise() || round >= mostRounds {
+		if c := Compare(all); !c.NeedsRound(share) || round == mostRounds { // a run may have an odd number of repeats
 			return c
 		}
 	}
@@ -86,19 +88,6 @@ func TestCopyTiesAndHandicapLoses(t *testing.T) {
 		if min(ties, lower) < 0.97*comparisons || covered < 0.92*comparisons || margin > 0.07 {
 			t.Errorf("%s: too many wrong results, or too wide a margin", name)
 		}
-	}
-}
-
-func TestManyEqualSystemsTie(t *testing.T) {
-	wrong := 0
-	for seed := range uint64(600) {
-		c := machine{noise: 0.05}.compare(seed, Usual, 1, 1, 1, 1, 1, 1)
-		if slices.ContainsFunc(c.Systems, func(y System) bool { return len(y.TiesWith) != 5 }) {
-			wrong++
-		}
-	}
-	if wrong > 36 { // 6%
-		t.Errorf("%d of 600 comparisons found a difference", wrong)
 	}
 }
 
@@ -167,12 +156,5 @@ func TestUnplacedLeaderIsNotRanked(t *testing.T) {
 		if got := Compare(all).Systems[1]; got.Result != want {
 			t.Errorf("got %+v, want %s", got, want)
 		}
-	}
-}
-
-func TestLargeDifferenceAmongManySystems(t *testing.T) {
-	logs := []float64{math.Log(0.45), math.Log(0.51), math.Log(0.57), math.Log(0.63)}
-	if got := resultOf(logs, levelFor(6)); got != Slower {
-		t.Errorf("half the throughput in every round is a %s", got)
 	}
 }

@@ -78,18 +78,3 @@ func Order[T any](systems []T, round int) []T {
 	}
 	return order
 }
-
-// Usual is the number of rounds on a quiet machine. Fewer could look precise by chance.
-const Usual = 12
-
-const preciseMargin = 0.05
-
-// Precise reports whether further rounds are not worth their time. It ignores the results, because stopping at
-// the first significant difference would find one between equal systems.
-func (c *Comparison) Precise() bool { return c.Rounds >= Usual && c.Margin() <= preciseMargin }
-
-// HasWideTie reports whether two systems tie although their throughput may be more than 5% apart.
-func (c *Comparison) HasWideTie() bool {
-	ties := func(y System) bool { return len(y.TiesWith) > 0 }
-	return c.Margin() > preciseMargin && slices.ContainsFunc(c.Systems, ties)
-}
