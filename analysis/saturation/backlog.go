@@ -24,13 +24,17 @@ const (
 // until there are at most 200. Failed operations stay in the backlog. It returns NaN if the half has
 // fewer than 5 bins.
 func Growth(timeline []analysis.Bin, bin time.Duration) float64 {
+	return growthOver(timeline[len(timeline)/2:], bin)
+}
+
+// growthOver is like [Growth], over all of the bins.
+func growthOver(timeline []analysis.Bin, bin time.Duration) float64 {
 	var backlog []float64
 	sum := 0.0
 	for _, b := range timeline {
 		sum += float64(b.Due) - float64(b.Done)
 		backlog = append(backlog, sum)
 	}
-	backlog = backlog[len(backlog)/2:]
 	if len(backlog) < minBins || bin <= 0 {
 		return math.NaN()
 	}

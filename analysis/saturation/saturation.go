@@ -45,7 +45,8 @@ type System struct {
 	Closed []Closed    `json:"closed"` // by ascending number of sessions
 	Open   []Open      `json:"open"`   // in the order in which they ran
 
-	search *Search // the state of a bisection, once its closed loop is complete
+	attempts []attempt // the open-loop trials of a staircase
+	search   *Search   // the state of a bisection, once its closed loop is complete
 }
 
 // Standing is a trial's failed validity checks and its consistency verdict.
@@ -131,7 +132,8 @@ func (y *System) add(s *analysis.Summary, v results.Variable, p results.Search) 
 	case v.Name == rounds.Variable && s.Verdict == analysis.VerdictIllegal:
 		y.Knee.State = Void
 	case v.Name == Rate:
-		y.Open = append(y.Open, openOf(s, judgeDespiteNoise(s, p.SLO)))
+		y.attempts = append(y.attempts, attemptOf(s, p.SLO))
+		y.Open = judgeTogether(y.attempts, y.Closed)
 		y.Knee = kneeOf(y.Open, p)
 	}
 }

@@ -52,6 +52,7 @@ func (m machine) trial(v results.Variable) analysis.Summary {
 	s.Response.P99 = 30
 	s.Service.P99 = 20
 	capacity := m.knee * (1 - m.taken) * math.Exp(m.spread*m.random.NormFloat64())
+	s.Throughput = min(s.Facts.Rate, capacity)
 	switch {
 	case m.generator > 0 && s.Facts.Rate > m.generator:
 		s.Response.P99 = 500
