@@ -13,6 +13,7 @@
 package analysis
 
 import (
+	"sync"
 	"time"
 
 	"nines/analysis/internal/availability"
@@ -37,6 +38,7 @@ import (
 // no credit for responses after the end.
 func Analyze(in Input, opts Options) Summary {
 	trial := record.New(in)
+	indexed := ahead(trial, func() *record.Load { return record.NewLoad(trial) })
 	fates := loss.Of(trial)
 	checked := verdict.Of(trial, fates.Messages)
 	fates.AddProven(checked.Lost)
@@ -44,12 +46,13 @@ func Analyze(in Input, opts Options) Summary {
 		fates.CountHistory(checked.Lost, conclusive)
 	}
 
-	load := record.NewLoad(trial)
+	load := indexed()
 	probes := downtime.Measure(load, fates.LostAfterFault)
 	if trial.Kind().OnExistingCluster() {
 		load.SettleUnfinished(probes.InOutage)
 	}
 
+	available := ahead(trial, func() availability.Result { return availability.Of(load, probes.ByKind(), opts.Cutoff) })
 	s := Summary{
 		Schema:    results.Schema,
 		Facts:     withoutNames(trial.Facts),
@@ -66,11 +69,21 @@ func Analyze(in Input, opts Options) Summary {
 	}
 	s.setVerdict(checked)
 	s.setSpeed(speed.Of(load))
-	s.setAvailability(availability.Of(load, probes.ByKind(), opts.Cutoff))
+	s.setAvailability(available())
 	s.setDowntime(downtime.Of(load, probes, number.Duration(s.Steady.From)))
 	s.setLosses(fates, probes)
 	s.setValidity(validity.Of(load, s.measured()))
 	return s
+}
+
+// ahead starts a step of the analysis beside the following ones, so none of them may modify what they share. In a
+// large trial, the step waits until its result is needed, because the steps would add up their memory.
+func ahead[T any](trial *record.Trial, step func() T) (result func() T) {
+	result = sync.OnceValue(step)
+	if trial.IsSmall() {
+		go result()
+	}
+	return result
 }
 
 // Checks returns the consistency checks of [Analyze], without the cost of its metrics. The input must not be

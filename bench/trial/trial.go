@@ -211,6 +211,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 		}
 	}
 
+	t.hastenElection(ctx)
 	took, ok := t.await(ctx, func(in bench.Inspector) bool {
 		shard.Record(&t.result.Facts, shard.MapOf(t.cluster)) // an existing cluster reports its shards with its status
 		return t.ready(in)

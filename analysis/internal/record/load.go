@@ -38,6 +38,10 @@ func NewLoad(trial *Trial) *Load {
 	}
 	t.Probes = Select(&t.Input, trial.IsProbe)
 	all := Select(&t.Input, func(s *bench.Sample) bool { return s.Class == bench.Main })
+	// A closed loop is recorded session by session, so every pass in the order of time would miss the CPU cache.
+	if t.Facts.Arrivals == ClosedLoop && t.IsSmall() {
+		all = all.contiguous()
+	}
 	succeeded := all.Where(func(s *bench.Sample) bool { return s.Outcome == bench.OK })
 	t.Done, t.Good = t.timesOf(succeeded, func(s *bench.Sample) time.Duration { return s.Done })
 	t.Requests = all.DueIn(0, t.End)

@@ -47,6 +47,17 @@ func Select(in *Input, member func(*bench.Sample) bool) Ops {
 	return Ops{list: list}
 }
 
+// contiguous returns a copy whose operations lie in memory in their order. They must not be packed.
+func (o Ops) contiguous() Ops {
+	samples := make([]bench.Sample, len(o.list))
+	list := make([]*bench.Sample, len(o.list))
+	for i, s := range o.list {
+		samples[i] = *s
+		list[i] = &samples[i]
+	}
+	return Ops{list: list}
+}
+
 // filter sizes its result in advance, because growing it would briefly double its memory.
 func filter(all iter.Seq[*bench.Sample], member func(*bench.Sample) bool) []*bench.Sample {
 	n := 0

@@ -42,6 +42,13 @@ func New(in Input) *Trial {
 	return t
 }
 
+// IsSmall reports whether the trial has so few operations that its analysis may spend memory to save time.
+func (t *Trial) IsSmall() bool {
+	const most = 600_000 // about 50 MB
+	_, long := t.File()
+	return !long && len(t.Samples) <= most
+}
+
 // SeveralClocks reports whether load agents took part, each with a clock of its own.
 func (t *Trial) SeveralClocks() bool { return len(t.Facts.Agents) > 0 }
 

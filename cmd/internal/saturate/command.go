@@ -163,8 +163,7 @@ func (c *Command) Params(s *scenario.Scenario) results.Search {
 		MaxRate:     200_000,
 		MaxSessions: 512,
 	}
-	isServer := func(y scenario.System) bool { return !assembly.HostOf(s.Host, y.Name).Virtual }
-	if !slices.ContainsFunc(s.Systems, isServer) {
+	if inProcess(s) {
 		// These sessions need no connections. At 3 ms per write, 512 of them could not exceed 170,000 op/s.
 		// With transfers, more sessions would lock so many accounts that they measure conflicts.
 		if s.Workload.Accounts == 0 {
@@ -176,6 +175,12 @@ func (c *Command) Params(s *scenario.Scenario) results.Search {
 		p.MaxRate = *c.MaxRate
 	}
 	return p
+}
+
+// inProcess reports whether all systems run inside the process of their trial.
+func inProcess(s *scenario.Scenario) bool {
+	isServer := func(y scenario.System) bool { return !assembly.HostOf(s.Host, y.Name).Virtual }
+	return !slices.ContainsFunc(s.Systems, isServer)
 }
 
 // SearchTime returns how long the search of one system may take.

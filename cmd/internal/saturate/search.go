@@ -176,7 +176,8 @@ func runSaturation(ctx context.Context, t console.Terminal, c runner.Options, pl
 // from the load are reset, so that they are derived again.
 func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable {
 	baseline := point.Name == rounds.BaselineVariable
-	if baseline || point.Name == rounds.Variable {
+	inRound := baseline || point.Name == rounds.Variable
+	if inRound {
 		point.Name = saturation.Sessions
 	}
 	arrivals := s.Load.Arrivals
@@ -196,6 +197,9 @@ func pointSets(s *scenario.Scenario, point results.Variable) []results.Variable 
 	}
 	if point.Name == saturation.Sessions { // these trials need no p99 and no backlog, so they can be short
 		sets = append(sets, results.Variable{Name: "duration", Value: max(time.Second, s.Duration/3).String()})
+	}
+	if inRound && inProcess(s) { // there are no connections to open, and no backlog to clear
+		sets = append(sets, results.Variable{Name: "warmup", Value: (s.Warmup / 2).String()})
 	}
 	if n, err := strconv.Atoi(point.Value); err == nil && point.Name == saturation.Sessions && n < s.Load.Agents { // every agent needs a session
 		sets = append(sets, results.Variable{Name: "load.agents", Value: point.Value})

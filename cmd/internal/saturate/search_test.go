@@ -284,6 +284,18 @@ func TestPointSets(t *testing.T) {
 	}
 }
 
+func TestOnlyInProcessRoundsShortenTheWarmup(t *testing.T) {
+	for systems, inRounds := range map[string]bool{"[paxos, raft]": true, "[etcd]": false} {
+		s := clitest.Scenario(t, "{warmup: 1s, systems: "+systems+"}")
+		for name, want := range map[string]bool{rounds.Variable: inRounds, rounds.BaselineVariable: inRounds, saturation.Rate: false} {
+			got := pointSets(s, results.Variable{Name: name, Value: "512"})
+			if slices.Contains(got, results.Variable{Name: "warmup", Value: "500ms"}) != want {
+				t.Errorf("%s of %s: %v", name, systems, got)
+			}
+		}
+	}
+}
+
 // TestSearchDropsKnees checks that the trial of a search does not scale its rate by a known knee.
 func TestSearchDropsKnees(t *testing.T) {
 	s := clitest.Scenario(t, "{systems: [null], load: {rate: 60% of knee, knee: {\"null\": 2000}}}")

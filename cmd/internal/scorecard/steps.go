@@ -201,7 +201,7 @@ func (p *scorePlanner) addFixedRates() {
 // within 15 minutes.
 const (
 	trialsPerSearch     = 32
-	trialsOfAllSearches = 6 * trialsPerSearch
+	trialsOfAllSearches = 210 // about eight rounds of the default systems
 )
 
 func (p *scorePlanner) addSpeed(count int) (err error) {
