@@ -14,12 +14,12 @@ import (
 // covers earlier requests whose responses were lost. The library receives only responses that actually
 // arrived, in order, because it counts even a failed future as contact with the follower.
 type pipeline struct {
-	t        *transport
-	id       raft.ServerID
-	to       string
-	slots    chan struct{} // one token per append in flight
-	ready    chan raft.AppendFuture
-	closedCh chan struct{} // closed by Close
+	t         *transport
+	id        raft.ServerID
+	to        string
+	responded chan struct{} // capacity 1; wakes awaitRoom
+	ready     chan raft.AppendFuture
+	closedCh  chan struct{} // closed by Close
 
 	mu       sync.Mutex
 	inflight []*appendFuture // in ID order
@@ -47,29 +47,28 @@ func (a *appendFuture) Response() *raft.AppendEntriesResponse { return a.resp }
 
 // readyAppends is the number of responses that can be queued for the library. Further ones are dropped,
 // as if lost.
-const readyAppends = 128
+const readyAppends = maxRequests
 
 func newPipeline(t *transport, id raft.ServerID, to string) *pipeline {
 	return &pipeline{
-		t:        t,
-		id:       id,
-		to:       to,
-		slots:    make(chan struct{}, t.pipeline),
-		ready:    make(chan raft.AppendFuture, readyAppends),
-		closedCh: make(chan struct{}),
+		t:         t,
+		id:        id,
+		to:        to,
+		responded: make(chan struct{}, 1),
+		ready:     make(chan raft.AppendFuture, readyAppends),
+		closedCh:  make(chan struct{}),
 	}
 }
 
 // Consumer implements [raft.AppendPipeline].
 func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.ready }
 
-// AppendEntries implements [raft.AppendPipeline]. It blocks while the pipeline is full. An error ends
-// the pipeline, and the library falls back to one append at a time. The library calls it at least every
-// two CommitTimeouts, so it also detects an unresponsive follower.
+// AppendEntries implements [raft.AppendPipeline]. Like the library's own transport, it sends first and then
+// blocks while the pipeline is full, so that the next append has the entries that arrived in the meantime.
+//
+// An error ends the pipeline, and the library falls back to one append at a time. The library calls it at
+// least every two CommitTimeouts, so it also detects an unresponsive follower.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	if err := p.acquire(); err != nil {
-		return nil, fmt.Errorf("append to %s: %w", p.to, err)
-	}
 	a := &appendFuture{start: time.Now(), args: args, resp: resp, done: make(chan struct{})}
 	r := &request{to: p.id, call: args}
 	p.t.register(call{request: r, node: p.to, pipe: p, term: args.Term})
@@ -78,42 +77,41 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	p.inflight = append(p.inflight, a)
 	p.mu.Unlock()
 	p.t.transmit(p.to, r)
+	if err := p.awaitRoom(); err != nil {
+		return nil, fmt.Errorf("append to %s: %w", p.to, err)
+	}
 	return a, nil
 }
 
-// acquire reserves room in the pipeline for one more append in flight.
-func (p *pipeline) acquire() error {
-	left := p.t.timeout - p.oldest()
-	if left < 0 {
-		return errTimeout
-	}
-	select {
-	case p.slots <- struct{}{}:
-		return nil
-	default:
-	}
-	timer := time.NewTimer(left)
-	defer timer.Stop()
-	select {
-	case p.slots <- struct{}{}:
-		return nil
-	case <-timer.C:
-		return errTimeout
-	case <-p.closedCh:
-		return raft.ErrPipelineShutdown
-	case <-p.t.stop:
-		return errStopped
+// awaitRoom waits until one more append may be in flight.
+func (p *pipeline) awaitRoom() error {
+	for {
+		inFlight, oldest := p.load()
+		if oldest >= p.t.timeout {
+			return errTimeout
+		}
+		if inFlight < p.t.pipeline {
+			return nil
+		}
+		select {
+		case <-p.responded:
+		case <-time.After(p.t.timeout - oldest):
+		case <-p.closedCh:
+			return raft.ErrPipelineShutdown
+		case <-p.t.stop:
+			return errStopped
+		}
 	}
 }
 
-// oldest returns the age of the oldest append in flight.
-func (p *pipeline) oldest() time.Duration {
+// load returns the number of appends in flight, and the age of the oldest.
+func (p *pipeline) load() (inFlight int, oldest time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.inflight) == 0 {
-		return 0
+		return 0, 0
 	}
-	return time.Since(p.inflight[0].start)
+	return len(p.inflight), time.Since(p.inflight[0].start)
 }
 
 // handleResponse completes the append that m responds to, and discards earlier ones.
@@ -140,9 +138,11 @@ func (p *pipeline) handleResponse(m *response) {
 	p.mu.Unlock()
 	for _, l := range lost {
 		p.t.forget(l.id)
-		<-p.slots
 	}
-	<-p.slots
+	select {
+	case p.responded <- struct{}{}:
+	default:
+	}
 }
 
 // Close implements [raft.AppendPipeline].

@@ -283,7 +283,7 @@ func TestConfirmed(t *testing.T) {
 // A later response covers earlier lost ones.
 func TestLostResponses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tr, port := newTestTransport(t, 3)
+		tr, port := newTestTransport(t, 4) // the append that fills the pipeline would block
 		p, err := tr.AppendEntriesPipeline("n2", "n2")
 		if err != nil {
 			t.Fatal(err)
@@ -330,7 +330,7 @@ func TestPipelineIsBounded(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				tr, port := newTestTransport(t, 1)
+				tr, port := newTestTransport(t, 2)
 				p, err := tr.AppendEntriesPipeline("n2", "n2")
 				if err != nil {
 					t.Fatal(err)
@@ -349,6 +349,7 @@ func TestPipelineIsBounded(t *testing.T) {
 				if len(done) > 0 {
 					t.Fatal("a second append did not wait for the first")
 				}
+				port.next(t) // it was sent nevertheless
 				test.do(tr, p, port, first)
 				if err := <-done; !errors.Is(err, test.want) {
 					t.Errorf("%v, want %v", err, test.want)
