@@ -147,7 +147,7 @@ var networkKinds = []kind{
 	{
 		Kind: Kind{
 			Name: "loss", Needs: CanLink, Usage: []string{"loss(T, 20%)", "loss(A -> B, 20%)"}, Example: "loss(all, 20%)",
-			Does:   "Drop messages at random (packet loss)",
+			Does:   "Drop messages at random, or packets for servers and with transport: tcp",
 			Params: []Param{{"20%", "probability that a message is dropped", percentRange}},
 		},
 		shape: targetOrArrow, measure: percentage,

@@ -38,6 +38,9 @@ type Facts struct {
 	// Departures are the options in which an in-process library ran with other values than its defaults.
 	Departures []recordvalues.Departure `json:"departures,omitempty"`
 
+	// Transport is "tcp" or "messages". If it is empty, faults drop messages on the host inproc, and packets on the others.
+	Transport string `json:"transport,omitempty"`
+
 	// Placement is set if the links are unequal, or if the scenario chooses the first leader.
 	Placement *Placement `json:"placement,omitempty"`
 

@@ -46,7 +46,8 @@ func (c Config) raftConfig(id uint64, clock tickTimeouts, log *memoryLog, applie
 // the library demands a value.
 func (c Config) Departures(_ replica.Timing, batch replica.Batch) []recordvalues.Departure {
 	conf := c.raftConfig(raft.None, tickTimeouts{}, nil, 0, batch, nil)
-	return recordvalues.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
+	all := recordvalues.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
+	return append(all, recordvalues.Departure{Option: "Propose", Value: "batched", Default: "unbatched"})
 }
 
 // proposal returns one MsgProp with an entry for each call.

@@ -12,6 +12,19 @@ type envelope struct{ *pb.Message }
 // Appends implements link.Appender.
 func (l envelope) Appends() bool { return len(l.Entries) > 0 || l.Snapshot != nil }
 
+// Connection chooses the TCP connection; see package link. The etcd server's rafthttp has one stream for appends and one
+// for the other messages, and sends snapshots apart from both. Its second stream also carries the forwarded requests,
+// which use connection 0 here.
+func (l envelope) Connection() uint8 {
+	switch l.GetType() {
+	case pb.MsgApp:
+		return 1
+	case pb.MsgSnap:
+		return 2
+	}
+	return 0
+}
+
 // wireSize returns proto.Size(m). It adds up common messages directly, because reflecting over every
 // entry for every follower took 10% of the CPU time.
 func wireSize(m *pb.Message) int {

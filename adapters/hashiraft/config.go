@@ -143,7 +143,11 @@ func (c Config) Departures(timing replica.Timing, batch replica.Batch) []recordv
 		raft.NetworkTransportConfig{MaxRPCsInFlight: c.Pipeline},
 		raft.NetworkTransportConfig{MaxRPCsInFlight: raft.DefaultMaxRPCsInFlight},
 	)
-	return append(recordvalues.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
+	all := append(recordvalues.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
+	if c.Reads == ReadVerify { // see verifyLimiter
+		all = append(all, recordvalues.Departure{Option: "VerifyLeader", Value: "rate-limited", Default: "unlimited"})
+	}
+	return all
 }
 
 // Open returns a function that opens nodes with this configuration.

@@ -28,7 +28,7 @@ func (t *transport) remind() {
 		case <-timer.C:
 			overdue, next := t.overdue(time.Now())
 			for _, c := range overdue {
-				m, size := &reminder{id: c.id}, idSize
+				m, size := &reminder{id: c.id, connection: c.Connection()}, idSize
 				if whole := c.size(t.id); whole <= packetSize {
 					m.request, size = c.request, whole
 				}

@@ -3,6 +3,7 @@ package hashiraft
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"nines/adapters/replica"
@@ -29,6 +30,7 @@ func System() system.System {
 			{Name: "reads", Default: "linearizable", About: "Read mode: linearizable (VerifyLeader) or local (may be stale)"},
 			{Name: "prevote", Default: "true", About: "Run a pre-vote round before each election"},
 			{Name: "leader-lease", Default: "", About: "How long a leader stays in office without hearing from a quorum, such as 1s. It is at most the election timeout, and by default half of it"},
+			{Name: "pipeline", Default: "", About: "Maximum number of appends in flight to one follower (MaxRPCsInFlight), by default 2. More lower the latency between regions"},
 		},
 	}
 }
@@ -39,6 +41,7 @@ func configure(s *system.System, values map[string]string) (err error) {
 	if err := errors.Join(
 		setting.Parse(values, "prevote", &cfg.PreVote, setting.Bool),
 		setting.ParseOptional(values, "leader-lease", &cfg.LeaderLease, parseLease),
+		setting.ParseOptional(values, "pipeline", &cfg.Pipeline, parsePipeline),
 	); err != nil {
 		return err
 	}
@@ -47,6 +50,14 @@ func configure(s *system.System, values map[string]string) (err error) {
 	s.Library.Departures = cfg.Departures
 	s.Open, err = Open(cfg)
 	return err
+}
+
+func parsePipeline(text string) (int, error) {
+	depth, err := strconv.Atoi(text)
+	if err != nil || depth < 1 || depth > maxRequests {
+		return 0, fmt.Errorf("%q: want a number of appends from 1 to %d", text, maxRequests)
+	}
+	return depth, nil
 }
 
 func parseLease(text string) (time.Duration, error) {

@@ -102,7 +102,7 @@ func (t *transport) respond(a pendingRPC, r raft.RPCResponse) {
 	if t.stopped() {
 		return
 	}
-	m := &response{id: a.id, body: r.Response, resent: a.resent}
+	m := &response{id: a.id, body: r.Response, resent: a.resent, connection: a.Connection()}
 	if r.Error != nil {
 		m.err = r.Error.Error()
 	}

@@ -27,20 +27,53 @@ func (r *request) Appends() bool {
 	return false
 }
 
+// The library's transport never has two kinds of RPC in flight on one connection, so a lost append does not delay a
+// heartbeat. Connection 0 carries the forwarded requests.
+const (
+	appendConnection uint8 = iota + 1
+	heartbeatConnection
+	electionConnection
+)
+
+// Connection chooses the TCP connection; see package link.
+func (r *request) Connection() uint8 {
+	switch c := r.call.(type) {
+	case *raft.AppendEntriesRequest:
+		if isHeartbeat(c) {
+			return heartbeatConnection
+		}
+		return appendConnection
+	case *raft.InstallSnapshotRequest:
+		return appendConnection
+	}
+	return electionConnection
+}
+
 // response answers a request.
 type response struct {
 	id   uint64
 	body any // a pointer to one of the library's responses
 	err  string
 
-	resent bool // it or its request was sent again
+	resent     bool // it or its request was sent again
+	connection uint8
 }
+
+// Connection is the request's.
+func (r *response) Connection() uint8 { return r.connection }
 
 // A reminder asks for an overdue response.
 type reminder struct {
-	id      uint64
-	request *request // nil if it is too large to send again unasked
+	id         uint64
+	request    *request // nil if it is too large to send again unasked
+	connection uint8
 }
+
+// Connection is the request's.
+func (r *reminder) Connection() uint8 { return r.connection }
+
+// RedundantOverTCP makes a link drop the reminder while TCP is still retransmitting the request or its response.
+func (*reminder) RedundantOverTCP() {}
 
 // OverConnection implements link.Connected, as the request does.
 func (*reminder) OverConnection() {}

@@ -19,7 +19,7 @@ func (f *Fabric) deliverDue() bool {
 		l, m, wait := f.next()
 		switch {
 		case l != nil:
-			m.to.receive(l.from.name, m.payload)
+			m.handOver(l.from.name)
 			if m.inOrder {
 				l.pending.Add(-1)
 			}
@@ -29,6 +29,17 @@ func (f *Fabric) deliverDue() bool {
 			f.waiter.wait(wait)
 			return true
 		}
+	}
+}
+
+// handOver calls the receiver's handler.
+func (m *message) handOver(from string) {
+	payloads, ok := m.payload.(batch)
+	if !ok {
+		m.to.receive(from, m.payload)
+	}
+	for _, payload := range payloads {
+		m.to.receive(from, payload)
 	}
 }
 
@@ -55,9 +66,15 @@ func (f *Fabric) next() (*link, delivery, time.Duration) {
 			f.sleep = at
 			return nil, delivery{}, at - now
 		}
+		if l == f.timers {
+			timer := l.late.pop()
+			f.reschedule(l)
+			timer.payload.(*stream).onWakeUp(timer.due)
+			continue
+		}
 		m := l.take()
 		f.reschedule(l)
-		if l.cutNow() || m.to == nil {
+		if l.cutNow(m.payload) || m.to == nil || !receiveTCP(&m.message) {
 			if m.inOrder {
 				l.pending.Add(-1)
 			}

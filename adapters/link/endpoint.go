@@ -62,6 +62,9 @@ func (e *Endpoint) Detach() {
 	for _, l := range e.node.in {
 		l.dropQueued()
 	}
+	for _, l := range e.node.out {
+		l.closeStreams()
+	}
 	e.f.mu.Unlock()
 	if left == detached {
 		e.closeIdle()

@@ -1,7 +1,7 @@
 // Package link simulates the network of an in-process cluster. A [Fabric] has one directed link for each
 // ordered pair of nodes, with configurable delay and faults.
 //
-// A link behaves like a TCP connection: messages between two attached endpoints arrive in order and at
+// Messages between two attached endpoints arrive in order and at
 // most once, but may be lost silently. Messages that a node sent before it was detached still arrive.
 // Messages sent to it do not reach the next endpoint attached under its name. Faults ([chaos.LinkFault])
 // can also duplicate or reorder messages. A message that is held back for reordering behaves like a
@@ -10,6 +10,10 @@
 // A message arrives after the delay of the [Profile] plus any delay from link faults ([Fabric.HurtLink]),
 // but never before the previous message. On a link without delay and with nothing in flight, the sender
 // calls the receiver's handler directly.
+//
+// With Config.TCP, faults apply to the packets of a model of TCP. A lost message is then retransmitted, and
+// delays those behind it. A payload can choose among several connections with a method Connection() uint8,
+// and order holds only within a connection.
 //
 // This package is an implementation detail of nines. Its API remains compatible.
 package link
@@ -48,6 +52,9 @@ type Config struct {
 	// Queue limits the messages in flight on one link. Further messages are dropped and counted as
 	// overflow. Zero means DefaultQueue.
 	Queue int
+
+	// TCP makes links retransmit, back off and reconnect. It changes nothing until a link has a fault.
+	TCP bool
 }
 
 // Validate returns an error if the configuration is invalid.
@@ -69,6 +76,7 @@ func (c Config) names() []string { return slices.Concat(c.Nodes, c.Spares) }
 // A Fabric is the set of links between all nodes. It is safe for concurrent use.
 type Fabric struct {
 	queue int
+	tcp   bool
 	loop  *eventloop.Loop // if nil, the fabric uses goroutines and package time
 	start time.Time       // time origin, if there is no loop
 	nodes map[string]*node
@@ -77,6 +85,7 @@ type Fabric struct {
 	mu       sync.Mutex    // guards the fields below and parts of link; never held while waiting
 	due      dueHeap       // the links with messages in flight
 	sleep    time.Duration // when the delivery goroutine wakes, since start; 0 if it is awake
+	timers   *link         // connects no nodes; its held-back messages are the wake-ups of streams
 	closed   bool
 	overflow uint64
 
@@ -99,11 +108,13 @@ func New(cfg Config) (*Fabric, error) {
 	}
 	f := &Fabric{
 		queue: cfg.Queue,
+		tcp:   cfg.TCP,
 		loop:  cfg.Agenda,
 		start: time.Now(),
 		nodes: make(map[string]*node),
 		done:  make(chan struct{}),
 	}
+	f.timers = &link{f: f, heapIndex: -1}
 	if f.queue == 0 {
 		f.queue = DefaultQueue
 	}

@@ -40,6 +40,10 @@ func (f *Fabric) HurtLink(from, to string, l chaos.LinkFault) (heal func() chaos
 		y.until = f.now() + lk.base + f.nodes[to].to[from].base + chaos.Reconnect
 		y.stats.Dropped += uint64(lk.purge())
 	}
+	if f.tcp {
+		lk.startStreams()
+		lk.reverse().startStreams()
+	}
 	lk.setFaults(append(lk.faults, y))
 	if f.reschedule(lk) {
 		f.waiter.wake()
@@ -101,7 +105,7 @@ func check(l chaos.LinkFault) error {
 // setFaults replaces the active faults. Fabric.mu must be held once l is shared.
 func (l *link) setFaults(faults []*activeFault) {
 	l.faults = faults
-	l.slowPath.Store(l.base > 0 || len(faults) > 0)
+	l.slowPath.Store(l.base > 0 || len(faults) > 0 || l.hadFault)
 	l.clogged = slices.ContainsFunc(faults, func(y *activeFault) bool { return y.Clog })
 }
 
@@ -119,7 +123,7 @@ func (l *link) applyFaults(payload any, size int) outcome {
 	}
 	now := l.f.now()
 	for _, y := range l.faults {
-		if y.cuts(now) || l.chance(y.Loss) || y.Rate > 0 && y.free-now > chaos.Backlog {
+		if y.cuts(now, payload) || l.chance(y.Loss) || y.Rate > 0 && y.free-now > chaos.Backlog {
 			y.stats.Dropped++
 			v.copies = 0
 		}
@@ -153,8 +157,12 @@ func (l *link) applyFaults(payload any, size int) outcome {
 // does not change other faults' draws.
 func (l *link) chance(p float64) bool { return p > 0 && l.rand.Float64() < p }
 
-// cuts reports whether the fault currently blocks all messages.
-func (y *activeFault) cuts(now time.Duration) bool { return y.Cut || y.Reset && now < y.until }
+// cuts reports whether the fault currently blocks the link. As for real servers, a cut lets TCP's bare
+// acknowledgements through, or else a one-way cut would stall the opposite direction too.
+func (y *activeFault) cuts(now time.Duration, payload any) bool {
+	_, bare := payload.(ack)
+	return !bare && (y.Cut || y.Reset && now < y.until)
+}
 
 // transmit returns the queueing and transmission time of a message of size bytes under the fault's rate
 // limit.
@@ -198,13 +206,13 @@ func (l *link) overdue() (n uint64) {
 
 // cutNow reports whether a cut drops a message that arrives now, and counts the drop. Fabric.mu must be
 // held.
-func (l *link) cutNow() (lost bool) {
+func (l *link) cutNow(payload any) (lost bool) {
 	if len(l.faults) == 0 {
 		return false
 	}
 	now := l.f.now()
 	for _, y := range l.faults {
-		if y.cuts(now) {
+		if y.cuts(now, payload) {
 			y.stats.Dropped++
 			lost = true
 		}

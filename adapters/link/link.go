@@ -27,6 +27,8 @@ type link struct {
 	heapIndex int       // index in Fabric.due, or -1
 	sent      uint64    // messages sent on the slow path
 	passed    uint64    // the highest message number delivered
+	streams   []*stream // see tcp.go
+	hadFault  bool      // with Config.TCP: either direction has had a fault, so a stream may be recovering
 }
 
 // A message is a payload in flight.
@@ -61,6 +63,10 @@ type delivery struct {
 func (l *link) sendSlow(e *Endpoint, payload any, size int) {
 	f := l.f
 	f.mu.Lock()
+	if l.hadFault && l.sendTCP(e, payload, size) {
+		f.mu.Unlock()
+		return
+	}
 	to := l.to.attached.Load()
 	fate := l.applyFaults(payload, size)
 	if fate.copies == 0 || f.closed || !e.live() {
@@ -150,5 +156,6 @@ func (l *link) purge() (lost int) {
 func (l *link) dropQueued() {
 	l.pending.Add(-int64(l.queue.len()))
 	l.queue = ring{}
+	l.closeStreams()
 	l.f.reschedule(l)
 }

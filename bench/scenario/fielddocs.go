@@ -43,6 +43,11 @@ var fieldDocs = map[string]fieldDoc{
 
 	"links": {text: "Network latency between nodes: a profile, one round-trip time for all links, or a matrix of round-trip times with one row per node. " +
 		"A system with more nodes by default, such as `2pc-raft`, assigns them to the rows in turn.", fallback: "`lan`, or `none` if all systems are real servers"},
+	"transport": {
+		text: "What network faults do on simulated links. With `messages` they drop whole messages. With `tcp` they drop packets, " +
+			"and the link retransmits, backs off and reconnects. Real servers use their own connections.",
+		fallback: "`messages`",
+	},
 	"leader": {
 		text:     "The first leader: a node such as `n2`, `central` for the node with the lowest mean round-trip time, or `elected` to leave it to the system. Ignored on an existing cluster.",
 		fallback: "`central` if the links are unequal, otherwise `elected`",

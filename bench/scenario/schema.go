@@ -11,6 +11,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quantity"
+	"nines/internal/base/recordvalues"
 )
 
 // maxRate exceeds what any load generator can do.
@@ -31,6 +32,7 @@ func schema(s *Scenario, cat *Catalog) codec {
 		field{"time", oneOf(&s.Time, "time mode", Real, Virtual)},
 		field{"timing", timing(&s.Timing)}, // must precede all durations, which may use the unit T
 		field{"links", links(&s.Links, cat)},
+		field{"transport", unlessZero(&s.Transport, oneOf(&s.Transport, "transport", recordvalues.MessageTransport, recordvalues.TCPTransport))},
 		field{"leader", unlessZero(&s.Leader, label(&s.Leader))},
 		field{"disk", section(
 			field{"kind", oneOf(&s.Disk.Kind, "kind of disk", Files, Memory)},

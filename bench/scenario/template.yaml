@@ -36,6 +36,7 @@ time: real # or virtual: a much faster simulation, in which computation takes no
 #     - [10ms, 0ms, 80ms]
 #     - [80ms, 80ms, 0ms]
 links: lan
+# transport: tcp # simulated links retransmit what a fault drops; the default is messages
 # leader: n2 # the first leader; on unequal links, the default is the most central node
 
 # Storage: real files with real fsync, or memory with a modeled fsync latency (sync) and

@@ -114,6 +114,9 @@ func (c *Cluster) Caps() chaos.Caps {
 	if len(c.cfg.Nodes) == 1 {
 		caps &^= chaos.CanLink | chaos.CanLead | chaos.CanDouble | chaos.CanAppend | chaos.CanTransfer | chaos.CanMember
 	}
+	if c.cfg.Links.TCP { // it discards duplicates
+		caps &^= chaos.CanDouble
+	}
 	if len(c.cfg.Points) == 0 {
 		caps &^= chaos.CanPoint
 	}

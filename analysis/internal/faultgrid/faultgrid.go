@@ -141,7 +141,7 @@ func Legend(t *view.FaultTable) (notes []string) {
 	if overlapping > 0 {
 		notes = append(notes, humanize.Count(overlapping, "injection")+" began during another fault, an outage or replication lag.")
 	}
-	return slices.Concat(notes, ranking(t), accuracy(t))
+	return slices.Concat(notes, t.Mismatches, ranking(t), accuracy(t))
 }
 
 func ranking(t *view.FaultTable) (notes []string) {

@@ -34,6 +34,7 @@ func scoreConditions(c *scorecard.Card, scores []view.Score) (all []Message) {
 		all = append(all, Message{Label: "Downtime", Text: worst})
 	}
 	if changed := departures(scores); changed != "" {
+		changed += " Before a graceful stop, nines transfers the leadership if the library has a call for that."
 		all = append(all, Message{Label: "Library settings", Text: changed})
 	}
 	m := c.Machine

@@ -1,6 +1,6 @@
 package view
 
-// faultTemplates has the words for each form of a fault: see [formOf].
+// faultTemplates has the words for each form of a fault: see [formOf]. $L is what a link loses.
 var faultTemplates = map[string]string{
 	"kill($A)":           "$A loses power",
 	"host-down($A)":      "$A's host goes down",
@@ -27,10 +27,10 @@ var faultTemplates = map[string]string{
 	"delay($A -> rest, $1)":   "$A sends $1 late",
 	"delay(rest -> $A, $1)":   "$A receives $1 late",
 	"delay($A -> $B, $1)":     "$A sends to $B $1 late",
-	"loss($A, $1)":            "$A: $1 packet loss",
-	"loss($A -> rest, $1)":    "$1 packet loss from $A",
-	"loss(rest -> $A, $1)":    "$1 packet loss to $A",
-	"loss($A -> $B, $1)":      "$1 packet loss from $A to $B",
+	"loss($A, $1)":            "$A: $1 $L loss",
+	"loss($A -> rest, $1)":    "$1 $L loss from $A",
+	"loss(rest -> $A, $1)":    "$1 $L loss to $A",
+	"loss($A -> $B, $1)":      "$1 $L loss from $A to $B",
 	"append-loss($A)":         "$A receives no log entries",
 	"duplicate($A, $1)":       "$A: $1 of messages duplicated",
 	"hold-back($A, $1)":       "$A: messages held back for $1",

@@ -20,6 +20,8 @@ type FaultTable struct {
 	Metric metric.ID
 	// Needed is the number of injections per cell with which any clear difference is significant.
 	Needed int
+	// Mismatches are the footnotes of the rows that are known to differ from real servers.
+	Mismatches []string
 }
 
 // A FaultColumn is one system. Its trials may come from several runs.
@@ -92,7 +94,7 @@ func NewFaultTable(columns []FaultColumn) *FaultTable {
 			systems = append(systems, NewSystem(c.Name, within(c.Trials)))
 		}
 		for _, f := range tabulatedFaults(within(all)) {
-			row := FaultRow{Fault: f, Words: FaultWords(f.Spec), Setup: setup}
+			row := FaultRow{Fault: f, Words: faultWordsIn(within(all), f.Spec), Setup: setup}
 			for _, s := range systems {
 				row.Cells = append(row.Cells, newFaultCell(s, f, t.Metric.Metric()))
 			}

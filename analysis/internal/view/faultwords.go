@@ -12,11 +12,14 @@ import (
 // This file names a fault in plain words: one-way(rest -> leader) is "Leader receives nothing".
 
 // FaultWords returns the words for a fault. It returns the expression itself unless it has words for every part.
-func FaultWords(expression string) string {
+func FaultWords(expression string) string { return faultWords(expression, "packet") }
+
+func faultWords(expression, lost string) string {
 	words, ok := wordsOfParts(record.Parts(expression))
 	if !ok {
 		return expression
 	}
+	words = strings.ReplaceAll(words, "$L", lost)
 	return strings.ToUpper(words[:1]) + words[1:]
 }
 

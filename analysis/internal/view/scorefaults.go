@@ -55,6 +55,7 @@ func newScoreFaults(class scorecard.Class, systems []*scorecard.Row) *ScoreFault
 		columns = append(columns, column)
 	}
 	t.FaultTable = NewFaultTable(columns)
+	t.markMismatches(scorecard.Mismatches())
 	for _, row := range t.Rows {
 		optional := slices.ContainsFunc(row.Cells, func(c FaultCell) bool { return t.Dirs[c.Trial].Step == scorecard.MoreFaultsStep })
 		for i, r := range systems {

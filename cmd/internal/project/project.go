@@ -287,7 +287,7 @@ func addEffects(trial string, s *analysis.Summary) error {
 
 // measuredWith are the scenario fields that affect the length of outages. Runs must agree on them to be
 // merged.
-var measuredWith = []string{"timing", "links", "disk", "batch", "load.rate", "load.forward", "workload", "probes"}
+var measuredWith = []string{"timing", "links", "transport", "disk", "batch", "load.rate", "load.forward", "workload", "probes"}
 
 // conditionsOf returns the measuredWith fields for each system label.
 func conditionsOf(m *results.Manifest) map[string]map[string]string {

@@ -45,6 +45,23 @@ func TestScorecardPlans(t *testing.T) {
 	}
 }
 
+func TestFaultsRunOverTCP(t *testing.T) {
+	for set, want := range map[string]string{"links=3-region": "tcp", "transport=messages": "messages"} {
+		c := Command{Systems: []string{"paxos", "2pc"}, Quick: true, Set: []string{set}, Secrets: new(redact.Secrets)}
+		plans, err := c.Plans()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range plans {
+			for _, step := range p.Runs {
+				if got := step.Plan.Scenario.Transport; got != want {
+					t.Errorf("--set %s: %s/%s has the transport %q, want %q", set, p.System, step.Name, got, want)
+				}
+			}
+		}
+	}
+}
+
 // Only the steps in real time can have real files.
 func TestScorecardWithRealFiles(t *testing.T) {
 	c := Command{Systems: []string{"paxos"}, MaxRate: new(5000.0), Set: []string{"disk={kind: files}"}, Secrets: new(redact.Secrets)}

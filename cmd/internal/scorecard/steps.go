@@ -35,13 +35,15 @@ func recipeOf(class scorecard.Class) scoreRecipe {
 		shortWarmup   = "warmup=500ms"
 		// Six are the fewest that give a 95% confidence interval.
 		fewInjections = "faults[0].episodes=6"
+		// Real systems run over TCP, on which packet loss costs far more than the loss of single messages.
+		overTCP = "transport=tcp"
 	)
 	switch {
 	case class.InProcess && class.Commit:
 		return scoreRecipe{
 			faults: "scorecard-commit",
 			// A scorecard shows none of the metrics that need the scenario's long pauses.
-			faultSets: []string{"faults[0].at=5s", "faults[0].rest=2s"},
+			faultSets: []string{"faults[0].at=5s", "faults[0].rest=2s", overTCP},
 			quickSets: []string{fewInjections},
 			speedSets: []string{transfers, simulatedDisk, shortWarmup, "load.policy=owner"},
 		}
@@ -49,6 +51,7 @@ func recipeOf(class scorecard.Class) scoreRecipe {
 		return scoreRecipe{
 			faults:     "scorecard-faults",
 			moreFaults: "scorecard-partial",
+			faultSets:  []string{overTCP},
 			quickSets:  []string{fewInjections},
 			// No request is forwarded, and the proposers of leaderless Paxos do not compete.
 			speedSets: []string{writes, simulatedDisk, shortWarmup, "load.policy=leader"},

@@ -69,6 +69,18 @@ func TestSyncWritesRepeatExactly(t *testing.T) {
 	recordRepeatedly(t, 2, "{system: etcdraft, async: false}", "duration: 3s\nload: {rate: 50}\nfaults: [{at: 500ms, for: 2s, fault: stall(leader)}]")
 }
 
+func TestTCPLinksRepeat(t *testing.T) {
+	recordRepeatedly(t, 2, "etcdraft", "transport: tcp\nduration: 4s\nload: {rate: 50}\nfaults: [{at: 500ms, for: 1s, fault: 'loss(all, 30%)'}]")
+}
+
+func TestPipelineDepthIsChecked(t *testing.T) {
+	for depth, valid := range map[string]bool{"0": false, "1": true, "256": true, "257": false, "deep": false} {
+		if _, err := parseWithDefaults("{system: hashiraft, pipeline: " + depth + "}"); (err == nil) != valid {
+			t.Errorf("a depth of %s: error %v, want valid %t", depth, err, valid)
+		}
+	}
+}
+
 // parseWithDefaults parses a scenario that only names a system.
 func parseWithDefaults(system string) (*scenario.Scenario, error) {
 	return scenario.Parse("defaults.yaml", []byte("systems: ["+system+"]"), sharedCatalog())
@@ -102,10 +114,11 @@ func TestDeparturesAreDocumented(t *testing.T) {
 }
 
 func TestDeparturesFollowTheScenario(t *testing.T) {
-	got := specOf(t, "{system: hashiraft, leader-lease: 150ms}", "batch: {max_entries: 8}").Facts().Departures
+	got := specOf(t, "{system: hashiraft, leader-lease: 150ms, pipeline: 16}", "batch: {max_entries: 8}").Facts().Departures
 	for _, want := range []recordvalues.Departure{
 		{Option: "LeaderLeaseTimeout", Value: "150ms", Default: "500ms"},
 		{Option: "ElectionTimeout", Value: "200ms", Default: "1s"},
+		{Option: "MaxRPCsInFlight", Value: "16", Default: "2"},
 		{Option: "MaxAppendEntries", Value: "8", Default: "64"},
 	} {
 		if !slices.Contains(got, want) {

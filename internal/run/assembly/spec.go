@@ -14,6 +14,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 	"nines/internal/load/messaging"
 	"nines/internal/run/setup"
@@ -103,11 +104,14 @@ func TraitsOf(p Trial) (setup.Traits, error) {
 	t.Supports = func(k *chaos.Kind) bool { return x.Adapter.Caps.Lacks(k.Needs) == 0 && on.Supports(k) }
 	t.Transfers = x.Adapter.Caps&on.Caps&chaos.CanTransfer != 0
 	t.Server = on.Boxed
-	t.Scripted = x.Adapter.FileText() != nil && !x.Adapter.RunsOverSSH()
+	t.Scripted = isMaelstrom(&x.Adapter)
 	t.Driven = x.Adapter.HasDriver()
 	t.Slow = t.Scripted || x.Adapter.ProbeRate() > 0
 	return t, nil
 }
+
+// isMaelstrom reports whether the nodes are processes that exchange messages over simulated links.
+func isMaelstrom(s *adapters.System) bool { return s.FileText() != nil && !s.RunsOverSSH() }
 
 // Config returns the trial's configuration, complete except for the recorder. The nodes keep their disks
 // and logs below dir.
@@ -174,6 +178,9 @@ func (x *Spec) Facts() results.Facts {
 	f.Host, f.Guarantees = x.Host().Name, x.guarantees()
 	f.NonDefault = append(f.NonDefault, x.overridden()...)
 	f.Route = x.route()
+	if f.Transport == "" && isMaelstrom(&x.Adapter) {
+		f.Transport = recordvalues.MessageTransport
+	}
 	if x.shared() { // the timing of an existing cluster is unknown
 		f.Election, f.ElectionMax, f.Heartbeat, f.RoundTrip = 0, 0, 0, 0
 	}

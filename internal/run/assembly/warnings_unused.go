@@ -8,6 +8,7 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
 	"nines/internal/run/setup"
 	"nines/workloads"
 )
@@ -101,7 +102,7 @@ func workloadUses(s, defaults *scenario.Scenario) []use {
 }
 
 func clusterUses(s, defaults *scenario.Scenario) []use {
-	var ownElection, ownHeartbeat, servers []string
+	var ownElection, ownHeartbeat, servers, overTCP []string
 	fixedSize, existing, elsewhere := true, true, true
 	for _, y := range s.Cast() {
 		sys, err := SystemOf(y)
@@ -118,6 +119,9 @@ func clusterUses(s, defaults *scenario.Scenario) []use {
 		}
 		if sys.Program != nil {
 			servers = append(servers, y.Label)
+		}
+		if shared || sys.Program != nil && !isMaelstrom(&sys) {
+			overTCP = append(overTCP, y.Label)
 		}
 		fixedSize = fixedSize && sys.Nodes > 0 && !sys.Resizable && y.Sizes == nil
 		existing = existing && shared
@@ -153,6 +157,11 @@ func clusterUses(s, defaults *scenario.Scenario) []use {
 		ignored:  existing,
 		replaced: setup.RoundTrip(s, s.Nodes) > 0,
 		why:      " on an existing cluster, which has its own network: remove it",
+	}, {
+		field:   "transport",
+		set:     s.Transport == recordvalues.MessageTransport,
+		ignored: len(overTCP) > 0,
+		why:     " on " + humanize.All(overTCP) + ", because a server has its own connections: remove it",
 	}, {
 		field:   "leader",
 		set:     s.Leader != "" && s.Leader != scenario.ElectedLeader,

@@ -8,6 +8,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -41,6 +42,9 @@ func (x *Spec) Facts() results.Facts {
 		f.Departures = x.Ready.Departures(replica.Timing(s.Timing), batchOf(s))
 	}
 	f.Notes = maps.Clone(x.Notes)
+	if s.Transport == recordvalues.TCPTransport || x.system.Service { // a service has a network of streams
+		f.Transport = recordvalues.TCPTransport
+	}
 	f.Shards = x.Shards()
 	f.Placement = x.placement()
 	f.Reported = s.ReportedOf(x.System)

@@ -21,6 +21,7 @@ import (
 	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/internal/measurement/shard"
 	"nines/internal/run/usage"
@@ -149,7 +150,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 	}
 	w := host.World{
 		Nodes:  x.Nodes,
-		Links:  link.Config{Profile: profile, Precise: s.Time == scenario.Real},
+		Links:  link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == recordvalues.TCPTransport},
 		Disk:   d,
 		Timing: replica.Timing(s.Timing),
 		Batch:  batchOf(s),

@@ -44,6 +44,7 @@ func New(cfg link.Config, paths []Path) (*Relay, error) {
 		return nil, err
 	}
 	cfg.Precise = true
+	cfg.TCP = false // the packets already belong to real connections
 	fabric, err := link.New(cfg)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,56 @@
+package view
+
+import (
+	"strings"
+
+	"nines/analysis"
+	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
+	"nines/internal/comparison/scorecard"
+	"nines/results"
+)
+
+// This file says where a simulated fault is unlike the real one.
+
+func dropsMessages(f *results.Facts) bool {
+	return f.Transport == recordvalues.MessageTransport || f.Transport == "" && f.Host == "inproc"
+}
+
+// faultWordsIn is like [FaultWords], but names what the links of these trials lose.
+func faultWordsIn(trials []*analysis.Summary, expression string) string {
+	var messages, packets bool
+	for _, t := range trials {
+		messages = messages || dropsMessages(&t.Facts)
+		packets = packets || !dropsMessages(&t.Facts)
+	}
+	lost := "packet"
+	switch {
+	case messages && packets:
+		lost = "message or packet"
+	case messages:
+		lost = "message"
+	}
+	return faultWords(expression, lost)
+}
+
+const mismatchMark = "§"
+
+// markMismatches marks the rows in which some column is known to differ from a real server.
+func (t *FaultTable) markMismatches(known []scorecard.Mismatch) {
+	for i := range t.Rows {
+		row := &t.Rows[i]
+		for _, m := range known {
+			var systems []string
+			for column, c := range row.Cells {
+				if c.Trial != nil && c.Trial.Facts.Adapter == m.Adapter && row.Fault.Spec == m.Fault {
+					systems = append(systems, t.Columns[column].Name)
+				}
+			}
+			if systems == nil {
+				continue
+			}
+			row.Words = strings.TrimSuffix(row.Words, " "+mismatchMark) + " " + mismatchMark
+			t.Mismatches = append(t.Mismatches, mismatchMark+" Unlike "+humanize.All(systems)+", a real server on its library "+m.Real+".")
+		}
+	}
+}
