@@ -80,7 +80,7 @@ func (s Step) Phase(seed uint64, i, n int) time.Duration {
 func (s Step) phaseRange() time.Duration { return cmp.Or(max(0, s.Jitter), s.Rest) }
 
 // playEpisodes injects the fault of step i repeatedly, starting with episode First. It stops when all
-// episodes have run, the measured period ends, or the cluster does not recover.
+// episodes have run, the measured period ends, or the cluster does not recover or is spent.
 func (r *runner) playEpisodes(ctx context.Context, i int) {
 	s := r.Steps[i]
 	at := s.At + s.Phase(r.Seed, i, r.First)
@@ -101,6 +101,9 @@ func (r *runner) playEpisodes(ctx context.Context, i int) {
 			return
 		}
 		e.interval.Recovered = r.now()
+		if r.Spent != nil && r.Spent() {
+			return
+		}
 		at = r.now() + s.Rest + s.Phase(r.Seed, i, n+1)
 	}
 }

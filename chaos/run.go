@@ -25,6 +25,8 @@ type Config struct {
 	// Health is polled between episodes. It may be nil if no step has episodes.
 	Health Health
 	First  int // the first episode to run, if earlier ones ran in another trial
+	// Spent, if set, is called when the cluster has recovered from an episode. If it returns true, no other follows.
+	Spent func() bool
 	// Serves reports whether all nodes except those in hit have served their clients for a short period
 	// that lies entirely after since. Steps with [Step.Hold] or [Step.Stage] require it.
 	Serves func(since time.Duration, hit []string) bool

@@ -35,6 +35,8 @@ type Facts struct {
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
+	// Implementation is set for a library or a reference implementation.
+	Implementation recordvalues.Implementation `json:"implementation,omitzero"`
 	// Departures are the options in which an in-process library ran with other values than its defaults.
 	Departures []recordvalues.Departure `json:"departures,omitempty"`
 
@@ -220,9 +222,9 @@ type Away struct {
 	Why   string        `json:"why"`
 }
 
-// Episodes records which episodes of a schedule a trial ran. If the cluster does not recover, the trial
-// ends, and the remaining episodes run in a further part of it, on a fresh cluster with the same repeat
-// number and seed.
+// Episodes records which episodes of a schedule a trial ran. If the cluster does not recover, or a placed leader
+// has moved, the trial ends. The remaining episodes run in a further part of it, on a fresh cluster with the same
+// repeat number and seed.
 type Episodes struct {
 	Planned int `json:"planned"` // number of episodes in all parts together
 	Part    int `json:"part"`    // number of this part, from 1

@@ -7,4 +7,6 @@ type Placement struct {
 	Regions []string `json:"regions,omitempty"`
 	Leader  string   `json:"leader,omitempty"`  // empty if the choice was left to the system
 	Failure string   `json:"failure,omitempty"` // why that node did not become the leader
+	// Spread means that the shards' leaders were to be in different regions. Otherwise all were to be in that of Leader.
+	Spread bool `json:"spread,omitempty"`
 }

@@ -65,7 +65,22 @@ func (m faultMap) noteLines(f Format) (lines []string) {
 func (m faultMap) labelWidth(f Format) vg.Length { return min(f.length(faultMapLabels), 0.4*f.Width) }
 
 func (m faultMap) blockHeight(f Format) vg.Length {
-	return f.length(faultMapRow * float64(1+len(m.Rows)))
+	return f.length(faultMapRow*float64(1+len(m.Rows))) + m.subheadingHeight(f)
+}
+
+// subheadings returns the lines below the name of a system.
+func subheadings(c view.FaultColumn) []string {
+	if c.Origin == "" {
+		return c.Qualifiers
+	}
+	return append([]string{string(c.Origin)}, c.Qualifiers...)
+}
+
+func (m faultMap) subheadingHeight(f Format) (height vg.Length) {
+	for _, c := range m.Columns {
+		height = max(height, f.length(float64(len(subheadings(c)))))
+	}
+	return height
 }
 
 // blocks divides the columns evenly into as few blocks as the width allows.
@@ -83,6 +98,7 @@ func (m faultMap) draw(dc draw.Canvas, f Format) {
 	left := dc.Min.X + m.labelWidth(f)
 	height := f.length(faultMapRow)
 	heading := aligned(textStyle(ink, 0.95*f.Text, font.WeightBold), text.XCenter)
+	subheading := aligned(textStyle(muted, 0.75*f.Text, font.WeightNormal), text.XCenter)
 	notes := m.noteLines(f)
 	for i, line := range notes {
 		drawText(dc, faultTextStyle(f), dc.Min.Add(vg.Point{Y: f.length(faultMapNote * (float64(len(notes)-i) - 0.5))}), line)
@@ -94,7 +110,11 @@ func (m faultMap) draw(dc draw.Canvas, f Format) {
 		x := func(i int) vg.Length { return left + width*(vg.Length(i)+0.5) }
 		for i, column := range columns {
 			drawTwoLines(dc, heading, vg.Point{X: x(i), Y: y}, m.Columns[column].Name, width)
+			for k, line := range subheadings(m.Columns[column]) {
+				drawText(dc, subheading, vg.Point{X: x(i), Y: y - height/2 - f.length(0.5+float64(k))}, truncate(sanitize(line), subheading, width))
+			}
 		}
+		y -= m.subheadingHeight(f)
 		for r, row := range m.Rows {
 			y -= height
 			dc.StrokeLine2(stroke(grid, 1, 0.7), dc.Min.X, y+height/2, dc.Max.X, y+height/2)
@@ -153,7 +173,7 @@ func (m faultMap) alt() string {
 	for r, row := range m.Rows {
 		var cells []string
 		for i, c := range row.Cells {
-			cells = append(cells, m.Columns[i].Name+" "+faultCellText(c))
+			cells = append(cells, m.Columns[i].Qualify(m.Columns[i].Name)+" "+faultCellText(c))
 		}
 		alt += fmt.Sprintf(" %s: %s.", m.labels[r], strings.Join(cells, "; "))
 	}

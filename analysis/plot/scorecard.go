@@ -19,10 +19,10 @@ import (
 func Scorecard(scores []view.Score) (charts []Chart) {
 	var curves [2][]scoreCurve // consensus, and atomic commit
 	var points []scorePoint
-	var virtual []string
+	var virtual, leaderless []string
 	for i := range scores {
 		s := &scores[i]
-		system := System{Name: s.Name, Index: i, hue: i}
+		system := System{Name: s.Title(), Index: i, hue: i}
 		if s.Verdict == analysis.VerdictIllegal {
 			system.merged = MarkIllegal
 		}
@@ -33,6 +33,9 @@ func Scorecard(scores []view.Score) (charts []Chart) {
 		}
 		if p, ok := scorePointOf(system, s); ok {
 			points = append(points, p)
+			if s.Facts().Guarantees.Leaderless {
+				leaderless = append(leaderless, s.Name)
+			}
 			if slices.ContainsFunc(s.Steps.Faults.Trials, func(t analysis.Summary) bool { return t.Facts.Virtual }) {
 				virtual = append(virtual, s.Name)
 			}
@@ -43,6 +46,9 @@ func Scorecard(scores []view.Score) (charts []Chart) {
 	}
 	if len(points) > 0 {
 		c := throughputAgainstDowntime(points)
+		if len(leaderless) > 0 {
+			c.Caption += " The faults hit the leader, but an arbitrary node of " + sanitize(humanize.All(leaderless)) + "."
+		}
 		if len(virtual) > 0 {
 			c.Caption += " " + simulated + ": the downtime of " + sanitize(humanize.All(virtual)) + "."
 		}

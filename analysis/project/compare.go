@@ -88,7 +88,7 @@ func Longer(p, q *Projection) (i stats.Interval, ok bool) {
 	}
 	sign := 0
 	for s := range 3 {
-		here := longer(pairs, s)
+		here := longer(pairs, s, Level)
 		if Scenario(s) == Mid {
 			i = here
 		}
@@ -105,9 +105,9 @@ func Longer(p, q *Projection) (i stats.Interval, ok bool) {
 	return i, ok
 }
 
-// longer returns the 95% range of the second system's yearly downtime minus the first's, in scenario s.
+// longer returns the range of the second system's yearly downtime minus the first's, in scenario s.
 // Each pair holds one fault class of both systems.
-func longer(pairs [][2]*classDraws, s int) stats.Interval {
+func longer(pairs [][2]*classDraws, s int, level float64) stats.Interval {
 	lo, hi := make([]float64, numDraws), make([]float64, numDraws)
 	for k := range lo {
 		var first, second bounded.Value
@@ -118,5 +118,5 @@ func longer(pairs [][2]*classDraws, s int) stats.Interval {
 		lo[k] = float64(distinct(second.Lower) - distinct(first.Upper))
 		hi[k] = float64(distinct(second.Upper) - distinct(first.Lower))
 	}
-	return stats.Interval{Lo: low(lo), Hi: high(hi), Level: Level}
+	return stats.Interval{Lo: quantile(lo, (1-level)/2), Hi: quantile(hi, (1+level)/2), Level: level}
 }

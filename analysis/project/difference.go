@@ -1,8 +1,11 @@
 package project
 
 import (
+	"cmp"
 	"math"
 	"slices"
+
+	"nines/analysis/internal/bounded"
 )
 
 // A Difference compares the expected yearly downtime of two systems.
@@ -19,7 +22,9 @@ type Difference struct {
 
 // Compare compares two systems by their expected downtime, whereas [Longer] compares their best and worst cases.
 // Systems in virtual time cannot be compared with those in real time.
-func Compare(p, q *Projection) Difference {
+func Compare(p, q *Projection) Difference { return compareAt(p, q, Level) }
+
+func compareAt(p, q *Projection, level float64) Difference {
 	d := Difference{Saved: Estimate{Figure(nan), Figure(nan), Figure(nan)}}
 	if p.Modelled != q.Modelled {
 		return d
@@ -50,24 +55,41 @@ func Compare(p, q *Projection) Difference {
 	if !measured {
 		return d
 	}
-	d.Saved = saved(shared, Mid)
+	d.Saved = saved(shared, Mid, level)
 	d.Less = covered && !p.Expected.AtLeast && d.Saved.Lo > 0
 	for _, s := range []Scenario{Low, Mid, High} {
-		d.Less = d.Less && saved(slices.Concat(shared, own), s).Lo > 0
+		d.Less = d.Less && saved(slices.Concat(shared, own), s, level).Lo > 0
 	}
 	return d
 }
 
-// Rank compares each projection with the others, and sets its LessThan.
+// Rank compares each projection with the others, and sets its LessThan. Unlike [Compare], it allows for the number of
+// systems, so that equal ones all tie at the usual confidence.
 func Rank(all []*Projection) {
+	order := slices.Clone(all)
+	slices.SortStableFunc(order, func(a, b *Projection) int { return cmp.Compare(a.Expected.Value, b.Expected.Value) })
+	separable := bounded.StepDown(len(order), func(first, last int) bool { return unequal(order[first : last+1]) })
 	for _, p := range all {
 		p.LessThan = nil
 		for _, q := range all {
-			if p != q && Compare(p, q).Less {
+			if p != q && Compare(p, q).Less && separable(slices.Index(order, p), slices.Index(order, q)) {
 				p.LessThan = append(p.LessThan, q.System)
 			}
 		}
 	}
+}
+
+// unequal reports whether any two of the systems differ, if all their pairs share the risk of an error.
+func unequal(ascending []*Projection) bool {
+	pairs := len(ascending) * (len(ascending) - 1) / 2
+	for _, p := range ascending {
+		for _, q := range slices.Backward(ascending) {
+			if p != q && compareAt(p, q, 1-(1-Level)/float64(pairs)).Less {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // pairClasses returns each class of either system, as both have it. A system that lacks the class has nil.
@@ -117,7 +139,7 @@ func (c *classDraws) reversed() *classDraws {
 }
 
 // saved returns the second system's yearly downtime minus the first's.
-func saved(pairs [][2]*classDraws, s Scenario) Estimate {
+func saved(pairs [][2]*classDraws, s Scenario, level float64) Estimate {
 	var sums [2]float64
 	for _, pair := range pairs {
 		for side, c := range pair {
@@ -127,7 +149,7 @@ func saved(pairs [][2]*classDraws, s Scenario) Estimate {
 		}
 	}
 	value := wholeMicroseconds(float64(distinct(sums[1]) - distinct(sums[0])))
-	i := longer(pairs, int(s))
+	i := longer(pairs, int(s), level)
 	return Estimate{Value: value, Lo: min(value, wholeMicroseconds(i.Lo)), Hi: max(value, wholeMicroseconds(i.Hi))}
 }
 

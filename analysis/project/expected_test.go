@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"nines/analysis/stats"
@@ -162,5 +163,36 @@ func TestShortFaultsDoNotNarrowRecurrence(t *testing.T) {
 	e := slowRepairs(t, episodes, injected("crash", 100, 1)).Expected
 	if e.Hi < 1.5*e.Value || e.Lo > 0.5*e.Value {
 		t.Errorf("%+v", e)
+	}
+}
+
+func TestManyCopiesHaveTheSameYear(t *testing.T) {
+	testenv.Slow(t)
+	campaigns := testenv.Seeds(6, 30)
+	for _, copies := range []int{4, 12} {
+		ranked := 0
+		for seed := range campaigns {
+			rng := rand.New(rand.NewPCG(uint64(seed), 4))
+			var all []*Projection
+			for system, handicap := range append(make([]float64, copies), 1) {
+				episodes := injected("crash", 24, 1+handicap)
+				for i := range episodes {
+					episodes[i].Outage += rng.Float64()
+				}
+				all = append(all, slowRepairs(t, episodes))
+				all[system].System = strconv.Itoa(system)
+			}
+			Rank(all)
+			if slices.ContainsFunc(all, func(p *Projection) bool { return len(p.LessThan) > 1 }) {
+				ranked++
+			}
+			if slices.ContainsFunc(all[:copies], func(p *Projection) bool { return !slices.Contains(p.LessThan, all[copies].System) }) {
+				t.Errorf("seed %d: the handicap does not lose to all %d copies", seed, copies)
+			}
+		}
+		t.Logf("%d copies are ranked in %d of %d campaigns", copies, ranked, campaigns)
+		if stats.Proportion(ranked, campaigns, 0.99).Lo > 1-Level {
+			t.Errorf("%d copies: too often", copies)
+		}
 	}
 }

@@ -55,6 +55,8 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 }
 
 func fillRow(r *scorecard.Row, s *view.Score) {
+	r.Origin = s.Origin
+	r.Changed = s.Changed
 	r.Throughput = storedValue(s.Throughput)
 	r.Throughput.Low = ifFinite(s.Throughput.Lower)
 	r.Throughput.High = ifFinite(s.Throughput.Upper)
@@ -100,6 +102,7 @@ func storedFaults(s *view.Score) (all []scorecard.Fault) {
 			Good:       storedValue(c.Good),
 			Injections: c.Injections,
 			Recovered:  c.Recovered,
+			NoLeader:   c.NoLeader,
 		}
 		for _, column := range c.WorseThan {
 			f.WorseThan = append(f.WorseThan, s.Faults.Columns[column].Name)

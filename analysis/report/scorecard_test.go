@@ -16,6 +16,7 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/internal/base/environ"
+	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -228,4 +229,47 @@ func TestScorecardAtFixedRates(t *testing.T) {
 	if got := c.Rows[0]; got.Verdict != analysis.VerdictIllegal || !got.Incomplete {
 		t.Errorf("with a violation in one step and another missing: verdict %s, incomplete: %t", got.Verdict, got.Incomplete)
 	}
+}
+
+func TestScorecardGivesAnOverloadNoLatency(t *testing.T) {
+	s := plottest.Trial(plottest.Service{Name: "paxos", Median: 400, Spread: 0.01}, plottest.Config{Seconds: 12, Rate: 100, Seed: 1})
+	s.Throughput /= 2
+	for i := range s.Timeline {
+		s.Timeline[i].Done /= 2
+	}
+	r := scoredRow("paxos", 3000, 1.2)
+	r.Planned = []string{scorecard.FaultStep, scorecard.RegionStep}
+	r.Steps.Regions.Trials = []analysis.Summary{s}
+	c, _, summary := writeScorecard(t, r)
+	mustSay(t, summary, "p50 in 3 regions", "overloaded")
+	if got := c.Rows[0]; got.RegionP50.Value != nil || got.RegionP50.Missing != "overloaded" || got.Incomplete {
+		t.Errorf("%+v, incomplete: %t", got.RegionP50, got.Incomplete)
+	}
+}
+
+func TestScorecardSaysWhatANameMeans(t *testing.T) {
+	row := func(name string, origin recordvalues.Origin, settings map[string]string, changed ...string) scorecard.Row {
+		r := scoredRow(name, 1000, 1.2)
+		f := &r.Steps.Faults.Trials[0].Facts
+		f.Adapter = name
+		f.Implementation.Origin = origin
+		f.Settings = settings
+		f.NonDefault = changed
+		return r
+	}
+	c, dir, summary := writeScorecard(t,
+		row("ours", recordvalues.Reference, map[string]string{"prevote": "false", "parallel": "false"}),
+		row("lib", recordvalues.Library, map[string]string{"prevote": "true", "async": "false"}, "async"),
+		row("yours", "", nil))
+	mustSay(t, summary, "lib (no-async)", "ours (no-prevote)", "Libraries: lib.", "written for nines: ours.", "async=false")
+	for _, name := range []string{scorecard.TablesFile, scorecard.PageFile, scorecard.File, "charts/faults-consensus-protocols.svg", "charts/throughput-downtime.svg"} {
+		if text, err := os.ReadFile(filepath.Join(dir, name)); !bytes.Contains(text, []byte("async")) {
+			t.Errorf("%s lacks the setting (%v)", name, err)
+		}
+	}
+	var csv bytes.Buffer
+	if err := SummaryCSV(&csv, c.Rows[1].Steps.Faults.Trials); err != nil {
+		t.Fatal(err)
+	}
+	mustSay(t, csv.String(), ",async=false")
 }

@@ -13,6 +13,9 @@ import (
 	"nines/results"
 )
 
+// beforeSettings is the metric that the column changed_settings follows, so that it keeps its place when others are added.
+const beforeSettings metric.ID = "write_latency_p99_ms"
+
 // SummaryColumns documents summary.csv: the columns of [results.Columns], followed by the metrics that have no
 // field in [results.Row].
 func SummaryColumns() []results.Column {
@@ -21,6 +24,9 @@ func SummaryColumns() []results.Column {
 		columns = append(columns, results.Column{Name: string(m.ID), Doc: m.Definition})
 		if bound, ok := worstBound(m); ok {
 			columns = append(columns, bound)
+		}
+		if m.ID == beforeSettings {
+			columns = append(columns, results.Column{Name: "changed_settings", Doc: "the system's settings that differ from its defaults, separated by semicolons"})
 		}
 	}
 	return columns
@@ -61,6 +67,9 @@ func summaryCells(s *analysis.Summary) []string {
 			appended = append(appended, table.Number(o.Lower))
 		} else if ok {
 			appended = append(appended, table.Number(o.Upper))
+		}
+		if m.ID == beforeSettings {
+			appended = append(appended, strings.Join(view.ChangedSettings(&s.Facts), ";"))
 		}
 		if o.Present() && !s.Valid && o.Status() >= view.Invalid {
 			row.InvalidMetrics = append(row.InvalidMetrics, string(m.ID))

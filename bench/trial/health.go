@@ -234,12 +234,12 @@ func (v *healthMonitor) serves(since time.Duration, hit []string) bool {
 }
 
 // remainingEpisodes returns how many episodes must run on a fresh cluster because this one did not
-// recover from its last episode.
-func remainingEpisodes(e *results.Episodes, had []bench.Interval) int {
+// recover from its last episode, or did so under another leader than the placed one.
+func remainingEpisodes(e *results.Episodes, had []bench.Interval, leaderMoved bool) int {
 	if len(had) == 0 {
 		return 0 // no episode ran on this cluster, so none would run on a fresh one
 	}
-	if last := had[len(had)-1]; last.NA != "" || last.Recovered != 0 {
+	if last := had[len(had)-1]; last.NA != "" || last.Recovered != 0 && !leaderMoved {
 		return 0
 	}
 	return e.Planned - e.First - len(had)

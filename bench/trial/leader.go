@@ -9,6 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/sleep"
 	"nines/internal/measurement/shard"
 )
 
@@ -23,7 +24,7 @@ func (t *trial) placeLeader(ctx context.Context) error {
 	f.Placement = &own
 	// Nothing has been written yet, so this change of leader must not count as a failover that excuses a lost write.
 	defer t.events.forgetEarlierRoles()
-	err := t.moveLeaders(ctx, own.Leader)
+	err := t.moveLeaders(ctx)
 	if err == nil {
 		return nil
 	}
@@ -35,26 +36,31 @@ func (t *trial) placeLeader(ctx context.Context) error {
 	return nil
 }
 
-// moveLeaders makes a node the leader. Every other shard gets a leader in the same region, if it has a node there.
-func (t *trial) moveLeaders(ctx context.Context, to string) error {
-	if err := t.moveLeader(ctx, to); err != nil {
-		return err
-	}
+// moveLeaders places the leader of the cluster, or that of each shard.
+func (t *trial) moveLeaders(ctx context.Context) error {
 	f := &t.result.Facts
-	regions := f.Placement.Regions
-	nearby := func(node string) bool {
-		return regions != nil && regions[slices.Index(f.Nodes, node)] == regions[slices.Index(f.Nodes, to)]
+	for i, node := range shard.PlacedLeaders(f) {
+		err := t.moveLeader(ctx, node)
+		if err != nil && i > 0 {
+			return fmt.Errorf("shard %s: %w", f.Shards[shard.OfNode(f.Shards, node)].Name, err)
+		} else if err != nil {
+			return err
+		}
 	}
-	for _, s := range f.Shards {
-		i := slices.IndexFunc(s.Nodes, nearby)
-		if i < 0 || slices.Contains(s.Nodes, to) {
-			continue
-		}
-		if err := t.moveLeader(ctx, s.Nodes[i]); err != nil {
-			return fmt.Errorf("shard %s: %w", s.Name, err)
-		}
+	if len(f.Shards) > 1 { // a shard that has not heard of another's new leader would send the preload to the old one
+		sleep.For(ctx, f.Heartbeat+2*f.RoundTrip)
 	}
 	return nil
+}
+
+// leaderMoved reports whether a leader that was placed no longer leads. The cluster must be healthy.
+func (t *trial) leaderMoved() bool {
+	f := &t.result.Facts
+	in, ok := t.cluster.(bench.Inspector)
+	if !ok || f.Placement == nil || f.Placement.Failure != "" {
+		return false
+	}
+	return slices.ContainsFunc(shard.PlacedLeaders(f), func(node string) bool { return in.Status(node).Leader != node })
 }
 
 func (t *trial) moveLeader(ctx context.Context, to string) error {

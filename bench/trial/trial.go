@@ -64,6 +64,9 @@ type Config struct {
 	Alive func()
 	// Episode, if set, is called when an episode starts. Episodes are numbered from 0.
 	Episode func(n int)
+	// Continued promises that the episodes which the trial leaves will run on a fresh cluster. The trial then ends after
+	// an episode that has moved a placed leader, because moving it back under load would be one more fault.
+	Continued bool
 	// Fault, if set, is called when a fault has been injected and when it has been healed. It may be
 	// called from any goroutine.
 	Fault func(v bench.Interval, inForce bool)
@@ -344,8 +347,13 @@ func (t *trial) runFaults(ctx context.Context) (err error) {
 		return err
 	}
 	cfg.Health, cfg.First, cfg.Episode, cfg.Serves = t.health, f.Episodes.First, t.Episode, t.health.serves
+	moved := false
+	cfg.Spent = func() bool {
+		moved = t.Continued && t.leaderMoved()
+		return moved
+	}
 	t.result.Faults, err = chaos.Run(ctx, cfg)
-	f.Episodes.Left = remainingEpisodes(f.Episodes, t.result.Faults)
+	f.Episodes.Left = remainingEpisodes(f.Episodes, t.result.Faults, moved)
 	over := max(time.Since(t.base), t.Faults[0].At) // an unsupported fault returns at once; still measure the time before it
 	t.period.end(over + t.Faults[0].Rest)
 	return err

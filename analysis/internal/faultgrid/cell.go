@@ -16,6 +16,7 @@ const (
 	partlyRecovered = "~"
 	degraded        = "#"
 	lostWrites      = "^"
+	noLeader        = "°"
 	unsupported     = "n/a"
 	unmeasured      = "n/m"
 )
@@ -42,7 +43,7 @@ func Seconds(c view.FaultCell) string {
 	return text
 }
 
-// Marks says whether the system failed to recover, served few requests although it was up, or lost writes.
+// Marks says whether the system failed to recover, served few requests although it was up, lost writes, or had no leader to hit.
 func Marks(c view.FaultCell) (marks string) {
 	switch c.Recovered {
 	case c.Injections:
@@ -56,6 +57,9 @@ func Marks(c view.FaultCell) (marks string) {
 	}
 	if c.Lost.Estimate > 0 {
 		marks += lostWrites
+	}
+	if c.NoLeader {
+		marks += noLeader
 	}
 	return marks
 }

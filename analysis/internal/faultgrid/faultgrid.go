@@ -13,6 +13,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
 )
 
 // Title says what the cells hold.
@@ -121,6 +122,7 @@ func Legend(t *view.FaultTable) (notes []string) {
 		{partlyRecovered, "Recovered before the fault ended in only some injections."},
 		{degraded, "Most requests failed or were late even outside the outages."},
 		{lostWrites, "Lost acknowledged writes, so it is not ranked."},
+		{noLeader, "It has no leader, so the fault hit an arbitrary node and is not ranked."},
 	} {
 		if slices.ContainsFunc(cells, func(c view.FaultCell) bool { return strings.Contains(Marks(c), m.mark) }) {
 			notes = append(notes, m.mark+" "+m.meaning)
@@ -141,7 +143,22 @@ func Legend(t *view.FaultTable) (notes []string) {
 	if overlapping > 0 {
 		notes = append(notes, humanize.Count(overlapping, "injection")+" began during another fault, an outage or replication lag.")
 	}
-	return slices.Concat(notes, t.Mismatches, ranking(t), accuracy(t))
+	return slices.Concat(notes, t.Mismatches, ranking(t), accuracy(t), origins(t))
+}
+
+// origins sets libraries apart from the protocols that were written for nines.
+func origins(t *view.FaultTable) (notes []string) {
+	names := map[recordvalues.Origin][]string{}
+	for _, c := range t.Columns {
+		names[c.Origin] = append(names[c.Origin], c.Name)
+	}
+	if all := names[recordvalues.Library]; all != nil {
+		notes = append(notes, "Libraries: "+humanize.All(all)+".")
+	}
+	if all := names[recordvalues.Reference]; all != nil {
+		notes = append(notes, "Reference implementations, written for nines: "+humanize.All(all)+".")
+	}
+	return notes
 }
 
 func ranking(t *view.FaultTable) (notes []string) {

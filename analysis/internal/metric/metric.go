@@ -157,6 +157,7 @@ const (
 	TooFewSamples
 	NotInjected // the trial ended before the fault, or the injection had no effect
 	Withheld    // a latency of trials that shared the machine
+	Overloaded  // a latency that would only tell how long the trial was
 )
 
 // FromTrial returns a copy of the metric that gets its samples from read, for example to cover only

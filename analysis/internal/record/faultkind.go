@@ -74,6 +74,15 @@ func HasCall(fault string, names ...string) bool {
 	})
 }
 
+var wordToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\w+(?:-\w+)*`)
+
+// NamesLeader reports whether a target of a fault is the leader, or a group that is chosen to include it.
+func NamesLeader(fault string) bool {
+	return slices.ContainsFunc(wordToken.FindAllString(fault, -1), func(word string) bool {
+		return word == "leader" || word == "with-leader"
+	})
+}
+
 // IsAnnotation reports whether a fault only annotates the report.
 func IsAnnotation(fault string) bool {
 	return HasCall(fault, "mark") && len(FaultClasses(&bench.Interval{Fault: fault})) == 1

@@ -178,6 +178,7 @@ func (f *formatter) scale(unit metric.Unit, x float64) (divisor float64, suffix 
 var absences = map[metric.Absence]string{
 	metric.NotMeasured: "not measured", metric.NotApplicable: "n/a", metric.NotObserved: "not observed",
 	metric.TooFewSamples: "too few samples", metric.NotInjected: "not injected", metric.Withheld: "shared machine",
+	metric.Overloaded: "overloaded",
 }
 
 // failed reports whether a percentile of all requests falls among the failed ones.

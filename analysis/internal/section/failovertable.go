@@ -166,11 +166,7 @@ func productVersions(r *Report) Table {
 		}
 		changed := "none"
 		if len(f.NonDefault) > 0 {
-			var each []string
-			for _, name := range f.NonDefault {
-				each = append(each, strings.TrimSuffix(name+"="+f.Settings[name], "="))
-			}
-			changed = strings.Join(each, ", ")
+			changed = strings.Join(view.ChangedSettings(f), ", ")
 		}
 		t.add(systemCell(s), text(version), text(changed))
 	}

@@ -26,7 +26,7 @@ func FaultTable(from *view.FaultTable, page func(*analysis.Summary) string) Tabl
 	t.HeatMap = true
 	t.Inline = true
 	for _, c := range from.Columns {
-		t.Columns = append(t.Columns, metricColumn(from.Metric.Metric()).headed(c.Name))
+		t.Columns = append(t.Columns, metricColumn(from.Metric.Metric()).headed(c.Qualify(c.Name)))
 	}
 	shade := faultgrid.Shading(from)
 	for r, label := range faultgrid.Labels(from) {

@@ -44,16 +44,29 @@ func projectionResult(ps []*project.Projection) string {
 	return fmt.Sprintf("%s has significantly less downtime than %s%s.", names[0], others, scope)
 }
 
+// rankYears returns a function that reports whether one of the systems has significantly less downtime than another.
+func rankYears(ps []*project.Projection) (less func(p, q *project.Projection) bool) {
+	var ranked []*project.Projection
+	for _, p := range ps {
+		ranked = append(ranked, new(*p)) // the caller may have ranked them among other systems
+	}
+	project.Rank(ranked)
+	return func(p, q *project.Projection) bool {
+		return slices.Contains(ranked[slices.Index(ps, p)].LessThan, q.System)
+	}
+}
+
 // leastDowntime returns the smallest group of systems that each beat every system outside it, or nil.
 func leastDowntime(ps []*project.Projection) []*project.Projection {
 	if len(ps) == 0 {
 		return nil
 	}
 	lowest := slices.MinFunc(ps, func(a, b *project.Projection) int { return cmp.Compare(a.Expectation().Value, b.Expectation().Value) })
+	less := rankYears(ps)
 	best := []*project.Projection{lowest}
 	for i := 0; i < len(best); i++ {
 		for _, q := range ps {
-			if !slices.Contains(best, q) && !project.Compare(best[i], q).Less {
+			if !slices.Contains(best, q) && !less(best[i], q) {
 				best = append(best, q)
 			}
 		}
@@ -83,6 +96,7 @@ func unlikeWarnings(ps []*project.Projection) []Message {
 
 func downtimeDifferences(ps []*project.Projection) Table {
 	t := newTable("Differences between systems", 2, nameColumn("system"), nameColumn("compared with"), numberColumn("downtime saved per year (95% CI)"), nameColumn("significant"))
+	less := rankYears(ps)
 	for i := range ps {
 		for _, first := range ps[:i] {
 			second := ps[i]
@@ -95,10 +109,13 @@ func downtimeDifferences(ps []*project.Projection) Table {
 				d = project.Compare(first, second)
 			}
 			saved := fmt.Sprintf("%s (%s)", yearly(d.Saved.Value), yearlyInterval(d.Saved))
-			t.add(text(first.System), text(second.System), text(saved), text(map[bool]string{true: "yes", false: "no"}[d.Less]))
+			t.add(text(first.System), text(second.System), text(saved), text(map[bool]string{true: "yes", false: "no"}[less(first, second)]))
 		}
 	}
 	t.note("A difference covers the faults that were measured for both systems. It is significant if its interval excludes 0 at low, mid and high fault rates, " +
 		"unless the better system has an outage that did not end, or faults that were measured for only one system could reverse it.")
+	if len(ps) > 2 {
+		t.note("Significance also allows for the number of systems, but the intervals do not.")
+	}
 	return t
 }

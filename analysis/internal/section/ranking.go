@@ -32,6 +32,9 @@ func competitors(run *view.Run) string {
 		if view.StatusOf(t) != view.Valid {
 			conditions = appendNew(conditions, "valid results")
 		}
+		if t.Facts.Guarantees.Leaderless && len(run.Faults) > 0 && run.Any(func(f *results.Facts) bool { return !f.Guarantees.Leaderless }) {
+			conditions = appendNew(conditions, "(for a fault of the leader) a leader")
+		}
 		if t.Writes != nil && t.Writes.Lost > 0 {
 			conditions = appendNew(conditions, "(for downtime) no lost writes")
 		}

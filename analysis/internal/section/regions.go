@@ -9,6 +9,8 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/measurement/shard"
+	"nines/results"
 )
 
 const unrankedLeaders = "Systems whose leaders were in different locations are not ranked, because that alone can explain a difference."
@@ -67,9 +69,8 @@ func firstLeaderOf(s *view.System) string {
 }
 
 func withRegion(t *analysis.Summary, node string) string {
-	regions := view.PlacementOf(t).Regions
-	if i := slices.Index(t.Facts.Nodes, node); 0 <= i && i < len(regions) && regions[i] != node {
-		return fmt.Sprintf("%s (%s)", node, regions[i])
+	if region := shard.Location(&t.Facts, node); region != node {
+		return fmt.Sprintf("%s (%s)", node, region)
 	}
 	return node
 }
@@ -85,10 +86,38 @@ func leaderWarnings(run *view.Run) (all []Message) {
 			}
 		}
 	}
+	all = append(all, displacedLeaders(run)...)
 	if run.LeadersDiffer() {
 		warn(unrankedLeaders)
 	}
 	return all
+}
+
+// displacedLeaders says how many injections did not meet the placed leader. A schedule with fixed times cannot restore it.
+func displacedLeaders(run *view.Run) []Message {
+	var counts []string
+	for _, s := range run.Systems {
+		displaced, total := 0, 0
+		for _, t := range s.Trials {
+			total += len(t.Episodes)
+			for i := range t.Episodes {
+				if view.DisplacedLeaders(t, &t.Episodes[i]) != nil {
+					displaced++
+				}
+			}
+		}
+		if displaced > 0 {
+			counts = append(counts, fmt.Sprintf("%d of %d for %s", displaced, total, s.Name))
+		}
+	}
+	if counts == nil {
+		return nil
+	}
+	text := "Later injections began after the leader had moved from where it was placed: " + humanize.Some(counts, summarySystems) + "."
+	if run.Any(func(f *results.Facts) bool { return f.Episodes == nil }) {
+		text += " To place it for each, use episodes, or a matrix over faults[0].fault."
+	}
+	return []Message{{Severity: view.Warning, Label: "Warning", Text: text}}
 }
 
 // latencyByRegion covers the same period as the latency of the summary.

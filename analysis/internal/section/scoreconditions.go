@@ -113,15 +113,22 @@ func clusterCondition(s *scorecard.Steps) string {
 		return ""
 	}
 	f := &step.Trials[0].Facts
-	disk := "real files and fsyncs"
-	if step.Settings["disk.kind"] == "memory" {
-		disk = "disks in memory with fsyncs of " + step.Settings["disk.sync"]
+	disk := diskCondition(step)
+	if under := diskCondition(s.Faults); s.Faults.Settings != nil && under != disk {
+		disk += " (under faults: " + under + ")"
 	}
 	links := "no added latency"
 	if f.RoundTrip > 0 {
 		links = "round trips of " + duration(f.RoundTrip)
 	}
 	return fmt.Sprintf("%s, %s, %s", humanize.Count(len(f.Nodes), "node"), disk, links)
+}
+
+func diskCondition(step scorecard.Step) string {
+	if step.Settings["disk.kind"] == "memory" {
+		return "simulated fsyncs of " + step.Settings["disk.sync"]
+	}
+	return "real files and fsyncs"
 }
 
 func faultCondition(s *scorecard.Steps) string {
@@ -153,7 +160,7 @@ func faultLoadCondition(s *scorecard.Steps) string {
 	if set["load.policy"] == "round-robin" {
 		nodes = "to each node in turn, even if it has failed"
 	}
-	return fmt.Sprintf("%s requests/s (%.3g%% reads) %s", set["load.rate"], 100*reads, nodes)
+	return fmt.Sprintf("%s requests/s (%.3g%% reads) %s; probes at %s/s", set["load.rate"], 100*reads, nodes, set["probes.rate"])
 }
 
 // rateCondition lists the causes of a projection, each with the sum of its rates for leader and followers.

@@ -30,6 +30,7 @@ func scoresOfKind(scores []view.Score, commit bool) scoreKind {
 		k.operation = "transaction"
 	}
 	k.scores = slices.DeleteFunc(slices.Clone(scores), func(s view.Score) bool { return s.Commit != commit })
+	slices.SortStableFunc(k.scores, func(a, b view.Score) int { return a.CompareOrigin(b.Identity) })
 	return k
 }
 
@@ -70,9 +71,9 @@ func (k scoreKind) year() Table {
 	t.Columns = append(t.Columns, nameColumn("verdict"))
 	for i := range k.scores {
 		s := &k.scores[i]
-		row := []Cell{text(s.Name), absent(metric.NotMeasured), absent(metric.NotMeasured)}
+		row := []Cell{text(s.Title()), absent(metric.NotMeasured), absent(metric.NotMeasured)}
 		if p := s.Steps.Year; p != nil {
-			row = []Cell{text(s.Name), expectedYearCell(p), expectedNinesCell(p)}
+			row = []Cell{text(s.Title()), expectedYearCell(p), expectedNinesCell(p)}
 		}
 		if k.commit {
 			row = append(row, value(s.InDoubt))
@@ -89,10 +90,15 @@ func (k scoreKind) yearDifferences() (notes []string) {
 	var winners []string
 	losers := map[string][]string{}
 	projected := slices.DeleteFunc(slices.Clone(k.scores), func(s view.Score) bool { return s.Steps.Year == nil })
+	less := map[*view.ScoreFaults]func(p, q *project.Projection) bool{}
 	for _, s := range projected {
+		class := slices.DeleteFunc(slices.Clone(projected), func(other view.Score) bool { return other.Faults != s.Faults })
+		if less[s.Faults] == nil {
+			less[s.Faults] = rankYears(projectionsOf(class))
+		}
 		var better []string
-		for _, other := range projected {
-			if other.Name != s.Name && other.Faults == s.Faults && other.Violations == nil && project.Compare(other.Steps.Year, s.Steps.Year).Less {
+		for _, other := range class {
+			if other.Violations == nil && less[s.Faults](other.Steps.Year, s.Steps.Year) {
 				better = append(better, other.Name)
 			}
 		}
@@ -123,7 +129,8 @@ func (k scoreKind) cost() Table {
 	t.Inline = true
 	for i := range k.scores {
 		s := &k.scores[i]
-		t.add(text(s.Name), value(s.Messages), value(s.Syncs), value(s.LowRateP50), value(s.RegionP50), value(s.AllNodesP99), value(s.AllNodesGood))
+		t.add(text(s.Title()), value(s.Messages), value(s.Syncs), value(s.LowRateP50), value(s.RegionP50), value(s.AllNodesP99), value(s.AllNodesGood))
+		t.noteOverload(s.LowRateP50, s.RegionP50, s.AllNodesP99)
 		if s.CostAtHalfLoad {
 			t.note("Measured at half the max throughput, where batching lowers the cost.")
 		}
@@ -132,6 +139,9 @@ func (k scoreKind) cost() Table {
 		}
 		if len(s.Steps.Regions.Trials) > 0 {
 			t.note("3 regions: the same rate, from clients in every region.")
+			if view.PlacementOf(&s.Steps.Regions.Trials[0]).Spread {
+				t.note("The leaders of replicated shards are spread over the regions, as unreplicated shards are.")
+			}
 		}
 		if trials := s.Steps.Proposers.Trials; len(trials) > 0 {
 			f := &trials[0].Facts
@@ -142,13 +152,20 @@ func (k scoreKind) cost() Table {
 	return t.pruned()
 }
 
+func (t *Table) noteOverload(latencies ...view.Value) {
+	if slices.ContainsFunc(latencies, func(v view.Value) bool { return v.Missing == metric.Overloaded }) {
+		t.note("Overloaded: the backlog kept growing, so a latency would depend on the length of the trial.")
+	}
+}
+
 // speed has the results of the searches.
 func (k scoreKind) speed() Table {
 	t := newTable("Maximum throughput of "+k.operation+"s, and latency at half of it", 1,
 		nameColumn("system"), numberColumn("max throughput"), numberColumn("p50"), numberColumn("p99"))
 	for i := range k.scores {
 		if s := &k.scores[i]; s.Timed {
-			t.add(text(s.Name), Cell{Value: &s.Throughput, Bounds: true}, value(s.P50), value(s.P99))
+			t.add(text(s.Title()), Cell{Value: &s.Throughput, Bounds: true}, value(s.P50), value(s.P99))
+			t.noteOverload(s.P50)
 		}
 	}
 	return t

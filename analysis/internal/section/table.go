@@ -221,7 +221,7 @@ func (t *Table) drop(column int) {
 // pruned removes the columns in which every value is absent, and the rows if no value is left.
 func (t Table) pruned() Table {
 	for i := len(t.Columns) - 1; i >= t.Keys; i-- {
-		if !slices.ContainsFunc(t.Rows, func(r []Cell) bool { return r[i].Value == nil || r[i].Value.Present() }) {
+		if !slices.ContainsFunc(t.Rows, func(r []Cell) bool { return r[i].informs() }) {
 			t.drop(i)
 		}
 	}
@@ -229,6 +229,11 @@ func (t Table) pruned() Table {
 		t.Rows = nil
 	}
 	return t
+}
+
+// informs reports whether a cell has text or a result.
+func (c Cell) informs() bool {
+	return c.Value == nil || c.Value.Present() || c.Value.Missing == metric.Overloaded
 }
 
 // values lists every value in the tables.

@@ -163,6 +163,18 @@ func timeoutNote(run *view.Run) []Message {
 		Detail: "It is " + humanize.All(timeouts) + "."}}
 }
 
+// overloadWarning names the trials whose latency is that of a growing queue.
+func overloadWarning(run *view.Run) []Message {
+	overloaded := slices.DeleteFunc(slices.Clone(run.Trials), func(t *analysis.Summary) bool {
+		return !trialkind.Of(&t.Facts).HasScenario() || !view.Overloaded(t)
+	})
+	if len(overloaded) == 0 {
+		return nil
+	}
+	return []Message{{Severity: view.Warning, Label: "Warning", Text: fmt.Sprintf("The system was overloaded in %s: its backlog kept growing, "+
+		"so its latency depends on the length of the trial. nines saturate finds the rate that it sustains.", trialsOf(overloaded))}}
+}
+
 // overloadNote names the settings to change if many requests were not good in trials without faults. In a
 // trial with faults, the checks of the baseline do that.
 func overloadNote(run *view.Run) []Message {
@@ -174,7 +186,7 @@ func overloadNote(run *view.Run) []Message {
 		advice = " If that is an overload, lower " + validity.ProbeRateField + "."
 	}
 	late := func(t *analysis.Summary) bool {
-		return trialkind.Of(&t.Facts).HasScenario() && 10*t.Counts.Good < 9*t.Counts.OK
+		return trialkind.Of(&t.Facts).HasScenario() && 10*t.Counts.Good < 9*t.Counts.OK && !view.Overloaded(t)
 	}
 	if slices.ContainsFunc(slow, late) {
 		advice += " If this latency is expected, raise load.deadline."

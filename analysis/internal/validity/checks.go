@@ -144,9 +144,13 @@ func enough(s *Measured) Gate {
 }
 
 // enoughUnlessSpared only warns if the system supports none of the trial's faults. The trial then ends without the
-// episodes that would have made it long enough, which must not fail a matrix of faults.
+// episodes that would have made it long enough, which must not fail a matrix of faults. Nor must a trial fail
+// whose parts are long enough together, if it was divided to keep its leader in place.
 func (t *trial) enoughUnlessSpared(s *Measured) Gate {
 	if len(t.Faults) > 0 && !slices.ContainsFunc(t.Faults, func(f bench.Interval) bool { return f.NA == "" }) {
+		return warned(enough(s))
+	}
+	if t.dividedByPlacement() && speed.Supported(0.99, int(s.Counts.Due)*t.Facts.Episodes.Planned/len(t.Faults)) {
 		return warned(enough(s))
 	}
 	return enough(s)

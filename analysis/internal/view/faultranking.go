@@ -12,7 +12,8 @@ type cellPair struct{ row, a, b int }
 
 // rank finds the significant differences. A reader asks which systems differ under a fault, and under which faults
 // two systems differ. A difference must hold after adjusting for the comparisons of each question, so a system
-// ties with its copy in the whole table at the usual confidence. The bounds of the medians must not overlap either.
+// ties with its copy in the whole table at the usual confidence. So do any number of copies: see
+// [FaultTable.confirmRanges]. The bounds of the medians must not overlap either.
 func (t *FaultTable) rank() {
 	byRow := map[int][]cellPair{}
 	bySystems := map[[2]int][]cellPair{}
@@ -37,8 +38,12 @@ func (t *FaultTable) rank() {
 		better, worse := t.ordered(p)
 		cells := t.Rows[p.row].Cells
 		differ[p] = max(cells[better].Outage.Upper, cells[better].Outage.Under()) < cells[worse].Outage.Lower
+		if cells[better].Recovered == 0 && cells[worse].Recovered == 0 {
+			differ[p] = differ[p] && longerAfterHealing(cells[better].Outage, cells[worse].Outage, t.Rows[p.row].Fault)
+		}
 	}
 	for _, family := range byRow {
+		t.confirmRanges(differ, family, bounded.Alpha/float64(len(byRow)))
 		t.confirm(differ, family)
 	}
 	for _, family := range bySystems {
@@ -59,9 +64,9 @@ func (t *FaultTable) rank() {
 func (t *FaultTable) compared(row int) (columns []int) {
 	var field []Winner
 	for i, c := range t.Rows[row].Cells {
-		if c.Outage.Present() && c.Status() == Valid && !(c.Lost.Estimate > 0) {
+		if c.Outage.Present() && c.Status() == Valid && !(c.Lost.Estimate > 0) && !c.NoLeader {
 			columns = append(columns, i)
-			field = append(field, Winner{System: NewSystem("", c.trials), Metric: t.Metric})
+			field = append(field, Winner{System: NewSystem("", c.trials), Metric: t.Metric, Fault: t.Rows[row].Fault})
 		}
 	}
 	if leadersDiffer(field) {
@@ -92,13 +97,39 @@ func (t *FaultTable) confirm(differ map[cellPair]bool, family []cellPair) {
 	}
 }
 
+// confirmRanges withdraws the differences of a row that lie within a range of cells which may all be equal.
+func (t *FaultTable) confirmRanges(differ map[cellPair]bool, row []cellPair, risk float64) {
+	cells := t.Rows[row[0].row].Cells
+	order := t.compared(row[0].row)
+	sortByOutage(cells, order)
+	var values []Value
+	for _, column := range order {
+		values = append(values, cells[column].Outage)
+	}
+	separable := bounded.StepDown(len(values), func(first, last int) bool { return unequal(values[first:last+1], risk) })
+	for _, p := range row {
+		differ[p] = differ[p] && separable(slices.Index(order, p.a), slices.Index(order, p.b))
+	}
+}
+
+func sortByOutage(cells []FaultCell, columns []int) {
+	slices.SortStableFunc(columns, func(a, b int) int { return compareValues(cells[a].Outage, cells[b].Outage, results.Less) })
+}
+
+// longerAfterHealing compares the outages of two systems that never recovered during a fault. Both count as down for
+// all of it, so only the time beyond it can tell them apart, as after a power loss of all nodes.
+func longerAfterHealing(better, worse Value, f Fault) bool {
+	measurementError := better.Upper - better.Estimate
+	return max(better.Estimate, float64(f.For))+measurementError < worse.Lower
+}
+
 // group sets the Groups of the compared cells of a row, which make a compact letter display. Each pair that neither
 // differs nor shares a group yet starts one, which then takes in every cell that differs from none of its members.
 func group(cells []FaultCell, compared []int) {
 	if !anyWorse(cells) {
 		return
 	}
-	slices.SortStableFunc(compared, func(a, b int) int { return compareValues(cells[a].Outage, cells[b].Outage, results.Less) })
+	sortByOutage(cells, compared)
 	differ := func(a, b int) bool {
 		return slices.Contains(cells[a].WorseThan, b) || slices.Contains(cells[b].WorseThan, a)
 	}

@@ -61,3 +61,47 @@ func TestFlawedFaultCellDoesNotCompete(t *testing.T) {
 		}
 	}
 }
+
+func TestSystemsThatNeverRecoverTie(t *testing.T) {
+	downUntilHealed := func(outage analysis.MS) *analysis.Summary {
+		s := ledBy("n2", fmt.Sprint(outage), outage)
+		for i := range s.Episodes {
+			s.ByKind[0].SLO.List[i].Start += max(0, 10000-outage)
+		}
+		return s
+	}
+	wantGroups(t, "a later onset", "[[] []]", downUntilHealed(9420), downUntilHealed(9960))
+	wantGroups(t, "one recovers", "[[0] [1]]", ledBy("n2", "late", 8000), downUntilHealed(9960))
+	wantGroups(t, "a slow restart", "[[0] [1]]", downUntilHealed(10100), downUntilHealed(15000))
+}
+
+func TestLeaderlessSystemIsNotRankedForALeader(t *testing.T) {
+	const unranked, ranked = "[[] [0] [1]]", "[[0] [1] [2]]"
+	for fault, want := range map[string]string{
+		"crash(leader)": unranked, "one-way(rest -> leader)": unranked, "kill(with-leader(1))": unranked,
+		"crash(follower)": ranked, "kill(without-leader(1))": ranked, `mark("leader") + crash(n1)`: ranked,
+	} {
+		trials := []*analysis.Summary{ledBy("n2", "none", 100), ledBy("n2", "fast", 1000), ledBy("n2", "slow", 5000)}
+		for _, s := range trials {
+			for i := range s.Episodes {
+				s.Episodes[i].Fault = fault
+			}
+		}
+		trials[0].Facts.Guarantees.Leaderless = true
+		wantGroups(t, fault, want, trials...)
+		trials[1].Facts.Guarantees.Leaderless = true
+		wantGroups(t, fault+" without any leader", "[[0] [1]]", trials[:2]...)
+	}
+}
+
+func TestFaultRowIsRankedOnlyIfInjectionsMetTheSameRegion(t *testing.T) {
+	succeededBy := func(node, adapter string, outage analysis.MS) *analysis.Summary {
+		s := ledBy("n2", adapter, outage)
+		s.Facts.Placement.Leader = "n2"
+		s.Roles = append(s.Roles, analysis.NodeRoles{Node: node, Spans: []analysis.RoleSpan{{Role: analysis.RoleLeads, From: 2000, To: 1e6}}})
+		return s
+	}
+	wantGroups(t, "both stay", "[[0] [1]]", succeededBy("n2", "fast", 1000), succeededBy("n3", "slow", 5000))
+	wantGroups(t, "both move", "[[0] [1]]", succeededBy("n1", "fast", 1000), succeededBy("n1", "slow", 5000))
+	wantGroups(t, "one moves", "[[] []]", succeededBy("n3", "fast", 1000), succeededBy("n1", "slow", 5000))
+}

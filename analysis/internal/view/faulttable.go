@@ -26,8 +26,9 @@ type FaultTable struct {
 
 // A FaultColumn is one system. Its trials may come from several runs.
 type FaultColumn struct {
-	Name   string
-	Trials []*analysis.Summary
+	Name     string
+	Trials   []*analysis.Summary
+	Identity // set in a scorecard
 }
 
 // A FaultRow is one fault of one length, in one setup.
@@ -59,6 +60,9 @@ type FaultCell struct {
 	// Degraded is set if the system was up for most of the fault, and yet most requests of that time were not good. One
 	// good probe ends an outage, such as that of a client on the node which owns the key.
 	Degraded bool
+
+	// NoLeader is set if the fault is aimed at a leader, and the system has none. The cell is then not ranked.
+	NoLeader bool
 
 	WorseThan []int // the columns whose outage is significantly shorter
 	// Groups numbers the sets of cells in the row that do not differ, from the best. Two cells differ significantly if
@@ -96,7 +100,9 @@ func NewFaultTable(columns []FaultColumn) *FaultTable {
 		for _, f := range tabulatedFaults(within(all)) {
 			row := FaultRow{Fault: f, Words: faultWordsIn(within(all), f.Spec), Setup: setup}
 			for _, s := range systems {
-				row.Cells = append(row.Cells, newFaultCell(s, f, t.Metric.Metric()))
+				cell := newFaultCell(s, f, t.Metric.Metric())
+				cell.NoLeader = cell.Outage.Present() && s.lacksLeader(f, systems)
+				row.Cells = append(row.Cells, cell)
 			}
 			t.Rows = append(t.Rows, row)
 		}
@@ -120,7 +126,7 @@ func (r *Run) newFaultTable() *FaultTable {
 	}
 	var columns []FaultColumn
 	for _, s := range Group(r.Trials, BaseName) {
-		columns = append(columns, FaultColumn{s.Name, s.Trials})
+		columns = append(columns, FaultColumn{Name: s.Name, Trials: s.Trials})
 	}
 	return NewFaultTable(columns)
 }

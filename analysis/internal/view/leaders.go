@@ -137,10 +137,56 @@ func (r *Run) LeadersDiffer() bool { return slices.ContainsFunc(r.contests(), le
 func leadersDiffer(field []Winner) bool {
 	for i, a := range field {
 		for _, b := range field[:i] {
-			if LeadersDiffer(a.System.Trials, b.System.Trials, a.Metric.Metric()) {
+			if LeadersDiffer(a.System.Trials, b.System.Trials, a.Metric.Metric()) || faultMetOtherLeaders(a, b) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// faultMetOtherLeaders reports whether earlier faults of a schedule had moved the placed leaders of two different
+// systems to different regions.
+func faultMetOtherLeaders(a, b Winner) bool {
+	placed := allPlaced(a.System.Trials) && allPlaced(b.System.Trials)
+	if !placed || a.Fault == (Fault{}) {
+		return false
+	}
+	f, g := a.System.Facts(), b.System.Facts()
+	if f.Adapter == g.Adapter || f.Placement.Regions == nil {
+		return false
+	}
+	return !proportional(countDisplaced(a), countDisplaced(b))
+}
+
+// countDisplaced counts the injections of a competitor by the regions of their displaced leaders.
+func countDisplaced(w Winner) regionCounts {
+	c := regionCounts{in: map[string]int{}}
+	for _, e := range w.System.Under(w.Fault).Episodes {
+		var where []string
+		for _, node := range DisplacedLeaders(e.Trial, e.Episode) {
+			where = append(where, shard.Location(&e.Trial.Facts, node))
+		}
+		c.in[strings.Join(where, ",")]++
+		c.total++
+	}
+	return c
+}
+
+// DisplacedLeaders returns the nodes that led when an injection began, if a leader had been placed in another location.
+func DisplacedLeaders(t *analysis.Summary, e *analysis.Episode) (nodes []string) {
+	if e.NA != "" || PlacementOf(t).Failure != "" {
+		return nil
+	}
+	f := &t.Facts
+	for _, placed := range shard.PlacedLeaders(f) {
+		for _, n := range t.Roles {
+			sameShard := shard.OfNode(f.Shards, n.Node) == shard.OfNode(f.Shards, placed)
+			elsewhere := shard.Location(f, n.Node) != shard.Location(f, placed)
+			if sameShard && elsewhere && hadRole(n, analysis.RoleLeads, e.Start-1, e.Start-1) {
+				nodes = append(nodes, n.Node)
+			}
+		}
+	}
+	return nodes
 }

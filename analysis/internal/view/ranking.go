@@ -6,6 +6,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
@@ -13,8 +14,9 @@ import (
 
 // A Winner is a system that is significantly better in a metric than every system that it competes
 // with. Systems compete if they have the same matrix settings and valid values. A single node does
-// not compete with replicated systems, and a system that lost writes does not compete on downtime. A system
-// cannot win if one of its trials did not recover, or if the leaders were in different locations.
+// not compete with replicated systems, and a system that lost writes does not compete on downtime. Nor does
+// a leaderless system under a fault of the leader. A system cannot win if one of its trials did not recover,
+// or if the leaders were in different locations.
 type Winner struct {
 	System *System
 	Metric metric.ID
@@ -71,7 +73,8 @@ func (r *Run) rank() (winners []Winner) {
 				pairs = append(pairs, [2]Value{field[i].Value, field[j].Value})
 			}
 		}
-		if compareValues(field[0].Value, field[1].Value, better) != 0 && !field[0].Value.Against {
+		tied := compareValues(field[0].Value, field[1].Value, better) == 0 || slices.ContainsFunc(field[1:], field[0].failsLike)
+		if !tied && !field[0].Value.Against {
 			candidates, decisive = append(candidates, field[0]), append(decisive, own)
 		}
 	}
@@ -82,6 +85,25 @@ func (r *Run) rank() (winners []Winner) {
 		}
 	}
 	return append(r.winnersOfRounds(), winners...)
+}
+
+// failsLike reports whether neither competitor ever recovered during the fault, and the worse took no longer after it.
+func (w Winner) failsLike(worse Winner) bool {
+	if w.Fault == (Fault{}) {
+		return false
+	}
+	// Downtime does not count late responses, so a system that was only slow has recovered.
+	recovered := func(e metric.Episode) bool { return !e.Unrecovered() || !endedByHealing(&e, metric.Sample{}) }
+	both := slices.Concat(w.System.Under(w.Fault).Episodes, worse.System.Under(w.Fault).Episodes)
+	return !slices.ContainsFunc(both, recovered) && !longerAfterHealing(w.Value, worse.Value, w.Fault)
+}
+
+// lacksLeader reports whether a fault is aimed at a leader, which the system does not have and some of the others do.
+// It then hits an arbitrary node, and is not the same fault.
+func (s *System) lacksLeader(f Fault, others []*System) bool {
+	leaderless := func(t *analysis.Summary) bool { return t.Facts.Guarantees.Leaderless }
+	led := func(o *System) bool { return len(o.Trials) > 0 && !leaderless(o.Trials[0]) }
+	return slices.ContainsFunc(s.Trials, leaderless) && slices.ContainsFunc(others, led) && record.NamesLeader(f.Spec)
 }
 
 // CanDiffer reports whether the run has enough samples for a difference to be significant, if it is large
@@ -161,7 +183,7 @@ func (r *Run) contests() (all [][]Winner) {
 		for _, f := range r.Faults {
 			add(systems, downtime.ID, f, func(s *System) (Value, bool) {
 				in := s.Under(f)
-				return in.Value(downtime), !(in.Value(lost).Estimate > 0)
+				return in.Value(downtime), !(in.Value(lost).Estimate > 0) && !s.lacksLeader(f, systems)
 			})
 		}
 	}
@@ -195,21 +217,24 @@ func (r *Run) Comparable() (groups [][]*System) {
 func Differ(pairs [][2]Value) []bool {
 	var families []stats.Family
 	var tested []int
-	promising := false
 	for i, p := range pairs {
-		f, ok := familyOf(p[0], p[1])
-		if !ok {
-			continue
+		if f, ok := familyOf(p[0], p[1]); ok {
+			families = append(families, f)
+			tested = append(tested, i)
 		}
-		all := f.Figures[0]
-		promising = promising || stats.MannWhitney(all[:f.N], all[f.N:]) <= bounded.Alpha
-		families = append(families, f)
-		tested = append(tested, i)
 	}
+	// The adjustment is slow and has a sampling error. Its result lies between the raw p-value and Bonferroni's bound,
+	// so it is needed only where those disagree.
 	differ := make([]bool, len(pairs))
-	if promising { // skip the slow adjustment if no raw p-value is significant, since it only raises them
+	undecided := false
+	for i, f := range families {
+		raw := stats.MannWhitney(f.Figures[0][:f.N], f.Figures[0][f.N:])
+		differ[tested[i]] = raw*float64(len(families)) <= bounded.Alpha
+		undecided = undecided || raw <= bounded.Alpha && !differ[tested[i]]
+	}
+	if undecided {
 		for i, p := range bounded.AdjustedP(families) {
-			differ[tested[i]] = p[0] <= bounded.Alpha
+			differ[tested[i]] = differ[tested[i]] || p[0] <= bounded.Alpha
 		}
 	}
 	return differ

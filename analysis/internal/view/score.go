@@ -16,6 +16,7 @@ type Score struct {
 	Name   string
 	Commit bool // a commit protocol, whose operations are transactions
 	Steps  scorecard.Steps
+	Identity
 
 	Timed bool // its speed was to be measured
 
@@ -39,6 +40,7 @@ func Scores(c *scorecard.Card) (all []Score) {
 	for i := range c.Rows {
 		all = append(all, scoreOf(&c.Rows[i]))
 	}
+	identify(all)
 	tabulateFaults(c, all)
 	return all
 }
@@ -48,7 +50,11 @@ func scoreOf(r *scorecard.Row) Score {
 		if !r.Plans(step) {
 			return Absent(metric.NotApplicable)
 		}
-		return systemOf(r.Steps.ByName()[step].Trials).scored(id)
+		s := systemOf(r.Steps.ByName()[step].Trials)
+		if isLatency := id.Metric().Unit == metric.Milliseconds; isLatency && s.overloaded() {
+			return Absent(metric.Overloaded)
+		}
+		return s.scored(id)
 	}
 	cost := scorecard.CostStep
 	if r.Planned == nil {
@@ -186,11 +192,14 @@ func (s *Score) Incomplete() bool {
 	if s.skipped || s.Steps.Year == nil || slices.ContainsFunc(finite, func(v Value) bool { return math.IsInf(v.Estimate, 0) }) {
 		return true
 	}
-	// A rate that all systems get may overload one, whose infinite latency is then a result.
+	// A rate that all systems get may overload one, which is then a result. Half of its own maximum must not.
+	if s.P50.Missing == metric.Overloaded {
+		return true
+	}
 	all := slices.Concat(finite, []Value{s.LowRateP50, s.RegionP50, s.AllNodesP99, s.AllNodesGood}, s.Outages())
 	return slices.ContainsFunc(all, func(v Value) bool {
 		if !v.Present() {
-			return v.Missing != metric.NotApplicable
+			return v.Missing != metric.NotApplicable && v.Missing != metric.Overloaded
 		}
 		return v.Validity.Status == Unverified || v.Validity.Status == Invalid
 	})

@@ -25,14 +25,17 @@ func classOf(r *scorecard.Row, trial *analysis.Summary) scorecard.Class {
 // tabulateFaults sets the Faults of the scores.
 func tabulateFaults(c *scorecard.Card, scores []Score) {
 	classes := map[scorecard.Class][]*scorecard.Row{}
+	identities := map[*scorecard.Row]Identity{}
 	for i := range c.Rows {
+		identities[&c.Rows[i]] = scores[i].Identity
 		if r := &c.Rows[i]; len(r.Steps.Faults.Trials) > 0 {
 			class := classOf(r, &r.Steps.Faults.Trials[0])
 			classes[class] = append(classes[class], r)
 		}
 	}
 	for class, rows := range classes {
-		t := newScoreFaults(class, rows)
+		slices.SortStableFunc(rows, func(a, b *scorecard.Row) int { return identities[a].CompareOrigin(identities[b]) })
+		t := newScoreFaults(class, rows, identities)
 		for i := range scores {
 			if slices.Contains(rows, &c.Rows[i]) {
 				scores[i].Faults = t
@@ -41,11 +44,11 @@ func tabulateFaults(c *scorecard.Card, scores []Score) {
 	}
 }
 
-func newScoreFaults(class scorecard.Class, systems []*scorecard.Row) *ScoreFaults {
+func newScoreFaults(class scorecard.Class, systems []*scorecard.Row, identities map[*scorecard.Row]Identity) *ScoreFaults {
 	t := &ScoreFaults{Class: class, Dirs: map[*analysis.Summary]StepDir{}}
 	var columns []FaultColumn
 	for _, r := range systems {
-		column := FaultColumn{Name: r.System}
+		column := FaultColumn{Name: r.System, Identity: identities[r]}
 		for _, step := range []string{scorecard.FaultStep, scorecard.MoreFaultsStep} {
 			for _, trial := range systemOf(r.Steps.ByName()[step].Trials).Trials {
 				column.Trials = append(column.Trials, trial)

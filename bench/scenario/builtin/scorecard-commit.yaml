@@ -10,6 +10,7 @@ matrix:
     - isolate(leader)
     - isolate(follower)
     - stall(leader)
+    - stall(follower)
     - "at(voted, kill(coordinator))"
     - "at(voted, partition(coordinator | rest))"
 load: {arrivals: poisson, rate: 20}

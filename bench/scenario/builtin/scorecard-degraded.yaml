@@ -1,5 +1,5 @@
 name: scorecard-degraded
-description: More faults of nines scorecard for real servers. Their links and disks are slow or unreliable. It has 7 trials of 3 minutes per system, so use --jobs auto.
+description: More faults of nines scorecard for real servers. Their links and disks are slow or unreliable. It has 11 trials of 3 minutes per system, so use --jobs auto.
 # A server may react to these faults late, so they have a fixed length.
 systems: [etcd]
 matrix:
@@ -11,6 +11,10 @@ matrix:
     - delay(leader, 300ms)
     - slow-sync(leader, 600ms)
     - stall(leader)
+    - loss(follower, 30%)
+    - delay(follower, 300ms)
+    - slow-sync(follower, 600ms)
+    - stall(follower)
 links: none
 load: {arrivals: constant, rate: 40, deadline: 500ms}
 workload: {name: ycsb-a, keys: 20}

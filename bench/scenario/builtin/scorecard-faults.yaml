@@ -16,6 +16,10 @@ matrix:
     - delay(leader, 200ms)
     - slow-sync(leader, 200ms)
     - stall(leader)
+    - loss(follower, 30%)
+    - delay(follower, 200ms)
+    - slow-sync(follower, 200ms)
+    - stall(follower)
 load: {arrivals: poisson, rate: 10}
 workload: {name: ycsb-a, keys: 100}
 probes: {rate: 10}

@@ -163,6 +163,9 @@ func (p *scorePlanner) addFaults() error {
 	if err != nil {
 		return err
 	}
+	if err := followElectionTimeout(run); err != nil {
+		return err
+	}
 	if err := p.add(scorecard.FaultStep, run); err != nil {
 		return err
 	}

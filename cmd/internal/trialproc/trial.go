@@ -154,6 +154,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, cfg trial.Config, files *
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+	cfg.Continued = !x.Scenario.IsRegression() // a finding may need all of its episodes on one cluster
 	cfg.Start = stopOnDiskFull(cfg.Start, files.Dir(), cancel)
 	if x.NeedsQuotaGuard() {
 		volume, _ := x.WriteVolume()

@@ -9,6 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
+	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/rounds"
 	"nines/results"
 )
@@ -76,6 +77,9 @@ type Row struct {
 	Commit  bool     `json:"commit_protocol"`
 	Planned []string `json:"steps,omitempty"` // see [Row.Plans]
 
+	Origin  recordvalues.Origin `json:"origin,omitempty"`
+	Changed []string            `json:"changed_settings,omitempty"` // as NAME=VALUE
+
 	Throughput      Value            `json:"max_throughput_ops_s"`
 	P50             Value            `json:"half_load_p50_ms"`
 	P99             Value            `json:"half_load_p99_ms"`
@@ -117,6 +121,7 @@ type Fault struct {
 	Injections int      `json:"injections"`
 	Recovered  int      `json:"recovered"`            // the injections from which it recovered before the fault ended
 	WorseThan  []string `json:"worse_than,omitempty"` // the systems whose outage is significantly shorter
+	NoLeader   bool     `json:"no_leader,omitempty"`  // the fault is aimed at a leader, which the system lacks
 }
 
 // A Value is a cell of the scorecard.

@@ -62,11 +62,17 @@ func record(t *testing.T, system, fields string) *recording {
 
 func recordSpec(t *testing.T, x *Spec) *recording {
 	t.Helper()
+	return recordWith(t, x, func(*trial.Config) {})
+}
+
+func recordWith(t *testing.T, x *Spec, adjust func(*trial.Config)) *recording {
+	t.Helper()
 	cfg, logs, err := x.Config(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer logs.Close()
+	adjust(&cfg)
 	r := &recording{}
 	cfg.Recorder, cfg.Txns, cfg.Pacer, cfg.CPU, cfg.Usage = &r.samples, r, bench.Sleeping, nil, nil
 	synctest.Test(t, func(t *testing.T) { r.Result, err = trial.Run(t.Context(), cfg) })

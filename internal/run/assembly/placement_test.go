@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/scenario"
+	"nines/bench/trial"
 	"nines/internal/test/testenv"
 )
 
@@ -87,11 +88,11 @@ func TestPlacement(t *testing.T) {
 	for text, want := range map[string]string{
 		"systems: [raft]": "<nil>",
 		"systems: [raft]\nnodes: 2\nlinks: [[0s, 9ms], [9ms, 0s]]":          "<nil>",
-		"systems: [raft]\nleader: n3":                                       "&{[] n3 }",
-		"systems: [raft]\nlinks: 3-region":                                  "&{[Dallas Washington London] n2 }",
-		"systems: [raft]\nlinks: 3-region\nleader: elected":                 "&{[Dallas Washington London]  }",
-		"systems: [raft]\nlinks: 3-region\nregression: {safety_only: true}": "&{[Dallas Washington London]  }",
-		"systems: [2pc]\nlinks: 3-region":                                   "&{[Dallas Washington London]  }",
+		"systems: [raft]\nleader: n3":                                       "&{[] n3  false}",
+		"systems: [raft]\nlinks: 3-region":                                  "&{[Dallas Washington London] n2  false}",
+		"systems: [raft]\nlinks: 3-region\nleader: elected":                 "&{[Dallas Washington London]   false}",
+		"systems: [raft]\nlinks: 3-region\nregression: {safety_only: true}": "&{[Dallas Washington London]   false}",
+		"systems: [2pc]\nlinks: 3-region":                                   "&{[Dallas Washington London]   false}",
 		"systems: [single]\nlinks: 3-region":                                "<nil>",
 		"systems: [{system: etcd, endpoints: '127.0.0.1:1,127.0.0.1:2,127.0.0.1:3'}]\nhost: endpoints\nlinks: 3-region\nleader: n1": "<nil>",
 	} {
@@ -126,5 +127,59 @@ func TestThreeRegionDescribesItsRoundTrips(t *testing.T) {
 	slices.Sort(trips)
 	if want := fmt.Sprintf("%d, %d and %d ms", trips[0], trips[1], trips[2]); !strings.Contains(s.Description, want) {
 		t.Errorf("%q lacks %s", s.Description, want)
+	}
+}
+
+func TestLeadersOfShardsAreSpreadByDefault(t *testing.T) {
+	s := summaryOf(t, classicCommits, "nodes: 12\nlinks: 3-region")
+	var regions []string
+	for node, r := range s.Roles {
+		if r.Spans[0].Role == analysis.RoleLeads {
+			regions = append(regions, s.Facts.Placement.Regions[node])
+		}
+	}
+	unreplicated := specOf(t, "2pc", "nodes: 4\nlinks: 3-region").Facts().Placement.Regions
+	if !slices.Equal(regions, unreplicated) {
+		t.Errorf("the leaders are in %v, and unreplicated shards in %v", regions, unreplicated)
+	}
+}
+
+func TestEveryEpisodeMeetsThePlacedLeader(t *testing.T) {
+	const fields = "links: [[0s, 4ms, 9ms], [4ms, 0s, 6ms], [9ms, 6ms, 0s]]\nleader: n3\nload: {rate: 20, deadline: 1s}\n" +
+		"workload: {keys: 3}\nfaults: [{at: 3s, for: 5s, fault: %s, episodes: 4}]"
+	for _, system := range []string{"etcdraft", "omnipaxos"} { // with and without leadership transfer
+		for fault, wantParts := range map[string]int{"crash(leader)": 4, "stall(follower)": 1} {
+			var leaders []string
+			seeds := map[uint64]bool{}
+			x := specOf(t, system, fmt.Sprintf(fields, fault))
+			for more := true; more; {
+				r := recordWith(t, x, func(cfg *trial.Config) { cfg.Continued = true })
+				for _, f := range r.Faults {
+					leaders = append(leaders, f.Leaders...)
+				}
+				in := analysis.Input{Facts: r.Facts, Samples: r.samples, Faults: r.Faults, Events: r.Events}
+				if s := analysis.Analyze(in, analysis.Options{}); !s.Valid {
+					t.Errorf("%s: %s is invalid", fault, r.Facts.Trial)
+				}
+				world, _ := x.World("")
+				seeds[world.Seed] = true
+				x.Trial, more = x.Rest(&r.Facts)
+			}
+			if got := strings.Join(leaders, " "); got != "n3 n3 n3 n3" || len(seeds) != wantParts {
+				t.Errorf("%s, %s: leaders %s, on clusters with %d seeds", system, fault, got, len(seeds))
+			}
+		}
+	}
+}
+
+func TestImplementationIsRecorded(t *testing.T) {
+	for system, want := range map[string]string{
+		"etcdraft":                         "{library [async=false]}",
+		"{system: etcdraft, async: false}": "{library []}",
+		"paxos":                            "{reference []}",
+	} {
+		if got := fmt.Sprint(specOf(t, system, "").Facts().Implementation); got != want {
+			t.Errorf("%s: %s, want %s", system, got, want)
+		}
 	}
 }

@@ -149,7 +149,7 @@ func TestTransferOfAShardLeavesNoOutcomeUnknown(t *testing.T) {
 
 func TestLeadersOfShardsStartInOneRegion(t *testing.T) {
 	for seed := range 3 {
-		s := summaryOf(t, classicCommits, fmt.Sprintf("seed: %d\nlinks: [[0s, 4ms, 9ms], [4ms, 0s, 6ms], [9ms, 6ms, 0s]]", seed))
+		s := summaryOf(t, classicCommits, fmt.Sprintf("seed: %d\nleader: central\nlinks: [[0s, 4ms, 9ms], [4ms, 0s, 6ms], [9ms, 6ms, 0s]]", seed))
 		for node, r := range s.Roles {
 			if leads := r.Spans[0].Role == analysis.RoleLeads; leads != (node%3 == 1) {
 				t.Errorf("seed %d: %+v, %+v", seed, r, s.Facts.Placement)

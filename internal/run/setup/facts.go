@@ -46,7 +46,8 @@ func (x *Spec) Facts() results.Facts {
 		f.Transport = recordvalues.TCPTransport
 	}
 	f.Shards = x.Shards()
-	f.Placement = x.placement()
+	f.Placement = x.placement(&f)
+	f.Implementation = x.implementation()
 	f.Reported = s.ReportedOf(x.System)
 	return f
 }

@@ -7,8 +7,8 @@ import (
 	"nines/results"
 )
 
-// A trial ends early if its cluster does not recover from an episode, or if its process crashes, hangs
-// or fails to start. The remaining episodes run in a continuation: a separate trial on a fresh cluster,
+// A trial ends early if its cluster does not recover from an episode, if a placed leader has moved, or if its process
+// crashes, hangs or fails to start. The remaining episodes run in a continuation: a separate trial on a fresh cluster,
 // named after the first with a part number from 2. Each continuation follows from the record of the
 // previous part, so a resumed run knows what is missing.
 
@@ -23,6 +23,10 @@ func (p Trial) Rest(f *results.Facts) (next Trial, ok bool) {
 	p.Name = whole + partSuffix(p.Part)
 	return p, true
 }
+
+// clusterSeed differs between the parts of a trial. Otherwise their nodes would draw the same election timeouts, and
+// the first episodes of all parts would be copies of one sample.
+func (x *Spec) clusterSeed() uint64 { return x.Seed + uint64(x.First)<<32 }
 
 // PartOf returns the name of the original trial and the 1-based part number.
 func PartOf(f *results.Facts) (whole string, part int) {

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"nines/bench/scenario"
+	"nines/internal/measurement/shard"
 	"nines/results"
 )
 
 // placement returns the regions of the nodes and the first leader, or nil if neither matters.
-func (x *Spec) placement() *results.Placement {
+func (x *Spec) placement(f *results.Facts) *results.Placement {
 	s := x.Scenario
 	profile, err := profileOf(&s.Links)
 	if err != nil || len(x.Nodes) < 2 { // invalid links are reported when the trial is set up
@@ -31,11 +32,16 @@ func (x *Spec) placement() *results.Placement {
 		}
 	}
 	leader := s.Leader
-	if leader == "" && p.Regions != nil && !s.IsRegression() { // a search for faults needs every leader
+	byDefault := leader == "" && p.Regions != nil && !s.IsRegression() // a search for faults needs every leader
+	if byDefault {
 		leader = scenario.CentralLeader
 	}
 	switch {
 	case leader == scenario.ElectedLeader, !x.Ready.Guarantees.Led() && x.Shards() == nil:
+	case byDefault && len(shard.ReplicaSets(f)) > 1:
+		// With all leaders in one region, no message between shards would leave it, unlike those of unreplicated shards.
+		p.Leader = shard.ReplicaSets(f)[0][0]
+		p.Spread = true
 	case leader == scenario.CentralLeader:
 		p.Leader = x.Nodes[central(trips)]
 	default:

@@ -155,7 +155,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 		Timing: replica.Timing(s.Timing),
 		Batch:  batchOf(s),
 		Server: replica.ServerConfig{Reject: !s.Load.Forward},
-		Seed:   x.Seed,
+		Seed:   x.clusterSeed(),
 		Queued: x.engine() == results.EventLoop,
 
 		Machines: s.Hosts,

@@ -1,0 +1,36 @@
+package view
+
+import (
+	"time"
+
+	"nines/analysis"
+	"nines/analysis/saturation"
+)
+
+// Overloaded reports whether a system without faults fell further and further behind a constant offered rate. Its
+// latency then depends on the length of the trial and on the client timeout.
+func Overloaded(t *analysis.Summary) bool {
+	f, c := &t.Facts, &t.Counts
+	if len(t.Episodes) > 0 || f.Rate <= 0 || f.Profile != nil {
+		return false
+	}
+	grows := func(perSecond float64) bool { return saturation.Grows(perSecond, f.Rate, f.Duration) }
+	backlog := saturation.Growth(t.Timeline, time.Duration(float64(t.BinMS)*float64(time.Millisecond)))
+	// The backlog includes the rejected requests, such as aborted transactions, although they no longer wait.
+	rejected := float64(c.Rejected) / f.Duration.Seconds()
+	// A backlog that comes and goes can grow in the second half alone.
+	unserved := float64(c.Due)/f.Duration.Seconds() - t.Throughput
+	// If no success was late, requests were lost and not queued.
+	return grows(backlog-rejected) && grows(unserved-rejected) && c.OK > c.Good
+}
+
+// overloaded reports whether most of the trials were.
+func (s *System) overloaded() bool {
+	n := 0
+	for _, t := range s.Trials {
+		if Overloaded(t) {
+			n++
+		}
+	}
+	return 2*n > len(s.Trials)
+}
