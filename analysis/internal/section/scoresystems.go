@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // scoredSystems says what each name of a scorecard stands for. It is empty if the names say it all.
@@ -51,19 +52,26 @@ func (k scoreKind) titled(tables []Table) []Table {
 func librarySettings(run *view.Run) (clauses []string) {
 	for _, s := range byBase(run) {
 		f := s.Facts()
-		changed, lacks := view.ChangedSettings(f), slices.Clone(f.Implementation.Lacks)
+		settings := notableSettings(f)
 		for _, t := range s.Trials { // what a matrix varies is in the labels
-			changed = keepCommon(changed, view.ChangedSettings(&t.Facts))
-			lacks = keepCommon(lacks, t.Facts.Implementation.Lacks)
+			settings = keepCommon(settings, notableSettings(&t.Facts))
 		}
-		if len(changed) > 0 && s.Name == f.Adapter && f.Implementation.Origin == recordvalues.Library {
-			clauses = append(clauses, s.Name+" with "+humanize.All(changed))
-		}
-		if len(lacks) > 0 && s.Name == f.Adapter {
-			clauses = append(clauses, s.Name+" without "+humanize.All(lacks))
+		if len(settings) > 0 && s.Name == f.Adapter && f.Implementation.Origin == recordvalues.Library {
+			clauses = append(clauses, s.Name+" with "+humanize.All(settings))
 		}
 	}
 	return clauses
+}
+
+// notableSettings returns a trial's values of the settings that differ from the defaults, or from those in a scorecard.
+func notableSettings(f *results.Facts) []string {
+	all := view.ChangedSettings(f)
+	opposite := map[string]string{"false": "true", "true": "false"} // an optional setting has no recorded value
+	for _, lacked := range f.Implementation.Lacks {
+		name, inScorecard, _ := strings.Cut(lacked, "=")
+		all = appendNew(all, name+"="+cmp.Or(f.Settings[name], opposite[inScorecard], "default"))
+	}
+	return all
 }
 
 func keepCommon(own, other []string) []string {
