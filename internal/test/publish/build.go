@@ -71,7 +71,7 @@ func codeDigest(tree string) string {
 	var code []string
 	for line := range strings.SplitSeq(tree, "\n") {
 		_, name, _ := strings.Cut(line, "\t")
-		if !notCode.MatchString(name) {
+		if !notCode.MatchString(name) || strings.HasPrefix(name, fidelityDir) {
 			code = append(code, line)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 )
 
@@ -76,6 +77,11 @@ func (o options) runPart(ctx context.Context, b build, p part) error {
 	dir, err := b.measure(ctx, p, o.accept)
 	if err != nil {
 		return fmt.Errorf("not published: %w", err)
+	}
+	if slices.Contains(p.files, injectionsFile) {
+		if err := writeInjections(dir); err != nil {
+			return err
+		}
 	}
 	if err := p.publish(dir, "."); err != nil {
 		return err

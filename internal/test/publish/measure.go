@@ -57,6 +57,11 @@ func (b build) complete(p part, dir string) (code int, err error) {
 	if err := b.checkServers(p.servers); err != nil {
 		return 0, err
 	}
+	if p.program != "" {
+		if _, err := b.inClone("go", "build", "-trimpath", "-o", b.dir, p.program); err != nil {
+			return 0, err
+		}
+	}
 	begun := exists(filepath.Join(dir, results.ManifestFile)) || exists(filepath.Join(dir, results.SeriesFile))
 	resume := begun && p.kind == runKind
 	if !resume && exists(dir) {
@@ -82,6 +87,7 @@ func (b build) complete(p part, dir string) (code int, err error) {
 
 func (b build) runNines(command string, args []string) (int, error) {
 	cmd := exec.Command(b.nines(), append([]string{command}, args...)...)
+	cmd.Env = append(os.Environ(), "PATH="+b.dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr
 	err := cmd.Run()

@@ -38,7 +38,14 @@ func generatePages(root string) (map[string]string, error) {
 			return nil, err
 		}
 	}
-	block, err := index(root)
+	block, err := fidelityBlock(root)
+	if err != nil {
+		return nil, err
+	}
+	if err := replace("docs/protocols.md", "fidelity", block); err != nil {
+		return nil, err
+	}
+	block, err = index(root)
 	if err != nil {
 		return nil, err
 	}

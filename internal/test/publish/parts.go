@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ type part struct {
 	args    []string
 	servers []string // the checks of nines doctor that must not be missing
 	files   []string // patterns of the files to publish; the first is the report
+	program string   // a package that is built and put on PATH, or ""
 }
 
 func parts() []part {
@@ -44,6 +46,11 @@ func parts() []part {
 			files: []string{"tables.md", results.SeriesFile, "*/manifest.json", "*/summary.csv"},
 		},
 		{
+			name:  simulatedPart,
+			args:  []string{fidelityDir + "simulated.yaml"},
+			files: []string{injectionsFile, "manifest.json", "summary.csv"},
+		},
+		{
 			name: "scorecard",
 			kind: scorecardKind,
 			files: []string{
@@ -55,6 +62,13 @@ func parts() []part {
 			name:  "peers",
 			kind:  peersKind,
 			files: []string{"tables.md", "manifest.json"},
+		},
+		{
+			name:    realPart,
+			args:    []string{fidelityDir + "loss.yaml", fidelityDir + "election.yaml", fidelityDir + "no-election.yaml", "--jobs", "6"},
+			servers: []string{"namespaces", "FUSE", "etcd"},
+			files:   []string{injectionsFile, results.SeriesFile, "*/manifest.json", "*/summary.csv"},
+			program: "./" + fidelityDir + "stockraft",
 		},
 		{
 			name:    "power-loss",
@@ -93,8 +107,12 @@ func selectParts(names []string) ([]part, error) {
 }
 
 // publish replaces the part's published files with those of the run in dir, unless one is missing.
-// Apart from the charts, a file a/b becomes a.b.
+// Apart from the charts, a file a/b becomes a.b. Paths within the repository, as of a system file, become relative.
 func (p part) publish(dir, root string) error {
+	checkout, err := filepath.Abs(root)
+	if err != nil {
+		return err
+	}
 	files := map[string][]byte{}
 	for _, pattern := range p.files {
 		names, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are valid
@@ -109,7 +127,7 @@ func (p part) publish(dir, root string) error {
 			if filepath.Dir(name) != results.ChartsDir {
 				name = strings.ReplaceAll(name, "/", ".")
 			}
-			files[name] = data
+			files[name] = bytes.ReplaceAll(data, []byte(checkout+"/"), []byte("./"))
 		}
 	}
 	target := filepath.Join(root, publishedDir, p.name)

@@ -30,6 +30,7 @@ func TestPublishedValuesRepeat(t *testing.T) {
 	}
 	const faults = `--set=matrix={"faults[0].fault": [crash(leader), "loss(leader, 30%)"]}`
 	const synchronous = "--set=systems[0].async=false"
+	const tcp = "--set=transport=tcp"
 	cost := func(args ...string) []string {
 		return append([]string{"scorecard-cost", "--set=disk={kind: memory, sync: 1ms}", "--set=warmup=500ms"}, args...)
 	}
@@ -41,9 +42,10 @@ func TestPublishedValuesRepeat(t *testing.T) {
 		{"balance", "summary.csv", []string{"balance", "--systems=paxos", "--time=virtual"}},
 		{"literature", "perseus-2018.summary.csv", []string{"perseus-2018",
 			"--set=systems=[{system: etcdraft, label: etcd-3.3, prevote: false}]"}},
-		{"scorecard", "etcdraft.faults.summary.csv", []string{"scorecard-faults", "--systems=etcdraft", synchronous, faults}},
-		{"scorecard", "raft.faults.summary.csv", []string{"scorecard-faults", "--systems=raft", faults}},
-		{"scorecard", "omnipaxos.faults.summary.csv", []string{"scorecard-faults", "--systems=omnipaxos", faults}},
+		{simulatedPart, "summary.csv", []string{filepath.Join(root, fidelityDir, "simulated.yaml"), "--systems=etcdraft", synchronous, faults}},
+		{"scorecard", "etcdraft.faults.summary.csv", []string{"scorecard-faults", "--systems=etcdraft", tcp, synchronous, faults}},
+		{"scorecard", "raft.faults.summary.csv", []string{"scorecard-faults", "--systems=raft", tcp, faults}},
+		{"scorecard", "omnipaxos.faults.summary.csv", []string{"scorecard-faults", "--systems=omnipaxos", tcp, faults}},
 		{"scorecard", "paxos.low-rate.summary.csv", cost("--systems=paxos", "--set=load.policy=leader",
 			"--set=workload={name: ycsb-a, reads: 0, keys: 1000, distribution: uniform}")},
 		{"scorecard", "2pc-raft.low-rate.summary.csv", cost("--systems=2pc-raft", "--set=load.policy=owner",
