@@ -147,13 +147,19 @@ func BuildVersions() Versions {
 			v.Modified = s.Value == "true"
 		}
 	}
+	usesDirectory := false // the revision does not cover a module that is replaced by a directory
 	for _, dep := range info.Deps {
-		if dep.Replace != nil {
-			dep = dep.Replace
+		switch to := dep.Replace; {
+		case to == nil:
+			v.Modules[dep.Path] = dep.Version
+		case to.Version == "" || to.Version == "(devel)":
+			v.Modules[dep.Path] = "(devel)"
+			usesDirectory = true
+		default:
+			v.Modules[to.Path] = to.Version
 		}
-		v.Modules[dep.Path] = dep.Version
 	}
-	if v.Revision == "" || v.Modified {
+	if v.Revision == "" || v.Modified || usesDirectory {
 		v.Modules[buildid.Module] = buildid.Self()
 	}
 	return v
