@@ -84,6 +84,7 @@ func (c *cluster) boot(server replica.ServerConfig) host {
 			}
 		},
 	}
+	cfg.Leaderless = c.s.Leaderless || c.s.Partitioned && c.s.replicas == 0
 	if c.s.replicas > 0 {
 		cfg.Shards = shard.ConsecutiveMap(names, c.s.replicas, c.s.owner)
 	}

@@ -212,7 +212,8 @@ func contention(t *testing.T, c *cluster) {
 	})()
 	ok, unknown := h.count(bench.OK), h.count(bench.Unknown)
 	if unknown > 0 && !c.s.Leaderless || ok < len(h.samples)/2 || ok < 100 {
-		t.Errorf("of %d transactions %d succeeded and %d ended unknown", len(h.samples), ok, unknown)
+		t.Errorf("of %d transactions %d succeeded and %d ended unknown: want half of them and at least 100 to commit, "+
+			"so wait or retry after a conflict", len(h.samples), ok, unknown)
 	}
 	c.converge()
 	var sum uint64

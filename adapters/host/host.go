@@ -41,6 +41,8 @@ type World struct {
 	// Lacks is the set of faults that the host supports but the system does not, such as clock faults
 	// for a system that never reads the clock.
 	Lacks chaos.Caps
+	// Leaderless means that in-process nodes elect no leader. Each may report itself as one, or none may.
+	Leaderless bool
 	// Events receives each event as a node reports it. It is called from many goroutines and must not
 	// block. If it is nil, events are dropped.
 	Events func(at time.Time, e bench.Event)

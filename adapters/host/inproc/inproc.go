@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"nines/adapters/clock"
@@ -48,6 +49,8 @@ type Cluster struct {
 	// on a mutex would stop virtual time.
 	changing sync.Mutex
 	optional chaos.Caps // which of CanTransfer and CanMember the system supports
+
+	hadLeader atomic.Bool // a node has reported that it leads
 }
 
 // Start starts every node and returns when all are attached to their links, which may be before a leader
@@ -122,6 +125,9 @@ func (c *Cluster) Caps() chaos.Caps {
 	}
 	return caps
 }
+
+// Leaderless reports whether no node ever reports a leader. Faults then take each node in turn as the leader.
+func (c *Cluster) Leaderless() bool { return c.cfg.Leaderless && !c.hadLeader.Load() }
 
 // Nodes implements [bench.Cluster].
 func (c *Cluster) Nodes() []string { return c.cfg.Nodes }

@@ -78,6 +78,9 @@ func (c *Cluster) start(n *node) error {
 
 // onEvent reports an event of the replica, unless the node is being killed.
 func (c *Cluster) onEvent(n *node, e bench.Event) {
+	if e.Kind == bench.EventLeader {
+		c.hadLeader.Store(true)
+	}
 	if !n.dying.Load() {
 		c.report(n, c.agenda.Now(), e)
 	}

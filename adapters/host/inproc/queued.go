@@ -57,6 +57,9 @@ func (q *Queued) Sequence(key string) { q.on.Sequence(key) }
 // Caps implements [chaos.Declarer].
 func (q *Queued) Caps() chaos.Caps { return q.c.Caps() }
 
+// Leaderless is like [Cluster.Leaderless].
+func (q *Queued) Leaderless() bool { return q.c.Leaderless() }
+
 // Nodes implements [bench.Cluster].
 func (q *Queued) Nodes() []string { return q.c.Nodes() }
 

@@ -118,6 +118,7 @@ func guarantees(s *system.System) results.Guarantees {
 
 func start(s *system.System, cfg inproc.Config) (bench.Cluster, error) {
 	cfg.Points = s.Failpoints
+	cfg.Leaderless = s.Leaderless || nodesAreShards(s)
 	cfg.Lacks = unsupported(s)
 	if s.Replicas > 0 {
 		cfg.Shards = shard.ConsecutiveMap(cfg.Nodes, s.Replicas, s.Owner)

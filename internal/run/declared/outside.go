@@ -59,7 +59,7 @@ func Outside(s system.System, warn func(text string)) setup.System {
 		}
 		w.Server.AtMostOnce = true
 		note := fmt.Sprintf("%s is not known to remove duplicates: %v. A write with an unknown outcome is therefore not resent, "+
-			"and counts as failed. To resend it, set System.Deduplicates.", s.Name, reason)
+			"and counts as failed. If it does remove them, set System.Deduplicates.", s.Name, reason)
 		x.Notes = map[string]string{recordvalues.NoteDuplicates: note}
 		if warn != nil {
 			warn(note)

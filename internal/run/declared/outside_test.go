@@ -198,3 +198,28 @@ func TestIneffectiveFaultIsNotApplicable(t *testing.T) {
 		}
 	}
 }
+
+// leaderlessNode never names a leader, not even itself.
+type leaderlessNode struct{ replica.Replica }
+
+func (n leaderlessNode) Status() bench.Status {
+	s := n.Replica.Status()
+	s.Leader = ""
+	return s
+}
+
+func TestLeaderFaultNeedsNoLeader(t *testing.T) {
+	for _, builtIn := range []system.System{twopc.System(), paxos.ClassicSystem()} {
+		open := openOf(t, builtIn)
+		s := system.System{Sharded: builtIn.Sharded, Leaderless: builtIn.Leaderless, Deduplicates: true}
+		s.Open = func(env replica.Env) (replica.Replica, error) {
+			env.Events = func(bench.Event) {}
+			r, err := open(env)
+			return leaderlessNode{r}, err
+		}
+		_, r, err := runOutside(t, s, "workload: {name: bank}, faults: [{at: 1s, for: 2s, fault: crash(leader)}]")
+		if err != nil || r.Facts.Failure != "" || len(r.Faults[0].Down) != 1 {
+			t.Errorf("%s: %v %s %+v", builtIn.Name, err, r.Facts.Failure, r.Faults)
+		}
+	}
+}
