@@ -119,7 +119,7 @@ type System struct {
 	Definition string
 	// Declaration is set for an in-process system that is not built in. DeclaredBy is the name of the binary that has it,
 	// or "" in a Go test.
-	Declaration *system.System
+	Declaration *system.System `json:"-"`
 	DeclaredBy  string
 
 	implied []string // names of the settings derived from Overrides; they are omitted from the YAML output
