@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"nines/internal/test/testenv"
@@ -61,8 +60,7 @@ func TestPublishedValuesRepeat(t *testing.T) {
 			for trial, now := range readSummary(t, filepath.Join(dir, "summary.csv")) {
 				for _, name := range repeatedColumns {
 					was, ok := published[trial][name]
-					unpublishedCost := was == "" && strings.HasSuffix(name, "_per_op") && strings.Contains(c.file, ".faults.")
-					if !ok || !unpublishedCost && !sameValue(was, now[name]) {
+					if !ok || !sameValue(was, now[name]) {
 						t.Errorf("%s: %s is %q, but %q is published: if that is intended, run make reference PARTS=%s",
 							trial, name, now[name], was, c.part)
 					}
