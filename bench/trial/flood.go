@@ -23,7 +23,7 @@ var errFlood = errors.New("the nodes flooded each other with messages, so the tr
 // state a bug has corrupted can do so forever, and virtual time then hardly advances. end returns the reason why the trial failed.
 func (t *trial) stopAtFlood(ctx context.Context) (_ context.Context, end func(failure error) error) {
 	f := &t.result.Facts
-	if !t.EarlyEnd.AtFlood || f.Engine != results.EventLoop {
+	if t.EarlyEnd.AtFlood == nil || f.Engine != results.EventLoop {
 		return ctx, func(failure error) error { return failure }
 	}
 	requests := new(sampleCounter)
@@ -33,7 +33,8 @@ func (t *trial) stopAtFlood(ctx context.Context) (_ context.Context, end func(fa
 	polling.Go(func() {
 		for sleep.For(ctx, floodPoll) {
 			heartbeats := uint64(time.Since(t.started) / cmp.Or(f.Heartbeat, time.Second))
-			if t.cost().Messages > floodLimit(len(f.Nodes), requests.Load(), heartbeats) {
+			flooded := t.cost().Messages > floodLimit(len(f.Nodes), requests.Load(), heartbeats)
+			if flooded && t.EarlyEnd.AtFlood() {
 				stop(errFlood)
 			}
 		}

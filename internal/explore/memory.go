@@ -90,7 +90,7 @@ type Changes struct {
 	// Until, if not 0, ends the load and the faults of a trial in real time early.
 	Until time.Duration
 
-	throughFlood bool // a flood of messages does not stop the trial
+	throughFlood bool // a flood of messages stops the trial only once its context has ended
 }
 
 // Rerun is like Run, for a scenario that has run before.
@@ -112,7 +112,7 @@ func (m *Memory) Rerun(ctx context.Context, j Job, changes Changes) (Outcome, er
 	}
 	h := new(history)
 	cfg.Recorder, cfg.Txns = h, h
-	cfg.EarlyEnd.AtFlood = !changes.throughFlood
+	cfg.EarlyEnd.AtFlood = func() bool { return !changes.throughFlood || ctx.Err() != nil }
 	var r trial.Result
 	if x.Virtual() {
 		bubble := virtualtime.Bubble{Timeout: HangTimeout, FullTimeout: !x.IsService(), Today: x.IsService(), Stuck: m.stuck}
@@ -125,6 +125,9 @@ func (m *Memory) Rerun(ctx context.Context, j Job, changes Changes) (Outcome, er
 	}
 	o := Judge(analysis.Input{Facts: r.Facts, Samples: h.samples, Txns: h.txns, Faults: r.Faults, Events: r.Events}, s.Regression, s.Thresholds)
 	if flooded(&r.Facts) && o.Violation() == nil { // the verdict needs the rest of the trial
+		if ctx.Err() != nil {
+			return Outcome{}, ctx.Err()
+		}
 		changes.throughFlood = true
 		return m.Rerun(ctx, j, changes)
 	}

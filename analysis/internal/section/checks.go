@@ -40,7 +40,7 @@ func failedValidity(r *Report) Table {
 	t := validityTable("Validity checks that failed")
 	for _, s := range r.All.Trials {
 		if s.Facts.Failure != "" {
-			t.add(trialCell(s), text("ended early"), text(s.Facts.Failure), text("see stacks.txt and nodes/ in the trial's directory"))
+			t.add(trialCell(s), text("ended early"), text(s.Facts.Failure), text("see nodes/ and any stacks.txt in the trial's directory"))
 		}
 		for _, g := range s.Gates {
 			if !g.Pass && g.Name != analysis.GateCorrect { // GateCorrect only repeats a consistency check

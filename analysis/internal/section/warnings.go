@@ -33,7 +33,7 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 	switch f.Kind {
 	case view.EndedEarly:
 		m.Label = "Ended early"
-		m.Text = fmt.Sprintf("%s did not finish: %s See stacks.txt and nodes/ in the trial's directory.", trialsOf(f.Trials), withFullStop(f.Cause))
+		m.Text = fmt.Sprintf("%s did not finish: %s See nodes/ and any stacks.txt in the trial's directory.", trialsOf(f.Trials), withFullStop(f.Cause))
 	case view.CheckFailed:
 		m.Label = "Invalid"
 		m.Text, m.Detail = checkFinding(run, f, tables)

@@ -29,7 +29,9 @@ const DefaultProgressTimeout = 30 * time.Second
 type Rule struct {
 	ProgressTimeout time.Duration
 	Linger          time.Duration // how long it goes on once its verdict is known; 0 for as long as planned
-	AtFlood         bool          // a flood of messages stops a trial on the event loop
+	// AtFlood, if set, is called repeatedly while the nodes on an event loop flood each other with messages. It reports whether
+	// to stop the trial.
+	AtFlood func() bool
 }
 
 // A Monitor follows the faults and the probes of a trial. It is safe for concurrent use.

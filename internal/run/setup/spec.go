@@ -122,21 +122,25 @@ func (x *Spec) Assemble(world host.World, logs *Logs, meter *usage.Meter, start 
 			cluster = c
 			return c, nil
 		},
-		Began:   TellBase,
-		Review:  x.Ready.Review,
-		Load:    x.Load(),
-		Sources: x.Sources(func() *shard.Map { return shard.MapOf(cluster) }),
-		Faults:  x.Scenario.Faults,
-		Settle:  x.Scenario.Settle,
-		CPU:     meter.CPU,
-		Pacer:   meter.Pacer,
-		Usage:   meter.Usage,
-		EarlyEnd: earlyend.Rule{
-			ProgressTimeout: cmp.Or(x.Scenario.Regression.ProgressTimeout, earlyend.DefaultProgressTimeout),
-			Linger:          x.Scenario.Regression.Linger,
-			AtFlood:         x.Scenario.Regression.Linger > 0,
-		},
+		Began:    TellBase,
+		Review:   x.Ready.Review,
+		Load:     x.Load(),
+		Sources:  x.Sources(func() *shard.Map { return shard.MapOf(cluster) }),
+		Faults:   x.Scenario.Faults,
+		Settle:   x.Scenario.Settle,
+		CPU:      meter.CPU,
+		Pacer:    meter.Pacer,
+		Usage:    meter.Usage,
+		EarlyEnd: earlyEndOf(x.Scenario.Regression),
 	}
+}
+
+func earlyEndOf(r scenario.Regression) earlyend.Rule {
+	rule := earlyend.Rule{ProgressTimeout: cmp.Or(r.ProgressTimeout, earlyend.DefaultProgressTimeout), Linger: r.Linger}
+	if r.Linger > 0 {
+		rule.AtFlood = func() bool { return true }
+	}
+	return rule
 }
 
 // longestPoll bounds the interval between status requests. They are no more frequent than probes, because
