@@ -111,7 +111,7 @@ func subheadings(c view.FaultColumn) []string {
 }
 
 func faultMapNotes(t *view.FaultTable) []string {
-	notes := faultgrid.Caveats(t)
+	notes := append(faultgrid.Losses(t), faultgrid.Caveats(t)...)
 	for _, c := range faultgrid.Cells(t) {
 		mark := markOf(c.Status())
 		if note := string(mark) + " " + mark.Note() + "."; mark != MarkNone && !slices.Contains(notes, note) {

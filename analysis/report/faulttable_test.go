@@ -103,6 +103,16 @@ func TestHeatMapDrawsEachTraitDifferently(t *testing.T) {
 	}
 }
 
+func TestHeatMapCountsLostWrites(t *testing.T) {
+	table := view.Of(quickstart()).FaultTable()
+	table.Rows[1].Cells[2].Lost.Estimate = 735
+	svg := rendered(plot.FaultTable(table).SVG(plot.Page)).text(t)
+	mustSay(t, svg, "hashiraft lost 735 writes")
+	if notes := strings.Count(svg, "over all injections"); notes != 1 {
+		t.Errorf("%d rows have a count", notes)
+	}
+}
+
 func followACellToItsTimeline(t *testing.T, b *browser) {
 	path := filepath.Join(t.TempDir(), "report.html")
 	if err := os.WriteFile(path, []byte(pageOf(t, "cells")), 0o644); err != nil {

@@ -154,6 +154,22 @@ func Caveats(t *view.FaultTable) (notes []string) {
 	return append(notes, t.Mismatches...)
 }
 
+// Losses counts the lost writes of each row that has any.
+func Losses(t *view.FaultTable) (notes []string) {
+	for r, label := range Labels(t) {
+		var losses []string
+		for i, c := range t.Rows[r].Cells {
+			if LostWrites.appliesTo(c) {
+				losses = append(losses, t.Columns[i].Name+" lost "+humanize.Count(int(c.Lost.Estimate), "write"))
+			}
+		}
+		if losses != nil {
+			notes = append(notes, label+": "+humanize.All(losses)+", over all injections.")
+		}
+	}
+	return notes
+}
+
 // Origins sets libraries apart from the protocols that were written for nines.
 func Origins(t *view.FaultTable) (notes []string) {
 	names := map[recordvalues.Origin][]string{}
