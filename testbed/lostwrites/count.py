@@ -2,9 +2,10 @@
 """Counts the acknowledged writes that a failover loses, with the product's usual client and without nines.
 
 It starts three nodes with default timeouts, writes 20 new keys per second, and fails the primary. The fault is
-healed 2 s after another node is promoted. In a partition, the clients still reach every node.
+healed 2 s after another node is promoted, except that stall and one-way last 45 s. In a partition, the clients still
+reach every node. It also prints the longest time in which no write was acknowledged and kept.
 
-It needs root, iproute2, redis-py, psycopg2, a user named postgres, and the servers on PATH. It runs in its own
+It needs root, iproute2, strace, redis-py, psycopg2, a user named postgres, and the servers on PATH. It runs in its own
 network, mount and PID namespaces, so its servers and their files end with it.
 """
 
@@ -28,6 +29,7 @@ CLIENTS = 3  # the index of the clients' address
 IPS = [f"10.77.0.{i + 1}" for i in range(4)]
 MACS = [f"02:00:00:00:00:0{i + 1}" for i in range(4)]
 UNUSED_MAC = "02:00:00:00:00:ff"
+DEGRADED_SECONDS = 45
 ROOT = "/run/nodes"
 ERRORS = (redis.RedisError, psycopg2.Error)
 
@@ -184,7 +186,7 @@ def write_until(stop, cluster, writer, acknowledged):
         try:
             write = write or cluster.connect()
             write(f"{writer}-{count}")
-            acknowledged.add(f"{writer}-{count}")
+            acknowledged[f"{writer}-{count}"] = time.monotonic()
         except ERRORS:
             write = None
 
@@ -214,6 +216,33 @@ def fail_over(cluster, fault):
     wait_for("the old primary to rejoin", cluster.healthy)
 
 
+def stall_fsyncs(node):
+    """Every fsync on the node waits until strace detaches."""
+    processes = ",".join(shell(f"ip netns pids n{node}").split())
+    calls = "fsync,fdatasync"
+    tracer = subprocess.Popen(["strace", "-f", "-qq", "-o", os.devnull, "-p", processes,
+                               f"--trace={calls}", f"--inject={calls}:delay_enter={DEGRADED_SECONDS}s"])
+    time.sleep(DEGRADED_SECONDS)
+    if tracer.poll() is not None:
+        sys.exit("strace ended early, so the fsyncs did not stall")
+    tracer.terminate()
+    tracer.wait()
+
+
+def drop_incoming(node):
+    for peer in set(NODES) - {node}:
+        set_neighbor(peer, node, UNUSED_MAC)
+    time.sleep(DEGRADED_SECONDS)
+    partition(node, False)
+
+
+def degrade(cluster, fault):
+    old = next(filter(cluster.is_primary, NODES))
+    fault(old)
+    wait_for("the cluster to recover", cluster.healthy)
+    print("the primary stayed" if cluster.is_primary(old) else "the primary was replaced")
+
+
 def switch_over(cluster):
     old = next(filter(cluster.is_primary, NODES))
     redis.Redis(IPS[old], 26379, socket_timeout=5).execute_command("SENTINEL", "FAILOVER", "m")
@@ -222,9 +251,10 @@ def switch_over(cluster):
 
 def main():
     products = {"redis": Redis, "valkey": Valkey, "patroni": Patroni}
+    degradations = {"stall": stall_fsyncs, "one-way": drop_incoming}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("product", choices=products)
-    parser.add_argument("fault", choices=["crash", "host-down", "partition", "switchover"])
+    parser.add_argument("fault", choices=["crash", "host-down", "partition", "switchover", *degradations])
     args = parser.parse_args()
     if args.fault == "switchover" and args.product == "patroni":
         parser.error("switchover is SENTINEL FAILOVER, so it needs redis or valkey")
@@ -234,7 +264,7 @@ def main():
                               "sh", "-c", '"$@"; exit', "sh", sys.executable, *sys.argv])
     shell("mount -t tmpfs none /run && mount -t tmpfs none /dev/shm")
     build_network()
-    cluster, acknowledged, stop = products[args.product](), set(), threading.Event()
+    cluster, acknowledged, stop = products[args.product](), {}, threading.Event()
     cluster.create()
     writers = [threading.Thread(target=write_until, args=(stop, cluster, i, acknowledged), daemon=True) for i in range(2)]
     for writer in writers:
@@ -242,14 +272,20 @@ def main():
     time.sleep(random.uniform(3, 13))  # any phase of Patroni's loop
     if args.fault == "switchover":
         switch_over(cluster)
+    elif args.fault in degradations:
+        degrade(cluster, degradations[args.fault])
     else:
         fail_over(cluster, args.fault)
     time.sleep(3)
     stop.set()
+    ended = time.monotonic()
     for writer in writers:
         writer.join()
     wait_for("all nodes to have the same keys", lambda: cluster.keys(0) == cluster.keys(1) == cluster.keys(2))
-    print(f"{args.product}, {args.fault}: lost {len(acknowledged - cluster.keys(0))} of {len(acknowledged)} acknowledged writes")
+    kept = sorted(acknowledged[key] for key in acknowledged.keys() & cluster.keys(0))
+    pause = max(later - earlier for earlier, later in zip(kept, [*kept[1:], ended]))
+    print(f"{args.product}, {args.fault}: lost {len(acknowledged) - len(kept)} of {len(acknowledged)} acknowledged writes")
+    print(f"the longest time without a write that was kept: {pause:.1f} s")
 
 
 if __name__ == "__main__":
