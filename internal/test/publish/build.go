@@ -34,15 +34,20 @@ func buildRevision(revision string) (build, error) {
 	}
 	b := build{dir, commit}
 	fmt.Printf("== Measuring the code of commit %.8s, without uncommitted changes\n", commit)
-	if exists(b.nines()) {
-		return b, nil
+	return b, b.compile(".", b.nines())
+}
+
+// compile builds the command of a module that has the name of the binary, unless that binary exists.
+func (b build) compile(module, binary string) error {
+	if exists(binary) {
+		return nil
 	}
-	partial := b.nines() + ".partial"
-	_, err = b.inClone("go", "build", "-buildvcs=true", "-trimpath", "-ldflags=-s -w", "-o", partial, "./cmd/nines")
+	partial := binary + ".partial"
+	_, err := b.inClone("go", "build", "-C", module, "-buildvcs=true", "-trimpath", "-ldflags=-s -w", "-o", partial, "./cmd/"+filepath.Base(binary))
 	if err != nil {
-		return b, err
+		return err
 	}
-	return b, os.Rename(partial, b.nines())
+	return os.Rename(partial, binary)
 }
 
 // inClone returns the output of a command in a temporary clone of the commit. Go records no revision in a

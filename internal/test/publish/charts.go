@@ -33,16 +33,20 @@ func redraw(dir, root string) error {
 		if !exists(name) {
 			continue
 		}
-		data, err := c.SVG(plot.Page)
-		if err != nil {
+		if err := writeChart(name, c); err != nil {
 			return err
 		}
-		if err := writeFile(name, data); err != nil {
-			return err
-		}
-		fmt.Println(name)
 	}
-	return nil
+	return drawHeatMap(filepath.Base(target), root)
+}
+
+func writeChart(name string, c plot.Chart) error {
+	data, err := c.SVG(plot.Page)
+	if err != nil {
+		return err
+	}
+	fmt.Println(name)
+	return writeFile(name, data)
 }
 
 // publishedCopy returns the directory of the part whose index file has the same start as that of dir.

@@ -92,5 +92,5 @@ func (o options) runPart(ctx context.Context, b build, p part) error {
 		return err
 	}
 	fmt.Printf("== %s: published from %s\n", p.name, dir)
-	return writePages(".")
+	return errors.Join(writePages("."), drawHeatMap(p.name, "."))
 }

@@ -76,17 +76,26 @@ func (b build) complete(p part, dir string) (code int, err error) {
 	case p.kind == peersKind:
 		return 0, b.runPeers(p.args, dir)
 	case p.kind == scorecardKind:
-		return b.runNines("scorecard", slices.Concat(p.args, out))
+		return b.runScorecard(slices.Concat(p.args, out))
 	case resume:
-		code, err = b.runNines("run", []string{"--resume", dir})
+		code, err = b.run(b.nines(), "run", []string{"--resume", dir})
 	default:
-		code, err = b.runNines("run", slices.Concat(p.args, out))
+		code, err = b.run(b.nines(), "run", slices.Concat(p.args, out))
 	}
 	return code, errors.Join(err, checkComplete(dir))
 }
 
-func (b build) runNines(command string, args []string) (int, error) {
-	cmd := exec.Command(b.nines(), append([]string{command}, args...)...)
+// runScorecard uses the binary that has every library.
+func (b build) runScorecard(args []string) (int, error) {
+	binary := filepath.Join(b.dir, "nines-dragonboat")
+	if err := b.compile("contrib/dragonboat", binary); err != nil {
+		return 0, err
+	}
+	return b.run(binary, "scorecard", args)
+}
+
+func (b build) run(binary, command string, args []string) (int, error) {
+	cmd := exec.Command(binary, append([]string{command}, args...)...)
 	cmd.Env = append(os.Environ(), "PATH="+b.dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr

@@ -19,8 +19,14 @@ type kind int
 
 const (
 	runKind       kind = iota // nines run, which alone can be resumed
-	scorecardKind             // nines scorecard
+	scorecardKind             // nines-dragonboat scorecard
 	peersKind                 // the program in bench/peers
+)
+
+// These parts share a heat map.
+const (
+	failoverPart = "failover-table"
+	degradedPart = "degraded-leader"
 )
 
 // A part is one directory of results/reference.
@@ -34,6 +40,7 @@ type part struct {
 }
 
 func parts() []part {
+	products := []string{"etcd", "zookeeper", "nats", "valkey", "patroni", "mongodb", "galera"}
 	return []part{
 		{
 			name:  "balance",
@@ -53,6 +60,7 @@ func parts() []part {
 		{
 			name: "scorecard",
 			kind: scorecardKind,
+			args: []string{"--time-limit", "90s"}, // for about twice the default number of rounds
 			files: []string{
 				"scorecard.md", "scorecard.json", "rates.yaml", "*/faults/summary.csv", "*/low-rate/summary.csv",
 				"charts/faults-*.svg", "charts/latency-throughput.svg", "charts/throughput-downtime.svg",
@@ -77,10 +85,16 @@ func parts() []part {
 			files:   []string{"tables.md", "manifest.json", "summary.csv"},
 		},
 		{
-			name:    "failover-table",
+			name:    failoverPart,
 			args:    []string{"failover-table", "--jobs", "auto"},
-			servers: []string{"namespaces", "etcd", "zookeeper", "nats", "valkey", "patroni", "mongodb", "galera"},
+			servers: append([]string{"namespaces"}, products...),
 			files:   []string{"tables.md", "manifest.json", "summary.csv", "charts/failover-table.svg"},
+		},
+		{
+			name:    degradedPart,
+			args:    []string{"degraded-leader", "--jobs", "auto"},
+			servers: append([]string{"namespaces", "FUSE"}, products...),
+			files:   []string{"tables.md", "manifest.json", "summary.csv"},
 		},
 	}
 }
