@@ -60,12 +60,12 @@ type cli struct {
 	List   list.Command    `cmd:"" group:"Write scenarios:" help:"List systems, faults, workloads, scenarios, metrics and more."`
 	Schema schema.Command  `cmd:"" group:"Write scenarios:" help:"Print the JSON Schema of scenario files, for editors."`
 
-	Doctor     doctor.Command     `cmd:"" group:"Setup:" help:"Check what this machine supports, and how to add what is missing."`
-	Cleanup    cleanup.Command    `cmd:"" group:"Setup:" help:"Remove the keys that a killed watch or run left in a cluster."`
-	Calibrate  calibrate.Command  `cmd:"" group:"Setup:" help:"Check the accuracy of nines against known results."`
-	K8s        k8s.Command        `cmd:"" name:"k8s" group:"Setup:" help:"Print Kubernetes manifests, such as a Job that runs nines."`
-	Completion completion.Command `cmd:"" group:"Setup:" help:"Set up tab completion for bash, zsh or fish."`
-	Version    version.Command    `cmd:"" group:"Setup:" help:"Print the versions of nines and its dependencies."`
+	Doctor     doctor.Command     `cmd:"" group:"Other:" help:"Check what this machine supports, and how to add what is missing."`
+	Cleanup    cleanup.Command    `cmd:"" group:"Other:" help:"Remove the keys that a killed watch or run left in a cluster."`
+	Calibrate  calibrate.Command  `cmd:"" group:"Other:" help:"Check the accuracy of nines against known results."`
+	K8s        k8s.Command        `cmd:"" name:"k8s" group:"Other:" help:"Print Kubernetes manifests, such as a Job that runs nines."`
+	Completion completion.Command `cmd:"" group:"Other:" help:"Set up tab completion for bash, zsh or fish."`
+	Version    version.Command    `cmd:"" group:"Other:" help:"Print the versions of nines and its dependencies."`
 
 	Trial  trialproc.TrialCommand  `cmd:"" hidden:"" help:"Run one trial of a results directory. Started by nines run."`
 	Agent  trialproc.AgentCommand  `cmd:"" hidden:"" help:"Generate part of a trial's load. Started by the trial."`
