@@ -141,5 +141,5 @@ require (
 
 replace nines => ../..
 
-// go-ycsb does not build with the version that nines has.
+// go-ycsb does not build with the version that nines has. The tests of nines need that version, so use go mod tidy -e here.
 replace github.com/olekukonko/tablewriter => github.com/olekukonko/tablewriter v0.0.5
