@@ -5,8 +5,8 @@ It starts three nodes with default timeouts, writes 20 new keys per second, and 
 healed 2 s after another node is promoted, except that stall and one-way last 45 s. In a partition, the clients still
 reach every node. It also prints the longest time in which no write was acknowledged and kept.
 
-It needs root, iproute2, strace, redis-py, psycopg2, a user named postgres, and the servers on PATH. It runs in its own
-network, mount and PID namespaces, so its servers and their files end with it.
+It needs root, iproute2, nftables, bindfs, redis-py, psycopg2, PyMongo, a user named postgres, and the servers on PATH.
+It runs in its own network, mount and PID namespaces, so its servers and their files end with it.
 """
 
 import argparse
@@ -21,6 +21,7 @@ import threading
 import time
 
 import psycopg2
+import pymongo
 import redis
 from redis.sentinel import Sentinel
 
@@ -31,7 +32,7 @@ MACS = [f"02:00:00:00:00:0{i + 1}" for i in range(4)]
 UNUSED_MAC = "02:00:00:00:00:ff"
 DEGRADED_SECONDS = 45
 ROOT = "/run/nodes"
-ERRORS = (redis.RedisError, psycopg2.Error)
+ERRORS = (redis.RedisError, psycopg2.Error, pymongo.errors.PyMongoError)
 
 
 def shell(command):
@@ -64,6 +65,16 @@ def build_network():
             ip -n n{i} addr add {IPS[i]}/24 dev eth0; ip -n n{i} link set eth0 up; ip -n n{i} link set lo up""")
         for peer in {*NODES, CLIENTS} - {i}:
             set_neighbor(i, peer, MACS[peer])
+
+
+def mount_disk(node):
+    """Puts the node on ext4, and returns the process that serves the image of its block device."""
+    images, served = f"{ROOT}/images-{node}", f"{ROOT}/served-{node}"
+    shell(f"mkdir {images} {served} && mkfs.ext4 -q {images}/disk 2G")
+    server = subprocess.Popen(["bindfs", "-f", images, served])
+    wait_for("the disk", lambda: os.path.exists(f"{served}/disk"))
+    shell(f"mount -o loop {served}/disk {ROOT}/{node}")
+    return server
 
 
 def start(node, command):
@@ -179,6 +190,34 @@ class Patroni:
         return set(self.query(node, "select k from kv"))
 
 
+class MongoDB:
+    def create(self):
+        self.nodes = [pymongo.MongoClient(IPS[i], directConnection=True, serverSelectionTimeoutMS=3000) for i in NODES]
+        for i in NODES:
+            self.start(i)
+        members = [{"_id": i, "host": IPS[i]} for i in NODES]
+        wait_for("the servers", lambda: all(node.admin.command("ping") for node in self.nodes))
+        self.nodes[0].admin.command("replSetInitiate", {"_id": "rs", "members": members})
+        wait_for("the cluster", self.healthy)
+
+    def start(self, node):
+        start(node, f"mongod --replSet rs --bind_ip {IPS[node]} --dbpath . --nounixsocket")
+
+    def is_primary(self, node):
+        return self.nodes[node].admin.command("hello")["isWritablePrimary"]
+
+    def healthy(self):
+        secondaries = sum(node.admin.command("hello")["secondary"] for node in self.nodes)
+        return secondaries == 2 and any(map(self.is_primary, NODES))
+
+    def connect(self):
+        collection = pymongo.MongoClient(IPS[:CLIENTS], replicaSet="rs", w="majority").test.kv
+        return lambda key: collection.insert_one({"_id": key, "value": os.urandom(100)})
+
+    def keys(self, node):
+        return set(self.nodes[node].test.kv.distinct("_id"))
+
+
 def write_until(stop, cluster, writer, acknowledged):
     write, count = None, 0
     while not stop.wait(0.1):
@@ -216,24 +255,19 @@ def fail_over(cluster, fault):
     wait_for("the old primary to rejoin", cluster.healthy)
 
 
-def stall_fsyncs(node):
-    """Every fsync on the node waits until strace detaches."""
-    processes = ",".join(shell(f"ip netns pids n{node}").split())
-    calls = "fsync,fdatasync"
-    tracer = subprocess.Popen(["strace", "-f", "-qq", "-o", os.devnull, "-p", processes,
-                               f"--trace={calls}", f"--inject={calls}:delay_enter={DEGRADED_SECONDS}s"])
+def stall_disk(server):
+    server.send_signal(signal.SIGSTOP)
     time.sleep(DEGRADED_SECONDS)
-    if tracer.poll() is not None:
-        sys.exit("strace ended early, so the fsyncs did not stall")
-    tracer.terminate()
-    tracer.wait()
+    server.send_signal(signal.SIGCONT)
 
 
 def drop_incoming(node):
-    for peer in set(NODES) - {node}:
-        set_neighbor(peer, node, UNUSED_MAC)
+    """Bare TCP acknowledgements still arrive, or the node could not send either."""
+    peers = ", ".join(IPS[i] for i in NODES if i != node)
+    shell(f"""ip netns exec n{node} nft 'table ip fault {{ chain input {{ type filter hook input priority 0;
+        tcp flags == ack ip length <= 80 accept; ip saddr {{ {peers} }} drop; }}; }}'""")
     time.sleep(DEGRADED_SECONDS)
-    partition(node, False)
+    shell(f"ip netns exec n{node} nft delete table ip fault")
 
 
 def degrade(cluster, fault):
@@ -250,13 +284,12 @@ def switch_over(cluster):
 
 
 def main():
-    products = {"redis": Redis, "valkey": Valkey, "patroni": Patroni}
-    degradations = {"stall": stall_fsyncs, "one-way": drop_incoming}
+    products = {"redis": Redis, "valkey": Valkey, "patroni": Patroni, "mongodb": MongoDB}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("product", choices=products)
-    parser.add_argument("fault", choices=["crash", "host-down", "partition", "switchover", *degradations])
+    parser.add_argument("fault", choices=["crash", "host-down", "partition", "switchover", "stall", "one-way"])
     args = parser.parse_args()
-    if args.fault == "switchover" and args.product == "patroni":
+    if args.fault == "switchover" and args.product not in ("redis", "valkey"):
         parser.error("switchover is SENTINEL FAILOVER, so it needs redis or valkey")
     if os.environ.get("LOSTWRITES_ISOLATED") is None:
         os.environ["LOSTWRITES_ISOLATED"] = "1"
@@ -264,6 +297,7 @@ def main():
                               "sh", "-c", '"$@"; exit', "sh", sys.executable, *sys.argv])
     shell("mount -t tmpfs none /run && mount -t tmpfs none /dev/shm")
     build_network()
+    disks = [mount_disk(i) for i in NODES] if args.fault == "stall" else []
     cluster, acknowledged, stop = products[args.product](), {}, threading.Event()
     cluster.create()
     writers = [threading.Thread(target=write_until, args=(stop, cluster, i, acknowledged), daemon=True) for i in range(2)]
@@ -272,8 +306,10 @@ def main():
     time.sleep(random.uniform(3, 13))  # any phase of Patroni's loop
     if args.fault == "switchover":
         switch_over(cluster)
-    elif args.fault in degradations:
-        degrade(cluster, degradations[args.fault])
+    elif args.fault == "stall":
+        degrade(cluster, lambda node: stall_disk(disks[node]))
+    elif args.fault == "one-way":
+        degrade(cluster, drop_incoming)
     else:
         fail_over(cluster, args.fault)
     time.sleep(3)
