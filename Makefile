@@ -141,5 +141,5 @@ peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragon
 	@$(GO) run -C bench/peers .
 
 .PHONY: reference
-reference: ## measure and publish results/reference again (90 minutes on an idle machine); select with PARTS='balance peers'
+reference: ## measure and publish results/reference again (over three hours on an idle machine); select with PARTS='balance peers'
 	@$(GO) run ./internal/test/publish -revision '$(or $(REV),HEAD)' -accept '$(or $(ACCEPT),0)' -flags '$(RUNFLAGS)' $(PARTS)

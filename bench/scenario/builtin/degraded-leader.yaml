@@ -25,5 +25,5 @@ load: {arrivals: constant, rate: 40, deadline: 500ms}
 workload: {name: ycsb-a, keys: 20}
 probes: {rate: 10, once: on}
 faults:
-  # A server may serve on at first and react later, so the length is fixed. It exceeds the failovers of Valkey and Patroni.
+  # A server may serve on at first and react later, so the length is fixed. It exceeds every downtime in failover-table.
   - {at: 8s, jitter: 10s, for: 45s, fault: stall(leader), episodes: 3, recover: 60s, rest: 4s}

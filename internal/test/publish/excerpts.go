@@ -18,7 +18,8 @@ func excerpts() []excerpt {
 	type tables = []func(*report) table
 	return []excerpt{
 		{"docs/guides/scorecard.md", "scorecard", tables{consensus, commit}},
-		{"docs/failover-table.md", "failover-table", tables{failover, anomalies}},
+		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
+		{"docs/failover-table.md", degradedPart, nil},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
 		{"docs/performance.md", "peers", tables{peers}},
 		{"docs/protocols.md", "balance", tables{balance}},
