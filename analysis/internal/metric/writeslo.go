@@ -54,15 +54,18 @@ func (e *Episode) Unrecovered() bool {
 	healed := min(e.HealFrom, e.Until)
 	for _, shard := range Shards(e.Trial) {
 		// SLO outages go by send times, so they can end before the healing that let a waiting request succeed.
-		streams := []*analysis.Outages{writeSLOOutages(shard), OutagesOfKind(shard, bench.Write)}
-		if !streams[0].Measured {
-			streams = []*analysis.Outages{&shard.SLO, &shard.Gaps}
+		slo, gaps := writeSLOOutages(shard), OutagesOfKind(shard, bench.Write)
+		if !slo.Measured {
+			slo, gaps = &shard.SLO, &shard.Gaps
 		}
-		for _, o := range streams {
-			slack := o.Resolution + number.Millis(e.Trial.Facts.Deadline)
-			if healed-e.Start > o.Threshold && !downtime.RecoveredBy(o, e.Start, healed, slack) {
+		deadline := number.Millis(e.Trial.Facts.Deadline)
+		for _, o := range []*analysis.Outages{slo, gaps} {
+			if healed-e.Start > o.Threshold && !downtime.RecoveredBy(o, e.Start, healed, o.Resolution+deadline) {
 				return true
 			}
+		}
+		if healed-e.Start > slo.Threshold && downtime.WaitedForHealing(slo, gaps, e.Start, healed, slo.Resolution+deadline) {
+			return true
 		}
 	}
 	return false

@@ -165,7 +165,7 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 			if len(trials) > len(view.Group(trials, view.BaseName)) {
 				clause += fmt.Sprintf(" in %d of %d trials", k, len(trials))
 				if severity == view.Good && k < len(trials) {
-					clause += ", and failed in none"
+					clause += ", which are all that it applied to"
 				}
 			}
 			clauses = append(clauses, strings.TrimSuffix(clause, ","))
