@@ -37,7 +37,7 @@ func redraw(dir, root string) error {
 			return err
 		}
 	}
-	return drawHeatMap(filepath.Base(target), root)
+	return drawHeatMap(root, filepath.Base(target))
 }
 
 func writeChart(name string, c plot.Chart) error {

@@ -17,10 +17,10 @@ import (
 // heatMapFile has the real servers under the faults of two parts.
 const heatMapFile = publishedDir + "/server-faults.svg"
 
-// drawHeatMap draws [heatMapFile] again if it shows the part.
-func drawHeatMap(part, root string) error {
+// drawHeatMap draws [heatMapFile] again if it shows one of the changed parts.
+func drawHeatMap(root string, changed ...string) error {
 	shown := []string{failoverPart, degradedPart}
-	if !slices.Contains(shown, part) {
+	if !slices.ContainsFunc(changed, func(part string) bool { return slices.Contains(shown, part) }) {
 		return nil
 	}
 	var all []analysis.Summary

@@ -65,6 +65,7 @@ func (o options) run(ctx context.Context, names []string) error {
 		return err
 	}
 	var failures []error
+	var published []string
 	for _, p := range selected {
 		if ctx.Err() != nil {
 			failures = append(failures, fmt.Errorf("%s: not started because of the interruption", p.name))
@@ -73,9 +74,11 @@ func (o options) run(ctx context.Context, names []string) error {
 		p.args = append(p.args, strings.Fields(o.flags)...)
 		if err := o.runPart(ctx, b, p); err != nil {
 			failures = append(failures, fmt.Errorf("%s: %w", p.name, err))
+			continue
 		}
+		published = append(published, p.name)
 	}
-	return errors.Join(failures...)
+	return errors.Join(append(failures, drawHeatMap(".", published...))...)
 }
 
 func (o options) runPart(ctx context.Context, b build, p part) error {
@@ -92,5 +95,5 @@ func (o options) runPart(ctx context.Context, b build, p part) error {
 		return err
 	}
 	fmt.Printf("== %s: published from %s\n", p.name, dir)
-	return errors.Join(writePages("."), drawHeatMap(p.name, "."))
+	return writePages(".")
 }
