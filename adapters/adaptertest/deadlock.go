@@ -79,6 +79,7 @@ func (w *deadlockWatch) watch(test string, ended <-chan struct{}) {
 			w.report(fmt.Sprintf("%s: virtual time is stuck at %v\n%s", test, now, stacks.Explain(all)))
 			return
 		case now > longestTest:
+			all = stacks.InBubble(stacks.All(), *bubble) // much virtual time can have passed since the last dump
 			w.report(fmt.Sprintf("%s has not ended after %v of virtual time. A call into the system may never return.\n\n%s",
 				test, longestTest, stacks.Distinct(all)))
 			return
