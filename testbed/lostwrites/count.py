@@ -5,7 +5,8 @@ It starts three nodes with default timeouts, writes 20 new keys per second, and 
 healed 2 s after another node is promoted, except that stall and one-way last 45 s. In a partition, the clients still
 reach every node. It also prints the longest time in which no write was acknowledged and kept.
 
-It needs root, iproute2, nftables, bindfs, redis-py, psycopg2, PyMongo, a user named postgres, and the servers on PATH.
+It needs root, iproute2, redis-py, psycopg2, a user named postgres, and the servers on PATH. In addition, stall needs
+bindfs, one-way needs nftables, and mongodb needs PyMongo.
 It runs in its own network, mount and PID namespaces, so its servers and their files end with it.
 """
 
@@ -21,7 +22,6 @@ import threading
 import time
 
 import psycopg2
-import pymongo
 import redis
 from redis.sentinel import Sentinel
 
@@ -32,7 +32,12 @@ MACS = [f"02:00:00:00:00:0{i + 1}" for i in range(4)]
 UNUSED_MAC = "02:00:00:00:00:ff"
 DEGRADED_SECONDS = 45
 ROOT = "/run/nodes"
-ERRORS = (redis.RedisError, psycopg2.Error, pymongo.errors.PyMongoError)
+ERRORS = (redis.RedisError, psycopg2.Error)
+try:
+    import pymongo
+    ERRORS += (pymongo.errors.PyMongoError,)
+except ImportError:
+    pymongo = None  # only MongoDB needs it
 
 
 def shell(command):
@@ -291,6 +296,8 @@ def main():
     args = parser.parse_args()
     if args.fault == "switchover" and args.product not in ("redis", "valkey"):
         parser.error("switchover is SENTINEL FAILOVER, so it needs redis or valkey")
+    if args.product == "mongodb" and pymongo is None:
+        parser.error("mongodb needs PyMongo, which is not installed")
     if os.environ.get("LOSTWRITES_ISOLATED") is None:
         os.environ["LOSTWRITES_ISOLATED"] = "1"
         os.execvp("unshare", ["unshare", "--net", "--mount", "--ipc", "--pid", "--kill-child", "--mount-proc",
