@@ -87,8 +87,8 @@ func runReplicatedRedis(t *testing.T, flags ...string) {
 		}
 	}
 	_, errs, code := nines(t, append([]string{"run", "servers", "--systems", file, "--rate", "200", "--out", dir, "--set", "matrix=", "--set", "warmup=200ms",
-		"--set", "workload.keys=10", "--set", "load.agents=1", "--duration", "3s", "--set", "faults=[{at: 1100ms, for: 1s, fault: 'crash(leader, redis)'}]"}, flags...)...)
-	s, trial := completedTrial(t, dir, "replicas-1", code, errs), resultdir.TrialPath(dir, "replicas-1")
+		"--set", "workload.keys=10", "--set", "load.agents=1", "--set", "faults=[{at: 1100ms, for: 1s, fault: 'crash(leader, redis)', " + oneEpisode + "}]"}, flags...)...)
+	s, trial := completedTrial(t, dir, "replicas-1", code, errs, tooShortForP99), resultdir.TrialPath(dir, "replicas-1")
 	if f := s.Facts; f.Failure != "" || !strings.HasPrefix(f.Settings["version"], "v") || len(f.Statuses) != 3 || !f.Statuses[0].Up {
 		t.Errorf("failure %q, settings %v, final statuses %+v", f.Failure, f.Settings, f.Statuses)
 	}

@@ -90,3 +90,21 @@ func (t *Trial) MeasuredSpans() []Span {
 func (t *Trial) InterruptedDuring(f Span) bool {
 	return t.Facts.Interrupted != nil && f.HealFrom >= t.End
 }
+
+// InjectedTooLate reports whether a scheduled fault began only after the measured period. That can happen because
+// an injection waits for a leader, and for the healing of earlier faults.
+func InjectedTooLate(f *bench.Interval, end time.Duration) bool {
+	scheduled := f.For > 0 // unlike an annotation
+	return scheduled && f.Start >= end
+}
+
+// voidLateInjections returns the faults, with those that no request or probe could meet marked as ineffective.
+func voidLateInjections(faults []bench.Interval, end time.Duration) []bench.Interval {
+	faults = slices.Clone(faults)
+	for i := range faults {
+		if InjectedTooLate(&faults[i], end) {
+			faults[i].Evidence = ""
+		}
+	}
+	return faults
+}

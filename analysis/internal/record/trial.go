@@ -30,6 +30,7 @@ type Trial struct {
 func New(in Input) *Trial {
 	completeOlderFacts(&in.Facts)
 	in = markReadOnly(in)
+	in.Faults = voidLateInjections(in.Faults, in.Facts.Duration)
 	in.Faults = countFailedOperations(in.Faults)
 	in.Events = mergeLateTerms(in.Events, in.Facts.Shards)
 	t := &Trial{

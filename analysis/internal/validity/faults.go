@@ -69,8 +69,13 @@ func (t *trial) injections(name string, own, peers []int) (Gate, scope) {
 	example := void[max(0, unhealed)]
 	f := &t.Faults[example]
 	what := fmt.Sprintf("Injection %d, %s, had no observable effect.", example+1, faultstages.Name(f.Fault))
-	if f.Error != "" {
+	remedy := "Check the fault's target, or let it last longer."
+	switch {
+	case f.Error != "":
 		what = fmt.Sprintf("Injection %d, %s, failed: %s", example+1, faultstages.Name(f.Fault), fullStop(f.Error))
+	case record.InjectedTooLate(f, t.End):
+		what = fmt.Sprintf("Injection %d, %s, was delayed until the load had ended.", example+1, faultstages.Name(f.Fault))
+		remedy = "An injection waits for its target and for earlier faults, so increase the duration."
 	}
 	if len(own) > 1 {
 		what = saw + " " + what
@@ -79,7 +84,7 @@ func (t *trial) injections(name string, own, peers []int) (Gate, scope) {
 		return gate(name, false, what, "The fault may have stayed active. Fix the cause of the error, and repeat the trial."), nil
 	}
 	missing := float64(len(t.ineffective(peers))) / float64(len(peers))
-	g := gate(name, false, what, "Injections without effect are left out of the results. Check the fault's target, or let it last longer.")
+	g := gate(name, false, what, "Injections without effect are left out of the results. "+remedy)
 	if missing <= 0.5 {
 		g = warned(g)
 	}

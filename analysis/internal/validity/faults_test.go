@@ -2,8 +2,10 @@ package validity
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
@@ -47,5 +49,22 @@ func TestManyFaults(t *testing.T) {
 	}
 	if len(names) != record.ManyFaults || names[6] != "fault 7 ftrue" || names[7] != "fault 8 ffalse" {
 		t.Errorf("gates of few: %q", names)
+	}
+}
+
+// Such a fault would otherwise be reported as one that caused no downtime.
+func TestInjectionAfterTheLoad(t *testing.T) {
+	for _, delay := range []time.Duration{-time.Second, 0, time.Second} {
+		in := recordtest.Offered(nil)
+		f := &in.Faults[0]
+		f.For = time.Second
+		f.Start = in.Facts.Duration + delay
+		f.HealFrom = f.Start + f.For
+		f.End = f.HealFrom
+		gates := analyze(in).Gates
+		g := gates[slices.IndexFunc(gates, func(g Gate) bool { return g.Name == "fault 1 f" })]
+		if g.Pass != (delay < 0) {
+			t.Errorf("injected %v after the end: %+v", delay, g)
+		}
 	}
 }
