@@ -275,6 +275,29 @@ func TestStalledNodeCanEnd(t *testing.T) {
 	}
 }
 
+// The kernel locks a FUSE file during its fsync, which docs/hosts.md states as a limit of the model.
+func TestWriteWaitsForStalledSyncOfItsFile(t *testing.T) {
+	d, a, _ := mountTwo(t)
+	file, err := os.Create(a + "/log")
+	must(t, err)
+	defer file.Close()
+	synced, heal := awaitStalledSync(t, d, file.Sync)
+	written := make(chan error, 1)
+	go func() {
+		_, err := file.WriteString("x")
+		written <- err
+	}()
+	otherFile := put(a+"/other", "x", false)
+	time.Sleep(100 * time.Millisecond)
+	if len(written) > 0 {
+		t.Error("the write did not wait for the fsync")
+	}
+	heal()
+	must(t, otherFile)
+	must(t, <-synced)
+	must(t, <-written)
+}
+
 // A failed mount reports its reason although the server has exited.
 func TestNotMounted(t *testing.T) {
 	dir := t.TempDir()
