@@ -93,10 +93,15 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 			heading = heading[1:]
 		}
 		lines = append(lines, heading...)
+		previous := -1
 		for r := range g.Rows {
-			if groups != nil && (r == 0 || table.Rows[r][0] != table.Rows[r-1][0]) {
+			if onlyInOtherBlocks := hasText(columns[keys:], r) && !hasText(block[keys:], r); onlyInOtherBlocks {
+				continue
+			}
+			if groups != nil && (previous < 0 || table.Rows[r][0] != table.Rows[previous][0]) {
 				lines = append(lines, t.paragraph(groups[r].String())...)
 			}
+			previous = r
 			lines = append(lines, t.row(block, r, indent)...)
 		}
 	}
@@ -108,6 +113,10 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 		lines = append(lines, t.paragraph(n)...)
 	}
 	return lines
+}
+
+func hasText(columns []layoutColumn, row int) bool {
+	return slices.ContainsFunc(columns, func(c layoutColumn) bool { return c.cells[row].String() != "" })
 }
 
 // shortestTable is like [Terminal.table], but puts the names of groups beside their first rows if nothing
