@@ -42,7 +42,7 @@ type Command struct {
 func (*Command) Help() string {
 	return "The scorecard has a table of faults by systems, with the time without a good write. It adds each system's expected " +
 		"downtime per year, verdict, maximum throughput, latency, and messages and fsyncs per write. The built-in protocols take about 20 " +
-		"minutes on an idle machine, or about two with --quick, which needs no idle machine. The faults of a real server run in real time, which takes much longer.\n\n" +
+		"minutes on an idle machine, or about one with --quick, which needs no idle machine. The faults of a real server run in real time, which takes much longer.\n\n" +
 		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
 		"per operation. Systems that cannot be told apart tie.\n\n" +
 		"The steps are ordinary results of nines run and nines saturate, in a directory for each system. Ctrl-C reports the " +
