@@ -114,7 +114,7 @@ docs: ## regenerate docs/reference, the deterministic samples in the docs, and t
 
 # One page at a time, because a live sample measures in real time.
 .PHONY: samples
-samples: ## make docs, plus the live samples and the screenshot (needs etcd, Redis, NATS, RabbitMQ, curl, Chromium and an idle machine)
+samples: ## make docs, plus the live samples and the screenshot (needs etcd, Redis, curl, Chromium and an idle machine)
 	@NINES_INTEGRATION=required $(REWRITE_DOCS) -live -parallel 1
 
 .PHONY: tables

@@ -24,6 +24,23 @@
 // Overlapping crashes that lose the quorum are a separate class: see [Overlap] and docs/projection.md.
 // All times are in seconds, and a year has 365 days.
 //
+// The interval of the expected downtime comes from a Bayesian bootstrap of each class's injections, at the middle fault
+// rates. To allow for a small sample, each bound adds one injection at its end of the 95% prediction interval, or at
+// the most extreme outage if that is further out. Each outage may be off by one probe period.
+//
+// The interval of a difference between two systems assumes that an outage which only one system had may have spared the
+// other by chance. So one rare outage decides nothing, and a difference in one class takes at least four injections on
+// each side. With three or more systems, sorted by downtime, every range of them that includes the two must also have a
+// pair that differs after adjusting for all its pairs. Equal systems therefore tie with 95% confidence.
+//
+// The worst case still uses the injections that the estimate leaves out: they replace the valid injections with the
+// least downtime, if their own downtime is longer. The exception is an injection during another fault, which is ignored
+// if its outage ended. A valid trial whose service never came back counts in full.
+//
+// This command tests the model:
+//
+//	NINES_SEEDS=many go test -v -run TrueDowntime ./cmd/internal/calibrate
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package project
 

@@ -27,7 +27,7 @@ func TestWrongSettingIsNamed(t *testing.T) {
 }
 
 func TestDeparturesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/protocols.md")
+	page, err := os.ReadFile("README.md")
 	must(t, err)
 	timing := replica.Timing{Heartbeat: 100 * time.Millisecond, Election: time.Second}
 	for _, d := range defaultSettings().departures(timing, replica.Batch{SnapshotEvery: 10000, Trailing: 5000}) {

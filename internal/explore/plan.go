@@ -1,8 +1,3 @@
-// Package explore searches for fault schedules that break a system, and shrinks those that do.
-//
-// A [Space] generates random trials, each of which is an ordinary scenario. A [Runner] runs them, and
-// [Judge] finds the symptoms in their histories. A [Search] ties these together. docs/guides/find-faults.md
-// describes the method.
 package explore
 
 import (

@@ -30,4 +30,9 @@
 // snapshots, until a majority of the shard that needs them has a later checkpoint on disk. Any running majority thus
 // includes a node that can recover, and the others copy its state. While a shard has no leader, no epoch is complete
 // and nothing executes. The other sequencers then reject requests after a while, which bounds the backlog.
+//
+// # Differences from the paper
+//
+// Raft replaces ZooKeeper, and shards exchange only whether their reads abort a transaction. A node that waits for a
+// heartbeat interval turns to the other regions. Checkpoints include what other shards need for recovery.
 package calvin

@@ -17,4 +17,13 @@
 //   - instance.go and conflicts.go bound the dependency sets, and snapshot.go bounds the log.
 //   - requests.go keeps a component from growing without end.
 //   - coordinator.go and log.go decide what must be durable.
+//
+// This implementation adds to the paper:
+//
+//   - Batched commands share messages and fsyncs, but not conflicts.
+//   - A node holds back commands that conflict with two of its committed but unexecuted ones. Otherwise a hot key's
+//     dependency chain never ends.
+//   - A node proposes during its own fsync, in instances that it reserved on disk. A sudden burst waits for one more
+//     fsync.
+//   - Dependencies are one index per node, and snapshots are merged key by key.
 package epaxos

@@ -30,4 +30,9 @@
 // The safe point of a shard is the oldest snapshot that a live coordinator may use. The shard removes the versions that
 // only older snapshots see, and refuses reads and prewrites below it. A primary keeps a commit record until each secondary
 // has reported that it has no lock as old.
+//
+// # Further differences from the paper
+//
+// Shards resolve a dead coordinator's locks without waiting for a reader. As in TiDB, single-key reads need no
+// timestamp.
 package percolator

@@ -22,7 +22,7 @@ func excerpts() []excerpt {
 		{"docs/failover-table.md", degradedPart, nil},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
 		{"docs/performance.md", "peers", tables{peers}},
-		{"docs/protocols.md", "balance", tables{balance}},
+		{"docs/load.md", "balance", nil},
 		{"docs/protocols.md", "literature", tables{literature}},
 	}
 }
@@ -61,25 +61,12 @@ func anomalies(r *report) table {
 
 func powerLoss(r *report) table { return r.table("Faults", "system", "write downtime", "lost writes") }
 
-func peers(r *report) table { return r.table(peersTitle, "what", "ours", "theirs", "ratio") }
-
-// balance has the good requests, with a row for each policy and a column for each fault.
-func balance(r *report) table {
-	long := r.table("Load-balancing policies under each fault: paxos", "fault", "policy", "good requests")
-	t := table{columns: []column{{heading: "policy"}}, notes: long.notes}
-	policies := map[string]row{}
-	for _, cells := range long.rows {
-		fault := column{heading: cells["fault"], right: true}
-		if fault.heading != "no fault" && !slices.Contains(t.columns, fault) {
-			t.columns = append(t.columns, fault)
-		}
-		policy := cells["policy"]
-		if policies[policy] == nil {
-			policies[policy] = row{"policy": "`" + policy + "`"}
-			t.rows = append(t.rows, policies[policy])
-		}
-		policies[policy][fault.name()] = cells["good requests"]
-	}
+// peers has each closed loop with only one number of sessions.
+func peers(r *report) table {
+	t := r.table(peersTitle, "what", "ours", "theirs", "ratio")
+	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool {
+		return strings.Contains(cells["what"], " session") && !strings.Contains(cells["what"], " 64 sessions")
+	})
 	return t
 }
 

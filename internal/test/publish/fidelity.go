@@ -36,6 +36,8 @@ func (in injections) median() float64 {
 
 func (in injections) usuallyElects() bool { return 2*in.Elections > len(in.Outages) }
 
+func (in injections) harmless() bool { return in.Elections == 0 && in.median() < shortestOutage }
+
 // miss says in what the simulation misses its target, or "".
 func (r fidelityRow) miss() string {
 	a, b := r.simulated.median(), r.real.median()
@@ -96,6 +98,9 @@ func fidelityBlock(root string) (string, error) {
 		{"new leader, simulated", true}, {"new leader, real", true}, {"differs in", false},
 	}}
 	for _, r := range rows {
+		if r.simulated.harmless() && r.real.harmless() {
+			continue
+		}
 		t.rows = append(t.rows, row{
 			"fault":                 "`" + r.real.Fault + "`",
 			"system":                r.simulated.System,
