@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -56,16 +55,11 @@ func requireThisClone(t *testing.T) string {
 	return strings.Replace(requires, clone, "=> "+here, 1)
 }
 
-// TestLibrary runs the program from docs/extending.md in its own module, with the go.mod shown there.
+// TestLibrary runs the program to which docs/extending.md links in its own module, with the go.mod shown there.
 func TestLibrary(t *testing.T) {
 	testenv.Integration(t)
 	t.Parallel()
-	found, err := quotes(read(t, "docs/extending.md"))
-	found = slices.DeleteFunc(found, func(q quote) bool { return !strings.HasPrefix(q.code, "package main") })
-	if err != nil || len(found) != 1 {
-		t.Fatalf("%d Go programs, %v", len(found), err)
-	}
-	dir := newExternalModule(t, found[0].code, requireThisClone(t))
+	dir := newExternalModule(t, read(t, "docs/example/measure/main.go"), requireThisClone(t))
 	if out := runCommand(t, dir, nil, "go", "run", "-mod=mod", "."); !strings.Contains(out, "history ok") {
 		t.Errorf("it printed %q", out)
 	}
