@@ -94,7 +94,7 @@ func parts() []part {
 			name:    degradedPart,
 			args:    []string{"degraded-leader", "--jobs", "auto"},
 			servers: append([]string{"namespaces", "FUSE"}, products...),
-			files:   []string{"tables.md", "manifest.json", "summary.csv", "charts/fault-table.svg"},
+			files:   []string{"tables.md", "manifest.json", "summary.csv"},
 		},
 	}
 }
