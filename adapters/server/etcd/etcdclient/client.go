@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,7 +20,10 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/grpclog"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/stored"
@@ -75,9 +79,16 @@ func New(c etcd.Config) *Server {
 var redial = backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.2, Jitter: 0.2, MaxDelay: 200 * time.Millisecond}
 
 // failFast makes a call fail immediately while there is no connection. By default the library waits for
-// one, which suits a client that knows other nodes but not a session that is pinned to one.
+// one, which suits a client that knows other nodes but not a session that is pinned to one. Such a
+// failure has the error of the last attempt to connect, whose text can be anything.
 func failFast(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-	return call(ctx, method, req, reply, cc, append(opts, grpc.WaitForReady(false))...)
+	var reached peer.Peer
+	opts = append(slices.Clip(opts), grpc.WaitForReady(false), grpc.Peer(&reached))
+	err := call(ctx, method, req, reply, cc, opts...)
+	if reached.Addr == nil && status.Code(err) == codes.Unavailable {
+		return reconnect.Mark(err, reconnect.ErrBackingOff)
+	}
+	return err
 }
 
 // client returns the client for a node, creating it if necessary.
@@ -100,10 +111,11 @@ func (s *Server) client(at host.Place) (*clientv3.Client, error) {
 
 // config returns the configuration of a client for a node. The caller holds s.mu.
 func (s *Server) config(at host.Place) clientv3.Config {
-	interceptors := []grpc.UnaryClientInterceptor{failFast}
+	var interceptors []grpc.UnaryClientInterceptor
 	if s.Access.User != "" {
 		interceptors = append(interceptors, s.authenticator(at).intercept)
 	}
+	interceptors = append(interceptors, failFast) // last, so that it sees a login and its request as separate calls
 	return clientv3.Config{
 		Endpoints:       []string{s.url(at)},
 		MaxUnaryRetries: 1, // the limit includes the first attempt; a retry could apply a request twice
@@ -296,10 +308,7 @@ func classify(err error) error {
 		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	if strings.Contains(err.Error(), "Error while dialing") { // never sent; gRPC has no status code for this
-		return fmt.Errorf("%w: %w", reconnect.Mark(err, reconnect.ErrBackingOff), bench.ErrRejected)
-	}
-	if strings.Contains(err.Error(), "connection error") { // the handshake failed
-		return reconnect.Mark(err, reconnect.ErrBackingOff)
+		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	return err
 }
