@@ -1,7 +1,6 @@
 package dragonboat
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -15,78 +14,75 @@ import (
 // to give up, and early retries would add to an overload.
 const requestTimeout = time.Minute
 
-// Submit implements [replica.Replica]. A goroutine waits for each request, as with SyncPropose and SyncRead.
+// Submit implements [replica.Replica].
 func (n *node) Submit(c replica.Call) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	r := request{call: c, leadership: n.leadership}
 	switch {
 	case n.alive.Err() != nil:
 		return fmt.Errorf("node %s has stopped: %w", n.env.ID, bench.ErrRejected)
 	case n.leader != n.self:
 		return &bench.NotLeaderError{Leader: n.leader.Node}
 	case c.Op.Kind == bench.Read:
-		return n.read(n.leadership, c)
+		n.reads.Put(r)
+	default:
+		n.waiters.Add(c)
+		n.proposals.Put(r)
 	}
-	return n.propose(n.leadership, c)
+	return nil
 }
 
-// propose starts a command, which [machine.Update] completes. n.mu must be held.
-func (n *node) propose(leadership context.Context, c replica.Call) error {
-	request, err := n.host.Propose(n.session, c.Command().AppendTo(nil), requestTimeout)
-	if err != nil {
-		return fmt.Errorf("%w: %w", bench.ErrRejected, err)
+// startPipelines starts the goroutines that pass calls to the library.
+func (n *node) startPipelines() {
+	var command []byte // the library copies it
+	propose := func(c replica.Call) (*dragonboat.RequestState, error) {
+		command = c.Command().AppendTo(command[:0])
+		return n.host.Propose(n.session, command, requestTimeout)
 	}
-	n.waiters.Add(c)
-	n.requests.Go(func() {
-		if n.await(leadership, request) {
-			return
-		}
+	read := func(replica.Call) (*dragonboat.RequestState, error) {
+		return n.host.ReadIndex(shardID, requestTimeout)
+	}
+	n.proposals = n.startPipeline(propose, n.finishProposal)
+	n.reads = n.startPipeline(read, n.finishRead)
+}
+
+// finishProposal handles only failures, because [machine.Update] completes the other calls.
+func (n *node) finishProposal(r request, succeeded bool) {
+	if succeeded {
+		return
+	}
+	n.afterPause(r, func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if leadership.Err() == nil { // otherwise the call has failed already, and its retry may be waiting
-			n.waiters.Answer(c.Session, c.Seq, bench.Reply{}, replica.ErrLost)
+		if r.leadership.Err() == nil { // otherwise the call has failed already, and its retry may be waiting
+			n.waiters.Answer(r.call.Session, r.call.Seq, bench.Reply{}, replica.ErrLost)
 		}
 	})
-	return nil
 }
 
-// read starts a linearizable read. n.mu must be held.
-func (n *node) read(leadership context.Context, c replica.Call) error {
-	request, err := n.host.ReadIndex(shardID, requestTimeout)
-	if err != nil {
-		return fmt.Errorf("%w: %w", bench.ErrRejected, err)
+func (n *node) finishRead(r request, succeeded bool) {
+	if !succeeded {
+		n.afterPause(r, func() { r.call.Complete(bench.Reply{}, replica.ErrLost) })
+		return
 	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.alive.Err() != nil { // a stopped node may have applied entries that its disk refused
+		r.call.Complete(bench.Reply{}, replica.ErrLost)
+		return
+	}
+	r.call.Complete(n.state.Read(r.call.Op.Key), nil)
+}
+
+// afterPause delays the failure of a request. The library drops proposals during a transfer, and reads until a new
+// leader has committed an entry. The session retries at once, which would be a busy loop without this pause.
+func (n *node) afterPause(r request, fail func()) {
 	n.requests.Go(func() {
-		confirmed := n.await(leadership, request)
-		n.mu.Lock()
-		reply := n.state.Read(c.Op.Key)
-		n.mu.Unlock()
-		// A stopped node may have applied entries that its disk refused.
-		if !confirmed || n.alive.Err() != nil {
-			c.Complete(bench.Reply{}, replica.ErrLost)
-			return
+		select {
+		case <-r.leadership.Done():
+		case <-time.After(tick(n.env.Timing)):
 		}
-		c.Complete(reply, nil)
+		fail()
 	})
-	return nil
-}
-
-// await reports whether a request succeeded before the leadership ended.
-func (n *node) await(leadership context.Context, request *dragonboat.RequestState) bool {
-	select {
-	case <-leadership.Done():
-		return false
-	case result := <-request.AppliedC():
-		request.Release()
-		if result.Completed() {
-			return true
-		}
-	}
-	// The library drops proposals during a transfer, and reads until a new leader has committed an entry. The session
-	// retries at once, which would be a busy loop without this pause.
-	select {
-	case <-leadership.Done():
-	case <-time.After(tick(n.env.Timing)):
-	}
-	return false
 }

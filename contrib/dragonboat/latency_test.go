@@ -87,14 +87,22 @@ func (l load) run(ctx context.Context, do operation, fastest []time.Duration) {
 func (l load) throughAdapter(t *testing.T, timing replica.Timing) time.Duration {
 	profile, err := link.Table([][]time.Duration{{0, roundTrip, roundTrip}, {roundTrip, 0, roundTrip}, {roundTrip, roundTrip, 0}})
 	must(t, err)
-	cluster, err := inproc.Start(inproc.Config{
-		Nodes:  []string{"n1", "n2", "n3"},
+	cluster, do := startAdapter(t, inproc.Config{
 		Links:  link.Config{Profile: profile},
 		Disk:   disk.Config{SyncLatency: l.fsync},
 		Timing: timing,
-	}, defaultSettings().open)
-	must(t, err)
+	})
 	defer cluster.Close()
+	latencies := slices.Repeat([]time.Duration{noSample}, l.requests)
+	l.run(t.Context(), do, latencies)
+	return mean(latencies)
+}
+
+// startAdapter starts three nodes, and waits for a leader. Each operation goes to the leader, in a new session.
+func startAdapter(t *testing.T, cfg inproc.Config) (*inproc.Cluster, operation) {
+	cfg.Nodes = []string{"n1", "n2", "n3"}
+	cluster, err := inproc.Start(cfg, defaultSettings().open)
+	must(t, err)
 	var sessions atomic.Uint64
 	do := func(ctx context.Context, kind bench.Kind) error {
 		client, err := cluster.Dial(ctx, cluster.Status("n1").Leader, sessions.Add(1))
@@ -105,9 +113,7 @@ func (l load) throughAdapter(t *testing.T, timing replica.Timing) time.Duration 
 		return errors.Join(err, client.Close())
 	}
 	awaitLeader(t, do)
-	latencies := slices.Repeat([]time.Duration{noSample}, l.requests)
-	l.run(t.Context(), do, latencies)
-	return mean(latencies)
+	return cluster, do
 }
 
 func awaitLeader(t *testing.T, do operation) {

@@ -23,6 +23,7 @@ type logDB struct {
 	report func(bench.Event)
 	fail   func(error)
 	saving chan struct{} // a lock for the disk's snapshot; waiting for a mutex would stop virtual time
+	buffer []byte        // for [logDB.record]
 
 	mu       sync.Mutex // never held while waiting
 	state    raftpb.State
@@ -30,14 +31,17 @@ type logDB struct {
 	snapshot raftpb.Snapshot
 }
 
-// record encodes an update as one record, because the library expects it to be saved atomically.
-func record(u raftpb.Update) disk.Record {
+// record encodes an update as one record, because the library expects it to be saved atomically. The record is valid
+// until the next call. Only the worker that runs SaveRaftState writes records.
+func (l *logDB) record(u raftpb.Update) disk.Record {
 	const kindUpdate = 1
 	index := u.Snapshot.Index
 	if n := len(u.EntriesToSave); n > 0 {
 		index = u.EntriesToSave[n-1].Index
 	}
-	return disk.Record{Kind: kindUpdate, Index: index, Data: raftpb.MustMarshalTo(&u, make([]byte, u.SizeUpperLimit()))}
+	size := u.SizeUpperLimit()
+	l.buffer = slices.Grow(l.buffer[:0], size)[:size]
+	return disk.Record{Kind: kindUpdate, Index: index, Data: raftpb.MustMarshalTo(&u, l.buffer)}
 }
 
 // apply makes an update in memory.
@@ -97,7 +101,7 @@ func (l *logDB) install(u raftpb.Update) {
 // write fsyncs even an update that has only a new commit index, as the library's default log on Pebble does.
 func (l *logDB) write(u raftpb.Update) error {
 	l.apply(u)
-	if err := l.disk.Append(record(u)); err != nil {
+	if err := l.disk.Append(l.record(u)); err != nil {
 		return err
 	}
 	return l.disk.Sync()
@@ -129,8 +133,8 @@ func (l *logDB) ReadRaftState(_, _, snapshotIndex uint64) (raftio.RaftState, err
 // RemoveEntriesTo runs on the same worker as SaveRaftState, so the state cannot change meanwhile.
 func (l *logDB) RemoveEntriesTo(_, _, index uint64) error {
 	l.mu.Lock()
-	l.entries = slices.Clone(l.entries[l.countBefore(index+1):])
-	head := record(raftpb.Update{State: l.state})
+	l.entries = slices.Delete(l.entries, 0, l.countBefore(index+1))
+	head := l.record(raftpb.Update{State: l.state})
 	l.mu.Unlock()
 	l.check(l.disk.Compact(index, head))
 	return nil

@@ -29,6 +29,9 @@ type node struct {
 	requests sync.WaitGroup // the goroutines that use host, which must be closed after them
 	closing  sync.Once
 
+	proposals queue
+	reads     queue
+
 	mu            sync.Mutex // never held while waiting
 	state         *kv.State
 	waiters       replica.Waiters
@@ -77,6 +80,7 @@ func (s settings) open(env replica.Env) (replica.Replica, error) {
 		n.host.Close()
 		return nil, fmt.Errorf("start the replica: %w", err)
 	}
+	n.startPipelines()
 	env.Link.Handle(network.receive)
 	return n, nil
 }

@@ -50,5 +50,5 @@ func (l *logDB) reconcile() error {
 	// The entries are obsolete. Record that, or the next recovery would discard their successors with them.
 	reset := raftpb.Update{State: l.state, Snapshot: l.snapshot}
 	l.apply(reset)
-	return l.disk.Append(record(reset))
+	return l.disk.Append(l.record(reset))
 }

@@ -42,7 +42,7 @@ func (chunk) Appends() bool { return true }
 // Connection is not that of the batches, because the library opens one for each snapshot.
 func (chunk) Connection() uint8 { return 1 }
 
-// cloneMessages copies what the library reuses or modifies, which is all but the commands.
+// cloneMessages copies what a receiver may modify, which is all but the commands.
 func cloneMessages(messages []raftpb.Message) []raftpb.Message {
 	messages = slices.Clone(messages)
 	for i := range messages {
@@ -92,7 +92,8 @@ type connection struct {
 
 // SendMessageBatch splits a mixed batch, so that append-loss drops no heartbeats.
 func (c connection) SendMessageBatch(b raftpb.MessageBatch) error {
-	for rest := cloneMessages(b.Requests); len(rest) > 0; {
+	rest := slices.Clone(b.Requests) // the library reuses this slice, but not the entries
+	for len(rest) > 0 {
 		alike := 1
 		for alike < len(rest) && hasEntries(&rest[alike]) == hasEntries(&rest[0]) {
 			alike++
