@@ -2,6 +2,7 @@ package dragonboat
 
 import (
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/lni/dragonboat/v4/config"
@@ -70,9 +71,9 @@ func engineConfig() config.EngineConfig {
 }
 
 // silenceLoggers leaves only the messages of panics. The library's loggers are global, so they cannot write to the log
-// of one node.
-func silenceLoggers() {
+// of one node. Their levels have no lock, so they are set before the first node starts and never again.
+var silenceLoggers = sync.OnceFunc(func() {
 	for _, name := range []string{"config", "dragonboat", "logdb", "pebblekv", "raft", "raftpb", "registry", "rsm", "server", "settings", "transport"} {
 		logger.GetLogger(name).SetLevel(logger.CRITICAL)
 	}
-}
+})
