@@ -79,9 +79,19 @@ func buildArchive(ctx context.Context, g goCommand, v version, platform string) 
 	if err := execute(build); err != nil {
 		return "", err
 	}
-	if err := execute(command(ctx, "cp", "LICENSE", "README.md", dir)); err != nil {
+	if err := copyManual(ctx, dir); err != nil {
 		return "", err
 	}
 	archive := name + ".tar.gz"
 	return archive, execute(command(ctx, "tar", "-C", distDir, "-czf", filepath.Join(distDir, archive), name))
+}
+
+// copyManual copies the README and the license, with the examples and pictures that the README and the manual use.
+func copyManual(ctx context.Context, to string) error {
+	for _, dir := range []string{"docs", "results/reference"} {
+		if err := os.CopyFS(filepath.Join(to, dir), os.DirFS(dir)); err != nil {
+			return err
+		}
+	}
+	return execute(command(ctx, "cp", "LICENSE", "README.md", to))
 }
