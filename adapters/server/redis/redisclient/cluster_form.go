@@ -35,7 +35,9 @@ func (s *clusterServer) form(ctx context.Context, shards []results.Shard) error 
 	primaries := make(map[int]host.Place)
 	for i, at := range s.all {
 		index := shard.OfNode(shards, at.Name)
-		if err := s.node(at).Do(ctx, "cluster", "set-config-epoch", i+1).Err(); err != nil {
+		// A replica sends its primary's epoch. If its own was higher, Valkey can ignore all its messages as stale.
+		epoch := len(s.all) - i
+		if err := s.node(at).Do(ctx, "cluster", "set-config-epoch", epoch).Err(); err != nil {
 			return fmt.Errorf("%s: %w", at.Name, err)
 		}
 		var err error
