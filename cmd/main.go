@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 
+	"google.golang.org/grpc/grpclog"
+
 	"nines/adapters/host/sandbox"
 	"nines/adapters/host/ssh"
 	"nines/adapters/server/pg2pc/pg2pcclient"
@@ -29,7 +31,7 @@ import (
 //
 // Every command can use the given systems beside the built-in ones. A wrong declaration exits with code 2.
 func Main(systems ...system.System) {
-	log.SetOutput(io.Discard) // only libraries use this logger, such as net/http when a server violates the protocol
+	silenceLibraries()
 	if code, mine := kubetarget.Main(os.Args, os.Stdout, os.Stderr); mine {
 		os.Exit(code)
 	}
@@ -51,6 +53,16 @@ func Main(systems ...system.System) {
 	}
 	go handleSignals(signals, cancel, func() { os.Exit(exit.Interrupted) })
 	os.Exit(execute(ctx, os.Args[1:], console.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}, outside...))
+}
+
+// silenceLibraries keeps the global loggers from writing to the terminal. gRPC reads its logger without a lock, so
+// this must run before the process has any gRPC client or server.
+func silenceLibraries() {
+	log.SetOutput(io.Discard) // only libraries use this logger, such as net/http when a server violates the protocol
+	wantsGRPCLog := os.Getenv("GRPC_GO_LOG_SEVERITY_LEVEL") != "" || os.Getenv("ETCD_CLIENT_DEBUG") != ""
+	if !wantsGRPCLog {
+		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
+	}
 }
 
 func binaryName() string { return strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") }

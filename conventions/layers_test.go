@@ -87,6 +87,7 @@ var libraries = map[string]library{
 	// Clients of real servers.
 	"go.etcd.io/etcd":                {code: "adapters/server/etcd/etcdclient"},
 	"google.golang.org/grpc":         {code: "adapters/server/etcd/etcdclient"},
+	"google.golang.org/grpc/grpclog": {code: "cmd"}, // a global logger, which only Main can set safely
 	"go.uber.org/zap":                {code: "adapters/server/etcd/etcdclient"},
 	"github.com/jackc/pgservicefile": {code: "adapters/internal/pgpool"},
 	"github.com/jackc/pgx": {code: "adapters/server/patroni/patroniclient adapters/server/pg2pc/pg2pcclient " +

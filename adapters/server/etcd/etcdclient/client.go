@@ -7,9 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -21,7 +19,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/grpclog"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
@@ -56,17 +53,8 @@ type Server struct {
 	scraped      map[string]scrapedRole // by node name, for the nodes that deny Status
 }
 
-// silenceLibrary keeps gRPC from logging errors to standard error, unless the user has asked for its log.
-// Its logger is a global variable.
-var silenceLibrary = sync.OnceFunc(func() {
-	if os.Getenv("GRPC_GO_LOG_SEVERITY_LEVEL") == "" && os.Getenv("ETCD_CLIENT_DEBUG") == "" {
-		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
-	}
-})
-
 // New returns an adapter with the given settings.
 func New(c etcd.Config) *Server {
-	silenceLibrary()
 	return &Server{
 		Config: c, Access: etcd.Access{TLS: c.ClientTLS()}, clients: make(map[string]*clientv3.Client),
 		names: make(map[uint64]string), memberAt: make(map[string]uint64), leaderByTerm: make(map[uint64]uint64),
