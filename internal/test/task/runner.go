@@ -165,6 +165,9 @@ func (r *runner) untimedSteps(ctx context.Context) {
 		case r.testContrib && dir == dragonboatModule:
 			r.moduleTests(ctx, dir, "-short")
 		}
+		if r.raceAll && dir == dragonboatModule {
+			r.moduleRaceTests(ctx, dir)
+		}
 	}
 }
 

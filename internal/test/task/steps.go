@@ -96,3 +96,10 @@ func (r *runner) moduleTests(ctx context.Context, dir string, flags ...string) {
 	c.Env = r.integrationEnv()
 	r.step(ctx, c)
 }
+
+func (r *runner) moduleRaceTests(ctx context.Context, dir string) {
+	c := r.raceTest("race detector on "+dir, []string{"-short"}, []string{"./..."})
+	c.Dir = dir
+	c.Env = append(c.Env, integrationOff)
+	r.step(ctx, c)
+}
