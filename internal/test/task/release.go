@@ -86,12 +86,12 @@ func buildArchive(ctx context.Context, g goCommand, v version, platform string) 
 	return archive, execute(command(ctx, "tar", "-C", distDir, "-czf", filepath.Join(distDir, archive), name))
 }
 
-// copyManual copies the README and the license, with the examples and pictures that the README and the manual use.
+// copyManual copies the README, the license and the manual, with the pages, examples and pictures that they link to.
 func copyManual(ctx context.Context, to string) error {
 	for _, dir := range []string{"docs", "results/reference"} {
 		if err := os.CopyFS(filepath.Join(to, dir), os.DirFS(dir)); err != nil {
 			return err
 		}
 	}
-	return execute(command(ctx, "cp", "LICENSE", "README.md", to))
+	return execute(command(ctx, "cp", "LICENSE", "README.md", "CONTRIBUTING.md", to))
 }
