@@ -25,7 +25,8 @@ func (*Command) Help() string {
 	return "Starts a cluster, finds its leader, tries each operation, crashes and restarts a node, and reads the data back. " +
 		"After the restart, the cluster must be ready, and as many nodes as before must serve. It prints one line per step and stops at the first that fails.\n\n" +
 		"It measures nothing and writes no results. After a failure, it keeps the nodes' logs and configuration in a temporary directory. " +
-		"See docs/guides/test-your-own-system.md." +
+		"See docs/guides/test-your-own-system.md.\n\n" +
+		"To check the consistency of a recorded history, use nines analyze." +
 		cmdline.Examples("nines check mydb.yaml", "nines check mydb.yaml --nodes 5") +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.OK:          "No step failed.",

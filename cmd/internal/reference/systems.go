@@ -23,8 +23,9 @@ func systemsPage() string {
 			continue
 		}
 		p.heading(2, g.Title)
-		p.paragraph("These systems have planted bugs. `nines run controls` runs them on the `sim` host and verifies that the consistency " +
-			"checkers catch each one. With the setting `planted: false`, the correct implementation runs with the same fault schedule and seed.")
+		p.paragraph("These systems have planted bugs. `nines run controls` runs [most of them](../protocols.md#guarantees) on the `sim` host, " +
+			"and verifies that the consistency checkers catch their bugs. " +
+			"With the setting `planted: false`, the correct implementation runs with the same fault schedule and seed.")
 		for i, item := range g.Items {
 			g.Items[i] = listing.Item{Name: item.Name, Description: item.Description}
 		}
