@@ -86,8 +86,7 @@ var libraries = map[string]library{
 
 	// Clients of real servers.
 	"go.etcd.io/etcd":                {code: "adapters/server/etcd/etcdclient"},
-	"google.golang.org/grpc":         {code: "adapters/server/etcd/etcdclient"},
-	"google.golang.org/grpc/grpclog": {code: "cmd"}, // a global logger, which only Main can set safely
+	"google.golang.org/grpc":         {code: "adapters/server/etcd/etcdclient cmd"}, // only Main can set its global logger safely
 	"go.uber.org/zap":                {code: "adapters/server/etcd/etcdclient"},
 	"github.com/jackc/pgservicefile": {code: "adapters/internal/pgpool"},
 	"github.com/jackc/pgx": {code: "adapters/server/patroni/patroniclient adapters/server/pg2pc/pg2pcclient " +
