@@ -165,9 +165,11 @@ func (c *Command) Params(s *scenario.Scenario) results.Search {
 	}
 	if inProcess(s) {
 		// These sessions need no connections. At 3 ms per write, 512 of them could not exceed 170,000 op/s.
-		// With transfers, more sessions would lock so many accounts that they measure conflicts.
-		if s.Workload.Accounts == 0 {
-			p.MaxSessions = 4096
+		const sessions = 4096
+		// Once the transfers in flight lock every account, further sessions can only conflict.
+		fewAccounts := s.Workload.Accounts > 0 && s.Workload.Accounts < sessions*uint64(s.Workload.Span)
+		if !fewAccounts {
+			p.MaxSessions = sessions
 		}
 		p.MaxRate = 2_000_000
 	}

@@ -42,13 +42,21 @@ func TestSaturateLimits(t *testing.T) {
 	}
 }
 
+// With epochs of 10 ms, 512 sessions would limit Calvin to 51,200 transfers per second on any machine.
 func TestSaturateLimitsSessionsOfTransfers(t *testing.T) {
-	c := Command{Scenario: "saturate", Systems: []string{"2pc"}, Set: []string{"workload.name=bank"}}
-	s, err := c.Effective()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if p := c.Params(s); p.MaxSessions != 512 {
-		t.Errorf("%+v", p)
+	for workload, want := range map[string]int{
+		"{name: bank}": 512,
+		"{name: transfer-skewed, accounts: 8191}":  512,
+		"{name: transfer-skewed, accounts: 8192}":  4096,
+		"{name: transfer-skewed, accounts: 20000}": 4096,
+	} {
+		c := Command{Scenario: "saturate", Systems: []string{"calvin"}, Set: []string{"workload=" + workload}}
+		s, err := c.Effective()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Params(s).MaxSessions; got != want {
+			t.Errorf("%s: at most %d sessions, want %d", workload, got, want)
+		}
 	}
 }
