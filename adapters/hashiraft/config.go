@@ -97,10 +97,10 @@ const (
 	snapshotCheck = 100 * time.Millisecond
 	// commitTimeout is the library's default.
 	commitTimeout = 50 * time.Millisecond
-	// maxEntries is the maximum number of entries per append and per leader fsync. The library allocates
-	// room for this many for every batch. With its limit of 1024, that took a third of the CPU time with
-	// few sessions. With its default of 64, a slow disk or network limits throughput.
-	maxEntries = 256
+	// maxEntries is the most entries per append and per leader fsync that the library accepts. Fewer would
+	// limit the throughput, because the leader fsyncs one batch at a time. The library allocates room for a
+	// full batch each time, so a lower batch.max_entries saves CPU time if there are few sessions.
+	maxEntries = 1024
 )
 
 // raftConfig returns the library's configuration for a node.

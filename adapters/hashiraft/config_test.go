@@ -52,12 +52,12 @@ func TestLibraryConfig(t *testing.T) {
 	if err := raft.ValidateConfig(conf); err != nil {
 		t.Fatal(err)
 	}
-	if conf.LeaderLeaseTimeout != 200*time.Millisecond || conf.CommitTimeout != 30*time.Millisecond || conf.MaxAppendEntries != 256 || conf.PreVoteDisabled {
+	if conf.LeaderLeaseTimeout != 200*time.Millisecond || conf.CommitTimeout != 30*time.Millisecond || conf.MaxAppendEntries != 1024 || conf.PreVoteDisabled {
 		t.Errorf("%+v", conf)
 	}
 	env.Batch = replica.Batch{}
 	conf = Config{LeaderLease: time.Second, CommitTimeout: time.Minute}.raftConfig(env)
-	if conf.LeaderLeaseTimeout != time.Second || conf.CommitTimeout != time.Minute || !conf.PreVoteDisabled || conf.MaxAppendEntries != 256 || conf.SnapshotThreshold < 1<<60 {
+	if conf.LeaderLeaseTimeout != time.Second || conf.CommitTimeout != time.Minute || !conf.PreVoteDisabled || conf.MaxAppendEntries != 1024 || conf.SnapshotThreshold < 1<<60 {
 		t.Errorf("%+v", conf)
 	}
 }
