@@ -11,7 +11,6 @@ type Mismatch struct {
 func Mismatches() []Mismatch {
 	return []Mismatch{
 		{"etcdraft", "loss(leader, 10%)", "had about twice the outage at 10% packet loss"},
-		{"hashiraft", "loss(leader, 10%)", "usually had no outage at 10% packet loss"},
 		{"hashiraft", "slow-sync(leader, 200ms)", "replaced a leader with slow fsyncs"},
 		{"hashiraft", "stop(leader)", "failed over as after a crash when its leader stopped"},
 	}
