@@ -73,7 +73,7 @@ func forSeeds(t *testing.T, test func(t *testing.T, seed uint64)) {
 }
 
 func TestSlowBackendHasNoErrors(t *testing.T) {
-	forSeeds(t, func(t *testing.T, seed uint64) {
+	hasNoErrors := func(t *testing.T, seed uint64) {
 		s, b := randomSlowBackend(rand.New(rand.NewPCG(seed, 7)))
 		s.held = b.respond
 		_, sum := s.watch(t, seed)
@@ -81,7 +81,9 @@ func TestSlowBackendHasNoErrors(t *testing.T) {
 		if f := &sum.Facts; len(f.Errors)+len(f.ConnectionErrors) > 0 || t.Failed() {
 			t.Fatalf("seed %d, %+v, load %g, %v: the errors are %v and %v", seed, b, s.load, s, f.Errors, f.ConnectionErrors)
 		}
-	})
+	}
+	forSeeds(t, hasNoErrors)
+	t.Run("a new pool fills before the slowest requests complete", func(t *testing.T) { hasNoErrors(t, 507211660) })
 }
 
 func TestFailingBackendDoesNotPass(t *testing.T) {

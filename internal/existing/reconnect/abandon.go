@@ -24,12 +24,11 @@ func markIfAbandoned(ctx context.Context, err error) error {
 
 // retire takes the current generation out of use. It ends that or the one before it, so that at most two are open.
 func (n *node) retire() {
-	// Connections that have served a request while an earlier one waits are not dead, so they need not be kept to
-	// time their recovery.
-	working := n.current.inFlight.Load() > int64(n.unanswered-n.unsent)
+	n.current.slow = n.current.inFlight.Load() > int64(n.unanswered-n.unsent)
 	switch {
 	case n.retired == nil:
-	case working && n.retired.inFlight.Load() > 0:
+	case (n.current.slow || n.retired.slow) && n.retired.inFlight.Load() > 0:
+		// The service is slow, so the results of the oldest requests matter more than timing a recovery.
 		n.current.cancel()
 		return
 	default:

@@ -54,6 +54,7 @@ type generation struct {
 	ctx      context.Context // canceling it ends the requests in flight
 	cancel   context.CancelFunc
 	inFlight atomic.Int64
+	slow     bool // when it was retired, it had served a request while an earlier one waited, so it was not dead
 
 	// reconnect is the incident in which this generation replaced a failing one. It is recorded if a
 	// success arrives by reconnect.To. The replacement helped if that is the generation's first result.
