@@ -15,8 +15,8 @@ import (
 
 // The names of the variables in which the trials of a search differ.
 const (
-	Sessions = "sessions" // number of sessions of a closed-loop trial
-	Rate     = "rate"     // offered rate of an open-loop trial
+	Sessions = rounds.SessionsVariable // number of sessions of a closed-loop trial
+	Rate     = "rate"                  // offered rate of an open-loop trial
 )
 
 // Schema is the version of saturation.json.

@@ -46,9 +46,15 @@ func searchRounds(c *rounds.Comparison, found []saturation.System) Table {
 	const beyondNoise = 1.25 // the peak rests on one trial
 	for _, y := range c.Systems {
 		for _, f := range found {
-			if f.Name == y.Name && f.PeakAt != c.Sessions && y.Rounds > 0 && f.Peak > beyondNoise*y.Throughput {
-				t.note(fmt.Sprintf("This is not the peak of %s, which reached %s ops/s with %s.",
-					y.Name, humanize.Three(f.Peak), humanize.Count(f.PeakAt, "session")))
+			if f.Name != y.Name || f.PeakAt == c.Sessions || y.Rounds == 0 {
+				continue
+			}
+			reached := fmt.Sprintf("reached %s ops/s with %s", humanize.Three(f.Peak), humanize.Count(f.PeakAt, "session"))
+			switch {
+			case len(y.TiesAtPeak) > 0:
+				t.note(fmt.Sprintf("%s %s, so it ties with %s.", y.Name, reached, humanize.All(y.TiesAtPeak)))
+			case f.Peak > beyondNoise*y.Throughput:
+				t.note(fmt.Sprintf("This is not the peak of %s, which %s.", y.Name, reached))
 			}
 		}
 	}
@@ -130,13 +136,21 @@ func (t *Table) noteRanking(c *rounds.Comparison, flag string) {
 		if y.Result == rounds.Unknown {
 			t.note(fmt.Sprintf("A result needs %d rounds.", rounds.Fewest))
 		}
-		if y.Result == rounds.Tie && (y.Ratio.Low > 1 || y.Ratio.High < 1) {
+		excludesOne := y.Ratio.Low > 1 || y.Ratio.High < 1
+		if y.Result == rounds.Tie && excludesOne && !tieAtPeak(c, y.Name, c.Reference) {
 			t.note("A difference needs at least 99% confidence, so the interval of a tie can exclude 1.")
 		}
 	}
 	if margin := c.Margin(); margin > 0.1 {
 		t.note(fmt.Sprintf("The ratios are uncertain by up to %.0f%%. Stop other work, or raise %s.", 100*margin, flag))
 	}
+}
+
+// tieAtPeak reports whether two systems tie only because one of them is faster with another number of sessions.
+func tieAtPeak(c *rounds.Comparison, a, b string) bool {
+	return slices.ContainsFunc(c.Systems, func(y rounds.System) bool {
+		return y.Name == a && slices.Contains(y.TiesAtPeak, b) || y.Name == b && slices.Contains(y.TiesAtPeak, a)
+	})
 }
 
 // slowerSystems has a sentence for each set of systems that are slower than the same others.

@@ -102,19 +102,29 @@ func outagesOf(t *view.FaultTable, row int, columns []int) string {
 	return strings.Join(span, " to ") + " s for " + humanize.All(names)
 }
 
-func throughputFindings(c *rounds.Comparison) []string {
-	var fastest []string
-	differs := false
+// fastestSystems returns the ranked systems that no other beats, and those that tie with all of them.
+func fastestSystems(c *rounds.Comparison) (fastest []string) {
+	var unbeaten []string
 	for _, y := range c.Systems {
 		beatsOne := slices.ContainsFunc(c.Systems, func(o rounds.System) bool { return slices.Contains(o.SlowerThan, y.Name) })
 		ranked := beatsOne || len(y.TiesWith) > 0
 		if ranked && len(y.SlowerThan) == 0 {
-			for _, name := range append([]string{y.Name}, y.TiesWith...) {
-				fastest = appendNew(fastest, name)
-			}
+			unbeaten = append(unbeaten, y.Name)
 		}
-		differs = differs || beatsOne
 	}
+	for _, y := range c.Systems {
+		noTie := func(name string) bool { return !slices.Contains(y.TiesWith, name) }
+		tiesWithAll := len(unbeaten) > 0 && !slices.ContainsFunc(unbeaten, noTie)
+		if tiesWithAll || slices.Contains(unbeaten, y.Name) {
+			fastest = append(fastest, y.Name)
+		}
+	}
+	return fastest
+}
+
+func throughputFindings(c *rounds.Comparison) []string {
+	fastest := fastestSystems(c)
+	differs := slices.ContainsFunc(c.Systems, func(y rounds.System) bool { return len(y.SlowerThan) > 0 })
 	switch {
 	case len(fastest) == 0:
 		return nil

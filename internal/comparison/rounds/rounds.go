@@ -31,6 +31,7 @@ type System struct {
 	Result     Result   `json:"result"`
 	SlowerThan []string `json:"slower_than,omitempty"`
 	TiesWith   []string `json:"ties_with,omitempty"`
+	TiesAtPeak []string `json:"ties_at_peak,omitempty"` // those of TiesWith that beat it in the rounds, but not its peak
 	Unplaced   bool     `json:"leader_unplaced,omitempty"`
 	Cost
 }
@@ -53,7 +54,8 @@ const (
 type Series struct {
 	Name     string
 	Trials   []*analysis.Summary
-	Violated bool // in any trial, also outside the rounds
+	Violated bool    // in any trial, also outside the rounds
+	Peak     float64 // its highest throughput, if that was with another number of sessions than in the rounds, or 0
 }
 
 // Compare compares every two systems, and gives the ratio of each to the first.
@@ -91,6 +93,13 @@ func (s Series) against(ranked []Series, level float64) System {
 		logs := logRatios(s.usable(), other.usable())
 		result := resultOf(logs, level)
 		switch {
+		case result == Slower && !s.losesAtPeak(other, level):
+			result = Tie
+			y.TiesAtPeak = append(y.TiesAtPeak, other.Name)
+		case result == Faster && !other.losesAtPeak(s, level):
+			result = Tie
+		}
+		switch {
 		case other.Name == s.Name:
 			result = Reference
 		case result == Slower:
@@ -110,6 +119,17 @@ func (s Series) against(ranked []Series, level float64) System {
 		y.Ratio = Ratio{Value: 1}
 	}
 	return y
+}
+
+// losesAtPeak reports whether the system is still slower than the other if its rounds are scaled up to its peak. No
+// number of sessions suits all systems, and the one that the rounds happened to get must not decide their order.
+func (s Series) losesAtPeak(other Series, level float64) bool {
+	headroom := max(1, s.Peak/s.medians().Throughput)
+	logs := logRatios(s.usable(), other.usable())
+	for i := range logs {
+		logs[i] += math.Log(headroom)
+	}
+	return resultOf(logs, level) == Slower
 }
 
 func (s Series) medians() System {

@@ -15,6 +15,9 @@ const (
 	BaselineVariable = "baseline-sessions"
 )
 
+// SessionsVariable marks the closed-loop trials before the rounds, which find the peak of each system.
+const SessionsVariable = "sessions"
+
 // BaselineSystem has the load, the disk and the state machine of every in-process system, and no replication.
 const BaselineSystem = "single"
 
@@ -34,6 +37,7 @@ func OfSearch(trials []analysis.Summary) *Comparison {
 	var all []Series
 	baseline := Series{Name: BaselineSystem}
 	sessions := 0
+	peaks := make(map[string]peak)
 	for i := range trials {
 		t := &trials[i]
 		name, v, ok := PointOf(t)
@@ -51,13 +55,21 @@ func OfSearch(trials []analysis.Summary) *Comparison {
 		}
 		s := &all[at]
 		s.Violated = s.Violated || t.Verdict == analysis.VerdictIllegal
-		if v.Name == Variable {
+		switch {
+		case v.Name == Variable:
 			s.Trials = append(s.Trials, t)
-			sessions, _ = strconv.Atoi(v.Value) // the search wrote it
+			sessions = sessionsOf(v)
+		case v.Name == SessionsVariable && t.Throughput > peaks[name].throughput:
+			peaks[name] = peak{t.Throughput, sessionsOf(v)}
 		}
 	}
 	if sessions == 0 {
 		return nil
+	}
+	for i, s := range all {
+		if p := peaks[s.Name]; p.sessions != sessions {
+			all[i].Peak = p.throughput
+		}
 	}
 	c := Compare(all)
 	c.Sessions = sessions
@@ -66,6 +78,17 @@ func OfSearch(trials []analysis.Summary) *Comparison {
 		c.Baseline.Result = Baseline
 	}
 	return c
+}
+
+// A peak is the best closed-loop trial of a system before the rounds.
+type peak struct {
+	throughput float64
+	sessions   int
+}
+
+func sessionsOf(v results.Variable) int {
+	n, _ := strconv.Atoi(v.Value) // the search wrote it
+	return n
 }
 
 // Order returns the systems in the order in which they run in a round, which counts from 1. An even round mirrors

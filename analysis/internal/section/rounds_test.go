@@ -1,0 +1,36 @@
+package section
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/analysis/saturation"
+	"nines/internal/comparison/rounds"
+)
+
+// tiedAtPeak has a system c that is the slowest in the rounds, and ties with both others at its peak.
+func tiedAtPeak() *rounds.Comparison {
+	return &rounds.Comparison{Rounds: 12, Sessions: 512, Reference: "a", Systems: []rounds.System{
+		{Name: "a", Rounds: 12, Throughput: 700, Result: rounds.Reference, TiesWith: []string{"c"}},
+		{Name: "b", Rounds: 12, Throughput: 580, Result: rounds.Slower, SlowerThan: []string{"a"}, TiesWith: []string{"c"}},
+		{
+			Name: "c", Rounds: 12, Throughput: 450, Ratio: rounds.Ratio{Value: 0.64, Low: 0.63, High: 0.65},
+			Result: rounds.Tie, TiesWith: []string{"a", "b"}, TiesAtPeak: []string{"a", "b"},
+		},
+	}}
+}
+
+func TestTieAtPeakIsExplained(t *testing.T) {
+	table := searchRounds(tiedAtPeak(), []saturation.System{{Name: "c", Peak: 690, PeakAt: 4096}})
+	notes := strings.Join(table.Notes, "\n")
+	if !strings.Contains(notes, "c reached 690 ops/s with 4096 sessions, so it ties with a and b.") || strings.Contains(notes, "99%") {
+		t.Errorf("the notes are:\n%s", notes)
+	}
+}
+
+func TestFastestSystemsOmitOneThatLosesToThem(t *testing.T) {
+	if got := fastestSystems(tiedAtPeak()); !slices.Equal(got, []string{"a", "c"}) {
+		t.Errorf("the fastest systems are %v", got)
+	}
+}
