@@ -58,7 +58,7 @@ func Main(systems ...system.System) {
 // silenceLibraries keeps the global loggers from writing to the terminal. gRPC reads its logger without a lock, so
 // this must run before the process has any gRPC client or server.
 func silenceLibraries() {
-	log.SetOutput(io.Discard) // only libraries use this logger, such as net/http when a server violates the protocol
+	log.SetOutput(fatalOnly{os.Stderr}) // only libraries use this logger, such as net/http when a server violates the protocol
 	wantsGRPCLog := os.Getenv("GRPC_GO_LOG_SEVERITY_LEVEL") != "" || os.Getenv("ETCD_CLIENT_DEBUG") != ""
 	if !wantsGRPCLog {
 		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
