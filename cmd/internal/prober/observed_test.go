@@ -88,6 +88,14 @@ func TestOutageOfNearlyTheWholeWatch(t *testing.T) {
 	wantOnly(t, 1, s, i, &sum)
 }
 
+// A watch begins in a freeze that is shorter than the timeout, so no probe fails.
+func TestFreezeOfNearlyAShortWatch(t *testing.T) {
+	const seed = 11291209
+	s, i := oneOutage(rand.New(rand.NewPCG(seed, 1)))
+	_, sum := s.watch(t, seed)
+	wantOnly(t, seed, s, i, &sum)
+}
+
 func TestSnapshotHasTheOpenOutage(t *testing.T) {
 	t.Parallel()
 	for seed := range testenv.SeedRange(8, 100) {

@@ -25,6 +25,7 @@ type latencies struct {
 	first   []time.Duration // of the first successes, which may have had to connect
 	settled time.Duration   // the usual latency after the first stretches
 	highest time.Duration
+	resumed recent // of the requests that were sent after the first response, which cannot have waited for it
 }
 
 func (l *latencies) add(d time.Duration) {
@@ -42,12 +43,15 @@ func (m *Meter) unsettledLatency() time.Duration {
 	if beganInOutage { // most successes may have waited for its end, and the latest has waited least
 		return min(usual, m.latest.latency())
 	}
+	if m.lastSilence.initial && m.latencies.resumed.n > 0 {
+		return min(usual, m.latencies.resumed.median())
+	}
 	return usual
 }
 
 // hopeless returns the time after which a probe in flight is taken for lost.
 func (m *Meter) hopeless() time.Duration {
-	return min(m.latencies.highest, factor*m.sends.latencies.median()+time.Second)
+	return min(m.latencies.highest, Factor*m.sends.latencies.median()+time.Second)
 }
 
 // untilResponses returns how long after the start of a stream its responses reach their usual rate, as far as a

@@ -107,6 +107,9 @@ func (m *Meter) responded(id int, p Probe) {
 		}
 	}
 	m.latencies.add(p.latency())
+	if m.lastSilence.initial && p.Sent >= m.lastSilence.To {
+		m.latencies.resumed.add(p.latency())
+	}
 	settling := !m.responses.enough()
 	latency := p.latency()
 	if m.Watch && m.lastSilence.latency > 0 { // a watch may end just after an outage

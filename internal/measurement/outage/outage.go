@@ -86,8 +86,8 @@ type Rule struct {
 // ShortSilence is the length below which a silence is latency, unless the user asks for less.
 const ShortSilence = 100 * time.Millisecond
 
-// factor is how many times longer than the ordinary pause an outage is.
-const factor = 3
+// Factor is how many times longer than the ordinary pause an outage is.
+const Factor = 3
 
 // RuleOfRun returns the rule for the probes of a run, whose minimum length is what they can resolve.
 func RuleOfRun(c Cadence) Rule { return Rule{Cadence: c, MinLength: Rule{Cadence: c}.Shortest()} }
@@ -103,7 +103,7 @@ func (r Rule) Shortest() time.Duration { return max(r.floor(0), r.MinLength) }
 // floor is the length that a gap must exceed. No stream has an ordinary pause below its period. The
 // rounding of timestamps lengthens any pause by up to one unit, and is not multiplied.
 func (r Rule) floor(ordinary time.Duration) time.Duration {
-	return factor*max(0, max(ordinary, r.Period)-r.Precision) + 3*r.Precision/2 - r.Step
+	return Factor*max(0, max(ordinary, r.Period)-r.Precision) + 3*r.Precision/2 - r.Step
 }
 
 // Noticeable is the longest time between two successes that says nothing: no probe was missed in it, or the

@@ -128,7 +128,7 @@ func (m *Meter) silence(id int, next Probe) pause {
 	p.latest = Outage{From: m.latest.Sent, To: m.latest.Done}
 	p.expected = latency
 	p.resumed = sent
-	if a.unsent > factor*a.sent && m.lostBefore(p.From) > 2*a.sent { // those hold our connections
+	if a.unsent > Factor*a.sent && m.lostBefore(p.From) > 2*a.sent { // those hold our connections
 		p.idle = p.Length()
 	}
 	return p
@@ -136,7 +136,7 @@ func (m *Meter) silence(id int, next Probe) pause {
 
 // lostBefore counts the probes in flight that the service had passed over several latencies before a time.
 func (m *Meter) lostBefore(at time.Duration) (n int) {
-	sentBy := min(m.latest.Sent, at-factor*m.sends.latencies.median())
+	sentBy := min(m.latest.Sent, at-Factor*m.sends.latencies.median())
 	for _, p := range m.queue {
 		if p.Sent < sentBy && p.Outcome == InFlight {
 			n++
@@ -165,7 +165,7 @@ func (m *Meter) minSilence(p pause) time.Duration {
 // that knows its faults counts those too, so that the downtime of a slow system depends less on the probe rate.
 func (m *Meter) longEnough(p pause, length time.Duration) bool {
 	if m.minSilence(p) > 0 && len(m.Faults) > 0 {
-		return length+m.Step > max(factor*max(p.ordinary, m.Step), 2*m.Period)
+		return length+m.Step > max(Factor*max(p.ordinary, m.Step), 2*m.Period)
 	}
 	return length > m.Rule.floor(p.ordinary) && length >= m.MinLength
 }
