@@ -28,7 +28,7 @@ func TestRow(t *testing.T) {
 	cells := row.Cells()
 	for name, want := range map[string]string{
 		"trial": "x-1", "nodes": "2", "due": "10000", "ok": "9800", "unknown": "200", "response_p50_ms": "1", "response_p99_ms": "inf", "response_max_ms": "inf",
-		"service_p99_ms": "inf", "lag_p99_ms": "0", "success_ratio": "0.98", "gaps": "1", "gap_max_ms": "78", "slo_outage_total_ms": "0", "resolution_ms": "10",
+		"service_p99_ms": "inf", "lag_p99_ms": "0", "success_ratio": "0.98", "gaps": "1", "gap_max_ms": "78", "slo_outage_total_ms": "78", "resolution_ms": "10",
 		"valid": "false", "verdict": "ok", "goodput_ops_s": "980",
 	} {
 		i := slices.IndexFunc(results.Columns(), func(c results.Column) bool { return c.Name == name })

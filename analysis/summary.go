@@ -61,8 +61,8 @@ type Summary struct {
 	// summaries of earlier releases.
 	QuickErrors *uint64 `json:"quick_errors,omitempty"`
 
-	Gaps     Outages   `json:"gaps"`                     // the full outages: periods in which no probe succeeded
-	SLO      Outages   `json:"slo"`                      // periods in which no probe met the deadline
+	Gaps     Outages   `json:"gaps"`                     // the full outages: no probe, or no request of the workload, succeeded
+	SLO      Outages   `json:"slo"`                      // those, and the periods in which no probe met the deadline
 	ByNode   []NodeOut `json:"by_node"`                  // gaps and SLO outages for the probes of each node
 	ByKind   []KindOut `json:"by_kind"`                  // gaps and SLO outages for reads and writes separately
 	Episodes []Episode `json:"episodes"`                 // one per fault interval

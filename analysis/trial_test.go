@@ -31,8 +31,8 @@ func TestTrialFromFiles(t *testing.T) {
 	if s.Gaps.Count != 1 || s.Gaps.Max < 70 || s.Gaps.Max > 90 {
 		t.Errorf("gaps %+v, want one of 80 ms ± 10 ms although the deadline is 100 ms", s.Gaps)
 	}
-	if s.SLO.Count != 0 {
-		t.Errorf("SLO outages %+v, want none: every probe was good", s.SLO)
+	if s.SLO.Total != s.Gaps.Total {
+		t.Errorf("SLO outages %+v, want the gap, although every probe was good", s.SLO)
 	}
 	var files [2][]byte
 	for i := range files {

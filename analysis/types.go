@@ -110,8 +110,8 @@ type (
 	//   - Fault, Nodes: the fault as the scenario wrote it, and the nodes that it hit.
 	//   - NA, Error: why the fault is not supported, or why its injection or healing failed.
 	//   - Start, HealFrom, End: when the injection began, and when the healing began and ended, as [MS].
-	//   - Out, OutWrites, OutReads: the [Stretches] in which no probe, no write or no read succeeded.
-	//   - Detect: the time until a new leader was elected.
+	//   - Out, OutWrites, OutReads: the [Stretches] in which no request, no write or no read succeeded.
+	//   - Detect: the time until another node was elected leader.
 	//   - Censored: whether the episode ended before the system had recovered.
 	//   - Requests, Latency: the [Counts] and [Quantiles] of the load during the fault, or nil.
 	//   - Writes: the lost [Writes], or nil unless the probes wrote each key once.

@@ -78,6 +78,19 @@ func TestExploreFindsAndShrinks(t *testing.T) {
 	}
 }
 
+// The probes have keys of their own, so only the workload shows that no node takes over a crashed node's commands.
+func TestExploreFindsAStuckWorkload(t *testing.T) {
+	clitest.Slow(t)
+	dir := filepath.Join(t.TempDir(), "search")
+	exitsWith(t, exit.Violation, "explore", "--systems", "broken-takeover", "--first", "--trials", "12", "--for", "1h", "--shrink", "1s", "--out", dir)
+	f := wantFinding(t, dir, explore.Liveness)
+	if !strings.Contains(f.Why, "the probes succeeded") {
+		t.Errorf("the finding does not say which requests were stuck: %s", f.Why)
+	}
+	saved := filepath.Join(dir, "broken-takeover", f.Dir, explore.ScenarioFile)
+	exitsWith(t, exit.OK, "run", saved, "--systems", "epaxos", "--out", filepath.Join(t.TempDir(), "run"))
+}
+
 // wantFinding checks the class and the report of the first violation that a search found, and returns it.
 func wantFinding(t *testing.T, dir string, class explore.Class) *explore.Finding {
 	t.Helper()

@@ -16,9 +16,16 @@ import (
 func TestRecountScript(t *testing.T) {
 	python := testenv.Program(t, "python3")
 	clitest.Slow(t)
+	var scenarios []string
 	for _, fault := range []string{"kill(leader)", "isolate(leader)", "slow-sync(leader, 30ms)", "slow-sync(leader, 300ms)", "delay(leader, 200ms)"} {
-		text := "{systems: [etcdraft], time: virtual, duration: 18s, load: {rate: 50}, faults: [{at: 3s, for: 12s, fault: '" + fault + "'}]}"
-		s, dir, _, _, _ := runScenario(t, text, "etcdraft-1")
+		scenarios = append(scenarios, "system: etcdraft}], load: {rate: 50}, faults: [{at: 3s, for: 12s, fault: '"+fault+"'}]")
+	}
+	const oneKey = "system: epaxos}], links: 3-region, workload: {name: register, reads: 0}, probes: {rate: 20}, "
+	scenarios = append(scenarios,
+		oneKey+"load: {rate: 200, policy: round-robin}, faults: [{at: 3s, every: 6s, for: 3s, fault: crash(n1)}]",
+		oneKey+"load: {rate: 50, policy: pinned(n1)}, faults: [{at: 3s, for: 12s, fault: crash(n1)}]")
+	for _, fields := range scenarios {
+		s, dir, _, _, _ := runScenario(t, "{time: virtual, duration: 18s, systems: [{label: tested, "+fields+"}", "tested-1")
 		history, _, _ := nines(t, "export", dir)
 		script := exec.CommandContext(t.Context(), python, "../docs/example/recount.py")
 		script.Stdin = strings.NewReader(history)
@@ -32,9 +39,13 @@ func TestRecountScript(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		row := analysis.Row(&s)
-		within := 2 * float64(s.Gaps.Resolution) * float64(s.Episodes[0].OutWrites.Count)
+		count := 0
+		for _, e := range s.Episodes {
+			count += e.OutWrites.Count
+		}
+		within := 2 * float64(s.Gaps.Resolution) * float64(count)
 		if math.Abs(downtime-row.WriteGapTotal) > within || good != s.Counts.Good || due != s.Counts.Due {
-			t.Errorf("%s: the report has %.0f ms and %d of %d, but the script prints\n%s", fault, row.WriteGapTotal, s.Counts.Good, s.Counts.Due, out)
+			t.Errorf("%s: the report has %.0f ms and %d of %d, but the script prints\n%s", fields, row.WriteGapTotal, s.Counts.Good, s.Counts.Due, out)
 		}
 	}
 }

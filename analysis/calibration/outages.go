@@ -50,7 +50,7 @@ func (o Outages) Title() string {
 // Bound explains how the bounds are derived.
 func (o Outages) Bound() string {
 	return "Worst of five phase offsets from the probes. Bound: the spacing p of the cluster's probes (a node's probe period P if only that node stalls), which is within the stated resolution " +
-		"of one period. A stall of length L gives a gap between L-p and L, which is detected if L is at least three periods and 100 ms, and an SLO outage of L minus the deadline, ± p."
+		"of one period. A stall of length L gives a gap between L-p and L, which is detected if L is at least three periods and 100 ms, and an SLO outage of the same length. A shorter stall gives an SLO outage of at least L minus the deadline and p."
 }
 
 // Judge checks the trials, one per rate.
@@ -79,9 +79,13 @@ func (o Outages) judge(rate float64, t *Trial) []Check {
 			out = append(out, node.worst(of, figure, same, expectedOutage{s.For, -period, 0, shortest - period}), node.unexplained(of, "other gaps of "+s.Node))
 			continue
 		}
-		out = append(out, gaps.worst(of, fmt.Sprintf("gap, %v stall", s.For), same, expectedOutage{s.For, -step, 0, shortest - step}))
+		expected := expectedOutage{s.For, -step, 0, shortest - step}
+		out = append(out, gaps.worst(of, fmt.Sprintf("gap, %v stall", s.For), same, expected))
 		if s.For > o.Deadline {
-			out = append(out, slo.worst(of, fmt.Sprintf("SLO outage, %v stall", s.For), same, expectedOutage{s.For - o.Deadline, -step, step, period}))
+			if s.For <= shortest { // the probes may only have been late, for the stall less the deadline
+				expected = expectedOutage{s.For, -o.Deadline - step, 0, period}
+			}
+			out = append(out, slo.worst(of, fmt.Sprintf("SLO outage, %v stall", s.For), same, expected))
 		}
 	}
 	return append(out, gaps.unexplained(of, "other gaps"), slo.unexplained(of, "other SLO outages"))

@@ -3,11 +3,11 @@
 package episodes
 
 var measures = []Measure{
-	{"detect", "ms", "time from injection until a new leader was elected", "new leader after", 0},
-	{"out", "ms", "total time in which no probe succeeded on any node, from injection to the next fault or the end of the trial", "downtime", 1},
-	{"out_slo", "ms", "total time in which no probe succeeded within the deadline, from injection to the next fault or the end of the trial", "SLO outage", 2},
-	{"out_reads", "ms", "total time in which no read probe succeeded, from injection to the next fault or the end of the trial", "read probes failing", 3},
-	{"out_writes", "ms", "total time in which no write probe succeeded, from injection to the next fault or the end of the trial", "write probes failing", 4},
+	{"detect", "ms", "time from injection until another node was elected leader", "new leader after", 0},
+	{"out", "ms", "total time in which no probe, or no request of the workload, succeeded, from injection to the next fault or the end of the trial", "downtime", 1},
+	{"out_slo", "ms", "total time in which the system was down, or no probe succeeded within the deadline, from injection to the next fault or the end of the trial", "SLO outage", 2},
+	{"out_reads", "ms", "total time in which no read probe, or no read of the workload, succeeded, from injection to the next fault or the end of the trial", "reads failing", 3},
+	{"out_writes", "ms", "total time in which no write probe, or no write of the workload, succeeded, from injection to the next fault or the end of the trial", "writes failing", 4},
 	{"out_application", "ms", "total time after injection in which no workload operation succeeded, if clients reach the service through a route such as a proxy", "application downtime", 5},
 	{"out_hit", "ms", "total time after injection in which probes to a node that the fault hit failed; the longest of those nodes", "downtime of the faulty node", 6},
 	{"out_others", "ms", "total time after injection in which probes to a node that the fault did not hit failed; the longest of those nodes", "downtime of other nodes", 7},

@@ -13,7 +13,7 @@ type Figures[T any] struct {
 	// because none was needed. If the service was still down when such an episode ended, the value is
 	// censored there.
 	Detect T `json:"detect_ms"`
-	// Out is the total time in which no probe succeeded, from injection to the next fault or the end of
+	// Out is the total time in which no request succeeded, from injection to the next fault or the end of
 	// the trial. In a sharded system, it is the downtime of the worst shard.
 	Out T `json:"out_ms"`
 	// OutSLO is like Out, but counts only probes that met the deadline as successful.

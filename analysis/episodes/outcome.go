@@ -37,12 +37,15 @@ func SumUp(all []analysis.Outcome) (out Outcomes) {
 }
 
 func medianOutcome(ending analysis.Ending, list []analysis.Outcome) analysis.Outcome {
-	var after, timeouts, changes []float64
+	var after, timeouts, changes, newLeaders []float64
 	censored, shortestCensored := 0, math.Inf(1)
 	for _, o := range list {
 		after, timeouts = append(after, float64(o.After)), append(timeouts, float64(o.Timeouts))
 		if o.Changes != nil {
 			changes = append(changes, float64(*o.Changes))
+		}
+		if o.NewLeaders != nil {
+			newLeaders = append(newLeaders, float64(*o.NewLeaders))
 		}
 		if o.Censored {
 			censored++
@@ -58,6 +61,9 @@ func medianOutcome(ending analysis.Ending, list []analysis.Outcome) analysis.Out
 	if len(changes) > 0 {
 		n := int(stats.Median(changes))
 		out.Changes = &n
+	}
+	if len(newLeaders) > 0 {
+		out.NewLeaders = new(int(stats.Median(newLeaders)))
 	}
 	return out
 }

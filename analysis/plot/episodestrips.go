@@ -25,7 +25,7 @@ func EpisodeStrips(all []analysis.Summary, step Step) Chart {
 		Name:  "episode-" + slug(step.Letter+"-"+step.Fault),
 		Title: fmt.Sprintf("Fault %s, %s: each system", step.Letter, sanitize(step.Name())),
 		Caption: "Time is in seconds from the injection, and is shaded until healing began. The area is the requests within the SLO, by scheduled send time. " +
-			"Bars mark where no probe succeeded, on " + e.whole + " and on each node." + e.note,
+			"Bars mark where no request succeeded, on " + e.whole + " and on each node." + e.note,
 		Basis:  basis(episodesEach(Systems(all), step), noInterval+": one episode per system is shown", probePeriod(Systems(all))+" for the bars, and one time bucket for the area"),
 		Alt:    e.alt(),
 		keys:   func(Format) []legendEntry { return e.keys() },
@@ -274,8 +274,11 @@ func (p *panel) headline() string {
 	if d := float64(e.Detect); finite(d) {
 		line += ", new leader after " + Time(e.Detect)
 	}
-	if e.Censored {
+	switch {
+	case e.Out.Censored || e.OutWrites.Censored || e.OutReads.Censored:
 		line += ", not recovered"
+	case e.Censored:
+		line += ", goodput stayed low"
 	}
 	return line
 }

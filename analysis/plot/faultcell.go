@@ -57,6 +57,8 @@ func drawTrait(c draw.Canvas, t faultgrid.Trait) {
 	case faultgrid.PartlyRecovered:
 		c.SetColor(ink.solid())
 		c.Fill(polygon(c.Max, c.Max.Sub(vg.Point{X: corner}), c.Max.Sub(vg.Point{Y: corner})))
+	case faultgrid.Slow:
+		c.StrokeLine2(stroke(ink, 1, 2, 1.2, 1.6), c.Min.X, c.Min.Y+1.4, c.Max.X, c.Min.Y+1.4)
 	case faultgrid.Degraded:
 		c.StrokeLine2(stroke(alarm, 1, 2, 3, 2), c.Min.X, c.Min.Y+1.4, c.Max.X, c.Min.Y+1.4)
 	case faultgrid.LostWrites:

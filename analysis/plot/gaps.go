@@ -22,7 +22,7 @@ func Gaps(all []analysis.Summary) Chart {
 	rows, systems := gapRows(all), Systems(all)
 	return Chart{
 		Name: "gaps", Title: "Longest full outage under each fault",
-		Caption: "The longest time in which no probe succeeded on any node. Solid marks are after the injection, " +
+		Caption: "The longest time in which no request succeeded on any node. Solid marks are after the injection, " +
 			"and hollow marks after healing. Whiskers show the resolution of one probe period.",
 		Basis:  basis(gapEpisodes(rows)+" per row", noInterval+": a dot is "+dotMeaning(rows)+", and the tables have the intervals", probePeriod(systems)),
 		Alt:    gapsAlt(rows),

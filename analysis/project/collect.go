@@ -154,7 +154,7 @@ func (s *System) addTrial(dir string, t *analysis.Summary, which Outage) {
 // unprovoked returns the seconds of downtime before the first fault, which belong to no episode. In a sharded system,
 // they are those of the worst shard.
 func unprovoked(t *analysis.Summary, which Outage) (most float64) {
-	for _, own := range metric.Shards(t) {
+	for _, own := range metric.Streams(t) {
 		outages := own.SLO.List
 		if which == Gap {
 			outages = own.Gaps.List
@@ -218,8 +218,8 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 	return out, nil
 }
 
-// kindOf returns the same episode as seen by the read or write probes alone. Older files have only gaps
-// by kind, so their SLO outage is estimated as the gap minus the deadline.
+// kindOf returns the same episode for the reads or the writes alone. Older files have only gaps by kind, which then
+// stand for the SLO outage.
 func kindOf(t *analysis.Summary, e *analysis.Episode, all Episode, kind bench.Kind, which Outage) Episode {
 	gaps := e.OutReads
 	if kind == bench.Write {
@@ -237,11 +237,6 @@ func kindOf(t *analysis.Summary, e *analysis.Episode, all Episode, kind bench.Ki
 	}
 	if math.IsNaN(float64(gaps.Total)) {
 		return all
-	}
-	if which != Gap {
-		deadline := analysis.MS(t.Facts.Deadline.Seconds() * 1000)
-		gaps.Longest = max(0, gaps.Longest-deadline)
-		gaps.Total = max(gaps.Longest, gaps.Total-analysis.MS(gaps.Count)*deadline)
 	}
 	out := all
 	out.Outage, out.Later = inSeconds(gaps.Total), min(all.Later, inSeconds(gaps.Total))

@@ -270,7 +270,7 @@ func TestWritesAreDown(t *testing.T) {
 			e := &s.Episodes[0]
 			e.HealFrom = 25_000
 			e.Inject, e.Heal, e.Out, e.OutSLO = analysis.Window{}, analysis.Window{}, analysis.Stretches{}, analysis.Stretches{}
-			e.OutWrites = gap(4100)
+			e.OutWrites = gap(4000)
 			if !old {
 				e.ByKind = []analysis.EpKind{{Kind: "read"}, {Kind: "write", Inject: analysis.Window{SLO: analysis.Outage{Start: 5000, Length: 4000}}, OutSLO: gap(4000)}}
 			}

@@ -51,8 +51,12 @@ var corrected = map[string]string{
 	// There are more columns.
 	"67eee934/search/broken-quorum/linearizable/run": `invalid_metrics`,
 	// Only the lost writes of the probes were counted.
-	"f96929b/servers-data-loss": `writes_lost: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)`,
+	"f96929b/servers-data-loss": `writes_lost: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)|` + sameLeader,
+	"ccfdddda/system-file":      sameLeader,
 }
+
+// A leader that came back counted as a new one.
+const sameLeader = `detect_ms: <nil>`
 
 const lateRequests = `ending: degraded, was unharmed`
 
@@ -142,6 +146,7 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 					differences = append(differences, diff(file, readJSON(t, released, file), readJSON(t, today, file), within)...)
 				}
 				differences = slices.DeleteFunc(differences, regexp.MustCompile(meterFields).MatchString)
+				differences = slices.DeleteFunc(differences, isLongerSLOOutage)
 				if fields := corrected[release+"/"+name]; fields != "" {
 					differences = slices.DeleteFunc(differences, regexp.MustCompile(fields).MatchString)
 				}
@@ -164,6 +169,19 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 			})
 		}
 	}
+}
+
+// isLongerSLOOutage reports whether a difference is an SLO outage that has grown, or the list of those. They could be
+// shorter than the downtime.
+func isLongerSLOOutage(difference string) bool {
+	path, values, _ := strings.Cut(difference, ": ")
+	if !regexp.MustCompile(`[._ ]slo[._]`).MatchString(path) {
+		return false
+	}
+	var now, was float64
+	_, err := fmt.Sscanf(values, "%g, was %g", &now, &was)
+	isTotal := err == nil && strings.Contains(path, "total_ms")
+	return !isTotal || now > was
 }
 
 // proseFields hold explanations, whose wording may change.

@@ -146,8 +146,9 @@ func TestSpeedOfARunThatStartsWithAFault(t *testing.T) {
 
 func TestErrorsWithoutDowntimeAreExplained(t *testing.T) {
 	const from, to = 8 * time.Second, 12 * time.Second
+	requests := map[bench.Kind]int{}
 	everyOther := func(s *bench.Sample) {
-		if s.Kind == bench.Write {
+		if requests[s.Kind]++; requests[s.Kind]%2 == 0 {
 			failing(from, to)(s)
 		}
 	}

@@ -109,6 +109,7 @@ func storedFaults(s *view.Score) (all []scorecard.Fault) {
 			Good:       storedValue(c.Good),
 			Injections: c.Injections,
 			Recovered:  c.Recovered,
+			Slow:       c.Slow,
 			NoLeader:   c.NoLeader,
 		}
 		for _, column := range c.WorseThan {

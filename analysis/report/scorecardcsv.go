@@ -117,6 +117,7 @@ func faultRow(system, transport, label string, f scorecard.Fault, c view.FaultCe
 	r.add("letters", faultgrid.Letters(c))
 	r.add("worse_than", strings.Join(f.WorseThan, ";"))
 	r.add("transport", transport)
+	r.add("slow", strconv.Itoa(f.Slow))
 	return r
 }
 

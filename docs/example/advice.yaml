@@ -72,7 +72,9 @@ claims:
       - outcome(paxos) = recovered
       - outcome(omnipaxos) = recovered
 
-  - claim: EPaxos keeps accepting writes when a node crashes, but across regions its latency grows with the share of conflicting commands.
+  - claim: >-
+      EPaxos needs no failover when a node crashes, but writes to a contended key wait about an election timeout for that node's unfinished
+      commands. Across regions, its latency grows with the share of conflicting commands.
     parts:
       - statement: A crash needs no failover.
         scenario:
@@ -86,6 +88,20 @@ claims:
           faults:
             - {at: 5s, for: 5s, fault: crash(n1), episodes: 8, recover: 20s, rest: 2s}
         holds: write_downtime < 500ms
+      - statement: A contended key waits about an election timeout, which is 1 s.
+        scenario:
+          name: contended
+          systems: [epaxos]
+          time: virtual
+          links: 3-region
+          load: {rate: 100, policy: round-robin}
+          workload: {name: register, reads: 0}
+          probes: *probes
+          faults:
+            - {at: 5s, for: 3s, fault: crash(follower), episodes: 24, recover: 20s, rest: 2s}
+        holds:
+          - write_downtime > 800ms
+          - write_downtime < 2s
       - statement: Conflicts raise the latency.
         scenario:
           name: conflicts

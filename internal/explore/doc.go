@@ -10,6 +10,7 @@
 //
 // The first trials are the simplest. The leader or one follower is isolated, crashed or paused, and the others must
 // acknowledge a write within the progress timeout. If the leader is not known, each node has its own trials.
+// In a leaderless system, a node also crashes while all clients write one key.
 // --safety-only skips these trials.
 //
 // A replicated system then gets eight standard schedules. The next few trials inject every kind of fault once. Most
@@ -55,7 +56,7 @@
 // With regression.linger, a trial shortens these waits once every fault has been injected:
 //
 //   - A fault, or the time after the last one, that lasts the progress timeout or longer ends the linger time after a
-//     probe's write has shown progress in every shard.
+//     probe's write has shown progress in every shard, and so has a write of the workload if it has any.
 //   - A sequence whose elections were fast skips the time that it has left. The time after the last fault keeps its
 //     length.
 //   - Requests without a response get an unknown outcome, the linger time after the cluster has formed again.

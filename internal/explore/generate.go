@@ -27,9 +27,9 @@ type generator struct {
 // seeds share nothing, and a search can resume at any trial.
 func (s *Space) Plan(seed, n uint64) Plan {
 	var p Plan
-	simple := s.simpleFaults()
+	simple := s.simpleTrials()
 	if first := uint64(len(simple)); 0 < n && n <= first {
-		p = s.newGenerator(^seed, ^n).simple(simple[n-1])
+		p = simple[n-1](s.newGenerator(^seed, ^n))
 	} else {
 		n -= first // so a search for safety alone has the same schedules
 		g := s.newGenerator(seed, n)

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -50,7 +51,22 @@ func (s *Space) simpleTargets() []string {
 	return setup.NodeNames(min(most, s.sizes[0])) // any of them may have a special role
 }
 
-// simpleFaults returns the fault of each of the first trials, in which one node is isolated, crashed or paused.
+// simpleTrials returns the functions that draw the first trials.
+func (s *Space) simpleTrials() (all []func(*generator) Plan) {
+	for _, fault := range s.simpleFaults() {
+		all = append(all, func(g *generator) Plan { return g.simple(fault) })
+	}
+	// With a leader, all commands share one log, so the probes are blocked whenever the workload is.
+	conflictsMatter := s.traits.Facts.Guarantees.Leaderless && s.survivesNodeLoss()
+	if s.checksProgress() && conflictsMatter && s.has("crash") && s.has("delay") && s.hasRegisters() {
+		for _, node := range setup.NodeNames(2) {
+			all = append(all, func(g *generator) Plan { return g.contended(node) })
+		}
+	}
+	return all
+}
+
+// simpleFaults returns the faults of the trials in which one node is isolated, crashed or paused.
 func (s *Space) simpleFaults() (faults []string) {
 	if !s.checksProgress() {
 		return nil
@@ -93,6 +109,25 @@ func (g *generator) simple(fault string) Plan {
 		p.Duration += f.For
 	}
 	g.add(&p, f)
+	g.waitForSlowWrites(&p)
+	return p
+}
+
+// contended draws a trial in which a node crashes for good while all clients write one key. Its links are slow until
+// then, so that it leaves unfinished commands behind, on which all later ones depend.
+func (g *generator) contended(node string) Plan {
+	p := Plan{Seed: g.trialSeed(), Nodes: g.Nodes, Rate: progressRate * g.Nodes, Probes: outageProbes}
+	p.Required = append(g.constants(),
+		scenario.Set{Path: "workload.name", Value: registers},
+		scenario.Set{Path: "workload.keys", Value: "1"},
+		scenario.Set{Path: "workload.reads", Value: "0"},
+		scenario.Set{Path: progressTimeoutField, Value: g.ProgressTimeout.String()})
+	const delay = 2 * time.Second / progressRate // the node gets four requests per round trip
+	slow := Fault{At: time.Second, For: 5 * delay, Parts: []string{fmt.Sprintf("delay(%s, %v)", node, delay)}}
+	crash := Fault{At: slow.end() - delay, For: delay + g.timeForProgress(), Parts: []string{"crash(" + node + ")"}}
+	p.Duration = crash.end()
+	g.add(&p, slow)
+	g.add(&p, crash)
 	g.waitForSlowWrites(&p)
 	return p
 }

@@ -37,8 +37,8 @@ type stablePeriod struct {
 	worst    nodestate.State // a node or a link is sound in it only if it was for the whole period
 }
 
-// stall looks for a period in which a connected, healthy majority acknowledged no write for as long as
-// the timeout. tested reports whether the trial had a period in which that could have been seen.
+// stall looks for a period in which a connected, healthy majority acknowledged no write, or none of the workload,
+// for as long as the timeout. tested reports whether the trial had a period in which that could have been seen.
 func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bool) {
 	if len(in.Facts.Shards) > 0 {
 		return shardStall(in, timeout)
@@ -50,6 +50,7 @@ func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bo
 	if !in.Facts.Guarantees.Replicated {
 		enough = func(set []string) bool { return len(set) == len(nodes) }
 	}
+	workload := newWorkloadProgress(in)
 	for _, c := range stablePeriods(in, timeout) {
 		quorum, hub := c.worst.Clique(enough), c.worst.Hub(enough)
 		sent, acknowledged := writesIn(in, c.to-timeout, c.to, slices.Concat(quorum, []string{hub}))
@@ -57,6 +58,9 @@ func stall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bo
 			continue
 		}
 		if tested = true; acknowledged > 0 {
+			if s := workload.stalledIn(&c, timeout, quorum); s != nil {
+				return s, true
+			}
 			continue
 		}
 		what := c.noWrite("", timeout)
@@ -81,7 +85,7 @@ func sparesANode(f *results.Facts, group []string) bool {
 	return f.Guarantees.Design.Quorum.Serves(group, group[:len(group)-1], false)
 }
 
-// noWrite begins the explanation of a stall at the end of the period. by names the shard, if there is one.
+// noWrite begins the explanation of a stall at the end of the period. by says which writes are meant, unless all are.
 func (c *stablePeriod) noWrite(by string, timeout time.Duration) string {
 	return fmt.Sprintf("no write was acknowledged%s from %.1f s to %.1f s, although ", by, (c.to - timeout).Seconds(), c.to.Seconds())
 }

@@ -14,6 +14,7 @@ import (
 // shardStall is [stall] for shards that are groups of nodes. Each shard must acknowledge writes, but only while
 // all of them can: a system may stop every shard when it has lost one.
 func shardStall(in *analysis.Input, timeout time.Duration) (found *Symptom, tested bool) {
+	workload := newWorkloadProgress(in)
 	for _, c := range stablePeriods(in, timeout) {
 		quorum := c.worst.Clique(func(set []string) bool { return c.servesAllShards(in, set) })
 		if quorum == nil {
@@ -27,6 +28,9 @@ func shardStall(in *analysis.Input, timeout time.Duration) (found *Symptom, test
 			if tested = true; acknowledged == 0 {
 				return c.stalled(c.noWrite(" by shard "+s.Name, timeout), quorum), true
 			}
+		}
+		if s := workload.stalledIn(&c, timeout, quorum); s != nil {
+			return s, true
 		}
 	}
 	return nil, tested

@@ -81,7 +81,7 @@ func (s *Search) chooseTimeScale(ctx context.Context) error {
 // runSimpleTrials runs the first trials, which need no time scale. A system that does not fail over then has a finding,
 // whereas a measurement would only wait for it.
 func (s *Search) runSimpleTrials(ctx context.Context) error {
-	simple := uint64(len(s.Space.simpleFaults()))
+	simple := uint64(len(s.Space.simpleTrials()))
 	if simple == 0 {
 		return nil
 	}

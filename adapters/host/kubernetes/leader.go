@@ -8,7 +8,7 @@ import (
 )
 
 // WatchLeader invokes the callback for the pod that has the leader label, and for each pod that gets the
-// label later, until ctx is done. A new pod with the old leader's name counts as a new leader.
+// label later, until ctx is done. A new pod with the old leader's name counts as an election too.
 func (s *Selection) WatchLeader(ctx context.Context, elected func(pod string)) {
 	var leader string // UID of the leader's pod
 	for ctx.Err() == nil {

@@ -27,7 +27,7 @@ type KindOut struct {
 	UserUptime           float64   `json:"user_uptime"` // from each user's operations of this kind
 	Downtime             number.MS `json:"downtime_ms"` // equivalent downtime: (1 - success ratio) × measured period
 
-	Gaps downtime.Outages `json:"gaps"` // from the probes of this kind; the worst shard in a sharded system
+	Gaps downtime.Outages `json:"gaps"` // of the probes and requests of this kind; the worst shard in a sharded system
 	SLO  downtime.Outages `json:"slo"`
 }
 

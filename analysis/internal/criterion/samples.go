@@ -170,7 +170,7 @@ func ofInjection(m *metric.Metric, e *metric.Episode) metric.Sample {
 		x.Upper = whole.Upper
 		return x
 	}
-	seen := metric.Highest(e.Shards(), func(shard *metric.Episode) metric.Sample {
+	seen := metric.Highest(e.Streams(), func(shard *metric.Episode) metric.Sample {
 		return metric.Of(m.Episode(shard).Estimate).AsTotalOf(m.Stream.In(shard.Trial), float64(e.Start), float64(e.Until))
 	})
 	if longest := m.LongestOutage(e.Trial); longest.Present() {

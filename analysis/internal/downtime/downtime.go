@@ -3,6 +3,7 @@
 package downtime
 
 import (
+	"slices"
 	"time"
 
 	"nines/analysis/internal/number"
@@ -36,7 +37,7 @@ type trial struct {
 	settledAt time.Duration            // start of the baseline, which lasts until the first fault
 }
 
-// Measure finds the outages in a trial's probes. A probe for which lost returns true was acknowledged, but does not
+// Measure finds the outages in a trial's probes and in its workload. A probe for which lost returns true was acknowledged, but does not
 // count as service.
 func Measure(load *record.Load, lost func(*bench.Sample) bool) Probes {
 	t := &trial{Load: load, lost: lost}
@@ -44,6 +45,14 @@ func Measure(load *record.Load, lost func(*bench.Sample) bool) Probes {
 	p := t.probes()
 	p.blind = t.blind
 	p.trial = load.Trial
+	p.application = t.application()
+	if len(p.cluster) > 1 {
+		p.alone = &Probes{cluster: slices.Clone(p.cluster), reads: slices.Clone(p.reads), writes: slices.Clone(p.writes), nodes: p.nodes, trial: p.trial}
+		includeGapsInSLO(p.alone.cluster, p.alone.reads, p.alone.writes)
+	}
+	t.addWorkload(&p)
+	includeGapsInSLO(p.cluster, p.reads, p.writes)
+	includeGapsInSLO(p.nodes...)
 	return p
 }
 
@@ -52,18 +61,17 @@ func Measure(load *record.Load, lost func(*bench.Sample) bool) Probes {
 func Of(load *record.Load, p Probes, settledAt time.Duration) Result {
 	t := &trial{Load: load, blind: p.blind, settledAt: settledAt}
 	cluster := p.ofSystem(p.cluster)
-	application := t.application()
 	r := Result{
 		Gaps:     cluster.Gaps,
 		SLO:      cluster.SLO,
 		ByNode:   p.byNode(t.Facts.Nodes),
-		ByShard:  p.byShard(),
+		ByShard:  p.ofShards().byShard(),
 		ByLabel:  p.labels,
-		Episodes: t.episodes(p, application),
+		Episodes: t.episodes(p),
 		InDoubt:  t.inDoubt(t.doubts()),
 	}
-	if application.gaps.Measured {
-		r.Application = &application.gaps
+	if p.application.gaps.Measured {
+		r.Application = &p.application.gaps
 	}
 	return r
 }

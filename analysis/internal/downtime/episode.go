@@ -30,7 +30,7 @@ type Episode struct {
 	Evidence string    `json:"evidence"`
 	For      number.MS `json:"for_ms"` // planned time from injection to healing
 
-	Detect   number.MS `json:"detect_ms"` // until a new leader was elected
+	Detect   number.MS `json:"detect_ms"` // until another node was elected leader
 	Inject   Window    `json:"inject"`    // outages that began between injection and healing
 	Heal     Window    `json:"heal"`      // outages that began at or after healing
 	ByNode   []EpNode  `json:"by_node"`
@@ -44,10 +44,10 @@ type Episode struct {
 
 	// Total downtime of the cluster from injection to Until, and which nodes it affected. See
 	// [Stretches] and [Reach].
-	Out         Stretches      `json:"out"`                     // no probe succeeded
-	OutSLO      Stretches      `json:"out_slo"`                 // no probe met the deadline
-	OutReads    Stretches      `json:"out_reads"`               // no read probe succeeded
-	OutWrites   Stretches      `json:"out_writes"`              // no write probe succeeded
+	Out         Stretches      `json:"out"`                     // no request succeeded
+	OutSLO      Stretches      `json:"out_slo"`                 // none met the deadline
+	OutReads    Stretches      `json:"out_reads"`               // no read succeeded
+	OutWrites   Stretches      `json:"out_writes"`              // no write succeeded
 	Unobserved  number.MS      `json:"unobserved_ms,omitempty"` // further downtime that unobserved time may hide
 	ByKind      []EpKind       `json:"by_kind,omitempty"`       // for read and write probes; empty in older files
 	Unready     bool           `json:"unready"`                 // the cluster was already down at injection

@@ -63,11 +63,11 @@ func TestWindows(t *testing.T) {
 	}
 	in.Events = []bench.Event{
 		{At: 4500 * msec, Kind: bench.EventNoLeader, Term: 9},
-		{At: -time.Second, Kind: bench.EventLeader, Term: 3},
-		{At: 4100 * msec, Kind: bench.EventLeader, Term: 3}, // a repeated event for the same term
-		{At: 5100 * msec, Kind: bench.EventLeader, Term: 5},
-		{At: 4900 * msec, Kind: bench.EventLeader, Term: 4},
-		{At: 9 * time.Second, Kind: bench.EventLeader, Term: 5},
+		{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 3},
+		{At: 4100 * msec, Node: "n1", Kind: bench.EventLeader, Term: 3}, // a repeated event for the same term
+		{At: 5100 * msec, Node: "n2", Kind: bench.EventLeader, Term: 5},
+		{At: 4900 * msec, Node: "n2", Kind: bench.EventLeader, Term: 4},
+		{At: 9 * time.Second, Node: "n2", Kind: bench.EventLeader, Term: 5},
 	}
 	e := analyze(in).Episodes
 	near := func(what string, got Outage, want number.MS) {
@@ -78,8 +78,8 @@ func TestWindows(t *testing.T) {
 	}
 	near("gap on injection", e[0].Inject.Gap, 1200)
 	near("gap on healing", e[0].Heal.Gap, 300)
-	near("SLO outage on injection", e[0].Inject.SLO, 1100)
-	near("SLO outage on healing", e[0].Heal.SLO, 200)
+	near("SLO outage on injection", e[0].Inject.SLO, 1200)
+	near("SLO outage on healing", e[0].Heal.SLO, 300)
 	near("gap of node 2 on injection", e[0].ByNode[1].Inject.Gap, 1500)
 	near("gap of node 1 on injection", e[0].ByNode[0].Inject.Gap, 1200)
 	near("gap on the second injection", e[2].Inject.Gap, 0)
@@ -102,12 +102,12 @@ func TestInFlight(t *testing.T) {
 	in := recordtest.Probed(1, 10*time.Second, 30*msec)
 	for i := range in.Samples {
 		if s := &in.Samples[i]; s.Done > 4*time.Second && s.Due < 5*time.Second {
-			s.Outcome = bench.Unknown
+			s.Done += 80 * msec
 		}
 	}
 	in.Faults = []bench.Interval{{Fault: "f", Start: 4 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
 	e := analyze(in).Episodes[0]
-	if e.Inject.SLO.Start != 3980 || e.Inject.SLO.Length != 1020 || e.Inject.Gap.Length == 0 {
+	if e.Inject.SLO.Start != 3980 || e.Inject.SLO.Length != 1020 {
 		t.Errorf("%+v, want an SLO outage of 1020 ms from 3980 ms", e.Inject)
 	}
 }

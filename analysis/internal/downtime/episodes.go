@@ -12,7 +12,7 @@ import (
 )
 
 // episodes returns one episode for each fault interval, in the same order.
-func (t *trial) episodes(p Probes, application outages) []Episode {
+func (t *trial) episodes(whole Probes) []Episode {
 	all := make([]Episode, len(t.Faults))
 	for i := range t.Faults {
 		all[i] = t.unmeasuredEpisode(&t.Faults[i])
@@ -21,6 +21,7 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 	doubts := t.byFault(t.doubts())
 	for k, f := range t.MeasuredSpans() {
 		e := &all[f.Index]
+		p := whole.inEpisode(f)
 		e.Until = number.Millis(f.Limit)
 		if !t.Overlapped(f) {
 			e.Behind = f.Behind
@@ -34,8 +35,8 @@ func (t *trial) episodes(p Probes, application outages) []Episode {
 		e.Latency = new(speed.LatencyOf(requests))
 		t.addOutages(e, f, p)
 		t.chargeOperations(e, f, p)
-		if application.gaps.Measured {
-			out, _, _ := downtimeOf([]outages{application}, f)
+		if p.application.gaps.Measured {
+			out, _, _ := downtimeOf([]outages{p.application}, f)
 			e.OutApplication = &out
 		}
 		t.recover(f, base, e)
@@ -97,12 +98,12 @@ func (t *trial) unmeasuredEpisode(f *bench.Interval) Episode {
 	}
 }
 
-// addOutages fills in what the probes saw of a fault.
+// addOutages fills in the outages of a fault.
 func (t *trial) addOutages(e *Episode, f record.Span, p Probes) {
 	e.Inject = window(p.cluster, f.Start, f.HealFrom)
 	e.Heal = window(p.cluster, f.HealFrom, f.Limit)
 	e.Out, e.OutSLO, e.Unready = downtimeOf(p.cluster, f)
-	e.InjectReach, e.HealReach = p.reach(f)
+	e.InjectReach, e.HealReach = p.ofShards().reach(f)
 	for _, shard := range p.cluster {
 		e.Unobserved = max(e.Unobserved, UnobservedIn(&shard.gaps, e.Start, e.Until))
 	}
@@ -115,7 +116,7 @@ func (t *trial) addOutages(e *Episode, f record.Span, p Probes) {
 			Out:    out,
 		})
 	}
-	e.ByShard = p.byShardDuring(f)
+	e.ByShard = p.ofShards().byShardDuring(f)
 	e.ByKind = []EpKind{epKind(bench.Read, p.reads, f), epKind(bench.Write, p.writes, f)}
 	e.OutReads, _, _ = downtimeOf(p.reads, f)
 	e.OutWrites, _, _ = downtimeOf(p.writes, f)

@@ -30,9 +30,8 @@ func TestThirtyEpisodes(t *testing.T) {
 		if g := e.Inject.Gap.Length; g < length-10.0/3-1 || g > length+1 || e.Inject.Gap.Censored {
 			t.Errorf("episode %d: a gap of %v ms, want %v less up to a probe's spacing", k, g, length)
 		}
-		// Probes due in the last 100 ms of the stall still meet the deadline.
-		if o := e.Inject.SLO.Length; math.Abs(float64(o-(length-100))) > 10 {
-			t.Errorf("episode %d: an SLO outage of %v ms, want %v ± 10", k, o, length-100)
+		if e.Inject.SLO.Length != e.Inject.Gap.Length {
+			t.Errorf("episode %d: an SLO outage of %v ms, but a gap of %v ms", k, e.Inject.SLO.Length, e.Inject.Gap.Length)
 		}
 		if e.Heal.Gap.Length != 0 || e.Heal.SLO.Length != 0 {
 			t.Errorf("episode %d: an outage on healing: %+v", k, e.Heal)

@@ -37,7 +37,7 @@ type Phase struct {
 	Censored bool      `json:"censored,omitempty"`
 }
 
-// failover returns the phases of an episode, and the time from the start of the injection until a node became
+// failover returns the phases of an episode, and the time from the start of the injection until another node became
 // leader in a new highest term. That time is NaN if none did before the next fault, or if it was not observed.
 func (t *trial) failover(f record.Span, p Probes) (out *Failover, elected number.MS) {
 	out = &Failover{Noticed: number.NaN(), Write: t.firstWrite(f, p.writes), All: p.allServed(f)}
@@ -73,7 +73,7 @@ func (t *trial) failedOverShard(f record.Span, p Probes) (chosen *record.Leaders
 		if !t.MayHit(f.Nodes, i) {
 			continue
 		}
-		own := t.firstWrite(f, p.writes[i:i+1])
+		own := t.firstWrite(f, p.ofShards().writes[i:i+1])
 		election, _ := first(f, l, isNewLeader(f, l))
 		needed := election.Kind != "" || own.Censored
 		if chosen == nil || needed && !chosenNeeded || needed == chosenNeeded && own.After > write.After {
@@ -121,11 +121,13 @@ func first(f record.Span, l *record.Leadership, is func(bench.Event) bool) (firs
 	return first, number.Millis(first.At - f.Start)
 }
 
-// isNewLeader matches the events of a node that becomes leader in a higher term than any before the
-// fault.
+// isNewLeader matches the events of another node than the old leader that becomes leader, in a higher term than any
+// before the fault.
 func isNewLeader(f record.Span, l *record.Leadership) func(bench.Event) bool {
 	old := l.LeaderBefore(f.Start)
-	return func(e bench.Event) bool { return e.Kind == bench.EventLeader && e.Term > old.Term }
+	return func(e bench.Event) bool {
+		return e.Kind == bench.EventLeader && e.Term > old.Term && e.Node != old.Node
+	}
 }
 
 // isLeaderLoss matches the events of nodes that stop following the old leader. It ignores nodes that the
@@ -183,7 +185,7 @@ func (p Probes) allServed(f record.Span) Phase {
 func (p Probes) FailoverPeriods() (merged []loss.Failover) {
 	var all []loss.Failover
 	for i := range p.cluster {
-		for _, o := range p.failoversOf(i) {
+		for _, o := range p.ofShards().failoversOf(i) {
 			all = append(all, loss.Failover{Outage: o, Downtime: map[int]time.Duration{i: o.Length()}})
 		}
 	}

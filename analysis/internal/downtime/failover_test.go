@@ -107,7 +107,8 @@ func TestUnobservedElection(t *testing.T) {
 
 func TestDetect(t *testing.T) {
 	leader := func(at, term int) bench.Event {
-		return bench.Event{At: time.Duration(at) * msec, Kind: bench.EventLeader, Term: uint64(term)}
+		node := []string{"n1", "n2", "n3"}[term%3]
+		return bench.Event{At: time.Duration(at) * msec, Node: node, Kind: bench.EventLeader, Term: uint64(term)}
 	}
 	fault := func(from int) bench.Interval {
 		at := time.Duration(from) * msec
@@ -122,6 +123,7 @@ func TestDetect(t *testing.T) {
 		{"both", []bench.Event{leader(-5, 1), leader(1700, 2), leader(3400, 3)}, [2]number.MS{700, 400}},
 		{"only the second", []bench.Event{leader(-5, 1), leader(3400, 2)}, [2]number.MS{number.NaN(), 400}},
 		{"at the instant of the fault", []bench.Event{leader(-5, 1), leader(1000, 2)}, [2]number.MS{0, number.NaN()}},
+		{"the same node at first", []bench.Event{leader(-5, 1), leader(1200, 4), leader(1700, 5), leader(3400, 8)}, [2]number.MS{700, number.NaN()}},
 		{"of an old term", []bench.Event{leader(-5, 7), leader(1700, 6)}, [2]number.MS{number.NaN(), number.NaN()}},
 		{"after healing", []bench.Event{leader(-5, 1), leader(2900, 2)}, [2]number.MS{1900, number.NaN()}},
 		{"after the end", []bench.Event{leader(-5, 1), leader(10500, 2)}, [2]number.MS{number.NaN(), number.NaN()}},

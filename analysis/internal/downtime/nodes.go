@@ -51,9 +51,8 @@ func (o Outages) beyond(whole Outages, margin number.MS) Outages {
 	if !o.Measured {
 		return o
 	}
-	list := o.List
-	o.List = nil
-	for _, x := range list {
+	var kept []Outage
+	for _, x := range o.List {
 		from, to := x.Start, x.Start+x.Length
 		for _, w := range whole.List {
 			if w.Start <= from+margin {
@@ -69,13 +68,10 @@ func (o Outages) beyond(whole Outages, margin number.MS) Outages {
 			x.Lower = max(0, x.Lower-(x.Length-(to-from)))
 			x.Start = from
 			x.Length = to - from
-			o.List = append(o.List, x)
+			kept = append(kept, x)
 		}
 	}
-	sum := Sum(o.List)
-	o.Count = sum.Count
-	o.Total = sum.Total
-	o.Max = sum.Longest
+	o.setList(kept)
 	return o
 }
 

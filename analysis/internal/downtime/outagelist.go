@@ -3,6 +3,7 @@ package downtime
 import (
 	"math"
 	"slices"
+	"sort"
 	"time"
 
 	"nines/analysis/internal/number"
@@ -52,6 +53,42 @@ type Outage struct {
 	Open   bool      `json:"open,omitempty"`   // an unobserved gap may hide an outage that never ended, whatever its Upper
 	// PartlyUnobserved means that Upper includes adjoining time in which the service was not observed.
 	PartlyUnobserved bool `json:"partly_unobserved,omitempty"`
+
+	// WorkloadOnly is the part of Length in which the workload was not served, although the probes saw no outage.
+	WorkloadOnly number.MS `json:"workload_only_ms,omitempty"`
+	// ProbesOnly means that most requests of the workload succeeded in it.
+	ProbesOnly bool `json:"probes_only,omitempty"`
+}
+
+func (g Outage) end() number.MS { return g.Start + g.Length }
+
+func (g Outage) period() outage.Outage {
+	return outage.Outage{From: nearestDuration(g.Start), To: nearestDuration(g.end()), Censored: g.Censored}
+}
+
+// setList replaces the outages, which must be sorted and disjoint.
+func (o *Outages) setList(list []Outage) {
+	var total time.Duration // sums of milliseconds would depend on their order
+	o.Max = 0
+	for _, g := range list {
+		total += nearestDuration(g.Length)
+		o.Max = max(o.Max, g.Length)
+	}
+	o.List = list
+	o.Count = len(list)
+	o.Total = number.Millis(total)
+}
+
+// nearestDuration undoes [number.Millis] exactly, even after a sum or a difference.
+func nearestDuration(ms number.MS) time.Duration {
+	return time.Duration(math.Round(float64(ms) * float64(time.Millisecond)))
+}
+
+// overlapping returns the outages that overlap a period.
+func (o *Outages) overlapping(from, to number.MS) []Outage {
+	first := sort.Search(len(o.List), func(i int) bool { return o.List[i].end() > from })
+	end := sort.Search(len(o.List), func(i int) bool { return o.List[i].Start >= to })
+	return o.List[first:max(first, end)]
 }
 
 // openFrom marks the unobserved gaps that last from one time, or earlier, until another.

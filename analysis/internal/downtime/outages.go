@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/measurement/outage"
 )
@@ -29,7 +30,7 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	st.addPauses(&out.gaps, pauses, t.End)
 	t.doubtRecovery(&out.gaps, st.Period)
 	var slo []outage.Gap
-	for _, o := range st.sloOutages(t.End) {
+	for _, o := range st.periodsWithoutGoodProbe(t.End) {
 		for _, part := range blind.Remove(o, st.Period) {
 			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
 		}
@@ -37,7 +38,27 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	out.slo = st.summarize(slo, st.Period)
 	out.slo.Uncounted = Unobserved(&out.gaps)
 	out.sloSlack = t.Facts.Deadline + st.Period - st.Step
+	out.latency = min(t.Facts.Deadline, t.usualLatency(st.probes))
 	return out
+}
+
+// usualLatency estimates the median latency of the requests that succeeded before the first fault. It is 0 if none did.
+func (t *trial) usualLatency(all record.Ops) time.Duration {
+	const enough = 1000
+	var latencies []time.Duration
+	for s := range all.DueIn(min(0, t.HealthyUntil()-time.Second), t.HealthyUntil()).All {
+		if s.Outcome == bench.OK {
+			latencies = append(latencies, s.Service())
+		}
+		if len(latencies) == enough {
+			break
+		}
+	}
+	if len(latencies) == 0 {
+		return 0
+	}
+	slices.Sort(latencies)
+	return latencies[(len(latencies)-1)/2]
 }
 
 // replay passes a stream through a meter, up to the end of the measured period.
@@ -97,39 +118,6 @@ func (t *trial) addOrdinaryPauses(to *Outages, st *probeStream, gaps []outage.Ga
 		entry.Upper += number.Millis(length)
 		entry.Lag = max(entry.Lag, number.Millis(st.maxLag(o)))
 	}
-}
-
-// sloOutages are the maximal periods, by due time, in which no probe was good: from the first
-// probe that was not to the next that was. They last at least one period (less the rounding of
-// due times), because in a shorter time not every node was probed.
-func (st *probeStream) sloOutages(end time.Duration) []outage.Outage {
-	least := st.Period - st.Period/100
-	var out []outage.Outage
-	var from time.Duration
-	down := false
-	upAgain := func(at time.Duration) {
-		if at-from >= least && at > 0 {
-			out = append(out, outage.Outage{From: max(0, from), To: at, Censored: at == end})
-		}
-		down = false
-	}
-	lastGood := -bench.Never // of probes that were due at the same time, one good one is enough
-	for p := range st.dueIn(-bench.Never, end) {
-		switch {
-		case p.good:
-			lastGood = p.due
-			if down {
-				upAgain(p.due)
-			}
-		case !down && p.due > lastGood:
-			from = p.due
-			down = true
-		}
-	}
-	if down {
-		upAgain(end)
-	}
-	return out
 }
 
 // summarize sums up a list of gaps. shortest is the shortest outage that could have been reported.

@@ -3,6 +3,7 @@ package downtime
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -33,8 +34,10 @@ type Outcome struct {
 	Censored bool      `json:"censored,omitempty"`
 	// Timeouts is After in units of the system's election timeout.
 	Timeouts number.MS `json:"election_timeouts"`
-	// Changes is the number of leader changes, or nil if there are no leader events.
+	// Changes is the number of terms that got a leader, or nil if there are no leader events.
 	Changes *int `json:"leader_changes"`
+	// NewLeaders is the part of Changes in which another node took over. It is also nil in older files.
+	NewLeaders *int `json:"new_leaders,omitempty"`
 }
 
 // String describes the outcome for a table. T is the election timeout.
@@ -58,9 +61,24 @@ func (o Outcome) String() string {
 		text += " for " + long
 	}
 	if o.Changes != nil && *o.Changes > 0 {
-		text += " (" + humanize.Count(*o.Changes, "new leader") + ")"
+		text += " (" + o.elections() + ")"
 	}
 	return text
+}
+
+// elections describes the Changes, of which there must be some.
+func (o Outcome) elections() string {
+	if o.NewLeaders == nil {
+		return humanize.Count(*o.Changes, "election")
+	}
+	var counts []string
+	if *o.NewLeaders > 0 {
+		counts = append(counts, humanize.Count(*o.NewLeaders, "new leader"))
+	}
+	if again := *o.Changes - *o.NewLeaders; again > 0 {
+		counts = append(counts, humanize.Count(again, "re-election"))
+	}
+	return strings.Join(counts, ", ")
 }
 
 // long formats the recovery time, in election timeouts if the election timeout is known.
@@ -99,7 +117,9 @@ const (
 
 // outcome classifies how the service came through a fault.
 func (t *trial) outcome(f record.Span, p Probes) Outcome {
-	out := Outcome{After: number.NaN(), Timeouts: number.NaN(), Changes: t.LeaderChanges(f.Start, f.Limit)}
+	out := Outcome{After: number.NaN(), Timeouts: number.NaN()}
+	out.Changes = t.LeaderChanges(f.Start, f.Limit)
+	out.NewLeaders = t.NewLeaders(f.Start, f.Limit)
 	parts, slack, measured := worstParts(f, p.cluster, p.reads, p.writes)
 	if !measured {
 		return out

@@ -48,15 +48,20 @@ type outages struct {
 	// success, or earlier if a fault stops probes that are in flight. A probe that missed the
 	// deadline may have been due a whole deadline earlier, and after the probes of nodes that were already down.
 	gapSlack, sloSlack time.Duration
+	latency            time.Duration // the usual time from the due time of a good probe to its response
 }
 
 // Probes holds the outages of all streams. Each list has one entry per shard, and the worst shard
-// counts.
+// counts. Those of the cluster, of reads and of writes include what only the workload saw.
 type Probes struct {
 	cluster []outages
 	nodes   [][]outages // by node, in the order of Facts.Nodes: see [trial.nodeOutages]
 
 	reads, writes []outages // the cluster's outages as seen by read probes and by write probes
+
+	application outages // see [trial.application]
+	// alone is what the probes of a sharded system saw, which tells the shards apart. It is nil for any other system.
+	alone *Probes
 
 	trial *record.Trial
 

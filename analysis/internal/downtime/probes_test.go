@@ -87,7 +87,11 @@ func TestStallsAreFound(t *testing.T) {
 			} else if length < in.Facts.Deadline-recordtest.ProbePeriod && o.gaps.Count > 0 {
 				t.Fatalf("%s: a silence of %v is an outage", what, length)
 			}
-			if want := length + 2*service - in.Facts.Deadline; want > 2*recordtest.ProbePeriod {
+			want := length + 2*service - in.Facts.Deadline
+			if o.gaps.Count > 0 {
+				want = length
+			}
+			if want > 2*recordtest.ProbePeriod {
 				found(t, what+" SLO outage", o.slo, stall, want)
 			} else if want < -recordtest.ProbePeriod && o.slo.Count > 0 {
 				t.Fatalf("%s: SLO outages %+v in a stall of %v", what, o.slo, length)
@@ -139,7 +143,7 @@ func sameOutagesRapid(t *rapid.T, o Outages, length number.MS) {
 	}
 }
 
-// SLO outages depend only on which probes are good.
+// Without a gap, SLO outages depend only on which probes are good.
 func TestSLOByHand(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -162,7 +166,7 @@ func TestSLOByHand(t *testing.T) {
 			[]Outage{{Start: 0, Length: 1000, Censored: true}}, []Outage{{Start: 0, Length: 1000, Censored: true}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			in := recordtest.Probed(2, time.Second, msec)
+			in := recordtest.Probed(2, time.Second, 99*msec)
 			for i := range in.Samples {
 				s := &in.Samples[i]
 				if c.bad(s.Node, s.Due) {

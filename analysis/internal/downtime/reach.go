@@ -50,12 +50,11 @@ func (o Outages) during(f record.Span, slack number.MS) (parts []Outage, unready
 			continue
 		}
 		if !x.since(from, slack) {
-			x.Start, unready = from, true
+			x.Start, x.Length, unready = from, end-from, true
 		}
 		if end > to {
-			end, x.Censored = to, true
+			x.Length, x.Censored = to-x.Start, true
 		}
-		x.Length = end - x.Start
 		parts = append(parts, x)
 	}
 	return parts, unready
@@ -80,6 +79,10 @@ func downtimeOf(owners []outages, f record.Span) (out, slo Stretches, unready bo
 		if s := Sum(bad); i == 0 || s.Total > slo.Total {
 			slo = s
 		}
+	}
+	if out.Total > slo.Total { // their slacks can assign the start of one outage to different episodes
+		slo = out
+		unfinishedSLO = unfinishedSLO || unfinished
 	}
 	out.Censored = unfinished
 	slo.Censored = unfinishedSLO

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/number"
+	"nines/internal/measurement/outage"
 )
 
 // RecoveredBy reports whether the outages that followed an injection had stopped before the fault was healed. If
@@ -32,14 +33,13 @@ func RecoveredBy(o *Outages, injected, healed, slack number.MS) bool {
 	return healed-back > o.Resolution
 }
 
-// WaitedForHealing reports whether an SLO outage only appears to end before the healing. Such outages go by send times, and
-// the gaps show whether the request that ended one still had no response when the fault was healed.
-func WaitedForHealing(slo, gaps *Outages, injected, healed, slack number.MS) bool {
-	slack = min(slack, (healed-injected)/2)
-	i := slices.IndexFunc(gaps.List, func(g Outage) bool { return g.Start < healed && healed <= g.Start+g.Length })
-	if i < 0 {
-		return false
+// AreRegular reports whether several outages overlap a period, of which none is unusually long among them.
+func AreRegular(o *Outages, from, to number.MS) bool {
+	var lengths []number.MS
+	for _, x := range o.overlapping(from, to) {
+		lengths = append(lengths, x.Length)
 	}
-	silentFrom := max(injected, gaps.List[i].Start)
-	return slices.ContainsFunc(slo.List, func(x Outage) bool { return !x.since(healed, slack) && x.Start+x.Length > silentFrom })
+	slices.Sort(lengths)
+	n := len(lengths)
+	return n >= intermittentOutages && lengths[n-1] <= outage.Factor*lengths[(n-1)/2]
 }

@@ -31,20 +31,22 @@ func TestRecoveredBy(t *testing.T) {
 	}
 }
 
-func TestWaitedForHealing(t *testing.T) {
-	one := func(from, to number.MS) *Outages {
-		return &Outages{Measured: true, Resolution: 200, List: []Outage{{Start: from, Length: to - from}}}
-	}
+func TestAreRegular(t *testing.T) {
 	for name, c := range map[string]struct {
-		slo, gaps *Outages
-		want      bool
+		lengths []number.MS
+		want    bool
 	}{
-		"slow until the healing":             {one(10000, 19770), one(19710, 20220), true},
-		"a failover just before the healing": {one(10000, 19500), one(10000, 19770), false},
-		"down again at the healing":          {one(10000, 19500), one(19950, 21000), false},
-		"down only at the healing":           {one(19950, 21000), one(19950, 21000), false},
+		"batches":                    {[]number.MS{400, 380, 410, 400}, true},
+		"one outage":                 {[]number.MS{9000}, false},
+		"a long outage after pauses": {[]number.MS{200, 200, 200, 5000}, false},
 	} {
-		if got := WaitedForHealing(c.slo, c.gaps, 10000, 20000, 700); got != c.want {
+		var o Outages
+		at := number.MS(10000)
+		for _, length := range c.lengths {
+			o.List = append(o.List, Outage{Start: at, Length: length})
+			at += length + 10
+		}
+		if got := AreRegular(&o, 10000, 20000); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -37,6 +37,34 @@ type EpShard struct {
 	OutWritesSLO Stretches `json:"out_writes_slo"`
 }
 
+// ofShards returns the outages for results that tell the shards apart. Those of the workload belong to no single shard.
+func (p Probes) ofShards() Probes {
+	if p.alone != nil {
+		return *p.alone
+	}
+	return p
+}
+
+// inEpisode returns the outages for the results of a fault. A shard's outage can have several of the workload in it,
+// so those count only if they add to the downtime of the worst shard.
+func (p Probes) inEpisode(f record.Span) Probes {
+	alone := p.alone
+	if alone == nil {
+		return p
+	}
+	longer := func(own, withWorkload []outages) []outages {
+		without, _, _ := downtimeOf(own, f)
+		if with, _, _ := downtimeOf(withWorkload, f); nearestDuration(with.Total) > nearestDuration(without.Total) {
+			return withWorkload
+		}
+		return own
+	}
+	p.cluster = longer(alone.cluster, p.cluster)
+	p.reads = longer(alone.reads, p.reads)
+	p.writes = longer(alone.writes, p.writes)
+	return p
+}
+
 // shards returns the shards that have streams of their own.
 func (p Probes) shards() []results.Shard {
 	if record.UsesTraffic(&p.trial.Facts) {

@@ -14,6 +14,7 @@ const (
 	Best            Trait = "best"
 	NeverRecovered  Trait = "unrecovered"
 	PartlyRecovered Trait = "unsteady"
+	Slow            Trait = "slow"
 	Degraded        Trait = "degraded"
 	LostWrites      Trait = "lossy"
 	NoLeader        Trait = "leaderless"
@@ -21,7 +22,7 @@ const (
 
 // Traits returns the traits that any of the cells has, in the order of a legend.
 func Traits(cells ...view.FaultCell) []Trait {
-	all := []Trait{Best, NeverRecovered, PartlyRecovered, Degraded, LostWrites, NoLeader}
+	all := []Trait{Best, NeverRecovered, PartlyRecovered, Slow, Degraded, LostWrites, NoLeader}
 	return slices.DeleteFunc(all, func(t Trait) bool { return !slices.ContainsFunc(cells, t.appliesTo) })
 }
 
@@ -33,8 +34,10 @@ func (t Trait) appliesTo(c view.FaultCell) bool {
 		return c.Injections > 0 && c.Recovered == 0
 	case PartlyRecovered:
 		return c.Recovered > 0 && c.Recovered < c.Injections
+	case Slow:
+		return 2*c.Slow > c.Injections
 	case Degraded:
-		return c.Degraded
+		return c.Degraded && !Slow.appliesTo(c)
 	case LostWrites:
 		return c.Lost.Estimate > 0
 	}
@@ -47,6 +50,7 @@ func (t Trait) Label() string {
 		Best:            "best in its row, or tied (95% confidence)",
 		NeverRecovered:  "did not recover during the fault",
 		PartlyRecovered: "did not always recover",
+		Slow:            "up, but slow until the fault ended",
 		Degraded:        "up, but most requests failed or were late",
 		LostWrites:      "lost writes, not ranked",
 		NoLeader:        "no leader to hit, not ranked",
@@ -60,6 +64,8 @@ func (t Trait) symbol() (mark, meaning string) {
 		return "!", "Did not recover before the fault ended: still down, or down again and again."
 	case PartlyRecovered:
 		return "~", "Recovered before the fault ended in only some injections."
+	case Slow:
+		return "+", "Slow until the fault ended: writes succeeded, but after the deadline."
 	case Degraded:
 		return "#", "Most requests failed or were late even outside the outages."
 	case LostWrites:

@@ -8,22 +8,22 @@ func episodeFields() []Metric {
 		{ID: NewLeader, Unit: Milliseconds, Group: flaws.Duration, Label: "new leader after",
 			Requires:   Leader,
 			Missing:    NotObserved,
-			Definition: "time from injection until a new leader was elected"},
+			Definition: "time from injection until another node was elected leader"},
 		{ID: Downtime, Unit: Milliseconds, Group: flaws.Downtime, Label: "downtime",
 			Stream: AllProbes, Statistic: TotalLength,
-			Definition: "total time in which no probe succeeded on any node, from injection to the next " +
+			Definition: "total time in which no probe, or no request of the workload, succeeded, from injection to the next " +
 				"fault or the end of the trial"},
 		{ID: SLOOutage, Unit: Milliseconds, Group: flaws.Downtime, Label: "SLO outage",
 			Stream: AllProbesInSLO, Statistic: TotalLength,
-			Definition: "total time in which no probe succeeded within the deadline, from injection to the next " +
+			Definition: "total time in which the system was down, or no probe succeeded within the deadline, from injection to the next " +
 				"fault or the end of the trial"},
-		{ID: "out_reads_ms", Unit: Milliseconds, Group: flaws.Downtime, Label: "read probes failing",
+		{ID: "out_reads_ms", Unit: Milliseconds, Group: flaws.Downtime, Label: "reads failing",
 			Stream: ReadProbes, Statistic: TotalLength,
-			Definition: "total time in which no read probe succeeded, from injection to the next " +
+			Definition: "total time in which no read probe, or no read of the workload, succeeded, from injection to the next " +
 				"fault or the end of the trial"},
-		{ID: "out_writes_ms", Unit: Milliseconds, Group: flaws.Downtime, Label: "write probes failing",
+		{ID: "out_writes_ms", Unit: Milliseconds, Group: flaws.Downtime, Label: "writes failing",
 			Stream: WriteProbes, Statistic: TotalLength,
-			Definition: "total time in which no write probe succeeded, from injection to the next " +
+			Definition: "total time in which no write probe, or no write of the workload, succeeded, from injection to the next " +
 				"fault or the end of the trial"},
 		{ID: ApplicationDowntime, Unit: Milliseconds, Group: flaws.Downtime, Label: "application downtime",
 			Stream: RoutedRequests, Statistic: TotalLength,

@@ -34,6 +34,26 @@ func Shards(s *analysis.Summary) (all []*analysis.Summary) {
 	return all
 }
 
+// Streams is like [Shards], but adds the system as a whole if its workload was down for longer than any shard. The
+// system's downtime is that of the worst of them.
+func Streams(s *analysis.Summary) []*analysis.Summary {
+	all := Shards(s)
+	for _, st := range []Stream{AllProbes, ReadProbes, WriteProbes} {
+		own := st.In(s)
+		asLong := func(shard *analysis.Summary) bool { return !(st.In(shard).Total < own.Total) }
+		if !slices.ContainsFunc(all, asLong) {
+			return append(all, withoutShards(s))
+		}
+	}
+	return all
+}
+
+func withoutShards(s *analysis.Summary) *analysis.Summary {
+	whole := *s
+	whole.ByShard = nil
+	return &whole
+}
+
 func trialOfShard(s *analysis.Summary, i int) *analysis.Summary {
 	shard := &s.ByShard[i]
 	own := *s
@@ -61,6 +81,19 @@ func (e *Episode) Shards() (all []*Episode) {
 	}
 	for i := range e.ByShard {
 		all = append(all, e.ofShard(i))
+	}
+	return all
+}
+
+// Streams is like the function [Streams], for an episode.
+func (e *Episode) Streams() []*Episode {
+	all := e.Shards()
+	totals := func(x *Episode) []analysis.MS { return []analysis.MS{x.Out.Total, x.OutReads.Total, x.OutWrites.Total} }
+	for i, own := range totals(e) {
+		asLong := func(shard *Episode) bool { return !(totals(shard)[i] < own) }
+		if !slices.ContainsFunc(all, asLong) {
+			return append(all, &Episode{Episode: e.Episode, Observed: e.Observed, Trial: withoutShards(e.Trial)})
+		}
 	}
 	return all
 }
@@ -100,7 +133,7 @@ func (e *Episode) ofShard(i int) *Episode {
 
 // worstShard returns the outages of the trial for the shard that the episode cost most.
 func (e *Episode) worstShard() *analysis.Summary {
-	return slices.MaxFunc(e.Shards(), func(a, b *Episode) int { return cmp.Compare(a.AtWorst(), b.AtWorst()) }).Trial
+	return slices.MaxFunc(e.Streams(), func(a, b *Episode) int { return cmp.Compare(a.AtWorst(), b.AtWorst()) }).Trial
 }
 
 // overShards returns a copy of the metric whose bounds hold for every shard. If the probes did not cover all shards,
@@ -111,7 +144,7 @@ func (m Metric) overShards() Metric {
 		m.Trial = func(s *analysis.Summary) Sample {
 			x := read(s)
 			if len(s.ByShard) > 0 && m.ofEachShard() {
-				x = x.withBoundsOf(Highest(Shards(s), read))
+				x = x.withBoundsOf(Highest(Streams(s), read))
 			}
 			return x.unprobedIf(open && shard.DowntimeInDoubt(&s.Facts))
 		}
@@ -120,7 +153,7 @@ func (m Metric) overShards() Metric {
 		m.Episode = func(e *Episode) Sample {
 			x := read(e)
 			if e.hasShards() && m.ofEachShard() {
-				x = x.withBoundsOf(Highest(e.Shards(), read))
+				x = x.withBoundsOf(Highest(e.Streams(), read))
 			}
 			return x.unprobedIf(open && shard.DowntimeInDoubt(&e.Trial.Facts))
 		}

@@ -109,7 +109,7 @@ func (m Metric) WholeTrial(s *analysis.Summary) Sample {
 // LongestOutage returns the longest single outage that a total time includes, whatever injections it spans.
 func (m Metric) LongestOutage(s *analysis.Summary) Sample {
 	if len(s.ByShard) > 0 {
-		return Highest(Shards(s), m.LongestOutage)
+		return Highest(Streams(s), m.LongestOutage)
 	}
 	// In the summary of an earlier release, the outages of one kind do not include the full outages.
 	own, full := m.covered(m.Stream, s), m.covered(m.Stream.BothKinds(), s)

@@ -55,6 +55,23 @@ func (t *Trial) LeaderChanges(from, to time.Duration) *int {
 	return total
 }
 
+// NewLeaders counts the elections in [from, to) that gave a shard another leader than it had. It is nil if
+// [Trial.LeaderChanges] is.
+func (t *Trial) NewLeaders(from, to time.Duration) *int {
+	if t.LeaderChanges(from, to) == nil {
+		return nil
+	}
+	total := 0
+	for _, l := range t.Leaders {
+		for i := 1; i < len(l.Terms); i++ {
+			if term := l.Terms[i]; from <= term.From && term.From < min(to, t.End) && term.Node != l.Terms[i-1].Node {
+				total++
+			}
+		}
+	}
+	return &total
+}
+
 // Changes returns when each leader after the first took over.
 func (l *Leadership) Changes() []time.Duration { return l.starts[min(1, len(l.starts)):] }
 

@@ -11,6 +11,7 @@ import (
 type Load struct {
 	*Trial
 	TimelineBin time.Duration   // width of a bin of the timeline
+	Workload    Ops             // all requests, including those of the warm-up
 	Requests    Ops             // those that were due in the measured period
 	Probes      Ops             // all probes, including those of the warm-up
 	Due         Times           // the due times of Requests
@@ -45,6 +46,7 @@ func NewLoad(trial *Trial) *Load {
 	}
 	succeeded := all.Where(func(s *bench.Sample) bool { return s.Outcome == bench.OK })
 	t.Done, t.Good = t.timesOf(succeeded, func(s *bench.Sample) time.Duration { return s.Done })
+	t.Workload = all
 	t.Requests = all.DueIn(0, t.End)
 	if len(t.Facts.Away) > 0 {
 		t.remove(func(s *bench.Sample) bool { return wasAway(&t.Facts, s.Due) })

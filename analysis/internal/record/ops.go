@@ -103,6 +103,16 @@ func (o Ops) Len() int {
 	return len(o.list)
 }
 
+// MaxLag returns the longest time by which the load generator was late with an operation that it sent.
+func (o Ops) MaxLag() (worst time.Duration) {
+	for s := range o.All {
+		if s.Outcome != bench.Dropped {
+			worst = max(worst, s.Lag())
+		}
+	}
+	return worst
+}
+
 // DueIn returns the operations that were due in [from, to).
 func (o Ops) DueIn(from, to time.Duration) Ops {
 	if o.packed != nil {

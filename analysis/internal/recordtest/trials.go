@@ -163,7 +163,8 @@ func ThirtyEpisodes() record.Input {
 			Fault: "f", Nodes: []string{"n1"}, Start: start(k), Injected: start(k), HealFrom: start(k) + 2*time.Second,
 			End: start(k) + 2*time.Second, Recovered: start(k) + 3*time.Second, Evidence: "e",
 		})
-		in.Events = append(in.Events, bench.Event{At: start(k) + stall(k), Node: "n2", Kind: bench.EventLeader, Term: uint64(k) + 2})
+		successor := []string{"n2", "n1"}[k%2]
+		in.Events = append(in.Events, bench.Event{At: start(k) + stall(k), Node: successor, Kind: bench.EventLeader, Term: uint64(k) + 2})
 	}
 	in.Facts.Probe = 10 * msec
 	for node := range 3 {

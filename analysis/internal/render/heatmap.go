@@ -82,7 +82,10 @@ func describeHeat(h *section.Heat) string {
 		sentences = append(sentences, "With its measurement error: "+f.cell(section.Cell{Value: &h.Outage, Bounds: true}).String())
 	}
 	if h.Injections > 0 {
-		sentences = append(sentences, fmt.Sprintf("Recovered before the fault ended in %d of %s", h.Recovered, humanize.Count(h.Injections, "injection")))
+		sentences = append(sentences, fmt.Sprintf("Up when the fault ended in %d of %s", h.Recovered, humanize.Count(h.Injections, "injection")))
+	}
+	if h.Slow > 0 {
+		sentences = append(sentences, "Slow until then in "+humanize.Count(h.Slow, "injection"))
 	}
 	if h.Good.Present() {
 		good := "Good requests during the fault: " + faultgrid.Good(h.FaultCell)

@@ -152,9 +152,9 @@ type outage struct {
 // outagesOf returns the outages of a trial in order. It omits those that lie within another shard's.
 func outagesOf(t *analysis.Summary) (all []outage) {
 	var candidates []outage
-	for i, shard := range metric.Shards(t) {
+	for i, shard := range metric.Streams(t) {
 		for _, o := range outagesOfShard(shard) {
-			if len(t.ByShard) > 0 {
+			if i < len(t.ByShard) {
 				o.shard = t.ByShard[i].Name
 			}
 			candidates = append(candidates, o)

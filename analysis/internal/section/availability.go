@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -114,12 +113,9 @@ func activeTime(in view.Injections) float64 {
 
 // errorsWithoutDowntime says why a high error rate does not contradict a short downtime.
 func errorsWithoutDowntime(run *view.Run) string {
-	what := "probe"
-	if run.AnyKind(trialkind.Kind.OutagesFromWorkload) {
-		what = "request"
-	}
+	what := "request"
 	if run.DowntimeMetric() == metric.WriteDowntime {
-		what = "write " + what
+		what = "write"
 	}
 	return "Downtime is time in which no " + what + " succeeds. A high error rate with little downtime means that some requests failed while others succeeded."
 }

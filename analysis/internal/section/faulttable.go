@@ -85,7 +85,7 @@ func faultCells(r *Report) Table {
 	grid := faultTable(r)
 	outage := metricColumn(r.Run.FaultTable().Metric.Metric())
 	t := newTable("Cells of the table of faults by systems", 2, nameColumn("fault"), nameColumn("system"), nameColumn("expression"),
-		outage.spread(IntervalOrRange), outage.headed("worst seen"), numberColumn("recovered before the fault ended"),
+		outage.spread(IntervalOrRange), outage.headed("worst seen"), numberColumn("up when the fault ended"),
 		metricColumn(metric.FaultSuccessRatio.Metric()), proseColumn("significantly worse than"))
 	t.Inline = true
 	for _, row := range grid.Rows {

@@ -79,7 +79,7 @@ func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summar
 	for _, t := range run.Trials {
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
 		var gaps []analysis.Outage
-		for _, shard := range metric.Shards(t) {
+		for _, shard := range metric.Streams(t) {
 			gaps = slices.Concat(gaps, selected(t, &shard.Gaps), selected(t, metric.OutagesOfKind(shard, bench.Write)))
 		}
 		for _, o := range gaps {

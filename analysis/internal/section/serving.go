@@ -98,7 +98,7 @@ func silentNodes(t *analysis.Summary) (nodes []string) {
 	unfinished := func(o analysis.Outage) bool { return o.Censored }
 	end := analysis.MS(t.Facts.Duration.Seconds() * 1000)
 	down := func(shard *analysis.Summary) bool { return slices.ContainsFunc(shard.Gaps.List, unfinished) }
-	if last := lastHealed(t); last != nil && last.End >= end || slices.ContainsFunc(metric.Shards(t), down) {
+	if last := lastHealed(t); last != nil && last.End >= end || slices.ContainsFunc(metric.Streams(t), down) {
 		return nil
 	}
 	if t.Facts.Serving != nil { // some of its nodes never serve, and a failover changes which

@@ -64,7 +64,7 @@ func (r *Report) Summary() Summary {
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
-		noOpNotes(r.Run, r.Run.Systems), outageBounds(r.Run), uncounted(r.Run), notes)
+		noOpNotes(r.Run, r.Run.Systems), streamNotes(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
 	s.Conditions = Conditions(r.Run, r.Manifest.Scenario)
 	if Simulated(r.Run) { // the conditions say so
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(m Message) bool { return m == virtualTimeNote(r.Run.Trials) })
@@ -325,7 +325,7 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 			if run.AnyKind(trialkind.Kind.OutagesFromWorkload) {
 				t.define("Downtime: time in which requests failed or stalled, and none succeeded (a full outage).")
 			} else {
-				t.define("Downtime: time in which no probe request succeeded on any node (a full outage).")
+				t.define("Downtime: time in which no probe, or no request of the workload, succeeded (a full outage).")
 			}
 		case metric.ApplicationDowntime, metric.TotalAppDowntime:
 			t.define("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")

@@ -67,7 +67,7 @@ func availability(r *Report) Table {
 		}
 		return s.SuccessRange
 	})
-	t.define("Good requests succeeded within the deadline. In a full outage no probe succeeded; in an SLO outage none succeeded within the deadline.")
+	t.define("Good requests succeeded within the deadline. In a full outage no request succeeded. An SLO outage adds the time in which all were late.")
 	return t.pruned()
 }
 

@@ -148,12 +148,4 @@ func (l *lateness) outages(p *metricPeriod) []flaws.Impact {
 		flaws.ByFraction(number.Ratio(spurious, float64(s.Gaps.Count)), flaws.OutageCount))
 }
 
-func worstLag(ops record.Ops) number.MS {
-	var worst time.Duration
-	for s := range ops.All {
-		if s.Outcome != bench.Dropped {
-			worst = max(worst, s.Lag())
-		}
-	}
-	return number.Millis(worst)
-}
+func worstLag(ops record.Ops) number.MS { return number.Millis(ops.MaxLag()) }

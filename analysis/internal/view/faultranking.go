@@ -38,7 +38,7 @@ func (t *FaultTable) rank() {
 		better, worse := t.ordered(p)
 		cells := t.Rows[p.row].Cells
 		differ[p] = max(cells[better].Outage.Upper, cells[better].Outage.Under()) < cells[worse].Outage.Lower
-		if cells[better].Recovered == 0 && cells[worse].Recovered == 0 {
+		if cells[better].neverGood() && cells[worse].neverGood() {
 			differ[p] = differ[p] && longerAfterHealing(cells[better].Outage, cells[worse].Outage, t.Rows[p.row].Fault)
 		}
 	}
@@ -125,7 +125,7 @@ func sortByOutage(cells []FaultCell, columns []int) {
 	slices.SortStableFunc(columns, func(a, b int) int { return compareValues(cells[a].Outage, cells[b].Outage, results.Less) })
 }
 
-// longerAfterHealing compares the outages of two systems that never recovered during a fault. Both count as down for
+// longerAfterHealing compares the outages of two systems that were down or slow until a fault ended. Both count as down for
 // all of it, so only the time beyond it can tell them apart, as after a power loss of all nodes.
 func longerAfterHealing(better, worse Value, f Fault) bool {
 	measurementError := better.Upper - better.Estimate

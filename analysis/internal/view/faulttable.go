@@ -54,7 +54,8 @@ type FaultCell struct {
 	Lost   Value // lost writes
 
 	Injections  int    // those behind Outage
-	Recovered   int    // those of them from which the system recovered before the fault ended
+	Recovered   int    // those of them in which the system was up when the fault ended
+	Slow        int    // the part of Recovered in which its writes still missed the deadline then
 	Unready     int    // those of them that began before the system had recovered from an earlier fault
 	Violated    bool   // some trial had a consistency violation, even if Outage leaves it out
 	Unsupported string // why the fault cannot be injected, if so
@@ -218,8 +219,12 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 		if e.Observed.Unready {
 			c.Unready++
 		}
-		if !e.Unrecovered() {
+		condition := e.ConditionAtHealing()
+		if condition != metric.Down {
 			c.Recovered++
+		}
+		if condition == metric.Slow {
+			c.Slow++
 		}
 	}
 	if len(used) > 0 {
@@ -239,6 +244,9 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 	}
 	return c
 }
+
+// neverGood reports whether the system was down or slow at the end of every injection.
+func (c FaultCell) neverGood() bool { return c.Recovered == c.Slow }
 
 // Status is the status of the outage, unless some trial had a violation.
 func (c FaultCell) Status() Status {

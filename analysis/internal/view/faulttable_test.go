@@ -50,7 +50,7 @@ func TestFaultCell(t *testing.T) {
 		t.Fatalf("%d rows", len(table.Rows))
 	}
 	c := table.Rows[0].Cells
-	if v := c[0].Outage; v.Estimate != 2000 || v.Upper != 2020 || c[0].Recovered != 2 || c[0].Injections != 3 {
+	if v := c[0].Outage; v.Estimate != 2000 || v.Upper != 2020 || c[0].Recovered != 3 || c[0].Slow != 1 || c[0].Injections != 3 {
 		t.Errorf("%+v, recovered in %d of %d", v.Value, c[0].Recovered, c[0].Injections)
 	}
 	if c[1].Status() != Violated || c[1].Trial != violated {

@@ -93,7 +93,9 @@ func (w Winner) failsLike(worse Winner) bool {
 		return false
 	}
 	// Downtime does not count late responses, so a system that was only slow has recovered.
-	recovered := func(e metric.Episode) bool { return !e.Unrecovered() || !endedByHealing(&e, metric.Sample{}) }
+	recovered := func(e metric.Episode) bool {
+		return e.ConditionAtHealing() == metric.Serving || !endedByHealing(&e, metric.Sample{})
+	}
 	both := slices.Concat(w.System.Under(w.Fault).Episodes, worse.System.Under(w.Fault).Episodes)
 	return !slices.ContainsFunc(both, recovered) && !longerAfterHealing(w.Value, worse.Value, w.Fault)
 }

@@ -124,7 +124,8 @@ type Fault struct {
 	Outage     Value    `json:"slo_outage_ms"`
 	Good       Value    `json:"success_ratio"`
 	Injections int      `json:"injections"`
-	Recovered  int      `json:"recovered"`            // the injections from which it recovered before the fault ended
+	Recovered  int      `json:"recovered"`            // the injections in which it was up when the fault ended
+	Slow       int      `json:"slow,omitempty"`       // those of them in which its writes still missed the deadline then
 	WorseThan  []string `json:"worse_than,omitempty"` // the systems whose outage is significantly shorter
 	NoLeader   bool     `json:"no_leader,omitempty"`  // the fault is aimed at a leader, which the system lacks
 }

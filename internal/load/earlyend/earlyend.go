@@ -1,7 +1,8 @@
 // Package earlyend decides when a trial of a regression test has nothing left to wait for.
 //
 // Such a trial fails if no write is acknowledged in the last progress timeout of a period in which no fault changes.
-// One write in that window therefore decides the check, and the rest of the period can be skipped.
+// One write of the probes and one of the workload in that window therefore decide the check, and the rest of the
+// period can be skipped.
 package earlyend
 
 import (
@@ -34,16 +35,19 @@ type Rule struct {
 	AtFlood func() bool
 }
 
-// A Monitor follows the faults and the probes of a trial. It is safe for concurrent use.
+// A Monitor follows the faults and the writes of a trial. It is safe for concurrent use.
 type Monitor struct {
 	rule     Rule
 	duration time.Duration
 	sharded  bool
+	// due returns the expected number of the workload's requests until a time. It is nil if their rate is constant.
+	due func(at time.Duration) float64
 
 	mu         sync.Mutex
 	injections []injection
 	changed    time.Duration // when a fault was last injected or healed
 	writes     [][]write     // the acknowledged probe writes of each shard, or of the cluster
+	workload   []write       // its acknowledged requests other than reads
 	progressed bool
 }
 
@@ -61,6 +65,9 @@ func (in *injection) plannedEnd() time.Duration { return in.At + in.For }
 // New returns the monitor of a schedule without episodes.
 func New(rule Rule, steps []chaos.Step, f *results.Facts) *Monitor {
 	m := &Monitor{rule: rule, duration: f.Duration, sharded: len(f.Shards) > 0, writes: make([][]write, max(1, len(f.Shards)))}
+	if f.Profile != nil {
+		m.due = f.Profile.Expected(f.Duration)
+	}
 	for _, o := range chaos.Expand(steps, f.Seed, f.Duration) {
 		m.injections = append(m.injections, injection{Occurrence: o, sequence: faultexpr.Has[faultexpr.Sequence](faultexpr.Parse(o.Fault.String()))})
 	}
@@ -88,6 +95,9 @@ func (m *Monitor) Record(batch []bench.Sample) error {
 	defer m.mu.Unlock()
 	for i := range batch {
 		s, target := &batch[i], 0
+		if s.Class == bench.Main && s.Kind != bench.Read && s.Outcome == bench.OK {
+			m.workload = append(m.workload, write{s.Sent, s.Done})
+		}
 		if s.Class != bench.Probe || s.Kind != bench.Write || s.Outcome != bench.OK {
 			continue
 		}
@@ -147,7 +157,7 @@ func (m *Monitor) MayEnd(healed, now time.Duration) bool {
 	return now >= end || end-healed >= m.rule.ProgressTimeout && m.checkProgress(healed, end, now)
 }
 
-// checkProgress reports whether every shard has passed the check of a period, at least the linger time ago.
+// checkProgress reports whether every shard, and the workload, has passed the check of a period, at least the linger time ago.
 func (m *Monitor) checkProgress(from, to, now time.Duration) bool {
 	decisive := func(w write) bool {
 		return w.sent >= from && w.done >= to-m.rule.ProgressTimeout && w.done+m.rule.Linger <= now
@@ -156,6 +166,10 @@ func (m *Monitor) checkProgress(from, to, now time.Duration) bool {
 		if !slices.ContainsFunc(writes, decisive) {
 			return false
 		}
+	}
+	workloadWrites := len(m.workload) > 0 && (m.due == nil || m.due(to) > m.due(to-m.rule.ProgressTimeout))
+	if workloadWrites && !slices.ContainsFunc(m.workload, decisive) {
+		return false
 	}
 	m.progressed = true
 	return true

@@ -39,12 +39,22 @@ func BrokenSystem() system.System {
 	return s
 }
 
+// StuckSystem declares the negative control broken-takeover.
+func StuckSystem() system.System {
+	s := System()
+	s.Name = "broken-takeover"
+	s.About = "epaxos: no node recovers the commands of another. Those that depend on a crashed node's commands wait until it is back"
+	s.Open = open(recoversOnlyOwn)
+	return s
+}
+
 // A bug is a defect that is planted on purpose.
 type bug uint8
 
 const (
 	noBug bug = iota
 	ignoresFastPath
+	recoversOnlyOwn
 )
 
 // open never lets a session retry a call whose node has stopped, because only that node could recognize the duplicate.

@@ -110,6 +110,9 @@ func (n *node) onHeartbeat(from int, h *heartbeat) {
 // recoverOverdue takes over the instances that nobody seems to finish.
 func (n *node) recoverOverdue() {
 	for k := range n.rows {
+		if n.planted == recoversOnlyOwn && k != n.self {
+			continue
+		}
 		r := &n.rows[k]
 		for _, index := range r.undecided(r.top) {
 			in := n.instance(id{k, index})

@@ -26,6 +26,7 @@ func unreservedControls() []system.System {
 		epaxos.BrokenSystem(),
 		calvin.BrokenSystem(),
 		percolator.BrokenSystem(),
+		epaxos.StuckSystem(),
 	}
 }
 

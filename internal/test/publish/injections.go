@@ -22,7 +22,7 @@ type injections struct {
 	System    string    `json:"system"`
 	Fault     string    `json:"fault"`
 	Outages   []float64 `json:"write_slo_outage_ms"`
-	Elections int       `json:"with_new_leader"`
+	Elections int       `json:"with_new_leader"` // those after which another node led
 }
 
 // writeInjections collects the injections of a run or a series, from the trials whose outages are valid.
@@ -74,7 +74,7 @@ func addInjections(all []injections, trial *analysis.Summary) []injections {
 				all[i].Outages = append(all[i].Outages, math.Round(float64(k.OutSLO.Total)))
 			}
 		}
-		if changes := e.Outcome.Changes; changes != nil && *changes > 0 {
+		if n := e.Outcome.NewLeaders; n != nil && *n > 0 {
 			all[i].Elections++
 		}
 	}

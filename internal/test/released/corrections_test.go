@@ -1,6 +1,9 @@
 package released
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // A correction reports whether a change is a wrong result of the last release that has been corrected.
 type correction func(change) bool
@@ -11,6 +14,10 @@ func corrections() []correction {
 	return []correction{
 		// Each part of a trial was judged as a trial. The values of injections and the exit codes were right.
 		func(c change) bool { return c.inParts && c.metric != "" && c.fault == "" },
+		// An SLO outage could be shorter than its downtime.
+		func(c change) bool { return strings.Contains(c.metric, "slo_outage") || c.metric == "out_slo_ms" },
+		// A leader that was elected again counted as a new one.
+		func(c change) bool { return c.metric == "detect_ms" },
 	}
 }
 

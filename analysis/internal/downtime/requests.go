@@ -1,0 +1,147 @@
+package downtime
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"nines/analysis/internal/record"
+	"nines/bench"
+	"nines/internal/measurement/outage"
+)
+
+// A request is a request of the workload, as evidence of an outage.
+type request struct {
+	outage.Probe
+	write       bool // it tried to write
+	severalKeys bool
+	aborted     bool
+	excused     bool // its node or contention explains whatever became of it
+}
+
+func (r *request) latency() time.Duration { return r.Done - r.Sent }
+
+func (r *request) committed() bool { return r.Outcome == outage.Succeeded && !r.aborted }
+
+// unserved reports whether a request failed or took longer than some time, without an excuse.
+func (r *request) unserved(patience time.Duration) bool {
+	return !r.excused && (r.Outcome == outage.Failed || r.aborted || r.latency() > patience)
+}
+
+// A requestStream is some of the workload's requests, in the order of their send times.
+type requestStream struct {
+	requests []request
+	usual    time.Duration // the latency before the first fault
+	patience time.Duration // a request that took longer had to wait
+	closed   bool          // the sessions of a closed loop send nothing while they wait
+}
+
+// workloadStream returns the requests that were sent, apart from those that failed because their node was down.
+func (t *trial) workloadStream() *requestStream {
+	st := &requestStream{
+		requests: make([]request, 0, t.Workload.Len()),
+		usual:    t.usualLatency(t.Workload),
+		closed:   t.Facts.Arrivals == record.ClosedLoop,
+	}
+	st.patience = st.usual + outage.ShortSilence
+	intents := t.Intents()
+	nodes := t.probedNodes()
+	interrupted := t.episodesThatInterrupt()
+	for s := range t.Workload.All {
+		if s.Sent == bench.Never {
+			continue
+		}
+		intent := intents.Of(s)
+		r := request{write: intent.Writes, severalKeys: intent.SeveralKeys, aborted: s.Reason() == bench.ReasonAborted}
+		r.Probe = outage.Probe{Sent: s.Sent - s.Queued, Done: s.Done, Outcome: outage.Succeeded}
+		if s.Done == bench.Never { // an imported history may not say when its client gave up
+			r.Done = r.Sent
+		}
+		switch {
+		case s.Outcome == bench.OK:
+		case r.aborted && !outage.Intersects(interrupted, outage.Outage{From: r.Sent, To: r.Done}):
+			r.excused = true // it has lost to another transaction, which is a response
+		case r.aborted || s.Reason() == bench.ReasonCanceled:
+			r.Outcome = outage.Canceled // it shows only that nothing succeeded while it ran
+		default:
+			r.Outcome = outage.Failed
+		}
+		if r.unserved(st.patience) && nodes.fellBehind(int(s.Node), r.write, r.Sent) {
+			if s.Outcome != bench.OK {
+				continue
+			}
+			r.excused = true
+		}
+		st.requests = append(st.requests, r)
+	}
+	bySendTime := func(a, b request) int { return cmp.Compare(a.Sent, b.Sent) }
+	if !slices.IsSortedFunc(st.requests, bySendTime) {
+		slices.SortFunc(st.requests, bySendTime)
+	}
+	return st
+}
+
+// episodesThatInterrupt returns the episodes of the faults that can interrupt a transaction, and so leave its locks behind.
+func (t *trial) episodesThatInterrupt() (all []outage.Outage) {
+	for _, f := range t.Spans {
+		if !t.onlySlows(f) {
+			all = outage.Merge(all, outage.Outage{From: f.Start, To: max(f.End, f.Limit)})
+		}
+	}
+	return all
+}
+
+func (st *requestStream) only(member func(*request) bool) *requestStream {
+	part := *st
+	part.requests = nil
+	for i := range st.requests {
+		if member(&st.requests[i]) {
+			part.requests = append(part.requests, st.requests[i])
+		}
+	}
+	return &part
+}
+
+// probes yields the requests for the meter.
+func (st *requestStream) probes(yield func(outage.Probe) bool) {
+	for i := range st.requests {
+		if !yield(st.requests[i].Probe) {
+			return
+		}
+	}
+}
+
+// hasUnserved reports whether some request was not served whose send time, or time of completion, is of interest.
+func (st *requestStream) hasUnserved(matters func(at time.Duration) bool) bool {
+	return slices.ContainsFunc(st.requests, func(r request) bool { return r.unserved(st.patience) && (matters(r.Sent) || matters(r.Done)) })
+}
+
+// sentBefore returns the number of requests that were sent before a time.
+func (st *requestStream) sentBefore(at time.Duration) int {
+	return sort.Search(len(st.requests), func(i int) bool { return st.requests[i].Sent >= at })
+}
+
+// trimmed returns a period without the time at its end in which no request failed or waited any longer.
+func (st *requestStream) trimmed(o outage.Outage, spacing time.Duration) outage.Outage {
+	until := o.From
+	for _, r := range st.witnesses(o) {
+		until = max(until, r.Done)
+	}
+	if o.To-until > max(spacing, st.patience) {
+		o.To = until
+	}
+	return o
+}
+
+// succeedsAfter reports whether a request that was sent after one time had succeeded by another.
+func (st *requestStream) succeedsAfter(sent, by time.Duration) bool {
+	return slices.ContainsFunc(st.requests[st.sentBefore(sent):], func(r request) bool { return r.Outcome == outage.Succeeded && r.Done <= by })
+}
+
+// mostlySucceededIn reports whether most of the requests that were sent in a period also succeeded in it.
+func (st *requestStream) mostlySucceededIn(o outage.Outage) bool {
+	sent := st.requests[st.sentBefore(o.From):st.sentBefore(o.To)]
+	succeeded := count(sent, func(r request) bool { return r.committed() && r.Done < o.To })
+	return len(sent) >= minResponses && 2*succeeded > len(sent)
+}

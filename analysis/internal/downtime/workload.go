@@ -1,0 +1,163 @@
+package downtime
+
+import (
+	"slices"
+	"time"
+
+	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
+	"nines/internal/measurement/outage"
+)
+
+// Probes use keys of their own, so they pass while the workload waits for a lock, for a conflicting command or in a
+// queue. The workload's requests are therefore further streams of the meter. Their outages complete those of the
+// probes, whose values stay as they are wherever both agree.
+
+// addWorkload adds what only the workload saw to the outages of the cluster, of reads and of writes.
+func (t *trial) addWorkload(p *Probes) {
+	hasBoth := p.cluster[0].gaps.Measured && !t.Facts.Probing && !record.UsesTraffic(&t.Facts)
+	if !hasBoth {
+		return
+	}
+	all := t.workloadStream()
+	reads := all.only(func(r *request) bool { return !r.write })
+	writes := all.only(func(r *request) bool { return r.write })
+	// A workload with one kind of request says nothing about the other kind, which the probes may show to work.
+	var full []workloadOutage
+	if len(reads.requests) > 0 && len(writes.requests) > 0 {
+		full = slices.DeleteFunc(t.outagesOf(all, p, p.cluster), func(o workloadOutage) bool { return !o.hitBothKinds() })
+	}
+	for _, kind := range []struct {
+		requests *requestStream
+		shards   []outages
+	}{{reads, p.reads}, {writes, p.writes}} {
+		own := t.outagesOf(kind.requests, p, kind.shards)
+		t.markProbesOnly(kind.requests, kind.shards)
+		addToShards(kind.shards, slices.Concat(own, full))
+	}
+	addToShards(p.cluster, full)
+}
+
+// A workloadOutage is a period in which no request of a stream succeeded.
+type workloadOutage struct {
+	outage.Outage
+	floor     time.Duration // what its length had to exceed
+	seen      []Outage      // the outages that overlap it, of the shard whose probes saw most of it
+	unseen    []Outage      // the parts of it outside those, if they are outages by themselves
+	witnesses []request
+}
+
+func (o *workloadOutage) hitBothKinds() bool {
+	return slices.ContainsFunc(o.witnesses, func(r request) bool { return r.write != o.witnesses[0].write })
+}
+
+// outagesOf returns the outages of a stream, beside those of its probes, which are given by shard. It may omit those
+// that add nothing.
+func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all []workloadOutage) {
+	sharded := len(probed) > 1
+	if !st.hasUnserved(func(at time.Duration) bool { return sharded || !probed[0].gaps.covers(at) }) {
+		return nil
+	}
+	observed, ok := outage.Traffic{Requests: st.probes, Deadline: outage.ShortSilence, Faults: t.faultPeriods()}.Observe()
+	if !ok {
+		return nil
+	}
+	starvation := outage.Factor * st.longestWithoutCommit(t.HealthyUntil())
+	for _, gap := range outage.Clip(observed.Gaps, t.End) {
+		if gap.Verdict != outage.Down {
+			continue
+		}
+		o := workloadOutage{Outage: st.trimmed(gap.Outage, observed.Resolution), floor: max(observed.Floor, observed.Shortest)}
+		o.witnesses = st.witnesses(o.Outage)
+		if slices.ContainsFunc(o.witnesses, func(r request) bool { return r.aborted }) {
+			o.floor = max(o.floor, starvation)
+		}
+		if !slices.ContainsFunc(o.witnesses, func(r request) bool { return !r.committed() }) {
+			o.floor = max(o.floor, outage.Factor*st.usual) // conflicting requests succeed in batches, a few round trips apart
+		}
+		if !t.isOutage(st, o.Outage, o.floor) {
+			continue
+		}
+		o.Censored = o.To+o.floor >= t.End && !st.succeedsAfter(o.From+o.floor, t.End)
+		if o.Censored {
+			o.To = t.End
+		}
+		o.seen = mostSeenIn(o.Outage, probed)
+		for _, part := range partsOutside(o.Outage, slices.Concat(o.seen, t.routeOutagesIn(o.Outage, p, probed))) {
+			if t.isOutage(st, part.certain, o.floor) {
+				o.unseen = append(o.unseen, t.unseenOutage(part.whole, observed.Resolution))
+			}
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// isOutage reports whether a period without a success is long enough without the stalls of nines, and had enough requests.
+func (t *trial) isOutage(st *requestStream, o outage.Outage, floor time.Duration) bool {
+	stalled := max(outage.Overlap(t.blind.Stalls, o), t.sendLagIn(o))
+	return o.Length()-stalled > floor && !t.blind.Hides(o) && st.excludesChance(o)
+}
+
+// sendLagIn returns the longest time by which nines was late with a probe or a request that was due in a period.
+func (t *trial) sendLagIn(o outage.Outage) time.Duration {
+	return max(t.Probes.DueIn(o.From, o.To).MaxLag(), t.Workload.DueIn(o.From, o.To).MaxLag())
+}
+
+func (t *trial) unseenOutage(o outage.Outage, resolution time.Duration) Outage {
+	return Outage{
+		Start:        number.Millis(o.From),
+		Length:       number.Millis(o.Length()),
+		Censored:     o.Censored,
+		Lag:          number.Millis(t.sendLagIn(o)),
+		Lower:        number.Millis(max(0, o.Length()-resolution-t.sendLagIn(o))),
+		Upper:        number.Millis(o.Length() + resolution),
+		WorkloadOnly: number.Millis(o.Length()),
+	}
+}
+
+// mostSeenIn returns the outages that overlap a period, of the shard whose probes saw most of it.
+func mostSeenIn(o outage.Outage, shards []outages) (most []Outage) {
+	var longest time.Duration
+	for i := range shards {
+		seen := shards[i].gaps.overlapping(number.Millis(o.From), number.Millis(o.To))
+		var length time.Duration
+		for _, g := range seen {
+			length += outage.Overlap([]outage.Outage{o}, g.period())
+		}
+		if length > longest {
+			longest = length
+			most = slices.Clone(seen)
+		}
+	}
+	return most
+}
+
+// routeOutagesIn returns the application's outages in a period that its route may have caused, because a node or the
+// service was down. They are reported as [Result].Application.
+func (t *trial) routeOutagesIn(o outage.Outage, p *Probes, probed []outages) (all []Outage) {
+	streams := slices.Concat(probed, slices.Concat(p.nodes...))
+	for _, a := range p.application.gaps.overlapping(number.Millis(o.From), number.Millis(o.To)) {
+		wasDown := func(s outages) bool { return len(s.gaps.overlapping(a.Start, a.end())) > 0 }
+		if slices.ContainsFunc(streams, wasDown) {
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// markProbesOnly marks the outages of the probes in which most requests of the workload succeeded. That is expected
+// while one of several shards is down, and while a leader acknowledges writes that it will lose.
+func (t *trial) markProbesOnly(st *requestStream, shards []outages) {
+	if len(shards) > 1 {
+		return
+	}
+	for i := range shards[0].gaps.List {
+		g := &shards[0].gaps.List[i]
+		lostWrites := false
+		for s := range t.Probes.DueIn(g.period().From, g.period().To).All {
+			lostWrites = lostWrites || t.lost(s)
+		}
+		g.ProbesOnly = !lostWrites && st.mostlySucceededIn(g.period())
+	}
+}

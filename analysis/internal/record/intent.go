@@ -1,0 +1,42 @@
+package record
+
+import (
+	"slices"
+
+	"nines/bench"
+)
+
+// An Intent is what a request tried to do, whatever its outcome.
+type Intent struct {
+	Writes      bool
+	SeveralKeys bool
+}
+
+// Intents has the intents of a trial's transactions, by their IDs.
+type Intents map[uint64]Intent
+
+// Intents indexes the records of the transactions.
+func (t *Trial) Intents() Intents {
+	all := make(Intents, len(t.Txns))
+	for i := range t.Txns {
+		txn := t.Txns[i].Txn
+		if txn == nil {
+			continue
+		}
+		writes := func(m bench.Micro) bool { return m.Kind != bench.Read && m.Kind != bench.List && m.Kind != bench.Scan }
+		otherKey := func(m bench.Micro) bool { return m.Key != txn.Micros[0].Key }
+		all[t.Txns[i].ID] = Intent{Writes: slices.ContainsFunc(txn.Micros, writes), SeveralKeys: slices.ContainsFunc(txn.Micros, otherKey)}
+	}
+	return all
+}
+
+// Of returns the intent of a request. A transaction without a record is taken for a write.
+func (all Intents) Of(s *bench.Sample) Intent {
+	if s.Kind != bench.Transact {
+		return Intent{Writes: s.Kind != bench.Read}
+	}
+	if intent, ok := all[s.Arg]; ok {
+		return intent
+	}
+	return Intent{Writes: true}
+}
