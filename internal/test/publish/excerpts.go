@@ -19,7 +19,7 @@ func excerpts() []excerpt {
 	return []excerpt{
 		{"docs/guides/scorecard.md", "scorecard", tables{consensus, commit}},
 		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
-		{"docs/failover-table.md", degradedPart, nil},
+		{"docs/failover-table.md", degradedPart, tables{degraded}},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
 		{"docs/performance.md", "peers", tables{peers}},
 		{"docs/load.md", "balance", nil},
@@ -48,6 +48,14 @@ func failover(r *report) table {
 	t := r.table("Median write downtime by system and fault")
 	t.columns = slices.DeleteFunc(t.columns, func(c column) bool { return c.heading == "writes survive" })
 	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", good requests") })
+	return t
+}
+
+// degraded keeps the good requests, which show a system that is up but slow.
+func degraded(r *report) table {
+	t := r.table("Median write downtime by system and fault")
+	t.columns = slices.DeleteFunc(t.columns, func(c column) bool { return c.heading == "writes survive" })
+	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", first write after") })
 	return t
 }
 
