@@ -13,15 +13,15 @@ import (
 	"nines/results"
 )
 
-const contendedKey = `{time: virtual, links: 3-region, load: {rate: 200, policy: round-robin}, workload: {name: register, reads: 0},
-  probes: {rate: 10}, faults: [{at: 3s, for: 5s, fault: crash(n1), episodes: 12, recover: 20s, rest: 1s}], systems: `
+const contendedKey = `{time: virtual, links: 3-region, load: {rate: 100, policy: round-robin}, workload: {name: register, reads: 0},
+  probes: {rate: 10}, faults: [{at: 3s, for: 5s, fault: crash(follower), episodes: 12, recover: 20s, rest: 1s}], systems: `
 
 // The probes of EPaxos have keys of their own, so only the workload waits for the commands of a crashed node.
 func TestDowntimeOfAContendedKey(t *testing.T) {
 	clitest.Slow(t)
 	s, dir, out, _, code := runScenario(t, contendedKey+"[epaxos], thresholds: [write_downtime < 500ms]}", "epaxos-1")
 	for _, e := range s.Episodes { // a node that has no command in flight blocks nothing
-		if down := e.OutWrites.Total; down != 0 && (down < 900 || down > 1500) || e.OutReads.Total != 0 {
+		if down := e.OutWrites.Total; down != 0 && (down < 900 || down > 2000) || e.OutReads.Total != 0 {
 			t.Errorf("writes were down for %v ms, and reads for %v ms", down, e.OutReads.Total)
 		}
 	}

@@ -59,12 +59,12 @@ def workload_outages(writes, probes, first_fault, known):
     unserved = [r for r in writes if r["outcome"] != "ok" or latency(r) > usual + 100]
     end = times(probes, "due_ms")[-1]
     done = [t for t in times(ok, "done_ms") if t < end]
-    floor = max(100, 3 * usual, 3 * ordinary_pause([t for t in done if t < first_fault]))
+    floor = max(100, 3 * usual)
     for a, b in pairwise(done + [end]):
         if b - a - sum(max(0, min(b, y) - max(a, x)) for x, y in merged(known)) <= floor:
             continue
         witnesses = [r for r in unserved if a - usual < float(r["sent_ms"]) < b and was_served(r, probes)]
-        if len(witnesses) >= 5:
+        if len(witnesses) >= 7:
             yield max(0, a, times(witnesses, "sent_ms")[0] + usual), b
 
 

@@ -67,16 +67,10 @@ func TestOutageOfOneKind(t *testing.T) {
 				}
 				continue
 			}
-			slo := length
-			if !refuse {
-				slo += 2*service - 100*msec
-			}
 			near(t, "gap", k.Gaps.Max, length)
 			near(t, "all gaps", k.Gaps.Total, length)
 			near(t, "out in the episode", episode.Total, length)
-			if slo > 4*recordtest.ProbePeriod {
-				near(t, "SLO outage", k.SLO.Total, slo)
-			}
+			near(t, "SLO outage", k.SLO.Total, length)
 		}
 	})
 }

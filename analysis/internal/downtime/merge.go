@@ -3,6 +3,7 @@ package downtime
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"nines/analysis/internal/number"
@@ -40,20 +41,34 @@ func partsOutside(o outage.Outage, others []Outage) (parts []remainder) {
 // addToShards adds the workload's outages to the streams of the probes. Nothing says which shard a request needed, so an
 // outage counts for all of them. The exception is one of single-key requests, if the probes found a shard that was down.
 func addToShards(shards []outages, all []workloadOutage) {
-	for _, o := range all {
-		spansShards := slices.ContainsFunc(o.witnesses, func(r request) bool { return r.severalKeys })
-		for i := range shards {
-			s := &shards[i]
-			own := slices.Clone(s.gaps.overlapping(number.Millis(o.From), number.Millis(o.To)))
-			concerned := s.gaps.Measured && (spansShards || len(own) > 0 || len(o.seen) == 0)
-			if !concerned {
-				continue
+	for i := range shards {
+		if s := &shards[i]; s.gaps.Measured && len(all) > 0 {
+			s.gaps.List = slices.Clone(s.gaps.List) // [Probes].alone shares it
+			for k := range all {
+				s.addWorkloadOutage(&all[k])
 			}
-			if slices.ContainsFunc(partsOutside(o.Outage, own), func(r remainder) bool { return r.certain.Length() > o.floor }) {
-				s.add(o.seenParts(), o.floor)
-			}
-			s.add(o.unseen, o.floor)
+			s.gaps.setList(s.gaps.List)
 		}
+	}
+}
+
+func (s *outages) addWorkloadOutage(o *workloadOutage) {
+	own := slices.Clone(s.gaps.overlapping(number.Millis(o.From), number.Millis(o.To)))
+	spansShards := slices.ContainsFunc(o.witnesses, func(r request) bool { return r.severalKeys })
+	if ofAnotherShard := len(own) == 0 && len(o.seen) > 0; ofAnotherShard && !spansShards {
+		return
+	}
+	exceedsOwn := slices.ContainsFunc(partsOutside(o.Outage, own), func(r remainder) bool { return r.certain.Length() > o.floor })
+	if exceedsOwn {
+		for _, g := range o.seenParts() {
+			s.add(g, o.slack)
+		}
+	}
+	for _, g := range o.unseen {
+		if !exceedsOwn { // these probes agree, although it is a full outage only to the workload
+			g.WorkloadOnly = 0
+		}
+		s.add(g, o.slack)
 	}
 }
 
@@ -75,25 +90,22 @@ func (o *workloadOutage) seenParts() (parts []Outage) {
 	return parts
 }
 
-// add adds outages to the gaps, and joins those that touch.
-func (o *outages) add(more []Outage, slack time.Duration) {
+// add adds an outage to the list of gaps, joined with those that it touches. It leaves the totals to the caller.
+func (s *outages) add(g Outage, slack time.Duration) {
 	const rounding = 1e-3 // ms
-	for _, g := range more {
-		touching := o.gaps.overlapping(g.Start-rounding, g.end()+rounding)
-		if len(touching) == 1 && touching[0].Start <= g.Start+rounding && g.end() <= touching[0].end()+rounding {
-			continue
-		}
-		joined := spanning(append(slices.Clone(touching), g))
-		probed := Sum(touching).Total
-		for _, x := range touching {
-			probed -= x.WorkloadOnly
-		}
-		joined.WorkloadOnly = min(joined.WorkloadOnly, joined.Length-probed)
-		list := slices.DeleteFunc(slices.Clone(o.gaps.List), func(x Outage) bool { return slices.Contains(touching, x) })
-		at, _ := slices.BinarySearchFunc(list, joined, func(a, b Outage) int { return cmp.Compare(a.Start, b.Start) })
-		o.gaps.setList(slices.Insert(list, at, joined))
-		o.gapSlack = max(o.gapSlack, slack)
+	touching := s.gaps.overlapping(g.Start-rounding, g.end()+rounding)
+	if len(touching) == 1 && touching[0].Start <= g.Start+rounding && g.end() <= touching[0].end()+rounding {
+		return
 	}
+	joined := spanning(append(slices.Clone(touching), g))
+	unprobed := joined.Length
+	for _, x := range touching {
+		unprobed -= x.Length - x.WorkloadOnly
+	}
+	joined.WorkloadOnly = min(joined.WorkloadOnly, max(0, unprobed))
+	at := sort.Search(len(s.gaps.List), func(i int) bool { return s.gaps.List[i].end() > g.Start-rounding })
+	s.gaps.List = slices.Replace(s.gaps.List, at, at+len(touching), joined)
+	s.gapSlack = max(s.gapSlack, slack)
 }
 
 // spanning returns the outage from the first start of some outages to their last end. Only those two have an error.

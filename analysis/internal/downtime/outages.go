@@ -38,27 +38,38 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	out.slo = st.summarize(slo, st.Period)
 	out.slo.Uncounted = Unobserved(&out.gaps)
 	out.sloSlack = t.Facts.Deadline + st.Period - st.Step
-	out.latency = min(t.Facts.Deadline, t.usualLatency(st.probes))
+	out.latency = min(t.Facts.Deadline, t.usualLatency(st.probes.DueIn(-bench.Never, time.Minute)))
 	return out
 }
 
-// usualLatency estimates the median latency of the requests that succeeded before the first fault. It is 0 if none did.
+// usualLatency estimates the median latency of a healthy service, from the requests that succeeded before the first
+// fault. It takes the best group of them, because an outage may have delayed most. It is 0 if none succeeded.
 func (t *trial) usualLatency(all record.Ops) time.Duration {
-	const enough = 1000
-	var latencies []time.Duration
-	for s := range all.DueIn(min(0, t.HealthyUntil()-time.Second), t.HealthyUntil()).All {
+	const groupSize = 100
+	var group []time.Duration
+	lowest := bench.Never
+	for s := range all.DueIn(-bench.Never, t.HealthyUntil()).All {
 		if s.Outcome == bench.OK {
-			latencies = append(latencies, s.Service())
+			group = append(group, s.Service())
 		}
-		if len(latencies) == enough {
-			break
+		if len(group) == groupSize {
+			lowest = min(lowest, medianOf(group))
+			group = group[:0]
 		}
 	}
-	if len(latencies) == 0 {
+	if lowest == bench.Never {
+		return medianOf(group)
+	}
+	return lowest
+}
+
+// medianOf sorts some durations, and returns the lower of the middle ones, or 0 if there are none.
+func medianOf(all []time.Duration) time.Duration {
+	if len(all) == 0 {
 		return 0
 	}
-	slices.Sort(latencies)
-	return latencies[(len(latencies)-1)/2]
+	slices.Sort(all)
+	return all[(len(all)-1)/2]
 }
 
 // replay passes a stream through a meter, up to the end of the measured period.

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/base/radixsort"
 	"nines/internal/measurement/outage"
 )
 
@@ -122,13 +123,69 @@ func (st *requestStream) sentBefore(at time.Duration) int {
 	return sort.Search(len(st.requests), func(i int) bool { return st.requests[i].Sent >= at })
 }
 
-// trimmed returns a period without the time at its end in which no request failed or waited any longer.
+// spacing returns the usual time between two requests. It is their upper quartile, which the pauses between bursts do
+// not raise.
+func (st *requestStream) spacing() time.Duration {
+	between := make([]time.Duration, 1, len(st.requests)+1)
+	for i := 1; i < len(st.requests); i++ {
+		between = append(between, st.requests[i].Sent-st.requests[i-1].Sent)
+	}
+	radixsort.Times(between)
+	return max(1, between[len(between)*3/4])
+}
+
+// idle returns the periods from a success until the next request, in which no other success was pending.
+func (st *requestStream) idle() (all []outage.Outage) {
+	busyUntil := -bench.Never
+	for i := 1; i < len(st.requests); i++ {
+		previous := &st.requests[i-1]
+		if previous.Outcome != outage.Succeeded {
+			continue
+		}
+		busyUntil = max(busyUntil, previous.Done)
+		if next := st.requests[i].Sent; next > busyUntil {
+			all = append(all, outage.Outage{From: busyUntil, To: next})
+		}
+	}
+	return all
+}
+
+// roundTrip returns the latency that explains a pause without being an outage. Conflicting requests succeed in batches
+// that are a few usual latencies apart. The sessions of a closed loop can fall into step at any latency, so there it is
+// that of the requests just before or after the pause.
+func (st *requestStream) roundTrip(o outage.Outage) time.Duration {
+	if !st.closed {
+		return st.usual
+	}
+	first, end := st.firstOf(o), st.sentBefore(o.To)
+	longest := st.usual
+	for _, near := range [][]request{st.requests[max(0, first-minResponses):first], st.requests[end:min(len(st.requests), end+minResponses)]} {
+		var latencies []time.Duration
+		for _, r := range near {
+			if r.committed() {
+				latencies = append(latencies, r.latency())
+			}
+		}
+		longest = max(longest, medianOf(latencies))
+	}
+	return longest
+}
+
+// trimmed returns a period without the times at its ends in which no request failed or waited.
 func (st *requestStream) trimmed(o outage.Outage, spacing time.Duration) outage.Outage {
+	witnesses := st.witnesses(o)
+	if len(witnesses) == 0 {
+		return outage.Outage{From: o.From, To: o.From}
+	}
 	until := o.From
-	for _, r := range st.witnesses(o) {
+	for _, r := range witnesses {
 		until = max(until, r.Done)
 	}
-	if o.To-until > max(spacing, st.patience) {
+	margin := max(spacing, st.patience)
+	if first := witnesses[0].Sent; first-o.From > margin {
+		o.From = first
+	}
+	if o.To-until > margin {
 		o.To = until
 	}
 	return o

@@ -108,6 +108,6 @@ func sloOutageOf(gaps, late []Outage, resolution number.MS) Outage {
 		return o
 	}
 	o := spanning(slices.Concat(gaps, late))
-	o.WorkloadOnly = min(o.WorkloadOnly, o.Length-lateness.Total)
+	o.WorkloadOnly = min(o.WorkloadOnly, max(0, o.Length-lateness.Total))
 	return o
 }

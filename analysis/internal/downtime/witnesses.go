@@ -39,12 +39,12 @@ func (st *requestStream) witnesses(o outage.Outage) (all []request) {
 }
 
 // chanceOfFalseOutage is the highest probability with which independent failures may explain an outage of the workload.
-// A trial has thousands of pauses.
-const chanceOfFalseOutage = 1e-6
+// A trial has thousands of pauses, and the failure rate is only an estimate.
+const chanceOfFalseOutage = 1e-9
 
 // excludesChance reports whether a period has more witnesses than the failures around it explain. It counts requests
-// and not time, so it holds for any arrivals. That takes 5 witnesses in a healthy service, 20 if every other request
-// fails anyway, and about 300 if nearly all do.
+// and not time, so it holds for any arrivals. That takes 7 witnesses in a healthy service, 30 if every other request
+// fails anyway, and about 450 if nearly all do.
 func (st *requestStream) excludesChance(o outage.Outage) bool {
 	witnesses := st.witnesses(o)
 	waiting := func(r request) bool { return r.latency() > st.patience }
@@ -87,8 +87,10 @@ func (st *requestStream) failureRateAround(o outage.Outage, patience time.Durati
 type neighbors struct{ served, followed int }
 
 func (st *requestStream) neighbors(from, direction int, patience time.Duration) (n neighbors) {
+	const farthest = 10_000 // a slow period can have thousands of pauses and no served request
+	first, end := max(0, from-farthest), min(len(st.requests), from+farthest)
 	afterServed := false
-	for i := min(from, len(st.requests)-1); 0 <= i && i < len(st.requests) && n.served < minResponses; i += direction {
+	for i := min(from, end-1); first <= i && i < end && n.served < minResponses; i += direction {
 		r := &st.requests[i]
 		unserved := r.unserved(patience) || r.aborted // contention goes on after a fault, where aborts are witnesses
 		if !unserved && (r.excused || !r.committed()) {

@@ -42,6 +42,7 @@ func (t *trial) addWorkload(p *Probes) {
 type workloadOutage struct {
 	outage.Outage
 	floor     time.Duration // what its length had to exceed
+	slack     time.Duration // how long before its cause it may appear to start
 	seen      []Outage      // the outages that overlap it, of the shard whose probes saw most of it
 	unseen    []Outage      // the parts of it outside those, if they are outages by themselves
 	witnesses []request
@@ -58,22 +59,28 @@ func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all [
 	if !st.hasUnserved(func(at time.Duration) bool { return sharded || !probed[0].gaps.covers(at) }) {
 		return nil
 	}
-	observed, ok := outage.Traffic{Requests: st.probes, Deadline: outage.ShortSilence, Faults: t.faultPeriods()}.Observe()
+	traffic := outage.Traffic{Requests: st.probes, Deadline: outage.ShortSilence, Faults: t.faultPeriods(), Spacing: st.spacing(), Idle: st.idle()}
+	observed, ok := traffic.Observe()
 	if !ok {
 		return nil
 	}
 	starvation := outage.Factor * st.longestWithoutCommit(t.HealthyUntil())
 	for _, gap := range outage.Clip(observed.Gaps, t.End) {
-		if gap.Verdict != outage.Down {
+		// Runs of errors are no natural pauses of a service that serves its probes, however often they recur.
+		recurringErrors := gap.Verdict == outage.Ordinary && gap.BySendTime
+		if gap.Verdict != outage.Down && !recurringErrors {
 			continue
 		}
-		o := workloadOutage{Outage: st.trimmed(gap.Outage, observed.Resolution), floor: max(observed.Floor, observed.Shortest)}
+		o := workloadOutage{Outage: st.trimmed(gap.Outage, observed.Resolution), floor: observed.Shortest, slack: st.patience}
 		o.witnesses = st.witnesses(o.Outage)
+		if !recurringErrors {
+			o.floor = max(o.floor, observed.Floor)
+		}
 		if slices.ContainsFunc(o.witnesses, func(r request) bool { return r.aborted }) {
-			o.floor = max(o.floor, starvation)
+			o.floor = max(o.floor, observed.Floor, starvation)
 		}
 		if !slices.ContainsFunc(o.witnesses, func(r request) bool { return !r.committed() }) {
-			o.floor = max(o.floor, outage.Factor*st.usual) // conflicting requests succeed in batches, a few round trips apart
+			o.floor = max(o.floor, outage.Factor*st.roundTrip(o.Outage))
 		}
 		if !t.isOutage(st, o.Outage, o.floor) {
 			continue

@@ -216,6 +216,49 @@ func TestWorkloadExtendsTheOutageOfTheProbes(t *testing.T) {
 	})
 }
 
+// The idle time between bursts neither hides an outage nor prolongs it.
+func TestOutageOfABurst(t *testing.T) {
+	for _, blocked := range []record.Period{recordtest.Sec(10.5, 11.5), recordtest.Sec(10, 12)} {
+		for _, block := range []func(*bench.Sample){reject, waitUntil(blocked.To)} {
+			h := newHistory(1, "crash(n1)")
+			h.send(msec, func(at time.Duration) float64 { return []float64{200, 200, 1e-9, 1e-9, 1e-9}[(at/time.Second+5)%5] }, func(s *bench.Sample) {
+				if during(blocked, s) {
+					block(s)
+				}
+			})
+			if got := h.writes().Gaps; got.Count != 1 || math.Abs(float64(got.Total-number.Millis(blocked.To-blocked.From))) > 50 {
+				t.Errorf("%v: %+v", blocked, got.List)
+			}
+		}
+	}
+}
+
+// Without a known fault, the outages themselves must not pass for the usual latency or the ordinary pause.
+func TestWorkloadOutagesWithoutAFault(t *testing.T) {
+	for name, c := range map[string]struct {
+		serve func(*bench.Sample)
+		want  number.MS
+	}{
+		"most requests wait": {func(s *bench.Sample) {
+			if during(recordtest.Sec(2, 22), s) {
+				waitUntil(22 * time.Second)(s)
+			}
+		}, 20_000},
+		"every other second fails": {func(s *bench.Sample) {
+			if s.Due/time.Second%2 == 1 {
+				reject(s)
+			}
+		}, 15_000},
+	} {
+		h := newHistory(1, "")
+		h.Faults = nil
+		h.send(msec, steadily(200), c.serve)
+		if got := h.writes().Gaps.Total; math.Abs(float64(got-c.want)) > 200 {
+			t.Errorf("%s: %v ms, want %v", name, got, c.want)
+		}
+	}
+}
+
 // Conflicting commands across regions execute in batches, a few round trips apart.
 func TestBatchesOfTheWorkloadAreNoOutage(t *testing.T) {
 	const batch = 400 * msec
@@ -243,6 +286,24 @@ func TestOutageOfAClosedLoop(t *testing.T) {
 	}
 	if got := h.writes().Gaps; got.Count != 1 || got.Total < 1980 || got.Total > 2020 {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestSlowClosedLoopHasNoOutage(t *testing.T) {
+	h := newHistory(1, "delay(n1, 200ms)")
+	h.Facts.Arrivals = record.ClosedLoop
+	for at := time.Duration(0); at < historyEnd; {
+		done := at + 5*msec
+		if at >= faultStart { // the sessions are in step, and a write takes one round trip or two
+			done = at + time.Duration(1+h.random.IntN(2))*210*msec
+		}
+		for node := range uint16(3) {
+			h.Samples = append(h.Samples, bench.Sample{Due: at, Sent: at, Done: done, Node: node, Kind: bench.Write, Outcome: bench.OK, Class: bench.Main})
+		}
+		at = done
+	}
+	if got := h.writes().Gaps; got.Count > 0 {
+		t.Errorf("%+v", got.List)
 	}
 }
 

@@ -20,6 +20,10 @@ type Traffic struct {
 	// the last response until its end.
 	Head, Tail Outage
 	Faults     []Outage // see [Rule]
+	// Spacing, if not 0, replaces the ordinary pause between send times. Idle are the periods, sorted and disjoint, that
+	// are no part of any pause, because the clients had nothing to ask for. Both keep bursts from raising the floor.
+	Spacing time.Duration
+	Idle    []Outage
 }
 
 // Observations are the gaps of a [Traffic].
@@ -63,9 +67,9 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 	if n < minRequests {
 		return o, false
 	}
-	spacing := max(sends.spacing(), t.Precision, 1)
+	spacing := max(cmp.Or(t.Spacing, sends.spacing()), t.Precision, 1)
 	rule := Rule{Cadence: Cadence{Period: spacing}, MinLength: t.Deadline, Precision: t.Precision, Faults: t.Faults}
-	var blind BlindSpots
+	blind := BlindSpots{Stalls: t.Idle}
 	m := NewMeter(rule, &blind)
 	end := t.end(last.Sent)
 	o.Gaps = m.Replay(t.withPauses(spacing, &blind), end)
