@@ -150,16 +150,12 @@ func (st *requestStream) idle() (all []outage.Outage) {
 	return all
 }
 
-// roundTrip returns the latency that explains a pause without being an outage. Conflicting requests succeed in batches
-// that are a few usual latencies apart. The sessions of a closed loop can fall into step at any latency, so there it is
-// that of the requests just before or after the pause.
-func (st *requestStream) roundTrip(o outage.Outage) time.Duration {
-	if !st.closed {
-		return st.usual
-	}
+// latencyAround returns the median latency in the times of the same length before and after a period, whichever is higher.
+func (st *requestStream) latencyAround(o outage.Outage) (longest time.Duration) {
 	first, end := st.firstOf(o), st.sentBefore(o.To)
-	longest := st.usual
-	for _, near := range [][]request{st.requests[max(0, first-minResponses):first], st.requests[end:min(len(st.requests), end+minResponses)]} {
+	before := st.requests[max(0, min(first-minResponses, st.sentBefore(o.From-o.Length()))):first]
+	after := st.requests[end:min(len(st.requests), max(end+minResponses, st.sentBefore(o.To+o.Length())))]
+	for _, near := range [][]request{before, after} {
 		var latencies []time.Duration
 		for _, r := range near {
 			if r.committed() {

@@ -79,8 +79,8 @@ func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all [
 		if slices.ContainsFunc(o.witnesses, func(r request) bool { return r.aborted }) {
 			o.floor = max(o.floor, observed.Floor, starvation)
 		}
-		if !slices.ContainsFunc(o.witnesses, func(r request) bool { return !r.committed() }) {
-			o.floor = max(o.floor, outage.Factor*st.roundTrip(o.Outage))
+		if onlyWaited := !slices.ContainsFunc(o.witnesses, func(r request) bool { return !r.committed() }); onlyWaited {
+			o.floor = max(o.floor, outage.Factor*t.batchInterval(st, &o))
 		}
 		if !t.isOutage(st, o.Outage, o.floor) {
 			continue
@@ -98,6 +98,33 @@ func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all [
 		all = append(all, o)
 	}
 	return all
+}
+
+// batchInterval returns the latency that explains a pause between batches of responses. Conflicting requests succeed in
+// batches that are a few usual latencies apart. If the probes waited too, the whole service may only be slow, and the
+// sessions of a closed loop can fall into step at any latency. Then the current latency counts.
+func (t *trial) batchInterval(st *requestStream, o *workloadOutage) time.Duration {
+	if st.closed || len(o.witnesses) > 0 && t.probesWaitedIn(o.Outage, o.witnesses[0].write) {
+		return max(st.usual, st.latencyAround(o.Outage))
+	}
+	return st.usual
+}
+
+// probesWaitedIn reports whether at least half of the probes of a kind that were due in the first half of a period
+// outlasted it.
+func (t *trial) probesWaitedIn(o outage.Outage, write bool) bool {
+	middle := o.From + o.Length()/2
+	var due, waited int
+	for s := range t.Probes.DueIn(o.From, middle).All {
+		if record.ChangesNothing(s) == write {
+			continue
+		}
+		due++
+		if s.Done > middle {
+			waited++
+		}
+	}
+	return 2*waited >= due
 }
 
 // isOutage reports whether a period without a success is long enough without the stalls of nines, and had enough requests.

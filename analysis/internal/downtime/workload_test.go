@@ -3,6 +3,7 @@ package downtime
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -270,6 +271,35 @@ func TestBatchesOfTheWorkloadAreNoOutage(t *testing.T) {
 	})
 	if got := h.writes().Gaps; got.Count > 0 {
 		t.Errorf("%+v", got.List)
+	}
+}
+
+// A slow fsync delays the probes as much as the workload. Where those are too few to show its pauses, it stays slowness.
+func TestSlowServiceWithCoarseProbes(t *testing.T) {
+	const batch = 250 * msec
+	for name, c := range map[string]struct {
+		delay func(*bench.Sample)
+		want  int
+	}{
+		"batches": {func(s *bench.Sample) {
+			if s.Due >= faultStart {
+				s.Done = (s.Due/batch + 1) * batch
+			}
+		}, 0},
+		"one pause": {func(s *bench.Sample) {
+			if during(record.Period{From: faultStart, To: faultStart + batch}, s) {
+				s.Done = faultStart + batch
+			}
+		}, 1},
+	} {
+		h := newHistory(1, "slow-sync(n1, 250ms)")
+		h.Facts.Probe *= 11 // an odd factor keeps reads and writes alternating
+		h.Samples = slices.DeleteFunc(h.Samples, func(s bench.Sample) bool { return (s.Due+time.Second)/recordtest.ProbePeriod%11 != 0 })
+		h.changeProbes(record.Period{To: historyEnd}, c.delay)
+		h.send(msec, steadily(200), c.delay)
+		if got := h.writes().Gaps; got.Count != c.want {
+			t.Errorf("%s: %+v", name, got.List)
+		}
 	}
 }
 

@@ -31,7 +31,7 @@ func streamNotes(run *view.Run) (notes []Message) {
 	}
 	if workload.amounts != nil {
 		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "Only the workload saw " + workload.list() +
-			". None of its requests of that kind succeeded then, while the probes, which have keys of their own, showed no outage."})
+			". No such request succeeded then, but the probes, which have keys of their own, showed no outage."})
 	}
 	if probes.amounts != nil {
 		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "Only the probes saw " + probes.list() +
