@@ -10,8 +10,7 @@ type Mismatch struct {
 // internal/test/publish compares it with the published results.
 func Mismatches() []Mismatch {
 	return []Mismatch{
-		{"etcdraft", "loss(leader, 10%)", "had about twice the outage at 10% packet loss"},
-		{"hashiraft", "slow-sync(leader, 200ms)", "replaced a leader with slow fsyncs"},
+		{"hashiraft", "loss(leader, 10%)", "had a shorter outage at 10% packet loss"},
 		{"hashiraft", "stop(leader)", "failed over as after a crash when its leader stopped"},
 	}
 }
