@@ -38,6 +38,7 @@ const (
 	CanCrashProcess                  // SIGKILL of one process of a node, through ProcessCrasher
 	CanCorrupt                       // damage to data files, through Corrupter
 	CanMoveSlots                     // migration of hash slots between the shards of a cluster that nines starts
+	CanThrottle                      // CPU quotas, through Throttler
 
 	firstUnnamedCap // see withSiteFaults
 )

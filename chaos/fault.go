@@ -86,6 +86,7 @@ type amount struct {
 	percent   float64 // percentage as written, not a fraction, so that it prints unchanged
 	rate      int64   // bytes per second
 	drift     float64 // clock rate change in percent, as written; negative is slower
+	quota     float64 // in CPUs
 	every     time.Duration
 	size      int64 // in bytes
 	n         int
@@ -177,6 +178,8 @@ func (a amount) String() string {
 		return share
 	case a.drift != 0:
 		return formatSigned(a.drift) + "%"
+	case a.quota != 0:
+		return strconv.FormatFloat(a.quota, 'f', -1, 64)
 	case a.size != 0:
 		return sizeText(a.size)
 	case a.every != 0:

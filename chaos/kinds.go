@@ -77,7 +77,7 @@ const (
 
 // kinds is the table of faults.
 var kinds = withSiteFaults(slices.Concat(
-	inGroup("Process faults", processKinds, signalKinds),
+	inGroup("Process faults", processKinds, signalKinds, throttleKinds),
 	inGroup("Network faults", networkKinds),
 	inGroup("Disk faults", diskKinds),
 	inGroup("Clock faults", clockKinds),

@@ -23,6 +23,7 @@ var (
 	offsetAndPeriod    = &measure{parse: (*parser).offsetAndPeriod}                  // such as 200ms, 50ms
 	percentAndDelay    = &measure{parse: (*parser).percentAndDelay}                  // such as 20%, 10ms
 	requestCount       = &measure{parse: (*parser).requestCount}                     // such as 20
+	cpuQuota           = &measure{parse: (*parser).quota}                            // such as 0.1
 
 	// percentage is a percentage, such as 20%.
 	percentage = &measure{parse: func(p *parser, f *fault) (err error) {

@@ -308,6 +308,8 @@ func genPart(targets []string) *rapid.Generator[string] {
 		case driftRate:
 			x := rapid.SampledFrom([]float64{rapid.Float64Range(-90, -1e-9).Draw(t, "slower"), rapid.Float64Range(1e-9, 900).Draw(t, "faster")}).Draw(t, "drift")
 			where += ", " + amount{drift: x}.String()
+		case cpuQuota:
+			where += ", " + amount{quota: rapid.Float64Range(0.001, 1024).Draw(t, "quota")}.String()
 		case requestCount:
 			where += ", " + amount{n: rapid.IntRange(1, maxRequests).Draw(t, "requests")}.String()
 		case freeSpace:

@@ -31,6 +31,8 @@ type World struct {
 	Server replica.ServerConfig
 	Seed   uint64
 	Points []string // the system's protocol points (failpoints)
+	// CPULimit is the quota of every node in CPUs, as for [chaos.Throttler], or 0 for none.
+	CPULimit float64
 	// Shards is the map of an in-process system whose shards are groups of nodes, and otherwise nil.
 	Shards *shard.Map
 	// Queued runs in-process nodes on a single event loop in virtual time, instead of on goroutines.

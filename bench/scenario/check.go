@@ -90,6 +90,7 @@ func (d *decoder) check(s *Scenario) {
 	if s.Disk.Kind == Files && s.Disk.Bandwidth > 0 && d.ok("disk.kind", "disk.bandwidth") {
 		d.failf("disk.bandwidth", "the bandwidth of real files cannot be set: remove it, or set kind: memory")
 	}
+	d.checkCPULimit(s)
 	d.checkTiming(s)
 	if w := d.cat.workload(s.Workload.Name); w != nil {
 		d.checkWorkload(s, w)

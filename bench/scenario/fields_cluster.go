@@ -75,6 +75,11 @@ func clusterFields(s *Scenario, cat *Catalog) []field {
 		otherNames: "storage",
 		codec:      section(diskFields(&s.Disk)...),
 	}, {
+		name:       "cpu",
+		about:      "CPU time of the nodes.",
+		otherNames: "resources",
+		codec:      unlessZero(&s.CPU, section(cpuFields(&s.CPU)...)),
+	}, {
 		name:  "batch",
 		about: "Batching and snapshots of in-process systems.",
 		codec: section(batchFields(&s.Batch)...),

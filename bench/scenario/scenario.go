@@ -24,6 +24,7 @@ type Scenario struct {
 	Transport   string // what simulated links do with a lost message: "messages" or "" drops it, and "tcp" retransmits it
 	Leader      string // the first leader: a node, CentralLeader, ElectedLeader, or "" for the default
 	Disk        Disk
+	CPU         CPU
 	Timing      Timing
 	Batch       Batch
 	Duration    time.Duration // length of the measured period, which starts at the base instant

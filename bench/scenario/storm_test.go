@@ -11,7 +11,7 @@ import (
 
 // The built-in storm scenario has every kind of fault, with these exceptions. at(P, F) needs failpoints,
 // which its two Raft libraries lack. pause needs a separate process, and the pod faults
-// need pods. move-slots needs shards. run and mark are user-defined.
+// need pods. move-slots needs shards. run and mark are user-defined. throttle would change a released schedule.
 func TestStormHasEveryFault(t *testing.T) {
 	file, data, err := Open("storm")
 	if err != nil {
@@ -21,7 +21,7 @@ func TestStormHasEveryFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	messagetest.Values(t, s.Description, "host-down corrupt pause at run mark Kubernetes") // the faults that it lacks
+	messagetest.Values(t, s.Description, "host-down corrupt pause throttle at run mark Kubernetes") // the faults that it lacks
 	var has []string
 	for _, step := range s.Faults {
 		for _, m := range regexp.MustCompile(`([a-z-]+)\(`).FindAllStringSubmatch(step.Fault.String(), -1) {
@@ -29,7 +29,7 @@ func TestStormHasEveryFault(t *testing.T) {
 		}
 	}
 	for _, name := range chaos.Names() {
-		if want := !slices.Contains([]string{"host-down", "corrupt", "at", "pause", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "reads-only", "requests", "read-keys", "hold-back", "move-slots"}, name); slices.Contains(has, name) != want {
+		if want := !slices.Contains([]string{"host-down", "corrupt", "at", "pause", "throttle", "delete-pod", "force-delete-pod", "evict-pod", "drain", "rollout", "run", "mark", "reads-only", "requests", "read-keys", "hold-back", "move-slots"}, name); slices.Contains(has, name) != want {
 			t.Errorf("%s: in the storm %t, want %t", name, !want, want)
 		}
 	}

@@ -10,6 +10,7 @@ var faultTemplates = map[string]string{
 	"crash($A, $1)":      "$A's $1 crashes",
 	"stop($A)":           "$A stops gracefully",
 	"pause($A)":          "$A is paused",
+	"throttle($A, $1)":   "$A is limited to $1 CPU",
 
 	"isolate($A)":             "$A is isolated",
 	"partition($A | rest)":    "$A is partitioned from the rest",

@@ -39,6 +39,7 @@ var signatures = map[string]Signature{
 	"crash":            {Targets: FirstArgument, Implied: 0, Effect: "stopped"},
 	"stop":             {Targets: FirstArgument, Implied: 0, Effect: "stopped"},
 	"pause":            {Targets: FirstArgument, Implied: 0, Effect: "paused"},
+	"throttle":         {Targets: FirstArgument, Implied: 0, Effect: "degraded"},
 	"isolate":          {Targets: FirstArgument, Implied: 0, Effect: "cut"},
 	"partition":        {Targets: FirstArgument, Implied: 0, Effect: "cut"},
 	"one-way":          {Targets: FirstArgument, Implied: 0, Effect: "cut"},

@@ -48,6 +48,12 @@ func ClassWith(name string, graceful bool) Class {
 // TransferLeader is the kind that asks for a leadership transfer.
 const TransferLeader = "transfer-leader"
 
+// The range of a CPU quota, in CPUs.
+const (
+	MinQuota = 0.001
+	MaxQuota = 1024
+)
+
 // A Search says how nines explore generates a kind of fault. The zero value leaves the kind out.
 type Search struct {
 	// Weight is how often a trial enables the kind. Studies of failures in production find that most need

@@ -31,7 +31,7 @@ const (
 	Paused   Effect = "paused"   // their processes are frozen, and their connections stay open
 	Unsteady Effect = "unsteady" // they may be stopped or paused for a part of the time; their events show any stops
 	CutOff   Effect = "cut"      // they run, and the injection's cuts list the links that are blocked
-	Degraded Effect = "degraded" // they run, with a slow or lossy link or disk, or a wrong clock
+	Degraded Effect = "degraded" // they run, with a slow or lossy link or disk, a CPU quota or a wrong clock
 	Unharmed Effect = "unharmed" // the fault changes their load, their role or their keys, and nothing else
 )
 

@@ -159,14 +159,15 @@ func (x *Spec) World(dir string) (host.World, error) {
 		d = disk.Config{Dir: filepath.Join(dir, DisksDir)}
 	}
 	w := host.World{
-		Nodes:  x.Nodes,
-		Links:  link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == recordvalues.TCPTransport},
-		Disk:   d,
-		Timing: replica.Timing(s.Timing),
-		Batch:  batchOf(s),
-		Server: replica.ServerConfig{Reject: !s.Load.Forward},
-		Seed:   x.clusterSeed(),
-		Queued: x.engine() == results.EventLoop,
+		CPULimit: s.CPU.Limit,
+		Nodes:    x.Nodes,
+		Links:    link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == recordvalues.TCPTransport},
+		Disk:     d,
+		Timing:   replica.Timing(s.Timing),
+		Batch:    batchOf(s),
+		Server:   replica.ServerConfig{Reject: !s.Load.Forward},
+		Seed:     x.clusterSeed(),
+		Queued:   x.engine() == results.EventLoop,
 
 		Machines: s.Hosts,
 		Poll:     min(s.Probes.Period(), longestPoll),
