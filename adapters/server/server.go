@@ -133,6 +133,9 @@ func starter(s Server, u *Upgrade) func(host.World) (bench.Cluster, error) {
 		if err := c.syncDisks(); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
+		if err := c.limitCPUs(); err != nil {
+			return nil, errors.Join(err, c.Close())
+		}
 		return c, nil
 	}
 	if wrapper, ok := s.(startWrapper); ok {

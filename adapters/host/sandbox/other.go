@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/chaos"
 )
 
 var errNotHere = errors.New("a sandbox needs Linux: run this on a Linux machine or VM")
@@ -33,6 +34,7 @@ func Find(context.Context) (Door, error) { return Door{}, errNotHere }
 type Site struct {
 	host.Site
 	host.Shell
+	chaos.Throttler
 }
 
 // Open returns an error: a sandbox needs Linux.

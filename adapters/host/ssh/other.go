@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"nines/adapters/host"
+	"nines/chaos"
 )
 
 // Main does nothing on this platform.
@@ -16,6 +17,7 @@ func Main([]string, io.Writer) (code int, mine bool) { return 0, false }
 type Site struct {
 	host.Site
 	host.Shell
+	chaos.Throttler
 }
 
 var errNotHere = errors.New("the ssh host copies this binary to Linux machines: run nines on Linux")

@@ -22,8 +22,9 @@ const Kubernetes = results.Kubernetes
 
 func onKubernetes() Host {
 	caps := server.Caps | server.OfHosted | chaos.CanCrashProcess | chaos.CanCorrupt | chaos.CanTransfer | chaos.CanReplace
+	inPrivilegedPods := agentCaps() &^ chaos.CanThrottle // the CPU limit of a pod belongs to Kubernetes
 	return Host{
-		Name: Kubernetes, Caps: caps | execCaps() | agentCaps(), Refuses: fixedMembership(recordvalues.ErrInPods),
+		Name: Kubernetes, Caps: caps | execCaps() | inPrivilegedPods, Refuses: fixedMembership(recordvalues.ErrInPods),
 		Systems: serversThat((*adapters.System).RunsInPods),
 	}
 }

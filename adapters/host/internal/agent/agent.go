@@ -30,6 +30,7 @@ type Agent struct {
 	last       int  // the most recent process ID
 	linkFaults faultTable[chaos.LinkHarm]
 	diskFaults faultTable[chaos.DiskHarm]
+	throttles  faultTable[chaos.CPUUsage]
 }
 
 // Config is the argument of [Agent.Open].

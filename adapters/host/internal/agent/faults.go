@@ -110,3 +110,27 @@ func (a *Agent) HurtDisk(d Disk, number *int) error {
 func (a *Agent) HealDisk(number int, harm *chaos.DiskHarm) error {
 	return a.diskFaults.end(number, harm)
 }
+
+// A Quota is a limit on the CPU time of a node.
+type Quota struct {
+	Node string
+	CPUs float64
+}
+
+// Throttle injects a throttle and returns its ID.
+func (a *Agent) Throttle(q Quota, number *int) error {
+	heal, err := a.nodes.Throttle(q.Node, q.CPUs)
+	if err != nil {
+		return err
+	}
+	*number = a.throttles.add(func() chaos.CPUUsage {
+		usage, _ := heal() // it cannot fail on this machine
+		return usage
+	})
+	return nil
+}
+
+// HealThrottle ends a throttle and returns what the node got.
+func (a *Agent) HealThrottle(number int, usage *chaos.CPUUsage) error {
+	return a.throttles.end(number, usage)
+}

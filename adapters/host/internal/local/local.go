@@ -54,6 +54,8 @@ type Nodes struct {
 	dir    string        // the parent of the data directories
 	memory string        // the parent of the in-memory directories
 	user   int           // the user ID of the nodes' processes; 0 keeps the current one
+
+	throttles throttleList
 }
 
 // Open creates the nodes. The process must be running in a container, and the caller must close the
@@ -185,6 +187,7 @@ func (n *Nodes) Close() error {
 		if n.disks != nil {
 			errs = append(errs, n.disks.End(name))
 		}
+		c.CPU.Close()
 		errs = append(errs, c.End())
 	}
 	if n.disks != nil {

@@ -82,5 +82,5 @@ func (n *Nodes) Hurts() (all []string) {
 			all = append(all, fmt.Sprintf("disk of %s (%v)", name, f))
 		}
 	}
-	return all
+	return append(all, n.throttles.list()...)
 }

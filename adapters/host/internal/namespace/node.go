@@ -11,21 +11,28 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"nines/adapters/host/internal/cpulimit"
 )
 
 // A Node manages the containers of one node: one for each command that was started on it.
 type Node struct {
+	// CPU limits the CPU time of the node's processes, including those that start later.
+	CPU *cpulimit.Limiter
+
 	name     string
 	cfg      NodeConfig
 	usageDir string // has one file per container: empty while it runs, then its CPU time
 	commands atomic.Uint64
 	servers  atomic.Uint64 // how many of the commands were servers
+	stops    stops
 }
 
 // NodeConfig specifies where and as which user the commands of a node run.
@@ -51,6 +58,7 @@ const (
 // NewNode creates the temporary directories of a node.
 func NewNode(name string, cfg NodeConfig) (*Node, error) {
 	n := &Node{name: name, cfg: cfg, usageDir: filepath.Join(cfg.Home, "used")}
+	n.CPU = cpulimit.New(runtime.NumCPU(), n.openCPUGroup)
 	errs := []error{os.MkdirAll(n.usageDir, 0o700), os.Chmod(cfg.Home, 0o711)}
 	for _, dir := range []string{tmpDir, shmDir} {
 		dir = filepath.Join(cfg.Home, dir)
@@ -109,12 +117,15 @@ func (n *Node) containers() (list []container, err error) {
 		if p.parent != os.Getpid() || p.ended() {
 			continue
 		}
-		if j, ok := specOf(p.pid); ok && j.Node == n.name && filepath.Dir(j.Used) == n.usageDir {
+		if j, ok := specOf(p.pid); ok && n.owns(j) {
 			list = append(list, container{init: p, used: j.Used, names: j.Names, processes: descendants(all, p.pid)})
 		}
 	}
 	return list, nil
 }
+
+// owns reports whether an init belongs to the node.
+func (n *Node) owns(j spec) bool { return j.Node == n.name && filepath.Dir(j.Used) == n.usageDir }
 
 // specOf reads the spec of an init from its command line.
 func specOf(pid int) (j spec, ok bool) {
@@ -231,7 +242,7 @@ func (n *Node) Pause() error {
 				stopped = stopped && signaled[p.pid] && (strings.ContainsRune("TtD", rune(p.state)) || p.ended())
 				if !signaled[p.pid] {
 					signaled[p.pid] = true
-					_ = syscall.Kill(p.pid, syscall.SIGSTOP) // the process may have exited already
+					n.stops.add(p.pid, paused)
 				}
 			}
 		}
@@ -239,20 +250,19 @@ func (n *Node) Pause() error {
 	})
 }
 
-// Paused reports whether a process of the node is stopped.
+// Paused reports whether a process of the node is stopped, other than by its CPU quota.
 func (n *Node) Paused() bool {
-	containers, _ := n.containers()
-	return slices.ContainsFunc(containers, func(c container) bool {
-		return slices.ContainsFunc(c.processes, func(p process) bool { return p.state == 'T' })
-	})
+	pids, _ := n.PIDs()
+	return slices.ContainsFunc(pids, n.stops.isPaused)
 }
 
-// Resume sends SIGCONT to all processes of the node.
+// Resume sends SIGCONT to all processes of the node. Those that have used up its CPU quota continue in a later period.
 func (n *Node) Resume() error {
 	pids, err := n.PIDs()
 	for _, pid := range pids {
-		_ = syscall.Kill(pid, syscall.SIGCONT) // the process may have exited already
+		n.stops.remove(pid, paused)
 	}
+	n.stops.forget(paused)
 	return err
 }
 

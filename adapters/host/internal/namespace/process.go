@@ -52,6 +52,15 @@ func processes() (map[int]process, error) {
 	return all, nil
 }
 
+// readProcess returns an error if the process is gone.
+func readProcess(pid int) (process, error) {
+	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
+	if err != nil {
+		return process{}, err
+	}
+	return parseStat(text)
+}
+
 // parseStat parses a line of proc_pid_stat(5). The command name, in parentheses, may contain any
 // character.
 func parseStat(text []byte) (p process, err error) {

@@ -147,6 +147,25 @@ func (s *Site) HurtDisk(node string, f chaos.DiskFault) (heal func() chaos.DiskH
 	}, nil
 }
 
+// Throttle implements [chaos.Throttler].
+func (s *Site) Throttle(node string, quota float64) (heal func() (chaos.CPUUsage, error), err error) {
+	m, err := s.machine(node)
+	if err != nil {
+		return nil, err
+	}
+	var number int
+	if err := m.call("Throttle", agent.Quota{Node: node, CPUs: quota}, &number); err != nil {
+		return nil, err
+	}
+	return func() (usage chaos.CPUUsage, err error) {
+		err = m.call("HealThrottle", number, &usage)
+		return usage, err
+	}, nil
+}
+
+// LimitCPU limits a node to quota CPUs until the site is closed.
+func (s *Site) LimitCPU(node string, quota float64) error { return s.callNode(node, "LimitCPU", quota) }
+
 // Force makes everything that a node has written durable.
 func (s *Site) Force(node string) error { return s.callNode(node, "Force") }
 

@@ -27,9 +27,6 @@ func TestFaultDocs(t *testing.T) {
 		if k.Needs == chaos.CanMoveSlots {
 			text = "{systems: [redis-cluster], duration: 20s, faults: [" + exampleStep(&k) + "]}"
 		}
-		if k.Needs == chaos.CanThrottle { // no host implements it
-			continue
-		}
 		if host := map[chaos.Caps]string{chaos.CanRun: "endpoints", chaos.CanReplace: "kubernetes"}[k.Needs]; host != "" {
 			text = "{host: " + host + ", systems: [etcd], duration: 20s, faults: [" + exampleStep(&k) + "]}"
 		}
