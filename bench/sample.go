@@ -55,9 +55,10 @@ const (
 	Preload                   // fills the keys before the trial
 	Final                     // reads everything back after the last heal
 	Delivery                  // a message that a consumer received, or the publish within a probe of delivery
+	Attempt                   // an attempt at a Main operation that failed and was repeated; see [Repeater]
 )
 
-var classNames = [...]string{"none", "main", "probe", "preload", "final", "delivery"}
+var classNames = [...]string{"none", "main", "probe", "preload", "final", "delivery", "attempt"}
 
 // String returns the name used in result files.
 func (c Class) String() string {

@@ -13,12 +13,13 @@ import (
 // A session is one connection to one node. Checkers treat its ID as one sequential process. Only the
 // field deadline changes after the dial.
 type session struct {
-	id     uint64
-	ctx    context.Context
-	cancel context.CancelFunc
-	client Client
-	router Router       // the client, if it implements Router
-	timer  requestTimer // the client, if it implements requestTimer
+	id       uint64
+	ctx      context.Context
+	cancel   context.CancelFunc
+	client   Client
+	router   Router       // the client, if it implements Router
+	repeater Repeater     // the client, if it implements Repeater
+	timer    requestTimer // the client, if it implements requestTimer
 	// deadline is when the operation in flight times out, in nanoseconds since the base time, or one of
 	// the marks below. The sweeper sets markAbandoned with a compare-and-swap before it cancels, so it
 	// never cancels the wrong operation.
@@ -106,6 +107,9 @@ func (p *slot) complete(op *Op, due, sent time.Duration, s *Sample, reply Reply,
 	if c.router != nil {
 		s.setRoute(c.router.Route())
 	}
+	if c.repeater != nil {
+		p.recordAttempts(c.repeater, s)
+	}
 	if err == nil {
 		s.Result = reply.Value
 		if p.observe != nil {
@@ -180,6 +184,9 @@ func (p *slot) recordPanic(op *Op, due, sent time.Duration, s *Sample) {
 	if op.Txn != nil {
 		p.recordTxn(op, Reply{}, errClientPanic)
 	}
+	if p.session != nil && p.session.repeater != nil {
+		p.recordAttempts(p.session.repeater, s)
+	}
 	p.session = nil
 }
 
@@ -199,6 +206,7 @@ func (p *slot) dial(deadline int64) (id uint64, err error) {
 	if err == nil {
 		c.client = client
 		c.router, _ = client.(Router)
+		c.repeater, _ = client.(Repeater)
 		c.timer, _ = client.(requestTimer)
 		if c.deadline.Load() != markAbandoned {
 			return c.id, nil

@@ -79,14 +79,17 @@ type Facts struct {
 	// Knee is the system's maximum sustainable throughput in ops/s, as given in the scenario, or 0.
 	Knee float64 `json:"knee,omitempty"`
 	// Profile is how the target rate varies over time. It is nil for a constant rate.
-	Profile  *bench.Profile `json:"profile,omitempty"`
-	Policy   string         `json:"policy,omitempty"` // how operations are routed to nodes; empty in older files
-	Workload string         `json:"workload"`
-	Object   bench.Object   `json:"object,omitempty"`   // the data type of the keys; empty in older files
-	Lease    time.Duration  `json:"lease_ns,omitempty"` // lock lease: a holder considers its lock expired after this time
-	CAS      bool           `json:"cas"`                // whether the workload has compare-and-swap
-	Txns     bool           `json:"txns"`               // whether the workload has transactions, and thus a txns.parquet
-	Bank     *Bank          `json:"bank,omitempty"`     // set if the workload transfers money between accounts
+	Profile *bench.Profile `json:"profile,omitempty"`
+	Policy  string         `json:"policy,omitempty"` // how operations are routed to nodes; empty in older files
+	// AttemptTimeout is the timeout of each attempt at an operation of the workload, or 0 if the policy has none.
+	AttemptTimeout time.Duration `json:"attempt_timeout_ns,omitempty"`
+
+	Workload string        `json:"workload"`
+	Object   bench.Object  `json:"object,omitempty"`   // the data type of the keys; empty in older files
+	Lease    time.Duration `json:"lease_ns,omitempty"` // lock lease: a holder considers its lock expired after this time
+	CAS      bool          `json:"cas"`                // whether the workload has compare-and-swap
+	Txns     bool          `json:"txns"`               // whether the workload has transactions, and thus a txns.parquet
+	Bank     *Bank         `json:"bank,omitempty"`     // set if the workload transfers money between accounts
 	// Conflicts is the fraction of operations that the workload sent to one shared key.
 	Conflicts float64   `json:"conflicts,omitempty"`
 	Expected  *Expected `json:"expected,omitempty"` // theoretical cost of a transaction, if all are alike

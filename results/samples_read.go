@@ -143,7 +143,7 @@ var sampleColumns = []column[bench.Sample]{
 		s.Node = uint16(v.Uint32())
 		return uint32(s.Node) == v.Uint32()
 	}},
-	{"class", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Class, v, bench.Main, bench.Delivery) }},
+	{"class", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Class, v, bench.Main, bench.Attempt) }},
 	{"kind", func(s *bench.Sample, v *parquet.Value) bool {
 		return parse(&s.Kind, v, bench.Read, bench.Transact) || parse(&s.Kind, v, bench.Receive, bench.Receive)
 	}},

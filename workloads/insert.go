@@ -13,6 +13,11 @@ import (
 // valid result.
 type insertSource struct{ *source }
 
+// An inserter is a source that writes each key once.
+type inserter interface{ insertsOnly() }
+
+func (*insertSource) insertsOnly() {}
+
 func (s *insertSource) Next(op *bench.Op) bool {
 	s.source.Next(op)
 	if op.Kind == bench.Write {

@@ -2,6 +2,7 @@ package plot
 
 import (
 	"fmt"
+	"slices"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -49,6 +50,9 @@ func Throughput(s System, steps []Step) Chart {
 				areaKey("within SLO", s.tint(), 0.3),
 				lineKey("succeeded", stroke(s.tint(), 1, 1.4)),
 			}
+			if view.Retried(t) {
+				keys = slices.Insert(keys, 1, lineKey("attempts", attemptsStroke()))
+			}
 			if f.printed() && len(marked) > 0 { // elsewhere the caption explains the strip
 				keys = append(keys, legendEntry{"worst 10 s, 1 s, 100 ms", worstSwatch})
 			}
@@ -67,6 +71,8 @@ func Throughput(s System, steps []Step) Chart {
 	}.of(s)
 }
 
+func attemptsStroke() draw.LineStyle { return stroke(ink, 0.85, 0.8) }
+
 func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []view.TimePoint, per int, others [][]xy) *gonum.Plot {
 	p := newPlot(f)
 	timeAxis(p, f, plan.seconds)
@@ -81,6 +87,9 @@ func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []vi
 		p.Add(line(o, stroke(s.tint(), 0.25, 0.5)))
 	}
 	p.Add(line(due, stroke(muted, 0.8, 0.9, 2, 1.5)))
+	if slices.ContainsFunc(bins, func(b view.TimePoint) bool { return b.Attempts > 0 }) {
+		p.Add(line(points(bins, func(b view.TimePoint) float64 { return b.Attempts }), attemptsStroke()))
+	}
 	if per > 1 {
 		p.Add(area(points(bins, func(b view.TimePoint) float64 { return b.DoneLow }), points(bins, func(b view.TimePoint) float64 { return b.DoneHigh }), s.tint(), 0.12))
 	}
@@ -94,17 +103,19 @@ func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []vi
 }
 
 // throughputTop returns the top of the Y axis, about 50% above the usual rates. Bursts beyond it are
-// labelled by peaks.
+// labelled by peaks. All attempts fit below it.
 func throughputTop(bins []view.TimePoint) float64 {
 	var v []float64
+	var attempts float64
 	for _, b := range bins {
 		v = append(v, b.Due, b.Done)
+		attempts = max(attempts, b.Attempts)
 	}
 	top := max(1.5*quantileOf(v, 0.95), 1.25*quantileOf(v, 0.98))
 	if highest := quantileOf(v, 1); highest <= top*1.05 {
 		top = highest * 1.08
 	}
-	return max(top, 1)
+	return max(top, 1.08*attempts, 1)
 }
 
 // peaks marks each burst beyond the top of the axis with a small triangle and its maximum value.

@@ -198,6 +198,10 @@ func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scal
 	b.WriteString("<!--bands-->")
 	trackLine(&b, "good", "within SLO", bins, scaled(func(b view.TimePoint) float64 { return b.Good }), true)
 	trackLine(&b, "due", "offered", bins, scaled(func(b view.TimePoint) float64 { return b.Due }), false)
+	if view.Retried(t) {
+		c.Keys = slices.Insert(c.Keys, 1, TrackKey{"attempts", "attempts"})
+		trackLine(&b, "attempts", "attempts", bins, scaled(func(b view.TimePoint) float64 { return b.Attempts }), false)
+	}
 	trackLine(&b, "done", "succeeded", bins, scaled(func(b view.TimePoint) float64 { return b.Done }), false)
 	b.WriteString("</g></svg>")
 	c.SVG = template.HTML(b.String())

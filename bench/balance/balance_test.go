@@ -28,6 +28,8 @@ func TestParseAndPrint(t *testing.T) {
 		"random + retry + avoid":               "random + avoid + retry",
 		"random + avoid(for=2s, silent=500ms)": "random + avoid(for=2s)",
 		"leader + retry(tries=3, backoff = 5ms,cap=1s, budget=10%, to=next)": "leader + retry",
+		"random + retry(writes=all, budget=none, timeout=1000ms, tries=1)":   "random + retry(tries=1, timeout=1s, budget=none, writes=all)",
+		"random + retry(timeout=none, writes=rejected)":                      "random + retry",
 		"pinned(n2)+retry(to=same,budget=2.5%,tries=9)":                      "pinned(n2) + retry(tries=9, budget=2.5%, to=same)",
 		"random + hedge(after=p99.9) + retry (cap=20ms)":                     "random + retry(cap=20ms) + hedge(after=p99.9)",
 		"random + hedge(budget=100%, after=20ms)":                            "random + hedge(after=20ms, budget=100%)",
@@ -69,7 +71,10 @@ func TestParseErrors(t *testing.T) {
 		"random + retry 3",
 		"random + retry(3)",
 		"random + retry(trys=3)",
-		"random + retry(tries=1)",
+		"random + retry(tries=0)",
+		"random + retry(timeout=0s)",
+		"random + retry(budget=off)",
+		"random + retry(writes=some)",
 		"random + retry(tries=2, tries=3)",
 		"random + retry(cap=2h)",
 		"random + retry(budget=0.2)",
@@ -114,7 +119,7 @@ func TestOwner(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	for _, seed := range []string{"round-robin", "pinned(n2)", "weighted(n1=3, n2=1)", "leader", "weighted(=)", "pinned((", "random(",
-		"two-choices + retry(tries=5, budget=50%) + hedge(after=p99.9)", "random + hedge(after=1h0m0.5s, budget=0.1%)", "leader + retry(", "+", "random + retry(=)"} {
+		"two-choices + retry(tries=5, budget=50%) + hedge(after=p99.9)", "random + hedge(after=1h0m0.5s, budget=0.1%)", "leader + retry(timeout=1s, budget=none, writes=all)", "leader + retry(", "+", "random + retry(=)"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

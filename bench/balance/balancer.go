@@ -23,6 +23,9 @@ type Config struct {
 	// ID. Only policies with avoid, retry or hedge need them.
 	Dialer     bench.Dialer
 	NewSession func() uint64
+	// Renew replaces the IDs in an operation with unused ones. It is called concurrently. Only a policy whose
+	// retries [Retry.AddsWork] needs it.
+	Renew func(op *bench.Op)
 }
 
 // A Balancer distributes the operations of one load over the nodes. Its pickers choose a node for each
@@ -34,9 +37,11 @@ type Balancer struct {
 	picker      func(i int) bench.Picker
 	dialer      bench.Dialer
 	newSession  func() uint64
-	loop        *eventloop.Loop // nil unless the cluster runs on an event loop
+	renew       func(op *bench.Op) // nil unless each attempt is an operation of its own
+	timeout     time.Duration      // of each request; 0 if there is none
+	loop        *eventloop.Loop    // nil unless the cluster runs on an event loop
 	load        outstanding
-	retries     *budget        // nil without retries
+	retries     *budget        // nil without retries, or without a limit
 	hedges      *budget        // nil without hedges
 	readLatency windowQuantile // tracked only if reads are hedged
 	breaker     *breaker
@@ -57,6 +62,13 @@ func (p Policy) Balance(c Config) (*Balancer, error) {
 	}
 	if p.retry != nil {
 		b.retries = newBudget(p.retry.Budget)
+		b.timeout = p.retry.Timeout
+	}
+	if p.Retry().AddsWork() {
+		if c.Renew == nil {
+			return nil, fmt.Errorf("balance %v: the workload cannot give an attempt new IDs", p)
+		}
+		b.renew = c.Renew
 	}
 	if p.hedge != nil {
 		b.hedges, b.readLatency.q = newBudget(p.hedge.Budget), p.hedge.Quantile
@@ -88,7 +100,7 @@ func (b *Balancer) Dialer() bench.Dialer {
 	return b
 }
 
-// Dial implements [bench.Dialer]. The client is a [bench.Router]. It connects on its first operation, so
+// Dial implements [bench.Dialer]. The client is a [bench.Repeater]. It connects on its first operation, so
 // it can fall back to another node if the dialed one is down.
 func (b *Balancer) Dial(_ context.Context, node string, id uint64) (bench.Client, error) {
 	home := slices.Index(b.nodes, node)

@@ -1,12 +1,15 @@
 package balance
 
-import "sync/atomic"
+import (
+	"math"
+	"sync/atomic"
+)
 
 // A budget is a token bucket that limits retries or hedges to a fraction of the operations. Each
 // operation deposits that fraction of a token, and each extra request withdraws a whole one. Any n
 // consecutive operations therefore cause at most share·n + burst extra requests. Without a budget,
 // retries would multiply the load on an overloaded system (Beyer et al., Site Reliability Engineering,
-// 2016, chapter 21).
+// 2016, chapter 21). A nil budget allows everything.
 type budget struct {
 	share  int64 // deposit per operation, in thousandths of a request
 	tokens atomic.Int64
@@ -19,6 +22,9 @@ const (
 )
 
 func newBudget(share float64) *budget {
+	if math.IsInf(share, 1) {
+		return nil
+	}
 	b := &budget{share: int64(share*requestCost + 0.5)}
 	b.tokens.Store(burst * requestCost)
 	return b
@@ -26,6 +32,9 @@ func newBudget(share float64) *budget {
 
 // deposit credits one operation.
 func (b *budget) deposit() {
+	if b == nil {
+		return
+	}
 	for {
 		have := b.tokens.Load()
 		more := min(have+b.share, burst*requestCost)
@@ -37,6 +46,9 @@ func (b *budget) deposit() {
 
 // withdraw debits one request and reports whether the budget allowed it.
 func (b *budget) withdraw() bool {
+	if b == nil {
+		return true
+	}
 	for {
 		have := b.tokens.Load()
 		if have < requestCost {

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"time"
 
 	"nines/bench"
+	"nines/internal/base/eventloop"
 )
 
 // A client is one session of a load. It performs one operation at a time, on the dialed node or, for
@@ -19,15 +21,18 @@ type client struct {
 	sessions []session // indexed by node
 	rng      *rand.Rand
 	route    bench.Route
-	backoff  *loopBackoff // nil unless the client runs on an event loop
+	repeated []bench.FailedAttempt // of the current operation; empty unless renew is set
+	backoff  *loopBackoff          // nil unless the client runs on an event loop
 }
 
 type session struct {
-	id     uint64       // ID for the next dial; 0 means allocate one
-	client bench.Client // nil if not connected
-	ctx    context.Context
-	cancel context.CancelFunc
-	onLoop bool
+	id      uint64       // ID for the next dial; 0 means allocate one
+	client  bench.Client // nil if not connected
+	ctx     context.Context
+	cancel  context.CancelFunc
+	onLoop  bool
+	expiry  *eventloop.Timer // ends a request on an event loop; created for the first request with a timeout
+	expired bool             // expiry has fired during the current request
 }
 
 // Route implements [bench.Router].
@@ -42,24 +47,52 @@ func (c *client) Close() error {
 	return errors.Join(errs...)
 }
 
-// Do implements [bench.Client]. It returns the result of the last attempt. Earlier attempts had no
-// effect.
+// Repeated implements [bench.Repeater].
+func (c *client) Repeated() []bench.FailedAttempt { return c.repeated }
+
+// Do implements [bench.Client]. It returns the result of the last attempt, except that the operation is not
+// rejected if an earlier attempt may have had an effect.
 func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	c.route = bench.Route{}
-	if c.retries != nil {
-		c.retries.deposit()
-	}
+	c.repeated = c.repeated[:0]
+	c.retries.deposit()
 	node := c.home
 	defer func() { c.move(node, c.home) }() // move the in-flight count back to the dialed node, where the engine will decrement it
+	var sent time.Time
+	if c.renew != nil {
+		sent = c.loop.Now()
+	}
 	for try := 1; ; try++ {
 		reply, err := c.attempt(ctx, node, op)
-		if err == nil || !c.waitForRetry(ctx, op, err, try) {
-			return reply, err
+		if err == nil {
+			return reply, nil
+		}
+		if !c.waitForRetry(ctx, op, err, try) {
+			return reply, c.finalError(err)
+		}
+		if c.renew != nil {
+			now := c.loop.Now()
+			c.repeated = append(c.repeated, bench.FailedAttempt{Op: *op, Node: c.route.Node, Err: err, Sent: sent, Done: now})
+			sent = now
+			c.renew(op)
 		}
 		from := node
 		node = c.policy.retry.next(node, len(c.nodes))
 		c.move(from, node)
 	}
+}
+
+// finalError returns the error of an operation whose last attempt failed with err.
+func (c *client) finalError(err error) error {
+	if bench.OutcomeOf(err) != bench.Rejected {
+		return err
+	}
+	for i := range c.repeated {
+		if a := &c.repeated[i]; writes(&a.Op) && bench.OutcomeOf(a.Err) == bench.Unknown {
+			return a.Err
+		}
+	}
+	return err
 }
 
 // move transfers the operation between the in-flight counts of two nodes.
@@ -116,49 +149,58 @@ type result struct {
 // them this is.
 func (c *client) request(ctx context.Context, node int, op *bench.Op, r *race, i int) result {
 	c.breaker.onRequest(node)
-	s, err := c.sessionFor(ctx, node)
-	if err != nil { // the dial failed, so the operation was never sent
-		c.breaker.onResult(node, err, ctx.Err() != nil)
-		return result{err: fmt.Errorf("%w: dial %s: %w", bench.ErrRejected, c.nodes[node], err)}
+	s := &c.sessions[node]
+	if s.client == nil {
+		s.ctx, s.cancel = context.WithCancel(ctx) // ctx lives as long as the client
 	}
-	if !r.start(i, s) {
-		c.breaker.onResult(node, bench.ErrRejected, true)
-		return result{err: bench.ErrRejected}
-	}
-	reply, err := s.client.Do(s.ctx, op)
-	c.breaker.onResult(node, err, s.ctx.Err() != nil)
-	a := result{reply, err, r.end(i, err == nil), s.client}
-	if bench.OutcomeOf(err) == bench.Unknown || s.ctx.Err() != nil {
+	timer := c.startTimeout(s)
+	a, canceled := c.send(ctx, node, op, r, i)
+	timedOut := timer.stop()
+	c.breaker.onResult(node, a.err, canceled && !timedOut)
+	if bench.OutcomeOf(a.err) == bench.Unknown || timedOut || s.ctx.Err() != nil {
 		_ = c.closeSession(node) // an error from Close does not affect any measurement
 	}
 	return a
 }
 
-// sessionFor returns the session with node, and dials if there is none. Concurrent requests for one
-// operation go to different nodes, so no lock is needed.
-func (c *client) sessionFor(ctx context.Context, node int) (*session, error) {
+// send is the part of a request that its timeout covers. canceled means that the client ended the request.
+func (c *client) send(ctx context.Context, node int, op *bench.Op, r *race, i int) (a result, canceled bool) {
+	s := &c.sessions[node]
+	if err := c.connect(node); err != nil { // the dial failed, so the operation was never sent
+		return result{err: fmt.Errorf("%w: dial %s: %w", bench.ErrRejected, c.nodes[node], err)}, ctx.Err() != nil
+	}
+	if !r.start(i, s) {
+		return result{err: bench.ErrRejected}, true
+	}
+	reply, err := s.client.Do(s.ctx, op)
+	canceled = s.ctx.Err() != nil
+	return result{reply, err, r.end(i, err == nil), s.client}, canceled
+}
+
+// connect dials node if there is no session with it. Concurrent requests for one operation go to different nodes,
+// so no lock is needed.
+func (c *client) connect(node int) error {
 	s := &c.sessions[node]
 	if s.client != nil {
-		return s, nil
+		return nil
 	}
 	id := s.id
 	if s.id = 0; id == 0 {
 		id = c.newSession()
 	}
-	s.ctx, s.cancel = context.WithCancel(ctx) // ctx lives as long as the client
 	dialled, err := c.dialer.Dial(s.ctx, c.nodes[node], id)
 	if err != nil {
 		s.cancel()
-		return nil, err
+		return err
 	}
 	s.client, s.onLoop = dialled, c.loop != nil
-	return s, nil
+	return nil
 }
 
 // abort cancels the session and its request in flight.
 func (s *session) abort() {
 	s.cancel()
-	if s.onLoop { // a client on an event loop does not watch its context
+	if s.onLoop && s.client != nil { // a client on an event loop does not watch its context
 		s.client.(bench.Asker).GiveUp()
 	}
 }

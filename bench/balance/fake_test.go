@@ -133,7 +133,10 @@ func (f *fake) balancer(policy string) *Balancer {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	b, err := p.Balance(Config{Nodes: three, Seed: 1, Leads: func() int { return 0 }, Dialer: f, NewSession: func() uint64 { return 1000 + f.ids0.Add(1) }})
+	b, err := p.Balance(Config{
+		Nodes: three, Seed: 1, Leads: func() int { return 0 }, Dialer: f, NewSession: func() uint64 { return 1000 + f.ids0.Add(1) },
+		Renew: func(op *bench.Op) { op.Arg = 1<<60 + f.ids0.Add(1) },
+	})
 	if err != nil {
 		f.t.Fatal(err)
 	}

@@ -15,17 +15,18 @@
 // optionally followed by these additions, each after a plus sign:
 //
 //	avoid(for=1s)            exclude a node that fails or stops responding
-//	retry(tries=3)           retry requests that had no effect
+//	retry(tries=3)           repeat requests that failed or timed out
 //	hedge(after=p95)         send a slow read to a second node
 //
 // See [Avoid], [Retry] and [Hedge] for their settings. [Policy.Balance] creates the pickers and clients
 // for a load. The policy determines which side of a network partition the load reaches, so every report
 // names it.
 //
-// An operation has exactly one sample, however many requests it takes. The sample has the original due
+// An operation has exactly one sample of its class, however many requests it takes. The sample has the original due
 // time, the time of the first send, the final outcome, the node that responded, and the number of
 // requests. Checkers treat the operation as taking effect once between send and completion. This is
-// sound because a request with an unknown outcome is repeated only if it is a read.
+// sound because a request with an unknown outcome is repeated only if it is a read, or else as a new
+// operation: see [Retry.AddsWork].
 //
 // This package is an implementation detail of nines. Its API remains compatible.
 package balance

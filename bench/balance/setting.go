@@ -162,6 +162,26 @@ func percentCodec(p *float64) codec {
 	}, func() string { return percent(*p) + "%" }}
 }
 
+// orNone extends a codec with the word none, which stands for the given value.
+func orNone[T comparable](c codec, p *T, none T) codec {
+	const word = "none"
+	return codec{func(s string) error {
+		if s == word {
+			*p = none
+			return nil
+		}
+		if err := c.read(s); err != nil {
+			return fmt.Errorf("%w; %s turns it off", err, word)
+		}
+		return nil
+	}, func() string {
+		if *p == none {
+			return word
+		}
+		return c.write()
+	}}
+}
+
 // percent formats a fraction as a percentage, to a budget's resolution of 0.1%.
 func percent(share float64) string {
 	return strconv.FormatFloat(float64(int(share*1000+0.5))/10, 'f', -1, 64)

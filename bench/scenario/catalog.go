@@ -19,6 +19,8 @@ type Catalog struct {
 	Links         []string // link profiles
 	// Policy validates a load-balancing policy for a number of nodes.
 	Policy func(policy string, nodes int) error
+	// SharedPolicy, if set, returns an error if a valid policy must not be used on a cluster that has other users.
+	SharedPolicy func(policy string) error
 	// Threshold, if set, validates a threshold of an otherwise valid scenario.
 	Threshold func(text string, s *Scenario) error
 	// IgnoredDefaults, if set, returns a note for each field that is stated with its default value, and has no effect.

@@ -200,6 +200,11 @@ func (d *decoder) checkLoad(s *Scenario) {
 			d.failf("load.policy", "%w", err)
 		}
 	}
+	if d.cat.SharedPolicy != nil && d.ok("load.policy") && d.cat.usesExistingCluster(s) {
+		if err := d.cat.SharedPolicy(l.Policy); err != nil {
+			d.failf("load.policy", "%w", err)
+		}
+	}
 }
 
 func (d *decoder) checkClosed(l *Load) {

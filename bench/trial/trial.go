@@ -84,6 +84,9 @@ type Load struct {
 	Arrivals    func(from, until time.Duration) bench.Arrivals
 	MaxInFlight int // limit on operations in flight; open loop only
 	Sessions    int // number of concurrent clients; closed loop only
+	// Unqueued turns [bench.Open.Backpressure] off for a cluster that the trial starts. The queue would protect the
+	// system from the clients' retries, and delay their timeouts.
+	Unqueued bool
 	// Balance creates the balancer. If the balancer opens its own sessions, it takes their IDs from
 	// newSession.
 	Balance func(c bench.Cluster, newSession func() uint64) (Balancer, error)

@@ -63,7 +63,7 @@ var (
 		{"fail", bench.Rejected}, {"info", bench.Unknown},
 	}}
 	classWords = keywords[bench.Class]{"class", []keyword[bench.Class]{
-		{"main", bench.Main}, {"probe", bench.Probe}, {"preload", bench.Preload}, {"final", bench.Final},
+		{"main", bench.Main}, {"probe", bench.Probe}, {"preload", bench.Preload}, {"final", bench.Final}, {"attempt", bench.Attempt},
 	}}
 	objectWords = keywords[bench.Object]{"object", []keyword[bench.Object]{
 		{"registers", bench.Registers}, {"accounts", bench.Accounts}, {"lists", bench.Lists}, {"counters", bench.Counters},

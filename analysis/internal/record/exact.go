@@ -20,6 +20,7 @@ type ExactCounts struct {
 	facts       *results.Facts
 	counts      Counts
 	responses   Responses
+	attempts    attemptCounts
 	timelineBin time.Duration
 	gridBin     time.Duration
 }
@@ -53,6 +54,7 @@ func newExactCounts(f *results.Facts, operations int64) ExactCounts {
 		Timeline:    make([]TimelineTally, (f.Duration+bin-1)/bin),
 		Grid:        make([]Tally, grid.Count()),
 		facts:       f,
+		attempts:    newAttemptCounts(f.Duration, bin),
 		timelineBin: bin,
 		gridBin:     grid.Bin,
 	}
@@ -63,6 +65,7 @@ func newExactCounts(f *results.Facts, operations int64) ExactCounts {
 }
 
 func (c *ExactCounts) add(s *bench.Sample) {
+	c.attempts.add(s)
 	end := c.facts.Duration
 	good := s.Good(c.facts.Deadline)
 	if s.Outcome == bench.OK && s.Class != bench.Delivery && s.Done >= 0 && s.Done < end {

@@ -155,7 +155,8 @@ func (in *Input) thin(n int64, each func(func([]bench.Sample) error) error, opts
 			th.requests = appendRequest(th.requests, s, in.Facts.Elsewhere)
 		}
 		at++
-		return s.Class != bench.Delivery && (s.Class != bench.Main || in.Facts.Probing || Mix(at) <= keep)
+		counted := s.Class == bench.Delivery || s.Class == bench.Attempt // only the checks need these, and they read the file
+		return !counted && (s.Class != bench.Main || in.Facts.Probing || Mix(at) <= keep)
 	})
 }
 

@@ -38,7 +38,8 @@ func (t *trial) isQuickError(s *bench.Sample, fastest time.Duration) bool {
 	}
 	took := s.Done - s.Due
 	timedOut := t.Facts.Abandon > 0 && took >= t.Facts.Abandon
-	if timedOut || s.Reason() == bench.ReasonCanceled { // the system sent no error
+	attemptTimedOut := t.Facts.AttemptTimeout > 0 && s.Done-s.Sent >= t.Facts.AttemptTimeout
+	if timedOut || attemptTimedOut || s.Reason() == bench.ReasonCanceled { // the system sent no error
 		return false
 	}
 	if s.Kind == bench.Transact && s.Outcome == bench.Rejected { // a wait for a lock is contention

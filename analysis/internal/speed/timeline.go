@@ -21,6 +21,8 @@ type Bin struct {
 
 	// QuickErrors is the subset of Due that failed without waiting in a queue, and so is no backlog.
 	QuickErrors uint32 `json:"quick_errors,omitempty"`
+	// Attempts were sent in the bin, including retries and hedges. It is 0 in all bins if no request had more than one.
+	Attempts uint32 `json:"attempts,omitempty"`
 }
 
 // rates returns the successful and the good completions per second in the measured period.
@@ -55,6 +57,9 @@ func (t *trial) timeline() []Bin {
 		}
 	}
 	current.setPercentiles(took)
+	for i, n := range t.AttemptsByBin() {
+		bins[i].Attempts = uint32(max(0, n))
+	}
 	return bins
 }
 

@@ -11,6 +11,7 @@ import (
 type TimePoint struct {
 	At                float64 // midpoint, in seconds since the start of the measured period
 	Due, Good, Done   float64
+	Attempts          float64 // 0 unless the trial [Retried]
 	DoneLow, DoneHigh float64 // lowest and highest throughput among the merged bins
 	P50, P99, Max     float64
 }
@@ -45,6 +46,7 @@ func MergeBins(bins []analysis.Bin, at, widthMS float64) TimePoint {
 		p.Due += rate(b.Due) / float64(len(bins))
 		p.Good += rate(b.Good) / float64(len(bins))
 		p.Done += rate(b.Done) / float64(len(bins))
+		p.Attempts += rate(b.Attempts) / float64(len(bins))
 		p.DoneLow = min(p.DoneLow, rate(b.Done))
 		p.DoneHigh = max(p.DoneHigh, rate(b.Done))
 		if b.Due == 0 {

@@ -181,8 +181,10 @@ func (m *member) record(a *response) (err error) {
 		s := &m.samples[i]
 		s.Agent = m.number
 		s.Due, s.Sent, s.Done = m.toTrialClock(s.Due), m.toTrialClock(s.Sent), m.toTrialClock(s.Done)
+		if s.Class != bench.Attempt {
+			m.report.Operations++
+		}
 	}
-	m.report.Operations += uint64(len(m.samples))
 	return m.to.Record(m.samples)
 }
 

@@ -62,7 +62,7 @@ func Start(ctx context.Context, streams []io.ReadWriteCloser, task func(i int) [
 // A Report summarizes an agent's work.
 type Report struct {
 	Text       []byte // the report returned by its [Work]
-	Operations uint64 // number of samples received
+	Operations uint64 // number of samples received, without those of repeated attempts
 	// Error bounds the error of the samples' timestamps on the trial's clock, in either direction.
 	Error time.Duration
 	// Ahead is the initial offset of the agent's wall clock from the trial's. Gained is how much the

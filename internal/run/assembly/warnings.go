@@ -26,6 +26,7 @@ func Warnings(s *scenario.Scenario) []string {
 		all.zeros(c.Scenario)
 		all.load(c.Scenario)
 		all.policy(c.Scenario)
+		all.retries(c.Scenario)
 		all.faults(c.Scenario)
 		all.fractions(c.Scenario)
 	}

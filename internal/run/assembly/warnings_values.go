@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"nines/bench"
 	"nines/bench/balance"
 	"nines/bench/scenario"
 	"nines/chaos"
@@ -80,6 +81,26 @@ func (w *warnings) policy(s *scenario.Scenario) {
 			humanize.Span(s.Load.Abandon), humanize.Span(after))
 	case s.Workload.Reads == 0 || e.Txns():
 		w.inCell("load.policy", "nothing is hedged, because the workload %s has no reads outside transactions here: remove hedge, or use another workload", e.Name)
+	}
+}
+
+// retries warns of the limits of the load generator that would leave out attempts, and so hide a retry storm.
+func (w *warnings) retries(s *scenario.Scenario) {
+	l := &s.Load
+	p, err := balance.Parse(l.Policy)
+	r := p.Retry()
+	if err != nil || r.Timeout == 0 {
+		return
+	}
+	longest := r.Longest()
+	if longest > l.Abandon {
+		w.inCell("load.abandon", "clients give up a request after %s, but its attempts can take %s: raise load.abandon, or lower the tries or the timeout of load.policy",
+			humanize.Span(l.Abandon), humanize.Span(longest))
+	}
+	profile := l.Profile()
+	needed := bench.MaxInFlight(profile.Peak(s.Duration), min(longest, l.Abandon))
+	if l.MaxInFlight > 0 && l.MaxInFlight < needed {
+		w.inCell("load.max_in_flight", "the load generator drops requests beyond %d in flight, which can hide a retry storm of %d: remove it", l.MaxInFlight, needed)
 	}
 }
 

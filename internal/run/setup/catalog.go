@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -25,9 +26,10 @@ func CommonCatalog() scenario.Catalog {
 			if err != nil {
 				return err
 			}
-			_, err = p.Balance(balance.Config{Nodes: NodeNames(nodes), Leads: func() int { return 0 }})
+			_, err = p.Balance(balance.Config{Nodes: NodeNames(nodes), Leads: func() int { return 0 }, Renew: func(*bench.Op) {}})
 			return err
 		},
+		SharedPolicy: refuseStorm,
 	}
 	for _, w := range workloads.Catalog() {
 		cat.Workloads = append(cat.Workloads, scenario.WorkloadEntry{
@@ -38,6 +40,16 @@ func CommonCatalog() scenario.Catalog {
 		})
 	}
 	return cat
+}
+
+// refuseStorm returns an error if a valid policy could keep an existing cluster overloaded.
+func refuseStorm(policy string) error {
+	p, _ := balance.Parse(policy)
+	if !p.Retry().CanStorm() {
+		return nil
+	}
+	return errors.New("these retries could start a retry storm, which keeps an existing cluster down for its other users too: " +
+		"want budget=10% or less, or a cluster that nines starts")
 }
 
 // Entry describes the system to the scenario parser. Its Check function reports invalid settings, which the

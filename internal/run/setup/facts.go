@@ -34,6 +34,7 @@ func (x *Spec) Facts() results.Facts {
 		f.Rate, f.Profile = p.Mean(s.Duration), &p
 	}
 	f.Probe, f.Once, f.Policy = s.Probes.Period(), s.Probes.Once && s.Probes.Rate > 0, s.Load.Policy
+	f.AttemptTimeout = x.retry().Timeout
 	f.Once = f.Once || HasMessages(s)
 	if f.Probing = s.Load.None(); f.Probing { // probes arrive at a constant rate
 		f.Arrivals = string(scenario.Constant)

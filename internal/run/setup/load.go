@@ -44,6 +44,7 @@ const arrivalStream = 0x61727269
 func (x *Spec) Load() trial.Load {
 	l := &x.Scenario.Load
 	out := trial.Load{MaxInFlight: x.share(l.MaxInFlight), Sessions: x.share(l.Sessions), Balance: x.balance}
+	out.Unqueued = x.retry().AddsWork()
 	p := l.Profile()
 	switch l.Arrivals {
 	case scenario.Constant:
@@ -56,6 +57,12 @@ func (x *Spec) Load() trial.Load {
 		}
 	}
 	return out
+}
+
+// retry returns how the load's clients retry.
+func (x *Spec) retry() balance.Retry {
+	p, _ := balance.Parse(x.Scenario.Load.Policy) // the scenario parser has validated it
+	return p.Retry()
 }
 
 // A frontedCluster is a cluster that may have an application's client for several nodes.
@@ -78,7 +85,9 @@ func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balance
 	if in, ok := c.(bench.Inspector); ok {
 		leads = balance.Leader(in, x.Nodes)
 	}
-	b, err := p.Balance(balance.Config{Nodes: x.Nodes, Seed: x.Seed + uint64(x.Agent)<<32, Leads: leads, Dialer: to, NewSession: newSession})
+	b, err := p.Balance(balance.Config{
+		Nodes: x.Nodes, Seed: x.Seed + uint64(x.Agent)<<32, Leads: leads, Dialer: to, NewSession: newSession, Renew: x.Workload.Renewer(),
+	})
 	if err != nil || b.Dialer() != nil || to == c {
 		return b, err
 	}

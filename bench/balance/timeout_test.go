@@ -1,0 +1,121 @@
+package balance
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"nines/bench"
+	"nines/internal/test/property"
+)
+
+func TestAttemptTimeout(t *testing.T) {
+	hangs, refused := behavior{after: time.Hour}, behavior{err: errRefused}
+	readOnly := bench.Op{Kind: bench.Transact, Arg: 8, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: bench.List}}}}
+	for _, c := range []struct {
+		name, settings string
+		op             bench.Op
+		script         []behavior
+		outcome        bench.Outcome
+		tries          uint8
+		took           time.Duration
+	}{
+		{"a response in time", "", *aWrite, []behavior{{after: 999 * ms}}, bench.OK, 1, 999 * ms},
+		{"a read is repeated", "", *aRead, []behavior{hangs, hangs}, bench.OK, 3, 2 * time.Second},
+		{"so is a transaction that only reads", "", readOnly, []behavior{hangs}, bench.OK, 2, time.Second},
+		{"a write is not", "", *aWrite, []behavior{hangs}, bench.Unknown, 1, time.Second},
+		{"except on request", ", writes=all", *aWrite, []behavior{hangs}, bench.OK, 2, time.Second},
+		{"one try", ", tries=1", *aRead, []behavior{hangs}, bench.Unknown, 1, time.Second},
+		{"all tries time out", ", writes=all", *aWrite, []behavior{hangs, hangs, hangs}, bench.Unknown, 3, 3 * time.Second},
+		{"an earlier attempt may have had an effect", ", writes=all", *aWrite, []behavior{hangs, refused, refused}, bench.Unknown, 3, time.Second},
+		{"none had", ", writes=all", *aWrite, []behavior{refused, refused, refused}, bench.Rejected, 3, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFake(t, scripted(map[int][]behavior{0: c.script}))
+				b := f.balancer("round-robin + retry(timeout=1s, backoff=0s, to=same" + c.settings + ")")
+				client, start := dial(t, b).(bench.Repeater), time.Now()
+				_, err := client.Do(t.Context(), &c.op)
+				if got, took := bench.OutcomeOf(err), time.Since(start); got != c.outcome || took != c.took {
+					t.Errorf("%v after %v, want %v after %v", got, took, c.outcome, c.took)
+				}
+				if tries, repeated := client.Route().Tries, len(client.Repeated()); tries != c.tries || repeated != int(tries)-1 {
+					t.Errorf("%d tries of which %d were repeated, want %d tries", tries, repeated, c.tries)
+				}
+				idle(t, f, b, client)
+			})
+		})
+	}
+}
+
+func TestTimeoutExcludesNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, scripted(map[int][]behavior{0: {{after: time.Hour}}}))
+		b := f.balancer("pinned(n1) + avoid + retry(tries=1, timeout=10ms)")
+		client := dial(t, b)
+		if _, err := client.Do(t.Context(), aRead); err == nil || !b.breaker.avoids(0) {
+			t.Errorf("the node is still used after the error %v", err)
+		}
+		idle(t, f, b, client)
+	})
+}
+
+// Whatever the nodes do, the history has each attempt once, with its own ID and session, and with an outcome that
+// allows for its effect.
+func TestEveryAttemptIsRecorded(t *testing.T) {
+	property.Check(t, func(rt *rapid.T) {
+		budget := rapid.SampledFrom([]string{"none", "10%"}).Draw(rt, "budget")
+		policy := fmt.Sprintf("random + retry(tries=%d, timeout=15ms, budget=%s, writes=all)", rapid.IntRange(2, 6).Draw(rt, "tries"), budget)
+		policy += rapid.SampledFrom([]string{"", " + avoid", " + hedge(after=5ms)"}).Draw(rt, "with")
+		seed, closed := rapid.Uint64().Draw(rt, "seed"), rapid.Bool().Draw(rt, "closed")
+		synctest.Test(t, func(t *testing.T) {
+			f := newFake(t, flaky(rand.New(rand.NewPCG(seed, 1)), 5*ms, 0.3))
+			got := underLoad(t, f, f.balancer(policy), seed, closed)
+			var attempts, retries int
+			outcomes := map[uint64]bench.Outcome{}
+			for _, s := range got {
+				if s.Class == bench.Attempt {
+					attempts++
+				} else if s.Outcome != bench.Dropped {
+					retries += int(s.Tries-s.Hedges) - 1
+				}
+				if s.Kind != bench.Write {
+					continue
+				}
+				if _, twice := outcomes[s.Arg]; twice || s.Outcome == bench.OK && f.applied[s.Arg] != 1 {
+					t.Fatalf("%s: %+v took effect %d times, and its ID is repeated: %v", policy, s, f.applied[s.Arg], twice)
+				}
+				outcomes[s.Arg] = s.Outcome
+			}
+			for id, n := range f.applied {
+				if o := outcomes[id]; n != 1 || o != bench.OK && o != bench.Unknown {
+					t.Fatalf("%s: the write %d took effect %d times, with the outcome %v", policy, id, n, o)
+				}
+			}
+			if attempts == 0 || attempts != retries || f.open.Load() != 0 {
+				t.Errorf("%s: %d samples for %d retries, and %d open sessions", policy, attempts, retries, f.open.Load())
+			}
+		})
+	})
+}
+
+func TestCanStorm(t *testing.T) {
+	for policy, want := range map[string]bool{
+		"random":                                 false,
+		"random + retry(tries=100, budget=100%)": false,
+		"random + retry(timeout=1s, writes=all)": false,
+		"random + retry(tries=1, budget=none)":   false,
+		"random + retry(timeout=1s, budget=11%)": true,
+		"random + retry(writes=all, budget=50%)": true,
+		"random + retry(budget=none)":            true,
+	} {
+		p, err := Parse(policy)
+		if got := p.Retry().CanStorm(); err != nil || got != want {
+			t.Errorf("%s: %v, %v, want %v", policy, got, err, want)
+		}
+	}
+}
