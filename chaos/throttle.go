@@ -35,6 +35,10 @@ var throttleKinds = []kind{{
 	},
 	measure: cpuQuota,
 	onSite:  throttleFault{},
+	search: search{
+		Weight: 4, Role: faultkind.CPU | faultkind.Sustained,
+		Args: func(r *draw) string { return faultkind.Join(r.Some(), float64(r.Between(1, 200))/1000) },
+	},
 }}
 
 func quotaRange() string { return fmt.Sprintf("%v to %v", faultkind.MinQuota, faultkind.MaxQuota) }

@@ -44,6 +44,9 @@ type Facts struct {
 	// Scenario has the scenario fields that differed from their defaults. It is nil in older files, and without a scenario.
 	Scenario *recordvalues.Scenario `json:"scenario,omitempty"`
 
+	// CPULimit is the quota that every node had for the whole trial, in CPUs, or 0 for none.
+	CPULimit float64 `json:"cpu_limit,omitempty"`
+
 	// Transport is "tcp" or "messages". If it is empty, faults drop messages on the host inproc, and packets on the others.
 	Transport string `json:"transport,omitempty"`
 

@@ -101,7 +101,7 @@ func disruptionsOf(steps *analysis.Input) disruptions {
 }
 
 func disrupts(p faultpart.Part) bool {
-	const disabling = faultkind.Process | faultkind.Cut | faultkind.Disk | faultkind.Persistent | faultkind.Membership
+	const disabling = faultkind.Process | faultkind.Cut | faultkind.Disk | faultkind.Persistent | faultkind.Membership | faultkind.CPU
 	t := templateOf(p.Kind)
 	return t != nil && t.Role&disabling != 0
 }

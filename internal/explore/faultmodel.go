@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -39,6 +40,9 @@ func (s *Space) chooseKinds() error {
 	}
 	for _, name := range supported {
 		why := outsideModel(templateOf(name), g, s.traits.Ready.Synchronous, o.Volatile)
+		if templateOf(name).Role&faultkind.CPU != 0 && !s.isGiven("cpu") { // other searches keep the trials of their seeds
+			why = cmp.Or(why, "CPU time is limited only on request")
+		}
 		switch {
 		case slices.Contains(o.Exclude, name):
 		case slices.Contains(o.Only, name), slices.Contains(o.Include, name):

@@ -98,7 +98,7 @@ func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Ou
 			o.inconclusive(c.Name + ": " + c.Why)
 		}
 	}
-	steps := byStep(in)
+	steps := byStep(withThrottlesSpread(in))
 	if f.FailureKind == recordvalues.Deadlocked {
 		o.Symptoms = slices.Insert(o.Symptoms, 0, failure(f.FailureKind, f.Failure)) // it is why the cluster did not recover
 	} else if f.Failure != "" {

@@ -127,6 +127,28 @@ func TestNoProgressOnSaturatedMachine(t *testing.T) {
 	}
 }
 
+// A throttled leader can hold up a healthy majority, but a throttle excuses nothing once it is healed.
+func TestNoProgressIsDueDuringAThrottle(t *testing.T) {
+	in := analysis.Input{Facts: results.Facts{Nodes: []string{"n1", "n2", "n3"}, Duration: time.Minute, Guarantees: results.Guarantees{Replicated: true}}}
+	for at := time.Duration(0); at < time.Minute; at += 100 * time.Millisecond {
+		in.Samples = append(in.Samples, bench.Sample{Due: at, Sent: at, Done: at + 1, Node: 1, Arg: uint64(at + 1), Kind: bench.Write, Class: bench.Probe, Outcome: bench.Unknown})
+	}
+	for _, c := range []struct {
+		fault  string
+		until  time.Duration
+		stalls bool
+	}{
+		{"throttle(n1, 0.01)", time.Minute, false},
+		{"throttle(n1, 0.01)", time.Second, true},
+		{"pause(n1)", time.Minute, true},
+	} {
+		in.Faults = []bench.Interval{during(c.fault, 0, c.until, "n1")}
+		if o := Judge(in, scenario.Regression{}, nil); slices.ContainsFunc(o.Symptoms, isLackOfProgress) != c.stalls {
+			t.Errorf("%s until %v: got %+v, want a lack of progress: %t", c.fault, c.until, o.Symptoms, c.stalls)
+		}
+	}
+}
+
 // Saturated CPUs can explain a timeout, but not a crash or a wrong response.
 func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 	messages := golden.Open(t)

@@ -160,7 +160,9 @@ func TestFaultModel(t *testing.T) {
 		change     func(*Options)
 		has, lacks string
 	}{
-		{"etcd", func(*Options) {}, "crash isolate pause", "corrupt skew"},
+		{"etcd", func(*Options) {}, "crash isolate pause", "corrupt skew throttle"},
+		{"etcd", func(o *Options) { o.Include = []string{"throttle"} }, "crash throttle", ""},
+		{"etcd", func(o *Options) { o.Given = []string{"cpu.limit"} }, "crash throttle", ""},
 		{"etcd", func(o *Options) { o.Include, o.Exclude = []string{"corrupt"}, []string{"pause"} }, "crash corrupt", "pause"},
 		{"etcd", func(o *Options) { o.Volatile = true }, "isolate pause", "crash kill stop host-down restart io-error"},
 		{"etcd", func(o *Options) { o.Only = []string{"crash"} }, "crash", "isolate"},

@@ -175,6 +175,15 @@ func run(args []string) (err error) {
 		defer cmd.Wait()
 		defer cancel()
 	}
+	if _, err := s.Throttle("n2", 0.001); err != nil { // it is never healed
+		return err
+	}
+	busy := s.Command(ctx, "n2", "sh", "-c", busyScripts["loop"], dir)
+	if err := busy.Start(); err != nil {
+		return err
+	}
+	defer busy.Wait()
+	defer cancel()
 	if err := os.WriteFile(filepath.Join(dir, "result"), []byte("fine"), 0o644); err != nil {
 		return err
 	}
@@ -211,10 +220,18 @@ func TestKilled(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		if after < 0 { // wait until the trial is running
+		if after < 0 { // wait until the trial is running, and one of its processes is stopped
 			if _, err := out.Read(make([]byte, 20)); err != nil {
 				t.Fatal(err)
 			}
+			eventually(t, func() string {
+				for _, pid := range running(dir) {
+					if strings.Contains(read(fmt.Sprintf("/proc/%d/stat", pid)), ") T ") {
+						return ""
+					}
+				}
+				return "the throttle has stopped no process"
+			})
 		}
 		time.Sleep(after * time.Millisecond)
 		_ = cmd.Process.Kill()

@@ -77,12 +77,13 @@ func eventually(t *testing.T, ok func() (problem string)) {
 }
 
 // The subtests share one set of machines. Nothing may be left on them at the end, not even on a machine
-// that was disconnected.
+// that was disconnected while a process was throttled.
 func TestMachines(t *testing.T) {
 	testenv.Require(t, lacks)
 	m := sshtest.New(t, 4)
 	lost := openSite(t, world(m.Names[3]), 8*time.Second)
 	startClock(t, lost)
+	startThrottled(t, lost)
 	plug := m.Unplug(3)
 
 	t.Run("faults", func(t *testing.T) { testFaults(t, m.Names[:3], 4) })
@@ -125,8 +126,48 @@ func testOrdinaryUser(t *testing.T, on []string) {
 		t.Errorf("reason for the lack of network faults: %v", why)
 	}
 	testSignals(t, s)
+	testThrottle(t, s)
 	if err := s.Close(); err != nil {
 		t.Error(err)
+	}
+}
+
+// startThrottled starts a busy loop on n1, with a quota that keeps it stopped nearly all the time.
+func startThrottled(t *testing.T, s *ssh.Site) (heal func() (chaos.CPUUsage, error)) {
+	t.Helper()
+	heal, err := s.Throttle("n1", 0.01)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := new(output)
+	if _, err := s.Start("n1", host.Process{Argv: []string{"sh", "-c", "echo busy; while :; do :; done"}}, out); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, func() string {
+		if len(out.lines()) == 0 {
+			return "the loop has not begun"
+		}
+		return ""
+	})
+	return heal
+}
+
+// testThrottle leaves a limit in place, which must not keep the site from closing.
+func testThrottle(t *testing.T, s *ssh.Site) {
+	if err := s.LimitCPU("n1", 0.1); err != nil {
+		t.Fatal(err)
+	}
+	heal := startThrottled(t, s)
+	time.Sleep(time.Second)
+	if active := s.Hurts(); len(active) != 1 {
+		t.Errorf("active: %q", active)
+	}
+	u, err := heal()
+	if err != nil || u.Used == 0 || u.Used > u.Elapsed/100+150*time.Millisecond || u.Throttled == 0 {
+		t.Errorf("with a quota of 0.01, the node got %+v (%v)", u, err)
+	}
+	if active := s.Hurts(); len(active) > 0 {
+		t.Errorf("after healing: %q", active)
 	}
 }
 

@@ -125,6 +125,7 @@ func TestSurvival(t *testing.T) {
 		{"not well before", kill("n3"), func(node int, _ bench.Kind, at time.Duration) bool { return at < 3300*msec || at >= 3500*msec }, "unjudged"},
 		{"a bridge", bench.Interval{Fault: "partition", Sides: [][]string{{"n1"}, {"n2"}}}, alive(0, 1, 2), "unjudged"},
 		{"neither", bench.Interval{Fault: "slow-sync"}, alive(0, 1, 2), "unjudged"},
+		{"a throttled follower", bench.Interval{Fault: "throttle(n3, 0.01)", Nodes: []string{"n3"}}, alive(0, 1), "unjudged"},
 		{"failed", bench.Interval{Fault: "kill", Down: []string{"n3"}, Error: "no"}, alive(0, 1, 2), "unjudged"},
 	} {
 		s := Of(record.New(probesUnderFault(3, majorityOf3, c.fault, c.served)))

@@ -84,6 +84,15 @@ func (t *trial) relieveMachine() string {
 	return "Stop other work on the machine, or lower " + rateToLower(&t.Facts) + "."
 }
 
+// relieveNodes is the remedy for nodes that are slow without a fault. Under a CPU limit that is expected, and whether
+// the machine was busy too is for the checks of the machine to say.
+func (t *trial) relieveNodes() string {
+	if t.Facts.CPULimit > 0 {
+		return "Raise cpu.limit, or lower " + rateToLower(&t.Facts) + "."
+	}
+	return t.relieveMachine()
+}
+
 // notLate is the text of the send lag checks in virtual time, where no request is ever late.
 const notLate = "Nothing is sent late in virtual time."
 
@@ -170,7 +179,7 @@ func (t *trial) sensitivity(s *Measured) (Gate, scope) {
 	bound := 3 * max(number.Millis(t.Facts.Deadline), 3*s.Gaps.Resolution)
 	g := warning(GateThreshold, floor <= bound,
 		fmt.Sprintf("Outages shorter than %s cannot be told from the ordinary pauses. The threshold is %s.", humanize.Millis(floor), humanize.Millis(bound)),
-		t.relieveMachine())
+		t.relieveNodes())
 	return g, func(p *metricPeriod) []flaws.Impact {
 		if p.kind == beforeFaults {
 			return flaws.Unbounded(flaws.P99, flaws.Tail)

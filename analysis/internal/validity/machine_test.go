@@ -104,3 +104,26 @@ func TestServerCPU(t *testing.T) {
 		}
 	}
 }
+
+// Nodes that are slow under a CPU limit are no reason to blame the machine, but a busy machine is still found.
+func TestCPULimitIsNoMachineNoise(t *testing.T) {
+	in := used(results.Usage{Cores: 2, Machine: &results.Noise{Cores: 2}})
+	in.Facts.CPULimit = 0.05
+	in.Faults = []bench.Interval{{Fault: "throttle(n1, 0.01)", Start: 9 * time.Second, HealFrom: 9500 * msec, End: 9500 * msec, Evidence: "e"}}
+	for i := range in.Samples { // the nodes run for a moment in each second
+		s := &in.Samples[i]
+		s.Done = s.Done.Truncate(time.Second) + time.Second
+		if s.Class == bench.Main && i%10 == 0 {
+			s.Outcome = bench.Unknown
+		}
+	}
+	gates := analyze(in).Gates
+	wants(t, "quiet", gateOf(t, gates, GateNoise), passes)
+	for _, name := range []string{GateThreshold, GateBaseline} {
+		if g := gateOf(t, gates, name); !strings.Contains(g.Do, "cpu.limit") || strings.Contains(g.Do, "other work") {
+			t.Errorf("%s: %+v", name, g)
+		}
+	}
+	in.Facts.Usage.Machine.Others = in.Facts.Duration
+	wants(t, "busy", gateOf(t, analyze(in).Gates, GateNoise), warns)
+}

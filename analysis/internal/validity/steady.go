@@ -26,6 +26,8 @@ func remedy(s *speed.Steady, f *results.Facts) string {
 	switch {
 	case trialkind.Of(f).OnExistingCluster():
 		steps = append(steps, "measure when the cluster's other traffic is steady")
+	case f.CPULimit > 0:
+		steps = append(steps, "raise cpu.limit")
 	case !f.Virtual:
 		steps = append(steps, "stop other work on the machine")
 	}

@@ -83,4 +83,5 @@ const (
 	Fsync                       // it only delays fsync
 	Modifier                    // it is not injected by itself
 	Resharding                  // it moves keys between shards, and stops no node
+	CPU                         // it limits CPU time, so nodes may be overloaded
 )

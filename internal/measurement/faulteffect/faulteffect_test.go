@@ -67,6 +67,7 @@ func TestLosesQuorum(t *testing.T) {
 		"a passing cut":          {cluster(4), "majority", oneWay("n1 n2", "n3 n4", time.Second), false, false},
 		"a paused minority":      {cluster(3), "majority", written("pause(leader) + delay(rest, 5ms)"), false, false},
 		"a paused majority":      {cluster(3), "majority", written("delay(leader, 5ms) + pause(rest)"), true, true},
+		"a throttled majority":   {cluster(3), "majority", written("pause(leader) + throttle(rest, 0.01)"), false, false},
 		"an annotated pause":     {cluster(3), "majority", written(`delay(leader, 5ms) + pause(rest) + mark("drill")`), true, true},
 		"paused in turn":         {cluster(3), "majority", written("pause(leader), pause(rest)"), false, false},
 		"a bridge":               {cluster(5), "all", oneWay("n1 n2", "n4 n5", time.Minute), false, false},

@@ -256,6 +256,7 @@ func TestDuring(t *testing.T) {
 		want  string
 	}{
 		"a pause":             {bench.Interval{Fault: "pause(n1)", Nodes: n1, HealFrom: 9}, "[[n2 n3]]"},
+		"a throttle":          {bench.Interval{Fault: "throttle(n1, 0.01)", Nodes: n1, HealFrom: 9}, "[[n1 n2 n3]]"},
 		"an annotated pause":  {bench.Interval{Fault: `pause(n1) + mark("drill")`, Nodes: n1, HealFrom: 9}, "[[n2 n3]]"},
 		"an imported stop":    {bench.Interval{Fault: "reboot", Nodes: n1, Down: n1, HealFrom: bench.Never}, "[[n2 n3]]"},
 		"never healed":        {bench.Interval{Fault: "kill(n1)", Nodes: n1, Down: n1}, "[[n2 n3]]"},

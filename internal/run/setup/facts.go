@@ -24,6 +24,7 @@ func (x *Spec) Facts() results.Facts {
 	}
 	f.Scenario = &recordvalues.Scenario{Changed: s.Changed(CommonCatalog()), DiskKind: string(s.Disk.Kind), DiskSync: s.Disk.Sync}
 	f.Conflicts = x.Scenario.Workload.Conflicts
+	f.CPULimit = s.CPU.Limit
 	if accounts, total := x.Workload.Bank(); accounts > 0 {
 		f.Bank = &results.Bank{Accounts: accounts, Total: total}
 	}

@@ -174,6 +174,9 @@ func (x *Spec) World(dir string) (host.World, error) {
 		Sudo:     s.Sudo,
 		Cuts:     x.NeedsAny(chaos.CanLink | chaos.CanLead | chaos.CanHostDown),
 	}
+	if s.CPU.Limit > 0 || x.NeedsAny(chaos.CanThrottle) { // status requests would use up much of a small quota
+		w.Poll = longestPoll
+	}
 	if x.Virtual() {
 		w.Idle = synctest.Wait
 	}

@@ -1,5 +1,5 @@
-// Package cpulimit enforces a CPU quota without cgroups. It polls the CPU time of a group of processes, and stops them
-// for the rest of a period once they have used the quota of that period.
+//go:build linux
+
 package cpulimit
 
 import (
@@ -8,16 +8,17 @@ import (
 	"time"
 
 	"nines/chaos"
+	"nines/internal/base/hrtimer"
 )
 
 // Period is the time over which a quota is enforced. It is the default of a cgroup's cpu.max.
 const Period = 100 * time.Millisecond
 
-// The range of the time between two polls. The kernel updates the CPU time of a running process only at its ticks, so
-// more frequent polls would mostly cost CPU time. The longest one bounds how long a new process escapes a stop.
+// Bounds on the time between two polls. What a group uses beyond its quota until the next poll lengthens its next stop.
 const (
-	shortestPoll = 2 * time.Millisecond
-	longestPoll  = 10 * time.Millisecond
+	shortestPoll = 250 * time.Microsecond // for a group that has recently used up its quota
+	idlePoll     = 2 * time.Millisecond   // the shortest for any other, because polls cost CPU time too
+	longestPoll  = 10 * time.Millisecond  // for how long a new process can escape a stop
 )
 
 // A Group is a changing set of processes. Its methods are not called concurrently.
@@ -31,20 +32,30 @@ type Group interface {
 	Close()
 }
 
+// A timer is an [hrtimer.Timer]. Package time would round the shortest poll up to a millisecond.
+type timer interface {
+	Wait(time.Duration)
+	Wake()
+	Close()
+}
+
 // A Limiter holds a group to the lowest of its active quotas. It does nothing while there is none.
 type Limiter struct {
-	open  func() (Group, error)
-	cores int // how many of the group's threads can run at once
+	open     func() (Group, error)
+	newTimer func() (timer, error)
+	cores    int // how many of the group's threads can run at once
 
 	mu     sync.Mutex
 	active []*limit
-	group  Group       // nil unless a quota is active
-	timer  *time.Timer // calls poll; nil unless a quota is active
+	group  Group         // nil unless a quota is active
+	timer  timer         // of the goroutine that polls; nil unless a quota is active
+	ended  chan struct{} // closed when that goroutine has returned
 
 	quota     float64       // the lowest active one
 	credit    time.Duration // CPU time left in this period; negative after an overrun, which later periods pay back
 	periodEnd time.Time
 	stopped   bool
+	stoppedAt time.Time // when the group was last seen to be out of credit
 	updated   time.Time // when credit and the usage of each limit were last brought up to date
 }
 
@@ -55,7 +66,9 @@ type limit struct {
 }
 
 // New returns a limiter, which calls open whenever a first quota becomes active.
-func New(cores int, open func() (Group, error)) *Limiter { return &Limiter{open: open, cores: cores} }
+func New(cores int, open func() (Group, error)) *Limiter {
+	return &Limiter{open: open, cores: cores, newTimer: func() (timer, error) { return hrtimer.New() }}
+}
 
 // Add limits the group to quota CPUs until remove or [Limiter.Close] is called. remove returns what the group got in
 // that time, and may be called again.
@@ -63,15 +76,15 @@ func (l *Limiter) Add(quota float64) (remove func() chaos.CPUUsage, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.group == nil {
-		if l.group, err = l.open(); err != nil {
+		if err := l.start(); err != nil {
 			return nil, err
 		}
-		l.timer = time.AfterFunc(Period, l.poll)
 	}
 	l.update()
 	added := &limit{quota: quota}
 	l.active = append(l.active, added)
 	l.enforce()
+	l.timer.Wake()
 	return func() chaos.CPUUsage {
 		l.remove(func(x *limit) bool { return x == added })
 		return added.usage
@@ -81,32 +94,68 @@ func (l *Limiter) Add(quota float64) (remove func() chaos.CPUUsage, err error) {
 // Close removes all quotas.
 func (l *Limiter) Close() { l.remove(func(*limit) bool { return true }) }
 
+// start opens the group, and polls it until the last quota is removed.
+func (l *Limiter) start() error {
+	group, err := l.open()
+	if err != nil {
+		return err
+	}
+	t, err := l.newTimer()
+	if err != nil {
+		group.Close()
+		return err
+	}
+	ended := make(chan struct{})
+	l.group, l.timer, l.ended = group, t, ended
+	go func() {
+		defer close(ended)
+		for l.poll(t) {
+		}
+	}()
+	return nil
+}
+
+// poll enforces the quota, and waits until that is due again. It returns false if the timer is no longer in use.
+func (l *Limiter) poll(t timer) bool {
+	l.mu.Lock()
+	if l.timer != t {
+		l.mu.Unlock()
+		return false
+	}
+	l.update()
+	l.enforce()
+	next := l.nextPoll()
+	l.mu.Unlock()
+	t.Wait(max(0, time.Until(next)))
+	return true
+}
+
 func (l *Limiter) remove(matches func(*limit) bool) {
+	if ended := l.drop(matches); ended != nil {
+		<-ended
+	}
+}
+
+// drop removes quotas. If it has removed the last, it returns a channel that is closed when polling has ended.
+func (l *Limiter) drop(matches func(*limit) bool) (ended <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.group == nil {
-		return
+		return nil
 	}
 	l.update()
 	l.active = slices.DeleteFunc(l.active, matches)
 	if len(l.active) > 0 {
 		l.enforce()
-		return
+		l.timer.Wake()
+		return nil
 	}
-	l.timer.Stop()
+	l.timer.Close()
 	l.group.Continue()
 	l.group.Close()
 	l.group, l.timer = nil, nil
 	l.quota, l.credit, l.stopped = 0, 0, false
-}
-
-func (l *Limiter) poll() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.group != nil { // the timer may have fired just before the last quota was removed
-		l.update()
-		l.enforce()
-	}
+	return l.ended
 }
 
 // update charges the CPU time that the group has used since the last update.
@@ -127,19 +176,29 @@ func (l *Limiter) update() {
 	}
 }
 
-// enforce stops or continues the group, and schedules the next poll.
+// enforce stops or continues the group.
 func (l *Limiter) enforce() {
 	l.refill()
-	wait := longestPoll
-	l.stopped = l.credit <= 0
-	if l.stopped {
+	if l.stopped = l.credit <= 0; l.stopped {
+		l.stoppedAt = l.updated
 		l.group.Stop()
 	} else {
 		l.group.Continue()
-		soonestExhausted := l.credit / time.Duration(l.cores)
-		wait = min(max(soonestExhausted, shortestPoll), longestPoll)
 	}
-	l.timer.Reset(min(wait, time.Until(l.periodEnd)))
+}
+
+// nextPoll returns when the group can have used up its credit, or gets more.
+func (l *Limiter) nextPoll() time.Time {
+	wait := l.credit / time.Duration(l.cores)
+	switch {
+	case l.stopped:
+		wait = longestPoll
+	case l.updated.Sub(l.stoppedAt) < Period:
+		wait = max(wait, shortestPoll)
+	default:
+		wait = max(wait, idlePoll)
+	}
+	return l.updated.Add(min(wait, longestPoll, l.periodEnd.Sub(l.updated)))
 }
 
 // refill grants the CPU time of the periods that have begun. Unused time is lost, as it is in a cgroup.
