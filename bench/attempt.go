@@ -45,3 +45,26 @@ func (p *slot) recordAttempts(client Repeater, s *Sample) {
 	}
 	r.submit(samples.take())
 }
+
+// An attemptKeeper is a [Dialer] whose clients leave attempts open after their operation is done.
+type attemptKeeper interface {
+	// EndAttempts cancels them, and waits until they have returned.
+	EndAttempts() error
+}
+
+// endAttempts ends the attempts that are still open after the last operation.
+func (r *run) endAttempts() {
+	end := func(d Dialer) {
+		if keeper, ok := d.(attemptKeeper); ok {
+			if err := keeper.EndAttempts(); err != nil {
+				r.fail(err)
+			}
+		}
+	}
+	for _, s := range r.open {
+		end(s.cfg.Dialer)
+	}
+	for _, s := range r.closed {
+		end(s.cfg.Dialer)
+	}
+}

@@ -54,6 +54,7 @@ func (r *run) run(pacer Pacer) {
 	}
 	r.workers.Wait()
 	r.timers.Close()
+	r.endAttempts()
 
 	for _, s := range r.open {
 		s.flush()

@@ -26,6 +26,9 @@ type Config struct {
 	// Renew replaces the IDs in an operation with unused ones. It is called concurrently. Only a policy whose
 	// retries [Retry.AddsWork] needs it.
 	Renew func(op *bench.Op)
+	// Abandon is how long an attempt that has timed out stays open, from when it was sent. Zero means
+	// [bench.DefaultAbandon].
+	Abandon time.Duration
 }
 
 // A Balancer distributes the operations of one load over the nodes. Its pickers choose a node for each
@@ -39,6 +42,7 @@ type Balancer struct {
 	newSession  func() uint64
 	renew       func(op *bench.Op) // nil unless each attempt is an operation of its own
 	timeout     time.Duration      // of each request; 0 if there is none
+	abandoned   *abandonedRequests // nil unless requests that time out stay open
 	loop        *eventloop.Loop    // nil unless the cluster runs on an event loop
 	load        outstanding
 	retries     *budget        // nil without retries, or without a limit
@@ -63,6 +67,9 @@ func (p Policy) Balance(c Config) (*Balancer, error) {
 	if p.retry != nil {
 		b.retries = newBudget(p.retry.Budget)
 		b.timeout = p.retry.Timeout
+	}
+	if b.timeout > 0 && !p.retry.Cancel && b.loop == nil {
+		b.abandoned = newAbandonedRequests(c.Abandon)
 	}
 	if p.Retry().AddsWork() {
 		if c.Renew == nil {

@@ -30,6 +30,7 @@ type session struct {
 	client  bench.Client // nil if not connected
 	ctx     context.Context
 	cancel  context.CancelFunc
+	detach  func() bool // lets ctx outlive the client; set if requests that time out stay open
 	onLoop  bool
 	expiry  *eventloop.Timer // ends a request on an event loop; created for the first request with a timeout
 	expired bool             // expiry has fired during the current request
@@ -151,10 +152,10 @@ func (c *client) request(ctx context.Context, node int, op *bench.Op, r *race, i
 	c.breaker.onRequest(node)
 	s := &c.sessions[node]
 	if s.client == nil {
-		s.ctx, s.cancel = context.WithCancel(ctx) // ctx lives as long as the client
+		c.setContext(ctx, s)
 	}
 	timer := c.startTimeout(s)
-	a, canceled := c.send(ctx, node, op, r, i)
+	a, canceled := c.send(ctx, node, op, &timer, r, i)
 	timedOut := timer.stop()
 	c.breaker.onResult(node, a.err, canceled && !timedOut)
 	if bench.OutcomeOf(a.err) == bench.Unknown || timedOut || s.ctx.Err() != nil {
@@ -164,7 +165,7 @@ func (c *client) request(ctx context.Context, node int, op *bench.Op, r *race, i
 }
 
 // send is the part of a request that its timeout covers. canceled means that the client ended the request.
-func (c *client) send(ctx context.Context, node int, op *bench.Op, r *race, i int) (a result, canceled bool) {
+func (c *client) send(ctx context.Context, node int, op *bench.Op, timer *requestTimeout, r *race, i int) (a result, canceled bool) {
 	s := &c.sessions[node]
 	if err := c.connect(node); err != nil { // the dial failed, so the operation was never sent
 		return result{err: fmt.Errorf("%w: dial %s: %w", bench.ErrRejected, c.nodes[node], err)}, ctx.Err() != nil
@@ -172,7 +173,7 @@ func (c *client) send(ctx context.Context, node int, op *bench.Op, r *race, i in
 	if !r.start(i, s) {
 		return result{err: bench.ErrRejected}, true
 	}
-	reply, err := s.client.Do(s.ctx, op)
+	reply, err := timer.do(s, op)
 	canceled = s.ctx.Err() != nil
 	return result{reply, err, r.end(i, err == nil), s.client}, canceled
 }

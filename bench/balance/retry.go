@@ -16,6 +16,7 @@ import (
 type Retry struct {
 	Tries     int           // maximum attempts, including the first
 	Timeout   time.Duration // the client gives up an attempt after this time; 0 means only at the operation's timeout
+	Cancel    bool          // an attempt that times out is canceled, instead of left open
 	Backoff   time.Duration // upper bound of the first pause; it doubles with each retry
 	Cap       time.Duration // maximum pause
 	Budget    float64       // maximum retries, as a fraction of the operations; infinite without a budget
@@ -32,6 +33,7 @@ func (r *Retry) settings() []setting {
 	return []setting{
 		{"tries", intCodec(&r.Tries, 1, 100)},
 		{"timeout", orNone(positiveDurationCodec(&r.Timeout), &r.Timeout, 0)},
+		{"cancel", choiceCodec(&r.Cancel, "off", "on")},
 		{"backoff", durationCodec(&r.Backoff)},
 		{"cap", durationCodec(&r.Cap)},
 		{"budget", orNone(percentCodec(&r.Budget), &r.Budget, math.Inf(1))},

@@ -1,8 +1,10 @@
 package balance
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -46,16 +48,63 @@ func TestAttemptTimeout(t *testing.T) {
 				if tries, repeated := client.Route().Tries, len(client.Repeated()); tries != c.tries || repeated != int(tries)-1 {
 					t.Errorf("%d tries of which %d were repeated, want %d tries", tries, repeated, c.tries)
 				}
+				endAttempts(t, b)
 				idle(t, f, b, client)
 			})
 		})
 	}
 }
 
+func endAttempts(t *testing.T, b *Balancer) {
+	t.Helper()
+	if err := b.EndAttempts(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestWorkOfAnAttemptThatTimedOut(t *testing.T) {
+	for _, c := range []struct {
+		cancel  string
+		takes   time.Duration
+		applied int
+	}{{"off", 2 * time.Second, 1}, {"on", 2 * time.Second, 0}, {"off", bench.DefaultAbandon + ms, 0}} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFake(t, scripted(map[int][]behavior{0: {{after: c.takes}}}))
+			b := f.balancer("pinned(n1) + retry(tries=1, timeout=1s, cancel=" + c.cancel + ")")
+			ctx, cancel := context.WithCancel(t.Context())
+			client := dial(t, b)
+			_, err := client.Do(ctx, aWrite)
+			cancel() // as the engine does after an unknown outcome
+			time.Sleep(time.Minute)
+			idle(t, f, b, client)
+			endAttempts(t, b)
+			if bench.OutcomeOf(err) != bench.Unknown || f.applied[aWrite.Arg] != c.applied {
+				t.Errorf("%+v: the write took effect %d times, and ended with %v", c, f.applied[aWrite.Arg], err)
+			}
+		})
+	}
+}
+
+func TestPanicAfterTheTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, func(int, *bench.Op) behavior {
+			time.Sleep(2 * time.Second)
+			panic("a bug")
+		})
+		b := f.balancer("pinned(n1) + retry(tries=1, timeout=1s)")
+		if _, err := dial(t, b).Do(t.Context(), aWrite); err == nil {
+			t.Error("the write succeeded")
+		}
+		if err := b.EndAttempts(); err == nil || !strings.Contains(err.Error(), "a bug") {
+			t.Errorf("got %v, want the panic", err)
+		}
+	})
+}
+
 func TestTimeoutExcludesNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, scripted(map[int][]behavior{0: {{after: time.Hour}}}))
-		b := f.balancer("pinned(n1) + avoid + retry(tries=1, timeout=10ms)")
+		b := f.balancer("pinned(n1) + avoid + retry(tries=1, timeout=10ms, cancel=on)")
 		client := dial(t, b)
 		if _, err := client.Do(t.Context(), aRead); err == nil || !b.breaker.avoids(0) {
 			t.Errorf("the node is still used after the error %v", err)
@@ -69,7 +118,8 @@ func TestTimeoutExcludesNode(t *testing.T) {
 func TestEveryAttemptIsRecorded(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
 		budget := rapid.SampledFrom([]string{"none", "10%"}).Draw(rt, "budget")
-		policy := fmt.Sprintf("random + retry(tries=%d, timeout=15ms, budget=%s, writes=all)", rapid.IntRange(2, 6).Draw(rt, "tries"), budget)
+		tries, cancel := rapid.IntRange(2, 6).Draw(rt, "tries"), rapid.SampledFrom([]string{"off", "on"}).Draw(rt, "cancel")
+		policy := fmt.Sprintf("random + retry(tries=%d, timeout=15ms, cancel=%s, budget=%s, writes=all)", tries, cancel, budget)
 		policy += rapid.SampledFrom([]string{"", " + avoid", " + hedge(after=5ms)"}).Draw(rt, "with")
 		seed, closed := rapid.Uint64().Draw(rt, "seed"), rapid.Bool().Draw(rt, "closed")
 		synctest.Test(t, func(t *testing.T) {

@@ -86,7 +86,8 @@ func (x *Spec) balance(c bench.Cluster, newSession func() uint64) (trial.Balance
 		leads = balance.Leader(in, x.Nodes)
 	}
 	b, err := p.Balance(balance.Config{
-		Nodes: x.Nodes, Seed: x.Seed + uint64(x.Agent)<<32, Leads: leads, Dialer: to, NewSession: newSession, Renew: x.Workload.Renewer(),
+		Nodes: x.Nodes, Seed: x.Seed + uint64(x.Agent)<<32, Leads: leads, Dialer: to, NewSession: newSession,
+		Renew: x.Workload.Renewer(), Abandon: x.Scenario.Load.Abandon,
 	})
 	if err != nil || b.Dialer() != nil || to == c {
 		return b, err
