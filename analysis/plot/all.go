@@ -59,6 +59,7 @@ func All(summaries []analysis.Summary) []Chart {
 	if c, ok := Doubt(summaries); ok {
 		charts = append(charts, c)
 	}
+	charts = append(charts, Retries(summaries)...)
 	charts = append(charts, Contention(summaries)...)
 	charts = append(charts, Conflicts(summaries)...)
 	if few {

@@ -97,7 +97,7 @@ func TestSectionContent(t *testing.T) {
 }
 
 func TestSpecialSectionsNeedTheirMatrix(t *testing.T) {
-	special := []string{"knees", "controls", "commit-cost", "blocking", "contention", "conflicts", "policies", "published", "timeouts", "snapshots", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "lost-writes"}
+	special := []string{"knees", "controls", "commit-cost", "blocking", "contention", "conflicts", "retries", "after-healing", "policies", "published", "timeouts", "snapshots", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "lost-writes"}
 	for _, p := range section.NewReport(manifest(), runs["repeats"]()).Parts(section.Page) {
 		if slices.Contains(special, p.Section) && len(p.Tables) > 0 {
 			t.Errorf("a plain run has the section %s:\n%s", p.Section, text(p.Tables...))

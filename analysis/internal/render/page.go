@@ -88,9 +88,10 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 		const unfolded = 2
 		p.Violations = append(p.Violations, violationOf(v, i < unfolded && !p.Controls && v.Waiver == ""))
 	}
-	// Omit the bar chart for a saturation search or a sweep of election timeouts, where its many bars
+	// Omit the bar chart for a saturation search or a sweep of election timeouts or of retries, where its many bars
 	// would obscure the main result.
-	if r.Run.Purpose == view.Measurement && r.Search == nil && len(r.Run.TimeoutSweeps()) == 0 {
+	isSweep := len(r.Run.TimeoutSweeps()) > 0 || len(r.Run.RetrySweeps()) > 0
+	if r.Run.Purpose == view.Measurement && r.Search == nil && !isSweep {
 		p.Board = boardOf(r.Run, r.Summaries)
 		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() }) || r.LeadsWithFaultTable()
 	}

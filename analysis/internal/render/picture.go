@@ -22,7 +22,7 @@ func answerCharts(r *section.Report) (charts []illustration) {
 		return charts
 	}
 	return slices.Concat(charts, illustrate(optional(plot.Timeouts(all)), section.Outage),
-		illustrate(plot.Contention(all)), illustrate(plot.Conflicts(all), section.ResponseTime),
+		illustrate(plot.Retries(all)), illustrate(plot.Contention(all)), illustrate(plot.Conflicts(all), section.ResponseTime),
 		illustrate(optional(plot.Doubt(all)), section.InDoubt), illustrate(optional(plot.Load(all)), section.ResponseTime, section.OpenLoop))
 }
 

@@ -19,7 +19,7 @@ func withoutPolicy(f *results.Facts) string { return analysis.LabelWithout(f, po
 
 // policies has a table for each system, if a matrix varies the load-balancing policy.
 func policies(r *Report) (tables []Table) {
-	if !r.varies(policyAxes...) {
+	if !r.varies(policyAxes...) || len(r.Run.RetrySweeps()) > 0 {
 		return nil
 	}
 	for _, system := range view.Group(r.Run.Trials, withoutPolicy) {

@@ -31,7 +31,7 @@ func (r *Report) Summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All), stayedDown(r.All)), Tables: r.answers()}
 	for _, m := range consistency(r.Run) {
 		if m.Severity == view.Failure {
 			s.Headline = append(s.Headline, m)
@@ -53,7 +53,8 @@ func (r *Report) Summary() Summary {
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
 	general := len(s.Tables) == 0
-	if general || r.Run.Purpose == view.Measurement {
+	hasRowPerCell := len(r.Run.RetrySweeps()) > 0
+	if general || r.Run.Purpose == view.Measurement && !hasRowPerCell {
 		s.Tables = append(s.Tables, r.results(true, general)...)
 		s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
 	}
@@ -81,7 +82,7 @@ func (r *Report) answers() []Table {
 	for i := range all {
 		all[i].keepFirst(summarySystems)
 	}
-	return all
+	return append(retrySweeps(r), all...) // each policy needs all its rows
 }
 
 // keepFirst truncates a table for the summary, and adds a note that rows were omitted.

@@ -1,0 +1,90 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"nines/analysis"
+	"nines/analysis/plot"
+	"nines/analysis/plot/plottest"
+	"nines/results"
+)
+
+// throttled returns a trial of 10 s whose fault is healed after 4 s. From then on, clients send some attempts per request.
+func throttled(attempts uint32, change func(*analysis.Episode)) analysis.Summary {
+	stall := plottest.Stall{Fault: "throttle(leader, 0.1)", Nodes: []string{"n1"}, From: 2, To: 4, Gap: 2}
+	s := plottest.Trial(plottest.Service{Name: "raft", Median: 1, Stalls: []plottest.Stall{stall}}, plottest.Config{Seconds: 10, Rate: 100, Seed: 1})
+	for i := 40; attempts > 1 && i < len(s.Timeline); i++ {
+		s.Timeline[i].Attempts = attempts * s.Timeline[i].Due
+	}
+	e := &s.Episodes[0]
+	e.For = 2000
+	e.Outcome = analysis.Outcome{Ending: analysis.UntilHealed}
+	change(e)
+	return s
+}
+
+func neverRecovers(e *analysis.Episode) { e.HealBack, e.Censored = 5600, true }
+
+func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
+	const storm = " In that time, attempts outnumbered requests 4.00 to 1."
+	const stillDown = "Stayed down: in raft #1, the service was still down 6 s after throttle(leader, 0.1) was healed, when the load ended."
+	for _, c := range []struct {
+		name     string
+		attempts uint32
+		change   func(*analysis.Episode)
+		want     string
+	}{
+		{"down to the end", 4, func(e *analysis.Episode) {
+			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 6000, Censored: true}
+		}, stillDown + storm},
+		{"down again after a first outage", 4, func(e *analysis.Episode) {
+			neverRecovers(e)
+			e.Outcome.Ending, e.OutWrites.Censored = analysis.Recovered, true
+		}, stillDown + storm},
+		{"back late, without retries", 1, func(e *analysis.Episode) {
+			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
+		}, "the last outage ended 5 s after throttle(leader, 0.1) was healed. Attempts did not outnumber requests."},
+		{"a few requests succeed", 4, neverRecovers, "Did not recover: in raft #1, goodput had not recovered 5.6 s after"},
+		{"back with the fault", 4, func(*analysis.Episode) {}, ""},
+	} {
+		var out strings.Builder
+		if err := Ending(&out, []analysis.Summary{throttled(c.attempts, c.change)}, View{}); err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(strings.Fields(out.String()), " ")
+		says := strings.Contains(got, "Stayed down") || strings.Contains(got, "Did not recover")
+		if says != (c.want != "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %q in:\n%s", c.name, c.want, &out)
+		}
+	}
+}
+
+func TestRetrySweepHasATableAndAChart(t *testing.T) {
+	var all []analysis.Summary
+	for i, tries := range []uint32{1, 4} {
+		for _, rate := range []float64{200, 100} {
+			s := throttled(tries, func(e *analysis.Episode) { e.HealBack = 300 })
+			if tries == 4 && rate == 200 {
+				neverRecovers(&s.Episodes[0])
+			}
+			f := &s.Facts
+			f.Policy = fmt.Sprintf("leader + retry(tries=%d, timeout=1s)", tries)
+			f.System = fmt.Sprintf("raft,policy#%d,rate=%v", i+1, rate)
+			f.Variant = []results.Variable{{Name: "policy", Value: f.Policy}, {Name: "rate", Value: fmt.Sprint(rate)}}
+			f.Rate, f.AttemptTimeout = rate, 1e9
+			all = append(all, s)
+		}
+	}
+	mustSay(t, text(tablesIn(all, "retries")...), "tries=1 | 200/s | 300 ms", "tries=4 | 100/s | 300 ms", "tries=4 | 200/s | ≥ 5.60 s")
+	mustSay(t, text(tablesIn(all, "after-healing")...), "≥ 5.60 s | 4.00", "300 ms | 1.00")
+	charts := plot.Retries(all)
+	if len(charts) != 1 {
+		t.Fatalf("%d charts, want 1", len(charts))
+	}
+	mustSay(t, charts[0].Alt, "tries=4 at 200 requests per second: ≥ 5.6 s after a fault of 2 s")
+	if _, err := charts[0].SVG(plot.Narrow); err != nil {
+		t.Error(err)
+	}
+}
