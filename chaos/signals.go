@@ -59,7 +59,7 @@ var signalKinds = []kind{
 	{
 		Kind: Kind{
 			Name: "pause", Needs: CanPause, Usage: []string{"pause(T)"}, Example: "pause(leader)",
-			Does: "Freeze processes, as SIGSTOP does. Their connections stay open",
+			Does: "Freeze processes, as SIGSTOP does. Their connections stay open. In-process nodes need virtual time",
 		},
 		onSite: siteFault[Pauser]{
 			apply:    func(host Pauser, node string, _ amount) error { return host.Pause(node) },

@@ -140,6 +140,7 @@ var noLeakTest = map[string]string{
 	"analysis/report":                  "Write alone does, and returns when the page is made; its tests draw charts, which take minutes with the race detector",
 	"adapters/internal/jsonlines":      "Serve alone does, and runs in the tests of drivers and Maelstrom nodes, which check",
 	"docs/example/driver":              "its goroutines end with the process",
+	"internal/test/cpucosts":           "its goroutines end with the process",
 	"adapters/host/hosttest":           "it runs in the tests of hosts, which look",
 	"adapters/host/internal/namespace": "its goroutines are those of an init, and end with the process",
 }

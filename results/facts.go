@@ -30,7 +30,7 @@ type Facts struct {
 	Repeat     int               `json:"repeat"`            // from 1
 	Seed       uint64            `json:"seed"`
 	Host       string            `json:"host"`
-	Virtual    bool              `json:"virtual,omitempty"` // the trial ran in virtual time, in which CPU time is free
+	Virtual    bool              `json:"virtual,omitempty"` // the trial ran in virtual time, in which CPU time is free unless it is modeled
 	Engine     Engine            `json:"engine,omitempty"`  // what executed a trial in virtual time: event-loop, goroutines or simulator; empty in real time and in older files
 	Nodes      []string          `json:"nodes"`
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
@@ -46,6 +46,9 @@ type Facts struct {
 
 	// CPULimit is the quota that every node had for the whole trial, in CPUs, or 0 for none.
 	CPULimit float64 `json:"cpu_limit,omitempty"`
+
+	// CPUModel is set if CPU time was modeled in virtual time.
+	CPUModel *recordvalues.CPUModel `json:"cpu_model,omitempty"`
 
 	// Transport is "tcp" or "messages". If it is empty, faults drop messages on the host inproc, and packets on the others.
 	Transport string `json:"transport,omitempty"`

@@ -119,7 +119,7 @@ var columns = []csvColumn{
 	textColumn("why_verdict", "the consistency checks that were not ok", func(r *Row) string { return r.WhyVerdict }),
 	metricColumn("in_doubt_max_ms", func(r *Row) float64 { return r.InDoubtMax }),
 	metricColumn("in_doubt_txns", func(r *Row) float64 { return optional(r.InDoubtTxns) }),
-	textColumn("time", "real, or virtual: a simulation in which CPU time is free and throughput equals the offered load", func(r *Row) string { return r.Time }),
+	textColumn("time", "real, or virtual: a simulation in which CPU time is free and throughput equals the offered load, unless modeled_cpu_utilization has a value", func(r *Row) string { return r.Time }),
 	numberColumn("success_lo", "lower end of the success ratio's 95% confidence interval within the trial; it excludes variation between trials", func(r *Row) float64 { return r.SuccessLo }),
 	numberColumn("success_hi", "upper end of the success ratio's 95% confidence interval within the trial", func(r *Row) float64 { return r.SuccessHi }),
 	metricColumn("worst_100ms_ratio", func(r *Row) float64 { return r.Worst100ms }),

@@ -18,6 +18,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
 )
 
@@ -33,6 +34,8 @@ type World struct {
 	Points []string // the system's protocol points (failpoints)
 	// CPULimit is the quota of every node in CPUs, as for [chaos.Throttler], or 0 for none.
 	CPULimit float64
+	// CPUCosts, unless they are free, model the CPU time of in-process nodes. They need virtual time.
+	CPUCosts recordvalues.CPUCosts
 	// Shards is the map of an in-process system whose shards are groups of nodes, and otherwise nil.
 	Shards *shard.Map
 	// Queued runs in-process nodes on a single event loop in virtual time, instead of on goroutines.

@@ -34,12 +34,12 @@ func (f *Fabric) deliverDue() bool {
 
 // handOver calls the receiver's handler.
 func (m *message) handOver(from string) {
-	payloads, ok := m.payload.(batch)
+	segments, ok := m.payload.(batch)
 	if !ok {
-		m.to.receive(from, m.payload)
+		m.to.receive(from, m.payload, m.size)
 	}
-	for _, payload := range payloads {
-		m.to.receive(from, payload)
+	for _, g := range segments {
+		m.to.receive(from, g.payload, g.size)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 type Endpoint struct {
 	f       *Fabric
 	node    *node
-	handler atomic.Pointer[func(from string, payload any)]
+	handler atomic.Pointer[func(from string, payload any, size int)]
 
 	// running counts the handlers in progress. Detach sets gone, and adds the constant detached to
 	// running. idle is closed when the last handler of a detached endpoint returns.
@@ -40,13 +40,18 @@ func (e *Endpoint) Send(to string, payload any, size int) {
 		return
 	}
 	if peer := l.to.attached.Load(); peer != nil {
-		peer.receive(e.node.name, payload)
+		peer.receive(e.node.name, payload, size)
 	}
 }
 
 // Handle sets the handler for incoming messages. fn must not block, must be safe for concurrent use, and
 // must not call Detach or Close. Messages that arrive before Handle is called are lost.
-func (e *Endpoint) Handle(fn func(from string, payload any)) { e.handler.Store(&fn) }
+func (e *Endpoint) Handle(fn func(from string, payload any)) {
+	e.HandleSized(func(from string, payload any, _ int) { fn(from, payload) })
+}
+
+// HandleSized is like Handle for a handler that also takes the size that was passed to Send.
+func (e *Endpoint) HandleSized(fn func(from string, payload any, size int)) { e.handler.Store(&fn) }
 
 // Detach disconnects the node. After it returns, no handler of the endpoint is running or will run.
 // Messages in flight to the node are lost, except those held back for reordering. Messages that it has
@@ -77,10 +82,10 @@ func (e *Endpoint) closeIdle() { e.once.Do(func() { close(e.idle) }) }
 func (e *Endpoint) live() bool { return e.running.Load() < detached }
 
 // receive runs the handler, unless the endpoint is detached.
-func (e *Endpoint) receive(from string, payload any) {
+func (e *Endpoint) receive(from string, payload any, size int) {
 	if e.running.Add(1) < detached {
 		if fn := e.handler.Load(); fn != nil {
-			(*fn)(from, payload)
+			(*fn)(from, payload, size)
 		}
 	}
 	if e.running.Add(-1) == detached {

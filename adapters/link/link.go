@@ -36,6 +36,7 @@ type message struct {
 	due     time.Duration // since Fabric.start
 	to      *Endpoint     // nil means whichever endpoint is attached on arrival
 	payload any
+	size    int
 	number  uint64 // sequence number on the slow path
 }
 
@@ -74,7 +75,7 @@ func (l *link) sendSlow(e *Endpoint, payload any, size int) {
 		return
 	}
 	l.sent++
-	m := message{due: f.now() + fate.delay, to: to, payload: payload, number: l.sent}
+	m := message{due: f.now() + fate.delay, to: to, payload: payload, size: size, number: l.sent}
 	direct, wake := 0, false
 	for range fate.copies {
 		by, late := l.holdBack()
@@ -106,7 +107,7 @@ func (l *link) sendSlow(e *Endpoint, payload any, size int) {
 		f.waiter.wake()
 	}
 	for range direct {
-		to.receive(e.node.name, payload)
+		to.receive(e.node.name, payload, size)
 	}
 }
 

@@ -59,9 +59,18 @@ const (
 type segment struct {
 	payload        any
 	size           int
+	adopted        bool // it was in flight before the stream began, and takes no room in a packet
 	number         uint64
 	last           *packet // its latest transmission
 	arrived, acked bool
+}
+
+// room returns the bytes that the segment takes in a packet.
+func (g *segment) room() int {
+	if g.adopted {
+		return 0
+	}
+	return g.size
 }
 
 // A packet is one transmission of some segments. A SYN has none.
@@ -111,8 +120,10 @@ func (s *stream) write(payload any, size int) {
 }
 
 // adopt returns the packet for a message that is already in flight.
-func (s *stream) adopt(payload any) *packet {
-	p := s.newPacket([]*segment{s.newSegment(payload, 0)})
+func (s *stream) adopt(payload any, size int) *packet {
+	g := s.newSegment(payload, size)
+	g.adopted = true
+	p := s.newPacket([]*segment{g})
 	s.onTransmit(p)
 	s.check()
 	return p
@@ -134,9 +145,9 @@ func (s *stream) flush() {
 
 // transmit sends as many consecutive segments as fit in one packet, and returns the rest.
 func (s *stream) transmit(segments []*segment) []*segment {
-	n, size := 1, segments[0].size
-	for n < len(segments) && segments[n].number == segments[n-1].number+1 && size+segments[n].size <= maxSegmentSize {
-		size += segments[n].size
+	n, size := 1, segments[0].room()
+	for n < len(segments) && segments[n].number == segments[n-1].number+1 && size+segments[n].room() <= maxSegmentSize {
+		size += segments[n].room()
 		n++
 	}
 	p := s.newPacket(slices.Clone(segments[:n]))
@@ -167,7 +178,7 @@ func (s *stream) onPacket(p *packet) (ready batch) {
 		g.arrived = true
 	}
 	for len(s.undelivered) > 0 && s.undelivered[0].arrived {
-		ready = append(ready, s.undelivered[0].payload)
+		ready = append(ready, s.undelivered[0])
 		s.undelivered = s.undelivered[1:]
 	}
 	s.link.reverse().transmit(ack{s, s.acked + len(s.arrived)}, ackSize)

@@ -23,8 +23,8 @@ func connectionOf(payload any) uint8 {
 	return 0
 }
 
-// A batch is the payloads that one packet releases to the receiver.
-type batch []any
+// A batch is the messages that one packet releases to the receiver.
+type batch []*segment
 
 func (l *link) reverse() *link { return l.to.to[l.from.name] }
 
@@ -69,7 +69,7 @@ func (l *link) startStreams() {
 		switch m.payload.(type) {
 		case *packet, ack:
 		default:
-			m.payload = l.openStream(connectionOf(m.payload)).adopt(m.payload)
+			m.payload = l.openStream(connectionOf(m.payload)).adopt(m.payload, m.size)
 		}
 	}
 }

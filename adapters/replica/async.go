@@ -40,7 +40,7 @@ func (s *Session) onAttemptDone(reply bench.Reply, err error) {
 			a.done(bench.Reply{}, result)
 			return
 		}
-		if err = s.attempt(a.ctx, &a.call); err == nil {
+		if err = s.attempt(a.ctx, &a.operation); err == nil {
 			return
 		}
 	}

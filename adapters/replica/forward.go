@@ -11,8 +11,13 @@ import (
 type request struct {
 	session, seq, attempt uint64
 	number                uint8 // sequence number among the requests for this attempt
+	resent                bool  // the previous request went to the same node
 	op                    bench.Op
 }
+
+// Forwarded tells a host's model of CPU time that the message is a client's request, and whether it only stands in for
+// a retransmission by TCP.
+func (m request) Forwarded() (resent bool) { return m.resent }
 
 // response answers all requests for an attempt that have arrived so far. An error is transmitted as its
 // class and text.

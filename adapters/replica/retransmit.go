@@ -39,6 +39,7 @@ type task struct {
 	call   Call
 	to     string // recipient, or "" to complete the call
 	number int    // request number
+	resent bool   // see [request]
 	reply  bench.Reply
 	err    error
 }
@@ -56,7 +57,7 @@ func (s *Server) do(e *task) {
 		c.Complete(e.reply, e.err)
 		return
 	}
-	s.port.Send(e.to, request{c.Session, c.Seq, c.Attempt, uint8(e.number), c.Op}, requestSize(&c.Op))
+	s.port.Send(e.to, request{c.Session, c.Seq, c.Attempt, uint8(e.number), e.resent, c.Op}, requestSize(&c.Op))
 }
 
 // sendRequest returns the task that sends f's next request to a node. After too many requests, it ends
@@ -66,7 +67,7 @@ func (s *Server) sendRequest(to string, f *forwarded) task {
 		delete(s.remote, f.call.Session)
 		return task{call: f.call, err: ErrLost}
 	}
-	e := task{call: f.call, to: to, number: f.sent}
+	e := task{call: f.call, to: to, number: f.sent, resent: to == f.to}
 	now := s.loop.Now()
 	if f.sent == 0 {
 		f.began = now

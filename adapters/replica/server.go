@@ -20,6 +20,7 @@ import (
 type Server struct {
 	id         string
 	port       Port
+	queue      requestQueue // nil if the host has none
 	replica    Replica
 	forward    bool
 	atMostOnce bool // see [ServerConfig]
@@ -75,6 +76,7 @@ func Serve(env Env, open Open, cfg ServerConfig) (*Server, error) {
 		gate:       messageGate{queue: callQueue{loop: env.Agenda}},
 		later:      callQueue{loop: env.Agenda},
 	}
+	s.queue, _ = env.Link.(requestQueue)
 	events := env.Events
 	env.Events = func(e bench.Event) {
 		s.trackLeader(e)

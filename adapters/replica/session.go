@@ -83,7 +83,7 @@ func (s *Session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 		return bench.Reply{}, err
 	}
 	for ctx.Err() == nil {
-		reply, err := s.try(ctx, &e.call)
+		reply, err := s.try(ctx, &e)
 		if over, err := s.finished(&e, err); over {
 			return reply, err
 		}
@@ -95,6 +95,8 @@ func (s *Session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 type operation struct {
 	call Call
 	lost error // set if an attempt may have taken effect, regardless of later attempts
+	// arrived means that an attempt has been made. Later ones start within the node, so they do not wait in its queue.
+	arrived bool
 }
 
 // begin resets e for a new operation.
@@ -146,15 +148,16 @@ var errAbandoned = errors.New("abandoned by the client")
 
 // try makes one attempt. If ctx ends first and the attempt certainly had no effect, the error is
 // errRetry.
-func (s *Session) try(ctx context.Context, c *Call) (bench.Reply, error) {
-	if err := s.attempt(ctx, c); err != nil {
+func (s *Session) try(ctx context.Context, e *operation) (bench.Reply, error) {
+	if err := s.attempt(ctx, e); err != nil {
 		return bench.Reply{}, err
 	}
 	return s.outcome(ctx, s.answer())
 }
 
 // attempt starts an attempt. An error means that it was not started.
-func (s *Session) attempt(ctx context.Context, c *Call) error {
+func (s *Session) attempt(ctx context.Context, e *operation) error {
+	c := &e.call
 	s.watch(ctx)
 	s.last++
 	c.Attempt = s.last
@@ -162,6 +165,12 @@ func (s *Session) attempt(ctx context.Context, c *Call) error {
 	if ctx.Err() != nil { // ctx may have ended before abandon could see this attempt
 		s.withdraw()
 		return errRetry
+	}
+	isFirst := !e.arrived
+	e.arrived = true
+	if isFirst && s.server.queuesRequests() {
+		s.enqueue(*c)
+		return nil
 	}
 	if err := s.server.start(*c); err != nil {
 		s.withdraw()

@@ -59,7 +59,7 @@ type System struct {
 	// Failpoints are those of [chaos.PointWords] that the nodes pass to Env.Points.
 	Failpoints []string
 	// EventLoop means that the nodes start no goroutine if Env.Agenda is set, like those of
-	// [nines/adapters/replica/step.Open]. Trials in virtual time then repeat exactly.
+	// [nines/adapters/replica/step.Open]. Trials in virtual time then repeat exactly, and can pause the nodes.
 	EventLoop bool
 	// CommitCost, if set, returns the theoretical cost of a transaction, which reports show beside the measured cost.
 	CommitCost func(participants int) results.Expected

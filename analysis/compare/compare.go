@@ -199,7 +199,15 @@ func (c *Comparison) pair(name string, a, b Side) {
 			c.note(name, "nothing to compare, because %s has no valid trial.", s.Name)
 		}
 	}
+	if a.isModeled() || b.isModeled() {
+		c.note(name, "CPU time is modeled, so the results show what a pattern of messages costs, and not how fast the code is.")
+	}
 	c.Pairs = append(c.Pairs, p)
+}
+
+// isModeled reports whether a trial of the side had a model of CPU time.
+func (s *Side) isModeled() bool {
+	return slices.ContainsFunc(s.Summaries(), func(t *analysis.Summary) bool { return t.Facts.CPUModel != nil })
 }
 
 // describeMissedFaults names a side that did not experience faults that the other side did. It returns

@@ -16,7 +16,7 @@ type Pair struct {
 }
 
 // Pairs matches each real-time group with the virtual-time group at the same load or, failing that, the
-// nearest load. CPU time is free in virtual time, so the load matters less there. The two groups are
+// nearest load. CPU time is usually free in virtual time, so the load matters less there. The two groups are
 // only compared, never merged.
 func (s Set) Pairs() []Pair {
 	var out []Pair

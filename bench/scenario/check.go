@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -265,7 +266,12 @@ func (d *decoder) anySystemHasCaps(s *Scenario, f chaos.Fault) bool {
 	return slices.ContainsFunc(s.Cast(), func(y System) bool {
 		e := d.cat.system(y.Name)
 		on := d.cat.hostOf(s.Host, e)
-		return e == nil || on == nil || on.unsupported(e.Caps, f) == nil
+		if e == nil || on == nil {
+			return true
+		}
+		return chaos.Suffers(f, func(f chaos.Fault) error {
+			return cmp.Or(on.unsupported(e.Caps, f), cpuRefusal(s, e, on, f.Needs()))
+		}) == nil
 	})
 }
 
@@ -318,7 +324,7 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 		e := d.cat.system(y.Name)
 		on := d.cat.hostOf(s.Host, e)
 		err := chaos.Suffers(f, func(f chaos.Fault) error {
-			if err := missingUpgrade(&y, e, f); err != nil {
+			if err := cmp.Or(missingUpgrade(&y, e, f), cpuRefusal(s, e, on, f.Needs()&on.Caps)); err != nil {
 				return err
 			}
 			switch selected := e.Runs != nil && e.Runs(y.Settings); {

@@ -1,13 +1,49 @@
 package scenario
 
 import (
+	"time"
+
 	"nines/chaos"
 	"nines/internal/base/faultkind"
+	"nines/internal/load/cpufault"
 )
 
-// CPU is the CPU time that the nodes get. The zero value sets no limit.
+// CPU is the CPU time that the nodes get, and what their work costs in virtual time. The zero value sets no limit, and
+// leaves CPU time free there.
 type CPU struct {
 	Limit float64 // quota of every node in CPUs, or 0 for none
+
+	Model string // the preset that supplies the costs which are not given, or ""
+	// The costs of the model of CPU time. It applies if any is above 0.
+	PerMessage, PerRequest, PerKiB time.Duration
+}
+
+// goTCP is the preset with the costs of a Go server that has TCP connections to its peers, and serves its clients over
+// HTTP. go run ./internal/test/cpucosts measures them, and docs/hosts.md has the machine.
+const goTCP = "go-tcp"
+
+const (
+	goTCPPerMessage = 5400 * time.Nanosecond
+	goTCPPerRequest = 22 * time.Microsecond
+	goTCPPerKiB     = 60 * time.Nanosecond
+)
+
+func (c *CPU) hasCosts() bool { return c.PerMessage > 0 || c.PerRequest > 0 || c.PerKiB > 0 }
+
+// costField declares one cost of the model.
+func (c *CPU) costField(name, about string, p *time.Duration, preset time.Duration) field {
+	fromPreset := func() bool {
+		if c.Model == goTCP {
+			*p = preset
+		}
+		return c.Model == goTCP
+	}
+	return field{
+		name:      name,
+		about:     about,
+		codec:     unless(func() bool { return *p == 0 && c.Model == "" }, duration(p, 0)),
+		byDefault: is(p, 0).derivedBy(fromPreset).or("the preset's"),
+	}
 }
 
 func cpuFields(c *CPU) []field {
@@ -19,7 +55,26 @@ func cpuFields(c *CPU) []field {
 		codec:      unlessZero(&c.Limit, number(&c.Limit, bounds{faultkind.MinQuota, faultkind.MaxQuota})),
 		byDefault:  is(&c.Limit, 0).called("unlimited"),
 		condition:  true,
-	}}
+	}, {
+		name: "model",
+		about: "Model the CPU time of in-process nodes in virtual time, with the costs of this preset. `go-tcp` has the " +
+			"measured costs of a Go server on TCP and HTTP. Without a preset, any cost above 0 enables the model.",
+		otherNames: "preset",
+		codec:      unlessZero(&c.Model, oneOf(&c.Model, "preset", goTCP)),
+		byDefault:  is(&c.Model, "").called("none"),
+	},
+		c.costField("per_message", "Modeled CPU time to send a message to another node, and again to receive it.", &c.PerMessage, goTCPPerMessage),
+		c.costField("per_request", "Modeled CPU time to receive and answer a request, at each node that handles it.", &c.PerRequest, goTCPPerRequest),
+		c.costField("per_kib", "Additional modeled CPU time for each 1,024 bytes of a message or request.", &c.PerKiB, goTCPPerKiB),
+	}
+}
+
+// cpuRefusal returns why the scenario cannot pause or throttle a system in-process, if that is needed.
+func cpuRefusal(s *Scenario, e *SystemEntry, on *HostEntry, needs chaos.Caps) error {
+	if inProcess := !on.RealTime && on.Systems == nil; !inProcess {
+		return nil
+	}
+	return cpufault.Cluster{System: e.Caps, Virtual: s.Time == Virtual, Modeled: s.CPU.hasCosts()}.Refusal(needs)
 }
 
 // checkCPULimit rejects a limit that some system would run without, because the results would state it all the same.
@@ -32,6 +87,10 @@ func (d *decoder) checkCPULimit(s *Scenario) {
 		on := d.cat.hostOf(s.Host, e)
 		if e == nil || on == nil {
 			continue
+		}
+		if err := cpuRefusal(s, e, on, chaos.CanThrottle); err != nil {
+			d.failf("cpu.limit", "it cannot apply to %s: %w", y.Label, err)
+			return
 		}
 		if e.Caps&on.Caps&chaos.CanThrottle == 0 {
 			d.failf("cpu.limit", "host %s cannot limit the CPU time of %s: remove it, or run real servers on the host sandbox or ssh", on.Name, y.Label)

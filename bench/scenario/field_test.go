@@ -110,6 +110,7 @@ func TestDocumentedDefaultsAreTheParsers(t *testing.T) {
 		plain    = "systems: etcdraft"
 		episodes = plain + ", faults: {at: 1s, for: 1s, episodes: 3, fault: kill(n1)}"
 		existing = plain + ", host: shared, nodes: 4"
+		preset   = plain + ", cpu: {model: go-tcp}"
 		hotKeys  = plain + ", workload: {distribution: hotspot}"
 	)
 	appliesIn := map[string]string{
@@ -120,6 +121,9 @@ func TestDocumentedDefaultsAreTheParsers(t *testing.T) {
 		"links":            {"systems: broker", "`none`", "none"},
 		"disk.kind":        {plain + ", time: virtual", "`memory`", "memory"},
 		"disk.sync":        {plain + ", time: virtual", "`500us`", "500µs"},
+		"cpu.per_message":  {preset, "the preset's", goTCPPerMessage.String()},
+		"cpu.per_request":  {preset, "the preset's", goTCPPerRequest.String()},
+		"cpu.per_kib":      {preset, "the preset's", goTCPPerKiB.String()},
 		"duration":         {episodes, "long enough", "41.3s"},
 		"load.rate":        {existing, "`0`", "0"},
 		"workload.name":    {"systems: broker", "`messages`", "messages"},

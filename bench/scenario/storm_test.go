@@ -10,7 +10,7 @@ import (
 )
 
 // The built-in storm scenario has every kind of fault, with these exceptions. at(P, F) needs failpoints,
-// which its two Raft libraries lack. pause needs a separate process, and the pod faults
+// which its two Raft libraries lack. pause needs virtual time, and the pod faults
 // need pods. move-slots needs shards. run and mark are user-defined. throttle would change a released schedule.
 func TestStormHasEveryFault(t *testing.T) {
 	file, data, err := Open("storm")

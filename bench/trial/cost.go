@@ -18,6 +18,7 @@ func (t *trial) measureCost(ctx context.Context) {
 		return
 	}
 	end := t.meter()
+	endModel := t.meterModel()
 	select {
 	case <-t.period.known:
 	case <-ctx.Done():
@@ -27,8 +28,34 @@ func (t *trial) measureCost(ctx context.Context) {
 		return
 	}
 	f.CPU, f.Usage, f.Cost = end()
+	endModel()
 	_, counts := t.cluster.(bench.Coster)
 	f.Uncounted = !counts
+}
+
+// A cpuModeler is a cluster whose CPU time may be modeled.
+type cpuModeler interface {
+	ModeledCPU() []recordvalues.NodeCPU
+}
+
+// meterModel starts to measure the modeled work of the nodes. end records it in the facts.
+func (t *trial) meterModel() (end func()) {
+	f := &t.result.Facts
+	cluster, ok := t.cluster.(cpuModeler)
+	if !ok || f.CPUModel == nil {
+		return func() {}
+	}
+	began, before := time.Now(), cluster.ModeledCPU()
+	return func() {
+		model := recordvalues.CPUModel{CPUCosts: f.CPUModel.CPUCosts, Period: time.Since(began)}
+		for i, node := range cluster.ModeledCPU() {
+			work := node.Less(before[i])
+			if isSpare := i >= len(f.Nodes); !isSpare || work.Busy > 0 {
+				model.Nodes = append(model.Nodes, work)
+			}
+		}
+		f.CPUModel = &model
+	}
 }
 
 func (t *trial) cost() bench.Cost {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/chaos"
 	"nines/internal/base/faultkind"
 	"nines/results"
 )
@@ -23,7 +24,7 @@ func (s *Space) chooseKinds() error {
 	var known, supported []string
 	for _, t := range templates() {
 		known = append(known, t.name)
-		if t.name == failpoint || s.traits.Supports(&t.kind) && s.applies(t) {
+		if t.name == failpoint || s.traits.Supports(&t.kind) && s.applies(t) && s.refusal(t) == nil {
 			supported = append(supported, t.name)
 		}
 	}
@@ -32,6 +33,8 @@ func (s *Space) chooseKinds() error {
 		case !slices.Contains(known, name):
 			return bench.UnknownName("kind of fault for a search", name, known)
 		case slices.Contains(supported, name) || slices.Contains(o.Exclude, name):
+		case s.refusal(templateOf(name)) != nil:
+			return fmt.Errorf("%s does not support the fault %s here: %w", s.Label, name, s.refusal(templateOf(name)))
 		case templateOf(name).formOf != "" && !s.applies(templateOf(name)):
 			return fmt.Errorf("%s has no second release for the kind %s: give it one, as in --set 'systems[0].upgrade-to=./new-binary'", s.Label, name)
 		default:
@@ -48,6 +51,8 @@ func (s *Space) chooseKinds() error {
 		case slices.Contains(o.Only, name), slices.Contains(o.Include, name):
 			s.Kinds = append(s.Kinds, name)
 		case o.Only != nil, o.excludes(name):
+		case why == "" && templateOf(name).kind.Needs&chaos.CanPause != 0 && !s.traits.Server:
+			s.omit(name, "it would change the trials of existing seeds")
 		case why == "":
 			s.Kinds = append(s.Kinds, name)
 		default:
@@ -61,6 +66,16 @@ func (s *Space) chooseKinds() error {
 		return errors.New("no kind of fault is left to inject: include one, or exclude fewer")
 	}
 	return nil
+}
+
+// refusal returns why in-process nodes cannot be paused or throttled in the trials of the search, or nil.
+func (s *Space) refusal(t *template) error {
+	if s.traits.Server {
+		return nil
+	}
+	nodes := s.traits.InProcess
+	nodes.Virtual = s.Virtual // a search chooses its own clock
+	return nodes.Refusal(t.kind.Needs)
 }
 
 // applies reports whether the system's clusters have what a kind of fault acts on.

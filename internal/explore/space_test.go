@@ -164,6 +164,8 @@ func TestFaultModel(t *testing.T) {
 		{"etcd", func(o *Options) { o.Include = []string{"throttle"} }, "crash throttle", ""},
 		{"etcd", func(o *Options) { o.Given = []string{"cpu.limit"} }, "crash throttle", ""},
 		{"etcd", func(o *Options) { o.Include, o.Exclude = []string{"corrupt"}, []string{"pause"} }, "crash corrupt", "pause"},
+		{"raft", func(*Options) {}, "crash isolate", "pause throttle"},
+		{"raft", func(o *Options) { o.Include = []string{"pause"} }, "crash pause", "throttle"},
 		{"etcd", func(o *Options) { o.Volatile = true }, "isolate pause", "crash kill stop host-down restart io-error"},
 		{"etcd", func(o *Options) { o.Only = []string{"crash"} }, "crash", "isolate"},
 		{"etcd", func(*Options) {}, "rolling-restart at", "upgrade rollback add remove"},
@@ -203,7 +205,9 @@ func TestBadOptions(t *testing.T) {
 		change func(*Options)
 	}{
 		"misspelled kind":   {"systems: [raft]", func(o *Options) { o.Exclude = []string{"kil"} }},
-		"unsupported kind":  {"systems: [raft]", func(o *Options) { o.Include = []string{"pause"} }},
+		"unsupported kind":  {"systems: [raft]", func(o *Options) { o.Include = []string{"corrupt"} }},
+		"own timers":        {"systems: [hashiraft]", func(o *Options) { o.Include = []string{"pause"} }},
+		"free CPU time":     {"systems: [raft]", func(o *Options) { o.Include = []string{"throttle"} }},
 		"no second release": {"systems: [etcd]", func(o *Options) { o.Include = []string{"upgrade"} }},
 		"nothing left":      {"systems: [raft]", func(o *Options) { o.Only = []string{readsOnly} }},
 		"duration":          {"systems: [raft]\nduration: 5s", nil},

@@ -18,7 +18,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/adapters/clock"
 	"nines/adapters/disk"
 	"nines/adapters/host"
 	"nines/adapters/link"
@@ -35,7 +34,8 @@ const Caps = chaos.CanKill | chaos.CanLink | chaos.CanLead | chaos.CanDouble | c
 // Config describes a cluster.
 type Config = host.World
 
-// A Cluster is a running in-process cluster. It supports the faults in [Caps], and host-down.
+// A Cluster is a running in-process cluster. It supports the faults in [Caps] and host-down, and throttle if its
+// CPU time is modeled.
 type Cluster struct {
 	cfg        Config
 	open       replica.Open
@@ -79,8 +79,9 @@ func start(cfg Config, open replica.Open, on *eventloop.Loop) (*Cluster, error) 
 	}
 	c.fabric = fabric
 	for i, name := range slices.Concat(cfg.Nodes, c.spares) {
-		c.nodes[name] = &node{name: name, clock: clock.Clock{Agenda: on}, rand: rand.New(rand.NewPCG(cfg.Seed, uint64(i)+1))}
+		c.nodes[name] = &node{name: name, rand: rand.New(rand.NewPCG(cfg.Seed, uint64(i)+1))}
 		c.nodes[name].removed.Store(true)
+		c.giveCPU(c.nodes[name])
 	}
 	for _, name := range cfg.Nodes {
 		if err := c.startEmpty(c.nodes[name]); err != nil {
@@ -112,7 +113,7 @@ func (c *Cluster) startEmpty(n *node) error {
 // links, leadership transfer or membership changes, and not every system has protocol points, reads the
 // clock, or supports leadership transfer and membership changes.
 func (c *Cluster) Caps() chaos.Caps {
-	caps := Caps&^(chaos.CanTransfer|chaos.CanMember) | c.optional | chaos.CanHostDown
+	caps := Caps&^(chaos.CanTransfer|chaos.CanMember) | c.optional | chaos.CanHostDown | c.cpuCaps()
 	caps &^= c.cfg.Lacks
 	if len(c.cfg.Nodes) == 1 {
 		caps &^= chaos.CanLink | chaos.CanLead | chaos.CanDouble | chaos.CanAppend | chaos.CanTransfer | chaos.CanMember
@@ -151,7 +152,7 @@ func (c *Cluster) Status(name string) bench.Status {
 		return bench.Status{}
 	}
 	s := n.server.Load()
-	if s == nil {
+	if s == nil || n.frozen {
 		return bench.Status{}
 	}
 	return s.Status()

@@ -11,6 +11,7 @@ import (
 
 	"nines/adapters/clock"
 	"nines/adapters/disk"
+	"nines/adapters/host/inproc/internal/cpu"
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
@@ -31,9 +32,17 @@ type node struct {
 
 	store *disk.Store // used by the running replica
 
+	cpu    *cpu.CPU         // nil if the node runs on goroutines and CPU time is free
+	timers *eventloop.Group // nil if the node runs on goroutines
+	pauses int              // the active faults
+	frozen bool             // one of those has paused the running replica
+
 	diskSlot
 	silence silence
 }
+
+// runs reports whether the node is neither down nor paused.
+func (n *node) runs() bool { return n.server.Load() != nil && !n.frozen }
 
 func (n *node) downError() error {
 	return fmt.Errorf("node %s is down: %w", n.name, bench.ErrRejected)
@@ -56,7 +65,7 @@ func (c *Cluster) start(n *node) error {
 		Spares:  c.spares,
 		Life:    n.incarnation.Load(),
 		Join:    n.incarnation.Load() > 0 || slices.Contains(c.spares, n.name),
-		Link:    n.port,
+		Link:    n.link(),
 		Disk:    store,
 		Clock:   &n.clock,
 		Rand:    n.rand,
@@ -65,10 +74,11 @@ func (c *Cluster) start(n *node) error {
 		Events:  func(e bench.Event) { c.onEvent(n, e) },
 		Points:  func(p replica.Point) <-chan struct{} { return c.reached(n, p) },
 		Log:     c.cfg.Log(n.name),
-		Agenda:  c.agenda,
+		Agenda:  n.timers.Loop(),
 	}, c.open, c.cfg.Server)
 	if err != nil {
 		n.port.Detach()
+		n.endWork()
 		return errors.Join(err, n.disk().Crash())
 	}
 	n.store = store
@@ -118,6 +128,8 @@ func (n *node) end(detachDisk func() error) error {
 	}
 	n.dying.Store(true)
 	n.port.Detach()
+	failRequests := n.endWork()
+	defer failRequests()
 	err := detachDisk()
 	return errors.Join(err, s.Close())
 }

@@ -35,7 +35,7 @@ func (c *Cluster) Stop(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if s := n.server.Load(); s != nil && s.Status().Leader == name {
+	if s := n.server.Load(); s != nil && c.Status(name).Leader == name {
 		c.transferBeforeStop(ctx, n, s)
 	}
 	at := c.agenda.Now()
@@ -59,7 +59,7 @@ func (n *node) closeStore() error {
 func (c *Cluster) transferBeforeStop(ctx context.Context, n *node, s *replica.Server) {
 	t, can := s.Replica().(replica.Transferrer)
 	peers := c.peersOf(n.name)
-	successor := slices.IndexFunc(peers, func(o string) bool { return o != n.name && c.nodes[o].server.Load() != nil })
+	successor := slices.IndexFunc(peers, func(o string) bool { return o != n.name && c.nodes[o].runs() })
 	if !can || successor < 0 {
 		return
 	}

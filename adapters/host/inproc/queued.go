@@ -14,7 +14,7 @@ import (
 
 // Queued is a cluster that runs on a single event loop in virtual time. It behaves like a [Cluster], is
 // deterministic, and is fast enough to simulate a year of faults. Its replicas must support
-// [replica.Env.Agenda].
+// [replica.Env.Agenda], so their timers can be stopped, and it supports pause too.
 //
 // Each method sees the cluster as of the current virtual time. A load must use [Queued.Inside].
 type Queued struct {

@@ -116,6 +116,7 @@ func (p *PlannedTrial) systemRequirements() []requirement {
 		{metric.WeakReads, mayReadStale && readsKeys, "measured only for reads of single keys that need not be linearizable: use 'verdict = ok'"},
 		{metric.Route, f.Route != "", "measured only for a system with a route, such as a proxy" + notThis},
 		{metric.RealTime, !f.Virtual, "not measured in virtual time: use --time real"},
+		{metric.CPUModel, f.CPUModel != nil, "measured only if CPU time is modeled: set time: virtual and cpu.model: go-tcp"},
 		{metric.ServerProcesses, !existing && !kind.InProcess(), "measured only for server processes that nines starts" + notThis},
 		{metric.Counters, kind.InProcess(), "measured only for nodes that run inside nines" + notThis},
 		{metric.StartedCluster, !existing, "measured only for nodes that nines starts" + notThis},

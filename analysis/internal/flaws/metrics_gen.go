@@ -73,6 +73,7 @@ var metrics = []Metric{
 	{"equivalent_downtime_ms", "slo", false, 0, ""},
 	{"worst_60s_ratio", "slo", false, 0, ""},
 	{"lag_p50_ms", "record", false, 0, ""},
+	{"modeled_cpu_utilization", "cost", false, 0, ""},
 	{"service_p999_ms", "latency_tail", false, 0.999, "p999-service-ms"},
 	{"unobserved_ms", "record", false, 0, "unobserved-ms"},
 	{"gap_floor_ms", "record", false, 0, ""},

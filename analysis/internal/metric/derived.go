@@ -2,6 +2,7 @@ package metric
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,6 +33,7 @@ const (
 	EquivalentDowntime ID = "equivalent_downtime_ms"
 	Worst60s           ID = "worst_60s_ratio"
 	LagP50             ID = "lag_p50_ms"
+	ModeledUtilization ID = "modeled_cpu_utilization"
 	InDoubtTotal       ID = "in_doubt_total_ms"
 	LockedKeys         ID = "locked_key_seconds"
 )
@@ -122,6 +124,17 @@ func derived() []Metric {
 					return None()
 				}
 				return Of(s.Lag.P50)
+			}},
+		{ID: ModeledUtilization, Unit: Ratio, Better: results.Less, Label: "busiest modeled CPU",
+			Join:       MeanByTime,
+			Requires:   CPUModel,
+			Group:      flaws.Cost,
+			Definition: "with the model of CPU time, the fraction of the measured period in which the busiest node had work",
+			Trial: func(s *summary) Sample {
+				if all := s.Facts.CPUModel.Utilization(); all != nil {
+					return Of(slices.Max(all))
+				}
+				return None()
 			}},
 		{ID: "service_p999_ms", Unit: Milliseconds, Better: results.Less, Label: "p99.9 service time", Missing: TooFewSamples,
 			IgnoresOmitted: true,

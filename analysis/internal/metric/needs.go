@@ -30,6 +30,7 @@ const (
 	ExistingCluster                  // nines is a client of a cluster that it did not start
 	Operation                        // a fault is a rolling restart or a replacement
 	Replacement                      // a fault is a replacement
+	CPUModel                         // CPU time is modeled
 )
 
 // Needs reports whether the metric needs any of the conditions. A metric of outages needs the requests that show them.

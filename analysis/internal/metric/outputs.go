@@ -41,6 +41,7 @@ func Appended() []Metric {
 		DuplicatedMessages, ReorderedMessages, UnexpectedMessages, BacklogTime,
 		NewLeader, FirstWrite, ConnectDowntime, FailedRequests, OperationDuration, FullRedundancy,
 		"read_latency_p50_ms", "read_latency_p99_ms", "write_latency_p50_ms", "write_latency_p99_ms",
+		ModeledUtilization,
 	)
 }
 

@@ -36,7 +36,7 @@ func conditionsText(run *view.Run, shared sharedConditions) string {
 	}
 	var clauses []string
 	if Simulated(run) {
-		clauses = append(clauses, "simulated time (CPU time is free)")
+		clauses = append(clauses, "simulated time ("+cpuTimeOf(run.Trials)+")")
 	}
 	clauses = append(clauses, linksOf(run), disksOf(run, shared))
 	for _, f := range shared.fields {

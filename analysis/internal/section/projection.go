@@ -153,7 +153,7 @@ func ProjectionSummary(ps []*project.Projection) Summary {
 			note("The fault rates come from the literature. Give your own with --rates FILE.")
 		}
 		if p.Modelled {
-			note("Some outages were simulated in virtual time, in which CPU time is free.")
+			note("Some outages were simulated in virtual time, in which CPU time is free or modeled.")
 		}
 	}
 	if slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Lost != nil }) {

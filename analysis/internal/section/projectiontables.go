@@ -52,7 +52,7 @@ func expectedDowntime(ps []*project.Projection) Table {
 			t.note(yearlyLossNote)
 		}
 		if p.Modelled {
-			t.define("Modelled outages were simulated in virtual time, in which CPU time is free.")
+			t.define("Modelled outages were simulated in virtual time, in which CPU time is free or modeled.")
 		}
 	}
 	if !slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Planned.To > 0 }) {

@@ -184,6 +184,8 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 	for i, s := range systems {
 		done, due := run.Completed(s)
 		switch f := s.Facts(); {
+		case f.Arrivals == "closed" && f.CPUModel != nil:
+			t.note("Throughput follows from the modeled costs of CPU time.")
 		case f.Arrivals == "closed" && f.Virtual:
 			t.note("Throughput in virtual time is simulated, and does not show capacity.")
 		case f.Arrivals == "closed" || trialkind.Of(f).IsImported() || due == 0:
@@ -208,8 +210,8 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 	case len(equal) > 1 && len(equal)+behind == len(systems):
 		who = "The others"
 	}
-	// Saturating a service that has other users would harm them, and virtual time has no maximum.
-	if run.External() || run.Any(func(f *results.Facts) bool { return f.Virtual }) {
+	// Saturating a service that has other users would harm them, and free CPU time has no maximum.
+	if run.External() || run.Any(func(f *results.Facts) bool { return f.Virtual && f.CPUModel == nil }) {
 		t.note(who + " kept up with the load, so this throughput is not a maximum.")
 		return
 	}

@@ -109,6 +109,7 @@ func scoreViolation(s *view.Score) Message {
 // comparability says which rows were measured in different ways.
 func comparability(scores []view.Score) (all []Message) {
 	var servers, simulated []string
+	var virtual []*analysis.Summary
 	measured := 0
 	for i := range scores {
 		trials := scores[i].Steps.Faults.Trials
@@ -121,6 +122,7 @@ func comparability(scores []view.Score) (all []Message) {
 		}
 		if trials[0].Facts.Virtual {
 			simulated = append(simulated, scores[i].Name)
+			virtual = append(virtual, &trials[0])
 		}
 	}
 	note := func(format string, args ...any) {
@@ -133,12 +135,12 @@ func comparability(scores []view.Score) (all []Message) {
 	switch {
 	case len(simulated) == 0:
 	case len(simulated) == measured && !scores[0].Timed:
-		note("All trials ran in virtual time, in which CPU time is free.")
+		note("All trials ran in virtual time, in which %s.", cpuTimeOf(virtual))
 	case len(simulated) == measured:
-		note("Throughput and latency at half load were measured in real time, and the rest in virtual time, in which CPU time is free.")
+		note("Throughput and latency at half load were measured in real time, and the rest in virtual time, in which %s.", cpuTimeOf(virtual))
 	default:
-		note("The faults of %s ran in virtual time, in which CPU time is free, and the others in real time.",
-			humanize.All(simulated))
+		note("The faults of %s ran in virtual time, in which %s, and the others in real time.",
+			humanize.All(simulated), cpuTimeOf(virtual))
 	}
 	return all
 }

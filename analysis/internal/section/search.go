@@ -52,6 +52,9 @@ func SearchSummary(r saturation.Report, run *view.Run, scenario string) Summary 
 			"An idle machine can have higher knees.", 100*noise))
 	}
 	s.Warnings = append(s.Warnings, noOpNotes(run, byBase(run))...)
+	if run.Any(func(f *results.Facts) bool { return f.CPUModel != nil }) {
+		remedies = append(remedies, modeledNote)
+	}
 	for _, remedy := range remedies {
 		s.Warnings = append(s.Warnings, Message{Severity: view.Info, Label: "Note", Text: remedy})
 	}

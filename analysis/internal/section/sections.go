@@ -76,6 +76,7 @@ var sections = []struct {
 	{"alerts", Details, files, measurement, tables(burnRateAlerts)},
 	{"in-doubt", Details, everywhere, measurement, tables(inDoubt)},
 	{"cost", Details, everywhere, measurement, tables(cost)},
+	{"modeled-cpu", Details, everywhere | ShortMarkdown, nil, tables(utilizationByNode)},
 	{"configuration", Details, files, []view.Purpose{view.Measurement, view.ToleranceMap}, tables(configuration)},
 	{"warnings", Details, files, nil, tables(validityWarnings)},
 	{"trials", Details, files | ShortMarkdown, nil, tables(everyTrial)},

@@ -158,7 +158,7 @@ func respell(target, other string, decorate func(string) (fault, picked string),
 	}
 }
 
-// crashAsPause rewrites the record of a crash as that of a pause, which simulated nodes do not support.
+// crashAsPause rewrites the record of a crash as that of a pause.
 func crashAsPause(in *analysis.Input) {
 	f := &in.Faults[0]
 	f.Fault, f.Down = strings.Replace(f.Fault, "crash", "pause", 1), nil

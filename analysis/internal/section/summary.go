@@ -65,7 +65,7 @@ func (r *Report) Summary() Summary {
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
-		noOpNotes(r.Run, r.Run.Systems), outageBounds(r.Run), uncounted(r.Run), notes)
+		noOpNotes(r.Run, r.Run.Systems), outageBounds(r.Run), uncounted(r.Run), fullQueueWarning(r.Run), notes)
 	s.Conditions = Conditions(r.Run, r.Manifest.Scenario)
 	if Simulated(r.Run) { // the conditions say so
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(m Message) bool { return m == virtualTimeNote(r.Run.Trials) })
@@ -128,7 +128,7 @@ func (r *Report) overview(short bool) []Table {
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
 	faults.detail = faults.detail || !short && run.Tabulated() // the failover table has its downtimes
-	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
+	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), utilizationOverview(systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)

@@ -90,7 +90,7 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 
 func virtualTimeNote(trials []*analysis.Summary) Message {
 	return Message{Label: "Note", Text: "Latency is simulated, in virtual time. Use --time real to measure it.",
-		Detail: trialsOf(trials) + " ran in virtual time, in which CPU time is free."}
+		Detail: trialsOf(trials) + " ran in virtual time, in which " + cpuTimeOf(trials) + "."}
 }
 
 // checkFinding says which values validity checks affect, and what to do. The evidence is what the first

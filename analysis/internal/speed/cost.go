@@ -46,7 +46,7 @@ func (t *trial) perOp() PerOp {
 	spent := t.spent()
 	per := func(total float64) float64 { return number.Ratio(total, float64(spent.Requests)) }
 	cpu := per(float64(spent.CPU) / float64(time.Microsecond))
-	if t.Facts.Virtual || t.Facts.Unmetered() { // CPU time was not modeled or not measured
+	if t.Facts.Virtual || t.Facts.Unmetered() { // CPU time was not measured
 		cpu = math.NaN()
 	}
 	if t.Facts.Uncounted {

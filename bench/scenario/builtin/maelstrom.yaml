@@ -11,4 +11,4 @@ probes: {rate: 3}
 faults:
   - {at: 6s, for: 8s, fault: isolate(leader) + reads-only(leader)} # first, while the leader has no backlog; a write would hide most stale reads
   - {at: 24s, for: 8s, fault: partition(leader | rest)}
-  - {at: 42s, for: 8s, fault: pause(leader)} # n/a for in-process systems
+  - {at: 42s, for: 8s, fault: pause(leader)} # n/a for in-process systems in real time

@@ -19,6 +19,7 @@ import (
 	"nines/internal/base/quantity"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -51,11 +52,13 @@ func (*Command) Help() string {
 		"have a warm-up of 1s and no faults or probes, and the systems take turns.\n\n" +
 		"Several systems are also compared in interleaved closed-loop rounds. Each gets its ratio to the first, with a confidence " +
 		"interval, and its CPU time per operation. Systems that cannot be told apart tie.\n\n" +
+		"In virtual time, the search needs the model of CPU time. It then repeats exactly, and has no rounds.\n\n" +
 		"The knees are written to saturation.json and knee.yaml. With knee.yaml in its load, a scenario can use a rate such as '60% of " +
 		"knee'. Ctrl-C reports the completed trials. A search cannot be resumed." +
 		cmdline.Examples(
 			"nines saturate --systems paxos,etcdraft --slo-p99 50ms",
 			"nines saturate my.yaml --set disk.kind=memory",
+			"nines saturate --systems paxos,epaxos --set time=virtual --set cpu.model=go-tcp",
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.OK:          "Every system has a knee, or a lower bound on it.",
@@ -132,8 +135,10 @@ func (c *Command) effectiveFrom(from overrides.Source) (*scenario.Scenario, erro
 		wrong = errors.New("saturate cannot search a matrix of scenarios: remove the matrix with --set matrix=")
 	case assembly.HostOf(s.Host, "").Simulated:
 		wrong = fmt.Errorf("host %s is simulated, so throughput cannot be measured: use host: inproc", s.Host)
-	case s.Time == scenario.Virtual:
-		wrong = errors.New("virtual time does not model CPU time, so it cannot show saturation: use time: real")
+	case s.Time == scenario.Virtual && len(withFreeCPU(s)) == len(s.Systems):
+		wrong = errors.New("CPU time is free in virtual time, so it cannot show saturation: use time: real, or model it with --set cpu.model=go-tcp")
+	case s.Time == scenario.Virtual && len(withFreeCPU(s)) > 0:
+		wrong = fmt.Errorf("the CPU time of %s cannot be modeled, so it cannot saturate: remove it with --systems, or use time: real", humanize.All(withFreeCPU(s)))
 	case s.Repeat > 1 || len(s.Faults) > 0:
 		wrong = errors.New("saturate chooses its own repeats and injects no faults: remove repeat and faults from --set")
 	case !runner.IsSteady(&s.Load):
@@ -147,6 +152,16 @@ func (c *Command) effectiveFrom(from overrides.Source) (*scenario.Scenario, erro
 		return nil, exit.BadInput(wrong)
 	}
 	return s, nil
+}
+
+// withFreeCPU returns the labels of the systems whose CPU time the scenario does not model.
+func withFreeCPU(s *scenario.Scenario) (labels []string) {
+	for _, y := range s.Systems {
+		if system, err := assembly.SystemOf(y); err != nil || !setup.ModelsCPU(s, system.Caps) {
+			labels = append(labels, y.Label)
+		}
+	}
+	return labels
 }
 
 // MinOperations is the expected number of operations at the lowest rate. Estimating a p99 needs 368

@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/saturation"
+	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
@@ -33,7 +34,7 @@ type interleaving struct {
 func Interleave(ctx context.Context, show *console.Display, searches ...*Search) {
 	defer console.AnnounceInterrupt(ctx, show)()
 	v := &interleaving{searches: searches}
-	if n := len(v.systems()); n > 1 {
+	if n := len(slices.DeleteFunc(v.systems(), (*systemSearch).isModeled)); n > 1 {
 		v.roundsLeft = n * rounds.Usual
 	}
 	v.search(ctx, saturation.Sessions)
@@ -121,9 +122,12 @@ func (v *interleaving) compared() []*systemSearch {
 	return slices.DeleteFunc(v.systems(), func(s *systemSearch) bool {
 		// A closed loop cannot keep to --max-rate, with which a user protects an existing cluster.
 		tooFast := s.host.Shared && s.Found.Peak > s.in.params.MaxRate
-		return tooFast || s.Found.Knee.State == saturation.Void || !(s.Found.Peak > 0)
+		return tooFast || s.isModeled() || s.Found.Knee.State == saturation.Void || !(s.Found.Peak > 0)
 	})
 }
+
+// isModeled reports whether the search runs in virtual time. It then needs no rounds, which cancel the noise of a machine.
+func (s *systemSearch) isModeled() bool { return s.in.scenario.Time == scenario.Virtual }
 
 // commonSessions returns the number of sessions at which the system that is furthest from its peak is closest to
 // it, or 0. If each system had its own number, noise could give two equal systems different loads in every round.

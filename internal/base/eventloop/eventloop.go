@@ -23,6 +23,12 @@ import (
 //
 // Some methods accept a nil Loop and then use real goroutines and package time, as each documents.
 type Loop struct {
+	*state
+	group *Group // has the timers and processes that are created through this Loop; nil for none
+}
+
+// state is what a loop shares with its groups.
+type state struct {
 	start time.Time
 	order sequencer
 
@@ -42,7 +48,9 @@ type Loop struct {
 // New returns an empty loop that starts at the current time. idle is synctest.Wait, or nil if the order
 // of simultaneous changes from outside does not matter. No other goroutine may call synctest.Wait while
 // the loop does.
-func New(idle func()) *Loop { return &Loop{start: time.Now(), order: sequencer{idle: idle}} }
+func New(idle func()) *Loop {
+	return &Loop{state: &state{start: time.Now(), order: sequencer{idle: idle}}}
+}
 
 // An owner is a cluster that runs on a loop.
 type owner interface {
@@ -89,6 +97,10 @@ func (l *Loop) catchUp() {
 func (l *Loop) next() {
 	e := l.queue.pop()
 	l.now = e.at
+	if g := e.timer.group; g != nil && g.suspended {
+		g.hold(e.timer)
+		return
+	}
 	e.timer.fire()
 }
 

@@ -32,6 +32,7 @@ func (l *Loop) Go(fn func()) {
 	}
 	l.busy++
 	p.work = fn
+	p.wake.group = l.group
 	p.wake.Reset(0)
 }
 

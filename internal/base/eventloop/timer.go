@@ -5,15 +5,22 @@ import "time"
 // A Timer is a reusable timer that calls a function on the loop. Trigger and Stop do nothing on a nil
 // Timer.
 type Timer struct {
-	loop  *Loop
+	loop  *state
+	group *Group // nil if the timer cannot be suspended
 	fire  func()
-	index int // index in the queue, or -1 if the timer is stopped
+	index int // index in the queue, or stopped or held
 }
+
+// The states of a timer that is not in the queue.
+const (
+	stopped = -1
+	held    = -2 // it came due while its group was suspended
+)
 
 // NewTimer returns a timer that is stopped. fn must not block.
 func (l *Loop) NewTimer(fn func()) *Timer {
 	l.timers.Add(1)
-	return &Timer{loop: l, fire: fn, index: -1}
+	return &Timer{loop: l.state, group: l.group, fire: fn, index: stopped}
 }
 
 // Timers returns the number of timers that have been created.
@@ -51,9 +58,13 @@ type watchedChannel struct {
 
 // Stop cancels the timer.
 func (t *Timer) Stop() {
-	if t != nil && t.index >= 0 {
+	if t == nil {
+		return
+	}
+	if t.index >= 0 {
 		t.loop.queue.remove(t.index)
 	}
+	t.index = stopped
 }
 
 // queue is a min-heap of the timers that are set. Timers for the same time fire in the order in which
@@ -77,7 +88,7 @@ func (q *queue) pop() entry {
 
 func (q *queue) remove(i int) {
 	old := *q
-	old[i].timer.index = -1
+	old[i].timer.index = stopped
 	last := len(old) - 1
 	e := old[last]
 	old[last] = entry{}

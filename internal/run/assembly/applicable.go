@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/chaos"
+	"nines/internal/run/setup"
 )
 
 // CheckApplicable returns why a trial will skip a fault, as far as that is known without a cluster.
@@ -20,6 +21,11 @@ func CheckApplicable(p Trial, f chaos.Fault) error {
 		}
 		if host.Shared { // commands and pod faults do not depend on the system
 			return nil
+		}
+		if host.Name == setup.Host {
+			if err := setup.InProcess(p.Scenario, system.Caps).Refusal(f.Needs()); err != nil {
+				return err
+			}
 		}
 		if lacks := system.Caps.Lacks(f.Needs()); lacks != 0 {
 			return fmt.Errorf("%s does not support %s", system.Name, lacks)

@@ -178,6 +178,9 @@ func TestSameSeedRepeats(t *testing.T) {
 					if kind, _, _ := strings.Cut(example, "("); (kind == "reads-only" || faultkind.AddsRequests(kind)) && strings.Contains(load, "retry") { // retries choose their own nodes
 						load = loads[1]
 					}
+					if strings.HasPrefix(example, "throttle") {
+						load += "cpu: {model: go-tcp}\n"
+					}
 					t.Run(fmt.Sprint(example, "/", k), func(t *testing.T) {
 						const format = "nodes: %d\nduration: 2s\n%sfaults: [{at: 500ms, for: 1s, fault: %q}]"
 						r := recordRepeatedly(t, 2, sys.Name, fmt.Sprintf(format, nodes, load, example))

@@ -49,7 +49,10 @@ func TestCheckApplicable(t *testing.T) {
 	for _, c := range []struct{ system, fault, why string }{
 		{"etcdraft", "add(1)", ""},
 		{"raft", "add(1)", "raft does not support"},
-		{"raft", "pause(leader)", "host inproc"},
+		{"raft", "corrupt(leader)", "host inproc"},
+		{"raft", "pause(leader)", "set time: virtual"},
+		{"hashiraft", "pause(leader)", "cannot stop its timers"},
+		{"raft", "throttle(leader, 0.1)", "cpu.model"},
 		{"raft", "one-of(pause(leader), crash(leader))", ""},
 		{"raft", "at(prepared, kill(coordinator))", "no failpoint prepared"},
 		{"2pc", "at(prepared, kill(coordinator))", ""},

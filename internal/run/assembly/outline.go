@@ -21,6 +21,7 @@ func OutlineOf(p Trial) setup.Outline {
 	f.Adapter = x.Adapter.Name
 	f.Host = x.Host().Name
 	f.Virtual = x.Virtual()
+	f.CPUModel = x.CPUModel()
 	f.Guarantees = x.guarantees()
 	f.Shards = x.Shards()
 	f.Route = x.route()

@@ -54,7 +54,7 @@ func usesOf(s *scenario.Scenario) []use {
 	var all []use
 	for _, c := range s.Cells() {
 		changed := c.Changed(cat)
-		here := slices.Concat(workloadUses(c.Scenario), clusterUses(c.Scenario))
+		here := slices.Concat(workloadUses(c.Scenario), clusterUses(c.Scenario), cpuUses(c.Scenario))
 		if all == nil {
 			all = here
 		}
@@ -180,6 +180,26 @@ func clusterUses(s *scenario.Scenario) []use {
 		replaced: true,
 		why:      " on " + humanize.All(servers) + ", because a server has its own batch limits: remove it",
 	}}
+}
+
+func cpuUses(s *scenario.Scenario) []use {
+	modeled := slices.ContainsFunc(s.Cast(), func(y scenario.System) bool {
+		sys, err := SystemOf(y)
+		return err == nil && setup.ModelsCPU(s, sys.Caps)
+	})
+	why := " in real time: remove it, or set time: virtual"
+	if s.Time == scenario.Virtual {
+		why = ", because no system of the scenario has nodes with a modeled CPU: remove it"
+	}
+	uses := []use{{
+		field:   "cpu.limit",
+		ignored: modeled && s.CPU.Limit >= 1,
+		why:     ", because a modeled node has one CPU: want less than 1, or lower costs",
+	}}
+	for _, field := range []string{"cpu.model", "cpu.per_message", "cpu.per_request", "cpu.per_kib"} {
+		uses = append(uses, use{field: field, ignored: !modeled, why: why})
+	}
+	return uses
 }
 
 // hasOwnTimeout reports whether a system with these settings ignores the scenario's election timeout.

@@ -54,6 +54,9 @@ func unsupported(s *system.System) chaos.Caps {
 	case s.Sharded: // the host cannot add a node to a shard
 		caps |= chaos.CanMember
 	}
+	if !s.EventLoop { // its goroutines may use package time
+		caps |= chaos.CanPause
+	}
 	if len(s.Failpoints) == 0 {
 		caps |= chaos.CanPoint
 	}

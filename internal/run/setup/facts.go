@@ -23,6 +23,7 @@ func (x *Spec) Facts() results.Facts {
 		Object: x.Workload.Object(), Lease: s.Workload.Lease, Txns: x.Workload.Txns(), SLOTarget: s.SLO.Target, SLOBin: s.SLO.Bin,
 	}
 	f.Scenario = &recordvalues.Scenario{Changed: s.Changed(CommonCatalog()), DiskKind: string(s.Disk.Kind), DiskSync: s.Disk.Sync}
+	f.CPUModel = x.CPUModel()
 	f.Conflicts = x.Scenario.Workload.Conflicts
 	f.CPULimit = s.CPU.Limit
 	if accounts, total := x.Workload.Bank(); accounts > 0 {

@@ -180,6 +180,9 @@ func (x *Spec) World(dir string) (host.World, error) {
 	if x.Virtual() {
 		w.Idle = synctest.Wait
 	}
+	if model := x.CPUModel(); model != nil {
+		w.CPUCosts = model.CPUCosts
+	}
 	w.Txns, w.Messages = x.Workload.Txns(), HasMessages(s)
 	if x.Workload.CAS() && (!s.Workload.Preload || x.Workload.Object() == bench.Locks) {
 		w.CASKeys = x.Workload.Config().Keys

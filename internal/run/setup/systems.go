@@ -9,13 +9,14 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/load/cpufault"
 	"nines/results"
 )
 
 // The host whose nodes run inside the trial's process, and the faults that it injects.
 const (
 	Host     = "inproc"
-	HostCaps = inproc.Caps | chaos.CanHostDown
+	HostCaps = inproc.Caps | chaos.CanHostDown | chaos.CanPause | chaos.CanThrottle // see [InProcess] for the last two
 )
 
 // UpgradeTo is the setting that names the second release of a real server.
@@ -78,6 +79,8 @@ type Traits struct {
 	Ready    Prepared
 	Supports func(*chaos.Kind) bool
 	Points   []string
+	// InProcess describes the nodes, unless they are those of a server.
+	InProcess cpufault.Cluster
 	// Timeout is the time in which the system detects a failure, or 0 if that is unknown.
 	Timeout time.Duration
 
@@ -96,6 +99,7 @@ func (x *Spec) Traits() Traits {
 	return Traits{
 		Facts: facts, Ready: x.Ready, Points: x.system.Points, Timeout: cmp.Or(facts.Election, x.Scenario.Timing.Election),
 		Supports:  func(k *chaos.Kind) bool { return caps.Lacks(k.Needs) == 0 && x.system.refusal(k.Name) == nil },
+		InProcess: InProcess(x.Scenario, caps),
 		FixedSize: x.system.Nodes > 0, Service: x.system.Service, Transfers: caps&chaos.CanTransfer != 0,
 	}
 }

@@ -65,7 +65,7 @@ func TestDetails(t *testing.T) {
 		{"workloads", "append", "micros: 8"},
 		{"policies", "retry", "tries=3"},
 		{"faults", "kill(leader)", "kill"},
-		{"faults", "pause", ": sandbox, ssh, kubernetes"},
+		{"faults", "pause", ": inproc, sandbox, ssh, kubernetes"},
 		{"faults", "voted", ": 2pc, 3pc"},
 		{"scenarios", "steady", "warmup: 5s"},
 		{"figures", "gap_max", "gap_max"},
@@ -99,9 +99,13 @@ func TestSupportAgreesWithParser(t *testing.T) {
 				if s.Nodes == 1 {
 					k.Example = strings.Replace(k.Example, "follower", "any", 1)
 				}
+				var needs string // as the description of the fault says
+				if h.Virtual && k.Needs&(chaos.CanPause|chaos.CanThrottle) != 0 {
+					needs = ", time: virtual, cpu: {model: go-tcp}"
+				}
 				// Skip the fault "at", whose example names a failpoint that only some systems have.
 				if RunsOn(&s, &h) && !h.Listed && k.Name != "at" {
-					check(SupportsFault(&s, &k, h), "{systems: [%q], host: %s, nodes: %d, faults: [%s]}", s.Name, h.Name, max(5, s.Nodes), exampleStep(&k))
+					check(SupportsFault(&s, &k, h), "{systems: [%q], host: %s, nodes: %d, faults: [%s]%s}", s.Name, h.Name, max(5, s.Nodes), exampleStep(&k), needs)
 				}
 			}
 		}

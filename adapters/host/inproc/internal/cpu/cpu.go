@@ -1,0 +1,214 @@
+// Package cpu models the CPU of an in-process node in virtual time.
+//
+// A node has one CPU, which works in turns. It receives messages and requests in the order of their arrival, and the replica
+// gets each when its cost has been paid. The messages that the replica sends cost CPU time too, and go first. What has
+// arrived while the node was sending is then received in one turn, as by a server's event loop, so batches grow with the
+// load. A node that sends nothing is a plain FIFO queue.
+//
+// If CPU time is free, the queue is used only while the node is paused.
+package cpu
+
+import (
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"nines/internal/base/eventloop"
+	"nines/internal/base/recordvalues"
+)
+
+// maxTurn is how many messages a node sends, or how many inputs it receives, before the other direction has its turn.
+// Neither can then starve the other.
+const maxTurn = 64
+
+// A CPU is the CPU of one node, across restarts. On an event loop, only code on that loop may use it. Otherwise it is safe
+// for concurrent use.
+type CPU struct {
+	costs  recordvalues.CPUCosts
+	free   bool
+	now    func() time.Duration
+	wakeIn func(time.Duration) // calls finish after that time, in place of any earlier call
+
+	serving sync.Mutex // held while jobs run, and locked before mu
+	batch   []job      // the jobs that run; guarded by serving
+
+	mu            sync.Mutex
+	inbox, outbox queue
+	turn          turn
+	sent          int  // messages sent since the last input
+	running       bool // the jobs of a turn are running, so the next turn is not chosen yet
+	paused        bool
+	resumed       func() // if not nil, it is called after the next turn
+	quotas        []float64
+	usage         usage
+}
+
+// A turn is the work in progress: the first jobs of one queue.
+type turn struct {
+	of         *queue // nil if there is no work
+	jobs       int
+	cost, left float64 // CPU time in nanoseconds
+}
+
+// New returns an idle CPU. If loop is nil it uses package time, and its costs must not be free.
+func New(costs recordvalues.CPUCosts, loop *eventloop.Loop) *CPU {
+	c := &CPU{costs: costs, free: costs.Free()}
+	if loop != nil {
+		c.now = loop.Elapsed
+		c.wakeIn = loop.NewTimer(c.finish).Reset
+		return c
+	}
+	start := time.Now()
+	timer := time.AfterFunc(time.Hour, c.finish)
+	timer.Stop()
+	c.now = func() time.Duration { return time.Since(start) }
+	c.wakeIn = func(d time.Duration) { timer.Reset(d) }
+	return c
+}
+
+// queues reports whether an input must wait. A free CPU is on an event loop, so it needs no lock.
+func (c *CPU) queues() bool { return !c.free || c.paused || c.turn.of != nil || c.running }
+
+// change applies fn between accounting for the time so far and planning the rest.
+func (c *CPU) change(fn func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.account()
+	fn()
+	c.plan()
+}
+
+func (c *CPU) add(to *queue, j job) {
+	c.change(func() {
+		if !to.push(j) {
+			c.usage.dropped++
+		}
+	})
+}
+
+// plan sets the timer for the end of the turn. A turn that has had no CPU time yet is chosen again, because a replica acts
+// on its input later in the same instant.
+func (c *CPU) plan() {
+	if c.running {
+		return
+	}
+	if c.turn.left == c.turn.cost {
+		c.turn = c.nextTurn()
+	}
+	if c.turn.of != nil && !c.paused {
+		c.wakeIn(time.Duration(math.Ceil(c.turn.left / c.speed())))
+	}
+}
+
+func (c *CPU) nextTurn() turn {
+	switch hasInput := c.inbox.len() > 0; {
+	case c.outbox.len() > 0 && (c.sent < maxTurn || !hasInput):
+		return c.outbox.turn(1)
+	case hasInput && c.sent > 0:
+		return c.inbox.turn(maxTurn)
+	case hasInput:
+		return c.inbox.turn(1)
+	}
+	return turn{}
+}
+
+// finish runs the jobs of every turn that has been paid for.
+func (c *CPU) finish() {
+	c.serving.Lock()
+	defer c.serving.Unlock()
+	for c.takeTurn() {
+		for i := range c.batch {
+			c.batch[i].run()
+		}
+		clear(c.batch)
+		c.change(c.endTurn)
+	}
+}
+
+// takeTurn moves the jobs of the turn to c.batch, and reports false if it is not over.
+func (c *CPU) takeTurn() bool {
+	const roundingError = 1e-3
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.account()
+	t := c.turn
+	if t.of == nil || t.left > roundingError || c.paused {
+		return false
+	}
+	c.batch = t.of.take(c.batch[:0], t.jobs)
+	c.sent++
+	if t.of == &c.inbox {
+		c.sent = 0
+	}
+	c.turn = turn{}
+	c.running = true
+	return true
+}
+
+func (c *CPU) endTurn() {
+	c.running = false
+	if c.resumed != nil && c.sent == 0 {
+		c.resumed()
+		c.resumed = nil
+	}
+}
+
+// speed returns the fraction of a CPU that the node has.
+func (c *CPU) speed() float64 {
+	speed := 1.0
+	for _, quota := range c.quotas {
+		speed = min(speed, quota)
+	}
+	return speed
+}
+
+// Limit slows the CPU down to quota times its speed, until lift is called. Of several quotas, the lowest applies.
+func (c *CPU) Limit(quota float64) (lift func()) {
+	c.change(func() { c.quotas = append(c.quotas, quota) })
+	return func() {
+		c.change(func() {
+			i := slices.Index(c.quotas, quota)
+			c.quotas = slices.Delete(c.quotas, i, i+1)
+		})
+	}
+}
+
+// Pause stops all work. What arrives meanwhile waits.
+func (c *CPU) Pause() {
+	c.change(func() {
+		c.paused = true
+		c.resumed = nil
+	})
+}
+
+// Resume continues the work. It calls resumeTimers, which must not use the CPU, when the node has received its first turn of
+// input. A follower would otherwise miss its leader although the heartbeats are already waiting.
+func (c *CPU) Resume(resumeTimers func()) {
+	c.change(func() {
+		c.paused = false
+		if c.inbox.len() == 0 {
+			resumeTimers()
+			return
+		}
+		c.resumed = resumeTimers
+		c.sent = max(c.sent, 1) // the input has accumulated, so it forms a batch
+	})
+}
+
+// Reset ends any pause and discards all work, because the node's process has ended. No job is running when it returns. The
+// result has the functions that serve the requests, which must be called once the replica is closed.
+func (c *CPU) Reset() (requests []func()) {
+	c.serving.Lock()
+	defer c.serving.Unlock()
+	c.change(func() {
+		for _, j := range c.inbox.take(nil, c.inbox.len()) {
+			if j.serve != nil {
+				requests = append(requests, j.serve)
+			}
+		}
+		c.inbox, c.outbox, c.turn = queue{}, queue{}, turn{}
+		c.sent, c.paused, c.resumed = 0, false, nil
+	})
+	return requests
+}
