@@ -28,7 +28,7 @@ type Command struct {
 	Scenario  string   `arg:"" optional:"" predictor:"scenario" default:"saturate" help:"A built-in scenario or a YAML file. Default: saturate."`
 	SLO       *string  `name:"slo-p99" placeholder:"TIME" group:"Search:" help:"Limit on the p99 response time. Default: the scenario's load.deadline."`
 	MaxRate   *float64 `placeholder:"OPS" group:"Search:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
-	TimeLimit *string  `placeholder:"TIME" group:"Search:" help:"How long the search of each system may take, with its rounds. Default: 2m, or more with a longer --duration."`
+	TimeLimit *string  `placeholder:"TIME" group:"Search:" help:"How long the search of each system may take, with its rounds. Default: 2m, or more with a longer --duration or in virtual time."`
 	Systems   []string `placeholder:"NAME" group:"Scenario:" help:"Systems to test instead of the scenario's."`
 	Duration  *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period of each trial. Default: 3s."`
 	Nodes     *string  `placeholder:"N" group:"Scenario:" help:"Number of nodes in each cluster."`
@@ -52,7 +52,7 @@ func (*Command) Help() string {
 		"have a warm-up of 1s and no faults or probes, and the systems take turns.\n\n" +
 		"Several systems are also compared in interleaved closed-loop rounds. Each gets its ratio to the first, with a confidence " +
 		"interval, and its CPU time per operation. Systems that cannot be told apart tie.\n\n" +
-		"In virtual time, the search needs the model of CPU time. It then repeats exactly, and has no rounds.\n\n" +
+		"In virtual time, the search needs the model of CPU time. It has no rounds, and repeats exactly unless it reaches its time limit.\n\n" +
 		"The knees are written to saturation.json and knee.yaml. With knee.yaml in its load, a scenario can use a rate such as '60% of " +
 		"knee'. Ctrl-C reports the completed trials. A search cannot be resumed." +
 		cmdline.Examples(
@@ -203,7 +203,11 @@ func inProcess(s *scenario.Scenario) bool {
 // SearchTime returns how long the search of one system may take.
 func (c *Command) SearchTime(s *scenario.Scenario) (time.Duration, error) {
 	if c.TimeLimit == nil {
-		return max(2*time.Minute, 30*(s.Warmup+s.Duration)), nil // enough, unless the system is slow to start
+		limit := max(2*time.Minute, 30*(s.Warmup+s.Duration)) // enough, unless the system is slow to start
+		if s.Time == scenario.Virtual {                       // the machine's speed must not decide where the search ends, and a high rate is slow to simulate
+			limit *= 10
+		}
+		return limit, nil
 	}
 	limit, err := quantity.Duration(*c.TimeLimit)
 	if err != nil || limit <= 0 {

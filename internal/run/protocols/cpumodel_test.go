@@ -84,7 +84,7 @@ func wantNear(t *testing.T, what string, got, want float64) {
 	}
 }
 
-const onlyWrites = "probes: {rate: 0}\nworkload: {name: ycsb-a, reads: 0, keys: 1000000, distribution: uniform, preload: false}\n"
+const onlyWrites = "probes: {rate: 0}\nworkload: {name: ycsb-a, reads: 0, keys: 5000, distribution: uniform, preload: false}\n"
 
 // With service time S and utilization ρ, the mean wait in an M/D/1 queue is ρS / 2(1-ρ).
 func TestOneNodeIsAnMD1Queue(t *testing.T) {
@@ -106,7 +106,7 @@ func TestOneNodeIsAnMD1Queue(t *testing.T) {
 func TestCapacityFollowsTheBusiestNodesMessages(t *testing.T) {
 	const perRequest, perMessage = 200e-6, 100e-6
 	capacityOf := func(name, policy string, nodes int) (float64, []float64) {
-		in := record(t, protocols.All(), onlyWrites+"systems: [%s]\nnodes: %d\nbatch: {max_entries: 1}\ndisk: {kind: memory, sync: 0s}\nwarmup: 1s\nduration: 2s\n"+
+		in := record(t, protocols.All(), onlyWrites+"systems: [%s]\nnodes: %d\nbatch: {max_entries: 1}\ndisk: {kind: memory, sync: 0s}\nwarmup: 300ms\nduration: 1s\n"+
 			"cpu: {per_request: 200us, per_message: 100us}\nload: {arrivals: closed, sessions: 45, policy: %s}", name, nodes, policy)
 		capacity, _ := served(&in)
 		return capacity, in.Facts.CPUModel.Utilization()

@@ -1,9 +1,11 @@
 // Package cpu models the CPU of an in-process node in virtual time.
 //
-// A node has one CPU, which works in turns. It receives messages and requests in the order of their arrival, and the replica
-// gets each when its cost has been paid. The messages that the replica sends cost CPU time too, and go first. What has
-// arrived while the node was sending is then received in one turn, as by a server's event loop, so batches grow with the
-// load. A node that sends nothing is a plain FIFO queue.
+// A node has one CPU, which works in turns. The replica gets its input when the cost has been paid. The messages that it
+// sends cost CPU time too, and go first. What has arrived while the node was sending is then received in one turn, as by
+// a server's event loop, so batches grow with the load. A node without peers is a plain FIFO queue.
+//
+// Messages and requests wait apart, and each turn takes from both, as a server reads all its connections. In one queue,
+// the acknowledgements for a request would wait for the whole backlog again, and clients would form convoys.
 //
 // If CPU time is free, the queue is used only while the node is paused.
 package cpu
@@ -18,8 +20,7 @@ import (
 	"nines/internal/base/recordvalues"
 )
 
-// maxTurn is how many messages a node sends, or how many inputs it receives, before the other direction has its turn.
-// Neither can then starve the other.
+// maxTurn is how many jobs of one queue a node does before the others have their turn, so that none starves.
 const maxTurn = 64
 
 // A CPU is the CPU of one node, across restarts. On an event loop, only code on that loop may use it. Otherwise it is safe
@@ -33,23 +34,25 @@ type CPU struct {
 	serving sync.Mutex // held while jobs run, and locked before mu
 	batch   []job      // the jobs that run; guarded by serving
 
-	mu            sync.Mutex
-	inbox, outbox queue
-	turn          turn
-	sent          int  // messages sent since the last input
-	running       bool // the jobs of a turn are running, so the next turn is not chosen yet
-	paused        bool
-	resumed       func() // if not nil, it is called after the next turn
-	quotas        []float64
-	usage         usage
+	mu                 sync.Mutex
+	outbox             queue
+	messages, requests queue // the input
+	turn               turn
+	sent               int  // messages sent since the last input
+	running            bool // the jobs of a turn are running, so the next turn is not chosen yet
+	paused             bool
+	resumed            func() // if not nil, it is called after the next turn
+	quotas             []float64
+	usage              usage
 }
 
-// A turn is the work in progress: the first jobs of one queue.
+// A turn is the work in progress: some of the first jobs of each queue.
 type turn struct {
-	of         *queue // nil if there is no work
-	jobs       int
-	cost, left float64 // CPU time in nanoseconds
+	sends, messages, requests int
+	cost, left                float64 // CPU time in nanoseconds
 }
+
+func (t *turn) idle() bool { return t.sends+t.messages+t.requests == 0 }
 
 // New returns an idle CPU. If loop is nil it uses package time, and its costs must not be free.
 func New(costs recordvalues.CPUCosts, loop *eventloop.Loop) *CPU {
@@ -68,7 +71,7 @@ func New(costs recordvalues.CPUCosts, loop *eventloop.Loop) *CPU {
 }
 
 // queues reports whether an input must wait. A free CPU is on an event loop, so it needs no lock.
-func (c *CPU) queues() bool { return !c.free || c.paused || c.turn.of != nil || c.running }
+func (c *CPU) queues() bool { return !c.free || c.paused || !c.turn.idle() || c.running }
 
 // change applies fn between accounting for the time so far and planning the rest.
 func (c *CPU) change(fn func()) {
@@ -96,21 +99,26 @@ func (c *CPU) plan() {
 	if c.turn.left == c.turn.cost {
 		c.turn = c.nextTurn()
 	}
-	if c.turn.of != nil && !c.paused {
+	if !c.turn.idle() && !c.paused {
 		c.wakeIn(time.Duration(math.Ceil(c.turn.left / c.speed())))
 	}
 }
 
-func (c *CPU) nextTurn() turn {
-	switch hasInput := c.inbox.len() > 0; {
-	case c.outbox.len() > 0 && (c.sent < maxTurn || !hasInput):
-		return c.outbox.turn(1)
-	case hasInput && c.sent > 0:
-		return c.inbox.turn(maxTurn)
-	case hasInput:
-		return c.inbox.turn(1)
+func (c *CPU) hasInput() bool { return c.messages.len()+c.requests.len() > 0 }
+
+func (c *CPU) nextTurn() (t turn) {
+	limit := 1
+	if c.sent > 0 {
+		limit = maxTurn
 	}
-	return turn{}
+	if c.outbox.len() > 0 && (c.sent < maxTurn || !c.hasInput()) {
+		t.sends = 1
+	} else {
+		t.messages, t.requests = min(limit, c.messages.len()), min(limit, c.requests.len())
+	}
+	t.cost = c.outbox.costOf(t.sends) + c.messages.costOf(t.messages) + c.requests.costOf(t.requests)
+	t.left = t.cost
+	return t
 }
 
 // finish runs the jobs of every turn that has been paid for.
@@ -133,12 +141,14 @@ func (c *CPU) takeTurn() bool {
 	defer c.mu.Unlock()
 	c.account()
 	t := c.turn
-	if t.of == nil || t.left > roundingError || c.paused {
+	if t.idle() || t.left > roundingError || c.paused {
 		return false
 	}
-	c.batch = t.of.take(c.batch[:0], t.jobs)
+	c.batch = c.outbox.take(c.batch[:0], t.sends)
+	c.batch = c.messages.take(c.batch, t.messages)
+	c.batch = c.requests.take(c.batch, t.requests)
 	c.sent++
-	if t.of == &c.inbox {
+	if t.sends == 0 {
 		c.sent = 0
 	}
 	c.turn = turn{}
@@ -187,7 +197,7 @@ func (c *CPU) Pause() {
 func (c *CPU) Resume(resumeTimers func()) {
 	c.change(func() {
 		c.paused = false
-		if c.inbox.len() == 0 {
+		if !c.hasInput() {
 			resumeTimers()
 			return
 		}
@@ -202,12 +212,12 @@ func (c *CPU) Reset() (requests []func()) {
 	c.serving.Lock()
 	defer c.serving.Unlock()
 	c.change(func() {
-		for _, j := range c.inbox.take(nil, c.inbox.len()) {
+		for _, j := range c.requests.take(nil, c.requests.len()) {
 			if j.serve != nil {
 				requests = append(requests, j.serve)
 			}
 		}
-		c.inbox, c.outbox, c.turn = queue{}, queue{}, turn{}
+		c.outbox, c.messages, c.requests, c.turn = queue{}, queue{}, queue{}, turn{}
 		c.sent, c.paused, c.resumed = 0, false, nil
 	})
 	return requests

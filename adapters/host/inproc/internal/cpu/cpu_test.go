@@ -84,15 +84,16 @@ func (reminder) RedundantOverTCP() {}
 func TestEachInputHasItsCost(t *testing.T) {
 	onBothEngines(t, func(t *testing.T, n *node) {
 		n.receive("n1", "from itself", 1024)
-		n.request("request")
 		n.receive("n2", "small", 0)
+		n.receive("n2", reminder("reminder"), 1024)
 		n.receive("n2", "large", 1536)
+		n.sleep(2 * ms)
+		n.request("request")
 		n.receive("n2", forwarded(false), 0)
 		n.receive("n2", forwarded(true), 1024)
-		n.receive("n2", reminder("reminder"), 1024)
 		n.sleep(time.Second)
-		n.want(t, "got from itself at 0s", "request at 10ms", "got small at 11ms", "got large at 15ms", "got false at 25ms",
-			"got true at 25ms", "got reminder at 25ms")
+		n.want(t, "got from itself at 0s", "got small at 1ms", "got reminder at 1ms", "got large at 5ms",
+			"request at 15ms", "got false at 25ms", "got true at 25ms")
 		if got, want := n.Usage(), (Usage{Used: 25 * ms, Busy: 25 * ms}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
@@ -107,6 +108,18 @@ func TestInputsFormABatchWhileTheNodeSends(t *testing.T) {
 		n.request("b")
 		n.sleep(time.Second)
 		n.want(t, "sent x at 1ms", "sent y at 3ms", "a at 23ms", "b at 23ms")
+	})
+}
+
+func TestMessageDoesNotWaitForTheBacklogOfRequests(t *testing.T) {
+	onBothEngines(t, func(t *testing.T, n *node) {
+		n.request("a")
+		n.request("b")
+		n.request("c")
+		n.sleep(ms)
+		n.receive("n2", "x", 0)
+		n.sleep(time.Second)
+		n.want(t, "a at 10ms", "got x at 21ms", "b at 21ms", "c at 31ms")
 	})
 }
 

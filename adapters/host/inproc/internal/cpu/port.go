@@ -47,11 +47,11 @@ func (p *Port) Handle(fn func(from string, payload any)) {
 			fn(from, payload)
 			return
 		}
-		fixed := c.costs.PerMessage
+		to, fixed := &c.messages, c.costs.PerMessage
 		if _, ok := payload.(forwardedRequest); ok {
-			fixed = c.costs.PerRequest
+			to, fixed = &c.requests, c.costs.PerRequest
 		}
-		c.add(&c.inbox, job{cost: p.messageCost(payload, size, fixed), pass: handle, peer: from, payload: payload})
+		c.add(to, job{cost: p.messageCost(payload, size, fixed), pass: handle, peer: from, payload: payload})
 	})
 }
 
@@ -61,7 +61,7 @@ func (p *Port) QueuesRequests() bool { return p.cpu.queues() }
 // QueueRequest calls serve once the CPU has got to a client's request.
 func (p *Port) QueueRequest(size int, serve func()) {
 	c := p.cpu
-	c.add(&c.inbox, job{cost: p.cost(size, c.costs.PerRequest), serve: serve})
+	c.add(&c.requests, job{cost: p.cost(size, c.costs.PerRequest), serve: serve})
 }
 
 // messageCost is 0 for the retransmissions of nines and its adapters. A server leaves those to TCP, which does not repeat

@@ -29,7 +29,7 @@ func (c *CPU) Usage() Usage {
 func (c *CPU) progress() (u usage, got float64) {
 	u = c.usage
 	u.until = c.now()
-	if c.turn.of == nil || c.paused {
+	if c.turn.idle() || c.paused {
 		return u, 0
 	}
 	busy, speed := u.until-c.usage.until, c.speed()
