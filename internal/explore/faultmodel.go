@@ -46,13 +46,14 @@ func (s *Space) chooseKinds() error {
 		if templateOf(name).Role&faultkind.CPU != 0 && !s.isGiven("cpu") { // other searches keep the trials of their seeds
 			why = cmp.Or(why, "CPU time is limited only on request")
 		}
+		if pausesInProcess := templateOf(name).kind.Needs&chaos.CanPause != 0 && !s.traits.Server; pausesInProcess && !s.isGiven("cpu") {
+			why = cmp.Or(why, "in-process nodes are paused only on request")
+		}
 		switch {
 		case slices.Contains(o.Exclude, name):
 		case slices.Contains(o.Only, name), slices.Contains(o.Include, name):
 			s.Kinds = append(s.Kinds, name)
 		case o.Only != nil, o.excludes(name):
-		case why == "" && templateOf(name).kind.Needs&chaos.CanPause != 0 && !s.traits.Server:
-			s.omit(name, "it would change the trials of existing seeds")
 		case why == "":
 			s.Kinds = append(s.Kinds, name)
 		default:

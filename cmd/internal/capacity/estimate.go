@@ -152,7 +152,7 @@ func (m Machine) inFlight(p assembly.Trial) (d demands) {
 	}
 	profile := l.Profile()
 	rate, longest := profile.Mean(s.Duration), min(l.Abandon, s.Warmup+s.Duration)
-	if p.Virtual() { // CPU time is free, so only the network and the disk delay operations
+	if p.Virtual() { // the generator takes no time, and the queues of a modeled CPU are bounded
 		n := min(rate*min(setup.RoundTrip(s, s.Nodes)+s.Disk.Sync, longest).Seconds(), float64(l.MaxInFlight))
 		d.add(n*sessionMemory, "%s operations in flight (load.rate, links, disk.sync, load.max_in_flight)", formatCount(n))
 		return d
