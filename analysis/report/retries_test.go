@@ -47,6 +47,10 @@ func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
 			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
 		}, "the last outage ended 5 s after throttle(leader, 0.1) was healed. Attempts did not outnumber requests."},
 		{"a few requests succeed", 4, neverRecovers, "Did not recover: in raft #1, goodput had not recovered 5.6 s after"},
+		{"only the outage ends", 4, func(e *analysis.Episode) {
+			neverRecovers(e)
+			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
+		}, "Did not recover"},
 		{"back with the fault", 4, func(*analysis.Episode) {}, ""},
 	} {
 		var out strings.Builder

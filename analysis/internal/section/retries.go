@@ -34,11 +34,11 @@ func aftereffectOf(t *analysis.Summary, e *analysis.Episode) (a aftereffect, ok 
 	switch fault := faultstages.Name(e.Fault); {
 	case down && after.Censored:
 		a.text = fmt.Sprintf("the service was still down %s after %s was healed, when %s.", millis(a.lasted), fault, endOfEpisode(t, e))
-	case down:
-		a.text = fmt.Sprintf("the last outage ended %s after %s was healed.", millis(a.lasted), fault)
-	case view.StayedOverloaded(t, e):
+	case view.StayedOverloaded(t, e): // the end of an outage would read as a recovery
 		a.label, a.lasted = unrecoveredLabel, e.HealBack
 		a.text = fmt.Sprintf("goodput had not recovered %s after %s was healed, shortly before %s.", millis(a.lasted), fault, endOfEpisode(t, e))
+	case down:
+		a.text = fmt.Sprintf("the last outage ended %s after %s was healed.", millis(a.lasted), fault)
 	default:
 		return a, false
 	}

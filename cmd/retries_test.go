@@ -1,0 +1,88 @@
+package cmd
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"nines/analysis"
+	"nines/cmd/internal/clitest"
+	"nines/internal/run/assembly"
+)
+
+// stormPolicies differ in whether they keep a system down after the same trigger.
+var stormPolicies = []struct {
+	name, settings string
+	staysDown      bool
+}{
+	{"one attempt", "tries=1", false},
+	{"four attempts", "tries=4, budget=none", true},
+	{"a budget", "tries=4, budget=10%", false},
+}
+
+// oneCellOfRetries returns the arguments that reduce the scenario retries to its longest trigger, with one policy.
+func oneCellOfRetries(settings string, more ...string) []string {
+	policy := "load.policy=leader + retry(timeout=1s, backoff=0s, to=same, writes=all, " + settings + ")"
+	return append([]string{"retries", "--set", "matrix=", "--set", policy}, more...)
+}
+
+// wantStorm checks the last five seconds of a trial, and what the summary says.
+func wantStorm(t *testing.T, s *analysis.Summary, summary string, want bool) {
+	t.Helper()
+	var due, good, attempts float64
+	for _, b := range s.Timeline[len(s.Timeline)-int(5000/s.BinMS):] {
+		due += float64(b.Due)
+		good += float64(b.Good)
+		attempts += float64(b.Attempts)
+	}
+	t.Logf("%.0f requests at the end: %.0f good, %.0f attempts; goodput was back %v ms after healing", due, good, attempts, s.Episodes[0].HealBack)
+	stormed := good < 0.1*due && attempts > 3*due
+	recovered := good > 0.9*due && attempts < 1.2*due
+	if want && !stormed || !want && !recovered {
+		t.Errorf("want a retry storm at the end: %v", want)
+	}
+	saysStorm := strings.Contains(summary, "the load ended. In that time, attempts outnumbered requests")
+	if saysStorm != want || s.Verdict != analysis.VerdictOK {
+		t.Errorf("the verdict is %s, and the summary is:\n%s", s.Verdict, summary)
+	}
+}
+
+func TestRetryStormInVirtualTime(t *testing.T) {
+	for _, p := range stormPolicies {
+		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
+			scenario := effective(t, flags(t, oneCellOfRetries(p.settings)...))
+			s, _ := simulateTrial(t, assembly.List(scenario)[0])
+			wantStorm(t, &s, oneLine(summaryText(t, s)), p.staysDown)
+			if e := &s.Episodes[0]; e.Censored != p.staysDown || !p.staysDown && e.HealBack > 2000 {
+				t.Errorf("goodput was back %v ms after healing, censored: %v", e.HealBack, e.Censored)
+			}
+		})
+	}
+}
+
+// From the trigger on, the load is 60% of what etcd can serve with its CPU quota on this machine. One attempt per request
+// then leaves room to catch up, and four are too many even for the larger batches of a backlog. Before that the load is
+// low, so that a stall of the machine cannot start the storm. The quota is so small that a busy machine can provide it.
+func TestRetryStormOnEtcd(t *testing.T) {
+	clitest.Slow(t)
+	needsSystem(t, "etcd")
+	run := func(t *testing.T, settings string, more ...string) (*analysis.Summary, string) {
+		dir := filepath.Join(t.TempDir(), "run")
+		args := append([]string{"run"}, oneCellOfRetries(settings, "--systems", "etcd", "--time", "real", "--set", "cpu={limit: 0.06}", "--out", dir)...)
+		out, errs, code := ninesWithEnv(t, nil, append(args, more...)...)
+		clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
+		return &readWatch(t, dir).Summary, oneLine(out)
+	}
+	peak, _ := run(t, "tries=1", "--duration", "6s", "--set", "faults=[]", "--set", "load={arrivals: closed, sessions: 512, policy: leader}")
+	t.Logf("etcd serves %.0f writes per second", peak.Throughput)
+	load := fmt.Sprintf("load.schedule=[{at: 0s, rate: %.0f}, {at: 5s, rate: %.0f}]", 0.15*peak.Throughput, 0.6*peak.Throughput)
+	for _, p := range stormPolicies {
+		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
+			s, summary := run(t, p.settings, "--duration", "35s", "--set", load, "--set", "load.rate=")
+			wantStorm(t, s, summary, p.staysDown)
+		})
+	}
+}
