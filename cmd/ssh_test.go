@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -27,7 +28,7 @@ func needsMachines(t *testing.T) {
 }
 
 // TestSSH runs etcd on three machines and crashes its leader. It then kills nines in a second run with a
-// network partition, and checks that nothing remains on the machines.
+// network partition and throttled nodes, and checks that nothing remains on the machines.
 func TestSSH(t *testing.T) {
 	clitest.Slow(t)
 	needsMachines(t)
@@ -64,16 +65,26 @@ func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 	}
 
 	dir = filepath.Join(t.TempDir(), "killed")
-	p := exec.Command(trialproc.Executable(), run("for: 50s, fault: isolate(leader)", "--duration", "1m", "--out", dir)...)
+	p := exec.Command(trialproc.Executable(), run(`for: 50s, fault: "isolate(leader) + throttle(all, 0.002)"`, "--duration", "1m", "--set", "cpu.limit=2", "--out", dir)...)
 	p.Stderr = os.Stderr
 	if err := p.Start(); err != nil {
 		t.Fatal(err)
 	}
 	clitest.Await(t, "a trial has begun", func() bool { return m.Left() != "" })
 	clitest.Await(t, "a link is rerouted", func() bool { return strings.Contains(m.Left(), "/32") })
+	clitest.Await(t, "a server is stopped", hasStoppedProcess)
 	for _, pid := range append([]int{p.Process.Pid}, clitest.ChildProcesses(dir)...) {
 		_ = syscall.Kill(pid, syscall.SIGKILL) // it may have exited already
 	}
 	_ = p.Wait()
 	clitest.Await(t, "nothing is left", func() bool { return m.Left() == "" })
+}
+
+// hasStoppedProcess reports whether a process of the test's sandbox is stopped by a signal.
+func hasStoppedProcess() bool {
+	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is valid
+	return slices.ContainsFunc(files, func(name string) bool {
+		stat, _ := os.ReadFile(name) // empty if the process is gone
+		return bytes.Contains(stat, []byte(") T "))
+	})
 }
