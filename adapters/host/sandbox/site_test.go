@@ -224,14 +224,7 @@ func TestKilled(t *testing.T) {
 			if _, err := out.Read(make([]byte, 20)); err != nil {
 				t.Fatal(err)
 			}
-			eventually(t, func() string {
-				for _, pid := range running(dir) {
-					if strings.Contains(read(fmt.Sprintf("/proc/%d/stat", pid)), ") T ") {
-						return ""
-					}
-				}
-				return "the throttle has stopped no process"
-			})
+			waitUntilStopped(t, dir)
 		}
 		time.Sleep(after * time.Millisecond)
 		_ = cmd.Process.Kill()

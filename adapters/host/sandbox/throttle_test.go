@@ -72,6 +72,19 @@ func awaitCPUTime(t *testing.T, s *Site, node string, more time.Duration) {
 	})
 }
 
+// waitUntilStopped waits until a process that has word in its command line is stopped.
+func waitUntilStopped(t *testing.T, word string) {
+	t.Helper()
+	eventually(t, func() string {
+		for _, pid := range running(word) {
+			if strings.Contains(read(fmt.Sprintf("/proc/%d/stat", pid)), ") T ") {
+				return ""
+			}
+		}
+		return "no process is stopped"
+	})
+}
+
 func TestThrottleCountsEveryProcess(t *testing.T) {
 	const quota = 0.1
 	s := open(t, len(busyScripts))
@@ -108,7 +121,7 @@ func TestAccuracyQuotaIsMet(t *testing.T) {
 				time.Sleep(time.Duration(max(3, 0.5/quota) * float64(time.Second)))
 				got := (nodeCPU(t, s, "n1") - before).Seconds() / time.Since(began).Seconds()
 				evidence := heal()
-				t.Logf("quota %v: %.4f by /proc, %.4f by the evidence", quota, got, evidence.Used.Seconds()/evidence.Elapsed.Seconds())
+				t.Logf("quota %v: %.4f by /proc, with the evidence %+v", quota, got, evidence)
 				if math.Abs(got/quota-1) > 0.1 {
 					t.Errorf("it got %.4f CPU, want %v", got, quota)
 				}

@@ -9,8 +9,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"nines/chaos"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // threads is a group that uses a constant number of CPUs unless it is stopped.
 type threads struct {
