@@ -30,7 +30,7 @@ type Facts struct {
 	Repeat     int               `json:"repeat"`            // from 1
 	Seed       uint64            `json:"seed"`
 	Host       string            `json:"host"`
-	Virtual    bool              `json:"virtual,omitempty"` // the trial ran in virtual time, in which CPU time is free
+	Virtual    bool              `json:"virtual,omitempty"` // the trial ran in virtual time, in which CPU time is free unless it is modeled
 	Engine     Engine            `json:"engine,omitempty"`  // what executed a trial in virtual time: event-loop, goroutines or simulator; empty in real time and in older files
 	Nodes      []string          `json:"nodes"`
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
@@ -43,6 +43,12 @@ type Facts struct {
 
 	// Scenario has the scenario fields that differed from their defaults. It is nil in older files, and without a scenario.
 	Scenario *recordvalues.Scenario `json:"scenario,omitempty"`
+
+	// CPULimit is the quota that every node had for the whole trial, in CPUs, or 0 for none.
+	CPULimit float64 `json:"cpu_limit,omitempty"`
+
+	// CPUModel is set if CPU time was modeled in virtual time.
+	CPUModel *recordvalues.CPUModel `json:"cpu_model,omitempty"`
 
 	// Transport is "tcp" or "messages". If it is empty, faults drop messages on the host inproc, and packets on the others.
 	Transport string `json:"transport,omitempty"`
@@ -79,14 +85,17 @@ type Facts struct {
 	// Knee is the system's maximum sustainable throughput in ops/s, as given in the scenario, or 0.
 	Knee float64 `json:"knee,omitempty"`
 	// Profile is how the target rate varies over time. It is nil for a constant rate.
-	Profile  *bench.Profile `json:"profile,omitempty"`
-	Policy   string         `json:"policy,omitempty"` // how operations are routed to nodes; empty in older files
-	Workload string         `json:"workload"`
-	Object   bench.Object   `json:"object,omitempty"`   // the data type of the keys; empty in older files
-	Lease    time.Duration  `json:"lease_ns,omitempty"` // lock lease: a holder considers its lock expired after this time
-	CAS      bool           `json:"cas"`                // whether the workload has compare-and-swap
-	Txns     bool           `json:"txns"`               // whether the workload has transactions, and thus a txns.parquet
-	Bank     *Bank          `json:"bank,omitempty"`     // set if the workload transfers money between accounts
+	Profile *bench.Profile `json:"profile,omitempty"`
+	Policy  string         `json:"policy,omitempty"` // how operations are routed to nodes; empty in older files
+	// AttemptTimeout is the timeout of each attempt at an operation of the workload, or 0 if the policy has none.
+	AttemptTimeout time.Duration `json:"attempt_timeout_ns,omitempty"`
+
+	Workload string        `json:"workload"`
+	Object   bench.Object  `json:"object,omitempty"`   // the data type of the keys; empty in older files
+	Lease    time.Duration `json:"lease_ns,omitempty"` // lock lease: a holder considers its lock expired after this time
+	CAS      bool          `json:"cas"`                // whether the workload has compare-and-swap
+	Txns     bool          `json:"txns"`               // whether the workload has transactions, and thus a txns.parquet
+	Bank     *Bank         `json:"bank,omitempty"`     // set if the workload transfers money between accounts
 	// Conflicts is the fraction of operations that the workload sent to one shared key.
 	Conflicts float64   `json:"conflicts,omitempty"`
 	Expected  *Expected `json:"expected,omitempty"` // theoretical cost of a transaction, if all are alike

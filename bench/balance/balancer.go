@@ -23,6 +23,12 @@ type Config struct {
 	// ID. Only policies with avoid, retry or hedge need them.
 	Dialer     bench.Dialer
 	NewSession func() uint64
+	// Renew replaces the IDs in an operation with unused ones. It is called concurrently. Only a policy whose
+	// retries [Retry.AddsWork] needs it.
+	Renew func(op *bench.Op)
+	// Abandon is how long an attempt that has timed out stays open, from when it was sent. Zero means
+	// [bench.DefaultAbandon].
+	Abandon time.Duration
 }
 
 // A Balancer distributes the operations of one load over the nodes. Its pickers choose a node for each
@@ -34,9 +40,12 @@ type Balancer struct {
 	picker      func(i int) bench.Picker
 	dialer      bench.Dialer
 	newSession  func() uint64
-	loop        *eventloop.Loop // nil unless the cluster runs on an event loop
+	renew       func(op *bench.Op) // nil unless each attempt is an operation of its own
+	timeout     time.Duration      // of each request; 0 if there is none
+	abandoned   *abandonedRequests // nil unless requests that time out stay open
+	loop        *eventloop.Loop    // nil unless the cluster runs on an event loop
 	load        outstanding
-	retries     *budget        // nil without retries
+	retries     *budget        // nil without retries, or without a limit
 	hedges      *budget        // nil without hedges
 	readLatency windowQuantile // tracked only if reads are hedged
 	breaker     *breaker
@@ -57,6 +66,16 @@ func (p Policy) Balance(c Config) (*Balancer, error) {
 	}
 	if p.retry != nil {
 		b.retries = newBudget(p.retry.Budget)
+		b.timeout = p.retry.Timeout
+	}
+	if b.timeout > 0 && !p.retry.Cancel && b.loop == nil {
+		b.abandoned = newAbandonedRequests(c.Abandon)
+	}
+	if p.Retry().AddsWork() {
+		if c.Renew == nil {
+			return nil, fmt.Errorf("balance %v: the workload cannot give an attempt new IDs", p)
+		}
+		b.renew = c.Renew
 	}
 	if p.hedge != nil {
 		b.hedges, b.readLatency.q = newBudget(p.hedge.Budget), p.hedge.Quantile
@@ -88,7 +107,7 @@ func (b *Balancer) Dialer() bench.Dialer {
 	return b
 }
 
-// Dial implements [bench.Dialer]. The client is a [bench.Router]. It connects on its first operation, so
+// Dial implements [bench.Dialer]. The client is a [bench.Repeater]. It connects on its first operation, so
 // it can fall back to another node if the dialed one is down.
 func (b *Balancer) Dial(_ context.Context, node string, id uint64) (bench.Client, error) {
 	home := slices.Index(b.nodes, node)

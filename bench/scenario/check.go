@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -90,6 +91,7 @@ func (d *decoder) check(s *Scenario) {
 	if s.Disk.Kind == Files && s.Disk.Bandwidth > 0 && d.ok("disk.kind", "disk.bandwidth") {
 		d.failf("disk.bandwidth", "the bandwidth of real files cannot be set: remove it, or set kind: memory")
 	}
+	d.checkCPULimit(s)
 	d.checkTiming(s)
 	if w := d.cat.workload(s.Workload.Name); w != nil {
 		d.checkWorkload(s, w)
@@ -199,6 +201,11 @@ func (d *decoder) checkLoad(s *Scenario) {
 			d.failf("load.policy", "%w", err)
 		}
 	}
+	if d.cat.SharedPolicy != nil && d.ok("load.policy") && d.cat.usesExistingCluster(s) {
+		if err := d.cat.SharedPolicy(l.Policy); err != nil {
+			d.failf("load.policy", "%w", err)
+		}
+	}
 }
 
 func (d *decoder) checkClosed(l *Load) {
@@ -259,7 +266,12 @@ func (d *decoder) anySystemHasCaps(s *Scenario, f chaos.Fault) bool {
 	return slices.ContainsFunc(s.Cast(), func(y System) bool {
 		e := d.cat.system(y.Name)
 		on := d.cat.hostOf(s.Host, e)
-		return e == nil || on == nil || on.unsupported(e.Caps, f) == nil
+		if e == nil || on == nil {
+			return true
+		}
+		return chaos.Suffers(f, func(f chaos.Fault) error {
+			return cmp.Or(on.unsupported(e.Caps, f), cpuRefusal(s, e, on, f.Needs()))
+		}) == nil
 	})
 }
 
@@ -312,7 +324,7 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 		e := d.cat.system(y.Name)
 		on := d.cat.hostOf(s.Host, e)
 		err := chaos.Suffers(f, func(f chaos.Fault) error {
-			if err := missingUpgrade(&y, e, f); err != nil {
+			if err := cmp.Or(missingUpgrade(&y, e, f), cpuRefusal(s, e, on, f.Needs()&on.Caps)); err != nil {
 				return err
 			}
 			switch selected := e.Runs != nil && e.Runs(y.Settings); {

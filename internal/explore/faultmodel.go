@@ -1,11 +1,13 @@
 package explore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
 	"nines/bench"
+	"nines/chaos"
 	"nines/internal/base/faultkind"
 	"nines/results"
 )
@@ -22,7 +24,7 @@ func (s *Space) chooseKinds() error {
 	var known, supported []string
 	for _, t := range templates() {
 		known = append(known, t.name)
-		if t.name == failpoint || s.traits.Supports(&t.kind) && s.applies(t) {
+		if t.name == failpoint || s.traits.Supports(&t.kind) && s.applies(t) && s.refusal(t) == nil {
 			supported = append(supported, t.name)
 		}
 	}
@@ -31,6 +33,8 @@ func (s *Space) chooseKinds() error {
 		case !slices.Contains(known, name):
 			return bench.UnknownName("kind of fault for a search", name, known)
 		case slices.Contains(supported, name) || slices.Contains(o.Exclude, name):
+		case s.refusal(templateOf(name)) != nil:
+			return fmt.Errorf("%s does not support the fault %s here: %w", s.Label, name, s.refusal(templateOf(name)))
 		case templateOf(name).formOf != "" && !s.applies(templateOf(name)):
 			return fmt.Errorf("%s has no second release for the kind %s: give it one, as in --set 'systems[0].upgrade-to=./new-binary'", s.Label, name)
 		default:
@@ -39,6 +43,12 @@ func (s *Space) chooseKinds() error {
 	}
 	for _, name := range supported {
 		why := outsideModel(templateOf(name), g, s.traits.Ready.Synchronous, o.Volatile)
+		if templateOf(name).Role&faultkind.CPU != 0 && !s.isGiven("cpu") { // other searches keep the trials of their seeds
+			why = cmp.Or(why, "CPU time is limited only on request")
+		}
+		if pausesInProcess := templateOf(name).kind.Needs&chaos.CanPause != 0 && !s.traits.Server; pausesInProcess && !s.isGiven("cpu") {
+			why = cmp.Or(why, "in-process nodes are paused only on request")
+		}
 		switch {
 		case slices.Contains(o.Exclude, name):
 		case slices.Contains(o.Only, name), slices.Contains(o.Include, name):
@@ -57,6 +67,16 @@ func (s *Space) chooseKinds() error {
 		return errors.New("no kind of fault is left to inject: include one, or exclude fewer")
 	}
 	return nil
+}
+
+// refusal returns why in-process nodes cannot be paused or throttled in the trials of the search, or nil.
+func (s *Space) refusal(t *template) error {
+	if s.traits.Server {
+		return nil
+	}
+	nodes := s.traits.InProcess
+	nodes.Virtual = s.Virtual // a search chooses its own clock
+	return nodes.Refusal(t.kind.Needs)
 }
 
 // applies reports whether the system's clusters have what a kind of fault acts on.

@@ -31,7 +31,7 @@ func (r *Report) Summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), unrecovered(r.All), nodesLeftDown(r.All), stayedDown(r.All)), Tables: r.answers()}
 	for _, m := range consistency(r.Run) {
 		if m.Severity == view.Failure {
 			s.Headline = append(s.Headline, m)
@@ -53,7 +53,8 @@ func (r *Report) Summary() Summary {
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
 	general := len(s.Tables) == 0
-	if general || r.Run.Purpose == view.Measurement {
+	hasRowPerCell := len(r.Run.RetrySweeps()) > 0
+	if general || r.Run.Purpose == view.Measurement && !hasRowPerCell {
 		s.Tables = append(s.Tables, r.results(true, general)...)
 		s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
 	}
@@ -64,7 +65,7 @@ func (r *Report) Summary() Summary {
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
-		noOpNotes(r.Run, r.Run.Systems), streamNotes(r.Run), outageBounds(r.Run), uncounted(r.Run), notes)
+		noOpNotes(r.Run, r.Run.Systems), streamNotes(r.Run), outageBounds(r.Run), uncounted(r.Run), fullQueueWarning(r.Run), notes)
 	s.Conditions = Conditions(r.Run, r.Manifest.Scenario)
 	if Simulated(r.Run) { // the conditions say so
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(m Message) bool { return m == virtualTimeNote(r.Run.Trials) })
@@ -81,7 +82,7 @@ func (r *Report) answers() []Table {
 	for i := range all {
 		all[i].keepFirst(summarySystems)
 	}
-	return all
+	return append(retrySweeps(r), all...) // each policy needs all its rows
 }
 
 // keepFirst truncates a table for the summary, and adds a note that rows were omitted.
@@ -127,7 +128,7 @@ func (r *Report) overview(short bool) []Table {
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
 	faults.detail = faults.detail || !short && run.Tabulated() // the failover table has its downtimes
-	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), latency)
+	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), utilizationOverview(systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)

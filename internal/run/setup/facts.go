@@ -23,7 +23,9 @@ func (x *Spec) Facts() results.Facts {
 		Object: x.Workload.Object(), Lease: s.Workload.Lease, Txns: x.Workload.Txns(), SLOTarget: s.SLO.Target, SLOBin: s.SLO.Bin,
 	}
 	f.Scenario = &recordvalues.Scenario{Changed: s.Changed(CommonCatalog()), DiskKind: string(s.Disk.Kind), DiskSync: s.Disk.Sync}
+	f.CPUModel = x.CPUModel()
 	f.Conflicts = x.Scenario.Workload.Conflicts
+	f.CPULimit = s.CPU.Limit
 	if accounts, total := x.Workload.Bank(); accounts > 0 {
 		f.Bank = &results.Bank{Accounts: accounts, Total: total}
 	}
@@ -34,6 +36,7 @@ func (x *Spec) Facts() results.Facts {
 		f.Rate, f.Profile = p.Mean(s.Duration), &p
 	}
 	f.Probe, f.Once, f.Policy = s.Probes.Period(), s.Probes.Once && s.Probes.Rate > 0, s.Load.Policy
+	f.AttemptTimeout = x.retry().Timeout
 	f.Once = f.Once || HasMessages(s)
 	if f.Probing = s.Load.None(); f.Probing { // probes arrive at a constant rate
 		f.Arrivals = string(scenario.Constant)
