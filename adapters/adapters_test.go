@@ -38,15 +38,36 @@ func TestEverySystemStarts(t *testing.T) {
 				t.Errorf("it declares %+v", p.Guarantees)
 			}
 			synctest.Test(t, func(t *testing.T) { starts(t, s, p) })
+			synctest.Test(t, func(t *testing.T) { supportsAllWithAModel(t, s, p) })
 		})
 	}
 }
 
+func configOf(s adapters.System) inproc.Config {
+	return inproc.Config{
+		Nodes: setup.NodeNames(cmp.Or(s.Nodes, 3)), Timing: replica.Timing{Heartbeat: 50 * time.Millisecond, Election: 500 * time.Millisecond},
+	}
+}
+
+func supportsAllWithAModel(t *testing.T, s adapters.System, p adapters.Prepared) {
+	cfg := configOf(s)
+	cfg.Queued, cfg.CPUCosts.PerMessage = p.Queues, time.Microsecond
+	c, err := p.Start(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := chaos.CapsOf(c); got != s.Caps {
+		t.Errorf("its cluster supports %v, and the table says %v", got, s.Caps)
+	}
+	if err := c.Close(); err != nil {
+		t.Errorf("close: %v", err)
+	}
+}
+
 func starts(t *testing.T, s adapters.System, p adapters.Prepared) {
-	nodes := setup.NodeNames(cmp.Or(s.Nodes, 3))
-	c, err := p.Start(inproc.Config{
-		Nodes: nodes, Timing: replica.Timing{Heartbeat: 50 * time.Millisecond, Election: 500 * time.Millisecond},
-	})
+	cfg := configOf(s)
+	nodes := cfg.Nodes
+	c, err := p.Start(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,8 +81,8 @@ func starts(t *testing.T, s adapters.System, p adapters.Prepared) {
 	if got := c.Nodes(); !slices.Equal(got, nodes) {
 		t.Errorf("it has the nodes %v, want %v", got, nodes)
 	}
-	if got := chaos.CapsOf(c); got != s.Caps {
-		t.Errorf("its cluster supports %v, and the table says %v", got, s.Caps)
+	if got, want := chaos.CapsOf(c), s.Caps&^(chaos.CanPause|chaos.CanThrottle); got != want {
+		t.Errorf("on goroutines with free CPU time, its cluster supports %v, want %v", got, want)
 	}
 	if pt, ok := c.(chaos.Pointer); ok && !slices.Equal(pt.Points(), s.Points) {
 		t.Errorf("its cluster has the protocol points %v, and the table says %v", pt.Points(), s.Points)
