@@ -16,7 +16,8 @@ import (
 // systems and their host.
 func builtinCatalog() Catalog {
 	cat := txnCatalog()
-	const every = chaos.CanDouble | chaos.CanAppend | chaos.CanSkew | chaos.CanDrift | chaos.CanTransfer | chaos.CanMember | chaos.CanCrash | chaos.CanStop
+	const every = chaos.CanDouble | chaos.CanAppend | chaos.CanSkew | chaos.CanDrift | chaos.CanTransfer | chaos.CanMember | chaos.CanCrash | chaos.CanStop |
+		chaos.CanThrottle
 	cat.Hosts[0].Caps |= every
 	for i := range cat.Systems {
 		if cat.Systems[i].Name == "etcdraft" || cat.Systems[i].Name == "hashiraft" {

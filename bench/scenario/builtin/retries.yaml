@@ -1,5 +1,5 @@
 name: retries
-description: Will my retries keep it down? One attempt, plain retries, back-off and a budget, by load and by how long the leader is short of CPU time. Takes under a minute.
+description: Whether retries keep a system down after a short fault. Compares one attempt, plain retries, back-off and a budget, by load and by how long the leader is short of CPU time. Takes under a minute.
 systems: [etcdraft]
 time: virtual
 nodes: 3
