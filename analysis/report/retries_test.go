@@ -46,11 +46,11 @@ func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
 		{"back late, without retries", 1, func(e *analysis.Episode) {
 			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
 		}, "the last outage ended 5 s after throttle(leader, 0.1) was healed. Attempts did not outnumber requests."},
-		{"a few requests succeed", 4, neverRecovers, "Did not recover: in raft #1, goodput had not recovered 5.6 s after"},
+		{"a few requests succeed", 4, neverRecovers, "Stayed overloaded: in raft #1, goodput had not recovered 5.6 s after"},
 		{"only the outage ends", 4, func(e *analysis.Episode) {
 			neverRecovers(e)
 			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
-		}, "Did not recover"},
+		}, "Stayed overloaded"},
 		{"back with the fault", 4, func(*analysis.Episode) {}, ""},
 	} {
 		var out strings.Builder
@@ -58,7 +58,7 @@ func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := strings.Join(strings.Fields(out.String()), " ")
-		says := strings.Contains(got, "Stayed down") || strings.Contains(got, "Did not recover")
+		says := strings.Contains(got, "Stayed down") || strings.Contains(got, "Stayed overloaded")
 		if says != (c.want != "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: want %q in:\n%s", c.name, c.want, &out)
 		}

@@ -23,9 +23,9 @@ type CPU struct {
 const goTCP = "go-tcp"
 
 const (
-	goTCPPerMessage = 5400 * time.Nanosecond
-	goTCPPerRequest = 22 * time.Microsecond
-	goTCPPerKiB     = 60 * time.Nanosecond
+	goTCPPerMessage = 4900 * time.Nanosecond
+	goTCPPerRequest = 24 * time.Microsecond
+	goTCPPerKiB     = 90 * time.Nanosecond
 )
 
 func (c *CPU) hasCosts() bool { return c.PerMessage > 0 || c.PerRequest > 0 || c.PerKiB > 0 }

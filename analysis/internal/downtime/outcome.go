@@ -140,6 +140,8 @@ func (t *trial) outcome(f record.Span, p Probes) Outcome {
 	if election == 0 {
 		soon = defaultRecoveryTime
 	}
+	// An election after healing may be cut short by the end of the episode, but a longer outage undoes an earlier recovery.
+	relapsed := out.Censored && parts[len(parts)-1].Length > soon
 	switch end := last.Start + last.Length; {
 	case len(parts) == 0:
 		out.Ending, out.After = Unharmed, 0
@@ -149,7 +151,7 @@ func (t *trial) outcome(f record.Span, p Probes) Outcome {
 		return out
 	case before.Count == 0:
 		out.Ending, out.After = OnHealing, back-healed
-	case end < healed:
+	case end < healed && !relapsed:
 		out.Ending, out.After, out.Censored = Recovered, end-from, false
 		if before.Count >= intermittentOutages && before.Total < out.After/2 {
 			out.Ending = OnAndOff

@@ -45,6 +45,7 @@ func TestOutcome(t *testing.T) {
 		{"4 s to 9 s", nil, []record.Period{recordtest.Sec(4, 9)}, Outcome{Ending: UntilHealed}},
 		{"4 s to 11 s", nil, []record.Period{recordtest.Sec(4, 11)}, Outcome{Ending: BeyondHealing, Timeouts: 6}},
 		{"from 4 s on", nil, []record.Period{recordtest.Sec(4, 13)}, Outcome{Ending: BeyondHealing, Timeouts: 8, Censored: true}},
+		{"back, and then down from 9 s on", nil, []record.Period{recordtest.Sec(4, 5), recordtest.Sec(9, 13)}, Outcome{Ending: BeyondHealing, Timeouts: 8, Censored: true}},
 		{"elections go on", leading(4500*msec, 500*msec, 7), []record.Period{recordtest.Sec(4, 8.4)}, Outcome{Ending: Livelock}},
 		{"elections stop early", leading(4100*msec, 100*msec, 3), []record.Period{recordtest.Sec(4, 8.4)}, Outcome{Ending: UntilHealed}},
 	} {

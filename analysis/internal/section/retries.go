@@ -24,8 +24,8 @@ type aftereffect struct {
 }
 
 const (
-	stayedDownLabel  = "Stayed down"
-	unrecoveredLabel = "Did not recover"
+	stayedDownLabel = "Stayed down"
+	overloadedLabel = "Stayed overloaded"
 )
 
 func aftereffectOf(t *analysis.Summary, e *analysis.Episode) (a aftereffect, ok bool) {
@@ -35,7 +35,7 @@ func aftereffectOf(t *analysis.Summary, e *analysis.Episode) (a aftereffect, ok 
 	case down && after.Censored:
 		a.text = fmt.Sprintf("the service was still down %s after %s was healed, when %s.", millis(a.lasted), fault, endOfEpisode(t, e))
 	case view.StayedOverloaded(t, e): // the end of an outage would read as a recovery
-		a.label, a.lasted = unrecoveredLabel, e.HealBack
+		a.label, a.lasted = overloadedLabel, e.HealBack
 		a.text = fmt.Sprintf("goodput had not recovered %s after %s was healed, shortly before %s.", millis(a.lasted), fault, endOfEpisode(t, e))
 	case down:
 		a.text = fmt.Sprintf("the last outage ended %s after %s was healed.", millis(a.lasted), fault)
@@ -66,7 +66,7 @@ func aftereffects(s *view.System) (all []aftereffect) {
 // stayedDown reports the systems whose outage or overload outlasted its fault, and describes the longest of each.
 func stayedDown(run *view.Run) (messages []Message) {
 	for _, s := range byBase(run) {
-		for _, label := range []string{stayedDownLabel, unrecoveredLabel} {
+		for _, label := range []string{stayedDownLabel, overloadedLabel} {
 			all := slices.DeleteFunc(aftereffects(s), func(a aftereffect) bool { return a.label != label })
 			if len(all) == 0 {
 				continue
