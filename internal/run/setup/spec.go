@@ -159,22 +159,29 @@ func (x *Spec) World(dir string) (host.World, error) {
 		d = disk.Config{Dir: filepath.Join(dir, DisksDir)}
 	}
 	w := host.World{
-		Nodes:  x.Nodes,
-		Links:  link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == recordvalues.TCPTransport},
-		Disk:   d,
-		Timing: replica.Timing(s.Timing),
-		Batch:  batchOf(s),
-		Server: replica.ServerConfig{Reject: !s.Load.Forward},
-		Seed:   x.clusterSeed(),
-		Queued: x.engine() == results.EventLoop,
+		CPULimit: s.CPU.Limit,
+		Nodes:    x.Nodes,
+		Links:    link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == recordvalues.TCPTransport},
+		Disk:     d,
+		Timing:   replica.Timing(s.Timing),
+		Batch:    batchOf(s),
+		Server:   replica.ServerConfig{Reject: !s.Load.Forward},
+		Seed:     x.clusterSeed(),
+		Queued:   x.engine() == results.EventLoop,
 
 		Machines: s.Hosts,
 		Poll:     min(s.Probes.Period(), longestPoll),
 		Sudo:     s.Sudo,
 		Cuts:     x.NeedsAny(chaos.CanLink | chaos.CanLead | chaos.CanHostDown),
 	}
+	if s.CPU.Limit > 0 || x.NeedsAny(chaos.CanThrottle) { // status requests would use up much of a small quota
+		w.Poll = longestPoll
+	}
 	if x.Virtual() {
 		w.Idle = synctest.Wait
+	}
+	if model := x.CPUModel(); model != nil {
+		w.CPUCosts = model.CPUCosts
 	}
 	w.Txns, w.Messages = x.Workload.Txns(), HasMessages(s)
 	if x.Workload.CAS() && (!s.Workload.Preload || x.Workload.Object() == bench.Locks) {
