@@ -67,6 +67,9 @@ func (n *node) onHeartbeatReply(from int, m *heartbeatReply) {
 		return // a late reply may be stale
 	}
 	e.heard[from] = true
+	if n.role == preparing {
+		n.lead.followers[from].heardAt = n.now
+	}
 	if m.Connected {
 		e.best = max(e.best, m.Ballot)
 	}

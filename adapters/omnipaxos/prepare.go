@@ -23,7 +23,7 @@ func (n *node) prepareOthers() {
 		case to == n.self:
 		case !f.promise.complete:
 			n.sendPrepare(to)
-		default:
+		case !n.silent(f): // there is one fetch at a time, so a lost server would take the turn of the others
 			n.fetch(to, f.promise.Decided)
 		}
 	}
@@ -105,7 +105,10 @@ func (n *node) reconcile() {
 	own := n.extent()
 	best, promises := suffix{extent: own, After: own.Last}, 1
 	for i := range n.lead.followers {
-		if p := &n.lead.followers[i].promise; p.complete {
+		f := &n.lead.followers[i]
+		// Any majority will do, so do not wait for decided entries that only a lost server has.
+		lost := n.silent(f) && !n.matches(f.promise.Accepted, f.promise.After)
+		if p := &f.promise; p.complete && !lost {
 			promises++
 			if p.better(best.extent) {
 				best = p.suffix
