@@ -30,8 +30,8 @@ func newWorkloadProgress(in *analysis.Input) workloadProgress {
 // healthy and connected nodes, or is nil if they were too few.
 func (w workloadProgress) stalledIn(c *stablePeriod, timeout time.Duration, quorum []string) *Symptom {
 	from := c.to - timeout
-	impatient := w.in.Facts.AttemptTimeout > 0 // such clients fail on a correct system that is only slow
-	if quorum == nil || impatient || !w.mayBeStalled(from, c.to, quorum) {
+	givesUpSooner := w.in.Facts.AttemptTimeout > 0 // such clients fail on a correct system that is only slow
+	if quorum == nil || givesUpSooner || !w.mayBeStalled(from, c.to, quorum) {
 		return nil
 	}
 	covers := func(o analysis.Outage) bool {

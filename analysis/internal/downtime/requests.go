@@ -26,16 +26,16 @@ func (r *request) latency() time.Duration { return r.Done - r.Sent }
 func (r *request) committed() bool { return r.Outcome == outage.Succeeded && !r.aborted }
 
 // unserved reports whether a request failed or took longer than some time, without an excuse.
-func (r *request) unserved(patience time.Duration) bool {
-	return !r.excused && (r.Outcome == outage.Failed || r.aborted || r.latency() > patience)
+func (r *request) unserved(maxLatency time.Duration) bool {
+	return !r.excused && (r.Outcome == outage.Failed || r.aborted || r.latency() > maxLatency)
 }
 
 // A requestStream is some of the workload's requests, in the order of their send times.
 type requestStream struct {
-	requests []request
-	usual    time.Duration // the latency before the first fault
-	patience time.Duration // a request that took longer had to wait
-	closed   bool          // the sessions of a closed loop send nothing while they wait
+	requests   []request
+	usual      time.Duration // the latency before the first fault
+	maxLatency time.Duration // a request that took longer had to wait
+	closed     bool          // the sessions of a closed loop send nothing while they wait
 }
 
 // workloadStream returns the requests that were sent, apart from those that failed because their node was down.
@@ -45,7 +45,7 @@ func (t *trial) workloadStream() *requestStream {
 		usual:    t.usualLatency(t.Workload),
 		closed:   t.Facts.Arrivals == record.ClosedLoop,
 	}
-	st.patience = st.usual + outage.ShortSilence
+	st.maxLatency = st.usual + outage.ShortSilence
 	intents := t.Intents()
 	nodes := t.probedNodes()
 	interrupted := t.episodesThatInterrupt()
@@ -68,7 +68,7 @@ func (t *trial) workloadStream() *requestStream {
 		default:
 			r.Outcome = outage.Failed
 		}
-		if r.unserved(st.patience) && nodes.fellBehind(int(s.Node), r.write, r.Sent) {
+		if r.unserved(st.maxLatency) && nodes.fellBehind(int(s.Node), r.write, r.Sent) {
 			if s.Outcome != bench.OK {
 				continue
 			}
@@ -115,7 +115,7 @@ func (st *requestStream) probes(yield func(outage.Probe) bool) {
 
 // hasUnserved reports whether some request was not served whose send time, or time of completion, is of interest.
 func (st *requestStream) hasUnserved(matters func(at time.Duration) bool) bool {
-	return slices.ContainsFunc(st.requests, func(r request) bool { return r.unserved(st.patience) && (matters(r.Sent) || matters(r.Done)) })
+	return slices.ContainsFunc(st.requests, func(r request) bool { return r.unserved(st.maxLatency) && (matters(r.Sent) || matters(r.Done)) })
 }
 
 // sentBefore returns the number of requests that were sent before a time.
@@ -177,7 +177,7 @@ func (st *requestStream) trimmed(o outage.Outage, spacing time.Duration) outage.
 	for _, r := range witnesses {
 		until = max(until, r.Done)
 	}
-	margin := max(spacing, st.patience)
+	margin := max(spacing, st.maxLatency)
 	if first := witnesses[0].Sent; first-o.From > margin {
 		o.From = first
 	}

@@ -17,8 +17,8 @@ func (st *requestStream) firstOf(o outage.Outage) int {
 	first := st.sentBefore(o.From)
 	for ; first > 0; first-- {
 		r := &st.requests[first-1]
-		served := r.Outcome == outage.Succeeded && (r.Done <= o.From || r.latency() <= st.patience)
-		if served || !st.closed && r.Sent < o.From-st.patience {
+		served := r.Outcome == outage.Succeeded && (r.Done <= o.From || r.latency() <= st.maxLatency)
+		if served || !st.closed && r.Sent < o.From-st.maxLatency {
 			break
 		}
 	}
@@ -29,9 +29,9 @@ func (st *requestStream) firstOf(o outage.Outage) int {
 func (st *requestStream) witnesses(o outage.Outage) (all []request) {
 	first := st.firstOf(o)
 	for _, r := range st.requests[first:max(first, st.sentBefore(o.To))] {
-		waited := r.Done > o.From && min(r.Done, o.To)-r.Sent > st.patience
-		failed := r.Outcome != outage.Succeeded && r.Done <= o.To && r.Done >= o.From-st.patience
-		if r.unserved(st.patience) && (waited || failed) {
+		waited := r.Done > o.From && min(r.Done, o.To)-r.Sent > st.maxLatency
+		failed := r.Outcome != outage.Succeeded && r.Done <= o.To && r.Done >= o.From-st.maxLatency
+		if r.unserved(st.maxLatency) && (waited || failed) {
 			all = append(all, r)
 		}
 	}
@@ -47,14 +47,14 @@ const chanceOfFalseOutage = 1e-9
 // fails anyway, and about 450 if nearly all do.
 func (st *requestStream) excludesChance(o outage.Outage) bool {
 	witnesses := st.witnesses(o)
-	waiting := func(r request) bool { return r.latency() > st.patience }
+	waiting := func(r request) bool { return r.latency() > st.maxLatency }
 	if st.closed && count(witnesses, waiting) > 1 { // the wait of one request says nothing about the service
 		return true
 	}
 	// If most requests around the period are slow too, only the longest waits in it stand out.
-	for _, patience := range []time.Duration{st.patience, max(st.patience, o.Length()/2)} {
-		n := count(witnesses, func(r request) bool { return r.unserved(patience) })
-		if math.Pow(st.failureRateAround(o, patience), float64(n)) <= chanceOfFalseOutage {
+	for _, maxLatency := range []time.Duration{st.maxLatency, max(st.maxLatency, o.Length()/2)} {
+		n := count(witnesses, func(r request) bool { return r.unserved(maxLatency) })
+		if math.Pow(st.failureRateAround(o, maxLatency), float64(n)) <= chanceOfFalseOutage {
 			return true
 		}
 	}
@@ -72,10 +72,10 @@ func count(all []request, has func(request) bool) (n int) {
 
 // failureRateAround estimates the probability that a request near a period is not served, by Laplace's rule of
 // succession. The worse side counts, if it has enough requests to be judged alone.
-func (st *requestStream) failureRateAround(o outage.Outage, patience time.Duration) float64 {
+func (st *requestStream) failureRateAround(o outage.Outage, maxLatency time.Duration) float64 {
 	estimate := func(n neighbors) float64 { return float64(n.followed+1) / float64(n.served+2) }
-	before := st.neighbors(st.sentBefore(o.From), -1, patience)
-	after := st.neighbors(st.sentBefore(o.To), +1, patience)
+	before := st.neighbors(st.sentBefore(o.From), -1, maxLatency)
+	after := st.neighbors(st.sentBefore(o.To), +1, maxLatency)
 	if before.served < minResponses || after.served < minResponses {
 		return estimate(neighbors{before.served + after.served, before.followed + after.followed})
 	}
@@ -86,13 +86,13 @@ func (st *requestStream) failureRateAround(o outage.Outage, patience time.Durati
 // the unserved ones, keeps a neighboring outage from raising the failure rate.
 type neighbors struct{ served, followed int }
 
-func (st *requestStream) neighbors(from, direction int, patience time.Duration) (n neighbors) {
+func (st *requestStream) neighbors(from, direction int, maxLatency time.Duration) (n neighbors) {
 	const farthest = 10_000 // a slow period can have thousands of pauses and no served request
 	first, end := max(0, from-farthest), min(len(st.requests), from+farthest)
 	afterServed := false
 	for i := min(from, end-1); first <= i && i < end && n.served < minResponses; i += direction {
 		r := &st.requests[i]
-		unserved := r.unserved(patience) || r.aborted // contention goes on after a fault, where aborts are witnesses
+		unserved := r.unserved(maxLatency) || r.aborted // contention goes on after a fault, where aborts are witnesses
 		if !unserved && (r.excused || !r.committed()) {
 			continue
 		}

@@ -71,7 +71,7 @@ func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all [
 		if gap.Verdict != outage.Down && !recurringErrors {
 			continue
 		}
-		o := workloadOutage{Outage: st.trimmed(gap.Outage, observed.Resolution), floor: observed.Shortest, slack: st.patience}
+		o := workloadOutage{Outage: st.trimmed(gap.Outage, observed.Resolution), floor: observed.Shortest, slack: st.maxLatency}
 		o.witnesses = st.witnesses(o.Outage)
 		if !recurringErrors {
 			o.floor = max(o.floor, observed.Floor)
