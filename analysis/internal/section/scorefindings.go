@@ -52,7 +52,7 @@ func downtimeFindings(t *view.FaultTable) []string {
 		return []string{fmt.Sprintf("No difference in downtime is significant (%s). More injections can show smaller ones: "+
 			"run without --quick, or raise faults[0].episodes with --set.", faults)}
 	}
-	sentences := []string{fmt.Sprintf("Downtime differs significantly under %d of %s.", len(found), faults)}
+	sentences := []string{fmt.Sprintf("The time without a good write differs significantly under %d of %s.", len(found), faults)}
 	found = slices.DeleteFunc(found, func(d rowDifference) bool { return t.Rows[d.row].Mismatched }) // no good example
 	slices.SortStableFunc(found, func(a, b rowDifference) int { return cmp.Compare(b.gap, a.gap) })
 	for i, d := range found {
