@@ -79,7 +79,7 @@ func cpuRefusal(s *Scenario, e *SystemEntry, on *HostEntry, needs chaos.Caps) er
 
 // checkCPULimit rejects a limit that some system would run without, because the results would state it all the same.
 func (d *decoder) checkCPULimit(s *Scenario) {
-	if s.CPU.Limit == 0 || !d.ok("cpu.limit", "host") {
+	if s.CPU.Limit == 0 || d.checked || !d.ok("cpu.limit", "host") {
 		return
 	}
 	for _, y := range s.Cast() {

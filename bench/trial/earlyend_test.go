@@ -58,6 +58,7 @@ func TestEarlyEnd(t *testing.T) {
 				cfg.Faults = c.faults
 				cfg.Facts.Duration = c.planned
 				cfg.Facts.Abandon = time.Minute
+				cfg.Load.MaxInFlight = bench.MaxInFlight(100, cfg.Facts.Abandon) // lost requests must not stop the workload
 				cfg.Facts.Probe = s / 10
 				cfg.EarlyEnd = earlyend.Rule{ProgressTimeout: 20 * s, Linger: s}
 				r, err := trial.Run(t.Context(), cfg)

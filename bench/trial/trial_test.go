@@ -368,8 +368,8 @@ func TestStallIsFound(t *testing.T) {
 				if got := length(g); got < stall-period || got > stall+period || start < at-period || start > at+period {
 					t.Errorf("a gap of %v at %v, want %v at %v, give or take %v", got, start, stall, at, period)
 				}
-				if f.SLO.Count != 0 {
-					t.Errorf("%d outages, though every operation was answered within its deadline", f.SLO.Count)
+				if f.SLO.Total != f.Gaps.Total {
+					t.Errorf("an SLO outage of %v ms, want the gap's %v ms", f.SLO.Total, f.Gaps.Total)
 				}
 				for _, g := range f.Gates {
 					if !g.Pass {
