@@ -10,7 +10,7 @@
 //
 // The first trials are the simplest. The leader or one follower is isolated, crashed or paused, and the others must
 // acknowledge a write within the progress timeout. If the leader is not known, each node has its own trials.
-// In a leaderless system, a node also crashes while all clients write one key.
+// In a leaderless system in virtual time, a node also crashes while all clients write one key.
 // --safety-only skips these trials.
 //
 // A replicated system then gets eight standard schedules. The next few trials inject every kind of fault once. Most

@@ -56,8 +56,9 @@ func (s *Space) simpleTrials() (all []func(*generator) Plan) {
 	for _, fault := range s.simpleFaults() {
 		all = append(all, func(g *generator) Plan { return g.simple(fault) })
 	}
-	// With a leader, all commands share one log, so the probes are blocked whenever the workload is.
-	conflictsMatter := s.traits.Facts.Guarantees.Leaderless && s.survivesNodeLoss()
+	// With a leader, all commands share one log, so the probes are blocked whenever the workload is. In real time,
+	// a system may only be unable to report its leader, and each of these trials could take a minute.
+	conflictsMatter := s.traits.Facts.Guarantees.Leaderless && s.Virtual && s.survivesNodeLoss()
 	if s.checksProgress() && conflictsMatter && s.has("crash") && s.has("delay") && s.hasRegisters() {
 		for _, node := range setup.NodeNames(2) {
 			all = append(all, func(g *generator) Plan { return g.contended(node) })

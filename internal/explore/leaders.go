@@ -11,7 +11,9 @@ import (
 
 // describeLeaders returns a sentence that says which nodes led in a trial, or "" if that is not known.
 func describeLeaders(in *analysis.Input) string {
-	if f := &in.Facts; f.Guarantees.Leaderless || f.Guarantees.Partitioned && f.Shards == nil { // every node reports itself
+	f := &in.Facts
+	leaderless := f.Guarantees.Leaderless && f.Virtual             // a process that reports no leader may have one all the same
+	if leaderless || f.Guarantees.Partitioned && f.Shards == nil { // every node reports itself
 		return ""
 	}
 	if elected := electedLeaders(in); elected != nil {
