@@ -13,6 +13,7 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/system"
+	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
@@ -42,7 +43,10 @@ func etcdServer() System {
 		Asked:     []string{"endpoints", ReadOnly, podPort, clusterDomain, "tools", "overlay", "reads"},
 		Prepare:   prepareEtcdServer,
 		Program:   &server.Program{Name: "etcd", Module: "go.etcd.io/etcd/server/v3", Usual: "v3.7.4", Oldest: "v3.4.0", Debian: "etcd-server"},
-		driver:    driver{format: native.Etcd(), weaken: weakenEtcd, launch: launchEtcd, join: joinEtcd, pods: etcdPods, remote: true},
+		driver: driver{
+			format: native.Etcd(), weaken: weakenEtcd, launch: launchEtcd, join: joinEtcd, pods: etcdPods, remote: true,
+			primitives: []bench.Primitive{bench.WatchPrimitive},
+		},
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"nines/adapters/internal/native"
 	"nines/adapters/internal/sysfile"
 	"nines/adapters/server"
+	"nines/bench"
 	"nines/results"
 )
 
@@ -36,6 +37,8 @@ type driver struct {
 	install string
 	// broker is true if a server that is written in Go also supports the workload messages.
 	broker bool
+	// primitives are the server's own features for which its client supports a workload.
+	primitives []bench.Primitive
 	// remote is true if the server can be started on other machines, where Launch.Secret protects it.
 	remote bool
 	// unprotected describes the ports that Launch.Secret does not protect.
@@ -96,6 +99,9 @@ func (s *System) Join(e Existing) (server.Server, error) {
 func (s *System) IsBroker() bool {
 	return s.driver.broker || s.driver.file != nil && s.driver.file.Client.Protocol == "amqp"
 }
+
+// Primitives returns the server's own features, such as watches, for which it has a built-in client.
+func (s *System) Primitives() []bench.Primitive { return slices.Clone(s.driver.primitives) }
 
 // RunsOverSSH reports whether nines can start the system on other machines.
 func (s *System) RunsOverSSH() bool { return s.driver.remote }

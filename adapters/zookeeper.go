@@ -5,6 +5,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
+	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
@@ -29,7 +30,10 @@ func zookeeperServer() System {
 		Asked:     []string{"endpoints", ReadOnly, "session", "reads"},
 		Prepare:   prepareZooKeeper,
 		Program:   &server.Program{Name: "zkServer.sh", Off: zookeeper.Debian, Ask: "version", Debian: "zookeeper"},
-		driver:    driver{format: native.ZooKeeper(), weaken: weakenZooKeeper, launch: launchZooKeeper, join: joinZooKeeper},
+		driver: driver{
+			format: native.ZooKeeper(), weaken: weakenZooKeeper, launch: launchZooKeeper, join: joinZooKeeper,
+			primitives: []bench.Primitive{bench.WatchPrimitive},
+		},
 	}
 }
 

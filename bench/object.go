@@ -15,6 +15,7 @@ const (
 	Sets      Object = "sets"      // grow-only sets
 	Ranges    Object = "ranges"    // registers that are also read by range scans
 	Messages  Object = "messages"  // one queue or stream of a broker, which the probes use too
+	Watches   Object = "watches"   // registers whose changes one watcher on each node receives
 )
 
 // Held reports whether a lock value means that the lock is held. Such a value is a fencing token: it is

@@ -24,10 +24,13 @@ const (
 
 	// Receive takes the next message from a broker and acknowledges it. It returns the message's ID, or
 	// IdleValue if none has come within a short time. For a broker, Write publishes the message Arg.
+	// For a watcher, it is one event; see [Watches].
 	Receive
+	// Watch starts or resumes a watcher's stream of events. If it did not succeed, the stream has failed.
+	Watch
 )
 
-var kindNames = [...]string{"none", "read", "write", "cas", "txn", "append", "list", "add", "pop", "scan", "receive"}
+var kindNames = [...]string{"none", "read", "write", "cas", "txn", "append", "list", "add", "pop", "scan", "receive", "watch"}
 
 // String returns the name used in result files.
 func (k Kind) String() string {

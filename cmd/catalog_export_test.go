@@ -63,7 +63,7 @@ func TestCatalogRoundTrip(t *testing.T) {
 	clitest.Slow(t)
 	messages := golden.Open(t)
 	for _, w := range workloads.Catalog() {
-		if w.Object == bench.Messages { // no history format has messages
+		if w.Object == bench.Messages || w.Primitive != "" { // they need a real server
 			continue
 		}
 		t.Run(w.Name, func(t *testing.T) {

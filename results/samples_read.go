@@ -145,7 +145,7 @@ var sampleColumns = []column[bench.Sample]{
 	}},
 	{"class", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Class, v, bench.Main, bench.Attempt) }},
 	{"kind", func(s *bench.Sample, v *parquet.Value) bool {
-		return parse(&s.Kind, v, bench.Read, bench.Transact) || parse(&s.Kind, v, bench.Receive, bench.Receive)
+		return parse(&s.Kind, v, bench.Read, bench.Transact) || parse(&s.Kind, v, bench.Receive, bench.Watch)
 	}},
 	{"outcome", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Outcome, v, bench.OK, bench.Dropped) }},
 	{"key", func(s *bench.Sample, v *parquet.Value) bool { s.Key = v.Uint64(); return true }},

@@ -14,6 +14,8 @@ type Entry struct {
 	About    string       // one line
 	Object   bench.Object // what its keys hold
 	Verifies string       // what the checks of its history verify, in words
+	// Primitive is the server's own feature that the workload needs, or "" if it needs none.
+	Primitive bench.Primitive
 
 	Keys  uint64  // default number of keys
 	Reads float64 // default fraction of reads
@@ -43,11 +45,11 @@ type Entry struct {
 func (e *Entry) Txns() bool { return !slices.Contains(nonTxnObjects, e.Object) }
 
 // nonTxnObjects are the object types that need no transactions.
-var nonTxnObjects = []bench.Object{bench.Registers, bench.Locks, bench.Messages}
+var nonTxnObjects = []bench.Object{bench.Registers, bench.Locks, bench.Messages, bench.Watches}
 
 // Preloads reports whether [Workload.Preload] writes the keys. Otherwise they are initially absent.
 func (e *Entry) Preloads() bool {
-	return e.Object == bench.Registers || e.Object == bench.Accounts || e.Object == bench.Ranges
+	return e.Object == bench.Registers || e.Object == bench.Accounts || e.Object == bench.Ranges || e.Object == bench.Watches
 }
 
 // Names returns the names of all workloads.
@@ -116,6 +118,8 @@ func (e *Entry) Kinds(cas float64) []bench.Kind {
 		return append(kinds, bench.Append, bench.List, bench.Pop)
 	case bench.Ranges:
 		return append(kinds, bench.Scan)
+	case bench.Watches:
+		return append(kinds, bench.Watch)
 	}
 	return kinds
 }

@@ -19,6 +19,7 @@ const (
 	verifiesLocks    = "every lock is a linearizable register (an exact check), no two clients hold a lock at once by the load generator's clock, and fencing tokens increase"
 	verifiesRanges   = "scans, reads and inserts are linearizable across all keys (an exact check, because each key is written once), and every key is a linearizable register"
 	verifiesMessages = "every confirmed message is delivered, and no rejected or invented one. Duplicated and reordered messages are counted"
+	verifiesWatches  = "every key is a linearizable register, and each watcher's events are ordered, unique, complete and really written, as far as the system guarantees that"
 	verifiesCounters = "every key is a linearizable counter (an exact check, because every increment is 1)"
 )
 
@@ -76,6 +77,10 @@ func Catalog() []Entry {
 		{
 			Name: "messages", About: "Numbered messages through one queue or stream of a broker. Publishers wait for each confirmation, and one consumer per node receives and acknowledges the messages",
 			Object: bench.Messages, Verifies: verifiesMessages, Keys: 1, Distribution: Uniform,
+		},
+		{
+			Name: "watchers", About: "Writes to a few keys, and one watcher on each node that receives the changes. A watcher resumes after an error",
+			Object: bench.Watches, Primitive: bench.WatchPrimitive, Verifies: verifiesWatches, Keys: 10, Distribution: Uniform,
 		},
 		{
 			Name: "lock", About: "A few locks with leases and fencing tokens. Locks are acquired and released by compare-and-swap, and 20% of operations are reads",

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/adapters/system"
+	"nines/bench"
 	"nines/chaos"
 )
 
@@ -46,6 +47,8 @@ type SystemEntry struct {
 	Partitioned  bool // whether the system is sharded
 	Broker       bool // whether the system has a built-in client for messages
 	OnlyMessages bool // whether it has no other client
+	// Primitives are the server's own features for which the system has a built-in client.
+	Primitives []bench.Primitive
 	// CheckFault, if set, replaces [chaos.Check] for a cluster that nines starts. It knows the system's shards.
 	CheckFault func(settings map[string]string, nodes int, f chaos.Fault) error
 	// Settings are the names of the system-specific settings.
@@ -129,6 +132,8 @@ type WorkloadEntry struct {
 	ScanLength int           // default maximum keys per scan; set only for workloads with scans, which need all keys on one node
 	Lease      time.Duration // default time after which a lock expires; set only for workloads with locks
 	Messages   bool          // whether the workload publishes messages to a broker
+	// Primitive is the server's own feature that the workload needs, or "". No existing cluster runs such a workload.
+	Primitive bench.Primitive
 
 	// Check, if set, validates the combination of settings, each of which is valid by itself.
 	Check func(Workload) error

@@ -53,6 +53,9 @@ func (d *decoder) checkWorkload(s *Scenario, e *WorkloadEntry) {
 	if e.Messages {
 		d.checkMessages(s, e)
 	}
+	if e.Primitive != "" {
+		d.checkPrimitive(s, e)
+	}
 }
 
 // checkMessages reports systems that are not brokers, and settings that a broker's workload cannot have.

@@ -74,7 +74,7 @@ func systemEntry(s adapters.System) scenario.SystemEntry {
 		_, err := UpgradeOf(&s, y, nodes)
 		return err
 	}
-	e.Broker = s.IsBroker()
+	e.Broker, e.Primitives = s.IsBroker(), s.Primitives()
 	e.OnlyMessages = e.Broker && OnlyMessages(&s, s.Effective(nil))
 	e.Apart = func(settings map[string]string) error { return checkAgentsCanDrive(&s, settings) }
 	if s.FileText() != nil {

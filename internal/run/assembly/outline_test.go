@@ -81,10 +81,13 @@ func TestEveryMetricIsDecidedOrRefused(t *testing.T) {
 
 func TestEveryWorkloadSaysWhichMetricsItHas(t *testing.T) {
 	t.Parallel()
-	for _, name := range append(workloads.Names(), "ycsb-f, reads: 0", "register, reads: 0, cas: 1") {
-		if name == "messages" { // it needs a real broker
-			continue
+	names := []string{"ycsb-f, reads: 0", "register, reads: 0, cas: 1"}
+	for _, w := range workloads.Catalog() {
+		if w.Name != "messages" && w.Primitive == "" { // those need a real server
+			names = append(names, w.Name)
 		}
+	}
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			planned, trials := plannedAndRecorded(t, specOf(t, "single", "duration: 3s\nload: {rate: 200}\nworkload: {name: "+name+"}"))
 			for _, id := range []string{"read_latency_p50_ms", "write_latency_p50_ms", "abort_rate", "commits_ops_s"} {

@@ -44,7 +44,7 @@ func requireLegal(t *testing.T, what string, in analysis.Input) analysis.Summary
 
 func TestRetriedWritesAreLegal(t *testing.T) {
 	for _, w := range workloads.Catalog() {
-		if w.Object == bench.Messages {
+		if w.Object == bench.Messages || w.Primitive != "" {
 			continue
 		}
 		t.Run(w.Name, func(t *testing.T) {

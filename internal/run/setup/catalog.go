@@ -35,7 +35,7 @@ func CommonCatalog() scenario.Catalog {
 		cat.Workloads = append(cat.Workloads, scenario.WorkloadEntry{
 			Name: w.Name, Keys: w.Keys, Reads: w.Reads, CAS: w.CAS, Distribution: string(w.Distribution), Txns: w.Txns(),
 			Accounts: w.Accounts, Initial: w.Initial, Span: w.Span, Micros: w.Micros, MaxWrites: w.MaxWrites,
-			ScanLength: w.ScanLength, Lease: w.Lease, Messages: w.Object == bench.Messages,
+			ScanLength: w.ScanLength, Lease: w.Lease, Messages: w.Object == bench.Messages, Primitive: w.Primitive,
 			Check: func(w scenario.Workload) error { return workloads.Check(w.Name, workloadConfig(&w)) },
 		})
 	}

@@ -17,7 +17,10 @@ func Workloads(outside ...adapters.System) Topic {
 	systems := RealSystems(outside...)
 	for _, w := range workloads.Catalog() {
 		title := "Workloads for all systems"
-		if w.Txns() {
+		switch {
+		case w.Primitive != "":
+			title = "Workloads on a server's own primitives"
+		case w.Txns():
 			title = "Workloads for systems with transactions"
 		}
 		t.add(title, Item{

@@ -48,6 +48,9 @@ func SupportsWorkload(s *adapters.System, w *workloads.Entry) bool {
 	if assembly.CheckOperations(s, nil, w, 0) != nil {
 		return false
 	}
+	if w.Primitive != "" {
+		return slices.Contains(s.Primitives(), w.Primitive)
+	}
 	if w.Object == bench.Messages {
 		return s.IsBroker()
 	}

@@ -1,0 +1,23 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+
+	"nines/adapters/server/servertest"
+	"nines/internal/test/golden"
+)
+
+func TestPrimitivesRefused(t *testing.T) {
+	t.Parallel()
+	messages, closed := golden.Open(t), servertest.Free(t)
+	for _, args := range []string{
+		"--systems raft",
+		"--systems etcd,redis",
+		"--systems rabbitmq",
+		"--systems etcd --set load.agents=2",
+		"--systems etcd --set nodes=1 --set systems[0].endpoints=" + closed,
+	} {
+		wantNothingStarted(t, messages, strings.Fields("run --set workload.name=watchers "+args)...)
+	}
+}
