@@ -41,7 +41,7 @@ type Target struct {
 	Cluster bench.Cluster
 	Rand    *rand.Rand // chooses random targets such as any; used only by this injection
 
-	// LeaderWait is how long to wait for a leader if the fault needs one and there is none. The default
+	// LeaderWait is how long to wait for a leader or a holder if the fault needs one and there is none. The default
 	// is 5 s.
 	LeaderWait time.Duration
 
@@ -52,6 +52,9 @@ type Target struct {
 	armed func()        // called when the fault starts to wait for its failpoint
 	wait  time.Duration // the fault's duration, which is also the timeout for reaching a failpoint
 	at    *Point        // the failpoint that was reached, or nil
+
+	contenders Contenders // nil if the workload has none
+	holder     string     // the contender that the fault targets, or ""
 
 	resolved func([]bench.Target) // called with the targets of each fault that has been injected
 	parts    *partLog             // records what each call does
@@ -121,6 +124,9 @@ func (f *fault) String() string {
 	if f.script != nil {
 		return f.kind.Name + "(" + f.script.String() + ")"
 	}
+	if f.hitsHolder() {
+		return f.kind.usage()
+	}
 	var args []string
 	if where := f.targetsText(); where != "" {
 		args = append(args, where)
@@ -140,7 +146,9 @@ func (f *fault) String() string {
 }
 
 // targetsText formats the targets that are not implied.
-func (f *fault) targetsText() string {
+func (f *fault) targetsText() string { return f.joinTargets(f.on[:len(f.on)-len(f.kind.implied)]) }
+
+func (f *fault) joinTargets(on []selector) string {
 	sep := " | "
 	switch {
 	case f.arrow:
@@ -149,7 +157,7 @@ func (f *fault) targetsText() string {
 		sep = ", "
 	}
 	var targets []string
-	for _, s := range f.on[:len(f.on)-len(f.kind.implied)] {
+	for _, s := range on {
 		text := s.String()
 		if f.kind.shape == meshes {
 			text = strings.ReplaceAll(strings.Trim(text, "{}"), ", ", "-")
@@ -266,6 +274,11 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	if err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(parts, (*fault).hitsHolder) { // before the nodes, because a lock stays with its holder during an election
+		if t.holder, err = t.awaitHolder(ctx); err != nil {
+			return nil, err
+		}
+	}
 	state := t.clusterState(parts)
 	t.shard = state.defaultShard
 	chosen, err := t.resolve(ctx, parts, state)
@@ -315,69 +328,4 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	}
 	t.parts.injected(calls)
 	return done, nil
-}
-
-// injectedParts are faults that were injected together.
-type injectedParts []Injected
-
-func (ps injectedParts) Nodes() []string {
-	var nodes []string
-	for _, p := range ps {
-		for _, n := range p.Nodes() {
-			if !slices.Contains(nodes, n) {
-				nodes = append(nodes, n)
-			}
-		}
-	}
-	return nodes
-}
-
-// Heal waits for restarted nodes as late as it can, so that their start does not prolong the other parts. Only restart and
-// crash-loop wait in their own Heal, because a start may be in progress.
-func (ps injectedParts) Heal(ctx context.Context) error {
-	var errs []error
-	var pending []nodeAwaiter
-	await := func() {
-		for _, p := range pending {
-			errs = append(errs, p.awaitNodes(ctx))
-		}
-		pending = nil
-	}
-	for _, p := range ps.healingOrder() {
-		if needsResponses(p) {
-			await()
-		}
-		errs = append(errs, p.Heal(ctx))
-		if a, ok := p.(nodeAwaiter); ok {
-			pending = append(pending, a)
-		}
-	}
-	await()
-	return errors.Join(errs...)
-}
-
-// healingOrder returns the parts in reverse order, except that the clients' links come first, because a restart may wait
-// for the node to respond on them.
-func (ps injectedParts) healingOrder() []Injected {
-	var clientLinks, others []Injected
-	for _, p := range slices.Backward(ps) {
-		if h, ok := p.(*networkFault); ok && slices.Contains(h.names, Clients) {
-			clientLinks = append(clientLinks, p)
-		} else {
-			others = append(others, p)
-		}
-	}
-	return append(clientLinks, others...)
-}
-
-func (ps injectedParts) Evidence() string {
-	var all []string
-	for _, p := range ps {
-		e := p.Evidence()
-		if e == "" {
-			return ""
-		}
-		all = append(all, e)
-	}
-	return strings.Join(all, "; ")
 }

@@ -71,14 +71,16 @@ func (d *downHosts) Evidence() string {
 
 // injectionOrder returns the indices of simultaneous parts. move-slots comes first, so that the others meet an
 // open slot and are healed before it. reads-only follows, so that no write is caught by another part.
-// host-down is next, because another part could otherwise stop a node while its connections can still close.
+// The faults of the holder are next, because they take no time, and it may lose the lock during a slow injection.
+// Then comes host-down, because another part could otherwise stop a node while its connections can still close.
 func injectionOrder(parts []*fault) []int {
 	order := identityPerm(len(parts))
 	priority := func(i int) int {
 		if faultkind.AddsRequests(parts[i].kind.Name) { // last, so that the requests meet the other parts
 			return -2
 		}
-		return slices.Index([]string{hostDownName, readsOnlyName, moveSlotsName}, parts[i].kind.Name)
+		first := []string{hostDownName, faultkind.CrashHolder, faultkind.PauseHolder, faultkind.IsolateHolder, readsOnlyName, moveSlotsName}
+		return slices.Index(first, parts[i].kind.Name)
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return priority(b) - priority(a) })
 	return order

@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/bench"
@@ -145,8 +146,12 @@ func (p *parser) part() (*fault, error) {
 		}
 		return f, p.expect(")", k)
 	}
+	start := p.tok.pos
 	if err := p.targets(f); err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(f.on, func(s selector) bool { return s.role == holder }) {
+		return p.holderCall(f, start)
 	}
 	for _, s := range k.implied {
 		s.shard = f.on[0].shard // a follower's leader is in the same shard
@@ -218,7 +223,7 @@ func (p *parser) targets(f *fault) error {
 				return err
 			}
 		}
-		if len(f.on) < 2 {
+		if len(f.on) < 2 && f.on[0].role != holder { // holderCall has better advice
 			return p.fail(start, "a partition needs at least two sides: want %s", k.usage())
 		}
 	}

@@ -29,6 +29,10 @@ func (p *parser) selector(k *kind) (selector, error) {
 		p.advance()
 		return selector{role: rolling}, nil
 	}
+	if t.text == holderWord.Name {
+		p.advance()
+		return selector{role: holder}, nil
+	}
 	if t.text == Clients {
 		if !k.clients {
 			return selector{}, p.fail(t.pos, "%s does not apply to the clients: want nodes, or a network fault such as partition(leader | clients)", k.Name)
@@ -146,6 +150,9 @@ func (p *parser) node() (int, error) {
 // numbered returns the number in a node name, such as 2 for n2.
 func (p *parser) numbered(t token, name string) (int, error) {
 	digits := digitsOf(name)
+	if name == holderWord.Name {
+		return 0, p.fail(t.pos, "the holder is no node, so it cannot be in a list: want a fault of its own, as in crash(holder) + crash(n1)")
+	}
 	if digits == "" {
 		return 0, p.fail(t.pos, "%w", bench.UnknownName("target", name, targetNames()))
 	}

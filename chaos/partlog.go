@@ -54,6 +54,9 @@ func (l *partLog) begin(f *fault, nodes []string) activePart {
 // setInjected completes the record of a call. The system may have acted on other nodes than the selected ones.
 func (p *activePart) setInjected(in Injected) {
 	p.in = in
+	if h, ok := in.(*holderFault); ok {
+		p.Contender, p.ContenderEffect = h.contender, faultkind.EffectOnHolder(p.Kind)
+	}
 	if p.Kind != killName { // a kill leaves some of its nodes to a host-down
 		p.Nodes = distinct(in.Nodes())
 	}

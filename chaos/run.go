@@ -34,13 +34,15 @@ type Config struct {
 	Serves func(since time.Duration, hit []string) bool
 	// Load carries out the faults that change the load, which are not supported if it is nil.
 	Load Steerer
+	// Contenders carries out the faults of the target holder, which are not supported if it is nil.
+	Contenders Contenders
 	// Episode, if set, is called when an episode starts. Episodes are numbered from 0.
 	Episode func(n int)
 	// Changed, if set, is called when a fault has been injected, with the interval so far, and again
 	// when it has been healed. It may be called from any goroutine.
 	Changed func(v bench.Interval, inForce bool)
 
-	LeaderWait time.Duration // how long an injection waits for a leader (default 5 s)
+	LeaderWait time.Duration // how long an injection waits for a leader or a holder (default 5 s)
 	HealWait   time.Duration // how long healing one fault may take (default 30 s)
 }
 
@@ -222,7 +224,7 @@ func (r *runner) unsupported(faults ...Fault) string {
 		if _, counts := r.Load.(ackCounter); !counts && waitsForAck(f) {
 			return errNoAckCounter.Error()
 		}
-		if err := Suffers(f, Target{Cluster: r.Cluster, load: r.Load}.checkSupport); err != nil {
+		if err := Suffers(f, Target{Cluster: r.Cluster, load: r.Load, contenders: r.Contenders}.checkSupport); err != nil {
 			return err.Error()
 		}
 	}
@@ -238,6 +240,9 @@ func (t Target) checkSupport(f Fault) error {
 	}
 	if _, ok := t.load.(requester); !ok && slices.ContainsFunc(KindsOf(f), faultkind.AddsRequests) {
 		return errNoRequester
+	}
+	if t.contenders == nil && TargetsHolder(f) {
+		return errNoContenders
 	}
 	return checkSupport(t.Cluster, f)
 }
@@ -277,6 +282,7 @@ func (r *runner) inject(ctx context.Context, e *episode, armed func()) {
 		LeaderWait: r.LeaderWait,
 		holds:      r.holds,
 		load:       r.Load,
+		contenders: r.Contenders,
 		turn:       r.turn(e),
 		begin:      func() { v.Start = r.now() },
 		resolved:   func(targets []bench.Target) { v.Targets = slices.Concat(v.Targets, targets) },

@@ -27,6 +27,7 @@ const (
 	coordinator
 	wholeShard
 	clients // the load generator, whose index follows that of the last node
+	holder  // only while a call is parsed: see holderKinds
 	follower
 	participant
 	lagging
@@ -90,13 +91,16 @@ func TargetWords() []TargetWord {
 		list = append(list, TargetWord{w.Name + "(2)", w.Means})
 	}
 	return append(list, TargetWord{Clients, "The clients' end of the network. Only network faults take it, as in partition(leader | clients). " +
-		"A fault that does not name it leaves those links intact"})
+		"A fault that does not name it leaves those links intact"}, holderWord)
 }
 
+// targetNames lists the targets for an error message. One example of a shard's name is enough there.
 func targetNames() []string {
 	var names []string
 	for _, w := range TargetWords() {
-		names = append(names, w.Name)
+		if w.Name != "follower(s2)" && w.Name != "shard(s2)" {
+			names = append(names, w.Name)
+		}
 	}
 	return names
 }
@@ -124,6 +128,8 @@ func (s selector) String() string {
 		return rollingWord
 	case clients:
 		return Clients
+	case holder:
+		return holderWord.Name
 	}
 	for _, w := range countedRoles {
 		if w.role == s.role {

@@ -30,7 +30,7 @@ func (r *runner) injectStage(ctx context.Context, e *episode) error {
 	for i, f := range s.Stage {
 		in, err := f.Inject(ctx, Target{
 			Cluster: r.Cluster, Rand: stream(mix(r.Seed+2), uint64(i), uint64(e.N)), LeaderWait: r.LeaderWait,
-			holds: r.holds, load: r.Load, parts: &e.stageParts, turn: r.turn(e), periodEnd: r.Base.Add(r.Duration),
+			holds: r.holds, load: r.Load, contenders: r.Contenders, parts: &e.stageParts, turn: r.turn(e), periodEnd: r.Base.Add(r.Duration),
 		})
 		if err != nil {
 			return fmt.Errorf("%s: %w", f, err)

@@ -240,6 +240,7 @@ func (d *decoder) checkStep(s *Scenario, path string, step *chaos.Step) {
 			d.failf(join(path, p.Field), "%s", p.Text)
 		}
 	}
+	d.checkHolderFaults(s, path, step)
 	for i, f := range step.Stage {
 		if at := fmt.Sprintf("%s.stage[%d]", path, i); f != nil && d.ok(at) && d.ok("host") {
 			if err := d.checkSupported(s, f); err != nil {

@@ -51,6 +51,8 @@ type Config struct {
 	Txns bench.TxnRecorder
 	// Consumers is set for the workload messages. Their drain replaces the final reads.
 	Consumers Consumers
+	// Contenders is set for the workload leader-election. The faults of the target holder act on them.
+	Contenders Contenders
 	// Pacer waits for due times. The default is [bench.Precise].
 	Pacer func(base time.Time) bench.Pacer
 	// CPU returns the CPU time that the process has used. If it is nil, CPU time is not measured.
@@ -358,6 +360,7 @@ func (t *trial) measure(ctx context.Context, preloaded []bench.Sample) error {
 func (t *trial) runFaults(ctx context.Context) (err error) {
 	f := &t.result.Facts
 	cfg := chaos.Config{Cluster: t.cluster, Base: t.base, Steps: t.Faults, Duration: f.Duration, Seed: f.Seed, Changed: t.Fault, Load: t.steerer()}
+	cfg.Contenders = t.Contenders
 	if _, real := t.cluster.(serverCluster); real { // a restarted server recovers and catches up before it responds
 		cfg.HealWait = max(time.Minute, t.Settle)
 	}

@@ -5,6 +5,7 @@
 package faultexpr
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -136,11 +137,26 @@ func (s Sequence) operands() []Expr {
 // Graceful reports whether the call has the option that shuts nodes down gracefully.
 func (c Call) Graceful() bool { return slices.Contains(c.Args, "graceful") }
 
+// InjectedKind returns the kind that the call injects. That is the written one, except for the faults of the holder.
+func (c Call) InjectedKind() string {
+	var targets []string
+	for _, t := range c.Targets {
+		targets = append(targets, t.String())
+	}
+	return cmp.Or(faultkind.OnHolder(c.Kind, targets), c.Kind)
+}
+
+// HitsHolder reports whether the call acts on the holder of the lock, and so on no node.
+func (c Call) HitsHolder() bool { return faultkind.HitsHolder(c.InjectedKind()) }
+
 // Class returns what the analysis assumes about the call.
-func (c Call) Class() faultkind.Class { return faultkind.ClassWith(c.Kind, c.Graceful()) }
+func (c Call) Class() faultkind.Class { return faultkind.ClassWith(c.InjectedKind(), c.Graceful()) }
 
 // Effect returns what the call does to its nodes.
 func (c Call) Effect() faultkind.Effect {
+	if c.HitsHolder() {
+		return faultkind.Unharmed
+	}
 	effect := faultkind.SignatureOf(c.Kind).Effect
 	namesProcess := c.Kind == "crash" && len(c.Args) > 0
 	if namesProcess { // the node's other processes keep running, and may start it again

@@ -45,7 +45,7 @@ func Terms(e Expr) []Expr {
 
 // HasKind reports whether a fault has a call of one of the kinds.
 func HasKind(fault string, kinds ...string) bool {
-	return slices.ContainsFunc(Calls(Parse(fault)), func(c Call) bool { return slices.Contains(kinds, c.Kind) })
+	return slices.ContainsFunc(Calls(Parse(fault)), func(c Call) bool { return slices.Contains(kinds, c.InjectedKind()) })
 }
 
 // HasClass reports whether the class of any call of a fault passes a test.

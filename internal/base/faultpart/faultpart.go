@@ -17,6 +17,10 @@ type Part struct {
 	Effect   faultkind.Effect `json:"effect"`             // what it did to them from From until To
 	Origin   Origin           `json:"origin,omitempty"`
 
+	// A fault of the target holder acts on a contender for the lock. It has no Nodes, and its Effect is Unharmed.
+	Contender       string           `json:"contender,omitempty"`        // such as c1; "" in a part that was derived
+	ContenderEffect faultkind.Effect `json:"contender_effect,omitempty"` // Stopped, Paused or CutOff, from From until To
+
 	// From <= To <= End. For a fault that is no sequence and no operation, these are the Start, HealFrom and End of
 	// its interval. To and End are bench.Never if that time never came.
 	From time.Duration `json:"from_ns"` // when its injection began

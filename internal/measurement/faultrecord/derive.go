@@ -132,7 +132,10 @@ func (d *derivation) readCall(c faultexpr.Call, frame faultpart.Part) {
 }
 
 func partOf(c faultexpr.Call, nodes []string, frame faultpart.Part) faultpart.Part {
-	frame.Kind, frame.Graceful, frame.Effect, frame.Nodes = c.Kind, c.Graceful(), c.Effect(), nodes
+	frame.Kind, frame.Graceful, frame.Effect, frame.Nodes = c.InjectedKind(), c.Graceful(), c.Effect(), nodes
+	if c.HitsHolder() {
+		frame.Nodes, frame.ContenderEffect = nil, faultkind.EffectOnHolder(frame.Kind)
+	}
 	return frame
 }
 
@@ -145,6 +148,9 @@ func (d *derivation) add(p faultpart.Part) {
 
 // nodesOf returns the nodes of the next call. If they are not known, it returns those of the whole fault.
 func (d *derivation) nodesOf(c faultexpr.Call) (nodes []string, known bool) {
+	if c.HitsHolder() {
+		return nil, true
+	}
 	all := d.record.Nodes
 	if d.calls == 1 {
 		return union(nil, all), true
