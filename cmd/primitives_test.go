@@ -16,7 +16,7 @@ func TestPrimitivesRefused(t *testing.T) {
 		"--systems etcd,redis",
 		"--systems rabbitmq",
 		"--systems etcd --set load.agents=2",
-		"--systems etcd --set nodes=1 --set systems[0].endpoints=" + closed,
+		"--systems etcd --set host=endpoints --set nodes=1 --set systems[0].endpoints=" + closed,
 	} {
 		wantNothingStarted(t, messages, strings.Fields("run --set workload.name=watchers "+args)...)
 	}
