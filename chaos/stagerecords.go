@@ -14,9 +14,14 @@ func (r *runner) recordStage(v *bench.Interval, q *activeSequence, targets []ben
 		return
 	}
 	record := faultstages.Record{Start: r.now()}
+	var stage bench.Interval
 	if roles := slices.DeleteFunc(slices.Clone(targets), faultnodes.IsFixed); len(roles) > 0 {
-		record.Targets = faultnodes.Describe(&bench.Interval{Targets: roles, Nodes: q.current.Nodes()})
+		stage.Targets, stage.Nodes = roles, q.current.Nodes()
 	}
+	for _, p := range q.target.parts.active {
+		stage.Parts = append(stage.Parts, p.Part)
+	}
+	record.Targets = faultnodes.Describe(&stage)
 	v.Stages = append(v.Stages, record)
 }
 

@@ -222,3 +222,19 @@ func TestMatches(t *testing.T) {
 		}
 	}
 }
+
+func TestRatesOfNodesDoNotApplyToTheHolder(t *testing.T) {
+	for _, c := range []struct {
+		pattern, fault, want string
+	}{
+		{"crash(*)", "crash(leader)", "crash(leader)"},
+		{"crash(*)", "crash(holder)", ""},
+		{"crash(*) + pause(*)", "pause(holder) + crash(leader)", ""},
+		{"crash(holder)", "crash(holder)", "crash(holder)"},
+		{"*(holder)", "pause(holder)", "pause(holder)"},
+	} {
+		if got := ratedSpelling([]Class{{Faults: []string{c.pattern}}}, c.fault); got != c.want {
+			t.Errorf("%s counts as %q for the pattern %s, want %q", c.fault, got, c.pattern, c.want)
+		}
+	}
+}

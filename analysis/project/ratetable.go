@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis/stats"
 	"nines/internal/base/faultexpr"
+	"nines/internal/base/faultkind"
 	"nines/internal/measurement/shard"
 )
 
@@ -167,7 +168,13 @@ func aimedAt(node string, faults []string) (out []string) {
 
 // Matches reports whether episodes of the fault measure this class.
 func (c Class) Matches(fault string) bool {
-	return slices.ContainsFunc(c.Faults, func(pattern string) bool { return matches(pattern, fault) })
+	return slices.ContainsFunc(c.Faults, func(pattern string) bool { return matchesFault(pattern, fault) })
+}
+
+// matchesFault is like matches, but a * does not stand for the holder of a lock. That is no node, so the rates of
+// nodes do not apply to it.
+func matchesFault(pattern, fault string) bool {
+	return matches(pattern, fault) && (faultexpr.HasRole(pattern, faultkind.Holder) || !faultexpr.HasRole(fault, faultkind.Holder))
 }
 
 // matches reports whether text matches pattern, in which * matches any text. Matching each literal part

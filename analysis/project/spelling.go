@@ -53,7 +53,7 @@ func ratedSpelling(classes []Class, fault string) string {
 			switch normal := faultexpr.Normalize(fault, pattern); {
 			case normal == faultexpr.Normalize(pattern, pattern):
 				return pattern
-			case matches(pattern, normal) && faultexpr.SameKinds(pattern, normal): // a * must not swallow a further fault
+			case matchesFault(pattern, normal) && faultexpr.SameKinds(pattern, normal): // a * must not swallow a further fault
 				return normal
 			}
 		}

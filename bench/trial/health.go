@@ -29,12 +29,15 @@ type healthMonitor struct {
 	probe   bench.Class   // the class of the probes
 	bin     time.Duration // wide enough for each bucket to have operations
 
+	contenders Contenders // nil unless the workload has a holder
+
 	readySince time.Duration // start of the current ready period; -1 if the last poll was not ready
 	catchUp    catchUp
 
-	mu      sync.Mutex
-	latency healthyLatency
-	ring    []healthBin // covers more than the age of the oldest examined bucket
+	mu        sync.Mutex
+	latency   healthyLatency
+	lastWrite time.Duration // when the latest acknowledged write of the workload was sent
+	ring      []healthBin   // covers more than the age of the oldest examined bucket
 }
 
 // A healthBin summarizes the operations that were due in one bucket.
@@ -50,7 +53,7 @@ const healthyFraction = 0.95
 
 func newHealthMonitor(t *trial) *healthMonitor {
 	f := &t.result.Facts
-	v := &healthMonitor{to: t.Recorder, bin: chaos.HealthyBin(f.Probe, f.Rate), readySince: -1}
+	v := &healthMonitor{to: t.Recorder, bin: chaos.HealthyBin(f.Probe, f.Rate), readySince: -1, contenders: t.Contenders}
 	v.now = func() time.Duration { return time.Since(t.base) }
 	v.ready = func() bool {
 		in, ok := t.cluster.(bench.Inspector)
@@ -89,6 +92,9 @@ func (v *healthMonitor) Record(batch []bench.Sample) error {
 
 func (v *healthMonitor) count(s *bench.Sample) {
 	v.latency.add(s)
+	if s.Class == bench.Main && s.Kind != bench.Read && s.Outcome == bench.OK {
+		v.lastWrite = max(v.lastWrite, s.Sent)
+	}
 	if s.Due < 0 {
 		return
 	}
@@ -154,6 +160,7 @@ func (t *trial) applied() (all []logPosition) {
 //   - its nodes have been ready for the last buckets;
 //   - its followers have caught up, because otherwise the next fault would meet less redundancy than
 //     intended;
+//   - a contender holds the lock and has written, if the workload has contenders;
 //   - every bucket has good operations, including a probe of every node, or of every shard; and
 //   - nearly all operations in these buckets were good.
 //
@@ -172,7 +179,19 @@ func (v *healthMonitor) Healthy(since time.Duration) bool {
 	case now-v.catchUp.since >= bins*v.bin:
 		v.catchUp = catchUp{goal: positions, since: now, caught: slices.EqualFunc(positions, v.catchUp.goal, logPosition.reached)}
 	}
-	return now-v.readySince >= bins*v.bin && v.catchUp.caught && v.served(now, since)
+	return now-v.readySince >= bins*v.bin && v.catchUp.caught && v.served(now, since) && v.holderWorks(since)
+}
+
+// holderWorks reports whether the lock has a holder, and a guarded write that was sent after since has succeeded. The
+// probes succeed without a holder, and may far outnumber its writes. It is true for a workload without contenders.
+func (v *healthMonitor) holderWorks(since time.Duration) bool {
+	if v.contenders == nil {
+		return true
+	}
+	held := v.contenders.Holder() != ""
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return held && v.lastWrite > since
 }
 
 // served reports whether the operations in the last buckets, all after since, meet the conditions of
@@ -206,8 +225,11 @@ func (v *healthMonitor) covers(answered, wanted uint64) bool {
 }
 
 // serves reports whether every target with a node that is not in hit accepted a write in each of the last buckets, all
-// of them after since. See [chaos.Config].
+// of them after since, and so did the holder of a lock. See [chaos.Config].
 func (v *healthMonitor) serves(since time.Duration, hit []string) bool {
+	if !v.holderWorks(since) {
+		return false
+	}
 	others := uint64(0)
 	spared := func(node string) bool { return !slices.Contains(hit, node) }
 	for i, nodes := range v.probed {

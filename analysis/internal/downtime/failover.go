@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/faultkind"
+	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/outage"
 	"nines/internal/measurement/shard"
 )
@@ -65,9 +66,12 @@ func (t *trial) failover(f record.Span, p Probes) (out *Failover, elected number
 }
 
 // failedOverShard returns the leaders and the first write of the shard whose failover an episode reports, or nil
-// if there are no leaders. Of the shards that the fault hit, it is the one whose writes took longest to resume. One
+// if there are no leaders, or the fault left the cluster alone. Of the shards that the fault hit, it is the one whose writes took longest to resume. One
 // that recovered without an election comes last.
 func (t *trial) failedOverShard(f record.Span, p Probes) (chosen *record.Leadership, write Phase) {
+	if faultrecord.HitsOnlyHolder(&f.Interval) {
+		return nil, Phase{}
+	}
 	chosenNeeded := false
 	for i, l := range t.Leaders {
 		if !t.MayHit(f.Nodes, i) {

@@ -51,9 +51,11 @@ func (t *trial) writesResumed(f record.Span, o outages, first Outage) Phase {
 	return Phase{first.Start + first.Length - number.Millis(f.Start), first.Censored}
 }
 
-// onlySlows reports whether every node keeps running under a fault, and no link is cut.
+// onlySlows reports whether every node and the holder of a lock keep running under a fault, and no link is cut.
 func (t *trial) onlySlows(f record.Span) bool {
-	mayStop := func(p faultpart.Part) bool { return p.Kind == "" || p.Class() != faultkind.Class{} }
+	mayStop := func(p faultpart.Part) bool {
+		return p.Kind == "" || p.Class() != faultkind.Class{} || p.ContenderEffect != ""
+	}
 	return !t.isInstant(f) && !slices.ContainsFunc(faultrecord.Own(&f.Interval), mayStop) && len(f.Cuts)+len(f.Sides) == 0
 }
 

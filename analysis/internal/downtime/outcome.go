@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
+	"nines/internal/measurement/faultrecord"
 )
 
 // An Ending classifies how a service came through a fault.
@@ -165,7 +166,7 @@ func (t *trial) outcome(f record.Span, p Probes) Outcome {
 			out.Ending = Livelock
 		}
 	}
-	if election > 0 {
+	if election > 0 && !faultrecord.HitsHolder(&f.Interval) { // a new holder waits for the lease, not for an election
 		out.Timeouts = out.After / election
 	}
 	return out

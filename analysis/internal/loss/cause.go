@@ -152,6 +152,7 @@ func (t *Fates) suspects(write *bench.Sample) (all []suspect) {
 		active := t.activeAt(write, shard)
 		for i := range t.Spans {
 			switch f := &t.Spans[i]; {
+			case faultrecord.HitsOnlyHolder(&f.Interval): // it neither stopped a node nor deposed a leader
 			case f == active:
 				all = append(all, suspect{fault: i, shard: shard, during: true})
 			case len(t.restartsAfter(write, i, shard)) > 0, leaders.DeposedBy(f) != "" && precedes(write, f):

@@ -206,7 +206,7 @@ func (o outage) describe(t *analysis.Summary) string {
 	}
 	for _, e := range slices.Backward(t.Episodes) {
 		if e.NA == "" && e.Start <= o.Start+o.Length/2 {
-			if s += ", after " + faultstages.Name(e.Fault); len(e.Nodes) > 0 {
+			if s += ", after " + faultstages.Name(e.Fault); section.FaultNodes(&e) != "" {
 				s += " on " + section.FaultNodes(&e)
 			}
 			break

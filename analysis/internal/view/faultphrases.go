@@ -76,6 +76,9 @@ var wholeFaults = map[string]string{
 	"quorum-loss(follower)":          "only one follower reaches a quorum",
 	"ring()":                         "nodes reach only their neighbors",
 	"move-slots()":                   "slots move between shards",
+	"crash(holder)":                  "lock holder crashes",
+	"pause(holder)":                  "lock holder is paused",
+	"isolate(holder)":                "lock holder is isolated",
 	"rollout()":                      "pods are replaced in turn",
 }
 

@@ -19,6 +19,8 @@ func recorded(t *testing.T, written string) string {
 
 func TestFaultWords(t *testing.T) {
 	for written, want := range map[string]string{ // "" stands for the expression
+		"kill(holder) + crash(leader)":          "Lock holder crashes and leader crashes",
+		"partition(holder | rest)":              "Lock holder is isolated",
 		"one-way(rest->leader)":                 "Leader receives nothing",
 		"one-way(leader -> rest)":               "Leader cannot send",
 		"one-way(node 2 -> leader)":             "Node n2 cannot send to leader",

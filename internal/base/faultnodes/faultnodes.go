@@ -8,11 +8,28 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultexpr"
+	"nines/internal/base/faultkind"
+	"nines/internal/base/faultpart"
 )
 
 // Describe names the nodes of an injection, each group after its target. Nodes that the fault lists by name
-// need no label. If the targets are unknown, it only lists the nodes. It is empty if there are none.
+// need no label. If the targets are unknown, it only lists the nodes. The contenders that it hit come first, as in
+// "holder c1, leader n3". It is empty if there are none of either.
 func Describe(v *bench.Interval) string {
+	var groups []string
+	for _, p := range v.Parts {
+		group := faultkind.Holder + " " + p.Contender
+		if p.Contender != "" && p.Origin != faultpart.Preparatory && !slices.Contains(groups, group) {
+			groups = append(groups, group)
+		}
+	}
+	if len(v.Nodes) > 0 {
+		groups = append(groups, describeNodes(v))
+	}
+	return strings.Join(groups, ", ")
+}
+
+func describeNodes(v *bench.Interval) string {
 	targets := v.Targets
 	if len(targets) == 0 {
 		targets = infer(v)
@@ -40,10 +57,10 @@ func Describe(v *bench.Interval) string {
 
 // On returns " on " and the description of the nodes, to follow the fault's text. It is empty if there are none.
 func On(v *bench.Interval) string {
-	if len(v.Nodes) == 0 {
-		return ""
+	if text := Describe(v); text != "" {
+		return " on " + text
 	}
-	return " on " + Describe(v)
+	return ""
 }
 
 // IsFixed reports whether a target stands for the same nodes in every injection.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/base/faultpart"
 )
 
 func TestRecordedTargets(t *testing.T) {
@@ -24,6 +25,17 @@ func TestRecordedTargets(t *testing.T) {
 		if got := Describe(&bench.Interval{Nodes: strings.Fields(c.nodes), Targets: c.targets}); got != c.want {
 			t.Errorf("%v on %s: got %q, want %q", c.targets, c.nodes, got, c.want)
 		}
+	}
+}
+
+func TestContenders(t *testing.T) {
+	v := bench.Interval{Parts: []faultpart.Part{{Contender: "c3", Origin: faultpart.Preparatory}, {Contender: "c1"}, {Contender: "c1"}, {}}}
+	if got := On(&v); got != " on holder c1" {
+		t.Errorf("got %q", got)
+	}
+	v.Nodes, v.Targets = []string{"n3"}, []bench.Target{{Name: "leader", Nodes: []string{"n3"}}}
+	if got := Describe(&v); got != "holder c1, leader n3" {
+		t.Errorf("got %q", got)
 	}
 }
 
