@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/internal/native"
+	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
@@ -45,7 +47,7 @@ func etcdServer() System {
 		Program:   &server.Program{Name: "etcd", Module: "go.etcd.io/etcd/server/v3", Usual: "v3.7.4", Oldest: "v3.4.0", Debian: "etcd-server"},
 		driver: driver{
 			format: native.Etcd(), weaken: weakenEtcd, launch: launchEtcd, join: joinEtcd, pods: etcdPods, remote: true,
-			primitives: []bench.Primitive{bench.WatchPrimitive},
+			primitives: []bench.Primitive{bench.LeasePrimitive, bench.WatchPrimitive},
 		},
 	}
 }
@@ -75,8 +77,20 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 			Quorum: system.Quorum{Source: quorum.RaftSource}, Guarantees: system.Guarantees{Reads: system.Reads(reads)},
 		}),
 		Notices: c.Election,
-		Fits:    func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) },
+		FitsLease: func(t replica.Timing, lease time.Duration) error {
+			return checkEtcdLease(cmp.Or(c.Election, t.Election), lease)
+		},
+		Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) },
 	}, nil
+}
+
+// checkEtcdLease applies etcd's rule, which raises a shorter lease without an error.
+func checkEtcdLease(election, lease time.Duration) error {
+	shortest := (election*3/2 + time.Second - 1).Truncate(time.Second)
+	if lease%time.Second != 0 || lease < shortest {
+		return fmt.Errorf("etcd grants whole seconds, and at least 1.5 election timeouts: want %v or more, in whole seconds", shortest)
+	}
+	return nil
 }
 
 func launchEtcd(l Launch) (server.Server, error) {

@@ -1,7 +1,11 @@
 package adapters
 
 import (
+	"fmt"
+	"time"
+
 	"nines/adapters/internal/native"
+	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
@@ -32,7 +36,7 @@ func zookeeperServer() System {
 		Program:   &server.Program{Name: "zkServer.sh", Off: zookeeper.Debian, Ask: "version", Debian: "zookeeper"},
 		driver: driver{
 			format: native.ZooKeeper(), weaken: weakenZooKeeper, launch: launchZooKeeper, join: joinZooKeeper,
-			primitives: []bench.Primitive{bench.WatchPrimitive},
+			primitives: []bench.Primitive{bench.LeasePrimitive, bench.WatchPrimitive},
 		},
 	}
 }
@@ -51,7 +55,16 @@ func prepareZooKeeper(s map[string]string) (Prepared, error) {
 		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
 	}
 	g.Design.Quorum = quorum.Majority()
-	return Prepared{Guarantees: g, Notices: c.Notices()}, nil
+	fitsLease := func(_ replica.Timing, lease time.Duration) error { return checkZooKeeperLease(c.Tick, lease) }
+	return Prepared{Guarantees: g, Notices: c.Notices(), FitsLease: fitsLease}, nil
+}
+
+// checkZooKeeperLease applies ZooKeeper's rule, which changes any other session timeout without an error.
+func checkZooKeeperLease(tick, lease time.Duration) error {
+	if lease < 2*tick || lease > 20*tick || lease%time.Millisecond != 0 {
+		return fmt.Errorf("ZooKeeper grants sessions of 2 to 20 ticks: want %v to %v in whole milliseconds, or another tick than %v", 2*tick, 20*tick, tick)
+	}
+	return nil
 }
 
 func launchZooKeeper(l Launch) (server.Server, error) {

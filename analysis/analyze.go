@@ -18,6 +18,7 @@ import (
 
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/handover"
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -70,6 +71,7 @@ func Analyze(in Input, opts Options) Summary {
 	s.setAvailability(available())
 	s.setDowntime(downtime.Of(load, probes, number.Duration(s.Steady.From)))
 	s.setLosses(fates, probes)
+	s.setHolders(trial)
 	s.setValidity(validity.Of(load, s.measured()))
 	return s
 }
@@ -191,6 +193,19 @@ func (s *Summary) setLosses(fates *loss.Fates, probes downtime.Probes) {
 		if messages != nil {
 			e.Messages = &messages[k]
 		}
+	}
+}
+
+// setHolders adds the changes of the lock's holder to the trial and to its episodes, if the workload is an election.
+func (s *Summary) setHolders(trial *record.Trial) {
+	lock := handover.Of(trial)
+	if lock == nil {
+		return
+	}
+	s.Holders = lock.In(0, trial.End)
+	s.Beliefs = lock.Beliefs(trial.End)
+	for _, f := range trial.MeasuredSpans() {
+		s.Episodes[f.Index].Holders = lock.In(f.Start, f.Limit)
 	}
 }
 

@@ -89,6 +89,9 @@ type Summary struct {
 
 	Messages *Messages `json:"messages,omitempty"` // set for the workload messages
 
+	Holders *Holders `json:"holders,omitempty"` // set for the workload leader-election
+	Beliefs []Belief `json:"beliefs,omitempty"` // likewise
+
 	Versions []NodeVersions `json:"versions,omitempty"` // set if the nodes can be upgraded
 
 	// Failovers has the lost writes of each failover of an existing cluster, if probes wrote each key once.

@@ -5,6 +5,7 @@ import (
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/handover"
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -236,6 +237,10 @@ type (
 type (
 	// A FailoverLoss counts the acknowledged writes that one failover of an existing cluster lost.
 	FailoverLoss = loss.FailoverLoss
+	// Holders describes the changes of a lock's holder in a trial or an episode.
+	Holders = handover.Holders
+	// A Belief is a period in which a contender believed that it held the lock.
+	Belief = handover.Belief
 	// Messages describes the deliveries of a trial or an episode.
 	Messages = loss.Messages
 	// Writes counts lost writes. Its main fields are:

@@ -16,6 +16,7 @@ const (
 	Ranges    Object = "ranges"    // registers that are also read by range scans
 	Messages  Object = "messages"  // one queue or stream of a broker, which the probes use too
 	Watches   Object = "watches"   // registers whose changes one watcher on each node receives
+	Election  Object = "election"  // a register that only the elected holder of a lock may write
 )
 
 // Held reports whether a lock value means that the lock is held. Such a value is a fencing token: it is

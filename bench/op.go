@@ -28,9 +28,12 @@ const (
 	Receive
 	// Watch starts or resumes a watcher's stream of events. If it did not succeed, the stream has failed.
 	Watch
+
+	Campaign // a contender waits until it holds the lock of an [Election]
+	Resign   // a contender stops acting as the holder
 )
 
-var kindNames = [...]string{"none", "read", "write", "cas", "txn", "append", "list", "add", "pop", "scan", "receive", "watch"}
+var kindNames = [...]string{"none", "read", "write", "cas", "txn", "append", "list", "add", "pop", "scan", "receive", "watch", "campaign", "resign"}
 
 // String returns the name used in result files.
 func (k Kind) String() string {

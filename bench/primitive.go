@@ -7,4 +7,5 @@ type Primitive string
 // The primitives.
 const (
 	WatchPrimitive Primitive = "watches" // the server notifies a client of changes to keys
+	LeasePrimitive Primitive = "leases"  // the server deletes a client's keys when that client stops renewing them
 )

@@ -11,9 +11,10 @@ const (
 	ReasonAborted                // the system rolled the transaction back
 	ReasonRefused                // the transaction got any other error without effect, such as a refused connection
 	ReasonCanceled               // nines ended the operation before its timeout, or had no connection for it
+	ReasonFenced                 // the server refused a guarded write, because its sender no longer held the lock
 )
 
-var reasonNames = [...]string{"", "aborted", "refused", "canceled"}
+var reasonNames = [...]string{"", "aborted", "refused", "canceled", "fenced"}
 
 // String returns the name used in exported histories. It is empty for [NoReason].
 func (r Reason) String() string {
@@ -25,11 +26,11 @@ func (r Reason) String() string {
 
 // reasonCodes is how a reason is stored in the Result of a failed operation, which has found no value. The codes are
 // in the result files of every release, so they must not change.
-var reasonCodes = [...]uint64{NoReason: 0, ReasonAborted: 2, ReasonRefused: 3, ReasonCanceled: 4}
+var reasonCodes = [...]uint64{NoReason: 0, ReasonAborted: 2, ReasonRefused: 3, ReasonCanceled: 4, ReasonFenced: 5}
 
 // Reason returns why the operation failed.
 func (s *Sample) Reason() Reason {
-	for r := ReasonAborted; r <= ReasonCanceled; r++ {
+	for r := ReasonAborted; r <= ReasonFenced; r++ {
 		if s.Result == reasonCodes[r] && s.admits(r) {
 			return r
 		}
@@ -48,6 +49,8 @@ func (s *Sample) admits(r Reason) bool {
 	switch r {
 	case ReasonAborted, ReasonRefused:
 		return s.Kind == Transact && s.Outcome == Rejected
+	case ReasonFenced:
+		return s.Kind == Write && s.Outcome == Rejected
 	case NoReason, ReasonCanceled:
 		return s.Outcome == Rejected || s.Outcome == Unknown
 	}

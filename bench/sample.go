@@ -50,15 +50,16 @@ type Class uint8
 // The classes. The zero value is invalid. Only Main operations count as load, and Probe operations
 // measure outages. All classes are part of the checked history.
 const (
-	Main     Class = iota + 1 // the scenario's workload
-	Probe                     // measures outages: fixed-rate, pinned to one node, on separate keys
-	Preload                   // fills the keys before the trial
-	Final                     // reads everything back after the last heal
-	Delivery                  // a message that a consumer received, or the publish within a probe of delivery
-	Attempt                   // an attempt at a Main operation that failed and was repeated; see [Repeater]
+	Main      Class = iota + 1 // the scenario's workload
+	Probe                      // measures outages: fixed-rate, pinned to one node, on separate keys
+	Preload                    // fills the keys before the trial
+	Final                      // reads everything back after the last heal
+	Delivery                   // a message that a consumer received, or the publish within a probe of delivery
+	Attempt                    // an attempt at a Main operation that failed and was repeated; see [Repeater]
+	Contender                  // what a contender of an [Election] did on its own, outside the main load
 )
 
-var classNames = [...]string{"none", "main", "probe", "preload", "final", "delivery", "attempt"}
+var classNames = [...]string{"none", "main", "probe", "preload", "final", "delivery", "attempt", "contender"}
 
 // String returns the name used in result files.
 func (c Class) String() string {

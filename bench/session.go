@@ -142,6 +142,8 @@ func reasonOf(ctx context.Context, err error) Reason {
 		return ReasonCanceled
 	case errors.Is(err, ErrAborted):
 		return ReasonAborted
+	case errors.Is(err, ErrFenced):
+		return ReasonFenced
 	}
 	return ReasonRefused
 }

@@ -143,9 +143,9 @@ var sampleColumns = []column[bench.Sample]{
 		s.Node = uint16(v.Uint32())
 		return uint32(s.Node) == v.Uint32()
 	}},
-	{"class", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Class, v, bench.Main, bench.Attempt) }},
+	{"class", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Class, v, bench.Main, bench.Contender) }},
 	{"kind", func(s *bench.Sample, v *parquet.Value) bool {
-		return parse(&s.Kind, v, bench.Read, bench.Transact) || parse(&s.Kind, v, bench.Receive, bench.Watch)
+		return parse(&s.Kind, v, bench.Read, bench.Transact) || parse(&s.Kind, v, bench.Receive, bench.Resign)
 	}},
 	{"outcome", func(s *bench.Sample, v *parquet.Value) bool { return parse(&s.Outcome, v, bench.OK, bench.Dropped) }},
 	{"key", func(s *bench.Sample, v *parquet.Value) bool { s.Key = v.Uint64(); return true }},

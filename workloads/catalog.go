@@ -45,7 +45,7 @@ type Entry struct {
 func (e *Entry) Txns() bool { return !slices.Contains(nonTxnObjects, e.Object) }
 
 // nonTxnObjects are the object types that need no transactions.
-var nonTxnObjects = []bench.Object{bench.Registers, bench.Locks, bench.Messages, bench.Watches}
+var nonTxnObjects = []bench.Object{bench.Registers, bench.Locks, bench.Messages, bench.Watches, bench.Election}
 
 // Preloads reports whether [Workload.Preload] writes the keys. Otherwise they are initially absent.
 func (e *Entry) Preloads() bool {
@@ -120,6 +120,8 @@ func (e *Entry) Kinds(cas float64) []bench.Kind {
 		return append(kinds, bench.Scan)
 	case bench.Watches:
 		return append(kinds, bench.Watch)
+	case bench.Election:
+		return append(kinds, bench.Campaign)
 	}
 	return kinds
 }

@@ -59,8 +59,8 @@ type Config struct {
 	// ScanLength. Only for ycsb-e. Default 100, as in YCSB.
 	ScanLength int `yaml:"scan_length"`
 	// Lease is how long a client considers itself the holder of a lock, from when it sent the request.
-	// Other clients take the lock over once they have seen it held for this long. At least 1 ms. Only
-	// for lock. Default 500 ms.
+	// Other clients take the lock over once they have seen it held for this long. At least 1 ms. Default
+	// 500 ms. For leader-election, it is the length of the server's lease or session, by default 10 s.
 	Lease time.Duration `yaml:"lease"`
 
 	// Owner maps a key to its shard, from 0 to Owners-1. It is nil if the system is not sharded.
@@ -167,6 +167,9 @@ func (c *Config) validate(e *Entry) error {
 	}
 	if e.Object == bench.Messages && (c.Keys != 1 || *c.Reads != 0) {
 		bad("keys and reads: %s publishes to one queue, and does not take these settings", e.Name)
+	}
+	if e.Object == bench.Election && (c.Keys != 1 || *c.Reads != 0) {
+		bad("keys and reads: the holder in %s writes one key, so it does not take these settings", e.Name)
 	}
 	errs = append(errs, c.validateTxns(e))
 	return errors.Join(errs...)

@@ -20,6 +20,7 @@ const (
 	verifiesRanges   = "scans, reads and inserts are linearizable across all keys (an exact check, because each key is written once), and every key is a linearizable register"
 	verifiesMessages = "every confirmed message is delivered, and no rejected or invented one. Duplicated and reordered messages are counted"
 	verifiesWatches  = "every key is a linearizable register, and each watcher's events are ordered, unique, complete and really written, as far as the system guarantees that"
+	verifiesElection = "the server accepts no guarded write from a deposed holder. The time in which two contenders believe that they hold the lock is measured"
 	verifiesCounters = "every key is a linearizable counter (an exact check, because every increment is 1)"
 )
 
@@ -77,6 +78,10 @@ func Catalog() []Entry {
 		{
 			Name: "messages", About: "Numbered messages through one queue or stream of a broker. Publishers wait for each confirmation, and one consumer per node receives and acknowledges the messages",
 			Object: bench.Messages, Verifies: verifiesMessages, Keys: 1, Distribution: Uniform,
+		},
+		{
+			Name: "leader-election", About: "Three contenders compete for one lock, with the server's leases. The load is the holder's guarded writes, so write downtime is the time without a working holder",
+			Object: bench.Election, Primitive: bench.LeasePrimitive, Verifies: verifiesElection, Keys: 1, Distribution: Uniform, Lease: 10 * time.Second,
 		},
 		{
 			Name: "watchers", About: "Writes to a few keys, and one watcher on each node that receives the changes. A watcher resumes after an error",

@@ -38,7 +38,7 @@ func newWorkload(kind Entry, cfg Config) (*Workload, error) {
 	if kind.Micros > 0 {
 		w.lists = make([]atomic.Uint64, cfg.Keys)
 	}
-	if kind.Lease > 0 {
+	if kind.Object == bench.Locks {
 		w.locks = make([]lock, cfg.Keys)
 	}
 	if cfg.Owner != nil {

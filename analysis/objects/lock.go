@@ -44,9 +44,15 @@ func Locks(samples []bench.Sample, lease time.Duration, opts linear.Options) lin
 	slices.SortFunc(h.ops, func(a, b op) int {
 		return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.done, b.done), cmp.Compare(a.sample, b.sample))
 	})
+	heldUntil := func(o *op) time.Duration {
+		if released, ok := ends[pair{o.key, o.arg}]; ok {
+			return min(o.sent+lease, released)
+		}
+		return o.sent + lease
+	}
 	shared := map[uint64]bool{} // the locks that had two holders
 	t := h.checkKeys("locks", func(ops []op) (*violation, string) {
-		if f := h.overlap(ops, lease, ends); f != nil {
+		if f := h.overlap(ops, heldUntil); f != nil {
 			shared[ops[0].key] = true
 			return f, ""
 		}
@@ -54,25 +60,24 @@ func Locks(samples []bench.Sample, lease time.Duration, opts linear.Options) lin
 	})
 	if t.Illegal > 0 {
 		if t.Anomaly = "fencing token out of order"; shared[samples[t.Bad[0]].Key] {
-			t.Anomaly = "two lock holders"
+			t.Anomaly = twoHolders
 		}
 	}
 	t.Says.Legal = "%d acquisitions of %d locks never overlapped, and their fencing tokens increase"
 	return t.Result()
 }
 
+const twoHolders = "two lock holders"
+
 type pair struct{ key, token uint64 }
 
 // overlap looks for two simultaneous holders. ops are acquisitions, ordered by finish time.
-func (h *history) overlap(ops []op, lease time.Duration, ends map[pair]time.Duration) *violation {
+func (h *history) overlap(ops []op, heldUntil func(*op) time.Duration) *violation {
 	var last *op // the acquisition that is held until the latest time
 	var until time.Duration
 	for i := range ops {
 		o := &ops[i]
-		end := o.sent + lease
-		if released, ok := ends[pair{o.key, o.arg}]; ok {
-			end = min(end, released)
-		}
+		end := heldUntil(o)
 		if end <= o.done { // the lease expired before the response arrived
 			continue
 		}
@@ -90,12 +95,21 @@ func (h *history) overlap(ops []op, lease time.Duration, ends map[pair]time.Dura
 // fencing looks for an acquisition whose token is not higher than one that was granted before it was
 // sent.
 func (h *history) fencing(ops []op) *violation {
+	highest, o := firstBelowHighest(ops, func(o, highest *op) bool { return o.arg <= highest.arg })
+	if o == nil {
+		return nil
+	}
+	return &violation{[]*op{highest, o}, fmt.Sprintf("a fencing token did not increase: %s came before %s", h.token(highest), h.token(o))}
+}
+
+// firstBelowHighest returns the first operation that is stale beside the highest token of those that finished before
+// it was sent, or nil. ops are ordered by finish time.
+func firstBelowHighest(ops []op, stale func(o, highest *op) bool) (highest, first *op) {
 	bySent := make([]*op, len(ops))
 	for i := range ops {
 		bySent[i] = &ops[i]
 	}
 	slices.SortStableFunc(bySent, func(a, b *op) int { return cmp.Compare(a.sent, b.sent) })
-	var highest *op
 	for _, o := range bySent {
 		for len(ops) > 0 && ops[0].before(o) {
 			if highest == nil || ops[0].arg > highest.arg {
@@ -103,15 +117,18 @@ func (h *history) fencing(ops []op) *violation {
 			}
 			ops = ops[1:]
 		}
-		if highest != nil && o.arg <= highest.arg {
-			return &violation{[]*op{highest, o}, fmt.Sprintf("a fencing token did not increase: %s came before %s", h.token(highest), h.token(o))}
+		if highest != nil && stale(o, highest) {
+			return highest, o
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 func (h *history) token(o *op) string {
 	s := &h.samples[o.sample]
+	if o.kind == bench.Campaign {
+		return fmt.Sprintf("%s with the token %d", bench.ContenderName(s.User), o.arg)
+	}
 	who := ""
 	if h.Names == nil || h.Names.Wire != nil { // an imported history may have no users
 		who = fmt.Sprintf("user %d with ", s.User)

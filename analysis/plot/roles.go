@@ -25,7 +25,22 @@ const (
 
 // rolesOf returns the lanes of a trial. There are none if it recorded no roles.
 func rolesOf(t *analysis.Summary) roleLanes {
-	return t.Roles[:min(len(t.Roles), maxRoleLanes)]
+	return slices.Concat(t.Roles[:min(len(t.Roles), maxRoleLanes)], contenderLanes(t))
+}
+
+// roleHolds is the role of a contender that believes that it holds the lock.
+const roleHolds analysis.NodeRole = "holds"
+
+// contenderLanes returns a lane for each contender that held the lock of an election.
+func contenderLanes(t *analysis.Summary) (lanes roleLanes) {
+	for _, b := range t.Beliefs {
+		if len(lanes) == 0 || lanes[len(lanes)-1].Node != b.Contender {
+			lanes = append(lanes, analysis.NodeRoles{Node: b.Contender})
+		}
+		lane := &lanes[len(lanes)-1]
+		lane.Spans = append(lane.Spans, analysis.RoleSpan{From: b.From, To: b.To, Role: roleHolds})
+	}
+	return lanes
 }
 
 // note returns the caption text that explains the lanes.
@@ -79,6 +94,7 @@ var roleStyles = []roleStyle{
 	{analysis.RoleNoLeader, "knows no leader", 0.08, 0.6, mutedTint},
 	{analysis.RoleDown, "down", 0.22, 1, alarmTint},
 	{analysis.RolePaused, "paused", 0.8, 0.85, mutedTint},
+	{roleHolds, "acts as holder", 0.6, 0.7, systemTint},
 }
 
 func styleForRole(r analysis.NodeRole) *roleStyle {

@@ -78,10 +78,20 @@ func (l *trackLanes) addNode(node string) {
 func (l *trackLanes) addCluster() {
 	t := l.trial
 	if t.Gaps.Measured {
-		l.addService("cluster", &t.Gaps)
+		name := "cluster"
+		if t.Holders != nil { // the servers may be up while no holder works
+			name = "holder"
+		}
+		l.addService(name, &t.Gaps)
 	}
 	for _, node := range t.Facts.Nodes[:min(len(t.Facts.Nodes), maxRoleLanes)] {
 		l.addNode(node)
+	}
+	for _, c := range contenderLanes(t) {
+		l.rows = append(l.rows, sanitize(c.Node))
+		for _, r := range c.Spans {
+			l.box(roleClass[r.Role], r.From, r.To, roleStripe)
+		}
 	}
 }
 

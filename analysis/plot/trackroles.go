@@ -96,11 +96,11 @@ func joinFirstFew(all []string) string {
 // roleClass maps each role to its CSS class.
 var roleClass = map[analysis.NodeRole]string{
 	analysis.RoleLeads: "leads", analysis.RoleFollows: "follows", analysis.RoleUp: "follows", analysis.RoleNoLeader: "lost", analysis.RoleDown: "down",
-	analysis.RolePaused: "paused",
+	analysis.RolePaused: "paused", roleHolds: "holds",
 }
 
 // laneKeys are the legend entries of the lanes, in drawing order.
 var laneKeys = []TrackKey{
-	{"serves", "shard serves"}, {"follows", "up"}, {"leads", "leader"}, {"lost", "knows no leader"}, {"paused", "paused"}, {"down", "down"},
+	{"serves", "shard serves"}, {"follows", "up"}, {"leads", "leader"}, {"holds", "acts as holder"}, {"lost", "knows no leader"}, {"paused", "paused"}, {"down", "down"},
 	{"cut", "isolated"}, {"unobserved", "not observed"}, {"one-kind", "no writes or no reads"}, {"out", "unavailable"},
 }

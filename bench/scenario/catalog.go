@@ -49,6 +49,8 @@ type SystemEntry struct {
 	OnlyMessages bool // whether it has no other client
 	// Primitives are the server's own features for which the system has a built-in client.
 	Primitives []bench.Primitive
+	// CheckLease, if set, returns an error unless the server grants a lease of exactly that length.
+	CheckLease func(settings map[string]string, t Timing, lease time.Duration) error
 	// CheckFault, if set, replaces [chaos.Check] for a cluster that nines starts. It knows the system's shards.
 	CheckFault func(settings map[string]string, nodes int, f chaos.Fault) error
 	// Settings are the names of the system-specific settings.

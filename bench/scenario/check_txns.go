@@ -56,6 +56,9 @@ func (d *decoder) checkWorkload(s *Scenario, e *WorkloadEntry) {
 	if e.Primitive != "" {
 		d.checkPrimitive(s, e)
 	}
+	if e.Name == holderWorkload {
+		d.checkElection(s)
+	}
 }
 
 // checkMessages reports systems that are not brokers, and settings that a broker's workload cannot have.

@@ -79,7 +79,7 @@ func loadFields(s *Scenario) []field {
 		name:      "policy",
 		about:     "Client-side load balancing, retries and hedging. See `nines list policies`.",
 		codec:     text(&l.Policy),
-		byDefault: is(&l.Policy, "round-robin"),
+		byDefault: is(&l.Policy, defaultPolicy),
 		condition: true,
 	}, {
 		name:      "forward",
@@ -156,3 +156,5 @@ func change(c *Change) codec {
 		required: true,
 	}}...)
 }
+
+const defaultPolicy = "round-robin"

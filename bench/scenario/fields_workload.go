@@ -126,8 +126,9 @@ func workloadFields(w *Workload, cat *Catalog) []field {
 		byDefault: ofWorkload(&w.ScanLength, 0, func() int { return entry().ScanLength }),
 		exclusive: true,
 	}, {
-		name:      "lease",
-		about:     "For `lock`: the time after which another client may take over a lock.",
+		name: "lease",
+		about: "For `lock`: the time after which another client may take over a lock. For `leader-election`: the length of etcd's lease, " +
+			"or ZooKeeper's session timeout.",
 		codec:     unlessZero(&w.Lease, duration(&w.Lease, time.Millisecond)),
 		byDefault: ofWorkload(&w.Lease, 0, func() time.Duration { return entry().Lease }),
 		exclusive: true,

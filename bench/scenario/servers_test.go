@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/chaos"
 	"nines/internal/test/golden"
@@ -54,7 +55,7 @@ func builtinCatalog() Catalog {
 	})
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "endpoints", Caps: chaos.CanReplace, Systems: []string{"postgresql"}, RealTime: true, Shared: true})
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "sim", Systems: broken}, HostEntry{Name: "cell", Caps: real | chaos.CanPoint, Systems: servers, RealTime: true})
-	cat.Workloads = append(cat.Workloads, WorkloadEntry{Name: "messages", Messages: true})
+	cat.Workloads = append(cat.Workloads, WorkloadEntry{Name: holderWorkload, Keys: 1, Lease: 10 * time.Second}, WorkloadEntry{Name: "messages", Messages: true})
 	cat.Systems = append(cat.Systems, SystemEntry{Name: "postgresql", Caps: chaos.CanReplace, Host: "cell"})
 	return cat
 }

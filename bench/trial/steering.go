@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/measurement/trialkind"
 )
 
 // A serverFinder is a cluster in which any node may refuse or ignore requests without a fault, as the
@@ -58,7 +59,7 @@ func (t *trial) newSteering() *steering {
 
 // steerer returns the load for the fault scheduler, or nil if something else chooses the nodes of writes.
 func (t *trial) steerer() chaos.Steerer {
-	if f := &t.result.Facts; t.steering == nil || t.crew != nil || f.Route != "" || strings.Contains(f.Policy, "retry") {
+	if f := &t.result.Facts; t.steering == nil || t.crew != nil || !trialkind.Of(f).LoadChoosesNodes() || strings.Contains(f.Policy, "retry") {
 		return nil
 	}
 	if t.steering.extra != nil {

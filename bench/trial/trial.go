@@ -253,7 +253,15 @@ func (t *trial) run(ctx context.Context) (err error) {
 	if t.crew != nil {
 		defer t.crew.Dismiss()
 	}
+	stopContenders, err := t.startContenders(ctx)
+	defer func() { err = stopContenders(err) }()
+	if err != nil {
+		return err
+	}
 	t.base = time.Now().Add(t.result.Facts.Warmup + t.leadTime())
+	if t.Contenders != nil {
+		t.Recorder = t.Contenders.Recorder(t.base, t.Recorder)
+	}
 	if t.Consumers != nil {
 		t.Recorder = t.Consumers.Start(ctx, t.loadTarget, t.base, &t.sessions, t.Recorder)
 		defer t.Consumers.Stop() // the load and the drain report its error

@@ -83,6 +83,7 @@ func (p *PlannedTrial) loadRequirements() []requirement {
 	const noProbes = "measured by probes, which are off: set probes.rate above 0"
 	return []requirement{
 		{metric.Broker, kind.UsesBroker(), "measured only by the workload messages"},
+		{metric.Election, kind.ElectsHolder(), "measured only by the workload leader-election"},
 		{metric.Writes | metric.UniqueWrites | metric.WorkloadWrites, !p.ReadOnly,
 			"not measured, because this " + command + " sends no writes: " + adviceWithoutWrites},
 		{metric.WorkloadReads, !p.NoReads, "not measured, because the workload has no reads outside transactions: use latency_p99 or the like"},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/handover"
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -44,20 +45,21 @@ type Episode struct {
 
 	// Total downtime of the cluster from injection to Until, and which nodes it affected. See
 	// [Stretches] and [Reach].
-	Out         Stretches      `json:"out"`                     // no request succeeded
-	OutSLO      Stretches      `json:"out_slo"`                 // none met the deadline
-	OutReads    Stretches      `json:"out_reads"`               // no read succeeded
-	OutWrites   Stretches      `json:"out_writes"`              // no write succeeded
-	Unobserved  number.MS      `json:"unobserved_ms,omitempty"` // further downtime that unobserved time may hide
-	ByKind      []EpKind       `json:"by_kind,omitempty"`       // for read and write probes; empty in older files
-	Unready     bool           `json:"unready"`                 // the cluster was already down at injection
-	Behind      []string       `json:"behind,omitempty"`        // nodes that had not caught up from an earlier, healed fault
-	InjectReach Reach          `json:"inject_reach"`
-	HealReach   Reach          `json:"heal_reach"`
-	Lasting     Lasting        `json:"lasting"`
-	Writes      *loss.Writes   `json:"writes,omitempty"`   // nil unless probes wrote each key once
-	Messages    *loss.Messages `json:"messages,omitempty"` // set for the workload messages
-	Failover    *Failover      `json:"failover,omitempty"` // nil if the fault is n/a, and in older files
+	Out         Stretches         `json:"out"`                     // no request succeeded
+	OutSLO      Stretches         `json:"out_slo"`                 // none met the deadline
+	OutReads    Stretches         `json:"out_reads"`               // no read succeeded
+	OutWrites   Stretches         `json:"out_writes"`              // no write succeeded
+	Unobserved  number.MS         `json:"unobserved_ms,omitempty"` // further downtime that unobserved time may hide
+	ByKind      []EpKind          `json:"by_kind,omitempty"`       // for read and write probes; empty in older files
+	Unready     bool              `json:"unready"`                 // the cluster was already down at injection
+	Behind      []string          `json:"behind,omitempty"`        // nodes that had not caught up from an earlier, healed fault
+	InjectReach Reach             `json:"inject_reach"`
+	HealReach   Reach             `json:"heal_reach"`
+	Lasting     Lasting           `json:"lasting"`
+	Writes      *loss.Writes      `json:"writes,omitempty"`   // nil unless probes wrote each key once
+	Messages    *loss.Messages    `json:"messages,omitempty"` // set for the workload messages
+	Holders     *handover.Holders `json:"holders,omitempty"`  // set for the workload leader-election
+	Failover    *Failover         `json:"failover,omitempty"` // nil if the fault is n/a, and in older files
 
 	Stages []faultstages.Record `json:"stages,omitempty"` // of a long sequence
 

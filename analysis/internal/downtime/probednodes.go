@@ -29,7 +29,7 @@ type probeSeries struct {
 }
 
 func (t *trial) probedNodes() probedNodes {
-	if t.Facts.Routed || t.Facts.Route != "" {
+	if t.Facts.Routed || !t.Kind().LoadChoosesNodes() {
 		return probedNodes{}
 	}
 	p := probedNodes{nodes: len(t.Facts.Nodes), shards: max(1, len(shard.Of(&t.Facts))), series: map[seriesKey]*probeSeries{}}

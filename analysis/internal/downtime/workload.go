@@ -34,6 +34,9 @@ func (t *trial) addWorkload(p *Probes) {
 		own := t.outagesOf(kind.requests, p, kind.shards)
 		t.markProbesOnly(kind.requests, kind.shards)
 		addToShards(kind.shards, slices.Concat(own, full))
+		if t.Kind().ElectsHolder() { // an application without a working holder is down, although others can read
+			addToShards(p.cluster, own)
+		}
 	}
 	addToShards(p.cluster, full)
 }
@@ -44,7 +47,7 @@ type workloadOutage struct {
 	floor     time.Duration // what its length had to exceed
 	slack     time.Duration // how long before its cause it may appear to start
 	seen      []Outage      // the outages that overlap it, of the shard whose probes saw most of it
-	unseen    []Outage      // the parts of it outside those, if they are outages by themselves
+	unseen    []Outage      // see [trial.unseenParts]
 	witnesses []request
 }
 
@@ -90,14 +93,27 @@ func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all [
 			o.To = t.End
 		}
 		o.seen = mostSeenIn(o.Outage, probed)
-		for _, part := range partsOutside(o.Outage, slices.Concat(o.seen, t.routeOutagesIn(o.Outage, p, probed))) {
-			if t.isOutage(st, part.certain, o.floor) {
-				o.unseen = append(o.unseen, t.unseenOutage(part.whole, observed.Resolution))
-			}
+		for _, part := range t.unseenParts(st, &o, slices.Concat(o.seen, t.routeOutagesIn(o.Outage, p, probed))) {
+			o.unseen = append(o.unseen, t.unseenOutage(part.whole, observed.Resolution))
 		}
 		all = append(all, o)
 	}
 	return all
+}
+
+// unseenParts returns the parts of an outage of the workload that lie outside some other outages, and are outages by
+// themselves. If there is such a part, those between two of the others count too, however short: the few probes that
+// succeeded there did not interrupt the workload's outage.
+func (t *trial) unseenParts(st *requestStream, o *workloadOutage, others []Outage) []remainder {
+	parts := partsOutside(o.Outage, others)
+	standsAlone := func(r remainder) bool { return t.isOutage(st, r.certain, o.floor) }
+	if !slices.ContainsFunc(parts, standsAlone) {
+		return nil
+	}
+	return slices.DeleteFunc(parts, func(r remainder) bool {
+		atAnEnd := r.whole.From == o.From || r.whole.To == o.To
+		return atAnEnd && !standsAlone(r)
+	})
 }
 
 // batchInterval returns the latency that explains a pause between batches of responses. Conflicting requests succeed in

@@ -31,6 +31,7 @@ const (
 	Operation                        // a fault is a rolling restart or a replacement
 	Replacement                      // a fault is a replacement
 	CPUModel                         // CPU time is modeled
+	Election                         // the workload is leader-election
 )
 
 // Needs reports whether the metric needs any of the conditions. A metric of outages needs the requests that show them.

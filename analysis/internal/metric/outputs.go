@@ -16,7 +16,7 @@ func Summary() []ID {
 		WriteAvailability, PublishAvailability, Availability, SuccessRatio,
 		WriteDowntime, PublishDowntime, DeliveryDowntime, TotalDowntime,
 		FaultSuccessRatio, FaultP99, FaultErrorRate, LostWrites, LostMessages,
-		Commits, AbortRate, EndToEndP50, EndToEndP99,
+		Commits, AbortRate, EndToEndP50, EndToEndP99, NeedlessHandovers, HolderOverlap,
 	}
 }
 
@@ -41,7 +41,7 @@ func Appended() []Metric {
 		DuplicatedMessages, ReorderedMessages, UnexpectedMessages, BacklogTime,
 		NewLeader, FirstWrite, ConnectDowntime, FailedRequests, OperationDuration, FullRedundancy,
 		"read_latency_p50_ms", "read_latency_p99_ms", "write_latency_p50_ms", "write_latency_p99_ms",
-		ModeledUtilization,
+		ModeledUtilization, Handovers, NeedlessHandovers, HolderOverlap,
 	)
 }
 

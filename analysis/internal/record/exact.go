@@ -68,7 +68,7 @@ func (c *ExactCounts) add(s *bench.Sample) {
 	c.attempts.add(s)
 	end := c.facts.Duration
 	good := s.Good(c.facts.Deadline)
-	if s.Outcome == bench.OK && s.Class != bench.Delivery && s.Done >= 0 && s.Done < end {
+	if s.Outcome == bench.OK && IsRequest(s) && s.Done >= 0 && s.Done < end {
 		c.addCompletion(s, good)
 	}
 	if s.Class == bench.Main && s.Due >= 0 && s.Due < end && !wasAway(c.facts, s.Due) {

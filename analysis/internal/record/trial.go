@@ -91,6 +91,9 @@ func UsesTraffic(f *results.Facts) bool {
 	return kind.OutagesFromWorkload() && kind.HasTimes()
 }
 
+// IsRequest reports whether s was scheduled as a request, unlike what consumers and contenders do on their own.
+func IsRequest(s *bench.Sample) bool { return s.Class != bench.Delivery && s.Class != bench.Contender }
+
 // FoundValue reports whether s is a read or a compare-and-swap that returned the value of its key.
 func FoundValue(s *bench.Sample) bool {
 	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !recordvalues.IsMismatch(s)

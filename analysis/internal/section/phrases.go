@@ -144,7 +144,7 @@ func propertyName(check string, g results.Guarantees) string {
 		"atomic": "atomicity", "settled": "transaction termination", "bank": "bank balance", "isolated": "isolation",
 		"counters": "counter", "queues": "queue", "sets": "set", "exclusive": "mutual exclusion", "scans": "range scan",
 		"recovered": "recovery", "integrity": "data integrity",
-		"writes": "write linearizability", "committed": "committed read",
+		"writes": "write linearizability", "committed": "committed read", "fenced": "fencing",
 	}[check]
 	switch {
 	case check == "isolated" && slices.Contains(txn.Levels(), txn.Level(g.Txns)):

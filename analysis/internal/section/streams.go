@@ -29,7 +29,9 @@ func streamNotes(run *view.Run) (notes []Message) {
 		workload.add(s)
 		probes.add(s)
 	}
-	if workload.amounts != nil {
+	if workload.amounts != nil && hasHolders(run) {
+		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "The servers accepted other writes during " + workload.list() + "."})
+	} else if workload.amounts != nil {
 		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "Only the workload saw " + workload.list() +
 			". No such request succeeded then, but the probes, which have keys of their own, showed no outage."})
 	}

@@ -118,8 +118,8 @@ func (r *Report) overview(short bool) []Table {
 	case len(unplanned) == 0:
 	case short && len(run.Systems)*len(unplanned) > summaryFaultRows && run.Tabulated():
 		faults = failoverTable(r) // it is compact enough to show every fault
-	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run):
-		// That table has every fault, but nothing about the deliveries of a broker.
+	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run) && !hasHolders(run):
+		// That table has every fault, but nothing about the deliveries of a broker or the holders of a lock.
 	case short && len(unplanned) > most:
 		faults = faultOverview(run, systems, longestFaults(run, unplanned, most), short)
 		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))
@@ -191,6 +191,10 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 			shown = slices.Delete(shown, 1, 3)
 		}
 	}
+	if hasHolders(run) { // the rate of guarded writes is arbitrary, so their statistics add nothing to the downtime
+		shown = slices.DeleteFunc(shown, func(m metric.Metric) bool { return m.ID == metric.ErrorRate })
+		return append(shown, holderMetrics()...)
+	}
 	afterDowntimes := 1
 	for afterDowntimes < len(shown) && shown[afterDowntimes].Group == flaws.Downtime {
 		afterDowntimes++
@@ -233,7 +237,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 		t.define(n + ".")
 	}
 	t.explain(run, shown, " while the fault was active")
-	if unexplained && !hasMessages(run) { // a broker's table has no error rate
+	if unexplained && slices.ContainsFunc(shown, func(m metric.Metric) bool { return m.ID == metric.ErrorRate }) {
 		t.note(errorsWithoutDowntime(run))
 	}
 	t.addFirstWrites(firstWrites)
@@ -252,6 +256,9 @@ func outageOverview(run *view.Run, systems []*view.System) Table {
 	}, total, metric.TotalAppDowntime, "")...)
 	if hasMessages(run) {
 		shown = append(shown[:3], metrics(metric.PublishDowntime, metric.DeliveryDowntime)...)
+	}
+	if hasHolders(run) {
+		shown = append(shown, holderMetrics()...)
 	}
 	if connect := metric.ConnectDowntime.Metric(); slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(connect).Max().Estimate > 0 }) {
 		shown = append(shown, connect)
@@ -311,6 +318,10 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 		deadline = "took over " + duration(d)
 	}
 	for _, m := range shown {
+		if own := holderDefinition(m.ID); own != "" && hasHolders(run) {
+			t.define(own)
+			continue
+		}
 		switch m.ID {
 		case metric.WriteDowntime:
 			t.define("Write downtime: time in which no write succeeded on any node.")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
+	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/recordvalues"
 )
@@ -66,7 +67,7 @@ func (t *trial) succeeded() (n int) {
 		return int(exact.Succeeded)
 	}
 	for s := range t.Each {
-		if s.Outcome == bench.OK && s.Class != bench.Delivery && s.Done >= 0 && s.Done < t.End {
+		if s.Outcome == bench.OK && record.IsRequest(s) && s.Done >= 0 && s.Done < t.End {
 			n++
 		}
 	}

@@ -17,7 +17,7 @@ type RegionLatency struct {
 // byRegion returns nil if the links are equal, or if the samples do not say which node a request went to.
 func (t *trial) byRegion(steady *Steady) (out []RegionLatency) {
 	p := t.Facts.Placement
-	if p == nil || t.Facts.Routed || t.Facts.Route != "" {
+	if p == nil || t.Facts.Routed || !t.Kind().LoadChoosesNodes() {
 		return nil
 	}
 	healthy := t.DueIn(number.Duration(steady.From), t.UnaffectedUntil(t.HealthyUntil()))

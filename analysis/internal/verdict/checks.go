@@ -66,6 +66,9 @@ func (t *trial) checkers() []checker {
 	if t.Kind().HasNodeStates() {
 		all = append(all, checker{"agreement", of(t.converged), ""})
 	}
+	if t.Kind().ElectsHolder() {
+		return append(all, t.electionCheckers()...)
+	}
 	txns, isolation := t, t.dependentWaiver(g.Declared.Isolation)
 	if g.Txns == results.NotGuaranteed { // without a guarantee, check against the strongest level to report what it would forbid
 		strict := *t

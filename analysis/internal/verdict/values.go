@@ -133,7 +133,7 @@ func (t *trial) leaderOf(s *bench.Sample) (leader record.LeaderTerm, ok bool) {
 // isPinned reports whether an operation went to the leader that its node followed, rather than along an
 // application's route or to the shard of its key.
 func (t *trial) isPinned(s *bench.Sample) bool {
-	return !record.HasShardGroups(&t.Facts) && (t.Facts.Route == "" || s.Class == bench.Probe)
+	return !record.HasShardGroups(&t.Facts) && (t.Kind().LoadChoosesNodes() || s.Class == bench.Probe)
 }
 
 // firstWritesOfLeaders returns when each leader first acknowledged a write. It returns nil unless leaders

@@ -25,12 +25,14 @@ type trial struct {
 	messages    *loss.MessageHistory // nil unless the workload is messages
 	causeOfLoss func(write *bench.Sample) *record.Span
 	firstWrites map[record.LeaderTerm]time.Duration // see firstWritesOfLeaders
+	beliefs     []bench.Sample                      // see recordedBeliefs
 	parts       *parts                              // all operations of a long trial; nil if Samples has them
 }
 
 func newTrial(recorded *loss.Fates) *trial {
 	t := &trial{Trial: *recorded.Trial, messages: recorded.Messages, causeOfLoss: recorded.Cause}
 	t.firstWrites = t.firstWritesOfLeaders()
+	t.beliefs = t.recordedBeliefs()
 	return t.withClockErrors()
 }
 

@@ -129,6 +129,10 @@ func (t *trial) describeOp(s *bench.Sample) string {
 		return fmt.Sprintf("%s was %s", key, names.Value(s.Result))
 	case s.Kind == bench.Read:
 		return "read " + key
+	case s.Kind == bench.Campaign:
+		return fmt.Sprintf("%s was elected with the fencing token %d", bench.ContenderName(s.User), s.Arg)
+	case s.Kind == bench.Write && s.Expect != 0:
+		return fmt.Sprintf("write %s to %s with the fencing token %d", arg, key, s.Expect)
 	case s.Kind == bench.Write:
 		return fmt.Sprintf("write %s to %s", arg, key)
 	case recordvalues.IsMismatch(s) && s.Kind == bench.CAS:

@@ -21,6 +21,8 @@ type Kind struct {
 	probes      bool // there are probes
 	onlyProbes  bool // there is no other load
 	broker      bool // the workload is messages
+	election    bool // the workload is leader-election
+	routed      bool // a proxy or a client library chooses the node of each request of the workload
 }
 
 // Of returns the kind of a trial. Each trait follows from one field, whose zero value means an ordinary run. So
@@ -35,6 +37,8 @@ func Of(f *results.Facts) Kind {
 		probes:     f.Probe != 0,
 		onlyProbes: f.Probing,
 		broker:     f.Object == bench.Messages,
+		election:   f.Object == bench.Election,
+		routed:     f.Route != "",
 	}
 	if e := f.Elsewhere; e != nil {
 		k.imported = true
@@ -105,6 +109,13 @@ func (k Kind) OnlyProbesService() bool { return k.existing && k.onlyProbes }
 // UsesBroker reports whether the operations publish and receive messages, instead of reading and writing keys.
 // Facts.Messages does not tell, because it is missing if the trial ended before the drain.
 func (k Kind) UsesBroker() bool { return k.broker }
+
+// ElectsHolder reports whether the workload is the guarded writes of an elected holder of a lock.
+func (k Kind) ElectsHolder() bool { return k.election }
+
+// LoadChoosesNodes reports whether each request of the workload went to the node that the load chose for it. A route
+// chooses by itself, and so does the client of a lock's holder.
+func (k Kind) LoadChoosesNodes() bool { return !k.routed && !k.election }
 
 // OnlyObserves reports whether the trial is a watch, or sends nothing but probes to an existing cluster. Such a
 // trial has no transient of its own making to wait for.

@@ -137,6 +137,7 @@ func (x *Spec) Config(dir string) (trial.Config, *setup.Logs, error) {
 	start := func(w host.World) (bench.Cluster, error) { return x.savingWorld(&there).start(w, &meter) }
 	cfg := x.Assemble(world, logs, &meter, start)
 	cfg.Facts, cfg.Consumers = x.Facts(), consumers
+	x.addContenders(&cfg)
 	cfg.Load.Crew = x.agentStarter(&there)
 	return cfg, logs, nil
 }

@@ -96,7 +96,7 @@ func workloadUses(s *scenario.Scenario) []use {
 		why:     " on the workload " + e.Name + ", which writes only numbers: remove it",
 	}, {
 		field:   "workload.lease",
-		ignored: k.Lease > s.Warmup+s.Duration,
+		ignored: e.Object == bench.Locks && k.Lease > s.Warmup+s.Duration,
 		why:     ", because the load ends before any lock expires: want less than the duration of " + humanize.Span(s.Duration),
 	}, {
 		field:   "probes.once",

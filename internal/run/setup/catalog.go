@@ -73,6 +73,13 @@ func (s System) Entry() scenario.SystemEntry {
 		}
 		return p.FitsTiming(replica.Timing(t))
 	}
+	e.CheckLease = func(settings map[string]string, t scenario.Timing, lease time.Duration) error {
+		p, err := s.prepare(settings)
+		if err != nil || p.FitsLease == nil {
+			return nil
+		}
+		return p.FitsLease(replica.Timing(t), lease)
+	}
 	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {
 		if err := s.refusal(chaos.KindsOf(f)...); err != nil {
 			return err

@@ -16,8 +16,8 @@ type Outline struct {
 func (p Trial) Outline() Outline {
 	s, load := p.Scenario, &p.Scenario.Load
 	f := results.Facts{System: p.Label, Variant: p.Variant, Duration: s.Duration, Probe: s.Probes.Period(), Once: s.Probes.Once}
-	if HasMessages(s) {
-		f.Object = bench.Messages
+	if object := WorkloadOf(s.Workload.Name).Object; object == bench.Messages || object == bench.Election {
+		f.Object = object
 	}
 	if load.Ramp == nil && load.Burst == nil && load.Diurnal == nil && load.Schedule == nil {
 		f.Rate = load.Rate

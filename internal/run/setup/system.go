@@ -59,6 +59,8 @@ type Prepared struct {
 	Fits func(nodes int) error
 	// FitsTiming returns an error if the settings conflict with these timeouts. It may be nil.
 	FitsTiming func(replica.Timing) error
+	// FitsLease returns an error unless the server grants a lease of exactly that length. It may be nil.
+	FitsLease func(t replica.Timing, lease time.Duration) error
 	// Owner returns the node that owns a key, from 0 to nodes-1, or with Shards the shard. It is nil unless the
 	// system is sharded and its keys have fixed owners.
 	Owner func(key uint64, nodes int) int

@@ -62,10 +62,7 @@ type appSession struct {
 func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	reply, err := r.session.Do(ctx, op)
 	if err == nil {
-		r.app.server.mu.Lock()
-		name := r.app.server.names[r.member]
-		r.app.server.mu.Unlock()
-		if i := slices.Index(r.app.world.Nodes, name); i >= 0 {
+		if i := slices.Index(r.app.world.Nodes, r.app.server.memberName(r.member)); i >= 0 {
 			r.node = i
 		}
 	}
@@ -74,3 +71,10 @@ func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) 
 
 // Route implements [bench.Router].
 func (r *appSession) Route() bench.Route { return bench.Route{Node: r.node, Tries: 1} }
+
+// memberName returns the name of a member's node, or "" if no status has named it.
+func (s *Server) memberName(member uint64) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.names[member]
+}

@@ -240,7 +240,9 @@ func (s *session) write(ctx context.Context, key string, op *bench.Op) error {
 }
 
 // key returns the name of a key in etcd.
-func (s *session) key(key uint64) string { return fmt.Sprintf("%s%016x", s.keys, key) }
+func (s *session) key(key uint64) string { return keyName(s.keys, key) }
+
+func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", prefix, key) }
 
 func (s *session) readOptions() []clientv3.OpOption {
 	if s.stale {

@@ -30,6 +30,9 @@ func parentPath(keys string) string {
 	return "/" + strings.ReplaceAll(strings.Trim(keys, "/"), "/", "-")
 }
 
+// keyPath returns the znode of a key.
+func keyPath(parent string, key uint64) string { return fmt.Sprintf("%s/%016x", parent, key) }
+
 // Do implements [bench.Client]. It rejects operations while there is no connection, because the library
 // would queue them and send them long after they were abandoned.
 func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
@@ -62,7 +65,7 @@ func callWithContext[T any](ctx context.Context, calls *sync.WaitGroup, do func(
 }
 
 func (s *session) perform(op *bench.Op) (r bench.Reply, err error) {
-	path := fmt.Sprintf("%s/%016x", s.parent, op.Key)
+	path := keyPath(s.parent, op.Key)
 	switch op.Kind {
 	case bench.Read:
 		r, _, err = s.read(path, s.server.Reads == zookeeper.Synced)

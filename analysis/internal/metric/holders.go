@@ -1,0 +1,45 @@
+package metric
+
+import (
+	"nines/analysis"
+	"nines/analysis/internal/flaws"
+	"nines/results"
+)
+
+// The metrics of the workload leader-election. Its time without a working holder is [WriteDowntime].
+const (
+	Handovers         ID = "handovers"
+	NeedlessHandovers ID = "needless_handovers"
+	HolderOverlap     ID = "holder_overlap_ms"
+)
+
+func holders() []Metric {
+	of := func(m Metric, read func(*analysis.Holders) Sample) Metric {
+		orNone := func(h *analysis.Holders) Sample {
+			if h == nil {
+				return None()
+			}
+			return read(h)
+		}
+		m.Better = results.Less
+		m.Requires = Election
+		m.Group = flaws.Record
+		m.Trial = func(s *analysis.Summary) Sample { return orNone(s.Holders) }
+		m.Episode = func(e *Episode) Sample { return orNone(e.Holders) }
+		return m
+	}
+	return []Metric{
+		of(Metric{
+			ID: Handovers, Unit: Count, Label: "handovers", Aggregate: Sum,
+			Definition: "elections of a new holder of the lock, or of the same contender with a new lease",
+		}, func(h *analysis.Holders) Sample { return Of(h.Handovers) }),
+		of(Metric{
+			ID: NeedlessHandovers, Unit: Count, Label: "needless handovers", Aggregate: Sum,
+			Definition: "handovers at which the previous holder had not crashed, and was neither paused nor isolated",
+		}, func(h *analysis.Holders) Sample { return Of(h.Needless) }),
+		of(Metric{
+			ID: HolderOverlap, Unit: Milliseconds, Label: "two holders",
+			Definition: "total time in which two or more contenders believed that they held the lock",
+		}, func(h *analysis.Holders) Sample { return Of(h.Overlap) }),
+	}
+}

@@ -1,0 +1,72 @@
+package verdict
+
+import (
+	"fmt"
+
+	"nines/analysis/linear"
+	"nines/analysis/objects"
+	"nines/bench"
+	"nines/internal/base/humanize"
+	"nines/internal/measurement/belief"
+)
+
+// overlapWaiver is why two holders at once are no violation in an election.
+const overlapWaiver = "a lease can expire before its holder notices, so only the guarded writes are exclusive"
+
+// electionCheckers returns the checks of the workload leader-election, beyond those of its register.
+func (t *trial) electionCheckers() []checker {
+	return []checker{
+		{"fenced", t.checkGuardedWrites, t.objectWaiver()},
+		{"exclusive", t.checkSingleHolder, overlapWaiver},
+	}
+}
+
+func (t *trial) checkGuardedWrites(r registers) Check {
+	fenced := 0
+	for s := range t.Each {
+		if s.Reason() == bench.ReasonFenced {
+			fenced++
+		}
+	}
+	got, _ := t.checkPerKey(r, func(ops []bench.Sample) linear.Result { return objects.GuardedWrites(ops, t.registerOptions(nil)) })
+	c := t.checkFromResult(got)
+	c.Name = "fenced"
+	c.Anomaly = got.Anomaly
+	switch {
+	case c.Verdict != VerdictOK:
+	case got.Ops == 0:
+		c.Verdict, c.Why = VerdictNA, "no guarded write was accepted, so there was nothing to check"
+	case t.Thinned != nil || fenced == 0: // a sample of the workload would miss some
+		c.Why = fmt.Sprintf("none of %s came from a deposed holder", humanize.Count(got.Ops, "accepted write"))
+	default:
+		c.Why = fmt.Sprintf("none of %s came from a deposed holder; the server refused %d that did", humanize.Count(got.Ops, "accepted write"), fenced)
+	}
+	return c
+}
+
+// checkSingleHolder needs both ends of each belief, so it does not use the parts of a long trial.
+func (t *trial) checkSingleHolder(registers) Check {
+	beliefs := *t
+	beliefs.Samples = t.beliefs
+	got := objects.SingleHolder(beliefs.Samples, t.registerOptions(nil))
+	c := beliefs.checkFromResult(got)
+	c.Name = "exclusive"
+	c.Anomaly = got.Anomaly
+	if c.Verdict == VerdictOK {
+		c.Why = "no two contenders believed at once that they held the lock"
+	}
+	return c
+}
+
+// recordedBeliefs copies the samples that begin and end the contenders' beliefs.
+func (t *trial) recordedBeliefs() (all []bench.Sample) {
+	if !t.Kind().ElectsHolder() {
+		return nil
+	}
+	for s := range t.Each {
+		if belief.Recorded(s) {
+			all = append(all, *s)
+		}
+	}
+	return all
+}
