@@ -67,5 +67,6 @@ func (d *decoder) checkRecover(s *Scenario) {
 			d.failf(path, "%s is too short to detect recovery, which takes %d time buckets of %s whose operations are past their deadline of %s: want %s or more",
 				humanize.Span(f.Recover), chaos.HealthyBins, width, humanize.Span(s.Load.Deadline), humanize.Span(least))
 		}
+		d.checkRecoverOfHolder(s, path, &s.Faults[i], least)
 	}
 }

@@ -2,8 +2,12 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"nines/chaos"
+	"nines/internal/base/faultkind"
+	"nines/internal/base/humanize"
 )
 
 // holderWorkload is the workload that has a holder.
@@ -22,5 +26,16 @@ func (d *decoder) checkHolderFaults(s *Scenario, path string, step *chaos.Step) 
 	check(join(path, "fault"), step.Fault)
 	for i, f := range step.Stage {
 		check(fmt.Sprintf("%s.stage[%d]", path, i), f)
+	}
+}
+
+// checkRecoverOfHolder checks that an episode outlasts the lease of a crashed holder, which its restart does not release.
+// detection is the time that it then takes to see the recovery.
+func (d *decoder) checkRecoverOfHolder(s *Scenario, path string, step *chaos.Step, detection time.Duration) {
+	crashes := step.Episodes > 0 && step.Fault != nil && slices.Contains(chaos.KindsOf(step.Fault), faultkind.CrashHolder)
+	least := s.Workload.Lease + detection - step.For
+	if crashes && step.Recover < least && d.ok(path, "workload.lease") {
+		d.failf(path, "%s is too short for a new holder, because the lease of %s outlasts a crash of %s: want %s or more, or a longer for",
+			humanize.Span(step.Recover), humanize.Span(s.Workload.Lease), humanize.Span(step.For), humanize.Span(least))
 	}
 }

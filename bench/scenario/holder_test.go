@@ -30,3 +30,18 @@ func TestHolderNeedsItsWorkload(t *testing.T) {
 		}
 	}
 }
+
+func TestEpisodeOutlastsTheLease(t *testing.T) {
+	for step, want := range map[string]string{
+		"for: 1s, fault: crash(holder)":               "10s is too short for a new holder, because the lease of 30s outlasts a crash of 1s",
+		"for: 1s, recover: 35s, fault: crash(holder)": "",
+		"for: 25s, fault: crash(holder)":              "",
+		"for: 1s, fault: pause(holder)":               "", // it keeps the lock
+	} {
+		text := "systems: [etcd]\nworkload: {name: leader-election, lease: 30s}\nfaults: [{at: 5s, episodes: 2, " + step + "}]\n"
+		_, err := Parse("f.yaml", []byte(text), builtinCatalog())
+		if (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", step, err, want)
+		}
+	}
+}

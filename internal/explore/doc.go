@@ -27,6 +27,10 @@
 //   - Deposed leader. An isolated leader gets only reads, while its successor accepts writes.
 //   - Deposed participants. The leaders of shards are replaced during transactions.
 //
+// With the workload leader-election, two in five later trials are handovers instead, and none has rounds. The holder of the
+// lock is crashed, paused or isolated, and nodes may fail at that time or while its lease runs out. The other trials get
+// up to two such faults. If the search has no other workload, its first trials take the holder away.
+//
 // Most trials with rounds have no other load and no probes, because later writes can repair the damage. A quarter hold
 // messages back for several elections. Over TCP, such data arrives as soon as its link is healed. A system with long
 // timeouts gets fewer rounds and final reads, and a sharded one gets no rounds. If the leader is not known, the rounds

@@ -35,6 +35,8 @@ func (s *Space) chooseKinds() error {
 		case slices.Contains(supported, name) || slices.Contains(o.Exclude, name):
 		case s.refusal(templateOf(name)) != nil:
 			return fmt.Errorf("%s does not support the fault %s here: %w", s.Label, name, s.refusal(templateOf(name)))
+		case faultkind.HitsHolder(name):
+			return fmt.Errorf("the fault %s needs the workload %s, which the search of %s does not have: want a system that supports it, and no other workload.name", name, leaderElection, s.Label)
 		case templateOf(name).formOf != "" && !s.applies(templateOf(name)):
 			return fmt.Errorf("%s has no second release for the kind %s: give it one, as in --set 'systems[0].upgrade-to=./new-binary'", s.Label, name)
 		default:
@@ -63,7 +65,7 @@ func (s *Space) chooseKinds() error {
 	if len(s.traits.Points) == 0 && len(s.operations()) == 0 { // nothing can time a fault
 		s.Kinds = slices.DeleteFunc(s.Kinds, func(name string) bool { return name == failpoint })
 	}
-	if len(s.injectable())+len(s.operations()) == 0 {
+	if len(s.injectable())+len(s.operations())+len(s.holderKinds()) == 0 {
 		return errors.New("no kind of fault is left to inject: include one, or exclude fewer")
 	}
 	return nil
@@ -84,6 +86,10 @@ func (s *Space) applies(t *template) bool {
 	switch {
 	case t.name == upgrade || t.name == rollback:
 		return s.options.System.Changes() != nil
+	case faultkind.HitsHolder(t.name):
+		return s.election != nil
+	case t.name == readsOnly && s.onlyElects(): // the holder only writes, to a node of its own choice
+		return false
 	case t.name == readsOnly && s.traits.Ready.Shards != nil: // the key decides which node gets a write
 		return false
 	}
@@ -100,10 +106,10 @@ func (s *Space) operations() []string {
 	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool { return name != replace && templateOf(name).formOf == "" })
 }
 
-// ordinary returns the kinds that the other trials use. An operation on a real server would not finish in them.
+// ordinary returns the kinds that the other trials use on nodes. An operation on a real server would not finish in them.
 func (s *Space) ordinary() []string {
 	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool {
-		return templateOf(name).formOf != "" || name == replace && s.traits.Server || name == failpoint && len(s.traits.Points) == 0
+		return templateOf(name).formOf != "" || faultkind.HitsHolder(name) || name == replace && s.traits.Server || name == failpoint && len(s.traits.Points) == 0
 	})
 }
 

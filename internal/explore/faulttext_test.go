@@ -23,7 +23,7 @@ func TestGeneratedFaultsAreReadAsChaosPrintsThem(t *testing.T) {
 					e := faultexpr.Parse(parsed.String())
 					var kinds []string
 					for _, c := range faultexpr.Calls(e) {
-						kinds = append(kinds, c.Kind)
+						kinds = append(kinds, c.InjectedKind())
 					}
 					if faultexpr.Has[faultexpr.Opaque](e) || e.String() != parsed.String() || !slices.Equal(kinds, chaos.KindsOf(parsed)) {
 						t.Errorf("%s, seed %d: %s is read as %s, with the kinds %q", system, seed, parsed, e, kinds)

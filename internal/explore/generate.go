@@ -34,10 +34,12 @@ func (s *Space) Plan(seed, n uint64) Plan {
 		n -= first // so a search for safety alone has the same schedules
 		g := s.newGenerator(seed, n)
 		p = g.draw(seed, n)
+		g.disturbHolder(&p)
 		if s.endsWithProgressCheck(&p, n) {
 			g.addProgressCheck(&p)
 		}
 	}
+	s.steadyWrites(&p)
 	if p.Rate = s.rate(p.Rate); p.Rate == 0 || s.isGiven("load.ramp", "load.burst", "load.diurnal") {
 		p.Quiet, p.Phases = 0, nil
 	}
@@ -79,10 +81,15 @@ func (g *generator) draw(seed, n uint64) Plan {
 	switch own := rand.New(rand.NewPCG(^seed, n)); { // the other trials are the same whether or not operations are included
 	case classic:
 		g.classic(&p, n)
+	case surveyed != nil && faultkind.HitsHolder(surveyed[0]):
+		g.window = 0
+		g.handovers(&p, surveyed, false)
 	case surveyed != nil:
 		g.injectInTurn(&p, surveyed)
 	case own.Float64() < s.operationChance():
 		g.maintain(&p, g.Pick(g.operations()...), g.Chance(0.7))
+	case own.Float64() < s.handoverChance():
+		g.randomHandovers(&p)
 	case s.options.Plain:
 		g.plain(&p)
 	case g.hasRounds() && g.Chance(0.4):

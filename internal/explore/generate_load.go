@@ -25,6 +25,7 @@ func (g *generator) maxRate() int {
 type loadStyle struct {
 	keys     int  // the number of registers, or 0 for any workload
 	multiKey bool // the workload has transactions over several keys
+	election bool // the workload is leader-election
 	busy     bool // the rate is near the highest
 	patient  bool // clients wait for a response until the faults are over
 	burst    bool // the load bursts during the last step, and then pauses or resumes
@@ -99,6 +100,9 @@ func (g *generator) limitConnections(p *Plan, timeout time.Duration) {
 
 // workload picks one that fits the style, or any if there is none.
 func (g *generator) workload(style loadStyle) []scenario.Set {
+	if style.election {
+		return g.election
+	}
 	wanted := []scenario.Set{{Path: "workload.name", Value: registers}, {Path: "workload.keys", Value: strconv.Itoa(style.keys)}}
 	choices := slices.DeleteFunc(slices.Clone(g.workloads), func(w []scenario.Set) bool { return len(w) < 2 || !slices.Equal(w[:2], wanted) })
 	if style.multiKey {
@@ -155,7 +159,7 @@ const registers = "register"
 
 // workloadVariants returns the settings with which a search runs a workload. Few keys make conflicts
 // likely, and many keys keep the evidence of a lost write from being overwritten.
-func workloadVariants(name string) (variants [][]scenario.Set) {
+func (s *Space) workloadVariants(name string) (variants [][]scenario.Set) {
 	add := func(fields ...string) {
 		sets := []scenario.Set{{Path: "workload.name", Value: name}}
 		for i := 0; i < len(fields); i += 2 {
@@ -176,6 +180,8 @@ func workloadVariants(name string) (variants [][]scenario.Set) {
 	case setup.MessagesWorkload:
 		add()
 		add("consume", "off")
+	case leaderElection:
+		add("lease", s.chooseLease().String())
 	case "bank":
 		add("accounts", "8")
 	default:

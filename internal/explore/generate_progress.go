@@ -67,10 +67,15 @@ func (s *Space) simpleTrials() (all []func(*generator) Plan) {
 	return all
 }
 
-// simpleFaults returns the faults of the trials in which one node is isolated, crashed or paused.
+// simpleFaults returns the faults of the trials in which one node, or the holder of the lock, is isolated, crashed or paused.
 func (s *Space) simpleFaults() (faults []string) {
 	if !s.checksProgress() {
 		return nil
+	}
+	if s.onlyElects() { // another contender must take over
+		for _, kind := range s.holderKinds() {
+			faults = append(faults, holderCalls[kind])
+		}
 	}
 	for _, alike := range [][]string{{isolate}, {"crash", "kill", "host-down"}, {"pause"}} {
 		i := slices.IndexFunc(alike, s.has)

@@ -17,7 +17,7 @@ func (s *Space) canRequest() bool {
 	load := &s.options.Scenario.Load
 	choosesNodes := s.traits.Facts.Route == "" && s.traits.Ready.Shards == nil && load.Agents == 0 && !strings.Contains(load.Policy, "retry")
 	hasMessages := slices.ContainsFunc(s.workloads, func(w []scenario.Set) bool { return w[0].Value == setup.MessagesWorkload })
-	return choosesNodes && (!hasMessages || s.hasRegisters()) && s.traits.Supports(&chaos.Kind{Name: faultkind.Requests, Needs: chaos.CanLink})
+	return choosesNodes && !s.onlyElects() && (!hasMessages || s.hasRegisters()) && s.traits.Supports(&chaos.Kind{Name: faultkind.Requests, Needs: chaos.CanLink})
 }
 
 func (s *Space) hasRegisters() bool {

@@ -45,7 +45,7 @@ const (
 )
 
 func (g *generator) hasRounds() bool {
-	return g.hasMotifs() && g.has(isolate) && g.Nodes > 2 && g.Shards == nil
+	return g.hasMotifs() && g.has(isolate) && g.Nodes > 2 && g.Shards == nil && !g.onlyElects() // rounds need requests that go to chosen nodes
 }
 
 func (c *cast) simpleRounds() rounds {

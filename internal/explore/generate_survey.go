@@ -10,7 +10,7 @@ import (
 const kindsPerSurvey = 6
 
 // survey returns the kinds of fault for each of the trials that follow the classic ones. Together they have every kind, so
-// that a short search leaves none to chance. An operation has a trial of its own.
+// that a short search leaves none to chance. An operation has a trial of its own, and so do the faults of the holder.
 func (s *Space) survey(seed uint64) (trials [][]string) {
 	if s.options.Plain {
 		return nil
@@ -23,6 +23,9 @@ func (s *Space) survey(seed uint64) (trials [][]string) {
 		if !slices.Contains(kinds, kind) {
 			trials = append(trials, []string{kind})
 		}
+	}
+	if kinds := s.holderKinds(); len(kinds) > 0 {
+		trials = append(trials, kinds)
 	}
 	return trials
 }

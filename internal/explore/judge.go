@@ -313,7 +313,7 @@ func breaches(s analysis.Summary, gates []analysis.Gate, thresholds []string) (a
 func kindsOf(f *bench.Interval) (kinds []string) {
 	fault := faultexpr.Resolve(f.Fault, f.Picked)
 	for _, c := range faultexpr.Calls(fault) {
-		kinds = append(kinds, cmp.Or(formOfRestart(c), c.Kind))
+		kinds = append(kinds, cmp.Or(formOfRestart(c), c.InjectedKind()))
 	}
 	if faultexpr.Has[faultexpr.At](fault) {
 		kinds = append(kinds, failpoint)

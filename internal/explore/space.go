@@ -33,6 +33,8 @@ type Space struct {
 	unit      time.Duration  // the time scale: the system's timeout for detecting a failure
 	sizes     []int
 	workloads [][]scenario.Set
+	election  []scenario.Set // the workload leader-election, if it is among those
+	lease     time.Duration  // of that workload, or 0
 	traits    setup.Traits
 	stalls    bool // the system is known to stop under a lasting fault, so no plan has one
 }
@@ -56,10 +58,14 @@ func NewSpace(o Options) (*Space, error) {
 		return nil, err
 	}
 	s.sizes = s.clusterSizes()
+	if err := s.chooseWorkloads(); err != nil {
+		return nil, err
+	}
+	s.setTimeScale(s.unit) // the progress timeout depends on the lease
 	if err := s.chooseKinds(); err != nil {
 		return nil, err
 	}
-	return s, s.chooseWorkloads()
+	return s, nil
 }
 
 // givenFields returns the values of the given fields, and the field systems.
@@ -135,7 +141,7 @@ func (s *Space) chooseWorkloads() (err error) {
 	unknown := s.traits.Driven && !s.isGiven("workload.name") // every driver has reads and writes, but it cannot be asked for more
 	catalog := s.options.Registry.Catalog
 	for _, name := range names {
-		for _, variant := range workloadVariants(name) {
+		for _, variant := range s.workloadVariants(name) {
 			if unknown && !onlyReadsAndWrites(variant) {
 				continue
 			}
@@ -144,6 +150,9 @@ func (s *Space) chooseWorkloads() (err error) {
 				continue
 			}
 			s.workloads = append(s.workloads, variant)
+			if name == leaderElection {
+				s.election, s.lease = variant, s.chooseLease()
+			}
 		}
 	}
 	if len(s.workloads) == 0 {

@@ -34,6 +34,7 @@ const mostNodes = 15
 type stablePeriod struct {
 	from, to time.Duration
 	faults   []string
+	absent   []string        // the contenders that those have hit
 	worst    nodestate.State // a node or a link is sound in it only if it was for the whole period
 }
 
@@ -116,7 +117,7 @@ func stablePeriods(in *analysis.Input, timeout time.Duration) (all []stablePerio
 	}
 	changes := []time.Duration{0, in.Facts.Duration}
 	for _, f := range in.Faults {
-		if len(f.Nodes) > 0 {
+		if tookEffect(&f) {
 			changes = append(changes, min(f.Start, in.Facts.Duration), min(f.Injected, in.Facts.Duration), min(f.HealFrom, in.Facts.Duration), min(f.End, in.Facts.Duration))
 		}
 	}
@@ -133,6 +134,7 @@ func stablePeriods(in *analysis.Input, timeout time.Duration) (all []stablePerio
 		}
 		for _, f := range active {
 			c.faults = append(c.faults, faultstages.Name(f.Fault)+faultnodes.On(f))
+			c.absent = append(c.absent, faultrecord.Contenders(f)...)
 		}
 		c.worst = timeline.Sometime(c.from, c.to)
 		all = append(all, c)
@@ -146,17 +148,19 @@ func timelineOf(nodes []string, faults []bench.Interval, events []bench.Event) *
 	return nodestate.New(nodestate.Record{Nodes: nodes, Faults: injected, Events: events})
 }
 
-// activeIn returns the faults that acted on nodes at some time in a period. One with an error may never have ended.
+// activeIn returns the faults that acted on nodes or contenders at some time in a period. One with an error may never have ended.
 func activeIn(faults []bench.Interval, from, to time.Duration) (active []*bench.Interval) {
 	for i := range faults {
 		f := &faults[i]
 		ended := f.End <= from && f.Error == ""
-		if len(f.Nodes) > 0 && f.Start < to && !ended {
+		if tookEffect(f) && f.Start < to && !ended {
 			active = append(active, f)
 		}
 	}
 	return active
 }
+
+func tookEffect(f *bench.Interval) bool { return len(f.Nodes) > 0 || faultrecord.Contenders(f) != nil }
 
 // hidesMembership reports whether it is unknown which nodes make a quorum while a fault is active.
 func hidesMembership(f *bench.Interval) bool {

@@ -7,6 +7,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/load/election"
+	"nines/results"
 )
 
 // workloadProgress finds the periods in which probes were acknowledged, but no write of the workload was.
@@ -29,9 +31,11 @@ func newWorkloadProgress(in *analysis.Input) workloadProgress {
 // stalledIn returns a symptom if an outage of the workload's writes covers the last timeout of a period. quorum has the
 // healthy and connected nodes, or is nil if they were too few.
 func (w workloadProgress) stalledIn(c *stablePeriod, timeout time.Duration, quorum []string) *Symptom {
+	timeout = max(timeout, timeWithoutHolder(&w.in.Facts))
 	from := c.to - timeout
 	givesUpSooner := w.in.Facts.AttemptTimeout > 0 // such clients fail on a correct system that is only slow
-	if quorum == nil || givesUpSooner || !w.mayBeStalled(from, c.to, quorum) {
+	mayLackHolder := from < c.from || len(c.absent) >= election.Count
+	if quorum == nil || mayLackHolder || givesUpSooner || !w.mayBeStalled(from, c.to, quorum) {
 		return nil
 	}
 	covers := func(o analysis.Outage) bool {
@@ -42,6 +46,15 @@ func (w workloadProgress) stalledIn(c *stablePeriod, timeout time.Duration, quor
 		return nil
 	}
 	return c.stalled("the probes succeeded, but "+c.noWrite(" for the workload", timeout), quorum)
+}
+
+// timeWithoutHolder returns how long a correct system may leave the workload leader-election without a holder after a
+// fault, or 0 for other workloads. A lease that had nearly expired starts again when a new leader has been elected.
+func timeWithoutHolder(f *results.Facts) time.Duration {
+	if f.Object != bench.Election {
+		return 0
+	}
+	return 2*f.Lease + 4*f.Election
 }
 
 // mayBeStalled reports whether some nodes left enough requests unacknowledged that may have been writes, and no node

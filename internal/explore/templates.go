@@ -67,6 +67,9 @@ var templates = sync.OnceValue(func() (all []*template) {
 			all = append(all, &template{Search: search, name: form[0], needs: results.DurableOnCrash, kind: k, formOf: form[1]})
 		}
 	}
+	for _, name := range []string{faultkind.CrashHolder, faultkind.PauseHolder, faultkind.IsolateHolder} {
+		all = append(all, &template{name: name, kind: chaos.Kind{Name: name}}) // they have no role, because they leave the nodes alone
+	}
 	return all
 })
 

@@ -34,7 +34,7 @@ func (s *Space) setTimeScale(unit time.Duration) {
 	case s.Virtual:
 		s.ProgressTimeout = 30 * unit
 	default: // a shorter wait allows more trials, and a server fails over within a few timeouts
-		s.ProgressTimeout = 15*time.Second + 4*unit
+		s.ProgressTimeout = max(15*time.Second, 3*s.lease) + 4*unit // see also timeWithoutHolder
 	}
 }
 
